@@ -2,7 +2,6 @@ package sim
 
 import (
 	"errors"
-	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
@@ -77,32 +76,4 @@ func (n *node) checkOwnShown(c *check.Call) {
 		n.w.problem("a node shows what it has acknowledged (I6)", n.lane, "%s of %s is shown at %q, without %s",
 			c.Session, c.Space, c.Seen.Version, wrote)
 	}
-}
-
-// ahead has sessions come ahead of their spaces in most plans. In some of these, edges are away and restart while
-// deliveries bring one op at a time, so that they lag for long; it reports that.
-func (d *drawing) ahead() (lags bool) {
-	p := &d.plan
-	p.WholeSpaces = d.one(4) || d.shape.WholeSpaces
-	if p.WholeSpaces {
-		return false
-	}
-	lags = d.one(8)
-	if lags || !d.one(4) {
-		p.AheadOps = 1
-	}
-	if !lags || p.Expect.Within > 0 || len(p.Calls) > protocol.MaxSpacesPerNode {
-		return false
-	}
-	p.Budget, p.Links = 1, nil
-	p.Net = Quality{Delay: d.about(50*time.Millisecond, 150*time.Millisecond), Jitter: d.upTo(20 * time.Millisecond)}
-	p.Workload.Roam = max(p.Workload.Roam, 0.3)
-	for range 1 + d.rng.IntN(3) {
-		away := Fault{Kind: Partition, At: d.upTo(p.Length / 2), For: d.upTo(p.Length / 2), Nodes: []string{d.edge()}}
-		p.Faults = append(p.Faults, away)
-		if back := away.At + away.For + d.upTo(15*time.Second); d.one(2) && back < p.Length {
-			p.Faults = append(p.Faults, Fault{Kind: Crash, At: back, For: time.Second + d.upTo(time.Second), Nodes: away.Nodes})
-		}
-	}
-	return true
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/sim/internal/ledger"
 )
 
 // readableAtCore is the promise that is judged here.
@@ -22,18 +23,18 @@ type promisedFile struct {
 // core nodes must have the write's ops, all ops that those follow, and the write's large values.
 func (w *world) checkReadable(n *node, ops []session.Op) {
 	last := &ops[len(ops)-1]
-	write := w.ledger.writeOf(last)
+	write := w.ledger.WriteOf(last)
 	if write == nil {
 		return
 	}
 	for _, f := range valueFiles(ops...) {
 		w.facts["value_at_core"]++
-		w.values.atCore = append(w.values.atCore, promisedFile{f, write.at})
-		if w.fileNeedsEdge(f, write.at) {
+		w.values.atCore = append(w.values.atCore, promisedFile{f, write.At})
+		if w.fileNeedsEdge(f, write.At) {
 			w.problem(readableAtCore, n.lane, "%v of %s got level core, and no core node has its large value %.16s", last.Dot, last.Space, f.ID)
 		}
 	}
-	for _, op := range w.ledger.withCauses(last) {
+	for _, op := range w.ledger.WithCauses(last) {
 		if w.needsEdge(n, op) {
 			w.problem(readableAtCore, n.lane, "%v of %s got level core, and no core node has %v, which is needed to show it",
 				last.Dot, last.Space, op.Dot)
@@ -42,32 +43,11 @@ func (w *world) checkReadable(n *node, ops []session.Op) {
 	}
 }
 
-// withCauses returns an op and all ops that must be applied before it. It leaves out numbers that a fork has given to
-// two ops, because the ledger cannot tell which of the two is meant.
-func (l *ledger) withCauses(op *session.Op) (ops []*loggedOp) {
-	seen := map[opName]bool{}
-	add := func(place opName) {
-		if !seen[place] && len(l.at[place]) == 1 {
-			seen[place], ops = true, append(ops, l.at[place][0])
-		}
-	}
-	add(placeOf(op))
-	for i := 0; i < len(ops); i++ {
-		if _, erases := ops[i].Body.(session.Erase); erases { // an erasure waits for nothing
-			continue
-		}
-		for origin, seq := range ops[i].Deps.All() {
-			add(opName{protocol.Feed{Space: op.Space, Origin: origin}, seq})
-		}
-	}
-	return ops
-}
-
 // needsEdge reports whether an op that n holds has never reached a store or a stream of the core. It is false if a fault
 // may have taken the op from a stream.
-func (w *world) needsEdge(n *node, op *loggedOp) bool {
-	return !op.atCore && w.grew <= op.write.at && !slices.ContainsFunc(w.cores, func(c *node) bool {
-		return max(c.lost, c.fell) > op.write.at || w.holdsOp(n, c, placeOf(&op.Op).Feed, op.Dot.Seq)
+func (w *world) needsEdge(n *node, op *ledger.Op) bool {
+	return !op.AtCore && w.grew <= op.Write.At && !slices.ContainsFunc(w.cores, func(c *node) bool {
+		return max(c.lost, c.fell) > op.Write.At || w.holdsOp(n, c, op.Feed(), op.Dot.Seq)
 	})
 }
 

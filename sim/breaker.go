@@ -147,7 +147,7 @@ func (h breakerHost) Tripped(open bool) {
 func (h breakerHost) probe() {
 	w := &h.n.waiting
 	w.probing = true
-	h.n.later(h.n.w.plan.Timing.scale(loop.ProbeEvery), func() {
+	h.n.later(h.n.w.scale(loop.ProbeEvery), func() {
 		w.breaker.Probe(func() {
 			if w.probing = false; w.breaker.Open() {
 				h.probe()

@@ -6,6 +6,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
 )
 
 // bus is core NATS: subjects, servers at the core nodes, routes between them.
@@ -26,7 +27,7 @@ func (b *bus) emit(n *node, s protocol.Send) {
 		b.w.problem("encoding", n.lane, "%T cannot be encoded: %v", s.Message, err)
 		return
 	}
-	what := kindOf(s.Message)
+	what := trace.TypeName(s.Message)
 	b.toServer(n, data, what, func(server *node, data []byte, cause uint64) {
 		m, ok := b.pass(n, server, trust.Message{Subject: s.Subject(n.name), Data: data}, what)
 		if !ok {
@@ -157,8 +158,8 @@ func (n *node) hear(from *node, place protocol.Place, data []byte, what string, 
 	n.run(func() {
 		m, err := protocol.DecodeMessage(data)
 		e := Event{Kind: EvArrive, Node: n.lane, Peer: from.lane, What: what, Cause: cause}
-		if n.w.log.detailed && err == nil {
-			e.Space, e.Detail = detailOf(m)
+		if n.w.keep && err == nil {
+			e.Space, e.Detail = trace.Describe(m)
 		}
 		n.w.say(e)
 		if err != nil {

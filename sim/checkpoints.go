@@ -147,11 +147,3 @@ func (n *node) checkShort(in protocol.CoreInput) {
 		}
 	}
 }
-
-// checkpoints has the core of some plans write checkpoints for a few origins. Plans of the first seeds stay as they
-// were: tests name them.
-func (d *drawing) checkpoints(seed uint64) {
-	if seed > 1<<20 && d.one(3) {
-		d.plan.Wide = 1 + d.rng.IntN(3)
-	}
-}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -121,7 +122,7 @@ func (n *node) keepRepairing() {
 // keepSweeping looks for idle and erased sessions, and keeps the outbox
 // cursors, again and again.
 func (n *node) keepSweeping() {
-	n.later(n.w.plan.Timing.sweep(), func() {
+	n.later(cmp.Or(n.w.plan.Timing.Sweep, loop.SweepEvery), func() {
 		n.checkWoken()
 		n.checkVersions()
 		n.noteOtherRegions()
@@ -199,7 +200,7 @@ func (h sweepHost) Wholeness(space string) loop.Wholeness {
 
 func (h sweepHost) Waited(string, string) {}
 
-func (h sweepHost) Ran() time.Duration { return h.n.clock.mono(h.n.w.now) - h.n.booted }
+func (h sweepHost) Ran() time.Duration { return h.n.clock.Mono(h.n.w.now) - h.n.booted }
 
 func (h sweepHost) Forgotten(o session.Over) {
 	h.n.w.facts["session_forgotten"]++

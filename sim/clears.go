@@ -10,6 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/sim/internal/clients"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -41,7 +43,7 @@ func (w *world) clears() {
 	if w.plan.Clears == 0 {
 		return
 	}
-	rng := split(w.seed, "clears")
+	rng := plan.Rand(w.seed, "clears")
 	w.clearing.done = map[string][]cleared{}
 	var edges []*node
 	for _, n := range w.nodes {
@@ -92,7 +94,7 @@ func (w *world) talkAndClear(n *node, clear bool) {
 	}
 	w.clearing.index++
 	text := fmt.Sprint("said ", w.clearing.index)
-	do := session.Append{Messages: []session.Draft{{Role: "user", Content: quoted(text)}}}
+	do := session.Append{Messages: []session.Draft{{Role: "user", Content: clients.Quoted(text)}}}
 	n.write(session.Command{Space: "default", Session: id, Key: text, Do: do}, func(a loop.Answer, err error) {
 		if err == nil && len(a.Ops) > 0 && !n.gone {
 			w.clearing.said = append(w.clearing.said, saying{text, id, a.Ops[0].Dot})

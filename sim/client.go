@@ -2,7 +2,6 @@ package sim
 
 import (
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,6 +12,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/clients"
+	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -67,7 +69,7 @@ func (w *world) try(in *intent, lane string) {
 		return
 	}
 	w.address(in, n)
-	if in.do == nil && !in.Call.Kind.reads() && !w.decide(in, n) {
+	if in.do == nil && !plan.IsRead(in.Call.Kind) && !w.decide(in, n) {
 		return
 	}
 	id := w.begin(in, n)
@@ -80,9 +82,9 @@ func (w *world) begin(in *intent, n *node) int {
 	c := in.Asked(n.lane)
 	c.ID, c.Begin = id, w.now
 	if c.Do != check.Open && c.Do != check.ReadAll {
-		c.Last = w.clients.versions[in.mine()]
+		c.Last = clients.LastVersion(w.clients, in.Want)
 	}
-	if mixed := !in.Call.Kind.reads() && w.mixed(n); mixed {
+	if mixed := !plan.IsRead(in.Call.Kind) && w.mixed(n); mixed {
 		c.IfMatch = "" // a version may stand for two states
 		w.history.Resets = append(w.history.Resets, check.Reset{Node: n.lane, At: w.now})
 	}
@@ -97,11 +99,11 @@ func (w *world) serve(in *intent, n *node, id int) {
 	n.visit(&in.Call, func(stale bool, err error) {
 		switch {
 		case err != nil:
-			if in.Call.Kind.reads() {
+			if plan.IsRead(in.Call.Kind) {
 				n.checkOfflineRead(&in.Call, err)
 			}
 			w.refused(in, n, id, err)
-		case in.Call.Kind.reads():
+		case plan.IsRead(in.Call.Kind):
 			loop.Mended(func(then func(error)) {
 				_, err := w.serveRead(in, n, id, stale)
 				then(err)
@@ -136,10 +138,10 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 			w.refused(in, n, id, err)
 			return
 		}
-		w.ledger.noteCall(id, a.Ops)
+		w.ledger.NoteCall(id, a.Ops)
 		for i := 0; i < len(a.Ops) && w.plan.Retention > 0; i++ {
 			name := stampedName(&a.Ops[i])
-			w.callOf[name], w.said[name] = id, valuesOf(&a.Ops[i])
+			w.callOf[name], w.said[name] = id, ledger.ValuesOf(&a.Ops[i])
 		}
 		if !in.Call.Core && !in.Call.Remote || len(a.Ops) == 0 {
 			w.answered(in, n, id, a, false)
@@ -268,12 +270,12 @@ func (w *world) decide(in *intent, n *node) bool {
 	if !w.clients.Decide(in.Want, seen) {
 		return false
 	}
-	if in.Call.Large && in.Call.Kind.mayBeLarge() {
+	if in.Call.Large && plan.MayBeLarge(in.Call.Kind) {
 		w.enlarge(in)
 	}
 	in.do = in.action(w.plan)
 	if in.Call.Kind == CallErase {
-		w.erases[in.place()] = true
+		w.erases[in.Call.Space+"/"+in.Call.Session] = true
 	}
 	return true
 }
@@ -287,21 +289,21 @@ func (in *intent) action(p *Plan) session.Action {
 	case CallAppend:
 		var do session.Append
 		for _, v := range in.Values {
-			do.Messages = append(do.Messages, session.Draft{Role: "user", Content: p.contentOf(v.Value, c.Bytes)})
+			do.Messages = append(do.Messages, session.Draft{Role: "user", Content: contentOf(p, v.Value, c.Bytes)})
 		}
 		return do
 	case CallEdit:
-		return session.EditMessage{ID: in.Target, Content: quoted(in.Values[0].Value)}
+		return session.EditMessage{ID: in.Target, Content: clients.Quoted(in.Values[0].Value)}
 	case CallRedact:
 		return session.RedactMessage{ID: in.Target}
 	case CallPatch:
-		return session.PatchContext{Patch: PatchOf(in.Target, in.Values[0].Value)}
+		return session.PatchContext{Patch: clients.PatchOf(in.Target, in.Values[0].Value)}
 	case CallAdd:
 		return adjust(session.Adjustment{Kind: session.CounterAdd, Path: in.Target, By: in.By})
 	case CallInsert:
-		return adjust(session.Adjustment{Kind: session.SetInsert, Path: in.Target, Value: quoted(in.Values[0].Value)})
+		return adjust(session.Adjustment{Kind: session.SetInsert, Path: in.Target, Value: clients.Quoted(in.Values[0].Value)})
 	case CallRemove:
-		return adjust(session.Adjustment{Kind: session.SetRemove, Path: in.Target, Value: quoted(in.Values[0].Value)})
+		return adjust(session.Adjustment{Kind: session.SetRemove, Path: in.Target, Value: clients.Quoted(in.Values[0].Value)})
 	case CallMove:
 		return session.Move{To: c.To}
 	case CallErase:
@@ -322,14 +324,6 @@ func orderOf(name string) session.Order {
 		return session.Chat
 	}
 	return session.Turns
-}
-
-func quoted(v string) []byte {
-	b, err := json.Marshal(v)
-	if err != nil {
-		panic(fmt.Sprintf("sim: marshal %q: %v", v, err)) // a string never fails
-	}
-	return b
 }
 
 // queued is called when a client begins to wait for the core to take op d. Its result reports [check.Call].Queued

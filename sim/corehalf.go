@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/sim/internal/oracle"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -40,11 +41,11 @@ func (c *coreHalf) start() error {
 	cfg := n.settings().CoreMachine()
 	cfg.Node, cfg.Cluster, cfg.Incarnation = n.name, clusterName, n.disk.identity
 	cfg.Stores, cfg.StoresRequired, cfg.Partitions = len(n.area.cores), n.area.required(), partitions
-	cfg.HeartbeatEvery, cfg.IdleDrop = plan.Timing.scale(cfg.HeartbeatEvery), plan.Timing.scale(cfg.IdleDrop)
-	cfg.WantMax = plan.Timing.scale(cfg.WantMax)
+	cfg.HeartbeatEvery, cfg.IdleDrop = n.w.scale(cfg.HeartbeatEvery), n.w.scale(cfg.IdleDrop)
+	cfg.WantMax = n.w.scale(cfg.WantMax)
 	cfg.Placement = n.placement()
 	if plan.SmallLimits && n.placed == nil { // after a failover, one node may have to take all edges
-		cfg.Attachments = plan.fewAttachments()
+		cfg.Attachments = fewAttachments(plan)
 	}
 	if plan.Window > 0 {
 		cfg.Window = plan.Window
@@ -192,11 +193,11 @@ func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error
 		for i := range frames {
 			n.noteWaits(tx, frames[i].Space)
 			if err == nil && refused[i] == nil {
-				n.checkTaken(tx, frames[i])
+				oracle.CheckTaken(n.problem, tx, frames[i])
 			}
 		}
 		if err == nil {
-			n.checkPassed(tx, frames)
+			oracle.CheckPassed(n.problem, tx, frames)
 		}
 		if err != nil || extra == nil {
 			return err
@@ -231,7 +232,7 @@ func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error
 // committed writes a commit into the trace.
 func (n *node) committed(what string, grown []protocol.FeedHead) {
 	e := Event{Kind: EvCommit, Node: n.lane, What: what, Space: grown[0].Space}
-	if n.w.log.detailed {
+	if n.w.keep {
 		err := n.inspect(func(r session.Reader) error {
 			v, err := replica.Vector(r, e.Space)
 			e.Vector = v.String()
@@ -246,7 +247,7 @@ func (n *node) committed(what string, grown []protocol.FeedHead) {
 	}
 	n.w.say(e)
 	for _, g := range grown {
-		n.w.log.note(g.Chain[:8])
+		n.w.log.Note(g.Chain[:8])
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/ledger"
 )
 
 var errDown = errors.New("sim: node is down")
@@ -31,8 +32,8 @@ type disk struct {
 	diesInCommit bool // the machine dies in the middle of the next commit
 	failing      bool // the next fsync fails
 	failed       bool
-	holds        custody     // for the ledger
-	tried        []*loggedOp // of the transaction that is running
+	holds        ledger.Disk  // for the ledger
+	tried        []*ledger.Op // of the transaction that is running
 }
 
 // write is one transaction on its way.
@@ -104,7 +105,7 @@ func (d *disk) flush() {
 }
 
 func (d *disk) fsyncTime() time.Duration {
-	base := d.n.w.plan.Timing.fsync()
+	base := d.n.w.fsyncTime()
 	return d.slow + base + time.Duration(d.n.w.chance.disk.Int64N(int64(base)+1))
 }
 

@@ -11,7 +11,7 @@ import (
 // startChoosing runs the [region.Chooser] of an edge.
 func (n *node) startChoosing() {
 	c := &region.Chooser{Issuer: n.who.Region}
-	c.At, _ = n.placed.Usual(c.Issuer, n.plan.named())
+	c.At, _ = n.placed.Usual(c.Issuer, namedSpaces(&n.plan))
 	n.area, n.link.server = n.w.areaOf(c.At), nil
 	n.tellRegion()
 	n.later(region.ChooseEvery, func() { n.choose(c) })
@@ -20,7 +20,7 @@ func (n *node) startChoosing() {
 func (n *node) tellRegion() { n.stepEdge(loop.InRegion(n.placed, n.area.name, n.who.Region)) }
 
 func (n *node) situation() region.Situation {
-	s := region.Situation{Map: n.placed, Now: time.Duration(n.instant()), Spaces: n.plan.named(), Roams: n.who.Everything()}
+	s := region.Situation{Map: n.placed, Now: time.Duration(n.instant()), Spaces: namedSpaces(&n.plan), Roams: n.who.Everything()}
 	n.half.loop.Situation(&s)
 	for _, f := range n.files.disk {
 		if f.waits {

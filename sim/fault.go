@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/ledger"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -51,7 +52,7 @@ func (f *fault) befalls(from, to string) bool {
 // image is a copy of a node's storage, taken before a fault that puts it back.
 type image struct {
 	mem      *memstore.Mem
-	holds    custody
+	holds    ledger.Disk
 	values   []storedFile
 	waits    map[string]time.Duration // see noteWaits
 	identity string
@@ -79,8 +80,8 @@ func (w *world) await(f *Fault) {
 				if w.mixed(n) { // made again once already, its ops would be made again once more: a known gap
 					continue
 				}
-				images[n] = &image{mem: n.disk.mem.Clone(), holds: n.disk.holds.copied(), identity: n.disk.identity,
-					taken: w.now, shown: n.clock.most, waits: maps.Clone(n.waitsSince)}
+				images[n] = &image{mem: n.disk.mem.Clone(), holds: n.disk.holds.Clone(), identity: n.disk.identity,
+					taken: w.now, shown: n.latestTime, waits: maps.Clone(n.waitsSince)}
 				images[n].values = n.copyValues()
 				if f.Memory {
 					images[n].process = n.process(f)
@@ -200,11 +201,11 @@ func (w *world) befall(f *fault, n *node, copied *image) {
 	case FsyncError:
 		n.disk.failing = n.up
 	case ClockStep:
-		before := n.clock.reading(w.now).Wall
-		n.clock.offset += f.Delay
-		n.time.stepped(time.Duration(n.clock.reading(w.now).Wall - before))
+		before := n.clock.Reading(w.now).Wall
+		n.clock.Step(f.Delay)
+		n.time.stepped(time.Duration(n.clock.Reading(w.now).Wall - before))
 	case ClockDrift:
-		n.clock.drift(w.now, f.PPM)
+		n.clock.Drift(w.now, f.PPM)
 	case Leave:
 		w.leave(n)
 	case Retire:
@@ -299,7 +300,7 @@ func (w *world) putBack(f *fault, n *node, copied *image) {
 	}
 	w.spareLastCopies(n)
 	n.disk.holds = copied.holds
-	n.clock.most = max(n.clock.most, copied.shown)
+	n.latestTime = max(n.latestTime, copied.shown)
 	n.thawed = copied.process
 	if f.Kind == LoseSynced {
 		n.disk.mem.LoseSynced(copied.mem)
@@ -321,7 +322,7 @@ func (w *world) clone(f *fault, n *node, copied *image) {
 	c.host, c.who, c.asked = n.host, n.who, n.asked
 	c.copyTrust(n)
 	c.clock, c.boots = n.clock, n.boots
-	c.clock.most = max(c.clock.most, copied.shown)
+	c.latestTime = max(n.latestTime, copied.shown)
 	c.disk.mem, c.disk.identity, c.disk.moved = copied.mem.Clone(), copied.identity, f.noticed()
 	c.thawed, c.disk.holds, c.waitsSince = copied.process, copied.holds, maps.Clone(copied.waits)
 	c.putValuesBack(copied.values)

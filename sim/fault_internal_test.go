@@ -16,10 +16,11 @@ func (w *world) writes(t *testing.T, lane string) string {
 	t.Helper()
 	w.intend(Call{Client: "c", Node: lane, Space: "default", Session: "s", Kind: CallAppend})
 	w.pass(50 * time.Millisecond)
-	if c := w.history.Calls[len(w.history.Calls)-1]; c.Outcome != check.OK || c.Node != lane {
+	c := w.history.Calls[len(w.history.Calls)-1]
+	if c.Outcome != check.OK || c.Node != lane {
 		t.Fatalf("a write at %s ended %v %s at %s", lane, c.Outcome, c.Code, c.Node)
 	}
-	return fmt.Sprintf("v%d", w.clients.value)
+	return c.Values[0].Value
 }
 
 // busy is a cluster in which edge-1 has opened a session, and everybody holds it.

@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
 // storedFile is a file on the disk of a node, or the beginning of one.
@@ -56,7 +57,7 @@ const (
 
 // storeFiles has people at drawn edges store files.
 func (w *world) storeFiles() {
-	rng := split(w.seed, "files")
+	rng := plan.Rand(w.seed, "files")
 	for i := range w.plan.Files {
 		at, size := time.Duration(rng.Int64N(int64(max(w.plan.Length, 1)))), rng.IntN(mostFile)
 		lane := w.nodes[rng.IntN(len(w.nodes))].lane
@@ -408,12 +409,5 @@ func (w *world) judgeFiles() {
 		if !k.lost && !slices.ContainsFunc(w.nodes, func(n *node) bool { return n.holdsFile(k.File) }) { // else it left with who had it
 			w.problem("a stored file stays", "", "%s of %d bytes is nowhere", k.ID[:16], len(k.data))
 		}
-	}
-}
-
-// files draws how many files people store. Plans of the first seeds stay as they were: tests name them.
-func (d *drawing) files(seed uint64) {
-	if seed > 1<<20 && d.one(3) {
-		d.plan.Files = 1 + d.rng.IntN(20)
 	}
 }

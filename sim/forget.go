@@ -7,6 +7,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/ledger"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -29,7 +30,7 @@ func (w *world) checkLate() {
 	for _, n := range w.cores {
 		n.eachRecord("l/", func(_, value []byte) {
 			if op, err := session.DecodeOp(value); err == nil {
-				for _, v := range valuesOf(&op) {
+				for _, v := range ledger.ValuesOf(&op) {
 					kept[v] = true
 				}
 			}

@@ -11,6 +11,8 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/sim/internal/oracle"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -82,7 +84,7 @@ func (w *world) ownHeads(n *node) (list []protocol.FeedHead) {
 // headSeq is how many ops of a feed a node's disk holds.
 func (w *world) headSeq(n *node, f protocol.Feed) (seq vclock.Seq) {
 	n.look(func(r session.Reader) error {
-		seq = lengthOf(r, f)
+		seq = oracle.LengthOf(r, f)
 		return nil
 	})
 	return seq
@@ -109,7 +111,7 @@ func (w *world) checkAgain(n *node, tx session.Reader, before []session.Op, done
 	for _, op := range readable(tx, done.Grown.Feed) {
 		i := slices.IndexFunc(left, func(old session.Op) bool {
 			return op.Session == old.Session && op.ClientKey() == old.ClientKey() && op.Stamp == old.Stamp &&
-				slices.Equal(valuesOf(&op), valuesOf(&old))
+				slices.Equal(ledger.ValuesOf(&op), ledger.ValuesOf(&old))
 		})
 		if i < 0 {
 			w.problem(promise, n.lane, "%v is none of what was taken out", op.Dot)
@@ -119,13 +121,13 @@ func (w *world) checkAgain(n *node, tx session.Reader, before []session.Op, done
 		left = slices.Delete(left, i, i+1)
 		moved[old.Dot] = op.Dot.Seq
 		id := session.MessageID(&old)
-		if got, want := aboutMessage(&op), aboutMessage(&old); session.MessageID(&op) != id || got != want || old.Dot.Seq < last[old.Dot.Origin] {
+		if got, want := ledger.TargetMessage(&op), ledger.TargetMessage(&old); session.MessageID(&op) != id || got != want || old.Dot.Seq < last[old.Dot.Origin] {
 			w.problem(promise, n.lane, "%v, which was %v, is message %q about %q, want %q about %q, or behind op %d",
 				op.Dot, old.Dot, session.MessageID(&op), got, id, want, last[old.Dot.Origin])
 		}
 		last[old.Dot.Origin] = old.Dot.Seq
 		if id != "" && op.Key == "" { // whoever wrote it may never have been told its id
-			w.history.Names = append(w.history.Names, check.Name{Value: valuesOf(&op)[0], ID: id})
+			w.history.Names = append(w.history.Names, check.Name{Value: ledger.ValuesOf(&op)[0], ID: id})
 		}
 		w.checkCauses(n, done, moved, &old, &op)
 	}

@@ -69,9 +69,9 @@ func (n *node) keepSeeking() {
 	var tick func()
 	tick = func() {
 		seeker.Tick()
-		n.later(n.w.plan.Timing.scale(loop.SeekEvery), tick)
+		n.later(n.w.scale(loop.SeekEvery), tick)
 	}
-	n.later(n.w.plan.Timing.scale(loop.SeekEvery), tick)
+	n.later(n.w.scale(loop.SeekEvery), tick)
 }
 
 // Recovered implements [loop.SeekHost].
@@ -156,45 +156,4 @@ func (w *world) eachOp(r session.Reader, space string, visit func(*session.Op)) 
 		}
 	}
 	return nil
-}
-
-// aboutMessage is the message that an op answers, edits or redacts.
-func aboutMessage(op *session.Op) string {
-	switch b := op.Body.(type) {
-	case session.Put:
-		return b.Parent
-	case session.Edit:
-		return b.Message
-	case session.Redact:
-		return b.Message
-	case session.Open, session.Transition, session.Set, session.Adjust, session.TextEdit, session.Claim,
-		session.Complete, session.Expire, session.Deadline, session.Erase, session.Erased, session.Checkpoint, session.Unknown,
-		session.Relabel, session.LabelErasure:
-	}
-	return ""
-}
-
-// giveUps has an edge give up writes in one plan of thirty. Plans of the first seeds stay as they were: tests name them.
-// Calm plans are left alone, and so are those with typists; see displaces.
-func (d *drawing) giveUps(seed uint64) {
-	typists := slices.ContainsFunc(d.plan.Calls, func(c Call) bool { return c.Kind == CallText })
-	if seed > 3000 && len(d.plan.Expect.Without) == 0 && !typists && d.one(30) {
-		d.damageUnsent()
-	}
-}
-
-// damageUnsent cuts an edge off from the core, has a client write there, and damages one or two of the edge's writes.
-func (d *drawing) damageUnsent() {
-	p, edge := &d.plan, d.edge()
-	at, step := d.upTo(p.Length/2), p.Length/32
-	p.Faults = append(p.Faults, Fault{Kind: Partition, At: at, For: 8 * step, Nodes: []string{edge}, Peers: slices.Clone(d.cores)})
-	for range 3 {
-		at += step
-		p.Calls = append(p.Calls, Call{At: at, Client: "unlucky", Node: edge, Space: "default", Session: "s0", Kind: CallAppend, Keyed: d.one(2)})
-	}
-	for range 1 + d.rng.IntN(2) {
-		at += step
-		p.Faults = append(p.Faults, Fault{Kind: BitFlip, At: at, Class: "unsent", Nodes: []string{edge}})
-	}
-	slices.SortStableFunc(p.Calls, func(a, b Call) int { return int(a.At - b.At) })
 }

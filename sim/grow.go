@@ -2,9 +2,9 @@ package sim
 
 import (
 	"slices"
-	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -66,28 +66,4 @@ func (w *world) loseStreams() {
 }
 
 // growing reports whether what was released to a smaller core may be there alone still.
-func (w *world) growing() bool { return w.grew > 0 && w.now < w.grew+settledIn }
-
-// settledIn is how long after a core grew its new nodes surely have what the first one has.
-const settledIn = time.Minute
-
-// grow has the core begin as one node, now and then. Until the others are there and have
-// what it has, nothing befalls the storage of core nodes or the streams: there is one
-// copy of what is acknowledged then.
-func (d *drawing) grow() {
-	p := &d.plan
-	if len(d.cores) < 3 || p.Expect.Without != nil || !d.one(60) {
-		return
-	}
-	at := 5*time.Second + d.upTo(p.Length/4)
-	p.Length += settledIn
-	for i := range p.Nodes {
-		if n := &p.Nodes[i]; n.Core && n.Name != d.cores[0] {
-			n.Join = at
-		}
-	}
-	harms := [...]FaultKind{Wipe, WipeStreams, Restore, LoseSynced, Clone, BitFlip, StreamLoss, StreamAway, Leave, FsyncError}
-	p.Faults = slices.DeleteFunc(p.Faults, func(f Fault) bool {
-		return f.At < at+settledIn && slices.Contains(harms[:], f.Kind)
-	})
-}
+func (w *world) growing() bool { return w.grew > 0 && w.now < w.grew+plan.GrowthTime }

@@ -89,19 +89,3 @@ func (w *world) shownByAll(space, id string) bool {
 func (w *world) anyFell() bool {
 	return slices.ContainsFunc(w.cores, func(c *node) bool { return c.fell > 0 || c.lost > 0 || c.rotten })
 }
-
-// guests draws clients who come to edges that do not carry their space.
-func (d *drawing) guests() {
-	l := d.plan.Workload
-	if l == nil || !d.one(8) {
-		return
-	}
-	l.Spaces = []string{"default", "store-42"}
-	l.Clients = max(l.Clients, 3)
-	l.Roam = max(l.Roam, d.rng.Float64()*0.6)
-	for i := range d.plan.Nodes {
-		if n := &d.plan.Nodes[i]; !n.Core && !d.one(4) {
-			n.Spaces, n.Guests = nil, d.about(2*time.Second, time.Minute)
-		}
-	}
-}

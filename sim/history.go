@@ -5,7 +5,6 @@ import (
 	"errors"
 	"iter"
 	"slices"
-	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/kv"
@@ -13,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/sim/internal/clients"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -43,11 +43,11 @@ func (h sweepHost) Stored(space string, d vclock.Dot) bool {
 
 // contentOf is the content of a message with a value and some padding. Where edges leave history out, it is long enough
 // for that.
-func (p *Plan) contentOf(value string, padding int) []byte {
+func contentOf(p *Plan, value string, padding int) []byte {
 	if p.History > 0 {
 		padding = max(padding, session.MinOutlined)
 	}
-	return append(quoted(value), bytes.Repeat([]byte{' '}, padding)...)
+	return append(clients.Quoted(value), bytes.Repeat([]byte{' '}, padding)...)
 }
 
 // notePublished remembers the ops of a frame, for [node.inspect].
@@ -216,13 +216,4 @@ func encodeRecord(rec session.Record) (value []byte) {
 		panic(err) // a new store in memory does not fail
 	}
 	return value
-}
-
-// history has the edges of some plans leave out history, unless the core loses its data: they have no copy then.
-func (d *drawing) history() {
-	p := &d.plan
-	losesAll := slices.ContainsFunc(p.Faults, func(f Fault) bool { return f.Kind == Wipe && slices.Equal(f.Nodes, d.cores) })
-	if d.one(5) && !losesAll {
-		p.History = d.about(time.Second, 15*time.Second)
-	}
 }

@@ -13,6 +13,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/sync/regionlink"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/sim/internal/clients"
+	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
 // This file has the work of [Plan.Labels]: people open sessions with the label of a user, write to them, give them to
@@ -44,7 +47,7 @@ func (w *world) labelled(id string) bool {
 
 // labels plans the writes, each at a drawn node.
 func (w *world) labels() {
-	rng := split(w.seed, "labels")
+	rng := plan.Rand(w.seed, "labels")
 	w.labelling = labelling{rng: rng, knew: map[string]int{}}
 	for range w.plan.Labels {
 		n := w.nodes[rng.IntN(len(w.nodes))]
@@ -67,7 +70,7 @@ func (n *node) writeLabelled() {
 		l.sessions, l.knew[cmd.Session] = append(l.sessions, cmd.Session), n.requestsApplied(user)
 	case kind < 6:
 		cmd.Session = l.sessions[l.rng.IntN(len(l.sessions))]
-		cmd.Do = session.Append{Messages: []session.Draft{{Role: "user", Content: w.plan.contentOf("said in "+cmd.Session, 0)}}}
+		cmd.Do = session.Append{Messages: []session.Draft{{Role: "user", Content: contentOf(w.plan, "said in "+cmd.Session, 0)}}}
 	case kind < 7:
 		cmd.Session, cmd.Do = l.sessions[l.rng.IntN(len(l.sessions))], session.PatchLabels{Set: labels}
 	default:
@@ -115,14 +118,14 @@ func (n *node) requestsApplied(user string) int {
 
 // labelGiven is a write that gave a session to a user, with all requests to erase the sessions of that user.
 type labelGiven struct {
-	*loggedWrite
-	requests []*loggedWrite
+	*ledger.Write
+	requests []*ledger.Write
 }
 
 // labelsGiven reads from the ledger which labels a session was ever given.
-func (l *ledger) labelsGiven(id string) (given []labelGiven) {
-	for _, write := range l.writes {
-		op, user := write.ops[0], ""
+func (w *world) labelsGiven(id string) (given []labelGiven) {
+	for _, write := range w.ledger.Writes() {
+		op, user := write.Ops[0], ""
 		if open, ok := op.Body.(session.Open); ok {
 			user = open.Labels[labelKey]
 		} else if change, ok := op.Body.(session.Relabel); ok {
@@ -131,20 +134,20 @@ func (l *ledger) labelsGiven(id string) (given []labelGiven) {
 		if op.Session != id || user == "" {
 			continue
 		}
-		others := func(o *loggedWrite) bool { return !erasesUser(&o.ops[0].Op, user) }
-		given = append(given, labelGiven{write, slices.DeleteFunc(slices.Clone(l.writes), others)})
+		others := func(o *ledger.Write) bool { return !erasesUser(&o.Ops[0].Op, user) }
+		given = append(given, labelGiven{write, slices.DeleteFunc(slices.Clone(w.ledger.Writes()), others)})
 	}
 	return given
 }
 
 // covered reports whether one of the binding requests was made after the label was given. It is false if the clocks
 // said that the label came a minute later than that request or one behind it: the product may spare the session then.
-func (g labelGiven) covered(binding map[*loggedWrite]bool) (covered bool) {
+func (g labelGiven) covered(binding map[*ledger.Write]bool) (covered bool) {
 	for _, request := range g.requests {
-		if request.at <= g.at {
+		if request.At <= g.At {
 			continue
 		}
-		if g.ops[0].Made().Time().Sub(request.ops[0].Body.(session.LabelErasure).At.Time()) > time.Minute {
+		if g.Ops[0].Made().Time().Sub(request.Ops[0].Body.(session.LabelErasure).At.Time()) > time.Minute {
 			return false
 		}
 		covered = covered || binding[request]
@@ -158,13 +161,13 @@ func (w *world) erasing() string {
 	if len(w.labelling.answered) == 0 {
 		return ""
 	}
-	left, binding := w.remaining(w.ledger.disputed()), map[*loggedWrite]bool{}
+	left, binding := w.remaining(w.ledger.Disputed()), map[*ledger.Write]bool{}
 	for i := range w.labelling.answered {
-		write := w.ledger.writeOf(&w.labelling.answered[i])
-		binding[write] = write.given == nil && write.latest(left) != nil
+		write := w.ledger.WriteOf(&w.labelling.answered[i])
+		binding[write] = write.Excuse == nil && write.Latest(left) != nil
 	}
 	for _, id := range w.labelling.sessions {
-		if slices.ContainsFunc(w.ledger.labelsGiven(id), func(g labelGiven) bool { return !g.covered(binding) }) {
+		if slices.ContainsFunc(w.labelsGiven(id), func(g labelGiven) bool { return !g.covered(binding) }) {
 			continue
 		}
 		for _, n := range w.healthy() {
@@ -189,7 +192,7 @@ func (n *node) labelledSession(id string) (doc session.Document, err error) {
 func (w *world) judgeLabels() {
 	for _, id := range w.labelling.sessions {
 		requests := 0
-		for _, g := range w.ledger.labelsGiven(id) {
+		for _, g := range w.labelsGiven(id) {
 			requests += len(g.requests)
 		}
 		for _, n := range w.healthy() {
@@ -199,7 +202,7 @@ func (w *world) judgeLabels() {
 			if requests == w.labelling.knew[id] {
 				w.problem(erasedByLabel, n.lane, "%s is erased, and no request covers it", id)
 			}
-			said := quoted("said in " + id)
+			said := clients.Quoted("said in " + id)
 			n.eachRecord("", func(key, value []byte) {
 				if bytes.Contains(value, said) && !bytes.HasPrefix(key, []byte("e/")) { // the evidence of a fork stays
 					w.problem("nothing is left of erased sessions", n.lane, "a message of %s is in the record at %q", id, key)

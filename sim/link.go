@@ -78,7 +78,7 @@ func (l *link) failed() {
 	if l.tries < 10 {
 		ceiling = min(retryMax, retryMin<<l.tries)
 	}
-	l.dial(l.n.w.plan.Timing.scale(time.Duration(l.n.rng.Int64N(int64(ceiling)))))
+	l.dial(l.n.w.scale(time.Duration(l.n.rng.Int64N(int64(ceiling)))))
 }
 
 func (l *link) connected() {

@@ -7,6 +7,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/sim/internal/clock"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -48,8 +49,8 @@ func TestSayingsAreJudged(t *testing.T) {
 			n.checkClock(n.origin)
 		},
 		"true time is within the bound (I10)": func(_ *testing.T, w *world, n *node) {
-			s := clocksync.Sample{Time: trueTime(w.now + 5*time.Millisecond), Delay: time.Millisecond}
-			n.time.judge.told(&protocol.ClockTold{Trust: clocksync.Synced, Bound: 10 * time.Millisecond}, s)
+			s := clocksync.Sample{Time: clock.TrueTime(w.now + 5*time.Millisecond), Delay: time.Millisecond}
+			n.time.judge.CheckAnswer(&protocol.ClockTold{Trust: clocksync.Synced, Bound: 10 * time.Millisecond}, s)
 		},
 	} {
 		w := running(t, 1, 1, nil)

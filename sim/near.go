@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
 // nearHalf is how an edge reaches the others of its site; it implements [loop.NearHost].
@@ -26,8 +27,8 @@ func (n *node) startNear(cfg *loop.Config) {
 	if !n.near {
 		return
 	}
-	who := peers.NewNeighbours(n.name, split(n.w.seed, "near", n.lane, fmt.Sprint(n.boots)))
-	who.Wait = n.w.plan.Timing.scale(who.Wait)
+	who := peers.NewNeighbours(n.name, plan.Rand(n.w.seed, "near", n.lane, fmt.Sprint(n.boots)))
+	who.Wait = n.w.scale(who.Wait)
 	cfg.Near, cfg.Neighbours = nearHalf{n}, who
 }
 
@@ -61,7 +62,7 @@ func (h nearHalf) Pull(name string, question []byte, alone bool, then func(answe
 		n.later(time.Millisecond, func() { done(nil, errNoAnswer) })
 		return
 	}
-	n.later(n.w.plan.Timing.scale(peers.PullWait)+pullSlack, func() { done(nil, errNoAnswer) })
+	n.later(n.w.scale(peers.PullWait)+pullSlack, func() { done(nil, errNoAnswer) })
 	h.carry(other, question, "pull", fail, func(data []byte) {
 		if other.half.loop == nil {
 			return

@@ -17,6 +17,10 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/clock"
+	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/sim/internal/oracle"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -42,13 +46,14 @@ type node struct {
 	machine machineClocks
 	resumes loop.ResumeWatch
 
-	clock clock
-	time  timekeeper
-	files fileNode
-	disk  disk
-	link  link
-	gone  bool  // for good
-	clone *node // a clone of it
+	clock      clock.Clock
+	latestTime uint64 // the latest time that a process stamped ops with, since its hybrid clock was last reset
+	time       timekeeper
+	files      fileNode
+	disk       disk
+	link       link
+	gone       bool  // for good
+	clone      *node // a clone of it
 
 	boots  int
 	starts int
@@ -98,7 +103,7 @@ func newNode(w *world, p NodePlan, lane string) *node {
 		n.maps.add(w, 0)
 	}
 	n.who.Region, n.heldIn = n.area.name, n.area
-	n.clock = clock{from: w.now, base: w.now, ppb: int64(p.Drift * 1000), offset: p.Offset}
+	n.clock = clock.New(w.now, p.Drift, p.Offset)
 	n.disk = disk{n: n, mem: memstore.New()}
 	n.link = link{n: n, calls: map[uint64]*pending{}}
 	n.consumed, n.wroteAhead = map[loop.StreamID]uint64{}, map[topic]vclock.Vector{}
@@ -145,8 +150,8 @@ func (n *node) start() {
 	n.boots++
 	n.starts++
 	n.up, n.paused, n.late = true, false, nil
-	n.booted = n.clock.mono(n.w.now)
-	n.rng = split(n.w.seed, "node", n.lane, fmt.Sprint(n.boots))
+	n.booted = n.clock.Mono(n.w.now)
+	n.rng = plan.Rand(n.w.seed, "node", n.lane, fmt.Sprint(n.boots))
 	n.acks, n.mover = loop.Acks{}, loop.Mover{}
 	n.repairs = loop.Repairs{Host: repairHost{n}, Node: n.name, OnlyCore: n.core != nil && len(n.area.cores) == 1, Limits: n.w.limits}
 	n.sweep = loop.Sweep{Host: sweepHost{n}, Node: n.name, Settings: n.settings()}
@@ -205,7 +210,7 @@ func (n *node) start() {
 func (n *node) broken(doing string, err error) {
 	if errors.Is(err, session.ErrCorrupt) {
 		n.mustBeRotten(err)
-		n.mustBeBeyondMending(err)
+		oracle.CheckFatalDamage(n.problem, err)
 		n.w.facts["storage_unusable"]++
 		n.w.say(Event{Kind: EvFact, Node: n.lane, What: "storage_unusable"})
 		n.crash()
@@ -291,7 +296,7 @@ func (n *node) identity() loop.Identity {
 // now is what the process believes the time to be.
 func (n *node) now() replica.Now {
 	m := n.time.moment()
-	n.clock.most = max(n.clock.most, m.Millis())
+	n.latestTime = max(n.latestTime, m.Millis())
 	return replica.Now{Wall: m.Millis(), Trust: m.Trust}
 }
 
@@ -344,7 +349,7 @@ func (n *node) stop() {
 // another matter: see WipeStreams.
 func (n *node) wipe() {
 	n.disk.mem, n.disk.identity, n.disk.moved = memstore.New(), "", false
-	n.thawed, n.disk.holds = nil, custody{}
+	n.thawed, n.disk.holds = nil, ledger.Disk{}
 	n.w.loseFiles(n)
 	n.w.fellBack(n)
 }
@@ -352,7 +357,7 @@ func (n *node) wipe() {
 // pause freezes the process.
 func (n *node) pause() {
 	if !n.paused {
-		n.froze = n.clock.elapsed(n.w.now)
+		n.froze = n.clock.Elapsed(n.w.now)
 	}
 	n.paused = true
 	if n.core != nil {
@@ -368,7 +373,7 @@ func (n *node) resume(asleep bool) {
 	}
 	n.paused = false
 	if asleep {
-		n.clock.asleep += n.clock.elapsed(n.w.now) - n.froze
+		n.clock.Slept(n.clock.Elapsed(n.w.now) - n.froze)
 	}
 	late := n.late
 	n.late = nil
@@ -439,3 +444,12 @@ func (n *node) carries(space string) bool {
 func (n *node) configured(space string) bool {
 	return n.core != nil || space == "default" || slices.Contains(n.plan.Spaces, "*") || slices.Contains(n.plan.Spaces, space)
 }
+
+// instant is the monotonic time since boot, as the machines take it. It is
+// never zero: zero means no timer.
+func (n *node) instant() protocol.Instant {
+	return protocol.Instant(n.clock.Mono(n.w.now) - n.booted + 1)
+}
+
+// own reports whether an origin is one of the node's.
+func own(node string, o vclock.Origin) bool { return o.Node() == node }

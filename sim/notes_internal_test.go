@@ -38,7 +38,7 @@ func TestScale(t *testing.T) {
 		0: 8 * time.Second, time.Second: 8 * time.Second, 1900 * time.Millisecond: 15200 * time.Millisecond,
 		30 * time.Second: 4 * time.Minute, 24 * time.Hour: 8 * 24 * time.Hour,
 	} {
-		if got := (Timing{Heartbeat: every}).scale(8 * time.Second); got != want {
+		if got := (&world{plan: &Plan{Timing: Timing{Heartbeat: every}}}).scale(8 * time.Second); got != want {
 			t.Errorf("with a heartbeat of %v, 8s are %v, want %v", every, got, want)
 		}
 	}

@@ -28,7 +28,7 @@ const statusEvery = time.Second
 type syncPoint struct{ starts, received, resets, maps int }
 
 func (n *node) syncPoint() syncPoint {
-	return syncPoint{n.starts, len(n.disk.holds.received), len(n.w.history.Resets), len(n.maps.has)}
+	return syncPoint{n.starts, len(n.disk.holds.Received), len(n.w.history.Resets), len(n.maps.has)}
 }
 
 // wasInSync reports whether the edge is bound by a report that it is in sync.
@@ -54,7 +54,7 @@ func (n *node) reportsInSync() bool {
 // watchStatus is an oracle. The link may be cut right after any report, so an edge that says that it is in sync must
 // be able to read its sessions from its own disk. Only sessions of which the edge lacks some file can fail that.
 func (n *node) watchStatus() {
-	n.later(n.w.plan.Timing.scale(statusEvery), n.watchStatus)
+	n.later(n.w.scale(statusEvery), n.watchStatus)
 	if n.wasInSync() || !n.reportsInSync() {
 		return
 	}

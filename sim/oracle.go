@@ -1,11 +1,8 @@
 package sim
 
 import (
-	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"time"
 
@@ -16,7 +13,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/clients"
+	"github.com/causeway-sync/causeway/sim/internal/clock"
+	"github.com/causeway-sync/causeway/sim/internal/oracle"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -59,15 +58,6 @@ func (w *world) damaged(c *node, f protocol.Feed, seq vclock.Seq) bool {
 		_, _, err := replica.ChainAt(r, f, seq)
 		return err
 	}) != nil
-}
-
-// mustBeBeyondMending is an oracle: only a feed's head beside its last op keeps
-// a node from starting; all else is repaired (I20).
-func (n *node) mustBeBeyondMending(damage error) {
-	corrupt, ok := errors.AsType[*session.CorruptError](damage)
-	if !ok || !slices.Contains([]string{"f/", "o/", "h/", "e/"}, string(corrupt.Key[:2])) {
-		n.w.problem("damage is mended before a start (I20)", n.lane, "%v", damage)
-	}
 }
 
 // hearStores notes of which core stores that fell back a node hears that they
@@ -134,19 +124,6 @@ func (n *node) fenced(o vclock.Origin, unknown bool) (fenced bool) {
 	return fenced || err != nil && unknown
 }
 
-// checkTaken is an oracle: a frame that was taken is held, with the history that
-// it came with (I5).
-func (n *node) checkTaken(r session.Reader, f *protocol.Frame) {
-	const promise = "frames are taken with their history (I5)"
-	if head, err := replica.HeadOf(r, f.Feed); err == nil && head.Seq < f.To() {
-		n.w.problem(promise, n.lane, "%s of %s up to %d is taken, and held up to %d", f.Origin, f.Space, f.To(), head.Seq)
-		return
-	}
-	if got, ok, err := replica.ChainAt(r, f.Feed, f.To()); err == nil && ok && got.Differs(f.Last) {
-		n.w.problem(promise, n.lane, "%s of %s up to %d is taken, and held with another chain", f.Origin, f.Space, f.To())
-	}
-}
-
 // hearCredit notes how far a node has taken deliveries.
 func (c *coreHalf) hearCredit(m protocol.Message) {
 	switch m := m.(type) {
@@ -176,26 +153,6 @@ func (n *node) checkPosition(p loop.Position) {
 	}
 }
 
-// checkPassed is an oracle: a commit has what the store could take of the frames that are read with
-// it. A frame that follows right behind the head of its
-// feed could be taken, if no frame before it in the same commit can have brought
-// that head.
-func (n *node) checkPassed(tx session.Reader, frames []*protocol.Frame) {
-	for _, f := range frames {
-		head, err := replica.HeadOf(tx, f.Feed)
-		if err != nil || f.From != head.Seq+1 || f.Prev.Differs(head.Chain) {
-			continue
-		}
-		brought := slices.ContainsFunc(frames, func(g *protocol.Frame) bool {
-			return g.Feed == f.Feed && g.From <= head.Seq && head.Seq <= g.To()
-		})
-		if !brought {
-			n.w.problem("positions do not run ahead", n.lane, "%s of %s from %d on is passed over, and the store ends at %d",
-				f.Origin, f.Space, f.From, head.Seq)
-		}
-	}
-}
-
 // checkKept is an oracle: the position that a store keeps is that of the frames that were
 // committed with it.
 func (r *reader) checkKept(v session.Reader, through loop.Position) {
@@ -212,14 +169,14 @@ func (n *node) lookAtStamp(a loop.Answer) {
 		return
 	}
 	const much = 1000
-	stamp, truth := a.Ops[0].Made().Wall, epoch+uint64(n.w.now.Milliseconds())
+	stamp, truth := a.Ops[0].Made().Wall, clock.Epoch+uint64(n.w.now.Milliseconds())
 	switch {
 	case stamp > truth+much:
 		n.w.facts["stamp_ahead"]++
 	case stamp+much < truth:
 		n.w.facts["stamp_behind"]++
 	}
-	if stamp > n.clock.wall(n.w.now)+much {
+	if stamp > n.clock.Wall(n.w.now)+much {
 		n.w.facts["clock_behind"]++
 	}
 }
@@ -231,14 +188,14 @@ func (n *node) checkFirstStamp(a loop.Answer) {
 	if len(a.Ops) == 0 || a.Replayed || !a.Ops[0].Deps.IsEmpty() {
 		return
 	}
-	most := n.clock.most + uint64(clocksync.MaxAhead.Milliseconds()) + uint64(n.boots+1)*uint64(clocksync.BoundStep.Milliseconds())
+	most := n.latestTime + uint64(clocksync.MaxAhead.Milliseconds()) + uint64(n.boots+1)*uint64(clocksync.BoundStep.Milliseconds())
 	at := a.Ops[0].Stamp.Wall
 	if request, ok := a.Ops[0].Body.(session.LabelErasure); ok {
 		at = request.At.Wall // the op's stamp follows those of all requests, also of those that it does not depend on
 	}
 	if at > most {
 		n.w.problem("clocks are not led astray (I10)", n.lane,
-			"%v has a stamp %d ms ahead of any time that the node's clock ever showed", a.Ops[0].Dot, at-n.clock.most)
+			"%v has a stamp %d ms ahead of any time that the node's clock ever showed", a.Ops[0].Dot, at-n.latestTime)
 	}
 }
 
@@ -298,7 +255,7 @@ func (n *node) checkExpiry(space, id string, dot vclock.Dot) {
 		}
 	})
 	n.checkTrueIdle(space, id, ttl, func(rec *session.Record) bool { return rec.Slot > 0 && rec.Slot < before })
-	if now := n.clock.most; !n.rotten && before > 0 && (ttl == 0 || now < last.Wall+ttl) {
+	if now := n.latestTime; !n.rotten && before > 0 && (ttl == 0 || now < last.Wall+ttl) {
 		n.w.problem("sessions expire when they are idle", n.lane,
 			"%s of %s expired at %d, last used at %d, with an idle time of %d ms", id, space, now, last.Wall, ttl)
 	}
@@ -368,66 +325,6 @@ func (n *node) eachRecord(prefix string, visit func(key, value []byte)) {
 	})
 }
 
-// written finds the values of clients in the bytes of records: each is a JSON
-// string of its own.
-var written = regexp.MustCompile(`"v[0-9]+"`)
-
-// checkErased looks through all records of a node for what erased sessions said:
-// in the end nothing of it is on the disk. Frames kept as evidence are not looked
-// at.
-func (n *node) checkErased(f *check.Final) {
-	gone := map[string]string{} // sessions by value
-	for _, c := range n.w.history.Calls {
-		name := c.Space + "/" + c.Session
-		if f.Sessions[name].Gone != "erased" {
-			continue
-		}
-		for _, v := range c.Values {
-			gone[`"`+v.Value+`"`] = name
-		}
-	}
-	if len(gone) == 0 {
-		return
-	}
-	for _, prefix := range []string{"a/", "b/", "f/", "g/", "i/", "n/", "o/", "p/", "s/", "u/", "w/", "x/", "y/"} {
-		n.eachRecord(prefix, func(key, value []byte) {
-			for _, v := range written.FindAll(worded(key, value), -1) {
-				if name, ok := gone[string(v)]; ok {
-					n.w.problem("nothing is left of erased sessions", n.lane, "%s of %s is in the record at %q", v, name, key)
-				}
-			}
-		})
-	}
-}
-
-// worded gives the part of a record that may say something. Chains and hashes
-// stand for nothing, and now and then look like a value.
-func worded(key, value []byte) []byte {
-	switch {
-	case bytes.HasPrefix(key, []byte("o/")):
-		if rec, err := session.ParseRecord(key, value); err == nil {
-			return rec.Bytes
-		}
-	case bytes.HasPrefix(key, []byte("f/")):
-		return nil
-	case bytes.HasPrefix(key, []byte("s/")):
-		if parts := bytes.SplitN(key, []byte{0}, 3); len(parts) == 3 && bytes.HasPrefix(parts[2], []byte("o")) {
-			return nil // an entry in the list of a text's ops
-		}
-	}
-	return value
-}
-
-// checkRedacted looks for what redacted messages said.
-func (n *node) checkRedacted(space, id string, seen *check.Seen) {
-	for i := range seen.Messages {
-		if m := &seen.Messages[i]; m.Redacted && (m.Value != "" || len(m.Others) > 0) {
-			n.w.problem("redacted messages show nothing", n.lane, "message %s of %s/%s is redacted and shows %q %q",
-				m.ID, space, id, m.Value, m.Others)
-		}
-	}
-}
-
 // forged is an answer to a question for an op, sometimes with other content:
 // as a node gives it whose memory is bad or whose history is another one. It
 // is sound in itself; only the chain of the feed tells. After the faults there are
@@ -455,7 +352,7 @@ func (w *world) forged(answer []byte) []byte {
 			return answer
 		}
 	}
-	put.Content = quoted("forged")
+	put.Content = clients.Quoted("forged")
 	op.Body = put
 	b, err := op.Append(nil)
 	if err != nil {
@@ -547,4 +444,42 @@ func (w *world) holdsOp(n, c *node, f protocol.Feed, seq vclock.Seq) bool {
 // stampedName names an op by space, dot and stamp: an erasure leaves those, and a clone has other stamps.
 func stampedName(op *session.Op) string {
 	return fmt.Sprint("hollow ", op.Space, " ", op.Dot, " ", op.Stamp)
+}
+
+const recordsFit = "the records of a store fit together (I20)"
+
+// checkRecords is an oracle: in the end the records of a store fit together. What cannot be read is not judged.
+func (n *node) checkRecords(space string) {
+	decode := func(raw []byte) (*session.Op, error) {
+		l, err := n.w.listed(raw)
+		return l.op, err
+	}
+	var found []string
+	err := n.inspect(func(r session.Reader) (err error) {
+		found, err = oracle.AuditRecords(r, space, decode)
+		return err
+	})
+	if err != nil {
+		n.w.facts["books_unreadable"]++
+		return
+	}
+	for _, wrong := range found {
+		n.w.problem(recordsFit, n.lane, "%s: %s", space, wrong)
+	}
+}
+
+// checkWoken is an oracle: an op is applied in the commit that makes it ready. The sweep would hide a mistake
+// there. It has something to do only after forks and damage.
+func (n *node) checkWoken() {
+	if w := n.w; len(w.history.Resets)-w.facts["session_dropped"]+len(w.damagedOps)+w.facts["forked"]+w.facts["record_damaged"] > 0 {
+		return
+	}
+	var due []loop.Repair
+	err := n.inspect(func(r session.Reader) (err error) {
+		due, _, err = loop.Stranded(r, nil)
+		return err
+	})
+	if err == nil && len(due) > 0 { // the sweep meets the same error, and has the record repaired
+		n.w.problem(recordsFit, n.lane, "%s: an op of session %s is ready and still waits", due[0].Space, due[0].Session)
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
 )
 
 // publish puts a frame on the op stream, as node.Sync does, and tells the
@@ -49,8 +50,8 @@ func (n *node) publish(p protocol.Publish) {
 	n.w.notePublished(frame)
 	n.w.measurePublished(p, frame)
 	e := Event{Kind: EvPublish, Node: n.lane, What: "frame", Space: p.Space}
-	if n.w.log.detailed {
-		e.Detail = frameWords(frame)
+	if n.w.keep {
+		e.Detail = trace.DescribeFrame(frame)
 	}
 	n.w.say(e)
 	if p.Packer != "" {

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -59,7 +60,7 @@ func TestSlowDisksHoldTheQuorumUp(t *testing.T) {
 	took := func() time.Duration {
 		from := w.now
 		expect := s.lastProposed(s.copies[s.leader], "a")
-		for p := s.proposed(s.leader, "a", w.clients.fresh(), expect); p.answers == 0 && w.now-from < time.Minute; {
+		for p := s.proposed(s.leader, "a", fmt.Sprint("sent at ", from), expect); p.answers == 0 && w.now-from < time.Minute; {
 			w.pass(time.Millisecond)
 		}
 		return w.now - from

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/sync/regionlink"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
 // regionHost implements [regionlink.Host] for one run of a core node.
@@ -39,7 +40,7 @@ func (n *node) startRegions() (err error) {
 	if n.w.plan.SmallLimits {
 		cfg.Page = smallPage
 	}
-	h.node, err = regionlink.New(h, cfg, split(n.w.seed, "regions", n.lane, fmt.Sprint(n.boots)))
+	h.node, err = regionlink.New(h, cfg, plan.Rand(n.w.seed, "regions", n.lane, fmt.Sprint(n.boots)))
 	n.core.regions = h
 	n.later(time.Duration(n.rng.Int64N(int64(regionlink.TickEvery))), h.tick)
 	return err

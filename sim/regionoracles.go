@@ -32,7 +32,7 @@ func (w *world) checkResidency(from, to *node, data []byte) {
 // checkRemote is an oracle: two regions have stored an op that is acknowledged at level remote, with all that it depends on.
 func (w *world) checkRemote(n *node, id int, op *session.Op) {
 	w.facts["write_at_remote"]++
-	w.ledger.remote[id] = true
+	w.ledger.NoteRemote(id)
 	regions := 0
 	for _, a := range w.areas {
 		if a.has(op.Space, op.Deps.With(op.Dot)) {
@@ -155,7 +155,7 @@ func (w *world) unsettled() (why string) {
 			return n.lane + " lacks the newest placement"
 		}
 		if n.placed != nil && n.core == nil {
-			if usual, _ := n.placed.Usual(n.who.Region, n.plan.named()); usual != n.area.name {
+			if usual, _ := n.placed.Usual(n.who.Region, namedSpaces(&n.plan)); usual != n.area.name {
 				return n.lane + " has not returned to " + usual
 			}
 			continue

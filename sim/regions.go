@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -9,29 +8,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/protocol"
 )
-
-// Placement is a command of the administrator: causeway cluster place, or with Remove causeway cluster regions remove.
-// Each begins when the one before it has ended, and a removal interrupts a placing.
-type Placement struct {
-	At      time.Duration // zero: it holds from the start
-	Pattern string
-	Regions []string
-	Pin     bool
-	Remove  string
-	// By is a region that gives the command by what it knows itself, at once and with --force. Empty: the administrator
-	// knows all maps of the regions that stay.
-	By string
-}
-
-// Regions names the regions of the plan, in the order of their first core nodes.
-func (p *Plan) Regions() (names []string) {
-	for _, n := range p.Nodes {
-		if name := cmp.Or(n.Region, region.Main); n.Core && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return names
-}
 
 // area is a region: core nodes with their own streams.
 type area struct {
@@ -82,7 +58,7 @@ func (w *world) foundRegions() (err error) {
 	for _, p := range w.plan.Place {
 		if p.At > 0 || p.Remove != "" {
 			w.placing = append(w.placing, p)
-		} else if _, w.placed, err = w.placed.Place(p.placing(), time.Time{}); err != nil {
+		} else if _, w.placed, err = w.placed.Place(placingOf(&p), time.Time{}); err != nil {
 			return fmt.Errorf("%w: %w", errPlan, err)
 		}
 	}
@@ -95,12 +71,12 @@ func (w *world) foundRegions() (err error) {
 	return nil
 }
 
-func (p *Placement) placing() region.Placing {
+func placingOf(p *Placement) region.Placing {
 	return region.Placing{Pattern: p.Pattern, Regions: p.Regions, Pin: p.Pin, Unpin: true, Force: p.By != ""}
 }
 
-// named lists the spaces that an edge carries by name.
-func (p *NodePlan) named() []string {
+// namedSpaces lists the spaces that an edge carries by name.
+func namedSpaces(p *NodePlan) []string {
 	return append(slices.DeleteFunc(slices.Clone(p.Spaces), func(s string) bool { return s == "*" }), "default")
 }
 
@@ -108,7 +84,7 @@ func (p *NodePlan) named() []string {
 func (w *world) stranded(m *region.Map) error {
 	for i := range w.plan.Nodes {
 		if n := &w.plan.Nodes[i]; !n.Core {
-			if err := m.CheckEdge(n.Name, w.areaOf(n.Region).name, n.named()); err != nil {
+			if err := m.CheckEdge(n.Name, w.areaOf(n.Region).name, namedSpaces(n)); err != nil {
 				return err
 			}
 		}
@@ -157,7 +133,7 @@ func (n *node) nextMap(p Placement) (next *region.Map, waits string, err error) 
 		next, err = placed.Remove(p.Remove, n.area.name, now)
 		return next, "", err
 	}
-	filling, final, err := placed.Place(p.placing(), now)
+	filling, final, err := placed.Place(placingOf(&p), now)
 	if err == nil {
 		err = n.w.stranded(final)
 	}
@@ -165,7 +141,7 @@ func (n *node) nextMap(p Placement) (next *region.Map, waits string, err error) 
 		return nil, "", err
 	}
 	// Drawn plans also place spaces in regions that are cut off, so the administrator does not heed [region.ErrOutage].
-	if waits = n.core.regions.node.Standings().Unfilled(filling, p.placing()); waits != "" {
+	if waits = n.core.regions.node.Standings().Unfilled(filling, placingOf(&p)); waits != "" {
 		return filling, waits, nil
 	}
 	return final, "", nil
@@ -176,5 +152,5 @@ func (n *node) serves(space string) bool {
 	if n.placed == nil || n.core != nil {
 		return n.placed.Serves(n.area.name, space)
 	}
-	return n.placed.ServedByEdge(n.who.Region, n.plan.named(), space)
+	return n.placed.ServedByEdge(n.who.Region, namedSpaces(&n.plan), space)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/sim/internal/ledger"
 )
 
 // nothingLeftBehind is the promise that is judged here.
@@ -20,7 +21,7 @@ func (w *world) retire(n *node) {
 		return
 	}
 	n.retired = true
-	w.after(w.plan.Timing.scale(retireEvery), func() {
+	w.after(w.scale(retireEvery), func() {
 		if n.gone || !n.allSent() {
 			w.retire(n)
 			return
@@ -63,8 +64,8 @@ func (n *node) allSent() bool {
 // checkNothingLeft is an oracle: the core has each write on the disk of an edge whose retirement ends, whoever wrote it.
 func (n *node) checkNothingLeft() {
 	w := n.w
-	for _, op := range slices.Concat(n.disk.holds.wrote, n.disk.holds.received) {
-		if op.write.given == nil && !w.thawed[op.Dot.Origin] && len(op.write.ops) == 1 && w.needsEdge(n, op) && !n.lostInCrash(op) {
+	for _, op := range slices.Concat(n.disk.holds.Wrote, n.disk.holds.Received) {
+		if op.Write.Excuse == nil && !w.thawed[op.Dot.Origin] && len(op.Write.Ops) == 1 && w.needsEdge(n, op) && !n.lostInCrash(op) {
 			w.problem(nothingLeftBehind, n.lane, "it says that it has sent everything, and no core node has %v of %s", op.Dot, op.Space)
 			return
 		}
@@ -72,10 +73,10 @@ func (n *node) checkNothingLeft() {
 }
 
 // lostInCrash reports whether an op was in a commit that a crash has broken off. The ledger has such an op because it may survive.
-func (n *node) lostInCrash(op *loggedOp) (lost bool) {
+func (n *node) lostInCrash(op *ledger.Op) (lost bool) {
 	err := n.view(func(r session.Reader) error {
 		_, held, err := session.RecordAt(r, op.Space, op.Dot)
-		lost = !held && len(op.write.calls) == 0
+		lost = !held && len(op.Write.Calls) == 0
 		return err
 	})
 	return lost && err == nil

@@ -260,33 +260,3 @@ func (w *world) tell(c *node) {
 		}
 	}
 }
-
-// trust draws edges that are revoked, half of them while they or a core node are cut off, and
-// edges that ask for what they may not have. One in three that are revoked stays out.
-func (d *drawing) trust() {
-	p := &d.plan
-	if len(p.Faults) == 0 {
-		return
-	}
-	if d.one(8) {
-		p.Faults = append(p.Faults, Fault{Kind: Trespass, At: d.upTo(p.Length), Nodes: []string{d.edge()}})
-	}
-	if !d.one(6) {
-		return
-	}
-	f := Fault{Kind: Revoke, At: d.upTo(p.Length), For: d.about(time.Second, p.Length/2), Nodes: []string{d.edge()}}
-	if d.one(2) {
-		f.Peers = []string{d.core()}
-	}
-	if d.one(3) && len(d.edges) > 1 {
-		f.For, f.Permanent = 0, true
-	}
-	if d.one(2) {
-		away := Fault{Kind: Partition, At: f.At - min(f.At, d.upTo(10*time.Second)), For: d.about(time.Second, time.Minute)}
-		if away.Nodes = f.Nodes; d.one(2) {
-			away.Nodes = []string{d.core()}
-		}
-		p.Faults = append(p.Faults, away)
-	}
-	p.Faults = append(p.Faults, f)
-}

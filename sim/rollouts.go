@@ -10,6 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/sim/internal/clients"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
 // rolloutName is the rollout of which people start new versions, see [Plan.Rollouts]. The checkers know nothing of it.
@@ -30,7 +32,7 @@ func (w *world) rollouts() {
 		return
 	}
 	w.rolling = rollingOut{most: map[string]uint64{}, told: map[string]rollout.Edge{}}
-	rng := split(w.seed, "rollouts")
+	rng := plan.Rand(w.seed, "rollouts")
 	for i := range w.plan.Rollouts {
 		n, at := w.nodes[rng.IntN(len(w.nodes))], time.Duration(rng.Int64N(int64(max(w.plan.Length, 1))))
 		plan := rollout.Plan{Steps: []rollout.Step{{Share: 1 + rng.IntN(99), Hold: "4s"}, {Share: 100, Hold: "4s"}},
@@ -52,7 +54,7 @@ func (n *node) startVersion(id string, plan *rollout.Plan) {
 	}
 	open := session.Command{Space: "default", Session: rolloutName, Do: session.OpenSession{Order: session.Chat}}
 	n.write(open, func(loop.Answer, error) { // it may be there already
-		do := session.Append{Messages: []session.Draft{{ID: id, Role: "system", Content: quoted(id), Metadata: metadata}}}
+		do := session.Append{Messages: []session.Draft{{ID: id, Role: "system", Content: clients.Quoted(id), Metadata: metadata}}}
 		n.write(session.Command{Space: "default", Session: rolloutName, Do: do}, func(_ loop.Answer, err error) {
 			if err == nil {
 				n.w.facts["version_started"]++
@@ -170,13 +172,6 @@ func (w *world) judgeRollout() {
 		if v := rollout.Using(placing, n.name, list, own.Has); v != nil && v.Back != "" {
 			w.problem("nobody uses what was taken back", n.lane, "%s uses %s", n.lane, v.ID)
 		}
-	}
-}
-
-// rollouts draws how many versions people start. Plans of the first seeds stay as they were: tests name them.
-func (d *drawing) rollouts(seed uint64) {
-	if seed > 1<<20 && d.one(4) {
-		d.plan.Rollouts = 1 + d.rng.IntN(4)
 	}
 }
 

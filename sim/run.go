@@ -16,6 +16,11 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/clients"
+	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/sim/internal/oracle"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -108,17 +113,17 @@ func newWorld(p *Plan, seed uint64, opt Options) (*world, error) {
 		return nil, fmt.Errorf("%w: %w", errPlan, err)
 	}
 	w := &world{plan: p, seed: seed, keep: opt.Trace, stop: opt.Stop, first: opt.First, byLane: map[string]*node{},
-		byName: map[string][]*node{}, clients: NewClients(), talks: map[string]string{},
-		log: newTraceLog(opt.Trace), facts: map[string]int{}, seen: map[string]bool{},
-		callOf: map[string]int{}, limits: limitsOf(p), ledger: newLedger(), thawed: map[vclock.Origin]bool{}, excusedInRun: map[string]int{},
+		byName: map[string][]*node{}, talks: map[string]string{},
+		log: trace.NewLog(opt.Trace), facts: map[string]int{}, seen: map[string]bool{},
+		callOf: map[string]int{}, limits: limitsOf(p), ledger: ledger.New(), thawed: map[vclock.Origin]bool{}, excusedInRun: map[string]int{},
 		said: map[string][]string{}, erases: map[string]bool{},
 		rotted:     map[rottedOp]protocol.Chain{},
 		damagedOps: map[string]*session.Op{}, lists: map[string]listed{}, followers: map[followerName]*follower{},
 		wroteAt: map[string]time.Duration{},
 		origins: map[vclock.Origin]bool{}, published: map[protocol.Hash][]byte{}, chains: map[protocol.Chain]chainLink{}}
-	w.chance = chances{net: split(seed, "net"), disk: split(seed, "disk"), stream: split(seed, "stream"),
-		fault: split(seed, "fault"), work: split(seed, "work"), lie: split(seed, "lie"),
-		time: split(seed, "time")}
+	w.chance = chances{net: plan.Rand(seed, "net"), disk: plan.Rand(seed, "disk"), stream: plan.Rand(seed, "stream"),
+		fault: plan.Rand(seed, "fault"), work: plan.Rand(seed, "work"), lie: plan.Rand(seed, "lie"),
+		time: plan.Rand(seed, "time")}
 	w.history.Excused, w.history.ExcusedCalls, w.history.Retention = map[string]bool{}, map[int]bool{}, p.Retention
 	w.net = network{w: w, paths: map[[2]*node]*path{}, rates: map[rated][2]int{}}
 	w.bus = &bus{w: w}
@@ -140,7 +145,7 @@ func newWorld(p *Plan, seed uint64, opt Options) (*world, error) {
 		}
 		w.bus.streams = append(w.bus.streams, a.streams...)
 	}
-	w.clients.key = &w.serial // events and keys are numbered together: recorded seeds depend on it
+	w.clients = clients.New(&w.serial) // events and keys are numbered together: recorded seeds depend on it
 	w.calls = p.AllCalls(seed)
 	w.values = largeValues{used: slices.ContainsFunc(w.calls, func(c Call) bool { return c.Large }), contents: map[string][]byte{}}
 	w.entitle()
@@ -199,7 +204,7 @@ func (w *world) sample() {
 			}
 		}
 	}
-	w.after(w.plan.Timing.scale(sampleEvery), w.sample)
+	w.after(w.scale(sampleEvery), w.sample)
 }
 
 // grew keeps the size of a queue if it is the largest so far.
@@ -274,12 +279,8 @@ func (w *world) heal() {
 	}
 	w.net.reset()
 	w.history.Healed, w.history.Bound = w.now, w.plan.Settle
-	w.after(w.plan.Timing.scale(lookAfter), w.lookForAgreement)
+	w.after(w.scale(plan.AgreementDelay), w.lookForAgreement)
 }
-
-// After the healing, and after the last calls, how long it takes before it is
-// looked for agreement.
-const lookAfter = 6 * time.Second
 
 // slowLink is how long it may take over the slowest links until the first op of
 // a feed is at the core: its subject is asked first. Who asks for level core waits
@@ -386,18 +387,18 @@ func (w *world) lookForAgreement() {
 		w.reason = because(cmp.Or(w.releasing(), w.notReady(), w.unsettled(), w.clockNotReady(), w.unanswered(), w.bringing(), w.retiring(), w.erasing()))
 	}
 	if w.reason != nil {
-		w.after(w.plan.Timing.scale(agreeEvery), w.lookForAgreement)
+		w.after(w.scale(agreeEvery), w.lookForAgreement)
 		return
 	}
 	if w.history.Settled == 0 {
 		w.history.Settled = w.now
 		w.say(Event{Kind: EvCheck, What: "all nodes agree"})
 		w.lastCalls()
-		w.after(w.plan.Timing.scale(lookAfter), w.lookForAgreement)
+		w.after(w.scale(plan.AgreementDelay), w.lookForAgreement)
 		return
 	}
 	if w.reason = because(cmp.Or(w.carrying(), w.spreading(), w.prefetching())); w.reason != nil {
-		w.after(w.plan.Timing.scale(agreeEvery), w.lookForAgreement)
+		w.after(w.scale(agreeEvery), w.lookForAgreement)
 		return
 	}
 	w.excuse()
@@ -405,10 +406,10 @@ func (w *world) lookForAgreement() {
 		f, err := n.final(w.spaces())
 		if err != nil { // a damaged record is found, and repaired, when it is read
 			w.history.Finals, w.reason = nil, because(fmt.Sprintf("%s: final read: %v", n.lane, err))
-			w.after(w.plan.Timing.scale(agreeEvery), w.lookForAgreement)
+			w.after(w.scale(agreeEvery), w.lookForAgreement)
 			return
 		}
-		n.checkErased(&f)
+		oracle.CheckErased(n.problem, &f, w.history.Calls, n.eachRecord)
 		for _, space := range f.Spaces {
 			n.checkRecords(space)
 		}
@@ -563,7 +564,7 @@ func withoutAgreement(list []check.Verdict) []check.Verdict {
 
 // result is what there is to tell so far.
 func (w *world) result() *Result {
-	return &Result{Plan: w.plan, Seed: w.seed, Hash: w.log.hash(), Events: w.steps, Simulated: w.now,
-		Trace: w.log.events, History: w.history, Facts: w.facts, Rates: w.net.measured(),
+	return &Result{Plan: w.plan, Seed: w.seed, Hash: w.log.Hash(), Events: w.steps, Simulated: w.now,
+		Trace: w.log.Events(), History: w.history, Facts: w.facts, Rates: w.net.measured(),
 		Problems: w.problems, Notes: w.notes, Excused: w.excused, Limits: w.reached()}
 }

@@ -13,6 +13,6 @@ func (n *node) settings() syncconfig.Settings {
 	}
 	return syncconfig.Settings{
 		Keys: p.Config.For(syncconfig.Edge), Neighbours: n.hasSite(), GuestIdle: n.plan.Guests,
-		History: p.History, LinkTimeout: p.Timing.scale(protocol.QuietFor) / 2, Limits: n.w.limits,
+		History: p.History, LinkTimeout: n.w.scale(protocol.QuietFor) / 2, Limits: n.w.limits,
 	}
 }

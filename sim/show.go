@@ -10,6 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/sim/internal/oracle"
 	"github.com/causeway-sync/causeway/sim/observe"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -38,7 +40,7 @@ func (n *node) showThrough(view func(func(session.Reader) error) error, space, i
 		return n.showTexts(r, &doc, s)
 	})
 	if err == nil {
-		n.checkRedacted(space, id, s)
+		oracle.CheckRedacted(n.problem, space, id, s)
 	}
 	return s, err
 }
@@ -131,7 +133,7 @@ func (e erasures) hides(shown func(*session.Op) (session.Change, error), op *ses
 
 func opOf(op *session.Op) check.Op {
 	o := check.Op{Origin: string(op.Dot.Origin), Seq: uint64(op.Dot.Seq), Session: op.Session,
-		Wall: op.Made().Wall, Logical: op.Made().Logical, Trust: uint8(op.Stamp.Trust), Key: op.ClientKey(), Values: valuesOf(op),
+		Wall: op.Made().Wall, Logical: op.Made().Logical, Trust: uint8(op.Stamp.Trust), Key: op.ClientKey(), Values: ledger.ValuesOf(op),
 		ID: session.MessageID(op)}
 	o.Kind = strings.ToLower(strings.TrimPrefix(reflect.TypeOf(op.Body).String(), "session."))
 	if o.Kind == "textedit" {
@@ -141,44 +143,6 @@ func opOf(op *session.Op) check.Op {
 		o.Kind = session.ChangeReplaced
 	}
 	return o
-}
-
-// valuesOf gives the values that an op writes.
-func valuesOf(op *session.Op) []string {
-	switch b := op.Body.(type) {
-	case session.Put:
-		return []string{observe.Text(b.Content)}
-	case session.Edit:
-		return []string{observe.Text(b.Content)}
-	case session.Set:
-		var list []string
-		for _, l := range b.Leaves {
-			if !l.Deleted {
-				list = append(list, observe.Text(l.Value))
-			}
-		}
-		return list
-	case session.TextEdit:
-		var list []string
-		for _, e := range b.Edits {
-			if e.Ins != "" {
-				list = append(list, e.Ins)
-			}
-		}
-		return list
-	case session.Adjust:
-		var list []string
-		for _, c := range b.Changes {
-			if c.Kind != session.CounterAdd {
-				list = append(list, observe.Text(c.Value))
-			}
-		}
-		return list
-	case session.Open, session.Transition, session.Redact, session.Claim, session.Complete, session.Expire, session.Deadline,
-		session.Erase, session.Erased, session.Checkpoint, session.Unknown,
-		session.Relabel, session.LabelErasure:
-	}
-	return nil
 }
 
 // final gives everything that a node shows in the end.

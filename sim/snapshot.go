@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -16,7 +15,7 @@ import (
 // The process also gets back its uptime and its [loop.ResumeWatch], which then has to notice the resume.
 
 // noticed reports whether a node can tell that the disk which the fault gives it is a copy.
-func (f *Fault) noticed() bool { return !f.Silent && !f.Memory }
+func (f *fault) noticed() bool { return !f.Silent && !f.Memory }
 
 // savedProcess is what a memory snapshot holds of a running process.
 type savedProcess struct {
@@ -42,10 +41,10 @@ type machineClocks struct {
 	noRTC   bool
 }
 
-func (c machineClocks) Uptime() time.Duration { return c.n.clock.elapsed(c.n.w.now) - c.rewound }
+func (c machineClocks) Uptime() time.Duration { return c.n.clock.Elapsed(c.n.w.now) - c.rewound }
 
 func (c machineClocks) Hardware() (seconds int64, ok bool) {
-	return int64(c.n.clock.elapsed(c.n.w.now) / time.Second), !c.noRTC
+	return int64(c.n.clock.Elapsed(c.n.w.now) / time.Second), !c.noRTC
 }
 
 // startingIdentity is the identity with which a process starts. After a memory snapshot it draws the snapshot's origin.
@@ -90,30 +89,4 @@ func (n *node) author(c class, do func(session.Tx) error, done func(error)) {
 		}
 		done(err)
 	})
-}
-
-// memory turns the unnoticed copies of two plans in three into memory snapshots.
-func (d *drawing) memory() {
-	if d.one(3) {
-		return
-	}
-	for i := range d.plan.Faults {
-		if f := &d.plan.Faults[i]; f.Silent && (f.Kind == Restore || f.Kind == Clone) {
-			f.Memory = true
-		}
-	}
-}
-
-// hardwareClocks decides whether the edges can notice the plan's memory snapshots. With neighbours or regions they can,
-// as the guarantees assume. In other plans they cannot, so that the healing of forks is tried too.
-func (d *drawing) hardwareClocks() {
-	assumed := slices.ContainsFunc(d.plan.Nodes, func(n NodePlan) bool { return n.Site != "" || n.Region != "" })
-	for i := range d.plan.Faults {
-		switch f := &d.plan.Faults[i]; {
-		case f.Memory && assumed:
-			f.At, f.Ago = max(f.At, loop.ResumeGap), max(f.Ago, loop.ResumeGap)
-		case f.Memory:
-			f.NoRTC = true
-		}
-	}
 }

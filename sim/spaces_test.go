@@ -12,7 +12,7 @@ import (
 // every space by its peers, also those that the answer to an attach has no room to list.
 func TestManySpaces(t *testing.T) {
 	t.Parallel()
-	p := &Plan{Length: 30 * time.Second, Settle: settleTime, Net: Quality{Delay: time.Millisecond}}
+	p := &Plan{Length: 30 * time.Second, Settle: 4 * time.Minute, Net: Quality{Delay: time.Millisecond}}
 	for i := range 3 {
 		p.Nodes = append(p.Nodes, NodePlan{Name: fmt.Sprintf("core-%d", i+1), Core: true})
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
 // partitions of a simulated cluster.
@@ -14,7 +15,6 @@ const partitions = 4
 
 // Behaviour of JetStream 2.15 as far as it matters here.
 const (
-	dedupWindow  = 2 * time.Minute
 	electionMin  = 4 * time.Second
 	electionMax  = 9 * time.Second
 	consumerPull = 128 // messages at a time
@@ -257,7 +257,7 @@ func (c *replicaLog) newer(d *replicaLog) bool {
 func (s *stream) remember(c *node) {
 	clear(s.ids)
 	for i, m := range s.copies[c].log {
-		if m != nil && s.w.now-m.at <= dedupWindow {
+		if m != nil && s.w.now-m.at <= plan.DedupWindow {
 			s.ids[m.id] = heldID{uint64(i + 1), m.at}
 		}
 	}
@@ -342,7 +342,7 @@ func (s *stream) propose(at *node, m *stored, expect uint64, reply func(publishe
 // duplicate looks for a message id within the window.
 func (s *stream) duplicate(id string) (uint64, bool) {
 	held, ok := s.ids[id]
-	return held.seq, ok && s.w.now-held.at <= dedupWindow
+	return held.seq, ok && s.w.now-held.at <= plan.DedupWindow
 }
 
 // lastOf gives the number of the last message under a subject as a copy shows it.
@@ -358,7 +358,7 @@ func (s *stream) lastOf(c *replicaLog, subject string) uint64 {
 // quorumTime is how long it takes until a majority has a message on disk: the
 // leader first, then those of the others that are the first to have it.
 func (s *stream) quorumTime(leader *node) time.Duration {
-	sync := func(c *node) time.Duration { return s.w.plan.Timing.fsync() + c.disk.slow }
+	sync := func(c *node) time.Duration { return s.w.fsyncTime() + c.disk.slow }
 	var others []time.Duration
 	for _, o := range s.voters(leader) {
 		if o != leader {
@@ -372,7 +372,7 @@ func (s *stream) quorumTime(leader *node) time.Duration {
 		return sync(leader)
 	}
 	if need > len(others) { // they have it soon after they are back
-		return sync(leader) + s.w.plan.Timing.fsync()
+		return sync(leader) + s.w.fsyncTime()
 	}
 	return sync(leader) + others[need-1]
 }

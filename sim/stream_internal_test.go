@@ -8,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
 // publication is what became of a proposal.
@@ -228,7 +229,7 @@ func TestDeduplication(t *testing.T) {
 		if !known.ok || known.seq != 1 || s.committed != 1 {
 			t.Errorf("%d servers: a known id: %+v, %d are stored, want number 1 and one", cores, known, s.committed)
 		}
-		w.pass(dedupWindow - 2*time.Second)
+		w.pass(plan.DedupWindow - 2*time.Second)
 		if p := s.proposed(s.leader, "a", "1", 1); !p.ok || p.seq != 1 {
 			t.Errorf("%d servers: within the window: %+v", cores, p)
 		}

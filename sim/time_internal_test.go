@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/clock"
 )
 
 // timed is a plan with so many honest time servers; the edges ask the core only.
@@ -43,7 +44,7 @@ func TestNodesKnowTheTime(t *testing.T) {
 	for _, n := range w.nodes {
 		w.trusts(t, n.lane, clocksync.Synced)
 		now := n.now()
-		if off := int64(now.Wall) - int64(trueTime(w.now)/1e6); off < -200 || off > 200 || now.Trust != clocksync.Synced {
+		if off := int64(now.Wall) - int64(clock.TrueTime(w.now)/1e6); off < -200 || off > 200 || now.Trust != clocksync.Synced {
 			t.Errorf("%s stamps with %v, %d ms off, want at most 200 ms and synced", n.lane, now.Trust, off)
 		}
 	}
@@ -108,17 +109,17 @@ func TestClockJudge(t *testing.T) {
 	t.Parallel()
 	for what, spoil := range map[string]func(w *world, n *node){
 		"true time is within the bound (I10)": func(w *world, n *node) {
-			n.time.judge.look(clocksync.Moment{Time: trueTime(w.now) + 2e9, Trust: clocksync.Holdover, Known: true, Bound: 1e9})
+			n.time.judge.Check(clocksync.Moment{Time: clock.TrueTime(w.now) + 2e9, Trust: clocksync.Holdover, Known: true, Bound: 1e9})
 		},
 		"a set clock is noticed (I10)": func(_ *world, n *node) {
 			n.time.stepped(time.Hour)
 			n.time.step(clocksync.Tick{})
 		},
 		"corrected time goes back only when it is set": func(w *world, n *node) {
-			n.time.judge.look(clocksync.Moment{Time: trueTime(w.now) - 1e9, Known: true})
+			n.time.judge.Check(clocksync.Moment{Time: clock.TrueTime(w.now) - 1e9, Known: true})
 		},
 		"who refuses is not asked": func(_ *world, n *node) {
-			n.time.judge.denied(0)
+			n.time.judge.Denied(0)
 			n.time.askServer(0)
 		},
 	} {
@@ -135,11 +136,11 @@ func TestClockJudge(t *testing.T) {
 func TestDoubtOfTheCoreIsNoExcuse(t *testing.T) {
 	t.Parallel()
 	w := running(t, 1, 1, timed(0, nil))
-	j, wrong := &w.byLane["edge-1"].time.judge, trueTime(w.now+time.Hour)
+	j, wrong := &w.byLane["edge-1"].time.judge, clock.TrueTime(w.now+time.Hour)
 	s := clocksync.Sample{Time: wrong, Stratum: 2, Agreed: true}
-	j.told(&protocol.ClockTold{Trust: clocksync.Unsynced}, s)
-	j.sampled(j.n.time.core, s)
-	j.look(clocksync.Moment{Time: wrong, Trust: clocksync.Synced, Known: true})
+	j.CheckAnswer(&protocol.ClockTold{Trust: clocksync.Unsynced}, s)
+	j.Sampled(w.byLane["edge-1"].time.core, s)
+	j.Check(clocksync.Moment{Time: wrong, Trust: clocksync.Synced, Known: true})
 	if len(w.problems) != 1 {
 		t.Errorf("problems %+v, want one: true time is not within the bound", w.problems)
 	}
@@ -154,7 +155,7 @@ func TestClockNotReady(t *testing.T) {
 		t.Errorf("clockNotReady() = %q, want nothing", got)
 	}
 	n := w.byLane["edge-1"]
-	n.clock.offset += time.Hour // nobody has looked since
+	n.clock.Step(time.Hour) // nobody has looked since
 	if got := w.clockNotReady(); !strings.Contains(got, "edge-1 has a clock that is wrong") {
 		t.Errorf("clockNotReady() = %q, want that the clock of edge-1 is wrong", got)
 	}
@@ -162,7 +163,7 @@ func TestClockNotReady(t *testing.T) {
 	if got := w.clockNotReady(); got != "" {
 		t.Errorf("clockNotReady() = %q, want nothing", got)
 	}
-	n.clock.offset -= time.Hour
+	n.clock.Step(-time.Hour)
 	if got := w.clockNotReady(); !strings.Contains(got, "for no reason") {
 		t.Errorf("clockNotReady() = %q, want that the alarm has no reason", got)
 	}

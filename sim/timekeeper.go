@@ -3,6 +3,7 @@ package sim
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
@@ -10,13 +11,15 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/clock"
+	"github.com/causeway-sync/causeway/sim/internal/oracle"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
 const (
-	tickEvery  = time.Second      // between looks at the clocks of the machine, as source.Clock does it
-	corePoll   = 16 * time.Second // between questions to the core, at most, and the default of those to servers
-	pollsApart = 4                // between questions to a source that does not answer, at most: so many polls
-	askTimeout = 3 * time.Second  // of a question to a time server
+	tickEvery  = time.Second     // between looks at the clocks of the machine, as source.Clock does it
+	pollsApart = 4               // between questions to a source that does not answer, at most: so many polls
+	askTimeout = 3 * time.Second // of a question to a time server
 	alarmLimit = 250 * time.Millisecond
 )
 
@@ -28,43 +31,41 @@ type timekeeper struct {
 	estimate clocksync.Estimate
 	servers  []*TimeServer // the first sources
 	core     int           // number of the source that is the core; -1: none
-	corePoll time.Duration
-	poll     time.Duration // of the servers
 	doubtful bool          // the hybrid clock may run ahead
 	putting  bool          // it is being put back
 	limit    time.Duration
-	judge    clockJudge
+	judge    oracle.ClockJudge
 }
 
 // start makes the keeper of a new process.
 func (k *timekeeper) start(n *node) error {
-	plan := n.w.plan
+	w := n.w
 	*k = timekeeper{n: n, core: -1, doubtful: true}
-	poll := max(plan.Timing.scale(tickEvery), cmp.Or(plan.Time.Poll, corePoll))
-	k.poll = poll
-	cfg := clocksync.Config{Poll: poll, PollMax: pollsApart * poll, Limit: cmp.Or(plan.Time.Limit, alarmLimit)}
+	poll := max(w.scale(tickEvery), cmp.Or(w.plan.Time.Poll, plan.CorePoll))
+	cfg := clocksync.Config{Poll: poll, PollMax: pollsApart * poll, Limit: cmp.Or(w.plan.Time.Limit, alarmLimit)}
 	if n.core != nil || n.plan.NTP {
-		for i := range plan.Time.Servers {
-			k.servers = append(k.servers, &plan.Time.Servers[i])
-			cfg.Sources = append(cfg.Sources, clocksync.SourceConfig{Name: plan.Time.Servers[i].Name})
+		for i := range w.plan.Time.Servers {
+			k.servers = append(k.servers, &w.plan.Time.Servers[i])
+			cfg.Sources = append(cfg.Sources, clocksync.SourceConfig{Name: w.plan.Time.Servers[i].Name})
 		}
 	}
 	if n.core == nil {
 		k.core = len(cfg.Sources)
-		k.corePoll = max(plan.Timing.scale(tickEvery), min(corePoll, poll))
-		cfg.Sources = append(cfg.Sources, clocksync.SourceConfig{Name: "core", Optional: true, Poll: k.corePoll, Calm: 2 * poll})
+		every := max(w.scale(tickEvery), min(plan.CorePoll, poll))
+		cfg.Sources = append(cfg.Sources, clocksync.SourceConfig{Name: "core", Optional: true, Poll: every, Calm: 2 * poll})
 	}
 	k.limit = cfg.Limit
-	k.judge = newClockJudge(n, len(cfg.Sources))
+	k.judge = oracle.NewClockJudge(oracle.ClockSetup{Now: func() time.Duration { return w.now }, Hardware: &n.clock,
+		Sources: cfg.Sources, Core: k.core, Poll: poll, Report: n.problem})
 	var err error
-	k.keeper, err = clocksync.NewKeeper(cfg, split(n.w.seed, "clock", n.lane, fmt.Sprint(n.boots)))
+	k.keeper, err = clocksync.NewKeeper(cfg, plan.Rand(n.w.seed, "clock", n.lane, fmt.Sprint(n.boots)))
 	return err
 }
 
 // keep begins to keep the time.
 func (k *timekeeper) keep() {
 	k.step(clocksync.Tick{})
-	k.n.later(k.n.w.plan.Timing.scale(tickEvery), k.tick)
+	k.n.later(k.n.w.scale(tickEvery), k.tick)
 }
 
 func (k *timekeeper) tick() {
@@ -73,20 +74,20 @@ func (k *timekeeper) tick() {
 	if k.doubtful && !k.putting && k.moment().Trust == clocksync.Synced {
 		k.reanchor()
 	}
-	k.n.later(k.n.w.plan.Timing.scale(tickEvery), k.tick)
+	k.n.later(k.n.w.scale(tickEvery), k.tick)
 }
 
-func (k *timekeeper) reading() clocksync.Reading { return k.n.clock.reading(k.n.w.now) }
+func (k *timekeeper) reading() clocksync.Reading { return k.n.clock.Reading(k.n.w.now) }
 
 // moment is the corrected time.
 func (k *timekeeper) moment() clocksync.Moment {
 	m := k.estimate.At(k.reading())
-	k.judge.look(m)
+	k.judge.Check(m)
 	return m
 }
 
 // stepped notes that somebody set the system clock.
-func (k *timekeeper) stepped(by time.Duration) { k.judge.steps += by }
+func (k *timekeeper) stepped(by time.Duration) { k.judge.ClockSet(by) }
 
 // step gives the keeper an input.
 func (k *timekeeper) step(in clocksync.Input) {
@@ -100,8 +101,8 @@ func (k *timekeeper) step(in clocksync.Input) {
 		k.doubtful = k.doubtful || loop.ClockDoubtful(f)
 		k.note(f)
 	}
-	k.judge.stepped(at, out.Facts)
-	k.judge.look(k.estimate.At(at))
+	k.judge.CheckStep(at, out.Facts)
+	k.judge.Check(k.estimate.At(at))
 	for _, i := range out.Ask {
 		if i == k.core {
 			k.askCore()
@@ -158,7 +159,7 @@ func (k *timekeeper) reanchor() {
 		if done.Origin == "" {
 			return
 		}
-		n.origin, n.clock.most = done.Origin, n.time.moment().Millis() // what shared the commit was stamped before
+		n.origin, n.latestTime = done.Origin, n.time.moment().Millis() // what shared the commit was stamped before
 		n.adoptIdentity()
 		n.w.facts["stamps_put_back"]++
 		n.stepEdge(protocol.NewOrigin{Origin: n.origin})
@@ -175,24 +176,24 @@ func (k *timekeeper) wrote() {
 // clocks do meanwhile.
 func (k *timekeeper) askServer(i int) {
 	n, s := k.n, k.servers[i]
-	k.judge.asked(i)
+	k.judge.CheckRequest(i)
 	rng := n.w.chance.time
-	there, back := s.way(rng), s.way(rng)
+	there, back := oneWayDelay(s, rng), oneWayDelay(s, rng)
 	lost := rng.Float64() < s.Loss && n.w.phase == safety // the healing ends this loss, like that of links
-	conduct := s.conduct(n.w)
+	conduct := conductOf(s, n.w)
 	if lost || conduct == Mute || n.w.net.cutOff(n.host, s.Name) {
 		n.later(askTimeout, func() { k.step(clocksync.Lost{Source: i, Why: "no answer"}) })
 		return
 	}
 	begin := k.reading()
-	shown := trueTime(n.w.now + there)
+	shown := clock.TrueTime(n.w.now + there)
 	if conduct == Lying {
 		shown = max(shown+clocksync.Nanos(s.Lie), 0)
 	}
 	n.later(there+back, func() {
 		switch conduct {
 		case Denying:
-			k.judge.denied(i)
+			k.judge.Denied(i)
 			k.step(clocksync.Denied{Source: i})
 		case Slowing:
 			k.step(clocksync.Slower{Source: i})
@@ -242,14 +243,16 @@ func (k *timekeeper) askCore() {
 				return
 			}
 			done = true
-			k.judge.told(&told, s)
+			k.judge.CheckAnswer(&told, s)
 			k.sampled(k.core, s)
 		})
 	})
 }
 
 func (k *timekeeper) sampled(i int, s clocksync.Sample) {
-	k.judge.sampled(i, s)
+	if k.judge.Sampled(i, s) {
+		k.n.w.facts["time_false"]++
+	}
 	k.step(clocksync.Sampled{Source: i, Sample: s})
 }
 
@@ -267,4 +270,56 @@ func (n *node) answerTime(data []byte, reply func([]byte)) {
 		return
 	}
 	reply(answer)
+}
+
+// shouldSync reports whether the clock must become synced once the faults are over: it has a source that can know the time.
+func (k *timekeeper) shouldSync() bool {
+	if !k.judge.AssumptionsHold() || len(k.n.w.plan.Time.Servers) == 0 {
+		return false
+	}
+	for i := range k.servers {
+		if !k.judge.Denies(i) {
+			return true
+		}
+	}
+	return k.n.core == nil && !slices.ContainsFunc(k.n.area.cores, func(c *node) bool { return c.up && !c.time.shouldSync() })
+}
+
+// roughlyTold reports whether a clock agrees with sources which are so far away
+// that nobody can vouch for what they tell.
+func roughlyTold(r clocksync.Report) bool {
+	agrees, best := false, time.Duration(0)
+	for _, s := range r.Sources {
+		if bound := (s.Hi - s.Lo) / 2; s.Verdict == clocksync.Truechimer && (!agrees || bound < best) {
+			agrees, best = true, bound
+		}
+	}
+	return agrees && best > clocksync.MaxAhead
+}
+
+// clockNotReady tells whose clock is not as it should be although nothing is
+// wrong any more.
+func (w *world) clockNotReady() string {
+	for _, n := range w.healthy() {
+		if !n.time.shouldSync() {
+			continue
+		}
+		at := n.time.reading()
+		r := n.time.keeper.Report(at)
+		if r.Trust != clocksync.Synced && roughlyTold(r) {
+			continue
+		}
+		if r.Trust != clocksync.Synced {
+			return n.lane + " has a clock that is " + r.State.String()
+		}
+		off := time.Duration(at.Wall - clock.TrueTime(w.now)).Abs()
+		limit := n.time.limit
+		switch alarmed := r.Alarm == clocksync.AlarmOffset; {
+		case !alarmed && off > limit+r.Bound:
+			return n.lane + " has a clock that is wrong, and no alarm"
+		case alarmed && off+r.Bound < limit/4*3, !alarmed && r.Alarm != clocksync.NoAlarm && r.Bound < limit/4*3:
+			return n.lane + " has the alarm " + r.Alarm.String() + " for no reason"
+		}
+	}
+	return ""
 }

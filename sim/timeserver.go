@@ -5,16 +5,16 @@ import (
 	"time"
 )
 
-// way draws how long a packet is on its way in one direction.
-func (s *TimeServer) way(rng *rand.Rand) time.Duration {
+// oneWayDelay draws how long a packet is on its way in one direction.
+func oneWayDelay(s *TimeServer, rng *rand.Rand) time.Duration {
 	if s.Jitter == 0 {
 		return s.Delay
 	}
 	return max(s.Delay-s.Jitter+time.Duration(rng.Int64N(int64(2*s.Jitter)+1)), 0)
 }
 
-// conduct is how the server behaves now. All are honest after the healing.
-func (s *TimeServer) conduct(w *world) Conduct {
+// conductOf is how the server behaves now. All are honest after the healing.
+func conductOf(s *TimeServer, w *world) Conduct {
 	if w.phase != safety || w.now < s.From || s.For > 0 && w.now >= s.From+s.For {
 		return Honest
 	}

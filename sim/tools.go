@@ -10,6 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/sim/internal/clients"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -42,7 +44,7 @@ var executorGaps = [...]time.Duration{0, 0, 0, 20 * time.Millisecond, time.Secon
 
 // toolCalls plans the calls. Two to four executors at drawn nodes claim each of them.
 func (w *world) toolCalls() {
-	rng := split(w.seed, "tools")
+	rng := plan.Rand(w.seed, "tools")
 	w.executing = executing{rng: rng, unknown: map[string]bool{}, lapses: map[string]int{}}
 	w.slots.bySubject = map[string]*slot{}
 	for i := range w.plan.ToolCalls {
@@ -107,7 +109,7 @@ func (n *node) claimed(c *toolCall, do session.ClaimTool, out loop.Outcome, err 
 		w.execute(c, 3*time.Second, &claim)
 	} else if w.now < w.plan.Length {
 		n.later(time.Second, func() {
-			n.writeTools(session.CompleteTool{Claim: claim, Result: quoted(do.By)}, func(loop.Outcome, error) {})
+			n.writeTools(session.CompleteTool{Claim: claim, Result: clients.Quoted(do.By)}, func(loop.Outcome, error) {})
 		})
 	}
 }
@@ -122,11 +124,4 @@ func (n *node) judgeGrant(c *toolCall, do session.ClaimTool) {
 		n.w.problem(oneRuns, n.lane, "%s runs %s, which the core has given to %s too", do.By, c.tool, strings.Join(others, " and "))
 	}
 	c.runs[over] = append(c.runs[over], do.By)
-}
-
-// toolCalls draws how many tool calls are claimed.
-func (d *drawing) toolCalls() {
-	if d.one(4) {
-		d.plan.ToolCalls = 1 + d.rng.IntN(20)
-	}
 }

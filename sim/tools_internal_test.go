@@ -5,13 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
-	"github.com/causeway-sync/causeway/vclock"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
-func toolPlan(faults ...Fault) *Plan {
+func toolPlan(faults ...plan.Fault) *Plan {
 	return &Plan{Length: 2 * time.Minute, ToolCalls: 40, Settle: time.Minute, Faults: faults, Nodes: []NodePlan{
 		{Name: "core-1", Core: true}, {Name: "core-2", Core: true}, {Name: "core-3", Core: true},
 		{Name: "edge-1"}, {Name: "edge-2"}, {Name: "edge-3"}}}
@@ -34,29 +32,6 @@ func TestToolCallsAreClaimed(t *testing.T) {
 	}
 	if f := cut.Facts; cut.Failed() || f["claim_local"] == 0 || f["claim_without_core"] == 0 || f["breaker_opened"] != 1 {
 		t.Errorf("with an edge cut off: problems %+v, facts %v", cut.Problems, f)
-	}
-}
-
-// A second grant is excused only for a core node to which the network has not brought the first claim with its causes.
-func TestLedgerKnowsRivalClaims(t *testing.T) {
-	t.Parallel()
-	opened, claimed := vclock.Dot{Origin: "edge-1~a", Seq: 1}, vclock.Dot{Origin: "edge-2~a", Seq: 1}
-	open := &loggedOp{Op: session.Op{Dot: opened, Body: session.Open{}}}
-	claim := &loggedOp{Op: session.Op{Dot: claimed, Deps: vclock.Of(opened), Body: session.Claim{Key: "k"}}}
-	for _, c := range []struct {
-		name string
-		ops  []*loggedOp
-		ask  protocol.ClaimAsk
-		want bool
-	}{
-		{"the claim has come", []*loggedOp{open, claim}, protocol.ClaimAsk{Key: "k"}, true},
-		{"its cause has not", []*loggedOp{claim}, protocol.ClaimAsk{Key: "k"}, false},
-		{"another call", []*loggedOp{open, claim}, protocol.ClaimAsk{Key: "other"}, false},
-		{"a takeover of it", []*loggedOp{open, claim}, protocol.ClaimAsk{Key: "k", Over: claimed.String()}, false},
-	} {
-		if got := (custody{received: c.ops}).hasRival(c.ask); got != c.want {
-			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
-		}
 	}
 }
 

@@ -13,6 +13,8 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/oracle"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -42,20 +44,20 @@ func (n *node) startHalves() error {
 	n.half = uplink{n: n, again: map[protocol.Feed]resent{}, kept: map[protocol.Feed]bool{}}
 	h := &n.half
 	h.alarm = alarm{wanted: func() protocol.Instant { return h.wakeAt }, ring: func() { n.stepEdge(protocol.Wake{}) }}
-	t, settings := n.w.plan.Timing, n.settings()
+	settings := n.settings()
 	cfg := settings.EdgeMachine()
 	cfg.Node, cfg.Cluster, cfg.Origin = n.name, clusterName, n.origin
 	cfg.Instance = fmt.Sprintf("i%016x", n.rng.Uint64())
-	cfg.HeartbeatLost, cfg.KeepaliveEvery = t.scale(cfg.HeartbeatLost), t.scale(cfg.KeepaliveEvery)
+	cfg.HeartbeatLost, cfg.KeepaliveEvery = n.w.scale(cfg.HeartbeatLost), n.w.scale(cfg.KeepaliveEvery)
 	cfg.Near, cfg.Packs, cfg.Unchecked = n.near, n.core == nil, n.core == nil && !n.w.plan.Identities
-	cfg.AskEvery, cfg.StallAfter = t.scale(cfg.AskEvery), t.scale(cfg.StallAfter)
-	cfg.BackoffMax = t.scale(cfg.BackoffMax)
+	cfg.AskEvery, cfg.StallAfter = n.w.scale(cfg.AskEvery), n.w.scale(cfg.StallAfter)
+	cfg.BackoffMax = n.w.scale(cfg.BackoffMax)
 	if n.core != nil {
 		cfg.Placement = n.placement()
 		cfg.Everything, cfg.UploadOnly, cfg.StoresRequired = true, len(n.area.cores) == 1, n.area.required()
 	} else {
 		cfg.Everything = slices.Contains(n.plan.Spaces, "*")
-		cfg.Spaces = n.plan.named()
+		cfg.Spaces = namedSpaces(&n.plan)
 	}
 	lc := loop.Config{Machine: cfg, Settings: settings}
 	n.startNear(&lc)
@@ -65,8 +67,8 @@ func (n *node) startHalves() error {
 			lc.Ahead, lc.AheadOps = h, n.w.plan.AheadOps
 		}
 	} else if len(n.area.cores) > 1 {
-		lc.Refill = loop.NewRefill(split(n.w.seed, "refill", n.lane, fmt.Sprint(n.boots)))
-		lc.Refill.Every = t.scale(lc.Refill.Every)
+		lc.Refill = loop.NewRefill(plan.Rand(n.w.seed, "refill", n.lane, fmt.Sprint(n.boots)))
+		lc.Refill.Every = n.w.scale(lc.Refill.Every)
 	}
 	var err error
 	if h.loop, err = loop.NewUplink(h, lc, n.rng); err != nil {
@@ -117,7 +119,7 @@ func (n *node) setAlarm(a *alarm) {
 	if at == 0 {
 		return
 	}
-	due := n.w.now + n.clock.until(n.w.now, n.booted+time.Duration(at)-1)
+	due := n.w.now + n.clock.Until(n.w.now, n.booted+time.Duration(at)-1)
 	if a.due != 0 && a.due <= due {
 		return
 	}
@@ -139,7 +141,7 @@ func (n *node) setAlarm(a *alarm) {
 
 func (h *uplink) Now() protocol.Instant { return h.n.instant() }
 
-func (h *uplink) Wall() uint64 { return h.n.clock.wall(h.n.w.now) }
+func (h *uplink) Wall() uint64 { return h.n.clock.Wall(h.n.w.now) }
 
 func (h *uplink) Wake(at protocol.Instant) {
 	h.wakeAt = at
@@ -241,7 +243,7 @@ func (h *uplink) Rewrite(r loop.Rewrite, then func(loop.Reissued, error)) {
 	n.author(bulk, func(tx session.Tx) (err error) {
 		if r.Kind == loop.KindReissue {
 			old = n.ownOps(n.filled(tx), r.At.Space)
-			h.branch = vclock.Dot{Origin: r.At.Origin, Seq: lengthOf(tx, r.At.Feed)}
+			h.branch = vclock.Dot{Origin: r.At.Origin, Seq: oracle.LengthOf(tx, r.At.Feed)}
 		}
 		now := n.now()
 		done, err = r.Do(tx, n.rep, now, n.identity())

@@ -10,6 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/sim/internal/clients"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 	"github.com/causeway-sync/causeway/sim/observe"
 )
 
@@ -38,21 +40,18 @@ type largeValues struct {
 // same file, as in the product.
 func (w *world) enlarge(in *intent) {
 	value := &in.Values[0].Value
-	size := 2*valueRoom + split(w.seed, "value", *value).IntN(mostValue-2*valueRoom)
+	size := 2*valueRoom + plan.Rand(w.seed, "value", *value).IntN(mostValue-2*valueRoom)
 	var text strings.Builder
 	for text.Len() < size {
 		fmt.Fprintf(&text, "%s at %d, ", *value, text.Len())
 	}
-	packer, json := large.Packer{Salt: []byte(in.Key)}, quoted(text.String())
+	packer, json := large.Packer{Salt: []byte(in.Key)}, clients.Quoted(text.String())
 	packer.Fit(valueRoom, large.Part{JSON: &json})
 	for id, parts := range packer.Files {
 		w.values.contents[id] = bytes.Join(parts, nil)
 	}
 	*value = observe.Text(json)
 }
-
-// mayBeLarge reports whether calls of this kind have a use for [Call.Large].
-func (k CallKind) mayBeLarge() bool { return k == CallAppend || k == CallEdit || k == CallPatch }
 
 // valueFiles lists the files that hold the large values of ops.
 func valueFiles(ops ...session.Op) (files []protocol.File) {

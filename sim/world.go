@@ -1,11 +1,8 @@
 package sim
 
 import (
-	"crypto/sha256"
-	"encoding/binary"
+	"cmp"
 	"fmt"
-	"hash"
-	"hash/fnv"
 	"math/rand/v2"
 	"time"
 
@@ -14,6 +11,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/sim/internal/queue"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -21,10 +21,10 @@ import (
 type world struct {
 	plan *Plan
 	seed uint64
-	keep bool // the trace
+	keep bool // the trace keeps its events, so they need their details
 
 	now     time.Duration
-	events  queue
+	events  queue.Queue
 	serial  uint64
 	steps   uint64
 	instant uint64 // the first step of the present moment
@@ -50,12 +50,12 @@ type world struct {
 	placing          []Placement // still to be carried out
 
 	limits       *limits.Set
-	ledger       ledger
+	ledger       *ledger.Ledger
 	thawed       map[vclock.Origin]bool // that a memory snapshot has brought back, perhaps unnoticed
 	excused      map[string]int         // see [Result.Excused]
 	excusedInRun map[string]int         // the part of it that is counted during the run
 
-	log        traceLog
+	log        *trace.Log
 	facts      map[string]int
 	history    check.History
 	problems   []check.Violation
@@ -114,16 +114,6 @@ type chances struct {
 	net, disk, stream, fault, work, lie, time *rand.Rand
 }
 
-// split gives the generator of a purpose.
-func split(seed uint64, purpose ...string) *rand.Rand {
-	h := fnv.New64a()
-	for _, p := range purpose {
-		h.Write([]byte(p)) // a hash never returns an error
-		h.Write([]byte{0})
-	}
-	return rand.New(rand.NewPCG(seed, h.Sum64()))
-}
-
 func (w *world) add(n *node) {
 	w.nodes = append(w.nodes, n)
 	w.byLane[n.lane] = n
@@ -136,19 +126,19 @@ func (w *world) add(n *node) {
 // after has do called when d has passed.
 func (w *world) after(d time.Duration, do func()) {
 	w.serial++
-	w.events.push(event{w.now + max(d, 0), w.serial, do})
+	w.events.Push(queue.Item{At: w.now + max(d, 0), Serial: w.serial, Do: do})
 }
 
 // runUntil lets events happen until the moment end, or until stop says so.
 func (w *world) runUntil(end time.Duration, stop func() bool) {
-	for len(w.events) > 0 && w.events[0].at <= end {
-		e := w.events.pop()
-		if w.steps++; e.at != w.now {
-			w.now, w.instant = e.at, w.steps
+	for len(w.events) > 0 && w.events[0].At <= end {
+		e := w.events.Pop()
+		if w.steps++; e.At != w.now {
+			w.now, w.instant = e.At, w.steps
 		}
 		w.watch()
 		w.cause = 0
-		e.do()
+		e.Do()
 		if stop != nil && stop() {
 			return
 		}
@@ -189,68 +179,41 @@ func (w *world) problem(name, node, format string, args ...any) {
 // fact counts what a machine noticed.
 func (w *world) fact(n *node, f protocol.Fact) {
 	w.measureFact(f)
-	name := factName(f)
+	name := trace.TypeName(f)
 	w.facts[name]++
-	if w.log.detailed {
+	if w.keep {
 		w.say(Event{Kind: EvFact, Node: n.lane, What: name, Detail: fmt.Sprintf("%+v", f)})
 		return
 	}
 	w.say(Event{Kind: EvFact, Node: n.lane, What: name})
 }
 
-// traceLog folds every event into a hash, and keeps them when asked to.
-type traceLog struct {
-	detailed bool
-	sum      hash.Hash
-	buf      []byte
-	serial   uint64
-	events   []Event
-}
-
-func newTraceLog(keep bool) traceLog { return traceLog{detailed: keep, sum: sha256.New()} }
-
-// say adds an event to the trace and returns its number. Details for people,
-// which cost time, are not part of the hash: they are made only when kept.
+// say adds an event to the trace and returns its serial number.
 func (w *world) say(e Event) uint64 {
-	l := &w.log
-	l.serial++
-	b := binary.BigEndian.AppendUint64(l.buf, uint64(w.now))
-	b = append(b, byte(e.Kind))
-	for _, s := range [...]string{e.Node, e.Peer, e.What, e.Session} {
-		b = append(b, s...)
-		b = append(b, 0)
+	e.At = w.now
+	if e.Cause == 0 && e.Kind != EvCall {
+		e.Cause = w.cause
 	}
-	if l.buf = b; len(b) > 1<<13 {
-		l.flush()
+	serial := w.log.Add(e)
+	switch e.Kind {
+	case EvCall, EvCommit, EvArrive, EvPublish, EvStored, EvConsume, EvStart: // these cause the rest of the step
+		w.cause = serial
 	}
-	if l.detailed {
-		e.Serial, e.At = l.serial, w.now
-		if e.Cause == 0 && e.Kind != EvCall {
-			e.Cause = w.cause
-		}
-		l.events = append(l.events, e)
-	}
-	if e.leads() {
-		w.cause = l.serial
-	}
-	return l.serial
+	return serial
 }
 
-// note folds bytes into the hash that no event shows, such as message contents.
-func (l *traceLog) note(b []byte) {
-	l.buf = append(l.buf, b...)
-	if len(l.buf) > 1<<13 {
-		l.flush()
+// scale stretches a duration of a few hours at most by as much as the plan stretches the heartbeat. The heartbeat counts
+// to the millisecond.
+func (w *world) scale(d time.Duration) time.Duration {
+	heartbeat := w.plan.Timing.Heartbeat
+	if heartbeat <= protocol.HeartbeatEvery {
+		return d
 	}
+	whole, rest := heartbeat/protocol.HeartbeatEvery, heartbeat%protocol.HeartbeatEvery
+	return d*whole + d*(rest/time.Millisecond)/(protocol.HeartbeatEvery/time.Millisecond)
 }
 
-func (l *traceLog) flush() {
-	l.sum.Write(l.buf) // a hash never returns an error
-	l.buf = l.buf[:0]
-}
+func (w *world) fsyncTime() time.Duration { return cmp.Or(w.plan.Timing.Fsync, 300*time.Microsecond) }
 
-func (l *traceLog) hash() (h [32]byte) {
-	l.flush()
-	l.sum.Sum(h[:0])
-	return h
-}
+// problem reports an invariant that is broken at this node.
+func (n *node) problem(name, format string, args ...any) { n.w.problem(name, n.lane, format, args...) }

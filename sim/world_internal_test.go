@@ -80,3 +80,17 @@ func (n *node) has(t *testing.T, key string) string {
 func (n *node) put(c class, key string, done func(error)) {
 	n.disk.update(c, func(tx session.Tx) error { return tx.Put([]byte(key), []byte("here")) }, done)
 }
+
+// An event that is planned for the past happens now, behind those of now.
+func TestEventsOfThePast(t *testing.T) {
+	t.Parallel()
+	w := testWorld(t, 1, 0, nil)
+	w.now = time.Second
+	var got []int
+	w.after(0, func() { got = append(got, 1) })
+	w.after(-time.Hour, func() { got = append(got, 2) })
+	w.pass(0)
+	if len(got) != 2 || got[0] != 1 || w.now != time.Second {
+		t.Errorf("happened %v at %v, want [1 2] at 1s", got, w.now)
+	}
+}

@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
 )
 
 // status is the part of a node's status that is looked at here.
@@ -137,18 +137,6 @@ var logFacts = map[string]string{
 	`msg="frame refused"`: "frame_refused", `msg="stream damaged"`: "stream_damaged",
 }
 
-// words turns the name of a fact into words: "attach_granted".
-func words(name string) string {
-	var b strings.Builder
-	for i, c := range name {
-		if unicode.IsUpper(c) && i > 0 {
-			b.WriteByte('_')
-		}
-		b.WriteRune(unicode.ToLower(c))
-	}
-	return b.String()
-}
-
 // crashes are what no node may ever write.
 var crashes = []string{"DATA RACE", "panic:", "fatal error:"}
 
@@ -174,7 +162,7 @@ func (r *run) readLog(m *member) error {
 		}
 		if _, after, ok := strings.Cut(line, `msg=sync fact="protocol.`); ok {
 			name, _, _ := strings.Cut(after, " ")
-			r.rec.count(words(name))
+			r.rec.count(trace.SnakeCase(name))
 		}
 		for _, bad := range crashes {
 			if strings.Contains(line, bad) {

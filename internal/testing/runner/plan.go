@@ -22,7 +22,7 @@ func (g group) has(path string) bool {
 var (
 	// The tests of these packages compute in one goroutine and wait for nothing. They get the processor time that the
 	// other tests leave, and no race detector. The tests of their callers run the same code under the detector.
-	computing = group{"sim/scenario", "sim", "internal/session/...", "session", "sim/check", "sim/mistakes", "vclock", "clocksync", "conflict/...", "protocol/...",
+	computing = group{"sim/scenario", "sim", "internal/session/...", "session", "sim/check", "sim/internal/...", "sim/mistakes", "vclock", "clocksync", "conflict/...", "protocol/...",
 		"internal/format/...", "internal/sync/loop", "internal/region", "internal/rollout/...", "internal/store/journal",
 		"internal/testing/purity", "internal/search"}
 	// These packages test other programs: Python, JavaScript, a browser, or binaries that were built without the detector.

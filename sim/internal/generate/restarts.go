@@ -1,0 +1,46 @@
+package generate
+
+import (
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/sim/internal/plan"
+)
+
+// restarts has an edge of a site stop and start several times. Some of the copies that are restored or cloned
+// were made while it was stopped, and do not know that they are copies.
+func (d *generator) restarts() {
+	p, edge := &d.plan, []string{d.edge()}
+	var nights []plan.Fault
+	for range 2 + d.rng.IntN(5) {
+		nights = append(nights, plan.Fault{Kind: plan.Stop, At: d.upTo(p.Length), For: time.Second + d.upTo(2*time.Second), Nodes: edge})
+	}
+	p.Faults = append(p.Faults, nights...)
+	for _, kind := range []plan.FaultKind{plan.Restore, plan.Clone} {
+		if d.oneIn(2) || slices.ContainsFunc(p.Faults, func(f plan.Fault) bool { return f.Kind == kind }) {
+			continue
+		}
+		night := nights[d.rng.IntN(len(nights))]
+		copied := night.At + night.For/2
+		f := plan.Fault{Kind: kind, At: copied + d.between(10*time.Millisecond, 40*time.Second), Nodes: edge, Silent: true, For: time.Second}
+		if f.Ago = f.At - copied; kind == plan.Clone {
+			f.For = p.Length/4 + d.upTo(p.Length/4)
+		}
+		if f.At < p.Length {
+			p.Faults = append(p.Faults, f)
+		}
+	}
+}
+
+// powerCuts has the edges of some plans with sites lose power now and then. Plans of the first seeds have none: tests
+// name them.
+func (d *generator) powerCuts() {
+	p := &d.plan
+	if d.seed <= 1<<20 || !d.oneIn(2) || !slices.ContainsFunc(p.Nodes, func(n plan.NodePlan) bool { return n.Site != "" }) ||
+		slices.ContainsFunc(p.Faults, func(f plan.Fault) bool { return f.Silent }) {
+		return
+	}
+	for i := d.rng.IntN(6); i > 0 && len(p.Expect.Without) == 0; i-- {
+		p.Faults = append(p.Faults, plan.Fault{Kind: plan.Crash, At: d.upTo(p.Length), For: time.Second + d.upTo(2*time.Second), Nodes: []string{d.edge()}})
+	}
+}

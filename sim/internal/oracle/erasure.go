@@ -1,0 +1,69 @@
+package oracle
+
+import (
+	"bytes"
+	"regexp"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/sim/check"
+)
+
+// clientValue finds the values of clients in the bytes of records: each is a JSON
+// string of its own.
+var clientValue = regexp.MustCompile(`"v[0-9]+"`)
+
+// contentOfRecord gives the part of a record that may say something. Chains and hashes
+// stand for nothing, and now and then look like a value.
+func contentOfRecord(key, value []byte) []byte {
+	switch {
+	case bytes.HasPrefix(key, []byte("o/")):
+		if rec, err := session.ParseRecord(key, value); err == nil {
+			return rec.Bytes
+		}
+	case bytes.HasPrefix(key, []byte("f/")):
+		return nil
+	case bytes.HasPrefix(key, []byte("s/")):
+		if parts := bytes.SplitN(key, []byte{0}, 3); len(parts) == 3 && bytes.HasPrefix(parts[2], []byte("o")) {
+			return nil // an entry in the list of a text's ops
+		}
+	}
+	return value
+}
+
+// CheckRedacted looks for what redacted messages said.
+func CheckRedacted(report Report, space, id string, seen *check.Seen) {
+	for i := range seen.Messages {
+		if m := &seen.Messages[i]; m.Redacted && (m.Value != "" || len(m.Others) > 0) {
+			report("redacted messages show nothing", "message %s of %s/%s is redacted and shows %q %q",
+				m.ID, space, id, m.Value, m.Others)
+		}
+	}
+}
+
+// CheckErased looks through all records of a node for what erased sessions said:
+// in the end nothing of it is on the disk. Frames kept as evidence are not looked
+// at.
+func CheckErased(report Report, f *check.Final, calls []check.Call, eachRecord func(prefix string, visit func(key, value []byte))) {
+	gone := map[string]string{} // sessions by value
+	for _, c := range calls {
+		name := c.Space + "/" + c.Session
+		if f.Sessions[name].Gone != "erased" {
+			continue
+		}
+		for _, v := range c.Values {
+			gone[`"`+v.Value+`"`] = name
+		}
+	}
+	if len(gone) == 0 {
+		return
+	}
+	for _, prefix := range []string{"a/", "b/", "f/", "g/", "i/", "n/", "o/", "p/", "s/", "u/", "w/", "x/", "y/"} {
+		eachRecord(prefix, func(key, value []byte) {
+			for _, v := range clientValue.FindAll(contentOfRecord(key, value), -1) {
+				if name, ok := gone[string(v)]; ok {
+					report("nothing is left of erased sessions", "%s of %s is in the record at %q", v, name, key)
+				}
+			}
+		})
+	}
+}
