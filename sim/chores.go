@@ -183,13 +183,13 @@ func (h sweepHost) Current(space string) bool {
 	if h.n.core != nil {
 		return h.Level()
 	}
-	return h.n.half.loop != nil && h.n.half.loop.CatchUp(space).Level
+	return h.n.half.loop != nil && h.n.half.loop.Availability.CatchUp(space).Level
 }
 
 func (h sweepHost) Wholeness(space string) loop.Wholeness {
 	n := h.n
 	if n.core == nil {
-		return loop.Copy{Fetching: n.half.loop != nil && n.half.loop.Behind(space)}.Wholeness()
+		return loop.Copy{Fetching: n.half.loop != nil && n.half.loop.Availability.Behind(space)}.Wholeness()
 	}
 	c := loop.Copy{Unread: !n.core.Admits("")}
 	if n.core.regions != nil {
@@ -244,7 +244,7 @@ func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) err
 		return set.Write(tx, h.rep, now, h.to.space, h.to.id, func(tx session.Tx) error { return do(tx, h.rep, now) })
 	}, func(err error) {
 		if err == nil && (set.Of(h.to.space, "") != nil || h.half.ahead.Of(h.to.space, "") != nil) {
-			h.half.loop.Wrote(h.to.space)
+			h.half.loop.Availability.Wrote(h.to.space)
 		}
 		then(err)
 	})

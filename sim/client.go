@@ -253,9 +253,9 @@ func (w *world) decide(in *intent, n *node) bool {
 			return false
 		}
 		var err error
-		if n.half.loop.MayHide(in.Call.Space) { // the look is a request like others; one that has to wait is given up
+		if n.half.loop.Availability.MayHide(in.Call.Space) { // the look is a request like others; one that has to wait is given up
 			err = errDown
-			n.half.loop.Visit(loop.Visit{Space: in.Call.Space, Session: in.Call.Session, Serve: func(_ uint64, e error) { err = e }})()
+			n.half.loop.Availability.Visit(loop.Visit{Space: in.Call.Space, Session: in.Call.Session, Serve: func(_ uint64, e error) { err = e }})()
 		}
 		if err != nil {
 			return false

@@ -123,7 +123,7 @@ func (c *coreHalf) Wake(at protocol.Instant) {
 }
 
 // Admits reports whether a node's attach may be granted.
-func (c *coreHalf) Admits(node string) bool { return c.caughtUp() && c.n.half.loop.Admits(node) }
+func (c *coreHalf) Admits(node string) bool { return c.caughtUp() && c.n.half.loop.Peers.Admits(node) }
 
 func (c *coreHalf) Send(m protocol.Send) {
 	c.checkReceipts(m.Message)
@@ -297,7 +297,7 @@ func (r *reader) Gone(uint64) {
 	r.n.core.loop.GreetAgain()
 }
 
-func (r *reader) Doubt() { r.n.half.loop.Doubt() }
+func (r *reader) Doubt() { r.n.half.loop.Peers.Doubt() }
 
 func (r *reader) Paused(error) {}
 

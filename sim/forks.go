@@ -226,7 +226,7 @@ func (n *node) checkOrigin(written vclock.Origin) {
 // Of one origin a session takes no earlier op after a later one.
 func (n *node) checkOwnOrder(tx session.Reader, grown protocol.FeedHead, id string) {
 	of, prefix := []byte(string(grown.Origin)+"\x00"), session.WaitsPrefix(grown.Space)
-	if n.half.loop.MayHide(grown.Space) { // ops of other sessions may wait for the space
+	if n.half.loop.Availability.MayHide(grown.Space) { // ops of other sessions may wait for the space
 		prefix = session.WaitPrefix(grown.Space, id)
 	}
 	for e, err := range tx.Scan(prefix, nil, false) {

@@ -20,7 +20,7 @@ func (n *node) gaps(c *check.Call, stale bool) loop.Gaps {
 	if c.Do == check.ReadAll {
 		return g
 	}
-	g.Filling = n.half.loop.MayLack(c.Space, c.Session) || n.core != nil && !n.core.caughtUp()
+	g.Filling = n.half.loop.Availability.MayLack(c.Space, c.Session) || n.core != nil && !n.core.caughtUp()
 	if c.Last != "" {
 		last, _ := versionOf(c.Last)
 		whole := false

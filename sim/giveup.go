@@ -29,7 +29,7 @@ func (h *uplink) Lost(l loop.Loss) {
 	}
 	n.w.limits.Note(giveUpAfter, true)
 	n.checkChainsKept(l)
-	l.Mended(&n.repairs)
+	n.repairs.GivenUp(l)
 	n.committed("stand-in", l.Heads)
 	for _, head := range l.Heads {
 		n.touchHead(head)

@@ -15,21 +15,21 @@ import (
 func (n *node) visit(c *Call, serve func(stale bool, err error)) {
 	u := n.half.loop
 	id, begun := session.SessionOf(session.NameOf(c.Session)), n.w.now
-	guest, whole := !n.configured(c.Space) && u.TakesGuests(), false
-	if guest && !u.Carries(c.Space) {
+	guest, whole := !n.configured(c.Space) && u.Guests != nil, false
+	if guest && !u.Guests.Carries(c.Space) {
 		n.w.facts["guest_taken"]++
 		whole = n.w.shownByAll(c.Space, c.Session)
 	}
 	if c.Kind == CallChanges {
 		id = ""
 	}
-	if !guest && u.Complete() {
+	if !guest && u.Availability.Complete() {
 		serve(false, nil)
 		return
 	}
 	var leave func()
 	served := false
-	leave = u.Visit(loop.Visit{Space: c.Space, Session: id, Guest: guest, Serve: func(seen uint64, err error) {
+	leave = u.Availability.Visit(loop.Visit{Space: c.Space, Session: id, Guest: guest, Serve: func(seen uint64, err error) {
 		switch {
 		case errors.Is(err, loop.ErrManyGuests):
 			n.checkNoRoom(err)
@@ -37,7 +37,7 @@ func (n *node) visit(c *Call, serve func(stale bool, err error)) {
 			n.w.facts["guest_turned_away"]++
 		case seen != 0:
 			n.w.facts["guest_served_offline"]++
-		case whole && err == nil && u.Standing(c.Space).Current:
+		case whole && err == nil && u.Guests.Standing(c.Space).Current:
 			n.checkWhole(c, begun)
 		}
 		serve(seen != 0, err)
@@ -54,7 +54,7 @@ func (n *node) visit(c *Call, serve func(stale bool, err error)) {
 func (n *node) checkNoRoom(refused error) {
 	carried := 0
 	for _, space := range n.w.spaces() {
-		if n.half.loop.Carries(space) {
+		if n.half.loop.Guests.Carries(space) {
 			carried++
 		}
 	}

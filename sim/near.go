@@ -68,7 +68,7 @@ func (h nearHalf) Pull(name string, question []byte, alone bool, then func(answe
 			return
 		}
 		answered := false
-		_, err := other.half.loop.Hear(data, alone, func(answer []byte) {
+		_, err := other.half.loop.Neighbours.Hear(data, alone, func(answer []byte) {
 			if answered {
 				n.w.problem("a question is answered once", other.lane, "%s gets another answer", n.lane)
 			}

@@ -438,7 +438,7 @@ func (n *node) note(heads ...protocol.FeedHead) {
 
 // carries reports whether the node carries a space, perhaps for a guest.
 func (n *node) carries(space string) bool {
-	return n.serves(space) && (n.configured(space) || n.half.loop != nil && n.half.loop.Carries(space))
+	return n.serves(space) && (n.configured(space) || n.half.loop != nil && n.half.loop.Guests.Carries(space))
 }
 
 func (n *node) configured(space string) bool {

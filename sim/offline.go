@@ -43,7 +43,7 @@ func (n *node) reportsInSync() bool {
 			if err != nil {
 				return err
 			}
-			behind, waiting = behind || n.carries(space) && n.half.loop.Behind(space), waiting+totals.Waiting
+			behind, waiting = behind || n.carries(space) && n.half.loop.Availability.Behind(space), waiting+totals.Waiting
 		}
 		return nil
 	})

@@ -69,7 +69,7 @@ func (h *prefetchHost) Indexed() bool { return true }
 
 func (h *prefetchHost) Carries(space string) bool { return h.n.carries(space) }
 
-func (h *prefetchHost) Behind(space string) bool { return h.n.half.loop.Behind(space) }
+func (h *prefetchHost) Behind(space string) bool { return h.n.half.loop.Availability.Behind(space) }
 
 func (h *prefetchHost) Holds(f protocol.File) bool { return h.n.holdsFile(f) }
 

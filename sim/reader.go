@@ -124,7 +124,7 @@ func (r *reader) pull() {
 	case errors.Is(failed, loop.ErrStreamRecreated):
 		r.s.w.facts["stream_replaced"]++
 		r.from(loop.Position{})
-		r.n.half.loop.Doubt()
+		r.n.half.loop.Peers.Doubt()
 		r.kick()
 	default:
 		r.busy = true

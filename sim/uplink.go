@@ -359,6 +359,6 @@ func (n *node) meetPeers() {
 			names = append(names, c.name)
 		}
 	}
-	h.loop.Meet(names)
-	h.loop.CaughtUp()
+	h.loop.Peers.Meet(names)
+	h.loop.Peers.CaughtUp()
 }

@@ -82,6 +82,6 @@ func (n *Node) unlessComplete(do func(*loop.Uplink)) {
 }
 
 func (n *Node) mayHide(space string) (yes bool) {
-	n.unlessComplete(func(u *loop.Uplink) { yes = u.MayHide(space) })
+	n.unlessComplete(func(u *loop.Uplink) { yes = u.Availability.MayHide(space) })
 	return yes
 }

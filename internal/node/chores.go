@@ -108,7 +108,7 @@ func (h sweepHost) Level() bool { return h.cfg.Alone || h.caughtUp(h.ctx) }
 
 func (h sweepHost) Current(space string) (yes bool) {
 	if s := h.uplink; s != nil && !h.cfg.Alone {
-		s.call(func(u *loop.Uplink) { yes = u.CatchUp(space).Level })
+		s.call(func(u *loop.Uplink) { yes = u.Availability.CatchUp(space).Level })
 		return yes
 	}
 	return (h.cfg.Alone || h.caughtUp != nil) && !h.Behind(space) && h.Level()

@@ -39,7 +39,7 @@ func (n *Node) Lost(ctx context.Context, l loop.Loss) {
 	}
 	n.hub.NotifyAll(l.Space)
 	select {
-	case n.damage <- l.Mended:
+	case n.damage <- func(r *loop.Repairs) { r.GivenUp(l) }:
 	case <-ctx.Done():
 	}
 }

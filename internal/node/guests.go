@@ -14,18 +14,18 @@ import (
 // carries reports whether a space is carried for a guest; s may be nil.
 func (s *Sync) carries(space string) (yes bool) {
 	if s != nil {
-		s.call(func(u *loop.Uplink) { yes = u.Carries(space) })
+		s.call(func(u *loop.Uplink) { yes = u.Guests.Carries(space) })
 	}
 	return yes
 }
 
 // enter has a space carried until leave is called, and for a while after that.
 func (s *Sync) enter(space string) (leave func(), err error) {
-	s.call(func(u *loop.Uplink) { err = u.Enter(space) })
+	s.call(func(u *loop.Uplink) { err = u.Guests.Enter(space) })
 	if err != nil {
 		return nil, fmt.Errorf("space %q: %w: %w", space, refusal.ErrUnavailable, err)
 	}
-	return sync.OnceFunc(func() { s.call(func(u *loop.Uplink) { u.Leave(space) }) }), nil
+	return sync.OnceFunc(func() { s.call(func(u *loop.Uplink) { u.Guests.Leave(space) }) }), nil
 }
 
 // Carry has the node carry a space from now on that it was not given at the start. It reports
@@ -59,7 +59,7 @@ func (n *Node) visit(ctx context.Context, space, id string) (seen time.Time, lea
 	var at uint64
 	var gone func()
 	s.call(func(u *loop.Uplink) {
-		gone = u.Visit(loop.Visit{Space: space, Session: id, Guest: guest, Serve: func(seen uint64, err error) {
+		gone = u.Availability.Visit(loop.Visit{Space: space, Session: id, Guest: guest, Serve: func(seen uint64, err error) {
 			at = seen
 			served <- err
 		}})
@@ -91,7 +91,7 @@ func (n *Node) isGuest(space string) bool {
 func (n *Node) Prefetch(_ context.Context, space, id string) (here bool, err error) {
 	current := true
 	if n.isGuest(space) {
-		n.guests.call(func(u *loop.Uplink) { current, err = u.Prefetch(space, id) })
+		n.guests.call(func(u *loop.Uplink) { current, err = u.Availability.Prefetch(space, id) })
 	} else {
 		err = n.carried(space)
 	}

@@ -161,7 +161,7 @@ type Node struct {
 	ahead  atomic.Pointer[ahead.Set]
 
 	incomplete func() bool // nil: see [Node.LacksWhile]
-	refilling  atomic.Bool // see [loop.Uplink.Refilling]
+	refilling  atomic.Bool // see [loop.RefillRunner.Refilling]
 
 	gate         restored.Gate
 	coreCatchUp  func() loop.CatchUp      // nil at an edge; see [Node.CatchUpBy]

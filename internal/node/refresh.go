@@ -31,7 +31,7 @@ func (n *Node) refreshGuests(ctx context.Context) error {
 				n.cfg.Log.Warn("released spaces are brought up to date later", slog.Any("error", err))
 			}
 		}
-		n.guests.call(func(u *loop.Uplink) { due = u.Refresh(due) })
+		n.guests.call(func(u *loop.Uplink) { due = u.Guests.Refresh(due) })
 		if pause = loop.GuestEvery; len(due) == 0 {
 			pause = max(pause, n.cfg.EraseWithin/8)
 		}

@@ -37,7 +37,7 @@ func (n *Node) catchUp(space string) (c loop.CatchUp) {
 	case n.coreCatchUp != nil:
 		return n.coreCatchUp()
 	case n.uplink != nil && n.regions.Reaches(space):
-		n.uplink.call(func(u *loop.Uplink) { c = u.CatchUp(space) })
+		n.uplink.call(func(u *loop.Uplink) { c = u.Availability.CatchUp(space) })
 	}
 	return c
 }

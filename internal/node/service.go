@@ -171,11 +171,11 @@ func (h *writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) er
 	switch {
 	case err != nil:
 	case set.Of(h.space, "") != nil:
-		h.uplink.call(func(u *loop.Uplink) { u.Wrote(h.space) })
+		h.uplink.call(func(u *loop.Uplink) { u.Availability.Wrote(h.space) })
 	default:
 		h.unlessComplete(func(u *loop.Uplink) {
 			if h.ahead.Load().Of(h.space, "") != nil { // it came during the commit, perhaps without this write
-				u.Wrote(h.space)
+				u.Availability.Wrote(h.space)
 			}
 		})
 	}

@@ -62,7 +62,7 @@ type Sync struct {
 	tasks    sync.WaitGroup
 	parts    atomic.Int64 // partitions of the cluster; zero: not known yet
 	frames   atomic.Int64 // on their way to the core
-	complete atomic.Bool  // see [loop.Uplink.Complete]
+	complete atomic.Bool  // see [loop.Availability.Complete]
 
 	mu     sync.Mutex // guards what follows; held by callers of the loop
 	loop   *loop.Uplink
@@ -95,9 +95,9 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	if s.loop, err = loop.NewUplink(uplinkHost{s}, lc, rng()); err != nil {
 		return nil, err
 	}
-	n.refilling.Store(s.loop.Refilling())
+	n.refilling.Store(s.loop.Peers.Refilling())
 	n.OnUnanswered(func(ask protocol.OpAsk) { s.call(func(u *loop.Uplink) { u.Unanswered(ask) }) })
-	if s.loop.TakesGuests() {
+	if s.loop.Guests != nil {
 		n.guests = s
 	}
 	return s, nil
@@ -111,8 +111,8 @@ func (s *Sync) call(do func(*loop.Uplink)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	do(s.loop)
-	s.complete.Store(s.loop.Complete())
-	s.node.refilling.Store(s.loop.Refilling())
+	s.complete.Store(s.loop.Availability.Complete())
+	s.node.refilling.Store(s.loop.Peers.Refilling())
 }
 
 // Input hands an input to the loop; it waits while the loop is behind, and
@@ -152,12 +152,12 @@ func (s *Sync) Receive(ctx context.Context, data []byte) {
 	s.Input(ctx, protocol.Received{Message: m})
 }
 
-// Hear takes the question of a neighbour, and waits for an answer; see [loop.Uplink.Hear].
+// Hear takes the question of a neighbour, and waits for an answer; see [loop.NearSync.Hear].
 func (s *Sync) Hear(ctx context.Context, question []byte, alone bool) ([]byte, error) {
 	reply := make(chan []byte, 1)
 	var leave func()
 	var err error
-	s.call(func(u *loop.Uplink) { leave, err = u.Hear(question, alone, func(answer []byte) { reply <- answer }) })
+	s.call(func(u *loop.Uplink) { leave, err = u.Neighbours.Hear(question, alone, func(answer []byte) { reply <- answer }) })
 	if err != nil {
 		return nil, err
 	}
@@ -249,22 +249,22 @@ func (s *Sync) failure() (err error) {
 }
 
 // Meet says who the other core nodes are.
-func (s *Sync) Meet(peers []string) { s.call(func(u *loop.Uplink) { u.Meet(peers) }) }
+func (s *Sync) Meet(peers []string) { s.call(func(u *loop.Uplink) { u.Peers.Meet(peers) }) }
 
 // CaughtUp says that the streams were read to where they ended at the start.
-func (s *Sync) CaughtUp() { s.call((*loop.Uplink).CaughtUp) }
+func (s *Sync) CaughtUp() { s.call(func(u *loop.Uplink) { u.Peers.CaughtUp() }) }
 
 // Doubt says that this node may lack what its peers hold.
-func (s *Sync) Doubt() { s.call((*loop.Uplink).Doubt) }
+func (s *Sync) Doubt() { s.call(func(u *loop.Uplink) { u.Peers.Doubt() }) }
 
 // Refilled reports whether a peer has filled this node since its last doubt; see [loop.Refill.Refilled].
 func (s *Sync) Refilled() (yes bool) {
-	s.call(func(u *loop.Uplink) { yes = u.Refilled() })
+	s.call(func(u *loop.Uplink) { yes = u.Peers.Refilled() })
 	return yes
 }
 
 // Admits reports whether a node's attach may be granted; see [loop.Refill.Admits].
 func (s *Sync) Admits(node string) (yes bool) {
-	s.call(func(u *loop.Uplink) { yes = u.Admits(node) })
+	s.call(func(u *loop.Uplink) { yes = u.Peers.Admits(node) })
 	return yes
 }

@@ -20,7 +20,7 @@ func (n *Node) wholeness(space string) loop.Wholeness {
 	} else {
 		c.Restored = n.gate.Closed(space)
 	}
-	n.unlessComplete(func(u *loop.Uplink) { c.Fetching = u.Behind(space) || space == "" && u.BehindAnywhere() })
+	n.unlessComplete(func(u *loop.Uplink) { c.Fetching = u.Availability.Behind(space) || space == "" && u.Availability.BehindAnywhere() })
 	return c.Wholeness()
 }
 
@@ -29,7 +29,7 @@ func (n *Node) MayLack(space, id string) (yes bool) {
 	if n.cfg.Role == "core" {
 		return n.wholeness(space).Lacks()
 	}
-	n.unlessComplete(func(u *loop.Uplink) { yes = u.MayLack(space, id) })
+	n.unlessComplete(func(u *loop.Uplink) { yes = u.Availability.MayLack(space, id) })
 	return yes
 }
 

@@ -142,7 +142,7 @@ func Failed(f protocol.Feed, attempt uint64, kind protocol.FailureKind) protocol
 }
 
 func FeedsOf(r session.Reader, space string) ([]protocol.FeedHead, error) {
-	return loop.FeedsOf(r, space)
+	return replica.Heads(r, space)
 }
 
 func FillIn(tx session.Tx, space string, answer []byte, now uint64) error {
@@ -281,7 +281,7 @@ func PositionAt(r session.Reader, partition int) (Position, error) {
 
 // Deprecated: use [replica.PublishFrame].
 func PublishFrame(r session.Reader, p protocol.Publish) (*protocol.Frame, error) {
-	return loop.PublishFrame(r, p)
+	return replica.PublishFrame(r, p)
 }
 
 func PublishedOf(p protocol.Publish, f *protocol.Frame, streamSeq uint64) protocol.Published {

@@ -18,7 +18,7 @@ type (
 	Cursors         = loop.Cursors
 	Deliveries      = loop.Deliveries
 	// Deprecated: use LostOps.
-	Despair    = loop.Despair
+	Despair    = loop.LostOps
 	Fill       = loop.Fill
 	Forgetting = loop.Forgetting
 	// Deprecated: use [replica.Replica.GiveUp], which keeps the chain.

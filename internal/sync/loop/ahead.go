@@ -30,15 +30,14 @@ const AheadOps = 2000
 
 // Times and bounds of sessions that come ahead of their spaces.
 const (
-	AheadTimeout = 10 * time.Second      // for one answer of the core node, also over a thin link
-	aheadTrip    = time.Second           // that an answer should take at most
-	aheadPause   = 30 * time.Second      // without questions after no answer came: an earlier version gives none
-	aheadNever   = 5 * time.Minute       // without questions for a session that cannot be had so
-	aheadEvery   = time.Second           // between questions for a session of which the core had nothing more
-	aheadGap     = 50 * time.Millisecond // between questions for what is new in a session that clients ask for
-	aheadAfter   = time.Minute           // so long after its space was here, the store's records count in any case
-	aheadAtOnce  = 4                     // questions under way
-	maxTopics    = 4096                  // sessions of which questions are remembered, and that wait for their turn
+	aheadTrip   = time.Second           // that an answer should take at most
+	aheadPause  = 30 * time.Second      // without questions after no answer came: an earlier version gives none
+	aheadNever  = 5 * time.Minute       // without questions for a session that cannot be had so
+	aheadEvery  = time.Second           // between questions for a session of which the core had nothing more
+	aheadGap    = 50 * time.Millisecond // between questions for what is new in a session that clients ask for
+	aheadAfter  = time.Minute           // so long after its space was here, the store's records count in any case
+	aheadAtOnce = 4                     // questions under way
+	maxTopics   = 4096                  // sessions of which questions are remembered, and that wait for their turn
 )
 
 var (
@@ -59,10 +58,10 @@ type query struct {
 
 // fetcher gets sessions ahead of their spaces, and drops them when the store has them.
 type fetcher struct {
-	u    *Uplink
-	host AheadHost
-	set  *ahead.Set
-	owed map[string]bool // spaces in which ops of this node may wait for the rest of their sessions
+	avail *Availability
+	host  AheadHost
+	set   *ahead.Set
+	owed  map[string]bool // spaces in which ops of this node may wait for the rest of their sessions
 
 	asking map[topic]*query // under way, or in the queue
 	queue  []*query
@@ -72,19 +71,19 @@ type fetcher struct {
 	pause  protocol.Instant           // no question at all before
 }
 
-func newFetcher(u *Uplink, host AheadHost) *fetcher {
-	return &fetcher{u: u, host: host, owed: map[string]bool{}, asking: map[topic]*query{},
+func newFetcher(avail *Availability, host AheadHost) *fetcher {
+	return &fetcher{avail: avail, host: host, owed: map[string]bool{}, asking: map[topic]*query{},
 		later: map[topic]protocol.Instant{}, level: map[topic]bool{}, fresh: map[topic]uint64{}}
 }
 
 // start finds the spaces in which ops of an earlier run wait, and whether the store has ops of other nodes.
 func (f *fetcher) start(held []protocol.Persisted) {
-	f.u.lack.bare = true
+	f.avail.lack.bare = true
 	for _, p := range held {
-		if p.Origin.Node() == f.u.cfg.Machine.Node {
+		if p.Origin.Node() == f.avail.cfg.Machine.Node {
 			f.owed[p.Space] = true
 		} else {
-			f.u.lack.bare = false
+			f.avail.lack.bare = false
 		}
 	}
 	f.settle()
@@ -92,11 +91,11 @@ func (f *fetcher) start(held []protocol.Persisted) {
 
 // want has the core asked for a session, unless that was done lately.
 func (f *fetcher) want(t topic) {
-	at := f.u.host.Now()
+	at := f.avail.host.Now()
 	if at >= f.later[t] {
 		delete(f.level, t)
 	}
-	if f.asking[t] != nil || f.u.lack.core == "" || at < f.pause || at < f.later[t] || len(f.queue) == maxTopics {
+	if f.asking[t] != nil || f.avail.lack.core == "" || at < f.pause || at < f.later[t] || len(f.queue) == maxTopics {
 		return
 	}
 	q := &query{topic: t}
@@ -106,7 +105,7 @@ func (f *fetcher) want(t topic) {
 
 // next asks the questions for which there is room.
 func (f *fetcher) next() {
-	for !f.u.ended && len(f.queue) > 0 && len(f.asking)-len(f.queue) < aheadAtOnce {
+	for !f.avail.loop.is(stateEnded) && len(f.queue) > 0 && len(f.asking)-len(f.queue) < aheadAtOnce {
 		q := f.queue[0]
 		f.queue = f.queue[1:]
 		f.ask(q)
@@ -114,22 +113,22 @@ func (f *fetcher) next() {
 }
 
 func (f *fetcher) ask(q *query) {
-	ask, core := protocol.SessionAsk{Space: q.space, Session: q.id, Bytes: q.bytes}, f.u.lack.core
+	ask, core := protocol.SessionAsk{Space: q.space, Session: q.id, Bytes: q.bytes}, f.avail.lack.core
 	if one := f.known(q); one != nil {
 		ask.Held = one.Vector()
-	} else if err := f.u.host.View(func(r session.Reader) (err error) {
+	} else if err := f.avail.host.View(func(r session.Reader) (err error) {
 		ask.Held, err = session.Vector(r, q.space, q.id)
 		return err
 	}); err != nil {
 		f.end(q, aheadEvery)
 		return
 	}
-	sent := f.u.host.Now()
+	sent := f.avail.host.Now()
 	f.host.AskSession(core, ask, func(answer []byte, err error) {
-		if f.asking[q.topic] == q && !f.u.ended {
-			q.bytes = sizeOfAnswer(len(answer), time.Duration(f.u.host.Now()-sent))
+		if f.asking[q.topic] == q && !f.avail.loop.is(stateEnded) {
+			q.bytes = sizeOfAnswer(len(answer), time.Duration(f.avail.host.Now()-sent))
 			f.answered(q, answer, err)
-			f.u.run()
+			f.avail.loop.run()
 		}
 	})
 }
@@ -152,11 +151,11 @@ func (f *fetcher) answered(q *query, answer []byte, err error) {
 	m, bad := protocol.DecodeMessage(answer)
 	told, ok := m.(protocol.SessionOps)
 	if err != nil || bad != nil || !ok || told.Space != q.space {
-		f.pause = f.u.host.Now().Later(aheadPause)
+		f.pause = f.avail.host.Now().Later(aheadPause)
 		f.forget()
 		return
 	}
-	if level := f.known(q) == nil && len(told.Ops) == 0; level || f.u.writing {
+	if level := f.known(q) == nil && len(told.Ops) == 0; level || f.avail.loop.is(stateRewriting) {
 		if f.end(q, aheadEvery); level && told.Whole { // else the session is erased, and the erasure is still to come
 			f.level[q.topic] = true
 		}
@@ -176,7 +175,7 @@ func (f *fetcher) answered(q *query, answer []byte, err error) {
 	case told.More:
 		f.ask(q)
 	default:
-		f.fresh[q.topic] = f.u.host.Wall()
+		f.fresh[q.topic] = f.avail.host.Wall()
 		f.show(q.part)
 		f.end(q, aheadGap)
 	}
@@ -191,12 +190,12 @@ func (f *fetcher) take(q *query, told protocol.SessionOps) (one *ahead.Session, 
 	if one = f.known(q); one == nil {
 		one = ahead.New(q.space, q.id)
 	}
-	node := f.u.cfg.Machine.Node
-	err = f.u.host.View(func(r session.Reader) (err error) {
+	node := f.avail.cfg.Machine.Node
+	err = f.avail.host.View(func(r session.Reader) (err error) {
 		if one, err = one.CatchUp(r, node, most); err != nil {
 			return err
 		}
-		if one, err = one.Take(r, f.u.host.Origin(), told, most); err != nil {
+		if one, err = one.Take(r, f.avail.host.Origin(), told, most); err != nil {
 			return err
 		}
 		one, err = one.CatchUp(r, node, most) // ops of this node that waited for these
@@ -212,8 +211,8 @@ func (f *fetcher) end(q *query, pause time.Duration) {
 		clear(f.later)
 		clear(f.level)
 	}
-	f.later[q.topic] = f.u.host.Now().Later(pause)
-	f.u.stirred = true
+	f.later[q.topic] = f.avail.host.Now().Later(pause)
+	f.avail.stirred = true
 	f.next()
 }
 
@@ -221,7 +220,7 @@ func (f *fetcher) end(q *query, pause time.Duration) {
 func (f *fetcher) forget() {
 	clear(f.asking)
 	clear(f.level)
-	f.queue, f.u.stirred = nil, true
+	f.queue, f.avail.stirred = nil, true
 }
 
 func (f *fetcher) show(one *ahead.Session) {
@@ -260,10 +259,10 @@ func (f *fetcher) catchUp(t topic) error {
 		return nil
 	}
 	stored := false
-	err := f.u.host.View(func(r session.Reader) error {
+	err := f.avail.host.View(func(r session.Reader) error {
 		v, err := session.Vector(r, t.space, t.id)
 		if stored = v.Includes(one.Vector()); err == nil && !stored {
-			one, err = one.CatchUp(r, f.u.cfg.Machine.Node, ahead.MaxAllBytes)
+			one, err = one.CatchUp(r, f.avail.cfg.Machine.Node, ahead.MaxAllBytes)
 		}
 		return err
 	})
@@ -293,9 +292,9 @@ func (f *fetcher) tick() {
 		t := topic{one.Space, one.ID}
 		_ = f.catchUp(t) // as in moved
 		switch {
-		case !f.u.takes(t.space):
+		case !f.avail.takes(t.space):
 			f.drop(t, errReleased)
-		case f.u.lack.overdue(f.u.host.Now(), t.space):
+		case f.avail.lack.overdue(f.avail.host.Now(), t.space):
 			f.drop(t, errOverdue)
 		case f.set.Of(t.space, t.id) != nil:
 			f.want(t)
@@ -309,21 +308,21 @@ func (f *fetcher) tick() {
 // behind it: see [replica.ErrOvertakes].
 func (f *fetcher) settle() {
 	for _, space := range slices.Sorted(maps.Keys(f.owed)) {
-		if f.set.Of(space, "") != nil || f.u.writing {
+		if f.set.Of(space, "") != nil || f.avail.loop.is(stateRewriting) {
 			continue
 		}
 		var waits, blocks bool
-		origin := f.u.host.Origin()
-		err := f.u.host.View(func(r session.Reader) (err error) {
+		origin := f.avail.host.Origin()
+		err := f.avail.host.View(func(r session.Reader) (err error) {
 			if waits, err = replica.Waiting(r, space, "", func(o vclock.Origin) bool { return o.Node() == origin.Node() }); waits {
 				blocks, err = replica.Waiting(r, space, "", func(o vclock.Origin) bool { return o == origin })
 			}
 			return err
 		})
-		switch overdue := f.u.takes(space) && f.u.lack.overdue(f.u.host.Now(), space); {
+		switch overdue := f.avail.takes(space) && f.avail.lack.overdue(f.avail.host.Now(), space); {
 		case err != nil: // a damaged record, which is being repaired
 		case blocks && overdue:
-			f.u.renew("ops wait for others that no core node has")
+			f.avail.loop.renew("ops wait for others that no core node has")
 		case !waits || overdue:
 			delete(f.owed, space)
 		}
@@ -332,7 +331,7 @@ func (f *fetcher) settle() {
 
 // hides reports whether a session of a space may lack what this node wrote to it.
 func (f *fetcher) hides(space string) bool {
-	return f.set.Of(space, "") != nil || f.owed[space] && !f.u.lack.overdue(f.u.host.Now(), space)
+	return f.set.Of(space, "") != nil || f.owed[space] && !f.avail.lack.overdue(f.avail.host.Now(), space)
 }
 
 // AnswerSession is [ahead.SessionOps] or [ContentsOf] for a question and an answer as they are on the wire.

@@ -27,8 +27,8 @@ type newcomer struct {
 func newNewcomer(t *testing.T) *newcomer {
 	t.Helper()
 	e := &newcomer{stub: newStub(t, "edge-1"), core: newStub(t, "core-1")}
-	e.core.write(shop, "s")
-	e.core.do(shop, "s", saying("hello"))
+	e.core.write(space, "s")
+	e.core.do(space, "s", saying("hello"))
 	e.start()
 	e.attach(2)
 	return e
@@ -44,9 +44,9 @@ func (e *newcomer) start() { e.set, e.asked, e.u = nil, nil, e.uplink(Config{Ahe
 func (e *newcomer) attach(ops int) {
 	granted := protocol.AttachGranted{Core: "core-1"}
 	if ops > 0 {
-		granted.Behind = []protocol.FeedSeq{{Feed: protocol.Feed{Space: shop, Origin: e.core.Origin()}, Seq: 2}}
+		granted.Behind = []protocol.FeedSeq{{Feed: protocol.Feed{Space: space, Origin: e.core.Origin()}, Seq: 2}}
 	}
-	e.u.tellFetcher(protocol.Incoming{}, []protocol.Fact{granted})
+	e.u.Availability.observe(protocol.Incoming{}, []protocol.Fact{granted}, false)
 	e.u.Wake()
 }
 
@@ -79,7 +79,7 @@ var errWaits = errors.New("the request waits")
 // visit asks for a session. The result is errWaits until the request is served.
 func (e *newcomer) visit(id string) *error {
 	result := errWaits
-	e.u.Visit(Visit{Space: shop, Session: id, Serve: func(_ uint64, err error) { result = err }})
+	e.u.Availability.Visit(Visit{Space: space, Session: id, Serve: func(_ uint64, err error) { result = err }})
 	return &result
 }
 
@@ -87,7 +87,7 @@ func (e *newcomer) visit(id string) *error {
 func (e *newcomer) fetch() {
 	e.t.Helper()
 	served := e.visit("s")
-	if e.answer(nil); *served != nil || e.set.Of(shop, "s") == nil {
+	if e.answer(nil); *served != nil || e.set.Of(space, "s") == nil {
 		e.t.Fatalf("the session is not here: %v", *served)
 	}
 }
@@ -96,13 +96,13 @@ func (e *newcomer) say(text string) {
 	e.t.Helper()
 	e.update(func(tx session.Tx) error {
 		now := replica.Now{Wall: e.wall}
-		return e.set.Write(tx, e.rep, now, shop, "s", func(tx session.Tx) error {
-			a, err := WriteIn(tx, e.rep, now, session.Command{Space: shop, Session: "s", Do: saying(text)})
+		return e.set.Write(tx, e.rep, now, space, "s", func(tx session.Tx) error {
+			a, err := WriteIn(tx, e.rep, now, session.Command{Space: space, Session: "s", Do: saying(text)})
 			e.moved.Note(a.Grown.Feed, a.Grown.Head)
 			return err
 		})
 	})
-	e.u.Wrote(shop)
+	e.u.Availability.Wrote(space)
 }
 
 // shows fails unless clients see these messages in "s".
@@ -110,7 +110,7 @@ func (e *newcomer) shows(want ...string) {
 	e.t.Helper()
 	var got []string
 	err := e.View(func(r session.Reader) error {
-		list, _, err := session.Messages(e.set.Over(r), shop, "s", session.Query{})
+		list, _, err := session.Messages(e.set.Over(r), space, "s", session.Query{})
 		for _, m := range list {
 			got = append(got, string(m.Content[1:len(m.Content)-1]))
 		}
@@ -124,8 +124,7 @@ func (e *newcomer) shows(want ...string) {
 // deliver brings the first ops of the core into the store.
 func (e *newcomer) deliver(ops int) {
 	e.t.Helper()
-	m := e.core.message(1, 1, ops)
-	f, err := DecodeFrame(m.Subject, m.Data, 1)
+	f, err := DecodeUpload(e.core.upload(1, ops))
 	if err != nil {
 		e.t.Fatal(err)
 	}
@@ -140,12 +139,12 @@ func TestSessionComesAhead(t *testing.T) {
 	if *first != errWaits || *second != errWaits || len(e.asked) != 1 {
 		t.Fatalf("got %v, %v and %d questions; want two requests that wait for one", *first, *second, len(e.asked))
 	}
-	if e.answer(nil); *first != nil || *second != nil || !e.u.Behind(shop) || e.u.Complete() {
-		t.Fatalf("got %v, %v, behind %v; want both served while the space is on its way", *first, *second, e.u.Behind(shop))
+	if e.answer(nil); *first != nil || *second != nil || !e.u.Availability.Behind(space) || e.u.Availability.Complete() {
+		t.Fatalf("got %v, %v, behind %v; want both served while the space is on its way", *first, *second, e.u.Availability.Behind(space))
 	}
 	e.say("from the edge")
 	e.shows("hello", "from the edge")
-	e.core.do(shop, "s", session.Append{Messages: []session.Draft{{ID: "late", Role: "user", Content: []byte(`"later"`)}}})
+	e.core.do(space, "s", session.Append{Messages: []session.Draft{{ID: "late", Role: "user", Content: []byte(`"later"`)}}})
 	e.pass(time.Second)
 	e.u.Tick()
 	e.answer(nil)
@@ -153,8 +152,8 @@ func TestSessionComesAhead(t *testing.T) {
 	e.deliver(1)
 	e.shows("hello", "from the edge", "later")
 	e.deliver(3)
-	if e.u.Tick(); e.set != nil || e.u.Behind(shop) || !e.u.Complete() {
-		t.Errorf("sessions %v are still ahead, behind %v, complete %v", e.set.All(), e.u.Behind(shop), e.u.Complete())
+	if e.u.Tick(); e.set != nil || e.u.Availability.Behind(space) || !e.u.Availability.Complete() {
+		t.Errorf("sessions %v are still ahead, behind %v, complete %v", e.set.All(), e.u.Availability.Behind(space), e.u.Availability.Complete())
 	}
 	e.shows("hello", "from the edge", "later")
 }
@@ -165,7 +164,7 @@ func TestLittleIsLacking(t *testing.T) {
 	t.Parallel()
 	e := newNewcomer(t)
 	e.u.cfg.AheadOps = 3
-	e.write(shop, "mine")
+	e.write(space, "mine")
 	unknown, known := e.visit("s"), e.visit("mine")
 	if *unknown != errWaits || *known != nil || len(e.asked) > 0 {
 		t.Fatalf("got %v and %v after %d questions, want that the unknown session waits, after none", *unknown, *known, len(e.asked))
@@ -181,11 +180,11 @@ func TestLittleIsLacking(t *testing.T) {
 func TestIDOfAnotherSessionAhead(t *testing.T) {
 	t.Parallel()
 	e := newNewcomer(t)
-	e.core.write(shop, "other")
-	e.core.do(shop, "s", saying("again"))
+	e.core.write(space, "other")
+	e.core.do(space, "s", saying("again"))
 	e.fetch()
 	err := e.View(func(r session.Reader) error {
-		_, err := session.MessageByID(e.set.Over(r), shop, "s", fmt.Sprint(e.core.Origin(), ".3"))
+		_, err := session.MessageByID(e.set.Over(r), space, "s", fmt.Sprint(e.core.Origin(), ".3"))
 		return err
 	})
 	if !errors.Is(err, session.ErrNoMessage) {
@@ -204,14 +203,14 @@ func TestNoAnswerForASession(t *testing.T) {
 	if e.answer(errors.New("no responders")); *e.visit("s") != nil || len(e.asked) > 0 {
 		t.Errorf("the core is asked again at once")
 	}
-	if !e.u.MayLack(shop, "s") {
+	if !e.u.Availability.MayLack(space, "s") {
 		t.Error("the session counts as one that does not exist")
 	}
 	e.pass(aheadPause)
 	e.fetch()
 	served = e.visit("none")
-	asked := e.u.MayLack(shop, "none")
-	if e.answer(nil); *served != nil || !asked || e.u.MayLack(shop, "none") {
+	asked := e.u.Availability.MayLack(space, "none")
+	if e.answer(nil); *served != nil || !asked || e.u.Availability.MayLack(space, "none") {
 		t.Errorf("the answer that there is no such session does not count: %v", *served)
 	}
 }
@@ -225,8 +224,8 @@ func TestRestartWithASessionAhead(t *testing.T) {
 	e.u.Tick()
 	e.start()
 	written, never := e.visit("s"), e.visit("never")
-	if e.pass(firstAttach + time.Second); !errors.Is(*written, refusal.ErrSessionAway) || *never != nil || !e.u.Behind(shop) {
-		t.Errorf("got %v and %v, behind %v; want one session away, the other served, and behind", *written, *never, e.u.Behind(shop))
+	if e.pass(firstAttach + time.Second); !errors.Is(*written, refusal.ErrSessionAway) || *never != nil || !e.u.Availability.Behind(space) {
+		t.Errorf("got %v and %v, behind %v; want one session away, the other served, and behind", *written, *never, e.u.Availability.Behind(space))
 	}
 	e.attach(2)
 	e.fetch()
@@ -256,9 +255,9 @@ func TestRewriteDropsSessions(t *testing.T) {
 	t.Parallel()
 	e := newNewcomer(t)
 	e.fetch()
-	e.core.write(shop, "other")
+	e.core.write(space, "other")
 	served := e.visit("other")
-	e.u.giveWay(protocol.FeedSeq{Feed: protocol.Feed{Space: shop, Origin: e.core.Origin()}})
+	e.u.giveWay(protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: e.core.Origin()}})
 	e.rewritten(Reissued{}, nil)
 	if e.answer(nil); e.set != nil || *served != nil {
 		t.Errorf("sessions %v are ahead, the request: %v", e.set.All(), *served)
@@ -271,9 +270,9 @@ func TestCopyFetchesNoSession(t *testing.T) {
 	for name, own := range map[string]int{"ops that it lacks": 0, "other ops under the same numbers": 2} {
 		e := newNewcomer(t)
 		e.core = newStub(t, "edge-1")
-		e.core.write(shop, "s")
+		e.core.write(space, "s")
 		for i := range own {
-			e.write(shop, fmt.Sprint("mine-", i))
+			e.write(space, fmt.Sprint("mine-", i))
 		}
 		served := e.visit("s")
 		if e.answer(nil); e.set != nil || *served != nil {
@@ -286,15 +285,15 @@ func TestCopyFetchesNoSession(t *testing.T) {
 func TestOpsUponAnotherCopy(t *testing.T) {
 	t.Parallel()
 	e, twin := newNewcomer(t), newStub(t, "edge-1")
-	e.write(shop, "s")
+	e.write(space, "s")
 	twin.wall++
-	twin.write(shop, "s")
-	f, err := DecodeFrame(twin.message(1, 1, 1).Subject, twin.message(1, 1, 1).Data, 1)
+	twin.write(space, "s")
+	f, err := DecodeUpload(twin.upload(1, 1))
 	if err != nil {
 		t.Fatal(err)
 	}
 	e.core.Ingest([]*protocol.Frame{f}, func([]replica.Ingested, []error, error) {})
-	e.core.do(shop, "s", saying("to the copy"))
+	e.core.do(space, "s", saying("to the copy"))
 	served := e.visit("s")
 	if e.answer(nil); e.set != nil || *served != nil {
 		t.Errorf("sessions %v are ahead, the request: %v", e.set.All(), *served)
@@ -307,7 +306,7 @@ func TestLongSessionComesInFewTrips(t *testing.T) {
 	trips := func(each time.Duration) (n int) {
 		e := newNewcomer(t)
 		for range 500 {
-			e.core.do(shop, "s", saying(string(slices.Repeat([]byte("x"), 2<<10))))
+			e.core.do(space, "s", saying(string(slices.Repeat([]byte("x"), 2<<10))))
 		}
 		for e.visit("s"); len(e.asked) > 0; n++ {
 			next := e.asked[0]
@@ -315,7 +314,7 @@ func TestLongSessionComesInFewTrips(t *testing.T) {
 			e.pass(each)
 			next(nil)
 		}
-		if e.set.Of(shop, "s") == nil {
+		if e.set.Of(space, "s") == nil {
 			t.Errorf("the session is not here after %d answers of %v each", n, each)
 		}
 		return n
@@ -330,7 +329,7 @@ func TestLargeSessionComesWithItsSpace(t *testing.T) {
 	e := newNewcomer(t)
 	long := string(slices.Repeat([]byte("x"), 200<<10))
 	for range ahead.MaxBytes/len(long) + 1 {
-		e.core.do(shop, "s", saying(long))
+		e.core.do(space, "s", saying(long))
 	}
 	served := e.visit("s")
 	e.answer(nil)
@@ -344,12 +343,12 @@ func TestCheckpointsComeAhead(t *testing.T) {
 	t.Parallel()
 	e := newNewcomer(t)
 	x := session.Checkpoint{Held: vclock.Of(vclock.Dot{Origin: e.core.Origin(), Seq: 2})}
-	e.core.do(shop, session.CheckpointSession, x)
+	e.core.do(space, session.CheckpointSession, x)
 	served := e.visit(session.CheckpointSession)
 	e.answer(nil)
 	var got vclock.Vector
 	err := e.View(func(r session.Reader) (err error) {
-		got, err = session.Version{Checkpoint: x.ID()}.Vector(e.set.Over(r), shop)
+		got, err = session.Version{Checkpoint: x.ID()}.Vector(e.set.Over(r), space)
 		return err
 	})
 	if *served != nil || err != nil || got.Compare(x.Held) != vclock.Equal {

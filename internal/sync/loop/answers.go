@@ -127,14 +127,14 @@ func AnswerPrefix(space, id string) []byte {
 func answerKey(space, id, key string) []byte { return append(AnswerPrefix(space, id), key...) }
 
 // dropAnswers removes answers kept for retries in an erased session, at most
-// PurgeBatch of them, and reports whether there may be more.
-func dropAnswers(tx session.Tx, g replica.Gone) (more bool, err error) {
+// limit of them, and reports whether there may be more.
+func dropAnswers(tx session.Tx, g replica.Gone, limit int) (more bool, err error) {
 	var keys [][]byte
 	for e, err := range tx.Scan(AnswerPrefix(g.Space, g.Session), nil, false) {
 		if err != nil {
 			return false, err
 		}
-		if keys = append(keys, e.Key); len(keys) == PurgeBatch {
+		if keys = append(keys, e.Key); len(keys) == limit {
 			break
 		}
 	}
@@ -143,5 +143,5 @@ func dropAnswers(tx session.Tx, g replica.Gone) (more bool, err error) {
 			return false, err
 		}
 	}
-	return len(keys) == PurgeBatch, nil
+	return len(keys) == limit, nil
 }

@@ -28,17 +28,17 @@ func TestKeptAnswersAreSmallAndExact(t *testing.T) {
 					profile = noise()
 				}
 				answers = append(answers, fmt.Appendf(nil, `{"version":"a:%d","context":{"profile":%q,"step":%d}}`, step, profile, step))
-				if err := keepAnswer(tx, space, "s", fmt.Sprint("step-", step), answers[step]); err != nil {
+				if err := keepAnswer(tx, "shop", "s", fmt.Sprint("step-", step), answers[step]); err != nil {
 					return err
 				}
 			}
 			for step, want := range answers {
-				if got, err := keptAnswer(tx, space, "s", fmt.Sprint("step-", step)); err != nil || !bytes.Equal(got, want) {
+				if got, err := keptAnswer(tx, "shop", "s", fmt.Sprint("step-", step)); err != nil || !bytes.Equal(got, want) {
 					return fmt.Errorf("answer %d is %.80q, %v", step, got, err)
 				}
 			}
 			stored := -2 * size
-			for e, err := range tx.Scan(AnswerPrefix(space, "s"), nil, false) {
+			for e, err := range tx.Scan(AnswerPrefix("shop", "s"), nil, false) {
 				if err != nil {
 					return err
 				}
@@ -48,14 +48,14 @@ func TestKeptAnswersAreSmallAndExact(t *testing.T) {
 				return fmt.Errorf("an answer to a small write takes %d bytes", stored/steps)
 			}
 			// Without its base, or with another one, a delta gives no answer and no wrong one.
-			if err := tx.Put(answerKey(space, "s", "step-0"), answers[steps-1]); err != nil || size < smallAnswer {
+			if err := tx.Put(answerKey("shop", "s", "step-0"), answers[steps-1]); err != nil || size < smallAnswer {
 				return err
 			}
-			if err := tx.Delete(answerKey(space, "s", fmt.Sprint("step-", steps/2))); err != nil {
+			if err := tx.Delete(answerKey("shop", "s", fmt.Sprint("step-", steps/2))); err != nil {
 				return err
 			}
 			for _, step := range []int{1, steps - 1} {
-				if got, err := keptAnswer(tx, space, "s", fmt.Sprint("step-", step)); err != nil || got != nil {
+				if got, err := keptAnswer(tx, "shop", "s", fmt.Sprint("step-", step)); err != nil || got != nil {
 					return fmt.Errorf("without its base answer %d is %.80q, %v", step, got, err)
 				}
 			}

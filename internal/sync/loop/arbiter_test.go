@@ -5,12 +5,13 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
 // emptySlots is a core node whose claim stream has no claims, as when they have expired.
 type emptySlots struct {
-	*writer
+	*memstore.Mem
 	behind bool  // the store is not up to date
 	taken  bool  // a slot can be taken
 	err    error // of reading a slot
@@ -31,14 +32,9 @@ func (h *emptySlots) TakeSlot(_ string, _ []byte, _ uint64, then func(bool)) {
 // The store decides before the slot does, and a core node that cannot decide gives no answer.
 func TestArbiter(t *testing.T) {
 	t.Parallel()
-	w := &writer{stub: newStub(t, "core-1")}
-	if _, _, err := w.try(session.OpenSession{}, false); err != nil {
-		t.Fatal(err)
-	}
-	first, _, err := w.try(session.ClaimTool{Tool: "pay", By: "first"}, false)
-	if err != nil {
-		t.Fatal(err)
-	}
+	w := newPeer(t, "core-1")
+	w.must("a", session.OpenSession{})
+	first := w.must("a", session.ClaimTool{Tool: "pay", By: "first"})
 	for _, c := range []struct {
 		name, key string
 		host      emptySlots
@@ -52,10 +48,10 @@ func TestArbiter(t *testing.T) {
 		{name: "slot not read", key: "other", host: emptySlots{err: errors.New("silent"), taken: true}, fails: true},
 		{name: "slot never taken", key: "other", fails: true, tries: slotTries},
 	} {
-		c.host.writer = w
+		c.host.Mem = w.disk
 		var told protocol.ClaimTold
 		var failed error
-		ask := protocol.ClaimAsk{Node: "edge-1", Space: shop, Session: "a", Key: c.key, By: "second"}
+		ask := protocol.ClaimAsk{Node: "edge-1", Space: space, Session: "a", Key: c.key, By: "second"}
 		Arbiter{Host: &c.host, Node: "core-1"}.Decide(ask, func(answer *protocol.ClaimTold, err error) {
 			if failed = err; answer != nil {
 				told = *answer

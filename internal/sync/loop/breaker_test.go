@@ -39,7 +39,7 @@ func (c *farCore) Ping(then func(bool)) {
 }
 
 func (w *writer) awaitCore() (fallback string) {
-	AwaitCore(w, shop, vclock.Of(vclock.Dot{Origin: w.Origin(), Seq: 1}), func(why string) { fallback = why })
+	AwaitCore(w, space, vclock.Of(vclock.Dot{Origin: w.Origin(), Seq: 1}), func(why string) { fallback = why })
 	return fallback
 }
 
@@ -88,7 +88,7 @@ func TestSlowCausesLeaveTheBreakerClosed(t *testing.T) {
 	w := &writer{stub: newStub(t, "edge-1")}
 	for range 2 * BreakerTrips {
 		var fallback string
-		AwaitCore(w, shop, vclock.Of(vclock.Dot{Origin: "edge-2~a", Seq: 1}), func(why string) { fallback = why })
+		AwaitCore(w, space, vclock.Of(vclock.Dot{Origin: "edge-2~a", Seq: 1}), func(why string) { fallback = why })
 		if fallback != CoreTimeout {
 			t.Fatalf("fallback %q, want %q", fallback, CoreTimeout)
 		}

@@ -116,7 +116,7 @@ func TestUpgradeFindsRepeats(t *testing.T) {
 	for _, earlierRan := range []bool{true, false, true} {
 		a.update(func(tx session.Tx) error {
 			if earlierRan {
-				if err := tx.Put(kindsKey, []byte{byte(session.LastKind)}); err != nil {
+				if err := tx.Put([]byte("n/kinds"), []byte{byte(session.LastKind)}); err != nil {
 					return err
 				}
 			}

@@ -21,7 +21,7 @@ var ErrBusy = errors.New("loop: feeds are being changed")
 //
 // From that commit on the host must show no record of the space. It removes the records with a [Deletion].
 func (u *Uplink) DeleteSpace(space string, check func(session.Reader) error, then func(error)) {
-	if !u.started || u.ended || u.Busy() {
+	if !u.ready() {
 		then(ErrBusy)
 		return
 	}

@@ -64,7 +64,7 @@ func (d *deliveries) Stepped(in protocol.CoreInput, _ *protocol.CoreOutput, err 
 func TestWriteWhileStarting(t *testing.T) {
 	t.Parallel()
 	host := &deliveries{stub: newStub(t, "core-1")}
-	host.stub.write(shop, "s1")
+	host.stub.write(space, "s1")
 	cfg := protocol.DefaultCoreConfig()
 	cfg.Node, cfg.Cluster, cfg.Incarnation = "core-1", "main", "i1"
 	d, err := NewDelivery(host, cfg, 0, rand.New(rand.NewPCG(1, 2)))
@@ -74,7 +74,7 @@ func TestWriteWhileStarting(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	host.stub.write(shop, "s2")
+	host.stub.write(space, "s2")
 	d.Wake()
 	if len(host.heads) != 2 || host.heads[0].Seq >= host.heads[1].Seq {
 		t.Errorf("the machine was told %v, want the head of the start and the one behind it", host.heads)

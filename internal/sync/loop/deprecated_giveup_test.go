@@ -10,12 +10,13 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 func TestDespair(t *testing.T) {
 	t.Parallel()
-	ask := protocol.OpAsk{Feed: feedOf("edge-1~a"), Seq: 5}
+	ask := protocol.OpAsk{Feed: protocol.Feed{Space: space, Origin: "edge-1~a"}, Seq: 5}
 	var d LostOps
 	var at protocol.Instant
 	try := func(known vclock.Seq, told bool) bool {
@@ -194,7 +195,7 @@ func TestGiveUpLongFeed(t *testing.T) {
 		return err
 	})
 	if err := p.disk.View(func(r session.Reader) error {
-		_, err := PublishFrame(r, protocol.Publish{Feed: f, From: 2, MaxOps: 9, MaxBytes: 1 << 20})
+		_, err := replica.PublishFrame(r, protocol.Publish{Feed: f, From: 2, MaxOps: 9, MaxBytes: 1 << 20})
 		return err
 	}); !errors.Is(err, session.ErrCorrupt) {
 		t.Errorf("in between the frame reads as %v, want ErrCorrupt", err)

@@ -8,7 +8,7 @@
 // There is an object for each job:
 //
 //   - [Uplink] sends what is written here and takes what others wrote. New origins, forks, guest spaces, visits to
-//     other core nodes and neighbours are its work too. [Uplink.Visit] holds a request until its space or session is here.
+//     other core nodes and neighbours are its work too. [Availability.Visit] holds a request until its space or session is here.
 //   - [Delivery], at core nodes, gives those who are attached what they lack. [StreamReader] puts the messages of one
 //     stream in order, [Stream] takes them into the store, and [Packer] puts frames of many edges on a stream together.
 //   - [Repairs] mends damaged records, and [Seeker] asks for ops that their authors have given up.

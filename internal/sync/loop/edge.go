@@ -254,13 +254,6 @@ func apart(err error) (damage, other error) {
 	return nil, err
 }
 
-// PublishFrame reads the frame of a Publish.
-//
-// Deprecated: use [replica.PublishFrame].
-func PublishFrame(r session.Reader, p protocol.Publish) (*protocol.Frame, error) {
-	return replica.PublishFrame(r, p)
-}
-
 // NotPublished gives what the machine is told when [replica.PublishFrame] gave no frame for p,
 // with the error that it gave. Early: the frame is sound, and goes up later.
 func NotPublished(p protocol.Publish, err error) (in protocol.EdgeInput, early bool) {

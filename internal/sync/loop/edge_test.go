@@ -227,23 +227,23 @@ func TestPublishFrame(t *testing.T) {
 	p.talk("s", 3)
 	read := func(from vclock.Seq) (f *protocol.Frame, err error) {
 		p.view(func(r session.Reader) error {
-			f, err = PublishFrame(r, protocol.Publish{Feed: p.feed(), From: from, MaxOps: 2, MaxBytes: 1 << 20})
+			f, err = replica.PublishFrame(r, protocol.Publish{Feed: p.feed(), From: from, MaxOps: 2, MaxBytes: 1 << 20})
 			return nil
 		})
 		return f, err
 	}
 	if f, err := read(2); err != nil || f.From != 2 || f.To() != 3 || f.Verify() != nil {
-		t.Errorf("PublishFrame from 2 = %+v, %v, want ops 2 and 3", f, err)
+		t.Errorf("replica.PublishFrame from 2 = %+v, %v, want ops 2 and 3", f, err)
 	}
 	if f, err := read(5); f != nil || err != nil {
-		t.Errorf("PublishFrame behind the end = %+v, %v, want nothing", f, err)
+		t.Errorf("replica.PublishFrame behind the end = %+v, %v, want nothing", f, err)
 	}
 	p.rot(p.feed(), 3)
 	if f, err := read(2); err != nil || f.To() != 2 {
-		t.Errorf("PublishFrame up to a damaged op = %+v, %v, want op 2", f, err)
+		t.Errorf("replica.PublishFrame up to a damaged op = %+v, %v, want op 2", f, err)
 	}
 	if _, err := read(3); !errors.Is(err, session.ErrCorrupt) {
-		t.Errorf("PublishFrame of a damaged op = %v, want ErrCorrupt", err)
+		t.Errorf("replica.PublishFrame of a damaged op = %v, want ErrCorrupt", err)
 	}
 }
 
@@ -329,7 +329,7 @@ func TestPublishFrameEndsBeforeEarlyOps(t *testing.T) {
 		var frame *protocol.Frame
 		var err error
 		p.view(func(r session.Reader) error {
-			frame, err = PublishFrame(r, pub)
+			frame, err = replica.PublishFrame(r, pub)
 			return nil
 		})
 		if c.to == 0 {

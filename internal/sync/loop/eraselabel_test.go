@@ -26,15 +26,15 @@ func TestEdgeFinishesItsErasure(t *testing.T) {
 	t.Parallel()
 	h := &labelSweeper{sweeper: &sweeper{stub: newStub(t, "edge-1")}}
 	for i := range 300 {
-		h.do(shop, fmt.Sprint("s", i), session.OpenSession{Labels: map[string]string{"user": "ann"}})
+		h.do(space, fmt.Sprint("s", i), session.OpenSession{Labels: map[string]string{"user": "ann"}})
 	}
-	h.do(shop, session.ErasureSession, session.EraseLabel{Label: "user=ann"})
+	h.do(space, session.ErasureSession, session.EraseLabel{Label: "user=ann"})
 	(&Sweep{Host: h, Node: "edge-1"}).Do()
 	if len(h.erased) != 1 || h.erased[0] != (session.EraseDue{}) {
 		t.Errorf("the sweep wrote %+v", h.erased)
 	}
 	err := h.View(func(r session.Reader) error {
-		if left, err := session.Unerased(r, shop, session.LabelHash("user=ann")); left || err != nil {
+		if left, err := session.Unerased(r, space, session.LabelHash("user=ann")); left || err != nil {
 			t.Errorf("Unerased = %v, %v", left, err)
 		}
 		due, err := session.DueErasures(r)
@@ -51,7 +51,7 @@ func TestEdgeFinishesItsErasure(t *testing.T) {
 func TestCoreErasesOnlyWhenUpToDate(t *testing.T) {
 	t.Parallel()
 	h := &labelSweeper{sweeper: &sweeper{stub: newStub(t, "core-1")}}
-	h.do(shop, session.ErasureSession, session.EraseLabel{Label: "user=ann"})
+	h.do(space, session.ErasureSession, session.EraseLabel{Label: "user=ann"})
 	s := Sweep{Host: h, Node: "core-1", Erases: true, Backlogs: Backlogs{Patience: time.Hour, Wall: time.Now}}
 	for _, step := range []struct {
 		ran   time.Duration

@@ -19,7 +19,7 @@ type Gaps struct {
 	// Behind says that the node does not cover the version that the client sent, or lacks its checkpoint. A version
 	// does not name its session, so one of another session or of the space counts too.
 	Behind bool
-	// Filling says that the session may be among what the node still has to fetch; see [Uplink.MayLack].
+	// Filling says that the session may be among what the node still has to fetch; see [Availability.MayLack].
 	Filling bool
 	// Seen is when the copy of a guest's space was current last; zero if it is now, and for other spaces.
 	Seen time.Time
@@ -99,25 +99,3 @@ func Unmet(cmd *session.Command, err error, lacks func(vclock.Vector) bool) erro
 	}
 	return err
 }
-
-// MayLack reports whether a session may be among what the node still has to fetch.
-//
-//   - A core node: while it is [Uplink.Refilling].
-//   - An attached edge: while the core has more of the space, unless the core has just told what it has of the session.
-//   - An edge that is cut off: only if the link broke while the edge was being refilled. Any such edge may lack a few
-//     writes, and clients must be able to begin conversations there.
-func (u *Uplink) MayLack(space, id string) bool {
-	f, l := u.fetcher, &u.lack
-	switch {
-	case f == nil:
-		return u.Refilling()
-	case f.set.Of(space, id) != nil:
-		return false
-	case l.core == "":
-		return l.refilled && (l.of(space) || !l.heard)
-	}
-	return l.of(space) && !f.level[topic{space, id}]
-}
-
-// Refilling reports whether a core node may lack much of what its peers hold; see [Refill.Filling].
-func (u *Uplink) Refilling() bool { return u.refill != nil && u.refill.Filling(u.host.Now()) }

@@ -27,7 +27,7 @@ func TestGapsJudge(t *testing.T) {
 	}
 }
 
-func (e *newcomer) cut() { e.u.tellFetcher(protocol.LinkDown{}, nil) }
+func (e *newcomer) cut() { e.u.Availability.observe(protocol.LinkDown{}, nil, false) }
 
 // An edge whose link breaks while it is being refilled denies nothing, also after a restart, until it has everything.
 func TestCutOffWhileRefilled(t *testing.T) {
@@ -46,21 +46,21 @@ func TestCutOffWhileRefilled(t *testing.T) {
 		e := newNewcomer(t)
 		begin(e)
 		e.attach(2)
-		if e.cut(); !e.u.MayLack(shop, "x") || e.u.MayLack("other", "x") {
+		if e.cut(); !e.u.Availability.MayLack(space, "x") || e.u.Availability.MayLack("other", "x") {
 			t.Errorf("%s: cut off, it may lack %v here and %v in another space, want true and false",
-				name, e.u.MayLack(shop, "x"), e.u.MayLack("other", "x"))
+				name, e.u.Availability.MayLack(space, "x"), e.u.Availability.MayLack("other", "x"))
 		}
 		e.u.Tick()
-		if e.start(); !e.u.MayLack(shop, "x") {
+		if e.start(); !e.u.Availability.MayLack(space, "x") {
 			t.Errorf("%s: after a restart it lacks nothing", name)
 		}
 		e.attach(2)
 		e.deliver(2)
 		e.cut()
 		e.u.Tick()
-		before := e.u.MayLack(shop, "x")
-		if e.start(); before || e.u.MayLack(shop, "x") {
-			t.Errorf("%s: with everything it may lack %v, and %v after a restart", name, before, e.u.MayLack(shop, "x"))
+		before := e.u.Availability.MayLack(space, "x")
+		if e.start(); before || e.u.Availability.MayLack(space, "x") {
+			t.Errorf("%s: with everything it may lack %v, and %v after a restart", name, before, e.u.Availability.MayLack(space, "x"))
 		}
 	}
 }
@@ -72,9 +72,9 @@ func TestCutOffWithLittleLacking(t *testing.T) {
 	e.deliver(1)
 	e.start()
 	e.attach(2)
-	attached := e.u.MayLack(shop, "x")
-	if e.cut(); !attached || e.u.MayLack(shop, "x") {
-		t.Errorf("it may lack %v while attached and %v when cut off, want true and false", attached, e.u.MayLack(shop, "x"))
+	attached := e.u.Availability.MayLack(space, "x")
+	if e.cut(); !attached || e.u.Availability.MayLack(space, "x") {
+		t.Errorf("it may lack %v while attached and %v when cut off, want true and false", attached, e.u.Availability.MayLack(space, "x"))
 	}
 }
 
@@ -83,8 +83,8 @@ func TestAnswerThatCannotBeTaken(t *testing.T) {
 	t.Parallel()
 	e := newNewcomer(t)
 	e.visit("s")
-	e.u.writing = true
-	if e.answer(nil); e.set.Of(shop, "s") != nil || !e.u.MayLack(shop, "s") {
-		t.Errorf("shown %v, may be lacking %v; want false and true", e.set.Of(shop, "s") != nil, e.u.MayLack(shop, "s"))
+	e.u.state = stateRewriting
+	if e.answer(nil); e.set.Of(space, "s") != nil || !e.u.Availability.MayLack(space, "s") {
+		t.Errorf("shown %v, may be lacking %v; want false and true", e.set.Of(space, "s") != nil, e.u.Availability.MayLack(space, "s"))
 	}
 }

@@ -41,14 +41,14 @@ func (u *Uplink) giveUpLost() bool {
 		u.unanswered = u.unanswered[1:]
 		_, told := u.machine.Known(ask.Feed)
 		// An attachment ends when a delivery meets the damaged op. Its grant has told what the core holds all the same.
-		told = told || u.Settled() || u.host.Now() < u.toldUntil
+		told = told || u.Peers.Settled() || u.host.Now() < u.toldUntil
 		if !u.lost.Unanswered(u.host.Now(), ask, u.machine.Obtainable(ask.Feed), told) {
 			continue
 		}
 		u.begin(KindGiveUp)
 		before := u.host.Origin()
-		Abandon(u.host, ask, u.machine.Obtainable, maps.Clone(u.near.hold(true)), func(moved Reissued) {
-			u.near.hold(false)
+		Abandon(u.host, ask, u.machine.Obtainable, maps.Clone(u.Neighbours.hold(true)), func(moved Reissued) {
+			u.Neighbours.hold(false)
 			u.goOn(moved.Inputs(before)...) // if it failed, the next repair tells of the op again
 		})
 		return true
@@ -96,13 +96,6 @@ func Abandon(host Rewriter, ask protocol.OpAsk, known func(protocol.Feed) vclock
 	})
 }
 
-// Mended tells the repairs that the records of the ops are sound.
-func (l Loss) Mended(r *Repairs) {
-	for _, op := range l.Ops {
-		r.Again(session.OpKey(op.Space, op.Origin, op.Seq))
-	}
-}
-
 // Problem is the degraded mode that tells the operator of a loss.
 func (l Loss) Problem() Problem {
 	op := l.Ops[0]
@@ -130,11 +123,6 @@ func (l Loss) Problem() Problem {
 // known to. Until then the feed waits before the op, so that as few nodes as possible
 // get a stand-in for an op that still exists.
 type LostOps struct{ tries map[protocol.OpAsk]try }
-
-// Despair is another name of [LostOps].
-//
-// Deprecated: use LostOps.
-type Despair = LostOps
 
 type try struct {
 	count int

@@ -77,17 +77,17 @@ func (l *loser) read(do func(session.Reader) error) {
 	}
 }
 
-func (l *loser) feed() protocol.Feed { return protocol.Feed{Space: shop, Origin: l.rep.Origin()} }
+func (l *loser) feed() protocol.Feed { return protocol.Feed{Space: space, Origin: l.rep.Origin()} }
 
 // talk opens a session and says texts in it.
 func (l *loser) talk(id string, texts ...string) {
-	l.write(shop, id)
+	l.write(space, id)
 	l.say(id, texts...)
 }
 
 func (l *loser) say(id string, texts ...string) {
 	for _, text := range texts {
-		l.do(shop, id, session.Append{Messages: []session.Draft{{Role: "user", Content: fmt.Appendf(nil, "%q", text)}}})
+		l.do(space, id, session.Append{Messages: []session.Draft{{Role: "user", Content: fmt.Appendf(nil, "%q", text)}}})
 	}
 }
 
@@ -96,7 +96,7 @@ func (l *loser) take(from *loser) {
 	l.t.Helper()
 	var frames []*protocol.Frame
 	from.read(func(r session.Reader) (err error) {
-		frames, _, _, err = replica.Missing(r, shop, vclock.Vector{}, replica.Budget{Ops: 1 << 20, Bytes: 1 << 30})
+		frames, _, _, err = replica.Missing(r, space, vclock.Vector{}, replica.Budget{Ops: 1 << 20, Bytes: 1 << 30})
 		return err
 	})
 	l.update(func(tx session.Tx) error {
@@ -169,7 +169,7 @@ func agree(t *testing.T, want string, stores ...*loser) {
 	var first [32]byte
 	for i, l := range stores {
 		l.read(func(r session.Reader) error {
-			page, _, err := session.Messages(r, shop, "s", session.Query{})
+			page, _, err := session.Messages(r, space, "s", session.Query{})
 			var got []string
 			for _, m := range page {
 				got = append(got, strings.Trim(string(m.Content), `"`))
@@ -177,8 +177,8 @@ func agree(t *testing.T, want string, stores ...*loser) {
 			if slices.Sort(got); errors.Is(err, session.ErrSessionErased) {
 				got, err = []string{"erased"}, nil
 			}
-			totals, uncounted := replica.Count(r, shop)
-			sum, _, undigested := session.SpaceDigest(r, shop)
+			totals, uncounted := replica.Count(r, space)
+			sum, _, undigested := session.SpaceDigest(r, space)
 			if i == 0 {
 				first = sum
 			}
@@ -247,7 +247,7 @@ func TestGiveUpOfAnOpening(t *testing.T) {
 	edge, neighbour, core := newLoser(t, "edge-1"), newLoser(t, "edge-2"), newLoser(t, "core-1")
 	open := func() (replayed bool) {
 		edge.update(func(tx session.Tx) error {
-			done, err := edge.rep.Write(tx, replica.Now{Wall: edge.wall}, session.Command{Space: shop, Session: "s", Key: "k",
+			done, err := edge.rep.Write(tx, replica.Now{Wall: edge.wall}, session.Command{Space: space, Session: "s", Key: "k",
 				Do: session.OpenSession{Order: session.Chat, TTL: time.Hour, Labels: map[string]string{"a": "b"}}})
 			replayed = done.Replayed
 			return err
@@ -256,7 +256,7 @@ func TestGiveUpOfAnOpening(t *testing.T) {
 	}
 	opening := func(l *loser) (text string) {
 		l.read(func(r session.Reader) error {
-			doc, err := session.View(r, shop, "s")
+			doc, err := session.View(r, space, "s")
 			text = fmt.Sprint(doc.CreatedAt, doc.Order, doc.Labels)
 			return err
 		})
@@ -283,11 +283,11 @@ func TestGiveUpBesideOtherDamage(t *testing.T) {
 	t.Parallel()
 	edge, core := newLoser(t, "edge-1"), newLoser(t, "core-1")
 	edge.update(func(tx session.Tx) error {
-		_, err := edge.rep.Write(tx, replica.Now{Wall: edge.wall}, session.Command{Space: shop, Session: "s", Key: "k", Do: session.OpenSession{}})
+		_, err := edge.rep.Write(tx, replica.Now{Wall: edge.wall}, session.Command{Space: space, Session: "s", Key: "k", Do: session.OpenSession{}})
 		return err
 	})
 	edge.say("s", "a")
-	edge.rot(append(session.Prefix(shop, "s"), "kk"...))
+	edge.rot(append(session.Prefix(space, "s"), "kk"...))
 	edge.lose(edge.feed(), 1)
 	core.take(edge)
 	agree(t, "a", edge, core)
@@ -302,7 +302,7 @@ func TestGiveUpBetweenAttachments(t *testing.T) {
 	u := edge.uplink(Config{})
 	u.host = edge
 	ask := protocol.OpAsk{Feed: edge.feed(), Seq: 2}
-	edge.rot(session.OpKey(shop, ask.Origin, 2))
+	edge.rot(session.OpKey(space, ask.Origin, 2))
 	tries := func() (givenUp bool) {
 		for range GiveUpAfter {
 			u.Unanswered(ask)
@@ -328,7 +328,7 @@ func TestGiveUpOfAnErasure(t *testing.T) {
 	edge.talk("s", "a", "b")
 	edge.lose(edge.feed(), 2)
 	core.take(edge)
-	edge.do(shop, "s", session.EraseSession{})
+	edge.do(space, "s", session.EraseSession{})
 	edge.lose(edge.feed(), 4)
 	core.take(edge)
 	agree(t, "erased", edge, core)
@@ -382,8 +382,8 @@ func TestGiveUpBehindADamagedOp(t *testing.T) {
 	core.take(edge)
 	edge.say("s", "c", "d")
 	ask := protocol.OpAsk{Feed: edge.feed(), Seq: 3}
-	edge.rot(session.OpKey(shop, ask.Origin, 3))
-	edge.rot(session.OpKey(shop, ask.Origin, 4))
+	edge.rot(session.OpKey(space, ask.Origin, 3))
+	edge.rot(session.OpKey(space, ask.Origin, 4))
 	edge.update(func(tx session.Tx) error {
 		return errors.Join(replica.KeepReleased(tx, ask.Feed, 3), RestoreOp(tx, "edge-1", ask, core.answer(ask)))
 	})
@@ -426,7 +426,7 @@ func TestRepairSwapsOpAndStandIn(t *testing.T) {
 	core.take(edge)
 	ask := protocol.OpAsk{Feed: edge.feed(), Seq: 3}
 	edge.lose(ask.Feed, 3)
-	neighbour.rot(session.OpKey(shop, ask.Origin, 3))
+	neighbour.rot(session.OpKey(space, ask.Origin, 3))
 	answer := edge.answer(ask)
 	neighbour.update(func(tx session.Tx) error { return RestoreOp(tx, "edge-2", ask, answer) })
 	agree(t, "a c", edge, neighbour)
@@ -452,12 +452,12 @@ func TestOutlineOfALostOp(t *testing.T) {
 	core.take(edge)
 	var ask protocol.ContentsAsk
 	thin.update(func(tx session.Tx) error {
-		all, err := session.Vector(tx, shop, "s")
+		all, err := session.Vector(tx, space, "s")
 		if err == nil {
-			_, err = session.LeaveOut(tx, shop, "s", all, 1<<40, 9)
+			_, err = session.LeaveOut(tx, space, "s", all, 1<<40, 9)
 		}
 		if err == nil {
-			ask, err = ContentsQuestion(tx, session.OpKey(shop, edge.rep.Origin(), 3))
+			ask, err = ContentsQuestion(tx, session.OpKey(space, edge.rep.Origin(), 3))
 		}
 		return err
 	})
@@ -469,7 +469,7 @@ func TestOutlineOfALostOp(t *testing.T) {
 		}
 		return err
 	})
-	thin.update(func(tx session.Tx) error { return FillIn(tx, shop, answer, 1) })
+	thin.update(func(tx session.Tx) error { return FillIn(tx, space, answer, 1) })
 	agree(t, "a c", core, thin)
 }
 

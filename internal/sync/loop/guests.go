@@ -53,7 +53,7 @@ type guest struct {
 	users   int              // requests under way, and followers
 	used    protocol.Instant // when somebody used it last
 	leaves  bool             // with the next Carry, unless somebody comes
-	brief   bool             // nobody has asked for it; see [Uplink.Refresh]
+	brief   bool             // nobody has asked for it; see [Carrier.Refresh]
 	told    bool             // the machine takes deliveries of it
 	shown   bool             // a core node has said what it holds of it
 	lacks   map[protocol.Feed]vclock.Seq

@@ -63,20 +63,10 @@ func isAway(c *session.CorruptError) bool { return errors.Is(c.Err, session.ErrH
 // fillIn fetches the content of the op at key, and of those near it, and calls then when that was tried. It is not
 // tried again by itself: whoever needs the op meets it again.
 func (r *Repairs) fillIn(key []byte, then func()) {
-	if r.filling == nil {
-		r.filling = make(map[string][]func())
-	}
-	waiting := r.filling[string(key)]
-	if r.filling[string(key)] = append(waiting, then); len(waiting) > 0 {
+	if !r.filling.add(key, then) {
 		return
 	}
-	done := func(error) { // who waits reads again, and meets what is still in the way
-		waiting := r.filling[string(key)]
-		delete(r.filling, string(key))
-		for _, then := range waiting {
-			then()
-		}
-	}
+	done := func(error) { r.filling.wake(key) } // the waiters read again, and find out what is still missing
 	var ask protocol.ContentsAsk
 	err := r.Host.View(func(v session.Reader) (err error) {
 		ask, err = ContentsQuestion(v, key)
@@ -86,69 +76,24 @@ func (r *Repairs) fillIn(key []byte, then func()) {
 		done(err)
 		return
 	}
-	r.Host.FetchContents(ask, func(answer []byte, err error) {
+	opFetch{
+		sources: []string{"the attached core node"},
+		ask:     func(_ string, then func([]byte, error)) { r.Host.FetchContents(ask, then) },
+		accept: func(_ string, answer []byte) (func(session.Tx) error, error) {
+			now := r.Host.Wall()
+			return func(tx session.Tx) error { return FillIn(tx, ask.Space, answer, now) }, nil
+		},
+	}.run(r.Host.Update, r.thenFillRest(key, done))
+}
+
+// thenFillRest returns the callback of a fetch. After a success it fetches what is left of the gap at key.
+func (r *Repairs) thenFillRest(key []byte, then func(error)) func(error) {
+	return func(err error) {
 		if err != nil {
-			done(err)
+			then(err)
 			return
 		}
-		now := r.Host.Wall()
-		r.Host.Update(func(tx session.Tx) error { return FillIn(tx, ask.Space, answer, now) }, func(err error) {
-			if err != nil {
-				done(err)
-				return
-			}
-			r.fillByFrames(key, done)
-		})
-	})
-}
-
-// AttachedTo names the core node that an edge is attached to; empty: none.
-func (u *Uplink) AttachedTo() string { return u.core }
-
-// noteCore keeps what [Uplink.AttachedTo] gives.
-func (u *Uplink) noteCore(facts []protocol.Fact) {
-	for _, f := range facts {
-		switch f := f.(type) {
-		case protocol.AttachGranted:
-			u.core = f.Core
-		case protocol.AttachFailed, protocol.AttachmentLost:
-			u.core = ""
-		}
-	}
-}
-
-// noteStuck keeps the mode history_needed in force while feeds cannot be sent on, because the core lacks ops whose
-// contents this edge has left there. After each attach that is found out anew: the core may have them again.
-func (u *Uplink) noteStuck(in protocol.EdgeInput, out *protocol.EdgeOutput) {
-	const mode = "history_needed"
-	before := len(u.stuck)
-	switch in := in.(type) {
-	case protocol.PublishFailed:
-		if in.Kind == protocol.LeftOut && !slices.Contains(u.stuck, in.Feed) {
-			u.stuck = append(u.stuck, in.Feed)
-		}
-	case protocol.Published:
-		u.stuck = slices.DeleteFunc(u.stuck, func(f protocol.Feed) bool { return f == in.Feed })
-	}
-	for _, r := range out.Released {
-		u.stuck = slices.DeleteFunc(u.stuck, func(f protocol.Feed) bool { return f == r.Feed })
-	}
-	for _, f := range out.Facts {
-		if _, granted := f.(protocol.AttachGranted); granted {
-			u.stuck = nil
-		}
-	}
-	switch len(u.stuck) {
-	case before:
-	case 0:
-		u.host.Solved(mode)
-	default:
-		detail := fmt.Sprintf("the core lacks messages of space %s whose content is not here: later changes of %s cannot be sent",
-			u.stuck[0].Space, u.stuck[0].Origin)
-		if others := len(u.stuck) - 1; others > 0 {
-			detail += fmt.Sprintf(", nor those of %d more feeds", others)
-		}
-		u.host.Problem(Problem{Name: mode, Detail: detail})
+		r.fillByFrames(key, then)
 	}
 }
 
@@ -193,7 +138,7 @@ func (u *Uplink) Stored(space string, d vclock.Dot) bool {
 		}
 	}
 	if s.required > 0 && count >= s.required {
-		return !u.takes(space) || u.CatchUp(space).Level
+		return !u.Availability.takes(space) || u.Availability.CatchUp(space).Level
 	}
 	if s.heads == nil {
 		s.heads, s.wanted = map[protocol.Feed]map[string]vclock.Seq{}, map[protocol.Feed]bool{}

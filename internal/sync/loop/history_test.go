@@ -21,7 +21,7 @@ func TestHistoryNeeded(t *testing.T) {
 	t.Parallel()
 	a, b := protocol.Feed{Space: "a", Origin: "edge-1~a"}, protocol.Feed{Space: "b", Origin: "edge-1~a"}
 	o := &operator{}
-	u := Uplink{host: o}
+	u := alerts{host: o}
 	for i, step := range []struct {
 		in   protocol.EdgeInput
 		out  protocol.EdgeOutput
@@ -49,9 +49,9 @@ func TestHistoryNeeded(t *testing.T) {
 // TestStoredAfterAStoreWasReplaced: what a core store said counts no more when it has lost its storage.
 func TestStoredAfterAStoreWasReplaced(t *testing.T) {
 	t.Parallel()
-	f := protocol.Feed{Space: shop, Origin: "edge-1~a"}
+	f := protocol.Feed{Space: space, Origin: "edge-1~a"}
 	var u Uplink
-	stored := func() bool { return u.Stored(shop, vclock.Dot{Origin: f.Origin, Seq: 3}) }
+	stored := func() bool { return u.Stored(space, vclock.Dot{Origin: f.Origin, Seq: 3}) }
 	u.stores.note(protocol.Wake{}, []protocol.Fact{protocol.AttachGranted{Required: 2}})
 	for _, store := range []string{"core-1", "core-1", "core-2"} {
 		if stored() {

@@ -9,12 +9,19 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Host does the work of a loop. Where a method takes then, it returns at once, and calls
-// then later with the outcome, as it calls every method of the loop.
+// Host is the sum of what an [Uplink] and its parts need. Each part takes only its own small interface. A method with a
+// parameter then returns at once, and calls then later with the outcome.
 type Host interface {
 	Store
 	Core
+	Clock
+	Observer
+	Reporter
+	RefillHost
+}
 
+// Clock tells the time and sets timers.
+type Clock interface {
 	// Now is for how long the process has been running.
 	Now() protocol.Instant
 	// Wall is the time in milliseconds since 1970.
@@ -24,26 +31,32 @@ type Host interface {
 	Wake(at protocol.Instant)
 	// After calls then when so much time has passed.
 	After(d time.Duration, then func())
+}
 
+// Observer watches the machine, for logs, metrics and checks.
+type Observer interface {
 	// Told is called before the machine gets an input, and Stepped after it, with the
 	// error for which the machine refused the input.
 	Told(in protocol.EdgeInput)
 	Stepped(in protocol.EdgeInput, out *protocol.EdgeOutput, err error)
 	// Noticed is called with each fact before it is acted on.
 	Noticed(f protocol.Fact)
+}
+
+// Reporter tells the operator of failures.
+type Reporter interface {
 	// Fail says that the node cannot go on.
 	Fail(doing string, err error)
 	// Problem puts a degraded mode in force, and Solved takes it out of force.
 	Problem(p Problem)
 	Solved(name string)
-	// Filling says what a core node still fetches from another one; see [Refill.Incomplete].
-	Filling(from string, feeds, spaces int)
 }
 
 // Store is the node's store. A damaged record that it meets is repaired, and what cannot
 // be written is told to the operator.
 type Store interface {
 	Rewriter
+	keeper
 
 	// View reads from a snapshot.
 	View(read func(session.Reader) error) error
@@ -58,8 +71,6 @@ type Store interface {
 	// Origin is the origin under which the node writes.
 	Origin() vclock.Origin
 
-	// Keep writes what may be lost; what says what it is.
-	Keep(what string, do func(session.Tx) error)
 	// Ingest takes frames of other nodes. Refused ones are told by index.
 	Ingest(frames []*protocol.Frame, then func(done []replica.Ingested, refused []error, err error))
 	// Passing reports whether an error of the store may pass by itself, as when a disk is full.
@@ -76,4 +87,9 @@ type Core interface {
 	Acked(a protocol.FeedSeq)
 	// Unacked takes back what Acked has told of a feed behind a number.
 	Unacked(a protocol.FeedSeq)
+}
+
+type keeper interface {
+	// Keep commits records whose loss is harmless. what names them for the log.
+	Keep(what string, do func(session.Tx) error)
 }

@@ -2,7 +2,6 @@ package loop
 
 import (
 	"cmp"
-	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -13,12 +12,9 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-const shop = "shop"
-
 // stub is a host over a store in memory. It lists what it is told, and the test answers
 // what takes long.
 type stub struct {
-	Host
 	t     *testing.T
 	disk  *memstore.Mem
 	rep   *replica.Replica
@@ -59,25 +55,6 @@ func newStub(t *testing.T, name string) *stub {
 		return err
 	})
 	return s
-}
-
-// uplink starts a loop over the host.
-func (s *stub) uplink(cfg Config) *Uplink {
-	s.t.Helper()
-	m := protocol.DefaultEdgeConfig()
-	m.Node, m.Instance, m.Cluster, m.Origin = s.rep.Origin().Node(), "i1", "main", s.rep.Origin()
-	m.Spaces, m.Near = []string{shop}, cfg.Near != nil
-	cfg.Machine = m
-	u, err := NewUplink(s, cfg, rand.New(rand.NewPCG(1, 2)))
-	if err == nil {
-		err = u.Start()
-	}
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	u.Wake()
-	s.inputs = nil
-	return u
 }
 
 func (s *stub) update(do func(session.Tx) error) {
@@ -134,16 +111,6 @@ func (s *stub) Stepped(protocol.EdgeInput, *protocol.EdgeOutput, error) {}
 func (s *stub) Send(m protocol.Send) {
 	if a, ok := m.Message.(protocol.Attach); ok {
 		s.attach = a
-	}
-}
-
-// grant answers the last attach, as a single core node that holds these spaces.
-func (s *stub) grant(u *Uplink, spaces ...protocol.SpaceState) {
-	s.t.Helper()
-	u.Input(protocol.Received{Message: protocol.Attached{Request: s.attach.Request, Attachment: 1, Store: "core-1",
-		Incarnation: "a", Stores: 1, StoresRequired: 1, Partitions: 1, Quiet: time.Hour, Spaces: spaces}})
-	if u.AttachedTo() == "" {
-		s.t.Fatal("the edge is not attached")
 	}
 }
 
@@ -208,3 +175,24 @@ func (s *stub) Rewrite(r Rewrite, then func(Reissued, error)) {
 		s.t.Errorf("an op is given up: %v", r.At)
 	}
 }
+
+// upload encodes a frame of the node's feed.
+func (s *stub) upload(from vclock.Seq, ops int) []byte {
+	s.t.Helper()
+	f := protocol.Feed{Space: space, Origin: s.Origin()}
+	var data []byte
+	err := s.disk.View(func(r session.Reader) error {
+		p := protocol.Publish{Feed: f, From: from, MaxOps: ops, MaxBytes: protocol.FrameBytesBudget}
+		frame, err := replica.PublishFrame(r, p)
+		if err == nil {
+			data, err = protocol.AppendMessage(nil, protocol.Upload{Frame: *frame})
+		}
+		return err
+	})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return data
+}
+
+func (s *stub) Lost(l Loss) { s.t.Errorf("ops are given up: %v", l.Ops) }

@@ -19,11 +19,11 @@ func TestIngestInParts(t *testing.T) {
 	t.Parallel()
 	s := newStub(t, "edge-1")
 	for _, id := range []string{"a", "b", "c", "d", "e"} {
-		s.write(shop, id)
+		s.write(space, id)
 	}
 	var frames []*protocol.Frame
 	for _, ops := range [][2]int{{1, 1}, {2, 2}, {4, 2}} {
-		m, err := protocol.DecodeMessage(s.message(1, vclock.Seq(ops[0]), ops[1]).Data)
+		m, err := protocol.DecodeMessage(s.upload(vclock.Seq(ops[0]), ops[1]))
 		if err != nil {
 			t.Fatal(err)
 		}

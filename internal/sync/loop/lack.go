@@ -93,7 +93,7 @@ func (l *lack) overdue(at protocol.Instant, space string) bool {
 }
 
 // keep has the store say whether something is lacking.
-func (l *lack) keep(host Store) {
+func (l *lack) keep(host keeper) {
 	var part byte
 	if l.refilled {
 		part = partRefilled
@@ -110,72 +110,4 @@ func (l *lack) keep(host Store) {
 		}
 		return tx.Delete(partKey)
 	})
-}
-
-// Behind reports whether a part of a space is still on its way from the core.
-func (u *Uplink) Behind(space string) bool {
-	return u.fetcher != nil && (u.lack.starts(u.host.Now()) || u.lack.of(space) || !u.lack.heard && u.lack.part != 0)
-}
-
-// BehindAnywhere reports whether [Uplink.Behind] is true for any space, also for one of which no op has arrived yet.
-func (u *Uplink) BehindAnywhere() bool { return u.Behind("") || len(u.lack.spaces) > 0 }
-
-// MayHide reports whether a session of a space may be away; see [ahead.Set.Away].
-func (u *Uplink) MayHide(space string) bool { return u.fetcher != nil && u.fetcher.hides(space) }
-
-// Complete reports that nothing is on its way. Until the next call of the loop, [Uplink.Behind] and [Uplink.MayHide] are
-// false, and [Uplink.Visit] has nothing to do, for the spaces that the node always carries.
-func (u *Uplink) Complete() bool {
-	if u.fetcher == nil {
-		return true
-	}
-	for space := range u.fetcher.owed { // in any order: each for itself
-		if u.takes(space) {
-			return false
-		}
-	}
-	return u.started && !u.BehindAnywhere() && u.fetcher.set == nil && len(u.fetcher.asking) == 0
-}
-
-// Wrote is called after a write to a space of which sessions are shown ahead, or were during the write. Then the
-// client is answered.
-func (u *Uplink) Wrote(space string) {
-	if f := u.fetcher; f != nil {
-		f.owed[space] = true // the session may have been dropped while the write was under way
-		f.moved(space)
-	}
-}
-
-// tellFetcher says what the machine was told and what it noticed.
-func (u *Uplink) tellFetcher(in protocol.EdgeInput, facts []protocol.Fact) {
-	f := u.fetcher
-	if f == nil {
-		return
-	}
-	switch in := in.(type) {
-	case protocol.Persisted:
-		u.lack.persisted(u.host.Now(), in)
-		f.moved(in.Space)
-	case protocol.LinkUp:
-		u.lack.linked = true
-	case protocol.LinkDown:
-		u.lack.core, u.lack.linked = "", false
-		f.forget()
-	}
-	for _, fact := range facts {
-		switch fact := fact.(type) {
-		case protocol.AttachGranted:
-			if fact.Core != u.lack.core {
-				f.forget()
-				f.pause = 0
-			}
-			clear(f.later)
-			clear(f.level)
-			u.lack.granted(u.host.Now(), fact, u.told.Through, u.lacksMuch)
-			u.stirred = true
-		case protocol.AttachFailed, protocol.AttachmentLost:
-			u.lack.core = ""
-			f.forget()
-		}
-	}
 }

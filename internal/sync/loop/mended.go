@@ -53,3 +53,6 @@ func mendAfter(err error, do func(then func(error)), mend func(c *session.Corrup
 		})
 	}, func() { then(err) })
 }
+
+// AheadTimeout is how long a core node may take to send a part of a session, also over a thin link.
+const AheadTimeout = 10 * time.Second

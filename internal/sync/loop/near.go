@@ -27,10 +27,41 @@ type NearHost interface {
 	Pulled(name string, ops int, err error)
 }
 
-// near syncs with neighbours, without the core: [peers.Neighbours] decides whom to ask and
-// when, [Near] what is said.
-type near struct {
+// NearNode is what a [NearSync] needs of its node.
+type NearNode interface {
+	Now() protocol.Instant
+	Origin() vclock.Origin
+	ViewAround(read func(session.Reader) (damage, err error)) error
+	Keep(what string, do func(session.Tx) error)
+	Fail(doing string, err error)
+}
+
+// NearLoop is the uplink, which runs a [NearSync] and sends the neighbours' ops on to the core.
+type NearLoop interface {
+	// Ingest commits frames.
+	Ingest(frames []*protocol.Frame, then func(done []replica.Ingested, refused []error, err error))
+	// Queue adds inputs for the sync machine, and Run processes them.
+	Queue(ins ...protocol.EdgeInput)
+	Run()
+	// LeaveOrigin takes a new origin if the node still writes under the given one.
+	LeaveOrigin(origin vclock.Origin, why string)
+}
+
+// NearConfig configures a [NearSync].
+type NearConfig struct {
+	Machine   *protocol.EdgeConfig
+	Transport NearHost
+	Schedule  *peers.Neighbours
+	// ReadOnly reports whether the edge may only read a space. No ops of such a space are offered. It may be nil.
+	ReadOnly func(space string) bool
+}
+
+// NearSync syncs an edge with its neighbours. [peers.Neighbours] decides whom to ask and when, and [Near] makes the
+// messages. A nil value stands for an edge without neighbours.
+type NearSync struct {
 	host    NearHost
+	node    NearNode
+	loop    NearLoop
 	rng     *rand.Rand
 	who     *peers.Neighbours
 	words   Near
@@ -51,15 +82,31 @@ type question struct {
 	reply func(answer []byte)
 }
 
-func newNear(host NearHost, cfg *protocol.EdgeConfig, who *peers.Neighbours, rng *rand.Rand) *near {
-	return &near{host: host, rng: rng, who: who, look: true, given: make(map[protocol.Feed]vclock.Seq), words: Near{
-		Node: cfg.Node, Instance: cfg.Instance, Cluster: cfg.Cluster, Everything: cfg.Everything,
-		Spaces: slices.Compact(slices.Sorted(slices.Values(cfg.Spaces))),
-	}}
+// NewNearSync returns an object that does nothing until its loop calls [NearSync.Turn].
+func NewNearSync(node NearNode, loop NearLoop, cfg NearConfig, rng *rand.Rand) *NearSync {
+	m := cfg.Machine
+	return &NearSync{
+		host: cfg.Transport, node: node, loop: loop, rng: rng, who: cfg.Schedule,
+		look: true, given: make(map[protocol.Feed]vclock.Seq),
+		words: Near{
+			Node: m.Node, Instance: m.Instance, Cluster: m.Cluster, Everything: m.Everything,
+			Spaces: slices.Compact(slices.Sorted(slices.Values(m.Spaces))), readOnly: cfg.ReadOnly,
+		},
+	}
 }
 
-// told takes note of the link, and of what the machine noticed.
-func (n *near) told(at protocol.Instant, in protocol.EdgeInput, facts []protocol.Fact) {
+// Tick does the periodic work. coreStalled says that the core is reachable but does not store this edge's writes.
+func (n *NearSync) Tick(coreStalled bool) {
+	if n == nil {
+		return
+	}
+	n.who.Stalled(coreStalled)
+	n.look = true // new neighbours may have appeared
+	n.keepContests(n.node.Now())
+}
+
+// Observe is called after each step of the sync machine, with its input and its facts.
+func (n *NearSync) Observe(at protocol.Instant, in protocol.EdgeInput, facts []protocol.Fact) {
 	if n == nil {
 		return
 	}
@@ -91,14 +138,14 @@ func (n *near) told(at protocol.Instant, in protocol.EdgeInput, facts []protocol
 
 // share notes that a neighbour may hold a feed up to a number: it was given those ops, it gave
 // them, or its question shows them. What was given before the start is known only from such a question.
-func (n *near) share(f protocol.Feed, seq vclock.Seq) {
+func (n *NearSync) share(f protocol.Feed, seq vclock.Seq) {
 	if f.Origin.Node() == n.words.Node {
 		n.given[f] = max(n.given[f], seq)
 	}
 }
 
-// hold has no neighbour answered while on, and gives what they may hold.
-func (n *near) hold(on bool) map[protocol.Feed]vclock.Seq {
+// hold stops or resumes the answers to neighbours. It returns how far they may hold the feeds of this node.
+func (n *NearSync) hold(on bool) map[protocol.Feed]vclock.Seq {
 	if n == nil {
 		return nil
 	}
@@ -106,18 +153,17 @@ func (n *near) hold(on bool) map[protocol.Feed]vclock.Seq {
 	return n.given
 }
 
-func (n *near) attached(at protocol.Instant, yes bool) {
+func (n *NearSync) attached(at protocol.Instant, yes bool) {
 	n.who.Core(at, yes)
 	n.look = true
 }
 
-// turnNear asks the neighbours whose turn it is, and answers those that have waited long enough: there is nothing.
-func (u *Uplink) turnNear() {
-	n := u.near
+// Turn asks the neighbours whose turn it is, and answers those that have waited long enough: there is nothing.
+func (n *NearSync) Turn() {
 	if n == nil {
 		return
 	}
-	at := u.host.Now()
+	at := n.node.Now()
 	var over []*question
 	n.waiting = slices.DeleteFunc(n.waiting, func(q *question) bool {
 		if at < q.until {
@@ -135,13 +181,13 @@ func (u *Uplink) turnNear() {
 		var ask []string
 		ask, n.due = n.who.Next(at)
 		for _, name := range ask {
-			u.pull(name)
+			n.pull(name)
 		}
 	}
 }
 
 // wake is when something is to be done next; zero: not before something happens.
-func (n *near) wake() protocol.Instant {
+func (n *NearSync) wake() protocol.Instant {
 	if n == nil {
 		return 0
 	}
@@ -155,8 +201,7 @@ func (n *near) wake() protocol.Instant {
 }
 
 // pull puts one question to a neighbour and takes the answer.
-func (u *Uplink) pull(name string) {
-	n := u.near
+func (n *NearSync) pull(name string) {
 	done := func(ops int, err error) {
 		outcome := peers.Nothing
 		switch {
@@ -166,13 +211,13 @@ func (u *Uplink) pull(name string) {
 			outcome = peers.News
 		}
 		n.host.Pulled(name, ops, err)
-		n.who.Done(u.host.Now(), name, outcome)
+		n.who.Done(n.node.Now(), name, outcome)
 		n.look = true
-		u.run()
+		n.loop.Run()
 	}
 	var ask protocol.Attach
-	err := u.host.ViewAround(func(r session.Reader) (damage, err error) {
-		ask, damage, err = n.words.AskOf(r, name, u.host.Origin(), n.rng.Uint64()|1)
+	err := n.node.ViewAround(func(r session.Reader) (damage, err error) {
+		ask, damage, err = n.words.AskOf(r, name, n.node.Origin(), n.rng.Uint64()|1)
 		return damage, err
 	})
 	var data []byte
@@ -183,7 +228,7 @@ func (u *Uplink) pull(name string) {
 		done(0, err)
 		return
 	}
-	n.host.Pull(name, data, n.who.Alone(u.host.Now()), func(answer []byte, err error) {
+	n.host.Pull(name, data, n.who.Alone(n.node.Now()), func(answer []byte, err error) {
 		if err != nil || len(answer) == 0 {
 			done(0, err)
 			return
@@ -193,35 +238,35 @@ func (u *Uplink) pull(name string) {
 			done(0, fmt.Errorf("answer of a neighbour: %w: %w", protocol.ErrMalformed, err))
 			return
 		}
-		u.takeNear(TakeTogether([]protocol.Ingest{{Frames: frames}}).Chunks(), 0, done)
+		n.take(TakeTogether([]protocol.Ingest{{Frames: frames}}).Chunks(), 0, done)
 	})
 }
 
-// takeNear commits what a neighbour gave, and has it go up to the core.
-func (u *Uplink) takeNear(chunks []Chunk, ops int, done func(ops int, err error)) {
+// take commits what a neighbour gave, and has it go up to the core.
+func (n *NearSync) take(chunks []Chunk, ops int, done func(ops int, err error)) {
 	if len(chunks) == 0 {
 		done(ops, nil)
 		return
 	}
-	frames := slices.DeleteFunc(chunks[0].Frames, u.near.words.Excludes) // a fork may show between two commits
+	frames := slices.DeleteFunc(chunks[0].Frames, n.words.Excludes) // a fork may show between two commits
 	for _, f := range frames {
-		u.near.share(f.Feed, f.To())
+		n.share(f.Feed, f.To())
 	}
-	u.ingest(frames, func(got []replica.Ingested, refused []error, err error) {
+	n.loop.Ingest(frames, func(got []replica.Ingested, refused []error, err error) {
 		if err != nil { // a part may have been committed, which nobody gives us again
 			for _, f := range frames {
-				u.inputs = append(u.inputs, protocol.Brought{Feed: f.Feed, From: f.From})
+				n.loop.Queue(protocol.Brought{Feed: f.Feed, From: f.From})
 			}
 			done(ops, err)
 			return
 		}
-		ins, added, wrong := u.near.words.Took(frames, got, refused)
-		u.inputs = append(u.inputs, ins...)
+		ins, added, wrong := n.words.Took(frames, got, refused)
+		n.loop.Queue(ins...)
 		if wrong != nil {
 			done(ops+added, fmt.Errorf("frame of a neighbour: %w: %w", protocol.ErrMalformed, wrong))
 			return
 		}
-		u.takeNear(chunks[1:], ops+added, done)
+		n.take(chunks[1:], ops+added, done)
 	})
 }
 
@@ -229,8 +274,7 @@ func (u *Uplink) takeNear(chunks []Chunk, ops int, done func(ops int, err error)
 // neighbour lacks, or with nil after a while; it replies once, unless leave is called
 // before. alone is what the neighbour says of itself. Without neighbours every question is
 // refused with [ErrStranger].
-func (u *Uplink) Hear(data []byte, alone bool, reply func(answer []byte)) (leave func(), err error) {
-	n := u.near
+func (n *NearSync) Hear(data []byte, alone bool, reply func(answer []byte)) (leave func(), err error) {
 	if n == nil {
 		return nil, ErrStranger
 	}
@@ -247,12 +291,12 @@ func (u *Uplink) Hear(data []byte, alone bool, reply func(answer []byte)) (leave
 			}
 		}
 	}
-	at := u.host.Now()
+	at := n.node.Now()
 	n.who.Heard(at, ask.Node, alone)
 	n.look = true
 	q := &question{ask: ask, until: at.Later(n.who.Wait), reply: reply}
 	leave = func() { n.waiting = slices.DeleteFunc(n.waiting, func(o *question) bool { return o == q }) }
-	answered, err := u.answer(q, nil)
+	answered, err := n.answer(q, nil)
 	if err == nil && !answered {
 		if len(n.waiting) >= peers.MaxPullers {
 			err = ErrManyQuestions
@@ -260,20 +304,20 @@ func (u *Uplink) Hear(data []byte, alone bool, reply func(answer []byte)) (leave
 			n.waiting = append(n.waiting, q)
 		}
 	}
-	u.leaveIfOvertaken(ask)
-	u.run()
+	n.leaveIfOvertaken(ask)
+	n.loop.Run()
 	return leave, err
 }
 
 // answer replies if there is something that the asker lacks. With wrote, spaces in which
 // this node wrote since, only that is looked at.
-func (u *Uplink) answer(q *question, wrote []string) (answered bool, err error) {
-	if u.near.mute {
+func (n *NearSync) answer(q *question, wrote []string) (answered bool, err error) {
+	if n.mute {
 		return false, nil
 	}
 	var frames []*protocol.Frame
-	err = u.host.ViewAround(func(r session.Reader) (damage, err error) {
-		frames, damage, err = u.near.words.Lacks(r, q.ask, wrote)
+	err = n.node.ViewAround(func(r session.Reader) (damage, err error) {
+		frames, damage, err = n.words.Lacks(r, q.ask, wrote)
 		return damage, err
 	})
 	if err != nil || len(frames) == 0 {
@@ -284,25 +328,25 @@ func (u *Uplink) answer(q *question, wrote []string) (answered bool, err error) 
 		return false, err
 	}
 	for _, f := range frames {
-		u.near.share(f.Feed, f.To())
+		n.share(f.Feed, f.To())
 	}
 	q.reply(data)
 	return true, nil
 }
 
-// tellNear answers waiting neighbours when this node wrote something. Ops of other nodes
+// FeedsGrew answers waiting neighbours when this node wrote something. Ops of other nodes
 // they get from those.
-func (u *Uplink) tellNear(moved []protocol.FeedHead) {
-	if u.near == nil {
+func (n *NearSync) FeedsGrew(moved []protocol.FeedHead) {
+	if n == nil {
 		return
 	}
-	u.near.words.Moved(moved)
-	wrote := u.near.words.WroteIn(moved)
+	n.words.Moved(moved)
+	wrote := n.words.WroteIn(moved)
 	if len(wrote) == 0 {
 		return
 	}
-	u.near.waiting = slices.DeleteFunc(u.near.waiting, func(q *question) bool {
-		answered, err := u.answer(q, wrote)
+	n.waiting = slices.DeleteFunc(n.waiting, func(q *question) bool {
+		answered, err := n.answer(q, wrote)
 		if err != nil {
 			q.reply(nil) // it asks again
 		}

@@ -46,10 +46,10 @@ func TestNeighbourIsAsked(t *testing.T) {
 	asked(1)
 	h.answer(nil, nil)
 	asked(2)
-	u.near.told(s.now, protocol.Incoming{}, []protocol.Fact{protocol.AttachGranted{}})
+	u.Neighbours.Observe(s.now, protocol.Incoming{}, []protocol.Fact{protocol.AttachGranted{}})
 	h.answer(nil, nil)
 	asked(2)
-	u.near.told(s.now, protocol.Incoming{}, []protocol.Fact{protocol.AttachmentLost{}})
+	u.Neighbours.Observe(s.now, protocol.Incoming{}, []protocol.Fact{protocol.AttachmentLost{}})
 	asked(3)
 }
 
@@ -58,7 +58,7 @@ func TestNeighbourIsAsked(t *testing.T) {
 func TestNeighbourGives(t *testing.T) {
 	t.Parallel()
 	other := newStub(t, "edge-2")
-	other.write(shop, "s1")
+	other.write(space, "s1")
 	giver := other.near(&site{})
 	for _, failing := range []error{nil, errors.New("disk full")} {
 		s, h := newStub(t, "edge-1"), &site{}
@@ -66,20 +66,21 @@ func TestNeighbourGives(t *testing.T) {
 		s.now = s.now.Later(peers.PullWait)
 		u.Wake()
 		s.inputs, s.failing = nil, failing
-		if _, err := giver.Hear(h.asked[0], true, func(answer []byte) { h.answer(answer, nil) }); err != nil {
+		if _, err := giver.Neighbours.Hear(h.asked[0], true, func(answer []byte) { h.answer(answer, nil) }); err != nil {
 			t.Fatal(err)
 		}
-		feed := protocol.Feed{Space: shop, Origin: other.Origin()}
+		feed := protocol.Feed{Space: space, Origin: other.Origin()}
 		if !slices.Contains(s.inputs, protocol.EdgeInput(protocol.Brought{Feed: feed, From: 1})) {
 			t.Errorf("with error %v the machine is told %v, want what a neighbour brought", failing, s.inputs)
 		}
-		u.near.told(s.now, protocol.Incoming{}, []protocol.Fact{protocol.Forked{Feed: feed, At: 1}})
+		u.Neighbours.Observe(s.now, protocol.Incoming{}, []protocol.Fact{protocol.Forked{Feed: feed, At: 1}})
 		s.now = s.now.Later(peers.PullWait)
 		u.Wake()
-		if _, err := giver.Hear(h.asked[1], true, func([]byte) { t.Error("a feed that forked is given again") }); err != nil {
+		leave, err := giver.Neighbours.Hear(h.asked[1], true, func([]byte) { t.Error("a feed that forked is given again") })
+		if err != nil {
 			t.Fatal(err)
 		}
-		giver.near.waiting = nil
+		leave()
 	}
 }
 
@@ -95,7 +96,7 @@ func TestNeighbourWaits(t *testing.T) {
 	hear := func() {
 		t.Helper()
 		reply := func(answer []byte) { answers = append(answers, min(len(answer), 1)) }
-		if _, err := u.Hear(h.asked[0], true, reply); err != nil {
+		if _, err := u.Neighbours.Hear(h.asked[0], true, reply); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -104,7 +105,7 @@ func TestNeighbourWaits(t *testing.T) {
 	u.Wake()
 	hear()
 	for _, id := range []string{"s1", "s2"} {
-		s.write(shop, id)
+		s.write(space, id)
 		u.Wake()
 	}
 	if want := []int{0, 1}; !slices.Equal(answers, want) {
@@ -129,21 +130,23 @@ func TestReissueKnowsOfNeighbours(t *testing.T) {
 	asker.now = asker.now.Later(peers.PullWait)
 	asker.near(h)
 	s := newStub(t, "edge-1")
-	s.write(shop, "before")
+	s.write(space, "before")
 	u, w, answers := s.near(&site{}), &rewriter{stub: s}, 0
 	u.host = w
-	hear := func() {
+	hear := func() (leave func()) {
 		t.Helper()
-		if _, err := u.Hear(h.asked[0], true, func([]byte) { answers++ }); err != nil {
+		leave, err := u.Neighbours.Hear(h.asked[0], true, func([]byte) { answers++ })
+		if err != nil {
 			t.Fatal(err)
 		}
+		return leave
 	}
-	own := protocol.Feed{Space: shop, Origin: s.Origin()}
+	own := protocol.Feed{Space: space, Origin: s.Origin()}
 	check := func(want vclock.Seq) {
 		t.Helper()
 		before := answers
 		u.reissue(Reaction{Reissue: &protocol.FeedSeq{Feed: protocol.Feed{Space: "other", Origin: "edge-1~former00"}}})
-		hear()
+		leave := hear()
 		s.update(func(tx session.Tx) error {
 			_, err := w.r.Do(tx, s.rep, replica.Now{Wall: s.wall}, Identity{})
 			return err
@@ -151,10 +154,10 @@ func TestReissueKnowsOfNeighbours(t *testing.T) {
 		if got := s.rep.Given[own]; got != want || answers != before {
 			t.Errorf("given are %d ops, with %d answers meanwhile; want %d and none", got, answers-before, want)
 		}
-		u.near.waiting = nil
+		leave()
 		w.then(Reissued{}, nil)
 	}
-	s.write(shop, "since")
+	s.write(space, "since")
 	check(0)
 	hear()
 	check(2)
@@ -164,7 +167,7 @@ func TestReissueKnowsOfNeighbours(t *testing.T) {
 	check(0)
 	shows, err := protocol.DecodeMessage(h.asked[0])
 	ask, _ := shows.(protocol.Attach)
-	ask.Everything, ask.Spaces = false, []protocol.SpaceHeads{{Space: shop, Left: true,
+	ask.Everything, ask.Spaces = false, []protocol.SpaceHeads{{Space: space, Left: true,
 		Feeds: []protocol.OriginHead{{Origin: own.Origin, Head: protocol.Head{Seq: 1, Chain: protocol.Chain{1}}}}}}
 	if h.asked[0], _ = protocol.AppendMessage(nil, ask); err != nil || h.asked[0] == nil {
 		t.Fatalf("no question: %v", err)

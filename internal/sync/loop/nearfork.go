@@ -10,7 +10,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/vclock"
 )
 
 // Ops name their causes by numbers, and in a fork one number names two ops. An op that passes from one branch to the
@@ -60,34 +59,26 @@ func (n *Near) standingOf(r session.Reader, space string, theirs protocol.Origin
 
 // leaveIfOvertaken takes a new origin if a neighbour holds more of a feed than this node, which writes the feed. The process
 // was then resumed from a snapshot. If the node has not written since, the new origin prevents the fork.
-func (u *Uplink) leaveIfOvertaken(ask protocol.Attach) {
-	origin, why := u.host.Origin(), ""
+func (n *NearSync) leaveIfOvertaken(ask protocol.Attach) {
+	origin, why := n.node.Origin(), ""
 	for _, s := range ask.Spaces {
 		theirs := headIn(s.Feeds, origin).Seq
 		if theirs == 0 || theirs == protocol.MaxSeq || why != "" {
 			continue
 		}
-		u.around("compare a feed with a neighbour's", func(r session.Reader) (damage, err error) {
+		err := n.node.ViewAround(func(r session.Reader) (damage, err error) {
 			ours, err := replica.HeadOf(r, protocol.Feed{Space: s.Space, Origin: origin})
 			if err == nil && ours.Seq < theirs {
 				why = fmt.Sprintf("%s holds op %d of %s, this node only %d: it was resumed from a snapshot", ask.Node, theirs, origin, ours.Seq)
 			}
 			return apart(err)
 		})
+		if err != nil {
+			n.node.Fail("compare a feed with a neighbour's", err)
+		}
 	}
 	if why != "" {
-		u.leave(origin, why)
-	}
-}
-
-// leave takes a new origin if the node still writes under the given one.
-func (u *Uplink) leave(origin vclock.Origin, why string) {
-	if origin != u.host.Origin() {
-		return
-	}
-	u.toLeave = originToLeave{origin, why}
-	if u.started && !u.Busy() { // else the next tick does it
-		u.renew(why)
+		n.loop.LeaveOrigin(origin, why)
 	}
 }
 
@@ -113,7 +104,7 @@ func (n *Near) contest(f protocol.Feed, stands standing) {
 }
 
 // yields reports whether a feed that is about to be sent has to wait for the neighbours' branch.
-func (n *near) yields(at protocol.Instant, f protocol.Feed) bool {
+func (n *NearSync) yields(at protocol.Instant, f protocol.Feed) bool {
 	if n == nil {
 		return false
 	}
@@ -129,7 +120,7 @@ func (n *near) yields(at protocol.Instant, f protocol.Feed) bool {
 var contestsKey = []byte("n/contests")
 
 // keepContests stores the list if it has changed.
-func (n *near) keepContests(at protocol.Instant, host Store) {
+func (n *NearSync) keepContests(at protocol.Instant) {
 	var feeds []protocol.Feed
 	for f, until := range n.words.contests {
 		if until == 0 || at < until {
@@ -140,7 +131,7 @@ func (n *near) keepContests(at protocol.Instant, host Store) {
 		return
 	}
 	n.keptContests = feeds
-	host.Keep("the feeds that wait for a neighbour's branch", func(tx session.Tx) error {
+	n.node.Keep("the feeds that wait for a neighbour's branch", func(tx session.Tx) error {
 		if len(feeds) == 0 {
 			return tx.Delete(contestsKey)
 		}
@@ -153,7 +144,10 @@ func (n *near) keepContests(at protocol.Instant, host Store) {
 }
 
 // loadContests reads the list at a start. If the record is damaged, all feeds with an outbox wait.
-func (n *near) loadContests(r session.Reader, held []protocol.Persisted) error {
+func (n *NearSync) loadContests(r session.Reader, held []protocol.Persisted) error {
+	if n == nil {
+		return nil
+	}
 	b, err := r.Get(contestsKey)
 	if err != nil && !errors.Is(err, session.ErrCorrupt) {
 		return fmt.Errorf("read the contested feeds: %w", err)

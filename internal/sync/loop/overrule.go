@@ -59,7 +59,7 @@ func (s *Stream) makeWay(f *protocol.Frame, then func()) {
 // Overruled takes out what the store has of a feed behind a number, as after any fork. While the uplink is busy it does
 // nothing, so the caller looks again.
 func (u *Uplink) Overruled(after protocol.FeedSeq) {
-	if u.started && !u.ended && !u.Busy() {
+	if u.ready() {
 		own := after.Origin.Node() == u.cfg.Machine.Node
 		u.facts = append(u.facts, protocol.Forked{Feed: after.Feed, Own: own, After: after.Seq, At: after.Seq + 1})
 		u.react()

@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
+// space is the space that the fixtures write to.
 const space = "shop"
 
 // peer is a node without a shell: a replica on a store in memory.
@@ -101,7 +102,7 @@ func (p *peer) frame(f protocol.Feed, from vclock.Seq, ops int) *protocol.Frame 
 	p.t.Helper()
 	var frame *protocol.Frame
 	p.view(func(r session.Reader) (err error) {
-		frame, err = PublishFrame(r, protocol.Publish{Feed: f, From: from, MaxOps: ops, MaxBytes: protocol.FrameBytesBudget})
+		frame, err = replica.PublishFrame(r, protocol.Publish{Feed: f, From: from, MaxOps: ops, MaxBytes: protocol.FrameBytesBudget})
 		return err
 	})
 	if frame == nil {

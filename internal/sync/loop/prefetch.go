@@ -37,7 +37,7 @@ type PrefetchHost interface {
 	Indexed() bool
 	// Carries reports whether clients can read a space at this node.
 	Carries(space string) bool
-	// Behind reports whether ops of a space are still to come from the core; see [Uplink.Behind].
+	// Behind reports whether ops of a space are still to come from the core; see [Availability.Behind].
 	Behind(space string) bool
 	// MakeRoom evicts so many bytes of the files that were last used before a time, or nothing if there are too few.
 	// It calls then with the size of all such files.

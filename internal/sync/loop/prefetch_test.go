@@ -141,7 +141,7 @@ func (s *fileSite) pack(id, json string) []byte {
 	packer, text := large.Packer{}, []byte(json)
 	packer.Fit(400, large.Part{JSON: &text})
 	for name, parts := range packer.Files {
-		s.core[protocol.File{Space: shop, Session: id, ID: name}] = bytes.Join(parts, nil)
+		s.core[protocol.File{Space: space, Session: id, ID: name}] = bytes.Join(parts, nil)
 	}
 	return text
 }
@@ -152,19 +152,19 @@ func (s *fileSite) value(id string, size int) []byte {
 
 // photo stores a file at the core, and returns a content that shows it.
 func (s *fileSite) photo(id string, size int) []byte {
-	f := protocol.File{Space: shop, Session: id, ID: fmt.Sprintf("sha256-%064d", size)}
+	f := protocol.File{Space: space, Session: id, ID: fmt.Sprintf("sha256-%064d", size)}
 	s.core[f] = make([]byte, size)
 	return fmt.Appendf(nil, `[{"type":"file","file":{"file_id":%q}}]`, f.ID)
 }
 
 func (s *fileSite) change(id string, what session.Action) {
-	s.do(shop, id, what)
-	s.p.Changed(shop, id)
+	s.do(space, id, what)
+	s.p.Changed(space, id)
 }
 
 // begin opens a session with the message m.
 func (s *fileSite) begin(id string, content []byte) {
-	s.write(shop, id)
+	s.write(space, id)
 	s.change(id, appendOf("m", content))
 }
 
@@ -184,9 +184,9 @@ func TestPrefetchCountsAFileFromItsCommitOn(t *testing.T) {
 	t.Parallel()
 	s := newFileSite(t)
 	s.behind = true
-	s.write(shop, "a")
+	s.write(space, "a")
 	for i := range 60 {
-		s.do(shop, "a", appendOf("", s.value("a", 1000+i)))
+		s.do(space, "a", appendOf("", s.value("a", 1000+i)))
 		s.run(10 * time.Millisecond)
 		s.want(i+1, 0, "")
 	}

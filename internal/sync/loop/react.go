@@ -14,21 +14,18 @@ import (
 // react acts on what the machine noticed, one fact after the other. What is written for
 // one is durable before the next is looked at.
 func (u *Uplink) react() {
-	for len(u.facts) > 0 && !u.writing && !u.ended {
+	for len(u.facts) > 0 && u.is(stateRunning) {
 		f := u.facts[0]
 		u.facts = u.facts[1:]
 		u.host.Noticed(f)
 		switch f := f.(type) {
 		case protocol.SpacesLeftOut:
-			if u.refill == nil { // a core node lacks nothing: others send it all spaces
-				u.leftOut = true
-				u.host.Problem(leftOut(f.Spaces))
+			if u.Peers == nil { // a core node lacks nothing: others send it all spaces
+				u.alerts.spacesLeftOut(f.Spaces)
 			}
 		case protocol.AttachGranted:
-			if !u.leftOut {
-				u.host.Solved("spaces_left_out")
-			}
-			u.leftOut, u.toldUntil = false, u.host.Now().Later(grantCounts)
+			u.alerts.attachGranted()
+			u.toldUntil = u.host.Now().Later(grantCounts)
 		}
 		what := OnFact(f, u.host.Origin(), u.cfg.Machine.UploadOnly)
 		if what.Problem != nil {
@@ -45,28 +42,21 @@ func (u *Uplink) react() {
 	}
 }
 
-// leftOut says what it means that there was no room for spaces in an attach.
-func leftOut(spaces []string) Problem {
-	return Problem{Name: "spaces_left_out", Detail: fmt.Sprintf(
-		"%d spaces do not fit into an attach, the first is %s: there is room for %d spaces, and for %d origins beyond their checkpoints; "+
-			"the rest is fetched again each time", len(spaces), spaces[0], protocol.MaxSpacesPerNode, protocol.MaxFeedsPerAttach)}
-}
-
 // begin stops the machine for a [Rewrite], until goOn.
 func (u *Uplink) begin(kind RewriteKind) {
-	u.writing = true
-	if kind != KindRenew && u.fetcher != nil {
-		u.fetcher.dropAll()
+	u.change(stateRunning, stateRewriting)
+	if kind != KindRenew {
+		u.Availability.feedsWillBeCut()
 	}
 }
 
 // goOn continues after a write. The machine first gets the inputs that tell of it. If
 // another write follows at once, it gets those of both afterwards, in their order.
 func (u *Uplink) goOn(told ...protocol.EdgeInput) {
-	u.writing = false
+	u.change(stateRewriting, stateRunning)
 	u.outcomes = append(u.outcomes, told...)
 	u.react()
-	if !u.writing {
+	if !u.is(stateRewriting) {
 		u.inputs = append(u.outcomes, u.inputs...)
 		u.outcomes = nil
 	}
@@ -77,14 +67,14 @@ func (u *Uplink) goOn(told ...protocol.EdgeInput) {
 // disk is in the way, it is tried again.
 func (u *Uplink) reissue(what Reaction) {
 	u.begin(KindReissue)
-	before, at, given := u.host.Origin(), *what.Reissue, maps.Clone(u.near.hold(true))
+	before, at, given := u.host.Origin(), *what.Reissue, maps.Clone(u.Neighbours.hold(true))
 	u.host.Rewrite(Rewrite{Kind: KindReissue, At: at, Why: what.Why, Do: func(
 		tx session.Tx, rep *replica.Replica, now replica.Now, id Identity,
 	) (Reissued, error) {
 		rep.Given = given
 		return Reissue(tx, rep, now, id, at.Feed, at.Seq, u.Known)
 	}}, func(done Reissued, err error) {
-		u.near.hold(false)
+		u.Neighbours.hold(false)
 		if err != nil {
 			u.notReissued(what, err)
 			return
@@ -241,4 +231,15 @@ func onFork(f protocol.Forked, ours vclock.Origin, uploadOnly bool) Reaction {
 	}
 	r.Renew = f.Origin == ours && (found || uploadOnly)
 	return r
+}
+
+// leave takes a new origin if the node still writes under the given one.
+func (u *Uplink) leave(origin vclock.Origin, why string) {
+	if origin != u.host.Origin() {
+		return
+	}
+	u.toLeave = originToLeave{origin, why}
+	if u.ready() { // else the next tick does it
+		u.renew(why)
+	}
 }

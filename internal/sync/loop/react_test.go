@@ -42,7 +42,7 @@ func TestSpacesLeftOut(t *testing.T) {
 		{Config{Machine: protocol.EdgeConfig{Everything: true}, Refill: new(Refill)}, ""},
 	} {
 		o := &operator{}
-		u := &Uplink{host: o, cfg: c.cfg, refill: c.cfg.Refill,
+		u := &Uplink{host: o, cfg: c.cfg, state: stateRunning, alerts: alerts{host: o}, Peers: NewRefillRunner(o, c.cfg.Refill, nil),
 			facts: []protocol.Fact{protocol.SpacesLeftOut{Spaces: []string{"shop-1", "shop-2"}}}}
 		u.react()
 		if told := strings.Join(o.told, "\n"); (c.want == "") != (told == "") || !strings.Contains(told, c.want) {
@@ -56,7 +56,7 @@ func TestSpacesLeftOut(t *testing.T) {
 func TestHeldUpDuringAWrite(t *testing.T) {
 	t.Parallel()
 	o := &operator{}
-	u := &Uplink{host: o, started: true, origin: o.Origin(), writing: true}
+	u := &Uplink{host: o, state: stateRewriting, origin: o.Origin(), Availability: &Availability{}}
 	forked := protocol.FeedSeq{Feed: protocol.Feed{Space: "shop", Origin: o.Origin()}, Seq: 7}
 	u.heldUp.Add(o.now, Reaction{Reissue: &forked})
 	o.now = o.now.Later(RepairEvery)
@@ -86,10 +86,10 @@ func TestNotReissued(t *testing.T) {
 	} {
 		s := newStub(t, "edge-1")
 		u := s.uplink(Config{})
-		s.write(shop, "a")
-		s.write(shop, "b")
+		s.write(space, "a")
+		s.write(space, "b")
 		s.failing, s.passing = c.err, c.passing
-		forked := protocol.FeedSeq{Feed: protocol.Feed{Space: shop, Origin: s.Origin()}, Seq: 1}
+		forked := protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: s.Origin()}, Seq: 1}
 		u.reissue(Reaction{Renew: true, Reissue: &forked})
 		renewed := s.renewed
 		s.now = s.now.Later(RepairEvery)

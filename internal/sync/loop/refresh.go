@@ -1,22 +1,9 @@
 package loop
 
-import (
-	"maps"
-	"slices"
-
-	"github.com/causeway-sync/causeway/protocol"
-)
+import "github.com/causeway-sync/causeway/protocol"
 
 // maxRefreshed is how many released spaces an edge brings up to date at a time.
 const maxRefreshed = 32
-
-// Refresh has an edge carry spaces that it has released until its copies are current, so that erasures reach them. It
-// returns the spaces for which there is no room yet. An edge that is not attached takes none.
-func (u *Uplink) Refresh(released []GuestRecord) (left []GuestRecord) {
-	left = u.guests.refresh(u.host.Now(), released)
-	u.run()
-	return left
-}
 
 func (g *Guests) refresh(at protocol.Instant, released []GuestRecord) []GuestRecord {
 	room := maxRefreshed
@@ -40,12 +27,4 @@ func (g *Guests) due(t *guest) protocol.Instant {
 		return t.since.Later(GuestLag)
 	}
 	return t.used.Later(g.stay(t))
-}
-
-// GuestSpaces lists the spaces that are carried for guests, by name.
-func (u *Uplink) GuestSpaces() []string {
-	if u.guests == nil {
-		return nil
-	}
-	return slices.Sorted(maps.Keys(u.guests.list))
 }

@@ -33,7 +33,7 @@ func (p *Placement) Shares(issuer, space string) bool {
 func (u *Uplink) Situation(s *region.Situation) {
 	s.Working, s.Unsent = u.machine.Working(), u.machine.Unsent()
 	for _, space := range s.Spaces {
-		if s.Working && u.CatchUp(space).Level {
+		if s.Working && u.Availability.CatchUp(space).Level {
 			s.Current = append(s.Current, space)
 		}
 	}

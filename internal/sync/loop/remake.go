@@ -94,7 +94,7 @@ func remakingOf(key []byte) (how remaking, rest []byte) {
 
 // Remake makes the damaged record at key anew, for which [RepairOf] says so. A
 // record that is sound by now is left alone. Where reads of a space may have
-// ended at the record, the space is named: [FeedsOf] it are touched after the
+// ended at the record, the space is named: its feeds are touched after the
 // commit ([Moved.Touch]), so that they go on. told gives what the machines know of a feed
 // ([Moved.Head]); nil: there are none.
 func Remake(tx session.Tx, rep *replica.Replica, id Identity, key []byte, told func(protocol.Feed) protocol.Head) (
@@ -176,11 +176,6 @@ func remakeOwn(tx session.Tx, rep *replica.Replica, id Identity, key []byte) err
 	default:
 		return rep.KeepBound(tx)
 	}
-}
-
-// FeedsOf gives the heads of a space.
-func FeedsOf(r session.Reader, space string) ([]protocol.FeedHead, error) {
-	return replica.Heads(r, space)
 }
 
 // MendStart looks for damage among the records that a node reads when it starts

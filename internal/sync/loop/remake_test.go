@@ -59,7 +59,7 @@ func everyKind(t *testing.T) *peer {
 		if err := Upgrade(tx); err != nil {
 			return err
 		}
-		if err := errors.Join(Applied(tx), tx.Put(kindsKey, []byte{1})); err != nil { // the second as the version before did
+		if err := errors.Join(Applied(tx), tx.Put([]byte("n/kinds"), []byte{1})); err != nil { // the second as the version before did
 			return err
 		}
 		if _, _, err := (Labelling{}).Go(tx); err != nil {
@@ -101,7 +101,7 @@ func everyKind(t *testing.T) *peer {
 		if err := tx.Put([]byte("n/restored/mall"), nil); err != nil {
 			return err
 		}
-		if err := tx.Put(ticketKey, []byte("\x00\x00\x00\x00\x00\x00\x00\x01core-1~a")); err != nil {
+		if err := tx.Put([]byte("n/ticket"), []byte("\x00\x00\x00\x00\x00\x00\x00\x01core-1~a")); err != nil {
 			return err
 		}
 		if _, err := Vote(tx, protocol.CoreConfig{}, protocol.ResumeAsk{Origin: "edge-1~a", Run: 1}); err != nil {
@@ -192,7 +192,7 @@ func TestRemake(t *testing.T) {
 func TestRemakeTakesWhatIsSound(t *testing.T) {
 	t.Parallel()
 	p := everyKind(t)
-	position, waiting := positionKey(1), []byte("w/shop\x00seen\x00nobody\x0012345678")
+	position, waiting := []byte("n/stream/1"), []byte("w/shop\x00seen\x00nobody\x0012345678")
 	for _, key := range [][]byte{position, waiting} {
 		if _, err := p.remake(key); err != nil {
 			t.Errorf("Remake(%q) = %v", key, err)

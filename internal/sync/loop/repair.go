@@ -54,13 +54,13 @@ type Repairs struct {
 	Limits   *limits.Set // for the simulator; nil everywhere else
 
 	open  map[string]*session.CorruptError // met and not repaired, by key
-	waits map[string][]func()              // for the end of a try, by key
+	waits waiters                          // for the end of a try, by key
 	queue [][]byte
 	busy  bool
 	now   string         // key of the record that is being repaired
 	tries map[string]int // since the queue was empty, by key
 
-	filling map[string][]func() // wait for contents that are being fetched, by key
+	filling waiters // wait for contents that are being fetched, by key
 }
 
 // maxTries bounds how often a record is tried before the next [Repairs.Tick]: what is repaired may stand in
@@ -101,10 +101,7 @@ func (r *Repairs) Mend(c *session.CorruptError, then func()) {
 		then()
 		return
 	}
-	if r.waits == nil {
-		r.waits = make(map[string][]func())
-	}
-	r.waits[key] = append(r.waits[key], then)
+	r.waits.add(c.Key, then)
 	switch {
 	case r.open[key] == nil:
 		r.Met(c)
@@ -127,6 +124,13 @@ func (r *Repairs) sound(key []byte) bool {
 func (r *Repairs) Again(key []byte) {
 	if r.open[string(key)] != nil {
 		r.try(key)
+	}
+}
+
+// GivenUp says that damaged ops were given up, so that their records are sound again.
+func (r *Repairs) GivenUp(l Loss) {
+	for _, op := range l.Ops {
+		r.Again(session.OpKey(op.Space, op.Origin, op.Seq))
 	}
 }
 
@@ -200,16 +204,7 @@ func (r *Repairs) tried(key []byte, err error) {
 		break
 	}
 	r.Host.Repaired(key, err, left)
-	for _, then := range r.take(key) {
-		then()
-	}
-}
-
-// take gives those that wait for the end of a try.
-func (r *Repairs) take(key []byte) []func() {
-	waits := r.waits[string(key)]
-	delete(r.waits, string(key))
-	return waits
+	r.waits.wake(key)
 }
 
 // repair repairs the record at key; see [RepairOf].
@@ -245,7 +240,7 @@ func (r *Repairs) remake(key []byte, then func(error)) {
 			if lost, err = LeftLost(v, key); err != nil {
 				return err
 			}
-			heads, err = FeedsOf(v, space)
+			heads, err = replica.Heads(v, space)
 			return err
 		})
 		for _, damage := range lost {
@@ -261,100 +256,80 @@ func (r *Repairs) remake(key []byte, then func(error)) {
 	})
 }
 
-// repairOp puts an op back. It asks the core nodes of this region, then the other regions, and the edges last,
-// because every edge that holds the op answers.
+// repairOp fetches a damaged op, unless the store no longer needs it.
 func (r *Repairs) repairOp(ask protocol.OpAsk, then func(error)) {
 	var outdated bool
-	touched := protocol.FeedHead{Feed: ask.Feed}
+	var head protocol.Head
 	err := r.Host.View(func(v session.Reader) (err error) {
 		if outdated, err = Outdated(v, ask); err == nil && outdated {
-			touched.Head, err = replica.HeadOf(v, ask.Feed)
-			if errors.Is(err, session.ErrCorrupt) { // when that is repaired, all are touched
-				touched.Head, err = protocol.Head{}, nil
-			}
+			head, err = soundHead(v, ask.Feed)
 		}
 		return err
 	})
-	if err != nil || outdated {
-		if err == nil && touched.Seq > 0 { // whoever stopped at the damage goes on
-			r.Host.Touch([]protocol.FeedHead{touched})
+	done := func(err error) {
+		if err == nil && head.Seq > 0 { // readers that stopped at the damage go on
+			r.Host.Touch([]protocol.FeedHead{{Feed: ask.Feed, Head: head}})
 		}
 		then(err)
+	}
+	if err != nil || outdated {
+		done(err)
 		return
 	}
-	if r.OnlyCore {
-		r.askRegions(ask, then)
-		return
-	}
-	r.fetch(protocol.CoreOpAskSubject, ask, func(err error) {
+	r.fetchOf(ask, &head).run(r.Host.Update, func(err error) {
 		if err != nil {
-			r.askRegions(ask, then)
-			return
-		}
-		then(nil)
-	})
-}
-
-// askRegions puts an op back from the copy of another region, or else asks everybody in this region.
-func (r *Repairs) askRegions(ask protocol.OpAsk, then func(error)) {
-	r.fetch(OtherRegions, ask, func(err error) {
-		if err != nil {
-			r.askEverybody(ask, then)
-			return
-		}
-		then(nil)
-	})
-}
-
-// askEverybody puts an op back from the copy of whoever answers first. Only if that fails is the op unanswered.
-func (r *Repairs) askEverybody(ask protocol.OpAsk, then func(error)) {
-	tries := 0
-	var last error
-	repeat(func(more func(bool)) {
-		r.fetch(protocol.OpAskSubject, ask, func(err error) {
-			tries++
-			last = err
-			more(errors.Is(err, ErrBadAnswer) && !r.Limits.Full(limits.FetchTries, tries, FetchTries))
-		})
-	}, func() {
-		if last != nil {
 			r.Host.Unanswered(ask)
 		}
-		then(last)
+		done(err)
 	})
 }
 
-func (r *Repairs) fetch(subject string, ask protocol.OpAsk, then func(error)) {
-	err := r.Host.View(func(v session.Reader) (err error) {
-		ask, err = questionWithin(v, ask, r.Limits)
-		return err
-	})
-	if err != nil {
-		then(err)
-		return
+// fetchOf returns the fetch of a damaged op, whose commit sets head. It asks the core nodes of this region, then the other
+// regions, and the edges last, because every edge that holds the op answers.
+func (r *Repairs) fetchOf(op protocol.OpAsk, head *protocol.Head) opFetch {
+	f := opFetch{sources: []string{protocol.CoreOpAskSubject, OtherRegions, protocol.OpAskSubject}}
+	if r.OnlyCore {
+		f.sources = f.sources[1:]
 	}
-	r.Host.Fetch(subject, ask, func(answer []byte, err error) {
+	var ask protocol.OpAsk
+	f.ask = func(source string, then func([]byte, error)) {
+		err := r.Host.View(func(v session.Reader) (err error) {
+			ask, err = questionWithin(v, op, r.Limits)
+			return err
+		})
 		if err != nil {
-			then(err)
+			then(nil, err)
 			return
 		}
-		touched := protocol.FeedHead{Feed: ask.Feed}
-		r.Host.Update(func(tx session.Tx) error {
-			if err := restoreOp(tx, r.Node, ask, answer, subject == protocol.CoreOpAskSubject); err != nil {
-				return err
-			}
-			touched.Head, err = replica.HeadOf(tx, ask.Feed)
-			if errors.Is(err, session.ErrCorrupt) { // when that is repaired, all are touched
-				touched.Head, err = protocol.Head{}, nil
+		r.Host.Fetch(source, ask, then)
+	}
+	f.accept = func(source string, answer []byte) (func(session.Tx) error, error) {
+		return func(tx session.Tx) (err error) {
+			if err = restoreOp(tx, r.Node, ask, answer, source == protocol.CoreOpAskSubject); err == nil {
+				*head, err = soundHead(tx, ask.Feed)
 			}
 			return err
-		}, func(err error) {
-			if err == nil && touched.Seq > 0 {
-				r.Host.Touch([]protocol.FeedHead{touched})
+		}, nil
+	}
+	tries := 0
+	f.unusable = func(source string, err error) nextTry {
+		if source == protocol.OpAskSubject && errors.Is(err, ErrBadAnswer) { // another node may answer first next time
+			if tries++; !r.Limits.Full(limits.FetchTries, tries, FetchTries) {
+				return askSameSource
 			}
-			then(err)
-		})
-	})
+		}
+		return askNextSource
+	}
+	return f
+}
+
+// soundHead returns the head of a feed, or zero if the head is damaged. The repair of a head touches all feeds anyway.
+func soundHead(r session.Reader, f protocol.Feed) (protocol.Head, error) {
+	head, err := replica.HeadOf(r, f)
+	if errors.Is(err, session.ErrCorrupt) {
+		return protocol.Head{}, nil
+	}
+	return head, err
 }
 
 // ErrNoRepair says that a damaged record is of a kind that is not repaired.

@@ -29,7 +29,7 @@ func (m *mender) Update(do func(session.Tx) error, then func(error)) {
 	}
 }
 
-func (m *mender) Remake(_ []byte, then func(string, error)) { then(shop, nil) }
+func (m *mender) Remake(_ []byte, then func(string, error)) { then(space, nil) }
 
 func (m *mender) Fetch(_ string, ask protocol.OpAsk, then func([]byte, error)) {
 	if m.other == nil {
@@ -57,9 +57,9 @@ func (m *mender) Repaired(_ []byte, err error, _ *session.CorruptError) {
 func TestRepairs(t *testing.T) {
 	t.Parallel()
 	m := &mender{stub: newStub(t, "edge-1")}
-	m.write(shop, "a")
+	m.write(space, "a")
 	sound := &stub{disk: m.disk.Clone()}
-	op := session.OpKey(shop, m.Origin(), 1)
+	op := session.OpKey(space, m.Origin(), 1)
 	if !m.disk.Rot(op, rand.New(rand.NewPCG(1, 2))) {
 		t.Fatal("no record is damaged")
 	}
@@ -75,7 +75,7 @@ func TestRepairs(t *testing.T) {
 	happens(func() { r.Met(&session.CorruptError{Key: op}) }, "nobody has it", "mended: false")
 	m.other = sound
 	happens(r.Tick, "commit", "1 feeds touched", "mended: true")
-	head := []byte("f/" + shop + "\x00" + string(m.Origin()))
+	head := []byte("f/" + space + "\x00" + string(m.Origin()))
 	happens(func() { r.Met(&session.CorruptError{Key: head}) }, "1 feeds touched", "mended: true")
 	for i := range maxDamaged {
 		r.Met(&session.CorruptError{Key: fmt.Appendf(nil, "z/frame/%d", i)}) // nobody can mend those
@@ -87,9 +87,9 @@ func TestRepairs(t *testing.T) {
 func TestMended(t *testing.T) {
 	t.Parallel()
 	m := &mender{stub: newStub(t, "edge-1"), later: func() {}}
-	m.write(shop, "a")
+	m.write(space, "a")
 	sound := &stub{disk: m.disk.Clone()}
-	op := session.OpKey(shop, m.Origin(), 1)
+	op := session.OpKey(space, m.Origin(), 1)
 	if !m.disk.Rot(op, rand.New(rand.NewPCG(1, 2))) {
 		t.Fatal("no record is damaged")
 	}
@@ -121,10 +121,10 @@ func TestMended(t *testing.T) {
 func TestRepairsInTheWay(t *testing.T) {
 	t.Parallel()
 	m := &mender{stub: newStub(t, "edge-1")}
-	m.write(shop, "a")
+	m.write(space, "a")
 	m.other = &stub{disk: m.disk.Clone()}
-	head := []byte("s/" + shop + "\x00a\x00m")
-	for _, key := range [][]byte{head, session.OpKey(shop, m.Origin(), 1)} {
+	head := []byte("s/" + space + "\x00a\x00m")
+	for _, key := range [][]byte{head, session.OpKey(space, m.Origin(), 1)} {
 		if !m.disk.Rot(key, rand.New(rand.NewPCG(1, 2))) {
 			t.Fatalf("record %q is not damaged", key)
 		}
@@ -170,11 +170,11 @@ func (f *fleet) Fetch(subject string, _ protocol.OpAsk, then func([]byte, error)
 func TestCoreIsAskedFirst(t *testing.T) {
 	t.Parallel()
 	sound := newStub(t, "edge-1")
-	sound.write(shop, "a")
-	op := session.OpKey(shop, sound.Origin(), 1)
+	sound.write(space, "a")
+	op := session.OpKey(space, sound.Origin(), 1)
 	var good []byte
 	if err := sound.disk.View(func(r session.Reader) (err error) {
-		good, err = AnswerOp(r, protocol.OpAsk{Feed: protocol.Feed{Space: shop, Origin: sound.Origin()}, Seq: 1})
+		good, err = AnswerOp(r, protocol.OpAsk{Feed: protocol.Feed{Space: space, Origin: sound.Origin()}, Seq: 1})
 		return err
 	}); err != nil {
 		t.Fatal(err)
@@ -224,10 +224,10 @@ func (b *blocked) Remake(_ []byte, then func(string, error)) {
 func TestRepairInVain(t *testing.T) {
 	t.Parallel()
 	m := &mender{stub: newStub(t, "edge-1")}
-	m.write(shop, "a")
-	b := &blocked{mender: m, by: session.OpKey(shop, m.Origin(), 1)}
+	m.write(space, "a")
+	b := &blocked{mender: m, by: session.OpKey(space, m.Origin(), 1)}
 	r := &Repairs{Host: b, Node: "edge-1"}
-	r.Met(&session.CorruptError{Key: []byte("f/" + shop + "\x00" + string(m.Origin()))})
+	r.Met(&session.CorruptError{Key: []byte("f/" + space + "\x00" + string(m.Origin()))})
 	if b.tries > 2*maxTries || len(r.Open()) != 1 {
 		t.Errorf("%d tries, damaged still %q", b.tries, r.Open())
 	}
@@ -392,9 +392,9 @@ func TestRestoreFromAFoldBeyondTheHead(t *testing.T) {
 	t.Parallel()
 	p := newStub(t, "edge-1")
 	for _, text := range []string{"a", "b", "c"} {
-		p.write(shop, text)
+		p.write(space, text)
 	}
-	ask := protocol.OpAsk{Feed: protocol.Feed{Space: shop, Origin: p.Origin()}, Seq: 3}
+	ask := protocol.OpAsk{Feed: protocol.Feed{Space: space, Origin: p.Origin()}, Seq: 3}
 	var same protocol.Chain
 	if err := p.disk.View(func(r session.Reader) (err error) {
 		same, _, err = replica.ChainAt(r, ask.Feed, 1)
@@ -402,7 +402,7 @@ func TestRestoreFromAFoldBeyondTheHead(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if !p.disk.Rot(session.OpKey(shop, ask.Origin, ask.Seq), rand.New(rand.NewPCG(1, 2))) {
+	if !p.disk.Rot(session.OpKey(space, ask.Origin, ask.Seq), rand.New(rand.NewPCG(1, 2))) {
 		t.Fatal("no record is damaged")
 	}
 	for _, c := range []struct {

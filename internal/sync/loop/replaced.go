@@ -206,7 +206,7 @@ func (s *Sweep) noteEarlier(then func()) {
 	}
 	var done bool
 	s.commit(func(tx session.Tx) (err error) {
-		done, err = noteSessions(tx)
+		done, err = noteSessions(tx, SweepBatch)
 		return err
 	}, func(ok bool) {
 		s.freeing.noted, s.more = ok && done, s.more || !done
@@ -214,7 +214,8 @@ func (s *Sweep) noteEarlier(then func()) {
 	})
 }
 
-func noteSessions(tx session.Tx) (done bool, err error) {
+// noteSessions writes the notices of replaced values, which earlier releases did not write, for up to limit more sessions.
+func noteSessions(tx session.Tx, limit int) (done bool, err error) {
 	last, _, err := readOwn(tx, notedKey)
 	if err != nil || string(last) == allNoted {
 		return err == nil, err
@@ -224,7 +225,7 @@ func noteSessions(tx session.Tx) (done bool, err error) {
 		return false, err
 	}
 	from, id, _ := strings.Cut(string(last), "\x00")
-	left := SweepBatch
+	left := limit
 	for _, space := range spaces {
 		if space < from {
 			continue

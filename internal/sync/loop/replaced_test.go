@@ -15,7 +15,7 @@ import (
 
 func (s *sweeper) overwrite(id string, times int) {
 	for range times {
-		s.do(shop, id, session.PatchContext{Patch: fmt.Appendf(nil, `{"v":%q}`, rand.Text())})
+		s.do(space, id, session.PatchContext{Patch: fmt.Appendf(nil, `{"v":%q}`, rand.Text())})
 	}
 }
 
@@ -23,7 +23,7 @@ func (s *sweeper) wantFreed(t *testing.T, when string, want int) {
 	t.Helper()
 	freed := 0
 	err := s.View(func(r session.Reader) error {
-		changes, _, err := session.Changes(r, shop, "a", vclock.Vector{}, 0)
+		changes, _, err := session.Changes(r, space, "a", vclock.Vector{}, 0)
 		for _, c := range changes {
 			if c.Type == session.ChangeReplaced {
 				freed++
@@ -53,9 +53,9 @@ func TestReplacedValuesAreFreedInTime(t *testing.T) {
 		h.ran += minutes * time.Minute
 		s.Do()
 	}
-	h.write(shop, "a")
+	h.write(space, "a")
 	h.overwrite("a", PurgeBatch+1)
-	if err := h.disk.Update(session.Replacement{Space: shop, Session: "a"}.Drop); err != nil { // as an earlier release left it
+	if err := h.disk.Update(session.Replacement{Space: space, Session: "a"}.Drop); err != nil { // as an earlier release left it
 		t.Fatal(err)
 	}
 	start()
@@ -93,7 +93,7 @@ func TestWhenACoreNodeFrees(t *testing.T) {
 		"upgraded": {upgraded: true}, "upgraded, always": {key: "always", upgraded: true, want: 1},
 	} {
 		h := &sweeper{stub: newStub(t, "core-1"), held: true}
-		h.write(shop, "a")
+		h.write(space, "a")
 		h.overwrite("a", 2)
 		if c.upgraded {
 			if err := h.disk.Update(func(tx session.Tx) error { return new(Forgetting).Notice(tx, nil, 0) }); err != nil {

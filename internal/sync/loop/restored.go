@@ -1,7 +1,6 @@
 package loop
 
 import (
-	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
@@ -38,22 +37,4 @@ func (h *RestoreHold) Holds(at protocol.Instant, c CatchUp) bool {
 		return at < h.moved.Later(RestoreStall)
 	}
 	return at < h.moved.Later(RestoreWait)
-}
-
-// CatchUp says how far an edge is from having what a core node has shown of a space.
-func (u *Uplink) CatchUp(space string) CatchUp {
-	l := &u.lack
-	c := CatchUp{Reached: l.linked}
-	if l.core == "" || !u.takes(space) {
-		return c
-	}
-	for origin, goal := range l.spaces[space] { // in any order: a sum
-		c.Lacks += uint64(goal - min(goal, u.told.Through(protocol.Feed{Space: space, Origin: origin})))
-	}
-	if u.Carries(space) {
-		c.Level = u.Standing(space).Current
-	} else {
-		c.Level = !l.of(space) && !slices.Contains(l.unshown, space)
-	}
-	return c
 }

@@ -123,10 +123,10 @@ func TestMachineLearnsOfAnOriginBetweenItsFeeds(t *testing.T) {
 	t.Parallel()
 	g := newGuestMachine(t, 0)
 	u := g.uplink(Config{})
-	g.write(shop, "before")
+	g.write(space, "before")
 	g.hardware += time.Hour
 	change := g.commit(nil)
-	g.write(shop, "after")
+	g.write(space, "after")
 	u.Wake()
 	var got []string
 	for _, in := range g.inputs {

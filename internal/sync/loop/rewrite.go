@@ -19,7 +19,7 @@ type Rewrite struct {
 // RewriteKind is what a [Rewrite] is for.
 type RewriteKind uint8
 
-// The kinds; see [Renew], [Reissue], [GiveWay], [GiveUp] and [Uplink.DeleteSpace].
+// The kinds; see [Renew], [Reissue], [GiveWay], [Abandon] and [Uplink.DeleteSpace].
 const (
 	KindRenew RewriteKind = iota
 	KindReissue

@@ -112,52 +112,43 @@ func (s *Seeker) dropNote(tx session.Tx) error {
 // ask asks for the op that has its turn.
 func (s *Seeker) ask(then func(more bool)) {
 	ask := protocol.OpAsk{Feed: s.last.Feed, Seq: s.last.Seq, Original: true}
-	subject := protocol.CoreOpAskSubject
-	if s.Core || ask.Origin.Node() == s.Node {
-		subject = protocol.OpAskSubject
-	}
-	later := func() {
-		s.backOff()
-		then(false)
-	}
-	s.fetch(subject, ask, func(answer []byte, err error) {
-		var frame *protocol.Frame
-		if err == nil {
+	var frame *protocol.Frame // nil without a valid answer, which is the usual case
+	var sessions []string
+	opFetch{
+		sources: s.sources(),
+		ask:     func(source string, then func([]byte, error)) { s.Host.Fetch(source, ask, then) },
+		accept: func(_ string, answer []byte) (_ func(session.Tx) error, err error) {
 			frame, err = CheckAnswer(ask, answer)
+			return func(tx session.Tx) (err error) {
+				sessions, err = replica.Recover(tx, frame)
+				return err
+			}, err
+		},
+	}.run(s.Host.Update, func(err error) {
+		// A node of an earlier release answers with its stand-in.
+		if frame != nil && !errors.Is(err, replica.ErrFork) && !errors.Is(err, session.ErrNotReady) {
+			s.Host.Recovered(s.last, err)
 		}
-		if err != nil { // no answer is the usual case
-			later()
+		if err != nil {
+			s.backOff()
+			then(false)
 			return
 		}
-		var sessions []string
-		s.Host.Update(func(tx session.Tx) (err error) {
-			sessions, err = replica.Recover(tx, frame)
-			return err
-		}, func(err error) {
-			// A node of an earlier release answers with its stand-in.
-			if !errors.Is(err, replica.ErrFork) && !errors.Is(err, session.ErrNotReady) {
-				s.Host.Recovered(s.last, err)
-			}
-			if err != nil {
-				later()
-				return
-			}
-			for _, id := range sessions {
-				s.Host.Rebuilt(ask.Space, id)
-			}
-			s.pause = 0
-			then(true)
-		})
+		for _, id := range sessions {
+			s.Host.Rebuilt(ask.Space, id)
+		}
+		s.pause = 0
+		then(true)
 	})
 }
 
-// fetch asks at a subject. A core node that gets no answer there asks the other regions.
-func (s *Seeker) fetch(subject string, ask protocol.OpAsk, then func(answer []byte, err error)) {
-	s.Host.Fetch(subject, ask, func(answer []byte, err error) {
-		if err != nil && s.Core {
-			s.Host.Fetch(OtherRegions, ask, then)
-			return
-		}
-		then(answer, err)
-	})
+// sources lists whom to ask for the op that has its turn.
+func (s *Seeker) sources() []string {
+	switch {
+	case s.Core:
+		return []string{protocol.OpAskSubject, OtherRegions}
+	case s.last.Origin.Node() == s.Node:
+		return []string{protocol.OpAskSubject}
+	}
+	return []string{protocol.CoreOpAskSubject}
 }

@@ -31,22 +31,6 @@ func (p *peer) mornings(node string, count int) {
 	}
 }
 
-// checkpoint writes the checkpoints of the space until none is due, as a core node does.
-func (p *peer) checkpoint() {
-	p.t.Helper()
-	for {
-		var due []session.Command
-		p.view(func(r session.Reader) (err error) {
-			due, err = Checkpoints(r, p.id.Node, Changed{Space: space}, session.WideVersion, p.wall)
-			return err
-		})
-		if len(due) == 0 {
-			return
-		}
-		p.writeAll(due)
-	}
-}
-
 func (p *peer) heads() (heads []protocol.OriginHead) {
 	p.t.Helper()
 	p.view(func(r session.Reader) (err error) {
@@ -232,36 +216,6 @@ func TestNeighboursFindACheckpoint(t *testing.T) {
 	t.Run("each has taken in all bases", func(t *testing.T) { findACheckpoint(t, 2240, 1120, 560, 280, 140, 70, 35) })
 }
 
-// findACheckpoint has two neighbours sync. They share checkpoints that have added so many origins, and each has one more.
-func findACheckpoint(t *testing.T, common ...int) {
-	const more = 40
-	first, second := newPeer(t, "core-1"), newPeer(t, "core-2")
-	for _, count := range common {
-		first.mornings("till-3", count)
-		first.checkpoint()
-	}
-	second.takeAll(first)
-	a, b := newTill(t, "till-1"), newTill(t, "till-2")
-	for core, edge := range map[*peer]*till{first: a, second: b} {
-		core.mornings(edge.id.Node, more)
-		core.checkpoint()
-		edge.takeAll(core)
-		edge.talk(edge.id.Node, 1)
-	}
-	if _, came := a.ask(b); came != 0 {
-		t.Errorf("%d frames came of a neighbour that cannot read the question", came)
-	}
-	b.ask(a)
-	a.ask(b)
-	if !slices.Equal(a.heads(), b.heads()) {
-		t.Fatalf("the neighbours hold %d and %d feeds", len(a.heads()), len(b.heads()))
-	}
-	b.must(b.id.Node, say("more"))
-	if listed, came := a.ask(b); listed > more+10 || came != 1 {
-		t.Errorf("the question lists %d feeds and %d frames come, want at most %d and 1", listed, came, more+10)
-	}
-}
-
 // The answer has all feeds of a space that the node has left: it would send up those that are missing there.
 func TestAnswerAboutALeftSpace(t *testing.T) {
 	t.Parallel()
@@ -289,4 +243,66 @@ func TestCheckpointOfImpossibleFeeds(t *testing.T) {
 		encode(t, in.Attach)
 		return err
 	})
+}
+
+// checkpoint writes the checkpoints of the space until none is due, as a core node does.
+func (p *peer) checkpoint() {
+	p.t.Helper()
+	for {
+		var due []session.Command
+		p.view(func(r session.Reader) (err error) {
+			due, err = Checkpoints(r, p.id.Node, Changed{Space: space}, session.WideVersion, p.wall)
+			return err
+		})
+		if len(due) == 0 {
+			return
+		}
+		p.writeAll(due)
+	}
+}
+
+// findACheckpoint has two neighbours sync. They share checkpoints that have added so many origins, and each has one more.
+func findACheckpoint(t *testing.T, common ...int) {
+	const more = 40
+	first, second := newPeer(t, "core-1"), newPeer(t, "core-2")
+	for _, count := range common {
+		first.mornings("till-3", count)
+		first.writeCheckpoints()
+	}
+	second.takeAll(first)
+	a, b := newTill(t, "till-1"), newTill(t, "till-2")
+	for core, edge := range map[*peer]*till{first: a, second: b} {
+		core.mornings(edge.id.Node, more)
+		core.writeCheckpoints()
+		edge.takeAll(core)
+		edge.talk(edge.id.Node, 1)
+	}
+	if _, came := a.ask(b); came != 0 {
+		t.Errorf("%d frames came of a neighbour that cannot read the question", came)
+	}
+	b.ask(a)
+	a.ask(b)
+	if !slices.Equal(a.heads(), b.heads()) {
+		t.Fatalf("the neighbours hold %d and %d feeds", len(a.heads()), len(b.heads()))
+	}
+	b.must(b.id.Node, say("more"))
+	if listed, came := a.ask(b); listed > more+10 || came != 1 {
+		t.Errorf("the question lists %d feeds and %d frames come, want at most %d and 1", listed, came, more+10)
+	}
+}
+
+// writeCheckpoints writes the checkpoints of the space until none is due, as a core node does.
+func (p *peer) writeCheckpoints() {
+	p.t.Helper()
+	for {
+		var due []session.Command
+		p.view(func(r session.Reader) (err error) {
+			due, err = Checkpoints(r, p.id.Node, Changed{Space: space}, session.WideVersion, p.wall)
+			return err
+		})
+		if len(due) == 0 {
+			return
+		}
+		p.writeAll(due)
+	}
 }

@@ -328,22 +328,13 @@ func (r *Repairs) fillByFrames(key []byte, then func(error)) {
 	if ask.Seq = gap.First; gap.Last > gap.First {
 		ask.Through = min(gap.Last, gap.First+protocol.MaxOpsPerAsk-1)
 	}
-	r.Host.Fetch(protocol.CoreOpAskSubject, ask, func(answer []byte, err error) {
-		var f *protocol.Frame
-		if err == nil {
-			f, err = CheckAnswer(ask, answer)
-		}
-		if err != nil {
-			then(err)
-			return
-		}
-		now := r.Host.Wall()
-		r.Host.Update(func(tx session.Tx) error { return replica.FillGap(tx, f, now) }, func(err error) {
-			if err != nil {
-				then(err)
-				return
-			}
-			r.fillByFrames(key, then)
-		})
-	})
+	opFetch{
+		sources: []string{protocol.CoreOpAskSubject},
+		ask:     func(source string, then func([]byte, error)) { r.Host.Fetch(source, ask, then) },
+		accept: func(_ string, answer []byte) (func(session.Tx) error, error) {
+			f, err := CheckAnswer(ask, answer)
+			now := r.Host.Wall()
+			return func(tx session.Tx) error { return replica.FillGap(tx, f, now) }, err
+		},
+	}.run(r.Host.Update, r.thenFillRest(key, then))
 }

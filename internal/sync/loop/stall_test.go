@@ -16,7 +16,7 @@ import (
 func TestCoreStalled(t *testing.T) {
 	t.Parallel()
 	s, h := newStub(t, "edge-1"), &site{}
-	u, feed := s.near(h), protocol.Feed{Space: shop, Origin: s.Origin()}
+	u, feed := s.near(h), protocol.Feed{Space: space, Origin: s.Origin()}
 	u.Input(protocol.LinkUp{Core: "core-1"})
 	s.grant(u)
 	check := func(when string, seconds int, want bool) {
@@ -31,7 +31,7 @@ func TestCoreStalled(t *testing.T) {
 		}
 	}
 	write := func(id string) (head protocol.Head) {
-		s.write(shop, id)
+		s.write(space, id)
 		s.update(func(tx session.Tx) (err error) {
 			head, err = replica.HeadOf(tx, feed)
 			return err
@@ -66,15 +66,15 @@ func TestCoreStalled(t *testing.T) {
 func TestIngestPaused(t *testing.T) {
 	t.Parallel()
 	other := newStub(t, "edge-2")
-	other.write(shop, "a")
-	m, err := protocol.DecodeMessage(other.message(1, 1, 1).Data)
+	other.write(space, "a")
+	m, err := protocol.DecodeMessage(other.upload(1, 1))
 	if err != nil {
 		t.Fatal(err)
 	}
 	deliver := protocol.Received{Message: protocol.Deliver{Attachment: 1, N: 1,
 		Frames: []protocol.Frame{m.(protocol.Upload).Frame}}}
 	first := protocol.OriginHead{Origin: other.Origin(), Head: protocol.Head{Seq: 1}}
-	held := protocol.SpaceState{Space: shop, Feeds: []protocol.FeedState{{OriginHead: first}}}
+	held := protocol.SpaceState{Space: space, Feeds: []protocol.FeedState{{OriginHead: first}}}
 	for name, end := range map[string]func(*stub, *Uplink){
 		"it is taken":      func(s *stub, u *Uplink) { s.grant(u, held); u.Input(deliver) },
 		"nothing is to do": func(s *stub, u *Uplink) { s.grant(u) },

@@ -49,7 +49,7 @@ type StreamHost interface {
 	// Gone tells that messages were gone from the stream before they were read.
 	Gone(messages uint64)
 	// Doubt has the node visit its peers, which may hold what the stream did not bring; see
-	// [Uplink.Doubt].
+	// [RefillRunner.Doubt].
 	Doubt()
 	// Paused tells why the stream is not applied; nil: it is.
 	Paused(why error)

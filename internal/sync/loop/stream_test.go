@@ -59,32 +59,13 @@ func (s *streamStub) Dropped(m *Message, _ error) {
 }
 func (s *streamStub) Refused(*protocol.Frame, error) {}
 
-// message puts ops of the node's feed on a stream.
-func (s *stub) message(seq uint64, from vclock.Seq, ops int) Message {
-	s.t.Helper()
-	f := protocol.Feed{Space: shop, Origin: s.Origin()}
-	var data []byte
-	err := s.disk.View(func(r session.Reader) error {
-		p := protocol.Publish{Feed: f, From: from, MaxOps: ops, MaxBytes: protocol.FrameBytesBudget}
-		frame, err := replica.PublishFrame(r, p)
-		if err == nil {
-			data, err = protocol.AppendMessage(nil, protocol.Upload{Frame: *frame})
-		}
-		return err
-	})
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	return Message{Seq: seq, Subject: protocol.OpSubject(f, 1), Data: data}
-}
-
 // TestStreamPositions: each commit keeps the position of its own last frame, and none is left out.
 func TestStreamPositions(t *testing.T) {
 	t.Parallel()
 	const ops = 100
 	s := &streamStub{stub: newStub(t, "core-1"), refuse: func(*protocol.Frame) error { return nil }}
 	for i := range ops {
-		s.write(shop, fmt.Sprint("s", i))
+		s.write(space, fmt.Sprint("s", i))
 	}
 	each := MaxCoreIngestOps / ops
 	var msgs []Message
@@ -111,7 +92,7 @@ func TestRefusedFrames(t *testing.T) {
 	s := &streamStub{stub: newStub(t, "core-1"), refuse: func(f *protocol.Frame) error { return why[f.From] }}
 	var msgs []Message
 	for i := range vclock.Seq(4) {
-		s.write(shop, fmt.Sprint("s", i))
+		s.write(space, fmt.Sprint("s", i))
 		msgs = append(msgs, s.message(uint64(i+1), i+1, 1))
 	}
 	msgs[2].Missing = 5
@@ -128,7 +109,7 @@ func TestDroppedMessage(t *testing.T) {
 	s := &streamStub{stub: newStub(t, "core-1"), refuse: func(*protocol.Frame) error { return nil }}
 	var msgs []Message
 	for i := range vclock.Seq(2) {
-		s.write(shop, fmt.Sprint("s", i))
+		s.write(space, fmt.Sprint("s", i))
 		msgs = append(msgs, s.message(uint64(i+1), i+1, 1))
 	}
 	msgs[1].Data[len(msgs[1].Data)/2] ^= 1
@@ -364,3 +345,10 @@ func TestGoal(t *testing.T) {
 }
 
 func (*streamStub) Overruled(protocol.FeedSeq) { panic("no frame of these tests overrules") }
+
+// message puts ops of the node's feed on a stream.
+func (s *stub) message(seq uint64, from vclock.Seq, ops int) Message {
+	s.t.Helper()
+	f := protocol.Feed{Space: space, Origin: s.Origin()}
+	return Message{Seq: seq, Subject: protocol.OpSubject(f, 1), Data: s.upload(from, ops)}
+}

@@ -384,7 +384,7 @@ func holdsAll(space string, version vclock.Vector, holds func(string, vclock.Dot
 // Purge removes a part of what an erased session left behind, the answers kept
 // for retries included, and reports whether there is more. The last part notes the [Remains].
 func Purge(tx session.Tx, g replica.Gone) (more bool, err error) {
-	if more, err = dropAnswers(tx, g); more || err != nil {
+	if more, err = dropAnswers(tx, g, PurgeBatch); more || err != nil {
 		return more, err
 	}
 	if more, err = replica.Purge(tx, g, PurgeBatch); more || err != nil {

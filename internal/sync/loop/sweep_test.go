@@ -54,7 +54,7 @@ func (s *sweeper) PutOff(error)                               { s.later++ }
 func TestSweepAfterAnError(t *testing.T) {
 	t.Parallel()
 	h := &sweeper{stub: newStub(t, "edge-1"), refusal: errors.New("disk full")}
-	h.due = []session.Due{{Space: shop, Session: "a", Idle: true}, {Space: shop, Session: "b", Idle: true}}
+	h.due = []session.Due{{Space: space, Session: "a", Idle: true}, {Space: space, Session: "b", Idle: true}}
 	s := Sweep{Host: h, Node: "edge-1"}
 	s.Do()
 	s.Do()
@@ -67,11 +67,11 @@ func TestSweepAfterAnError(t *testing.T) {
 func TestPurge(t *testing.T) {
 	t.Parallel()
 	h := &sweeper{stub: newStub(t, "edge-1")}
-	h.write(shop, "a")
+	h.write(space, "a")
 	for range PurgeBatch {
-		h.do(shop, "a", session.Append{Messages: []session.Draft{{Role: "user", Content: []byte(`"hello"`)}}})
+		h.do(space, "a", session.Append{Messages: []session.Draft{{Role: "user", Content: []byte(`"hello"`)}}})
 	}
-	h.do(shop, "a", session.EraseSession{})
+	h.do(space, "a", session.EraseSession{})
 	s := Sweep{Host: h, Node: "edge-1"}
 	if s.Do(); h.purged != 0 {
 		t.Fatal("a session is purged that the core does not have")
@@ -89,8 +89,8 @@ func TestPurge(t *testing.T) {
 func TestForget(t *testing.T) {
 	t.Parallel()
 	h := &sweeper{stub: newStub(t, "core-1")}
-	h.write(shop, "a")
-	h.do(shop, "a", session.Move{To: "ended"})
+	h.write(space, "a")
+	h.do(space, "a", session.Move{To: "ended"})
 	s := Sweep{Host: h, Node: "core-1", Settings: syncconfig.Settings{Retention: time.Hour}}
 	if err := s.Start(); err != nil {
 		t.Fatal(err)
@@ -113,11 +113,11 @@ func (h *sweeper) Changed(time.Duration) []Changed { return h.changed }
 // TestCheckpoints: a node that has read the streams writes those of the space and of what has changed, after a pause.
 func TestCheckpoints(t *testing.T) {
 	t.Parallel()
-	h := &sweeper{stub: newStub(t, "core-1"), changed: []Changed{{Space: shop, Sessions: []string{"a", "erased", "unknown"}}}}
+	h := &sweeper{stub: newStub(t, "core-1"), changed: []Changed{{Space: space, Sessions: []string{"a", "erased", "unknown"}}}}
 	for _, id := range []string{"a", "quiet", "erased"} {
-		h.write(shop, id)
+		h.write(space, id)
 	}
-	h.do(shop, "erased", session.EraseSession{})
+	h.do(space, "erased", session.EraseSession{})
 	for _, step := range []struct {
 		when  string
 		wide  int

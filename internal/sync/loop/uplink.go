@@ -31,79 +31,82 @@ type Config struct {
 	AheadOps int
 }
 
-// Uplink keeps a node in step with the core: what is written here goes up, what others
-// write comes. It is the loop around [protocol.Edge].
+// Uplink keeps a node in step with the core: it sends the node's writes, and stores those of other nodes. It is the loop
+// around [protocol.Edge].
 type Uplink struct {
+	// The parts of the uplink. Like the uplink itself, they take one call at a time.
+	Availability *Availability
+	Guests       *Carrier      // nil if the node takes no guest spaces
+	Neighbours   *NearSync     // nil if the node does not sync with neighbours
+	Peers        *RefillRunner // nil unless this is one of several core nodes
+
 	host    Host
 	cfg     Config
 	machine *protocol.Edge
+	state   state
+	looping bool // run is on the call stack
 
 	inputs   []protocol.EdgeInput // for the machine, in order
 	facts    []protocol.Fact      // not acted on yet
-	started  bool
-	looping  bool
-	writing  bool                 // something that the machine has to know before anything else
-	outcomes []protocol.EdgeInput // of writes that the next one followed at once
-	ended    bool
-	// When the machine, refill and guests want to be called next; zero: they do not.
+	outcomes []protocol.EdgeInput // of rewrites that another one followed at once
+	// When the machine, Peers and Guests want their next call; zero if they want none.
 	wake, visit, carry protocol.Instant
 
+	core    string // see AttachedTo
 	told    Told
-	unread  []protocol.Feed // that moved, and whose heads are damaged
+	unread  []protocol.Feed // feeds that have grown and whose heads are damaged
 	cursors Cursors
 	kept    keptAcks
-	origin  vclock.Origin // that the machine writes under
-	core    string        // see AttachedTo
 	stores  storeHeads
-	stuck   []protocol.Feed // see noteStuck
-	stall   stall
-	paused  bool // see notePaused
+	alerts  alerts
 
+	origin     vclock.Origin // that the machine writes under
 	nextOrigin vclock.Origin // that noteOrigin has queued; no head may overtake it
+	toLeave    originToLeave
+	heldUp     HeldUp
 
-	deliveries []protocol.Ingest // not committed yet
-	committing bool              // some of them
-	returning  int               // commits under way with ops of this node that it lost: inputs wait
+	deliveries []protocol.Ingest // that wait for a commit
+	committing *Deliveries       // that are being committed, or nil
+	returning  int               // running commits that bring back lost ops of this node; inputs wait for them
 
-	unanswered []protocol.OpAsk // ops of our own that are damaged and that nobody had
+	unanswered []protocol.OpAsk // damaged ops of this node that no other node had
 	lost       LostOps
 	toldUntil  protocol.Instant // see grantCounts
-	heldUp     HeldUp
-	toLeave    originToLeave
-	leftOut    bool    // spaces did not fit into the attach that is under way
-	refill     *Refill // nil: no other core nodes
-	guests     *Guests // nil: none are taken
-	near       *near   // nil: no neighbours
-
-	fetcher  *fetcher // nil: no session comes ahead of its space
-	lack     lack
-	visitors []*visitor // that wait
-	stirred  bool       // something has happened for which they may wait
 }
 
-// NewUplink makes a loop. Nothing is done before [Uplink.Start].
+// NewUplink returns an uplink, which does nothing before [Uplink.Start].
 func NewUplink(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
-	u := &Uplink{host: host, cfg: cfg, refill: cfg.Refill, origin: cfg.Machine.Origin}
+	u := &Uplink{host: host, cfg: cfg, origin: cfg.Machine.Origin}
+	u.alerts = alerts{host: host, atEdge: u.atEdge(), stallAfter: cfg.Machine.StallAfter}
 	cfg.Machine.Checkpoint, cfg.Machine.Confirms = u.latestCheckpoint, u.atEdge()
 	cfg.Machine.Paces = u.atEdge()
 	var err error
 	if u.machine, err = protocol.NewEdge(cfg.Machine, rng); err != nil {
 		return nil, err
 	}
+	u.Peers = NewRefillRunner(host, cfg.Refill, u.run)
 	if cfg.Near != nil {
-		u.near = newNear(cfg.Near, &cfg.Machine, cfg.Neighbours, rng)
-		u.near.words.readOnly = cfg.ReadOnly
+		near := NearConfig{Machine: &cfg.Machine, Transport: cfg.Near, Schedule: cfg.Neighbours, ReadOnly: cfg.ReadOnly}
+		u.Neighbours = NewNearSync(host, neighbourLoop{u}, near, rng)
 	}
-	if cfg.Ahead != nil {
-		u.fetcher = newFetcher(u, cfg.Ahead)
-		if err := host.View(func(r session.Reader) error { return u.lack.start(host.Now(), r) }); err != nil {
+	if cfg.Settings.GuestIdle > 0 && !cfg.Machine.Everything {
+		if u.Guests, err = NewCarrier(host, &cfg.Machine, cfg.Settings, u.run); err != nil {
 			return nil, err
 		}
 	}
-	if cfg.Settings.GuestIdle > 0 && !cfg.Machine.Everything {
-		err = u.startGuests()
-	}
-	return u, err
+	u.Availability = &Availability{host: host, loop: u, cfg: &u.cfg, told: &u.told, guests: u.Guests, peers: u.Peers}
+	return u, u.Availability.open()
+}
+
+// neighbourLoop implements [NearLoop].
+type neighbourLoop struct{ u *Uplink }
+
+func (l neighbourLoop) Queue(ins ...protocol.EdgeInput)              { l.u.inputs = append(l.u.inputs, ins...) }
+func (l neighbourLoop) Run()                                         { l.u.run() }
+func (l neighbourLoop) LeaveOrigin(origin vclock.Origin, why string) { l.u.leave(origin, why) }
+
+func (l neighbourLoop) Ingest(frames []*protocol.Frame, then func([]replica.Ingested, []error, error)) {
+	l.u.ingest(frames, then)
 }
 
 // Start takes in what the store holds. Nothing is done before the first call after it.
@@ -114,8 +117,8 @@ func (u *Uplink) Start() error {
 		if err == nil && u.atEdge() {
 			err = u.loadAcks(r, held)
 		}
-		if err == nil && u.near != nil {
-			err = u.near.loadContests(r, held)
+		if err == nil {
+			err = u.Neighbours.loadContests(r, held)
 		}
 		return err
 	})
@@ -129,10 +132,8 @@ func (u *Uplink) Start() error {
 		u.host.Acked(r)
 		u.inputs = append(u.inputs, p)
 	}
-	if u.fetcher != nil {
-		u.fetcher.start(held)
-	}
-	u.started, u.stirred = true, true
+	u.Availability.start(held)
+	u.change(stateNew, stateRunning)
 	return nil
 }
 
@@ -155,19 +156,13 @@ func (u *Uplink) Hurry(space string) {
 // Waiting is how many inputs and deliveries wait.
 func (u *Uplink) Waiting() (inputs, deliveries int) { return len(u.inputs), len(u.deliveries) }
 
-// Busy reports whether inputs have to wait.
-func (u *Uplink) Busy() bool { return u.writing || u.returning > 0 }
-
-// End says that the process ends: nothing is done any more.
-func (u *Uplink) End() { u.ended = true }
-
 // run steps the machine until nothing is left to do.
 func (u *Uplink) run() {
-	if u.looping || u.ended || !u.started {
+	if u.looping || u.is(stateNew) || u.is(stateEnded) {
 		return
 	}
 	u.looping = true
-	for !u.ended && !u.Busy() {
+	for u.ready() {
 		if len(u.inputs) == 0 {
 			if u.giveUpLost() {
 				continue
@@ -184,10 +179,25 @@ func (u *Uplink) run() {
 		}
 	}
 	u.looping = false
-	if !u.ended {
+	if !u.is(stateEnded) {
 		u.host.Wake(u.due())
-		u.serve()
+		u.Availability.serve()
 	}
+}
+
+// turn lets the parts do what is due, and reports whether they have queued inputs.
+func (u *Uplink) turn() bool {
+	at, before := u.host.Now(), len(u.inputs)
+	var move *protocol.LinkUp
+	if move, u.visit = u.Peers.Turn(at); move != nil {
+		u.inputs = append(u.inputs, *move)
+	}
+	var carry *protocol.Carry
+	if carry, u.carry = u.Guests.Turn(at); carry != nil {
+		u.inputs = append(u.inputs, *carry)
+	}
+	u.Neighbours.Turn()
+	return len(u.inputs) > before
 }
 
 // noteMoved puts the heads of feeds that have moved before all other inputs, which may
@@ -203,7 +213,7 @@ func (u *Uplink) noteMoved() {
 	if len(moved) == 0 {
 		return
 	}
-	u.tellNear(moved)
+	u.Neighbours.FeedsGrew(moved)
 	feeds := make([]protocol.Feed, len(moved))
 	for i, h := range moved {
 		feeds[i] = h.Feed
@@ -230,7 +240,7 @@ func (u *Uplink) noteMoved() {
 // new ops for ones that the core gave back. For the same reason it hears of the former origin's feeds first.
 func (u *Uplink) noteOrigin() {
 	next := protocol.NewOrigin{Origin: u.host.Origin()}
-	if next.Origin == u.origin || u.writing || slices.Contains(u.inputs, protocol.EdgeInput(next)) {
+	if next.Origin == u.origin || u.is(stateRewriting) || slices.Contains(u.inputs, protocol.EdgeInput(next)) {
 		return
 	}
 	var before, after []protocol.EdgeInput
@@ -302,23 +312,20 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 	if err != nil {
 		return
 	}
-	switch in := in.(type) {
-	case protocol.NewOrigin:
+	if in, ok := in.(protocol.NewOrigin); ok {
 		if u.origin = in.Origin; u.origin == u.nextOrigin {
 			u.nextOrigin = ""
 		}
-	case protocol.Persisted:
-		u.stirred = true
 	}
 	u.wake = out.WakeAt
 	u.noteCore(out.Facts)
 	u.stores.note(in, out.Facts)
-	u.noteStuck(in, &out)
-	u.notePaused(in, out.Facts)
-	u.tellRefill(in, out.Facts)
-	u.tellGuests(in, &out)
-	u.tellFetcher(in, out.Facts)
-	u.near.told(u.host.Now(), in, out.Facts)
+	u.alerts.noteStuck(in, &out)
+	u.alerts.notePaused(in, out.Facts, u.core != "")
+	u.Peers.Observe(in, out.Facts)
+	guestsChanged := u.Guests.Observe(in, &out)
+	u.Availability.observe(in, out.Facts, guestsChanged)
+	u.Neighbours.Observe(u.host.Now(), in, out.Facts)
 	u.carryOut(&out)
 }
 
@@ -372,7 +379,7 @@ func (u *Uplink) carryOut(out *protocol.EdgeOutput) {
 		u.host.Ask(a)
 	}
 	for _, p := range out.Publish {
-		if u.near.yields(u.host.Now(), p.Feed) {
+		if u.Neighbours.yields(u.host.Now(), p.Feed) {
 			u.inputs = append(u.inputs, Failed(p.Feed, p.Attempt, protocol.Unknown))
 			continue
 		}
@@ -387,17 +394,16 @@ func (u *Uplink) carryOut(out *protocol.EdgeOutput) {
 
 // commit takes deliveries into the store, as many as fit into one commit.
 func (u *Uplink) commit() {
-	if u.committing || len(u.deliveries) == 0 {
+	if u.committing != nil || len(u.deliveries) == 0 {
 		return
 	}
-	u.committing = true
 	count, ops := 1, OpsIn(u.deliveries[0])
 	for count < len(u.deliveries) && ops < MaxEdgeIngestOps {
 		ops += OpsIn(u.deliveries[count])
 		count++
 	}
 	together := TakeTogether(slices.Clone(u.deliveries[:count]))
-	u.deliveries = u.deliveries[count:]
+	u.committing, u.deliveries = together, u.deliveries[count:]
 	u.commitChunks(together, together.Chunks())
 }
 
@@ -406,7 +412,7 @@ func (u *Uplink) commitChunks(together *Deliveries, chunks []Chunk) {
 		for _, in := range together.Inputs() {
 			u.Input(in)
 		}
-		u.committing = false
+		u.committing = nil
 		u.commit()
 		return
 	}
@@ -422,22 +428,20 @@ func (u *Uplink) Tick() {
 		u.host.Keep("outbox cursors", func(tx session.Tx) error { return KeepCursors(tx, list) })
 	}
 	u.keepAcks()
-	u.keepGuests()
-	if u.fetcher != nil {
-		u.fetcher.tick()
-		u.lack.keep(u.host)
+	u.Guests.Tick()
+	u.Availability.tick()
+	var unstored []protocol.FeedSeq
+	if u.core != "" && u.atEdge() {
+		unstored = u.machine.Unstored()
 	}
-	u.watchStall()
-	if u.near != nil {
-		u.near.look = true // others may have come
-		u.near.keepContests(u.host.Now(), u.host)
-	}
+	stalled := u.alerts.watchStall(u.host.Now(), unstored)
+	u.Neighbours.Tick(stalled)
 	u.askStores()
 	u.host.Touch(u.unread)
 	u.unread = nil
 	u.noteOrigin()
 	u.run()
-	if u.Busy() {
+	if !u.ready() {
 		return // what is held up stays so until the next time
 	}
 	if what, ok := u.heldUp.Next(u.host.Now()); ok {
@@ -456,10 +460,28 @@ func (u *Uplink) due() protocol.Instant {
 	if u.Busy() {
 		return next
 	}
-	for _, at := range []protocol.Instant{u.wake, u.visit, u.carry, u.near.wake()} {
+	for _, at := range []protocol.Instant{u.wake, u.visit, u.carry, u.Neighbours.wake()} {
 		if at != 0 && (next == 0 || at < next) {
 			next = at
 		}
 	}
 	return next
+}
+
+// atEdge reports whether the node is no core node.
+func (u *Uplink) atEdge() bool { return u.cfg.Refill == nil && !u.cfg.Machine.UploadOnly }
+
+// AttachedTo names the core node that an edge is attached to; empty: none.
+func (u *Uplink) AttachedTo() string { return u.core }
+
+// noteCore keeps what [Uplink.AttachedTo] gives.
+func (u *Uplink) noteCore(facts []protocol.Fact) {
+	for _, f := range facts {
+		switch f := f.(type) {
+		case protocol.AttachGranted:
+			u.core = f.Core
+		case protocol.AttachFailed, protocol.AttachmentLost:
+			u.core = ""
+		}
+	}
 }

@@ -21,15 +21,15 @@ func TestOrderOfInputs(t *testing.T) {
 	t.Parallel()
 	s := newStub(t, "edge-1")
 	u := s.uplink(Config{})
-	u.writing = true
+	u.state = stateRewriting
 	u.Input(protocol.LinkUp{Core: "core-1"})
 	u.Input(protocol.Incoming{})
 	u.Input(protocol.LinkDown{})
-	s.write(shop, "s1")
+	s.write(space, "s1")
 	if len(s.inputs) > 0 {
 		t.Fatalf("got %v during a write, want nothing", s.inputs)
 	}
-	u.goOn(protocol.NotRemade{Feed: protocol.Feed{Space: shop, Origin: s.Origin()}})
+	u.goOn(protocol.NotRemade{Feed: protocol.Feed{Space: space, Origin: s.Origin()}})
 	var got []string
 	for _, in := range s.inputs {
 		got = append(got, fmt.Sprintf("%T", in))
@@ -51,7 +51,7 @@ func TestForksInTurn(t *testing.T) {
 	var forked []protocol.FeedSeq
 	var want []protocol.EdgeInput
 	for _, o := range []vclock.Origin{"edge-2~aaaaaaaa", "edge-3~aaaaaaaa"} {
-		f := protocol.FeedSeq{Feed: protocol.Feed{Space: shop, Origin: o}, Seq: 3}
+		f := protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: o}, Seq: 3}
 		forked = append(forked, f)
 		want = append(want, protocol.Replaced{Feed: f.Feed, Head: protocol.Head{Seq: f.Seq}})
 		u.facts = append(u.facts, protocol.Forked{Feed: f.Feed, After: f.Seq, At: f.Seq + 1})
@@ -75,22 +75,22 @@ func TestGuestLeaves(t *testing.T) {
 	const idle = time.Minute
 	s := newStub(t, "edge-1")
 	u := s.uplink(Config{Settings: syncconfig.Settings{GuestIdle: idle}})
-	if err := u.Enter("market"); err != nil {
+	if err := u.Guests.Enter("market"); err != nil {
 		t.Fatal(err)
 	}
 	for range 3 {
 		s.now = s.now.Later(idle)
 		u.Wake()
 	}
-	if !u.Carries("market") {
+	if !u.Guests.Carries("market") {
 		t.Fatal("a space is left that somebody uses")
 	}
-	u.Leave("market")
+	u.Guests.Leave("market")
 	for range 3 {
 		s.now = s.now.Later(idle)
 		u.Wake()
 	}
-	if u.Carries("market") {
+	if u.Guests.Carries("market") {
 		t.Error("a space is carried that nobody uses any more")
 	}
 }
@@ -101,15 +101,16 @@ func TestGuestIsCurrent(t *testing.T) {
 	s := newStub(t, "edge-1")
 	u := s.uplink(Config{Settings: syncconfig.Settings{GuestIdle: time.Minute}})
 	served := 0
-	defer u.Visit(Visit{Space: "market", Guest: true, Serve: func(seen uint64, err error) {
+	defer u.Availability.Visit(Visit{Space: "market", Guest: true, Serve: func(seen uint64, err error) {
 		if served++; seen != 0 || err != nil {
 			t.Errorf("got %d, %v, want a space that is current", seen, err)
 		}
 	}})()
 	before := served
-	u.tellGuests(protocol.Incoming{}, &protocol.EdgeOutput{Facts: []protocol.Fact{
+	changed := u.Guests.Observe(protocol.Incoming{}, &protocol.EdgeOutput{Facts: []protocol.Fact{
 		protocol.AttachGranted{Core: "core-1"}, protocol.PublishUnsettled{},
 	}})
+	u.Availability.observe(protocol.Incoming{}, nil, changed)
 	u.Wake()
 	if s.pass(time.Hour); before != 0 || served != 1 {
 		t.Errorf("the request is served %d times before the space is here and %d in all, want never and once", before, served)
@@ -122,8 +123,8 @@ func TestTick(t *testing.T) {
 	t.Parallel()
 	s := newStub(t, "edge-1")
 	u := s.uplink(Config{})
-	s.write(shop, "a")
-	feed := protocol.Feed{Space: shop, Origin: s.Origin()}
+	s.write(space, "a")
+	feed := protocol.Feed{Space: space, Origin: s.Origin()}
 	if !s.disk.Rot([]byte("f/"+feed.Space+"\x00"+string(feed.Origin)), rand.New(rand.NewPCG(1, 2))) {
 		t.Fatal("no head is damaged")
 	}
@@ -153,8 +154,8 @@ func TestDeliveries(t *testing.T) {
 	other := newStub(t, "edge-2")
 	var ins []protocol.Ingest
 	for i := range vclock.Seq(3) {
-		other.write(shop, fmt.Sprint("s", i))
-		m, err := protocol.DecodeMessage(other.message(1, i+1, 1).Data)
+		other.write(space, fmt.Sprint("s", i))
+		m, err := protocol.DecodeMessage(other.upload(i+1, 1))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -199,11 +200,11 @@ func TestBigDeliveries(t *testing.T) {
 	const half = MaxEdgeIngestOps * 3 / 4
 	other := newStub(t, "edge-2")
 	for i := range 2 * half {
-		other.write(shop, fmt.Sprint("s", i))
+		other.write(space, fmt.Sprint("s", i))
 	}
 	var ins []protocol.Ingest
 	for i := range 2 {
-		m, err := protocol.DecodeMessage(other.message(1, vclock.Seq(i*half+1), half).Data)
+		m, err := protocol.DecodeMessage(other.upload(vclock.Seq(i*half+1), half))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -213,7 +214,7 @@ func TestBigDeliveries(t *testing.T) {
 	s := newStub(t, "edge-1")
 	s.uplink(Config{}).carryOut(&protocol.EdgeOutput{Ingest: ins})
 	err := s.disk.View(func(r session.Reader) error {
-		head, err := replica.HeadOf(r, protocol.Feed{Space: shop, Origin: other.Origin()})
+		head, err := replica.HeadOf(r, protocol.Feed{Space: space, Origin: other.Origin()})
 		if head.Seq != 2*half {
 			t.Errorf("got %d ops, want %d", head.Seq, 2*half)
 		}
@@ -229,13 +230,42 @@ func TestHeadIsToldOnce(t *testing.T) {
 	t.Parallel()
 	s := newStub(t, "edge-1")
 	u := s.uplink(Config{})
-	s.write(shop, "a")
+	s.write(space, "a")
 	u.Wake()
-	f := protocol.Feed{Space: shop, Origin: s.Origin()}
+	f := protocol.Feed{Space: space, Origin: s.Origin()}
 	s.moved.Touch(f, s.moved.Head(f))
 	s.inputs = nil
 	u.Wake()
 	if want := []protocol.EdgeInput{protocol.Wake{}}; !slices.Equal(s.inputs, want) {
 		t.Errorf("the machine is told %v, want %v", s.inputs, want)
+	}
+}
+
+// uplink starts a loop over the host.
+func (s *stub) uplink(cfg Config) *Uplink {
+	s.t.Helper()
+	m := protocol.DefaultEdgeConfig()
+	m.Node, m.Instance, m.Cluster, m.Origin = s.rep.Origin().Node(), "i1", "main", s.rep.Origin()
+	m.Spaces, m.Near = []string{space}, cfg.Near != nil
+	cfg.Machine = m
+	u, err := NewUplink(s, cfg, rand.New(rand.NewPCG(1, 2)))
+	if err == nil {
+		err = u.Start()
+	}
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	u.Wake()
+	s.inputs = nil
+	return u
+}
+
+// grant answers the last attach, as a single core node that holds these spaces.
+func (s *stub) grant(u *Uplink, spaces ...protocol.SpaceState) {
+	s.t.Helper()
+	u.Input(protocol.Received{Message: protocol.Attached{Request: s.attach.Request, Attachment: 1, Store: "core-1",
+		Incarnation: "a", Stores: 1, StoresRequired: 1, Partitions: 1, Quiet: time.Hour, Spaces: spaces}})
+	if u.AttachedTo() == "" {
+		s.t.Fatal("the edge is not attached")
 	}
 }

@@ -1,144 +1,82 @@
 package loop
 
-import (
-	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/protocol"
-)
+import "github.com/causeway-sync/causeway/protocol"
 
-// turn has the machine go elsewhere, or carry other spaces, if it is time to; false if
-// nothing changes.
-func (u *Uplink) turn() bool {
-	at, before := u.host.Now(), len(u.inputs)
-	if u.refill != nil {
-		var move *protocol.LinkUp
-		if move, u.visit = u.refill.Turn(at); move != nil {
-			u.inputs = append(u.inputs, *move)
-		}
-		u.host.Filling(u.refill.Incomplete(at))
+// RefillHost is what a [RefillRunner] needs of its node.
+type RefillHost interface {
+	Now() protocol.Instant
+	// Filling says what the node still fetches from another core node; see [Refill.Incomplete].
+	Filling(from string, feeds, spaces int)
+}
+
+// RefillRunner connects a [Refill] to the clock and the uplink of a core node. A nil value stands for a node without peers.
+type RefillRunner struct {
+	host   RefillHost
+	refill *Refill
+	run    func()
+}
+
+// NewRefillRunner returns nil if refill is nil. run steps the uplink, which then calls [RefillRunner.Turn].
+func NewRefillRunner(host RefillHost, refill *Refill, run func()) *RefillRunner {
+	if refill == nil {
+		return nil
 	}
-	if u.guests != nil {
-		var carry *protocol.Carry
-		if carry, u.carry = u.guests.Turn(at); carry != nil {
-			u.inputs = append(u.inputs, *carry)
-		}
+	return &RefillRunner{host: host, refill: refill, run: run}
+}
+
+// Turn is [Refill.Turn]. It also reports the progress to the host.
+func (r *RefillRunner) Turn(at protocol.Instant) (*protocol.LinkUp, protocol.Instant) {
+	if r == nil {
+		return nil, 0
 	}
-	u.turnNear()
-	return len(u.inputs) > before
+	move, wake := r.refill.Turn(at)
+	r.host.Filling(r.refill.Incomplete(at))
+	return move, wake
 }
 
 // Meet says who the other core nodes are.
-func (u *Uplink) Meet(peers []string) {
-	if u.refill != nil {
-		u.refill.Meet(u.host.Now(), peers)
-		u.run()
+func (r *RefillRunner) Meet(peers []string) {
+	if r != nil {
+		r.refill.Meet(r.host.Now(), peers)
+		r.run()
 	}
 }
 
 // CaughtUp says that the streams were read to where they ended at the start.
-func (u *Uplink) CaughtUp() {
-	if u.refill != nil {
-		u.refill.CaughtUp(u.host.Now())
-		u.run()
+func (r *RefillRunner) CaughtUp() {
+	if r != nil {
+		r.refill.CaughtUp(r.host.Now())
+		r.run()
 	}
 }
 
 // Doubt says that this node may lack what its peers hold.
-func (u *Uplink) Doubt() {
-	if u.refill != nil {
-		u.refill.Doubt(u.host.Now())
-		u.run()
+func (r *RefillRunner) Doubt() {
+	if r != nil {
+		r.refill.Doubt(r.host.Now())
+		r.run()
 	}
 }
 
 // Admits reports whether a node's attach may be granted; see [Refill.Admits].
-func (u *Uplink) Admits(node string) bool { return u.refill == nil || u.refill.Admits(node) }
+func (r *RefillRunner) Admits(node string) bool { return r == nil || r.refill.Admits(node) }
 
 // Settled reports whether other core nodes were asked since the start.
-func (u *Uplink) Settled() bool { return u.refill != nil && u.refill.Settled() }
+func (r *RefillRunner) Settled() bool { return r != nil && r.refill.Settled() }
 
 // Refilled is [Refill.Refilled].
-func (u *Uplink) Refilled() bool { return u.refill != nil && u.refill.Refilled() }
+func (r *RefillRunner) Refilled() bool { return r != nil && r.refill.Refilled() }
 
-// tellRefill says what the machine was told and what it noticed.
-func (u *Uplink) tellRefill(in protocol.EdgeInput, facts []protocol.Fact) {
-	if u.refill == nil {
+// Observe is called after each step of the sync machine, with its input and its facts.
+func (r *RefillRunner) Observe(in protocol.EdgeInput, facts []protocol.Fact) {
+	if r == nil {
 		return
 	}
-	u.refill.Told(u.host.Now(), in)
+	r.refill.Told(r.host.Now(), in)
 	for _, f := range facts {
-		u.refill.Note(u.host.Now(), f)
+		r.refill.Note(r.host.Now(), f)
 	}
 }
 
-// startGuests begins with the guests that an earlier run had.
-func (u *Uplink) startGuests() error {
-	var kept []GuestRecord
-	err := u.host.View(func(r session.Reader) (err error) {
-		kept, err = GuestsKept(r)
-		return err
-	})
-	u.guests = newGuests(u.host.Now(), u.cfg.Machine.Node, u.cfg.Settings.GuestIdle, u.cfg.Machine.Spaces, kept, u.cfg.Settings.Limits)
-	return err
-}
-
-// TakesGuests reports whether spaces are carried beside those of the configuration.
-func (u *Uplink) TakesGuests() bool { return u.guests != nil }
-
-// Carries reports whether a space is carried for a guest.
-func (u *Uplink) Carries(space string) bool { return u.guests != nil && u.guests.Carries(space) }
-
-// Enter has a space carried until [Uplink.Leave], and for a while after that; see [Guests].
-func (u *Uplink) Enter(space string) error {
-	var before uint64
-	if !u.guests.Carries(space) {
-		err := u.host.ViewAround(func(r session.Reader) (damage, err error) {
-			before, damage, err = GuestSeen(r, space)
-			return damage, err
-		})
-		if err != nil {
-			return err
-		}
-	}
-	if err := u.guests.Enter(u.host.Now(), space, min(before, u.host.Wall())); err != nil {
-		return err
-	}
-	u.run()
-	return nil
-}
-
-// Leave ends what Enter began.
-func (u *Uplink) Leave(space string) {
-	u.guests.Leave(u.host.Now(), space)
-	u.run()
-}
-
-// Standing is how far a guest has come.
-func (u *Uplink) Standing(space string) Standing {
-	return u.guests.Standing(u.host.Now(), u.host.Wall(), space)
-}
-
-// tellGuests says what the machine was told and what it noticed.
-func (u *Uplink) tellGuests(in protocol.EdgeInput, out *protocol.EdgeOutput) {
-	if u.guests == nil {
-		return
-	}
-	at := u.host.Now()
-	news := u.guests.Told(at, in)
-	for _, r := range out.Released {
-		u.guests.Released(r)
-	}
-	for _, f := range out.Facts {
-		news = u.guests.Note(at, f) || news
-	}
-	u.stirred = u.stirred || news
-}
-
-// keepGuests writes down who is here. Losing that costs no more than a new fetch.
-func (u *Uplink) keepGuests() {
-	if u.guests == nil {
-		return
-	}
-	if list := u.guests.Take(u.host.Now(), u.host.Wall()); len(list) > 0 {
-		u.host.Keep("guest spaces", func(tx session.Tx) error { return KeepGuests(tx, list) })
-	}
-}
+// Refilling reports whether a core node may lack much of what its peers hold; see [Refill.Filling].
+func (r *RefillRunner) Refilling() bool { return r != nil && r.refill.Filling(r.host.Now()) }

@@ -25,20 +25,20 @@ func TestVisits(t *testing.T) {
 	}
 	asked := func(want bool) {
 		t.Helper()
-		if u.Settled() != want || u.Admits("edge-1") != want {
-			t.Errorf("got settled %v, admits an edge %v, want %v", u.Settled(), u.Admits("edge-1"), want)
+		if u.Peers.Settled() != want || u.Peers.Admits("edge-1") != want {
+			t.Errorf("got settled %v, admits an edge %v, want %v", u.Peers.Settled(), u.Peers.Admits("edge-1"), want)
 		}
 	}
-	u.Meet([]string{"core-2"})
-	u.CaughtUp()
+	u.Peers.Meet([]string{"core-2"})
+	u.Peers.CaughtUp()
 	visits("core-2")
 	asked(false)
 	s.inputs = nil
-	u.tellRefill(protocol.Incoming{}, []protocol.Fact{protocol.AttachGranted{Core: "core-2"}})
+	u.Peers.Observe(protocol.Incoming{}, []protocol.Fact{protocol.AttachGranted{Core: "core-2"}})
 	u.Wake()
 	visits("")
 	asked(true)
-	u.Doubt()
+	u.Peers.Doubt()
 	s.now = s.now.Later(RefillGap + 2*RefillSpread)
 	u.Wake()
 	visits("core-2")

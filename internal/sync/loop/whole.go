@@ -23,7 +23,7 @@ const (
 type Copy struct {
 	Unread   bool // a core node has not read its streams, or has not got all that the other core nodes have
 	Restored bool // the node has come from a backup, and fetches what happened since
-	Fetching bool // see [Uplink.Behind]
+	Fetching bool // see [Availability.Behind]
 	Outlines bool // an edge leaves the contents of old messages at the core
 	Partners Partners
 }

@@ -58,7 +58,7 @@ func (w *writer) AskClaim(_ protocol.ClaimAsk, then func(*protocol.ClaimTold)) {
 // try carries out an action, and gives what the host was asked for.
 func (w *writer) try(do session.Action, core bool) (out Outcome, asked []string, err error) {
 	w.asked = nil
-	Write{Host: w, Cmd: session.Command{Space: shop, Session: "a", Do: do}, Core: core}.Do(func(o Outcome, e error) {
+	Write{Host: w, Cmd: session.Command{Space: space, Session: "a", Do: do}, Core: core}.Do(func(o Outcome, e error) {
 		out, err = o, e
 	})
 	return out, w.asked, err
@@ -114,7 +114,7 @@ func TestClaim(t *testing.T) {
 func TestTogether(t *testing.T) {
 	t.Parallel()
 	h := &writer{stub: newStub(t, "edge-1")}
-	open := session.Command{Space: shop, Session: "a", Do: session.OpenSession{}}
+	open := session.Command{Space: space, Session: "a", Do: session.OpenSession{}}
 	fault := errors.New("no")
 	for _, want := range []error{fault, nil} {
 		var got error
@@ -122,7 +122,7 @@ func TestTogether(t *testing.T) {
 			if _, err := w.Write(open); err != nil {
 				return err
 			}
-			if _, err := session.View(w, shop, "a"); err != nil {
+			if _, err := session.View(w, space, "a"); err != nil {
 				return err
 			}
 			if _, err := w.Write(open); !errors.Is(err, session.ErrSessionExists) {
@@ -134,7 +134,7 @@ func TestTogether(t *testing.T) {
 			t.Errorf("got %v, want %v", got, want)
 		}
 		err := h.disk.View(func(r session.Reader) error {
-			_, err := session.View(r, shop, "a")
+			_, err := session.View(r, space, "a")
 			return err
 		})
 		if there := err == nil; there != (want == nil) {
