@@ -12,17 +12,17 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/notify"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/delivery"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// delivery runs a [loop.Delivery] in a goroutine of its own, and does the work that it asks
+// deliverer runs a [delivery.Delivery] in a goroutine of its own, and does the work that it asks
 // for.
-type delivery struct {
+type deliverer struct {
 	node        *node.Node
 	bus         *bus.Bus
 	log         *slog.Logger
-	loop        *loop.Delivery
+	loop        *delivery.Delivery
 	progress    *notify.Progress
 	inputs      chan protocol.CoreInput // closed by nobody
 	ready       func(node string) bool  // a node's attach may be granted
@@ -31,7 +31,7 @@ type delivery struct {
 	onWant      func(context.Context, protocol.Want) // another core node lacks something
 	onDoubt     func()                               // the streams hid frames, or were made again
 	doubt       chan struct{}                        // has a value when the stream hid frames; closed by nobody
-	onOverruled func(protocol.FeedSeq)               // see [loop.StreamHost]
+	onOverruled func(protocol.FeedSeq)               // see [streams.StreamHost]
 	dropping    sync.Map                             // names of the nodes whose attachments are to end
 	drops       chan struct{}                        // has a value when there are some; closed by nobody
 	encoder     protocol.Encoder
@@ -42,20 +42,20 @@ type delivery struct {
 }
 
 func newDelivery(n *node.Node, b *bus.Bus, cfg protocol.CoreConfig, log *slog.Logger, ready func(node string) bool) (
-	*delivery, error,
+	*deliverer, error,
 ) {
-	d := &delivery{
+	d := &deliverer{
 		node: n, bus: b, log: log, progress: n.Watch(), ready: ready,
-		inputs: make(chan protocol.CoreInput, loop.MaxDeliveryInputs), onFact: func(protocol.Fact) {}, started: time.Now(),
+		inputs: make(chan protocol.CoreInput, delivery.MaxDeliveryInputs), onFact: func(protocol.Fact) {}, started: time.Now(),
 		onWant: func(context.Context, protocol.Want) {}, onDoubt: func() {}, doubt: make(chan struct{}, 1),
 		timer: time.NewTimer(time.Hour), drops: make(chan struct{}, 1), onAttach: func(protocol.Attach) {},
 	}
 	var err error
-	d.loop, err = loop.NewDelivery(deliveryHost{d}, cfg, 0, rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())))
+	d.loop, err = delivery.New(deliveryHost{d}, cfg, 0, rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())))
 	return d, err
 }
 
-func (d *delivery) input(ctx context.Context, in protocol.CoreInput) {
+func (d *deliverer) input(ctx context.Context, in protocol.CoreInput) {
 	select {
 	case d.inputs <- in:
 	case <-ctx.Done():
@@ -63,7 +63,7 @@ func (d *delivery) input(ctx context.Context, in protocol.CoreInput) {
 }
 
 // listen takes requests and credits off the bus until ctx ends.
-func (d *delivery) listen(ctx context.Context) (stop func(), err error) {
+func (d *deliverer) listen(ctx context.Context) (stop func(), err error) {
 	var cancels []func()
 	stop = func() {
 		for _, c := range cancels {
@@ -132,7 +132,7 @@ func (d *delivery) listen(ctx context.Context) (stop func(), err error) {
 }
 
 // Run runs the loop until ctx ends.
-func (d *delivery) Run(ctx context.Context) error {
+func (d *deliverer) Run(ctx context.Context) error {
 	if err := d.loop.Start(); err != nil {
 		return fmt.Errorf("delivery: %w", err)
 	}
@@ -166,7 +166,7 @@ func (d *delivery) Run(ctx context.Context) error {
 }
 
 // waiting gives an input with those that wait behind it.
-func (d *delivery) waiting(in protocol.CoreInput) []protocol.CoreInput {
+func (d *deliverer) waiting(in protocol.CoreInput) []protocol.CoreInput {
 	ins := []protocol.CoreInput{in}
 	for range len(d.inputs) {
 		ins = append(ins, <-d.inputs)
@@ -174,8 +174,8 @@ func (d *delivery) waiting(in protocol.CoreInput) []protocol.CoreInput {
 	return ins
 }
 
-// drop calls [loop.Delivery.Drop] soon.
-func (d *delivery) drop(node string) {
+// drop calls [delivery.Delivery.Drop] soon.
+func (d *deliverer) drop(node string) {
 	d.dropping.Store(node, nil)
 	select {
 	case d.drops <- struct{}{}:
@@ -183,16 +183,16 @@ func (d *delivery) drop(node string) {
 	}
 }
 
-// greetAgain calls [loop.Delivery.GreetAgain] soon.
-func (d *delivery) greetAgain() {
+// greetAgain calls [delivery.Delivery.GreetAgain] soon.
+func (d *deliverer) greetAgain() {
 	select {
 	case d.doubt <- struct{}{}:
 	default:
 	}
 }
 
-// deliveryHost implements [loop.DeliveryHost].
-type deliveryHost struct{ d *delivery }
+// deliveryHost implements [delivery.Host].
+type deliveryHost struct{ d *deliverer }
 
 func (h deliveryHost) View(read func(session.Reader) error) error { return h.d.node.View(read) }
 
@@ -242,7 +242,7 @@ func (h deliveryHost) Stepped(in protocol.CoreInput, _ *protocol.CoreOutput, err
 	if err == nil {
 		return
 	}
-	if !loop.CoreExcuses(in, err) {
+	if !delivery.Tolerates(in, err) {
 		h.Fail(fmt.Sprintf("input %T", in), err)
 	} else if _, wire := in.(protocol.Received); wire {
 		h.d.node.MessageDropped()
@@ -250,7 +250,7 @@ func (h deliveryHost) Stepped(in protocol.CoreInput, _ *protocol.CoreOutput, err
 	}
 }
 
-func (h deliveryHost) Read(asked protocol.ReadMissing, got *loop.Missed) {
+func (h deliveryHost) Read(asked protocol.ReadMissing, got *delivery.Missed) {
 	if got.Damage != nil {
 		h.d.log.Error("delivery ends at a damaged record", slog.String("space", asked.Space), slog.Any("error", got.Damage))
 	}

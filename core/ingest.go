@@ -13,15 +13,15 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// ingest reads one partition's stream into the store; it is the host of a [loop.Stream].
+// ingest reads one partition's stream into the store; it is the host of a [streams.Stream].
 type ingest struct {
 	node      *node.Node
 	bus       *bus.Bus
-	delivery  *delivery
+	delivery  *deliverer
 	erasers   *erasers
 	partition int
 	hasPeers  bool
@@ -31,7 +31,7 @@ type ingest struct {
 	noRoom    atomic.Bool   // the store refuses what the stream has, because the disk is full
 
 	mu    sync.Mutex   // guards what follows
-	goal  loop.Goal    // where the stream ended when reading began
+	goal  streams.Goal // where the stream ended when reading began
 	begun bool         // goal is known
 	done  bus.Position // behind the last batch that was dealt with in full
 
@@ -105,7 +105,7 @@ func (g *ingest) begin(ctx context.Context) error {
 		if err == nil {
 			g.mu.Lock()
 			defer g.mu.Unlock()
-			g.goal, g.begun = loop.Goal{Seq: end}, true
+			g.goal, g.begun = streams.Goal{Seq: end}, true
 			return nil
 		}
 		g.log.Debug("end of stream not known yet", slog.Int("partition", g.partition), slog.Any("error", err))
@@ -148,7 +148,7 @@ func (g *ingest) Run(ctx context.Context) error {
 
 func (g *ingest) position() (p bus.Position, err error) {
 	err = g.node.View(func(r session.Reader) error {
-		p, err = loop.PositionAt(r, g.partition)
+		p, err = streams.PositionAt(r, g.partition)
 		return err
 	})
 	if errors.Is(err, session.ErrCorrupt) {
@@ -160,11 +160,11 @@ func (g *ingest) position() (p bus.Position, err error) {
 
 // take has a batch applied, and waits for that.
 func (g *ingest) take(ctx context.Context, b bus.Batch) error {
-	msgs := make([]loop.Message, len(b.Msgs))
+	msgs := make([]streams.Message, len(b.Msgs))
 	for i := range b.Msgs {
-		msgs[i] = loop.Message(b.Msgs[i])
+		msgs[i] = streams.Message(b.Msgs[i])
 	}
-	stream, done := loop.Stream{Host: g, Partition: g.partition, Partitions: g.bus.Partitions()}, false
+	stream, done := streams.Stream{Host: g, Partition: g.partition, Partitions: g.bus.Partitions()}, false
 	for stream.Take(b.Stream, msgs, func() { done = true }); !done && g.failed == nil; {
 		select {
 		case <-ctx.Done():
@@ -194,7 +194,7 @@ func (g *ingest) setTaken(p bus.Position) {
 	g.done = p
 }
 
-// View implements [loop.StreamHost], as do the methods that follow.
+// View implements [streams.StreamHost], as do the methods that follow.
 func (g *ingest) View(read func(session.Reader) error) error { return g.node.View(read) }
 
 func (g *ingest) Update(do func(session.Tx) error, then func(error)) { then(g.node.Update(g.ctx, do)) }
@@ -244,7 +244,7 @@ func (g *ingest) Paused(why error) {
 	g.log.Error("stream not applied; trying again", slog.Int("partition", g.partition), slog.Any("error", why))
 }
 
-func (g *ingest) Dropped(m *loop.Message, why error) {
+func (g *ingest) Dropped(m *streams.Message, why error) {
 	g.node.MessageDropped()
 	g.log.Warn("frame dropped", slog.String("subject", m.Subject), slog.Uint64("seq", m.Seq), slog.Any("error", why))
 }

@@ -5,7 +5,7 @@ import (
 	"net"
 
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
 )
 
 // This file keeps the names under which the bus was released. The bus itself is package internal/cluster/bus.
@@ -39,9 +39,9 @@ type (
 	// Batch is a run of messages in stream order.
 	Batch = bus.Batch
 	// Position is how far a partition's stream has been applied.
-	Position = loop.Position
+	Position = streams.Position
 	// StreamID tells one life of a stream from the next.
-	StreamID = loop.StreamID
+	StreamID = streams.StreamID
 	// StreamStatus describes this server's copy of a stream.
 	StreamStatus = bus.StreamStatus
 	// PeerStatus is another node's copy of a stream.

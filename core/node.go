@@ -38,7 +38,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -48,7 +48,7 @@ type Core struct {
 	log      *slog.Logger
 	node     *node.Node
 	bus      *bus.Bus
-	delivery *delivery
+	delivery *deliverer
 	ingests  []*ingest
 	link     *link.Link // to our own bus
 	signals  *link.SignalWire
@@ -135,7 +135,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	}
 	c.node, err = node.Open(node.Config{
 		Name: cfg.Node, Role: "core", Cluster: cfg.ClusterName, Version: version, Spaces: []string{node.AllSpaces},
-		Data: cfg.Data, Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: loop.SweepEvery, SweepGrace: loop.CoreSweepGrace, Log: log,
+		Data: cfg.Data, Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: sweep.SweepEvery, SweepGrace: sweep.CoreSweepGrace, Log: log,
 		Clock: cfg.Clock, Limits: cfg.Limits, Policy: policy, Sync: cfg.syncSettings(),
 		SessionTTL: time.Duration(cfg.SessionTTL), Cores: cfg.Nodes(), Versions: cfg.Versions, Search: cfg.Search,
 		EraseWithin: cfg.Privacy.Within(), CompactStreams: c.compactStreams,

@@ -11,18 +11,20 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// packing runs a [loop.Packer] for each stream; it implements [loop.PackHost].
+// packing runs a [streams.Packer] for each stream; it implements [streams.PackHost].
 type packing struct {
 	core  *Core
 	ctx   context.Context
 	tasks sync.WaitGroup
 
 	mu      sync.Mutex // guards what follows; held by callers of the packers
-	packers []loop.Packer
+	packers []streams.Packer
 	ended   bool
 }
 
@@ -30,7 +32,7 @@ type packing struct {
 func (c *Core) packFrames(ctx context.Context) error {
 	p := &packing{core: c, ctx: ctx}
 	for partition := range c.cfg.Partitions {
-		p.packers = append(p.packers, loop.Packer{Host: p, Partition: partition})
+		p.packers = append(p.packers, streams.Packer{Host: p, Partition: partition})
 	}
 	cancel, err := c.bus.Subscribe(protocol.PackSubject(c.cfg.Node), p.take)
 	if err != nil {
@@ -52,7 +54,7 @@ func (p *packing) call(do func()) {
 }
 
 func (p *packing) take(_, reply string, data []byte) {
-	frame, err := loop.DecodeUpload(data)
+	frame, err := wiremsg.DecodeUpload(data)
 	if err != nil {
 		p.core.node.MessageDropped()
 		p.core.log.Warn("frame to be packed dropped", slog.Any("error", err))
@@ -84,7 +86,7 @@ func (p *packing) answer(reply string, partition int, seq uint64, failed error) 
 
 func (p *packing) Store(subject string, data []byte, then func(seq uint64, err error)) {
 	p.tasks.Go(func() {
-		ctx, cancel := context.WithTimeout(p.ctx, loop.SendTimeout)
+		ctx, cancel := context.WithTimeout(p.ctx, uplink.SendTimeout)
 		defer cancel()
 		seq, err := p.core.bus.Store(ctx, subject, data)
 		p.call(func() { then(seq, err) })

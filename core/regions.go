@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/regions"
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/delivery"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -75,7 +75,7 @@ func (c *Core) placement() protocol.Placement {
 	if c.regions == nil {
 		return nil
 	}
-	return &loop.Placement{Region: c.region(), Map: c.own.Map, Stranded: c.regions.Stranded}
+	return &delivery.Placement{Region: c.region(), Map: c.own.Map, Stranded: c.regions.Stranded}
 }
 
 func (c *Core) leadsFirst() bool {

@@ -8,14 +8,14 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/cluster/erasures"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// quorumWait is how long a restored core node expects the other core nodes after its start, before [loop.RestoreWait] begins.
+// quorumWait is how long a restored core node expects the other core nodes after its start, before [completeness.RestoreWait] begins.
 const quorumWait = 10 * time.Second
 
 // edgesWait is how long it expects the edges that it knows: their longest pause between two tries to connect (10 s), and
@@ -64,17 +64,17 @@ func (c *Core) noteHeads(a protocol.Attach) {
 }
 
 // catchUp says how far a restored core node is from having what the other core nodes, its edges and the other regions have.
-func (c *Core) catchUp() loop.CatchUp {
+func (c *Core) catchUp() completeness.CatchUp {
 	if !c.admits("") || c.node.Unread() {
 		quorum := !c.cutOff.Load() && c.noQuorumSince(c.bus.Streams(), time.Now()).IsZero()
-		return loop.CatchUp{Busy: quorum || time.Since(c.started) < quorumWait}
+		return completeness.CatchUp{Busy: quorum || time.Since(c.started) < quorumWait}
 	}
-	all := loop.CatchUp{Level: true}
+	all := completeness.CatchUp{Level: true}
 	if c.regions != nil {
 		all = c.regions.CatchUp()
 	}
 	if lacks, expected := c.lacksOfEdges(); lacks > 0 || expected {
-		return loop.CatchUp{Reached: true, Lacks: all.Lacks + lacks}
+		return completeness.CatchUp{Reached: true, Lacks: all.Lacks + lacks}
 	}
 	return all
 }

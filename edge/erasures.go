@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/health"
 )
 
 const (
@@ -95,7 +95,7 @@ func (e *Edge) watchErasures(ctx context.Context) error {
 		}
 		if err := w.look(ctx); err != nil && ctx.Err() == nil {
 			e.log.Warn("the core is not told which erasures this node has finished", slog.Any("error", err))
-			w = erasureWatch{Edge: e, nextSend: time.Now().Add(loop.ReportEvery)}
+			w = erasureWatch{Edge: e, nextSend: time.Now().Add(health.ReportEvery)}
 			e.statements.set(nil, 0, "") // what it was told may no longer be true
 		}
 	}
@@ -115,7 +115,7 @@ func (w *erasureWatch) look(ctx context.Context) (err error) {
 		if w.finished, err = w.node.FinishedErasures(ctx); err != nil {
 			return err
 		}
-		w.commits, w.nextRead = commits, begun.Add(min(shareOfStatus*time.Since(begun), loop.ReportAnyway))
+		w.commits, w.nextRead = commits, begun.Add(min(shareOfStatus*time.Since(begun), health.ReportAnyway))
 	} else if attachment == w.attachment && !w.statements.wanted.Load() {
 		return nil
 	}

@@ -18,12 +18,12 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/neighbours"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
-// near is how a [loop.Uplink] reaches the other edges of the site, and they it.
+// near is how a [uplink.Uplink] reaches the other edges of the site, and they it.
 type near struct {
 	site   string
 	node   *node.Node
@@ -66,7 +66,7 @@ func newNear(cfg Config, n *node.Node, access *front.Access, log *slog.Logger) *
 	}
 }
 
-// Neighbours implements [loop.NearHost].
+// Neighbours implements [neighbours.Transport].
 func (n *near) Neighbours() (names []string) {
 	if n.ring == nil {
 		return nil
@@ -84,7 +84,7 @@ func (n *near) Neighbours() (names []string) {
 	return names
 }
 
-// Pull implements [loop.NearHost].
+// Pull implements [neighbours.Transport].
 func (n *near) Pull(name string, question []byte, alone bool, then func(answer []byte, err error)) {
 	n.mu.Lock()
 	addr := n.addrs[name]
@@ -95,7 +95,7 @@ func (n *near) Pull(name string, question []byte, alone bool, then func(answer [
 	})
 }
 
-// Pulled implements [loop.NearHost].
+// Pulled implements [neighbours.Transport].
 func (n *near) Pulled(name string, ops int, err error) {
 	switch {
 	case err == nil:
@@ -185,9 +185,9 @@ func (n *near) serve(w http.ResponseWriter, r *http.Request) {
 		n.node.MessageDropped()
 		n.log.Warn("question of a neighbour refused", slog.String("neighbour", who.Name), slog.Any("error", err))
 		http.Error(w, "the question is not within the node's certificate", http.StatusForbidden)
-	case errors.Is(err, loop.ErrStranger):
+	case errors.Is(err, neighbours.ErrStranger):
 		http.Error(w, "this node is of another cluster", http.StatusForbidden)
-	case errors.Is(err, loop.ErrManyQuestions):
+	case errors.Is(err, neighbours.ErrManyQuestions):
 		http.Error(w, "too many questions", http.StatusServiceUnavailable)
 	case errors.Is(err, protocol.ErrMalformed):
 		n.node.MessageDropped()

@@ -27,7 +27,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/liveness"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -54,7 +56,7 @@ type Edge struct {
 	follows     bool                         // the edge carries what its certificate names
 	learnsCores bool                         // the edge dials the core nodes that it hears of, since its configuration names none
 	proxy       *link.Proxy                  // nil: the environment names none
-	mover       loop.Mover                   // owned by the sync loop
+	mover       liveness.Mover               // owned by the sync loop
 	shared      membership.SharedNames       // this node's, if another one has it too
 	notReady    time.Time                    // from when on it is worth a warning that the core is not ready; owned by the sync loop
 	started     time.Time
@@ -102,7 +104,7 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 	}
 	e.node, err = node.Open(node.Config{
 		Name: cfg.Node, Role: "edge", Cluster: cfg.ClusterName, Version: version, Spaces: cfg.Spaces,
-		Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: loop.SweepEvery, Log: log,
+		Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: sweep.SweepEvery, Log: log,
 		Clock: cfg.Clock, ProbeCore: cfg.hasCore(), Limits: cfg.Limits, Policy: policy, Alone: !cfg.hasCore(),
 		SessionTTL: time.Duration(cfg.SessionTTL), Sync: cfg.syncSettings(), Rights: e.rights(), Versions: cfg.Versions, Search: cfg.Search,
 		EraseWithin: cfg.Privacy.Within(),
@@ -347,7 +349,7 @@ func (e *Edge) answerOp(_, reply string, data []byte) { e.node.AnswerOp(data, re
 func (e *Edge) watchIncoming(ctx context.Context) error {
 	tick := time.NewTicker(incomingEvery)
 	defer tick.Stop()
-	var coming loop.Incoming
+	var coming liveness.Incoming
 	for {
 		select {
 		case <-ctx.Done():
@@ -548,7 +550,7 @@ func (e *Edge) report(st *service.Status) {
 	if e.near != nil {
 		e.near.report(st)
 	}
-	paused := slices.ContainsFunc(st.Degraded, func(d service.Degradation) bool { return d.Name == loop.IngestPaused })
+	paused := slices.ContainsFunc(st.Degraded, func(d service.Degradation) bool { return d.Name == uplink.IngestPaused })
 	if state.State != "attached" && !paused {
 		detail := "the core is not reachable; writes are kept here and sent when it is"
 		if why := e.link.Failure(); why != "" {

@@ -18,7 +18,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -92,16 +94,16 @@ func (r *regions) Serves(space string) error {
 func (r *regions) Reaches(space string) bool { return r.e.own.Map().Admits(r.at(), r.issuer(), space) }
 
 // Partners is for core nodes.
-func (r *regions) Partners(string) loop.Partners { return loop.Partners{} }
+func (r *regions) Partners(string) completeness.Partners { return completeness.Partners{} }
 
 // Unserved is for core nodes too: nobody expects an edge to have all spaces.
 func (r *regions) Unserved() []string { return nil }
 
-func (r *regions) Remote(ctx context.Context, ask loop.RemoteAsk) (fallback string) {
+func (r *regions) Remote(ctx context.Context, ask writes.RemoteAsk) (fallback string) {
 	if len(r.e.own.Map().Partners("", ask.Space)) < 2 {
-		return loop.OneRegion
+		return writes.OneRegion
 	}
-	var told loop.RemoteTold
+	var told writes.RemoteTold
 	data, err := json.Marshal(ask)
 	if err == nil {
 		data, err = r.e.link.Request(ctx, trust.RemoteSubject, data)
@@ -111,7 +113,7 @@ func (r *regions) Remote(ctx context.Context, ask loop.RemoteAsk) (fallback stri
 	}
 	if err != nil || !told.Held {
 		r.e.log.Debug("no second region has confirmed a write", slog.Any("error", err))
-		return cmp.Or(told.Fallback, loop.RemoteTimeout)
+		return cmp.Or(told.Fallback, writes.RemoteTimeout)
 	}
 	return ""
 }
@@ -139,7 +141,7 @@ func (r *regions) follow(ctx context.Context) {
 	r.e.link.Confine(r.e.own.Rights().In(placed, r.chooser.At))
 	if placed != r.told || r.chooser.Issuer != r.issuer() {
 		r.told, r.chooser.Issuer = placed, r.issuer()
-		r.e.sync.Input(ctx, loop.InRegion(placed, r.chooser.At, r.issuer()))
+		r.e.sync.Input(ctx, uplink.InRegion(placed, r.chooser.At, r.issuer()))
 	}
 }
 

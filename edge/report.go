@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -18,7 +18,7 @@ const shareOfStatus = 100
 
 // tellCore tells the core nodes how this node is, until ctx ends.
 func (e *Edge) tellCore(ctx context.Context) error {
-	var reports loop.Reports
+	var reports health.Reports
 	timer := time.NewTimer(time.Second)
 	defer timer.Stop()
 	for {
@@ -29,7 +29,7 @@ func (e *Edge) tellCore(ctx context.Context) error {
 		case <-timer.C:
 		case <-e.node.Rollouts().Moved():
 		case <-e.statements.due:
-			reports, extra = loop.Reports{}, true
+			reports, extra = health.Reports{}, true
 		}
 		core, begun := e.attachedTo(), time.Now()
 		if core == "" {
@@ -40,12 +40,12 @@ func (e *Edge) tellCore(ctx context.Context) error {
 			e.log.Warn("the core is not told how this node is", slog.Any("error", err))
 		}
 		if !extra {
-			timer.Reset(max(loop.ReportEvery, shareOfStatus*time.Since(begun)))
+			timer.Reset(max(health.ReportEvery, shareOfStatus*time.Since(begun)))
 		}
 	}
 }
 
-func (e *Edge) tellReport(ctx context.Context, core string, reports *loop.Reports) error {
+func (e *Edge) tellReport(ctx context.Context, core string, reports *health.Reports) error {
 	st, err := e.node.Status(ctx)
 	if err != nil {
 		return err
@@ -66,7 +66,7 @@ func (e *Edge) tellReport(ctx context.Context, core string, reports *loop.Report
 		}
 		if err := e.link.Publish(protocol.ReportSubject(e.cfg.Node), data); err != nil {
 			e.log.Debug("report not sent", slog.Any("error", err)) // the link is down: another one follows the next attach
-			*reports = loop.Reports{}
+			*reports = health.Reports{}
 			break
 		}
 	}

@@ -5,15 +5,17 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/delivery"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
 )
 
-// AskSession implements [loop.AheadHost].
-func (h *uplink) AskSession(core string, ask protocol.SessionAsk, then func(answer []byte, err error)) {
+// AskSession implements [uplink.AheadHost].
+func (h *uplinkHost) AskSession(core string, ask protocol.SessionAsk, then func(answer []byte, err error)) {
 	n := h.n
-	n.firstAnswer(loop.AheadTimeout, func(answered func([]byte)) {
+	n.firstAnswer(storeread.SessionTimeout, func(answered func([]byte)) {
 		n.w.bus.request(n, protocol.SessionSubject(core), ask, "session", n.w.byName[core], (*node).answerSession, answered)
 	}, then)
 }
@@ -21,7 +23,7 @@ func (h *uplink) AskSession(core string, ask protocol.SessionAsk, then func(answ
 func (n *node) answerSession(question []byte, reply func([]byte)) {
 	var answer []byte
 	err := n.view(func(r session.Reader) (err error) {
-		answer, err = loop.AnswerSessionWithin(r, question, n.w.limits)
+		answer, err = delivery.AnswerSessionWithin(r, question, n.w.limits)
 		return err
 	})
 	if err == nil {
@@ -31,8 +33,8 @@ func (n *node) answerSession(question []byte, reply func([]byte)) {
 	}
 }
 
-// Show implements [loop.AheadHost].
-func (h *uplink) Show(set *ahead.Set, space, id string, dropped error) {
+// Show implements [uplink.AheadHost].
+func (h *uplinkHost) Show(set *ahead.Set, space, id string, dropped error) {
 	if h.ahead.Of(space, id) == nil {
 		h.n.w.facts["session_ahead"]++
 	}
@@ -44,7 +46,7 @@ func (h *uplink) Show(set *ahead.Set, space, id string, dropped error) {
 
 // fellBack notes that the node may show less of a session than it did. That never goes for what it wrote itself: see
 // checkOwnShown.
-func (h *uplink) fellBack() {
+func (h *uplinkHost) fellBack() {
 	w := h.n.w
 	w.facts["session_dropped"]++
 	w.history.Resets = append(w.history.Resets, check.Reset{Node: h.n.lane, At: w.now})
@@ -56,7 +58,7 @@ func (n *node) shown(fn func(session.Reader) error) error {
 }
 
 // noteAhead remembers an op that was acknowledged while sessions were shown ahead.
-func (n *node) noteAhead(a *loop.Answer) {
+func (n *node) noteAhead(a *writes.Answer) {
 	if n.half.ahead != nil && len(a.Ops) > 0 {
 		op := &a.Ops[len(a.Ops)-1]
 		n.w.facts["written_ahead"]++

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -15,7 +15,7 @@ const coreTimeout = 5 * time.Second
 
 // waiting is what a process knows about its clients' waits for the core.
 type waiting struct {
-	breaker loop.Breaker
+	breaker writes.Breaker
 	writes  []*waiter
 	probing bool // a probe is planned or under way
 	inVain  int  // for the oracle: waits that timed out since the core last did anything for the node
@@ -28,7 +28,7 @@ type waiter struct {
 	done  func(held bool)
 }
 
-func (h writeHost) Breaker() *loop.Breaker { return &h.waiting.breaker }
+func (h writeHost) Breaker() *writes.Breaker { return &h.waiting.breaker }
 
 func (h writeHost) AwaitAck(space string, needs vclock.Vector, then func(held bool)) {
 	origin := h.origin
@@ -66,7 +66,7 @@ func (n *node) beginWait(then func(ok bool)) func(ok bool) {
 
 // checkFallback is an oracle: the core is asked again as soon as it has done something for the node.
 func (n *node) checkFallback(fallback string) {
-	if fallback == loop.CoreUnreachable && n.waiting.inVain == 0 {
+	if fallback == writes.CoreUnreachable && n.waiting.inVain == 0 {
 		n.w.problem("a core that answers is asked", n.lane, "the core is taken for unreachable, and no wait failed since it was heard")
 	}
 }
@@ -104,7 +104,7 @@ func (n *node) heardCore() {
 	n.waiting.breaker.Heard()
 }
 
-// breakerHost implements [loop.BreakerHost].
+// breakerHost implements [writes.BreakerHost].
 type breakerHost struct{ n *node }
 
 func (breakerHost) Lock()         {}
@@ -123,7 +123,7 @@ func (h breakerHost) Awaited(in protocol.Awaited) { h.n.later(0, func() { h.n.st
 
 func (h breakerHost) Ping(then func(answered bool)) {
 	n := h.n
-	n.firstAnswer(loop.ProbeTimeout, func(answered func([]byte)) {
+	n.firstAnswer(writes.ProbeTimeout, func(answered func([]byte)) {
 		n.w.bus.request(n, protocol.ClockSubject(n.name), protocol.ClockAsk{Node: n.name}, "time", n.area.cores, (*node).answerTime, answered)
 	}, func(_ []byte, err error) {
 		if err == nil {
@@ -147,7 +147,7 @@ func (h breakerHost) Tripped(open bool) {
 func (h breakerHost) probe() {
 	w := &h.n.waiting
 	w.probing = true
-	h.n.later(h.n.w.scale(loop.ProbeEvery), func() {
+	h.n.later(h.n.w.scale(writes.ProbeEvery), func() {
 		w.breaker.Probe(func() {
 			if w.probing = false; w.breaker.Open() {
 				h.probe()

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/liveness"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/internal/trace"
 )
@@ -139,8 +139,8 @@ func (b *bus) watch() {
 	}
 }
 
-// noticeCutOff is how long after a change a core node knows whether it reaches a majority; see [loop.Reach].
-const noticeCutOff = 4 * loop.ReachEvery
+// noticeCutOff is how long after a change a core node knows whether it reaches a majority; see [liveness.Reach].
+const noticeCutOff = 4 * liveness.ReachEvery
 
 func (b *bus) tellCutOff() {
 	for _, c := range b.w.cores {

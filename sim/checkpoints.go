@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Changed implements [loop.SweepHost].
-func (h sweepHost) Changed(since time.Duration) []loop.Changed {
+// Changed implements [sweep.Host].
+func (h sweepHost) Changed(since time.Duration) []sweep.Changed {
 	return h.n.idle.Since(protocol.Instant(since))
 }
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 // A core node below its reserve writes no checkpoint. It writes it when there is room, although nothing has changed since.
@@ -28,7 +28,7 @@ func TestCheckpointWaitsForRoom(t *testing.T) {
 	}
 	end := w.strike(Fault{Kind: DiskReserve, Nodes: []string{core.lane}})
 	open := session.Command{Space: "default", Session: "s", Do: session.OpenSession{}}
-	w.byLane["edge-1"].write(open, func(_ loop.Answer, err error) {
+	w.byLane["edge-1"].write(open, func(_ writes.Answer, err error) {
 		if err != nil {
 			t.Error(err)
 		}

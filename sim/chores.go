@@ -6,13 +6,17 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// repairHost implements [loop.RepairHost].
+// repairHost implements [repair.Host].
 type repairHost struct{ n *node }
 
 func (h repairHost) View(read func(session.Reader) error) error { return h.n.view(read) }
@@ -24,17 +28,17 @@ func (h repairHost) Update(do func(session.Tx) error, then func(error)) {
 func (h repairHost) Remake(key []byte, then func(space string, err error)) {
 	var space string
 	h.n.update(bulk, func(tx session.Tx) (err error) {
-		space, err = loop.Remake(tx, h.n.rep, h.n.identity(), key, h.n.half.moved.Head)
+		space, err = repair.Remake(tx, h.n.rep, h.n.identity(), key, h.n.half.moved.Head)
 		return err
 	}, func(err error) { then(space, err) })
 }
 
 func (h repairHost) Fetch(subject string, ask protocol.OpAsk, then func(answer []byte, err error)) {
-	if subject == loop.OtherRegions {
+	if subject == repair.OtherRegions {
 		h.n.fetchFromRegions(ask, then)
 		return
 	}
-	h.n.firstAnswer(loop.FetchTimeout, func(answered func([]byte)) { h.n.w.bus.askOp(h.n, subject, ask, answered) }, then)
+	h.n.firstAnswer(repair.FetchTimeout, func(answered func([]byte)) { h.n.w.bus.askOp(h.n, subject, ask, answered) }, then)
 }
 
 // firstAnswer asks, and calls then with the first answer, or with an error if none comes in time.
@@ -61,7 +65,7 @@ func (h repairHost) Rebuilt(string, string) {}
 func (h repairHost) Unanswered(ask protocol.OpAsk) { h.n.half.loop.Unanswered(ask) }
 
 func (h repairHost) Repaired(key []byte, err error, _ *session.CorruptError) {
-	if _, never := loop.RepairOf(key); never != nil {
+	if _, never := repair.PlanFor(key); never != nil {
 		h.n.w.facts["record_beyond_repair"]++
 	} else if err == nil {
 		h.n.w.facts["record_repaired"]++
@@ -78,7 +82,7 @@ func (n *node) mend(c *session.CorruptError, then func()) {
 		}
 	}
 	n.repairs.Mend(c, once)
-	n.later(loop.WaitFor(c), once)
+	n.later(storeread.WaitFor(c), once)
 }
 
 func (n *node) touchHead(h protocol.FeedHead) {
@@ -103,7 +107,7 @@ func (n *node) answerOp(data []byte, reply func([]byte)) {
 	}
 	var answer []byte
 	err = n.view(func(r session.Reader) (err error) {
-		answer, err = loop.AnswerOp(r, ask)
+		answer, err = repair.AnswerOp(r, ask)
 		return err
 	})
 	if err == nil && answer != nil {
@@ -113,7 +117,7 @@ func (n *node) answerOp(data []byte, reply func([]byte)) {
 
 // keepRepairing has records tried again that could not be repaired.
 func (n *node) keepRepairing() {
-	n.later(loop.RepairEvery, func() {
+	n.later(repair.RepairEvery, func() {
 		n.repairs.Tick()
 		n.keepRepairing()
 	})
@@ -122,7 +126,7 @@ func (n *node) keepRepairing() {
 // keepSweeping looks for idle and erased sessions, and keeps the outbox
 // cursors, again and again.
 func (n *node) keepSweeping() {
-	n.later(cmp.Or(n.w.plan.Timing.Sweep, loop.SweepEvery), func() {
+	n.later(cmp.Or(n.w.plan.Timing.Sweep, sweep.SweepEvery), func() {
 		n.checkWoken()
 		n.checkVersions()
 		n.noteOtherRegions()
@@ -134,7 +138,7 @@ func (n *node) keepSweeping() {
 	})
 }
 
-// sweepHost implements [loop.SweepHost].
+// sweepHost implements [sweep.Host].
 type sweepHost struct{ n *node }
 
 func (h sweepHost) View(read func(session.Reader) error) error { return h.n.view(read) }
@@ -142,7 +146,7 @@ func (h sweepHost) View(read func(session.Reader) error) error { return h.n.view
 func (h sweepHost) Update(do func(session.Tx) error, then func(error)) { h.n.update(bulk, do, then) }
 
 func (h sweepHost) Write(cmd session.Command, then func(error)) {
-	h.n.write(cmd, func(a loop.Answer, err error) {
+	h.n.write(cmd, func(a writes.Answer, err error) {
 		if _, expiry := cmd.Do.(session.ExpireSession); expiry && err == nil && len(a.Ops) > 0 {
 			h.n.checkExpiry(cmd.Space, cmd.Session, a.Ops[0].Dot)
 		}
@@ -154,7 +158,7 @@ func (h sweepHost) Forget(cmd session.Command, then func(error)) {
 	if do, erases := cmd.Do.(session.EraseDue); erases && do.Arrived {
 		h.n.checkKnowledge()
 	}
-	h.n.writeAs(forSync, cmd, func(string) {}, func(_ loop.Answer, err error) { then(err) })
+	h.n.writeAs(forSync, cmd, func(string) {}, func(_ writes.Answer, err error) { then(err) })
 }
 
 func (h sweepHost) Idle(r session.Reader) ([]session.Due, error) {
@@ -163,18 +167,18 @@ func (h sweepHost) Idle(r session.Reader) ([]session.Due, error) {
 
 func (h sweepHost) grace() time.Duration {
 	if h.n.core != nil {
-		return loop.CoreSweepGrace
+		return sweep.CoreSweepGrace
 	}
 	return 0
 }
 
-func (h sweepHost) Cutoff() uint64 { return loop.SweepCutoff(h.n.now().Wall, h.grace()) }
+func (h sweepHost) Cutoff() uint64 { return sweep.SweepCutoff(h.n.now().Wall, h.grace()) }
 
 func (h sweepHost) Holds(space string, d vclock.Dot) bool {
 	return h.n.outOfBacklog(protocol.Feed{Space: space, Origin: d.Origin}) >= d.Seq
 }
 
-// outOfBacklog is [loop.Acks.Stored].
+// outOfBacklog is [backlog.Acks.Stored].
 func (n *node) outOfBacklog(f protocol.Feed) vclock.Seq { return n.acks.Stored(n.name, f, n.let[f]) }
 
 func (h sweepHost) Level() bool { return h.n.core.level() }
@@ -186,12 +190,12 @@ func (h sweepHost) Current(space string) bool {
 	return h.n.half.loop != nil && h.n.half.loop.Availability.CatchUp(space).Level
 }
 
-func (h sweepHost) Wholeness(space string) loop.Wholeness {
+func (h sweepHost) Wholeness(space string) completeness.Wholeness {
 	n := h.n
 	if n.core == nil {
-		return loop.Copy{Fetching: n.half.loop != nil && n.half.loop.Availability.Behind(space)}.Wholeness()
+		return completeness.Copy{Fetching: n.half.loop != nil && n.half.loop.Availability.Behind(space)}.Wholeness()
 	}
-	c := loop.Copy{Unread: !n.core.Admits("")}
+	c := completeness.Copy{Unread: !n.core.Admits("")}
 	if n.core.regions != nil {
 		c.Partners = n.core.regions.node.Standings().Partners(n.placed, space)
 	}
@@ -211,21 +215,21 @@ func (h sweepHost) Purged(int)   {}
 func (h sweepHost) PutOff(error) {} // a damaged record is being repaired
 
 // write carries out a command and tells when it is durable.
-func (n *node) write(cmd session.Command, done func(loop.Answer, error)) {
+func (n *node) write(cmd session.Command, done func(writes.Answer, error)) {
 	n.writeAs(intake, cmd, func(string) {}, done)
 }
 
 // writeAs is write for a class of writes. It tells which session is written to before
 // anybody knows whether the commit will last.
-func (n *node) writeAs(c class, cmd session.Command, told func(id string), done func(loop.Answer, error)) {
-	w := loop.Write{Host: writeHost{node: n, class: c, to: topic{cmd.Space, cmd.Session}, told: told}, Cmd: cmd}
-	w.Do(func(out loop.Outcome, err error) { done(out.Answer, err) })
+func (n *node) writeAs(c class, cmd session.Command, told func(id string), done func(writes.Answer, error)) {
+	w := writes.Write{Host: writeHost{node: n, class: c, to: topic{cmd.Space, cmd.Session}, told: told}, Cmd: cmd}
+	w.Do(func(out writes.Outcome, err error) { done(out.Answer, err) })
 }
 
 // topic names a session.
 type topic struct{ space, id string }
 
-// writeHost implements [loop.WriteHost].
+// writeHost implements [writes.WriteHost].
 type writeHost struct {
 	*node
 	class  class
@@ -252,7 +256,7 @@ func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) err
 
 func (h writeHost) Mend(c *session.CorruptError, then func()) { h.mend(c, then) }
 
-func (h writeHost) Tried(tx session.Reader, _ replica.Now, a *loop.Answer, err error) {
+func (h writeHost) Tried(tx session.Reader, _ replica.Now, a *writes.Answer, err error) {
 	h.told(a.Session)
 	h.lookAtStamp(*a)
 	if err == nil && !a.Replayed {
@@ -266,7 +270,7 @@ func (h writeHost) Tried(tx session.Reader, _ replica.Now, a *loop.Answer, err e
 	h.time.wrote()
 }
 
-func (h writeHost) Written(a *loop.Answer) {
+func (h writeHost) Written(a *writes.Answer) {
 	h.checkOrigin(a.Grown.Origin)
 	h.checkFirstStamp(*a)
 	h.noteStamp(*a)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
 	"github.com/causeway-sync/causeway/sim/internal/plan"
@@ -68,7 +68,7 @@ func (w *world) openCleared(n *node) {
 		w.after(time.Second, func() { w.openCleared(n) })
 		return
 	}
-	n.write(session.Command{Space: "default", Session: clearedName, Do: session.OpenSession{}}, func(loop.Answer, error) {})
+	n.write(session.Command{Space: "default", Session: clearedName, Do: session.OpenSession{}}, func(writes.Answer, error) {})
 }
 
 // talkAndClear says something, or clears the session as the node has it.
@@ -78,7 +78,7 @@ func (w *world) talkAndClear(n *node, clear bool) {
 		return // it is not here yet, or a record is damaged
 	}
 	if clear {
-		n.write(session.Command{Space: "default", Session: id, Do: session.ClearSession{}}, func(_ loop.Answer, err error) {
+		n.write(session.Command{Space: "default", Session: id, Do: session.ClearSession{}}, func(_ writes.Answer, err error) {
 			if err != nil {
 				return
 			}
@@ -95,7 +95,7 @@ func (w *world) talkAndClear(n *node, clear bool) {
 	w.clearing.index++
 	text := fmt.Sprint("said ", w.clearing.index)
 	do := session.Append{Messages: []session.Draft{{Role: "user", Content: clients.Quoted(text)}}}
-	n.write(session.Command{Space: "default", Session: id, Key: text, Do: do}, func(a loop.Answer, err error) {
+	n.write(session.Command{Space: "default", Session: id, Key: text, Do: do}, func(a writes.Answer, err error) {
 		if err == nil && len(a.Ops) > 0 && !n.gone {
 			w.clearing.said = append(w.clearing.said, saying{text, id, a.Ops[0].Dot})
 		}

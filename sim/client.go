@@ -9,7 +9,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
@@ -104,7 +106,7 @@ func (w *world) serve(in *intent, n *node, id int) {
 			}
 			w.refused(in, n, id, err)
 		case plan.IsRead(in.Call.Kind):
-			loop.Mended(func(then func(error)) {
+			storeread.Retry(func(then func(error)) {
 				_, err := w.serveRead(in, n, id, stale)
 				then(err)
 			}, n.mend, func(error) {
@@ -129,7 +131,7 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 		copy(cmd.Request[:], sum[:])
 	}
 	gaps := n.gaps(&w.history.Calls[id], stale)
-	n.writeAs(forClient, cmd, func(at string) { w.addressed(in, id, at) }, func(a loop.Answer, err error) {
+	n.writeAs(forClient, cmd, func(at string) { w.addressed(in, id, at) }, func(a writes.Answer, err error) {
 		n.judgeAbsence(id, gaps, err)
 		if stale && w.history.Calls[id].Away {
 			err = refusal.ErrSessionAway
@@ -150,7 +152,7 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 		last := a.Ops[len(a.Ops)-1].Dot
 		queued := n.queued(cmd.Space, last)
 		host := writeHost{node: n, values: valueFiles(a.Ops...)}
-		loop.AwaitLevel(host, []loop.Answer{a}, in.Call.Remote, loop.Outcome{}, func(out loop.Outcome, _ error) {
+		writes.AwaitLevel(host, []writes.Answer{a}, in.Call.Remote, writes.Outcome{}, func(out writes.Outcome, _ error) {
 			if n.checkFallback(out.Fallback); out.Remote {
 				w.checkRemote(n, id, &a.Ops[len(a.Ops)-1])
 				w.checkValuesRemote(n, host.values)
@@ -161,7 +163,7 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 	})
 }
 
-func (w *world) answered(in *intent, n *node, id int, a loop.Answer, core bool) {
+func (w *world) answered(in *intent, n *node, id int, a writes.Answer, core bool) {
 	in.done = true
 	if core {
 		w.checkCoreAck(n, in.Call.Space, a.Ops[len(a.Ops)-1].Dot)
@@ -255,7 +257,7 @@ func (w *world) decide(in *intent, n *node) bool {
 		var err error
 		if n.half.loop.Availability.MayHide(in.Call.Space) { // the look is a request like others; one that has to wait is given up
 			err = errDown
-			n.half.loop.Availability.Visit(loop.Visit{Space: in.Call.Space, Session: in.Call.Session, Serve: func(_ uint64, e error) { err = e }})()
+			n.half.loop.Availability.Await(uplink.Request{Space: in.Call.Space, Session: in.Call.Session, Serve: func(_ uint64, e error) { err = e }})()
 		}
 		if err != nil {
 			return false

@@ -8,25 +8,28 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/delivery"
+	"github.com/causeway-sync/causeway/internal/sync/feedheads"
+	"github.com/causeway-sync/causeway/internal/sync/ingest"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/internal/oracle"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// coreHalf is the host of a core node's [loop.Delivery], and reads the streams.
+// coreHalf is the host of a core node's [delivery.Delivery], and reads the streams.
 type coreHalf struct {
 	n       *node
-	loop    *loop.Delivery // nil while the process is down
-	moved   loop.Moved
+	loop    *delivery.Delivery // nil while the process is down
+	moved   feedheads.Changes
 	wakeAt  protocol.Instant
 	alarm   alarm
 	readers []*reader
 	regions *regionHost        // nil with one region
 	abroad  []protocol.FeedSeq // see [node.noteOtherRegions]
 	idleAt  protocol.Instant   // when that was noted
-	packers [partitions]loop.Packer
+	packers [partitions]streams.Packer
 	credit  map[uint64]uint64        // by attachment: the last delivery that its node took
 	reached map[lineOf]vclock.Vector // what was read for it
 }
@@ -51,7 +54,7 @@ func (c *coreHalf) start() error {
 		cfg.Window = plan.Window
 	}
 	var err error
-	if c.loop, err = loop.NewDelivery(c, cfg, plan.Budget, n.rng); err != nil {
+	if c.loop, err = delivery.New(c, cfg, plan.Budget, n.rng); err != nil {
 		return err
 	}
 	return c.loop.Start()
@@ -69,9 +72,9 @@ func (c *coreHalf) end() {
 func (c *coreHalf) startReaders() {
 	c.readers = nil
 	for p, s := range c.n.area.streams {
-		var pos loop.Position
+		var pos streams.Position
 		err := c.n.view(func(v session.Reader) (err error) {
-			pos, err = loop.PositionAt(v, p)
+			pos, err = streams.PositionAt(v, p)
 			return err
 		})
 		if err != nil && !errors.Is(err, session.ErrCorrupt) {
@@ -79,7 +82,7 @@ func (c *coreHalf) startReaders() {
 			return
 		}
 		if err != nil {
-			pos = loop.Position{}
+			pos = streams.Position{}
 		}
 		c.n.checkPosition(pos)
 		r := newReader(s, c.n, pos)
@@ -142,7 +145,7 @@ func (c *coreHalf) Stepped(in protocol.CoreInput, out *protocol.CoreOutput, err 
 		if seen, ok := in.(protocol.FrameSeen); !ok || seen.Meet > min(seen.To, c.n.w.headSeq(c.n, seen.Feed)) {
 			c.n.refusedMessage(in, err)
 		}
-		if !loop.CoreExcuses(in, err) {
+		if !delivery.Tolerates(in, err) {
 			c.n.w.problem("no step fails", c.n.lane, "core half, %T: %v", in, err)
 		}
 		return
@@ -151,7 +154,7 @@ func (c *coreHalf) Stepped(in protocol.CoreInput, out *protocol.CoreOutput, err 
 	c.n.checkShort(in)
 }
 
-func (c *coreHalf) Read(asked protocol.ReadMissing, got *loop.Missed) {
+func (c *coreHalf) Read(asked protocol.ReadMissing, got *delivery.Missed) {
 	c.checkRead(asked, got.Read.Reached)
 	c.n.w.measureDelivered(asked, got.Frames)
 	for _, f := range got.Frames {
@@ -172,12 +175,12 @@ func (n *node) ingest(frames []*protocol.Frame, extra func(session.Tx) error, th
 	n.ingestAll(frames, extra, func(_ []replica.Ingested, refused []error, err error) { then(refused, err) })
 }
 
-func (n *node) ingestAll(frames []*protocol.Frame, extra func(session.Tx) error, then loop.Ingested) {
-	loop.Ingest(n.ingestOnce, frames, extra, then)
+func (n *node) ingestAll(frames []*protocol.Frame, extra func(session.Tx) error, then ingest.Ingested) {
+	ingest.Frames(n.ingestOnce, frames, extra, then)
 }
 
 // ingestOnce is one transaction, which may have room for few ops.
-func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error, then loop.Ingested) {
+func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error, then ingest.Ingested) {
 	n.measureIngested(frames)
 	if most := n.w.plan.CommitOps; most > 0 && opsIn(frames) > most {
 		n.w.facts["commit_divided"]++
@@ -189,7 +192,7 @@ func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error
 	n.update(forSync, func(tx session.Tx) error {
 		var err error
 		now := n.now()
-		done, refused, err = loop.IngestIn(tx, n.rep, now, frames)
+		done, refused, err = ingest.InTx(tx, n.rep, now, frames)
 		for i := range frames {
 			n.noteWaits(tx, frames[i].Space)
 			if err == nil && refused[i] == nil {
@@ -252,15 +255,15 @@ func (n *node) committed(what string, grown []protocol.FeedHead) {
 }
 
 // ingestStream applies messages off a stream.
-func (n *node) ingestStream(r *reader, msgs []loop.Message) {
+func (n *node) ingestStream(r *reader, msgs []streams.Message) {
 	id, last := r.loop.Pos.Stream, msgs[len(msgs)-1].Seq
 	n.w.say(Event{Kind: EvConsume, Node: n.lane, What: "frames", Detail: fmt.Sprint(last)})
 	n.consumed[id] = max(n.consumed[id], last)
-	s := loop.Stream{Host: r, Partition: r.s.partition, Partitions: partitions}
+	s := streams.Stream{Host: r, Partition: r.s.partition, Partitions: partitions}
 	s.Take(id, msgs, r.idle)
 }
 
-// View implements [loop.StreamHost], as do the methods that follow.
+// View implements [streams.StreamHost], as do the methods that follow.
 func (r *reader) View(read func(session.Reader) error) error { return r.n.view(read) }
 
 func (r *reader) Update(do func(session.Tx) error, then func(error)) {
@@ -282,7 +285,7 @@ func (r *reader) Passing(err error) bool {
 
 func (r *reader) Later(pause time.Duration, do func()) { r.n.later(pause, do) }
 
-func (r *reader) Applied(through loop.Position) {
+func (r *reader) Applied(through streams.Position) {
 	r.n.look(func(v session.Reader) error {
 		r.checkKept(v, through)
 		return nil
@@ -301,7 +304,7 @@ func (r *reader) Doubt() { r.n.half.loop.Peers.Doubt() }
 
 func (r *reader) Paused(error) {}
 
-func (r *reader) Dropped(*loop.Message, error) { r.n.w.facts["frame_dropped"]++ }
+func (r *reader) Dropped(*streams.Message, error) { r.n.w.facts["frame_dropped"]++ }
 
 func (r *reader) Refused(_ *protocol.Frame, why error) {
 	if errors.Is(why, replica.ErrFork) {

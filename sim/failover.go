@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/region"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 )
 
 // startChoosing runs the [region.Chooser] of an edge.
@@ -17,7 +17,7 @@ func (n *node) startChoosing() {
 	n.later(region.ChooseEvery, func() { n.choose(c) })
 }
 
-func (n *node) tellRegion() { n.stepEdge(loop.InRegion(n.placed, n.area.name, n.who.Region)) }
+func (n *node) tellRegion() { n.stepEdge(uplink.InRegion(n.placed, n.area.name, n.who.Region)) }
 
 func (n *node) situation() region.Situation {
 	s := region.Situation{Map: n.placed, Now: time.Duration(n.instant()), Spaces: namedSpaces(&n.plan), Roams: n.who.Everything()}

@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/ledger"
@@ -362,7 +362,7 @@ const runOps = 5
 
 // rotBefore damages the ops of a feed that lie before the op under a key, as long as they can be repaired.
 func (w *world) rotBefore(n *node, key []byte) {
-	what, err := loop.RepairOf(key)
+	what, err := repair.PlanFor(key)
 	if err != nil || what.Op == nil {
 		w.problem("no step fails", n.lane, "%q is not the key of an op: %v", key, err)
 		return
@@ -389,7 +389,7 @@ func (w *world) rot(n *node, key []byte) {
 // kinds cannot: the evidence of a fork, and an op that nobody else holds. A node
 // gives such an op of its own up: a plan asks for that by the class "unsent".
 func (w *world) mendable(n *node, key []byte) bool {
-	what, err := loop.RepairOf(key)
+	what, err := repair.PlanFor(key)
 	if err != nil {
 		return false
 	}

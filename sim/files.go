@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/filesync"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
@@ -25,12 +25,12 @@ type storedFile struct {
 
 // fileNode is what a node has to do with files, beside its disk.
 type fileNode struct {
-	disk  []*storedFile // by name; survives crashes
-	bring []*loop.Files // at an edge one, at a core node one for each of the others
+	disk  []*storedFile        // by name; survives crashes
+	bring []*filesync.Uploader // at an edge one, at a core node one for each of the others
 	got   map[protocol.File]bool
 
-	prefetch *loop.Prefetch // nil at a core node, and in plans without large values
-	inSync   syncPoint      // at which the edge last reported that it is in sync
+	prefetch *filesync.Prefetch // nil at a core node, and in plans without large values
+	inSync   syncPoint          // at which the edge last reported that it is in sync
 }
 
 func (n *node) fileAt(f protocol.File) *storedFile {
@@ -143,7 +143,7 @@ func (n *node) offerAgain() {
 
 func (n *node) bringTo(core func() string) {
 	h := &filesHost{n: n}
-	f := &loop.Files{Host: h}
+	f := &filesync.Uploader{Host: h}
 	h.files = f
 	n.files.bring = append(n.files.bring, f)
 	var look func()
@@ -158,10 +158,10 @@ func (n *node) bringTo(core func() string) {
 	look()
 }
 
-// filesHost implements [loop.FilesHost].
+// filesHost implements [filesync.UploadHost].
 type filesHost struct {
 	n     *node
-	files *loop.Files
+	files *filesync.Uploader
 	wake  int // counts up
 }
 
@@ -364,11 +364,11 @@ func (n *node) fetchFile(k *keptFile) {
 		return
 	}
 	n.files.got[k.File] = true
-	f := &loop.Fetch{Host: fetchHost{n, func() string { return n.link.server.name }}, File: k.File}
+	f := &filesync.Download{Host: fetchHost{n, func() string { return n.link.server.name }}, File: k.File}
 	f.Do(func(error) { delete(n.files.got, k.File) }) // it is tried again if it is not there
 }
 
-// fetchHost implements [loop.FetchHost].
+// fetchHost implements [filesync.DownloadHost].
 type fetchHost struct {
 	n    *node
 	core func() string // names the core node to ask

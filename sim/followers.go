@@ -6,7 +6,8 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/changelog"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -112,12 +113,12 @@ func (f *follower) read(n *node) {
 	}
 }
 
-func (f *follower) page(r session.Reader, n *node) (p loop.Page, err error) {
+func (f *follower) page(r session.Reader, n *node) (p changelog.Page, err error) {
 	bounds := session.Bounds{Count: 64, Bytes: 1 << 20}
 	if f.session == "" {
-		return loop.SpacePage(r, f.space, f.cursor, bounds, n.half.ahead.Changes(r, n.name), true)
+		return changelog.SpacePage(r, f.space, f.cursor, bounds, n.half.ahead.Changes(r, n.name), true)
 	}
-	p.Changes, _, p.More, err = loop.Changes(r, f.space, f.session, f.cursor, bounds)
+	p.Changes, _, p.More, err = changelog.List(r, f.space, f.session, f.cursor, bounds)
 	return p, err
 }
 
@@ -212,7 +213,7 @@ func (f *follower) judgeOrder(n *node, c *session.Change, op *session.Op, lackin
 	case !c.Early:
 	case own(n.name, op.Dot.Origin):
 		reason = "early_written_ahead"
-	case noted && n.w.now-came >= loop.CauseWait*9/10: // the node's clock may run fast
+	case noted && n.w.now-came >= sweep.CauseWait*9/10: // the node's clock may run fast
 		reason = "early_cause_overdue"
 	case applied && (op.Session == session.ErasureSession || n.w.anyDestroyed()): // an erasure by label does not wait
 		reason = "early_cause_overdue"

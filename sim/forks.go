@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -93,7 +93,7 @@ func (w *world) headSeq(n *node, f protocol.Feed) (seq vclock.Seq) {
 // checkAgain is an oracle: what is taken out of feeds is made again, in its order,
 // says what it said, and names each other by new numbers. Before is all that the
 // node had written in the space.
-func (w *world) checkAgain(n *node, tx session.Reader, before []session.Op, done loop.Reissued) {
+func (w *world) checkAgain(n *node, tx session.Reader, before []session.Op, done origins.Reissued) {
 	const promise = "what forked is made again as it was"
 	for _, cut := range done.Cut[min(1, len(done.Cut)):] { // the first forked, the others depend on it
 		if others := max(n.let[cut.Feed], n.half.loop.Known(cut.Feed)); others > cut.Seq {
@@ -181,7 +181,7 @@ func (w *world) noteAgain(n *node, grown protocol.FeedHead) {
 
 // checkCauses is an oracle: an op that is made again follows nothing of what was
 // taken out but what was made of it.
-func (w *world) checkCauses(n *node, done loop.Reissued, moved map[vclock.Dot]vclock.Seq, was, is *session.Op) {
+func (w *world) checkCauses(n *node, done origins.Reissued, moved map[vclock.Dot]vclock.Seq, was, is *session.Op) {
 	var want vclock.Seq
 	for o, seen := range was.Deps.All() {
 		want = max(want, moved[vclock.Dot{Origin: o, Seq: seen}])

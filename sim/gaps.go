@@ -5,15 +5,15 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/observe"
 )
 
 // gaps gives what a node knows of writes that it lacks, for a call that is about to be served. Unlike the API, it does
 // not wait for what the client's version names. stale says that the space is a guest's old copy.
-func (n *node) gaps(c *check.Call, stale bool) loop.Gaps {
-	var g loop.Gaps
+func (n *node) gaps(c *check.Call, stale bool) completeness.Gaps {
+	var g completeness.Gaps
 	if stale {
 		g.Seen = time.UnixMilli(1)
 	}
@@ -36,12 +36,12 @@ func (n *node) gaps(c *check.Call, stale bool) loop.Gaps {
 
 // judgeAbsence notes what the client of a call is told if err says that something is not there. The history keeps
 // what the store said too, so that a node is still found out which forgets what it has shown.
-func (n *node) judgeAbsence(id int, g loop.Gaps, err error) {
+func (n *node) judgeAbsence(id int, g completeness.Gaps, err error) {
 	c := &n.w.history.Calls[id]
 	if c.Seen != nil && c.Seen.Gone == observe.Gone(session.ErrNoSession) {
 		err = session.ErrNoSession
 	}
-	if _, c.Away = errors.AsType[*loop.AwayError](g.Judge(err)); c.Away {
+	if _, c.Away = errors.AsType[*completeness.AwayError](g.Judge(err)); c.Away {
 		n.w.facts["told_away"]++
 	} else if errors.Is(err, session.ErrNoSession) {
 		n.checkRefilled(c)

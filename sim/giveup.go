@@ -7,7 +7,8 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -17,9 +18,9 @@ import (
 // keepsChains is the promise that giving up an op forks no feed.
 const keepsChains = "a give-up keeps the chain"
 
-// Lost implements [loop.Rewriter]: it excuses what is lost. If another node still has a lost op, the nodes agree in the
+// Lost implements [origins.Rewriter]: it excuses what is lost. If another node still has a lost op, the nodes agree in the
 // end only when all of them have it again.
-func (h *uplink) Lost(l loop.Loss) {
+func (h *uplinkHost) Lost(l origins.Loss) {
 	n := h.n
 	n.w.say(Event{Kind: EvFact, Node: n.lane, What: "op_lost", Detail: l.Problem().Detail})
 	for _, op := range l.Ops {
@@ -43,7 +44,7 @@ func (w *world) gaveUp(space string, dot vclock.Dot) bool {
 
 // checkChainsKept is an oracle: each stand-in has the chain that its op had. A feed may end before a lost op only if
 // the node's store had no sound copy of that op's hash.
-func (n *node) checkChainsKept(l loop.Loss) {
+func (n *node) checkChainsKept(l origins.Loss) {
 	for _, op := range l.Ops {
 		was, known := n.w.rotted[rottedOp{n, op.FeedSeq}]
 		got, held := n.w.chain(n, op.Feed, op.Seq)
@@ -65,16 +66,16 @@ func (n *node) checkChainsKept(l loop.Loss) {
 
 // keepSeeking has the node ask for the ops of which it has stand-ins.
 func (n *node) keepSeeking() {
-	seeker := loop.Seeker{Host: repairHost{n}, Node: n.name, Core: n.core != nil}
+	seeker := repair.Seeker{Host: repairHost{n}, Node: n.name, Core: n.core != nil}
 	var tick func()
 	tick = func() {
 		seeker.Tick()
-		n.later(n.w.scale(loop.SeekEvery), tick)
+		n.later(n.w.scale(repair.SeekEvery), tick)
 	}
-	n.later(n.w.scale(loop.SeekEvery), tick)
+	n.later(n.w.scale(repair.SeekEvery), tick)
 }
 
-// Recovered implements [loop.SeekHost].
+// Recovered implements [repair.SeekHost].
 func (h repairHost) Recovered(op protocol.FeedSeq, err error) {
 	if err == nil {
 		h.n.w.facts["op_recovered"]++
@@ -116,7 +117,7 @@ type rottedOp struct {
 // rememberDamaged remembers an op before its record is damaged: nobody else may have it.
 func (w *world) rememberDamaged(n *node, key []byte) {
 	w.hashesRotted = w.hashesRotted || bytes.HasPrefix(key, []byte("c/"))
-	what, err := loop.RepairOf(key)
+	what, err := repair.PlanFor(key)
 	if err != nil || what.Op == nil {
 		return
 	}

@@ -7,8 +7,9 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/guests"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 )
 
 // visit has a request served when its space or session is here, or cannot be had.
@@ -29,9 +30,9 @@ func (n *node) visit(c *Call, serve func(stale bool, err error)) {
 	}
 	var leave func()
 	served := false
-	leave = u.Availability.Visit(loop.Visit{Space: c.Space, Session: id, Guest: guest, Serve: func(seen uint64, err error) {
+	leave = u.Availability.Await(uplink.Request{Space: c.Space, Session: id, Guest: guest, Serve: func(seen uint64, err error) {
 		switch {
-		case errors.Is(err, loop.ErrManyGuests):
+		case errors.Is(err, guests.ErrManyGuests):
 			n.checkNoRoom(err)
 		case errors.Is(err, refusal.ErrSpaceAway):
 			n.w.facts["guest_turned_away"]++
@@ -58,7 +59,7 @@ func (n *node) checkNoRoom(refused error) {
 			carried++
 		}
 	}
-	if carried < n.w.limits.Of(limits.Guests, loop.MaxGuests) {
+	if carried < n.w.limits.Of(limits.Guests, guests.MaxGuests) {
 		n.w.problem("there is room for guests", n.lane, "%d are carried: %v", carried, refused)
 	}
 }

@@ -9,14 +9,15 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// FetchContents implements [loop.RepairHost].
+// FetchContents implements [repair.Host].
 func (h repairHost) FetchContents(ask protocol.ContentsAsk, then func(answer []byte, err error)) {
 	n := h.n
 	if n.half.loop == nil || n.half.loop.AttachedTo() == "" {
@@ -24,7 +25,7 @@ func (h repairHost) FetchContents(ask protocol.ContentsAsk, then func(answer []b
 		return
 	}
 	core := n.half.loop.AttachedTo()
-	n.firstAnswer(loop.AheadTimeout, func(answered func([]byte)) {
+	n.firstAnswer(storeread.SessionTimeout, func(answered func([]byte)) {
 		n.w.bus.request(n, protocol.SessionSubject(core), ask, "contents", n.w.byName[core], (*node).answerSession, answered)
 	}, func(answer []byte, err error) {
 		if err == nil {
@@ -36,7 +37,7 @@ func (h repairHost) FetchContents(ask protocol.ContentsAsk, then func(answer []b
 
 func (h repairHost) Wall() uint64 { return h.n.now().Wall }
 
-// Stored implements [loop.SweepHost].
+// Stored implements [sweep.Host].
 func (h sweepHost) Stored(space string, d vclock.Dot) bool {
 	return h.n.half.loop != nil && h.n.half.loop.Stored(space, d)
 }
@@ -138,7 +139,7 @@ func (n *node) gapFrames(r session.Reader) (frames []*protocol.Frame) {
 				from = append(slices.Clone(bad.Key), 0)
 			}
 			if rec, err := session.ParseRecord(e.Key, e.Value); err == nil && rec.InGap() {
-				what, _ := loop.RepairOf(e.Key) // the key is that of an op
+				what, _ := repair.PlanFor(e.Key) // the key is that of an op
 				g := rec.Fold
 				frames = append(frames, &protocol.Frame{Feed: what.Op.Feed, From: g.First, Prev: g.Before, Last: g.Chain,
 					Entries: n.w.opsOfGap(g.Chain, int(g.Last-g.First)+1)})

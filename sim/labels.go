@@ -10,8 +10,9 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/sync/regionlink"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
 	"github.com/causeway-sync/causeway/sim/internal/ledger"
@@ -28,7 +29,7 @@ const (
 	labelledPrefix = "labelled-" // of the names of the sessions
 	labelKey       = "user"
 	labelUsers     = 3
-	// labelPatience is [loop.Backlogs.Patience]. The product waits for hours, which no run lasts.
+	// labelPatience is [sweep.Backlogs.Patience]. The product waits for hours, which no run lasts.
 	labelPatience = 20 * time.Second
 )
 
@@ -78,7 +79,7 @@ func (n *node) writeLabelled() {
 		cmd.Session, cmd.Do = session.ErasureSession, session.EraseLabel{Label: labelKey + "=" + user, Later: later}
 	}
 	host := writeHost{node: n, class: forClient, to: topic{cmd.Space, cmd.Session}, told: func(string) {}}
-	loop.Write{Host: host, Cmd: cmd, Core: l.rng.IntN(2) == 0}.Do(func(out loop.Outcome, err error) {
+	writes.Write{Host: host, Cmd: cmd, Core: l.rng.IntN(2) == 0}.Do(func(out writes.Outcome, err error) {
 		if err != nil { // the session is erased or has not arrived, or the disk is in trouble
 			w.mustBeCoded(n, codeOf(err), err)
 			return
@@ -216,7 +217,7 @@ func (w *world) judgeLabels() {
 // Edges send no reports here, so the node learns of a backlog only from the ops that arrive.
 func (n *node) eraseArrived() {
 	n.sweep.Erases = true
-	n.sweep.Backlogs = loop.Backlogs{
+	n.sweep.Backlogs = sweep.Backlogs{
 		Patience: labelPatience,
 		Wall:     func() time.Time { return time.UnixMilli(int64(n.wall())) },
 		Since:    func(string) uint64 { return 0 },

@@ -4,8 +4,11 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/sync/ingest"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
+	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
@@ -81,10 +84,10 @@ func (w *world) measureFact(f protocol.Fact) {
 }
 
 // measureAnswer counts an answer that is too large to be made in its commit, or to be kept for a retry.
-func (w *world) measureAnswer(a *loop.Answer) {
+func (w *world) measureAnswer(a *writes.Answer) {
 	w.limits.Note(answerRecords, a.Large)
 	keyed := len(a.Ops) > 0 && a.Ops[0].Key != ""
-	w.limits.Note(answerBytes, keyed && !a.Large && a.Document != nil && len(a.Document.Context) > loop.MaxAnswerBytes)
+	w.limits.Note(answerBytes, keyed && !a.Large && a.Document != nil && len(a.Document.Context) > writes.MaxAnswerBytes)
 }
 
 // measurePublished counts the limit at which a frame on its way to the core has ended.
@@ -100,16 +103,16 @@ func (w *world) measurePublished(p protocol.Publish, f *protocol.Frame) {
 func (w *world) measureDelivered(asked protocol.ReadMissing, frames []*protocol.Frame) {
 	w.limits.Full(deliverOps, opsIn(frames), protocol.MaxDeliverOps)
 	w.limits.Note(deliverFrames, asked.MaxFrames == 0 && len(frames) >= protocol.MaxDeliverFrames)
-	w.limits.Note(compressAbove, opBytes(frames...) > loop.CompressAbove)
+	w.limits.Note(compressAbove, opBytes(frames...) > wiremsg.CompressAbove)
 }
 
 // measureIngested counts a commit of other nodes' ops that has no room for another full frame.
 func (n *node) measureIngested(frames []*protocol.Frame) {
 	if n.core == nil {
-		n.w.limits.Full(edgeIngestOps, opsIn(frames), loop.MaxEdgeIngestOps)
+		n.w.limits.Full(edgeIngestOps, opsIn(frames), ingest.MaxEdgeIngestOps)
 		return
 	}
-	n.w.limits.Note(coreIngestOps, opsIn(frames)+protocol.MaxFrameOps > loop.MaxCoreIngestOps)
+	n.w.limits.Note(coreIngestOps, opsIn(frames)+protocol.MaxFrameOps > streams.MaxCoreIngestOps)
 }
 
 func opsIn(frames []*protocol.Frame) (ops int) {

@@ -54,7 +54,7 @@ type resent struct {
 }
 
 // noteResent notes what the edge half sends up again.
-func (h *uplink) noteResent(now time.Duration, facts []protocol.Fact) {
+func (h *uplinkHost) noteResent(now time.Duration, facts []protocol.Fact) {
 	for _, f := range facts {
 		if r, ok := f.(protocol.Resending); ok {
 			h.again[r.Feed] = resent{r.From, now}

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
-// nearHalf is how an edge reaches the others of its site; it implements [loop.NearHost].
+// nearHalf is how an edge reaches the others of its site; it implements [neighbours.Transport].
 // Who is there is known: gossip is not simulated.
 type nearHalf struct{ n *node }
 
@@ -23,7 +23,7 @@ const pullSlack = 5 * time.Second
 func (n *node) hasSite() bool { return n.core == nil && n.plan.Site != "" }
 
 // startNear begins a run of an edge that syncs with neighbours.
-func (n *node) startNear(cfg *loop.Config) {
+func (n *node) startNear(cfg *uplink.Config) {
 	if !n.near {
 		return
 	}

@@ -13,7 +13,15 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/backlog"
+	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/liveness"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
+	"github.com/causeway-sync/causeway/internal/sync/startup"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -44,7 +52,7 @@ type node struct {
 	retired bool // see [Retire]
 
 	machine machineClocks
-	resumes loop.ResumeWatch
+	resumes origins.ResumeWatch
 
 	clock      clock.Clock
 	latestTime uint64 // the latest time that a process stamped ops with, since its hybrid clock was last reset
@@ -68,23 +76,23 @@ type node struct {
 	thawed  *savedProcess // of a memory snapshot that was put back and does not run yet
 	near    bool          // it syncs with neighbours in this run
 	rep     *replica.Replica
-	half    uplink
+	half    uplinkHost
 	core    *coreHalf // nil at an edge
-	acks    loop.Acks
+	acks    backlog.Acks
 	waiting waiting
 	let     map[protocol.Feed]vclock.Seq
-	mover   loop.Mover
-	repairs loop.Repairs
-	sweep   loop.Sweep
+	mover   liveness.Mover
+	repairs repair.Repairer
+	sweep   sweep.Sweep
 	sweeps  int          // since the beginning
 	short   shortAttach  // the last one
 	most    check.Sample // bytes of its records, if they are bounded
-	idle    loop.Idle
+	idle    sweep.Idle
 	largest [len(queues)]check.Sample // of each queue, since the beginning
 	heard   map[*node]time.Duration   // core nodes that are known to have fallen back, and when they had
 	lost    time.Duration             // when its copy of a stream lost messages last; zero: never
 	// consumed is how far it was given each stream, ever.
-	consumed map[loop.StreamID]uint64
+	consumed map[streams.StreamID]uint64
 	texts    session.Texts // that were read
 	rotten   bool          // bits of its records were flipped
 	fell     time.Duration // when its storage fell back last; zero: never
@@ -106,7 +114,7 @@ func newNode(w *world, p NodePlan, lane string) *node {
 	n.clock = clock.New(w.now, p.Drift, p.Offset)
 	n.disk = disk{n: n, mem: memstore.New()}
 	n.link = link{n: n, calls: map[uint64]*pending{}}
-	n.consumed, n.wroteAhead = map[loop.StreamID]uint64{}, map[topic]vclock.Vector{}
+	n.consumed, n.wroteAhead = map[streams.StreamID]uint64{}, map[topic]vclock.Vector{}
 	n.waitsSince, n.deleted = map[string]time.Duration{}, map[protocol.Feed]bool{}
 	if p.Core {
 		n.core = &coreHalf{n: n}
@@ -152,17 +160,17 @@ func (n *node) start() {
 	n.up, n.paused, n.late = true, false, nil
 	n.booted = n.clock.Mono(n.w.now)
 	n.rng = plan.Rand(n.w.seed, "node", n.lane, fmt.Sprint(n.boots))
-	n.acks, n.mover = loop.Acks{}, loop.Mover{}
-	n.repairs = loop.Repairs{Host: repairHost{n}, Node: n.name, OnlyCore: n.core != nil && len(n.area.cores) == 1, Limits: n.w.limits}
-	n.sweep = loop.Sweep{Host: sweepHost{n}, Node: n.name, Settings: n.settings()}
+	n.acks, n.mover = backlog.Acks{}, liveness.Mover{}
+	n.repairs = repair.Repairer{Host: repairHost{n}, Node: n.name, OnlyCore: n.core != nil && len(n.area.cores) == 1, Limits: n.w.limits}
+	n.sweep = sweep.Sweep{Host: sweepHost{n}, Node: n.name, Settings: n.settings()}
 	if n.core != nil {
 		n.sweep.Wide = n.w.plan.Wide
 		n.eraseArrived()
 	} else {
 		n.sweep.CoreRetention = func() time.Duration { return n.half.retention }
 	}
-	n.idle = loop.Idle{Limits: n.w.limits}
-	n.waiting = waiting{breaker: loop.Breaker{Host: breakerHost{n}}}
+	n.idle = sweep.Idle{Limits: n.w.limits}
+	n.waiting = waiting{breaker: writes.Breaker{Host: breakerHost{n}}}
 	n.let, n.heard = map[protocol.Feed]vclock.Seq{}, map[*node]time.Duration{}
 	n.disk.fill(n.disk.full)
 	n.w.say(Event{Kind: EvStart, Node: n.lane})
@@ -230,7 +238,7 @@ func (n *node) broken(doing string, err error) {
 
 // open settles under which origin the process writes.
 func (n *node) open() error {
-	found := loop.Opening{Moved: n.disk.moved}
+	found := startup.Opening{Moved: n.disk.moved}
 	if loss := n.disk.mem.Lost(); loss != nil {
 		found.Lost, found.Committed, found.Found = true, loss.Committed, loss.Found
 	}
@@ -248,7 +256,7 @@ func (n *node) open() error {
 		before, err = r.Get(replica.OriginKey)
 		return err
 	})
-	run, err := loop.Start{
+	run, err := startup.Start{
 		Identity: n.startingIdentity(), Found: found, Settings: n.settings(), Update: n.disk.mem.Bulk,
 		Mended: func(key []byte) {
 			n.mustBeRotten(fmt.Errorf("%q is mended at the start", key))
@@ -266,7 +274,7 @@ func (n *node) open() error {
 	n.thaw()
 	n.checkClock(vclock.Origin(before))
 	n.w.origins[n.origin] = true
-	if problem, _ := found.Doubt(); problem != (loop.Problem{}) {
+	if problem, _ := found.Doubt(); problem != (health.Problem{}) {
 		n.adoptIdentity()
 	}
 	return nil
@@ -282,8 +290,8 @@ func (n *node) adoptIdentity() {
 
 func (n *node) newIdentity() string { return fmt.Sprintf("s%016x", n.w.chance.disk.Uint64()) }
 
-func (n *node) identity() loop.Identity {
-	return loop.Identity{Node: n.name, Cluster: clusterName, Epoch: func() (string, error) {
+func (n *node) identity() origins.Identity {
+	return origins.Identity{Node: n.name, Cluster: clusterName, Epoch: func() (string, error) {
 		const digits = "abcdefghijklmnopqrstuvwxyz234567"
 		var b [8]byte
 		for i := range b {

@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/filesync"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/observe"
@@ -48,7 +48,7 @@ func (n *node) reportsInSync() bool {
 		return nil
 	})
 	files := n.files.prefetch.Report()
-	return err == nil && loop.InSync(n.half.loop.AttachedTo() != "", behind, waiting, files) && files.LeftAtCore == 0
+	return err == nil && filesync.InSync(n.half.loop.AttachedTo() != "", behind, waiting, files) && files.LeftAtCore == 0
 }
 
 // watchStatus is an oracle. The link may be cut right after any report, so an edge that says that it is in sync must

@@ -10,7 +10,10 @@ import (
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
@@ -146,7 +149,7 @@ func (c *coreHalf) checkCredit(d protocol.Delivery) {
 
 // checkPosition is an oracle: a core node starts to read a stream at the latest
 // where it stopped.
-func (n *node) checkPosition(p loop.Position) {
+func (n *node) checkPosition(p streams.Position) {
 	if p.Seq > n.consumed[p.Stream] {
 		n.w.problem("positions do not run ahead", n.lane, "position %d in %s, of which it was given no more than %d",
 			p.Seq, p.Stream, n.consumed[p.Stream])
@@ -155,8 +158,8 @@ func (n *node) checkPosition(p loop.Position) {
 
 // checkKept is an oracle: the position that a store keeps is that of the frames that were
 // committed with it.
-func (r *reader) checkKept(v session.Reader, through loop.Position) {
-	if kept, err := loop.PositionAt(v, r.s.partition); err == nil && kept != through {
+func (r *reader) checkKept(v session.Reader, through streams.Position) {
+	if kept, err := streams.PositionAt(v, r.s.partition); err == nil && kept != through {
 		r.n.w.problem("positions do not run ahead", r.n.lane, "position %d in %s is kept, and frames are committed up to %d",
 			kept.Seq, r.s.id, through.Seq)
 	}
@@ -164,7 +167,7 @@ func (r *reader) checkKept(v session.Reader, through loop.Position) {
 
 // lookAtStamp notes stamps that are more than a second off: from the true time,
 // and from what the clock of the node that gave them shows.
-func (n *node) lookAtStamp(a loop.Answer) {
+func (n *node) lookAtStamp(a writes.Answer) {
 	if len(a.Ops) == 0 || a.Replayed {
 		return
 	}
@@ -184,7 +187,7 @@ func (n *node) lookAtStamp(a loop.Answer) {
 // checkFirstStamp holds the stamp of an op that follows nothing against the
 // clock of its node: others may have pushed it by clocksync.MaxAhead, and each
 // start by clocksync.BoundStep, but no further (I10).
-func (n *node) checkFirstStamp(a loop.Answer) {
+func (n *node) checkFirstStamp(a writes.Answer) {
 	if len(a.Ops) == 0 || a.Replayed || !a.Ops[0].Deps.IsEmpty() {
 		return
 	}
@@ -210,7 +213,7 @@ func (n *node) reached() uint64 { return uint64(n.rep.Ahead(replica.Now{}).Milli
 
 // noteStamp notes the stamp of a write that is durable. One that is ahead of the
 // hybrid clock is borrowed: the clock does not stand for it.
-func (n *node) noteStamp(a loop.Answer) {
+func (n *node) noteStamp(a writes.Answer) {
 	if len(a.Ops) == 0 { // a checkpoint that was known
 		return
 	}
@@ -348,7 +351,7 @@ func (w *world) forged(answer []byte) []byte {
 		return answer
 	}
 	if w.phase != safety {
-		if w.forgedLate++; w.forgedLate >= w.limits.Of(limits.FetchTries, loop.FetchTries) {
+		if w.forgedLate++; w.forgedLate >= w.limits.Of(limits.FetchTries, repair.FetchTries) {
 			return answer
 		}
 	}
@@ -474,9 +477,9 @@ func (n *node) checkWoken() {
 	if w := n.w; len(w.history.Resets)-w.facts["session_dropped"]+len(w.damagedOps)+w.facts["forked"]+w.facts["record_damaged"] > 0 {
 		return
 	}
-	var due []loop.Repair
+	var due []repair.Plan
 	err := n.inspect(func(r session.Reader) (err error) {
-		due, _, err = loop.Stranded(r, nil)
+		due, _, err = sweep.Stranded(r, nil)
 		return err
 	})
 	if err == nil && len(due) > 0 { // the sweep meets the same error, and has the record repaired

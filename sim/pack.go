@@ -7,11 +7,13 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// packHost implements [loop.PackHost] for a core node.
+// packHost implements [streams.PackHost] for a core node.
 type packHost struct{ n *node }
 
 // publishError is a publication that failed.
@@ -46,7 +48,7 @@ func (h packHost) Store(subject string, data []byte, then func(seq uint64, err e
 
 // frames gives what a message of a stream has; nothing if it is damaged.
 func (m *stored) frames() []*protocol.Frame {
-	frames, _ := loop.DecodeFrames(m.subject, m.data, partitions)
+	frames, _ := streams.DecodeFrames(m.subject, m.data, partitions)
 	return frames
 }
 
@@ -92,7 +94,7 @@ func (n *node) sendToPack(core string, data []byte, then func(seq uint64, err er
 			}
 		})
 	}
-	n.later(loop.SendTimeout, func() { finish(0, unknown) })
+	n.later(uplink.SendTimeout, func() { finish(0, unknown) })
 	b.toServer(n, data, "publish", func(server *node, data []byte, _ uint64) {
 		if _, ok := b.pass(n, server, trust.Message{Subject: protocol.PackSubject(core), Reply: n.inbox(), Data: data}, "publish"); !ok {
 			return
@@ -107,7 +109,7 @@ func (n *node) sendToPack(core string, data []byte, then func(seq uint64, err er
 
 // pack has a core node take an encoded frame for a pack.
 func (n *node) pack(data []byte, answer func(seq uint64, err error)) {
-	frame, err := loop.DecodeUpload(data)
+	frame, err := wiremsg.DecodeUpload(data)
 	if err != nil {
 		n.w.facts["message_dropped"]++
 		answer(0, err)
@@ -116,9 +118,9 @@ func (n *node) pack(data []byte, answer func(seq uint64, err error)) {
 	n.core.packers[protocol.Partition(frame.Space, partitions)].Add(*frame, answer)
 }
 
-func newPackers(n *node) (list [partitions]loop.Packer) {
+func newPackers(n *node) (list [partitions]streams.Packer) {
 	for p := range list {
-		list[p] = loop.Packer{Host: packHost{n}, Partition: p}
+		list[p] = streams.Packer{Host: packHost{n}, Partition: p}
 	}
 	return list
 }

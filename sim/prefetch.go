@@ -7,11 +7,11 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/filesync"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// prefetchHost implements [loop.PrefetchHost] for one run of an edge. The disk has room for all files, and evicts none.
+// prefetchHost implements [filesync.PrefetchHost] for one run of an edge. The disk has room for all files, and evicts none.
 type prefetchHost struct {
 	n    *node
 	wake int // counts up
@@ -22,7 +22,7 @@ func (n *node) startPrefetch() {
 	if !n.w.values.used {
 		return
 	}
-	p := &loop.Prefetch{Host: &prefetchHost{n: n}, Fetches: true, History: n.w.plan.History}
+	p := &filesync.Prefetch{Host: &prefetchHost{n: n}, Fetches: true, History: n.w.plan.History}
 	n.files.prefetch = p
 	p.Wake()
 	var look func()
@@ -83,7 +83,7 @@ func (h *prefetchHost) Room() (free, used int64) { return math.MaxInt64, 0 }
 
 func (h *prefetchHost) MakeRoom(_ int64, _ uint64, then func(evictable int64)) { then(0) }
 
-func (h *prefetchHost) Fetch(core string, fetch loop.Fetch, _ uint64, then func(error)) {
+func (h *prefetchHost) Fetch(core string, fetch filesync.Download, _ uint64, then func(error)) {
 	fetch.Host = fetchHost{h.n, func() string { return core }}
 	fetch.Do(then)
 }

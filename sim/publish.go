@@ -5,7 +5,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/internal/trace"
@@ -15,7 +15,7 @@ import (
 // machine what became of it.
 func (n *node) publish(p protocol.Publish) {
 	fail := func(k protocol.FailureKind) {
-		n.stepEdge(loop.Failed(p.Feed, p.Attempt, k))
+		n.stepEdge(uplink.Failed(p.Feed, p.Attempt, k))
 	}
 	soon := func(k protocol.FailureKind) { n.later(0, func() { fail(k) }) }
 	if !n.reachesStreams() {
@@ -31,7 +31,7 @@ func (n *node) publish(p protocol.Publish) {
 		return err
 	})
 	if err != nil || frame == nil {
-		in, _ := loop.NotPublished(p, err)
+		in, _ := uplink.NotPublished(p, err)
 		n.later(0, func() { n.stepEdge(in) })
 		return
 	}
@@ -60,7 +60,7 @@ func (n *node) publish(p protocol.Publish) {
 				fail(failureOf(err))
 				return
 			}
-			n.stepEdge(loop.PublishedOf(p, frame, seq))
+			n.stepEdge(uplink.PublishedOf(p, frame, seq))
 		})
 		return
 	}
@@ -73,7 +73,7 @@ func (n *node) publish(p protocol.Publish) {
 					fail(got.kind)
 					return
 				}
-				n.stepEdge(loop.PublishedOf(p, frame, got.seq))
+				n.stepEdge(uplink.PublishedOf(p, frame, got.seq))
 			})
 		})
 	})
@@ -87,7 +87,7 @@ func (n *node) reachesStreams() bool {
 
 // askSubject asks the stream for the last message on a feed's subject.
 func (n *node) askSubject(a protocol.AskSubject) {
-	fail := func(k protocol.FailureKind) { n.stepEdge(loop.Failed(a.Feed, a.Attempt, k)) }
+	fail := func(k protocol.FailureKind) { n.stepEdge(uplink.Failed(a.Feed, a.Attempt, k)) }
 	if !n.reachesStreams() {
 		n.later(0, func() { fail(protocol.Unknown) })
 		return
@@ -104,7 +104,7 @@ func (n *node) askSubject(a protocol.AskSubject) {
 			if m != nil {
 				data = m.data
 			}
-			head, err := loop.SubjectHead(a, seq, data)
+			head, err := uplink.SubjectHead(a, seq, data)
 			if err != nil {
 				n.w.facts["subject_head_unreadable"]++
 			}
@@ -133,7 +133,7 @@ func (s *stream) at(c *node, seq uint64) *stored {
 
 // atStream carries a request to the leader of a space's stream, and the answer
 // back. Whatever is lost on the way ends in fail, at the latest after
-// loop.SendTimeout. Without a leader nobody listens on the subjects of the
+// uplink.SendTimeout. Without a leader nobody listens on the subjects of the
 // stream: then a server answers a publication at once that there are no
 // responders. The subject of questions is listened to by all, and they are silent.
 func (n *node) atStream(space string, m trust.Message, fail func(protocol.FailureKind),
@@ -142,7 +142,7 @@ func (n *node) atStream(space string, m trust.Message, fail func(protocol.Failur
 	b := n.w.bus
 	s := n.area.streamOf(space)
 	settle := n.link.call(func() { fail(protocol.Unknown) })
-	n.later(loop.SendTimeout, func() {
+	n.later(uplink.SendTimeout, func() {
 		if settle() {
 			fail(protocol.Unknown)
 		}

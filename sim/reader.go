@@ -4,21 +4,21 @@ import (
 	"errors"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
 )
 
-// reader is the host of a core node's [loop.StreamReader] and [loop.Stream] for one stream. The leader and the followers
+// reader is the host of a core node's [streams.StreamReader] and [streams.Stream] for one stream. The leader and the followers
 // answer its questions at once, if the network lets the node reach them.
 type reader struct {
 	s        *stream
 	n        *node
 	boot     int
-	loop     loop.StreamReader
-	consumer *consumer      // nil: one has to be created
-	batch    []loop.Message // passed on, and not applied yet
-	failed   error          // why the last consumer was dropped
-	pos      loop.Position  // that is applied
-	goal     loop.Goal
+	loop     streams.StreamReader
+	consumer *consumer         // nil: one has to be created
+	batch    []streams.Message // passed on, and not applied yet
+	failed   error             // why the last consumer was dropped
+	pos      streams.Position  // that is applied
+	goal     streams.Goal
 	begun    bool          // goal is known
 	quiet    time.Duration // since when the consumer has brought nothing
 	busy     bool          // a batch is being applied, or the reader pauses
@@ -45,8 +45,8 @@ func (c *consumer) serves(n *node) bool {
 	return c.at.listens() && c.at.boots == c.boot && c.s.w.net.open(n, c.at) && c.s.copies[c.at] == c.copy && c.copy.cuts == c.cuts
 }
 
-// next is a [loop.Cursor].
-func (c *consumer) next() (*loop.Message, error) {
+// next is a [streams.Cursor].
+func (c *consumer) next() (*streams.Message, error) {
 	for ; c.seq <= min(c.s.committed, uint64(len(c.copy.log))); c.seq++ {
 		if m := c.s.message(c.at, c.seq); m != nil {
 			c.seq++
@@ -57,30 +57,30 @@ func (c *consumer) next() (*loop.Message, error) {
 }
 
 // message returns a committed message as a server shows it, or nil.
-func (s *stream) message(at *node, seq uint64) *loop.Message {
+func (s *stream) message(at *node, seq uint64) *streams.Message {
 	m := s.at(at, seq)
 	if m == nil {
 		return nil
 	}
-	return &loop.Message{Seq: seq, Subject: m.subject, Data: m.data, Stored: int64(m.at)}
+	return &streams.Message{Seq: seq, Subject: m.subject, Data: m.data, Stored: int64(m.at)}
 }
 
-func newReader(s *stream, n *node, pos loop.Position) *reader {
+func newReader(s *stream, n *node, pos streams.Position) *reader {
 	r := &reader{s: s, n: n, boot: n.boots}
 	r.from(pos)
 	return r
 }
 
-func (r *reader) from(pos loop.Position) {
-	r.loop, r.pos, r.begun = loop.StreamReader{Host: r, Pos: pos, Patience: loop.RewindPatience}, pos, false
+func (r *reader) from(pos streams.Position) {
+	r.loop, r.pos, r.begun = streams.StreamReader{Host: r, Pos: pos, Patience: streams.RewindPatience}, pos, false
 }
 
 func (r *reader) caughtUp() bool { return r.begun && r.pos.Seq >= r.goal.Seq }
 
 // awaitsCutStream reports whether the stream ends before the reader's position, and the reader may still be giving it
-// [loop.RewindPatience] to catch up. The node reads no new write meanwhile.
+// [streams.RewindPatience] to catch up. The node reads no new write meanwhile.
 func (r *reader) awaitsCutStream() bool {
-	return r.pos.Seq > r.s.committed && r.s.w.now < r.s.w.history.Healed+2*loop.RewindPatience
+	return r.pos.Seq > r.s.committed && r.s.w.now < r.s.w.history.Healed+2*streams.RewindPatience
 }
 
 func (r *reader) alive() bool { return r.n.boots == r.boot && r.n.runs() }
@@ -119,11 +119,11 @@ func (r *reader) pull() {
 	switch {
 	case failed == nil:
 		r.wait()
-	case errors.Is(failed, loop.ErrLeaderSilent): // until the next kick
+	case errors.Is(failed, streams.ErrLeaderSilent): // until the next kick
 		r.loop.Changed()
-	case errors.Is(failed, loop.ErrStreamRecreated):
+	case errors.Is(failed, streams.ErrStreamRecreated):
 		r.s.w.facts["stream_replaced"]++
-		r.from(loop.Position{})
+		r.from(streams.Position{})
 		r.n.half.loop.Peers.Doubt()
 		r.kick()
 	default:
@@ -162,7 +162,7 @@ func (r *reader) create() error {
 	near := r.s.reached(r.n)
 	r.consumer, r.quiet = r.s.consume(near[r.s.w.chance.stream.IntN(len(near))], r.loop.Pos.Seq+1), r.s.w.now
 	if !r.begun {
-		r.begun, r.goal = true, loop.Goal{Seq: info.Last}
+		r.begun, r.goal = true, streams.Goal{Seq: info.Last}
 	}
 	r.n.meetPeers()
 	return nil
@@ -175,11 +175,11 @@ func (r *reader) wait() {
 		return
 	}
 	r.timed = true
-	r.n.later(r.quiet+loop.EndQuiet-r.s.w.now, func() {
+	r.n.later(r.quiet+streams.EndQuiet-r.s.w.now, func() {
 		r.timed = false
 		switch {
 		case r.busy || r.consumer == nil: // it comes back here
-		case r.s.w.now < r.quiet+loop.EndQuiet:
+		case r.s.w.now < r.quiet+streams.EndQuiet:
 			r.wait()
 		default:
 			r.silence()
@@ -203,7 +203,7 @@ func (r *reader) silence() {
 }
 
 // taken says that messages up to a position are applied.
-func (r *reader) taken(through loop.Position) {
+func (r *reader) taken(through streams.Position) {
 	r.pos = through
 	r.n.meetPeers()
 }
@@ -214,15 +214,15 @@ func (r *reader) idle() {
 	r.kick()
 }
 
-// Now implements [loop.ReaderHost], as do the methods that follow.
+// Now implements [streams.ReaderHost], as do the methods that follow.
 func (r *reader) Now() time.Duration { return max(r.s.w.now, 1) }
 
-func (r *reader) Info() (loop.StreamInfo, error) {
+func (r *reader) Info() (streams.StreamInfo, error) {
 	s := r.s
 	if s.leader == nil || !s.leader.listens() || !s.w.net.open(r.n, s.leader) {
-		return loop.StreamInfo{}, loop.ErrLeaderSilent
+		return streams.StreamInfo{}, streams.ErrLeaderSilent
 	}
-	info := loop.StreamInfo{ID: s.id, First: 1, Last: s.committed}
+	info := streams.StreamInfo{ID: s.id, First: 1, Last: s.committed}
 	for info.First <= info.Last && s.at(s.leader, info.First) == nil {
 		info.First++
 	}
@@ -234,11 +234,11 @@ func (r *reader) Info() (loop.StreamInfo, error) {
 	return info, nil
 }
 
-func (r *reader) FromLeader(seq uint64) (*loop.Message, error) {
+func (r *reader) FromLeader(seq uint64) (*streams.Message, error) {
 	return r.s.message(r.s.leader, seq), nil
 }
 
-func (r *reader) Followers(from uint64) (cursors []loop.Cursor, done func(), err error) {
+func (r *reader) Followers(from uint64) (cursors []streams.Cursor, done func(), err error) {
 	for _, c := range without(r.s.reached(r.n), r.s.leader) {
 		cursors = append(cursors, r.s.consume(c, from).next)
 	}
@@ -246,7 +246,7 @@ func (r *reader) Followers(from uint64) (cursors []loop.Cursor, done func(), err
 }
 
 // Put is also an oracle: a reader steps only over messages that no server within its reach has, and says how many these are.
-func (r *reader) Put(_ loop.StreamID, m *loop.Message, _ bool) error {
+func (r *reader) Put(_ streams.StreamID, m *streams.Message, _ bool) error {
 	const promise = "a stream is read whole"
 	var skipped uint64
 	for seq := r.loop.Pos.Seq + 1; seq < m.Seq || seq == m.Seq && m.Subject == ""; seq++ {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -72,7 +72,7 @@ func (h *regionHost) Delete(space string, copied []protocol.File, unchanged func
 // removeRecords removes all batches of a deleted space in one commit. A real node takes many commits, and hides the rest
 // meanwhile.
 func removeRecords(tx session.Tx, space string) (err error) {
-	for d := (loop.Deletion{Space: space}); !d.Done() && err == nil; {
+	for d := (purge.Deletion{Space: space}); !d.Done() && err == nil; {
 		var keys [][]byte
 		if keys, d, err = d.Next(tx); err == nil {
 			err = d.Remove(tx, keys)

@@ -7,8 +7,10 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/delivery"
+	"github.com/causeway-sync/causeway/internal/sync/feedheads"
 	"github.com/causeway-sync/causeway/internal/sync/regionlink"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
@@ -17,7 +19,7 @@ import (
 type regionHost struct {
 	packHost
 	node     *regionlink.Node
-	moved    loop.Moved
+	moved    feedheads.Changes
 	servers  map[string]*node // by region: the core node that this one is connected to
 	ticks    int
 	stranded map[string]bool
@@ -125,8 +127,8 @@ func (h *regionHost) Decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold
 
 func (h *regionHost) Strand(space string, is bool) { h.stranded[space] = is }
 
-func (n *node) placement() *loop.Placement {
-	return &loop.Placement{Region: n.area.name, Map: func() *region.Map { return n.placed },
+func (n *node) placement() *delivery.Placement {
+	return &delivery.Placement{Region: n.area.name, Map: func() *region.Map { return n.placed },
 		Stranded: func(space string) bool { return n.core.regions != nil && n.core.regions.stranded[space] }}
 }
 
@@ -171,10 +173,10 @@ func (h writeHost) Reaches(space string) bool {
 	return h.core != nil || h.placed.Admits(h.area.name, h.who.Region, space)
 }
 
-func (h writeHost) AskRemote(ask loop.RemoteAsk, then func(fallback string)) {
+func (h writeHost) AskRemote(ask writes.RemoteAsk, then func(fallback string)) {
 	n, b := h.node, h.w.bus
 	if len(n.placed.Partners("", ask.Space)) < 2 {
-		then(loop.OneRegion)
+		then(writes.OneRegion)
 		return
 	}
 	ask.Wait, ask.Files = coreTimeout, h.values
@@ -195,7 +197,7 @@ func (h writeHost) AskRemote(ask loop.RemoteAsk, then func(fallback string)) {
 		})
 	}, func(fallback []byte, err error) {
 		if err != nil {
-			then(loop.RemoteTimeout)
+			then(writes.RemoteTimeout)
 			return
 		}
 		then(string(fallback))

@@ -2,17 +2,17 @@ package sim
 
 import (
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
 // releasing acts as an operator who releases the ops that still wait when all nodes hold the same ops. Few runs last
-// for [loop.LostCauseWait]. It tells at which node that is under way.
+// for [sweep.LostCauseWait]. It tells at which node that is under way.
 func (w *world) releasing() (busy string) {
 	for _, n := range w.healthy() {
-		var list []loop.WaitingOps
+		var list []sweep.WaitingOps
 		err := n.view(func(r session.Reader) (err error) {
-			list, err = loop.CountWaiting(r)
+			list, err = sweep.CountWaiting(r)
 			return err
 		})
 		if err != nil {

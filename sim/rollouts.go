@@ -8,7 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
 	"github.com/causeway-sync/causeway/sim/internal/plan"
@@ -53,9 +53,9 @@ func (n *node) startVersion(id string, plan *rollout.Plan) {
 		return
 	}
 	open := session.Command{Space: "default", Session: rolloutName, Do: session.OpenSession{Order: session.Chat}}
-	n.write(open, func(loop.Answer, error) { // it may be there already
+	n.write(open, func(writes.Answer, error) { // it may be there already
 		do := session.Append{Messages: []session.Draft{{ID: id, Role: "system", Content: clients.Quoted(id), Metadata: metadata}}}
-		n.write(session.Command{Space: "default", Session: rolloutName, Do: do}, func(_ loop.Answer, err error) {
+		n.write(session.Command{Space: "default", Session: rolloutName, Do: do}, func(_ writes.Answer, err error) {
 			if err == nil {
 				n.w.facts["version_started"]++
 			}
@@ -153,7 +153,7 @@ func (n *node) spreadVersion() {
 	if c.Back != "" {
 		n.w.facts["version_back"]++
 	}
-	n.write(session.Command{Space: "default", Session: rolloutName, Do: session.PatchContext{Patch: c.Patch()}}, func(loop.Answer, error) {})
+	n.write(session.Command{Space: "default", Session: rolloutName, Do: session.PatchContext{Patch: c.Patch()}}, func(writes.Answer, error) {})
 }
 
 // judgeRollout is an oracle: when all agree, no edge uses a version that was taken back.

@@ -12,7 +12,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/kv"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/delivery"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -215,7 +216,7 @@ func (n *node) grew(queue, size int) {
 }
 
 // machinesNamed counts a node and its clones. Each of them gets the messages for all: flow control bounds only
-// its own share, and what exceeds [loop.MaxUplinkInputs] waits in the buffer of the NATS client.
+// its own share, and what exceeds [uplink.MaxUplinkInputs] waits in the buffer of the NATS client.
 func (w *world) machinesNamed(name string) (count int) {
 	for _, n := range w.nodes {
 		if n.name == name {
@@ -235,7 +236,7 @@ const (
 )
 
 // asksInFlight is how many requests about one feed can wait for an answer: the machine
-// repeats a question, with growing pauses, before [loop.SendTimeout] has ended the first.
+// repeats a question, with growing pauses, before [uplink.SendTimeout] has ended the first.
 const asksInFlight = 8
 
 // windows is how many attachments can have deliveries that wait for one slow commit.
@@ -246,9 +247,9 @@ var queues = [...]struct {
 	what string
 	most int
 }{
-	{"inputs", loop.MaxUplinkInputs}, {"writes waiting", kv.MaxWaiting},
+	{"inputs", uplink.MaxUplinkInputs}, {"writes waiting", kv.MaxWaiting},
 	{"requests under way", asksInFlight * protocol.MaxInFlight}, {"deliveries waiting", windows * protocol.CreditWindow},
-	{"requests of nodes", loop.MaxDeliveryInputs},
+	{"requests of nodes", delivery.MaxDeliveryInputs},
 }
 
 // heal ends the faults and waits for agreement of everybody but those whom a

@@ -4,7 +4,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/arbiter"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -27,7 +28,7 @@ type slot struct {
 	claim  []byte
 	seq    uint64 // zero: the slot is empty
 	at     time.Duration
-	stream loop.StreamID
+	stream streams.StreamID
 	lapses int // how often a claim in it has expired or was lost
 }
 
@@ -45,7 +46,7 @@ func (a *area) slotOf(subject string) *slot {
 	return s
 }
 
-// AskClaim implements [loop.WriteHost].
+// AskClaim implements [writes.WriteHost].
 func (h writeHost) AskClaim(ask protocol.ClaimAsk, then func(*protocol.ClaimTold)) {
 	n := h.node
 	ask.Node, ask.At = n.name, n.now().Wall
@@ -94,7 +95,7 @@ func (n *node) answerClaim(data []byte, reply func([]byte)) {
 // decide has a core node decide a claim by its store and the slots of its region.
 func (n *node) decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold)) {
 	n.noteUnknown(ask)
-	loop.Arbiter{Host: arbiterHost{n, ask.By}, Node: n.name}.Decide(ask, func(told *protocol.ClaimTold, err error) {
+	arbiter.Arbiter{Host: arbiterHost{n, ask.By}, Node: n.name}.Decide(ask, func(told *protocol.ClaimTold, err error) {
 		if err != nil {
 			n.w.facts["claim_undecided"]++
 		}
@@ -102,7 +103,7 @@ func (n *node) decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold)) {
 	})
 }
 
-// arbiterHost implements [loop.ArbiterHost].
+// arbiterHost implements [arbiter.Host].
 type arbiterHost struct {
 	n  *node
 	by string // the executor that asks

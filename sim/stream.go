@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
@@ -30,7 +30,7 @@ type stream struct {
 	w         *world
 	area      *area
 	partition int
-	id        loop.StreamID
+	id        streams.StreamID
 	made      int // how often
 	copies    map[*node]*replicaLog
 	leader    *node
@@ -93,7 +93,7 @@ func newStream(a *area, p int) *stream {
 // recreate makes the stream anew, empty.
 func (s *stream) recreate() {
 	s.made++
-	s.id = loop.StreamID(fmt.Sprintf("stream-%d-%d", s.partition, s.made))
+	s.id = streams.StreamID(fmt.Sprintf("stream-%d-%d", s.partition, s.made))
 	s.copies = map[*node]*replicaLog{}
 	for _, c := range s.area.cores {
 		s.copies[c] = &replicaLog{}

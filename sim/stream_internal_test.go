@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
@@ -272,7 +272,7 @@ func TestAcknowledgementLost(t *testing.T) {
 // readBy gives what a consumer at n reads behind a number, off the copy of source. With toTheEnd, two silences follow.
 func (s *stream) readBy(t *testing.T, n, source *node, after uint64, toTheEnd bool) (ids []string, missing uint64) {
 	t.Helper()
-	r := newReader(s, n, loop.Position{Stream: s.id, Seq: after})
+	r := newReader(s, n, streams.Position{Stream: s.id, Seq: after})
 	r.consumer = s.consume(source, after+1)
 	if err := r.read(); err != nil {
 		t.Fatal(err)

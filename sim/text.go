@@ -2,7 +2,7 @@ package sim
 
 import (
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
 )
@@ -28,7 +28,7 @@ func (w *world) readText(in *intent, n *node, seen *check.Seen) bool {
 
 // typed brings the client's text to where the answer says, and is an oracle: that
 // is the text of the node.
-func (w *world) typed(in *intent, n *node, a loop.Answer) {
+func (w *world) typed(in *intent, n *node, a writes.Answer) {
 	if in.Call.Kind != CallText {
 		return
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/timesync"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/clock"
@@ -98,7 +98,7 @@ func (k *timekeeper) step(in clocksync.Input) {
 		k.n.w.facts["time_refused"]++
 	}
 	for _, f := range out.Facts {
-		k.doubtful = k.doubtful || loop.ClockDoubtful(f)
+		k.doubtful = k.doubtful || timesync.ClockDoubtful(f)
 		k.note(f)
 	}
 	k.judge.CheckStep(at, out.Facts)
@@ -142,9 +142,9 @@ func (k *timekeeper) note(f clocksync.Fact) {
 func (k *timekeeper) reanchor() {
 	n := k.n
 	k.putting = true
-	var done loop.Reanchored
+	var done timesync.Reanchored
 	n.update(forSync, func(tx session.Tx) (err error) {
-		done, err = loop.Reanchor(tx, n.rep, n.now(), n.identity())
+		done, err = timesync.Reanchor(tx, n.rep, n.now(), n.identity())
 		if done.Origin != "" { // the machine may die when the disk has it, and before anybody is told
 			n.w.history.Anchors = append(n.w.history.Anchors, check.Reset{Node: n.lane, At: n.w.now})
 		}
@@ -168,7 +168,7 @@ func (k *timekeeper) reanchor() {
 
 // wrote has the hybrid clock looked at if a write found it ahead.
 func (k *timekeeper) wrote() {
-	k.doubtful = k.doubtful || loop.RunsAhead(k.n.rep, k.n.now())
+	k.doubtful = k.doubtful || timesync.RunsAhead(k.n.rep, k.n.now())
 }
 
 // askServer asks a time server. Nothing is queued for the way there: what
@@ -222,7 +222,7 @@ func (k *timekeeper) askCore() {
 	report := k.keeper.Report(begin)
 	n.later(clocksync.MaxDistance, func() { lost("no answer") })
 	boot := n.boots
-	n.w.bus.askTime(n, loop.AskTime(n.name, &report), func(answer []byte) {
+	n.w.bus.askTime(n, timesync.AskTime(n.name, &report), func(answer []byte) {
 		if n.boots != boot {
 			return
 		}
@@ -237,7 +237,7 @@ func (k *timekeeper) askCore() {
 				lost("the answer is not the time")
 				return
 			}
-			s, err := loop.TimeTold(begin, k.reading(), told)
+			s, err := timesync.TimeTold(begin, k.reading(), told)
 			if err != nil {
 				lost(err.Error())
 				return
@@ -264,7 +264,7 @@ func (n *node) answerTime(data []byte, reply func([]byte)) {
 		n.w.facts["message_dropped"]++
 		return
 	}
-	answer, err := protocol.AppendMessage(nil, loop.TellTime(n.name, received, n.time.reading(), n.time.moment()))
+	answer, err := protocol.AppendMessage(nil, timesync.TellTime(n.name, received, n.time.reading(), n.time.moment()))
 	if err != nil {
 		n.w.problem("encoding", n.lane, "time told: %v", err)
 		return

@@ -9,7 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 	"github.com/causeway-sync/causeway/vclock"
@@ -68,20 +68,20 @@ func (w *world) execute(c *toolCall, after time.Duration, over *vclock.Dot) {
 			return
 		}
 		n.run(func() {
-			n.writeTools(session.OpenSession{}, func(loop.Outcome, error) { // it may be there already
-				n.writeTools(do, func(out loop.Outcome, err error) { n.claimed(c, do, out, err) })
+			n.writeTools(session.OpenSession{}, func(writes.Outcome, error) { // it may be there already
+				n.writeTools(do, func(out writes.Outcome, err error) { n.claimed(c, do, out, err) })
 			})
 		})
 	})
 }
 
-func (n *node) writeTools(do session.Action, then func(loop.Outcome, error)) {
+func (n *node) writeTools(do session.Action, then func(writes.Outcome, error)) {
 	host := writeHost{node: n, class: intake, to: topic{"default", toolsName}, told: func(string) {}}
-	loop.Write{Host: host, Cmd: session.Command{Space: "default", Session: toolsName, Do: do}}.Do(then)
+	writes.Write{Host: host, Cmd: session.Command{Space: "default", Session: toolsName, Do: do}}.Do(then)
 }
 
 // claimed takes the answer to a claim. An executor that got the call completes it a second later, or abandons it.
-func (n *node) claimed(c *toolCall, do session.ClaimTool, out loop.Outcome, err error) {
+func (n *node) claimed(c *toolCall, do session.ClaimTool, out writes.Outcome, err error) {
 	w := n.w
 	switch {
 	case errors.Is(err, session.ErrToolClaimed) || err == nil && out.Replayed: // somebody else is at it, or it is done
@@ -109,7 +109,7 @@ func (n *node) claimed(c *toolCall, do session.ClaimTool, out loop.Outcome, err 
 		w.execute(c, 3*time.Second, &claim)
 	} else if w.now < w.plan.Length {
 		n.later(time.Second, func() {
-			n.writeTools(session.CompleteTool{Claim: claim, Result: clients.Quoted(do.By)}, func(loop.Outcome, error) {})
+			n.writeTools(session.CompleteTool{Claim: claim, Result: clients.Quoted(do.By)}, func(writes.Outcome, error) {})
 		})
 	}
 }

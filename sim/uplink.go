@@ -9,7 +9,11 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/feedheads"
+	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/refill"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -18,13 +22,13 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// uplink is the host of a node's [loop.Uplink], and what the oracles remember of it.
-type uplink struct {
+// uplinkHost is the host of a node's [uplink.Uplink], and what the oracles remember of it.
+type uplinkHost struct {
 	retention time.Duration // as the core has told it
 
 	n        *node
-	loop     *loop.Uplink // nil while the process is down
-	moved    loop.Moved
+	loop     *uplink.Uplink // nil while the process is down
+	moved    feedheads.Changes
 	starting bool
 	wakeAt   protocol.Instant
 	alarm    alarm
@@ -41,7 +45,7 @@ type uplink struct {
 
 // startHalves makes the machines over what the disk holds.
 func (n *node) startHalves() error {
-	n.half = uplink{n: n, again: map[protocol.Feed]resent{}, kept: map[protocol.Feed]bool{}}
+	n.half = uplinkHost{n: n, again: map[protocol.Feed]resent{}, kept: map[protocol.Feed]bool{}}
 	h := &n.half
 	h.alarm = alarm{wanted: func() protocol.Instant { return h.wakeAt }, ring: func() { n.stepEdge(protocol.Wake{}) }}
 	settings := n.settings()
@@ -59,7 +63,7 @@ func (n *node) startHalves() error {
 		cfg.Everything = slices.Contains(n.plan.Spaces, "*")
 		cfg.Spaces = namedSpaces(&n.plan)
 	}
-	lc := loop.Config{Machine: cfg, Settings: settings}
+	lc := uplink.Config{Machine: cfg, Settings: settings}
 	n.startNear(&lc)
 	n.acks.Near = n.core == nil
 	if n.core == nil {
@@ -67,11 +71,11 @@ func (n *node) startHalves() error {
 			lc.Ahead, lc.AheadOps = h, n.w.plan.AheadOps
 		}
 	} else if len(n.area.cores) > 1 {
-		lc.Refill = loop.NewRefill(plan.Rand(n.w.seed, "refill", n.lane, fmt.Sprint(n.boots)))
+		lc.Refill = refill.New(plan.Rand(n.w.seed, "refill", n.lane, fmt.Sprint(n.boots)))
 		lc.Refill.Every = n.w.scale(lc.Refill.Every)
 	}
 	var err error
-	if h.loop, err = loop.NewUplink(h, lc, n.rng); err != nil {
+	if h.loop, err = uplink.New(h, lc, n.rng); err != nil {
 		return err
 	}
 	if n.core != nil {
@@ -96,7 +100,7 @@ func (n *node) stepEdge(in protocol.EdgeInput) {
 }
 
 // end ends the loop with the process.
-func (h *uplink) end() {
+func (h *uplinkHost) end() {
 	if h.loop != nil {
 		h.loop.End()
 	}
@@ -139,21 +143,21 @@ func (n *node) setAlarm(a *alarm) {
 	})
 }
 
-func (h *uplink) Now() protocol.Instant { return h.n.instant() }
+func (h *uplinkHost) Now() protocol.Instant { return h.n.instant() }
 
-func (h *uplink) Wall() uint64 { return h.n.clock.Wall(h.n.w.now) }
+func (h *uplinkHost) Wall() uint64 { return h.n.clock.Wall(h.n.w.now) }
 
-func (h *uplink) Wake(at protocol.Instant) {
+func (h *uplinkHost) Wake(at protocol.Instant) {
 	h.wakeAt = at
 	h.n.setAlarm(&h.alarm)
 }
 
-func (h *uplink) Told(in protocol.EdgeInput) { h.n.hearStores(in) }
+func (h *uplinkHost) Told(in protocol.EdgeInput) { h.n.hearStores(in) }
 
-func (h *uplink) Stepped(in protocol.EdgeInput, out *protocol.EdgeOutput, err error) {
+func (h *uplinkHost) Stepped(in protocol.EdgeInput, out *protocol.EdgeOutput, err error) {
 	if err != nil {
 		h.n.refusedMessage(in, err)
-		if !loop.EdgeExcuses(in) {
+		if !uplink.Tolerates(in) {
 			h.n.w.problem("no step fails", h.n.lane, "edge half, %T: %v", in, err)
 		}
 		return
@@ -169,7 +173,7 @@ func (h *uplink) Stepped(in protocol.EdgeInput, out *protocol.EdgeOutput, err er
 	h.n.grew(queueDeliveries, deliveries+len(out.Ingest))
 }
 
-func (h *uplink) Noticed(f protocol.Fact) {
+func (h *uplinkHost) Noticed(f protocol.Fact) {
 	n := h.n
 	n.w.fact(n, f)
 	if granted, ok := f.(protocol.AttachGranted); ok {
@@ -188,36 +192,38 @@ func (h *uplink) Noticed(f protocol.Fact) {
 	}
 }
 
-func (h *uplink) Fail(doing string, err error) { h.n.broken(doing, err) }
+func (h *uplinkHost) Fail(doing string, err error) { h.n.broken(doing, err) }
 
 // Problem and Solved are for operators.
-func (h *uplink) Problem(loop.Problem)     {}
-func (h *uplink) Solved(string)            {}
-func (h *uplink) Filling(string, int, int) {}
+func (h *uplinkHost) Problem(health.Problem)   {}
+func (h *uplinkHost) Solved(string)            {}
+func (h *uplinkHost) Filling(string, int, int) {}
 
-func (h *uplink) After(d time.Duration, then func()) { h.n.later(d, then) }
+func (h *uplinkHost) After(d time.Duration, then func()) { h.n.later(d, then) }
 
-func (h *uplink) View(read func(session.Reader) error) error { return h.n.view(read) }
+func (h *uplinkHost) View(read func(session.Reader) error) error { return h.n.view(read) }
 
-func (h *uplink) ViewAround(read func(session.Reader) (damage, err error)) error {
+func (h *uplinkHost) ViewAround(read func(session.Reader) (damage, err error)) error {
 	return h.n.viewAround(read)
 }
 
-func (h *uplink) Moved() []protocol.FeedHead { return h.moved.Take() }
+func (h *uplinkHost) Moved() []protocol.FeedHead { return h.moved.Take() }
 
-func (h *uplink) Seed(heads []protocol.FeedHead) { h.moved.Seed(heads) }
+func (h *uplinkHost) Seed(heads []protocol.FeedHead) { h.moved.Seed(heads) }
 
-func (h *uplink) Touch(feeds []protocol.Feed) {
+func (h *uplinkHost) Touch(feeds []protocol.Feed) {
 	for _, f := range feeds {
 		h.n.touchHead(protocol.FeedHead{Feed: f})
 	}
 }
 
-func (h *uplink) Origin() vclock.Origin { return h.n.origin }
+func (h *uplinkHost) Origin() vclock.Origin { return h.n.origin }
 
-func (h *uplink) Keep(_ string, do func(session.Tx) error) { h.n.update(forSync, do, func(error) {}) }
+func (h *uplinkHost) Keep(_ string, do func(session.Tx) error) {
+	h.n.update(forSync, do, func(error) {})
+}
 
-func (h *uplink) Ingest(frames []*protocol.Frame, then func(done []replica.Ingested, refused []error, err error)) {
+func (h *uplinkHost) Ingest(frames []*protocol.Frame, then func(done []replica.Ingested, refused []error, err error)) {
 	h.n.ingestAll(frames, nil, func(done []replica.Ingested, refused []error, err error) {
 		for _, r := range refused {
 			if r != nil {
@@ -230,33 +236,33 @@ func (h *uplink) Ingest(frames []*protocol.Frame, then func(done []replica.Inges
 
 // rewritten names what became of a change of feeds; without its kind, it has failed.
 var rewritten = [...]struct{ done, failed string }{
-	loop.KindRenew: {"origin_renewed", "origin_not_renewed"}, loop.KindReissue: {"ops_reissued", "ops_not_reissued"},
-	loop.KindGiveWay: {"gave_way", "not_given_way"}, loop.KindGiveUp: {"", "op_not_given_up"},
-	loop.KindDelete: {"space_deleted", "space_not_deleted"},
+	origins.KindRenew: {"origin_renewed", "origin_not_renewed"}, origins.KindReissue: {"ops_reissued", "ops_not_reissued"},
+	origins.KindGiveWay: {"gave_way", "not_given_way"}, origins.KindGiveUp: {"", "op_not_given_up"},
+	origins.KindDelete: {"space_deleted", "space_not_deleted"},
 }
 
-func (h *uplink) Rewrite(r loop.Rewrite, then func(loop.Reissued, error)) {
+func (h *uplinkHost) Rewrite(r origins.Rewrite, then func(origins.Reissued, error)) {
 	n := h.n
-	var done loop.Reissued
+	var done origins.Reissued
 	var old []session.Op
-	leaves := r.Kind == loop.KindRenew || r.Kind == loop.KindReissue // the origin, or what was written under it
+	leaves := r.Kind == origins.KindRenew || r.Kind == origins.KindReissue // the origin, or what was written under it
 	n.author(bulk, func(tx session.Tx) (err error) {
-		if r.Kind == loop.KindReissue {
+		if r.Kind == origins.KindReissue {
 			old = n.ownOps(n.filled(tx), r.At.Space)
 			h.branch = vclock.Dot{Origin: r.At.Origin, Seq: oracle.LengthOf(tx, r.At.Feed)}
 		}
 		now := n.now()
 		done, err = r.Do(tx, n.rep, now, n.identity())
-		if err == nil && r.Kind == loop.KindDelete {
+		if err == nil && r.Kind == origins.KindDelete {
 			err = removeRecords(tx, r.At.Space)
 		}
-		if err == nil && r.Kind == loop.KindGiveWay {
+		if err == nil && r.Kind == origins.KindGiveWay {
 			n.noteWaits(tx, r.At.Space)
 		}
 		if err == nil && leaves {
 			n.checkLeft(tx)
 		}
-		if err == nil && r.Kind == loop.KindReissue {
+		if err == nil && r.Kind == origins.KindReissue {
 			n.w.checkAgain(n, tx, old, done)
 		}
 		return err
@@ -268,7 +274,7 @@ func (h *uplink) Rewrite(r loop.Rewrite, then func(loop.Reissued, error)) {
 			h.changed(r.Kind, done)
 		} else {
 			n.w.facts[rewritten[r.Kind].failed]++
-			if r.Kind == loop.KindReissue && !h.Passing(err) && !errors.Is(err, session.ErrCorrupt) {
+			if r.Kind == origins.KindReissue && !h.Passing(err) && !errors.Is(err, session.ErrCorrupt) {
 				h.mayStay(r.At.Feed, err)
 			}
 		}
@@ -277,33 +283,33 @@ func (h *uplink) Rewrite(r loop.Rewrite, then func(loop.Reissued, error)) {
 }
 
 // changed takes in what a change of feeds came to.
-func (h *uplink) changed(kind loop.RewriteKind, done loop.Reissued) {
+func (h *uplinkHost) changed(kind origins.RewriteKind, done origins.Reissued) {
 	n := h.n
 	if done.Origin != "" {
 		n.origin = done.Origin
 		n.adoptIdentity()
 	}
-	if kind == loop.KindReissue && len(done.Cut) == 0 {
-		kind = loop.KindRenew
+	if kind == origins.KindReissue && len(done.Cut) == 0 {
+		kind = origins.KindRenew
 	}
 	if fact := rewritten[kind].done; fact != "" {
 		n.w.facts[fact]++
 	}
-	if kind == loop.KindReissue {
+	if kind == origins.KindReissue {
 		n.remade = n.w.now
 	}
 	for _, cut := range done.Cut {
 		// What was cut off is shown no more, but again under other names.
 		n.w.history.Resets = append(n.w.history.Resets, check.Reset{Node: n.lane, At: n.w.now})
 		h.moved.Reset(cut.Feed, cut.Head)
-		n.deleted[cut.Feed] = kind == loop.KindDelete
+		n.deleted[cut.Feed] = kind == origins.KindDelete
 		if n.core != nil {
 			n.core.moved.Reset(cut.Feed, cut.Head)
 		}
 		if n.core != nil && n.core.regions != nil {
 			n.core.regions.moved.Reset(cut.Feed, cut.Head)
 		}
-		if kind == loop.KindReissue {
+		if kind == origins.KindReissue {
 			n.w.checkBetween(n, cut.Feed, cut.Seq, done.Grown.Origin)
 		}
 	}
@@ -313,25 +319,25 @@ func (h *uplink) changed(kind loop.RewriteKind, done loop.Reissued) {
 }
 
 // mayStay is an oracle: what forked stays as it is only if the disk has failed.
-func (h *uplink) mayStay(f protocol.Feed, err error) {
+func (h *uplinkHost) mayStay(f protocol.Feed, err error) {
 	if !errors.Is(err, memstore.ErrFailed) {
 		h.n.w.problem("what forked is made again as it was", h.n.lane, "%s of %s is not: %v", f.Origin, f.Space, err)
 	}
 	h.kept[f] = true
 }
 
-func (h *uplink) Passing(err error) bool { return errors.Is(err, memstore.ErrFull) }
+func (h *uplinkHost) Passing(err error) bool { return errors.Is(err, memstore.ErrFull) }
 
-func (h *uplink) Publish(p protocol.Publish) { h.n.publish(p) }
+func (h *uplinkHost) Publish(p protocol.Publish) { h.n.publish(p) }
 
-func (h *uplink) Ask(a protocol.AskSubject) { h.n.askSubject(a) }
+func (h *uplinkHost) Ask(a protocol.AskSubject) { h.n.askSubject(a) }
 
-func (h *uplink) Send(m protocol.Send) {
+func (h *uplinkHost) Send(m protocol.Send) {
 	h.n.noteShort(m.Message)
 	h.n.w.bus.emit(h.n, m)
 }
 
-func (h *uplink) Released(r protocol.FeedSeq) {
+func (h *uplinkHost) Released(r protocol.FeedSeq) {
 	n := h.n
 	if !h.starting || own(n.name, r.Origin) {
 		n.w.checkRelease(n, r)
@@ -342,9 +348,9 @@ func (h *uplink) Released(r protocol.FeedSeq) {
 	}
 }
 
-func (h *uplink) Acked(a protocol.FeedSeq) { h.n.acked(a) }
+func (h *uplinkHost) Acked(a protocol.FeedSeq) { h.n.acked(a) }
 
-func (h *uplink) Unacked(a protocol.FeedSeq) { h.n.acks.Lower(a.Feed, a.Seq) }
+func (h *uplinkHost) Unacked(a protocol.FeedSeq) { h.n.acks.Lower(a.Feed, a.Seq) }
 
 // meetPeers says who the other core nodes are, once the streams were read.
 func (n *node) meetPeers() {

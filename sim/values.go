@@ -82,7 +82,7 @@ func (n *node) storeValues(ops []session.Op) {
 	}
 }
 
-// AwaitFiles implements [loop.WriteHost].
+// AwaitFiles implements [writes.WriteHost].
 func (h writeHost) AwaitFiles(then func(stored bool)) {
 	until := h.w.now + coreTimeout
 	var look func()

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -46,7 +46,7 @@ func regionsReportErasures(t *testing.T) {
 
 	e2etest.Remove(t, us.cfg.Data)
 	ok(t, "restore", backup, us.cfg.Data, "--keys", keys)
-	opens := time.Now().Add(loop.RestoreWait)
+	opens := time.Now().Add(completeness.RestoreWait)
 	us.start()
 	e2etest.AwaitErased(t, us.url+path+"/messages", opens)
 	within(t, "the restored region has caught up", func() bool {

@@ -7,11 +7,13 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/delivery"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// AskSession implements [loop.AheadHost].
+// AskSession implements [uplink.AheadHost].
 func (h uplinkHost) AskSession(core string, ask protocol.SessionAsk, then func(answer []byte, err error)) {
 	n := h.s.node
 	h.s.Work(func(ctx context.Context) func() {
@@ -27,7 +29,7 @@ func (n *Node) askForOps(ctx context.Context, core string, ask protocol.Message)
 	if err != nil || request == nil {
 		return nil, errors.Join(err, protocol.ErrUnexpected)
 	}
-	ctx, cancel := context.WithTimeout(ctx, loop.AheadTimeout)
+	ctx, cancel := context.WithTimeout(ctx, storeread.SessionTimeout)
 	defer cancel()
 	answer, err := request(ctx, protocol.SessionSubject(core), data)
 	if err != nil {
@@ -36,7 +38,7 @@ func (n *Node) askForOps(ctx context.Context, core string, ask protocol.Message)
 	return answer, err
 }
 
-// Show implements [loop.AheadHost].
+// Show implements [uplink.AheadHost].
 func (h uplinkHost) Show(set *ahead.Set, space, id string, dropped error) {
 	n := h.s.node
 	n.ahead.Store(set)
@@ -50,7 +52,7 @@ func (h uplinkHost) Show(set *ahead.Set, space, id string, dropped error) {
 func (n *Node) AnswerSession(data []byte, reply string, publish func(subject string, data []byte) error) {
 	var answer []byte
 	err := n.read(context.Background(), func(r session.Reader) (err error) {
-		answer, err = loop.AnswerSession(r, data)
+		answer, err = delivery.AnswerSession(r, data)
 		return err
 	})
 	if err == nil {
@@ -75,13 +77,13 @@ func (n *Node) look(fn func(session.Reader) error) error {
 }
 
 // unlessComplete calls the loop of an edge to which something is on its way. Others are spared its lock.
-func (n *Node) unlessComplete(do func(*loop.Uplink)) {
+func (n *Node) unlessComplete(do func(*uplink.Uplink)) {
 	if s := n.uplink; s != nil && !s.complete.Load() {
 		s.call(do)
 	}
 }
 
 func (n *Node) mayHide(space string) (yes bool) {
-	n.unlessComplete(func(u *loop.Uplink) { yes = u.Availability.MayHide(space) })
+	n.unlessComplete(func(u *uplink.Uplink) { yes = u.Availability.MayHide(space) })
 	return yes
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -82,7 +82,7 @@ func TestWritersSideBySideAhead(t *testing.T) {
 // partOf is an edge that has the beginning of a session, which then came ahead of its space.
 func partOf(t *testing.T, core *node.Node, dir string) (edge *node.Node, stop func()) {
 	t.Helper()
-	edge, link, stop := newEdge(t, core, 2*loop.AheadOps, dir)
+	edge, link, stop := newEdge(t, core, 2*uplink.AheadOps, dir)
 	if _, refused, err := edge.Ingest(t.Context(), framesOf(t, core, 2)[:1], nil); errors.Join(append(refused, err)...) != nil {
 		t.Fatal(refused, err)
 	}
@@ -97,7 +97,7 @@ func TestPartAheadThenOffline(t *testing.T) {
 	edge, stop := partOf(t, core, dir)
 	write(t, edge, "s", say("from the edge"))
 	stop()
-	edge, link, _ := newEdge(t, core, 2*loop.AheadOps, dir)
+	edge, link, _ := newEdge(t, core, 2*uplink.AheadOps, dir)
 	if _, _, err := edge.Visit(t.Context(), "default", "s"); !errors.Is(err, refusal.ErrSessionAway) {
 		t.Errorf("without a core the edge says %v, want that the session is away", err)
 	}
@@ -184,7 +184,7 @@ func TestWritesAheadOfManyRuns(t *testing.T) {
 	dir, core := t.TempDir(), withSession(t)
 	want := []string{`"hello"`}
 	for run := range 7 {
-		edge, link, stop := newEdge(t, core, 2*loop.AheadOps, dir)
+		edge, link, stop := newEdge(t, core, 2*uplink.AheadOps, dir)
 		bringAhead(t, edge, link)
 		if got := texts(t, edge, "s"); !slices.Equal(got, want) {
 			t.Fatalf("run %d shows %s, want %s", run, got, want)

@@ -8,12 +8,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/backlog"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// This file shares the node's [loop.Acks] between the uplink and the clients.
+// This file shares the node's [backlog.Acks] between the uplink and the clients.
 
 // Acked notes that the core's quorum holds the feed through seq.
 func (n *Node) Acked(f protocol.Feed, seq vclock.Seq) {
@@ -35,14 +36,14 @@ func (n *Node) unacked(a protocol.FeedSeq) {
 	n.acked.Lower(a.Feed, a.Seq)
 }
 
-// lacking is [loop.Acks.Lacking].
+// lacking is [backlog.Acks.Lacking].
 func (n *Node) lacking(space string, version vclock.Vector) vclock.Vector {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.acked.Lacking(n.cfg.Name, space, version)
 }
 
-// storedOf is [loop.Acks.Stored].
+// storedOf is [backlog.Acks.Stored].
 func (n *Node) storedOf(f protocol.Feed) vclock.Seq {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -54,7 +55,7 @@ func (n *Node) awaitCore(ctx context.Context, space string, version vclock.Vecto
 	timer := time.NewTimer(n.cfg.CoreTimeout)
 	defer timer.Stop()
 	if s := n.uplink; s != nil {
-		s.call(func(u *loop.Uplink) { u.Hurry(space) })
+		s.call(func(u *uplink.Uplink) { u.Hurry(space) })
 	}
 	for {
 		n.mu.Lock()
@@ -74,7 +75,7 @@ func (n *Node) awaitCore(ctx context.Context, space string, version vclock.Vecto
 }
 
 // atCore returns what tells which ops of a session the core has with their causes.
-func (n *Node) atCore(r session.Reader, space string, applied vclock.Vector) *loop.AtCore {
+func (n *Node) atCore(r session.Reader, space string, applied vclock.Vector) *backlog.AtCore {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.acked.Session(r, n.cfg.Name, space, applied)

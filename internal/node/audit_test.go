@@ -8,7 +8,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -39,12 +40,12 @@ func TestUpgradeReportsRepairedOps(t *testing.T) {
 		return ""
 	}
 	_, second := frames(t, n)[0].Split(1)
-	if got := restart(loop.LookAgain); got != "" {
+	if got := restart(legacy.LookAgain); got != "" {
 		t.Errorf("a sound store reports %q", got)
 	}
 	got := restart(func(tx session.Tx) error {
 		return errors.Join(tx.Put(session.OpKey(second.Space, second.Origin, 2), []byte("no record")),
-			replica.Restore(tx, second, true), loop.LookAgain(tx))
+			replica.Restore(tx, second, true), legacy.LookAgain(tx))
 	})
 	if !strings.Contains(got, "1 in all, first op 2 of "+string(second.Origin)) {
 		t.Errorf("a store with a repaired op reports %q", got)
@@ -76,8 +77,8 @@ func TestUpgradeRemovesResurrectedOps(t *testing.T) {
 	record := stored()
 	write(t, n, "s", session.EraseSession{})
 	if err := n.Update(t.Context(), func(tx session.Tx) error {
-		_, err := loop.Purge(tx, replica.Gone{Space: f.Space, Session: "s"})
-		return errors.Join(err, tx.Put(key, record), loop.LookAgain(tx))
+		_, err := purge.Step(tx, replica.Gone{Space: f.Space, Session: "s"})
+		return errors.Join(err, tx.Put(key, record), legacy.LookAgain(tx))
 	}); err != nil || !strings.Contains(string(stored()), "secret") {
 		t.Fatalf("the record was not put back: %v", err)
 	}
@@ -92,9 +93,9 @@ func TestUpgradeRemovesResurrectedOps(t *testing.T) {
 func awaitAudit(t *testing.T, n *node.Node) {
 	t.Helper()
 	for late, tick := time.After(30*time.Second), time.Tick(5*time.Millisecond); ; {
-		var due *loop.Audit
+		var due *legacy.Audit
 		if err := n.View(func(r session.Reader) (err error) {
-			due, err = loop.BeginAudit(r)
+			due, err = legacy.BeginAudit(r)
 			return err
 		}); err != nil {
 			t.Fatal(err)

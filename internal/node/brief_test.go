@@ -12,7 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 // answering remembers the node's answer to the last write.
@@ -30,7 +30,7 @@ func TestBriefWriteDoesNotReadALargeSession(t *testing.T) {
 	t.Parallel()
 	n := &answering{Node: open(t, "edge-1")}
 	values := []byte(`{"first":0`)
-	for i := range loop.MaxAnswerRecords {
+	for i := range writes.MaxAnswerRecords {
 		values = fmt.Appendf(values, `,"k%d":1`, i)
 	}
 	write(t, n.Node, "s", session.OpenSession{Context: append(values, '}')})

@@ -8,7 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -91,7 +91,7 @@ func (s *subscriber) take(least int) {
 		if b.Empty() {
 			select {
 			case <-s.woken:
-			case <-time.After(loop.CauseWait / 2):
+			case <-time.After(sweep.CauseWait / 2):
 				s.t.Fatalf("not woken with changes of %v, want %d", s.nodes, least)
 			}
 		}
@@ -117,7 +117,7 @@ func TestFollowersAreWokenWhenACauseIsOverdue(t *testing.T) {
 	_, reader := answerWithoutQuestion(t)
 	s := subscribe(t, reader)
 	s.take(1)
-	reader.SweepAt(t.Context(), 0, loop.CauseWait)
+	reader.SweepAt(t.Context(), 0, sweep.CauseWait)
 	s.take(2)
 	changes, _, err := reader.Changes(t.Context(), "default", "", vclock.Vector{}, 10, 0)
 	if err != nil || len(changes) != 2 || changes[0].Early || !changes[1].Early {

@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/changelog"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -192,11 +192,11 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 	var set *ahead.Set
 	list := func(r session.Reader, x *largevalue.Reader) error {
 		if id == "" { // in the order in which ops came to the store
-			var p loop.Page
-			p, err = loop.SpacePage(r, space, since, b, set.Changes(r, n.cfg.Name), true)
+			var p changelog.Page
+			p, err = changelog.SpacePage(r, space, since, b, set.Changes(r, n.cfg.Name), true)
 			changes, next, more = p.Changes, p.Next, p.More
 		} else {
-			changes, next, more, err = loop.Changes(set.Over(r), space, id, since, b)
+			changes, next, more, err = changelog.List(set.Over(r), space, id, since, b)
 		}
 		if err != nil {
 			return err

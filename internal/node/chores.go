@@ -11,21 +11,24 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// sweep runs [loop.Sweep].
+// sweep runs [sweep.Sweep].
 func (n *Node) sweep(ctx context.Context) error {
-	s := loop.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, Alone: n.cfg.Alone, Settings: n.cfg.Sync, Lagging: n.lagging}
+	s := sweep.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, Alone: n.cfg.Alone, Settings: n.cfg.Sync, Lagging: n.lagging}
 	if n.caughtUp == nil {
 		s.Settings.Retention = 0
 		s.CoreRetention = func() time.Duration { return time.Duration(n.coreRetention.Load()) }
 	}
 	s.Erases = n.caughtUp != nil || n.cfg.Alone
 	if n.backlogSince != nil {
-		s.Backlogs = loop.Backlogs{Patience: n.patience(), Wall: n.Wall, Since: n.backlogSince}
+		s.Backlogs = sweep.Backlogs{Patience: n.patience(), Wall: n.Wall, Since: n.backlogSince}
 	}
 	var err error
 	if s.Wide, err = n.wide(); err != nil {
@@ -41,13 +44,13 @@ func (n *Node) sweep(ctx context.Context) error {
 	return lifecycle.Every(ctx, n.cfg.Sweep, s.Do)
 }
 
-// LagsBy sets [loop.Sweep.Lagging], before the node runs.
+// LagsBy sets [sweep.Sweep.Lagging], before the node runs.
 func (n *Node) LagsBy(lagging func(time.Duration) bool) { n.lagging = lagging }
 
-// FreesAfter is [loop.FreesAfter].
+// FreesAfter is [sweep.FreesAfter].
 func (n *Node) FreesAfter() (after time.Duration, err error) {
 	err = n.View(func(r session.Reader) (err error) {
-		after, err = loop.FreesAfter(r, n.cfg.Sync)
+		after, err = sweep.FreesAfter(r, n.cfg.Sync)
 		return err
 	})
 	if err == nil && after != n.cfg.Sync.Retention {
@@ -56,7 +59,7 @@ func (n *Node) FreesAfter() (after time.Duration, err error) {
 	return after, err
 }
 
-// sweepHost implements [loop.SweepHost].
+// sweepHost implements [sweep.Host].
 type sweepHost struct {
 	*Node
 	ctx context.Context // of sweep
@@ -72,7 +75,7 @@ func (h sweepHost) Write(cmd session.Command, then func(error)) {
 
 func (h sweepHost) Stored(space string, d vclock.Dot) (yes bool) {
 	if s := h.uplink; s != nil {
-		s.call(func(u *loop.Uplink) { yes = u.Stored(space, d) })
+		s.call(func(u *uplink.Uplink) { yes = u.Stored(space, d) })
 	}
 	return yes
 }
@@ -80,7 +83,7 @@ func (h sweepHost) Stored(space string, d vclock.Dot) (yes bool) {
 func (h sweepHost) Forget(cmd session.Command, then func(error)) { h.Write(cmd, then) }
 
 func (h sweepHost) write(class store.Class, cmd session.Command, then func(error)) {
-	loop.Write{Host: h.writing(h.ctx, class, cmd.Space, cmd.Session), Cmd: cmd}.Do(func(_ loop.Outcome, err error) { then(err) })
+	writes.Write{Host: h.writing(h.ctx, class, cmd.Space, cmd.Session), Cmd: cmd}.Do(func(_ writes.Outcome, err error) { then(err) })
 }
 
 func (h sweepHost) Idle(r session.Reader) ([]session.Due, error) {
@@ -89,13 +92,13 @@ func (h sweepHost) Idle(r session.Reader) ([]session.Due, error) {
 	return h.idle.decide.Due(r, h.running(), h.clock.Now(), h.cfg.SweepGrace)
 }
 
-func (h sweepHost) Changed(since time.Duration) []loop.Changed {
+func (h sweepHost) Changed(since time.Duration) []sweep.Changed {
 	h.idle.mu.Lock()
 	defer h.idle.mu.Unlock()
 	return h.idle.decide.Since(protocol.Instant(since))
 }
 
-func (h sweepHost) Cutoff() uint64 { return loop.SweepCutoff(h.clock.Now().Wall, h.cfg.SweepGrace) }
+func (h sweepHost) Cutoff() uint64 { return sweep.SweepCutoff(h.clock.Now().Wall, h.cfg.SweepGrace) }
 
 func (h sweepHost) Holds(space string, d vclock.Dot) bool {
 	if !h.own(d.Origin) && h.readOnly(space) {
@@ -108,13 +111,13 @@ func (h sweepHost) Level() bool { return h.cfg.Alone || h.caughtUp(h.ctx) }
 
 func (h sweepHost) Current(space string) (yes bool) {
 	if s := h.uplink; s != nil && !h.cfg.Alone {
-		s.call(func(u *loop.Uplink) { yes = u.Availability.CatchUp(space).Level })
+		s.call(func(u *uplink.Uplink) { yes = u.Availability.CatchUp(space).Level })
 		return yes
 	}
 	return (h.cfg.Alone || h.caughtUp != nil) && !h.Behind(space) && h.Level()
 }
 
-func (h sweepHost) Wholeness(space string) loop.Wholeness { return h.wholeness(space) }
+func (h sweepHost) Wholeness(space string) completeness.Wholeness { return h.wholeness(space) }
 
 func (h sweepHost) Waited(space, id string) { h.changed(space, id) }
 
@@ -152,10 +155,10 @@ func (n *Node) watchStore(ctx context.Context) error {
 	}
 }
 
-// idle joins a [loop.Idle] to those that commit.
+// idle joins a [sweep.Idle] to those that commit.
 type idle struct {
 	mu     sync.Mutex // guards decide
-	decide loop.Idle
+	decide sweep.Idle
 }
 
 // changed tells of sessions whose ops were committed.

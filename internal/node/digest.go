@@ -11,7 +11,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/digests"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -93,7 +94,7 @@ func (n *Node) spaceDigest(ctx context.Context, space string) (d service.Digest,
 func (n *Node) digest(ctx context.Context, ask protocol.DigestAsk) (d protocol.Digest, err error) {
 	var damage error
 	err = n.read(ctx, func(r session.Reader) (err error) {
-		if d, damage, err = loop.Digest(r, ask); errors.Is(damage, session.ErrHistoryAway) {
+		if d, damage, err = digests.Of(r, ask); errors.Is(damage, session.ErrHistoryAway) {
 			damage, err = nil, damage // the contents are fetched
 		}
 		return err
@@ -137,7 +138,7 @@ func (n *Node) askDigest(ctx context.Context, core string, ask protocol.DigestAs
 	if err != nil {
 		return d, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, loop.DigestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, repair.DigestTimeout)
 	defer cancel()
 	answer, err := request(ctx, protocol.DigestSubject(core), data)
 	if err != nil {
@@ -178,7 +179,7 @@ func (n *Node) AnswerDigest(data []byte, reply string, publish func(subject stri
 	}
 }
 
-// Repair implements [service.Service]; see [loop.Reconcile].
+// Repair implements [service.Service]; see [repair.Reconcile].
 func (n *Node) Repair(ctx context.Context, space, id string, other service.Digest) (service.Digest, error) {
 	if err := n.carried(space); err != nil {
 		return service.Digest{}, err
@@ -193,7 +194,7 @@ func (n *Node) Repair(ctx context.Context, space, id string, other service.Diges
 	}
 	var changed bool
 	err = n.store.Update(ctx, store.Bulk, func(tx session.Tx) (err error) {
-		changed, err = loop.Reconcile(tx, id, theirs)
+		changed, err = repair.Reconcile(tx, id, theirs)
 		return err
 	})
 	if err != nil {

@@ -9,7 +9,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -56,7 +57,7 @@ func rolesOf(cmd *session.Command) []string {
 // CoreAnswers notes that the core did something for this node: it attached the node, or took ops.
 func (n *Node) CoreAnswers() { n.breaker.Heard() }
 
-// breakerHost implements [loop.BreakerHost].
+// breakerHost implements [writes.BreakerHost].
 type breakerHost struct {
 	sync.Mutex
 	*Node
@@ -71,19 +72,19 @@ func (h *breakerHost) Lacking(space string, version vclock.Vector) vclock.Vector
 
 func (h *breakerHost) Awaited(in protocol.Awaited) {
 	if s := h.uplink; s != nil {
-		s.call(func(u *loop.Uplink) { u.Input(in) })
+		s.call(func(u *uplink.Uplink) { u.Input(in) })
 	}
 }
 
 func (h *breakerHost) Ping(then func(answered bool)) {
-	ctx, cancel := context.WithTimeout(h.ctx, loop.ProbeTimeout)
+	ctx, cancel := context.WithTimeout(h.ctx, writes.ProbeTimeout)
 	defer cancel()
 	_, err := h.askCore(ctx, protocol.ClockSubject(h.cfg.Name), protocol.ClockAsk{Node: h.cfg.Name})
 	then(err == nil)
 }
 
 func (h *breakerHost) Tripped(open bool) {
-	h.modes.Note(loop.CoreUnreachable, open,
+	h.modes.Note(writes.CoreUnreachable, open,
 		"the core did not take writes in time; those at level core are answered as local until it does again")
 }
 
@@ -103,7 +104,7 @@ func (n *Node) askCore(ctx context.Context, subject string, ask protocol.Message
 // probeCore has the breaker try the core again and again, until ctx ends.
 func (n *Node) probeCore(ctx context.Context) error {
 	n.breakerHost.ctx = ctx
-	return lifecycle.Every(ctx, loop.ProbeEvery, func() {
+	return lifecycle.Every(ctx, writes.ProbeEvery, func() {
 		n.breaker.Probe(func() {}) // the host answers before Probe returns
 	})
 }

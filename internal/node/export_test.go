@@ -7,7 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/files"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -50,7 +50,7 @@ func (n *Node) FillRecent(ctx context.Context, space string) { n.store.Fill(ctx,
 // SweepAt sweeps as if the node had been running for each of the times.
 func (n *Node) SweepAt(ctx context.Context, times ...time.Duration) {
 	h := &timedSweep{sweepHost: sweepHost{n, ctx}}
-	s := loop.Sweep{Host: h, Node: n.cfg.Name}
+	s := sweep.Sweep{Host: h, Node: n.cfg.Name}
 	for _, h.ran = range times {
 		s.Do()
 	}

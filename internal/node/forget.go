@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/changelog"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -65,7 +65,7 @@ func (n *Node) Late(ctx context.Context, space, id string, after vclock.Dot, lim
 		if err != nil {
 			return err
 		}
-		return loop.NameChanges(r, space, late.Writes)
+		return changelog.NameChanges(r, space, late.Writes)
 	}
 	err = largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
 		return n.View(func(r session.Reader) error { return list(r, x) })

@@ -5,7 +5,8 @@ import (
 	"log/slog"
 
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -27,7 +28,7 @@ func (n *Node) tellUnanswered(ask protocol.OpAsk) {
 }
 
 // Lost tells the operator of ops that were given up, and has those who stopped at their records go on.
-func (n *Node) Lost(ctx context.Context, l loop.Loss) {
+func (n *Node) Lost(ctx context.Context, l origins.Loss) {
 	problem := l.Problem()
 	n.Degrade(problem.Name, problem.Detail)
 	for _, op := range l.Ops {
@@ -39,19 +40,19 @@ func (n *Node) Lost(ctx context.Context, l loop.Loss) {
 	}
 	n.hub.NotifyAll(l.Space)
 	select {
-	case n.damage <- func(r *loop.Repairs) { r.GivenUp(l) }:
+	case n.damage <- func(r *repair.Repairer) { r.GivenUp(l) }:
 	case <-ctx.Done():
 	}
 }
 
-// seekLoop runs [loop.Seeker]. It has a goroutine of its own, because most of its questions run into their timeout, and
+// seekLoop runs [repair.Seeker]. It has a goroutine of its own, because most of its questions run into their timeout, and
 // clients wait for the loop that repairs.
 func (n *Node) seekLoop(ctx context.Context) error {
-	seeker := loop.Seeker{Host: repairHost{n, ctx}, Node: n.cfg.Name, Core: n.cfg.Cores > 0}
-	return lifecycle.Every(ctx, loop.SeekEvery, seeker.Tick)
+	seeker := repair.Seeker{Host: repairHost{n, ctx}, Node: n.cfg.Name, Core: n.cfg.Cores > 0}
+	return lifecycle.Every(ctx, repair.SeekEvery, seeker.Tick)
 }
 
-// Recovered implements [loop.SeekHost].
+// Recovered implements [repair.SeekHost].
 func (h repairHost) Recovered(op protocol.FeedSeq, err error) {
 	log := h.cfg.Log.With(slog.String("space", op.Space), slog.String("origin", string(op.Origin)), slog.Uint64("seq", uint64(op.Seq)))
 	switch {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -25,7 +25,7 @@ func (h ackHost) AwaitAck(_ string, _ vclock.Vector, then func(bool)) { then(h.h
 // awaitWith has a write at level core wait for an op that the core is not known to hold, and returns the fallback.
 func awaitWith(ctx context.Context, n *Node, held func() bool) (fallback string) {
 	host := ackHost{n.writing(ctx, store.Erase, "default", ""), held}
-	loop.AwaitCore(host, "default", vclock.Of(vclock.Dot{Origin: n.Origin(), Seq: 100}), func(why string) { fallback = why })
+	writes.AwaitCore(host, "default", vclock.Of(vclock.Dot{Origin: n.Origin(), Seq: 100}), func(why string) { fallback = why })
 	return fallback
 }
 
@@ -36,8 +36,8 @@ func TestBreakerOfTheCore(t *testing.T) {
 	n := openForIntake(t, admission.DefaultLimitsConfig())
 	asked := 0
 	ask := func(fail error) string { return awaitWith(t.Context(), n, func() bool { asked++; return fail == nil }) }
-	if got := ask(nil); got != loop.NoCore || asked != 0 {
-		t.Errorf("without a core: %q after %d questions, want %q and none", got, asked, loop.NoCore)
+	if got := ask(nil); got != writes.NoCore || asked != 0 {
+		t.Errorf("without a core: %q after %d questions, want %q and none", got, asked, writes.NoCore)
 	}
 	var answers atomic.Bool
 	probed := make(chan struct{}, 100) // closed by nobody
@@ -50,28 +50,28 @@ func TestBreakerOfTheCore(t *testing.T) {
 	})
 	gone, cancel := context.WithCancel(t.Context())
 	cancel()
-	for range 2 * loop.BreakerTrips { // that says nothing of the core
+	for range 2 * writes.BreakerTrips { // that says nothing of the core
 		awaitWith(gone, n, func() bool { return false })
 	}
-	for i := range 2 * loop.BreakerTrips {
-		want := loop.CoreTimeout
-		if i >= loop.BreakerTrips {
-			want = loop.CoreUnreachable
+	for i := range 2 * writes.BreakerTrips {
+		want := writes.CoreTimeout
+		if i >= writes.BreakerTrips {
+			want = writes.CoreUnreachable
 		}
 		if got := ask(errors.New("too late")); got != want {
 			t.Errorf("question %d: %q, want %q", i, got, want)
 		}
 	}
-	if d := n.modes.All(); asked != loop.BreakerTrips || len(d) != 1 || d[0].Name != loop.CoreUnreachable {
-		t.Errorf("asked %d times, degraded %+v, want %d and %s", asked, d, loop.BreakerTrips, loop.CoreUnreachable)
+	if d := n.modes.All(); asked != writes.BreakerTrips || len(d) != 1 || d[0].Name != writes.CoreUnreachable {
+		t.Errorf("asked %d times, degraded %+v, want %d and %s", asked, d, writes.BreakerTrips, writes.CoreUnreachable)
 	}
 
 	ctx, stop := context.WithCancel(t.Context())
 	watched := make(chan error, 1)
 	go func() { watched <- n.probeCore(ctx) }()
 	<-probed
-	if got := ask(nil); got != loop.CoreUnreachable || asked != loop.BreakerTrips {
-		t.Errorf("while the core is tried: %q, asked %d times, want %q and nobody asking", got, asked, loop.CoreUnreachable)
+	if got := ask(nil); got != writes.CoreUnreachable || asked != writes.BreakerTrips {
+		t.Errorf("while the core is tried: %q, asked %d times, want %q and nobody asking", got, asked, writes.CoreUnreachable)
 	}
 	answers.Store(true)
 	for n.breakerStatus().Breaker != "closed" {
@@ -80,7 +80,7 @@ func TestBreakerOfTheCore(t *testing.T) {
 	if got := ask(nil); got != "" || len(n.modes.All()) != 0 {
 		t.Errorf("when it is back: %q, degraded %+v", got, n.modes.All())
 	}
-	if s := n.breakerStatus(); s.Breaker != "closed" || s.Firm != 1 || s.FellBack != 1+4*loop.BreakerTrips+1 {
+	if s := n.breakerStatus(); s.Breaker != "closed" || s.Firm != 1 || s.FellBack != 1+4*writes.BreakerTrips+1 {
 		t.Errorf("status %+v", s)
 	}
 	stop()
@@ -101,11 +101,11 @@ func TestCoreIsHeardOfAgain(t *testing.T) {
 		"attached": n.CoreAnswers,
 		"acked":    func() { n.Acked(feed, 7) },
 	} {
-		for range loop.BreakerTrips {
+		for range writes.BreakerTrips {
 			ask(errors.New("too late"))
 		}
-		if got := ask(nil); got != loop.CoreUnreachable {
-			t.Fatalf("%s: %q before, want %q", name, got, loop.CoreUnreachable)
+		if got := ask(nil); got != writes.CoreUnreachable {
+			t.Fatalf("%s: %q before, want %q", name, got, writes.CoreUnreachable)
 		}
 		heard()
 		if got := ask(nil); got != "" || len(n.modes.All()) != 0 {
@@ -114,10 +114,10 @@ func TestCoreIsHeardOfAgain(t *testing.T) {
 	}
 	ask(errors.New("too late"))
 	n.Acked(feed, 7)
-	for range loop.BreakerTrips - 1 {
+	for range writes.BreakerTrips - 1 {
 		ask(errors.New("too late"))
 	}
-	if ask(nil) != loop.CoreUnreachable {
+	if ask(nil) != writes.CoreUnreachable {
 		t.Error("what was told before counts as news")
 	}
 }

@@ -8,24 +8,24 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 )
 
 // carries reports whether a space is carried for a guest; s may be nil.
 func (s *Sync) carries(space string) (yes bool) {
 	if s != nil {
-		s.call(func(u *loop.Uplink) { yes = u.Guests.Carries(space) })
+		s.call(func(u *uplink.Uplink) { yes = u.Guests.Carries(space) })
 	}
 	return yes
 }
 
 // enter has a space carried until leave is called, and for a while after that.
 func (s *Sync) enter(space string) (leave func(), err error) {
-	s.call(func(u *loop.Uplink) { err = u.Guests.Enter(space) })
+	s.call(func(u *uplink.Uplink) { err = u.Guests.Enter(space) })
 	if err != nil {
 		return nil, fmt.Errorf("space %q: %w: %w", space, refusal.ErrUnavailable, err)
 	}
-	return sync.OnceFunc(func() { s.call(func(u *loop.Uplink) { u.Guests.Leave(space) }) }), nil
+	return sync.OnceFunc(func() { s.call(func(u *uplink.Uplink) { u.Guests.Leave(space) }) }), nil
 }
 
 // Carry has the node carry a space from now on that it was not given at the start. It reports
@@ -58,13 +58,13 @@ func (n *Node) visit(ctx context.Context, space, id string) (seen time.Time, lea
 	served := make(chan error, 1)
 	var at uint64
 	var gone func()
-	s.call(func(u *loop.Uplink) {
-		gone = u.Availability.Visit(loop.Visit{Space: space, Session: id, Guest: guest, Serve: func(seen uint64, err error) {
+	s.call(func(u *uplink.Uplink) {
+		gone = u.Availability.Await(uplink.Request{Space: space, Session: id, Guest: guest, Serve: func(seen uint64, err error) {
 			at = seen
 			served <- err
 		}})
 	})
-	leave = sync.OnceFunc(func() { s.call(func(*loop.Uplink) { gone() }) })
+	leave = sync.OnceFunc(func() { s.call(func(*uplink.Uplink) { gone() }) })
 	select {
 	case err = <-served:
 	case <-ctx.Done():
@@ -91,7 +91,7 @@ func (n *Node) isGuest(space string) bool {
 func (n *Node) Prefetch(_ context.Context, space, id string) (here bool, err error) {
 	current := true
 	if n.isGuest(space) {
-		n.guests.call(func(u *loop.Uplink) { current, err = u.Availability.Prefetch(space, id) })
+		n.guests.call(func(u *uplink.Uplink) { current, err = u.Availability.Prefetch(space, id) })
 	} else {
 		err = n.carried(space)
 	}

@@ -6,7 +6,9 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/filesync"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 )
 
 // maxIncomplete bounds the incomplete sessions that the node names. The guard picks those that a client may read.
@@ -17,7 +19,7 @@ const maxIncomplete = 10 * service.MaxIncomplete
 func (n *Node) reportIncomplete(st *service.Status) error {
 	behind, waiting := false, uint64(0)
 	if n.uplink != nil { // under the loop's lock, because the link is reported as attached before that step of the loop has ended
-		n.uplink.call(func(u *loop.Uplink) { behind = u.Availability.BehindAnywhere() })
+		n.uplink.call(func(u *uplink.Uplink) { behind = u.Availability.BehindAnywhere() })
 	}
 	for _, s := range st.Spaces {
 		waiting += s.Waiting
@@ -28,11 +30,11 @@ func (n *Node) reportIncomplete(st *service.Status) error {
 		st.FilesToCome.Since = new(n.Wall().Add(-files.Waited).UTC())
 	}
 	if n.uplink != nil && st.Link != nil {
-		st.InSync = new(loop.InSync(st.Link.State == "attached", behind, waiting, files))
+		st.InSync = new(filesync.InSync(st.Link.State == "attached", behind, waiting, files))
 	}
 	var found []service.IncompleteSession
 	err := n.View(func(r session.Reader) error {
-		list, err := loop.CountWaiting(r)
+		list, err := sweep.CountWaiting(r)
 		for _, s := range list {
 			if n.Carries(s.Space) {
 				found = append(found, service.IncompleteSession{Space: s.Space, ID: s.Session, WaitingOps: s.Ops})

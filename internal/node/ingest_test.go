@@ -17,7 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -154,10 +154,10 @@ func TestReissueTakesANewOrigin(t *testing.T) {
 	write(t, n, "s", say)
 	var told atomic.Int32
 	defer n.Follow("default", "s", func() { told.Add(1) })()
-	_, err := n.Rewrite(t.Context(), loop.Rewrite{Kind: loop.KindReissue, At: protocol.FeedSeq{Feed: old, Seq: 1}, Why: "test", Do: func(
-		tx session.Tx, rep *replica.Replica, now replica.Now, id loop.Identity,
-	) (loop.Reissued, error) {
-		return loop.Reissue(tx, rep, now, id, old, 1, func(protocol.Feed) vclock.Seq { return 0 })
+	_, err := n.Rewrite(t.Context(), origins.Rewrite{Kind: origins.KindReissue, At: protocol.FeedSeq{Feed: old, Seq: 1}, Why: "test", Do: func(
+		tx session.Tx, rep *replica.Replica, now replica.Now, id origins.Identity,
+	) (origins.Reissued, error) {
+		return origins.Reissue(tx, rep, now, id, old, 1, func(protocol.Feed) vclock.Seq { return 0 })
 	}})
 	if err != nil {
 		t.Fatal(err)

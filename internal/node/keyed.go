@@ -7,7 +7,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -27,13 +28,13 @@ func (s KeyStore) Ready(ctx context.Context) error { return s.node.Ready(ctx) }
 func (s KeyStore) Behind(space string) bool { return s.node.Behind(space) }
 
 // Meet visits a session and returns what the node may lack of it.
-func (s KeyStore) Meet(ctx context.Context, space, id string) (loop.Gaps, error) {
+func (s KeyStore) Meet(ctx context.Context, space, id string) (completeness.Gaps, error) {
 	seen, leave, err := s.node.Visit(ctx, space, id)
 	if err != nil {
-		return loop.Gaps{}, err
+		return completeness.Gaps{}, err
 	}
 	defer leave()
-	return loop.Gaps{Filling: s.node.MayLack(space, id), Seen: seen}, nil
+	return completeness.Gaps{Filling: s.node.MayLack(space, id), Seen: seen}, nil
 }
 
 // Look calls read with a view of the store, perhaps more than once. The reader is a [large.Expander] too.
@@ -54,7 +55,7 @@ func (s KeyStore) Look(ctx context.Context, space string, read func(session.Read
 }
 
 // Together admits a write of the named client and carries out do in one commit.
-func (s KeyStore) Together(ctx context.Context, space, client string, do func(loop.Writing) error) error {
+func (s KeyStore) Together(ctx context.Context, space, client string, do func(writes.Writing) error) error {
 	if s.node.configured(space) { // a write in the first moments waits for the node's origin
 		_, leave, err := s.node.Visit(ctx, space, "")
 		if err != nil {

@@ -35,8 +35,14 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/backlog"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
+	"github.com/causeway-sync/causeway/internal/sync/ingest"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
+	"github.com/causeway-sync/causeway/internal/sync/startup"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -99,10 +105,10 @@ type Node struct {
 	idle    idle
 	prompts prompts.Shown
 	modes   *degraded.Modes
-	repairs atomic.Uint64            // records repaired since the start
-	dropped atomic.Uint64            // messages dropped since the start
-	clashes atomic.Uint64            // see [service.Status.Conflicts]
-	damage  chan func(*loop.Repairs) // calls for the loop that repairs
+	repairs atomic.Uint64               // records repaired since the start
+	dropped atomic.Uint64               // messages dropped since the start
+	clashes atomic.Uint64               // see [service.Status.Conflicts]
+	damage  chan func(*repair.Repairer) // calls for the loop that repairs
 
 	near       bool        // see Near
 	retired    atomic.Bool // see Retire
@@ -110,7 +116,7 @@ type Node struct {
 	hasDefault bool        // the space default is carried from the start
 
 	admission   *admission.Controller
-	breaker     loop.Breaker
+	breaker     writes.Breaker
 	breakerHost breakerHost
 	slots       readSlots
 
@@ -125,11 +131,11 @@ type Node struct {
 
 	clock    *clock.Clock
 	resumes  resumes
-	identity loop.Identity
+	identity origins.Identity
 
 	mu         sync.Mutex // guards what follows
 	origin     vclock.Origin
-	acked      loop.Acks                                    // the core's quorum has it
+	acked      backlog.Acks                                 // the core's quorum has it
 	ackers     chan struct{}                                // closed and replaced when acked moves
 	report     func(*service.Status)                        // the shell's part of the status
 	releasedTo map[protocol.Feed]vclock.Seq                 // released from the outbox
@@ -161,14 +167,14 @@ type Node struct {
 	ahead  atomic.Pointer[ahead.Set]
 
 	incomplete func() bool // nil: see [Node.LacksWhile]
-	refilling  atomic.Bool // see [loop.RefillRunner.Refilling]
+	refilling  atomic.Bool // see [refill.Runner.Refilling]
 
 	gate         restored.Gate
-	coreCatchUp  func() loop.CatchUp      // nil at an edge; see [Node.CatchUpBy]
-	backlogSince func(node string) uint64 // nil at an edge
-	lagging      func(time.Duration) bool // likewise
-	survey       Survey                   // nil at an edge
-	cluster      Cluster                  // nil at an edge, and without certificates
+	coreCatchUp  func() completeness.CatchUp // nil at an edge; see [Node.CatchUpBy]
+	backlogSince func(node string) uint64    // nil at an edge
+	lagging      func(time.Duration) bool    // likewise
+	survey       Survey                      // nil at an edge
+	cluster      Cluster                     // nil at an edge, and without certificates
 }
 
 // Requester sends a request over NATS and returns the first answer.
@@ -192,8 +198,8 @@ func Open(cfg Config) (*Node, error) {
 	}
 	n := &Node{
 		cfg: cfg, store: recent.Watch(shown), hasDefault: cfg.Rights == nil || cfg.Rights().Reads("default"), slots: newReadSlots(),
-		damage: make(chan func(*loop.Repairs), damageQueue), regions: oneRegion{},
-		acked: loop.Acks{Near: cfg.Sync.Neighbours}, ackers: make(chan struct{}), releasedTo: make(map[protocol.Feed]vclock.Seq),
+		damage: make(chan func(*repair.Repairer), damageQueue), regions: oneRegion{},
+		acked: backlog.Acks{Near: cfg.Sync.Neighbours}, ackers: make(chan struct{}), releasedTo: make(map[protocol.Feed]vclock.Seq),
 	}
 	n.modes, n.searcher = degraded.New(n.Wall, cfg.Log), n.openSearcher()
 	if n.clock, err = n.openClock(); err != nil {
@@ -227,7 +233,7 @@ func Open(cfg Config) (*Node, error) {
 func (n *Node) settle() error {
 	found := n.found()
 	doubt, why := found.Doubt()
-	run, err := loop.Start{
+	run, err := startup.Start{
 		Identity: n.identity, Found: found, Settings: n.cfg.Sync, Update: n.store.Prepare, Mended: n.mended,
 		Migrate: func() error { return migrate.AtStart(n.store.Prepare, found.Foreign) },
 	}.Do()
@@ -250,8 +256,8 @@ func (n *Node) settle() error {
 }
 
 // found is what the store found out about itself.
-func (n *Node) found() loop.Opening {
-	at := loop.Opening{Moved: n.store.Identity().Moved, Foreign: n.store.Foreign()}
+func (n *Node) found() startup.Opening {
+	at := startup.Opening{Moved: n.store.Identity().Moved, Foreign: n.store.Foreign()}
 	if loss := n.store.Lost(); loss != nil {
 		at.Lost, at.Unconfirmed, at.Committed, at.Found = true, loss.Unconfirmed, loss.Committed, loss.Found
 	} else if n.store.Stats().Unconfirmed {
@@ -329,9 +335,9 @@ func (n *Node) Origin() vclock.Origin {
 }
 
 // Rewrite makes a change of feeds, and tells who watches them.
-func (n *Node) Rewrite(ctx context.Context, r loop.Rewrite) (done loop.Reissued, err error) {
+func (n *Node) Rewrite(ctx context.Context, r origins.Rewrite) (done origins.Reissued, err error) {
 	err = n.author(ctx, store.Bulk, func(tx session.Tx) (err error) {
-		if r.Kind == loop.KindDelete {
+		if r.Kind == origins.KindDelete {
 			n.store.Expect(r.At.Space)
 		}
 		done, err = r.Do(tx, n.replica, n.clock.Now(), n.identity)
@@ -419,7 +425,7 @@ func (n *Node) requester() Requester {
 func (n *Node) Reconnected() {
 	n.clock.Reconnected()
 	select {
-	case n.damage <- (*loop.Repairs).Tick:
+	case n.damage <- (*repair.Repairer).Tick:
 	default:
 	}
 }
@@ -472,16 +478,16 @@ func (n *Node) Update(ctx context.Context, fn func(session.Tx) error) error {
 	return n.seen(n.store.Update(ctx, store.Bulk, fn))
 }
 
-// Ingest takes frames of other nodes, see [loop.Ingest], with what extra writes beside them;
+// Ingest takes frames of other nodes, see [ingest.Frames], with what extra writes beside them;
 // extra may be nil. Frames that the replica refuses are reported by index and do not hold up
 // the others.
 func (n *Node) Ingest(ctx context.Context, frames []*protocol.Frame, extra func(session.Tx) error) (
 	done []replica.Ingested, refused []error, err error,
 ) {
-	commit := func(frames []*protocol.Frame, beside func(session.Tx) error, then loop.Ingested) {
+	commit := func(frames []*protocol.Frame, beside func(session.Tx) error, then ingest.Ingested) {
 		then(n.ingest(ctx, frames, beside))
 	}
-	loop.Ingest(commit, frames, extra, func(d []replica.Ingested, r []error, e error) { done, refused, err = d, r, e })
+	ingest.Frames(commit, frames, extra, func(d []replica.Ingested, r []error, e error) { done, refused, err = d, r, e })
 	return done, refused, err
 }
 
@@ -493,7 +499,7 @@ func (n *Node) ingest(ctx context.Context, frames []*protocol.Frame, extra func(
 	begun, class := n.traces.Now(), n.admission.ClassOfFrames(frames)
 	err := n.store.Update(ctx, class, func(tx session.Tx) error {
 		var err error
-		if done, refused, err = loop.IngestIn(tx, n.replica, n.clock.Now(), frames); err != nil || extra == nil {
+		if done, refused, err = ingest.InTx(tx, n.replica, n.clock.Now(), frames); err != nil || extra == nil {
 			return err
 		}
 		return extra(tx)

@@ -12,7 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
 )
 
 // opsHolding implements [inventory.Holding] for the store: the ops, and all that is built from them.
@@ -41,7 +41,7 @@ func (n opsHolding) Report(_ context.Context, st *service.Status) (stock service
 
 // Lacks implements [inventory.Holding].
 func (n opsHolding) Lacks() string {
-	return loop.Copy{Unread: n.Unread()}.Wholeness().Why
+	return completeness.Copy{Unread: n.Unread()}.Wholeness().Why
 }
 
 // Refill implements [inventory.Holding]. Sync needs no call: it compares feeds with each receipt of a core store, and

@@ -13,23 +13,24 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/timesync"
 )
 
 // ErrWrongNode says that the data directory belongs to another node or cluster.
-var ErrWrongNode = loop.ErrWrongNode
+var ErrWrongNode = origins.ErrWrongNode
 
 // OtherNodeError says which node a data directory belongs to.
-type OtherNodeError = loop.OtherNodeError
+type OtherNodeError = origins.OtherNodeError
 
 // newIdentity returns who the node is, for new origins.
-func (n *Node) newIdentity() loop.Identity {
+func (n *Node) newIdentity() origins.Identity {
 	epoch := func() (string, error) { return newEpoch(rand.Reader, &n.resumes.clocks) }
-	return loop.Identity{Node: n.cfg.Name, Cluster: n.cfg.Cluster, Epoch: epoch}
+	return origins.Identity{Node: n.cfg.Name, Cluster: n.cfg.Cluster, Epoch: epoch}
 }
 
 // newEpoch returns the random part of a new origin.
-func newEpoch(random io.Reader, clocks loop.MachineClocks) (string, error) {
+func newEpoch(random io.Reader, clocks origins.MachineClocks) (string, error) {
 	seed := make([]byte, 16)
 	if _, err := io.ReadFull(random, seed); err != nil {
 		return "", err
@@ -54,9 +55,9 @@ func NewInstance() (string, error) {
 // Stamps of one origin never go back; those of the new one begin at the
 // corrected time.
 func (n *Node) reanchor(ctx context.Context) error {
-	var done loop.Reanchored
+	var done timesync.Reanchored
 	err := n.store.Update(ctx, store.Sync, func(tx session.Tx) (err error) {
-		done, err = loop.Reanchor(tx, n.replica, n.clock.Now(), n.identity)
+		done, err = timesync.Reanchor(tx, n.replica, n.clock.Now(), n.identity)
 		return err
 	})
 	if err != nil {

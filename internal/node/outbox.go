@@ -8,7 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/backlog"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -77,7 +77,7 @@ func (n *Node) SessionStatus(_ context.Context, space, id string) (s service.Ses
 	}
 	err = n.View(func(r session.Reader) error {
 		s = service.SessionStatus{Space: space, Ops: []service.UnsentOp{}}
-		applied, err := loop.HeldVersion(r, space, id)
+		applied, err := backlog.HeldVersion(r, space, id)
 		if err != nil {
 			return err
 		}

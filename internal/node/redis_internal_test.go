@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 // Clients of Redis have the quotas of other clients, and their writes wait for the core where the
@@ -37,7 +37,7 @@ func TestRedisGoesByTheRules(t *testing.T) {
 	}()
 	s := KeyStore{n}
 	write := func(client string, do session.Action) error {
-		return s.Together(t.Context(), "default", client, func(w loop.Writing) error {
+		return s.Together(t.Context(), "default", client, func(w writes.Writing) error {
 			_, err := w.Write(session.Command{Space: "default", Session: "s", Do: do})
 			return err
 		})

@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/guests"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -18,8 +19,8 @@ func (n *Node) refreshGuests(ctx context.Context) error {
 		<-ctx.Done()
 		return ctx.Err()
 	}
-	var due []loop.GuestRecord
-	for pause := loop.GuestEvery; ; {
+	var due []guests.GuestRecord
+	for pause := guests.GuestEvery; ; {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -31,15 +32,15 @@ func (n *Node) refreshGuests(ctx context.Context) error {
 				n.cfg.Log.Warn("released spaces are brought up to date later", slog.Any("error", err))
 			}
 		}
-		n.guests.call(func(u *loop.Uplink) { due = u.Guests.Refresh(due) })
-		if pause = loop.GuestEvery; len(due) == 0 {
+		n.guests.call(func(u *uplink.Uplink) { due = u.Guests.Refresh(due) })
+		if pause = guests.GuestEvery; len(due) == 0 {
 			pause = max(pause, n.cfg.EraseWithin/8)
 		}
 	}
 }
 
 // staleCopies lists the stored spaces that the edge could carry for guests, and that were not current for so long.
-func (n *Node) staleCopies(age time.Duration) (stale []loop.GuestRecord, err error) {
+func (n *Node) staleCopies(age time.Duration) (stale []guests.GuestRecord, err error) {
 	now := n.Wall()
 	err = n.ViewAround(func(r session.Reader) (damage, err error) {
 		spaces, err := replica.Spaces(r)
@@ -47,12 +48,12 @@ func (n *Node) staleCopies(age time.Duration) (stale []loop.GuestRecord, err err
 			if !n.isGuest(space) || !n.regions.Reaches(space) {
 				continue
 			}
-			seen, bad, err := loop.GuestSeen(r, space)
+			seen, bad, err := guests.GuestSeen(r, space)
 			if damage = cmp.Or(damage, bad); err != nil {
 				return damage, err
 			}
 			if since := now.Sub(time.UnixMilli(int64(seen))); since >= age || since < 0 { // the clock may have been put back
-				stale = append(stale, loop.GuestRecord{Space: space, Seen: min(seen, uint64(now.UnixMilli()))})
+				stale = append(stale, guests.GuestRecord{Space: space, Seen: min(seen, uint64(now.UnixMilli()))})
 			}
 		}
 		return damage, err

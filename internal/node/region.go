@@ -6,7 +6,9 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -17,12 +19,12 @@ type Regions interface {
 	// Reaches reports whether the region that the node syncs with now takes a space.
 	Reaches(space string) bool
 	// Partners tells how a core node stands with the other regions of a space; with "", of all spaces that it serves.
-	Partners(space string) loop.Partners
+	Partners(space string) completeness.Partners
 	// Unserved describes the placements that a core node's region does not serve.
 	Unserved() []string
 	// Remote waits until a second region has a write. The fallback is empty if it has.
-	Remote(ctx context.Context, ask loop.RemoteAsk) (fallback string)
-	// Forgettable is [loop.SweepHost.Forgettable].
+	Remote(ctx context.Context, ask writes.RemoteAsk) (fallback string)
+	// Forgettable is [sweep.Host.Forgettable].
 	Forgettable(ctx context.Context, due []session.Over) []session.Over
 	// FetchOp asks the other regions for an op, and returns nil if none gives it.
 	FetchOp(ctx context.Context, ask protocol.OpAsk) []byte
@@ -35,11 +37,11 @@ func (oneRegion) Serves(string) error { return nil }
 
 func (oneRegion) Reaches(string) bool { return true }
 
-func (oneRegion) Partners(string) loop.Partners { return loop.Partners{} }
+func (oneRegion) Partners(string) completeness.Partners { return completeness.Partners{} }
 
 func (oneRegion) Unserved() []string { return nil }
 
-func (oneRegion) Remote(context.Context, loop.RemoteAsk) string { return loop.OneRegion }
+func (oneRegion) Remote(context.Context, writes.RemoteAsk) string { return writes.OneRegion }
 
 func (oneRegion) Forgettable(_ context.Context, due []session.Over) []session.Over { return due }
 
@@ -50,7 +52,7 @@ func (n *Node) UseRegions(r Regions) { n.regions = r }
 
 func (h *writeHost) Reaches(space string) bool { return h.regions.Reaches(space) }
 
-func (h *writeHost) AskRemote(ask loop.RemoteAsk, then func(fallback string)) {
+func (h *writeHost) AskRemote(ask writes.RemoteAsk, then func(fallback string)) {
 	ctx, cancel := context.WithTimeout(h.ctx, h.cfg.CoreTimeout)
 	defer cancel()
 	ask.Files, ask.Wait = h.large.Needed(), h.cfg.CoreTimeout
@@ -61,16 +63,18 @@ func (h sweepHost) Forgettable(due []session.Over, then func([]session.Over)) {
 	then(h.regions.Forgettable(h.ctx, due))
 }
 
-// Overruled is [loop.Uplink.Overruled].
-func (s *Sync) Overruled(after protocol.FeedSeq) { s.call(func(u *loop.Uplink) { u.Overruled(after) }) }
+// Overruled is [uplink.Uplink.Overruled].
+func (s *Sync) Overruled(after protocol.FeedSeq) {
+	s.call(func(u *uplink.Uplink) { u.Overruled(after) })
+}
 
-// Situation is [loop.Uplink.Situation].
-func (s *Sync) Situation(of *region.Situation) { s.call(func(u *loop.Uplink) { u.Situation(of) }) }
+// Situation is [uplink.Uplink.Situation].
+func (s *Sync) Situation(of *region.Situation) { s.call(func(u *uplink.Uplink) { u.Situation(of) }) }
 
-// DeleteSpace is [loop.Uplink.DeleteSpace], and waits until the records are removed.
+// DeleteSpace is [uplink.Uplink.DeleteSpace], and waits until the records are removed.
 func (s *Sync) DeleteSpace(ctx context.Context, space string, check func(session.Reader) error) error {
 	done := make(chan error, 1)
-	s.call(func(u *loop.Uplink) { u.DeleteSpace(space, check, func(err error) { done <- err }) })
+	s.call(func(u *uplink.Uplink) { u.DeleteSpace(space, check, func(err error) { done <- err }) })
 	select {
 	case err := <-done:
 		if err != nil {

@@ -9,7 +9,9 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -21,17 +23,17 @@ func (n *Node) seen(err error) error {
 			n.modes.Set("record_damaged", corrupt.Error())
 		}
 		select {
-		case n.damage <- func(r *loop.Repairs) { r.Met(corrupt) }:
+		case n.damage <- func(r *repair.Repairer) { r.Met(corrupt) }:
 		default:
 		}
 	}
 	return admission.Refusal(err)
 }
 
-// withRepair does what a client asked for, see [loop.Mended], and passes its error on as seen does.
+// withRepair does what a client asked for, see [storeread.Retry], and passes its error on as seen does.
 func (n *Node) withRepair(ctx context.Context, do func() error) (err error) {
 	mend := func(c *session.CorruptError, then func()) { n.mend(ctx, c, then) }
-	loop.Mended(func(then func(error)) { then(do()) }, mend, func(e error) { err = e })
+	storeread.Retry(func(then func(error)) { then(do()) }, mend, func(e error) { err = e })
 	return n.seen(err)
 }
 
@@ -39,10 +41,10 @@ func (n *Node) withRepair(ctx context.Context, do func() error) (err error) {
 func (n *Node) mend(ctx context.Context, c *session.CorruptError, then func()) {
 	defer then()
 	done := make(chan struct{})
-	wait, cancel := context.WithTimeout(ctx, loop.WaitFor(c))
+	wait, cancel := context.WithTimeout(ctx, storeread.WaitFor(c))
 	defer cancel()
 	select {
-	case n.damage <- func(r *loop.Repairs) { r.Mend(c, func() { close(done) }) }:
+	case n.damage <- func(r *repair.Repairer) { r.Mend(c, func() { close(done) }) }:
 	case <-wait.Done():
 		return
 	}
@@ -54,10 +56,10 @@ func (n *Node) mend(ctx context.Context, c *session.CorruptError, then func()) {
 
 const damageQueue = 64 // calls waiting for the loop that repairs
 
-// repairLoop runs [loop.Repairs].
+// repairLoop runs [repair.Repairer].
 func (n *Node) repairLoop(ctx context.Context) error {
-	repairs := loop.Repairs{Host: repairHost{n, ctx}, Node: n.cfg.Name, OnlyCore: n.cfg.Cores == 1}
-	again := time.NewTicker(loop.RepairEvery)
+	repairs := repair.Repairer{Host: repairHost{n, ctx}, Node: n.cfg.Name, OnlyCore: n.cfg.Cores == 1}
+	again := time.NewTicker(repair.RepairEvery)
 	defer again.Stop()
 	for {
 		select {
@@ -71,7 +73,7 @@ func (n *Node) repairLoop(ctx context.Context) error {
 	}
 }
 
-// repairHost implements [loop.RepairHost].
+// repairHost implements [repair.Host].
 type repairHost struct {
 	*Node
 	ctx context.Context // of repairLoop
@@ -84,7 +86,7 @@ func (h repairHost) Update(do func(session.Tx) error, then func(error)) {
 func (h repairHost) Remake(key []byte, then func(space string, err error)) {
 	var space string
 	err := h.Node.Update(h.ctx, func(tx session.Tx) (err error) {
-		space, err = loop.Remake(tx, h.replica, h.identity, key, h.feeds.Told)
+		space, err = repair.Remake(tx, h.replica, h.identity, key, h.feeds.Told)
 		return err
 	})
 	then(space, err)
@@ -97,7 +99,7 @@ func (h repairHost) Fetch(subject string, ask protocol.OpAsk, then func(answer [
 func (h repairHost) FetchContents(ask protocol.ContentsAsk, then func(answer []byte, err error)) {
 	var core string
 	if s := h.uplink; s != nil {
-		s.call(func(u *loop.Uplink) { core = u.AttachedTo() })
+		s.call(func(u *uplink.Uplink) { core = u.AttachedTo() })
 	}
 	if core == "" {
 		then(nil, session.ErrHistoryAway)
@@ -146,7 +148,7 @@ func (n *Node) mended(key []byte) {
 
 // fetchOp asks other nodes for an op.
 func (n *Node) fetchOp(ctx context.Context, subject string, ask protocol.OpAsk) ([]byte, error) {
-	if subject == loop.OtherRegions {
+	if subject == repair.OtherRegions {
 		if answer := n.regions.FetchOp(ctx, ask); answer != nil {
 			return answer, nil
 		}
@@ -160,7 +162,7 @@ func (n *Node) fetchOp(ctx context.Context, subject string, ask protocol.OpAsk) 
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, loop.FetchTimeout)
+	ctx, cancel := context.WithTimeout(ctx, repair.FetchTimeout)
 	defer cancel()
 	answer, err := request(ctx, subject, data)
 	if err != nil {
@@ -182,7 +184,7 @@ func (n *Node) AnswerOp(data []byte, reply string, publish func(subject string, 
 	var answer []byte
 	err = n.View(func(r session.Reader) error {
 		var err error
-		answer, err = loop.AnswerOp(r, ask)
+		answer, err = repair.AnswerOp(r, ask)
 		return err
 	})
 	if errors.Is(err, session.ErrCorrupt) {

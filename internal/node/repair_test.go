@@ -8,7 +8,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -114,13 +115,13 @@ func TestDamagedHeadIsMadeAnew(t *testing.T) {
 	}
 }
 
-// rewriter implements [loop.Rewriter] over a node.
+// rewriter implements [origins.Rewriter] over a node.
 type rewriter struct {
 	t *testing.T
 	n *node.Node
 }
 
-func (r rewriter) Rewrite(what loop.Rewrite, then func(loop.Reissued, error)) {
+func (r rewriter) Rewrite(what origins.Rewrite, then func(origins.Reissued, error)) {
 	done, err := r.n.Rewrite(r.t.Context(), what)
 	if err != nil {
 		r.t.Error(err)
@@ -128,7 +129,7 @@ func (r rewriter) Rewrite(what loop.Rewrite, then func(loop.Reissued, error)) {
 	then(done, err)
 }
 
-func (r rewriter) Lost(l loop.Loss) { r.n.Lost(r.t.Context(), l) }
+func (r rewriter) Lost(l origins.Loss) { r.n.Lost(r.t.Context(), l) }
 
 // TestGiveUp: an op that nobody has is given up; the node says so, and hands out its feed
 // without a gap and with the same chain.
@@ -147,7 +148,7 @@ func TestGiveUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := list[0].Head()
-	loop.Abandon(rewriter{t, n}, protocol.OpAsk{Feed: feed, Seq: 3}, func(protocol.Feed) vclock.Seq { return 0 }, nil, func(loop.Reissued) {})
+	uplink.Abandon(rewriter{t, n}, protocol.OpAsk{Feed: feed, Seq: 3}, func(protocol.Feed) vclock.Seq { return 0 }, nil, func(origins.Reissued) {})
 	status, err := n.Status(t.Context())
 	if err != nil {
 		t.Fatal(err)

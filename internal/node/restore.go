@@ -6,7 +6,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/restored"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -32,18 +33,18 @@ func (n *Node) openGate() error {
 	})
 }
 
-func (n *Node) catchUp(space string) (c loop.CatchUp) {
+func (n *Node) catchUp(space string) (c completeness.CatchUp) {
 	switch {
 	case n.coreCatchUp != nil:
 		return n.coreCatchUp()
 	case n.uplink != nil && n.regions.Reaches(space):
-		n.uplink.call(func(u *loop.Uplink) { c = u.Availability.CatchUp(space) })
+		n.uplink.call(func(u *uplink.Uplink) { c = u.Availability.CatchUp(space) })
 	}
 	return c
 }
 
 // CatchUpBy sets what tells how far a restored core node is. Call it before Run.
-func (n *Node) CatchUpBy(tell func() loop.CatchUp) { n.coreCatchUp = tell }
+func (n *Node) CatchUpBy(tell func() completeness.CatchUp) { n.coreCatchUp = tell }
 
 // Restored reports whether the node has come from a backup, and has not caught up with the cluster since.
 func (n *Node) Restored() bool { return n.gate.Marked() }

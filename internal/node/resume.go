@@ -15,13 +15,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
 )
 
 // linuxHardwareClock is the file in which Linux shows the hardware clock. Every user may read it, also in a container.
 const linuxHardwareClock = "/sys/class/rtc/rtc0/since_epoch"
 
-// machineClocks implements [loop.MachineClocks].
+// machineClocks implements [origins.MachineClocks].
 type machineClocks struct {
 	path string // of the hardware clock
 	log  *slog.Logger
@@ -43,12 +43,12 @@ func (c *machineClocks) Hardware() (seconds int64, ok bool) {
 	return seconds, err == nil
 }
 
-// resumes shares a [loop.ResumeWatch] between the committer and the goroutine that polls.
+// resumes shares a [origins.ResumeWatch] between the committer and the goroutine that polls.
 type resumes struct {
 	clocks machineClocks
 
 	mu    sync.Mutex // guards watch
-	watch loop.ResumeWatch
+	watch origins.ResumeWatch
 }
 
 func (r *resumes) poll() {
@@ -59,13 +59,13 @@ func (r *resumes) poll() {
 
 // run polls until ctx ends.
 func (r *resumes) run(ctx context.Context) error {
-	return lifecycle.Every(ctx, loop.ResumePoll, r.poll)
+	return lifecycle.Every(ctx, origins.ResumePoll, r.poll)
 }
 
 // author commits a transaction that may make ops. If the machine was resumed, the transaction takes a new origin first.
 // Like a start, that is no degraded mode: a machine that was only paused looks the same.
 func (n *Node) author(ctx context.Context, class store.Class, do func(session.Tx) error) error {
-	var change loop.OriginChange
+	var change origins.OriginChange
 	err := n.store.Update(ctx, class, func(tx session.Tx) (err error) {
 		n.resumes.mu.Lock()
 		change, err = n.resumes.watch.Renew(&n.resumes.clocks, tx, n.replica, n.identity)
@@ -83,7 +83,7 @@ func (n *Node) author(ctx context.Context, class store.Class, do func(session.Tx
 }
 
 // switchOrigin applies a change, and reports false if the node has already left the change's first origin.
-func (n *Node) switchOrigin(change loop.OriginChange) bool {
+func (n *Node) switchOrigin(change origins.OriginChange) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.origin != change.From {

@@ -17,7 +17,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/timesync"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -94,9 +96,9 @@ func (n *Node) write(ctx context.Context, cmd session.Command, level service.Dur
 		return a, err
 	}
 	level = n.level(&cmd, level)
-	w := loop.Write{Host: host, Cmd: cmd, Core: level != service.Local, Remote: level == service.Remote, Brief: service.Brief(ctx)}
+	w := writes.Write{Host: host, Cmd: cmd, Core: level != service.Local, Remote: level == service.Remote, Brief: service.Brief(ctx)}
 	id, brief := cmd.Session, w.Brief
-	w.Do(func(out loop.Outcome, e error) {
+	w.Do(func(out writes.Outcome, e error) {
 		if id, err = cmp.Or(out.Session, id), e; brief {
 			a = service.BriefAnswerOf(&out.Answer, service.LevelOf(&out), out.Fallback)
 		} else {
@@ -133,8 +135,8 @@ func (n *Node) usual(cmd session.Command) session.Command {
 	return cmd
 }
 
-// writeHost implements [loop.WriteHost] for one write, which has an outcome when
-// [loop.Write.Do] returns.
+// writeHost implements [writes.WriteHost] for one write, which has an outcome when
+// [writes.Write.Do] returns.
 type writeHost struct {
 	*Node
 	space, id string // that is written to; without an id, perhaps several sessions
@@ -171,9 +173,9 @@ func (h *writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) er
 	switch {
 	case err != nil:
 	case set.Of(h.space, "") != nil:
-		h.uplink.call(func(u *loop.Uplink) { u.Availability.Wrote(h.space) })
+		h.uplink.call(func(u *uplink.Uplink) { u.Availability.Wrote(h.space) })
 	default:
-		h.unlessComplete(func(u *loop.Uplink) {
+		h.unlessComplete(func(u *uplink.Uplink) {
 			if h.ahead.Load().Of(h.space, "") != nil { // it came during the commit, perhaps without this write
 				u.Availability.Wrote(h.space)
 			}
@@ -184,16 +186,16 @@ func (h *writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) er
 
 func (h *writeHost) Mend(c *session.CorruptError, then func()) { h.mend(h.ctx, c, then) }
 
-func (h *writeHost) Tried(_ session.Reader, now replica.Now, a *loop.Answer, err error) {
+func (h *writeHost) Tried(_ session.Reader, now replica.Now, a *writes.Answer, err error) {
 	if err == nil {
 		h.large.Note(a)
 	}
-	if loop.RunsAhead(h.replica, now) {
+	if timesync.RunsAhead(h.replica, now) {
 		h.clock.SetAhead(true)
 	}
 }
 
-func (h *writeHost) Written(a *loop.Answer) {
+func (h *writeHost) Written(a *writes.Answer) {
 	if h.traces != nil {
 		h.traces.Wrote(telemetry.CallOf(h.ctx), h.begun, a.Ops)
 	}
@@ -212,7 +214,7 @@ func (h *writeHost) Stored() { service.Committed(h.ctx) }
 
 func (h *writeHost) Goes() bool { return h.ctx.Err() == nil }
 
-func (h *writeHost) Breaker() *loop.Breaker { return &h.breaker }
+func (h *writeHost) Breaker() *writes.Breaker { return &h.breaker }
 
 func (h *writeHost) AwaitAck(space string, version vclock.Vector, then func(held bool)) {
 	then(h.awaitCore(h.ctx, space, version))

@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -57,7 +57,7 @@ func (n *Node) Statement(finished map[string]erasure.Marks) ([]byte, error) {
 	if n.hasDefault && n.regions.Serves("default") == nil {
 		spaces = append(spaces, "default")
 	}
-	n.uplink.call(func(u *loop.Uplink) { spaces = append(spaces, u.Guests.Spaces()...) }) // first: a guest that leaves is in the store
+	n.uplink.call(func(u *uplink.Uplink) { spaces = append(spaces, u.Guests.Spaces()...) }) // first: a guest that leaves is in the store
 	err := n.View(func(r session.Reader) error {
 		held, err := replica.Spaces(r)
 		spaces = append(spaces, held...)

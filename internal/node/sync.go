@@ -11,7 +11,9 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node/notify"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/neighbours"
+	"github.com/causeway-sync/causeway/internal/sync/refill"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -44,10 +46,10 @@ type SyncConfig struct {
 	// the machine is told LinkUp without a core node then.
 	Refill bool
 	// Near reaches the other edges of the site; nil: they are left alone.
-	Near loop.NearHost
+	Near neighbours.Transport
 }
 
-// Sync runs a [loop.Uplink]: an edge over its link, a core node over the connection to
+// Sync runs a [uplink.Uplink]: an edge over its link, a core node over the connection to
 // its own bus.
 type Sync struct {
 	node     *Node
@@ -62,10 +64,10 @@ type Sync struct {
 	tasks    sync.WaitGroup
 	parts    atomic.Int64 // partitions of the cluster; zero: not known yet
 	frames   atomic.Int64 // on their way to the core
-	complete atomic.Bool  // see [loop.Availability.Complete]
+	complete atomic.Bool  // see [uplink.Availability.Complete]
 
 	mu     sync.Mutex // guards what follows; held by callers of the loop
-	loop   *loop.Uplink
+	loop   *uplink.Uplink
 	ctx    context.Context // of Run, for the work that the loop asks for
 	failed error           // why the node cannot go on
 	full   bool            // the disk had no room for deliveries at the last tick
@@ -75,14 +77,14 @@ type Sync struct {
 func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	s := &Sync{
 		node: n, conn: conn, cfg: cfg, progress: n.Watch(), started: time.Now(),
-		inputs: make(chan protocol.EdgeInput, loop.MaxUplinkInputs), outcomes: make(chan func()),
+		inputs: make(chan protocol.EdgeInput, uplink.MaxUplinkInputs), outcomes: make(chan func()),
 		ended: make(chan struct{}), timer: time.NewTimer(time.Hour),
 	}
 	s.parts.Store(int64(cfg.Partitions))
 	rng := func() *rand.Rand { return rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())) }
-	lc := loop.Config{Machine: cfg.Machine, Settings: n.cfg.Sync, ReadOnly: n.readOnly}
+	lc := uplink.Config{Machine: cfg.Machine, Settings: n.cfg.Sync, ReadOnly: n.readOnly}
 	if cfg.Refill {
-		lc.Refill = loop.NewRefill(rng())
+		lc.Refill = refill.New(rng())
 	}
 	if cfg.Near != nil {
 		lc.Near, lc.Neighbours = cfg.Near, peers.NewNeighbours(cfg.Machine.Node, rng())
@@ -92,11 +94,11 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 		n.acked.Near = true
 	}
 	var err error
-	if s.loop, err = loop.NewUplink(uplinkHost{s}, lc, rng()); err != nil {
+	if s.loop, err = uplink.New(uplinkHost{s}, lc, rng()); err != nil {
 		return nil, err
 	}
 	n.refilling.Store(s.loop.Peers.Refilling())
-	n.OnUnanswered(func(ask protocol.OpAsk) { s.call(func(u *loop.Uplink) { u.Unanswered(ask) }) })
+	n.OnUnanswered(func(ask protocol.OpAsk) { s.call(func(u *uplink.Uplink) { u.Unanswered(ask) }) })
 	if s.loop.Guests != nil {
 		n.guests = s
 	}
@@ -107,7 +109,7 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 func (s *Sync) Publishing() bool { return s.frames.Load() > 0 }
 
 // call calls the loop, which then does what is due.
-func (s *Sync) call(do func(*loop.Uplink)) {
+func (s *Sync) call(do func(*uplink.Uplink)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	do(s.loop)
@@ -152,12 +154,14 @@ func (s *Sync) Receive(ctx context.Context, data []byte) {
 	s.Input(ctx, protocol.Received{Message: m})
 }
 
-// Hear takes the question of a neighbour, and waits for an answer; see [loop.NearSync.Hear].
+// Hear takes the question of a neighbour, and waits for an answer; see [neighbours.Sync.Hear].
 func (s *Sync) Hear(ctx context.Context, question []byte, alone bool) ([]byte, error) {
 	reply := make(chan []byte, 1)
 	var leave func()
 	var err error
-	s.call(func(u *loop.Uplink) { leave, err = u.Neighbours.Hear(question, alone, func(answer []byte) { reply <- answer }) })
+	s.call(func(u *uplink.Uplink) {
+		leave, err = u.Neighbours.Hear(question, alone, func(answer []byte) { reply <- answer })
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -167,7 +171,7 @@ func (s *Sync) Hear(ctx context.Context, question []byte, alone bool) ([]byte, e
 	case <-ctx.Done():
 	case <-s.ended:
 	}
-	s.call(func(*loop.Uplink) { leave() })
+	s.call(func(*uplink.Uplink) { leave() })
 	return nil, nil
 }
 
@@ -190,9 +194,9 @@ func (s *Sync) Run(ctx context.Context) error {
 	defer s.tasks.Wait()
 	defer cancel()
 	defer close(s.ended)
-	defer s.call((*loop.Uplink).End)
+	defer s.call((*uplink.Uplink).End)
 	var err error
-	s.call(func(u *loop.Uplink) {
+	s.call(func(u *uplink.Uplink) {
 		s.ctx = ctx
 		if err = u.Start(); err == nil {
 			u.Wake()
@@ -202,7 +206,7 @@ func (s *Sync) Run(ctx context.Context) error {
 		return fmt.Errorf("sync: %w", err)
 	}
 	defer s.timer.Stop()
-	keep := time.NewTicker(loop.KeepEvery)
+	keep := time.NewTicker(uplink.KeepEvery)
 	defer keep.Stop()
 	for {
 		inputs := s.inputs
@@ -213,13 +217,13 @@ func (s *Sync) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case in := <-inputs:
-			s.call(func(u *loop.Uplink) { u.Input(in) })
+			s.call(func(u *uplink.Uplink) { u.Input(in) })
 		case then := <-s.outcomes:
-			s.call(func(*loop.Uplink) { then() })
+			s.call(func(*uplink.Uplink) { then() })
 		case <-s.timer.C:
-			s.call((*loop.Uplink).Wake)
+			s.call((*uplink.Uplink).Wake)
 		case <-s.progress.Changed():
-			s.call((*loop.Uplink).Wake)
+			s.call((*uplink.Uplink).Wake)
 		case <-keep.C:
 			s.call(s.tick)
 		}
@@ -229,8 +233,8 @@ func (s *Sync) Run(ctx context.Context) error {
 	}
 }
 
-// tick calls [loop.Uplink.Tick], and tells the loop when the disk has room again.
-func (s *Sync) tick(u *loop.Uplink) {
+// tick calls [uplink.Uplink.Tick], and tells the loop when the disk has room again.
+func (s *Sync) tick(u *uplink.Uplink) {
 	was := s.full
 	if s.full = !s.node.store.Admits(store.Sync); was && !s.full {
 		u.Input(protocol.Room{})
@@ -239,32 +243,32 @@ func (s *Sync) tick(u *loop.Uplink) {
 }
 
 func (s *Sync) busy() (yes bool) {
-	s.call(func(u *loop.Uplink) { yes = u.Busy() })
+	s.call(func(u *uplink.Uplink) { yes = u.Busy() })
 	return yes
 }
 
 func (s *Sync) failure() (err error) {
-	s.call(func(*loop.Uplink) { err = s.failed })
+	s.call(func(*uplink.Uplink) { err = s.failed })
 	return err
 }
 
 // Meet says who the other core nodes are.
-func (s *Sync) Meet(peers []string) { s.call(func(u *loop.Uplink) { u.Peers.Meet(peers) }) }
+func (s *Sync) Meet(peers []string) { s.call(func(u *uplink.Uplink) { u.Peers.Meet(peers) }) }
 
 // CaughtUp says that the streams were read to where they ended at the start.
-func (s *Sync) CaughtUp() { s.call(func(u *loop.Uplink) { u.Peers.CaughtUp() }) }
+func (s *Sync) CaughtUp() { s.call(func(u *uplink.Uplink) { u.Peers.CaughtUp() }) }
 
 // Doubt says that this node may lack what its peers hold.
-func (s *Sync) Doubt() { s.call(func(u *loop.Uplink) { u.Peers.Doubt() }) }
+func (s *Sync) Doubt() { s.call(func(u *uplink.Uplink) { u.Peers.Doubt() }) }
 
-// Refilled reports whether a peer has filled this node since its last doubt; see [loop.Refill.Refilled].
+// Refilled reports whether a peer has filled this node since its last doubt; see [refill.Refill.Refilled].
 func (s *Sync) Refilled() (yes bool) {
-	s.call(func(u *loop.Uplink) { yes = u.Peers.Refilled() })
+	s.call(func(u *uplink.Uplink) { yes = u.Peers.Refilled() })
 	return yes
 }
 
-// Admits reports whether a node's attach may be granted; see [loop.Refill.Admits].
+// Admits reports whether a node's attach may be granted; see [refill.Refill.Admits].
 func (s *Sync) Admits(node string) (yes bool) {
-	s.call(func(u *loop.Uplink) { yes = u.Peers.Admits(node) })
+	s.call(func(u *uplink.Uplink) { yes = u.Peers.Admits(node) })
 	return yes
 }

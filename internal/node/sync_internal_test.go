@@ -8,7 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -39,7 +39,7 @@ func TestRoomEndsThePause(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.ctx = t.Context()
-	s.call(func(u *loop.Uplink) {
+	s.call(func(u *uplink.Uplink) {
 		if err := u.Start(); err != nil {
 			t.Fatal(err)
 		}

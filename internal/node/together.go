@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 // WriteAll implements [service.Service].
@@ -25,7 +25,7 @@ func (n *Node) WriteAll(ctx context.Context, cmds []session.Command, level servi
 		}
 	}
 	var answers []service.Answer
-	last, err := n.together(host, level, func(w loop.Writing) error {
+	last, err := n.together(host, level, func(w writes.Writing) error {
 		answers = answers[:0]
 		opened := map[string]string{} // after an opening or a clearing, writes go to the session that it began
 		for i := range cmds {
@@ -51,14 +51,14 @@ func (n *Node) WriteAll(ctx context.Context, cmds []session.Command, level servi
 }
 
 // Together writes several commands about one space in one commit, all or none; see
-// [loop.Together]. do may run more than once. Without a level one command that is to wait for the
+// [writes.Batch]. do may run more than once. Without a level one command that is to wait for the
 // core has all wait. The answer says how durable they are. What do is given is a [large.Expander] too.
-func (n *Node) Together(ctx context.Context, space string, level service.Durability, do func(loop.Writing) error) (
+func (n *Node) Together(ctx context.Context, space string, level service.Durability, do func(writes.Writing) error) (
 	a service.Answer, err error,
 ) {
 	host := n.writingTogether(ctx, space)
 	err = largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
-		a, err = n.together(host, level, func(w loop.Writing) error { return do(host.large.Packing(w, x)) })
+		a, err = n.together(host, level, func(w writes.Writing) error { return do(host.large.Packing(w, x)) })
 		return err
 	})
 	return a, err
@@ -71,14 +71,14 @@ func (n *Node) writingTogether(ctx context.Context, space string) *writeHost {
 }
 
 // together is [Node.Together] for commands that are packed already.
-func (n *Node) together(host *writeHost, level service.Durability, do func(loop.Writing) error) (a service.Answer, err error) {
+func (n *Node) together(host *writeHost, level service.Durability, do func(writes.Writing) error) (a service.Answer, err error) {
 	space := host.space
 	if err := n.writable(space); err != nil {
 		return a, err
 	}
 	core, remote, hides := false, false, n.mayHide(space)
-	t := loop.Together{Host: host, Core: func() bool { return core }, Remote: func() bool { return remote }}
-	t.Do(func(w loop.Writing) error {
+	t := writes.Batch{Host: host, Core: func() bool { return core }, Remote: func() bool { return remote }}
+	t.Do(func(w writes.Writing) error {
 		if core, remote = false, false; hides {
 			w = guardedWriting{w, n.cfg.Name, space}
 		}
@@ -86,19 +86,19 @@ func (n *Node) together(host *writeHost, level service.Durability, do func(loop.
 			wanted := n.level(cmd, level)
 			core, remote = core || wanted != service.Local, remote || wanted == service.Remote
 		}}, do)
-	}, func(out loop.Outcome, e error) {
-		a, err = service.AnswerOf(&loop.Answer{}, service.LevelOf(&out), out.Fallback), e
+	}, func(out writes.Outcome, e error) {
+		a, err = service.AnswerOf(&writes.Answer{}, service.LevelOf(&out), out.Fallback), e
 	})
 	return a, err
 }
 
 // levelled looks at each command that was written.
 type levelled struct {
-	loop.Writing
+	writes.Writing
 	look func(*session.Command)
 }
 
-func (l levelled) Write(cmd session.Command) (loop.Answer, error) {
+func (l levelled) Write(cmd session.Command) (writes.Answer, error) {
 	a, err := l.Writing.Write(cmd)
 	if err == nil {
 		l.look(&cmd)
@@ -108,7 +108,7 @@ func (l levelled) Write(cmd session.Command) (loop.Answer, error) {
 
 // guardedWriting refuses sessions that are away; see [ahead.Set.Away]. Writing shows the sessions in memory already.
 type guardedWriting struct {
-	loop.Writing
+	writes.Writing
 	node, space string
 }
 
@@ -116,9 +116,9 @@ func (g guardedWriting) Get(key []byte) ([]byte, error) {
 	return new(ahead.Set).Guarded(g.Writing, g.node, g.space).Get(key)
 }
 
-func (g guardedWriting) Write(cmd session.Command) (loop.Answer, error) {
+func (g guardedWriting) Write(cmd session.Command) (writes.Answer, error) {
 	if err := new(ahead.Set).Away(g.Writing, g.node, g.space, cmd.Session); err != nil {
-		return loop.Answer{}, err
+		return writes.Answer{}, err
 	}
 	return g.Writing.Write(cmd)
 }

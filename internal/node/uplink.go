@@ -8,13 +8,16 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/ingest"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// uplinkHost does the work that the loop of a [Sync] asks for; it implements [loop.Host].
+// uplinkHost does the work that the loop of a [Sync] asks for; it implements [uplink.Host].
 // Its methods are called with s.mu held.
 type uplinkHost struct{ s *Sync }
 
@@ -39,7 +42,7 @@ func (h uplinkHost) Wake(at protocol.Instant) {
 }
 
 func (h uplinkHost) After(d time.Duration, then func()) {
-	time.AfterFunc(d, func() { h.s.call(func(*loop.Uplink) { then() }) })
+	time.AfterFunc(d, func() { h.s.call(func(*uplink.Uplink) { then() }) })
 }
 
 func (h uplinkHost) Told(protocol.EdgeInput) {}
@@ -47,7 +50,7 @@ func (h uplinkHost) Told(protocol.EdgeInput) {}
 func (h uplinkHost) Stepped(in protocol.EdgeInput, _ *protocol.EdgeOutput, err error) {
 	switch {
 	case err == nil:
-	case loop.EdgeExcuses(in):
+	case uplink.Tolerates(in):
 		h.s.node.MessageDropped()
 		h.s.node.cfg.Log.Warn("message refused", slog.Any("error", err))
 	default:
@@ -71,7 +74,7 @@ func (h uplinkHost) Fail(doing string, err error) {
 	}
 }
 
-func (h uplinkHost) Problem(p loop.Problem) { h.s.node.Degrade(p.Name, p.Detail) }
+func (h uplinkHost) Problem(p health.Problem) { h.s.node.Degrade(p.Name, p.Detail) }
 
 func (h uplinkHost) Solved(name string) { h.s.node.Recover(name) }
 
@@ -142,32 +145,32 @@ func (h uplinkHost) refused(why error) {
 		return
 	}
 	h.s.node.cfg.Log.Warn("frame refused", slog.Any("error", why))
-	if p := loop.ForkProblem(why); p != nil {
+	if p := ingest.ForkProblem(why); p != nil {
 		h.Problem(*p)
 	}
 }
 
 // notDone says for the log that a change of feeds has failed.
 var notDone = [...]string{
-	loop.KindRenew: "no new origin", loop.KindReissue: "ops not made again under the new origin",
-	loop.KindGiveWay: "other content of a feed is not taken over", loop.KindGiveUp: "op not given up",
-	loop.KindDelete: "space not deleted",
+	origins.KindRenew: "no new origin", origins.KindReissue: "ops not made again under the new origin",
+	origins.KindGiveWay: "other content of a feed is not taken over", origins.KindGiveUp: "op not given up",
+	origins.KindDelete: "space not deleted",
 }
 
-func (h uplinkHost) Rewrite(r loop.Rewrite, then func(loop.Reissued, error)) {
+func (h uplinkHost) Rewrite(r origins.Rewrite, then func(origins.Reissued, error)) {
 	h.s.Work(func(ctx context.Context) func() {
 		done, err := h.s.node.Rewrite(ctx, r)
 		feed := []any{slog.String("space", r.At.Space), slog.String("origin", string(r.At.Origin)), slog.Uint64("seq", uint64(r.At.Seq))}
 		if err != nil {
 			h.s.node.cfg.Log.Error(notDone[r.Kind], append(feed, slog.Any("error", err))...)
-		} else if r.Kind == loop.KindGiveWay {
+		} else if r.Kind == origins.KindGiveWay {
 			h.s.node.cfg.Log.Warn("gave way to what the core holds of a feed; what was held here behind seq is kept as evidence", feed...)
 		}
 		return func() { then(done, err) }
 	})
 }
 
-func (h uplinkHost) Lost(l loop.Loss) {
+func (h uplinkHost) Lost(l origins.Loss) {
 	ctx := h.s.ctx
 	h.s.tasks.Go(func() { h.s.node.Lost(ctx, l) })
 }

@@ -8,7 +8,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -16,7 +17,7 @@ import (
 const (
 	ShortVersions = "short"
 	LongVersions  = "long"
-	AutoVersions  = "auto" // short, unless [loop.Upgraded]
+	AutoVersions  = "auto" // short, unless [legacy.Upgraded]
 )
 
 // CheckVersions refuses what is no value of the setting versions; empty counts as auto.
@@ -27,14 +28,14 @@ func CheckVersions(value string) error {
 	return &config.FieldError{Path: "versions", Got: strconv.Quote(value), Rule: "auto, short or long"}
 }
 
-// wide gives [loop.Sweep.Wide]. The core writes the checkpoints; where there is none, each edge does.
+// wide gives [sweep.Sweep.Wide]. The core writes the checkpoints; where there is none, each edge does.
 func (n *Node) wide() (int, error) {
 	if n.cfg.Versions == LongVersions || n.caughtUp == nil && !n.cfg.Alone {
 		return 0, nil
 	}
 	var upgraded bool
 	err := n.View(func(r session.Reader) (err error) {
-		upgraded, err = loop.Upgraded(r)
+		upgraded, err = legacy.Upgraded(r)
 		return err
 	})
 	if upgraded && n.cfg.Versions != ShortVersions {
@@ -46,7 +47,7 @@ func (n *Node) wide() (int, error) {
 // lastCheckpoints writes those that are due when an edge without a core stops: its runs may all be shorter than the
 // pause between two looks.
 func (n *Node) lastCheckpoints(ctx context.Context) {
-	s := loop.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, Settings: n.cfg.Sync}
+	s := sweep.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, Settings: n.cfg.Sync}
 	var err error
 	if s.Wide, err = n.wide(); err != nil {
 		s.Host.PutOff(err)

@@ -8,7 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -34,7 +34,7 @@ func TestCheckpointKeepsTheReserve(t *testing.T) {
 				t.Errorf("%d bytes free: %v", free, err)
 			}
 		})
-		s := loop.Sweep{Host: h, Node: n.cfg.Name, Wide: 1}
+		s := sweep.Sweep{Host: h, Node: n.cfg.Name, Wide: 1}
 		s.Checkpoint(func() {})
 		if v := n.Shorten("default", "s", []vclock.Vector{opened})[0]; v.Short() != want {
 			t.Errorf("%d bytes free: version %s, want a short one: %v", free, v, want)

@@ -8,19 +8,22 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
 // wholeness says whether the node has the whole of a space; with "", of all spaces that it serves.
-func (n *Node) wholeness(space string) loop.Wholeness {
-	c := loop.Copy{Unread: n.Unread(), Outlines: n.cfg.Sync.History > 0, Partners: n.regions.Partners(space)}
+func (n *Node) wholeness(space string) completeness.Wholeness {
+	c := completeness.Copy{Unread: n.Unread(), Outlines: n.cfg.Sync.History > 0, Partners: n.regions.Partners(space)}
 	if space == "" {
 		c.Restored = n.gate.Ready() != nil
 	} else {
 		c.Restored = n.gate.Closed(space)
 	}
-	n.unlessComplete(func(u *loop.Uplink) { c.Fetching = u.Availability.Behind(space) || space == "" && u.Availability.BehindAnywhere() })
+	n.unlessComplete(func(u *uplink.Uplink) {
+		c.Fetching = u.Availability.Behind(space) || space == "" && u.Availability.BehindAnywhere()
+	})
 	return c.Wholeness()
 }
 
@@ -29,26 +32,26 @@ func (n *Node) MayLack(space, id string) (yes bool) {
 	if n.cfg.Role == "core" {
 		return n.wholeness(space).Lacks()
 	}
-	n.unlessComplete(func(u *loop.Uplink) { yes = u.Availability.MayLack(space, id) })
+	n.unlessComplete(func(u *uplink.Uplink) { yes = u.Availability.MayLack(space, id) })
 	return yes
 }
 
 // Behind implements [service.Service].
 func (n *Node) Behind(space string) bool { return n.wholeness(space).Lacks() }
 
-// CatchesUp is [loop.Wholeness.CatchesUp] for all spaces.
+// CatchesUp is [completeness.Wholeness.CatchesUp] for all spaces.
 func (n *Node) CatchesUp() bool { return n.wholeness("").CatchesUp() }
 
 // complete returns [refusal.ErrIncomplete] if the node has yet to get what it is meant to have stored already.
 func (n *Node) complete() error {
 	err := n.inventory.Complete()
-	if w := n.wholeness(""); err == nil && w.Extent == loop.Filling {
+	if w := n.wholeness(""); err == nil && w.Extent == completeness.Filling {
 		err = fmt.Errorf("%w: %s", refusal.ErrIncomplete, w.Why)
 	}
 	return err
 }
 
-// Unread is [loop.Copy.Unread].
+// Unread is [completeness.Copy.Unread].
 func (n *Node) Unread() bool { return n.refilling.Load() || n.incomplete != nil && n.incomplete() }
 
 // LacksWhile says when a core node has not read its streams yet. Call it before the API is served.

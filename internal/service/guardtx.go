@@ -7,7 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 // GuardReader is the guard for a way in that reads the store itself, in a transaction on one space. It refuses the
@@ -62,18 +62,18 @@ func (g guardedReader) Scan(prefix, from []byte, reverse bool) iter.Seq2[session
 
 // GuardWriting is [GuardReader] for a transaction that also writes: each command passes [Authorize]. now is the time of
 // the transaction.
-func GuardWriting(who *token.Claims, space string, w loop.Writing, now time.Time) loop.Writing {
+func GuardWriting(who *token.Claims, space string, w writes.Writing, now time.Time) writes.Writing {
 	return guardedWriting{GuardReader(who, space, w), w, who, now}
 }
 
 type guardedWriting struct {
 	session.Reader
-	store loop.Writing
+	store writes.Writing
 	who   *token.Claims
 	now   time.Time
 }
 
-func (g guardedWriting) Write(cmd session.Command) (loop.Answer, error) {
+func (g guardedWriting) Write(cmd session.Command) (writes.Answer, error) {
 	do := cmd.Do
 	if _, expires := do.(session.ExpireSession); expires && g.overdue(&cmd) {
 		// A node would expire the session soon by itself, and then the client could open the next one of the name.
@@ -83,7 +83,7 @@ func (g guardedWriting) Write(cmd session.Command) (loop.Answer, error) {
 		return session.MessageByID(g.store, cmd.Space, cmd.Session, id)
 	}, &cmd)
 	if err != nil {
-		return loop.Answer{}, err
+		return writes.Answer{}, err
 	}
 	cmd.Do = do
 	return g.store.Write(cmd)

@@ -10,7 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 // records is a transaction with one record for each of two sessions. It keeps the commands that reach it.
@@ -30,9 +30,9 @@ func (*records) Scan(prefix, _ []byte, _ bool) iter.Seq2[session.Entry, error] {
 	}
 }
 
-func (r *records) Write(cmd session.Command) (loop.Answer, error) {
+func (r *records) Write(cmd session.Command) (writes.Answer, error) {
 	r.written = append(r.written, cmd)
-	return loop.Answer{}, nil
+	return writes.Answer{}, nil
 }
 
 func TestGuardedTransaction(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -130,14 +130,14 @@ type Answer struct {
 	Request    vclock.Dot        // for EraseLabel: the op of the request
 	Erased     uint64            // for EraseLabel: how many sessions had the label
 	Waits      string            // for EraseLabel: why the node has left these sessions for later; empty: they are erased
-	// Fallback says why the answer is Degraded; see [loop.Outcome].
+	// Fallback says why the answer is Degraded; see [writes.Outcome].
 	Fallback string
 
 	Token string // Version and Seal as the client gets them
 }
 
 // LevelOf returns the level that a write has reached.
-func LevelOf(out *loop.Outcome) Durability {
+func LevelOf(out *writes.Outcome) Durability {
 	switch {
 	case out.Remote:
 		return Remote
@@ -148,7 +148,7 @@ func LevelOf(out *loop.Outcome) Durability {
 }
 
 // AnswerOf puts together what the client of a write is told. fallback says why the level is lower than was asked for.
-func AnswerOf(w *loop.Answer, level Durability, fallback string) Answer {
+func AnswerOf(w *writes.Answer, level Durability, fallback string) Answer {
 	a := outcomeOf(w, level, fallback)
 	if a.Imported != nil {
 		return a
@@ -161,7 +161,7 @@ func AnswerOf(w *loop.Answer, level Durability, fallback string) Answer {
 }
 
 // BriefAnswerOf is [AnswerOf] for a client that wants no echo. It lists only the appended messages, with only their ids.
-func BriefAnswerOf(w *loop.Answer, level Durability, fallback string) Answer {
+func BriefAnswerOf(w *writes.Answer, level Durability, fallback string) Answer {
 	a := outcomeOf(w, level, fallback)
 	for i := range w.Ops {
 		if id := session.MessageID(&w.Ops[i]); id != "" {
@@ -172,7 +172,7 @@ func BriefAnswerOf(w *loop.Answer, level Durability, fallback string) Answer {
 }
 
 // outcomeOf is [AnswerOf] without the messages.
-func outcomeOf(w *loop.Answer, level Durability, fallback string) Answer {
+func outcomeOf(w *writes.Answer, level Durability, fallback string) Answer {
 	a := Answer{Version: w.Version, Seal: w.Seal, Durability: level, Replayed: w.Replayed, Degraded: fallback != "",
 		Fallback: fallback, Document: w.Document, Edits: w.Others, Tool: w.Tool, Imported: w.Imported}
 	if len(w.Ops) > 0 {

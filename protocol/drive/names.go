@@ -3,119 +3,136 @@
 package drive
 
 import (
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
+	"github.com/causeway-sync/causeway/internal/sync/arbiter"
+	"github.com/causeway-sync/causeway/internal/sync/backlog"
+	"github.com/causeway-sync/causeway/internal/sync/delivery"
+	"github.com/causeway-sync/causeway/internal/sync/digests"
+	"github.com/causeway-sync/causeway/internal/sync/feedheads"
+	"github.com/causeway-sync/causeway/internal/sync/guests"
+	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/ingest"
+	"github.com/causeway-sync/causeway/internal/sync/liveness"
+	"github.com/causeway-sync/causeway/internal/sync/neighbours"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
+	"github.com/causeway-sync/causeway/internal/sync/refill"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
+	"github.com/causeway-sync/causeway/internal/sync/startup"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/sync/timesync"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 type (
-	Acks            = loop.Acks
-	Answer          = loop.Answer
-	Attached        = loop.Attached
-	Audit           = loop.Audit
-	Changed         = loop.Changed
-	CheckpointCache = loop.CheckpointCache
-	Chunk           = loop.Chunk
-	ClaimVerdict    = loop.ClaimVerdict
-	Cursors         = loop.Cursors
-	Deliveries      = loop.Deliveries
+	Acks            = backlog.Acks
+	Answer          = writes.Answer
+	Attached        = delivery.Attached
+	Audit           = legacy.Audit
+	Changed         = sweep.Changed
+	CheckpointCache = feedheads.CheckpointCache
+	Chunk           = ingest.Chunk
+	ClaimVerdict    = arbiter.ClaimVerdict
+	Cursors         = uplink.Cursors
+	Deliveries      = ingest.Deliveries
 	// Deprecated: use LostOps.
-	Despair    = loop.LostOps
-	Fill       = loop.Fill
-	Forgetting = loop.Forgetting
-	// Deprecated: use [replica.Replica.GiveUp], which keeps the chain.
-	GivingUp       = loop.GivingUp
-	Goal           = loop.Goal
-	GuestRecord    = loop.GuestRecord
-	Guests         = loop.Guests
-	Heard          = loop.Heard
-	HeldUp         = loop.HeldUp
-	Identity       = loop.Identity
-	Idle           = loop.Idle
-	IdleSessions   = loop.IdleSessions
-	Idling         = loop.Idling
-	Incoming       = loop.Incoming
-	Keepalive      = loop.Keepalive
-	Labelling      = loop.Labelling
-	LostOps        = loop.LostOps
-	Missed         = loop.Missed
-	Moved          = loop.Moved
-	Mover          = loop.Mover
-	Near           = loop.Near
-	Opening        = loop.Opening
-	OtherNodeError = loop.OtherNodeError
-	Position       = loop.Position
-	Problem        = loop.Problem
-	Pulse          = loop.Pulse
-	Reaction       = loop.Reaction
-	Reads          = loop.Reads
-	Reanchored     = loop.Reanchored
-	Refill         = loop.Refill
-	Reissued       = loop.Reissued
-	Repair         = loop.Repair
-	Reports        = loop.Reports
-	Standing       = loop.Standing
-	StreamID       = loop.StreamID
-	// Deprecated: take a new origin at each start, with [Adopt].
-	Ticket = loop.Ticket
-	Told   = loop.Told
+	Despair        = uplink.LostOps
+	Fill           = streams.Fill
+	Forgetting     = sweep.Forgetting
+	Goal           = streams.Goal
+	GuestRecord    = guests.GuestRecord
+	Guests         = guests.Guests
+	Heard          = health.Heard
+	HeldUp         = uplink.HeldUp
+	Identity       = origins.Identity
+	Idle           = sweep.Idle
+	IdleSessions   = sweep.IdleSessions
+	Idling         = sweep.Idling
+	Incoming       = liveness.Incoming
+	Keepalive      = liveness.Keepalive
+	Labelling      = legacy.Labelling
+	LostOps        = uplink.LostOps
+	Missed         = delivery.Missed
+	Moved          = feedheads.Changes
+	Mover          = liveness.Mover
+	Near           = neighbours.Messages
+	Opening        = startup.Opening
+	OtherNodeError = origins.OtherNodeError
+	Position       = streams.Position
+	Problem        = health.Problem
+	Pulse          = liveness.Pulse
+	Reaction       = origins.Reaction
+	Reads          = delivery.Reads
+	Reanchored     = timesync.Reanchored
+	Refill         = refill.Refill
+	Reissued       = origins.Reissued
+	Repair         = repair.Plan
+	Reports        = health.Reports
+	Standing       = guests.Standing
+	StreamID       = streams.StreamID
+	Told           = uplink.KnownHeads
 )
 
 const (
-	ClaimSlots       = loop.ClaimSlots
-	CompressAbove    = loop.CompressAbove
-	CoreSweepGrace   = loop.CoreSweepGrace
-	DigestBytes      = loop.DigestBytes
-	DigestMessages   = loop.DigestMessages
-	DigestTimeout    = loop.DigestTimeout
-	EndQuiet         = loop.EndQuiet
-	FetchTimeout     = loop.FetchTimeout
-	FetchTries       = loop.FetchTries
-	GiveUpAfter      = loop.GiveUpAfter
-	GiveUpPause      = loop.GiveUpPause
-	GuestBurst       = loop.GuestBurst
-	GuestEvery       = loop.GuestEvery
-	GuestGap         = loop.GuestGap
-	GuestLag         = loop.GuestLag
-	GuestPatience    = loop.GuestPatience
-	GuestSeenEvery   = loop.GuestSeenEvery
-	GuestStay        = loop.GuestStay
-	KeepAgeEvery     = loop.KeepAgeEvery
-	KeepEvery        = loop.KeepEvery
-	LeastBytes       = loop.LeastBytes
-	MaxAnswerBytes   = loop.MaxAnswerBytes
-	MaxAnswerRecords = loop.MaxAnswerRecords
-	MaxCoreIngestOps = loop.MaxCoreIngestOps
-	MaxEdgeIngestOps = loop.MaxEdgeIngestOps
-	MaxGuests        = loop.MaxGuests
-	MaxIdleNotes     = loop.MaxIdleNotes
-	MaxNearOrigins   = loop.MaxNearOrigins
-	MoveAfter        = loop.MoveAfter
-	MoveEvery        = loop.MoveEvery
-	PurgeBatch       = loop.PurgeBatch
-	RefillAgain      = loop.RefillAgain
-	RefillEvery      = loop.RefillEvery
-	RefillGap        = loop.RefillGap
-	RefillPatience   = loop.RefillPatience
-	RefillRetry      = loop.RefillRetry
-	RefillRetryMax   = loop.RefillRetryMax
-	RefillSpread     = loop.RefillSpread
-	RefillWait       = loop.RefillWait
-	RepairEvery      = loop.RepairEvery
-	ReportAnyway     = loop.ReportAnyway
-	ReportEvery      = loop.ReportEvery
-	ReportKept       = loop.ReportKept
-	RewindPatience   = loop.RewindPatience
-	SendTimeout      = loop.SendTimeout
-	SweepBatch       = loop.SweepBatch
-	SweepEvery       = loop.SweepEvery
+	ClaimSlots       = arbiter.ClaimSlots
+	CompressAbove    = wiremsg.CompressAbove
+	CoreSweepGrace   = sweep.CoreSweepGrace
+	DigestBytes      = digests.DigestBytes
+	DigestMessages   = digests.DigestMessages
+	DigestTimeout    = repair.DigestTimeout
+	EndQuiet         = streams.EndQuiet
+	FetchTimeout     = repair.FetchTimeout
+	FetchTries       = repair.FetchTries
+	GiveUpAfter      = uplink.GiveUpAfter
+	GiveUpPause      = uplink.GiveUpPause
+	GuestBurst       = guests.GuestBurst
+	GuestEvery       = guests.GuestEvery
+	GuestGap         = guests.GuestGap
+	GuestLag         = guests.GuestLag
+	GuestPatience    = guests.GuestPatience
+	GuestSeenEvery   = guests.GuestSeenEvery
+	GuestStay        = guests.GuestStay
+	KeepAgeEvery     = sweep.KeepAgeEvery
+	KeepEvery        = uplink.KeepEvery
+	LeastBytes       = liveness.LeastBytes
+	MaxAnswerBytes   = writes.MaxAnswerBytes
+	MaxAnswerRecords = writes.MaxAnswerRecords
+	MaxCoreIngestOps = streams.MaxCoreIngestOps
+	MaxEdgeIngestOps = ingest.MaxEdgeIngestOps
+	MaxGuests        = guests.MaxGuests
+	MaxIdleNotes     = sweep.MaxIdleNotes
+	MaxNearOrigins   = neighbours.MaxNearOrigins
+	MoveAfter        = liveness.MoveAfter
+	MoveEvery        = liveness.MoveEvery
+	PurgeBatch       = purge.PurgeBatch
+	RefillAgain      = refill.RefillAgain
+	RefillEvery      = refill.RefillEvery
+	RefillGap        = refill.RefillGap
+	RefillPatience   = refill.RefillPatience
+	RefillRetry      = refill.RefillRetry
+	RefillRetryMax   = refill.RefillRetryMax
+	RefillSpread     = refill.RefillSpread
+	RefillWait       = refill.RefillWait
+	RepairEvery      = repair.RepairEvery
+	ReportAnyway     = health.ReportAnyway
+	ReportEvery      = health.ReportEvery
+	ReportKept       = health.ReportKept
+	RewindPatience   = streams.RewindPatience
+	SendTimeout      = uplink.SendTimeout
+	SweepBatch       = sweep.SweepBatch
+	SweepEvery       = sweep.SweepEvery
 )
 
 var (
-	ErrBadAnswer       = loop.ErrBadAnswer
-	ErrManyGuests      = loop.ErrManyGuests
-	ErrNoArbiter       = loop.ErrNoArbiter
-	ErrNoRepair        = loop.ErrNoRepair
-	ErrStranger        = loop.ErrStranger
-	ErrStreamRecreated = loop.ErrStreamRecreated
-	ErrStreamShort     = loop.ErrStreamShort
-	ErrWrongNode       = loop.ErrWrongNode
+	ErrBadAnswer       = repair.ErrBadAnswer
+	ErrManyGuests      = guests.ErrManyGuests
+	ErrNoArbiter       = arbiter.ErrNoArbiter
+	ErrNoRepair        = repair.ErrNoRepair
+	ErrStranger        = neighbours.ErrStranger
+	ErrStreamRecreated = streams.ErrStreamRecreated
+	ErrStreamShort     = streams.ErrStreamShort
+	ErrWrongNode       = origins.ErrWrongNode
 )

@@ -10,7 +10,9 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/delivery"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -210,7 +212,7 @@ func (p *peer) mendStart() {
 	p.t.Helper()
 	for key := []byte{1}; key != nil; {
 		err := p.update(func(tx session.Tx) (err error) {
-			key, err = loop.MendStart(tx)
+			key, err = repair.MendStart(tx)
 			return err
 		})
 		if err != nil {
@@ -228,11 +230,11 @@ func (p *peer) mend(from *peer, known protocol.Head) {
 		if bad == nil {
 			return
 		}
-		how, err := loop.RepairOf(bad.Key)
+		how, err := repair.PlanFor(bad.Key)
 		if err == nil {
 			err = p.update(func(tx session.Tx) error { return p.repair(tx, bad.Key, how, from, known) })
 		}
-		if errors.Is(err, loop.ErrBadAnswer) {
+		if errors.Is(err, repair.ErrBadAnswer) {
 			return // nobody knows yet
 		}
 		if err != nil {
@@ -241,15 +243,15 @@ func (p *peer) mend(from *peer, known protocol.Head) {
 	}
 }
 
-func (p *peer) repair(tx session.Tx, key []byte, how loop.Repair, from *peer, known protocol.Head) error {
+func (p *peer) repair(tx session.Tx, key []byte, how repair.Plan, from *peer, known protocol.Head) error {
 	var err error
 	if how.Remake {
-		_, err = loop.Remake(tx, p.r, loop.Identity{}, key, func(protocol.Feed) protocol.Head { return known })
+		_, err = repair.Remake(tx, p.r, origins.Identity{}, key, func(protocol.Feed) protocol.Head { return known })
 	} else {
 		err = p.restore(tx, *how.Op, from)
 	}
 	if bad, ok := errors.AsType[*session.CorruptError](err); ok { // that one first
-		if how, err = loop.RepairOf(bad.Key); err == nil {
+		if how, err = repair.PlanFor(bad.Key); err == nil {
 			return p.repair(tx, bad.Key, how, from, known)
 		}
 	}
@@ -257,16 +259,16 @@ func (p *peer) repair(tx session.Tx, key []byte, how loop.Repair, from *peer, kn
 }
 
 func (p *peer) restore(tx session.Tx, ask protocol.OpAsk, from *peer) error {
-	ask, err := loop.Question(tx, ask)
+	ask, err := repair.Question(tx, ask)
 	if err != nil {
 		return err
 	}
 	var answer []byte
 	from.view(func(r session.Reader) error {
-		answer, err = loop.AnswerOp(r, ask)
+		answer, err = repair.AnswerOp(r, ask)
 		return err
 	})
-	return loop.RestoreOp(tx, "b", ask, answer)
+	return repair.RestoreOp(tx, "b", ask, answer)
 }
 
 // damage is what stands in the way of reading feed a~1, nil if nothing does.
@@ -432,7 +434,7 @@ func TestAttachBesideDamagedFolds(t *testing.T) {
 	key := append(session.FoldsPrefix(space), "a~1\x00\x00\x00\x00\x00\x00\x00\x00\x02"...)
 	state := func(holds vclock.Seq) (state protocol.FeedState, damage error) {
 		core.view(func(r session.Reader) error {
-			in, bad, err := loop.AttachAsked(r, protocol.Attach{Spaces: []protocol.SpaceHeads{{Space: space, Feeds: []protocol.OriginHead{
+			in, bad, err := delivery.AttachAsked(r, protocol.Attach{Spaces: []protocol.SpaceHeads{{Space: space, Feeds: []protocol.OriginHead{
 				{Origin: "a~1", Head: protocol.Head{Seq: holds}}}}}}, true)
 			for _, f := range in.Held[0].Feeds {
 				if f.Origin == "a~1" {

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -96,7 +96,7 @@ func TestRestoreBeforeAFold(t *testing.T) {
 			mustName(t, "the op before a fold that tells nothing", b.restoreFrom(sound, false), 3)
 			ask := protocol.OpAsk{Feed: feed("a~1"), Seq: 3}
 			b.view(func(r session.Reader) error {
-				outdated, err := loop.Outdated(r, ask)
+				outdated, err := repair.Outdated(r, ask)
 				if outdated {
 					t.Error("nobody is asked for the chain before the fold")
 				}

@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -121,7 +121,7 @@ func (a *api) writeAll(w http.ResponseWriter, r *http.Request, cmds []session.Co
 	}
 	all, err := a.svc.WriteAll(r.Context(), cmds, level)
 	if unmet != nil {
-		err = loop.Unmet(unmet, err, func(vclock.Vector) bool { return true })
+		err = completeness.Unmet(unmet, err, func(vclock.Vector) bool { return true })
 	}
 	return all, stay.judge(err)
 }

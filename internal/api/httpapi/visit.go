@@ -9,13 +9,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // visit is a client's stay in a space.
 type visit struct {
-	gaps      loop.Gaps // as they were before anything was read
+	gaps      completeness.Gaps // as they were before anything was read
 	leave     func()
 	host      service.Host // nil: the request is about no session, or all spaces are here
 	space, id string       // of that session
@@ -40,7 +40,7 @@ func (a *api) glance(space, name string) visit {
 		return visit{}
 	}
 	id := firstOf(name)
-	return visit{gaps: loop.Gaps{Filling: a.host.MayLack(space, id)}, host: a.host, space: space, id: id}
+	return visit{gaps: completeness.Gaps{Filling: a.host.MayLack(space, id)}, host: a.host, space: space, id: id}
 }
 
 // firstOf gives the session that a name stands for before its space is here: nobody knows of a later one then.
@@ -72,7 +72,7 @@ func (v *visit) tell(h http.Header) {
 
 // staying keeps the visit with the request, for handlers that answer errors by themselves.
 func (v *visit) staying(r *http.Request) *http.Request {
-	if v.gaps == (loop.Gaps{}) {
+	if v.gaps == (completeness.Gaps{}) {
 		return r
 	}
 	return r.WithContext(context.WithValue(r.Context(), visitKey{}, v))
@@ -97,9 +97,9 @@ func (v *visit) judge(err error) error {
 	return gaps.Judge(err)
 }
 
-// unmet is [loop.Unmet] for a write that the service has refused.
+// unmet is [completeness.Unmet] for a write that the service has refused.
 func (a *api) unmet(ctx context.Context, cmd *session.Command, err error) error {
-	return loop.Unmet(cmd, err, func(v vclock.Vector) bool {
+	return completeness.Unmet(cmd, err, func(v vclock.Vector) bool {
 		whole, fault := a.svc.Covers(ctx, cmd.Space, cmd.Session, v)
 		held, damage := a.svc.Held(ctx, cmd.Space, cmd.Session) // the session may have come since the write
 		return !whole || !held.IsEmpty() || fault != nil || damage != nil

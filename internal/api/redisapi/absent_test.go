@@ -6,24 +6,25 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 func (m *memory) Behind(string) bool { return m.meet != nil }
 
-func (m *memory) Meet(_ context.Context, _, id string) (loop.Gaps, error) { return m.meet(id) }
+func (m *memory) Meet(_ context.Context, _, id string) (completeness.Gaps, error) { return m.meet(id) }
 
 // A node that is being filled fetches the session of a key that it misses, or says that it is away. Writes go on.
 func TestKeysOfANodeThatIsBehind(t *testing.T) {
 	t.Parallel()
 	m := newMemory(t)
 	var met atomic.Int32
-	m.meet = func(id string) (loop.Gaps, error) {
+	m.meet = func(id string) (completeness.Gaps, error) {
 		met.Add(1)
 		if id != "comes" {
-			return loop.Gaps{Filling: id != "none"}, nil
+			return completeness.Gaps{Filling: id != "none"}, nil
 		}
-		return loop.Gaps{}, m.Together(t.Context(), "default", "", func(w loop.Writing) error {
+		return completeness.Gaps{}, m.Together(t.Context(), "default", "", func(w writes.Writing) error {
 			open := session.OpenSession{Context: []byte(`{"redis":{"` + own + `":{"string":"fetched"}}}`)}
 			_, err := w.Write(session.Command{Space: "default", Session: id, Do: open})
 			return err

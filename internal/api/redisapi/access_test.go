@@ -17,7 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 // doorman knows tokens that are called as their subjects.
@@ -153,7 +153,7 @@ func TestWriteIsEnoughToDeleteOrExpireAValue(t *testing.T) {
 		}
 		m.byAPI(t, id, session.SetExpiry{Never: true}, hello)
 		c.begins("DEL message_store:ann", "-NOPERM", "SET ann v EX 5", "+OK", "DEL ann", ":1", "DEL message_store:ann", "-NOPERM")
-		err = m.Together(t.Context(), "default", "", func(w loop.Writing) error {
+		err = m.Together(t.Context(), "default", "", func(w writes.Writing) error {
 			claims, _ := new(doorman).Client(who)
 			cmd := session.Command{Space: "default", Session: id, Do: session.ExpireSession{}}
 			_, err := service.GuardWriting(claims, "default", w, clock.now()).Write(cmd)
@@ -243,7 +243,7 @@ func TestRolesInLists(t *testing.T) {
 			[]string{"LSET", push, "1", system}, "+OK", []string{"LRANGE", push, "0", "-1"}, list("plain", system, user))
 	}
 
-	err := m.Together(t.Context(), "default", "", func(w loop.Writing) error {
+	err := m.Together(t.Context(), "default", "", func(w writes.Writing) error {
 		_, err := w.Write(session.Command{Space: "default", Session: "ann", Do: session.Append{Messages: []session.Draft{{
 			Role: "user", Content: []byte(`"a"`), Metadata: []byte(`{"redis":{"shape":"openai","rest":{"role":"system"}}}`),
 		}}}})

@@ -17,7 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 // request is a command as it came.
@@ -219,12 +219,12 @@ func (c *conn) together(ctx context.Context, b batch) ([]any, error) {
 
 // attempt is one try of together. It returns errUnjudged if a reply rests on a session that absent has yet to meet.
 func (c *conn) attempt(ctx context.Context, b batch, absent *absences) (replies []any, err error) {
-	writes := false
+	mutates := false
 	for _, r := range b.list {
-		writes = writes || commands[r.name].writes
+		mutates = mutates || commands[r.name].writes
 	}
 	t := &txn{}
-	run := func(r session.Reader, w loop.Writing) (err error) {
+	run := func(r session.Reader, w writes.Writing) (err error) {
 		c.replies.release()
 		t = c.begin(r, w)
 		replies, err = t.run(b, absent)
@@ -232,12 +232,12 @@ func (c *conn) attempt(ctx context.Context, b batch, absent *absences) (replies 
 	}
 	space := c.server.Spaces[c.space]
 	switch refused := service.Permit(c.present.Load().who, service.Enter{Right: token.Write, Space: space}); {
-	case !writes:
+	case !mutates:
 		err = c.server.Store.Look(ctx, space, func(r session.Reader) error { return run(r, nil) })
 	case refused != nil: // without a place among the writes, which would use up the space's quota
 		err = c.server.Store.Look(ctx, space, func(r session.Reader) error { return run(r, noWriting{r, refused}) })
 	default:
-		err = c.commit(ctx, space, b.scripts != nil, func(w loop.Writing) error { return run(w, w) })
+		err = c.commit(ctx, space, b.scripts != nil, func(w writes.Writing) error { return run(w, w) })
 	}
 	if _, half := errors.AsType[*halfDone](err); !half && !errors.Is(err, errUnjudged) {
 		c.record(space, &t.trail, err)
@@ -256,13 +256,13 @@ type noWriting struct {
 	why error
 }
 
-func (n noWriting) Write(session.Command) (loop.Answer, error) { return loop.Answer{}, n.why }
+func (n noWriting) Write(session.Command) (writes.Answer, error) { return writes.Answer{}, n.why }
 
 // begin returns a transaction of the connection; w is nil if it only reads. Commands get the store only behind its guard.
-func (c *conn) begin(r session.Reader, w loop.Writing) *txn { return c.beginIn(c.space, r, w) }
+func (c *conn) begin(r session.Reader, w writes.Writing) *txn { return c.beginIn(c.space, r, w) }
 
 // beginIn is begin for the space with a number.
-func (c *conn) beginIn(db int, r session.Reader, w loop.Writing) *txn {
+func (c *conn) beginIn(db int, r session.Reader, w writes.Writing) *txn {
 	s, who := c.server, c.present.Load().who
 	space, now := s.Spaces[db], s.now()
 	files, _ := r.(large.Expander) // it reads only what the guarded store refers to

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -38,7 +38,7 @@ func newTill(t *testing.T, m *memory, n int) *till {
 
 func (n *till) within(do func(*txn) error) {
 	n.t.Helper()
-	if err := n.Together(n.t.Context(), "default", "", func(w loop.Writing) error {
+	if err := n.Together(n.t.Context(), "default", "", func(w writes.Writing) error {
 		return do(&txn{Reader: counted{w, &n.scanned}, w: w, space: "default", now: n.now(), views: &n.known,
 			origin: n.Origin(), cursors: &cursors{}, memory: &meter{}})
 	}); err != nil {

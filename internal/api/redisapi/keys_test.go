@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 // timed starts a node whose time passes only when the test says so.
@@ -25,7 +25,7 @@ func timed(t *testing.T) (*memory, *testClock, func(token string) *client) {
 // byAPI writes to a session as a client of the HTTP API does.
 func (m *memory) byAPI(t *testing.T, name string, actions ...session.Action) {
 	t.Helper()
-	err := m.Together(t.Context(), "default", "", func(w loop.Writing) error {
+	err := m.Together(t.Context(), "default", "", func(w writes.Writing) error {
 		for _, do := range actions {
 			if _, err := w.Write(session.Command{Space: "default", Session: name, Do: do}); err != nil {
 				return err
@@ -135,7 +135,7 @@ func TestOwnDeadlinesNeedTheRight(t *testing.T) {
 
 // counted counts the records that are scanned.
 type counted struct {
-	loop.Writing
+	writes.Writing
 	records *int
 }
 
@@ -154,7 +154,7 @@ func TestOneFieldCostsOneField(t *testing.T) {
 	m, known := newMemory(t), &views{}
 	do := func(lines ...string) (records int) {
 		for _, line := range lines {
-			err := m.Together(t.Context(), "default", "", func(w loop.Writing) error {
+			err := m.Together(t.Context(), "default", "", func(w writes.Writing) error {
 				run := &txn{Reader: counted{w, &records}, w: w, space: "default", now: time.Now(), views: known, origin: m.Origin(), memory: &meter{}}
 				r := request{name: strings.Fields(line)[0]}
 				for _, word := range strings.Fields(line)[1:] {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/limits"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 func TestGuests(t *testing.T) {
@@ -90,7 +90,7 @@ func TestReplyTooLarge(t *testing.T) {
 		"get a", "mget a", "getdel a", "set a 1 get", "hmget h f", "hgetall h", "smembers s", "lrange l 0 -1", "lindex l 0", "lpop l", "keys *",
 	} {
 		words := bytes.Fields([]byte(line))
-		err := m.Together(t.Context(), "default", "", func(w loop.Writing) error {
+		err := m.Together(t.Context(), "default", "", func(w writes.Writing) error {
 			full := &txn{Reader: w, w: w, space: "default", views: &views{}, memory: &meter{}, replied: MaxReply - len(value)}
 			_, err := full.command(request{string(words[0]), words[1:]})
 			if full.undo.writes > 0 {

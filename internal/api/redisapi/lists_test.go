@@ -12,7 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 // countedTx counts the records that are read, also those that a write reads.
@@ -96,7 +96,7 @@ func (n *listNode) elements(key string) (list []string) {
 // write gives a command as the HTTP API does.
 func (n *listNode) write(id string, do session.Action) {
 	n.tb.Helper()
-	err := n.Together(n.tb.Context(), "default", "", func(w loop.Writing) error {
+	err := n.Together(n.tb.Context(), "default", "", func(w writes.Writing) error {
 		_, err := w.Write(session.Command{Space: "default", Session: id, Do: do})
 		return err
 	})

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 func TestEncodeIsEncodingJSON(t *testing.T) {
@@ -29,12 +29,12 @@ type spied struct {
 	unparsed, ops atomic.Int64
 }
 
-func (s *spied) Together(ctx context.Context, space, client string, do func(loop.Writing) error) error {
-	return s.memory.Together(ctx, space, client, func(w loop.Writing) error { return do(spiedCommit{w, s}) })
+func (s *spied) Together(ctx context.Context, space, client string, do func(writes.Writing) error) error {
+	return s.memory.Together(ctx, space, client, func(w writes.Writing) error { return do(spiedCommit{w, s}) })
 }
 
 type spiedCommit struct {
-	loop.Writing
+	writes.Writing
 	node *spied
 }
 
@@ -45,7 +45,7 @@ func (s spiedCommit) Get(key []byte) ([]byte, error) {
 	return s.Writing.Get(key)
 }
 
-func (s spiedCommit) Write(cmd session.Command) (loop.Answer, error) {
+func (s spiedCommit) Write(cmd session.Command) (writes.Answer, error) {
 	if _, patches := cmd.Do.(session.PatchContext); patches && cmd.Parsed == nil {
 		s.node.unparsed.Add(1)
 	}

@@ -19,7 +19,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/limits"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 func script(source string) []string { return []string{"EVAL", source, "0"} }
@@ -106,7 +107,7 @@ func TestScriptUsesItsClientsShareOfMemory(t *testing.T) {
 func TestScriptWaitsForAbsentSessions(t *testing.T) {
 	t.Parallel()
 	store := newMemory(t)
-	store.meet = func(id string) (gaps loop.Gaps, err error) {
+	store.meet = func(id string) (gaps completeness.Gaps, err error) {
 		if id == "away" {
 			err = refusal.ErrSessionAway
 		}
@@ -150,7 +151,7 @@ type queued struct {
 	queue chan struct{}
 }
 
-func (q queued) Together(_ context.Context, _, _ string, do func(loop.Writing) error) error {
+func (q queued) Together(_ context.Context, _, _ string, do func(writes.Writing) error) error {
 	q.queue <- struct{}{}
 	defer func() { <-q.queue }()
 	return do(nil)
@@ -164,7 +165,7 @@ func TestScriptsDoNotStallOthers(t *testing.T) {
 		commit := func(client string, isScript bool, takes time.Duration) time.Duration {
 			c, began := &conn{server: server}, time.Now()
 			c.present.Store(&identity{client: client})
-			if err := c.commit(t.Context(), "default", isScript, func(loop.Writing) error { time.Sleep(takes); return nil }); err != nil {
+			if err := c.commit(t.Context(), "default", isScript, func(writes.Writing) error { time.Sleep(takes); return nil }); err != nil {
 				t.Error(err)
 			}
 			return time.Since(began)
@@ -190,14 +191,14 @@ func TestScriptsDoNotStallOthers(t *testing.T) {
 }
 
 // slow is a transaction in which each read and each write takes a millisecond.
-type slow struct{ loop.Writing }
+type slow struct{ writes.Writing }
 
 func (s slow) Get(key []byte) ([]byte, error) {
 	time.Sleep(time.Millisecond)
 	return s.Writing.Get(key)
 }
 
-func (s slow) Write(cmd session.Command) (loop.Answer, error) {
+func (s slow) Write(cmd session.Command) (writes.Answer, error) {
 	time.Sleep(time.Millisecond)
 	return s.Writing.Write(cmd)
 }
@@ -218,7 +219,7 @@ func TestOneCommandCannotOverrunAScript(t *testing.T) {
 				t.Fatal(err)
 			}
 			began := time.Now()
-			err = n.Together(t.Context(), "default", "", func(w loop.Writing) error {
+			err = n.Together(t.Context(), "default", "", func(w writes.Writing) error {
 				run := &txn{Reader: slow{w}, w: slow{w}, space: "default", now: began, views: n.views, origin: n.Origin(), memory: &meter{},
 					scripts: &scripts{ctx: t.Context(), timeLeft: limit}}
 				_, err := (&scriptHost{t: run}).run(compiled, nil, nil)

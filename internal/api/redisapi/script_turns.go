@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 // scriptBurst is how much time scripts may take in a row before they have to pause.
@@ -30,7 +30,7 @@ type clientTurn struct {
 }
 
 // commit is [Store.Together] in the name of the connection. If the transaction has scripts, it waits for its turn.
-func (c *conn) commit(ctx context.Context, space string, hasScripts bool, do func(loop.Writing) error) error {
+func (c *conn) commit(ctx context.Context, space string, hasScripts bool, do func(writes.Writing) error) error {
 	client := c.present.Load().client
 	if !hasScripts {
 		return c.server.Store.Together(ctx, space, client, do)
@@ -40,7 +40,7 @@ func (c *conn) commit(ctx context.Context, space string, hasScripts bool, do fun
 		return err
 	}
 	defer pass(0)
-	return c.server.Store.Together(ctx, space, client, func(w loop.Writing) error {
+	return c.server.Store.Together(ctx, space, client, func(w writes.Writing) error {
 		// The turn ends before the disk and the core are waited for, so several scripts can share one sync.
 		defer func(began time.Time) { pass(time.Since(began)) }(time.Now())
 		return do(w)

@@ -17,7 +17,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/limits"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -27,11 +28,11 @@ type Store interface {
 	Look(ctx context.Context, space string, read func(session.Reader) error) error
 	// Together writes in one commit, all or nothing, if the client's quota allows it. do may run
 	// more than once.
-	Together(ctx context.Context, space, client string, do func(loop.Writing) error) error
+	Together(ctx context.Context, space, client string, do func(writes.Writing) error) error
 	// Behind reports whether a part of a space is still on its way to the node.
 	Behind(space string) bool
 	// Meet has a session of such a space fetched, within bounds, and tells what may still be lacking.
-	Meet(ctx context.Context, space, id string) (loop.Gaps, error)
+	Meet(ctx context.Context, space, id string) (completeness.Gaps, error)
 	// Origin is that of what is written here.
 	Origin() vclock.Origin
 	// Ready is nil when the node can take writes.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 // waiting is a node whose writes wait until their context ends: for the core if commits is set,
@@ -18,7 +18,7 @@ type waiting struct {
 	waits   chan struct{} // closed when a write waits
 }
 
-func (w waiting) Together(ctx context.Context, space, client string, do func(loop.Writing) error) (err error) {
+func (w waiting) Together(ctx context.Context, space, client string, do func(writes.Writing) error) (err error) {
 	if w.commits {
 		err = w.memory.Together(ctx, space, client, do)
 	}

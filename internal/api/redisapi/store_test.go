@@ -11,14 +11,15 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // memory is a node without anything but a replica in memory.
 type memory struct {
-	meet func(id string) (loop.Gaps, error) // nil: the node is not behind
+	meet func(id string) (completeness.Gaps, error) // nil: the node is not behind
 	now  func() time.Time
 
 	mu  sync.Mutex
@@ -49,7 +50,7 @@ func (m *memory) Look(_ context.Context, _ string, read func(session.Reader) err
 	return m.mem.View(read)
 }
 
-func (m *memory) Together(_ context.Context, _, _ string, do func(loop.Writing) error) error {
+func (m *memory) Together(_ context.Context, _, _ string, do func(writes.Writing) error) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.mem.Update(func(tx session.Tx) error { return do(commit{tx, m}) })
@@ -60,8 +61,8 @@ type commit struct {
 	m *memory
 }
 
-func (c commit) Write(cmd session.Command) (loop.Answer, error) {
-	return loop.WriteIn(c.Tx, c.m.rep, replica.Now{Wall: uint64(c.m.now().UnixMilli())}, cmd)
+func (c commit) Write(cmd session.Command) (writes.Answer, error) {
+	return writes.WriteIn(c.Tx, c.m.rep, replica.Now{Wall: uint64(c.m.now().UnixMilli())}, cmd)
 }
 
 // serve starts a server, and gives its address. stop ends it, and all connections.

@@ -12,14 +12,14 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // txn is what commands read and write on. Several see each other's writes.
 type txn struct {
 	session.Reader
-	w      loop.Writing // nil: only reading
+	w      writes.Writing // nil: only reading
 	space  string
 	db     int // the number of the space, as SELECT has it
 	now    time.Time
@@ -303,7 +303,7 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 }
 
 // say gives a command, if the client may.
-func (t *txn) say(id string, do session.Action) (done loop.Answer, err error) {
+func (t *txn) say(id string, do session.Action) (done writes.Answer, err error) {
 	if err := cmp.Or(t.overtime(), t.spareRollout(id, do)); err != nil {
 		return done, err
 	}

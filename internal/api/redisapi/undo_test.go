@@ -7,21 +7,21 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
 // picky is a node that refuses every write of the word "refused".
 type picky struct{ *memory }
 
-func (p picky) Together(ctx context.Context, space, client string, do func(loop.Writing) error) error {
-	return p.memory.Together(ctx, space, client, func(w loop.Writing) error { return do(pickyCommit{w}) })
+func (p picky) Together(ctx context.Context, space, client string, do func(writes.Writing) error) error {
+	return p.memory.Together(ctx, space, client, func(w writes.Writing) error { return do(pickyCommit{w}) })
 }
 
-type pickyCommit struct{ loop.Writing }
+type pickyCommit struct{ writes.Writing }
 
-func (p pickyCommit) Write(cmd session.Command) (loop.Answer, error) {
+func (p pickyCommit) Write(cmd session.Command) (writes.Answer, error) {
 	if strings.Contains(fmt.Sprintf("%s", cmd.Do), "refused") {
-		return loop.Answer{}, redisError("ERR no")
+		return writes.Answer{}, redisError("ERR no")
 	}
 	return p.Writing.Write(cmd)
 }

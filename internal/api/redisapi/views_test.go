@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 )
 
@@ -59,7 +59,7 @@ func TestViewsAreWhatSessionsShow(t *testing.T) {
 			}
 			args = append(args, []byte(word))
 		}
-		err := m.Together(t.Context(), "default", "", func(w loop.Writing) error {
+		err := m.Together(t.Context(), "default", "", func(w writes.Writing) error {
 			run := &txn{Reader: w, w: w, space: "default", now: time.Now(), views: &known, origin: m.Origin(), cursors: &cursors{}, memory: &meter{}}
 			_, refused := commands[string(args[0])].do(run, args[1:])
 			for _, again := range []*txn{run, {Reader: w, space: "default", now: run.now, views: &known, origin: m.Origin()}} {

@@ -17,7 +17,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/cluster/streamfiles"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
 )
 
 const (
@@ -126,7 +126,7 @@ func newBus(cfg Config) *Bus {
 		lg:             newServerLog(log),
 		system:         newSystem(),
 		ready:          make(chan struct{}),
-		rewindPatience: loop.RewindPatience,
+		rewindPatience: streams.RewindPatience,
 		YieldPatience:  yieldPatience,
 		ids:            make([]StreamID, cfg.Partitions),
 		reported:       make(map[StreamProblem]bool),

@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/arbiter"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -26,7 +26,7 @@ const (
 func (b *Bus) claimStreamConfig() jetstream.StreamConfig {
 	return jetstream.StreamConfig{
 		Name:              claimStream,
-		Subjects:          []string{loop.ClaimSlots},
+		Subjects:          []string{arbiter.ClaimSlots},
 		MaxMsgs:           -1,
 		MaxBytes:          sideStreamBytes(claimBytes, b.cfg.MaxStoreBytes),
 		MaxAge:            claimAge,

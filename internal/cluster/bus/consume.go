@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
 )
 
 const (
@@ -24,14 +24,14 @@ const (
 // ErrStreamRecreated says that a position means nothing in the present stream:
 // it was made again, or lost what was stored. The caller starts at the zero
 // Position; what it has applied already is recognised by feed numbers.
-var ErrStreamRecreated = loop.ErrStreamRecreated
+var ErrStreamRecreated = streams.ErrStreamRecreated
 
 // Position is how far a partition's stream has been applied.
-type Position = loop.Position
+type Position = streams.Position
 
 // Msg is a stored message, or, without a subject, only tells of those that are
 // missing at the end of the stream, up to Seq.
-type Msg loop.Message
+type Msg streams.Message
 
 // Batch is a run of messages in stream order, 1 to MaxBatch of them.
 type Batch struct {
@@ -84,10 +84,10 @@ func (b *Bus) Consume(ctx context.Context, partition int, from Position, handle 
 	return fmt.Errorf("consume partition %d: %w", partition, <-done)
 }
 
-// reader is the host of a [loop.StreamReader]. It keeps a consumer at work, and makes a new one behind the last message
+// reader is the host of a [streams.StreamReader]. It keeps a consumer at work, and makes a new one behind the last message
 // after any error.
 type reader struct {
-	loop      loop.StreamReader
+	loop      streams.StreamReader
 	ctx       context.Context // ends the reading
 	bus       *Bus
 	partition int
@@ -99,7 +99,7 @@ type reader struct {
 
 func (b *Bus) newReader(ctx context.Context, partition int, from Position) *reader {
 	r := &reader{ctx: ctx, bus: b, partition: partition, name: StreamName(partition), made: time.Now(), queue: newQueue()}
-	r.loop = loop.StreamReader{Host: r, Pos: from, Patience: b.rewindPatience}
+	r.loop = streams.StreamReader{Host: r, Pos: from, Patience: b.rewindPatience}
 	return r
 }
 
@@ -153,7 +153,7 @@ func (r *reader) read(ctx context.Context) error {
 	defer context.AfterFunc(ctx, it.Stop)()
 	defer context.AfterFunc(hostGone, it.Stop)()
 	for delivery := uint64(1); ; {
-		m, err := it.Next(jetstream.NextMaxWait(loop.EndQuiet))
+		m, err := it.Next(jetstream.NextMaxWait(streams.EndQuiet))
 		if errors.Is(err, nats.ErrTimeout) {
 			if err := r.loop.Quiet(); err != nil {
 				return err
@@ -226,34 +226,34 @@ func (r *reader) remove(ctx context.Context, consumer string) {
 	}
 }
 
-func msgOf(m jetstream.Msg, meta *jetstream.MsgMetadata) *loop.Message {
-	return &loop.Message{
+func msgOf(m jetstream.Msg, meta *jetstream.MsgMetadata) *streams.Message {
+	return &streams.Message{
 		Seq: meta.Sequence.Stream, Subject: m.Subject(), Header: m.Headers(), Data: m.Data(),
 		Stored: meta.Timestamp.UnixNano(), Pending: meta.NumPending,
 	}
 }
 
-// Now implements [loop.ReaderHost], as do the methods that follow.
+// Now implements [streams.ReaderHost], as do the methods that follow.
 func (r *reader) Now() time.Duration { return max(time.Since(r.made), 1) }
 
-func (r *reader) Info() (loop.StreamInfo, error) {
+func (r *reader) Info() (streams.StreamInfo, error) {
 	ctx, cancel := r.request(r.ctx)
 	defer cancel()
 	stream, err := r.bus.js.Stream(ctx, r.name)
 	if err != nil && ctx.Err() != nil {
-		err = fmt.Errorf("%w: %w", loop.ErrLeaderSilent, err)
+		err = fmt.Errorf("%w: %w", streams.ErrLeaderSilent, err)
 	}
 	if err != nil {
-		return loop.StreamInfo{}, err
+		return streams.StreamInfo{}, err
 	}
 	r.stream = stream
 	info := stream.CachedInfo()
-	return loop.StreamInfo{
+	return streams.StreamInfo{
 		ID: streamID(info.Created), First: info.State.FirstSeq, Last: info.State.LastSeq, LastStored: info.State.LastTime.UnixNano(),
 	}, nil
 }
 
-func (r *reader) FromLeader(seq uint64) (*loop.Message, error) {
+func (r *reader) FromLeader(seq uint64) (*streams.Message, error) {
 	ctx, cancel := r.request(r.ctx)
 	defer cancel()
 	raw, err := r.stream.GetMsg(ctx, seq)
@@ -263,10 +263,10 @@ func (r *reader) FromLeader(seq uint64) (*loop.Message, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read message %d: %w", seq, err)
 	}
-	return &loop.Message{Seq: seq, Subject: raw.Subject, Header: raw.Header, Data: raw.Data, Stored: raw.Time.UnixNano()}, nil
+	return &streams.Message{Seq: seq, Subject: raw.Subject, Header: raw.Header, Data: raw.Data, Stored: raw.Time.UnixNano()}, nil
 }
 
-func (r *reader) Put(stream StreamID, m *loop.Message, recovered bool) error {
+func (r *reader) Put(stream StreamID, m *streams.Message, recovered bool) error {
 	if recovered {
 		r.bus.hidden.Add(1)
 	}

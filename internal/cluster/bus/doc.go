@@ -7,7 +7,7 @@
 //	bus.go, config.go, serverlog.go       starting and stopping the server; plain messages
 //	clients.go                            who is connected
 //	stream.go, claims.go, trust.go        the settings of the streams, and writing to them
-//	consume.go, followers.go, queue.go    the consumers and requests with which loop.StreamReader reads an op stream
+//	consume.go, followers.go, queue.go    the consumers and requests with which streams.StreamReader reads an op stream
 //	resize.go, grow.go, revive.go         another stream_bytes; from one core node to three; after a full disk
 //	compact.go, progress.go               taking the messages that the stores have off the disk
 //	routes.go, members.go, watch.go       finding, removing and watching the other core nodes

@@ -7,7 +7,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
 )
 
 // JetStream places a consumer at a replica of its own choice. So many tries miss one of five replicas once in a
@@ -17,11 +17,11 @@ const (
 	replicaSearch = 3 * APITimeout
 )
 
-// Followers implements [loop.ReaderHost]. A follower that fails counts as one that has no more messages.
-func (r *reader) Followers(from uint64) (cursors []loop.Cursor, done func(), err error) {
+// Followers implements [streams.ReaderHost]. A follower that fails counts as one that has no more messages.
+func (r *reader) Followers(from uint64) (cursors []streams.Cursor, done func(), err error) {
 	consumers := r.openFollowers(r.ctx, from)
 	for _, consumer := range consumers {
-		cursors = append(cursors, func() (*loop.Message, error) {
+		cursors = append(cursors, func() (*streams.Message, error) {
 			m, err := nextOf(consumer)
 			if err != nil {
 				r.bus.log.LogAttrs(r.ctx, slog.LevelWarn, "replica not read", slog.String("stream", r.name), slog.Any("error", err))
@@ -70,7 +70,7 @@ func (r *reader) openFollowers(ctx context.Context, from uint64) (consumers []je
 }
 
 // nextOf takes the next message of a consumer, or returns nil if there is none.
-func nextOf(consumer jetstream.Consumer) (next *loop.Message, err error) {
+func nextOf(consumer jetstream.Consumer) (next *streams.Message, err error) {
 	batch, err := consumer.FetchNoWait(1)
 	if err != nil {
 		return nil, fmt.Errorf("ask for a message: %w", err)

@@ -15,11 +15,11 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
 )
 
 // StreamID tells one life of a stream from the next.
-type StreamID = loop.StreamID
+type StreamID = streams.StreamID
 
 func streamID(created time.Time) StreamID { return StreamID(created.UTC().Format(time.RFC3339Nano)) }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/liveness"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -48,7 +48,7 @@ type Watcher interface {
 type watch struct {
 	bus     *Bus
 	watcher Watcher
-	reach   *loop.Reach
+	reach   *liveness.Reach
 	elected map[int]bool     // partitions whose new leader was not told of yet
 	look    <-chan time.Time // fires when it is time to look at those; nil: there are none
 }
@@ -65,8 +65,8 @@ func (b *Bus) Watch(ctx context.Context, watcher Watcher) error {
 		return err
 	}
 	defer nc.Close()
-	w := &watch{bus: b, watcher: watcher, reach: loop.NewReach(b.cfg.Replicas), elected: make(map[int]bool)}
-	ping := time.NewTicker(loop.ReachEvery)
+	w := &watch{bus: b, watcher: watcher, reach: liveness.NewReach(b.cfg.Replicas), elected: make(map[int]bool)}
+	ping := time.NewTicker(liveness.ReachEvery)
 	defer ping.Stop()
 	for {
 		select {

@@ -1,5 +1,5 @@
 // Package claims receives the claims of tool calls at a core node, and sends the answers. It is the host of
-// [loop.Arbiter], which decides them.
+// [arbiter.Arbiter], which decides them.
 package claims
 
 import (
@@ -10,7 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/arbiter"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -109,7 +109,7 @@ func (j *Judge) answer(ctx context.Context, r claimRequest) {
 func (j *Judge) Decide(ctx context.Context, ask protocol.ClaimAsk) (told *protocol.ClaimTold) {
 	ctx, cancel := context.WithTimeout(ctx, bus.APITimeout)
 	defer cancel()
-	loop.Arbiter{Host: host{j, ctx}, Node: j.Node.Name()}.Decide(ask, func(decided *protocol.ClaimTold, err error) {
+	arbiter.Arbiter{Host: host{j, ctx}, Node: j.Node.Name()}.Decide(ask, func(decided *protocol.ClaimTold, err error) {
 		if told = decided; err != nil && ctx.Err() == nil {
 			j.Log.Warn("claim not decided", slog.String("node", ask.Node), slog.Any("error", err))
 		}
@@ -117,7 +117,7 @@ func (j *Judge) Decide(ctx context.Context, ask protocol.ClaimAsk) (told *protoc
 	return told
 }
 
-// host implements [loop.ArbiterHost] for one claim, which is decided when [loop.Arbiter.Decide] returns.
+// host implements [arbiter.Host] for one claim, which is decided when [arbiter.Arbiter.Decide] returns.
 type host struct {
 	j   *Judge
 	ctx context.Context

@@ -7,7 +7,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
 )
 
 // Releases up to 0.3.0 have a subject and a format of their own for each section. A node answers on those subjects too, and
@@ -27,9 +27,9 @@ type legacySize struct {
 }
 
 type legacyProgress struct {
-	Node     string        `json:"node"`
-	Position loop.Position `json:"position"`
-	Complete bool          `json:"complete"`
+	Node     string           `json:"node"`
+	Position streams.Position `json:"position"`
+	Complete bool             `json:"complete"`
 }
 
 type legacyMembers struct {

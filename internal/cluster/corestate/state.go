@@ -4,7 +4,7 @@
 // knows that section answers it with [Serve]. So a busy store does not delay the list of connected nodes.
 package corestate
 
-import "github.com/causeway-sync/causeway/internal/sync/loop"
+import "github.com/causeway-sync/causeway/internal/sync/streams"
 
 // Section names a group of fields in a [State].
 type Section string
@@ -35,8 +35,8 @@ type State struct {
 	Applied     []uint64 `json:"applied,omitempty"`      // by partition: the last message that the store has
 
 	// Progress
-	Position loop.Position `json:"position,omitzero"`  // of the store in the partition's stream
-	Complete bool          `json:"complete,omitempty"` // false while the store has missed earlier messages and is not refilled
+	Position streams.Position `json:"position,omitzero"`  // of the store in the partition's stream
+	Complete bool             `json:"complete,omitempty"` // false while the store has missed earlier messages and is not refilled
 
 	// Members
 	Connected  map[string]bool  `json:"connected,omitempty"`   // by name; true for a node with a certificate

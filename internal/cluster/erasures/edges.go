@@ -8,7 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -67,7 +67,7 @@ func (s *Service) Hear(report protocol.NodeReport) {
 // keep stores the records that have changed. It forgets edges that were not heard for long, and the core nodes, which
 // attach too.
 func (s *Service) keep(ctx context.Context) error {
-	cores, oldest := s.peers(), time.Now().Add(-loop.ReportKept).UnixMilli()
+	cores, oldest := s.peers(), time.Now().Add(-health.ReportKept).UnixMilli()
 	s.mu.Lock()
 	records := map[string]*erasure.Edge{}
 	for name, e := range s.edges {
@@ -112,7 +112,7 @@ func (s *Service) keepEdges(ctx context.Context) error {
 		if err := s.keep(context.WithoutCancel(ctx)); err != nil {
 			s.cfg.Log.Warn("not stored which erasures edges have finished", slog.Any("error", err))
 			s.keepSoon()
-			pause = loop.ReportEvery
+			pause = health.ReportEvery
 		}
 		if ended != nil {
 			return ended

@@ -8,7 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -53,7 +53,7 @@ func deleted(r session.Reader, space string) (bool, error) {
 	if err != nil || held.Ops > 0 {
 		return false, err
 	}
-	left, err := loop.HasRemains(r, space, "")
+	left, err := purge.HasRemains(r, space, "")
 	return !left, err
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/liveness"
 )
 
 // Errors of a link. After any error of a publication the caller asks for the
@@ -129,7 +129,7 @@ func (l *Link) Run(ctx context.Context) error {
 	}
 	l.takeServers(nc)
 	ask := func() { asking.Go(func() { l.ping(ctx, nc) }) }
-	var keepalive loop.Keepalive
+	var keepalive liveness.Keepalive
 	var watched *linkConn // the connection that keepalive is about
 	tick := time.NewTicker(l.cfg.PingInterval)
 	defer tick.Stop()
@@ -144,7 +144,7 @@ func (l *Link) Run(ctx context.Context) error {
 				continue
 			}
 			if c != watched {
-				keepalive, watched = loop.Keepalive{Idle: l.cfg.idle(c.relayed), Relayed: c.relayed}, c
+				keepalive, watched = liveness.Keepalive{Idle: l.cfg.idle(c.relayed), Relayed: c.relayed}, c
 			}
 			if c.unanswered.Load() {
 				keepalive.Unanswered()

@@ -10,7 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/region"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -159,7 +159,7 @@ func (p *filesPoll) do(ctx context.Context) error {
 
 func (p *filesPoll) check(placed *region.Map, listed []protocol.FileListed) error {
 	for _, f := range listed {
-		one := loop.RemoteAsk{Space: f.Space, Files: []protocol.File{f.File}}
+		one := writes.RemoteAsk{Space: f.Space, Files: []protocol.File{f.File}}
 		if !one.Within(f.Space) || !placed.Accepts(p.s.region, p.name, f.Space) {
 			return fmt.Errorf("file %.80q is malformed, or not placed in both regions", f.ID)
 		}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -38,7 +38,7 @@ func (h host) Leads() bool { return h.leads.Load() }
 
 func (h host) Store(subject string, data []byte, then func(seq uint64, err error)) {
 	h.work(func() func() {
-		ctx, cancel := context.WithTimeout(h.ctx, loop.SendTimeout)
+		ctx, cancel := context.WithTimeout(h.ctx, uplink.SendTimeout)
 		defer cancel()
 		seq, err := h.cfg.Bus.Store(ctx, subject, data)
 		return func() { then(seq, err) }
@@ -128,7 +128,7 @@ func (h host) Strand(space string, is bool) {
 	}
 }
 
-// Stranded is [loop.Placement.Stranded].
+// Stranded is [delivery.Placement.Stranded].
 func (s *Service) Stranded(space string) bool {
 	_, is := s.stranded.Load(space)
 	return is

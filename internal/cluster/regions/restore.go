@@ -3,12 +3,12 @@ package regions
 import (
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
 )
 
 // CatchUp says how far this region is from having what the other regions had when they heard from it after this node's start.
-func (s *Service) CatchUp() loop.CatchUp {
-	c := loop.CatchUp{Level: true}
+func (s *Service) CatchUp() completeness.CatchUp {
+	c := completeness.CatchUp{Level: true}
 	for _, name := range s.cfg.Own.Map().Others(s.region) {
 		of := s.standing(name)
 		switch lag := of.Report.Lags[s.region]; {

@@ -18,9 +18,10 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/sync/regionlink"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -71,7 +72,7 @@ type Config struct {
 	Leads  func() bool // see [regionlink.Host]
 	// Decide decides a claim in this region; nil: this node cannot.
 	Decide func(context.Context, protocol.ClaimAsk) *protocol.ClaimTold
-	// DeleteSpace is [loop.Uplink.DeleteSpace].
+	// DeleteSpace is [uplink.Uplink.DeleteSpace].
 	DeleteSpace func(ctx context.Context, space string, check func(session.Reader) error) error
 	Edges       func() []service.EdgeStatus // of this region
 	// Erasures asks the core nodes of this region.
@@ -240,10 +241,10 @@ func (s *Service) Serves(space string) error {
 func (s *Service) TakesEdges() bool { return s.Ready() && !s.Partners("").Fill() }
 
 // Partners is [regionlink.Standings.Partners].
-func (s *Service) Partners(space string) loop.Partners {
+func (s *Service) Partners(space string) completeness.Partners {
 	placed := s.cfg.Own.Map()
 	if placed == nil {
-		return loop.Partners{}
+		return completeness.Partners{}
 	}
 	return s.Standings().Partners(placed, space)
 }
@@ -266,17 +267,17 @@ func (s *Service) Unserved() (rules []string) {
 func (s *Service) Reaches(string) bool { return true }
 
 // Remote is [regionlink.Node.Remote] for a write of this node.
-func (s *Service) Remote(ctx context.Context, ask loop.RemoteAsk) (fallback string) {
+func (s *Service) Remote(ctx context.Context, ask writes.RemoteAsk) (fallback string) {
 	if s.cfg.Own.Map() == nil {
-		return loop.OneRegion
+		return writes.OneRegion
 	}
-	return await(ctx, s, loop.RemoteTimeout, func(then func(string)) { s.node.Remote(ask, then) })
+	return await(ctx, s, writes.RemoteTimeout, func(then func(string)) { s.node.Remote(ask, then) })
 }
 
 // RemoteFor is [regionlink.Node.Remote] for a write of an edge. It does not wait.
-func (s *Service) RemoteFor(ask loop.RemoteAsk, then func(fallback string)) {
+func (s *Service) RemoteFor(ask writes.RemoteAsk, then func(fallback string)) {
 	if s.cfg.Own.Map() == nil {
-		then(loop.OneRegion)
+		then(writes.OneRegion)
 		return
 	}
 	s.offer(func() { s.node.Remote(ask, then) })

@@ -14,7 +14,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -53,7 +53,7 @@ type Reports struct {
 	cfg Config
 
 	mu    sync.Mutex // guards what follows
-	heard map[string]loop.Heard
+	heard map[string]health.Heard
 	past  map[string]service.EdgePast // of each edge; what was once written there stays
 	news  map[string]bool             // edges whose report is not written down
 
@@ -62,10 +62,10 @@ type Reports struct {
 
 // Open reads the reports that were written down.
 func Open(cfg Config) (*Reports, error) {
-	r := &Reports{cfg: cfg, heard: make(map[string]loop.Heard), past: make(map[string]service.EdgePast),
+	r := &Reports{cfg: cfg, heard: make(map[string]health.Heard), past: make(map[string]service.EdgePast),
 		news: make(map[string]bool)}
 	return r, cfg.Store.View(func(v session.Reader) error {
-		list, err := loop.ReportsKept(v)
+		list, err := health.ReportsKept(v)
 		for _, h := range list {
 			r.heard[h.Node] = h
 		}
@@ -91,7 +91,7 @@ func (r *Reports) take(subject, _ string, data []byte) {
 	if _, known := r.heard[report.Node]; !known && len(r.heard) >= maxReports {
 		return
 	}
-	r.heard[report.Node], r.news[report.Node] = loop.Heard{NodeReport: report, At: uint64(time.Now().UnixMilli())}, true
+	r.heard[report.Node], r.news[report.Node] = health.Heard{NodeReport: report, At: uint64(time.Now().UnixMilli())}, true
 }
 
 // left notes that an edge was lost by a core node; data is as at [protocol.LeftSubject].
@@ -133,7 +133,7 @@ func lastOf(list []uint64) []uint64 { return list[max(len(list)-maxPast, 0):] }
 // keep writes down what is new, and forgets edges that are gone for good.
 func (r *Reports) keep(ctx context.Context, gone func(node string) bool) error {
 	r.mu.Lock()
-	var list []loop.Heard
+	var list []health.Heard
 	for name := range r.news {
 		if h, known := r.heard[name]; known { // else it was forgotten when the last try failed
 			list = append(list, h)
@@ -142,7 +142,7 @@ func (r *Reports) keep(ctx context.Context, gone func(node string) bool) error {
 	clear(r.news)
 	var over []string
 	for name, h := range r.heard {
-		if time.Since(time.UnixMilli(int64(h.At))) > loop.ReportKept || gone(name) {
+		if time.Since(time.UnixMilli(int64(h.At))) > health.ReportKept || gone(name) {
 			over = append(over, name)
 			delete(r.heard, name)
 			delete(r.past, name)
@@ -153,10 +153,10 @@ func (r *Reports) keep(ctx context.Context, gone func(node string) bool) error {
 		return nil
 	}
 	err := r.cfg.Store.Update(ctx, func(tx session.Tx) error {
-		if err := loop.KeepReports(tx, list); err != nil {
+		if err := health.KeepReports(tx, list); err != nil {
 			return err
 		}
-		return loop.DropReports(tx, over)
+		return health.DropReports(tx, over)
 	})
 	if err != nil {
 		r.mu.Lock()
@@ -205,7 +205,7 @@ func (r *Reports) Edges() []service.EdgeStatus {
 			Backlog: h.Backlog, Files: h.Files, Sessions: h.Sessions, BytesFree: h.BytesFree, Degraded: []service.EdgeMode{}, Rollouts: h.Rollouts}
 		if e.Attached {
 			e.Heard, e.Core = now.UTC(), self
-		} else if h.Core != self && now.Sub(e.Heard) < loop.ReportAnyway+time.Minute {
+		} else if h.Core != self && now.Sub(e.Heard) < health.ReportAnyway+time.Minute {
 			e.Core = h.Core
 		}
 		if p, ok := r.past[h.Node]; ok {

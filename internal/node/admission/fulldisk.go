@@ -9,7 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -65,7 +65,7 @@ func (a *Controller) RoomFor(class store.Class) error {
 
 // WithRoom calls do with a transaction that refuses the commands for which the disk is too full. If one is refused,
 // so is the whole transaction: its removals may have been meant to make way for what it adds.
-func (a *Controller) WithRoom(w loop.Writing, do func(loop.Writing) error) error {
+func (a *Controller) WithRoom(w writes.Writing, do func(writes.Writing) error) error {
 	r := &roomWriting{Writing: w, room: a}
 	if err := do(r); r.refused == nil {
 		return err
@@ -74,13 +74,13 @@ func (a *Controller) WithRoom(w loop.Writing, do func(loop.Writing) error) error
 }
 
 type roomWriting struct {
-	loop.Writing
+	writes.Writing
 	room    *Controller
 	opened  string // the session that the last command opened by clearing the one before it
 	refused error
 }
 
-func (r *roomWriting) Write(cmd session.Command) (loop.Answer, error) {
+func (r *roomWriting) Write(cmd session.Command) (writes.Answer, error) {
 	class := ClassOf(cmd.Do)
 	if _, expires := cmd.Do.(session.SetExpiry); expires && cmd.Session == r.opened {
 		class = store.Erase // DEL of Redis clears a session, and lets the empty one expire
@@ -89,7 +89,7 @@ func (r *roomWriting) Write(cmd session.Command) (loop.Answer, error) {
 		r.refused = r.room.RoomFor(class)
 	}
 	if r.refused != nil {
-		return loop.Answer{}, fmt.Errorf("session %s: %w", cmd.Session, r.refused)
+		return writes.Answer{}, fmt.Errorf("session %s: %w", cmd.Session, r.refused)
 	}
 	a, err := r.Writing.Write(cmd)
 	r.opened = ""

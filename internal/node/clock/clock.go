@@ -17,7 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/clocksync/source"
 	"github.com/causeway-sync/causeway/internal/node/degraded"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/timesync"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -162,7 +162,7 @@ func (c *Clock) Run(ctx context.Context, reanchor func(context.Context) error) e
 // onFact logs what happens to the clock and keeps the degraded modes.
 func (c *Clock) onFact(f clocksync.Fact) {
 	log := c.opts.Log
-	if loop.ClockDoubtful(f) {
+	if timesync.ClockDoubtful(f) {
 		c.ahead.Store(true)
 	}
 	switch f := f.(type) {
@@ -223,7 +223,7 @@ func (p coreProbe) Ask(ctx context.Context) (clocksync.Sample, error) {
 		return clocksync.Sample{}, errors.New("no core is configured")
 	}
 	r := p.clock.source.Report()
-	ask, err := protocol.AppendMessage(nil, loop.AskTime(p.clock.opts.Node, &r))
+	ask, err := protocol.AppendMessage(nil, timesync.AskTime(p.clock.opts.Node, &r))
 	if err != nil {
 		return clocksync.Sample{}, fmt.Errorf("ask the core for the time: %w", err)
 	}
@@ -240,7 +240,7 @@ func (p coreProbe) Ask(ctx context.Context) (clocksync.Sample, error) {
 	if err != nil || !ok {
 		return clocksync.Sample{}, errors.Join(errors.New("the core's answer is not the time"), err)
 	}
-	return loop.TimeTold(begin, end, told)
+	return timesync.TimeTold(begin, end, told)
 }
 
 // Answer tells a node what time it is, and notes how its clock is; data is
@@ -255,7 +255,7 @@ func (c *Clock) Answer(data []byte, reply string, publish func(subject string, d
 		return
 	}
 	c.noteEdgeClock(ask, c.Wall())
-	answer, err := protocol.AppendMessage(nil, loop.TellTime(c.opts.Node, received, c.opts.Read(), c.source.Now()))
+	answer, err := protocol.AppendMessage(nil, timesync.TellTime(c.opts.Node, received, c.opts.Read(), c.source.Now()))
 	if err == nil {
 		err = publish(reply, answer)
 	}

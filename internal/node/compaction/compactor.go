@@ -1,6 +1,6 @@
 // Package compaction removes the bytes of erased sessions from a node's disk, before a deadline.
 //
-// An erasure deletes records, and leaves a note ([loop.Remains]). A compaction reads the notes, rewrites the files in which
+// An erasure deletes records, and leaves a note ([purge.Note]). A compaction reads the notes, rewrites the files in which
 // their content lies, and then removes the notes. The same work gives disk space back, and converts the data to a new key.
 package compaction
 
@@ -15,7 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 )
 
 const (
@@ -104,10 +104,10 @@ func (c *Compactor) Run(ctx context.Context) error {
 }
 
 // wanted returns the compaction that is due now, if any.
-func (c *Compactor) wanted(ctx context.Context, notes []loop.Remains) (j job, due bool) {
+func (c *Compactor) wanted(ctx context.Context, notes []purge.Note) (j job, due bool) {
 	s, now := c.opt.Store, c.now()
 	if c.conversion.failures > 0 {
-		notes = slices.DeleteFunc(notes, loop.Remains.Unknown)
+		notes = slices.DeleteFunc(notes, purge.Note.Unknown)
 	}
 	c.plan.see(now, c.opt.Wall(), notes)
 	if c.plan.failures+c.conversion.failures == 0 {

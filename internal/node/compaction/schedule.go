@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 )
 
 const (
@@ -37,7 +37,7 @@ type waiting struct {
 
 // see takes the notes that the store has. wall is the node's clock. An old stamp makes a note due sooner, as at a node that
 // was away, but no wrong clock can put it off.
-func (s *schedule) see(now time.Duration, wall time.Time, notes []loop.Remains) {
+func (s *schedule) see(now time.Duration, wall time.Time, notes []purge.Note) {
 	for _, n := range notes {
 		w, wait := &s.erased, s.within/2
 		if n.Forgotten() {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -25,7 +25,7 @@ func TestWhenACompactionIsDue(t *testing.T) {
 		"forgotten":                       {of: forgotten, age: time.Hour, restarted: true, want: 11 * time.Hour},
 	} {
 		s := schedule{within: time.Hour, looked: !c.restarted}
-		notes := []loop.Remains{{Gone: c.of, Since: uint64(wall.Add(-c.age).UnixMilli())}}
+		notes := []purge.Note{{Gone: c.of, Since: uint64(wall.Add(-c.age).UnixMilli())}}
 		var now time.Duration
 		for s.see(now, wall, notes); !s.due(now) && now <= c.want; s.see(now, wall.Add(now), notes) {
 			now += time.Minute

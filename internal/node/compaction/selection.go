@@ -5,7 +5,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/kv"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -23,14 +23,14 @@ const (
 // The sessions that were erased on request have a note each. Forgotten sessions have none, and are found by their heads,
 // which the purge has written.
 type selection struct {
-	notes    []loop.Remains
+	notes    []purge.Note
 	complete bool            // it takes the forgotten sessions of all spaces
 	tidies   bool            // it also takes the deleted entries of indexes, of which retention leaves many
 	noted    map[string]bool // spaces that a note names
 	asked    map[string]bool // spaces with a request to erase by label, which also covers forgotten sessions
 }
 
-func selectionOf(notes []loop.Remains, complete bool) selection {
+func selectionOf(notes []purge.Note, complete bool) selection {
 	s := selection{notes: notes, complete: complete, noted: map[string]bool{}, asked: map[string]bool{}}
 	for _, n := range notes {
 		s.noted[n.Space], s.tidies = true, s.tidies || n.Forgotten()
@@ -56,7 +56,7 @@ func (s selection) Known() []kv.Removed {
 }
 
 func (s selection) Changed(r session.Reader, key []byte, deleted bool) (none kv.Removed, _ error) {
-	space := string(loop.SpaceOfKey(key))
+	space := string(purge.SpaceOfKey(key))
 	if entries := indexRange(key, space); entries != nil && deleted && s.tidies {
 		return kv.Removed{Prefixes: [][]byte{entries}}, nil
 	}
@@ -98,7 +98,7 @@ func indexRange(key []byte, space string) []byte {
 }
 
 func (selection) Owners(key, value []byte) []string {
-	space := string(loop.SpaceOfKey(key))
+	space := string(purge.SpaceOfKey(key))
 	switch {
 	case bytes.HasPrefix(key, []byte(evidence)):
 		return []string{evidence}

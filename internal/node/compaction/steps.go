@@ -13,7 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -34,7 +34,7 @@ func (c *Compactor) compact(ctx context.Context, j job, rest func(time.Duration)
 		return done, err
 	}
 	done.Sessions, done.BytesBefore = sessionsIn(notes), s.Stats().BytesOnDisk
-	var selected, unknown []loop.Remains
+	var selected, unknown []purge.Note
 	for _, n := range notes {
 		if n.Unknown() {
 			unknown = append(unknown, n)
@@ -77,7 +77,7 @@ func (c *Compactor) remove(ctx context.Context, selected selection, rest func(ti
 	return c.clear(ctx, selected.notes)
 }
 
-func (c *Compactor) eraseFiles(ctx context.Context, notes []loop.Remains) error {
+func (c *Compactor) eraseFiles(ctx context.Context, notes []purge.Note) error {
 	var failed error
 	for _, n := range notes {
 		if n.Space != "" && ctx.Err() == nil {
@@ -90,7 +90,7 @@ func (c *Compactor) eraseFiles(ctx context.Context, notes []loop.Remains) error 
 // compactStore copies the whole store if damage is in the way: a copy leaves damaged files behind.
 func (c *Compactor) compactStore(ctx context.Context, selected selection, rest func(time.Duration) time.Duration) error {
 	s := c.opt.Store
-	emptied := s.Update(ctx, store.Erase, loop.EmptyEvidence)
+	emptied := s.Update(ctx, store.Erase, purge.EmptyEvidence)
 	err := c.opt.Seen(s.Compact(ctx, selected, rest))
 	if errors.Is(err, store.ErrValueFile) || errors.Is(err, session.ErrCorrupt) {
 		c.opt.Log.Warn("the whole store is copied because of damage", slog.Any("error", err))
@@ -100,7 +100,7 @@ func (c *Compactor) compactStore(ctx context.Context, selected selection, rest f
 }
 
 // convert writes all data again, with the present key.
-func (c *Compactor) convert(ctx context.Context, unknown []loop.Remains, rest func(time.Duration) time.Duration) error {
+func (c *Compactor) convert(ctx context.Context, unknown []purge.Note, rest func(time.Duration) time.Duration) error {
 	s := c.opt.Store
 	if s.Converting() {
 		if err := c.opt.Files.Rekey(ctx); err != nil {
@@ -117,9 +117,9 @@ func (c *Compactor) convert(ctx context.Context, unknown []loop.Remains, rest fu
 	return c.clear(ctx, unknown)
 }
 
-func (c *Compactor) clear(ctx context.Context, notes []loop.Remains) error {
+func (c *Compactor) clear(ctx context.Context, notes []purge.Note) error {
 	for some := range slices.Chunk(notes, lookAtNotes) {
-		if err := c.opt.Store.Update(ctx, store.Erase, func(tx session.Tx) error { return loop.ClearRemains(tx, some) }); err != nil {
+		if err := c.opt.Store.Update(ctx, store.Erase, func(tx session.Tx) error { return purge.ClearNotes(tx, some) }); err != nil {
 			return err
 		}
 	}
@@ -127,9 +127,9 @@ func (c *Compactor) clear(ctx context.Context, notes []loop.Remains) error {
 }
 
 // notes reads up to limit notes, and counts them for the status.
-func (c *Compactor) notes(limit int) (notes []loop.Remains, err error) {
+func (c *Compactor) notes(limit int) (notes []purge.Note, err error) {
 	err = c.opt.Store.View(func(r session.Reader) (err error) {
-		notes, err = loop.ListRemains(r, limit)
+		notes, err = purge.ListNotes(r, limit)
 		return err
 	})
 	if err == nil {
@@ -148,7 +148,7 @@ func (c *Compactor) Unpurged() (count int, err error) {
 	return count, err
 }
 
-func sessionsIn(notes []loop.Remains) (count int) {
+func sessionsIn(notes []purge.Note) (count int) {
 	for _, n := range notes {
 		if n.Space != "" {
 			count++

@@ -5,7 +5,7 @@ import (
 	"iter"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 )
 
 // hiding is a reader without the records of deleted spaces.
@@ -19,14 +19,14 @@ func (h hiding) hides(space []byte) (bool, error) {
 	if !h.spaces[string(space)] {
 		return false, nil
 	}
-	return loop.IsDeleted(h.all, string(space))
+	return purge.IsDeleted(h.all, string(space))
 }
 
 // Get implements [session.Reader]. The mark stays visible to who asks for it, since an erasure is not finished while it
 // is there.
 func (h hiding) Get(key []byte) ([]byte, error) {
-	space := loop.SpaceOfKey(key)
-	if hidden, err := h.hides(space); err != nil || hidden && !bytes.Equal(key, loop.DeletionKey(string(space))) {
+	space := purge.SpaceOfKey(key)
+	if hidden, err := h.hides(space); err != nil || hidden && !bytes.Equal(key, purge.DeletionKey(string(space))) {
 		return nil, err
 	}
 	return h.all.Get(key)
@@ -38,8 +38,8 @@ func (h hiding) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry,
 		var space []byte // of the last key
 		var hidden bool
 		var err error
-		if !bytes.HasPrefix(prefix, []byte("p/")) { // see [loop.SpaceOfKey]
-			space = loop.SpaceOfKey(prefix)
+		if !bytes.HasPrefix(prefix, []byte("p/")) { // see [purge.SpaceOfKey]
+			space = purge.SpaceOfKey(prefix)
 		}
 		if hidden, err = h.hides(space); err != nil {
 			yield(session.Entry{}, err)
@@ -48,7 +48,7 @@ func (h hiding) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry,
 			return
 		}
 		for e, err := range h.all.Scan(prefix, from, reverse) {
-			if of := loop.SpaceOfKey(e.Key); err == nil && !bytes.Equal(of, space) {
+			if of := purge.SpaceOfKey(e.Key); err == nil && !bytes.Equal(of, space) {
 				space = bytes.Clone(of)
 				hidden, err = h.hides(space)
 			}
@@ -80,7 +80,7 @@ type hidingTx struct {
 
 // Put implements [session.Tx].
 func (t *hidingTx) Put(key, value []byte) error {
-	space := loop.SpaceOfKey(key)
+	space := purge.SpaceOfKey(key)
 	if hidden, err := t.hides(space); err != nil {
 		return err
 	} else if hidden {
@@ -92,7 +92,7 @@ func (t *hidingTx) Put(key, value []byte) error {
 
 // Delete implements [session.Tx]. The records of a deleted space count as absent.
 func (t *hidingTx) Delete(key []byte) error {
-	if hidden, err := t.hides(loop.SpaceOfKey(key)); hidden || err != nil {
+	if hidden, err := t.hides(purge.SpaceOfKey(key)); hidden || err != nil {
 		return err
 	}
 	return t.tx.Delete(key)

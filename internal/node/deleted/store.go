@@ -1,6 +1,6 @@
 // Package deleted removes the records of spaces that have moved away, in small commits between which others write. It
 // wraps the store, so that such a space is empty for all readers from the commit that marks it; see
-// [loop.Uplink.DeleteSpace]. A node that has deleted no space since its start pays nothing.
+// [uplink.Uplink.DeleteSpace]. A node that has deleted no space since its start pays nothing.
 package deleted
 
 import (
@@ -16,7 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 )
 
 // Store is a store without the records of deleted spaces.
@@ -49,7 +49,7 @@ func Hide(whole *store.Store) (*Store, error) {
 
 func (s *Store) marked() (spaces, used []string, err error) {
 	err = s.Store.View(func(r session.Reader) (err error) {
-		spaces, used, err = loop.DeletedSpaces(r)
+		spaces, used, err = purge.DeletedSpaces(r)
 		return err
 	})
 	return spaces, used, err
@@ -127,7 +127,7 @@ func (s *Store) Await(ctx context.Context, space string) error {
 		s.mu.Unlock()
 		var marked bool
 		err := s.Store.View(func(r session.Reader) (err error) {
-			marked, err = loop.IsDeleted(r, space)
+			marked, err = purge.IsDeleted(r, space)
 			return err
 		})
 		if err != nil || !marked {
@@ -173,17 +173,17 @@ func (s *Store) removeAll(ctx context.Context) error {
 	return err
 }
 
-// unmarkUsed removes the marks that no longer hold; see [loop.DeletedSpaces].
+// unmarkUsed removes the marks that no longer hold; see [purge.DeletedSpaces].
 func unmarkUsed(tx session.Tx) error {
-	_, used, err := loop.DeletedSpaces(tx)
+	_, used, err := purge.DeletedSpaces(tx)
 	for _, space := range used {
-		err = errors.Join(err, tx.Delete(loop.DeletionKey(space)))
+		err = errors.Join(err, tx.Delete(purge.DeletionKey(space)))
 	}
 	return err
 }
 
 func (s *Store) remove(ctx context.Context, space string) error {
-	for d := (loop.Deletion{Space: space}); !d.Done(); {
+	for d := (purge.Deletion{Space: space}); !d.Done(); {
 		var keys [][]byte
 		err := s.Store.View(func(r session.Reader) (err error) {
 			keys, d, err = d.Next(r)

@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -67,7 +67,7 @@ func mark(t *testing.T, s *Store, space string) {
 	t.Helper()
 	must(t, s.Update(t.Context(), store.Bulk, func(tx session.Tx) error {
 		s.Expect(space)
-		return tx.Put(loop.DeletionKey(space), nil)
+		return tx.Put(purge.DeletionKey(space), nil)
 	}))
 }
 
@@ -80,7 +80,7 @@ func shows(want []string) func(session.Reader) error {
 				if err != nil {
 					return err
 				}
-				if len(loop.SpaceOfKey(e.Key)) > 0 {
+				if len(purge.SpaceOfKey(e.Key)) > 0 {
 					got = append(got, string(e.Key))
 				}
 			}
@@ -102,21 +102,21 @@ func TestDeletedSpaceIsEmptyAtOnceAndGoesInBatches(t *testing.T) {
 	dir := t.TempDir()
 	s, stop := open(t, dir)
 	others := slices.Concat(recordsOf("sho", 1), recordsOf("shop2", 1))
-	must(t, put(t.Context(), s, slices.Concat(others, recordsOf("shop", 3*loop.DeleteBatch))...))
+	must(t, put(t.Context(), s, slices.Concat(others, recordsOf("shop", 3*purge.DeleteBatch))...))
 	mark(t, s, "shop")
 	must(t, s.View(shows(others)))
 	must(t, s.CachedView(func(r session.Reader, _ *readcache.View) error { return shows(others)(r) }))
 
 	// The node stops after one batch.
 	must(t, s.Store.Update(t.Context(), store.Sync, func(tx session.Tx) error {
-		keys, d, err := loop.Deletion{Space: "shop"}.Next(tx)
+		keys, d, err := purge.Deletion{Space: "shop"}.Next(tx)
 		return errors.Join(err, d.Remove(tx, keys))
 	}))
 	stop()
 	s, _ = open(t, dir)
 	must(t, s.Update(t.Context(), store.Sync, func(tx session.Tx) error { return shows(others)(tx) }))
 	must(t, s.View(func(r session.Reader) error {
-		if remains, err := loop.HasRemains(r, "shop", "s"); !remains {
+		if remains, err := purge.HasRemains(r, "shop", "s"); !remains {
 			return errors.Join(err, errors.New("an erasure counts as finished while the space has records"))
 		}
 		return nil
@@ -133,7 +133,7 @@ func TestDeletedSpaceIsEmptyAtOnceAndGoesInBatches(t *testing.T) {
 func TestWriteToADeletedSpaceWaitsAndIsKept(t *testing.T) {
 	t.Parallel()
 	s, _ := open(t, t.TempDir())
-	must(t, put(t.Context(), s, recordsOf("shop", 2*loop.DeleteBatch)...))
+	must(t, put(t.Context(), s, recordsOf("shop", 2*purge.DeleteBatch)...))
 	mark(t, s, "shop")
 
 	again, tried, written := recordsOf("shop", 1), make(chan struct{}, 2), make(chan error, 1)
@@ -176,7 +176,7 @@ func TestSpaceThatAnEarlierReleaseHasUsedStays(t *testing.T) {
 			_, err := rep.Write(tx, replica.Now{Wall: 1_900_000_000_000}, session.Command{Space: space, Session: id, Do: session.OpenSession{}})
 			return err
 		}
-		return errors.Join(write("gone", "s"), write("back", "s"), loop.MarkDeleted(tx, "gone"), loop.MarkDeleted(tx, "back"), write("back", "new"))
+		return errors.Join(write("gone", "s"), write("back", "s"), purge.MarkDeleted(tx, "gone"), purge.MarkDeleted(tx, "back"), write("back", "new"))
 	}))
 	s, err := Hide(s.Store)
 	if err == nil {
@@ -185,7 +185,7 @@ func TestSpaceThatAnEarlierReleaseHasUsedStays(t *testing.T) {
 	must(t, s.removeAll(t.Context()))
 	must(t, s.Store.View(func(r session.Reader) error {
 		spaces, err := replica.Spaces(r)
-		marked, unread := loop.IsDeleted(r, "back")
+		marked, unread := purge.IsDeleted(r, "back")
 		if !slices.Equal(spaces, []string{"back"}) || marked {
 			t.Errorf("the spaces %q are left, want only back and without its mark (%v)", spaces, marked)
 		}

@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/store/files"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/filesync"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
 // This file has what a core node does with the files of other regions.
 
-// abroadWindow is the [loop.Fetch.Window] between regions. Their link is wide but long: at the pace of an edge's link, the
+// abroadWindow is the [filesync.Download.Window] between regions. Their link is wide but long: at the pace of an edge's link, the
 // smallest large value takes eight round trips or more, and misses level remote.
 const abroadWindow = 512 << 10
 
@@ -66,7 +66,7 @@ func (k *Keeper) fetchAbroad(ctx context.Context, ask Asker, f protocol.File) er
 		return k.await(ctx, f)
 	}
 	defer k.leave(f)
-	if err := k.fetchFrom(ctx, Way{Ask: ask}, protocol.AllCores, loop.Fetch{File: f, Window: abroadWindow}); err != nil {
+	if err := k.fetchFrom(ctx, Way{Ask: ask}, protocol.AllCores, filesync.Download{File: f, Window: abroadWindow}); err != nil {
 		return err
 	}
 	k.Changed(f.Space, f.Session) // the session may have been erased meanwhile

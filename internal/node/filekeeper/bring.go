@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/files"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/filesync"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -54,7 +54,7 @@ func (k *Keeper) Bring(ctx context.Context, way Way) error {
 		defer k.mu.Unlock()
 		delete(k.come, come)
 	}()
-	f := loop.Files{Host: h}
+	f := filesync.Uploader{Host: h}
 	tick := time.NewTicker(reachEvery)
 	defer tick.Stop()
 	for core := ""; ; {
@@ -76,7 +76,7 @@ func (k *Keeper) Bring(ctx context.Context, way Way) error {
 	}
 }
 
-// filesHost implements [loop.FilesHost].
+// filesHost implements [filesync.UploadHost].
 type filesHost struct {
 	k     *Keeper
 	way   Way

@@ -10,7 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/filesync"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -62,7 +62,7 @@ func (k *Keeper) fetchOnce(ctx context.Context, f protocol.File, cores []string)
 	}
 	defer k.leave(f)
 	for _, core := range cores {
-		err := k.fetchFrom(ctx, *k.wayToCore(), core, loop.Fetch{File: f})
+		err := k.fetchFrom(ctx, *k.wayToCore(), core, filesync.Download{File: f})
 		if err == nil {
 			k.Changed(f.Space, f.Session) // the session may have been erased meanwhile
 			k.came(f)
@@ -165,7 +165,7 @@ func (k *Keeper) await(ctx context.Context, f protocol.File) error {
 
 var errNotThere = errors.New("the core node does not have it")
 
-func (k *Keeper) fetchFrom(ctx context.Context, way Way, core string, fetch loop.Fetch) error {
+func (k *Keeper) fetchFrom(ctx context.Context, way Way, core string, fetch filesync.Download) error {
 	ctx, cancel := context.WithCancel(ctx) // ends the answers that come after the fetch is over
 	defer cancel()
 	done := make(chan error, 1)
@@ -184,7 +184,7 @@ func (k *Keeper) fetchFrom(ctx context.Context, way Way, core string, fetch loop
 	}
 }
 
-// fetchHost implements [loop.FetchHost].
+// fetchHost implements [filesync.DownloadHost].
 type fetchHost struct {
 	k     *Keeper
 	way   Way

@@ -33,7 +33,7 @@ type Config struct {
 	Largest int64         // bytes of the largest file that a client may store
 	Cache   uint64        // bytes of files that an edge keeps, as far as the core has the others; zero: no limit
 	Reserve uint64        // bytes that are to stay free on the disk
-	History time.Duration // see [loop.Prefetch.History]
+	History time.Duration // see [filesync.Prefetch.History]
 	Volume  Volume
 	Modes   *degraded.Modes
 	Log     *slog.Logger

@@ -12,18 +12,18 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/filesync"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// prefetcher runs a [loop.Prefetch], and implements [loop.PrefetchHost].
+// prefetcher runs a [filesync.Prefetch], and implements [filesync.PrefetchHost].
 type prefetcher struct {
 	k     *Keeper
 	timer *time.Timer
 	tasks sync.WaitGroup
 
 	mu   sync.Mutex // held by callers of the loop
-	loop loop.Prefetch
+	loop filesync.Prefetch
 	ctx  context.Context // of run, for the work that the loop asks for
 
 	// Writers leave their news here, so that they never wait while the loop reads sessions.
@@ -38,12 +38,12 @@ const newsEvery = 50 * time.Millisecond
 
 func newPrefetcher(k *Keeper) *prefetcher {
 	p := &prefetcher{k: k, timer: time.NewTimer(0), news: lifecycle.NewBell(), changed: map[[2]string]bool{}}
-	p.loop = loop.Prefetch{Host: p, Fetches: k.evicts(), History: k.cfg.History}
+	p.loop = filesync.Prefetch{Host: p, Fetches: k.evicts(), History: k.cfg.History}
 	return p
 }
 
 // ToCome says which files the node lacks. It covers every op that was committed before the call.
-func (k *Keeper) ToCome() (report loop.FilesToCome) {
+func (k *Keeper) ToCome() (report filesync.FilesToCome) {
 	k.prefetch.call(func() { report = k.prefetch.loop.Report() })
 	return report
 }
@@ -186,7 +186,7 @@ func (p *prefetcher) onDiskClock(millis uint64) time.Time {
 	return time.Now().Add(time.UnixMilli(int64(millis)).Sub(p.k.node.Wall()))
 }
 
-func (p *prefetcher) Fetch(core string, fetch loop.Fetch, written uint64, then func(error)) {
+func (p *prefetcher) Fetch(core string, fetch filesync.Download, written uint64, then func(error)) {
 	k, f := p.k, fetch.File
 	p.work(func(ctx context.Context) error {
 		if k.disk.Holds(f) || !k.enter(f) { // a client has asked for the file

@@ -80,7 +80,7 @@ func (k *Keeper) makeRoom(ctx context.Context, more int64) {
 // ampleRoom is the free space below which idle files are evicted, because imports are about to be refused; see disk_low.
 func (k *Keeper) ampleRoom() int64 { return int64(2*k.cfg.Reserve + k.cfg.Reserve/4) }
 
-// displace is [loop.PrefetchHost.MakeRoom].
+// displace is [filesync.PrefetchHost.MakeRoom].
 func (k *Keeper) displace(ctx context.Context, bytes int64, before time.Time) (evictable int64, err error) {
 	k.room.mu.Lock()
 	defer k.room.mu.Unlock()

@@ -11,7 +11,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/answers"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -57,7 +58,7 @@ func Of(ctx context.Context, r session.Reader) (Estimate, error) {
 	var sum int
 	for _, key := range sample {
 		id := string(key[bytes.LastIndexByte(key, 0)+1:])
-		size, err := found.sizeOf(ctx, r, string(loop.SpaceOfKey(key)), id)
+		size, err := found.sizeOf(ctx, r, string(purge.SpaceOfKey(key)), id)
 		if err != nil && !errors.Is(err, session.ErrSessionErased) { // an erasure is on its way, and leaves nothing to retention
 			return Estimate{}, fmt.Errorf("measure session %s: %w", id, err)
 		}
@@ -71,7 +72,7 @@ func Of(ctx context.Context, r session.Reader) (Estimate, error) {
 
 // sizeOf adds up the keys and values of a session's own records, of its kept answers and of its ops.
 func (e *Estimate) sizeOf(ctx context.Context, r session.Reader, space, id string) (size int, err error) {
-	for _, prefix := range [][]byte{session.Prefix(space, id), loop.AnswerPrefix(space, id)} {
+	for _, prefix := range [][]byte{session.Prefix(space, id), answers.Prefix(space, id)} {
 		for entry, err := range r.Scan(prefix, nil, false) {
 			if err := cmp.Or(err, ctx.Err()); err != nil {
 				return 0, err

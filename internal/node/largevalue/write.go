@@ -18,7 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -236,22 +236,22 @@ const leafBytes = 12
 
 // packedWriting packs each command of a commit, and reads large values.
 type packedWriting struct {
-	loop.Writing
+	writes.Writing
 	large.Expander
 	writer *Writer
 }
 
 // Packing returns tx with each command packed by w. The result is a [large.Expander] too: it reads through x, and
 // finds the values that w has not stored yet.
-func (w *Writer) Packing(tx loop.Writing, x *Reader) loop.Writing {
+func (w *Writer) Packing(tx writes.Writing, x *Reader) writes.Writing {
 	x.pending = w
 	return packedWriting{tx, x, w}
 }
 
-func (p packedWriting) Write(cmd session.Command) (loop.Answer, error) {
+func (p packedWriting) Write(cmd session.Command) (writes.Answer, error) {
 	cmd, err := p.writer.Pack(cmd)
 	if err != nil {
-		return loop.Answer{}, err
+		return writes.Answer{}, err
 	}
 	return p.Writing.Write(cmd)
 }
@@ -273,7 +273,7 @@ func filesOf(op *session.Op) iter.Seq[protocol.File] {
 func (w *Writer) Reset() { clear(w.needed) }
 
 // Note takes the files of a command that was carried out in the commit.
-func (w *Writer) Note(a *loop.Answer) {
+func (w *Writer) Note(a *writes.Answer) {
 	for i := range a.Ops {
 		if put, ok := a.Ops[i].Body.(session.Put); ok && !anyMarked(put.Content, put.ToolCalls, put.Metadata, put.More) {
 			continue

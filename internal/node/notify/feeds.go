@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/feedheads"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -36,7 +36,7 @@ func (f *Feeds) Moved(h protocol.FeedHead) {
 	}
 }
 
-// Touch has a feed read again by all readers; see [loop.Moved.Touch].
+// Touch has a feed read again by all readers; see [feedheads.Changes.Touch].
 func (f *Feeds) Touch(h protocol.FeedHead) {
 	for _, p := range f.all() {
 		p.Touch(h)
@@ -67,10 +67,10 @@ func (f *Feeds) Told(feed protocol.Feed) (head protocol.Head) {
 }
 
 // Progress collects the feeds that moved since it was last read, for one
-// reader, who waits for Changed and then calls Take; see [loop.Moved].
+// reader, who waits for Changed and then calls Take; see [feedheads.Changes].
 type Progress struct {
 	mu      sync.Mutex // guards moved
-	moved   loop.Moved
+	moved   feedheads.Changes
 	changed lifecycle.Bell
 }
 
@@ -84,14 +84,14 @@ func (p *Progress) Take() []protocol.FeedHead {
 	return p.moved.Take()
 }
 
-// TakeCore is Take for a core half; see [loop.Moved.TakeCore].
+// TakeCore is Take for a core half; see [feedheads.Changes.TakeCore].
 func (p *Progress) TakeCore() []protocol.CoreInput {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.moved.TakeCore()
 }
 
-// Seed says that the reader knows these heads; see [loop.Moved.Seed].
+// Seed says that the reader knows these heads; see [feedheads.Changes.Seed].
 func (p *Progress) Seed(heads []protocol.FeedHead) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -104,7 +104,7 @@ func (p *Progress) head(f protocol.Feed) protocol.Head {
 	return p.moved.Head(f)
 }
 
-// Touch has a feed read again; see [loop.Moved.Touch].
+// Touch has a feed read again; see [feedheads.Changes.Touch].
 func (p *Progress) Touch(h protocol.FeedHead) {
 	p.mu.Lock()
 	p.moved.Touch(h.Feed, h.Head)

@@ -1,5 +1,5 @@
 // Package restored keeps clients away from the content of a restored backup until the node has the erasures that were
-// made since. [loop.RestoreHold] decides how long a node waits that gets nothing.
+// made since. [completeness.RestoreHold] decides how long a node waits that gets nothing.
 //
 // The store has a mark for each space that is not level yet, so a restart does not open the gate. A core node has one
 // mark, for [AllSpaces].
@@ -20,7 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -48,7 +48,7 @@ func Mark(tx session.Tx, spaces []string) error {
 
 // Config is what a [Gate] needs of its node.
 type Config struct {
-	CatchUp func(space string) loop.CatchUp
+	CatchUp func(space string) completeness.CatchUp
 	Carries func(space string) bool // now, perhaps for a guest
 	Always  func(space string) bool // the configuration names the space
 	Update  func(context.Context, func(session.Tx) error) error
@@ -63,13 +63,13 @@ type Gate struct {
 	marked atomic.Bool // holds is not empty
 
 	mu    sync.Mutex // guards what follows
-	holds map[string]*loop.RestoreHold
+	holds map[string]*completeness.RestoreHold
 	level []string // spaces whose marks are still to be deleted
 }
 
 // Load reads the marks. A damaged one counts too.
 func (g *Gate) Load(r session.Reader, cfg Config) error {
-	g.cfg, g.born, g.holds = cfg, time.Now(), map[string]*loop.RestoreHold{}
+	g.cfg, g.born, g.holds = cfg, time.Now(), map[string]*completeness.RestoreHold{}
 	for from := []byte(markPrefix); from != nil; {
 		marks := r.Scan([]byte(markPrefix), from, false)
 		from = nil
@@ -79,7 +79,7 @@ func (g *Gate) Load(r session.Reader, cfg Config) error {
 			} else if err != nil {
 				return fmt.Errorf("read which spaces were restored: %w", err)
 			}
-			g.holds[string(e.Key[len(markPrefix):])] = new(loop.RestoreHold)
+			g.holds[string(e.Key[len(markPrefix):])] = new(completeness.RestoreHold)
 		}
 	}
 	g.marked.Store(len(g.holds) > 0)

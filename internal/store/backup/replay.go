@@ -11,7 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/ingest"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -84,7 +84,7 @@ func (p *replay) apply(tx session.Tx, rep *replica.Replica, e session.Entry) err
 			_, err := replica.Recover(tx, &f)
 			return err
 		}
-		_, refused, err := loop.IngestIn(tx, rep, replica.Now{Wall: uint64(p.head.At.UnixMilli())}, []*protocol.Frame{&f})
+		_, refused, err := ingest.InTx(tx, rep, replica.Now{Wall: uint64(p.head.At.UnixMilli())}, []*protocol.Frame{&f})
 		return errors.Join(err, errors.Join(refused...))
 	case strings.HasPrefix(key, everywherePrefix):
 		var request session.Everywhere

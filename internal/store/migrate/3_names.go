@@ -2,10 +2,10 @@ package migrate
 
 import (
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
 )
 
-// hasNames reports whether the index of names is complete. [loop.Upgrade] writes the marker.
+// hasNames reports whether the index of names is complete. [legacy.Upgrade] writes the marker.
 func hasNames(r session.Reader) (bool, error) {
 	marker, err := r.Get([]byte("n/names"))
 	return marker != nil, err
@@ -13,4 +13,4 @@ func hasNames(r session.Reader) (bool, error) {
 
 // indexNames notes the latest session of each name that was used more than once. The first release did not keep that
 // index. If the store has data, it also sets n/upgraded, because other nodes may still run that release.
-func indexNames(update Update) error { return update(loop.Upgrade) }
+func indexNames(update Update) error { return update(legacy.Upgrade) }

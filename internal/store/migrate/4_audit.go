@@ -2,23 +2,23 @@ package migrate
 
 import (
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
 	"github.com/causeway-sync/causeway/internal/store/migrate/resurrected"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
 // audited reports whether no audit is due. The marker, n/audit, is set while one is.
 func audited(r session.Reader) (bool, error) {
-	due, err := loop.BeginAudit(markersOnly{r})
+	due, err := legacy.BeginAudit(markersOnly{r})
 	return due == nil, err
 }
 
-// audit reports what the faults of the first release have left in the store, see [loop.Audit], and removes erased
+// audit reports what the faults of the first release have left in the store, see [legacy.Audit], and removes erased
 // records that have come back. It stays due as long as it finds something that users have to correct.
 func audit(h Host) error {
-	var a *loop.Audit
+	var a *legacy.Audit
 	err := h.View(func(r session.Reader) (err error) {
-		a, err = loop.BeginAudit(r)
+		a, err = legacy.BeginAudit(r)
 		return err
 	})
 	if a == nil || err != nil {

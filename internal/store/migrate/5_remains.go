@@ -2,7 +2,7 @@ package migrate
 
 import (
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 )
 
 // noteRemains has the node compact its store if any op was emptied or folded. Earlier releases deleted the records of an
@@ -19,7 +19,7 @@ func noteRemains(update Update) error {
 				break
 			}
 			if found {
-				return loop.NoteUnknownRemains(tx)
+				return purge.NoteUnknownRemains(tx)
 			}
 		}
 		return nil

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
 )
 
 // recordKey holds the numbers of the migrations that have finished, rising, each as a varint.
@@ -22,7 +22,7 @@ var kindsKey = []byte("n/kinds")
 // release the markers are wrong too, whereas the second one keeps them true.
 func forgetAfterDowngrade(tx session.Tx, foreign bool) error {
 	if foreign {
-		return errors.Join(loop.LookAgain(tx), tx.Delete(recordKey))
+		return errors.Join(legacy.LookAgain(tx), tx.Delete(recordKey))
 	}
 	kinds, err := tx.Get(kindsKey)
 	if kinds != nil || errors.Is(err, session.ErrCorrupt) {

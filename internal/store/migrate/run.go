@@ -7,7 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/kv"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/health"
 )
 
 // Update runs a transaction, and returns when it is committed.
@@ -20,7 +20,7 @@ type Host struct {
 	// RenewTombstones keeps the records that an earlier release deleted from coming back.
 	RenewTombstones func() error
 	// Report shows a finding to the operator, as a degraded mode.
-	Report func(loop.Problem)
+	Report func(health.Problem)
 }
 
 // AtStart runs the migrations that are due before a node serves clients. foreign says that the first release has written

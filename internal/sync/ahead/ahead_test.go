@@ -14,7 +14,11 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/changelog"
+	"github.com/causeway-sync/causeway/internal/sync/digests"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/startup"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/internal/testing/purity"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -46,8 +50,8 @@ func newPeer(t *rapid.T, name string) *peer {
 func (p *peer) start() {
 	p.t.Helper()
 	p.starts++
-	run, err := loop.Start{
-		Identity: loop.Identity{Node: p.name, Cluster: "test", Epoch: func() (string, error) { return fmt.Sprintf("%08d", p.starts), nil }},
+	run, err := startup.Start{
+		Identity: origins.Identity{Node: p.name, Cluster: "test", Epoch: func() (string, error) { return fmt.Sprintf("%08d", p.starts), nil }},
 		Update:   p.disk.Update,
 		Migrate:  func() error { return nil },
 	}.Do()
@@ -93,7 +97,7 @@ func (p *peer) write(cmd session.Command) error {
 	cmd.Space = space
 	err := p.disk.Update(func(tx session.Tx) error {
 		return p.set.Write(tx, p.r, p.now(), space, cmd.Session, func(tx session.Tx) error {
-			_, err := loop.WriteIn(tx, p.r, p.now(), cmd)
+			_, err := writes.WriteIn(tx, p.r, p.now(), cmd)
 			return err
 		})
 	})
@@ -223,7 +227,7 @@ func (p *peer) pull(from *peer, ops int) {
 func (p *peer) digest(id string) (sum [32]byte) {
 	p.t.Helper()
 	p.shown(func(r session.Reader) error {
-		d, _, err := loop.Digest(r, protocol.DigestAsk{Space: space, Session: id})
+		d, _, err := digests.Of(r, protocol.DigestAsk{Space: space, Session: id})
 		sum = d.Sum
 		return err
 	})
@@ -242,7 +246,7 @@ func (p *peer) follow() int {
 		p.stored(func(r session.Reader) error {
 			var list []session.Change
 			var err error
-			list, seen, more, err = loop.Changes(r, space, "", seen, session.Bounds{Count: 3, Bytes: 1 << 20})
+			list, seen, more, err = changelog.List(r, space, "", seen, session.Bounds{Count: 3, Bytes: 1 << 20})
 			for _, c := range list {
 				if told[c.Dot] {
 					p.t.Fatalf("%s was told twice", c.Dot)

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/changelog"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -17,7 +17,7 @@ import (
 func (p *peer) tells(text string) (yes bool) {
 	p.t.Helper()
 	p.stored(func(r session.Reader) error {
-		list, _, _, err := loop.SpaceChanges(r, space, vclock.Vector{}, session.Bounds{Count: 100, Bytes: 1 << 20}, p.set.Changes(r, p.name))
+		list, _, _, err := changelog.SpaceChanges(r, space, vclock.Vector{}, session.Bounds{Count: 100, Bytes: 1 << 20}, p.set.Changes(r, p.name))
 		if err != nil {
 			return err
 		}

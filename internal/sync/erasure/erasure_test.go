@@ -11,7 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -149,15 +149,15 @@ func TestFinishedIncludesOtherSessions(t *testing.T) {
 				gone, err := replica.Unpurged(tx, math.MaxInt, func(g replica.Gone) (bool, error) { return g.Session != spared, nil })
 				must(t, err)
 				for _, g := range gone {
-					_, err := loop.Purge(tx, g)
+					_, err := purge.Step(tx, g)
 					must(t, err)
 				}
 				for _, want := range []bool{false, spared == ""} { // before and after a compaction
 					if got, err := log.Finished(log.entries[0]); got != want || err != nil {
 						t.Errorf("%T with %q not purged: finished = %v, %v", do, spared, got, err)
 					}
-					notes, err := loop.ListRemains(tx, math.MaxInt)
-					must(t, errors.Join(err, loop.ClearRemains(tx, notes)))
+					notes, err := purge.ListNotes(tx, math.MaxInt)
+					must(t, errors.Join(err, purge.ClearNotes(tx, notes)))
 				}
 			}
 			return nil

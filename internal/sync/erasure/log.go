@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -173,7 +173,7 @@ func (l *Log) Finished(e *Entry) (bool, error) {
 
 func (l *Log) open(e *Entry) (bool, error) {
 	if e.Session == "" {
-		if left, err := loop.HasRequestRemains(l.r, l.space, e.Dot); left || e.waits || err != nil {
+		if left, err := purge.HasRequestRemains(l.r, l.space, e.Dot); left || e.waits || err != nil {
 			return true, err
 		}
 		return session.Unerased(l.r, l.space, e.Label)
@@ -185,7 +185,7 @@ func (l *Log) open(e *Entry) (bool, error) {
 	if left, err := l.left(session.SessionOf(name, 0)); left || err != nil {
 		return left, err
 	}
-	return loop.HasNumberedRemains(l.r, l.space, name, generation)
+	return purge.HasNumberedRemains(l.r, l.space, name, generation)
 }
 
 // left reports whether this node may have bytes of one erased session.
@@ -193,5 +193,5 @@ func (l *Log) left(id string) (bool, error) {
 	for _, err := range l.r.Scan(session.WaitPrefix(l.space, id), nil, false) { // the erasure itself, or content
 		return true, err
 	}
-	return loop.HasRemains(l.r, l.space, id)
+	return purge.HasRemains(l.r, l.space, id)
 }

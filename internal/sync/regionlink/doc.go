@@ -34,7 +34,7 @@
 //
 // An edge that is resumed from a snapshot of its memory can give two regions different ops under one number. The region
 // that stands earlier in the space's rule keeps its content, and sends the feed again from its beginning. The other
-// region's receiver publishes the first frame that differs at [loop.OverruleSubject].
+// region's receiver publishes the first frame that differs at [streams.OverruleSubject].
 //
 // # Questions
 //

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -92,22 +92,22 @@ func (n *Node) handOver(space string, then func(error)) {
 	})
 }
 
-func (n *Node) pagesOf(space string, heads []protocol.FeedHead, files []protocol.File) (pages []loop.RemoteAsk) {
+func (n *Node) pagesOf(space string, heads []protocol.FeedHead, files []protocol.File) (pages []writes.RemoteAsk) {
 	for part := range slices.Chunk(heads, n.page()) {
-		page := loop.RemoteAsk{Space: space}
+		page := writes.RemoteAsk{Space: space}
 		for _, h := range part {
-			page.Ops = append(page.Ops, loop.MarkOf(h.Feed, h.Head))
+			page.Ops = append(page.Ops, writes.MarkOf(h.Feed, h.Head))
 		}
 		pages = append(pages, page)
 	}
 	for part := range slices.Chunk(files, n.page()) {
-		pages = append(pages, loop.RemoteAsk{Space: space, Files: part})
+		pages = append(pages, writes.RemoteAsk{Space: space, Files: part})
 	}
 	return pages
 }
 
 // confirm tells whether all regions say yes to all pages.
-func (n *Node) confirm(regions []string, pages []loop.RemoteAsk, then func(bool)) {
+func (n *Node) confirm(regions []string, pages []writes.RemoteAsk, then func(bool)) {
 	if len(pages) == 0 {
 		then(true)
 		return

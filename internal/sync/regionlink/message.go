@@ -5,7 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -33,7 +34,7 @@ type place struct {
 // held goes from the receiver to the sender.
 type held struct {
 	place
-	Heads  []loop.Mark     `json:"heads,omitempty"`
+	Heads  []writes.Mark   `json:"heads,omitempty"`
 	Listed bool            `json:"listed,omitempty"` // all heads have been told once
 	Again  []protocol.Feed `json:"again,omitempty"`  // forked feeds, to be sent from their beginning
 	Offers []offer         `json:"offers,omitempty"`
@@ -45,7 +46,7 @@ type held struct {
 type ops struct {
 	place
 	// Ends are the sender's heads of feeds of which the receiver has had more for a while. Only the receiver can compare them.
-	Ends []loop.Mark `json:"ends,omitempty"`
+	Ends []writes.Mark `json:"ends,omitempty"`
 	// Chosen answers [held.Offers], in the first message that confirms them.
 	Chosen []choice `json:"chosen,omitempty"`
 }
@@ -55,7 +56,7 @@ func (m *message) encode() ([]byte, error) {
 	if err != nil || len(m.frames) == 0 {
 		return line, err
 	}
-	frames, err := protocol.AppendMessage(nil, loop.DeliverOf(protocol.Delivery{Attachment: m.Ops.Link, N: m.Ops.N}, m.frames))
+	frames, err := protocol.AppendMessage(nil, wiremsg.DeliverOf(protocol.Delivery{Attachment: m.Ops.Link, N: m.Ops.N}, m.frames))
 	return append(append(line, '\n'), frames...), err
 }
 

@@ -9,7 +9,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/delivery"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -34,9 +35,9 @@ const (
 
 // Host does the work of a [Node]. It calls the node from one goroutine, also where a method takes then.
 type Host interface {
-	loop.PackHost
+	streams.PackHost
 	View(read func(session.Reader) error) error
-	// Moved is [loop.Moved.TakeCore].
+	// Moved is [feedheads.Changes.TakeCore].
 	Moved() []protocol.CoreInput
 	Now() protocol.Instant
 	// Wall is the time in milliseconds since 1970.
@@ -55,16 +56,16 @@ type Host interface {
 	// Share gives a message to the other nodes of this region; see [Node.HearShared].
 	Share(data []byte)
 
-	// Decide is [loop.Arbiter.Decide]; told is nil if this node cannot decide.
+	// Decide is [arbiter.Arbiter.Decide]; told is nil if this node cannot decide.
 	Decide(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold))
 	// Files lists the stored files of a space.
 	Files(space string, then func([]protocol.File, error))
 	// Fetch gets files from another region, and tells whether all that are needed are stored here, and with
 	// everywhere at the other core nodes of this region too.
 	Fetch(from string, files []protocol.File, everywhere bool, then func(stored bool))
-	// Strand notes the answer for [loop.Placement.Stranded].
+	// Strand notes the answer for [delivery.Placement.Stranded].
 	Strand(space string, is bool)
-	// Delete removes these files of a space, and calls [loop.Uplink.DeleteSpace].
+	// Delete removes these files of a space, and calls [uplink.Uplink.DeleteSpace].
 	Delete(space string, files []protocol.File, check func(session.Reader) error, then func(error))
 	// Failed tells of something that is tried again later. The host has a damaged record repaired.
 	Failed(doing string, err error)
@@ -87,8 +88,8 @@ type Node struct {
 	rng     *rand.Rand
 	placed  *region.Map
 	peers   []*peer // in the order of the map
-	packers []loop.Packer
-	reads   loop.Reads
+	packers []streams.Packer
+	reads   delivery.Reads
 	spaces  map[string]bool // that the store has
 	leaving leaving
 
@@ -123,7 +124,7 @@ type peer struct {
 func New(host Host, cfg Config, rng *rand.Rand) (*Node, error) {
 	n := &Node{host: host, cfg: cfg, rng: rng, unfilled: cfg.Unfilled, spaces: map[string]bool{}, asked: map[uint64]*asking{}, waits: map[string][]*wait{}}
 	for p := range cfg.Partitions {
-		n.packers = append(n.packers, loop.Packer{Host: host, Partition: p})
+		n.packers = append(n.packers, streams.Packer{Host: host, Partition: p})
 	}
 	err := host.View(func(r session.Reader) error {
 		spaces, err := replica.Spaces(r)

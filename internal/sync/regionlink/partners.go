@@ -5,15 +5,15 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/region"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
 )
 
 // Partners says how a node stands with the other regions that take writes of a space; with "", of any space that it serves.
 // The list is that of [Node.Standings].
-func (list Standings) Partners(placed *region.Map, space string) (p loop.Partners) {
+func (list Standings) Partners(placed *region.Map, space string) (p completeness.Partners) {
 	own := &list[0]
 	if space != "" && !placed.Serves(own.Region, space) {
-		return loop.Partners{Elsewhere: true}
+		return completeness.Partners{Elsewhere: true}
 	}
 	for i := range list[1:] {
 		other := &list[i+1]

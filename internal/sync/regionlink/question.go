@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -25,8 +25,8 @@ type question struct {
 	ID    uint64 `json:"id"`
 	Space string `json:"space"`
 
-	Shows *loop.RemoteAsk    `json:"shows,omitempty"`
-	Keeps *loop.RemoteAsk    `json:"keeps,omitempty"` // like Shows, but the ops may still wait for their causes
+	Shows *writes.RemoteAsk  `json:"shows,omitempty"`
+	Keeps *writes.RemoteAsk  `json:"keeps,omitempty"` // like Shows, but the ops may still wait for their causes
 	Claim *protocol.ClaimAsk `json:"claim,omitempty"`
 	Idle  *idle              `json:"idle,omitempty"`
 	Op    []byte             `json:"op,omitempty"` // an encoded [protocol.OpAsk]
@@ -42,7 +42,7 @@ type answer struct {
 	ID    uint64              `json:"id"`
 	Yes   bool                `json:"yes,omitempty"`
 	Claim *protocol.ClaimTold `json:"claim,omitempty"`
-	Op    []byte              `json:"op,omitempty"` // see [loop.AnswerOp]
+	Op    []byte              `json:"op,omitempty"` // see [repair.AnswerOp]
 }
 
 type asking struct {
@@ -112,7 +112,7 @@ func (n *Node) answer(p *peer, number int, q *question, then func(answer)) {
 
 // wait is a question that is answered when the store has certain ops.
 type wait struct {
-	marks   []loop.Mark
+	marks   []writes.Mark
 	applied bool
 	then    func(bool) // nil when it was called
 }
@@ -125,7 +125,7 @@ func (w *wait) end(yes bool) {
 }
 
 // await tells whether the store has the ops of a question in time. applied asks for their causes too.
-func (n *Node) await(space string, ask *loop.RemoteAsk, applied bool, then func(bool)) {
+func (n *Node) await(space string, ask *writes.RemoteAsk, applied bool, then func(bool)) {
 	w := &wait{ask.Ops, applied, then}
 	if stored := n.stores(w); stored || len(n.waits[space]) == maxWaits {
 		w.end(stored)
@@ -141,7 +141,7 @@ func (n *Node) await(space string, ask *loop.RemoteAsk, applied bool, then func(
 }
 
 // awaitWithFiles answers Shows if applied is set, and else Keeps, after which the other region deletes its files.
-func (n *Node) awaitWithFiles(from *peer, space string, ask *loop.RemoteAsk, applied bool, then func(bool)) {
+func (n *Node) awaitWithFiles(from *peer, space string, ask *writes.RemoteAsk, applied bool, then func(bool)) {
 	n.await(space, ask, applied, func(stored bool) {
 		if !stored || len(ask.Files) == 0 {
 			then(stored)
@@ -181,22 +181,22 @@ func (n *Node) dropEnded(space string) {
 
 // Remote waits until this node's store and a store of another region have applied the ops of a write. Both have all
 // causes of the write then. The fallback is empty if that happened in time.
-func (n *Node) Remote(ask loop.RemoteAsk, then func(fallback string)) {
+func (n *Node) Remote(ask writes.RemoteAsk, then func(fallback string)) {
 	n.Wake()
 	partners := n.placed.Partners(n.cfg.Region, ask.Space)
 	if len(partners) == 0 {
-		then(loop.OneRegion)
+		then(writes.OneRegion)
 		return
 	}
 	if partners = slices.DeleteFunc(partners, func(name string) bool { return !n.reaches(n.peer(name)) }); len(partners) == 0 {
-		then(loop.RegionAway)
+		then(writes.RegionAway)
 		return
 	}
 	first := wait{then: func(yes bool) {
 		if yes {
 			then("")
 		} else {
-			then(loop.RemoteTimeout)
+			then(writes.RemoteTimeout)
 		}
 	}}
 	open := len(partners)

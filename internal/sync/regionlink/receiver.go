@@ -6,8 +6,9 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/sync/progress"
+	"github.com/causeway-sync/causeway/internal/sync/streams"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -123,7 +124,7 @@ func (r *receiver) fill(v session.Reader, m *held) (weight int, err error) {
 			feed := r.untold.pop()
 			var head protocol.Head
 			head, err = replica.HeadOf(v, feed)
-			m.Heads, more = append(m.Heads, loop.MarkOf(feed, head)), 1
+			m.Heads, more = append(m.Heads, writes.MarkOf(feed, head)), 1
 		case r.shortened != "":
 			m.Rest, r.shortened = append(m.Rest, r.shortened), ""
 		case len(r.unseen) > 0:
@@ -191,7 +192,7 @@ func (r *receiver) take(v session.Reader, f *protocol.Frame) error {
 		return err
 	}
 	n.counts.Received += uint64(len(f.Entries))
-	at, err := loop.FirstDifference(v, f)
+	at, err := streams.FirstDifference(v, f)
 	switch {
 	case err != nil:
 		return err
@@ -238,7 +239,7 @@ func (r *receiver) fork(f *protocol.Frame, within bool) error {
 		n.counts.Overruled++
 		r.forked[f.Feed] = ignored
 		r.await(protocol.FeedSeq{Feed: f.Feed, Seq: protocol.MaxSeq}) // the link ends when the feed is cut, or for lack of progress
-		n.host.Store(loop.OverruleSubject(protocol.Partition(f.Space, len(n.packers))), data, r.published)
+		n.host.Store(streams.OverruleSubject(protocol.Partition(f.Space, len(n.packers))), data, r.published)
 	}
 	return nil
 }
@@ -250,7 +251,7 @@ func (r *receiver) askAgain(f protocol.Feed) {
 }
 
 // compare looks for forks in the feeds that are shorter at the sender.
-func (r *receiver) compare(v session.Reader, ends []loop.Mark) error {
+func (r *receiver) compare(v session.Reader, ends []writes.Mark) error {
 	for _, end := range ends {
 		if !r.names(end.Space) {
 			continue

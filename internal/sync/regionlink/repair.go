@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -31,7 +31,7 @@ func (n *Node) askForOp(regions []string, q question, then func(answer []byte)) 
 		then(nil)
 		return
 	}
-	n.ask(regions[0], q, loop.FetchTimeout, func(a answer) {
+	n.ask(regions[0], q, repair.FetchTimeout, func(a answer) {
 		if a.Op == nil {
 			n.askForOp(regions[1:], q, then)
 			return
@@ -51,7 +51,7 @@ func (n *Node) answerOp(q *question) (answer []byte) {
 		if !ok || ask.Space != q.Space {
 			return fmt.Errorf("the question is not for an op of space %.40q: %w", q.Space, protocol.ErrUnexpected)
 		}
-		answer, err = loop.AnswerOp(v, ask)
+		answer, err = repair.AnswerOp(v, ask)
 		return err
 	})
 	return answer

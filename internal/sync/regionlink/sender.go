@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/sync/progress"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -317,7 +317,7 @@ func (s *sender) tick(ready bool) {
 }
 
 // suspects gives [ops.Ends].
-func (s *sender) suspects(v session.Reader) (ends []loop.Mark, _ error) {
+func (s *sender) suspects(v session.Reader) (ends []writes.Mark, _ error) {
 	for _, f := range slices.SortedFunc(maps.Keys(s.ahead), protocol.Feed.Compare) {
 		a := s.ahead[f]
 		if len(ends) == s.n.page() || s.n.since(a.since) < aheadFor || !s.n.placed.Outranks(s.n.cfg.Region, s.to.name, f.Space) {
@@ -328,7 +328,7 @@ func (s *sender) suspects(v session.Reader) (ends []loop.Mark, _ error) {
 			return nil, err
 		}
 		if a.since = s.n.host.Now(); ours.Seq > 0 {
-			ends = append(ends, loop.MarkOf(f, ours))
+			ends = append(ends, writes.MarkOf(f, ours))
 		}
 	}
 	return ends, nil

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/feedheads"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -62,7 +62,7 @@ type shortList struct {
 // checkpoint returns the first of some checkpoints that can be read, or the zero value. A damaged one is passed over.
 func (n *Node) checkpoint(v session.Reader, space string, ids ...checkpointID) (protocol.Checkpoint, error) {
 	for _, id := range ids {
-		c, damage, err := new(loop.CheckpointCache).First(v, space, session.CheckpointID(id))
+		c, damage, err := new(feedheads.CheckpointCache).First(v, space, session.CheckpointID(id))
 		if damage != nil {
 			n.host.Failed("read a checkpoint", damage)
 		}

@@ -12,7 +12,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/delivery"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -58,7 +60,7 @@ func (d disk) start(from, to int) {
 func (d disk) checkpoint(origin vclock.Origin) {
 	var due []session.Command
 	must(d.t, d.View(func(r session.Reader) (err error) {
-		due, err = loop.Checkpoints(r, origin.Node(), loop.Changed{Space: shop}, session.WideVersion, 1)
+		due, err = sweep.Checkpoints(r, origin.Node(), sweep.Changed{Space: shop}, session.WideVersion, 1)
 		return err
 	}))
 	for _, cmd := range due {
@@ -74,7 +76,7 @@ func (d disk) copy(except ...vclock.Origin) disk {
 		left = append(left, vclock.Dot{Origin: origin, Seq: protocol.MaxSeq})
 	}
 	must(d.t, d.View(func(r session.Reader) error {
-		got, err := new(loop.Reads).Missing(r, protocol.ReadMissing{Space: shop, After: vclock.Of(left...), MaxOps: 1 << 20, MaxFrames: 1 << 20, MaxBytes: 1 << 30})
+		got, err := new(delivery.Reads).Missing(r, protocol.ReadMissing{Space: shop, After: vclock.Of(left...), MaxOps: 1 << 20, MaxFrames: 1 << 20, MaxBytes: 1 << 30})
 		if err != nil {
 			return err
 		}
@@ -295,7 +297,7 @@ func TestGoldenBytesOfShortLists(t *testing.T) {
 		`{"map":2,"held":{"link":9,"n":2,"through":1,"heads":[{"s":"shop","o":"till-0007~aaaaaaaa","n":0,` +
 			`"c":"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="}],"listed":true,"rest":["shop"]}}`: {
 			Map: 2, Held: &held{place: place{9, 2, 1}, Listed: true, Rest: []string{shop},
-				Heads: []loop.Mark{loop.MarkOf(protocol.Feed{Space: shop, Origin: till(7)}, protocol.Head{})}}},
+				Heads: []writes.Mark{writes.MarkOf(protocol.Feed{Space: shop, Origin: till(7)}, protocol.Head{})}}},
 	} {
 		if data, err := m.encode(); err != nil || string(data) != golden {
 			t.Errorf("encoded as %s (%v), want %s", data, err, golden)

@@ -82,11 +82,11 @@ type Settings struct {
 	// The keys below were released as fields of edge.Config, core.Config and sim.Plan. Programs set those fields, so the
 	// keys stay declared there and are copied here. A new key belongs in Keys.
 
-	Neighbours  bool          // an edge syncs with the other edges of its site; see loop.Near
+	Neighbours  bool          // an edge syncs with the other edges of its site; see neighbours.Messages
 	GuestIdle   time.Duration // how long an edge carries a space for visiting clients after its last use; zero: it carries none
 	History     time.Duration // how long an edge keeps the contents of an idle session; zero: for ever. See session.Outline
 	LinkTimeout time.Duration // how soon an idle edge notices a dead link; zero: as soon as a busy one
-	Retention   time.Duration // how long after they expired a core node forgets sessions; zero: never. See loop.Forgetting
+	Retention   time.Duration // how long after they expired a core node forgets sessions; zero: never. See sweep.Forgetting
 	PackFrames  bool          // a core node puts small frames of many edges into one message of a stream
 
 	Limits *limits.Set // for the simulator; nil everywhere else

@@ -13,7 +13,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/releases"
 	"github.com/causeway-sync/causeway/protocol"
@@ -55,7 +56,7 @@ func TestLostWriteTurnsUp(t *testing.T) {
 		err := n.Update(t.Context(), func(tx session.Tx) error { // the opening is too small for the value log
 			return tx.Put(session.OpKey(feed.Space, feed.Origin, 1), []byte("no record"))
 		})
-		loop.Abandon(rewriter{t, n}, protocol.OpAsk{Feed: feed, Seq: 3}, func(protocol.Feed) vclock.Seq { return 0 }, nil, func(loop.Reissued) {})
+		uplink.Abandon(rewriter{t, n}, protocol.OpAsk{Feed: feed, Seq: 3}, func(protocol.Feed) vclock.Seq { return 0 }, nil, func(origins.Reissued) {})
 		return err
 	})
 
@@ -107,13 +108,13 @@ func withStore(t *testing.T, s *e2etest.Site, do func(*node.Node) error) {
 	}
 }
 
-// rewriter implements [loop.Rewriter] over a node.
+// rewriter implements [origins.Rewriter] over a node.
 type rewriter struct {
 	t *testing.T
 	n *node.Node
 }
 
-func (r rewriter) Rewrite(what loop.Rewrite, then func(loop.Reissued, error)) {
+func (r rewriter) Rewrite(what origins.Rewrite, then func(origins.Reissued, error)) {
 	done, err := r.n.Rewrite(r.t.Context(), what)
 	if err != nil {
 		r.t.Error(err)
@@ -121,4 +122,4 @@ func (r rewriter) Rewrite(what loop.Rewrite, then func(loop.Reissued, error)) {
 	then(done, err)
 }
 
-func (r rewriter) Lost(l loop.Loss) { r.n.Lost(r.t.Context(), l) }
+func (r rewriter) Lost(l origins.Loss) { r.n.Lost(r.t.Context(), l) }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/edge"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/releases"
 )
@@ -79,7 +79,7 @@ func repairs(t *testing.T, core, dir string, start func(dir string) (url string,
 	node, _ = start(dir)
 	e2etest.Call(t, http.MethodPost, core+e2etest.Sessions, map[string]any{"id": "later"}, http.StatusCreated, nil)
 	awaitOK(t, node+e2etest.Sessions+"/later", e2etest.Timeout) // the link is up
-	awaitOK(t, node+e2etest.Sessions+"/s/messages", loop.FetchTimeout-time.Second)
+	awaitOK(t, node+e2etest.Sessions+"/s/messages", repair.FetchTimeout-time.Second)
 	e2etest.Converge(t, "default", core, node)
 }
 

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/cluster/link"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -101,7 +101,7 @@ func (a *absentee) run(ctx context.Context) error {
 			}
 		}
 		out, err := a.machine.Step(a.now(), pending[0])
-		if err != nil && !loop.EdgeExcuses(pending[0]) {
+		if err != nil && !uplink.Tolerates(pending[0]) {
 			return fmt.Errorf("%s: %w", a.name, err)
 		}
 		pending = append(pending[1:], a.carryOut(ctx, &tasks, input, &out)...)
@@ -141,34 +141,34 @@ func (a *absentee) carryOut(ctx context.Context, tasks *sync.WaitGroup, input fu
 }
 
 func (a *absentee) ask(ctx context.Context, q protocol.AskSubject) protocol.EdgeInput {
-	ctx, cancel := context.WithTimeout(ctx, loop.SendTimeout)
+	ctx, cancel := context.WithTimeout(ctx, uplink.SendTimeout)
 	defer cancel()
 	stream := protocol.StreamName(protocol.Partition(q.Space, partitions))
 	seq, _, data, err := a.link.SubjectHead(ctx, stream, protocol.OpSubject(q.Feed, partitions))
 	if err != nil {
-		return loop.Failed(q.Feed, q.Attempt, protocol.Unknown)
+		return uplink.Failed(q.Feed, q.Attempt, protocol.Unknown)
 	}
-	if got, err := loop.SubjectHead(q, seq, data); err == nil {
+	if got, err := uplink.SubjectHead(q, seq, data); err == nil {
 		return got
 	}
-	return loop.Failed(q.Feed, q.Attempt, protocol.Unknown)
+	return uplink.Failed(q.Feed, q.Attempt, protocol.Unknown)
 }
 
 func (a *absentee) publish(ctx context.Context, p protocol.Publish) protocol.EdgeInput {
-	ctx, cancel := context.WithTimeout(ctx, loop.SendTimeout)
+	ctx, cancel := context.WithTimeout(ctx, uplink.SendTimeout)
 	defer cancel()
 	before, _ := a.feed.ChainAt(p.From - 1)
 	ops := a.ops[p.From-1:]
 	frame := protocol.NewFrame(p.Feed, protocol.Head{Seq: p.From - 1, Chain: before}, ops[:min(len(ops), p.MaxOps)])
 	data, err := protocol.AppendMessage(nil, protocol.Upload{Frame: frame})
 	if err != nil {
-		return loop.Failed(p.Feed, p.Attempt, protocol.Unreadable)
+		return uplink.Failed(p.Feed, p.Attempt, protocol.Unreadable)
 	}
 	seq, _, err := a.link.PublishFrame(ctx, protocol.OpSubject(p.Feed, partitions), data, protocol.MsgID(&frame, p.Nonce), p.Expect)
 	if err != nil {
-		return loop.Failed(p.Feed, p.Attempt, link.Classify(err))
+		return uplink.Failed(p.Feed, p.Attempt, link.Classify(err))
 	}
-	return loop.PublishedOf(p, &frame, seq)
+	return uplink.PublishedOf(p, &frame, seq)
 }
 
 // measureReturn measures many edges that come back at the same moment, each with what

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
@@ -216,7 +216,7 @@ func (d *generator) hardwareClocks() {
 	for i := range d.plan.Faults {
 		switch f := &d.plan.Faults[i]; {
 		case f.Memory && assumed:
-			f.At, f.Ago = max(f.At, loop.ResumeGap), max(f.Ago, loop.ResumeGap)
+			f.At, f.Ago = max(f.At, origins.ResumeGap), max(f.Ago, origins.ResumeGap)
 		case f.Memory:
 			f.NoRTC = true
 		}

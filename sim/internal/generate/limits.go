@@ -5,7 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
@@ -117,7 +118,7 @@ func (d *generator) manyBytes(first plan.Call) {
 		switch {
 		case i == 0:
 		case i == 1:
-			c.Kind, c.Bytes, c.Retries = plan.CallPatch, loop.MaxAnswerBytes, []plan.Retry{{After: time.Second, Always: true}}
+			c.Kind, c.Bytes, c.Retries = plan.CallPatch, writes.MaxAnswerBytes, []plan.Retry{{After: time.Second, Always: true}}
 		case i%5 == 0:
 			c.Kind, c.Bytes = plan.CallAppend, 32<<10
 		default:
@@ -128,7 +129,7 @@ func (d *generator) manyBytes(first plan.Call) {
 
 // manySessions opens more sessions at once than one pass of a sweep looks at, and lets them expire.
 func (d *generator) manySessions(first plan.Call) {
-	d.pile(first, loop.SweepBatch+20, func(i int, c *plan.Call) {
+	d.pile(first, sweep.SweepBatch+20, func(i int, c *plan.Call) {
 		c.At, c.Session, c.TTL = first.At, fmt.Sprintf("pile-%d", i), 5*time.Second
 	})
 }

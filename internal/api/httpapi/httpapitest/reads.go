@@ -13,7 +13,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/changelog"
+	"github.com/causeway-sync/causeway/internal/sync/digests"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -165,7 +166,7 @@ func (s *Service) changes(space, id string, since vclock.Vector, b session.Bound
 	found []session.Change, next vclock.Vector, more bool, err error,
 ) {
 	err = s.view(func(r session.Reader) error {
-		found, next, more, err = loop.Changes(r, space, id, since, b)
+		found, next, more, err = changelog.List(r, space, id, since, b)
 		return err
 	})
 	return found, next, more, err
@@ -227,7 +228,7 @@ func (s *Service) MessageByID(_ context.Context, space, id, message string) (m s
 func (s *Service) Digest(_ context.Context, q service.DigestQuery) (service.Digest, error) {
 	var d protocol.Digest
 	err := s.view(func(r session.Reader) (err error) {
-		d, _, err = loop.Digest(r, protocol.DigestAsk{Space: q.Space, Session: q.Session})
+		d, _, err = digests.Of(r, protocol.DigestAsk{Space: q.Space, Session: q.Session})
 		return err
 	})
 	if err == nil && q.Session != "" && d.Sessions == 0 {

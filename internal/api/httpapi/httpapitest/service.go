@@ -15,7 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -116,7 +116,7 @@ func (s *Service) WriteAll(_ context.Context, cmds []session.Command, _ service.
 	now := replica.Now{Wall: uint64(began.UnixMilli()) + s.writes}
 	err = s.mem.Update(func(tx session.Tx) error {
 		for _, cmd := range cmds {
-			a, err := loop.WriteIn(tx, s.rep, now, cmd)
+			a, err := writes.WriteIn(tx, s.rep, now, cmd)
 			if err != nil {
 				return err
 			}
@@ -127,7 +127,7 @@ func (s *Service) WriteAll(_ context.Context, cmds []session.Command, _ service.
 	return all, err
 }
 
-func (s *Service) write(cmd session.Command) (a loop.Answer, err error) {
+func (s *Service) write(cmd session.Command) (a writes.Answer, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.open()
@@ -135,7 +135,7 @@ func (s *Service) write(cmd session.Command) (a loop.Answer, err error) {
 	now := replica.Now{Wall: uint64(began.UnixMilli()) + s.writes}
 	err = s.mem.Update(func(tx session.Tx) error {
 		for {
-			if a, err = loop.WriteIn(tx, s.rep, now, cmd); !errors.Is(err, session.ErrTextBehind) {
+			if a, err = writes.WriteIn(tx, s.rep, now, cmd); !errors.Is(err, session.ErrTextBehind) {
 				return err
 			}
 		}

@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -78,7 +78,7 @@ func Remove(tx session.Tx, suspects []Suspect) (left []Suspect, err error) {
 		case !s.Erases:
 			err = dropIfEmptied(tx, s.Session.Space, s.Dot)
 		case !slices.Contains(waiting, s.Session):
-			more, err = loop.Purge(tx, s.Session)
+			more, err = purge.Step(tx, s.Session)
 			purged++
 		}
 		if more || err != nil {

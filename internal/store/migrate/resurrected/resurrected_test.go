@@ -10,7 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/store/migrate/resurrected"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -42,7 +43,7 @@ func (s *store) update(do func(session.Tx) error) {
 func (s *store) write(id, key string, do session.Action) {
 	s.t.Helper()
 	s.update(func(tx session.Tx) error {
-		_, err := loop.WriteIn(tx, s.rep, replica.Now{Wall: 1000}, session.Command{Space: space, Session: id, Key: key, Do: do})
+		_, err := writes.WriteIn(tx, s.rep, replica.Now{Wall: 1000}, session.Command{Space: space, Session: id, Key: key, Do: do})
 		return err
 	})
 }
@@ -61,7 +62,7 @@ func (s *store) purge(id string) {
 	s.t.Helper()
 	for more := true; more; {
 		s.update(func(tx session.Tx) (err error) {
-			more, err = loop.Purge(tx, replica.Gone{Space: space, Session: id})
+			more, err = purge.Step(tx, replica.Gone{Space: space, Session: id})
 			return err
 		})
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store/backup"
-	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -164,7 +164,7 @@ func TestErasureReachesARestoredEdge(t *testing.T) {
 	}
 	s.Run.End(t)
 
-	opens := time.Now().Add(loop.RestoreWait)
+	opens := time.Now().Add(completeness.RestoreWait)
 	c.StartSite(s) // the restart must not open the gate
 	exists := askExists(t, redis[0], "a")
 	s.Cut(true)

@@ -1,0 +1,5 @@
+package answers
+
+var AnswerKey = answerKey
+
+const SmallAnswer = smallAnswer

@@ -1,0 +1,94 @@
+package arbiter
+
+import (
+	"fmt"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/protocol"
+)
+
+// slotTries is how often an arbiter tries to take a slot that others take at the same time.
+const slotTries = 4
+
+// Host does the work of an [Arbiter]. Its methods may call then at once.
+type Host interface {
+	View(read func(session.Reader) error) error
+	// Ready reports whether the store is up to date with the streams.
+	Ready() bool
+	// Slot reads the claim in a slot of the claim stream, with its number there. An empty slot has nil and zero.
+	Slot(subject string, then func(held *protocol.ClaimAsk, seq uint64, err error))
+	// TakeSlot puts a claim into a slot if the slot's last message has the number expect. took is also false if the
+	// outcome is not known.
+	TakeSlot(subject string, claim []byte, expect uint64, then func(took bool))
+}
+
+// Arbiter decides at a core node which executor may run a tool call.
+//
+// A node whose client claims a call asks all core nodes (see [writes.Write]), and takes the first answer. Each core node looks
+// into its store first, because slots are not kept for ever and claims made during a cut have none. Then it tries to put
+// the claim into the call's slot in the claim stream, where only the first claim succeeds.
+type Arbiter struct {
+	Host Host
+	Node string
+}
+
+// Decide decides a claim. The answer is nil if this node cannot decide:
+// another core node may be able to, or the asking node decides by itself.
+func (a Arbiter) Decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, error)) {
+	if !a.Host.Ready() {
+		then(nil, nil)
+		return
+	}
+	a.decide(ask, func(told *protocol.ClaimTold, err error) {
+		if err != nil {
+			then(nil, err)
+			return
+		}
+		told.Core = a.Node
+		then(told, nil)
+	})
+}
+
+func (a Arbiter) decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, error)) {
+	var told *protocol.ClaimTold
+	over := ""
+	err := a.Host.View(func(r session.Reader) (err error) {
+		told, over, err = JudgeClaim(r, ask)
+		return err
+	})
+	if told != nil || err != nil {
+		then(told, err)
+		return
+	}
+	a.take(ask, over, slotTries, then)
+}
+
+// take tries to take the slot of a call. over is the executor whose claim is to be taken over, if the store has that claim.
+func (a Arbiter) take(ask protocol.ClaimAsk, over string, tries int, then func(*protocol.ClaimTold, error)) {
+	subject := ClaimSlot(ask)
+	claim, err := protocol.AppendMessage(nil, ask)
+	if err == nil && tries == 0 {
+		err = fmt.Errorf("slot %s is taken again and again", subject)
+	}
+	if err != nil {
+		then(nil, err)
+		return
+	}
+	a.Host.Slot(subject, func(held *protocol.ClaimAsk, seq uint64, err error) {
+		if err != nil {
+			then(nil, err)
+			return
+		}
+		if free, told := JudgeSlot(ask, held, over); !free {
+			then(told, nil)
+			return
+		}
+		a.Host.TakeSlot(subject, claim, seq, func(took bool) {
+			if !took { // the slot shows who was faster, or that only the acknowledgement was lost
+				a.take(ask, over, tries-1, then)
+				return
+			}
+			then(&protocol.ClaimTold{Outcome: protocol.ClaimWon}, nil)
+		})
+	})
+}

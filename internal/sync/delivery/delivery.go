@@ -1,0 +1,260 @@
+package delivery
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
+	"github.com/causeway-sync/causeway/protocol"
+)
+
+// Host does the work of a [Delivery]; see [uplink.Host].
+type Host interface {
+	View(read func(session.Reader) error) error
+	ViewAround(read func(session.Reader) (damage, err error)) error
+	// Moved gives the inputs that tell of feeds that have moved since the last call.
+	Moved() []protocol.CoreInput
+	// Seed says which heads the machine was told at the start.
+	Seed(heads []protocol.FeedHead)
+
+	Now() protocol.Instant
+	// Wall is the time in milliseconds since 1970.
+	Wall() uint64
+	// Wake has [Delivery.Wake] called at that time; see [uplink.Host].
+	Wake(at protocol.Instant)
+	// Admits reports whether a node may be attached now.
+	Admits(node string) bool
+	Send(m protocol.Send)
+
+	// Told is called before the machine gets an input, and Stepped after it, with the
+	// error for which the machine refused the input.
+	Told(in protocol.CoreInput)
+	Stepped(in protocol.CoreInput, out *protocol.CoreOutput, err error)
+	// Read is called with what was read for a node, and Delivering for each message that it
+	// goes into.
+	Read(asked protocol.ReadMissing, got *Missed)
+	Delivering(to protocol.Delivery)
+	Noticed(f protocol.Fact)
+	// NotAnswered is called when a damaged record is in the way of an answer; who asked
+	// asks again.
+	NotAnswered(ask protocol.Attach, err error)
+	// Fail says that the node cannot go on.
+	Fail(doing string, err error)
+}
+
+// Delivery gives edges, and other core nodes, what they lack of a core node's store. It is
+// the loop around [protocol.Core].
+type Delivery struct {
+	host    Host
+	machine *protocol.Core
+	store   protocol.CoreConfig
+	most    int // ops that are read in one go; zero: as many as the machine says
+
+	inputs   []protocol.CoreInput
+	started  bool
+	looping  bool
+	ended    bool
+	wake     protocol.Instant
+	attached Attached
+	reads    Reads
+}
+
+// New makes a loop. Nothing is done before [Delivery.Start]. At most so many ops
+// are read in one go; zero: as many as the machine says.
+func New(host Host, cfg protocol.CoreConfig, most int, rng *rand.Rand) (*Delivery, error) {
+	m, err := protocol.NewCore(cfg, rng)
+	return &Delivery{host: host, machine: m, store: cfg, most: most, reads: Reads{limits: cfg.Limits}}, err
+}
+
+// Start takes in what the store holds. Nothing else is done before the first call after it.
+func (d *Delivery) Start() error {
+	var held []protocol.CoreInput
+	err := d.host.View(func(r session.Reader) (err error) {
+		held, err = CoreStart(r)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	for _, in := range held {
+		if all, ok := in.(protocol.Advanced); ok {
+			d.host.Seed(all.Feeds)
+		}
+		d.step(in) // before [Host.Moved] tells of a write that came meanwhile
+	}
+	d.started = true
+	return nil
+}
+
+// Input gives the machine inputs, behind those that wait. A node that has waited too long for
+// the answer to its attach asks again, and takes an answer to the later one only: that gets the
+// place of the earlier one.
+func (d *Delivery) Input(ins ...protocol.CoreInput) {
+	for _, in := range ins {
+		if i := d.earlier(in); i >= 0 {
+			d.inputs[i] = in
+		} else {
+			d.inputs = append(d.inputs, in)
+		}
+	}
+	d.run()
+}
+
+// earlier finds an attach that waits, of the process whose attach in is; -1 if there is none.
+func (d *Delivery) earlier(in protocol.CoreInput) int {
+	later, ok := wiremsg.Received[protocol.Attach](in)
+	if !ok {
+		return -1
+	}
+	return slices.IndexFunc(d.inputs, func(waits protocol.CoreInput) bool {
+		a, ok := wiremsg.Received[protocol.Attach](waits)
+		return ok && a.Node == later.Node && a.Instance == later.Instance
+	})
+}
+
+// Wake goes on with what is due, and with feeds that have moved.
+func (d *Delivery) Wake() { d.Input(protocol.Wake{}) }
+
+// Waiting is how many inputs wait.
+func (d *Delivery) Waiting() int { return len(d.inputs) }
+
+// End says that the process ends: nothing is done any more.
+func (d *Delivery) End() { d.ended = true }
+
+// GreetAgain has attached nodes say again what they hold: messages are gone from a
+// stream.
+func (d *Delivery) GreetAgain() {
+	for _, s := range d.attached.Again() {
+		d.host.Send(s)
+	}
+}
+
+func (d *Delivery) run() {
+	if d.looping || d.ended || !d.started {
+		return
+	}
+	d.looping = true
+	for !d.ended && len(d.inputs) > 0 {
+		// The feeds that an input refers to moved before it: the machine hears of that first.
+		if moved := d.host.Moved(); len(moved) > 0 {
+			d.inputs = append(moved, d.inputs...)
+		}
+		in := d.inputs[0]
+		d.inputs = d.inputs[1:]
+		d.step(in)
+	}
+	d.looping = false
+	if !d.ended {
+		d.host.Wake(d.wake)
+	}
+}
+
+func (d *Delivery) step(in protocol.CoreInput) {
+	d.host.Told(in)
+	if ask, ok := wiremsg.Received[protocol.ResumeAsk](in); ok {
+		d.refuseResume(ask)
+		return
+	}
+	if ask, ok := wiremsg.Received[protocol.Attach](in); ok {
+		asked, err := d.asked(ask)
+		if err != nil {
+			return
+		}
+		in = asked
+	}
+	out, err := d.machine.Step(d.host.Now(), in)
+	d.host.Stepped(in, &out, err)
+	if err != nil {
+		return
+	}
+	switch in := in.(type) {
+	case protocol.Advanced:
+		d.reads.Moved(in.Feeds)
+	case protocol.Replaced:
+		d.reads.Cut()
+	}
+	d.reads.Forget()
+	d.carryOut(&out)
+}
+
+// asked adds to an attach what this store holds.
+func (d *Delivery) asked(ask protocol.Attach) (in protocol.AttachAsked, err error) {
+	err = d.host.ViewAround(func(r session.Reader) (damage, err error) {
+		in, damage, err = d.reads.AttachAsked(r, ask, d.host.Admits(ask.Node))
+		return damage, err
+	})
+	switch {
+	case errors.Is(err, session.ErrCorrupt):
+		d.host.NotAnswered(ask, err)
+	case err != nil:
+		d.host.Fail("look what a node lacks", err)
+	}
+	return in, err
+}
+
+func (d *Delivery) carryOut(out *protocol.CoreOutput) {
+	d.wake = out.WakeAt
+	for _, s := range out.Send {
+		d.host.Send(s)
+	}
+	for _, m := range out.Missing {
+		d.read(m)
+	}
+	for _, l := range out.Chains {
+		err := d.host.ViewAround(func(r session.Reader) (damage, err error) {
+			found, damage, err := Chains(r, l)
+			d.inputs = append(d.inputs, found)
+			return damage, err
+		})
+		if err != nil {
+			d.host.Fail("look up chains", err)
+		}
+	}
+	for _, f := range out.Facts {
+		d.attached.Note(f)
+		d.host.Noticed(f)
+	}
+}
+
+// read answers a ReadMissing, and sends what was read under the number that the machine
+// gives it.
+func (d *Delivery) read(m protocol.ReadMissing) {
+	if d.most > 0 {
+		m.MaxOps = min(m.MaxOps, d.most)
+	}
+	var got Missed
+	err := d.host.ViewAround(func(r session.Reader) (damage, err error) {
+		if m.History > 0 {
+			got, err = d.reads.ForHistory(r, d.store.Node, m, sweep.SweepCutoff(d.host.Wall(), m.History))
+		} else {
+			got, err = d.reads.Missing(r, m)
+		}
+		return got.Damage, err
+	})
+	if err != nil {
+		d.host.Fail("read what a node lacks", err)
+		return
+	}
+	d.host.Read(m, &got)
+	out, err := d.machine.Step(d.host.Now(), got.Read)
+	if err != nil {
+		d.host.Fail(fmt.Sprintf("deliver %s", m.Space), err)
+		return
+	}
+	for _, to := range out.Deliver {
+		d.host.Delivering(to)
+		d.host.Send(protocol.Send{Place: protocol.ToNode, Name: to.Node, Message: wiremsg.DeliverOf(to, got.Frames)})
+	}
+	d.carryOut(&out)
+}
+
+// Drop ends the attachment of a node whose rights have changed.
+func (d *Delivery) Drop(node string) {
+	if id, attached := d.attached.by[node]; attached {
+		d.Input(protocol.Received{From: node, Message: protocol.Detach{Attachment: id}})
+	}
+}

@@ -1,0 +1,187 @@
+package delivery
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/feedheads"
+	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/neighbours"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// attachTo gives the attach of a store as a core store takes it, and how many feeds it has listed.
+func attachTo(p *fixture.Peer, core *fixture.Peer) (in protocol.AttachAsked, listed int) {
+	p.T.Helper()
+	held := p.Heads()
+	var c protocol.Checkpoint
+	p.MustView(func(r session.Reader) (err error) {
+		c, _, err = new(feedheads.CheckpointCache).Latest(r, fixture.Space, protocol.OpsOf(held))
+		return err
+	})
+	ask := protocol.Attach{Request: 1, Node: p.ID.Node, Instance: "i", Cluster: "main",
+		Spaces: []protocol.SpaceHeads{{Space: fixture.Space, Feeds: c.Shorten(held), Checkpoint: c.ID, Known: c.Known()}}}
+	fixture.Encode(p.T, ask)
+	core.MustView(func(r session.Reader) error {
+		var damage, err error
+		in, damage, err = AttachAsked(r, ask, true)
+		return errors.Join(damage, err)
+	})
+	return in, len(ask.Spaces[0].Feeds)
+}
+
+// expand gives the short answer to an attach as the edge half gets it.
+func expand(p *fixture.Peer, in protocol.AttachAsked) (states []protocol.FeedState, ok bool) {
+	p.T.Helper()
+	p.MustView(func(r session.Reader) (err error) {
+		var m protocol.Attached
+		m, ok, _, err = feedheads.ExpandAttached(r, protocol.Attached{Spaces: []protocol.SpaceState{in.Short[fixture.Space]}})
+		states = m.Spaces[0].Feeds
+		return err
+	})
+	return states, ok
+}
+
+// An attach and its answer list as many feeds with 500 origins as with 5,000, and stand for all of them.
+func TestEndedOriginsAreNotListed(t *testing.T) {
+	t.Parallel()
+	core, edge := fixture.NewPeer(t, "core"), fixture.NewPeer(t, "till")
+	for _, more := range []int{500, 4500} {
+		core.Restarts("till", more)
+		checkpoint(core)
+		edge.TakeAll(core)
+		edge.Talk(fmt.Sprint("s", more), 1)
+		core.Restarts("other", 2)
+		in, listed := attachTo(edge, core)
+		if told := len(in.Short[fixture.Space].Feeds); listed > 2 || told > 4 || in.Partial > 0 {
+			t.Errorf("%d origins: the attach lists %d and the answer %d, want 2 and 4 at most", len(edge.Heads()), listed, told)
+		}
+		if !slices.Equal(in.Attach.Spaces[0].Feeds, edge.Heads()) {
+			t.Errorf("the core reads %d heads, want the %d of the edge", len(in.Attach.Spaces[0].Feeds), len(edge.Heads()))
+		}
+		if states, ok := expand(edge, in); !ok || !slices.Equal(states, in.Held[0].Feeds) {
+			t.Errorf("the edge reads %d states, %v; want the %d of the core", len(states), ok, len(in.Held[0].Feeds))
+		}
+		if _, ok := expand(fixture.NewPeer(t, "wiped"), in); ok {
+			t.Error("a store without the checkpoint takes the answer")
+		}
+		edge.MustView(func(r session.Reader) error {
+			if mode, err := neighbours.Crowded(r, 2); err != nil || mode != (health.Problem{}) {
+				t.Errorf("Crowded = %v, %v", mode, err)
+			}
+			return nil
+		})
+	}
+}
+
+// A core store that lacks the latest checkpoints never takes an edge to hold more than it does, and the edge learns
+// exactly what that store holds.
+func TestCoreWithoutTheCheckpoint(t *testing.T) {
+	t.Parallel()
+	core, restored, wiped, edge := fixture.NewPeer(t, "core"), fixture.NewPeer(t, "restored"), fixture.NewPeer(t, "wiped"), fixture.NewPeer(t, "till")
+	core.Restarts("till", 200)
+	checkpoint(core)
+	restored.TakeAll(core)
+	core.Restarts("till", 40)
+	checkpoint(core)
+	edge.TakeAll(core)
+	held := edge.Heads()
+	for least, other := range map[int]*fixture.Peer{200: restored, 0: wiped} {
+		in, _ := attachTo(edge, other)
+		read := in.Attach.Spaces[0].Feeds
+		if len(read) < least || slices.ContainsFunc(read, func(h protocol.OriginHead) bool { return h.Seq > feedheads.HeadIn(held, h.Origin).Seq }) {
+			t.Errorf("%s reads %d heads, want at least %d, and none beyond the edge's", other.ID.Node, len(read), least)
+		}
+		if states, ok := expand(edge, in); !ok || !slices.Equal(states, in.Held[0].Feeds) {
+			t.Errorf("the edge reads %d states of %s, %v; want %d", len(states), other.ID.Node, ok, len(in.Held[0].Feeds))
+		}
+	}
+}
+
+// A core store that has to take a base does not take the chains of that for the node's: a wrong one would end the
+// deliveries of its feed.
+func TestBaseWithOtherChains(t *testing.T) {
+	t.Parallel()
+	core, author := fixture.NewPeer(t, "core"), fixture.NewPeer(t, "till-2")
+	author.Talk("s", 3)
+	core.TakeAll(author)
+	base := session.Checkpoint{Held: vclock.Of(author.Dot(2)), Chains: [][32]byte{{1}}}
+	core.Must(session.CheckpointSession, base)
+	known := []session.CheckpointID{{9}, base.ID()}
+	core.MustView(func(r session.Reader) error {
+		in, _, err := AttachAsked(r, protocol.Attach{Node: "till", Spaces: []protocol.SpaceHeads{{Space: fixture.Space, Checkpoint: known[0], Known: known}}}, true)
+		if read := in.Attach.Spaces[0].Feeds; len(read) > 0 || in.Short[fixture.Space].Checkpoint != base.ID() {
+			t.Errorf("the node is taken to hold %v, by checkpoint %x", read, in.Short[fixture.Space].Checkpoint)
+		}
+		return err
+	})
+}
+
+// The answer to a new edge fits however many origins have ended. It has those of the edge's own name, and the feed with
+// the checkpoints, which comes last.
+func TestAnswerToANewEdge(t *testing.T) {
+	t.Parallel()
+	core := fixture.NewPeer(t, "core")
+	core.Restarts("till", 10)
+	core.Restarts("other", 2*protocol.MaxFeedsPerAttach)
+	checkpoint(core)
+	in, _ := attachTo(fixture.NewPeer(t, "till"), core)
+	nodes := map[string]int{}
+	for _, f := range in.Short[fixture.Space].Feeds {
+		nodes[f.Origin.Node()]++
+	}
+	if nodes["till"] != 10 || nodes["core"] != 1 || nodes["other"] != protocol.MaxFeedsPerAttach-11 || in.Partial != 1 {
+		t.Errorf("the answer lists %v, partial in %d spaces", nodes, in.Partial)
+	}
+}
+
+// The answer has all feeds of a space that the node has left: it would send up those that are missing there.
+func TestAnswerAboutALeftSpace(t *testing.T) {
+	t.Parallel()
+	core := fixture.NewPeer(t, "core")
+	core.Restarts("other", protocol.MaxFeedsPerAttach+10)
+	checkpoint(core)
+	core.MustView(func(r session.Reader) error {
+		in, _, err := AttachAsked(r, protocol.Attach{Node: "till", Spaces: []protocol.SpaceHeads{{Space: fixture.Space, Left: true}}}, true)
+		if len(in.Short) > 0 {
+			t.Errorf("%d of %d feeds are told", len(in.Short[fixture.Space].Feeds), len(in.Held[0].Feeds))
+		}
+		return err
+	})
+}
+
+// A checkpoint may name what cannot be a feed. An attach that names it is one that the core half takes.
+func TestCheckpointOfImpossibleFeeds(t *testing.T) {
+	t.Parallel()
+	core := fixture.NewPeer(t, "core")
+	x := session.Checkpoint{Held: vclock.Of(vclock.Dot{Origin: "no name", Seq: 1}, vclock.Dot{Origin: "till~1", Seq: protocol.MaxSeq + 1})}
+	core.Must(session.CheckpointSession, x)
+	core.MustView(func(r session.Reader) error {
+		in, _, err := AttachAsked(r, protocol.Attach{Request: 1, Node: "till", Instance: "i", Cluster: "main",
+			Spaces: []protocol.SpaceHeads{{Space: fixture.Space, Checkpoint: x.ID()}}}, true)
+		fixture.Encode(t, in.Attach)
+		return err
+	})
+}
+
+// checkpoint writes the checkpoints of the space until none is due, as a core node does.
+func checkpoint(p *fixture.Peer) {
+	p.T.Helper()
+	for {
+		var due []session.Command
+		p.MustView(func(r session.Reader) (err error) {
+			due, err = sweep.Checkpoints(r, p.ID.Node, sweep.Changed{Space: fixture.Space}, session.WideVersion, p.WallTime)
+			return err
+		})
+		if len(due) == 0 {
+			return
+		}
+		p.WriteAll(due)
+	}
+}

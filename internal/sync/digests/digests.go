@@ -1,0 +1,74 @@
+package digests
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"errors"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+)
+
+// Of answers a DigestAsk; the caller adds its name. A session that is not held
+// counts for nothing. damage names a record to be repaired; the digest says then
+// that it is worth nothing.
+func Of(r session.Reader, ask protocol.DigestAsk) (d protocol.Digest, damage, err error) {
+	d.Space = ask.Space
+	if ask.Session == "" {
+		return digests(r, ask)
+	}
+	sum, err := session.StateDigest(r, ask.Space, ask.Session)
+	if errors.Is(err, session.ErrNoSession) {
+		return d, nil, nil
+	}
+	if damage, err = storeread.SplitDamage(err); err != nil {
+		return d, nil, err
+	}
+	if d.Sessions = 1; damage != nil {
+		return d, damage, nil
+	}
+	d.Sum = sum
+	d.Vector, err = session.Vector(r, ask.Space, ask.Session)
+	return d, nil, err
+}
+
+func digests(r session.Reader, ask protocol.DigestAsk) (d protocol.Digest, damage, err error) {
+	d = protocol.Digest{Space: ask.Space, Next: ask.Through}
+	if !ask.Brief {
+		if d.Vector, err = replica.Vector(r, ask.Space); err != nil {
+			return d, nil, err
+		}
+	}
+	limit := cmp.Or(ask.Limit, protocol.MaxDigests)
+	h, bytes, messages, anyAway := sha256.New(), 0, uint64(0), false
+	for one, err := range session.Digests(r, ask.Space, ask.After, ask.Through) {
+		bad, err := storeread.SplitDamage(err)
+		if err != nil {
+			return d, nil, err
+		}
+		if bad != nil {
+			one.Sum = protocol.Sum{}
+		}
+		away := errors.Is(bad, session.ErrHistoryAway)
+		if anyAway = anyAway || away; !away { // contents are fetched for the digest of one session
+			damage = cmp.Or(damage, bad)
+		}
+		h.Write(one.Append(nil))
+		if ask.Each {
+			d.Each = append(d.Each, protocol.SessionSum{Session: one.Session, Vector: one.Version, Sum: one.Sum})
+			bytes += len(one.Session) + len(one.Sum) + len(one.Version.AppendBinary(nil))
+		}
+		d.Sessions++
+		messages += one.Messages
+		if d.Sessions == limit || messages >= DigestMessages || bytes >= DigestBytes {
+			d.Next = one.Session
+			break
+		}
+	}
+	if damage == nil && !anyAway {
+		h.Sum(d.Sum[:0])
+	}
+	return d, damage, nil
+}

@@ -1,0 +1,4 @@
+package health
+
+var Alike = alike
+var ReportKey = reportKey

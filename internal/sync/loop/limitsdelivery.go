@@ -1,6 +1,0 @@
-package loop
-
-// Limits and intervals.
-const (
-	MaxDeliveryInputs = 4096 // inputs that may wait; further senders block
-)

@@ -1,6 +1,0 @@
-package loop
-
-// Limits and intervals.
-const (
-	MaxEdgeIngestOps = 256 // ops that an edge takes into one commit: fits its transaction
-)

@@ -1,0 +1,383 @@
+package refill
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// refiller drives a Refill as a core node's loop does, with peers whose answers
+// the test gives.
+type refiller struct {
+	t      *testing.T
+	r      *Refill
+	at     protocol.Instant
+	wake   protocol.Instant
+	visits []string // every LinkUp since the last look
+}
+
+// newVisitor has core-2 and core-3 as peers; nothing was read yet.
+func newVisitor(t *testing.T, seed uint64) *refiller {
+	v := &refiller{t: t, r: New(rand.New(rand.NewPCG(seed, 1))), at: 1}
+	v.r.Meet(v.at, []string{"core-2", "core-3"})
+	v.told(protocol.LinkUp{})
+	return v
+}
+
+// turn carries out what is due, and what comes of it.
+func (v *refiller) turn() {
+	for {
+		move, wake := v.r.Turn(v.at)
+		if v.wake = wake; move == nil {
+			return
+		}
+		v.visits = append(v.visits, move.Core)
+		v.r.Told(v.at, *move)
+	}
+}
+
+func (v *refiller) told(in protocol.EdgeInput) { v.r.Told(v.at, in); v.turn() }
+func (v *refiller) note(f protocol.Fact)       { v.r.Note(v.at, f); v.turn() }
+
+// grant has the peer that is visited grant the attach, showing what is behind.
+func (v *refiller) grant(behind ...protocol.FeedSeq) {
+	v.t.Helper()
+	v.note(protocol.AttachGranted{Core: v.where(), Behind: behind})
+}
+
+// where is the last place that the edge half was sent to.
+func (v *refiller) where() string {
+	v.t.Helper()
+	if len(v.visits) == 0 {
+		v.t.Fatal("nobody was visited yet")
+	}
+	return v.visits[len(v.visits)-1]
+}
+
+// pass lets time pass, waking at each moment that was asked for.
+func (v *refiller) pass(d time.Duration) {
+	end := v.at.Later(d)
+	for v.wake != 0 && v.wake <= end {
+		v.at = max(v.wake, v.at+1)
+		v.turn()
+	}
+	v.at = end
+}
+
+// take gives the visits since the last look.
+func (v *refiller) take() []string {
+	list := v.visits
+	v.visits = nil
+	return list
+}
+
+// started is a refiller that has visited both peers and lacks nothing.
+func started(t *testing.T, seed uint64) *refiller {
+	t.Helper()
+	v := newVisitor(t, seed)
+	v.r.CaughtUp(v.at)
+	v.turn()
+	v.grant()
+	v.grant()
+	if got := v.take(); len(got) != 3 || got[2] != "" || !v.r.Admits("edge-1") {
+		t.Fatalf("start: visits %q, admits edges %v, want both peers, then none, and edges admitted", got, v.r.Admits("edge-1"))
+	}
+	return v
+}
+
+func feedOf(o vclock.Origin) protocol.Feed { return protocol.Feed{Space: fixture.Space, Origin: o} }
+
+// At the start every peer is visited once, when the streams were read; edges
+// wait for that, peers do not.
+func TestRefillAtTheStart(t *testing.T) {
+	t.Parallel()
+	v := newVisitor(t, 1)
+	if v.turn(); len(v.visits) != 0 || v.r.Admits("core-2") || v.r.Admits("edge-1") {
+		t.Errorf("before the streams were read: visits %q, want none and nobody admitted", v.visits)
+	}
+	v.r.CaughtUp(v.at)
+	v.turn()
+	first := v.where()
+	if !v.r.Admits("core-2") || v.r.Admits("edge-1") {
+		t.Error("during the first visit: want peers admitted and edges not")
+	}
+	v.grant(protocol.FeedSeq{Feed: feedOf("edge-1~a"), Seq: 3})
+	v.told(protocol.Persisted{Feed: feedOf("edge-1~a"), Head: protocol.Head{Seq: 2}})
+	if v.where() != first {
+		t.Errorf("with an op lacking it went to %q, want it to stay at %s", v.where(), first)
+	}
+	v.told(protocol.Persisted{Feed: feedOf("edge-1~a"), Head: protocol.Head{Seq: 3}})
+	if v.where() == first || v.where() == "" || v.r.Admits("edge-1") {
+		t.Errorf("with everything there it is at %q, admits edges %v, want the other peer first", v.where(), v.r.Admits("edge-1"))
+	}
+	v.grant()
+	if v.where() != "" || !v.r.Admits("edge-1") {
+		t.Errorf("after both visits it is at %q, want nowhere and edges admitted", v.where())
+	}
+}
+
+// Edges do not wait for ever when no peer answers: RefillWait. Peers are asked
+// again until they do answer.
+func TestRefillWithSilentPeers(t *testing.T) {
+	t.Parallel()
+	v := newVisitor(t, 2)
+	v.r.CaughtUp(v.at)
+	v.turn()
+	for v.at < protocol.Instant(0).Later(RefillWait-time.Second) {
+		if v.r.Admits("edge-1") {
+			t.Fatalf("edges admitted at %v although no peer has answered", time.Duration(v.at))
+		}
+		if v.pass(500 * time.Millisecond); v.where() != "" {
+			v.note(protocol.AttachFailed{Core: v.where()})
+		}
+	}
+	if v.pass(2 * time.Second); !v.r.Admits("edge-1") {
+		t.Error("edges are not admitted after RefillWait")
+	}
+	v.take()
+	for range 400 {
+		if v.pass(time.Second); len(v.visits) > 0 && v.where() != "" {
+			v.note(protocol.AttachFailed{Core: v.where()})
+		}
+	}
+	asked := 0
+	for _, name := range v.take() {
+		if name != "" {
+			asked++
+		}
+	}
+	if least, most := 6, 40; asked < least || asked > most {
+		t.Errorf("in 400s two silent peers were asked %d times, want %d to %d", asked, least, most)
+	}
+}
+
+// A visit in which nothing comes any more ends, and is made again later.
+func TestRefillEndsWithoutProgress(t *testing.T) {
+	t.Parallel()
+	v := newVisitor(t, 3)
+	v.r.CaughtUp(v.at)
+	v.turn()
+	first := v.where()
+	v.grant(protocol.FeedSeq{Feed: feedOf("edge-1~a"), Seq: 30})
+	for seq := range vclock.Seq(5) { // slowly, but steadily
+		v.pass(RefillPatience - time.Second)
+		v.told(protocol.Persisted{Feed: feedOf("edge-1~a"), Head: protocol.Head{Seq: seq + 1}})
+	}
+	if v.where() != first {
+		t.Fatalf("with progress it left for %q", v.where())
+	}
+	v.told(protocol.Persisted{Feed: feedOf("edge-2~a"), Head: protocol.Head{Seq: 9}}) // of no matter here
+	v.pass(RefillPatience - time.Millisecond)
+	if v.where() != first {
+		t.Fatalf("it left for %q too early", v.where())
+	}
+	if v.pass(2 * time.Millisecond); v.where() == first {
+		t.Error("without progress it stayed")
+	}
+	v.grant() // the other peer
+	v.take()
+	if v.pass(2 * RefillRetry); len(v.visits) == 0 || v.where() != first {
+		t.Errorf("visits %q, want %s again", v.visits, first)
+	}
+}
+
+// Doubts of several streams are one round of visits, and doubts without end do
+// not make visits without end.
+func TestRefillInDoubt(t *testing.T) {
+	t.Parallel()
+	v := started(t, 4)
+	v.pass(RefillGap)
+	for range 4 {
+		v.r.Doubt(v.at)
+		v.turn()
+	}
+	v.pass(2 * RefillSpread)
+	v.grant()
+	v.grant()
+	got := slices.DeleteFunc(v.take(), func(n string) bool { return n == "" })
+	slices.Sort(got)
+	if !slices.Equal(got, []string{"core-2", "core-3"}) {
+		t.Errorf("after four doubts: visits %q, want each peer once", got)
+	}
+	visits := 0
+	for range 100 {
+		v.r.Doubt(v.at)
+		v.turn()
+		v.pass(time.Second)
+		for v.visits != nil && v.where() != "" {
+			visits++
+			v.grant()
+		}
+		v.take()
+	}
+	if most := 2 * int(101*time.Second/RefillGap); visits > most {
+		t.Errorf("a doubt a second for 100s: %d visits, want at most %d", visits, most)
+	}
+}
+
+// A peer that was visited in doubt is visited once more: it may have stored meanwhile what it had
+// been sent before.
+func TestRefillLooksAgain(t *testing.T) {
+	t.Parallel()
+	v := started(t, 8)
+	var visits []string
+	for range int(2 * RefillAgain / time.Second) {
+		v.pass(time.Second)
+		for v.visits != nil && v.where() != "" {
+			visits = append(visits, v.where())
+			v.grant()
+		}
+		v.take()
+	}
+	if slices.Sort(visits); !slices.Equal(visits, []string{"core-2", "core-3"}) {
+		t.Errorf("within %v after the start it visits %q, want each peer once more", 2*RefillAgain, visits)
+	}
+}
+
+// Without doubt a peer is visited now and then.
+func TestRefillNowAndThen(t *testing.T) {
+	t.Parallel()
+	v := started(t, 5)
+	visits := 0
+	for range 3600 {
+		v.pass(time.Second)
+		for v.visits != nil && v.where() != "" {
+			visits++
+			v.grant()
+		}
+		v.take()
+	}
+	if least, most := int(time.Hour/(2*RefillEvery)), int(2*time.Hour/RefillEvery); visits < least || visits > most {
+		t.Errorf("%d visits in an hour, want %d to %d", visits, least, most)
+	}
+}
+
+// The place where a feed of our own forked is found only in a visit: it begins
+// for that, and lasts until what collides was taken out and made again.
+func TestRefillFindsForks(t *testing.T) {
+	t.Parallel()
+	v := started(t, 6)
+	f := feedOf("core-1~a")
+	v.pass(RefillGap)
+	v.note(protocol.Forked{Feed: f, Own: true, After: 1, At: 9})
+	v.pass(2 * RefillSpread)
+	if len(v.visits) == 0 {
+		t.Fatal("nobody was visited for a fork")
+	}
+	first := v.where()
+	v.grant()
+	v.note(protocol.Forked{Feed: f, Own: true, After: 3, At: 4})
+	if v.where() != first {
+		t.Error("it left before the ops were made again")
+	}
+	v.told(protocol.Replaced{Feed: f, Head: protocol.Head{Seq: 3}})
+	v.grant(protocol.FeedSeq{Feed: f, Seq: 9}) // attached anew
+	v.told(protocol.Persisted{Feed: f, Head: protocol.Head{Seq: 9}})
+	if v.where() == first {
+		t.Error("it stayed with everything there")
+	}
+}
+
+// A link that is lost ends the visit; peers that are gone are not visited.
+func TestRefillLinkAndPeers(t *testing.T) {
+	t.Parallel()
+	v := newVisitor(t, 7)
+	v.r.CaughtUp(v.at)
+	v.turn()
+	v.take()
+	v.told(protocol.LinkDown{})
+	if v.pass(time.Minute); len(v.visits) != 0 {
+		t.Errorf("without a link: visits %q", v.visits)
+	}
+	v.told(protocol.LinkUp{})
+	if len(v.visits) == 0 {
+		t.Fatal("nobody is visited with the link back")
+	}
+	v.r.Meet(v.at, []string{"core-9"})
+	v.note(protocol.AttachFailed{Core: v.where()})
+	if v.where() != "core-9" {
+		t.Errorf("visits %q, want core-9 alone", v.where())
+	}
+}
+
+// A new core node says that it lacks something as long as it does, but not for what takes
+// a moment.
+func TestRefillIncomplete(t *testing.T) {
+	t.Parallel()
+	v := newVisitor(t, 1)
+	v.r.CaughtUp(v.at)
+	v.turn()
+	feed := protocol.Feed{Space: "default", Origin: "edge-1~a"}
+	v.note(protocol.AttachGranted{Core: v.where(), Behind: []protocol.FeedSeq{{Feed: feed, Seq: 9}}, Unlisted: 3})
+	if from, _, _ := v.r.Incomplete(v.at.Later(time.Second)); from != "" {
+		t.Errorf("after a second something is still to come from %s, want that said later", from)
+	}
+	v.pass(6 * time.Second)
+	if from, feeds, spaces := v.r.Incomplete(v.at); from != v.where() || feeds != 1 || spaces != 3 {
+		t.Errorf("%d feeds and %d spaces to come from %q, want 1 and 3 from %s", feeds, spaces, from, v.where())
+	}
+	v.told(protocol.Persisted{Feed: feed, Head: protocol.Head{Seq: 9}})
+	v.pass(RefillPatience)
+	if from, feeds, spaces := v.r.Incomplete(v.at); feeds > 0 || spaces > 0 {
+		t.Errorf("%d feeds and %d spaces to come from %s when all are there", feeds, spaces, from)
+	}
+}
+
+// A node is being filled until its peers were asked, and goes on being so if their visits break off.
+func TestRefillFilling(t *testing.T) {
+	t.Parallel()
+	v := newVisitor(t, 1)
+	v.r.CaughtUp(v.at)
+	v.turn()
+	lacking := protocol.FeedSeq{Feed: feedOf("edge-1~a"), Seq: 3}
+	for range 2 {
+		if v.grant(lacking); !v.r.Filling(v.at) {
+			t.Error("during a first visit it is not being filled")
+		}
+		v.pass(RefillPatience)
+	}
+	if !v.r.Settled() || !v.r.Filling(v.at) {
+		t.Errorf("after visits that broke off: settled %v, filling %v, want both", v.r.Settled(), v.r.Filling(v.at))
+	}
+	for v.where() == "" {
+		v.pass(RefillRetry)
+	}
+	if v.grant(); v.r.Filling(v.at) {
+		t.Error("after a visit that was made to its end it is still being filled")
+	}
+
+	v = started(t, 1)
+	v.r.Doubt(v.at)
+	for len(v.visits) == 0 {
+		v.pass(RefillSpread / 10)
+	}
+	if v.grant(lacking); v.r.Filling(v.at) {
+		t.Error("what was written in the last moments counts as being filled")
+	}
+	if v.pass(incompleteAfter); !v.r.Filling(v.at) {
+		t.Error("a node that is incomplete is not being filled")
+	}
+}
+
+// A visit that was under way when the doubt came may not have brought what the stream has lost.
+func TestRefilledNeedsAVisitAfterTheDoubt(t *testing.T) {
+	t.Parallel()
+	v := newVisitor(t, 1)
+	v.r.CaughtUp(v.at)
+	v.turn()
+	v.r.Doubt(v.at)
+	if v.grant(); v.r.Refilled() {
+		t.Error("refilled by a visit that began before the doubt")
+	}
+	if v.grant(); !v.r.Refilled() {
+		t.Error("not refilled by the next visit")
+	}
+	if v.r.Doubt(v.at); v.r.Refilled() {
+		t.Error("still refilled after another doubt")
+	}
+}

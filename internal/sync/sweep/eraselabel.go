@@ -1,0 +1,145 @@
+package sweep
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/callback"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// eraseLabelled carries out requests to erase by label. Each node finishes the requests of its own clients. What
+// arrives from other nodes is left to the core, so that not every edge writes the same erasures.
+func (s *Sweep) eraseLabelled(then func()) {
+	var due []session.DueErasure
+	err := s.Host.View(func(r session.Reader) (err error) {
+		due, err = session.DueErasures(r)
+		return err
+	})
+	if err != nil {
+		s.putOff(err)
+	}
+	maps.DeleteFunc(s.rounds, func(space string, _ *erasureRound) bool {
+		return !slices.ContainsFunc(due, func(d session.DueErasure) bool { return d.Space == space })
+	})
+	callback.Each(due, func(d session.DueErasure, next func()) {
+		if !d.Asked && !s.Erases {
+			s.inSteps(func(tx session.Tx) (bool, error) { return session.SkipArrived(tx, d.Space) }, next)
+			return
+		}
+		do, now := s.nextErasure(d)
+		if !now {
+			next()
+			return
+		}
+		s.more = true
+		cmd := session.Command{Space: d.Space, Session: session.ErasureSession, Do: do}
+		s.try(func(then func(error)) { s.Host.Forget(cmd, then) }, next)
+	}, then)
+}
+
+// nextErasure returns the command for a space, and whether to write it now.
+func (s *Sweep) nextErasure(d session.DueErasure) (do session.EraseDue, now bool) {
+	whole := s.Host.Wholeness(d.Space)
+	switch {
+	case d.Asked:
+		return do, true
+	case whole.CatchesUp():
+		delete(s.rounds, d.Space) // the wait for a silent region begins anew
+		return do, false
+	case s.Alone:
+		return session.EraseDue{Arrived: true}, true
+	}
+	err := s.Host.View(func(r session.Reader) error {
+		round, err := s.roundOf(r, d.Space)
+		if err == nil {
+			do = round.do
+			now, err = s.waited(r, d.Space, round)
+			since := s.Host.Ran() - round.began
+			now = now && whole.Knows(since, since >= s.Backlogs.Patience)
+		}
+		return err
+	})
+	if err != nil {
+		s.putOff(err)
+	}
+	return do, now && err == nil && s.Host.Level()
+}
+
+// Backlogs is what a core node needs to wait for the rest of a backlog before it erases by label. That rest may give a
+// session to another person. With the zero value the node does not wait.
+type Backlogs struct {
+	Patience time.Duration // the longest wait for an edge, or for a region that is silent
+	Wall     func() time.Time
+	// Since says when the oldest op was written that a node has reported as not sent, in milliseconds since 1970; 0: none.
+	Since func(node string) uint64
+}
+
+// oldBacklog is the age from which a reported backlog counts. A busy edge always has a younger one.
+const oldBacklog = time.Minute
+
+// erasureRound is the wait for the sessions of a space that were due at one moment. Later ones get the next round.
+type erasureRound struct {
+	do           session.EraseDue
+	began, moved time.Duration // moved: when an op from before the round arrived last
+	heads        map[vclock.Origin]vclock.Seq
+}
+
+// roundOf returns the round of a space. It begins a new one if the last one has done its work.
+func (s *Sweep) roundOf(r session.Reader, space string) (*erasureRound, error) {
+	if round := s.rounds[space]; round != nil {
+		if work, err := round.do.HasWork(r, space); work || err != nil {
+			return round, err
+		}
+	}
+	writes, err := session.DueWrites(r, space)
+	if err != nil {
+		return nil, err
+	}
+	if s.rounds == nil {
+		s.rounds = map[string]*erasureRound{}
+	}
+	now := s.Host.Ran()
+	s.rounds[space] = &erasureRound{session.EraseDue{Arrived: true, Through: &writes}, now, now, map[vclock.Origin]vclock.Seq{}}
+	return s.rounds[space], nil
+}
+
+// waited reports whether a round may erase. Core nodes pause for different times, so usually one of them writes an erasure
+// and the others find it. Reports tell of an upload that has stalled. The feeds tell of one whose reports do not come here.
+func (s *Sweep) waited(r session.Reader, space string, round *erasureRound) (bool, error) {
+	now, pause := s.Host.Ran(), checkpointPause(s.Node)
+	if now >= round.began+s.Backlogs.Patience {
+		return now >= round.began+pause, nil
+	}
+	began, reported := s.Backlogs.Wall().Add(round.began-now), false
+	for origin := range round.do.Through.All() {
+		since := s.Backlogs.Since(origin.Node())
+		reported = reported || since != 0 && began.Sub(time.UnixMilli(int64(since))) > oldBacklog
+		seq, written, err := lastWritten(r, protocol.Feed{Space: space, Origin: origin})
+		if err != nil {
+			return false, err
+		}
+		if seq != round.heads[origin] && written.Before(began) {
+			round.heads[origin], round.moved = seq, now
+		}
+	}
+	return !reported && now >= round.moved+pause, nil
+}
+
+// lastWritten returns the number and the time of a feed's last op. The time is zero if the op was forgotten.
+func lastWritten(r session.Reader, f protocol.Feed) (vclock.Seq, time.Time, error) {
+	head, err := replica.HeadOf(r, f)
+	if err != nil || head.Seq == 0 {
+		return 0, time.Time{}, err
+	}
+	rec, held, err := session.RecordAt(r, f.Space, vclock.Dot{Origin: f.Origin, Seq: head.Seq})
+	if err != nil || !held || rec.Fold != nil {
+		return head.Seq, time.Time{}, err
+	}
+	op, err := session.DecodeOp(rec.Known())
+	return head.Seq, op.Made().Time(), err
+}

@@ -1,0 +1,141 @@
+package sweep
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
+	"github.com/causeway-sync/causeway/internal/sync/fixture"
+)
+
+// labelSweeper carries out the erasures of a sweep.
+type labelSweeper struct {
+	*sweeper
+	erased []session.Action
+}
+
+func (s *labelSweeper) Forget(cmd session.Command, then func(error)) {
+	s.erased = append(s.erased, cmd.Do)
+	s.Do(cmd.Space, cmd.Session, cmd.Do)
+	then(nil)
+}
+
+// An edge finishes a request of its own that was interrupted, and leaves all else to the core.
+func TestEdgeFinishesItsErasure(t *testing.T) {
+	t.Parallel()
+	h := &labelSweeper{sweeper: &sweeper{Host: fixture.NewHost(t, "edge-1")}}
+	for i := range 300 {
+		h.Do(fixture.Space, fmt.Sprint("s", i), session.OpenSession{Labels: map[string]string{"user": "ann"}})
+	}
+	h.Do(fixture.Space, session.ErasureSession, session.EraseLabel{Label: "user=ann"})
+	(&Sweep{Host: h, Node: "edge-1"}).Do()
+	if len(h.erased) != 1 || h.erased[0] != (session.EraseDue{}) {
+		t.Errorf("the sweep wrote %+v", h.erased)
+	}
+	err := h.View(func(r session.Reader) error {
+		if left, err := session.Unerased(r, fixture.Space, session.LabelHash("user=ann")); left || err != nil {
+			t.Errorf("Unerased = %v, %v", left, err)
+		}
+		due, err := session.DueErasures(r)
+		if len(due) > 0 {
+			t.Errorf("work is left in %v", due)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestCoreErasesOnlyWhenUpToDate(t *testing.T) {
+	t.Parallel()
+	h := &labelSweeper{sweeper: &sweeper{Host: fixture.NewHost(t, "core-1")}}
+	h.Do(fixture.Space, session.ErasureSession, session.EraseLabel{Label: "user=ann"})
+	s := Sweep{Host: h, Node: "core-1", Erases: true, Backlogs: Backlogs{Patience: time.Hour, Wall: time.Now}}
+	for _, step := range []struct {
+		ran   time.Duration
+		copy  completeness.Copy
+		level bool
+		want  int
+	}{
+		{0, completeness.Copy{}, true, 0},
+		{time.Minute, completeness.Copy{}, false, 0},
+		{time.Minute, completeness.Copy{Partners: completeness.Partners{Age: 2 * time.Minute}}, true, 0},
+		{time.Minute, completeness.Copy{Partners: completeness.Partners{Unheard: true}}, true, 0},
+		{2 * time.Hour, completeness.Copy{Unread: true}, true, 0},
+		{3 * time.Hour, completeness.Copy{Partners: completeness.Partners{Short: true}}, true, 0},
+		{4 * time.Hour, completeness.Copy{Partners: completeness.Partners{Unheard: true}}, true, 0},
+		{5 * time.Hour, completeness.Copy{Partners: completeness.Partners{Unheard: true}}, true, 1},
+		{6 * time.Hour, completeness.Copy{}, true, 1},
+	} {
+		h.ran, h.level, h.copy = step.ran, step.level, step.copy
+		if s.Do(); len(h.erased) != step.want {
+			t.Errorf("after %+v the sweep has written %+v", step, h.erased)
+		}
+	}
+}
+
+func TestSilentRegionEndsTheWaitOfAnEmptyOne(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		partners       completeness.Partners
+		erases, avoids bool // avoids: an edge that looks for a region
+	}{
+		{completeness.Partners{Unfilled: true, Silent: time.Hour}, false, true},
+		{completeness.Partners{Unfilled: true, Unheard: true, Silent: time.Second}, false, true},
+		{completeness.Partners{Unfilled: true, Unheard: true, Short: true, Silent: time.Hour}, false, false},
+		{completeness.Partners{Unfilled: true, Unheard: true, Silent: time.Hour}, true, false},
+	} {
+		w := completeness.Copy{Partners: c.partners}.Wholeness()
+		if erases := w.HoldsUp(time.Hour) == ""; erases != c.erases || c.partners.Fill() != c.avoids || !w.Lacks() {
+			t.Errorf("%+v: erases %t, avoided %t, lacks %t", c.partners, erases, c.partners.Fill(), w.Lacks())
+		}
+	}
+}
+
+func TestCoreWaitsForTheRestOfABacklog(t *testing.T) {
+	t.Parallel()
+	h, edge := &labelSweeper{sweeper: &sweeper{Host: fixture.NewHost(t, "core-1"), level: true}}, fixture.NewPeer(t, "edge-1")
+	ann := session.OpenSession{Labels: map[string]string{"user": "ann"}}
+	edge.Must("kiosk", ann)
+	edge.Must("a", ann)
+	edge.Must("other", session.OpenSession{})
+	edge.Must("kiosk", session.PatchLabels{Set: map[string]string{"user": "bob"}})
+	edge.Must("b", ann)
+	h.Do(fixture.Space, session.ErasureSession, session.EraseLabel{Label: "user=ann"})
+	core := &fixture.Peer{T: t, Disk: h.Disk, Rep: h.Rep, WallTime: h.WallTime}
+	var reported uint64
+	s := Sweep{Host: h, Node: "core-1", Erases: true, Backlogs: Backlogs{Patience: time.Hour,
+		Wall: func() time.Time { return time.Unix(1<<33, 0) }, Since: func(string) uint64 { return reported }}}
+	for _, step := range []struct {
+		what     string
+		after    time.Duration
+		arrived  int
+		reported uint64
+		erased   string
+	}{
+		{"the upload begins", 0, 2, 0, ""},
+		{"it goes on", time.Minute, 3, 0, ""},
+		{"it stalls", time.Minute, 3, 1, ""},
+		{"it ends", time.Minute, 5, 0, ""},
+		{"the first round", time.Minute, 5, 0, "a"},
+		{"another backlog", time.Minute, 5, 1, "a"},
+		{"the longest wait", time.Hour, 5, 1, "ab"},
+	} {
+		core.MustIngest(edge.Frame(edge.Feed(), 1, step.arrived))
+		h.ran, reported = h.ran+step.after, step.reported
+		s.Do()
+		for _, id := range []string{"kiosk", "a", "b"} {
+			h.MustUpdate(func(tx session.Tx) error {
+				_, erased, _, err := session.ErasedAt(tx, fixture.Space, id)
+				if erased != strings.Contains(step.erased, id) {
+					t.Errorf("%s: %s is erased: %v", step.what, id, erased)
+				}
+				return err
+			})
+		}
+	}
+}

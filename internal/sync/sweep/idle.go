@@ -1,0 +1,114 @@
+package sweep
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/limits"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+)
+
+// Idle decides which sessions a node may expire. An expiry counts for everybody, so no wrong
+// clock may bring it about, neither the node's own nor that of the last author. So besides the
+// clocks, the node itself must not have seen a change of the session for its idle time, by the
+// time for which it has been running. What it saw before its start, or what is too long ago to
+// be remembered, is left to the clocks if both are vouched for; else the node waits for that
+// long. A deadline is left to the clocks if both are vouched for.
+//
+// The zero value is that of a node that has just started.
+type Idle struct {
+	Limits *limits.Set // for the simulator; nil everywhere else
+
+	recent, former map[place]protocol.Instant // when sessions last changed
+	since          protocol.Instant           // all changes from then on are in these
+	turned         protocol.Instant           // when recent began
+	after          session.Due                // the last that was looked at
+}
+
+type place struct{ space, session string }
+
+// Changed notes that sessions have changed: their ops were committed.
+func (i *Idle) Changed(at protocol.Instant, space string, sessions ...string) {
+	if i.recent == nil {
+		i.recent = make(map[place]protocol.Instant)
+	}
+	for _, id := range sessions {
+		i.recent[place{space, id}] = at
+	}
+	if i.Limits.Full(limits.IdleNotes, len(i.recent), MaxIdleNotes) {
+		i.since = i.turned
+		i.former, i.recent, i.turned = i.recent, nil, at
+	}
+}
+
+// Changed names sessions of a space that have changed.
+type Changed struct {
+	Space    string
+	Sessions []string
+}
+
+// Since lists by name what has changed from a moment on, as far as it is remembered.
+func (i *Idle) Since(from protocol.Instant) []Changed {
+	sessions := map[string][]string{}
+	for _, notes := range []map[place]protocol.Instant{i.former, i.recent} {
+		for p, at := range notes { // in any order: they are sorted
+			if at >= from {
+				sessions[p.space] = append(sessions[p.space], p.session)
+			}
+		}
+	}
+	var list []Changed
+	for _, space := range slices.Sorted(maps.Keys(sessions)) {
+		slices.Sort(sessions[space])
+		list = append(list, Changed{space, slices.Compact(sessions[space])})
+	}
+	return list
+}
+
+// Due lists sessions for which [Expiry] or [session.Postpone] is due now, with what
+// [SweepCutoff] says about the node's grace. It looks at [SweepBatch] sessions, at others
+// each time.
+func (i *Idle) Due(r session.Reader, at protocol.Instant, now replica.Now, grace time.Duration) ([]session.Due, error) {
+	cutoff := SweepCutoff(now.Wall, grace)
+	list, err := session.ExpiredAfter(r, i.after, cutoff, SweepBatch)
+	if err != nil {
+		return nil, err
+	}
+	if i.after = (session.Due{}); i.Limits.Note(limits.SweepBatch, len(list) == SweepBatch) {
+		i.after = list[len(list)-1]
+	}
+	due := list[:0]
+	for _, d := range list {
+		over := !d.Idle
+		if !over {
+			if over, err = i.over(r, at, &d, now.Trust); err != nil {
+				return nil, err
+			}
+		}
+		if over {
+			due = append(due, d)
+		}
+	}
+	return due, nil
+}
+
+// over reports whether a session has been idle for long enough, as far as the node saw.
+func (i *Idle) over(r session.Reader, at protocol.Instant, d *session.Due, trust clocksync.Trust) (bool, error) {
+	if d.Deadline && trust == clocksync.Synced {
+		return true, nil
+	}
+	last, known := i.recent[place{d.Space, d.Session}]
+	if !known {
+		last, known = i.former[place{d.Space, d.Session}]
+	}
+	if !known && trust == clocksync.Synced {
+		if told, err := session.LastTrusted(r, d.Space, d.Session); told || err != nil {
+			return told, err
+		}
+	}
+	return at >= max(last, i.since).Later(d.TTL), nil
+}

@@ -1,0 +1,143 @@
+package sweep
+
+import (
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+)
+
+// TestIdle: a session expires when its node saw no change of it for the idle time, whatever
+// clocks say. What was before the node's start is left to clocks that are vouched for.
+func TestIdle(t *testing.T) {
+	t.Parallel()
+	const ttl = time.Hour
+	p := fixture.NewPeer(t, "edge-1")
+	p.Must("talk", session.OpenSession{TTL: ttl})
+	wrong := replica.Now{Wall: uint64((1000 * ttl).Milliseconds())} // far ahead
+	minutes := func(n int) protocol.Instant { return protocol.Instant(time.Duration(n) * time.Minute) }
+	for _, c := range []struct {
+		what    string
+		changed int // minutes after the start; negative: before
+		at      int
+		trust   clocksync.Trust
+		want    bool
+	}{
+		{"a clock that is ahead at a start", -1, 1, clocksync.Unsynced, false},
+		{"the same after the idle time", -1, 60, clocksync.Unsynced, true},
+		{"a session that was used since", 30, 80, clocksync.Unsynced, false},
+		{"likewise, though the clock is vouched for: its author's was behind", 30, 80, clocksync.Synced, false},
+		{"idle since", 30, 90, clocksync.Unsynced, true},
+		{"an author whose clock nobody vouched for, before the start", -1, 1, clocksync.Synced, false},
+	} {
+		var idle Idle
+		if c.changed >= 0 {
+			idle.Changed(minutes(c.changed), fixture.Space, "talk")
+		}
+		now := wrong
+		now.Trust = c.trust
+		var due []session.Due
+		p.MustView(func(r session.Reader) (err error) {
+			due, err = idle.Due(r, minutes(c.at), now, 0)
+			return err
+		})
+		if have := len(due) == 1; have != c.want {
+			t.Errorf("%s: expires %v, want %v", c.what, have, c.want)
+		}
+	}
+}
+
+// TestIdleAfterLateOp: after a start the clocks decide only if a trusted op had seen every op with
+// an untrusted time. Which op arrived last does not matter.
+func TestIdleAfterLateOp(t *testing.T) {
+	t.Parallel()
+	for _, seen := range []bool{false, true} {
+		p, q := fixture.NewPeer(t, "edge-1"), fixture.NewPeer(t, "edge-2")
+		p.Must("talk", session.OpenSession{TTL: time.Hour})
+		q.MustIngest(p.All(p.Feed())...)
+		p.Must("talk", fixture.Say("by a clock that may be behind"))
+		if seen {
+			q.MustIngest(p.Frame(p.Feed(), 2, 1))
+		}
+		q.MustUpdate(func(tx session.Tx) error {
+			cmd := session.Command{Space: fixture.Space, Session: "talk", Do: fixture.Say("by a clock that is right")}
+			_, err := writes.WriteIn(tx, q.Rep, replica.Now{Wall: q.WallTime + 10, Trust: clocksync.Synced}, cmd)
+			return err
+		})
+		p.MustIngest(q.All(q.Feed())...)
+		p.MustView(func(r session.Reader) error {
+			due, err := new(Idle).Due(r, 1, replica.Now{Wall: 1 << 45, Trust: clocksync.Synced}, 0)
+			if expires := len(due) == 1; expires != seen {
+				t.Errorf("the trusted op had seen the other: %v; the session expires: %v", seen, expires)
+			}
+			return err
+		})
+	}
+}
+
+// TestIdleForgets: when too many sessions have changed to remember them all, those that are
+// forgotten wait for as long as if they had changed then.
+func TestIdleForgets(t *testing.T) {
+	t.Parallel()
+	p := fixture.NewPeer(t, "edge-1")
+	p.Must("talk", session.OpenSession{TTL: time.Hour})
+	var idle Idle
+	many := make([]string, MaxIdleNotes)
+	for i := range many {
+		many[i] = string(rune('a'+i%26)) + time.Duration(i).String()
+	}
+	idle.Changed(1, fixture.Space, "talk")
+	idle.Changed(protocol.Instant(30*time.Minute), fixture.Space, many...)
+	idle.Changed(protocol.Instant(50*time.Minute), fixture.Space, many...)
+	for at, want := range map[time.Duration]int{70 * time.Minute: 0, 2 * time.Hour: 1} {
+		p.MustView(func(r session.Reader) error {
+			due, err := idle.Due(r, protocol.Instant(at), replica.Now{Wall: 1 << 45}, 0)
+			if len(due) != want {
+				t.Errorf("after %v: %d sessions are due, want %d", at, len(due), want)
+			}
+			return err
+		})
+	}
+}
+
+// TestIdleDeadline: a deadline comes by the clocks if both are vouched for, whatever was written since; else as long
+// after the last change as it was to come after it was set.
+func TestIdleDeadline(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		what       string
+		set, now   clocksync.Trust
+		after      time.Duration // by the clock
+		ran        time.Duration // since the last change
+		wantExpiry bool
+	}{
+		{"both clocks are vouched for", clocksync.Synced, clocksync.Synced, 2 * time.Hour, time.Minute, true},
+		{"it has not come", clocksync.Synced, clocksync.Synced, time.Minute, 2 * time.Hour, false},
+		{"its author's clock may be wrong", clocksync.Unsynced, clocksync.Synced, 2 * time.Hour, time.Minute, false},
+		{"the node's clock may be wrong", clocksync.Synced, clocksync.Unsynced, 2 * time.Hour, time.Minute, false},
+		{"no clock is known to be right, and the time has passed", clocksync.Unsynced, clocksync.Unsynced, 2 * time.Hour, time.Hour, true},
+	} {
+		p := fixture.NewPeer(t, "edge-1")
+		p.Must("talk", session.OpenSession{})
+		cmd := session.Command{Space: fixture.Space, Session: "talk", Do: session.SetExpiry{In: time.Hour}}
+		p.MustUpdate(func(tx session.Tx) error {
+			_, err := writes.WriteIn(tx, p.Rep, replica.Now{Wall: p.WallTime, Trust: c.set}, cmd)
+			return err
+		})
+		var idle Idle
+		idle.Changed(0, fixture.Space, "talk")
+		p.MustView(func(r session.Reader) error {
+			now := replica.Now{Wall: p.WallTime + uint64(c.after.Milliseconds()), Trust: c.now}
+			due, err := idle.Due(r, protocol.Instant(c.ran), now, 0)
+			if len(due) == 1 != c.wantExpiry {
+				t.Errorf("%s: expires %v, want %v", c.what, len(due) == 1, c.wantExpiry)
+			}
+			return err
+		})
+	}
+}

@@ -1,0 +1,294 @@
+package sweep
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/causeway-sync/causeway/conflict/text"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/backlog"
+	"github.com/causeway-sync/causeway/internal/sync/changelog"
+	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/sync/repair"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// runFor starts the node's sweep, and runs it once a minute.
+func runFor(p *fixture.Peer, d time.Duration, level bool) {
+	p.T.Helper()
+	h := &sweeper{Host: &fixture.Host{Disk: p.Disk}, level: level, held: true}
+	s := Sweep{Host: h, Node: p.ID.Node}
+	for ; h.ran <= d; h.ran += time.Minute {
+		s.Do()
+	}
+	if h.later > 0 {
+		p.T.Fatalf("%d steps of the sweep failed", h.later)
+	}
+}
+
+func release(p *fixture.Peer, id string) {
+	p.T.Helper()
+	p.MustUpdate(func(tx session.Tx) error {
+		_, err := replica.Release(tx, fixture.Space, id)
+		return err
+	})
+}
+
+// wantShown checks the messages of the session "s", its missing ops, and how many ops of the space wait.
+func wantShown(p *fixture.Peer, messages string, missing int, waiting uint64) {
+	p.T.Helper()
+	var doc session.Document
+	var totals replica.Totals
+	p.MustView(func(r session.Reader) (err error) {
+		if doc, err = session.View(r, fixture.Space, "s"); err == nil {
+			totals, err = replica.Count(r, fixture.Space)
+		}
+		return err
+	})
+	got := strings.ReplaceAll(strings.Join(p.Messages("s"), " "), `"`, "")
+	if got != messages || len(doc.MissingOps) != missing || totals.Waiting != waiting {
+		p.T.Fatalf("%s shows %q without %v, and %d ops wait; want %q, %d and %d", p.ID.Node, got, doc.MissingOps, totals.Waiting, messages, missing, waiting)
+	}
+}
+
+func TestWaitingEnds(t *testing.T) {
+	t.Parallel()
+	asker, reader := fixture.AnsweredElsewhere(t)
+	runFor(reader, 3*LostCauseWait, false)
+	runFor(reader, LostCauseWait/2, true)
+	wantShown(reader, "", 0, 1)
+	runFor(reader, LostCauseWait/2, true) // after a restart
+	wantShown(reader, "answer", 1, 0)
+	reader.MustUpdate(func(tx session.Tx) error { return repair.RebuildSession(tx, fixture.Space, "s") })
+	wantShown(reader, "answer", 1, 0)
+
+	reader.MustIngest(asker.Frame(asker.Feed(), 2, 1))
+	runFor(reader, 0, false)
+	wantShown(reader, "question answer", 0, 0)
+	if asker.TakeAll(reader); asker.Digest().Sum != reader.Digest().Sum {
+		t.Error("the node that did without the question differs from the one that did not")
+	}
+}
+
+func TestWriteAfterAReleaseIsShownEverywhere(t *testing.T) {
+	t.Parallel()
+	_, reader := fixture.AnsweredElsewhere(t)
+	release(reader, "s")
+	reader.Must("s", fixture.Say("thanks"))
+	core := fixture.NewPeer(t, "core")
+	core.TakeAll(reader)
+	runFor(core, 0, true)
+	wantShown(core, "answer thanks", 1, 0)
+}
+
+func TestSessionWithALostOpening(t *testing.T) {
+	t.Parallel()
+	one, two, core := fixture.NewPeer(t, "one"), fixture.NewPeer(t, "two"), fixture.NewPeer(t, "core")
+	one.Must("s", session.OpenSession{Labels: map[string]string{"user": "ann"}})
+	two.TakeAll(one)
+	two.Must("s", fixture.Say("answer"))
+	core.MustIngest(two.All(two.Feed())...)
+	release(core, "s")
+	wantShown(core, "answer", 1, 0)
+	core.TakeAll(one)
+	runFor(core, 0, false)
+	if wantShown(core, "answer", 0, 0); core.Digest().Sum != two.Digest().Sum {
+		t.Error("the nodes differ after the opening has come")
+	}
+}
+
+func TestErasureDoesNotWait(t *testing.T) {
+	t.Parallel()
+	asker, reader := fixture.AnsweredElsewhere(t)
+	eraser := fixture.NewPeer(t, "eraser")
+	eraser.TakeAll(asker)
+	eraser.Must("s", session.EraseSession{})
+	reader.MustIngest(eraser.All(eraser.Feed())...)
+	reader.MustView(func(r session.Reader) error {
+		waiting, err := CountWaiting(r)
+		if _, refusal := session.View(r, fixture.Space, "s"); !errors.Is(refusal, session.ErrSessionErased) || len(waiting) > 0 {
+			t.Errorf("the session gives %v, and %v wait", refusal, waiting)
+		}
+		return err
+	})
+	runFor(reader, 0, false)
+	reader.TakeAll(asker)
+	runFor(reader, 0, false)
+	for _, said := range []string{"question", "answer"} {
+		if keys, _ := reader.RecordsWith(said); len(keys) > 0 {
+			t.Errorf("%q is still in %q", said, keys)
+		}
+	}
+	if asker.TakeAll(reader); asker.Digest().Sum != reader.Digest().Sum {
+		t.Error("the nodes differ")
+	}
+}
+
+func TestRetriedErasure(t *testing.T) {
+	t.Parallel()
+	p, other := fixture.NewPeer(t, "edge"), fixture.NewPeer(t, "other")
+	p.Must("s", session.OpenSession{})
+	erase := session.Command{Session: "s", Key: "k", Do: session.EraseSession{Earlier: true}}
+	first, err := p.Write(erase)
+	if err != nil {
+		t.Fatal(err)
+	}
+	runFor(p, 0, true)
+	other.TakeAll(p)
+	next := other.Must("s", session.OpenSession{Renew: true}).Session
+	for at, id := range map[*fixture.Peer]string{p: "s", other: next} {
+		erase.Session = id
+		if again, err := at.Write(erase); err != nil || !again.Replayed || again.Version.String() != first.Version.String() {
+			t.Errorf("retry at %s = %+v, %v; want the first answer", at.ID.Node, again, err)
+		}
+	}
+	other.Must(next, fixture.Say("the new session of the name is not erased"))
+	erase.Session, erase.Key = "s", "another"
+	if _, err := p.Write(erase); !errors.Is(err, session.ErrSessionErased) {
+		t.Errorf("an erasure under another key gives %v", err)
+	}
+}
+
+// Nodes write, get parts of single feeds, and give up on causes, in any order. Whenever two nodes show the same ops,
+// they show the same session.
+func TestNodesWithHolesAgree(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(rt *rapid.T) {
+		nodes := []*fixture.Peer{fixture.NewPeer(t, "a"), fixture.NewPeer(t, "b"), fixture.NewPeer(t, "c"), fixture.NewPeer(t, "d")}
+		nodes[0].Must("s", session.OpenSession{})
+		agree := func(p, q *fixture.Peer) {
+			if release(p, "s"); p.Digest().Sum != q.Digest().Sum {
+				rt.Fatalf("%s and %s differ", p.ID.Node, q.ID.Node)
+			}
+		}
+		for step := range 60 {
+			p := nodes[rapid.IntRange(0, 3).Draw(rt, "node")]
+			switch kind := rapid.IntRange(0, 4).Draw(rt, "kind"); kind {
+			case 0, 1:
+				from := nodes[rapid.IntRange(0, 3).Draw(rt, "from")]
+				if next := p.Head(from.Feed()).Seq + 1; next <= from.Head(from.Feed()).Seq {
+					p.MustIngest(from.Frame(from.Feed(), next, rapid.IntRange(1, 5).Draw(rt, "ops")))
+				}
+			case 2:
+				release(p, "s")
+			default:
+				_, err := p.Write(session.Command{Session: "s", Do: drawWrite(rt, p, step)})
+				if err != nil && !slices.ContainsFunc([]error{session.ErrNoSession, session.ErrSessionExists, session.ErrSessionErased},
+					func(refusal error) bool { return errors.Is(err, refusal) }) {
+					rt.Fatal(err)
+				}
+			}
+		}
+		patient := fixture.NewPeer(t, "patient")
+		for _, p := range nodes {
+			release(p, "s")
+			copied := fixture.NewPeer(t, "copy")
+			copied.TakeAll(p)
+			agree(copied, p)
+			patient.MustIngest(p.All(p.Feed())...)
+		}
+		for _, p := range nodes {
+			p.TakeAll(patient)
+			agree(p, patient)
+		}
+	})
+}
+
+func drawWrite(rt *rapid.T, p *fixture.Peer, step int) session.Action {
+	word := fmt.Sprint("w", step, " ")
+	var shown session.Text
+	var messages []session.Message
+	p.MustView(func(r session.Reader) error { // both are empty if there is no session or text yet
+		shown, _ = session.ReadText(r, new(session.Texts), fixture.Space, "s", "note")
+		messages, _, _ = session.Messages(r, fixture.Space, "s", session.Query{})
+		return nil
+	})
+	choices := []session.Action{
+		fixture.Say(word), fixture.Say(word), session.OpenSession{},
+		session.PatchContext{Patch: fmt.Appendf(nil, `{"k%d":%d}`, step%2, step)},
+		session.PatchLabels{Set: map[string]string{"k": word}},
+		session.EditText{Name: "note", Edits: []text.Edit{{Pos: len(shown.Text), Ins: word}}},
+		session.EditText{Name: "note", Edits: []text.Edit{{Del: len(shown.Text) / 2, Ins: word}}},
+	}
+	if len(messages) > 0 {
+		choices = append(choices, session.EditMessage{ID: messages[len(messages)-1].ID, Content: fmt.Appendf(nil, "%q", word)})
+	}
+	if step > 55 {
+		choices = append(choices, session.EraseSession{})
+	}
+	return choices[rapid.IntRange(0, len(choices)-1).Draw(rt, "write")]
+}
+
+func TestOpIsAtTheCoreWithItsCauses(t *testing.T) {
+	t.Parallel()
+	one, two := fixture.NewPeer(t, "one"), fixture.NewPeer(t, "two")
+	two.Must("s", session.OpenSession{})
+	one.TakeAll(two)
+	one.Must("s", fixture.Say("question"))
+	two.TakeAll(one)
+	version := two.Must("s", fixture.Say("answer")).Version
+	acks := backlog.Acks{Near: true}
+	check := func(want ...bool) {
+		t.Helper()
+		two.MustView(func(r session.Reader) error {
+			for i, d := range []vclock.Dot{two.Dot(1), one.Dot(1), two.Dot(2)} {
+				if got, err := acks.Session(r, "two", fixture.Space, version).Has(d); got != want[i] || err != nil {
+					t.Errorf("Has(%v) = %t, %v; want %t", d, got, err, want[i])
+				}
+			}
+			return nil
+		})
+	}
+	acks.Note(two.Feed(), 2)
+	check(true, false, false)
+	acks.Note(one.Feed(), 1)
+	check(true, true, true)
+	acks.Lower(two.Feed(), 0)
+	check(false, false, false)
+}
+
+// Clients keep a history, and ask for the changes since the version of its last message.
+func TestReaderOfAReleasedMessageGetsItsLateCause(t *testing.T) {
+	t.Parallel()
+	asker, reader := fixture.AnsweredElsewhere(t)
+	release(reader, "s")
+	var since vclock.Vector
+	reader.MustView(func(r session.Reader) error {
+		messages, _, err := session.Messages(r, fixture.Space, "s", session.Query{})
+		if err == nil {
+			since, err = vclock.ParseRecord(messages[0].Version)
+		}
+		return err
+	})
+	reader.TakeAll(asker)
+	runFor(reader, 0, false)
+	reader.MustView(func(r session.Reader) error {
+		changes, _, _, err := changelog.List(r, fixture.Space, "s", since, session.Bounds{})
+		if len(changes) != 1 || changes[0].Dot != asker.Dot(2).String() {
+			t.Errorf("changes = %+v, want the question", changes)
+		}
+		return err
+	})
+}
+
+// A cause that does not come holds up its feed for a limited time, whatever the wall clock does.
+func TestSpaceFollowerGoesOnWithoutALostCause(t *testing.T) {
+	t.Parallel()
+	_, reader := fixture.AnsweredElsewhere(t)
+	reader.WallTime += uint64(1000 * time.Hour.Milliseconds())
+	runFor(reader, CauseWait-time.Second, false)
+	if told := reader.Follow(new(vclock.Vector)); told != "open" {
+		t.Errorf("before the wait is over: told %q", told)
+	}
+	runFor(reader, CauseWait, false)
+	if told := reader.Follow(new(vclock.Vector)); told != "open answer! open" {
+		t.Errorf("after the wait: told %q", told)
+	}
+}

@@ -1,0 +1,184 @@
+package uplink
+
+import (
+	"encoding/binary"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/ingest"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// keptAcks stores how far the core has confirmed the feeds of other nodes, so that an edge which starts offline knows its
+// backlog. At an edge with neighbours each feed has a record. At other edges a feed without a record came from the core.
+type keptAcks struct {
+	stored map[protocol.Feed]vclock.Seq
+	due    Cursors
+}
+
+func ackKey(f protocol.Feed) []byte { return []byte("n/core/" + f.Space + "\x00" + string(f.Origin)) }
+
+// loadAcks sets Released for the feeds of other nodes that the store holds at the start.
+func (u *Uplink) loadAcks(r session.Reader, held []protocol.Persisted) error {
+	records, err := storeread.EntriesAt(r, []byte("n/core/"))
+	damaged := errors.Is(err, session.ErrCorrupt) // the next attach confirms all feeds again
+	if err != nil && !damaged {
+		return err
+	}
+	seqs := make(map[string]uint64, len(records))
+	for _, e := range records {
+		seqs[string(e.Key)], _ = binary.Uvarint(e.Value)
+	}
+	u.kept.stored = map[protocol.Feed]vclock.Seq{}
+	for i := range held {
+		p := &held[i]
+		switch seq, kept := seqs[string(ackKey(p.Feed))]; {
+		case p.Origin.Node() == u.cfg.Machine.Node:
+		case kept || damaged || u.cfg.Machine.Near:
+			p.Released, u.kept.stored[p.Feed] = min(vclock.Seq(seq), p.Seq), vclock.Seq(seq)
+		default:
+			p.Released = p.Seq
+		}
+	}
+	return nil
+}
+
+// acked tells the host that the core's quorum has a feed up to a number.
+func (u *Uplink) acked(a protocol.FeedSeq) {
+	u.host.Acked(a)
+	if _, kept := u.kept.stored[a.Feed]; kept || u.cfg.Machine.Near && a.Origin.Node() != u.cfg.Machine.Node {
+		u.kept.due.Note(a)
+	}
+}
+
+// keepAcks stores the confirmations that have changed. The next attach makes up for those that a crash loses.
+func (u *Uplink) keepAcks() {
+	if u.kept.stored == nil { // not an edge, or not started
+		return
+	}
+	for _, a := range u.machine.Unconfirmed() {
+		u.kept.due.Note(a)
+	}
+	var changed []protocol.FeedSeq
+	for _, a := range u.kept.due.Take() {
+		if seq, kept := u.kept.stored[a.Feed]; !kept || seq != a.Seq {
+			u.kept.stored[a.Feed], changed = a.Seq, append(changed, a)
+		}
+	}
+	for part := range slices.Chunk(changed, ingest.MaxEdgeIngestOps) {
+		u.host.Keep("what the core has confirmed", func(tx session.Tx) error {
+			for _, a := range part {
+				if err := tx.Put(ackKey(a.Feed), binary.AppendUvarint(nil, uint64(a.Seq))); err != nil {
+					return err
+				}
+			}
+			return nil
+		})
+	}
+}
+
+// Cursors collects how far feeds were released until the cursors are kept. The
+// zero value is ready.
+type Cursors struct{ seqs map[protocol.Feed]vclock.Seq }
+
+// Note takes down a release.
+func (c *Cursors) Note(r protocol.FeedSeq) {
+	if c.seqs == nil {
+		c.seqs = make(map[protocol.Feed]vclock.Seq)
+	}
+	c.seqs[r.Feed] = r.Seq
+}
+
+// Take gives what was noted since the last call, by space and origin.
+func (c *Cursors) Take() []protocol.FeedSeq {
+	if len(c.seqs) == 0 {
+		return nil
+	}
+	list := make([]protocol.FeedSeq, 0, len(c.seqs))
+	for _, f := range slices.SortedFunc(maps.Keys(c.seqs), protocol.Feed.Compare) {
+		list = append(list, protocol.FeedSeq{Feed: f, Seq: c.seqs[f]})
+	}
+	clear(c.seqs)
+	return list
+}
+
+// KeepCursors persists how far the outbox is released, so that a restart knows
+// it without asking. Losing the last ones only costs a question.
+func KeepCursors(tx session.Tx, list []protocol.FeedSeq) error {
+	for _, k := range list {
+		if err := replica.KeepReleased(tx, k.Feed, k.Seq); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// storeHeads is how far the core stores have said that they hold feeds. One store is not enough to leave contents
+// there: it may be the only one that has an op, and lose it.
+type storeHeads struct {
+	required int // stores; zero: not known yet
+	heads    map[protocol.Feed]map[string]vclock.Seq
+	wanted   map[protocol.Feed]bool // to be asked for
+}
+
+// note takes down the receipts in an input, and how many are needed.
+func (s *storeHeads) note(in protocol.EdgeInput, facts []protocol.Fact) {
+	for _, f := range facts {
+		switch f := f.(type) {
+		case protocol.AttachGranted:
+			s.required = f.Required
+		case protocol.StoreReplaced:
+			for _, stores := range s.heads {
+				delete(stores, f.Store)
+			}
+		}
+	}
+	got, _ := wiremsg.Received[protocol.Receipts](in)
+	for _, r := range got.Receipts {
+		if stores := s.heads[r.Feed]; stores != nil && len(stores) < protocol.MaxStores {
+			stores[r.Store] = r.Seq
+		}
+	}
+}
+
+// Stored reports whether as many core stores hold an op as release an outbox. If that is not known, they are asked
+// with the next [Uplink.Tick].
+//
+// It reports false while a delivery of the space may be due. A delivery that repeats a message in a stub fails, has the
+// stub fetched, and comes again after a pause. The sweep must not leave the fetched messages out again before that.
+func (u *Uplink) Stored(space string, d vclock.Dot) bool {
+	s, f, count := &u.stores, protocol.Feed{Space: space, Origin: d.Origin}, 0
+	for _, seq := range s.heads[f] { // in any order
+		if seq >= d.Seq {
+			count++
+		}
+	}
+	if s.required > 0 && count >= s.required {
+		return !u.Availability.takes(space) || u.Availability.CatchUp(space).Level
+	}
+	if s.heads == nil {
+		s.heads, s.wanted = map[protocol.Feed]map[string]vclock.Seq{}, map[protocol.Feed]bool{}
+	}
+	if s.wanted[f] = true; s.heads[f] == nil {
+		s.heads[f] = map[string]vclock.Seq{}
+	}
+	return false
+}
+
+// askStores asks the core stores for the heads that [Uplink.Stored] lacked.
+func (u *Uplink) askStores() {
+	if u.core == "" {
+		return
+	}
+	feeds := slices.SortedFunc(maps.Keys(u.stores.wanted), protocol.Feed.Compare)
+	clear(u.stores.wanted)
+	for part := range slices.Chunk(feeds, protocol.MaxFeedsPerAsk) {
+		u.host.Send(protocol.Send{Place: protocol.ToAllCores, Message: protocol.HeadsAsk{Node: u.cfg.Machine.Node, Feeds: part}})
+	}
+}

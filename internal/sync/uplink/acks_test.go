@@ -1,0 +1,59 @@
+package uplink
+
+import (
+	"reflect"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+func TestCursors(t *testing.T) {
+	t.Parallel()
+	p := fixture.NewPeer(t, "edge-1")
+	p.Talk("s", 3)
+	var c Cursors
+	a, b := protocol.Feed{Space: "a", Origin: "x~1"}, protocol.Feed{Space: "a", Origin: "a~1"}
+	for _, r := range []protocol.FeedSeq{{Feed: a, Seq: 1}, {Feed: b, Seq: 4}, {Feed: a, Seq: 3}} {
+		c.Note(r)
+	}
+	got := c.Take()
+	if want := []protocol.FeedSeq{{Feed: b, Seq: 4}, {Feed: a, Seq: 3}}; !reflect.DeepEqual(got, want) {
+		t.Errorf("Take() = %v, want %v", got, want)
+	}
+	if again := c.Take(); len(again) != 0 {
+		t.Errorf("Take() again = %v, want nothing", again)
+	}
+	p.MustUpdate(func(tx session.Tx) error { return KeepCursors(tx, got) })
+	p.MustView(func(r session.Reader) error {
+		if seq, err := replica.ReleasedOf(r, a); seq != 3 || err != nil {
+			t.Errorf("ReleasedOf = %d, %v, want 3", seq, err)
+		}
+		return nil
+	})
+}
+
+// TestStoredAfterAStoreWasReplaced: what a core store said counts no more when it has lost its storage.
+func TestStoredAfterAStoreWasReplaced(t *testing.T) {
+	t.Parallel()
+	f := protocol.Feed{Space: fixture.Space, Origin: "edge-1~a"}
+	var u Uplink
+	stored := func() bool { return u.Stored(fixture.Space, vclock.Dot{Origin: f.Origin, Seq: 3}) }
+	u.stores.note(protocol.Wake{}, []protocol.Fact{protocol.AttachGranted{Required: 2}})
+	for _, store := range []string{"core-1", "core-1", "core-2"} {
+		if stored() {
+			t.Fatalf("stored before the receipt of %s", store)
+		}
+		receipt := protocol.Receipt{Feed: f, Store: store, Head: protocol.Head{Seq: 3}}
+		u.stores.note(protocol.Received{Message: protocol.Receipts{Receipts: []protocol.Receipt{receipt}}}, nil)
+	}
+	if !stored() {
+		t.Fatal("not stored after the receipts of two stores")
+	}
+	if u.stores.note(protocol.Wake{}, []protocol.Fact{protocol.StoreReplaced{Store: "core-2"}}); stored() {
+		t.Error("stored although one of the two stores was replaced")
+	}
+}

@@ -1,0 +1,70 @@
+package uplink
+
+import (
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/protocol"
+)
+
+func (e *newcomer) cut() { e.u.Availability.observe(protocol.LinkDown{}, nil, false) }
+
+// An edge whose link breaks while it is being refilled denies nothing, also after a restart, until it has everything.
+func TestCutOffWhileRefilled(t *testing.T) {
+	t.Parallel()
+	for name, begin := range map[string]func(e *newcomer){
+		"it lacks much": func(e *newcomer) {
+			e.deliver(1)
+			e.start()
+			e.u.cfg.AheadOps = 1
+		},
+		"its store is new": func(e *newcomer) {
+			e.start()
+			e.u.cfg.AheadOps = 3
+		},
+	} {
+		e := newNewcomer(t)
+		begin(e)
+		e.attach(2)
+		if e.cut(); !e.u.Availability.MayLack(fixture.Space, "x") || e.u.Availability.MayLack("other", "x") {
+			t.Errorf("%s: cut off, it may lack %v here and %v in another space, want true and false",
+				name, e.u.Availability.MayLack(fixture.Space, "x"), e.u.Availability.MayLack("other", "x"))
+		}
+		e.u.Tick()
+		if e.start(); !e.u.Availability.MayLack(fixture.Space, "x") {
+			t.Errorf("%s: after a restart it lacks nothing", name)
+		}
+		e.attach(2)
+		e.deliver(2)
+		e.cut()
+		e.u.Tick()
+		before := e.u.Availability.MayLack(fixture.Space, "x")
+		if e.start(); before || e.u.Availability.MayLack(fixture.Space, "x") {
+			t.Errorf("%s: with everything it may lack %v, and %v after a restart", name, before, e.u.Availability.MayLack(fixture.Space, "x"))
+		}
+	}
+}
+
+// An edge that lacks little when its link breaks is like any that is cut off.
+func TestCutOffWithLittleLacking(t *testing.T) {
+	t.Parallel()
+	e := newNewcomer(t)
+	e.deliver(1)
+	e.start()
+	e.attach(2)
+	attached := e.u.Availability.MayLack(fixture.Space, "x")
+	if e.cut(); !attached || e.u.Availability.MayLack(fixture.Space, "x") {
+		t.Errorf("it may lack %v while attached and %v when cut off, want true and false", attached, e.u.Availability.MayLack(fixture.Space, "x"))
+	}
+}
+
+// A question that ends without the core's word on the session does not make it one that does not exist.
+func TestAnswerThatCannotBeTaken(t *testing.T) {
+	t.Parallel()
+	e := newNewcomer(t)
+	e.visit("s")
+	e.u.state = stateRewriting
+	if e.answer(nil); e.set.Of(fixture.Space, "s") != nil || !e.u.Availability.MayLack(fixture.Space, "s") {
+		t.Errorf("shown %v, may be lacking %v; want false and true", e.set.Of(fixture.Space, "s") != nil, e.u.Availability.MayLack(fixture.Space, "s"))
+	}
+}

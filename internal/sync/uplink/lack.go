@@ -1,0 +1,113 @@
+package uplink
+
+import (
+	"errors"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// firstAttach is how long after its start an edge may be about to hear what the core has.
+const firstAttach = 2 * time.Second
+
+// partKey is in the store as long as something that the core showed is lacking. An edge that starts without a core
+// goes by it.
+var partKey = []byte("n/part")
+
+// Values of partKey.
+const (
+	partLacking  = 1
+	partRefilled = 2 // and the edge is being refilled
+)
+
+// lack is what an edge does not hold yet of what a core node showed at the last attach.
+type lack struct {
+	core   string                                  // that the edge is attached to; empty: none
+	heard  bool                                    // a core node has told what it has
+	first  protocol.Instant                        // until when that is waited for
+	part   byte                                    // the value of partKey in the store; zero: there is none
+	spaces map[string]map[vclock.Origin]vclock.Seq // how far the core has the feeds
+	ops    map[string]int                          // of spaces that were lacking at the attach
+	since  protocol.Instant                        // of the attach
+	came   map[string]protocol.Instant             // when spaces were complete that were not at the attach
+
+	linked  bool     // the link is up
+	unshown []string // spaces of which the core node has said nothing
+
+	bare bool // the store had no op of another node at the start, and no core node was heard since
+	// refilled is set by an attach at which the edge is bare or lacks much of a space, until nothing is lacking.
+	refilled bool
+}
+
+func (l *lack) start(at protocol.Instant, r session.Reader) error {
+	b, err := r.Get(partKey)
+	if l.first = at.Later(firstAttach); len(b) > 0 {
+		l.part, l.refilled = b[0], b[0] == partRefilled
+	}
+	if errors.Is(err, session.ErrCorrupt) {
+		l.part, err = partLacking, nil // until the core tells
+	}
+	return err
+}
+
+func (l *lack) granted(at protocol.Instant, g protocol.AttachGranted, held func(protocol.Feed) vclock.Seq, much func(space string) bool) {
+	l.core, l.heard, l.since, l.unshown = g.Core, true, at, g.Unshown
+	l.spaces, l.came = map[string]map[vclock.Origin]vclock.Seq{}, map[string]protocol.Instant{}
+	l.ops = map[string]int{}
+	for _, b := range g.Behind {
+		l.ops[b.Space] += int(min(b.Seq-min(b.Seq, held(b.Feed)), math.MaxInt16))
+		if l.spaces[b.Space] == nil {
+			l.spaces[b.Space] = map[vclock.Origin]vclock.Seq{}
+		}
+		l.spaces[b.Space][b.Origin] = b.Seq
+	}
+	l.refilled = len(g.Behind) > 0 &&
+		(l.refilled || l.bare || slices.ContainsFunc(g.Behind, func(b protocol.FeedSeq) bool { return much(b.Space) }))
+	l.bare = false
+}
+
+func (l *lack) persisted(at protocol.Instant, p protocol.Persisted) {
+	feeds := l.spaces[p.Space]
+	if want, lacks := feeds[p.Origin]; !lacks || p.Seq < want {
+		return
+	}
+	if delete(feeds, p.Origin); len(feeds) == 0 {
+		delete(l.spaces, p.Space)
+		l.came[p.Space] = at
+		l.refilled = l.refilled && len(l.spaces) > 0
+	}
+}
+
+// starts reports whether the edge has just started, and may be about to attach.
+func (l *lack) starts(at protocol.Instant) bool { return !l.heard && at < l.first }
+
+func (l *lack) of(space string) bool { return l.spaces[space] != nil }
+
+// overdue reports whether the edge has been attached for [aheadAfter] with all that the core showed of a space.
+func (l *lack) overdue(at protocol.Instant, space string) bool {
+	return l.core != "" && !l.of(space) && at >= max(l.since, l.came[space]).Later(aheadAfter)
+}
+
+// keep has the store say whether something is lacking.
+func (l *lack) keep(host keeper) {
+	var part byte
+	if l.refilled {
+		part = partRefilled
+	} else if len(l.spaces) > 0 {
+		part = partLacking
+	}
+	if !l.heard || part == l.part {
+		return
+	}
+	l.part = part
+	host.Keep("that spaces are on their way", func(tx session.Tx) error {
+		if part != 0 {
+			return tx.Put(partKey, []byte{part})
+		}
+		return tx.Delete(partKey)
+	})
+}

@@ -1,0 +1,238 @@
+package uplink
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/purge"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// react acts on what the machine noticed, one fact after the other. What is written for
+// one is durable before the next is looked at.
+func (u *Uplink) react() {
+	for len(u.facts) > 0 && u.is(stateRunning) {
+		f := u.facts[0]
+		u.facts = u.facts[1:]
+		u.host.Noticed(f)
+		switch f := f.(type) {
+		case protocol.SpacesLeftOut:
+			if u.Peers == nil { // a core node lacks nothing: others send it all spaces
+				u.alerts.spacesLeftOut(f.Spaces)
+			}
+		case protocol.AttachGranted:
+			u.alerts.attachGranted()
+			u.toldUntil = u.host.Now().Later(grantCounts)
+		}
+		what := origins.OnFact(f, u.host.Origin(), u.cfg.Machine.UploadOnly)
+		if what.Problem != nil {
+			u.host.Problem(*what.Problem)
+		}
+		switch {
+		case what.GiveWay != nil:
+			u.giveWay(*what.GiveWay)
+		case what.Reissue != nil:
+			u.reissue(what)
+		case what.Renew:
+			u.renew(what.Why)
+		}
+	}
+}
+
+// begin stops the machine for a [origins.Rewrite], until goOn.
+func (u *Uplink) begin(kind origins.RewriteKind) {
+	u.change(stateRunning, stateRewriting)
+	if kind != origins.KindRenew {
+		u.Availability.feedsWillBeCut()
+	}
+}
+
+// goOn continues after a write. The machine first gets the inputs that tell of it. If
+// another write follows at once, it gets those of both afterwards, in their order.
+func (u *Uplink) goOn(told ...protocol.EdgeInput) {
+	u.change(stateRewriting, stateRunning)
+	u.outcomes = append(u.outcomes, told...)
+	u.react()
+	if !u.is(stateRewriting) {
+		u.inputs = append(u.outcomes, u.inputs...)
+		u.outcomes = nil
+	}
+	u.run()
+}
+
+// reissue makes ops of our own again under a new origin. If a damaged record or a full
+// disk is in the way, it is tried again.
+func (u *Uplink) reissue(what origins.Reaction) {
+	u.begin(origins.KindReissue)
+	before, at, given := u.host.Origin(), *what.Reissue, maps.Clone(u.Neighbours.Mute(true))
+	u.host.Rewrite(origins.Rewrite{Kind: origins.KindReissue, At: at, Why: what.Why, Do: func(
+		tx session.Tx, rep *replica.Replica, now replica.Now, id origins.Identity,
+	) (origins.Reissued, error) {
+		rep.Given = given
+		return origins.Reissue(tx, rep, now, id, at.Feed, at.Seq, u.Known)
+	}}, func(done origins.Reissued, err error) {
+		u.Neighbours.Mute(false)
+		if err != nil {
+			u.notReissued(what, err)
+			return
+		}
+		u.host.Solved("ops_not_reissued")
+		u.heldUp.Done(at.Feed)
+		for _, cut := range done.Cut {
+			u.heldUp.Done(cut.Feed)
+		}
+		u.goOn(done.Inputs(before)...)
+	})
+}
+
+func (u *Uplink) notReissued(what origins.Reaction, err error) {
+	u.host.Problem(health.Problem{Name: "ops_not_reissued", Detail: err.Error()})
+	var told []protocol.EdgeInput
+	passing := u.host.Passing(err)
+	if passing || errors.Is(err, session.ErrCorrupt) {
+		u.heldUp.Add(u.host.Now(), what)
+	} else {
+		told = append(told, protocol.NotRemade{Feed: what.Reissue.Feed})
+	}
+	if what.Renew && !passing {
+		u.outcomes = append(u.outcomes, told...)
+		u.renew(what.Why)
+		return
+	}
+	u.goOn(told...)
+}
+
+// Known is how far other nodes, or the stream, may hold a feed of our own. It may be asked
+// from a transaction of [Store]: the machine stands still meanwhile.
+func (u *Uplink) Known(f protocol.Feed) vclock.Seq {
+	through, _ := u.machine.Known(f)
+	return through
+}
+
+// originToLeave is the last origin that the node had to leave, and the reason.
+type originToLeave struct {
+	origin vclock.Origin
+	why    string
+}
+
+// renew takes a new origin when the present one is in doubt. If the commit fails, [Uplink.Tick] tries again.
+func (u *Uplink) renew(why string) {
+	u.toLeave = originToLeave{u.host.Origin(), why}
+	u.rewrite(origins.Rewrite{Kind: origins.KindRenew, Why: why, Do: func(
+		tx session.Tx, rep *replica.Replica, _ replica.Now, id origins.Identity,
+	) (done origins.Reissued, err error) {
+		done.Origin, err = origins.Renew(tx, rep, id)
+		return done, err
+	}})
+}
+
+// giveWay takes over what the core holds in a feed of others. If that fails, the machine
+// finds the fork again when the node attaches the next time.
+//
+// What this node wrote on top of the branch that goes has to wait from then on. An origin cannot write behind an op of its
+// own that waits, so the node takes a new origin, and its clients go on.
+func (u *Uplink) giveWay(f protocol.FeedSeq) {
+	why := fmt.Sprintf("this node wrote on top of ops of %s for which the core holds others", f.Origin)
+	u.rewrite(origins.Rewrite{Kind: origins.KindGiveWay, At: f, Why: why, Do: func(
+		tx session.Tx, rep *replica.Replica, now replica.Now, id origins.Identity,
+	) (done origins.Reissued, err error) {
+		if err := rep.Settle(tx); err != nil {
+			return done, err
+		}
+		cut, err := origins.GiveWay(tx, f.Feed, f.Seq)
+		if err != nil {
+			return done, err
+		}
+		done.Cut = []protocol.FeedHead{cut}
+		if err := replica.DateWaiting(tx, f.Space, now); err != nil {
+			return done, err
+		}
+		waits, err := replica.Waiting(tx, f.Space, "", func(o vclock.Origin) bool { return o == rep.Origin() })
+		if waits {
+			done.Origin, err = origins.Renew(tx, rep, id)
+		}
+		return done, err
+	}})
+}
+
+// rewrite makes a change, and goes on also if that fails.
+func (u *Uplink) rewrite(r origins.Rewrite) {
+	u.begin(r.Kind)
+	before := u.host.Origin()
+	u.host.Rewrite(r, func(done origins.Reissued, err error) {
+		if err != nil {
+			u.goOn()
+			return
+		}
+		if r.Kind == origins.KindGiveWay {
+			u.host.Solved("feed_forked")
+		}
+		u.goOn(done.Inputs(before)...)
+	})
+}
+
+// leave takes a new origin if the node still writes under the given one.
+func (u *Uplink) leave(origin vclock.Origin, why string) {
+	if origin != u.host.Origin() {
+		return
+	}
+	u.toLeave = originToLeave{origin, why}
+	if u.ready() { // else the next tick does it
+		u.renew(why)
+	}
+}
+
+// ErrBusy says that the uplink is changing feeds, and that the caller is to try again.
+var ErrBusy = errors.New("loop: feeds are being changed")
+
+// DeleteSpace marks a space as deleted in one small commit, unless check returns an error in that commit. If the node has
+// written there, it takes a new origin: the space may come back, and no number must be used twice.
+//
+// From that commit on the host must show no record of the space. It removes the records with a [purge.Deletion].
+func (u *Uplink) DeleteSpace(space string, check func(session.Reader) error, then func(error)) {
+	if !u.ready() {
+		then(ErrBusy)
+		return
+	}
+	u.begin(origins.KindDelete)
+	maps.DeleteFunc(u.cursors.seqs, func(f protocol.Feed, _ vclock.Seq) bool { return f.Space == space }) // or they are stored afterwards
+	before := u.host.Origin()
+	r := origins.Rewrite{Kind: origins.KindDelete, At: protocol.FeedSeq{Feed: protocol.Feed{Space: space}}}
+	r.Do = func(tx session.Tx, rep *replica.Replica, _ replica.Now, id origins.Identity) (done origins.Reissued, err error) {
+		heads, err := replica.Heads(tx, space)
+		if err := errors.Join(err, rep.Settle(tx), check(tx)); err != nil {
+			return done, err
+		}
+		for _, h := range heads {
+			if done.Cut = append(done.Cut, protocol.FeedHead{Feed: h.Feed}); h.Origin == rep.Origin() {
+				if done.Origin, err = origins.Renew(tx, rep, id); err != nil {
+					return done, err
+				}
+			}
+		}
+		return done, purge.MarkDeleted(tx, space)
+	}
+	u.host.Rewrite(r, func(done origins.Reissued, err error) {
+		if err != nil {
+			done = origins.Reissued{}
+		}
+		u.goOn(done.Inputs(before)...)
+		then(err)
+	})
+}
+
+// Overruled takes out what the store has of a feed behind a number, as after any fork. While the uplink is busy it does
+// nothing, so the caller looks again.
+func (u *Uplink) Overruled(after protocol.FeedSeq) {
+	if u.ready() {
+		own := after.Origin.Node() == u.cfg.Machine.Node
+		u.facts = append(u.facts, protocol.Forked{Feed: after.Feed, Own: own, After: after.Seq, At: after.Seq + 1})
+		u.react()
+	}
+}

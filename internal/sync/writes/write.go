@@ -1,0 +1,347 @@
+package writes
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/answers"
+	"github.com/causeway-sync/causeway/internal/sync/arbiter"
+	"github.com/causeway-sync/causeway/internal/sync/backlog"
+	"github.com/causeway-sync/causeway/internal/sync/callback"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// WriteHost does the work of a [Write].
+type WriteHost interface {
+	View(read func(session.Reader) error) error
+	// Update runs do in one commit, with the replica and the time.
+	Update(do func(tx session.Tx, rep *replica.Replica, now replica.Now) error, then func(error))
+	// Mend has a damaged record repaired that is in the way; see [storeread.Retry].
+	Mend(c *session.CorruptError, then func())
+	// Tried is called in the transaction, which may fail or run again.
+	Tried(tx session.Reader, now replica.Now, a *Answer, err error)
+	// Written is called after a commit that added ops to a session.
+	Written(a *Answer)
+	// Stored is called when nothing is left to be written but what waits for the core.
+	Stored()
+	// Goes reports whether somebody still waits for the answer.
+	Goes() bool
+	// Breaker returns the node's breaker, which decides whether the core is asked.
+	Breaker() *Breaker
+	// AwaitAck tells when the core's quorum has all ops of a version, or that the time is up.
+	AwaitAck(space string, version vclock.Vector, then func(held bool))
+	// AwaitFiles tells when the core has the files of the write's large values, or that the time is up.
+	AwaitFiles(then func(stored bool))
+	// Reaches reports whether the region that the node uses now admits a space.
+	Reaches(space string) bool
+	// AskRemote asks the node's core node, and adds the files of the write's large values to the question.
+	AskRemote(ask RemoteAsk, then func(fallback string))
+	// AskClaim asks the core nodes; told is nil if none answers in time.
+	AskClaim(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold))
+}
+
+// Write carries out a client's command.
+type Write struct {
+	Host   WriteHost
+	Cmd    session.Command
+	Core   bool // the answer is to wait for the core's quorum
+	Remote bool // and then for a second region
+
+	Brief bool // the answer need not show the session
+}
+
+// Outcome is what a client is told.
+type Outcome struct {
+	Answer
+	Core     bool   // the core's quorum has what was written
+	Remote   bool   // and so has a second region
+	Fallback string // why the core did not do what was asked of it; empty: it did, or nothing was
+}
+
+// Do carries it out. A claim of a tool call is decided by what is here, then by the core,
+// then, if that cannot be asked, by this node, and the outcome says so.
+func (w Write) Do(then func(Outcome, error)) {
+	if do, claims := w.Cmd.Do.(session.ClaimTool); claims {
+		w.decide(do, then)
+		return
+	}
+	w.write(then)
+}
+
+// decide carries out a claim.
+func (w Write) decide(do session.ClaimTool, then func(Outcome, error)) {
+	do.Arbitrated = false // nobody but the core says so
+	w.Cmd.Do = do
+	known := func(out Outcome, err error) {
+		if te, ok := errors.AsType[*session.ToolError](err); ok && errors.Is(err, session.ErrToolDone) {
+			out, err = Outcome{}, nil
+			out.Tool, out.Replayed = &te.Tool, true
+		}
+		then(out, err)
+	}
+	key, settled, err := w.ledger(&do)
+	switch {
+	case err != nil:
+		known(Outcome{}, err)
+	case settled:
+		w.write(known)
+	default:
+		w.claim(do, key, known)
+	}
+}
+
+// ledger gives the key of a claim, and whether there is nothing left to decide.
+func (w Write) ledger(do *session.ClaimTool) (key string, settled bool, err error) {
+	err = w.Host.View(func(r session.Reader) error {
+		if settled, err = session.KnownKey(r, w.Cmd); err != nil || settled {
+			return err
+		}
+		t, err := session.ToolOf(r, w.Cmd.Space, w.Cmd.Session, *do)
+		if err != nil {
+			return err
+		}
+		key = t.Key
+		settled, err = t.CheckClaim(do)
+		return err
+	})
+	return key, settled, err
+}
+
+// claim asks the core and carries out its verdict.
+func (w Write) claim(do session.ClaimTool, key string, then func(Outcome, error)) {
+	w.Host.Stored() // whoever waits for the core takes nobody's place; what is written then is small
+	ask := protocol.ClaimAsk{Space: w.Cmd.Space, Session: w.Cmd.Session, Key: key, By: do.By, Strict: do.CoreOnly}
+	if do.Over != nil {
+		ask.Over = do.Over.String()
+	}
+	var told *protocol.ClaimTold
+	request := func(done func(ok, silent bool)) {
+		w.Host.AskClaim(ask, func(answer *protocol.ClaimTold) {
+			told = answer
+			done(told != nil, told == nil)
+		})
+	}
+	w.Host.Breaker().ask(w.Host, w.Cmd.Space, request, func(why string) {
+		if told != nil && told.Outcome == protocol.ClaimRegional {
+			why = RegionAway
+		}
+		v := arbiter.JudgeTold(do, key, told, do.CoreOnly)
+		if !v.Write {
+			if errors.Is(v.Err, arbiter.ErrNoArbiter) {
+				v.Err = fmt.Errorf("claim %.140q: %w: %w (%s)", key, refusal.ErrNoArbiter, v.Err, why)
+			}
+			out := Outcome{Core: true}
+			out.Tool, out.Replayed = v.Tool, true
+			then(out, v.Err)
+			return
+		}
+		do.Arbitrated = v.Arbitrated
+		w.Cmd.Do = do
+		w.write(func(out Outcome, err error) {
+			if v.Degraded && err == nil {
+				out.Fallback = why
+			}
+			then(out, err)
+		})
+	})
+}
+
+// write has the command's ops written, again while a text has to be merged for it. In
+// between, others have their turn.
+//
+// HAZARD: that goes for writes which the same client sent behind this one, too.
+func (w Write) write(then func(Outcome, error)) {
+	var out Outcome
+	merged := func(then func(error)) {
+		var err error
+		callback.Repeat(func(more func(bool)) {
+			w.Host.Update(func(tx session.Tx, rep *replica.Replica, now replica.Now) (err error) {
+				if out.Written, err = rep.Write(tx, now, w.Cmd); err == nil {
+					err = w.fill(tx, &out.Answer, rep.Origin())
+				}
+				w.Host.Tried(tx, now, &out.Answer, err)
+				return err
+			}, func(e error) {
+				err = e
+				more(errors.Is(err, session.ErrTextBehind) && w.Host.Goes())
+			})
+		}, func() { then(err) })
+	}
+	storeread.Retry(merged, w.Host.Mend, func(err error) {
+		w.Host.Stored()
+		if err == nil && !out.Replayed {
+			w.Host.Written(&out.Answer)
+		}
+		written := out.Answer // before Show moves the version on
+		if err == nil && out.Large && !w.Brief {
+			err = w.Host.View(func(r session.Reader) error { return out.Show(r, w.Cmd.Space) })
+		}
+		if err != nil {
+			then(Outcome{}, err)
+			return
+		}
+		if !w.Core {
+			then(out, nil)
+			return
+		}
+		AwaitLevel(w.Host, []Answer{written}, w.Remote, out, then)
+	})
+}
+
+// fill is [Answer.Fill], but does not read a session that nobody will see. With a key a retry may want to see it.
+func (w *Write) fill(tx session.Tx, a *Answer, origin vclock.Origin) error {
+	if document, _ := shown(w.Cmd.Do); document && w.Brief && w.Cmd.Key == "" {
+		return a.Place(tx, w.Cmd, origin)
+	}
+	return a.Fill(tx, w.Cmd, origin)
+}
+
+// Answer is what a write did and what its client is shown.
+type Answer struct {
+	session.Written
+	Session  string            // that was written to: of a name that is used again the new one
+	Grown    protocol.FeedHead // our feed now; note it with [feedheads.Changes.Note] after the commit unless Replayed
+	Document *session.Document // the session, for commands whose answer shows it; else nil
+	Large    bool              // the session is too large to be shown here: call Show after the commit
+	Tool     *session.Tool     // as it stands now, for claims of tool calls and their outcomes
+}
+
+// needs returns the ops that the core needs to show the write; see [backlog.AtCore.Has].
+func (a *Answer) needs(h WriteHost) (vclock.Vector, error) {
+	if !a.Replayed {
+		return a.withCauses(), nil
+	}
+	var applied vclock.Vector
+	err := h.View(func(r session.Reader) (err error) {
+		applied, err = backlog.HeldVersion(r, a.Grown.Space, a.Session)
+		return err
+	})
+	if !applied.Covers(a.Ops[len(a.Ops)-1].Dot) { // the store lacks the session, which came ahead of its space
+		return a.withCauses(), err
+	}
+	return backlog.Within(a.withCauses(), applied).With(a.Ops[len(a.Ops)-1].Dot), err
+}
+
+// withCauses covers the ops of the write, and all that their author had seen in their sessions.
+func (a *Answer) withCauses() vclock.Vector {
+	all := a.Version
+	for i := range a.Ops {
+		if op := &a.Ops[i]; !all.Covers(op.Dot) || !all.Includes(op.Deps) { // a write may span sessions
+			all = all.Merge(op.Deps).With(op.Dot)
+		}
+	}
+	return all
+}
+
+// WriteIn is [replica.Replica.Write] and [Answer.Fill].
+func WriteIn(tx session.Tx, rep *replica.Replica, now replica.Now, cmd session.Command) (a Answer, err error) {
+	if a.Written, err = rep.Write(tx, now, cmd); err == nil {
+		err = a.Fill(tx, cmd, rep.Origin())
+	}
+	return a, err
+}
+
+// Fill renders what the client of cmd is shown of what was written, in the same transaction.
+// With a key the session is kept as it is shown, so that a retry gets the first answer again,
+// not a later state; at another node a retry gets the present state.
+func (a *Answer) Fill(tx session.Tx, cmd session.Command, origin vclock.Origin) (err error) {
+	if err := a.Place(tx, cmd, origin); err != nil {
+		return err
+	}
+	cmd.Session = a.Session
+	if a.Document, a.Large, err = answerDocument(tx, cmd, a.Written); err != nil {
+		return err
+	}
+	a.Tool, err = answerTool(tx, cmd, a.Written)
+	return err
+}
+
+// Place says only where the command has written.
+func (a *Answer) Place(r session.Reader, cmd session.Command, origin vclock.Origin) (err error) {
+	a.Session = cmd.Session
+	if len(a.Ops) > 0 { // of a name that is used again it is the new session
+		a.Session = cmp.Or(a.Ops[len(a.Ops)-1].Session, cmd.Session)
+	}
+	a.Grown.Feed = protocol.Feed{Space: cmd.Space, Origin: origin}
+	a.Grown.Head, err = replica.HeadOf(r, a.Grown.Feed)
+	return err
+}
+
+// answerTool shows a tool call. A retry is shown how it stands now: who repeats
+// a claim must learn that it is done.
+func answerTool(r session.Reader, cmd session.Command, w session.Written) (*session.Tool, error) {
+	if _, tool := shown(cmd.Do); !tool {
+		return nil, nil
+	}
+	t, err := session.ToolOfOp(r, &w.Ops[0])
+	return &t, err
+}
+
+// shown tells whether the answer to a write shows the session, or a tool call.
+func shown(do session.Action) (document, tool bool) {
+	switch do.(type) {
+	case session.OpenSession, session.Move, session.PatchContext, session.AdjustContext, session.ClearSession,
+		session.SetExpiry, session.PatchLabels:
+		return true, false
+	case session.ClaimTool, session.CompleteTool:
+		return false, true
+	case session.Append, session.EditText, session.EditMessage, session.RedactMessage, session.EraseSession,
+		session.ClearLate, session.CarryLate, session.ExpireSession, session.Import, session.Checkpoint, session.EraseLabel, session.EraseDue:
+	}
+	return false, false
+}
+
+// Show puts the document of a large session into the answer, after the commit. Both may
+// have more than the write: what others wrote since.
+func (a *Answer) Show(r session.Reader, space string) error {
+	doc, err := session.View(r, space, a.Session)
+	if err != nil {
+		return fmt.Errorf("the write is stored; view session %s: %w", a.Session, err)
+	}
+	a.Document = &doc
+	a.Version, err = vclock.ParseRecord(doc.Version)
+	return err
+}
+
+// answerDocument gives the session if the answer shows it, or reports that it is too
+// large to be read now.
+func answerDocument(tx session.Tx, cmd session.Command, w session.Written) (_ *session.Document, large bool, _ error) {
+	if document, _ := shown(cmd.Do); !document {
+		return nil, false, nil
+	}
+	if w.Replayed {
+		kept, err := answers.Get(tx, cmd.Space, cmd.Session, cmd.Key)
+		if err != nil {
+			return nil, false, err
+		}
+		if kept != nil {
+			var doc session.Document
+			if err := json.Unmarshal(kept, &doc); err != nil {
+				return nil, false, fmt.Errorf("kept answer of session %s: %w", cmd.Session, err)
+			}
+			return &doc, false, nil
+		}
+	}
+	doc, err := session.ViewWithin(tx, cmd.Space, cmd.Session, MaxAnswerRecords)
+	if err != nil {
+		return nil, false, fmt.Errorf("view session %s: %w", cmd.Session, err)
+	}
+	if doc == nil || cmd.Key == "" || w.Replayed {
+		return doc, doc == nil, nil
+	}
+	b, err := json.Marshal(doc)
+	if err != nil {
+		return nil, false, fmt.Errorf("keep answer of session %s: %w", cmd.Session, err)
+	}
+	if len(b) > MaxAnswerBytes {
+		return doc, false, nil
+	}
+	return doc, false, answers.Keep(tx, cmd.Space, cmd.Session, cmd.Key, b)
+}

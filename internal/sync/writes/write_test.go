@@ -1,0 +1,150 @@
+package writes_test
+
+import (
+	"errors"
+	"slices"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// writer is a host that lists what it is asked for. The core answers with told.
+type writer struct {
+	*fixture.Host
+	told   *protocol.ClaimTold
+	behind int // texts that have to be merged before the write
+	asked  []string
+	farCore
+}
+
+func (w *writer) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
+	if w.asked = append(w.asked, "update"); w.behind > 0 {
+		w.behind--
+		then(session.ErrTextBehind)
+		return
+	}
+	w.WallTime++
+	then(w.Disk.Update(func(tx session.Tx) error { return do(tx, w.Rep, replica.Now{Wall: w.WallTime}) }))
+}
+
+func (w *writer) Mend(_ *session.CorruptError, then func()) { then() }
+
+func (w *writer) Tried(session.Reader, replica.Now, *writes.Answer, error) {}
+func (w *writer) Written(*writes.Answer)                                   { w.asked = append(w.asked, "written") }
+func (w *writer) Stored()                                                  { w.asked = append(w.asked, "stored") }
+func (w *writer) Goes() bool                                               { return !w.left }
+
+func (w *writer) Breaker() *writes.Breaker {
+	w.breaker.Host = w
+	return &w.breaker
+}
+
+func (w *writer) AwaitAck(_ string, _ vclock.Vector, then func(bool)) {
+	w.asked = append(w.asked, "core")
+	then(w.acks)
+}
+
+func (w *writer) AwaitFiles(then func(bool)) { then(!w.slowFiles) }
+
+func (w *writer) AskClaim(_ protocol.ClaimAsk, then func(*protocol.ClaimTold)) {
+	w.asked = append(w.asked, "claim")
+	then(w.told)
+}
+
+// try carries out an action, and gives what the host was asked for.
+func (w *writer) try(do session.Action, core bool) (out writes.Outcome, asked []string, err error) {
+	w.asked = nil
+	writes.Write{Host: w, Cmd: session.Command{Space: fixture.Space, Session: "a", Do: do}, Core: core}.Do(func(o writes.Outcome, e error) {
+		out, err = o, e
+	})
+	return out, w.asked, err
+}
+
+// TestWrite: a write goes on until its text is merged; then the core is waited for if that was wanted.
+func TestWrite(t *testing.T) {
+	t.Parallel()
+	w := &writer{Host: fixture.NewHost(t, "edge-1"), behind: 2}
+	out, asked, err := w.try(session.OpenSession{}, true)
+	want := []string{"update", "update", "update", "stored", "written", "core"}
+	if err != nil || !slices.Equal(asked, want) || out.Core || out.Fallback != writes.CoreTimeout || out.Document == nil {
+		t.Errorf("got %+v, %v after %v, want %v", out, err, asked, want)
+	}
+	if _, asked, err = w.try(session.OpenSession{}, true); !errors.Is(err, session.ErrSessionExists) || slices.Contains(asked, "written") {
+		t.Errorf("got %v after %v, want %v and nothing written", err, asked, session.ErrSessionExists)
+	}
+}
+
+// TestClaim: the core decides who carries out a tool call; without an answer the node does,
+// unless that was ruled out. Whoever waits for the core takes nobody's place.
+func TestClaim(t *testing.T) {
+	t.Parallel()
+	plain := session.ClaimTool{Tool: "pay", Arguments: []byte(`{}`), By: "me"}
+	strict := session.ClaimTool{Tool: "pay", Arguments: []byte(`{}`), By: "me", CoreOnly: true}
+	for _, c := range []struct {
+		name     string
+		do       session.ClaimTool
+		told     *protocol.ClaimTold
+		err      error
+		fallback string
+		written  bool
+	}{
+		{name: "granted", do: strict, told: &protocol.ClaimTold{Outcome: protocol.ClaimWon}, written: true},
+		{name: "held", do: plain, told: &protocol.ClaimTold{Outcome: protocol.ClaimHeld, By: "other"}, err: session.ErrToolClaimed},
+		{name: "done", do: plain, told: &protocol.ClaimTold{Outcome: protocol.ClaimDone, By: "other"}},
+		{name: "cut off", do: plain, fallback: writes.CoreTimeout, written: true},
+		{name: "cut off, core only", do: strict, err: refusal.ErrNoArbiter},
+	} {
+		w := &writer{Host: fixture.NewHost(t, "edge-1"), told: c.told}
+		if _, _, err := w.try(session.OpenSession{}, false); err != nil {
+			t.Fatal(err)
+		}
+		out, asked, err := w.try(c.do, false)
+		if !errors.Is(err, c.err) || out.Fallback != c.fallback || slices.Contains(asked, "written") != c.written ||
+			!slices.Equal(asked[:min(2, len(asked))], []string{"stored", "claim"}) {
+			t.Errorf("%s: got %+v, %v after %v", c.name, out, err, asked)
+		}
+	}
+}
+
+// TestTogether: several commands see each other and are written in one commit, or not at all.
+func TestTogether(t *testing.T) {
+	t.Parallel()
+	h := &writer{Host: fixture.NewHost(t, "edge-1")}
+	open := session.Command{Space: fixture.Space, Session: "a", Do: session.OpenSession{}}
+	fault := errors.New("no")
+	for _, want := range []error{fault, nil} {
+		var got error
+		writes.Batch{Host: h}.Do(func(w writes.Writing) error {
+			if _, err := w.Write(open); err != nil {
+				return err
+			}
+			if _, err := session.View(w, fixture.Space, "a"); err != nil {
+				return err
+			}
+			if _, err := w.Write(open); !errors.Is(err, session.ErrSessionExists) {
+				t.Errorf("the second opening: %v, want a refusal", err)
+			}
+			return want
+		}, func(_ writes.Outcome, err error) { got = err })
+		if !errors.Is(got, want) {
+			t.Errorf("got %v, want %v", got, want)
+		}
+		err := h.Disk.View(func(r session.Reader) error {
+			_, err := session.View(r, fixture.Space, "a")
+			return err
+		})
+		if there := err == nil; there != (want == nil) {
+			t.Errorf("after %v the session is there: %v", want, there)
+		}
+	}
+}
+
+func (*writer) Reaches(string) bool { return true }
+
+func (*writer) AskRemote(_ writes.RemoteAsk, then func(string)) { then(writes.OneRegion) }
