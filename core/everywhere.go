@@ -8,6 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 )
 
@@ -19,7 +20,7 @@ const everywhereEvery = time.Second
 // abroad implements [node.Cluster].
 type abroad struct{ *Core }
 
-func (c abroad) Announce(ctx context.Context, request session.Everywhere) error {
+func (c abroad) Announce(ctx context.Context, request erase.Everywhere) error {
 	q := trust.Everywhere{Everywhere: request, Regions: append(c.placed().Others(c.region()), c.region())}
 	if err := c.ledger.Announce(ctx, q.Record(), q); err != nil {
 		return err

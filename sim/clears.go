@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/author"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
@@ -108,7 +110,7 @@ func (n *node) clearedNow() (id string, texts []string, err error) {
 		if id, err = session.Locate(r, "default", clearedName); err != nil {
 			return err
 		}
-		page, _, err := session.Messages(r, "default", id, session.Query{})
+		page, _, err := views.Messages(r, "default", id, session.Query{})
 		for i := range page {
 			var text string
 			if err := json.Unmarshal(page[i].Content, &text); err != nil {
@@ -129,7 +131,7 @@ func (w *world) bringing() string {
 	for _, n := range w.healthy() {
 		var late []session.LateDot
 		err := n.view(func(r session.Reader) (err error) {
-			late, err = session.LateCleared(r, n.name, 1)
+			late, err = author.LateCleared(r, n.name, 1)
 			return err
 		})
 		if err != nil || len(late) > 0 {

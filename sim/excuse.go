@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/ledger"
@@ -72,7 +73,7 @@ func (n *node) noteUnknown(ask protocol.ClaimAsk) {
 		return
 	}
 	n.look(func(r session.Reader) error {
-		t, err := session.ToolAt(r, ask.Space, ask.Session, ask.Key)
+		t, err := views.ToolAt(r, ask.Space, ask.Session, ask.Key)
 		if err == nil && (t.Claim == nil || t.Claim.ID == ask.Over) {
 			n.w.executing.unknown[ask.By] = true
 		}

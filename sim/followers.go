@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/changelog"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
@@ -158,7 +159,7 @@ func (f *follower) judgeOnce(r session.Reader, n *node, c *session.Change, op *s
 	}
 	name := keyedWrite{op.Session, op.Key, op.KeyIndex, op.Request}
 	first, got := f.writes[name]
-	switch repeat := c.Type == session.ChangeRepeat; {
+	switch repeat := c.Type == views.ChangeRepeat; {
 	case repeat && !got:
 		n.w.problem(followedOnce, n.lane, "op %v of %s/%s is told as a repeat of %s, which was not told", op.Dot, f.space, op.Session, c.Repeats)
 	case repeat:
@@ -204,7 +205,7 @@ func (f *follower) lacking(r session.Reader, n *node, op *session.Op) (vclock.Ve
 
 // judgeOrder looks for a change that comes before one of its causes. Such a change must be marked, and have a reason.
 func (f *follower) judgeOrder(n *node, c *session.Change, op *session.Op, lacking vclock.Vector, applied bool) {
-	if lacking.IsEmpty() || c.Type == "erase" || c.Type == session.ChangeRepeat {
+	if lacking.IsEmpty() || c.Type == "erase" || c.Type == views.ChangeRepeat {
 		return
 	}
 	var reason string

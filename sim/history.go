@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
@@ -46,7 +47,7 @@ func (h sweepHost) Stored(space string, d vclock.Dot) bool {
 // for that.
 func contentOf(p *Plan, value string, padding int) []byte {
 	if p.History > 0 {
-		padding = max(padding, session.MinOutlined)
+		padding = max(padding, retention.MinOutlined)
 	}
 	return append(clients.Quoted(value), bytes.Repeat([]byte{' '}, padding)...)
 }

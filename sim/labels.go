@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/erase"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/regionlink"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
@@ -104,7 +106,7 @@ func erasesUser(op *session.Op, user string) bool {
 func (n *node) requestsApplied(user string) int {
 	ids := map[session.ErasureID]bool{}
 	n.look(func(r session.Reader) error {
-		for op, err := range session.LabelErasures(r, "default") {
+		for op, err := range erase.LabelErasures(r, "default") {
 			if err != nil {
 				return err
 			}
@@ -182,7 +184,7 @@ func (w *world) erasing() string {
 
 func (n *node) labelledSession(id string) (doc session.Document, err error) {
 	err = n.audit(func(r session.Reader) error {
-		doc, err = session.View(r, "default", id)
+		doc, err = views.View(r, "default", id)
 		return err
 	})
 	return doc, err
@@ -235,7 +237,7 @@ func (n *node) noteOtherRegions() {
 	}
 	idle := false
 	n.look(func(r session.Reader) error {
-		due, err := session.DueErasures(r)
+		due, err := erase.DueErasures(r)
 		idle = err == nil && len(due) == 0
 		return err
 	})

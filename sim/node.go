@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
@@ -93,7 +94,7 @@ type node struct {
 	lost    time.Duration             // when its copy of a stream lost messages last; zero: never
 	// consumed is how far it was given each stream, ever.
 	consumed map[streams.StreamID]uint64
-	texts    session.Texts // that were read
+	texts    texts.Cache   // that were read
 	rotten   bool          // bits of its records were flipped
 	fell     time.Duration // when its storage fell back last; zero: never
 	remade   time.Duration // when it made ops again after a fork last; zero: never

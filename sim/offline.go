@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/filesync"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -107,11 +108,11 @@ func (n *node) readValues(t topic) (count int, err error) {
 	var shown []byte
 	err = n.disk.mem.View(func(r session.Reader) error {
 		r = n.half.ahead.Over(r)
-		doc, err := session.View(r, t.space, t.id)
+		doc, err := views.View(r, t.space, t.id)
 		if err != nil {
 			return err
 		}
-		messages, _, err := session.Messages(r, t.space, t.id, session.Query{})
+		messages, _, err := views.Messages(r, t.space, t.id, session.Query{})
 		if err == nil {
 			shown, err = json.Marshal([]any{doc, messages})
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -22,7 +23,7 @@ func (n *node) show(space, id string) (*check.Seen, error) { return n.showThroug
 func (n *node) showThrough(view func(func(session.Reader) error) error, space, id string) (*check.Seen, error) {
 	var s *check.Seen
 	err := view(func(r session.Reader) error {
-		doc, err := session.View(r, space, id)
+		doc, err := views.View(r, space, id)
 		if gone := observe.Gone(err); gone != "" {
 			s = &check.Seen{Gone: gone}
 			return nil
@@ -30,7 +31,7 @@ func (n *node) showThrough(view func(func(session.Reader) error) error, space, i
 		if err != nil {
 			return err
 		}
-		msgs, _, err := session.Messages(r, space, id, session.Query{})
+		msgs, _, err := views.Messages(r, space, id, session.Query{})
 		if err != nil {
 			return err
 		}
@@ -164,7 +165,7 @@ func (n *node) final(spaces []string) (check.Final, error) {
 func (n *node) finalOf(space string, f *check.Final) error {
 	var names []string
 	err := n.audit(func(r session.Reader) error {
-		sum, _, err := session.SpaceDigest(r, space)
+		sum, _, err := views.SpaceDigest(r, space)
 		if err != nil {
 			return err
 		}

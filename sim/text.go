@@ -2,6 +2,7 @@ package sim
 
 import (
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
@@ -40,7 +41,7 @@ func (w *world) typed(in *intent, n *node, a writes.Answer) {
 	}
 	var shown session.Text
 	err = n.shown(func(r session.Reader) (err error) {
-		shown, err = session.ReadText(r, &n.texts, in.Call.Space, in.Call.Session, in.Target)
+		shown, err = texts.ReadText(r, &n.texts, in.Call.Space, in.Call.Session, in.Target)
 		return err
 	})
 	if err == nil && shown.Version == version && shown.Text != now {
@@ -54,7 +55,7 @@ const answersBring = "answers bring a client's text to the node's (I8)"
 // showTexts adds the texts of a session to what is seen of it.
 func (n *node) showTexts(r session.Reader, doc *session.Document, seen *check.Seen) error {
 	for _, name := range doc.Texts {
-		shown, err := session.ReadText(r, &n.texts, doc.Space, doc.ID, name)
+		shown, err := texts.ReadText(r, &n.texts, doc.Space, doc.ID, name)
 		if err != nil {
 			return err
 		}

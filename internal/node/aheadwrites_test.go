@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -103,7 +104,7 @@ func TestPartAheadThenOffline(t *testing.T) {
 	}
 	for id, want := range map[string]error{"s": refusal.ErrSessionAway, "unknown": session.ErrNoSession} {
 		if err := edge.LookByRedis(t.Context(), "default", func(r session.Reader) error {
-			_, _, err := session.Messages(r, "default", id, session.Query{Limit: 10})
+			_, _, err := views.Messages(r, "default", id, session.Query{Limit: 10})
 			return err
 		}); !errors.Is(err, want) {
 			t.Errorf("a client of Redis reads %s: %v, want %v", id, err, want)
@@ -167,7 +168,7 @@ func TestFollowersAhead(t *testing.T) {
 		t.Errorf("followers are told %d changes, %v; want 2", len(changes), err)
 	}
 	err = edge.LookByRedis(t.Context(), "default", func(r session.Reader) error {
-		found, _, err := session.Messages(r, "default", "s", session.Query{Limit: 10})
+		found, _, err := views.Messages(r, "default", "s", session.Query{Limit: 10})
 		if len(found) != 2 {
 			t.Errorf("clients of Redis see %d messages, want 2", len(found))
 		}

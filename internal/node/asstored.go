@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/modelview"
 )
 
 // messagesAsStored is [Node.Messages] under [service.WithAsStored].
@@ -16,7 +17,7 @@ func (n *Node) messagesAsStored(ctx context.Context, space, id string, q service
 	err = n.store.View(func(r session.Reader) error {
 		s := n.slotted(ctx, r)
 		defer s.leave()
-		msgs, next, err = session.Messages(set.Over(s), space, id, q)
+		msgs, next, err = modelview.Messages(set.Over(s), space, id, q)
 		return err
 	})
 	if errors.Is(err, session.ErrHistoryAway) {

@@ -9,6 +9,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/modelview"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -89,7 +91,7 @@ func readInForm(r session.Reader, form, id string, messages []string) error {
 	q := session.Query{Model: true, Repair: true}
 	switch form {
 	case "redis":
-		for _, err := range session.MapMessages(r, "default", id, messages, redislist.Reader{Shape: redislist.LangChain, Shared: true}, redislist.Reader.Read) {
+		for _, err := range views.MapMessages(r, "default", id, messages, redislist.Reader{Shape: redislist.LangChain, Shared: true}, redislist.Reader.Read) {
 			if err != nil {
 				return err
 			}
@@ -101,7 +103,7 @@ func readInForm(r session.Reader, form, id string, messages []string) error {
 	default:
 		q.For = form
 	}
-	_, _, err := session.Messages(r, "default", id, q)
+	_, _, err := modelview.Messages(r, "default", id, q)
 	return err
 }
 

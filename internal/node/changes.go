@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/notify"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/changelog"
 	"github.com/causeway-sync/causeway/protocol"
@@ -78,7 +79,7 @@ func (n *Node) Lacks(space, id string, files []string) (lacks bool, err error) {
 		}
 		shown, err := session.ShownVector(r, space, id)
 		if err == nil && shown.IsEmpty() {
-			_, err = session.View(r, space, id) // says why the session is not shown
+			_, err = views.View(r, space, id) // says why the session is not shown
 		}
 		return err
 	})
@@ -143,7 +144,7 @@ func (n *Node) MessageByID(ctx context.Context, space, id, message string) (msg 
 	found := make([]session.Message, 1)
 	err = n.showAndExpand(ctx, space, func(r session.Reader, x *largevalue.Reader) error {
 		m := &found[0]
-		if *m, err = session.MessageByID(r, space, id, message); err != nil {
+		if *m, err = views.MessageByID(r, space, id, message); err != nil {
 			return err
 		}
 		if service.Brief(ctx) {
@@ -179,7 +180,7 @@ func (n *Node) changes(ctx context.Context, space, id string, since vclock.Vecto
 ) {
 	changes, next, _, err = n.behind(ctx, space, id, since, b)
 	if id == "" && err == nil && !service.Brief(ctx) {
-		err = n.look(func(r session.Reader) error { return session.NumberChanges(r, space, changes, since) })
+		err = n.look(func(r session.Reader) error { return views.NumberChanges(r, space, changes, since) })
 	}
 	return changes, next, err
 }

@@ -6,17 +6,18 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
 // Tool implements [service.Service].
-func (n *Node) Tool(ctx context.Context, space, id string, do session.ClaimTool) (t session.Tool, err error) {
+func (n *Node) Tool(ctx context.Context, space, id string, do session.ClaimTool) (t views.Tool, err error) {
 	if err := n.carried(space); err != nil {
 		return t, err
 	}
 	err = largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
 		err := n.look(func(r session.Reader) error {
-			t, err = session.ToolOf(r, space, id, do)
+			t, err = views.ToolOf(r, space, id, do)
 			return err
 		})
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/digests"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
@@ -71,7 +72,7 @@ func (n *Node) waiting(space string) (int, error) {
 // spaceDigest hashes a whole space.
 func (n *Node) spaceDigest(ctx context.Context, space string) (d service.Digest, err error) {
 	err = n.read(ctx, func(r session.Reader) error {
-		sum, sessions, err := session.SpaceDigest(r, space)
+		sum, sessions, err := views.SpaceDigest(r, space)
 		if errors.Is(err, session.ErrHistoryAway) { // all of it would have to be fetched
 			return fmt.Errorf("digest of space %s: %w: compare by pages, as causeway verify does", space, session.ErrHistoryAway)
 		}

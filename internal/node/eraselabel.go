@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/store"
 )
 
@@ -60,13 +61,13 @@ func (n *Node) mayCount(space string) error {
 func (n *Node) finishErasures(ctx context.Context, space string) error {
 	cmd := session.Command{Space: space, Session: session.ErasureSession, Do: session.EraseDue{}}
 	for {
-		var due []session.DueErasure
+		var due []erase.DueErasure
 		err := n.View(func(r session.Reader) (err error) {
-			due, err = session.DueErasures(r)
+			due, err = erase.DueErasures(r)
 			return err
 		})
 		if err == nil {
-			if !slices.Contains(due, session.DueErasure{Space: space, Asked: true}) {
+			if !slices.Contains(due, erase.DueErasure{Space: space, Asked: true}) {
 				return nil
 			}
 			sweepHost{n, ctx}.write(store.Erase, cmd, func(failed error) { err = failed })

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -53,7 +54,7 @@ func (n *Node) PreviewErasure(ctx context.Context, q service.ErasureQuery) (p se
 // toErase lists the sessions that have the query's label, or those of its name that are not erased.
 func toErase(r session.Reader, q service.ErasureQuery) (ids []string, err error) {
 	if q.Session == "" {
-		ids, _, err = session.Labelled(r, q.Space, session.LabelHash(q.Label))
+		ids, _, err = erase.Labelled(r, q.Space, session.LabelHash(q.Label))
 		return ids, err
 	}
 	id, err := session.Locate(r, q.Space, q.Session)

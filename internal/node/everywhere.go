@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -25,7 +26,7 @@ import (
 // Cluster is how a core node with a certificate reaches the other core nodes and regions about erasures in all spaces.
 type Cluster interface {
 	// Announce tells all core nodes of a request. Each of them calls [Node.StoreEverywhere].
-	Announce(context.Context, session.Everywhere) error
+	Announce(context.Context, erase.Everywhere) error
 	// Tallies returns a report of each other region on the spaces that this region does not serve.
 	Tallies(context.Context, service.TallyAsk) []service.LabelReport
 }
@@ -73,10 +74,10 @@ func (n *Node) EraseEverywhere(ctx context.Context, cmd session.Command, level s
 }
 
 // everywhere makes the request of a command. A retry under the same key gets the same id.
-func (n *Node) everywhere(cmd *session.Command, label string) session.Everywhere {
+func (n *Node) everywhere(cmd *session.Command, label string) erase.Everywhere {
 	id, now := sha256.Sum256([]byte(cmp.Or(cmd.Key, rand.Text())+"\x00"+label)), n.clock.Now()
 	key, _, _ := strings.Cut(label, "=")
-	return session.Everywhere{ID: erasure.EverywherePrefix + hex.EncodeToString(id[:8]), Key: key, Label: session.LabelHash(label),
+	return erase.Everywhere{ID: erasure.EverywherePrefix + hex.EncodeToString(id[:8]), Key: key, Label: session.LabelHash(label),
 		At: clocksync.Stamp{Wall: now.Wall, Trust: now.Trust}, Actor: cmd.Actor, Subject: cmd.Subject}
 }
 
@@ -92,19 +93,19 @@ func (n *Node) checkBound(ctx context.Context, label session.Digest, most *uint6
 	case err != nil:
 		return err
 	case uint64(count.Left) > *most:
-		return fmt.Errorf("%d sessions, at most %d: %w", count.Left, *most, session.ErrTooManySessions)
+		return fmt.Errorf("%d sessions, at most %d: %w", count.Left, *most, erase.ErrTooManySessions)
 	case len(count.NotCovered) > 0:
 		return fmt.Errorf("the sessions cannot be counted without %s: %w", strings.Join(count.NotCovered, "; "), refusal.ErrUnavailable)
 	}
 	return nil
 }
 
-// StoreEverywhere is [session.Everywhere.Store] for the spaces that the node stores, and for those of the named ones that it
+// StoreEverywhere is [erase.Everywhere.Store] for the spaces that the node stores, and for those of the named ones that it
 // serves. In a space that is still moving here, the work waits until the node serves it.
-func (n *Node) StoreEverywhere(ctx context.Context, q session.Everywhere, named []string, all bool) error {
-	var known *session.Everywhere
+func (n *Node) StoreEverywhere(ctx context.Context, q erase.Everywhere, named []string, all bool) error {
+	var known *erase.Everywhere
 	err := n.View(func(r session.Reader) (err error) {
-		known, err = session.EverywhereFor(r, q.Label)
+		known, err = erase.EverywhereFor(r, q.Label)
 		return err
 	})
 	if err != nil || known != nil && known.At.Wall >= q.At.Wall {
@@ -155,12 +156,12 @@ func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(spac
 	if w := n.wholeness(""); w.Lacks() {
 		sum.Finished, sum.NotCovered = false, append(sum.NotCovered, fmt.Sprintf("what %s lacks: %s", n.cfg.Name, w.Why))
 	}
-	var due []session.DueErasure
+	var due []erase.DueErasure
 	err := n.View(func(r session.Reader) (err error) {
-		if due, err = session.DueErasures(r); err != nil {
+		if due, err = erase.DueErasures(r); err != nil {
 			return err
 		}
-		q, err := session.EverywhereFor(r, ask.Label)
+		q, err := erase.EverywhereFor(r, ask.Label)
 		if q != nil {
 			sum.Request = &service.ClusterRequest{ID: q.ID, LabelKey: q.Key, Actor: q.Actor, Subject: q.Subject, At: q.At.Time().UTC()}
 		}
@@ -200,7 +201,7 @@ const talliesAtOnce = 16
 func (n *Node) tallySpace(ctx context.Context, space string, ask service.TallyAsk, everywhere bool) (one service.LabelReport, err error) {
 	latest := erasure.Ask{Space: space}
 	err = n.read(ctx, func(r session.Reader) error {
-		ids, due, err := session.Labelled(r, space, ask.Label)
+		ids, due, err := erase.Labelled(r, space, ask.Label)
 		if one.Left = len(ids); err != nil || ask.Count {
 			return err
 		}

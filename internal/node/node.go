@@ -31,6 +31,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
@@ -126,8 +127,8 @@ type Node struct {
 
 	freeable atomic.Pointer[service.FreeableStatus] // nil: no session is over, or none were counted yet
 
-	reading sync.Mutex    // guards what follows
-	texts   session.Texts // that were read; those that are edited are the replica's
+	reading sync.Mutex  // guards what follows
+	texts   texts.Cache // that were read; those that are edited are the replica's
 
 	clock    *clock.Clock
 	resumes  resumes

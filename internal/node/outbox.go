@@ -8,6 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
@@ -106,7 +107,7 @@ func (n *Node) sessionBacklog(r session.Reader, s *service.SessionStatus, id str
 	if err != nil {
 		return err
 	}
-	for d, err := range session.Uncovered(r, s.Space, id, since) {
+	for d, err := range views.Uncovered(r, s.Space, id, since) {
 		if errors.Is(err, session.ErrSessionErased) { // its log is gone or going: what is left is the erasure
 			s.Pending, s.Backlog = min(n.lacking(s.Space, applied).Len(), 1), min(applied.Beyond(stored).Len(), 1)
 			return nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -22,7 +23,7 @@ func (n *Node) Release(ctx context.Context, space, id string) (done service.Rele
 			return err
 		}
 		if version, err = session.Vector(tx, space, id); err == nil {
-			holes, err = session.Holes(tx, space, id)
+			holes, err = merge.Holes(tx, space, id)
 		}
 		return err
 	})

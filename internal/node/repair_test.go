@@ -8,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
@@ -176,7 +177,7 @@ func TestGiveUp(t *testing.T) {
 	for _, who := range []*node.Node{n, other} {
 		var got []string
 		err := who.View(func(r session.Reader) error {
-			page, _, err := session.Messages(r, "default", "s", session.Query{})
+			page, _, err := views.Messages(r, "default", "s", session.Query{})
 			for _, m := range page {
 				got = append(got, string(m.Content))
 			}

@@ -15,6 +15,10 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/modelview"
+	"github.com/causeway-sync/causeway/internal/session/texts"
+	"github.com/causeway-sync/causeway/internal/session/transfer"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/timesync"
@@ -232,7 +236,7 @@ func (h *writeHost) AskClaim(ask protocol.ClaimAsk, then func(told *protocol.Cla
 // between, others have their turn.
 func untilMerged(ctx context.Context, ask func() error) error {
 	for {
-		if err := ask(); !errors.Is(err, session.ErrTextBehind) || ctx.Err() != nil {
+		if err := ask(); !errors.Is(err, texts.ErrTextBehind) || ctx.Err() != nil {
 			return err
 		}
 	}
@@ -244,7 +248,7 @@ func (n *Node) Session(ctx context.Context, space, id string) (doc session.Docum
 		return doc, err
 	}
 	err = n.showAndExpand(ctx, space, func(r session.Reader, x *largevalue.Reader) error {
-		if doc, err = session.View(r, space, id); err != nil {
+		if doc, err = views.View(r, space, id); err != nil {
 			return err
 		}
 		if doc.ID, err = session.ShownName(r, space, id); err != nil {
@@ -317,7 +321,7 @@ func (n *Node) Messages(ctx context.Context, space, id string, q service.Message
 		return n.messagesAsStored(ctx, space, id, q)
 	}
 	err = n.showLarge(ctx, space, func(r session.Reader) error {
-		if msgs, next, err = session.Messages(r, space, id, q); err != nil {
+		if msgs, next, err = modelview.Messages(r, space, id, q); err != nil {
 			return err
 		}
 		return n.noteDurability(r, space, id, msgs)
@@ -338,7 +342,7 @@ func (n *Node) ModelView(ctx context.Context, space, id string, q service.Messag
 		q.Files = kept
 	}
 	view := func(r session.Reader) (err error) {
-		if p, err = session.ModelView(r, space, id, q); err != nil {
+		if p, err = modelview.Page(r, space, id, q); err != nil {
 			return err
 		}
 		return n.noteDurability(r, space, id, p.Messages)
@@ -358,7 +362,7 @@ func (n *Node) Copy(ctx context.Context, space, id, after string, limit int) (pa
 		return part, err
 	}
 	err = n.showAndExpand(ctx, space, func(r session.Reader, x *largevalue.Reader) error {
-		if part, err = session.CopyOf(r, space, id, after, limit); err == nil && part.Session != nil {
+		if part, err = transfer.CopyOf(r, space, id, after, limit); err == nil && part.Session != nil {
 			part.Session.ID, err = session.ShownName(r, space, id)
 		}
 		if err != nil {
@@ -378,7 +382,7 @@ func (n *Node) Text(ctx context.Context, space, id, name string) (t session.Text
 		return n.look(func(r session.Reader) error {
 			n.reading.Lock()
 			defer n.reading.Unlock()
-			t, err = session.ReadText(r, &n.texts, space, id, name)
+			t, err = texts.ReadText(r, &n.texts, space, id, name)
 			return err
 		})
 	})

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // Prefix begins the names of sessions that are rollouts.
@@ -46,16 +47,16 @@ const (
 )
 
 // Load gives the newest versions of a rollout, in their order, with one that came to all edges if there is any. old are those
-// whose progress is no longer needed. Errors are those of [session.View].
+// whose progress is no longer needed. Errors are those of [views.View].
 func Load(r session.Reader, space, id string) (list []Version, old []string, err error) {
-	doc, err := session.View(r, space, id)
+	doc, err := views.View(r, space, id)
 	if err != nil {
 		return nil, nil, err
 	}
 	everywhere := func() bool { return slices.ContainsFunc(list, func(v Version) bool { return v.Everywhere() }) }
 	q := session.Query{Limit: page, Tail: true}
 	for range maxVersions / page {
-		messages, next, err := session.Messages(r, space, id, q)
+		messages, next, err := views.Messages(r, space, id, q)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -70,7 +71,7 @@ func Load(r session.Reader, space, id string) (list []Version, old []string, err
 		if everywhere() {
 			break
 		}
-		m, err := session.MessageByID(r, space, id, name)
+		m, err := views.MessageByID(r, space, id, name)
 		if err != nil {
 			return nil, nil, err
 		}

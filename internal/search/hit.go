@@ -11,6 +11,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/listing"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // Answer is one page of a search.
@@ -62,7 +64,7 @@ func (r *running) confirm(c *candidate) (*Hit, error) {
 			return nil, err
 		}
 	}
-	t, err := session.TranscriptOf(r, r.Source.Space, c.session)
+	t, err := listing.TranscriptOf(r, r.Source.Space, c.session)
 	if t == nil {
 		return nil, err
 	}
@@ -95,7 +97,7 @@ func (r *running) addNeighbours(hit *Hit, id string) (err error) {
 }
 
 func (r *running) neighbours(id string, q session.Query) (list []Neighbour, _ error) {
-	page, _, err := session.Messages(r, r.Source.Space, id, q)
+	page, _, err := views.Messages(r, r.Source.Space, id, q)
 	if errors.Is(err, session.ErrNoMessage) { // the key of a claim only looked like a call
 		return nil, nil
 	}

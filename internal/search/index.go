@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/listing"
 )
 
 // Records are made in three steps, so that the committer never waits for texts to be folded:
@@ -24,7 +25,7 @@ const stepWork = 4 << 20
 
 // Due reports whether the records of a session end before its log does, or are of no use.
 func (s *Source) Due(id string) (due, anew bool, err error) {
-	t, err := session.TranscriptOf(s, s.Space, id)
+	t, err := listing.TranscriptOf(s, s.Space, id)
 	if t == nil || !searched(t) {
 		return false, false, err
 	}
@@ -37,7 +38,7 @@ func (s *Source) Due(id string) (due, anew bool, err error) {
 
 // Begin is the first step.
 func Begin(tx session.Tx, space string, stale Stale) error {
-	t, err := session.TranscriptOf(tx, space, stale.Session)
+	t, err := listing.TranscriptOf(tx, space, stale.Session)
 	if t != nil && stale.Anew {
 		err = session.DropSearch(tx, space, stale.Session)
 	}
@@ -62,7 +63,7 @@ func (s *Source) Spent() bool { return s.work >= stepWork }
 // Prepare is the second step.
 func (s *Source) Prepare(id string) (*Update, error) {
 	u := &Update{space: s.Space, session: id, records: map[uint64][]byte{}}
-	t, err := session.TranscriptOf(s, s.Space, id)
+	t, err := listing.TranscriptOf(s, s.Space, id)
 	if t == nil || !searched(t) {
 		return u, err
 	}
@@ -82,7 +83,7 @@ func (s *Source) Prepare(id string) (*Update, error) {
 }
 
 // extend returns the last chunk with further slots, and then the other chunks that these slots have changed.
-func (s *Source) extend(t *session.Transcript) ([]*chunk, error) {
+func (s *Source) extend(t *listing.Transcript) ([]*chunk, error) {
 	last, err := s.chunkBefore(t, t.Slots())
 	if err != nil {
 		return nil, err
@@ -128,7 +129,7 @@ func (u *Update) Commit(tx session.Tx) error {
 	if b, err := tx.Get(mark); b == nil && !errors.Is(err, session.ErrCorrupt) { // a damaged mark is still there
 		return err
 	}
-	t, err := session.TranscriptOf(tx, u.space, u.session)
+	t, err := listing.TranscriptOf(tx, u.space, u.session)
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/listing"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -16,7 +17,7 @@ type Space struct {
 	Source                // as clients see it
 	Stored session.Reader // without the sessions in Ahead; nil if there are none
 	Ahead  []string       // sessions that have come ahead of the space, which no index lists yet
-	Held   vclock.Vector  // see [session.ListQuery]
+	Held   vclock.Vector  // see [listing.ListQuery]
 	Behind bool           // the node has yet to get parts of the space
 	// Withheld reports whether a session must not be shown, because an erasure or a redaction waits for other ops. It may be nil.
 	Withheld func(session string) (bool, error)
@@ -45,7 +46,7 @@ type running struct {
 	*Space
 	ranking
 	q      *Query
-	filter session.ListQuery
+	filter listing.ListQuery
 	first  chunk // memory for [scan.run]
 
 	found   []candidate
@@ -59,7 +60,7 @@ type running struct {
 // Run answers a query that has passed [Query.Check].
 func (s *Space) Run(q Query) (Answer, error) {
 	q.Limit = cmp.Or(q.Limit, defaultHits)
-	r := running{Space: s, q: &q, filter: session.ListQuery{Label: q.Label, From: q.From, Held: &s.Held}}
+	r := running{Space: s, q: &q, filter: listing.ListQuery{Label: q.Label, From: q.From, Held: &s.Held}}
 	r.terms = q.terms()
 	r.having = make([]int, len(r.terms))
 	if s.Behind {
@@ -106,7 +107,7 @@ func (r *running) walk(after cursor) error {
 	if list.After = after.List; r.Stored != nil {
 		stored = r.Stored
 	}
-	err := session.Transcripts(stored, r.Source.Space, list, r.visit)
+	err := listing.Transcripts(stored, r.Source.Space, list, r.visit)
 	if errors.Is(err, session.ErrInvalid) && !errors.Is(err, session.ErrCorrupt) {
 		return errCursor()
 	}
@@ -114,7 +115,7 @@ func (r *running) walk(after cursor) error {
 }
 
 // visit takes the next session of the list.
-func (r *running) visit(t *session.Transcript) (more bool, err error) {
+func (r *running) visit(t *listing.Transcript) (more bool, err error) {
 	if r.work += sessionWork; t == nil || !r.readable(t.Session()) || slices.Contains(r.Ahead, t.Session()) {
 		return r.work < Budget || r.goesOn(), nil // a full page ends only where there is more for this client
 	}
@@ -141,7 +142,7 @@ func (r *running) searchNamed(at cursor) error {
 	if !r.readable(at.Session) {
 		return nil
 	}
-	t, err := session.TranscriptOf(r, r.Source.Space, at.Session)
+	t, err := listing.TranscriptOf(r, r.Source.Space, at.Session)
 	if t == nil || !t.Matches(r.filter) {
 		return err
 	}
@@ -149,7 +150,7 @@ func (r *running) searchNamed(at cursor) error {
 }
 
 // search takes the hits of a session that are behind a cursor. next gives the place in the list behind the session.
-func (r *running) search(t *session.Transcript, after cursor, next func() string) error {
+func (r *running) search(t *listing.Transcript, after cursor, next func() string) error {
 	found, err := r.candidates(t, after)
 	var cut candidate
 	if room := r.q.Limit - len(r.found); r.q.Order != ByRelevance {
@@ -163,7 +164,7 @@ func (r *running) search(t *session.Transcript, after cursor, next func() string
 }
 
 // candidates scans a session.
-func (r *running) candidates(t *session.Transcript, after cursor) (found []candidate, _ error) {
+func (r *running) candidates(t *listing.Transcript, after cursor) (found []candidate, _ error) {
 	if !searched(t) {
 		return nil, nil
 	}

@@ -3,7 +3,7 @@ package search
 import (
 	"errors"
 
-	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/listing"
 )
 
 // Stale names a session whose records should be brought up to date.
@@ -18,7 +18,7 @@ const staleSlots = 16
 // scan visits each entry of a session once, as it is now, the newest first.
 type scan struct {
 	*Source
-	t     *session.Transcript
+	t     *listing.Transcript
 	visit func(*entry)
 
 	limit   int64           // of work

@@ -15,6 +15,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -215,7 +217,7 @@ func TestRecordsChangeNoAnswer(t *testing.T) {
 				if key := s.mem.Pick(session.SearchPrefix(space, id), random); key != nil && random.IntN(3) == 0 {
 					s.mem.Rot(key, random)
 				} else if random.IntN(3) == 0 {
-					s.must(s.mem.Bulk(func(tx session.Tx) error { return session.Rebuild(tx, space, id) }))
+					s.must(s.mem.Bulk(func(tx session.Tx) error { return merge.Rebuild(tx, space, id) }))
 				}
 			},
 			"search": func(t *rapid.T) {
@@ -258,7 +260,7 @@ func TestErasureDuringAnUpdateLeavesNoRecord(t *testing.T) {
 		s.talk("s", "secret")
 		u := s.prepare(Stale{Session: "s"})
 		if s.do("s", session.EraseSession{}); purges {
-			s.must(s.mem.Update(func(tx session.Tx) error { _, err := session.Purge(tx, space, "s", 100); return err }))
+			s.must(s.mem.Update(func(tx session.Tx) error { _, err := merge.Purge(tx, space, "s", 100); return err }))
 		}
 		s.must(s.mem.Update(u.Commit))
 		if s.index(Stale{Session: "s"}); s.hasRecords("s") || len(s.search(Query{Query: "secret"}).Hits) > 0 {
@@ -279,7 +281,7 @@ func TestOmissions(t *testing.T) {
 	s.index(Stale{Session: "old"})
 	s.must(s.mem.Update(func(tx session.Tx) error {
 		version, err := session.Vector(tx, space, "old")
-		_, failed := session.Shed(tx, space, "old", version, s.wall, 100)
+		_, failed := retention.Shed(tx, space, "old", version, s.wall, 100)
 		return errors.Join(err, failed)
 	}))
 	if s.hasRecords("old") {

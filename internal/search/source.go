@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/listing"
 )
 
 // What is searched of one message.
@@ -38,13 +39,13 @@ type Source struct {
 }
 
 // searched reports whether a session is a conversation. The other sessions of the node itself have no messages.
-func searched(t *session.Transcript) bool {
+func searched(t *listing.Transcript) bool {
 	name, _ := session.NameOf(t.Session())
 	return t.Slots() > 0 && !rollout.Is(t.Session()) && !rollout.IsUpdates(name)
 }
 
-// entryAt reads a slot directly; see [session.Transcript.At].
-func (s *Source) entryAt(t *session.Transcript, slot uint64) (e entry, changed uint64, err error) {
+// entryAt reads a slot directly; see [listing.Transcript.At].
+func (s *Source) entryAt(t *listing.Transcript, slot uint64) (e entry, changed uint64, err error) {
 	s.work += slotWork
 	said, changed, err := t.At(slot)
 	if errors.Is(err, session.ErrHistoryAway) {
@@ -104,7 +105,7 @@ func (s *Source) textOf(id string, m *session.Message) (text string, omitted omi
 }
 
 // chunkFrom reads the chunk that begins at a slot into c, and reports whether there is one.
-func (s *Source) chunkFrom(t *session.Transcript, first uint64, c *chunk) (bool, error) {
+func (s *Source) chunkFrom(t *listing.Transcript, first uint64, c *chunk) (bool, error) {
 	b, err := s.Get(session.SearchKey(s.Space, t.Session(), first))
 	if errors.Is(err, session.ErrCorrupt) {
 		return false, errStaleRecords
@@ -118,7 +119,7 @@ func (s *Source) chunkFrom(t *session.Transcript, first uint64, c *chunk) (bool,
 }
 
 // chunkBefore reads the last chunk that begins at a slot or before it. The chunk is empty if there is none.
-func (s *Source) chunkBefore(t *session.Transcript, slot uint64) (*chunk, error) {
+func (s *Source) chunkBefore(t *listing.Transcript, slot uint64) (*chunk, error) {
 	c, prefix := &chunk{first: 1}, session.SearchPrefix(s.Space, t.Session())
 	for e, err := range s.Scan(prefix, session.SearchKey(s.Space, t.Session(), slot), true) {
 		if errors.Is(err, session.ErrCorrupt) || err == nil && len(e.Key) != len(prefix)+8 {

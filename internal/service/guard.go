@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -171,9 +172,9 @@ func (g *Guard) Text(ctx context.Context, space, id, name string) (session.Text,
 }
 
 // Tool is [Service.Tool].
-func (g *Guard) Tool(ctx context.Context, space, id string, do session.ClaimTool) (session.Tool, error) {
+func (g *Guard) Tool(ctx context.Context, space, id string, do session.ClaimTool) (views.Tool, error) {
 	if err := Check(ctx, Read{space, id}); err != nil {
-		return session.Tool{}, err
+		return views.Tool{}, err
 	}
 	return g.node.Tool(ctx, space, id, do)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
@@ -80,7 +81,7 @@ func (g guardedWriting) Write(cmd session.Command) (writes.Answer, error) {
 		cmd.Do = session.OpenSession{Renew: true}
 	}
 	err := Authorize(g.who, func(cmd *session.Command, id string) (session.Message, error) {
-		return session.MessageByID(g.store, cmd.Space, cmd.Session, id)
+		return views.MessageByID(g.store, cmd.Space, cmd.Session, id)
 	}, &cmd)
 	if err != nil {
 		return writes.Answer{}, err

@@ -8,6 +8,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/listing"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -41,7 +43,7 @@ type Service interface {
 	// Text gives a named text of a session.
 	Text(ctx context.Context, space, id, name string) (session.Text, error)
 	// Tool shows what the ledger says of a tool call, named as a claim would.
-	Tool(ctx context.Context, space, id string, do session.ClaimTool) (session.Tool, error)
+	Tool(ctx context.Context, space, id string, do session.ClaimTool) (views.Tool, error)
 	// Changes lists what since does not cover; id empty means the whole space.
 	// With nothing to list it waits up to wait. next always covers the listed. A
 	// session that is not here is waited for as well, and is no error if since
@@ -125,7 +127,7 @@ type Answer struct {
 	Document   *session.Document
 	Messages   []session.Message // for Append, EditMessage and RedactMessage
 	Edits      []text.Edit       // for EditText: the others' edits since its base
-	Tool       *session.Tool     // for ClaimTool and CompleteTool
+	Tool       *views.Tool       // for ClaimTool and CompleteTool
 	Imported   *session.Imported // for Import
 	Request    vclock.Dot        // for EraseLabel: the op of the request
 	Erased     uint64            // for EraseLabel: how many sessions had the label
@@ -153,7 +155,7 @@ func AnswerOf(w *writes.Answer, level Durability, fallback string) Answer {
 	if a.Imported != nil {
 		return a
 	}
-	a.Messages = session.MessagesOf(w.Ops)
+	a.Messages = views.MessagesOf(w.Ops)
 	for i := range a.Messages {
 		a.Messages[i].Durability = string(a.Durability)
 	}
@@ -205,9 +207,9 @@ type ListQuery struct {
 // MaxSkipped is how many sessions that do not match are read for one page. Then the page ends, even if it is empty.
 const MaxSkipped = 5000
 
-// Bounded gives the query for [session.List], with the bound on the work for a page.
-func (q ListQuery) Bounded() session.ListQuery {
-	return session.ListQuery{
+// Bounded gives the query for [listing.List], with the bound on the work for a page.
+func (q ListQuery) Bounded() listing.ListQuery {
+	return listing.ListQuery{
 		State: q.State, Label: q.Label, Name: q.Name, From: q.From, Until: q.Until,
 		Limit: q.Limit, After: q.After, ByName: q.ByName, Skips: MaxSkipped, Allowance: q.Allowance,
 	}

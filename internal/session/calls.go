@@ -20,8 +20,8 @@ type Call struct {
 }
 
 const (
-	roleTool      = "tool"
-	roleAssistant = "assistant"
+	RoleTool      = "tool"
+	RoleAssistant = "assistant"
 )
 
 // CallName names the call of a message that gave it no id of its own: message
@@ -42,11 +42,11 @@ func ParseCallName(name string) (message string, index uint32, ok bool) {
 	return name[:i], uint32(n), err == nil && n < MaxCalls
 }
 
-// callsOf reads the calls that a put opens, at most MaxCalls, in whatever form an
+// CallsOf reads the calls that a put opens, at most MaxCalls, in whatever form an
 // API of a model gave them. A call without a name does not count.
-func callsOf(put *Put) []Call {
+func CallsOf(put *Put) []Call {
 	var calls []Call
-	for _, c := range modelapi.Calls(storedPut(put)) {
+	for _, c := range modelapi.Calls(StoredPut(put)) {
 		if len(calls) < MaxCalls {
 			calls = append(calls, Call{ID: c.ID, Name: c.Name, Arguments: c.Arguments})
 		}
@@ -54,82 +54,44 @@ func callsOf(put *Put) []Call {
 	return calls
 }
 
-// objectOf gives the members of a JSON object, nil for anything else.
-func objectOf(raw []byte) map[string]json.RawMessage {
-	var members map[string]json.RawMessage
-	if len(raw) == 0 || json.Unmarshal(raw, &members) != nil {
-		return nil
-	}
-	return members
-}
-
-// textOf gives a JSON string, empty for anything else.
-func textOf(raw []byte) string {
-	var s string
-	if len(raw) == 0 || json.Unmarshal(raw, &s) != nil {
-		return ""
-	}
-	return s
-}
-
-// result is one answer to a call: which call of the message, and the slot of
+// CallResult is one answer to a call: which call of the message, and the slot of
 // the message that answers.
-type result struct {
-	index uint32
-	slot  uint64
+type CallResult struct {
+	Index uint32
+	Slot  uint64
 }
 
 // callKey is where the messages are listed that opened a call of an id.
 func callKey(space, session, call string) []byte {
 	sum := sha256.Sum256([]byte(call))
-	return namedKey(space, session, recCallID, string(sum[:16]))
+	return NamedKey(space, session, recCallID, string(sum[:16]))
 }
 
-// opensOf lists the ids of the messages that opened calls of an id, as they
+// OpensOf lists the ids of the messages that opened calls of an id, as they
 // arrived here; of many only the last.
-func opensOf(r Reader, space, session, call string) ([]string, error) {
+func OpensOf(r Reader, space, session, call string) ([]string, error) {
 	key := callKey(space, session, call)
 	b, err := r.Get(key)
 	if err != nil || b == nil {
 		return nil, err
 	}
-	p := packed{rest: b}
+	p := Unpacker{Rest: b}
 	var ids []string
-	for range p.count() {
-		ids = append(ids, p.text())
+	for range p.Count() {
+		ids = append(ids, p.Text())
 	}
-	return ids, p.end(key)
+	return ids, p.End(key)
 }
 
-// noteCalls lists a message under the ids of the calls that it opened.
-func (a *applier) noteCalls(id string, x *Put) error {
-	for _, c := range callsOf(x) {
-		if c.ID == "" {
-			continue
-		}
-		ids, err := opensOf(a.tx, a.op.Space, a.op.Session, c.ID)
-		if err != nil {
-			return fmt.Errorf("read calls of id %.80q: %w", c.ID, err)
-		}
-		if n := len(ids); n > 0 && ids[n-1] == id {
-			continue
-		}
-		if err := putOpens(a.tx, a.op.Space, a.op.Session, c.ID, append(ids, id)); err != nil {
-			return fmt.Errorf("store calls of id %.80q: %w", c.ID, err)
-		}
-	}
-	return nil
-}
-
-// putOpens stores what opensOf gives.
-func putOpens(tx Tx, space, session, call string, ids []string) error {
+// PutOpens stores what opensOf gives.
+func PutOpens(tx Tx, space, session, call string, ids []string) error {
 	if len(ids) == 0 {
 		return tx.Delete(callKey(space, session, call))
 	}
 	ids = ids[max(len(ids)-maxCallUses, 0):]
 	b := binary.AppendUvarint(nil, uint64(len(ids)))
 	for _, id := range ids {
-		b = packText(b, id)
+		b = PackText(b, id)
 	}
 	return tx.Put(callKey(space, session, call), b)
 }
@@ -138,61 +100,14 @@ func putOpens(tx Tx, space, session, call string, ids []string) error {
 // some models count their calls from zero in every turn.
 const maxCallUses = 64
 
-// attach ties the result at a slot to the call that it closes, if its author
-// had seen that. e is what the log holds at the slot.
-func (a *applier) attach(x *Put, slot uint64, e *entry) error {
-	e.caller = 0
-	if x.CallOf == "" || x.Role != roleTool {
-		return nil
-	}
-	caller, ok, err := a.seen(x.CallOf)
-	if err != nil || !ok || caller == slot {
-		return err
-	}
-	e.caller = caller
-	list, err := resultsAt(a.tx, a.op.Space, a.op.Session, caller)
-	if err != nil {
-		return err
-	}
-	if err := a.putResults(caller, append(list, result{x.CallIndex, slot})); err != nil {
-		return err
-	}
-	at, err := entryAt(a.tx, a.op.Space, a.op.Session, caller)
-	if err != nil || at.called {
-		return err
-	}
-	at.called = true
-	return putEntry(a.tx, a.op.Space, a.op.Session, caller, at)
+func ResultsKey(space, session string, caller uint64) []byte {
+	return NamedKey(space, session, recResults, string(binary.BigEndian.AppendUint64(nil, caller)))
 }
 
-// detach undoes attach.
-func (a *applier) detach(slot uint64, e *entry) error {
-	if e.caller == 0 {
-		return nil
-	}
-	list, err := resultsAt(a.tx, a.op.Space, a.op.Session, e.caller)
-	if err != nil {
-		return err
-	}
-	kept := list[:0]
-	for _, r := range list {
-		if r.slot != slot {
-			kept = append(kept, r)
-		}
-	}
-	caller := e.caller
-	e.caller = 0
-	return a.putResults(caller, kept)
-}
-
-func resultsKey(space, session string, caller uint64) []byte {
-	return namedKey(space, session, recResults, string(binary.BigEndian.AppendUint64(nil, caller)))
-}
-
-// resultsAt lists the results of the calls of the message at a slot, as they
+// ResultsAt lists the results of the calls of the message at a slot, as they
 // arrived here.
-func resultsAt(r Reader, space, session string, caller uint64) ([]result, error) {
-	key := resultsKey(space, session, caller)
+func ResultsAt(r Reader, space, session string, caller uint64) ([]CallResult, error) {
+	key := ResultsKey(space, session, caller)
 	b, err := r.Get(key)
 	if err != nil {
 		return nil, fmt.Errorf("read results of slot %d of session %s: %w", caller, session, err)
@@ -200,21 +115,17 @@ func resultsAt(r Reader, space, session string, caller uint64) ([]result, error)
 	if b == nil {
 		return nil, nil
 	}
-	p := packed{rest: b}
-	var list []result
-	for range p.count() {
-		list = append(list, result{uint32(p.uint()), p.uint()})
+	p := Unpacker{Rest: b}
+	var list []CallResult
+	for range p.Count() {
+		list = append(list, CallResult{uint32(p.Uint()), p.Uint()})
 	}
-	return list, p.end(key)
+	return list, p.End(key)
 }
 
-func (a *applier) putResults(caller uint64, list []result) error {
-	b := binary.AppendUvarint(nil, uint64(len(list)))
-	for _, r := range list {
-		b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(r.index)), r.slot)
+func StoredPut(x *Put) modelapi.Stored {
+	return modelapi.Stored{
+		ID: x.ID, Role: x.Role, Name: x.Name, ToolCallID: x.ToolCallID, Content: x.Content, ToolCalls: x.ToolCalls, More: x.More,
+		Metadata: x.Metadata,
 	}
-	if err := a.tx.Put(resultsKey(a.op.Space, a.op.Session, caller), b); err != nil {
-		return fmt.Errorf("store results of slot %d of session %s: %w", caller, a.op.Session, err)
-	}
-	return nil
 }

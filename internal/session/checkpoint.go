@@ -56,8 +56,8 @@ func (x Checkpoint) appendChains(b []byte) []byte {
 	return b
 }
 
-// total is the sum of the counters of all that the checkpoint covers.
-func (x Checkpoint) total() uint64 { return cmp.Or(x.Total, x.Held.Sum()) }
+// CheckpointTotal is the sum of the counters of all that the checkpoint covers.
+func CheckpointTotal(x Checkpoint) uint64 { return cmp.Or(x.Total, x.Held.Sum()) }
 
 func (x Checkpoint) validate() error {
 	switch {
@@ -87,44 +87,30 @@ const (
 	maxCheckpointParts = 256             // itself and its bases
 )
 
-func checkpointKey(space string, id CheckpointID) []byte {
-	return namedKey(space, CheckpointSession, recCheckpoint, string(id[:]))
+func CheckpointKey(space string, id CheckpointID) []byte {
+	return NamedKey(space, CheckpointSession, recCheckpoint, string(id[:]))
 }
 
-func checkpointsPrefix(space string, of uint64) []byte {
-	return binary.BigEndian.AppendUint64(namedKey(space, CheckpointSession, recCheckpoints, ""), of)
+func CheckpointsPrefix(space string, of uint64) []byte {
+	return binary.BigEndian.AppendUint64(NamedKey(space, CheckpointSession, recCheckpoints, ""), of)
 }
 
-// listedKey sorts checkpoints by their sum, the greatest first.
-func listedKey(space string, of, sum uint64) []byte {
-	return binary.BigEndian.AppendUint64(checkpointsPrefix(space, of), ^sum)
+// ListedKey sorts checkpoints by their sum, the greatest first.
+func ListedKey(space string, of, sum uint64) []byte {
+	return binary.BigEndian.AppendUint64(CheckpointsPrefix(space, of), ^sum)
 }
 
-func (x Checkpoint) apply(a *applier) error {
-	if a.op.Session != CheckpointSession {
-		return nil
-	}
-	id := x.ID()
-	if err := a.tx.Put(checkpointKey(a.op.Space, id), packDot(nil, a.op.Dot)); err != nil {
-		return fmt.Errorf("store checkpoint: %w", err)
-	}
-	if err := a.tx.Put(append(listedKey(a.op.Space, x.Of, x.total()), id[:]...), []byte{1}); err != nil {
-		return fmt.Errorf("list checkpoint: %w", err)
-	}
-	return a.tx.Put(checkpointsPrefix(a.op.Space, x.Of), []byte{1})
-}
-
-// hasCheckpoint reports whether a session of this name has a checkpoint.
-func hasCheckpoint(r Reader, space, id string) (bool, error) {
-	mark, err := r.Get(checkpointsPrefix(space, CheckpointOf(id)))
+// HasCheckpoint reports whether a session of this name has a checkpoint.
+func HasCheckpoint(r Reader, space, id string) (bool, error) {
+	mark, err := r.Get(CheckpointsPrefix(space, CheckpointOf(id)))
 	return mark != nil, err
 }
 
 // checkpoint is a [Checkpoint] as it was read.
 type checkpoint struct {
-	id    CheckpointID
-	parts []Checkpoint  // itself, its base, the base of that, and so on
-	held  vclock.Vector // of all parts
+	ID    CheckpointID
+	Parts []Checkpoint  // itself, its base, the base of that, and so on
+	Held  vclock.Vector // of all parts
 }
 
 // at reads a checkpoint with its bases.
@@ -132,20 +118,20 @@ func (c *Checkpoints) at(id CheckpointID) (found checkpoint, err error) {
 	if found, ok := c.whole[id]; ok {
 		return found, nil
 	}
-	if found.parts, err = c.Parts(id); err != nil {
+	if found.Parts, err = c.Parts(id); err != nil {
 		return found, err
 	}
 	name := checkpointName{c.space, id}
 	if held, ok := decodedWholes.get(name); ok {
-		found.held = held
+		found.Held = held
 	} else {
-		for i := range found.parts {
-			found.held = found.held.Merge(found.parts[i].Held)
+		for i := range found.Parts {
+			found.Held = found.Held.Merge(found.Parts[i].Held)
 		}
-		found.held = found.held.Shared()
-		decodedWholes.put(name, found.held, found.held.Len())
+		found.Held = found.Held.Shared()
+		decodedWholes.put(name, found.Held, found.Held.Len())
 	}
-	found.id = id
+	found.ID = id
 	c.whole[id] = found
 	return found, nil
 }
@@ -154,16 +140,16 @@ func (c *Checkpoints) at(id CheckpointID) (found checkpoint, err error) {
 func (c *Checkpoints) against(id CheckpointID, v vclock.Vector) (checkpoint, error) {
 	found, err := c.at(id)
 	if err == nil {
-		found.held = found.held.Against(v)
+		found.Held = found.Held.Against(v)
 		c.whole[id] = found
-		decodedWholes.put(checkpointName{c.space, id}, found.held, found.held.Len())
+		decodedWholes.put(checkpointName{c.space, id}, found.Held, found.Held.Len())
 	}
 	return found, err
 }
 
 // partAt reads a checkpoint without its base. Its At is set in any case.
 func partAt(r Reader, space string, id CheckpointID) (Checkpoint, error) {
-	key := checkpointKey(space, id)
+	key := CheckpointKey(space, id)
 	b, err := r.Get(key)
 	if err != nil {
 		return Checkpoint{}, fmt.Errorf("read checkpoint: %w", err)
@@ -171,22 +157,22 @@ func partAt(r Reader, space string, id CheckpointID) (Checkpoint, error) {
 	if b == nil {
 		return Checkpoint{}, ErrNoCheckpoint
 	}
-	p := packed{rest: b}
-	dot := p.dot()
-	if err := p.end(key); err != nil {
+	p := Unpacker{Rest: b}
+	dot := p.Dot()
+	if err := p.End(key); err != nil {
 		return Checkpoint{}, err
 	}
 	name := partName{checkpointName{space, id}, dot}
 	if x, ok := decodedParts.get(name); ok {
 		return x, nil
 	}
-	op, _, err := opAt(r, space, dot)
+	op, _, err := OpAt(r, space, dot)
 	if err != nil {
 		return Checkpoint{}, err
 	}
 	x, ok := op.Body.(Checkpoint)
 	if !ok || x.ID() != id {
-		return Checkpoint{}, &CorruptError{Key: key, Err: errPacked, Hint: repairHint}
+		return Checkpoint{}, &CorruptError{Key: key, Err: ErrPacked, Hint: RepairHint}
 	}
 	x.At = cmp.Or(x.At, op.Made().Wall)
 	decodedParts.put(name, x, x.Held.Len())
@@ -225,24 +211,24 @@ func (c *Checkpoints) Parts(id CheckpointID) (parts []Checkpoint, err error) {
 
 // Latest names the last few checkpoints of the space whose counters add up to at most a sum, the last one first.
 func (c *Checkpoints) Latest(sum uint64) ([]CheckpointID, error) {
-	if has, err := hasCheckpoint(c.r, c.space, ""); !has || err != nil { // cheaper than a scan
+	if has, err := HasCheckpoint(c.r, c.space, ""); !has || err != nil { // cheaper than a scan
 		return nil, err
 	}
-	return c.listed(CheckpointOf(""), 0, sum, checkpointTries)
+	return c.listed(CheckpointOf(""), 0, sum, CheckpointTries)
 }
 
-// checkpointTries bounds the checkpoints that are tried for a version.
-const checkpointTries = 4
+// CheckpointTries bounds the checkpoints that are tried for a version.
+const CheckpointTries = 4
 
 // listed gives so many checkpoints with the greatest sums from least to most, the greatest first.
 func (c *Checkpoints) listed(of, least, most uint64, count int) (ids []CheckpointID, err error) {
-	from := listedKey(c.space, of, most)
-	for e, err := range c.r.Scan(checkpointsPrefix(c.space, of), from, false) {
+	from := ListedKey(c.space, of, most)
+	for e, err := range c.r.Scan(CheckpointsPrefix(c.space, of), from, false) {
 		if err != nil {
 			return nil, fmt.Errorf("list checkpoints: %w", err)
 		}
 		if len(e.Key) != len(from)+len(CheckpointID{}) {
-			return nil, &CorruptError{Key: e.Key, Err: errPacked, Hint: repairHint}
+			return nil, &CorruptError{Key: e.Key, Err: ErrPacked, Hint: RepairHint}
 		}
 		if sum := ^binary.BigEndian.Uint64(e.Key[len(from)-8:]); sum < least {
 			break
@@ -254,9 +240,9 @@ func (c *Checkpoints) listed(of, least, most uint64, count int) (ids []Checkpoin
 	return ids, nil
 }
 
-// within gives the greatest checkpoint that v includes and that was made up to a time, of the first so many; the zero
+// CheckpointWithin gives the greatest checkpoint that v includes and that was made up to a time, of the first so many; the zero
 // value if it finds none.
-func (c *Checkpoints) within(of uint64, v vclock.Vector, until uint64, tries int) (checkpoint, error) {
+func CheckpointWithin(c *Checkpoints, of uint64, v vclock.Vector, until uint64, tries int) (checkpoint, error) {
 	ids, err := c.listed(of, 0, v.Sum(), tries)
 	if err != nil {
 		return checkpoint{}, err
@@ -271,7 +257,7 @@ func (c *Checkpoints) firstWithin(ids []CheckpointID, v vclock.Vector, until uin
 		if parts, err = c.Parts(ids[i]); errors.Is(err, ErrNoCheckpoint) { // a base was taken out with a fork
 			err = nil
 		} else if err == nil && parts[0].At <= until && v.Includes(parts[0].Held) {
-			if found, err := c.against(ids[i], v); err != nil || v.Includes(found.held) {
+			if found, err := c.against(ids[i], v); err != nil || v.Includes(found.Held) {
 				return found, err
 			}
 		}
@@ -282,28 +268,28 @@ func (c *Checkpoints) firstWithin(ids []CheckpointID, v vclock.Vector, until uin
 // last is within for all checkpoints. If the greatest ones have an op that this node lacks, it must still find those
 // that it has written since, or it would write them without end.
 func (c *Checkpoints) last(of uint64, v vclock.Vector, until uint64) (checkpoint, error) {
-	found, err := c.within(of, v, until, checkpointTries)
-	if err != nil || found.parts != nil {
+	found, err := CheckpointWithin(c, of, v, until, CheckpointTries)
+	if err != nil || found.Parts != nil {
 		return found, err
 	}
-	return c.within(of, v, until, math.MaxInt)
+	return CheckpointWithin(c, of, v, until, math.MaxInt)
 }
 
 // Shorten gives the shortest form of a version of a session, or of the space if id is empty. Nodes that have the same
 // checkpoints give the same form. After an error the form is the long one.
 func (c *Checkpoints) Shorten(id string, v vclock.Vector) (Version, error) {
 	of := CheckpointOf(id)
-	found, err := c.within(of, v, math.MaxUint64, checkpointTries)
-	if err == nil && found.held.IsEmpty() && id != "" { // a version of the space is good for its sessions too
-		found, err = c.within(CheckpointOf(""), v, math.MaxUint64, checkpointTries)
+	found, err := CheckpointWithin(c, of, v, math.MaxUint64, CheckpointTries)
+	if err == nil && found.Held.IsEmpty() && id != "" { // a version of the space is good for its sessions too
+		found, err = CheckpointWithin(c, CheckpointOf(""), v, math.MaxUint64, CheckpointTries)
 	}
-	short := Version{Checkpoint: found.id, Beyond: v.Beyond(found.held)}
+	short := Version{Checkpoint: found.ID, Beyond: v.Beyond(found.Held)}
 	if err != nil || short.Beyond.Len() < WideVersion {
 		return short, err
 	}
 	step, err := c.stepAfter(found, of, v)
-	if beyond := v.Beyond(step.held); err != nil || beyond.Len() < short.Beyond.Len() {
-		short = Version{Checkpoint: step.id, Beyond: beyond}
+	if beyond := v.Beyond(step.Held); err != nil || beyond.Len() < short.Beyond.Len() {
+		short = Version{Checkpoint: step.ID, Beyond: beyond}
 	}
 	return short, err
 }
@@ -332,8 +318,8 @@ func (c *Checkpoints) Due(id string, v vclock.Vector, wide int, now uint64) (Che
 	if err != nil {
 		return x, false, err
 	}
-	old := dated.held.IsEmpty() || now-dated.parts[0].At >= uint64(checkpointAge.Milliseconds())
-	if x.Held = v.Beyond(last.held); v.Len() < last.held.Len()+wide && (!old || x.Held.Len() < wide) {
+	old := dated.Held.IsEmpty() || now-dated.Parts[0].At >= uint64(checkpointAge.Milliseconds())
+	if x.Held = v.Beyond(last.Held); v.Len() < last.Held.Len()+wide && (!old || x.Held.Len() < wide) {
 		return x, false, nil
 	}
 	x, parts := x.withBase(last)
@@ -347,8 +333,8 @@ func (x Checkpoint) withBase(last checkpoint) (_ Checkpoint, parts int) {
 	for !fitsCheckpoint(x.Held) {
 		x.Held = firstHalf(x.Held)
 	}
-	total, bases := last.held.Merge(x.Held).Sum(), last.parts
-	for x.Base = last.id; len(bases) > 0 && bases[0].Held.Len() <= x.Held.Len(); bases = bases[1:] {
+	total, bases := last.Held.Merge(x.Held).Sum(), last.Parts
+	for x.Base = last.ID; len(bases) > 0 && bases[0].Held.Len() <= x.Held.Len(); bases = bases[1:] {
 		both := bases[0].Held.Merge(x.Held)
 		if !fitsCheckpoint(both) {
 			break
@@ -372,14 +358,4 @@ func firstHalf(v vclock.Vector) vclock.Vector {
 		dots = append(dots, vclock.Dot{Origin: o, Seq: seq})
 	}
 	return vclock.Of(dots[:len(dots)/2]...)
-}
-
-// takeCheckpoint makes the op of a checkpoint, unless it is known.
-func (w *author) takeCheckpoint(x Checkpoint) ([]Body, error) {
-	id := x.ID()
-	known, err := w.tx.Get(append(listedKey(w.cmd.Space, x.Of, x.total()), id[:]...))
-	if err != nil || known != nil {
-		return nil, err
-	}
-	return one(x), nil
 }

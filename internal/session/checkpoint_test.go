@@ -1,4 +1,4 @@
-package session
+package session_test
 
 import (
 	"errors"
@@ -9,6 +9,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
+	"github.com/causeway-sync/causeway/internal/session/listing"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/internal/session/modelview"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -24,34 +30,34 @@ func origins(n, moved int) vclock.Vector {
 	return vclock.Of(dots...)
 }
 
-func (r *replica) shorten(id string, v vclock.Vector) string {
-	r.tb.Helper()
-	short, err := CheckpointsOf(r.tx, space).Shorten(id, v)
+func shorten(r *enginetest.Replica, id string, v vclock.Vector) string {
+	r.TB.Helper()
+	short, err := session.CheckpointsOf(r.Tx, enginetest.Space).Shorten(id, v)
 	if err != nil {
-		r.tb.Fatal(err)
+		r.TB.Fatal(err)
 	}
 	return short.String()
 }
 
-func (r *replica) expand(token string) (vclock.Vector, error) {
-	v, err := ParseVersion(token)
+func expand(r *enginetest.Replica, token string) (vclock.Vector, error) {
+	v, err := session.ParseVersion(token)
 	if err != nil {
 		return vclock.Vector{}, err
 	}
-	return v.Vector(r.tx, space)
+	return v.Vector(r.Tx, enginetest.Space)
 }
 
 func TestShortVersions(t *testing.T) {
 	t.Parallel()
-	core, edge, cutOff := newReplica(t, "core"), newReplica(t, "edge"), newReplica(t, "cut")
+	core, edge, cutOff := enginetest.NewReplica(t, "core"), enginetest.NewReplica(t, "edge"), enginetest.NewReplica(t, "cut")
 	for _, n := range []int{100, 1000, 2 * vclock.MaxWidth} {
-		core.do(CheckpointSession, Checkpoint{Held: origins(n, 0)})
+		core.Do(session.CheckpointSession, session.Checkpoint{Held: origins(n, 0)})
 	}
-	core.do(CheckpointSession, Checkpoint{Of: CheckpointOf("ann"), Held: origins(40, 0)})
-	if again := core.do(CheckpointSession, Checkpoint{Held: origins(100, 0)}); len(again.Ops) > 0 {
+	core.Do(session.CheckpointSession, session.Checkpoint{Of: session.CheckpointOf("ann"), Held: origins(40, 0)})
+	if again := core.Do(session.CheckpointSession, session.Checkpoint{Held: origins(100, 0)}); len(again.Ops) > 0 {
 		t.Error("a checkpoint is written twice")
 	}
-	syncAll(core, edge)
+	enginetest.SyncAll(core, edge)
 	for _, c := range []struct {
 		id    string
 		v     vclock.Vector
@@ -65,19 +71,19 @@ func TestShortVersions(t *testing.T) {
 		{"", origins(2*vclock.MaxWidth+1, 0), 1},
 		{"", origins(41, 0), -1},
 		{"ann", origins(41, 0), 1},
-		{SessionOf("ann", 3), origins(41, 0), 1},
+		{session.SessionOf("ann", 3), origins(41, 0), 1},
 		{"bob", origins(41, 0), -1},
 		{"bob", origins(101, 0), 1}, // a version of the space
 	} {
-		token := core.shorten(c.id, c.v)
-		v, err := ParseVersion(token)
+		token := shorten(core, c.id, c.v)
+		v, err := session.ParseVersion(token)
 		if err != nil || v.Short() != (c.lists >= 0) || v.Short() && v.Beyond.Len() != c.lists {
 			t.Errorf("%d origins of %q: short %v with %d origins, %v; want %d", c.v.Len(), c.id, v.Short(), v.Beyond.Len(), err, c.lists)
 		}
-		if got, err := edge.expand(token); err != nil || got.Compare(c.v) != vclock.Equal || edge.shorten(c.id, c.v) != token {
+		if got, err := expand(edge, token); err != nil || got.Compare(c.v) != vclock.Equal || shorten(edge, c.id, c.v) != token {
 			t.Errorf("%d origins of %q: another node reads %d origins, %v, or has another token", c.v.Len(), c.id, got.Len(), err)
 		}
-		if _, err := cutOff.expand(token); errors.Is(err, ErrNoCheckpoint) != v.Short() {
+		if _, err := expand(cutOff, token); errors.Is(err, session.ErrNoCheckpoint) != v.Short() {
 			t.Errorf("%d origins of %q at a node without checkpoints: %v", c.v.Len(), c.id, err)
 		}
 	}
@@ -85,15 +91,15 @@ func TestShortVersions(t *testing.T) {
 
 func TestParseVersion(t *testing.T) {
 	t.Parallel()
-	whole := Version{Checkpoint: CheckpointID{7: 1}, Beyond: origins(2, 0), Seal: "AAAAAAAA"}
-	if got, err := ParseVersion(whole.String()); err != nil || got.String() != whole.String() || got.Seal != whole.Seal {
+	whole := session.Version{Checkpoint: session.CheckpointID{7: 1}, Beyond: origins(2, 0), Seal: "AAAAAAAA"}
+	if got, err := session.ParseVersion(whole.String()); err != nil || got.String() != whole.String() || got.Seal != whole.Seal {
 		t.Errorf("ParseVersion(%s) = %+v, %v", whole, got, err)
 	}
 	id := whole.String()[:12]
 	for _, bad := range []string{
 		"~", "~AA", id, id + ".AAAAAAAA", id + "A", id + "AA.", id + "~AA", "~" + id + "AA", "~AAAAAAAAAAAAA", "~AAAAAAAAAABAA", "~AAAA\nAAAAAEAA",
 	} {
-		if got, err := ParseVersion(bad); !errors.Is(err, vclock.ErrMalformed) {
+		if got, err := session.ParseVersion(bad); !errors.Is(err, vclock.ErrMalformed) {
 			t.Errorf("ParseVersion(%q) = %+v, %v", bad, got, err)
 		}
 	}
@@ -101,9 +107,9 @@ func TestParseVersion(t *testing.T) {
 
 func TestCheckpointIsDue(t *testing.T) {
 	t.Parallel()
-	r := newReplica(t, "core")
+	r := enginetest.NewReplica(t, "core")
 	due := func(v vclock.Vector, after time.Duration) bool {
-		_, is, err := CheckpointsOf(r.tx, space).Due("", v, 32, r.wall+uint64(after.Milliseconds()))
+		_, is, err := session.CheckpointsOf(r.Tx, enginetest.Space).Due("", v, 32, r.Wall+uint64(after.Milliseconds()))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -112,7 +118,7 @@ func TestCheckpointIsDue(t *testing.T) {
 	if due(origins(31, 0), 0) || !due(origins(32, 0), 0) {
 		t.Error("want the first checkpoint from 32 origins on")
 	}
-	r.do(CheckpointSession, Checkpoint{Held: origins(100, 0)})
+	r.Do(session.CheckpointSession, session.Checkpoint{Held: origins(100, 0)})
 	for _, c := range []struct {
 		n, moved int
 		after    time.Duration
@@ -129,11 +135,11 @@ func TestCheckpointIsDue(t *testing.T) {
 func TestCheckpointsBuildOnEachOther(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ origins, step int }{{6400, 32}, {30_000, 30_000}} {
-		r, written := newReplica(t, "core"), 0
+		r, written := enginetest.NewReplica(t, "core"), 0
 		var v vclock.Vector
 		for n := c.step; n <= c.origins; n += c.step {
 			for v = origins(n, n/c.step); ; {
-				x, due, err := CheckpointsOf(r.tx, space).Due("", v, 32, r.wall)
+				x, due, err := session.CheckpointsOf(r.Tx, enginetest.Space).Due("", v, 32, r.Wall)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -141,17 +147,17 @@ func TestCheckpointsBuildOnEachOther(t *testing.T) {
 					break
 				}
 				x.Chains = make([][32]byte, x.Held.Len())
-				if written += x.Held.Len(); len(r.do(CheckpointSession, x).Ops) == 0 {
+				if written += x.Held.Len(); len(r.Do(session.CheckpointSession, x).Ops) == 0 {
 					t.Fatalf("%d origins: a checkpoint that is known is due", n)
 				}
 			}
 		}
-		token := r.shorten("", v)
-		if got, err := r.expand(token); err != nil || got.Compare(v) != vclock.Equal || len(token) > 100 {
+		token := shorten(r, "", v)
+		if got, err := expand(r, token); err != nil || got.Compare(v) != vclock.Equal || len(token) > 100 {
 			t.Fatalf("%d origins: a version of %d B stands for %d origins, %v", c.origins, len(token), got.Len(), err)
 		}
-		short, _ := ParseVersion(token)
-		if parts, err := CheckpointsOf(r.tx, space).Parts(short.Checkpoint); err != nil || len(parts) > 12 || written > 6*c.origins {
+		short, _ := session.ParseVersion(token)
+		if parts, err := session.CheckpointsOf(r.Tx, enginetest.Space).Parts(short.Checkpoint); err != nil || len(parts) > 12 || written > 6*c.origins {
 			t.Errorf("%d origins: %d parts, %v; %d origins were written in all", c.origins, len(parts), err, written)
 		}
 	}
@@ -160,20 +166,20 @@ func TestCheckpointsBuildOnEachOther(t *testing.T) {
 // A node that lacks an op of the latest checkpoints writes its own, until they cover what it holds. Then it stops.
 func TestCheckpointsOfANodeThatLacksAnOp(t *testing.T) {
 	t.Parallel()
-	r := newReplica(t, "core")
+	r := enginetest.NewReplica(t, "core")
 	lost := vclock.Dot{Origin: "gone~1", Seq: 1}
 	write := func(v vclock.Vector) {
 		for round := 0; ; round++ {
-			own := vclock.Dot{Origin: "a~1", Seq: vclock.Seq(r.wall)} // its feed grows with each checkpoint
-			x, due, err := CheckpointsOf(r.tx, space).Due("", v.With(own), 32, r.wall)
+			own := vclock.Dot{Origin: "a~1", Seq: vclock.Seq(r.Wall)} // its feed grows with each checkpoint
+			x, due, err := session.CheckpointsOf(r.Tx, enginetest.Space).Due("", v.With(own), 32, r.Wall)
 			if err != nil || round == 5 {
 				t.Fatalf("%d origins: %d checkpoints, %v", v.Len(), round, err)
 			}
 			if !due {
 				return
 			}
-			r.wall++
-			r.do(CheckpointSession, x)
+			r.Wall++
+			r.Do(session.CheckpointSession, x)
 		}
 	}
 	for i := range 6 {
@@ -184,30 +190,30 @@ func TestCheckpointsOfANodeThatLacksAnOp(t *testing.T) {
 
 // busyCore is a core whose nodes have one store and several clocks. All origins write between two looks.
 type busyCore struct {
-	*replica
+	*enginetest.Replica
 	now  time.Time
 	held vclock.Vector
 }
 
 func newBusyCore(t *testing.T) *busyCore {
-	return &busyCore{newReplica(t, "core"), time.UnixMilli(1_760_000_000_000), origins(32, 0)}
+	return &busyCore{enginetest.NewReplica(t, "core"), time.UnixMilli(1_760_000_000_000), origins(32, 0)}
 }
 
 // run has nodes whose clocks are so far off look every ten minutes, and counts the checkpoints that they write.
 func (c *busyCore) run(length time.Duration, clocks ...time.Duration) (written int) {
-	c.tb.Helper()
+	c.TB.Helper()
 	for end := c.now.Add(length); c.now.Before(end); c.now = c.now.Add(10 * time.Minute) {
 		for _, off := range clocks {
 			for o, seq := range c.held.All() {
 				c.held = c.held.With(vclock.Dot{Origin: o, Seq: seq + 1})
 			}
-			c.wall = uint64(max(c.now.Add(off).UnixMilli(), 0))
-			x, due, err := CheckpointsOf(c.tx, space).Due("", c.held, 32, c.wall)
+			c.Wall = uint64(max(c.now.Add(off).UnixMilli(), 0))
+			x, due, err := session.CheckpointsOf(c.Tx, enginetest.Space).Due("", c.held, 32, c.Wall)
 			if err != nil {
-				c.tb.Fatal(err)
+				c.TB.Fatal(err)
 			}
 			if due {
-				written += len(c.do(CheckpointSession, x).Ops)
+				written += len(c.Do(session.CheckpointSession, x).Ops)
 			}
 		}
 	}
@@ -220,7 +226,7 @@ func TestCheckpointFromTheFuture(t *testing.T) {
 	const day, year = 24 * time.Hour, 365 * 24 * time.Hour
 	for _, c := range []struct {
 		ahead, length time.Duration // of the wrong clock
-	}{{5 * time.Hour, time.Minute}, {10 * year, time.Minute}, {10 * year, 2 * checkpointTries * day}} {
+	}{{5 * time.Hour, time.Minute}, {10 * year, time.Minute}, {10 * year, 2 * session.CheckpointTries * day}} {
 		core := newBusyCore(t)
 		core.run(c.length, c.ahead)
 		got := []int{core.run(time.Minute, 0), core.run(day-10*time.Minute, 0), core.run(time.Minute, 0), core.run(3*day, 0)}
@@ -235,7 +241,7 @@ func TestCheckpointsOfClocksApart(t *testing.T) {
 	t.Parallel()
 	const day, year = 24 * time.Hour, 365 * 24 * time.Hour
 	for _, clocks := range [][]time.Duration{{0, time.Second}, {0, 5 * time.Hour}, {0, year}, {year, 0}, {0, -100 * year}, {-year, year, 0}} {
-		if got := newBusyCore(t).run(5*day, clocks...); got < 5 || got > 5*checkpointTries+1 {
+		if got := newBusyCore(t).run(5*day, clocks...); got < 5 || got > 5*session.CheckpointTries+1 {
 			t.Errorf("clocks that are off by %v: %d checkpoints in five days", clocks, got)
 		}
 	}
@@ -244,98 +250,98 @@ func TestCheckpointsOfClocksApart(t *testing.T) {
 // Clients cannot change the checkpoints, and a node that does not know them has the same digest.
 func TestCheckpointsStayOutOfSight(t *testing.T) {
 	t.Parallel()
-	r, earlier := newReplica(t, "core"), newReplica(t, "edge")
-	op := r.do(CheckpointSession, Checkpoint{Held: origins(40, 0)}).Ops[0]
-	op.Body = Unknown{Kind: fieldBodyMax}
-	if _, err := Apply(earlier.tx, op); err != nil || earlier.digest(CheckpointSession) != r.digest(CheckpointSession) {
+	r, earlier := enginetest.NewReplica(t, "core"), enginetest.NewReplica(t, "edge")
+	op := r.Do(session.CheckpointSession, session.Checkpoint{Held: origins(40, 0)}).Ops[0]
+	op.Body = session.Unknown{Kind: session.FieldBodyMax}
+	if _, err := merge.Apply(earlier.Tx, op); err != nil || earlier.Digest(session.CheckpointSession) != r.Digest(session.CheckpointSession) {
 		t.Errorf("the digests differ, or %v", err)
 	}
-	for _, do := range []Action{OpenSession{}, OpenSession{Renew: true}, EraseSession{}, ClearSession{}, Import{Open: &ImportedOpening{}}} {
-		if _, err := r.try(Command{Session: CheckpointSession, Do: do}); !errors.Is(err, ErrInvalid) {
+	for _, do := range []session.Action{session.OpenSession{}, session.OpenSession{Renew: true}, session.EraseSession{}, session.ClearSession{}, session.Import{Open: &session.ImportedOpening{}}} {
+		if _, err := r.Try(session.Command{Session: session.CheckpointSession, Do: do}); !errors.Is(err, session.ErrInvalid) {
 			t.Errorf("%T in the session of checkpoints: %v", do, err)
 		}
 	}
-	r.do("s", OpenSession{})
-	if _, err := r.try(Command{Session: "s", Do: Checkpoint{Held: origins(40, 0)}}); !errors.Is(err, ErrInvalid) {
+	r.Do("s", session.OpenSession{})
+	if _, err := r.Try(session.Command{Session: "s", Do: session.Checkpoint{Held: origins(40, 0)}}); !errors.Is(err, session.ErrInvalid) {
 		t.Errorf("checkpoint in a session of a client: %v", err)
 	}
 }
 
 // shownWhole is all that depends on what authors had seen.
-func (r *replica) shownWhole(id string) string {
-	r.tb.Helper()
-	changes, _, err := Changes(r.tx, space, id, vclock.Vector{}, 0)
+func shownWhole(r *enginetest.Replica, id string) string {
+	r.TB.Helper()
+	changes, _, err := views.Changes(r.Tx, enginetest.Space, id, vclock.Vector{}, 0)
 	if err != nil {
-		r.tb.Fatal(err)
+		r.TB.Fatal(err)
 	}
-	model, err := ModelView(r.tx, space, id, Query{Model: true, Last: 1000})
+	model, err := modelview.Page(r.Tx, enginetest.Space, id, session.Query{Model: true, Last: 1000})
 	if err != nil {
-		r.tb.Fatal(err)
+		r.TB.Fatal(err)
 	}
-	return r.dump(id) + marshal(r.tb, r.messages(id, Query{Explain: true}), changes, model)
+	return r.Dump(id) + enginetest.Marshal(r.TB, r.Messages(id, session.Query{Explain: true}), changes, model)
 }
 
 // converse has many replicas write, reply to old messages, repeat each other, call tools and answer calls. It gives what
 // was answered and what each shows, and how many ops have a base.
 func converse(t *testing.T, seed uint64, short bool) (shown string, based int) {
 	rng := rand.New(rand.NewPCG(seed, 1))
-	all := []*replica{newReplica(t, "core")}
+	all := []*enginetest.Replica{enginetest.NewReplica(t, "core")}
 	for i := range 20 {
-		all = append(all, newReplica(t, fmt.Sprint("edge-", i)))
+		all = append(all, enginetest.NewReplica(t, fmt.Sprint("edge-", i)))
 	}
 	writers := all[1:]
-	writers[0].do("s", OpenSession{Order: Order(seed % 2)})
+	writers[0].Do("s", session.OpenSession{Order: session.Order(seed % 2)})
 	if short {
-		all[0].do(CheckpointSession, Checkpoint{Of: CheckpointOf("s"), Held: origins(1, 0)})
+		all[0].Do(session.CheckpointSession, session.Checkpoint{Of: session.CheckpointOf("s"), Held: origins(1, 0)})
 	}
-	var order []*replica // who wrote each op
-	catchUp := func(r *replica, upTo int) {
-		written := map[*replica]int{}
+	var order []*enginetest.Replica // who wrote each op
+	catchUp := func(r *enginetest.Replica, upTo int) {
+		written := map[*enginetest.Replica]int{}
 		for _, from := range order[:max(upTo, 0)] {
-			if written[from]++; written[from] > len(r.feeds[from.origin]) {
-				r.pull(from, from.origin, 1)
+			if written[from]++; written[from] > len(r.Feeds[from.Origin]) {
+				r.Pull(from, from.Origin, 1)
 			}
 		}
 	}
 	for _, r := range writers {
-		r.pull(all[0], all[0].origin, -1)
-		r.pull(writers[0], writers[0].origin, -1)
+		r.Pull(all[0], all[0].Origin, -1)
+		r.Pull(writers[0], writers[0].Origin, -1)
 	}
 	order = append(order, writers[0])
 	var out strings.Builder
 	for i := range 120 {
 		r := writers[rng.IntN(min(len(writers), 3+i%2*i))]
 		catchUp(r, len(order)-rng.IntN(3)*rng.IntN(6))
-		draft, seen := say(fmt.Sprint(i)), r.messages("s", Query{})
+		draft, seen := enginetest.Say(fmt.Sprint(i)), r.Messages("s", session.Query{})
 		switch rng.IntN(6) {
 		case 0:
 			if len(seen) > 0 {
 				draft.Parent = &seen[rng.IntN(len(seen))].ID
 			}
 		case 1:
-			draft = Draft{Role: "assistant", ToolCalls: fmt.Appendf(nil, `[{"id":"c%d","function":{"name":"f"}}]`, rng.IntN(8))}
+			draft = session.Draft{Role: "assistant", ToolCalls: fmt.Appendf(nil, `[{"id":"c%d","function":{"name":"f"}}]`, rng.IntN(8))}
 		case 2:
 			draft.Role, draft.ToolCallID = "tool", fmt.Sprint("c", rng.IntN(8))
 		}
-		r.wall += uint64(10 * i)
-		w, err := r.keyed("s", fmt.Sprint(i/2+rng.IntN(4)), Append{Messages: []Draft{draft, say("more")}})
+		r.Wall += uint64(10 * i)
+		w, err := r.Keyed("s", fmt.Sprint(i/2+rng.IntN(4)), session.Append{Messages: []session.Draft{draft, enginetest.Say("more")}})
 		fmt.Fprintln(&out, w.Version, w.Replayed, err)
 		for i := 0; i < len(w.Ops) && !w.Replayed; i++ {
 			order = append(order, r)
 		}
 	}
 	for _, r := range writers {
-		for _, b := range r.feeds[r.origin] {
-			if op, err := DecodeOp(b); err == nil && op.Base != 0 {
+		for _, b := range r.Feeds[r.Origin] {
+			if op, err := session.DecodeOp(b); err == nil && op.Base != 0 {
 				based++
 			}
 		}
 	}
 	for _, r := range writers[:3] {
 		catchUp(r, len(order))
-		out.WriteString(r.shownWhole("s") + r.digest("s"))
+		out.WriteString(shownWhole(r, "s") + r.Digest("s"))
 	}
-	expect(t, writers[:3], "s")
+	enginetest.Expect(t, writers[:3], "s")
 	return out.String(), based
 }
 
@@ -355,16 +361,16 @@ func TestShortDepsChangeNothing(t *testing.T) {
 func TestShortDepsAreFlat(t *testing.T) {
 	t.Parallel()
 	size := func(n int) int {
-		r := newReplica(t, "till")
-		r.do("s", OpenSession{})
-		r.do(CheckpointSession, Checkpoint{Of: CheckpointOf("s"), Held: origins(1, 0)})
+		r := enginetest.NewReplica(t, "till")
+		r.Do("s", session.OpenSession{})
+		r.Do(session.CheckpointSession, session.Checkpoint{Of: session.CheckpointOf("s"), Held: origins(1, 0)})
 		for o := range origins(n, 0).All() {
-			r.origin = o
-			r.do("s", Append{Messages: []Draft{say("good morning")}})
+			r.Origin = o
+			r.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("good morning")}})
 		}
-		r.origin = "till~today"
-		r.do("s", Append{Messages: []Draft{say("1"), say("2"), say("3")}})
-		return len(r.feeds[r.origin][2])
+		r.Origin = "till~today"
+		r.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("1"), enginetest.Say("2"), enginetest.Say("3")}})
+		return len(r.Feeds[r.Origin][2])
 	}
 	if few, many := size(50), size(500); many > few+2 {
 		t.Errorf("the op has %d bytes after 50 origins, and %d after 500", few, many)
@@ -374,15 +380,15 @@ func TestShortDepsAreFlat(t *testing.T) {
 // The token of a page of sessions holds a version of the space.
 func TestPageTokenIsShort(t *testing.T) {
 	t.Parallel()
-	r := newReplica(t, "core")
+	r := enginetest.NewReplica(t, "core")
 	for _, id := range []string{"a", "b", "c"} {
-		r.do(id, OpenSession{})
+		r.Do(id, session.OpenSession{})
 	}
-	held := origins(1000, 0).With(r.do(CheckpointSession, Checkpoint{Held: origins(1000, 0)}).Ops[0].Dot)
-	q := ListQuery{Limit: 1, Held: &held}
+	held := origins(1000, 0).With(r.Do(session.CheckpointSession, session.Checkpoint{Held: origins(1000, 0)}).Ops[0].Dot)
+	q := listing.ListQuery{Limit: 1, Held: &held}
 	var listed []string
 	for more := true; more; more = q.After != "" {
-		docs, next, err := List(r.tx, space, q)
+		docs, next, err := listing.List(r.Tx, enginetest.Space, q)
 		if q.After = next; err != nil || len(next) > 100 {
 			t.Fatalf("token of %d bytes, %v", len(next), err)
 		}
@@ -390,7 +396,7 @@ func TestPageTokenIsShort(t *testing.T) {
 			listed = append(listed, d.ID)
 		}
 		if len(listed) == 1 { // it moves to the front, and is listed at the end
-			held = held.With(r.do("a", Move{To: "active"}).Ops[0].Dot)
+			held = held.With(r.Do("a", session.Move{To: "active"}).Ops[0].Dot)
 		}
 	}
 	if got := strings.Join(listed, " "); got != "c b a" {

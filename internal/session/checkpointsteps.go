@@ -25,10 +25,10 @@ func stepsOf(of uint64) uint64 { return of<<2 | 2 }
 
 // stepAfter gives the greatest step that v includes and that is greater than a checkpoint; the zero value if it finds none.
 func (c *Checkpoints) stepAfter(last checkpoint, of uint64, v vclock.Vector) (checkpoint, error) {
-	if mark, err := c.r.Get(checkpointsPrefix(c.space, stepsOf(of))); mark == nil || err != nil { // cheaper than a scan
+	if mark, err := c.r.Get(CheckpointsPrefix(c.space, stepsOf(of))); mark == nil || err != nil { // cheaper than a scan
 		return checkpoint{}, err
 	}
-	ids, err := c.listed(stepsOf(of), last.held.Sum()+1, v.Sum(), stepTries)
+	ids, err := c.listed(stepsOf(of), last.Held.Sum()+1, v.Sum(), stepTries)
 	if err != nil {
 		return checkpoint{}, err
 	}
@@ -57,10 +57,10 @@ func (c *Checkpoints) steps(id string, v vclock.Vector, now uint64) (steps []Che
 	}
 	if step, err := c.stepAfter(last, of, v); err != nil {
 		return nil, err
-	} else if step.parts != nil { // another node has begun, or the last checkpoint had no room for all origins
+	} else if step.Parts != nil { // another node has begun, or the last checkpoint had no room for all origins
 		last = step
 	}
-	dots, err := c.newOrigins(id, v, last.held)
+	dots, err := c.newOrigins(id, v, last.Held)
 	if err != nil {
 		return nil, err
 	}
@@ -70,8 +70,8 @@ func (c *Checkpoints) steps(id string, v vclock.Vector, now uint64) (steps []Che
 		if parts > maxCheckpointParts {
 			break
 		}
-		bases := last.parts[len(last.parts)-(parts-1):]
-		last = checkpoint{id: x.ID(), parts: append([]Checkpoint{x}, bases...), held: last.held.Merge(added)}
+		bases := last.Parts[len(last.Parts)-(parts-1):]
+		last = checkpoint{ID: x.ID(), Parts: append([]Checkpoint{x}, bases...), Held: last.Held.Merge(added)}
 		steps = append(steps, x)
 	}
 	return steps, nil

@@ -54,7 +54,7 @@ const (
 	fieldSeenCheckpoint = 129
 )
 
-// LastKind is the last kind of op that this version applies; see [HasUnknown].
+// LastKind is the last kind of op that this version applies; see [merge.HasUnknown].
 const LastKind = fieldLast
 
 // fields are those of the op but its body.
@@ -89,10 +89,10 @@ func (op *Op) lastFields(c *wire.Codec) {
 
 // Append appends the encoded op to b and returns the longer slice. Equal ops
 // give equal bytes. It returns ErrInvalid for an op that [DecodeOp] would
-// refuse, but does not look into the JSON of messages, which [Author] checks;
+// refuse, but does not look into the JSON of messages, which [author.Run] checks;
 // and a LimitError with ErrTooBig above MaxOpBytes.
 func (op *Op) Append(b []byte) ([]byte, error) {
-	if err := op.validate(); err != nil {
+	if err := ValidateOp(op); err != nil {
 		return b, fmt.Errorf("%w: %w", ErrInvalid, err)
 	}
 	start := len(b)
@@ -112,7 +112,7 @@ func (op *Op) Append(b []byte) ([]byte, error) {
 // ErrMalformed, and no op, for anything else than an op within the limits; a
 // body of an unknown kind gives [Unknown]. The op's byte slices point into b.
 func DecodeOp(b []byte) (Op, error) {
-	op, err := decodeOp(b)
+	op, err := DecodeStoredOp(b)
 	if err == nil {
 		err = checkContent(op.Body)
 	}
@@ -142,7 +142,7 @@ func checkContent(body Body) error {
 	return nil
 }
 
-func decodeOp(b []byte) (Op, error) {
+func DecodeStoredOp(b []byte) (Op, error) {
 	if len(b) > MaxOpBytes {
 		return Op{}, fmt.Errorf("op of %d bytes, at most %d: %w", len(b), MaxOpBytes, ErrMalformed)
 	}
@@ -165,7 +165,7 @@ func decodeOp(b []byte) (Op, error) {
 	if err := c.Err(); err != nil {
 		return Op{}, fmt.Errorf("%w: %v", ErrMalformed, err)
 	}
-	if err := op.validate(); err != nil {
+	if err := ValidateOp(&op); err != nil {
 		return Op{}, fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
 	return op, nil
@@ -223,7 +223,7 @@ func readPut(raw []byte) (Body, error) {
 	var x Put
 	c := wire.Reader(raw)
 	for c.More() {
-		x.fields(&c)
+		PutFields(&x, &c)
 	}
 	return x, c.Err()
 }

@@ -3,12 +3,11 @@ package session
 import (
 	"time"
 
-	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Command is what a client asks of a session at its node. [Author] checks it
+// Command is what a client asks of a session at its node. [author.Run] checks it
 // against the session as the node sees it and turns it into ops.
 type Command struct {
 	Space, Session string
@@ -29,8 +28,8 @@ type Command struct {
 	Parsed *ParsedPatch
 }
 
-// subjectBeside is the subject that an op keeps beside its actor.
-func (cmd *Command) subjectBeside(actor string) string {
+// SubjectBeside is the subject that an op keeps beside its actor.
+func SubjectBeside(cmd *Command, actor string) string {
 	if cmd.Subject == actor {
 		return ""
 	}
@@ -116,21 +115,7 @@ func (AdjustContext) isAction() {}
 func (ExpireSession) isAction() {}
 func (EraseSession) isAction()  {}
 
-// Env is what [Author] needs from the replica that it writes for.
-type Env struct {
-	// Next is the dot of the next op of this replica's feed in the space.
-	Next func() vclock.Dot
-	// Stamp returns a stamp later than after and than all earlier ones.
-	Stamp func(after clocksync.Stamp) (clocksync.Stamp, error)
-	// Emit appends the op to the feed and applies it to the session.
-	Emit func(Op) error
-	// Texts keeps texts between edits; it may be nil.
-	Texts *Texts
-	// Contexts keeps contexts within [MaxContextBytes]; with nil they have no limit.
-	Contexts *ContextSizes
-}
-
-// Written tells what [Author] did.
+// Written tells what [author.Run] did.
 type Written struct {
 	Ops      []Op          // what was emitted now, or under the same key before; see [Widen]
 	Replayed bool          // the key was known and the request the same: nothing was written
@@ -138,4 +123,34 @@ type Written struct {
 	Seal     Seal          // for EditText: of Version
 	Others   []text.Edit   // for EditText: the others' edits since its base, transformed to follow its own
 	Imported *Imported     // for Import
+}
+
+// IdempotencyKeys are the forms of the command's idempotency key.
+func IdempotencyKeys(cmd *Command) []string {
+	if cmd.KeyToo == "" {
+		return []string{cmd.Key}
+	}
+	return []string{cmd.Key, cmd.KeyToo}
+}
+
+// ClearSession takes away all that the session has here, and opens the next one of its name,
+// with the same order, idle time and labels. What others wrote at the same time comes to
+// that one; see [CarryLate].
+type ClearSession struct{}
+
+// CarryLate moves what this node wrote to a session that others had cleared into the newest
+// session of its name, a part at a time.
+type CarryLate struct{}
+
+func (ClearSession) isAction() {}
+func (CarryLate) isAction()    {}
+
+// Protection restricts a [Command] whose client may not remove anything. [author.Run] returns [ErrProtected] if the command
+//   - edits or redacts a system message,
+//   - replaces a branch that holds a system message or a message of a role outside Roles, or
+//   - is about another session than the present one of its name.
+//
+// A protected import obeys the state of the session like any other write.
+type Protection struct {
+	Roles []string // of the messages that a new branch may hide; nil: all but system messages
 }

@@ -76,21 +76,21 @@ func (s *compressor) note(at int) {
 }
 
 // decompress appends the next text to said, which has those before it.
-func (p *packed) decompress(said []byte) []byte {
-	size := p.uint()
+func (p *Unpacker) decompress(said []byte) []byte {
+	size := p.Uint()
 	if size > MaxOpBytes {
-		p.fail()
+		p.Fail()
 		return said
 	}
 	end := len(said) + int(size)
-	for len(said) < end && p.err == nil {
-		said = append(said, p.take(min(p.uint(), uint64(end-len(said))))...)
-		if len(said) == end || p.err != nil {
+	for len(said) < end && p.Err == nil {
+		said = append(said, p.Take(min(p.Uint(), uint64(end-len(said))))...)
+		if len(said) == end || p.Err != nil {
 			break
 		}
-		n, back := p.uint(), p.uint()
+		n, back := p.Uint(), p.Uint()
 		if n == 0 || n > uint64(end-len(said)) || back == 0 || back > uint64(len(said)) {
-			p.fail()
+			p.Fail()
 			break
 		}
 		for range n { // what is repeated may reach into itself

@@ -1,10 +1,14 @@
-package session
+package session_test
 
 import (
 	"testing"
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -12,42 +16,42 @@ import (
 // latest counts.
 func TestDeadline(t *testing.T) {
 	t.Parallel()
-	r := newReplica(t, "a")
-	r.do("s", OpenSession{TTL: time.Hour})
+	r := enginetest.NewReplica(t, "a")
+	r.Do("s", session.OpenSession{TTL: time.Hour})
 	expires := func() time.Duration {
-		doc, err := View(r.tx, space, "s")
+		doc, err := views.View(r.Tx, enginetest.Space, "s")
 		if err != nil {
 			t.Fatal(err)
 		}
 		if doc.ExpiresAt == nil {
 			return -1
 		}
-		return doc.ExpiresAt.Sub(time.UnixMilli(int64(r.wall)).UTC()).Round(time.Minute)
+		return doc.ExpiresAt.Sub(time.UnixMilli(int64(r.Wall)).UTC()).Round(time.Minute)
 	}
 	for _, c := range []struct {
-		do   Action
+		do   session.Action
 		want time.Duration
 	}{
-		{Append{Messages: []Draft{say("one")}}, time.Hour},
-		{SetExpiry{In: 10 * time.Minute}, 10 * time.Minute},
-		{Append{Messages: []Draft{say("two")}}, 10 * time.Minute},
-		{SetExpiry{At: time.UnixMilli(int64(r.wall)).Add(5 * time.Minute)}, 5 * time.Minute},
-		{SetExpiry{Never: true}, -1},
-		{SetExpiry{In: time.Hour}, time.Hour},
+		{session.Append{Messages: []session.Draft{enginetest.Say("one")}}, time.Hour},
+		{session.SetExpiry{In: 10 * time.Minute}, 10 * time.Minute},
+		{session.Append{Messages: []session.Draft{enginetest.Say("two")}}, 10 * time.Minute},
+		{session.SetExpiry{At: time.UnixMilli(int64(r.Wall)).Add(5 * time.Minute)}, 5 * time.Minute},
+		{session.SetExpiry{Never: true}, -1},
+		{session.SetExpiry{In: time.Hour}, time.Hour},
 	} {
-		r.do("s", c.do)
+		r.Do("s", c.do)
 		if got := expires(); got != c.want {
 			t.Errorf("after %+v it expires in %v, want %v", c.do, got, c.want)
 		}
 	}
 	for i, x := range []struct {
-		body Deadline
+		body session.Deadline
 		want time.Duration
-	}{{Deadline{After: time.Minute}, time.Hour}, {Deadline{After: 3 * time.Hour}, 3 * time.Hour}, {Deadline{Never: true}, -1},
-		{Deadline{After: 9 * time.Hour}, -1}} {
-		op := Op{Dot: vclock.Dot{Origin: vclock.Origin(string(rune(98 + i))), Seq: 1}, Space: space, Session: "s",
-			Stamp: clocksync.Stamp{Wall: r.wall}, Body: x.body}
-		if _, err := Apply(r.tx, op); err != nil {
+	}{{session.Deadline{After: time.Minute}, time.Hour}, {session.Deadline{After: 3 * time.Hour}, 3 * time.Hour}, {session.Deadline{Never: true}, -1},
+		{session.Deadline{After: 9 * time.Hour}, -1}} {
+		op := session.Op{Dot: vclock.Dot{Origin: vclock.Origin(string(rune(98 + i))), Seq: 1}, Space: enginetest.Space, Session: "s",
+			Stamp: clocksync.Stamp{Wall: r.Wall}, Body: x.body}
+		if _, err := merge.Apply(r.Tx, op); err != nil {
 			t.Fatal(err)
 		}
 		if got := expires(); got != x.want {

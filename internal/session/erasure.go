@@ -2,12 +2,8 @@ package session
 
 import (
 	"bytes"
-	"cmp"
-	"crypto/sha256"
 	"errors"
 	"fmt"
-	"iter"
-	"slices"
 	"strings"
 
 	"github.com/causeway-sync/causeway/clocksync"
@@ -25,14 +21,11 @@ const ErasureSession = "causeway~erasures"
 // leaves the rest to [EraseDue].
 type EraseLabel struct {
 	Label string // "key=value"
-	// AtMost, unless nil, refuses the request with [ErrTooManySessions] if more sessions have the label at this node.
+	// AtMost, unless nil, refuses the request with [erase.ErrTooManySessions] if more sessions have the label at this node.
 	AtMost *uint64
 	// Later leaves all sessions to [EraseDue.Arrived], because this node may lack a change of their labels.
 	Later bool
 }
-
-// ErrTooManySessions refuses an [EraseLabel] beyond its bound.
-var ErrTooManySessions = errors.New("more sessions have the label than the request allows")
 
 func (EraseLabel) isAction() {}
 
@@ -73,180 +66,59 @@ func (x LabelErasure) validate() error {
 	return nil
 }
 
-func knownErasureKey(space string, id ErasureID) []byte {
-	return namedKey(space, ErasureSession, recErasure, string(id[:]))
+func KnownErasureKey(space string, id ErasureID) []byte {
+	return NamedKey(space, ErasureSession, recErasure, string(id[:]))
 }
 
-func inForceKey(space string, label Digest) []byte {
-	return namedKey(space, ErasureSession, recInForce, string(label[:]))
+func InForceKey(space string, label Digest) []byte {
+	return NamedKey(space, ErasureSession, recInForce, string(label[:]))
 }
 
-// inForce is a request that no later request for its label has replaced.
-type inForce struct {
-	id  ErasureID
-	dot vclock.Dot
+// InForce is a request that no later request for its label has replaced.
+type InForce struct {
+	ID  ErasureID
+	Dot vclock.Dot
 }
 
-func inForceAt(r Reader, space string, label Digest) (list []inForce, err error) {
-	key := inForceKey(space, label)
+func InForceAt(r Reader, space string, label Digest) (list []InForce, err error) {
+	key := InForceKey(space, label)
 	b, err := r.Get(key)
 	if err != nil {
 		return nil, fmt.Errorf("read erasures of a label: %w", err)
 	}
-	p := packed{rest: b}
-	for len(p.rest) > 0 {
-		var e inForce
-		copy(e.id[:], p.take(uint64(len(e.id))))
-		e.dot = p.dot()
+	p := Unpacker{Rest: b}
+	for len(p.Rest) > 0 {
+		var e InForce
+		copy(e.ID[:], p.Take(uint64(len(e.ID))))
+		e.Dot = p.Dot()
 		list = append(list, e)
 	}
-	return list, p.end(key)
+	return list, p.End(key)
 }
 
-func (x LabelErasure) apply(a *applier) error {
-	space := a.op.Space
-	if a.op.Session != ErasureSession {
-		return nil
+// ErasedAt reports whether a session is erased, and if so the time of its last op, in milliseconds since 1970. forgotten
+// says that nobody asked for the erasure; see [Erase.Forget].
+func ErasedAt(r Reader, space, session string) (at uint64, erased, forgotten bool, err error) {
+	m, err := HeadAt(r, space, session)
+	if err != nil || m == nil || !m.Erased {
+		return 0, false, false, err
 	}
-	if known, err := a.tx.Get(knownErasureKey(space, x.ID)); known != nil || err != nil { // it was made again after a fork
-		return err
-	}
-	list, err := inForceAt(a.tx, space, x.Label)
-	if err != nil {
-		return err
-	}
-	list = append(without(list, func(e inForce) bool { return slices.Contains(x.Follows, e.id) }), inForce{x.ID, a.op.Dot})
-	slices.SortFunc(list, func(e, f inForce) int { return e.dot.Compare(f.dot) })
-	var b []byte
-	for _, e := range list {
-		b = packDot(append(b, e.id[:]...), e.dot)
-	}
-	for _, id := range append([]ErasureID{x.ID}, x.Follows...) {
-		if err := a.tx.Put(knownErasureKey(space, id), []byte{1}); err != nil {
-			return fmt.Errorf("store erasure by label: %w", err)
-		}
-	}
-	return errors.Join(a.tx.Put(inForceKey(space, x.Label), b), a.tx.Put(dueKey(space, dueArrived, x.Label, ""), nil))
+	return m.Latest.Wall, true, m.Forgotten, nil
 }
 
-// eraseLabel carries out an EraseLabel. m is the head of [ErasureSession].
-func eraseLabel(tx Tx, env Env, cmd *Command, m *meta, do EraseLabel) (_ Written, err error) {
-	if cmd.IfMatch != nil {
-		return Written{}, fmt.Errorf("an erasure by label takes no condition: %w", ErrInvalid)
+// SessionsIn names the sessions of which an op record or a pack holds something that an erasure removes. A record that
+// cannot be decoded has no op, and so no session.
+func SessionsIn(key, value []byte) (sessions []string) {
+	var ops []packedOp
+	if bytes.HasPrefix(key, []byte(packPrefixAll)) {
+		ops, _ = decodePack(key, value, packNumber(key))
+	} else if rec, err := ParseRecord(key, value); err == nil {
+		ops = []packedOp{{Rec: rec}}
 	}
-	x := LabelErasure{Label: LabelHash(do.Label)}
-	x.Key, _ = cutLabel(do.Label)
-	if x.At, err = stampAfter(env, clocksync.Stamp{}); err != nil {
-		return Written{}, err
-	}
-	op, err := newRequest(tx, env, cmd, m, x)
-	if err != nil {
-		return Written{}, err
-	}
-	x = op.Body.(LabelErasure)
-	if err := x.coverHeld(tx, cmd.Space); err != nil {
-		return Written{}, err
-	}
-	if do.AtMost != nil && x.Sessions > *do.AtMost {
-		return Written{}, fmt.Errorf("%d sessions, at most %d: %w", x.Sessions, *do.AtMost, ErrTooManySessions)
-	}
-	op.Body = x
-	if err := op.fits(); err != nil {
-		return Written{}, err
-	}
-	if err := env.Emit(op); err != nil {
-		return Written{}, fmt.Errorf("write op %v: %w", op.Dot, err)
-	}
-	e := erasing{tx: tx, env: env, space: cmd.Space, left: erasureBatch, ops: []Op{op}}
-	if !do.Later {
-		if err := e.settle(dueNote{kind: dueAsked, label: x.Label}); err != nil {
-			return Written{}, err
+	for i := range ops {
+		if op, err := DecodeStoredOp(ops[i].Rec.Known()); err == nil && (!ops[i].Rec.Hollow || op.Key != "") {
+			sessions = append(sessions, op.Session)
 		}
 	}
-	return Written{Ops: e.ops, Version: op.Deps.With(op.Dot)}, nil
-}
-
-// newRequest makes the op of a request, of which x has the label and the time. The op depends only on the requests that it
-// replaces and on the last one of its origin, so its size does not grow with the number of requests.
-func newRequest(r Reader, env Env, cmd *Command, m *meta, x LabelErasure) (op Op, err error) {
-	op = Op{
-		Dot: env.Next(), Space: cmd.Space, Session: ErasureSession, Actor: cmd.Actor, Subject: cmd.subjectBeside(cmd.Actor),
-		Key: cmd.Key, Request: cmd.Request,
-	}
-	if op.Stamp, err = stampAfter(env, m.latest); err != nil {
-		return op, err
-	}
-	sum := sha256.Sum256(packStamp(packDot(nil, op.Dot), x.At))
-	copy(x.ID[copy(x.ID[:len(x.ID)/2], x.Label[:]):], sum[:])
-	earlier, err := inForceAt(r, cmd.Space, x.Label)
-	if err != nil {
-		return op, err
-	}
-	deps := []vclock.Dot{op.Dot}
-	for _, e := range earlier {
-		x.Follows, deps = append(x.Follows, e.id), append(deps, e.dot)
-	}
-	op.Deps, op.Body = restrict(m.vector, deps), x
-	return op, op.fits()
-}
-
-// coverHeld counts the sessions that have the label here, and makes the request cover them whatever their clocks said.
-func (x *LabelErasure) coverHeld(r Reader, space string) error {
-	ids, err := sessionsToCheck(r, space, x.Label, "", 0)
-	if err != nil {
-		return err
-	}
-	for _, id := range ids {
-		writes, err := labelWrites(r, space, id, x.Label)
-		if err != nil {
-			return err
-		}
-		x.Sessions += boolNumber(len(writes) > 0)
-		for i := range writes {
-			covered, err := x.covers(r, &writes[i])
-			if err != nil {
-				return err
-			}
-			if !covered {
-				x.Held = x.Held.With(writes[i].Dot)
-			}
-		}
-	}
-	return nil
-}
-
-// LabelErasures yields the applied ops of a space whose body is a [LabelErasure], the last to arrive first.
-func LabelErasures(r Reader, space string) iter.Seq2[Op, error] {
-	return func(yield func(Op, error) bool) {
-		m, err := metaAt(r, space, ErasureSession)
-		if err != nil {
-			yield(Op{}, err)
-			return
-		}
-		m = cmp.Or(m, &meta{})
-		for slot := m.slots; slot > m.purged; slot-- {
-			var op Op
-			e, err := entryAt(r, space, ErasureSession, slot)
-			if err == nil {
-				op, _, err = opAt(r, space, e.dot)
-			}
-			if err != nil {
-				yield(Op{}, err)
-				return
-			}
-			if _, is := op.Body.(LabelErasure); is && !yield(op, nil) {
-				return
-			}
-		}
-	}
-}
-
-// LabelErasureAt reads the op of a [LabelErasure]. It reports false if the dot names no such op that is applied here.
-func LabelErasureAt(r Reader, space string, dot vclock.Dot) (Op, bool, error) {
-	if _, applied, err := slotOf(r, space, ErasureSession, dot); !applied || err != nil {
-		return Op{}, false, err
-	}
-	op, _, err := opAt(r, space, dot)
-	_, is := op.Body.(LabelErasure)
-	return op, is, err
+	return sessions
 }

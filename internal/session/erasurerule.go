@@ -10,7 +10,7 @@ import (
 
 // A request covers a session unless a node that knew of the request gave the session the label. Each op that writes a
 // label names the requests for that label that its author knew. So the answer follows from the ops, and not from the
-// order in which they arrive. Clocks decide only in the two cases in [LabelErasure.covers].
+// order in which they arrive. Clocks decide only in the two cases in [ErasureCovers].
 
 // KnownErasures says which requests to erase by label the author of an op knew of.
 type KnownErasures struct {
@@ -25,15 +25,15 @@ func (k KnownErasures) validate() error {
 	return nil
 }
 
-func knownErasures(r Reader, space string, labels map[string]string) (KnownErasures, error) {
+func ErasuresKnownFor(r Reader, space string, labels map[string]string) (KnownErasures, error) {
 	knew := KnownErasures{Listed: len(labels) > 0}
 	for _, hash := range hashesOf(labels) {
-		list, err := inForceAt(r, space, hash)
+		list, err := InForceAt(r, space, hash)
 		if err != nil {
 			return knew, err
 		}
 		for _, e := range list {
-			knew.IDs = append(knew.IDs, e.id)
+			knew.IDs = append(knew.IDs, e.ID)
 		}
 	}
 	return knew, nil
@@ -42,9 +42,9 @@ func knownErasures(r Reader, space string, labels map[string]string) (KnownErasu
 // surelyLater is how far apart two trusted stamps must be to prove the order of their ops.
 const surelyLater = time.Minute
 
-// covers reports whether the request, which is in force, covers an op that wrote its label.
-func (x *LabelErasure) covers(r Reader, op *Op) (bool, error) {
-	_, knew, _ := labelsOf(op.Body)
+// ErasureCovers reports whether the request, which is in force, covers an op that wrote its label.
+func ErasureCovers(x *LabelErasure, r Reader, op *Op) (bool, error) {
+	_, knew, _ := LabelsOf(op.Body)
 	switch made := op.Made(); {
 	case slices.Contains(knew.IDs, x.ID):
 		return false, nil
@@ -60,42 +60,42 @@ func (x *LabelErasure) covers(r Reader, op *Op) (bool, error) {
 			continue
 		}
 		// A request that is not here yet may have replaced this one. When it arrives, the session is checked again.
-		if known, err := r.Get(knownErasureKey(op.Space, id)); known == nil || err != nil {
+		if known, err := r.Get(KnownErasureKey(op.Space, id)); known == nil || err != nil {
 			return false, err
 		}
 	}
 	return true, nil
 }
 
-// request is a request in force, with the ids of the other ops that nodes made for retries of it.
-type request struct {
-	op      Op
-	body    LabelErasure
+// ErasureRequest is a request in force, with the ids of the other ops that nodes made for retries of it.
+type ErasureRequest struct {
+	Op      Op
+	Body    LabelErasure
 	retries []ErasureID
 }
 
-// requestsFor reads the requests in force for a label. A request is left out if a retry of it has been replaced.
-func requestsFor(r Reader, space string, label Digest) ([]request, error) {
-	list, err := inForceAt(r, space, label)
+// ErasureRequestsFor reads the requests in force for a label. A request is left out if a retry of it has been replaced.
+func ErasureRequestsFor(r Reader, space string, label Digest) ([]ErasureRequest, error) {
+	list, err := InForceAt(r, space, label)
 	if err != nil {
 		return nil, err
 	}
-	replaced := func(id ErasureID) bool { return !slices.ContainsFunc(list, func(e inForce) bool { return e.id == id }) }
-	var requests []request
+	replaced := func(id ErasureID) bool { return !slices.ContainsFunc(list, func(e InForce) bool { return e.ID == id }) }
+	var requests []ErasureRequest
 	for _, e := range list {
-		op, _, err := opAt(r, space, e.dot)
+		op, _, err := OpAt(r, space, e.Dot)
 		if err != nil {
 			return nil, err
 		}
 		x, is := op.Body.(LabelErasure)
 		if !is {
-			return nil, &CorruptError{Key: inForceKey(space, label), Err: errPacked, Hint: repairHint}
+			return nil, &CorruptError{Key: InForceKey(space, label), Err: ErrPacked, Hint: RepairHint}
 		}
-		repeats, err := repeatsOf(r, &op)
+		repeats, err := RepeatsOf(r, &op)
 		if err != nil {
 			return nil, err
 		}
-		q := request{op: op, body: x}
+		q := ErasureRequest{Op: op, Body: x}
 		for i := range repeats {
 			q.retries = append(q.retries, repeats[i].Body.(LabelErasure).ID)
 		}
@@ -107,25 +107,25 @@ func requestsFor(r Reader, space string, label Digest) ([]request, error) {
 }
 
 // coversAll reports whether the request covers each of the ops, and there is one.
-func (q *request) coversAll(r Reader, writes []Op) (bool, error) {
+func (q *ErasureRequest) coversAll(r Reader, writes []Op) (bool, error) {
 	for i := range writes {
-		_, knew, _ := labelsOf(writes[i].Body)
+		_, knew, _ := LabelsOf(writes[i].Body)
 		if slices.ContainsFunc(q.retries, func(id ErasureID) bool { return slices.Contains(knew.IDs, id) }) {
 			return false, nil
 		}
-		if covered, err := q.body.covers(r, &writes[i]); !covered || err != nil {
+		if covered, err := ErasureCovers(&q.Body, r, &writes[i]); !covered || err != nil {
 			return false, err
 		}
 	}
 	return len(writes) > 0, nil
 }
 
-// erasureDue returns the first of the requests for one label that covers a session, or nil.
-func erasureDue(r Reader, space, session string, requests []request) (*request, error) {
+// ErasureDue returns the first of the requests for one label that covers a session, or nil.
+func ErasureDue(r Reader, space, session string, requests []ErasureRequest) (*ErasureRequest, error) {
 	if len(requests) == 0 {
 		return nil, nil
 	}
-	writes, err := labelWrites(r, space, session, requests[0].body.Label)
+	writes, err := LabelWrites(r, space, session, requests[0].Body.Label)
 	if err != nil {
 		return nil, fmt.Errorf("read labels of session %s: %w", session, err)
 	}
@@ -139,47 +139,47 @@ func erasureDue(r Reader, space, session string, requests []request) (*request, 
 	return nil, nil
 }
 
-// anyErasureDue is erasureDue for all labels of the session.
-func (m *meta) anyErasureDue(r Reader, space, session string) (*request, error) {
-	labels := m.labelHashes()
-	if m.forgotten {
-		late, err := lateLabelWrites(r, latePrefix(space, session))
+// AnyErasureDue is erasureDue for all labels of the session.
+func (m *Head) AnyErasureDue(r Reader, space, session string) (*ErasureRequest, error) {
+	labels := m.LabelHashes()
+	if m.Forgotten {
+		late, err := lateLabelWrites(r, LatePrefix(space, session))
 		if err != nil {
 			return nil, err
 		}
 		for i := range late {
-			labels = append(labels, late[i].labelHashes()...)
+			labels = append(labels, LabelHashesOf(&late[i])...)
 		}
 	}
 	for _, label := range labels {
-		requests, err := requestsFor(r, space, label)
+		requests, err := ErasureRequestsFor(r, space, label)
 		if err != nil {
 			return nil, err
 		}
-		if due, err := erasureDue(r, space, session, requests); due != nil || err != nil {
+		if due, err := ErasureDue(r, space, session, requests); due != nil || err != nil {
 			return due, err
 		}
 	}
 	return nil, nil
 }
 
-// labelWrites reads the ops by which a session has a label. Of a forgotten session only late ops are left.
-func labelWrites(r Reader, space, session string, label Digest) (writes []Op, err error) {
-	m, err := metaAt(r, space, session)
+// LabelWrites reads the ops by which a session has a label. Of a forgotten session only late ops are left.
+func LabelWrites(r Reader, space, session string, label Digest) (writes []Op, err error) {
+	m, err := HeadAt(r, space, session)
 	switch {
 	case err != nil || m == nil:
 		return nil, err
-	case m.forgotten:
-		late, err := lateLabelWrites(r, latePrefix(space, session))
+	case m.Forgotten:
+		late, err := lateLabelWrites(r, LatePrefix(space, session))
 		return slices.DeleteFunc(slices.Clone(late), func(op Op) bool { return !op.keepsLabel(label, late) }), err
-	case m.gone():
+	case m.Gone():
 		return nil, nil
 	}
 	for _, v := range m.labelValues() {
 		if v.hash() != label {
 			continue
 		}
-		op, _, err := outlineAt(r, space, v.dot)
+		op, _, err := OutlineAt(r, space, v.Dot)
 		if err != nil {
 			return nil, err
 		}
@@ -190,12 +190,12 @@ func labelWrites(r Reader, space, session string, label Digest) (writes []Op, er
 
 // keepsLabel reports whether the op writes a label, and none of the other ops replaces that value.
 func (op *Op) keepsLabel(hash Digest, others []Op) bool {
-	labels, _, _ := labelsOf(op.Body)
+	labels, _, _ := LabelsOf(op.Body)
 	for key, value := range labels {
-		if (&label{key, value}).hash() == hash {
+		if (&Label{key, value}).hash() == hash {
 			return !slices.ContainsFunc(others, func(other Op) bool {
 				x, relabels := other.Body.(Relabel)
-				return relabels && other.Deps.Covers(op.Dot) && slices.Contains(x.keys(), key)
+				return relabels && other.Deps.Covers(op.Dot) && slices.Contains(RelabelledKeys(x), key)
 			})
 		}
 	}
@@ -204,38 +204,38 @@ func (op *Op) keepsLabel(hash Digest, others []Op) bool {
 
 // lateLabelWrites reads the late ops below a prefix that may set or remove labels.
 func lateLabelWrites(r Reader, prefix []byte) (writes []Op, err error) {
-	for l, err := range eachLate(r, prefix, nil) {
+	for l, err := range EachLate(r, prefix, nil) {
 		if err != nil {
 			return nil, err
 		}
-		if l.op == nil {
+		if l.Op == nil {
 			continue
 		}
-		if _, _, labels := labelsOf(l.op.Body); labels {
-			writes = append(writes, *l.op)
+		if _, _, labels := LabelsOf(l.Op.Body); labels {
+			writes = append(writes, *l.Op)
 		}
 	}
 	return writes, nil
 }
 
-// labelHashes returns the hashes of the labels that the op writes.
-func (op *Op) labelHashes() []Digest {
-	labels, _, _ := labelsOf(op.Body)
+// LabelHashesOf returns the hashes of the labels that the op writes.
+func LabelHashesOf(op *Op) []Digest {
+	labels, _, _ := LabelsOf(op.Body)
 	return hashesOf(labels)
 }
 
 // Unerased reports whether a request for a label covers a session that is here and not erased yet.
 func Unerased(r Reader, space string, label Digest) (bool, error) {
-	requests, err := requestsFor(r, space, label)
+	requests, err := ErasureRequestsFor(r, space, label)
 	if err != nil {
 		return false, err
 	}
-	ids, err := sessionsToCheck(r, space, label, "", 0)
+	ids, err := SessionsToCheck(r, space, label, "", 0)
 	if err != nil {
 		return false, err
 	}
 	for _, id := range ids {
-		if due, err := erasureDue(r, space, id, requests); due != nil || err != nil {
+		if due, err := ErasureDue(r, space, id, requests); due != nil || err != nil {
 			return due != nil, err
 		}
 	}

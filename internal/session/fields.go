@@ -48,7 +48,7 @@ func (x Erased) append(b []byte) []byte { return appendBody(b, fieldErased, &x, 
 // append is appendBody without its allocations: most ops are messages.
 func (x Put) append(b []byte) []byte {
 	c := wire.Begin(b, fieldPut)
-	x.fields(&c)
+	PutFields(&x, &c)
 	return c.End()
 }
 
@@ -97,32 +97,32 @@ func (x *LabelErasure) fields(c *wire.Codec) {
 }
 
 func labelFields(c *wire.Codec, num protowire.Number, labels *map[string]string) {
-	var list []label
+	var list []Label
 	if c.Writing() {
 		for _, key := range slices.Sorted(maps.Keys(*labels)) {
-			list = append(list, label{key, (*labels)[key]})
+			list = append(list, Label{key, (*labels)[key]})
 		}
 	}
-	wire.List(c, num, &list, MaxLabels, (*label).fields)
+	wire.List(c, num, &list, MaxLabels, (*Label).fields)
 	if !c.Writing() {
 		c.Fail(addLabels(labels, list))
 	}
 }
 
-type label struct{ key, value string }
+type Label struct{ Key, Value string }
 
-func (l *label) fields(c *wire.Codec) {
-	wire.Text(c, 1, &l.key, MaxLabelBytes)
-	wire.Text(c, 2, &l.value, MaxLabelBytes)
+func (l *Label) fields(c *wire.Codec) {
+	wire.Text(c, 1, &l.Key, MaxLabelBytes)
+	wire.Text(c, 2, &l.Value, MaxLabelBytes)
 }
 
 // addLabels adds labels that were read.
-func addLabels(to *map[string]string, labels []label) error {
+func addLabels(to *map[string]string, labels []Label) error {
 	for _, l := range labels {
-		if _, twice := (*to)[l.key]; twice || len(*to) >= MaxLabels {
+		if _, twice := (*to)[l.Key]; twice || len(*to) >= MaxLabels {
 			return fmt.Errorf("label twice or one too many: %w", ErrMalformed)
 		}
-		assign(to, l.key, l.value)
+		Assign(to, l.Key, l.Value)
 	}
 	return nil
 }
@@ -138,7 +138,7 @@ func (x *Transition) fields(c *wire.Codec) {
 	wire.Uint(c, 2, &x.Epoch, math.MaxUint64)
 }
 
-func (x *Put) fields(c *wire.Codec) {
+func PutFields(x *Put, c *wire.Codec) {
 	wire.Text(c, 1, &x.ID, MaxNameBytes)
 	wire.Text(c, 2, &x.Parent, MaxNameBytes)
 	wire.Text(c, 3, &x.Role, MaxRoleBytes)
@@ -229,3 +229,5 @@ func dotFields(c *wire.Codec, num protowire.Number, d *vclock.Dot) {
 	wire.Text(c, num, &d.Origin, vclock.MaxOriginBytes)
 	wire.Uint(c, num+1, &d.Seq, math.MaxUint64)
 }
+
+func SortedKeys[T any](m map[string]T) []string { return slices.Sorted(maps.Keys(m)) }

@@ -45,15 +45,15 @@ func FoldsPrefix(space string) []byte { return append([]byte(foldPrefixAll+space
 
 // ParseFold reads a stored fold; key is that of its record.
 func ParseFold(key, value []byte) (Fold, error) {
-	p := packed{rest: value}
+	p := Unpacker{Rest: value}
 	f := Fold{First: vclock.Seq(binary.BigEndian.Uint64(key[len(key)-8:]))}
-	f.Last = f.First + vclock.Seq(p.uint())
-	f.Arrival = p.uint()
-	copy(f.Chain[:], p.take(sha256.Size))
-	if len(p.rest) > 0 {
-		copy(f.Before[:], p.take(sha256.Size))
+	f.Last = f.First + vclock.Seq(p.Uint())
+	f.Arrival = p.Uint()
+	copy(f.Chain[:], p.Take(sha256.Size))
+	if len(p.Rest) > 0 {
+		copy(f.Before[:], p.Take(sha256.Size))
 	}
-	return f, p.end(key)
+	return f, p.End(key)
 }
 
 func writeFold(tx Tx, space string, origin vclock.Origin, f Fold) error {
@@ -287,9 +287,9 @@ func nextKept(r Reader, space string, dot vclock.Dot) (next vclock.Seq, err erro
 			return 0, err
 		}
 		for i := range ops {
-			note(ops[i].seq)
+			note(ops[i].Seq)
 		}
-		if len(ops) > 0 && ops[len(ops)-1].seq > dot.Seq {
+		if len(ops) > 0 && ops[len(ops)-1].Seq > dot.Seq {
 			break
 		}
 	}

@@ -1,4 +1,4 @@
-package session
+package session_test
 
 import (
 	"errors"
@@ -7,8 +7,12 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/causeway-sync/causeway/vclock"
 	"pgregory.net/rapid"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // TestFoldsAgainstAMap: in whatever order ops are folded, of each stretch one record is
@@ -17,10 +21,10 @@ func TestFoldsAgainstAMap(t *testing.T) {
 	t.Parallel()
 	const last = 40
 	rapid.Check(t, func(t *rapid.T) {
-		tx, f, want := newTx(), packFeed{origin: "edge-1~aaaaaaaa"}, map[vclock.Seq]Record{}
+		tx, f, want := enginetest.NewStore(), packFeed{origin: "edge-1~aaaaaaaa"}, map[vclock.Seq]session.Record{}
 		for seq := vclock.Seq(1); seq <= last; seq++ {
 			want[seq] = f.record(seq, "s", rapid.Bool().Draw(t, "hollow"))
-			if err := PutRecord(tx, space, vclock.Dot{Origin: f.origin, Seq: seq}, want[seq]); err != nil {
+			if err := session.PutRecord(tx, enginetest.Space, vclock.Dot{Origin: f.origin, Seq: seq}, want[seq]); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -30,14 +34,14 @@ func TestFoldsAgainstAMap(t *testing.T) {
 			if folded[seq] {
 				continue
 			}
-			if err := FoldOp(tx, space, vclock.Dot{Origin: f.origin, Seq: seq}, want[seq]); err != nil {
+			if err := session.FoldOp(tx, enginetest.Space, vclock.Dot{Origin: f.origin, Seq: seq}, want[seq]); err != nil {
 				t.Fatal(err)
 			}
 			folded[seq] = true
 		}
 		folds := 0
 		for seq := vclock.Seq(1); seq <= last; seq++ {
-			rec, ok, err := RecordAt(tx, space, vclock.Dot{Origin: f.origin, Seq: seq})
+			rec, ok, err := session.RecordAt(tx, enginetest.Space, vclock.Dot{Origin: f.origin, Seq: seq})
 			if err != nil || !ok || (rec.Fold != nil) != folded[seq] {
 				t.Fatalf("RecordAt %d = %+v, %v, %v, folded is %v", seq, rec, ok, err, folded[seq])
 			}
@@ -49,11 +53,11 @@ func TestFoldsAgainstAMap(t *testing.T) {
 				t.Fatalf("chain after %d is %x, want %x if a fold ends there (%v)", seq, rec.Chain[:4], want[seq].Chain, ends)
 			}
 		}
-		if kept := tx.count(foldPrefix(space, f.origin)); kept != folds {
+		if kept := count(tx, session.FoldPrefix(enginetest.Space, f.origin)); kept != folds {
 			t.Fatalf("%d records for %d stretches", kept, folds)
 		}
 		next := vclock.Seq(1)
-		for rec, err := range Records(tx, space, f.origin, 1) {
+		for rec, err := range session.Records(tx, enginetest.Space, f.origin, 1) {
 			if err != nil || rec.Fold == nil && rec.Chain != want[next].Chain || rec.Fold != nil && rec.Fold.First != next {
 				t.Fatalf("Records: %+v, %v as number %d", rec, err, next)
 			}
@@ -69,7 +73,7 @@ func TestFoldsAgainstAMap(t *testing.T) {
 }
 
 // count is how many records have a prefix.
-func (t *mapTx) count(prefix []byte) (n int) {
+func count(t *enginetest.Store, prefix []byte) (n int) {
 	for range t.Scan(prefix, nil, false) {
 		n++
 	}
@@ -94,35 +98,35 @@ func TestRemakeFold(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			tx, f := newTx(), packFeed{origin: "edge-1~aaaaaaaa"}
+			tx, f := enginetest.NewStore(), packFeed{origin: "edge-1~aaaaaaaa"}
 			for seq := vclock.Seq(1); seq <= 10; seq++ {
 				dot, rec := vclock.Dot{Origin: f.origin, Seq: seq}, f.record(seq, "s", seq == 5)
-				err := PutRecord(tx, space, dot, rec)
+				err := session.PutRecord(tx, enginetest.Space, dot, rec)
 				if err == nil && slices.Contains(c.folded, seq) {
-					err = FoldOp(tx, space, dot, rec)
+					err = session.FoldOp(tx, enginetest.Space, dot, rec)
 				}
 				if err != nil {
 					t.Fatal(err)
 				}
 			}
 			dot := vclock.Dot{Origin: f.origin, Seq: c.last}
-			want, _, err := FoldAt(tx, space, dot)
+			want, _, err := session.FoldAt(tx, enginetest.Space, dot)
 			if err != nil || want.First != c.first || want.Last != c.last {
 				t.Fatalf("FoldAt = %+v, %v", want, err)
 			}
-			key := foldKey(space, f.origin, c.first)
-			tx.broken[string(key)] = true
-			if _, _, err := RecordAt(tx, space, dot); !errors.Is(err, ErrCorrupt) {
+			key := session.FoldKey(enginetest.Space, f.origin, c.first)
+			tx.Broken[string(key)] = true
+			if _, _, err := session.RecordAt(tx, enginetest.Space, dot); !errors.Is(err, session.ErrCorrupt) {
 				t.Errorf("RecordAt in a damaged fold: %v, want ErrCorrupt", err)
 			}
-			if err := RemakeFold(tx, key, 10, f.chain); err != nil {
+			if err := session.RemakeFold(tx, key, 10, f.chain); err != nil {
 				t.Fatal(err)
 			}
-			delete(tx.broken, string(key))
+			delete(tx.Broken, string(key))
 			if !c.chain {
 				want.Chain = [32]byte{}
 			}
-			got, ok, err := FoldAt(tx, space, dot)
+			got, ok, err := session.FoldAt(tx, enginetest.Space, dot)
 			got.Arrival, want.Arrival = 0, 0 // nearly
 			if err != nil || !ok || got != want {
 				t.Errorf("made anew: %+v, %v, %v, want %+v", got, ok, err, want)
@@ -135,21 +139,21 @@ func TestRemakeFold(t *testing.T) {
 // of their ops does not grow with them.
 func TestForgottenOpsTakeNoSpace(t *testing.T) {
 	t.Parallel()
-	tx, f := newTx(), packFeed{origin: "edge-1~aaaaaaaa"}
+	tx, f := enginetest.NewStore(), packFeed{origin: "edge-1~aaaaaaaa"}
 	rng := rand.New(rand.NewPCG(1, 2))
-	left := map[vclock.Seq]Record{}
+	left := map[vclock.Seq]session.Record{}
 	for seq := vclock.Seq(1); seq <= 500; seq++ {
 		left[seq] = f.record(seq, fmt.Sprint("s", rng.IntN(9)), false)
-		if err := PutRecord(tx, space, vclock.Dot{Origin: f.origin, Seq: seq}, left[seq]); err != nil {
+		if err := session.PutRecord(tx, enginetest.Space, vclock.Dot{Origin: f.origin, Seq: seq}, left[seq]); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for seq, rec := range left { // in no order at all
-		if err := FoldOp(tx, space, vclock.Dot{Origin: f.origin, Seq: seq}, rec); err != nil {
+		if err := session.FoldOp(tx, enginetest.Space, vclock.Dot{Origin: f.origin, Seq: seq}, rec); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if n := tx.count(nil); n != 1 {
+	if n := count(tx, nil); n != 1 {
 		t.Errorf("%d records are left of 500 ops, want 1", n)
 	}
 }
@@ -158,21 +162,21 @@ func TestForgottenOpsTakeNoSpace(t *testing.T) {
 // again from its log: what depended on that op would be held and never be purged.
 func TestRebuildAfterFold(t *testing.T) {
 	t.Parallel()
-	a, b := newReplica(t, "a"), newReplica(t, "b")
-	a.do("s", OpenSession{})
-	a.do("s", Append{Messages: []Draft{say("first")}})
-	syncAll(a, b)
-	b.do("s", Append{Messages: []Draft{say("second")}})
-	syncAll(a, b)
-	first := vclock.Dot{Origin: a.origin, Seq: 2}
-	rec, ok, err := RecordAt(b.tx, space, first)
+	a, b := enginetest.NewReplica(t, "a"), enginetest.NewReplica(t, "b")
+	a.Do("s", session.OpenSession{})
+	a.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("first")}})
+	enginetest.SyncAll(a, b)
+	b.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("second")}})
+	enginetest.SyncAll(a, b)
+	first := vclock.Dot{Origin: a.Origin, Seq: 2}
+	rec, ok, err := session.RecordAt(b.Tx, enginetest.Space, first)
 	if err == nil && ok {
-		err = FoldOp(b.tx, space, first, rec)
+		err = session.FoldOp(b.Tx, enginetest.Space, first, rec)
 	}
 	if err != nil || !ok {
 		t.Fatal(ok, err)
 	}
-	if err := Rebuild(b.tx, space, "s"); !errors.Is(err, ErrCorrupt) {
-		t.Errorf("Rebuild = %v, want %v", err, ErrCorrupt)
+	if err := merge.Rebuild(b.Tx, enginetest.Space, "s"); !errors.Is(err, session.ErrCorrupt) {
+		t.Errorf("Rebuild = %v, want %v", err, session.ErrCorrupt)
 	}
 }

@@ -39,19 +39,19 @@ func PutGap(tx Tx, space string, origin vclock.Origin, g Fold) error {
 }
 
 // parseGap reads the record of a gap after its first byte.
-func parseGap(key []byte, p *packed) (Record, error) {
+func parseGap(key []byte, p *Unpacker) (Record, error) {
 	g := Fold{Away: true}
 	if len(key) < 8 {
-		p.fail()
+		p.Fail()
 	} else {
 		g.First = vclock.Seq(binary.BigEndian.Uint64(key[len(key)-8:]))
 	}
-	more := p.uint()
-	g.Last, g.Arrival, g.Bytes, g.Forgotten = g.First+vclock.Seq(more), p.uint(), p.uint(), p.uint()
-	copy(g.Chain[:], p.take(sha256.Size))
-	copy(g.Before[:], p.take(sha256.Size))
-	if p.end(key) != nil || more >= MaxGapOps {
-		return Record{}, &CorruptError{Key: key, Err: errPacked, Hint: fetchHint}
+	more := p.Uint()
+	g.Last, g.Arrival, g.Bytes, g.Forgotten = g.First+vclock.Seq(more), p.Uint(), p.Uint(), p.Uint()
+	copy(g.Chain[:], p.Take(sha256.Size))
+	copy(g.Before[:], p.Take(sha256.Size))
+	if p.End(key) != nil || more >= MaxGapOps {
+		return Record{}, &CorruptError{Key: key, Err: ErrPacked, Hint: fetchHint}
 	}
 	return g.record(g.First), nil
 }
@@ -74,8 +74,8 @@ func GapAt(r Reader, space string, dot vclock.Dot) (*Fold, error) {
 	return nil, nil
 }
 
-// notInGaps returns an error around [ErrHistoryAway] if any of the ops is in a gap.
-func notInGaps(r Reader, space string, dots []vclock.Dot) error {
+// NotInGaps returns an error around [ErrHistoryAway] if any of the ops is in a gap.
+func NotInGaps(r Reader, space string, dots []vclock.Dot) error {
 	for i, dot := range dots {
 		g, err := GapAt(r, space, dot)
 		if err != nil {
@@ -118,9 +118,9 @@ func (f *Fold) join(next *Fold) bool {
 	return true
 }
 
-// forgetInGap notes that an op of a gap was forgotten. The gap becomes a fold when all its ops are. It cannot be split
+// ForgetInGap notes that an op of a gap was forgotten. The gap becomes a fold when all its ops are. It cannot be split
 // earlier, because it has no chains within.
-func forgetInGap(tx Tx, space string, dot vclock.Dot) error {
+func ForgetInGap(tx Tx, space string, dot vclock.Dot) error {
 	g, err := GapAt(tx, space, dot)
 	if g == nil {
 		return err
@@ -137,11 +137,11 @@ func forgetInGap(tx Tx, space string, dot vclock.Dot) error {
 // outlinedBytes is the size that is assumed for a content that was left out earlier.
 const outlinedBytes = 1 << 10
 
-// makeGaps replaces the records of the ops of a stub by gaps. It passes over ops without a record of their own.
-func makeGaps(tx Tx, space string, s *Stub) error {
+// MakeGaps replaces the records of the ops of a stub by gaps. It passes over ops without a record of their own.
+func MakeGaps(tx Tx, space string, s *Stub) error {
 	var gaps []Fold
-	for _, row := range s.rows {
-		key := OpKey(space, s.origin, row.seq)
+	for _, row := range s.Rows {
+		key := OpKey(space, s.Origin, row.Seq)
 		b, err := tx.Get(key)
 		if err != nil {
 			return err
@@ -156,7 +156,7 @@ func makeGaps(tx Tx, space string, s *Stub) error {
 		if rec.Hollow {
 			continue
 		}
-		g := Fold{First: row.seq, Last: row.seq, Arrival: rec.Arrival, Chain: rec.Chain, Bytes: uint64(len(rec.Known()))}
+		g := Fold{First: row.Seq, Last: row.Seq, Arrival: rec.Arrival, Chain: rec.Chain, Bytes: uint64(len(rec.Known()))}
 		if rec.Outline != nil {
 			g.Bytes = max(g.Bytes, outlinedBytes)
 		}
@@ -165,7 +165,7 @@ func makeGaps(tx Tx, space string, s *Stub) error {
 		}
 	}
 	for _, g := range gaps {
-		if err := replaceByGap(tx, space, s.origin, g); err != nil {
+		if err := replaceByGap(tx, space, s.Origin, g); err != nil {
 			return err
 		}
 	}
@@ -179,7 +179,7 @@ func replaceByGap(tx Tx, space string, origin vclock.Origin, g Fold) error {
 		return err
 	}
 	if before.Chain == [32]byte{} { // without that chain nothing could prove the gap
-		return missing(OpKey(space, origin, g.First-1))
+		return MissingError(OpKey(space, origin, g.First-1))
 	}
 	after, _, err := RecordAt(tx, space, vclock.Dot{Origin: origin, Seq: g.Last + 1})
 	if err != nil {

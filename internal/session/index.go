@@ -13,39 +13,39 @@ import (
 // The two indexes of a space are lazy, so that writing to a live session
 // rarely touches them: by activity a session moves only from one bucket of
 // time to the next, and the note when to look for its expiry stays where it is
-// until somebody looks and finds the session alive. [Recent] has the order within
+// until somebody looks and finds the session alive. [listing.Recent] has the order within
 // the newest buckets.
 
-// reindex puts the session where it belongs in both.
-func reindex(tx Tx, space, session string, m *meta) error {
+// Reindex puts the session where it belongs in both.
+func Reindex(tx Tx, space, session string, m *Head) error {
 	var bucket uint64
-	if m.visible() {
-		bucket = bucketOf(m.active())
+	if m.Visible() {
+		bucket = BucketOf(m.Active())
 	}
-	if bucket != m.bucket {
-		if err := moveKey(tx, m.bucket, bucket, func(n uint64) []byte { return activityKey(space, n, session) }); err != nil {
+	if bucket != m.Bucket {
+		if err := MoveKey(tx, m.Bucket, bucket, func(n uint64) []byte { return ActivityKey(space, n, session) }); err != nil {
 			return fmt.Errorf("index activity of session %s: %w", session, err)
 		}
-		m.bucket = bucket
+		m.Bucket = bucket
 	}
-	look := m.look
-	switch due := m.expiresAt(); {
-	case !m.visible() || due == 0:
+	look := m.ExpiryIndex
+	switch due := m.ExpiresAt(); {
+	case !m.Visible() || due == 0:
 		look = 0
 	case look == 0 || due < look:
 		look = due
 	}
-	if look != m.look {
-		if err := moveKey(tx, m.look, look, func(n uint64) []byte { return expiryKey(n, space, session) }); err != nil {
+	if look != m.ExpiryIndex {
+		if err := MoveKey(tx, m.ExpiryIndex, look, func(n uint64) []byte { return ExpiryKey(n, space, session) }); err != nil {
 			return fmt.Errorf("index expiry of session %s: %w", session, err)
 		}
-		m.look = look
+		m.ExpiryIndex = look
 	}
 	return nil
 }
 
-// moveKey deletes the old key and puts the new one; 0 is nowhere.
-func moveKey(tx Tx, from, to uint64, key func(uint64) []byte) error {
+// MoveKey deletes the old key and puts the new one; 0 is nowhere.
+func MoveKey(tx Tx, from, to uint64, key func(uint64) []byte) error {
 	if from != 0 {
 		if err := tx.Delete(key(from)); err != nil {
 			return err
@@ -81,13 +81,13 @@ func ExpiredAfter(r Reader, after Due, now uint64, limit int) ([]Due, error) {
 	var due []Due
 	var from []byte
 	if after.Session != "" {
-		from = append(expiryKey(after.At, after.Space, after.Session), 0)
+		from = append(ExpiryKey(after.At, after.Space, after.Session), 0)
 	}
-	for e, err := range r.Scan([]byte(expiryPrefix), from, false) {
+	for e, err := range r.Scan([]byte(ExpiryPrefix), from, false) {
 		if err != nil {
 			return nil, fmt.Errorf("scan expiries: %w", err)
 		}
-		d, err := parseTimedKey(expiryPrefix, e.Key)
+		d, err := ParseTimedKey(ExpiryPrefix, e.Key)
 		if err != nil {
 			return nil, err
 		}
@@ -97,18 +97,18 @@ func ExpiredAfter(r Reader, after Due, now uint64, limit int) ([]Due, error) {
 		due = append(due, d)
 	}
 	for i := range due {
-		m, err := metaAt(r, due[i].Space, due[i].Session)
+		m, err := HeadAt(r, due[i].Space, due[i].Session)
 		if err != nil {
 			return nil, err
 		}
 		if m != nil {
-			due[i].Idle = m.visible() && m.expiresAt() != 0 && m.expiresAt() <= now
-			due[i].Version, due[i].Expires = m.vector, m.expiresAt()
-			if m.opened() {
-				due[i].TTL = m.opens[0].ttl
+			due[i].Idle = m.Visible() && m.ExpiresAt() != 0 && m.ExpiresAt() <= now
+			due[i].Version, due[i].Expires = m.Vector, m.ExpiresAt()
+			if m.Opened() {
+				due[i].TTL = m.Opens[0].TTL
 			}
 			if d, ok := m.deadline(); ok {
-				due[i].TTL, due[i].Deadline = time.Duration(d.after)*time.Millisecond, d.trusted
+				due[i].TTL, due[i].Deadline = time.Duration(d.After)*time.Millisecond, d.Trusted
 			}
 		}
 	}
@@ -119,27 +119,27 @@ func ExpiredAfter(r Reader, after Due, now uint64, limit int) ([]Due, error) {
 // was vouched for. The op that arrived last need not be that write: any op that it had
 // not seen may be later.
 func LastTrusted(r Reader, space, session string) (bool, error) {
-	m, err := metaAt(r, space, session)
-	if err != nil || m == nil || m.slots == 0 {
+	m, err := HeadAt(r, space, session)
+	if err != nil || m == nil || m.Slots == 0 {
 		return false, err
 	}
-	e, err := entryAt(r, space, session, m.slots)
+	e, err := LogEntryAt(r, space, session, m.Slots)
 	if err != nil {
 		return false, err
 	}
-	last, _, err := outlineAt(r, space, e.dot)
+	last, _, err := OutlineAt(r, space, e.Dot)
 	if err != nil || last.Made().Trust != clocksync.Synced {
 		return false, err
 	}
-	if last, err = wideAt(r, space, e.dot); err != nil {
+	if last, err = WideAt(r, space, e.Dot); err != nil {
 		return false, err
 	}
-	for origin, seq := range m.vector.Beyond(last.Deps).All() {
+	for origin, seq := range m.Vector.Beyond(last.Deps).All() {
 		dot := vclock.Dot{Origin: origin, Seq: seq}
 		if dot == last.Dot {
 			continue
 		}
-		if op, _, err := outlineAt(r, space, dot); err != nil || op.Made().Trust != clocksync.Synced {
+		if op, _, err := OutlineAt(r, space, dot); err != nil || op.Made().Trust != clocksync.Synced {
 			return false, err
 		}
 	}
@@ -149,62 +149,31 @@ func LastTrusted(r Reader, space, session string) (bool, error) {
 // Postpone moves the index entry of a session that is not idle to the time when
 // it can be, or deletes it if it never can.
 func Postpone(tx Tx, due Due) error {
-	if err := tx.Delete(expiryKey(due.At, due.Space, due.Session)); err != nil {
+	if err := tx.Delete(ExpiryKey(due.At, due.Space, due.Session)); err != nil {
 		return fmt.Errorf("postpone expiry of session %s: %w", due.Session, err)
 	}
-	m, err := metaAt(tx, due.Space, due.Session)
+	m, err := HeadAt(tx, due.Space, due.Session)
 	switch {
 	case err != nil:
 		return err
-	case m == nil || m.erased || m.look != due.At:
+	case m == nil || m.Erased || m.ExpiryIndex != due.At:
 		return nil
 	}
-	m.look = 0
-	if err := reindex(tx, due.Space, due.Session, m); err != nil {
+	m.ExpiryIndex = 0
+	if err := Reindex(tx, due.Space, due.Session, m); err != nil {
 		return err
 	}
-	return putMeta(tx, due.Space, due.Session, m)
+	return PutHead(tx, due.Space, due.Session, m)
 }
 
-// reorder makes the chat index fit the order of the session after that changed.
-func reorder(tx Tx, space, session string, m *meta) error {
-	if m.order() == Chat {
-		line, err := m.wholeLine(tx, space, session)
-		if err != nil {
-			return err
-		}
-		for _, seg := range line.Segments() {
-			for slot := seg.From; slot <= seg.To; slot++ {
-				e, err := entryAt(tx, space, session, slot)
-				if err != nil {
-					return err
-				}
-				if !e.message {
-					continue
-				}
-				op, _, err := outlineAt(tx, space, e.shown)
-				if err != nil {
-					return err
-				}
-				if err := putChat(tx, space, session, rankOf(&op), slot); err != nil {
-					return err
-				}
-			}
-		}
-		return nil
-	}
-	_, err := clearPrefix(tx, namedKey(space, session, recChat, ""), -1)
-	return err
-}
-
-// clearPrefix deletes up to limit keys with the prefix, all of them if limit
+// ClearPrefix deletes up to limit keys with the prefix, all of them if limit
 // is negative, damaged ones too, and returns how many it deleted.
-func clearPrefix(tx Tx, prefix []byte, limit int) (int, error) {
-	return clearBeside(tx, prefix, nil, limit)
+func ClearPrefix(tx Tx, prefix []byte, limit int) (int, error) {
+	return ClearBeside(tx, prefix, nil, limit)
 }
 
-// clearBeside is clearPrefix that leaves one key there.
-func clearBeside(tx Tx, prefix, kept []byte, limit int) (int, error) {
+// ClearBeside is clearPrefix that leaves one key there.
+func ClearBeside(tx Tx, prefix, kept []byte, limit int) (int, error) {
 	var keys [][]byte
 	var from []byte
 	for again := true; again; {

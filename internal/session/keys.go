@@ -12,38 +12,38 @@ import (
 
 // Kinds of records below a session's prefix.
 const (
-	recMeta        = 'm'
-	recLog         = 'l' // + slot
-	recMessage     = 'i' // + id, of messages not named by their dot
-	recPuts        = 'c' // + id, of messages that were put more than once
-	recEdits       = 'd' // + id
-	recKey         = 'k' // + idempotency key
-	recChat        = 'h' // + stamp and dot
-	recRegister    = 'r' // + path
-	recWriters     = 'P' // + path: the ops that had a value there at the slot of recFreeing
-	recPartly      = 'N' // + dot: how many values of the op were replaced by then
-	recFreeing     = 'F' // the last slot that was examined for replaced values, see replaced.go
-	recCounter     = 'n' // + path
-	recSet         = 'e' // + path
-	recUnknown     = 'u'
+	RecHead        = 'm'
+	RecLog         = 'l' // + slot
+	RecMessage     = 'i' // + id, of messages not named by their dot
+	RecPuts        = 'c' // + id, of messages that were put more than once
+	RecEdits       = 'd' // + id
+	RecKey         = 'k' // + idempotency key
+	RecChat        = 'h' // + stamp and dot
+	RecRegister    = 'r' // + path
+	RecWriters     = 'P' // + path: the ops that had a value there at the slot of recFreeing
+	RecPartly      = 'N' // + dot: how many values of the op were replaced by then
+	RecFreeing     = 'F' // the last slot that was examined for replaced values, see replaced.go
+	RecCounter     = 'n' // + path
+	RecSet         = 'e' // + path
+	RecUnknown     = 'u'
 	recAlone       = 'a' // never in a store: see PutAlone
 	recSettled     = 'O' // origins that have not written lately, see settled.go
-	recHoles       = 'H' // missing causes of applied ops, see holes.go
+	RecHoles       = 'H' // missing causes of applied ops, see holes.go
 	recOutlined    = 'z' // how far contents were left out
-	recStub        = 'G' // + first slot, see Stub
+	RecStub        = 'G' // + first slot, see Stub
 	recSearch      = '~' // + first slot, see SearchKey; last, so that a scan for the next session does not read one
 	recRuns        = 'x' // older runs of the timeline
 	recEpoch       = 'p' // + epoch of the owner, from 2: the first message in it
-	recSystem      = 'y' // + slot of a message of the system
-	recSkip        = 'S' // + first or last slot of a stretch without live messages: the other one
-	recTool        = 'b' // + key: ledger of a tool call
+	RecSystem      = 'y' // + slot of a message of the system
+	RecSkip        = 'S' // + first or last slot of a stretch without live messages: the other one
+	RecTool        = 'b' // + key: ledger of a tool call
 	recCallID      = 'j' // + digest of the id of a tool call: messages that opened one
 	recResults     = 'q' // + slot of a message: results of its calls
-	recText        = 't' // + name: head of a text
-	recTextOp      = 'o' // + name, 0, number: list of its ops
-	recTextRepeats = 'w' // + name, of texts with ops under one key that say the same
-	recTextSaved   = 's' // + name: history of the first ops of the list
-	recTextShown   = 'v' // + name: text of the same
+	RecText        = 't' // + name: head of a text
+	RecTextOp      = 'o' // + name, 0, number: list of its ops
+	RecTextRepeats = 'w' // + name, of texts with ops under one key that say the same
+	RecTextSaved   = 's' // + name: history of the first ops of the list
+	RecTextShown   = 'v' // + name: text of the same
 	recCheckpoint  = 'f' // + id, in CheckpointSession: dot of the op
 	recCheckpoints = 'g' // + whose; + whose, sum, id; likewise
 	recErasure     = 'E' // + id, in ErasureSession: the request is known
@@ -83,7 +83,7 @@ func ParseOpKey(space string, key []byte) (vclock.Dot, error) {
 
 // WaitKey is where the note lies that the session holds an op, which
 // waits for its dependencies. Erasures lie before all others, since they need less: see
-// [Ready].
+// [merge.Ready].
 func WaitKey(op *Op) []byte {
 	b := WaitPrefix(op.Space, op.Session)
 	if _, erase := op.Body.(Erase); erase {
@@ -107,7 +107,7 @@ func ParseWaitKey(space, session string, key []byte) (vclock.Dot, error) {
 	rest = bytes.TrimPrefix(rest, []byte{waitingErasure})
 	i := len(rest) - 9
 	if !ok || i <= 0 || rest[i] != 0 {
-		return vclock.Dot{}, &CorruptError{Key: key, Err: errPacked, Hint: repairHint}
+		return vclock.Dot{}, &CorruptError{Key: key, Err: ErrPacked, Hint: RepairHint}
 	}
 	return vclock.Dot{Origin: vclock.Origin(rest[:i]), Seq: vclock.Seq(binary.BigEndian.Uint64(rest[i+1:]))}, nil
 }
@@ -137,7 +137,7 @@ func ValuesPrefix(key string) string {
 	}
 	_, rest, _ = strings.Cut(rest, "\x00") // the space
 	_, rest, _ = strings.Cut(rest, "\x00") // the session
-	if rest == "" || rest[0] != recRegister {
+	if rest == "" || rest[0] != RecRegister {
 		return ""
 	}
 	return key[:len(key)-len(rest)+1]
@@ -145,47 +145,47 @@ func ValuesPrefix(key string) string {
 
 func spacePrefix(space string) []byte { return append([]byte("s/"+space), 0) }
 
-func metaKey(space, session string) []byte { return append(Prefix(space, session), recMeta) }
+func HeadKey(space, session string) []byte { return append(Prefix(space, session), RecHead) }
 
-func logKey(space, session string, slot uint64) []byte {
-	return binary.BigEndian.AppendUint64(append(Prefix(space, session), recLog), slot)
+func LogKey(space, session string, slot uint64) []byte {
+	return binary.BigEndian.AppendUint64(append(Prefix(space, session), RecLog), slot)
 }
 
-func systemKey(space, session string, slot uint64) []byte {
-	return binary.BigEndian.AppendUint64(namedKey(space, session, recSystem, ""), slot)
+func SystemKey(space, session string, slot uint64) []byte {
+	return binary.BigEndian.AppendUint64(NamedKey(space, session, RecSystem, ""), slot)
 }
 
-func namedKey(space, session string, kind byte, name string) []byte {
+func NamedKey(space, session string, kind byte, name string) []byte {
 	return append(append(Prefix(space, session), kind), name...)
 }
 
-// chatKey orders the messages of a session by stamp, then dot.
-func chatKey(space, session string, stamp clocksync.Stamp, dot vclock.Dot) []byte {
-	return appendRank(append(Prefix(space, session), recChat), stamp, dot)
+// ChatKey orders the messages of a session by stamp, then dot.
+func ChatKey(space, session string, stamp clocksync.Stamp, dot vclock.Dot) []byte {
+	return AppendRank(append(Prefix(space, session), RecChat), stamp, dot)
 }
 
-// appendRank appends bytes that sort by stamp, then dot.
-func appendRank(b []byte, stamp clocksync.Stamp, dot vclock.Dot) []byte {
+// AppendRank appends bytes that sort by stamp, then dot.
+func AppendRank(b []byte, stamp clocksync.Stamp, dot vclock.Dot) []byte {
 	b = binary.BigEndian.AppendUint64(b, stamp.Wall<<16|uint64(stamp.Logical))
 	b = append(append(b, dot.Origin...), 0)
 	return binary.BigEndian.AppendUint64(b, uint64(dot.Seq))
 }
 
-// bucketMillis is the width of a bucket of the activity index.
-const bucketMillis = 16_000
+// BucketMillis is the width of a bucket of the activity index.
+const BucketMillis = 16_000
 
-func bucketOf(s clocksync.Stamp) uint64 { return s.Wall/bucketMillis + 1 }
+func BucketOf(s clocksync.Stamp) uint64 { return s.Wall/BucketMillis + 1 }
 
-func activityPrefix(space string) []byte { return append([]byte("a/"+space), 0) }
+func ActivityPrefix(space string) []byte { return append([]byte("a/"+space), 0) }
 
-// activityKey sorts newer buckets first.
-func activityKey(space string, bucket uint64, session string) []byte {
-	b := binary.BigEndian.AppendUint64(activityPrefix(space), ^bucket)
+// ActivityKey sorts newer buckets first.
+func ActivityKey(space string, bucket uint64, session string) []byte {
+	b := binary.BigEndian.AppendUint64(ActivityPrefix(space), ^bucket)
 	return append(append(b, 0), session...)
 }
 
-func parseActivityKey(space string, key []byte) (bucket uint64, session string, err error) {
-	rest, ok := bytes.CutPrefix(key, activityPrefix(space))
+func ParseActivityKey(space string, key []byte) (bucket uint64, session string, err error) {
+	rest, ok := bytes.CutPrefix(key, ActivityPrefix(space))
 	if !ok || len(rest) < 10 || rest[8] != 0 {
 		return 0, "", fmt.Errorf("activity key %q: %w", key, ErrCorrupt)
 	}
@@ -193,16 +193,16 @@ func parseActivityKey(space string, key []byte) (bucket uint64, session string, 
 }
 
 const (
-	expiryPrefix = "x/"
-	overPrefix   = "v/"
+	ExpiryPrefix = "x/"
+	OverPrefix   = "v/"
 )
 
-func expiryKey(at uint64, space, session string) []byte {
-	return timedKey(expiryPrefix, at, space, session)
+func ExpiryKey(at uint64, space, session string) []byte {
+	return timedKey(ExpiryPrefix, at, space, session)
 }
 
-func overKey(at uint64, space, session string) []byte {
-	return timedKey(overPrefix, at, space, session)
+func OverKey(at uint64, space, session string) []byte {
+	return timedKey(OverPrefix, at, space, session)
 }
 
 // timedKey sorts sessions of all spaces by a moment.
@@ -212,7 +212,7 @@ func timedKey(prefix string, at uint64, space, session string) []byte {
 	return append(b, session...)
 }
 
-func parseTimedKey(prefix string, key []byte) (Due, error) {
+func ParseTimedKey(prefix string, key []byte) (Due, error) {
 	rest, ok := bytes.CutPrefix(key, []byte(prefix))
 	if !ok || len(rest) < 10 || rest[8] != 0 {
 		return Due{}, fmt.Errorf("key %q of a session and a time: %w", key, ErrCorrupt)
@@ -224,15 +224,40 @@ func parseTimedKey(prefix string, key []byte) (Due, error) {
 	return Due{At: binary.BigEndian.Uint64(rest), Space: string(space), Session: string(session)}, nil
 }
 
-// latePrefix begins the keys of what came late to a session.
-func latePrefix(space, session string) []byte {
-	b := append([]byte(latePrefixAll+space), 0)
+// LatePrefix begins the keys of what came late to a session.
+func LatePrefix(space, session string) []byte {
+	b := append([]byte(LatePrefixAll+space), 0)
 	return append(append(b, session...), 0)
 }
 
-const latePrefixAll = "l/"
+const LatePrefixAll = "l/"
 
-func lateKey(space, session string, dot vclock.Dot) []byte {
-	b := append(append(latePrefix(space, session), dot.Origin...), 0)
+func LateKey(space, session string, dot vclock.Dot) []byte {
+	b := append(append(LatePrefix(space, session), dot.Origin...), 0)
 	return binary.BigEndian.AppendUint64(b, uint64(dot.Seq))
+}
+
+func EverywhereKey(label Digest) []byte { return append([]byte("n/everywhere/"), label[:]...) }
+
+// SearchKey is where a search record of a session lies. These records are among the session's own, so each purge and each
+// rebuild deletes them, also in the releases that do not know them.
+func SearchKey(space, session string, slot uint64) []byte {
+	return binary.BigEndian.AppendUint64(SearchPrefix(space, session), slot)
+}
+
+// SearchPrefix begins each [SearchKey] of a session.
+func SearchPrefix(space, session string) []byte { return NamedKey(space, session, recSearch, "") }
+
+// IsSearchKey reports whether a key is a [SearchKey].
+func IsSearchKey(key []byte) bool {
+	rest, ok := bytes.CutPrefix(key, []byte("s/"))
+	_, rest, _ = bytes.Cut(rest, []byte{0}) // the space
+	_, rest, _ = bytes.Cut(rest, []byte{0}) // the session
+	return ok && len(rest) > 0 && rest[0] == recSearch
+}
+
+// DropSearch deletes the search records of a session.
+func DropSearch(tx Tx, space, session string) error {
+	_, err := ClearPrefix(tx, SearchPrefix(space, session), -1)
+	return err
 }

@@ -1,4 +1,4 @@
-package session
+package session_test
 
 import (
 	"fmt"
@@ -11,10 +11,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// kinds names the types that are a [Body], as the source has them.
+// kinds names the types that are a [session.Body], as the source has them.
 func kinds(tb testing.TB) []string {
 	tb.Helper()
 	names, err := filepath.Glob("*.go")
@@ -51,8 +52,8 @@ func TestEveryKindHasASample(t *testing.T) {
 			t.Errorf("sampleOps has no op of kind %s", kind)
 		}
 	}
-	if body, err := decodeBody(fieldLast+1, nil); err != nil || bodyName(body) != "Unknown" {
-		t.Errorf("number %d is that of %T: fieldLast is too low", fieldLast+1, body)
+	if body, err := session.DecodeBody(session.FieldLast+1, nil); err != nil || bodyName(body) != "Unknown" {
+		t.Errorf("number %d is that of %T: fieldLast is too low", session.FieldLast+1, body)
 	}
 }
 
@@ -64,7 +65,7 @@ var nameless = strings.Fields(`Open.Labels Open.Context.Path Put.ID Put.Role Put
 func TestRenamingMeetsEveryField(t *testing.T) {
 	t.Parallel()
 	before, after := vclock.Dot{Origin: "a~a", Seq: 1}, vclock.Dot{Origin: "b~b", Seq: 2}
-	names := Renaming{
+	names := session.Renaming{
 		Message: func(string) string { return "new" },
 		Op:      func(vclock.Dot) vclock.Dot { return after },
 	}
@@ -80,7 +81,7 @@ func TestRenamingMeetsEveryField(t *testing.T) {
 			}
 			old[field] = fmt.Sprint(v)
 		})
-		renamed := names.Body(body.Interface().(Body))
+		renamed := names.Body(body.Interface().(session.Body))
 		eachName(reflect.ValueOf(renamed), bodyName(op.Body), func(field string, v reflect.Value) {
 			if same := fmt.Sprint(v) == old[field]; same != slices.Contains(nameless, field) {
 				t.Errorf("%s keeps its value: %v, nameless: %v", field, same, !same)

@@ -1,4 +1,4 @@
-package session
+package session_test
 
 import (
 	"fmt"
@@ -8,79 +8,67 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
-)
 
-// allListed reads all pages of a list.
-func allListed(t rapid.TB, r Reader, q ListQuery) (ids []string) {
-	t.Helper()
-	for {
-		docs, next, err := List(r, space, q)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, d := range docs {
-			ids = append(ids, d.ID)
-		}
-		if q.After = next; next == "" {
-			return ids
-		}
-	}
-}
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
+	"github.com/causeway-sync/causeway/internal/session/listing"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+)
 
 // Sessions with a label are the same whether there is a list of labels or all sessions are looked at, also
 // when a store was written before there was one. Nothing of an erased session stays in the list.
 func TestLabels(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
-		rs := []*replica{newReplica(t, "a"), newReplica(t, "b")}
+		rs := []*enginetest.Replica{enginetest.NewReplica(t, "a"), enginetest.NewReplica(t, "b")}
 		for _, r := range rs {
-			if err := LabelsNoted(r.tx); err != nil {
+			if err := session.LabelsNoted(r.Tx); err != nil {
 				rt.Fatal(err)
 			}
 		}
 		names := []string{"s1", "s2", "s3", "s4"}
 		for range rapid.IntRange(1, 20).Draw(rt, "steps") {
 			r, name := rapid.SampledFrom(rs).Draw(rt, "replica"), rapid.SampledFrom(names).Draw(rt, "session")
-			r.wall += uint64(rapid.IntRange(0, 20_000).Draw(rt, "wait"))
+			r.Wall += uint64(rapid.IntRange(0, 20_000).Draw(rt, "wait"))
 			switch rapid.IntRange(0, 6).Draw(rt, "step") {
 			case 0:
-				syncAll(rs...)
+				enginetest.SyncAll(rs...)
 			case 1:
-				_, _ = r.try(Command{Session: name, Do: EraseSession{}})
+				_, _ = r.Try(session.Command{Session: name, Do: session.EraseSession{}})
 			case 2:
-				_, _ = r.try(Command{Session: name, Do: ExpireSession{}})
+				_, _ = r.Try(session.Command{Session: name, Do: session.ExpireSession{}})
 			case 3:
-				if err := Rebuild(r.tx, space, name); err != nil {
+				if err := merge.Rebuild(r.Tx, enginetest.Space, name); err != nil {
 					rt.Fatal(err)
 				}
 			default:
 				labels := map[string]string{"shop": rapid.SampledFrom([]string{"1", "2"}).Draw(rt, "shop"), "x": "="}
-				_, _ = r.try(Command{Session: name, Do: OpenSession{Labels: labels}}) // it may be open
+				_, _ = r.Try(session.Command{Session: name, Do: session.OpenSession{Labels: labels}}) // it may be open
 			}
 		}
 		for _, r := range rs {
-			before := newTx()
-			before.values = maps.Clone(r.tx.values)
-			for key := range before.values {
-				if strings.HasPrefix(key, labelPrefixAll) || key == string(labelledKey) {
-					delete(before.values, key)
+			before := enginetest.NewStore()
+			before.Values = maps.Clone(r.Tx.Values)
+			for key := range before.Values {
+				if strings.HasPrefix(key, session.LabelPrefixAll) || key == string(session.LabelledKey) {
+					delete(before.Values, key)
 				}
 			}
-			for _, q := range []ListQuery{{Label: "shop=1"}, {Label: "shop=2", Limit: 1}, {Label: "x==", ByName: true, Limit: 2}, {Label: "shop"}} {
-				if got, want := allListed(rt, r.tx, q), allListed(rt, before, q); !slices.Equal(got, want) {
+			for _, q := range []listing.ListQuery{{Label: "shop=1"}, {Label: "shop=2", Limit: 1}, {Label: "x==", ByName: true, Limit: 2}, {Label: "shop"}} {
+				if got, want := enginetest.AllListed(rt, r.Tx, q), enginetest.AllListed(rt, before, q); !slices.Equal(got, want) {
 					rt.Fatalf("%+v lists %v, without a list of labels %v", q, got, want)
 				}
 			}
 			for _, name := range names {
-				if _, err := NoteLabels(before, space, name); err != nil {
+				if _, err := session.NoteLabels(before, enginetest.Space, name); err != nil {
 					rt.Fatal(err)
 				}
 			}
-			if err := LabelsNoted(before); err != nil {
+			if err := session.LabelsNoted(before); err != nil {
 				rt.Fatal(err)
 			}
-			if !maps.EqualFunc(before.values, r.tx.values, slices.Equal) {
-				rt.Fatalf("after the upgrade the records are %q, want %q", slices.Sorted(maps.Keys(before.values)), slices.Sorted(maps.Keys(r.tx.values)))
+			if !maps.EqualFunc(before.Values, r.Tx.Values, slices.Equal) {
+				rt.Fatalf("after the upgrade the records are %q, want %q", slices.Sorted(maps.Keys(before.Values)), slices.Sorted(maps.Keys(r.Tx.Values)))
 			}
 		}
 	})
@@ -90,18 +78,18 @@ func TestLabels(t *testing.T) {
 func TestLabelCostsItsSessions(t *testing.T) {
 	t.Parallel()
 	reads := func(sessions int) int {
-		r := newReplica(t, "a")
-		if err := LabelsNoted(r.tx); err != nil {
+		r := enginetest.NewReplica(t, "a")
+		if err := session.LabelsNoted(r.Tx); err != nil {
 			t.Fatal(err)
 		}
 		for i := range sessions {
-			r.do(fmt.Sprint("s", i), OpenSession{Labels: map[string]string{"customer": fmt.Sprint(i)}})
+			r.Do(fmt.Sprint("s", i), session.OpenSession{Labels: map[string]string{"customer": fmt.Sprint(i)}})
 		}
-		before := r.tx.gets
-		if ids := allListed(t, r.tx, ListQuery{Label: "customer=7", Limit: 50}); !slices.Equal(ids, []string{"s7"}) {
+		before := r.Tx.Gets
+		if ids := enginetest.AllListed(t, r.Tx, listing.ListQuery{Label: "customer=7", Limit: 50}); !slices.Equal(ids, []string{"s7"}) {
 			t.Fatalf("the session of customer 7 is %v", ids)
 		}
-		return r.tx.gets - before
+		return r.Tx.Gets - before
 	}
 	if few, many := reads(10), reads(100); few != many {
 		t.Errorf("a customer's session takes %d reads among 10 sessions, %d among 100", few, many)

@@ -11,25 +11,22 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// lateBytesEach is how many bytes of late ops count in a purge as one record.
-const lateBytesEach = 1 << 10
-
-// cameLate reports whether an op came late: it has content, and was not held
+// CameLate reports whether an op came late: it has content, and was not held
 // where its session was forgotten.
-func (m *meta) cameLate(op *Op) bool {
+func (m *Head) CameLate(op *Op) bool {
 	switch op.Body.(type) {
 	case Expire, Erase, Erased:
 		return false
 	case Open, Transition, Put, Edit, Redact, Set, Adjust, TextEdit, Claim, Complete, Deadline, Checkpoint, Relabel, LabelErasure, Unknown:
 	}
-	return m.forgotten && !m.known.Covers(op.Dot)
+	return m.Forgotten && !m.Known.Covers(op.Dot)
 }
 
 // Forgotten reports whether the session was erased only because it had been over for
 // a long time.
 func Forgotten(r Reader, space, session string) (bool, error) {
-	m, err := metaAt(r, space, session)
-	return m != nil && m.forgotten, err
+	m, err := HeadAt(r, space, session)
+	return m != nil && m.Forgotten, err
 }
 
 // Late lists the ops that came to a session after it had been forgotten, by author,
@@ -38,13 +35,13 @@ func Forgotten(r Reader, space, session string) (bool, error) {
 // where to go on, zero at the end. An op whose record is damaged has the type "damaged".
 func Late(r Reader, space, session string, after vclock.Dot, b Bounds) (list []Change, next vclock.Dot, err error) {
 	list = []Change{}
-	prefix := latePrefix(space, session)
+	prefix := LatePrefix(space, session)
 	var from []byte
 	if !after.IsZero() {
-		from = append(lateKey(space, session, after), 0)
+		from = append(LateKey(space, session, after), 0)
 	}
 	size := 0
-	for l, err := range eachLate(r, prefix, from) {
+	for l, err := range EachLate(r, prefix, from) {
 		if err != nil {
 			return nil, next, err
 		}
@@ -53,11 +50,11 @@ func Late(r Reader, space, session string, after vclock.Dot, b Bounds) (list []C
 		}
 		size += l.size
 		next = l.Dot
-		if l.op == nil {
+		if l.Op == nil {
 			list = append(list, Change{Type: "damaged", Session: session, Dot: l.Dot.String(), Origin: string(l.Dot.Origin)})
 			continue
 		}
-		list = append(list, ChangeOf(l.op))
+		list = append(list, ChangeOf(l.Op))
 	}
 	return list, vclock.Dot{}, nil
 }
@@ -68,11 +65,11 @@ func Whole(r Reader, space string, rec Record) (Record, error) {
 	if !rec.Hollow || rec.Fold != nil {
 		return rec, nil
 	}
-	op, err := decodeOp(rec.Bytes)
+	op, err := DecodeStoredOp(rec.Bytes)
 	if err != nil {
 		return rec, nil // for whoever reads it to judge
 	}
-	b, err := r.Get(lateKey(space, op.Session, op.Dot))
+	b, err := r.Get(LateKey(space, op.Session, op.Dot))
 	if errors.Is(err, ErrCorrupt) { // these records are not repaired
 		return rec, nil
 	}
@@ -87,7 +84,7 @@ func Whole(r Reader, space string, rec Record) (Record, error) {
 // spaces and sessions.
 func LateDots(r Reader, limit int) ([]LateDot, error) {
 	var list []LateDot
-	for l, err := range eachLate(r, []byte(latePrefixAll), nil) {
+	for l, err := range EachLate(r, []byte(LatePrefixAll), nil) {
 		if err != nil {
 			return nil, err
 		}
@@ -107,12 +104,12 @@ type LateDot struct {
 
 type lateOp struct {
 	LateDot
-	op   *Op // nil: its record is damaged
+	Op   *Op // nil: its record is damaged
 	size int
 }
 
-// eachLate yields late ops by key, damaged ones too.
-func eachLate(r Reader, prefix, from []byte) iter.Seq2[lateOp, error] {
+// EachLate yields late ops by key, damaged ones too.
+func EachLate(r Reader, prefix, from []byte) iter.Seq2[lateOp, error] {
 	return func(yield func(lateOp, error) bool) {
 		for more := true; more; {
 			more = false
@@ -139,33 +136,21 @@ func eachLate(r Reader, prefix, from []byte) iter.Seq2[lateOp, error] {
 }
 
 func parseLate(e Entry) (lateOp, error) {
-	parts := bytes.SplitN(bytes.TrimPrefix(e.Key, []byte(latePrefixAll)), []byte{0}, 4)
+	parts := bytes.SplitN(bytes.TrimPrefix(e.Key, []byte(LatePrefixAll)), []byte{0}, 4)
 	if len(parts) != 4 || len(parts[3]) != 8 {
 		return lateOp{}, fmt.Errorf("key of a late op %q: %w", e.Key, ErrCorrupt)
 	}
 	l := lateOp{size: len(e.Value), LateDot: LateDot{Space: string(parts[0]), Session: string(parts[1]),
 		Dot: vclock.Dot{Origin: vclock.Origin(parts[2]), Seq: vclock.Seq(binary.BigEndian.Uint64(parts[3]))}}}
-	if op, err := decodeOp(e.Value); err == nil {
-		l.op = &op
+	if op, err := DecodeStoredOp(e.Value); err == nil {
+		l.Op = &op
 	}
 	return l, nil
 }
 
-// clearLate takes away late ops that an erasure knew of, at most limit.
-func clearLate(tx Tx, space, session string, known vclock.Vector, limit int) (int, error) {
-	var seen []vclock.Dot
-	for l, err := range eachLate(tx, latePrefix(space, session), nil) {
-		if err != nil {
-			return 0, err
-		}
-		if known.Covers(l.Dot) && len(seen) < limit {
-			seen = append(seen, l.Dot)
-		}
-	}
-	for _, dot := range seen {
-		if err := tx.Delete(lateKey(space, session, dot)); err != nil {
-			return 0, fmt.Errorf("clear late op %v: %w", dot, err)
-		}
-	}
-	return len(seen), nil
+// Bounds limit one page of changes. Zero or less: no limit. The first change is
+// given even if it is bigger than Bytes.
+type Bounds struct {
+	Count int
+	Bytes int // of the ops
 }

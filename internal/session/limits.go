@@ -29,18 +29,3 @@ const (
 	MaxContextBytes   = 8 << 20 // paths and values together
 	ContextValueBytes = 64      // what each value counts beside its path and its bytes
 )
-
-// Bounds of [Recent].
-const (
-	recentSessions = 1024 // that it keeps, more than the largest page of the API; it has up to twice as many entries
-	crowdedBucket  = 256  // heads that a first page reads in vain before it asks for one
-)
-
-// Bounds of the work for a page of sessions.
-const (
-	rareLabel   = 256    // sessions with one label whose heads are read at once; see [listPage.byActivity]
-	commonLabel = 16_384 // sessions with one label whose heads are read at most
-	namesAtOnce = 256    // names that one scan of an index gives
-	keysPerHead = 64     // keys of an index that [byName] reads in place of the head of one hidden session
-	maxHidden   = 1024   // hidden sessions at which [byName] tries the index by activity for the last time
-)

@@ -1,147 +1,55 @@
 package session
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
-	"iter"
-	"slices"
 )
 
-// byLabelAndName yields the sessions behind a name, by name. Among them are all that are shown and have the label,
-// which may be empty.
-func byLabelAndName(r Reader, space, label, after string) (iter.Seq2[place, error], error) {
-	if label == "" {
-		return byName(r, space, after), nil
-	}
-	if listed, err := HasLabels(r); err != nil || !listed {
-		return byName(r, space, after), err
-	}
-	return func(yield func(place, error) bool) {
-		for {
-			names, err := labelledNames(r, space, label, after, namesAtOnce)
-			if err != nil {
-				yield(place{}, err)
-				return
-			}
-			if !yieldHeads(r, space, names, yield) || len(names) < namesAtOnce {
-				return
-			}
-			after = names[len(names)-1]
-		}
-	}, nil
-}
+// KeyBehind is a key behind all records of a session.
+func KeyBehind(space, name string) []byte { return append(Prefix(space, name), 0xff) }
 
-// byName yields the sessions behind a name, by name: all that are shown, and some of the hidden ones, whose head may be nil.
-//
-// The head of an erased, expired or forgotten session stays for good. The index by activity has only the sessions that
-// are shown, but it must be read whole to give them by name. So byName walks the heads, and changes to the index as
-// soon as the hidden sessions on its way have cost as much as the index does.
-func byName(r Reader, space, after string) iter.Seq2[place, error] {
-	return func(yield func(place, error) bool) {
-		for hidden, patience := 0, 1; ; {
-			names, err := SessionNames(r, space, after, 1)
-			if err != nil {
-				yield(place{}, err)
-			}
-			if len(names) == 0 {
-				return
-			}
-			after = names[0]
-			m, err := metaAt(r, space, after)
-			if !yield(place{session: after, m: m, named: true}, err) || err != nil {
-				return
-			}
-			if m != nil && m.visible() {
-				continue
-			}
-			if hidden++; hidden != patience || hidden > maxHidden {
-				continue
-			}
-			patience *= 4
-			names, rest, err := activeNames(r, space, nil, hidden*keysPerHead)
-			if err != nil {
-				yield(place{}, err)
-				return
-			}
-			if rest == nil {
-				names = slices.DeleteFunc(names, func(name string) bool { return name <= after })
-				slices.Sort(names)
-				yieldHeads(r, space, names, yield)
-				return
-			}
+// SessionFrom names the session of the first record from a key on, also with the
+// error that this record is damaged.
+func SessionFrom(r Reader, space string, from []byte) (string, error) {
+	prefix := spacePrefix(space)
+	for e, err := range r.Scan(prefix, from, false) {
+		if bad, ok := errors.AsType[*CorruptError](err); ok {
+			rest, _ := bytes.CutPrefix(bad.Key, prefix)
+			name, _, _ := bytes.Cut(rest, []byte{0})
+			return string(name), err
 		}
-	}
-}
-
-// yieldHeads yields the named sessions, and reports whether more are wanted.
-func yieldHeads(r Reader, space string, names []string, yield func(place, error) bool) bool {
-	for _, name := range names {
-		m, err := metaAt(r, space, name)
-		if !yield(place{session: name, m: m, named: true}, err) || err != nil {
-			return false
-		}
-	}
-	return true
-}
-
-// activeNames reads up to limit sessions from the index by activity, from a key on. next is the key of the one that
-// follows, nil at the end.
-func activeNames(r Reader, space string, from []byte, limit int) (names []string, next []byte, err error) {
-	for e, err := range r.Scan(activityPrefix(space), from, false) {
 		if err != nil {
-			return nil, nil, fmt.Errorf("scan activity: %w", err)
+			return "", fmt.Errorf("scan space %s: %w", space, err)
 		}
-		if len(names) == limit {
-			return names, e.Key, nil
+		name, _, ok := bytes.Cut(e.Key[len(prefix):], []byte{0})
+		if !ok {
+			return "", &CorruptError{Key: e.Key, Err: ErrPacked, Hint: RepairHint}
 		}
-		_, name, err := parseActivityKey(space, e.Key)
-		if err != nil {
-			return nil, nil, err
-		}
-		names = append(names, name)
+		return string(name), nil
 	}
-	return names, nil, nil
+	return "", nil
 }
 
-// Shown yields the stored names of all sessions of a space that are neither erased nor expired, a few at a time and
-// roughly the newest first. The caller may read between two batches, but must not write.
-func Shown(r Reader, space string) iter.Seq2[[]string, error] {
-	return func(yield func([]string, error) bool) {
-		for from := activityPrefix(space); from != nil; {
-			names, next, err := activeNames(r, space, from, namesAtOnce)
-			if !yield(names, err) {
-				return
-			}
-			from = next
-		}
+// SessionNames lists the sessions of a space of which anything is known,
+// erased and expired ones too, by name: up to limit (0 or less: all) behind
+// the one named after.
+func SessionNames(r Reader, space, after string, limit int) ([]string, error) {
+	var names []string
+	var from []byte
+	if after != "" {
+		from = KeyBehind(space, after)
 	}
-}
-
-// ShownPage is a part of the sessions of a space that are neither erased nor expired.
-type ShownPage struct {
-	Sessions []string // their stored names, sorted
-	Next     string   // the name behind which the next page begins; empty at the end
-	Hidden   int      // how many other sessions were read
-}
-
-// ShownAfter gives the page behind a name. Unlike the order of [Shown], the order of names does not change with
-// writes. The work is bounded, so a page may be short or empty before the end.
-//
-// A page has want sessions. If it meets more hidden sessions than that, it takes as many as it met, up to most: each
-// page pays anew for getting past the hidden ones.
-func ShownAfter(r Reader, space, after string, want, most int) (page ShownPage, err error) {
-	for p, err := range byName(r, space, after) {
+	for limit <= 0 || len(names) < limit {
+		name, err := SessionFrom(r, space, from)
 		if err != nil {
-			return ShownPage{}, err
+			return nil, err
 		}
-		if p.m != nil && p.m.visible() {
-			page.Sessions = append(page.Sessions, p.session)
-		} else {
-			page.Hidden++
-		}
-		if len(page.Sessions) >= min(max(want, page.Hidden), most) || page.Hidden > maxHidden {
-			page.Next = p.session
+		if name == "" {
 			break
 		}
+		names = append(names, name)
+		from = KeyBehind(space, name)
 	}
-	return page, nil
+	return names, nil
 }

@@ -2,23 +2,24 @@ package session
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// entry is what the session's log holds at a slot: which op arrived there, and
+// LogEntry is what the session's log holds at a slot: which op arrived there, and
 // for a message how it is shown.
-type entry struct {
-	message bool   // the slot is the place of a message
-	again   bool   // a put of a message that has its place elsewhere
-	edited  bool   // message: there is a record of edits
-	root    bool   // message: stands at the root, whatever parent its put names
-	called  bool   // message: results were tied to its calls
-	caller  uint64 // message: slot of the message whose call it closes; 0 none
-	dot     vclock.Dot
-	shown   vclock.Dot // message: the put that is shown; dot unless it was put again
+type LogEntry struct {
+	Message bool   // the slot is the place of a message
+	Again   bool   // a put of a message that has its place elsewhere
+	Edited  bool   // message: there is a record of edits
+	Root    bool   // message: stands at the root, whatever parent its put names
+	Called  bool   // message: results were tied to its calls
+	Caller  uint64 // message: slot of the message whose call it closes; 0 none
+	Dot     vclock.Dot
+	Shown   vclock.Dot // message: the put that is shown; dot unless it was put again
 }
 
 const (
@@ -31,192 +32,210 @@ const (
 	entryResult  = 1 << 6 // there is a caller
 )
 
-func (e *entry) append(b []byte) []byte {
+func (e *LogEntry) Append(b []byte) []byte {
 	var flags byte
 	set := func(bit byte, on bool) {
 		if on {
 			flags |= bit
 		}
 	}
-	set(entryMessage, e.message)
-	set(entryAgain, e.again)
-	set(entryEdited, e.edited)
-	set(entryRoot, e.root)
-	set(entryOther, e.shown != e.dot)
-	set(entryCalled, e.called)
-	set(entryResult, e.caller != 0)
-	b = packDot(append(b, flags), e.dot)
-	if e.shown != e.dot {
-		b = packDot(b, e.shown)
+	set(entryMessage, e.Message)
+	set(entryAgain, e.Again)
+	set(entryEdited, e.Edited)
+	set(entryRoot, e.Root)
+	set(entryOther, e.Shown != e.Dot)
+	set(entryCalled, e.Called)
+	set(entryResult, e.Caller != 0)
+	b = PackDot(append(b, flags), e.Dot)
+	if e.Shown != e.Dot {
+		b = PackDot(b, e.Shown)
 	}
-	if e.caller != 0 {
-		b = binary.AppendUvarint(b, e.caller)
+	if e.Caller != 0 {
+		b = binary.AppendUvarint(b, e.Caller)
 	}
 	return b
 }
 
-func decodeEntry(key, b []byte) (entry, error) {
-	p := packed{rest: b}
-	flags := p.byte()
-	e := entry{
-		message: flags&entryMessage != 0, again: flags&entryAgain != 0,
-		edited: flags&entryEdited != 0, root: flags&entryRoot != 0, called: flags&entryCalled != 0, dot: p.dot(),
+func DecodeLogEntry(key, b []byte) (LogEntry, error) {
+	p := Unpacker{Rest: b}
+	flags := p.Byte()
+	e := LogEntry{
+		Message: flags&entryMessage != 0, Again: flags&entryAgain != 0,
+		Edited: flags&entryEdited != 0, Root: flags&entryRoot != 0, Called: flags&entryCalled != 0, Dot: p.Dot(),
 	}
-	if e.shown = e.dot; flags&entryOther != 0 {
-		e.shown = p.dot()
+	if e.Shown = e.Dot; flags&entryOther != 0 {
+		e.Shown = p.Dot()
 	}
 	if flags&entryResult != 0 {
-		e.caller = p.uint()
+		e.Caller = p.Uint()
 	}
-	return e, p.end(key)
+	return e, p.End(key)
 }
 
-func entryAt(r Reader, space, session string, slot uint64) (entry, error) {
-	key := logKey(space, session, slot)
+func LogEntryAt(r Reader, space, session string, slot uint64) (LogEntry, error) {
+	key := LogKey(space, session, slot)
 	b, err := r.Get(key)
 	switch {
 	case err != nil:
-		return entry{}, fmt.Errorf("read slot %d of session %s: %w", slot, session, err)
+		return LogEntry{}, fmt.Errorf("read slot %d of session %s: %w", slot, session, err)
 	case b == nil:
-		return entry{}, noEntry(r, space, session, slot)
+		return LogEntry{}, NoLogEntry(r, space, session, slot)
 	}
-	return decodeEntry(key, b)
+	return DecodeLogEntry(key, b)
 }
 
-func putEntry(tx Tx, space, session string, slot uint64, e entry) error {
-	if err := putEncoded(tx, logKey(space, session, slot), e.append); err != nil {
-		return fmt.Errorf("store slot %d of session %s: %w", slot, session, err)
-	}
-	return nil
+// Location is where a message stands and which ops put it.
+type Location struct {
+	Slot uint64
+	Puts []vclock.Dot // the one that is shown comes first
+	Row  *StubRow     // set if the message is in a stub
 }
 
-// located is where a message stands and which ops put it.
-type located struct {
-	slot uint64
-	puts []vclock.Dot // the one that is shown comes first
-	row  *stubRow     // set if the message is in a stub
+// LocateMessage finds a message by its id; ok is false if no applied op put it.
+func LocateMessage(r Reader, space, session string, m *Head, id string) (at Location, ok bool, err error) {
+	return LocateOther(r, space, session, m, id, vclock.Dot{})
 }
 
-// locate finds a message by its id; ok is false if no applied op put it.
-func locate(r Reader, space, session string, m *meta, id string) (at located, ok bool, err error) {
-	return locateOther(r, space, session, m, id, vclock.Dot{})
-}
-
-// locateOther is [locate] while one op is being applied, whose record is not there yet.
-func locateOther(r Reader, space, session string, m *meta, id string, applied vclock.Dot) (at located, ok bool, err error) {
-	if !m.unnamed {
-		key := namedKey(space, session, recMessage, id)
+// LocateOther is [LocateMessage] while one op is being applied, whose record is not there yet.
+func LocateOther(r Reader, space, session string, m *Head, id string, applied vclock.Dot) (at Location, ok bool, err error) {
+	if !m.Unnamed {
+		key := NamedKey(space, session, RecMessage, id)
 		b, err := r.Get(key)
 		if err != nil {
-			return located{}, false, fmt.Errorf("look up message %s: %w", id, err)
+			return Location{}, false, fmt.Errorf("look up message %s: %w", id, err)
 		}
 		if b != nil {
 			at, err = locateNamed(r, space, session, id, key, b)
 			return at, err == nil, err
 		}
 	}
-	dot, own := ownDot(id)
-	if m.stubs && (!own || dot != applied) {
+	dot, own := OwnDot(id)
+	if m.HasStubs && (!own || dot != applied) {
 		if at, ok, err := locateInStubs(r, space, session, id); ok || err != nil {
 			return at, ok, err
 		}
 	}
-	if !own || dot == applied || !m.vector.Covers(dot) {
-		return located{}, false, nil
+	if !own || dot == applied || !m.Vector.Covers(dot) {
+		return Location{}, false, nil
 	}
-	op, rec, err := coveredOp(r, space, session, dot)
+	op, rec, err := CoveredOp(r, space, session, dot)
 	if err != nil {
-		return located{}, false, err
+		return Location{}, false, err
 	}
 	if op.Session != session || MessageID(&op) != id {
-		return located{}, false, nil
+		return Location{}, false, nil
 	}
 	if rec.Slot == 0 { // it was restored without the place that it has here
-		return located{}, false, fmt.Errorf("place of message %s: %w", id, missing(metaKey(space, session)))
+		return Location{}, false, fmt.Errorf("place of message %s: %w", id, MissingError(HeadKey(space, session)))
 	}
-	return located{slot: rec.Slot, puts: []vclock.Dot{dot}}, true, nil
+	return Location{Slot: rec.Slot, Puts: []vclock.Dot{dot}}, true, nil
 }
 
 // The record of a named message holds its slot and the put that is shown, and
 // a mark if it was put more than once; then the putsKey record has all puts.
-func locateNamed(r Reader, space, session, id string, key, b []byte) (located, error) {
-	p := packed{rest: b}
-	at := located{slot: p.uint(), puts: []vclock.Dot{p.dot()}}
-	contested := p.byte() == 1
-	if err := p.end(key); err != nil || !contested {
+func locateNamed(r Reader, space, session, id string, key, b []byte) (Location, error) {
+	p := Unpacker{Rest: b}
+	at := Location{Slot: p.Uint(), Puts: []vclock.Dot{p.Dot()}}
+	contested := p.Byte() == 1
+	if err := p.End(key); err != nil || !contested {
 		return at, err
 	}
-	key = namedKey(space, session, recPuts, id)
+	key = NamedKey(space, session, RecPuts, id)
 	b, err := r.Get(key)
 	switch {
 	case err != nil:
-		return located{}, fmt.Errorf("look up puts of message %s: %w", id, err)
+		return Location{}, fmt.Errorf("look up puts of message %s: %w", id, err)
 	case b == nil:
-		return located{}, missing(key)
+		return Location{}, MissingError(key)
 	}
-	at.puts, err = decodeDots(key, b)
+	at.Puts, err = DecodeDots(key, b)
 	return at, err
 }
 
-func (a *applier) putLocated(id string, at located) error {
-	tx, space, session := a.tx, a.op.Space, a.op.Session
-	a.m.unnamed = false
-	b := packDot(binary.AppendUvarint(nil, at.slot), at.puts[0])
-	b = append(b, byte(boolNumber(len(at.puts) > 1)))
-	if err := tx.Put(namedKey(space, session, recMessage, id), b); err != nil {
-		return fmt.Errorf("store place of message %s: %w", id, err)
-	}
-	if len(at.puts) == 1 {
-		return nil
-	}
-	b = binary.AppendUvarint(nil, uint64(len(at.puts)))
-	for _, dot := range at.puts {
-		b = packDot(b, dot)
-	}
-	if err := tx.Put(namedKey(space, session, recPuts, id), b); err != nil {
-		return fmt.Errorf("store puts of message %s: %w", id, err)
-	}
-	return nil
-}
-
-func decodeDots(key, b []byte) ([]vclock.Dot, error) {
-	p := packed{rest: b}
+func DecodeDots(key, b []byte) ([]vclock.Dot, error) {
+	p := Unpacker{Rest: b}
 	var dots []vclock.Dot
-	for range p.count() {
-		dots = append(dots, p.dot())
+	for range p.Count() {
+		dots = append(dots, p.Dot())
 	}
-	if p.err == nil && len(dots) == 0 {
-		p.fail()
+	if p.Err == nil && len(dots) == 0 {
+		p.Fail()
 	}
-	return dots, p.end(key)
+	return dots, p.End(key)
 }
 
-// successor finds the message slot after a slot, for conflict.Timeline.
-func successor(r Reader, space, session string, m *meta) conflict.Successor {
+// Successor finds the message slot after a slot, for conflict.Timeline.
+func Successor(r Reader, space, session string, m *Head) conflict.Successor {
 	return func(after uint64) (uint64, conflict.Rank, error) {
-		for slot := after + 1; slot <= m.slots; slot++ {
-			if slot == m.tail.slot {
-				return slot, m.line.Tip, nil
+		for slot := after + 1; slot <= m.Slots; slot++ {
+			if slot == m.Tail.Slot {
+				return slot, m.Line.Tip, nil
 			}
-			e, row, err := entryOrRow(r, space, session, slot)
+			e, row, err := EntryOrRow(r, space, session, slot)
 			if err != nil {
 				return 0, conflict.Rank{}, err
 			}
-			if !e.message {
+			if !e.Message {
 				continue
 			}
-			rank, err := rankAt(r, space, e.shown, row)
+			rank, err := RankAt(r, space, e.Shown, row)
 			return slot, rank, err
 		}
 		return 0, conflict.Rank{}, fmt.Errorf("after slot %d of session %s: %w", after, session, conflict.ErrNotInTimeline)
 	}
 }
 
-func rankOf(op *Op) conflict.Rank { return conflict.Rank{Stamp: op.Stamp, Dot: op.Dot} }
+func RankOf(op *Op) conflict.Rank { return conflict.Rank{Stamp: op.Stamp, Dot: op.Dot} }
 
-func boolNumber(b bool) uint64 {
+func BoolNumber(b bool) uint64 {
 	if b {
 		return 1
 	}
 	return 0
+}
+
+// HasMessage reports whether the session has a message of that id here. A
+// session that is not here yet has none; one that was erased or has expired is
+// refused.
+func HasMessage(r Reader, space, session, id string) (bool, error) {
+	m, err := ShownHead(r, space, session)
+	switch {
+	case errors.Is(err, ErrNoSession):
+		return false, nil
+	case err != nil:
+		return false, err
+	}
+	_, ok, err := LocateMessage(r, space, session, m, id)
+	return ok, err
+}
+
+func IDAt(r Reader, space, session string, slot uint64) (string, error) {
+	e, err := LogEntryAt(r, space, session, slot)
+	if err != nil {
+		return "", err
+	}
+	op, _, err := OutlineAt(r, space, e.Shown)
+	if err != nil {
+		return "", err
+	}
+	return MessageID(&op), nil
+}
+
+// SlotOf finds the slot of an applied op in its session's log; 0 if the log
+// does not hold it. It reads the log from its end: for repair, not for views.
+func SlotOf(r Reader, space, session string, dot vclock.Dot) (uint64, error) {
+	m, err := HeadAt(r, space, session)
+	if err != nil || m == nil {
+		return 0, err
+	}
+	for slot := m.Slots; slot > m.Purged; slot-- {
+		e, _, err := EntryOrRow(r, space, session, slot)
+		if err != nil {
+			return 0, err
+		}
+		if e.Dot == dot {
+			return slot, nil
+		}
+	}
+	return 0, nil
 }

@@ -28,7 +28,7 @@ func AppendMessageJSON(b []byte, m *Message) (_ []byte, err error) {
 		return nil, err
 	}
 	if len(m.More) > 0 {
-		own = modelapi.Joined(own, further(m.More))
+		own = modelapi.Joined(own, FurtherMembers(m.More))
 	}
 	if b == nil {
 		return own, nil
@@ -84,8 +84,31 @@ func (m *Message) UnmarshalJSON(b []byte) error {
 	if err := json.Unmarshal(b, (*plain)(m)); err != nil {
 		return err
 	}
-	if m.More = further(b); string(m.More) == "{}" {
+	if m.More = FurtherMembers(b); string(m.More) == "{}" {
 		m.More = nil
 	}
 	return nil
+}
+
+// messageMembers are the members that messages have of their own, in bodies and
+// in answers. No further member can have one of these names.
+var messageMembers = []string{
+	"id", "role", "content", "name", "tool_calls", "tool_call_id", "parent", "metadata",
+	"at", "actor", "origin", "version", "durability", "missing_files", "degraded", "fallback", "edited_at", "redacted", "overtaken",
+	"depth", "children", "explain", "synthetic", "others", "open",
+}
+
+// ReservedMember reports whether a member of a message has a meaning here, so
+// that it cannot be one of [Draft].More.
+func ReservedMember(name string) bool { return slices.Contains(messageMembers, name) }
+
+// FurtherMembers gives what of an object can stand beside the members of a message.
+func FurtherMembers(more []byte) json.RawMessage {
+	var o modelapi.Object
+	for name, value := range modelapi.Members(more) {
+		if !ReservedMember(name) {
+			o.Raw(name, value)
+		}
+	}
+	return o.JSON()
 }

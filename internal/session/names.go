@@ -27,7 +27,7 @@ const (
 	generationOpen = "n~~"
 	generationMark = "~~"
 
-	maxGeneration = 1 << 32
+	MaxGeneration = 1 << 32
 )
 
 // CheckSessionName says why clients cannot call a session s, nil if they can: valid
@@ -92,7 +92,7 @@ func parseGeneration(s string) (name string, generation uint64, ok bool) {
 	}
 	digits := rest[at+len(generationMark):]
 	generation, err := strconv.ParseUint(digits, 10, 64)
-	if err != nil || generation > maxGeneration || strconv.FormatUint(generation, 10) != digits {
+	if err != nil || generation > MaxGeneration || strconv.FormatUint(generation, 10) != digits {
 		return "", 0, false
 	}
 	b := make([]byte, 0, at)
@@ -122,25 +122,25 @@ func newestKey(space, first string) []byte {
 
 const newestPrefix = "i/"
 
-func newestAt(r Reader, space, first string) (uint64, error) {
+func NewestAt(r Reader, space, first string) (uint64, error) {
 	key := newestKey(space, first)
 	b, err := r.Get(key)
 	if err != nil || b == nil {
 		return 0, err
 	}
-	p := packed{rest: b}
-	generation := p.uint()
-	return generation, p.end(key)
+	p := Unpacker{Rest: b}
+	generation := p.Uint()
+	return generation, p.End(key)
 }
 
-// noteGeneration keeps the latest generation of a name.
-func noteGeneration(tx Tx, space, session string) error {
+// NoteGeneration keeps the latest generation of a name.
+func NoteGeneration(tx Tx, space, session string) error {
 	name, generation := NameOf(session)
 	if generation == 0 {
 		return nil
 	}
 	first := SessionOf(name, 0)
-	newest, err := newestAt(tx, space, first)
+	newest, err := NewestAt(tx, space, first)
 	if err != nil || newest >= generation {
 		return err
 	}
@@ -150,9 +150,9 @@ func noteGeneration(tx Tx, space, session string) error {
 // NoteNames notes the latest generation of each name of a space, for a store that was
 // written by a version which did not.
 func NoteNames(tx Tx, space string) error {
-	for session, err := range sessionsFrom(tx, space, generationOpen) {
+	for session, err := range SessionsFrom(tx, space, generationOpen) {
 		if err == nil {
-			err = noteGeneration(tx, space, session)
+			err = NoteGeneration(tx, space, session)
 		}
 		if err != nil {
 			return fmt.Errorf("note names of space %s: %w", space, err)
@@ -169,7 +169,7 @@ func RemakeNewest(tx Tx, key []byte) error {
 	}
 	name, _ := NameOf(first)
 	newest := uint64(0)
-	for session, err := range sessionsFrom(tx, space, strings.TrimSuffix(SessionOf(name, 1), "1")) {
+	for session, err := range SessionsFrom(tx, space, strings.TrimSuffix(SessionOf(name, 1), "1")) {
 		if err != nil {
 			return fmt.Errorf("find sessions of a name: %w", err)
 		}
@@ -180,10 +180,10 @@ func RemakeNewest(tx Tx, key []byte) error {
 	return tx.Put(key, binary.AppendUvarint(nil, newest))
 }
 
-// sessionsFrom yields the sessions of a space that are stored under a name which begins
+// SessionsFrom yields the sessions of a space that are stored under a name which begins
 // with stem. It looks at one record of each, which may be damaged. No scan is open while
 // the caller has one.
-func sessionsFrom(r Reader, space, stem string) iter.Seq2[string, error] {
+func SessionsFrom(r Reader, space, stem string) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {
 		sessions := spacePrefix(space)
 		prefix := append(sessions[:len(sessions):len(sessions)], stem...)
@@ -218,32 +218,11 @@ func Locate(r Reader, space, name string) (string, error) {
 		return SessionOf(called, generation), nil
 	}
 	first := SessionOf(name, 0)
-	newest, err := newestAt(r, space, first)
+	newest, err := NewestAt(r, space, first)
 	if err != nil || newest == 0 {
 		return first, err
 	}
 	return SessionOf(name, newest), nil
-}
-
-// renewed gives the session that cmd opens: the one that it names, or the next
-// generation of the name if that one is over. A retry gets its first answer, as long as
-// that is kept. A name that is too long for a further generation stays with its last one.
-func renewed(r Reader, cmd Command) (string, error) {
-	for {
-		m, err := metaAt(r, cmd.Space, cmd.Session)
-		if err != nil || m == nil || !m.gone() && !m.expired() {
-			return cmd.Session, err
-		}
-		if known, err := KnownKey(r, cmd); known || err != nil {
-			return cmd.Session, err
-		}
-		name, generation := NameOf(cmd.Session)
-		next := SessionOf(name, generation+1)
-		if len(next) > MaxNameBytes {
-			return cmd.Session, nil
-		}
-		cmd.Session = next
-	}
 }
 
 // ExactName is a name that stands for this very session, also when its name was used
@@ -266,7 +245,7 @@ func IsExact(name string) bool {
 // [ExactName] if that name has a later session.
 func ShownName(r Reader, space, session string) (string, error) {
 	name, generation := NameOf(session)
-	newest, err := newestAt(r, space, SessionOf(name, 0))
+	newest, err := NewestAt(r, space, SessionOf(name, 0))
 	if err != nil || generation >= newest {
 		return name, err
 	}

@@ -45,8 +45,6 @@ type Digest [16]byte
 type Body interface {
 	// append appends the body, with the number of its kind, to the bytes of an op.
 	append(b []byte) []byte
-	// apply changes what is stored of the session.
-	apply(a *applier) error
 	// describe puts into a change what it shows of the body.
 	describe(op *Op, c *Change)
 	// renamed is the body with the new names of the messages and ops that it refers to.
@@ -200,6 +198,6 @@ type Unknown struct {
 // kept beside it. With an actor the op stands in for one that was lost, and changes nothing
 // of the session but its vector. Without an actor it hides the session until the erasure comes.
 type Erased struct {
-	// Replaced says, with an actor, that the op was not lost: later ops had replaced its values. See [FreeReplaced].
+	// Replaced says, with an actor, that the op was not lost: later ops had replaced its values. See [retention.FreeReplaced].
 	Replaced bool
 }

@@ -19,35 +19,25 @@ type Over struct {
 	Version        vclock.Vector // the session's vector as it was found
 }
 
-// isOver reports whether the session has ended or expired and is not erased.
-func (m *meta) isOver() bool {
-	if !m.opened() || m.erased {
+// IsOver reports whether the session has ended or expired and is not erased.
+func (m *Head) IsOver() bool {
+	if !m.Opened() || m.Erased {
 		return false
 	}
-	state, _ := m.life.Shown()
-	return state == Ended || m.expired()
+	state, _ := m.Life.Shown()
+	return state == Ended || m.Expired()
 }
 
-// listOver puts a session to which an op was applied where it belongs: among
-// those of which nobody has noticed that they are over, or nowhere.
-func listOver(tx Tx, space, session string, m *meta) error {
-	var at uint64
-	if m.isOver() {
-		at = 1
-	}
-	return moveOver(tx, space, session, m, at)
-}
-
-// moveOver moves the session to a place in the index: its moment plus one, or 0
+// MoveOver moves the session to a place in the index: its moment plus one, or 0
 // for none.
-func moveOver(tx Tx, space, session string, m *meta, at uint64) error {
-	if at == m.over {
+func MoveOver(tx Tx, space, session string, m *Head, at uint64) error {
+	if at == m.OverIndex {
 		return nil
 	}
-	if err := moveKey(tx, m.over, at, func(n uint64) []byte { return overKey(n, space, session) }); err != nil {
+	if err := MoveKey(tx, m.OverIndex, at, func(n uint64) []byte { return OverKey(n, space, session) }); err != nil {
 		return fmt.Errorf("index session %s as over: %w", session, err)
 	}
-	m.over = at
+	m.OverIndex = at
 	return nil
 }
 
@@ -55,11 +45,11 @@ func moveOver(tx Tx, space, session string, m *meta, at uint64) error {
 // by, the earliest first. Those that were not noticed yet are at 0.
 func ListOver(r Reader, from, by uint64, limit int) ([]Over, error) {
 	var list []Over
-	for e, err := range r.Scan([]byte(overPrefix), overKey(from+1, "", "")[:len(overPrefix)+8], false) {
+	for e, err := range r.Scan([]byte(OverPrefix), OverKey(from+1, "", "")[:len(OverPrefix)+8], false) {
 		if err != nil {
 			return nil, fmt.Errorf("scan sessions that are over: %w", err)
 		}
-		d, err := parseTimedKey(overPrefix, e.Key)
+		d, err := ParseTimedKey(OverPrefix, e.Key)
 		if err != nil {
 			return nil, err
 		}
@@ -70,12 +60,12 @@ func ListOver(r Reader, from, by uint64, limit int) ([]Over, error) {
 	}
 	for i := range list {
 		o := &list[i]
-		m, err := metaAt(r, o.Space, o.Session)
+		m, err := HeadAt(r, o.Space, o.Session)
 		if err != nil {
 			return nil, err
 		}
 		if m != nil {
-			o.Expired, o.Version = m.expired(), m.vector
+			o.Expired, o.Version = m.Expired(), m.Vector
 		}
 	}
 	return list, nil
@@ -84,27 +74,27 @@ func ListOver(r Reader, from, by uint64, limit int) ([]Over, error) {
 // NoticeOver notes that a session was found to be over, at a moment behind 0. A
 // session that is not where it was found is left alone.
 func NoticeOver(tx Tx, o Over, at uint64) error {
-	m, err := metaAt(tx, o.Space, o.Session)
+	m, err := HeadAt(tx, o.Space, o.Session)
 	if err != nil {
 		return err
 	}
-	if m == nil || m.over != o.At+1 {
-		return tx.Delete(overKey(o.At+1, o.Space, o.Session))
+	if m == nil || m.OverIndex != o.At+1 {
+		return tx.Delete(OverKey(o.At+1, o.Space, o.Session))
 	}
-	if err := moveOver(tx, o.Space, o.Session, m, at+1); err != nil {
+	if err := MoveOver(tx, o.Space, o.Session, m, at+1); err != nil {
 		return err
 	}
-	return putMeta(tx, o.Space, o.Session, m)
+	return PutHead(tx, o.Space, o.Session, m)
 }
 
 // LatestNotice is the last moment at which any session was noticed to be over, 0
 // if there is none.
 func LatestNotice(r Reader) (uint64, error) {
-	for e, err := range r.Scan([]byte(overPrefix), nil, true) {
+	for e, err := range r.Scan([]byte(OverPrefix), nil, true) {
 		if err != nil {
 			return 0, fmt.Errorf("scan sessions that are over: %w", err)
 		}
-		d, err := parseTimedKey(overPrefix, e.Key)
+		d, err := ParseTimedKey(OverPrefix, e.Key)
 		return max(d.At, 1) - 1, err
 	}
 	return 0, nil

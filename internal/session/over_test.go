@@ -1,19 +1,24 @@
-package session
+package session_test
 
 import (
 	"errors"
 	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
+	"github.com/causeway-sync/causeway/internal/session/listing"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // over names the sessions that are over and were noticed at from to by.
-func (r *replica) over(from, by uint64) string {
-	r.tb.Helper()
-	list, err := ListOver(r.tx, from, by, 10)
+func over(r *enginetest.Replica, from, by uint64) string {
+	r.TB.Helper()
+	list, err := session.ListOver(r.Tx, from, by, 10)
 	if err != nil {
-		r.tb.Fatal(err)
+		r.TB.Fatal(err)
 	}
 	var names []string
 	for _, o := range list {
@@ -22,16 +27,16 @@ func (r *replica) over(from, by uint64) string {
 	return strings.Join(names, " ")
 }
 
-func (r *replica) notice(at uint64) {
-	r.tb.Helper()
-	list, err := ListOver(r.tx, 0, 0, 10)
+func notice(r *enginetest.Replica, at uint64) {
+	r.TB.Helper()
+	list, err := session.ListOver(r.Tx, 0, 0, 10)
 	for _, o := range list {
 		if err == nil {
-			err = NoticeOver(r.tx, o, at)
+			err = session.NoticeOver(r.Tx, o, at)
 		}
 	}
 	if err != nil {
-		r.tb.Fatal(err)
+		r.TB.Fatal(err)
 	}
 }
 
@@ -39,42 +44,42 @@ func (r *replica) notice(at uint64) {
 // noticed, until anything comes.
 func TestListOver(t *testing.T) {
 	t.Parallel()
-	r := newReplica(t, "a")
+	r := enginetest.NewReplica(t, "a")
 	for _, id := range []string{"ended", "expired", "live", "paused"} {
-		r.do(id, OpenSession{})
+		r.Do(id, session.OpenSession{})
 	}
-	r.do("ended", Move{To: "ended"})
-	r.do("expired", ExpireSession{})
-	r.do("paused", Move{To: "active"})
-	r.do("paused", Move{To: "paused"})
-	if got := r.over(0, 0); got != "ended expired" {
+	r.Do("ended", session.Move{To: "ended"})
+	r.Do("expired", session.ExpireSession{})
+	r.Do("paused", session.Move{To: "active"})
+	r.Do("paused", session.Move{To: "paused"})
+	if got := over(r, 0, 0); got != "ended expired" {
 		t.Errorf("over and not noticed: %s", got)
 	}
-	r.notice(100)
-	if fresh, due := r.over(0, 0), r.over(1, 100); fresh != "" || due != "ended expired" {
+	notice(r, 100)
+	if fresh, due := over(r, 0, 0), over(r, 1, 100); fresh != "" || due != "ended expired" {
 		t.Errorf("after the notice: %q not noticed, %q at 100", fresh, due)
 	}
-	if early := r.over(1, 99); early != "" {
+	if early := over(r, 1, 99); early != "" {
 		t.Errorf("noticed before 100: %s", early)
 	}
-	if at, err := LatestNotice(r.tx); at != 100 || err != nil {
+	if at, err := session.LatestNotice(r.Tx); at != 100 || err != nil {
 		t.Errorf("LatestNotice = %d, %v, want 100", at, err)
 	}
-	r.do("ended", Move{To: "reopened"})
-	if due := r.over(0, 200); due != "expired" {
+	r.Do("ended", session.Move{To: "reopened"})
+	if due := over(r, 0, 200); due != "expired" {
 		t.Errorf("after the reopening: %s are over", due)
 	}
-	r.do("ended", Move{To: "ended"})
-	r.do("expired", EraseSession{})
-	if fresh, due := r.over(0, 0), r.over(1, 200); fresh != "ended" || due != "" {
+	r.Do("ended", session.Move{To: "ended"})
+	r.Do("expired", session.EraseSession{})
+	if fresh, due := over(r, 0, 0), over(r, 1, 200); fresh != "ended" || due != "" {
 		t.Errorf("ended again: %q not noticed, %q noticed", fresh, due)
 	}
-	if err := Rebuild(r.tx, space, "ended"); err != nil || r.over(0, 200) != "ended" {
-		t.Errorf("after a rebuild, %v: %q are over", err, r.over(0, 200))
+	if err := merge.Rebuild(r.Tx, enginetest.Space, "ended"); err != nil || over(r, 0, 200) != "ended" {
+		t.Errorf("after a rebuild, %v: %q are over", err, over(r, 0, 200))
 	}
-	stale := Over{Space: space, Session: "live", At: 7}
-	if err := NoticeOver(r.tx, stale, 300); err != nil || r.over(0, 400) != "ended" {
-		t.Errorf("a stale notice, %v: %q are over", err, r.over(0, 400))
+	stale := session.Over{Space: enginetest.Space, Session: "live", At: 7}
+	if err := session.NoticeOver(r.Tx, stale, 300); err != nil || over(r, 0, 400) != "ended" {
+		t.Errorf("a stale notice, %v: %q are over", err, over(r, 0, 400))
 	}
 }
 
@@ -83,76 +88,76 @@ func TestListOver(t *testing.T) {
 // session.
 func TestLateWrites(t *testing.T) {
 	t.Parallel()
-	core, away, other := newReplica(t, "core"), newReplica(t, "away"), newReplica(t, "other")
-	core.do("s", OpenSession{})
-	core.do("s", Append{Messages: []Draft{say("in time")}})
-	syncAll(core, away, other)
-	away.do("s", Append{Messages: []Draft{say("late 1"), say("late 2")}})
-	core.do("s", EraseSession{Forget: true})
-	syncAll(core, other)
-	purgeAll(t, core)
-	syncAll(core, away, other)
-	for _, r := range []*replica{core, away, other} {
-		purgeAll(t, r)
-		if got := r.late("s"); got != `"late 1" "late 2"` {
-			t.Errorf("late at %s: %s", r.origin, got)
+	core, away, other := enginetest.NewReplica(t, "core"), enginetest.NewReplica(t, "away"), enginetest.NewReplica(t, "other")
+	core.Do("s", session.OpenSession{})
+	core.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("in time")}})
+	enginetest.SyncAll(core, away, other)
+	away.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("late 1"), enginetest.Say("late 2")}})
+	core.Do("s", session.EraseSession{Forget: true})
+	enginetest.SyncAll(core, other)
+	enginetest.PurgeAll(t, core)
+	enginetest.SyncAll(core, away, other)
+	for _, r := range []*enginetest.Replica{core, away, other} {
+		enginetest.PurgeAll(t, r)
+		if got := late(r, "s"); got != `"late 1" "late 2"` {
+			t.Errorf("late at %s: %s", r.Origin, got)
 		}
-		if _, err := View(r.tx, space, "s"); !errors.Is(err, ErrSessionErased) {
-			t.Errorf("View at %s: %v", r.origin, err)
+		if _, err := views.View(r.Tx, enginetest.Space, "s"); !errors.Is(err, session.ErrSessionErased) {
+			t.Errorf("View at %s: %v", r.Origin, err)
 		}
-		if _, err := r.try(Command{Session: "s", Do: Append{Messages: []Draft{say("x")}}}); !errors.Is(err, ErrSessionErased) {
-			t.Errorf("a write at %s: %v", r.origin, err)
+		if _, err := r.Try(session.Command{Session: "s", Do: session.Append{Messages: []session.Draft{enginetest.Say("x")}}}); !errors.Is(err, session.ErrSessionErased) {
+			t.Errorf("a write at %s: %v", r.Origin, err)
 		}
 	}
-	if dots, err := LateDots(core.tx, 1); err != nil || len(dots) != 1 || dots[0].Dot != (vclock.Dot{Origin: away.origin, Seq: 1}) {
+	if dots, err := session.LateDots(core.Tx, 1); err != nil || len(dots) != 1 || dots[0].Dot != (vclock.Dot{Origin: away.Origin, Seq: 1}) {
 		t.Errorf("LateDots = %v, %v", dots, err)
 	}
-	other.tx.broken[string(lateKey(space, "s", vclock.Dot{Origin: away.origin, Seq: 1}))] = true
-	if got := other.late("s"); got != `damaged "late 2"` {
+	other.Tx.Broken[string(session.LateKey(enginetest.Space, "s", vclock.Dot{Origin: away.Origin, Seq: 1}))] = true
+	if got := late(other, "s"); got != `damaged "late 2"` {
 		t.Errorf("late with a damaged record: %s", got)
 	}
 
 	// What was looked at goes; what comes after that is kept.
-	further := newReplica(t, "further")
-	further.pull(core, core.origin, 2) // as it was before anybody forgot it
-	further.do("s", Append{Messages: []Draft{say("late 3")}})
-	core.do("s", ClearLate{})
-	core.do("s", ClearLate{})
-	syncAll(core, away, other, further)
-	for _, r := range []*replica{core, away, other, further} {
-		purgeAll(t, r)
-		if got := r.late("s"); got != `"late 3"` {
-			t.Errorf("late at %s after what was there is cleared: %s", r.origin, got)
+	further := enginetest.NewReplica(t, "further")
+	further.Pull(core, core.Origin, 2) // as it was before anybody forgot it
+	further.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("late 3")}})
+	core.Do("s", session.ClearLate{})
+	core.Do("s", session.ClearLate{})
+	enginetest.SyncAll(core, away, other, further)
+	for _, r := range []*enginetest.Replica{core, away, other, further} {
+		enginetest.PurgeAll(t, r)
+		if got := late(r, "s"); got != `"late 3"` {
+			t.Errorf("late at %s after what was there is cleared: %s", r.Origin, got)
 		}
 	}
-	core.do("live", OpenSession{})
-	if w := core.do("live", ClearLate{}); len(w.Ops) > 0 || core.view("live").ID != "live" {
+	core.Do("live", session.OpenSession{})
+	if w := core.Do("live", session.ClearLate{}); len(w.Ops) > 0 || core.View("live").ID != "live" {
 		t.Errorf("ClearLate of a session that is not forgotten wrote %v", w.Ops)
 	}
 
-	other.do("s", EraseSession{})
-	syncAll(core, away, other)
-	for _, r := range []*replica{core, away, other} {
-		purgeAll(t, r)
-		if got := r.late("s"); got != "" {
-			t.Errorf("late at %s after the erasure: %s", r.origin, got)
+	other.Do("s", session.EraseSession{})
+	enginetest.SyncAll(core, away, other)
+	for _, r := range []*enginetest.Replica{core, away, other} {
+		enginetest.PurgeAll(t, r)
+		if got := late(r, "s"); got != "" {
+			t.Errorf("late at %s after the erasure: %s", r.Origin, got)
 		}
-		if r.digest("s") != core.digest("s") {
-			t.Errorf("digests differ: %s, %s", r.digest("s"), core.digest("s"))
+		if r.Digest("s") != core.Digest("s") {
+			t.Errorf("digests differ: %s, %s", r.Digest("s"), core.Digest("s"))
 		}
-		if _, err := r.try(Command{Session: "s", Do: EraseSession{}}); !errors.Is(err, ErrSessionErased) {
-			t.Errorf("erasing again at %s: %v", r.origin, err)
+		if _, err := r.Try(session.Command{Session: "s", Do: session.EraseSession{}}); !errors.Is(err, session.ErrSessionErased) {
+			t.Errorf("erasing again at %s: %v", r.Origin, err)
 		}
 	}
 }
 
-func (r *replica) late(session string) string {
-	r.tb.Helper()
+func late(r *enginetest.Replica, sessionID string) string {
+	r.TB.Helper()
 	var said []string
 	for after, more := (vclock.Dot{}), true; more; more = !after.IsZero() {
-		list, next, err := Late(r.tx, space, session, after, Bounds{Count: 1})
+		list, next, err := session.Late(r.Tx, enginetest.Space, sessionID, after, session.Bounds{Count: 1})
 		if err != nil || len(list) > 1 {
-			r.tb.Fatal(list, err)
+			r.TB.Fatal(list, err)
 		}
 		after = next
 		for _, c := range list {
@@ -170,44 +175,44 @@ func (r *replica) late(session string) string {
 // left, or writes behind it.
 func TestEmptiedBeforeTheErasure(t *testing.T) {
 	t.Parallel()
-	a, b := newReplica(t, "a"), newReplica(t, "b")
-	a.do("s", OpenSession{})
-	a.do("s", Append{Messages: []Draft{say("1")}})
-	syncAll(a, b)
-	if _, err := b.keyed("s", "k", Append{Messages: []Draft{say("2")}}); err != nil {
+	a, b := enginetest.NewReplica(t, "a"), enginetest.NewReplica(t, "b")
+	a.Do("s", session.OpenSession{})
+	a.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("1")}})
+	enginetest.SyncAll(a, b)
+	if _, err := b.Keyed("s", "k", session.Append{Messages: []session.Draft{enginetest.Say("2")}}); err != nil {
 		t.Fatal(err)
 	}
-	a.do("s", Append{Messages: []Draft{say("3")}})
-	a.do("s", EraseSession{})
-	purgeAll(t, a)
-	a.feeds[a.origin] = hollowFeed(t, a, a.origin)
-	b.pull(a, a.origin, 1)
-	if _, err := View(b.tx, space, "s"); !errors.Is(err, ErrSessionErased) {
+	a.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("3")}})
+	a.Do("s", session.EraseSession{})
+	enginetest.PurgeAll(t, a)
+	a.Feeds[a.Origin] = hollowFeed(t, a, a.Origin)
+	b.Pull(a, a.Origin, 1)
+	if _, err := views.View(b.Tx, enginetest.Space, "s"); !errors.Is(err, session.ErrSessionErased) {
 		t.Errorf("View with an emptied op: %v, want ErrSessionErased", err)
 	}
-	if _, err := b.keyed("s", "k", Append{Messages: []Draft{say("2")}}); !errors.Is(err, ErrSessionErased) {
+	if _, err := b.Keyed("s", "k", session.Append{Messages: []session.Draft{enginetest.Say("2")}}); !errors.Is(err, session.ErrSessionErased) {
 		t.Errorf("retry of a write: %v, want ErrSessionErased", err)
 	}
-	if docs, _, err := List(b.tx, space, ListQuery{}); len(docs) > 0 || err != nil {
+	if docs, _, err := listing.List(b.Tx, enginetest.Space, listing.ListQuery{}); len(docs) > 0 || err != nil {
 		t.Errorf("List = %v, %v, want nothing", docs, err)
 	}
-	syncAll(a, b)
-	purgeAll(t, b)
-	if a.digest("s") != b.digest("s") {
+	enginetest.SyncAll(a, b)
+	enginetest.PurgeAll(t, b)
+	if a.Digest("s") != b.Digest("s") {
 		t.Error("digests differ in the end")
 	}
 }
 
 func TestLateWriteKeepsItsAttachment(t *testing.T) {
 	t.Parallel()
-	core, away, file := newReplica(t, "core"), newReplica(t, "away"), "sha256-"+strings.Repeat("a", 64)
-	core.do("s", OpenSession{})
-	syncAll(core, away)
-	away.do("s", Append{Messages: []Draft{{Role: "user", Content: []byte(`[{"type":"file","file":{"file_id":"` + file + `"}}]`)}}})
-	core.do("s", EraseSession{Forget: true})
-	syncAll(core, away)
-	purgeAll(t, away)
-	if named, gone, err := FilesNamed(away.tx, space, "s"); !named[file] || !gone || err != nil {
+	core, away, file := enginetest.NewReplica(t, "core"), enginetest.NewReplica(t, "away"), "sha256-"+strings.Repeat("a", 64)
+	core.Do("s", session.OpenSession{})
+	enginetest.SyncAll(core, away)
+	away.Do("s", session.Append{Messages: []session.Draft{{Role: "user", Content: []byte(`[{"type":"file","file":{"file_id":"` + file + `"}}]`)}}})
+	core.Do("s", session.EraseSession{Forget: true})
+	enginetest.SyncAll(core, away)
+	enginetest.PurgeAll(t, away)
+	if named, gone, err := views.FilesNamed(away.Tx, enginetest.Space, "s"); !named[file] || !gone || err != nil {
 		t.Errorf("FilesNamed = %v, %v, %v", named, gone, err)
 	}
 }

@@ -37,9 +37,9 @@ func packPrefix(space string, origin vclock.Origin) []byte {
 
 // packedOp is an op of a pack.
 type packedOp struct {
-	seq  vclock.Seq
-	lost bool // its pack was damaged: it is to be fetched
-	rec  Record
+	Seq  vclock.Seq
+	Lost bool // its pack was damaged: it is to be fetched
+	Rec  Record
 }
 
 const (
@@ -62,37 +62,37 @@ func decodePack(key, b []byte, pack uint64) ([]packedOp, error) {
 	if b == nil {
 		return nil, nil
 	}
-	p := packed{rest: b}
-	if p.byte() != packVersion {
-		p.fail()
+	p := Unpacker{Rest: b}
+	if p.Byte() != packVersion {
+		p.Fail()
 	}
 	var ops []packedOp
 	said := make([]byte, 0, 4*len(b)) // by all of them, one behind the other
 	var ends []int
-	for len(p.rest) > 0 && p.err == nil {
-		at := p.byte()
-		op := packedOp{seq: vclock.Seq(pack*packOps + uint64(at%packOps) + 1), lost: at&packLost != 0}
-		if len(ops) > 0 && op.seq <= ops[len(ops)-1].seq {
-			p.fail()
+	for len(p.Rest) > 0 && p.Err == nil {
+		at := p.Byte()
+		op := packedOp{Seq: vclock.Seq(pack*packOps + uint64(at%packOps) + 1), Lost: at&packLost != 0}
+		if len(ops) > 0 && op.Seq <= ops[len(ops)-1].Seq {
+			p.Fail()
 		}
-		if !op.lost {
-			op.rec.Hollow = true
-			op.rec.Arrival, op.rec.Slot = p.uint(), p.uint()
-			copy(op.rec.Hash[:], p.take(sha256.Size))
+		if !op.Lost {
+			op.Rec.Hollow = true
+			op.Rec.Arrival, op.Rec.Slot = p.Uint(), p.Uint()
+			copy(op.Rec.Hash[:], p.Take(sha256.Size))
 			if at&packChain != 0 {
-				copy(op.rec.Chain[:], p.take(sha256.Size))
+				copy(op.Rec.Chain[:], p.Take(sha256.Size))
 			} else if len(ops) > 0 {
-				op.rec.Chain = chainAfter(ops[len(ops)-1].rec.Chain, op.rec.Hash)
+				op.Rec.Chain = chainAfter(ops[len(ops)-1].Rec.Chain, op.Rec.Hash)
 			}
 			said = p.decompress(said)
 		}
 		ops, ends = append(ops, op), append(ends, len(said))
 	}
-	if err := p.end(key); err != nil {
+	if err := p.End(key); err != nil {
 		return nil, err
 	}
 	for i, from := 0, 0; i < len(ops); i++ {
-		ops[i].rec.Bytes, from = said[from:ends[i]:ends[i]], ends[i]
+		ops[i].Rec.Bytes, from = said[from:ends[i]:ends[i]], ends[i]
 	}
 	return ops, nil
 }
@@ -102,23 +102,23 @@ func encodePack(ops []packedOp) []byte {
 	var s compressor
 	for i := range ops {
 		op := &ops[i]
-		at := byte((op.seq - 1) % packOps)
-		if op.lost {
+		at := byte((op.Seq - 1) % packOps)
+		if op.Lost {
 			b = append(b, at|packLost)
 			continue
 		}
-		follows := i > 0 && !ops[i-1].lost && ops[i-1].seq == op.seq-1 &&
-			chainAfter(ops[i-1].rec.Chain, op.rec.Hash) == op.rec.Chain
+		follows := i > 0 && !ops[i-1].Lost && ops[i-1].Seq == op.Seq-1 &&
+			chainAfter(ops[i-1].Rec.Chain, op.Rec.Hash) == op.Rec.Chain
 		if !follows {
 			at |= packChain
 		}
-		b = binary.AppendUvarint(append(b, at), op.rec.Arrival)
-		b = binary.AppendUvarint(b, op.rec.Slot)
-		b = append(b, op.rec.Hash[:]...)
+		b = binary.AppendUvarint(append(b, at), op.Rec.Arrival)
+		b = binary.AppendUvarint(b, op.Rec.Slot)
+		b = append(b, op.Rec.Hash[:]...)
 		if !follows {
-			b = append(b, op.rec.Chain[:]...)
+			b = append(b, op.Rec.Chain[:]...)
 		}
-		b = s.compress(b, op.rec.Bytes)
+		b = s.compress(b, op.Rec.Bytes)
 	}
 	return b
 }
@@ -151,7 +151,7 @@ func changePack(tx Tx, space string, dot vclock.Dot, change func([]packedOp) []p
 
 // placeIn finds where the op of a number is among others, or belongs.
 func placeIn(ops []packedOp, seq vclock.Seq) (int, bool) {
-	return slices.BinarySearchFunc(ops, seq, func(o packedOp, seq vclock.Seq) int { return int(o.seq) - int(seq) })
+	return slices.BinarySearchFunc(ops, seq, func(o packedOp, seq vclock.Seq) int { return int(o.Seq) - int(seq) })
 }
 
 // putHollow puts an op into its pack, and takes away the record of its own that it
@@ -160,9 +160,9 @@ func putHollow(tx Tx, space string, dot vclock.Dot, rec Record) error {
 	err := changePack(tx, space, dot, func(ops []packedOp) []packedOp {
 		at, there := placeIn(ops, dot.Seq)
 		if !there {
-			ops = slices.Insert(ops, at, packedOp{seq: dot.Seq})
+			ops = slices.Insert(ops, at, packedOp{Seq: dot.Seq})
 		}
-		ops[at] = packedOp{seq: dot.Seq, rec: rec}
+		ops[at] = packedOp{Seq: dot.Seq, Rec: rec}
 		return ops
 	})
 	if err != nil {
@@ -186,10 +186,10 @@ func hollowAt(r Reader, space string, dot vclock.Dot) (Record, bool, error) {
 	if !there {
 		return Record{}, false, nil
 	}
-	if ops[at].lost {
+	if ops[at].Lost {
 		return Record{}, false, lostOp(OpKey(space, dot.Origin, dot.Seq))
 	}
-	return ops[at].rec, true, nil
+	return ops[at].Rec, true, nil
 }
 
 func lostOp(key []byte) error {
@@ -274,11 +274,11 @@ func (w *packWalk) until(end vclock.Seq, yield func(Record, error) bool) bool {
 			w.next = f.Last
 			continue
 		}
-		if w.ops[at].lost {
+		if w.ops[at].Lost {
 			yield(Record{}, lostOp(OpKey(w.space, w.origin, w.next)))
 			return false
 		}
-		if !yield(w.ops[at].rec, nil) {
+		if !yield(w.ops[at].Rec, nil) {
 			return false
 		}
 	}
@@ -308,7 +308,7 @@ func LastPacked(r Reader, space string, origin vclock.Origin) (vclock.Seq, error
 		if err != nil || len(ops) == 0 {
 			return 0, err
 		}
-		return ops[len(ops)-1].seq, nil
+		return ops[len(ops)-1].Seq, nil
 	}
 	return 0, nil
 }
@@ -325,10 +325,10 @@ func Arrivals(key, value []byte, visit func(arrival uint64, err error)) {
 		}
 	}
 	for i := range ops {
-		if ops[i].lost {
+		if ops[i].Lost {
 			err = ErrCorrupt
 		}
-		visit(ops[i].rec.Arrival, err)
+		visit(ops[i].Rec.Arrival, err)
 		err = nil
 	}
 }
@@ -342,8 +342,8 @@ func LostOps(r Reader, key []byte) ([]error, error) {
 	ops, err := readPack(r, key, packNumber(key))
 	var list []error
 	for i := range ops {
-		if ops[i].lost {
-			list = append(list, lostOp(OpKey(space, origin, ops[i].seq)))
+		if ops[i].Lost {
+			list = append(list, lostOp(OpKey(space, origin, ops[i].Seq)))
 		}
 	}
 	return list, err
@@ -385,7 +385,7 @@ func LosePack(tx Tx, key []byte, head vclock.Seq) error {
 		if kept {
 			there = seq
 		} else { // or it is not known: then the op is fetched, and perhaps folded again
-			ops = append(ops, packedOp{seq: seq, lost: true})
+			ops = append(ops, packedOp{Seq: seq, Lost: true})
 		}
 	}
 	if head == 0 {
@@ -394,7 +394,7 @@ func LosePack(tx Tx, key []byte, head vclock.Seq) error {
 			return err
 		}
 		if next == 0 {
-			ops = slices.DeleteFunc(ops, func(o packedOp) bool { return o.seq > there })
+			ops = slices.DeleteFunc(ops, func(o packedOp) bool { return o.Seq > there })
 		}
 	}
 	if len(ops) == 0 {

@@ -13,123 +13,123 @@ import (
 // The store adds a checksum; what is left to notice here are bugs and damage
 // that the checksum let through, so decoders are strict and never panic.
 
-var errPacked = errors.New("record does not decode")
+var ErrPacked = errors.New("record does not decode")
 
-func packText[T ~string | ~[]byte](b []byte, s T) []byte {
+func PackText[T ~string | ~[]byte](b []byte, s T) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
-func packStamp(b []byte, s clocksync.Stamp) []byte {
+func PackStamp(b []byte, s clocksync.Stamp) []byte {
 	b = binary.AppendUvarint(b, s.Wall)
 	return binary.AppendUvarint(b, uint64(s.Logical)<<2|uint64(s.Trust))
 }
 
-func packDot(b []byte, d vclock.Dot) []byte {
-	return binary.AppendUvarint(packText(b, d.Origin), uint64(d.Seq))
+func PackDot(b []byte, d vclock.Dot) []byte {
+	return binary.AppendUvarint(PackText(b, d.Origin), uint64(d.Seq))
 }
 
-// packed reads a record from its front. After the first error everything is
+// Unpacker reads a record from its front. After the first error everything is
 // zero and err is set.
-type packed struct {
-	rest []byte
-	err  error
+type Unpacker struct {
+	Rest []byte
+	Err  error
 }
 
-func (p *packed) fail() { p.rest, p.err = nil, errPacked }
+func (p *Unpacker) Fail() { p.Rest, p.Err = nil, ErrPacked }
 
-func (p *packed) uint() uint64 {
-	v, n := binary.Uvarint(p.rest)
+func (p *Unpacker) Uint() uint64 {
+	v, n := binary.Uvarint(p.Rest)
 	if n <= 0 {
-		p.fail()
+		p.Fail()
 		return 0
 	}
-	p.rest = p.rest[n:]
+	p.Rest = p.Rest[n:]
 	return v
 }
 
-func (p *packed) byte() byte {
-	if len(p.rest) == 0 {
-		p.fail()
+func (p *Unpacker) Byte() byte {
+	if len(p.Rest) == 0 {
+		p.Fail()
 		return 0
 	}
-	c := p.rest[0]
-	p.rest = p.rest[1:]
+	c := p.Rest[0]
+	p.Rest = p.Rest[1:]
 	return c
 }
 
-func (p *packed) take(n uint64) []byte {
-	if n > uint64(len(p.rest)) {
-		p.fail()
+func (p *Unpacker) Take(n uint64) []byte {
+	if n > uint64(len(p.Rest)) {
+		p.Fail()
 		return nil
 	}
-	s := p.rest[:n:n]
-	p.rest = p.rest[n:]
+	s := p.Rest[:n:n]
+	p.Rest = p.Rest[n:]
 	return s
 }
 
-func (p *packed) bytes() []byte { return p.take(p.uint()) }
+func (p *Unpacker) Bytes() []byte { return p.Take(p.Uint()) }
 
-func (p *packed) text() string { return string(p.bytes()) }
+func (p *Unpacker) Text() string { return string(p.Bytes()) }
 
-// count reads a number of things of which each takes at least one byte.
-func (p *packed) count() int {
-	n := p.uint()
-	if n > uint64(len(p.rest)) {
-		p.fail()
+// Count reads a number of things of which each takes at least one byte.
+func (p *Unpacker) Count() int {
+	n := p.Uint()
+	if n > uint64(len(p.Rest)) {
+		p.Fail()
 		return 0
 	}
 	return int(n)
 }
 
-func (p *packed) stamp() clocksync.Stamp {
-	wall, low := p.uint(), p.uint()
+func (p *Unpacker) stamp() clocksync.Stamp {
+	wall, low := p.Uint(), p.Uint()
 	if wall > clocksync.MaxWall || low>>2 > math.MaxUint16 {
-		p.fail()
+		p.Fail()
 		return clocksync.Stamp{}
 	}
 	return clocksync.Stamp{Wall: wall, Logical: uint16(low >> 2), Trust: clocksync.Trust(low & 3)}
 }
 
-func (p *packed) dot() vclock.Dot {
-	return vclock.Dot{Origin: vclock.Origin(p.bytes()), Seq: vclock.Seq(p.uint())}
+func (p *Unpacker) Dot() vclock.Dot {
+	return vclock.Dot{Origin: vclock.Origin(p.Bytes()), Seq: vclock.Seq(p.Uint())}
 }
 
-func (p *packed) vector() vclock.Vector {
-	if p.err != nil {
+func (p *Unpacker) Vector() vclock.Vector {
+	if p.Err != nil {
 		return vclock.Vector{}
 	}
 	return unpack(p, vclock.DecodeRecord)
 }
 
 // unpack reads one value of another package's encoding.
-func unpack[T any](p *packed, decode func([]byte) (T, []byte, error)) T {
+func unpack[T any](p *Unpacker, decode func([]byte) (T, []byte, error)) T {
 	var zero T
-	if p.err != nil {
+	if p.Err != nil {
 		return zero
 	}
-	v, rest, err := decode(p.rest)
+	v, rest, err := decode(p.Rest)
 	if err != nil {
-		p.rest, p.err = nil, err
+		p.Rest, p.Err = nil, err
 		return zero
 	}
-	p.rest = rest
+	p.Rest = rest
 	return v
 }
 
-// end returns the error of the whole reading. Bytes that are left over are an error too.
-func (p *packed) end(key []byte) error {
-	if p.err == nil && len(p.rest) > 0 {
-		p.fail()
+// End returns the error of the whole reading. Bytes that are left over are an error too.
+func (p *Unpacker) End(key []byte) error {
+	if p.Err == nil && len(p.Rest) > 0 {
+		p.Fail()
 	}
-	if p.err == nil {
+	if p.Err == nil {
 		return nil
 	}
-	return &CorruptError{Key: key, Err: p.err, Hint: repairHint}
+	return &CorruptError{Key: key, Err: p.Err, Hint: RepairHint}
 }
 
-const repairHint = "the session's derived records can be rebuilt from its ops"
+const RepairHint = "the session's derived records can be rebuilt from its ops"
 
-// missing is the error for a record that must exist.
-func missing(key []byte) error {
-	return &CorruptError{Key: key, Err: errors.New("record is missing"), Hint: repairHint}
+// MissingError is the error for a record that must exist.
+func MissingError(key []byte) error {
+	return &CorruptError{Key: key, Err: errors.New("record is missing"), Hint: RepairHint}
 }

@@ -1,10 +1,13 @@
-package session
+package session_test
 
 import (
 	"bytes"
 	"encoding/json"
 	"reflect"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
 )
 
 func FuzzDecodeChecked(f *testing.F) {
@@ -13,7 +16,7 @@ func FuzzDecodeChecked(f *testing.F) {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if checkJSON(b) != nil {
+		if session.CheckJSON(b) != nil {
 			return
 		}
 		var want any
@@ -22,7 +25,7 @@ func FuzzDecodeChecked(f *testing.F) {
 		if err := d.Decode(&want); err != nil {
 			t.Fatal(err)
 		}
-		if got := decodeChecked(b); !reflect.DeepEqual(got, want) {
+		if got := session.DecodeChecked(b); !reflect.DeepEqual(got, want) {
 			t.Errorf("decodeChecked(%q) = %#v, want %#v", b, got, want)
 		}
 	})
@@ -31,14 +34,14 @@ func FuzzDecodeChecked(f *testing.F) {
 // A node may rewrite a patch after it was parsed, to put large values into files.
 func TestParsedPatchServesOnlyItsOwnText(t *testing.T) {
 	t.Parallel()
-	parsed, err := ParsePatch([]byte(`{"a":1}`))
+	parsed, err := session.ParsePatch([]byte(`{"a":1}`))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for value, reused := range map[string]bool{"1": true, "2": false} {
-		cmd := Command{Space: space, Session: "s", Do: PatchContext{Patch: []byte(`{"a":` + value + `}`)}, Parsed: parsed}
-		got, err := cmd.check()
-		if err != nil || (got == parsed) != reused || !reflect.DeepEqual(got.plain, []Leaf{{Path: "/a", Value: []byte(value)}}) {
+		cmd := session.Command{Space: enginetest.Space, Session: "s", Do: session.PatchContext{Patch: []byte(`{"a":` + value + `}`)}, Parsed: parsed}
+		got, err := session.CheckCommand(&cmd)
+		if err != nil || (got == parsed) != reused || !reflect.DeepEqual(got.Plain, []session.Leaf{{Path: "/a", Value: []byte(value)}}) {
 			t.Errorf("the patch to %s gives %+v, %v", value, got, err)
 		}
 	}

@@ -1,43 +1,45 @@
-package session
+package session_test
 
 import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
 )
 
 // A session whose head record an earlier version wrote does not say how high its ops
 // rank: that is found in what they wrote, and once more if some of it is damaged.
 func TestRankInSessionsOfEarlierVersions(t *testing.T) {
 	t.Parallel()
-	for _, last := range []Action{
-		PatchContext{Patch: []byte(`{"x":1}`)},
-		EditMessage{ID: "m", Content: []byte(`1`)},
-		RedactMessage{ID: "m"},
+	for _, last := range []session.Action{
+		session.PatchContext{Patch: []byte(`{"x":1}`)},
+		session.EditMessage{ID: "m", Content: []byte(`1`)},
+		session.RedactMessage{ID: "m"},
 	} {
-		r := newReplica(t, "a")
-		r.do("s", OpenSession{Context: []byte(`{"y":1}`)})
-		r.do("s", Append{Messages: []Draft{{ID: "m", Role: roleUser, Content: []byte(`0`)}}})
-		seen := r.do("s", last).Ops[0].Stamp
-		m, err := metaAt(r.tx, space, "s")
+		r := enginetest.NewReplica(t, "a")
+		r.Do("s", session.OpenSession{Context: []byte(`{"y":1}`)})
+		r.Do("s", session.Append{Messages: []session.Draft{{ID: "m", Role: session.RoleUser, Content: []byte(`0`)}}})
+		seen := r.Do("s", last).Ops[0].Stamp
+		m, err := session.HeadAt(r.Tx, enginetest.Space, "s")
 		if err != nil {
 			t.Fatal(err)
 		}
-		m.topless, m.top = true, clocksync.Stamp{}
-		if err := putMeta(r.tx, space, "s", m); err != nil {
+		m.TopUnknown, m.Top = true, clocksync.Stamp{}
+		if err := session.PutHead(r.Tx, enginetest.Space, "s", m); err != nil {
 			t.Fatal(err)
 		}
-		damaged := string(namedKey(space, "s", recRegister, "/y"))
-		r.tx.broken[damaged] = true
-		r.do("s", Append{Messages: []Draft{say("beside the damage")}})
-		if m, err = metaAt(r.tx, space, "s"); err != nil || !m.topless {
+		damaged := string(session.NamedKey(enginetest.Space, "s", session.RecRegister, "/y"))
+		r.Tx.Broken[damaged] = true
+		r.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("beside the damage")}})
+		if m, err = session.HeadAt(r.Tx, enginetest.Space, "s"); err != nil || !m.TopUnknown {
 			t.Fatalf("the highest rank counts as known beside a damaged record: %+v, %v", m, err)
 		}
-		delete(r.tx.broken, damaged)
-		r.trust = clocksync.Unsynced
-		op := r.do("s", PatchContext{Patch: []byte(`{"y":2}`)}).Ops[0]
-		if !conflict.Beats(conflict.Value{Stamp: op.Stamp}, conflict.Value{Stamp: seen}) || op.Made().Wall != r.wall {
+		delete(r.Tx.Broken, damaged)
+		r.Trust = clocksync.Unsynced
+		op := r.Do("s", session.PatchContext{Patch: []byte(`{"y":2}`)}).Ops[0]
+		if !conflict.Beats(conflict.Value{Stamp: op.Stamp}, conflict.Value{Stamp: seen}) || op.Made().Wall != r.Wall {
 			t.Errorf("after %T of rank %v: rank %v, made at %v", last, seen, op.Stamp, op.Made())
 		}
 	}

@@ -18,8 +18,8 @@ type Recalled struct {
 // at last in their logs. It reads much: for repair, not for views.
 func Recall(r Reader, space string, dot vclock.Dot) (Recalled, error) {
 	var names []string
-	for from := []byte(nil); ; from = behind(space, names[len(names)-1]) {
-		name, err := sessionFrom(r, space, from) // a damaged record has a name too
+	for from := []byte(nil); ; from = KeyBehind(space, names[len(names)-1]) {
+		name, err := SessionFrom(r, space, from) // a damaged record has a name too
 		if err != nil && !errors.Is(err, ErrCorrupt) {
 			return Recalled{}, fmt.Errorf("recall op %v: %w", dot, err)
 		}
@@ -28,7 +28,7 @@ func Recall(r Reader, space string, dot vclock.Dot) (Recalled, error) {
 		}
 		names = append(names, name)
 	}
-	for _, look := range []func(Reader, string, string, vclock.Dot) (Recalled, error){recallFromMeta, recallFromLog} {
+	for _, look := range []func(Reader, string, string, vclock.Dot) (Recalled, error){recallFromHead, recallFromLog} {
 		for _, name := range names {
 			got, err := look(r, space, name, dot)
 			if err != nil && !errors.Is(err, ErrCorrupt) {
@@ -42,23 +42,23 @@ func Recall(r Reader, space string, dot vclock.Dot) (Recalled, error) {
 	return Recalled{}, nil
 }
 
-// recallFromMeta knows the ops that opened a session, and the last op of each
+// recallFromHead knows the ops that opened a session, and the last op of each
 // origin. In an erased session the last op of an origin is taken for an
 // erasure: one more does no harm.
-func recallFromMeta(r Reader, space, session string, dot vclock.Dot) (Recalled, error) {
-	m, err := metaAt(r, space, session)
+func recallFromHead(r Reader, space, session string, dot vclock.Dot) (Recalled, error) {
+	m, err := HeadAt(r, space, session)
 	if err != nil || m == nil {
 		return Recalled{}, err
 	}
-	op := &Op{Dot: dot, Space: space, Session: session, Stamp: m.latest}
-	for _, o := range m.opens {
-		if o.rank.Dot == dot {
-			op.Stamp, op.Actor = o.rank.Stamp, o.actor
-			knew, err := knownErasures(r, space, o.labels) // no less than its author knew, so no old request covers it
+	op := &Op{Dot: dot, Space: space, Session: session, Stamp: m.Latest}
+	for _, o := range m.Opens {
+		if o.Rank.Dot == dot {
+			op.Stamp, op.Actor = o.Rank.Stamp, o.Actor
+			knew, err := ErasuresKnownFor(r, space, o.Labels) // no less than its author knew, so no old request covers it
 			if err != nil {
 				return Recalled{}, err
 			}
-			op.Body = Open{Order: o.order, TTL: o.ttl, Labels: o.labels, Knew: knew}
+			op.Body = Open{Order: o.Order, TTL: o.TTL, Labels: o.Labels, Knew: knew}
 			if err := recallKey(r, op); err != nil && !errors.Is(err, ErrCorrupt) { // else it goes without its key
 				return Recalled{}, err
 			}
@@ -66,9 +66,9 @@ func recallFromMeta(r Reader, space, session string, dot vclock.Dot) (Recalled, 
 		}
 	}
 	switch {
-	case m.vector.At(dot.Origin) != dot.Seq:
+	case m.Vector.At(dot.Origin) != dot.Seq:
 		return Recalled{}, nil
-	case m.erased:
+	case m.Erased:
 		op.Body = Erase{}
 		return Recalled{session, op}, nil
 	default:
@@ -77,8 +77,8 @@ func recallFromMeta(r Reader, space, session string, dot vclock.Dot) (Recalled, 
 }
 
 func recallFromLog(r Reader, space, session string, dot vclock.Dot) (Recalled, error) {
-	m, err := metaAt(r, space, session)
-	if err != nil || m == nil || !m.vector.Covers(dot) {
+	m, err := HeadAt(r, space, session)
+	if err != nil || m == nil || !m.Vector.Covers(dot) {
 		return Recalled{}, err
 	}
 	slot, err := SlotOf(r, space, session, dot)
@@ -90,18 +90,18 @@ func recallFromLog(r Reader, space, session string, dot vclock.Dot) (Recalled, e
 
 // recallKey finds the idempotency key under which an op was written, if any.
 func recallKey(r Reader, op *Op) error {
-	prefix := namedKey(op.Space, op.Session, recKey, "")
+	prefix := NamedKey(op.Space, op.Session, RecKey, "")
 	for e, err := range r.Scan(prefix, nil, false) {
 		if err != nil {
 			return fmt.Errorf("read idempotency keys: %w", err)
 		}
-		known, err := decodeCommands(e.Key, e.Value)
+		known, err := DecodeCommands(e.Key, e.Value)
 		if err != nil {
 			return err
 		}
 		for _, c := range known {
-			if c.first.Origin == op.Dot.Origin && c.first.Seq <= op.Dot.Seq && op.Dot.Seq < c.first.Seq+vclock.Seq(c.count) {
-				op.Key, op.KeyIndex, op.Request = string(e.Key[len(prefix):]), uint32(op.Dot.Seq-c.first.Seq), c.request
+			if c.First.Origin == op.Dot.Origin && c.First.Seq <= op.Dot.Seq && op.Dot.Seq < c.First.Seq+vclock.Seq(c.Count) {
+				op.Key, op.KeyIndex, op.Request = string(e.Key[len(prefix):]), uint32(op.Dot.Seq-c.First.Seq), c.Request
 				return nil
 			}
 		}

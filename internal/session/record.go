@@ -17,13 +17,13 @@ import (
 // the fold that it is in. A record with an Outline has no Bytes, and Hash as a hollow one.
 type Record struct {
 	Arrival uint64   // position among the ops of the space in order of arrival here
-	Slot    uint64   // position in the session's log, see [Applied]; 0 while the op waits
+	Slot    uint64   // position in the session's log, see [merge.Applied]; 0 while the op waits
 	Chain   [32]byte // of the feed, after this op; within a fold zero
 	Hash    [32]byte // SHA-256 of the author's bytes; PutRecord needs it only if Hollow or with an Outline
 	Hollow  bool     // the body was erased
 	Bytes   []byte
 	Fold    *Fold  // what was forgotten with the op, which has neither Slot nor Bytes; else nil
-	Outline []byte // the op without its content, if that was left out; else nil. See [Outline]
+	Outline []byte // the op without its content, if that was left out; else nil. See [retention.Outline]
 }
 
 const (
@@ -38,13 +38,13 @@ func PutRecord(tx Tx, space string, dot vclock.Dot, rec Record) error {
 	if rec.Hollow {
 		return putHollow(tx, space, dot, rec)
 	}
-	if err := putEncoded(tx, OpKey(space, dot.Origin, dot.Seq), rec.append); err != nil {
+	if err := PutEncoded(tx, OpKey(space, dot.Origin, dot.Seq), rec.append); err != nil {
 		return fmt.Errorf("store op %v: %w", dot, err)
 	}
 	if rec.Slot == 0 || !fileindex.MayName(rec.Bytes) {
 		return nil
 	}
-	op, err := decodeOp(rec.Bytes)
+	op, err := DecodeStoredOp(rec.Bytes)
 	if err == nil {
 		err = fileindex.Add(tx, space, op.Session, dot)
 	}
@@ -68,7 +68,7 @@ func (rec *Record) append(b []byte) []byte {
 // PutAlone is [PutRecord] for an op of a session that is here without the other sessions of its space. An emptied
 // op has no pack then: it gets a record of its own, as earlier versions wrote them.
 func PutAlone(tx Tx, space, session string, dot vclock.Dot, rec Record) error {
-	if err := tx.Put(namedKey(space, session, recAlone, ""), []byte{1}); err != nil {
+	if err := tx.Put(NamedKey(space, session, recAlone, ""), []byte{1}); err != nil {
 		return fmt.Errorf("store op %v: %w", dot, err)
 	}
 	if !rec.Hollow {
@@ -115,24 +115,24 @@ func RecordAt(r Reader, space string, dot vclock.Dot) (Record, bool, error) {
 // ParseRecord reads a stored op record. The record
 // shares memory with b.
 func ParseRecord(key, b []byte) (Record, error) {
-	p := packed{rest: b}
+	p := Unpacker{Rest: b}
 	var rec Record
-	kind := p.byte()
+	kind := p.Byte()
 	switch kind {
 	case recordPlain:
 	case recordGap:
 		return parseGap(key, &p)
 	case recordHollow, recordOutline:
 		rec.Hollow = kind == recordHollow
-		copy(rec.Hash[:], p.take(sha256.Size))
+		copy(rec.Hash[:], p.Take(sha256.Size))
 	default:
-		p.fail()
+		p.Fail()
 	}
-	rec.Arrival, rec.Slot = p.uint(), p.uint()
-	copy(rec.Chain[:], p.take(sha256.Size))
-	rec.Bytes = p.rest
-	if p.err != nil || len(rec.Bytes) == 0 {
-		return Record{}, &CorruptError{Key: key, Err: errPacked, Hint: fetchHint}
+	rec.Arrival, rec.Slot = p.Uint(), p.Uint()
+	copy(rec.Chain[:], p.Take(sha256.Size))
+	rec.Bytes = p.Rest
+	if p.Err != nil || len(rec.Bytes) == 0 {
+		return Record{}, &CorruptError{Key: key, Err: ErrPacked, Hint: fetchHint}
 	}
 	if kind == recordOutline {
 		rec.Outline, rec.Bytes = rec.Bytes, nil
@@ -142,52 +142,52 @@ func ParseRecord(key, b []byte) (Record, error) {
 
 const fetchHint = "the op can be fetched again from another replica"
 
-// opAt reads and decodes an op that must be there. One that was forgotten has no
+// OpAt reads and decodes an op that must be there. One that was forgotten has no
 // session.
-func opAt(r Reader, space string, dot vclock.Dot) (Op, Record, error) {
-	op, rec, err := outlineAt(r, space, dot)
+func OpAt(r Reader, space string, dot vclock.Dot) (Op, Record, error) {
+	op, rec, err := OutlineAt(r, space, dot)
 	if err == nil && rec.Outline != nil {
 		return Op{}, Record{}, rec.Away(space, dot)
 	}
 	return op, rec, err
 }
 
-// outlineAt is opAt for callers that do not look at the content of a message, which may be left out.
-func outlineAt(r Reader, space string, dot vclock.Dot) (Op, Record, error) {
+// OutlineAt is opAt for callers that do not look at the content of a message, which may be left out.
+func OutlineAt(r Reader, space string, dot vclock.Dot) (Op, Record, error) {
 	rec, ok, err := RecordAt(r, space, dot)
 	if err != nil {
 		return Op{}, Record{}, err
 	}
 	if !ok {
-		return Op{}, Record{}, missing(OpKey(space, dot.Origin, dot.Seq))
+		return Op{}, Record{}, MissingError(OpKey(space, dot.Origin, dot.Seq))
 	}
 	if rec.InGap() {
-		return Op{}, Record{}, away(space, dot)
+		return Op{}, Record{}, AwayError(space, dot)
 	}
 	if rec.Fold != nil {
 		return Op{Dot: dot, Space: space, Body: Erased{}}, rec, nil
 	}
-	op, err := decodeOp(rec.Known())
+	op, err := DecodeStoredOp(rec.Known())
 	if err != nil {
-		return Op{}, Record{}, &CorruptError{Key: OpKey(space, dot.Origin, dot.Seq), Err: err, Hint: repairHint}
+		return Op{}, Record{}, &CorruptError{Key: OpKey(space, dot.Origin, dot.Seq), Err: err, Hint: RepairHint}
 	}
 	return op, rec, nil
 }
 
-// coveredOp is outlineAt for a dot that the vector of a session covers, and that may be of another session. If the session
+// CoveredOp is outlineAt for a dot that the vector of a session covers, and that may be of another session. If the session
 // is here alone, such an op may be absent: the result is then of no session.
-func coveredOp(r Reader, space, session string, dot vclock.Dot) (Op, Record, error) {
-	op, rec, err := outlineAt(r, space, dot)
+func CoveredOp(r Reader, space, session string, dot vclock.Dot) (Op, Record, error) {
+	op, rec, err := OutlineAt(r, space, dot)
 	if errors.Is(err, ErrCorrupt) {
-		if alone, _ := r.Get(namedKey(space, session, recAlone, "")); alone != nil { // else err stands
+		if alone, _ := r.Get(NamedKey(space, session, recAlone, "")); alone != nil { // else err stands
 			return Op{}, Record{}, nil
 		}
 	}
 	return op, rec, err
 }
 
-// hollow returns rec without what the op said: who wrote when, after what, stays.
-func hollow(op *Op, rec Record) (Record, error) {
+// HollowOp returns rec without what the op said: who wrote when, after what, stays.
+func HollowOp(op *Op, rec Record) (Record, error) {
 	if !rec.Hollow && rec.Outline == nil {
 		rec.Hash = sha256.Sum256(rec.Bytes)
 	}

@@ -1,4 +1,4 @@
-package session
+package session_test
 
 import (
 	"bufio"
@@ -8,6 +8,9 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
 )
 
 // TestRecordedConversationsAreStrict writes recorded conversations, if they are
@@ -27,27 +30,27 @@ func TestRecordedConversationsAreStrict(t *testing.T) {
 		t.Run(filepath.Base(name), func(t *testing.T) {
 			t.Parallel()
 			n, repaired := 0, 0
-			eachConversation(t, name, func(drafts []Draft) {
+			eachConversation(t, name, func(drafts []session.Draft) {
 				n++
-				r := newReplica(t, "a")
-				r.do("s", OpenSession{})
+				r := enginetest.NewReplica(t, "a")
+				r.Do("s", session.OpenSession{})
 				if n%2 == 0 { // all in one call, or one by one
-					r.do("s", Append{Messages: drafts})
+					r.Do("s", session.Append{Messages: drafts})
 				}
 				for i := range drafts {
 					if n%2 == 1 {
-						r.do("s", Append{Messages: drafts[i : i+1]})
+						r.Do("s", session.Append{Messages: drafts[i : i+1]})
 					}
 				}
-				wholeAndStrict(t, r, "s")
-				for _, m := range r.messages("s", Query{Model: true, Repair: true}) {
+				enginetest.WholeAndStrict(t, r, "s")
+				for _, m := range r.Messages("s", session.Query{Model: true, Repair: true}) {
 					if m.Synthetic != "" {
 						repaired++
 					}
 				}
 				for last := 1; last < 9; last += 3 {
-					page := r.messages("s", Query{Model: true, Repair: true, Last: last})
-					if err := strict(page); err != nil || len(page) == 0 {
+					page := r.Messages("s", session.Query{Model: true, Repair: true, Last: last})
+					if err := enginetest.Strict(page); err != nil || len(page) == 0 {
 						t.Fatalf("last %d of conversation %d: %v", last, n, err)
 					}
 				}
@@ -57,7 +60,7 @@ func TestRecordedConversationsAreStrict(t *testing.T) {
 	}
 }
 
-func eachConversation(t *testing.T, name string, do func([]Draft)) {
+func eachConversation(t *testing.T, name string, do func([]session.Draft)) {
 	t.Helper()
 	f, err := os.Open(name)
 	if err != nil {
@@ -83,9 +86,9 @@ func eachConversation(t *testing.T, name string, do func([]Draft)) {
 		if err := json.Unmarshal(lines.Bytes(), &c); err != nil {
 			t.Fatal(err)
 		}
-		var drafts []Draft
+		var drafts []session.Draft
 		for _, u := range c.Turns {
-			drafts = append(drafts, Draft{Role: u.Role, Content: u.Content, Name: u.Name, ToolCallID: u.ToolCallID, ToolCalls: u.ToolCalls})
+			drafts = append(drafts, session.Draft{Role: u.Role, Content: u.Content, Name: u.Name, ToolCallID: u.ToolCallID, ToolCalls: u.ToolCalls})
 		}
 		do(drafts)
 	}

@@ -1,4 +1,4 @@
-package session
+package session_test
 
 import (
 	"maps"
@@ -7,51 +7,56 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/internal/session/transfer"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // everyKind has an op of each kind in session s, but for those that end it.
-func everyKind(tb testing.TB) *replica {
+func everyKind(tb testing.TB) *enginetest.Replica {
 	tb.Helper()
-	r := newReplica(tb, "a")
+	r := enginetest.NewReplica(tb, "a")
 	var claim vclock.Dot
-	bodies := []Body{ // with records that the samples do not make
-		Put{ID: "m1", Role: "user", Content: []byte(`"twice"`)}, Adjust{Changes: []Adjustment{{Path: "/counter", By: 1}}},
-		Put{Role: "assistant", ToolCalls: []byte(`[{"id":"c1","type":"function","function":{"name":"f","arguments":"{}"}}]`)},
+	bodies := []session.Body{ // with records that the samples do not make
+		session.Put{ID: "m1", Role: "user", Content: []byte(`"twice"`)}, session.Adjust{Changes: []session.Adjustment{{Path: "/counter", By: 1}}},
+		session.Put{Role: "assistant", ToolCalls: []byte(`[{"id":"c1","type":"function","function":{"name":"f","arguments":"{}"}}]`)},
 	}
 	for _, op := range sampleOps() {
 		bodies = append(bodies, op.Body)
 	}
 	for _, body := range bodies {
 		switch body.(type) {
-		case Erase, Erased:
+		case session.Erase, session.Erased:
 			continue
-		case Claim:
-			claim = r.env().Next()
-		case Complete:
-			body = Complete{Claim: claim, Result: []byte(`1`)}
+		case session.Claim:
+			claim = r.Env().Next()
+		case session.Complete:
+			body = session.Complete{Claim: claim, Result: []byte(`1`)}
 		}
-		r.emit(body)
+		emit(r, body)
 	}
 	return r
 }
 
 // emit writes an op to session s that no command asked for.
-func (r *replica) emit(body Body) {
-	r.tb.Helper()
-	seen, err := Vector(r.tx, space, "s")
+func emit(r *enginetest.Replica, body session.Body) {
+	r.TB.Helper()
+	seen, err := session.Vector(r.Tx, enginetest.Space, "s")
 	if err != nil {
-		r.tb.Fatal(err)
+		r.TB.Fatal(err)
 	}
-	r.wall += 10
-	stamp, err := r.env().Stamp(clocksync.Stamp{})
+	r.Wall += 10
+	stamp, err := r.Env().Stamp(clocksync.Stamp{})
 	if err != nil {
-		r.tb.Fatal(err)
+		r.TB.Fatal(err)
 	}
-	dot := r.env().Next()
-	op := Op{Dot: dot, Space: space, Session: "s", Deps: seen, Stamp: stamp, Actor: "ann", Key: dot.String(), Body: body}
-	if err := r.env().Emit(op); err != nil {
-		r.tb.Fatalf("%T: %v", body, err)
+	dot := r.Env().Next()
+	op := session.Op{Dot: dot, Space: enginetest.Space, Session: "s", Deps: seen, Stamp: stamp, Actor: "ann", Key: dot.String(), Body: body}
+	if err := r.Env().Emit(op); err != nil {
+		r.TB.Fatalf("%T: %v", body, err)
 	}
 }
 
@@ -59,11 +64,11 @@ func (r *replica) emit(body Body) {
 func TestPurgeLeavesNoRecord(t *testing.T) {
 	t.Parallel()
 	r := everyKind(t)
-	r.emit(Erase{})
-	r.emit(Erased{})
-	purgeAll(t, r)
-	for _, key := range slices.Sorted(maps.Keys(r.tx.values)) {
-		if key != string(metaKey(space, "s")) && !strings.HasPrefix(key, string(OpsPrefix(space))) && !strings.HasPrefix(key, packPrefixAll) {
+	emit(r, session.Erase{})
+	emit(r, session.Erased{})
+	enginetest.PurgeAll(t, r)
+	for _, key := range slices.Sorted(maps.Keys(r.Tx.Values)) {
+		if key != string(session.HeadKey(enginetest.Space, "s")) && !strings.HasPrefix(key, string(session.OpsPrefix(enginetest.Space))) && !strings.HasPrefix(key, session.PackPrefixAll) {
 			t.Errorf("record %q is left", key)
 		}
 	}
@@ -71,35 +76,35 @@ func TestPurgeLeavesNoRecord(t *testing.T) {
 
 // lookups are kinds of records that only help to find others.
 var lookups = map[byte]bool{
-	recMessage: true, recKey: true, recEpoch: true, recCallID: true, recResults: true, recUnknown: true, recSystem: true,
-	recSkip: true,
+	session.RecMessage: true, session.RecKey: true, session.RecEpoch: true, session.RecCallID: true, session.RecResults: true, session.RecUnknown: true, session.RecSystem: true,
+	session.RecSkip: true,
 }
 
 // A record of a session counts in its digest and in its copy, unless it is a lookup.
 func TestDigestAndCopyHaveEveryRecord(t *testing.T) {
 	t.Parallel()
 	r := everyKind(t)
-	read := map[string]func(Reader) (any, error){
-		"digest": func(r Reader) (any, error) { return StateDigest(r, space, "s") },
-		"copy":   func(r Reader) (any, error) { return CopyOf(r, space, "s", "", 1000) },
+	read := map[string]func(session.Reader) (any, error){
+		"digest": func(r session.Reader) (any, error) { return views.StateDigest(r, enginetest.Space, "s") },
+		"copy":   func(r session.Reader) (any, error) { return transfer.CopyOf(r, enginetest.Space, "s", "", 1000) },
 	}
-	prefix := string(Prefix(space, "s"))
+	prefix := string(session.Prefix(enginetest.Space, "s"))
 	for name, read := range read {
-		whole, err := read(r.tx)
+		whole, err := read(r.Tx)
 		if err != nil {
 			t.Fatal(err)
 		}
 		counts := map[byte]bool{}
-		for key := range r.tx.values {
+		for key := range r.Tx.Values {
 			if !strings.HasPrefix(key, prefix) {
 				continue
 			}
-			tx := newTx()
-			tx.values = maps.Clone(r.tx.values)
-			delete(tx.values, key)
+			tx := enginetest.NewStore()
+			tx.Values = maps.Clone(r.Tx.Values)
+			delete(tx.Values, key)
 			got, err := read(tx)
 			kind := key[len(prefix)]
-			counts[kind] = counts[kind] || err != nil || marshal(t, got) != marshal(t, whole)
+			counts[kind] = counts[kind] || err != nil || enginetest.Marshal(t, got) != enginetest.Marshal(t, whole)
 		}
 		for kind, counted := range counts {
 			if counted == lookups[kind] {
@@ -113,16 +118,16 @@ func TestDigestAndCopyHaveEveryRecord(t *testing.T) {
 func TestRebuildMakesEveryRecord(t *testing.T) {
 	t.Parallel()
 	r := everyKind(t)
-	before := maps.Clone(r.tx.values)
-	if err := Rebuild(r.tx, space, "s"); err != nil {
+	before := maps.Clone(r.Tx.Values)
+	if err := merge.Rebuild(r.Tx, enginetest.Space, "s"); err != nil {
 		t.Fatal(err)
 	}
 	for key := range before {
-		if string(r.tx.values[key]) != string(before[key]) {
-			t.Errorf("record %q is %q, was %q", key, r.tx.values[key], before[key])
+		if string(r.Tx.Values[key]) != string(before[key]) {
+			t.Errorf("record %q is %q, was %q", key, r.Tx.Values[key], before[key])
 		}
 	}
-	if len(r.tx.values) != len(before) {
-		t.Errorf("%d records, were %d", len(r.tx.values), len(before))
+	if len(r.Tx.Values) != len(before) {
+		t.Errorf("%d records, were %d", len(r.Tx.Values), len(before))
 	}
 }

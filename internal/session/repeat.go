@@ -15,10 +15,10 @@ import (
 // Each node then makes an op. These ops repeat each other, and together they are one write. This file finds
 // them. repeatmerge.go merges them, textlog.go does that for texts and place.go for messages.
 
-// repeats reports whether two ops were made for the same request.
-func (op *Op) repeats(other *Op) bool {
+// IsRepeat reports whether two ops were made for the same request.
+func IsRepeat(op *Op, other *Op) bool {
 	if op.Key != other.Key || op.KeyIndex != other.KeyIndex || op.Request != other.Request ||
-		op.Session != other.Session || reflect.TypeOf(op.asWritten()) != reflect.TypeOf(other.asWritten()) {
+		op.Session != other.Session || reflect.TypeOf(AsWritten(op)) != reflect.TypeOf(AsWritten(other)) {
 		return false
 	}
 	if x, erases := op.Body.(Erase); erases { // the key of a request to clear is on the op that opens the next session
@@ -54,89 +54,82 @@ func sameTarget(a, b Body) bool {
 	return true
 }
 
-// repeatsAmong returns the ops that repeat op. known are the commands under its key. Messages may lack their content.
-func repeatsAmong(r Reader, op *Op, known []command) ([]Op, error) {
+// RepeatsAmong returns the ops that repeat op. known are the commands under its key. Messages may lack their content.
+func RepeatsAmong(r Reader, op *Op, known []KeyedCommand) ([]Op, error) {
 	var found []Op
 	for _, c := range known {
-		dot := c.first
-		if uint64(op.KeyIndex) < c.count { // else an import wrote a message of a batch alone
+		dot := c.First
+		if uint64(op.KeyIndex) < c.Count { // else an import wrote a message of a batch alone
 			dot.Seq += vclock.Seq(op.KeyIndex)
 		}
-		if c.request != op.Request || dot == op.Dot {
+		if c.Request != op.Request || dot == op.Dot {
 			continue
 		}
-		other, _, err := outlineAt(r, op.Space, dot)
+		other, _, err := OutlineAt(r, op.Space, dot)
 		if err != nil {
 			return nil, fmt.Errorf("read an op under the key of %v: %w", op.Dot, err)
 		}
-		if op.repeats(&other) {
+		if IsRepeat(op, &other) {
 			found = append(found, other)
 		}
 	}
 	return found, nil
 }
 
-// repeatsOf returns the applied ops that repeat op.
-func repeatsOf(r Reader, op *Op) ([]Op, error) {
+// RepeatsOf returns the applied ops that repeat op.
+func RepeatsOf(r Reader, op *Op) ([]Op, error) {
 	if op.Key == "" {
 		return nil, nil
 	}
-	known, err := commandsAt(r, op.Space, op.Session, op.Key)
+	known, err := CommandsAt(r, op.Space, op.Session, op.Key)
 	if err != nil {
 		return nil, err
 	}
-	return repeatsAmong(r, op, known)
+	return RepeatsAmong(r, op, known)
 }
 
-// write is all ops that were made for one request, the earliest first. A write that was not repeated has one op.
-type write []Op
+// RetriedWrite is all ops that were made for one request, the earliest first. A write that was not repeated has one op.
+type RetriedWrite []Op
 
-// writeOf makes a write of an op and its repeats.
-func writeOf(op *Op, repeats []Op) write {
-	w := append(write{*op}, repeats...)
-	slices.SortFunc(w, func(a, b Op) int { return madeOrder(&a, &b) })
-	return w
-}
+func MadeOrder(a, b *Op) int { return cmp.Or(a.Made().Compare(b.Made()), a.Dot.Compare(b.Dot)) }
 
-func madeOrder(a, b *Op) int { return cmp.Or(a.Made().Compare(b.Made()), a.Dot.Compare(b.Dot)) }
-
-// has reports whether the named op is one of the write.
-func (w write) has(dot vclock.Dot) bool {
+// Has reports whether the named op is one of the write.
+func (w RetriedWrite) Has(dot vclock.Dot) bool {
 	return slices.ContainsFunc(w, func(op Op) bool { return op.Dot == dot })
 }
 
 // within reports whether v covers an op of the write.
-func (w write) within(v vclock.Vector) bool {
+func (w RetriedWrite) within(v vclock.Vector) bool {
 	return slices.ContainsFunc(w, func(op Op) bool { return v.Covers(op.Dot) })
 }
 
-// saw reports whether the author of any op of the write had seen the named op.
-func (w write) saw(dot vclock.Dot) bool {
+// Saw reports whether the author of any op of the write had seen the named op.
+func (w RetriedWrite) Saw(dot vclock.Dot) bool {
 	return slices.ContainsFunc(w, func(op Op) bool { return op.Deps.Covers(dot) })
 }
 
-// follows reports whether w comes after the write v, and so replaces what v left at the same place.
+// Follows reports whether w comes after the write v, and so replaces what v left at the same place.
 //
 // An author that had seen one op of v has seen v. What only a retry of w had seen counts if it is older than the
 // first try: a retry never replaces what was written in the meantime. So two writes cannot follow each other.
-func (w write) follows(v write) bool {
+func (w RetriedWrite) Follows(v RetriedWrite) bool {
 	if v.within(w[0].Deps) {
 		return true
 	}
-	return madeOrder(&v[0], &w[0]) < 0 && slices.ContainsFunc(w[1:], func(op Op) bool { return v.within(op.Deps) })
+	return MadeOrder(&v[0], &w[0]) < 0 && slices.ContainsFunc(w[1:], func(op Op) bool { return v.within(op.Deps) })
 }
 
-// merged returns the op that stands for the write: the first one. A patch also removes the leaves that only
+// Merged returns the op that stands for the write: the first one. A patch also removes the leaves that only
 // another node had below a path, and these come from the later ops.
-func (w write) merged() Op {
+func (w RetriedWrite) Merged() Op {
 	op := w[0]
-	first, patches := leavesOf(op.asWritten())
+	first, patches := LeavesOf(AsWritten(&op))
 	if !patches {
 		return op
 	}
 	all, taken := slices.Clip(first), map[string]bool{}
 	for i := range w {
-		written, _ := leavesOf(w[i].Body)
+		written, _ := LeavesOf(w[i].Body)
 		for _, l := range written {
 			if i > 0 && !taken[l.Path] {
 				all = append(all, l)
@@ -148,8 +141,8 @@ func (w write) merged() Op {
 	return op
 }
 
-// leavesOf returns the leaves of the context that a body writes, and false for other kinds of body.
-func leavesOf(body Body) ([]Leaf, bool) {
+// LeavesOf returns the leaves of the context that a body writes, and false for other kinds of body.
+func LeavesOf(body Body) ([]Leaf, bool) {
 	if x, opens := body.(Open); opens {
 		return x.Context, true
 	}

@@ -1,31 +1,34 @@
-package session
+package session_test
 
 import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
 )
 
 // depthFirst orders messages by their parents and ranks alone.
-func (r *replica) depthFirst(page []Message) (ids []string) {
-	rank := func(m Message) Op {
-		op, _, err := opAt(r.tx, space, m.Dot)
+func depthFirst(r *enginetest.Replica, page []session.Message) (ids []string) {
+	rank := func(m session.Message) session.Op {
+		op, _, err := session.OpAt(r.Tx, enginetest.Space, m.Dot)
 		if err != nil {
-			r.tb.Fatal(err)
+			r.TB.Fatal(err)
 		}
 		return op
 	}
-	replies := map[string][]Op{}
+	replies := map[string][]session.Op{}
 	for _, m := range page {
 		replies[m.Parent] = append(replies[m.Parent], rank(m))
 	}
 	var visit func(parent string)
 	visit = func(parent string) {
-		slices.SortFunc(replies[parent], func(a, b Op) int { return rankOf(&a).Compare(rankOf(&b)) })
+		slices.SortFunc(replies[parent], func(a, b session.Op) int { return session.RankOf(&a).Compare(session.RankOf(&b)) })
 		for _, op := range replies[parent] {
-			ids = append(ids, MessageID(&op))
-			visit(MessageID(&op))
+			ids = append(ids, session.MessageID(&op))
+			visit(session.MessageID(&op))
 		}
 	}
 	visit("")
@@ -37,39 +40,39 @@ func TestManyBranches(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(4) {
 		rng := rand.New(rand.NewPCG(seed, 2))
-		all := []*replica{newReplica(t, "a"), newReplica(t, "b"), newReplica(t, "c")}
-		all[0].do("s", OpenSession{Order: Order(seed % 2)})
-		syncAll(all...)
+		all := []*enginetest.Replica{enginetest.NewReplica(t, "a"), enginetest.NewReplica(t, "b"), enginetest.NewReplica(t, "c")}
+		all[0].Do("s", session.OpenSession{Order: session.Order(seed % 2)})
+		enginetest.SyncAll(all...)
 		for i := range 400 {
-			r, draft := all[rng.IntN(3)], say("x")
-			seen := r.messages("s", Query{})
+			r, draft := all[rng.IntN(3)], enginetest.Say("x")
+			seen := r.Messages("s", session.Query{})
 			if n := len(seen); n > 0 && rng.IntN(3) == 0 {
 				draft.Parent = &seen[rng.IntN(n)].ID
 			} else if rng.IntN(20) == 0 {
 				draft.Parent = new("")
 			}
-			r.wall += uint64(rng.IntN(30))
-			w, err := r.keyed("s", fmt.Sprint(i-rng.IntN(2)), Append{Messages: []Draft{draft}}) // some are put twice
+			r.Wall += uint64(rng.IntN(30))
+			w, err := r.Keyed("s", fmt.Sprint(i-rng.IntN(2)), session.Append{Messages: []session.Draft{draft}}) // some are put twice
 			if err != nil {
 				t.Fatal(err)
 			}
-			if n := len(seen); n > 0 && draft.Parent == nil && !w.Replayed && w.Ops[0].Body.(Put).Parent != seen[n-1].ID {
+			if n := len(seen); n > 0 && draft.Parent == nil && !w.Replayed && w.Ops[0].Body.(session.Put).Parent != seen[n-1].ID {
 				t.Fatalf("seed %d: message %d does not reply to the last one", seed, i)
 			}
 			if rng.IntN(4) == 0 {
-				syncAll(all...)
+				enginetest.SyncAll(all...)
 			}
 		}
-		syncAll(all...)
-		expect(t, all, "s")
+		enginetest.SyncAll(all...)
+		enginetest.Expect(t, all, "s")
 		for _, r := range all {
-			tree := r.messages("s", Query{Tree: true})
+			tree := r.Messages("s", session.Query{Tree: true})
 			var got []string
 			for _, m := range tree {
 				got = append(got, m.ID)
 			}
-			if m, err := metaAt(r.tx, space, "s"); err != nil || !m.older.apart || !m.putAgain || !slices.Equal(got, r.depthFirst(tree)) {
-				t.Errorf("seed %d: the order at %s is not depth first, or no runs left the head: %v", seed, r.origin, err)
+			if m, err := session.HeadAt(r.Tx, enginetest.Space, "s"); err != nil || !m.Older.Apart || !m.PutAgain || !slices.Equal(got, depthFirst(r, tree)) {
+				t.Errorf("seed %d: the order at %s is not depth first, or no runs left the head: %v", seed, r.Origin, err)
 			}
 		}
 	}
@@ -79,15 +82,15 @@ func TestManyBranches(t *testing.T) {
 func TestAppendIsFlatInBranches(t *testing.T) {
 	t.Parallel()
 	for _, n := range []int{300, 3000} {
-		r := newReplica(t, "a")
-		r.do("s", OpenSession{})
+		r := enginetest.NewReplica(t, "a")
+		r.Do("s", session.OpenSession{})
 		for range n {
-			r.do("s", Append{Messages: []Draft{{Role: "user", Content: []byte("1"), Parent: new("")}}})
+			r.Do("s", session.Append{Messages: []session.Draft{{Role: "user", Content: []byte("1"), Parent: new("")}}})
 		}
-		gets, puts := r.tx.gets, r.tx.puts
-		r.do("s", Append{Messages: []Draft{say("x")}})
-		head := len(r.tx.values[string(metaKey(space, "s"))])
-		if g, p := r.tx.gets-gets, r.tx.puts-puts; g != 2 || p > 5 || head > 1500 {
+		gets, puts := r.Tx.Gets, r.Tx.Puts
+		r.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("x")}})
+		head := len(r.Tx.Values[string(session.HeadKey(enginetest.Space, "s"))])
+		if g, p := r.Tx.Gets-gets, r.Tx.Puts-puts; g != 2 || p > 5 || head > 1500 {
 			t.Errorf("%d branches: %d reads, %d writes, a head of %d bytes", n, g, p, head)
 		}
 	}

@@ -15,8 +15,8 @@ import (
 
 // Sizes of the two records.
 const (
-	manyOrigins = 2 * WideVersion // a session with more has settled origins
-	mostRecent  = 256             // entries in the head, however many origins are settled
+	ManyOrigins      = 2 * WideVersion // a session with more has settled origins
+	MaxRecentOrigins = 256             // entries in the head, however many origins are settled
 )
 
 // wideHead is what a head record has if origins are settled. The zero value says that none are.
@@ -38,7 +38,7 @@ type settled struct {
 	vector  vclock.Vector
 	origins []vclock.Origin // of vector, in its order
 	firsts  []uint64        // slot of the first op of each
-	tips    vclock.Vector   // see [meta.tips]
+	tips    vclock.Vector   // see [Head.Tips]
 	chains  chainSum        // at vector, for seals
 }
 
@@ -48,7 +48,7 @@ func (s *settled) append(b []byte) []byte {
 		b = binary.AppendUvarint(b, slot)
 	}
 	if s.chains != (chainSum{}) {
-		b = packText(binary.AppendUvarint(b, s.chains.sum), s.chains.except)
+		b = PackText(binary.AppendUvarint(b, s.chains.sum), s.chains.except)
 	}
 	return b
 }
@@ -63,79 +63,79 @@ func (s *settled) name(b []byte) {
 }
 
 // loadSettled completes the vector of a wide head.
-func (m *meta) loadSettled(r Reader, space, session string) error {
+func (m *Head) loadSettled(r Reader, space, session string) error {
 	s, ok := decodedSettled.get(sessionName{space, session})
 	if !ok || s.id != m.wide.id {
-		key := namedKey(space, session, recSettled, "")
+		key := NamedKey(space, session, recSettled, "")
 		b, err := r.Get(key)
 		if err != nil {
 			return fmt.Errorf("read origins of session %s: %w", session, err)
 		}
-		p := packed{rest: b}
-		s = &settled{vector: p.vector().Shared(), tips: p.vector()}
+		p := Unpacker{Rest: b}
+		s = &settled{vector: p.Vector().Shared(), tips: p.Vector()}
 		s.firsts = make([]uint64, s.vector.Len())
 		for i := range s.firsts {
-			s.firsts[i] = p.uint()
+			s.firsts[i] = p.Uint()
 		}
-		if len(p.rest) > 0 {
-			s.chains = chainSum{p.uint(), vclock.Origin(p.text())}
+		if len(p.Rest) > 0 {
+			s.chains = chainSum{p.Uint(), vclock.Origin(p.Text())}
 		}
 		if s.name(b); s.id != m.wide.id {
-			p.fail()
+			p.Fail()
 		}
-		if err := p.end(key); err != nil {
+		if err := p.End(key); err != nil {
 			return err
 		}
 		decodedSettled.put(sessionName{space, session}, s, len(s.origins))
 	}
-	m.wide.settled, m.vector = s, s.vector.Advanced(m.wide.recent)
+	m.wide.settled, m.Vector = s, s.vector.Advanced(m.wide.recent)
 	return nil
 }
 
-// settle moves the origins of the head into the record of settled ones, if the head lists too many. op was applied last.
-func (m *meta) settle(tx Tx, op *Op) error {
-	most := manyOrigins
+// Settle moves the origins of the head into the record of settled ones, if the head lists too many. op was applied last.
+func (m *Head) Settle(tx Tx, op *Op) error {
+	most := ManyOrigins
 	if m.wide.is() {
-		most = min(max(most, len(m.wide.settled.origins)/16), mostRecent)
+		most = min(max(most, len(m.wide.settled.origins)/16), MaxRecentOrigins)
 	}
-	if m.erased || len(m.firsts)+m.wide.followed.Len() <= most {
+	if m.Erased || len(m.Firsts)+m.wide.followed.Len() <= most {
 		return nil
 	}
 	chains, err := m.settledChains(tx, op)
 	if err != nil {
 		return err
 	}
-	s := &settled{tips: m.tips().Beyond(op.Deps), chains: chains}
+	s := &settled{tips: m.Tips().Beyond(op.Deps), chains: chains}
 	s.vector, s.firsts = m.allOrigins(vclock.Vector{})
 	b := s.append(nil)
 	s.name(b)
-	if err := tx.Put(namedKey(op.Space, op.Session, recSettled, ""), b); err != nil {
+	if err := tx.Put(NamedKey(op.Space, op.Session, recSettled, ""), b); err != nil {
 		return fmt.Errorf("store origins of session %s: %w", op.Session, err)
 	}
 	decodedSettled.put(sessionName{op.Space, op.Session}, s, len(s.origins))
-	m.vector, m.firsts, m.wide = s.vector, nil, wideHead{id: s.id, settled: s}
+	m.Vector, m.Firsts, m.wide = s.vector, nil, wideHead{id: s.id, settled: s}
 	return nil
 }
 
 // listed gives the origins that the head record itself lists.
-func (m *meta) listed() vclock.Vector {
+func (m *Head) listed() vclock.Vector {
 	if m.wide.is() {
 		return m.wide.recent
 	}
-	return m.vector
+	return m.Vector
 }
 
-// tips gives ops of the session from which all others can be reached by dependencies. In a wide head these are the ops on
+// Tips gives ops of the session from which all others can be reached by dependencies. In a wide head these are the ops on
 // which no other op depends, and perhaps a few more.
-func (m *meta) tips() vclock.Vector {
+func (m *Head) Tips() vclock.Vector {
 	if !m.wide.is() {
-		return m.vector
+		return m.Vector
 	}
 	return m.wide.settled.tips.Merge(m.wide.recent).Beyond(m.wide.followed)
 }
 
 // follow notes that an op with these dependencies is applied.
-func (m *meta) follow(deps vclock.Vector) {
+func (m *Head) follow(deps vclock.Vector) {
 	if !m.wide.is() {
 		return
 	}
@@ -148,37 +148,37 @@ func (m *meta) follow(deps vclock.Vector) {
 	m.wide.followed = m.wide.followed.Merge(vclock.Of(followed...))
 }
 
-// cover takes a dot into the vector.
-func (m *meta) cover(dot vclock.Dot) {
-	if m.vector.Covers(dot) {
+// Cover takes a dot into the vector.
+func (m *Head) Cover(dot vclock.Dot) {
+	if m.Vector.Covers(dot) {
 		return
 	}
 	if listed := m.listed(); listed.At(dot.Origin) == 0 {
-		m.firsts = slices.Insert(m.firsts, originsBefore(listed, dot.Origin), m.slots)
+		m.Firsts = slices.Insert(m.Firsts, originsBefore(listed, dot.Origin), m.Slots)
 	}
-	m.vector = m.vector.With(dot)
+	m.Vector = m.Vector.With(dot)
 	if m.wide.is() {
 		m.wide.recent = m.wide.recent.With(dot)
 	}
 }
 
-// coverAll takes all of v into the vector. Afterwards the head lists all origins itself.
-func (m *meta) coverAll(v vclock.Vector) {
-	m.vector, m.firsts = m.allOrigins(v)
+// CoverAll takes all of v into the vector. Afterwards the head lists all origins itself.
+func (m *Head) CoverAll(v vclock.Vector) {
+	m.Vector, m.Firsts = m.allOrigins(v)
 	m.wide = wideHead{}
 }
 
 // allOrigins gives the vector merged with more, and the first slot of each of its origins.
-func (m *meta) allOrigins(more vclock.Vector) (vclock.Vector, []uint64) {
-	listed := make(map[vclock.Origin]uint64, len(m.firsts))
+func (m *Head) allOrigins(more vclock.Vector) (vclock.Vector, []uint64) {
+	listed := make(map[vclock.Origin]uint64, len(m.Firsts))
 	for o := range m.listed().All() {
-		listed[o] = m.firsts[len(listed)]
+		listed[o] = m.Firsts[len(listed)]
 	}
 	var rest settled
 	if m.wide.is() {
 		rest = *m.wide.settled
 	}
-	all := m.vector.Merge(more).Shared()
+	all := m.Vector.Merge(more).Shared()
 	firsts := make([]uint64, 0, all.Len())
 	for o := range all.All() {
 		var first uint64
@@ -187,24 +187,24 @@ func (m *meta) allOrigins(more vclock.Vector) (vclock.Vector, []uint64) {
 		} else if slot, ok := listed[o]; ok {
 			first = slot
 		} else {
-			first = m.slots
+			first = m.Slots
 		}
 		firsts = append(firsts, first)
 	}
 	return all, firsts
 }
 
-// first is the slot of the first op of o.
-func (m *meta) first(o vclock.Origin) uint64 {
+// First is the slot of the first op of o.
+func (m *Head) First(o vclock.Origin) uint64 {
 	if m.wide.is() {
 		if at, found := slices.BinarySearch(m.wide.settled.origins, o); found {
 			return m.wide.settled.firsts[at]
 		}
 	}
 	if listed := m.listed(); listed.At(o) > 0 {
-		return m.firsts[originsBefore(listed, o)]
+		return m.Firsts[originsBefore(listed, o)]
 	}
-	return m.slots + 1
+	return m.Slots + 1
 }
 
 // originsBefore counts the origins of v that sort before o.

@@ -19,14 +19,14 @@ func (op *Op) StandsIn() bool {
 
 const standInPrefix = "m/"
 
-func standInKey(space string, dot vclock.Dot) []byte {
+func StandInKey(space string, dot vclock.Dot) []byte {
 	b := append([]byte(standInPrefix+space), 0)
 	return binary.BigEndian.AppendUint64(append(append(b, dot.Origin...), 0), uint64(dot.Seq))
 }
 
 // StandsInAt reports whether there is a note that a stand-in was applied at a dot.
 func StandsInAt(r Reader, space string, dot vclock.Dot) (bool, error) {
-	for _, err := range r.Scan(standInKey(space, dot), nil, false) {
+	for _, err := range r.Scan(StandInKey(space, dot), nil, false) {
 		return err == nil, err
 	}
 	return false, nil
@@ -35,13 +35,13 @@ func StandsInAt(r Reader, space string, dot vclock.Dot) (bool, error) {
 // NextStandIn gives the first note of a stand-in behind the one of a space and a dot. An empty space gives the first
 // note of all. The space that it returns is empty if there is no such note.
 func NextStandIn(r Reader, space string, after vclock.Dot) (string, vclock.Dot, error) {
-	for e, err := range r.Scan([]byte(standInPrefix), append(standInKey(space, after), 0), false) {
+	for e, err := range r.Scan([]byte(standInPrefix), append(StandInKey(space, after), 0), false) {
 		if err != nil {
 			return "", vclock.Dot{}, fmt.Errorf("read notes of stand-ins: %w", err)
 		}
 		parts := bytes.SplitN(e.Key[len(standInPrefix):], []byte{0}, 3)
 		if len(parts) < 3 || len(parts[2]) != 8 {
-			return "", vclock.Dot{}, &CorruptError{Key: e.Key, Err: errPacked, Hint: repairHint}
+			return "", vclock.Dot{}, &CorruptError{Key: e.Key, Err: ErrPacked, Hint: RepairHint}
 		}
 		return string(parts[0]), vclock.Dot{Origin: vclock.Origin(parts[1]), Seq: vclock.Seq(binary.BigEndian.Uint64(parts[2]))}, nil
 	}
@@ -49,4 +49,4 @@ func NextStandIn(r Reader, space string, after vclock.Dot) (string, vclock.Dot, 
 }
 
 // DropStandIn deletes the note of a stand-in.
-func DropStandIn(tx Tx, space string, dot vclock.Dot) error { return tx.Delete(standInKey(space, dot)) }
+func DropStandIn(tx Tx, space string, dot vclock.Dot) error { return tx.Delete(StandInKey(space, dot)) }

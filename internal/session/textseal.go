@@ -23,30 +23,30 @@ type Seal string
 // sealBytes of the hash are in a seal. Nobody gains by forging one.
 const sealBytes = 6
 
-// mostHashed is the number of origins up to which a seal is the hash of the chains. The seal of a wider version is their
+// MostHashed is the number of origins up to which a seal is the hash of the chains. The seal of a wider version is their
 // sum, which follows from the sum of the settled origins and the few chains that differ.
-const mostHashed = 256
+const MostHashed = 256
 
 // SealOf gives the seal of a version of a session. It costs a read for each
 // origin. A version that names ops that are not held is a damaged record.
 func SealOf(r Reader, space string, at vclock.Vector) (Seal, error) {
-	return new(meta).seal(r, space, at)
+	return new(Head).Seal(r, space, at)
 }
 
-// seal is [SealOf] without the reads for settled origins.
-func (m *meta) seal(r Reader, space string, at vclock.Vector) (Seal, error) {
-	seal, lacks, err := m.sealAt(r, space, at)
+// Seal is [SealOf] without the reads for settled origins.
+func (m *Head) Seal(r Reader, space string, at vclock.Vector) (Seal, error) {
+	seal, lacks, err := m.SealAt(r, space, at)
 	if err == nil && lacks != (vclock.Dot{}) {
-		err = missing(OpKey(space, lacks.Origin, lacks.Seq))
+		err = MissingError(OpKey(space, lacks.Origin, lacks.Seq))
 	}
 	return seal, err
 }
 
-// sealAt is seal for a version that a client gave. It names an op of it that
+// SealAt is seal for a version that a client gave. It names an op of it that
 // is not held, if there is one.
-func (m *meta) sealAt(r Reader, space string, at vclock.Vector) (seal Seal, lacks vclock.Dot, err error) {
-	if at.Len() <= mostHashed {
-		return hashChains(r, space, at)
+func (m *Head) SealAt(r Reader, space string, at vclock.Vector) (seal Seal, lacks vclock.Dot, err error) {
+	if at.Len() <= MostHashed {
+		return HashChains(r, space, at)
 	}
 	sum, lacks, err := m.sumChains(r, space, at, "")
 	if err != nil || lacks != (vclock.Dot{}) {
@@ -62,8 +62,8 @@ type chainSum struct {
 }
 
 // settledChains gives the sum for the session's vector while an op is applied.
-func (m *meta) settledChains(r Reader, op *Op) (chainSum, error) {
-	sum, lacks, err := m.sumChains(r, op.Space, m.vector, op.Dot.Origin)
+func (m *Head) settledChains(r Reader, op *Op) (chainSum, error) {
+	sum, lacks, err := m.sumChains(r, op.Space, m.Vector, op.Dot.Origin)
 	if err != nil && !errors.Is(err, ErrCorrupt) {
 		return chainSum{}, err
 	}
@@ -74,7 +74,7 @@ func (m *meta) settledChains(r Reader, op *Op) (chainSum, error) {
 }
 
 // sumChains gives the sum of the chains at a version, without that of one origin; or an op that it cannot read.
-func (m *meta) sumChains(r Reader, space string, at vclock.Vector, except vclock.Origin) (sum uint64, lacks vclock.Dot, err error) {
+func (m *Head) sumChains(r Reader, space string, at vclock.Vector, except vclock.Origin) (sum uint64, lacks vclock.Dot, err error) {
 	var from settled
 	if m != nil && m.wide.is() && m.wide.settled.chains != (chainSum{}) {
 		from = *m.wide.settled
@@ -94,7 +94,7 @@ func (m *meta) sumChains(r Reader, space string, at vclock.Vector, except vclock
 	for _, dot := range dots {
 		rec, ok, err := RecordAt(r, space, dot)
 		if rec.InGap() {
-			err = away(space, dot)
+			err = AwayError(space, dot)
 		}
 		if err != nil || !ok {
 			return 0, dot, err
@@ -104,14 +104,14 @@ func (m *meta) sumChains(r Reader, space string, at vclock.Vector, except vclock
 	return sum, vclock.Dot{}, nil
 }
 
-// hashChains is sealAt for a version of few origins. Releases up to 0.2.0 seal all versions this way.
-func hashChains(r Reader, space string, at vclock.Vector) (seal Seal, lacks vclock.Dot, err error) {
+// HashChains is sealAt for a version of few origins. Releases up to 0.2.0 seal all versions this way.
+func HashChains(r Reader, space string, at vclock.Vector) (seal Seal, lacks vclock.Dot, err error) {
 	h := sha256.New()
 	for origin, seq := range at.All() {
 		dot := vclock.Dot{Origin: origin, Seq: seq}
 		rec, ok, err := RecordAt(r, space, dot)
 		if rec.InGap() {
-			err = away(space, dot)
+			err = AwayError(space, dot)
 		}
 		if err != nil || !ok {
 			return "", dot, err
@@ -141,28 +141,4 @@ func ParseSealed(token string) (vclock.Vector, Seal, error) {
 	}
 	at, err := vclock.Parse(token)
 	return at, Seal(seal), err
-}
-
-// unsealed refuses a base that names other ops than those that this node holds
-// under their names.
-func (do *EditText) unsealed(r Reader, space string, m *meta) error {
-	if do.Base == nil || do.Seal == "" {
-		return nil
-	}
-	seal, _, err := m.sealAt(r, space, *do.Base)
-	if err == nil && seal != do.Seal && do.Base.Len() > mostHashed { // perhaps from an earlier release
-		seal, _, err = hashChains(r, space, *do.Base)
-	}
-	if err == nil && seal != do.Seal {
-		err = fmt.Errorf("ops of version %v have other content here: %w", *do.Base, ErrBaseUnknown)
-	}
-	return err
-}
-
-// seal seals the version of an answer that may come back as a base.
-func (w *Written) seal(r Reader, cmd *Command, m *meta) (err error) {
-	if _, ok := cmd.Do.(EditText); ok {
-		w.Seal, err = m.seal(r, cmd.Space, w.Version)
-	}
-	return err
 }

@@ -1,4 +1,4 @@
-package session
+package session_test
 
 import (
 	"fmt"
@@ -7,10 +7,15 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
+	"github.com/causeway-sync/causeway/internal/session/modelview"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // toolHistory drives replicas through conversations with tools.
-type toolHistory struct{ history }
+type toolHistory struct{ enginetest.History }
 
 var (
 	callForms = []string{
@@ -29,188 +34,188 @@ var (
 )
 
 func (h *toolHistory) pick(what string, list []string) string {
-	return rapid.SampledFrom(list).Draw(h.t, what)
+	return rapid.SampledFrom(list).Draw(h.T, what)
 }
 
-func (h *toolHistory) draft(r *replica) Draft {
-	d := Draft{Role: "user", Content: []byte(h.pick("content", contentForms))}
-	switch rapid.IntRange(0, 5).Draw(h.t, "draft") {
+func (h *toolHistory) draft(r *enginetest.Replica) session.Draft {
+	d := session.Draft{Role: "user", Content: []byte(h.pick("content", contentForms))}
+	switch rapid.IntRange(0, 5).Draw(h.T, "draft") {
 	case 0:
 		if d.Role = h.pick("said by", []string{"user", "system", "developer"}); d.Role != "user" {
 			d.Content = []byte(`"be brief"`)
 			return d
 		}
 	case 1, 2:
-		d.Role, d.ToolCalls = roleAssistant, []byte(h.pick("calls", callForms))
-		if rapid.IntRange(0, 7).Draw(h.t, "odd") == 0 {
+		d.Role, d.ToolCalls = session.RoleAssistant, []byte(h.pick("calls", callForms))
+		if rapid.IntRange(0, 7).Draw(h.T, "odd") == 0 {
 			d.Role = "user"
 		}
 	default:
-		d.Role, d.Name = roleTool, h.pick("name", []string{"f", "g", ""})
+		d.Role, d.Name = session.RoleTool, h.pick("name", []string{"f", "g", ""})
 		d.ToolCallID = h.pick("id", []string{"", "", "c1", "c2", "x:0", "y:1"})
-		if rapid.IntRange(0, 7).Draw(h.t, "odd") == 0 {
+		if rapid.IntRange(0, 7).Draw(h.T, "odd") == 0 {
 			d.ToolCalls = []byte(h.pick("calls", callForms))
 		}
 	}
-	if rapid.IntRange(0, 4).Draw(h.t, "named") == 0 {
+	if rapid.IntRange(0, 4).Draw(h.T, "named") == 0 {
 		d.ID = h.pick("message", []string{"x", "y", "z", "rs_1"})
 	}
-	if d.More = []byte(h.pick("more", moreForms)); len(d.More) > 0 && rapid.Bool().Draw(h.t, "bare") {
+	if d.More = []byte(h.pick("more", moreForms)); len(d.More) > 0 && rapid.Bool().Draw(h.T, "bare") {
 		d.Content, d.ToolCalls = nil, nil
 	}
-	if rapid.IntRange(0, 4).Draw(h.t, "branch") == 0 {
-		d.Parent = new(h.anyMessage(r, "s"))
+	if rapid.IntRange(0, 4).Draw(h.T, "branch") == 0 {
+		d.Parent = new(h.AnyMessage(r, "s"))
 	}
 	return d
 }
 
 // wild writes an op that no author of ours makes: results that close whatever
 // they like, under ids that are taken.
-func (h *toolHistory) wild(r *replica) {
-	at, err := Vector(r.tx, space, "s")
+func (h *toolHistory) wild(r *enginetest.Replica) {
+	at, err := session.Vector(r.Tx, enginetest.Space, "s")
 	if err != nil {
-		h.t.Fatal(err)
+		h.T.Fatal(err)
 	}
-	m, err := metaAt(r.tx, space, "s")
+	m, err := session.HeadAt(r.Tx, enginetest.Space, "s")
 	if err != nil {
-		h.t.Fatal(err)
+		h.T.Fatal(err)
 	}
-	put := Put{Role: h.pick("role", []string{roleTool, roleTool, roleAssistant}), Content: []byte(`"wild"`), Parent: h.anyMessage(r, "s")}
+	put := session.Put{Role: h.pick("role", []string{session.RoleTool, session.RoleTool, session.RoleAssistant}), Content: []byte(`"wild"`), Parent: h.AnyMessage(r, "s")}
 	put.ID = h.pick("id", []string{"", "x", "y", "z"})
-	if put.CallOf = h.anyMessage(r, "s"); rapid.Bool().Draw(h.t, "named") {
+	if put.CallOf = h.AnyMessage(r, "s"); rapid.Bool().Draw(h.T, "named") {
 		put.CallOf = h.pick("of", []string{"x", "y", "z"})
 	}
 	if put.CallOf != "" {
-		put.CallIndex = uint32(rapid.IntRange(0, 2).Draw(h.t, "index"))
+		put.CallIndex = uint32(rapid.IntRange(0, 2).Draw(h.T, "index"))
 	}
-	if put.Role == roleAssistant {
+	if put.Role == session.RoleAssistant {
 		put.ToolCalls = []byte(h.pick("calls", callForms))
 	}
-	stamp, err := r.env().Stamp(m.latest)
+	stamp, err := r.Env().Stamp(m.Latest)
 	if err != nil {
-		h.t.Fatal(err)
+		h.T.Fatal(err)
 	}
-	if rapid.Bool().Draw(h.t, "early") {
+	if rapid.Bool().Draw(h.T, "early") {
 		stamp.Wall -= 1000 // it then decides over what it was put after
 	}
-	if err := r.env().Emit(Op{Dot: r.env().Next(), Space: space, Session: "s", Deps: at, Stamp: stamp, Body: put}); err != nil {
-		h.t.Fatal(err)
+	if err := r.Env().Emit(session.Op{Dot: r.Env().Next(), Space: enginetest.Space, Session: "s", Deps: at, Stamp: stamp, Body: put}); err != nil {
+		h.T.Fatal(err)
 	}
 }
 
 func (h *toolHistory) step(wild bool) {
-	t := h.t
-	r := rapid.SampledFrom(h.rs).Draw(t, "replica")
-	r.wall += uint64(rapid.IntRange(0, 40).Draw(t, "wait"))
+	t := h.T
+	r := rapid.SampledFrom(h.Rs).Draw(t, "replica")
+	r.Wall += uint64(rapid.IntRange(0, 40).Draw(t, "wait"))
 	switch rapid.IntRange(0, 9).Draw(t, "kind") {
 	case 0, 1, 2:
-		from, of := rapid.SampledFrom(h.rs).Draw(t, "from"), rapid.SampledFrom(h.rs).Draw(t, "of")
-		r.pull(from, of.origin, rapid.IntRange(1, 6).Draw(t, "limit"))
+		from, of := rapid.SampledFrom(h.Rs).Draw(t, "from"), rapid.SampledFrom(h.Rs).Draw(t, "of")
+		r.Pull(from, of.Origin, rapid.IntRange(1, 6).Draw(t, "limit"))
 	case 3:
-		_, _ = r.try(Command{Session: "s", Do: RedactMessage{ID: h.anyMessage(r, "s")}})
+		_, _ = r.Try(session.Command{Session: "s", Do: session.RedactMessage{ID: h.AnyMessage(r, "s")}})
 	case 4:
-		if at, err := Vector(r.tx, space, "s"); wild && err == nil && !at.IsEmpty() {
+		if at, err := session.Vector(r.Tx, enginetest.Space, "s"); wild && err == nil && !at.IsEmpty() {
 			h.wild(r)
 		}
 	default:
-		cmd := Command{Session: "s"}
-		do := Append{}
+		cmd := session.Command{Session: "s"}
+		do := session.Append{}
 		for range rapid.IntRange(1, 3).Draw(t, "batch") {
 			do.Messages = append(do.Messages, h.draft(r))
 		}
 		cmd.Do = do
 		if rapid.IntRange(0, 3).Draw(t, "keyed") == 0 {
 			cmd.Key = fmt.Sprintf("key%d", rapid.IntRange(0, 3).Draw(t, "key"))
-			cmd.Request = Digest{byte(rapid.IntRange(1, 2).Draw(t, "request"))}
+			cmd.Request = session.Digest{byte(rapid.IntRange(1, 2).Draw(t, "request"))}
 		}
-		_, _ = r.try(cmd) // a refusal is fine; try checks that it wrote nothing
+		_, _ = r.Try(cmd) // a refusal is fine; try checks that it wrote nothing
 	}
-	wholeAndStrict(r.tb, r, "s")
+	enginetest.WholeAndStrict(r.TB, r, "s")
 }
 
 func TestEveryModelViewIsStrict(t *testing.T) {
 	t.Parallel()
 	for _, wild := range []bool{false, true} {
 		rapid.Check(t, func(rt *rapid.T) {
-			h := &toolHistory{history{t: rt}}
+			h := &toolHistory{enginetest.History{T: rt}}
 			for i := range 3 {
-				r := newReplica(t, fmt.Sprintf("n%d", i))
-				r.wall += uint64(rapid.IntRange(0, 300).Draw(rt, "skew"))
-				h.rs = append(h.rs, r)
+				r := enginetest.NewReplica(t, fmt.Sprintf("n%d", i))
+				r.Wall += uint64(rapid.IntRange(0, 300).Draw(rt, "skew"))
+				h.Rs = append(h.Rs, r)
 			}
-			h.rs[0].do("s", OpenSession{Order: Order(rapid.IntRange(0, 1).Draw(rt, "order"))})
+			h.Rs[0].Do("s", session.OpenSession{Order: session.Order(rapid.IntRange(0, 1).Draw(rt, "order"))})
 			for range rapid.IntRange(1, 40).Draw(rt, "steps") {
 				h.step(wild)
 			}
-			syncAll(h.rs...)
-			h.equal()
-			validEverywhere(t, h.rs[0], "s")
-			for _, r := range h.rs {
-				wholeAndStrict(t, r, "s")
-				if a, b := marshal(t, h.rs[0].messages("s", Query{Model: true, Repair: true})), marshal(t, r.messages("s", Query{Model: true, Repair: true})); a != b {
-					rt.Fatalf("model views differ:\n%s\nand at %s:\n%s", a, r.origin, b)
+			enginetest.SyncAll(h.Rs...)
+			h.Equal()
+			enginetest.ValidEverywhere(t, h.Rs[0], "s")
+			for _, r := range h.Rs {
+				enginetest.WholeAndStrict(t, r, "s")
+				if a, b := enginetest.Marshal(t, h.Rs[0].Messages("s", session.Query{Model: true, Repair: true})), enginetest.Marshal(t, r.Messages("s", session.Query{Model: true, Repair: true})); a != b {
+					rt.Fatalf("model views differ:\n%s\nand at %s:\n%s", a, r.Origin, b)
 				}
 			}
 			h.tails()
 			h.unlisted()
-			h.rebuilt()
+			h.Rebuilt()
 		})
 	}
 }
 
 // tails checks pages of the line and of the model's view against the whole.
 func (h *toolHistory) tails() {
-	r := h.rs[0]
-	limit := rapid.IntRange(1, 5).Draw(h.t, "limit")
-	pagesAgree(r.tb, r, Query{Limit: limit})
-	pagesAgree(r.tb, r, Query{Limit: limit, Repair: true})
-	spoken := func(page []Message) []Message { // each page has the instructions before it
-		return slices.DeleteFunc(page, func(m Message) bool { return m.Role == "system" || m.Role == "developer" })
+	r := h.Rs[0]
+	limit := rapid.IntRange(1, 5).Draw(h.T, "limit")
+	enginetest.PagesAgree(r.TB, r, session.Query{Limit: limit})
+	enginetest.PagesAgree(r.TB, r, session.Query{Limit: limit, Repair: true})
+	spoken := func(page []session.Message) []session.Message { // each page has the instructions before it
+		return slices.DeleteFunc(page, func(m session.Message) bool { return m.Role == "system" || m.Role == "developer" })
 	}
-	whole := spoken(r.messages("s", Query{Model: true, Repair: true}))
-	var all []Message
-	for q := (Query{Model: true, Repair: true, Last: limit}); ; {
-		page, next, err := Messages(r.tx, space, "s", q)
-		if err != nil || strict(page) != nil {
-			h.t.Fatalf("tail: %v, %v", err, strict(page))
+	whole := spoken(r.Messages("s", session.Query{Model: true, Repair: true}))
+	var all []session.Message
+	for q := (session.Query{Model: true, Repair: true, Last: limit}); ; {
+		page, next, err := views.Messages(r.Tx, enginetest.Space, "s", q)
+		if err != nil || enginetest.Strict(page) != nil {
+			h.T.Fatalf("tail: %v, %v", err, enginetest.Strict(page))
 		}
 		all = append(spoken(page), all...)
 		if q.Before = next; next == "" {
 			break
 		}
 	}
-	if len(whole) > 0 && marshal(r.tb, all) != marshal(r.tb, whole) {
-		h.t.Fatalf("tails make\n%s\nwant\n%s", marshal(r.tb, all), marshal(r.tb, whole))
+	if len(whole) > 0 && enginetest.Marshal(r.TB, all) != enginetest.Marshal(r.TB, whole) {
+		h.T.Fatalf("tails make\n%s\nwant\n%s", enginetest.Marshal(r.TB, all), enginetest.Marshal(r.TB, whole))
 	}
 }
 
 // unlisted checks that a model is shown the same of a session that an earlier version wrote, which
 // has no list of the messages of the system.
 func (h *toolHistory) unlisted() {
-	r := h.rs[0]
-	earlier := newTx()
-	earlier.values = maps.Clone(r.tx.values)
-	m, err := metaAt(earlier, space, "s")
+	r := h.Rs[0]
+	earlier := enginetest.NewStore()
+	earlier.Values = maps.Clone(r.Tx.Values)
+	m, err := session.HeadAt(earlier, enginetest.Space, "s")
 	if err == nil {
-		m.systems = false
-		err = putMeta(earlier, space, "s", m)
+		m.SystemsListed = false
+		err = session.PutHead(earlier, enginetest.Space, "s", m)
 	}
 	if err == nil {
-		_, err = clearPrefix(earlier, namedKey(space, "s", recSystem, ""), -1)
+		_, err = session.ClearPrefix(earlier, session.NamedKey(enginetest.Space, "s", session.RecSystem, ""), -1)
 	}
 	if err != nil {
-		h.t.Fatal(err)
+		h.T.Fatal(err)
 	}
 	one := func(label string) string {
-		if rapid.Bool().Draw(h.t, label) {
-			return h.anyMessage(r, "s")
+		if rapid.Bool().Draw(h.T, label) {
+			return h.AnyMessage(r, "s")
 		}
 		return ""
 	}
-	q := Query{Model: true, Repair: true, Last: rapid.IntRange(0, 5).Draw(h.t, "last"), Before: one("before"), After: one("after")}
-	now, err := ModelView(r.tx, space, "s", q)
-	then, errThen := ModelView(earlier, space, "s", q)
-	if a, b := marshal(r.tb, now), marshal(r.tb, then); a != b || fmt.Sprint(err) != fmt.Sprint(errThen) {
-		h.t.Fatalf("%+v gives\n%s, %v\nand without the list\n%s, %v", q, a, err, b, errThen)
+	q := session.Query{Model: true, Repair: true, Last: rapid.IntRange(0, 5).Draw(h.T, "last"), Before: one("before"), After: one("after")}
+	now, err := modelview.Page(r.Tx, enginetest.Space, "s", q)
+	then, errThen := modelview.Page(earlier, enginetest.Space, "s", q)
+	if a, b := enginetest.Marshal(r.TB, now), enginetest.Marshal(r.TB, then); a != b || fmt.Sprint(err) != fmt.Sprint(errThen) {
+		h.T.Fatalf("%+v gives\n%s, %v\nand without the list\n%s, %v", q, a, err, b, errThen)
 	}
 }

@@ -1,7 +1,6 @@
 package session
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
@@ -10,7 +9,6 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -34,9 +32,9 @@ type Complete struct {
 	Failed bool       // Result is an error
 }
 
-// argumentsPrefix begins the keys of tools with arguments. No [CallName] is like
+// ArgumentsPrefix begins the keys of tools with arguments. No [CallName] is like
 // that: its number is short.
-const argumentsPrefix = "args:"
+const ArgumentsPrefix = "args:"
 
 // ArgumentsKey is the key under which a tool with certain arguments is claimed,
 // whoever calls it: arguments are equal if they are equal as JSON, up to the
@@ -48,12 +46,12 @@ func ArgumentsKey(tool string, arguments []byte) (string, error) {
 	if err := checkJSON(arguments); err != nil {
 		return "", fmt.Errorf("arguments: %w", err)
 	}
-	text, err := canonical(arguments)
+	text, err := CanonicalJSON(arguments)
 	if err != nil {
 		return "", fmt.Errorf("arguments: %w", err)
 	}
-	sum := sha256.Sum256(packText(packText(nil, tool), text))
-	return argumentsPrefix + hex.EncodeToString(sum[:16]), nil
+	sum := sha256.Sum256(PackText(PackText(nil, tool), text))
+	return ArgumentsPrefix + hex.EncodeToString(sum[:16]), nil
 }
 
 func (x *Claim) validate() error {
@@ -85,43 +83,43 @@ func validDot(d vclock.Dot, optional bool) error {
 	return nil
 }
 
-// ledger is what was done about one key, by ascending dots: a function of the
+// Ledger is what was done about one key, by ascending dots: a function of the
 // set of applied ops.
-type ledger []claimed
+type Ledger []StoredClaim
 
-type claimed struct {
-	dot  vclock.Dot
-	over vclock.Dot
-	done []vclock.Dot // completions
+type StoredClaim struct {
+	Dot  vclock.Dot
+	Over vclock.Dot
+	Done []vclock.Dot // completions
 }
 
-func (l ledger) append(b []byte) []byte {
+func (l Ledger) Append(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(len(l)))
 	for _, c := range l {
-		b = packDot(packDot(b, c.dot), c.over)
-		b = binary.AppendUvarint(b, uint64(len(c.done)))
-		for _, d := range c.done {
-			b = packDot(b, d)
+		b = PackDot(PackDot(b, c.Dot), c.Over)
+		b = binary.AppendUvarint(b, uint64(len(c.Done)))
+		for _, d := range c.Done {
+			b = PackDot(b, d)
 		}
 	}
 	return b
 }
 
-func decodeLedger(key, b []byte) (ledger, error) {
-	p := packed{rest: b}
-	var l ledger
-	for range p.count() {
-		c := claimed{dot: p.dot(), over: p.dot()}
-		for range p.count() {
-			c.done = append(c.done, p.dot())
+func DecodeLedger(key, b []byte) (Ledger, error) {
+	p := Unpacker{Rest: b}
+	var l Ledger
+	for range p.Count() {
+		c := StoredClaim{Dot: p.Dot(), Over: p.Dot()}
+		for range p.Count() {
+			c.Done = append(c.Done, p.Dot())
 		}
 		l = append(l, c)
 	}
-	return l, p.end(key)
+	return l, p.End(key)
 }
 
-func ledgerAt(r Reader, space, session, tool string) (ledger, error) {
-	key := namedKey(space, session, recTool, tool)
+func LedgerAt(r Reader, space, session, tool string) (Ledger, error) {
+	key := NamedKey(space, session, RecTool, tool)
 	b, err := r.Get(key)
 	if err != nil {
 		return nil, fmt.Errorf("read ledger of tool call %.80q: %w", tool, err)
@@ -129,59 +127,19 @@ func ledgerAt(r Reader, space, session, tool string) (ledger, error) {
 	if b == nil {
 		return nil, nil
 	}
-	return decodeLedger(key, b)
+	return DecodeLedger(key, b)
 }
 
-func (a *applier) putLedger(tool string, l ledger) error {
-	a.m.tools = true
-	if err := a.tx.Put(namedKey(a.op.Space, a.op.Session, recTool, tool), l.append(nil)); err != nil {
-		return fmt.Errorf("store ledger of tool call %.80q: %w", tool, err)
-	}
-	return nil
+func (l Ledger) Find(dot vclock.Dot) (int, bool) {
+	return slices.BinarySearchFunc(l, dot, func(c StoredClaim, d vclock.Dot) int { return c.Dot.Compare(d) })
 }
 
-func (a *applier) claim(x *Claim) error {
-	l, err := ledgerAt(a.tx, a.op.Space, a.op.Session, x.Key)
-	if err != nil {
-		return err
-	}
-	at, _ := l.find(a.op.Dot)
-	c := claimed{dot: a.op.Dot}
-	if a.op.Deps.Covers(x.Over) {
-		c.over = x.Over
-	}
-	return a.putLedger(x.Key, slices.Insert(l, at, c))
-}
-
-func (l ledger) find(dot vclock.Dot) (int, bool) {
-	return slices.BinarySearchFunc(l, dot, func(c claimed, d vclock.Dot) int { return c.dot.Compare(d) })
-}
-
-// complete notes the outcome of a claim that its author had seen.
-func (a *applier) complete(x *Complete) error {
-	claim, ok, err := claimAt(a.tx, a.op.Space, a.op.Session, a.op.Deps, x.Claim)
-	if err != nil || !ok {
-		return err
-	}
-	l, err := ledgerAt(a.tx, a.op.Space, a.op.Session, claim.Key)
-	if err != nil {
-		return err
-	}
-	at, ok := l.find(x.Claim)
-	if !ok {
-		return missing(namedKey(a.op.Space, a.op.Session, recTool, claim.Key))
-	}
-	i, _ := slices.BinarySearchFunc(l[at].done, a.op.Dot, vclock.Dot.Compare)
-	l[at].done = slices.Insert(l[at].done, i, a.op.Dot)
-	return a.putLedger(claim.Key, l)
-}
-
-// claimAt reads the claim of a dot, if it is one of the session and held.
-func claimAt(r Reader, space, session string, held vclock.Vector, dot vclock.Dot) (Claim, bool, error) {
+// ClaimAt reads the claim of a dot, if it is one of the session and held.
+func ClaimAt(r Reader, space, session string, held vclock.Vector, dot vclock.Dot) (Claim, bool, error) {
 	if !held.Covers(dot) {
 		return Claim{}, false, nil
 	}
-	op, _, err := coveredOp(r, space, session, dot)
+	op, _, err := CoveredOp(r, space, session, dot)
 	if err != nil {
 		return Claim{}, false, err
 	}
@@ -244,83 +202,8 @@ func (do *CompleteTool) check() error {
 	return checkWritten("outcome", part{"result", do.Result})
 }
 
-// ToolError refuses a claim or an outcome and shows what stands against it.
-type ToolError struct {
-	Err  error // ErrToolClaimed or ErrToolDone
-	Tool Tool
-}
-
-func (e *ToolError) Error() string {
-	if e.Tool.Claim == nil {
-		return fmt.Sprintf("%v: %.140s", e.Err, e.Tool.Key)
-	}
-	return fmt.Sprintf("%v: %.140s by %.140s", e.Err, e.Tool.Key, e.Tool.Claim.By)
-}
-
-// Unwrap gives the class.
-func (e *ToolError) Unwrap() error { return e.Err }
-
-// claimTool checks a claim against the ledger. A claim of the same executor is
-// found again: then there is nothing to write, and w.found is it.
-func (w *author) claimTool(do *ClaimTool) ([]Body, error) {
-	t, err := toolOf(w.tx, w.cmd.Space, w.cmd.Session, w.m, *do)
-	if err != nil {
-		return nil, err
-	}
-	found, err := t.CheckClaim(do)
-	if err != nil {
-		return nil, err
-	}
-	if found {
-		w.found = t.Claim.dot
-		return nil, nil
-	}
-	if n := len(t.Others); n >= maxClaims {
-		return nil, &LimitError{Err: ErrTooBig, What: "claims of a tool call", Got: n + 1, Max: maxClaims}
-	}
-	x := Claim{Key: t.Key, By: do.By, Call: do.Call, Tool: do.Tool, Arbitrated: do.Arbitrated}
-	if do.Over != nil {
-		x.Over = *do.Over
-	}
-	return one(x), nil
-}
-
-// maxClaims bounds the takeovers of one tool call.
-const maxClaims = 256
-
-// completeTool checks an outcome. The same outcome again is found, not written.
-func (w *author) completeTool(do *CompleteTool) ([]Body, error) {
-	claim, ok, err := claimAt(w.tx, w.cmd.Space, w.cmd.Session, w.m.vector, do.Claim)
-	if err != nil {
-		return nil, err
-	}
-	if !ok {
-		return nil, fmt.Errorf("claim %v: %w", do.Claim, ErrNoClaim)
-	}
-	l, err := ledgerAt(w.tx, w.cmd.Space, w.cmd.Session, claim.Key)
-	if err != nil {
-		return nil, err
-	}
-	at, ok := l.find(do.Claim)
-	if !ok {
-		return nil, missing(namedKey(w.cmd.Space, w.cmd.Session, recTool, claim.Key))
-	}
-	for _, dot := range l[at].done {
-		op, _, err := opAt(w.tx, w.cmd.Space, dot)
-		if err != nil {
-			return nil, err
-		}
-		if done, ok := op.Body.(Complete); ok && done.Failed == do.Failed && bytes.Equal(large.Unplaced(done.Result), large.Unplaced(do.Result)) {
-			w.found = dot
-			return nil, nil
-		}
-	}
-	if len(l[at].done) > 0 {
-		t, err := toolAt(w.tx, w.cmd.Space, w.cmd.Session, claim.Key)
-		if err != nil {
-			return nil, err
-		}
-		return nil, &ToolError{Err: ErrToolDone, Tool: t}
-	}
-	return one(Complete{Claim: do.Claim, Result: do.Result, Failed: do.Failed}), nil
-}
+// The values of ToolClaim.Decided.
+const (
+	DecidedCore  = "core"
+	DecidedLocal = "local"
+)

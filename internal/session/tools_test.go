@@ -1,4 +1,4 @@
-package session
+package session_test
 
 import (
 	"errors"
@@ -9,113 +9,117 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // claimed makes a session with one open call, c1 of f.
-func withCall(t testing.TB, name string) *replica {
+func withCall(t testing.TB, name string) *enginetest.Replica {
 	t.Helper()
-	r := newReplica(t, name)
-	r.do("s", OpenSession{})
-	r.do("s", Append{Messages: []Draft{say("hi"), call(`[{"id":"c1","name":"f","arguments":{"b":1,"a":[2]}}]`)}})
+	r := enginetest.NewReplica(t, name)
+	r.Do("s", session.OpenSession{})
+	r.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("hi"), enginetest.Call(`[{"id":"c1","name":"f","arguments":{"b":1,"a":[2]}}]`)}})
 	return r
 }
 
-func (r *replica) tool(do ClaimTool) Tool {
-	r.tb.Helper()
-	t, err := ToolOf(r.tx, space, "s", do)
+func tool(r *enginetest.Replica, do session.ClaimTool) views.Tool {
+	r.TB.Helper()
+	t, err := views.ToolOf(r.Tx, enginetest.Space, "s", do)
 	if err != nil {
-		r.tb.Fatalf("ToolOf(%+v) at %s: %v", do, r.origin, err)
+		r.TB.Fatalf("ToolOf(%+v) at %s: %v", do, r.Origin, err)
 	}
 	return t
 }
 
-func (r *replica) claim(do ClaimTool) (Written, error) {
-	r.tb.Helper()
-	r.wall += 10
-	return r.try(Command{Session: "s", Do: do})
+func claim(r *enginetest.Replica, do session.ClaimTool) (session.Written, error) {
+	r.TB.Helper()
+	r.Wall += 10
+	return r.Try(session.Command{Session: "s", Do: do})
 }
 
 func TestToolIsClaimedOnce(t *testing.T) {
 	t.Parallel()
 	r := withCall(t, "a")
-	ask := ClaimTool{Call: "c1", By: "x"}
-	if got := r.tool(ask); got.Status != ToolOpen || got.Claim != nil {
+	ask := session.ClaimTool{Call: "c1", By: "x"}
+	if got := tool(r, ask); got.Status != views.ToolOpen || got.Claim != nil {
 		t.Fatalf("before: %+v", got)
 	}
-	w, err := r.claim(ask)
+	w, err := claim(r, ask)
 	if err != nil || len(w.Ops) != 1 || w.Replayed {
 		t.Fatalf("claim: %+v, %v", w, err)
 	}
-	_, err = r.claim(ClaimTool{Call: "c1", By: "y"})
-	if te, ok := errors.AsType[*ToolError](err); !ok || !errors.Is(err, ErrToolClaimed) || te.Tool.Claim.By != "x" {
+	_, err = claim(r, session.ClaimTool{Call: "c1", By: "y"})
+	if te, ok := errors.AsType[*views.ToolError](err); !ok || !errors.Is(err, session.ErrToolClaimed) || te.Tool.Claim.By != "x" {
 		t.Errorf("second executor: %v", err)
 	}
-	if again, err := r.claim(ask); err != nil || !again.Replayed || again.Ops[0].Dot != w.Ops[0].Dot {
+	if again, err := claim(r, ask); err != nil || !again.Replayed || again.Ops[0].Dot != w.Ops[0].Dot {
 		t.Errorf("the same executor again: %+v, %v", again, err)
 	}
-	if _, err := r.claim(ClaimTool{Call: "c9", By: "y"}); !errors.Is(err, ErrNoCall) {
+	if _, err := claim(r, session.ClaimTool{Call: "c9", By: "y"}); !errors.Is(err, session.ErrNoCall) {
 		t.Errorf("claim of an unknown call: %v", err)
 	}
-	r.do("s", Move{To: "ended"})
-	if _, err := r.claim(ClaimTool{Tool: "f", By: "y"}); !errors.Is(err, ErrSessionEnded) {
+	r.Do("s", session.Move{To: "ended"})
+	if _, err := claim(r, session.ClaimTool{Tool: "f", By: "y"}); !errors.Is(err, session.ErrSessionEnded) {
 		t.Errorf("claim in an ended session: %v", err)
 	}
-	done := CompleteTool{Claim: w.Ops[0].Dot, Result: []byte(`{"ok":1}`)}
-	r.do("s", done)
-	if again := r.do("s", done); !again.Replayed {
+	done := session.CompleteTool{Claim: w.Ops[0].Dot, Result: []byte(`{"ok":1}`)}
+	r.Do("s", done)
+	if again := r.Do("s", done); !again.Replayed {
 		t.Error("the same outcome again was written")
 	}
 	for _, bad := range []struct {
-		do   CompleteTool
+		do   session.CompleteTool
 		want error
 	}{
-		{CompleteTool{Claim: done.Claim, Result: []byte(`2`)}, ErrToolDone},
-		{CompleteTool{Claim: done.Claim, Result: []byte(`{"ok":1}`), Failed: true}, ErrToolDone},
-		{CompleteTool{Claim: vclock.Dot{Origin: r.origin, Seq: 1}, Result: []byte(`1`)}, ErrNoClaim},
-		{CompleteTool{Claim: vclock.Dot{Origin: r.origin, Seq: 99}, Result: []byte(`1`)}, ErrNoClaim},
-		{CompleteTool{Result: []byte(`1`)}, ErrNoClaim},
-		{CompleteTool{Claim: done.Claim, Result: []byte(`{`)}, ErrInvalid},
-		{CompleteTool{Claim: done.Claim}, ErrInvalid},
+		{session.CompleteTool{Claim: done.Claim, Result: []byte(`2`)}, session.ErrToolDone},
+		{session.CompleteTool{Claim: done.Claim, Result: []byte(`{"ok":1}`), Failed: true}, session.ErrToolDone},
+		{session.CompleteTool{Claim: vclock.Dot{Origin: r.Origin, Seq: 1}, Result: []byte(`1`)}, session.ErrNoClaim},
+		{session.CompleteTool{Claim: vclock.Dot{Origin: r.Origin, Seq: 99}, Result: []byte(`1`)}, session.ErrNoClaim},
+		{session.CompleteTool{Result: []byte(`1`)}, session.ErrNoClaim},
+		{session.CompleteTool{Claim: done.Claim, Result: []byte(`{`)}, session.ErrInvalid},
+		{session.CompleteTool{Claim: done.Claim}, session.ErrInvalid},
 	} {
-		if _, err := r.try(Command{Session: "s", Do: bad.do}); !errors.Is(err, bad.want) {
+		if _, err := r.Try(session.Command{Session: "s", Do: bad.do}); !errors.Is(err, bad.want) {
 			t.Errorf("%+v: %v, want %v", bad.do, err, bad.want)
 		}
 	}
-	r.do("s", Move{To: "reopened"})
-	_, err = r.claim(ClaimTool{Call: "c1", By: "y"})
-	if te, ok := errors.AsType[*ToolError](err); !ok || !errors.Is(err, ErrToolDone) || string(te.Tool.Result) != `{"ok":1}` {
+	r.Do("s", session.Move{To: "reopened"})
+	_, err = claim(r, session.ClaimTool{Call: "c1", By: "y"})
+	if te, ok := errors.AsType[*views.ToolError](err); !ok || !errors.Is(err, session.ErrToolDone) || string(te.Tool.Result) != `{"ok":1}` {
 		t.Errorf("claim of what is done: %v", err)
 	}
-	if doc := r.view("s"); len(doc.Conflicts) > 0 {
-		t.Errorf("conflicts %s", marshal(t, doc.Conflicts))
+	if doc := r.View("s"); len(doc.Conflicts) > 0 {
+		t.Errorf("conflicts %s", enginetest.Marshal(t, doc.Conflicts))
 	}
 }
 
 func TestToolByArguments(t *testing.T) {
 	t.Parallel()
 	r := withCall(t, "a")
-	w, err := r.claim(ClaimTool{Tool: "f", Arguments: []byte(`{"a": [2], "b": 1}`), By: "x"})
+	w, err := claim(r, session.ClaimTool{Tool: "f", Arguments: []byte(`{"a": [2], "b": 1}`), By: "x"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := r.claim(ClaimTool{Tool: "f", Arguments: []byte(`{"b":1,"a":[2]}`), By: "y"}); !errors.Is(err, ErrToolClaimed) {
+	if _, err := claim(r, session.ClaimTool{Tool: "f", Arguments: []byte(`{"b":1,"a":[2]}`), By: "y"}); !errors.Is(err, session.ErrToolClaimed) {
 		t.Errorf("the same arguments in other order: %v", err)
 	}
-	if _, err := r.claim(ClaimTool{Tool: "f", Arguments: []byte(`{"b":2}`), By: "y"}); err != nil {
+	if _, err := claim(r, session.ClaimTool{Tool: "f", Arguments: []byte(`{"b":2}`), By: "y"}); err != nil {
 		t.Errorf("other arguments: %v", err)
 	}
-	model := Query{Model: true, Repair: true}
-	if last := r.messages("s", model)[2]; last.Synthetic != SyntheticInProgress || !strings.Contains(string(last.Content), "by x") {
+	model := session.Query{Model: true, Repair: true}
+	if last := r.Messages("s", model)[2]; last.Synthetic != views.SyntheticInProgress || !strings.Contains(string(last.Content), "by x") {
 		t.Errorf("the model sees %+v", last)
 	}
-	r.do("s", CompleteTool{Claim: w.Ops[0].Dot, Result: []byte(`[7]`)})
-	if last := r.messages("s", model)[2]; last.Synthetic != SyntheticRecorded || string(last.Content) != `"[7]"` {
+	r.Do("s", session.CompleteTool{Claim: w.Ops[0].Dot, Result: []byte(`[7]`)})
+	if last := r.Messages("s", model)[2]; last.Synthetic != views.SyntheticRecorded || string(last.Content) != `"[7]"` {
 		t.Errorf("the model sees %+v", last)
 	}
-	wholeAndStrict(t, r, "s")
-	key := w.Ops[0].Body.(Claim).Key
-	if got := r.tool(ClaimTool{Call: key}); got.Status != ToolDone || got.Key != key {
+	enginetest.WholeAndStrict(t, r, "s")
+	key := w.Ops[0].Body.(session.Claim).Key
+	if got := tool(r, session.ClaimTool{Call: key}); got.Status != views.ToolDone || got.Key != key {
 		t.Errorf("by its key: %+v", got)
 	}
 }
@@ -123,51 +127,51 @@ func TestToolByArguments(t *testing.T) {
 func TestAnsweredCallIsDone(t *testing.T) {
 	t.Parallel()
 	r := withCall(t, "a")
-	r.do("s", Append{Messages: []Draft{resultOf("c1", "", "one")}})
-	got := r.tool(ClaimTool{Call: "c1"})
-	if got.Status != ToolDone || string(got.Result) != `"one"` || got.Message == "" {
+	r.Do("s", session.Append{Messages: []session.Draft{enginetest.ResultOf("c1", "", "one")}})
+	got := tool(r, session.ClaimTool{Call: "c1"})
+	if got.Status != views.ToolDone || string(got.Result) != `"one"` || got.Message == "" {
 		t.Errorf("an answered call: %+v", got)
 	}
-	if _, err := r.claim(ClaimTool{Call: "c1", By: "y"}); !errors.Is(err, ErrToolDone) {
+	if _, err := claim(r, session.ClaimTool{Call: "c1", By: "y"}); !errors.Is(err, session.ErrToolDone) {
 		t.Errorf("claim of an answered call: %v", err)
 	}
-	r.do("s", Append{Messages: []Draft{call(`[{"id":"c1","name":"f"}]`)}}) // the id again
-	if _, err := r.claim(ClaimTool{Call: "c1", By: "y"}); err != nil {
+	r.Do("s", session.Append{Messages: []session.Draft{enginetest.Call(`[{"id":"c1","name":"f"}]`)}}) // the id again
+	if _, err := claim(r, session.ClaimTool{Call: "c1", By: "y"}); err != nil {
 		t.Errorf("claim of a new call of that id: %v", err)
 	}
 }
 
 func TestClaimsOfBothSidesAreShown(t *testing.T) {
 	t.Parallel()
-	a, b := withCall(t, "a"), newReplica(t, "b")
-	syncAll(a, b)
-	b.wall = a.wall - 100
-	wa, err := a.claim(ClaimTool{Call: "c1", By: "x", Arbitrated: true})
+	a, b := withCall(t, "a"), enginetest.NewReplica(t, "b")
+	enginetest.SyncAll(a, b)
+	b.Wall = a.Wall - 100
+	wa, err := claim(a, session.ClaimTool{Call: "c1", By: "x", Arbitrated: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	wb, err := b.claim(ClaimTool{Call: "c1", By: "y"})
+	wb, err := claim(b, session.ClaimTool{Call: "c1", By: "y"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	syncAll(a, b)
-	expect(t, []*replica{a, b}, "s")
-	got := b.tool(ClaimTool{Call: "c1"})
-	if got.Claim.By != "x" || got.Claim.Decided != DecidedCore || len(got.Others) != 1 || got.Others[0].By != "y" {
-		t.Errorf("the ledger says %s", marshal(t, got))
+	enginetest.SyncAll(a, b)
+	enginetest.Expect(t, []*enginetest.Replica{a, b}, "s")
+	got := tool(b, session.ClaimTool{Call: "c1"})
+	if got.Claim.By != "x" || got.Claim.Decided != session.DecidedCore || len(got.Others) != 1 || got.Others[0].By != "y" {
+		t.Errorf("the ledger says %s", enginetest.Marshal(t, got))
 	}
-	conflicts := a.view("s").Conflicts
+	conflicts := a.View("s").Conflicts
 	if len(conflicts) != 1 || conflicts[0].Kind != "tool" || len(conflicts[0].Others) != 1 {
-		t.Errorf("conflicts %s", marshal(t, conflicts))
+		t.Errorf("conflicts %s", enginetest.Marshal(t, conflicts))
 	}
-	b.do("s", CompleteTool{Claim: wb.Ops[0].Dot, Result: []byte(`"by y"`)})
-	a.do("s", CompleteTool{Claim: wa.Ops[0].Dot, Result: []byte(`"no"`), Failed: true})
-	syncAll(a, b)
-	expect(t, []*replica{a, b}, "s")
-	if got := a.tool(ClaimTool{Call: "c1"}); got.Status != ToolDone || string(got.Result) != `"by y"` || got.Failed {
-		t.Errorf("a success does not stand before a failure: %s", marshal(t, got))
+	b.Do("s", session.CompleteTool{Claim: wb.Ops[0].Dot, Result: []byte(`"by y"`)})
+	a.Do("s", session.CompleteTool{Claim: wa.Ops[0].Dot, Result: []byte(`"no"`), Failed: true})
+	enginetest.SyncAll(a, b)
+	enginetest.Expect(t, []*enginetest.Replica{a, b}, "s")
+	if got := tool(a, session.ClaimTool{Call: "c1"}); got.Status != views.ToolDone || string(got.Result) != `"by y"` || got.Failed {
+		t.Errorf("a success does not stand before a failure: %s", enginetest.Marshal(t, got))
 	}
-	if n := len(a.view("s").Conflicts); n != 1 {
+	if n := len(a.View("s").Conflicts); n != 1 {
 		t.Errorf("%d conflicts after both are done, want 1", n)
 	}
 }
@@ -175,26 +179,26 @@ func TestClaimsOfBothSidesAreShown(t *testing.T) {
 func TestClaimIsTakenOver(t *testing.T) {
 	t.Parallel()
 	r := withCall(t, "a")
-	w, err := r.claim(ClaimTool{Call: "c1", By: "x"})
+	w, err := claim(r, session.ClaimTool{Call: "c1", By: "x"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	first := w.Ops[0].Dot
-	if w, err = r.claim(ClaimTool{Call: "c1", By: "y", Over: &first}); err != nil {
+	if w, err = claim(r, session.ClaimTool{Call: "c1", By: "y", Over: &first}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := r.claim(ClaimTool{Call: "c1", By: "z", Over: &first}); !errors.Is(err, ErrToolClaimed) {
+	if _, err := claim(r, session.ClaimTool{Call: "c1", By: "z", Over: &first}); !errors.Is(err, session.ErrToolClaimed) {
 		t.Errorf("taken over twice: %v", err)
 	}
-	got := r.tool(ClaimTool{Call: "c1"})
-	if got.Claim.By != "y" || got.Claim.Over != first.String() || len(got.Others) != 1 || len(r.view("s").Conflicts) > 0 {
-		t.Errorf("the ledger says %s", marshal(t, got))
+	got := tool(r, session.ClaimTool{Call: "c1"})
+	if got.Claim.By != "y" || got.Claim.Over != first.String() || len(got.Others) != 1 || len(r.View("s").Conflicts) > 0 {
+		t.Errorf("the ledger says %s", enginetest.Marshal(t, got))
 	}
-	r.do("s", CompleteTool{Claim: w.Ops[0].Dot, Result: []byte(`"failed"`), Failed: true})
-	if got := r.tool(ClaimTool{Call: "c1"}); got.Status != ToolDone || !got.Failed {
-		t.Errorf("the ledger says %s", marshal(t, got))
+	r.Do("s", session.CompleteTool{Claim: w.Ops[0].Dot, Result: []byte(`"failed"`), Failed: true})
+	if got := tool(r, session.ClaimTool{Call: "c1"}); got.Status != views.ToolDone || !got.Failed {
+		t.Errorf("the ledger says %s", enginetest.Marshal(t, got))
 	}
-	if _, err = r.claim(ClaimTool{Call: "c1", By: "z", Over: &w.Ops[0].Dot}); err != nil {
+	if _, err = claim(r, session.ClaimTool{Call: "c1", By: "z", Over: &w.Ops[0].Dot}); err != nil {
 		t.Errorf("another try after a failure: %v", err)
 	}
 }
@@ -203,21 +207,21 @@ func TestClaimIsTakenOver(t *testing.T) {
 type ledgerHistory struct{ toolHistory }
 
 func (h *ledgerHistory) step(wild bool) {
-	t := h.t
-	r := rapid.SampledFrom(h.rs).Draw(t, "replica")
-	r.wall += uint64(rapid.IntRange(0, 40).Draw(t, "wait"))
-	ask := ClaimTool{Call: h.pick("call", []string{"c1", "c2", "x:0"}), By: h.pick("by", []string{"p", "q", "r"})}
+	t := h.T
+	r := rapid.SampledFrom(h.Rs).Draw(t, "replica")
+	r.Wall += uint64(rapid.IntRange(0, 40).Draw(t, "wait"))
+	ask := session.ClaimTool{Call: h.pick("call", []string{"c1", "c2", "x:0"}), By: h.pick("by", []string{"p", "q", "r"})}
 	if rapid.IntRange(0, 2).Draw(t, "args") == 0 {
-		ask = ClaimTool{Tool: h.pick("tool", []string{"f", "g"}), By: ask.By}
+		ask = session.ClaimTool{Tool: h.pick("tool", []string{"f", "g"}), By: ask.By}
 	}
 	switch rapid.IntRange(0, 9).Draw(t, "kind") {
 	case 0, 1, 2:
-		from, of := rapid.SampledFrom(h.rs).Draw(t, "from"), rapid.SampledFrom(h.rs).Draw(t, "of")
-		r.pull(from, of.origin, rapid.IntRange(1, 6).Draw(t, "limit"))
+		from, of := rapid.SampledFrom(h.Rs).Draw(t, "from"), rapid.SampledFrom(h.Rs).Draw(t, "of")
+		r.Pull(from, of.Origin, rapid.IntRange(1, 6).Draw(t, "limit"))
 	case 3, 4:
 		if dots := h.claims(r); len(dots) > 0 {
-			do := CompleteTool{Claim: rapid.SampledFrom(dots).Draw(t, "claim"), Result: []byte(h.value()), Failed: rapid.Bool().Draw(t, "failed")}
-			_, _ = r.try(Command{Session: "s", Do: do})
+			do := session.CompleteTool{Claim: rapid.SampledFrom(dots).Draw(t, "claim"), Result: []byte(h.Value()), Failed: rapid.Bool().Draw(t, "failed")}
+			_, _ = r.Try(session.Command{Session: "s", Do: do})
 		}
 	case 5:
 		if wild {
@@ -227,26 +231,26 @@ func (h *ledgerHistory) step(wild bool) {
 		if dots := h.claims(r); len(dots) > 0 {
 			ask.Over = new(rapid.SampledFrom(dots).Draw(t, "over"))
 		}
-		_, _ = r.try(Command{Session: "s", Do: ask})
+		_, _ = r.Try(session.Command{Session: "s", Do: ask})
 	case 7:
 		h.toolHistory.step(false)
 	default:
-		_, _ = r.try(Command{Session: "s", Do: ask})
+		_, _ = r.Try(session.Command{Session: "s", Do: ask})
 	}
 	h.everyClaim(r)
 }
 
 // claims lists the dots of claims that a replica holds.
-func (h *ledgerHistory) claims(r *replica) []vclock.Dot {
-	at, err := Vector(r.tx, space, "s")
+func (h *ledgerHistory) claims(r *enginetest.Replica) []vclock.Dot {
+	at, err := session.Vector(r.Tx, enginetest.Space, "s")
 	if err != nil {
-		h.t.Fatal(err)
+		h.T.Fatal(err)
 	}
 	var dots []vclock.Dot
-	for _, of := range h.rs {
-		for i := range r.feeds[of.origin] {
-			dot := vclock.Dot{Origin: of.origin, Seq: vclock.Seq(i + 1)}
-			if _, ok := h.op(r, dot).Body.(Claim); ok && at.Covers(dot) {
+	for _, of := range h.Rs {
+		for i := range r.Feeds[of.Origin] {
+			dot := vclock.Dot{Origin: of.Origin, Seq: vclock.Seq(i + 1)}
+			if _, ok := h.Op(r, dot).Body.(session.Claim); ok && at.Covers(dot) {
 				dots = append(dots, dot)
 			}
 		}
@@ -255,66 +259,66 @@ func (h *ledgerHistory) claims(r *replica) []vclock.Dot {
 }
 
 // wild writes claims and outcomes that no author of ours makes.
-func (h *ledgerHistory) wild(r *replica) {
-	m, err := metaAt(r.tx, space, "s")
+func (h *ledgerHistory) wild(r *enginetest.Replica) {
+	m, err := session.HeadAt(r.Tx, enginetest.Space, "s")
 	if err != nil || m == nil {
 		return
 	}
-	stamp, err := r.env().Stamp(m.latest)
+	stamp, err := r.Env().Stamp(m.Latest)
 	if err != nil {
-		h.t.Fatal(err)
+		h.T.Fatal(err)
 	}
-	of := rapid.SampledFrom(h.rs).Draw(h.t, "of").origin
-	dot := vclock.Dot{Origin: of, Seq: vclock.Seq(rapid.IntRange(1, 12).Draw(h.t, "seq"))}
-	body := Body(Claim{Key: h.pick("key", []string{"x:0", "nonsense"}), By: "evil", Over: dot, Arbitrated: true})
-	if rapid.Bool().Draw(h.t, "complete") {
-		body = Complete{Claim: dot, Result: []byte(h.value())}
+	of := rapid.SampledFrom(h.Rs).Draw(h.T, "of").Origin
+	dot := vclock.Dot{Origin: of, Seq: vclock.Seq(rapid.IntRange(1, 12).Draw(h.T, "seq"))}
+	body := session.Body(session.Claim{Key: h.pick("key", []string{"x:0", "nonsense"}), By: "evil", Over: dot, Arbitrated: true})
+	if rapid.Bool().Draw(h.T, "complete") {
+		body = session.Complete{Claim: dot, Result: []byte(h.Value())}
 	}
-	if err := r.env().Emit(Op{Dot: r.env().Next(), Space: space, Session: "s", Deps: m.vector, Stamp: stamp, Body: body}); err != nil {
-		h.t.Fatal(err)
+	if err := r.Env().Emit(session.Op{Dot: r.Env().Next(), Space: enginetest.Space, Session: "s", Deps: m.Vector, Stamp: stamp, Body: body}); err != nil {
+		h.T.Fatal(err)
 	}
 }
 
 // everyClaim is the slow twin: each claim that is held is shown under its key,
 // and each outcome whose author had seen its claim with that. Of claims made
 // at one replica without a takeover there is one.
-func (h *ledgerHistory) everyClaim(r *replica) {
-	if _, err := View(r.tx, space, "s"); err != nil {
+func (h *ledgerHistory) everyClaim(r *enginetest.Replica) {
+	if _, err := views.View(r.Tx, enginetest.Space, "s"); err != nil {
 		return
 	}
 	for _, dot := range h.claims(r) {
-		op := h.op(r, dot)
-		x := op.Body.(Claim)
-		t, err := toolAt(r.tx, space, "s", x.Key)
+		op := h.Op(r, dot)
+		x := op.Body.(session.Claim)
+		t, err := views.ToolInLedger(r.Tx, enginetest.Space, "s", x.Key)
 		if err != nil {
-			h.t.Fatal(err)
+			h.T.Fatal(err)
 		}
-		all := append([]ToolClaim{*t.Claim}, t.Others...)
-		i := slices.IndexFunc(all, func(c ToolClaim) bool { return c.ID == dot.String() })
+		all := append([]views.ToolClaim{*t.Claim}, t.Others...)
+		i := slices.IndexFunc(all, func(c views.ToolClaim) bool { return c.ID == dot.String() })
 		if i < 0 {
-			h.t.Fatalf("claim %v is not in the ledger of %s: %s", dot, x.Key, marshal(r.tb, t))
+			h.T.Fatalf("claim %v is not in the ledger of %s: %s", dot, x.Key, enginetest.Marshal(r.TB, t))
 		}
 		var results []string
-		for _, of := range h.rs {
-			for n := range r.feeds[of.origin] {
-				at := vclock.Dot{Origin: of.origin, Seq: vclock.Seq(n + 1)}
-				done := h.op(r, at)
-				c, ok := done.Body.(Complete)
-				if v, err := Vector(r.tx, space, "s"); ok && err == nil && v.Covers(at) && c.Claim == dot && done.Deps.Covers(dot) {
+		for _, of := range h.Rs {
+			for n := range r.Feeds[of.Origin] {
+				at := vclock.Dot{Origin: of.Origin, Seq: vclock.Seq(n + 1)}
+				done := h.Op(r, at)
+				c, ok := done.Body.(session.Complete)
+				if v, err := session.Vector(r.Tx, enginetest.Space, "s"); ok && err == nil && v.Covers(at) && c.Claim == dot && done.Deps.Covers(dot) {
 					results = append(results, string(c.Result))
 				}
 			}
 		}
 		if got := string(all[i].Result); (got == "") != (len(results) == 0) || got != "" && !slices.Contains(results, got) {
-			h.t.Fatalf("claim %v has the result %s, of %q", dot, got, results)
+			h.T.Fatalf("claim %v has the result %s, of %q", dot, got, results)
 		}
 		if x.By == "evil" {
 			continue
 		}
 		for _, c := range all {
-			o := h.op(r, c.dot)
-			if c.ID != dot.String() && c.By != "evil" && op.Deps.Covers(c.dot) && op.Deps.At(c.dot.Origin) >= c.dot.Seq && x.Over.Seq == 0 {
-				h.t.Fatalf("%v by %s was claimed although its author had seen %v by %s: %+v", dot, x.By, c.dot, c.By, o.Body)
+			o := h.Op(r, views.ClaimDot(&c))
+			if c.ID != dot.String() && c.By != "evil" && op.Deps.Covers(views.ClaimDot(&c)) && op.Deps.At(views.ClaimDot(&c).Origin) >= views.ClaimDot(&c).Seq && x.Over.Seq == 0 {
+				h.T.Fatalf("%v by %s was claimed although its author had seen %v by %s: %+v", dot, x.By, views.ClaimDot(&c), c.By, o.Body)
 			}
 		}
 	}
@@ -323,43 +327,43 @@ func (h *ledgerHistory) everyClaim(r *replica) {
 func TestLedgersConverge(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
-		h := &ledgerHistory{toolHistory{history{t: rt}}}
+		h := &ledgerHistory{toolHistory{enginetest.History{T: rt}}}
 		for i := range 3 {
-			r := newReplica(t, fmt.Sprintf("n%d", i))
-			r.wall += uint64(rapid.IntRange(0, 300).Draw(rt, "skew"))
-			h.rs = append(h.rs, r)
+			r := enginetest.NewReplica(t, fmt.Sprintf("n%d", i))
+			r.Wall += uint64(rapid.IntRange(0, 300).Draw(rt, "skew"))
+			h.Rs = append(h.Rs, r)
 		}
-		h.rs[0].do("s", OpenSession{})
-		h.rs[0].do("s", Append{Messages: []Draft{call(`[{"id":"c1","name":"f"},{"id":"c2","name":"g"}]`)}})
+		h.Rs[0].Do("s", session.OpenSession{})
+		h.Rs[0].Do("s", session.Append{Messages: []session.Draft{enginetest.Call(`[{"id":"c1","name":"f"},{"id":"c2","name":"g"}]`)}})
 		for range rapid.IntRange(1, 40).Draw(rt, "steps") {
 			h.step(true)
 		}
-		syncAll(h.rs...)
-		h.equal()
-		for _, r := range h.rs {
+		enginetest.SyncAll(h.Rs...)
+		h.Equal()
+		for _, r := range h.Rs {
 			h.everyClaim(r)
-			wholeAndStrict(t, r, "s")
+			enginetest.WholeAndStrict(t, r, "s")
 		}
-		h.rebuilt()
+		h.Rebuilt()
 	})
 }
 
 func TestErasedLedgerLeavesNothing(t *testing.T) {
 	t.Parallel()
 	r := withCall(t, "a")
-	w, err := r.claim(ClaimTool{Call: "c1", By: "secret-executor"})
+	w, err := claim(r, session.ClaimTool{Call: "c1", By: "secret-executor"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.do("s", CompleteTool{Claim: w.Ops[0].Dot, Result: []byte(`"secret-result"`)})
-	r.do("s", EraseSession{})
+	r.Do("s", session.CompleteTool{Claim: w.Ops[0].Dot, Result: []byte(`"secret-result"`)})
+	r.Do("s", session.EraseSession{})
 	for more := true; more; {
-		if more, err = Purge(r.tx, space, "s", 3); err != nil {
+		if more, err = merge.Purge(r.Tx, enginetest.Space, "s", 3); err != nil {
 			t.Fatal(err)
 		}
 	}
-	for k, v := range r.tx.values {
-		if strings.Contains(k+string(v), "secret") || strings.HasPrefix(k, string(Prefix(space, "s"))) && k != string(metaKey(space, "s")) {
+	for k, v := range r.Tx.Values {
+		if strings.Contains(k+string(v), "secret") || strings.HasPrefix(k, string(session.Prefix(enginetest.Space, "s"))) && k != string(session.HeadKey(enginetest.Space, "s")) {
 			t.Errorf("%q is left", k)
 		}
 	}

@@ -27,8 +27,8 @@ type Tx interface {
 	Delete(key []byte) error
 }
 
-// putEncoded stores at key what encode appends. It uses the transaction's buffer, if that has one.
-func putEncoded(tx Tx, key []byte, encode func([]byte) []byte) error {
+// PutEncoded stores at key what encode appends. It uses the transaction's buffer, if that has one.
+func PutEncoded(tx Tx, key []byte, encode func([]byte) []byte) error {
 	var b []byte
 	if lender, ok := tx.(interface{ AvailableBuffer() []byte }); ok {
 		b = lender.AvailableBuffer()

@@ -57,9 +57,9 @@ func ReservedID(s string) bool {
 	return err == nil && strings.Contains(string(dot.Origin), "~")
 }
 
-// validate checks what decoder and encoder both insist on, beyond what the
+// ValidateOp checks what decoder and encoder both insist on, beyond what the
 // form of the bytes gives.
-func (op *Op) validate() error {
+func ValidateOp(op *Op) error {
 	switch {
 	case !ValidName(string(op.Dot.Origin)) || len(op.Dot.Origin) > vclock.MaxOriginBytes:
 		return fmt.Errorf("origin %.40q", op.Dot.Origin)
@@ -179,13 +179,13 @@ func (x *Put) validate() error {
 		return fmt.Errorf("call %d of message %.40q", x.CallIndex, x.CallOf)
 	case x.Epoch > maxEpoch:
 		return fmt.Errorf("epoch %d of the owner", x.Epoch)
-	case x.bytes() > MaxMessageBytes:
-		return fmt.Errorf("message of %d bytes", x.bytes())
+	case PutSize(x) > MaxMessageBytes:
+		return fmt.Errorf("message of %d bytes", PutSize(x))
 	}
 	return nil
 }
 
-func (x *Put) bytes() int {
+func PutSize(x *Put) int {
 	return len(x.ID) + len(x.Parent) + len(x.Role) + len(x.Name) + len(x.ToolCallID) +
 		len(x.Content) + len(x.ToolCalls) + len(x.Metadata) + len(x.More)
 }
@@ -270,10 +270,10 @@ func checkJSON(b []byte) error {
 	return fmt.Errorf("not JSON: %w", ErrInvalid)
 }
 
-// canonical rewrites JSON with sorted member names, without spaces, numbers as
+// CanonicalJSON rewrites JSON with sorted member names, without spaces, numbers as
 // they were written. Of a member that occurs twice the last counts. It relies
 // on checkJSON.
-func canonical(b []byte) ([]byte, error) {
+func CanonicalJSON(b []byte) ([]byte, error) {
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.UseNumber()
 	var v any
@@ -297,16 +297,16 @@ func encodeJSON(v any) ([]byte, error) {
 	return bytes.TrimSuffix(out.Bytes(), []byte("\n")), nil
 }
 
-// wholeMillis rounds an idle time up to what an op can say.
-func wholeMillis(d time.Duration) (time.Duration, error) {
+// WholeMillis rounds an idle time up to what an op can say.
+func WholeMillis(d time.Duration) (time.Duration, error) {
 	if d < 0 || d > math.MaxInt64-time.Millisecond {
 		return 0, fmt.Errorf("idle time %v: %w", d, ErrInvalid)
 	}
 	return (d + time.Millisecond - 1).Truncate(time.Millisecond), nil
 }
 
-// decodeValue decodes JSON that checkJSON has accepted.
-func decodeValue(b []byte) any {
+// DecodeValue decodes JSON that checkJSON has accepted.
+func DecodeValue(b []byte) any {
 	if n := len(b); n > 1 && b[0] == '"' && b[n-1] == '"' && bytes.IndexByte(b, '\\') < 0 {
 		return string(b[1 : n-1]) // as most values are
 	}
@@ -331,8 +331,8 @@ type jsonNull struct{}
 // MarshalJSON gives null.
 func (jsonNull) MarshalJSON() ([]byte, error) { return []byte("null"), nil }
 
-// mustEncode writes what decodeValue gave and objects of such.
-func mustEncode(v any) []byte {
+// MustEncode writes what decodeValue gave and objects of such.
+func MustEncode(v any) []byte {
 	b, err := encodeJSON(v)
 	if err != nil {
 		panic(fmt.Sprintf("session: want a decoded JSON value, have %v", err))

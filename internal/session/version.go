@@ -58,5 +58,5 @@ func (v Version) Vector(r Reader, space string) (vclock.Vector, error) {
 	if err != nil {
 		return vclock.Vector{}, err
 	}
-	return c.held.Merge(v.Beyond), nil
+	return c.Held.Merge(v.Beyond), nil
 }

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"time"
 
+	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -74,7 +76,7 @@ type Message struct {
 	Children     []string   `json:"children,omitempty"`  // view=tree: ids of the direct replies, in order
 	Placing      *Placing   `json:"explain,omitempty"`   // explain=true: why it stands where it does
 	// Synthetic marks a message that nobody wrote, shown so that each call has a
-	// result and each result a call; see [SyntheticInterrupted] and its kin.
+	// result and each result a call; see [views.SyntheticInterrupted] and its kin.
 	Synthetic string   `json:"synthetic,omitempty"`
 	Open      bool     `json:"open,omitempty"`   // view=model: result of a call that is still to run, or is running
 	Others    []string `json:"others,omitempty"` // with Repair: further results of the same call
@@ -129,3 +131,48 @@ type ToolChange struct {
 	Result  json.RawMessage `json:"result,omitempty"`
 	Failed  bool            `json:"failed,omitempty"`
 }
+
+// Placing says why a message stands behind the one before it on its page.
+type Placing struct {
+	After string `json:"after,omitempty"` // id of the message before it; empty at the first one
+	// Why is "first"; "causality": its author had seen the message before it;
+	// "stamp": they are concurrent and its stamp, or that of its branch, is
+	// later; "tie": the stamps are equal and its origin is larger; "result": it
+	// closes a tool call and stands with that.
+	Why    string    `json:"why"`
+	Detail string    `json:"detail"` // for people
+	Op     string    `json:"op"`
+	Stamp  time.Time `json:"stamp"`
+	Count  uint16    `json:"count"` // within the stamp's millisecond
+	Trust  string    `json:"trust"` // class of the clock that made the stamp
+	// BoundMS is how far the stamp may be off; absent: nobody vouches for it.
+	BoundMS *int64 `json:"bound_ms,omitempty"`
+	Path    string `json:"path,omitempty"` // of causality: what its author had seen
+}
+
+const (
+	ReasonCounter = "concurrent; counter beside a value"
+	ReasonSet     = "concurrent; set beside a value"
+	ReasonBelow   = "concurrent; value against members"
+)
+
+func DescribeVariant(out *Variant, v conflict.Value) {
+	out.At, out.Actor, out.Origin, out.dot = v.Stamp.Time(), v.Actor, string(v.Dot.Origin), v.Dot
+}
+
+// Text is a text as clients see it.
+type Text struct {
+	Name    string `json:"-"`
+	Text    string `json:"text"`
+	Version string `json:"version"` // of the session, with its seal; goes back in as the base of edits
+}
+
+// TextChange is what an op did to a text: edits made one after the other on the
+// text of the session's version before the op, at its author.
+type TextChange struct {
+	Name  string      `json:"name"`
+	Edits []text.Edit `json:"edits"`
+}
+
+// VariantDot returns the op that wrote a value, or zero if the value is not shown by rank.
+func VariantDot(v Variant) vclock.Dot { return v.dot }

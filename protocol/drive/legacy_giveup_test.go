@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
@@ -121,7 +122,7 @@ func TestStandInForAnErasure(t *testing.T) {
 	}
 	other.MustIngest(p.Frame(f, 4, 1))
 	other.MustView(func(r session.Reader) error {
-		if _, err := session.View(r, fixture.Space, "s"); !errors.Is(err, session.ErrSessionErased) {
+		if _, err := views.View(r, fixture.Space, "s"); !errors.Is(err, session.ErrSessionErased) {
 			t.Errorf("elsewhere the session shows %v, want it erased", err)
 		}
 		return nil

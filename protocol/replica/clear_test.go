@@ -9,6 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/author"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // newest gives the session that a name stands for.
@@ -29,7 +31,7 @@ func (p *peer) shown(name string) (texts []string) {
 		if err != nil {
 			return err
 		}
-		page, _, err := session.Messages(r, space, id, session.Query{})
+		page, _, err := views.Messages(r, space, id, session.Query{})
 		if errors.Is(err, session.ErrSessionErased) {
 			return nil
 		}
@@ -48,7 +50,7 @@ func (p *peer) carry() {
 		p.purge()
 		var late []session.LateDot
 		p.view(func(r session.Reader) (err error) {
-			late, err = session.LateCleared(r, p.r.Origin().Node(), 10)
+			late, err = author.LateCleared(r, p.r.Origin().Node(), 10)
 			return err
 		})
 		if len(late) == 0 {
@@ -94,7 +96,7 @@ func TestClear(t *testing.T) {
 			t.Errorf("%s shows %v, want %v", p.r.Origin(), got, want)
 		}
 		p.view(func(r session.Reader) error {
-			doc, err := session.View(r, space, p.newest("s"))
+			doc, err := views.View(r, space, p.newest("s"))
 			if string(doc.Context) != `{"n":1,"visits":2}` || doc.Order != "chat" || doc.Labels["kind"] != "test" {
 				t.Errorf("%s shows %+v", p.r.Origin(), doc)
 			}

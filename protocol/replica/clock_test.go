@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -28,7 +29,7 @@ func (p *peer) at(wall uint64, trust clocksync.Trust, id string, do session.Acti
 func (p *peer) placings(id string) (list []session.Message) {
 	p.t.Helper()
 	p.view(func(r session.Reader) (err error) {
-		list, _, err = session.Messages(r, space, id, session.Query{Explain: true})
+		list, _, err = views.Messages(r, space, id, session.Query{Explain: true})
 		return err
 	})
 	return list
@@ -50,7 +51,7 @@ func TestTrustDecidesTies(t *testing.T) {
 	b.pull(a, 100)
 	for _, p := range []*peer{a, b} {
 		p.view(func(r session.Reader) error {
-			doc, err := session.View(r, space, "s")
+			doc, err := views.View(r, space, "s")
 			if err != nil {
 				return err
 			}
@@ -168,7 +169,7 @@ func TestExplainDeepBranch(t *testing.T) {
 	a.pull(b, 100)
 	var page []session.Message
 	a.view(func(r session.Reader) (err error) {
-		page, _, err = session.Messages(r, space, "s", session.Query{Explain: true, Tail: true, Limit: 2})
+		page, _, err = views.Messages(r, space, "s", session.Query{Explain: true, Tail: true, Limit: 2})
 		return err
 	})
 	if last := page[len(page)-1]; string(last.Content) != `"beside"` || last.Placing.Why != "stamp" ||

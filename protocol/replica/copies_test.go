@@ -6,6 +6,8 @@ import (
 
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/texts"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -63,7 +65,7 @@ func TestCopiesMakeTheSameOpsAgain(t *testing.T) {
 			t.Errorf("%s has another digest, or %d ops wait", p.r.Origin(), totals.Waiting)
 		}
 		p.view(func(r session.Reader) error {
-			msgs, _, err := session.Messages(r, space, "s", session.Query{})
+			msgs, _, err := views.Messages(r, space, "s", session.Query{})
 			if err != nil {
 				return err
 			}
@@ -74,17 +76,17 @@ func TestCopiesMakeTheSameOpsAgain(t *testing.T) {
 			if got := strings.Join(said, " "); got != `"of the third" "edited" "a reply"` && got != `"edited" "a reply" "of the third"` {
 				t.Errorf("%s shows %s", p.r.Origin(), got)
 			}
-			if m, err := session.MessageByID(r, space, "s", session.MessageID(&message)); err != nil || string(m.Content) != `"edited"` {
+			if m, err := views.MessageByID(r, space, "s", session.MessageID(&message)); err != nil || string(m.Content) != `"edited"` {
 				t.Errorf("%s shows %s under the id that the message had, %v", p.r.Origin(), m.Content, err)
 			}
-			v, err := session.View(r, space, "s")
+			v, err := views.View(r, space, "s")
 			if string(v.Context) != `{"n":2,"set":["x"],"table":4}` || len(v.Conflicts) > 0 {
 				t.Errorf("%s shows context %s, conflicts %+v", p.r.Origin(), v.Context, v.Conflicts)
 			}
 			if err != nil {
 				return err
 			}
-			note, err := session.ReadText(r, nil, space, "s", "note")
+			note, err := texts.ReadText(r, nil, space, "s", "note")
 			if note.Text != "typed" {
 				t.Errorf("%s shows text %q, want what was typed once", p.r.Origin(), note.Text)
 			}

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/delivery"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
@@ -347,7 +348,7 @@ func TestChangesBehindForgottenOps(t *testing.T) {
 			if since == 0 {
 				from = vclock.Vector{}
 			}
-			list, _, err := session.Changes(r, space, "live", from, 0)
+			list, _, err := views.Changes(r, space, "live", from, 0)
 			if len(list) != want {
 				t.Errorf("behind op %d there are %d changes, want %d", since, len(list), want)
 			}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -18,7 +19,7 @@ type Ingested struct {
 	Added    int           // ops that were not held before
 	Sessions []string      // sessions to which something was applied, in order of application, without repetition
 
-	Conflicts int // values that were written at several places at once; see [session.Applied]
+	Conflicts int // values that were written at several places at once; see [merge.Applied]
 	Erasures  int // sessions that the added ops erase at the request of a client
 
 	// Overtaken is the origin that this replica writes under, if an op follows more ops of it than are stored. Another
@@ -306,7 +307,7 @@ func (a *appender) tryWaiting(id string, key []byte) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	var applied session.Applied
+	var applied merge.Applied
 	if rec.Fold == nil {
 		applied, err = a.apply(op)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -126,7 +127,7 @@ func (s StandIn) put(tx session.Tx) (StandIn, error) {
 	if s.Session == "" {
 		return s, Rebuild(tx, s.Space, nowhere)
 	}
-	err := session.Rebuild(tx, s.Space, s.Session)
+	err := merge.Rebuild(tx, s.Space, s.Session)
 	if errors.Is(err, session.ErrCorrupt) {
 		err = Rebuild(tx, s.Space, s.Session)
 	}

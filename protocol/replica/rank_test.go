@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 	"pgregory.net/rapid"
@@ -44,14 +45,14 @@ func (h *rankedHistory) read(t *rapid.T, p *peer) {
 	shown := map[string]int{}
 	var seen vclock.Vector
 	p.view(func(r session.Reader) error {
-		doc, err := session.View(r, space, "s")
+		doc, err := views.View(r, space, "s")
 		if err != nil {
 			return err
 		}
 		if err := json.Unmarshal(doc.Context, &shown); err != nil {
 			return err
 		}
-		page, _, err := session.Messages(r, space, "s", session.Query{})
+		page, _, err := views.Messages(r, space, "s", session.Query{})
 		for _, m := range page {
 			if m.EditedAt == nil {
 				continue
@@ -174,7 +175,7 @@ func TestUntrustedClockRanksBehindWhatItHadSeen(t *testing.T) {
 		b.pull(a, 100)
 		for _, p := range []*peer{a, b} {
 			p.view(func(r session.Reader) error {
-				doc, err := session.View(r, space, "s")
+				doc, err := views.View(r, space, "s")
 				if err != nil {
 					return err
 				}
@@ -192,7 +193,7 @@ func TestUntrustedClockRanksBehindWhatItHadSeen(t *testing.T) {
 				if string(lost.Value) != `"untrusted"` || lost.Reason != "concurrent; untrusted clock" || !lost.At.Equal(made.Add(time.Millisecond)) {
 					t.Errorf("lost: %+v", lost)
 				}
-				m, err := session.MessageByID(r, space, "s", "m")
+				m, err := views.MessageByID(r, space, "s", "m")
 				if err == nil && (string(m.Content) != `"untrusted"` || !m.EditedAt.Equal(made.Add(2*time.Millisecond))) {
 					t.Errorf("message %s edited at %v", m.Content, m.EditedAt)
 				}

@@ -7,6 +7,9 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/internal/session/retention"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -35,7 +38,7 @@ func Recover(tx session.Tx, f *protocol.Frame) (sessions []string, err error) {
 	if op.StandsIn() {
 		return nil, &ForkError{Feed: f.Feed, At: f.From}
 	}
-	ready, err := session.Ready(tx, op)
+	ready, err := merge.Ready(tx, op)
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +129,7 @@ func (s staleSessions) rebuild(tx session.Tx, space string) error {
 	for _, id := range slices.Sorted(maps.Keys(s)) {
 		var err error
 		if !s[id] {
-			err = session.Rebuild(tx, space, id)
+			err = merge.Rebuild(tx, space, id)
 		}
 		if s[id] || errors.Is(err, session.ErrCorrupt) {
 			err = Rebuild(tx, space, id)
@@ -150,7 +153,7 @@ func purgeIfErased(tx session.Tx, space, id string) error {
 
 // erased reports whether a session is known to be erased.
 func erased(r session.Reader, space, id string) bool {
-	_, err := session.View(r, space, id)
+	_, err := views.View(r, space, id)
 	return errors.Is(err, session.ErrSessionErased)
 }
 
@@ -168,7 +171,7 @@ func Sought(r session.Reader, space string, dot vclock.Dot) (bool, error) {
 		return false, err
 	}
 	if op.Freed() {
-		if wanted, err := session.WantedBack(r, space, dot); !wanted || err != nil {
+		if wanted, err := retention.WantedBack(r, space, dot); !wanted || err != nil {
 			return false, err
 		}
 	}

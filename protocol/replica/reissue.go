@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -521,7 +522,7 @@ func rebuildAll(tx session.Tx, space string, touched map[string]bool) error {
 				}
 			}
 		}
-		if err := session.RebuildFrom(tx, space, id, of); err != nil {
+		if err := merge.RebuildFrom(tx, space, id, of); err != nil {
 			return fmt.Errorf("rebuild session %s: %w", id, err)
 		}
 		if err := rewait(tx, space, id, dots[id]); err != nil {
@@ -579,7 +580,7 @@ func rewait(tx session.Tx, space, id string, dots []vclock.Dot) error {
 }
 
 // Rebuild makes a session's records anew from all op records of the space: for
-// damage that [session.Rebuild] cannot get over, because the session's log does
+// damage that [merge.Rebuild] cannot get over, because the session's log does
 // not tell its ops any more.
 func Rebuild(tx session.Tx, space, id string) error {
 	if err := rebuildAll(tx, space, map[string]bool{id: true}); err != nil {

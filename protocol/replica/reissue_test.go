@@ -8,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -48,7 +49,7 @@ func TestReissueAfterFork(t *testing.T) {
 		t.Fatalf("digests differ after the reissue (%d waiting)", totals.Waiting)
 	}
 	core.view(func(r session.Reader) error {
-		msgs, _, err := session.Messages(r, space, "s", session.Query{Limit: 10})
+		msgs, _, err := views.Messages(r, space, "s", session.Query{Limit: 10})
 		var texts []string
 		for _, m := range msgs {
 			texts = append(texts, string(m.Content))
@@ -115,7 +116,7 @@ func TestWriteBetweenRenewalAndReissue(t *testing.T) {
 		t.Errorf("digests differ, or %d and %d ops wait", here.Waiting, there.Waiting)
 	}
 	core.view(func(r session.Reader) error {
-		msgs, _, err := session.Messages(r, space, "s", session.Query{Limit: 10})
+		msgs, _, err := views.Messages(r, space, "s", session.Query{Limit: 10})
 		var texts []string
 		for _, m := range msgs {
 			texts = append(texts, string(m.Content))
@@ -268,7 +269,7 @@ func TestReissueLeavesWhatNeighboursHold(t *testing.T) {
 	for _, p := range []*peer{e, near} {
 		for id, want := range map[string]string{"a": `"forked""follows""follows too"`, "b": `"apart"`} {
 			p.view(func(r session.Reader) error {
-				msgs, _, err := session.Messages(r, space, id, session.Query{})
+				msgs, _, err := views.Messages(r, space, id, session.Query{})
 				var got []byte
 				for _, m := range msgs {
 					got = append(got, m.Content...)

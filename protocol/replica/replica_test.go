@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -108,7 +109,7 @@ func (p *peer) head(f protocol.Feed) (h protocol.Head) {
 func (p *peer) digest() (sum [32]byte, totals replica.Totals) {
 	p.t.Helper()
 	p.view(func(r session.Reader) (err error) {
-		if sum, _, err = session.SpaceDigest(r, space); err != nil {
+		if sum, _, err = views.SpaceDigest(r, space); err != nil {
 			return err
 		}
 		totals, err = replica.Count(r, space)
@@ -316,7 +317,7 @@ func TestClockAnHourAhead(t *testing.T) {
 		b.pull(a, 100)
 		for _, p := range []*peer{a, b} {
 			p.view(func(r session.Reader) error {
-				msgs, _, err := session.Messages(r, space, id, session.Query{Limit: 10})
+				msgs, _, err := views.Messages(r, space, id, session.Query{Limit: 10})
 				if len(msgs) != 2 || string(msgs[1].Content) != `"an answer"` {
 					t.Errorf("order %d at %s: %d messages, the answer not last", order, p.r.Origin(), len(msgs))
 				}

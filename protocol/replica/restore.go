@@ -8,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -237,7 +238,7 @@ func forgotten(tx session.Tx, f protocol.Feed, dot vclock.Dot) error {
 	if err != nil || known.Session == "" {
 		return err
 	}
-	return session.Emptied(tx, f.Space, known.Session)
+	return merge.Emptied(tx, f.Space, known.Session)
 }
 
 // foldProved is [proved] for a frame that is folded here up to last.
@@ -356,7 +357,7 @@ func restoreTold(tx session.Tx, f protocol.Feed, dot vclock.Dot, chain protocol.
 	if err := stale.addIfSwapped(tx, &op); err != nil || !e.Hollow || op.StandsIn() {
 		return err
 	}
-	return session.Emptied(tx, f.Space, op.Session)
+	return merge.Emptied(tx, f.Space, op.Session)
 }
 
 func restore(tx session.Tx, f protocol.Feed, dot vclock.Dot, chain protocol.Chain, e protocol.Entry) error {
@@ -378,7 +379,7 @@ func restore(tx session.Tx, f protocol.Feed, dot vclock.Dot, chain protocol.Chai
 	if rec.Arrival, err = nearestArrival(tx, f, dot.Seq); err != nil {
 		return err
 	}
-	if rec, err = session.KeptOf(tx, f.Space, &op, rec); err != nil {
+	if rec, err = merge.KeptOf(tx, f.Space, &op, rec); err != nil {
 		return err
 	}
 	if err := session.DropRecord(tx, f.Space, dot); err != nil {

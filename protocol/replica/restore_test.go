@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -216,7 +218,7 @@ func TestRestoreOfForgottenOps(t *testing.T) {
 			t.Fatal(err)
 		}
 		b.view(func(r session.Reader) error {
-			if doc, err := session.View(r, space, "s"); !errors.Is(err, session.ErrSessionErased) {
+			if doc, err := views.View(r, space, "s"); !errors.Is(err, session.ErrSessionErased) {
 				t.Errorf("forgotten %v: the session is shown: %+v, %v", forget, doc, err)
 			}
 			return nil
@@ -440,7 +442,7 @@ func TestRebuildOfAnErasedSession(t *testing.T) {
 		if err := tx.Put(append(session.Prefix(space, "s"), 'm'), []byte("damaged")); err != nil {
 			return err
 		}
-		if err := session.Rebuild(tx, space, "s"); !errors.Is(err, session.ErrCorrupt) {
+		if err := merge.Rebuild(tx, space, "s"); !errors.Is(err, session.ErrCorrupt) {
 			t.Errorf("rebuild from an empty log: %v, want %v", err, session.ErrCorrupt)
 		}
 		return replica.Rebuild(tx, space, "s")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -19,7 +20,7 @@ func Shows(r session.Reader, space, id string, since vclock.Vector) (bool, error
 		if err != nil || applied.Includes(since) {
 			return err == nil, err
 		}
-		holes, err := session.Holes(r, space, id)
+		holes, err := merge.Holes(r, space, id)
 		if err != nil {
 			return false, err
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -32,7 +33,7 @@ func (a *appender) sparseOf(f *protocol.Frame) (s sparse, err error) {
 		if err != nil {
 			return s, err
 		}
-		s.stubs[stub.Session()], listed = append(s.stubs[stub.Session()], stub), append(listed, stub.Dots()...)
+		s.stubs[stub.Session], listed = append(s.stubs[stub.Session], stub), append(listed, stub.Dots()...)
 	}
 	for _, g := range f.Gaps {
 		for i := range vclock.Seq(g.Ops) {
@@ -58,7 +59,7 @@ func (s *sparse) takeBefore(a *appender, op *session.Op) error {
 		a.space.arrivals += g.Ops
 	}
 	for len(s.stubs[op.Session]) > 0 {
-		done, err := s.stubs[op.Session][0].ApplyBefore(a.tx, a.feed.Space, op.Dot.Seq)
+		done, err := merge.ApplyStubBefore(s.stubs[op.Session][0], a.tx, a.feed.Space, op.Dot.Seq)
 		if err != nil {
 			return fmt.Errorf("old messages of session %s: %w", op.Session, err)
 		}
@@ -73,7 +74,7 @@ func (s *sparse) takeBefore(a *appender, op *session.Op) error {
 		return nil
 	}
 	delete(s.open, op.Session)
-	if ready, err := session.Ready(a.tx, *op); !ready {
+	if ready, err := merge.Ready(a.tx, *op); !ready {
 		return cmp.Or(err, session.ErrStubMisfit)
 	}
 	return nil
@@ -127,7 +128,7 @@ func FillGap(tx session.Tx, f *protocol.Frame, now uint64) error {
 		chain = chain.Next(e.Hash)
 		recs[i] = session.Record{Arrival: gap.Arrival, Chain: chain, Hash: e.Hash, Hollow: e.Hollow, Bytes: e.Bytes}
 	}
-	return session.FillStubs(tx, ops[:len(recs)], recs, now)
+	return merge.FillStubs(tx, ops[:len(recs)], recs, now)
 }
 
 // gapsBehind lists the first ops of the gaps of a feed that end behind a number.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -142,7 +143,7 @@ func Unpurged(r session.Reader, limit int, pick func(Gone) (bool, error)) ([]Gon
 // Purge removes a part of what an erased session left behind and reports
 // whether there is more.
 func Purge(tx session.Tx, g Gone, limit int) (more bool, err error) {
-	if more, err = session.Purge(tx, g.Space, g.Session, limit); more || err != nil {
+	if more, err = merge.Purge(tx, g.Space, g.Session, limit); more || err != nil {
 		return more, err
 	}
 	return false, tx.Delete(goneKey(g.Space, g.Session))

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/modelview"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // What is made again after a fork keeps tying results to calls and outcomes to
@@ -41,7 +43,7 @@ func TestReissueKeepsToolCalls(t *testing.T) {
 	set.pull(core, 100)
 	core.pull(set, 100)
 	core.view(func(r session.Reader) error {
-		msgs, _, err := session.Messages(r, space, "s", session.Query{Model: true, Repair: true})
+		msgs, _, err := modelview.Messages(r, space, "s", session.Query{Model: true, Repair: true})
 		var shown strings.Builder
 		for _, m := range msgs {
 			shown.WriteString(m.Role + " " + string(m.Content) + m.Synthetic + "; ")
@@ -49,8 +51,8 @@ func TestReissueKeepsToolCalls(t *testing.T) {
 		if want := `user "before"; user "lost here, held by the core"; assistant ""; tool "of f"recorded; tool "of g"; `; shown.String() != want {
 			t.Errorf("the model sees %s, want %s", shown.String(), want)
 		}
-		tool, err2 := session.ToolOf(r, space, "s", session.ClaimTool{Call: "c1"})
-		if tool.Status != session.ToolDone || tool.Claim.By != "y" || len(tool.Others) != 1 || err2 != nil {
+		tool, err2 := views.ToolOf(r, space, "s", session.ClaimTool{Call: "c1"})
+		if tool.Status != views.ToolDone || tool.Claim.By != "y" || len(tool.Others) != 1 || err2 != nil {
 			t.Errorf("the ledger says %+v, %v", tool, err2)
 		}
 		return err

@@ -10,6 +10,11 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/author"
+	"github.com/causeway-sync/causeway/internal/session/build"
+	"github.com/causeway-sync/causeway/internal/session/contexts"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -22,8 +27,8 @@ type Replica struct {
 
 	origin vclock.Origin
 	clock  clocksync.Clock
-	texts  session.Texts
-	sizes  session.ContextSizes
+	texts  texts.Cache
+	sizes  contexts.ContextSizes
 	before []former // oldest first; the commit that ended one may have failed
 
 	buffer [4 << 10]byte // in which most ops are encoded
@@ -113,7 +118,7 @@ func (r *Replica) Settle(tx session.Reader) error {
 }
 
 // Write turns a command into ops of the replica's own feed and applies them.
-// It returns what [session.Author] refused, with nothing written.
+// It returns what [author.Run] refused, with nothing written.
 func (r *Replica) Write(tx session.Tx, now Now, cmd session.Command) (session.Written, error) {
 	if err := r.Settle(tx); err != nil {
 		return session.Written{}, err
@@ -123,7 +128,7 @@ func (r *Replica) Write(tx session.Tx, now Now, cmd session.Command) (session.Wr
 		return session.Written{}, err
 	}
 	a.encoded = r.buffer[:0]
-	written, err := session.Author(tx, session.Env{
+	written, err := author.Run(tx, build.Env{
 		Next: func() vclock.Dot { return vclock.Dot{Origin: r.origin, Seq: a.head.Seq + 1} },
 		Stamp: func(after clocksync.Stamp) (clocksync.Stamp, error) {
 			return r.clock.After(after, now.Wall, now.Trust)
@@ -297,8 +302,8 @@ func (a *appender) store(e protocol.Entry, slot uint64) error {
 	return session.PutRecord(a.tx, a.feed.Space, dot, rec)
 }
 
-func (a *appender) apply(op session.Op) (session.Applied, error) {
-	applied, err := session.Apply(a.tx, op)
+func (a *appender) apply(op session.Op) (merge.Applied, error) {
+	applied, err := merge.Apply(a.tx, op)
 	if err != nil {
 		return applied, fmt.Errorf("apply op %v: %w", op.Dot, err)
 	}

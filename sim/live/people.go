@@ -12,6 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/observe"
@@ -274,7 +275,7 @@ func opsOf(changes []session.Change) ([]check.Op, error) {
 		if err != nil {
 			return nil, err
 		}
-		if told[changes[i].Dot] = i; changes[i].Type == session.ChangeRepeat { // the checkers count the ops of each write
+		if told[changes[i].Dot] = i; changes[i].Type == views.ChangeRepeat { // the checkers count the ops of each write
 			at, ok := told[changes[i].Repeats]
 			if !ok {
 				return nil, fmt.Errorf("change %s repeats %s, which was not told", changes[i].Dot, changes[i].Repeats)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -39,7 +40,7 @@ func Change(c *session.Change) (check.Op, error) {
 	case "adjust":
 		o.Values, err = adjusted(c.Context)
 	case "open", "transition", "redact", "claim", "complete", "expiry", "expire", "erase", "erased", "unknown", "forgotten", "checkpoint",
-		"labels", "erasure", session.ChangeRepeat, session.ChangeReplaced:
+		"labels", "erasure", views.ChangeRepeat, session.ChangeReplaced:
 	default:
 		err = fmt.Errorf("type %q", c.Type)
 	}

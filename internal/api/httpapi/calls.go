@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // routes are all calls, in the order of the API description.
@@ -88,7 +89,7 @@ func (a *api) messageRoutes() []route.Route {
 			Query:   missingQuery, Answer: openTools{}, Status: 200, Scope: access.ToRead, Serve: a.listTools},
 		{Method: http.MethodGet, Path: route.SessionPath + "/tools/{call}", Name: "get-tool",
 			Summary: "Show who carries out a tool call, or its result",
-			Answer:  session.Tool{}, Status: 200, Scope: access.ToRead, Serve: a.getTool},
+			Answer:  views.Tool{}, Status: 200, Scope: access.ToRead, Serve: a.getTool},
 		{Method: http.MethodPost, Path: route.SessionPath + "/tools/{call}/claim", Name: "claim-tool",
 			Summary: "Claim a tool call before its side effect",
 			Body:    claimSchema{}, Answer: toolAnswer{}, Status: 201, Scope: access.ToWrite, Write: true, Serve: a.claimTool},

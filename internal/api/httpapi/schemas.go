@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 func (a *api) serveOpenAPI(w http.ResponseWriter, _ *http.Request) error {
@@ -112,7 +113,7 @@ var schemaNames = map[reflect.Type]string{
 	reflect.TypeFor[claimSchema]():      "NewToolClaim",
 	reflect.TypeFor[completeSchema]():   "ToolOutcome",
 	reflect.TypeFor[toolAnswer]():       "ToolAnswer",
-	reflect.TypeFor[session.Tool]():     "Tool",
+	reflect.TypeFor[views.Tool]():       "Tool",
 	reflect.TypeFor[session.OpenCall](): "OpenToolCall",
 	reflect.TypeFor[openTools]():        "OpenToolCalls",
 	reflect.TypeFor[sessionsPage]():     "SessionsPage",

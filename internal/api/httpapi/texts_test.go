@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -34,7 +35,7 @@ func textRefusals() []badInput {
 		{"base from long ago", 409, "base_too_old",
 			failing(&session.LimitError{Err: session.ErrBaseTooOld, What: "changes since base", Got: 1 << 17, Max: 1 << 16})},
 		{"text that is full", 413, "text_full", failing(session.ErrTextFull)},
-		{"text that takes longer to merge than the client waits", 503, "unavailable", failing(session.ErrTextBehind)},
+		{"text that takes longer to merge than the client waits", 503, "unavailable", failing(texts.ErrTextBehind)},
 		{"undo by somebody who wrote nothing", 409, "nothing_to_undo",
 			on("POST", at("s-1", "texts/notes/undo"), "", "Causeway-Actor", "eve")},
 		{"undo of given edits", 422, "unknown_field", post("texts/notes/undo", `{"edits":[]}`)},

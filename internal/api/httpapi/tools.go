@@ -8,11 +8,12 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // toolAnswer answers about a tool call.
 type toolAnswer struct {
-	session.Tool
+	views.Tool
 	Version    string             `json:"version,omitempty"`
 	Durability service.Durability `json:"durability,omitempty" doc:"on answers to writes"`
 	Degraded   bool               `json:"degraded,omitempty" doc:"the core did not decide, or does not hold it"`

@@ -18,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/modelview"
 )
 
 // turn is a request for a response that has passed all checks. Only the goroutine of its run uses it.
@@ -245,7 +246,7 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 	if t.exists {
 		page, err = e.node.ModelView(service.WithMarks(ctx, service.PagePatience), t.cmd.Space, t.cmd.Session, q)
 	} else {
-		page, err = session.UnsavedView(q)
+		page, err = modelview.UnsavedPage(q)
 	}
 	switch {
 	case err != nil:

@@ -29,7 +29,7 @@ var commands = map[string]entry{
 	"getbit":      {getbit, 2, 2, false}, "setbit": {setbit, 3, 3, true}, "bitcount": {bitcount, 1, -1, false},
 
 	"hget": {hget, 2, 2, false}, "hmget": {hmget, 2, -1, false}, "hlen": {hlen, 1, 1, false}, "hexists": {hexists, 2, 2, false},
-	"hgetall": {listing(true, true), 1, 1, false}, "hkeys": {listing(true, false), 1, 1, false}, "hvals": {listing(false, true), 1, 1, false},
+	"hgetall": {hashListing(true, true), 1, 1, false}, "hkeys": {hashListing(true, false), 1, 1, false}, "hvals": {hashListing(false, true), 1, 1, false},
 	"hset": {hset, 3, -1, true}, "hmset": {hmset, 3, -1, true}, "hsetnx": {hsetnx, 3, 3, true}, "hdel": {hdel, 2, -1, true},
 	"hincrby": {hincrby, 3, 3, true}, "hincrbyfloat": {hincrbyfloat, 3, 3, true}, "hstrlen": {hstrlen, 2, 2, false},
 	"hscan": {scanTable(kindHash), 2, -1, false}, "hrandfield": {hrandfield, 1, -1, false},

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/contexts"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -123,11 +124,11 @@ func (t *txn) withAdditions(id string, at vclock.Vector) (*held, error) {
 	if h == nil || !h.there || t.now.Sub(*h.readAt).Abs() > maxCaughtUp {
 		return nil, err
 	}
-	written, ok, err := session.LeavesSince(t, t.space, id, h.version, origins)
+	written, ok, err := contexts.LeavesSince(t, t.space, id, h.version, origins)
 	if isOver(err) {
 		return nil, nil
 	}
-	if !ok || slices.ContainsFunc(written, func(l session.WrittenLeaf) bool { return !h.takeAddition(l) }) {
+	if !ok || slices.ContainsFunc(written, func(l contexts.WrittenLeaf) bool { return !h.takeAddition(l) }) {
 		return nil, err
 	}
 	h.version = at
@@ -143,7 +144,7 @@ func isOver(err error) bool {
 }
 
 // takeAddition takes in a leaf that INCR or HINCRBY has written to a counter of h. It returns false for any other leaf.
-func (h *held) takeAddition(l session.WrittenLeaf) bool {
+func (h *held) takeAddition(l contexts.WrittenLeaf) bool {
 	if len(l.Members) < 3 || l.Members[0] != root || h.parts[l.Members[1]] == nil {
 		return false
 	}

@@ -20,7 +20,7 @@ func (c *counter) String() string { return fmt.Sprint(c.len(), c.all()) }
 type till struct {
 	*memory
 	t       *testing.T
-	known   views
+	known   viewCache
 	scanned int // records
 }
 

@@ -113,8 +113,8 @@ func hmget(t *txn, args [][]byte) (any, error) {
 	return list, err
 }
 
-// listing makes HGETALL, HKEYS and HVALS.
-func listing(names, values bool) command {
+// hashListing makes HGETALL, HKEYS and HVALS.
+func hashListing(names, values bool) command {
 	return func(t *txn, args [][]byte) (any, error) {
 		all, err := t.table(args[0], kindHash)
 		if err != nil {

@@ -151,7 +151,7 @@ func (c counted) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry
 
 // A command on one field of a large hash neither reads nor copies the whole hash.
 func TestOneFieldCostsOneField(t *testing.T) {
-	m, known := newMemory(t), &views{}
+	m, known := newMemory(t), &viewCache{}
 	do := func(lines ...string) (records int) {
 		for _, line := range lines {
 			err := m.Together(t.Context(), "default", "", func(w writes.Writing) error {
@@ -266,7 +266,7 @@ func TestHashesAndSetsDoNotSlowDownWithWhatTheyHeld(t *testing.T) {
 			if early, late := reads[150], reads[249]; late > early+10 {
 				t.Errorf("%s, with %d that stay: %d reads after 150 were removed, and %d after 250", c.remove, stay, early, late)
 			}
-			n.views = &views{}
+			n.views = &viewCache{}
 			if got := n.transact(nil, c.count); got != stay {
 				t.Errorf("%s gives %v, want %d", c.count, got, stay)
 			}

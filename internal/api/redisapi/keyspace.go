@@ -11,6 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/listing"
 )
 
 func (t *txn) kind(key []byte) (string, *held, error) {
@@ -77,7 +78,7 @@ const scanned = 256 // the most sessions whose keys one SCAN gives
 // keys yields all keys that the client may read, those of a few sessions at a time.
 func (t *txn) keys() iter.Seq2[[][]byte, error] {
 	return func(yield func([][]byte, error) bool) {
-		for names, err := range session.Shown(t, t.space) {
+		for names, err := range listing.Shown(t, t.space) {
 			var keys [][]byte
 			if err == nil {
 				keys, err = t.keysOf(names)
@@ -160,7 +161,7 @@ func scan(t *txn, args [][]byte) (any, error) {
 		return nil, errOldCursor
 	}
 	count, kind := s.count, s.kind
-	page, err := session.ShownAfter(ownOnly{t}, t.space, after, int(min(count, scanned)), scanned)
+	page, err := listing.ShownAfter(ownOnly{t}, t.space, after, int(min(count, scanned)), scanned)
 	if err != nil {
 		return nil, err
 	}

@@ -91,7 +91,7 @@ func TestReplyTooLarge(t *testing.T) {
 	} {
 		words := bytes.Fields([]byte(line))
 		err := m.Together(t.Context(), "default", "", func(w writes.Writing) error {
-			full := &txn{Reader: w, w: w, space: "default", views: &views{}, memory: &meter{}, replied: MaxReply - len(value)}
+			full := &txn{Reader: w, w: w, space: "default", views: &viewCache{}, memory: &meter{}, replied: MaxReply - len(value)}
 			_, err := full.command(request{string(words[0]), words[1:]})
 			if full.undo.writes > 0 {
 				t.Errorf("%s has written", line)
@@ -109,7 +109,7 @@ func TestTransactionReadsTooMuch(t *testing.T) {
 	m := newMemory(t)
 	err := m.Look(t.Context(), "default", func(r session.Reader) error {
 		begin := func(visits int) *txn {
-			return &txn{Reader: r, space: "default", views: &views{}, memory: &meter{}, visits: visits}
+			return &txn{Reader: r, space: "default", views: &viewCache{}, memory: &meter{}, visits: visits}
 		}
 		list := []request{{"get", [][]byte{[]byte("a")}}, {"get", [][]byte{[]byte("b")}}}
 		if _, err := begin(MaxVisits).run(batch{list: list, atomic: true}, nil); !errors.Is(err, errVisits) {

@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -54,7 +55,7 @@ type listIndex struct {
 	guestsAt  bool // guests stand at the head
 	unsettled bool // an element will take the place of a message whose redaction has not arrived
 
-	mark session.LiveMark
+	mark views.LiveMark
 	made protocol.FeedHead // as in noted
 	by   weak.Pointer[txn] // that made it
 }
@@ -141,7 +142,7 @@ func (x *listIndex) firstShape() redislist.Shape {
 }
 
 // update adds a message, moves it or removes it.
-func (x *listIndex) update(live *session.Live, m session.LiveMessage) error {
+func (x *listIndex) update(live *views.Live, m views.LiveMessage) error {
 	if old, ok := x.byID.Delete(&item{id: m.ID}); ok {
 		x.inOrder.Delete(old)
 		x.counts.add(old, -1)
@@ -265,7 +266,7 @@ func (t *txn) index(h *held, at place) (*listIndex, error) {
 	if !h.there || h.messages == 0 {
 		return newListIndex(name.reader), nil
 	}
-	live, err := session.ReadLive(t, t.space, h.id)
+	live, err := views.ReadLive(t, t.space, h.id)
 	if err != nil {
 		return nil, err
 	}
@@ -291,7 +292,7 @@ func (t *txn) index(h *held, at place) (*listIndex, error) {
 }
 
 // recallIndex returns the latest index of a state that the session has had, or nil.
-func (t *txn) recallIndex(name listName, live *session.Live) (*listIndex, error) {
+func (t *txn) recallIndex(name listName, live *views.Live) (*listIndex, error) {
 	for _, x := range slices.Backward(t.views.lists.find(name)) {
 		ok, err := live.Passed(x.mark)
 		if ok {
@@ -309,7 +310,7 @@ func (t *txn) recallIndex(name listName, live *session.Live) (*listIndex, error)
 
 // catchUp returns a copy of an index with the changes since. It returns nil if the index must be built anew, or if
 // that is less work.
-func (t *txn) catchUp(old *listIndex, live *session.Live) (*listIndex, error) {
+func (t *txn) catchUp(old *listIndex, live *views.Live) (*listIndex, error) {
 	if old == nil || old.unsettled || live.Behind(old.mark) > int64(old.len()/2+indexVersions) {
 		return nil, nil
 	}
@@ -328,7 +329,7 @@ func (t *txn) catchUp(old *listIndex, live *session.Live) (*listIndex, error) {
 	return x, nil
 }
 
-func (t *txn) buildIndex(reader redislist.Reader, live *session.Live) (x *listIndex, err error) {
+func (t *txn) buildIndex(reader redislist.Reader, live *views.Live) (x *listIndex, err error) {
 	x = newListIndex(reader)
 	for m, err := range live.All() {
 		if t.visits++; err == nil {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
@@ -41,12 +42,12 @@ func (c countedTx) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Ent
 type listNode struct {
 	*memory
 	tb    testing.TB
-	views *views
+	views *viewCache
 	reads int
 }
 
 func newListNode(tb testing.TB) *listNode {
-	return &listNode{memory: newMemory(tb), tb: tb, views: &views{}}
+	return &listNode{memory: newMemory(tb), tb: tb, views: &viewCache{}}
 }
 
 const errTakenBack = errorString("taken back")
@@ -122,7 +123,7 @@ func TestListCostIgnoresHistory(t *testing.T) {
 					n.do(slices.Repeat(c.step, 50)...)
 				}
 				for _, probe := range probes {
-					n.views = &views{}
+					n.views = &viewCache{}
 					costs = append(costs, n.cost(probe...), n.cost(probe...))
 				}
 				return costs
@@ -171,7 +172,7 @@ func (n *listNode) releasedOrder(key string) []string {
 		if err != nil {
 			return err
 		}
-		messages, _, err := session.Messages(r, "default", id, session.Query{})
+		messages, _, err := views.Messages(r, "default", id, session.Query{})
 		redacted := map[string]int{}
 		for i, m := range messages {
 			if m.Redacted {
@@ -228,7 +229,7 @@ func TestListAgainstSlice(t *testing.T) {
 			n.transact(errTakenBack, line, "llen l")
 			continue
 		case 1:
-			n.views = &views{}
+			n.views = &viewCache{}
 		}
 		n.do(line)
 		want = next
@@ -245,7 +246,7 @@ func TestListReplacementArrivesInParts(t *testing.T) {
 	n.do("rpush l a b")
 	var first string
 	if err := n.mem.View(func(r session.Reader) error {
-		page, _, err := session.Messages(r, "default", "l", session.Query{})
+		page, _, err := views.Messages(r, "default", "l", session.Query{})
 		first = page[0].ID
 		return err
 	}); err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // keyList is the list of a key as it was when a command opened it. Its methods read and write the messages.
@@ -57,7 +58,7 @@ func (t *txn) eachMessage(h *held, visit func(*session.Message) error) error {
 	if !h.there {
 		return nil
 	}
-	live, err := session.ReadLive(t, t.space, h.id)
+	live, err := views.ReadLive(t, t.space, h.id)
 	if err != nil {
 		return err
 	}
@@ -77,7 +78,7 @@ func (t *txn) hasMessages(h *held) (bool, error) {
 	if !h.there || h.messages == 0 {
 		return false, nil
 	}
-	live, err := session.ReadLive(t, t.space, h.id)
+	live, err := views.ReadLive(t, t.space, h.id)
 	if err != nil {
 		return false, err
 	}
@@ -87,7 +88,7 @@ func (t *txn) hasMessages(h *held) (bool, error) {
 // message reads the message of an element.
 func (l *keyList) message(one *item) (*session.Message, error) {
 	l.t.visits++
-	m, err := session.MessageByID(l.t, l.t.space, l.h.id, one.id)
+	m, err := views.MessageByID(l.t, l.t.space, l.h.id, one.id)
 	return &m, err
 }
 
@@ -139,7 +140,7 @@ func (l *keyList) chat(items []*item) ([]any, error) {
 	for i, one := range items {
 		ids[i] = one.id
 	}
-	for entry, err := range session.MapMessages(l.t, l.t.space, l.h.id, ids, chat.Reader, redislist.Reader.Read) {
+	for entry, err := range views.MapMessages(l.t, l.t.space, l.h.id, ids, chat.Reader, redislist.Reader.Read) {
 		if l.t.visits++; err == nil {
 			err = l.t.reserve(valueBytes + chat.AddEntry(entry))
 		}

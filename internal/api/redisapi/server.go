@@ -63,7 +63,7 @@ type Server struct {
 	clock      func() time.Time // by which keys expire; nil: the system's
 
 	hub     hub
-	views   views
+	views   viewCache
 	cursors cursors
 
 	scriptCache scriptCache

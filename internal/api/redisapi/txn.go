@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -54,7 +55,7 @@ type txn struct {
 
 	who     *token.Claims
 	cursors *cursors
-	views   *views
+	views   *viewCache
 }
 
 // held is a session as it stands.
@@ -156,7 +157,7 @@ func (t *txn) keep(name string, h *held) {
 // look reads a session.
 func (t *txn) look(name, id string, version vclock.Vector) (*held, error) {
 	h := &held{id: id, version: version, readAt: new(t.now), parts: map[string]*part{}}
-	doc, err := session.Overview(t, t.space, id)
+	doc, err := views.Overview(t, t.space, id)
 	switch {
 	case isOver(err):
 		h.unknown = errors.Is(err, session.ErrNoSession)

@@ -9,9 +9,9 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// views remember sessions as clients of Redis see them, so that a command need not read all of a
+// viewCache remembers sessions as clients of Redis see them, so that a command need not read all of a
 // big hash, set or list. Clients write side by side: each finds what the one before it has noted.
-type views struct {
+type viewCache struct {
 	mu    sync.Mutex          // guards what follows
 	known map[string][]*noted // by space and session, the latest last
 	size  int                 // of all, about
@@ -33,7 +33,7 @@ const (
 )
 
 // find returns the view of a session that was noted last among those whose version fits.
-func (v *views) find(name string, fits func(vclock.Vector) bool) *noted {
+func (v *viewCache) find(name string, fits func(vclock.Vector) bool) *noted {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	for _, n := range slices.Backward(v.known[name]) {
@@ -44,7 +44,7 @@ func (v *views) find(name string, fits func(vclock.Vector) bool) *noted {
 	return nil
 }
 
-func (v *views) note(name string, n *noted) {
+func (v *viewCache) note(name string, n *noted) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.known == nil || v.size > maxViewBytes {

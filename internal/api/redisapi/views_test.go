@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 )
@@ -36,7 +37,7 @@ func TestViewsAreWhatSessionsShow(t *testing.T) {
 	seed := seedtest.Seed(t)
 	rng := rand.New(rand.NewPCG(seed, 1))
 	m := newMemory(t)
-	var known views
+	var known viewCache
 	keys := []string{"a", "agents:session:b", "agents:session:b:messages", "message_store:c", "c", "odd key\x00"}
 	values := []string{"7", "tröt", "\xff\x00", "", "x y"}
 	lines := []string{
@@ -81,7 +82,7 @@ func TestViewsAreWhatSessionsShow(t *testing.T) {
 					if err != nil {
 						return err
 					}
-					shown, _, err := session.Messages(again, "default", got.id, session.Query{})
+					shown, _, err := views.Messages(again, "default", got.id, session.Query{})
 					n := 0
 					for i := range shown {
 						n += boolean(!shown[i].Redacted)

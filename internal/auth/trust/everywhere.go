@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/erase"
 )
 
 // A request to erase a label in all spaces is a record, because records reach every core node of every region, whichever
@@ -16,7 +16,7 @@ const (
 
 // Everywhere is the record of such a request.
 type Everywhere struct {
-	session.Everywhere
+	erase.Everywhere
 	Regions []string `json:"regions"` // that the cluster had then
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -36,7 +37,7 @@ func (k *Keeper) erased(space, id string) bool {
 	return errors.Is(k.node.View(func(r session.Reader) error {
 		shown, err := session.ShownVector(r, space, id)
 		if err == nil && shown.IsEmpty() {
-			_, err = session.View(r, space, id) // says why the session is not shown
+			_, err = views.View(r, space, id) // says why the session is not shown
 		}
 		return err
 	}), session.ErrSessionErased)

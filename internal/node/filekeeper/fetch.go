@@ -10,6 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/filesync"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -101,7 +102,7 @@ func (k *Keeper) fetchWanted(ctx context.Context) error {
 func (k *Keeper) fetchAll(ctx context.Context, space, id string) error {
 	var named map[string]bool
 	err := k.node.Show(ctx, func(r session.Reader) (err error) {
-		named, _, err = session.FilesNamed(r, space, id)
+		named, _, err = views.FilesNamed(r, space, id)
 		return err
 	})
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -157,12 +158,12 @@ func (n fileNeed) keeps(id string, age time.Duration) bool {
 
 func (k *Keeper) needOf(space, id string) (need fileNeed, err error) {
 	err = k.node.View(func(r session.Reader) (err error) {
-		need.named, need.gone, err = session.FilesNamed(r, space, id)
+		need.named, need.gone, err = views.FilesNamed(r, space, id)
 		if errors.Is(err, session.ErrHistoryAway) { // any file may be named there; that is not worth a fetch
 			return nil
 		}
 		if err == nil && !need.gone {
-			need.referred, err = session.FilesReferred(r, space, id)
+			need.referred, err = views.FilesReferred(r, space, id)
 		}
 		own := func(o vclock.Origin) bool { return o.Node() == k.cfg.Node }
 		waits, bad := replica.Waiting(r, space, id, own) // what waits may name further ones

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/answers"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/vclock"
@@ -81,7 +82,7 @@ func (e *Estimate) sizeOf(ctx context.Context, r session.Reader, space, id strin
 			e.read++
 		}
 	}
-	for dot, err := range session.Uncovered(r, space, id, vclock.Vector{}) {
+	for dot, err := range views.Uncovered(r, space, id, vclock.Vector{}) {
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return 0, err
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -208,7 +209,7 @@ func (x *Reader) Document(id string, doc *session.Document) (err error) {
 }
 
 // Tool expands the results of a tool call. It fails if one is missing, because the caller would act on a placeholder.
-func (x *Reader) Tool(id string, t *session.Tool) error {
+func (x *Reader) Tool(id string, t *views.Tool) error {
 	for _, text := range toolTexts(t) {
 		whole, err := x.Expand(id, *text)
 		if err != nil {
@@ -235,7 +236,7 @@ func documentTexts(doc *session.Document) []*json.RawMessage {
 	return texts
 }
 
-func toolTexts(t *session.Tool) []*json.RawMessage {
+func toolTexts(t *views.Tool) []*json.RawMessage {
 	texts := []*json.RawMessage{&t.Result}
 	if t.Claim != nil {
 		texts = append(texts, &t.Claim.Result)
@@ -341,7 +342,7 @@ func (x *Reader) replaced(r session.Reader) func(protocol.File) (bool, error) {
 	var named map[string]map[string]bool // by session
 	return func(f protocol.File) (bool, error) {
 		if named[f.Session] == nil {
-			files, _, err := session.FilesNamed(r, f.Space, f.Session)
+			files, _, err := views.FilesNamed(r, f.Space, f.Session)
 			switch {
 			case errors.Is(err, session.ErrSessionExpired):
 				return x.fetched[f], nil // the session shows nothing, but the core may still have the file
@@ -372,7 +373,7 @@ func sessionOf(r session.Reader, space, op string) (string, error) {
 // marks a message or a context whose file is missing. The result of a tool is never left out.
 func ExpandAnswer(ctx context.Context, files *filekeeper.Keeper, space, id string, a *service.Answer, failed error) error {
 	tool := a.Tool
-	if refused, ok := errors.AsType[*session.ToolError](failed); ok {
+	if refused, ok := errors.AsType[*views.ToolError](failed); ok {
 		tool = &refused.Tool
 	}
 	if a.Document != nil && service.Brief(ctx) {

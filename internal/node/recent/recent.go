@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node/deleted"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/listing"
 	"github.com/causeway-sync/causeway/internal/store"
 )
 
@@ -16,7 +17,7 @@ import (
 const Spaces = 32
 
 // Store is the node's store. For spaces with many active sessions that somebody lists, it keeps a
-// [session.Recent] and shows it every write. A node without such a space pays nothing.
+// [listing.Recent] and shows it every write. A node without such a space pays nothing.
 type Store struct {
 	*deleted.Store
 	wanted  chan string // spaces for RunFills
@@ -28,7 +29,7 @@ type Store struct {
 
 // Front is what is kept of one space.
 type Front struct {
-	session.Recent
+	listing.Recent
 	space  string
 	filled bool
 }
@@ -55,7 +56,7 @@ type watchedTx struct {
 
 // Put implements [session.Tx].
 func (t *watchedTx) Put(key, value []byte) error {
-	if space := session.SpaceOfHead(key); space != nil {
+	if space := listing.SpaceOfHead(key); space != nil {
 		t.store.mu.Lock()
 		for _, r := range t.store.recents {
 			if r.space == string(space) {
@@ -101,11 +102,11 @@ func (s *Store) FrontOf(space string) *Front {
 }
 
 // CopyOf is called after the snapshot is taken, so that the copy knows all writes in it. r may be nil.
-func (s *Store) CopyOf(r *Front) session.Recent {
+func (s *Store) CopyOf(r *Front) listing.Recent {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if r == nil || !r.filled {
-		return session.Recent{}
+		return listing.Recent{}
 	}
 	return r.Recent
 }
@@ -148,7 +149,7 @@ func (s *Store) Fill(ctx context.Context, space string) {
 		return
 	}
 	_ = s.View(func(snapshot session.Reader) error { // lists meet the same damage, and have it repaired
-		read, err := session.ReadRecent(snapshot, space)
+		read, err := listing.ReadRecent(snapshot, space)
 		if err == nil {
 			s.mu.Lock()
 			defer s.mu.Unlock()

@@ -11,6 +11,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/erase"
+	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -144,7 +146,7 @@ var codes = []struct {
 	{session.ErrNoText, "text_not_found"},
 	{session.ErrTextOutside, "edit_outside_text"},
 	{session.ErrTextFull, "text_full"},
-	{session.ErrTextBehind, "unavailable"},
+	{texts.ErrTextBehind, "unavailable"},
 	{session.ErrNoUndo, "nothing_to_undo"},
 	{session.ErrBaseUnknown, "base_unknown"},
 	{session.ErrBaseTooOld, "base_too_old"},
@@ -152,7 +154,7 @@ var codes = []struct {
 	{live.ErrStreamPlace, "stream_moved"},
 	{live.ErrTooMany, "too_many_signals"},
 	{live.ErrTooLong, "message_too_large"},
-	{session.ErrTooManySessions, "too_many_sessions"},
+	{erase.ErrTooManySessions, "too_many_sessions"},
 	{region.ErrOutage, "would_cause_outage"},
 	{session.ErrBatchTooBig, "batch_too_large"},
 	{session.ErrTooBig, "too_large"},

@@ -15,6 +15,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/erase"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
@@ -155,7 +157,7 @@ func (s *source) state() (digests string, all []byte) {
 	s.must(s.db.View(func(r session.Reader) error {
 		versions, _, err := positionOf(r)
 		for space, version := range versions {
-			sum, sessions, failed := session.SpaceDigest(r, space)
+			sum, sessions, failed := views.SpaceDigest(r, space)
 			versions[space], err = fmt.Sprintf("%s %x %d", version, sum, sessions), errors.Join(err, failed)
 		}
 		for e, failed := range r.Scan(nil, nil, false) {
@@ -207,7 +209,7 @@ func TestChain(t *testing.T) {
 			two.takes(one)
 			two.write("new/s", session.OpenSession{}, say("in a new space"))
 			two.write("stays", say("second day"))
-			request := session.Everywhere{ID: "all~1", Label: session.LabelHash("user=ann")}
+			request := erase.Everywhere{ID: "all~1", Label: session.LabelHash("user=ann")}
 			two.do(func(tx session.Tx) error { return request.Store(tx, nil, false) })
 			two.do(func(tx session.Tx) error {
 				return replica.KeepEvidence(tx, protocol.Feed{Space: "shop", Origin: "clone~a"}, 1, []byte("frame"))
@@ -215,7 +217,7 @@ func TestChain(t *testing.T) {
 			second := two.backUp(first)
 			restored := two.comesBack(full, first, second, two.backUp(second))
 			restored.do(func(tx session.Tx) error {
-				got, err := session.EverywhereFor(tx, request.Label)
+				got, err := erase.EverywhereFor(tx, request.Label)
 				if got == nil {
 					t.Error("the request to erase in all spaces is lost")
 				}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/ingest"
 	"github.com/causeway-sync/causeway/protocol"
@@ -87,7 +88,7 @@ func (p *replay) apply(tx session.Tx, rep *replica.Replica, e session.Entry) err
 		_, refused, err := ingest.InTx(tx, rep, replica.Now{Wall: uint64(p.head.At.UnixMilli())}, []*protocol.Frame{&f})
 		return errors.Join(err, errors.Join(refused...))
 	case strings.HasPrefix(key, everywherePrefix):
-		var request session.Everywhere
+		var request erase.Everywhere
 		if err := json.Unmarshal(e.Value, &request); err != nil {
 			return fmt.Errorf("%w: a request to erase: %w", ErrDamaged, err)
 		}

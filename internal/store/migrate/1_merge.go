@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/protocol"
@@ -40,7 +41,7 @@ func mergeAgain(update Update) error {
 	}
 	for _, op := range retried {
 		steps = append(steps, func(tx session.Tx) error {
-			return session.MergeRetried(tx, op.Space, vclock.Dot{Origin: op.Origin, Seq: op.Seq})
+			return merge.MergeRetried(tx, op.Space, vclock.Dot{Origin: op.Origin, Seq: op.Seq})
 		})
 	}
 	for _, step := range steps {

@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -304,14 +305,14 @@ func (h *history) outline(s *site) bool {
 	id, held := s.session(), s.held()
 	frames := s.frames(vclock.Vector{}, 1000)
 	s.commit(func(tx session.Tx) error {
-		_, err := session.LeaveOut(tx, space, id, held, math.MaxInt64, 1000)
+		_, err := retention.LeaveOut(tx, space, id, held, math.MaxInt64, 1000)
 		return err
 	})
 	h.check(s)
 	s.commit(func(tx session.Tx) (err error) {
 		for _, f := range frames {
 			for _, e := range f.Entries {
-				err = errors.Join(err, session.FillIn(tx, space, e.Bytes, s.now.Wall))
+				err = errors.Join(err, retention.FillIn(tx, space, e.Bytes, s.now.Wall))
 			}
 		}
 		return err

@@ -12,6 +12,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/modelview"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
 )
 
@@ -110,7 +112,7 @@ func (q query) ask(r session.Reader) (a answer) {
 	switch {
 	case q.list != nil:
 		chat := redislist.Chat{Reader: *q.list}
-		for entry, err := range session.MapMessages(r, space, q.session, q.ids, *q.list, redislist.Reader.Read) {
+		for entry, err := range views.MapMessages(r, space, q.session, q.ids, *q.list, redislist.Reader.Read) {
 			if err != nil {
 				return answer{Error: err.Error()}
 			}
@@ -118,9 +120,9 @@ func (q query) ask(r session.Reader) (a answer) {
 		}
 		a.Elements = chat.Elements()
 	case q.Model:
-		a.ModelPage, err = session.ModelView(r, space, q.session, q.Query)
+		a.ModelPage, err = modelview.Page(r, space, q.session, q.Query)
 	default:
-		a.Messages, a.Next, err = session.Messages(r, space, q.session, q.Query)
+		a.Messages, a.Next, err = modelview.Messages(r, space, q.session, q.Query)
 	}
 	if err != nil {
 		return answer{Error: err.Error()}

@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
@@ -174,7 +175,7 @@ func (s *site) purge() bool {
 
 // messagesIn returns the messages of a session, or none if the session is not open.
 func messagesIn(r session.Reader, id string) ([]session.Message, error) {
-	list, _, err := session.Messages(r, space, id, session.Query{})
+	list, _, err := views.Messages(r, space, id, session.Query{})
 	if errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrSessionErased) || errors.Is(err, session.ErrSessionExpired) {
 		return nil, nil
 	}

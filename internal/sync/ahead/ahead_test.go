@@ -12,6 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/changelog"
@@ -124,7 +125,7 @@ func (p *peer) catchUp(one *ahead.Session) *ahead.Session {
 func (p *peer) draw(id string) {
 	var doc session.Document
 	p.shown(func(r session.Reader) (err error) {
-		if doc, err = session.View(r, space, id); errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrSessionErased) {
+		if doc, err = views.View(r, space, id); errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrSessionErased) {
 			err = nil
 		}
 		return err
@@ -134,7 +135,7 @@ func (p *peer) draw(id string) {
 	if doc.Version != "" {
 		var messages []session.Message
 		p.shown(func(r session.Reader) (err error) {
-			messages, _, err = session.Messages(r, space, id, session.Query{Limit: 5})
+			messages, _, err = views.Messages(r, space, id, session.Query{Limit: 5})
 			return err
 		})
 		n := rapid.IntRange(0, 9).Draw(p.t, "action")

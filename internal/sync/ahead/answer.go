@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -26,7 +27,7 @@ func SessionOpsWithin(r session.Reader, ask protocol.SessionAsk, l *limits.Set) 
 	}
 	size := 0
 	var causes vclock.Vector
-	for dot, err := range session.Uncovered(r, told.Space, told.Session, ask.Held) {
+	for dot, err := range views.Uncovered(r, told.Space, told.Session, ask.Held) {
 		if errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrSessionErased) {
 			told.Whole = errors.Is(err, session.ErrNoSession)
 			return told, nil

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -188,7 +189,7 @@ func (s *Session) apply(b *kv.Batch, op session.Op, rec session.Record) error {
 	if op.Space != s.Space || op.Session != s.ID {
 		return fmt.Errorf("op %v of session %s in session %s: %w", op.Dot, op.Session, s.ID, ErrNotAhead)
 	}
-	done, err := session.Apply(b, op)
+	done, err := merge.Apply(b, op)
 	switch {
 	case errors.Is(err, session.ErrNotReady) || err == nil && done.Unknown:
 		return errors.Join(err, fmt.Errorf("op %v of session %s: %w", op.Dot, s.ID, ErrNotAhead))

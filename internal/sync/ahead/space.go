@@ -5,14 +5,16 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/listing"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Changes is [session.ChangesIn] for the changes of a whole space, which are read from the store r. It also hides what
+// Changes is [views.ChangesIn] for the changes of a whole space, which are read from the store r. It also hides what
 // is erased or redacted by ops that r has not applied: those of the set, and those of the node itself that wait in r.
 func (s *Set) Changes(r session.Reader, node string) func(*session.Op) (session.Change, error) {
-	stored, inMemory := session.ChangesIn(r), session.ChangesIn(s.Over(r))
+	stored, inMemory := views.ChangesIn(r), views.ChangesIn(s.Over(r))
 	waiting := map[[2]string][]session.Op{}
 	return func(op *session.Op) (session.Change, error) {
 		c, err := stored(op)
@@ -33,9 +35,9 @@ func (s *Set) Changes(r session.Reader, node string) func(*session.Op) (session.
 	}
 }
 
-// List is [session.List] for what clients see over the store r. It leaves out what the node itself has erased or
+// List is [listing.List] for what clients see over the store r. It leaves out what the node itself has erased or
 // redacted by ops that wait in r.
-func (s *Set) List(r session.Reader, node, space string, q session.ListQuery) (docs []session.Document, next string, err error) {
+func (s *Set) List(r session.Reader, node, space string, q listing.ListQuery) (docs []session.Document, next string, err error) {
 	alive, err := s.alive(r, space)
 	if err != nil {
 		return nil, "", err
@@ -43,7 +45,7 @@ func (s *Set) List(r session.Reader, node, space string, q session.ListQuery) (d
 	docs = []session.Document{}
 	for limit := q.Limit; ; q.Limit = limit - len(docs) {
 		var page []session.Document
-		if page, q.After, err = session.List(alive.Over(r), space, q); err != nil {
+		if page, q.After, err = listing.List(alive.Over(r), space, q); err != nil {
 			return nil, "", err
 		}
 		for _, doc := range page {
@@ -72,7 +74,7 @@ func (s *Set) alive(r session.Reader, space string) (*Set, error) {
 		if one.Space != space {
 			continue
 		}
-		_, err := session.ViewWithin(s.Over(r), space, one.ID, 0)
+		_, err := views.ViewWithin(s.Over(r), space, one.ID, 0)
 		if errors.Is(err, session.ErrSessionErased) || errors.Is(err, session.ErrSessionExpired) {
 			rest = rest.Without(space, one.ID)
 		} else if err != nil && !errors.Is(err, session.ErrNoSession) {

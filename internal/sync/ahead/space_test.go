@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/listing"
 	"github.com/causeway-sync/causeway/internal/sync/changelog"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -72,7 +73,7 @@ func TestSpaceHidesWhatIsRemovedAhead(t *testing.T) {
 			edge.start()
 		}
 		edge.stored(func(r session.Reader) error {
-			docs, _, err := edge.set.List(r, edge.name, space, session.ListQuery{Limit: 1})
+			docs, _, err := edge.set.List(r, edge.name, space, listing.ListQuery{Limit: 1})
 			if want := map[bool]string{false: "s1", true: "s2"}[erases]; err == nil && (len(docs) != 1 || docs[0].ID != want) {
 				t.Errorf("the first page is %v, want %s", docs, want)
 			}
@@ -106,7 +107,7 @@ func TestListLeavesOutWhatExpiredAhead(t *testing.T) {
 			t.Fatal(err)
 		}
 		edge.stored(func(r session.Reader) error {
-			docs, _, err := edge.set.List(r, edge.name, space, session.ListQuery{ByName: rapid.Bool().Draw(t, "by name")})
+			docs, _, err := edge.set.List(r, edge.name, space, listing.ListQuery{ByName: rapid.Bool().Draw(t, "by name")})
 			if err == nil && (len(docs) != 1 || docs[0].ID != "s2") {
 				t.Errorf("the list is %v, want s2", docs)
 			}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -26,7 +27,7 @@ const ClaimSlots = claimSlotPrefix + ">"
 // nil if nothing stands against it. Of a claim that is to be taken over, over
 // is the executor.
 func JudgeClaim(r session.Reader, ask protocol.ClaimAsk) (told *protocol.ClaimTold, over string, err error) {
-	t, err := session.ToolAt(r, ask.Space, ask.Session, ask.Key)
+	t, err := views.ToolAt(r, ask.Space, ask.Session, ask.Key)
 	if err != nil {
 		return nil, "", fmt.Errorf("ledger of %s: %w", ask.Session, err)
 	}
@@ -40,7 +41,7 @@ func JudgeClaim(r session.Reader, ask protocol.ClaimAsk) (told *protocol.ClaimTo
 	told = &protocol.ClaimTold{
 		Outcome: protocol.ClaimHeld, By: held.By, Node: held.Origin, Claim: held.ID, At: uint64(held.At.UnixMilli()),
 	}
-	if t.Status == session.ToolDone {
+	if t.Status == views.ToolDone {
 		told.Outcome, told.Result, told.Failed = protocol.ClaimDone, t.Result, t.Failed
 	}
 	return told, "", nil
@@ -73,7 +74,7 @@ type ClaimVerdict struct {
 	Degraded   bool // it could not be asked: the claim is only this node's
 	// Tool is what the client is told instead, with Err: somebody else has it; or
 	// without: the executor has it already, by a claim that is not here yet.
-	Tool *session.Tool
+	Tool *views.Tool
 	Err  error
 }
 
@@ -88,15 +89,15 @@ func JudgeTold(do session.ClaimTool, key string, told *protocol.ClaimTold, coreO
 	case told.Outcome == protocol.ClaimWon:
 		return ClaimVerdict{Write: true, Arbitrated: true}
 	}
-	t := session.Tool{Key: key, Status: session.ToolClaimed, Claim: &session.ToolClaim{
+	t := views.Tool{Key: key, Status: views.ToolClaimed, Claim: &views.ToolClaim{
 		ID: told.Claim, By: told.By, Origin: told.Node, At: told.Time(), Decided: session.DecidedCore,
 	}}
 	if told.Outcome == protocol.ClaimDone {
-		t.Status, t.Result, t.Failed = session.ToolDone, told.Result, told.Failed
-		return ClaimVerdict{Tool: &t, Err: &session.ToolError{Err: session.ErrToolDone, Tool: t}}
+		t.Status, t.Result, t.Failed = views.ToolDone, told.Result, told.Failed
+		return ClaimVerdict{Tool: &t, Err: &views.ToolError{Err: session.ErrToolDone, Tool: t}}
 	}
 	if told.By == do.By && do.Over == nil {
 		return ClaimVerdict{Tool: &t}
 	}
-	return ClaimVerdict{Tool: &t, Err: &session.ToolError{Err: session.ErrToolClaimed, Tool: t}}
+	return ClaimVerdict{Tool: &t, Err: &views.ToolError{Err: session.ErrToolClaimed, Tool: t}}
 }

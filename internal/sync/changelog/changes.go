@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -16,9 +17,9 @@ func List(r session.Reader, space, id string, since vclock.Vector, b session.Bou
 	changes []session.Change, next vclock.Vector, more bool, err error,
 ) {
 	if id == "" {
-		return SpaceChanges(r, space, since, b, session.ChangesIn(r))
+		return SpaceChanges(r, space, since, b, views.ChangesIn(r))
 	}
-	if changes, next, more, err = session.ChangesWithin(r, space, id, since, b); err != nil {
+	if changes, next, more, err = views.ChangesWithin(r, space, id, since, b); err != nil {
 		return nil, since, false, err
 	}
 	return changes, next, more, NameChanges(r, space, changes)
@@ -106,12 +107,12 @@ func SpacePage(r session.Reader, space string, since vclock.Vector, b session.Bo
 }
 
 // repeatsIn returns what marks the repeats in one page of a space. A follower may have been given ops that still wait.
-func repeatsIn(r session.Reader, space string) (*session.Repeats, error) {
+func repeatsIn(r session.Reader, space string) (*views.Repeats, error) {
 	waits, err := replica.Waiting(r, space, "", func(vclock.Origin) bool { return true })
 	if err != nil || !waits {
-		return session.NewRepeats(r, nil), err
+		return views.NewRepeats(r, nil), err
 	}
-	return session.NewRepeats(r, func(id string) ([]vclock.Dot, error) {
+	return views.NewRepeats(r, func(id string) ([]vclock.Dot, error) {
 		return replica.WaitingDots(r, space, id, vclock.Vector{})
 	}), nil
 }
@@ -123,7 +124,7 @@ type lister struct {
 	since   vclock.Vector
 	shown   func(*session.Op) (session.Change, error)
 	patient bool
-	repeats *session.Repeats
+	repeats *views.Repeats
 
 	changes  []session.Change
 	listed   map[vclock.Origin]vclock.Seq

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
@@ -37,11 +38,11 @@ func Outlined(r session.Reader, node string, got Missed, before uint64) (Missed,
 				continue // the edge judges what cannot be decoded
 			}
 			if _, known := idle[op.Session]; !known {
-				idle[op.Session], err = session.IdleSince(r, f.Space, op.Session, before)
+				idle[op.Session], err = retention.IdleSince(r, f.Space, op.Session, before)
 			}
 			var outline []byte
 			if idle[op.Session] {
-				outline, err = session.Outline(r, op)
+				outline, err = retention.Outline(r, op)
 			}
 			damage, err := storeread.SplitDamage(err)
 			if got.Damage = cmp.Or(got.Damage, damage); err != nil {

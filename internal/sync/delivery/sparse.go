@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol"
@@ -143,7 +144,7 @@ func (w *window) add(frames []*protocol.Frame) (err error) {
 func (w *window) noteSession(op *session.Op) (err error) {
 	idle, known := w.idle[op.Session]
 	if !known && !sweep.StaysWhole(op.Session) {
-		idle, err = session.IdleSince(w.r, op.Space, op.Session, w.before)
+		idle, err = retention.IdleSince(w.r, op.Space, op.Session, w.before)
 	}
 	w.idle[op.Session] = idle && w.reached.Includes(op.Deps)
 	return err
@@ -209,7 +210,7 @@ func (w *window) frame(ops []*windowOp) (*protocol.Frame, error) {
 	}
 	left := make([]bool, len(ops))
 	for _, id := range slices.Sorted(maps.Keys(old)) {
-		stubs, err := session.Stubs(w.r, old[id])
+		stubs, err := retention.Stubs(w.r, old[id])
 		if err != nil {
 			return nil, err
 		}

@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -19,7 +20,7 @@ func Of(r session.Reader, ask protocol.DigestAsk) (d protocol.Digest, damage, er
 	if ask.Session == "" {
 		return digests(r, ask)
 	}
-	sum, err := session.StateDigest(r, ask.Space, ask.Session)
+	sum, err := views.StateDigest(r, ask.Space, ask.Session)
 	if errors.Is(err, session.ErrNoSession) {
 		return d, nil, nil
 	}
@@ -43,7 +44,7 @@ func digests(r session.Reader, ask protocol.DigestAsk) (d protocol.Digest, damag
 	}
 	limit := cmp.Or(ask.Limit, protocol.MaxDigests)
 	h, bytes, messages, anyAway := sha256.New(), 0, uint64(0), false
-	for one, err := range session.Digests(r, ask.Space, ask.After, ask.Through) {
+	for one, err := range views.Digests(r, ask.Space, ask.After, ask.Through) {
 		bad, err := storeread.SplitDamage(err)
 		if err != nil {
 			return d, nil, err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -202,7 +203,7 @@ func (p *Prefetch) lookAt(s sessionKey) {
 	err := p.Host.View(func(r session.Reader) (err error) {
 		idleFor := func(d time.Duration) (idle bool) {
 			if p.Fetches && d > 0 && err == nil {
-				idle, err = session.IdleSince(r, s.space, s.id, wall-min(wall, uint64(d.Milliseconds())))
+				idle, err = retention.IdleSince(r, s.space, s.id, wall-min(wall, uint64(d.Milliseconds())))
 			}
 			return idle
 		}

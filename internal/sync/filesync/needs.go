@@ -11,6 +11,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/retention"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -36,7 +38,7 @@ type needSearch struct {
 	hidden   bool                // a file is absent, but the node does not show its session or message now
 
 	document [][]byte        // the context and the conflicts, once read
-	named    map[string]bool // the result of session.FilesNamed, once read
+	named    map[string]bool // the result of views.FilesNamed, once read
 }
 
 // run goes through the entries of the session. A damaged op does not hide the files of the other ops.
@@ -96,7 +98,7 @@ func (s *needSearch) add(op *session.Op, id string, size int64) error {
 	if size == 0 {
 		need.old = s.notRecent || s.beyondHistory
 	} else if s.beyondHistory {
-		outline, err := session.Outline(s.r, *op)
+		outline, err := retention.Outline(s.r, *op)
 		if err != nil {
 			return err
 		}
@@ -147,7 +149,7 @@ func (s *needSearch) shows(op *session.Op, id string) (shown bool, err error) {
 	if _, completes := op.Body.(session.Complete); completes || slices.Contains(op.KeptFiles(), id) {
 		if s.named == nil {
 			var gone bool
-			if s.named, gone, err = session.FilesNamed(s.r, s.space, s.id); gone {
+			if s.named, gone, err = views.FilesNamed(s.r, s.space, s.id); gone {
 				clear(s.named)
 			}
 		}
@@ -157,7 +159,7 @@ func (s *needSearch) shows(op *session.Op, id string) (shown bool, err error) {
 		return s.named[id], err
 	}
 	if message, _ := messageOf(op); message != "" {
-		switch m, err := session.MessageByID(s.r, s.space, s.id, message); {
+		switch m, err := views.MessageByID(s.r, s.space, s.id, message); {
 		case err != nil && !errors.Is(err, session.ErrNoMessage):
 			return false, err
 		case names(m.Content, m.ToolCalls, m.Metadata, m.More):
@@ -171,7 +173,7 @@ func (s *needSearch) shows(op *session.Op, id string) (shown bool, err error) {
 }
 
 func (s *needSearch) readDocument() error {
-	doc, err := session.View(s.r, s.space, s.id)
+	doc, err := views.View(s.r, s.space, s.id)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/listing"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 )
 
@@ -78,7 +79,7 @@ func GuestSeen(r session.Reader, space string) (seen uint64, damage, err error) 
 	if g, ok := parseGuest(key, b); ok && damage == nil {
 		return g.Seen, nil, nil
 	}
-	seen, err = session.LastActive(r, space)
+	seen, err = listing.LastActive(r, space)
 	bad, err := storeread.SplitDamage(err)
 	return seen, cmp.Or(damage, bad), err
 }

@@ -5,12 +5,13 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// An erased session can have ops outside its log, which [session.Purge] does not reach: those in the
+// An erased session can have ops outside its log, which [merge.Purge] does not reach: those in the
 // evidence of a fork.
 
 // EmptyEvidence takes the content of erased sessions out of the evidence of forks. The hashes stay, and still prove the
@@ -41,7 +42,7 @@ func emptyFrame(tx session.Tx, stored session.Entry) error {
 		if !ok {
 			continue
 		}
-		kept, err := session.KeptOf(tx, frame.Space, &op, session.Record{Bytes: e.Bytes})
+		kept, err := merge.KeptOf(tx, frame.Space, &op, session.Record{Bytes: e.Bytes})
 		if err != nil {
 			return err
 		}

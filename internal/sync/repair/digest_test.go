@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/digests"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
@@ -71,7 +72,7 @@ func TestDigestRuns(t *testing.T) {
 		t.Errorf("the whole = %+v, want 7 sessions to the end", whole)
 	}
 	p.MustView(func(r session.Reader) error {
-		if sum, n, err := session.SpaceDigest(r, fixture.Space); sum != whole.Sum || n != 7 || err != nil {
+		if sum, n, err := views.SpaceDigest(r, fixture.Space); sum != whole.Sum || n != 7 || err != nil {
 			t.Errorf("SpaceDigest = %x, %d, %v, want %x", sum, n, err, whole.Sum)
 		}
 		return nil

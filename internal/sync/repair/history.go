@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/sync/callback"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
@@ -62,7 +63,7 @@ func ContentsQuestion(r session.Reader, key []byte) (ask protocol.ContentsAsk, e
 	if rec.InGap() {
 		ask.Ops, err = gapsNear(r, what.Op.Feed, rec.Fold)
 	} else if held { // else the op was met in a delivery that was not committed
-		ask.Ops, err = session.OutlinesNear(r, ask.Space, dot, (protocol.MaxContents-1)/2)
+		ask.Ops, err = retention.OutlinesNear(r, ask.Space, dot, (protocol.MaxContents-1)/2)
 	}
 	return ask, err
 }
@@ -106,7 +107,7 @@ func FillIn(tx session.Tx, space string, answer []byte, now uint64) error {
 		case ops[0].Hollow:
 			err = replica.LoseContent(tx, space, ops[0])
 		default:
-			err = session.FillIn(tx, space, ops[0].Bytes, now)
+			err = retention.FillIn(tx, space, ops[0].Bytes, now)
 		}
 		if err != nil {
 			return err

@@ -11,6 +11,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/retention"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/delivery"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
@@ -25,7 +27,7 @@ import (
 const future = 1 << 47 // before which every session was idle
 
 func long(text string) []byte {
-	return fmt.Appendf(nil, "%q", text+strings.Repeat(".", session.MinOutlined))
+	return fmt.Appendf(nil, "%q", text+strings.Repeat(".", retention.MinOutlined))
 }
 
 // withHistory gives a node with a session "s" of two authors that has branches, tool calls, edits and a retry.
@@ -92,7 +94,7 @@ func copyOf(p *fixture.Peer, before uint64) *fixture.Peer {
 func fetchContents(p *fixture.Peer, from *fixture.Peer) {
 	p.T.Helper()
 	err := p.Disk.View(func(r session.Reader) error {
-		_, _, err := session.Messages(r, fixture.Space, "s", session.Query{})
+		_, _, err := views.Messages(r, fixture.Space, "s", session.Query{})
 		return err
 	})
 	away, ok := errors.AsType[*session.CorruptError](err)
@@ -175,7 +177,7 @@ func TestOtherContentIsNotFilledIn(t *testing.T) {
 	core := withHistory(t)
 	thin := copyOf(core, future)
 	forged := bytes.Replace(core.Frame(core.Feed(), 3, 1).Entries[0].Bytes, []byte("question"), []byte("forgery!"), 1)
-	thin.MustUpdate(func(tx session.Tx) error { return session.FillIn(tx, fixture.Space, forged, 5) })
+	thin.MustUpdate(func(tx session.Tx) error { return retention.FillIn(tx, fixture.Space, forged, 5) })
 	if got := countOutlines(thin); got != 4 {
 		t.Errorf("%d outlines after an op with another hash, want all 4", got)
 	}
@@ -197,7 +199,7 @@ func TestLeaveOut(t *testing.T) {
 		for _, one := range list {
 			for more := true; more; {
 				p.MustUpdate(func(tx session.Tx) (err error) {
-					more, err = session.LeaveOut(tx, one.Space, one.Session, one.Version, before, 2)
+					more, err = retention.LeaveOut(tx, one.Space, one.Session, one.Version, before, 2)
 					return err
 				})
 			}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/sync/callback"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -107,7 +108,7 @@ func (s *Seeker) dropNote(tx session.Tx) error {
 	if rec, _, err := session.RecordAt(tx, s.last.Space, s.dot()); err != nil || !rec.Hollow || rec.Slot == 0 {
 		return err
 	}
-	return session.MergeRetried(tx, s.last.Space, s.dot()) // release 0.3.0 does not find the repeats of a freed op
+	return merge.MergeRetried(tx, s.last.Space, s.dot()) // release 0.3.0 does not find the repeats of a freed op
 }
 
 // ask asks for the op that has its turn.

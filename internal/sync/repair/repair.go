@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/sync/callback"
 	"github.com/causeway-sync/causeway/internal/sync/digests"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
@@ -379,7 +380,7 @@ func PlanFor(key []byte) (Plan, error) {
 // RebuildSession builds a session again: from the ops that its log names, or, if
 // the log is damaged too, from all op records of the space.
 func RebuildSession(tx session.Tx, space, id string) error {
-	err := session.Rebuild(tx, space, id)
+	err := merge.Rebuild(tx, space, id)
 	if errors.Is(err, session.ErrCorrupt) {
 		err = replica.Rebuild(tx, space, id)
 	}

@@ -12,6 +12,9 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/listing"
+	"github.com/causeway-sync/causeway/internal/session/retention"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/delivery"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/ingest"
@@ -80,7 +83,7 @@ func shed(p *fixture.Peer) {
 		list, _, damage, err := new(sweep.IdleSessions).Next(tx, future, func(string, vclock.Dot) bool { return true })
 		for _, one := range list {
 			for more := true; more && err == nil; {
-				more, err = session.Shed(tx, fixture.Space, one.Session, one.Version, future, purge.PurgeBatch)
+				more, err = retention.Shed(tx, fixture.Space, one.Session, one.Version, future, purge.PurgeBatch)
 			}
 		}
 		return errors.Join(damage, err)
@@ -159,7 +162,7 @@ func readFeeds(tx session.Tx) error {
 }
 
 func readSessions(tx session.Tx) error {
-	_, _, err := session.SpaceDigest(tx, fixture.Space)
+	_, _, err := views.SpaceDigest(tx, fixture.Space)
 	return err
 }
 
@@ -180,7 +183,7 @@ func mustMatch(p *fixture.Peer, whole *fixture.Peer) {
 func documents(p *fixture.Peer) (docs []session.Document) {
 	p.T.Helper()
 	p.MustView(func(r session.Reader) (err error) {
-		docs, _, err = session.List(r, fixture.Space, session.ListQuery{Limit: 100})
+		docs, _, err = listing.List(r, fixture.Space, listing.ListQuery{Limit: 100})
 		return err
 	})
 	return docs

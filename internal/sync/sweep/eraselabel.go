@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/sync/callback"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -15,20 +16,20 @@ import (
 // eraseLabelled carries out requests to erase by label. Each node finishes the requests of its own clients. What
 // arrives from other nodes is left to the core, so that not every edge writes the same erasures.
 func (s *Sweep) eraseLabelled(then func()) {
-	var due []session.DueErasure
+	var due []erase.DueErasure
 	err := s.Host.View(func(r session.Reader) (err error) {
-		due, err = session.DueErasures(r)
+		due, err = erase.DueErasures(r)
 		return err
 	})
 	if err != nil {
 		s.putOff(err)
 	}
 	maps.DeleteFunc(s.rounds, func(space string, _ *erasureRound) bool {
-		return !slices.ContainsFunc(due, func(d session.DueErasure) bool { return d.Space == space })
+		return !slices.ContainsFunc(due, func(d erase.DueErasure) bool { return d.Space == space })
 	})
-	callback.Each(due, func(d session.DueErasure, next func()) {
+	callback.Each(due, func(d erase.DueErasure, next func()) {
 		if !d.Asked && !s.Erases {
-			s.inSteps(func(tx session.Tx) (bool, error) { return session.SkipArrived(tx, d.Space) }, next)
+			s.inSteps(func(tx session.Tx) (bool, error) { return erase.SkipArrived(tx, d.Space) }, next)
 			return
 		}
 		do, now := s.nextErasure(d)
@@ -43,7 +44,7 @@ func (s *Sweep) eraseLabelled(then func()) {
 }
 
 // nextErasure returns the command for a space, and whether to write it now.
-func (s *Sweep) nextErasure(d session.DueErasure) (do session.EraseDue, now bool) {
+func (s *Sweep) nextErasure(d erase.DueErasure) (do session.EraseDue, now bool) {
 	whole := s.Host.Wholeness(d.Space)
 	switch {
 	case d.Asked:
@@ -96,7 +97,7 @@ func (s *Sweep) roundOf(r session.Reader, space string) (*erasureRound, error) {
 			return round, err
 		}
 	}
-	writes, err := session.DueWrites(r, space)
+	writes, err := erase.DueWrites(r, space)
 	if err != nil {
 		return nil, err
 	}

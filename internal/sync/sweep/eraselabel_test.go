@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 )
@@ -39,7 +40,7 @@ func TestEdgeFinishesItsErasure(t *testing.T) {
 		if left, err := session.Unerased(r, fixture.Space, session.LabelHash("user=ann")); left || err != nil {
 			t.Errorf("Unerased = %v, %v", left, err)
 		}
-		due, err := session.DueErasures(r)
+		due, err := erase.DueErasures(r)
 		if len(due) > 0 {
 			t.Errorf("work is left in %v", due)
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 )
 
@@ -50,11 +51,11 @@ func TestForgetting(t *testing.T) {
 	state := func(want error) {
 		t.Helper()
 		p.MustView(func(r session.Reader) error {
-			if _, err := session.View(r, fixture.Space, "s"); !errors.Is(err, want) {
+			if _, err := views.View(r, fixture.Space, "s"); !errors.Is(err, want) {
 				t.Errorf("s: %v, want %v", err, want)
 			}
 			for _, id := range []string{"used", "live"} {
-				if _, err := session.View(r, fixture.Space, id); err != nil {
+				if _, err := views.View(r, fixture.Space, id); err != nil {
 					t.Errorf("%s: %v", id, err)
 				}
 			}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
 	"github.com/causeway-sync/causeway/internal/sync/callback"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
@@ -52,7 +53,7 @@ func (s *Sweep) leaveOut(then func()) {
 	}
 	callback.Each(list, func(one Idling, next func()) {
 		s.inSteps(func(tx session.Tx) (bool, error) {
-			return session.Shed(tx, one.Space, one.Session, one.Version, before, purge.PurgeBatch)
+			return retention.Shed(tx, one.Space, one.Session, one.Version, before, purge.PurgeBatch)
 		}, next)
 	}, then)
 }
@@ -70,7 +71,7 @@ type Idling struct {
 // IdleSessions goes through the sessions of a store. The zero value begins.
 type IdleSessions struct{ space, session string } // the last one that was looked at
 
-// Next looks at [SweepBatch] sessions, and lists those for [session.Shed]. holds tells what the core has, as
+// Next looks at [SweepBatch] sessions, and lists those for [retention.Shed]. holds tells what the core has, as
 // for [Purgeable]. After the last session it begins again, and says so. A damaged session is passed over.
 func (s *IdleSessions) Next(r session.Reader, before uint64, holds func(space string, d vclock.Dot) bool) (
 	list []Idling, end bool, damage, err error,
@@ -88,7 +89,7 @@ func (s *IdleSessions) Next(r session.Reader, before uint64, holds func(space st
 		var names []string
 		names, err = session.SessionNames(r, space, s.session, left)
 		for _, s.session = range names {
-			version, err := session.Outlinable(r, space, s.session, before)
+			version, err := retention.Outlinable(r, space, s.session, before)
 			bad, err := storeread.SplitDamage(err)
 			if err != nil {
 				return nil, false, nil, err

@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
 	"github.com/causeway-sync/causeway/internal/sync/answers"
 	"github.com/causeway-sync/causeway/internal/sync/callback"
@@ -167,7 +168,7 @@ func (s *Sweep) freeDue(after time.Duration, then func()) {
 	callback.Each(due, func(n session.Replacement, next func()) {
 		var dots []vclock.Dot
 		err := s.Host.View(func(r session.Reader) (err error) {
-			dots, err = session.Unexamined(r, n, purge.PurgeBatch)
+			dots, err = retention.Unexamined(r, n, purge.PurgeBatch)
 			return err
 		})
 		if err != nil {
@@ -185,7 +186,7 @@ func (s *Sweep) freeDue(after time.Duration, then func()) {
 				return s.date(tx, n, after)
 			}
 			var keys []string
-			if keys, more, err = session.FreeReplaced(tx, n, vclock.Of(dots...), purge.PurgeBatch); err != nil {
+			if keys, more, err = retention.FreeReplaced(tx, n, vclock.Of(dots...), purge.PurgeBatch); err != nil {
 				return err
 			}
 			return answers.Expire(tx, n.Space, n.Session, keys)

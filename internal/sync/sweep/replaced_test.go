@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/answers"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
@@ -27,7 +28,7 @@ func (s *sweeper) wantFreed(t *testing.T, when string, want int) {
 	t.Helper()
 	freed := 0
 	err := s.View(func(r session.Reader) error {
-		changes, _, err := session.Changes(r, fixture.Space, "a", vclock.Vector{}, 0)
+		changes, _, err := views.Changes(r, fixture.Space, "a", vclock.Vector{}, 0)
 		for _, c := range changes {
 			if c.Type == session.ChangeReplaced {
 				freed++

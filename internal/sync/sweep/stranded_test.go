@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/protocol"
@@ -42,7 +43,7 @@ func TestStranded(t *testing.T) {
 			p.MustUpdate(func(tx session.Tx) error { return replica.Rebuild(tx, d.Space, d.Session) })
 		}
 		p.MustView(func(r session.Reader) error {
-			page, _, err := session.Messages(r, fixture.Space, "talk", session.Query{})
+			page, _, err := views.Messages(r, fixture.Space, "talk", session.Query{})
 			if len(page) != 1 || string(page[0].Content) != `"after it"` {
 				t.Errorf("in order %v the session shows %+v", order, page)
 			}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/author"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
 	"github.com/causeway-sync/causeway/internal/sync/callback"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
@@ -226,7 +227,7 @@ func (s *Sweep) purge(then func()) {
 func (s *Sweep) carry(then func()) {
 	var late []session.LateDot
 	err := s.Host.View(func(r session.Reader) (err error) {
-		late, err = session.LateCleared(r, s.Node, SweepBatch)
+		late, err = author.LateCleared(r, s.Node, SweepBatch)
 		return err
 	})
 	if err != nil {

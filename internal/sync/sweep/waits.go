@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/sync/callback"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -52,7 +53,7 @@ type waitingRun struct {
 type waitingSession struct {
 	space, id string
 	runs      []waitingRun
-	ready     bool // an op needs to wait no longer; see [session.Ready]
+	ready     bool // an op needs to wait no longer; see [merge.Ready]
 	urgent    bool // an op is to be released at once
 }
 
@@ -176,7 +177,7 @@ func (w *waitingSession) read(r session.Reader) error {
 	if err != nil {
 		return err
 	}
-	holes, err := session.Holes(r, w.space, w.id)
+	holes, err := merge.Holes(r, w.space, w.id)
 	if err != nil {
 		return err
 	}
@@ -195,7 +196,7 @@ func (w *waitingSession) read(r session.Reader) error {
 		if run.last, err = w.opOf(r, last.Key); err != nil {
 			return err
 		}
-		ready, err := session.Ready(r, run.first)
+		ready, err := merge.Ready(r, run.first)
 		if err != nil {
 			return err
 		}

@@ -12,6 +12,8 @@ import (
 
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/texts"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
 	"github.com/causeway-sync/causeway/internal/sync/changelog"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
@@ -47,7 +49,7 @@ func wantShown(p *fixture.Peer, messages string, missing int, waiting uint64) {
 	var doc session.Document
 	var totals replica.Totals
 	p.MustView(func(r session.Reader) (err error) {
-		if doc, err = session.View(r, fixture.Space, "s"); err == nil {
+		if doc, err = views.View(r, fixture.Space, "s"); err == nil {
 			totals, err = replica.Count(r, fixture.Space)
 		}
 		return err
@@ -113,7 +115,7 @@ func TestErasureDoesNotWait(t *testing.T) {
 	reader.MustIngest(eraser.All(eraser.Feed())...)
 	reader.MustView(func(r session.Reader) error {
 		waiting, err := CountWaiting(r)
-		if _, refusal := session.View(r, fixture.Space, "s"); !errors.Is(refusal, session.ErrSessionErased) || len(waiting) > 0 {
+		if _, refusal := views.View(r, fixture.Space, "s"); !errors.Is(refusal, session.ErrSessionErased) || len(waiting) > 0 {
 			t.Errorf("the session gives %v, and %v wait", refusal, waiting)
 		}
 		return err
@@ -206,8 +208,8 @@ func drawWrite(rt *rapid.T, p *fixture.Peer, step int) session.Action {
 	var shown session.Text
 	var messages []session.Message
 	p.MustView(func(r session.Reader) error { // both are empty if there is no session or text yet
-		shown, _ = session.ReadText(r, new(session.Texts), fixture.Space, "s", "note")
-		messages, _, _ = session.Messages(r, fixture.Space, "s", session.Query{})
+		shown, _ = texts.ReadText(r, new(texts.Cache), fixture.Space, "s", "note")
+		messages, _, _ = views.Messages(r, fixture.Space, "s", session.Query{})
 		return nil
 	})
 	choices := []session.Action{
@@ -261,7 +263,7 @@ func TestReaderOfAReleasedMessageGetsItsLateCause(t *testing.T) {
 	release(reader, "s")
 	var since vclock.Vector
 	reader.MustView(func(r session.Reader) error {
-		messages, _, err := session.Messages(r, fixture.Space, "s", session.Query{})
+		messages, _, err := views.Messages(r, fixture.Space, "s", session.Query{})
 		if err == nil {
 			since, err = vclock.ParseRecord(messages[0].Version)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/delivery"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
@@ -118,7 +119,7 @@ func (e *newcomer) shows(want ...string) {
 	e.T.Helper()
 	var got []string
 	err := e.View(func(r session.Reader) error {
-		list, _, err := session.Messages(e.set.Over(r), fixture.Space, "s", session.Query{})
+		list, _, err := views.Messages(e.set.Over(r), fixture.Space, "s", session.Query{})
 		for _, m := range list {
 			got = append(got, string(m.Content[1:len(m.Content)-1]))
 		}
@@ -192,7 +193,7 @@ func TestIDOfAnotherSessionAhead(t *testing.T) {
 	e.core.Do(fixture.Space, "s", saying("again"))
 	e.fetch()
 	err := e.View(func(r session.Reader) error {
-		_, err := session.MessageByID(e.set.Over(r), fixture.Space, "s", fmt.Sprint(e.core.Origin(), ".3"))
+		_, err := views.MessageByID(e.set.Over(r), fixture.Space, "s", fmt.Sprint(e.core.Origin(), ".3"))
 		return err
 	})
 	if !errors.Is(err, session.ErrNoMessage) {

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/retention"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
@@ -177,7 +179,7 @@ func agree(t *testing.T, want string, stores ...*loser) {
 	var first [32]byte
 	for i, l := range stores {
 		l.read(func(r session.Reader) error {
-			page, _, err := session.Messages(r, fixture.Space, "s", session.Query{})
+			page, _, err := views.Messages(r, fixture.Space, "s", session.Query{})
 			var got []string
 			for _, m := range page {
 				got = append(got, strings.Trim(string(m.Content), `"`))
@@ -186,7 +188,7 @@ func agree(t *testing.T, want string, stores ...*loser) {
 				got, err = []string{"erased"}, nil
 			}
 			totals, uncounted := replica.Count(r, fixture.Space)
-			sum, _, undigested := session.SpaceDigest(r, fixture.Space)
+			sum, _, undigested := views.SpaceDigest(r, fixture.Space)
 			if i == 0 {
 				first = sum
 			}
@@ -264,7 +266,7 @@ func TestGiveUpOfAnOpening(t *testing.T) {
 	}
 	opening := func(l *loser) (text string) {
 		l.read(func(r session.Reader) error {
-			doc, err := session.View(r, fixture.Space, "s")
+			doc, err := views.View(r, fixture.Space, "s")
 			text = fmt.Sprint(doc.CreatedAt, doc.Order, doc.Labels)
 			return err
 		})
@@ -454,7 +456,7 @@ func TestRepairSwapsOpAndStandIn(t *testing.T) {
 func TestOutlineOfALostOp(t *testing.T) {
 	t.Parallel()
 	edge, thin, core := newLoser(t, "edge-1"), newLoser(t, "edge-2"), newLoser(t, "core-1")
-	edge.talk("s", "a", strings.Repeat("b", session.MinOutlined), "c")
+	edge.talk("s", "a", strings.Repeat("b", retention.MinOutlined), "c")
 	thin.take(edge)
 	edge.lose(edge.feed(), 3)
 	core.take(edge)
@@ -462,7 +464,7 @@ func TestOutlineOfALostOp(t *testing.T) {
 	thin.MustUpdate(func(tx session.Tx) error {
 		all, err := session.Vector(tx, fixture.Space, "s")
 		if err == nil {
-			_, err = session.LeaveOut(tx, fixture.Space, "s", all, 1<<40, 9)
+			_, err = retention.LeaveOut(tx, fixture.Space, "s", all, 1<<40, 9)
 		}
 		if err == nil {
 			ask, err = repair.ContentsQuestion(tx, session.OpKey(fixture.Space, edge.Rep.Origin(), 3))

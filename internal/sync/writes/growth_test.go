@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/listing"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/delivery"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
@@ -23,11 +25,11 @@ var everyday = map[string]func(*fixture.Peer, session.Tx) error{
 		return err
 	},
 	"read the tail": func(_ *fixture.Peer, tx session.Tx) error {
-		_, _, err := session.Messages(tx, fixture.Space, "s", session.Query{Tail: true, Limit: 20})
+		_, _, err := views.Messages(tx, fixture.Space, "s", session.Query{Tail: true, Limit: 20})
 		return err
 	},
 	"list by name": func(_ *fixture.Peer, tx session.Tx) error {
-		_, _, err := session.List(tx, fixture.Space, session.ListQuery{ByName: true, Limit: 1})
+		_, _, err := listing.List(tx, fixture.Space, listing.ListQuery{ByName: true, Limit: 1})
 		return err
 	},
 	"deliver the last op": func(p *fixture.Peer, tx session.Tx) error {

@@ -8,6 +8,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/texts"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/answers"
 	"github.com/causeway-sync/causeway/internal/sync/arbiter"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
@@ -80,7 +82,7 @@ func (w Write) decide(do session.ClaimTool, then func(Outcome, error)) {
 	do.Arbitrated = false // nobody but the core says so
 	w.Cmd.Do = do
 	known := func(out Outcome, err error) {
-		if te, ok := errors.AsType[*session.ToolError](err); ok && errors.Is(err, session.ErrToolDone) {
+		if te, ok := errors.AsType[*views.ToolError](err); ok && errors.Is(err, session.ErrToolDone) {
 			out, err = Outcome{}, nil
 			out.Tool, out.Replayed = &te.Tool, true
 		}
@@ -100,10 +102,10 @@ func (w Write) decide(do session.ClaimTool, then func(Outcome, error)) {
 // ledger gives the key of a claim, and whether there is nothing left to decide.
 func (w Write) ledger(do *session.ClaimTool) (key string, settled bool, err error) {
 	err = w.Host.View(func(r session.Reader) error {
-		if settled, err = session.KnownKey(r, w.Cmd); err != nil || settled {
+		if settled, err = views.KnownKey(r, w.Cmd); err != nil || settled {
 			return err
 		}
-		t, err := session.ToolOf(r, w.Cmd.Space, w.Cmd.Session, *do)
+		t, err := views.ToolOf(r, w.Cmd.Space, w.Cmd.Session, *do)
 		if err != nil {
 			return err
 		}
@@ -170,7 +172,7 @@ func (w Write) write(then func(Outcome, error)) {
 				return err
 			}, func(e error) {
 				err = e
-				more(errors.Is(err, session.ErrTextBehind) && w.Host.Goes())
+				more(errors.Is(err, texts.ErrTextBehind) && w.Host.Goes())
 			})
 		}, func() { then(err) })
 	}
@@ -210,7 +212,7 @@ type Answer struct {
 	Grown    protocol.FeedHead // our feed now; note it with [feedheads.Changes.Note] after the commit unless Replayed
 	Document *session.Document // the session, for commands whose answer shows it; else nil
 	Large    bool              // the session is too large to be shown here: call Show after the commit
-	Tool     *session.Tool     // as it stands now, for claims of tool calls and their outcomes
+	Tool     *views.Tool       // as it stands now, for claims of tool calls and their outcomes
 }
 
 // needs returns the ops that the core needs to show the write; see [backlog.AtCore.Has].
@@ -276,11 +278,11 @@ func (a *Answer) Place(r session.Reader, cmd session.Command, origin vclock.Orig
 
 // answerTool shows a tool call. A retry is shown how it stands now: who repeats
 // a claim must learn that it is done.
-func answerTool(r session.Reader, cmd session.Command, w session.Written) (*session.Tool, error) {
+func answerTool(r session.Reader, cmd session.Command, w session.Written) (*views.Tool, error) {
 	if _, tool := shown(cmd.Do); !tool {
 		return nil, nil
 	}
-	t, err := session.ToolOfOp(r, &w.Ops[0])
+	t, err := views.ToolOfOp(r, &w.Ops[0])
 	return &t, err
 }
 
@@ -301,7 +303,7 @@ func shown(do session.Action) (document, tool bool) {
 // Show puts the document of a large session into the answer, after the commit. Both may
 // have more than the write: what others wrote since.
 func (a *Answer) Show(r session.Reader, space string) error {
-	doc, err := session.View(r, space, a.Session)
+	doc, err := views.View(r, space, a.Session)
 	if err != nil {
 		return fmt.Errorf("the write is stored; view session %s: %w", a.Session, err)
 	}
@@ -329,7 +331,7 @@ func answerDocument(tx session.Tx, cmd session.Command, w session.Written) (_ *s
 			return &doc, false, nil
 		}
 	}
-	doc, err := session.ViewWithin(tx, cmd.Space, cmd.Session, MaxAnswerRecords)
+	doc, err := views.ViewWithin(tx, cmd.Space, cmd.Session, MaxAnswerRecords)
 	if err != nil {
 		return nil, false, fmt.Errorf("view session %s: %w", cmd.Session, err)
 	}

@@ -7,6 +7,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/texts"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
@@ -26,7 +28,7 @@ type writer struct {
 func (w *writer) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
 	if w.asked = append(w.asked, "update"); w.behind > 0 {
 		w.behind--
-		then(session.ErrTextBehind)
+		then(texts.ErrTextBehind)
 		return
 	}
 	w.WallTime++
@@ -124,7 +126,7 @@ func TestTogether(t *testing.T) {
 			if _, err := w.Write(open); err != nil {
 				return err
 			}
-			if _, err := session.View(w, fixture.Space, "a"); err != nil {
+			if _, err := views.View(w, fixture.Space, "a"); err != nil {
 				return err
 			}
 			if _, err := w.Write(open); !errors.Is(err, session.ErrSessionExists) {
@@ -136,7 +138,7 @@ func TestTogether(t *testing.T) {
 			t.Errorf("got %v, want %v", got, want)
 		}
 		err := h.Disk.View(func(r session.Reader) error {
-			_, err := session.View(r, fixture.Space, "a")
+			_, err := views.View(r, fixture.Space, "a")
 			return err
 		})
 		if there := err == nil; there != (want == nil) {

@@ -37,7 +37,10 @@ var apart = [][]string{{"internal/node", "internal/api"}, {"edge", "core", "sim"
 
 // pure names the packages that do no IO. They import only each other.
 var pure = []string{
-	"vclock", "clocksync", "conflict", "conflict/text", "session", "internal/session", "sim/netem",
+	"vclock", "clocksync", "conflict", "conflict/text", "session", "sim/netem",
+	"internal/session", "internal/session/contexts", "internal/session/texts", "internal/session/merge",
+	"internal/session/retention", "internal/session/views", "internal/session/modelview", "internal/session/listing",
+	"internal/session/build", "internal/session/erase", "internal/session/transfer", "internal/session/author",
 	"protocol", "protocol/live", "protocol/peers", "protocol/replica", "protocol/drive",
 	"internal/format/chatfile", "internal/format/large", "internal/format/modelapi", "internal/format/rawjson",
 	"internal/format/memo", "internal/format/redislist", "internal/format/wire", "internal/format/erasureindex", "internal/format/fileindex",

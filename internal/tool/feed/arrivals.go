@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // A change whose large value the node lacks is sent with a placeholder. The feed stores such changes with its position,
@@ -135,7 +136,7 @@ func (f *Feed) lookFor(ctx context.Context, a *awaited) (arrived bool, message *
 
 func (f *Feed) sendArrival(ctx context.Context, a *awaited, message *session.Message, since string) error {
 	raw, err := json.Marshal(session.Change{
-		Type: session.ChangeArrived, Session: a.Session, Dot: a.Op, Version: since, At: a.At, Origin: a.Origin, Message: message,
+		Type: views.ChangeArrived, Session: a.Session, Dot: a.Op, Version: since, At: a.At, Origin: a.Origin, Message: message,
 	})
 	if err != nil {
 		return fmt.Errorf("encode the arrival of %s: %w", a.Op, err)

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // Change is one change as a sink gets it.
@@ -42,7 +42,7 @@ func readChange(space string, raw []byte) (Change, error) {
 	// Ops are counted per space, so the id needs the space. The name of an op has a random part, which tells
 	// clusters apart. The time also tells apart clusters that were cloned from one disk image.
 	id := digest(space, c.Op, c.At.UTC().Format(time.RFC3339Nano))
-	if c.Type == session.ChangeArrived { // it has the op of the incomplete change, and must not count as a repeat of that
+	if c.Type == views.ChangeArrived { // it has the op of the incomplete change, and must not count as a repeat of that
 		id = digest(id, c.Type)
 	}
 	added, err := json.Marshal(map[string]string{"id": id, "space": space})

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // API is the HTTP API of a node, such as a [client.Client].
@@ -241,7 +241,7 @@ func (f *Feed) page(ctx context.Context, since string) (list []Change, next stri
 		if err != nil {
 			return nil, "", err
 		}
-		if !of && c.kind != session.ChangeRepeat {
+		if !of && c.kind != views.ChangeRepeat {
 			list = append(list, c)
 		}
 	}

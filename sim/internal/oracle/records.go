@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -72,7 +73,7 @@ func (b *storeRecords) readOps(r session.Reader, space string, decode func([]byt
 			}
 			put := false
 			if rec.Slot == 0 {
-				_, gone := session.View(r, space, op.Session)
+				_, gone := views.View(r, space, op.Session)
 				_, err := session.SlotOf(r, space, op.Session, op.Dot)
 				put = errors.Is(gone, session.ErrSessionErased) || errors.Is(err, session.ErrCorrupt)
 			}

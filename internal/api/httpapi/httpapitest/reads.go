@@ -13,6 +13,11 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/listing"
+	"github.com/causeway-sync/causeway/internal/session/modelview"
+	"github.com/causeway-sync/causeway/internal/session/texts"
+	"github.com/causeway-sync/causeway/internal/session/transfer"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/changelog"
 	"github.com/causeway-sync/causeway/internal/sync/digests"
 	"github.com/causeway-sync/causeway/protocol"
@@ -59,7 +64,7 @@ func (s *Service) Expand(space string, v session.Version) (all vclock.Vector, er
 // Session shows one session.
 func (s *Service) Session(_ context.Context, space, id string) (doc session.Document, err error) {
 	err = s.view(func(r session.Reader) error {
-		doc, err = session.View(r, space, id)
+		doc, err = views.View(r, space, id)
 		doc.ID, _ = session.NameOf(doc.ID)
 		return err
 	})
@@ -71,7 +76,7 @@ func (s *Service) Sessions(_ context.Context, space string, q service.ListQuery)
 	docs []session.Document, next string, err error,
 ) {
 	err = s.view(func(r session.Reader) error {
-		docs, next, err = session.List(r, space, q.Bounded())
+		docs, next, err = listing.List(r, space, q.Bounded())
 		return err
 	})
 	return docs, next, err
@@ -82,7 +87,7 @@ func (s *Service) Messages(_ context.Context, space, id string, q service.Messag
 	list []session.Message, next string, err error,
 ) {
 	err = s.view(func(r session.Reader) error {
-		list, next, err = session.Messages(r, space, id, q)
+		list, next, err = modelview.Messages(r, space, id, q)
 		return err
 	})
 	return list, next, err
@@ -91,7 +96,7 @@ func (s *Service) Messages(_ context.Context, space, id string, q service.Messag
 // ModelView gives the end of a conversation.
 func (s *Service) ModelView(_ context.Context, space, id string, q service.MessageQuery) (p session.ModelPage, err error) {
 	err = s.view(func(r session.Reader) error {
-		p, err = session.ModelView(r, space, id, q)
+		p, err = modelview.Page(r, space, id, q)
 		return err
 	})
 	return p, err
@@ -109,7 +114,7 @@ func (s *Service) Search(_ context.Context, space string, q search.Query) (answe
 // Copy gives a part of a session.
 func (s *Service) Copy(_ context.Context, space, id, after string, limit int) (part session.Copy, err error) {
 	err = s.view(func(r session.Reader) error {
-		part, err = session.CopyOf(r, space, id, after, limit)
+		part, err = transfer.CopyOf(r, space, id, after, limit)
 		return err
 	})
 	return part, err
@@ -119,7 +124,7 @@ func (s *Service) Copy(_ context.Context, space, id, after string, limit int) (p
 func (s *Service) Text(_ context.Context, space, id, name string) (t session.Text, err error) {
 	err = s.view(func(r session.Reader) error {
 		for {
-			if t, err = session.ReadText(r, &s.texts, space, id, name); !errors.Is(err, session.ErrTextBehind) {
+			if t, err = texts.ReadText(r, &s.texts, space, id, name); !errors.Is(err, texts.ErrTextBehind) {
 				return err
 			}
 		}
@@ -128,9 +133,9 @@ func (s *Service) Text(_ context.Context, space, id, name string) (t session.Tex
 }
 
 // Tool shows a tool call.
-func (s *Service) Tool(_ context.Context, space, id string, do session.ClaimTool) (t session.Tool, err error) {
+func (s *Service) Tool(_ context.Context, space, id string, do session.ClaimTool) (t views.Tool, err error) {
 	err = s.view(func(r session.Reader) error {
-		t, err = session.ToolOf(r, space, id, do)
+		t, err = views.ToolOf(r, space, id, do)
 		return err
 	})
 	return t, err
@@ -218,7 +223,7 @@ func (s *Service) HasMessage(space, id, message string) (has bool, err error) {
 // MessageByID gives one message.
 func (s *Service) MessageByID(_ context.Context, space, id, message string) (m session.Message, err error) {
 	err = s.view(func(r session.Reader) error {
-		m, err = session.MessageByID(r, space, id, message)
+		m, err = views.MessageByID(r, space, id, message)
 		return err
 	})
 	return m, err

@@ -14,6 +14,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/inorder"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/texts"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -37,7 +39,7 @@ type Service struct {
 	mu     sync.Mutex // guards what follows
 	mem    *memstore.Mem
 	rep    *replica.Replica
-	texts  session.Texts // that were read
+	texts  texts.Cache // that were read
 	writes uint64
 	watch  map[*watcher]bool
 }
@@ -93,7 +95,7 @@ func (s *Service) Write(ctx context.Context, cmd session.Command, level service.
 	}
 	defer pass()
 	a, err := s.write(cmd)
-	if te, ok := errors.AsType[*session.ToolError](err); ok && errors.Is(err, session.ErrToolDone) {
+	if te, ok := errors.AsType[*views.ToolError](err); ok && errors.Is(err, session.ErrToolDone) {
 		if _, claims := cmd.Do.(session.ClaimTool); claims {
 			return service.Answer{Tool: &te.Tool, Durability: service.Local, Replayed: true}, nil
 		}
@@ -135,7 +137,7 @@ func (s *Service) write(cmd session.Command) (a writes.Answer, err error) {
 	now := replica.Now{Wall: uint64(began.UnixMilli()) + s.writes}
 	err = s.mem.Update(func(tx session.Tx) error {
 		for {
-			if a, err = writes.WriteIn(tx, s.rep, now, cmd); !errors.Is(err, session.ErrTextBehind) {
+			if a, err = writes.WriteIn(tx, s.rep, now, cmd); !errors.Is(err, texts.ErrTextBehind) {
 				return err
 			}
 		}

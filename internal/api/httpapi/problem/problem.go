@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // Problem is the body of every error answer (RFC 9457). Code is stable and
@@ -34,7 +35,7 @@ type Problem struct {
 	Legal  []string `json:"legal,omitempty" doc:"legal moves"`
 	Hint   string   `json:"hint,omitempty" doc:"what the operator can do"`
 
-	Tool    *session.Tool    `json:"tool,omitempty" doc:"who has claimed the tool call"`
+	Tool    *views.Tool      `json:"tool,omitempty" doc:"who has claimed the tool call"`
 	Regions []region.Address `json:"regions,omitempty" doc:"that serve the space"`
 
 	allow string
@@ -118,7 +119,7 @@ func From(err error) *Problem {
 	if e, ok := errors.AsType[*region.ElsewhereError](err); ok {
 		p.Regions = e.Regions
 	}
-	if t, ok := errors.AsType[*session.ToolError](err); ok {
+	if t, ok := errors.AsType[*views.ToolError](err); ok {
 		p.Tool = &t.Tool
 	}
 	if l, ok := errors.AsType[*session.LimitError](err); ok {

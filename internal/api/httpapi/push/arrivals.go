@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol/live"
 )
 
@@ -66,7 +67,7 @@ func (s *Sub) lookForArrivals(b *Batch) error {
 		case err != nil || lacks: // a fault of one session must not end the changes of all, so the next look tries again
 			left = append(left, c)
 		default:
-			item, err := newItem(session.Change{Type: session.ChangeArrived, Session: c.session, Dot: c.op, At: c.at, Origin: c.origin}, t.env)
+			item, err := newItem(session.Change{Type: views.ChangeArrived, Session: c.session, Dot: c.op, At: c.at, Origin: c.origin}, t.env)
 			if err != nil {
 				return err
 			}

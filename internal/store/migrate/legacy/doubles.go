@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -44,7 +45,7 @@ func (d *doubles) step(r session.Reader) error {
 		}
 		id, d.seen = names[0], map[[sha256.Size]byte]string{}
 	}
-	page, next, err := session.Messages(r, space, id, session.Query{After: d.after, Limit: auditBatch})
+	page, next, err := views.Messages(r, space, id, session.Query{After: d.after, Limit: auditBatch})
 	if err != nil && !notShown(err) {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
@@ -128,7 +129,7 @@ func Unapplied(r session.Reader) (due []repair.Plan, looked bool, err error) {
 		return nil, looked, err
 	}
 	err = eachSession(r, func(space, id string) error {
-		has, err := session.HasUnknown(r, space, id)
+		has, err := merge.HasUnknown(r, space, id)
 		if has {
 			due = append(due, repair.Plan{Space: space, Session: id})
 		}
@@ -138,10 +139,10 @@ func Unapplied(r session.Reader) (due []repair.Plan, looked bool, err error) {
 }
 
 // Retried lists the ops that an earlier version may have merged apart from those that they repeat. Unless [Unapplied] has
-// looked before, [session.MergeRetried] is due for each of them before [Applied]. Errors are as for Unapplied.
+// looked before, [merge.MergeRetried] is due for each of them before [Applied]. Errors are as for Unapplied.
 func Retried(r session.Reader) (due []protocol.FeedSeq, err error) {
 	err = eachSession(r, func(space, id string) error {
-		dots, err := session.Retried(r, space, id)
+		dots, err := merge.Retried(r, space, id)
 		for _, dot := range dots {
 			due = append(due, protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: dot.Origin}, Seq: dot.Seq})
 		}

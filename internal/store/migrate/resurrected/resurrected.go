@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -55,7 +56,7 @@ func Find(r session.Reader, space string, from []byte) (found []Suspect, next []
 	for i := range ops {
 		op := &ops[i]
 		// Only the refusal counts, so no more than the head of the session is read.
-		if _, err := session.ViewWithin(r, space, op.Session, 0); errors.Is(err, session.ErrSessionErased) {
+		if _, err := views.ViewWithin(r, space, op.Session, 0); errors.Is(err, session.ErrSessionErased) {
 			_, erases := op.Body.(session.Erase)
 			found = append(found, Suspect{replica.Gone{Space: space, Session: op.Session}, op.Dot, erases})
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
@@ -71,7 +72,7 @@ func TestAMissingValueStopsNoReadOfManyThings(t *testing.T) {
 	for len(marked) > 0 {
 		change := next()
 		at := slices.Index(marked, change.Dot)
-		if change.Type != session.ChangeArrived || at < 0 || change.Version == "" {
+		if change.Type != views.ChangeArrived || at < 0 || change.Version == "" {
 			t.Fatalf("got %+v, want the arrival of one of %v", change, marked)
 		}
 		marked = slices.Delete(marked, at, at+1)

@@ -1,0 +1,123 @@
+package author
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
+)
+
+// takeCheckpoint makes the op of a checkpoint, unless it is known.
+func (w *author) takeCheckpoint(x session.Checkpoint) ([]session.Body, error) {
+	id := x.ID()
+	known, err := w.Tx.Get(append(session.ListedKey(w.Cmd.Space, x.Of, session.CheckpointTotal(x)), id[:]...))
+	if err != nil || known != nil {
+		return nil, err
+	}
+	return one(x), nil
+}
+
+// deadlineFor makes the op's body; present is the node's time.
+func deadlineFor(do *session.SetExpiry, present clocksync.Stamp) session.Deadline {
+	x := session.Deadline{After: do.In, Never: do.Never}
+	if !do.At.IsZero() {
+		x.After = do.At.Sub(present.Time())
+	}
+	x.After = max(x.After, 0).Truncate(time.Millisecond)
+	if x.Never {
+		x.After = 0
+	}
+	return x
+}
+
+func (w *author) patchLabels(do session.PatchLabels) ([]session.Body, error) {
+	// A change must not take the session away from an erasure that this node knows of.
+	if due, err := w.Head.AnyErasureDue(w.Tx, w.Cmd.Space, w.Cmd.Session); due != nil || err != nil {
+		return nil, cmp.Or(err, session.ErrSessionErased)
+	}
+	x := session.Relabel{Set: do.Set, Remove: slices.Sorted(slices.Values(do.Remove))}
+	if len(session.RelabelledKeys(x)) == 0 && w.Cmd.Key == "" {
+		return nil, nil
+	}
+	before := w.Head.AllLabels()
+	after := session.WithoutKeys(before, x.Remove)
+	maps.Copy(after, x.Set)
+	if len(after) > max(session.MaxLabels, len(before)) && !session.IsCarried(do) {
+		return nil, &session.LimitError{Err: session.ErrTooBig, What: "labels", Got: len(after), Max: session.MaxLabels}
+	}
+	var err error
+	x.Knew, err = session.ErasuresKnownFor(w.Tx, w.Cmd.Space, x.Set)
+	return one(x), err
+}
+
+// claimTool checks a claim against the ledger. A claim of the same executor is
+// found again: then there is nothing to write, and w.found is it.
+func (w *author) claimTool(do *session.ClaimTool) ([]session.Body, error) {
+	t, err := views.ToolOfCall(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head, *do)
+	if err != nil {
+		return nil, err
+	}
+	found, err := t.CheckClaim(do)
+	if err != nil {
+		return nil, err
+	}
+	if found {
+		w.found = views.ClaimDot(t.Claim)
+		return nil, nil
+	}
+	if n := len(t.Others); n >= maxClaims {
+		return nil, &session.LimitError{Err: session.ErrTooBig, What: "claims of a tool call", Got: n + 1, Max: maxClaims}
+	}
+	x := session.Claim{Key: t.Key, By: do.By, Call: do.Call, Tool: do.Tool, Arbitrated: do.Arbitrated}
+	if do.Over != nil {
+		x.Over = *do.Over
+	}
+	return one(x), nil
+}
+
+// maxClaims bounds the takeovers of one tool call.
+const maxClaims = 256
+
+// completeTool checks an outcome. The same outcome again is found, not written.
+func (w *author) completeTool(do *session.CompleteTool) ([]session.Body, error) {
+	claim, ok, err := session.ClaimAt(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head.Vector, do.Claim)
+	if err != nil {
+		return nil, err
+	}
+	if !ok {
+		return nil, fmt.Errorf("claim %v: %w", do.Claim, session.ErrNoClaim)
+	}
+	l, err := session.LedgerAt(w.Tx, w.Cmd.Space, w.Cmd.Session, claim.Key)
+	if err != nil {
+		return nil, err
+	}
+	at, ok := l.Find(do.Claim)
+	if !ok {
+		return nil, session.MissingError(session.NamedKey(w.Cmd.Space, w.Cmd.Session, session.RecTool, claim.Key))
+	}
+	for _, dot := range l[at].Done {
+		op, _, err := session.OpAt(w.Tx, w.Cmd.Space, dot)
+		if err != nil {
+			return nil, err
+		}
+		if done, ok := op.Body.(session.Complete); ok && done.Failed == do.Failed && bytes.Equal(large.Unplaced(done.Result), large.Unplaced(do.Result)) {
+			w.found = dot
+			return nil, nil
+		}
+	}
+	if len(l[at].Done) > 0 {
+		t, err := views.ToolInLedger(w.Tx, w.Cmd.Space, w.Cmd.Session, claim.Key)
+		if err != nil {
+			return nil, err
+		}
+		return nil, &views.ToolError{Err: session.ErrToolDone, Tool: t}
+	}
+	return one(session.Complete{Claim: do.Claim, Result: do.Result, Failed: do.Failed}), nil
+}

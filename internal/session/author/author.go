@@ -1,0 +1,293 @@
+package author
+
+import (
+	"fmt"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/build"
+	"github.com/causeway-sync/causeway/internal/session/contexts"
+	"github.com/causeway-sync/causeway/internal/session/erase"
+	"github.com/causeway-sync/causeway/internal/session/texts"
+	"github.com/causeway-sync/causeway/internal/session/transfer"
+	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Run carries out a client's command: it checks it against the session as
+// this replica sees it, makes the ops and hands them to env.Emit one by one,
+// each after the one before is applied. A refused command has written nothing:
+// all checks come before the first Emit.
+//
+// The checks in their order: form and size (ErrInvalid, ErrTooBig); erased
+// (ErrSessionErased, except for the retry of the erasure); an idempotency key that is known (the first answer
+// again, or ErrKeyReused); existence (ErrNoSession, ErrSessionExists,
+// ErrSessionExpired); IfMatch (ErrVersionMoved); lifecycle (ErrSessionEnded,
+// ErrIllegalMove); then what the action itself needs.
+func Run(tx session.Tx, env build.Env, cmd session.Command) (session.Written, error) {
+	patch, err := session.CheckCommand(&cmd)
+	if err == nil {
+		err = checkPresent(&cmd, tx)
+	}
+	if do, opens := cmd.Do.(session.OpenSession); err == nil && opens && do.Renew {
+		cmd.Session, err = renewed(tx, cmd)
+	}
+	if err != nil {
+		return session.Written{}, err
+	}
+	m, err := session.HeadAt(tx, cmd.Space, cmd.Session)
+	if err != nil {
+		return session.Written{}, err
+	}
+	if _, clears := cmd.Do.(session.ClearSession); clears {
+		return clearSession(tx, env, cmd, m)
+	}
+	if _, carries := cmd.Do.(session.CarryLate); carries {
+		return carryLate(tx, env, cmd, m)
+	}
+	if do, due := cmd.Do.(session.EraseDue); due {
+		return erase.Due(tx, env, cmd.Space, do)
+	}
+	if written, known, err := erase.Replay(tx, &cmd); known || err != nil {
+		return written, err
+	}
+	if m != nil && erase.ErasesEarlier(&cmd) {
+		return erase.Name(tx, env, new(cmd), m)
+	}
+	if m != nil && m.Gone() && !build.ClearsLate(&cmd, m) {
+		return session.Written{}, session.ErrSessionErased
+	}
+	if do, ok := cmd.Do.(session.Import); ok {
+		return transfer.Import(tx, env, new(cmd), new(do), m)
+	}
+	return authorOnce(tx, env, cmd, m, patch)
+}
+
+// authorOnce carries out a command unless its idempotency key is known. patch is what [session.CheckCommand] gave.
+func authorOnce(tx session.Tx, env build.Env, cmd session.Command, m *session.Head, patch *session.ParsedPatch) (session.Written, error) {
+	if cmd.Said != nil && cmd.Said.Op != "" {
+		cmd.Key, cmd.Request = session.ImportedPrefix+cmd.Said.Op, session.Digest{}
+	}
+	written, known, partly, err := build.Replay(tx, &cmd, m)
+	if known && err == nil {
+		if err = texts.Replay(tx, &cmd, m, &written); err == nil {
+			err = sealVersion(&written, tx, &cmd, m)
+		}
+	}
+	if known || err != nil {
+		return written, err
+	}
+	if partly {
+		cmd.IfMatch = nil // it held at the node that took the command first
+	}
+	if m == nil {
+		m = &session.Head{}
+	}
+	if do, erases := cmd.Do.(session.EraseLabel); erases {
+		return erase.Label(tx, env, &cmd, m, do)
+	}
+	if err := build.Admit(m, &cmd); err != nil {
+		return session.Written{}, err
+	}
+	w := author{Builder: build.Builder{Tx: tx, Head: m, Cmd: &cmd}, parsed: patch, again: partly}
+	w.editor = texts.NewEditor(tx, m, &cmd, env.Texts, env.Next().Origin)
+	if _, dated := cmd.Do.(session.SetExpiry); dated {
+		if w.present, err = build.StampAfter(env, m.Latest); err != nil {
+			return session.Written{}, err
+		}
+	}
+	bodies, err := w.bodies()
+	if err != nil {
+		return session.Written{}, err
+	}
+	if w.found.Seq != 0 {
+		return build.Replayed(tx, cmd.Space, session.KeyedCommand{First: w.found, Count: 1})
+	}
+	ops, err := w.Ops(env, bodies)
+	if err == nil {
+		err = w.CheckProtected(ops)
+	}
+	if err != nil {
+		return session.Written{}, err
+	}
+	if err := env.Contexts.Admit(tx, cmd.Space, cmd.Session, m, ops); err != nil {
+		return session.Written{}, err
+	}
+	if written, err = w.Emit(env, ops); err != nil {
+		return written, err
+	}
+	written.Others = w.editor.Others
+	if err := w.editor.Finish(); err != nil {
+		return written, err
+	}
+	return written, sealVersion(&written, tx, &cmd, m)
+}
+
+// author makes the bodies of a command's ops.
+type author struct {
+	build.Builder
+	again bool // a part of the command is here already
+
+	present clocksync.Stamp      // for SetExpiry: the node's time
+	parsed  *session.ParsedPatch // for PatchContext: the patch
+
+	editor texts.Editor // for EditText
+	found  vclock.Dot   // what is there already and needs not be written
+}
+
+func (w *author) bodies() ([]session.Body, error) {
+	switch do := w.Cmd.Do.(type) {
+	case session.OpenSession:
+		return w.open(&do)
+	case session.Move:
+		return w.move(do.To)
+	case session.Append:
+		return w.appendMessages(do.Messages)
+	case session.EditMessage:
+		return one(session.Edit{Message: do.ID, Content: do.Content, Metadata: do.Metadata}), w.editable(do.ID)
+	case session.RedactMessage:
+		return one(session.Redact{Message: do.ID}), w.editable(do.ID)
+	case session.PatchContext:
+		return w.patch()
+	case session.AdjustContext:
+		return w.adjust(do.Changes)
+	case session.EditText:
+		bodies, err := w.editor.Edit(&do)
+		w.Follows = w.editor.Follows
+		return bodies, err
+	case session.ClaimTool:
+		return w.claimTool(&do)
+	case session.CompleteTool:
+		return w.completeTool(&do)
+	case session.ExpireSession:
+		return one(session.Expire{}), nil
+	case session.SetExpiry:
+		return one(deadlineFor(&do, w.present)), nil
+	case session.EraseSession:
+		return one(session.Erase{Forget: do.Forget, Cleared: do.Cleared}), nil
+	case session.ClearLate:
+		if !w.Head.Forgotten {
+			return nil, nil
+		}
+		return one(session.Erase{Forget: true}), nil
+	case session.Checkpoint:
+		return w.takeCheckpoint(do)
+	case session.PatchLabels:
+		return w.patchLabels(do)
+	case session.Import, session.ClearSession, session.CarryLate, session.EraseLabel, session.EraseDue: // see Author
+	}
+	panic("session: action of no known type")
+}
+
+func one(body session.Body) []session.Body { return []session.Body{body} }
+
+func (w *author) open(do *session.OpenSession) ([]session.Body, error) {
+	ttl, err := session.WholeMillis(do.TTL)
+	if err != nil {
+		return nil, err
+	}
+	x := session.Open{Order: do.Order, TTL: ttl, Labels: do.Labels}
+	if x.Knew, err = session.ErasuresKnownFor(w.Tx, w.Cmd.Space, x.Labels); err != nil {
+		return nil, err
+	}
+	if len(do.Context) > 0 {
+		object, err := session.ParseObject(do.Context)
+		if err != nil {
+			return nil, fmt.Errorf("context: %w", err)
+		}
+		if x.Context, err = session.ObjectLeaves(object); err != nil {
+			return nil, err
+		}
+	}
+	return one(x), nil
+}
+
+func (w *author) move(to string) ([]session.Body, error) {
+	state, epoch := w.Head.Life.Shown()
+	next, epoch, ok := conflict.Next(state, epoch, to)
+	if !ok {
+		return nil, &session.MoveError{From: state.String(), To: to, Legal: conflict.Legal(state)}
+	}
+	return one(session.Transition{To: next, Epoch: epoch}), nil
+}
+
+func (w *author) editable(id string) error {
+	if !session.ValidName(id) {
+		return session.ErrNoMessage
+	}
+	_, ok, err := session.LocateMessage(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head, id)
+	switch {
+	case err != nil:
+		return err
+	case !ok:
+		return session.ErrNoMessage
+	}
+	e, err := session.EditsAt(w.Tx, w.Cmd.Space, w.Cmd.Session, id)
+	switch {
+	case err != nil:
+		return fmt.Errorf("read edits of message %s: %w", id, err)
+	case e.Redacted:
+		return session.ErrMessageRedacted
+	}
+	return nil
+}
+
+func (w *author) patch() ([]session.Body, error) {
+	l, err := contexts.Touched(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head, w.parsed.Object)
+	if err != nil {
+		return nil, err
+	}
+	list, err := contexts.Patch(&l, w.parsed)
+	if err != nil || len(list) == 0 && w.Cmd.Key == "" {
+		return nil, err
+	}
+	return one(session.Set{Leaves: list}), nil
+}
+
+// renewed gives the session that cmd opens: the one that it names, or the next
+// generation of the name if that one is over. A retry gets its first answer, as long as
+// that is kept. A name that is too long for a further generation stays with its last one.
+func renewed(r session.Reader, cmd session.Command) (string, error) {
+	for {
+		m, err := session.HeadAt(r, cmd.Space, cmd.Session)
+		if err != nil || m == nil || !m.Gone() && !m.Expired() {
+			return cmd.Session, err
+		}
+		if known, err := views.KnownKey(r, cmd); known || err != nil {
+			return cmd.Session, err
+		}
+		name, generation := session.NameOf(cmd.Session)
+		next := session.SessionOf(name, generation+1)
+		if len(next) > session.MaxNameBytes {
+			return cmd.Session, nil
+		}
+		cmd.Session = next
+	}
+}
+
+// checkPresent refuses a protected command about an earlier or a later session of a name. A session that is over is
+// left to the usual checks: the name may have moved on since the client located it.
+func checkPresent(cmd *session.Command, r session.Reader) error {
+	if cmd.Protect == nil {
+		return nil
+	}
+	name, generation := session.NameOf(cmd.Session)
+	newest, err := session.NewestAt(r, cmd.Space, session.SessionOf(name, 0))
+	if err != nil || generation == newest {
+		return err
+	}
+	m, err := session.HeadAt(r, cmd.Space, cmd.Session)
+	if err != nil || m != nil && (m.Gone() || m.Expired()) {
+		return err
+	}
+	return fmt.Errorf("%s is not the present session of its name: %w", cmd.Session, session.ErrProtected)
+}
+
+// sealVersion seals the version of an answer that may come back as a base.
+func sealVersion(w *session.Written, r session.Reader, cmd *session.Command, m *session.Head) (err error) {
+	if _, ok := cmd.Do.(session.EditText); ok {
+		w.Seal, err = m.Seal(r, cmd.Space, w.Version)
+	}
+	return err
+}

@@ -1,0 +1,309 @@
+package author
+
+import (
+	"cmp"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/build"
+	"github.com/causeway-sync/causeway/internal/session/erase"
+	"github.com/causeway-sync/causeway/internal/session/transfer"
+	"github.com/causeway-sync/causeway/internal/session/views"
+)
+
+// clearSession carries out a ClearSession.
+func clearSession(tx session.Tx, env build.Env, cmd session.Command, m *session.Head) (session.Written, error) {
+	open := cmd
+	known, err := views.KnownKey(tx, cmd)
+	if known || err != nil {
+		open.Do = session.OpenSession{}
+		return Run(tx, env, open) // which answers again
+	}
+	if err := m.Refusal(); err != nil && !errors.Is(err, session.ErrSessionExpired) {
+		return session.Written{}, err
+	}
+	// The next session would have the label from a node that knew of the request, and the cleared one would have none.
+	if due, err := m.AnyErasureDue(tx, cmd.Space, cmd.Session); due != nil || err != nil {
+		return session.Written{}, cmp.Or(err, session.ErrSessionErased)
+	}
+	name, generation := session.NameOf(cmd.Session)
+	open.Session = session.SessionOf(name, generation+1)
+	if len(open.Session) > session.MaxNameBytes {
+		return session.Written{}, &session.LimitError{Err: session.ErrTooBig, What: "name of a session that is cleared", Got: len(open.Session), Max: session.MaxNameBytes}
+	}
+	if next, err := session.HeadAt(tx, open.Space, open.Session); err != nil || !errors.Is(next.Refusal(), session.ErrNoSession) {
+		return session.Written{}, cmp.Or(err, session.ErrSessionExists)
+	}
+	first := m.Opens[0]
+	open.Do, open.IfMatch, open.IfMatchToo = session.OpenSession{Order: first.Order, TTL: first.TTL, Labels: m.ShownLabels()}, nil, nil
+	cmd.Do, cmd.Key, cmd.Request = session.EraseSession{Forget: true, Cleared: true}, "", session.Digest{}
+	cleared, err := Run(tx, env, cmd)
+	if err != nil {
+		return session.Written{}, err
+	}
+	opened, err := Run(tx, env, open)
+	opened.Ops = append(cleared.Ops, opened.Ops...)
+	return opened, err
+}
+
+// LateCleared lists up to limit sessions that were cleared and to which writes of a node
+// came late, each with one of these writes. It leaves out sessions whose next one is not
+// here yet, or was erased: their late writes stay where they are.
+func LateCleared(r session.Reader, node string, limit int) ([]session.LateDot, error) {
+	var list []session.LateDot
+	for l, err := range session.EachLate(r, []byte(session.LatePrefixAll), nil) {
+		if err != nil {
+			return nil, err
+		}
+		if l.Op == nil || l.Dot.Origin.Node() != node ||
+			slices.ContainsFunc(list, func(d session.LateDot) bool { return d.Space == l.Space && d.Session == l.Session }) {
+			continue
+		}
+		m, err := session.HeadAt(r, l.Space, l.Session)
+		if err != nil {
+			return nil, err
+		}
+		if m == nil || !m.Cleared {
+			continue
+		}
+		switch _, _, err := goesOn(r, l.Space, l.Session); {
+		case err == nil, errors.Is(err, session.ErrSessionExpired):
+			list = append(list, l.LateDot)
+		case !errors.Is(err, session.ErrSessionErased) && !errors.Is(err, session.ErrNoSession):
+			return nil, err
+		}
+		if len(list) >= limit {
+			break
+		}
+	}
+	return list, nil
+}
+
+// goesOn gives the newest session of the name that a session has.
+func goesOn(r session.Reader, space, sessionID string) (id string, m *session.Head, err error) {
+	name, _ := session.NameOf(sessionID)
+	if id, err = session.Locate(r, space, name); err == nil {
+		m, err = session.ShownHead(r, space, id)
+	}
+	return id, m, err
+}
+
+// carryLate carries out a CarryLate. The last part also deletes the late writes.
+func carryLate(tx session.Tx, env build.Env, cmd session.Command, m *session.Head) (session.Written, error) {
+	if m == nil || !m.Cleared {
+		return session.Written{}, nil
+	}
+	if due, err := m.AnyErasureDue(tx, cmd.Space, cmd.Session); err != nil {
+		return session.Written{}, err
+	} else if due != nil {
+		return erase.ForRequest(tx, env, cmd.Space, cmd.Session, due)
+	}
+	target, to, err := goesOn(tx, cmd.Space, cmd.Session)
+	if errors.Is(err, session.ErrSessionExpired) {
+		open := session.Command{Space: cmd.Space, Session: target, Actor: cmd.Actor, Subject: cmd.Subject, Do: session.OpenSession{Renew: true}}
+		if _, err = Run(tx, env, open); err == nil {
+			target, to, err = goesOn(tx, cmd.Space, cmd.Session)
+		}
+	}
+	if err != nil {
+		return session.Written{}, fmt.Errorf("session that goes on: %w", err)
+	}
+	c := carrying{tx: tx, space: cmd.Space, to: target, m: to, node: env.Next().Origin.Node(), ids: map[string]string{}}
+	if c.present, err = build.StampAfter(env, clocksync.Stamp{}); err != nil {
+		return session.Written{}, err
+	}
+	more, err := c.read(cmd.Session)
+	if err != nil {
+		return session.Written{}, err
+	}
+	var written session.Written
+	if len(c.do.Messages)+len(c.do.Changes) > 0 {
+		into := session.Command{Space: cmd.Space, Session: target, Do: c.do}
+		if written, err = Run(tx, env, into); err != nil {
+			return session.Written{}, err
+		}
+	}
+	if more {
+		return written, nil
+	}
+	for _, patch := range c.labels {
+		labelled, err := Run(tx, env, patch)
+		if err != nil {
+			return session.Written{}, err
+		}
+		if !labelled.Replayed {
+			written.Ops = append(written.Ops, labelled.Ops...)
+		}
+	}
+	cmd.Do = session.ClearLate{}
+	cleared, err := Run(tx, env, cmd)
+	written.Ops = append(written.Ops, cleared.Ops...)
+	return written, err
+}
+
+// carrying makes an [session.Import] of what came late.
+type carrying struct {
+	tx    session.Tx
+	space string
+	node  string // whose writes are carried
+	to    string // the session that they come to
+	m     *session.Head
+	ids   map[string]string // of messages there, by the ids that they had
+	do    session.Import
+	bytes int
+
+	labels []session.Command // changes of labels, which are written with the last part
+
+	present clocksync.Stamp
+}
+
+// read takes late writes as long as there is room; more says that others are left.
+func (c *carrying) read(sessionID string) (more bool, err error) {
+	var ops []*session.Op
+	for l, err := range session.EachLate(c.tx, session.LatePrefix(c.space, sessionID), nil) {
+		if err != nil {
+			return false, err
+		}
+		if l.Op != nil && l.Dot.Origin.Node() == c.node {
+			ops = append(ops, l.Op)
+		}
+	}
+	slices.SortStableFunc(ops, func(a, b *session.Op) int { return a.Made().Compare(b.Made()) })
+	last, err := views.LastMessage(c.tx, c.space, c.to, c.m)
+	if err != nil {
+		return false, err
+	}
+	for _, op := range ops {
+		if len(c.do.Messages) == session.MaxBatchMessages || len(c.do.Changes) == session.MaxLeaves || c.bytes > session.MaxBatchBytes-session.MaxMessageBytes {
+			return true, nil
+		}
+		if last, err = c.take(op, last); err != nil {
+			return false, fmt.Errorf("write %v: %w", op.Dot, err)
+		}
+	}
+	return false, nil
+}
+
+// take adds what a write says, unless it is there. A reply to a message that is gone follows
+// the last message. It returns the message that is the last one then.
+//
+// Changes of a message, a text, a state or a tool call are left out: they say nothing without what they changed.
+func (c *carrying) take(op *session.Op, last string) (string, error) {
+	change := session.CopiedChange{Said: c.said(op)}
+	switch x := op.Body.(type) {
+	case session.Put:
+		return c.message(op, &x, last)
+	case session.Relabel:
+		own := c.ownLabels(op.Session)
+		remove := slices.DeleteFunc(slices.Clone(x.Remove), func(key string) bool { return slices.Contains(own, key) })
+		if do := session.CarriedLabels(session.WithoutKeys(x.Set, own), remove); len(do.Set)+len(remove) > 0 {
+			c.labels = append(c.labels, session.Command{Space: c.space, Session: c.to, Said: &change.Said, Do: do})
+		}
+		return last, nil
+	case session.Set:
+		change.Set = map[string]json.RawMessage{}
+		for _, l := range x.Leaves {
+			if l.Deleted {
+				change.Unset = append(change.Unset, l.Path)
+			} else {
+				change.Set[l.Path] = l.Value
+			}
+		}
+	case session.Adjust:
+		change.Add, change.Insert = map[string]int64{}, map[string][]json.RawMessage{}
+		for _, a := range x.Changes {
+			switch a.Kind {
+			case session.CounterAdd:
+				change.Add[a.Path] = session.AddWithin(change.Add[a.Path], a.By)
+			case session.SetInsert:
+				change.Insert[a.Path] = append(change.Insert[a.Path], a.Value)
+			case session.SetRemove:
+			}
+		}
+	case session.Open, session.Transition, session.Edit, session.Redact, session.TextEdit, session.Claim, session.Complete, session.Expire, session.Deadline, session.Erase, session.Erased, session.Checkpoint, session.LabelErasure, session.Unknown:
+		return last, nil
+	}
+	known, err := session.CommandsAt(c.tx, c.space, c.to, session.ImportedPrefix+change.Op)
+	if err == nil && len(known) == 0 && len(change.Set)+len(change.Unset)+len(change.Add)+len(change.Insert) > 0 {
+		c.do.Changes = append(c.do.Changes, change)
+	}
+	return last, err
+}
+
+// ownLabels lists the keys that a late change must leave alone, because the session that goes on has changed them. If other
+// sessions lie between the two, any of its labels may have been changed there.
+func (c *carrying) ownLabels(cleared string) (keys []string) {
+	if name, generation := session.NameOf(cleared); c.to != session.SessionOf(name, generation+1) {
+		keys = session.SortedKeys(c.m.AllLabels())
+	}
+	for _, v := range c.m.Relabels {
+		keys = append(keys, v.Key)
+	}
+	for i := range c.m.Opens {
+		keys = append(keys, c.m.Opens[i].Replaced...)
+	}
+	return keys
+}
+
+// said gives who wrote an op and when. A date that lies ahead counts as the present.
+func (c *carrying) said(op *session.Op) session.Said {
+	s := transfer.SaidBy(op)
+	if op.Made().Wall > c.present.Wall {
+		s.At, s.Rank = time.Time{}, time.Time{}
+	}
+	return s
+}
+
+func (c *carrying) message(op *session.Op, x *session.Put, last string) (string, error) {
+	msg := session.ImportedMessage{Record: session.MessageRecord{Said: c.said(op)}, Draft: session.Draft{
+		ID: session.MessageID(op), Role: x.Role, Name: x.Name, ToolCallID: x.ToolCallID,
+		Content: x.Content, ToolCalls: x.ToolCalls, Metadata: x.Metadata, More: x.More,
+	}}
+	old, stored := msg.ID, msg.ID
+	switch {
+	case x.ID == "" && op.Key != "": // a retry finds it by the key
+		msg.ID = session.KeyedMessageID(c.to, op.Key, op.KeyIndex)
+		msg.Record.Key, msg.Record.KeyIndex, msg.Record.Request = op.Key, op.KeyIndex, hex.EncodeToString(op.Request[:])
+		stored = msg.ID
+	case session.ReservedID(msg.ID):
+		stored = session.NamedAgain(msg.ID)
+	}
+	there, other, err := c.there(stored, x)
+	if err == nil && (other || session.CheckImportedMessage(&msg, "message") != nil) { // another message has its id, or the id is too long
+		msg.ID = op.Dot.String()
+		there, _, err = c.there(session.NamedAgain(msg.ID), x)
+	}
+	c.ids[old] = msg.ID
+	if err != nil || there {
+		return last, err
+	}
+	parent := cmp.Or(c.ids[x.Parent], last)
+	msg.Parent = &parent
+	c.do.Messages = append(c.do.Messages, msg)
+	c.bytes += session.PutSize(x)
+	return msg.ID, nil
+}
+
+// there reports whether the session has the message under an id, or another one.
+func (c *carrying) there(id string, x *session.Put) (same, other bool, err error) {
+	at, ok, err := session.LocateMessage(c.tx, c.space, c.to, c.m, id)
+	if err != nil || !ok {
+		return false, false, err
+	}
+	for _, dot := range at.Puts {
+		op, _, err := session.OpAt(c.tx, c.space, dot)
+		if err != nil {
+			return false, false, err
+		}
+		if put, ok := op.Body.(session.Put); ok && put.Role == x.Role && transfer.SameJSON(put.Content, x.Content) {
+			return true, false, nil
+		}
+	}
+	return false, true, nil
+}

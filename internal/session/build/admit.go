@@ -1,0 +1,121 @@
+package build
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Replay answers a command whose key is known. Of a batch that another node
+// took, only the first messages may have come: then partly is set, and the
+// batch is written again. What is there already has the same ids and stays.
+func Replay(r session.Reader, cmd *session.Command, m *session.Head) (w session.Written, known, partly bool, err error) {
+	if cmd.Key == "" {
+		return session.Written{}, false, false, nil
+	}
+	used := false
+	for _, key := range session.IdempotencyKeys(cmd) {
+		list, err := m.CommandsAt(r, cmd.Space, cmd.Session, key)
+		if err != nil {
+			return session.Written{}, false, false, err
+		}
+		for _, c := range list {
+			used = true
+			if c.Request != cmd.Request {
+				continue
+			}
+			if c.Count < opCount(cmd) {
+				partly, cmd.Key = true, key // its messages are named after the key
+				continue
+			}
+			w, err = Replayed(r, cmd.Space, c)
+			return w, err == nil, false, err
+		}
+	}
+	if used && !partly {
+		err = session.ErrKeyReused
+	}
+	return session.Written{}, false, partly, err
+}
+
+// opCount is the number of ops that the command makes, if it makes any.
+func opCount(cmd *session.Command) uint64 {
+	if do, ok := cmd.Do.(session.Append); ok {
+		return uint64(len(do.Messages))
+	}
+	return 1
+}
+
+// Replayed reads back what was written under a key.
+func Replayed(r session.Reader, space string, c session.KeyedCommand) (session.Written, error) {
+	w := session.Written{Replayed: true}
+	for i := range c.Count {
+		dot := vclock.Dot{Origin: c.First.Origin, Seq: c.First.Seq + vclock.Seq(i)}
+		op, _, err := session.OpAt(r, space, dot)
+		if err == nil {
+			err = session.Widen(r, &op)
+		}
+		if err == nil && i == c.Count-1 {
+			w.Version, err = session.SeenBy(r, &op)
+			w.Version = w.Version.With(op.Dot)
+		}
+		if err != nil {
+			return session.Written{}, err
+		}
+		w.Ops = append(w.Ops, op)
+	}
+	return w, nil
+}
+
+// ClearsLate reports whether the command takes away what came late to a session that
+// was forgotten.
+func ClearsLate(cmd *session.Command, m *session.Head) bool {
+	do, erases := cmd.Do.(session.EraseSession)
+	_, clears := cmd.Do.(session.ClearLate)
+	return m.Forgotten && (clears || erases && !do.Forget)
+}
+
+// Admit checks the session as a whole.
+func Admit(m *session.Head, cmd *session.Command) error {
+	err := m.Refusal()
+	if _, opens := cmd.Do.(session.OpenSession); opens {
+		switch {
+		case err == nil:
+			return session.ErrSessionExists
+		case errors.Is(err, session.ErrNoSession):
+			err = nil
+		}
+	}
+	if _, is := cmd.Do.(session.Checkpoint); is && errors.Is(err, session.ErrNoSession) { // its session is never opened
+		return nil
+	}
+	if _, erases := cmd.Do.(session.EraseSession); erases && errors.Is(err, session.ErrSessionExpired) || m != nil && ClearsLate(cmd, m) {
+		err = nil
+	}
+	if cmd.Said != nil && cmd.Protect == nil && (err == nil || errors.Is(err, session.ErrSessionExpired)) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if cmd.IfMatch != nil && !versionMatches(cmd, m.Vector) {
+		return session.ErrVersionMoved
+	}
+	if state, _ := m.Life.Shown(); state == session.Ended {
+		switch cmd.Do.(type) {
+		case session.Append, session.EditMessage, session.PatchContext, session.AdjustContext, session.EditText, session.ClaimTool: // what was claimed may be completed
+			return session.ErrSessionEnded
+		case session.OpenSession, session.Move, session.RedactMessage, session.CompleteTool, session.ExpireSession, session.SetExpiry, session.EraseSession, session.ClearLate, session.ClearSession,
+			session.CarryLate, session.Import, session.Checkpoint, session.PatchLabels, session.EraseLabel, session.EraseDue:
+		}
+	}
+	return nil
+}
+
+// versionMatches reports whether the session has one of the versions that the command wants.
+func versionMatches(cmd *session.Command, at vclock.Vector) bool {
+	same := func(v vclock.Vector) bool { return v.Compare(at) == vclock.Equal }
+	return same(*cmd.IfMatch) || cmd.IfMatchToo != nil && slices.ContainsFunc(*cmd.IfMatchToo, same)
+}

@@ -1,0 +1,189 @@
+package build
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/contexts"
+	"github.com/causeway-sync/causeway/internal/session/texts"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Builder turns the bodies of one command into ops: it gives each a dot, a stamp and dependencies.
+type Builder struct {
+	Tx   session.Tx
+	Head *session.Head
+	Cmd  *session.Command
+
+	Follows []vclock.Dot // for edits of a text: the ops that they must list
+	Deps    dependencies // which dependencies the ops list
+}
+
+// Ops puts the bodies into ops and checks that each can be encoded.
+func (w *Builder) Ops(env Env, bodies []session.Body) ([]session.Op, error) {
+	if len(bodies) == 0 {
+		return nil, nil
+	}
+	if err := w.Head.FindTop(w.Tx, w.Cmd.Space, w.Cmd.Session); err != nil {
+		return nil, err
+	}
+	if err := w.PlanDeps(env, bodies[0]); err != nil {
+		return nil, err
+	}
+	dot, deps, last, top := w.Deps.Next, w.Deps.Seen, w.Deps.last, w.Deps.top
+	who := w.Head.Owner
+	ops := make([]session.Op, len(bodies))
+	for i, body := range bodies {
+		stamp, err := StampAfter(env, last)
+		if err != nil {
+			return nil, err
+		}
+		if put, ok := body.(session.Put); ok {
+			put.Parent, put.CallOf = named(put.Parent, ops), named(put.CallOf, ops)
+			put.Epoch = who.Next(put.Role, dot.Origin)
+			body = put
+		}
+		op := session.Op{
+			Dot: vclock.Dot{Origin: dot.Origin, Seq: dot.Seq + vclock.Seq(i)}, Space: w.Cmd.Space, Session: w.Cmd.Session,
+			Deps: deps, Stamp: stamp, Actor: w.Cmd.Actor, Subject: session.SubjectBeside(w.Cmd, w.Cmd.Actor),
+			Key: w.Cmd.Key, Body: body,
+		}
+		if op.Key != "" {
+			op.KeyIndex, op.Request = uint32(i), w.Cmd.Request
+		} else if put, ok := body.(session.Put); ok && put.ID == "" {
+			put.ID = session.OwnID(&op)
+			op.Body = put
+		}
+		if err := rankAbove(&op, top); err != nil {
+			return nil, err
+		}
+		if w.Cmd.Said != nil {
+			attribute(&op, w.Cmd.Said, w.Cmd)
+		}
+		if err := w.Narrow(&op); err != nil {
+			return nil, err
+		}
+		if err := CheckSize(&op); err != nil {
+			return nil, err
+		}
+		who.Take(&op)
+		ops[i], last, top, deps = op, stamp, session.HigherStamp(top, op.Stamp), deps.With(op.Dot)
+	}
+	return ops, nil
+}
+
+// StampAfter takes a stamp from env and insists on what env promises.
+func StampAfter(env Env, after clocksync.Stamp) (clocksync.Stamp, error) {
+	stamp, err := env.Stamp(after)
+	if err != nil {
+		return stamp, fmt.Errorf("take a stamp: %w", err)
+	}
+	if stamp.Compare(after) <= 0 {
+		panic(fmt.Sprintf("session: want a stamp after %v, have %v", after, stamp))
+	}
+	return stamp, nil
+}
+
+// CheckSize refuses an op that could not be encoded. Small ones are only looked at.
+func CheckSize(op *session.Op) error {
+	if op.Deps.Len() <= 16 && isSmall(op.Body) {
+		if err := session.ValidateOp(op); err != nil {
+			return fmt.Errorf("%w: %w", session.ErrInvalid, err)
+		}
+		return nil
+	}
+	_, err := op.Append(nil)
+	return err
+}
+
+// isSmall reports whether a body is a message or a single value that takes less than half of an op.
+func isSmall(body session.Body) bool {
+	if set, ok := body.(session.Set); ok && len(set.Leaves) == 1 {
+		return len(set.Leaves[0].Path)+len(set.Leaves[0].Value) < session.MaxOpBytes/2
+	}
+	put, ok := body.(session.Put)
+	return ok && session.PutSize(&put) < session.MaxOpBytes/2
+}
+
+// Emit hands the ops of the command to env, behind those that only list dependencies.
+func (w *Builder) Emit(env Env, ops []session.Op) (session.Written, error) {
+	version := w.Head.Vector
+	for i := 0; i < len(w.Deps.ahead) && len(ops) > 0; i++ {
+		op := w.Deps.ahead[i]
+		if err := env.Emit(op); err != nil {
+			return session.Written{}, fmt.Errorf("write op %v: %w", op.Dot, err)
+		}
+	}
+	for i := range ops {
+		op, err := shortened(w.Tx, ops[i])
+		if err == nil {
+			err = env.Emit(op)
+		}
+		if err == nil && op.Checkpoint != (session.CheckpointID{}) { // the answer has the version that later reads show
+			ops[i] = op
+			err = session.Widen(w.Tx, &ops[i])
+		}
+		if err != nil {
+			return session.Written{}, fmt.Errorf("write op %v: %w", ops[i].Dot, err)
+		}
+		version = version.With(ops[i].Dot)
+	}
+	return session.Written{Ops: ops, Version: version}, nil
+}
+
+// Env is what [author.Run] needs from the replica that it writes for.
+type Env struct {
+	// Next is the dot of the next op of this replica's feed in the space.
+	Next func() vclock.Dot
+	// Stamp returns a stamp later than after and than all earlier ones.
+	Stamp func(after clocksync.Stamp) (clocksync.Stamp, error)
+	// Emit appends the op to the feed and applies it to the session.
+	Emit func(session.Op) error
+	// Texts keeps texts between edits; it may be nil.
+	Texts *texts.Cache
+	// Contexts keeps contexts within [session.MaxContextBytes]; with nil they have no limit.
+	Contexts *contexts.ContextSizes
+}
+
+// named replaces a placeholder of fromBatch by the id.
+func named(id string, ops []session.Op) string {
+	if id == "" || id[0] != 0 {
+		return id
+	}
+	i, err := strconv.Atoi(id[1:])
+	if err != nil {
+		panic("session: want the number of a message, have " + id)
+	}
+	return session.MessageID(&ops[i])
+}
+
+// attribute gives an op the date and the speaker of a file, unless the date lies ahead.
+func attribute(op *session.Op, s *session.Said, cmd *session.Command) {
+	op.Actor, op.Subject, op.Imported = s.Actor, cmp.Or(s.Subject, session.SubjectBeside(cmd, s.Actor)), true
+	if stamp, ok := session.SaidStamp(s); ok && stamp.Wall > 0 && stamp.Compare(op.Stamp) < 0 {
+		op.Stamp = stamp
+	}
+}
+
+// rankAbove makes the op rank above top, the highest rank that its author had seen. A
+// clock that is vouched for keeps its stamp and takes over the class. Else the op
+// stands right behind top: newer writes of trusted clocks win, however far ahead
+// its own clock is, and nothing that its author had seen does.
+func rankAbove(op *session.Op, top clocksync.Stamp) error {
+	switch {
+	case !session.IsRanked(op.Body) || op.Stamp.Trust >= top.Trust:
+		return nil
+	case op.Stamp.Trust != clocksync.Unsynced:
+		op.Stamp.Trust = top.Trust
+		return nil
+	}
+	behind, ok := top.Next()
+	if !ok {
+		return fmt.Errorf("rank an op: %w", clocksync.ErrExhausted)
+	}
+	op.Clock, op.Stamp = op.Stamp, behind
+	return nil
+}

@@ -1,0 +1,5 @@
+package contexts
+
+// Private names that the external tests use.
+
+var PatchLeaves = patchLeaves

@@ -1,0 +1,463 @@
+package enginetest
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"iter"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"sort"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/author"
+	"github.com/causeway-sync/causeway/internal/session/build"
+	"github.com/causeway-sync/causeway/internal/session/listing"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/internal/session/modelview"
+	"github.com/causeway-sync/causeway/internal/session/texts"
+	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+func Encode(tb testing.TB, op *session.Op) []byte {
+	tb.Helper()
+	b, err := op.Append([]byte("before"))
+	if err != nil {
+		tb.Fatalf("Append(%+v): %v", op, err)
+	}
+	b, ok := bytes.CutPrefix(b, []byte("before"))
+	if !ok {
+		tb.Fatalf("Append changed what was there")
+	}
+	return b
+}
+
+// AllListed reads all pages of a list.
+func AllListed(t rapid.TB, r session.Reader, q listing.ListQuery) (ids []string) {
+	t.Helper()
+	for {
+		docs, next, err := listing.List(r, Space, q)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, d := range docs {
+			ids = append(ids, d.ID)
+		}
+		if q.After = next; next == "" {
+			return ids
+		}
+	}
+}
+
+// Restart gives the replica a new origin.
+func (r *Replica) Restart(n int) {
+	r.Origin = vclock.Origin(fmt.Sprintf("%s~%08x", r.Origin.Node(), rand.New(rand.NewPCG(uint64(n), 0)).Uint32()))
+}
+
+// PullAll takes all feeds of another replica, by the names of their origins. So most ops come before their causes.
+func (r *Replica) PullAll(from *Replica) {
+	for _, o := range slices.Sorted(maps.Keys(from.Feeds)) {
+		r.Pull(from, o, -1)
+	}
+}
+
+// Checkpoint writes the checkpoint of a session if one is due, under the origin of a core node.
+func (r *Replica) Checkpoint(id string) {
+	r.TB.Helper()
+	v, err := session.Vector(r.Tx, Space, id)
+	if err != nil {
+		r.TB.Fatal(err)
+	}
+	x, due, err := session.CheckpointsOf(r.Tx, Space).Due(id, v, session.WideVersion, r.Wall)
+	if err != nil {
+		r.TB.Fatal(err)
+	}
+	if own, wall := r.Origin, r.Wall; due {
+		r.Origin = vclock.Origin("core-of-" + own.Node() + "~aaaaaaaa")
+		r.Do(session.CheckpointSession, x)
+		r.Origin, r.Wall = own, wall
+	}
+}
+
+func User(name string) map[string]string { return map[string]string{"user": name} }
+
+// Indexed returns replicas whose stores have the index of labels.
+func Indexed(t *testing.T) (a, b, c *Replica) {
+	t.Helper()
+	a, b, c = NewReplica(t, "a"), NewReplica(t, "b"), NewReplica(t, "c")
+	if err := errors.Join(session.LabelsNoted(a.Tx), session.LabelsNoted(b.Tx), session.LabelsNoted(c.Tx)); err != nil {
+		t.Fatal(err)
+	}
+	return a, b, c
+}
+
+func (r *Replica) KeysBelow(prefix string) []string {
+	return slices.DeleteFunc(session.SortedKeys(r.Tx.Values), func(key string) bool { return !strings.HasPrefix(key, prefix) })
+}
+
+func (r *Replica) Retry(sessionID, key string, do session.Action) session.Written {
+	r.TB.Helper()
+	w, err := r.Keyed(sessionID, key, do)
+	if err != nil {
+		r.TB.Fatal(err)
+	}
+	return w
+}
+
+func (r *Replica) WantLabels(sessionID string, want map[string]string) {
+	r.TB.Helper()
+	if got := r.View(sessionID).Labels; !maps.Equal(got, want) {
+		r.TB.Errorf("%s shows the labels %v, want %v", r.Origin, got, want)
+	}
+}
+
+func (r *Replica) PurgeAll(sessionID string) {
+	r.TB.Helper()
+	if more, err := merge.Purge(r.Tx, Space, sessionID, 1000); more || err != nil {
+		r.TB.Fatalf("Purge: %v, %v", more, err)
+	}
+}
+
+func PurgeAll(tb testing.TB, r *Replica) {
+	tb.Helper()
+	for range 1000 {
+		more, err := merge.Purge(r.Tx, Space, "s", 2)
+		if err != nil {
+			tb.Fatal(err)
+		}
+		if !more {
+			return
+		}
+	}
+	tb.Fatal("Purge does not end")
+}
+
+// Store is a store in memory: a transaction that is always open.
+type Store struct {
+	Values   map[string][]byte
+	Keys     []string // sorted; nil when that is to be done
+	scanning int
+	Gets     int
+	Puts     int
+	Broken   map[string]bool
+}
+
+func NewStore() *Store { return &Store{Values: map[string][]byte{}, Broken: map[string]bool{}} }
+
+func (t *Store) Get(key []byte) ([]byte, error) {
+	t.Gets++
+	if t.Broken[string(key)] {
+		return nil, &session.CorruptError{Key: key, Err: session.ErrPacked}
+	}
+	v, ok := t.Values[string(key)]
+	if !ok {
+		return nil, nil
+	}
+	return append([]byte{}, v...), nil
+}
+
+func (t *Store) Put(key, value []byte) error {
+	t.mustNotScan()
+	t.Puts++
+	k := string(key)
+	if at, found := slices.BinarySearch(t.Keys, k); !found && t.Keys != nil {
+		t.Keys = slices.Insert(t.Keys, at, k)
+	}
+	delete(t.Broken, k)
+	t.Values[k] = append([]byte{}, value...)
+	return nil
+}
+
+func (t *Store) Delete(key []byte) error {
+	t.mustNotScan()
+	k := string(key)
+	if at, found := slices.BinarySearch(t.Keys, k); found {
+		t.Keys = slices.Delete(t.Keys, at, at+1)
+	}
+	delete(t.Values, k)
+	delete(t.Broken, k)
+	return nil
+}
+
+func (t *Store) mustNotScan() {
+	if t.scanning > 0 {
+		panic("write within a scan")
+	}
+}
+
+func (t *Store) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
+	return func(yield func(session.Entry, error) bool) {
+		t.scanning++
+		defer func() { t.scanning-- }()
+		if t.Keys == nil {
+			t.Keys = slices.Sorted(maps.Keys(t.Values))
+		}
+		at := sort.SearchStrings(t.Keys, string(max(string(prefix), string(from))))
+		if reverse {
+			at = t.lastBefore(prefix, from)
+		}
+		for at >= 0 && at < len(t.Keys) && bytes.HasPrefix([]byte(t.Keys[at]), prefix) {
+			k := t.Keys[at]
+			if t.Broken[k] {
+				yield(session.Entry{}, &session.CorruptError{Key: []byte(k), Err: session.ErrPacked})
+				return
+			}
+			if !yield(session.Entry{Key: []byte(k), Value: append([]byte{}, t.Values[k]...)}, nil) {
+				return
+			}
+			if at++; reverse {
+				at -= 2
+			}
+		}
+	}
+}
+
+func (t *Store) lastBefore(prefix, from []byte) int {
+	if from != nil {
+		i := sort.SearchStrings(t.Keys, string(from))
+		if i < len(t.Keys) && t.Keys[i] == string(from) {
+			return i
+		}
+		return i - 1
+	}
+	return sort.Search(len(t.Keys), func(i int) bool {
+		return t.Keys[i] > string(prefix) && !bytes.HasPrefix([]byte(t.Keys[i]), prefix)
+	}) - 1
+}
+
+const Space = "shop"
+
+// Replica is the part of a node that session relies on: feeds, a clock, and
+// ops that wait for others.
+type Replica struct {
+	TB      testing.TB
+	Tx      *Store
+	Origin  vclock.Origin
+	Feeds   map[vclock.Origin][][]byte
+	Waiting []session.Op
+	Wall    uint64
+	Trust   clocksync.Trust
+	Texts   *texts.Cache
+}
+
+func NewReplica(tb testing.TB, name string) *Replica {
+	return &Replica{
+		TB: tb, Tx: NewStore(), Origin: vclock.Origin(name + "~aaaaaaaa"),
+		Feeds: map[vclock.Origin][][]byte{}, Wall: 1_760_000_000_000, Trust: clocksync.Synced, Texts: &texts.Cache{},
+	}
+}
+
+func (r *Replica) Env() build.Env {
+	return build.Env{
+		Texts: r.Texts,
+		Next: func() vclock.Dot {
+			return vclock.Dot{Origin: r.Origin, Seq: vclock.Seq(len(r.Feeds[r.Origin]) + 1)}
+		},
+		Stamp: func(after clocksync.Stamp) (clocksync.Stamp, error) {
+			s := clocksync.Stamp{Wall: r.Wall, Trust: r.Trust}
+			if s.Compare(after) <= 0 {
+				next, ok := after.Next()
+				if !ok {
+					return s, clocksync.ErrExhausted
+				}
+				next.Trust, s = s.Trust, next
+			}
+			return s, nil
+		},
+		Emit: func(op session.Op) error {
+			b, err := op.Append(nil)
+			if err != nil {
+				return err
+			}
+			r.Feeds[r.Origin] = append(r.Feeds[r.Origin], b)
+			return r.Apply(op, b)
+		},
+	}
+}
+
+func (r *Replica) Apply(op session.Op, b []byte) error {
+	done, err := merge.Apply(r.Tx, op)
+	if err != nil {
+		return err
+	}
+	return r.Put(&op, session.Record{Slot: done.Slot, Bytes: b})
+}
+
+// Put stores a record with the chain of its feed.
+func (r *Replica) Put(op *session.Op, rec session.Record) error {
+	var before session.Record
+	key := session.OpKey(op.Space, op.Dot.Origin, op.Dot.Seq-1)
+	if b, ok := r.Tx.Values[string(key)]; ok {
+		var err error
+		if before, err = session.ParseRecord(key, b); err != nil {
+			return err
+		}
+	}
+	rec.Chain = sha256.Sum256(append(before.Chain[:], rec.Bytes...))
+	return session.PutRecord(r.Tx, op.Space, op.Dot, rec)
+}
+
+// Try carries out a command; a refusal must leave nothing behind.
+func (r *Replica) Try(cmd session.Command) (session.Written, error) {
+	r.TB.Helper()
+	cmd.Space = Space
+	puts, ops := r.Tx.Puts, len(r.Feeds[r.Origin])
+	w, err := author.Run(r.Tx, r.Env(), cmd)
+	for errors.Is(err, texts.ErrTextBehind) {
+		w, err = author.Run(r.Tx, r.Env(), cmd)
+	}
+	if err != nil && (r.Tx.Puts != puts || len(r.Feeds[r.Origin]) != ops) {
+		r.TB.Fatalf("Author(%+v) was refused with %v and wrote", cmd, err)
+	}
+	return w, err
+}
+
+func (r *Replica) Do(sessionID string, action session.Action) session.Written {
+	r.TB.Helper()
+	r.Wall += 10
+	w, err := r.Try(session.Command{Session: sessionID, Actor: "tester", Do: action})
+	if err != nil {
+		r.TB.Fatalf("%s: %T: %v", r.Origin, action, err)
+	}
+	return w
+}
+
+func (r *Replica) Keyed(sessionID, key string, action session.Action) (session.Written, error) {
+	r.TB.Helper()
+	r.Wall += 10
+	return r.Try(session.Command{Session: sessionID, Key: key, Request: session.Digest{1}, Do: action})
+}
+
+// Pull takes up to limit ops of one feed from another replica (less than 0: all).
+func (r *Replica) Pull(from *Replica, origin vclock.Origin, limit int) {
+	r.TB.Helper()
+	for n := len(r.Feeds[origin]); n < len(from.Feeds[origin]) && limit != 0; n++ {
+		limit--
+		b := from.Feeds[origin][n]
+		op, err := session.DecodeOp(b)
+		if err != nil {
+			r.TB.Fatalf("DecodeOp of op %d of %s: %v", n+1, origin, err)
+		}
+		r.Feeds[origin] = append(r.Feeds[origin], b)
+		if err := r.Put(&op, session.Record{Bytes: b}); err != nil {
+			r.TB.Fatal(err)
+		}
+		r.Waiting = append(r.Waiting, op)
+		r.Settle()
+	}
+}
+
+func (r *Replica) Settle() {
+	r.TB.Helper()
+	for again := true; again; {
+		again = false
+		kept := r.Waiting[:0]
+		for _, op := range r.Waiting {
+			ready, err := merge.Ready(r.Tx, op)
+			if err != nil {
+				r.TB.Fatal(err)
+			}
+			if !ready {
+				kept = append(kept, op)
+				continue
+			}
+			if err := r.Apply(op, r.Feeds[op.Dot.Origin][op.Dot.Seq-1]); err != nil {
+				r.TB.Fatalf("apply %v: %v", op.Dot, err)
+			}
+			again = true
+		}
+		r.Waiting = kept
+	}
+}
+
+// SyncAll exchanges everything among replicas.
+func SyncAll(rs ...*Replica) {
+	for range rs {
+		for _, to := range rs {
+			for _, from := range rs {
+				for _, of := range rs {
+					to.Pull(from, of.Origin, -1)
+				}
+			}
+		}
+	}
+}
+
+func (r *Replica) View(sessionID string) session.Document {
+	r.TB.Helper()
+	doc, err := views.View(r.Tx, Space, sessionID)
+	if err != nil {
+		r.TB.Fatalf("View(%s) at %s: %v", sessionID, r.Origin, err)
+	}
+	return doc
+}
+
+func (r *Replica) Messages(sessionID string, q session.Query) []session.Message {
+	r.TB.Helper()
+	page, _, err := modelview.Messages(r.Tx, Space, sessionID, q)
+	if err != nil {
+		r.TB.Fatalf("Messages(%s, %+v) at %s: %v", sessionID, q, r.Origin, err)
+	}
+	return page
+}
+
+func (r *Replica) Digest(sessionID string) string {
+	r.TB.Helper()
+	sum, err := views.StateDigest(r.Tx, Space, sessionID)
+	if err != nil {
+		r.TB.Fatalf("StateDigest(%s) at %s: %v", sessionID, r.Origin, err)
+	}
+	return fmt.Sprintf("%x", sum[:8])
+}
+
+// Dump is everything that a client can see of a session.
+func (r *Replica) Dump(sessionID string) string {
+	r.TB.Helper()
+	doc, err := views.View(r.Tx, Space, sessionID)
+	if err != nil {
+		return err.Error()
+	}
+	return Marshal(r.TB, doc, r.Messages(sessionID, session.Query{}), r.Messages(sessionID, session.Query{Tree: true}))
+}
+
+func Marshal(tb testing.TB, values ...any) string {
+	tb.Helper()
+	b, err := json.MarshalIndent(values, "", " ")
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return string(b)
+}
+
+func Say(text string) session.Draft {
+	return session.Draft{Role: "user", Content: []byte(`"` + text + `"`)}
+}
+
+func Contents(page []session.Message) string {
+	var b []byte
+	for _, m := range page {
+		b = append(append(b, m.Content...), ' ')
+	}
+	return string(bytes.ReplaceAll(bytes.TrimSpace(b), []byte(`"`), nil))
+}
+
+func Expect(tb testing.TB, rs []*Replica, sessionID string) {
+	tb.Helper()
+	for _, r := range rs[1:] {
+		if a, b := rs[0].Dump(sessionID), r.Dump(sessionID); a != b {
+			tb.Fatalf("session %s differs at %s:\n%s\nand at %s:\n%s", sessionID, rs[0].Origin, a, r.Origin, b)
+		}
+		if a, b := rs[0].Digest(sessionID), r.Digest(sessionID); a != b {
+			tb.Fatalf("digest of session %s: %s at %s, %s at %s", sessionID, a, rs[0].Origin, b, r.Origin)
+		}
+	}
+}

@@ -1,0 +1,168 @@
+package erase
+
+import (
+	"bytes"
+	"fmt"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/build"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// erasureBatch bounds the sessions that one commit checks.
+const erasureBatch = 256
+
+// DueErasure names a space in which [session.EraseDue] has work.
+type DueErasure struct {
+	Space string
+	Asked bool // it has work also without [session.EraseDue.Arrived]
+}
+
+// DueErasures lists the spaces in which [session.EraseDue] has work, by name.
+func DueErasures(r session.Reader) (list []DueErasure, err error) {
+	for from := []byte(nil); ; {
+		var key []byte
+		for e, err := range r.Scan([]byte(session.DuePrefixAll), from, false) {
+			if err != nil {
+				return nil, fmt.Errorf("scan due erasures: %w", err)
+			}
+			key = e.Key
+			break
+		}
+		if key == nil {
+			return list, nil
+		}
+		space, rest, _ := bytes.Cut(key[len(session.DuePrefixAll):], []byte{0})
+		list = append(list, DueErasure{Space: string(space), Asked: bytes.HasPrefix(rest, []byte{session.DueAsked})})
+		from = append([]byte(session.DuePrefixAll+string(space)), 1)
+	}
+}
+
+// SkipArrived drops one batch of the work of [session.EraseDue.Arrived], for a node that leaves this work to others.
+func SkipArrived(tx session.Tx, space string) (more bool, err error) {
+	n, err := session.ClearPrefix(tx, append(session.DuePrefix(space), session.DueArrived), erasureBatch)
+	return n == erasureBatch, err
+}
+
+// Due carries out an EraseDue.
+func Due(tx session.Tx, env build.Env, space string, do session.EraseDue) (session.Written, error) {
+	notes, err := session.NotesFor(do, tx, space, erasureBatch)
+	if err != nil {
+		return session.Written{}, err
+	}
+	e := erasing{tx: tx, env: env, space: space, left: erasureBatch, do: do}
+	for i := 0; i < len(notes) && e.left > 0; i++ {
+		if err := e.settle(notes[i]); err != nil {
+			return session.Written{}, err
+		}
+	}
+	return session.Written{Ops: e.ops, Replayed: len(e.ops) == 0}, nil
+}
+
+// erasing writes the erasures of several sessions in one commit.
+type erasing struct {
+	tx    session.Tx
+	env   build.Env
+	space string
+	left  int // sessions that may still be checked
+	ops   []session.Op
+	do    session.EraseDue
+}
+
+// settle checks the sessions of a note. It deletes the note, or stores how far it came.
+func (e *erasing) settle(note session.DueNote) error {
+	if note.Kind != session.DueAsked {
+		if err := e.adopt(note); err != nil {
+			return err
+		}
+	}
+	if note.Kind == session.DueEverywhere { // the request has left a note of its own
+		e.left--
+		return e.tx.Delete(session.DueKey(e.space, note.Kind, note.Label, ""))
+	}
+	requests, ids, err := note.Read(e.tx, e.space, e.left)
+	if err != nil {
+		return err
+	}
+	for _, id := range ids {
+		if err := e.check(session.DueNote{Kind: note.Kind, Label: note.Label, Session: id}, requests); err != nil {
+			return err
+		}
+	}
+	key := session.DueKey(e.space, note.Kind, note.Label, note.Session)
+	if e.left -= len(ids); e.left == 0 && note.Session == "" {
+		return e.tx.Put(key, []byte(ids[len(ids)-1]))
+	}
+	return e.tx.Delete(key)
+}
+
+// check erases the one session of a note if a request covers it. A session that is left for later gets its own note.
+func (e *erasing) check(note session.DueNote, requests []session.ErasureRequest) error {
+	due, err := session.ErasureDue(e.tx, e.space, note.Session, requests)
+	if due == nil || err != nil {
+		return err
+	}
+	if later, err := session.LeavesForLater(e.do, e.tx, e.space, note); err != nil {
+		return err
+	} else if later {
+		return e.tx.Put(session.DueKey(e.space, note.Kind, note.Label, note.Session), nil)
+	}
+	return e.eraseFor(due, note.Session)
+}
+
+// eraseFor erases a session for a request, with the cleared sessions that it continues. Other earlier sessions of the
+// name may have been another person's.
+func (e *erasing) eraseFor(q *session.ErasureRequest, sessionID string) error {
+	name, generation := session.NameOf(sessionID)
+	m, err := session.HeadAt(e.tx, e.space, sessionID)
+	for more := true; more && err == nil; more = m != nil && m.Cleared {
+		cmd := session.Command{Space: e.space, Session: sessionID, Actor: q.Op.Actor, Subject: q.Op.Subject}
+		if _, err := e.erase(&cmd, m, session.Erase{Cause: q.Op.Dot}); err != nil || generation == 0 {
+			return err
+		}
+		generation--
+		sessionID = session.SessionOf(name, generation)
+		m, err = session.HeadAt(e.tx, e.space, sessionID)
+	}
+	return err
+}
+
+// erase writes an erasure, whatever the state of the session.
+func (e *erasing) erase(cmd *session.Command, m *session.Head, x session.Erase) (written session.Written, err error) {
+	w := build.Builder{Tx: e.tx, Head: m, Cmd: cmd}
+	ops, err := w.Ops(e.env, []session.Body{x})
+	if err == nil {
+		written, err = w.Emit(e.env, ops)
+	}
+	if err != nil {
+		return session.Written{}, fmt.Errorf("erase session %s: %w", cmd.Session, err)
+	}
+	e.ops = append(e.ops, written.Ops...)
+	return written, nil
+}
+
+// ForRequest erases one session that an erasure by label covers.
+func ForRequest(tx session.Tx, env build.Env, space, sessionID string, due *session.ErasureRequest) (session.Written, error) {
+	e := erasing{tx: tx, env: env, space: space}
+	err := e.eraseFor(due, sessionID)
+	return session.Written{Ops: e.ops}, err
+}
+
+// A write of a label may arrive long before the write that replaces it. So a node first reads the [DueWrites], then waits
+// for the rest of their feeds, and then erases only for those writes.
+
+// DueWrites covers the writes of labels for which [session.EraseDue] would now erase sessions.
+func DueWrites(r session.Reader, space string) (all vclock.Vector, _ error) {
+	notes, err := session.DueNotes(r, space, true)
+	if err != nil {
+		return all, err
+	}
+	for _, note := range notes {
+		writes, err := note.Writes(r, space)
+		if err != nil {
+			return all, err
+		}
+		all = all.Merge(writes)
+	}
+	return all, nil
+}

@@ -1,0 +1,5 @@
+package erase
+
+// Private names that the external tests use.
+
+const ErasureBatch = erasureBatch

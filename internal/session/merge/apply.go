@@ -1,0 +1,469 @@
+package merge
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/texts"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Applied tells what [Apply] did.
+type Applied struct {
+	Slot      uint64 // position in the session's log; goes into the op record
+	Duplicate bool   // the op, or an erasure that covers it, was applied before: nothing changed, Slot is 0
+	Created   bool   // nothing was known of the session before
+	Opened    bool   // the op is what opened the session here
+	Unknown   bool   // the body is of a later version: kept, not applied
+	Gone      bool   // the session is erased; the op record must be stored, then Purge called, or folded if Forgotten
+	Conflicts int    // values that the op wrote beside others that its author had not seen
+}
+
+// Forgotten reports whether an erasure that covers the op was applied before it, as
+// [Ready] allows. Then nothing of the op is kept.
+func (a *Applied) Forgotten() bool { return a.Duplicate && a.Gone }
+
+// Ready reports whether all ops that op depends on are applied. An erasure on
+// request is always ready, and so is every op after it. For any other erasure it
+// is enough that the ops are held: some of them may depend on ops that were
+// forgotten elsewhere, and would wait for ever. Nor does any op wait for one of
+// another session, see elsewhere. An op that belongs in one of the [Holes] is not ready.
+func Ready(r session.Reader, op session.Op) (bool, error) {
+	m, err := session.HeadAt(r, op.Space, op.Session)
+	if err != nil {
+		return false, err
+	}
+	if m == nil {
+		m = &session.Head{}
+	}
+	return isReady(m, r, &op)
+}
+
+func isReady(m *session.Head, r session.Reader, op *session.Op) (bool, error) {
+	x, erase := op.Body.(session.Erase)
+	if erase && !x.Forget || m.ErasedOnRequest() {
+		return true, nil
+	}
+	if fills, err := fillsHole(m, r, op); fills || err != nil {
+		return false, err
+	}
+	if m.Vector.Includes(op.Deps) {
+		return true, nil
+	}
+	if !erase {
+		return heldElsewhere(m, r, op)
+	}
+	for o, seq := range op.Deps.All() {
+		if seq <= m.Vector.At(o) {
+			continue
+		}
+		rec, held, err := session.RecordAt(r, op.Space, vclock.Dot{Origin: o, Seq: seq})
+		if errors.Is(err, session.ErrCorrupt) {
+			continue
+		}
+		if !held || err != nil {
+			return false, err
+		}
+		before, err := session.DecodeStoredOp(rec.Known())
+		if _, erase := before.Body.(session.Erase); erase && err == nil && before.Session == op.Session {
+			return false, nil // that one is applied first, and kept
+		}
+	}
+	return true, nil
+}
+
+// heldElsewhere reports whether all that an op still waits for is of other sessions. Its author had seen ops of
+// this session under these numbers: two copies of a node wrote different ones, and those of the other copy
+// stayed. What it saw is here under other numbers, or gone.
+func heldElsewhere(m *session.Head, r session.Reader, op *session.Op) (bool, error) {
+	for o, seq := range op.Deps.All() {
+		if seq <= m.Vector.At(o) {
+			continue
+		}
+		rec, held, err := session.RecordAt(r, op.Space, vclock.Dot{Origin: o, Seq: seq})
+		if rec.InGap() { // the ops of a gap are applied, so this one is of another session
+			continue
+		}
+		if errors.Is(err, session.ErrCorrupt) || err == nil && (!held || rec.Fold != nil) {
+			return false, nil
+		}
+		if err != nil {
+			return false, err
+		}
+		if other, err := session.DecodeStoredOp(rec.Known()); err != nil || other.Session == op.Session {
+			return false, nil // it is applied first, or repaired
+		}
+	}
+	return true, nil
+}
+
+// Apply takes op into the session's records. It is the same for ops written
+// here and elsewhere and refuses nothing: what op says counts as far as the
+// merge rules let it. The resulting state, as views and digests show it, is a
+// function of the set of applied ops alone.
+//
+// The caller applies an op once its deps are applied (see [Ready]; otherwise
+// ErrNotReady and nothing is changed), and afterwards, in the same
+// transaction, stores the op record with the returned Slot by [session.PutRecord]. An
+// op that was applied before changes nothing.
+func Apply(tx session.Tx, op session.Op) (Applied, error) { return apply(tx, op, false) }
+
+// apply is [Apply]. With force it takes an op that is not ready, and notes the holes.
+func apply(tx session.Tx, op session.Op, force bool) (Applied, error) {
+	m, err := session.HeadAt(tx, op.Space, op.Session)
+	if err != nil {
+		return Applied{}, err
+	}
+	var done Applied
+	if m == nil {
+		m, done.Created = &session.Head{Unnamed: true, SystemsListed: true}, true
+	}
+	if known, err := outcome(m, tx, &op); known || err != nil {
+		return Applied{Duplicate: known, Gone: m.Erased}, err
+	}
+	ready, err := isReady(m, tx, &op)
+	if err != nil || !ready && !force {
+		return Applied{}, fmt.Errorf("apply %v to session %s: %w", op.Dot, op.Session, cmp.Or(err, session.ErrNotReady))
+	}
+	if _, erase := op.Body.(session.Erase); erase && !m.Vector.Includes(op.Deps) {
+		m.CoverAll(op.Deps) // what it erases counts as applied
+	}
+	if err := m.FindTop(tx, op.Space, op.Session); err != nil {
+		return Applied{}, fmt.Errorf("apply %v to session %s: %w", op.Dot, op.Session, err)
+	}
+	wasOpened := m.Opened()
+	a := applier{Tx: tx, M: m, Op: &op, before: m.Vector}
+	a.slot = m.Advance(&op)
+	a.at = session.LogEntry{Dot: op.Dot, Shown: op.Dot}
+	if !ready {
+		err = a.noteHoles()
+	}
+	if err == nil {
+		err = a.apply()
+	}
+	if err != nil {
+		return Applied{}, fmt.Errorf("apply %v to session %s: %w", op.Dot, op.Session, err)
+	}
+	_, unknown := op.Body.(session.Unknown)
+	done.Slot, done.Unknown = a.slot, unknown
+	done.Opened, done.Gone, done.Conflicts = !wasOpened && m.Opened(), m.Erased, a.conflicts
+	return done, nil
+}
+
+// outcome reports whether an op needs no place in the session's log. An erasure on request may cover ops that have not
+// come yet. These do get a place, so that [Purge] empties them when the core has the erasure, like all other ops.
+func outcome(m *session.Head, r session.Reader, op *session.Op) (bool, error) {
+	if covered := m.Vector.Covers(op.Dot); !covered || !m.ErasedOnRequest() {
+		return covered, nil
+	}
+	rec, _, err := session.RecordAt(r, op.Space, op.Dot)
+	return rec.Slot != 0 || rec.Fold != nil, err
+}
+
+// applier carries one op into a session.
+type applier struct {
+	Tx   session.Tx
+	M    *session.Head
+	Op   *session.Op
+	slot uint64
+	at   session.LogEntry // what goes into the log
+
+	before vclock.Vector // the session's vector before op
+
+	conflicts int    // see [Applied]
+	redacted  uint64 // slot of the message that op is the first to redact
+}
+
+// write puts a value into a register of the session.
+func (a *applier) write(reg conflict.Register, v conflict.Value) conflict.Register {
+	reg = reg.Write(v, a.Op.Deps)
+	if len(reg.Values) > 1 && reg.Others() != nil {
+		a.conflicts++
+	}
+	return reg
+}
+
+func (a *applier) apply() error {
+	if x, erase := a.Op.Body.(session.Erase); erase && a.M.Forgotten {
+		eraseAgain(a.M, x, a.Op)
+	}
+	if !a.M.Erased {
+		a.age()
+		known, err := a.commands()
+		if err != nil {
+			return err
+		}
+		if _, _, labels := session.LabelsOf(a.Op.Body); labels {
+			err = a.mergeLabelling(known)
+		} else {
+			err = a.merge(known)
+		}
+		if err != nil {
+			return err
+		}
+		if err := a.Remember(known); err != nil {
+			return err
+		}
+	}
+	if x, erase := a.Op.Body.(session.Erase); erase && x.Earlier && !x.Forget {
+		a.M.Earlier = true
+	}
+	if err := putEntry(a.Tx, a.Op.Space, a.Op.Session, a.slot, a.at); err != nil {
+		return err
+	}
+	if err := a.skipRedaction(); err != nil {
+		return err
+	}
+	return a.saveHead()
+}
+
+// saveHead stores the session's head record, and its entries in the indexes of the space.
+func (a *applier) saveHead() error {
+	if err := session.Reindex(a.Tx, a.Op.Space, a.Op.Session, a.M); err != nil {
+		return err
+	}
+	if err := listOver(a.Tx, a.Op.Space, a.Op.Session, a.M); err != nil {
+		return err
+	}
+	if err := putRuns(a.Tx, a.Op.Space, a.Op.Session, a.M); err != nil {
+		return err
+	}
+	if err := a.M.Settle(a.Tx, a.Op); err != nil {
+		return err
+	}
+	return session.PutHead(a.Tx, a.Op.Space, a.Op.Session, a.M)
+}
+
+// age records when the session was last active, and what expiries have seen.
+func (a *applier) age() {
+	m, op := a.M, a.Op
+	if _, expires := op.Body.(session.Expire); expires {
+		if m.Expiry == nil {
+			m.Expiry = &session.ExpiryState{Live: a.before}
+		}
+		m.Expiry.Seen = m.Expiry.Seen.Merge(op.Deps)
+		return
+	}
+	m.Updated = session.LaterStamp(m.Updated, op.Stamp)
+	m.LastClock = max(m.LastClock, op.Clock.Wall)
+	if m.Expiry != nil {
+		m.Expiry.Live = m.Expiry.Live.With(op.Dot)
+	}
+}
+
+// applyBody changes the session's records as the body of the op says.
+func (a *applier) applyBody() error {
+	switch x := a.Op.Body.(type) {
+	case session.Open:
+		return a.open(&x)
+	case session.Transition:
+		move := conflict.Move{Dot: a.Op.Dot, Stamp: a.Op.Stamp, Actor: a.Op.Actor, To: x.To, Epoch: x.Epoch}
+		a.M.Life = a.M.Life.Apply(move, a.Op.Deps)
+		return nil
+	case session.Put:
+		return a.put(&x)
+	case session.Edit:
+		return a.edit(&x)
+	case session.Redact:
+		return a.redact(x.Message)
+	case session.Set:
+		return a.set(x.Leaves)
+	case session.Adjust:
+		return a.adjust(x.Changes)
+	case session.TextEdit:
+		return texts.Apply(a.Tx, a.M, a.Op, &x)
+	case session.Claim:
+		return a.claim(&x)
+	case session.Complete:
+		return a.complete(&x)
+	case session.Expire:
+		return nil // [applier.age] has recorded it
+	case session.Deadline:
+		return a.setDeadline(x)
+	case session.Erase:
+		return a.erase(x)
+	case session.Erased:
+		return a.noteEmptied()
+	case session.Checkpoint:
+		return a.storeCheckpoint(x)
+	case session.Relabel:
+		return a.relabel(x)
+	case session.LabelErasure:
+		return a.storeErasure(x)
+	case session.Unknown:
+		return a.unknown(x.Kind)
+	}
+	return fmt.Errorf("op %v has a body of type %T: %w", a.Op.Dot, a.Op.Body, session.ErrInvalid)
+}
+
+// noteEmptied applies an op whose content another node has removed.
+func (a *applier) noteEmptied() error {
+	if a.Op.Freed() {
+		return nil
+	}
+	if a.Op.StandsIn() {
+		return a.Tx.Put(session.StandInKey(a.Op.Space, a.Op.Dot), nil)
+	}
+	a.M.Emptied = true
+	return nil
+}
+
+func (a *applier) open(x *session.Open) error {
+	m := a.M
+	before := m.Order()
+	o := session.Opening{Rank: session.RankOf(a.Op), Actor: a.Op.Actor, Order: x.Order, TTL: x.TTL, Labels: x.Labels}
+	at, _ := slices.BinarySearchFunc(m.Opens, o.Rank, func(o session.Opening, r conflict.Rank) int { return o.Rank.Compare(r) })
+	m.Opens = slices.Insert(m.Opens, at, o)
+	if after := m.Order(); after != before {
+		if err := reorder(a.Tx, a.Op.Space, a.Op.Session, m); err != nil {
+			return err
+		}
+	}
+	if err := session.NoteGeneration(a.Tx, a.Op.Space, a.Op.Session); err != nil {
+		return err
+	}
+	return a.set(x.Context)
+}
+
+// erase clears the state of the session, but for which ops were applied. Purge
+// deletes the records themselves.
+func (a *applier) erase(x session.Erase) error {
+	m := a.M
+	if err := unlistLabels(a.Tx, a.Op.Space, a.Op.Session, m.LabelHashes()); err != nil {
+		return err
+	}
+	if m.Replacing {
+		if err := (session.Replacement{Space: a.Op.Space, Session: a.Op.Session}).Drop(a.Tx); err != nil {
+			return err
+		}
+	}
+	m.CoverAll(vclock.Vector{}) // Purge leaves only the head record
+	bare := session.Head{Vector: m.Vector, Firsts: m.Firsts, Slots: m.Slots, Latest: m.Latest, Erased: true}
+	bare.Bucket, bare.ExpiryIndex, bare.OverIndex = m.Bucket, m.ExpiryIndex, m.OverIndex // reindex and listOver take them away
+	if bare.Forgotten = x.Forget; x.Forget {
+		bare.Known, bare.Cleared, bare.Erasing = a.Op.Deps, x.Cleared, x.More
+	}
+	*m = bare
+	return nil
+}
+
+// eraseAgain applies a further erasure to a session that was forgotten. With Forget
+// it comes from another node that forgot the session, or from [session.ClearLate]: the ops
+// that it covers did not come late. Without Forget nothing of the session is to be
+// left.
+//
+// In a session that was cleared, an erasure without Cleared covers the writes of its
+// own node only: other nodes carry theirs to the next session, see [session.CarryLate].
+func eraseAgain(m *session.Head, x session.Erase, op *session.Op) {
+	m.Erasing = x.Forget && x.More
+	if m.Forgotten = x.Forget; x.Forget {
+		deps := op.Deps
+		if m.Cleared && !x.Cleared {
+			deps = ofNode(deps, op.Dot.Origin.Node())
+		}
+		m.Known, m.Cleared = m.Known.Merge(deps), m.Cleared || x.Cleared
+		return
+	}
+	m.Known, m.Cleared = vclock.Vector{}, false
+}
+
+// unknown marks the session for a rebuild by a later version.
+func (a *applier) unknown(kind uint32) error {
+	b := binary.AppendUvarint(nil, uint64(kind))
+	if err := a.Tx.Put(session.NamedKey(a.Op.Space, a.Op.Session, session.RecUnknown, ""), b); err != nil {
+		return fmt.Errorf("mark session: %w", err)
+	}
+	return nil
+}
+
+// HasUnknown reports whether ops of kinds that were unknown when they came lie
+// in the session. A version that knows them applies them by [Rebuild].
+func HasUnknown(r session.Reader, space, sessionID string) (bool, error) {
+	b, err := r.Get(session.NamedKey(space, sessionID, session.RecUnknown, ""))
+	if err != nil {
+		return false, fmt.Errorf("read mark of session %s: %w", sessionID, err)
+	}
+	return b != nil, nil
+}
+
+// commands lists what was written before under the op's idempotency key.
+func (a *applier) commands() ([]session.KeyedCommand, error) {
+	if _, erases := a.Op.Body.(session.Erase); erases || a.Op.Key == "" { // a damaged key must not hold up an erasure
+		return nil, nil
+	}
+	return a.M.CommandsAt(a.Tx, a.Op.Space, a.Op.Session, a.Op.Key)
+}
+
+// Remember notes the op under its idempotency key, behind the commands that are known there.
+func (a *applier) Remember(known []session.KeyedCommand) error {
+	op := a.Op
+	if op.Key == "" || a.M.Erased {
+		return nil
+	}
+	if i := slices.IndexFunc(known, func(c session.KeyedCommand) bool { return c.ContinuedBy(op) }); i >= 0 {
+		known[i].Count++
+	} else {
+		known = append(known, session.KeyedCommand{Request: op.Request, First: op.Dot, Count: 1})
+	}
+	if _, opens := op.Body.(session.Open); !opens && MergesByOrder(op.Body) { // an answer may be kept for its retries
+		if err := a.noteReplacement(); err != nil {
+			return err
+		}
+	}
+	return putCommands(a.Tx, op.Space, op.Session, op.Key, known)
+}
+
+func putCommands(tx session.Tx, space, sessionID, key string, known []session.KeyedCommand) error {
+	var b []byte
+	for _, c := range known {
+		b = session.PackDot(append(b, c.Request[:]...), c.First)
+		b = binary.AppendUvarint(b, c.Count)
+	}
+	if err := tx.Put(session.NamedKey(space, sessionID, session.RecKey, key), b); err != nil {
+		return fmt.Errorf("store idempotency key: %w", err)
+	}
+	return nil
+}
+
+func (a *applier) storeCheckpoint(x session.Checkpoint) error {
+	if a.Op.Session != session.CheckpointSession {
+		return nil
+	}
+	id := x.ID()
+	if err := a.Tx.Put(session.CheckpointKey(a.Op.Space, id), session.PackDot(nil, a.Op.Dot)); err != nil {
+		return fmt.Errorf("store checkpoint: %w", err)
+	}
+	if err := a.Tx.Put(append(session.ListedKey(a.Op.Space, x.Of, session.CheckpointTotal(x)), id[:]...), []byte{1}); err != nil {
+		return fmt.Errorf("list checkpoint: %w", err)
+	}
+	return a.Tx.Put(session.CheckpointsPrefix(a.Op.Space, x.Of), []byte{1})
+}
+
+func (a *applier) setDeadline(x session.Deadline) error {
+	if len(a.M.Deadlines) > 0 {
+		if err := a.noteReplacement(); err != nil {
+			return err
+		}
+	}
+	var rest []session.StoredDeadline
+	for _, d := range a.M.Deadlines {
+		if !a.Op.Deps.Covers(d.Dot) {
+			rest = append(rest, d)
+		}
+	}
+	made := a.Op.Made()
+	d := session.StoredDeadline{Dot: a.Op.Dot, Made: made.Wall, After: uint64(x.After / time.Millisecond), Never: x.Never, Trusted: made.Trust == clocksync.Synced}
+	at := len(rest)
+	for at > 0 && rest[at-1].Dot.Compare(d.Dot) > 0 {
+		at--
+	}
+	a.M.Deadlines = append(rest[:at:at], append([]session.StoredDeadline{d}, rest[at:]...)...)
+	return nil
+}

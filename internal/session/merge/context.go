@@ -1,0 +1,138 @@
+package merge
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+
+	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/session"
+)
+
+type binaryAppender interface{ AppendBinary([]byte) []byte }
+
+func (a *applier) store(kind byte, path string, v binaryAppender) error {
+	if err := session.PutEncoded(a.Tx, session.NamedKey(a.Op.Space, a.Op.Session, kind, path), v.AppendBinary); err != nil {
+		return fmt.Errorf("store context at %q: %w", path, err)
+	}
+	return nil
+}
+
+// set writes leaves. What the author had seen of a counter or a set at the
+// path goes with the value that it had seen there.
+func (a *applier) set(written []session.Leaf) error {
+	space, sessionID := a.Op.Space, a.Op.Session
+	for i := range written {
+		a.M.HasRegisters = true
+		l := &written[i]
+		reg, replaces, err := session.ReadNamed(a.Tx, session.NamedKey(space, sessionID, session.RecRegister, l.Path), conflict.DecodeRegister)
+		if replaces {
+			err = a.noteReplacement()
+		}
+		if err != nil {
+			return err
+		}
+		reg = a.write(reg, conflict.Value{
+			Dot: a.Op.Dot, Stamp: a.Op.Stamp, Actor: a.Op.Actor, Data: l.Value, Deleted: l.Deleted,
+		})
+		if err := a.store(session.RecRegister, l.Path, reg); err != nil {
+			return err
+		}
+		if err := a.reset(l.Path); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (a *applier) reset(path string) error {
+	space, sessionID, deps := a.Op.Space, a.Op.Session, a.Op.Deps
+	if a.M.HasCounters {
+		c, ok, err := session.ReadNamed(a.Tx, session.NamedKey(space, sessionID, session.RecCounter, path), conflict.DecodeCounter)
+		if err != nil {
+			return err
+		}
+		if ok {
+			if err := a.store(session.RecCounter, path, c.Reset(deps)); err != nil {
+				return err
+			}
+		}
+	}
+	if a.M.HasSets {
+		s, ok, err := session.ReadNamed(a.Tx, session.NamedKey(space, sessionID, session.RecSet, path), conflict.DecodeSet)
+		if err != nil {
+			return err
+		}
+		if ok {
+			return a.store(session.RecSet, path, s.Reset(deps))
+		}
+	}
+	return nil
+}
+
+func (a *applier) adjust(changes []session.Adjustment) error {
+	sums := map[string]int64{}
+	for i := range changes {
+		if c := &changes[i]; c.Kind == session.CounterAdd {
+			sums[c.Path] = session.AddWithin(sums[c.Path], c.By)
+		}
+	}
+	added := map[string]bool{}
+	for i := 0; i < len(changes); i++ {
+		c := &changes[i]
+		var err error
+		switch {
+		case c.Kind != session.CounterAdd:
+			first := i
+			for i+1 < len(changes) && changes[i+1].Kind != session.CounterAdd && changes[i+1].Path == c.Path {
+				i++
+			}
+			err = a.adjustSet(c.Path, changes[first:i+1])
+		case !added[c.Path]: // one dot is one addition
+			added[c.Path] = true
+			err = a.add(c.Path, sums[c.Path])
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (a *applier) add(path string, by int64) error {
+	a.M.HasCounters = true
+	c, _, err := session.ReadNamed(a.Tx, session.NamedKey(a.Op.Space, a.Op.Session, session.RecCounter, path), conflict.DecodeCounter)
+	if err != nil {
+		return err
+	}
+	// An overflow is no reason not to keep what another node has accepted:
+	// views show the nearest number.
+	c, _ = c.Add(conflict.Addition{Dot: a.Op.Dot, Key: additionKey(a.Op), By: by})
+	return a.store(session.RecCounter, path, c)
+}
+
+// adjustSet applies changes to the set at a path. A set is one record, so it is read and stored once for all of them.
+func (a *applier) adjustSet(path string, changes []session.Adjustment) error {
+	a.M.HasSets = true
+	s, _, err := session.ReadNamed(a.Tx, session.NamedKey(a.Op.Space, a.Op.Session, session.RecSet, path), conflict.DecodeSet)
+	if err != nil {
+		return err
+	}
+	for _, c := range changes {
+		if c.Kind == session.SetInsert {
+			s = s.Insert(c.Value, a.Op.Dot, a.Op.Deps)
+		} else {
+			s = s.Remove(c.Value, a.Op.Deps)
+		}
+	}
+	return a.store(session.RecSet, path, s)
+}
+
+// additionKey is the same for the same addition under the same idempotency key.
+func additionKey(op *session.Op) string {
+	if op.Key == "" {
+		return ""
+	}
+	sum := sha256.Sum256(binary.AppendUvarint(session.PackText(nil, op.Key), uint64(op.KeyIndex)))
+	return string(sum[:16])
+}

@@ -1,0 +1,390 @@
+package merge
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/format/fileindex"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Purge deletes what is left of an erased session, at most about limit records
+// in one transaction, and reports whether there is more. Op records stay, but
+// hollow: who wrote when and after what remains, because feeds have no gaps;
+// key, actor and content go. Where the session was forgotten, they are folded.
+// The erasure itself is kept, so that it reaches every replica. Of a session
+// that is not erased it deletes nothing.
+func Purge(tx session.Tx, space, sessionID string, limit int) (more bool, err error) {
+	m, err := session.HeadAt(tx, space, sessionID)
+	if err != nil || m == nil || !m.Erased || m.Erasing { // the last part of the erasure makes a purge due again
+		return false, err
+	}
+	left := max(limit, 1)
+	for ; m.Purged < m.Slots && left > 0; left-- {
+		late, err := purgeSlot(tx, space, sessionID, m, m.Purged+1)
+		if err != nil {
+			return false, fmt.Errorf("purge session %s: %w", sessionID, err)
+		}
+		m.Purged++
+		left -= late / lateBytesEach
+	}
+	if m.Purged == m.Slots && left > 0 {
+		n, err := purgeRest(tx, space, sessionID, m, left)
+		if err != nil {
+			return false, fmt.Errorf("purge session %s: %w", sessionID, err)
+		}
+		left -= n
+	}
+	if left > 0 {
+		m.Known = vclock.Vector{} // what is still to come is late in any case
+	}
+	return left <= 0, session.PutHead(tx, space, sessionID, m)
+}
+
+// Emptied notes that another node has emptied an op of a session: it was erased, and the
+// erasure is on its way. Nothing of it is shown from now on.
+func Emptied(tx session.Tx, space, sessionID string) error {
+	m, err := session.HeadAt(tx, space, sessionID)
+	if errors.Is(err, session.ErrCorrupt) { // it is built again from the ops, and that one among them
+		return nil
+	}
+	if err != nil || m == nil || m.Gone() {
+		return err
+	}
+	m.Emptied = true
+	return session.PutHead(tx, space, sessionID, m)
+}
+
+// KeptOf gives the record of an op as its session keeps it: without what the op
+// said if the session is erased. A session whose head is damaged is built again,
+// and purged then.
+func KeptOf(r session.Reader, space string, op *session.Op, rec session.Record) (session.Record, error) {
+	m, err := session.HeadAt(r, space, op.Session)
+	if errors.Is(err, session.ErrCorrupt) {
+		return rec, nil
+	}
+	if _, erase := op.Body.(session.Erase); err != nil || m == nil || !m.Erased || erase {
+		return rec, err
+	}
+	if m.CameLate(op) && rec.Slot > m.Purged { // Purge will keep it
+		return rec, nil
+	}
+	return session.HollowOp(op, rec)
+}
+
+// purgeSlot empties the op of a slot, or folds it if it was held where the session
+// was forgotten: then the erasure covers it. The content of an op that came late is
+// kept beside the session; late is its length in bytes.
+func purgeSlot(tx session.Tx, space, sessionID string, m *session.Head, slot uint64) (late int, err error) {
+	e, _, err := session.EntryOrRow(tx, space, sessionID, slot)
+	if err != nil {
+		return 0, err
+	}
+	op, rec, err := session.OutlineAt(tx, space, e.Dot)
+	switch inGap := errors.Is(err, session.ErrHistoryAway); {
+	case inGap && !m.Forgotten:
+		return 0, nil // a gap has nothing of the op
+	case inGap && m.Known.Covers(e.Dot):
+		return 0, session.ForgetInGap(tx, space, e.Dot)
+	case err != nil:
+		return 0, err
+	}
+	if fileindex.MayName(rec.Bytes) {
+		if err := tx.Delete(fileindex.Entry(space, sessionID, e.Dot)); err != nil {
+			return 0, err
+		}
+	}
+	switch _, erase := op.Body.(session.Erase); {
+	case erase || rec.Fold != nil:
+	case m.Forgotten && m.Known.Covers(e.Dot):
+		if err := session.FoldOp(tx, space, e.Dot, rec); err != nil {
+			return 0, err
+		}
+	case !rec.Hollow || op.Freed(): // a freed op still has its key
+		if m.CameLate(&op) {
+			if err := rec.Away(space, e.Dot); err != nil {
+				return 0, err
+			}
+			late = len(rec.Bytes)
+			if err := tx.Put(session.LateKey(space, sessionID, e.Dot), rec.Bytes); err != nil {
+				return 0, fmt.Errorf("keep late op %v: %w", e.Dot, err)
+			}
+			if err := noteLabelled(tx, space, sessionID, session.LabelHashesOf(&op)); err != nil {
+				return 0, err
+			}
+		}
+		if rec, err = session.HollowOp(&op, rec); err != nil {
+			return 0, err
+		}
+		if err := session.PutRecord(tx, space, e.Dot, rec); err != nil {
+			return 0, err
+		}
+	}
+	return late, tx.Delete(session.LogKey(space, sessionID, slot))
+}
+
+// purgeRest deletes all other records of the session, of whatever kind, but for its
+// head. Its log is gone: see purgeSlot.
+func purgeRest(tx session.Tx, space, sessionID string, m *session.Head, limit int) (int, error) {
+	var n int
+	var err error
+	if m.Forgotten {
+		n, err = clearLate(tx, space, sessionID, m.Known, limit)
+	} else { // somebody asked for all of it to be erased
+		n, err = session.ClearPrefix(tx, session.LatePrefix(space, sessionID), limit)
+	}
+	if err != nil || n >= limit {
+		return n, err
+	}
+	cleared, err := session.ClearBeside(tx, session.Prefix(space, sessionID), session.HeadKey(space, sessionID), limit-n)
+	return n + cleared, err
+}
+
+// Rebuild makes the session's records anew from its op records, in one
+// transaction: after damage, or when a later version knows ops that an earlier
+// one did not. It finds the ops through the session's log, which must be
+// whole; see [RebuildFrom] if it is not, or if what an op depends on was forgotten. An erased session that is purged has
+// nothing to rebuild; one that is purged in part has lost a part of its log.
+func Rebuild(tx session.Tx, space, sessionID string) error {
+	if m, err := session.HeadAt(tx, space, sessionID); err == nil && m != nil && m.Erased && m.Purged == m.Slots {
+		return nil
+	}
+	waiting, err := rebuild(tx, space, sessionID, logged(tx, space, sessionID))
+	if err == nil && len(waiting) > 0 { // they were applied: what they depend on was forgotten since, or is in no log
+		w := waiting[0]
+		return &session.CorruptError{Key: session.LogKey(space, sessionID, max(w.rec.Slot, 1)), Err: fmt.Errorf("op %v depends on ops that are gone", w.op.Dot)}
+	}
+	return err
+}
+
+// RebuildFrom is [Rebuild] with the dots of the ops to consider, in any order:
+// all those of the space will do. Ops of other sessions and ops whose
+// dependencies are missing are left alone. If the session turns out to be
+// erased, Purge is due again.
+func RebuildFrom(tx session.Tx, space, sessionID string, feed iter.Seq2[vclock.Dot, error]) error {
+	_, err := rebuild(tx, space, sessionID, feed)
+	return err
+}
+
+// rebuild gives the ops whose dependencies are missing. A session that has holes takes all ops, so that nothing which it
+// showed is hidden again.
+func rebuild(tx session.Tx, space, sessionID string, feed iter.Seq2[vclock.Dot, error]) ([]rebuilt, error) {
+	var force bool
+	ops, err := opsOf(tx, space, sessionID, feed)
+	if err == nil {
+		err = nothingLeftOut(tx, space, sessionID, ops)
+	}
+	if err == nil {
+		force, err = hadHoles(tx, space, sessionID)
+	}
+	if err == nil {
+		err = forget(tx, space, sessionID)
+	}
+	if err == nil {
+		ops, err = applyAll(tx, space, ops, force)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("rebuild session %s: %w", sessionID, err)
+	}
+	return ops, nil
+}
+
+// opsOf reads those of some ops that belong to a session.
+func opsOf(r session.Reader, space, sessionID string, feed iter.Seq2[vclock.Dot, error]) ([]rebuilt, error) {
+	var ops []rebuilt
+	for dot, err := range feed {
+		if err != nil {
+			return nil, err
+		}
+		op, rec, err := session.OutlineAt(r, space, dot)
+		if err != nil {
+			return nil, err
+		}
+		if op.Session == sessionID {
+			ops = append(ops, rebuilt{op, rec})
+		}
+	}
+	// In their former order the ops get their former slots, so few records change. Slot 0, of an op that waits, sorts last.
+	slices.SortStableFunc(ops, func(a, b rebuilt) int { return cmp.Compare(a.rec.Slot-1, b.rec.Slot-1) })
+	return ops, nil
+}
+
+// applyAll applies ops of one session, and returns those whose dependencies are missing. With force it applies those too.
+func applyAll(tx session.Tx, space string, ops []rebuilt, force bool) ([]rebuilt, error) {
+	for erase := false; len(ops) > 0; {
+		waiting, err := reapply(tx, space, ops, erase)
+		switch stuck := len(waiting) == len(ops); {
+		case err != nil:
+			return nil, err
+		case stuck && erase && force:
+			return nil, applyOverHoles(tx, space, waiting)
+		case stuck && erase:
+			return waiting, nil
+		case stuck: // erasures may need less than other ops, see [Ready]
+			if err := shelve(tx, space, waiting); err != nil {
+				return nil, err
+			}
+		}
+		erase, ops = len(waiting) == len(ops), waiting
+	}
+	return nil, nil
+}
+
+type rebuilt struct {
+	op  session.Op
+	rec session.Record
+}
+
+// reapply applies the ops that are ready and returns the others; erasures only if erase
+// is set.
+func reapply(tx session.Tx, space string, ops []rebuilt, erase bool) ([]rebuilt, error) {
+	var waiting []rebuilt
+	for _, o := range ops {
+		if _, is := o.op.Body.(session.Erase); is && !erase {
+			waiting = append(waiting, o)
+			continue
+		}
+		if err := o.apply(tx, space, false); errors.Is(err, session.ErrNotReady) {
+			waiting = append(waiting, o)
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	return waiting, nil
+}
+
+// apply applies the op, and stores its record with its new slot.
+func (o rebuilt) apply(tx session.Tx, space string, force bool) error {
+	done, err := apply(tx, o.op, force)
+	switch {
+	case err != nil:
+		return err
+	case done.Forgotten():
+		return session.FoldOp(tx, space, o.op.Dot, o.rec)
+	case done.Duplicate:
+		return nil
+	}
+	o.rec.Slot = done.Slot
+	return session.PutRecord(tx, space, o.op.Dot, o.rec)
+}
+
+// shelve takes the slots from ops that still wait.
+func shelve(tx session.Tx, space string, waiting []rebuilt) error {
+	for _, o := range waiting {
+		if o.rec.Slot == 0 {
+			continue
+		}
+		o.rec.Slot = 0
+		if err := session.PutRecord(tx, space, o.op.Dot, o.rec); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// logged yields the dots of the session's log. If the
+// head record can be read, it checks against it that the log is whole.
+func logged(r session.Reader, space, sessionID string) iter.Seq2[vclock.Dot, error] {
+	return func(yield func(vclock.Dot, error) bool) {
+		var dots []vclock.Dot
+		for e, err := range r.Scan(session.NamedKey(space, sessionID, session.RecLog, ""), nil, false) {
+			if err != nil {
+				yield(vclock.Dot{}, err)
+				return
+			}
+			at, err := session.DecodeLogEntry(e.Key, e.Value)
+			if err != nil {
+				yield(vclock.Dot{}, err)
+				return
+			}
+			if want := session.LogKey(space, sessionID, uint64(len(dots)+1)); !bytes.Equal(e.Key, want) {
+				yield(vclock.Dot{}, session.MissingError(want))
+				return
+			}
+			dots = append(dots, at.Dot)
+		}
+		m, err := session.HeadAt(r, space, sessionID)
+		unknown := err != nil && len(dots) == 0 // was purged, perhaps
+		if unknown || err == nil && m != nil && m.Slots > uint64(len(dots)) {
+			yield(vclock.Dot{}, session.MissingError(session.LogKey(space, sessionID, uint64(len(dots)+1))))
+			return
+		}
+		for _, dot := range dots {
+			if !yield(dot, nil) {
+				return
+			}
+		}
+	}
+}
+
+// forget deletes all derived records of a session, the index entries too.
+func forget(tx session.Tx, space, sessionID string) error {
+	m, err := session.HeadAt(tx, space, sessionID)
+	switch {
+	case errors.Is(err, session.ErrCorrupt):
+		if err := forgetIndexed(tx, space, sessionID); err != nil {
+			return err
+		}
+	case err != nil:
+		return err
+	case m != nil:
+		if err := session.MoveKey(tx, m.Bucket, 0, func(n uint64) []byte { return session.ActivityKey(space, n, sessionID) }); err != nil {
+			return err
+		}
+		if err := session.MoveKey(tx, m.ExpiryIndex, 0, func(n uint64) []byte { return session.ExpiryKey(n, space, sessionID) }); err != nil {
+			return err
+		}
+		if err := session.MoveKey(tx, m.OverIndex, 0, func(n uint64) []byte { return session.OverKey(n, space, sessionID) }); err != nil {
+			return err
+		}
+		if err := unlistLabels(tx, space, sessionID, m.LabelHashes()); err != nil {
+			return err
+		}
+	}
+	_, err = session.ClearPrefix(tx, session.Prefix(space, sessionID), -1)
+	return err
+}
+
+// forgetIndexed looks for the index entries of a session whose head record is
+// damaged.
+func forgetIndexed(tx session.Tx, space, sessionID string) error {
+	var keys [][]byte
+	for e, err := range tx.Scan(session.ActivityPrefix(space), nil, false) {
+		if err != nil {
+			return fmt.Errorf("scan activity: %w", err)
+		}
+		if _, name, err := session.ParseActivityKey(space, e.Key); err == nil && name == sessionID {
+			keys = append(keys, e.Key)
+		}
+	}
+	labels := session.LabelsPrefix(space)
+	for e, err := range tx.Scan(labels, nil, false) {
+		if err != nil {
+			return fmt.Errorf("scan labels: %w", err)
+		}
+		if at := len(labels) + session.LabelBytes; len(e.Key) > at && string(e.Key[at:]) == sessionID {
+			keys = append(keys, e.Key)
+		}
+	}
+	for _, prefix := range [...]string{session.ExpiryPrefix, session.OverPrefix} {
+		for e, err := range tx.Scan([]byte(prefix), nil, false) {
+			if err != nil {
+				return fmt.Errorf("scan %s: %w", prefix, err)
+			}
+			if d, err := session.ParseTimedKey(prefix, e.Key); err == nil && d.Space == space && d.Session == sessionID {
+				keys = append(keys, e.Key)
+			}
+		}
+	}
+	for _, key := range keys {
+		if err := tx.Delete(key); err != nil {
+			return fmt.Errorf("delete %q: %w", key, err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,115 @@
+package modelview
+
+import (
+	"slices"
+
+	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/memo"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// thought tells which messages are on the line of thought that a model is shown.
+//
+// Of several replies to one message a later one replaces an earlier one of the same
+// role whose author it had seen: an answer was asked for again, a question was
+// edited. Replies that were written without knowledge of each other all stay.
+type thought struct {
+	kept []conflict.Segment // by slot; nil: all messages
+}
+
+func (t *thought) has(slot uint64) bool {
+	if t.kept == nil {
+		return true
+	}
+	i, _ := slices.BinarySearchFunc(t.kept, slot, func(s conflict.Segment, at uint64) int {
+		if s.To < at {
+			return -1
+		}
+		return 1
+	})
+	return i < len(t.kept) && t.kept[i].From <= slot
+}
+
+// thought finds the line of thought; through is the slot of a message that is on it,
+// whatever replaced it, or 0.
+func (v *modelView) thought(through uint64) (thought, error) {
+	if len(v.Head.Line.Runs) < 2 || through == 0 && v.Head.Order() == session.Chat { // many speak there, and reply to each other
+		return thought{}, nil
+	}
+	if err := v.LoadLine(); err != nil {
+		return thought{}, err
+	}
+	path := v.Head.Line.Path(through)
+	kept, err := v.Head.Line.Pruned(func(fork []conflict.Branch) ([]bool, error) {
+		out := make([]bool, len(fork))
+		on := slices.IndexFunc(fork, func(b conflict.Branch) bool { return slices.Contains(path, b.From) })
+		if on >= 0 {
+			for i := range out {
+				out[i] = i != on
+			}
+			return out, nil
+		}
+		return out, v.replaced(fork, out)
+	})
+	slices.SortFunc(kept, func(a, b conflict.Segment) int { return int(int64(a.From) - int64(b.From)) })
+	return thought{kept}, err
+}
+
+// sibling is what decides whether a branch replaces another.
+type sibling struct {
+	dot     vclock.Dot
+	seen    vclock.Vector
+	role    string
+	open    bool // it calls tools and is not finished: what follows goes on with it
+	deleted bool // and nobody went on with it
+}
+
+func (v *modelView) replaced(fork []conflict.Branch, out []bool) error {
+	replies := make([]sibling, len(fork))
+	for i, b := range fork {
+		key := memo.Key{Kind: views.PieceSibling, Slot: b.From, Name: nameOfSlots(b.To, session.BoolNumber(b.Ends))}
+		reply, err := views.Piece(&v.Reading, key, func() (sibling, int, error) {
+			s, err := v.sibling(b)
+			return s, (s.seen.Len() + 1) * (views.BytesOf[vclock.Dot](1) + views.OriginBytes), err
+		})
+		if err != nil {
+			return err
+		}
+		replies[i] = *reply
+	}
+	for i := range replies {
+		old := &replies[i]
+		if old.role != modelapi.User && old.role != modelapi.Assistant || old.open {
+			continue
+		}
+		out[i] = slices.ContainsFunc(replies, func(by sibling) bool {
+			return by.role == old.role && !by.deleted && by.seen.Covers(old.dot)
+		})
+	}
+	return nil
+}
+
+func (v *modelView) sibling(b conflict.Branch) (sibling, error) {
+	msg, op, err := v.PutAt(b.From)
+	if err == nil {
+		err = session.Widen(v.Reader, &op)
+	}
+	if err != nil {
+		return sibling{}, err
+	}
+	r := sibling{dot: op.Dot, seen: op.Deps, role: msg.Role, deleted: b.Ends && b.From == b.To && msg.ID == "", open: len(msg.Results) > 0}
+	if len(msg.Calls) == 0 || !b.Ends {
+		return r, nil
+	}
+	last := msg
+	if b.To != b.From {
+		if last, _, err = v.PutAt(b.To); err != nil {
+			return sibling{}, err
+		}
+	}
+	r.open = len(last.Calls) > 0 || last.Role == modelapi.Tool
+	return r, nil
+}

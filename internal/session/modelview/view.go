@@ -1,0 +1,470 @@
+package modelview
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/memo"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
+)
+
+// Page gives the last turns before q.Before, or of the session, with all
+// instructions of the system. A turn begins with what is neither the model's nor a
+// tool's; with q.Tokens one that is too long is cut inside, behind its beginning.
+func Page(r session.Reader, space, sessionID string, q session.Query) (session.ModelPage, error) {
+	p, err := viewForModel(r, space, sessionID, q, true)
+	if errors.Is(err, errNeedsSource) {
+		return viewForModel(r, space, sessionID, q, false)
+	}
+	return p, err
+}
+
+// Messages returns the messages of [Page] if q.Model is set, and those of [views.Messages] otherwise.
+func Messages(r session.Reader, space, sessionID string, q session.Query) (page []session.Message, next string, err error) {
+	if !q.Model {
+		return views.Messages(r, space, sessionID, q)
+	}
+	p, err := Page(r, space, sessionID, q)
+	return p.Messages, p.Next, err
+}
+
+// errNeedsSource ends a view whose texts or files must be cut down, but which has its messages only as they are encoded.
+var errNeedsSource = errors.New("the page cannot be made of kept pieces")
+
+func viewForModel(r session.Reader, space, sessionID string, q session.Query, usePieces bool) (session.ModelPage, error) {
+	m, err := session.ShownHead(r, space, sessionID)
+	if err != nil {
+		return session.ModelPage{}, err
+	}
+	return viewOfHead(r, space, sessionID, m, q, usePieces)
+}
+
+func viewOfHead(r session.Reader, space, sessionID string, m *session.Head, q session.Query, usePieces bool) (_ session.ModelPage, err error) {
+	v := modelView{q: q, Reading: views.Read(r, space, sessionID, m)}
+	v.Allowance, v.HidesOvertaken = q.Allowance.Begin(), q.For != ""
+	if usePieces {
+		v.UsePieces(modelapi.API(strings.Clone(q.For)))
+		v.packer = packerFor(v.Pieces.Table)
+	}
+	v.files = modelapi.Show(modelapi.API(q.For), q.Files, q.Allowance.Take)
+	var before, after, through uint64
+	for slot, mark := range map[*uint64]string{&before: q.Before, &after: q.After, &through: q.Branch} {
+		if mark == "" {
+			continue
+		}
+		at, ok, err := session.LocateMessage(r, space, sessionID, m, mark)
+		if err != nil {
+			return session.ModelPage{}, err
+		}
+		if !ok {
+			return session.ModelPage{}, fmt.Errorf("message %.140q: %w", mark, session.ErrNoMessage)
+		}
+		*slot = at.Slot
+	}
+	if v.line, err = v.thought(through); err != nil {
+		return session.ModelPage{}, err
+	}
+	if err := v.orderAnswers(); err != nil {
+		return session.ModelPage{}, fmt.Errorf("answers of session %s: %w", sessionID, err)
+	}
+	if err := v.readUnsaved(before); err != nil {
+		return session.ModelPage{}, err
+	}
+	if err := v.walk(before, after); err != nil {
+		return session.ModelPage{}, fmt.Errorf("turns of session %s: %w", sessionID, err)
+	}
+	v.step()
+	p, err := v.page(before == 0)
+	if err != nil {
+		return session.ModelPage{}, fmt.Errorf("turns of session %s: %w", sessionID, err)
+	}
+	if err = v.files.Err(); err == nil && q.Explain {
+		err = v.Explain(p.Messages)
+	}
+	return p, err
+}
+
+// extent is how much of a page some messages take.
+type extent struct{ count, tokens int }
+
+func (e extent) plus(f extent) extent { return extent{e.count + f.count, e.tokens + f.tokens} }
+
+// modelView puts a page together, from its end to its beginning.
+type modelView struct {
+	views.Reading
+	q      session.Query
+	files  *modelapi.Shown
+	packer *groupPacker
+	line   thought
+	system []unit // instructions
+	kept   []unit // the turns, nearest first
+	taken  extent // by both
+	next   string
+	left   int
+	moved  []conflict.Segment // answers that stand before those to later questions; see orderAnswers
+	gap    string             // the message before which steps of the last turn were left out for the allowance
+
+	unsaved      map[uint64]*modelGroup // by slot: the groups that [session.Query].Unsaved adds or changes
+	unsavedSlots []uint64               // of those that it adds
+}
+
+// walk reads the instructions, then as many turns as fit beside them.
+func (v *modelView) walk(before, after uint64) (err error) {
+	for _, slot := range []*uint64{&before, &after} {
+		if *slot != 0 {
+			if *slot, err = v.HeadOf(*slot); err != nil {
+				return err
+			}
+		}
+	}
+	if err := v.instructions(before, after); err != nil {
+		return err
+	}
+	if before == 0 && after == 0 {
+		v.ReadLogEnd(cmp.Or(v.q.Last, v.q.Limit))
+	}
+	v.recount()
+	v.kept = make([]unit, 0, min(cmp.Or(v.q.Last, max(v.q.Limit, 0)), int(v.Head.Messages), usualUnits))
+	var now []unit
+	var needs extent // by now
+	var held heldGroups
+	var place views.Spot
+	spoke := false
+	for at, err := range v.backwards(before) {
+		if err != nil {
+			return err
+		}
+		g, err := v.modelGroupAt(at.Slot)
+		if err != nil {
+			return err
+		}
+		if !g.heads {
+			continue
+		}
+		if place, err = v.placeOf(at.Slot); err != nil {
+			return err
+		}
+		ends := at.Slot == after
+		u := unit{place: place}
+		if u.unitBody, err = v.nextUnit(&held, at.Slot, g, ends); err != nil {
+			return err
+		}
+		if u.unitBody == nil {
+			if ends {
+				break
+			}
+			continue
+		}
+		if spoke && !u.speaks && v.gap == "" {
+			if more, err := v.join(&now); !more {
+				return err
+			}
+		}
+		if len(now) == 0 {
+			needs = extent{}
+		} else if v.overlong(now) && (spoke || !u.speaks) {
+			if spoke || ends {
+				break
+			}
+			continue // to the message that began the turn
+		}
+		spoke, now, needs = u.speaks, append(now, u), needs.plus(u.extent)
+		if v.next = v.oldest(); v.next != "" && !v.fits(needs) {
+			return nil
+		}
+		if ends {
+			break
+		}
+	}
+	if len(held.slots) > 0 {
+		body, err := v.unitOfGroups(held.slots)
+		if err != nil {
+			return err
+		}
+		now = append(now, unit{body, place})
+	}
+	v.next = ""
+	_, err = v.join(&now)
+	return err
+}
+
+// usualUnits bounds the room that is made for a page before its units are read.
+const usualUnits = 128
+
+// heldGroups wait for the groups before them, which have the calls of their results.
+type heldGroups struct {
+	slots  []uint64    // nearest first
+	counts []toolCount // of their messages, first to last
+}
+
+// nextUnit returns the unit that begins with a group, or nil if there is none yet. ends says that no earlier group will come.
+func (v *modelView) nextUnit(held *heldGroups, slot uint64, g *modelGroup, ends bool) (*unitBody, error) {
+	if len(held.slots) == 0 && g.body != nil {
+		return g.body, nil
+	}
+	if len(g.counts) > 0 {
+		held.slots, held.counts = append(held.slots, slot), slices.Insert(held.counts, 0, g.counts...)
+	}
+	if len(held.slots) == 0 || waits(held.counts) && !ends {
+		return nil, nil
+	}
+	body, err := v.unitOfGroups(held.slots)
+	held.slots, held.counts = held.slots[:0], held.counts[:0]
+	return body, err
+}
+
+// overlong reports whether the last turn alone, of which now was read, has used up the allowance.
+// The page then has the last steps of the turn, and the message that began it.
+func (v *modelView) overlong(now []unit) bool {
+	if v.gap == "" && v.Allowance.Spent() && v.oldest() == "" {
+		if v.gap = oldestOf(now); v.gap != "" {
+			v.Allowance = nil // what is read from here on is not kept
+		}
+	}
+	return v.gap != ""
+}
+
+// instructions reads what the system said before a slot. When the page begins at a
+// message, that one sums up what lies between the first instructions and it.
+func (v *modelView) instructions(before, after uint64) error {
+	slots, err := v.systemSlots()
+	if err != nil {
+		return err
+	}
+	var until, from views.Spot
+	for slot, at := range map[uint64]*views.Spot{before: &until, after: &from} {
+		if slot != 0 {
+			if *at, err = v.SpotOf(slot); err != nil {
+				return err
+			}
+		}
+	}
+	for _, slot := range slots {
+		if is, err := v.ofSystem(slot); !is || err != nil {
+			if err != nil {
+				return err
+			}
+			continue
+		}
+		at, err := v.SpotOf(slot)
+		if err != nil {
+			return err
+		}
+		if before != 0 && at.Compare(until) >= 0 || after != 0 && at.Compare(from) < 0 {
+			continue
+		}
+		if _, err := v.instruction(slot); err != nil {
+			return err
+		}
+	}
+	if after == 0 {
+		return nil
+	}
+	for g, err := range v.Groups(0, false) {
+		if err != nil || g.Head.Slot == after {
+			return err
+		}
+		if is, err := v.instruction(g.Head.Slot); !is || err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// systemSlots gives the slots of messages that may be of the system: of all messages, where an
+// earlier version wrote the session.
+func (v *modelView) systemSlots() (slots []uint64, err error) {
+	if !v.Head.SystemsListed {
+		for at, err := range v.From(0, false) {
+			if err != nil {
+				return nil, err
+			}
+			slots = append(slots, at.Slot)
+		}
+		return slots, nil
+	}
+	listed, err := views.Piece(&v.Reading, memo.Key{Kind: views.PieceSystemSlots}, func() (slots []uint64, size int, err error) {
+		for e, err := range v.Reader.Scan(session.NamedKey(v.Space, v.Session, session.RecSystem, ""), nil, false) {
+			if err != nil {
+				return nil, 0, fmt.Errorf("scan instructions of session %s: %w", v.Session, err)
+			}
+			slots = append(slots, binary.BigEndian.Uint64(e.Key[len(e.Key)-8:]))
+		}
+		return slots, views.BytesOf[uint64](cap(slots)), nil
+	})
+	return *listed, err
+}
+
+// ofSystem reports whether the message at a slot heads a group and was put as one of the system.
+func (v *modelView) ofSystem(slot uint64) (bool, error) {
+	is, err := views.Piece(&v.Reading, memo.Key{Kind: views.PieceOfSystem, Slot: slot}, func() (bool, int, error) {
+		e, err := session.LogEntryAt(v.Reader, v.Space, v.Session, slot)
+		if err != nil {
+			return false, 0, err
+		}
+		if caller, err := v.StandsWith(&e); !e.Message || caller != 0 || err != nil {
+			return false, 0, err
+		}
+		op, _, err := session.OutlineAt(v.Reader, v.Space, e.Shown)
+		put, ok := op.Body.(session.Put)
+		return ok && modelapi.RoleFor(put.Role) == modelapi.System, 0, err
+	})
+	return *is, err
+}
+
+// instruction takes in a message of the system; false if it is another one.
+func (v *modelView) instruction(slot uint64) (bool, error) {
+	if is, err := v.ofSystem(slot); !is || err != nil {
+		return false, err
+	}
+	if !v.line.has(slot) {
+		return true, nil
+	}
+	if v.Allowance.HalfSpent() { // the other half is for the turns
+		v.left++
+		return true, nil
+	}
+	g, err := v.modelGroupAt(slot)
+	if err != nil || g.instruction == nil { // it says nothing, or what was attached makes it the result of a call
+		return len(g.counts) == 0, err
+	}
+	place, err := v.SpotOf(slot)
+	v.system = append(v.system, unit{g.instruction, place})
+	return true, err
+}
+
+func sum(units []unit) (all extent) {
+	for i := range units {
+		all = all.plus(units[i].extent)
+	}
+	return all
+}
+
+func (v *modelView) recount() { v.taken = sum(v.system).plus(sum(v.kept)) }
+
+// fits reports whether more units fit beside what is kept.
+func (v *modelView) fits(more extent) bool {
+	most := v.q.Last
+	if most == 0 && v.q.Tokens == 0 {
+		most = v.q.Limit
+	}
+	return (most == 0 || v.taken.count+more.count <= most) && v.affords(more) && v.gap == "" && !v.Allowance.Spent()
+}
+
+// affords reports whether more units leave the page within its tokens.
+func (v *modelView) affords(more extent) bool {
+	return v.q.Tokens == 0 || v.taken.tokens+more.tokens <= v.q.Tokens
+}
+
+// join takes in a turn, whose messages are nearest first. The last turn always comes,
+// cut if need be; no other one does if it does not fit. It returns false when the page
+// is full.
+func (v *modelView) join(now *[]unit) (bool, error) {
+	turn, needs := *now, sum(*now)
+	*now = turn[:0] // what is kept is copied
+	switch {
+	case len(turn) == 0:
+		return true, nil
+	case v.oldest() != "" && !v.fits(needs):
+		v.next = v.oldest()
+		return false, nil
+	}
+	if v.oldest() == "" && !v.affords(needs) && needs.tokens > 0 {
+		room := v.q.Tokens - sum(v.system).tokens
+		turn = wholeAnswers(turn, room)
+		kept, from := cut(turn, room)
+		v.kept = append(v.kept, kept...)
+		v.recount()
+		if err := v.shorten(); err != nil {
+			return false, err
+		}
+		v.dropInstructions()
+		if len(kept) < len(turn) {
+			v.next = from.id
+			return false, nil
+		}
+		return true, nil
+	}
+	v.kept, v.taken = append(v.kept, turn...), v.taken.plus(needs)
+	return true, nil
+}
+
+// oldest gives the first message of what is kept, empty if nothing is shown of it.
+func (v *modelView) oldest() string { return oldestOf(v.kept) }
+
+func oldestOf(units []unit) string {
+	for _, u := range slices.Backward(units) {
+		if u.id != "" {
+			return u.id
+		}
+	}
+	return ""
+}
+
+// cut keeps of a turn what it began with and its last steps, at least one of each. from
+// is the first step that is kept.
+func cut(turn []unit, room int) (kept []unit, from unit) {
+	begun := slices.IndexFunc(turn, func(u unit) bool { return u.speaks })
+	if begun < 0 {
+		begun = len(turn)
+	}
+	steps, said := turn[:begun], turn[begun:]
+	keep := func(list []unit, least int) int {
+		n := 0
+		for n < len(list) && (n < least || room >= list[n].tokens) {
+			room -= list[n].tokens
+			n++
+		}
+		return n
+	}
+	last := keep(steps[:min(1, len(steps))], 1)
+	of := keep(said, 1)
+	last += keep(steps[last:], 0)
+	if from = turn[max(0, last-1)]; last == len(steps) && of > 0 {
+		from = said[of-1]
+	}
+	return slices.Concat(steps[:last], said[:of]), from
+}
+
+// Bounds of texts in a page that is too long even so.
+const (
+	longestText = 64 << 10
+	leastText   = 512 // shorter ones are not cut
+)
+
+// shorten cuts long texts until the page fits, or none is long.
+func (v *modelView) shorten() (err error) {
+	for most := longestText; most >= leastText && !v.affords(extent{}); most /= 2 {
+		if v.Pieces.Table != nil {
+			return errNeedsSource
+		}
+		for i := range v.kept {
+			list := slices.Clone(v.kept[i].source)
+			for j := range list {
+				list[j].Shorten(most)
+			}
+			if v.kept[i].unitBody, err = v.unitOf(list); err != nil {
+				return err
+			}
+		}
+		v.recount()
+	}
+	return nil
+}
+
+// dropInstructions leaves out the latest instructions that do not fit.
+func (v *modelView) dropInstructions() {
+	slices.SortStableFunc(v.system, func(a, b unit) int { return a.place.Compare(b.place) })
+	for len(v.system) > 0 && !v.affords(extent{}) {
+		v.system = v.system[:len(v.system)-1]
+		v.left++
+		v.recount()
+	}
+}

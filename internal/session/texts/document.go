@@ -1,0 +1,451 @@
+package texts
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"unicode/utf8"
+
+	"github.com/causeway-sync/causeway/conflict/text"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// openedText is a text put together from its ops.
+//
+// The document names its events by the origin of their op and a count. Neither
+// that count nor the parents are in the op: both follow from its Deps and from
+// what the ops before it did.
+//
+// Invariant: doc is a function of the set of the ops taken in, whatever their
+// order was.
+type openedText struct {
+	key    textKey
+	Doc    *text.Doc
+	ops    uint64 // of the list, taken in
+	chain  textChain
+	counts map[vclock.Origin][]textCount   // ascending
+	last   vclock.Vector                   // the last op of each origin in counts
+	events int                             // of the document
+	seen   map[vclock.Origin]vclock.Vector // some events that the last event of an origin had seen; saves work only
+	groups []repeatGroup
+	gone   map[vclock.Dot]vclock.Dot // by repeated op: the last event that withdraws it
+	limit  int                       // of steps that one call may take
+	used   uint64                    // when the cache had it last
+}
+
+// textCount tells how many events the ops of an origin up to a number made.
+type textCount struct {
+	seq    vclock.Seq
+	events vclock.Seq
+}
+
+func newOpenedText(k textKey) *openedText {
+	return &openedText{
+		key: k, Doc: text.New(), limit: math.MaxInt, counts: map[vclock.Origin][]textCount{},
+		seen: map[vclock.Origin]vclock.Vector{}, gone: map[vclock.Dot]vclock.Dot{},
+	}
+}
+
+// openText gives a text with all ops of its list: from the cache, which may be
+// nil, or else from the saved document, and the ops that came since. With a cache
+// it returns ErrTextBehind instead of taking long.
+func openText(r session.Reader, texts *Cache, k textKey) (*openedText, error) {
+	h, err := textHeadAt(r, k)
+	if err != nil {
+		return nil, err
+	}
+	o, err := cachedText(r, texts, k, h)
+	if err == nil && o == nil {
+		o, err = loadText(r, k, h)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if texts != nil {
+		o.limit = cmp.Or(texts.steps, textCallSteps)
+	}
+	err = o.catchUp(r, h)
+	if errors.Is(err, ErrTextBehind) {
+		texts.put(o)
+	}
+	return o, err
+}
+
+// cachedText gives the text as the cache has it, if the list still begins with
+// what that holds; else nil.
+func cachedText(r session.Reader, texts *Cache, k textKey, h textHead) (*openedText, error) {
+	o := texts.take(k)
+	if o == nil || o.ops > h.Ops || o.ops == 0 {
+		return nil, nil
+	}
+	if o.ops == h.Ops && o.chain == h.chain {
+		return o, nil
+	}
+	key := k.Entry(o.ops)
+	b, err := r.Get(key)
+	if err != nil {
+		return nil, fmt.Errorf("read text %s: %w", k.Name, err)
+	}
+	if b == nil {
+		return nil, session.MissingError(key)
+	}
+	e, err := decodeTextEntry(key, b)
+	if err != nil || e.chain != o.chain {
+		return nil, err
+	}
+	return o, nil
+}
+
+// catchUp takes in what the list has more.
+func (o *openedText) catchUp(r session.Reader, h textHead) error {
+	if err := o.learnRepeats(r, h); err != nil {
+		return err
+	}
+	list, err := listed(r, o.key, o.ops, h)
+	if err != nil {
+		return err
+	}
+	return o.takeAll(r, list)
+}
+
+func (o *openedText) learnRepeats(r session.Reader, h textHead) error {
+	if !h.repeated {
+		return nil
+	}
+	groups, err := repeatsAt(r, o.key)
+	if err != nil {
+		return err
+	}
+	repeats := 0
+	for _, g := range groups {
+		repeats += len(g) - 1
+	}
+	if repeats > maxTextRepeats {
+		return &session.LimitError{Err: session.ErrTextFull, What: "repeated edits of text " + o.key.Name, Got: repeats, Max: maxTextRepeats}
+	}
+	o.groups = groups
+	return nil
+}
+
+// takeAll takes in ops until they are all there or the limit is reached. What it
+// has done then is good, and the next call goes on from there.
+func (o *openedText) takeAll(r session.Reader, list []textEntry) error {
+	left := o.limit
+	for i, e := range list {
+		if left <= 0 {
+			return fmt.Errorf("text %s: %d ops to go: %w", o.key.Name, len(list)-i, ErrTextBehind)
+		}
+		op, _, err := session.OpAt(r, o.key.Space, e.dot)
+		if err != nil {
+			return err
+		}
+		o.Doc.ReplayLimit = left
+		before := o.Doc.Replayed()
+		err = o.Take(r, &op)
+		if errors.Is(err, text.ErrReplay) {
+			err = fmt.Errorf("%w: %w", ErrTextBehind, err)
+		}
+		if err != nil {
+			return fmt.Errorf("text %s: op %v: %w", o.key.Name, op.Dot, err)
+		}
+		left -= textOpSteps + o.Doc.Replayed() - before
+		o.ops, o.chain = o.ops+1, e.chain
+	}
+	return nil
+}
+
+// Take takes in one op. An op whose edits do not fit is passed over, as is one
+// that has lost its body. It returns text.ErrReplay when the document has reached
+// its limit; to take the op again goes on then.
+func (o *openedText) Take(r session.Reader, op *session.Op) error {
+	x, ok := op.Body.(session.TextEdit)
+	if !ok || x.Name != o.key.Name {
+		return nil
+	}
+	if _, taken := o.count(op.Dot); taken {
+		return o.withdrawRepeats(r, op.Dot)
+	}
+	seen := o.at(op.Deps)
+	runs, err := o.runs(op, &x, seen)
+	if err != nil {
+		return err
+	}
+	if _, err = o.Doc.Apply(runs); err != nil {
+		switch {
+		case refusedRun(err):
+			return nil
+		case errors.Is(err, text.ErrTooLarge):
+			return fmt.Errorf("%w: %w", session.ErrTextFull, err)
+		}
+		return err
+	}
+	made := o.total(op.Dot.Origin)
+	for i := range runs {
+		made += vclock.Seq(runs[i].Len())
+	}
+	o.note(op.Dot, made, seen)
+	return o.withdrawRepeats(r, op.Dot)
+}
+
+// refusedRun reports a verdict on runs to which every replica comes.
+func refusedRun(err error) bool {
+	for _, verdict := range []error{text.ErrPosition, text.ErrRun, text.ErrParents, text.ErrUTF8, text.ErrForked} {
+		if errors.Is(err, verdict) {
+			return true
+		}
+	}
+	return false
+}
+
+// note counts the events of an op that was taken in.
+func (o *openedText) note(dot vclock.Dot, made vclock.Seq, seen vclock.Vector) {
+	before := o.total(dot.Origin)
+	o.counts[dot.Origin] = append(o.counts[dot.Origin], textCount{dot.Seq, made})
+	o.last, o.events = o.last.With(dot), o.events+int(made-before)
+	if made > before {
+		if _, known := o.seen[dot.Origin]; !known && len(o.seen) >= maxSeenOrigins {
+			clear(o.seen)
+		}
+		o.seen[dot.Origin] = seen
+	}
+}
+
+// maxSeenOrigins bounds [openedText.seen], which would otherwise keep a vector for each ended origin.
+const maxSeenOrigins = 1024
+
+// total is the number of events of an origin so far.
+func (o *openedText) total(origin vclock.Origin) vclock.Seq {
+	list := o.counts[origin]
+	if len(list) == 0 {
+		return 0
+	}
+	return list[len(list)-1].events
+}
+
+// count gives the events of an origin's ops up to a number, and whether the op
+// of that number was taken in.
+func (o *openedText) count(dot vclock.Dot) (events vclock.Seq, taken bool) {
+	list := o.counts[dot.Origin]
+	i, taken := slices.BinarySearchFunc(list, dot.Seq, func(c textCount, seq vclock.Seq) int { return cmp.Compare(c.seq, seq) })
+	if !taken {
+		i--
+	}
+	if i < 0 {
+		return 0, false
+	}
+	return list[i].events, taken
+}
+
+// at gives the events of the ops that a version of the session covers.
+func (o *openedText) at(version vclock.Vector) vclock.Vector {
+	dots := make([]vclock.Dot, 0, min(len(o.counts), version.Len()))
+	for origin, seq := range version.All() {
+		if n, _ := o.count(vclock.Dot{Origin: origin, Seq: seq}); n > 0 {
+			dots = append(dots, vclock.Dot{Origin: origin, Seq: n})
+		}
+	}
+	return vclock.Of(append(dots, o.withdrawals(version)...)...)
+}
+
+// withdrawals gives the last event of each withdrawal that a version of the session has.
+func (o *openedText) withdrawals(version vclock.Vector) (events []vclock.Dot) {
+	for _, g := range o.groups {
+		for _, dot := range o.lost(g, version.Covers) {
+			if last, ok := o.gone[dot]; ok {
+				events = append(events, last)
+			}
+		}
+	}
+	return events
+}
+
+// lost gives the ops of a group that do not count, among those that are taken
+// in and in sight: all but the first.
+func (o *openedText) lost(g repeatGroup, sees func(vclock.Dot) bool) []vclock.Dot {
+	var present []vclock.Dot
+	for _, dot := range g {
+		if _, taken := o.count(dot); taken && sees(dot) {
+			present = append(present, dot)
+		}
+	}
+	if len(present) < 2 {
+		return nil
+	}
+	return present[1:]
+}
+
+// runs gives the events of an op.
+func (o *openedText) runs(op *session.Op, x *session.TextEdit, seen vclock.Vector) ([]text.Run, error) {
+	parents, err := o.parents(op.Dot.Origin, seen)
+	if err != nil {
+		return nil, err
+	}
+	runs := make([]text.Run, 0, len(x.Edits))
+	next := vclock.Dot{Origin: op.Dot.Origin, Seq: o.total(op.Dot.Origin) + 1}
+	add := func(run text.Run) {
+		run.ID, run.Parents = next, parents
+		runs = append(runs, run)
+		next.Seq += vclock.Seq(run.Len())
+		parents = text.Version{{Origin: next.Origin, Seq: next.Seq - 1}}
+	}
+	for _, e := range x.Edits {
+		if e.Del > 0 {
+			add(text.Run{Pos: e.Pos, Del: e.Del})
+		}
+		if e.Ins != "" {
+			add(text.Run{Pos: e.Pos, Ins: e.Ins})
+		}
+	}
+	return runs, nil
+}
+
+// parents gives the version that holds what an op had seen. Whatever the last
+// event of its origin had seen cannot be a head beside that event.
+func (o *openedText) parents(origin vclock.Origin, seen vclock.Vector) (text.Version, error) {
+	var before vclock.Vector
+	if last := o.total(origin); last > 0 && seen.At(origin) == last {
+		before = o.seen[origin]
+	}
+	var near []vclock.Dot
+	for a, n := range seen.All() {
+		if a == origin || n > before.At(a) {
+			near = append(near, vclock.Dot{Origin: a, Seq: n})
+		}
+	}
+	return o.Doc.Frontier(vclock.Of(near...))
+}
+
+// withdrawRepeats withdraws what repeated ops inserted. It does so by events that follow
+// from the op alone, so that they are the same wherever they are made.
+func (o *openedText) withdrawRepeats(r session.Reader, dot vclock.Dot) error {
+	i := slices.IndexFunc(o.groups, func(g repeatGroup) bool { return slices.Contains(g, dot) })
+	if i < 0 {
+		return nil
+	}
+	for _, lost := range o.lost(o.groups[i], func(vclock.Dot) bool { return true }) {
+		if _, done := o.gone[lost]; done {
+			continue
+		}
+		op, _, err := session.OpAt(r, o.key.Space, lost)
+		if err != nil {
+			return err
+		}
+		x, _ := op.Body.(session.TextEdit) // it was taken in
+		if err := o.withdraw(lost, x.Edits); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (o *openedText) withdraw(dot vclock.Dot, edits []text.Edit) error {
+	last, _ := o.count(dot)
+	parents := text.Version{{Origin: dot.Origin, Seq: last}}
+	next := vclock.Dot{Origin: withdrawer(dot), Seq: 1}
+	var runs []text.Run
+	for _, e := range slices.Backward(text.Compose(edits...)) {
+		if e.Ins == "" {
+			continue
+		}
+		run := text.Run{ID: next, Parents: parents, Pos: e.Pos, Del: utf8.RuneCountInString(e.Ins)}
+		runs = append(runs, run)
+		next.Seq += vclock.Seq(run.Del)
+		parents = text.Version{{Origin: next.Origin, Seq: next.Seq - 1}}
+	}
+	if len(runs) == 0 {
+		return nil
+	}
+	if _, err := o.Doc.Apply(runs); err != nil {
+		return fmt.Errorf("withdraw op %v: %w", dot, err)
+	}
+	next.Seq--
+	o.gone[dot], o.events = next, o.events+int(next.Seq)
+	return nil
+}
+
+// withdrawer is the agent that takes away what an op inserted. No origin has
+// such a name.
+func withdrawer(dot vclock.Dot) vclock.Origin {
+	sum := sha256.Sum256([]byte(dot.String()))
+	return vclock.Origin(withdrawerPrefix + hex.EncodeToString(sum[:12]))
+}
+
+const withdrawerPrefix = "!"
+
+// editAt makes edits as origin that were written on the text of a version.
+func (o *openedText) editAt(origin vclock.Origin, base vclock.Vector, edits []text.Edit) (text.Merged, error) {
+	version, err := o.version(base)
+	if err != nil {
+		return text.Merged{}, err
+	}
+	unseen, err := o.hiddenAt(version, base.Covers) // the client's text lacks these characters
+	if err != nil {
+		return text.Merged{}, err
+	}
+	o.Doc.ReplayLimit = textRebaseSteps
+	merged, err := o.Doc.EditAtCopies(origin, version, o.copies(anyOp), withdraws, append(unseen, edits...)...)
+	return merged, refusedEdit(err)
+}
+
+// refusedEdit turns an error of the document into what the author of an edit is told.
+func refusedEdit(err error) error {
+	switch {
+	case errors.Is(err, text.ErrPosition):
+		err = fmt.Errorf("%w: %w", session.ErrTextOutside, err)
+	case errors.Is(err, text.ErrReplay):
+		err = fmt.Errorf("%w: %w", session.ErrBaseTooOld, err)
+	case errors.Is(err, text.ErrTooLarge):
+		err = fmt.Errorf("%w: %w", session.ErrTextFull, err)
+	}
+	return err
+}
+
+// version names the state of the text at a version of the session.
+func (o *openedText) version(base vclock.Vector) (text.Version, error) {
+	var lacking []vclock.Dot // of each agent, the first event that base lacks
+	behind := vclock.Seq(0)
+	o.last = o.last.Against(base)
+	for origin := range o.last.Beyond(base).All() {
+		if n, _ := o.count(vclock.Dot{Origin: origin, Seq: base.At(origin)}); n < o.total(origin) {
+			lacking, behind = append(lacking, vclock.Dot{Origin: origin, Seq: n + 1}), behind+o.total(origin)-n
+		}
+	}
+	withdrawn := vclock.Of(o.withdrawals(base)...)
+	for _, last := range o.gone { // in any order
+		if !withdrawn.Covers(last) {
+			lacking, behind = append(lacking, vclock.Dot{Origin: last.Origin, Seq: 1}), behind+last.Seq
+		}
+	}
+	if behind > session.MaxTextBehind {
+		return nil, &session.LimitError{Err: session.ErrBaseTooOld, What: "changes since base", Got: int(behind), Max: session.MaxTextBehind}
+	}
+	v, err := o.Doc.Without(lacking)
+	if errors.Is(err, text.ErrUnknownVersion) {
+		err = fmt.Errorf("base is no version of the text: %w", session.ErrBaseUnknown)
+	}
+	return v, err
+}
+
+// written takes note of the op that the edits became, if they became one.
+func (o *openedText) written(r session.Reader) error {
+	h, err := textHeadAt(r, o.key)
+	if err != nil || h.Ops == o.ops {
+		return err
+	}
+	list, err := listed(r, o.key, o.ops, h)
+	if err != nil {
+		return err
+	}
+	dot := list[len(list)-1].dot
+	if len(list) != 1 {
+		panic(fmt.Sprintf("session: want one op of text %s, have %d", o.key.Name, len(list)))
+	}
+	o.ops, o.chain = h.Ops, h.chain
+	o.note(dot, o.Doc.Count(dot.Origin), vclock.Vector{})
+	return nil
+}

@@ -1,0 +1,202 @@
+package texts
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/causeway-sync/causeway/conflict/text"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// maxTextRepeats bounds the ops of one text that repeat another one, under the
+// same key, and therefore do not count. A text with more of them is not shown:
+// each takes an agent of the document.
+const maxTextRepeats = 2048
+
+// Bounds of the work of one call, see [text.Doc.ReplayLimit]. A step is some 50 ns.
+const (
+	textCallSteps   = 1 << 21 // merging what came; the rest is left to the next call
+	textOpSteps     = 64      // what reading an op counts for
+	textRebaseSteps = 1 << 23 // carrying an edit from its base to the present text
+)
+
+// ErrTextBehind says that a text is not merged yet, because that takes longer
+// than one call may. What was merged is kept in [Cache]: ask again at once.
+var ErrTextBehind = errors.New("session: text is not merged yet")
+
+// editText transforms the client's edits to follow what came since its base.
+// The document is taken out of the cache until it is known that the op stands.
+// textEditor carries out one [session.EditText].
+type Editor struct {
+	tx     session.Tx
+	m      *session.Head
+	cmd    *session.Command
+	texts  *Cache
+	origin vclock.Origin
+	edited *openedText // has the edits, until their op is emitted
+
+	Follows []vclock.Dot // the ops that the new op must list as dependencies
+	Others  []text.Edit  // what others have edited since the command's base
+}
+
+// NewEditor returns an editor for a command that this node writes as origin. cache may be nil.
+func NewEditor(tx session.Tx, m *session.Head, cmd *session.Command, cache *Cache, origin vclock.Origin) Editor {
+	return Editor{tx: tx, m: m, cmd: cmd, texts: cache, origin: origin}
+}
+
+// Edit returns the body of the op for the edits, or none if they change nothing.
+func (w *Editor) Edit(do *session.EditText) ([]session.Body, error) {
+	if err := w.mayBegin(do.Name); err != nil {
+		return nil, err
+	}
+	key := textKey{w.cmd.Space, w.cmd.Session, do.Name}
+	o, err := openText(w.tx, w.texts, key)
+	if err != nil {
+		return nil, err
+	}
+	events, err := o.Doc.Events()
+	if err != nil {
+		return nil, fmt.Errorf("text %s: %w", do.Name, err)
+	}
+	if events >= session.MaxTextEvents {
+		return nil, &session.LimitError{Err: session.ErrTextFull, What: "text " + do.Name, Got: events, Max: session.MaxTextEvents}
+	}
+	base := w.m.Vector
+	if do.Base != nil {
+		base = *do.Base
+	}
+	if !w.m.Vector.Includes(base) {
+		return nil, fmt.Errorf("version %v: %w", base, session.ErrBaseUnknown)
+	}
+	if err := checkSeal(do, w.tx, w.cmd.Space, w.m); err != nil {
+		return nil, err
+	}
+	if w.Follows, err = o.needed(); err != nil {
+		return nil, err
+	}
+	x := session.TextEdit{Name: do.Name}
+	var merged text.Merged
+	if do.Undo {
+		merged, x.Undone, err = w.undo(o, base)
+	} else {
+		merged, err = o.editAt(w.origin, base, do.Edits)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("text %s: %w", do.Name, err)
+	}
+	w.edited, w.Others = o, merged.Others
+	x.Edits = effective(merged.Edits)
+	if len(x.Edits) > session.MaxTextEdits {
+		return nil, fmt.Errorf("%d edits after others came in between: %w", len(x.Edits), session.ErrBaseTooOld)
+	}
+	if len(x.Edits) == 0 && w.cmd.Key == "" && !do.Undo {
+		return nil, nil
+	}
+	return []session.Body{x}, nil
+}
+
+// mayBegin checks that there is room for one more text.
+func (w *Editor) mayBegin(name string) error {
+	if !w.m.HasTexts {
+		return nil
+	}
+	h, err := textHeadAt(w.tx, textKey{w.cmd.Space, w.cmd.Session, name})
+	if err != nil || h.Ops > 0 {
+		return err
+	}
+	names, err := Names(w.tx, w.cmd.Space, w.cmd.Session)
+	if err == nil && len(names) >= session.MaxTexts {
+		err = &session.LimitError{Err: session.ErrTooBig, What: "texts", Got: len(names) + 1, Max: session.MaxTexts}
+	}
+	return err
+}
+
+// effective leaves out edits that do nothing, and cuts up what one edit of an op
+// cannot delete.
+func effective(edits []text.Edit) []text.Edit {
+	kept := make([]text.Edit, 0, len(edits))
+	for _, e := range edits {
+		for ; e.Del > session.MaxTextDelete; e.Del -= session.MaxTextDelete {
+			kept = append(kept, text.Edit{Pos: e.Pos, Del: session.MaxTextDelete})
+		}
+		if e.Del > 0 || e.Ins != "" {
+			kept = append(kept, e)
+		}
+	}
+	return kept
+}
+
+// Finish gives the document back to the cache with the op that was emitted.
+func (w *Editor) Finish() error {
+	o := w.edited
+	if o == nil {
+		return nil
+	}
+	if err := o.written(w.tx); err != nil {
+		return err
+	}
+	return o.keep(w.tx, w.texts)
+}
+
+// Replay finds again what a command under a known key was answered: the
+// others' edits that its author had besides the command's base.
+func Replay(r session.Reader, cmd *session.Command, m *session.Head, done *session.Written) error {
+	do, ok := cmd.Do.(session.EditText)
+	if !ok || do.Base == nil && !do.Undo || len(done.Ops) == 0 {
+		return nil
+	}
+	if err := checkSeal(&do, r, cmd.Space, m); err != nil {
+		return err
+	}
+	op := &done.Ops[0]
+	x, ok := op.Body.(session.TextEdit)
+	if do.Undo && do.Base == nil {
+		done.Others = x.Edits
+		return nil
+	}
+	key := textKey{cmd.Space, cmd.Session, do.Name}
+	o, err := openTextAt(r, key, op.Deps)
+	if err != nil {
+		return err
+	}
+	if do.Undo {
+		since, err := o.since(*do.Base)
+		done.Others = slices.Concat(since, x.Edits)
+		return err
+	}
+	before := o.Doc.String()
+	merged, err := o.editAt(op.Dot.Origin, *do.Base, do.Edits)
+	if err != nil {
+		return fmt.Errorf("text %s: %w", do.Name, err)
+	}
+	done.Others = merged.Others
+	if !ok || slices.Equal(x.Edits, effective(merged.Edits)) {
+		return nil
+	}
+	// The op was made again under another origin, by which the tie rule decides
+	// otherwise now: back to the text before it, and on as the op says.
+	back, err := text.Invert(before, merged.Edits...)
+	if err != nil {
+		return fmt.Errorf("text %s: %w", do.Name, err)
+	}
+	done.Others = slices.Concat(done.Others, back, x.Edits)
+	return nil
+}
+
+// checkSeal refuses a base that names other ops than those that this node holds
+// under their names.
+func checkSeal(do *session.EditText, r session.Reader, space string, m *session.Head) error {
+	if do.Base == nil || do.Seal == "" {
+		return nil
+	}
+	seal, _, err := m.SealAt(r, space, *do.Base)
+	if err == nil && seal != do.Seal && do.Base.Len() > session.MostHashed { // perhaps from an earlier release
+		seal, _, err = session.HashChains(r, space, *do.Base)
+	}
+	if err == nil && seal != do.Seal {
+		err = fmt.Errorf("ops of version %v have other content here: %w", *do.Base, session.ErrBaseUnknown)
+	}
+	return err
+}

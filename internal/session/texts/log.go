@@ -1,0 +1,305 @@
+package texts
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// A text is kept as the list of its ops in order of arrival, beside a saved
+// document that holds the first of them. Applying an op adds to the list and
+// merges nothing: that is done by those who read the text or edit it, from the
+// saved document on. So what arrives costs the same however long the text is.
+
+// textKey names a text.
+type textKey struct{ Space, Session, Name string }
+
+func (k textKey) Head() []byte { return session.NamedKey(k.Space, k.Session, session.RecText, k.Name) }
+
+func (k textKey) Repeats() []byte {
+	return session.NamedKey(k.Space, k.Session, session.RecTextRepeats, k.Name)
+}
+
+func (k textKey) entries() []byte {
+	return append(session.NamedKey(k.Space, k.Session, session.RecTextOp, k.Name), 0)
+}
+
+func (k textKey) Entry(number uint64) []byte {
+	return binary.BigEndian.AppendUint64(k.entries(), number)
+}
+
+// textChain proves that two lists of ops begin alike.
+type textChain [16]byte
+
+// next is the chain behind an op, which was encoded to b.
+func (c textChain) next(b []byte) textChain {
+	h := sha256.New()
+	h.Write(c[:])
+	h.Write(b)
+	var sum [sha256.Size]byte
+	return textChain(h.Sum(sum[:0])[:len(c)])
+}
+
+// textHead is the head record of a text. The zero value is a text without ops.
+type textHead struct {
+	Ops      uint64 // in the list
+	Saved    uint64 // of them, those that the saved document holds
+	bytes    uint64 // of the saved document
+	repeated bool   // there are ops under one key that say the same
+	chain    textChain
+}
+
+func textHeadAt(r session.Reader, k textKey) (textHead, error) {
+	key := k.Head()
+	b, err := r.Get(key)
+	if err != nil {
+		return textHead{}, fmt.Errorf("read text %s: %w", k.Name, err)
+	}
+	if b == nil {
+		return textHead{}, nil
+	}
+	p := session.Unpacker{Rest: b}
+	h := textHead{repeated: p.Byte() == 1, Ops: p.Uint(), Saved: p.Uint(), bytes: p.Uint()}
+	copy(h.chain[:], p.Take(uint64(len(h.chain))))
+	if h.Saved > h.Ops || h.Ops == 0 {
+		p.Fail()
+	}
+	return h, p.End(key)
+}
+
+func putTextHead(tx session.Tx, k textKey, h textHead) error {
+	b := append(make([]byte, 0, 48), byte(session.BoolNumber(h.repeated)))
+	for _, n := range []uint64{h.Ops, h.Saved, h.bytes} {
+		b = binary.AppendUvarint(b, n)
+	}
+	if err := tx.Put(k.Head(), append(b, h.chain[:]...)); err != nil {
+		return fmt.Errorf("store text %s: %w", k.Name, err)
+	}
+	return nil
+}
+
+// textEntry is one op in the list and the chain behind it.
+type textEntry struct {
+	dot   vclock.Dot
+	chain textChain
+}
+
+func decodeTextEntry(key, b []byte) (textEntry, error) {
+	p := session.Unpacker{Rest: b}
+	e := textEntry{dot: p.Dot()}
+	copy(e.chain[:], p.Take(uint64(len(e.chain))))
+	return e, p.End(key)
+}
+
+// Names lists the texts of a session, sorted.
+func Names(r session.Reader, space, sessionID string) ([]string, error) {
+	prefix := session.NamedKey(space, sessionID, session.RecText, "")
+	var names []string
+	for e, err := range r.Scan(prefix, nil, false) {
+		if err != nil {
+			return nil, fmt.Errorf("scan session %s: %w", sessionID, err)
+		}
+		names = append(names, string(e.Key[len(prefix):]))
+	}
+	return names, nil
+}
+
+// A text is saved anew when that many ops, and a share of its size, have come
+// since: so the bytes written for each op do not grow with the text. A node
+// that only takes in ops waits for twice as many and tries only once in so
+// many, because it has to read the text to save it.
+const (
+	textSaveOps   = 256
+	textSaveBytes = 256     // saved bytes that one op may cost
+	textSaveSteps = 1 << 20 // that saving may take; of a text that takes more a part is saved
+)
+
+func (h *textHead) pause() uint64 { return max(textSaveOps, h.bytes/textSaveBytes) }
+
+func (h *textHead) due() bool { return h.Ops-h.Saved >= h.pause() }
+
+func (h *textHead) overdue() bool {
+	pending := h.Ops - h.Saved
+	return pending >= 2*h.pause() && pending%h.pause() == 0
+}
+
+// editText adds the op to the list of its text.
+func (a *applier) editText(x *session.TextEdit) error {
+	a.m.HasTexts = true
+	k := textKey{a.op.Space, a.op.Session, x.Name}
+	h, err := textHeadAt(a.tx, k)
+	if err != nil {
+		return err
+	}
+	b, err := a.op.Append(nil)
+	if err != nil {
+		return fmt.Errorf("list op %v: %w", a.op.Dot, err)
+	}
+	if h.overdue() {
+		if h, err = a.saveText(k, h); err != nil {
+			return err
+		}
+	}
+	h.Ops++
+	h.chain = h.chain.next(b)
+	entry := append(session.PackDot(nil, a.op.Dot), h.chain[:]...)
+	if err := a.tx.Put(k.Entry(h.Ops), entry); err != nil {
+		return fmt.Errorf("list op %v: %w", a.op.Dot, err)
+	}
+	if err := a.noteRepeat(k, &h); err != nil {
+		return err
+	}
+	return putTextHead(a.tx, k, h)
+}
+
+// repeatGroup is what was written under one key at several places: the first, by
+// rank, counts.
+type repeatGroup []vclock.Dot
+
+// noteRepeat notes that an op repeats another one: it has the same key and request.
+func (a *applier) noteRepeat(k textKey, h *textHead) error {
+	if a.op.Key == "" {
+		return nil
+	}
+	known, err := session.CommandsAt(a.tx, k.Space, k.Session, a.op.Key)
+	if err != nil || len(known) == 0 {
+		return err
+	}
+	group := []rankedOp{{a.op.Dot, session.RankOf(a.op)}}
+	for _, c := range known {
+		if c.Request != a.op.Request {
+			continue
+		}
+		if c.ContinuedBy(a.op) {
+			return nil
+		}
+		op, _, err := session.OpAt(a.tx, k.Space, c.First)
+		if err != nil {
+			return err
+		}
+		if x, ok := op.Body.(session.TextEdit); ok && x.Name == k.Name {
+			group = append(group, rankedOp{op.Dot, session.RankOf(&op)})
+		}
+	}
+	if len(group) == 1 {
+		return nil
+	}
+	h.repeated = true
+	return a.putRepeats(k, group)
+}
+
+type rankedOp struct {
+	dot  vclock.Dot
+	rank conflict.Rank
+}
+
+func (a *applier) putRepeats(k textKey, list []rankedOp) error {
+	slices.SortFunc(list, func(x, y rankedOp) int { return x.rank.Compare(y.rank) })
+	group := make(repeatGroup, len(list))
+	for i, r := range list {
+		group[i] = r.dot
+	}
+	groups, err := repeatsAt(a.tx, k)
+	if err != nil {
+		return err
+	}
+	groups = slices.DeleteFunc(groups, func(g repeatGroup) bool {
+		return slices.ContainsFunc(g, func(d vclock.Dot) bool { return slices.Contains(group, d) })
+	})
+	var b []byte
+	for _, g := range append(groups, group) {
+		b = binary.AppendUvarint(b, uint64(len(g)))
+		for _, d := range g {
+			b = session.PackDot(b, d)
+		}
+	}
+	if err := a.tx.Put(k.Repeats(), b); err != nil {
+		return fmt.Errorf("store twins of text %s: %w", k.Name, err)
+	}
+	return nil
+}
+
+func repeatsAt(r session.Reader, k textKey) ([]repeatGroup, error) {
+	key := k.Repeats()
+	b, err := r.Get(key)
+	if err != nil {
+		return nil, fmt.Errorf("read twins of text %s: %w", k.Name, err)
+	}
+	p := session.Unpacker{Rest: b}
+	var groups []repeatGroup
+	for len(p.Rest) > 0 {
+		var g repeatGroup
+		for range p.Count() {
+			g = append(g, p.Dot())
+		}
+		groups = append(groups, g)
+	}
+	return groups, p.End(key)
+}
+
+// saveText saves a text that nobody reads here, as it is before the op that is
+// applied. If it cannot be read, the op is written all the same, and the next
+// reader gets the error.
+func (a *applier) saveText(k textKey, h textHead) (textHead, error) {
+	o, err := loadText(a.tx, k, h)
+	if err == nil {
+		o.limit = textSaveSteps
+		err = o.catchUp(a.tx, h)
+	}
+	switch {
+	case err == nil || errors.Is(err, ErrTextBehind) && o.ops > h.Saved:
+		return o.Store(a.tx, h)
+	case errors.Is(err, session.ErrCorrupt), errors.Is(err, session.ErrTextFull), errors.Is(err, ErrTextBehind):
+		return h, nil
+	}
+	return h, err
+}
+
+// listed gives the entries of a text behind the first after of them.
+func listed(r session.Reader, k textKey, after uint64, h textHead) ([]textEntry, error) {
+	if after == h.Ops {
+		return nil, nil
+	}
+	list := make([]textEntry, 0, min(h.Ops-after, 1024))
+	for e, err := range r.Scan(k.entries(), k.Entry(after+1), false) {
+		if err != nil {
+			return nil, fmt.Errorf("scan text %s: %w", k.Name, err)
+		}
+		number := after + uint64(len(list)) + 1
+		if number > h.Ops {
+			break
+		}
+		if want := k.Entry(number); !bytes.Equal(e.Key, want) {
+			return nil, session.MissingError(want)
+		}
+		entry, err := decodeTextEntry(e.Key, e.Value)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, entry)
+	}
+	if number := after + uint64(len(list)); number < h.Ops {
+		return nil, session.MissingError(k.Entry(number + 1))
+	}
+	return list, nil
+}
+
+// applier adds one op to the list of a text.
+type applier struct {
+	tx session.Tx
+	m  *session.Head
+	op *session.Op
+}
+
+// Apply stores x, the body of op, in the session that has the head m. The caller stores the head.
+func Apply(tx session.Tx, m *session.Head, op *session.Op, x *session.TextEdit) error {
+	a := applier{tx: tx, m: m, op: op}
+	return a.editText(x)
+}

@@ -1,0 +1,190 @@
+package transfer
+
+import (
+	"encoding/hex"
+	"slices"
+	"strings"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+func SaidBy(op *session.Op) session.Said {
+	s := session.Said{Op: op.Dot.String(), At: op.Made().Time(), Logical: op.Stamp.Logical, Actor: op.Actor, Subject: op.Subject}
+	if !op.Clock.IsZero() {
+		s.Rank = op.Stamp.Time()
+	}
+	if first, ok := strings.CutPrefix(op.Key, session.ImportedPrefix); ok {
+		s.Op = first
+	}
+	if op.Stamp.Trust != clocksync.Unsynced {
+		s.Clock = op.Stamp.Trust.String()
+	}
+	return s
+}
+
+// FirstNamed is the inverse of namedAgain; other ids stay as they are.
+func FirstNamed(id string) string {
+	inner, ok := strings.CutPrefix(id, session.GivenPrefix)
+	if inner, end := strings.CutSuffix(inner, ":"); ok && end && session.ReservedID(inner) {
+		return inner
+	}
+	return id
+}
+
+// copyBytes bounds a part of a copy: the part ends behind the message that
+// exceeds it.
+const copyBytes = 4 << 20
+
+// CopyOf gives the part of a session behind the message named after, or its first part:
+// at most limit messages.
+func CopyOf(r session.Reader, space, sessionID, after string, limit int) (session.Copy, error) {
+	m, err := session.ShownHead(r, space, sessionID)
+	if err != nil {
+		return session.Copy{}, err
+	}
+	c := copying{Reading: views.Read(r, space, sessionID, m)}
+	var part session.Copy
+	if after == "" {
+		if part.Session, err = c.head(); err != nil {
+			return session.Copy{}, err
+		}
+		if part.Changes, err = c.changes(); err != nil {
+			return session.Copy{}, err
+		}
+	}
+	slot, err := c.Marked(after)
+	if err != nil {
+		return session.Copy{}, err
+	}
+	// Not the line: there a result may stand before the message that it follows.
+	c.Allowance = &session.Allowance{Bytes: 2 * copyBytes} // more than is kept below
+	page, next, err := c.Page(slot, session.Query{Limit: limit, Tree: true}, false)
+	if err != nil {
+		return session.Copy{}, err
+	}
+	part.Next, part.Messages = next, make([]session.CopiedMessage, 0, len(page))
+	size := 0
+	for i := range page {
+		one, err := c.message(page[i])
+		if err != nil {
+			return session.Copy{}, err
+		}
+		part.Messages = append(part.Messages, one)
+		draft := DraftOf(&one.Message)
+		put := session.PutOfDraft(&draft, "")
+		if size += session.PutSize(&put); size > copyBytes && i < len(page)-1 {
+			part.Next = page[i].ID
+			break
+		}
+	}
+	return part, nil
+}
+
+// copying gathers what is said of a session beside its messages, by op.
+type copying struct {
+	views.Reading
+	said map[vclock.Dot]*saying
+}
+
+type saying struct {
+	op     session.Op
+	change session.CopiedChange
+}
+
+func (c *copying) head() (*session.CopiedSession, error) {
+	doc, err := views.ViewOf(c.Reader, c.Space, c.Session, c.Head)
+	if err != nil {
+		return nil, err
+	}
+	first := &c.Head.Opens[0]
+	op, _, err := session.OpAt(c.Reader, c.Space, first.Rank.Dot)
+	if err != nil {
+		return nil, err
+	}
+	opening := copiedOpening(first)
+	if c.Head.Relabelled() {
+		opening.Labels = c.Head.ShownLabels()
+	}
+	return &session.CopiedSession{
+		ID: c.Session, Said: SaidBy(&op), CopiedOpening: opening, State: doc.State, Context: doc.Context,
+		UpdatedAt: doc.UpdatedAt, Texts: doc.Texts,
+	}, nil
+}
+
+func copiedOpening(o *session.Opening) session.CopiedOpening {
+	copied := session.CopiedOpening{Order: o.Order.String(), TTL: views.TtlText(o.TTL), Labels: o.Labels}
+	if len(o.Replaced) > 0 {
+		copied.Labels = session.WithoutKeys(o.Labels, o.Replaced)
+	}
+	return copied
+}
+
+// message adds to a message, as it is shown, what its put says and the view does not show.
+func (c *copying) message(msg session.Message) (session.CopiedMessage, error) {
+	op, _, err := session.OpAt(c.Reader, c.Space, msg.Dot)
+	if err != nil {
+		return session.CopiedMessage{}, err
+	}
+	return c.copied(&op, msg), nil
+}
+
+func (c *copying) copied(op *session.Op, msg session.Message) session.CopiedMessage {
+	put, _ := op.Body.(session.Put)
+	rec := session.MessageRecord{Said: SaidBy(op)}
+	rec.Op = ""
+	if put.ID == "" && op.Key != "" {
+		rec.Key, rec.KeyIndex, rec.Request = op.Key, op.KeyIndex, hex.EncodeToString(op.Request[:])
+	}
+	if c.Head.Owner.Epoch > 1 || put.Epoch != 1 {
+		rec.Epoch = &put.Epoch
+	}
+	if put.Role == session.RoleTool {
+		if rec.Call = "-"; put.CallOf != "" {
+			rec.Call = session.CallName(FirstNamed(put.CallOf), put.CallIndex)
+		}
+	}
+	msg.ID, msg.Parent = FirstNamed(msg.ID), FirstNamed(msg.Parent)
+	msg.Origin, msg.Version = "", "" // of this cluster
+	return session.CopiedMessage{Message: msg, Record: rec}
+}
+
+// changes lists by date what still counts beside the messages.
+func (c *copying) changes() ([]session.CopiedChange, error) {
+	c.said = map[vclock.Dot]*saying{}
+	for _, gather := range []func() error{
+		c.openings, c.moves, c.deadlines, c.registers, c.counters, c.sets, c.edits, c.puts, c.tools, c.texts,
+	} {
+		if err := gather(); err != nil {
+			return nil, err
+		}
+	}
+	list := make([]*saying, 0, len(c.said))
+	for _, s := range c.said {
+		list = append(list, s)
+	}
+	slices.SortFunc(list, func(a, b *saying) int {
+		return session.RankOf(&a.op).Compare(session.RankOf(&b.op))
+	})
+	changes := make([]session.CopiedChange, len(list))
+	for i, s := range list {
+		changes[i] = s.change
+	}
+	return changes, nil
+}
+
+// of gives the change that an op made.
+func (c *copying) of(dot vclock.Dot) (*saying, error) {
+	if s, ok := c.said[dot]; ok {
+		return s, nil
+	}
+	op, _, err := session.OpAt(c.Reader, c.Space, dot)
+	if err != nil {
+		return nil, err
+	}
+	s := &saying{op: op, change: session.CopiedChange{Said: SaidBy(&op)}}
+	c.said[dot] = s
+	return s, nil
+}

@@ -1,0 +1,263 @@
+package transfer
+
+import (
+	"cmp"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/build"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// requestOf reads the digest of the request that came with the key.
+func requestOf(m *session.MessageRecord) session.Digest {
+	var d session.Digest
+	b, err := hex.DecodeString(m.Request)
+	if err == nil && len(b) == len(d) {
+		copy(d[:], b)
+	}
+	return d
+}
+
+// importer makes the ops of an Import.
+type importer struct {
+	*build.Builder
+	env     build.Env
+	do      *session.Import
+	present clocksync.Stamp // the node's time
+	before  vclock.Vector   // of the session
+	deps    vclock.Vector
+	next    vclock.Dot
+	ops     []session.Op
+	who     session.OwnerState         // after the messages that are made now
+	names   map[string]string          // under which messages are stored, by how the copy names them
+	stamps  map[string]clocksync.Stamp // of messages that are made now, by the name that they are stored under
+	dots    map[string]vclock.Dot      // of claims that are made now, by how the copy names them
+	done    session.Imported
+}
+
+// Import carries out an Import.
+func Import(tx session.Tx, env build.Env, cmd *session.Command, do *session.Import, m *session.Head) (session.Written, error) {
+	if m == nil {
+		m = &session.Head{}
+	}
+	im := importer{
+		Builder: &build.Builder{Tx: tx, Head: m, Cmd: cmd}, env: env, do: do, before: m.Vector,
+		who: m.Owner, names: map[string]string{}, stamps: map[string]clocksync.Stamp{}, dots: map[string]vclock.Dot{},
+	}
+	var err error
+	if im.present, err = build.StampAfter(env, clocksync.Stamp{}); err != nil {
+		return session.Written{}, err
+	}
+	if err := im.PlanDeps(env, nil); err != nil {
+		return session.Written{}, err
+	}
+	im.deps, im.next = im.Deps.Seen, im.Deps.Next
+	for _, plan := range []func() error{im.open, im.messages, im.changes, im.touch, im.checkProtectedImport} {
+		if err := plan(); err != nil {
+			return session.Written{}, err
+		}
+	}
+	if err := env.Contexts.Admit(tx, cmd.Space, cmd.Session, m, im.ops); err != nil {
+		return session.Written{}, err
+	}
+	written, err := im.Emit(env, im.ops)
+	written.Imported = &im.done
+	return written, err
+}
+
+// date gives the stamp of what was said: that of its date, or the present if it has
+// none, but always behind after, the stamp of what it follows.
+func (im *importer) date(said *session.Said, after clocksync.Stamp) (clocksync.Stamp, error) {
+	stamp, _ := session.SaidStamp(said)
+	if stamp.Wall > im.present.Wall+uint64(clocksync.MaxAhead.Milliseconds()) {
+		return stamp, fmt.Errorf("%s lies ahead: %w", said.At.Format(time.RFC3339), session.ErrInvalid)
+	}
+	if stamp.Wall == 0 {
+		stamp = im.present
+	}
+	if stamp.Compare(after) <= 0 {
+		next, ok := after.Next()
+		if !ok {
+			return stamp, clocksync.ErrExhausted
+		}
+		stamp.Wall, stamp.Logical = next.Wall, next.Logical
+	}
+	return stamp, nil
+}
+
+// add makes an op that has seen deps.
+func (im *importer) add(body session.Body, said *session.Said, stamp clocksync.Stamp, deps vclock.Vector) (*session.Op, error) {
+	op := session.Op{
+		Dot: im.next, Space: im.Cmd.Space, Session: im.Cmd.Session, Deps: deps, Stamp: stamp, Imported: true,
+		Actor: said.Actor, Subject: cmp.Or(said.Subject, session.SubjectBeside(im.Cmd, said.Actor)), Body: body,
+	}
+	if said.Op != "" {
+		op.Key = session.ImportedPrefix + said.Op
+	}
+	if !said.Rank.IsZero() && session.IsRanked(body) {
+		op.Clock = clocksync.Stamp{Wall: uint64(said.At.UnixMilli())}
+	}
+	if err := im.Narrow(&op); err != nil {
+		return nil, err
+	}
+	im.ops = append(im.ops, op)
+	im.deps = im.deps.With(op.Dot)
+	im.next.Seq++
+	return &im.ops[len(im.ops)-1], build.CheckSize(&op)
+}
+
+// say makes an op of what does not follow anything.
+func (im *importer) say(body session.Body, said *session.Said, deps vclock.Vector) error {
+	stamp, err := im.date(said, clocksync.Stamp{})
+	if err == nil {
+		_, err = im.add(body, said, stamp, deps)
+	}
+	return err
+}
+
+func (im *importer) open() error {
+	do := im.do.Open
+	switch {
+	case do == nil && !im.Head.Opened():
+		return session.ErrNoSession
+	case do == nil:
+		return nil
+	case im.Head.Opened():
+		known, err := im.known(do.Op)
+		if err == nil && !known {
+			err = fmt.Errorf("another one, of %s: %w", im.Head.Opens[0].Rank.Stamp.Time().Format(time.RFC3339), session.ErrSessionExists)
+		}
+		return err
+	}
+	ttl, err := session.WholeMillis(do.TTL)
+	if err != nil {
+		return err
+	}
+	x := session.Open{Order: do.Order, TTL: ttl, Labels: do.Labels}
+	if x.Knew, err = session.ErasuresKnownFor(im.Tx, im.Cmd.Space, x.Labels); err != nil {
+		return err
+	}
+	for i := range im.do.Changes { // what the opening said of the context
+		if c := &im.do.Changes[i]; do.Op != "" && c.Op == do.Op {
+			if x.Context, err = session.CopiedLeaves(c); err != nil {
+				return err
+			}
+		}
+	}
+	im.done.Opened = true
+	return im.say(x, &do.Said, im.before)
+}
+
+// known reports whether the op of a name is here, or was imported before.
+func (im *importer) known(name string) (bool, error) {
+	if name == "" {
+		return false, nil
+	}
+	if slices.ContainsFunc(im.ops, func(op session.Op) bool { return op.Key == session.ImportedPrefix+name }) {
+		return true, nil
+	}
+	list, err := im.Head.CommandsAt(im.Tx, im.Cmd.Space, im.Cmd.Session, session.ImportedPrefix+name)
+	if err != nil || len(list) > 0 {
+		return len(list) > 0, err
+	}
+	_, here, err := im.here(name)
+	return here, err
+}
+
+// here finds the op of the session that has a name, where it was said at first.
+func (im *importer) here(name string) (vclock.Dot, bool, error) {
+	dot, err := vclock.ParseDot(name)
+	if err != nil || !im.Head.Vector.Covers(dot) {
+		return dot, false, nil
+	}
+	rec, ok, err := session.RecordAt(im.Tx, im.Cmd.Space, dot)
+	if rec.InGap() {
+		err = session.AwayError(im.Cmd.Space, dot)
+	}
+	if err != nil || !ok || rec.Fold != nil {
+		return dot, false, err
+	}
+	op, err := session.DecodeStoredOp(rec.Known())
+	return dot, err == nil && op.Session == im.Cmd.Session, err
+}
+
+// stored gives the id under which the session has a message that the copy names so.
+func (im *importer) stored(id string) (string, error) {
+	if name, ok := im.names[id]; ok || !session.ReservedID(id) {
+		if !ok {
+			name = id
+		}
+		return name, nil
+	}
+	name := session.NamedAgain(id)
+	_, ok, err := session.LocateMessage(im.Tx, im.Cmd.Space, im.Cmd.Session, im.Head, id)
+	if err != nil {
+		return "", err
+	}
+	if ok {
+		name = id
+	}
+	im.names[id] = name
+	return name, nil
+}
+
+// touch ends the import. The idle time of a session that has expired, or would at once,
+// begins anew.
+func (im *importer) touch() error {
+	updated, ttl := im.Head.Active(), time.Duration(0)
+	for i := range im.ops {
+		updated = session.LaterStamp(updated, im.ops[i].Made())
+	}
+	if im.Head.Opened() {
+		ttl = im.Head.Opens[0].TTL
+	} else {
+		ttl = im.do.Open.TTL
+	}
+	over := ttl > 0 && len(im.ops) > 0 && updated.Wall+uint64(ttl.Milliseconds()) <= im.present.Wall
+	at := session.Said{At: im.do.Updated}
+	stamp, ok := session.SaidStamp(&at)
+	switch {
+	case over || im.Head.Expired():
+		at = session.Said{}
+	case !ok || stamp.Wall <= updated.Wall:
+		return nil
+	}
+	return im.say(session.Set{}, &at, im.deps)
+}
+
+// protectedAfter returns the stamp that an imported message must follow; after is that of its parent. The messages
+// of a protected import follow all that the session has. A backdated one would sort before the reply that it replaces:
+// the conversation would go on below that reply, and all of it would be hidden.
+func (im *importer) protectedAfter(after clocksync.Stamp) clocksync.Stamp {
+	if im.Cmd.Protect == nil {
+		return after
+	}
+	if im.Head.Messages > 0 {
+		after = session.LaterStamp(after, im.Head.Latest)
+	}
+	for _, op := range slices.Backward(im.ops) {
+		if _, puts := op.Body.(session.Put); puts {
+			return session.LaterStamp(after, op.Stamp)
+		}
+	}
+	return after
+}
+
+// checkProtectedImport refuses a protected import that would write what an ordinary command could not.
+func (im *importer) checkProtectedImport() error {
+	if im.Cmd.Protect == nil || len(im.ops) == 0 || !im.Head.Opened() {
+		return nil
+	}
+	if err := im.Head.Refusal(); err != nil {
+		return err
+	}
+	if state, _ := im.Head.Life.Shown(); state == session.Ended {
+		return session.ErrSessionEnded
+	}
+	return im.CheckProtected(im.ops)
+}

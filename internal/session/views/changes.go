@@ -1,0 +1,142 @@
+package views
+
+import (
+	"errors"
+	"iter"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Changes lists up to limit ops of the session (0 or less: all) that since does
+// not cover, in the order of arrival here: each op comes after all that it
+// depends on. next is the cursor to go on from: since with what is listed. It
+// is valid at every node and loses nothing there. Each change's Version is the
+// cursor behind that change. since may be the vector of the session or of the
+// whole space. Of several ops that were made for one request, the first that a
+// follower meets is told; the others have the type [ChangeRepeat].
+func Changes(r session.Reader, space, sessionID string, since vclock.Vector, limit int) ([]session.Change, vclock.Vector, error) {
+	list, next, _, err := ChangesWithin(r, space, sessionID, since, session.Bounds{Count: limit})
+	return list, next, err
+}
+
+// ChangesWithin is [Changes] with a bound on bytes too; more says that the
+// bounds ended the list.
+func ChangesWithin(r session.Reader, space, sessionID string, since vclock.Vector, b session.Bounds) (
+	list []session.Change, next vclock.Vector, more bool, err error,
+) {
+	m, err := session.ShownHead(r, space, sessionID)
+	if err != nil {
+		return nil, since, false, err
+	}
+	next, list = since, []session.Change{}
+	bytes, repeats := 0, NewRepeats(r, nil)
+	repeats.heads[sessionID] = m
+	versions := cursor{known: session.CheckpointsOf(r, space), session: sessionID}
+	for dot, err := range merge.UncoveredOps(r, space, sessionID, m, since) {
+		if err != nil {
+			return nil, since, false, err
+		}
+		if b.Count > 0 && len(list) >= b.Count || b.Bytes > 0 && bytes >= b.Bytes {
+			return list, next, true, nil
+		}
+		op, rec, err := session.OpAt(r, space, dot)
+		if err != nil {
+			return nil, since, false, err
+		}
+		c, err := shownChange(r, m, &op)
+		if err == nil {
+			err = repeats.Mark(&c, &op, next.Covers)
+		}
+		if err != nil {
+			return nil, since, false, err
+		}
+		bytes += len(rec.Bytes)
+		c.Early = m.HasHoles && !m.Vector.Includes(op.Deps)
+		next = next.With(op.Dot)
+		if c.Version, err = versions.token(next, op.Dot); err != nil {
+			return nil, since, false, err
+		}
+		list = append(list, c)
+	}
+	return list, next, false, nil
+}
+
+// Uncovered yields the ops of a session that since does not cover, in the order
+// of arrival here, also when the session has expired. Nothing is known of single
+// ops of one that was erased: it gives [session.ErrSessionErased].
+func Uncovered(r session.Reader, space, sessionID string, since vclock.Vector) iter.Seq2[vclock.Dot, error] {
+	return func(yield func(vclock.Dot, error) bool) {
+		m, err := session.ShownHead(r, space, sessionID)
+		if (sessionID == session.CheckpointSession || sessionID == session.ErasureSession) && m != nil && errors.Is(err, session.ErrNoSession) { // it is never opened
+			err = nil
+		}
+		if err != nil && !errors.Is(err, session.ErrSessionExpired) {
+			yield(vclock.Dot{}, err)
+			return
+		}
+		merge.UncoveredOps(r, space, sessionID, m, since)(yield)
+	}
+}
+
+// MessagesOf gives the [session.Change.Message] of each op that has one.
+func MessagesOf(ops []session.Op) (messages []session.Message) {
+	for i := range ops {
+		if _, puts := ops[i].Body.(session.Put); puts {
+			messages = append(slices.Grow(messages, len(ops)-i), MessageOf(&ops[i]))
+		} else if m := session.ChangeOf(&ops[i]).Message; m != nil {
+			messages = append(messages, *m)
+		}
+	}
+	return messages
+}
+
+// ChangeIn is [session.ChangeOf] without what was redacted since, or erased with the
+// session: what may be shown of an op now.
+func ChangeIn(r session.Reader, op *session.Op) (session.Change, error) { return ChangesIn(r)(op) }
+
+// ChangesIn is [ChangeIn] for many ops of one read. It reads the head record of each
+// session only once: that grows with the conversation.
+func ChangesIn(r session.Reader) func(op *session.Op) (session.Change, error) {
+	type name struct{ space, session string }
+	metas := map[name]*session.Head{}
+	return func(op *session.Op) (session.Change, error) {
+		n := name{op.Space, op.Session}
+		m, known := metas[n]
+		if !known {
+			var err error
+			if m, err = session.HeadAt(r, op.Space, op.Session); err != nil {
+				return session.Change{}, err
+			}
+			metas[n] = m
+		}
+		if m == nil {
+			return session.ChangeOf(op), nil
+		}
+		return shownChange(r, m, op)
+	}
+}
+
+func shownChange(r session.Reader, m *session.Head, op *session.Op) (session.Change, error) {
+	if _, erase := op.Body.(session.Erase); m.Gone() && !erase {
+		return session.ErasedChange(op), nil
+	}
+	wide := *op
+	if err := session.Widen(r, &wide); err != nil {
+		return session.Change{}, err
+	}
+	c := session.ChangeOf(&wide)
+	if c.Message == nil || c.Message.Redacted || !m.HasEdits {
+		return c, nil
+	}
+	done, err := session.EditsAt(r, op.Space, op.Session, c.Message.ID)
+	if err != nil {
+		return session.Change{}, err
+	}
+	if done.Redacted {
+		done.Onto(c.Message)
+	}
+	return c, nil
+}

@@ -1,0 +1,330 @@
+package views
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/format/memo"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/contexts"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// pageRoom bounds the room that is made for a page before its messages are read.
+const pageRoom = 4096
+
+// Messages gives a page in the order of the session. next is empty at the end
+// that the page walks to; else it is the id to go on from: as After when the
+// page went forwards, as Before when Before or Tail was set. The cost is that
+// of the page and of the session's branches, not of its history.
+func Messages(r session.Reader, space, sessionID string, q session.Query) (page []session.Message, next string, err error) {
+	if q.Model {
+		return nil, "", fmt.Errorf("package modelview answers queries for a model: %w", session.ErrInvalid)
+	}
+	m, err := session.ShownHead(r, space, sessionID)
+	if err != nil {
+		return nil, "", err
+	}
+	back := q.Tail || q.Before != ""
+	mark := q.After
+	if back {
+		mark = q.Before
+	}
+	rd := Read(r, space, sessionID, m)
+	rd.tree, rd.Allowance = q.Tree, q.Allowance.Begin()
+	if !q.Tree { // each reply changes its parent there
+		rd.UsePieces(nil)
+	}
+	slot, err := rd.Marked(mark)
+	if err != nil {
+		return nil, "", err
+	}
+	switch {
+	case q.Repair && !q.Tree:
+		page, next, err = rd.repairedPage(slot, q, back)
+	default:
+		page, next, err = rd.Page(slot, q, back)
+	}
+	if err == nil && q.Explain {
+		err = rd.Explain(page)
+	}
+	return page, next, err
+}
+
+// Marked gives the slot of the message at which a page begins or ends, 0 if none is named.
+func (rd *Reading) Marked(id string) (uint64, error) {
+	if id == "" {
+		return 0, nil
+	}
+	at, ok, err := session.LocateMessage(rd.Reader, rd.Space, rd.Session, rd.Head, id)
+	if err == nil && !ok {
+		err = fmt.Errorf("message %.140q: %w", id, session.ErrNoMessage)
+	}
+	return at.Slot, err
+}
+
+// Page gives a page of the line, or of the tree.
+func (rd *Reading) Page(slot uint64, q session.Query, back bool) (page []session.Message, next string, err error) {
+	most := int(rd.Head.Messages)
+	if q.Limit > 0 {
+		most = min(most, q.Limit)
+	}
+	page = make([]session.Message, 0, min(most, pageRoom))
+	walk := rd.line
+	if q.Tree {
+		walk = rd.From
+	}
+	for at, err := range walk(slot, back) {
+		if err != nil {
+			return nil, "", err
+		}
+		full := q.Limit > 0 && len(page) == q.Limit || len(page) > 0 && rd.Allowance.Spent()
+		msg, ok, err := rd.Message(at, full)
+		if err != nil {
+			return nil, "", err
+		}
+		if ok && full {
+			next = page[len(page)-1].ID
+			break
+		}
+		if ok {
+			page = append(page, msg)
+		}
+	}
+	if back {
+		slices.Reverse(page)
+	}
+	return page, next, nil
+}
+
+// MessageByID gives one message as it is shown.
+func MessageByID(r session.Reader, space, sessionID, id string) (session.Message, error) {
+	m, err := session.ShownHead(r, space, sessionID)
+	if err != nil {
+		return session.Message{}, err
+	}
+	rd := Read(r, space, sessionID, m)
+	return rd.byID(id)
+}
+
+// Message shows the message at a slot; ok is false if there is none. With only
+// set, nothing but ok is valid.
+func (rd *Reading) Message(at Stop, only bool) (msg session.Message, ok bool, err error) {
+	if at.Entry == nil {
+		e, err := session.LogEntryAt(rd.Reader, rd.Space, rd.Session, at.Slot)
+		if err != nil {
+			return session.Message{}, false, err
+		}
+		at.Entry = &e
+	}
+	e := at.Entry
+	if !e.Message || only {
+		return session.Message{}, e.Message, nil
+	}
+	if rd.Pieces.Table == nil || rd.Pieces.Computing {
+		msg, err = rd.ReadMessage(at)
+		return msg, err == nil, err
+	}
+	kept, err := Piece(rd, memo.Key{Kind: pieceMessage, Slot: at.Slot}, func() (session.Message, int, error) {
+		msg, _, err := rd.Message(Stop{Slot: at.Slot}, false) // reads the entry again, since the piece depends on it
+		size := rd.detach(&msg)
+		return msg, size, err
+	})
+	return *kept, err == nil, err
+}
+
+// ReadMessage shows the message at a stop whose entry was read.
+func (rd *Reading) ReadMessage(at Stop) (session.Message, error) {
+	op, _, err := session.OpAt(rd.Reader, rd.Space, at.Entry.Shown)
+	if err != nil {
+		return session.Message{}, err
+	}
+	return rd.show(at, &op)
+}
+
+// show is the message that op puts, at a stop whose entry was read.
+func (rd *Reading) show(at Stop, op *session.Op) (msg session.Message, err error) {
+	e := at.Entry
+	if err := session.Widen(rd.Reader, op); err != nil {
+		return session.Message{}, err
+	}
+	msg = session.MessageAt(op, shownVersion(rd.Head, op))
+	if msg.Overtaken, err = rd.overtaken(op); err != nil {
+		return session.Message{}, err
+	}
+	if e.Root {
+		msg.Parent = ""
+	}
+	if e.Edited {
+		done, err := session.EditsAt(rd.Reader, rd.Space, rd.Session, msg.ID)
+		if err != nil {
+			return session.Message{}, err
+		}
+		if err := rd.date(&done); err != nil {
+			return session.Message{}, err
+		}
+		done.Onto(&msg)
+	}
+	if rd.tree {
+		msg.Depth = at.depth
+		if msg.Children, err = rd.Children(at.Slot); err != nil {
+			return session.Message{}, err
+		}
+	}
+	if err := rd.Take(messageWeight(&msg)); err != nil {
+		return msg, err
+	}
+	if _, expands := rd.Reader.(large.Expander); expands && markMissing(&msg) {
+		whole := msg // only this copy goes to the heap
+		whole.MissingFiles, err = rd.expand(&whole.Content, &whole.ToolCalls, &whole.Metadata, &whole.More)
+		return whole, err
+	}
+	return msg, nil
+}
+
+func (rd *Reading) Children(slot uint64) ([]string, error) {
+	if err := rd.LoadLine(); err != nil {
+		return nil, err
+	}
+	heads, inside := rd.Head.Line.Replies(slot)
+	if inside {
+		next, _, err := session.Successor(rd.Reader, rd.Space, rd.Session, rd.Head)(slot)
+		if err != nil {
+			return nil, err
+		}
+		heads = []uint64{next}
+	}
+	var ids []string
+	for _, head := range heads {
+		id, err := session.IDAt(rd.Reader, rd.Space, rd.Session, head)
+		if err != nil {
+			return nil, err
+		}
+		ids = append(ids, id)
+	}
+	return ids, nil
+}
+
+// MessageOf is the message as its put says it.
+func MessageOf(op *session.Op) session.Message { return session.MessageAt(op, session.VersionOf(op)) }
+
+// putVariant describes a put in a list of conflicts.
+func putVariant(op *session.Op) session.Variant {
+	put, ok := op.Body.(session.Put)
+	if !ok {
+		return session.Variant{Origin: string(op.Dot.Origin), At: op.Stamp.Time()}
+	}
+	value := session.MustEncode(struct {
+		Role       string          `json:"role"`
+		Content    json.RawMessage `json:"content,omitempty"`
+		Name       string          `json:"name,omitempty"`
+		ToolCalls  json.RawMessage `json:"tool_calls,omitempty"`
+		ToolCallID string          `json:"tool_call_id,omitempty"`
+		Metadata   json.RawMessage `json:"metadata,omitempty"`
+	}{
+		put.Role, json.RawMessage(put.Content), put.Name,
+		json.RawMessage(put.ToolCalls), put.ToolCallID, json.RawMessage(put.Metadata),
+	})
+	if len(put.More) > 0 {
+		value = modelapi.Joined(value, session.FurtherMembers(put.More))
+	}
+	return session.Variant{Value: value, At: op.Stamp.Time(), Actor: op.Actor, Origin: string(op.Dot.Origin)}
+}
+
+// messageConflicts lists, by message id, edits that lost against others, then
+// puts of one message that differ. Redacted messages have no conflicts.
+func messageConflicts(r session.Reader, space, sessionID string, m *session.Head) ([]session.Conflict, error) {
+	var conflicts []session.Conflict
+	redacted := map[string]bool{}
+	if m.HasEdits {
+		done, err := session.ScanNamed(r, space, sessionID, session.RecEdits, session.WholeEdits)
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range session.SortedKeys(done) {
+			e := done[id]
+			redacted[id] = e.Redacted
+			for _, reg := range []conflict.Register{e.Content, e.Metadata} {
+				if c, ok := contexts.RegisterConflict("message", id, reg); ok {
+					conflicts = append(conflicts, c)
+				}
+			}
+		}
+	}
+	if m.PutAgain {
+		puts, err := session.ScanNamed(r, space, sessionID, session.RecPuts, WholeDots)
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range session.SortedKeys(puts) {
+			if redacted[id] {
+				continue
+			}
+			c, err := putsConflict(r, space, id, puts[id])
+			if err != nil {
+				return nil, err
+			}
+			if len(c.Others) > 0 {
+				conflicts = append(conflicts, c)
+			}
+		}
+	}
+	slices.SortStableFunc(conflicts, contexts.ByPath)
+	return conflicts, nil
+}
+
+const ReasonPutAgain = "put again; a put of earlier stamp stands"
+
+// putsConflict compares the puts of one message by rank; the first is shown.
+func putsConflict(r session.Reader, space, id string, puts []vclock.Dot) (session.Conflict, error) {
+	c := session.Conflict{Kind: "message", Path: id}
+	ops := make([]session.Op, len(puts))
+	for i, dot := range puts {
+		var err error
+		if ops[i], _, err = session.OpAt(r, space, dot); err != nil {
+			return session.Conflict{}, err
+		}
+	}
+	slices.SortFunc(ops, func(a, b session.Op) int { return session.RankOf(&a).Compare(session.RankOf(&b)) })
+	for i := range ops {
+		v := putVariant(&ops[i])
+		switch {
+		case i == 0:
+			c.Shown = v
+		case !hasValue(&c, v):
+			v.Reason = ReasonPutAgain
+			c.Others = append(c.Others, v)
+		}
+	}
+	return c, nil
+}
+
+// hasValue reports whether a conflict lists the value of v already.
+func hasValue(c *session.Conflict, v session.Variant) bool {
+	same := func(w session.Variant) bool { return v.Deleted == w.Deleted && string(v.Value) == string(w.Value) }
+	return same(c.Shown) || slices.ContainsFunc(c.Others, same)
+}
+
+func messageWeight(m *session.Message) int {
+	return session.ItemBytes + len(m.Content) + len(m.ToolCalls) + len(m.Metadata) + len(m.More) + len(m.Name) +
+		len(m.ToolCallID) + len(m.Version) + large.Size(m.Content, m.ToolCalls, m.Metadata, m.More)
+}
+
+// date puts in when the shown content and metadata of a message were written.
+func (rd *Reading) date(done *session.StoredEdits) error {
+	for _, reg := range []conflict.Register{done.Content, done.Metadata} {
+		if len(reg.Values) == 0 {
+			continue
+		}
+		if at, err := rd.Head.ClockOf(rd.Reader, rd.Space, reg.Values[0].Dot); err != nil {
+			return err
+		} else if !at.IsZero() {
+			reg.Values[0].Stamp = at
+		}
+	}
+	return nil
+}

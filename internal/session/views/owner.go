@@ -1,0 +1,53 @@
+package views
+
+import (
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/session"
+)
+
+// overtaken reports whether a message was written by somebody who did not know that
+// the person had moved on to another node, and answers what they had said before that.
+// Only stamps tell, so that it is the same in a copy, whose ops have other names.
+func (rd *Reading) overtaken(op *session.Op) (bool, error) {
+	put, ok := op.Body.(session.Put)
+	if !ok || rd.HidesOvertaken || put.Role == session.RoleUser || put.Epoch == 0 || put.Epoch >= rd.Head.Owner.Epoch || rd.Head.Order() == session.Chat {
+		return false, nil
+	}
+	if rd.epoch != put.Epoch+1 {
+		began, _, err := session.EpochAt(rd.Reader, rd.Space, rd.Session, put.Epoch+1)
+		if err != nil {
+			return false, err
+		}
+		rd.epoch, rd.began = put.Epoch+1, began
+	}
+	if rd.began.Dot.Seq == 0 || rd.began.Stamp.Compare(op.Stamp) >= 0 {
+		return false, nil
+	}
+	turn, err := rd.turnOf(put.Parent)
+	return turn.Compare(rd.began.Stamp) < 0, err
+}
+
+// turnOf gives the stamp of the person's message that the one of an id is or follows, zero if there
+// is none near.
+func (rd *Reading) turnOf(id string) (clocksync.Stamp, error) {
+	for n := 0; id != "" && n < maxAncestors; n++ {
+		at, ok, err := rd.Find(id)
+		if err != nil || !ok {
+			return clocksync.Stamp{}, err
+		}
+		e, err := session.LogEntryAt(rd.Reader, rd.Space, rd.Session, at.Slot)
+		if err != nil {
+			return clocksync.Stamp{}, err
+		}
+		op, _, err := session.OutlineAt(rd.Reader, rd.Space, e.Shown)
+		if err != nil {
+			return clocksync.Stamp{}, err
+		}
+		put, _ := op.Body.(session.Put)
+		if put.Role == session.RoleUser {
+			return op.Stamp, nil
+		}
+		id = put.Parent
+	}
+	return clocksync.Stamp{}, nil
+}

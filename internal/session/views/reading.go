@@ -1,0 +1,221 @@
+package views
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/memo"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/session"
+)
+
+// PutAt reads the message at a slot as it was put. One that was redacted has no id.
+func (rd *Reading) PutAt(slot uint64) (modelapi.Message, session.Op, error) {
+	e, err := session.LogEntryAt(rd.Reader, rd.Space, rd.Session, slot)
+	if err != nil {
+		return modelapi.Message{}, session.Op{}, err
+	}
+	op, _, err := session.OpAt(rd.Reader, rd.Space, e.Shown)
+	if err != nil {
+		return modelapi.Message{}, session.Op{}, err
+	}
+	put, ok := op.Body.(session.Put)
+	if !ok {
+		return modelapi.Message{}, op, nil
+	}
+	msg := modelapi.Read(session.StoredPut(&put))
+	msg.ID = session.MessageID(&op)
+	if e.Edited {
+		done, err := session.EditsAt(rd.Reader, rd.Space, rd.Session, msg.ID)
+		if err != nil {
+			return msg, op, err
+		}
+		if done.Redacted {
+			msg.ID = ""
+		}
+	}
+	return msg, op, nil
+}
+
+// Reading walks the messages of a session in one of its orders.
+type Reading struct {
+	session.Source
+	tree           bool               // depth first, whatever the session's order
+	Allowance      *session.Allowance // counts the messages that are shown; may be nil
+	Pieces         pieces
+	HidesOvertaken bool // the answer has no [session.Message.Overtaken], so nothing is read for it
+
+	epoch uint64 // of the owner, whose beginning was read last
+	began conflict.Rank
+
+	Firsts map[string]string // by id of a call; see firstWith
+
+	Segments []conflict.Segment // of the line, once spotOf has needed them or orderAnswers has changed their order
+	ahead    logAhead
+}
+
+// Read starts a reading of the session that has the head m.
+func Read(r session.Reader, space, sessionID string, m *session.Head) Reading {
+	return Reading{Source: session.Source{Reader: r, Space: space, Session: sessionID, Head: m}}
+}
+
+func (rd *Reading) LoadLine() error { return rd.Head.LoadLine(rd.Reader, rd.Space, rd.Session) }
+
+// Stop is a message on the way: its slot, and in a tree the forks above it.
+type Stop struct {
+	Slot  uint64
+	depth int
+	Entry *session.LogEntry // of the slot, if it was read
+	Call  uint32            // which call the message closes, if it stands with another
+}
+
+// From yields the messages behind the one at slot, or before it, nearest
+// first, when back is set. Slot 0 is the beginning, or with back the end.
+func (rd *Reading) From(slot uint64, back bool) iter.Seq2[Stop, error] {
+	if rd.Head.Order() == session.Chat && !rd.tree {
+		return rd.chat(slot, back)
+	}
+	return rd.turns(slot, back)
+}
+
+func (rd *Reading) turns(slot uint64, back bool) iter.Seq2[Stop, error] {
+	return func(yield func(Stop, error) bool) {
+		if err := rd.LoadLine(); err != nil {
+			yield(Stop{}, err)
+			return
+		}
+		segments := slices.Clone(rd.Segments)
+		if segments == nil {
+			segments = rd.Head.Line.Segments()
+		}
+		if back {
+			slices.Reverse(segments)
+		}
+		begun := slot == 0
+		for _, seg := range segments {
+			from, to := seg.From, seg.To
+			if !begun {
+				if slot < from || slot > to {
+					continue
+				}
+				begun = true
+				if from = slot + 1; back {
+					from, to = seg.From, slot-1
+				}
+			}
+			if !rd.segment(conflict.Segment{From: from, To: to, Depth: seg.Depth}, back, yield) {
+				return
+			}
+		}
+	}
+}
+
+// segment yields the messages of a stretch of slots, false to stop.
+func (rd *Reading) segment(seg conflict.Segment, back bool, yield func(Stop, error) bool) bool {
+	for i := seg.From; i <= seg.To; i++ {
+		slot := i
+		if back {
+			slot = seg.To - (i - seg.From)
+		}
+		if !yield(Stop{Slot: slot, depth: seg.Depth}, nil) {
+			return false
+		}
+	}
+	return true
+}
+
+func (rd *Reading) chat(slot uint64, back bool) iter.Seq2[Stop, error] {
+	return func(yield func(Stop, error) bool) {
+		var from []byte
+		if slot != 0 {
+			at, err := rd.SpotOf(slot)
+			if err != nil {
+				yield(Stop{}, err)
+				return
+			}
+			from = []byte(at.Chat)
+		}
+		for e, err := range rd.Reader.Scan(session.NamedKey(rd.Space, rd.Session, session.RecChat, ""), from, back) {
+			if err != nil {
+				yield(Stop{}, fmt.Errorf("scan chat order of session %s: %w", rd.Session, err))
+				return
+			}
+			p := session.Unpacker{Rest: e.Value}
+			at := Stop{Slot: p.Uint()}
+			if err := p.End(e.Key); err != nil {
+				yield(Stop{}, err)
+				return
+			}
+			if at.Slot != slot && !yield(at, nil) {
+				return
+			}
+		}
+	}
+}
+
+// Spot is where a message stands in the order of the session.
+type Spot struct {
+	Chat    string // key in the order of a chat
+	Segment int    // of the line, and the slot in it
+	Slot    uint64
+}
+
+func (s Spot) Compare(t Spot) int {
+	return cmp.Or(strings.Compare(s.Chat, t.Chat), cmp.Compare(s.Segment, t.Segment), cmp.Compare(s.Slot, t.Slot))
+}
+
+// SpotOf finds the message at a slot in the order of the session.
+func (rd *Reading) SpotOf(slot uint64) (Spot, error) {
+	if rd.Head.Order() == session.Chat {
+		key, err := Piece(rd, memo.Key{Kind: pieceSpot, Slot: slot}, func() (string, int, error) {
+			e, err := session.LogEntryAt(rd.Reader, rd.Space, rd.Session, slot)
+			if err != nil {
+				return "", 0, err
+			}
+			op, _, err := session.OutlineAt(rd.Reader, rd.Space, e.Shown)
+			key := session.ChatKey(rd.Space, rd.Session, op.Stamp, op.Dot)
+			return string(key), len(key), err
+		})
+		return Spot{Chat: *key}, err
+	}
+	if rd.Segments == nil {
+		if err := rd.LoadLine(); err != nil {
+			return Spot{}, err
+		}
+		rd.Segments = rd.Head.Line.Segments()
+	}
+	in := slices.IndexFunc(rd.Segments, func(s conflict.Segment) bool { return s.From <= slot && slot <= s.To })
+	return Spot{Segment: in, Slot: slot}, nil
+}
+
+// LastMessage is the id of the last message of the session's order, empty if
+// there is none. On a linear session it reads nothing.
+func LastMessage(r session.Reader, space, sessionID string, m *session.Head) (string, error) {
+	var slot uint64
+	if m.Order() != session.Chat {
+		var err error
+		if slot, err = m.LastSlot(r, space, sessionID); err != nil {
+			return "", err
+		}
+	} else {
+		rd := Read(r, space, sessionID, m)
+		for at, err := range rd.From(0, true) {
+			if err != nil {
+				return "", err
+			}
+			slot = at.Slot
+			break
+		}
+	}
+	switch slot {
+	case 0:
+		return "", nil
+	case m.Tail.Slot:
+		return m.Tail.ID, nil
+	}
+	return session.IDAt(r, space, sessionID, slot)
+}

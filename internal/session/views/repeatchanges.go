@@ -1,0 +1,107 @@
+package views
+
+import (
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// ChangeRepeat is the type of the change that stands for an op whose write the follower was given before, as another op.
+const ChangeRepeat = "repeat"
+
+// Repeats finds, for one page of changes, the ops that a follower was given before in another form. It serves one read.
+type Repeats struct {
+	r       session.Reader
+	waiting func(sessionID string) ([]vclock.Dot, error)
+	heads   map[string]*session.Head
+	waits   map[string][]session.Op
+}
+
+// NewRepeats returns a [Repeats] for one space. waiting lists the ops of a session that are stored and not applied,
+// for a follower that may have been given such ops; else it is nil.
+func NewRepeats(r session.Reader, waiting func(sessionID string) ([]vclock.Dot, error)) *Repeats {
+	return &Repeats{r: r, waiting: waiting, heads: map[string]*session.Head{}, waits: map[string][]session.Op{}}
+}
+
+// Mark turns c, the change of op, into one of type [ChangeRepeat] if the follower has another op of the same write.
+// given reports whether the follower has the named op.
+func (p *Repeats) Mark(c *session.Change, op *session.Op, given func(vclock.Dot) bool) error {
+	if _, erases := op.Body.(session.Erase); !erases && (op.Key == "" || c.Type == "erased") {
+		return nil
+	}
+	others, err := p.candidates(op)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(others, func(o session.Op) bool { return o.Dot != op.Dot && given(o.Dot) && session.IsRepeat(op, &o) })
+	if i >= 0 {
+		*c = session.Change{
+			Type: ChangeRepeat, Session: c.Session, Dot: c.Dot, Version: c.Version, At: c.At, Origin: c.Origin,
+			Repeats: others[i].Dot.String(),
+		}
+	}
+	return nil
+}
+
+// candidates returns stored ops among which are all that repeat op.
+func (p *Repeats) candidates(op *session.Op) (list []session.Op, err error) {
+	m, known := p.heads[op.Session]
+	if !known {
+		if m, err = session.HeadAt(p.r, op.Space, op.Session); err != nil {
+			return nil, err
+		}
+		p.heads[op.Session] = m
+	}
+	waits, err := p.waitingIn(op.Space, op.Session)
+	if err != nil || m == nil {
+		return waits, err
+	}
+	_, puts := op.Body.(session.Put)
+	x, erases := op.Body.(session.Erase)
+	switch {
+	case erases && (op.Key != "" || x.Cleared): // the keys went with the session; an origin's erasure is its last op there
+		var last []vclock.Dot
+		for origin, seq := range m.Vector.All() {
+			last = append(last, vclock.Dot{Origin: origin, Seq: seq})
+		}
+		list, err = p.read(op.Space, op.Session, last)
+	case puts && !m.PutAgain && len(waits) == 0: // no message was put twice
+	default:
+		list, err = session.RepeatsOf(p.r, op)
+	}
+	if len(list) == 0 {
+		return waits, err
+	}
+	return append(list, waits...), err
+}
+
+// waitingIn returns the ops of a session that wait and may be repeated.
+func (p *Repeats) waitingIn(space, sessionID string) ([]session.Op, error) {
+	list, known := p.waits[sessionID]
+	if known || p.waiting == nil {
+		return list, nil
+	}
+	dots, err := p.waiting(sessionID)
+	if err == nil {
+		list, err = p.read(space, sessionID, dots)
+	}
+	p.waits[sessionID] = list
+	return list, err
+}
+
+// read returns the ops of a session with the given dots, with their bodies cut down to what [session.IsRepeat] looks at.
+func (p *Repeats) read(space, sessionID string, dots []vclock.Dot) ([]session.Op, error) {
+	list := make([]session.Op, 0, len(dots))
+	for _, dot := range dots {
+		op, _, err := session.CoveredOp(p.r, space, sessionID, dot)
+		if err != nil {
+			return nil, err
+		}
+		if x, puts := op.Body.(session.Put); puts {
+			op.Body = session.Put{ID: x.ID}
+		}
+		list = append(list, op)
+	}
+	return list, nil
+}

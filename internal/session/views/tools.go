@@ -1,0 +1,364 @@
+package views
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// ToolError refuses a claim or an outcome and shows what stands against it.
+type ToolError struct {
+	Err  error // ErrToolClaimed or ErrToolDone
+	Tool Tool
+}
+
+func (e *ToolError) Error() string {
+	if e.Tool.Claim == nil {
+		return fmt.Sprintf("%v: %.140s", e.Err, e.Tool.Key)
+	}
+	return fmt.Sprintf("%v: %.140s by %.140s", e.Err, e.Tool.Key, e.Tool.Claim.By)
+}
+
+// Unwrap gives the class.
+func (e *ToolError) Unwrap() error { return e.Err }
+
+// What may have become of a tool call.
+const (
+	ToolOpen    = "open"    // nobody has claimed it
+	ToolClaimed = "claimed" // somebody is at it, or was interrupted
+	ToolDone    = "done"    // there is a result
+)
+
+// Tool is what the ledger says of a tool call.
+type Tool struct {
+	Key    string     `json:"key"` // message and number of the call, or args: and a digest
+	Status string     `json:"status"`
+	Claim  *ToolClaim `json:"claim,omitempty"` // the one that holds
+	// Others are claims that do not hold: made while nodes were apart, or taken over.
+	Others  []ToolClaim     `json:"others,omitempty"`
+	Result  json.RawMessage `json:"result,omitempty"`
+	Failed  bool            `json:"failed,omitempty"`
+	Message string          `json:"message,omitempty"` // that has the result, if it was not completed here
+}
+
+// ToolClaim is one claim and its outcome.
+type ToolClaim struct {
+	ID      string          `json:"id,omitempty"` // absent while only the core knows of the claim
+	By      string          `json:"by"`
+	Actor   string          `json:"actor,omitempty"`
+	Origin  string          `json:"origin"`
+	At      time.Time       `json:"at"`
+	Decided string          `json:"decided"` // "core": nobody connected had it; "local": nobody at the node had
+	Over    string          `json:"over,omitempty"`
+	DoneAt  *time.Time      `json:"done_at,omitempty"`
+	Result  json.RawMessage `json:"result,omitempty"`
+	Failed  bool            `json:"failed,omitempty"`
+
+	op   *session.Op
+	Dot  vclock.Dot
+	rank conflict.Rank
+	over bool // taken over by another
+}
+
+// ToolOf shows what the ledger says of a tool call, as a claim would name it,
+// or of a key. A call that nobody made is ErrNoCall.
+func ToolOf(r session.Reader, space, sessionID string, do session.ClaimTool) (Tool, error) {
+	m, err := session.ShownHead(r, space, sessionID)
+	if err != nil {
+		return Tool{}, err
+	}
+	return ToolOfCall(r, space, sessionID, m, do)
+}
+
+func ToolOfCall(r session.Reader, space, sessionID string, m *session.Head, do session.ClaimTool) (Tool, error) {
+	if do.Tool != "" {
+		key, err := session.ArgumentsKey(do.Tool, do.Arguments)
+		if err != nil {
+			return Tool{}, err
+		}
+		return ToolInLedger(r, space, sessionID, key)
+	}
+	if bytes.HasPrefix([]byte(do.Call), []byte(session.ArgumentsPrefix)) && len(do.Call) == len(session.ArgumentsPrefix)+32 {
+		return ToolInLedger(r, space, sessionID, do.Call)
+	}
+	rd := Read(r, space, sessionID, m)
+	find := CallMatcher{Reading: rd}
+	ref, err := find.byID(do.Call)
+	answered := errors.Is(err, session.ErrCallAnswered)
+	if err != nil && !answered {
+		return Tool{}, err
+	}
+	t, err := ToolInLedger(r, space, sessionID, session.CallName(ref.message, ref.index))
+	if err == nil && answered && t.Status != ToolDone {
+		err = rd.answeredTool(&t, ref)
+	}
+	return t, err
+}
+
+// answeredTool adds the result that a message gave.
+func (rd *Reading) answeredTool(t *Tool, ref callRef) error {
+	at, ok, err := session.LocateMessage(rd.Reader, rd.Space, rd.Session, rd.Head, ref.message)
+	if err != nil || !ok {
+		return err
+	}
+	stops, err := rd.Results(at.Slot)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(stops, func(s Stop) bool { return s.Call == ref.index })
+	if i < 0 {
+		return nil
+	}
+	msg, _, err := rd.Message(stops[i], false)
+	t.Status, t.Message, t.Result = ToolDone, msg.ID, msg.Content
+	return err
+}
+
+func ToolInLedger(r session.Reader, space, sessionID, key string) (Tool, error) {
+	l, err := session.LedgerAt(r, space, sessionID, key)
+	if err != nil {
+		return Tool{}, err
+	}
+	return toolIn(r, space, key, l)
+}
+
+// toolIn shows a ledger.
+func toolIn(r session.Reader, space, key string, l session.Ledger) (Tool, error) {
+	t := Tool{Key: key, Status: ToolOpen}
+	if len(l) == 0 {
+		return t, nil
+	}
+	all := make([]ToolClaim, len(l))
+	for i, c := range l {
+		var err error
+		if all[i], err = showClaim(l, r, space, c); err != nil {
+			return t, err
+		}
+	}
+	all = withoutRepeats(all)
+	t.Claim, t.Others, t.Status = &all[0], all[1:], ToolClaimed
+	if t.Claim.DoneAt != nil {
+		t.Status, t.Result, t.Failed = ToolDone, t.Claim.Result, t.Claim.Failed
+	}
+	return t, nil
+}
+
+// withoutRepeats sorts claims, the one that holds first, and keeps one of the claims that were made for one request.
+// Taking one of these over takes over all of them.
+func withoutRepeats(all []ToolClaim) []ToolClaim {
+	for i := range all {
+		all[i].over = all[i].over || slices.ContainsFunc(all, func(c ToolClaim) bool { return c.over && session.IsRepeat(c.op, all[i].op) })
+	}
+	slices.SortFunc(all, ToolClaim.compare)
+	var kept []ToolClaim
+	for _, c := range all {
+		if !slices.ContainsFunc(kept, func(k ToolClaim) bool { return session.IsRepeat(k.op, c.op) }) {
+			kept = append(kept, c)
+		}
+	}
+	return kept
+}
+
+// showClaim reads a claim and its first outcome.
+func showClaim(l session.Ledger, r session.Reader, space string, c session.StoredClaim) (ToolClaim, error) {
+	op, _, err := session.OpAt(r, space, c.Dot)
+	if err != nil {
+		return ToolClaim{}, err
+	}
+	x, _ := op.Body.(session.Claim)
+	t := ToolClaim{
+		ID: op.Dot.String(), By: x.By, Actor: op.Actor, Origin: string(op.Dot.Origin), At: op.Stamp.Time(),
+		Decided: session.DecidedLocal, op: &op, Dot: op.Dot, rank: session.RankOf(&op),
+		over: slices.ContainsFunc(l, func(o session.StoredClaim) bool { return o.Over == c.Dot }),
+	}
+	if x.Arbitrated {
+		t.Decided = session.DecidedCore
+	}
+	if c.Over != (vclock.Dot{}) {
+		t.Over = c.Over.String()
+	}
+	var first conflict.Rank
+	for _, dot := range c.Done {
+		op, _, err := session.OpAt(r, space, dot)
+		if err != nil {
+			return t, err
+		}
+		done, ok := op.Body.(session.Complete)
+		if rank := session.RankOf(&op); ok && (t.DoneAt == nil || rank.Compare(first) < 0) {
+			first, t.DoneAt = rank, new(op.Stamp.Time())
+			t.Result, t.Failed = modelapi.Whole(done.Result), done.Failed
+		}
+	}
+	return t, nil
+}
+
+// compare puts the claim that holds first: one that nobody took over; with a
+// result before one in progress before one that failed; decided by the core
+// before decided locally; then the earlier.
+func (c ToolClaim) compare(d ToolClaim) int {
+	class := func(c *ToolClaim) int {
+		switch {
+		case c.DoneAt == nil:
+			return 1
+		case c.Failed:
+			return 2
+		}
+		return 0
+	}
+	flag := func(b bool) int { return int(session.BoolNumber(b)) }
+	return cmp.Or(cmp.Compare(flag(c.over), flag(d.over)), cmp.Compare(class(&c), class(&d)),
+		cmp.Compare(flag(c.Decided != session.DecidedCore), flag(d.Decided != session.DecidedCore)), c.rank.Compare(d.rank))
+}
+
+// toolConflicts lists the tool calls that more than one holds a claim of.
+func toolConflicts(r session.Reader, space, sessionID string, m *session.Head) ([]session.Conflict, error) {
+	if !m.HasTools {
+		return nil, nil
+	}
+	ledgers, err := session.ScanNamed(r, space, sessionID, session.RecTool, WholeLedger)
+	if err != nil {
+		return nil, err
+	}
+	var conflicts []session.Conflict
+	for _, key := range session.SortedKeys(ledgers) {
+		if len(ledgers[key]) < 2 {
+			continue
+		}
+		t, err := toolIn(r, space, key, ledgers[key])
+		if err != nil {
+			return nil, err
+		}
+		c := session.Conflict{Kind: "tool", Path: key, Shown: t.Claim.variant()}
+		for i := range t.Others {
+			if !t.Others[i].over && t.Others[i].By != t.Claim.By {
+				v := t.Others[i].variant()
+				v.Reason = "claimed by another executor that could not know"
+				c.Others = append(c.Others, v)
+			}
+		}
+		if len(c.Others) > 0 {
+			conflicts = append(conflicts, c)
+		}
+	}
+	return conflicts, nil
+}
+
+func WholeLedger(b []byte) (session.Ledger, []byte, error) {
+	l, err := session.DecodeLedger(nil, b)
+	return l, nil, err
+}
+
+func (c *ToolClaim) variant() session.Variant {
+	value := session.MustEncode(struct {
+		Claim   string          `json:"claim"`
+		By      string          `json:"by"`
+		Decided string          `json:"decided"`
+		Result  json.RawMessage `json:"result,omitempty"`
+		Failed  bool            `json:"failed,omitempty"`
+	}{c.ID, c.By, c.Decided, c.Result, c.Failed})
+	return session.Variant{Value: value, At: c.At, Actor: c.Actor, Origin: c.Origin}
+}
+
+// tools hashes the ledgers.
+func (d *digester) tools() error {
+	if !d.Head.HasTools {
+		return nil
+	}
+	prefix := session.NamedKey(d.Space, d.Session, session.RecTool, "")
+	for e, err := range d.Reader.Scan(prefix, nil, false) {
+		if err != nil {
+			return fmt.Errorf("scan session %s: %w", d.Session, err)
+		}
+		d.part(session.RecTool, e.Key[len(prefix):], e.Value)
+	}
+	return nil
+}
+
+// recorded gives what the ledger knows of a call that has no result among the
+// messages: by its name, else by its tool and arguments.
+func (rd *Reading) recorded(message string, index uint32, call session.Call) (Tool, error) {
+	if !rd.Head.HasTools {
+		return Tool{}, nil
+	}
+	t, err := ToolInLedger(rd.Reader, rd.Space, rd.Session, session.CallName(message, index))
+	if err != nil || t.Status != ToolOpen {
+		return t, err
+	}
+	arguments := []byte(argumentText(call.Arguments))
+	key, err := session.ArgumentsKey(call.Name, arguments)
+	if err != nil {
+		return t, nil // the model wrote no JSON: nobody can have claimed it so
+	}
+	return ToolInLedger(rd.Reader, rd.Space, rd.Session, key)
+}
+
+// ToolAt shows what the ledger says of a key. A session that is not shown has
+// claimed nothing.
+func ToolAt(r session.Reader, space, sessionID, key string) (Tool, error) {
+	m, err := session.HeadAt(r, space, sessionID)
+	if err != nil || m.Refusal() != nil {
+		return Tool{Key: key, Status: ToolOpen}, err
+	}
+	return ToolInLedger(r, space, sessionID, key)
+}
+
+// ToolOfOp shows the tool call that an op claims or completes.
+func ToolOfOp(r session.Reader, op *session.Op) (Tool, error) {
+	claim, ok := op.Body.(session.Claim)
+	if done, completes := op.Body.(session.Complete); completes {
+		var err error
+		if claim, ok, err = session.ClaimAt(r, op.Space, op.Session, op.Deps, done.Claim); err != nil {
+			return Tool{}, err
+		}
+	}
+	if !ok {
+		return Tool{}, fmt.Errorf("op %v: %w", op.Dot, session.ErrNoClaim)
+	}
+	return ToolInLedger(r, op.Space, op.Session, claim.Key)
+}
+
+// CheckClaim tells what [author.Run] would say to a claim of a tool call that stands
+// so: nil if it would write it, or a [ToolError]. found tells that the executor
+// has it already.
+func (t *Tool) CheckClaim(do *session.ClaimTool) (found bool, err error) {
+	switch held := t.Claim; {
+	case do.Over != nil && (held == nil || held.ID != do.Over.String()):
+		return false, &ToolError{Err: session.ErrToolClaimed, Tool: *t}
+	case do.Over != nil:
+		return false, nil
+	case t.Status == ToolDone:
+		return false, &ToolError{Err: session.ErrToolDone, Tool: *t}
+	case held == nil:
+		return false, nil
+	case held.By == do.By:
+		return true, nil
+	default:
+		return false, &ToolError{Err: session.ErrToolClaimed, Tool: *t}
+	}
+}
+
+// KnownKey reports whether a command's idempotency key has been used in its
+// session: then it is answered, or refused, without anything being written.
+func KnownKey(r session.Reader, cmd session.Command) (bool, error) {
+	if cmd.Key == "" {
+		return false, nil
+	}
+	for _, key := range session.IdempotencyKeys(&cmd) {
+		if list, err := session.CommandsAt(r, cmd.Space, cmd.Session, key); err != nil || len(list) > 0 {
+			return len(list) > 0, err
+		}
+	}
+	return false, nil
+}
+
+// ClaimDot returns the op that made a claim.
+func ClaimDot(c *ToolClaim) vclock.Dot { return c.Dot }
