@@ -4,7 +4,7 @@
 // A core node is a replica like an edge: it answers the same API and writes under its own
 // origin; what it writes goes up its own bus. In addition it takes the op streams into its
 // store, gives receipts for what is durable there, and hands each attached node what it
-// lacks. What it does, and when, is decided by package loop.
+// lacks. What it does, and when, is decided in internal/sync.
 //
 // This package has the configuration, the wiring, and the hosts of the loop. The NATS server and the
 // administration of the cluster's nodes are packages under internal/cluster.

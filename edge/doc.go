@@ -1,5 +1,5 @@
 // Package edge puts an edge together: its store and API, the link to the core, gossip,
-// and the way to its neighbours. What an edge does, and when, is decided by package loop;
+// and the way to its neighbours. What an edge does, and when, is decided in internal/sync;
 // what an op does by package session.
 //
 // HAZARD: an edge is the only holder of an op until a core store has given a

@@ -5,6 +5,7 @@ import (
 	"go/parser"
 	"go/token"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -24,10 +25,17 @@ func TestLimitsAreDocumented(t *testing.T) {
 			t.Errorf("the page does not name %s among the limits that are reached", name)
 		}
 	}
-	for _, dir := range []string{"protocol", "internal/sync/loop"} {
-		for _, name := range countedConstants(t, "../"+dir+"/limits.go") {
+	files, err := filepath.Glob("../internal/sync/*/limits.go")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found no limits of sync: %v", err)
+	}
+	for _, file := range append(files, "../protocol/limits.go") {
+		if file == "../internal/sync/limits/limits.go" { // the names of limits, not their values
+			continue
+		}
+		for _, name := range countedConstants(t, file) {
 			if !slices.Contains(Limits(), name) && !strings.Contains(others, "`"+name+"`") {
-				t.Errorf("no drawn plan reaches %s of %s, and the page does not say so", name, dir)
+				t.Errorf("no drawn plan reaches %s of %s, and the page does not say so", name, file)
 			}
 		}
 	}

@@ -3,7 +3,7 @@
 //
 // A [Node] takes commands and frames into the store's group commit, answers reads
 // from snapshots, and wakes those who wait for changes. What a node does by itself is
-// decided by package loop: here is the work that it asks for ([Sync]). Edges add
+// decided in internal/sync: here is the work that it asks for ([Sync]). Edges add
 // their link, core nodes their bus.
 //
 // Each other job has a package below this one, which does not import it and gets only what it needs of the node (see

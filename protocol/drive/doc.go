@@ -1,3 +1,4 @@
 // Package drive keeps the names under which earlier releases exported the decisions of sync. Each name stands for
-// the one in package internal/sync/loop, which has the code and its documentation. Nothing new is added here.
+// one in a package below internal/sync or internal/store/migrate, which has the code and its documentation. The files
+// legacy_*.go have released code that no node uses any more. Nothing new is added here.
 package drive

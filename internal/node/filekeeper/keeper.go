@@ -1,7 +1,7 @@
 // Package filekeeper keeps the files of a node's sessions. It stores and serves them for clients, brings them to the core,
 // fetches those that are missing or damaged, evicts them when an edge needs room, and removes those that no session needs.
 //
-// Package files has their format on the disk. Package loop decides which files an edge fetches ahead, and which part of a
+// Package files has their format on the disk. Package filesync decides which files an edge fetches ahead, and which part of a
 // file is sent or asked for next.
 package filekeeper
 
@@ -145,7 +145,7 @@ func (k *Keeper) Parts() []lifecycle.Part {
 // Rekey encrypts all that is plain or under the previous key, while the node runs; see [files.Store.Rekey].
 func (k *Keeper) Rekey(ctx context.Context) error { return k.disk.Rekey(ctx) }
 
-// running is the time for the objects of package loop.
+// running is the time for the objects of package filesync.
 func (k *Keeper) running() protocol.Instant { return protocol.Instant(time.Since(k.born)) }
 
 // fileAttrs name a file in the log.

@@ -9,7 +9,7 @@
 //
 // To add a migration, append it to the list below with the next number. It needs no marker. Never reuse a number.
 //
-// Package loop has the single steps of migrations 1 to 4, whose names were released. This package does no IO, so
+// Package legacy has the single steps of migrations 1 to 4, whose names were released. This package does no IO, so
 // the simulator runs [AtStart] as a node does.
 package migrate
 

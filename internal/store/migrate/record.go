@@ -79,7 +79,7 @@ func decode(value []byte) (numbers []uint64) {
 	return numbers
 }
 
-// markersOnly is a reader whose scans find nothing. Some functions of package loop check a marker and then scan the
+// markersOnly is a reader whose scans find nothing. Some functions of package legacy check a marker and then scan the
 // store for work; with this reader they only check the marker.
 type markersOnly struct{ session.Reader }
 

@@ -1,4 +1,4 @@
-// Package ahead holds sessions that came ahead of the rest of their spaces. Package loop decides when one is fetched
+// Package ahead holds sessions that came ahead of the rest of their spaces. Package uplink decides when one is fetched
 // and when it is dropped.
 //
 // An edge takes the feeds of a space from their beginnings, which takes long where much was written. A client that

@@ -1,4 +1,4 @@
-// Package regionlink is the part of sync that runs between regions. Like package loop it does no IO: a core node and the
+// Package regionlink is the part of sync that runs between regions. Like package uplink it does no IO: a core node and the
 // simulator each give it a [Host].
 //
 // Every core node has a connection to one core node of each other region, and runs one [Node].

@@ -23,7 +23,7 @@ var (
 	// The tests of these packages compute in one goroutine and wait for nothing. They get the processor time that the
 	// other tests leave, and no race detector. The tests of their callers run the same code under the detector.
 	computing = group{"sim/scenario", "sim", "internal/session/...", "session", "sim/check", "sim/internal/...", "sim/mistakes", "vclock", "clocksync", "conflict/...", "protocol/...",
-		"internal/format/...", "internal/sync/loop", "internal/region", "internal/rollout/...", "internal/store/journal",
+		"internal/format/...", "internal/sync/...", "internal/store/migrate/legacy", "internal/region", "internal/rollout/...", "internal/store/journal",
 		"internal/testing/purity", "internal/search"}
 	// These packages test other programs: Python, JavaScript, a browser, or binaries that were built without the detector.
 	programs = group{"integrations/...", "client/js", "sim/report", "internal/tool/bench", "internal/testing/releases/..."}

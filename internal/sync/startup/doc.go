@@ -1,0 +1,3 @@
+// Package startup prepares a store for a run: it repairs what a start reads, runs the migrations, and takes a new
+// origin.
+package startup

@@ -1,0 +1,3 @@
+// Package writes carries out the commands of clients. It commits them, and waits until they have the requested
+// durability. The [Breaker] ends that wait at once while the core does not answer.
+package writes
