@@ -200,7 +200,7 @@ func (h deliveryHost) ViewAround(read func(session.Reader) (damage, err error)) 
 	return h.d.node.ViewAround(read)
 }
 
-func (h deliveryHost) Moved() []protocol.CoreInput { return h.d.progress.TakeCore() }
+func (h deliveryHost) ChangedFeeds() []protocol.CoreInput { return h.d.progress.TakeCore() }
 
 func (h deliveryHost) Seed(heads []protocol.FeedHead) { h.d.progress.Seed(heads) }
 
@@ -229,7 +229,7 @@ func (h deliveryHost) Send(s protocol.Send) {
 	}
 }
 
-func (h deliveryHost) Told(protocol.CoreInput) {
+func (h deliveryHost) BeforeStep(protocol.CoreInput) {
 	if h.d.failed != nil || h.d.ending != nil && h.d.ending() { // many inputs may wait
 		h.d.loop.End()
 	}

@@ -112,7 +112,7 @@ func (c *coreHalf) ViewAround(read func(session.Reader) (damage, err error)) err
 	return c.n.viewAround(read)
 }
 
-func (c *coreHalf) Moved() []protocol.CoreInput { return c.moved.TakeCore() }
+func (c *coreHalf) ChangedFeeds() []protocol.CoreInput { return c.moved.TakeCore() }
 
 func (c *coreHalf) Seed(heads []protocol.FeedHead) { c.moved.Seed(heads) }
 
@@ -133,7 +133,7 @@ func (c *coreHalf) Send(m protocol.Send) {
 	c.n.w.bus.emit(c.n, m)
 }
 
-func (c *coreHalf) Told(in protocol.CoreInput) {
+func (c *coreHalf) BeforeStep(in protocol.CoreInput) {
 	if got, ok := in.(protocol.Received); ok {
 		c.hearCredit(got.Message)
 	}

@@ -152,7 +152,7 @@ func (h *uplinkHost) Wake(at protocol.Instant) {
 	h.n.setAlarm(&h.alarm)
 }
 
-func (h *uplinkHost) Told(in protocol.EdgeInput) { h.n.hearStores(in) }
+func (h *uplinkHost) BeforeStep(in protocol.EdgeInput) { h.n.hearStores(in) }
 
 func (h *uplinkHost) Stepped(in protocol.EdgeInput, out *protocol.EdgeOutput, err error) {
 	if err != nil {
@@ -207,7 +207,7 @@ func (h *uplinkHost) ViewAround(read func(session.Reader) (damage, err error)) e
 	return h.n.viewAround(read)
 }
 
-func (h *uplinkHost) Moved() []protocol.FeedHead { return h.moved.Take() }
+func (h *uplinkHost) ChangedFeeds() []protocol.FeedHead { return h.moved.Take() }
 
 func (h *uplinkHost) Seed(heads []protocol.FeedHead) { h.moved.Seed(heads) }
 

@@ -45,7 +45,7 @@ func (h uplinkHost) After(d time.Duration, then func()) {
 	time.AfterFunc(d, func() { h.s.call(func(*uplink.Uplink) { then() }) })
 }
 
-func (h uplinkHost) Told(protocol.EdgeInput) {}
+func (h uplinkHost) BeforeStep(protocol.EdgeInput) {}
 
 func (h uplinkHost) Stepped(in protocol.EdgeInput, _ *protocol.EdgeOutput, err error) {
 	switch {
@@ -104,7 +104,7 @@ func (h uplinkHost) ViewAround(read func(session.Reader) (damage, err error)) er
 	return h.s.node.ViewAround(read)
 }
 
-func (h uplinkHost) Moved() []protocol.FeedHead { return h.s.progress.Take() }
+func (h uplinkHost) ChangedFeeds() []protocol.FeedHead { return h.s.progress.Take() }
 
 func (h uplinkHost) Seed(heads []protocol.FeedHead) { h.s.progress.Seed(heads) }
 

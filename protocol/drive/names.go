@@ -1,5 +1,3 @@
-//lint:file-ignore SA1019 this file keeps the deprecated names too
-
 package drive
 
 import (

@@ -18,8 +18,7 @@ type Acks struct {
 	held map[protocol.Feed]vclock.Seq
 }
 
-// Note takes down that the quorum holds the feed through seq; false if that is
-// no news.
+// Note records that the quorum holds a feed through seq. It returns false if that was known.
 func (a *Acks) Note(f protocol.Feed, seq vclock.Seq) bool {
 	if a.held[f] >= seq {
 		return false
@@ -163,6 +162,7 @@ func Within(v, limit vclock.Vector) vclock.Vector {
 	return v
 }
 
+// HoldsAll reports whether holds is true for the last op of each origin in a version.
 func HoldsAll(space string, version vclock.Vector, holds func(string, vclock.Dot) bool) bool {
 	for o, seq := range version.All() {
 		if !holds(space, vclock.Dot{Origin: o, Seq: seq}) {

@@ -16,8 +16,8 @@ import (
 type Host interface {
 	View(read func(session.Reader) error) error
 	ViewAround(read func(session.Reader) (damage, err error)) error
-	// Moved gives the inputs that tell of feeds that have moved since the last call.
-	Moved() []protocol.CoreInput
+	// ChangedFeeds returns the inputs that tell of feeds that have moved since the last call.
+	ChangedFeeds() []protocol.CoreInput
 	// Seed says which heads the machine was told at the start.
 	Seed(heads []protocol.FeedHead)
 
@@ -30,9 +30,9 @@ type Host interface {
 	Admits(node string) bool
 	Send(m protocol.Send)
 
-	// Told is called before the machine gets an input, and Stepped after it, with the
+	// BeforeStep is called before the machine gets an input, and Stepped after it, with the
 	// error for which the machine refused the input.
-	Told(in protocol.CoreInput)
+	BeforeStep(in protocol.CoreInput)
 	Stepped(in protocol.CoreInput, out *protocol.CoreOutput, err error)
 	// Read is called with what was read for a node, and Delivering for each message that it
 	// goes into.
@@ -84,7 +84,7 @@ func (d *Delivery) Start() error {
 		if all, ok := in.(protocol.Advanced); ok {
 			d.host.Seed(all.Feeds)
 		}
-		d.step(in) // before [Host.Moved] tells of a write that came meanwhile
+		d.step(in) // before [Host.ChangedFeeds] tells of a write that came meanwhile
 	}
 	d.started = true
 	return nil
@@ -140,7 +140,7 @@ func (d *Delivery) run() {
 	d.looping = true
 	for !d.ended && len(d.inputs) > 0 {
 		// The feeds that an input refers to moved before it: the machine hears of that first.
-		if moved := d.host.Moved(); len(moved) > 0 {
+		if moved := d.host.ChangedFeeds(); len(moved) > 0 {
 			d.inputs = append(moved, d.inputs...)
 		}
 		in := d.inputs[0]
@@ -154,7 +154,7 @@ func (d *Delivery) run() {
 }
 
 func (d *Delivery) step(in protocol.CoreInput) {
-	d.host.Told(in)
+	d.host.BeforeStep(in)
 	if ask, ok := wiremsg.Received[protocol.ResumeAsk](in); ok {
 		d.refuseResume(ask)
 		return

@@ -21,7 +21,7 @@ type deliveries struct {
 	answered []uint64 // attaches that were granted
 }
 
-func (d *deliveries) Moved() []protocol.CoreInput { return d.stub.Changes.TakeCore() }
+func (d *deliveries) ChangedFeeds() []protocol.CoreInput { return d.stub.Changes.TakeCore() }
 
 func (d *deliveries) Now() protocol.Instant { return d.stub.Time }
 
@@ -48,7 +48,7 @@ func (d *deliveries) Seed(heads []protocol.FeedHead) { d.stub.Changes.Seed(heads
 
 func (d *deliveries) View(read func(session.Reader) error) error { return d.stub.Disk.View(read) }
 
-func (d *deliveries) Told(in protocol.CoreInput) {
+func (d *deliveries) BeforeStep(in protocol.CoreInput) {
 	if in, ok := in.(protocol.Advanced); ok {
 		d.heads = append(d.heads, in.Feeds...)
 	}

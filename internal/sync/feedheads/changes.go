@@ -7,8 +7,8 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// Changes collects the feeds that moved since they were last taken. Commits are
-// noted in any order; a head behind one that was noted before is ignored.
+// Changes collects the feeds whose heads have changed since the last Take. Commits may be noted in any order: a head that
+// is older than a noted one is ignored. The zero value is ready. It is not safe for concurrent use.
 type Changes struct {
 	heads map[protocol.Feed]protocol.Head // the furthest of each feed
 	moved map[protocol.Feed]struct{}      // since the last Take

@@ -10,10 +10,9 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// EdgeStart gives what the edge half is told at the start: every feed that the
-// store holds, how far its outbox was released, and if that is not to its end, when
-// it began. A feed that forked may end
-// before what was once released of it; then all of it is.
+// EdgeStart returns the first inputs of [protocol.Edge]: the head of each stored feed, how far its outbox was released,
+// and when the feed began if ops are left in the outbox. A feed that a fork has cut below its released mark counts as
+// wholly released.
 func EdgeStart(r session.Reader) ([]protocol.Persisted, error) {
 	return Load(r, func(vclock.Origin) bool { return true })
 }
@@ -24,6 +23,7 @@ func EdgeStartOf(r session.Reader, node string) ([]protocol.Persisted, error) {
 	return Load(r, func(o vclock.Origin) bool { return o.Node() == node })
 }
 
+// Load is [EdgeStart]. It reads when a feed began only for the origins that own selects.
 func Load(r session.Reader, own func(vclock.Origin) bool) ([]protocol.Persisted, error) {
 	var ins []protocol.Persisted
 	err := storeread.EachHead(r, func(h protocol.FeedHead) error {

@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
+// ClusterKey is the key of the record that names the store's cluster.
 var ClusterKey = []byte("n/cluster")
 
 // ErrWrongNode says that the data directory belongs to another node or cluster.

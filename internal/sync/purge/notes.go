@@ -14,7 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Note notes that records were deleted whose bytes may still be on the disk. The note is written in the commit of the
+// Note says that records were deleted whose bytes may still be on the disk. The note is written in the commit of the
 // deletion, and removed after the next compaction, so a crash cannot make a node overlook the bytes.
 type Note struct {
 	// Gone is the erased session. A note without a space stands for many sessions: see forgottenRemains and

@@ -17,7 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// remaking is how the records of a kind are made anew from others of this store.
+// remaking says how a kind of record is rebuilt from other records of the store.
 type remaking uint8
 
 const (

@@ -123,7 +123,7 @@ func everyKind(t *testing.T) *fixture.Peer {
 	return p
 }
 
-// remakeKey carries out what RepairOf says about a record.
+// remakeKey carries out what PlanFor says about a record.
 func remakeKey(p *fixture.Peer, key []byte) (space string, err error) {
 	err = p.Disk.Update(func(tx session.Tx) (err error) {
 		space, err = repair.Remake(tx, p.Rep, p.ID, key, nil)

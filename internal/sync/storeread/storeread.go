@@ -29,7 +29,7 @@ func EachHead(r session.Reader, visit func(protocol.FeedHead) error) error {
 	return nil
 }
 
-// SplitDamage tells an error about a damaged record from any other.
+// SplitDamage returns err as damage if it is about a damaged record, and as other if not.
 func SplitDamage(err error) (damage, other error) {
 	if errors.Is(err, session.ErrCorrupt) {
 		return err, nil
@@ -37,13 +37,14 @@ func SplitDamage(err error) (damage, other error) {
 	return nil, err
 }
 
-// Optional reads one of the node's own records; nil if it is damaged.
+// Optional reads a record that the caller can do without. Damage gives a nil value, and no error.
 func Optional(r session.Reader, key []byte) (value []byte, damaged bool, err error) {
 	value, err = r.Get(key)
 	damage, err := SplitDamage(err)
 	return value, damage != nil, err
 }
 
+// HasAny reports whether any of the keys has a record. A damaged record counts.
 func HasAny(r session.Reader, keys ...[]byte) (bool, error) {
 	for _, key := range keys {
 		note, err := r.Get(key)

@@ -147,7 +147,7 @@ func (s *Sweep) inSteps(step func(session.Tx) (more bool, err error), done func(
 	}, done)
 }
 
-// try does something of which an error is told, and goes on.
+// try runs a step, reports its error to the host, and goes on in either case.
 func (s *Sweep) try(do func(then func(error)), then func()) {
 	do(func(err error) {
 		if err != nil {

@@ -88,7 +88,7 @@ func (a *Availability) BehindAnywhere() bool { return a.Behind("") || len(a.lack
 func (a *Availability) MayHide(space string) bool { return a.fetcher != nil && a.fetcher.hides(space) }
 
 // Complete reports that nothing is on its way. Until the next call of the loop, [Availability.Behind] and [Availability.MayHide] are
-// false, and [Availability.Visit] has nothing to do, for the spaces that the node always carries.
+// false, and [Availability.Await] has nothing to do, for the spaces that the node always carries.
 func (a *Availability) Complete() bool {
 	if a.fetcher == nil {
 		return true

@@ -62,7 +62,8 @@ func Abandon(host origins.Rewriter, ask protocol.OpAsk, known func(protocol.Feed
 	then func(origins.Reissued),
 ) {
 	loss := origins.Loss{Space: ask.Space}
-	r := origins.Rewrite{Kind: origins.KindGiveUp, At: protocol.FeedSeq{Feed: ask.Feed, Seq: ask.Seq}, Why: "an op is damaged, and so is the copy of its hash"}
+	r := origins.Rewrite{Kind: origins.KindGiveUp, At: protocol.FeedSeq{Feed: ask.Feed, Seq: ask.Seq},
+		Why: "an op is damaged, and so is the copy of its hash"}
 	r.Do = func(tx session.Tx, rep *replica.Replica, now replica.Now, id origins.Identity) (moved origins.Reissued, err error) {
 		if loss.GivenUp, err = rep.GiveUp(tx, now, r.At, known); err != nil {
 			return moved, err

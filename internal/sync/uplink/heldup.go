@@ -11,8 +11,8 @@ import (
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
-// HeldUp keeps what is to be made again, see [origins.Reissue], and could not be yet: a damaged
-// record or a full disk is in the way. The zero value is ready.
+// HeldUp queues the calls of [origins.Reissue] that a damaged record or a full disk has made fail, for a retry. The zero
+// value is ready.
 type HeldUp struct{ list []heldUp }
 
 type heldUp struct {

@@ -38,9 +38,9 @@ type Clock interface {
 
 // Observer watches the machine, for logs, metrics and checks.
 type Observer interface {
-	// Told is called before the machine gets an input, and Stepped after it, with the
+	// BeforeStep is called before the machine gets an input, and Stepped after it, with the
 	// error for which the machine refused the input.
-	Told(in protocol.EdgeInput)
+	BeforeStep(in protocol.EdgeInput)
 	Stepped(in protocol.EdgeInput, out *protocol.EdgeOutput, err error)
 	// Noticed is called with each fact before it is acted on.
 	Noticed(f protocol.Fact)
@@ -65,8 +65,8 @@ type Store interface {
 	View(read func(session.Reader) error) error
 	// ViewAround is View for what can go on around a damaged record, which read names.
 	ViewAround(read func(session.Reader) (damage, err error)) error
-	// Moved gives the feeds that have moved since the last call.
-	Moved() []protocol.FeedHead
+	// ChangedFeeds returns the feeds that have moved since the last call.
+	ChangedFeeds() []protocol.FeedHead
 	// Seed says which heads the machine was told at the start.
 	Seed(heads []protocol.FeedHead)
 	// Touch has feeds read again, though they did not move.

@@ -12,9 +12,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// KnownHeads remembers which heads the edge half was told. Commits are reported on
-// two ways, by the writer and by the one that took a delivery, which may
-// overtake each other; the machine takes no head twice and none that goes back.
+// KnownHeads remembers which heads the machine has been given. Local writes and deliveries report their commits
+// separately and may overtake each other, but the machine must get no head twice and no older one. The zero value is ready.
 type KnownHeads struct{ heads map[protocol.Feed]vclock.Seq }
 
 // Stale reports whether in tells of a head that the machine was told already;
@@ -49,8 +48,8 @@ func (t *KnownHeads) Begin(r session.Reader, ins []protocol.Persisted) (err erro
 	return err
 }
 
-// Tolerates reports whether the edge half may go on although it refused in: a
-// message off the wire is dropped and counted. Any other error is a bug.
+// Tolerates reports whether the uplink may go on after the machine has refused an input. A bad message from the network
+// is dropped and counted. Any other refusal is a bug.
 func Tolerates(in protocol.EdgeInput) bool {
 	_, wire := in.(protocol.Received)
 	return wire

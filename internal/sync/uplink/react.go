@@ -14,8 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// react acts on what the machine noticed, one fact after the other. What is written for
-// one is durable before the next is looked at.
+// react handles the facts of the machine in order. The rewrite for one fact is durable before the next fact is handled.
 func (u *Uplink) react() {
 	for len(u.facts) > 0 && u.is(stateRunning) {
 		f := u.facts[0]
@@ -53,8 +52,8 @@ func (u *Uplink) begin(kind origins.RewriteKind) {
 	}
 }
 
-// goOn continues after a write. The machine first gets the inputs that tell of it. If
-// another write follows at once, it gets those of both afterwards, in their order.
+// goOn ends a rewrite. The machine gets the inputs that describe the rewrite before all others. If another rewrite
+// follows at once, the machine gets the inputs of both afterwards, in order.
 func (u *Uplink) goOn(told ...protocol.EdgeInput) {
 	u.change(stateRewriting, stateRunning)
 	u.outcomes = append(u.outcomes, told...)

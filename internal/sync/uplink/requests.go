@@ -14,8 +14,8 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// aheadWait is how long a request waits for more of a session of which the store has something. One of which it has
-// nothing is fetched so long after the attach, however little is lacking: the link may be thin.
+// aheadWait is how long a request waits for the rest of a partly stored session. An unknown session is fetched that long
+// after the attach even if little of its space is missing, because the link may be slow.
 const aheadWait = time.Second
 
 // Request is a client's request for a space, or for one session of it.
@@ -36,8 +36,8 @@ type waitingRequest struct {
 	over  bool             // it is served, or has left
 }
 
-// Await serves a request when what it asks for is here, or cannot be had in time. It has the space of a guest carried
-// until leave is called. That must be called once in any case; a request that still waits is not served then.
+// Await serves a request when its data has arrived, or cannot arrive in time. The caller must call leave exactly once.
+// That releases the space of a guest, and cancels the request if it still waits.
 func (a *Availability) Await(visit Request) (leave func()) {
 	if visit.Guest {
 		if err := a.guests.Enter(visit.Space); err != nil {

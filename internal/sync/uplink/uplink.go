@@ -215,7 +215,7 @@ func (u *Uplink) noteMoved() {
 	if u.nextOrigin != "" {
 		return
 	}
-	moved := u.host.Moved()
+	moved := u.host.ChangedFeeds()
 	if len(moved) == 0 {
 		return
 	}
@@ -275,29 +275,7 @@ func (u *Uplink) writes(f protocol.Feed) int {
 	return 0
 }
 
-// ingest takes frames of other nodes; see [Host.Ingest].
-func (u *Uplink) ingest(frames []*protocol.Frame, then func(done []replica.Ingested, refused []error, err error)) {
-	back := 0
-	if slices.ContainsFunc(frames, func(f *protocol.Frame) bool { return f.Origin.Node() == u.origin.Node() }) {
-		back = 1
-	}
-	u.returning += back
-	u.host.Ingest(frames, func(done []replica.Ingested, refused []error, err error) {
-		u.returning -= back
-		for i := range done {
-			if origin := done[i].Overtaken; origin != "" {
-				u.leave(origin, "another node has seen more ops of "+string(origin)+" than this node wrote: it was resumed from a snapshot")
-			}
-		}
-		then(done, refused, err)
-		if back > 0 {
-			u.run()
-		}
-	})
-}
-
-// around reads what can be used although a record is damaged: read names the record,
-// which is repaired.
+// around runs a read that can go on despite a damaged record. The host repairs that record. Any other error stops the node.
 func (u *Uplink) around(doing string, read func(session.Reader) (damage, err error)) {
 	if err := u.host.ViewAround(read); err != nil {
 		u.host.Fail(doing, err)
@@ -309,7 +287,7 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 	if !ok {
 		return
 	}
-	u.host.Told(in)
+	u.host.BeforeStep(in)
 	if err := u.heldUp.Told(in, u.host.View); err != nil {
 		u.host.Fail("look at what is to be made again", err)
 	}
@@ -398,36 +376,6 @@ func (u *Uplink) carryOut(out *protocol.EdgeOutput) {
 	u.react()
 }
 
-// commit takes deliveries into the store, as many as fit into one commit.
-func (u *Uplink) commit() {
-	if u.committing != nil || len(u.deliveries) == 0 {
-		return
-	}
-	count, ops := 1, ingest.OpsIn(u.deliveries[0])
-	for count < len(u.deliveries) && ops < ingest.MaxEdgeIngestOps {
-		ops += ingest.OpsIn(u.deliveries[count])
-		count++
-	}
-	together := ingest.NewDeliveries(slices.Clone(u.deliveries[:count]))
-	u.committing, u.deliveries = together, u.deliveries[count:]
-	u.commitChunks(together, together.Chunks())
-}
-
-func (u *Uplink) commitChunks(together *ingest.Deliveries, chunks []ingest.Chunk) {
-	if len(chunks) == 0 {
-		for _, in := range together.Inputs() {
-			u.Input(in)
-		}
-		u.committing = nil
-		u.commit()
-		return
-	}
-	u.ingest(chunks[0].Frames, func(_ []replica.Ingested, refused []error, err error) {
-		together.Done(chunks[0], refused, err)
-		u.commitChunks(together, chunks[1:])
-	})
-}
-
 // Tick does what is due from time to time, each [KeepEvery].
 func (u *Uplink) Tick() {
 	if list := u.cursors.Take(); len(list) > 0 { // losing the last ones only costs a question
@@ -459,8 +407,7 @@ func (u *Uplink) Tick() {
 	}
 }
 
-// due is when something is to be done next; zero: not before something happens, as while
-// something is written.
+// due returns when the uplink wants to be woken. It is zero if no timer is needed, as during a rewrite.
 func (u *Uplink) due() protocol.Instant {
 	var next protocol.Instant
 	if u.Busy() {

@@ -18,6 +18,7 @@ func DeliverOf(to protocol.Delivery, frames []*protocol.Frame) protocol.Deliver 
 	return msg
 }
 
+// OpBytes returns the size of the encoded ops in frames.
 func OpBytes(frames []*protocol.Frame) (bytes int) {
 	for _, f := range frames {
 		for i := range f.Entries {
@@ -47,6 +48,7 @@ func DecodeUpload(data []byte) (*protocol.Frame, error) {
 	return &up.Frame, nil
 }
 
+// ForeignFrameError returns the error for a frame that was stored under the subject of another feed.
 func ForeignFrameError(f *protocol.Frame) error {
 	return fmt.Errorf("frame of %s of %s under a foreign subject: %w", f.Origin, f.Space, protocol.ErrUnexpected)
 }
