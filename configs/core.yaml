@@ -79,7 +79,7 @@ pack_frames: false
 
 # Whether versions that name many origins are shortened: short, long or auto. Nodes of
 # release 0.1.0 refuse short ones, so auto is long in a store that was upgraded from it.
-# The same at all core nodes. See docs/develop/sessions.md, "Versions".
+# The same at all core nodes. See docs/develop/failover.md, "Versions".
 versions: auto
 
 # Whether the node keeps the records that make a search fast. With off a search still works,
@@ -145,7 +145,7 @@ tls:
   key: ""
 
 # Who needs a token once the cluster was founded: beyond (clients of other machines, and those
-# that come through a proxy) or always. See docs/secure/README.md, "Tokens".
+# that come through a proxy) or always. See docs/secure/tokens.md.
 tokens:
   require: beyond
   # Identity providers (OpenID Connect) whose tokens this node takes, and exchanges:
@@ -230,7 +230,7 @@ limits:
   read_cache: 2000MiB
 
 # Where the node gets the time from. The system clock is read and never set;
-# stamps use a corrected time. See docs/operate/clocks.md.
+# stamps use a corrected time. See docs/operate/cluster.md, "Clocks".
 clock:
   # NTP servers, HOST or HOST:PORT. One is believed, two only while they agree,
   # of three or more a minority may lie. None: chronyd and, at an edge, the core.

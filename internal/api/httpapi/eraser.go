@@ -25,7 +25,7 @@ func (a *api) eraserRoutes() []route.Route {
 			Query:   route.PreviewQuery, Body: eraseLabelSchema{}, Answer: service.ErasedEverywhere{}, Status: 200, Scope: access.ToErase,
 			Serve: a.erasing(a.eraseEverywhere), Preview: a.erasing(a.previewEverywhere)},
 		{Method: http.MethodGet, Path: "/v1/erasures", Name: "report-label",
-			Summary: "Show how far the erasure of a label is in the whole cluster; see docs/secure/erasure-report.md",
+			Summary: "Show how far the erasure of a label is in the whole cluster; see docs/secure/erasure.md",
 			Query:   []string{"label"}, Answer: service.LabelReport{}, Status: 200, Scope: access.ToErase, Serve: a.erasing(a.reportLabel)},
 	}
 }

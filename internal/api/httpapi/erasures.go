@@ -19,7 +19,7 @@ func (a *api) erasureReportRoutes() []route.Route {
 			Summary: "List erasures, the latest first and at most 64, and say whether all nodes have finished them",
 			Query:   []string{"session", "label", "limit", "after"}, Answer: service.ErasuresPage{}, Status: 200, Scope: access.ToErase, Serve: a.listErasures},
 		{Method: http.MethodGet, Path: route.SpacePath + "/erasures/{erasure}", Name: "get-erasure",
-			Summary: "Show which nodes and regions have finished an erasure; see docs/secure/erasure-report.md",
+			Summary: "Show which nodes and regions have finished an erasure; see docs/secure/erasure.md",
 			Answer:  service.ErasureReport{}, Status: 200, Scope: access.ToErase, Serve: a.getErasure},
 	}
 }

@@ -53,7 +53,7 @@ type (
 // tokenSchema only describes the body.
 type tokenSchema struct {
 	Subject string   `json:"subject" doc:"who it is for: the actor of what is written with it"`
-	Scope   string   `json:"scope" doc:"like write:store-42 status; see docs/secure/README.md"`
+	Scope   string   `json:"scope" doc:"like write:store-42 status; see docs/secure/tokens.md"`
 	Say     []string `json:"say,omitempty" doc:"roles that its messages may have; absent: those of your own token"`
 	Actors  []string `json:"actors,omitempty" doc:"other names under which may be written, like agent-*"`
 	For     string   `json:"for,omitempty" doc:"how long, like 30m; at most 2160h; absent: 12h, and no longer than yours"`

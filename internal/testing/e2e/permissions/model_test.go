@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// This file is the model. It follows docs/secure/README.md and must not use code of the product.
+// This file is the model. It follows docs/secure/tokens.md and must not use code of the product.
 
 // A right includes the rights before it.
 type right int
