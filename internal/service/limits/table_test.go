@@ -34,7 +34,7 @@ func table() []section {
 	return []section{
 		{"Requests", append([]limit{
 			{"a body", size(exchange.MaxBodyBytes), "`body_too_large`"},
-			{"a body that may carry [large values](API.md#large-values)", "`limits.file_bytes` and " + size(exchange.MaxBodyBytes) +
+			{"a body that may carry [large values](../develop/files.md#large-values)", "`limits.file_bytes` and " + size(exchange.MaxBodyBytes) +
 				" more; at most three eighths of the memory for requests", "`body_too_large`"},
 			{"nesting of JSON", count(session.MaxJSONDepth) + " levels", "`too_deep`"},
 			{"memory for requests and answers", "a quarter of `limits.memory`, at least " + size(limits.MinBudget), "`memory_share`"},
@@ -88,7 +88,7 @@ func table() []section {
 			{"a field of an audit line", size(audit.MaxFieldBytes) + "; a scope " + size(audit.MaxScopeBytes) + "; a list " + count(audit.MaxListItems) + " items", "is cut"},
 			{"audit lines about refusals in " + span(audit.RefusalWindow), count(audit.MaxRefusals) + "; of one address " + count(audit.MaxClientRefusals), "one line counts the rest"},
 			{"feeds of other nodes that get audit lines, for one edge in " + span(audit.CarriedWindow), count(audit.MaxCarriedFeeds), "one line counts the other frames"},
-			{"an audit file", size(audit.MaxFileBytes), "is [rotated](AUDIT.md#bounds)"},
+			{"an audit file", size(audit.MaxFileBytes), "is [rotated](../secure/audit.md#bounds)"},
 		}},
 	}
 }
@@ -132,14 +132,13 @@ const page = "../../../docs/reference/limits.md"
 // TestDocumentedLimits keeps the table of docs/reference/limits.md equal to the code. UPDATE=1 writes it.
 func TestDocumentedLimits(t *testing.T) {
 	var b strings.Builder
-	b.WriteString("| input | limit | past the limit |\n|---|---|---|\n")
 	for _, s := range table() {
-		fmt.Fprintf(&b, "| **%s** | | |\n", s.title)
+		fmt.Fprintf(&b, "\n## %s\n\n| input | limit | past the limit |\n|---|---|---|\n", s.title)
 		for _, l := range s.limits {
 			fmt.Fprintf(&b, "| %s | %s | %s |\n", l.what, l.most, l.past)
 		}
 	}
-	text, want := withTable(t, "limits", b.String())
+	text, want := withTable(t, "limits", b.String()+"\n")
 	if os.Getenv("UPDATE") != "" {
 		if err := os.WriteFile(page, want, 0o644); err != nil {
 			t.Fatal(err)

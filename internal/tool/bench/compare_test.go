@@ -77,18 +77,39 @@ func TestTimeCountsFromWhenAStepWasDue(t *testing.T) {
 	}
 }
 
-func TestReportSaysSlowerAndFaster(t *testing.T) {
+func TestReportComparesRates(t *testing.T) {
 	t.Parallel()
 	r := report{sections: []section{{turnTitle, []result{
 		{name: plainEdge, writes: writes{rate: 2000}, beside: []string{localRedis, localPostgres}},
 		{name: localRedis, writes: writes{rate: 10000}},
 		{name: localPostgres, writes: writes{rate: 1000}},
 	}}}}
-	if got, want := r.markdown(), "slower than Redis: 0.20<br>faster than PostgreSQL: 2.00"; !strings.Contains(got, want) {
+	const want = "| system | per second | p50 | p99 | ÷ Redis | ÷ PostgreSQL |\n|---|--:|--:|--:|--:|--:|\n" +
+		"| edge | 2,000 | 0.0 ms | 0.0 ms | 0.20 | 2.00 |\n"
+	if got := r.markdown(); !strings.Contains(got, want) {
 		t.Errorf("no %q in\n%s", want, got)
 	}
 	if text, err := headline(r.markdown()); err == nil {
 		t.Errorf("a table that lacks systems has the headline %q", text)
+	}
+}
+
+func TestHeadlineReadsANewReport(t *testing.T) {
+	t.Parallel()
+	r := report{sections: []section{
+		{shortTitle, []result{
+			{name: productionEdge, writes: writes{rate: 1001}},
+			{name: localRedis, writes: writes{rate: 1002}},
+			{name: localPostgres, writes: writes{rate: 1003}},
+		}},
+		{turnTitle, []result{{name: farName(localPostgres), writes: writes{rate: 2, p50: 104 * time.Millisecond}, slowest: 1, fastest: 3}}},
+		{aloneTitle, []result{{name: productionEdge, writes: writes{rate: 2, p50: 105 * time.Millisecond}}}},
+	}}
+	text, err := headline(r.markdown())
+	for _, want := range []string{"1,001", "1,002", "1,003", "104 ms", "105 ms"} {
+		if err != nil || !strings.Contains(text, want) {
+			t.Errorf("the headline lacks %q: %s, %v", want, text, err)
+		}
 	}
 }
 

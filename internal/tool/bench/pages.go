@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 )
 
@@ -44,14 +45,17 @@ func replaceBlock(file, block string) error {
 
 // headline sums up the turn. It reads the table as a page has it, so that a test can hold the pages against each other.
 func headline(table string) (string, error) {
-	const rate, p50 = 0, 2 // columns after the name
+	const rate, p50 = rateColumn, p50Column
 	var err error
-	cell := func(title, name string, column int) string {
-		_, turn, _ := strings.Cut(table, "| **"+title+"** |")
-		turn, _, _ = strings.Cut(turn, "| **")
-		_, rest, _ := strings.Cut(turn, "\n| "+name+" | ")
-		if cells := strings.Split(rest, " | "); column+1 < len(cells) {
-			return cells[column]
+	cell := func(title, name, column string) string {
+		_, turn, _ := strings.Cut(table, "### "+title+"\n\n")
+		turn, _, _ = strings.Cut(turn, "\n\n")
+		rows := strings.Split(turn, "\n")
+		i := slices.Index(strings.Split(rows[0], " | "), column)
+		for _, row := range rows {
+			if cells := strings.Split(row, " | "); cells[0] == "| "+name && 0 < i && i < len(cells) {
+				return cells[i]
+			}
 		}
 		err = fmt.Errorf("the table has no turn of %q", name)
 		return ""

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -43,59 +44,88 @@ func (r *report) find(title, name string) (result, bool) {
 	return result{}, false
 }
 
-// markdown gives the table and its notes.
+// cell is one figure of a row, with the heading of its column.
+type cell struct{ column, text string }
+
+// The columns that the headline quotes.
+const (
+	rateColumn = "per second"
+	p50Column  = "p50"
+)
+
+// markdown returns a table for each section, and the notes.
 func (r *report) markdown() string {
 	var b strings.Builder
-	b.WriteString("| | per second | rounds | p50 | p99 | processor | memory: anonymous; total | rate compared |\n")
-	b.WriteString("|---|--:|--:|--:|--:|--:|--:|---|\n")
 	for _, s := range r.sections {
-		fmt.Fprintf(&b, "| **%s** | | | | | | | |\n", s.title)
-		for _, res := range s.results {
-			fmt.Fprintf(&b, "| %s | %s |\n", strings.Join(res.cells(), " | "), r.compared(s.title, res))
+		fmt.Fprintf(&b, "### %s\n\n%s\n", s.title, r.table(s))
+	}
+	if len(r.notes) > 0 {
+		fmt.Fprintf(&b, "### Notes\n\n%s\n", strings.Join(r.notes, "\n"))
+	}
+	return b.String()
+}
+
+// table returns the table of a section. It has only the columns for which some row has a figure.
+func (r *report) table(s section) string {
+	var columns []string
+	rows := make([]map[string]string, len(s.results))
+	for i, res := range s.results {
+		rows[i] = map[string]string{}
+		for _, c := range append(res.cells(), r.compared(s.title, res)...) {
+			rows[i][c.column] = c.text
+			if !slices.Contains(columns, c.column) {
+				columns = append(columns, c.column)
+			}
 		}
 	}
-	for _, note := range r.notes {
-		b.WriteString("\n" + note)
+	columns = slices.DeleteFunc(columns, func(column string) bool {
+		return !slices.ContainsFunc(rows, func(row map[string]string) bool { return row[column] != "" })
+	})
+	var b strings.Builder
+	fmt.Fprintf(&b, "| system | %s |\n|---|%s\n", strings.Join(columns, " | "), strings.Repeat("--:|", len(columns)))
+	for i, res := range s.results {
+		fmt.Fprintf(&b, "| %s |", res.name)
+		for _, column := range columns {
+			fmt.Fprintf(&b, " %s |", rows[i][column])
+		}
+		b.WriteString("\n")
 	}
-	return b.String() + "\n"
+	return b.String()
 }
 
-func (r result) cells() []string {
-	var rounds, memory string
-	if r.fastest > r.slowest {
-		rounds = fmt.Sprintf("−%.0f +%.0f %%", 100*(1-r.slowest/r.rate), 100*(r.fastest/r.rate-1))
+func (r result) cells() []cell {
+	figure := func(value float64, unit string) string {
+		if value <= 0 {
+			return ""
+		}
+		return grouped(value) + " " + unit
 	}
-	if r.peak.total > 0 {
-		memory = decimalMB(r.peak.anonymous) + "; " + decimalMB(r.peak.total)
-	}
-	micros := func(d time.Duration) string { return grouped(d.Seconds()*1e6) + " µs" }
-	processor := micros(r.cost.server)
-	if r.cost.core > 0 {
-		processor += "; core " + micros(r.cost.core)
-	}
+	processor := cell{"CPU", figure(r.cost.server.Seconds()*1e6, "µs")}
 	if r.client > 0 {
-		processor = "Python " + micros(r.client)
+		processor = cell{"Python's CPU", figure(r.client.Seconds()*1e6, "µs")}
 	}
-	return []string{r.name, grouped(r.rate), rounds, roundMillis(r.p50), roundMillis(r.p99), processor, memory}
+	return []cell{
+		{rateColumn, grouped(r.rate)},
+		{"spread", figure(100*(r.fastest-r.slowest)/r.rate, "%")},
+		{p50Column, roundMillis(r.p50)},
+		{"p99", roundMillis(r.p99)},
+		processor,
+		{"core's CPU", figure(r.cost.core.Seconds()*1e6, "µs")},
+		{"memory", figure(float64(r.peak.anonymous)/1e6, "MB")},
+		{"with files", figure(float64(r.peak.total)/1e6, "MB")},
+	}
 }
 
-// compared says in words and figures how a rate stands to others. A difference within a tenth is noise.
-func (r *report) compared(title string, res result) string {
-	var all []string
+// compared returns the rate of a result divided by each rate that it is compared with.
+func (r *report) compared(title string, res result) (cells []cell) {
 	for _, name := range res.beside {
 		other, ok := r.find(title, name)
 		if !ok {
 			panic("section " + title + " has no row " + name)
 		}
-		word := "level with"
-		if res.rate < 0.9*other.rate {
-			word = "slower than"
-		} else if res.rate > 1.1*other.rate {
-			word = "faster than"
-		}
-		all = append(all, fmt.Sprintf("%s %s: %s", word, name, ratio(res.rate, other.rate)))
+		cells = append(cells, cell{"÷ " + name, ratio(res.rate, other.rate)})
 	}
-	return strings.Join(all, "<br>")
+	return cells
 }
 
 // grouped gives a positive number without a fraction, with commas between thousands.

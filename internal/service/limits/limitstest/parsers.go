@@ -1,5 +1,5 @@
 // Package limitstest measures what a parser costs at its usual input, at ten times that, and
-// past its limit. docs/reference/limits.md has the results.
+// past its limit. Run the tests with -v to see the figures.
 package limitstest
 
 import (
@@ -26,7 +26,7 @@ const (
 )
 
 // Check fails t if a parser allocates out of proportion to its input, or takes what is past its
-// limit. It logs a row of a table for each parser. Times are logged and never judged.
+// limit. It logs one line for each parser. Times are logged and never judged.
 //
 // HAZARD: allocations are those of the process, so t must not be parallel.
 func Check(t *testing.T, parsers ...Parser) {
@@ -46,7 +46,7 @@ func Check(t *testing.T, parsers ...Parser) {
 				t.Errorf("%s: past the limit: %v, error %.300v", p.Name, past, past.err)
 			}
 		}
-		t.Logf("| %s | %v | %v | %s |", p.Name, usual, tenfold, refused)
+		t.Logf("%s: usual %v; tenfold %v; past the limit %s", p.Name, usual, tenfold, refused)
 	}
 }
 
