@@ -4,11 +4,12 @@ BIN     := bin/causeway
 RELEASE := -trimpath -ldflags '-s -w'
 FUZZTIME ?= 10s
 
-.PHONY: help build dev assistant assistant-test quick test test-packages stress python integrations langgraph-tests lint vuln patches check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests kubernetes-test clean
+.PHONY: help build dev docs assistant assistant-test quick test test-packages stress python integrations langgraph-tests lint vuln patches check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests kubernetes-test clean
 
 help:
 	@echo "make build   static binary for this machine, in bin/"
 	@echo "make dev     build, then run a core and two edges on loopback"
+	@echo "make docs    the manual as a searchable site that works offline, in bin/docs (needs Python 3.11)"
 	@echo "make assistant  the example assistant, beside make dev (needs Python 3.11; ARGS='--url URL --model NAME')"
 	@echo "make assistant-test  that assistant in a browser, and the Python of the Quickstart (needs Chromium)"
 	@echo "make quick   the pure packages, transcripts and one real cluster; about two minutes"
@@ -23,12 +24,12 @@ help:
 	@echo "make vuln    known vulnerabilities in what the binary is made of (asks vuln.go.dev)"
 	@echo "make check   before a commit: lint, tests, short fuzzing, all platforms"
 	@echo "make bench   an agent's turn beside Redis and PostgreSQL, in about 25 minutes (ARGS=-write updates docs/reference/benchmarks.md)"
-	@echo "make sim     2,000 clusters under drawn faults, in virtual time, from a fresh seed on (ARGS='--seeds 10000 --first-seed 1')"
+	@echo "make sim     2,000 clusters under random faults, in virtual time, from a fresh seed on (ARGS='--seeds 10000 --first-seed 1')"
 	@echo "make judge   six real nodes under faults for about two minutes, judged by the manual (needs root; ARGS='--seconds 300 --seed 7')"
-	@echo "make soak    the simulator, the judge (needs root), clients that change nodes while links flap (10 min), then kill -9 edges and core nodes under load, and drawn faults on live clusters, until stopped"
+	@echo "make soak    the simulator, the judge (needs root), clients that change nodes while links flap (10 min), then kill -9 edges and core nodes under load, and random faults on live clusters, until stopped"
 	@echo "make mistakes  makes each seeded mistake, looks for the seeds that catch it, and writes them down (an hour)"
 	@echo "make cross   binaries for linux amd64 and arm64, a darwin compile, and the Go client for Windows"
-	@echo "make release  binaries, packages for Linux, pip and npm, container image, contents and checksums, in dist/ (docs/internals/releasing.md)"
+	@echo "make release  binaries, packages for Linux, pip and npm, container image, manual, contents and checksums, in dist/ (docs/internals/releasing.md)"
 	@echo "make release-check  what is in dist/, against pip, npm, lintian, rpm, skopeo, systemd and the schema of CycloneDX"
 	@echo "make reproducible  the release again, from another directory: every byte must be the same"
 	@echo "make manifests  the files for Kubernetes, against its schemas"
@@ -39,6 +40,12 @@ build:
 
 dev: build
 	./$(BIN) dev $(ARGS)
+
+MKDOCS ?= .ci/docs/.venv/bin/mkdocs
+
+docs: .ci/docs/.venv
+	$(MKDOCS) build -f .ci/docs/mkdocs.yml
+	@echo "Open file://$(CURDIR)/bin/docs/index.html"
 
 assistant: examples/assistant/.venv
 	@PYTHONPATH=client/python/src $</bin/python examples/assistant/assistant.py $(ARGS)
@@ -68,7 +75,7 @@ quick:
 	$(SHIPPED) $(GO) test -run '^Test(Direction|FoundSeeds|CutLinkConverges)$$' ./internal/testing/purity ./sim ./internal/testing/e2e
 
 # What the linters and the full tests need from PyPI and npm.
-test-packages: client/python/.venv integrations/python/.venv integrations/assistant/.venv integrations/js/node_modules .ci/node_modules
+test-packages: client/python/.venv integrations/python/.venv integrations/assistant/.venv integrations/js/node_modules .ci/node_modules .ci/docs/.venv
 
 test stress: build $(if $(filter-out 0,$(FULL)),test-packages)
 
@@ -81,8 +88,8 @@ stress:
 ASSISTANT := examples/assistant integrations/assistant
 
 python: client/python/.venv integrations/assistant/.venv
-	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/langgraph integrations/learning integrations/models integrations/openai integrations/llama judge $(ASSISTANT)
-	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/langgraph integrations/learning integrations/models integrations/openai integrations/llama judge $(ASSISTANT)
+	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/langgraph integrations/learning integrations/models integrations/openai integrations/llama judge .ci/docs $(ASSISTANT)
+	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/langgraph integrations/learning integrations/models integrations/openai integrations/llama judge .ci/docs $(ASSISTANT)
 	integrations/assistant/.venv/bin/mypy --config-file integrations/assistant/mypy.ini client/python/src integrations/python/bench_sessions.py $(ASSISTANT)
 	client/python/.venv/bin/mypy --config-file judge/pyproject.toml judge
 
@@ -222,10 +229,11 @@ cross:
 PLATFORMS := linux-amd64 linux-arm64 linux-armv7 darwin-arm64
 
 # The source is a fresh clone. So no untracked file gets into a package, and Go writes no git tag into the binaries.
-release:
+release: .ci/docs/.venv
 	@git diff --quiet HEAD || { echo "A release is built from the last commit: commit your changes first." >&2; exit 1; }
 	$(MAKE) vuln WAIVE_VULN=$(WAIVE_VULN)
 	rm -rf dist && git clone -q --no-tags -c core.autocrlf=false . dist/.source
+	$(MKDOCS) build -f dist/.source/.ci/docs/mkdocs.yml
 	@set -e; cd dist/.source; for p in $(PLATFORMS); do echo "build $$p"; arch=$${p#*-}; \
 	  CGO_ENABLED=0 GOOS=$${p%-*} GOARCH=$${arch%v7} GOARM=7 $(GO) build -buildvcs=true $(RELEASE) -o ../causeway-$$p ./cmd/causeway; done
 	$(SHIPPED) $(GO) -C dist/.source/.ci/release run . -from ../.. ../../..

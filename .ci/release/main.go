@@ -1,5 +1,7 @@
 // Command release makes packages for Debian, RPM, pip and npm, a container image, a list of contents and checksums
-// from the binaries in a directory. Equal binaries and an equal source give equal bytes: the version comes from the
+// from the binaries in a directory. It also packs the manual, which `make docs` must have built in the source.
+//
+// Equal binaries and an equal source give equal bytes: the version comes from the
 // source, and all dates are that of the commit which the Go linker recorded.
 //
 //	go run . -from ../.. DIRECTORY
@@ -41,6 +43,7 @@ var targets = []target{
 // release is what is made.
 type release struct {
 	from, dir string // the source; the binaries, and what is made of them
+	site      string // the manual, as MkDocs has built it
 	version   string // such as 1.2.3
 	revision  string
 	at        time.Time
@@ -66,7 +69,7 @@ func run(from, dir string) error {
 	if err != nil {
 		return err
 	}
-	r := &release{from: from, dir: dir, version: version}
+	r := &release{from: from, dir: dir, site: filepath.Join(from, "bin/docs"), version: version}
 	for _, t := range targets {
 		err := r.read(t)
 		if errors.Is(err, os.ErrNotExist) {
@@ -85,7 +88,7 @@ func run(from, dir string) error {
 
 // writeAll writes all files of the release beside the binaries.
 func (r *release) writeAll() error {
-	for _, make := range []func() error{r.wheels, r.npmClient, r.npmBinaries, r.packages, r.image, r.contents, r.sums} {
+	for _, make := range []func() error{r.wheels, r.npmClient, r.npmBinaries, r.packages, r.image, r.manual, r.contents, r.sums} {
 		if err := make(); err != nil {
 			return err
 		}

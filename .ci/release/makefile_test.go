@@ -34,6 +34,8 @@ func TestMakeRelease(t *testing.T) {
 		{"zero is no waiver", "make release WAIVE_VULN=0", down, 0, false, "could not run"},
 		{"the checker fails", "make release", up, 1, false, "Error 1"},
 		{"findings cannot be waived", "make release WAIVE_VULN=1", up, 3, false, "Error 3"},
+		{"the manual comes from the clone", "make release", up, 0, true, "mkdocs build -f dist/.source/"},
+		{"the manual does not build", "make release MKDOCS=false", up, 0, false, "Error 1"},
 		{"uncommitted change", "echo >>Makefile && make release", up, 0, false, "commit"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -45,10 +47,12 @@ func TestMakeRelease(t *testing.T) {
 			dir := t.TempDir()
 			writeFile(t, dir, "Makefile", string(readFile(t, checkout, "Makefile")))
 			writeFile(t, dir, "go", fmt.Sprintf(fakeGo, c.checker))
+			writeFile(t, dir, ".ci/docs/requirements.txt", "")
+			writeFile(t, dir, ".ci/docs/.venv/installed", "")
 			cmd := exec.CommandContext(t.Context(), "sh", "-ec", `git init -q; git add .
 				git -c user.name=test -c user.email=test@example.com commit -qm test; git tag v1.9.9; `+c.command)
 			cmd.Dir = dir
-			cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "GO=sh " + dir + "/go", "GOVULNDB=" + database.URL}
+			cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "GO=sh " + dir + "/go", "MKDOCS=echo mkdocs", "GOVULNDB=" + database.URL}
 			out, err := cmd.CombinedOutput()
 			compiled := strings.Contains(string(out), "compiled")
 			if (err == nil) != c.released || compiled != c.released || !strings.Contains(string(out), c.says) {

@@ -48,11 +48,12 @@ func newRelease(t *testing.T) *release {
 	t.Helper()
 	version, err := readVersion(checkout)
 	check(t, err)
-	r := &release{from: checkout, dir: t.TempDir(), version: version, revision: "0123abc", targets: targets,
+	r := &release{from: checkout, dir: t.TempDir(), site: t.TempDir(), version: version, revision: "0123abc", targets: targets,
 		at: time.Date(2020, 1, 31, 12, 0, 0, 0, time.UTC), builds: []*buildinfo.BuildInfo{{GoVersion: "go1.26.0"}}}
 	for _, target := range targets {
 		writeFile(t, r.dir, target.name, target.name)
 	}
+	writeFile(t, r.site, "start/quickstart.html", "Quickstart")
 	return r
 }
 
@@ -183,6 +184,23 @@ func TestNpmClientHasItsExports(t *testing.T) {
 		if len(files[path.Join("package", name)].content) == 0 {
 			t.Errorf("the package lacks %s", name)
 		}
+	}
+}
+
+func TestReleaseHasTheManual(t *testing.T) {
+	t.Parallel()
+	r := newRelease(t)
+	check(t, r.writeAll())
+	name := "causeway-" + r.version + "-manual"
+	content := readFile(t, r.dir, name+".zip")
+	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
+	check(t, err)
+	if page, err := fs.ReadFile(archive, name+"/start/quickstart.html"); string(page) != "Quickstart" {
+		t.Errorf("the archive has the page %q, %v", page, err)
+	}
+	check(t, os.RemoveAll(r.site))
+	if err := r.manual(); err == nil || !strings.Contains(err.Error(), "make docs") {
+		t.Errorf("without a site: %v, want an error that names make docs", err)
 	}
 }
 
