@@ -217,7 +217,7 @@ class Faults:
 
     @contextmanager
     def upgrade(self, node: Node) -> Iterator[list[Node]]:
-        """As UPGRADE.md says."""
+        """As docs/operate/upgrade.md says."""
         self.cluster.end(node, signal.SIGTERM)
         node.binary, node.old = self.cluster.binary, False
         yield [node]

@@ -76,25 +76,21 @@ func examplesOf(t *testing.T, page string) (list []example) {
 	return list
 }
 
+// pages returns all pages of the manual, the README and the guide for contributors.
 func pages(t *testing.T) []string {
 	t.Helper()
-	list, err := filepath.Glob("../../docs/*.md")
-	if err != nil || len(list) < 15 {
+	list, err := filepath.Glob("../../docs/*/*.md")
+	if err != nil || len(list) < 50 {
 		t.Fatalf("%d pages, %v", len(list), err)
 	}
-	tasks, err := filepath.Glob("../../docs/operations/*.md")
-	if err != nil || len(tasks) < 5 {
-		t.Fatalf("%d pages on operations, %v", len(tasks), err)
-	}
-	list = append(list, tasks...)
 	first := "../../docs/start/quickstart.md" // others go on with its session
 	return append([]string{first}, append(slices.DeleteFunc(list, func(page string) bool { return page == first }),
-		"../../README.md", "../../CONTRIBUTING.md")...)
+		"../../docs/README.md", "../../README.md", "../../CONTRIBUTING.md")...)
 }
 
 // TestDocs runs the examples of all pages beside one cluster. What a page marks as not run, and what is for several
 // machines (console), is read by TestCommandsInDocs.
-// The programs of docs/integrations and client, which need packages of others, are run by the tests in integrations.
+// The programs of docs/integrate and client, which need packages of others, are run by the tests in integrations.
 //
 //test:norace runs the simulator and builds programs
 func TestDocs(t *testing.T) {
@@ -111,6 +107,9 @@ func TestDocs(t *testing.T) {
 	}
 	run, left := 0, 0
 	for _, page := range pages(t) {
+		if strings.HasPrefix(page, "../../docs/integrate/") {
+			continue
+		}
 		var script strings.Builder
 		var endless []example
 		script.WriteString(preamble)
@@ -118,7 +117,7 @@ func TestDocs(t *testing.T) {
 			all := examplesOf(t, page)
 			switch {
 			case e.file != "" && e.page == loginPage: // TestLoginExample runs it
-			case e.language == "console" && e.page == loginPage: // TestSecurityOfDocs runs it
+			case e.language == "console" && (e.page == loginPage || e.page == "docs/secure/nodes.md"): // TestSecurityOfDocs runs it
 			case e.language == "console" && e.page == "docs/"+recoveryPage+".md": // TestRecoveryOfDocs and TestSoakRestoreWithOneKey run it
 			case e.language == "console" && e.page == "docs/"+networkPage+".md": // TestNetworkOfDocs runs it
 			case e.language == "console" && e.page == "docs/operate/safeguards.md": // TestMistakesOfDocs runs it
@@ -238,16 +237,12 @@ func runProgram(t *testing.T, e *example, text, want string) {
 // are, configurations only keys that there are, and JSON can be read.
 func TestCommandsInDocs(t *testing.T) {
 	t.Parallel()
-	list := pages(t)
-	for _, pattern := range []string{"../../docs/integrations/*.md", "../../client/*/*.md"} {
-		more, err := filepath.Glob(pattern)
-		if err != nil || len(more) < 4 {
-			t.Fatalf("%d pages at %s, %v", len(more), pattern, err)
-		}
-		list = append(list, more...)
+	clients, err := filepath.Glob("../../client/*/*.md")
+	if err != nil || len(clients) < 2 {
+		t.Fatalf("%d pages of clients, %v", len(clients), err)
 	}
 	checked := 0
-	for _, page := range list {
+	for _, page := range append(pages(t), clients...) {
 		for _, e := range examplesOf(t, page) {
 			switch e.language {
 			case "sh", "console":
@@ -255,7 +250,7 @@ func TestCommandsInDocs(t *testing.T) {
 					checked += checkCommands(t, e.String(), line)
 				}
 			case "yaml":
-				if !strings.HasSuffix(page, "SCENARIOS.md") { // read by the tests of package scenario
+				if !strings.HasSuffix(page, "reference/scenarios.md") { // read by the tests of package scenario
 					checkConfiguration(t, &e)
 				}
 			case "json":

@@ -20,7 +20,7 @@ import (
 )
 
 // loginPage has the example that leads from a user's login to a token in the browser.
-const loginPage = "docs/secure/README.md"
+const loginPage = "docs/secure/tokens.md"
 
 // TestLoginExample runs the command, the backend and the page of that example. Only the addresses and the life of the
 // page's token differ from the text.

@@ -15,7 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
-const networkPage = "NETWORK"
+const networkPage = "operate/network"
 
 // TestNetworkOfDocs does what docs/operate/network.md says. One edge joins and syncs through an HTTP proxy, and another by WebSocket
 // through a web server that ends TLS. integrations/network does the same with tinyproxy and nginx.

@@ -25,7 +25,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/tool/launch"
 )
 
-const recoveryPage = "operations/recovery"
+const recoveryPage = "operate/recovery"
 
 // TestRecoveryOfDocs does what docs/operate/recovery.md says, with a process for each node. A core of three is lost and restored
 // from a backup. Then it loses two nodes, goes on with one, and grows back to three.

@@ -19,21 +19,21 @@ import (
 func TestTwoMachinesOfDocs(t *testing.T) {
 	t.Parallel()
 	m := newMachines(t)
-	for _, step := range stepsOf(t, "OPERATIONS", "cluster found", 6) {
+	for _, step := range stepsOf(t, "operate/cluster", "cluster found", 6) {
 		m.does(step)
 	}
 }
 
-// TestSecurityOfDocs does what docs/secure/README.md says about nodes and tokens, with the two machines of
+// TestSecurityOfDocs does what docs/secure/nodes.md and docs/secure/tokens.md say, with the two machines of
 // docs/operate/cluster.md. The edge is invited as the page says, and has a conversation before a token is made for it.
 func TestSecurityOfDocs(t *testing.T) {
 	t.Parallel()
-	setUp, nodes := stepsOf(t, "OPERATIONS", "cluster found", 6), stepsOf(t, "SECURITY", "cluster retire", 5)
+	setUp, nodes := stepsOf(t, "operate/cluster", "cluster found", 6), stepsOf(t, "secure/nodes", "cluster retire", 5)
 	m := newMachines(t)
 	setUp[2] = nodes[0]
 	for _, step := range slices.Concat(setUp, nodes[1:3],
 		[]string{"shop$ causeway session create hello --space store-42 --data till-7"},
-		stepsOf(t, "SECURITY", "token create", 4), nodes[3:]) {
+		stepsOf(t, "secure/tokens", "token create", 4), nodes[3:]) {
 		m.does(step)
 	}
 }
@@ -41,10 +41,11 @@ func TestSecurityOfDocs(t *testing.T) {
 // TestRegionsOfDocs does what docs/operate/regions.md says: a region is added, spaces are placed, and the first region is lost.
 func TestRegionsOfDocs(t *testing.T) {
 	t.Parallel()
+	const page = "operate/regions"
 	us := newMachines(t)
 	if !t.Run("while eu runs", func(t *testing.T) {
 		eu := newMachines(t)
-		for _, step := range slices.Concat(stepsOf(t, "REGIONS", "cluster found", 7), stepsOf(t, "REGIONS", "store-2", 1), stepsOf(t, "REGIONS", "--pin", 1)) {
+		for _, step := range slices.Concat(stepsOf(t, page, "cluster found", 7), stepsOf(t, page, "store-2", 1), stepsOf(t, page, "--pin", 1)) {
 			on := *eu
 			if strings.HasPrefix(step, "us-1") {
 				if on.root, on.nats = us.root, us.nats; strings.Contains(step, "causeway core") {
@@ -60,7 +61,7 @@ func TestRegionsOfDocs(t *testing.T) {
 	}) {
 		return
 	}
-	us.does(stepsOf(t, "REGIONS", "regions remove", 1)[0])
+	us.does(stepsOf(t, page, "regions remove", 1)[0])
 	const want = "* is in us\npatients-* is pinned to eu, which was removed\nstore-2* is in us\n"
 	if got := us.succeeds("us-1", []string{"cluster", "regions", "--data", "us-1"}, ""); !strings.HasSuffix(got, want) {
 		t.Errorf("after the removal:\n%swant\n%s", got, want)

@@ -21,6 +21,6 @@ func TestClients(t *testing.T) {
 		"node":   append([]string{"node", "--test", "--test-concurrency=1", "--test-force-exit"}, scripts...),
 		"python": {"python/.venv/bin/python", "-m", "pytest", "-q", "python"},
 	} {
-		t.Run(dir, func(t *testing.T) { e2etest.Program(t, []string{dir, "../../docs/integrations"}, args[0], args[1:]...) })
+		t.Run(dir, func(t *testing.T) { e2etest.Program(t, []string{dir, "../../docs/integrate"}, args[0], args[1:]...) })
 	}
 }

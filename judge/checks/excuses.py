@@ -21,112 +21,112 @@ class Ground:
 
 @unique
 class Excuse(Enum):
-    EDGE_LOST_IT = Ground("an edge lost its directory before the core had the write", "GUARANTEES.md", ONLY_COPY)
+    EDGE_LOST_IT = Ground("an edge lost its directory before the core had the write", "start/guarantees.md", ONLY_COPY)
     CORE_NODE_LOST_IT = Ground(
         "a core node lost its directory before the others had a write of level local",
-        "CONCEPTS.md",
+        "start/concepts.md",
         "only on the disk of the node that you asked",
     )
     RETRY_OUTLIVED_CAUSE = Ground(
-        "a retried message stands without a lost message that its first try had seen", "GUARANTEES.md", ONLY_COPY
+        "a retried message stands without a lost message that its first try had seen", "start/guarantees.md", ONLY_COPY
     )
     NODE_WENT_BACK = Ground(
         "a node that was put back no longer knew of a write or an erasure",
-        "GUARANTEES.md",
+        "start/guarantees.md",
         "Until it has fetched what the others have, such a node may take a second write on one version, "
         "grant a tool call again, or show an erased session.",
     )
     EARLIER_PLACE = Ground(
         "a message that was sent to two sites, or a reply to it, took the earlier place",
-        "GUARANTEES.md",
+        "start/guarantees.md",
         "a message sent to two sites under one id may take the earlier place, with its replies.",
     )
     EDIT_ELSEWHERE = Ground(
         "an edit of a text landed at another place after a directory was lost",
-        "GUARANTEES.md",
+        "start/guarantees.md",
         "If an earlier edit was lost with a disk, an edit may land at another place, the same at all nodes.",
     )
     CLAIM_DECIDED_ALONE = Ground(
         "a tool call was granted twice, once by a node that said it decided alone",
-        "MODELS.md",
+        "develop/tools.md",
         "While the core is away the node decides alone",
     )
     CLAIM_NEAR_FAULT = Ground(
         "a tool call was granted twice by the core near a fault",
-        "GUARANTEES.md",
+        "start/guarantees.md",
         "Sites that are apart, or were a moment ago, may both run it; both are then shown.",
     )
     OPENED_A_MOMENT_AGO = Ground(
         "a node denied a new session to a client that sent no version",
-        "GUARANTEES.md",
+        "start/guarantees.md",
         "To find one that was opened elsewhere a moment ago, send your last version.",
     )
     EDGE_CUT_OFF = Ground(
         "near a fault, an edge denied a session that it never had to a client that sent no version",
-        "API.md",
+        "develop/failover.md",
         "An edge that is merely cut off, or has never reached the core, cannot know what was opened elsewhere. "
         "Without a version it says 404.",
     )
     CORE_NODE_CUT_OFF = Ground(
         "near a fault, a core node denied a session that it never had to a client that sent no version",
-        "GUARANTEES.md",
+        "start/guarantees.md",
         "Without a version, a node that is cut off says 404 for a session that it has never heard of.",
     )
     FILE_CAME_LATE = Ground(
         "a node of the healed cluster served a file only when it was asked again",
-        "API.md",
+        "develop/files.md",
         "Other nodes fetch it when somebody reads it: 503 file_away if they cannot.",
     )
     RETRY_OF_LOST = Ground(
         "a follower got a write from a node that then lost it, and got the client's retry too",
-        "LIVE.md",
+        "develop/live.md",
         "If a node loses a change with its disk after you got it, and the client retries the request, "
         "you get the retry as a new change.",
     )
     MOVED_TO_NODE_BEHIND = Ground(
         "a follower moved to a node that was behind, and got a retry with the key of the first try",
-        "LIVE.md",
+        "develop/live.md",
         "you got the first try at one node, and go on at a node that does not have that op yet.",
     )
     AHEAD_OF_SPACE = Ground(
         "a follower of a space got a change that was marked early from the edge that wrote it",
-        "LIVE.md",
+        "develop/live.md",
         "The node wrote the change itself, to a session that came ahead of its space.",
     )
     CAUSE_OVERDUE = Ground(
         "a follower of a space got a change that was marked early after a minute",
-        "LIVE.md",
+        "develop/live.md",
         "The cause has not come for a minute, because a link is cut or the cause is lost.",
     )
     OLD_EMPTY = Ground(
         "an old node gave an empty success",
-        "UPGRADE.md",
+        "releases/0.3.0.md",
         "While the node stops, a waiting write can get an empty 200, and is not stored.",
     )
     OLD_RETRY = Ground(
         "an old node told a follower a retried write again",
-        "UPGRADE.md",
+        "releases/0.3.0.md",
         "A request that was retried at a second node has two effects. Followers get it twice",
     )
     OLD_TEXT = Ground(
         "a retried word stayed in a text that was edited at an old node",
-        "UPGRADE.md",
+        "releases/0.3.0.md",
         "Words that had come back stay in a text if somebody edited that text at an old node afterwards.",
     )
     OLD_ORDER = Ground(
         "an old node told a follower of a space an effect before its cause",
-        "UPGRADE.md",
+        "releases/0.3.0.md",
         "Followers of a space can get an answer before its question.",
     )
     OLD_SNAPSHOT = Ground(
         "an old edge used numbers twice after a snapshot of its disk",
-        "UPGRADE.md",
-        "An edge that was put back from a disk snapshot uses numbers twice until it reaches the core. The version of a "
+        "releases/0.3.0.md",
+        "An edge that was restored from a disk snapshot uses numbers twice until it reaches the core. The version of a "
         "lost write can look covered, and followers can miss a change, get it twice, or get it before its cause.",
     )
     OLD_DENIAL = Ground(
         "an old node denied a session",
-        "UPGRADE.md",
+        "releases/0.3.0.md",
         "While the node is behind, it can say 404 for a session that exists.",
     )
 
@@ -142,7 +142,7 @@ class Excuse(Enum):
 # The one excuse of judge.disaster.
 NAME_IN_CERTIFICATE = Ground(
     "another region has the name of a pinned space in the certificate of an edge",
-    "REGIONS.md",
+    "operate/regions.md",
     "The patterns of the rules, and the names of spaces in edges' certificates, are known in all regions.",
 )
 

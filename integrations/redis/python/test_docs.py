@@ -5,7 +5,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-PAGE = Path(__file__).parents[3] / "docs" / "integrations" / "redis.md"
+PAGE = Path(__file__).parents[3] / "docs" / "integrate" / "redis.md"
 
 
 def test_page(edges):

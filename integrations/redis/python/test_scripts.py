@@ -11,7 +11,7 @@ import pytest
 import redis
 from limits import strategies
 
-PAGE = Path(__file__).parents[3] / "docs" / "integrations" / "redis-scripts.md"
+PAGE = Path(__file__).parents[3] / "docs" / "integrate" / "redis-scripts.md"
 
 
 def test_page(edges):

@@ -72,14 +72,14 @@ func modes(t *testing.T) []byte {
 		Do    string `json:"do"`
 	}
 	all := map[string]mode{}
-	docs, err := filepath.Glob("../../../docs/*.md")
+	docs, err := filepath.Glob("../../../docs/operate/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, file := range docs {
 		above := func(link string) string { // what stands above in the docs does not in the console
 			part := strings.ReplaceAll(strings.Trim(link[len("[see above]"):], "(#)"), "-", " ")
-			return fmt.Sprintf("see “%s” in docs/%s", part, filepath.Base(file))
+			return fmt.Sprintf("see “%s” in docs/operate/%s", part, filepath.Base(file))
 		}
 		plain := func(s string) string {
 			s = docAbove.ReplaceAllStringFunc(strings.Join(strings.Fields(s), " "), above)
@@ -112,7 +112,7 @@ func modes(t *testing.T) []byte {
 		}
 	}
 	if len(all) < 30 {
-		t.Fatalf("want all degraded modes in docs/*.md, have %d: is their form another one?", len(all))
+		t.Fatalf("want all degraded modes in docs/operate/*.md, have %d: is their form another one?", len(all))
 	}
 	text, err := json.MarshalIndent(all, "", "  ")
 	if err != nil {

@@ -96,7 +96,7 @@ func (o outcome) check(t *testing.T, all Set, alg string) {
 	}
 }
 
-// TestExamplesOfTheManual gives each example of IDENTITY.md tokens in the shapes that its provider sends.
+// TestExamplesOfTheManual gives each example of docs/secure/identity-providers.md tokens in the shapes that its provider sends.
 func TestExamplesOfTheManual(t *testing.T) {
 	t.Parallel()
 	const store, handbook, ann = "write:store-42", "read:handbook", "ann@example.org"

@@ -22,7 +22,7 @@ func TestPromisesHaveTests(t *testing.T) {
 		return string(text)
 	}
 	var promised, listed []string
-	for _, m := range regexp.MustCompile(`(?m)^- \*\*(.+?)\*\*`).FindAllStringSubmatch(read(filepath.Join(root, "docs", "GUARANTEES.md")), -1) {
+	for _, m := range regexp.MustCompile(`(?m)^- \*\*(.+?)\*\*`).FindAllStringSubmatch(read(filepath.Join(root, "docs", "start", "guarantees.md")), -1) {
 		promised = append(promised, strings.TrimRight(strings.ReplaceAll(m[1], "`", ""), ".,:;"))
 	}
 	tests := map[string]int{}

@@ -47,7 +47,7 @@ func upgradeOneByOne(t *testing.T, r Release, nodes []*Node) {
 	for i, n := range nodes {
 		n.Stop()
 		e2etest.Say(t, nodes[(i+1)%len(nodes)].URL, session, "user", "while a node is stopped")
-		// A known fault, described in docs/operate/upgrade.md: core nodes of 0.1.0 answer no question about files, so the first
+		// A known fault, described in docs/releases/0.2.0.md: core nodes of 0.1.0 answer no question about files, so the first
 		// upgraded one takes them for absent, and is not ready until a second one is upgraded.
 		unready := r.Version == "0.1.0" && i == 0
 		if unready {
@@ -60,7 +60,7 @@ func upgradeOneByOne(t *testing.T, r Release, nodes []*Node) {
 		converge(t, nodes...)
 		exchange(t, session, nodes...)
 		if status, _ := e2etest.Do(t, "GET", n.URL+"/readyz", nil, nil); unready && status == 200 {
-			t.Error("the known fault is gone: remove it from this test and from docs/operate/upgrade.md")
+			t.Error("the known fault is gone: remove it from this test and from docs/releases/0.2.0.md")
 		}
 	}
 	if have, want := len(e2etest.Messages(t, nodes[0].URL, "default", session)), len(nodes)*(len(nodes)+2); have != want {
