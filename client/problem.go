@@ -16,7 +16,7 @@ import (
 // out is unknown then, and to be found out by trying it again under its key.
 var ErrUnreachable = errors.New("no answer from the node")
 
-// Problem is an error answer of a node. Go by Code; docs/develop/sessions.md lists them.
+// Problem is an error answer of a node. Go by Code; docs/reference/http.md lists them.
 type Problem struct {
 	Status int      `json:"status"`
 	Code   string   `json:"code"`

@@ -12,7 +12,7 @@ import (
 // Codes are those of the API, and files may still have the names that the release had.
 func TestCodes(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("../docs/develop/sessions.md") // a test of package httpapi writes its table of codes
+	text, err := os.ReadFile("../docs/reference/http.md") // a test of package httpapi writes its table of codes
 	if err != nil {
 		t.Fatal(err)
 	}

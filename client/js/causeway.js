@@ -3,7 +3,7 @@
 // It is given several nodes and uses one; when that fails it goes on at the next. Writes wait in a queue until a node has
 // acknowledged them, in their order, also while no node can be reached and over a reload of the page. Each carries one
 // idempotency key for all attempts, so it takes effect once. Who follows a session gets each change once, whichever nodes
-// bring them. The types are in causeway.d.ts; the calls and their bodies in docs/develop/sessions.md.
+// bring them. The types are in causeway.d.ts; the calls and their bodies in docs/reference/http.md.
 
 const FIRST_PAUSE = 100; // ms, before all nodes are tried a second time; it doubles up to
 const LONGEST_PAUSE = 10_000;

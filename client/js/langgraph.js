@@ -1,4 +1,4 @@
-// A checkpointer of LangGraph.js that keeps each thread as a conversation in causeway: see docs/integrate/langgraph-js.md.
+// A checkpointer of LangGraph.js that keeps each thread as a conversation in causeway: see docs/integrate/langgraph.md.
 
 import { BaseCheckpointSaver, RESUME, copyCheckpoint, getCheckpointId } from "@langchain/langgraph-checkpoint";
 import { INSIDE } from "./graph-handler.js";

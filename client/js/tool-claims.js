@@ -1,4 +1,4 @@
-// Claims a tool call of a graph before it runs, so that it runs once: see docs/integrate/langgraph-js.md.
+// Claims a tool call of a graph before it runs, so that it runs once: see docs/integrate/langgraph.md.
 
 import { randomUUID } from "node:crypto";
 import { ToolMessage } from "@langchain/core/messages";

@@ -1,22 +1,29 @@
-// The programs of the pages in client/js print what the pages say.
+// The JavaScript programs of the manual print what the pages say.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { readFile, rm, writeFile } from "node:fs/promises";
+import { basename } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
 import { edges } from "./cluster.mjs";
 
-for (const page of ["README", "langgraph", "langgraph-store", "openai-agents", "ai-sdk"]) {
+const adapters = ["langgraph", "memory", "openai-agents", "ai-sdk"];
+
+// A page's JavaScript blocks form one program. A text block is the output of the block before it.
+for (const page of ["client/js/README", ...adapters.map((name) => `docs/integrate/${name}`)]) {
   test(page, async () => {
-    const text = await readFile(`../../client/js/${page}.md`, "utf8");
-    const blocks = (language) => [...text.matchAll(/^```(\w+)\n(.*?)^```/gms)]
-      .filter(([, its]) => its === language).map(([, , block]) => block).join("");
-    const file = `.${page}.mjs`; // here, where the packages are found
-    await writeFile(file, blocks("js").replaceAll("http://127.0.0.1:7101", edges[0]));
+    const text = await readFile(`../../${page}.md`, "utf8");
+    const blocks = [...text.matchAll(/^```(?<kind>\w+)\n(?<body>.*?)^```/gms)].map(({ groups }) => groups);
+    const join = (wanted) => blocks.filter(wanted).map(({ body }) => body).join("");
+    const program = join(({ kind }) => kind === "js");
+    const output = join(({ kind }, i) => kind === "text" && blocks[i - 1]?.kind === "js");
+    assert.ok(output);
+    const file = `.${basename(page)}.mjs`; // here, where the packages are found
+    await writeFile(file, program.replaceAll("http://127.0.0.1:7101", edges[0]));
     try {
       const env = { ...process.env, OPENAI_AGENTS_DISABLE_TRACING: "1" };
       const { stdout } = await promisify(execFile)("node", [file], { timeout: 60_000, env });
-      assert.equal(stdout, blocks("text"));
+      assert.equal(stdout, output);
     } finally {
       await rm(file);
     }

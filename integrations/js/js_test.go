@@ -33,8 +33,8 @@ func program(t *testing.T, args ...string) {
 
 // tokenPages has the main suites of each adapter, and the page that recommends the adapter's token.
 var tokenPages = map[string]string{
-	"suites":                 "docs/integrate/langgraph-js.md",
-	"langgraph.test.mjs":     "docs/integrate/langgraph-js.md",
+	"suites":                 "docs/integrate/langgraph.md",
+	"langgraph.test.mjs":     "docs/integrate/langgraph.md",
 	"store.test.mjs":         "docs/integrate/memory.md",
 	"openai-agents.test.mjs": "docs/integrate/openai-agents.md",
 	"ai-sdk.test.mjs":        "docs/integrate/ai-sdk.md",

@@ -1,4 +1,4 @@
-"""The programs of the pages in client/python print what the pages say."""
+"""The Python programs of the manual print what the pages say."""
 
 from __future__ import annotations
 
@@ -6,13 +6,23 @@ import os
 import re
 import subprocess
 import sys
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
 
 from conftest import EDGES
 
-PACKAGE = Path(__file__).parents[2] / "client" / "python"
+ROOT = Path(__file__).parents[2]
+PACKAGE = ROOT / "client" / "python"
+PAGES = [
+    "README.md",
+    "client/python/README.md",
+    "docs/develop/approvals.md",
+    "docs/integrate/langgraph.md",
+    "docs/integrate/memory.md",
+    "docs/integrate/openai-agents.md",
+]
 
 
 def run(*args: str, cwd: Path) -> subprocess.CompletedProcess[str]:
@@ -20,16 +30,17 @@ def run(*args: str, cwd: Path) -> subprocess.CompletedProcess[str]:
     return subprocess.run([sys.executable, *args], cwd=cwd, env=env, capture_output=True, text=True, timeout=600)
 
 
-@pytest.mark.parametrize("page", ["README", "langgraph", "langgraph-store", "openai-agents"])
+@pytest.mark.parametrize("page", PAGES)
 def test_page(page: str, tmp_path: Path) -> None:
-    text = (PACKAGE / f"{page}.md").read_text()
+    """A page's Python blocks form one program. A text block is the output of the block before it."""
+    blocks = re.findall(r"^```(\w+)\n(.*?)^```", (ROOT / page).read_text(), re.DOTALL | re.MULTILINE)
+    program = "".join(code for kind, code in blocks if kind == "python")
+    output = "".join(text for (before, _), (kind, text) in pairwise(blocks) if (before, kind) == ("python", "text"))
+    assert output
 
-    def blocks(language: str) -> str:
-        return "".join(re.findall(rf"^```{language}\n(.*?)^```", text, re.DOTALL | re.MULTILINE))
-
-    program = blocks("python").replace("http://127.0.0.1:7101", EDGES[0]).replace("http://127.0.0.1:7102", EDGES[1])
+    program = program.replace("http://127.0.0.1:7101", EDGES[0]).replace("http://127.0.0.1:7102", EDGES[1])
     done = run("-c", program, cwd=tmp_path)
-    assert (done.returncode, done.stdout) == (0, blocks("text")), done.stderr
+    assert (done.returncode, done.stdout) == (0, output), done.stderr
 
 
 def test_types() -> None:

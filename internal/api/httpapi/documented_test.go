@@ -23,7 +23,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
-// calls is the table of calls in docs/develop/sessions.md.
+// calls is the table of calls in docs/reference/http.md.
 func calls(t *testing.T) string {
 	t.Helper()
 	var b strings.Builder

@@ -26,7 +26,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// badInput is one input that is refused. The first of each code is its example in docs/develop/sessions.md.
+// badInput is one input that is refused. The first of each code is its example in docs/reference/http.md.
 type badInput struct {
 	input  string
 	status int
@@ -436,11 +436,11 @@ func TestRefusalMembers(t *testing.T) {
 	}
 }
 
-// TestDocumentedTables keeps the tables of docs/develop/sessions.md equal to the code.
+// TestDocumentedTables keeps the tables of docs/reference/http.md equal to the code.
 // UPDATE=1 writes them.
 func TestDocumentedTables(t *testing.T) {
 	t.Parallel()
-	const path = "../../../docs/develop/sessions.md"
+	const path = "../../../docs/reference/http.md"
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -458,7 +458,7 @@ func TestDocumentedTables(t *testing.T) {
 		return
 	}
 	if !bytes.Equal(text, want) {
-		t.Errorf("the tables of docs/develop/sessions.md differ from the code; run UPDATE=1 go test ./internal/api/httpapi and read the change")
+		t.Errorf("the tables of docs/reference/http.md differ from the code; run UPDATE=1 go test ./internal/api/httpapi and read the change")
 	}
 }
 
@@ -469,7 +469,7 @@ func splice(t *testing.T, text []byte, name, table string) []byte {
 	before, rest, ok1 := bytes.Cut(text, begin)
 	_, after, ok2 := bytes.Cut(rest, end)
 	if !ok1 || !ok2 {
-		t.Fatalf("docs/develop/sessions.md: no place for the table %q", name)
+		t.Fatalf("docs/reference/http.md: no place for the table %q", name)
 	}
 	return bytes.Join([][]byte{before, begin, []byte(table), end, after}, nil)
 }

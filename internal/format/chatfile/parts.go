@@ -22,7 +22,7 @@ const (
 	partChanges  = 512
 )
 
-// part is the body of a call that imports a part of a conversation, see docs/develop/sessions.md.
+// part is the body of a call that imports a part of a conversation, see docs/reference/http.md.
 type part struct {
 	Session   *opening               `json:"session,omitempty"`
 	Messages  []message              `json:"messages,omitempty"`

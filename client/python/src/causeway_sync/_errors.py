@@ -39,7 +39,7 @@ class AmbiguousResume(CausewayError):
 
 
 class Problem(CausewayError):
-    """An error answer of a node. Go by ``code``; docs/develop/sessions.md lists them."""
+    """An error answer of a node. Go by ``code``; docs/reference/http.md lists them."""
 
     def __init__(self, status: int, body: Mapping[str, Any]) -> None:
         self.status = status

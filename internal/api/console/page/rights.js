@@ -14,7 +14,7 @@ function matches(pattern, name) {
 }
 
 /**
- * The rules are those of "Rights" in docs/develop/sessions.md.
+ * The rules are those of "Rights" in docs/reference/http.md.
  * @param {{ scope?: string, say?: string[] }} identity the answer of /v1/identity; it has no scope where no token is needed
  * @param {string} space
  */

@@ -25,7 +25,7 @@ import (
 // Problem is the body of every error answer (RFC 9457). Code is stable and
 // what programs go by; Title belongs to the code; Detail is for people.
 type Problem struct {
-	Type   string   `json:"type" doc:"docs/develop/sessions.md lists the codes"`
+	Type   string   `json:"type" doc:"docs/reference/http.md lists the codes"`
 	Title  string   `json:"title"`
 	Status int      `json:"status"`
 	Detail string   `json:"detail,omitempty"`

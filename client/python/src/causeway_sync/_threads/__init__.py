@@ -1,1 +1,1 @@
-"""How a LangGraph thread is kept in a session; docs/integrate/langgraph-threads.md describes the format."""
+"""How a LangGraph thread is kept in a session; docs/reference/langgraph-threads.md describes the format."""
