@@ -18,6 +18,7 @@ exclude_docs: |
   !/README.md
   # Parts of the theme that the site does not use.
   *.map
+  /sitemap.xml
   /assets/javascripts/lunr/
 
 theme:
