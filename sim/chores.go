@@ -222,14 +222,14 @@ func (n *node) write(cmd session.Command, done func(writes.Answer, error)) {
 // writeAs is write for a class of writes. It tells which session is written to before
 // anybody knows whether the commit will last.
 func (n *node) writeAs(c class, cmd session.Command, told func(id string), done func(writes.Answer, error)) {
-	w := writes.Write{Host: writeHost{node: n, class: c, to: topic{cmd.Space, cmd.Session}, told: told}, Cmd: cmd}
-	w.Do(func(out writes.Outcome, err error) { done(out.Answer, err) })
+	host := writeHost{node: n, class: c, to: topic{cmd.Space, cmd.Session}, told: told}
+	writes.Write{Cmd: cmd}.Do(host, func(out writes.Outcome, err error) { done(out.Answer, err) })
 }
 
 // topic names a session.
 type topic struct{ space, id string }
 
-// writeHost implements [writes.WriteHost].
+// writeHost implements [writes.AsyncHost].
 type writeHost struct {
 	*node
 	class  class

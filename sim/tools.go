@@ -77,7 +77,7 @@ func (w *world) execute(c *toolCall, after time.Duration, over *vclock.Dot) {
 
 func (n *node) writeTools(do session.Action, then func(writes.Outcome, error)) {
 	host := writeHost{node: n, class: intake, to: topic{"default", toolsName}, told: func(string) {}}
-	writes.Write{Host: host, Cmd: session.Command{Space: "default", Session: toolsName, Do: do}}.Do(then)
+	writes.Write{Cmd: session.Command{Space: "default", Session: toolsName, Do: do}}.Do(host, then)
 }
 
 // claimed takes the answer to a claim. An executor that got the call completes it a second later, or abandons it.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
-	"github.com/causeway-sync/causeway/internal/node/notify"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -33,8 +33,8 @@ func (n *Node) Changes(ctx context.Context, space, id string, since vclock.Vecto
 		changes, next, err := n.changes(ctx, space, id, since, session.Bounds{Count: limit, Bytes: maxChangesBytes})
 		return changes, next, notYet(err, since)
 	}
-	woken, wake := notify.Waker()
-	defer n.hub.Watch(space, id, wake)()
+	woken := lifecycle.NewBell()
+	defer n.hub.Watch(space, id, woken.Ring)()
 	timer := time.NewTimer(wait)
 	defer timer.Stop()
 	for {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
-	"github.com/causeway-sync/causeway/internal/node/notify"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -40,8 +40,8 @@ func (h partHost) AwaitSession(ctx context.Context, space, id string, left time.
 	if id == "" || left <= 0 {
 		return
 	}
-	woken, wake := notify.Waker()
-	defer h.hub.Watch(space, id, wake)()
+	woken := lifecycle.NewBell()
+	defer h.hub.Watch(space, id, woken.Ring)()
 	timer := time.NewTimer(left)
 	defer timer.Stop()
 	for {

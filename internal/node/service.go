@@ -7,10 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
-	"github.com/causeway-sync/causeway/internal/rollout"
-	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
@@ -19,12 +16,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/internal/session/transfer"
 	"github.com/causeway-sync/causeway/internal/session/views"
-	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/sync/ahead"
-	"github.com/causeway-sync/causeway/internal/sync/timesync"
-	"github.com/causeway-sync/causeway/internal/sync/uplink"
-	"github.com/causeway-sync/causeway/internal/sync/writes"
-	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -76,160 +67,6 @@ func (n *Node) writable(space string) error {
 // Admit implements [service.Admitter].
 func (n *Node) Admit(ctx context.Context, space, client string, class intake.Class) (func(), []intake.Standing, error) {
 	return n.admission.Admit(ctx, space, client, class)
-}
-
-// Write implements [service.Service].
-func (n *Node) Write(ctx context.Context, cmd session.Command, level service.Durability) (a service.Answer, err error) {
-	if err := n.writable(cmd.Space); err != nil {
-		return a, err
-	}
-	if do, erases := cmd.Do.(session.EraseLabel); erases {
-		n.awaitWhole(ctx, cmd.Space)
-		return n.eraseLabel(ctx, cmd, do, level)
-	}
-	return n.write(ctx, n.usual(cmd), level)
-}
-
-func (n *Node) write(ctx context.Context, cmd session.Command, level service.Durability) (a service.Answer, err error) {
-	class := admission.ClassOf(cmd.Do)
-	if err := n.admission.RoomFor(class); err != nil {
-		return a, err
-	}
-	host := n.writing(ctx, class, cmd.Space, cmd.Session)
-	if cmd, err = host.large.Pack(cmd); err != nil {
-		return a, err
-	}
-	level = n.level(&cmd, level)
-	w := writes.Write{Host: host, Cmd: cmd, Core: level != service.Local, Remote: level == service.Remote, Brief: service.Brief(ctx)}
-	id, brief := cmd.Session, w.Brief
-	w.Do(func(out writes.Outcome, e error) {
-		if id, err = cmp.Or(out.Session, id), e; brief {
-			a = service.BriefAnswerOf(&out.Answer, service.LevelOf(&out), out.Fallback)
-		} else {
-			a = service.AnswerOf(&out.Answer, service.LevelOf(&out), out.Fallback)
-		}
-	})
-	if err == nil {
-		n.prompts.Stored(&cmd)
-	}
-	err = largevalue.ExpandAnswer(ctx, n.files, cmd.Space, id, &a, err)
-	return a, err
-}
-
-// usual gives a command what the node adds by itself.
-func (n *Node) usual(cmd session.Command) session.Command {
-	if rollout.Is(cmd.Session) {
-		return cmd // versions stay
-	}
-	switch do := cmd.Do.(type) {
-	case session.OpenSession:
-		do.TTL = cmp.Or(do.TTL, n.sessionTTL())
-		cmd.Do = do
-	case session.Import:
-		if do.Open != nil && !do.Open.Timed {
-			do.Open.TTL = cmp.Or(do.Open.TTL, n.sessionTTL())
-		}
-	case session.Append:
-		return n.prompts.Mark(cmd)
-	case session.Move, session.EditMessage, session.RedactMessage, session.PatchContext,
-		session.AdjustContext, session.EditText, session.ClaimTool, session.CompleteTool, session.ExpireSession, session.SetExpiry,
-		session.EraseSession, session.ClearLate, session.ClearSession, session.CarryLate, session.Checkpoint,
-		session.PatchLabels, session.EraseLabel, session.EraseDue:
-	}
-	return cmd
-}
-
-// writeHost implements [writes.WriteHost] for one write, which has an outcome when
-// [writes.Write.Do] returns.
-type writeHost struct {
-	*Node
-	space, id string // that is written to; without an id, perhaps several sessions
-	ctx       context.Context
-	class     store.Class // how full the disk may be; see admission.ClassOf
-	begun     int64       // see [telemetry.Tracer.Now]
-	large     *largevalue.Writer
-}
-
-func (n *Node) writing(ctx context.Context, class store.Class, space, id string) *writeHost {
-	return &writeHost{Node: n, space: space, id: id, ctx: ctx, class: class, begun: n.traces.Now(), large: largevalue.NewWriter(n.files)}
-}
-
-// View outlives the request's context: a write that is committed must not fail while its answer is read.
-func (h *writeHost) View(read func(session.Reader) error) error {
-	return h.show(context.WithoutCancel(h.ctx), read)
-}
-
-func (h *writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
-	var set *ahead.Set
-	err := h.large.Commit(h.ctx, h.id, func(ready func() error) error {
-		return h.author(h.ctx, h.class, func(tx session.Tx) error {
-			now := h.clock.Now()
-			set = h.ahead.Load()
-			return set.Write(tx, h.replica, now, h.space, h.id, func(tx session.Tx) error {
-				h.large.Reset()
-				if err := do(tx, h.replica, now); err != nil {
-					return err
-				}
-				return ready()
-			})
-		})
-	})
-	switch {
-	case err != nil:
-	case set.Of(h.space, "") != nil:
-		h.uplink.call(func(u *uplink.Uplink) { u.Availability.Wrote(h.space) })
-	default:
-		h.unlessComplete(func(u *uplink.Uplink) {
-			if h.ahead.Load().Of(h.space, "") != nil { // it came during the commit, perhaps without this write
-				u.Availability.Wrote(h.space)
-			}
-		})
-	}
-	then(h.seen(err))
-}
-
-func (h *writeHost) Mend(c *session.CorruptError, then func()) { h.mend(h.ctx, c, then) }
-
-func (h *writeHost) Tried(_ session.Reader, now replica.Now, a *writes.Answer, err error) {
-	if err == nil {
-		h.large.Note(a)
-	}
-	if timesync.RunsAhead(h.replica, now) {
-		h.clock.SetAhead(true)
-	}
-}
-
-func (h *writeHost) Written(a *writes.Answer) {
-	if h.traces != nil {
-		h.traces.Wrote(telemetry.CallOf(h.ctx), h.begun, a.Ops)
-	}
-	h.feeds.Moved(a.Grown)
-	told := ""
-	for i := range a.Ops { // those of one session stand together
-		if told != a.Ops[i].Session {
-			told = a.Ops[i].Session
-			h.changed(a.Grown.Space, told)
-		}
-	}
-	h.tidyIfFull(a.Ops)
-}
-
-func (h *writeHost) Stored() { service.Committed(h.ctx) }
-
-func (h *writeHost) Goes() bool { return h.ctx.Err() == nil }
-
-func (h *writeHost) Breaker() *writes.Breaker { return &h.breaker }
-
-func (h *writeHost) AwaitAck(space string, version vclock.Vector, then func(held bool)) {
-	then(h.awaitCore(h.ctx, space, version))
-}
-
-func (h *writeHost) AwaitFiles(then func(stored bool)) {
-	then(h.large.AwaitCore(h.ctx, h.cfg.CoreTimeout))
-}
-
-func (h *writeHost) AskClaim(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold)) {
-	then(h.askClaim(h.ctx, ask))
 }
 
 // untilMerged asks for a text again while a part of it has to be merged first. In
@@ -494,14 +331,4 @@ func (n *Node) showAndExpand(ctx context.Context, space string, read func(sessio
 	return largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
 		return n.show(ctx, func(r session.Reader) error { return read(r, x) })
 	})
-}
-
-// tidyIfFull has the files of erased sessions removed at once if writes wait for the room.
-func (n *Node) tidyIfFull(ops []session.Op) {
-	for i := range ops {
-		if _, erases := ops[i].Body.(session.Erase); erases && !n.store.Admits(store.Intake) {
-			n.files.TidySoon()
-			return
-		}
-	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
 // WriteAll implements [service.Service].
@@ -77,31 +78,44 @@ func (n *Node) together(host *writeHost, level service.Durability, do func(write
 		return a, err
 	}
 	core, remote, hides := false, false, n.mayHide(space)
-	t := writes.Batch{Host: host, Core: func() bool { return core }, Remote: func() bool { return remote }}
-	t.Do(func(w writes.Writing) error {
+	var batch *writes.Batch
+	err = host.commit(false, func(tx session.Tx, now replica.Now) error {
+		batch = writes.NewBatch(tx, n.replica, now)
+		var w writes.Writing = batch
 		if core, remote = false, false; hides {
 			w = guardedWriting{w, n.cfg.Name, space}
 		}
-		return n.admission.WithRoom(levelled{w, func(cmd *session.Command) {
+		return n.admission.WithRoom(observed{w, func(cmd *session.Command, a *writes.Answer) {
+			host.large.Note(a)
 			wanted := n.level(cmd, level)
 			core, remote = core || wanted != service.Local, remote || wanted == service.Remote
 		}}, do)
-	}, func(out writes.Outcome, e error) {
-		a, err = service.AnswerOf(&writes.Answer{}, service.LevelOf(&out), out.Fallback), e
 	})
-	return a, err
+	if err != nil {
+		return a, err
+	}
+	for i := range batch.Answers {
+		if written := &batch.Answers[i]; !written.Replayed && len(written.Ops) > 0 {
+			host.announce(written)
+		}
+	}
+	var out writes.Outcome
+	if core {
+		writes.AwaitLevel(host, batch.Answers, remote, out, func(o writes.Outcome, e error) { out, err = o, e })
+	}
+	return service.AnswerOf(&writes.Answer{}, service.LevelOf(&out), out.Fallback), err
 }
 
-// levelled looks at each command that was written.
-type levelled struct {
+// observed calls look for each command that was written.
+type observed struct {
 	writes.Writing
-	look func(*session.Command)
+	look func(*session.Command, *writes.Answer)
 }
 
-func (l levelled) Write(cmd session.Command) (writes.Answer, error) {
+func (l observed) Write(cmd session.Command) (writes.Answer, error) {
 	a, err := l.Writing.Write(cmd)
 	if err == nil {
-		l.look(&cmd)
+		l.look(&cmd, &a)
 	}
 	return a, err
 }

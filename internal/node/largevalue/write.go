@@ -33,13 +33,14 @@ type Writer struct {
 	nonce   string                 // salts the files of commands without an idempotency key
 	needed  map[protocol.File]bool // by the present run of the commit; true: its op is new
 	written map[protocol.File]bool
+	storing func() // set between StoreFiles and SendFiles; ends [filekeeper.Keeper.Storing]
 }
 
 // NewWriter returns the writer for one write of a client.
 func NewWriter(files *filekeeper.Keeper) *Writer { return &Writer{files: files} }
 
-// errFilesFirst takes a commit back whose files are not on the disk yet.
-var errFilesFirst = errors.New("the files of the write have to be stored first")
+// ErrFilesFirst takes a commit back whose files are not on the disk yet.
+var ErrFilesFirst = errors.New("the files of the write have to be stored first")
 
 // Pack returns a command that fits into ops. The command of the caller is not changed.
 func (w *Writer) Pack(cmd session.Command) (_ session.Command, err error) {
@@ -299,26 +300,22 @@ func (w *Writer) lacking() (list []protocol.File) {
 	return list
 }
 
-// Commit carries out update, and stores the files that its ops need before. update calls ready as the last step of its
-// transaction. from is the session that the write was addressed to.
-func (w *Writer) Commit(ctx context.Context, from string, update func(ready func() error) error) error {
-	err := update(func() error {
-		if len(w.lacking()) > 0 {
-			return errFilesFirst
-		}
-		return nil
-	})
-	if !errors.Is(err, errFilesFirst) {
-		return err
-	}
-	defer w.files.Storing()()
-	defer w.send()
-	if err := w.store(ctx, from, true); err != nil {
-		return err
+// Ready is the last step of each run of the transaction. It returns [ErrFilesFirst] if the new ops need files that are
+// not on the disk: the caller then calls [Writer.StoreFiles] and runs the transaction again. from is the session that
+// the write was addressed to.
+func (w *Writer) Ready(ctx context.Context, from string) error {
+	if w.storing == nil && len(w.lacking()) > 0 {
+		return ErrFilesFirst
 	}
 	// Other values than in the first run are rare: they come from a Redis command that builds on what another client has
 	// just changed. Storing them here holds up other writes, but a third run could meet the same again.
-	return update(func() error { return w.store(ctx, from, false) })
+	return w.store(ctx, from, false)
+}
+
+// StoreFiles writes the files that the first run needed. [Writer.SendFiles] must follow, also after an error.
+func (w *Writer) StoreFiles(ctx context.Context, from string) error {
+	w.storing = w.files.Storing()
+	return w.store(ctx, from, true)
 }
 
 // store writes the lacking files to the disk.
@@ -354,11 +351,13 @@ func (w *Writer) content(ctx context.Context, f protocol.File, from string, mayW
 	return [][]byte{content}, err
 }
 
-// send has the stored files brought to the core. That begins after the commit, so that they go behind their ops.
-func (w *Writer) send() {
+// SendFiles queues the stored files for the core. It is called after the commit, so that they follow their ops.
+func (w *Writer) SendFiles() {
 	for f := range w.written {
 		w.files.Send(f)
 	}
+	w.storing()
+	w.storing = nil
 }
 
 // AwaitCore waits until the core's quorum has the files of the write. It reports false if that takes too long.

@@ -2,11 +2,7 @@
 // clients that follow a session or a space. [Feeds] tells the loops how far each feed has grown.
 package notify
 
-import (
-	"sync"
-
-	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-)
+import "sync"
 
 // Hub tells those who watch a topic that it has changed. It never waits for
 // them: whoever commits calls Notify, and what is called must return at once.
@@ -84,10 +80,4 @@ func (h *Hub) tell(t topic) {
 	for _, w := range h.topics[t] {
 		w.moved()
 	}
-}
-
-// Waker makes a channel, and a moved function that puts a value into it without waiting.
-func Waker() (woken <-chan struct{}, wake func()) {
-	c := lifecycle.NewBell() // closed by nobody
-	return c, c.Ring
 }

@@ -22,6 +22,27 @@ func WaitFor(c *session.CorruptError) time.Duration {
 // maxMended bounds the damaged records that one request has repaired. Contents that it has fetched do not count.
 const maxMended = 8
 
+// Damage remembers the damaged records that one request has met. The zero value is ready for use.
+type Damage struct {
+	tried  map[string]bool
+	mended int
+}
+
+// Next returns the record to repair before the request runs again, or nil if the request has to fail with err.
+func (d *Damage) Next(err error) *session.CorruptError {
+	c, damaged := errors.AsType[*session.CorruptError](err)
+	if !damaged || d.tried[string(c.Key)] || d.mended == maxMended {
+		return nil
+	}
+	if d.tried == nil {
+		d.tried = map[string]bool{}
+	}
+	if d.tried[string(c.Key)] = true; !IsAway(c) {
+		d.mended++
+	}
+	return c
+}
+
 // Retry does what a client asked for. If a damaged record is in the way, mend has it
 // repaired (see [repair.Repairer.Mend]), and it is done again: do may run several times.
 func Retry(do func(then func(error)), mend func(c *session.CorruptError, then func()), then func(error)) {
@@ -36,15 +57,12 @@ func Retry(do func(then func(error)), mend func(c *session.CorruptError, then fu
 
 // retryAfter is [Retry] after the first try has failed with err.
 func retryAfter(err error, do func(then func(error)), mend func(c *session.CorruptError, then func()), then func(error)) {
-	tried, mended := make(map[string]bool), 0
+	var damage Damage
 	callback.Repeat(func(more func(bool)) {
-		c, damaged := errors.AsType[*session.CorruptError](err)
-		if !damaged || tried[string(c.Key)] || mended == maxMended {
+		c := damage.Next(err)
+		if c == nil {
 			more(false)
 			return
-		}
-		if tried[string(c.Key)] = true; !IsAway(c) {
-			mended++
 		}
 		mend(c, func() {
 			do(func(e error) {

@@ -13,24 +13,15 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/answers"
 	"github.com/causeway-sync/causeway/internal/sync/arbiter"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
-	"github.com/causeway-sync/causeway/internal/sync/callback"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// WriteHost does the work of a [Write].
+// WriteHost is what a write needs apart from its commit: to read the store, and to wait for the core.
 type WriteHost interface {
 	View(read func(session.Reader) error) error
-	// Update runs do in one commit, with the replica and the time.
-	Update(do func(tx session.Tx, rep *replica.Replica, now replica.Now) error, then func(error))
-	// Mend has a damaged record repaired that is in the way; see [storeread.Retry].
-	Mend(c *session.CorruptError, then func())
-	// Tried is called in the transaction, which may fail or run again.
-	Tried(tx session.Reader, now replica.Now, a *Answer, err error)
-	// Written is called after a commit that added ops to a session.
-	Written(a *Answer)
 	// Stored is called when nothing is left to be written but what waits for the core.
 	Stored()
 	// Goes reports whether somebody still waits for the answer.
@@ -49,9 +40,10 @@ type WriteHost interface {
 	AskClaim(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold))
 }
 
-// Write carries out a client's command.
+// Write is a client's command on its way into the store. A node takes these steps in order: [Write.Apply] in a
+// transaction, again for as long as [Retry] says so, and after the commit [Write.Finish]. The claim of a tool call
+// goes through [Write.Claim] first.
 type Write struct {
-	Host   WriteHost
 	Cmd    session.Command
 	Core   bool // the answer is to wait for the core's quorum
 	Remote bool // and then for a second region
@@ -67,18 +59,12 @@ type Outcome struct {
 	Fallback string // why the core did not do what was asked of it; empty: it did, or nothing was
 }
 
-// Do carries it out. A claim of a tool call is decided by what is here, then by the core,
-// then, if that cannot be asked, by this node, and the outcome says so.
-func (w Write) Do(then func(Outcome, error)) {
-	if do, claims := w.Cmd.Do.(session.ClaimTool); claims {
-		w.decide(do, then)
-		return
-	}
-	w.write(then)
-}
+// Commit commits and finishes a write.
+type Commit func(w Write, then func(Outcome, error))
 
-// decide carries out a claim.
-func (w Write) decide(do session.ClaimTool, then func(Outcome, error)) {
+// Claim decides who runs a tool call, and calls commit if the claim is to be written. The node's store decides first,
+// then the core. If the core cannot be asked, this node decides, and the outcome says so.
+func (w Write) Claim(h WriteHost, do session.ClaimTool, commit Commit, then func(Outcome, error)) {
 	do.Arbitrated = false // nobody but the core says so
 	w.Cmd.Do = do
 	known := func(out Outcome, err error) {
@@ -88,20 +74,20 @@ func (w Write) decide(do session.ClaimTool, then func(Outcome, error)) {
 		}
 		then(out, err)
 	}
-	key, settled, err := w.ledger(&do)
+	key, settled, err := w.ledger(h, &do)
 	switch {
 	case err != nil:
 		known(Outcome{}, err)
 	case settled:
-		w.write(known)
+		commit(w, known)
 	default:
-		w.claim(do, key, known)
+		w.arbitrate(h, do, key, commit, known)
 	}
 }
 
 // ledger gives the key of a claim, and whether there is nothing left to decide.
-func (w Write) ledger(do *session.ClaimTool) (key string, settled bool, err error) {
-	err = w.Host.View(func(r session.Reader) error {
+func (w Write) ledger(h WriteHost, do *session.ClaimTool) (key string, settled bool, err error) {
+	err = h.View(func(r session.Reader) error {
 		if settled, err = views.KnownKey(r, w.Cmd); err != nil || settled {
 			return err
 		}
@@ -116,21 +102,21 @@ func (w Write) ledger(do *session.ClaimTool) (key string, settled bool, err erro
 	return key, settled, err
 }
 
-// claim asks the core and carries out its verdict.
-func (w Write) claim(do session.ClaimTool, key string, then func(Outcome, error)) {
-	w.Host.Stored() // whoever waits for the core takes nobody's place; what is written then is small
+// arbitrate asks the core and carries out its verdict.
+func (w Write) arbitrate(h WriteHost, do session.ClaimTool, key string, commit Commit, then func(Outcome, error)) {
+	h.Stored() // whoever waits for the core takes nobody's place; what is written then is small
 	ask := protocol.ClaimAsk{Space: w.Cmd.Space, Session: w.Cmd.Session, Key: key, By: do.By, Strict: do.CoreOnly}
 	if do.Over != nil {
 		ask.Over = do.Over.String()
 	}
 	var told *protocol.ClaimTold
 	request := func(done func(ok, silent bool)) {
-		w.Host.AskClaim(ask, func(answer *protocol.ClaimTold) {
+		h.AskClaim(ask, func(answer *protocol.ClaimTold) {
 			told = answer
 			done(told != nil, told == nil)
 		})
 	}
-	w.Host.Breaker().ask(w.Host, w.Cmd.Space, request, func(why string) {
+	h.Breaker().ask(h, w.Cmd.Space, request, func(why string) {
 		if told != nil && told.Outcome == protocol.ClaimRegional {
 			why = RegionAway
 		}
@@ -146,7 +132,7 @@ func (w Write) claim(do session.ClaimTool, key string, then func(Outcome, error)
 		}
 		do.Arbitrated = v.Arbitrated
 		w.Cmd.Do = do
-		w.write(func(out Outcome, err error) {
+		commit(w, func(out Outcome, err error) {
 			if v.Degraded && err == nil {
 				out.Fallback = why
 			}
@@ -155,54 +141,49 @@ func (w Write) claim(do session.ClaimTool, key string, then func(Outcome, error)
 	})
 }
 
-// write has the command's ops written, again while a text has to be merged for it. In
-// between, others have their turn.
-//
-// HAZARD: that goes for writes which the same client sent behind this one, too.
-func (w Write) write(then func(Outcome, error)) {
-	var out Outcome
-	merged := func(then func(error)) {
-		var err error
-		callback.Repeat(func(more func(bool)) {
-			w.Host.Update(func(tx session.Tx, rep *replica.Replica, now replica.Now) (err error) {
-				if out.Written, err = rep.Write(tx, now, w.Cmd); err == nil {
-					err = w.fill(tx, &out.Answer, rep.Origin())
-				}
-				w.Host.Tried(tx, now, &out.Answer, err)
-				return err
-			}, func(e error) {
-				err = e
-				more(errors.Is(err, texts.ErrTextBehind) && w.Host.Goes())
-			})
-		}, func() { then(err) })
+// Apply writes the command's ops in tx, and fills in the answer.
+func (w Write) Apply(tx session.Tx, rep *replica.Replica, now replica.Now, a *Answer) (err error) {
+	if a.Written, err = rep.Write(tx, now, w.Cmd); err != nil {
+		return err
 	}
-	storeread.Retry(merged, w.Host.Mend, func(err error) {
-		w.Host.Stored()
-		if err == nil && !out.Replayed {
-			w.Host.Written(&out.Answer)
-		}
-		written := out.Answer // before Show moves the version on
-		if err == nil && out.Large && !w.Brief {
-			err = w.Host.View(func(r session.Reader) error { return out.Show(r, w.Cmd.Space) })
-		}
-		if err != nil {
+	// A brief answer does not show the session. With a key it is read anyway, because a retry may ask for it.
+	if document, _ := shown(w.Cmd.Do); document && w.Brief && w.Cmd.Key == "" {
+		return a.Place(tx, w.Cmd, rep.Origin())
+	}
+	return a.Fill(tx, w.Cmd, rep.Origin())
+}
+
+// Retry decides whether a transaction runs again. The zero value is ready for one write.
+type Retry struct{ damage storeread.Damage }
+
+// After reports whether to try again after err, and which record to repair first, if any. A long text is merged a part
+// at a time, with one try for each part, for as long as mayMerge is true.
+//
+// HAZARD: other writes run between two tries, including later ones of the same client.
+func (r *Retry) After(err error, mayMerge bool) (again bool, repair *session.CorruptError) {
+	if mayMerge && errors.Is(err, texts.ErrTextBehind) {
+		return true, nil
+	}
+	repair = r.damage.Next(err)
+	return repair != nil, repair
+}
+
+// Finish completes the answer of a committed write, and waits for the level that the write asks for.
+func (w Write) Finish(h WriteHost, written Answer, then func(Outcome, error)) {
+	out := Outcome{Answer: written}
+	if written.Large && !w.Brief {
+		shown := written // Show moves the version on, and the wait is for the version that was written
+		if err := h.View(func(r session.Reader) error { return shown.Show(r, w.Cmd.Space) }); err != nil {
 			then(Outcome{}, err)
 			return
 		}
-		if !w.Core {
-			then(out, nil)
-			return
-		}
-		AwaitLevel(w.Host, []Answer{written}, w.Remote, out, then)
-	})
-}
-
-// fill is [Answer.Fill], but does not read a session that nobody will see. With a key a retry may want to see it.
-func (w *Write) fill(tx session.Tx, a *Answer, origin vclock.Origin) error {
-	if document, _ := shown(w.Cmd.Do); document && w.Brief && w.Cmd.Key == "" {
-		return a.Place(tx, w.Cmd, origin)
+		out.Answer = shown
 	}
-	return a.Fill(tx, w.Cmd, origin)
+	if !w.Core {
+		then(out, nil)
+		return
+	}
+	AwaitLevel(h, []Answer{written}, w.Remote, out, then)
 }
 
 // Answer is what a write did and what its client is shown.
@@ -244,9 +225,7 @@ func (a *Answer) withCauses() vclock.Vector {
 
 // WriteIn is [replica.Replica.Write] and [Answer.Fill].
 func WriteIn(tx session.Tx, rep *replica.Replica, now replica.Now, cmd session.Command) (a Answer, err error) {
-	if a.Written, err = rep.Write(tx, now, cmd); err == nil {
-		err = a.Fill(tx, cmd, rep.Origin())
-	}
+	err = Write{Cmd: cmd}.Apply(tx, rep, now, &a)
 	return a, err
 }
 

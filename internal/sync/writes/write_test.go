@@ -62,7 +62,7 @@ func (w *writer) AskClaim(_ protocol.ClaimAsk, then func(*protocol.ClaimTold)) {
 // try carries out an action, and gives what the host was asked for.
 func (w *writer) try(do session.Action, core bool) (out writes.Outcome, asked []string, err error) {
 	w.asked = nil
-	writes.Write{Host: w, Cmd: session.Command{Space: fixture.Space, Session: "a", Do: do}, Core: core}.Do(func(o writes.Outcome, e error) {
+	writes.Write{Cmd: session.Command{Space: fixture.Space, Session: "a", Do: do}, Core: core}.Do(w, func(o writes.Outcome, e error) {
 		out, err = o, e
 	})
 	return out, w.asked, err
@@ -122,7 +122,8 @@ func TestTogether(t *testing.T) {
 	fault := errors.New("no")
 	for _, want := range []error{fault, nil} {
 		var got error
-		writes.Batch{Host: h}.Do(func(w writes.Writing) error {
+		h.Update(func(tx session.Tx, rep *replica.Replica, now replica.Now) error {
+			w := writes.NewBatch(tx, rep, now)
 			if _, err := w.Write(open); err != nil {
 				return err
 			}
@@ -133,7 +134,7 @@ func TestTogether(t *testing.T) {
 				t.Errorf("the second opening: %v, want a refusal", err)
 			}
 			return want
-		}, func(_ writes.Outcome, err error) { got = err })
+		}, func(err error) { got = err })
 		if !errors.Is(got, want) {
 			t.Errorf("got %v, want %v", got, want)
 		}
@@ -150,3 +151,27 @@ func TestTogether(t *testing.T) {
 func (*writer) Reaches(string) bool { return true }
 
 func (*writer) AskRemote(_ writes.RemoteAsk, then func(string)) { then(writes.OneRegion) }
+
+// TestRetry: a write runs again while its text is merged, and once for each damaged record.
+func TestRetry(t *testing.T) {
+	t.Parallel()
+	first, second := &session.CorruptError{Key: []byte("a")}, &session.CorruptError{Key: []byte("b")}
+	var retry writes.Retry
+	for i, c := range []struct {
+		err             error
+		mayMerge, again bool
+		repair          *session.CorruptError
+	}{
+		{err: texts.ErrTextBehind, mayMerge: true, again: true},
+		{err: texts.ErrTextBehind},
+		{err: first, again: true, repair: first},
+		{err: second, again: true, repair: second},
+		{err: first, mayMerge: true},
+		{err: session.ErrSessionExists, mayMerge: true},
+		{mayMerge: true},
+	} {
+		if again, repair := retry.After(c.err, c.mayMerge); again != c.again || repair != c.repair {
+			t.Errorf("try %d: again = %v, repair = %p, want %v and %p", i, again, repair, c.again, c.repair)
+		}
+	}
+}

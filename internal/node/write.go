@@ -1,0 +1,250 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/causeway-sync/causeway/internal/node/admission"
+	"github.com/causeway-sync/causeway/internal/node/largevalue"
+	"github.com/causeway-sync/causeway/internal/rollout"
+	"github.com/causeway-sync/causeway/internal/run/telemetry"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/sync/ahead"
+	"github.com/causeway-sync/causeway/internal/sync/timesync"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Write implements [service.Service].
+func (n *Node) Write(ctx context.Context, cmd session.Command, level service.Durability) (a service.Answer, err error) {
+	if err := n.writable(cmd.Space); err != nil {
+		return a, err
+	}
+	if do, erases := cmd.Do.(session.EraseLabel); erases {
+		n.awaitWhole(ctx, cmd.Space)
+		return n.eraseLabel(ctx, cmd, do, level)
+	}
+	return n.write(ctx, n.usual(cmd), level)
+}
+
+// write checks the free disk, packs large values, runs the write and builds its answer.
+func (n *Node) write(ctx context.Context, cmd session.Command, level service.Durability) (a service.Answer, err error) {
+	class := admission.ClassOf(cmd.Do)
+	if err := n.admission.RoomFor(class); err != nil {
+		return a, err
+	}
+	host := n.writing(ctx, class, cmd.Space, cmd.Session)
+	if cmd, err = host.large.Pack(cmd); err != nil {
+		return a, err
+	}
+	level = n.level(&cmd, level)
+	w := writes.Write{Cmd: cmd, Core: level != service.Local, Remote: level == service.Remote, Brief: service.Brief(ctx)}
+	var out writes.Outcome
+	if do, claims := cmd.Do.(session.ClaimTool); claims {
+		out, err = host.claim(w, do)
+	} else {
+		out, err = host.run(w)
+	}
+	if w.Brief {
+		a = service.BriefAnswerOf(&out.Answer, service.LevelOf(&out), out.Fallback)
+	} else {
+		a = service.AnswerOf(&out.Answer, service.LevelOf(&out), out.Fallback)
+	}
+	if err == nil {
+		n.prompts.Stored(&cmd)
+	}
+	err = largevalue.ExpandAnswer(ctx, n.files, cmd.Space, cmp.Or(out.Session, cmd.Session), &a, err)
+	return a, err
+}
+
+// usual adds the node's defaults to a command, such as the TTL of a new session.
+func (n *Node) usual(cmd session.Command) session.Command {
+	if rollout.Is(cmd.Session) {
+		return cmd // versions stay
+	}
+	switch do := cmd.Do.(type) {
+	case session.OpenSession:
+		do.TTL = cmp.Or(do.TTL, n.sessionTTL())
+		cmd.Do = do
+	case session.Import:
+		if do.Open != nil && !do.Open.Timed {
+			do.Open.TTL = cmp.Or(do.Open.TTL, n.sessionTTL())
+		}
+	case session.Append:
+		return n.prompts.Mark(cmd)
+	case session.Move, session.EditMessage, session.RedactMessage, session.PatchContext,
+		session.AdjustContext, session.EditText, session.ClaimTool, session.CompleteTool, session.ExpireSession, session.SetExpiry,
+		session.EraseSession, session.ClearLate, session.ClearSession, session.CarryLate, session.Checkpoint,
+		session.PatchLabels, session.EraseLabel, session.EraseDue:
+	}
+	return cmd
+}
+
+// writeHost is one write at this node. It implements [writes.WriteHost] by blocking, so each callback has run when
+// the call that took it returns.
+type writeHost struct {
+	*Node
+	space, id string // that is written to; without an id, perhaps several sessions
+	ctx       context.Context
+	class     store.Class // how full the disk may be; see admission.ClassOf
+	begun     int64       // see [telemetry.Tracer.Now]
+	large     *largevalue.Writer
+}
+
+func (n *Node) writing(ctx context.Context, class store.Class, space, id string) *writeHost {
+	return &writeHost{Node: n, space: space, id: id, ctx: ctx, class: class, begun: n.traces.Now(), large: largevalue.NewWriter(n.files)}
+}
+
+// run commits a write, hands it to sync, and waits for its level.
+func (h *writeHost) run(w writes.Write) (out writes.Outcome, err error) {
+	var a writes.Answer
+	err = h.commit(true, func(tx session.Tx, now replica.Now) error {
+		if err := w.Apply(tx, h.replica, now, &a); err != nil {
+			return err
+		}
+		h.large.Note(&a)
+		return nil
+	})
+	if err != nil {
+		return out, err
+	}
+	if !a.Replayed {
+		h.announce(&a)
+	}
+	w.Finish(h, a, func(o writes.Outcome, e error) { out, err = o, e })
+	return out, err
+}
+
+// claim is run for the claim of a tool call, which the core decides before the commit.
+func (h *writeHost) claim(w writes.Write, do session.ClaimTool) (out writes.Outcome, err error) {
+	commit := func(w writes.Write, then func(writes.Outcome, error)) { then(h.run(w)) }
+	w.Claim(h, do, commit, func(o writes.Outcome, e error) { out, err = o, e })
+	return out, err
+}
+
+// transaction writes commands. It runs on the store's goroutine, perhaps more than once.
+type transaction func(tx session.Tx, now replica.Now) error
+
+// commit returns nil when the transaction is durable. It tries again after the repair of a damaged record and, with
+// mergeTexts, while a text is being merged.
+func (h *writeHost) commit(mergeTexts bool, apply transaction) error {
+	defer h.Stored()
+	var retry writes.Retry
+	for {
+		err := h.seen(h.commitWithFiles(apply))
+		if err == nil {
+			return nil
+		}
+		again, damaged := retry.After(err, mergeTexts && h.Goes())
+		if !again {
+			return err
+		}
+		if damaged != nil {
+			h.mend(h.ctx, damaged, func() {})
+		}
+	}
+}
+
+// commitWithFiles makes the files of large values durable before the ops that name them; see [largevalue.Writer].
+func (h *writeHost) commitWithFiles(apply transaction) error {
+	if err := h.commitOnce(apply); !errors.Is(err, largevalue.ErrFilesFirst) {
+		return err
+	}
+	defer h.large.SendFiles()
+	if err := h.large.StoreFiles(h.ctx, h.id); err != nil {
+		return err
+	}
+	return h.commitOnce(apply)
+}
+
+// commitOnce runs the transaction in the store's next commit.
+func (h *writeHost) commitOnce(apply transaction) error {
+	var set *ahead.Set // the sessions that have arrived before the rest of their space
+	err := h.author(h.ctx, h.class, func(tx session.Tx) error {
+		now := h.clock.Now()
+		set = h.ahead.Load()
+		w, err := set.Begin(tx, h.replica, h.space, h.id)
+		if err != nil {
+			return err
+		}
+		h.large.Reset()
+		err = apply(w.Tx, now)
+		if timesync.RunsAhead(h.replica, now) {
+			h.clock.SetAhead(true)
+		}
+		if err != nil {
+			return err
+		}
+		if err := h.large.Ready(h.ctx, h.id); err != nil {
+			return err
+		}
+		return w.End(h.replica, now)
+	})
+	switch {
+	case err != nil:
+	case set.Of(h.space, "") != nil:
+		h.uplink.call(func(u *uplink.Uplink) { u.Availability.Wrote(h.space) })
+	default:
+		h.unlessComplete(func(u *uplink.Uplink) {
+			if h.ahead.Load().Of(h.space, "") != nil { // it came during the commit, perhaps without this write
+				u.Availability.Wrote(h.space)
+			}
+		})
+	}
+	return err
+}
+
+// announce wakes the uplink and the followers after a commit that added ops.
+func (h *writeHost) announce(a *writes.Answer) {
+	if h.traces != nil {
+		h.traces.Wrote(telemetry.CallOf(h.ctx), h.begun, a.Ops)
+	}
+	h.feeds.Moved(a.Grown)
+	told := ""
+	for i := range a.Ops { // those of one session stand together
+		if told != a.Ops[i].Session {
+			told = a.Ops[i].Session
+			h.changed(a.Grown.Space, told)
+		}
+	}
+	h.tidyIfFull(a.Ops)
+}
+
+// View outlives the request's context: a write that is committed must not fail while its answer is read.
+func (h *writeHost) View(read func(session.Reader) error) error {
+	return h.show(context.WithoutCancel(h.ctx), read)
+}
+
+func (h *writeHost) Stored() { service.Committed(h.ctx) }
+
+func (h *writeHost) Goes() bool { return h.ctx.Err() == nil }
+
+func (h *writeHost) Breaker() *writes.Breaker { return &h.breaker }
+
+func (h *writeHost) AwaitAck(space string, version vclock.Vector, then func(held bool)) {
+	then(h.awaitCore(h.ctx, space, version))
+}
+
+func (h *writeHost) AwaitFiles(then func(stored bool)) {
+	then(h.large.AwaitCore(h.ctx, h.cfg.CoreTimeout))
+}
+
+func (h *writeHost) AskClaim(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold)) {
+	then(h.askClaim(h.ctx, ask))
+}
+
+// tidyIfFull has the files of erased sessions removed at once if writes wait for the room.
+func (n *Node) tidyIfFull(ops []session.Op) {
+	for i := range ops {
+		if _, erases := ops[i].Body.(session.Erase); erases && !n.store.Admits(store.Intake) {
+			n.files.TidySoon()
+			return
+		}
+	}
+}
