@@ -30,90 +30,90 @@ import (
 // defaults.
 type Config struct {
 	// Node is the core node's name, unique in the cluster: "core-1".
-	Node string `yaml:"node" help:"name of the node, unique in the cluster; the host's if none is given"`
+	Node string `yaml:"node" arg:"NAME" help:"name of the node, unique in the cluster; taken from the host name if not set"`
 	// ClusterName is the name that all core nodes and edges share.
-	ClusterName string `yaml:"cluster_name" help:"name that edge and core share"`
+	ClusterName string `yaml:"cluster_name" arg:"NAME" help:"name of the cluster; must be the same at all nodes"`
 	// Data is the directory of the store and of the streams.
-	Data string `yaml:"data" help:"directory of the store"`
+	Data string `yaml:"data" arg:"DIR" help:"data directory of the node"`
 	// API is where the HTTP API listens, HOST:PORT.
-	API string `yaml:"api" help:"where the HTTP API listens, HOST:PORT"`
+	API string `yaml:"api" arg:"HOST:PORT" help:"listen address of the HTTP API"`
 	// Monitor is where /healthz, /readyz and /metrics are served too, HOST:PORT: plain HTTP without
 	// tokens, from the first moment of a start. Empty: nowhere.
-	Monitor string `yaml:"monitor" help:"where probes and metrics are also served, to everybody and without TLS, HOST:PORT"`
+	Monitor string `yaml:"monitor" arg:"HOST:PORT" help:"extra listen address for health probes and metrics, without tokens or TLS"`
 	// NATS is where edges connect, HOST:PORT.
-	NATS string `yaml:"nats" help:"where edges connect, HOST:PORT"`
+	NATS string `yaml:"nats" arg:"HOST:PORT" help:"listen address for edges"`
 	// WebSocket is where edges connect by WebSocket, HOST:PORT: plain HTTP, for a server in front
 	// of the core such as nginx. It needs a cluster with certificates. Empty: nowhere.
-	WebSocket string `yaml:"websocket" help:"where edges connect by WebSocket, behind nginx or an ingress, HOST:PORT"`
+	WebSocket string `yaml:"websocket" arg:"HOST:PORT" help:"listen address for edges that connect by WebSocket, through nginx or an ingress"`
 	// Cluster is where the other core nodes connect, HOST:PORT. Not used by a
 	// core of one node.
-	Cluster string `yaml:"cluster" help:"where the other core nodes connect, HOST:PORT"`
+	Cluster string `yaml:"cluster" arg:"HOST:PORT" help:"listen address for the other core nodes"`
 	// Size is the number of core nodes: 1, 3 or 5, chosen when the cluster is
 	// made. 0 counts Peers, this node included.
-	Size int `yaml:"nodes" help:"number of core nodes: 1, 3 or 5; 0 counts the peers, this node included"`
+	Size int `yaml:"nodes" help:"number of core nodes: 1, 3 or 5; if not set, this node and its peers are counted"`
 	// Peers are Cluster addresses of other core nodes: all of them, or with Size
 	// any one, or with Join none (this node's own may be among them).
-	Peers []string `yaml:"peers" help:"cluster addresses of core nodes, HOST:PORT with commas: all, or with --nodes any other one"`
+	Peers []string `yaml:"peers" arg:"HOST:PORT,..." help:"cluster addresses of the other core nodes; one is enough if the number of nodes is set"`
 	// Gossip is where other nodes ask who is there, HOST:PORT, UDP and TCP.
-	Gossip string `yaml:"gossip" help:"where other nodes ask who is there, HOST:PORT, UDP and TCP"`
+	Gossip string `yaml:"gossip" arg:"HOST:PORT" help:"listen address (UDP and TCP) for gossip, by which nodes discover each other"`
 	// Join lists gossip addresses of any other core nodes, HOST:PORT; one is enough.
-	Join []string `yaml:"join" help:"gossip addresses of any other core nodes, HOST:PORT with commas"`
+	Join []string `yaml:"join" arg:"HOST:PORT,..." help:"gossip addresses of other core nodes; one is enough"`
 	// GossipKey names a file of keys, one a line in base64, or refers to them: the first one
 	// encrypts what is sent, all of them read.
-	GossipKey string `yaml:"gossip_key" help:"file of keys that encrypt gossip, one a line in base64, or another reference to them"`
+	GossipKey string `yaml:"gossip_key" arg:"SECRET" help:"keys that encrypt gossip, one per line in base64"`
 	// Advertise is the host under which others reach this node, if it is not that
 	// of the listeners.
-	Advertise string `yaml:"advertise" help:"host under which others reach this node, if not that of the listeners"`
+	Advertise string `yaml:"advertise" arg:"HOST" help:"host at which other nodes reach this node, if it differs from the listen addresses"`
 	// Site is where the node stands, for people to see.
-	Site string `yaml:"site" help:"where the node stands, for people to see"`
+	Site string `yaml:"site" arg:"NAME" help:"location of the node, for display only"`
 	// Partitions is the number of op streams, chosen when the cluster is made.
-	Partitions int `yaml:"partitions" help:"number of op streams, chosen when the cluster is made"`
+	Partitions int `yaml:"partitions" help:"number of streams that replicate writes; fixed when the cluster is created"`
 	// StreamBytes bounds the op streams of this node together. When they are full
 	// the oldest frames go before StreamAge.
-	StreamBytes config.Bytes `yaml:"stream_bytes" help:"size of the op streams of this node together"`
+	StreamBytes config.Bytes `yaml:"stream_bytes" help:"maximum total size of this node's streams"`
 	// StreamAge is how long frames stay in the streams; a core node that was
 	// away for longer is filled by its peers and the edges.
-	StreamAge config.Duration `yaml:"stream_age" help:"how long frames stay in the op streams"`
+	StreamAge config.Duration `yaml:"stream_age" help:"how long writes stay in the streams"`
 	// PackFrames has small frames of many edges go into one message of a stream, which costs the
 	// core less. A write is at level core only when a core store has it too. The same at all core nodes.
-	PackFrames bool `yaml:"pack_frames" help:"put small frames of many edges into one message of a stream"`
+	PackFrames bool `yaml:"pack_frames" help:"combine small batches of writes from many edges into one stream message"`
 	// Sync has further keys that reach sync. In a file they stand beside the others. Keys of edges have no effect here.
 	Sync syncconfig.Keys `yaml:",inline" role:"core"`
 	// Versions is "short", "long" or "auto": whether versions that name many origins are shortened. Nodes of release
 	// 0.1.0 refuse short ones, so "auto" shortens only if that release has never written to this store.
-	Versions string `yaml:"versions" help:"versions of many origins: short, long, or auto (short unless the store was upgraded)"`
+	Versions string `yaml:"versions" arg:"auto|short|long" help:"format of session versions with many writers; auto is short unless the store was upgraded"`
 	// Search is "on" or "off": whether the node keeps search records. Without them a search reads the messages themselves.
-	Search string `yaml:"search" help:"records that make a search fast: on, or off to save their disk space"`
+	Search string `yaml:"search" arg:"on|off" help:"keep an index that makes searches fast; off saves its disk space"`
 	// Retention is how long a session is kept after it expired: then it is forgotten,
 	// everywhere. One that ended expires after this time. 0 keeps all sessions. It must
 	// be longer than any edge is away. The same at all core nodes.
 	// All nodes also free the values that were replaced for this long.
-	Retention config.Duration `yaml:"retention" help:"how long a session that is over, or a replaced value, is kept; 0 for ever"`
+	Retention config.Duration `yaml:"retention" help:"how long to keep expired sessions and replaced values; 0 keeps them forever"`
 	// SessionTTL is the idle time after which sessions expire that are opened here
 	// without a ttl of their own. 0: they never do.
-	SessionTTL config.Duration `yaml:"session_ttl" help:"idle time after which sessions expire that are opened without one; 0 for never"`
+	SessionTTL config.Duration `yaml:"session_ttl" help:"idle time after which a session without its own TTL expires; 0 means never"`
 	// Insecure allows listeners on addresses other than loopback although
 	// nothing protects them yet.
-	Insecure bool `yaml:"insecure" help:"allow listeners on other addresses than loopback, with nothing to protect them"`
+	Insecure bool `yaml:"insecure" help:"allow listening beyond loopback without encryption or authentication"`
 	// CoreTimeout is how long a write that asks for level core waits for the
 	// quorum before it is answered as local and degraded.
-	CoreTimeout config.Duration `yaml:"core_timeout" help:"how long a write at level core waits for the quorum"`
+	CoreTimeout config.Duration `yaml:"core_timeout" help:"how long a write with durability core waits for a quorum of core nodes"`
 	// Reserve is the free disk space below which new writes are refused.
-	Reserve config.Bytes `yaml:"reserve" help:"free disk space below which writes are refused"`
+	Reserve config.Bytes `yaml:"reserve" help:"refuse writes when free disk space falls below this size"`
 	// Privacy has the keys erase_within and store_key. In a file they stand beside the others.
 	Privacy compaction.Config `yaml:",inline"`
 	// Durability says which writes wait for the core's quorum although they do
 	// not ask for it: SPACE/ROLE=LEVEL, the first rule that matches counts, else
 	// local. ROLE is that of a message, or open, state, context, text, tool,
 	// erase, or *. "bank-*/*=core" makes everything firm in those spaces.
-	Durability []string `yaml:"durability" help:"which writes wait for the quorum unasked, SPACE/ROLE=LEVEL with commas"`
+	Durability []string `yaml:"durability" arg:"RULE,..." help:"durability of writes that ask for none; a rule is SPACE/ROLE=LEVEL, such as bank-*/*=core"`
 	// AllowOrigins are web sites whose pages may read and write here, such as
 	// "https://chat.example". Others cannot: a browser would let any page that a
 	// person opens act at the nodes that the person can reach.
-	AllowOrigins []string `yaml:"allow_origins" help:"web sites whose pages may use the API, https://HOST[:PORT] with commas"`
+	AllowOrigins []string `yaml:"allow_origins" arg:"ORIGIN,..." help:"web origins whose pages may call the API, such as https://chat.example"`
 	// Hosts are names under which a proxy on this machine hands requests on. A node that
 	// listens on loopback refuses others: a web page could have a name of its own lead there.
-	Hosts []string `yaml:"hosts" help:"names in Host that a proxy on this machine passes on, with commas"`
+	Hosts []string `yaml:"hosts" arg:"HOST,..." help:"extra names to accept in the Host header, for a proxy on this machine"`
 	// TLS is the certificate of the API, which speaks HTTPS beyond loopback once the cluster
 	// was founded.
 	TLS front.TLSConfig `yaml:"tls"`
@@ -123,10 +123,10 @@ type Config struct {
 	Vault secret.VaultConfig `yaml:"vault"`
 	// RootKey refers to the key of the cluster's root, if that does not lie in the data
 	// directory: the node that has it lets core nodes in.
-	RootKey string `yaml:"root_key" help:"reference to the key of the cluster's root, such as vault-transit:NAME; none: in the data directory"`
+	RootKey string `yaml:"root_key" arg:"SECRET" help:"root key of the cluster, such as vault-transit:NAME, if it is not in the data directory"`
 	// Audit is a file that gets a line for each refusal, each act of an administrator, and each
 	// reader of a session.
-	Audit string `yaml:"audit" help:"file that gets a JSON line for each refusal, act of an administrator and reader"`
+	Audit string `yaml:"audit" arg:"FILE" help:"audit log, with a JSON line for each refusal, administrative action and reader of a session"`
 	// Redis says where clients of Redis are served.
 	Redis front.RedisConfig `yaml:"redis"`
 	// Models has the servers of each model that clients of the OpenAI endpoint may ask for. Empty: the node calls no model.
@@ -136,7 +136,7 @@ type Config struct {
 	// Clock says where the node gets the time from.
 	Clock clock.Config `yaml:"clock"`
 	// Log is "debug", "info", "warn" or "error".
-	Log string `yaml:"log" help:"debug, info, warn or error"`
+	Log string `yaml:"log" arg:"LEVEL" help:"log level: debug, info, warn or error"`
 }
 
 // DefaultConfig is one core node on a developer's machine.

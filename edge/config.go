@@ -30,95 +30,95 @@ import (
 // defaults.
 type Config struct {
 	// Node is the edge's name, unique in the cluster: "store-42-till-1".
-	Node string `yaml:"node" help:"name of the node, unique in the cluster; the host's if none is given"`
+	Node string `yaml:"node" arg:"NAME" help:"name of the node, unique in the cluster; taken from the host name if not set"`
 	// ClusterName is the name that edge and core must share.
-	ClusterName string `yaml:"cluster_name" help:"name that edge and core share"`
+	ClusterName string `yaml:"cluster_name" arg:"NAME" help:"name of the cluster; must be the same at all nodes"`
 	// Data is the directory of the store. It must not be shared or copied
 	// while in use; a restored copy is noticed and gets a new origin.
-	Data string `yaml:"data" help:"directory of the store"`
+	Data string `yaml:"data" arg:"DIR" help:"data directory of the node"`
 	// API is where the HTTP API listens, HOST:PORT.
-	API string `yaml:"api" help:"where the HTTP API listens, HOST:PORT"`
+	API string `yaml:"api" arg:"HOST:PORT" help:"listen address of the HTTP API"`
 	// Monitor is where /healthz, /readyz and /metrics are served too, HOST:PORT: plain HTTP without
 	// tokens, from the first moment of a start. Empty: nowhere.
-	Monitor string `yaml:"monitor" help:"where probes and metrics are also served, to everybody and without TLS, HOST:PORT"`
+	Monitor string `yaml:"monitor" arg:"HOST:PORT" help:"extra listen address for health probes and metrics, without tokens or TLS"`
 	// Core lists addresses of core nodes, nats://HOST:PORT or wss://HOST/PATH; any of them
 	// will do. Empty: those that gossip tells of; without Join the edge works alone.
-	Core []string `yaml:"core" help:"addresses of core nodes, nats://HOST:PORT or wss://HOST/PATH with commas; none: those found by --join"`
+	Core []string `yaml:"core" arg:"URL,..." help:"core nodes, as nats://HOST:PORT or wss://HOST/PATH; if empty, they are discovered by gossip"`
 	// Gossip is where the other edges of the site reach this one, HOST:PORT, UDP
 	// and TCP. Empty: the edge calls others and nobody calls it.
-	Gossip string `yaml:"gossip" help:"where the edges of the site find each other, HOST:PORT, UDP and TCP"`
+	Gossip string `yaml:"gossip" arg:"HOST:PORT" help:"listen address (UDP and TCP) for gossip, by which nodes discover each other"`
 	// Join lists gossip addresses of any other nodes, HOST:PORT; one is enough.
 	// The edge learns of all core nodes there.
-	Join []string `yaml:"join" help:"gossip addresses of any other nodes, HOST:PORT with commas"`
+	Join []string `yaml:"join" arg:"HOST:PORT,..." help:"gossip addresses of other nodes; one is enough"`
 	// GossipKey names a file of keys, one a line in base64, or refers to them: the first one
 	// encrypts what is sent, all of them read.
-	GossipKey string `yaml:"gossip_key" help:"file of keys that encrypt gossip, one a line in base64, or another reference to them"`
+	GossipKey string `yaml:"gossip_key" arg:"SECRET" help:"keys that encrypt gossip, one per line in base64"`
 	// Advertise is the host under which others reach this node, if it is not that
 	// of the listeners.
-	Advertise string `yaml:"advertise" help:"host under which others reach this node, if not that of the listeners"`
+	Advertise string `yaml:"advertise" arg:"HOST" help:"host at which other nodes reach this node, if it differs from the listen addresses"`
 	// Site is where the edge stands. The edges of one site watch each other.
-	Site string `yaml:"site" help:"where the edge stands; the edges of one site watch each other"`
+	Site string `yaml:"site" arg:"NAME" help:"location of the node; edges of the same site monitor each other"`
 	// Neighbours has the edges of the site sync with each other directly when the core
 	// cannot be reached, and those that reach it carry the others' ops there. It takes
 	// Site, and each start of the edge takes a new origin: see docs/operate/edges.md.
-	Neighbours bool `yaml:"neighbours" help:"sync with the edges of the site directly while the core cannot be reached"`
+	Neighbours bool `yaml:"neighbours" help:"sync directly with the other edges of the site while the core is unreachable"`
 	// Spaces that this edge carries; "default" always, "*" for every space.
-	Spaces []string `yaml:"spaces" help:"spaces that the edge carries, with commas; * is every space"`
+	Spaces []string `yaml:"spaces" arg:"SPACE,..." help:"spaces that the edge keeps a copy of; * means all"`
 	// GuestIdle is how long the edge carries a space that is not among Spaces after
 	// somebody used it here last. It is fetched when a client first asks for it, and
 	// followed meanwhile: longer means less waiting for clients that come back, and
 	// more traffic. Zero: other spaces are refused.
-	GuestIdle config.Duration `yaml:"guest_idle" help:"how long other spaces are carried after their last use here; 0 refuses them"`
+	GuestIdle config.Duration `yaml:"guest_idle" help:"how long to keep syncing an unlisted space after its last use at this edge; 0 refuses unlisted spaces"`
 	// History is how long the edge keeps the contents of messages in a session that is neither
 	// written to nor fetched. Older ones are fetched from the core when somebody reads them.
 	// Zero: the edge keeps everything.
-	History config.Duration `yaml:"history" help:"how long the messages of an idle session are kept here, not only at the core; 0 for ever"`
+	History config.Duration `yaml:"history" help:"how long the edge keeps the messages of an idle session, which stay at the core; 0 keeps them forever"`
 	// Sync has further keys that reach sync. In a file they stand beside the others. Keys of core nodes have no effect here.
 	Sync syncconfig.Keys `yaml:",inline" role:"edge"`
 	// Versions is as at a core node, for an edge that has no core: "short", "long" or "auto".
-	Versions string `yaml:"versions" help:"versions of many origins: short, long, or auto (short unless the store was upgraded)"`
+	Versions string `yaml:"versions" arg:"auto|short|long" help:"format of session versions with many writers; auto is short unless the store was upgraded"`
 	// Search is "on" or "off": whether the node keeps search records. Without them a search reads the messages themselves.
-	Search string `yaml:"search" help:"records that make a search fast: on, or off to save their disk space"`
+	Search string `yaml:"search" arg:"on|off" help:"keep an index that makes searches fast; off saves its disk space"`
 	// Settings is the space from which the edge takes durability, session_ttl and limits, as versions of
 	// the rollout settings: whoever may write there decides. Empty: nowhere.
-	Settings string `yaml:"settings" help:"space whose rollout settings replaces durability, session_ttl and the rates of limits"`
+	Settings string `yaml:"settings" arg:"SPACE" help:"space whose rollout named settings overrides durability, session TTL and rate limits"`
 	// SessionTTL is the idle time after which sessions expire that are opened here
 	// without a ttl of their own. 0: they never do.
-	SessionTTL config.Duration `yaml:"session_ttl" help:"idle time after which sessions expire that are opened without one; 0 for never"`
+	SessionTTL config.Duration `yaml:"session_ttl" help:"idle time after which a session without its own TTL expires; 0 means never"`
 	// Insecure allows listeners on addresses other than loopback although
 	// nothing protects them yet.
-	Insecure bool `yaml:"insecure" help:"allow listeners on other addresses than loopback, with nothing to protect them"`
+	Insecure bool `yaml:"insecure" help:"allow listening beyond loopback without encryption or authentication"`
 	// Compress says when frames are compressed: "auto" above 5 ms of round
 	// trip, "on", "off".
-	Compress string `yaml:"compress" help:"when frames are compressed: auto, on or off"`
+	Compress string `yaml:"compress" arg:"auto|on|off" help:"compress traffic to the core; auto does so if a round trip takes over 5 ms"`
 	// Bandwidth is how much of the link to the core the edge uses at most, in
 	// bytes a second each way; zero: all that it gets.
-	Bandwidth config.Bytes `yaml:"bandwidth" help:"bytes a second that go to and from the core at most; 0 for no limit"`
+	Bandwidth config.Bytes `yaml:"bandwidth" help:"maximum bytes per second to and from the core, each way; 0 means no limit"`
 	// LinkTimeout is how soon a dead link is noticed while nothing goes over it, and so how
 	// often it is asked for a sign of life. While something is sent 5 s are enough.
-	LinkTimeout config.Duration `yaml:"link_timeout" help:"how soon a cut is noticed while nothing is sent; longer costs less traffic"`
+	LinkTimeout config.Duration `yaml:"link_timeout" help:"time to detect that an idle link is broken; a longer time causes less traffic"`
 	// CoreTimeout is how long a write that asks for level core waits before it
 	// is answered as local and degraded. Longer waits hide short cuts from
 	// clients, shorter ones answer sooner when the link is down.
-	CoreTimeout config.Duration `yaml:"core_timeout" help:"how long a write at level core waits for the quorum"`
+	CoreTimeout config.Duration `yaml:"core_timeout" help:"how long a write with durability core waits for a quorum of core nodes"`
 	// Reserve is the free disk space below which new writes are refused, so
 	// that the store can still sync and close: 64MB holds about an hour of a
 	// busy edge.
-	Reserve config.Bytes `yaml:"reserve" help:"free disk space below which writes are refused"`
+	Reserve config.Bytes `yaml:"reserve" help:"refuse writes when free disk space falls below this size"`
 	// Privacy has the keys erase_within and store_key. In a file they stand beside the others.
 	Privacy compaction.Config `yaml:",inline"`
 	// Durability says which writes wait for the core's quorum although they do
 	// not ask for it: SPACE/ROLE=LEVEL, the first rule that matches counts, else
 	// local. ROLE is that of a message, or open, state, context, text, tool,
 	// erase, or *. "bank-*/*=core" makes everything firm in those spaces.
-	Durability []string `yaml:"durability" help:"which writes wait for the quorum unasked, SPACE/ROLE=LEVEL with commas"`
+	Durability []string `yaml:"durability" arg:"RULE,..." help:"durability of writes that ask for none; a rule is SPACE/ROLE=LEVEL, such as bank-*/*=core"`
 	// AllowOrigins are web sites whose pages may read and write here, such as
 	// "https://chat.example". Others cannot: a browser would let any page that a
 	// person opens act at the nodes that the person can reach.
-	AllowOrigins []string `yaml:"allow_origins" help:"web sites whose pages may use the API, https://HOST[:PORT] with commas"`
+	AllowOrigins []string `yaml:"allow_origins" arg:"ORIGIN,..." help:"web origins whose pages may call the API, such as https://chat.example"`
 	// Hosts are names under which a proxy on this machine hands requests on. A node that
 	// listens on loopback refuses others: a web page could have a name of its own lead there.
-	Hosts []string `yaml:"hosts" help:"names in Host that a proxy on this machine passes on, with commas"`
+	Hosts []string `yaml:"hosts" arg:"HOST,..." help:"extra names to accept in the Host header, for a proxy on this machine"`
 	// TLS is the certificate of the API, which speaks HTTPS beyond loopback once the cluster
 	// was founded.
 	TLS front.TLSConfig `yaml:"tls"`
@@ -126,7 +126,7 @@ type Config struct {
 	Tokens authn.Config `yaml:"tokens"`
 	// Audit is a file that gets a line for each refusal, each act of an administrator, and each
 	// reader of a session.
-	Audit string `yaml:"audit" help:"file that gets a JSON line for each refusal, act of an administrator and reader"`
+	Audit string `yaml:"audit" arg:"FILE" help:"audit log, with a JSON line for each refusal, administrative action and reader of a session"`
 	// Redis says where clients of Redis are served.
 	Redis front.RedisConfig `yaml:"redis"`
 	// Models has the servers of each model that clients of the OpenAI endpoint may ask for. Empty: the node calls no model.
@@ -136,7 +136,7 @@ type Config struct {
 	// Clock says where the node gets the time from.
 	Clock clock.Config `yaml:"clock"`
 	// Log is "debug", "info", "warn" or "error".
-	Log string `yaml:"log" help:"debug, info, warn or error"`
+	Log string `yaml:"log" arg:"LEVEL" help:"log level: debug, info, warn or error"`
 }
 
 // DefaultConfig works on a developer's machine without a file.

@@ -21,10 +21,10 @@ import (
 
 func runBackup(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
-	fs := newFlags("backup", "[flags] FILE", std)
+	fs := newFlags("backup")
 	node.bind(fs)
-	partial := fs.Bool("partial", false, "also copy a core node that is incomplete, such as the only survivor of a cluster")
-	since := fs.String("since", "", "file of an earlier backup, full or incremental: copy only what that backup lacks")
+	partial := fs.Bool("partial", false, "back up a core node even if its data is incomplete, such as the only survivor of a cluster")
+	since := fs.String("since", "", "`FILE` earlier backup, full or incremental; copy only what it lacks")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
 	rest, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
@@ -127,16 +127,15 @@ func (l *looking) print(out io.Writer, done string, asJSON bool) error {
 
 func runRestore(ctx context.Context, args []string, std streams) error {
 	var with nodeFlags
-	fs := newFlags("restore", "[flags] FILE [DIRECTORY]\n\n"+
-		"FILE is a full backup; name its increments with --increment. Without a directory the files are only checked.", std)
+	fs := newFlags("restore")
 	with.credentialFlags.bind(fs)
 	var storeKey storeKeyFlags
 	storeKey.bind(fs)
-	fs.StringVar(&with.node, "with", "", "address of the API of a core node: say what it has beyond the backup")
-	newNode := fs.Bool("new-node", false, "for a new node of the same kind: it begins with what the node of the backup had")
+	fs.StringVar(&with.node, "with", "", "`URL` API address of a core node; report what it has that the backup lacks")
+	newNode := fs.Bool("new-node", false, "restore the data for a new node of the same role, not for the node that was backed up")
 	var increments incrementFlags
 	increments.bind(fs)
-	keys := fs.String("keys", "", "file of causeway cluster keys: the directory is for the node of these keys")
+	keys := fs.String("keys", "", "`FILE` restore for the node whose keys 'causeway cluster keys' saved in this file")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
 	rest, err := parseArgs(fs, args, 1, 2)
 	if err != nil {

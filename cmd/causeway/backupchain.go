@@ -44,7 +44,7 @@ func sameFile(a, b string) bool {
 type incrementFlags []string
 
 func (f *incrementFlags) bind(fs *flag.FlagSet) {
-	fs.Func("increment", "`file` of an increment of the backup, or a pattern in quotes such as 'safe/*.inc'; may be repeated, in any order",
+	fs.Func("increment", "`FILE` incremental backup, or a quoted pattern such as 'safe/*.inc'; may be repeated, in any order",
 		func(pattern string) error { *f = append(*f, pattern); return nil })
 }
 

@@ -31,7 +31,7 @@ func dev(t *testing.T, base int, data string, more ...string) (stop func()) {
 	out, greeting := io.Pipe()
 	ended, log := make(chan error, 1), nodetest.File(t, "dev")
 	go func() {
-		err := runDev(ctx, append([]string{"--data", data, "--base-port", fmt.Sprint(base), "--log", nodetest.Level()}, more...), greeting, log)
+		err := runDev(ctx, append([]string{"--data", data, "--base-port", fmt.Sprint(base), "--log", nodetest.Level()}, more...), streams{out: greeting, err: log})
 		ended <- errors.Join(err, greeting.Close())
 	}()
 	lines, started := bufio.NewScanner(out), false

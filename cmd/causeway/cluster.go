@@ -27,29 +27,9 @@ import (
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
-func runCluster(ctx context.Context, args []string, std streams) error {
-	return dispatch(ctx, []command{
-		{"found", "give a cluster an identity, so that only invited nodes get in", clusterFound},
-		{"invite", "make a line that lets one node join", clusterInvite},
-		{"join", "make this node a member of the cluster that invited it", clusterJoin},
-		{"approve", "let a node in that waits with a key, see invite --approve", clusterApprove},
-		{"nodes", "list the nodes of the cluster", clusterNodes},
-		{"grant", "give a node more spaces", clusterGrant},
-		{"revoke", "take a node out of the cluster, at once", clusterRevoke},
-		{"retire", "take a node out of the cluster when the core has what was written there", clusterRetire},
-		{"place", "say which regions hold a space, or move it", clusterPlace},
-		{"regions", "list the regions and how far each is behind, or remove one that is lost", clusterRegions},
-		{"root", "show the cluster's root certificate, or take its key away", clusterRoot},
-		{"secure", "let in no node without a certificate any more, when all have joined", clusterSecure},
-		{"remove", "take a core node out that is gone for good, when another one is there in its place", clusterRemove},
-		{"keys", "save the keys of a node, which no backup has, for causeway restore --keys", clusterKeys},
-		{"recover", "let a stopped core node go on when the other core nodes are lost for good", clusterRecover},
-	}, "causeway cluster", args, std)
-}
-
 // bindData adds the flag that names a node's data directory.
 func bindData(fs *flag.FlagSet, usual string) *string {
-	return fs.String("data", usual, "data directory of the node")
+	return fs.String("data", usual, "`DIR` data directory of the node on this machine")
 }
 
 // administerTimeout bounds a question to a core node.
@@ -63,11 +43,11 @@ func administer(ctx context.Context, data string, ask trust.AdminAsk) (trust.Adm
 }
 
 func clusterFound(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("cluster found", "[flags] CLUSTER", std)
+	fs := newFlags("cluster found")
 	data := bindData(fs, core.DefaultConfig().Data)
-	name := fs.String("name", "", "name of the core node; the host's if none is given")
-	in := fs.String("region", "", "name of the first region; main if none is given")
-	file := fs.String("config", "", "YAML file of the core node: its data directory and name, and where the root key is; flags win over it")
+	name := fs.String("name", "", "`NAME` name of the core node (default: from the host name)")
+	in := fs.String("region", "", "`NAME` name of the first region (default: main)")
+	file := fs.String("config", "", "`FILE` configuration file with the core node's directory, name and root key; flags override it")
 	names, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
 		return err
@@ -138,11 +118,6 @@ func founderConfig(fs *flag.FlagSet, file string, data, name *string) (core.Conf
 	return cfg, nil
 }
 
-func given(fs *flag.FlagSet, name string) (yes bool) {
-	fs.Visit(func(f *flag.Flag) { yes = yes || f.Name == name })
-	return yes
-}
-
 // found makes the cluster, with a root key that lies elsewhere if the configuration says so.
 func found(ctx context.Context, cfg core.Config, cluster string, settings credentials.Settings, std streams) (*credentials.Set, error) {
 	if cfg.RootKey == "" {
@@ -163,17 +138,19 @@ func found(ctx context.Context, cfg core.Config, cluster string, settings creden
 }
 
 func clusterInvite(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("cluster invite", "[flags] NAME…", std)
+	fs := newFlags("cluster invite")
 	data := bindData(fs, core.DefaultConfig().Data)
-	spaces := fs.String("spaces", "default", "spaces that the node writes, with commas; SPACE:read only reads, * is every space")
-	isCore := fs.Bool("core", false, "invite a core node")
-	in := fs.String("region", "", "with --core: its region, which may be a new one; this node's if none is given")
-	uses := fs.Int("uses", 1, "how many nodes may join with the line; NAME is a pattern then, such as desk-*")
+	spaces := fs.String("spaces", "default",
+		"`SPACE,...` spaces that the node may write; SPACE:read allows only reading, * means all spaces")
+	isCore := fs.Bool("core", false, "invite a core node, not an edge")
+	in := fs.String("region", "", "`NAME` with --core: region of the invited node, which may be new (default: this node's region)")
+	uses := fs.Int("uses", 1, "number of nodes that may use the invitation; above 1, NAME is a pattern such as desk-*")
 	within := config.Duration(time.Hour)
-	fs.TextVar(&within, "for", within, "how long the line holds")
-	approve := fs.Bool("approve", false, "let each node in only after causeway cluster approve")
-	at := fs.String("at", "", "addresses of core nodes for the new node, HOST:PORT or wss://HOST/PATH with commas, if not those that they listen on")
-	force := fs.Bool("force", false, "invite a name that a connected node has; that node is out when the new one joins")
+	fs.TextVar(&within, "for", within, "`DURATION` how long the invitation is valid")
+	approve := fs.Bool("approve", false, "admit each node only after 'causeway cluster approve'")
+	at := fs.String("at", "",
+		"`ADDRESS,...` where the new node reaches the core: HOST:PORT or wss://HOST/PATH (default: the core's listeners)")
+	force := fs.Bool("force", false, "invite a name that a connected node has; that node loses access when the new one joins")
 	names, err := parseArgs(fs, args, 1, -1)
 	if err != nil {
 		return err
@@ -207,9 +184,9 @@ func clusterInvite(ctx context.Context, args []string, std streams) error {
 }
 
 func clusterJoin(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("cluster join", "[flags] INVITATION", std)
+	fs := newFlags("cluster join")
 	data := bindData(fs, edge.DefaultConfig().Data)
-	name := fs.String("name", "", "name of the node, if the invitation is for several")
+	name := fs.String("name", "", "`NAME` name of this node, if the invitation is for several nodes")
 	lines, err := parseArgs(fs, args, 1, -1) // a line that was broken in two comes as several
 	if err != nil {
 		return err
@@ -296,11 +273,11 @@ func joinAtStart(ctx context.Context, data, name string, std io.Writer) error {
 }
 
 func clusterNodes(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("cluster nodes", "[flags]", std)
+	fs := newFlags("cluster nodes")
 	data := bindData(fs, core.DefaultConfig().Data)
 	var unseen config.Duration
-	fs.TextVar(&unseen, "unseen", unseen, "list only nodes that were not connected for so long, such as 90d")
-	asJSON := fs.Bool("json", false, "print JSON")
+	fs.TextVar(&unseen, "unseen", unseen, "`DURATION` list only nodes that have not connected for this long, such as 90d")
+	asJSON := fs.Bool("json", false, "print the result as JSON")
 	if err := parseFlags(fs, args); err != nil {
 		return err
 	}
@@ -330,7 +307,7 @@ func clusterNodes(ctx context.Context, args []string, std streams) error {
 }
 
 func clusterApprove(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("cluster approve", "[flags] NAME KEY", std)
+	fs := newFlags("cluster approve")
 	data := bindData(fs, core.DefaultConfig().Data)
 	rest, err := parseArgs(fs, args, 2, 2)
 	if err != nil {
@@ -344,7 +321,7 @@ func clusterApprove(ctx context.Context, args []string, std streams) error {
 }
 
 func clusterGrant(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("cluster grant", "[flags] NAME SPACE[:read],…", std)
+	fs := newFlags("cluster grant")
 	data := bindData(fs, core.DefaultConfig().Data)
 	rest, err := parseArgs(fs, args, 2, 2)
 	if err != nil {
@@ -365,9 +342,9 @@ func clusterGrant(ctx context.Context, args []string, std streams) error {
 }
 
 func clusterRevoke(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("cluster revoke", "[flags] NAME", std)
+	fs := newFlags("cluster revoke")
 	data := bindData(fs, core.DefaultConfig().Data)
-	erase := fs.Bool("erase", false, "have the edge destroy its data, with its unsent writes, when it is next heard from")
+	erase := fs.Bool("erase", false, "order the edge to destroy its data, including unsent writes, when it next connects")
 	unknown := fs.Bool("unknown", false, "revoke an edge that is not listed, because it joined after the backup from which the core was restored")
 	var care careFlags
 	care.bind(fs)
@@ -405,7 +382,7 @@ func clusterRevoke(ctx context.Context, args []string, std streams) error {
 }
 
 func clusterRetire(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("cluster retire", "[flags] NAME", std)
+	fs := newFlags("cluster retire")
 	data := bindData(fs, core.DefaultConfig().Data)
 	var care careFlags
 	care.bind(fs)
@@ -427,7 +404,7 @@ func clusterRetire(ctx context.Context, args []string, std streams) error {
 }
 
 func clusterSecure(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("cluster secure", "[flags]", std)
+	fs := newFlags("cluster secure")
 	data := bindData(fs, core.DefaultConfig().Data)
 	if err := parseFlags(fs, args); err != nil {
 		return err
@@ -442,7 +419,7 @@ func clusterSecure(ctx context.Context, args []string, std streams) error {
 
 func clusterRemove(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
-	fs := newFlags("cluster remove", "[flags] NAME", std)
+	fs := newFlags("cluster remove")
 	node.bind(fs)
 	names, err := parseArgs(fs, args, 1, 1)
 	if err != nil {

@@ -1,10 +1,10 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strings"
 )
 
@@ -30,12 +30,7 @@ compdef _causeway causeway
 }
 
 func runCompletion(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("completion", `bash|zsh|fish
-
-Put one of these where your shell reads it at its start:
-  bash  source <(causeway completion bash)
-  zsh   source <(causeway completion zsh)      (behind compinit)
-  fish  causeway completion fish | source`, std)
+	fs := newFlags("completion")
 	rest, err := parseArgs(fs, args, 1, -1)
 	if err != nil {
 		return err
@@ -52,40 +47,31 @@ Put one of these where your shell reads it at its start:
 	return err
 }
 
-// complete gives the lines of what may stand for the last word of a command line. Commands say
-// themselves what they take.
+// complete returns the completions of the last word of a command line, each as a line.
 func complete(ctx context.Context, words []string) (found []string) {
 	if len(words) == 0 {
 		return nil
 	}
-	last := words[len(words)-1]
-	var path []string
-	for _, word := range words[:len(words)-1] {
-		if strings.HasPrefix(word, "-") {
-			break
-		}
-		path = append(path, word)
+	before, last := words[:len(words)-1], words[len(words)-1]
+	c, args := rootCommand().find(before)
+	if len(args) > 0 && args[0] == "help" {
+		c, args = c.find(args[1:])
 	}
-	for n := len(path); n >= 0; n-- { // what stands behind a command is none
-		var help bytes.Buffer
-		if run(ctx, append(path[:n:n], "--help"), strings.NewReader(""), &help, io.Discard) != exitOK {
-			continue
+	var candidates []string
+	switch {
+	case c.run != nil && strings.HasPrefix(last, "-"):
+		for _, name := range flagNames(c.syntax(ctx).flags) {
+			candidates = append(candidates, dashed(name))
 		}
-		for line := range strings.Lines(help.String()) {
-			name, isFlag := strings.CutPrefix(line, "  -")
-			isCommand := !isFlag && n == len(path) && strings.HasPrefix(line, "  ") && line[2] > ' '
-			if fields := strings.Fields(name); isFlag && len(fields) > 0 {
-				name = "--" + fields[0]
-			} else if isCommand {
-				name = fields[0]
-			} else {
-				continue
-			}
-			if strings.HasPrefix(name, last) && isFlag == strings.HasPrefix(last, "-") {
-				found = append(found, fmt.Sprintln(name))
-			}
-		}
-		return found
+	case len(args) == 0 && c.name == "completion":
+		candidates = slices.Sorted(maps.Keys(completions))
+	case len(args) == 0:
+		candidates = c.subcommandNames()
 	}
-	return nil
+	for _, word := range candidates {
+		if strings.HasPrefix(word, last) {
+			found = append(found, word+"\n")
+		}
+	}
+	return found
 }

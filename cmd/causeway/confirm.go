@@ -20,8 +20,8 @@ import (
 type careFlags struct{ dryRun, yes bool }
 
 func (c *careFlags) bind(fs *flag.FlagSet) {
-	fs.BoolVar(&c.dryRun, "dry-run", false, "only say what would be affected")
-	fs.BoolVar(&c.yes, "yes", false, "do not ask at a terminal; a script is never asked")
+	fs.BoolVar(&c.dryRun, "dry-run", false, "show what would be affected, and change nothing")
+	fs.BoolVar(&c.yes, "yes", false, "do not ask for confirmation; scripts are never asked")
 }
 
 // errDeclined ends a command that a person has not confirmed.

@@ -29,9 +29,9 @@ const (
 type credentialFlags struct{ data, token, root string }
 
 func (c *credentialFlags) bind(fs *flag.FlagSet) {
-	fs.StringVar(&c.data, "data", "", "data directory of a node of this machine: ask there as its administrator")
-	fs.StringVar(&c.token, "token-file", os.Getenv(envToken), "file with the token to show; "+envToken+" holds another default")
-	fs.StringVar(&c.root, "root", os.Getenv(envRoot), "file with the certificate of the cluster's root; "+envRoot+" holds another default")
+	fs.StringVar(&c.data, "data", "", "`DIR` data directory of a node on this machine; connect to that node as its administrator")
+	fs.StringVar(&c.token, "token-file", os.Getenv(envToken), "`FILE` file with the access token; also read from $"+envToken)
+	fs.StringVar(&c.root, "root", os.Getenv(envRoot), "`FILE` root certificate of the cluster; also read from $"+envRoot)
 }
 
 // client makes one for the node; empty is that of the data directory.

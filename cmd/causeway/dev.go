@@ -80,26 +80,27 @@ type devCluster struct {
 	parts   []lifecycle.Part
 }
 
-func runDev(ctx context.Context, args []string, stdout, stderr io.Writer) error {
+func runDev(ctx context.Context, args []string, std streams) error {
 	var o devOptions
-	fs := newFlags("dev", "[flags]", streams{out: stdout, err: stderr})
-	fs.StringVar(&o.data, "data", "data", "directory for everything; remove it to begin anew")
-	fs.IntVar(&o.cores, "cores", 1, "core nodes of each region: 1, 3 or 5")
-	fs.IntVar(&o.regions, "regions", 1, "regions: 1, or 2 with half of the edges in each and a link that can be cut")
-	fs.IntVar(&o.edges, "edges", 2, "edges")
-	fs.IntVar(&o.base, "base-port", 7000, "first port; the others are counted from it")
-	fs.BoolVar(&o.safe, "secure", false, "give the nodes certificates, ask clients for a token, and print one")
-	fs.StringVar(&o.log, "log", "warn", "log level: debug, info, warn or error")
-	fs.StringVar(&o.model.url, "model-url", "", "base URL of a server of Chat Completions, such as http://127.0.0.1:8080/v1; none: a scripted model")
-	fs.StringVar(&o.model.name, "model", "", "name of the model at that server; clients ask for "+devModelName)
-	fs.StringVar(&o.model.key, "model-key", "", "reference to that server's API key, such as env:OPENAI_API_KEY")
+	fs := newFlags("dev")
+	fs.StringVar(&o.data, "data", "data", "`DIR` directory for the data of all nodes; delete it to start over")
+	fs.IntVar(&o.cores, "cores", 1, "number of core nodes in each region: 1, 3 or 5")
+	fs.IntVar(&o.regions, "regions", 1, "number of regions: 1, or 2 with half of the edges in each and a link that you can cut")
+	fs.IntVar(&o.edges, "edges", 2, "number of edges")
+	fs.IntVar(&o.base, "base-port", 7000, "`PORT` port from which all ports of the cluster are counted")
+	fs.BoolVar(&o.safe, "secure", false, "give the nodes certificates, require tokens from clients, and print a token")
+	fs.StringVar(&o.log, "log", "warn", "`LEVEL` log level: debug, info, warn or error")
+	fs.StringVar(&o.model.url, "model-url", "",
+		"`URL` Chat Completions server, such as http://127.0.0.1:8080/v1 (default: a scripted model)")
+	fs.StringVar(&o.model.name, "model", "", "`NAME` name of the model at --model-url; clients ask for it as "+devModelName)
+	fs.StringVar(&o.model.key, "model-key", "", "`SECRET` reference to the API key for --model-url, such as env:OPENAI_API_KEY")
 	if err := parseFlags(fs, args); err != nil {
 		return err
 	}
 	if err := o.check(); err != nil {
 		return usageError{err}
 	}
-	log, _, err := newLog(stderr, o.log)
+	log, _, err := newLog(std.err, o.log)
 	if err != nil {
 		return err
 	}
@@ -131,7 +132,7 @@ func runDev(ctx context.Context, args []string, stdout, stderr io.Writer) error 
 	srv := &http.Server{Handler: d.control(), ReadHeaderTimeout: 5 * time.Second}
 	d.parts = append(d.parts, lifecycle.Part{Name: "control",
 		Run: func(ctx context.Context) error { return front.Serve(ctx, srv, control) }})
-	d.greet(stdout)
+	d.greet(std.out)
 	return lifecycle.Run(ctx, d.parts...)
 }
 

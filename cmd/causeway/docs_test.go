@@ -290,7 +290,7 @@ func checkConfiguration(t *testing.T, e *example) {
 var (
 	causewayCommand = regexp.MustCompile(`(?:^|[\s(|;&])causeway ([^|;&#)>]*)`)
 	commandWord     = regexp.MustCompile(`^[a-z]+$`)
-	flagLine        = regexp.MustCompile(`(?m)^  -(\S+)`)
+	flagLine        = regexp.MustCompile(`(?m)^  --?(\S+)`)
 )
 
 // checkCommands looks at each causeway command of a line.

@@ -1,10 +1,11 @@
 package main
 
 import (
-	"bytes"
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -15,67 +16,144 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 )
 
-// TestDocumentedConfiguration keeps the table of docs/reference/configuration.md equal to
-// the keys of the code. UPDATE=1 writes it.
+// TestDocumentedConfiguration keeps the tables of docs/reference/configuration.md equal to the keys of the code.
 func TestDocumentedConfiguration(t *testing.T) {
 	t.Parallel()
-	type key struct{ edge, core, means string }
-	keys := map[string]*key{}
-	read := func(fs *flag.FlagSet, role func(*key) *string) {
-		fs.VisitAll(func(f *flag.Flag) {
-			name := strings.ReplaceAll(f.Name, "-", "_")
-			means, standard, _ := strings.Cut(strings.TrimSuffix(f.Usage, ")"), " (default ")
-			if standard == "" {
-				means = f.Usage
-			} else {
-				standard = "`" + standard + "`"
-			}
-			k := keys[name]
-			if k == nil {
-				k = &key{edge: "–", core: "–", means: means}
-				keys[name] = k
-			} else if k.means != means {
-				k.means += "; core: " + means
-			}
-			*role(k) = standard
-		})
-	}
 	e, c := edge.DefaultConfig(), core.DefaultConfig()
 	e.Node, c.Node = "HOST", "HOST-core" // those of this machine
-	flags := flag.NewFlagSet("edge", flag.ContinueOnError)
-	config.Bind(flags, &e)
-	read(flags, func(k *key) *string { return &k.edge })
-	flags = flag.NewFlagSet("core", flag.ContinueOnError)
-	config.Bind(flags, &c)
-	read(flags, func(k *key) *string { return &k.core })
-	var names []string
-	for name := range keys {
-		names = append(names, name)
+	ofEdge, ofCore, ofBoth := newFlags("edge"), newFlags("core"), newFlags("both")
+	config.Bind(ofEdge, &e)
+	config.Bind(ofCore, &c)
+	for _, name := range slices.Concat(flagNames(ofEdge), flagNames(ofCore)) {
+		if f := cmp.Or(ofEdge.Lookup(name), ofCore.Lookup(name)); ofBoth.Lookup(name) == nil {
+			ofBoth.Var(f.Value, name, f.Usage)
+		}
 	}
-	slices.Sort(names)
+	defaultOf := func(f *flag.Flag) string {
+		if f == nil {
+			return "–"
+		}
+		return codeCell(f.DefValue)
+	}
 	var b strings.Builder
-	b.WriteString("| key | edge | core | meaning |\n|---|---|---|---|\n")
-	for _, name := range names {
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", name, keys[name].edge, keys[name].core, keys[name].means)
+	for _, section := range groupFlags(ofBoth, nodeFlagGroups()) {
+		if section.title == "Flags" {
+			t.Errorf("nodeFlagGroups lacks %v", section.flags)
+		}
+		fmt.Fprintf(&b, "\n### %s\n\n| key | type | edge | core | meaning |\n|---|---|---|---|---|\n", section.title)
+		for _, f := range section.flags {
+			if other := ofCore.Lookup(f.name); other != nil && describeFlag(other).text != f.text {
+				f.text += ". At a core node: " + describeFlag(other).text
+			}
+			fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s |\n", strings.ReplaceAll(f.name, "-", "_"), codeCell(cmp.Or(f.arg, "true|false")),
+				defaultOf(ofEdge.Lookup(f.name)), defaultOf(ofCore.Lookup(f.name)), helpMarkdown(f.text))
+		}
 	}
-	fmt.Fprintf(&b, "\nA scenario file can set these keys with [`config`](SCENARIOS.md#configuration-keys): `%s`.\n",
+	fmt.Fprintf(&b, "\nA scenario file can set these keys with [`config`](scenarios.md#configuration-keys): `%s`.\n",
 		strings.Join(config.Keys[syncconfig.Keys](), "`, `"))
-	const path = "../../docs/reference/configuration.md"
+	checkGeneratedPart(t, "../../docs/reference/configuration.md", "keys", b.String())
+}
+
+// TestDocumentedCommands keeps docs/reference/cli.md equal to the help of the commands.
+func TestDocumentedCommands(t *testing.T) {
+	for _, name := range []string{envNode, envToken, envRoot} { // they would show as defaults
+		t.Setenv(name, "")
+	}
+	fs := newFlags("connection")
+	new(nodeFlags).bind(fs)
+	connection := groupFlags(fs, nil)[0]
+	checkGeneratedPart(t, "../../docs/reference/cli.md", "connection flags", flagTable(connection))
+
+	var b strings.Builder
+	b.WriteString(commandTables(rootCommand()))
+	for _, c := range commandTree(rootCommand())[1:] {
+		fs := c.syntax(t.Context()).flags
+		fmt.Fprintf(&b, "\n%s %s\n", strings.Repeat("#", len(strings.Fields(c.path))), c.path)
+		for _, paragraph := range c.description() {
+			fmt.Fprintf(&b, "\n%s\n", wrap(helpMarkdown(paragraph), 0))
+		}
+		if fs == nil {
+			b.WriteString(commandTables(c))
+			continue
+		}
+		fmt.Fprintf(&b, "\n```text\nUsage: %s\n\n%s\n```\n", c.usage(fs), strings.Join(c.examples, "\n"))
+		sections := groupFlags(fs, c.flagGroups)
+		if c.name == "edge" || c.name == "core" {
+			fmt.Fprintf(&b, "%s\nEach [configuration key](configuration.md#keys) is a flag too.\n", flagTable(sections[0]))
+			continue
+		}
+		for _, section := range sections {
+			if slices.Equal(section.flags, connection.flags) {
+				b.WriteString("\nThe command takes the [connection flags](#connection-flags).\n")
+			} else {
+				b.WriteString(flagTable(section))
+			}
+		}
+	}
+	checkGeneratedPart(t, "../../docs/reference/cli.md", "commands", b.String())
+}
+
+func commandTables(c command) string {
+	var b strings.Builder
+	for _, group := range c.groups {
+		fmt.Fprintf(&b, "\n| %s | |\n|---|---|\n", group.title)
+		for _, sub := range group.commands {
+			fmt.Fprintf(&b, "| [`%s`](#%s-%[1]s) | %[3]s |\n", sub.name, strings.ReplaceAll(c.path, " ", "-"), sub.summary)
+		}
+	}
+	return b.String()
+}
+
+func flagTable(section flagSection) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "\n| %s | Type | Meaning |\n|---|---|---|\n", section.title)
+	for _, f := range section.flags {
+		text := helpMarkdown(f.text)
+		if f.byDefault != "" {
+			text += " (default: " + codeCell(f.byDefault) + ")"
+		}
+		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", dashed(f.name), codeCell(f.arg), text)
+	}
+	return b.String()
+}
+
+// codeCell formats a value, or alternatives such as on|off, for a cell of a table.
+func codeCell(text string) string {
+	if text == "" {
+		return ""
+	}
+	return "`" + strings.ReplaceAll(text, "|", "`, `") + "`"
+}
+
+var (
+	codeInHelp = regexp.MustCompile(`["'](causeway [a-z -]+)["']|(--[a-z-]+|\$[A-Z_]+|\w+://(?:\S*\w)?|[^\s']*\*[^\s']*)`)
+	pageInHelp = regexp.MustCompile(`docs/(\S+\.md)`)
+)
+
+// helpMarkdown marks the commands, flags, URLs and patterns of a help text as code, and links the pages that it names.
+func helpMarkdown(text string) string {
+	text = codeInHelp.ReplaceAllString(strings.Join(strings.Fields(text), " "), "`$1$2`")
+	return strings.Replace(pageInHelp.ReplaceAllString(text, "[$1](../$1)"), "Warning:", "**Warning:**", 1)
+}
+
+// checkGeneratedPart compares the text between two marks of a page with want. With UPDATE=1 it writes the text instead.
+func checkGeneratedPart(t *testing.T, path, mark, want string) {
+	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	before, rest, ok1 := bytes.Cut(text, []byte("<!-- keys -->\n"))
-	_, after, ok2 := bytes.Cut(rest, []byte("<!-- end of keys -->\n"))
-	if !ok1 || !ok2 {
-		t.Fatalf("%s has no place for the table", path)
-	}
-	want := slices.Concat(before, []byte("<!-- keys -->\n"), []byte(b.String()), []byte("<!-- end of keys -->\n"), after)
-	if os.Getenv("UPDATE") != "" {
-		if err := os.WriteFile(path, want, 0o644); err != nil {
+	start, end := "<!-- "+mark+" -->\n", "\n<!-- end of "+mark+" -->\n"
+	before, rest, _ := strings.Cut(string(text), start)
+	got, after, found := strings.Cut(rest, end)
+	switch {
+	case !found:
+		t.Fatalf("%s has no place for the %s", path, mark)
+	case os.Getenv("UPDATE") != "":
+		if err := os.WriteFile(path, []byte(before+start+want+end+after), 0o644); err != nil {
 			t.Fatal(err)
 		}
-	} else if !bytes.Equal(text, want) {
+	case got != want:
 		t.Errorf("%s differs from the code; run UPDATE=1 go test ./cmd/causeway -run %s and read the change", path, t.Name())
 	}
 }

@@ -28,22 +28,22 @@ type erasing struct {
 func runErase(ctx context.Context, args []string, std streams) (err error) {
 	e := erasing{std: std}
 	var care careFlags
-	fs := newFlags("erase", "[flags] SESSION | --label KEY=VALUE", std)
+	fs := newFlags("erase")
 	e.bind(fs)
 	care.bind(fs)
-	fs.Func("label", "key=value: erase all sessions with this label, also those that arrive later", func(s string) error {
+	fs.Func("label", "`KEY=VALUE` erase all sessions with this label, including those that arrive later", func(s string) error {
 		if e.what.Label != "" {
 			return errors.New("want one label")
 		}
 		e.what.Label = s
 		return labels{}.set(s)
 	})
-	fs.Func("max-sessions", "with --label: erase nothing if more than this `number` of sessions have the label", func(s string) error {
+	fs.Func("max-sessions", "`N` with --label: erase nothing if more than N sessions have the label", func(s string) error {
 		most, err := strconv.ParseUint(s, 10, 31)
 		e.what.Most = new(int(most))
 		return err
 	})
-	all := fs.Bool("all-spaces", false, "with --label: in all spaces and regions, also in spaces whose first data arrives later")
+	all := fs.Bool("all-spaces", false, "with --label: erase in all spaces and regions, including spaces whose first data arrives later")
 	rest, err := parseArgs(fs, args, 0, 1)
 	switch {
 	case err != nil:

@@ -22,12 +22,12 @@ import (
 // runErasures lists erasures, or shows the report on one. It fails unless all that it shows are finished.
 func runErasures(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
-	fs := newFlags("erasures", "[flags] [ID]", std)
+	fs := newFlags("erasures")
 	node.bindSpace(fs)
-	fs.String("session", "", "only the erasures of the session with this `name`")
-	fs.String("label", "", "only the erasures of this label, `key=value`")
-	all := fs.Bool("all-spaces", false, "with --label: one report for all spaces and regions")
-	asJSON := fs.Bool("json", false, "print JSON")
+	fs.String("session", "", "`ID` show only the erasures of this session")
+	fs.String("label", "", "`KEY=VALUE` show only the erasures of this label")
+	all := fs.Bool("all-spaces", false, "with --label: report on all spaces and regions")
+	asJSON := fs.Bool("json", false, "print the result as JSON")
 	ids, err := parseArgs(fs, args, 0, 1)
 	if err != nil {
 		return err

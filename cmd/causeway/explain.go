@@ -14,10 +14,10 @@ import (
 // sessionExplain shows why each message stands where it does.
 func sessionExplain(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
-	fs := newFlags("session explain", "[flags] SESSION", std)
+	fs := newFlags("session explain")
 	node.bindSpace(fs)
-	last := fs.Int("last", 20, "messages to explain, counted from the end; at most 1000")
-	asJSON := fs.Bool("json", false, "print JSON")
+	last := fs.Int("last", 20, "explain the last N messages, at most 1000")
+	asJSON := fs.Bool("json", false, "print the result as JSON")
 	rest, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
 		return err

@@ -32,13 +32,13 @@ const (
 
 func runExport(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
-	fs := newFlags("export", "[flags]", std)
+	fs := newFlags("export")
 	node.bindSpace(fs)
-	out := fs.String("out", "", "file to write, compressed if it ends in .gz (default standard output)")
-	partial := fs.Bool("partial", false, "write the sessions that are whole at the node, without waiting for others")
+	out := fs.String("out", "", "`FILE` file to write, compressed if its name ends in .gz (default: standard output)")
+	partial := fs.Bool("partial", false, "export the sessions that are complete at the node, without waiting for the others")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
-	label := fs.String("label", "", "only the sessions with this label, `key=value`")
-	name := fs.String("session", "", "only the session with this `name`")
+	label := fs.String("label", "", "`KEY=VALUE` export only the sessions with this label")
+	name := fs.String("session", "", "`ID` export only this session")
 	if err := parseFlags(fs, args); err != nil {
 		return err
 	}

@@ -11,12 +11,12 @@ import (
 func runFeed(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	options := feed.Options{Log: slog.New(slog.NewTextHandler(std.err, nil))}
-	fs := newFlags("feed", "[flags] https://HOST/PATH | nats://HOST:PORT/SUBJECT | kafka://HOST:PORT/TOPIC", std)
+	fs := newFlags("feed")
 	node.bindSpace(fs)
-	name := fs.String("name", "default", "name of the feed; each name has its own position in the space")
-	fs.StringVar(&options.CA, "tls-ca", "", "`file` with the authorities that sign the receiver's certificate (default: the system's)")
-	fs.StringVar(&options.Cert, "tls-cert", "", "`file` with a client certificate to show to the receiver")
-	fs.StringVar(&options.Key, "tls-key", "", "`reference` to the key of --tls-cert: file:PATH, credential:NAME or env:NAME")
+	name := fs.String("name", "default", "`NAME` name of the feed; each name has its own position in the space")
+	fs.StringVar(&options.CA, "tls-ca", "", "`FILE` CA certificates to verify the receiver with (default: the system's)")
+	fs.StringVar(&options.Cert, "tls-cert", "", "`FILE` client certificate to present to the receiver")
+	fs.StringVar(&options.Key, "tls-key", "", "`SECRET` private key for --tls-cert")
 	// These values are checked by feed.Open, because an error of package flag would show a value that may be a secret.
 	repeated := func(list *[]string, name, usage string) {
 		fs.Func(name, usage+"; may be repeated", func(v string) error {
@@ -24,9 +24,9 @@ func runFeed(ctx context.Context, args []string, std streams) error {
 			return nil
 		})
 	}
-	repeated(&options.SigningSecrets, "signing-secret", "`reference` to a secret (whsec_…) that signs webhooks as Standard Webhooks says")
-	repeated(&options.Headers, "header", "`'NAME: VALUE'` of a header for a webhook")
-	repeated(&options.SecretHeaders, "secret-header", "`'NAME: REFERENCE'` of a header whose value is a secret, such as 'Authorization: file:PATH'")
+	repeated(&options.SigningSecrets, "signing-secret", "`SECRET` key (whsec_...) that signs requests in the Standard Webhooks format")
+	repeated(&options.Headers, "header", "`'NAME: VALUE'` header to send with each request")
+	repeated(&options.SecretHeaders, "secret-header", "`'NAME: SECRET'` header with a secret value, such as 'Authorization: file:PATH'")
 	rest, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
 		return err

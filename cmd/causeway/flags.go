@@ -3,31 +3,37 @@ package main
 import (
 	"errors"
 	"flag"
-	"fmt"
 	"io"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
-// newFlags begins the flags of a subcommand; form is what stands behind its
-// name, like "[flags] FILE…". Help is a result: it goes where results go.
-func newFlags(name, form string, std streams) *flag.FlagSet {
+// newFlags returns an empty flag set for the named command. It prints nothing: dispatch prints the help, and run the
+// errors. See [describeFlag] for the form of usage texts.
+func newFlags(name string) *flag.FlagSet {
 	fs := flag.NewFlagSet(name, flag.ContinueOnError)
-	fs.SetOutput(std.out)
-	fs.Usage = func() {
-		fmt.Fprintf(fs.Output(), "Usage: causeway %s %s\n\n", name, form)
-		fs.PrintDefaults()
-	}
+	fs.SetOutput(io.Discard)
+	fs.Usage = func() {}
 	return fs
 }
 
+func flagNames(fs *flag.FlagSet) (names []string) {
+	fs.VisitAll(func(f *flag.Flag) { names = append(names, f.Name) })
+	return names
+}
+
+// helpRequest is the error of [parseArgs] for --help. It ends the command, and tells the caller what the command takes.
+type helpRequest struct {
+	flags       *flag.FlagSet
+	least, most int // arguments
+}
+
+func (helpRequest) Error() string { return "help requested" }
+
 // parseFlags parses arguments that are flags only.
 func parseFlags(fs *flag.FlagSet, args []string) error {
-	rest, err := parseArgs(fs, args, 0, 0)
-	if err == nil && len(rest) > 0 {
-		return usagef("%s: unexpected %q", fs.Name(), rest[0])
-	}
+	_, err := parseArgs(fs, args, 0, 0)
 	return err
 }
 
@@ -37,8 +43,10 @@ func parseFlags(fs *flag.FlagSet, args []string) error {
 func parseArgs(fs *flag.FlagSet, args []string, least, most int) ([]string, error) {
 	var rest []string
 	for len(args) > 0 {
-		if err := parseSome(fs, args); err != nil {
-			return nil, err
+		if err := fs.Parse(args); errors.Is(err, flag.ErrHelp) {
+			return nil, helpRequest{fs, least, most}
+		} else if err != nil {
+			return nil, flagError(fs, err)
 		}
 		left := fs.Args()
 		if taken := len(args) - len(left); taken > 0 && args[taken-1] == "--" {
@@ -59,27 +67,11 @@ func parseArgs(fs *flag.FlagSet, args []string, least, most int) ([]string, erro
 	return rest, nil
 }
 
-// parseSome parses flags up to the next argument. It shows the usage only when asked for it:
-// an error would be lost above it.
-func parseSome(fs *flag.FlagSet, args []string) error {
-	out, usage := fs.Output(), fs.Usage
-	fs.SetOutput(io.Discard)
-	fs.Usage = func() {}
-	err := fs.Parse(args)
-	fs.SetOutput(out)
-	fs.Usage = usage
-	switch {
-	case err == nil:
-		return nil
-	case errors.Is(err, flag.ErrHelp):
-		usage()
-		return err
-	}
+// flagError turns an error of package flag into a usageError, and suggests a flag for a misspelt one.
+func flagError(fs *flag.FlagSet, err error) error {
 	text := err.Error()
 	if _, name, unknown := strings.Cut(text, "not defined: -"); unknown {
-		var names []string
-		fs.VisitAll(func(f *flag.Flag) { names = append(names, f.Name) })
-		if meant := misspelt(name, names); meant != "" {
+		if meant := misspelt(name, flagNames(fs)); meant != "" {
 			text += "; did you mean --" + meant + "?"
 		}
 	}
@@ -100,4 +92,9 @@ func misspelt(word string, names []string) (meant string) {
 		}
 	}
 	return meant
+}
+
+func given(fs *flag.FlagSet, name string) (yes bool) {
+	fs.Visit(func(f *flag.Flag) { yes = yes || f.Name == name })
+	return yes
 }

@@ -62,29 +62,13 @@ type news struct {
 	Changes       int64 `json:"changes"` // of context, state, texts and messages
 }
 
-const importForms = `
-Files hold one conversation a line, as causeway export writes them; see docs/develop/import-export.md.
-The command also reads the exports of ChatGPT, Claude, Open WebUI and LibreChat, and
-messages of OpenAI (chat completions, fine-tuning, Agents), ShareGPT and LangChain.
-The JSON may span several lines or be an array, be compressed by gzip, and be in UTF-8
-or UTF-16. If a conversation cannot be imported whole, the exit code is 1.
-
-To import a file again adds what it has more, and changes nothing else.
-
-`
-
 func runImport(ctx context.Context, args []string, std streams) error {
 	var o importOptions
-	fs := newFlags("import", "[flags] FILE…", std)
-	usage := fs.Usage
-	fs.Usage = func() {
-		usage()
-		fmt.Fprint(fs.Output(), importForms)
-	}
+	fs := newFlags("import")
 	o.bindSpace(fs)
-	fs.IntVar(&o.workers, "workers", 16, "conversations written at a time")
+	fs.IntVar(&o.workers, "workers", 16, "number of conversations to import in parallel")
 	fs.BoolVar(&o.ended, "ended", false, "end every session after its last turn")
-	fs.BoolVar(&o.reopen, "reopen", false, "write a conversation whose session was erased as a new session of that name")
+	fs.BoolVar(&o.reopen, "reopen", false, "import a conversation whose session was erased as a new session of the same name")
 	fs.BoolVar(&o.asJSON, "json", false, "print the summary as JSON")
 	files, err := parseArgs(fs, args, 1, -1)
 	if err != nil {

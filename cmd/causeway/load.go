@@ -27,15 +27,15 @@ const maxLoadClients = 10_000
 func runLoad(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	var cfg load.Config
-	fs := newFlags("load", "[flags]", std)
+	fs := newFlags("load")
 	node.bindSpace(fs)
-	fs.Lookup("node").Usage = "addresses of nodes, with commas: http://HOST:PORT, ws://… for messages over WebSockets, redis://… for pushes to lists"
-	fs.IntVar(&cfg.Clients, "clients", 64, "how many talk at a time")
-	rates := fs.String("rate", "", "turns a second of all clients: numbers with commas, or max; empty: a curve up to what the nodes take")
-	fs.DurationVar(&cfg.Span, "for", 5*time.Second, "how long each rate lasts")
-	fs.BoolVar(&cfg.Appends, "appends", false, "a turn is one message, not a question, a tool call and an answer")
+	fs.Lookup("node").Usage = "`URL,...` nodes to measure: http:// for the HTTP API, ws:// for WebSockets, redis:// for Redis lists"
+	fs.IntVar(&cfg.Clients, "clients", 64, "number of concurrent clients")
+	rates := fs.String("rate", "", "`N,...|max` total turns per second to try (default: rising rates, up to the nodes' limit)")
+	fs.DurationVar(&cfg.Span, "for", 5*time.Second, "how long to run at each rate")
+	fs.BoolVar(&cfg.Appends, "appends", false, "send one message per turn, instead of a question, a tool call and an answer")
 	asJSON := fs.Bool("json", false, "print the report as JSON")
-	out := fs.String("out", "", "also write it as a web page into this file")
+	out := fs.String("out", "", "`FILE` also write the report to this HTML file")
 	if err := parseFlags(fs, args); err != nil {
 		return err
 	}

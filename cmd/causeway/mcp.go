@@ -10,9 +10,9 @@ import (
 // runMCP serves an agent that started the command as its server of tools.
 func runMCP(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
-	fs := newFlags("mcp", "[flags]", std)
+	fs := newFlags("mcp")
 	node.bind(fs)
-	if _, err := parseArgs(fs, args, 0, 0); err != nil {
+	if err := parseFlags(fs, args); err != nil {
 		return err
 	}
 	c, err := node.client()

@@ -27,14 +27,14 @@ type nodeFlags struct {
 
 func (n *nodeFlags) bind(fs *flag.FlagSet) {
 	usual := cmp.Or(os.Getenv(envNode), defaultNode)
-	fs.StringVar(&n.node, "node", usual, "address of the node's API, or of several with commas; "+envNode+" holds another default")
+	fs.StringVar(&n.node, "node", usual, "`URL,...` address of the node's API, or of several nodes; also read from $"+envNode)
 	n.usual = usual
 	n.credentialFlags.bind(fs)
 }
 
 func (n *nodeFlags) bindSpace(fs *flag.FlagSet) {
 	n.bind(fs)
-	fs.StringVar(&n.space, "space", "default", "space")
+	fs.StringVar(&n.space, "space", "default", "`NAME` space to work in")
 }
 
 // tries bounds how often a call is made: some seconds in all.

@@ -17,28 +17,28 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
-func runEdge(ctx context.Context, args []string, stdout, stderr io.Writer) error {
+func runEdge(ctx context.Context, args []string, std streams) error {
 	keys := func(c *edge.Config) nodeKeys { return nodeKeys{&c.Node, &c.Data, &c.Log, &c.Limits} }
-	return runNode(ctx, "edge", "", args, streams{out: stdout, err: stderr}, edge.DefaultConfig, keys, edge.Check,
+	return runNode(ctx, "edge", "", args, std, edge.DefaultConfig, keys, edge.Check,
 		func(cfg *edge.Config, named bool, log *slog.Logger) error {
 			e, err := openNamed(&cfg.Node, named, func() (*edge.Edge, error) { return edge.Open(ctx, *cfg, version(), log) })
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(stdout, "edge %s %s at %s\n", cfg.Node, answers(e.Listening()), e.URL())
+			fmt.Fprintf(std.out, "edge %s %s at %s\n", cfg.Node, answers(e.Listening()), e.URL())
 			return e.Run(ctx)
 		})
 }
 
-func runCore(ctx context.Context, args []string, stdout, stderr io.Writer) error {
+func runCore(ctx context.Context, args []string, std streams) error {
 	keys := func(c *core.Config) nodeKeys { return nodeKeys{&c.Node, &c.Data, &c.Log, &c.Limits} }
-	return runNode(ctx, "core", "-core", args, streams{out: stdout, err: stderr}, core.DefaultConfig, keys, core.Check,
+	return runNode(ctx, "core", "-core", args, std, core.DefaultConfig, keys, core.Check,
 		func(cfg *core.Config, named bool, log *slog.Logger) error {
 			c, err := openNamed(&cfg.Node, named, func() (*core.Core, error) { return core.Open(ctx, *cfg, version(), log) })
 			if err != nil {
 				return err
 			}
-			fmt.Fprintf(stdout, "core node %s %s at %s, edges connect to %s\n",
+			fmt.Fprintf(std.out, "core node %s %s at %s, edges connect to %s\n",
 				cfg.Node, answers(c.Listening()), c.URL(), c.NATS())
 			return c.Run(ctx)
 		})
@@ -61,7 +61,7 @@ func runNode[T interface{ Validate() error }](
 	key := keys(&cfg)
 	unnamed := *key.node
 	*key.node = ""
-	checkOnly, err := loadNode(role, args, std, &cfg)
+	checkOnly, err := loadNode(role, args, &cfg)
 	if err != nil {
 		return err
 	}
@@ -95,7 +95,7 @@ func runNode[T interface{ Validate() error }](
 	}
 	reloadOnHangup(ctx, log, level, func() (string, error) {
 		again := defaults()
-		_, err := loadNode(role, args, streams{out: io.Discard, err: io.Discard}, &again)
+		_, err := loadNode(role, args, &again)
 		return *keys(&again).log, err
 	})
 	return run(&cfg, named, log)
@@ -118,12 +118,14 @@ func outlast() {
 
 // loadNode reads the file that --config names into cfg, then the other flags
 // over it. It reports whether --check was given.
-func loadNode[T any](role string, args []string, std streams, cfg *T) (checkOnly bool, err error) {
-	fs := newFlags(role, "[flags]", std)
-	file := fs.String("config", "", "YAML file; flags win over it")
-	fs.BoolVar(&checkOnly, "check", false, "check the configuration and the files that it names, and end; the node may be running")
+func loadNode[T any](role string, args []string, cfg *T) (checkOnly bool, err error) {
+	fs := newFlags(role)
+	file := fs.String("config", "", "`FILE` YAML configuration file; flags override it")
+	fs.BoolVar(&checkOnly, "check", false, "check the configuration and the files that it names, then exit; the node may be running")
 	flags := config.Bind(fs, cfg)
-	flags.Rename("node", "name") // elsewhere --node is an address
+	name := fs.Lookup("node")
+	fs.Var(name.Value, "name", name.Usage) // preferred, because in other commands --node is an address
+	name.Usage = "`NAME` same as --name"
 	if err := parseFlags(fs, args); err != nil {
 		return false, err
 	}

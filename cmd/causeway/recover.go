@@ -17,7 +17,7 @@ import (
 
 // clusterKeys saves what a node needs beside a backup.
 func clusterKeys(_ context.Context, args []string, std streams) error {
-	fs := newFlags("cluster keys", "[flags] FILE", std)
+	fs := newFlags("cluster keys")
 	data := bindData(fs, core.DefaultConfig().Data)
 	files, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
@@ -49,7 +49,7 @@ func clusterKeys(_ context.Context, args []string, std streams) error {
 // clusterRecover prepares a stopped core node for a new core. The node's streams belong to a core that cannot get a quorum
 // again, so they are moved aside. Its store has what they held.
 func clusterRecover(_ context.Context, args []string, std streams) (err error) {
-	fs := newFlags("cluster recover", "[flags]\n\nStop the core node first. Use this only if the other core nodes will never run again.", std)
+	fs := newFlags("cluster recover")
 	data := bindData(fs, core.DefaultConfig().Data)
 	if err := parseFlags(fs, args); err != nil {
 		return err

@@ -19,12 +19,12 @@ const (
 )
 
 func clusterPlace(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("cluster place", "[flags] SPACE|PREFIX* REGION,…", std)
+	fs := newFlags("cluster place")
 	data := bindData(fs, core.DefaultConfig().Data)
 	var p region.Placing
-	fs.BoolVar(&p.Pin, "pin", false, "open the spaces only to edges and tokens of these regions")
-	fs.BoolVar(&p.Unpin, "unpin", false, "allow that pinned spaces go to another region; they stay pinned only with --pin")
-	fs.BoolVar(&p.Force, "force", false, "place the spaces although a region that they need is down")
+	fs.BoolVar(&p.Pin, "pin", false, "allow only edges and tokens of the given regions to use the spaces")
+	fs.BoolVar(&p.Unpin, "unpin", false, "allow pinned spaces to move to another region; they stay pinned only with --pin")
+	fs.BoolVar(&p.Force, "force", false, "place the spaces even if a region that they need is down")
 	var care careFlags
 	care.bind(fs)
 	rest, err := parseArgs(fs, args, 2, 2)
@@ -109,9 +109,9 @@ func showUnserved(out io.Writer, told trust.AdminTold) {
 }
 
 func clusterRegions(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("cluster regions", "[flags] [remove REGION]", std)
+	fs := newFlags("cluster regions")
 	data := bindData(fs, core.DefaultConfig().Data)
-	asJSON := fs.Bool("json", false, "print JSON")
+	asJSON := fs.Bool("json", false, "print the result as JSON")
 	var care careFlags
 	care.bind(fs)
 	rest, err := parseArgs(fs, args, 0, 2)

@@ -17,8 +17,9 @@ import (
 type storeKeyFlags struct{ ref, config string }
 
 func (f *storeKeyFlags) bind(fs *flag.FlagSet) {
-	fs.StringVar(&f.ref, "store-key", "", "the node's store_key, as a file or another secret reference: it decrypts the backup, and encrypts the new store")
-	fs.StringVar(&f.config, "config", "", "configuration file of a core node, for a --store-key that is in its Vault")
+	fs.StringVar(&f.ref, "store-key", "",
+		"`SECRET` the node's store_key, such as file:PATH; it decrypts the backup and encrypts the new store")
+	fs.StringVar(&f.config, "config", "", "`FILE` configuration file of a core node, needed if --store-key refers to Vault")
 }
 
 // read returns nil if no key is named.

@@ -21,28 +21,16 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
-func runRollout(ctx context.Context, args []string, std streams) error {
-	return dispatch(ctx, []command{
-		{"start", "have a new version go to a share of the edges, then to all", rolloutStart},
-		{"apply", "start what a file describes, unless it is the newest version already", rolloutApply},
-		{"status", "show how far versions went, and which edge uses what", rolloutStatus},
-		{"back", "take the newest version back, everywhere", rolloutBack},
-		{"pause", "keep the newest version at its share", rolloutPause},
-		{"resume", "let the newest version go on", rolloutResume},
-		{"get", "print the version that a node uses", rolloutGet},
-	}, "causeway rollout", args, std)
-}
-
 // wanted is a rollout as people write it down.
 type wanted struct {
-	Rollout string   `yaml:"rollout" help:"name"`
-	Space   string   `yaml:"space" help:"space that the edges carry"`
-	File    string   `yaml:"file" help:"file with the new version, beside this one"`
-	Content string   `yaml:"content" help:"the new version, instead of a file"`
-	Steps   []string `yaml:"steps" help:"SHARE:HOLD, percent of the edges and for how long, like 10:10m"`
-	Bad     int      `yaml:"bad" help:"percent of the edges that may refuse it"`
-	Heard   int      `yaml:"heard" help:"percent of the attached edges that must say that it is good"`
-	Silent  bool     `yaml:"silent" help:"applications say nothing: only time counts"`
+	Rollout string   `yaml:"rollout"` // name
+	Space   string   `yaml:"space"`   // space that the edges carry
+	File    string   `yaml:"file"`    // file with the new version, beside this one
+	Content string   `yaml:"content"` // the new version, instead of a file
+	Steps   []string `yaml:"steps"`   // SHARE:HOLD, percent of the edges and for how long, like 10:10m
+	Bad     int      `yaml:"bad"`     // percent of the edges that may refuse it
+	Heard   int      `yaml:"heard"`   // percent of the attached edges that must say that it is good
+	Silent  bool     `yaml:"silent"`  // applications say nothing: only time counts
 }
 
 func usualRollout() wanted {
@@ -55,11 +43,12 @@ func usualRollout() wanted {
 }
 
 func (w *wanted) bind(fs *flag.FlagSet) {
-	fs.Func("steps", "SHARE:HOLD with commas: percent of the edges, and for how long (default "+strings.Join(w.Steps, ",")+")",
+	fs.Func("steps", "`PERCENT:DURATION,...` share of the edges in each step, and how long the step lasts",
 		func(s string) error { w.Steps = listed(s); return nil })
-	fs.IntVar(&w.Bad, "bad", w.Bad, "percent of the edges that may refuse the version; with more it goes back")
-	fs.IntVar(&w.Heard, "heard", w.Heard, "percent of the attached edges that must say that it is good before the next step")
-	fs.BoolVar(&w.Silent, "silent", false, "applications do not say whether the version is good: only time counts")
+	fs.Lookup("steps").DefValue = strings.Join(w.Steps, ",")
+	fs.IntVar(&w.Bad, "bad", w.Bad, "`PERCENT` roll back if more than this share of the edges reject the version")
+	fs.IntVar(&w.Heard, "heard", w.Heard, "`PERCENT` share of the connected edges that must report the version as good before the next step")
+	fs.BoolVar(&w.Silent, "silent", false, "advance by time alone, for applications that do not report on versions")
 }
 
 // plan reads the steps.
@@ -142,10 +131,10 @@ func (w *wanted) content(ctx context.Context, c *client.Client) (any, error) {
 func rolloutStart(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	w := usualRollout()
-	fs := newFlags("rollout start", "[flags] ROLLOUT FILE", std)
+	fs := newFlags("rollout start")
 	node.bindSpace(fs)
 	w.bind(fs)
-	again := fs.Bool("again", false, "start although it is the newest version already")
+	again := fs.Bool("again", false, "start a rollout even if the file equals the newest version")
 	rest, err := parseArgs(fs, args, 2, 2)
 	if err != nil {
 		return err
@@ -156,7 +145,7 @@ func rolloutStart(ctx context.Context, args []string, std streams) error {
 
 func rolloutApply(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
-	fs := newFlags("rollout apply", "[flags] FILE…", std)
+	fs := newFlags("rollout apply")
 	node.bind(fs)
 	files, err := parseArgs(fs, args, 1, -1)
 	if err != nil {
@@ -180,12 +169,11 @@ func rolloutApply(ctx context.Context, args []string, std streams) error {
 	return nil
 }
 
-// steer changes what becomes of the newest version.
-func steer(ctx context.Context, name, form string, args []string, std streams, change func(rest []string) map[string]any) error {
+// steer changes what becomes of the newest version. The command takes count arguments.
+func steer(ctx context.Context, name string, count int, args []string, std streams, change func(rest []string) map[string]any) error {
 	var node nodeFlags
-	fs := newFlags("rollout "+name, "[flags] "+form, std)
+	fs := newFlags("rollout " + name)
 	node.bindSpace(fs)
-	count := len(strings.Fields(form))
 	rest, err := parseArgs(fs, args, count, count)
 	if err != nil {
 		return err
@@ -202,20 +190,20 @@ func steer(ctx context.Context, name, form string, args []string, std streams, c
 }
 
 func rolloutBack(ctx context.Context, args []string, std streams) error {
-	return steer(ctx, "back", "ROLLOUT WHY", args, std, func(rest []string) map[string]any { return map[string]any{"back": rest[0]} })
+	return steer(ctx, "back", 2, args, std, func(rest []string) map[string]any { return map[string]any{"back": rest[0]} })
 }
 
 func rolloutPause(ctx context.Context, args []string, std streams) error {
-	return steer(ctx, "pause", "ROLLOUT", args, std, func([]string) map[string]any { return map[string]any{"paused": true} })
+	return steer(ctx, "pause", 1, args, std, func([]string) map[string]any { return map[string]any{"paused": true} })
 }
 
 func rolloutResume(ctx context.Context, args []string, std streams) error {
-	return steer(ctx, "resume", "ROLLOUT", args, std, func([]string) map[string]any { return map[string]any{"paused": false} })
+	return steer(ctx, "resume", 1, args, std, func([]string) map[string]any { return map[string]any{"paused": false} })
 }
 
 func rolloutGet(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
-	fs := newFlags("rollout get", "[flags] ROLLOUT", std)
+	fs := newFlags("rollout get")
 	node.bindSpace(fs)
 	rest, err := parseArgs(fs, args, 1, 1)
 	if err != nil {

@@ -33,10 +33,10 @@ type rolloutVersion struct {
 
 func rolloutStatus(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
-	fs := newFlags("rollout status", "[flags] [ROLLOUT]", std)
+	fs := newFlags("rollout status")
 	node.bindSpace(fs)
 	asJSON := fs.Bool("json", false, "print the node's answer as JSON")
-	wait := fs.Duration("wait", 0, "wait so long until the newest version is complete; it fails if that went back")
+	wait := fs.Duration("wait", 0, "wait up to this long for the newest version to complete; fail if it is rolled back")
 	rest, err := parseArgs(fs, args, 0, 1)
 	if err != nil {
 		return err

@@ -8,15 +8,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 )
 
-func clusterRoot(ctx context.Context, args []string, std streams) error {
-	return dispatch(ctx, []command{
-		{"show", "print the certificate of the cluster's root, for programs that are to trust it", rootShow},
-		{"move", "take the root key out of the data directory, into a file", rootMove},
-	}, "causeway cluster root", args, std)
-}
-
 func rootShow(_ context.Context, args []string, std streams) error {
-	fs := newFlags("cluster root show", "[flags]", std)
+	fs := newFlags("cluster root show")
 	data := bindData(fs, core.DefaultConfig().Data)
 	if err := parseFlags(fs, args); err != nil {
 		return err
@@ -29,7 +22,7 @@ func rootShow(_ context.Context, args []string, std streams) error {
 }
 
 func rootMove(_ context.Context, args []string, std streams) error {
-	fs := newFlags("cluster root move", "[flags] FILE", std)
+	fs := newFlags("cluster root move")
 	data := bindData(fs, core.DefaultConfig().Data)
 	files, err := parseArgs(fs, args, 1, 1)
 	if err != nil {

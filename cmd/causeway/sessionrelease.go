@@ -11,7 +11,7 @@ import (
 
 func sessionRelease(ctx context.Context, args []string, std streams) error {
 	var n nodeFlags
-	fs := newFlags("session release", "[flags] SESSION", std)
+	fs := newFlags("session release")
 	n.bindSpace(fs)
 	rest, err := parseArgs(fs, args, 1, 1)
 	if err != nil {

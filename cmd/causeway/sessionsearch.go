@@ -24,27 +24,27 @@ func bindSearch(fs *flag.FlagSet, q *client.SearchQuery) {
 			return nil
 		}
 	}
-	fs.StringVar(&q.Match, "match", search.MatchAll, "all: each word occurs in the session; any: one is enough")
-	fs.StringVar(&q.Order, "order", search.ByRecent, "recent, or relevance for at most the 100 best hits")
-	fs.StringVar(&q.Label, "label", "", "only sessions with this key=value")
-	fs.StringVar(&q.Session, "session", "", "only this session")
-	fs.Func("role", "only messages with this role; may be repeated", func(role string) error {
+	fs.StringVar(&q.Match, "match", search.MatchAll, "`all|any` whether a session must contain all of the words, or any of them")
+	fs.StringVar(&q.Order, "order", search.ByRecent, "`recent|relevance` order of the hits; relevance returns at most the best 100")
+	fs.StringVar(&q.Label, "label", "", "`KEY=VALUE` only sessions with this label")
+	fs.StringVar(&q.Session, "session", "", "`ID` only messages of this session")
+	fs.Func("role", "`ROLE` only messages with this role; may be repeated", func(role string) error {
 		q.Roles = append(q.Roles, role)
 		return nil
 	})
-	fs.Func("from", "only messages of this time or later, like 2030-01-31T12:00:00Z", moment(&q.From))
-	fs.Func("until", "only messages of this time or earlier", moment(&q.Until))
-	fs.IntVar(&q.Around, "around", 0, "also show so many messages on each side of a hit, at most 5")
+	fs.Func("from", "`TIME` only messages at or after this time, such as 2030-01-31T12:00:00Z", moment(&q.From))
+	fs.Func("until", "`TIME` only messages at or before this time", moment(&q.Until))
+	fs.IntVar(&q.Around, "around", 0, "also show N messages before and after each hit, at most 5")
 }
 
 func sessionSearch(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	var q client.SearchQuery
-	fs := newFlags("session search", "[flags] WORD...", std)
+	fs := newFlags("session search")
 	node.bindSpace(fs)
 	bindSearch(fs, &q)
-	limit := fs.Int("limit", 50, "at most so many hits; 0 for all")
-	asJSON := fs.Bool("json", false, "print one JSON hit a line")
+	limit := fs.Int("limit", 50, "maximum number of hits; 0 shows all")
+	asJSON := fs.Bool("json", false, "print one JSON object per hit")
 	words, err := parseArgs(fs, args, 1, -1)
 	if err != nil {
 		return err

@@ -117,12 +117,12 @@ func printMessage(out io.Writer, m *session.Message) error {
 
 func sessionTail(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
-	fs := newFlags("session tail", "[flags] SESSION", std)
+	fs := newFlags("session tail")
 	node.bindSpace(fs)
-	n := fs.Int("n", 20, "show so many of the last messages, at most 1000")
-	follow := fs.Bool("follow", false, "go on until interrupted")
-	fs.BoolVar(follow, "f", false, "the same as --follow")
-	asJSON := fs.Bool("json", false, "print one JSON message a line")
+	n := fs.Int("n", 20, "show the last N messages, at most 1000")
+	follow := fs.Bool("follow", false, "keep printing new messages until interrupted")
+	fs.BoolVar(follow, "f", false, "same as --follow")
+	asJSON := fs.Bool("json", false, "print one JSON object per message")
 	rest, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
 		return err

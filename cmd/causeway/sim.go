@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"io/fs"
@@ -33,17 +32,12 @@ const (
 	simMemory    = 3 << 30
 )
 
-func runSim(ctx context.Context, args []string, std streams) error {
+// tuneForSimulation sets the garbage collector up for simulations.
+func tuneForSimulation(ctx context.Context) {
 	if ownsProcess(ctx) {
 		debug.SetGCPercent(simGCPercent)
 		debug.SetMemoryLimit(min(simMemory, debug.SetMemoryLimit(-1))) // GOMEMLIMIT may be lower
 	}
-	return dispatch(ctx, []command{
-		{"run", "run a scenario in virtual time", runSimRun},
-		{"explore", "run many clusters under faults drawn from seeds", runSimExplore},
-		{"live", "run a scenario against real processes", runSimLive},
-		{"list", "list the scenarios that ship, or show one", runSimList},
-	}, "causeway sim", args, std)
 }
 
 // simTotals is the last line with --json.
@@ -111,11 +105,12 @@ func (t *simTotals) end(began time.Time) {
 var errViolated = errors.New("a promise was broken")
 
 func runSimRun(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("sim run", "[flags] FILE|NAME", std)
-	seed := fs.Uint64("seed", 1, "all chance comes from it")
-	until := fs.Duration("until", 0, "stop at this moment of simulated time; nothing is judged then but what shows by itself")
+	tuneForSimulation(ctx)
+	fs := newFlags("sim run")
+	seed := fs.Uint64("seed", 1, "random seed; the same seed repeats the same run")
+	until := fs.Duration("until", 0, "stop at this simulated time, and skip the final checks")
 	trace := fs.Bool("trace", false, "print every event on standard error")
-	page := fs.String("report", "", "write a page about the run to `FILE.html`")
+	page := fs.String("report", "", "`FILE` write a report of the run to this HTML file")
 	asJSON := fs.Bool("json", false, "print the totals as JSON, in the last line")
 	files, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
@@ -281,7 +276,7 @@ func usagePlan(p *sim.Plan, err error) (*sim.Plan, error) {
 }
 
 func runSimList(_ context.Context, args []string, std streams) error {
-	fs := newFlags("sim list", "[NAME]", std)
+	fs := newFlags("sim list")
 	names, err := parseArgs(fs, args, 0, 1)
 	if err != nil {
 		return err
@@ -318,21 +313,23 @@ type exploring struct {
 }
 
 func runSimExplore(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("sim explore", "[flags]", std)
+	tuneForSimulation(ctx)
+	fs := newFlags("sim explore")
 	e := exploring{}
 	e.draw = func(seed uint64) *sim.Plan { return sim.Draw(seed, e.shape) }
-	fs.Uint64Var(&e.first, "first-seed", 1, "where to begin")
-	fs.Uint64Var(&e.seeds, "seeds", 200, "how many seeds; 0, or --minutes without --seeds, for no end but --minutes")
-	minutes := fs.Float64("minutes", 0, "stop after so many minutes; 0 for all seeds")
-	fs.IntVar(&e.shape.Cores, "cores", 3, "core nodes: 1, 3 or 5")
-	fs.IntVar(&e.shape.Regions, "regions", 1, "regions at most: 1 to 3; each has one core node, or as many as --cores")
-	fs.IntVar(&e.shape.Edges, "edges", 5, "edges")
-	fs.DurationVar(&e.shape.Length, "length", 0, "longest safety phase, in simulated time; 0 for two minutes")
-	fs.IntVar(&e.shrink, "shrink", 400, "runs to spend on making a failure smaller")
-	fs.StringVar(&e.save, "save", ".", "`directory` for the scenario file of a failure")
-	fs.StringVar(&e.page, "report", "", "write a page about the first failure to `FILE.html`")
-	fs.BoolVar(&e.goesOn, "keep-going", false, "go on after a failure, and name every seed that failed")
-	workers := fs.Int("workers", runtime.GOMAXPROCS(0), "seeds at a time")
+	fs.Uint64Var(&e.first, "first-seed", 1, "first random seed to run")
+	fs.Uint64Var(&e.seeds, "seeds", 200, "number of seeds to run; unlimited if 0, or if only --minutes is given")
+	minutes := fs.Float64("minutes", 0, "stop after this many minutes (default: no time limit)")
+	fs.IntVar(&e.shape.Cores, "cores", 3, "number of core nodes: 1, 3 or 5")
+	fs.IntVar(&e.shape.Regions, "regions", 1, "maximum number of regions, 1 to 3; each has one core node, or as many as --cores")
+	fs.IntVar(&e.shape.Edges, "edges", 5, "number of edges")
+	fs.DurationVar(&e.shape.Length, "length", 0, "maximum simulated time during which faults occur (default: 2m)")
+	fs.IntVar(&e.shrink, "shrink", 400, "number of runs to spend on reducing a failing scenario")
+	fs.StringVar(&e.save, "save", ".", "`DIR` directory for the scenario file of a failure")
+	fs.StringVar(&e.page, "report", "", "`FILE` write a report of the first failure to this HTML file")
+	fs.BoolVar(&e.goesOn, "keep-going", false, "continue after a failure, and list every seed that failed")
+	workers := fs.Int("workers", runtime.GOMAXPROCS(0), "number of seeds to run in parallel")
+	fs.Lookup("workers").DefValue = "one per processor"
 	asJSON := fs.Bool("json", false, "print the totals as JSON, in the last line")
 	if err := parseFlags(fs, args); err != nil {
 		return err
@@ -349,9 +346,7 @@ func runSimExplore(ctx context.Context, args []string, std streams) error {
 	case e.seeds == 0 && *minutes == 0:
 		return usagef("sim explore: give --seeds or --minutes, or it would never end")
 	}
-	given := false
-	fs.Visit(func(f *flag.Flag) { given = given || f.Name == "seeds" })
-	if *minutes > 0 && !given {
+	if *minutes > 0 && !given(fs, "seeds") {
 		e.seeds = 0
 	}
 	began := time.Now()
@@ -498,17 +493,19 @@ func savePlan(name string, p *sim.Plan) (err error) {
 }
 
 func runSimLive(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("sim live", "[flags] FILE|NAME", std)
-	seed := fs.Uint64("seed", 1, "which calls the workload draws")
+	tuneForSimulation(ctx)
+	fs := newFlags("sim live")
+	seed := fs.Uint64("seed", 1, "random seed of the workload")
 	opt := live.Options{}
-	fs.StringVar(&opt.Dir, "dir", "", "`directory` for the nodes' data; a temporary one by default")
-	fs.BoolVar(&opt.Keep, "keep", false, "leave data and logs there")
+	fs.StringVar(&opt.Dir, "dir", "", "`DIR` directory for the nodes' data (default: a temporary directory)")
+	fs.BoolVar(&opt.Keep, "keep", false, "keep the nodes' data and logs after the run")
 	fs.BoolVar(&opt.Netns, "netns", false, "put each node into a network namespace and filter packets; needs root")
-	fs.BoolVar(&opt.SkipUnsupported, "skip-unsupported", false, "leave out what cannot be made live instead of refusing")
-	fs.Float64Var(&opt.Speed, "speed", 1, "make the plan's times pass so many times faster")
-	fs.DurationVar(&opt.MaxLength, "max-length", 0, "longest run; 0 for 15 minutes")
-	level := fs.String("log", "info", "log level: debug, info, warn or error")
-	page := fs.String("report", "", "write a page about the run to `FILE.html`")
+	fs.BoolVar(&opt.SkipUnsupported, "skip-unsupported", false,
+		"skip the parts of a scenario that work only in simulation, instead of failing")
+	fs.Float64Var(&opt.Speed, "speed", 1, "run the scenario this many times faster")
+	fs.DurationVar(&opt.MaxLength, "max-length", 0, "maximum length of the run (default: 15m)")
+	level := fs.String("log", "info", "`LEVEL` log level: debug, info, warn or error")
+	page := fs.String("report", "", "`FILE` write a report of the run to this HTML file")
 	asJSON := fs.Bool("json", false, "print the totals as JSON, in the last line")
 	files, err := parseArgs(fs, args, 1, 1)
 	if err != nil {

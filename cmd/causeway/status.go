@@ -17,11 +17,11 @@ import (
 
 func runStatus(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
-	fs := newFlags("status", "[flags]", std)
+	fs := newFlags("status")
 	node.bind(fs)
-	asJSON := fs.Bool("json", false, "print JSON")
-	ready := fs.Bool("ready", false, "only check: exit with 1 unless the node takes writes, and a core node edges")
-	alive := fs.Bool("alive", false, "only check: exit with 1 unless the node's process answers")
+	asJSON := fs.Bool("json", false, "print the result as JSON")
+	ready := fs.Bool("ready", false, "readiness probe: exit with 1 unless the node accepts writes and, if it is a core node, edges")
+	alive := fs.Bool("alive", false, "liveness probe: exit with 1 unless the node's process answers")
 	if err := parseFlags(fs, args); err != nil {
 		return err
 	}
@@ -312,9 +312,9 @@ func orDash(s string) string {
 // core yet.
 func sessionStatus(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
-	fs := newFlags("session status", "[flags] SESSION", std)
+	fs := newFlags("session status")
 	node.bindSpace(fs)
-	asJSON := fs.Bool("json", false, "print JSON")
+	asJSON := fs.Bool("json", false, "print the result as JSON")
 	rest, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
 		return err

@@ -10,18 +10,12 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
-func runStore(ctx context.Context, args []string, std streams) error {
-	return dispatch(ctx, []command{
-		{"compact", "remove the bytes of erased sessions from a running node's disk now", storeCompact},
-	}, "causeway store", args, std)
-}
-
 func storeCompact(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
-	fs := newFlags("store compact", "[flags]", std)
+	fs := newFlags("store compact")
 	node.bind(fs)
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
-	if _, err := parseArgs(fs, args, 0, 0); err != nil {
+	if err := parseFlags(fs, args); err != nil {
 		return err
 	}
 	api, err := node.client()

@@ -12,12 +12,6 @@ import (
 	"github.com/causeway-sync/causeway/conflict/text/trace"
 )
 
-func runText(ctx context.Context, args []string, std streams) error {
-	return dispatch(ctx, []command{
-		{"replay", "replay a recorded editing history and compare the text", runTextReplay},
-	}, "causeway text", args, std)
-}
-
 // replayed is the result of a replay.
 type replayed struct {
 	OK       bool    `json:"ok"` // the text is the recorded one
@@ -31,7 +25,7 @@ type replayed struct {
 }
 
 func runTextReplay(_ context.Context, args []string, std streams) error {
-	fs := newFlags("text replay", "FILE.json[.gz]", std)
+	fs := newFlags("text replay")
 	files, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
 		return err

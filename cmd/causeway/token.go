@@ -13,14 +13,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
-func runToken(ctx context.Context, args []string, std streams) error {
-	return dispatch(ctx, []command{
-		{"create", "make a token for a person or a program, and print it", tokenCreate},
-		{"revoke", "take a token back, or all of a subject", tokenRevoke},
-		{"show", "show whose a token is, and what it allows", tokenShow},
-	}, "causeway token", args, std)
-}
-
 func tokenCreate(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	body := struct {
@@ -30,13 +22,14 @@ func tokenCreate(ctx context.Context, args []string, std streams) error {
 		Actors  []string `json:"actors,omitempty"`
 		For     string   `json:"for,omitempty"`
 	}{}
-	fs := newFlags("token create", "[flags] SUBJECT", std)
+	fs := newFlags("token create")
 	node.bind(fs)
-	fs.StringVar(&body.Scope, "scope", "", "what it allows: read:, write: or erase: with SPACE or SPACE/SESSION, ask:MODEL, status, admin; with commas")
-	say := fs.String("say", "", "roles that its messages may have, with commas; none: all")
-	actors := fs.String("actors", "", "other names under which may be written, with commas, like agent-*")
+	fs.StringVar(&body.Scope, "scope", "",
+		"`RIGHT,...` what the token allows: read:, write: or erase: followed by SPACE or SPACE/SESSION; ask:MODEL; status; admin")
+	say := fs.String("say", "", "`ROLE,...` message roles that the token may write (default: all)")
+	actors := fs.String("actors", "", "`NAME,...` other actor names that the token may write as, such as agent-*")
 	var life config.Duration
-	fs.TextVar(&life, "for", life, "how long it holds, at most 90d; 0: 12h, and no longer than yours")
+	fs.TextVar(&life, "for", life, "`DURATION` how long the token is valid, at most 90d (default: 12h, and no longer than your own token)")
 	rest, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
 		return err
@@ -80,9 +73,9 @@ func listed(s string) []string {
 
 func tokenRevoke(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
-	fs := newFlags("token revoke", "[flags] [ID]", std)
+	fs := newFlags("token revoke")
 	node.bind(fs)
-	subject := fs.String("subject", "", "take back all tokens of this subject that were made until now")
+	subject := fs.String("subject", "", "`NAME` revoke all tokens that have been created for this subject so far")
 	rest, err := parseArgs(fs, args, 0, 1)
 	if err != nil {
 		return err
@@ -114,7 +107,7 @@ func tokenRevoke(ctx context.Context, args []string, std streams) error {
 
 func tokenShow(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
-	fs := newFlags("token show", "[flags]", std)
+	fs := newFlags("token show")
 	node.bind(fs)
 	asJSON := fs.Bool("json", false, "print the node's answer as JSON")
 	if err := parseFlags(fs, args); err != nil {

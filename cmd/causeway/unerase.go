@@ -25,13 +25,13 @@ import (
 func runUnerase(ctx context.Context, args []string, std streams) (err error) {
 	var u unerasing
 	var storeKey storeKeyFlags
-	fs := newFlags("unerase", "[flags] ID BACKUP\n\nRestores the sessions of one erasure from a backup. causeway erasures shows the ID.", std)
+	fs := newFlags("unerase")
 	u.bindSpace(fs)
 	storeKey.bind(fs)
 	var increments incrementFlags
 	increments.bind(fs)
-	fs.BoolVar(&u.merge, "merge", false, "add the old messages to a session whose name has been opened again")
-	fs.BoolVar(&u.repeated, "repeated", false, "later requests for the same label were the same mistake")
+	fs.BoolVar(&u.merge, "merge", false, "if a session's name is in use again, add the restored messages to the new session")
+	fs.BoolVar(&u.repeated, "repeated", false, "restore even if the same label was erased again later, by the same mistake")
 	rest, err := parseArgs(fs, args, 2, 2)
 	if err != nil {
 		return err

@@ -27,14 +27,13 @@ type verified struct {
 // core node that it is attached to. Then it has the node check all that it stores.
 func runVerify(ctx context.Context, args []string, std streams) error {
 	var node, with nodeFlags
-	fs := newFlags("verify", "[flags]", std)
+	fs := newFlags("verify")
 	node.bind(fs)
-	fs.StringVar(&with.node, "with", "",
-		"address of the API of the node to compare with (default the core, over the node's link)")
-	fs.StringVar(&node.space, "space", "", "compare only the sessions of this space (default all spaces, and check all that the node stores)")
-	wait := fs.Duration("wait", 10*time.Second, "how long to wait for ops that one of them lacks")
-	dry := fs.Bool("dry-run", false, "compare only, repair nothing")
-	asJSON := fs.Bool("json", false, "print JSON")
+	fs.StringVar(&with.node, "with", "", "`URL` API address of the node to compare with (default: the core, over the node's link)")
+	fs.StringVar(&node.space, "space", "", "`NAME` compare only this space (default: all spaces, and check everything that the node stores)")
+	wait := fs.Duration("wait", 10*time.Second, "how long to wait for writes that one side has not received yet")
+	dry := fs.Bool("dry-run", false, "report the differences, and repair nothing")
+	asJSON := fs.Bool("json", false, "print the result as JSON")
 	if err := parseFlags(fs, args); err != nil {
 		return err
 	}

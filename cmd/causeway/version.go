@@ -65,8 +65,8 @@ func (v buildVersion) String() string {
 }
 
 func runVersion(_ context.Context, args []string, std streams) error {
-	fs := newFlags("version", "[--json]", std)
-	asJSON := fs.Bool("json", false, "print JSON")
+	fs := newFlags("version")
+	asJSON := fs.Bool("json", false, "print the result as JSON")
 	if err := parseFlags(fs, args); err != nil {
 		return err
 	}

@@ -14,8 +14,8 @@ import (
 type TLSConfig struct {
 	// Certificate is a file in PEM, with those between it and its authority, and Key refers to
 	// its key. They are read again when a file changes; while they do not fit the old ones hold.
-	Certificate string `yaml:"certificate" help:"file of the certificate for HTTPS, with its chain; none: one by the cluster"`
-	Key         string `yaml:"key" help:"file of the key of that certificate, or another reference to it"`
+	Certificate string `yaml:"certificate" arg:"FILE" help:"HTTPS certificate with its chain; issued by the cluster if not set"`
+	Key         string `yaml:"key" arg:"SECRET" help:"private key of the HTTPS certificate"`
 }
 
 // KeyRef is the reference to the key.
@@ -31,8 +31,8 @@ func (c TLSConfig) Validate() error {
 
 // RedisConfig says how clients of Redis are served.
 type RedisConfig struct {
-	Listen string   `yaml:"listen" help:"where clients of Redis are served, HOST:PORT; none: nowhere"`
-	Spaces []string `yaml:"spaces" help:"spaces of the databases 0, 1 and so on, with commas; none: default alone"`
+	Listen string   `yaml:"listen" arg:"HOST:PORT" help:"listen address for Redis clients; off if not set"`
+	Spaces []string `yaml:"spaces" arg:"SPACE,..." help:"spaces that Redis clients see as databases 0, 1 and so on"`
 }
 
 // DefaultRedisConfig serves none.

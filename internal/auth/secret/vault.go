@@ -27,15 +27,15 @@ import (
 
 // VaultConfig says where HashiCorp Vault is, and who asks (AppRole).
 type VaultConfig struct {
-	Address string `yaml:"address" help:"URL of HashiCorp Vault, for references that begin with vault; none: there is none"`
-	RoleID  string `yaml:"role_id" help:"role id of this node's AppRole"`
+	Address string `yaml:"address" arg:"URL" help:"address of HashiCorp Vault, for secret references that start with vault"`
+	RoleID  string `yaml:"role_id" arg:"ID" help:"role id of this node's AppRole"`
 	// SecretID may be wrapped: then it is unwrapped once.
-	SecretID string `yaml:"secret_id" help:"reference to the secret id of the AppRole, wrapped or not"`
-	CA       string `yaml:"ca" help:"file of the authorities that signed Vault's certificate; none: those of the system"`
+	SecretID string `yaml:"secret_id" arg:"SECRET" help:"secret id of the AppRole, wrapped or not"`
+	CA       string `yaml:"ca" arg:"FILE" help:"CA certificates to verify Vault with; the system's if not set"`
 
-	Namespace    string `yaml:"namespace" help:"namespace in Vault, such as admin at HCP Vault; none: the root namespace"`
-	AppRoleMount string `yaml:"approle_mount" help:"path at which the AppRole method is mounted, without auth/; none: approle"`
-	TransitMount string `yaml:"transit_mount" help:"path at which the transit engine is mounted; none: transit"`
+	Namespace    string `yaml:"namespace" arg:"NAME" help:"Vault namespace, such as admin at HCP Vault; the root namespace if not set"`
+	AppRoleMount string `yaml:"approle_mount" arg:"PATH" help:"mount path of the AppRole method, without auth/; approle if not set"`
+	TransitMount string `yaml:"transit_mount" arg:"PATH" help:"mount path of the transit engine; transit if not set"`
 }
 
 // SecretIDRef is the reference to the secret id.

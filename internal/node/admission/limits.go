@@ -18,37 +18,37 @@ import (
 type LimitsConfig struct {
 	// NodeRate is how many writes a second the node takes, NodeBurst how many at
 	// once after a pause: 500 and 1000 suit a till that also imports.
-	NodeRate  float64 `yaml:"node_rate" help:"writes a second that the node takes; 0: no limit"`
-	NodeBurst int     `yaml:"node_burst" help:"writes that the node takes at once after a pause"`
+	NodeRate  float64 `yaml:"node_rate" help:"maximum writes per second at this node; 0 means no limit"`
+	NodeBurst int     `yaml:"node_burst" help:"writes that the node accepts in one burst"`
 	// SpaceRate and SpaceBurst are the same for each space.
-	SpaceRate  float64 `yaml:"space_rate" help:"writes a second in one space; 0: no limit"`
-	SpaceBurst int     `yaml:"space_burst" help:"writes in one space at once after a pause"`
+	SpaceRate  float64 `yaml:"space_rate" help:"maximum writes per second in each space; 0 means no limit"`
+	SpaceBurst int     `yaml:"space_burst" help:"writes that each space accepts in one burst"`
 	// ClientRate and ClientBurst are the same for each client: whoever writes
 	// under one Causeway-Actor, or from one address without it.
-	ClientRate  float64 `yaml:"client_rate" help:"writes a second of one client; 0: no limit"`
-	ClientBurst int     `yaml:"client_burst" help:"writes of one client at once after a pause"`
+	ClientRate  float64 `yaml:"client_rate" help:"maximum writes per second from each client; 0 means no limit"`
+	ClientBurst int     `yaml:"client_burst" help:"writes that each client may send in one burst"`
 	// EdgeRate is how many frames and signals a second a core node takes from each edge, and
 	// EdgeBytes how many bytes; what is more comes later. At edges they mean nothing.
-	EdgeRate  float64      `yaml:"edge_rate" help:"at a core node: frames and signals a second from each edge; 0: no limit"`
-	EdgeBytes config.Bytes `yaml:"edge_bytes" help:"at a core node: bytes a second of them; 0: no limit"`
+	EdgeRate  float64      `yaml:"edge_rate" help:"core nodes only: maximum sync frames and signals per second from each edge; 0 means no limit"`
+	EdgeBytes config.Bytes `yaml:"edge_bytes" help:"core nodes only: maximum bytes per second in each edge's sync frames and signals; 0 means no limit"`
 	// FileBytes is the largest file that a client may store.
 	FileBytes config.Bytes `yaml:"file_bytes" help:"largest file that a client may store"`
 	// Writes is how many writes are carried out at a time. Imports fill at most
 	// five eighths of that, backlog three eighths, so that live turns find room.
-	Writes int `yaml:"writes" help:"writes that are carried out at a time"`
+	Writes int `yaml:"writes" help:"maximum number of writes in progress"`
 	// Waiting is how many writes wait beside them, each for up to MaxWait; any
 	// other is turned away with 503. A longer wait rides out longer bursts and
 	// answers later under overload.
-	Waiting int             `yaml:"waiting" help:"writes that wait for their turn"`
-	MaxWait config.Duration `yaml:"max_wait" help:"how long a write waits for its turn"`
+	Waiting int             `yaml:"waiting" help:"maximum number of writes in the queue"`
+	MaxWait config.Duration `yaml:"max_wait" help:"how long a write may wait in the queue"`
 	// Memory is what the process may take; 0 takes GOMEMLIMIT, or that of the control
 	// group. With an eighth of it left writes are refused, with a quarter left
 	// imports and backlog are. A quarter is for clients that stay connected: see
 	// [Controller.Clients].
-	Memory config.Bytes `yaml:"memory" help:"memory that the process may take; 0: GOMEMLIMIT or that of the control group"`
+	Memory config.Bytes `yaml:"memory" help:"memory limit of the process; if not set, GOMEMLIMIT or the cgroup's limit"`
 	// ReadCache bounds the memory that keeps recently read messages ready to send. The cache takes at
 	// most an eighth of Memory, and nothing while memory is short.
-	ReadCache config.Bytes `yaml:"read_cache" help:"memory for recently read messages, at most an eighth of limits.memory; the default follows the machine; 0: no cache"`
+	ReadCache config.Bytes `yaml:"read_cache" help:"cache for recently read messages, at most an eighth of the memory limit; small machines get a smaller default; 0 turns it off"`
 }
 
 // DefaultLimitsConfig limits no rates.

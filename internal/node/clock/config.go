@@ -21,25 +21,25 @@ import (
 type Config struct {
 	// Servers are NTP servers, HOST or HOST:PORT. One is believed, two only
 	// while they agree; with three or more a minority may lie.
-	Servers []string `yaml:"servers" help:"NTP servers, HOST or HOST:PORT with commas; best none, one, or three and more"`
+	Servers []string `yaml:"servers" arg:"HOST,..." help:"NTP servers, as HOST or HOST:PORT; best none, one, or at least three"`
 	// Smeared are NTP servers that spread leap seconds over a day. Beside others
 	// they widen the bound near a leap second.
-	Smeared []string `yaml:"smeared" help:"NTP servers that smear leap seconds; best all servers or none"`
+	Smeared []string `yaml:"smeared" arg:"HOST,..." help:"NTP servers that smear leap seconds; avoid mixing them with servers that do not"`
 	// Chrony says whether chronyd of this machine is asked: "auto" if it
 	// answers at 127.0.0.1:323, "off", or HOST:PORT of its command port.
-	Chrony string `yaml:"chrony" help:"whether the local chronyd is asked: auto, off or HOST:PORT"`
+	Chrony string `yaml:"chrony" arg:"ADDRESS" help:"where to ask the local chronyd for the time: auto, off or HOST:PORT"`
 	// PTP is a PTP hardware clock such as /dev/ptp0; empty: none. It does not
 	// tell whether anybody keeps it; beside others it is voted out if it is wrong.
-	PTP string `yaml:"ptp" help:"PTP hardware clock, such as /dev/ptp0; none if empty"`
+	PTP string `yaml:"ptp" arg:"DEVICE" help:"PTP hardware clock, such as /dev/ptp0"`
 	// PTPAhead is how far that clock is ahead of UTC: 0s if it keeps UTC, 37s
 	// since 2017 if it keeps TAI, as ptp4l does.
 	PTPAhead config.Duration `yaml:"ptp_ahead" help:"how far the PTP hardware clock is ahead of UTC: 0s, or 37s for TAI"`
 	// Poll is the pause between two questions to a server. Shorter is more
 	// exact and a burden for servers of others.
-	Poll config.Duration `yaml:"poll" help:"pause between two questions to a time server"`
+	Poll config.Duration `yaml:"poll" help:"interval between queries to a time server"`
 	// Limit is how far the system clock may be off, or the time uncertain,
 	// before the alarm is raised.
-	Limit config.Duration `yaml:"limit" help:"how far the clock may be off before the alarm is raised"`
+	Limit config.Duration `yaml:"limit" help:"clock error above which the node raises an alarm"`
 }
 
 // DefaultConfig asks nobody but chronyd, if it runs here, and over the

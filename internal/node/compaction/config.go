@@ -16,9 +16,9 @@ import (
 // Config has the keys about what stays readable on a node's disk. Edges and core nodes share them.
 type Config struct {
 	// EraseWithin is the deadline for removing the bytes of an erased session. Zero stands for the default.
-	EraseWithin config.Duration `yaml:"erase_within" help:"time after an erasure within which its bytes leave this node's disk"`
+	EraseWithin config.Duration `yaml:"erase_within" help:"time within which erased data is removed from this node's disk"`
 	// StoreKey refers to the secret with which the node encrypts its data. Empty: no encryption.
-	StoreKey string `yaml:"store_key" help:"reference to the key that encrypts stored data; none: no encryption"`
+	StoreKey string `yaml:"store_key" arg:"SECRET" help:"key that encrypts stored data; no encryption if not set"`
 }
 
 // DefaultConfig returns the defaults.

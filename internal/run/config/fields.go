@@ -160,7 +160,6 @@ func ruleOf(t reflect.Type) string {
 // Flags are the keys of a configuration given on the command line. They
 // override the file: first [Load], then [Flags.Apply].
 type Flags struct {
-	fs    *flag.FlagSet
 	given []given
 }
 
@@ -169,8 +168,11 @@ type given struct{ path, text string }
 // Bind adds a flag to fs for every key of the struct that into points to, by
 // its path with dashes: --node, --core-timeout. Lists are written with commas. The values of
 // into are shown as defaults and are not changed.
+//
+// A field's help tag describes the flag. Its arg tag says what a text or list holds, such as HOST:PORT; the usage text
+// starts with that type in backquotes.
 func Bind(fs *flag.FlagSet, into any) *Flags {
-	f := &Flags{fs: fs}
+	f := &Flags{}
 	f.bind(fs, "", reflect.ValueOf(into).Elem())
 	return f
 }
@@ -188,31 +190,34 @@ func (f *Flags) bind(fs *flag.FlagSet, path string, v reflect.Value) {
 		case fv.Kind() == reflect.Map, fv.Kind() == reflect.Slice && fv.Type().Elem().Kind() == reflect.Struct:
 			continue // a file says these better
 		}
-		usage := sf.Tag.Get("help")
-		if usage == "" {
-			usage = ruleOf(fv.Type())
-		}
-		if text := showText(fv); text != "" {
-			usage += " (default " + text + ")"
-		}
+		usage := cmp.Or(sf.Tag.Get("help"), ruleOf(fv.Type()))
 		set := func(s string) error { f.given = append(f.given, given{at, s}); return nil }
 		flagName := FlagName(at)
 		if fv.Kind() == reflect.Bool {
 			fs.BoolFunc(flagName, usage, set)
 		} else {
-			fs.Func(flagName, usage, set)
+			fs.Func(flagName, "`"+cmp.Or(sf.Tag.Get("arg"), argOf(fv))+"` "+usage, set)
 		}
+		fs.Lookup(flagName).DefValue = showText(fv)
 	}
 }
 
 // FlagName returns the name of the flag for a key, without the leading dashes.
 func FlagName(key string) string { return strings.ReplaceAll(key, "_", "-") }
 
-// Rename gives a flag another name. The former one goes on working.
-func (f *Flags) Rename(from, to string) {
-	old := f.fs.Lookup(from)
-	f.fs.Var(old.Value, to, old.Usage)
-	old.Usage = "the same as --" + to
+// argOf names a type in the help of a flag.
+func argOf(v reflect.Value) string {
+	switch {
+	case v.Type() == reflect.TypeFor[Bytes]():
+		return "SIZE"
+	case v.Type() == reflect.TypeFor[Duration]():
+		return "DURATION"
+	case v.CanInt(), v.CanUint():
+		return "N"
+	case v.CanFloat():
+		return "NUMBER"
+	}
+	return "TEXT"
 }
 
 func showText(v reflect.Value) string {

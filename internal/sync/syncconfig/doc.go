@@ -6,8 +6,8 @@
 //  1. Add a field to [Keys]. If the key needs them, add a default to [Default] and a check to [Keys.Validate].
 //  2. Use it. For a parameter of a sync machine, add a line to [Settings.EdgeMachine] or [Settings.CoreMachine]. In
 //     internal/sync, read the Settings field of uplink.Config, startup.Start or sweep.Sweep.
-//  3. Describe it in configs/edge.yaml or configs/core.yaml, and in CHANGELOG.md. Then remake docs/reference/configuration.md
-//     with UPDATE=1 go test ./cmd/causeway -run TestDocumentedConfiguration.
+//  3. Describe it in configs/edge.yaml or configs/core.yaml, and in CHANGELOG.md. Add it to nodeFlagGroups in cmd/causeway.
+//     Then remake docs/reference/configuration.md with UPDATE=1 go test ./cmd/causeway -run TestDocumentedConfiguration.
 //  4. Test what it does. To have the simulator try the key in drawn plans, set Plan.Config in sim.Draw.
 //
 // Nothing else changes. The key is then read from configuration files and flags, and from config in a scenario file.

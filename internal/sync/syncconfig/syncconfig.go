@@ -21,10 +21,10 @@ import (
 type Keys struct {
 	// FileCache caps the bytes of files that an edge keeps. Above it the edge removes files that the core has, the least
 	// recently used first. Zero: the edge does so only when its disk runs short.
-	FileCache value.Bytes `yaml:"file_cache" role:"edge" help:"bytes of files above which those that the core has are removed here; 0: only when the disk runs short"`
+	FileCache value.Bytes `yaml:"file_cache" role:"edge" help:"total size of files above which the edge evicts those that the core has; 0 evicts only when the disk is nearly full"`
 	// FreeReplaced says whether retention also frees replaced values: "always", "never" or "auto". With "auto" it does,
 	// unless the store has already run with a retention that did not, as in releases up to 0.3.0.
-	FreeReplaced string `yaml:"free_replaced" role:"core" help:"whether retention frees replaced values: always, never, or auto (unless an earlier release ran with retention)"`
+	FreeReplaced string `yaml:"free_replaced" role:"core" arg:"MODE" help:"whether retention frees replaced values: always, never, or auto (unless the store ran with a retention that kept them)"`
 }
 
 // The values of [Keys.FreeReplaced].

@@ -45,8 +45,8 @@ func TestFlags(t *testing.T) {
 var flagsWithoutKey = []string{"config", "check", "name"}
 
 var (
-	flagLine    = regexp.MustCompile(`(?m)^  -([\w.-]+)`)
-	commandLine = regexp.MustCompile(`(?m)^  ([a-z]+) +\S`)
+	flagLine    = regexp.MustCompile(`(?m)^  --?([\w.-]+)`)
+	commandLine = regexp.MustCompile(`(?m)^  ([a-z]+)  +\S`)
 )
 
 // commands returns the flags of a command and of all its subcommands, as --help lists them.
