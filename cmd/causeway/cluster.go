@@ -421,11 +421,7 @@ func clusterRemove(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	fs := newFlags("cluster remove")
 	node.bind(fs)
-	names, err := parseArgs(fs, args, 1, 1)
-	if err != nil {
-		return err
-	}
-	c, err := node.client()
+	c, names, err := node.parse(fs, args, 1, 1)
 	if err != nil {
 		return err
 	}

@@ -18,11 +18,7 @@ func sessionExplain(ctx context.Context, args []string, std streams) error {
 	node.bindSpace(fs)
 	last := fs.Int("last", 20, "explain the last N messages, at most 1000")
 	asJSON := fs.Bool("json", false, "print the result as JSON")
-	rest, err := parseArgs(fs, args, 1, 1)
-	if err != nil {
-		return err
-	}
-	c, err := node.client()
+	c, rest, err := node.parse(fs, args, 1, 1)
 	if err != nil {
 		return err
 	}

@@ -27,11 +27,7 @@ func runFeed(ctx context.Context, args []string, std streams) error {
 	repeated(&options.SigningSecrets, "signing-secret", "`SECRET` key (whsec_...) that signs requests in the Standard Webhooks format")
 	repeated(&options.Headers, "header", "`'NAME: VALUE'` header to send with each request")
 	repeated(&options.SecretHeaders, "secret-header", "`'NAME: SECRET'` header with a secret value, such as 'Authorization: file:PATH'")
-	rest, err := parseArgs(fs, args, 1, 1)
-	if err != nil {
-		return err
-	}
-	c, err := node.client()
+	c, rest, err := node.parse(fs, args, 1, 1)
 	if err != nil {
 		return err
 	}

@@ -12,10 +12,7 @@ func runMCP(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	fs := newFlags("mcp")
 	node.bind(fs)
-	if err := parseFlags(fs, args); err != nil {
-		return err
-	}
-	c, err := node.client()
+	c, _, err := node.parse(fs, args, 0, 0)
 	if err != nil {
 		return err
 	}

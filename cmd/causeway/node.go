@@ -54,13 +54,14 @@ func (n *nodeFlags) client() (*client.Client, error) {
 	return c, nil
 }
 
-// session names a session of the node.
-func (n *nodeFlags) session(id string) (*client.Session, error) {
-	c, err := n.client()
+// parse is [parseArgs] followed by client, for commands that check nothing in between.
+func (n *nodeFlags) parse(fs *flag.FlagSet, args []string, least, most int) (*client.Client, []string, error) {
+	rest, err := parseArgs(fs, args, least, most)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return c.Session(n.space, id), nil
+	c, err := n.client()
+	return c, rest, err
 }
 
 // printJSON writes v as one line of JSON, as it is for programs.

@@ -174,11 +174,7 @@ func steer(ctx context.Context, name string, count int, args []string, std strea
 	var node nodeFlags
 	fs := newFlags("rollout " + name)
 	node.bindSpace(fs)
-	rest, err := parseArgs(fs, args, count, count)
-	if err != nil {
-		return err
-	}
-	c, err := node.client()
+	c, rest, err := node.parse(fs, args, count, count)
 	if err != nil {
 		return err
 	}
@@ -205,11 +201,7 @@ func rolloutGet(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	fs := newFlags("rollout get")
 	node.bindSpace(fs)
-	rest, err := parseArgs(fs, args, 1, 1)
-	if err != nil {
-		return err
-	}
-	c, err := node.client()
+	c, rest, err := node.parse(fs, args, 1, 1)
 	if err != nil {
 		return err
 	}

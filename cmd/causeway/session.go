@@ -258,10 +258,7 @@ func sessionList(ctx context.Context, args []string, std streams) error {
 	fs.StringVar(&filter.Label, "label", "", "`KEY=VALUE` only sessions with this label")
 	limit := fs.Int("limit", 50, "maximum number of sessions; 0 lists all")
 	asJSON := fs.Bool("json", false, "print one JSON object per session")
-	if err := parseFlags(fs, args); err != nil {
-		return err
-	}
-	c, err := node.client()
+	c, _, err := node.parse(fs, args, 0, 0)
 	if err != nil {
 		return err
 	}
@@ -307,14 +304,11 @@ func sessionGet(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("session get")
 	node.bindSpace(fs)
 	asJSON := fs.Bool("json", false, "print the result as JSON")
-	rest, err := parseArgs(fs, args, 1, 1)
+	c, rest, err := node.parse(fs, args, 1, 1)
 	if err != nil {
 		return err
 	}
-	s, err := node.session(rest[0])
-	if err != nil {
-		return err
-	}
+	s := c.Session(node.space, rest[0])
 	shown := shownSession{Messages: []session.Message{}}
 	if shown.Session, err = s.MarkedDocument(ctx); err != nil {
 		return err
@@ -335,11 +329,7 @@ func sessionPrefetch(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	fs := newFlags("session prefetch")
 	node.bindSpace(fs)
-	rest, err := parseArgs(fs, args, 1, 1)
-	if err != nil {
-		return err
-	}
-	c, err := node.client()
+	c, rest, err := node.parse(fs, args, 1, 1)
 	if err != nil {
 		return err
 	}

@@ -13,11 +13,7 @@ func sessionRelease(ctx context.Context, args []string, std streams) error {
 	var n nodeFlags
 	fs := newFlags("session release")
 	n.bindSpace(fs)
-	rest, err := parseArgs(fs, args, 1, 1)
-	if err != nil {
-		return err
-	}
-	c, err := n.client()
+	c, rest, err := n.parse(fs, args, 1, 1)
 	if err != nil {
 		return err
 	}

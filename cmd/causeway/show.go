@@ -130,11 +130,11 @@ func sessionTail(ctx context.Context, args []string, std streams) error {
 	if *n < 1 || *n > 1000 {
 		return usagef("session tail: -n: got %d, want 1 to 1000", *n)
 	}
-	s, err := node.session(rest[0])
+	c, err := node.client()
 	if err != nil {
 		return err
 	}
-	t := tail{Session: s, out: std.out, asJSON: *asJSON, shown: map[string]bool{}}
+	t := tail{Session: c.Session(node.space, rest[0]), out: std.out, asJSON: *asJSON, shown: map[string]bool{}}
 	since, err := t.last(ctx, *n)
 	if err != nil || !*follow {
 		return err

@@ -22,10 +22,7 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 	asJSON := fs.Bool("json", false, "print the result as JSON")
 	ready := fs.Bool("ready", false, "readiness probe: exit with 1 unless the node accepts writes and, if it is a core node, edges")
 	alive := fs.Bool("alive", false, "liveness probe: exit with 1 unless the node's process answers")
-	if err := parseFlags(fs, args); err != nil {
-		return err
-	}
-	c, err := node.client()
+	c, _, err := node.parse(fs, args, 0, 0)
 	if err != nil {
 		return err
 	}
@@ -315,11 +312,7 @@ func sessionStatus(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("session status")
 	node.bindSpace(fs)
 	asJSON := fs.Bool("json", false, "print the result as JSON")
-	rest, err := parseArgs(fs, args, 1, 1)
-	if err != nil {
-		return err
-	}
-	c, err := node.client()
+	c, rest, err := node.parse(fs, args, 1, 1)
 	if err != nil {
 		return err
 	}

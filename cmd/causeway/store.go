@@ -15,10 +15,7 @@ func storeCompact(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("store compact")
 	node.bind(fs)
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
-	if err := parseFlags(fs, args); err != nil {
-		return err
-	}
-	api, err := node.client()
+	api, _, err := node.parse(fs, args, 0, 0)
 	if err != nil {
 		return err
 	}

@@ -110,10 +110,7 @@ func tokenShow(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("token show")
 	node.bind(fs)
 	asJSON := fs.Bool("json", false, "print the node's answer as JSON")
-	if err := parseFlags(fs, args); err != nil {
-		return err
-	}
-	c, err := node.client()
+	c, _, err := node.parse(fs, args, 0, 0)
 	if err != nil {
 		return err
 	}

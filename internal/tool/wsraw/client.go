@@ -19,11 +19,10 @@ import (
 
 // Opcodes.
 const (
-	Text   = 0x1
-	Binary = 0x2
-	Close  = 0x8
-	Ping   = 0x9
-	Pong   = 0xA
+	Text  = 0x1
+	Close = 0x8
+	Ping  = 0x9
+	Pong  = 0xA
 )
 
 const (
@@ -257,6 +256,3 @@ func (c *Client) NextText() ([]byte, error) {
 		}
 	}
 }
-
-// Buffered reports whether part of the next frame has come already.
-func (c *Client) Buffered() bool { return c.in.Buffered() > 0 }
