@@ -76,7 +76,7 @@ func TestDocumentedCommands(t *testing.T) {
 			b.WriteString(commandTables(c))
 			continue
 		}
-		fmt.Fprintf(&b, "\n```text\nUsage: %s\n\n%s\n```\n", c.usage(fs), strings.Join(c.examples, "\n"))
+		fmt.Fprintf(&b, "\n```text\nUsage: %s\n\nExamples:\n  %s\n```\n", c.usage(fs), strings.Join(c.examples, "\n  "))
 		sections := groupFlags(fs, c.flagGroups)
 		if c.name == "edge" || c.name == "core" {
 			fmt.Fprintf(&b, "%s\nEach [configuration key](configuration.md#keys) is a flag too.\n", flagTable(sections[0]))
