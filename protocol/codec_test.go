@@ -7,7 +7,6 @@ import (
 	"errors"
 	"hash/crc32"
 	"math"
-	"os"
 	"reflect"
 	"strings"
 	"testing"
@@ -21,6 +20,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/testing/golden"
 	"github.com/causeway-sync/causeway/internal/testing/purity"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -107,6 +107,12 @@ func moreSamples() []Message {
 		Heartbeat{Attachment: 3, N: 1, Elected: 4, CutOff: true},
 		NodeReport{Node: "edge-1", Files: 3},
 		NodeReport{Node: "edge-1", Erasures: []byte(`{"sum":1}`)},
+		Attach{Request: 1, Node: "edge-1", Instance: "p1", Cluster: "main", Origin: "edge-1~a", History: time.Hour, SparseFrom: 2, Issuer: "eu"},
+		Attached{Request: 1, Attachment: 2, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4,
+			Unlisted: 5, Packs: true, Retention: time.Hour},
+		Deliver{Attachment: 3, N: 2, Frames: []Frame{sparseFrame()}},
+		Chains{Feed: feedA, Store: "core-1", Incarnation: "i1"},
+		ClaimAsk{Node: "edge-1", Space: "s1", Session: "session-1", Key: "m:0", By: "agent", At: 1, Strict: true},
 	}
 }
 
@@ -143,19 +149,7 @@ func TestGolden(t *testing.T) {
 		}
 		lines.WriteString(kindOf(m) + " " + hex.EncodeToString(b) + "\n")
 	}
-	const name = "testdata/golden.hex"
-	if os.Getenv("UPDATE") != "" {
-		if err := os.WriteFile(name, []byte(lines.String()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if lines.String() != string(want) {
-		t.Errorf("bytes of messages: got\n%s\nwant\n%s", lines.String(), want)
-	}
+	golden.File(t, "testdata/golden.hex", lines.String())
 }
 
 // TestSpecification compiles wire.proto, reads each sample's bytes with a

@@ -1,0 +1,142 @@
+package corestate
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"reflect"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	natsserver "github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
+
+	"github.com/causeway-sync/causeway/internal/sync/streams"
+)
+
+const patience = 30 * time.Second
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// testBus is a connection to a NATS server without a listener. All nodes of a test share it.
+type testBus struct {
+	*nats.Conn
+	t *testing.T
+}
+
+func newBus(t *testing.T) testBus {
+	srv, err := natsserver.NewServer(&natsserver.Options{DontListen: true, NoSigs: true})
+	must(t, err)
+	srv.Start()
+	t.Cleanup(srv.Shutdown)
+	nc, err := nats.Connect("", nats.InProcessServer(srv), nats.Timeout(patience))
+	must(t, err)
+	t.Cleanup(nc.Close)
+	return testBus{nc, t}
+}
+
+func (b testBus) Subscribe(subject string, handle func(subject, reply string, data []byte)) (func(), error) {
+	sub, err := b.Conn.Subscribe(subject, func(m *nats.Msg) { handle(m.Subject, m.Reply, m.Data) })
+	return func() { must(b.t, sub.Unsubscribe()) }, err
+}
+
+func (b testBus) serve(section Section, source Source) {
+	cancel, err := Serve(b, slog.New(slog.DiscardHandler), section, source)
+	must(b.t, err)
+	b.t.Cleanup(cancel)
+}
+
+// serveBytes answers one exact question with fixed bytes.
+func (b testBus) serveBytes(subject, question, answer string) (cancel func()) {
+	cancel, err := b.Subscribe(subject, func(_, reply string, data []byte) {
+		if err := b.Publish(reply, []byte(answer)); err != nil || string(data) != question {
+			b.t.Errorf("%s got %q, want %q; answering: %v", subject, data, question, err)
+		}
+	})
+	must(b.t, err)
+	return cancel
+}
+
+// A node understands a node of release 0.3.0, and answers it with the bytes that the release sends.
+func TestMixedReleases(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		q                         Question
+		state                     State
+		subject, question, answer string
+	}{
+		{Question{Section: Size}, State{StreamBytes: 9, Applied: []uint64{1, 2}},
+			"cw.cores.size", "", `{"node":"old","bytes":9,"applied":[1,2]}`},
+		{Question{Section: Progress, Partition: 3}, State{Position: streams.Position{Stream: "s", Seq: 7, Stored: 8}, Complete: true},
+			"cw.cores.progress", "3", `{"node":"old","position":{"Stream":"s","Seq":7,"Stored":8},"complete":true}`},
+		{Question{Section: Members, Records: []string{"r"}},
+			State{Connected: map[string]bool{"a": true}, Seen: map[string]int64{"b": 5}, HasRecords: true},
+			"cw.roll", `{"records":["r"]}`, `{"core":"old","nodes":{"a":true},"seen":{"b":5},"has":true,"regions":true}`},
+	} {
+		b, want := newBus(t), []State{c.state, c.state}
+		want[0].Node, want[1].Node = "new", "old"
+		var asked atomic.Int32
+		b.serve(c.q.Section, func(q Question) (State, error) {
+			if asked.Add(1); !reflect.DeepEqual(q, c.q) {
+				t.Errorf("asked for %+v, want %+v", q, c.q)
+			}
+			return want[0], nil
+		})
+		stopOld := b.serveBytes(c.subject, c.question, c.answer)
+		got, err := Ask(t.Context(), b.Conn, c.q, All(2, patience))
+		slices.SortFunc(got, func(a, b State) int { return strings.Compare(a.Node, b.Node) })
+		if err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("Ask = %+v, %v; want %+v", got, err, want)
+		}
+		stopOld()
+		m, err := b.Request(c.subject, []byte(c.question), patience)
+		must(t, err)
+		if want := strings.Replace(c.answer, "old", "new", 1); string(m.Data) != want || asked.Load() != 2 {
+			t.Errorf("an old node gets %s, want %s; two questions had %d answers", m.Data, want, asked.Load())
+		}
+	}
+}
+
+func TestReleaseWithoutRegions(t *testing.T) {
+	t.Parallel()
+	if got, err := Members.decodeLegacy([]byte(`{"core":"old","nodes":{},"has":true}`)); err != nil || !got.NoRegions {
+		t.Errorf("the answer of release 0.2.0 is read as %+v, %v", got, err)
+	}
+}
+
+func TestRepeatKeepsTheLatestAnswer(t *testing.T) {
+	t.Parallel()
+	b := newBus(t)
+	var asked atomic.Int32
+	b.serve(Progress, func(Question) (State, error) { return State{Node: "a", Complete: asked.Add(1) >= 3}, nil })
+	complete := func(states []State) bool { return len(states) == 1 && states[0].Complete }
+	got, err := Ask(t.Context(), b.Conn, Question{Section: Progress}, Wait{Until: complete, Timeout: patience, Repeat: time.Millisecond})
+	if err != nil || !complete(got) {
+		t.Errorf("Ask = %+v, %v; want one complete state", got, err)
+	}
+}
+
+func TestAskEnds(t *testing.T) {
+	t.Parallel()
+	b, q := newBus(t), Question{Section: Size}
+	if got, err := Ask(t.Context(), b.Conn, q, All(1, 10*time.Millisecond)); err != nil || len(got) > 0 {
+		t.Errorf("without a node: %+v, %v; want no answer and no error", got, err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := Ask(ctx, b.Conn, q, All(1, patience)); !errors.Is(err, context.Canceled) {
+		t.Errorf("with a context that has ended: %v", err)
+	}
+	b.serveBytes("cw.cores.state.size", "{}", "no JSON")
+	if _, err := Ask(t.Context(), b.Conn, q, All(1, patience)); err == nil {
+		t.Error("a malformed answer is no error")
+	}
+}

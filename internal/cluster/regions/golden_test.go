@@ -1,0 +1,28 @@
+package regions
+
+import (
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/testing/golden"
+)
+
+// The questions between regions. Packages regionlink and erasure have their own messages.
+func TestGoldenMessages(t *testing.T) {
+	t.Parallel()
+	golden.JSON(t, map[string]any{
+		"namesAsk":    namesAsk{},
+		"namesTold":   namesTold{},
+		"recordsAsk":  []string{},
+		"recordsTold": []trust.Record{},
+		"filesAsk":    filesAsk{},
+		"filesTold":   filesTold{},
+		"edgesAsk":    "",
+		"edgesTold":   edgesTold{},
+		"tallyAsk":    service.TallyAsk{},
+		"tallyTold":   service.LabelReport{},
+		"nodesAsk":    struct{}{},
+		"nodesTold":   map[string]bool{},
+	})
+}
