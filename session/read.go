@@ -31,10 +31,10 @@ func Uncovered(r Reader, space, session string, since vclock.Vector) iter.Seq2[v
 	return views.Uncovered(r, space, session, since)
 }
 
-// MessagesOf gives the [Change.Message] of each op that has one.
+// MessagesOf returns the [Change.Message] of each op that has one.
 func MessagesOf(ops []Op) (messages []Message) { return views.MessagesOf(ops) }
 
-// ChangeIn is [ChangeOf] without what was redacted since, or erased with the session: what may be shown of an op now.
+// ChangeIn is [ChangeOf] without content that was redacted or erased since.
 func ChangeIn(r Reader, op *Op) (Change, error) { return views.ChangeIn(r, op) }
 
 // ChangesIn is [ChangeIn] for many ops of one read.
@@ -46,7 +46,7 @@ func LeavesSince(r Reader, space, session string, since vclock.Vector, most int)
 	return contexts.LeavesSince(r, space, session, since, most)
 }
 
-// CopyOf gives the part of a session behind the message named after, or its first part: at most limit messages.
+// CopyOf exports up to limit messages of a session, starting after the named message. An empty after gives the first part.
 func CopyOf(r Reader, space, session, after string, limit int) (Copy, error) {
 	return transfer.CopyOf(r, space, session, after, limit)
 }
@@ -62,8 +62,8 @@ func StateDigest(r Reader, space, session string) ([sha256.Size]byte, error) {
 	return views.StateDigest(r, space, session)
 }
 
-// Digests yields the sessions of a space with their digests, erased and expired ones too, by name: those behind the one named after, up
-// to the one named through; both may be empty.
+// Digests yields the digests of a space's sessions by name, including erased and expired ones. The range excludes after and includes
+// through; either may be empty.
 func Digests(r Reader, space, after, through string) iter.Seq2[Digested, error] {
 	return views.Digests(r, space, after, through)
 }
@@ -73,7 +73,7 @@ func SpaceDigest(r Reader, space string) (sum [sha256.Size]byte, sessions int, e
 	return views.SpaceDigest(r, space)
 }
 
-// View gives the session as clients see it, or ErrNoSession, ErrSessionErased, ErrSessionExpired.
+// View returns the session as clients see it, or ErrNoSession, ErrSessionErased, ErrSessionExpired.
 func View(r Reader, space, session string) (Document, error) { return views.View(r, space, session) }
 
 // Overview is [View] without the conflicts.
@@ -86,22 +86,21 @@ func ViewWithin(r Reader, space, session string, most int) (*Document, error) {
 	return views.ViewWithin(r, space, session, most)
 }
 
-// FilesNamed gives the files that the messages, the context, the conflicts and the results of tools in a session name as they stand, and
-// those of [Op.KeptFiles].
+// FilesNamed returns the files that a session's current messages, context, conflicts and tool results refer to, and those of [Op.KeptFiles].
 func FilesNamed(r Reader, space, session string) (named map[string]bool, gone bool, err error) {
 	return views.FilesNamed(r, space, session)
 }
 
-// FilesReferred gives the files that hold large values of the last ops of a session.
+// FilesReferred returns the files that hold large values of the last ops of a session.
 func FilesReferred(r Reader, space, session string) (map[string]bool, error) {
 	return views.FilesReferred(r, space, session)
 }
 
-// LastActive is when something was last written in a space, as far as it is here, in milliseconds since 1970 and up to 16 s early; zero
-// if it shows no session.
+// LastActive returns the time of the last write to a space at this node, in milliseconds since 1970 and up to 16 s early. It returns
+// zero if no session is visible.
 func LastActive(r Reader, space string) (uint64, error) { return listing.LastActive(r, space) }
 
-// List gives the sessions of a space that are neither erased nor expired, and the token for the next page, empty at the end: those of the
+// List returns the sessions of a space that are neither erased nor expired, and the token for the next page, empty at the end: those of the
 // newest activity first, or by name.
 func List(r Reader, space string, q ListQuery) (docs []Document, next string, err error) {
 	return listing.List(r, space, q)
@@ -112,12 +111,12 @@ func ReadLive(r Reader, space, session string) (*Live, error) {
 	return views.ReadLive(r, space, session)
 }
 
-// Messages gives a page in the order of the session.
+// Messages returns a page in the order of the session.
 func Messages(r Reader, space, session string, q Query) (page []Message, next string, err error) {
 	return modelview.Messages(r, space, session, q)
 }
 
-// MessageByID gives one message as it is shown.
+// MessageByID returns one message as it is shown.
 func MessageByID(r Reader, space, session, id string) (Message, error) {
 	return views.MessageByID(r, space, session, id)
 }
@@ -127,12 +126,12 @@ func Misranked(r Reader, space, session string) ([]Conflict, error) {
 	return views.Misranked(r, space, session)
 }
 
-// ModelView gives the last turns before q.Before, or of the session, with all instructions of the system.
+// ModelView returns the last turns before q.Before, or of the session, with all system messages.
 func ModelView(r Reader, space, session string, q Query) (ModelPage, error) {
 	return modelview.Page(r, space, session, q)
 }
 
-// SpaceOfHead gives the space if key is that of the head record of a session, else nil.
+// SpaceOfHead returns the space if key is that of the head record of a session, else nil.
 func SpaceOfHead(key []byte) []byte { return listing.SpaceOfHead(key) }
 
 // ReadRecent reads the front of the list from a store.
@@ -143,17 +142,17 @@ func NewRepeats(r Reader, waiting func(session string) ([]vclock.Dot, error)) *R
 	return views.NewRepeats(r, waiting)
 }
 
-// ReadText gives a text, or ErrNoText.
+// ReadText returns a text, or ErrNoText.
 func ReadText(r Reader, cache *Texts, space, session, name string) (Text, error) {
 	return texts.ReadText(r, cache, space, session, name)
 }
 
-// ToolOf shows what the ledger says of a tool call, as a claim would name it, or of a key.
+// ToolOf returns the state of the tool call, or of the key, that a claim names.
 func ToolOf(r Reader, space, session string, do ClaimTool) (Tool, error) {
 	return views.ToolOf(r, space, session, do)
 }
 
-// ToolAt shows what the ledger says of a key.
+// ToolAt returns the state of a key in the ledger.
 func ToolAt(r Reader, space, session, key string) (Tool, error) {
 	return views.ToolAt(r, space, session, key)
 }

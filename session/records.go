@@ -8,10 +8,10 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// CallName names the call of a message that gave it no id of its own: message id, colon, place among the calls of the message.
+// CallName names a tool call that has no id of its own, as MESSAGE:INDEX. The name can be used as tool_call_id.
 func CallName(message string, index uint32) string { return engine.CallName(message, index) }
 
-// ParseCallName is the inverse of [CallName]; ok is false for what that does not give.
+// ParseCallName is the inverse of [CallName]; ok is false for any other string.
 func ParseCallName(name string) (message string, index uint32, ok bool) {
 	return engine.ParseCallName(name)
 }
@@ -19,16 +19,16 @@ func ParseCallName(name string) (message string, index uint32, ok bool) {
 // ChangeOf describes an op as its author wrote it.
 func ChangeOf(op *Op) Change { return engine.ChangeOf(op) }
 
-// CheckpointOf gives [Checkpoint.Of] for a session, or for the space if id is empty.
+// CheckpointOf returns [Checkpoint.Of] for a session, or for the space if id is empty.
 func CheckpointOf(id string) uint64 { return engine.CheckpointOf(id) }
 
-// CheckpointsOf reads nothing yet.
+// CheckpointsOf returns a reader of the checkpoints of a space, which loads them on demand.
 func CheckpointsOf(r Reader, space string) *Checkpoints { return engine.CheckpointsOf(r, space) }
 
-// DecodeOp reads one encoded op, all of b.
+// DecodeOp decodes b as exactly one op.
 func DecodeOp(b []byte) (Op, error) { return engine.DecodeOp(b) }
 
-// KeyedID gives the id of a message that was appended under an idempotency key as the index-th of its call.
+// KeyedID returns the id of the message at an index of an append with an idempotency key.
 func KeyedID(session, key string, index uint32) string { return engine.KeyedID(session, key, index) }
 
 // ExpiryOf returns when a session expires, or nil for never, without reading its context.
@@ -36,11 +36,11 @@ func ExpiryOf(r Reader, space, session string) (at *time.Time, idle bool, err er
 	return engine.ExpiryOf(r, space, session)
 }
 
-// Widen gives an op with a Base the Deps of that base too.
+// Widen adds the Deps of an op's Base to the op, unless the base was forgotten.
 func Widen(r Reader, op *Op) error { return engine.Widen(r, op) }
 
-// SessionNames lists the sessions of a space of which anything is known, erased and expired ones too, by name: up to limit (0 or less:
-// all) behind the one named after.
+// SessionNames lists up to limit sessions of a space (0 or less: all) by name, starting after the given one. It includes erased and
+// expired sessions.
 func SessionNames(r Reader, space, after string, limit int) ([]string, error) {
 	return engine.SessionNames(r, space, after, limit)
 }
@@ -61,22 +61,22 @@ func FoldsPrefix(space string) []byte { return engine.FoldsPrefix(space) }
 // ParseFold reads a stored fold; key is that of its record.
 func ParseFold(key, value []byte) (Fold, error) { return engine.ParseFold(key, value) }
 
-// FoldAt gives the fold that an op is in, false if there is none.
+// FoldAt returns the fold that an op is in, false if there is none.
 func FoldAt(r Reader, space string, dot vclock.Dot) (Fold, bool, error) {
 	return engine.FoldAt(r, space, dot)
 }
 
-// PutFold stores a fold in place of a stretch of ops, whose records are gone or are deleted after it.
+// PutFold stores a fold in place of a range of ops, and joins it with adjacent folds.
 func PutFold(tx Tx, space string, origin vclock.Origin, f Fold) error {
 	return engine.PutFold(tx, space, origin, f)
 }
 
-// FoldOp replaces the record of an op whose session was forgotten by a fold: all that the feed still says of the op is that it existed.
+// FoldOp replaces the record of an op of a forgotten session by a fold.
 func FoldOp(tx Tx, space string, dot vclock.Dot, rec Record) error {
 	return engine.FoldOp(tx, space, dot, rec)
 }
 
-// DropFolds deletes the folds of a feed behind a number.
+// DropFolds deletes the folds of a feed after a number.
 func DropFolds(tx Tx, space string, origin vclock.Origin, after vclock.Seq) error {
 	return engine.DropFolds(tx, space, origin, after)
 }
@@ -86,12 +86,12 @@ func LastFolded(r Reader, space string, origin vclock.Origin) (vclock.Seq, error
 	return engine.LastFolded(r, space, origin)
 }
 
-// ParseFoldKey tells of which feed a fold is, and where it begins.
+// ParseFoldKey returns the space and the first op of a fold.
 func ParseFoldKey(key []byte) (space string, first vclock.Dot, err error) {
 	return engine.ParseFoldKey(key)
 }
 
-// RemakeFold makes a damaged fold anew.
+// RemakeFold rebuilds a damaged fold.
 func RemakeFold(tx Tx, key []byte, end vclock.Seq, chain [32]byte) error {
 	return engine.RemakeFold(tx, key, end, chain)
 }
@@ -101,25 +101,25 @@ func HasMessage(r Reader, space, session, id string) (bool, error) {
 	return engine.HasMessage(r, space, session, id)
 }
 
-// ExpiredBefore lists up to limit sessions whose time to look has come at now, in milliseconds since 1970, earliest first.
+// ExpiredBefore lists up to limit sessions that are due for an expiry check at now, in milliseconds since 1970, earliest first.
 func ExpiredBefore(r Reader, now uint64, limit int) ([]Due, error) {
 	return engine.ExpiredBefore(r, now, limit)
 }
 
-// ExpiredAfter is [ExpiredBefore] for the sessions behind one that it gave.
+// ExpiredAfter continues [ExpiredBefore] after one of its results.
 func ExpiredAfter(r Reader, after Due, now uint64, limit int) ([]Due, error) {
 	return engine.ExpiredAfter(r, after, now, limit)
 }
 
-// LastTrusted reports whether the time of the last write to a session is from a clock that was vouched for.
+// LastTrusted reports whether the time of the last write to a session is from a synchronised clock.
 func LastTrusted(r Reader, space, session string) (bool, error) {
 	return engine.LastTrusted(r, space, session)
 }
 
-// Postpone moves the index entry of a session that is not idle to the time when it can be, or deletes it if it never can.
+// Postpone moves the index entry of an active session to its earliest possible expiry, or deletes the entry if there is none.
 func Postpone(tx Tx, due Due) error { return engine.Postpone(tx, due) }
 
-// OpKey is where the op record of (origin, seq) in the space lies.
+// OpKey is the key of the record of an op.
 func OpKey(space string, origin vclock.Origin, seq vclock.Seq) []byte {
 	return engine.OpKey(space, origin, seq)
 }
@@ -133,7 +133,7 @@ func OpsPrefix(space string) []byte { return engine.OpsPrefix(space) }
 // ParseOpKey reads the dot back from an op record's key.
 func ParseOpKey(space string, key []byte) (vclock.Dot, error) { return engine.ParseOpKey(space, key) }
 
-// WaitKey is where the note lies that the session holds an op, which waits for its dependencies.
+// WaitKey is the key of the note that an op waits for its dependencies. Erasures sort first, because they are ready sooner; see [Ready].
 func WaitKey(op *Op) []byte { return engine.WaitKey(op) }
 
 // WaitErasures begins the keys of the erasures that wait in a session.
@@ -154,27 +154,27 @@ func WaitsPrefix(space string) []byte { return engine.WaitsPrefix(space) }
 // space.
 func Prefix(space, session string) []byte { return engine.Prefix(space, session) }
 
-// ValuesPrefix returns the beginning that the key of a value in a context shares with all values of that context.
+// ValuesPrefix returns the prefix of all values of a context, given the key of one of them.
 func ValuesPrefix(key string) string { return engine.ValuesPrefix(key) }
 
-// LabelHash stands for a label, "key=value", in the index and in a [LabelErasure].
+// LabelHash hashes a label, "key=value", for the index and for a [LabelErasure].
 func LabelHash(label string) Digest { return engine.LabelHash(label) }
 
-// NoteLabels lists a session by its labels, for a store that was written by a version which did not; see [LabelsNoted].
+// NoteLabels adds a session that an earlier release wrote to the label index, and returns the number of its labels.
 func NoteLabels(tx Tx, space, session string) (labels int, err error) {
 	return engine.NoteLabels(tx, space, session)
 }
 
-// LabelsNoted notes that all sessions of the store are listed by their labels.
+// LabelsNoted marks the label index as complete.
 func LabelsNoted(tx Tx) error { return engine.LabelsNoted(tx) }
 
-// ForgetLabels takes that back: an earlier version has written.
+// ForgetLabels marks the label index as incomplete, because an earlier release has written to the store.
 func ForgetLabels(tx Tx) error { return engine.ForgetLabels(tx) }
 
-// ClearLabels deletes up to limit records of the list, and tells how many.
+// ClearLabels deletes up to limit records of the label index, and returns their number.
 func ClearLabels(tx Tx, limit int) (int, error) { return engine.ClearLabels(tx, limit) }
 
-// HasLabels reports whether all sessions of the store are listed by their labels.
+// HasLabels reports whether the label index is complete.
 func HasLabels(r Reader) (bool, error) { return engine.HasLabels(r) }
 
 // Forgotten reports whether the session was erased only because it had been over for a long time.
@@ -182,13 +182,13 @@ func Forgotten(r Reader, space, session string) (bool, error) {
 	return engine.Forgotten(r, space, session)
 }
 
-// Late lists the ops that came to a session after it had been forgotten, by author, beginning behind after (the zero dot: with the
-// first).
+// Late lists the ops that arrived after their session was forgotten, by origin. Nobody asked to delete them, so they stay until an
+// erasure or a [ClearLate].
 func Late(r Reader, space, session string, after vclock.Dot, b Bounds) (list []Change, next vclock.Dot, err error) {
 	return engine.Late(r, space, session, after, b)
 }
 
-// Whole gives a record as other nodes get it.
+// Whole returns a record as other nodes get it.
 func Whole(r Reader, space string, rec Record) (Record, error) { return engine.Whole(r, space, rec) }
 
 // LateDots names up to limit ops that came late to any session, with their spaces and sessions.
@@ -199,7 +199,7 @@ func AppendMessageJSON(b []byte, m *Message) (_ []byte, err error) {
 	return engine.AppendMessageJSON(b, m)
 }
 
-// Vector gives the session's vector: the ops that are applied to it here.
+// Vector returns the session's vector: the ops that are applied to it here.
 func Vector(r Reader, space, session string) (vclock.Vector, error) {
 	return engine.Vector(r, space, session)
 }
@@ -209,62 +209,60 @@ func ShownVector(r Reader, space, session string) (vclock.Vector, error) {
 	return engine.ShownVector(r, space, session)
 }
 
-// ReservedMember reports whether a member of a message has a meaning here, so that it cannot be one of [Draft].More.
+// ReservedMember reports whether name is a standard member of messages, which [Draft].More cannot use.
 func ReservedMember(name string) bool { return engine.ReservedMember(name) }
 
-// CheckSessionName says why clients cannot call a session s, nil if they can: valid UTF-8 without control characters, neither "." nor
-// "..", and short enough to be stored.
+// CheckSessionName returns an error unless s is valid UTF-8 without control characters, neither "." nor "..", and short enough to be stored.
 func CheckSessionName(s string) error { return engine.CheckSessionName(s) }
 
-// SessionOf gives the session that a generation of a name is stored as.
+// SessionOf returns the stored name of one generation of a name.
 func SessionOf(name string, generation uint64) string { return engine.SessionOf(name, generation) }
 
-// NameOf gives the name and the generation of a stored session.
+// NameOf returns the name and the generation of a stored session.
 func NameOf(session string) (name string, generation uint64) { return engine.NameOf(session) }
 
-// NoteNames notes the latest generation of each name of a space, for a store that was written by a version which did not.
+// NoteNames records the latest generation of each name in a space that an earlier release wrote.
 func NoteNames(tx Tx, space string) error { return engine.NoteNames(tx, space) }
 
-// RemakeNewest makes the damaged record at key anew: the latest generation of a name.
+// RemakeNewest rebuilds the damaged record of a name's latest generation.
 func RemakeNewest(tx Tx, key []byte) error { return engine.RemakeNewest(tx, key) }
 
-// Locate gives the session that a client means by a name: the latest that was opened under it.
+// Locate returns the stored name of the latest session that was opened under a name.
 func Locate(r Reader, space, name string) (string, error) { return engine.Locate(r, space, name) }
 
-// ExactName is a name that stands for this very session, also when its name was used again.
+// ExactName returns a name that selects this session even after its name is reused.
 func ExactName(session string) string { return engine.ExactName(session) }
 
 // IsExact reports whether a client's name is one of [ExactName].
 func IsExact(name string) bool { return engine.IsExact(name) }
 
-// ShownName is what clients are told that a session is called: its name, or [ExactName] if that name has a later session.
+// ShownName returns the name that clients see: the session's name, or its [ExactName] if the name has a later session.
 func ShownName(r Reader, space, session string) (string, error) {
 	return engine.ShownName(r, space, session)
 }
 
-// ListOver lists up to limit sessions that are over and were noticed at from to by, the earliest first.
+// ListOver lists up to limit sessions that were noticed to be over between from and by, earliest first.
 func ListOver(r Reader, from, by uint64, limit int) ([]Over, error) {
 	return engine.ListOver(r, from, by, limit)
 }
 
-// NoticeOver notes that a session was found to be over, at a moment behind 0.
+// NoticeOver records the time, above 0, at which a session was found to be over.
 func NoticeOver(tx Tx, o Over, at uint64) error { return engine.NoticeOver(tx, o, at) }
 
 // LatestNotice is the last moment at which any session was noticed to be over, 0 if there is none.
 func LatestNotice(r Reader) (uint64, error) { return engine.LatestNotice(r) }
 
-// OwnID is the id that a node gives to the message of an op of its own: the op's dot and a check of when and what it says.
+// OwnID returns the id that a node generates for a message: the op's dot and a checksum of its time and content.
 func OwnID(op *Op) string { return engine.OwnID(op) }
 
-// KeyAgain is the idempotency key of an op that has none and is made again: whoever makes the same op again does so under the same key,
-// and it counts once.
+// KeyAgain returns an idempotency key for an op without one that is written again under another dot. All nodes derive the same key, so
+// the op counts once.
 func KeyAgain(op *Op) (string, error) { return engine.KeyAgain(op) }
 
-// DropRecord takes the record of an op away.
+// DropRecord deletes the record of an op.
 func DropRecord(tx Tx, space string, dot vclock.Dot) error { return engine.DropRecord(tx, space, dot) }
 
-// Records yields the op records of a feed in the order of their numbers, from one on, up to one that is damaged, which is an error, or
-// gone, which is the end.
+// Records yields the op records of a feed in order, starting at from. It ends at a missing op, or with an error at a damaged one.
 func Records(r Reader, space string, origin vclock.Origin, from vclock.Seq) iter.Seq2[Record, error] {
 	return engine.Records(r, space, origin, from)
 }
@@ -272,7 +270,7 @@ func Records(r Reader, space string, origin vclock.Origin, from vclock.Seq) iter
 // PacksPrefix begins the keys of all packs of a space.
 func PacksPrefix(space string) []byte { return engine.PacksPrefix(space) }
 
-// ParsePackKey tells of which feed a pack is.
+// ParsePackKey returns the feed that a pack belongs to.
 func ParsePackKey(key []byte) (space string, origin vclock.Origin, err error) {
 	return engine.ParsePackKey(key)
 }
@@ -282,12 +280,12 @@ func LastPacked(r Reader, space string, origin vclock.Origin) (vclock.Seq, error
 	return engine.LastPacked(r, space, origin)
 }
 
-// Arrivals visits the ops of a pack as it is stored.
+// Arrivals calls visit with the arrival number of each op in a stored pack, or with an error for a lost op.
 func Arrivals(key, value []byte, visit func(arrival uint64, err error)) {
 	engine.Arrivals(key, value, visit)
 }
 
-// LostOps names the ops of a pack that are to be fetched, by number.
+// LostOps returns an error for each op of a pack that must be fetched, in order.
 func LostOps(r Reader, key []byte) ([]error, error) { return engine.LostOps(r, key) }
 
 // LosePack replaces a damaged pack: its ops are marked as lost, and fetched when somebody reads them.
@@ -296,11 +294,10 @@ func LosePack(tx Tx, key []byte, head vclock.Seq) error { return engine.LosePack
 // ParsePatch parses a merge patch, or returns the error with which [Author] would refuse it.
 func ParsePatch(patch []byte) (*ParsedPatch, error) { return engine.ParsePatch(patch) }
 
-// MessageID is the id of the message that op puts: the explicit one; with an idempotency key a hash of session, key and index, so that
-// the same retry at two nodes is one message; else the op's dot.
+// MessageID returns the id of the message that op puts, or "" for other ops. That is the explicit id, else the [KeyedID], else the op's dot.
 func MessageID(op *Op) string { return engine.MessageID(op) }
 
-// Recall looks for an applied op in the records of the sessions of a space, and at last in their logs.
+// Recall searches the heads, and then the logs, of all sessions of a space for an applied op.
 func Recall(r Reader, space string, dot vclock.Dot) (Recalled, error) {
 	return engine.Recall(r, space, dot)
 }
@@ -333,7 +330,7 @@ func StandsInAt(r Reader, space string, dot vclock.Dot) (bool, error) {
 	return engine.StandsInAt(r, space, dot)
 }
 
-// NextStandIn gives the first note of a stand-in behind the one of a space and a dot.
+// NextStandIn returns the first note of a stand-in after the given space and dot.
 func NextStandIn(r Reader, space string, after vclock.Dot) (string, vclock.Dot, error) {
 	return engine.NextStandIn(r, space, after)
 }
@@ -343,7 +340,7 @@ func DropStandIn(tx Tx, space string, dot vclock.Dot) error {
 	return engine.DropStandIn(tx, space, dot)
 }
 
-// SealOf gives the seal of a version of a session.
+// SealOf returns the seal of a version of a session.
 func SealOf(r Reader, space string, at vclock.Vector) (Seal, error) {
 	return engine.SealOf(r, space, at)
 }
@@ -354,8 +351,7 @@ func SealedVersion(at vclock.Vector, s Seal) string { return engine.SealedVersio
 // ParseSealed reads what SealedVersion wrote.
 func ParseSealed(token string) (vclock.Vector, Seal, error) { return engine.ParseSealed(token) }
 
-// ArgumentsKey is the key under which a tool with certain arguments is claimed, whoever calls it: arguments are equal if they are equal
-// as JSON, up to the order of members.
+// ArgumentsKey returns the key for claiming any call of a tool with these arguments. Arguments are compared as JSON, ignoring the order of members.
 func ArgumentsKey(tool string, arguments []byte) (string, error) {
 	return engine.ArgumentsKey(tool, arguments)
 }

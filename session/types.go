@@ -24,7 +24,7 @@ type (
 	Adjustment = engine.Adjustment
 	// Allowance bounds the memory of one page of messages or sessions.
 	Allowance = engine.Allowance
-	// Append adds messages, all or none; each but the first that names no parent follows the one before it.
+	// Append adds messages, all or none. Within the batch, a message without a parent follows the previous one.
 	Append = engine.Append
 	// Applied tells what [Apply] did.
 	Applied = merge.Applied
@@ -35,7 +35,7 @@ type (
 	Bounds = engine.Bounds
 	// Call is a tool call that a message opened.
 	Call = engine.Call
-	// CarryLate moves what this node wrote to a session that others had cleared into the newest session of its name, a part at a time.
+	// CarryLate moves one batch of this node's late writes from a cleared session into the newest session of its name.
 	CarryLate = engine.CarryLate
 	// Change is one op as clients see it in a list of changes, or a stretch of forgotten ones.
 	Change = engine.Change
@@ -43,21 +43,21 @@ type (
 	ChangeKind = engine.ChangeKind
 	// Checkpoint gives a vector a name that all nodes know, so that a [Version] needs to list only what goes beyond it.
 	Checkpoint = engine.Checkpoint
-	// CheckpointID is the hash of what a checkpoint says.
+	// CheckpointID is the hash of a checkpoint's content.
 	CheckpointID = engine.CheckpointID
 	// Checkpoints finds the checkpoints of a space for versions.
 	Checkpoints = engine.Checkpoints
-	// Claim says that somebody is about to carry out a tool call: it is written before the side effect.
+	// Claim announces that an executor is about to run a tool call. It is written before the side effect.
 	Claim = engine.Claim
-	// ClaimTool claims a tool call: the one of the id Call, or with Tool set any call of that tool with these arguments.
+	// ClaimTool claims the tool call with the id Call or, if Tool is set, any call of that tool with these arguments.
 	ClaimTool = engine.ClaimTool
 	// ClearLate deletes the late ops of a forgotten session that are here.
 	ClearLate = engine.ClearLate
-	// ClearSession takes away all that the session has here, and opens the next one of its name, with the same order, idle time and labels.
+	// ClearSession removes all that this node has of the session, and opens the next session of its name with the same order, idle time and labels.
 	ClearSession = engine.ClearSession
 	// Command is what a client asks of a session at its node.
 	Command = engine.Command
-	// Complete says what came of a claim.
+	// Complete records the outcome of a claim.
 	Complete = engine.Complete
 	// CompleteTool stores the outcome of a claim.
 	CompleteTool = engine.CompleteTool
@@ -65,22 +65,22 @@ type (
 	Conflict = engine.Conflict
 	// ContextSizes lets [Author] keep contexts within [MaxContextBytes] without reading a whole context for each write.
 	ContextSizes = contexts.ContextSizes
-	// CopiedChange is an op that is no message, as far as it still counts.
+	// CopiedChange is the remaining effect of an op other than a message.
 	CopiedChange = engine.CopiedChange
 	// CopiedEdit is an edit of a message.
 	CopiedEdit = engine.CopiedEdit
-	// CopiedMessage is a message with what makes it the same elsewhere.
+	// CopiedMessage is an exported message, with the data that an import needs to reproduce it.
 	CopiedMessage = engine.CopiedMessage
-	// CopiedOpening is what the opening of a session says, without the context.
+	// CopiedOpening has the settings with which a session was opened, without the context.
 	CopiedOpening = engine.CopiedOpening
-	// CopiedSession is the session without its messages.
+	// CopiedSession is an exported session without its messages.
 	CopiedSession = engine.CopiedSession
-	// Copy is a session, or a part of it, as it goes into a file and comes in again at another cluster by [Import]: what is shown, and of the
-	// rest what still counts when concurrent changes are merged.
+	// Copy is an exported session, or a part of one, which another cluster can [Import]. It has the visible state and the hidden values
+	// that still matter for merging, but not the history.
 	Copy = engine.Copy
 	// CorruptError names a damaged record.
 	CorruptError = engine.CorruptError
-	// Deadline says when the session expires, counted from when the op was made, whatever is written to it.
+	// Deadline sets a fixed time of expiry, counted from when the op was made. Of concurrent deadlines the latest wins.
 	Deadline = engine.Deadline
 	// Digest is the first half of a SHA-256 sum.
 	Digest = engine.Digest
@@ -90,7 +90,7 @@ type (
 	Document = engine.Document
 	// Draft is a message that a client wants to append.
 	Draft = engine.Draft
-	// Due is a session at which the time to look for its expiry has come.
+	// Due is a session whose entry in the expiry index is due for a check.
 	Due = engine.Due
 	// DueErasure names a space in which [EraseDue] has work.
 	DueErasure = erase.DueErasure
@@ -98,7 +98,7 @@ type (
 	Edit = engine.Edit
 	// EditMessage replaces content (and metadata when not nil).
 	EditMessage = engine.EditMessage
-	// EditText edits a named text, which begins to exist with the first edit.
+	// EditText edits a named text. The first edit creates the text.
 	EditText = engine.EditText
 	// Entry is one key and its value.
 	Entry = engine.Entry
@@ -111,7 +111,7 @@ type (
 	// EraseLabel erases all sessions of the space that have a label, including those that arrive later from nodes that did not know of the
 	// request.
 	EraseLabel = engine.EraseLabel
-	// EraseSession erases the session; it succeeds too when it is expired, and when it was forgotten: then the late ops are deleted.
+	// EraseSession erases the session, even if it has expired. In a forgotten session it deletes the late ops.
 	EraseSession = engine.EraseSession
 	// Erased replaces the body of an op whose session was erased; the op's original hash is kept beside it.
 	Erased = engine.Erased
@@ -121,15 +121,15 @@ type (
 	Expire = engine.Expire
 	// ExpireSession marks the session expired if nothing was written meanwhile.
 	ExpireSession = engine.ExpireSession
-	// Fold is what is left of a stretch of a feed whose ops were forgotten with their sessions: where it lies, and the chain behind it.
+	// Fold replaces a range of ops in a feed whose sessions were forgotten. It keeps only the range and the chains at its ends.
 	Fold = engine.Fold
-	// Import writes what a [Copy] says and the session lacks, with the dates and speakers of the copy, whatever the state of the session.
+	// Import writes the items of a [Copy] that the session lacks, with their original dates and authors, in any state of the session.
 	Import = engine.Import
 	// Imported counts what an [Import] wrote.
 	Imported = engine.Imported
-	// ImportedMessage is a message with its place.
+	// ImportedMessage is a message to import.
 	ImportedMessage = engine.ImportedMessage
-	// ImportedOpening is the opening that stands.
+	// ImportedOpening is the deciding opening of an imported session.
 	ImportedOpening = engine.ImportedOpening
 	// KnownErasures says which requests to erase by label the author of an op knew of.
 	KnownErasures = engine.KnownErasures
@@ -151,9 +151,9 @@ type (
 	LiveMessage = views.LiveMessage
 	// Message is a message as clients see it.
 	Message = engine.Message
-	// MessageRecord is what a message's members do not tell.
+	// MessageRecord has the data of a message's op that [Message] does not show.
 	MessageRecord = engine.MessageRecord
-	// ModelPage is the end of a conversation as a model is to be told it.
+	// ModelPage is the end of a conversation, prepared as the prompt for a model.
 	ModelPage = engine.ModelPage
 	// Move asks for a transition; To is "active", "paused", "ended" or "reopened".
 	Move = engine.Move
@@ -163,23 +163,23 @@ type (
 	Op = engine.Op
 	// Open begins a session.
 	Open = engine.Open
-	// OpenCall is a tool call that has no result and after which the conversation has not gone on: it is to be run now, or is running.
+	// OpenCall is a tool call without a result at the end of the conversation. It is running or should be run now.
 	OpenCall = engine.OpenCall
 	// OpenSession opens the session; ErrSessionExists if there is one.
 	OpenSession = engine.OpenSession
 	// Order is how a session's messages are shown in one line.
 	Order = engine.Order
-	// Over is a session that is over.
+	// Over is a session that has ended or expired.
 	Over = engine.Over
-	// Owner says where the person is: at the node where the latest message of role user was written, as far as this replica knows.
+	// Owner is the node at which the latest user message was written, as far as this replica knows. Other nodes can still write.
 	Owner = engine.Owner
-	// ParsedPatch is the work on a [PatchContext] that does not depend on the session.
+	// ParsedPatch is a [PatchContext] after parsing, which does not need the session.
 	ParsedPatch = engine.ParsedPatch
 	// PatchContext applies a JSON merge patch (RFC 7396); Patch is a JSON object.
 	PatchContext = engine.PatchContext
 	// PatchLabels sets and removes labels.
 	PatchLabels = engine.PatchLabels
-	// Placing says why a message stands behind the one before it on its page.
+	// Placing explains why a message follows the previous one on its page.
 	Placing = engine.Placing
 	// Protection restricts a [Command] whose client may not remove anything.
 	Protection = engine.Protection
@@ -189,55 +189,54 @@ type (
 	Query = engine.Query
 	// Reader is the reading half of a store transaction: a consistent view that includes the transaction's own writes.
 	Reader = engine.Reader
-	// Recalled is what the records of sessions still tell of an op whose own record is damaged.
+	// Recalled is what other records reveal about an op whose own record is damaged.
 	Recalled = engine.Recalled
 	// Recent is the front of one space's list by activity, in memory.
 	Recent = listing.Recent
-	// Record is what is stored for one op: at [OpKey], or, if the op is hollow (emptied), in a pack with others; [Records] finds both.
+	// Record is the stored form of one op. It is at [OpKey], or in a pack if the op is hollow (emptied); [Records] finds both.
 	Record = engine.Record
-	// Redact takes a message's content away for good.
+	// Redact removes a message's content permanently.
 	Redact = engine.Redact
-	// RedactMessage takes the content of a message away.
+	// RedactMessage removes the content of a message.
 	RedactMessage = engine.RedactMessage
 	// Relabel sets and removes labels.
 	Relabel = engine.Relabel
-	// Renaming gives the new names of messages and ops that were made again under another dot, and of all others the names that they have.
+	// Renaming maps messages and ops that were written again under another dot to their new names. It leaves other names unchanged.
 	Renaming = engine.Renaming
 	// Repeats finds, for one page of changes, the ops that a follower was given before in another form.
 	Repeats = views.Repeats
-	// Said is who said something, and when.
+	// Said is the author and time of an exported item.
 	Said = engine.Said
-	// Seal tells apart versions that name the same ops where these have other content: at a node whose feed forked (a copied or restored
-	// store that cannot tell), or after an op that was lost for good.
+	// Seal distinguishes versions that name the same dots but have different content. That happens when a copied or restored store forks a
+	// feed, or when an op is permanently lost.
 	Seal = engine.Seal
 	// Set writes leaves of the context.
 	Set = engine.Set
-	// SetExpiry says when the session expires, whatever is written to it until then: at a time, or after In.
+	// SetExpiry sets a fixed time of expiry, which later writes do not move. It replaces the idle time that the session was opened with.
 	SetExpiry = engine.SetExpiry
 	// State is where a session is in its life; see package conflict for how concurrent moves merge.
 	State = engine.State
 	// Text is a text as clients see it.
 	Text = engine.Text
-	// TextChange is what an op did to a text: edits made one after the other on the text of the session's version before the op, at its
-	// author.
+	// TextChange lists the edits of one op. They apply in sequence to the text that the author had before the op.
 	TextChange = engine.TextChange
 	// TextEdit edits a named text.
 	TextEdit = engine.TextEdit
 	// Texts keeps texts that were opened lately, so that the next reader or editor need not read its history.
 	Texts = texts.Cache
-	// Tool is what the ledger says of a tool call.
+	// Tool is the state of a tool call in the ledger.
 	Tool = views.Tool
 	// ToolChange is a claim of a tool call or its outcome, in a list of changes.
 	ToolChange = engine.ToolChange
 	// ToolClaim is one claim and its outcome.
 	ToolClaim = views.ToolClaim
-	// ToolError refuses a claim or an outcome and shows what stands against it.
+	// ToolError refuses a claim or an outcome, and has the state of the call that conflicts with it.
 	ToolError = views.ToolError
 	// Transition moves a session to a state.
 	Transition = engine.Transition
 	// Tx is a store transaction: all of its writes become durable together or not at all.
 	Tx = engine.Tx
-	// Unknown is a body of a later version: stored and forwarded, not applied.
+	// Unknown is a body of a later release: stored and forwarded, not applied.
 	Unknown = engine.Unknown
 	// Variant is one of several concurrent values.
 	Variant = engine.Variant

@@ -13,10 +13,10 @@ import (
 // Ready reports whether all ops that op depends on are applied.
 func Ready(r Reader, op Op) (bool, error) { return merge.Ready(r, op) }
 
-// Apply takes op into the session's records.
+// Apply merges op into the session's records.
 func Apply(tx Tx, op Op) (Applied, error) { return merge.Apply(tx, op) }
 
-// HasUnknown reports whether ops of kinds that were unknown when they came lie in the session.
+// HasUnknown reports whether the session has ops whose kind was unknown when they arrived.
 func HasUnknown(r Reader, space, session string) (bool, error) {
 	return merge.HasUnknown(r, space, session)
 }
@@ -59,8 +59,7 @@ func IdleSince(r Reader, space, session string, before uint64) (bool, error) {
 	return retention.IdleSince(r, space, session, before)
 }
 
-// Outlinable gives the version of a session if [LeaveOut] has something to look at in it, and it was neither written to nor fetched since
-// a time.
+// Outlinable returns the version of a session that has work for [LeaveOut] and was neither written to nor fetched since a time.
 func Outlinable(r Reader, space, session string, before uint64) (vclock.Vector, error) {
 	return retention.Outlinable(r, space, session, before)
 }
@@ -70,7 +69,7 @@ func LeaveOut(tx Tx, space, session string, version vclock.Vector, before uint64
 	return retention.LeaveOut(tx, space, session, version, before, limit)
 }
 
-// OutlinesNear lists an op of which there is only the outline, and then those near it in its session, nearest first.
+// OutlinesNear lists an op that is only an outline, and then the outlines within reach slots of it, nearest first.
 func OutlinesNear(r Reader, space string, dot vclock.Dot, reach uint64) ([]vclock.Dot, error) {
 	return retention.OutlinesNear(r, space, dot, reach)
 }
@@ -80,21 +79,21 @@ func FillIn(tx Tx, space string, encoded []byte, now uint64) error {
 	return retention.FillIn(tx, space, encoded, now)
 }
 
-// Purge deletes what is left of an erased session, at most about limit records in one transaction, and reports whether there is more.
+// Purge deletes about limit records of an erased session, and reports whether there are more. Feeds cannot skip numbers, so op records
+// stay as hollow ops, without key, actor and content.
 func Purge(tx Tx, space, session string, limit int) (more bool, err error) {
 	return merge.Purge(tx, space, session, limit)
 }
 
-// Emptied notes that another node has emptied an op of a session: it was erased, and the erasure is on its way.
+// Emptied hides a session because another node has emptied one of its ops. That means that an erasure is on its way.
 func Emptied(tx Tx, space, session string) error { return merge.Emptied(tx, space, session) }
 
-// KeptOf gives the record of an op as its session keeps it: without what the op said if the session is erased.
+// KeptOf returns the record to store for an op: a hollow one if the session is erased. A session with a damaged head is purged after its rebuild.
 func KeptOf(r Reader, space string, op *Op, rec Record) (Record, error) {
 	return merge.KeptOf(r, space, op, rec)
 }
 
-// Rebuild makes the session's records anew from its op records, in one transaction: after damage, or when a later version knows ops that
-// an earlier one did not.
+// Rebuild computes a session's records from its ops in one transaction, after damage or when a new release knows more kinds of ops.
 func Rebuild(tx Tx, space, session string) error { return merge.Rebuild(tx, space, session) }
 
 // RebuildFrom is [Rebuild] with the dots of the ops to consider, in any order: all those of the space will do.

@@ -3,22 +3,21 @@ package session
 // Allowance bounds the memory of one page of messages or sessions. It serves one read at a
 // time. A nil Allowance bounds nothing.
 type Allowance struct {
-	// Bytes ends the page early, with a next, once so much was read. A page has at least
-	// one item. 0 is no bound.
+	// Bytes ends the page early, with a token for the next page, once this much was read. A page has at least one item. 0 is no bound.
 	Bytes int
 	// Reserve is told how many more bytes the page takes, in steps. Its error ends the read.
 	// It may be nil.
 	Reserve func(bytes int) error
 
 	taken    int // by the present read
-	reserved int // the most that any read has told Reserve
+	reserved int // the largest total that a read has reserved
 }
 
-// What the parts of a page take beside their content, about.
+// Approximate memory of the parts of a page, without their content.
 const (
 	ItemBytes   = 512  // a message or a session
 	PartBytes   = 128  // a part of a message that is read for a model
-	CallBytes   = 1024 // a tool call with what stands for its result
+	CallBytes   = 1024 // a tool call with the placeholder for its result
 	reserveStep = 64 << 10
 )
 

@@ -19,20 +19,18 @@ type Call struct {
 	Arguments json.RawMessage // as given; nil if absent
 }
 
+// Roles of the messages that answer and make tool calls.
 const (
 	RoleTool      = "tool"
 	RoleAssistant = "assistant"
 )
 
-// CallName names the call of a message that gave it no id of its own: message
-// id, colon, place among the calls of the message. It can be used as
-// tool_call_id.
+// CallName names a tool call that has no id of its own, as MESSAGE:INDEX. The name can be used as tool_call_id.
 func CallName(message string, index uint32) string {
 	return message + ":" + strconv.FormatUint(uint64(index), 10)
 }
 
-// ParseCallName is the inverse of [CallName]; ok is false for what that does
-// not give.
+// ParseCallName is the inverse of [CallName]; ok is false for any other string.
 func ParseCallName(name string) (message string, index uint32, ok bool) {
 	i := strings.LastIndexByte(name, ':')
 	if i < 0 || !ValidName(name[:i]) {
@@ -42,8 +40,7 @@ func ParseCallName(name string) (message string, index uint32, ok bool) {
 	return name[:i], uint32(n), err == nil && n < MaxCalls
 }
 
-// CallsOf reads the calls that a put opens, at most MaxCalls, in whatever form an
-// API of a model gave them. A call without a name does not count.
+// CallsOf returns up to MaxCalls tool calls of a put, in the format of any model API. It skips calls without a name.
 func CallsOf(put *Put) []Call {
 	var calls []Call
 	for _, c := range modelapi.Calls(StoredPut(put)) {
@@ -61,14 +58,13 @@ type CallResult struct {
 	Slot  uint64
 }
 
-// callKey is where the messages are listed that opened a call of an id.
+// callKey is the key of the list of messages that made a call with this id.
 func callKey(space, session, call string) []byte {
 	sum := sha256.Sum256([]byte(call))
 	return NamedKey(space, session, recCallID, string(sum[:16]))
 }
 
-// OpensOf lists the ids of the messages that opened calls of an id, as they
-// arrived here; of many only the last.
+// OpensOf returns the ids of the latest messages that made a call with this id, in order of arrival.
 func OpensOf(r Reader, space, session, call string) ([]string, error) {
 	key := callKey(space, session, call)
 	b, err := r.Get(key)
@@ -83,7 +79,7 @@ func OpensOf(r Reader, space, session, call string) ([]string, error) {
 	return ids, p.End(key)
 }
 
-// PutOpens stores what opensOf gives.
+// PutOpens stores the list that [OpensOf] returns.
 func PutOpens(tx Tx, space, session, call string, ids []string) error {
 	if len(ids) == 0 {
 		return tx.Delete(callKey(space, session, call))
@@ -100,6 +96,7 @@ func PutOpens(tx Tx, space, session, call string, ids []string) error {
 // some models count their calls from zero in every turn.
 const maxCallUses = 64
 
+// ResultsKey is the key of the list that [ResultsAt] returns.
 func ResultsKey(space, session string, caller uint64) []byte {
 	return NamedKey(space, session, recResults, string(binary.BigEndian.AppendUint64(nil, caller)))
 }
@@ -123,6 +120,7 @@ func ResultsAt(r Reader, space, session string, caller uint64) ([]CallResult, er
 	return list, p.End(key)
 }
 
+// StoredPut converts a put for package modelapi.
 func StoredPut(x *Put) modelapi.Stored {
 	return modelapi.Stored{
 		ID: x.ID, Role: x.Role, Name: x.Name, ToolCallID: x.ToolCallID, Content: x.Content, ToolCalls: x.ToolCalls, More: x.More,

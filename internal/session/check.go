@@ -9,8 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
-// CheckCommand is what can be said of a command without looking at the session. It gives the object
-// that a patch of the context is.
+// CheckCommand runs the checks that do not need the session. For a [PatchContext] it returns the parsed patch.
 func CheckCommand(cmd *Command) (patch *ParsedPatch, err error) {
 	if err := cmd.checkNames(); err != nil {
 		return nil, err
@@ -102,7 +101,7 @@ func (do *OpenSession) check() error {
 	return nil
 }
 
-// maxTTL is the longest idle time, some hundred years.
+// maxTTL is the longest idle time, about a hundred years.
 const maxTTL = 100 * 366 * 24 * time.Hour
 
 func (do *Append) check() error {
@@ -160,8 +159,7 @@ type part struct {
 	value []byte
 }
 
-// checkWritten is checkParts for what somebody writes now. Ops of earlier versions
-// can have halves of surrogate pairs.
+// checkWritten is checkParts for new writes. It also refuses unpaired surrogates, which ops of earlier releases may have.
 func checkWritten(what string, parts ...part) error {
 	for _, p := range parts {
 		if modelapi.Half(p.value) >= 0 {
@@ -171,7 +169,7 @@ func checkWritten(what string, parts ...part) error {
 	return checkParts(what, parts...)
 }
 
-// checkParts checks the JSON members of a message, as far as they are there.
+// checkParts checks the JSON members of a message, and skips absent ones.
 func checkParts(what string, parts ...part) error {
 	for _, p := range parts {
 		if len(p.value) == 0 {

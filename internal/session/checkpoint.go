@@ -21,22 +21,22 @@ var ErrNoCheckpoint = errors.New("session: the checkpoint of the version is not 
 // Checkpoint gives a vector a name that all nodes know, so that a [Version] needs to list only what goes beyond it.
 // It changes no session. As an [Action] it asks for the op; nothing is written if the checkpoint is known.
 type Checkpoint struct {
-	Of   uint64        // whose versions it shortens, see [CheckpointOf] and [Checkpoints.Steps]
+	Of   uint64        // the session or space whose versions it shortens; see [CheckpointOf] and [Checkpoints.Steps]
 	Held vclock.Vector // with a Base, only what goes beyond that
 	// At is what the author's clock showed, in milliseconds since 1970; zero: the stamp of the op counts. That stamp is
 	// later than those of all checkpoints before it, so one clock that was ahead puts all later stamps ahead.
 	At uint64
 
 	Base  CheckpointID // an earlier checkpoint; zero: none
-	Total uint64       // with a Base: the sum of all counters, those that only the base has included
-	// Chains are those of the feeds at the counters of Held, in its order, or none. With them a checkpoint of a space also
-	// shortens what nodes tell each other of their feeds.
+	Total uint64       // with a Base: the sum of all counters, including those of the base
+	// Chains has the chain of each feed at its counter in Held, in the same order, or is empty. With chains, a checkpoint of a space also
+	// shortens the lists of feeds that nodes exchange.
 	Chains [][32]byte
 }
 
 func (Checkpoint) isAction() {}
 
-// CheckpointID is the hash of what a checkpoint says. So it means the same at each node, also after a fork.
+// CheckpointID is the hash of a checkpoint's content. So it means the same at each node, even after a fork.
 type CheckpointID [8]byte
 
 // ID names the checkpoint.
@@ -71,7 +71,7 @@ func (x Checkpoint) validate() error {
 	return nil
 }
 
-// CheckpointOf gives [Checkpoint.Of] for a session, or for the space if id is empty. The sessions of one name share it.
+// CheckpointOf returns [Checkpoint.Of] for a session, or for the space if id is empty. The sessions of one name share it.
 func CheckpointOf(id string) uint64 {
 	if id == "" {
 		return 0
@@ -87,10 +87,12 @@ const (
 	maxCheckpointParts = 256             // itself and its bases
 )
 
+// CheckpointKey is the key of the record that names the op of a checkpoint.
 func CheckpointKey(space string, id CheckpointID) []byte {
 	return NamedKey(space, CheckpointSession, recCheckpoint, string(id[:]))
 }
 
+// CheckpointsPrefix begins each [ListedKey] for one [Checkpoint.Of]. A record at the prefix itself marks the list as not empty.
 func CheckpointsPrefix(space string, of uint64) []byte {
 	return binary.BigEndian.AppendUint64(NamedKey(space, CheckpointSession, recCheckpoints, ""), of)
 }
@@ -106,7 +108,7 @@ func HasCheckpoint(r Reader, space, id string) (bool, error) {
 	return mark != nil, err
 }
 
-// checkpoint is a [Checkpoint] as it was read.
+// checkpoint is a [Checkpoint] together with its bases.
 type checkpoint struct {
 	ID    CheckpointID
 	Parts []Checkpoint  // itself, its base, the base of that, and so on
@@ -147,7 +149,7 @@ func (c *Checkpoints) against(id CheckpointID, v vclock.Vector) (checkpoint, err
 	return found, err
 }
 
-// partAt reads a checkpoint without its base. Its At is set in any case.
+// partAt reads a checkpoint without its base. It always sets At.
 func partAt(r Reader, space string, id CheckpointID) (Checkpoint, error) {
 	key := CheckpointKey(space, id)
 	b, err := r.Get(key)
@@ -187,12 +189,12 @@ type Checkpoints struct {
 	whole map[CheckpointID]checkpoint
 }
 
-// CheckpointsOf reads nothing yet.
+// CheckpointsOf returns a reader of the checkpoints of a space, which loads them on demand.
 func CheckpointsOf(r Reader, space string) *Checkpoints {
 	return &Checkpoints{r: r, space: space, parts: map[CheckpointID]Checkpoint{}, whole: map[CheckpointID]checkpoint{}}
 }
 
-// Parts gives a checkpoint, its base, the base of that, and so on; [ErrNoCheckpoint] unless all are here.
+// Parts returns a checkpoint, its base, the base of that, and so on; [ErrNoCheckpoint] unless all are here.
 func (c *Checkpoints) Parts(id CheckpointID) (parts []Checkpoint, err error) {
 	for len(parts) < maxCheckpointParts {
 		x, read := c.parts[id]
@@ -209,7 +211,7 @@ func (c *Checkpoints) Parts(id CheckpointID) (parts []Checkpoint, err error) {
 	return nil, ErrNoCheckpoint
 }
 
-// Latest names the last few checkpoints of the space whose counters add up to at most a sum, the last one first.
+// Latest returns the newest few checkpoints of the space whose counters add up to at most sum, newest first.
 func (c *Checkpoints) Latest(sum uint64) ([]CheckpointID, error) {
 	if has, err := HasCheckpoint(c.r, c.space, ""); !has || err != nil { // cheaper than a scan
 		return nil, err
@@ -220,7 +222,7 @@ func (c *Checkpoints) Latest(sum uint64) ([]CheckpointID, error) {
 // CheckpointTries bounds the checkpoints that are tried for a version.
 const CheckpointTries = 4
 
-// listed gives so many checkpoints with the greatest sums from least to most, the greatest first.
+// listed returns up to count checkpoints with a sum between least and most, the greatest first.
 func (c *Checkpoints) listed(of, least, most uint64, count int) (ids []CheckpointID, err error) {
 	from := ListedKey(c.space, of, most)
 	for e, err := range c.r.Scan(CheckpointsPrefix(c.space, of), from, false) {
@@ -240,8 +242,8 @@ func (c *Checkpoints) listed(of, least, most uint64, count int) (ids []Checkpoin
 	return ids, nil
 }
 
-// CheckpointWithin gives the greatest checkpoint that v includes and that was made up to a time, of the first so many; the zero
-// value if it finds none.
+// CheckpointWithin returns the greatest checkpoint that v includes and that was made by the time until, or the zero value. It examines
+// at most tries checkpoints.
 func CheckpointWithin(c *Checkpoints, of uint64, v vclock.Vector, until uint64, tries int) (checkpoint, error) {
 	ids, err := c.listed(of, 0, v.Sum(), tries)
 	if err != nil {
@@ -250,11 +252,11 @@ func CheckpointWithin(c *Checkpoints, of uint64, v vclock.Vector, until uint64, 
 	return c.firstWithin(ids, v, until)
 }
 
-// firstWithin gives the first of some checkpoints that v includes and that was made up to a time, or the zero value.
+// firstWithin returns the first of some checkpoints that v includes and that was made up to a time, or the zero value.
 func (c *Checkpoints) firstWithin(ids []CheckpointID, v vclock.Vector, until uint64) (_ checkpoint, err error) {
 	for i := 0; i < len(ids) && err == nil; i++ {
 		var parts []Checkpoint
-		if parts, err = c.Parts(ids[i]); errors.Is(err, ErrNoCheckpoint) { // a base was taken out with a fork
+		if parts, err = c.Parts(ids[i]); errors.Is(err, ErrNoCheckpoint) { // the repair of a fork removed a base
 			err = nil
 		} else if err == nil && parts[0].At <= until && v.Includes(parts[0].Held) {
 			if found, err := c.against(ids[i], v); err != nil || v.Includes(found.Held) {
@@ -265,8 +267,8 @@ func (c *Checkpoints) firstWithin(ids []CheckpointID, v vclock.Vector, until uin
 	return checkpoint{}, err
 }
 
-// last is within for all checkpoints. If the greatest ones have an op that this node lacks, it must still find those
-// that it has written since, or it would write them without end.
+// last is [CheckpointWithin] for all checkpoints. If the greatest ones have an op that this node lacks, it must still find those that
+// it has written since, or it would write them without end.
 func (c *Checkpoints) last(of uint64, v vclock.Vector, until uint64) (checkpoint, error) {
 	found, err := CheckpointWithin(c, of, v, until, CheckpointTries)
 	if err != nil || found.Parts != nil {
@@ -275,7 +277,7 @@ func (c *Checkpoints) last(of uint64, v vclock.Vector, until uint64) (checkpoint
 	return CheckpointWithin(c, of, v, until, math.MaxInt)
 }
 
-// Shorten gives the shortest form of a version of a session, or of the space if id is empty. Nodes that have the same
+// Shorten returns the shortest form of a version of a session, or of the space if id is empty. Nodes that have the same
 // checkpoints give the same form. After an error the form is the long one.
 func (c *Checkpoints) Shorten(id string, v vclock.Vector) (Version, error) {
 	of := CheckpointOf(id)
@@ -298,7 +300,7 @@ func (c *Checkpoints) Shorten(id string, v vclock.Vector) (Version, error) {
 // this bounds what they take.
 const checkpointAge = 24 * time.Hour
 
-// Due gives the checkpoint that is to be written for v, the present version of a session, or of the space if id is
+// Due returns the checkpoint that is to be written for v, the present version of a session, or of the space if id is
 // empty; false if none is. One is due when wide origins have come since the last one, or when that many have
 // written since and it is a day old. now is in milliseconds since 1970. The caller may add the chains.
 //
@@ -326,9 +328,9 @@ func (c *Checkpoints) Due(id string, v vclock.Vector, wide int, now uint64) (Che
 	return x, parts <= maxCheckpointParts, nil
 }
 
-// withBase gives a base to a checkpoint that has what goes beyond the last one, and tells how many parts it has then. It
-// takes in the parts of the last one that are no larger than itself. So checkpoints have few parts, and an origin is
-// written only a few times. What does not fit into one op is left to the next checkpoint.
+// withBase chooses the base of x, which holds what goes beyond last, and returns the resulting number of parts. x absorbs the parts of
+// last that are no larger than itself. So checkpoints have few parts, and an origin is written only a few times. What does not fit
+// into one op is left to the next checkpoint.
 func (x Checkpoint) withBase(last checkpoint) (_ Checkpoint, parts int) {
 	for !fitsCheckpoint(x.Held) {
 		x.Held = firstHalf(x.Held)

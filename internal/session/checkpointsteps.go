@@ -20,10 +20,10 @@ import (
 // at the step's author. Each further try allows for an op that came [WideVersion] origins later.
 const stepTries = 16
 
-// stepsOf gives the [Checkpoint.Of] of steps from that of their checkpoints, which is zero or odd. It is neither.
+// stepsOf returns the [Checkpoint.Of] of steps. It is even and not zero, unlike that of any other checkpoint.
 func stepsOf(of uint64) uint64 { return of<<2 | 2 }
 
-// stepAfter gives the greatest step that v includes and that is greater than a checkpoint; the zero value if it finds none.
+// stepAfter returns the greatest step that v includes and that is greater than a checkpoint; the zero value if it finds none.
 func (c *Checkpoints) stepAfter(last checkpoint, of uint64, v vclock.Vector) (checkpoint, error) {
 	if mark, err := c.r.Get(CheckpointsPrefix(c.space, stepsOf(of))); mark == nil || err != nil { // cheaper than a scan
 		return checkpoint{}, err
@@ -35,7 +35,7 @@ func (c *Checkpoints) stepAfter(last checkpoint, of uint64, v vclock.Vector) (ch
 	return c.firstWithin(ids, v, math.MaxUint64)
 }
 
-// Steps gives the checkpoints to write, in order, before the one that [Checkpoints.Due] gave for the same arguments. They
+// Steps returns the checkpoints to write, in order, before the one that [Checkpoints.Due] gave for the same arguments. They
 // keep versions short in a replay. There are none unless twice [WideVersion] origins are new since the last checkpoint.
 // There are none either if a damaged record is in the way, so that the checkpoint itself need not wait for the repair.
 func (c *Checkpoints) Steps(id string, v vclock.Vector, now uint64) ([]Checkpoint, error) {
@@ -77,7 +77,7 @@ func (c *Checkpoints) steps(id string, v vclock.Vector, now uint64) (steps []Che
 	return steps, nil
 }
 
-// newOrigins gives the last op in v of each origin that known lacks, in the order of the changes of a session, or of the
+// newOrigins returns the last op in v of each origin that known lacks, in the order of the changes of a session, or of the
 // space if id is empty.
 func (c *Checkpoints) newOrigins(id string, v, known vclock.Vector) (dots []vclock.Dot, err error) {
 	place := map[vclock.Origin]uint64{}

@@ -47,17 +47,17 @@ const (
 	fieldCheckpoint   = 30
 	fieldRelabel      = 31
 	fieldLabelErasure = 32
-	fieldLast         = fieldLabelErasure // the last that is known
+	fieldLast         = fieldLabelErasure // the last known kind
 	fieldBodyMax      = 127
 
 	fieldBase           = 128
 	fieldSeenCheckpoint = 129
 )
 
-// LastKind is the last kind of op that this version applies; see [merge.HasUnknown].
+// LastKind is the last kind of op that this release applies; see [merge.HasUnknown].
 const LastKind = fieldLast
 
-// fields are those of the op but its body.
+// fields reads or writes the fields that precede the body.
 func (op *Op) fields(c *wire.Codec) {
 	wire.Text(c, fieldOrigin, &op.Dot.Origin, vclock.MaxOriginBytes)
 	wire.Uint(c, fieldSeq, &op.Dot.Seq, math.MaxUint64)
@@ -81,7 +81,7 @@ func (op *Op) fields(c *wire.Codec) {
 	wire.Text(c, fieldSubject, &op.Subject, MaxActorBytes)
 }
 
-// lastFields are those that follow the body.
+// lastFields reads or writes the fields that follow the body.
 func (op *Op) lastFields(c *wire.Codec) {
 	wire.Uint(c, fieldBase, &op.Base, math.MaxUint64)
 	c.Hash(fieldSeenCheckpoint, op.Checkpoint[:])
@@ -98,7 +98,7 @@ func (op *Op) Append(b []byte) ([]byte, error) {
 	start := len(b)
 	c := wire.Writer(b)
 	op.fields(&c)
-	b, _ = c.Written() // there is nothing that could fail
+	b, _ = c.Written() // writing these fields cannot fail
 	c = wire.Writer(op.Body.append(b))
 	op.lastFields(&c)
 	b, _ = c.Written()
@@ -108,9 +108,8 @@ func (op *Op) Append(b []byte) ([]byte, error) {
 	return b, nil
 }
 
-// DecodeOp reads one encoded op, all of b. It returns an error that wraps
-// ErrMalformed, and no op, for anything else than an op within the limits; a
-// body of an unknown kind gives [Unknown]. The op's byte slices point into b.
+// DecodeOp decodes b as exactly one op. Bytes that are not an op within the limits give an error that wraps ErrMalformed. A body of an
+// unknown kind becomes [Unknown]. The op's byte slices point into b.
 func DecodeOp(b []byte) (Op, error) {
 	op, err := DecodeStoredOp(b)
 	if err == nil {
@@ -142,6 +141,7 @@ func checkContent(body Body) error {
 	return nil
 }
 
+// DecodeStoredOp is [DecodeOp] without checking the JSON of messages, which was checked before the op was stored.
 func DecodeStoredOp(b []byte) (Op, error) {
 	if len(b) > MaxOpBytes {
 		return Op{}, fmt.Errorf("op of %d bytes, at most %d: %w", len(b), MaxOpBytes, ErrMalformed)

@@ -17,10 +17,9 @@ type Command struct {
 	KeyToo         string // another way to write Key: the command may be known under either
 	Request        Digest // of the request, when Key is set
 	IfMatch        *vclock.Vector
-	IfMatchToo     *[]vclock.Vector // beside IfMatch: one of them is enough; a pointer, so that commands can be compared
+	IfMatchToo     *[]vclock.Vector // further versions that match; a pointer, so that commands stay comparable
 	Do             Action
-	// Said dates an edit of a text that is imported and says whose it is, whatever
-	// the state of the session; see [Import].
+	// Said sets the date and author of an imported text edit or a carried label change, in any state of the session; see [Import].
 	Said *Said
 	// Protect restricts what the command may remove or hide; nil: nothing is protected.
 	Protect *Protection
@@ -28,7 +27,7 @@ type Command struct {
 	Parsed *ParsedPatch
 }
 
-// SubjectBeside is the subject that an op keeps beside its actor.
+// SubjectBeside returns the subject to store in an op: that of the command, or "" if it equals the actor.
 func SubjectBeside(cmd *Command, actor string) string {
 	if cmd.Subject == actor {
 		return ""
@@ -63,14 +62,13 @@ type Draft struct {
 	ID, Role, Name, ToolCallID   string
 	Parent                       *string
 	Content, ToolCalls, Metadata []byte
-	// More is a JSON object with further members, which come back beside the others.
+	// More is a JSON object with extra members, which reads return beside the standard ones.
 	More []byte
 	// Prompt is [Put].Prompt. A node sets it.
 	Prompt uint64
 }
 
-// Append adds messages, all or none; each but the first that names no parent
-// follows the one before it.
+// Append adds messages, all or none. Within the batch, a message without a parent follows the previous one.
 type Append struct{ Messages []Draft }
 
 // EditMessage replaces content (and metadata when not nil).
@@ -79,7 +77,7 @@ type EditMessage struct {
 	Content, Metadata []byte
 }
 
-// RedactMessage takes the content of a message away.
+// RedactMessage removes the content of a message.
 type RedactMessage struct{ ID string }
 
 // PatchContext applies a JSON merge patch (RFC 7396); Patch is a JSON object.
@@ -91,8 +89,7 @@ type AdjustContext struct{ Changes []Adjustment }
 // ExpireSession marks the session expired if nothing was written meanwhile.
 type ExpireSession struct{}
 
-// EraseSession erases the session; it succeeds too when it is expired, and when it
-// was forgotten: then the late ops are deleted.
+// EraseSession erases the session, even if it has expired. In a forgotten session it deletes the late ops.
 type EraseSession struct {
 	Forget  bool // no client asked for it: the session had been over for a long time
 	Cleared bool // see [Erase]; for [ClearSession]
@@ -133,13 +130,11 @@ func IdempotencyKeys(cmd *Command) []string {
 	return []string{cmd.Key, cmd.KeyToo}
 }
 
-// ClearSession takes away all that the session has here, and opens the next one of its name,
-// with the same order, idle time and labels. What others wrote at the same time comes to
-// that one; see [CarryLate].
+// ClearSession removes all that this node has of the session, and opens the next session of its name with the same order, idle time
+// and labels. Concurrent writes of other nodes move to the new session; see [CarryLate].
 type ClearSession struct{}
 
-// CarryLate moves what this node wrote to a session that others had cleared into the newest
-// session of its name, a part at a time.
+// CarryLate moves one batch of this node's late writes from a cleared session into the newest session of its name.
 type CarryLate struct{}
 
 func (ClearSession) isAction() {}

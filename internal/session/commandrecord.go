@@ -6,14 +6,14 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// KeyedCommand is what was written under an idempotency key by one origin in one
-// go: count ops from first on.
+// KeyedCommand records one command under an idempotency key: Count consecutive ops of one origin, starting at First.
 type KeyedCommand struct {
 	Request Digest
 	First   vclock.Dot
 	Count   uint64
 }
 
+// ContinuedBy reports whether op is the next op of the command.
 func (c *KeyedCommand) ContinuedBy(op *Op) bool {
 	return c.Request == op.Request && c.First.Origin == op.Dot.Origin &&
 		op.Dot.Seq == c.First.Seq+vclock.Seq(c.Count) && uint64(op.KeyIndex) == c.Count

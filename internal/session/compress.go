@@ -9,10 +9,10 @@ import "encoding/binary"
 // 1977. Differs: of the places where four bytes stood only the latest is known.
 type compressor struct {
 	said   []byte
-	places [256]uint16 // by hash of four bytes: where these stood last, plus one
+	places [256]uint16 // by hash of four bytes: their latest position, plus one
 }
 
-// leastMatch is the shortest stretch that is worth naming.
+// leastMatch is the shortest repetition that is worth encoding.
 const leastMatch = 4
 
 // maxDistance is the largest distance to a repeated stretch: places cannot hold a larger number.
@@ -26,7 +26,7 @@ func (s *compressor) compress(b, text []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(len(text)))
 	from := len(s.said)
 	s.said = append(s.said, text...)
-	fresh := from // of which nothing is written yet
+	fresh := from // the first byte that is not written yet
 	for at := from; at < len(s.said); {
 		n, before := s.match(at)
 		if n == 0 {
@@ -75,7 +75,7 @@ func (s *compressor) note(at int) {
 	}
 }
 
-// decompress appends the next text to said, which has those before it.
+// decompress appends the next text to said, which holds the earlier texts.
 func (p *Unpacker) decompress(said []byte) []byte {
 	size := p.Uint()
 	if size > MaxOpBytes {
@@ -93,7 +93,7 @@ func (p *Unpacker) decompress(said []byte) []byte {
 			p.Fail()
 			break
 		}
-		for range n { // what is repeated may reach into itself
+		for range n { // a match may overlap its own output
 			said = append(said, said[len(said)-int(back)])
 		}
 	}

@@ -7,8 +7,7 @@ import (
 	"github.com/causeway-sync/causeway/conflict"
 )
 
-// ContextLeaves holds the context of a session as it is stored: by path what was
-// written, added and inserted there.
+// ContextLeaves is the stored form of a session's context: its registers, counters and sets by path.
 type ContextLeaves struct {
 	Registers map[string]conflict.Register
 	Counters  map[string]conflict.Counter
@@ -37,8 +36,10 @@ func LeavesAt(r Reader, space, session string, m *Head) (ContextLeaves, error) {
 	return l, nil
 }
 
+// RecordDecoder decodes a value from the front of a record, and returns the remaining bytes.
 type RecordDecoder[T any] = func([]byte) (T, []byte, error)
 
+// ScanNamed reads all records of one kind in a session, by name.
 func ScanNamed[T any](r Reader, space, session string, kind byte, decode RecordDecoder[T]) (map[string]T, error) {
 	found := map[string]T{}
 	prefix := NamedKey(space, session, kind, "")
@@ -55,6 +56,7 @@ func ScanNamed[T any](r Reader, space, session string, kind byte, decode RecordD
 	return found, nil
 }
 
+// DecodeAll decodes a whole record. Remaining bytes count as damage.
 func DecodeAll[T any](key, b []byte, decode RecordDecoder[T]) (T, error) {
 	p := Unpacker{Rest: b}
 	v := unpack(&p, decode)
@@ -75,7 +77,7 @@ func ReadNamed[T any](r Reader, key []byte, decode RecordDecoder[T]) (T, bool, e
 	return v, err == nil, err
 }
 
-// AddWithin adds and stays at the end of the range instead of leaving it.
+// AddWithin returns a+b, clamped to the range of int64.
 func AddWithin(a, b int64) int64 {
 	switch {
 	case b > 0 && a > math.MaxInt64-b:

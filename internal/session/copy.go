@@ -7,9 +7,8 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 )
 
-// Copy is a session, or a part of it, as it goes into a file and comes in again at
-// another cluster by [Import]: what is shown, and of the rest what still counts when
-// concurrent changes are merged. The history behind it stays where it is.
+// Copy is an exported session, or a part of one, which another cluster can [Import]. It has the visible state and the hidden values
+// that still matter for merging, but not the history.
 type Copy struct {
 	Session  *CopiedSession  `json:"session,omitempty" doc:"in the first part"`
 	Messages []CopiedMessage `json:"messages" doc:"each behind what it replies to"`
@@ -19,12 +18,11 @@ type Copy struct {
 	MissingFiles []string `json:"missing_files,omitempty" doc:"missing=mark: the files of the large values for which the part has placeholders"`
 }
 
-// Said is who said something, and when. Op names the op that said it at first, in
-// whatever cluster that was: what was imported is known by it.
+// Said is the author and time of an exported item. Op names the original op in the original cluster, so that an import can recognise the item.
 type Said struct {
 	Op string    `json:"op,omitempty"`
 	At time.Time `json:"at,omitzero"`
-	// Logical keeps the order of what was said within one millisecond.
+	// Logical orders the items within one millisecond.
 	Logical uint16    `json:"logical,omitempty" doc:"counter within the millisecond of rank"`
 	Clock   string    `json:"clock,omitempty" doc:"how far the clock is trusted: synced, holdover; absent: unsynced"`
 	Rank    time.Time `json:"rank,omitzero" doc:"date by which it wins or loses against concurrent values; absent: at"`
@@ -32,7 +30,7 @@ type Said struct {
 	Subject string    `json:"subject,omitempty" doc:"of the token that let somebody write as actor"`
 }
 
-// CopiedSession is the session without its messages. The opening is said by Said.
+// CopiedSession is an exported session without its messages. Said describes its opening.
 type CopiedSession struct {
 	ID string `json:"id"`
 	Said
@@ -43,20 +41,20 @@ type CopiedSession struct {
 	Texts     []string        `json:"texts,omitempty"`
 }
 
-// CopiedOpening is what the opening of a session says, without the context.
+// CopiedOpening has the settings with which a session was opened, without the context.
 type CopiedOpening struct {
 	Order  string            `json:"order,omitempty" enum:"turns,chat"`
 	TTL    string            `json:"ttl,omitempty"`
 	Labels map[string]string `json:"labels,omitempty"`
 }
 
-// CopiedMessage is a message with what makes it the same elsewhere.
+// CopiedMessage is an exported message, with the data that an import needs to reproduce it.
 type CopiedMessage struct {
 	Message Message       `json:"message"`
 	Record  MessageRecord `json:"record"`
 }
 
-// MessageRecord is what a message's members do not tell.
+// MessageRecord has the data of a message's op that [Message] does not show.
 type MessageRecord struct {
 	Said
 	Key      string  `json:"key,omitempty" doc:"idempotency key, from which the id was made"`
@@ -66,8 +64,8 @@ type MessageRecord struct {
 	Call     string  `json:"call,omitempty" doc:"of a tool's message: the call that it answers, as MESSAGE:N; - for none"`
 }
 
-// CopiedChange is an op that is no message, as far as it still counts. One of the
-// members behind Said is there, or several that one op can say.
+// CopiedChange is the remaining effect of an op other than a message. It has one of the members after Said, or several if one op can
+// set them together.
 type CopiedChange struct {
 	Said
 	Open   *CopiedOpening               `json:"open,omitempty" doc:"the session was opened elsewhere too"`
@@ -92,12 +90,10 @@ type CopiedEdit struct {
 	Metadata json.RawMessage `json:"metadata,omitempty"`
 }
 
-// ImportedPrefix begins the idempotency keys of ops that were imported; behind it is
-// the name of the op that said it at first.
+// ImportedPrefix begins the idempotency key of an imported op. The name of the original op follows.
 const ImportedPrefix = "import:"
 
-// SaidStamp gives the stamp by which it ranks, zero if there is no date; ok is false for what
-// cannot be one.
+// SaidStamp returns the stamp by which an item ranks, or zero if it has no date. ok is false if the date or clock is invalid.
 func SaidStamp(s *Said) (stamp clocksync.Stamp, ok bool) {
 	switch s.Clock {
 	case "", clocksync.Unsynced.String():
@@ -119,14 +115,13 @@ func SaidStamp(s *Said) (stamp clocksync.Stamp, ok bool) {
 	return stamp, min(at, wall) > 0 && max(at, wall) <= clocksync.MaxWall
 }
 
-// The id that a node made for a message, from an op or a key, is valid only in the
-// cluster where it was made. Elsewhere the message has an id made of that one.
+// GivenPrefix begins each id that [NamedAgain] returns.
 const GivenPrefix = "was:"
 
-// NamedAgain gives the id under which a message is stored that was named id by a node
-// of another cluster.
+// NamedAgain returns the id under which an import stores a message whose id a node generated. A generated id is valid only in its own cluster.
 func NamedAgain(id string) string { return GivenPrefix + id + ":" }
 
+// Assign sets an entry of a map, and creates the map if it is nil.
 func Assign[T any](into *map[string]T, name string, v T) {
 	if *into == nil {
 		*into = map[string]T{}

@@ -9,10 +9,9 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// SetExpiry says when the session expires, whatever is written to it until then: at a time,
-// or after In. It takes the place of the idle time that the session was opened with.
+// SetExpiry sets a fixed time of expiry, which later writes do not move. It replaces the idle time that the session was opened with.
 type SetExpiry struct {
-	At    time.Time // zero: In counts
+	At    time.Time // if zero, the session expires after In
 	In    time.Duration
 	Never bool
 }
@@ -30,10 +29,10 @@ func ExpiryOf(r Reader, space, session string) (at *time.Time, idle bool, err er
 	return new(time.UnixMilli(int64(m.ExpiresAt())).UTC()), !fixed, nil
 }
 
-// NeverExpires is how a [CopiedChange] says that.
+// NeverExpires is the [CopiedChange.Expiry] of a session that never expires.
 const NeverExpires = "never"
 
-// CopiedDeadline reads what the change says of the expiry.
+// CopiedDeadline parses [CopiedChange.Expiry].
 func CopiedDeadline(c *CopiedChange) (Deadline, error) {
 	if c.Expiry == "" || c.Expiry == NeverExpires {
 		return Deadline{Never: c.Expiry != ""}, nil
@@ -53,16 +52,16 @@ func (do *SetExpiry) check() error {
 	return nil
 }
 
-// StoredDeadline is a [Deadline] that no other one has seen.
+// StoredDeadline is a [Deadline] that no later one has replaced.
 type StoredDeadline struct {
 	Dot     vclock.Dot
 	Made    uint64 // milliseconds
-	After   uint64 // likewise
+	After   uint64 // milliseconds
 	Never   bool
-	Trusted bool // the author's clock was vouched for
+	Trusted bool // the author's clock was synchronised
 }
 
-// deadline gives the one that counts: of concurrent ones the latest; "never" is later than any time.
+// deadline returns the deadline in force: the latest of the concurrent ones. "Never" is later than any time.
 func (m *Head) deadline() (last StoredDeadline, ok bool) {
 	for i, d := range m.Deadlines {
 		if i == 0 || !last.Never && (d.Never || d.Made+d.After > last.Made+last.After) {

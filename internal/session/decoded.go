@@ -31,7 +31,7 @@ type partName struct {
 	op vclock.Dot
 }
 
-// decoded keeps the values that were used last. It is safe for concurrent use.
+// decoded is an LRU cache. It is safe for concurrent use.
 type decoded[K comparable, V any] struct{ cache *lru.Cache }
 
 func newDecoded[K comparable, V any](size int) decoded[K, V] {
@@ -48,7 +48,7 @@ func (d decoded[K, V]) get(key K) (V, bool) {
 	return v, ok
 }
 
-// put keeps a value of so many origins, if they are enough.
+// put caches a value if it has at least leastDecoded origins.
 func (d decoded[K, V]) put(key K, v V, origins int) {
 	if origins >= leastDecoded {
 		d.cache.Add(key, v)

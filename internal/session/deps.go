@@ -6,8 +6,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Widen gives an op with a Base the Deps of that base too. Those of a base that was forgotten are left out. The op is
-// not what its author encoded then.
+// Widen adds the Deps of an op's Base to the op, unless the base was forgotten. The op then differs from what its author encoded.
 func Widen(r Reader, op *Op) error {
 	if op.Base == 0 {
 		return nil
@@ -23,7 +22,7 @@ func Widen(r Reader, op *Op) error {
 	return nil
 }
 
-// WideAt is outlineAt with all that the author had seen as Deps.
+// WideAt is [OutlineAt] with Deps expanded to all that the author had seen.
 func WideAt(r Reader, space string, dot vclock.Dot) (Op, error) {
 	op, _, err := OutlineAt(r, space, dot)
 	if err == nil {
@@ -35,7 +34,7 @@ func WideAt(r Reader, space string, dot vclock.Dot) (Op, error) {
 	return op, err
 }
 
-// SeenBy gives all that the author of an op without a Base had seen. While the op's checkpoint is not here, it gives only
+// SeenBy returns all that the author of an op without a Base had seen. While the op's checkpoint is not here, it gives only
 // what the op lists. So the result may be shown, but must not decide how ops merge.
 func SeenBy(r Reader, op *Op) (vclock.Vector, error) {
 	seen, err := Version{Checkpoint: op.Checkpoint, Beyond: op.Deps}.Vector(r, op.Space)
@@ -45,7 +44,7 @@ func SeenBy(r Reader, op *Op) (vclock.Vector, error) {
 	return seen, err
 }
 
-// VersionOf gives the token of the session's version that an op without a Base made at its author.
+// VersionOf returns the token of the version that the author had after writing op. The op must have no Base.
 func VersionOf(op *Op) string {
 	return Version{Checkpoint: op.Checkpoint, Beyond: op.Deps.With(op.Dot)}.String()
 }
@@ -56,7 +55,7 @@ func Causes(r Reader, space string, dot vclock.Dot) (vclock.Vector, error) {
 	return op.Deps, err
 }
 
-// Restrict gives the entries of v for the origins of the dots.
+// Restrict returns the entries of v for the origins of the dots.
 func Restrict(v vclock.Vector, dots []vclock.Dot) vclock.Vector {
 	kept := make([]vclock.Dot, len(dots))
 	for i, d := range dots {
@@ -65,6 +64,7 @@ func Restrict(v vclock.Vector, dots []vclock.Dot) vclock.Vector {
 	return vclock.Of(kept...)
 }
 
+// DotsOf returns the last dot of each origin in v.
 func DotsOf(v vclock.Vector) []vclock.Dot {
 	dots := make([]vclock.Dot, 0, v.Len())
 	for o, seq := range v.All() {

@@ -91,14 +91,14 @@ func (x Erased) describe(_ *Op, c *Change) {
 	}
 }
 
+// ErasedChange describes an op of an erased session, without its actor, key and content.
 func ErasedChange(op *Op) Change {
 	bare := *op
 	bare.Actor, bare.Subject, bare.Key, bare.Body = "", "", "", Erased{}
 	return ChangeOf(&bare)
 }
 
-// Hide removes from the change of op what by erases or redacts. By is an op of the same session that is not
-// applied yet.
+// Hide removes from c, the change of op, the content that the op by erases or redacts. by is in the same session, and not applied yet.
 func (c *Change) Hide(op, by *Op) {
 	_, erasure := op.Body.(Erase)
 	if _, erases := by.Body.(Erase); erases && !erasure {
@@ -169,7 +169,7 @@ func adjustmentsOf(changes []Adjustment) json.RawMessage {
 	return MustEncode(list)
 }
 
-// MessageAt is messageOf for a caller who has the version that the op made.
+// MessageAt returns the message that op puts, with the given version. For other ops it returns the zero value.
 func MessageAt(op *Op, version string) Message {
 	put, ok := op.Body.(Put)
 	if !ok {

@@ -7,13 +7,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
-// WholeEdits and wholeDots read records that end with their value.
+// WholeEdits is [DecodeEdits] as a [RecordDecoder].
 func WholeEdits(b []byte) (StoredEdits, []byte, error) {
 	e, err := DecodeEdits(nil, b)
 	return e, nil, err
 }
 
-// Onto shows msg as it is after the edits.
+// Onto applies the edits or the redaction to msg.
 func (e *StoredEdits) Onto(msg *Message) {
 	if e.Redacted {
 		at := e.By.Stamp.Time()
@@ -34,7 +34,7 @@ func (e *StoredEdits) Onto(msg *Message) {
 	msg.EditedAt = &at
 }
 
-// StoredEdits is what was done to a message after it was put.
+// StoredEdits holds the edits or the redaction of one message.
 type StoredEdits struct {
 	Redacted bool
 	By       conflict.Rank // the first redaction
@@ -54,6 +54,7 @@ func (e *StoredEdits) Append(b []byte) []byte {
 // AppendBinary appends the stored form of e to b.
 func (e StoredEdits) AppendBinary(b []byte) []byte { return e.Append(b) }
 
+// EditsAt reads the edits of a message, or the zero value if it has none.
 func EditsAt(r Reader, space, session, id string) (StoredEdits, error) {
 	key := NamedKey(space, session, RecEdits, id)
 	b, err := r.Get(key)

@@ -10,8 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// A request to erase all sessions with a label is an op, so it reaches every node and outlives the node that took it.
-// This file stores the requests. erasurerule.go decides which sessions they cover, and erasuredue.go erases those.
+// A request to erase all sessions with a label is an op, so it reaches every node and outlives the node that took it. This file stores
+// the requests. erasurerule.go decides which sessions they cover, and package erase erases those.
 
 // ErasureSession holds the requests to erase by label. It is never opened, and takes only [EraseLabel] and [EraseDue].
 const ErasureSession = "causeway~erasures"
@@ -66,10 +66,12 @@ func (x LabelErasure) validate() error {
 	return nil
 }
 
+// KnownErasureKey is the key of the mark that a request is known.
 func KnownErasureKey(space string, id ErasureID) []byte {
 	return NamedKey(space, ErasureSession, recErasure, string(id[:]))
 }
 
+// InForceKey is the key of the list that [InForceAt] returns.
 func InForceKey(space string, label Digest) []byte {
 	return NamedKey(space, ErasureSession, recInForce, string(label[:]))
 }
@@ -80,6 +82,7 @@ type InForce struct {
 	Dot vclock.Dot
 }
 
+// InForceAt lists the requests in force for a label.
 func InForceAt(r Reader, space string, label Digest) (list []InForce, err error) {
 	key := InForceKey(space, label)
 	b, err := r.Get(key)
@@ -106,8 +109,7 @@ func ErasedAt(r Reader, space, session string) (at uint64, erased, forgotten boo
 	return m.Latest.Wall, true, m.Forgotten, nil
 }
 
-// SessionsIn names the sessions of which an op record or a pack holds something that an erasure removes. A record that
-// cannot be decoded has no op, and so no session.
+// SessionsIn returns the sessions that have erasable data in an op record or a pack. A record that cannot be decoded has none.
 func SessionsIn(key, value []byte) (sessions []string) {
 	var ops []packedOp
 	if bytes.HasPrefix(key, []byte(packPrefixAll)) {

@@ -25,6 +25,7 @@ type EraseDue struct {
 
 func (EraseDue) isAction() {}
 
+// DuePrefixAll begins the key of each [DueNote].
 const DuePrefixAll = "d/"
 
 // Kinds of notes, in the order in which they are settled.
@@ -48,7 +49,7 @@ func DueKey(space string, kind byte, label Digest, session string) []byte {
 	return append(append(append(DuePrefix(space), kind), label[:]...), session...)
 }
 
-// DueNotes lists the notes of a space: those for the node's own clients, and with arrived all.
+// DueNotes lists the notes of a space: all if arrived is set, otherwise only those for requests of this node's clients.
 func DueNotes(r Reader, space string, arrived bool) (notes []DueNote, _ error) {
 	prefix := DuePrefix(space)
 	for e, err := range r.Scan(prefix, nil, false) {
@@ -76,7 +77,8 @@ func (n DueNote) Read(r Reader, space string, limit int) (requests []ErasureRequ
 	return requests, ids, err
 }
 
-// SessionsToCheck lists by name up to limit sessions (0: all) behind the one named after. Among them are all that have a label.
+// SessionsToCheck lists up to limit sessions (0: all) by name, starting after the given one. It includes all that have the label, and
+// may include others.
 func SessionsToCheck(r Reader, space string, label Digest, after string, limit int) (ids []string, err error) {
 	if listed, err := HasLabels(r); err != nil {
 		return nil, err
@@ -105,7 +107,7 @@ func SessionsToCheck(r Reader, space string, label Digest, after string, limit i
 	return ids, err
 }
 
-// Writes is DueWrites for one note.
+// Writes is [erase.DueWrites] for one note.
 func (n DueNote) Writes(r Reader, space string) (all vclock.Vector, _ error) {
 	requests, ids, err := n.Read(r, space, 0)
 	if err != nil {

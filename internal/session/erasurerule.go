@@ -25,6 +25,7 @@ func (k KnownErasures) validate() error {
 	return nil
 }
 
+// ErasuresKnownFor returns the requests that a new op with these labels must name.
 func ErasuresKnownFor(r Reader, space string, labels map[string]string) (KnownErasures, error) {
 	knew := KnownErasures{Listed: len(labels) > 0}
 	for _, hash := range hashesOf(labels) {
@@ -106,7 +107,7 @@ func ErasureRequestsFor(r Reader, space string, label Digest) ([]ErasureRequest,
 	return requests, nil
 }
 
-// coversAll reports whether the request covers each of the ops, and there is one.
+// coversAll reports whether writes is not empty and the request covers each of them.
 func (q *ErasureRequest) coversAll(r Reader, writes []Op) (bool, error) {
 	for i := range writes {
 		_, knew, _ := LabelsOf(writes[i].Body)
@@ -139,7 +140,7 @@ func ErasureDue(r Reader, space, session string, requests []ErasureRequest) (*Er
 	return nil, nil
 }
 
-// AnyErasureDue is erasureDue for all labels of the session.
+// AnyErasureDue is [ErasureDue] for all labels of the session.
 func (m *Head) AnyErasureDue(r Reader, space, session string) (*ErasureRequest, error) {
 	labels := m.LabelHashes()
 	if m.Forgotten {

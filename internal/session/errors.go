@@ -5,8 +5,7 @@ import (
 	"fmt"
 )
 
-// Refusals: valid requests against a rule. The text after the colon of each
-// is for people; shells map each to a stable code.
+// Errors that refuse a request. Their texts are for people; the APIs map each error to a stable code.
 var (
 	ErrNoSession       = errors.New("session: no such session")
 	ErrSessionExists   = errors.New("session: id exists already")
@@ -36,7 +35,7 @@ var (
 // much in them together.
 var ErrBatchTooBig = fmt.Errorf("%w: batch", ErrTooBig)
 
-// Errors about bytes.
+// Errors about ops and stored records.
 var (
 	// ErrMalformed is returned by decoders of op bytes.
 	ErrMalformed = errors.New("session: malformed op")
@@ -60,7 +59,7 @@ func (e *CorruptError) Error() string {
 	return fmt.Sprintf("record %q: %v: %v", e.Key, ErrCorrupt, e.Err)
 }
 
-// Unwrap gives ErrCorrupt and the cause.
+// Unwrap returns ErrCorrupt and the cause.
 func (e *CorruptError) Unwrap() []error { return []error{ErrCorrupt, e.Err} }
 
 // MoveError is an [ErrIllegalMove] with the legal moves.
@@ -73,7 +72,7 @@ func (e *MoveError) Error() string {
 	return fmt.Sprintf("%v: from %s to %s, legal moves are %v", ErrIllegalMove, e.From, e.To, e.Legal)
 }
 
-// Unwrap gives ErrIllegalMove.
+// Unwrap returns ErrIllegalMove.
 func (e *MoveError) Unwrap() error { return ErrIllegalMove }
 
 // LimitError is an [ErrTooBig] or [ErrInvalid] that names the field and the limit.
@@ -88,5 +87,5 @@ func (e *LimitError) Error() string {
 	return fmt.Sprintf("%v: %s is %d, at most %d", e.Err, e.What, e.Got, e.Max)
 }
 
-// Unwrap gives the class.
+// Unwrap returns ErrTooBig or ErrInvalid.
 func (e *LimitError) Unwrap() error { return e.Err }

@@ -14,7 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// The bodies of ops, as op.proto has them.
+// This file encodes and decodes the bodies of ops, as op.proto defines them.
 
 func (x Open) append(b []byte) []byte { return appendBody(b, fieldOpen, &x, (*Open).fields) }
 func (x Transition) append(b []byte) []byte {
@@ -76,7 +76,7 @@ func (x *Relabel) fields(c *wire.Codec) {
 	x.Knew.fields(c, 3)
 }
 
-// fields are field num and the one behind it.
+// fields reads or writes the fields num and num+1.
 func (k *KnownErasures) fields(c *wire.Codec, num protowire.Number) {
 	c.Bit(num, &k.Listed)
 	wire.Hashes(c, num+1, &k.IDs, maxErasureIDs, func(id *ErasureID) []byte { return id[:] })
@@ -138,6 +138,7 @@ func (x *Transition) fields(c *wire.Codec) {
 	wire.Uint(c, 2, &x.Epoch, math.MaxUint64)
 }
 
+// PutFields reads or writes the fields of a put.
 func PutFields(x *Put, c *wire.Codec) {
 	wire.Text(c, 1, &x.ID, MaxNameBytes)
 	wire.Text(c, 2, &x.Parent, MaxNameBytes)
@@ -224,7 +225,7 @@ func (x *Erase) fields(c *wire.Codec) {
 func (*Expire) fields(*wire.Codec)     {}
 func (x *Erased) fields(c *wire.Codec) { c.Bool(1, &x.Replaced) }
 
-// dotFields are the origin and the number of an op, in field num and the one behind it.
+// dotFields reads or writes a dot: the origin in field num, and the number in field num+1.
 func dotFields(c *wire.Codec, num protowire.Number, d *vclock.Dot) {
 	wire.Text(c, num, &d.Origin, vclock.MaxOriginBytes)
 	wire.Uint(c, num+1, &d.Seq, math.MaxUint64)

@@ -10,12 +10,10 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Fold is what is left of a stretch of a feed whose ops were forgotten with their
-// sessions: where it lies, and the chain behind it. Feeds have no gaps, and a replica
-// that lacks the stretch takes the fold in place of its ops.
+// Fold replaces a range of ops in a feed whose sessions were forgotten. It keeps only the range and the chains at its ends. A feed
+// cannot skip numbers, so a replica that lacks the range receives the fold instead.
 //
-// Invariant: folds of a feed neither meet nor overlap, and none of their ops has a
-// record or a place in a pack.
+// Invariant: folds of a feed neither meet nor overlap, and none of their ops has a record or a place in a pack.
 type Fold struct {
 	First, Last vclock.Seq
 	Arrival     uint64   // that of the first op, see [Record]
@@ -68,7 +66,7 @@ func writeFold(tx Tx, space string, origin vclock.Origin, f Fold) error {
 	return nil
 }
 
-// FoldAt gives the fold that an op is in, false if there is none.
+// FoldAt returns the fold that an op is in, false if there is none.
 func FoldAt(r Reader, space string, dot vclock.Dot) (Fold, bool, error) {
 	for e, err := range r.Scan(foldPrefix(space, dot.Origin), foldKey(space, dot.Origin, dot.Seq), true) {
 		if err != nil {
@@ -89,9 +87,8 @@ func (f *Fold) record(seq vclock.Seq) Record {
 	return rec
 }
 
-// PutFold stores a fold in place of a stretch of ops, whose records are gone or are
-// deleted after it. It joins the fold with those beside it. If the fold does not say
-// which chain is before it, the op there does, unless that is damaged.
+// PutFold stores a fold in place of a range of ops, and joins it with adjacent folds. The caller deletes the records of the ops. If
+// f.Before is zero, it is taken from the preceding op, unless that op is damaged.
 func PutFold(tx Tx, space string, origin vclock.Origin, f Fold) error {
 	if f.First > 1 {
 		at := vclock.Dot{Origin: origin, Seq: f.First - 1}
@@ -138,8 +135,7 @@ func PutFold(tx Tx, space string, origin vclock.Origin, f Fold) error {
 	return writeFold(tx, space, origin, f)
 }
 
-// FoldOp replaces the record of an op whose session was forgotten by a fold: all that
-// the feed still says of the op is that it existed.
+// FoldOp replaces the record of an op of a forgotten session by a fold.
 func FoldOp(tx Tx, space string, dot vclock.Dot, rec Record) error {
 	f := Fold{First: dot.Seq, Last: dot.Seq, Arrival: rec.Arrival, Chain: rec.Chain}
 	if err := PutFold(tx, space, dot.Origin, f); err != nil {
@@ -148,8 +144,7 @@ func FoldOp(tx Tx, space string, dot vclock.Dot, rec Record) error {
 	return DropRecord(tx, space, dot)
 }
 
-// DropFolds deletes the folds of a feed behind a number. None may begin before it
-// and end behind it.
+// DropFolds deletes the folds of a feed after a number. No fold may span that number.
 func DropFolds(tx Tx, space string, origin vclock.Origin, after vclock.Seq) error {
 	var keys [][]byte
 	for e, err := range tx.Scan(foldPrefix(space, origin), foldKey(space, origin, after+1), false) {
@@ -178,7 +173,7 @@ func LastFolded(r Reader, space string, origin vclock.Origin) (vclock.Seq, error
 	return 0, nil
 }
 
-// ParseFoldKey tells of which feed a fold is, and where it begins.
+// ParseFoldKey returns the space and the first op of a fold.
 func ParseFoldKey(key []byte) (space string, first vclock.Dot, err error) {
 	rest, ok := bytes.CutPrefix(key, []byte(foldPrefixAll))
 	parts := bytes.SplitN(rest, []byte{0}, 3)
@@ -189,10 +184,9 @@ func ParseFoldKey(key []byte) (space string, first vclock.Dot, err error) {
 	return string(parts[0]), first, nil
 }
 
-// RemakeFold makes a damaged fold anew. The fold reaches to the next op that is there; its
-// chain must then be fetched from another node. If there is no such op it reaches to the
-// end of the feed, which has the number end and the chain. If the end is not known (0) and
-// nothing is behind the fold, the fold is deleted.
+// RemakeFold rebuilds a damaged fold. The fold extends to the next stored op, and its chain must then be fetched from another node.
+// Without such an op it extends to the end of the feed, which end and chain describe. If the end is unknown (0) too, the fold is
+// deleted.
 func RemakeFold(tx Tx, key []byte, end vclock.Seq, chain [32]byte) error {
 	space, first, err := ParseFoldKey(key)
 	if err != nil {
@@ -203,7 +197,7 @@ func RemakeFold(tx Tx, key []byte, end vclock.Seq, chain [32]byte) error {
 		return err
 	}
 	if back || end > 0 && first.Seq > end {
-		return tx.Delete(key) // its ops were put back one by one, or the feed was cut
+		return tx.Delete(key) // its ops were restored one by one, or the feed was truncated
 	}
 	next, err := nextKept(tx, space, first)
 	if err != nil {
@@ -218,7 +212,7 @@ func RemakeFold(tx Tx, key []byte, end vclock.Seq, chain [32]byte) error {
 	}
 	if first.Seq > 1 {
 		before, _, err := RecordAt(tx, space, vclock.Dot{Origin: first.Origin, Seq: first.Seq - 1})
-		if err != nil && !errors.Is(err, ErrCorrupt) { // that one may wait for this one
+		if err != nil && !errors.Is(err, ErrCorrupt) { // the repair of that record may be waiting for this fold
 			return err
 		}
 		f.Arrival, f.Before = before.Arrival, before.Chain
@@ -243,8 +237,7 @@ func keptApart(r Reader, space string, dot vclock.Dot) (bool, error) {
 	return kept, err
 }
 
-// nextKept is the number of the next op of a feed behind a dot that has a record, a
-// place in a pack, or begins a fold; 0 if there is none.
+// nextKept returns the number of the first op after dot that has a record, is in a pack, or begins a fold; 0 if there is none.
 func nextKept(r Reader, space string, dot vclock.Dot) (next vclock.Seq, err error) {
 	note := func(seq vclock.Seq) {
 		if seq > dot.Seq && (next == 0 || seq < next) {
@@ -254,7 +247,7 @@ func nextKept(r Reader, space string, dot vclock.Dot) (next vclock.Seq, err erro
 	number := func(e Entry, err error) (vclock.Seq, error) {
 		key := e.Key
 		if bad, ok := errors.AsType[*CorruptError](err); ok {
-			key, err = bad.Key, nil // its key tells
+			key, err = bad.Key, nil // the key is enough
 		}
 		if err != nil {
 			return 0, fmt.Errorf("read what is behind %v: %w", dot, err)
@@ -275,7 +268,7 @@ func nextKept(r Reader, space string, dot vclock.Dot) (next vclock.Seq, err erro
 		}
 	}
 	for e, err := range r.Scan(packPrefix(space, dot.Origin), packKey(space, dot.Origin, packOf(dot.Seq+1)), false) {
-		if bad, ok := errors.AsType[*CorruptError](err); ok { // all of it is to be fetched
+		if bad, ok := errors.AsType[*CorruptError](err); ok { // all ops of the pack must be fetched
 			note(max(dot.Seq+1, vclock.Seq(packNumber(bad.Key)*packOps+1)))
 			break
 		}

@@ -74,7 +74,7 @@ func GapAt(r Reader, space string, dot vclock.Dot) (*Fold, error) {
 	return nil, nil
 }
 
-// NotInGaps returns an error around [ErrHistoryAway] if any of the ops is in a gap.
+// NotInGaps returns an error that wraps [ErrHistoryAway] if any of the ops is in a gap.
 func NotInGaps(r Reader, space string, dots []vclock.Dot) error {
 	for i, dot := range dots {
 		g, err := GapAt(r, space, dot)
@@ -97,7 +97,7 @@ type moreAway struct {
 func (*moreAway) Error() string { return ErrHistoryAway.Error() }
 func (*moreAway) Unwrap() error { return ErrHistoryAway }
 
-// KeysAway lists the key of an error around [ErrHistoryAway], and those of further ops that the same reader needs.
+// KeysAway lists the key of an error that wraps [ErrHistoryAway], and those of further ops that the same reader needs.
 func KeysAway(c *CorruptError) [][]byte {
 	keys := [][]byte{c.Key}
 	if more, ok := errors.AsType[*moreAway](c.Err); ok {

@@ -19,54 +19,53 @@ func PutHead(tx Tx, space, session string, m *Head) error {
 	return nil
 }
 
-// Head is the head record of a session: what every read and every write needs.
+// Head is the record of a session that every read and write starts from. A slot is a position in the session's log at this node.
 //
-// Invariant: firsts has one entry for each origin of [Head.listed], in its order;
-// every op that vector covers has a slot in 1 … slots.
+// Invariant: Firsts has one entry for each origin of [Head.listed], in its order; every op that Vector covers has a slot in 1 … Slots.
 type Head struct {
 	Erased        bool
-	Emptied       bool // ops came that were emptied elsewhere: it was erased, and the erasure is on its way
-	HasRegisters  bool // there may be records of that kind, and so on: what is not there need not be looked for
+	Emptied       bool // emptied ops have arrived, so the session is erased and the erasure will follow
+	HasRegisters  bool // false means that no such records exist, which saves a lookup; likewise below
 	HasCounters   bool
 	HasSets       bool
 	HasEdits      bool
 	PutAgain      bool
-	HasRepeats    bool // several ops of one request have written items, see repeatmerge.go
+	HasRepeats    bool // several ops of one request have written items; see merge/repeat.go
 	Replacing     bool // the session has an undated [Replacement]
 	HasTexts      bool
 	HasStubs      bool
 	HasTools      bool
 	HasHoles      bool // ops were applied without their causes; see [merge.Holes]
-	Unnamed       bool // no message has a record of its own by its id; false where an earlier version wrote the head
-	SystemsListed bool // messages of the system are listed, see systemKey; false where an earlier version wrote the head
+	Unnamed       bool // there is no RecMessage record; false if an earlier release wrote the head
+	SystemsListed bool // system messages are listed, see [SystemKey]; false if an earlier release wrote the head
 	Vector        vclock.Vector
 	Firsts        []uint64 // slot of the first op of each origin
-	wide          wideHead // set if most origins of vector lie in a record of their own
+	wide          wideHead // set if most origins of Vector are in a separate record
 	Slots         uint64   // last slot used
 	Purged        uint64   // slots that Purge has emptied
 	Messages      uint64
-	Updated       clocksync.Stamp // Latest stamp of an op that is no expiry
-	Latest        clocksync.Stamp // latest stamp of a clock
+	Updated       clocksync.Stamp // latest stamp of an op other than an expiry
+	Latest        clocksync.Stamp // latest [Op.Made]
 	Top           clocksync.Stamp // highest rank of an op
-	TopUnknown    bool            // an earlier version wrote the record, without top; see findTop
-	LastClock     uint64          // latest time of an author's clock that is not its op's stamp; 0 if there is none
-	Bucket        uint64          // where the session stands in the activity index; 0 nowhere
-	ExpiryIndex   uint64          // where it stands in the expiry index; 0 nowhere
-	Opens         []Opening       // who opened it, smallest rank first: that one decides
+	TopUnknown    bool            // an earlier release wrote the record, without Top; see [Head.FindTop]
+	LastClock     uint64          // latest wall time of an [Op.Clock]; 0 if there is none
+	Bucket        uint64          // position in the activity index; 0: not listed
+	ExpiryIndex   uint64          // position in the expiry index; 0: not listed
+	Opens         []Opening       // by rank, smallest first; the first one decides
 	Life          conflict.Lifecycle
 	Line          conflict.Timeline // perhaps without its older runs
 	Older         olderRuns
 	Owner         OwnerState
 	Tail          Tail
 	Expiry        *ExpiryState
-	OverIndex     uint64           // where it stands in the index of sessions that are over; 0 nowhere
-	Forgotten     bool             // it was erased because it was over for long, and by nobody else
+	OverIndex     uint64           // position in the index of sessions that are over; 0: not listed
+	Forgotten     bool             // erased only by [Erase.Forget]
 	Deadlines     []StoredDeadline // by dot
-	Relabels      []LabelValue     // what changes of labels have set and not replaced; see [LabelValue.Compare]
-	Earlier       bool             // with erased: so are all earlier sessions of the name
-	Erasing       bool             // with forgotten: further parts of the erasure are to come, see [Erase.More]
-	Cleared       bool             // with forgotten: the next session of the name goes on
-	Known         vclock.Vector    // with forgotten, until it is purged: the ops that were held then; others came late
+	Relabels      []LabelValue     // current values from label changes; see [LabelValue.Compare]
+	Earlier       bool             // with Erased: so are all earlier sessions of the name
+	Erasing       bool             // with Forgotten: more parts of the erasure will follow; see [Erase.More]
+	Cleared       bool             // with Forgotten: the next session of the name continues this one
+	Known         vclock.Vector    // with Forgotten, until the purge: the ops that the erasure covers; others are late
 }
 
 // Source is one session in a store, with the head that was read of it.
@@ -93,7 +92,7 @@ type Tail struct {
 	ID   string
 }
 
-// ExpiryState is set once somebody let the session expire.
+// ExpiryState is set once the session has an [Expire] op.
 type ExpiryState struct {
 	Seen vclock.Vector // union of what expiries had seen
 	Live vclock.Vector // the latest op of each origin that is no expiry
@@ -114,6 +113,7 @@ func (m *Head) ErasedOnRequest() bool { return m.Erased && !m.Forgotten }
 // Visible reports whether the session is shown and listed.
 func (m *Head) Visible() bool { return m.Opened() && !m.Gone() && !m.Expired() }
 
+// Order returns the order of the deciding opening, or Turns if there is none.
 func (m *Head) Order() Order {
 	if !m.Opened() {
 		return Turns
@@ -121,8 +121,7 @@ func (m *Head) Order() Order {
 	return m.Opens[0].Order
 }
 
-// ExpiresAt is when its deadline has come, or the session has been idle for long enough, in
-// milliseconds; 0 if never.
+// ExpiresAt returns the deadline or the end of the idle time, in milliseconds since 1970; 0 means never.
 func (m *Head) ExpiresAt() uint64 {
 	if d, ok := m.deadline(); ok && m.Opened() {
 		if d.Never {
@@ -136,7 +135,7 @@ func (m *Head) ExpiresAt() uint64 {
 	return m.Active().Wall + uint64(m.Opens[0].TTL/time.Millisecond)
 }
 
-// Advance takes the op into the vector and gives it the next slot.
+// Advance adds the op to the vector, and returns the op's new slot.
 func (m *Head) Advance(op *Op) uint64 {
 	m.Slots++
 	m.follow(op.Deps)
@@ -146,8 +145,7 @@ func (m *Head) Advance(op *Op) uint64 {
 	return m.Slots
 }
 
-// LaterStamp gives the later stamp without its trust class: of equal stamps of
-// different class it would depend on arrival.
+// LaterStamp returns the later stamp. It drops the trust class, which for equal stamps would depend on the order of arrival.
 func LaterStamp(a, b clocksync.Stamp) clocksync.Stamp {
 	if b.Compare(a) > 0 {
 		a = b
@@ -190,6 +188,7 @@ const (
 	metaReplacing = 1 << 25
 )
 
+// Append appends the stored form of the head to b.
 func (m *Head) Append(b []byte) []byte {
 	version := byte(metaVersion)
 	if m.HasStubs {
@@ -399,8 +398,7 @@ func HeadAt(r Reader, space, session string) (*Head, error) {
 	return m, err
 }
 
-// ShownHead reads the head record of a session that clients may see, or gives
-// the refusal.
+// ShownHead reads the head of a session that clients may see, or returns its [Head.Refusal].
 func ShownHead(r Reader, space, session string) (*Head, error) {
 	m, err := HeadAt(r, space, session)
 	if err != nil {
@@ -409,7 +407,7 @@ func ShownHead(r Reader, space, session string) (*Head, error) {
 	return m, m.Refusal()
 }
 
-// Refusal says why the session is not shown, nil if it is.
+// Refusal returns the error for a session that clients do not see, or nil. m may be nil.
 func (m *Head) Refusal() error {
 	switch {
 	case m == nil:
@@ -424,7 +422,7 @@ func (m *Head) Refusal() error {
 	return nil
 }
 
-// Vector gives the session's vector: the ops that are applied to it here. An
+// Vector returns the session's vector: the ops that are applied to it here. An
 // unknown session has the empty vector, an erased one still has its own.
 func Vector(r Reader, space, session string) (vclock.Vector, error) {
 	m, err := HeadAt(r, space, session)

@@ -8,41 +8,36 @@ import (
 	"time"
 )
 
-// Import writes what a [Copy] says and the session lacks, with the dates and speakers of
-// the copy, whatever the state of the session. Messages that are there already stay as they
-// are, so a copy can be imported again. Its ops are like any others: concurrent values come in
-// as ops that have not seen each other.
+// Import writes the items of a [Copy] that the session lacks, with their original dates and authors, in any state of the session.
+// Existing messages stay unchanged, so an import can be repeated. It writes ordinary ops: concurrent values become concurrent ops.
 //
-// HAZARD: it lets its caller say who wrote what. Only for people who bring whole
-// conversations from elsewhere.
+// HAZARD: the caller chooses the author of each item. Allow it only to clients that migrate whole conversations.
 type Import struct {
-	// Open opens the session if there is none. One that was not opened by it is another
-	// one: ErrSessionExists.
+	// Open opens the session if there is none. A session with a different opening gives ErrSessionExists.
 	Open     *ImportedOpening
 	Messages []ImportedMessage
-	// Changes that touch one thing, as two values of one path, must come together.
+	// Changes with the same target, such as two values of one path, must be in the same Import.
 	Changes []CopiedChange
-	// Updated is when the session was written to last, as far as that is to be seen.
+	// Updated is the time of the last write that the session should show.
 	Updated time.Time
 }
 
 func (Import) isAction() {}
 
-// ImportedOpening is the opening that stands.
+// ImportedOpening is the deciding opening of an imported session.
 type ImportedOpening struct {
 	Said
 	Order  Order
 	TTL    time.Duration
-	Timed  bool // TTL was said, also if it is zero for never
+	Timed  bool // TTL was given, even if it is zero (never)
 	Labels map[string]string
 }
 
-// ImportedMessage is a message with its place. Its ID may be one that a node gave; its
-// Parent nil means the root.
+// ImportedMessage is a message to import. Its ID may be a generated one. A nil Parent means the root.
 type ImportedMessage struct {
 	Draft
 	Record MessageRecord
-	Edited bool // an edit comes with the copy: other content under the id is no fault
+	Edited bool // the copy has an edit, so other content under this id is not an error
 }
 
 // Imported counts what an [Import] wrote.
@@ -95,6 +90,7 @@ func (s *Said) check(what string) error {
 	return nil
 }
 
+// CheckImportedMessage validates a message. what names it in errors.
 func CheckImportedMessage(msg *ImportedMessage, what string) error {
 	draft := msg.Draft
 	if ReservedID(draft.ID) {
@@ -137,6 +133,7 @@ func (c *CopiedChange) check(what string) error {
 	return c.Said.check(what)
 }
 
+// StateOf parses the name of a state.
 func StateOf(name string) (State, bool) {
 	for s := Initialized; s <= Ended; s++ {
 		if s.String() == name {
@@ -146,7 +143,7 @@ func StateOf(name string) (State, bool) {
 	return 0, false
 }
 
-// CopiedLeaves gives what the change writes into the context.
+// CopiedLeaves returns what the change writes into the context.
 func CopiedLeaves(c *CopiedChange) ([]Leaf, error) {
 	var list []Leaf
 	for _, path := range slices.Sorted(maps.Keys(c.Set)) {
@@ -168,6 +165,7 @@ func CopiedLeaves(c *CopiedChange) ([]Leaf, error) {
 	return list, nil
 }
 
+// CopiedAdjustments returns what the change adds to counters and sets.
 func CopiedAdjustments(c *CopiedChange) []Adjustment {
 	var list []Adjustment
 	for _, path := range slices.Sorted(maps.Keys(c.Add)) {
@@ -184,6 +182,7 @@ func CopiedAdjustments(c *CopiedChange) []Adjustment {
 	return list
 }
 
+// CopiedOpen converts an exported opening to the body of an op.
 func CopiedOpen(o *CopiedOpening) (Open, error) {
 	x := Open{Labels: o.Labels}
 	if o.Order == Chat.String() {
@@ -204,15 +203,15 @@ func CopiedOpen(o *CopiedOpening) (Open, error) {
 	return x, nil
 }
 
-// Kinds of things that several changes may speak of.
+// Prefixes of the targets that [CopiedChange.Things] returns.
 const (
 	ThingPath    = "p"
 	ThingMessage = "m"
 	ThingState   = "s"
 )
 
-// Things names what other changes may speak of too: paths of the context, the content of
-// a message, the state. An [Import] has all changes of a copy that share one, or none.
+// Things returns the targets of a change: paths of the context, the content of a message, or the state. Changes of a copy that share a
+// target must be in the same [Import].
 func (c *CopiedChange) Things() []string {
 	var list []string
 	for path := range c.Set {

@@ -10,13 +10,11 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// The two indexes of a space are lazy, so that writing to a live session
-// rarely touches them: by activity a session moves only from one bucket of
-// time to the next, and the note when to look for its expiry stays where it is
-// until somebody looks and finds the session alive. [listing.Recent] has the order within
-// the newest buckets.
+// The activity index and the expiry index are updated lazily, so most writes do not touch them. A session moves in the activity index
+// only when it enters a new bucket of time; [listing.Recent] has the order within the newest buckets. An entry of the expiry index
+// stays until it is due and the session turns out to be still active.
 
-// Reindex puts the session where it belongs in both.
+// Reindex updates the session's entries in the activity index and the expiry index.
 func Reindex(tx Tx, space, session string, m *Head) error {
 	var bucket uint64
 	if m.Visible() {
@@ -44,7 +42,7 @@ func Reindex(tx Tx, space, session string, m *Head) error {
 	return nil
 }
 
-// MoveKey deletes the old key and puts the new one; 0 is nowhere.
+// MoveKey moves an index entry to another position. Position 0 means no entry.
 func MoveKey(tx Tx, from, to uint64, key func(uint64) []byte) error {
 	if from != 0 {
 		if err := tx.Delete(key(from)); err != nil {
@@ -57,26 +55,25 @@ func MoveKey(tx Tx, from, to uint64, key func(uint64) []byte) error {
 	return nil
 }
 
-// Due is a session at which the time to look for its expiry has come.
+// Due is a session whose entry in the expiry index is due for a check.
 type Due struct {
 	At             uint64 // of the index entry, in milliseconds
 	Space, Session string
 	Idle           bool          // it has been idle for its TTL: ExpireSession is due; if not, Postpone
 	Version        vclock.Vector // the session's vector as it was found
-	TTL            time.Duration // the session's, or how long after it was set its deadline comes
-	Deadline       bool          // there is one, set by a clock that was vouched for
-	Expires        uint64        // when it has been idle for that long, in milliseconds
+	TTL            time.Duration // the idle time, or the duration of the deadline
+	Deadline       bool          // the session has a deadline that a synchronised clock set
+	Expires        uint64        // when the session expires, in milliseconds
 }
 
-// ExpiredBefore lists up to limit sessions whose time to look has come at now,
-// in milliseconds since 1970, earliest first. The sweeper writes
-// [ExpireSession] for those that are idle, with IfMatch set to Version, so that
-// a write in between is noticed, and calls [Postpone] for the others.
+// ExpiredBefore lists up to limit sessions that are due for an expiry check at now, in milliseconds since 1970, earliest first. The
+// sweeper writes [ExpireSession] for those that are idle, with IfMatch set to Version, so that a write in between is noticed, and
+// calls [Postpone] for the others.
 func ExpiredBefore(r Reader, now uint64, limit int) ([]Due, error) {
 	return ExpiredAfter(r, Due{}, now, limit)
 }
 
-// ExpiredAfter is [ExpiredBefore] for the sessions behind one that it gave.
+// ExpiredAfter continues [ExpiredBefore] after one of its results.
 func ExpiredAfter(r Reader, after Due, now uint64, limit int) ([]Due, error) {
 	var due []Due
 	var from []byte
@@ -115,9 +112,8 @@ func ExpiredAfter(r Reader, after Due, now uint64, limit int) ([]Due, error) {
 	return due, nil
 }
 
-// LastTrusted reports whether the time of the last write to a session is from a clock that
-// was vouched for. The op that arrived last need not be that write: any op that it had
-// not seen may be later.
+// LastTrusted reports whether the time of the last write to a session is from a synchronised clock. The op that arrived last need not
+// be that write: any op that it had not seen may be later.
 func LastTrusted(r Reader, space, session string) (bool, error) {
 	m, err := HeadAt(r, space, session)
 	if err != nil || m == nil || m.Slots == 0 {
@@ -146,8 +142,7 @@ func LastTrusted(r Reader, space, session string) (bool, error) {
 	return true, nil
 }
 
-// Postpone moves the index entry of a session that is not idle to the time when
-// it can be, or deletes it if it never can.
+// Postpone moves the index entry of an active session to its earliest possible expiry, or deletes the entry if there is none.
 func Postpone(tx Tx, due Due) error {
 	if err := tx.Delete(ExpiryKey(due.At, due.Space, due.Session)); err != nil {
 		return fmt.Errorf("postpone expiry of session %s: %w", due.Session, err)
@@ -172,7 +167,7 @@ func ClearPrefix(tx Tx, prefix []byte, limit int) (int, error) {
 	return ClearBeside(tx, prefix, nil, limit)
 }
 
-// ClearBeside is clearPrefix that leaves one key there.
+// ClearBeside is [ClearPrefix], but leaves the key kept.
 func ClearBeside(tx Tx, prefix, kept []byte, limit int) (int, error) {
 	var keys [][]byte
 	var from []byte

@@ -22,35 +22,35 @@ const (
 	RecRegister    = 'r' // + path
 	RecWriters     = 'P' // + path: the ops that had a value there at the slot of recFreeing
 	RecPartly      = 'N' // + dot: how many values of the op were replaced by then
-	RecFreeing     = 'F' // the last slot that was examined for replaced values, see replaced.go
+	RecFreeing     = 'F' // the last slot that was examined for replaced values, see retention/replaced.go
 	RecCounter     = 'n' // + path
 	RecSet         = 'e' // + path
 	RecUnknown     = 'u'
 	recAlone       = 'a' // never in a store: see PutAlone
 	recSettled     = 'O' // origins that have not written lately, see settled.go
-	RecHoles       = 'H' // missing causes of applied ops, see holes.go
+	RecHoles       = 'H' // missing causes of applied ops, see merge/holes.go
 	recOutlined    = 'z' // how far contents were left out
 	RecStub        = 'G' // + first slot, see Stub
 	recSearch      = '~' // + first slot, see SearchKey; last, so that a scan for the next session does not read one
 	recRuns        = 'x' // older runs of the timeline
 	recEpoch       = 'p' // + epoch of the owner, from 2: the first message in it
-	RecSystem      = 'y' // + slot of a message of the system
-	RecSkip        = 'S' // + first or last slot of a stretch without live messages: the other one
+	RecSystem      = 'y' // + slot of a system message
+	RecSkip        = 'S' // + first or last slot of a range without live messages: the other end
 	RecTool        = 'b' // + key: ledger of a tool call
 	recCallID      = 'j' // + digest of the id of a tool call: messages that opened one
 	recResults     = 'q' // + slot of a message: results of its calls
 	RecText        = 't' // + name: head of a text
 	RecTextOp      = 'o' // + name, 0, number: list of its ops
-	RecTextRepeats = 'w' // + name, of texts with ops under one key that say the same
+	RecTextRepeats = 'w' // + name: ops of the text that repeat each other
 	RecTextSaved   = 's' // + name: history of the first ops of the list
-	RecTextShown   = 'v' // + name: text of the same
+	RecTextShown   = 'v' // + name: the text after those ops
 	recCheckpoint  = 'f' // + id, in CheckpointSession: dot of the op
-	recCheckpoints = 'g' // + whose; + whose, sum, id; likewise
+	recCheckpoints = 'g' // + Checkpoint.Of, sum, id, in CheckpointSession; see CheckpointsPrefix
 	recErasure     = 'E' // + id, in ErasureSession: the request is known
-	recInForce     = 'L' // + hash of a label, likewise: its requests that no later one has replaced
+	recInForce     = 'L' // + hash of a label, in ErasureSession: its requests in force
 )
 
-// OpKey is where the op record of (origin, seq) in the space lies.
+// OpKey is the key of the record of an op.
 func OpKey(space string, origin vclock.Origin, seq vclock.Seq) []byte {
 	b := make([]byte, 0, 2+len(space)+1+len(origin)+1+8)
 	b = appendOpPrefix(b, space, origin)
@@ -81,9 +81,7 @@ func ParseOpKey(space string, key []byte) (vclock.Dot, error) {
 	}, nil
 }
 
-// WaitKey is where the note lies that the session holds an op, which
-// waits for its dependencies. Erasures lie before all others, since they need less: see
-// [merge.Ready].
+// WaitKey is the key of the note that an op waits for its dependencies. Erasures sort first, because they are ready sooner; see [merge.Ready].
 func WaitKey(op *Op) []byte {
 	b := WaitPrefix(op.Space, op.Session)
 	if _, erase := op.Body.(Erase); erase {
@@ -128,8 +126,8 @@ func Prefix(space, session string) []byte {
 	return append(append(b, session...), 0)
 }
 
-// ValuesPrefix returns the beginning that the key of a value in a context shares with all values of that context. For other
-// keys it returns "". Each patch of the context scans this prefix.
+// ValuesPrefix returns the prefix of all values of a context, given the key of one of them. For other keys it returns "". Each patch
+// of the context scans this prefix.
 func ValuesPrefix(key string) string {
 	rest, ok := strings.CutPrefix(key, "s/")
 	if !ok {
@@ -151,10 +149,12 @@ func LogKey(space, session string, slot uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(Prefix(space, session), RecLog), slot)
 }
 
+// SystemKey is the key of the mark that a slot holds a system message.
 func SystemKey(space, session string, slot uint64) []byte {
 	return binary.BigEndian.AppendUint64(NamedKey(space, session, RecSystem, ""), slot)
 }
 
+// NamedKey is the key of a session's record of one kind, such as [RecEdits]. An empty name gives the prefix of that kind.
 func NamedKey(space, session string, kind byte, name string) []byte {
 	return append(append(Prefix(space, session), kind), name...)
 }
@@ -174,6 +174,7 @@ func AppendRank(b []byte, stamp clocksync.Stamp, dot vclock.Dot) []byte {
 // BucketMillis is the width of a bucket of the activity index.
 const BucketMillis = 16_000
 
+// BucketOf returns the bucket of the activity index for a stamp. It is never 0.
 func BucketOf(s clocksync.Stamp) uint64 { return s.Wall/BucketMillis + 1 }
 
 func ActivityPrefix(space string) []byte { return append([]byte("a/"+space), 0) }
@@ -192,6 +193,7 @@ func ParseActivityKey(space string, key []byte) (bucket uint64, session string, 
 	return ^binary.BigEndian.Uint64(rest), string(rest[9:]), nil
 }
 
+// Prefixes of the expiry index, and of the index of sessions that are [Over].
 const (
 	ExpiryPrefix = "x/"
 	OverPrefix   = "v/"
@@ -205,13 +207,14 @@ func OverKey(at uint64, space, session string) []byte {
 	return timedKey(OverPrefix, at, space, session)
 }
 
-// timedKey sorts sessions of all spaces by a moment.
+// timedKey sorts the sessions of all spaces by time.
 func timedKey(prefix string, at uint64, space, session string) []byte {
 	b := binary.BigEndian.AppendUint64([]byte(prefix), at)
 	b = append(append(append(b, 0), space...), 0)
 	return append(b, session...)
 }
 
+// ParseTimedKey returns the time, space and session in a key such as an [ExpiryKey].
 func ParseTimedKey(prefix string, key []byte) (Due, error) {
 	rest, ok := bytes.CutPrefix(key, []byte(prefix))
 	if !ok || len(rest) < 10 || rest[8] != 0 {
@@ -224,12 +227,13 @@ func ParseTimedKey(prefix string, key []byte) (Due, error) {
 	return Due{At: binary.BigEndian.Uint64(rest), Space: string(space), Session: string(session)}, nil
 }
 
-// LatePrefix begins the keys of what came late to a session.
+// LatePrefix begins the keys of a session's late ops.
 func LatePrefix(space, session string) []byte {
 	b := append([]byte(LatePrefixAll+space), 0)
 	return append(append(b, session...), 0)
 }
 
+// LatePrefixAll begins each [LatePrefix].
 const LatePrefixAll = "l/"
 
 func LateKey(space, session string, dot vclock.Dot) []byte {
@@ -237,10 +241,11 @@ func LateKey(space, session string, dot vclock.Dot) []byte {
 	return binary.BigEndian.AppendUint64(b, uint64(dot.Seq))
 }
 
+// EverywhereKey is the key of the request to erase a label in all spaces.
 func EverywhereKey(label Digest) []byte { return append([]byte("n/everywhere/"), label[:]...) }
 
-// SearchKey is where a search record of a session lies. These records are among the session's own, so each purge and each
-// rebuild deletes them, also in the releases that do not know them.
+// SearchKey is the key of a search record. These records are among the session's own, so each purge and each rebuild deletes them,
+// also in the releases that do not know them.
 func SearchKey(space, session string, slot uint64) []byte {
 	return binary.BigEndian.AppendUint64(SearchPrefix(space, session), slot)
 }

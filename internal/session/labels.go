@@ -5,18 +5,18 @@ import (
 	"fmt"
 )
 
-// Sessions are listed by their labels: the record at labelKey is empty. Who reads the list looks at the
-// session too, since it may be over, or a concurrent value of the label may be shown.
+// The label index has an empty record at each [LabelKey]. A reader must also check the session, which may be over or show a concurrent
+// value of the label.
 
 const labelPrefixAll = "b/"
 
-// LabelBytes is how much of the hash of a label its key has. No label stands there in plain text: it often
-// names a person.
+// LabelBytes is the length of a label's hash. Keys never hold the label itself, because it often names a person.
 const LabelBytes = 16
 
+// LabelsPrefix begins the keys of the label index of a space.
 func LabelsPrefix(space string) []byte { return append([]byte(labelPrefixAll+space), 0) }
 
-// LabelHash stands for a label, "key=value", in the index and in a [LabelErasure].
+// LabelHash hashes a label, "key=value", for the index and for a [LabelErasure].
 func LabelHash(label string) Digest {
 	sum := sha256.Sum256([]byte(label))
 	return Digest(sum[:LabelBytes])
@@ -38,7 +38,7 @@ func LabelKey(space string, label Digest, session string) []byte {
 	return append(LabelPrefix(space, label), session...)
 }
 
-// labelledKey says that all sessions of the store are listed by their labels.
+// labelledKey marks the label index as complete.
 var labelledKey = []byte("n/labels")
 
 // EachLabel calls do with the key of each label.
@@ -51,12 +51,12 @@ func EachLabel(space, session string, labels []Digest, do func(key []byte) error
 	return nil
 }
 
+// ListLabels adds a session to the label index.
 func ListLabels(tx Tx, space, session string, labels []Digest) error {
 	return EachLabel(space, session, labels, func(key []byte) error { return tx.Put(key, nil) })
 }
 
-// NoteLabels lists a session by its labels, for a store that was written by a version which did not; see
-// [LabelsNoted]. It tells how many there are.
+// NoteLabels adds a session that an earlier release wrote to the label index, and returns the number of its labels. See [LabelsNoted].
 func NoteLabels(tx Tx, space, session string) (labels int, err error) {
 	m, err := HeadAt(tx, space, session)
 	if err != nil || m == nil {
@@ -66,18 +66,18 @@ func NoteLabels(tx Tx, space, session string) (labels int, err error) {
 	return len(hashes), ListLabels(tx, space, session, hashes)
 }
 
-// LabelsNoted notes that all sessions of the store are listed by their labels.
+// LabelsNoted marks the label index as complete.
 func LabelsNoted(tx Tx) error { return tx.Put(labelledKey, []byte{1}) }
 
-// ForgetLabels takes that back: an earlier version has written.
+// ForgetLabels marks the label index as incomplete, because an earlier release has written to the store.
 func ForgetLabels(tx Tx) error { return tx.Delete(labelledKey) }
 
-// ClearLabels deletes up to limit records of the list, and tells how many.
+// ClearLabels deletes up to limit records of the label index, and returns their number.
 func ClearLabels(tx Tx, limit int) (int, error) {
 	return ClearPrefix(tx, []byte(labelPrefixAll), limit)
 }
 
-// HasLabels reports whether all sessions of the store are listed by their labels.
+// HasLabels reports whether the label index is complete.
 func HasLabels(r Reader) (bool, error) {
 	listed, err := r.Get(labelledKey)
 	return listed != nil, err

@@ -52,7 +52,7 @@ func (op *Op) JSON() (texts [][]byte) {
 // FileNamesIn finds the names of files in JSON; see [protocol.ValidFileID].
 var FileNamesIn = regexp.MustCompile(`sha256-[0-9a-f]{64}`)
 
-// FilesIn gives the files that a message names, each once.
+// FilesIn returns the files that a message names, each once.
 func (m *Message) FilesIn() (ids []string) {
 	seen := map[string]bool{}
 	for _, part := range [][]byte{m.Content, m.Metadata, m.ToolCalls, m.More} {
@@ -66,7 +66,7 @@ func (m *Message) FilesIn() (ids []string) {
 	return ids
 }
 
-// FilesShown gives the files that parts of a message's content show, each once.
+// FilesShown returns the files that parts of a message's content show, each once.
 func (m *Message) FilesShown() []string { return modelapi.FilesIn(m.Content) }
 
 // GraphMember is the member of a context in which the LangGraph adapters keep the latest checkpoints. Its earlier values are
@@ -77,7 +77,7 @@ const GraphMember = "langgraph"
 // removed files of those, so no node may wait for them.
 const keptPaths = "/" + GraphMember + "/k"
 
-// KeptFiles gives the files of the checkpoints in an op. They stay when the context no longer shows them.
+// KeptFiles returns the files of the checkpoints in an op. They stay when the context no longer shows them.
 func (op *Op) KeptFiles() (ids []string) {
 	set, _ := op.Body.(Set)
 	for _, l := range set.Leaves {

@@ -11,8 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// CameLate reports whether an op came late: it has content, and was not held
-// where its session was forgotten.
+// CameLate reports whether an op has content and was unknown to the node that forgot its session.
 func (m *Head) CameLate(op *Op) bool {
 	switch op.Body.(type) {
 	case Expire, Erase, Erased:
@@ -29,10 +28,9 @@ func Forgotten(r Reader, space, session string) (bool, error) {
 	return m != nil && m.Forgotten, err
 }
 
-// Late lists the ops that came to a session after it had been forgotten, by author,
-// beginning behind after (the zero dot: with the first). Nobody asked for them to be
-// deleted: they are kept until somebody erases the session, or uses [ClearLate]. next is
-// where to go on, zero at the end. An op whose record is damaged has the type "damaged".
+// Late lists the ops that arrived after their session was forgotten, by origin. Nobody asked to delete them, so they stay until an
+// erasure or a [ClearLate]. The page starts after the given dot (zero: at the beginning); next continues it, and is zero at the end.
+// An op whose record is damaged has the type "damaged".
 func Late(r Reader, space, session string, after vclock.Dot, b Bounds) (list []Change, next vclock.Dot, err error) {
 	list = []Change{}
 	prefix := LatePrefix(space, session)
@@ -59,7 +57,7 @@ func Late(r Reader, space, session string, after vclock.Dot, b Bounds) (list []C
 	return list, vclock.Dot{}, nil
 }
 
-// Whole gives a record as other nodes get it. An emptied op gets its content back if that
+// Whole returns a record as other nodes get it. An emptied op gets its content back if that
 // is kept here because the op came late.
 func Whole(r Reader, space string, rec Record) (Record, error) {
 	if !rec.Hollow || rec.Fold != nil {
@@ -67,13 +65,13 @@ func Whole(r Reader, space string, rec Record) (Record, error) {
 	}
 	op, err := DecodeStoredOp(rec.Bytes)
 	if err != nil {
-		return rec, nil // for whoever reads it to judge
+		return rec, nil // the receiver checks the record
 	}
 	b, err := r.Get(LateKey(space, op.Session, op.Dot))
 	if errors.Is(err, ErrCorrupt) { // these records are not repaired
 		return rec, nil
 	}
-	if err != nil || sha256.Sum256(b) != rec.Hash { // nothing, or of another op under this number
+	if err != nil || sha256.Sum256(b) != rec.Hash { // there is no late op, or a different op with this number
 		return rec, err
 	}
 	rec.Hollow, rec.Bytes = false, b

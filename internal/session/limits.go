@@ -1,7 +1,6 @@
 package session
 
-// Limits. Each is checked at the API before anything is written and again at
-// the decoder of whatever comes from another node.
+// Limits. The API checks them before a write, and the decoder checks the ops of other nodes.
 const (
 	MaxOpBytes        = 256 << 10       // encoded op
 	MaxMessageBytes   = 256<<10 - 4<<10 // content, tool_calls, metadata, names and ids of one message together
@@ -9,7 +8,7 @@ const (
 	MaxBatchBytes     = 1 << 20         // of these messages together
 	MaxAppendMessages = 10_000          // messages in one Append
 	MaxAppendBytes    = 32 << 20        // of their ops together
-	MaxCalls          = 256             // tool calls of one message that count as such
+	MaxCalls          = 256             // tool calls of one message that are tracked
 	MaxToolBytes      = 256             // name of a tool, or of a call that is claimed
 	MaxNameBytes      = 128             // spaces, sessions, message ids
 	MaxKeyBytes       = 256             // idempotency key

@@ -6,11 +6,10 @@ import (
 	"fmt"
 )
 
-// KeyBehind is a key behind all records of a session.
+// KeyBehind returns a key that sorts after all records of a session.
 func KeyBehind(space, name string) []byte { return append(Prefix(space, name), 0xff) }
 
-// SessionFrom names the session of the first record from a key on, also with the
-// error that this record is damaged.
+// SessionFrom returns the session of the first record at or after a key. If that record is damaged, it returns both the name and the error.
 func SessionFrom(r Reader, space string, from []byte) (string, error) {
 	prefix := spacePrefix(space)
 	for e, err := range r.Scan(prefix, from, false) {
@@ -31,9 +30,8 @@ func SessionFrom(r Reader, space string, from []byte) (string, error) {
 	return "", nil
 }
 
-// SessionNames lists the sessions of a space of which anything is known,
-// erased and expired ones too, by name: up to limit (0 or less: all) behind
-// the one named after.
+// SessionNames lists up to limit sessions of a space (0 or less: all) by name, starting after the given one. It includes erased and
+// expired sessions.
 func SessionNames(r Reader, space, after string, limit int) ([]string, error) {
 	var names []string
 	var from []byte

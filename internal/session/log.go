@@ -12,14 +12,14 @@ import (
 // LogEntry is what the session's log holds at a slot: which op arrived there, and
 // for a message how it is shown.
 type LogEntry struct {
-	Message bool   // the slot is the place of a message
-	Again   bool   // a put of a message that has its place elsewhere
+	Message bool   // the slot holds a message
+	Again   bool   // another put of a message that is in an earlier slot
 	Edited  bool   // message: there is a record of edits
 	Root    bool   // message: stands at the root, whatever parent its put names
 	Called  bool   // message: results were tied to its calls
 	Caller  uint64 // message: slot of the message whose call it closes; 0 none
 	Dot     vclock.Dot
-	Shown   vclock.Dot // message: the put that is shown; dot unless it was put again
+	Shown   vclock.Dot // message: the put that is shown; equals Dot unless it was put again
 }
 
 const (
@@ -27,7 +27,7 @@ const (
 	entryAgain   = 1 << 1
 	entryEdited  = 1 << 2
 	entryRoot    = 1 << 3
-	entryOther   = 1 << 4 // shown differs from dot
+	entryOther   = 1 << 4 // Shown differs from Dot
 	entryCalled  = 1 << 5
 	entryResult  = 1 << 6 // there is a caller
 )
@@ -84,7 +84,7 @@ func LogEntryAt(r Reader, space, session string, slot uint64) (LogEntry, error) 
 	return DecodeLogEntry(key, b)
 }
 
-// Location is where a message stands and which ops put it.
+// Location is the slot of a message and the ops that put it.
 type Location struct {
 	Slot uint64
 	Puts []vclock.Dot // the one that is shown comes first
@@ -125,14 +125,14 @@ func LocateOther(r Reader, space, session string, m *Head, id string, applied vc
 	if op.Session != session || MessageID(&op) != id {
 		return Location{}, false, nil
 	}
-	if rec.Slot == 0 { // it was restored without the place that it has here
+	if rec.Slot == 0 { // the op was restored without its local slot
 		return Location{}, false, fmt.Errorf("place of message %s: %w", id, MissingError(HeadKey(space, session)))
 	}
 	return Location{Slot: rec.Slot, Puts: []vclock.Dot{dot}}, true, nil
 }
 
-// The record of a named message holds its slot and the put that is shown, and
-// a mark if it was put more than once; then the putsKey record has all puts.
+// locateNamed decodes a RecMessage record: the slot, the put that is shown, and a flag for several puts. With the flag, the RecPuts
+// record lists all puts.
 func locateNamed(r Reader, space, session, id string, key, b []byte) (Location, error) {
 	p := Unpacker{Rest: b}
 	at := Location{Slot: p.Uint(), Puts: []vclock.Dot{p.Dot()}}
@@ -152,6 +152,7 @@ func locateNamed(r Reader, space, session, id string, key, b []byte) (Location, 
 	return at, err
 }
 
+// DecodeDots decodes a RecPuts record.
 func DecodeDots(key, b []byte) ([]vclock.Dot, error) {
 	p := Unpacker{Rest: b}
 	var dots []vclock.Dot
@@ -187,6 +188,7 @@ func Successor(r Reader, space, session string, m *Head) conflict.Successor {
 
 func RankOf(op *Op) conflict.Rank { return conflict.Rank{Stamp: op.Stamp, Dot: op.Dot} }
 
+// BoolNumber returns 1 for true and 0 for false.
 func BoolNumber(b bool) uint64 {
 	if b {
 		return 1
@@ -209,6 +211,7 @@ func HasMessage(r Reader, space, session, id string) (bool, error) {
 	return ok, err
 }
 
+// IDAt returns the id of the message at a slot.
 func IDAt(r Reader, space, session string, slot uint64) (string, error) {
 	e, err := LogEntryAt(r, space, session, slot)
 	if err != nil {

@@ -12,17 +12,14 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// KeyedID gives the id of a message that was appended under an idempotency key as the
-// index-th of its call. A node may store the session under another name: then the id is
-// another one, too.
+// KeyedID returns the id of the message at an index of an append with an idempotency key. The id depends on the stored name of the session.
 func KeyedID(session, key string, index uint32) string { return KeyedMessageID(session, key, index) }
 
 var lowerBase32 = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567")
 
-// OwnID is the id that a node gives to the message of an op of its own: the op's dot and
-// a check of when and what it says. Two copies of one node's storage give the same
-// number to different messages, and each of them has its own id all the same. It is
-// empty, as the dot alone is the id, if the dot leaves no room for it.
+// OwnID returns the id that a node generates for a message: the op's dot and a checksum of its time and content. Two copies of a
+// node's storage can use a dot twice, and the checksum keeps their ids apart. If the dot leaves no room for the checksum, OwnID
+// returns "" and the dot alone is the id.
 func OwnID(op *Op) string {
 	put, ok := op.Body.(Put)
 	if !ok {
@@ -45,11 +42,11 @@ func OwnID(op *Op) string {
 }
 
 const (
-	ownMark  = "-" // before the check of an [OwnID]
-	ownCheck = 6   // letters of it
+	ownMark  = "-" // precedes the checksum of an [OwnID]
+	ownCheck = 6   // length of the checksum
 )
 
-// OwnDot gives the dot that begins an [OwnID], or is the id.
+// OwnDot returns the dot of an id that is an [OwnID] or a plain dot.
 func OwnDot(id string) (vclock.Dot, bool) {
 	if i := len(id) - ownCheck - len(ownMark); i > 0 && id[i:i+len(ownMark)] == ownMark {
 		if dot, err := vclock.ParseDot(id[:i]); err == nil {
@@ -60,13 +57,11 @@ func OwnDot(id string) (vclock.Dot, bool) {
 	return dot, err == nil
 }
 
-// againPrefix begins the idempotency keys of ops that were made again, under another
-// dot, and had none.
+// againPrefix begins each [KeyAgain].
 const againPrefix = "again:"
 
-// KeyAgain is the idempotency key of an op that has none and is made again: whoever
-// makes the same op again does so under the same key, and it counts once. An op that
-// was emptied gets none.
+// KeyAgain returns an idempotency key for an op without one that is written again under another dot. All nodes derive the same key, so
+// the op counts once. An emptied op gets no key.
 func KeyAgain(op *Op) (string, error) {
 	if _, emptied := op.Body.(Erased); emptied {
 		return "", nil
@@ -91,10 +86,8 @@ func (op *Op) ClientKey() string {
 // idempotency key.
 const keyedPrefix = "k~"
 
-// MessageID is the id of the message that op puts: the explicit one; with an
-// idempotency key a hash of session, key and index, so that the same retry at
-// two nodes is one message; else the op's dot. Without a Put it is empty. Where a
-// client gives neither id nor key, its node makes an explicit one; see [OwnID].
+// MessageID returns the id of the message that op puts, or "" for other ops. That is the explicit id, else the [KeyedID], else the
+// op's dot. So a retry at two nodes is one message. If a client gives neither id nor key, its node sets an explicit id; see [OwnID].
 func MessageID(op *Op) string {
 	put, ok := op.Body.(Put)
 	switch {

@@ -9,7 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
-// MarshalJSON gives the message with its further members beside its own.
+// MarshalJSON encodes the message, with the members of More beside the standard ones.
 func (m Message) MarshalJSON() ([]byte, error) { return AppendMessageJSON(nil, &m) }
 
 // AppendMessageJSON appends what [Message.MarshalJSON] gives to b.
@@ -90,19 +90,17 @@ func (m *Message) UnmarshalJSON(b []byte) error {
 	return nil
 }
 
-// messageMembers are the members that messages have of their own, in bodies and
-// in answers. No further member can have one of these names.
+// messageMembers are the standard members of messages in requests and answers. More cannot use these names.
 var messageMembers = []string{
 	"id", "role", "content", "name", "tool_calls", "tool_call_id", "parent", "metadata",
 	"at", "actor", "origin", "version", "durability", "missing_files", "degraded", "fallback", "edited_at", "redacted", "overtaken",
 	"depth", "children", "explain", "synthetic", "others", "open",
 }
 
-// ReservedMember reports whether a member of a message has a meaning here, so
-// that it cannot be one of [Draft].More.
+// ReservedMember reports whether name is a standard member of messages, which [Draft].More cannot use.
 func ReservedMember(name string) bool { return slices.Contains(messageMembers, name) }
 
-// FurtherMembers gives what of an object can stand beside the members of a message.
+// FurtherMembers returns a JSON object without its reserved members.
 func FurtherMembers(more []byte) json.RawMessage {
 	var o modelapi.Object
 	for name, value := range modelapi.Members(more) {

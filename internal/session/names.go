@@ -30,8 +30,7 @@ const (
 	MaxGeneration = 1 << 32
 )
 
-// CheckSessionName says why clients cannot call a session s, nil if they can: valid
-// UTF-8 without control characters, neither "." nor "..", and short enough to be stored.
+// CheckSessionName returns an error unless s is valid UTF-8 without control characters, neither "." nor "..", and short enough to be stored.
 func CheckSessionName(s string) error {
 	switch {
 	case s == "" || s == "." || s == "..":
@@ -50,8 +49,7 @@ func CheckSessionName(s string) error {
 	return nil
 }
 
-// SessionOf gives the session that a generation of a name is stored as. It is
-// longer than [MaxNameBytes] if the name is too long for it.
+// SessionOf returns the stored name of one generation of a name. The result may exceed [MaxNameBytes].
 func SessionOf(name string, generation uint64) string {
 	if _, _, marked := parseGeneration(name); generation == 0 && ValidName(name) && !marked {
 		return name
@@ -73,7 +71,7 @@ func plainInName(c byte) bool {
 		c == '.' || c == '_' || c == ':' || c == '-'
 }
 
-// NameOf gives the name and the generation of a stored session.
+// NameOf returns the name and the generation of a stored session.
 func NameOf(session string) (name string, generation uint64) {
 	if name, generation, ok := parseGeneration(session); ok {
 		return name, generation
@@ -81,9 +79,8 @@ func NameOf(session string) (name string, generation uint64) {
 	return session, 0
 }
 
-// parseGeneration reads what SessionOf writes for names that are not stored as they
-// are. It also takes generation 0 of those that are: that is how a client asks for an
-// earlier session of the name.
+// parseGeneration parses an escaped name from [SessionOf]. It also accepts generation 0 of a name that needs no escaping, by which a
+// client asks for the first session of that name.
 func parseGeneration(s string) (name string, generation uint64, ok bool) {
 	rest, ok := strings.CutPrefix(s, generationOpen)
 	at := strings.LastIndex(rest, generationMark)
@@ -115,13 +112,14 @@ func parseGeneration(s string) (name string, generation uint64, ok bool) {
 	return string(b), generation, true
 }
 
-// newestKey is where the latest generation of a name lies, if that is not the first.
+// newestKey is the key of the latest generation of a name. A name with one generation has no such record.
 func newestKey(space, first string) []byte {
 	return append(append([]byte(newestPrefix+space), 0), first...)
 }
 
 const newestPrefix = "i/"
 
+// NewestAt returns the latest generation of a name. first is the stored name of generation 0.
 func NewestAt(r Reader, space, first string) (uint64, error) {
 	key := newestKey(space, first)
 	b, err := r.Get(key)
@@ -133,7 +131,7 @@ func NewestAt(r Reader, space, first string) (uint64, error) {
 	return generation, p.End(key)
 }
 
-// NoteGeneration keeps the latest generation of a name.
+// NoteGeneration records the generation of a session, if it is the latest of its name.
 func NoteGeneration(tx Tx, space, session string) error {
 	name, generation := NameOf(session)
 	if generation == 0 {
@@ -147,8 +145,7 @@ func NoteGeneration(tx Tx, space, session string) error {
 	return tx.Put(newestKey(space, first), binary.AppendUvarint(nil, generation))
 }
 
-// NoteNames notes the latest generation of each name of a space, for a store that was
-// written by a version which did not.
+// NoteNames records the latest generation of each name in a space that an earlier release wrote.
 func NoteNames(tx Tx, space string) error {
 	for session, err := range SessionsFrom(tx, space, generationOpen) {
 		if err == nil {
@@ -161,7 +158,7 @@ func NoteNames(tx Tx, space string) error {
 	return nil
 }
 
-// RemakeNewest makes the damaged record at key anew: the latest generation of a name.
+// RemakeNewest rebuilds the damaged record of a name's latest generation.
 func RemakeNewest(tx Tx, key []byte) error {
 	space, first, ok := strings.Cut(strings.TrimPrefix(string(key), newestPrefix), "\x00")
 	if !ok {
@@ -180,9 +177,8 @@ func RemakeNewest(tx Tx, key []byte) error {
 	return tx.Put(key, binary.AppendUvarint(nil, newest))
 }
 
-// SessionsFrom yields the sessions of a space that are stored under a name which begins
-// with stem. It looks at one record of each, which may be damaged. No scan is open while
-// the caller has one.
+// SessionsFrom yields the stored session names of a space that begin with stem. It reads one record of each session, which may be
+// damaged. No scan is open during a yield.
 func SessionsFrom(r Reader, space, stem string) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {
 		sessions := spacePrefix(space)
@@ -211,8 +207,7 @@ func SessionsFrom(r Reader, space, stem string) iter.Seq2[string, error] {
 	}
 }
 
-// Locate gives the session that a client means by a name: the latest that was opened
-// under it. A name as it is stored means that very session.
+// Locate returns the stored name of the latest session that was opened under a name. An [ExactName] selects its own generation.
 func Locate(r Reader, space, name string) (string, error) {
 	if called, generation, ok := parseGeneration(name); ok {
 		return SessionOf(called, generation), nil
@@ -225,8 +220,7 @@ func Locate(r Reader, space, name string) (string, error) {
 	return SessionOf(name, newest), nil
 }
 
-// ExactName is a name that stands for this very session, also when its name was used
-// again.
+// ExactName returns a name that selects this session even after its name is reused.
 func ExactName(session string) string {
 	name, _ := NameOf(session)
 	if session != name {
@@ -241,8 +235,7 @@ func IsExact(name string) bool {
 	return exact
 }
 
-// ShownName is what clients are told that a session is called: its name, or
-// [ExactName] if that name has a later session.
+// ShownName returns the name that clients see: the session's name, or its [ExactName] if the name has a later session.
 func ShownName(r Reader, space, session string) (string, error) {
 	name, generation := NameOf(session)
 	newest, err := NewestAt(r, space, SessionOf(name, 0))

@@ -19,8 +19,8 @@ type Op struct {
 	Session  string          // see ValidName
 	Deps     vclock.Vector   // the session's vector at the author before this op; with a Base or a Checkpoint only a part of it, see [Widen]
 	Base     vclock.Seq      // an earlier op of this origin and session, whose Deps this one has too; 0: none
-	Stamp    clocksync.Stamp // by which it ranks
-	Clock    clocksync.Stamp // what the author's clock gave, where Stamp is another one; see Made
+	Stamp    clocksync.Stamp // the op's rank
+	Clock    clocksync.Stamp // the author's time, if Stamp differs from it; see [Op.Made]
 	Actor    string          // who asked for it; may be empty
 	Subject  string          // of the token that let the client write as Actor; empty if that is the same name
 	Key      string          // idempotency key; empty if the client gave none
@@ -29,8 +29,8 @@ type Op struct {
 	Imported bool            // Stamp and Actor are those of a file, see [Import]
 	Body     Body
 
-	// Checkpoint, unless it is zero, names a checkpoint that the author had seen all of. Deps then leaves out origins
-	// that have not written since, and that the op does not need; see narrow.go.
+	// Checkpoint, unless it is zero, names a checkpoint that the author had seen all of. Deps then leaves out origins that have not
+	// written since, and that the op does not need; see build/narrow.go.
 	Checkpoint CheckpointID
 }
 
@@ -45,7 +45,7 @@ type Digest [16]byte
 type Body interface {
 	// append appends the body, with the number of its kind, to the bytes of an op.
 	append(b []byte) []byte
-	// describe puts into a change what it shows of the body.
+	// describe fills in the fields of a change that depend on the body.
 	describe(op *Op, c *Change)
 	// renamed is the body with the new names of the messages and ops that it refers to.
 	renamed(r Renaming) Body
@@ -112,7 +112,7 @@ type Put struct {
 	CallIndex  uint32 // which of its calls, from 0
 	Epoch      uint64 // of the session's owner, as the author knew it; see [Owner]
 	More       []byte // JSON object of further members, such as a model's API attached; empty: none
-	Prompt     uint64 // what history the author was shown for a model; 0: not recorded. See [ModelPage].Prompt
+	Prompt     uint64 // hash of the prompt that the author was given; 0: not recorded. See [ModelPage].Prompt
 }
 
 // Edit replaces a message's content, and its metadata when that is not empty.
@@ -122,7 +122,7 @@ type Edit struct {
 	Metadata []byte
 }
 
-// Redact takes a message's content away for good.
+// Redact removes a message's content permanently.
 type Redact struct{ Message string }
 
 // Leaf is one leaf of a flattened merge patch: a value at a JSON pointer
@@ -161,8 +161,7 @@ type Adjust struct{ Changes []Adjustment }
 // Deps cover every other op of the session.
 type Expire struct{}
 
-// Deadline says when the session expires, counted from when the op was made, whatever is
-// written to it. Of concurrent ones the latest counts.
+// Deadline sets a fixed time of expiry, counted from when the op was made. Of concurrent deadlines the latest wins.
 type Deadline struct {
 	After time.Duration // whole milliseconds
 	Never bool
@@ -174,8 +173,7 @@ type Erase struct {
 	// long time. Ops that Deps does not cover came late and are kept beside the
 	// session; see [Late].
 	Forget bool
-	// Cleared says, with Forget, that somebody cleared the session. The next one of its name
-	// goes on, and what came late belongs there; see [CarryLate].
+	// Cleared says, with Forget, that a client cleared the session. The next session of the name continues it and gets its late ops; see [CarryLate].
 	Cleared bool
 	// More says that the session has more origins than one op can list: the next op of the
 	// feed is an erasure too, and lists others. Until the last one, nothing counts as late.
@@ -188,7 +186,7 @@ type Erase struct {
 	Implied bool
 }
 
-// Unknown is a body of a later version: stored and forwarded, not applied.
+// Unknown is a body of a later release: stored and forwarded, not applied.
 type Unknown struct {
 	Kind uint32
 	Raw  []byte

@@ -9,13 +9,13 @@ import (
 
 // An edge may keep the messages of idle sessions as outlines: ops without their content, beside the hash of the whole
 // op. Applying an op does not look at its content, so such a session is listed, merged and written to like any other.
-// A read that needs a content gets a [CorruptError] around [ErrHistoryAway]. The op is then fetched, as a damaged one
+// A read that needs a content gets a [CorruptError] that wraps [ErrHistoryAway]. The op is then fetched, as a damaged one
 // is, and its hash proves it. Most old messages take less room still; see [Stub].
 
 // ErrHistoryAway says that a node has left out the content of a message, and that the core has it.
 var ErrHistoryAway = errors.New("the content of older messages is at the core, and could not be fetched")
 
-// Known gives the bytes that a record has of its op: the outline, if that is all.
+// Known returns the stored bytes of the op: its outline if it has one, else Bytes.
 func (rec *Record) Known() []byte {
 	if rec.Outline != nil {
 		return rec.Outline
@@ -23,7 +23,7 @@ func (rec *Record) Known() []byte {
 	return rec.Bytes
 }
 
-// Away returns an error around [ErrHistoryAway] if the record of an op has only its outline, or is that of a gap.
+// Away returns an error that wraps [ErrHistoryAway] if the record of an op has only its outline, or is that of a gap.
 func (rec *Record) Away(space string, dot vclock.Dot) error {
 	if rec.Outline == nil && !rec.InGap() {
 		return nil
@@ -31,19 +31,20 @@ func (rec *Record) Away(space string, dot vclock.Dot) error {
 	return AwayError(space, dot)
 }
 
+// AwayError returns the error for an op that must be fetched from the core. It wraps [ErrHistoryAway].
 func AwayError(space string, dot vclock.Dot) error {
 	return &CorruptError{Key: OpKey(space, dot.Origin, dot.Seq), Err: ErrHistoryAway, Hint: awayHint}
 }
 
 const awayHint = "try again when the edge is attached"
 
-// Outlined is what a node notes of the outlines of a session.
+// Outlined records how much of a session's history was left at the core.
 type Outlined struct {
-	Through uint64 // slot up to which all are outlines that can be
+	Through uint64 // all eligible ops up to this slot are outlines
 	Fetched uint64 // when a content was fetched last, in milliseconds since 1970
 }
 
-// outlinedKey is not the key that releases without stubs used, so their sessions are looked at again.
+// outlinedKey differs from the key of releases without stubs, so that their sessions are examined again.
 func outlinedKey(space, session string) []byte { return NamedKey(space, session, recOutlined, "2") }
 
 func OutlinedAt(r Reader, space, session string) (Outlined, error) {
@@ -57,7 +58,7 @@ func OutlinedAt(r Reader, space, session string) (Outlined, error) {
 	return h, p.End(key)
 }
 
-// Put is called whenever contents have left or come back, so it drops the search records, which must follow them.
+// Put stores h. It is called whenever contents were left out or fetched, so it also drops the outdated search records.
 func (h Outlined) Put(tx Tx, space, session string) error {
 	if err := DropSearch(tx, space, session); err != nil {
 		return err

@@ -6,16 +6,14 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Sessions that are over, ended or expired, have an index of their own, by the
-// moment at which that was noticed. Any op of the session deletes the notice,
-// so nothing was written to a session since its notice, whatever any clock said
-// meanwhile. What a moment is, the caller of [NoticeOver] decides.
+// Ended and expired sessions have their own index, by the time at which the node noticed that they are over. Any op of the session
+// resets that time. So nothing was written since then, whatever the clocks showed. The caller of [NoticeOver] chooses the time scale.
 
-// Over is a session that is over.
+// Over is a session that has ended or expired.
 type Over struct {
 	Space, Session string
 	At             uint64        // when that was noticed; 0: not yet
-	Expired        bool          // nobody sees it any more; else it has ended
+	Expired        bool          // false: the session has ended, and is still visible
 	Version        vclock.Vector // the session's vector as it was found
 }
 
@@ -28,8 +26,7 @@ func (m *Head) IsOver() bool {
 	return state == Ended || m.Expired()
 }
 
-// MoveOver moves the session to a place in the index: its moment plus one, or 0
-// for none.
+// MoveOver moves the session in the index. at is the time plus one, or 0 to remove the entry.
 func MoveOver(tx Tx, space, session string, m *Head, at uint64) error {
 	if at == m.OverIndex {
 		return nil
@@ -41,8 +38,8 @@ func MoveOver(tx Tx, space, session string, m *Head, at uint64) error {
 	return nil
 }
 
-// ListOver lists up to limit sessions that are over and were noticed at from to
-// by, the earliest first. Those that were not noticed yet are at 0.
+// ListOver lists up to limit sessions that were noticed to be over between from and by, earliest first. Sessions that were not noticed
+// yet have time 0.
 func ListOver(r Reader, from, by uint64, limit int) ([]Over, error) {
 	var list []Over
 	for e, err := range r.Scan([]byte(OverPrefix), OverKey(from+1, "", "")[:len(OverPrefix)+8], false) {
@@ -71,8 +68,8 @@ func ListOver(r Reader, from, by uint64, limit int) ([]Over, error) {
 	return list, nil
 }
 
-// NoticeOver notes that a session was found to be over, at a moment behind 0. A
-// session that is not where it was found is left alone.
+// NoticeOver records the time, above 0, at which a session was found to be over. It leaves a session alone that has moved in the index
+// since [ListOver].
 func NoticeOver(tx Tx, o Over, at uint64) error {
 	m, err := HeadAt(tx, o.Space, o.Session)
 	if err != nil {

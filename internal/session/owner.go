@@ -9,17 +9,14 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// RoleUser is the role of what a person says.
+// RoleUser is the role of a person's messages.
 const RoleUser = "user"
 
-// maxEpoch bounds the epochs of owners, so that there is always a next one for JSON's
-// numbers too.
+// maxEpoch keeps the epoch of an owner, and the next one, exact as a JSON number.
 const maxEpoch = 1<<53 - 1
 
-// Owner says where the person is: at the node where the latest message of role
-// user was written, as far as this replica knows. Nobody is kept from writing
-// elsewhere: what is written there by others who do not know yet that the person
-// has moved on is marked, see [Message].Overtaken.
+// Owner is the node at which the latest user message was written, as far as this replica knows. Other nodes can still write. Their
+// messages are marked if they did not know that the user had moved; see [Message].Overtaken.
 type Owner struct {
 	Node string `json:"node"`
 	// Epoch counts the moves from node to node, from 1, as far as the nodes knew of
@@ -28,15 +25,14 @@ type Owner struct {
 	At    time.Time `json:"at"` // when the person wrote last
 }
 
-// OwnerState is what a session knows of its person.
+// OwnerState is the stored form of a session's [Owner].
 type OwnerState struct {
-	Epoch uint64        // the highest of a message of theirs; 0: nobody has spoken
-	Last  conflict.Rank // their latest message
-	In    uint64        // the epoch of that
+	Epoch uint64        // the highest epoch of a user message; 0: there is none
+	Last  conflict.Rank // the latest user message
+	In    uint64        // the epoch of Last
 }
 
-// Next is the epoch that a message gets which is written at a node after all that
-// the session holds.
+// Next returns the epoch of a new message with this role from this origin.
 func (o *OwnerState) Next(role string, at vclock.Origin) uint64 {
 	if role == RoleUser && (o.Epoch == 0 || at.Node() != o.Last.Dot.Origin.Node()) {
 		return min(o.Epoch+1, maxEpoch)
@@ -44,8 +40,7 @@ func (o *OwnerState) Next(role string, at vclock.Origin) uint64 {
 	return o.Epoch
 }
 
-// Take takes a message into account, in whatever order they come, and reports
-// whether a person wrote it.
+// Take updates the state for an op, and reports whether the op is a user message. The order of the ops does not matter.
 func (o *OwnerState) Take(op *Op) bool {
 	put, ok := op.Body.(Put)
 	if !ok || put.Role != RoleUser || put.Epoch == 0 {
@@ -58,6 +53,7 @@ func (o *OwnerState) Take(op *Op) bool {
 	return true
 }
 
+// View returns the owner as clients see it, or nil before the first user message.
 func (o *OwnerState) View() *Owner {
 	if o.Epoch == 0 {
 		return nil
@@ -78,7 +74,7 @@ func EpochKey(space, session string, epoch uint64) []byte {
 	return binary.BigEndian.AppendUint64(NamedKey(space, session, recEpoch, ""), epoch)
 }
 
-// EpochAt gives the first message of a person in an epoch, by rank.
+// EpochAt returns the rank of the first user message in an epoch.
 func EpochAt(r Reader, space, session string, epoch uint64) (began conflict.Rank, ok bool, err error) {
 	key := EpochKey(space, session, epoch)
 	b, err := r.Get(key)

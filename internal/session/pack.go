@@ -13,12 +13,10 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Ops that were emptied (hollow ops) lie together, in a pack for each stretch of
-// packOps numbers of a feed. What is left of them is a hash and a few numbers; as
-// a record of its own each would cost three times that.
+// Emptied (hollow) ops are stored in packs, one for each range of packOps numbers of a feed. Such an op is only a hash and a few
+// numbers, and a record of its own would triple its size.
 //
-// Invariant: a hollow op is in its pack and has no record of its own; for any
-// other it is the reverse. If both are there, the record counts.
+// Invariant: a hollow op is in its pack and has no record; any other op has only a record. If both exist, the record counts.
 const packOps = 16
 
 const packPrefixAll = "h/"
@@ -45,11 +43,11 @@ type packedOp struct {
 const (
 	packVersion = 1
 
-	packLost  = 1 << 4 // beside the place in the pack
-	packChain = 1 << 5 // the chain is there; else it follows from the op before it
+	packLost  = 1 << 4 // a flag in the byte with the op's position
+	packChain = 1 << 5 // the chain is stored; otherwise it follows from the previous op
 )
 
-// readPack gives the ops of a pack by number.
+// readPack returns the ops of a pack by number.
 func readPack(r Reader, key []byte, pack uint64) ([]packedOp, error) {
 	b, err := r.Get(key)
 	if err != nil {
@@ -67,7 +65,7 @@ func decodePack(key, b []byte, pack uint64) ([]packedOp, error) {
 		p.Fail()
 	}
 	var ops []packedOp
-	said := make([]byte, 0, 4*len(b)) // by all of them, one behind the other
+	said := make([]byte, 0, 4*len(b)) // the bytes of all ops, concatenated
 	var ends []int
 	for len(p.Rest) > 0 && p.Err == nil {
 		at := p.Byte()
@@ -123,7 +121,7 @@ func encodePack(ops []packedOp) []byte {
 	return b
 }
 
-// chainAfter is the chain of a feed behind an op with a hash; see package protocol.
+// chainAfter returns the chain of a feed after an op with this hash; see package protocol.
 func chainAfter(before, hash [32]byte) [32]byte {
 	var b [2 * sha256.Size]byte
 	copy(b[:], before[:])
@@ -131,7 +129,7 @@ func chainAfter(before, hash [32]byte) [32]byte {
 	return sha256.Sum256(b[:])
 }
 
-// changePack has change do something to the ops of the pack that a number is in.
+// changePack rewrites the pack that dot belongs to.
 func changePack(tx Tx, space string, dot vclock.Dot, change func([]packedOp) []packedOp) error {
 	pack := packOf(dot.Seq)
 	key := packKey(space, dot.Origin, pack)
@@ -149,13 +147,12 @@ func changePack(tx Tx, space string, dot vclock.Dot, change func([]packedOp) []p
 	return tx.Put(key, encodePack(ops))
 }
 
-// placeIn finds where the op of a number is among others, or belongs.
+// placeIn returns the index at which seq is or belongs in ops, and whether it is there.
 func placeIn(ops []packedOp, seq vclock.Seq) (int, bool) {
 	return slices.BinarySearchFunc(ops, seq, func(o packedOp, seq vclock.Seq) int { return int(o.Seq) - int(seq) })
 }
 
-// putHollow puts an op into its pack, and takes away the record of its own that it
-// may have had.
+// putHollow stores an op in its pack, and deletes the op's own record.
 func putHollow(tx Tx, space string, dot vclock.Dot, rec Record) error {
 	err := changePack(tx, space, dot, func(ops []packedOp) []packedOp {
 		at, there := placeIn(ops, dot.Seq)
@@ -196,7 +193,7 @@ func lostOp(key []byte) error {
 	return &CorruptError{Key: key, Err: errors.New("it was lost with others that lay beside it"), Hint: fetchHint}
 }
 
-// DropRecord takes the record of an op away.
+// DropRecord deletes the record of an op.
 func DropRecord(tx Tx, space string, dot vclock.Dot) error {
 	err := changePack(tx, space, dot, func(ops []packedOp) []packedOp {
 		if at, there := placeIn(ops, dot.Seq); there {
@@ -210,9 +207,8 @@ func DropRecord(tx Tx, space string, dot vclock.Dot) error {
 	return tx.Delete(OpKey(space, dot.Origin, dot.Seq))
 }
 
-// Records yields the op records of a feed in the order of their numbers, from one
-// on, up to one that is damaged, which is an error, or gone, which is the end. Of a
-// fold it yields one record.
+// Records yields the op records of a feed in order, starting at from. It ends at a missing op, or with an error at a damaged one. A
+// fold yields one record.
 func Records(r Reader, space string, origin vclock.Origin, from vclock.Seq) iter.Seq2[Record, error] {
 	return func(yield func(Record, error) bool) {
 		w := packWalk{r: r, space: space, origin: origin, next: from, pack: math.MaxUint64}
@@ -243,11 +239,11 @@ type packWalk struct {
 	space  string
 	origin vclock.Origin
 	next   vclock.Seq
-	pack   uint64 // that ops are of
+	pack   uint64 // the pack that ops was read from
 	ops    []packedOp
 }
 
-// until yields what follows without a gap before a number; false to stop.
+// until yields the consecutive packed and folded ops before end. It returns false to stop the walk.
 func (w *packWalk) until(end vclock.Seq, yield func(Record, error) bool) bool {
 	for ; w.next < end; w.next++ {
 		if pack := packOf(w.next); pack != w.pack {
@@ -288,7 +284,7 @@ func (w *packWalk) until(end vclock.Seq, yield func(Record, error) bool) bool {
 // PacksPrefix begins the keys of all packs of a space.
 func PacksPrefix(space string) []byte { return append([]byte(packPrefixAll+space), 0) }
 
-// ParsePackKey tells of which feed a pack is.
+// ParsePackKey returns the feed that a pack belongs to.
 func ParsePackKey(key []byte) (space string, origin vclock.Origin, err error) {
 	rest, ok := bytes.CutPrefix(key, []byte(packPrefixAll))
 	parts := bytes.SplitN(rest, []byte{0}, 3)
@@ -315,8 +311,8 @@ func LastPacked(r Reader, space string, origin vclock.Origin) (vclock.Seq, error
 
 func packNumber(key []byte) uint64 { return binary.BigEndian.Uint64(key[len(key)-8:]) }
 
-// Arrivals visits the ops of a pack as it is stored. One whose arrival is not known
-// has an error; of a damaged pack nobody knows how many there were.
+// Arrivals calls visit with the arrival number of each op in a stored pack, or with an error for a lost op. A damaged pack counts as a
+// full pack of lost ops.
 func Arrivals(key, value []byte, visit func(arrival uint64, err error)) {
 	ops, err := decodePack(key, value, packNumber(key))
 	if value == nil || err != nil {
@@ -333,7 +329,7 @@ func Arrivals(key, value []byte, visit func(arrival uint64, err error)) {
 	}
 }
 
-// LostOps names the ops of a pack that are to be fetched, by number.
+// LostOps returns an error for each op of a pack that must be fetched, in order.
 func LostOps(r Reader, key []byte) ([]error, error) {
 	space, origin, err := ParsePackKey(key)
 	if err != nil {
@@ -384,7 +380,7 @@ func LosePack(tx Tx, key []byte, head vclock.Seq) error {
 		}
 		if kept {
 			there = seq
-		} else { // or it is not known: then the op is fetched, and perhaps folded again
+		} else { // also in doubt: the op is then fetched, and perhaps folded again
 			ops = append(ops, packedOp{Seq: seq, Lost: true})
 		}
 	}

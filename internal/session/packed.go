@@ -9,12 +9,13 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Stored records are packed: unsigned varints, strings behind their length.
-// The store adds a checksum; what is left to notice here are bugs and damage
-// that the checksum let through, so decoders are strict and never panic.
+// Stored records consist of unsigned varints and length-prefixed strings. The store adds a checksum. Decoders are still strict and
+// never panic, to catch bugs and damage that the checksum misses.
 
+// ErrPacked is the cause in a [CorruptError] for a record that cannot be decoded.
 var ErrPacked = errors.New("record does not decode")
 
+// PackText appends s with its length.
 func PackText[T ~string | ~[]byte](b []byte, s T) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
@@ -28,13 +29,13 @@ func PackDot(b []byte, d vclock.Dot) []byte {
 	return binary.AppendUvarint(PackText(b, d.Origin), uint64(d.Seq))
 }
 
-// Unpacker reads a record from its front. After the first error everything is
-// zero and err is set.
+// Unpacker decodes a record from front to back. After the first error Err is set, and all reads return zero.
 type Unpacker struct {
 	Rest []byte
 	Err  error
 }
 
+// Fail marks the record as damaged.
 func (p *Unpacker) Fail() { p.Rest, p.Err = nil, ErrPacked }
 
 func (p *Unpacker) Uint() uint64 {
@@ -57,6 +58,7 @@ func (p *Unpacker) Byte() byte {
 	return c
 }
 
+// Take reads n bytes without copying them.
 func (p *Unpacker) Take(n uint64) []byte {
 	if n > uint64(len(p.Rest)) {
 		p.Fail()
@@ -67,11 +69,12 @@ func (p *Unpacker) Take(n uint64) []byte {
 	return s
 }
 
+// Bytes reads what [PackText] wrote, without copying it.
 func (p *Unpacker) Bytes() []byte { return p.Take(p.Uint()) }
 
 func (p *Unpacker) Text() string { return string(p.Bytes()) }
 
-// Count reads a number of things of which each takes at least one byte.
+// Count reads the length of a list whose elements take at least one byte each.
 func (p *Unpacker) Count() int {
 	n := p.Uint()
 	if n > uint64(len(p.Rest)) {
@@ -116,7 +119,7 @@ func unpack[T any](p *Unpacker, decode func([]byte) (T, []byte, error)) T {
 	return v
 }
 
-// End returns the error of the whole reading. Bytes that are left over are an error too.
+// End returns a [CorruptError] if a read failed or bytes are left over.
 func (p *Unpacker) End(key []byte) error {
 	if p.Err == nil && len(p.Rest) > 0 {
 		p.Fail()
@@ -127,6 +130,7 @@ func (p *Unpacker) End(key []byte) error {
 	return &CorruptError{Key: key, Err: p.Err, Hint: RepairHint}
 }
 
+// RepairHint is the [CorruptError.Hint] for a record that is derived from ops.
 const RepairHint = "the session's derived records can be rebuilt from its ops"
 
 // MissingError is the error for a record that must exist.

@@ -29,8 +29,8 @@ func checkPaths(object map[string]any, prefix int, left *int) error {
 	return nil
 }
 
-// ParsedPatch is the work on a [PatchContext] that does not depend on the session. All writes of a node wait while
-// [author.Run] runs, so a caller may do that work before: see [Command.Parsed]. A ParsedPatch never changes.
+// ParsedPatch is a [PatchContext] after parsing, which does not need the session. All writes of a node wait while [author.Run] runs,
+// so a caller may do that work before: see [Command.Parsed]. A ParsedPatch never changes.
 type ParsedPatch struct {
 	text   []byte
 	Object map[string]any
@@ -58,20 +58,20 @@ func PlainLeaves(patch map[string]any) []Leaf {
 		return nil
 	}
 	list, err := ObjectLeaves(patch)
-	if err != nil { // patchLeaves reports it
+	if err != nil { // [contexts.Patch] reports it
 		return nil
 	}
 	return list
 }
 
-// Paths are JSON pointers (RFC 6901). The context is always an object; what is
-// no object is a leaf, and so is an object without members.
+// Paths are JSON pointers (RFC 6901). The context is always an object. Its leaves are the empty objects and the values that are not objects.
 
 var (
 	pointerEscaper   = strings.NewReplacer("~", "~0", "/", "~1")
 	PointerUnescaper = strings.NewReplacer("~1", "/", "~0", "~")
 )
 
+// PointerTo returns the path of a member of the object at parent.
 func PointerTo(parent, member string) string {
 	return parent + "/" + pointerEscaper.Replace(member)
 }
@@ -97,7 +97,7 @@ func ParseObject(b []byte) (map[string]any, error) {
 	return object, checkPaths(object, 0, new(maxPathsBytes))
 }
 
-// Flatten gives the leaves below an object by path; null is a value.
+// Flatten returns the leaves below an object by path; null is a value.
 func Flatten(object map[string]any) (map[string][]byte, error) {
 	flat := map[string][]byte{}
 	return flat, flattenInto(flat, "", object)
@@ -121,7 +121,7 @@ func flattenInto(flat map[string][]byte, path string, object map[string]any) err
 	return nil
 }
 
-// ObjectLeaves gives the leaves of a whole context. Unlike in a patch, null is
+// ObjectLeaves returns the leaves of a whole context. Unlike in a patch, null is
 // a value here.
 func ObjectLeaves(object map[string]any) ([]Leaf, error) {
 	flat, err := Flatten(object)
@@ -135,7 +135,7 @@ func ObjectLeaves(object map[string]any) ([]Leaf, error) {
 	return list, CheckLeaves(list)
 }
 
-// removes reports whether a merge patch takes a member away.
+// removes reports whether a merge patch removes a member.
 func removes(patch map[string]any) bool {
 	for _, v := range patch {
 		if inner, ok := v.(map[string]any); v == nil || ok && removes(inner) {
@@ -145,6 +145,7 @@ func removes(patch map[string]any) bool {
 	return false
 }
 
+// CheckLeaves checks the number of leaves and the length of their paths.
 func CheckLeaves(list []Leaf) error {
 	if len(list) > MaxLeaves {
 		return &LimitError{Err: ErrTooBig, What: "context leaves", Got: len(list), Max: MaxLeaves}

@@ -9,35 +9,32 @@ import (
 // Query selects a page of a session's messages. With none of After, Before and
 // Tail the page begins at the first message.
 type Query struct {
-	Limit   int    // at most so many; 0 or less: all
-	After   string // message id: the page begins behind it
+	Limit   int    // the most messages; 0 or less: all
+	After   string // message id: the page begins after it
 	Before  string // message id: the page ends before it
 	Tail    bool   // the page ends at the last message
 	Tree    bool   // depth first, with Depth and Children
 	Explain bool   // with Placing
 
-	// Repair shows an interrupted call with a synthetic result, a result without
-	// a call behind a synthetic call, and of several results of a call the first,
-	// with the ids of the others. Groups of a call and its results are not cut:
-	// a page may be longer than Limit.
+	// Repair pairs each tool call with one result. An interrupted call gets a synthetic result, and a result without a call gets a
+	// synthetic call. Of several results the first is shown, with the ids of the others. A call and its results stay together, so a page
+	// may exceed Limit.
 	Repair bool
-	// Model shows messages as chat completions want them: the last whole turns
-	// before Before, or of the session. A turn begins with what is neither the
-	// model's nor a tool's. A model accepts them only with Repair.
+	// Model selects the last whole turns before Before, or of the session, in the format of chat completions. A turn begins with a message
+	// that is from neither the model nor a tool. A model accepts the page only with Repair.
 	Model  bool
-	Last   int // Model: at most so many messages; one turn is shown even so
-	Tokens int // Model: likewise by [Message.EstimateTokens]; that turn is cut
+	Last   int // with Model: the most messages; the last turn is always shown
+	Tokens int // with Model: the most tokens, by [Message.EstimateTokens]; the last turn is cut to fit
 	// Step lets a page of Model that lacks earlier turns be up to so many tokens shorter. It then begins with the same turn
 	// for a long time, so that a model's server can keep its prompt cache.
 	Step int
 	// SystemInPlace says that the model takes system messages in the middle of a conversation.
 	SystemInPlace bool
-	// Branch is a message that the model is to be shown, whatever replaced it. With
-	// Model, After is the first message of the page: it sums up those before it.
+	// Branch names a message to show the model even if another branch replaced it. With Model, After is the first message of the page, and
+	// summarises the earlier ones.
 	Branch string
-	For    string // Model: the API whose form messages are to have; see [modelview.Page]
-	// Files gives the files that messages name, to be put into messages of that form; nil: they
-	// are only named.
+	For    string // with Model: the API whose format to use; see [modelview.Page]
+	// Files supplies the files to embed in messages of that format. If it is nil, messages only name their files.
 	Files modelapi.Files
 	// Allowance bounds the memory of the page; it may be nil.
 	Allowance *Allowance
@@ -46,37 +43,34 @@ type Query struct {
 	Unsaved *Append
 }
 
-// EstimateTokens guesses, rather high, what a message costs a model: a token
-// for three bytes of its text, what providers charge for a file, and four for its
-// frame.
+// EstimateTokens returns a high estimate of a message's tokens: one for three bytes of text, the providers' price of each file, and
+// four of overhead.
 func (m *Message) EstimateTokens() int {
 	text, files := modelapi.Weight(m.Content)
 	text += len(m.Role) + len(m.Name) + len(m.ToolCallID) + modelapi.CallWeight(m.ToolCalls) + len(modelapi.Unescaped(m.More))
 	return modelapi.Tokens(text) + files + 4
 }
 
-// ModelPage is the end of a conversation as a model is to be told it.
+// ModelPage is the end of a conversation, prepared as the prompt for a model.
 type ModelPage struct {
-	// Messages are as chat completions want them, with further members of ours.
+	// Messages are in the format of chat completions, with causeway's extra members.
 	Messages []Message
-	// Wire are the messages, and System the instructions where they stand apart, as
-	// the API of [Query].For takes them.
+	// Wire has the messages in the format of [Query].For. System has the instructions, if that API takes them separately.
 	Wire   []json.RawMessage
 	System json.RawMessage
 	Tokens int    // by [Message.EstimateTokens]
-	Next   string // goes back in as Before; empty at the beginning
-	Last   string // role of the last message that is none of the system; empty if there is none
+	Next   string // the Before of the next page; empty at the beginning of the session
+	Last   string // role of the last message other than a system message, or empty
 	Open   []OpenCall
 	Left   int // instructions that did not fit
 	// MissingFiles hold large values of the page that the node lacks. A text that says so stands for each value.
 	MissingFiles []string
-	// Prompt is a hash of the page, or 0 if the API needs none. A node stores it with the answer, as [Put].Prompt. Signed
-	// thinking of that answer then goes back only behind the same history.
+	// Prompt is a hash of the page, or 0 if the API needs none. A node stores it with the answer, as [Put].Prompt. Signed thinking of that
+	// answer then is sent back only after the same history.
 	Prompt uint64
 }
 
-// OpenCall is a tool call that has no result and after which the conversation has
-// not gone on: it is to be run now, or is running.
+// OpenCall is a tool call without a result at the end of the conversation. It is running or should be run now.
 type OpenCall struct {
 	ID        string          `json:"id"` // for the ledger and for tool_call_id
 	Name      string          `json:"name"`

@@ -8,16 +8,12 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Among concurrent values of a leaf or a message the one of higher rank is shown:
-// the class of the clock counts first, then the stamp (see [conflict.Beats]). One
-// order of all writes explains who won, over several leaves too, only if an op
-// ranks above every op that its author had seen. So an op does not rank below one
-// of a trusted clock that its author had seen, even if nobody vouches for the
-// author's clock.
+// Of concurrent values of a leaf or a message, the one of higher rank is shown. The trust class of the clock counts first, then the
+// stamp; see [conflict.Beats]. A single order of all writes explains the winners across leaves only if each op outranks all ops that
+// its author had seen. So an op outranks those ops even if their clock was trusted and its own was not.
 
-// Made is the stamp that the author's clock gave: when the op was written. It is
-// later than that of every op that the author had seen. Stamp is the same, unless
-// the op had to rank otherwise.
+// Made returns when the op was written, by its author's clock. That is later than all ops that the author had seen. It equals Stamp
+// unless the op needed another rank.
 func (op *Op) Made() clocksync.Stamp {
 	if op.Clock.IsZero() {
 		return op.Stamp
@@ -35,7 +31,7 @@ func IsRanked(body Body) bool {
 	return false
 }
 
-// HigherStamp gives the stamp of higher rank.
+// HigherStamp returns the stamp of higher rank.
 func HigherStamp(a, b clocksync.Stamp) clocksync.Stamp {
 	if conflict.Beats(conflict.Value{Stamp: b}, conflict.Value{Stamp: a}) {
 		return b
@@ -43,9 +39,8 @@ func HigherStamp(a, b clocksync.Stamp) clocksync.Stamp {
 	return a
 }
 
-// FindTop finds the highest rank in a session whose head an earlier version wrote:
-// that of the values which stand. Damaged records are passed over and looked for
-// again with the next op, until the session is rebuilt.
+// FindTop computes Top from the current values, if an earlier release wrote the head without it. After a damaged record it tries again
+// with each op, until the session is rebuilt.
 func (m *Head) FindTop(r Reader, space, session string) error {
 	if !m.TopUnknown || m.Erased {
 		return nil
@@ -73,13 +68,12 @@ func (m *Head) FindTop(r Reader, space, session string) error {
 	return err
 }
 
-// Active is when the session was last written to, but for expiries.
+// Active returns the time of the last write other than an expiry.
 func (m *Head) Active() clocksync.Stamp {
 	return LaterStamp(m.Updated, clocksync.Stamp{Wall: m.LastClock})
 }
 
-// DateAll puts into conflicts when each value was written, and of those that lost
-// because nobody vouches for their clock, that this is why.
+// DateAll sets the real time of writing for each value in conflicts. If a value lost because its clock was not trusted, it also sets that reason.
 func (m *Head) DateAll(r Reader, space string, conflicts []Conflict) error {
 	for i := range conflicts {
 		c := &conflicts[i]
@@ -103,8 +97,7 @@ func (m *Head) DateAll(r Reader, space string, conflicts []Conflict) error {
 	return nil
 }
 
-// ClockOf gives what the clock of an op's author said, if the op has another stamp
-// by which it ranks; else zero. If the op is damaged its stamp has to do.
+// ClockOf returns the [Op.Clock] of an op. It returns zero for a damaged op, so that the caller uses the stamp.
 func (m *Head) ClockOf(r Reader, space string, dot vclock.Dot) (clocksync.Stamp, error) {
 	if m.LastClock == 0 || dot.Seq == 0 {
 		return clocksync.Stamp{}, nil

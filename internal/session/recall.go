@@ -7,15 +7,13 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Recalled is what the records of sessions still tell of an op whose own record
-// is damaged.
+// Recalled is what other records reveal about an op whose own record is damaged.
 type Recalled struct {
-	Session string // that the op belongs to; empty if no record that can be read tells
-	Op      *Op    // without Deps: what opened or erased the session, but for the context that it set; else nil
+	Session string // empty if no readable record names the op
+	Op      *Op    // set only for an opening or an erasure; it lacks Deps and the context
 }
 
-// Recall looks for an applied op in the records of the sessions of a space, and
-// at last in their logs. It reads much: for repair, not for views.
+// Recall searches the heads, and then the logs, of all sessions of a space for an applied op. It is expensive, and meant for repair.
 func Recall(r Reader, space string, dot vclock.Dot) (Recalled, error) {
 	var names []string
 	for from := []byte(nil); ; from = KeyBehind(space, names[len(names)-1]) {
@@ -59,7 +57,7 @@ func recallFromHead(r Reader, space, session string, dot vclock.Dot) (Recalled, 
 				return Recalled{}, err
 			}
 			op.Body = Open{Order: o.Order, TTL: o.TTL, Labels: o.Labels, Knew: knew}
-			if err := recallKey(r, op); err != nil && !errors.Is(err, ErrCorrupt) { // else it goes without its key
+			if err := recallKey(r, op); err != nil && !errors.Is(err, ErrCorrupt) { // with damage the op loses its key
 				return Recalled{}, err
 			}
 			return Recalled{session, op}, nil

@@ -10,11 +10,9 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Record is what is stored for one op: at [OpKey], or, if the op is hollow
-// (emptied), in a pack with others; [Records] finds both. Bytes are the op as its
-// author encoded it. In a hollow record they are the op with the body [Erased], and
-// Hash is the hash of the author's bytes. Of an op that was forgotten there is only
-// the fold that it is in. A record with an Outline has no Bytes, and Hash as a hollow one.
+// Record is the stored form of one op. It is at [OpKey], or in a pack if the op is hollow (emptied); [Records] finds both. Bytes are
+// the op as its author encoded it. In a hollow record they have the body [Erased], and Hash is the hash of the original. A record with
+// an Outline has that Hash too, and no Bytes. A forgotten op has only its Fold.
 type Record struct {
 	Arrival uint64   // position among the ops of the space in order of arrival here
 	Slot    uint64   // position in the session's log, see [merge.Applied]; 0 while the op waits
@@ -22,13 +20,13 @@ type Record struct {
 	Hash    [32]byte // SHA-256 of the author's bytes; PutRecord needs it only if Hollow or with an Outline
 	Hollow  bool     // the body was erased
 	Bytes   []byte
-	Fold    *Fold  // what was forgotten with the op, which has neither Slot nor Bytes; else nil
+	Fold    *Fold  // the fold or gap that holds the op, which then has neither Slot nor Bytes; else nil
 	Outline []byte // the op without its content, if that was left out; else nil. See [retention.Outline]
 }
 
 const (
 	recordPlain   = 1
-	recordHollow  = 2 // written by earlier versions, which had no packs
+	recordHollow  = 2 // written by earlier releases, which had no packs
 	recordOutline = 3
 )
 
@@ -66,7 +64,7 @@ func (rec *Record) append(b []byte) []byte {
 }
 
 // PutAlone is [PutRecord] for an op of a session that is here without the other sessions of its space. An emptied
-// op has no pack then: it gets a record of its own, as earlier versions wrote them.
+// op has no pack then: it gets a record of its own, as earlier releases wrote them.
 func PutAlone(tx Tx, space, session string, dot vclock.Dot, rec Record) error {
 	if err := tx.Put(NamedKey(space, session, recAlone, ""), []byte{1}); err != nil {
 		return fmt.Errorf("store op %v: %w", dot, err)
@@ -142,8 +140,7 @@ func ParseRecord(key, b []byte) (Record, error) {
 
 const fetchHint = "the op can be fetched again from another replica"
 
-// OpAt reads and decodes an op that must be there. One that was forgotten has no
-// session.
+// OpAt reads and decodes an op that must exist. A forgotten op has an empty Session.
 func OpAt(r Reader, space string, dot vclock.Dot) (Op, Record, error) {
 	op, rec, err := OutlineAt(r, space, dot)
 	if err == nil && rec.Outline != nil {
@@ -152,7 +149,7 @@ func OpAt(r Reader, space string, dot vclock.Dot) (Op, Record, error) {
 	return op, rec, err
 }
 
-// OutlineAt is opAt for callers that do not look at the content of a message, which may be left out.
+// OutlineAt is [OpAt] for callers that do not need the content of a message, which may be left out.
 func OutlineAt(r Reader, space string, dot vclock.Dot) (Op, Record, error) {
 	rec, ok, err := RecordAt(r, space, dot)
 	if err != nil {
@@ -174,19 +171,19 @@ func OutlineAt(r Reader, space string, dot vclock.Dot) (Op, Record, error) {
 	return op, rec, nil
 }
 
-// CoveredOp is outlineAt for a dot that the vector of a session covers, and that may be of another session. If the session
-// is here alone, such an op may be absent: the result is then of no session.
+// CoveredOp is [OutlineAt] for a dot that a session's vector covers, and that may belong to another session. After [PutAlone] such an
+// op may be absent, and the result is the zero op.
 func CoveredOp(r Reader, space, session string, dot vclock.Dot) (Op, Record, error) {
 	op, rec, err := OutlineAt(r, space, dot)
 	if errors.Is(err, ErrCorrupt) {
-		if alone, _ := r.Get(NamedKey(space, session, recAlone, "")); alone != nil { // else err stands
+		if alone, _ := r.Get(NamedKey(space, session, recAlone, "")); alone != nil { // if this read fails, err is returned
 			return Op{}, Record{}, nil
 		}
 	}
 	return op, rec, err
 }
 
-// HollowOp returns rec without what the op said: who wrote when, after what, stays.
+// HollowOp returns rec without the op's content. The dot, session, stamps and dependencies stay.
 func HollowOp(op *Op, rec Record) (Record, error) {
 	if !rec.Hollow && rec.Outline == nil {
 		rec.Hash = sha256.Sum256(rec.Bytes)

@@ -54,7 +54,7 @@ type LabelValue struct {
 	Stamp clocksync.Stamp
 }
 
-// Compare sorts by key, and the value that is shown last.
+// Compare orders values by key. Within a key the winning value is last.
 func (v LabelValue) Compare(w LabelValue) int {
 	switch {
 	case v.Key != w.Key || v.Dot == w.Dot:
@@ -94,7 +94,7 @@ func (m *Head) AllLabels() map[string]string {
 	return labels
 }
 
-// ShownLabels is allLabels within [MaxLabels], which only concurrent changes can exceed. So the result fits into an opening.
+// ShownLabels is [Head.AllLabels] within [MaxLabels], which only concurrent changes can exceed. So the result fits into an opening.
 func (m *Head) ShownLabels() map[string]string {
 	labels := m.AllLabels()
 	if len(labels) > MaxLabels {
@@ -127,6 +127,7 @@ func (m *Head) WritersOf(key string) (dots []vclock.Dot) {
 	return dots
 }
 
+// LabelHashes returns the hashes of all current labels, including values that lose against a concurrent one.
 func (m *Head) LabelHashes() (hashes []Digest) {
 	for _, v := range m.labelValues() {
 		hashes = append(hashes, v.hash())
@@ -139,6 +140,7 @@ func (m *Head) Relabelled() bool {
 	return len(m.Relabels) > 0 || slices.ContainsFunc(m.Opens, func(o Opening) bool { return len(o.Replaced) > 0 })
 }
 
+// AppendRelabels appends the stored form of the label changes to b.
 func (m *Head) AppendRelabels(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(len(m.Relabels)))
 	for _, v := range m.Relabels {

@@ -2,8 +2,7 @@ package session
 
 import "github.com/causeway-sync/causeway/vclock"
 
-// Renaming gives the new names of messages and ops that were made again under another
-// dot, and of all others the names that they have.
+// Renaming maps messages and ops that were written again under another dot to their new names. It leaves other names unchanged.
 type Renaming struct {
 	Message func(id string) string
 	Op      func(vclock.Dot) vclock.Dot
@@ -50,7 +49,7 @@ func (x Erase) renamed(r Renaming) Body {
 	return x
 }
 
-// These refer to nothing, or to what nobody here can read.
+// These bodies have no references, or none that this release can read.
 
 func (x Open) renamed(Renaming) Body         { return x }
 func (x Transition) renamed(Renaming) Body   { return x }

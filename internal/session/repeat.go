@@ -11,9 +11,9 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// A client that gets no answer sends its request again, perhaps to a node that does not have the first try yet.
-// Each node then makes an op. These ops repeat each other, and together they are one write. This file finds
-// them. repeatmerge.go merges them, textlog.go does that for texts and place.go for messages.
+// A client that gets no answer sends its request again, perhaps to a node that does not have the first try yet. Each node then makes
+// an op. These ops repeat each other, and together they are one write. This file finds them. merge/repeat.go merges them; texts/log.go
+// does that for texts, and merge/place.go for messages.
 
 // IsRepeat reports whether two ops were made for the same request.
 func IsRepeat(op *Op, other *Op) bool {
@@ -91,6 +91,7 @@ func RepeatsOf(r Reader, op *Op) ([]Op, error) {
 // RetriedWrite is all ops that were made for one request, the earliest first. A write that was not repeated has one op.
 type RetriedWrite []Op
 
+// MadeOrder orders ops by [Op.Made], then by dot.
 func MadeOrder(a, b *Op) int { return cmp.Or(a.Made().Compare(b.Made()), a.Dot.Compare(b.Dot)) }
 
 // Has reports whether the named op is one of the write.

@@ -14,7 +14,7 @@ import (
 // The later op then clears all that the freed op has written or cleared, whatever else arrives. So each node frees ops
 // by itself, and nodes need not agree on which.
 //
-// Repeated writes merge by another rule, see repeatmerge.go. They are neither freed nor taken as the later op. If a
+// Repeated writes merge by another rule, see merge/repeat.go. They are neither freed nor taken as the later op. If a
 // repeat arrives after ops that it affects were freed, these count as lost. The node asks for them, so either all
 // nodes get them back or none has them.
 
@@ -27,7 +27,7 @@ func (op *Op) Freed() bool {
 	return x.Replaced && op.StandsIn()
 }
 
-// AsWritten gives the body by which repeats are found and merged. A freed op with a key was a patch.
+// AsWritten returns the body by which repeats are found and merged. A freed op with a key was a patch.
 func AsWritten(op *Op) Body {
 	if op.Freed() {
 		return Set{}
@@ -35,9 +35,8 @@ func AsWritten(op *Op) Body {
 	return op.Body
 }
 
-// A session in which a value is replaced gets a notice without a moment, and a flag in its head, so that further writes
-// store nothing more. Dating the notice clears the flag, and records how long the log was at that moment. What a moment
-// is, the caller decides.
+// When a value is replaced, the session gets an undated notice and a flag in its head, so that further writes store nothing more.
+// Dating the notice clears the flag, and records the length of the log at that time. The caller chooses the time scale.
 
 const replacementPrefix = "R/"
 
@@ -59,7 +58,7 @@ func NoteReplacements(tx Tx, space, session string) error {
 	return tx.Put(Replacement{Space: space, Session: session}.Key(), nil)
 }
 
-// Replacements lists up to limit notices with moments from from to by, the earliest first.
+// Replacements lists up to limit notices with a time between from and by, earliest first.
 func Replacements(r Reader, from, by uint64, limit int) (list []Replacement, _ error) {
 	for e, err := range r.Scan([]byte(replacementPrefix), binary.BigEndian.AppendUint64([]byte(replacementPrefix), from), false) {
 		if err != nil {
@@ -78,7 +77,7 @@ func Replacements(r Reader, from, by uint64, limit int) (list []Replacement, _ e
 	return list, nil
 }
 
-// Date replaces a notice by one for all present ops of the session, at a moment behind 0.
+// Date replaces a notice by one for all present ops of the session. at must be above 0.
 func (n Replacement) Date(tx Tx, at uint64) error {
 	m, err := HeadAt(tx, n.Space, n.Session)
 	if err == nil {

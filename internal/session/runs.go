@@ -10,7 +10,7 @@ import (
 // The head of a session with many branches has only the latest runs of its timeline. The older ones lie in a record of
 // their own, which a reply to a recent message neither reads nor writes.
 
-// Runs in a head: when there are more than maxHeadRuns, all but keptHeadRuns leave it.
+// When a head has more than MaxHeadRuns runs, all but keptHeadRuns move to the separate record.
 const (
 	MaxHeadRuns  = 64
 	keptHeadRuns = 16
@@ -18,14 +18,14 @@ const (
 
 // olderRuns says what a head knows of the runs that have left it.
 type olderRuns struct {
-	Apart  bool   // meta.line lacks them
+	Apart  bool   // Head.Line lacks them
 	stored bool   // there is a record of them
-	Last   uint64 // with apart: [conflict.Timeline.Last] of all runs; 0: not known
+	Last   uint64 // with Apart: [conflict.Timeline.Last] of all runs; 0: not known
 }
 
 func runsKey(space, session string) []byte { return NamedKey(space, session, recRuns, "") }
 
-// WholeLine gives the timeline with all its runs.
+// WholeLine returns the timeline with all its runs.
 func (m *Head) WholeLine(r Reader, space, session string) (conflict.Timeline, error) {
 	if !m.Older.Apart {
 		return m.Line, nil
@@ -43,7 +43,7 @@ func (m *Head) WholeLine(r Reader, space, session string) (conflict.Timeline, er
 	return conflict.Timeline{Runs: slices.Concat(older.Runs, m.Line.Runs), Tip: m.Line.Tip}, p.End(key)
 }
 
-// LoadLine has m.line hold all runs.
+// LoadLine loads the older runs into m.Line.
 func (m *Head) LoadLine(r Reader, space, session string) error {
 	line, err := m.WholeLine(r, space, session)
 	if err == nil {
@@ -61,6 +61,7 @@ func (m *Head) LastSlot(r Reader, space, session string) (uint64, error) {
 	return line.Last(), err
 }
 
+// SplitLine moves the older runs to their own record if there are too many. m.Line must have all runs.
 func (m *Head) SplitLine(tx Tx, space, session string) error {
 	var older conflict.Timeline
 	if len(m.Line.Runs) > MaxHeadRuns {

@@ -53,7 +53,7 @@ func (s *settled) append(b []byte) []byte {
 	return b
 }
 
-// name gives s its id and its list of origins; b is its encoded form.
+// name sets the id and the origins of s; b is its encoded form.
 func (s *settled) name(b []byte) {
 	sum := sha256.Sum256(b)
 	s.id, s.origins = settledID(sum[:len(s.id)]), make([]vclock.Origin, 0, len(s.firsts))
@@ -117,7 +117,7 @@ func (m *Head) Settle(tx Tx, op *Op) error {
 	return nil
 }
 
-// listed gives the origins that the head record itself lists.
+// listed returns the origins that the head record itself lists.
 func (m *Head) listed() vclock.Vector {
 	if m.wide.is() {
 		return m.wide.recent
@@ -125,7 +125,7 @@ func (m *Head) listed() vclock.Vector {
 	return m.Vector
 }
 
-// Tips gives ops of the session from which all others can be reached by dependencies. In a wide head these are the ops on
+// Tips returns ops of the session from which all others can be reached by dependencies. In a wide head these are the ops on
 // which no other op depends, and perhaps a few more.
 func (m *Head) Tips() vclock.Vector {
 	if !m.wide.is() {
@@ -148,7 +148,7 @@ func (m *Head) follow(deps vclock.Vector) {
 	m.wide.followed = m.wide.followed.Merge(vclock.Of(followed...))
 }
 
-// Cover takes a dot into the vector.
+// Cover adds a dot to the vector.
 func (m *Head) Cover(dot vclock.Dot) {
 	if m.Vector.Covers(dot) {
 		return
@@ -162,13 +162,13 @@ func (m *Head) Cover(dot vclock.Dot) {
 	}
 }
 
-// CoverAll takes all of v into the vector. Afterwards the head lists all origins itself.
+// CoverAll adds v to the vector. Afterwards the head lists all origins itself.
 func (m *Head) CoverAll(v vclock.Vector) {
 	m.Vector, m.Firsts = m.allOrigins(v)
 	m.wide = wideHead{}
 }
 
-// allOrigins gives the vector merged with more, and the first slot of each of its origins.
+// allOrigins returns the vector merged with more, and the first slot of each of its origins.
 func (m *Head) allOrigins(more vclock.Vector) (vclock.Vector, []uint64) {
 	listed := make(map[vclock.Origin]uint64, len(m.Firsts))
 	for o := range m.listed().All() {

@@ -2,6 +2,7 @@ package session
 
 import "encoding/binary"
 
+// SkipKey is the key of one end of a skip: a range of slots without live messages. See merge/skips.go.
 func SkipKey(space, session string, slot uint64) []byte {
 	return binary.BigEndian.AppendUint64(NamedKey(space, session, RecSkip, ""), slot)
 }

@@ -19,6 +19,7 @@ func (op *Op) StandsIn() bool {
 
 const standInPrefix = "m/"
 
+// StandInKey is the key of the note that a stand-in was applied at dot.
 func StandInKey(space string, dot vclock.Dot) []byte {
 	b := append([]byte(standInPrefix+space), 0)
 	return binary.BigEndian.AppendUint64(append(append(b, dot.Origin...), 0), uint64(dot.Seq))
@@ -32,8 +33,8 @@ func StandsInAt(r Reader, space string, dot vclock.Dot) (bool, error) {
 	return false, nil
 }
 
-// NextStandIn gives the first note of a stand-in behind the one of a space and a dot. An empty space gives the first
-// note of all. The space that it returns is empty if there is no such note.
+// NextStandIn returns the first note of a stand-in after the given space and dot. An empty space starts at the beginning. At the end
+// the returned space is empty.
 func NextStandIn(r Reader, space string, after vclock.Dot) (string, vclock.Dot, error) {
 	for e, err := range r.Scan([]byte(standInPrefix), append(StandInKey(space, after), 0), false) {
 		if err != nil {

@@ -16,7 +16,7 @@ import (
 // Stub stands for a run of messages that an edge has left at the core. It replaces their log entries and the records of
 // their ids, keys and tool calls, and their ops lie in gaps. Of each message it has the slot, the rank and a hash of the
 // id. That is enough to reply to the message, to edit or redact it, and to refuse its id, all without the core. Whoever
-// needs more gets a [CorruptError] around [ErrHistoryAway].
+// needs more gets a [CorruptError] that wraps [ErrHistoryAway].
 //
 // Invariants, which [retention.Stubs] establishes:
 //   - One origin wrote the messages, in the order of their ranks. Each replies to the one before it, or none has a parent.
@@ -25,7 +25,7 @@ import (
 type Stub struct {
 	Origin vclock.Origin
 	Rows   []StubRow
-	Names  []byte // a hash of each row's id; then hashes for the keys that no id is made of, see keyHash
+	Names  []byte // a hash of each row's id; then hashes for the keys that no id is made of, see [KeyHash]
 
 	// These are sent, and not stored.
 	Session   string
@@ -37,6 +37,7 @@ type Stub struct {
 	Applied int // rows that [merge.ApplyStubBefore] has applied
 }
 
+// StubRow is what a stub keeps of one message.
 type StubRow struct {
 	Seq   vclock.Seq
 	Slot  uint64
@@ -51,6 +52,7 @@ const (
 // ErrStubMisfit says that a delivered stub cannot be applied to the session as this node has it. The node needs the ops.
 var ErrStubMisfit = errors.New("session: the stub does not fit the session")
 
+// NameHash hashes a message id for [Stub.Names].
 func NameHash(id string) []byte {
 	sum := sha256.Sum256([]byte(id))
 	return sum[:NameHashBytes]
@@ -137,6 +139,7 @@ func DecodeStub(b []byte) (*Stub, error) {
 	return s, nil
 }
 
+// ParseStub decodes a stored stub. [DecodeStub] decodes a delivered one.
 func ParseStub(e Entry) (*Stub, error) {
 	p := Unpacker{Rest: e.Value}
 	s := p.stub()
@@ -205,8 +208,7 @@ func NoLogEntry(r Reader, space, session string, slot uint64) error {
 	return cmp.Or(err, MissingError(LogKey(space, session, slot)))
 }
 
-// EntryOrRow is entryAt for callers that can do with what a stub has. For a slot in a stub it returns the row, and an
-// entry that tells nothing of edits and tool calls.
+// EntryOrRow is [LogEntryAt] that also accepts a slot in a stub. It then returns the row, and an entry without data on edits and tool calls.
 func EntryOrRow(r Reader, space, session string, slot uint64) (LogEntry, *StubRow, error) {
 	key := LogKey(space, session, slot)
 	b, err := r.Get(key)
@@ -242,7 +244,7 @@ func RankAt(r Reader, space string, dot vclock.Dot, row *StubRow) (conflict.Rank
 	return RankOf(&op), err
 }
 
-// CommandsAt is the function of that name for a key that may be in a stub. m may be nil.
+// CommandsAt is the function [CommandsAt] for a key that may be in a stub. m may be nil.
 func (m *Head) CommandsAt(r Reader, space, session, key string) ([]KeyedCommand, error) {
 	known, err := CommandsAt(r, space, session, key)
 	if len(known) > 0 || err != nil || m == nil || !m.HasStubs {

@@ -9,10 +9,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Limits of texts. The first three bound what one op says; its author and the
-// decoder of every other node check them alike. The others are checked by the
-// author alone: what comes from elsewhere may pass them, because several sites
-// wrote at once, and is taken.
+// Limits of texts. The first three bound one op, and every node checks them. Only the author checks the others, because concurrent
+// writes at several sites may exceed them.
 const (
 	MaxTextEdits  = 4096      // edits in one op, after they were transformed
 	MaxTextInsert = 128 << 10 // bytes inserted by one op
@@ -24,25 +22,23 @@ const (
 	MaxTextBehind    = 1 << 16 // code points inserted and deleted since the base of a call
 )
 
-// TextEdit edits a named text. The edits were made one after the other on the
-// text as it is when the ops that Deps covers and those before them, and no others,
-// are applied; so they need no position in the text's history beside Deps.
+// TextEdit edits a named text. The edits apply in sequence to the text that results from the ops in Deps and their causes. So Deps
+// alone places them in the text's history.
 //
-// An op whose edits do not fit that text is kept and has no effect. That is the
-// same at every replica, because nothing but the op's past decides it.
+// An op whose edits do not fit that text is kept and has no effect. All replicas agree on this, because it depends only on the op's causes.
 type TextEdit struct {
 	Name   string
 	Edits  []text.Edit
-	Undone vclock.Dot // op of the same text that this one takes back, if it does
+	Undone vclock.Dot // the op that this one undoes, if any
 }
 
-// EditText edits a named text, which begins to exist with the first edit.
+// EditText edits a named text. The first edit creates the text.
 type EditText struct {
 	Name  string
 	Base  *vclock.Vector // version of the session that the client saw; nil: the present one
 	Seal  Seal           // of Base, if the client has it
-	Edits []text.Edit    // each made on the text that the one before it left
-	Undo  bool           // no edits: take back the last that the author made and has not taken back
+	Edits []text.Edit    // applied in sequence
+	Undo  bool           // instead of Edits: undo the author's last edit that is not undone yet
 }
 
 func (EditText) isAction() {}
@@ -57,7 +53,7 @@ var (
 	ErrNoUndo      = errors.New("session: no edit of this author to take back")
 )
 
-// validate checks what decoder and encoder both insist on.
+// validate runs the checks that the encoder and the decoder share.
 func (x *TextEdit) validate() error {
 	if !ValidName(x.Name) {
 		return fmt.Errorf("text %.40q", x.Name)

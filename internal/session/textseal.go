@@ -11,24 +11,19 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Seal tells apart versions that name the same ops where these have other
-// content: at a node whose feed forked (a copied or restored store that cannot
-// tell), or after an op that was lost for good. Places in a text mean something
-// only in the text that the client saw, so what clients of texts give back as
-// base carries one. It is the same at every node that holds the same feeds: it
-// is made of the chain of each feed at the version. The empty seal is that of a
-// version that came without one, and is not checked.
+// Seal distinguishes versions that name the same dots but have different content. That happens when a copied or restored store forks a
+// feed, or when an op is permanently lost. Positions are valid only in the text that the client saw, so the base of an edit carries a
+// seal. It is computed from the chain of each feed at the version, so nodes with the same feeds agree. An empty seal is not checked.
 type Seal string
 
-// sealBytes of the hash are in a seal. Nobody gains by forging one.
+// sealBytes is the length of a seal's hash. It can be short, because forging a seal gains nothing.
 const sealBytes = 6
 
 // MostHashed is the number of origins up to which a seal is the hash of the chains. The seal of a wider version is their
 // sum, which follows from the sum of the settled origins and the few chains that differ.
 const MostHashed = 256
 
-// SealOf gives the seal of a version of a session. It costs a read for each
-// origin. A version that names ops that are not held is a damaged record.
+// SealOf returns the seal of a version of a session. It costs a read for each origin. A missing op is reported as damage.
 func SealOf(r Reader, space string, at vclock.Vector) (Seal, error) {
 	return new(Head).Seal(r, space, at)
 }
@@ -42,8 +37,7 @@ func (m *Head) Seal(r Reader, space string, at vclock.Vector) (Seal, error) {
 	return seal, err
 }
 
-// SealAt is seal for a version that a client gave. It names an op of it that
-// is not held, if there is one.
+// SealAt is [Head.Seal] for a version from a client. If an op of the version is missing, lacks names it.
 func (m *Head) SealAt(r Reader, space string, at vclock.Vector) (seal Seal, lacks vclock.Dot, err error) {
 	if at.Len() <= MostHashed {
 		return HashChains(r, space, at)
@@ -61,7 +55,7 @@ type chainSum struct {
 	except vclock.Origin // left out: the record of its op was not stored yet
 }
 
-// settledChains gives the sum for the session's vector while an op is applied.
+// settledChains returns the sum for the session's vector while an op is applied.
 func (m *Head) settledChains(r Reader, op *Op) (chainSum, error) {
 	sum, lacks, err := m.sumChains(r, op.Space, m.Vector, op.Dot.Origin)
 	if err != nil && !errors.Is(err, ErrCorrupt) {
@@ -73,7 +67,7 @@ func (m *Head) settledChains(r Reader, op *Op) (chainSum, error) {
 	return chainSum{sum, op.Dot.Origin}, nil
 }
 
-// sumChains gives the sum of the chains at a version, without that of one origin; or an op that it cannot read.
+// sumChains returns the sum of the chains at a version, without that of one origin; or an op that it cannot read.
 func (m *Head) sumChains(r Reader, space string, at vclock.Vector, except vclock.Origin) (sum uint64, lacks vclock.Dot, err error) {
 	var from settled
 	if m != nil && m.wide.is() && m.wide.settled.chains != (chainSum{}) {
@@ -104,7 +98,7 @@ func (m *Head) sumChains(r Reader, space string, at vclock.Vector, except vclock
 	return sum, vclock.Dot{}, nil
 }
 
-// HashChains is sealAt for a version of few origins. Releases up to 0.2.0 seal all versions this way.
+// HashChains is [Head.SealAt] for a version of few origins. Releases up to 0.2.0 seal all versions this way.
 func HashChains(r Reader, space string, at vclock.Vector) (seal Seal, lacks vclock.Dot, err error) {
 	h := sha256.New()
 	for origin, seq := range at.All() {

@@ -12,9 +12,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Claim says that somebody is about to carry out a tool call: it is written
-// before the side effect. The first claim of a key holds; others that come
-// about while nodes are apart stay visible beside it.
+// Claim announces that an executor is about to run a tool call. It is written before the side effect. The first claim of a key holds;
+// claims made during a partition stay visible beside it.
 type Claim struct {
 	Key  string // what is claimed: [CallName] of a call, or [ArgumentsKey]
 	By   string // the executor
@@ -25,20 +24,18 @@ type Claim struct {
 	Arbitrated bool
 }
 
-// Complete says what came of a claim.
+// Complete records the outcome of a claim.
 type Complete struct {
 	Claim  vclock.Dot // of the [Claim]
 	Result []byte     // JSON
 	Failed bool       // Result is an error
 }
 
-// ArgumentsPrefix begins the keys of tools with arguments. No [CallName] is like
-// that: its number is short.
+// ArgumentsPrefix begins each [ArgumentsKey]. Such a key is never a [CallName], whose number is short.
 const ArgumentsPrefix = "args:"
 
-// ArgumentsKey is the key under which a tool with certain arguments is claimed,
-// whoever calls it: arguments are equal if they are equal as JSON, up to the
-// order of members. It returns ErrInvalid for what is no JSON.
+// ArgumentsKey returns the key for claiming any call of a tool with these arguments. Arguments are compared as JSON, ignoring the
+// order of members. Invalid JSON gives ErrInvalid.
 func ArgumentsKey(tool string, arguments []byte) (string, error) {
 	if len(arguments) == 0 {
 		arguments = []byte("{}")
@@ -83,10 +80,10 @@ func validDot(d vclock.Dot, optional bool) error {
 	return nil
 }
 
-// Ledger is what was done about one key, by ascending dots: a function of the
-// set of applied ops.
+// Ledger lists the claims of one key, sorted by dot. It depends only on the set of applied ops.
 type Ledger []StoredClaim
 
+// StoredClaim is a claim in a [Ledger]. Over is the claim that it took over, if any.
 type StoredClaim struct {
 	Dot  vclock.Dot
 	Over vclock.Dot
@@ -130,11 +127,12 @@ func LedgerAt(r Reader, space, session, tool string) (Ledger, error) {
 	return DecodeLedger(key, b)
 }
 
+// Find returns the index at which a claim is or belongs, and whether it is there.
 func (l Ledger) Find(dot vclock.Dot) (int, bool) {
 	return slices.BinarySearchFunc(l, dot, func(c StoredClaim, d vclock.Dot) int { return c.Dot.Compare(d) })
 }
 
-// ClaimAt reads the claim of a dot, if it is one of the session and held.
+// ClaimAt reads the op at dot, if it is a claim in this session and held covers it.
 func ClaimAt(r Reader, space, session string, held vclock.Vector, dot vclock.Dot) (Claim, bool, error) {
 	if !held.Covers(dot) {
 		return Claim{}, false, nil
@@ -147,9 +145,8 @@ func ClaimAt(r Reader, space, session string, held vclock.Vector, dot vclock.Dot
 	return claim, ok && op.Session == session, nil
 }
 
-// ClaimTool claims a tool call: the one of the id Call, or with Tool set any
-// call of that tool with these arguments. By names the executor: who claims
-// what it has claimed already gets its own claim again.
+// ClaimTool claims the tool call with the id Call or, if Tool is set, any call of that tool with these arguments. By names the
+// executor. An executor that claims again gets its existing claim.
 type ClaimTool struct {
 	Call      string
 	Tool      string

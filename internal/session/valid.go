@@ -30,13 +30,13 @@ func ValidName(s string) bool {
 	return nameBytes[s[0]] == anywhere
 }
 
-// Where in a name a byte may stand.
+// Positions in a name at which a byte is allowed.
 const (
 	notFirst = 1
 	anywhere = 2
 )
 
-// nameBytes tells that for each byte; 0 is nowhere. An op has five names, which are checked at each step.
+// nameBytes has the allowed positions of each byte; 0 means none. It is a table because each step checks the five names of an op.
 var nameBytes = func() (table [256]uint8) {
 	for _, c := range "._~:-" {
 		table[c] = notFirst
@@ -57,8 +57,7 @@ func ReservedID(s string) bool {
 	return err == nil && strings.Contains(string(dot.Origin), "~")
 }
 
-// ValidateOp checks what decoder and encoder both insist on, beyond what the
-// form of the bytes gives.
+// ValidateOp runs the checks that the encoder and the decoder share, beyond the wire format.
 func ValidateOp(op *Op) error {
 	switch {
 	case !ValidName(string(op.Dot.Origin)) || len(op.Dot.Origin) > vclock.MaxOriginBytes:
@@ -89,7 +88,7 @@ func ValidateOp(op *Op) error {
 
 func validText(s string, most int) bool { return len(s) <= most && utf8.ValidString(s) }
 
-// validBody refuses pointers to bodies too: nothing else looks for them.
+// validBody checks a body. It refuses pointers to bodies, which no other code handles.
 func validBody(body Body) error {
 	switch x := body.(type) {
 	case Open:
@@ -185,6 +184,7 @@ func (x *Put) validate() error {
 	return nil
 }
 
+// PutSize returns the bytes of a message that count against [MaxMessageBytes].
 func PutSize(x *Put) int {
 	return len(x.ID) + len(x.Parent) + len(x.Role) + len(x.Name) + len(x.ToolCallID) +
 		len(x.Content) + len(x.ToolCalls) + len(x.Metadata) + len(x.More)
@@ -297,7 +297,7 @@ func encodeJSON(v any) ([]byte, error) {
 	return bytes.TrimSuffix(out.Bytes(), []byte("\n")), nil
 }
 
-// WholeMillis rounds an idle time up to what an op can say.
+// WholeMillis rounds an idle time up to whole milliseconds, the unit in ops.
 func WholeMillis(d time.Duration) (time.Duration, error) {
 	if d < 0 || d > math.MaxInt64-time.Millisecond {
 		return 0, fmt.Errorf("idle time %v: %w", d, ErrInvalid)
@@ -308,7 +308,7 @@ func WholeMillis(d time.Duration) (time.Duration, error) {
 // DecodeValue decodes JSON that checkJSON has accepted.
 func DecodeValue(b []byte) any {
 	if n := len(b); n > 1 && b[0] == '"' && b[n-1] == '"' && bytes.IndexByte(b, '\\') < 0 {
-		return string(b[1 : n-1]) // as most values are
+		return string(b[1 : n-1]) // the usual case
 	}
 	if len(b) > 0 && len(bytes.TrimLeft(b, "-.0123456789")) == 0 { // a decoder would allocate a kilobyte for it
 		return json.Number(b)
@@ -325,13 +325,13 @@ func DecodeValue(b []byte) any {
 	return v
 }
 
-// jsonNull is null where it is a value: nil stands for nothing there.
+// jsonNull is a JSON null as a value, where nil would mean absent.
 type jsonNull struct{}
 
-// MarshalJSON gives null.
+// MarshalJSON returns null.
 func (jsonNull) MarshalJSON() ([]byte, error) { return []byte("null"), nil }
 
-// MustEncode writes what decodeValue gave and objects of such.
+// MustEncode returns the canonical JSON of a value that always encodes, such as a result of [DecodeValue].
 func MustEncode(v any) []byte {
 	b, err := encodeJSON(v)
 	if err != nil {

@@ -25,7 +25,7 @@ const shortMark = "~"
 // Short reports whether v names a checkpoint.
 func (v Version) Short() bool { return v.Checkpoint != CheckpointID{} }
 
-// String gives the token.
+// String returns the token.
 func (v Version) String() string {
 	token := SealedVersion(v.Beyond, v.Seal)
 	if !v.Short() {
@@ -49,7 +49,7 @@ func ParseVersion(token string) (v Version, err error) {
 	return v, nil
 }
 
-// Vector gives all that the version covers, or [ErrNoCheckpoint].
+// Vector returns all that the version covers, or [ErrNoCheckpoint].
 func (v Version) Vector(r Reader, space string) (vclock.Vector, error) {
 	if !v.Short() {
 		return v.Beyond, nil

@@ -24,7 +24,7 @@ type Document struct {
 	ExpiresAt    *time.Time        `json:"expires_at"`
 	Labels       map[string]string `json:"labels"`          // never nil
 	Texts        []string          `json:"texts,omitempty"` // names, sorted
-	Owner        *Owner            `json:"owner,omitempty"` // nil until a person has spoken
+	Owner        *Owner            `json:"owner,omitempty"` // nil until the first user message
 	// MissingOps is set if the session shows writes without earlier writes that never arrived. It has the last missing op of each origin.
 	MissingOps []string `json:"missing_ops,omitempty"`
 	// MissingFiles hold large values of the context or the conflicts that this node lacks. A placeholder stands for each value.
@@ -75,8 +75,8 @@ type Message struct {
 	Depth        int        `json:"depth,omitempty"`     // view=tree: number of branch points above
 	Children     []string   `json:"children,omitempty"`  // view=tree: ids of the direct replies, in order
 	Placing      *Placing   `json:"explain,omitempty"`   // explain=true: why it stands where it does
-	// Synthetic marks a message that nobody wrote, shown so that each call has a
-	// result and each result a call; see [views.SyntheticInterrupted] and its kin.
+	// Synthetic marks a message that nobody wrote, shown so that each call has a result and each result a call; see
+	// [views.SyntheticInterrupted] and the constants beside it.
 	Synthetic string   `json:"synthetic,omitempty"`
 	Open      bool     `json:"open,omitempty"`   // view=model: result of a call that is still to run, or is running
 	Others    []string `json:"others,omitempty"` // with Repair: further results of the same call
@@ -109,7 +109,7 @@ type Change struct {
 	ExpiresAt *time.Time `json:"expires_at,omitempty"`
 	// Traceparent is the change's place in a trace of OpenTelemetry (W3C Trace Context), where the node makes traces.
 	Traceparent string `json:"traceparent,omitempty"`
-	Ops         uint64 `json:"ops,omitempty"` // forgotten: how many ops went with their sessions, Dot last; nothing else is told
+	Ops         uint64 `json:"ops,omitempty"` // forgotten: the number of ops, of which Dot is the last; they have no other details
 	// Repeats is, for the type "repeat", the op under which the follower got this write.
 	Repeats string `json:"repeats,omitempty"`
 	// Early says, in the changes of a space, that the follower has not got all that the author had seen in the session.
@@ -132,7 +132,7 @@ type ToolChange struct {
 	Failed  bool            `json:"failed,omitempty"`
 }
 
-// Placing says why a message stands behind the one before it on its page.
+// Placing explains why a message follows the previous one on its page.
 type Placing struct {
 	After string `json:"after,omitempty"` // id of the message before it; empty at the first one
 	// Why is "first"; "causality": its author had seen the message before it;
@@ -145,17 +145,19 @@ type Placing struct {
 	Stamp  time.Time `json:"stamp"`
 	Count  uint16    `json:"count"` // within the stamp's millisecond
 	Trust  string    `json:"trust"` // class of the clock that made the stamp
-	// BoundMS is how far the stamp may be off; absent: nobody vouches for it.
+	// BoundMS is the largest error of the stamp. It is absent if the clock was not synchronised.
 	BoundMS *int64 `json:"bound_ms,omitempty"`
 	Path    string `json:"path,omitempty"` // of causality: what its author had seen
 }
 
+// Values of [Variant.Reason] for concurrent values of different kinds.
 const (
 	ReasonCounter = "concurrent; counter beside a value"
 	ReasonSet     = "concurrent; set beside a value"
 	ReasonBelow   = "concurrent; value against members"
 )
 
+// DescribeVariant copies the time and author of v into out.
 func DescribeVariant(out *Variant, v conflict.Value) {
 	out.At, out.Actor, out.Origin, out.dot = v.Stamp.Time(), v.Actor, string(v.Dot.Origin), v.Dot
 }
@@ -164,11 +166,10 @@ func DescribeVariant(out *Variant, v conflict.Value) {
 type Text struct {
 	Name    string `json:"-"`
 	Text    string `json:"text"`
-	Version string `json:"version"` // of the session, with its seal; goes back in as the base of edits
+	Version string `json:"version"` // of the session, with its seal; clients send it as the base of edits
 }
 
-// TextChange is what an op did to a text: edits made one after the other on the
-// text of the session's version before the op, at its author.
+// TextChange lists the edits of one op. They apply in sequence to the text that the author had before the op.
 type TextChange struct {
 	Name  string      `json:"name"`
 	Edits []text.Edit `json:"edits"`

@@ -57,8 +57,7 @@ func (w *author) patchLabels(do session.PatchLabels) ([]session.Body, error) {
 	return one(x), err
 }
 
-// claimTool checks a claim against the ledger. A claim of the same executor is
-// found again: then there is nothing to write, and w.found is it.
+// claimTool checks a claim against the ledger. If the executor already holds the claim, it sets w.found and writes nothing.
 func (w *author) claimTool(do *session.ClaimTool) ([]session.Body, error) {
 	t, err := views.ToolOfCall(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head, *do)
 	if err != nil {
@@ -85,7 +84,7 @@ func (w *author) claimTool(do *session.ClaimTool) ([]session.Body, error) {
 // maxClaims bounds the takeovers of one tool call.
 const maxClaims = 256
 
-// completeTool checks an outcome. The same outcome again is found, not written.
+// completeTool checks an outcome. If the same outcome is stored, it sets w.found and writes nothing.
 func (w *author) completeTool(do *session.CompleteTool) ([]session.Body, error) {
 	claim, ok, err := session.ClaimAt(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head.Vector, do.Claim)
 	if err != nil {

@@ -133,7 +133,7 @@ type author struct {
 	parsed  *session.ParsedPatch // for PatchContext: the patch
 
 	editor texts.Editor // for EditText
-	found  vclock.Dot   // what is there already and needs not be written
+	found  vclock.Dot   // an existing op that answers the command
 }
 
 func (w *author) bodies() ([]session.Body, error) {
@@ -175,7 +175,7 @@ func (w *author) bodies() ([]session.Body, error) {
 		return w.takeCheckpoint(do)
 	case session.PatchLabels:
 		return w.patchLabels(do)
-	case session.Import, session.ClearSession, session.CarryLate, session.EraseLabel, session.EraseDue: // see Author
+	case session.Import, session.ClearSession, session.CarryLate, session.EraseLabel, session.EraseDue: // Run and authorOnce handle these
 	}
 	panic("session: action of no known type")
 }
@@ -245,7 +245,7 @@ func (w *author) patch() ([]session.Body, error) {
 	return one(session.Set{Leaves: list}), nil
 }
 
-// renewed gives the session that cmd opens: the one that it names, or the next
+// renewed returns the session that cmd opens: the one that it names, or the next
 // generation of the name if that one is over. A retry gets its first answer, as long as
 // that is kept. A name that is too long for a further generation stays with its last one.
 func renewed(r session.Reader, cmd session.Command) (string, error) {

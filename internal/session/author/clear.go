@@ -23,7 +23,7 @@ func clearSession(tx session.Tx, env build.Env, cmd session.Command, m *session.
 	known, err := views.KnownKey(tx, cmd)
 	if known || err != nil {
 		open.Do = session.OpenSession{}
-		return Run(tx, env, open) // which answers again
+		return Run(tx, env, open) // Run replays the first answer
 	}
 	if err := m.Refusal(); err != nil && !errors.Is(err, session.ErrSessionExpired) {
 		return session.Written{}, err
@@ -85,7 +85,7 @@ func LateCleared(r session.Reader, node string, limit int) ([]session.LateDot, e
 	return list, nil
 }
 
-// goesOn gives the newest session of the name that a session has.
+// goesOn returns the newest session with the same name as sessionID.
 func goesOn(r session.Reader, space, sessionID string) (id string, m *session.Head, err error) {
 	name, _ := session.NameOf(sessionID)
 	if id, err = session.Locate(r, space, name); err == nil {
@@ -147,14 +147,14 @@ func carryLate(tx session.Tx, env build.Env, cmd session.Command, m *session.Hea
 	return written, err
 }
 
-// carrying makes an [session.Import] of what came late.
+// carrying builds a [session.Import] from late writes.
 type carrying struct {
 	tx    session.Tx
 	space string
 	node  string // whose writes are carried
-	to    string // the session that they come to
+	to    string // the target session
 	m     *session.Head
-	ids   map[string]string // of messages there, by the ids that they had
+	ids   map[string]string // new message ids, by old id
 	do    session.Import
 	bytes int
 
@@ -163,7 +163,7 @@ type carrying struct {
 	present clocksync.Stamp
 }
 
-// read takes late writes as long as there is room; more says that others are left.
+// read adds late writes until the batch is full; more says that others are left.
 func (c *carrying) read(sessionID string) (more bool, err error) {
 	var ops []*session.Op
 	for l, err := range session.EachLate(c.tx, session.LatePrefix(c.space, sessionID), nil) {
@@ -190,10 +190,10 @@ func (c *carrying) read(sessionID string) (more bool, err error) {
 	return false, nil
 }
 
-// take adds what a write says, unless it is there. A reply to a message that is gone follows
-// the last message. It returns the message that is the last one then.
+// take adds a write unless the target has it, and returns the id of the last message afterwards. A reply to a message that is gone
+// follows the last message.
 //
-// Changes of a message, a text, a state or a tool call are left out: they say nothing without what they changed.
+// Changes of a message, a text, a state or a tool call are dropped, because they mean nothing without their target.
 func (c *carrying) take(op *session.Op, last string) (string, error) {
 	change := session.CopiedChange{Said: c.said(op)}
 	switch x := op.Body.(type) {
@@ -251,7 +251,7 @@ func (c *carrying) ownLabels(cleared string) (keys []string) {
 	return keys
 }
 
-// said gives who wrote an op and when. A date that lies ahead counts as the present.
+// said returns who wrote an op and when. A date that lies ahead counts as the present.
 func (c *carrying) said(op *session.Op) session.Said {
 	s := transfer.SaidBy(op)
 	if op.Made().Wall > c.present.Wall {
@@ -290,7 +290,7 @@ func (c *carrying) message(op *session.Op, x *session.Put, last string) (string,
 	return msg.ID, nil
 }
 
-// there reports whether the session has the message under an id, or another one.
+// there reports whether the target session has this message under id, or a different one.
 func (c *carrying) there(id string, x *session.Put) (same, other bool, err error) {
 	at, ok, err := session.LocateMessage(c.tx, c.space, c.to, c.m, id)
 	if err != nil || !ok {

@@ -8,9 +8,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Replay answers a command whose key is known. Of a batch that another node
-// took, only the first messages may have come: then partly is set, and the
-// batch is written again. What is there already has the same ids and stays.
+// Replay answers a command whose idempotency key is known. If only the start of a batch has arrived from another node, partly is set
+// and the caller writes the batch again. The existing messages keep their ids.
 func Replay(r session.Reader, cmd *session.Command, m *session.Head) (w session.Written, known, partly bool, err error) {
 	if cmd.Key == "" {
 		return session.Written{}, false, false, nil
@@ -69,15 +68,14 @@ func Replayed(r session.Reader, space string, c session.KeyedCommand) (session.W
 	return w, nil
 }
 
-// ClearsLate reports whether the command takes away what came late to a session that
-// was forgotten.
+// ClearsLate reports whether the command deletes the late ops of a forgotten session.
 func ClearsLate(cmd *session.Command, m *session.Head) bool {
 	do, erases := cmd.Do.(session.EraseSession)
 	_, clears := cmd.Do.(session.ClearLate)
 	return m.Forgotten && (clears || erases && !do.Forget)
 }
 
-// Admit checks the session as a whole.
+// Admit checks that the session's existence, version and state allow the command.
 func Admit(m *session.Head, cmd *session.Command) error {
 	err := m.Refusal()
 	if _, opens := cmd.Do.(session.OpenSession); opens {
@@ -105,8 +103,8 @@ func Admit(m *session.Head, cmd *session.Command) error {
 	}
 	if state, _ := m.Life.Shown(); state == session.Ended {
 		switch cmd.Do.(type) {
-		case session.Append, session.EditMessage, session.PatchContext, session.AdjustContext, session.EditText, session.ClaimTool: // what was claimed may be completed
-			return session.ErrSessionEnded
+		case session.Append, session.EditMessage, session.PatchContext, session.AdjustContext, session.EditText, session.ClaimTool:
+			return session.ErrSessionEnded // a claimed call may still be completed
 		case session.OpenSession, session.Move, session.RedactMessage, session.CompleteTool, session.ExpireSession, session.SetExpiry, session.EraseSession, session.ClearLate, session.ClearSession,
 			session.CarryLate, session.Import, session.Checkpoint, session.PatchLabels, session.EraseLabel, session.EraseDue:
 		}

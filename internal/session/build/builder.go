@@ -75,7 +75,7 @@ func (w *Builder) Ops(env Env, bodies []session.Body) ([]session.Op, error) {
 	return ops, nil
 }
 
-// StampAfter takes a stamp from env and insists on what env promises.
+// StampAfter takes a stamp from env. It panics if that is not later than after.
 func StampAfter(env Env, after clocksync.Stamp) (clocksync.Stamp, error) {
 	stamp, err := env.Stamp(after)
 	if err != nil {
@@ -87,7 +87,7 @@ func StampAfter(env Env, after clocksync.Stamp) (clocksync.Stamp, error) {
 	return stamp, nil
 }
 
-// CheckSize refuses an op that could not be encoded. Small ones are only looked at.
+// CheckSize refuses an op that cannot be encoded. It validates small ops without encoding them.
 func CheckSize(op *session.Op) error {
 	if op.Deps.Len() <= 16 && isSmall(op.Body) {
 		if err := session.ValidateOp(op); err != nil {
@@ -148,7 +148,7 @@ type Env struct {
 	Contexts *contexts.ContextSizes
 }
 
-// named replaces a placeholder of fromBatch by the id.
+// named resolves a placeholder for a message of the same batch; see fromBatch in package author.
 func named(id string, ops []session.Op) string {
 	if id == "" || id[0] != 0 {
 		return id
@@ -160,7 +160,7 @@ func named(id string, ops []session.Op) string {
 	return session.MessageID(&ops[i])
 }
 
-// attribute gives an op the date and the speaker of a file, unless the date lies ahead.
+// attribute gives an op the author of an imported item, and also its date unless that is in the future.
 func attribute(op *session.Op, s *session.Said, cmd *session.Command) {
 	op.Actor, op.Subject, op.Imported = s.Actor, cmp.Or(s.Subject, session.SubjectBeside(cmd, s.Actor)), true
 	if stamp, ok := session.SaidStamp(s); ok && stamp.Wall > 0 && stamp.Compare(op.Stamp) < 0 {
@@ -168,10 +168,8 @@ func attribute(op *session.Op, s *session.Said, cmd *session.Command) {
 	}
 }
 
-// rankAbove makes the op rank above top, the highest rank that its author had seen. A
-// clock that is vouched for keeps its stamp and takes over the class. Else the op
-// stands right behind top: newer writes of trusted clocks win, however far ahead
-// its own clock is, and nothing that its author had seen does.
+// rankAbove makes the op outrank top, the highest rank that its author had seen. With a trusted clock the op keeps its stamp and takes
+// the class of top. Otherwise it ranks directly above top, so newer writes of trusted clocks win, however far ahead its own clock is.
 func rankAbove(op *session.Op, top clocksync.Stamp) error {
 	switch {
 	case !session.IsRanked(op.Body) || op.Stamp.Trust >= top.Trust:

@@ -37,7 +37,7 @@ type dependencies struct {
 	ahead   []session.Op  // written before them, with the dependencies for which they have no room
 	spreads vclock.Vector // what these list together
 
-	// What the first op of the command follows, behind those ahead.
+	// The state after the ops in ahead, on which the command's first op builds.
 	Next      vclock.Dot
 	Seen      vclock.Vector
 	last, top clocksync.Stamp
@@ -90,7 +90,7 @@ func listsAll(body session.Body) (part session.Body, all bool) {
 	return body, expires
 }
 
-// spread has the command list all of v. What is too much for one op is listed by ops ahead of it, with the given body.
+// spread makes the command list all of v. Dependencies that do not fit into one op go into extra ops before it, with the given body.
 func (w *Builder) spread(env Env, v vclock.Vector, body session.Body) error {
 	l, dots := &w.Deps, session.DotsOf(v.Beyond(w.Deps.always))
 	for ; len(dots) > partWidth; dots = dots[partWidth:] {
@@ -117,7 +117,7 @@ func (w *Builder) spread(env Env, v vclock.Vector, body session.Body) error {
 	return nil
 }
 
-// Narrow takes out of the Deps of an op, which are all that it has seen, those that it need not list.
+// Narrow reduces the Deps of an op from all that it has seen to those that it must list.
 func (w *Builder) Narrow(op *session.Op) error {
 	l := &w.Deps
 	if !l.narrow {
@@ -149,7 +149,7 @@ func (l *dependencies) repeated(body session.Body) bool {
 	return len(written) > 0
 }
 
-// needed gives the ops of which the merge of a body asks whether its author had seen them.
+// needed returns the ops that the merge of a body looks up in Deps.
 func (w *Builder) needed(body session.Body) (dots []vclock.Dot, err error) {
 	switch x := body.(type) {
 	case session.Put:
@@ -175,7 +175,7 @@ func (w *Builder) needed(body session.Body) (dots []vclock.Dot, err error) {
 	return dots, err
 }
 
-// neededByPut gives the puts of the messages that a put names, and of the other replies to its parent, which it may replace.
+// neededByPut returns the puts of the messages that a put names, and of the other replies to its parent, which it may replace.
 func (w *Builder) neededByPut(x *session.Put) ([]vclock.Dot, error) {
 	ids := []string{x.Parent, x.CallOf}
 	if x.Parent != w.Head.Tail.ID {
@@ -188,7 +188,7 @@ func (w *Builder) neededByPut(x *session.Put) ([]vclock.Dot, error) {
 	return w.putsOf(ids...)
 }
 
-// putsOf gives the ops that have put the named messages.
+// putsOf returns the ops that have put the named messages.
 func (w *Builder) putsOf(ids ...string) (dots []vclock.Dot, err error) {
 	for _, id := range ids {
 		if id == "" {
@@ -203,7 +203,7 @@ func (w *Builder) putsOf(ids ...string) (dots []vclock.Dot, err error) {
 	return dots, nil
 }
 
-// replies gives the ids of the stored replies to a message, or of the messages at the root if parent is empty.
+// replies returns the ids of the stored replies to a message, or of the messages at the root if parent is empty.
 func (w *Builder) replies(parent string) ([]string, error) {
 	rd := views.Read(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head)
 	slot, err := rd.Marked(parent)
@@ -216,7 +216,7 @@ func (w *Builder) replies(parent string) ([]string, error) {
 	return rd.Children(slot)
 }
 
-// itemsIn gives the ops whose items lie in a cell.
+// itemsIn returns the ops whose items lie in a cell.
 func (w *Builder) itemsIn(c merge.Cell) (dots []vclock.Dot, err error) {
 	key := session.NamedKey(w.Cmd.Space, w.Cmd.Session, c.Kind, c.Name)
 	var values []conflict.Value
@@ -267,7 +267,7 @@ func (w *Builder) itemsIn(c merge.Cell) (dots []vclock.Dot, err error) {
 // maxShortDeps is how many origins may have written since a base. The message after that lists all, and is the next base.
 const maxShortDeps = session.WideVersion / 2
 
-// shortened gives the op with short Deps, or as it is if it cannot have them.
+// shortened returns the op with short Deps, or as it is if it cannot have them.
 func shortened(r session.Reader, op session.Op) (session.Op, error) {
 	short, err := withBase(r, op)
 	if errors.Is(err, session.ErrCorrupt) { // the write does not need that record; whoever reads it has it repaired

@@ -37,7 +37,7 @@ func (w *Builder) CheckProtected(ops []session.Op) error {
 
 func (w *Builder) checkNotSystem(id string) error {
 	at, ok, err := session.LocateMessage(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head, id)
-	if err != nil || !ok || at.Row != nil { // no stub has a message of the system
+	if err != nil || !ok || at.Row != nil { // no stub has a system message
 		return err
 	}
 	role, _, err := w.roleAt(at.Slot)
@@ -58,8 +58,7 @@ func (w *Builder) roleAt(slot uint64) (role string, ok bool, err error) {
 	return put.Role, ok, err
 }
 
-// checkBranch refuses a new message that replaces a reply to the same parent, if that hides a protected message; see
-// [modelview.thought].
+// checkBranch refuses a new message that replaces a reply to the same parent, if that hides a protected message; see modelview/branch.go.
 func (w *Builder) checkBranch(id string, put *session.Put) error {
 	if w.Head.Order() == session.Chat {
 		return nil

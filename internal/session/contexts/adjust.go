@@ -40,7 +40,7 @@ func Adjust(l *session.ContextLeaves, changes []session.Adjustment) error {
 	return nil
 }
 
-// PatchAt gives a merge patch that writes where the changes do. None of their paths
+// PatchAt returns a merge patch that writes where the changes do. None of their paths
 // leads to another one.
 func PatchAt(changes []session.Adjustment) map[string]any {
 	patch := map[string]any{}
@@ -60,8 +60,7 @@ func PatchAt(changes []session.Adjustment) map[string]any {
 	return patch
 }
 
-// descend finds what is shown at path; nil means nothing. Something other than
-// an object on the way is ErrWrongKind.
+// descend returns the value shown at path, or nil. If the path leads through something other than an object, it returns ErrWrongKind.
 func descend(shown map[string]any, path string) (any, error) {
 	var at any = shown
 	for _, name := range session.PointerMembers(path) {

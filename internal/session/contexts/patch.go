@@ -11,7 +11,7 @@ import (
 
 func parentOf(path string) string { return path[:strings.LastIndexByte(path, '/')] }
 
-// Related reports whether one path is the other or leads to it.
+// Related reports whether two paths are equal or one is an ancestor of the other.
 func Related(p, q string) bool {
 	if len(p) > len(q) {
 		p, q = q, p
@@ -19,8 +19,7 @@ func Related(p, q string) bool {
 	return strings.HasPrefix(q, p) && (len(p) == len(q) || q[len(p)] == '/')
 }
 
-// mergePatch gives target after patch, which it does not share members with
-// as far as they are objects. Source: RFC 7396, section 2.
+// mergePatch returns target with patch applied. The result shares no objects with patch. Source: RFC 7396, section 2.
 func mergePatch(target any, patch map[string]any) map[string]any {
 	merged := map[string]any{}
 	if object, ok := target.(map[string]any); ok {
@@ -39,7 +38,7 @@ func mergePatch(target any, patch map[string]any) map[string]any {
 	return merged
 }
 
-// Patch gives the leaves that a merge patch writes. Where the context has nothing but values at
+// Patch returns the leaves that a merge patch writes. Where the context has nothing but values at
 // the paths that it sets, those are all; else see [patchLeaves].
 func Patch(l *session.ContextLeaves, p *session.ParsedPatch) ([]session.Leaf, error) {
 	if len(l.Counters)+len(l.Sets) == 0 && p.Plain != nil && leavesWithin(l, p.Plain) {
@@ -49,8 +48,7 @@ func Patch(l *session.ContextLeaves, p *session.ParsedPatch) ([]session.Leaf, er
 	return patchLeaves(shown, p.Object, l)
 }
 
-// leavesWithin reports whether all that was written to the context is at paths of list, which is in
-// their order.
+// leavesWithin reports whether the path of each register in l is in list, which is sorted by path.
 func leavesWithin(l *session.ContextLeaves, list []session.Leaf) bool {
 	for path := range l.Registers {
 		if _, ok := slices.BinarySearchFunc(list, path, func(l session.Leaf, path string) int { return strings.Compare(l.Path, path) }); !ok {
@@ -60,10 +58,8 @@ func leavesWithin(l *session.ContextLeaves, list []session.Leaf) bool {
 	return true
 }
 
-// patchLeaves gives the leaves that turn the shown context into shown merged
-// with patch: those that are new, other, or named by the patch, and deletions
-// of those that vanish. Values that lost to concurrent ones and lie where the
-// patch writes are deleted too: whoever writes decides the conflict.
+// patchLeaves returns the leaves that apply patch to the shown context: those that are new, changed or named by the patch, and
+// deletions of those that vanish. It also deletes losing concurrent values where the patch writes, so a write resolves the conflict.
 func patchLeaves(shown, patch map[string]any, l *session.ContextLeaves) ([]session.Leaf, error) {
 	before, err := session.Flatten(shown)
 	if err != nil {

@@ -11,8 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// branch is a place in the context while it is put together: what is stored
-// exactly here, and what lies below.
+// branch is a node of the context's tree: the records at one path, and the members below it.
 type branch struct {
 	path     string
 	register conflict.Register
@@ -21,7 +20,7 @@ type branch struct {
 	below    map[string]*branch
 }
 
-// shape is what a branch amounts to.
+// shape is the rendered result of a branch.
 type shape struct {
 	value  any             // nil: nothing is shown here
 	best   *conflict.Value // the best write among those shown, nil if there is none
@@ -31,7 +30,7 @@ type shape struct {
 // renderer puts the context together and gathers conflicts.
 type renderer struct{ conflicts []session.Conflict }
 
-// Render gives the context as it is shown, decoded, and its conflicts in the
+// Render returns the context as it is shown, decoded, and its conflicts in the
 // order of their paths.
 func Render(l *session.ContextLeaves) (map[string]any, []session.Conflict) {
 	root := &branch{}
@@ -70,7 +69,7 @@ func (b *branch) at(path string) *branch {
 	return b
 }
 
-// inside gives what lies below b: an object, or nothing.
+// inside returns what lies below b: an object, or nothing.
 func (r *renderer) inside(b *branch) shape {
 	var s shape
 	object := map[string]any{}
@@ -91,10 +90,8 @@ func (r *renderer) inside(b *branch) shape {
 	return s
 }
 
-// resolve decides between what is stored at b and what lies below. An empty
-// object stored here gives way. Of a value here and values below, which were
-// then written concurrently, the side with the better write is shown; counters
-// and sets only weigh where no value stands against them.
+// resolve chooses between the value at b and the values below it. An empty object at b always loses. Otherwise the two sides are
+// concurrent, and the one with the higher-ranked write is shown. Counters and sets win only if no value competes.
 func (r *renderer) resolve(b *branch) shape {
 	own, below := r.own(b), r.inside(b)
 	_, placeholder := own.value.(map[string]any)
@@ -125,7 +122,7 @@ func (r *renderer) resolve(b *branch) shape {
 	return own
 }
 
-// own gives what is stored exactly at b and lists what loses there.
+// own returns what is stored exactly at b and lists what loses there.
 func (r *renderer) own(b *branch) shape {
 	s := b.plain()
 	if c, ok := RegisterConflict("context", b.path, b.register); ok {
@@ -141,7 +138,7 @@ func (r *renderer) own(b *branch) shape {
 	return s
 }
 
-// plain gives the value at b by itself: the register's, to which a counter is
+// plain returns the value at b by itself: the register's, to which a counter is
 // added if it is a whole number; else the counter; else the set.
 func (b *branch) plain() shape {
 	s := shape{leaves: []*branch{b}}
@@ -175,7 +172,7 @@ func (b *branch) elements() []any {
 	return list
 }
 
-// lost lists the counter and the set at b that s, which is plain, leaves out.
+// lost lists the counter and the set at b that s, the result of [branch.plain], does not show.
 func (b *branch) lost(s shape) []session.Variant {
 	var lost []session.Variant
 	counted := len(b.counter.Additions) > 0
@@ -244,4 +241,5 @@ func RegisterConflict(kind, path string, reg conflict.Register) (session.Conflic
 	return c, true
 }
 
+// ByPath orders conflicts by path.
 func ByPath(a, b session.Conflict) int { return cmp.Compare(a.Path, b.Path) }

@@ -52,7 +52,7 @@ func LeavesSince(r session.Reader, space, sessionID string, since vclock.Vector,
 	return written, true, nil
 }
 
-// lastOps gives the ops that have arrived since the session had a version at this node; false if they are more than most.
+// lastOps returns the ops that have arrived since the session had a version at this node; false if they are more than most.
 func lastOps(r session.Reader, space, sessionID string, m *session.Head, since vclock.Vector, most int) (dots []vclock.Dot, ok bool, err error) {
 	for slot := m.Slots; slot > 0 && len(dots) <= most; slot-- {
 		e, _, err := session.EntryOrRow(r, space, sessionID, slot)

@@ -153,9 +153,5 @@ func setSize(path string, s conflict.Set) (size int) {
 	return size
 }
 
-// The JSON of an op may refer to values that lie in files of the session; see package internal/format/large. This package
-// merges and shows references like any other string. Only a [session.Reader] that is a [large.Expander] has messages shown
-// with their values, because views for models have to look into them.
-
 // largeShare is how many bytes of a value in a file count as one byte of a context.
 const largeShare = 16

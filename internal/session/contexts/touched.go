@@ -10,12 +10,10 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// Touched reads what a merge patch has to do with: the leaves where it writes, those
-// above, and whether an object that it takes members from has others. A context has any
-// number of leaves, and all writes of a node wait meanwhile.
+// Touched reads only the leaves that matter to a merge patch: those where it writes, their ancestors, and one remaining member of each
+// object that loses members. Reading a whole context would hold up all writes of the node.
 //
-// Of the leaves below one place it reads at most MaxLeaves+1 that hold something: a
-// write that replaces so many is refused.
+// Below one path it reads at most MaxLeaves+1 live leaves, because a write that replaces that many is refused.
 func Touched(r session.Reader, space, sessionID string, m *session.Head, patch map[string]any) (session.ContextLeaves, error) {
 	t := toucher{r: r, space: space, session: sessionID, m: m, ContextLeaves: session.ContextLeaves{
 		Registers: map[string]conflict.Register{}, Counters: map[string]conflict.Counter{}, Sets: map[string]conflict.Set{},
@@ -33,7 +31,7 @@ func Touched(r session.Reader, space, sessionID string, m *session.Head, patch m
 				continue
 			}
 		case map[string]any: // an empty one: it is shown if nothing is below
-		default: // it stands against all that is below
+		default: // a value competes with all leaves below it
 			t.spans = append(t.spans, below(o.path))
 			continue
 		}
@@ -44,7 +42,7 @@ func Touched(r session.Reader, space, sessionID string, m *session.Head, patch m
 	return t.ContextLeaves, t.read(t.spans)
 }
 
-// toucher is the work of [Touched].
+// toucher holds the state of one call of [Touched].
 type toucher struct {
 	r              session.Reader
 	space, session string
@@ -70,7 +68,7 @@ func (o *patched) onlyTakes() bool {
 	return true
 }
 
-// span is a stretch of paths in the order of their bytes, without its end.
+// span is a half-open range of paths in byte order.
 type span struct{ from, to string }
 
 func exactly(path string) span { return span{path, path + "\x00"} }
@@ -126,7 +124,7 @@ func aliveCounter(c conflict.Counter) bool { return len(c.Additions) > 0 }
 
 func aliveSet(s conflict.Set) bool { return len(s.Elements) > 0 }
 
-// maxStepsOver is how many records a scan steps over before it begins anew behind them.
+// maxStepsOver is how many records a scan skips before it seeks instead.
 const maxStepsOver = 16
 
 // readSpans reads the records of one kind that lie in spans, which are in order.
@@ -170,8 +168,8 @@ func readSpans[T any](t *toucher, kind byte, spans []span, into map[string]T, de
 	return nil
 }
 
-// findOther reads something that is shown below an object and that the patch does not
-// name: with it the object stays although members are taken from it.
+// findOther reads one live leaf below an object that the patch does not name. That leaf keeps the object alive when the patch removes
+// other members.
 func (t *toucher) findOther(o *patched) error {
 	found := false
 	var err error
@@ -187,9 +185,8 @@ func (t *toucher) findOther(o *patched) error {
 	return err
 }
 
-// maxLooks is how many records of removed members are looked at to find one that holds something.
-// Without one the object is written as an empty one, which gives way to what is there after all.
-// The number is small so that a patch does not slow down with the members that an object once had.
+// maxLooks bounds the records that findAlive examines, so that removed members do not slow a patch down. If it finds no live leaf, the
+// patch writes an empty object, which any remaining members override.
 const maxLooks = 32
 
 func findAlive[T any](

@@ -24,6 +24,7 @@ type sites struct {
 	Base vclock.Vector
 }
 
+// NewSites returns the replicas a, b and z, which share the session "s".
 func NewSites(t *testing.T) *sites {
 	s := &sites{t: t, Rs: map[string]*Replica{}}
 	for _, name := range []string{"a", "b", "z"} {
@@ -86,6 +87,7 @@ func Adjustment(kind session.ChangeKind, path, value string) session.Action {
 	return session.AdjustContext{Changes: []session.Adjustment{{Kind: kind, Path: path, Value: []byte(value)}}}
 }
 
+// ItemAction draws an action whose merge depends on the order of writes.
 func (h *History) ItemAction() session.Action {
 	pick := func(list ...string) string { return rapid.SampledFrom(list).Draw(h.T, "pick") }
 	switch rapid.IntRange(0, 7).Draw(h.T, "action") {
@@ -105,6 +107,7 @@ func (h *History) ItemAction() session.Action {
 	return session.Move{To: pick("active", "paused", "ended", "reopened")}
 }
 
+// StoredItems lists the items of the session "s" as cell and dot, sorted; see [merge.Cell].
 func StoredItems(t *rapid.T, r *Replica) (items []string) {
 	m, err := session.HeadAt(r.Tx, Space, "s")
 	if err != nil {

@@ -26,6 +26,7 @@ type History struct {
 	counter int
 }
 
+// Value returns a JSON string that was not used before.
 func (h *History) Value() string { h.counter++; return fmt.Sprintf(`"v%d;"`, h.counter) }
 
 var contextPaths = []string{`{"a":%s}`, `{"b":%s}`, `{"a":{"c":%s}}`, `{"a":{"d":%s}}`, `{"e":{"f":{"g":%s}}}`, `{"e":{"f":%s}}`}
@@ -78,6 +79,7 @@ func (h *History) AnyMessage(r *Replica, sessionID string) string {
 	return page[rapid.IntRange(0, len(page)-1).Draw(h.T, "message")].ID
 }
 
+// Step runs one random command, or one partial exchange of a feed.
 func (h *History) Step() {
 	t := h.T
 	r := rapid.SampledFrom(h.Rs).Draw(t, "replica")
@@ -97,9 +99,10 @@ func (h *History) Step() {
 			cmd.Request = session.Digest(sum[:])
 		}
 	}
-	_, _ = r.Try(cmd) // a refusal is fine; try checks that it wrote nothing
+	_, _ = r.Try(cmd) // a refusal is fine; Try checks that it wrote nothing
 }
 
+// Equal checks that all replicas have the same sessions and digests.
 func (h *History) Equal() {
 	a := h.Rs[0]
 	for _, r := range h.Rs[1:] {
@@ -158,7 +161,7 @@ func (h *History) Ordered() {
 	h.paged(r)
 }
 
-// paged checks that pages of any size make the whole, both ways.
+// paged checks that pages of any size add up to the whole session, in both directions.
 func (h *History) paged(r *Replica) {
 	whole := r.Messages("s", session.Query{})
 	size := rapid.IntRange(1, 4).Draw(h.T, "page")
@@ -252,9 +255,8 @@ func (h *History) Op(r *Replica, dot vclock.Dot) session.Op {
 	return op
 }
 
-// NothingLost is the slow twin of the merge rules: of all writes to a leaf and
-// all edits of a message, those that no other has seen must be shown or listed
-// as conflicts.
+// NothingLost is a slow reference for the merge rules: of all writes to a leaf and all edits of a message, those that no other has
+// seen must be shown or listed as conflicts.
 func (h *History) NothingLost() {
 	r := h.Rs[0]
 	doc, err := views.View(r.Tx, Space, "s")

@@ -71,7 +71,7 @@ func needless(t testing.TB, r *Replica, tree []session.Message, id string) bool 
 	return false
 }
 
-// Strict judges a page as an unforgiving model's interface does.
+// Strict checks a page as a strict model API would.
 func Strict(page []session.Message) error {
 	b, err := json.Marshal(page)
 	if err != nil {
@@ -148,7 +148,7 @@ func together(t testing.TB, r *Replica, line []session.Message) {
 	}
 }
 
-// PutOf gives the put of a message and the message that it stands with.
+// PutOf returns the put of a message and the message that it stands with.
 func PutOf(t testing.TB, r *Replica, m session.Message) (put session.Put, of string) {
 	t.Helper()
 	put, of = closes(t, r, m)
@@ -165,7 +165,7 @@ func PutOf(t testing.TB, r *Replica, m session.Message) (put session.Put, of str
 	return put, of
 }
 
-// closes gives the put of a message and the message whose call it closes, if
+// closes returns the put of a message and the message whose call it closes, if
 // its author had seen that.
 func closes(t testing.TB, r *Replica, m session.Message) (put session.Put, of string) {
 	t.Helper()
@@ -199,7 +199,7 @@ func ResultOf(id, name, text string) session.Draft {
 	return session.Draft{Role: session.RoleTool, ToolCallID: id, Name: name, Content: []byte(`"` + text + `"`)}
 }
 
-// PagesAgree checks that pages make the whole, both ways.
+// PagesAgree checks that pages add up to the whole session, in both directions.
 func PagesAgree(t testing.TB, r *Replica, q session.Query) {
 	t.Helper()
 	all := q

@@ -104,6 +104,7 @@ func (r *Replica) KeysBelow(prefix string) []string {
 	return slices.DeleteFunc(session.SortedKeys(r.Tx.Values), func(key string) bool { return !strings.HasPrefix(key, prefix) })
 }
 
+// Retry is [Replica.Keyed], but fails the test on a refusal.
 func (r *Replica) Retry(sessionID, key string, do session.Action) session.Written {
 	r.TB.Helper()
 	w, err := r.Keyed(sessionID, key, do)
@@ -127,6 +128,7 @@ func (r *Replica) PurgeAll(sessionID string) {
 	}
 }
 
+// PurgeAll purges the session "s" in small steps.
 func PurgeAll(tb testing.TB, r *Replica) {
 	tb.Helper()
 	for range 1000 {
@@ -144,7 +146,7 @@ func PurgeAll(tb testing.TB, r *Replica) {
 // Store is a store in memory: a transaction that is always open.
 type Store struct {
 	Values   map[string][]byte
-	Keys     []string // sorted; nil when that is to be done
+	Keys     []string // sorted; nil until the next scan sorts them
 	scanning int
 	Gets     int
 	Puts     int
@@ -316,11 +318,12 @@ func (r *Replica) Try(cmd session.Command) (session.Written, error) {
 		w, err = author.Run(r.Tx, r.Env(), cmd)
 	}
 	if err != nil && (r.Tx.Puts != puts || len(r.Feeds[r.Origin]) != ops) {
-		r.TB.Fatalf("Author(%+v) was refused with %v and wrote", cmd, err)
+		r.TB.Fatalf("author.Run(%+v) was refused with %v and wrote", cmd, err)
 	}
 	return w, err
 }
 
+// Do carries out an action, and fails the test if it is refused.
 func (r *Replica) Do(sessionID string, action session.Action) session.Written {
 	r.TB.Helper()
 	r.Wall += 10
@@ -331,6 +334,7 @@ func (r *Replica) Do(sessionID string, action session.Action) session.Written {
 	return w
 }
 
+// Keyed tries an action under an idempotency key.
 func (r *Replica) Keyed(sessionID, key string, action session.Action) (session.Written, error) {
 	r.TB.Helper()
 	r.Wall += 10
@@ -356,6 +360,7 @@ func (r *Replica) Pull(from *Replica, origin vclock.Origin, limit int) {
 	}
 }
 
+// Settle applies the waiting ops that are ready.
 func (r *Replica) Settle() {
 	r.TB.Helper()
 	for again := true; again; {
@@ -450,6 +455,7 @@ func Contents(page []session.Message) string {
 	return string(bytes.ReplaceAll(bytes.TrimSpace(b), []byte(`"`), nil))
 }
 
+// Expect checks that all replicas have the same view and digest of a session.
 func Expect(tb testing.TB, rs []*Replica, sessionID string) {
 	tb.Helper()
 	for _, r := range rs[1:] {

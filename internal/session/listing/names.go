@@ -8,7 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// labelled gives the sessions behind a place that match a query with a label, by activity. It gives at most one more
+// labelled returns the sessions behind a place that match a query with a label, by activity. It gives at most one more
 // than the query's limit. The result is false if more than most sessions have the label, or if there is no index.
 func labelled(r session.Reader, space string, q *ListQuery, after place, most int) (list []place, ok bool, err error) {
 	if listed, err := session.HasLabels(r); err != nil || !listed {
@@ -175,7 +175,7 @@ type ShownPage struct {
 	Hidden   int      // how many other sessions were read
 }
 
-// ShownAfter gives the page behind a name. Unlike the order of [Shown], the order of names does not change with
+// ShownAfter returns the page behind a name. Unlike the order of [Shown], the order of names does not change with
 // writes. The work is bounded, so a page may be short or empty before the end.
 //
 // A page has want sessions. If it meets more hidden sessions than that, it takes as many as it met, up to most: each

@@ -14,8 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// place is where a session stands in the list: by latest activity, newest first, then by
-// name; or by name alone.
+// place is the position of a session in the list: by latest activity, newest first, then by name; or by name alone.
 type place struct {
 	Updated clocksync.Stamp
 	Session string
@@ -34,8 +33,7 @@ func (p place) front() bool { return p.Session == "" && p.Updated.Wall == 0 }
 
 func (p place) behind(q place) bool { return q.front() || p.Compare(q) > 0 }
 
-// Kinds of tokens. A token of an earlier version begins with neither: it is the time
-// and the name alone. No time begins with one of these for some thousand years.
+// First bytes of page tokens. A token of an earlier release is only a time and a name, and no time begins with these bytes for thousands of years.
 const (
 	tokenActivity = 0xfe
 	tokenName     = 0xff
@@ -66,6 +64,7 @@ func (p *place) hold(r session.Reader, space string, held vclock.Vector) (err er
 	return err
 }
 
+// ParsePlace decodes the token of a page.
 func ParsePlace(r session.Reader, space, token string) (place, error) {
 	if token == "" {
 		return place{}, nil
@@ -104,9 +103,8 @@ func stampAt(b []byte) clocksync.Stamp {
 	return clocksync.Stamp{Wall: n >> 16, Logical: uint16(n)}
 }
 
-// buckets yields the sessions of a space bucket by bucket, from the one that
-// after stands in, each sorted. No scan is open while the caller has the bucket.
-// Those that t knows come first, in smaller parts; t may be nil.
+// buckets yields the sorted sessions of each activity bucket, starting with the bucket of after. No scan is open during a yield. The
+// sessions in t come first, in smaller batches; t may be nil.
 func buckets(r session.Reader, space string, t *Recent, after place) iter.Seq2[[]place, error] {
 	return func(yield func([]place, error) bool) {
 		var from []byte
@@ -182,8 +180,8 @@ func CutLabel(s string) (key, value string) {
 	return key, value
 }
 
-// LastActive is when something was last written in a space, as far as it is here, in
-// milliseconds since 1970 and up to 16 s early; zero if it shows no session.
+// LastActive returns the time of the last write to a space at this node, in milliseconds since 1970 and up to 16 s early. It returns
+// zero if no session is visible.
 func LastActive(r session.Reader, space string) (uint64, error) {
 	for e, err := range r.Scan(session.ActivityPrefix(space), nil, false) {
 		if err != nil {

@@ -29,8 +29,8 @@ func documentWeight(d *session.Document) int {
 
 // Bounds of [Recent].
 const (
-	recentSessions = 1024 // that it keeps, more than the largest page of the API; it has up to twice as many entries
-	crowdedBucket  = 256  // heads that a first page reads in vain before it asks for one
+	recentSessions = 1024 // sessions kept, more than the API's largest page; there are up to twice as many entries
+	crowdedBucket  = 256  // needless reads of heads after which a first page sets Recent.Wanted
 )
 
 // Bounds of the work for a page of sessions.
@@ -50,13 +50,13 @@ type ListQuery struct {
 	From   time.Time // only sessions that changed at this time or later; zero for all
 	Until  time.Time // only sessions that did not change after this time; zero for all
 	Limit  int       // 0 or less: all
-	After  string    // next of the page before
+	After  string    // the token from the previous page
 	ByName bool      // instead of by activity
 	// Skips bounds the work for a page. After so many sessions that do not match, the page ends with a next, even
 	// if it is empty. 0 is no bound.
 	Skips int
-	// Held is what the replica holds of the space. With it no session is missed that moves
-	// while somebody turns the pages. A pointer, as queries are comparable.
+	// Held is the replica's vector of the space. With it, paging misses no session that moves meanwhile. It is a pointer, so that queries
+	// stay comparable.
 	Held *vclock.Vector
 	// Recent makes the first pages by activity cheap, and changes no answer. It may be nil.
 	Recent *Recent
@@ -83,7 +83,7 @@ func (q *ListQuery) matches(m *session.Head) bool {
 	return ok && have == v
 }
 
-// start gives the place behind which a page by activity begins. It is zero for the front of the list.
+// start returns the place behind which a page by activity begins. It is zero for the front of the list.
 func (q *ListQuery) start(after place) place {
 	if q.After != "" || q.Until.IsZero() {
 		return after
@@ -92,7 +92,7 @@ func (q *ListQuery) start(after place) place {
 	return place{Updated: clocksync.Stamp{Wall: uint64(min(max(q.Until.UnixMilli(), 0)+1, lastWall))}}
 }
 
-// List gives the sessions of a space that are neither erased nor expired, and the token
+// List returns the sessions of a space that are neither erased nor expired, and the token
 // for the next page, empty at the end: those of the newest activity first, or by name. A
 // session that is written to between two pages moves to the front. Such sessions follow
 // at the end, by name, and may be listed twice.

@@ -23,13 +23,13 @@ type Recent struct {
 	entries []mark
 	floor   mark // zero: behind all
 	filled  bool
-	fewer   int // by how many it keeps less than recentSessions; for tests
+	fewer   int // reduces recentSessions, for tests
 
 	// Wanted is set by List when a first page cost much more than it would with a Recent that was read anew.
 	Wanted bool
 }
 
-// mark is a place without what only a page needs.
+// mark is the sort key of a [place].
 type mark struct {
 	at      uint64 // the stamp, as in a token
 	session string
@@ -42,7 +42,7 @@ func (a mark) bucket() uint64 { return session.BucketOf(clocksync.Stamp{Wall: a.
 // before reports whether a stands before b in the list.
 func (a mark) before(b mark) bool { return a.at > b.at || a.at == b.at && a.session < b.session }
 
-// SpaceOfHead gives the space if key is that of the head record of a session, else nil.
+// SpaceOfHead returns the space if key is that of the head record of a session, else nil.
 func SpaceOfHead(key []byte) []byte {
 	space, _ := cutHeadKey(key)
 	return space
@@ -88,7 +88,7 @@ func (t *Recent) add(e mark) {
 	}
 }
 
-// sorted gives a copy of the entries in the order of the list.
+// sorted returns a copy of the entries in the order of the list.
 func (t *Recent) sorted() []mark {
 	all := slices.Clone(t.entries)
 	sort.Slice(all, func(i, j int) bool { return all[i].before(all[j]) })
@@ -113,7 +113,7 @@ func ReadRecent(r session.Reader, space string) (t Recent, err error) {
 	return t, nil
 }
 
-// Add takes in what [ReadRecent] gave. From then on List uses t.
+// Add merges the result of [ReadRecent] into t. From then on List uses t.
 func (t *Recent) Add(read Recent) {
 	if t.filled = true; read.floor.before(t.floor) {
 		t.floor = read.floor

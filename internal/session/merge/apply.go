@@ -21,7 +21,7 @@ type Applied struct {
 	Duplicate bool   // the op, or an erasure that covers it, was applied before: nothing changed, Slot is 0
 	Created   bool   // nothing was known of the session before
 	Opened    bool   // the op is what opened the session here
-	Unknown   bool   // the body is of a later version: kept, not applied
+	Unknown   bool   // the body is of a later release: kept, not applied
 	Gone      bool   // the session is erased; the op record must be stored, then Purge called, or folded if Forgotten
 	Conflicts int    // values that the op wrote beside others that its author had not seen
 }
@@ -30,11 +30,10 @@ type Applied struct {
 // [Ready] allows. Then nothing of the op is kept.
 func (a *Applied) Forgotten() bool { return a.Duplicate && a.Gone }
 
-// Ready reports whether all ops that op depends on are applied. An erasure on
-// request is always ready, and so is every op after it. For any other erasure it
-// is enough that the ops are held: some of them may depend on ops that were
-// forgotten elsewhere, and would wait for ever. Nor does any op wait for one of
-// another session, see elsewhere. An op that belongs in one of the [Holes] is not ready.
+// Ready reports whether all ops that op depends on are applied. An erasure on request is always ready, and so is every op after it.
+// For any other erasure it is enough that the ops are held: some of them may depend on ops that were forgotten elsewhere, and would
+// wait for ever. Nor does any op wait for one of another session, see [heldElsewhere]. An op that belongs in one of the [Holes] is not
+// ready.
 func Ready(r session.Reader, op session.Op) (bool, error) {
 	m, err := session.HeadAt(r, op.Space, op.Session)
 	if err != nil {
@@ -79,9 +78,8 @@ func isReady(m *session.Head, r session.Reader, op *session.Op) (bool, error) {
 	return true, nil
 }
 
-// heldElsewhere reports whether all that an op still waits for is of other sessions. Its author had seen ops of
-// this session under these numbers: two copies of a node wrote different ones, and those of the other copy
-// stayed. What it saw is here under other numbers, or gone.
+// heldElsewhere reports whether all missing dependencies of an op belong to other sessions. That happens after a fork: two copies of a
+// node used the same numbers, and the ops of the other copy were kept. The ops that the author saw have new numbers, or are gone.
 func heldElsewhere(m *session.Head, r session.Reader, op *session.Op) (bool, error) {
 	for o, seq := range op.Deps.All() {
 		if seq <= m.Vector.At(o) {
@@ -104,15 +102,13 @@ func heldElsewhere(m *session.Head, r session.Reader, op *session.Op) (bool, err
 	return true, nil
 }
 
-// Apply takes op into the session's records. It is the same for ops written
-// here and elsewhere and refuses nothing: what op says counts as far as the
-// merge rules let it. The resulting state, as views and digests show it, is a
-// function of the set of applied ops alone.
+// Apply merges op into the session's records. It is the same for ops written here and elsewhere and refuses nothing: what op says
+// counts as far as the merge rules let it. The resulting state, as views and digests show it, is a function of the set of applied ops
+// alone.
 //
-// The caller applies an op once its deps are applied (see [Ready]; otherwise
-// ErrNotReady and nothing is changed), and afterwards, in the same
-// transaction, stores the op record with the returned Slot by [session.PutRecord]. An
-// op that was applied before changes nothing.
+// The caller applies an op once its deps are applied (see [Ready]; otherwise ErrNotReady and nothing is changed), and afterwards, in
+// the same transaction, stores the op record with the returned Slot by [session.PutRecord]. An op that was applied before changes
+// nothing.
 func Apply(tx session.Tx, op session.Op) (Applied, error) { return apply(tx, op, false) }
 
 // apply is [Apply]. With force it takes an op that is not ready, and notes the holes.
@@ -167,7 +163,7 @@ func outcome(m *session.Head, r session.Reader, op *session.Op) (bool, error) {
 	return rec.Slot != 0 || rec.Fold != nil, err
 }
 
-// applier carries one op into a session.
+// applier applies one op to a session.
 type applier struct {
 	Tx   session.Tx
 	M    *session.Head
@@ -332,8 +328,7 @@ func (a *applier) open(x *session.Open) error {
 	return a.set(x.Context)
 }
 
-// erase clears the state of the session, but for which ops were applied. Purge
-// deletes the records themselves.
+// erase resets the head, and keeps only which ops were applied. [Purge] deletes the other records.
 func (a *applier) erase(x session.Erase) error {
 	m := a.M
 	if err := unlistLabels(a.Tx, a.Op.Space, a.Op.Session, m.LabelHashes()); err != nil {
@@ -346,7 +341,7 @@ func (a *applier) erase(x session.Erase) error {
 	}
 	m.CoverAll(vclock.Vector{}) // Purge leaves only the head record
 	bare := session.Head{Vector: m.Vector, Firsts: m.Firsts, Slots: m.Slots, Latest: m.Latest, Erased: true}
-	bare.Bucket, bare.ExpiryIndex, bare.OverIndex = m.Bucket, m.ExpiryIndex, m.OverIndex // reindex and listOver take them away
+	bare.Bucket, bare.ExpiryIndex, bare.OverIndex = m.Bucket, m.ExpiryIndex, m.OverIndex // saveHead removes the index entries
 	if bare.Forgotten = x.Forget; x.Forget {
 		bare.Known, bare.Cleared, bare.Erasing = a.Op.Deps, x.Cleared, x.More
 	}
@@ -374,7 +369,7 @@ func eraseAgain(m *session.Head, x session.Erase, op *session.Op) {
 	m.Known, m.Cleared = vclock.Vector{}, false
 }
 
-// unknown marks the session for a rebuild by a later version.
+// unknown marks the session for a rebuild by a later release.
 func (a *applier) unknown(kind uint32) error {
 	b := binary.AppendUvarint(nil, uint64(kind))
 	if err := a.Tx.Put(session.NamedKey(a.Op.Space, a.Op.Session, session.RecUnknown, ""), b); err != nil {
@@ -383,8 +378,7 @@ func (a *applier) unknown(kind uint32) error {
 	return nil
 }
 
-// HasUnknown reports whether ops of kinds that were unknown when they came lie
-// in the session. A version that knows them applies them by [Rebuild].
+// HasUnknown reports whether the session has ops whose kind was unknown when they arrived. A release that knows the kind applies them by [Rebuild].
 func HasUnknown(r session.Reader, space, sessionID string) (bool, error) {
 	b, err := r.Get(session.NamedKey(space, sessionID, session.RecUnknown, ""))
 	if err != nil {
@@ -401,7 +395,7 @@ func (a *applier) commands() ([]session.KeyedCommand, error) {
 	return a.M.CommandsAt(a.Tx, a.Op.Space, a.Op.Session, a.Op.Key)
 }
 
-// Remember notes the op under its idempotency key, behind the commands that are known there.
+// Remember adds the op to known, the commands under its idempotency key, and stores them.
 func (a *applier) Remember(known []session.KeyedCommand) error {
 	op := a.Op
 	if op.Key == "" || a.M.Erased {

@@ -18,8 +18,7 @@ func (a *applier) store(kind byte, path string, v binaryAppender) error {
 	return nil
 }
 
-// set writes leaves. What the author had seen of a counter or a set at the
-// path goes with the value that it had seen there.
+// set writes leaves. A write also removes the additions and set elements at its path that the author had seen.
 func (a *applier) set(written []session.Leaf) error {
 	space, sessionID := a.Op.Space, a.Op.Session
 	for i := range written {
@@ -105,8 +104,7 @@ func (a *applier) add(path string, by int64) error {
 	if err != nil {
 		return err
 	}
-	// An overflow is no reason not to keep what another node has accepted:
-	// views show the nearest number.
+	// Keep an addition that another node accepted, even if it overflows. Views clamp the total.
 	c, _ = c.Add(conflict.Addition{Dot: a.Op.Dot, Key: additionKey(a.Op), By: by})
 	return a.store(session.RecCounter, path, c)
 }

@@ -35,7 +35,7 @@ func (a *applier) storeErasure(x session.LabelErasure) error {
 	return errors.Join(a.Tx.Put(session.InForceKey(space, x.Label), b), a.Tx.Put(session.DueKey(space, session.DueArrived, x.Label, ""), nil))
 }
 
-// ofNode gives what a vector covers of one node.
+// ofNode returns what a vector covers of one node.
 func ofNode(v vclock.Vector, node string) vclock.Vector {
 	var own []vclock.Dot
 	for o, seq := range v.All() {
@@ -66,7 +66,7 @@ func noteLabelled(tx session.Tx, space, sessionID string, labels []session.Diges
 // lateBytesEach is how many bytes of late ops count in a purge as one record.
 const lateBytesEach = 1 << 10
 
-// clearLate takes away late ops that an erasure knew of, at most limit.
+// clearLate deletes up to limit late ops that known covers.
 func clearLate(tx session.Tx, space, sessionID string, known vclock.Vector, limit int) (int, error) {
 	var seen []vclock.Dot
 	for l, err := range session.EachLate(tx, session.LatePrefix(space, sessionID), nil) {
@@ -85,8 +85,7 @@ func clearLate(tx session.Tx, space, sessionID string, known vclock.Vector, limi
 	return len(seen), nil
 }
 
-// listOver puts a session to which an op was applied where it belongs: among
-// those of which nobody has noticed that they are over, or nowhere.
+// listOver updates the index of sessions that are over after an op: the session is listed as not yet noticed, or not at all.
 func listOver(tx session.Tx, space, sessionID string, m *session.Head) error {
 	var at uint64
 	if m.IsOver() {

@@ -7,7 +7,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Earlier versions merged the ops of one request as separate writes. An upgrade corrects that in place, one write at
+// Earlier releases merged the ops of one request as separate writes. An upgrade corrects that in place, one write at
 // a time: all records of a long session do not fit into one transaction, so [Rebuild] would not do.
 
 // Retried returns ops of a session for which [MergeRetried] is due: each op under an idempotency key that another

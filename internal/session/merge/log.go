@@ -37,7 +37,7 @@ func (a *applier) putLocated(id string, at session.Location) error {
 	return nil
 }
 
-// UncoveredOps is [views.Uncovered] of a session whose log is there.
+// UncoveredOps yields the ops in a session's log that since does not cover. The log must not be purged.
 func UncoveredOps(r session.Reader, space, sessionID string, m *session.Head, since vclock.Vector) iter.Seq2[vclock.Dot, error] {
 	return func(yield func(vclock.Dot, error) bool) {
 		slot, err := firstMissing(r, space, sessionID, m, since)
@@ -53,10 +53,9 @@ func UncoveredOps(r session.Reader, space, sessionID string, m *session.Head, si
 	}
 }
 
-// firstMissing finds the slot from which on there can be ops that since does
-// not cover, without walking through what it does. Where since ends with an op
-// of this session, that op's record knows its slot; otherwise, since being of
-// the whole space, the walk goes back until all origins are met.
+// firstMissing returns the first slot that may hold an op beyond since, without reading the whole log. If since ends with an op of
+// this session, the op's record has its slot. Otherwise since is a vector of the space, and the log is read backwards until all
+// origins are found.
 func firstMissing(r session.Reader, space, sessionID string, m *session.Head, since vclock.Vector) (uint64, error) {
 	first := m.Slots + 1
 	var unmet []vclock.Dot
@@ -97,6 +96,7 @@ func firstMissing(r session.Reader, space, sessionID string, m *session.Head, si
 	return first, nil
 }
 
+// SlotOfOp returns the slot in an op's record, and whether the op is applied to this session.
 func SlotOfOp(r session.Reader, space, sessionID string, dot vclock.Dot) (uint64, bool, error) {
 	rec, ok, err := session.RecordAt(r, space, dot)
 	if err != nil || !ok || rec.Fold != nil {

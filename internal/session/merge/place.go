@@ -56,7 +56,7 @@ func (a *applier) put(x *session.Put) error {
 	return nil
 }
 
-// listSystem lists the message at a slot if it is one of the system: a model is shown all of them.
+// listSystem indexes a system message, because a model is shown all of them.
 func (a *applier) listSystem(x *session.Put, slot uint64) error {
 	if modelapi.RoleFor(x.Role) != modelapi.System {
 		return nil
@@ -64,8 +64,7 @@ func (a *applier) listSystem(x *session.Put, slot uint64) error {
 	return a.Tx.Put(session.SystemKey(a.Op.Space, a.Op.Session, slot), nil)
 }
 
-// putAgain takes in another put of a message that is there: the one of the
-// smaller rank decides.
+// putAgain merges another put of an existing message. The put with the smaller rank wins.
 func (a *applier) putAgain(id string, at session.Location, parent uint64, root bool) error {
 	m, space, sessionID := a.M, a.Op.Space, a.Op.Session
 	if at.Row != nil {
@@ -185,7 +184,7 @@ func (a *applier) edit(x *session.Edit) error {
 	})
 }
 
-// redact takes the content away, edits included, before and after.
+// redact removes the content, including that of earlier and later edits.
 func (a *applier) redact(id string) error {
 	return a.change(id, func(e *session.StoredEdits) {
 		rank := session.RankOf(a.Op)
@@ -223,7 +222,7 @@ func (a *applier) change(id string, alter func(*session.StoredEdits)) error {
 	return putEntry(a.Tx, space, sessionID, slot, at)
 }
 
-// reorder makes the chat index fit the order of the session after that changed.
+// reorder builds or deletes the chat index after the session's order has changed.
 func reorder(tx session.Tx, space, sessionID string, m *session.Head) error {
 	if m.Order() == session.Chat {
 		line, err := m.WholeLine(tx, space, sessionID)
@@ -254,12 +253,11 @@ func reorder(tx session.Tx, space, sessionID string, m *session.Head) error {
 	return err
 }
 
-// own takes the message into account. Where an epoch began is kept, from the second
-// one on: what was written later in the epoch before it may be overtaken.
+// own updates the session's owner. It stores the start of each epoch but the first, because later messages of the previous epoch may be overtaken.
 func (a *applier) own(x *session.Put) error {
 	before, rank := a.M.Owner, session.RankOf(a.Op)
 	if !a.M.Owner.Take(a.Op) || x.Epoch == 1 || before.In == x.Epoch && before.Last.Compare(rank) < 0 {
-		return nil // in the last case an earlier one is there
+		return nil // in the last case the epoch has an earlier message
 	}
 	began, ok, err := session.EpochAt(a.Tx, a.Op.Space, a.Op.Session, x.Epoch)
 	if err != nil || ok && began.Compare(rank) < 0 {

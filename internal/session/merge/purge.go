@@ -13,12 +13,9 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Purge deletes what is left of an erased session, at most about limit records
-// in one transaction, and reports whether there is more. Op records stay, but
-// hollow: who wrote when and after what remains, because feeds have no gaps;
-// key, actor and content go. Where the session was forgotten, they are folded.
-// The erasure itself is kept, so that it reaches every replica. Of a session
-// that is not erased it deletes nothing.
+// Purge deletes about limit records of an erased session, and reports whether there are more. Feeds cannot skip numbers, so op records
+// stay as hollow ops, without key, actor and content. The ops of a forgotten session are folded. The erasure itself is kept, so that
+// it reaches every replica. Purge does nothing to a session that is not erased.
 func Purge(tx session.Tx, space, sessionID string, limit int) (more bool, err error) {
 	m, err := session.HeadAt(tx, space, sessionID)
 	if err != nil || m == nil || !m.Erased || m.Erasing { // the last part of the erasure makes a purge due again
@@ -46,11 +43,10 @@ func Purge(tx session.Tx, space, sessionID string, limit int) (more bool, err er
 	return left <= 0, session.PutHead(tx, space, sessionID, m)
 }
 
-// Emptied notes that another node has emptied an op of a session: it was erased, and the
-// erasure is on its way. Nothing of it is shown from now on.
+// Emptied hides a session because another node has emptied one of its ops. That means that an erasure is on its way.
 func Emptied(tx session.Tx, space, sessionID string) error {
 	m, err := session.HeadAt(tx, space, sessionID)
-	if errors.Is(err, session.ErrCorrupt) { // it is built again from the ops, and that one among them
+	if errors.Is(err, session.ErrCorrupt) { // the rebuild applies the emptied op too
 		return nil
 	}
 	if err != nil || m == nil || m.Gone() {
@@ -60,9 +56,7 @@ func Emptied(tx session.Tx, space, sessionID string) error {
 	return session.PutHead(tx, space, sessionID, m)
 }
 
-// KeptOf gives the record of an op as its session keeps it: without what the op
-// said if the session is erased. A session whose head is damaged is built again,
-// and purged then.
+// KeptOf returns the record to store for an op: a hollow one if the session is erased. A session with a damaged head is purged after its rebuild.
 func KeptOf(r session.Reader, space string, op *session.Op, rec session.Record) (session.Record, error) {
 	m, err := session.HeadAt(r, space, op.Session)
 	if errors.Is(err, session.ErrCorrupt) {
@@ -128,8 +122,7 @@ func purgeSlot(tx session.Tx, space, sessionID string, m *session.Head, slot uin
 	return late, tx.Delete(session.LogKey(space, sessionID, slot))
 }
 
-// purgeRest deletes all other records of the session, of whatever kind, but for its
-// head. Its log is gone: see purgeSlot.
+// purgeRest deletes all remaining records of the session except its head. purgeSlot has deleted the log.
 func purgeRest(tx session.Tx, space, sessionID string, m *session.Head, limit int) (int, error) {
 	var n int
 	var err error
@@ -145,11 +138,9 @@ func purgeRest(tx session.Tx, space, sessionID string, m *session.Head, limit in
 	return n + cleared, err
 }
 
-// Rebuild makes the session's records anew from its op records, in one
-// transaction: after damage, or when a later version knows ops that an earlier
-// one did not. It finds the ops through the session's log, which must be
-// whole; see [RebuildFrom] if it is not, or if what an op depends on was forgotten. An erased session that is purged has
-// nothing to rebuild; one that is purged in part has lost a part of its log.
+// Rebuild computes a session's records from its ops in one transaction, after damage or when a new release knows more kinds of ops. It
+// finds the ops through the session's log. Use [RebuildFrom] if the log is incomplete, as after a partial purge, or if a dependency
+// was forgotten. A fully purged session has nothing to rebuild.
 func Rebuild(tx session.Tx, space, sessionID string) error {
 	if m, err := session.HeadAt(tx, space, sessionID); err == nil && m != nil && m.Erased && m.Purged == m.Slots {
 		return nil
@@ -171,8 +162,8 @@ func RebuildFrom(tx session.Tx, space, sessionID string, feed iter.Seq2[vclock.D
 	return err
 }
 
-// rebuild gives the ops whose dependencies are missing. A session that has holes takes all ops, so that nothing which it
-// showed is hidden again.
+// rebuild rebuilds a session, and returns the ops whose dependencies are missing. A session with holes applies those too, so that
+// nothing visible disappears.
 func rebuild(tx session.Tx, space, sessionID string, feed iter.Seq2[vclock.Dot, error]) ([]rebuilt, error) {
 	var force bool
 	ops, err := opsOf(tx, space, sessionID, feed)
@@ -194,7 +185,7 @@ func rebuild(tx session.Tx, space, sessionID string, feed iter.Seq2[vclock.Dot, 
 	return ops, nil
 }
 
-// opsOf reads those of some ops that belong to a session.
+// opsOf reads the ops in feed that belong to a session.
 func opsOf(r session.Reader, space, sessionID string, feed iter.Seq2[vclock.Dot, error]) ([]rebuilt, error) {
 	var ops []rebuilt
 	for dot, err := range feed {
@@ -273,7 +264,7 @@ func (o rebuilt) apply(tx session.Tx, space string, force bool) error {
 	return session.PutRecord(tx, space, o.op.Dot, o.rec)
 }
 
-// shelve takes the slots from ops that still wait.
+// shelve clears the slots of ops that still wait.
 func shelve(tx session.Tx, space string, waiting []rebuilt) error {
 	for _, o := range waiting {
 		if o.rec.Slot == 0 {
@@ -309,7 +300,7 @@ func logged(r session.Reader, space, sessionID string) iter.Seq2[vclock.Dot, err
 			dots = append(dots, at.Dot)
 		}
 		m, err := session.HeadAt(r, space, sessionID)
-		unknown := err != nil && len(dots) == 0 // was purged, perhaps
+		unknown := err != nil && len(dots) == 0 // the log may have been purged
 		if unknown || err == nil && m != nil && m.Slots > uint64(len(dots)) {
 			yield(vclock.Dot{}, session.MissingError(session.LogKey(space, sessionID, uint64(len(dots)+1))))
 			return

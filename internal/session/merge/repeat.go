@@ -23,13 +23,13 @@ func writeOf(op *session.Op, repeats []session.Op) session.RetriedWrite {
 // conflict does all the work. With repeats the rule is this:
 //
 //	A write has one item in a cell, under the dot of its first op. The item is there unless
-//	a write that clears the cell follows it; see write.follows.
+//	a write that clears the cell follows it; see [session.RetriedWrite.Follows].
 //
 // The rule depends on the set of ops alone. The code below corrects what package conflict did until the rule holds.
 
 // Cell is a place in a session where items lie.
 type Cell struct {
-	Kind byte   // the kind of its record; recMeta for the state, the deadline and labels
+	Kind byte   // the kind of its record; RecHead for the state, the deadline and labels
 	Name string // path, message id or key of a label
 	Part string // element of a set, or one of the parts below; empty: the whole record
 }
@@ -149,7 +149,7 @@ func (a *applier) mergeRepeat(w session.RetriedWrite) error {
 	return r.clearFollowed(redone)
 }
 
-// repeatMerge is the work on the items of a session while one op is applied.
+// repeatMerge corrects the items of a session while one op is applied.
 type repeatMerge struct {
 	*applier
 	repeated session.RetriedWrite // that the op belongs to; nil if the op repeats nothing

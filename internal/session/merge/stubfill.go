@@ -42,7 +42,7 @@ func FillStubs(tx session.Tx, ops []session.Op, recs []session.Record, now uint6
 type filling struct {
 	space, session string
 	stubs, touched []*session.Stub
-	damaged        bool // a stub is
+	damaged        bool // one of its stubs is damaged
 }
 
 // slotOf returns the slot of an op, or 0 if no stub lists it: the session is purged or damaged.
@@ -96,7 +96,7 @@ func (f *filling) finish(tx session.Tx, now uint64) error {
 		return err
 	}
 	for _, s := range f.touched {
-		if err := unlessDamage(expandStub(s, tx, f.space, f.session, m)); err != nil { // mostly it lacks further ops
+		if err := unlessDamage(expandStub(s, tx, f.space, f.session, m)); err != nil { // usually because more of its ops are missing
 			return err
 		}
 	}
@@ -137,7 +137,7 @@ func expandStub(s *session.Stub, tx session.Tx, space, sessionID string, m *sess
 	return nil
 }
 
-// reindexMessage undoes unindex. counted says that the record of the op's key still counts the op.
+// reindexMessage restores the records that package retention deleted for a stub. counted says that the record of the op's key still counts the op.
 func (a *applier) reindexMessage(counted bool) error {
 	space, sessionID, id, put := a.Op.Space, a.Op.Session, session.MessageID(a.Op), a.Op.Body.(session.Put)
 	if dot, own := session.OwnDot(id); !own || dot != a.Op.Dot {
@@ -194,7 +194,7 @@ func (a *applier) insertOpen(call, id string) error {
 	return session.PutOpens(a.Tx, space, sessionID, call, slices.Insert(ids, at, id))
 }
 
-// nothingLeftOut returns an error around [session.ErrHistoryAway] if a session has ops in gaps: a rebuild needs them all. ops are
+// nothingLeftOut returns an error that wraps [session.ErrHistoryAway] if a session has ops in gaps: a rebuild needs them all. ops are
 // the session's other ops. Where the stubs are damaged, the op after a gap tells of it, because it depends on it.
 func nothingLeftOut(r session.Reader, space, sessionID string, ops []rebuilt) error {
 	stubs, err := stubsOf(r, space, sessionID)

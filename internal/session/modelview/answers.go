@@ -72,7 +72,7 @@ func (u *unitBody) followedBy(next *unitBody) *unitBody {
 	return &both
 }
 
-// relate returns the steps of a page, each with how it stands to those before it.
+// relate returns the steps of a page, each with its relation to the earlier steps.
 func (v *modelView) relate(units []unit) (steps []modelapi.Placed, err error) {
 	steps = make([]modelapi.Placed, 0, len(units))
 	shown := shownMessages{list: make([]*readyMessage, 0, len(units))}

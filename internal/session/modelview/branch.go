@@ -11,11 +11,10 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// thought tells which messages are on the line of thought that a model is shown.
+// thought is the set of messages that a model is shown: all but the replaced branches.
 //
-// Of several replies to one message a later one replaces an earlier one of the same
-// role whose author it had seen: an answer was asked for again, a question was
-// edited. Replies that were written without knowledge of each other all stay.
+// A reply replaces an earlier reply with the same parent and role if its author had seen that reply, as when an answer is regenerated
+// or a question is edited. Concurrent replies all stay.
 type thought struct {
 	kept []conflict.Segment // by slot; nil: all messages
 }
@@ -33,10 +32,9 @@ func (t *thought) has(slot uint64) bool {
 	return i < len(t.kept) && t.kept[i].From <= slot
 }
 
-// thought finds the line of thought; through is the slot of a message that is on it,
-// whatever replaced it, or 0.
+// thought finds the messages to show. through is 0, or the slot of a message to include even if it was replaced.
 func (v *modelView) thought(through uint64) (thought, error) {
-	if len(v.Head.Line.Runs) < 2 || through == 0 && v.Head.Order() == session.Chat { // many speak there, and reply to each other
+	if len(v.Head.Line.Runs) < 2 || through == 0 && v.Head.Order() == session.Chat { // in a chat many people reply to each other
 		return thought{}, nil
 	}
 	if err := v.LoadLine(); err != nil {
@@ -64,7 +62,7 @@ type sibling struct {
 	seen    vclock.Vector
 	role    string
 	open    bool // it calls tools and is not finished: what follows goes on with it
-	deleted bool // and nobody went on with it
+	deleted bool // it is redacted and has no reply
 }
 
 func (v *modelView) replaced(fork []conflict.Branch, out []bool) error {

@@ -24,7 +24,7 @@ func (t *modelMessage) weight() int {
 	return n
 }
 
-// modelMessage is a message as a model is told it, with the results of its calls.
+// modelMessage is a message as a model sees it, with the results of its calls.
 type modelMessage struct {
 	modelapi.Step
 	head   session.Message // as the view shows it; without an id if it is left out
@@ -56,8 +56,8 @@ func (t *modelMessage) openCalls() []session.OpenCall {
 	return list
 }
 
-// modelMessages reads a group for an API. A redacted message is left out. Without an API it stands
-// there without its content, as programs know it that read the page themselves.
+// modelMessages reads a group for an API, and drops a redacted message. Without an API it keeps that message without its content, as
+// programs that read the page expect.
 func (v *modelView) modelMessages(g views.Group, api modelapi.API) ([]modelMessage, error) {
 	x, err := v.Exchange(g, true)
 	if err == nil && x.Head.Redacted && api == "" && x.Head.Role != session.RoleTool {
@@ -133,7 +133,7 @@ func (t *modelMessage) closeUnopened(x *views.Exchange, number uint32, outcomes 
 	t.closed, t.by = append(t.closed, m), append(t.by, "")
 }
 
-// joinTwins shows a call once that the store knows twice, with the result that either of the two has.
+// joinTwins merges two stored forms of one call, and keeps the result that either has.
 func (t *modelMessage) joinTwins() {
 	for i := t.opened - 1; i >= 0; i-- {
 		twin := t.Twin(i)
@@ -159,8 +159,7 @@ func (v *modelView) counted(list []modelMessage) ([]modelMessage, error) {
 	return list, v.Take(n)
 }
 
-// strayResult gives the results of calls that the message does not have: it was put twice,
-// with others.
+// strayResult returns the results of calls that the message lacks, because it was put twice with different calls.
 func strayResult(x *views.Exchange, calls int) (list []modelMessage) {
 	for _, a := range x.Results {
 		if int(a.Index) >= calls && !a.Redacted {
@@ -170,7 +169,7 @@ func strayResult(x *views.Exchange, calls int) (list []modelMessage) {
 	return list
 }
 
-// storedMessage gives a message for [modelapi.Read].
+// storedMessage returns a message for [modelapi.Read].
 func storedMessage(m *session.Message) modelapi.Stored {
 	return modelapi.Stored{ID: m.ID, Role: m.Role, Name: m.Name, ToolCallID: m.ToolCallID, Content: m.Content, ToolCalls: m.ToolCalls,
 		More: m.More, Metadata: m.Metadata, Edited: m.EditedAt != nil && len(m.Content) > 0, Incomplete: len(m.MissingFiles) > 0}
@@ -193,7 +192,7 @@ func (v *modelView) formerCalls(head *session.Message, t *modelapi.Told) error {
 	return nil
 }
 
-// answered gives what became of a call: its result, or what stands for one.
+// answered returns the result of a call, or a placeholder.
 func answered(x *views.Exchange, i int) (modelapi.Result, session.Message) {
 	var shown *session.Message
 	for j := range x.Results {
@@ -227,7 +226,7 @@ func resultOfMessage(m *session.Message, failed bool) modelapi.Result {
 	return r
 }
 
-// orphan puts a call before a result that closes none.
+// orphan puts a synthetic call before a result that has no call.
 func orphan(m session.Message, r modelapi.Result) modelMessage {
 	before := session.Message{ID: session.CallName(m.ID, 0), At: m.At, Origin: m.Origin, Version: m.Version, Synthetic: views.SyntheticOrphan}
 	before.Role = session.RoleAssistant
@@ -238,8 +237,8 @@ func orphan(m session.Message, r modelapi.Result) modelMessage {
 	return made
 }
 
-// callIDs names the calls of a message as all APIs take it, each by itself in the
-// session: by the id that its model gave it, where that is the first of its kind.
+// callIDs returns ids for a message's calls that are unique in the session and that the API accepts. A call keeps its own id if it was
+// the first to use that id.
 func (v *modelView) callIDs(message string, calls []modelapi.Call, api modelapi.API) ([]string, error) {
 	ids := make([]string, len(calls))
 	seen := map[string]bool{}
@@ -265,7 +264,7 @@ func (v *modelView) callIDs(message string, calls []modelapi.Call, api modelapi.
 	return ids, nil
 }
 
-// How long the id of a call may be: for chat completions, which are the strictest, and for another API that gave it.
+// Longest call ids: for chat completions, the strictest API, and for another API that issued the id itself.
 const (
 	maxCallID    = 40
 	maxOwnCallID = 64
@@ -277,8 +276,7 @@ func plainID(s string, most int) bool {
 	})
 }
 
-// firstWith gives the message of the least rank that opened a call of an id, empty
-// if only one is known.
+// firstWith returns the lowest-ranked message that made a call with this id, or "" if only one did.
 func (v *modelView) firstWith(call string) (string, error) {
 	if first, known := v.Firsts[call]; known {
 		v.Pieces.Volatile = true
@@ -305,7 +303,7 @@ func (v *modelView) firstWith(call string) (string, error) {
 	return first, nil
 }
 
-// earliest gives the message of the least rank among those that have a call of an id.
+// earliest returns the message of the least rank among those that have a call of an id.
 func (v *modelView) earliest(ids []string, call string) (first string, err error) {
 	var least session.Op
 	for _, id := range ids {
@@ -331,8 +329,7 @@ func (v *modelView) earliest(ids []string, call string) (first string, err error
 	return first, nil
 }
 
-// messages shows a step as chat completions want it, with the members of ours. What
-// says nothing gives none.
+// messages returns a step in the format of chat completions, with causeway's extra members. An empty step gives none.
 func (t *modelMessage) messages() []session.Message {
 	if t.Empty() {
 		return nil

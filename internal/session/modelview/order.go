@@ -76,8 +76,7 @@ func (v *modelView) lateAnswerAt(line []conflict.Segment, parents map[uint64]uin
 	return a, err
 }
 
-// stretch returns the slots from the beginning of line for as long as the messages follow from the first one, and
-// are all questions or all none.
+// stretch returns the leading slots of line whose messages descend from the first one, and are all questions or all not, as the flag says.
 func (v *modelView) stretch(line []conflict.Segment, parents map[uint64]uint64, questions bool) (slots []conflict.Segment, err error) {
 	for i, seg := range line {
 		if i > 0 && !slices.ContainsFunc(slots, func(s conflict.Segment) bool { return s.To == parents[seg.From] }) {

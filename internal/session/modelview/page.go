@@ -12,7 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
-// page puts everything into its order.
+// page sorts the kept units and assembles the result.
 func (v *modelView) page(toEnd bool) (p session.ModelPage, err error) {
 	slices.Reverse(v.kept) // now nearly all are in order
 	units := slices.Insert(v.kept, 0, v.system...)

@@ -21,7 +21,7 @@ type unit struct {
 	place views.Spot
 }
 
-// unitBody is a unit wherever it stands. Pages share it, so nobody changes it.
+// unitBody is a unit without its position. Pages share it, so it must not be changed.
 type unitBody struct {
 	extent
 	speaks bool           // it begins a turn
@@ -46,7 +46,7 @@ type readyMessage struct {
 type readyCalls struct {
 	closedBy []string // ids of the results, or of what stands for them
 	open     []session.OpenCall
-	edited   bool // or redacted: one of the results
+	edited   bool // one of the results was edited or redacted
 }
 
 // closedBy returns the ids of the results of the message's calls.
@@ -57,12 +57,12 @@ func (t *readyMessage) closedBy() []string {
 	return t.calls.closedBy
 }
 
-// modelGroup is a group as a model is told it.
+// modelGroup is a [views.Group] as a model sees it.
 type modelGroup struct {
 	heads       bool        // the slot heads a group; else the rest is empty
 	counts      []toolCount // of its messages, without the instruction
 	body        *unitBody   // of those messages; nil if there are none, or if they wait for earlier ones
-	instruction *unitBody   // nil unless the system said the first message
+	instruction *unitBody   // nil unless the first message is a system message
 }
 
 // toolCount says how many calls a message has, and how many results of the calls of other messages.
@@ -87,7 +87,7 @@ func waits(list []toolCount) bool {
 	return results > 0 && len(list) < maxHeld
 }
 
-// modelGroupAt reads the group at a slot. A group that is not on the line of thought has no messages.
+// modelGroupAt reads the group at a slot. A group on a replaced branch has no messages.
 func (v *modelView) modelGroupAt(slot uint64) (*modelGroup, error) {
 	if g := v.unsaved[slot]; g != nil {
 		return g, nil
@@ -202,7 +202,7 @@ func (t *modelMessage) ready() readyMessage {
 	return r
 }
 
-// detachUnit is [views.Reading.detach] for a unit, which may be nil.
+// detachUnit is [views.Reading.DetachAll] for a unit, which may be nil.
 func (v *modelView) detachUnit(u *unitBody) int {
 	if u == nil || !v.Pieces.Computing || v.Pieces.Volatile {
 		return 0

@@ -15,9 +15,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
-// Page gives the last turns before q.Before, or of the session, with all
-// instructions of the system. A turn begins with what is neither the model's nor a
-// tool's; with q.Tokens one that is too long is cut inside, behind its beginning.
+// Page returns the last turns before q.Before, or of the session, with all system messages. A turn begins with a message that is from
+// neither the model nor a tool. A turn that exceeds q.Tokens keeps its beginning and its last steps.
 func Page(r session.Reader, space, sessionID string, q session.Query) (session.ModelPage, error) {
 	p, err := viewForModel(r, space, sessionID, q, true)
 	if errors.Is(err, errNeedsSource) {
@@ -35,7 +34,7 @@ func Messages(r session.Reader, space, sessionID string, q session.Query) (page 
 	return p.Messages, p.Next, err
 }
 
-// errNeedsSource ends a view whose texts or files must be cut down, but which has its messages only as they are encoded.
+// errNeedsSource aborts a view that must shorten texts or files, but has its messages only in cached, encoded form.
 var errNeedsSource = errors.New("the page cannot be made of kept pieces")
 
 func viewForModel(r session.Reader, space, sessionID string, q session.Query, usePieces bool) (session.ModelPage, error) {
@@ -105,7 +104,7 @@ type modelView struct {
 	line   thought
 	system []unit // instructions
 	kept   []unit // the turns, nearest first
-	taken  extent // by both
+	taken  extent // by system and kept together
 	next   string
 	left   int
 	moved  []conflict.Segment // answers that stand before those to later questions; see orderAnswers
@@ -133,7 +132,7 @@ func (v *modelView) walk(before, after uint64) (err error) {
 	v.recount()
 	v.kept = make([]unit, 0, min(cmp.Or(v.q.Last, max(v.q.Limit, 0)), int(v.Head.Messages), usualUnits))
 	var now []unit
-	var needs extent // by now
+	var needs extent // by the units in now
 	var held heldGroups
 	var place views.Spot
 	spoke := false
@@ -220,8 +219,8 @@ func (v *modelView) nextUnit(held *heldGroups, slot uint64, g *modelGroup, ends 
 	return body, err
 }
 
-// overlong reports whether the last turn alone, of which now was read, has used up the allowance.
-// The page then has the last steps of the turn, and the message that began it.
+// overlong reports whether the last turn alone has used up the allowance; now has its units so far. The page then has the turn's first
+// message and its last steps.
 func (v *modelView) overlong(now []unit) bool {
 	if v.gap == "" && v.Allowance.Spent() && v.oldest() == "" {
 		if v.gap = oldestOf(now); v.gap != "" {
@@ -231,8 +230,8 @@ func (v *modelView) overlong(now []unit) bool {
 	return v.gap != ""
 }
 
-// instructions reads what the system said before a slot. When the page begins at a
-// message, that one sums up what lies between the first instructions and it.
+// instructions reads the system messages before a slot. If the page begins at after, that message summarises all between the leading
+// system messages and itself.
 func (v *modelView) instructions(before, after uint64) error {
 	slots, err := v.systemSlots()
 	if err != nil {
@@ -278,8 +277,7 @@ func (v *modelView) instructions(before, after uint64) error {
 	return nil
 }
 
-// systemSlots gives the slots of messages that may be of the system: of all messages, where an
-// earlier version wrote the session.
+// systemSlots returns the slots that may hold system messages. If an earlier release wrote the session, that is all slots.
 func (v *modelView) systemSlots() (slots []uint64, err error) {
 	if !v.Head.SystemsListed {
 		for at, err := range v.From(0, false) {
@@ -302,7 +300,7 @@ func (v *modelView) systemSlots() (slots []uint64, err error) {
 	return *listed, err
 }
 
-// ofSystem reports whether the message at a slot heads a group and was put as one of the system.
+// ofSystem reports whether a slot holds a system message that heads a group.
 func (v *modelView) ofSystem(slot uint64) (bool, error) {
 	is, err := views.Piece(&v.Reading, memo.Key{Kind: views.PieceOfSystem, Slot: slot}, func() (bool, int, error) {
 		e, err := session.LogEntryAt(v.Reader, v.Space, v.Session, slot)
@@ -319,7 +317,7 @@ func (v *modelView) ofSystem(slot uint64) (bool, error) {
 	return *is, err
 }
 
-// instruction takes in a message of the system; false if it is another one.
+// instruction adds the system message at a slot. It returns false for any other message.
 func (v *modelView) instruction(slot uint64) (bool, error) {
 	if is, err := v.ofSystem(slot); !is || err != nil {
 		return false, err
@@ -332,7 +330,7 @@ func (v *modelView) instruction(slot uint64) (bool, error) {
 		return true, nil
 	}
 	g, err := v.modelGroupAt(slot)
-	if err != nil || g.instruction == nil { // it says nothing, or what was attached makes it the result of a call
+	if err != nil || g.instruction == nil { // the message is empty, or its extra members make it a tool result
 		return len(g.counts) == 0, err
 	}
 	place, err := v.SpotOf(slot)
@@ -363,9 +361,8 @@ func (v *modelView) affords(more extent) bool {
 	return v.q.Tokens == 0 || v.taken.tokens+more.tokens <= v.q.Tokens
 }
 
-// join takes in a turn, whose messages are nearest first. The last turn always comes,
-// cut if need be; no other one does if it does not fit. It returns false when the page
-// is full.
+// join adds a turn, whose units are newest first, and returns false when the page is full. The last turn is always added, and cut if
+// necessary. Other turns must fit.
 func (v *modelView) join(now *[]unit) (bool, error) {
 	turn, needs := *now, sum(*now)
 	*now = turn[:0] // what is kept is copied
@@ -396,7 +393,7 @@ func (v *modelView) join(now *[]unit) (bool, error) {
 	return true, nil
 }
 
-// oldest gives the first message of what is kept, empty if nothing is shown of it.
+// oldest returns the id of the oldest kept message, or "" if none is shown.
 func (v *modelView) oldest() string { return oldestOf(v.kept) }
 
 func oldestOf(units []unit) string {
@@ -408,8 +405,7 @@ func oldestOf(units []unit) string {
 	return ""
 }
 
-// cut keeps of a turn what it began with and its last steps, at least one of each. from
-// is the first step that is kept.
+// cut keeps the opening messages and the last steps of a turn, at least one of each. from is the first step that is kept.
 func cut(turn []unit, room int) (kept []unit, from unit) {
 	begun := slices.IndexFunc(turn, func(u unit) bool { return u.speaks })
 	if begun < 0 {
@@ -433,7 +429,7 @@ func cut(turn []unit, room int) (kept []unit, from unit) {
 	return slices.Concat(steps[:last], said[:of]), from
 }
 
-// Bounds of texts in a page that is too long even so.
+// Bounds for shortening texts when a cut turn is still too long.
 const (
 	longestText = 64 << 10
 	leastText   = 512 // shorter ones are not cut

@@ -44,8 +44,8 @@ func idleSince(m *session.Head, before uint64) bool {
 	return m != nil && !m.Gone() && m.Active().Wall < before
 }
 
-// Outlinable gives the version of a session if [LeaveOut] has something to look at in it, and it was neither written
-// to nor fetched since a time. Else the version is empty.
+// Outlinable returns the version of a session that has work for [LeaveOut] and was neither written to nor fetched since a time.
+// Otherwise the version is empty.
 func Outlinable(r session.Reader, space, sessionID string, before uint64) (vclock.Vector, error) {
 	m, err := session.HeadAt(r, space, sessionID)
 	if err != nil || !idleSince(m, before) {
@@ -106,8 +106,8 @@ func leaveOut(tx session.Tx, op *session.Op) error {
 	return session.PutRecord(tx, op.Space, op.Dot, rec)
 }
 
-// OutlinesNear lists an op of which there is only the outline, and then those near it in its session, nearest first.
-// It looks at up to reach ops before it and behind it. The list is empty if the op is whole.
+// OutlinesNear lists an op that is only an outline, and then the outlines within reach slots of it, nearest first. The list is empty
+// if the op is whole.
 func OutlinesNear(r session.Reader, space string, dot vclock.Dot, reach uint64) ([]vclock.Dot, error) {
 	op, rec, err := session.OutlineAt(r, space, dot)
 	if err != nil || rec.Outline == nil {

@@ -20,7 +20,7 @@ const freedActor = "retention"
 // freeBytesEach is how many bytes of an op count as one record in the limit of [FreeReplaced].
 const freeBytesEach = 8 << 10
 
-// freeingCursor gives the last slot that [FreeReplaced] has examined.
+// freeingCursor returns the last slot that [FreeReplaced] has examined.
 func freeingCursor(r session.Reader, space, sessionID string) (uint64, error) {
 	return numberAt(r, session.NamedKey(space, sessionID, session.RecFreeing, ""))
 }
@@ -58,7 +58,7 @@ func Unexamined(r session.Reader, n session.Replacement, limit int) (dots []vclo
 	return dots, nil
 }
 
-// unlessMessage gives the op in a slot, or the zero dot for a message, which replaces nothing and may be at the core.
+// unlessMessage returns the op in a slot, or the zero dot for a message, which replaces nothing and may be at the core.
 func unlessMessage(r session.Reader, n session.Replacement, slot uint64) (vclock.Dot, error) {
 	e, _, err := session.EntryOrRow(r, n.Space, n.Session, slot)
 	if e.Message {
@@ -127,7 +127,7 @@ const deadlinePlace = ""
 // placesOf returns where an op replaces values, and whether the op itself may be freed.
 func placesOf(op *session.Op) (places []string, freeable bool) {
 	if _, dates := op.Body.(session.Deadline); dates {
-		return []string{deadlinePlace}, op.Key == "" // see asWritten
+		return []string{deadlinePlace}, op.Key == "" // see [session.AsWritten]
 	}
 	set, freeable := op.Body.(session.Set)
 	for _, l := range set.Leaves {

@@ -278,7 +278,7 @@ func shed(tx session.Tx, space, sessionID string, m *session.Head, first, last u
 	return slices.DeleteFunc(kept, func(op *session.Op) bool { return byDot[op.Dot] == nil }), nil
 }
 
-// unindex deletes the records of a message that goes into a stub. [merge.applier.reindexMessage] writes them again.
+// unindex deletes the records of a message that goes into a stub. [merge.FillStubs] writes them again.
 func unindex(tx session.Tx, op *session.Op, slot uint64) error {
 	space, sessionID, id, put := op.Space, op.Session, session.MessageID(op), op.Body.(session.Put)
 	keys := [][]byte{session.LogKey(space, sessionID, slot), session.NamedKey(space, sessionID, session.RecMessage, id), session.ResultsKey(space, sessionID, slot)}

@@ -15,7 +15,7 @@ import (
 // is given up, the edit then still follows the text before that op, and not an empty text.
 const listedTurns = 16
 
-// needed gives an op of each origin that the next edit must list, in any order.
+// needed returns an op of each origin that the next edit must list, in any order.
 func (o *openedText) needed() ([]vclock.Dot, error) {
 	if len(o.counts) <= session.ManyOrigins { // releases up to 0.2.0 need all of them to answer a retry
 		return session.DotsOf(o.last), nil
@@ -47,7 +47,7 @@ func (o *openedText) needed() ([]vclock.Dot, error) {
 	return dots, nil
 }
 
-// openTextAt gives a text with the ops that deps covers, and with the ops that precede those.
+// openTextAt returns a text with the ops that deps covers, and with the ops that precede those.
 func openTextAt(r session.Reader, k textKey, deps vclock.Vector) (*openedText, error) {
 	h, err := textHeadAt(r, k)
 	if err != nil {
@@ -68,7 +68,7 @@ func openTextAt(r session.Reader, k textKey, deps vclock.Vector) (*openedText, e
 	return o, o.takeAll(r, list)
 }
 
-// preceding gives the entries that are not taken in yet and can be reached from deps, and deps with all that their ops list.
+// preceding returns the entries that are not taken in yet and can be reached from deps, and deps with all that their ops list.
 func (o *openedText) preceding(r session.Reader, h textHead, deps vclock.Vector) ([]textEntry, vclock.Vector, error) {
 	if err := o.learnRepeats(r, h); err != nil {
 		return nil, deps, err

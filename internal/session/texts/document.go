@@ -21,17 +21,17 @@ import (
 // that count nor the parents are in the op: both follow from its Deps and from
 // what the ops before it did.
 //
-// Invariant: doc is a function of the set of the ops taken in, whatever their
+// Invariant: Doc is a function of the set of the ops taken in, whatever their
 // order was.
 type openedText struct {
 	key    textKey
 	Doc    *text.Doc
-	ops    uint64 // of the list, taken in
+	ops    uint64 // how many ops of the list are merged
 	chain  textChain
 	counts map[vclock.Origin][]textCount   // ascending
 	last   vclock.Vector                   // the last op of each origin in counts
 	events int                             // of the document
-	seen   map[vclock.Origin]vclock.Vector // some events that the last event of an origin had seen; saves work only
+	seen   map[vclock.Origin]vclock.Vector // some events that each origin's last event had seen; only an optimisation
 	groups []repeatGroup
 	gone   map[vclock.Dot]vclock.Dot // by repeated op: the last event that withdraws it
 	limit  int                       // of steps that one call may take
@@ -51,7 +51,7 @@ func newOpenedText(k textKey) *openedText {
 	}
 }
 
-// openText gives a text with all ops of its list: from the cache, which may be
+// openText returns a text with all ops of its list: from the cache, which may be
 // nil, or else from the saved document, and the ops that came since. With a cache
 // it returns ErrTextBehind instead of taking long.
 func openText(r session.Reader, texts *Cache, k textKey) (*openedText, error) {
@@ -76,7 +76,7 @@ func openText(r session.Reader, texts *Cache, k textKey) (*openedText, error) {
 	return o, err
 }
 
-// cachedText gives the text as the cache has it, if the list still begins with
+// cachedText returns the text as the cache has it, if the list still begins with
 // what that holds; else nil.
 func cachedText(r session.Reader, texts *Cache, k textKey, h textHead) (*openedText, error) {
 	o := texts.take(k)
@@ -101,7 +101,7 @@ func cachedText(r session.Reader, texts *Cache, k textKey, h textHead) (*openedT
 	return o, nil
 }
 
-// catchUp takes in what the list has more.
+// catchUp merges the ops of the list that the document lacks.
 func (o *openedText) catchUp(r session.Reader, h textHead) error {
 	if err := o.learnRepeats(r, h); err != nil {
 		return err
@@ -132,8 +132,7 @@ func (o *openedText) learnRepeats(r session.Reader, h textHead) error {
 	return nil
 }
 
-// takeAll takes in ops until they are all there or the limit is reached. What it
-// has done then is good, and the next call goes on from there.
+// takeAll merges ops until the list ends or the limit is reached. The next call continues from there.
 func (o *openedText) takeAll(r session.Reader, list []textEntry) error {
 	left := o.limit
 	for i, e := range list {
@@ -159,9 +158,8 @@ func (o *openedText) takeAll(r session.Reader, list []textEntry) error {
 	return nil
 }
 
-// Take takes in one op. An op whose edits do not fit is passed over, as is one
-// that has lost its body. It returns text.ErrReplay when the document has reached
-// its limit; to take the op again goes on then.
+// Take merges one op. It skips an op that has lost its body or whose edits do not fit. At the document's limit it returns
+// text.ErrReplay, and another call with the same op continues.
 func (o *openedText) Take(r session.Reader, op *session.Op) error {
 	x, ok := op.Body.(session.TextEdit)
 	if !ok || x.Name != o.key.Name {
@@ -192,7 +190,7 @@ func (o *openedText) Take(r session.Reader, op *session.Op) error {
 	return o.withdrawRepeats(r, op.Dot)
 }
 
-// refusedRun reports a verdict on runs to which every replica comes.
+// refusedRun reports whether err is a rejection on which all replicas agree.
 func refusedRun(err error) bool {
 	for _, verdict := range []error{text.ErrPosition, text.ErrRun, text.ErrParents, text.ErrUTF8, text.ErrForked} {
 		if errors.Is(err, verdict) {
@@ -227,7 +225,7 @@ func (o *openedText) total(origin vclock.Origin) vclock.Seq {
 	return list[len(list)-1].events
 }
 
-// count gives the events of an origin's ops up to a number, and whether the op
+// count returns the events of an origin's ops up to a number, and whether the op
 // of that number was taken in.
 func (o *openedText) count(dot vclock.Dot) (events vclock.Seq, taken bool) {
 	list := o.counts[dot.Origin]
@@ -241,7 +239,7 @@ func (o *openedText) count(dot vclock.Dot) (events vclock.Seq, taken bool) {
 	return list[i].events, taken
 }
 
-// at gives the events of the ops that a version of the session covers.
+// at returns the events of the ops that a version of the session covers.
 func (o *openedText) at(version vclock.Vector) vclock.Vector {
 	dots := make([]vclock.Dot, 0, min(len(o.counts), version.Len()))
 	for origin, seq := range version.All() {
@@ -252,7 +250,7 @@ func (o *openedText) at(version vclock.Vector) vclock.Vector {
 	return vclock.Of(append(dots, o.withdrawals(version)...)...)
 }
 
-// withdrawals gives the last event of each withdrawal that a version of the session has.
+// withdrawals returns the last event of each withdrawal that a version of the session has.
 func (o *openedText) withdrawals(version vclock.Vector) (events []vclock.Dot) {
 	for _, g := range o.groups {
 		for _, dot := range o.lost(g, version.Covers) {
@@ -264,8 +262,7 @@ func (o *openedText) withdrawals(version vclock.Vector) (events []vclock.Dot) {
 	return events
 }
 
-// lost gives the ops of a group that do not count, among those that are taken
-// in and in sight: all but the first.
+// lost returns the ops of a group that do not count: all but the first of the merged ops that sees accepts.
 func (o *openedText) lost(g repeatGroup, sees func(vclock.Dot) bool) []vclock.Dot {
 	var present []vclock.Dot
 	for _, dot := range g {
@@ -279,7 +276,7 @@ func (o *openedText) lost(g repeatGroup, sees func(vclock.Dot) bool) []vclock.Do
 	return present[1:]
 }
 
-// runs gives the events of an op.
+// runs returns the events of an op.
 func (o *openedText) runs(op *session.Op, x *session.TextEdit, seen vclock.Vector) ([]text.Run, error) {
 	parents, err := o.parents(op.Dot.Origin, seen)
 	if err != nil {
@@ -304,8 +301,7 @@ func (o *openedText) runs(op *session.Op, x *session.TextEdit, seen vclock.Vecto
 	return runs, nil
 }
 
-// parents gives the version that holds what an op had seen. Whatever the last
-// event of its origin had seen cannot be a head beside that event.
+// parents returns the version of the text that an op had seen. Events that its origin's last event had seen cannot be heads, so they are skipped.
 func (o *openedText) parents(origin vclock.Origin, seen vclock.Vector) (text.Version, error) {
 	var before vclock.Vector
 	if last := o.total(origin); last > 0 && seen.At(origin) == last {
@@ -320,8 +316,7 @@ func (o *openedText) parents(origin vclock.Origin, seen vclock.Vector) (text.Ver
 	return o.Doc.Frontier(vclock.Of(near...))
 }
 
-// withdrawRepeats withdraws what repeated ops inserted. It does so by events that follow
-// from the op alone, so that they are the same wherever they are made.
+// withdrawRepeats deletes what repeated ops inserted. The deleting events depend only on the op, so they are the same at all nodes.
 func (o *openedText) withdrawRepeats(r session.Reader, dot vclock.Dot) error {
 	i := slices.IndexFunc(o.groups, func(g repeatGroup) bool { return slices.Contains(g, dot) })
 	if i < 0 {
@@ -377,7 +372,7 @@ func withdrawer(dot vclock.Dot) vclock.Origin {
 
 const withdrawerPrefix = "!"
 
-// editAt makes edits as origin that were written on the text of a version.
+// editAt applies, as origin, edits that were made on the text at base.
 func (o *openedText) editAt(origin vclock.Origin, base vclock.Vector, edits []text.Edit) (text.Merged, error) {
 	version, err := o.version(base)
 	if err != nil {
@@ -431,7 +426,7 @@ func (o *openedText) version(base vclock.Vector) (text.Version, error) {
 	return v, err
 }
 
-// written takes note of the op that the edits became, if they became one.
+// written records the op that was emitted for the edits, if any.
 func (o *openedText) written(r session.Reader) error {
 	h, err := textHeadAt(r, o.key)
 	if err != nil || h.Ops == o.ops {

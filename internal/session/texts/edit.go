@@ -26,9 +26,8 @@ const (
 // than one call may. What was merged is kept in [Cache]: ask again at once.
 var ErrTextBehind = errors.New("session: text is not merged yet")
 
-// editText transforms the client's edits to follow what came since its base.
-// The document is taken out of the cache until it is known that the op stands.
-// textEditor carries out one [session.EditText].
+// Editor carries out one [session.EditText]. It transforms the client's edits against those since their base. The document stays out
+// of the cache until the op is emitted.
 type Editor struct {
 	tx     session.Tx
 	m      *session.Head
@@ -113,8 +112,7 @@ func (w *Editor) mayBegin(name string) error {
 	return err
 }
 
-// effective leaves out edits that do nothing, and cuts up what one edit of an op
-// cannot delete.
+// effective drops edits without effect, and splits deletions that exceed the limit of one edit.
 func effective(edits []text.Edit) []text.Edit {
 	kept := make([]text.Edit, 0, len(edits))
 	for _, e := range edits {
@@ -140,8 +138,7 @@ func (w *Editor) Finish() error {
 	return o.keep(w.tx, w.texts)
 }
 
-// Replay finds again what a command under a known key was answered: the
-// others' edits that its author had besides the command's base.
+// Replay computes done.Others for a retried command: the edits beyond the command's base that its author had.
 func Replay(r session.Reader, cmd *session.Command, m *session.Head, done *session.Written) error {
 	do, ok := cmd.Do.(session.EditText)
 	if !ok || do.Base == nil && !do.Undo || len(done.Ops) == 0 {
@@ -175,8 +172,7 @@ func Replay(r session.Reader, cmd *session.Command, m *session.Head, done *sessi
 	if !ok || slices.Equal(x.Edits, effective(merged.Edits)) {
 		return nil
 	}
-	// The op was made again under another origin, by which the tie rule decides
-	// otherwise now: back to the text before it, and on as the op says.
+	// The op was written again under another origin, so ties now break differently. Return to the text before the op, and then apply its stored edits.
 	back, err := text.Invert(before, merged.Edits...)
 	if err != nil {
 		return fmt.Errorf("text %s: %w", do.Name, err)
@@ -185,8 +181,7 @@ func Replay(r session.Reader, cmd *session.Command, m *session.Head, done *sessi
 	return nil
 }
 
-// checkSeal refuses a base that names other ops than those that this node holds
-// under their names.
+// checkSeal refuses a base whose ops have different content at this node.
 func checkSeal(do *session.EditText, r session.Reader, space string, m *session.Head) error {
 	if do.Base == nil || do.Seal == "" {
 		return nil

@@ -13,10 +13,9 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// A text is kept as the list of its ops in order of arrival, beside a saved
-// document that holds the first of them. Applying an op adds to the list and
-// merges nothing: that is done by those who read the text or edit it, from the
-// saved document on. So what arrives costs the same however long the text is.
+// A text is stored as the list of its ops in order of arrival, and a saved document that covers a prefix of the list. Applying an op
+// only appends to the list, so its cost does not depend on the text's length. Readers and editors merge the ops after the saved
+// document.
 
 // textKey names a text.
 type textKey struct{ Space, Session, Name string }
@@ -35,10 +34,10 @@ func (k textKey) Entry(number uint64) []byte {
 	return binary.BigEndian.AppendUint64(k.entries(), number)
 }
 
-// textChain proves that two lists of ops begin alike.
+// textChain is a running hash, which proves that two lists of ops share a prefix.
 type textChain [16]byte
 
-// next is the chain behind an op, which was encoded to b.
+// next returns the chain after the encoded op b.
 func (c textChain) next(b []byte) textChain {
 	h := sha256.New()
 	h.Write(c[:])
@@ -52,7 +51,7 @@ type textHead struct {
 	Ops      uint64 // in the list
 	Saved    uint64 // of them, those that the saved document holds
 	bytes    uint64 // of the saved document
-	repeated bool   // there are ops under one key that say the same
+	repeated bool   // some ops repeat each other
 	chain    textChain
 }
 
@@ -111,14 +110,12 @@ func Names(r session.Reader, space, sessionID string) ([]string, error) {
 	return names, nil
 }
 
-// A text is saved anew when that many ops, and a share of its size, have come
-// since: so the bytes written for each op do not grow with the text. A node
-// that only takes in ops waits for twice as many and tries only once in so
-// many, because it has to read the text to save it.
+// A text is saved again after textSaveOps ops, or more for a large text, so the bytes written per op do not grow with the text. A node
+// that only receives ops must read the text to save it. So it waits twice as long, and tries once per interval.
 const (
 	textSaveOps   = 256
 	textSaveBytes = 256     // saved bytes that one op may cost
-	textSaveSteps = 1 << 20 // that saving may take; of a text that takes more a part is saved
+	textSaveSteps = 1 << 20 // the most steps for one save; beyond that only a part is saved
 )
 
 func (h *textHead) pause() uint64 { return max(textSaveOps, h.bytes/textSaveBytes) }
@@ -159,8 +156,7 @@ func (a *applier) editText(x *session.TextEdit) error {
 	return putTextHead(a.tx, k, h)
 }
 
-// repeatGroup is what was written under one key at several places: the first, by
-// rank, counts.
+// repeatGroup lists the ops that several nodes wrote under one key, by rank. Only the first counts.
 type repeatGroup []vclock.Dot
 
 // noteRepeat notes that an op repeats another one: it has the same key and request.
@@ -262,7 +258,7 @@ func (a *applier) saveText(k textKey, h textHead) (textHead, error) {
 	return h, err
 }
 
-// listed gives the entries of a text behind the first after of them.
+// listed returns the entries of a text with numbers above after.
 func listed(r session.Reader, k textKey, after uint64, h textHead) ([]textEntry, error) {
 	if after == h.Ops {
 		return nil, nil

@@ -7,8 +7,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// ReadText gives a text, or ErrNoText. It costs the ops since the text was saved
-// or since texts had it; texts may be nil.
+// ReadText returns a text, or ErrNoText. It merges the ops since the text was saved or cached. The cache may be nil.
 func ReadText(r session.Reader, texts *Cache, space, sessionID, name string) (session.Text, error) {
 	m, err := session.ShownHead(r, space, sessionID)
 	if err != nil {

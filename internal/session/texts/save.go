@@ -11,11 +11,9 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// A saved text is two records: what it takes to go on from there, and the text
-// by itself for those who only read it. The first holds how many ops it has and
-// their chain, by origin the numbers of the ops and of their events, by
-// repeated op the last event that withdrew it, and the history; the second the
-// number of ops and the snapshot; see package text for these two.
+// A saved text has two records. RecTextSaved is for further merging: the number of ops and their chain, the op and event numbers of
+// each origin, the last withdrawing event of each repeated op, and the history. RecTextShown is for readers: the number of ops and the
+// snapshot. Package text defines history and snapshot.
 const savedTextVersion = 1
 
 func (k textKey) Saved() []byte {
@@ -26,7 +24,7 @@ func (k textKey) Shown() []byte {
 	return session.NamedKey(k.Space, k.Session, session.RecTextShown, k.Name)
 }
 
-// Store saves the text; h is its head, which is given back as it must be put.
+// Store saves the text, and returns the updated head h for the caller to store.
 func (o *openedText) Store(tx session.Tx, h textHead) (textHead, error) {
 	b := binary.AppendUvarint([]byte{savedTextVersion}, o.ops)
 	b = append(b, o.chain[:]...)
@@ -140,7 +138,7 @@ func readCounts(p *session.Unpacker, o *openedText) vclock.Dot {
 	return vclock.Dot{Origin: origin, Seq: c.seq}
 }
 
-// savedText gives the text of the saved document, if that holds all ops and can have no hidden characters.
+// savedText returns the text of the saved document, if that holds all ops and can have no hidden characters.
 func savedText(r session.Reader, k textKey, h textHead) (shown string, ok bool, err error) {
 	if h.Saved == 0 || h.Saved < h.Ops || h.repeated {
 		return "", false, nil
@@ -176,10 +174,9 @@ const (
 	maxOpenEvents = 1 << 19 // some 16 bytes of memory each
 )
 
-// Cache keeps texts that were opened lately, so that the next reader or editor
-// need not read its history. The zero value is ready, a nil one keeps nothing.
-// What it holds is checked against the store on every use, so it may outlive
-// transactions that came to nothing. It is not safe for concurrent use.
+// Cache keeps texts that were opened lately, so that the next reader or editor need not read its history. The zero value is ready, a
+// nil one keeps nothing. What it holds is checked against the store on every use, so it may outlive transactions that were rolled
+// back. It is not safe for concurrent use.
 type Cache struct {
 	kept   map[textKey]*openedText
 	events int
@@ -187,7 +184,7 @@ type Cache struct {
 	steps  int // that one call may take; 0: textCallSteps
 }
 
-// take takes a text out.
+// take removes a text from the cache and returns it.
 func (t *Cache) take(k textKey) *openedText {
 	if t == nil {
 		return nil
@@ -200,7 +197,7 @@ func (t *Cache) take(k textKey) *openedText {
 	return o
 }
 
-// put keeps a text and drops those that were not used for longest.
+// put adds a text, and evicts the least recently used ones.
 func (t *Cache) put(o *openedText) {
 	if t == nil {
 		return

@@ -9,8 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// textUndoOps bounds how many ops of a text are looked through for one that can
-// be taken back.
+// textUndoOps bounds the ops that are searched for an edit to undo.
 const textUndoOps = 4096
 
 // undo takes back the last edit that the author saw and did not take back yet. The
@@ -46,8 +45,7 @@ func (w *Editor) undo(o *openedText, base vclock.Vector) (text.Merged, vclock.Do
 	return merged, target, nil
 }
 
-// takenBack finds the op to take back. spans are the events of that op, of the
-// edits that were taken back before it, and of their undos.
+// takenBack finds the op to undo. spans are the events of that op, of the edits that were undone before it, and of their undos.
 func (w *Editor) takenBack(o *openedText, seen vclock.Vector) (target vclock.Dot, spans []text.Span, err error) {
 	undone := map[vclock.Dot]bool{}
 	for number := o.ops; number > 0 && o.ops-number < textUndoOps; number-- {
@@ -93,14 +91,14 @@ func (o *openedText) listedOp(r session.Reader, number uint64) (session.Op, erro
 	return op, err
 }
 
-// Made gives the events of an op, if it was taken in.
+// Made returns the events of an op, if it was taken in.
 func (o *openedText) Made(dot vclock.Dot) (s text.Span, taken bool) {
 	to, taken := o.count(dot)
 	from, _ := o.count(vclock.Dot{Origin: dot.Origin, Seq: dot.Seq - 1})
 	return text.Span{Agent: dot.Origin, From: from + 1, To: to + 1}, taken
 }
 
-// since gives the edits that turn the text that readers got at a version into the document's present text.
+// since returns the edits that turn the text that readers got at a version into the document's present text.
 func (o *openedText) since(base vclock.Vector) ([]text.Edit, error) {
 	version, err := o.version(base)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
+// SaidBy returns the author and time of an op. An imported op keeps its original name.
 func SaidBy(op *session.Op) session.Said {
 	s := session.Said{Op: op.Dot.String(), At: op.Made().Time(), Logical: op.Stamp.Logical, Actor: op.Actor, Subject: op.Subject}
 	if !op.Clock.IsZero() {
@@ -25,7 +26,7 @@ func SaidBy(op *session.Op) session.Said {
 	return s
 }
 
-// FirstNamed is the inverse of namedAgain; other ids stay as they are.
+// FirstNamed is the inverse of [session.NamedAgain]. It leaves other ids unchanged.
 func FirstNamed(id string) string {
 	inner, ok := strings.CutPrefix(id, session.GivenPrefix)
 	if inner, end := strings.CutSuffix(inner, ":"); ok && end && session.ReservedID(inner) {
@@ -38,8 +39,7 @@ func FirstNamed(id string) string {
 // exceeds it.
 const copyBytes = 4 << 20
 
-// CopyOf gives the part of a session behind the message named after, or its first part:
-// at most limit messages.
+// CopyOf exports up to limit messages of a session, starting after the named message. An empty after gives the first part.
 func CopyOf(r session.Reader, space, sessionID, after string, limit int) (session.Copy, error) {
 	m, err := session.ShownHead(r, space, sessionID)
 	if err != nil {
@@ -59,7 +59,7 @@ func CopyOf(r session.Reader, space, sessionID, after string, limit int) (sessio
 	if err != nil {
 		return session.Copy{}, err
 	}
-	// Not the line: there a result may stand before the message that it follows.
+	// Use the tree order. In the usual order a tool result may precede its parent.
 	c.Allowance = &session.Allowance{Bytes: 2 * copyBytes} // more than is kept below
 	page, next, err := c.Page(slot, session.Query{Limit: limit, Tree: true}, false)
 	if err != nil {
@@ -83,7 +83,7 @@ func CopyOf(r session.Reader, space, sessionID, after string, limit int) (sessio
 	return part, nil
 }
 
-// copying gathers what is said of a session beside its messages, by op.
+// copying collects the changes of a session other than its messages, by op.
 type copying struct {
 	views.Reading
 	said map[vclock.Dot]*saying
@@ -122,7 +122,7 @@ func copiedOpening(o *session.Opening) session.CopiedOpening {
 	return copied
 }
 
-// message adds to a message, as it is shown, what its put says and the view does not show.
+// message adds the data of a message's put that the view does not show.
 func (c *copying) message(msg session.Message) (session.CopiedMessage, error) {
 	op, _, err := session.OpAt(c.Reader, c.Space, msg.Dot)
 	if err != nil {
@@ -147,11 +147,11 @@ func (c *copying) copied(op *session.Op, msg session.Message) session.CopiedMess
 		}
 	}
 	msg.ID, msg.Parent = FirstNamed(msg.ID), FirstNamed(msg.Parent)
-	msg.Origin, msg.Version = "", "" // of this cluster
+	msg.Origin, msg.Version = "", "" // they are valid only in this cluster
 	return session.CopiedMessage{Message: msg, Record: rec}
 }
 
-// changes lists by date what still counts beside the messages.
+// changes lists the changes that still have an effect, by date.
 func (c *copying) changes() ([]session.CopiedChange, error) {
 	c.said = map[vclock.Dot]*saying{}
 	for _, gather := range []func() error{
@@ -175,7 +175,7 @@ func (c *copying) changes() ([]session.CopiedChange, error) {
 	return changes, nil
 }
 
-// of gives the change that an op made.
+// of returns the change that an op made.
 func (c *copying) of(dot vclock.Dot) (*saying, error) {
 	if s, ok := c.said[dot]; ok {
 		return s, nil

@@ -13,7 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// openings lists all but the one that stands.
+// openings lists all openings but the deciding one.
 func (c *copying) openings() error {
 	for i := range c.Head.Opens[1:] {
 		o := &c.Head.Opens[i+1]
@@ -74,7 +74,7 @@ func (c *copying) registers() error {
 	return nil
 }
 
-// counters lists the additions that count: of those under one key the first.
+// counters lists the additions. Of those under one key only the first counts.
 func (c *copying) counters() error {
 	if !c.Head.HasCounters {
 		return nil
@@ -158,8 +158,7 @@ func (c *copying) edits() error {
 	return nil
 }
 
-// puts lists messages that were put under the id of one that stands, and say other than
-// that and each other.
+// puts lists the losing puts of each message that differ from the winner and from each other.
 func (c *copying) puts() error {
 	if !c.Head.PutAgain {
 		return nil
@@ -185,7 +184,7 @@ func (c *copying) puts() error {
 			}
 			change := session.CopiedChange{Said: SaidBy(&op), Again: new(c.copied(&op, again))}
 			alike := slices.ContainsFunc(told, func(before session.Op) bool { return putBy(&change, &before, e.Redacted) })
-			if told = append(told, op); alike || len(told) == 1 { // the first one stands
+			if told = append(told, op); alike || len(told) == 1 { // the first one is the winner
 				continue
 			}
 			if change.Again.Record.Key != "" { // it names the op
@@ -244,7 +243,7 @@ func (c *copying) tool(dot vclock.Dot) (*session.ToolChange, error) {
 	return s.change.Tool, nil
 }
 
-// claimedAgain gives the key of a claim with the message in it named by name.
+// claimedAgain returns the key of a claim with its message id mapped by name.
 func claimedAgain(key string, name func(string) string) string {
 	if message, index, ok := session.ParseCallName(key); ok {
 		return session.CallName(name(message), index)
@@ -252,7 +251,7 @@ func claimedAgain(key string, name func(string) string) string {
 	return key
 }
 
-// texts tells of each text when it was edited last.
+// texts lists the last edit of each text.
 func (c *copying) texts() error {
 	if !c.Head.HasTexts {
 		return nil

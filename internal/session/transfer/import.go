@@ -33,10 +33,10 @@ type importer struct {
 	deps    vclock.Vector
 	next    vclock.Dot
 	ops     []session.Op
-	who     session.OwnerState         // after the messages that are made now
-	names   map[string]string          // under which messages are stored, by how the copy names them
-	stamps  map[string]clocksync.Stamp // of messages that are made now, by the name that they are stored under
-	dots    map[string]vclock.Dot      // of claims that are made now, by how the copy names them
+	who     session.OwnerState         // including the new messages
+	names   map[string]string          // stored message ids, by their id in the copy
+	stamps  map[string]clocksync.Stamp // of the new messages, by stored id
+	dots    map[string]vclock.Dot      // of the new claims, by their name in the copy
 	done    session.Imported
 }
 
@@ -70,8 +70,7 @@ func Import(tx session.Tx, env build.Env, cmd *session.Command, do *session.Impo
 	return written, err
 }
 
-// date gives the stamp of what was said: that of its date, or the present if it has
-// none, but always behind after, the stamp of what it follows.
+// date returns the stamp of an item: its date, or the present if it has none. The result is always later than after.
 func (im *importer) date(said *session.Said, after clocksync.Stamp) (clocksync.Stamp, error) {
 	stamp, _ := session.SaidStamp(said)
 	if stamp.Wall > im.present.Wall+uint64(clocksync.MaxAhead.Milliseconds()) {
@@ -111,7 +110,7 @@ func (im *importer) add(body session.Body, said *session.Said, stamp clocksync.S
 	return &im.ops[len(im.ops)-1], build.CheckSize(&op)
 }
 
-// say makes an op of what does not follow anything.
+// say makes an op whose stamp need not follow another one.
 func (im *importer) say(body session.Body, said *session.Said, deps vclock.Vector) error {
 	stamp, err := im.date(said, clocksync.Stamp{})
 	if err == nil {
@@ -142,7 +141,7 @@ func (im *importer) open() error {
 	if x.Knew, err = session.ErasuresKnownFor(im.Tx, im.Cmd.Space, x.Labels); err != nil {
 		return err
 	}
-	for i := range im.do.Changes { // what the opening said of the context
+	for i := range im.do.Changes { // find the initial context
 		if c := &im.do.Changes[i]; do.Op != "" && c.Op == do.Op {
 			if x.Context, err = session.CopiedLeaves(c); err != nil {
 				return err
@@ -153,7 +152,7 @@ func (im *importer) open() error {
 	return im.say(x, &do.Said, im.before)
 }
 
-// known reports whether the op of a name is here, or was imported before.
+// known reports whether the named op is stored, as the original or as an import.
 func (im *importer) known(name string) (bool, error) {
 	if name == "" {
 		return false, nil
@@ -169,7 +168,7 @@ func (im *importer) known(name string) (bool, error) {
 	return here, err
 }
 
-// here finds the op of the session that has a name, where it was said at first.
+// here finds the named op if this session has the original.
 func (im *importer) here(name string) (vclock.Dot, bool, error) {
 	dot, err := vclock.ParseDot(name)
 	if err != nil || !im.Head.Vector.Covers(dot) {
@@ -186,7 +185,7 @@ func (im *importer) here(name string) (vclock.Dot, bool, error) {
 	return dot, err == nil && op.Session == im.Cmd.Session, err
 }
 
-// stored gives the id under which the session has a message that the copy names so.
+// stored maps a message id of the copy to its id in the session.
 func (im *importer) stored(id string) (string, error) {
 	if name, ok := im.names[id]; ok || !session.ReservedID(id) {
 		if !ok {
@@ -206,8 +205,7 @@ func (im *importer) stored(id string) (string, error) {
 	return name, nil
 }
 
-// touch ends the import. The idle time of a session that has expired, or would at once,
-// begins anew.
+// touch ends the import. It restarts the idle time of a session that has expired or would expire at once.
 func (im *importer) touch() error {
 	updated, ttl := im.Head.Active(), time.Duration(0)
 	for i := range im.ops {

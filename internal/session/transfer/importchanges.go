@@ -13,9 +13,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// changes makes ops of the changes that are not here. Those about one thing have not
-// seen each other, and all have seen what was here before: where a change is new, what
-// the copy says of the thing takes the place of what is here, unless that is younger.
+// changes makes ops for the missing changes. Ops with one target are concurrent, and follow all that the session had. So if a target
+// has a new change, the copy's values replace the stored ones, unless those are newer.
 func (im *importer) changes() error {
 	seen := im.deps
 	fresh := make([]bool, len(im.do.Changes))
@@ -51,7 +50,7 @@ func (im *importer) changes() error {
 	return nil
 }
 
-// held is when a thing was written last here.
+// held returns the time of the last stored write to a target; see [session.CopiedChange.Things].
 func (im *importer) held(thing string) (at clocksync.Stamp, err error) {
 	var values []conflict.Value
 	switch kind, name := thing[:1], thing[1:]; {
@@ -76,8 +75,7 @@ func (im *importer) held(thing string) (at clocksync.Stamp, err error) {
 	return at, err
 }
 
-// change makes the op of a change: all of it if it is fresh, else what belongs to a thing
-// that is written.
+// change makes the ops of a change: all if it is fresh, otherwise only those for the targets in written.
 func (im *importer) change(c *session.CopiedChange, fresh bool, written map[string]bool, seen vclock.Vector) error {
 	leaves, err := session.CopiedLeaves(c)
 	if err != nil {
@@ -145,7 +143,7 @@ func (im *importer) change(c *session.CopiedChange, fresh bool, written map[stri
 	return nil
 }
 
-// again puts a message under the id of one that is there, once.
+// again adds another put of an existing message, unless that put is stored.
 func (im *importer) again(c *session.CopiedChange) error {
 	msg := session.ImportedMessage{Draft: DraftOf(&c.Again.Message), Record: c.Again.Record}
 	id, err := im.there(msg.ID)
@@ -194,8 +192,7 @@ func (im *importer) again(c *session.CopiedChange) error {
 	return err
 }
 
-// putBy reports whether an op puts the message of Again as the change does. Of what was
-// redacted the content does not count.
+// putBy reports whether op is the put in c.Again. It ignores the content of a redacted message.
 func putBy(c *session.CopiedChange, op *session.Op, redacted bool) bool {
 	put, ok := op.Body.(session.Put)
 	msg, epoch := &c.Again.Message, c.Again.Record.Epoch
@@ -215,7 +212,7 @@ func DraftOf(m *session.Message) session.Draft {
 	}
 }
 
-// there gives the stored id of a message that must be there.
+// there returns the stored id of a message that must exist.
 func (im *importer) there(name string) (string, error) {
 	if !session.ValidName(name) {
 		return "", fmt.Errorf("message %.140q: %w", name, session.ErrNoMessage)

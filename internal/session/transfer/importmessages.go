@@ -33,8 +33,7 @@ func (im *importer) messages() error {
 	return nil
 }
 
-// message reports whether a message is here. Another one under its id is
-// ErrMessageExists.
+// message reports whether a message is stored. A different message with its id gives ErrMessageExists.
 func (im *importer) message(msg *session.ImportedMessage) (here bool, err error) {
 	id, err := im.stored(msg.ID)
 	if err != nil {
@@ -110,7 +109,7 @@ func (im *importer) put(msg *session.ImportedMessage, closing *views.CallMatcher
 	return build.CheckSize(op)
 }
 
-// epoch gives the epoch of the owner in which a message was written. An import
+// epoch returns the epoch of the owner in which a message was written. An import
 // does not move the person to the node that imports.
 func (im *importer) epoch(rec *session.MessageRecord) uint64 {
 	if rec.Epoch != nil {
@@ -119,8 +118,7 @@ func (im *importer) epoch(rec *session.MessageRecord) uint64 {
 	return max(im.who.Epoch, 1)
 }
 
-// name gives a message its id: the one that it has, which a node may have made from the
-// key; or one made of that.
+// name sets and returns the stored id of a message. An id that follows from the message's key stays implicit.
 func (im *importer) name(msg *session.ImportedMessage, put *session.Put) (string, error) {
 	rec := &msg.Record
 	if rec.Key != "" && session.KeyedMessageID(im.Cmd.Session, rec.Key, rec.KeyIndex) == msg.ID {
@@ -157,9 +155,8 @@ func (im *importer) parent(name *string) (id string, stamp clocksync.Stamp, err 
 	return id, op.Stamp, err
 }
 
-// answers ties a tool's message to the call that it answers: the one that the copy
-// names, else the one that it would answer if it were written now. One that answers
-// none stays as it is.
+// answers ties a tool result to the call that the copy names, or else to the call that a new result would close. A result without a
+// call stays unchanged.
 func (im *importer) answers(msg *session.ImportedMessage, put *session.Put, id string, closing *views.CallMatcher) error {
 	if put.Role == session.RoleTool && msg.Record.Call != "" {
 		return im.callOf(&msg.Record, put)
@@ -184,7 +181,7 @@ func (im *importer) callOf(rec *session.MessageRecord, put *session.Put) error {
 	return err
 }
 
-// dot gives the op here that a copy names.
+// dot returns the local op for a name in the copy.
 func (im *importer) dot(name string) (vclock.Dot, bool, error) {
 	if dot, ok := im.dots[name]; ok {
 		return dot, true, nil

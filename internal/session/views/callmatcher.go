@@ -25,8 +25,8 @@ type CallMatcher struct {
 	Reading Reading
 	Again   bool     // a part of the batch is here already
 	Batch   []Caller // the messages of the batch so far
-	fresh   int      // from here on they follow one another; what is before has another branch
-	base    string   // what the first of these follows
+	fresh   int      // index in Batch at which the current branch begins
+	base    string   // the parent of that branch
 	done    map[callRef]bool
 }
 
@@ -42,9 +42,7 @@ type Caller struct {
 	done     []uint32
 }
 
-// Take ties put, which becomes the message of the id, to the call that it
-// closes, and remembers what it opens. branches says that its client named the
-// parent.
+// Take adds a put with this message id to the batch, and ties it to the call that it closes. branches says that the client named the parent.
 func (c *CallMatcher) Take(put *session.Put, id string, branches bool) error {
 	if len(c.Batch) == 0 || branches && !c.inBatch(put.Parent) {
 		c.fresh, c.base = len(c.Batch), put.Parent
@@ -76,9 +74,9 @@ func (c *CallMatcher) inBatch(id string) bool {
 	return false
 }
 
-// find gives the call that a result closes; ok is false if it closes none.
+// find returns the call that a result closes; ok is false if it closes none.
 func (c *CallMatcher) find(put *session.Put, id string) (ref callRef, ok bool, err error) {
-	if c.Again { // a part of the batch is here: it has decided already
+	if c.Again { // a stored result keeps its call
 		if there, ok, err := c.stored(id); err != nil || ok {
 			return callRef{there.CallOf, there.CallIndex}, there.CallOf != "", err
 		}
@@ -96,7 +94,7 @@ func (c *CallMatcher) find(put *session.Put, id string) (ref callRef, ok bool, e
 	return c.byName(put.Name)
 }
 
-// stored gives the put that shows a message, if the session has that.
+// stored returns the put that shows a message, if the session has that.
 func (c *CallMatcher) stored(id string) (put session.Put, ok bool, err error) {
 	if !session.ValidName(id) {
 		return session.Put{}, false, nil
@@ -171,14 +169,12 @@ func (c *CallMatcher) openCall(m *Caller, call string) (index uint32, open, is b
 	return index, false, is
 }
 
-// isCall reports whether a call of a message has a name: the id that its model gave it,
-// its place, or the id that models are shown.
+// isCall reports whether name is the call's own id, its [session.CallName] or its [CallID].
 func isCall(c *session.Call, name, message string, index uint32) bool {
 	return c.ID == name || session.CallName(message, index) == name || strings.HasPrefix(name, MadeID) && CallID(message, index) == name
 }
 
-// callers looks for the messages that opened a call of a name among the last ones, where
-// no record lists them: the name was made up, or an earlier version did not see the call.
+// callers searches the latest messages for a call that is not indexed: its id was generated, or an earlier release did not recognise the call.
 func (rd *Reading) callers(call string) ([]string, error) {
 	scanned := 0
 	for g, err := range rd.Groups(0, true) {
@@ -299,8 +295,7 @@ func (c *CallMatcher) before() iter.Seq2[Caller, error] {
 	}
 }
 
-// upTo yields the heads of groups from that of the message at a slot back to
-// the first.
+// upTo yields the heads of groups backwards, starting with the group at a slot.
 func (rd *Reading) upTo(slot uint64) iter.Seq2[Stop, error] {
 	return func(yield func(Stop, error) bool) {
 		head, err := rd.HeadOf(slot)
@@ -339,7 +334,7 @@ func (rd *Reading) caller(at Stop) (Caller, error) {
 	return callerOf(session.MessageID(&op), &put, list), err
 }
 
-// objectOf gives the members of a JSON object, nil for anything else.
+// objectOf returns the members of a JSON object, nil for anything else.
 func objectOf(raw []byte) map[string]json.RawMessage {
 	var members map[string]json.RawMessage
 	if len(raw) == 0 || json.Unmarshal(raw, &members) != nil {
@@ -348,7 +343,7 @@ func objectOf(raw []byte) map[string]json.RawMessage {
 	return members
 }
 
-// TextOf gives a JSON string, empty for anything else.
+// TextOf returns a JSON string, empty for anything else.
 func TextOf(raw []byte) string {
 	var s string
 	if len(raw) == 0 || json.Unmarshal(raw, &s) != nil {
@@ -357,10 +352,10 @@ func TextOf(raw []byte) string {
 	return s
 }
 
-// MadeID begins the ids that callID makes.
+// MadeID begins each [CallID].
 const MadeID = "call_cw_"
 
-// CallID names a call in letters that all APIs take; see [CallMatcher.byMadeID].
+// CallID generates an id for a call that all model APIs accept.
 func CallID(message string, index uint32) string {
 	sum := sha256.Sum256([]byte(session.CallName(message, index)))
 	return MadeID + strings.ToLower(base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(sum[:15]))

@@ -81,7 +81,7 @@ func Uncovered(r session.Reader, space, sessionID string, since vclock.Vector) i
 	}
 }
 
-// MessagesOf gives the [session.Change.Message] of each op that has one.
+// MessagesOf returns the [session.Change.Message] of each op that has one.
 func MessagesOf(ops []session.Op) (messages []session.Message) {
 	for i := range ops {
 		if _, puts := ops[i].Body.(session.Put); puts {
@@ -93,8 +93,7 @@ func MessagesOf(ops []session.Op) (messages []session.Message) {
 	return messages
 }
 
-// ChangeIn is [session.ChangeOf] without what was redacted since, or erased with the
-// session: what may be shown of an op now.
+// ChangeIn is [session.ChangeOf] without content that was redacted or erased since.
 func ChangeIn(r session.Reader, op *session.Op) (session.Change, error) { return ChangesIn(r)(op) }
 
 // ChangesIn is [ChangeIn] for many ops of one read. It reads the head record of each

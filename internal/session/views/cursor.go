@@ -21,7 +21,7 @@ type cursor struct {
 	until int             // origins beyond its checkpoint at which a later checkpoint is looked for; 0: none was looked for yet
 }
 
-// token gives the token of at, which is the version of the change before with the op of dot.
+// token returns the token of at, which is the previous change's version plus dot.
 func (c *cursor) token(at vclock.Vector, dot vclock.Dot) (string, error) {
 	if c.until == 0 && at.Len() <= longCursor {
 		return at.String(), nil

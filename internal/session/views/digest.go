@@ -167,15 +167,13 @@ type Digested struct {
 	Sum      [sha256.Size]byte // see [StateDigest]
 }
 
-// Append appends what digests of several sessions are made of.
+// Append appends the session's input to a digest of several sessions.
 func (d *Digested) Append(b []byte) []byte {
 	return append(session.PackText(b, d.Session), d.Sum[:]...)
 }
 
-// Digests yields the sessions of a space with their digests, erased and expired
-// ones too, by name: those behind the one named after, up to the one named
-// through; both may be empty. Where a session cannot be read, it yields its name
-// and the error; the reader may go on.
+// Digests yields the digests of a space's sessions by name, including erased and expired ones. The range excludes after and includes
+// through; either may be empty. For an unreadable session it yields the name and an error, and the caller may continue.
 func Digests(r session.Reader, space, after, through string) iter.Seq2[Digested, error] {
 	return func(yield func(Digested, error) bool) {
 		var from []byte
@@ -232,7 +230,7 @@ func SpaceDigest(r session.Reader, space string) (sum [sha256.Size]byte, session
 	return [sha256.Size]byte(h.Sum(nil)), sessions, nil
 }
 
-// texts hashes the texts. One that is too big to be shown is so everywhere.
+// texts hashes the texts. A text that is too big to show is too big at every node.
 func (d *digester) texts() error {
 	if !d.Head.HasTexts {
 		return nil

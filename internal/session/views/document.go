@@ -14,7 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// View gives the session as clients see it, or ErrNoSession,
+// View returns the session as clients see it, or ErrNoSession,
 // ErrSessionErased, ErrSessionExpired.
 func View(r session.Reader, space, sessionID string) (session.Document, error) {
 	m, err := session.ShownHead(r, space, sessionID)
@@ -51,7 +51,7 @@ func ViewWithin(r session.Reader, space, sessionID string, most int) (*session.D
 	return &doc, nil
 }
 
-// Bounded ends scans with errMany as soon as they have given so many records together.
+// Bounded fails scans with errMany once they have used up a shared budget of records.
 type Bounded struct {
 	session.Reader
 	left int
@@ -72,6 +72,7 @@ func (b *Bounded) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entr
 	}
 }
 
+// ViewOf is [View] for a caller that has the head.
 func ViewOf(r session.Reader, space, sessionID string, m *session.Head) (session.Document, error) {
 	l, err := session.LeavesAt(r, space, sessionID, m)
 	if err != nil {
@@ -155,6 +156,7 @@ func openingVariant(o *session.Opening) session.Variant {
 	return session.Variant{Value: value, At: o.Rank.Stamp.Time(), Actor: o.Actor, Origin: string(o.Rank.Dot.Origin)}
 }
 
+// TtlText formats an idle time, or returns "" for none.
 func TtlText(d time.Duration) string {
 	if d == 0 {
 		return ""
@@ -168,6 +170,7 @@ func moveVariant(m conflict.Move) session.Variant {
 	}
 }
 
+// WholeDots is [DecodeDots] as a [RecordDecoder].
 func WholeDots(b []byte) ([]vclock.Dot, []byte, error) {
 	d, err := session.DecodeDots(nil, b)
 	return d, nil, err
@@ -185,7 +188,7 @@ func missingOps(m *session.Head, r session.Reader, space, sessionID string) (ops
 	return ops, err
 }
 
-// shownVersion is versionOf without the missing causes. A client that follows from that version gets them when they come.
+// shownVersion is [session.VersionOf] without the missing causes. A client that follows from that version gets them when they come.
 func shownVersion(m *session.Head, op *session.Op) string {
 	if !m.HasHoles {
 		return session.VersionOf(op)

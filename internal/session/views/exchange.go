@@ -9,7 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// A message that no op put is marked by why it is shown.
+// Values of [session.Message.Synthetic].
 const (
 	SyntheticInterrupted = "interrupted" // result of a call that has none
 	SyntheticInProgress  = "in_progress" // the same, and the ledger has a claim of it
@@ -24,13 +24,13 @@ type answer struct {
 	Index uint32
 }
 
-// Exchange is a group, read: a message, its calls, their results.
+// Exchange is the content of a [Group]: a message, its calls and their results.
 type Exchange struct {
 	Head    session.Message
 	Calls   []session.Call
 	Results []answer
 	Tools   []Tool     // of the calls, if they have no result
-	missing [][]string // for each of tools: the files of its result that the node lacks
+	missing [][]string // for each of Tools: the files of its result that the node lacks
 	q       session.Query
 }
 
@@ -123,7 +123,7 @@ func (x *Exchange) messages() []session.Message {
 	return page
 }
 
-// closing gives the results of a call: with Repair exactly one.
+// closing returns the results of a call: with Repair exactly one.
 func (x *Exchange) closing(i int) []session.Message {
 	var list []session.Message
 	for _, a := range x.Results {
@@ -141,10 +141,10 @@ func (x *Exchange) closing(i int) []session.Message {
 	return list
 }
 
-// NoResult stands for the result of a call that has none.
+// NoResult is the placeholder text for a call without a result.
 const NoResult = "[interrupted: no result of this call was recorded]"
 
-// Interrupted stands for the result of a call that has none among the messages.
+// Interrupted returns a synthetic result for call i, which no message answers.
 func (x *Exchange) Interrupted(i int) session.Message {
 	m := x.Beside(session.CallName(x.Head.ID, uint32(i)), SyntheticInterrupted)
 	m.Role, m.ToolCallID = session.RoleTool, x.Calls[i].ID
@@ -186,7 +186,7 @@ func (x *Exchange) orphan(m session.Message) []session.Message {
 	return []session.Message{before, m}
 }
 
-// Beside begins a synthetic message that stands beside the head.
+// Beside returns an empty synthetic message with the time, origin and version of x.Head.
 func (x *Exchange) Beside(id, why string) session.Message {
 	return session.Message{ID: id, At: x.Head.At, Origin: x.Head.Origin, Version: x.Head.Version, Synthetic: why}
 }
@@ -208,8 +208,7 @@ func wireCalls(calls []session.Call, ids []string) json.RawMessage {
 	return session.MustEncode(list)
 }
 
-// argumentText gives arguments as a model's interface wants them: as text that
-// is JSON.
+// argumentText returns arguments as JSON text, as model APIs expect.
 func argumentText(raw []byte) string {
 	if len(raw) == 0 || string(raw) == "null" {
 		return "{}"
@@ -265,7 +264,7 @@ func (rd *Reading) repairedPage(slot uint64, q session.Query, back bool) (page [
 	return slices.Concat(parts...), next, nil
 }
 
-// EdgeOf is the id to go on from behind a group, or before it.
+// EdgeOf returns the id of the last stored message of a group, or with back the first. The next page continues from there.
 func EdgeOf(part []session.Message, back bool) string {
 	id := ""
 	for i := range part {

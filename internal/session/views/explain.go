@@ -11,8 +11,7 @@ import (
 // maxAncestors bounds how far a branch is followed to where it begins.
 const maxAncestors = 1024
 
-// Explain says of each message of a page, in the session's order, why it stands
-// behind the one before it. Synthetic messages have no op, so the comparison passes over them.
+// Explain sets the [session.Placing] of each message of a page. It skips synthetic messages, which have no op.
 func (rd *Reading) Explain(page []session.Message) error {
 	var last *session.Message // that somebody wrote
 	var before session.Op     // of last
@@ -44,7 +43,7 @@ func (rd *Reading) Explain(page []session.Message) error {
 	return nil
 }
 
-// standsBehind gives the message whose call op closes, if the message before is
+// standsBehind returns the message whose call op closes, if the message before is
 // that one or has closed a call of it too.
 func standsBehind(op, before session.Op) string {
 	put, ok := op.Body.(session.Put)

@@ -8,8 +8,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// FilesNamed gives the files that the messages, the context, the conflicts and the results of tools in a session name as
-// they stand, and those of [session.Op.KeptFiles]. gone says that the session was erased or forgotten: then only the large values of late writes are named.
+// FilesNamed returns the files that a session's current messages, context, conflicts and tool results refer to, and those of
+// [session.Op.KeptFiles]. gone says that the session was erased or forgotten; then only the files of late writes count.
 func FilesNamed(r session.Reader, space, sessionID string) (named map[string]bool, gone bool, err error) {
 	doc, err := View(r, space, sessionID)
 	switch {

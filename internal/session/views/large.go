@@ -8,8 +8,10 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// expand replaces JSON of the session by what its client wrote, if the reader can read files. It returns the files of
-// the values for which a [large.Marker] has put placeholders.
+// expand replaces references to large values by the values, if the reader is a [large.Expander]. It returns the files for which a
+// [large.Marker] has put placeholders.
+//
+// Elsewhere a reference is merged and shown like any other string. Messages are expanded here because model views must read their values.
 func (rd *Reading) expand(texts ...*json.RawMessage) (missing []string, err error) {
 	files, ok := rd.Reader.(large.Expander)
 	if !ok || !slices.ContainsFunc(texts, func(text *json.RawMessage) bool { return large.Marked(*text) }) {
@@ -55,7 +57,7 @@ func markMissing(m *session.Message) bool {
 // replacedReach is how many of the last ops of a session [FilesReferred] reads.
 const replacedReach = 4096
 
-// FilesReferred gives the files that hold large values of the last ops of a session. Those of them that [FilesNamed] does
+// FilesReferred returns the files that hold large values of the last ops of a session. Those of them that [FilesNamed] does
 // not give hold only values that were replaced or redacted.
 func FilesReferred(r session.Reader, space, sessionID string) (map[string]bool, error) {
 	m, err := session.ShownHead(r, space, sessionID)
@@ -87,7 +89,7 @@ func opInSlot(r session.Reader, space, sessionID string, slot uint64) (session.O
 	return op, err
 }
 
-// lateFiles gives the attachments and large values of the writes which came late to a forgotten session. These writes
+// lateFiles returns the attachments and large values of the writes which came late to a forgotten session. These writes
 // are kept, and may be carried over to the next session of the name.
 func lateFiles(r session.Reader, space, sessionID string) (map[string]bool, error) {
 	named := map[string]bool{}

@@ -10,7 +10,7 @@ import (
 )
 
 // Misranked returns the conflicts of a session in which a value lost although its author had seen
-// a write that outranks the winner. Only ops of an earlier version rank that low. If there is no
+// a write that outranks the winner. Only ops of an earlier release rank that low. If there is no
 // such conflict, one order of the writes explains all winners.
 //
 // It reads all ops of the session if a value lost whose clock was not synced.

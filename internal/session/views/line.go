@@ -10,9 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// The line is the session's order with one difference: results of tool calls
-// stand right behind the message whose calls they close, wherever concurrent
-// branches or stamps have put them. Nothing is shown twice or left out.
+// The line is the session's order, except that tool results directly follow the message with their calls, whatever their branch or
+// stamp. Each message appears exactly once.
 
 // Group is a message and the results of its calls, in the order of the calls,
 // several of one call by rank.
@@ -42,8 +41,7 @@ func (rd *Reading) Groups(slot uint64, back bool) iter.Seq2[Group, error] {
 	}
 }
 
-// GroupOf gives the group that a message heads; ok is false if it stands with
-// another one, or if there is no message at the slot.
+// GroupOf returns the group that a message heads. ok is false if the slot has no message, or one that belongs to another group.
 func (rd *Reading) GroupOf(at Stop) (g Group, ok bool, err error) {
 	kept, err := Piece(rd, memo.Key{Kind: pieceGroup, Slot: at.Slot}, func() (Group, int, error) {
 		g, _, err := rd.ReadGroupAt(at.Slot)
@@ -57,6 +55,7 @@ func (rd *Reading) GroupOf(at Stop) (g Group, ok bool, err error) {
 // OriginBytes is about the length of an origin.
 const OriginBytes = 32
 
+// ReadGroupAt is [Reading.GroupOf] without the read cache.
 func (rd *Reading) ReadGroupAt(slot uint64) (g Group, ok bool, err error) {
 	at := Stop{Slot: slot}
 	e, err := rd.entry(at.Slot)
@@ -74,8 +73,8 @@ func (rd *Reading) ReadGroupAt(slot uint64) (g Group, ok bool, err error) {
 	return g, err == nil, err
 }
 
-// StandsWith gives the slot of the message that a result stands behind, 0 for
-// other messages. Groups do not nest: a result of a result keeps its own place.
+// StandsWith returns the slot of the message that heads a result's group, or 0 for other messages. Groups do not nest: a result of a
+// result keeps its own place.
 func (rd *Reading) StandsWith(e *session.LogEntry) (uint64, error) {
 	if e.Caller == 0 {
 		return 0, nil
@@ -87,7 +86,7 @@ func (rd *Reading) StandsWith(e *session.LogEntry) (uint64, error) {
 	return e.Caller, nil
 }
 
-// Results gives the results that stand with the message at a slot.
+// Results returns the results that stand with the message at a slot.
 func (rd *Reading) Results(slot uint64) ([]Stop, error) {
 	list, err := session.ResultsAt(rd.Reader, rd.Space, rd.Session, slot)
 	if err != nil {
@@ -160,8 +159,7 @@ func (g *Group) stops(back bool) []Stop {
 	return list
 }
 
-// within gives what is left of the group of the message at slot, behind it or
-// before it, and the slot from which on whole groups follow.
+// within returns the head of the group at slot, and the group's messages after slot, or with back before it.
 func (rd *Reading) within(slot uint64, back bool) (head uint64, rest []Stop, err error) {
 	if slot == 0 {
 		return 0, nil, nil
@@ -179,7 +177,7 @@ func (rd *Reading) within(slot uint64, back bool) (head uint64, rest []Stop, err
 	return head, list[at+1:], nil
 }
 
-// HeadOf gives the slot of the message that heads the group of the one at slot.
+// HeadOf returns the slot of the message that heads the group of the one at slot.
 func (rd *Reading) HeadOf(slot uint64) (uint64, error) {
 	e, err := rd.entry(slot)
 	if err != nil {

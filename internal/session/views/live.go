@@ -202,7 +202,7 @@ func (l *Live) at(slot uint64, mark *LiveMark) (LiveMessage, error) {
 		return LiveMessage{}, err
 	}
 	place, err := l.placeOf(cmp.Or(caller, slot), mark)
-	if put, _ := op.Body.(session.Put); caller != 0 { // as in reading.results
+	if put, _ := op.Body.(session.Put); caller != 0 { // as in [Reading.Results]
 		place = session.AppendRank(binary.BigEndian.AppendUint32(place, put.CallIndex), op.Stamp, op.Dot)
 	}
 	return LiveMessage{ID: shown.ID, At: shown.At, Redacted: shown.Redacted, Metadata: shown.Metadata, Place: string(place)}, err

@@ -17,10 +17,8 @@ import (
 // pageRoom bounds the room that is made for a page before its messages are read.
 const pageRoom = 4096
 
-// Messages gives a page in the order of the session. next is empty at the end
-// that the page walks to; else it is the id to go on from: as After when the
-// page went forwards, as Before when Before or Tail was set. The cost is that
-// of the page and of the session's branches, not of its history.
+// Messages returns a page in the order of the session. next is empty on the last page. Otherwise pass it as After, or as Before if
+// Before or Tail was set. The cost depends on the page and the session's branches, not on its history.
 func Messages(r session.Reader, space, sessionID string, q session.Query) (page []session.Message, next string, err error) {
 	if q.Model {
 		return nil, "", fmt.Errorf("package modelview answers queries for a model: %w", session.ErrInvalid)
@@ -55,7 +53,7 @@ func Messages(r session.Reader, space, sessionID string, q session.Query) (page 
 	return page, next, err
 }
 
-// Marked gives the slot of the message at which a page begins or ends, 0 if none is named.
+// Marked returns the slot of the message at which a page begins or ends, 0 if none is named.
 func (rd *Reading) Marked(id string) (uint64, error) {
 	if id == "" {
 		return 0, nil
@@ -67,7 +65,7 @@ func (rd *Reading) Marked(id string) (uint64, error) {
 	return at.Slot, err
 }
 
-// Page gives a page of the line, or of the tree.
+// Page returns a page of the line, or of the tree.
 func (rd *Reading) Page(slot uint64, q session.Query, back bool) (page []session.Message, next string, err error) {
 	most := int(rd.Head.Messages)
 	if q.Limit > 0 {
@@ -101,7 +99,7 @@ func (rd *Reading) Page(slot uint64, q session.Query, back bool) (page []session
 	return page, next, nil
 }
 
-// MessageByID gives one message as it is shown.
+// MessageByID returns one message as it is shown.
 func MessageByID(r session.Reader, space, sessionID, id string) (session.Message, error) {
 	m, err := session.ShownHead(r, space, sessionID)
 	if err != nil {
@@ -186,6 +184,7 @@ func (rd *Reading) show(at Stop, op *session.Op) (msg session.Message, err error
 	return msg, nil
 }
 
+// Children returns the ids of the direct replies to the message at a slot.
 func (rd *Reading) Children(slot uint64) ([]string, error) {
 	if err := rd.LoadLine(); err != nil {
 		return nil, err
@@ -209,7 +208,7 @@ func (rd *Reading) Children(slot uint64) ([]string, error) {
 	return ids, nil
 }
 
-// MessageOf is the message as its put says it.
+// MessageOf returns the message that op puts, without later edits.
 func MessageOf(op *session.Op) session.Message { return session.MessageAt(op, session.VersionOf(op)) }
 
 // putVariant describes a put in a list of conflicts.
@@ -314,7 +313,7 @@ func messageWeight(m *session.Message) int {
 		len(m.ToolCallID) + len(m.Version) + large.Size(m.Content, m.ToolCalls, m.Metadata, m.More)
 }
 
-// date puts in when the shown content and metadata of a message were written.
+// date replaces the stamps of the winning edits by their real times of writing.
 func (rd *Reading) date(done *session.StoredEdits) error {
 	for _, reg := range []conflict.Register{done.Content, done.Metadata} {
 		if len(reg.Values) == 0 {

@@ -5,9 +5,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// overtaken reports whether a message was written by somebody who did not know that
-// the person had moved on to another node, and answers what they had said before that.
-// Only stamps tell, so that it is the same in a copy, whose ops have other names.
+// overtaken reports whether a message answers an earlier turn, and its author did not know that the user had moved to another node. It
+// uses only stamps, so that an imported copy, whose dots differ, gives the same result.
 func (rd *Reading) overtaken(op *session.Op) (bool, error) {
 	put, ok := op.Body.(session.Put)
 	if !ok || rd.HidesOvertaken || put.Role == session.RoleUser || put.Epoch == 0 || put.Epoch >= rd.Head.Owner.Epoch || rd.Head.Order() == session.Chat {
@@ -27,8 +26,7 @@ func (rd *Reading) overtaken(op *session.Op) (bool, error) {
 	return turn.Compare(rd.began.Stamp) < 0, err
 }
 
-// turnOf gives the stamp of the person's message that the one of an id is or follows, zero if there
-// is none near.
+// turnOf returns the stamp of the nearest user message at or above id, or zero if none is within maxAncestors.
 func (rd *Reading) turnOf(id string) (clocksync.Stamp, error) {
 	for n := 0; id != "" && n < maxAncestors; n++ {
 		at, ok, err := rd.Find(id)

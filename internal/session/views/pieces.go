@@ -84,7 +84,7 @@ func Piece[T any](rd *Reading, key memo.Key, compute func() (T, int, error)) (*T
 	return PackedPiece(rd, key, nil, compute)
 }
 
-// Packer turns pieces into bytes and back. pack may refuse a piece, which is then kept as it is.
+// Packer turns pieces into bytes and back. Pack may refuse a piece, which is then kept as it is.
 type Packer[T any] interface {
 	Pack(b []byte, value *T) (_ []byte, ok bool)
 	Unpack(b []byte) *T
@@ -169,6 +169,7 @@ func (rd *Reading) DetachAll(list []session.Message) int {
 	return size
 }
 
+// TextBytes returns the total length of the strings.
 func TextBytes(texts ...string) (n int) {
 	for _, s := range texts {
 		n += len(s)

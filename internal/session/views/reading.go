@@ -52,9 +52,9 @@ type Reading struct {
 	epoch uint64 // of the owner, whose beginning was read last
 	began conflict.Rank
 
-	Firsts map[string]string // by id of a call; see firstWith
+	Firsts map[string]string // for package modelview: by call id, the first message that used it
 
-	Segments []conflict.Segment // of the line, once spotOf has needed them or orderAnswers has changed their order
+	Segments []conflict.Segment // of the line, once SpotOf has needed them or package modelview has reordered them
 	ahead    logAhead
 }
 
@@ -63,9 +63,10 @@ func Read(r session.Reader, space, sessionID string, m *session.Head) Reading {
 	return Reading{Source: session.Source{Reader: r, Space: space, Session: sessionID, Head: m}}
 }
 
+// LoadLine loads the older runs of the timeline into the head.
 func (rd *Reading) LoadLine() error { return rd.Head.LoadLine(rd.Reader, rd.Space, rd.Session) }
 
-// Stop is a message on the way: its slot, and in a tree the forks above it.
+// Stop is one message of a walk: its slot, and in a tree the number of forks above it.
 type Stop struct {
 	Slot  uint64
 	depth int
@@ -157,7 +158,7 @@ func (rd *Reading) chat(slot uint64, back bool) iter.Seq2[Stop, error] {
 	}
 }
 
-// Spot is where a message stands in the order of the session.
+// Spot is the sort key of a message in the order of the session.
 type Spot struct {
 	Chat    string // key in the order of a chat
 	Segment int    // of the line, and the slot in it

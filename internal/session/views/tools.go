@@ -15,7 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// ToolError refuses a claim or an outcome and shows what stands against it.
+// ToolError refuses a claim or an outcome, and has the state of the call that conflicts with it.
 type ToolError struct {
 	Err  error // ErrToolClaimed or ErrToolDone
 	Tool Tool
@@ -28,17 +28,17 @@ func (e *ToolError) Error() string {
 	return fmt.Sprintf("%v: %.140s by %.140s", e.Err, e.Tool.Key, e.Tool.Claim.By)
 }
 
-// Unwrap gives the class.
+// Unwrap returns ErrToolClaimed or ErrToolDone.
 func (e *ToolError) Unwrap() error { return e.Err }
 
-// What may have become of a tool call.
+// Values of [Tool.Status].
 const (
 	ToolOpen    = "open"    // nobody has claimed it
-	ToolClaimed = "claimed" // somebody is at it, or was interrupted
+	ToolClaimed = "claimed" // an executor is running it, or was interrupted
 	ToolDone    = "done"    // there is a result
 )
 
-// Tool is what the ledger says of a tool call.
+// Tool is the state of a tool call in the ledger.
 type Tool struct {
 	Key    string     `json:"key"` // message and number of the call, or args: and a digest
 	Status string     `json:"status"`
@@ -69,8 +69,7 @@ type ToolClaim struct {
 	over bool // taken over by another
 }
 
-// ToolOf shows what the ledger says of a tool call, as a claim would name it,
-// or of a key. A call that nobody made is ErrNoCall.
+// ToolOf returns the state of the tool call, or of the key, that a claim names. An unknown call gives ErrNoCall.
 func ToolOf(r session.Reader, space, sessionID string, do session.ClaimTool) (Tool, error) {
 	m, err := session.ShownHead(r, space, sessionID)
 	if err != nil {
@@ -79,6 +78,7 @@ func ToolOf(r session.Reader, space, sessionID string, do session.ClaimTool) (To
 	return ToolOfCall(r, space, sessionID, m, do)
 }
 
+// ToolOfCall is [ToolOf] for a caller that has the head.
 func ToolOfCall(r session.Reader, space, sessionID string, m *session.Head, do session.ClaimTool) (Tool, error) {
 	if do.Tool != "" {
 		key, err := session.ArgumentsKey(do.Tool, do.Arguments)
@@ -123,6 +123,7 @@ func (rd *Reading) answeredTool(t *Tool, ref callRef) error {
 	return err
 }
 
+// ToolInLedger is [ToolAt] without checking that the session is visible.
 func ToolInLedger(r session.Reader, space, sessionID, key string) (Tool, error) {
 	l, err := session.LedgerAt(r, space, sessionID, key)
 	if err != nil {
@@ -252,6 +253,7 @@ func toolConflicts(r session.Reader, space, sessionID string, m *session.Head) (
 	return conflicts, nil
 }
 
+// WholeLedger is [DecodeLedger] as a [RecordDecoder].
 func WholeLedger(b []byte) (session.Ledger, []byte, error) {
 	l, err := session.DecodeLedger(nil, b)
 	return l, nil, err
@@ -283,7 +285,7 @@ func (d *digester) tools() error {
 	return nil
 }
 
-// recorded gives what the ledger knows of a call that has no result among the
+// recorded returns what the ledger knows of a call that has no result among the
 // messages: by its name, else by its tool and arguments.
 func (rd *Reading) recorded(message string, index uint32, call session.Call) (Tool, error) {
 	if !rd.Head.HasTools {
@@ -296,13 +298,12 @@ func (rd *Reading) recorded(message string, index uint32, call session.Call) (To
 	arguments := []byte(argumentText(call.Arguments))
 	key, err := session.ArgumentsKey(call.Name, arguments)
 	if err != nil {
-		return t, nil // the model wrote no JSON: nobody can have claimed it so
+		return t, nil // arguments that are not JSON cannot have been claimed
 	}
 	return ToolInLedger(rd.Reader, rd.Space, rd.Session, key)
 }
 
-// ToolAt shows what the ledger says of a key. A session that is not shown has
-// claimed nothing.
+// ToolAt returns the state of a key in the ledger. A hidden session has no claims.
 func ToolAt(r session.Reader, space, sessionID, key string) (Tool, error) {
 	m, err := session.HeadAt(r, space, sessionID)
 	if err != nil || m.Refusal() != nil {
@@ -326,9 +327,8 @@ func ToolOfOp(r session.Reader, op *session.Op) (Tool, error) {
 	return ToolInLedger(r, op.Space, op.Session, claim.Key)
 }
 
-// CheckClaim tells what [author.Run] would say to a claim of a tool call that stands
-// so: nil if it would write it, or a [ToolError]. found tells that the executor
-// has it already.
+// CheckClaim returns nil if [author.Run] would accept a claim of the call, or else a [ToolError]. found says that the executor already
+// holds the claim.
 func (t *Tool) CheckClaim(do *session.ClaimTool) (found bool, err error) {
 	switch held := t.Claim; {
 	case do.Over != nil && (held == nil || held.ID != do.Over.String()):
