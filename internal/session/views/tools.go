@@ -64,7 +64,7 @@ type ToolClaim struct {
 	Failed  bool            `json:"failed,omitempty"`
 
 	op   *session.Op
-	Dot  vclock.Dot
+	dot  vclock.Dot
 	rank conflict.Rank
 	over bool // taken over by another
 }
@@ -178,7 +178,7 @@ func showClaim(l session.Ledger, r session.Reader, space string, c session.Store
 	x, _ := op.Body.(session.Claim)
 	t := ToolClaim{
 		ID: op.Dot.String(), By: x.By, Actor: op.Actor, Origin: string(op.Dot.Origin), At: op.Stamp.Time(),
-		Decided: session.DecidedLocal, op: &op, Dot: op.Dot, rank: session.RankOf(&op),
+		Decided: session.DecidedLocal, op: &op, dot: op.Dot, rank: session.RankOf(&op),
 		over: slices.ContainsFunc(l, func(o session.StoredClaim) bool { return o.Over == c.Dot }),
 	}
 	if x.Arbitrated {
@@ -361,4 +361,4 @@ func KnownKey(r session.Reader, cmd session.Command) (bool, error) {
 }
 
 // ClaimDot returns the op that made a claim.
-func ClaimDot(c *ToolClaim) vclock.Dot { return c.Dot }
+func ClaimDot(c *ToolClaim) vclock.Dot { return c.dot }
