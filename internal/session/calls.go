@@ -64,8 +64,8 @@ func callKey(space, session, call string) []byte {
 	return NamedKey(space, session, recCallID, string(sum[:16]))
 }
 
-// OpensOf returns the ids of the latest messages that made a call with this id, in order of arrival.
-func OpensOf(r Reader, space, session, call string) ([]string, error) {
+// CallersOf returns the ids of the latest messages that made a call with this id, in order of arrival.
+func CallersOf(r Reader, space, session, call string) ([]string, error) {
 	key := callKey(space, session, call)
 	b, err := r.Get(key)
 	if err != nil || b == nil {
@@ -79,8 +79,8 @@ func OpensOf(r Reader, space, session, call string) ([]string, error) {
 	return ids, p.End(key)
 }
 
-// PutOpens stores the list that [OpensOf] returns.
-func PutOpens(tx Tx, space, session, call string, ids []string) error {
+// PutCallers stores the list that [CallersOf] returns.
+func PutCallers(tx Tx, space, session, call string, ids []string) error {
 	if len(ids) == 0 {
 		return tx.Delete(callKey(space, session, call))
 	}

@@ -126,13 +126,6 @@ func (do *Append) check() error {
 	return nil
 }
 
-func PutOfDraft(d *Draft, parent string) Put {
-	return Put{
-		ID: d.ID, Parent: parent, Role: d.Role, Name: d.Name, ToolCallID: d.ToolCallID,
-		Content: d.Content, ToolCalls: d.ToolCalls, Metadata: d.Metadata, More: d.More, Prompt: d.Prompt,
-	}
-}
-
 func (d *Draft) check(what string) error {
 	put := PutOfDraft(d, "")
 	switch n := PutSize(&put); {

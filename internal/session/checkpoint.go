@@ -92,13 +92,13 @@ func CheckpointKey(space string, id CheckpointID) []byte {
 	return NamedKey(space, CheckpointSession, recCheckpoint, string(id[:]))
 }
 
-// CheckpointsPrefix begins each [ListedKey] for one [Checkpoint.Of]. A record at the prefix itself marks the list as not empty.
+// CheckpointsPrefix begins each [CheckpointListKey] for one [Checkpoint.Of]. A record at the prefix itself marks the list as not empty.
 func CheckpointsPrefix(space string, of uint64) []byte {
 	return binary.BigEndian.AppendUint64(NamedKey(space, CheckpointSession, recCheckpoints, ""), of)
 }
 
-// ListedKey sorts checkpoints by their sum, the greatest first.
-func ListedKey(space string, of, sum uint64) []byte {
+// CheckpointListKey sorts checkpoints by their sum, the greatest first.
+func CheckpointListKey(space string, of, sum uint64) []byte {
 	return binary.BigEndian.AppendUint64(CheckpointsPrefix(space, of), ^sum)
 }
 
@@ -224,7 +224,7 @@ const CheckpointTries = 4
 
 // listed returns up to count checkpoints with a sum between least and most, the greatest first.
 func (c *Checkpoints) listed(of, least, most uint64, count int) (ids []CheckpointID, err error) {
-	from := ListedKey(c.space, of, most)
+	from := CheckpointListKey(c.space, of, most)
 	for e, err := range c.r.Scan(CheckpointsPrefix(c.space, of), from, false) {
 		if err != nil {
 			return nil, fmt.Errorf("list checkpoints: %w", err)
@@ -355,9 +355,6 @@ func fitsCheckpoint(v vclock.Vector) bool {
 }
 
 func firstHalf(v vclock.Vector) vclock.Vector {
-	dots := make([]vclock.Dot, 0, v.Len())
-	for o, seq := range v.All() {
-		dots = append(dots, vclock.Dot{Origin: o, Seq: seq})
-	}
+	dots := DotsOf(v)
 	return vclock.Of(dots[:len(dots)/2]...)
 }

@@ -256,7 +256,8 @@ func TestCheckpointsStayOutOfSight(t *testing.T) {
 	if _, err := merge.Apply(earlier.Tx, op); err != nil || earlier.Digest(session.CheckpointSession) != r.Digest(session.CheckpointSession) {
 		t.Errorf("the digests differ, or %v", err)
 	}
-	for _, do := range []session.Action{session.OpenSession{}, session.OpenSession{Renew: true}, session.EraseSession{}, session.ClearSession{}, session.Import{Open: &session.ImportedOpening{}}} {
+	for _, do := range []session.Action{session.OpenSession{}, session.OpenSession{Renew: true}, session.EraseSession{}, session.ClearSession{},
+		session.Import{Open: &session.ImportedOpening{}}} {
 		if _, err := r.Try(session.Command{Session: session.CheckpointSession, Do: do}); !errors.Is(err, session.ErrInvalid) {
 			t.Errorf("%T in the session of checkpoints: %v", do, err)
 		}

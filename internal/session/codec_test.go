@@ -87,7 +87,8 @@ func sampleOps() []session.Op {
 	dated := ops[1]
 	dated.Dot.Seq, dated.Body = short.Dot.Seq+1, session.Checkpoint{Of: 1, Held: ops[0].Deps, At: 1_760_000_000_000}
 	based := ops[1]
-	based.Dot.Seq, based.Body = dated.Dot.Seq+1, session.Checkpoint{Held: ops[0].Deps, Base: session.CheckpointID{1, 7: 2}, Total: 1 << 41, Chains: [][32]byte{{1}, {31: 2}}}
+	based.Dot.Seq, based.Body = dated.Dot.Seq+1,
+		session.Checkpoint{Held: ops[0].Deps, Base: session.CheckpointID{1, 7: 2}, Total: 1 << 41, Chains: [][32]byte{{1}, {31: 2}}}
 	ops = append(ops, short, dated, based)
 	knew := session.KnownErasures{Listed: true, IDs: []session.ErasureID{{1, 15: 2}, {3}}}
 	for _, body := range []session.Body{

@@ -68,6 +68,13 @@ type Draft struct {
 	Prompt uint64
 }
 
+func PutOfDraft(d *Draft, parent string) Put {
+	return Put{
+		ID: d.ID, Parent: parent, Role: d.Role, Name: d.Name, ToolCallID: d.ToolCallID,
+		Content: d.Content, ToolCalls: d.ToolCalls, Metadata: d.Metadata, More: d.More, Prompt: d.Prompt,
+	}
+}
+
 // Append adds messages, all or none. Within the batch, a message without a parent follows the previous one.
 type Append struct{ Messages []Draft }
 

@@ -19,6 +19,11 @@ func (c *KeyedCommand) ContinuedBy(op *Op) bool {
 		op.Dot.Seq == c.First.Seq+vclock.Seq(c.Count) && uint64(op.KeyIndex) == c.Count
 }
 
+// DotAt returns the dot of the op with an index under the command's key.
+func (c *KeyedCommand) DotAt(index uint64) vclock.Dot {
+	return vclock.Dot{Origin: c.First.Origin, Seq: c.First.Seq + vclock.Seq(index)}
+}
+
 // CommandsAt lists what was written under a key, in the order of arrival here.
 func CommandsAt(r Reader, space, session, key string) ([]KeyedCommand, error) {
 	at := NamedKey(space, session, RecKey, key)
@@ -39,9 +44,4 @@ func DecodeCommands(key, b []byte) ([]KeyedCommand, error) {
 		known = append(known, c)
 	}
 	return known, p.End(key)
-}
-
-// DotAt returns the dot of the op with an index under the command's key.
-func (c *KeyedCommand) DotAt(index uint64) vclock.Dot {
-	return vclock.Dot{Origin: c.First.Origin, Seq: c.First.Seq + vclock.Seq(index)}
 }

@@ -1,7 +1,6 @@
 package session
 
 import (
-	"fmt"
 	"math"
 
 	"github.com/causeway-sync/causeway/conflict"
@@ -36,49 +35,8 @@ func LeavesAt(r Reader, space, session string, m *Head) (ContextLeaves, error) {
 	return l, nil
 }
 
-// RecordDecoder decodes a value from the front of a record, and returns the remaining bytes.
-type RecordDecoder[T any] = func([]byte) (T, []byte, error)
-
-// ScanNamed reads all records of one kind in a session, by name.
-func ScanNamed[T any](r Reader, space, session string, kind byte, decode RecordDecoder[T]) (map[string]T, error) {
-	found := map[string]T{}
-	prefix := NamedKey(space, session, kind, "")
-	for e, err := range r.Scan(prefix, nil, false) {
-		if err != nil {
-			return nil, fmt.Errorf("scan session %s: %w", session, err)
-		}
-		v, err := DecodeAll(e.Key, e.Value, decode)
-		if err != nil {
-			return nil, err
-		}
-		found[string(e.Key[len(prefix):])] = v
-	}
-	return found, nil
-}
-
-// DecodeAll decodes a whole record. Remaining bytes count as damage.
-func DecodeAll[T any](key, b []byte, decode RecordDecoder[T]) (T, error) {
-	p := Unpacker{Rest: b}
-	v := unpack(&p, decode)
-	return v, p.End(key)
-}
-
-// ReadNamed reads one record; an absent one gives the zero value and false.
-func ReadNamed[T any](r Reader, key []byte, decode RecordDecoder[T]) (T, bool, error) {
-	var zero T
-	b, err := r.Get(key)
-	if err != nil {
-		return zero, false, fmt.Errorf("read %q: %w", key, err)
-	}
-	if b == nil {
-		return zero, false, nil
-	}
-	v, err := DecodeAll(key, b, decode)
-	return v, err == nil, err
-}
-
-// AddWithin returns a+b, clamped to the range of int64.
-func AddWithin(a, b int64) int64 {
+// AddClamped returns a+b, clamped to the range of int64.
+func AddClamped(a, b int64) int64 {
 	switch {
 	case b > 0 && a > math.MaxInt64-b:
 		return math.MaxInt64

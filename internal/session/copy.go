@@ -115,16 +115,8 @@ func SaidStamp(s *Said) (stamp clocksync.Stamp, ok bool) {
 	return stamp, min(at, wall) > 0 && max(at, wall) <= clocksync.MaxWall
 }
 
-// GivenPrefix begins each id that [NamedAgain] returns.
-const GivenPrefix = "was:"
+// ImportedIDPrefix begins each id that [ImportedID] returns.
+const ImportedIDPrefix = "was:"
 
-// NamedAgain returns the id under which an import stores a message whose id a node generated. A generated id is valid only in its own cluster.
-func NamedAgain(id string) string { return GivenPrefix + id + ":" }
-
-// Assign sets an entry of a map, and creates the map if it is nil.
-func Assign[T any](into *map[string]T, name string, v T) {
-	if *into == nil {
-		*into = map[string]T{}
-	}
-	(*into)[name] = v
-}
+// ImportedID returns the id under which an import stores a message whose id a node generated. A generated id is valid only in its own cluster.
+func ImportedID(id string) string { return ImportedIDPrefix + id + ":" }

@@ -7,10 +7,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
-// WholeEdits is [DecodeEdits] as a [RecordDecoder].
-func WholeEdits(b []byte) (StoredEdits, []byte, error) {
-	e, err := DecodeEdits(nil, b)
-	return e, nil, err
+// StoredEdits holds the edits or the redaction of one message.
+type StoredEdits struct {
+	Redacted bool
+	By       conflict.Rank // the first redaction
+	Actor    string
+	Content  conflict.Register
+	Metadata conflict.Register
 }
 
 // Onto applies the edits or the redaction to msg.
@@ -32,15 +35,6 @@ func (e *StoredEdits) Onto(msg *Message) {
 		}
 	}
 	msg.EditedAt = &at
-}
-
-// StoredEdits holds the edits or the redaction of one message.
-type StoredEdits struct {
-	Redacted bool
-	By       conflict.Rank // the first redaction
-	Actor    string
-	Content  conflict.Register
-	Metadata conflict.Register
 }
 
 func (e *StoredEdits) Append(b []byte) []byte {
@@ -76,4 +70,10 @@ func DecodeEdits(key, b []byte) (StoredEdits, error) {
 	e.Content = unpack(&p, conflict.DecodeRegister)
 	e.Metadata = unpack(&p, conflict.DecodeRegister)
 	return e, p.End(key)
+}
+
+// EditsDecoder is [DecodeEdits] as a [RecordDecoder].
+func EditsDecoder(b []byte) (StoredEdits, []byte, error) {
+	e, err := DecodeEdits(nil, b)
+	return e, nil, err
 }

@@ -109,8 +109,6 @@ func labelFields(c *wire.Codec, num protowire.Number, labels *map[string]string)
 	}
 }
 
-type Label struct{ Key, Value string }
-
 func (l *Label) fields(c *wire.Codec) {
 	wire.Text(c, 1, &l.Key, MaxLabelBytes)
 	wire.Text(c, 2, &l.Value, MaxLabelBytes)
@@ -230,5 +228,3 @@ func dotFields(c *wire.Codec, num protowire.Number, d *vclock.Dot) {
 	wire.Text(c, num, &d.Origin, vclock.MaxOriginBytes)
 	wire.Uint(c, num+1, &d.Seq, math.MaxUint64)
 }
-
-func SortedKeys[T any](m map[string]T) []string { return slices.Sorted(maps.Keys(m)) }

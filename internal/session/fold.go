@@ -30,8 +30,7 @@ const foldPrefixAll = "e/"
 
 // foldPrefix begins the keys of all folds of one feed.
 func foldPrefix(space string, origin vclock.Origin) []byte {
-	b := append([]byte(foldPrefixAll+space), 0)
-	return append(append(b, origin...), 0)
+	return feedPrefix(foldPrefixAll, space, origin)
 }
 
 func foldKey(space string, origin vclock.Origin, first vclock.Seq) []byte {
@@ -175,13 +174,11 @@ func LastFolded(r Reader, space string, origin vclock.Origin) (vclock.Seq, error
 
 // ParseFoldKey returns the space and the first op of a fold.
 func ParseFoldKey(key []byte) (space string, first vclock.Dot, err error) {
-	rest, ok := bytes.CutPrefix(key, []byte(foldPrefixAll))
-	parts := bytes.SplitN(rest, []byte{0}, 3)
-	if !ok || len(parts) < 3 || len(parts[2]) != 8 {
+	space, first, ok := parseFeedKey(foldPrefixAll, key)
+	if !ok {
 		return "", first, fmt.Errorf("key of a fold %q: %w", key, ErrCorrupt)
 	}
-	first = vclock.Dot{Origin: vclock.Origin(parts[1]), Seq: vclock.Seq(binary.BigEndian.Uint64(parts[2]))}
-	return string(parts[0]), first, nil
+	return space, first, nil
 }
 
 // RemakeFold rebuilds a damaged fold. The fold extends to the next stored op, and its chain must then be fetched from another node.

@@ -1,23 +1,13 @@
 package session
 
 import (
-	"encoding/binary"
 	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/vclock"
 )
-
-func PutHead(tx Tx, space, session string, m *Head) error {
-	if err := PutEncoded(tx, HeadKey(space, session), m.Append); err != nil {
-		return fmt.Errorf("store head of session %s: %w", session, err)
-	}
-	return nil
-}
 
 // Head is the record of a session that every read and write starts from. A slot is a position in the session's log at this node.
 //
@@ -145,242 +135,6 @@ func (m *Head) Advance(op *Op) uint64 {
 	return m.Slots
 }
 
-// LaterStamp returns the later stamp. It drops the trust class, which for equal stamps would depend on the order of arrival.
-func LaterStamp(a, b clocksync.Stamp) clocksync.Stamp {
-	if b.Compare(a) > 0 {
-		a = b
-	}
-	a.Trust = clocksync.Unsynced
-	return a
-}
-
-const (
-	metaVersion = 2
-	// A release that does not know stubs would miss their ids and keys. It takes a head of this version for damaged, and
-	// so applies nothing before it has fetched all ops and rebuilt the session.
-	metaVersionStubs = 3
-
-	metaErased    = 1 << 0
-	metaExpiry    = 1 << 1
-	metaCounters  = 1 << 2
-	metaSets      = 1 << 3
-	metaRegisters = 1 << 4
-	metaEdits     = 1 << 5
-	metaPutAgain  = 1 << 6
-	metaTexts     = 1 << 7
-	metaTools     = 1 << 8
-	metaOver      = 1 << 9
-	metaForgotten = 1 << 10
-	metaOwner     = 1 << 11
-	metaEmptied   = 1 << 12
-	metaTop       = 1 << 13
-	metaUnnamed   = 1 << 14
-	metaCleared   = 1 << 15
-	metaDeadline  = 1 << 16
-	metaSystems   = 1 << 17
-	metaOlder     = 1 << 18
-	metaRepeats   = 1 << 19
-	metaWide      = 1 << 20
-	metaErasing   = 1 << 21
-	metaRelabels  = 1 << 22
-	metaEarlier   = 1 << 23
-	metaHoles     = 1 << 24
-	metaReplacing = 1 << 25
-)
-
-// Append appends the stored form of the head to b.
-func (m *Head) Append(b []byte) []byte {
-	version := byte(metaVersion)
-	if m.HasStubs {
-		version = metaVersionStubs
-	}
-	b = binary.AppendUvarint(append(b, version), m.flags())
-	b = m.listed().AppendBinary(b)
-	for _, slot := range m.Firsts {
-		b = binary.AppendUvarint(b, slot)
-	}
-	b = binary.AppendUvarint(b, m.Slots)
-	b = binary.AppendUvarint(b, m.Purged)
-	b = PackStamp(b, m.Latest)
-	if m.Forgotten {
-		b = m.Known.AppendBinary(b)
-	}
-	if m.Erased {
-		return b
-	}
-	b = PackStamp(b, m.Updated)
-	b = binary.AppendUvarint(b, m.Messages)
-	b = binary.AppendUvarint(b, m.Bucket)
-	b = binary.AppendUvarint(b, m.ExpiryIndex)
-	b = binary.AppendUvarint(b, uint64(len(m.Opens)))
-	for i := range m.Opens {
-		b = m.Opens[i].Append(b)
-	}
-	b = m.Life.AppendBinary(b)
-	b = m.Line.AppendBinary(b)
-	b = binary.AppendUvarint(b, m.Tail.Slot)
-	b = PackText(b, m.Tail.ID)
-	if m.Expiry != nil {
-		b = m.Expiry.Seen.AppendBinary(b)
-		b = m.Expiry.Live.AppendBinary(b)
-	}
-	if m.OverIndex != 0 {
-		b = binary.AppendUvarint(b, m.OverIndex)
-	}
-	if m.Owner.Epoch != 0 {
-		b = m.Owner.Append(b)
-	}
-	if !m.TopUnknown {
-		b = binary.AppendUvarint(PackStamp(b, m.Top), m.LastClock)
-	}
-	if len(m.Deadlines) > 0 {
-		b = m.appendDeadlines(b)
-	}
-	if m.Older.Apart {
-		b = binary.AppendUvarint(b, m.Older.Last)
-	}
-	if m.wide.is() {
-		b = m.wide.followed.AppendBinary(append(b, m.wide.id[:]...))
-	}
-	if m.Relabelled() {
-		b = m.AppendRelabels(b)
-	}
-	return b
-}
-
-func (m *Head) flags() uint64 {
-	var f uint64
-	set := func(bit uint64, on bool) {
-		if on {
-			f |= bit
-		}
-	}
-	set(metaErased, m.Erased)
-	set(metaExpiry, m.Expiry != nil && !m.Erased)
-	set(metaCounters, m.HasCounters)
-	set(metaSets, m.HasSets)
-	set(metaRegisters, m.HasRegisters)
-	set(metaEdits, m.HasEdits)
-	set(metaPutAgain, m.PutAgain)
-	set(metaRepeats, m.HasRepeats)
-	set(metaReplacing, m.Replacing)
-	set(metaTexts, m.HasTexts)
-	set(metaTools, m.HasTools)
-	set(metaOver, m.OverIndex != 0 && !m.Erased)
-	set(metaForgotten, m.Forgotten)
-	set(metaEmptied, m.Emptied)
-	set(metaOwner, m.Owner.Epoch != 0 && !m.Erased)
-	set(metaTop, !m.TopUnknown && !m.Erased)
-	set(metaUnnamed, m.Unnamed && !m.Erased)
-	set(metaSystems, m.SystemsListed && !m.Erased)
-	set(metaCleared, m.Cleared)
-	set(metaErasing, m.Erasing)
-	set(metaRelabels, m.Relabelled())
-	set(metaHoles, m.HasHoles)
-	set(metaEarlier, m.Earlier)
-	set(metaWide, m.wide.is())
-	set(metaDeadline, len(m.Deadlines) > 0 && !m.Erased)
-	set(metaOlder, m.Older.Apart && !m.Erased)
-	return f
-}
-
-func (o *Opening) Append(b []byte) []byte {
-	b = PackDot(PackStamp(b, o.Rank.Stamp), o.Rank.Dot)
-	b = PackText(b, o.Actor)
-	b = append(b, byte(o.Order))
-	b = binary.AppendUvarint(b, uint64(o.TTL/time.Millisecond))
-	b = binary.AppendUvarint(b, uint64(len(o.Labels)))
-	if len(o.Labels) == 0 {
-		return b
-	}
-	for _, k := range slices.Sorted(maps.Keys(o.Labels)) {
-		b = PackText(PackText(b, k), o.Labels[k])
-	}
-	return b
-}
-
-// DecodeHead reads a head record. Of a wide one, the vector lacks the settled origins until [Head.loadSettled].
-func DecodeHead(key, b []byte) (*Head, error) {
-	p := Unpacker{Rest: b}
-	version := p.Byte()
-	if version != metaVersion && version != metaVersionStubs {
-		p.Fail()
-	}
-	flags := p.Uint()
-	m := &Head{
-		Erased: flags&metaErased != 0, HasRegisters: flags&metaRegisters != 0, HasCounters: flags&metaCounters != 0,
-		HasSets: flags&metaSets != 0, HasEdits: flags&metaEdits != 0, PutAgain: flags&metaPutAgain != 0,
-		HasTexts: flags&metaTexts != 0, HasTools: flags&metaTools != 0, Forgotten: flags&metaForgotten != 0,
-		Emptied: flags&metaEmptied != 0, Unnamed: flags&metaUnnamed != 0, Cleared: flags&metaCleared != 0,
-		SystemsListed: flags&metaSystems != 0, HasRepeats: flags&metaRepeats != 0, Erasing: flags&metaErasing != 0,
-		Earlier: flags&metaEarlier != 0, HasHoles: flags&metaHoles != 0, Replacing: flags&metaReplacing != 0,
-	}
-	m.HasStubs = version == metaVersionStubs
-	m.Vector = p.Vector()
-	m.Firsts = make([]uint64, 0, m.Vector.Len()+1)
-	for range m.Vector.Len() {
-		m.Firsts = append(m.Firsts, p.Uint())
-	}
-	m.Slots, m.Purged, m.Latest = p.Uint(), p.Uint(), p.stamp()
-	if m.Forgotten {
-		m.Known = p.Vector()
-	}
-	if m.Erased {
-		return m, p.End(key)
-	}
-	m.Updated, m.Messages, m.Bucket, m.ExpiryIndex = p.stamp(), p.Uint(), p.Uint(), p.Uint()
-	for range p.Count() {
-		m.Opens = append(m.Opens, p.opening())
-	}
-	m.Life = unpack(&p, conflict.DecodeLifecycle)
-	if flags&metaOlder != 0 {
-		m.Line, m.Older = unpack(&p, conflict.DecodeRecent), olderRuns{Apart: true, stored: true}
-	} else {
-		m.Line = unpack(&p, conflict.DecodeTimeline)
-	}
-	m.Tail = Tail{Slot: p.Uint(), ID: p.Text()}
-	if flags&metaExpiry != 0 {
-		m.Expiry = &ExpiryState{Seen: p.Vector(), Live: p.Vector()}
-	}
-	if flags&metaOver != 0 {
-		m.OverIndex = p.Uint()
-	}
-	if flags&metaOwner != 0 {
-		m.Owner = p.owner()
-	}
-	if m.TopUnknown = flags&metaTop == 0; !m.TopUnknown {
-		m.Top, m.LastClock = p.stamp(), p.Uint()
-	}
-	if flags&metaDeadline != 0 {
-		m.Deadlines = p.deadlines()
-	}
-	if m.Older.Apart {
-		m.Older.Last = p.Uint()
-	}
-	if flags&metaWide != 0 {
-		copy(m.wide.id[:], p.Take(uint64(len(m.wide.id))))
-		m.wide.recent, m.wide.followed = m.Vector, p.Vector()
-	}
-	if flags&metaRelabels != 0 {
-		m.readRelabels(&p)
-	}
-	return m, p.End(key)
-}
-
-func (p *Unpacker) opening() Opening {
-	o := Opening{Rank: conflict.Rank{Stamp: p.stamp(), Dot: p.Dot()}, Actor: p.Text(), Order: Order(p.Byte())}
-	o.TTL = time.Duration(p.Uint()) * time.Millisecond
-	n := p.Count()
-	if n > 0 {
-		o.Labels = make(map[string]string, n)
-	}
-	for range n {
-		k := p.Text()
-		o.Labels[k] = p.Text()
-	}
-	return o
-}
-
 // HeadAt reads the head record; an absent one gives nil.
 func HeadAt(r Reader, space, session string) (*Head, error) {
 	key := HeadKey(space, session)
@@ -396,6 +150,13 @@ func HeadAt(r Reader, space, session string) (*Head, error) {
 		err = m.loadSettled(r, space, session)
 	}
 	return m, err
+}
+
+func PutHead(tx Tx, space, session string, m *Head) error {
+	if err := PutEncoded(tx, HeadKey(space, session), m.Append); err != nil {
+		return fmt.Errorf("store head of session %s: %w", session, err)
+	}
+	return nil
 }
 
 // ShownHead reads the head of a session that clients may see, or returns its [Head.Refusal].
@@ -439,4 +200,9 @@ func ShownVector(r Reader, space, session string) (vclock.Vector, error) {
 		return vclock.Vector{}, err
 	}
 	return m.Vector, nil
+}
+
+// Active returns the time of the last write other than an expiry.
+func (m *Head) Active() clocksync.Stamp {
+	return LaterStamp(m.Updated, clocksync.Stamp{Wall: m.LastClock})
 }

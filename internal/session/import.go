@@ -96,7 +96,7 @@ func CheckImportedMessage(msg *ImportedMessage, what string) error {
 	if ReservedID(draft.ID) {
 		draft.ID = ""
 	}
-	if !ValidName(msg.ID) || len(msg.ID) > MaxNameBytes-len(NamedAgain("")) {
+	if !ValidName(msg.ID) || len(msg.ID) > MaxNameBytes-len(ImportedID("")) {
 		return fmt.Errorf("%s.id is %.140q: %w", what, msg.ID, ErrInvalid)
 	}
 	if !validText(msg.Record.Key, MaxKeyBytes) {
@@ -131,16 +131,6 @@ func (c *CopiedChange) check(what string) error {
 		}
 	}
 	return c.Said.check(what)
-}
-
-// StateOf parses the name of a state.
-func StateOf(name string) (State, bool) {
-	for s := Initialized; s <= Ended; s++ {
-		if s.String() == name {
-			return s, true
-		}
-	}
-	return 0, false
 }
 
 // CopiedLeaves returns what the change writes into the context.

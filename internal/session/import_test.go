@@ -70,7 +70,7 @@ func plain(r *enginetest.Replica, sessionID string) string {
 	}
 	for i := range doc.Conflicts {
 		c := &doc.Conflicts[i]
-		c.Path, c.Shown.Origin = transfer.FirstNamed(c.Path), ""
+		c.Path, c.Shown.Origin = transfer.OriginalID(c.Path), ""
 		for j := range c.Others {
 			c.Others[j].Origin = ""
 		}
@@ -80,13 +80,13 @@ func plain(r *enginetest.Replica, sessionID string) string {
 		m := &page[i]
 		for j := range doc.Conflicts {
 			// What a message said before it was edited is history, and not in a copy.
-			if c := &doc.Conflicts[j]; m.EditedAt != nil && c.Path == transfer.FirstNamed(m.ID) && c.Others[0].Reason == views.ReasonPutAgain {
+			if c := &doc.Conflicts[j]; m.EditedAt != nil && c.Path == transfer.OriginalID(m.ID) && c.Others[0].Reason == views.ReasonPutAgain {
 				c.Shown.Value = nil
 			}
 		}
-		m.ID, m.Parent, m.Origin, m.Version = transfer.FirstNamed(m.ID), transfer.FirstNamed(m.Parent), "", ""
+		m.ID, m.Parent, m.Origin, m.Version = transfer.OriginalID(m.ID), transfer.OriginalID(m.Parent), "", ""
 		for j := range m.Children {
-			m.Children[j] = transfer.FirstNamed(m.Children[j])
+			m.Children[j] = transfer.OriginalID(m.Children[j])
 		}
 	}
 	return regexp.MustCompile(`"claim": "[^"]+"`).ReplaceAllStringFunc(enginetest.Marshal(r.TB, doc, page), func(claim string) string {

@@ -1,8 +1,6 @@
 package session
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
 	"time"
 
@@ -38,19 +36,6 @@ func Reindex(tx Tx, space, session string, m *Head) error {
 			return fmt.Errorf("index expiry of session %s: %w", session, err)
 		}
 		m.ExpiryIndex = look
-	}
-	return nil
-}
-
-// MoveKey moves an index entry to another position. Position 0 means no entry.
-func MoveKey(tx Tx, from, to uint64, key func(uint64) []byte) error {
-	if from != 0 {
-		if err := tx.Delete(key(from)); err != nil {
-			return err
-		}
-	}
-	if to != 0 {
-		return tx.Put(key(to), nil)
 	}
 	return nil
 }
@@ -159,44 +144,4 @@ func Postpone(tx Tx, due Due) error {
 		return err
 	}
 	return PutHead(tx, due.Space, due.Session, m)
-}
-
-// ClearPrefix deletes up to limit keys with the prefix, all of them if limit
-// is negative, damaged ones too, and returns how many it deleted.
-func ClearPrefix(tx Tx, prefix []byte, limit int) (int, error) {
-	return ClearBeside(tx, prefix, nil, limit)
-}
-
-// ClearBeside is [ClearPrefix], but leaves the key kept.
-func ClearBeside(tx Tx, prefix, kept []byte, limit int) (int, error) {
-	var keys [][]byte
-	var from []byte
-	for again := true; again; {
-		again = false
-		for e, err := range tx.Scan(prefix, from, false) {
-			if limit >= 0 && len(keys) >= limit {
-				break
-			}
-			if err == nil {
-				if !bytes.Equal(e.Key, kept) {
-					keys = append(keys, e.Key)
-				}
-				continue
-			}
-			bad, ok := errors.AsType[*CorruptError](err)
-			if !ok || len(bad.Key) < len(prefix) || string(bad.Key[:len(prefix)]) != string(prefix) ||
-				string(bad.Key) < string(from) {
-				return 0, fmt.Errorf("scan %q: %w", prefix, err)
-			}
-			keys = append(keys, bad.Key)
-			from, again = append(append([]byte(nil), bad.Key...), 0), true
-			break
-		}
-	}
-	for _, key := range keys {
-		if err := tx.Delete(key); err != nil {
-			return 0, fmt.Errorf("delete %q: %w", key, err)
-		}
-	}
-	return len(keys), nil
 }

@@ -20,7 +20,7 @@ const (
 	RecKey         = 'k' // + idempotency key
 	RecChat        = 'h' // + stamp and dot
 	RecRegister    = 'r' // + path
-	RecWriters     = 'P' // + path: the ops that had a value there at the slot of recFreeing
+	RecWriters     = 'P' // + path: the ops that had a value there at the slot of RecFreeing
 	RecPartly      = 'N' // + dot: how many values of the op were replaced by then
 	RecFreeing     = 'F' // the last slot that was examined for replaced values, see retention/replaced.go
 	RecCounter     = 'n' // + path
@@ -79,6 +79,22 @@ func ParseOpKey(space string, key []byte) (vclock.Dot, error) {
 		Origin: vclock.Origin(rest[:i]),
 		Seq:    vclock.Seq(binary.BigEndian.Uint64(rest[i+1:])),
 	}, nil
+}
+
+// feedPrefix begins the keys of one feed among the keys with a prefix.
+func feedPrefix(prefix, space string, origin vclock.Origin) []byte {
+	b := append([]byte(prefix+space), 0)
+	return append(append(b, origin...), 0)
+}
+
+// parseFeedKey parses a key that is a [feedPrefix] and a number.
+func parseFeedKey(prefix string, key []byte) (space string, dot vclock.Dot, ok bool) {
+	rest, ok := bytes.CutPrefix(key, []byte(prefix))
+	parts := bytes.SplitN(rest, []byte{0}, 3)
+	if !ok || len(parts) < 3 || len(parts[2]) != 8 {
+		return "", dot, false
+	}
+	return string(parts[0]), vclock.Dot{Origin: vclock.Origin(parts[1]), Seq: vclock.Seq(binary.BigEndian.Uint64(parts[2]))}, true
 }
 
 // WaitKey is the key of the note that an op waits for its dependencies. Erasures sort first, because they are ready sooner; see [merge.Ready].
@@ -227,14 +243,14 @@ func ParseTimedKey(prefix string, key []byte) (Due, error) {
 	return Due{At: binary.BigEndian.Uint64(rest), Space: string(space), Session: string(session)}, nil
 }
 
+// LatePrefixAll begins each [LatePrefix].
+const LatePrefixAll = "l/"
+
 // LatePrefix begins the keys of a session's late ops.
 func LatePrefix(space, session string) []byte {
 	b := append([]byte(LatePrefixAll+space), 0)
 	return append(append(b, session...), 0)
 }
-
-// LatePrefixAll begins each [LatePrefix].
-const LatePrefixAll = "l/"
 
 func LateKey(space, session string, dot vclock.Dot) []byte {
 	b := append(append(LatePrefix(space, session), dot.Origin...), 0)

@@ -16,6 +16,8 @@ const LabelBytes = 16
 // LabelsPrefix begins the keys of the label index of a space.
 func LabelsPrefix(space string) []byte { return append([]byte(labelPrefixAll+space), 0) }
 
+type Label struct{ Key, Value string }
+
 // LabelHash hashes a label, "key=value", for the index and for a [LabelErasure].
 func LabelHash(label string) Digest {
 	sum := sha256.Sum256([]byte(label))
@@ -56,26 +58,8 @@ func ListLabels(tx Tx, space, session string, labels []Digest) error {
 	return EachLabel(space, session, labels, func(key []byte) error { return tx.Put(key, nil) })
 }
 
-// NoteLabels adds a session that an earlier release wrote to the label index, and returns the number of its labels. See [LabelsNoted].
-func NoteLabels(tx Tx, space, session string) (labels int, err error) {
-	m, err := HeadAt(tx, space, session)
-	if err != nil || m == nil {
-		return 0, err
-	}
-	hashes := m.LabelHashes()
-	return len(hashes), ListLabels(tx, space, session, hashes)
-}
-
 // LabelsNoted marks the label index as complete.
 func LabelsNoted(tx Tx) error { return tx.Put(labelledKey, []byte{1}) }
-
-// ForgetLabels marks the label index as incomplete, because an earlier release has written to the store.
-func ForgetLabels(tx Tx) error { return tx.Delete(labelledKey) }
-
-// ClearLabels deletes up to limit records of the label index, and returns their number.
-func ClearLabels(tx Tx, limit int) (int, error) {
-	return ClearPrefix(tx, []byte(labelPrefixAll), limit)
-}
 
 // HasLabels reports whether the label index is complete.
 func HasLabels(r Reader) (bool, error) {

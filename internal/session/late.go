@@ -145,10 +145,3 @@ func parseLate(e Entry) (lateOp, error) {
 	}
 	return l, nil
 }
-
-// Bounds limit one page of changes. Zero or less: no limit. The first change is
-// given even if it is bigger than Bytes.
-type Bounds struct {
-	Count int
-	Bytes int // of the ops
-}

@@ -165,6 +165,12 @@ func DecodeDots(key, b []byte) ([]vclock.Dot, error) {
 	return dots, p.End(key)
 }
 
+// DotsDecoder is [DecodeDots] as a [RecordDecoder].
+func DotsDecoder(b []byte) ([]vclock.Dot, []byte, error) {
+	dots, err := DecodeDots(nil, b)
+	return dots, nil, err
+}
+
 // Successor finds the message slot after a slot, for conflict.Timeline.
 func Successor(r Reader, space, session string, m *Head) conflict.Successor {
 	return func(after uint64) (uint64, conflict.Rank, error) {
@@ -184,16 +190,6 @@ func Successor(r Reader, space, session string, m *Head) conflict.Successor {
 		}
 		return 0, conflict.Rank{}, fmt.Errorf("after slot %d of session %s: %w", after, session, conflict.ErrNotInTimeline)
 	}
-}
-
-func RankOf(op *Op) conflict.Rank { return conflict.Rank{Stamp: op.Stamp, Dot: op.Dot} }
-
-// BoolNumber returns 1 for true and 0 for false.
-func BoolNumber(b bool) uint64 {
-	if b {
-		return 1
-	}
-	return 0
 }
 
 // HasMessage reports whether the session has a message of that id here. A

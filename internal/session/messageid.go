@@ -12,8 +12,31 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
+// MessageID returns the id of the message that op puts, or "" for other ops. That is the explicit id, else the [KeyedID], else the
+// op's dot. So a retry at two nodes is one message. If a client gives neither id nor key, its node sets an explicit id; see [OwnID].
+func MessageID(op *Op) string {
+	put, ok := op.Body.(Put)
+	switch {
+	case !ok:
+		return ""
+	case put.ID != "":
+		return put.ID
+	case op.Key != "":
+		return KeyedID(op.Session, op.Key, op.KeyIndex)
+	}
+	return op.Dot.String()
+}
+
+// keyedPrefix begins the ids of messages that were appended under an
+// idempotency key.
+const keyedPrefix = "k~"
+
 // KeyedID returns the id of the message at an index of an append with an idempotency key. The id depends on the stored name of the session.
-func KeyedID(session, key string, index uint32) string { return KeyedMessageID(session, key, index) }
+func KeyedID(session, key string, index uint32) string {
+	b := PackText(PackText(make([]byte, 0, 128), session), key)
+	sum := sha256.Sum256(binary.AppendUvarint(b, uint64(index)))
+	return keyedPrefix + string(bytes.TrimRight(lowerBase32.AppendEncode(b[:0], sum[:16]), "="))
+}
 
 var lowerBase32 = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567")
 
@@ -80,29 +103,4 @@ func (op *Op) ClientKey() string {
 		return ""
 	}
 	return op.Key
-}
-
-// keyedPrefix begins the ids of messages that were appended under an
-// idempotency key.
-const keyedPrefix = "k~"
-
-// MessageID returns the id of the message that op puts, or "" for other ops. That is the explicit id, else the [KeyedID], else the
-// op's dot. So a retry at two nodes is one message. If a client gives neither id nor key, its node sets an explicit id; see [OwnID].
-func MessageID(op *Op) string {
-	put, ok := op.Body.(Put)
-	switch {
-	case !ok:
-		return ""
-	case put.ID != "":
-		return put.ID
-	case op.Key != "":
-		return KeyedMessageID(op.Session, op.Key, op.KeyIndex)
-	}
-	return op.Dot.String()
-}
-
-func KeyedMessageID(session, key string, index uint32) string {
-	b := PackText(PackText(make([]byte, 0, 128), session), key)
-	sum := sha256.Sum256(binary.AppendUvarint(b, uint64(index)))
-	return keyedPrefix + string(bytes.TrimRight(lowerBase32.AppendEncode(b[:0], sum[:16]), "="))
 }

@@ -28,7 +28,7 @@ func AppendMessageJSON(b []byte, m *Message) (_ []byte, err error) {
 		return nil, err
 	}
 	if len(m.More) > 0 {
-		own = modelapi.Joined(own, FurtherMembers(m.More))
+		own = modelapi.Joined(own, ExtraMembers(m.More))
 	}
 	if b == nil {
 		return own, nil
@@ -84,7 +84,7 @@ func (m *Message) UnmarshalJSON(b []byte) error {
 	if err := json.Unmarshal(b, (*plain)(m)); err != nil {
 		return err
 	}
-	if m.More = FurtherMembers(b); string(m.More) == "{}" {
+	if m.More = ExtraMembers(b); string(m.More) == "{}" {
 		m.More = nil
 	}
 	return nil
@@ -100,8 +100,8 @@ var messageMembers = []string{
 // ReservedMember reports whether name is a standard member of messages, which [Draft].More cannot use.
 func ReservedMember(name string) bool { return slices.Contains(messageMembers, name) }
 
-// FurtherMembers returns a JSON object without its reserved members.
-func FurtherMembers(more []byte) json.RawMessage {
+// ExtraMembers returns a JSON object without its reserved members.
+func ExtraMembers(more []byte) json.RawMessage {
 	var o modelapi.Object
 	for name, value := range modelapi.Members(more) {
 		if !ReservedMember(name) {

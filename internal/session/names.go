@@ -1,11 +1,8 @@
 package session
 
 import (
-	"bytes"
 	"encoding/binary"
-	"errors"
 	"fmt"
-	"iter"
 	"strconv"
 	"strings"
 	"unicode"
@@ -145,19 +142,6 @@ func NoteGeneration(tx Tx, space, session string) error {
 	return tx.Put(newestKey(space, first), binary.AppendUvarint(nil, generation))
 }
 
-// NoteNames records the latest generation of each name in a space that an earlier release wrote.
-func NoteNames(tx Tx, space string) error {
-	for session, err := range SessionsFrom(tx, space, generationOpen) {
-		if err == nil {
-			err = NoteGeneration(tx, space, session)
-		}
-		if err != nil {
-			return fmt.Errorf("note names of space %s: %w", space, err)
-		}
-	}
-	return nil
-}
-
 // RemakeNewest rebuilds the damaged record of a name's latest generation.
 func RemakeNewest(tx Tx, key []byte) error {
 	space, first, ok := strings.Cut(strings.TrimPrefix(string(key), newestPrefix), "\x00")
@@ -175,36 +159,6 @@ func RemakeNewest(tx Tx, key []byte) error {
 		}
 	}
 	return tx.Put(key, binary.AppendUvarint(nil, newest))
-}
-
-// SessionsFrom yields the stored session names of a space that begin with stem. It reads one record of each session, which may be
-// damaged. No scan is open during a yield.
-func SessionsFrom(r Reader, space, stem string) iter.Seq2[string, error] {
-	return func(yield func(string, error) bool) {
-		sessions := spacePrefix(space)
-		prefix := append(sessions[:len(sessions):len(sessions)], stem...)
-		for from := []byte(nil); ; {
-			key := []byte(nil)
-			for e, err := range r.Scan(prefix, from, false) {
-				key = e.Key
-				if bad, ok := errors.AsType[*CorruptError](err); ok {
-					key = bad.Key
-				} else if err != nil {
-					yield("", err)
-					return
-				}
-				break
-			}
-			if key == nil {
-				return
-			}
-			session, _, _ := bytes.Cut(key[len(sessions):], []byte{0})
-			from = append(append(sessions[:len(sessions):len(sessions)], session...), 1)
-			if !yield(string(session), nil) {
-				return
-			}
-		}
-	}
 }
 
 // Locate returns the stored name of the latest session that was opened under a name. An [ExactName] selects its own generation.

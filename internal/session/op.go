@@ -199,3 +199,13 @@ type Erased struct {
 	// Replaced says, with an actor, that the op was not lost: later ops had replaced its values. See [retention.FreeReplaced].
 	Replaced bool
 }
+
+// StateOf parses the name of a state.
+func StateOf(name string) (State, bool) {
+	for s := Initialized; s <= Ended; s++ {
+		if s.String() == name {
+			return s, true
+		}
+	}
+	return 0, false
+}

@@ -105,7 +105,8 @@ func TestLateWrites(t *testing.T) {
 		if _, err := views.View(r.Tx, enginetest.Space, "s"); !errors.Is(err, session.ErrSessionErased) {
 			t.Errorf("View at %s: %v", r.Origin, err)
 		}
-		if _, err := r.Try(session.Command{Session: "s", Do: session.Append{Messages: []session.Draft{enginetest.Say("x")}}}); !errors.Is(err, session.ErrSessionErased) {
+		if _, err := r.Try(session.Command{Session: "s", Do: session.Append{Messages: []session.Draft{enginetest.Say("x")}}}); !errors.Is(err,
+			session.ErrSessionErased) {
 			t.Errorf("a write at %s: %v", r.Origin, err)
 		}
 	}

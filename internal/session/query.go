@@ -79,3 +79,10 @@ type OpenCall struct {
 	Status    string          `json:"status"`    // ToolOpen or ToolClaimed
 	By        string          `json:"by,omitempty"`
 }
+
+// Bounds limit one page of changes. Zero or less: no limit. The first change is
+// given even if it is bigger than Bytes.
+type Bounds struct {
+	Count int
+	Bytes int // of the ops
+}

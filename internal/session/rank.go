@@ -39,42 +39,8 @@ func HigherStamp(a, b clocksync.Stamp) clocksync.Stamp {
 	return a
 }
 
-// FindTop computes Top from the current values, if an earlier release wrote the head without it. After a damaged record it tries again
-// with each op, until the session is rebuilt.
-func (m *Head) FindTop(r Reader, space, session string) error {
-	if !m.TopUnknown || m.Erased {
-		return nil
-	}
-	take := func(reg conflict.Register) {
-		if v, ok := reg.Shown(); ok {
-			m.Top = HigherStamp(m.Top, v.Stamp)
-		}
-	}
-	l, err := LeavesAt(r, space, session, m)
-	for _, reg := range l.Registers {
-		take(reg)
-	}
-	if err == nil && m.HasEdits {
-		var done map[string]StoredEdits
-		done, err = ScanNamed(r, space, session, RecEdits, WholeEdits)
-		for _, e := range done {
-			take(e.Content)
-			m.Top = HigherStamp(m.Top, e.By.Stamp)
-		}
-	}
-	if m.TopUnknown = err != nil; errors.Is(err, ErrCorrupt) {
-		return nil
-	}
-	return err
-}
-
-// Active returns the time of the last write other than an expiry.
-func (m *Head) Active() clocksync.Stamp {
-	return LaterStamp(m.Updated, clocksync.Stamp{Wall: m.LastClock})
-}
-
-// DateAll sets the real time of writing for each value in conflicts. If a value lost because its clock was not trusted, it also sets that reason.
-func (m *Head) DateAll(r Reader, space string, conflicts []Conflict) error {
+// DateConflicts sets the real time of writing for each value in conflicts. If a value lost because its clock was not trusted, it also sets that reason.
+func (m *Head) DateConflicts(r Reader, space string, conflicts []Conflict) error {
 	for i := range conflicts {
 		c := &conflicts[i]
 		for j := -1; j < len(c.Others); j++ {
@@ -108,3 +74,14 @@ func (m *Head) ClockOf(r Reader, space string, dot vclock.Dot) (clocksync.Stamp,
 	}
 	return op.Clock, err
 }
+
+// LaterStamp returns the later stamp. It drops the trust class, which for equal stamps would depend on the order of arrival.
+func LaterStamp(a, b clocksync.Stamp) clocksync.Stamp {
+	if b.Compare(a) > 0 {
+		a = b
+	}
+	a.Trust = clocksync.Unsynced
+	return a
+}
+
+func RankOf(op *Op) conflict.Rank { return conflict.Rank{Stamp: op.Stamp, Dot: op.Dot} }

@@ -16,7 +16,7 @@ type Recalled struct {
 // Recall searches the heads, and then the logs, of all sessions of a space for an applied op. It is expensive, and meant for repair.
 func Recall(r Reader, space string, dot vclock.Dot) (Recalled, error) {
 	var names []string
-	for from := []byte(nil); ; from = KeyBehind(space, names[len(names)-1]) {
+	for from := []byte(nil); ; from = KeyAfter(space, names[len(names)-1]) {
 		name, err := SessionFrom(r, space, from) // a damaged record has a name too
 		if err != nil && !errors.Is(err, ErrCorrupt) {
 			return Recalled{}, fmt.Errorf("recall op %v: %w", dot, err)

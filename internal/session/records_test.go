@@ -68,7 +68,8 @@ func TestPurgeLeavesNoRecord(t *testing.T) {
 	emit(r, session.Erased{})
 	enginetest.PurgeAll(t, r)
 	for _, key := range slices.Sorted(maps.Keys(r.Tx.Values)) {
-		if key != string(session.HeadKey(enginetest.Space, "s")) && !strings.HasPrefix(key, string(session.OpsPrefix(enginetest.Space))) && !strings.HasPrefix(key, session.PackPrefixAll) {
+		if key != string(session.HeadKey(enginetest.Space, "s")) && !strings.HasPrefix(key, string(session.OpsPrefix(enginetest.Space))) &&
+			!strings.HasPrefix(key, session.PackPrefixAll) {
 			t.Errorf("record %q is left", key)
 		}
 	}
@@ -76,8 +77,9 @@ func TestPurgeLeavesNoRecord(t *testing.T) {
 
 // lookups are kinds of records that only help to find others.
 var lookups = map[byte]bool{
-	session.RecMessage: true, session.RecKey: true, session.RecEpoch: true, session.RecCallID: true, session.RecResults: true, session.RecUnknown: true, session.RecSystem: true,
-	session.RecSkip: true,
+	session.RecMessage: true, session.RecKey: true, session.RecEpoch: true, session.RecCallID: true, session.RecResults: true, session.RecUnknown: true,
+	session.RecSystem: true,
+	session.RecSkip:   true,
 }
 
 // A record of a session counts in its digest and in its copy, unless it is a lookup.

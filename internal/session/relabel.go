@@ -74,17 +74,6 @@ func LabelsOf(body Body) (map[string]string, KnownErasures, bool) {
 	return x.Set, x.Knew, relabels
 }
 
-// WithoutKeys returns a copy of labels, never nil, that lacks the given keys.
-func WithoutKeys(labels map[string]string, keys []string) map[string]string {
-	rest := make(map[string]string, len(labels))
-	for key, value := range labels {
-		if !slices.Contains(keys, key) {
-			rest[key] = value
-		}
-	}
-	return rest
-}
-
 // AllLabels returns the winning value of each key of an opened session, in a new map.
 func (m *Head) AllLabels() map[string]string {
 	labels := WithoutKeys(m.Opens[0].Labels, m.Opens[0].Replaced)

@@ -35,7 +35,8 @@ func TestLabelsConverge(t *testing.T) {
 			r.Wall += uint64(rapid.IntRange(0, 50).Draw(rt, "wait"))
 			if i := rapid.IntRange(0, len(requests)+5).Draw(rt, "step"); i >= len(requests) {
 				r.Pull(node.Draw(rt, "from"), node.Draw(rt, "feed").Origin, 2)
-			} else if _, err := r.Keyed("s", fmt.Sprint(i), requests[i]); err != nil && !errors.Is(err, session.ErrNoSession) && !errors.Is(err, session.ErrSessionExists) {
+			} else if _, err := r.Keyed("s", fmt.Sprint(i), requests[i]); err != nil && !errors.Is(err, session.ErrNoSession) &&
+				!errors.Is(err, session.ErrSessionExists) {
 				rt.Fatal(err)
 			}
 		}

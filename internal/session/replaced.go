@@ -49,15 +49,6 @@ type Replacement struct {
 
 func (n Replacement) Key() []byte { return timedKey(replacementPrefix, n.At, n.Space, n.Session) }
 
-// NoteReplacements gives a session with a context or a deadline an undated notice. Earlier releases wrote no notices.
-func NoteReplacements(tx Tx, space, session string) error {
-	m, err := HeadAt(tx, space, session)
-	if err != nil || m == nil || m.Gone() || !m.HasRegisters && !m.HasCounters && !m.HasSets && len(m.Deadlines) == 0 {
-		return err
-	}
-	return tx.Put(Replacement{Space: space, Session: session}.Key(), nil)
-}
-
 // Replacements lists up to limit notices with a time between from and by, earliest first.
 func Replacements(r Reader, from, by uint64, limit int) (list []Replacement, _ error) {
 	for e, err := range r.Scan([]byte(replacementPrefix), binary.BigEndian.AppendUint64([]byte(replacementPrefix), from), false) {

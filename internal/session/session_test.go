@@ -254,7 +254,8 @@ func TestIfMatchAny(t *testing.T) {
 	t.Parallel()
 	r := enginetest.NewReplica(t, "a")
 	old, now := r.Do("s", session.OpenSession{}).Version, r.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("x")}}).Version
-	if _, err := r.Try(session.Command{Session: "s", IfMatch: &old, IfMatchToo: &[]vclock.Vector{old}, Do: session.Move{"active"}}); !errors.Is(err, session.ErrVersionMoved) {
+	if _, err := r.Try(session.Command{Session: "s", IfMatch: &old, IfMatchToo: &[]vclock.Vector{old}, Do: session.Move{"active"}}); !errors.Is(err,
+		session.ErrVersionMoved) {
 		t.Errorf("write on former versions: %v", err)
 	}
 	if _, err := r.Try(session.Command{Session: "s", IfMatch: &old, IfMatchToo: &[]vclock.Vector{old, now}, Do: session.Move{"active"}}); err != nil {

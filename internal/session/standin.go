@@ -1,7 +1,6 @@
 package session
 
 import (
-	"bytes"
 	"encoding/binary"
 	"fmt"
 
@@ -21,8 +20,7 @@ const standInPrefix = "m/"
 
 // StandInKey is the key of the note that a stand-in was applied at dot.
 func StandInKey(space string, dot vclock.Dot) []byte {
-	b := append([]byte(standInPrefix+space), 0)
-	return binary.BigEndian.AppendUint64(append(append(b, dot.Origin...), 0), uint64(dot.Seq))
+	return binary.BigEndian.AppendUint64(feedPrefix(standInPrefix, space, dot.Origin), uint64(dot.Seq))
 }
 
 // StandsInAt reports whether there is a note that a stand-in was applied at a dot.
@@ -40,11 +38,11 @@ func NextStandIn(r Reader, space string, after vclock.Dot) (string, vclock.Dot, 
 		if err != nil {
 			return "", vclock.Dot{}, fmt.Errorf("read notes of stand-ins: %w", err)
 		}
-		parts := bytes.SplitN(e.Key[len(standInPrefix):], []byte{0}, 3)
-		if len(parts) < 3 || len(parts[2]) != 8 {
+		space, dot, ok := parseFeedKey(standInPrefix, e.Key)
+		if !ok {
 			return "", vclock.Dot{}, &CorruptError{Key: e.Key, Err: ErrPacked, Hint: RepairHint}
 		}
-		return string(parts[0]), vclock.Dot{Origin: vclock.Origin(parts[1]), Seq: vclock.Seq(binary.BigEndian.Uint64(parts[2]))}, nil
+		return space, dot, nil
 	}
 	return "", vclock.Dot{}, nil
 }

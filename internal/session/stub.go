@@ -59,7 +59,7 @@ func NameHash(id string) []byte {
 }
 
 // KeyHash is the hash of the id that the first message under a key gets by default, so most keys take no room.
-func KeyHash(session, key string) []byte { return NameHash(KeyedMessageID(session, key, 0)) }
+func KeyHash(session, key string) []byte { return NameHash(KeyedID(session, key, 0)) }
 
 // indexOfName returns the position of a hash among names, or -1.
 func indexOfName(names, hash []byte) int {

@@ -19,9 +19,9 @@ type Seal string
 // sealBytes is the length of a seal's hash. It can be short, because forging a seal gains nothing.
 const sealBytes = 6
 
-// MostHashed is the number of origins up to which a seal is the hash of the chains. The seal of a wider version is their
+// MaxHashedOrigins is the number of origins up to which a seal is the hash of the chains. The seal of a wider version is their
 // sum, which follows from the sum of the settled origins and the few chains that differ.
-const MostHashed = 256
+const MaxHashedOrigins = 256
 
 // SealOf returns the seal of a version of a session. It costs a read for each origin. A missing op is reported as damage.
 func SealOf(r Reader, space string, at vclock.Vector) (Seal, error) {
@@ -39,7 +39,7 @@ func (m *Head) Seal(r Reader, space string, at vclock.Vector) (Seal, error) {
 
 // SealAt is [Head.Seal] for a version from a client. If an op of the version is missing, lacks names it.
 func (m *Head) SealAt(r Reader, space string, at vclock.Vector) (seal Seal, lacks vclock.Dot, err error) {
-	if at.Len() <= MostHashed {
+	if at.Len() <= MaxHashedOrigins {
 		return HashChains(r, space, at)
 	}
 	sum, lacks, err := m.sumChains(r, space, at, "")

@@ -80,7 +80,8 @@ func (h *toolHistory) wild(r *enginetest.Replica) {
 	if err != nil {
 		h.T.Fatal(err)
 	}
-	put := session.Put{Role: h.pick("role", []string{session.RoleTool, session.RoleTool, session.RoleAssistant}), Content: []byte(`"wild"`), Parent: h.AnyMessage(r, "s")}
+	put := session.Put{Role: h.pick("role", []string{session.RoleTool, session.RoleTool, session.RoleAssistant}), Content: []byte(`"wild"`),
+		Parent: h.AnyMessage(r, "s")}
 	put.ID = h.pick("id", []string{"", "x", "y", "z"})
 	if put.CallOf = h.AnyMessage(r, "s"); rapid.Bool().Draw(h.T, "named") {
 		put.CallOf = h.pick("of", []string{"x", "y", "z"})
@@ -152,7 +153,8 @@ func TestEveryModelViewIsStrict(t *testing.T) {
 			enginetest.ValidEverywhere(t, h.Rs[0], "s")
 			for _, r := range h.Rs {
 				enginetest.WholeAndStrict(t, r, "s")
-				if a, b := enginetest.Marshal(t, h.Rs[0].Messages("s", session.Query{Model: true, Repair: true})), enginetest.Marshal(t, r.Messages("s", session.Query{Model: true, Repair: true})); a != b {
+				if a, b := enginetest.Marshal(t, h.Rs[0].Messages("s", session.Query{Model: true, Repair: true})),
+					enginetest.Marshal(t, r.Messages("s", session.Query{Model: true, Repair: true})); a != b {
 					rt.Fatalf("model views differ:\n%s\nand at %s:\n%s", a, r.Origin, b)
 				}
 			}

@@ -70,16 +70,6 @@ func (x *Complete) validate() error {
 	return validDot(x.Claim, false)
 }
 
-func validDot(d vclock.Dot, optional bool) error {
-	if optional && d == (vclock.Dot{}) {
-		return nil
-	}
-	if !ValidName(string(d.Origin)) || len(d.Origin) > vclock.MaxOriginBytes || d.Seq == 0 {
-		return fmt.Errorf("dot %.40q %d", d.Origin, d.Seq)
-	}
-	return nil
-}
-
 // Ledger lists the claims of one key, sorted by dot. It depends only on the set of applied ops.
 type Ledger []StoredClaim
 
@@ -113,6 +103,12 @@ func DecodeLedger(key, b []byte) (Ledger, error) {
 		l = append(l, c)
 	}
 	return l, p.End(key)
+}
+
+// LedgerDecoder is [DecodeLedger] as a [RecordDecoder].
+func LedgerDecoder(b []byte) (Ledger, []byte, error) {
+	l, err := DecodeLedger(nil, b)
+	return l, nil, err
 }
 
 func LedgerAt(r Reader, space, session, tool string) (Ledger, error) {

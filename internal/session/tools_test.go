@@ -317,7 +317,8 @@ func (h *ledgerHistory) everyClaim(r *enginetest.Replica) {
 		}
 		for _, c := range all {
 			o := h.Op(r, views.ClaimDot(&c))
-			if c.ID != dot.String() && c.By != "evil" && op.Deps.Covers(views.ClaimDot(&c)) && op.Deps.At(views.ClaimDot(&c).Origin) >= views.ClaimDot(&c).Seq && x.Over.Seq == 0 {
+			if c.ID != dot.String() && c.By != "evil" && op.Deps.Covers(views.ClaimDot(&c)) &&
+				op.Deps.At(views.ClaimDot(&c).Origin) >= views.ClaimDot(&c).Seq && x.Over.Seq == 0 {
 				h.T.Fatalf("%v by %s was claimed although its author had seen %v by %s: %+v", dot, x.By, views.ClaimDot(&c), c.By, o.Body)
 			}
 		}
@@ -363,7 +364,8 @@ func TestErasedLedgerLeavesNothing(t *testing.T) {
 		}
 	}
 	for k, v := range r.Tx.Values {
-		if strings.Contains(k+string(v), "secret") || strings.HasPrefix(k, string(session.Prefix(enginetest.Space, "s"))) && k != string(session.HeadKey(enginetest.Space, "s")) {
+		if strings.Contains(k+string(v), "secret") || strings.HasPrefix(k, string(session.Prefix(enginetest.Space, "s"))) &&
+			k != string(session.HeadKey(enginetest.Space, "s")) {
 			t.Errorf("%q is left", k)
 		}
 	}

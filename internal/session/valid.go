@@ -1,9 +1,7 @@
 package session
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -12,7 +10,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/clocksync"
-	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -132,7 +129,7 @@ func validBody(body Body) error {
 	case LabelErasure:
 		return x.validate()
 	case Erase:
-		if x.Cause != (vclock.Dot{}) && (x.Cause.Seq == 0 || !ValidName(string(x.Cause.Origin)) || len(x.Cause.Origin) > vclock.MaxOriginBytes) {
+		if validDot(x.Cause, true) != nil {
 			return errors.New("the cause of an erasure is no op")
 		}
 		return nil
@@ -255,48 +252,6 @@ func validLeaf(b []byte) bool { return validValue(b) && (b[0] != '{' || string(b
 // too deep.
 func validValue(b []byte) bool { return checkJSON(b) == nil }
 
-// checkJSON returns ErrInvalid for bytes that are not one JSON value in UTF-8,
-// and a LimitError for one nested deeper than MaxJSONDepth.
-func checkJSON(b []byte) error {
-	if !utf8.Valid(b) {
-		return fmt.Errorf("text is not UTF-8: %w", ErrInvalid)
-	}
-	if _, ok := rawjson.Scan(b, MaxJSONDepth); ok {
-		return nil
-	}
-	if deepest := rawjson.Depth(b); deepest > MaxJSONDepth {
-		return &LimitError{Err: ErrInvalid, What: "JSON depth", Got: deepest, Max: MaxJSONDepth}
-	}
-	return fmt.Errorf("not JSON: %w", ErrInvalid)
-}
-
-// CanonicalJSON rewrites JSON with sorted member names, without spaces, numbers as
-// they were written. Of a member that occurs twice the last counts. It relies
-// on checkJSON.
-func CanonicalJSON(b []byte) ([]byte, error) {
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.UseNumber()
-	var v any
-	if err := d.Decode(&v); err != nil {
-		return nil, fmt.Errorf("read JSON: %w: %w", ErrInvalid, err)
-	}
-	return encodeJSON(v)
-}
-
-// encodeJSON writes a decoded value in canonical form.
-func encodeJSON(v any) ([]byte, error) {
-	if s, ok := v.(string); ok {
-		return rawjson.AppendString(nil, s), nil
-	}
-	var out bytes.Buffer
-	e := json.NewEncoder(&out)
-	e.SetEscapeHTML(false)
-	if err := e.Encode(v); err != nil {
-		return nil, fmt.Errorf("write JSON: %w: %w", ErrInvalid, err)
-	}
-	return bytes.TrimSuffix(out.Bytes(), []byte("\n")), nil
-}
-
 // WholeMillis rounds an idle time up to whole milliseconds, the unit in ops.
 func WholeMillis(d time.Duration) (time.Duration, error) {
 	if d < 0 || d > math.MaxInt64-time.Millisecond {
@@ -305,37 +260,12 @@ func WholeMillis(d time.Duration) (time.Duration, error) {
 	return (d + time.Millisecond - 1).Truncate(time.Millisecond), nil
 }
 
-// DecodeValue decodes JSON that checkJSON has accepted.
-func DecodeValue(b []byte) any {
-	if n := len(b); n > 1 && b[0] == '"' && b[n-1] == '"' && bytes.IndexByte(b, '\\') < 0 {
-		return string(b[1 : n-1]) // the usual case
+func validDot(d vclock.Dot, optional bool) error {
+	if optional && d == (vclock.Dot{}) {
+		return nil
 	}
-	if len(b) > 0 && len(bytes.TrimLeft(b, "-.0123456789")) == 0 { // a decoder would allocate a kilobyte for it
-		return json.Number(b)
+	if !ValidName(string(d.Origin)) || len(d.Origin) > vclock.MaxOriginBytes || d.Seq == 0 {
+		return fmt.Errorf("dot %.40q %d", d.Origin, d.Seq)
 	}
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.UseNumber()
-	var v any
-	if err := d.Decode(&v); err != nil {
-		panic(fmt.Sprintf("session: want JSON that was checked, have %v", err))
-	}
-	if v == nil {
-		return jsonNull{}
-	}
-	return v
-}
-
-// jsonNull is a JSON null as a value, where nil would mean absent.
-type jsonNull struct{}
-
-// MarshalJSON returns null.
-func (jsonNull) MarshalJSON() ([]byte, error) { return []byte("null"), nil }
-
-// MustEncode returns the canonical JSON of a value that always encodes, such as a result of [DecodeValue].
-func MustEncode(v any) []byte {
-	b, err := encodeJSON(v)
-	if err != nil {
-		panic(fmt.Sprintf("session: want a decoded JSON value, have %v", err))
-	}
-	return b
+	return nil
 }

@@ -89,7 +89,10 @@ type Message struct {
 
 // Change is one op as clients see it in a list of changes, or a stretch of forgotten ones.
 type Change struct {
-	Type    string          `json:"type"` // "open", "transition", "message", "edit", "redact", "context", "adjust", "text", "claim", "complete", "labels", "expiry", "expire", "erase", "erased", "repeat", "replaced", "unknown"; of spaces also "forgotten", "checkpoint", "erasure"; of late writes also "damaged"; of streams also "arrived"
+	// Type is "open", "transition", "message", "edit", "redact", "context", "adjust", "text", "claim", "complete", "labels", "expiry",
+	// "expire", "erase", "erased", "repeat", "replaced" or "unknown". Spaces also have "forgotten", "checkpoint" and "erasure",
+	// late writes "damaged", and streams "arrived".
+	Type    string          `json:"type"`
 	Session string          `json:"session"`
 	Dot     string          `json:"op"`      // vclock.Dot.String
 	Version string          `json:"version"` // cursor: everything up to and including this change

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -17,7 +18,7 @@ import (
 // takeCheckpoint makes the op of a checkpoint, unless it is known.
 func (w *author) takeCheckpoint(x session.Checkpoint) ([]session.Body, error) {
 	id := x.ID()
-	known, err := w.Tx.Get(append(session.ListedKey(w.Cmd.Space, x.Of, session.CheckpointTotal(x)), id[:]...))
+	known, err := w.Tx.Get(append(session.CheckpointListKey(w.Cmd.Space, x.Of, session.CheckpointTotal(x)), id[:]...))
 	if err != nil || known != nil {
 		return nil, err
 	}
@@ -119,4 +120,55 @@ func (w *author) completeTool(do *session.CompleteTool) ([]session.Body, error) 
 		return nil, &views.ToolError{Err: session.ErrToolDone, Tool: t}
 	}
 	return one(session.Complete{Claim: do.Claim, Result: do.Result, Failed: do.Failed}), nil
+}
+
+func (w *author) open(do *session.OpenSession) ([]session.Body, error) {
+	ttl, err := session.WholeMillis(do.TTL)
+	if err != nil {
+		return nil, err
+	}
+	x := session.Open{Order: do.Order, TTL: ttl, Labels: do.Labels}
+	if x.Knew, err = session.ErasuresKnownFor(w.Tx, w.Cmd.Space, x.Labels); err != nil {
+		return nil, err
+	}
+	if len(do.Context) > 0 {
+		object, err := session.ParseObject(do.Context)
+		if err != nil {
+			return nil, fmt.Errorf("context: %w", err)
+		}
+		if x.Context, err = session.ObjectLeaves(object); err != nil {
+			return nil, err
+		}
+	}
+	return one(x), nil
+}
+
+func (w *author) move(to string) ([]session.Body, error) {
+	state, epoch := w.Head.Life.Shown()
+	next, epoch, ok := conflict.Next(state, epoch, to)
+	if !ok {
+		return nil, &session.MoveError{From: state.String(), To: to, Legal: conflict.Legal(state)}
+	}
+	return one(session.Transition{To: next, Epoch: epoch}), nil
+}
+
+func (w *author) editable(id string) error {
+	if !session.ValidName(id) {
+		return session.ErrNoMessage
+	}
+	_, ok, err := session.LocateMessage(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head, id)
+	switch {
+	case err != nil:
+		return err
+	case !ok:
+		return session.ErrNoMessage
+	}
+	e, err := session.EditsAt(w.Tx, w.Cmd.Space, w.Cmd.Session, id)
+	switch {
+	case err != nil:
+		return fmt.Errorf("read edits of message %s: %w", id, err)
+	case e.Redacted:
+		return session.ErrMessageRedacted
+	}
+	return nil
 }

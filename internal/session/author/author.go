@@ -4,10 +4,8 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/clocksync"
-	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/build"
-	"github.com/causeway-sync/causeway/internal/session/contexts"
 	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/internal/session/transfer"
@@ -181,69 +179,6 @@ func (w *author) bodies() ([]session.Body, error) {
 }
 
 func one(body session.Body) []session.Body { return []session.Body{body} }
-
-func (w *author) open(do *session.OpenSession) ([]session.Body, error) {
-	ttl, err := session.WholeMillis(do.TTL)
-	if err != nil {
-		return nil, err
-	}
-	x := session.Open{Order: do.Order, TTL: ttl, Labels: do.Labels}
-	if x.Knew, err = session.ErasuresKnownFor(w.Tx, w.Cmd.Space, x.Labels); err != nil {
-		return nil, err
-	}
-	if len(do.Context) > 0 {
-		object, err := session.ParseObject(do.Context)
-		if err != nil {
-			return nil, fmt.Errorf("context: %w", err)
-		}
-		if x.Context, err = session.ObjectLeaves(object); err != nil {
-			return nil, err
-		}
-	}
-	return one(x), nil
-}
-
-func (w *author) move(to string) ([]session.Body, error) {
-	state, epoch := w.Head.Life.Shown()
-	next, epoch, ok := conflict.Next(state, epoch, to)
-	if !ok {
-		return nil, &session.MoveError{From: state.String(), To: to, Legal: conflict.Legal(state)}
-	}
-	return one(session.Transition{To: next, Epoch: epoch}), nil
-}
-
-func (w *author) editable(id string) error {
-	if !session.ValidName(id) {
-		return session.ErrNoMessage
-	}
-	_, ok, err := session.LocateMessage(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head, id)
-	switch {
-	case err != nil:
-		return err
-	case !ok:
-		return session.ErrNoMessage
-	}
-	e, err := session.EditsAt(w.Tx, w.Cmd.Space, w.Cmd.Session, id)
-	switch {
-	case err != nil:
-		return fmt.Errorf("read edits of message %s: %w", id, err)
-	case e.Redacted:
-		return session.ErrMessageRedacted
-	}
-	return nil
-}
-
-func (w *author) patch() ([]session.Body, error) {
-	l, err := contexts.Touched(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head, w.parsed.Object)
-	if err != nil {
-		return nil, err
-	}
-	list, err := contexts.Patch(&l, w.parsed)
-	if err != nil || len(list) == 0 && w.Cmd.Key == "" {
-		return nil, err
-	}
-	return one(session.Set{Leaves: list}), nil
-}
 
 // renewed returns the session that cmd opens: the one that it names, or the next
 // generation of the name if that one is over. A retry gets its first answer, as long as

@@ -65,15 +65,19 @@ func TestRefusals(t *testing.T) {
 		{"big message", session.Command{Session: "s", Do: one(session.Draft{Role: "user", Content: big})}, session.ErrTooBig},
 		{"broken JSON", session.Command{Session: "s", Do: one(session.Draft{Role: "user", Content: []byte(`{"a":`)})}, session.ErrInvalid},
 		{"not UTF-8", session.Command{Session: "s", Do: one(session.Draft{Role: "user", Content: []byte("\"\xff\"")})}, session.ErrInvalid},
-		{"deep JSON", session.Command{Session: "s", Do: one(session.Draft{Role: "user", Metadata: []byte(strings.Repeat("[", 65) + strings.Repeat("]", 65))})}, session.ErrInvalid},
+		{"deep JSON", session.Command{Session: "s",
+			Do: one(session.Draft{Role: "user", Metadata: []byte(strings.Repeat("[", 65) + strings.Repeat("]", 65))})}, session.ErrInvalid},
 		{"id exists", session.Command{Session: "s", Do: one(session.Draft{ID: "m1", Role: "user"})}, session.ErrMessageExists},
-		{"id twice", session.Command{Session: "s", Do: session.Append{Messages: []session.Draft{{ID: "n", Role: "user"}, {ID: "n", Role: "user"}}}}, session.ErrMessageExists},
+		{"id twice", session.Command{Session: "s", Do: session.Append{Messages: []session.Draft{{ID: "n", Role: "user"}, {ID: "n", Role: "user"}}}},
+			session.ErrMessageExists},
 		{"id of a node", session.Command{Session: "s", Do: one(session.Draft{ID: "a~aaaaaaaa.99", Role: "user"})}, session.ErrInvalid},
 		{"bad id", session.Command{Session: "s", Do: one(session.Draft{ID: "a/b", Role: "user"})}, session.ErrInvalid},
 		{"parent", session.Command{Session: "s", Do: one(session.Draft{Role: "user", Parent: new("nobody")})}, session.ErrUnknownParent},
 		{"parent is no put", session.Command{Session: "s", Do: one(session.Draft{Role: "user", Parent: new("a~aaaaaaaa.1")})}, session.ErrUnknownParent},
-		{"later parent", session.Command{Session: "s", Do: session.Append{Messages: []session.Draft{{Role: "user", Parent: new("n")}, {ID: "n", Role: "user"}}}}, session.ErrUnknownParent},
-		{"bad second", session.Command{Session: "s", Do: session.Append{Messages: []session.Draft{enginetest.Say("x"), {ID: "m1", Role: "user"}}}}, session.ErrMessageExists},
+		{"later parent", session.Command{Session: "s",
+			Do: session.Append{Messages: []session.Draft{{Role: "user", Parent: new("n")}, {ID: "n", Role: "user"}}}}, session.ErrUnknownParent},
+		{"bad second", session.Command{Session: "s", Do: session.Append{Messages: []session.Draft{enginetest.Say("x"), {ID: "m1", Role: "user"}}}},
+			session.ErrMessageExists},
 		{"edit nobody", session.Command{Session: "s", Do: session.EditMessage{ID: "nobody", Content: []byte(`1`)}}, session.ErrNoMessage},
 		{"edit bad id", session.Command{Session: "s", Do: session.EditMessage{ID: "a b", Content: []byte(`1`)}}, session.ErrNoMessage},
 		{"edit to nothing", session.Command{Session: "s", Do: session.EditMessage{ID: "m1"}}, session.ErrInvalid},
@@ -82,7 +86,8 @@ func TestRefusals(t *testing.T) {
 		{"patch array", session.Command{Session: "s", Do: session.PatchContext{Patch: []byte(`[1]`)}}, session.ErrInvalid},
 		{"patch nothing", session.Command{Session: "s", Do: session.PatchContext{}}, session.ErrInvalid},
 		{"patch long path", session.Command{Session: "s", Do: session.PatchContext{Patch: []byte(`{"` + strings.Repeat("x", 1025) + `":1}`)}}, session.ErrTooBig},
-		{"patch big value", session.Command{Session: "s", Do: session.PatchContext{Patch: []byte(`{"a":"` + strings.Repeat("x", session.MaxOpBytes-20) + `"}`)}}, session.ErrTooBig},
+		{"patch big value", session.Command{Session: "s",
+			Do: session.PatchContext{Patch: []byte(`{"a":"` + strings.Repeat("x", session.MaxOpBytes-20) + `"}`)}}, session.ErrTooBig},
 		{"adjust nothing", session.Command{Session: "s", Do: session.AdjustContext{}}, session.ErrInvalid},
 		{"add to root", session.Command{Session: "s", Do: add("", 1)}, session.ErrInvalid},
 		{"add to text", session.Command{Session: "s", Do: add("/text", 1)}, session.ErrWrongKind},
@@ -93,12 +98,15 @@ func TestRefusals(t *testing.T) {
 		{"add below counter", session.Command{Session: "s", Do: add("/count/n", 1)}, session.ErrWrongKind},
 		{"overflow", session.Command{Session: "s", Do: add("/big", 1)}, session.ErrOverflow},
 		{"overflow of counter", session.Command{Session: "s", Do: add("/count", math.MaxInt64)}, session.ErrOverflow},
-		{"overflow in command", session.Command{Session: "s", Do: session.AdjustContext{Changes: []session.Adjustment{{Path: "/z", By: math.MinInt64}, {Path: "/z", By: -1}}}}, session.ErrOverflow},
+		{"overflow in command", session.Command{Session: "s",
+			Do: session.AdjustContext{Changes: []session.Adjustment{{Path: "/z", By: math.MinInt64}, {Path: "/z", By: -1}}}}, session.ErrOverflow},
 		{"insert into list", session.Command{Session: "s", Do: insert("/list", `1`)}, session.ErrWrongKind},
 		{"insert into counter", session.Command{Session: "s", Do: insert("/count", `1`)}, session.ErrWrongKind},
 		{"insert no JSON", session.Command{Session: "s", Do: insert("/tags", `x`)}, session.ErrInvalid},
-		{"two kinds", session.Command{Session: "s", Do: session.AdjustContext{Changes: []session.Adjustment{{Path: "/y", By: 1}, {Kind: session.SetInsert, Path: "/y", Value: []byte(`1`)}}}}, session.ErrWrongKind},
-		{"nested", session.Command{Session: "s", Do: session.AdjustContext{Changes: []session.Adjustment{{Path: "/y", By: 1}, {Path: "/y/z", By: 1}}}}, session.ErrWrongKind},
+		{"two kinds", session.Command{Session: "s", Do: session.AdjustContext{Changes: []session.Adjustment{{Path: "/y", By: 1},
+			{Kind: session.SetInsert, Path: "/y", Value: []byte(`1`)}}}}, session.ErrWrongKind},
+		{"nested", session.Command{Session: "s", Do: session.AdjustContext{Changes: []session.Adjustment{{Path: "/y", By: 1}, {Path: "/y/z", By: 1}}}},
+			session.ErrWrongKind},
 	}
 	for _, c := range cases {
 		if w, err := r.Try(c.cmd); !errors.Is(err, c.want) {
@@ -262,7 +270,8 @@ func TestCountersAndSets(t *testing.T) {
 	enginetest.SyncAll(a, b)
 	enginetest.Expect(t, []*enginetest.Replica{a, b}, "s")
 	doc := a.View("s")
-	if got, want := string(doc.Context), `{"n":3,"tags":["a","list"]}`; got != want || len(doc.Conflicts) != 1 || string(doc.Conflicts[0].Others[0].Value) != `["z"]` {
+	if got, want := string(doc.Context), `{"n":3,"tags":["a","list"]}`; got != want || len(doc.Conflicts) != 1 ||
+		string(doc.Conflicts[0].Others[0].Value) != `["z"]` {
 		t.Errorf("View = %+v, want context %s", doc, want)
 	}
 }

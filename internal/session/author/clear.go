@@ -35,7 +35,8 @@ func clearSession(tx session.Tx, env build.Env, cmd session.Command, m *session.
 	name, generation := session.NameOf(cmd.Session)
 	open.Session = session.SessionOf(name, generation+1)
 	if len(open.Session) > session.MaxNameBytes {
-		return session.Written{}, &session.LimitError{Err: session.ErrTooBig, What: "name of a session that is cleared", Got: len(open.Session), Max: session.MaxNameBytes}
+		return session.Written{}, &session.LimitError{Err: session.ErrTooBig, What: "name of a session that is cleared", Got: len(open.Session),
+			Max: session.MaxNameBytes}
 	}
 	if next, err := session.HeadAt(tx, open.Space, open.Session); err != nil || !errors.Is(next.Refusal(), session.ErrNoSession) {
 		return session.Written{}, cmp.Or(err, session.ErrSessionExists)
@@ -72,7 +73,7 @@ func LateCleared(r session.Reader, node string, limit int) ([]session.LateDot, e
 		if m == nil || !m.Cleared {
 			continue
 		}
-		switch _, _, err := goesOn(r, l.Space, l.Session); {
+		switch _, _, err := newestOfName(r, l.Space, l.Session); {
 		case err == nil, errors.Is(err, session.ErrSessionExpired):
 			list = append(list, l.LateDot)
 		case !errors.Is(err, session.ErrSessionErased) && !errors.Is(err, session.ErrNoSession):
@@ -85,8 +86,8 @@ func LateCleared(r session.Reader, node string, limit int) ([]session.LateDot, e
 	return list, nil
 }
 
-// goesOn returns the newest session with the same name as sessionID.
-func goesOn(r session.Reader, space, sessionID string) (id string, m *session.Head, err error) {
+// newestOfName returns the newest session with the same name as sessionID.
+func newestOfName(r session.Reader, space, sessionID string) (id string, m *session.Head, err error) {
 	name, _ := session.NameOf(sessionID)
 	if id, err = session.Locate(r, space, name); err == nil {
 		m, err = session.ShownHead(r, space, id)
@@ -104,11 +105,11 @@ func carryLate(tx session.Tx, env build.Env, cmd session.Command, m *session.Hea
 	} else if due != nil {
 		return erase.ForRequest(tx, env, cmd.Space, cmd.Session, due)
 	}
-	target, to, err := goesOn(tx, cmd.Space, cmd.Session)
+	target, to, err := newestOfName(tx, cmd.Space, cmd.Session)
 	if errors.Is(err, session.ErrSessionExpired) {
 		open := session.Command{Space: cmd.Space, Session: target, Actor: cmd.Actor, Subject: cmd.Subject, Do: session.OpenSession{Renew: true}}
 		if _, err = Run(tx, env, open); err == nil {
-			target, to, err = goesOn(tx, cmd.Space, cmd.Session)
+			target, to, err = newestOfName(tx, cmd.Space, cmd.Session)
 		}
 	}
 	if err != nil {
@@ -220,13 +221,14 @@ func (c *carrying) take(op *session.Op, last string) (string, error) {
 		for _, a := range x.Changes {
 			switch a.Kind {
 			case session.CounterAdd:
-				change.Add[a.Path] = session.AddWithin(change.Add[a.Path], a.By)
+				change.Add[a.Path] = session.AddClamped(change.Add[a.Path], a.By)
 			case session.SetInsert:
 				change.Insert[a.Path] = append(change.Insert[a.Path], a.Value)
 			case session.SetRemove:
 			}
 		}
-	case session.Open, session.Transition, session.Edit, session.Redact, session.TextEdit, session.Claim, session.Complete, session.Expire, session.Deadline, session.Erase, session.Erased, session.Checkpoint, session.LabelErasure, session.Unknown:
+	case session.Open, session.Transition, session.Edit, session.Redact, session.TextEdit, session.Claim, session.Complete, session.Expire,
+		session.Deadline, session.Erase, session.Erased, session.Checkpoint, session.LabelErasure, session.Unknown:
 		return last, nil
 	}
 	known, err := session.CommandsAt(c.tx, c.space, c.to, session.ImportedPrefix+change.Op)
@@ -268,16 +270,16 @@ func (c *carrying) message(op *session.Op, x *session.Put, last string) (string,
 	old, stored := msg.ID, msg.ID
 	switch {
 	case x.ID == "" && op.Key != "": // a retry finds it by the key
-		msg.ID = session.KeyedMessageID(c.to, op.Key, op.KeyIndex)
+		msg.ID = session.KeyedID(c.to, op.Key, op.KeyIndex)
 		msg.Record.Key, msg.Record.KeyIndex, msg.Record.Request = op.Key, op.KeyIndex, hex.EncodeToString(op.Request[:])
 		stored = msg.ID
 	case session.ReservedID(msg.ID):
-		stored = session.NamedAgain(msg.ID)
+		stored = session.ImportedID(msg.ID)
 	}
 	there, other, err := c.there(stored, x)
 	if err == nil && (other || session.CheckImportedMessage(&msg, "message") != nil) { // another message has its id, or the id is too long
 		msg.ID = op.Dot.String()
-		there, _, err = c.there(session.NamedAgain(msg.ID), x)
+		there, _, err = c.there(session.ImportedID(msg.ID), x)
 	}
 	c.ids[old] = msg.ID
 	if err != nil || there {

@@ -75,7 +75,8 @@ func TestProtectedImportIsNotBackdated(t *testing.T) {
 		Draft:  session.Draft{ID: "new", Role: "user", Parent: new("rule"), Content: []byte(`"second"`)},
 		Record: session.MessageRecord{Said: session.Said{At: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}},
 	}
-	if _, err := r.Try(session.Command{Session: "s", Do: session.Import{Messages: []session.ImportedMessage{old}}, Protect: &session.Protection{Roles: []string{"user"}}}); err != nil {
+	if _, err := r.Try(session.Command{Session: "s", Do: session.Import{Messages: []session.ImportedMessage{old}},
+		Protect: &session.Protection{Roles: []string{"user"}}}); err != nil {
 		t.Fatal(err)
 	}
 	r.Do("s", session.Append{Messages: []session.Draft{{Role: "system", Content: []byte(`"later"`)}}})

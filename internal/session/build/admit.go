@@ -51,8 +51,7 @@ func opCount(cmd *session.Command) uint64 {
 func Replayed(r session.Reader, space string, c session.KeyedCommand) (session.Written, error) {
 	w := session.Written{Replayed: true}
 	for i := range c.Count {
-		dot := vclock.Dot{Origin: c.First.Origin, Seq: c.First.Seq + vclock.Seq(i)}
-		op, _, err := session.OpAt(r, space, dot)
+		op, _, err := session.OpAt(r, space, c.DotAt(i))
 		if err == nil {
 			err = session.Widen(r, &op)
 		}
@@ -105,7 +104,8 @@ func Admit(m *session.Head, cmd *session.Command) error {
 		switch cmd.Do.(type) {
 		case session.Append, session.EditMessage, session.PatchContext, session.AdjustContext, session.EditText, session.ClaimTool:
 			return session.ErrSessionEnded // a claimed call may still be completed
-		case session.OpenSession, session.Move, session.RedactMessage, session.CompleteTool, session.ExpireSession, session.SetExpiry, session.EraseSession, session.ClearLate, session.ClearSession,
+		case session.OpenSession, session.Move, session.RedactMessage, session.CompleteTool, session.ExpireSession, session.SetExpiry,
+			session.EraseSession, session.ClearLate, session.ClearSession,
 			session.CarryLate, session.Import, session.Checkpoint, session.PatchLabels, session.EraseLabel, session.EraseDue:
 		}
 	}

@@ -12,6 +12,20 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
+// Env is what [author.Run] needs from the replica that it writes for.
+type Env struct {
+	// Next is the dot of the next op of this replica's feed in the space.
+	Next func() vclock.Dot
+	// Stamp returns a stamp later than after and than all earlier ones.
+	Stamp func(after clocksync.Stamp) (clocksync.Stamp, error)
+	// Emit appends the op to the feed and applies it to the session.
+	Emit func(session.Op) error
+	// Texts keeps texts between edits; it may be nil.
+	Texts *texts.Cache
+	// Contexts keeps contexts within [session.MaxContextBytes]; with nil they have no limit.
+	Contexts *contexts.ContextSizes
+}
+
 // Builder turns the bodies of one command into ops: it gives each a dot, a stamp and dependencies.
 type Builder struct {
 	Tx   session.Tx
@@ -132,20 +146,6 @@ func (w *Builder) Emit(env Env, ops []session.Op) (session.Written, error) {
 		version = version.With(ops[i].Dot)
 	}
 	return session.Written{Ops: ops, Version: version}, nil
-}
-
-// Env is what [author.Run] needs from the replica that it writes for.
-type Env struct {
-	// Next is the dot of the next op of this replica's feed in the space.
-	Next func() vclock.Dot
-	// Stamp returns a stamp later than after and than all earlier ones.
-	Stamp func(after clocksync.Stamp) (clocksync.Stamp, error)
-	// Emit appends the op to the feed and applies it to the session.
-	Emit func(session.Op) error
-	// Texts keeps texts between edits; it may be nil.
-	Texts *texts.Cache
-	// Contexts keeps contexts within [session.MaxContextBytes]; with nil they have no limit.
-	Contexts *contexts.ContextSizes
 }
 
 // named resolves a placeholder for a message of the same batch; see fromBatch in package author.

@@ -58,7 +58,8 @@ func (w *Builder) PlanDeps(env Env, first session.Body) error {
 		}
 		return w.spread(env, l.Seen, part)
 	}
-	found, err := session.CheckpointWithin(session.CheckpointsOf(w.Tx, w.Cmd.Space), session.CheckpointOf(w.Cmd.Session), l.Seen, math.MaxUint64, session.CheckpointTries)
+	known := session.CheckpointsOf(w.Tx, w.Cmd.Space)
+	found, err := session.CheckpointWithin(known, session.CheckpointOf(w.Cmd.Session), l.Seen, math.MaxUint64, session.CheckpointTries)
 	if err != nil && !errors.Is(err, session.ErrCorrupt) { // the write does not need that record; whoever reads it has it repaired
 		return err
 	}
@@ -164,7 +165,8 @@ func (w *Builder) needed(body session.Body) (dots []vclock.Dot, err error) {
 		return w.putsOf(x.Message)
 	case session.Edit:
 		dots, err = w.putsOf(x.Message)
-	case session.Open, session.Set, session.Adjust, session.Transition, session.Deadline, session.Expire, session.Erase, session.Erased, session.Checkpoint, session.Relabel, session.LabelErasure, session.Unknown:
+	case session.Open, session.Set, session.Adjust, session.Transition, session.Deadline, session.Expire, session.Erase, session.Erased,
+		session.Checkpoint, session.Relabel, session.LabelErasure, session.Unknown:
 	}
 	_, clears := merge.CellsOf(body)
 	for i := 0; i < len(clears) && err == nil; i++ {
@@ -227,7 +229,7 @@ func (w *Builder) itemsIn(c merge.Cell) (dots []vclock.Dot, err error) {
 		values = reg.Values
 	case session.RecEdits:
 		var e session.StoredEdits
-		e, _, err = session.ReadNamed(w.Tx, key, session.WholeEdits)
+		e, _, err = session.ReadNamed(w.Tx, key, session.EditsDecoder)
 		values = slices.Concat(e.Content.Values, e.Metadata.Values)
 	case session.RecCounter:
 		var n conflict.Counter

@@ -46,6 +46,9 @@ func (c *ContextSizes) Admit(r session.Reader, space, sessionID string, m *sessi
 	return nil
 }
 
+// largeShare is how many bytes of a value in a file count as one byte of a context.
+const largeShare = 16
+
 func valueSize(path string, value []byte) int {
 	return session.ContextValueBytes + len(path) + len(value) + large.Size(value)/largeShare
 }
@@ -152,6 +155,3 @@ func setSize(path string, s conflict.Set) (size int) {
 	}
 	return size
 }
-
-// largeShare is how many bytes of a value in a file count as one byte of a context.
-const largeShare = 16

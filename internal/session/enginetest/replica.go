@@ -3,238 +3,21 @@ package enginetest
 import (
 	"bytes"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"iter"
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"sort"
-	"strings"
 	"testing"
-
-	"pgregory.net/rapid"
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/author"
 	"github.com/causeway-sync/causeway/internal/session/build"
-	"github.com/causeway-sync/causeway/internal/session/listing"
 	"github.com/causeway-sync/causeway/internal/session/merge"
-	"github.com/causeway-sync/causeway/internal/session/modelview"
 	"github.com/causeway-sync/causeway/internal/session/texts"
-	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/vclock"
 )
-
-func Encode(tb testing.TB, op *session.Op) []byte {
-	tb.Helper()
-	b, err := op.Append([]byte("before"))
-	if err != nil {
-		tb.Fatalf("Append(%+v): %v", op, err)
-	}
-	b, ok := bytes.CutPrefix(b, []byte("before"))
-	if !ok {
-		tb.Fatalf("Append changed what was there")
-	}
-	return b
-}
-
-// AllListed reads all pages of a list.
-func AllListed(t rapid.TB, r session.Reader, q listing.ListQuery) (ids []string) {
-	t.Helper()
-	for {
-		docs, next, err := listing.List(r, Space, q)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, d := range docs {
-			ids = append(ids, d.ID)
-		}
-		if q.After = next; next == "" {
-			return ids
-		}
-	}
-}
-
-// Restart gives the replica a new origin.
-func (r *Replica) Restart(n int) {
-	r.Origin = vclock.Origin(fmt.Sprintf("%s~%08x", r.Origin.Node(), rand.New(rand.NewPCG(uint64(n), 0)).Uint32()))
-}
-
-// PullAll takes all feeds of another replica, by the names of their origins. So most ops come before their causes.
-func (r *Replica) PullAll(from *Replica) {
-	for _, o := range slices.Sorted(maps.Keys(from.Feeds)) {
-		r.Pull(from, o, -1)
-	}
-}
-
-// Checkpoint writes the checkpoint of a session if one is due, under the origin of a core node.
-func (r *Replica) Checkpoint(id string) {
-	r.TB.Helper()
-	v, err := session.Vector(r.Tx, Space, id)
-	if err != nil {
-		r.TB.Fatal(err)
-	}
-	x, due, err := session.CheckpointsOf(r.Tx, Space).Due(id, v, session.WideVersion, r.Wall)
-	if err != nil {
-		r.TB.Fatal(err)
-	}
-	if own, wall := r.Origin, r.Wall; due {
-		r.Origin = vclock.Origin("core-of-" + own.Node() + "~aaaaaaaa")
-		r.Do(session.CheckpointSession, x)
-		r.Origin, r.Wall = own, wall
-	}
-}
-
-func User(name string) map[string]string { return map[string]string{"user": name} }
-
-// Indexed returns replicas whose stores have the index of labels.
-func Indexed(t *testing.T) (a, b, c *Replica) {
-	t.Helper()
-	a, b, c = NewReplica(t, "a"), NewReplica(t, "b"), NewReplica(t, "c")
-	if err := errors.Join(session.LabelsNoted(a.Tx), session.LabelsNoted(b.Tx), session.LabelsNoted(c.Tx)); err != nil {
-		t.Fatal(err)
-	}
-	return a, b, c
-}
-
-func (r *Replica) KeysBelow(prefix string) []string {
-	return slices.DeleteFunc(session.SortedKeys(r.Tx.Values), func(key string) bool { return !strings.HasPrefix(key, prefix) })
-}
-
-// Retry is [Replica.Keyed], but fails the test on a refusal.
-func (r *Replica) Retry(sessionID, key string, do session.Action) session.Written {
-	r.TB.Helper()
-	w, err := r.Keyed(sessionID, key, do)
-	if err != nil {
-		r.TB.Fatal(err)
-	}
-	return w
-}
-
-func (r *Replica) WantLabels(sessionID string, want map[string]string) {
-	r.TB.Helper()
-	if got := r.View(sessionID).Labels; !maps.Equal(got, want) {
-		r.TB.Errorf("%s shows the labels %v, want %v", r.Origin, got, want)
-	}
-}
-
-func (r *Replica) PurgeAll(sessionID string) {
-	r.TB.Helper()
-	if more, err := merge.Purge(r.Tx, Space, sessionID, 1000); more || err != nil {
-		r.TB.Fatalf("Purge: %v, %v", more, err)
-	}
-}
-
-// PurgeAll purges the session "s" in small steps.
-func PurgeAll(tb testing.TB, r *Replica) {
-	tb.Helper()
-	for range 1000 {
-		more, err := merge.Purge(r.Tx, Space, "s", 2)
-		if err != nil {
-			tb.Fatal(err)
-		}
-		if !more {
-			return
-		}
-	}
-	tb.Fatal("Purge does not end")
-}
-
-// Store is a store in memory: a transaction that is always open.
-type Store struct {
-	Values   map[string][]byte
-	Keys     []string // sorted; nil until the next scan sorts them
-	scanning int
-	Gets     int
-	Puts     int
-	Broken   map[string]bool
-}
-
-func NewStore() *Store { return &Store{Values: map[string][]byte{}, Broken: map[string]bool{}} }
-
-func (t *Store) Get(key []byte) ([]byte, error) {
-	t.Gets++
-	if t.Broken[string(key)] {
-		return nil, &session.CorruptError{Key: key, Err: session.ErrPacked}
-	}
-	v, ok := t.Values[string(key)]
-	if !ok {
-		return nil, nil
-	}
-	return append([]byte{}, v...), nil
-}
-
-func (t *Store) Put(key, value []byte) error {
-	t.mustNotScan()
-	t.Puts++
-	k := string(key)
-	if at, found := slices.BinarySearch(t.Keys, k); !found && t.Keys != nil {
-		t.Keys = slices.Insert(t.Keys, at, k)
-	}
-	delete(t.Broken, k)
-	t.Values[k] = append([]byte{}, value...)
-	return nil
-}
-
-func (t *Store) Delete(key []byte) error {
-	t.mustNotScan()
-	k := string(key)
-	if at, found := slices.BinarySearch(t.Keys, k); found {
-		t.Keys = slices.Delete(t.Keys, at, at+1)
-	}
-	delete(t.Values, k)
-	delete(t.Broken, k)
-	return nil
-}
-
-func (t *Store) mustNotScan() {
-	if t.scanning > 0 {
-		panic("write within a scan")
-	}
-}
-
-func (t *Store) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
-	return func(yield func(session.Entry, error) bool) {
-		t.scanning++
-		defer func() { t.scanning-- }()
-		if t.Keys == nil {
-			t.Keys = slices.Sorted(maps.Keys(t.Values))
-		}
-		at := sort.SearchStrings(t.Keys, string(max(string(prefix), string(from))))
-		if reverse {
-			at = t.lastBefore(prefix, from)
-		}
-		for at >= 0 && at < len(t.Keys) && bytes.HasPrefix([]byte(t.Keys[at]), prefix) {
-			k := t.Keys[at]
-			if t.Broken[k] {
-				yield(session.Entry{}, &session.CorruptError{Key: []byte(k), Err: session.ErrPacked})
-				return
-			}
-			if !yield(session.Entry{Key: []byte(k), Value: append([]byte{}, t.Values[k]...)}, nil) {
-				return
-			}
-			if at++; reverse {
-				at -= 2
-			}
-		}
-	}
-}
-
-func (t *Store) lastBefore(prefix, from []byte) int {
-	if from != nil {
-		i := sort.SearchStrings(t.Keys, string(from))
-		if i < len(t.Keys) && t.Keys[i] == string(from) {
-			return i
-		}
-		return i - 1
-	}
-	return sort.Search(len(t.Keys), func(i int) bool {
-		return t.Keys[i] > string(prefix) && !bytes.HasPrefix([]byte(t.Keys[i]), prefix)
-	}) - 1
-}
 
 const Space = "shop"
 
@@ -256,6 +39,16 @@ func NewReplica(tb testing.TB, name string) *Replica {
 		TB: tb, Tx: NewStore(), Origin: vclock.Origin(name + "~aaaaaaaa"),
 		Feeds: map[vclock.Origin][][]byte{}, Wall: 1_760_000_000_000, Trust: clocksync.Synced, Texts: &texts.Cache{},
 	}
+}
+
+// Indexed returns replicas whose stores have the index of labels.
+func Indexed(t *testing.T) (a, b, c *Replica) {
+	t.Helper()
+	a, b, c = NewReplica(t, "a"), NewReplica(t, "b"), NewReplica(t, "c")
+	if err := errors.Join(session.LabelsNoted(a.Tx), session.LabelsNoted(b.Tx), session.LabelsNoted(c.Tx)); err != nil {
+		t.Fatal(err)
+	}
+	return a, b, c
 }
 
 func (r *Replica) Env() build.Env {
@@ -341,6 +134,16 @@ func (r *Replica) Keyed(sessionID, key string, action session.Action) (session.W
 	return r.Try(session.Command{Session: sessionID, Key: key, Request: session.Digest{1}, Do: action})
 }
 
+// Retry is [Replica.Keyed], but fails the test on a refusal.
+func (r *Replica) Retry(sessionID, key string, do session.Action) session.Written {
+	r.TB.Helper()
+	w, err := r.Keyed(sessionID, key, do)
+	if err != nil {
+		r.TB.Fatal(err)
+	}
+	return w
+}
+
 // Pull takes up to limit ops of one feed from another replica (less than 0: all).
 func (r *Replica) Pull(from *Replica, origin vclock.Origin, limit int) {
 	r.TB.Helper()
@@ -357,6 +160,13 @@ func (r *Replica) Pull(from *Replica, origin vclock.Origin, limit int) {
 		}
 		r.Waiting = append(r.Waiting, op)
 		r.Settle()
+	}
+}
+
+// PullAll takes all feeds of another replica, by the names of their origins. So most ops come before their causes.
+func (r *Replica) PullAll(from *Replica) {
+	for _, o := range slices.Sorted(maps.Keys(from.Feeds)) {
+		r.Pull(from, o, -1)
 	}
 }
 
@@ -397,73 +207,60 @@ func SyncAll(rs ...*Replica) {
 	}
 }
 
-func (r *Replica) View(sessionID string) session.Document {
-	r.TB.Helper()
-	doc, err := views.View(r.Tx, Space, sessionID)
-	if err != nil {
-		r.TB.Fatalf("View(%s) at %s: %v", sessionID, r.Origin, err)
-	}
-	return doc
+// Restart gives the replica a new origin.
+func (r *Replica) Restart(n int) {
+	r.Origin = vclock.Origin(fmt.Sprintf("%s~%08x", r.Origin.Node(), rand.New(rand.NewPCG(uint64(n), 0)).Uint32()))
 }
 
-func (r *Replica) Messages(sessionID string, q session.Query) []session.Message {
+// Checkpoint writes the checkpoint of a session if one is due, under the origin of a core node.
+func (r *Replica) Checkpoint(id string) {
 	r.TB.Helper()
-	page, _, err := modelview.Messages(r.Tx, Space, sessionID, q)
+	v, err := session.Vector(r.Tx, Space, id)
 	if err != nil {
-		r.TB.Fatalf("Messages(%s, %+v) at %s: %v", sessionID, q, r.Origin, err)
+		r.TB.Fatal(err)
 	}
-	return page
+	x, due, err := session.CheckpointsOf(r.Tx, Space).Due(id, v, session.WideVersion, r.Wall)
+	if err != nil {
+		r.TB.Fatal(err)
+	}
+	if own, wall := r.Origin, r.Wall; due {
+		r.Origin = vclock.Origin("core-of-" + own.Node() + "~aaaaaaaa")
+		r.Do(session.CheckpointSession, x)
+		r.Origin, r.Wall = own, wall
+	}
 }
 
-func (r *Replica) Digest(sessionID string) string {
+func (r *Replica) PurgeAll(sessionID string) {
 	r.TB.Helper()
-	sum, err := views.StateDigest(r.Tx, Space, sessionID)
-	if err != nil {
-		r.TB.Fatalf("StateDigest(%s) at %s: %v", sessionID, r.Origin, err)
+	if more, err := merge.Purge(r.Tx, Space, sessionID, 1000); more || err != nil {
+		r.TB.Fatalf("Purge: %v, %v", more, err)
 	}
-	return fmt.Sprintf("%x", sum[:8])
 }
 
-// Dump is everything that a client can see of a session.
-func (r *Replica) Dump(sessionID string) string {
-	r.TB.Helper()
-	doc, err := views.View(r.Tx, Space, sessionID)
-	if err != nil {
-		return err.Error()
-	}
-	return Marshal(r.TB, doc, r.Messages(sessionID, session.Query{}), r.Messages(sessionID, session.Query{Tree: true}))
-}
-
-func Marshal(tb testing.TB, values ...any) string {
+// PurgeAll purges the session "s" in small steps.
+func PurgeAll(tb testing.TB, r *Replica) {
 	tb.Helper()
-	b, err := json.MarshalIndent(values, "", " ")
-	if err != nil {
-		tb.Fatal(err)
-	}
-	return string(b)
-}
-
-func Say(text string) session.Draft {
-	return session.Draft{Role: "user", Content: []byte(`"` + text + `"`)}
-}
-
-func Contents(page []session.Message) string {
-	var b []byte
-	for _, m := range page {
-		b = append(append(b, m.Content...), ' ')
-	}
-	return string(bytes.ReplaceAll(bytes.TrimSpace(b), []byte(`"`), nil))
-}
-
-// Expect checks that all replicas have the same view and digest of a session.
-func Expect(tb testing.TB, rs []*Replica, sessionID string) {
-	tb.Helper()
-	for _, r := range rs[1:] {
-		if a, b := rs[0].Dump(sessionID), r.Dump(sessionID); a != b {
-			tb.Fatalf("session %s differs at %s:\n%s\nand at %s:\n%s", sessionID, rs[0].Origin, a, r.Origin, b)
+	for range 1000 {
+		more, err := merge.Purge(r.Tx, Space, "s", 2)
+		if err != nil {
+			tb.Fatal(err)
 		}
-		if a, b := rs[0].Digest(sessionID), r.Digest(sessionID); a != b {
-			tb.Fatalf("digest of session %s: %s at %s, %s at %s", sessionID, a, rs[0].Origin, b, r.Origin)
+		if !more {
+			return
 		}
 	}
+	tb.Fatal("Purge does not end")
+}
+
+func Encode(tb testing.TB, op *session.Op) []byte {
+	tb.Helper()
+	b, err := op.Append([]byte("before"))
+	if err != nil {
+		tb.Fatalf("Append(%+v): %v", op, err)
+	}
+	b, ok := bytes.CutPrefix(b, []byte("before"))
+	if !ok {
+		tb.Fatalf("Append changed what was there")
+	}
+	return b
 }

@@ -133,7 +133,8 @@ func TestWhereClocksDecideAnErasure(t *testing.T) {
 	t.Parallel()
 	core, old, fresh := enginetest.Indexed(t)
 	openAsReleased := func(id string, wall uint64) {
-		op := session.Op{Dot: old.Env().Next(), Space: enginetest.Space, Session: id, Stamp: clocksync.Stamp{Wall: wall}, Body: session.Open{Labels: enginetest.User("ann")}}
+		op := session.Op{Dot: old.Env().Next(), Space: enginetest.Space, Session: id, Stamp: clocksync.Stamp{Wall: wall},
+			Body: session.Open{Labels: enginetest.User("ann")}}
 		if err := old.Env().Emit(op); err != nil {
 			t.Fatal(err)
 		}
@@ -148,7 +149,8 @@ func TestWhereClocksDecideAnErasure(t *testing.T) {
 	fresh.Wall += yearMillis
 	fresh.Do("next-year", session.OpenSession{Labels: enginetest.User("ann")})
 	enginetest.SyncAll(core, old, fresh)
-	if _, err := fresh.Try(session.Command{Session: "concurrent", Do: session.PatchLabels{Set: enginetest.User("ann")}}); !errors.Is(err, session.ErrSessionErased) {
+	if _, err := fresh.Try(session.Command{Session: "concurrent", Do: session.PatchLabels{Set: enginetest.User("ann")}}); !errors.Is(err,
+		session.ErrSessionErased) {
 		t.Errorf("labelling a session that is due: %v", err)
 	}
 	for _, want := range []bool{true, false} {
@@ -261,7 +263,8 @@ func TestClearingDoesNotEscapeAnErasure(t *testing.T) {
 func TestReplacedLateLabelsDoNotCount(t *testing.T) {
 	t.Parallel()
 	a, b, _ := enginetest.Indexed(t)
-	for id, patch := range map[string]session.PatchLabels{"replaced": {Set: enginetest.User("bob")}, "removed": {Remove: []string{"user"}}, "kept": {Remove: []string{"shop"}}} {
+	for id, patch := range map[string]session.PatchLabels{"replaced": {Set: enginetest.User("bob")}, "removed": {Remove: []string{"user"}},
+		"kept": {Remove: []string{"shop"}}} {
 		a.Do(id, session.OpenSession{})
 		a.Do(id, session.EraseSession{Forget: true})
 		b.Do(id, session.OpenSession{Labels: enginetest.User("ann")})

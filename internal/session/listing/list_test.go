@@ -360,7 +360,8 @@ func TestOpKeys(t *testing.T) {
 	if _, err := session.ParseOpKey("other", key); !errors.Is(err, session.ErrCorrupt) {
 		t.Errorf("ParseOpKey of another space: %v", err)
 	}
-	if !strings.HasPrefix(string(session.WaitKey(&session.Op{Space: enginetest.Space, Session: "s", Dot: dot})), string(session.WaitPrefix(enginetest.Space, "s"))) {
+	if !strings.HasPrefix(string(session.WaitKey(&session.Op{Space: enginetest.Space, Session: "s", Dot: dot})),
+		string(session.WaitPrefix(enginetest.Space, "s"))) {
 		t.Error("WaitKey does not begin with WaitPrefix")
 	}
 }

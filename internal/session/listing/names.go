@@ -31,7 +31,7 @@ func labelled(r session.Reader, space string, q *ListQuery, after place, most in
 		if !q.matches(m) {
 			continue
 		}
-		if p := (place{Updated: m.Active(), Session: name, M: m}); p.behind(after) {
+		if p := (place{Updated: m.Active(), Session: name, Head: m}); p.behind(after) {
 			list = append(list, p)
 		}
 		if q.Limit > 0 && len(list)/2 > q.Limit {
@@ -99,7 +99,7 @@ func byName(r session.Reader, space, after string) iter.Seq2[place, error] {
 			}
 			after = names[0]
 			m, err := session.HeadAt(r, space, after)
-			if !yield(place{Session: after, M: m, named: true}, err) || err != nil {
+			if !yield(place{Session: after, Head: m, named: true}, err) || err != nil {
 				return
 			}
 			if m != nil && m.Visible() {
@@ -128,7 +128,7 @@ func byName(r session.Reader, space, after string) iter.Seq2[place, error] {
 func yieldHeads(r session.Reader, space string, names []string, yield func(place, error) bool) bool {
 	for _, name := range names {
 		m, err := session.HeadAt(r, space, name)
-		if !yield(place{Session: name, M: m, named: true}, err) || err != nil {
+		if !yield(place{Session: name, Head: m, named: true}, err) || err != nil {
 			return false
 		}
 	}
@@ -185,7 +185,7 @@ func ShownAfter(r session.Reader, space, after string, want, most int) (page Sho
 		if err != nil {
 			return ShownPage{}, err
 		}
-		if p.M != nil && p.M.Visible() {
+		if p.Head != nil && p.Head.Visible() {
 			page.Sessions = append(page.Sessions, p.Session)
 		} else {
 			page.Hidden++

@@ -18,7 +18,7 @@ import (
 type place struct {
 	Updated clocksync.Stamp
 	Session string
-	M       *session.Head
+	Head    *session.Head
 	named   bool
 	held    vclock.Vector   // of the space when the first page was read; by name: only what came since
 	short   session.Version // the same, as it is in the token
@@ -168,7 +168,7 @@ func bucketAt(r session.Reader, space string, from []byte) (bucket []place, next
 		if m == nil || !m.Visible() {
 			return nil, nil, session.MissingError(session.HeadKey(space, name))
 		}
-		bucket = append(bucket, place{Updated: m.Active(), Session: name, M: m})
+		bucket = append(bucket, place{Updated: m.Active(), Session: name, Head: m})
 	}
 	slices.SortFunc(bucket, place.Compare)
 	return bucket, next, nil

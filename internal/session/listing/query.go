@@ -12,21 +12,6 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-func documentWeight(d *session.Document) int {
-	n := session.ItemBytes + len(d.Context) + large.Size(d.Context) + len(d.Version)
-	for name, value := range d.Labels {
-		n += len(name) + len(value)
-	}
-	for i := range d.Conflicts {
-		c := &d.Conflicts[i]
-		n += session.ItemBytes + len(c.Shown.Value) + large.Size(c.Shown.Value)
-		for j := range c.Others {
-			n += len(c.Others[j].Value) + large.Size(c.Others[j].Value)
-		}
-	}
-	return n
-}
-
 // Bounds of [Recent].
 const (
 	recentSessions = 1024 // sessions kept, more than the API's largest page; there are up to twice as many entries
@@ -154,12 +139,27 @@ func (page *listPage) add(p place, wanted bool) error {
 		page.skipped++
 		return nil
 	}
-	doc, err := views.ViewOf(page.r, page.space, p.Session, p.M)
+	doc, err := views.ViewOf(page.r, page.space, p.Session, p.Head)
 	if err != nil {
 		return err
 	}
 	page.docs = append(page.docs, doc)
 	return q.Allowance.Take(documentWeight(&doc))
+}
+
+func documentWeight(d *session.Document) int {
+	n := session.ItemBytes + len(d.Context) + large.Size(d.Context) + len(d.Version)
+	for name, value := range d.Labels {
+		n += len(name) + len(value)
+	}
+	for i := range d.Conflicts {
+		c := &d.Conflicts[i]
+		n += session.ItemBytes + len(c.Shown.Value) + large.Size(c.Shown.Value)
+		for j := range c.Others {
+			n += len(c.Others[j].Value) + large.Size(c.Others[j].Value)
+		}
+	}
+	return n
 }
 
 // addNamed adds the one session of the query's name.
@@ -172,7 +172,7 @@ func (page *listPage) addNamed() error {
 	if err != nil {
 		return err
 	}
-	return page.add(place{Session: id, M: m}, page.q.matches(m))
+	return page.add(place{Session: id, Head: m}, page.q.matches(m))
 }
 
 // fillByName adds the sessions behind a name: all, or those of which something came since the vector in the token.
@@ -184,7 +184,7 @@ func (page *listPage) fillByName(after string) error {
 	held := page.last.held
 	for p, err := range sessions {
 		if err == nil {
-			err = page.add(p, page.q.matches(p.M) && (held.IsEmpty() || !held.Includes(p.M.Vector)))
+			err = page.add(p, page.q.matches(p.Head) && (held.IsEmpty() || !held.Includes(p.Head.Vector)))
 		}
 		if err != nil || page.more {
 			return err
@@ -208,7 +208,7 @@ func (page *listPage) fillByActivity(after place) error {
 		if p.Updated.Time().Before(q.From) { // so are all behind it
 			break
 		}
-		if err := page.add(p, q.matches(p.M)); err != nil || page.more {
+		if err := page.add(p, q.matches(p.Head)); err != nil || page.more {
 			return err
 		}
 	}

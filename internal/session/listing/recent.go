@@ -155,7 +155,7 @@ func (t *Recent) front(r session.Reader, space string, yield func([]place, error
 		if m == nil || !m.Visible() {
 			gone++
 			t.Wanted = gone > crowdedBucket
-		} else if p := (place{Updated: m.Active(), Session: e.session, M: m}); p.mark().before(t.floor) {
+		} else if p := (place{Updated: m.Active(), Session: e.session, Head: m}); p.mark().before(t.floor) {
 			read = append(read, p)
 			for i := len(read) - 1; i > 0 && read[i].Compare(read[i-1]) < 0; i-- {
 				read[i], read[i-1] = read[i-1], read[i]

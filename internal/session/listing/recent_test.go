@@ -44,7 +44,7 @@ func slowList(tb testing.TB, tx *enginetest.Store, q listing.ListQuery) (names [
 			if err != nil {
 				tb.Fatal(err)
 			}
-			if p := (listing.Place{Updated: m.Active(), Session: string(name), M: m}); m.Visible() && q.Matches(p.M) {
+			if p := (listing.Place{Updated: m.Active(), Session: string(name), Head: m}); m.Visible() && q.Matches(p.Head) {
 				all = append(all, p)
 			}
 		}

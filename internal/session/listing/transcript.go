@@ -19,11 +19,11 @@ func TranscriptOf(r session.Reader, space, sessionID string) (*Transcript, error
 	if err != nil || m == nil || !m.Visible() {
 		return nil, err
 	}
-	return transcriptAt(r, space, place{Session: sessionID, M: m}), nil
+	return transcriptAt(r, space, place{Session: sessionID, Head: m}), nil
 }
 
 func transcriptAt(r session.Reader, space string, at place) *Transcript {
-	rd := views.Read(r, space, at.Session, at.M)
+	rd := views.Read(r, space, at.Session, at.Head)
 	rd.HidesOvertaken = true
 	return &Transcript{rd, at}
 }

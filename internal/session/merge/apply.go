@@ -121,7 +121,7 @@ func apply(tx session.Tx, op session.Op, force bool) (Applied, error) {
 	if m == nil {
 		m, done.Created = &session.Head{Unnamed: true, SystemsListed: true}, true
 	}
-	if known, err := outcome(m, tx, &op); known || err != nil {
+	if known, err := isDuplicate(m, tx, &op); known || err != nil {
 		return Applied{Duplicate: known, Gone: m.Erased}, err
 	}
 	ready, err := isReady(m, tx, &op)
@@ -135,7 +135,7 @@ func apply(tx session.Tx, op session.Op, force bool) (Applied, error) {
 		return Applied{}, fmt.Errorf("apply %v to session %s: %w", op.Dot, op.Session, err)
 	}
 	wasOpened := m.Opened()
-	a := applier{Tx: tx, M: m, Op: &op, before: m.Vector}
+	a := applier{Tx: tx, Head: m, Op: &op, before: m.Vector}
 	a.slot = m.Advance(&op)
 	a.at = session.LogEntry{Dot: op.Dot, Shown: op.Dot}
 	if !ready {
@@ -153,9 +153,9 @@ func apply(tx session.Tx, op session.Op, force bool) (Applied, error) {
 	return done, nil
 }
 
-// outcome reports whether an op needs no place in the session's log. An erasure on request may cover ops that have not
+// isDuplicate reports whether an op needs no place in the session's log. An erasure on request may cover ops that have not
 // come yet. These do get a place, so that [Purge] empties them when the core has the erasure, like all other ops.
-func outcome(m *session.Head, r session.Reader, op *session.Op) (bool, error) {
+func isDuplicate(m *session.Head, r session.Reader, op *session.Op) (bool, error) {
 	if covered := m.Vector.Covers(op.Dot); !covered || !m.ErasedOnRequest() {
 		return covered, nil
 	}
@@ -166,7 +166,7 @@ func outcome(m *session.Head, r session.Reader, op *session.Op) (bool, error) {
 // applier applies one op to a session.
 type applier struct {
 	Tx   session.Tx
-	M    *session.Head
+	Head *session.Head
 	Op   *session.Op
 	slot uint64
 	at   session.LogEntry // what goes into the log
@@ -187,10 +187,10 @@ func (a *applier) write(reg conflict.Register, v conflict.Value) conflict.Regist
 }
 
 func (a *applier) apply() error {
-	if x, erase := a.Op.Body.(session.Erase); erase && a.M.Forgotten {
-		eraseAgain(a.M, x, a.Op)
+	if x, erase := a.Op.Body.(session.Erase); erase && a.Head.Forgotten {
+		eraseAgain(a.Head, x, a.Op)
 	}
-	if !a.M.Erased {
+	if !a.Head.Erased {
 		a.age()
 		known, err := a.commands()
 		if err != nil {
@@ -209,7 +209,7 @@ func (a *applier) apply() error {
 		}
 	}
 	if x, erase := a.Op.Body.(session.Erase); erase && x.Earlier && !x.Forget {
-		a.M.Earlier = true
+		a.Head.Earlier = true
 	}
 	if err := putEntry(a.Tx, a.Op.Space, a.Op.Session, a.slot, a.at); err != nil {
 		return err
@@ -222,24 +222,33 @@ func (a *applier) apply() error {
 
 // saveHead stores the session's head record, and its entries in the indexes of the space.
 func (a *applier) saveHead() error {
-	if err := session.Reindex(a.Tx, a.Op.Space, a.Op.Session, a.M); err != nil {
+	if err := session.Reindex(a.Tx, a.Op.Space, a.Op.Session, a.Head); err != nil {
 		return err
 	}
-	if err := listOver(a.Tx, a.Op.Space, a.Op.Session, a.M); err != nil {
+	if err := listOver(a.Tx, a.Op.Space, a.Op.Session, a.Head); err != nil {
 		return err
 	}
-	if err := putRuns(a.Tx, a.Op.Space, a.Op.Session, a.M); err != nil {
+	if err := putRuns(a.Tx, a.Op.Space, a.Op.Session, a.Head); err != nil {
 		return err
 	}
-	if err := a.M.Settle(a.Tx, a.Op); err != nil {
+	if err := a.Head.Settle(a.Tx, a.Op); err != nil {
 		return err
 	}
-	return session.PutHead(a.Tx, a.Op.Space, a.Op.Session, a.M)
+	return session.PutHead(a.Tx, a.Op.Space, a.Op.Session, a.Head)
+}
+
+// listOver updates the index of sessions that are over after an op: the session is listed as not yet noticed, or not at all.
+func listOver(tx session.Tx, space, sessionID string, m *session.Head) error {
+	var at uint64
+	if m.IsOver() {
+		at = 1
+	}
+	return session.MoveOver(tx, space, sessionID, m, at)
 }
 
 // age records when the session was last active, and what expiries have seen.
 func (a *applier) age() {
-	m, op := a.M, a.Op
+	m, op := a.Head, a.Op
 	if _, expires := op.Body.(session.Expire); expires {
 		if m.Expiry == nil {
 			m.Expiry = &session.ExpiryState{Live: a.before}
@@ -261,7 +270,7 @@ func (a *applier) applyBody() error {
 		return a.open(&x)
 	case session.Transition:
 		move := conflict.Move{Dot: a.Op.Dot, Stamp: a.Op.Stamp, Actor: a.Op.Actor, To: x.To, Epoch: x.Epoch}
-		a.M.Life = a.M.Life.Apply(move, a.Op.Deps)
+		a.Head.Life = a.Head.Life.Apply(move, a.Op.Deps)
 		return nil
 	case session.Put:
 		return a.put(&x)
@@ -274,7 +283,7 @@ func (a *applier) applyBody() error {
 	case session.Adjust:
 		return a.adjust(x.Changes)
 	case session.TextEdit:
-		return texts.Apply(a.Tx, a.M, a.Op, &x)
+		return texts.Apply(a.Tx, a.Head, a.Op, &x)
 	case session.Claim:
 		return a.claim(&x)
 	case session.Complete:
@@ -299,20 +308,8 @@ func (a *applier) applyBody() error {
 	return fmt.Errorf("op %v has a body of type %T: %w", a.Op.Dot, a.Op.Body, session.ErrInvalid)
 }
 
-// noteEmptied applies an op whose content another node has removed.
-func (a *applier) noteEmptied() error {
-	if a.Op.Freed() {
-		return nil
-	}
-	if a.Op.StandsIn() {
-		return a.Tx.Put(session.StandInKey(a.Op.Space, a.Op.Dot), nil)
-	}
-	a.M.Emptied = true
-	return nil
-}
-
 func (a *applier) open(x *session.Open) error {
-	m := a.M
+	m := a.Head
 	before := m.Order()
 	o := session.Opening{Rank: session.RankOf(a.Op), Actor: a.Op.Actor, Order: x.Order, TTL: x.TTL, Labels: x.Labels}
 	at, _ := slices.BinarySearchFunc(m.Opens, o.Rank, func(o session.Opening, r conflict.Rank) int { return o.Rank.Compare(r) })
@@ -326,47 +323,6 @@ func (a *applier) open(x *session.Open) error {
 		return err
 	}
 	return a.set(x.Context)
-}
-
-// erase resets the head, and keeps only which ops were applied. [Purge] deletes the other records.
-func (a *applier) erase(x session.Erase) error {
-	m := a.M
-	if err := unlistLabels(a.Tx, a.Op.Space, a.Op.Session, m.LabelHashes()); err != nil {
-		return err
-	}
-	if m.Replacing {
-		if err := (session.Replacement{Space: a.Op.Space, Session: a.Op.Session}).Drop(a.Tx); err != nil {
-			return err
-		}
-	}
-	m.CoverAll(vclock.Vector{}) // Purge leaves only the head record
-	bare := session.Head{Vector: m.Vector, Firsts: m.Firsts, Slots: m.Slots, Latest: m.Latest, Erased: true}
-	bare.Bucket, bare.ExpiryIndex, bare.OverIndex = m.Bucket, m.ExpiryIndex, m.OverIndex // saveHead removes the index entries
-	if bare.Forgotten = x.Forget; x.Forget {
-		bare.Known, bare.Cleared, bare.Erasing = a.Op.Deps, x.Cleared, x.More
-	}
-	*m = bare
-	return nil
-}
-
-// eraseAgain applies a further erasure to a session that was forgotten. With Forget
-// it comes from another node that forgot the session, or from [session.ClearLate]: the ops
-// that it covers did not come late. Without Forget nothing of the session is to be
-// left.
-//
-// In a session that was cleared, an erasure without Cleared covers the writes of its
-// own node only: other nodes carry theirs to the next session, see [session.CarryLate].
-func eraseAgain(m *session.Head, x session.Erase, op *session.Op) {
-	m.Erasing = x.Forget && x.More
-	if m.Forgotten = x.Forget; x.Forget {
-		deps := op.Deps
-		if m.Cleared && !x.Cleared {
-			deps = ofNode(deps, op.Dot.Origin.Node())
-		}
-		m.Known, m.Cleared = m.Known.Merge(deps), m.Cleared || x.Cleared
-		return
-	}
-	m.Known, m.Cleared = vclock.Vector{}, false
 }
 
 // unknown marks the session for a rebuild by a later release.
@@ -392,13 +348,13 @@ func (a *applier) commands() ([]session.KeyedCommand, error) {
 	if _, erases := a.Op.Body.(session.Erase); erases || a.Op.Key == "" { // a damaged key must not hold up an erasure
 		return nil, nil
 	}
-	return a.M.CommandsAt(a.Tx, a.Op.Space, a.Op.Session, a.Op.Key)
+	return a.Head.CommandsAt(a.Tx, a.Op.Space, a.Op.Session, a.Op.Key)
 }
 
 // Remember adds the op to known, the commands under its idempotency key, and stores them.
 func (a *applier) Remember(known []session.KeyedCommand) error {
 	op := a.Op
-	if op.Key == "" || a.M.Erased {
+	if op.Key == "" || a.Head.Erased {
 		return nil
 	}
 	if i := slices.IndexFunc(known, func(c session.KeyedCommand) bool { return c.ContinuedBy(op) }); i >= 0 {
@@ -434,20 +390,20 @@ func (a *applier) storeCheckpoint(x session.Checkpoint) error {
 	if err := a.Tx.Put(session.CheckpointKey(a.Op.Space, id), session.PackDot(nil, a.Op.Dot)); err != nil {
 		return fmt.Errorf("store checkpoint: %w", err)
 	}
-	if err := a.Tx.Put(append(session.ListedKey(a.Op.Space, x.Of, session.CheckpointTotal(x)), id[:]...), []byte{1}); err != nil {
+	if err := a.Tx.Put(append(session.CheckpointListKey(a.Op.Space, x.Of, session.CheckpointTotal(x)), id[:]...), []byte{1}); err != nil {
 		return fmt.Errorf("list checkpoint: %w", err)
 	}
 	return a.Tx.Put(session.CheckpointsPrefix(a.Op.Space, x.Of), []byte{1})
 }
 
 func (a *applier) setDeadline(x session.Deadline) error {
-	if len(a.M.Deadlines) > 0 {
+	if len(a.Head.Deadlines) > 0 {
 		if err := a.noteReplacement(); err != nil {
 			return err
 		}
 	}
 	var rest []session.StoredDeadline
-	for _, d := range a.M.Deadlines {
+	for _, d := range a.Head.Deadlines {
 		if !a.Op.Deps.Covers(d.Dot) {
 			rest = append(rest, d)
 		}
@@ -458,6 +414,6 @@ func (a *applier) setDeadline(x session.Deadline) error {
 	for at > 0 && rest[at-1].Dot.Compare(d.Dot) > 0 {
 		at--
 	}
-	a.M.Deadlines = append(rest[:at:at], append([]session.StoredDeadline{d}, rest[at:]...)...)
+	a.Head.Deadlines = append(rest[:at:at], append([]session.StoredDeadline{d}, rest[at:]...)...)
 	return nil
 }

@@ -15,14 +15,14 @@ func (a *applier) noteCalls(id string, x *session.Put) error {
 		if c.ID == "" {
 			continue
 		}
-		ids, err := session.OpensOf(a.Tx, a.Op.Space, a.Op.Session, c.ID)
+		ids, err := session.CallersOf(a.Tx, a.Op.Space, a.Op.Session, c.ID)
 		if err != nil {
 			return fmt.Errorf("read calls of id %.80q: %w", c.ID, err)
 		}
 		if n := len(ids); n > 0 && ids[n-1] == id {
 			continue
 		}
-		if err := session.PutOpens(a.Tx, a.Op.Space, a.Op.Session, c.ID, append(ids, id)); err != nil {
+		if err := session.PutCallers(a.Tx, a.Op.Space, a.Op.Session, c.ID, append(ids, id)); err != nil {
 			return fmt.Errorf("store calls of id %.80q: %w", c.ID, err)
 		}
 	}
@@ -88,7 +88,7 @@ func (a *applier) putResults(caller uint64, list []session.CallResult) error {
 }
 
 func (a *applier) putLedger(tool string, l session.Ledger) error {
-	a.M.HasTools = true
+	a.Head.HasTools = true
 	if err := a.Tx.Put(session.NamedKey(a.Op.Space, a.Op.Session, session.RecTool, tool), l.Append(nil)); err != nil {
 		return fmt.Errorf("store ledger of tool call %.80q: %w", tool, err)
 	}

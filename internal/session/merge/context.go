@@ -22,7 +22,7 @@ func (a *applier) store(kind byte, path string, v binaryAppender) error {
 func (a *applier) set(written []session.Leaf) error {
 	space, sessionID := a.Op.Space, a.Op.Session
 	for i := range written {
-		a.M.HasRegisters = true
+		a.Head.HasRegisters = true
 		l := &written[i]
 		reg, replaces, err := session.ReadNamed(a.Tx, session.NamedKey(space, sessionID, session.RecRegister, l.Path), conflict.DecodeRegister)
 		if replaces {
@@ -46,7 +46,7 @@ func (a *applier) set(written []session.Leaf) error {
 
 func (a *applier) reset(path string) error {
 	space, sessionID, deps := a.Op.Space, a.Op.Session, a.Op.Deps
-	if a.M.HasCounters {
+	if a.Head.HasCounters {
 		c, ok, err := session.ReadNamed(a.Tx, session.NamedKey(space, sessionID, session.RecCounter, path), conflict.DecodeCounter)
 		if err != nil {
 			return err
@@ -57,7 +57,7 @@ func (a *applier) reset(path string) error {
 			}
 		}
 	}
-	if a.M.HasSets {
+	if a.Head.HasSets {
 		s, ok, err := session.ReadNamed(a.Tx, session.NamedKey(space, sessionID, session.RecSet, path), conflict.DecodeSet)
 		if err != nil {
 			return err
@@ -73,7 +73,7 @@ func (a *applier) adjust(changes []session.Adjustment) error {
 	sums := map[string]int64{}
 	for i := range changes {
 		if c := &changes[i]; c.Kind == session.CounterAdd {
-			sums[c.Path] = session.AddWithin(sums[c.Path], c.By)
+			sums[c.Path] = session.AddClamped(sums[c.Path], c.By)
 		}
 	}
 	added := map[string]bool{}
@@ -99,7 +99,7 @@ func (a *applier) adjust(changes []session.Adjustment) error {
 }
 
 func (a *applier) add(path string, by int64) error {
-	a.M.HasCounters = true
+	a.Head.HasCounters = true
 	c, _, err := session.ReadNamed(a.Tx, session.NamedKey(a.Op.Space, a.Op.Session, session.RecCounter, path), conflict.DecodeCounter)
 	if err != nil {
 		return err
@@ -111,7 +111,7 @@ func (a *applier) add(path string, by int64) error {
 
 // adjustSet applies changes to the set at a path. A set is one record, so it is read and stored once for all of them.
 func (a *applier) adjustSet(path string, changes []session.Adjustment) error {
-	a.M.HasSets = true
+	a.Head.HasSets = true
 	s, _, err := session.ReadNamed(a.Tx, session.NamedKey(a.Op.Space, a.Op.Session, session.RecSet, path), conflict.DecodeSet)
 	if err != nil {
 		return err
@@ -133,4 +133,13 @@ func additionKey(op *session.Op) string {
 	}
 	sum := sha256.Sum256(binary.AppendUvarint(session.PackText(nil, op.Key), uint64(op.KeyIndex)))
 	return string(sum[:16])
+}
+
+// noteReplacement gives the session an undated notice, unless it has one.
+func (a *applier) noteReplacement() error {
+	if a.Head.Replacing {
+		return nil
+	}
+	a.Head.Replacing = true
+	return a.Tx.Put(session.Replacement{Space: a.Op.Space, Session: a.Op.Session}.Key(), nil)
 }

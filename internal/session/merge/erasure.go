@@ -63,33 +63,55 @@ func noteLabelled(tx session.Tx, space, sessionID string, labels []session.Diges
 	return nil
 }
 
-// lateBytesEach is how many bytes of late ops count in a purge as one record.
-const lateBytesEach = 1 << 10
-
-// clearLate deletes up to limit late ops that known covers.
-func clearLate(tx session.Tx, space, sessionID string, known vclock.Vector, limit int) (int, error) {
-	var seen []vclock.Dot
-	for l, err := range session.EachLate(tx, session.LatePrefix(space, sessionID), nil) {
-		if err != nil {
-			return 0, err
-		}
-		if known.Covers(l.Dot) && len(seen) < limit {
-			seen = append(seen, l.Dot)
-		}
+// noteEmptied applies an op whose content another node has removed.
+func (a *applier) noteEmptied() error {
+	if a.Op.Freed() {
+		return nil
 	}
-	for _, dot := range seen {
-		if err := tx.Delete(session.LateKey(space, sessionID, dot)); err != nil {
-			return 0, fmt.Errorf("clear late op %v: %w", dot, err)
-		}
+	if a.Op.StandsIn() {
+		return a.Tx.Put(session.StandInKey(a.Op.Space, a.Op.Dot), nil)
 	}
-	return len(seen), nil
+	a.Head.Emptied = true
+	return nil
 }
 
-// listOver updates the index of sessions that are over after an op: the session is listed as not yet noticed, or not at all.
-func listOver(tx session.Tx, space, sessionID string, m *session.Head) error {
-	var at uint64
-	if m.IsOver() {
-		at = 1
+// erase resets the head, and keeps only which ops were applied. [Purge] deletes the other records.
+func (a *applier) erase(x session.Erase) error {
+	m := a.Head
+	if err := unlistLabels(a.Tx, a.Op.Space, a.Op.Session, m.LabelHashes()); err != nil {
+		return err
 	}
-	return session.MoveOver(tx, space, sessionID, m, at)
+	if m.Replacing {
+		if err := (session.Replacement{Space: a.Op.Space, Session: a.Op.Session}).Drop(a.Tx); err != nil {
+			return err
+		}
+	}
+	m.CoverAll(vclock.Vector{}) // Purge leaves only the head record
+	bare := session.Head{Vector: m.Vector, Firsts: m.Firsts, Slots: m.Slots, Latest: m.Latest, Erased: true}
+	bare.Bucket, bare.ExpiryIndex, bare.OverIndex = m.Bucket, m.ExpiryIndex, m.OverIndex // saveHead removes the index entries
+	if bare.Forgotten = x.Forget; x.Forget {
+		bare.Known, bare.Cleared, bare.Erasing = a.Op.Deps, x.Cleared, x.More
+	}
+	*m = bare
+	return nil
+}
+
+// eraseAgain applies a further erasure to a session that was forgotten. With Forget
+// it comes from another node that forgot the session, or from [session.ClearLate]: the ops
+// that it covers did not come late. Without Forget nothing of the session is to be
+// left.
+//
+// In a session that was cleared, an erasure without Cleared covers the writes of its
+// own node only: other nodes carry theirs to the next session, see [session.CarryLate].
+func eraseAgain(m *session.Head, x session.Erase, op *session.Op) {
+	m.Erasing = x.Forget && x.More
+	if m.Forgotten = x.Forget; x.Forget {
+		deps := op.Deps
+		if m.Cleared && !x.Cleared {
+			deps = ofNode(deps, op.Dot.Origin.Node())
+		}
+		m.Known, m.Cleared = m.Known.Merge(deps), m.Cleared || x.Cleared
+		return
+	}
+	m.Known, m.Cleared = vclock.Vector{}, false
 }

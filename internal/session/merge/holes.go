@@ -96,7 +96,7 @@ func applyOverHoles(tx session.Tx, space string, ops []rebuilt) error {
 func (a *applier) noteHoles() error {
 	op := a.Op
 	missing := op.Deps.Beyond(a.before)
-	if missing.IsEmpty() || a.M.Erased {
+	if missing.IsEmpty() || a.Head.Erased {
 		return nil
 	}
 	holes, err := Holes(a.Tx, op.Space, op.Session)
@@ -106,8 +106,8 @@ func (a *applier) noteHoles() error {
 	if err != nil {
 		return fmt.Errorf("note missing causes: %w", err)
 	}
-	a.M.HasHoles = true
-	if _, opens := op.Body.(session.Open); opens || a.M.Opened() || op.Session == session.CheckpointSession || op.Session == session.ErasureSession {
+	a.Head.HasHoles = true
+	if _, opens := op.Body.(session.Open); opens || a.Head.Opened() || op.Session == session.CheckpointSession || op.Session == session.ErasureSession {
 		return nil
 	}
 	return a.open(&session.Open{Order: session.Turns})

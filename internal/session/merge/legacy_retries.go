@@ -61,7 +61,7 @@ func MergeRetried(tx session.Tx, space string, dot vclock.Dot) error {
 	if err != nil || len(repeats) == 0 {
 		return err
 	}
-	a := applier{Tx: tx, M: m, Op: &op, slot: m.Slots + 1} // as if an op came after all that are in the log
+	a := applier{Tx: tx, Head: m, Op: &op, slot: m.Slots + 1} // as if an op came after all that are in the log
 	if err := a.mergeRepeat(writeOf(&op, repeats)); err != nil {
 		return fmt.Errorf("merge the repeats of %v in session %s: %w", dot, op.Session, err)
 	}

@@ -18,7 +18,7 @@ func putEntry(tx session.Tx, space, sessionID string, slot uint64, e session.Log
 
 func (a *applier) putLocated(id string, at session.Location) error {
 	tx, space, sessionID := a.Tx, a.Op.Space, a.Op.Session
-	a.M.Unnamed = false
+	a.Head.Unnamed = false
 	b := session.PackDot(binary.AppendUvarint(nil, at.Slot), at.Puts[0])
 	b = append(b, byte(session.BoolNumber(len(at.Puts) > 1)))
 	if err := tx.Put(session.NamedKey(space, sessionID, session.RecMessage, id), b); err != nil {

@@ -12,7 +12,7 @@ import (
 )
 
 func (a *applier) put(x *session.Put) error {
-	m, space, sessionID := a.M, a.Op.Space, a.Op.Session
+	m, space, sessionID := a.Head, a.Op.Space, a.Op.Session
 	id, rank := session.MessageID(a.Op), session.RankOf(a.Op)
 	parent, known, err := a.place(x.Parent, rank)
 	if err != nil {
@@ -66,7 +66,7 @@ func (a *applier) listSystem(x *session.Put, slot uint64) error {
 
 // putAgain merges another put of an existing message. The put with the smaller rank wins.
 func (a *applier) putAgain(id string, at session.Location, parent uint64, root bool) error {
-	m, space, sessionID := a.M, a.Op.Space, a.Op.Session
+	m, space, sessionID := a.Head, a.Op.Space, a.Op.Session
 	if at.Row != nil {
 		return session.NoLogEntry(a.Tx, space, sessionID, at.Slot)
 	}
@@ -125,7 +125,7 @@ func (a *applier) putAgain(id string, at session.Location, parent uint64, root b
 // author had seen a put of it that is of smaller rank; all other messages
 // stand at the root, on every replica.
 func (a *applier) place(parent string, rank conflict.Rank) (slot uint64, known bool, err error) {
-	m := a.M
+	m := a.Head
 	if parent == "" {
 		return 0, true, nil
 	}
@@ -153,7 +153,7 @@ func (a *applier) place(parent string, rank conflict.Rank) (slot uint64, known b
 
 // seen finds the slot of a message that the author of the op had seen.
 func (a *applier) seen(id string) (slot uint64, ok bool, err error) {
-	at, ok, err := session.LocateMessage(a.Tx, a.Op.Space, a.Op.Session, a.M, id)
+	at, ok, err := session.LocateMessage(a.Tx, a.Op.Space, a.Op.Session, a.Head, id)
 	if err != nil || !ok {
 		return 0, false, err
 	}
@@ -202,7 +202,7 @@ func (a *applier) change(id string, alter func(*session.StoredEdits)) error {
 	if err != nil || !ok {
 		return err
 	}
-	a.M.HasEdits = true
+	a.Head.HasEdits = true
 	e, err := session.EditsAt(a.Tx, space, sessionID, id)
 	if err != nil {
 		return fmt.Errorf("read edits of message %s: %w", id, err)
@@ -255,8 +255,8 @@ func reorder(tx session.Tx, space, sessionID string, m *session.Head) error {
 
 // own updates the session's owner. It stores the start of each epoch but the first, because later messages of the previous epoch may be overtaken.
 func (a *applier) own(x *session.Put) error {
-	before, rank := a.M.Owner, session.RankOf(a.Op)
-	if !a.M.Owner.Take(a.Op) || x.Epoch == 1 || before.In == x.Epoch && before.Last.Compare(rank) < 0 {
+	before, rank := a.Head.Owner, session.RankOf(a.Op)
+	if !a.Head.Owner.Take(a.Op) || x.Epoch == 1 || before.In == x.Epoch && before.Last.Compare(rank) < 0 {
 		return nil // in the last case the epoch has an earlier message
 	}
 	began, ok, err := session.EpochAt(a.Tx, a.Op.Space, a.Op.Session, x.Epoch)
@@ -271,7 +271,7 @@ func (a *applier) own(x *session.Put) error {
 
 // addToLine places the message of the op as a reply to the one at parent.
 func (a *applier) addToLine(parent uint64, rank conflict.Rank) error {
-	m, space, sessionID := a.M, a.Op.Space, a.Op.Session
+	m, space, sessionID := a.Head, a.Op.Space, a.Op.Session
 	if m.Older.Apart && parent != 0 && parent < m.Line.Runs[0].From {
 		if err := m.LoadLine(a.Tx, space, sessionID); err != nil {
 			return err

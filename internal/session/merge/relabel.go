@@ -7,7 +7,7 @@ import (
 )
 
 func (a *applier) relabel(x session.Relabel) error {
-	m, keys := a.M, session.RelabelledKeys(x)
+	m, keys := a.Head, session.RelabelledKeys(x)
 	m.Relabels = without(m.Relabels, func(v session.LabelValue) bool { return slices.Contains(keys, v.Key) && a.Op.Deps.Covers(v.Dot) })
 	for key, value := range x.Set {
 		m.Relabels = append(m.Relabels, session.LabelValue{Label: session.Label{Key: key, Value: value}, Dot: a.Op.Dot, Stamp: a.Op.Stamp})
@@ -33,14 +33,14 @@ func replaceLabels(o *session.Opening, keys []string) {
 
 // mergeLabelling is [applier.merge] for an op that may write labels. It also updates the indexes.
 func (a *applier) mergeLabelling(known []session.KeyedCommand) error {
-	before := a.M.LabelHashes()
+	before := a.Head.LabelHashes()
 	if err := a.merge(known); err != nil {
 		return err
 	}
 	if err := a.shareReplaced(); err != nil {
 		return err
 	}
-	after := a.M.LabelHashes()
+	after := a.Head.LabelHashes()
 	gone := without(before, func(h session.Digest) bool { return slices.Contains(after, h) })
 	if err := unlistLabels(a.Tx, a.Op.Space, a.Op.Session, gone); err != nil {
 		return err
@@ -53,8 +53,8 @@ func (a *applier) mergeLabelling(known []session.KeyedCommand) error {
 
 // shareReplaced makes the openings of one retried request agree on which of their labels were replaced.
 func (a *applier) shareReplaced() (err error) {
-	opens := a.M.Opens
-	if len(opens) < 2 || !a.M.Relabelled() {
+	opens := a.Head.Opens
+	if len(opens) < 2 || !a.Head.Relabelled() {
 		return nil
 	}
 	ops := make([]session.Op, len(opens))

@@ -11,13 +11,6 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// writeOf makes a write of an op and its repeats.
-func writeOf(op *session.Op, repeats []session.Op) session.RetriedWrite {
-	w := append(session.RetriedWrite{*op}, repeats...)
-	slices.SortFunc(w, func(a, b session.Op) int { return session.MadeOrder(&a, &b) })
-	return w
-}
-
 // Values, additions, set elements, states, deadlines and labels are items: a write leaves one in a cell, and a later write
 // that clears the cell removes it. Without repeats, "later" means that the op's Deps cover the item's dot, and package
 // conflict does all the work. With repeats the rule is this:
@@ -84,7 +77,8 @@ func CellsOf(body session.Body) (fills, clears []Cell) {
 		fills = []Cell{{Kind: session.RecHead, Part: PartState}}
 	case session.Deadline:
 		fills = []Cell{{Kind: session.RecHead, Part: PartDeadline}}
-	case session.Put, session.Redact, session.TextEdit, session.Claim, session.Complete, session.Expire, session.Erase, session.Erased, session.Checkpoint, session.LabelErasure, session.Unknown:
+	case session.Put, session.Redact, session.TextEdit, session.Claim, session.Complete, session.Expire, session.Erase, session.Erased,
+		session.Checkpoint, session.LabelErasure, session.Unknown:
 	}
 	return fills, fills
 }
@@ -94,7 +88,8 @@ func MergesByOrder(body session.Body) bool {
 	switch body.(type) {
 	case session.Open, session.Set, session.Adjust, session.Edit, session.Transition, session.Deadline, session.Relabel:
 		return true
-	case session.Put, session.Redact, session.TextEdit, session.Claim, session.Complete, session.Expire, session.Erase, session.Erased, session.Checkpoint, session.LabelErasure, session.Unknown:
+	case session.Put, session.Redact, session.TextEdit, session.Claim, session.Complete, session.Expire, session.Erase, session.Erased,
+		session.Checkpoint, session.LabelErasure, session.Unknown:
 	}
 	return false
 }
@@ -115,7 +110,7 @@ func (a *applier) merge(known []session.KeyedCommand) error {
 		a.conflicts = 0 // the first op to arrive has counted them
 		return a.mergeRepeat(writeOf(a.Op, repeats))
 	}
-	if a.M.HasRepeats && !a.Op.Deps.Includes(a.before) { // its author may have seen an item by another op than the first
+	if a.Head.HasRepeats && !a.Op.Deps.Includes(a.before) { // its author may have seen an item by another op than the first
 		if err := (&repeatMerge{applier: a}).clear(session.RetriedWrite{*a.Op}); err != nil {
 			return err
 		}
@@ -123,12 +118,19 @@ func (a *applier) merge(known []session.KeyedCommand) error {
 	return a.applyBody()
 }
 
+// writeOf makes a write of an op and its repeats.
+func writeOf(op *session.Op, repeats []session.Op) session.RetriedWrite {
+	w := append(session.RetriedWrite{*op}, repeats...)
+	slices.SortFunc(w, func(a, b session.Op) int { return session.MadeOrder(&a, &b) })
+	return w
+}
+
 // mergeRepeat corrects the items after an op of the write w was applied as if it were a write of its own.
 //
 // The op changes only how w stands to other writes. So the items that may change are those of w, and those of the writes
 // that an op of w had seen but that w does not follow. It reads the ops that the first try had not seen.
 func (a *applier) mergeRepeat(w session.RetriedWrite) error {
-	a.M.HasRepeats = true
+	a.Head.HasRepeats = true
 	if err := wantBack(w, a.Tx); err != nil {
 		return err
 	}
@@ -168,7 +170,7 @@ func (r *repeatMerge) writeWith(op *session.Op) (session.RetriedWrite, error) {
 // Only ops that pass the filter are read. A write comes once for each of these ops.
 func (r *repeatMerge) unseen(filter func(vclock.Dot) bool) iter.Seq2[session.RetriedWrite, error] {
 	return func(yield func(session.RetriedWrite, error) bool) {
-		logged := *r.M
+		logged := *r.Head
 		logged.Slots = r.slot - 1 // the op that is being applied is not in the log yet
 		for dot, err := range UncoveredOps(r.Tx, r.Op.Space, r.Op.Session, &logged, r.repeated[0].Deps) {
 			if err == nil && (r.repeated.Has(dot) || !filter(dot)) {
@@ -231,7 +233,7 @@ func (r *repeatMerge) refill(w session.RetriedWrite) error {
 			return err
 		}
 	}
-	again := applier{Tx: r.Tx, M: r.M, Op: &op}
+	again := applier{Tx: r.Tx, Head: r.Head, Op: &op}
 	return again.applyBody()
 }
 
@@ -317,7 +319,7 @@ func (r *repeatMerge) remove(c Cell, gone func(vclock.Dot) bool) error {
 			return next
 		})
 	case c.Kind == session.RecEdits:
-		return rewrite(r.applier, c, session.WholeEdits, func(e session.StoredEdits) session.StoredEdits {
+		return rewrite(r.applier, c, session.EditsDecoder, func(e session.StoredEdits) session.StoredEdits {
 			if c.Part == PartContent {
 				e.Content = values(e.Content)
 			} else {
@@ -326,11 +328,11 @@ func (r *repeatMerge) remove(c Cell, gone func(vclock.Dot) bool) error {
 			return e
 		})
 	case c.Part == PartLabel:
-		r.M.Relabels = without(r.M.Relabels, func(v session.LabelValue) bool { return v.Key == c.Name && gone(v.Dot) })
+		r.Head.Relabels = without(r.Head.Relabels, func(v session.LabelValue) bool { return v.Key == c.Name && gone(v.Dot) })
 	case c.Part == PartState:
-		r.M.Life.Moves = without(r.M.Life.Moves, func(m conflict.Move) bool { return gone(m.Dot) })
+		r.Head.Life.Moves = without(r.Head.Life.Moves, func(m conflict.Move) bool { return gone(m.Dot) })
 	default:
-		r.M.Deadlines = without(r.M.Deadlines, func(d session.StoredDeadline) bool { return gone(d.Dot) })
+		r.Head.Deadlines = without(r.Head.Deadlines, func(d session.StoredDeadline) bool { return gone(d.Dot) })
 	}
 	return nil
 }
@@ -362,13 +364,4 @@ func wantBack(w session.RetriedWrite, tx session.Tx) error {
 		}
 	}
 	return nil
-}
-
-// noteReplacement gives the session an undated notice, unless it has one.
-func (a *applier) noteReplacement() error {
-	if a.M.Replacing {
-		return nil
-	}
-	a.M.Replacing = true
-	return a.Tx.Put(session.Replacement{Space: a.Op.Space, Session: a.Op.Session}.Key(), nil)
 }

@@ -26,12 +26,15 @@ func TestWhatARetryReplaces(t *testing.T) {
 		steps []enginetest.Step
 		want  string
 	}{
-		"an older value":         {[]enginetest.Step{{At: "z", Key: "y", Do: y}, {At: "a", Key: "x", Do: x}, {At: "z", Key: "x", Do: x}}, `{"v":"x"} []`},
-		"a newer value":          {[]enginetest.Step{{At: "a", Key: "x", Do: x}, {At: "z", Key: "y", Do: y}, {At: "z", Key: "x", Do: x}}, `{"v":"y"} ["x"]`},
-		"an older element":       {[]enginetest.Step{{At: "z", Key: "p", Do: put}, {At: "a", Key: "t", Do: take}, {At: "z", Key: "t", Do: take}}, `{} []`},
-		"a newer element":        {[]enginetest.Step{{At: "a", Key: "t", Do: take}, {At: "z", Key: "p", Do: put}, {At: "z", Key: "t", Do: take}}, `{"cart":["tv"]} []`},
-		"retries in other order": {[]enginetest.Step{{At: "a", Key: "x", Do: x}, {At: "a", Key: "y", Do: y}, {At: "z", Key: "y", Do: y}, {At: "z", Key: "x", Do: x}}, `{"v":"y"} []`},
-		"leaves of one site": {[]enginetest.Step{{At: "z", Key: "y", Do: enginetest.Patch(`{"v":{"w":1}}`)}, {At: "a", Key: "x", Do: enginetest.Patch(`{"v":null}`)}, {At: "z", Key: "x", Do: enginetest.Patch(`{"v":null}`)}},
+		"an older value":   {[]enginetest.Step{{At: "z", Key: "y", Do: y}, {At: "a", Key: "x", Do: x}, {At: "z", Key: "x", Do: x}}, `{"v":"x"} []`},
+		"a newer value":    {[]enginetest.Step{{At: "a", Key: "x", Do: x}, {At: "z", Key: "y", Do: y}, {At: "z", Key: "x", Do: x}}, `{"v":"y"} ["x"]`},
+		"an older element": {[]enginetest.Step{{At: "z", Key: "p", Do: put}, {At: "a", Key: "t", Do: take}, {At: "z", Key: "t", Do: take}}, `{} []`},
+		"a newer element": {[]enginetest.Step{{At: "a", Key: "t", Do: take}, {At: "z", Key: "p", Do: put}, {At: "z", Key: "t", Do: take}},
+			`{"cart":["tv"]} []`},
+		"retries in other order": {[]enginetest.Step{{At: "a", Key: "x", Do: x}, {At: "a", Key: "y", Do: y}, {At: "z", Key: "y", Do: y},
+			{At: "z", Key: "x", Do: x}}, `{"v":"y"} []`},
+		"leaves of one site": {[]enginetest.Step{{At: "z", Key: "y", Do: enginetest.Patch(`{"v":{"w":1}}`)},
+			{At: "a", Key: "x", Do: enginetest.Patch(`{"v":null}`)}, {At: "z", Key: "x", Do: enginetest.Patch(`{"v":null}`)}},
 			`{} []`},
 	} {
 		s := enginetest.NewSites(t)
@@ -56,7 +59,7 @@ func TestRepeatedClaimIsOneClaim(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Run([]enginetest.Step{{At: "z", Key: "l", Do: session.ClaimTool{Tool: "pay", By: "second", Over: &held.Claim.Dot}}})
+	s.Run([]enginetest.Step{{At: "z", Key: "l", Do: session.ClaimTool{Tool: "pay", By: "second", Over: &views.ClaimDot(held.Claim)}}})
 	enginetest.SyncAll(a, z)
 	got, err := views.ToolOf(a.Tx, enginetest.Space, "s", claim)
 	if err != nil || got.Claim.By != "second" || len(got.Others) != 1 || len(a.View("s").Conflicts) > 0 {
@@ -65,7 +68,7 @@ func TestRepeatedClaimIsOneClaim(t *testing.T) {
 }
 
 // TestRepeatsFollowTheRule draws requests, retries at other replicas and partial exchanges. It compares the stored
-// items with the rule of repeatmerge.go, worked out from all ops at once.
+// items with the rule of repeat.go, worked out from all ops at once.
 func TestRepeatsFollowTheRule(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
@@ -126,7 +129,7 @@ func upgraded(h *enginetest.History) {
 			err = old.Apply(op, from.Feeds[dot.Origin][dot.Seq-1])
 		}
 		if err == nil {
-			err = (&merge.Applier{Tx: old.Tx, M: &session.Head{}, Op: &op}).Remember(known)
+			err = (&merge.Applier{Tx: old.Tx, Head: &session.Head{}, Op: &op}).Remember(known)
 		}
 		if err != nil {
 			h.T.Fatal(err)

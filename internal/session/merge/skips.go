@@ -20,7 +20,7 @@ const minSkip = 4
 
 // skipRedaction stores skips around the message that the op has redacted, and around the slot of the op itself.
 func (a *applier) skipRedaction() error {
-	if _, redacts := a.Op.Body.(session.Redact); !redacts || !a.M.HasEdits {
+	if _, redacts := a.Op.Body.(session.Redact); !redacts || !a.Head.HasEdits {
 		return nil
 	}
 	if a.redacted != 0 {
@@ -34,7 +34,7 @@ func (a *applier) skipRedaction() error {
 
 // skipAround joins a slot without a live message, and all such slots beside it, into one skip. It returns the last of them.
 func (a *applier) skipAround(slot uint64) (last uint64, err error) {
-	rd := session.Source{Reader: a.Tx, Space: a.Op.Space, Session: a.Op.Session, Head: a.M}
+	rd := session.Source{Reader: a.Tx, Space: a.Op.Space, Session: a.Op.Session, Head: a.Head}
 	var ends []uint64
 	crossed := func(near, far uint64) { ends = append(ends, near, far) }
 	before, err := rd.NextLive(slot, true, crossed)

@@ -51,7 +51,7 @@ func ApplyStubBefore(s *session.Stub, tx session.Tx, space string, seq vclock.Se
 	if err != nil {
 		return false, err
 	}
-	a := applier{Tx: tx, M: m, Op: &session.Op{Space: space, Session: s.Session}}
+	a := applier{Tx: tx, Head: m, Op: &session.Op{Space: space, Session: s.Session}}
 	for ; s.Applied < len(s.Rows) && s.Rows[s.Applied].Seq < seq; s.Applied++ {
 		row, rank := &s.Rows[s.Applied], conflict.Rank{Stamp: s.Rows[s.Applied].Stamp, Dot: s.Dot(s.Applied)}
 		if m.Line.Tip.Compare(rank) >= 0 {

@@ -129,7 +129,7 @@ func expandStub(s *session.Stub, tx session.Tx, space, sessionID string, m *sess
 		return err
 	}
 	for i, row := range s.Rows {
-		a := applier{Tx: tx, M: m, Op: &ops[i], slot: row.Slot, at: session.LogEntry{Message: true, Dot: s.Dot(i), Shown: s.Dot(i)}}
+		a := applier{Tx: tx, Head: m, Op: &ops[i], slot: row.Slot, at: session.LogEntry{Message: true, Dot: s.Dot(i), Shown: s.Dot(i)}}
 		if err := a.reindexMessage(ContinuesBatch(a.Op, i)); err != nil {
 			return err
 		}
@@ -155,14 +155,14 @@ func (a *applier) reindexMessage(counted bool) error {
 		}
 	}
 	for _, call := range session.CallsOf(&put) {
-		if err := a.insertOpen(call.ID, id); err != nil {
+		if err := a.insertCaller(call.ID, id); err != nil {
 			return err
 		}
 	}
 	if err := a.attach(&put, a.slot, &a.at); err != nil {
 		return err
 	}
-	if a.M.HasEdits {
+	if a.Head.HasEdits {
 		edits, err := a.Tx.Get(session.NamedKey(space, sessionID, session.RecEdits, id))
 		if a.at.Edited = edits != nil; a.at.Edited { // an edit may have a large value, which the session shows from now on
 			err = a.Tx.Put(fileindex.Notice(space, sessionID), nil)
@@ -174,16 +174,16 @@ func (a *applier) reindexMessage(counted bool) error {
 	return putEntry(a.Tx, space, sessionID, a.slot, a.at)
 }
 
-// insertOpen lists a message under the id of a call, in the order of slots.
-func (a *applier) insertOpen(call, id string) error {
+// insertCaller lists a message under the id of a call, in the order of slots.
+func (a *applier) insertCaller(call, id string) error {
 	space, sessionID := a.Op.Space, a.Op.Session
-	ids, err := session.OpensOf(a.Tx, space, sessionID, call)
+	ids, err := session.CallersOf(a.Tx, space, sessionID, call)
 	if err != nil || call == "" || slices.Contains(ids, id) {
 		return err
 	}
 	at := len(ids)
 	for ; at > 0; at-- {
-		other, _, err := session.LocateMessage(a.Tx, space, sessionID, a.M, ids[at-1])
+		other, _, err := session.LocateMessage(a.Tx, space, sessionID, a.Head, ids[at-1])
 		if err != nil {
 			return err
 		}
@@ -191,7 +191,7 @@ func (a *applier) insertOpen(call, id string) error {
 			break
 		}
 	}
-	return session.PutOpens(a.Tx, space, sessionID, call, slices.Insert(ids, at, id))
+	return session.PutCallers(a.Tx, space, sessionID, call, slices.Insert(ids, at, id))
 }
 
 // nothingLeftOut returns an error that wraps [session.ErrHistoryAway] if a session has ops in gaps: a rebuild needs them all. ops are

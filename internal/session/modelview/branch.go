@@ -11,15 +11,15 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// thought is the set of messages that a model is shown: all but the replaced branches.
+// shownBranches is the set of messages that a model is shown: all but the replaced branches.
 //
 // A reply replaces an earlier reply with the same parent and role if its author had seen that reply, as when an answer is regenerated
 // or a question is edited. Concurrent replies all stay.
-type thought struct {
+type shownBranches struct {
 	kept []conflict.Segment // by slot; nil: all messages
 }
 
-func (t *thought) has(slot uint64) bool {
+func (t *shownBranches) has(slot uint64) bool {
 	if t.kept == nil {
 		return true
 	}
@@ -32,13 +32,13 @@ func (t *thought) has(slot uint64) bool {
 	return i < len(t.kept) && t.kept[i].From <= slot
 }
 
-// thought finds the messages to show. through is 0, or the slot of a message to include even if it was replaced.
-func (v *modelView) thought(through uint64) (thought, error) {
+// shownBranches finds the messages to show. through is 0, or the slot of a message to include even if it was replaced.
+func (v *modelView) shownBranches(through uint64) (shownBranches, error) {
 	if len(v.Head.Line.Runs) < 2 || through == 0 && v.Head.Order() == session.Chat { // in a chat many people reply to each other
-		return thought{}, nil
+		return shownBranches{}, nil
 	}
 	if err := v.LoadLine(); err != nil {
-		return thought{}, err
+		return shownBranches{}, err
 	}
 	path := v.Head.Line.Path(through)
 	kept, err := v.Head.Line.Pruned(func(fork []conflict.Branch) ([]bool, error) {
@@ -53,7 +53,7 @@ func (v *modelView) thought(through uint64) (thought, error) {
 		return out, v.replaced(fork, out)
 	})
 	slices.SortFunc(kept, func(a, b conflict.Segment) int { return int(int64(a.From) - int64(b.From)) })
-	return thought{kept}, err
+	return shownBranches{kept}, err
 }
 
 // sibling is what decides whether a branch replaces another.

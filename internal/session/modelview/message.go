@@ -271,7 +271,7 @@ const (
 )
 
 func plainID(s string, most int) bool {
-	return s != "" && len(s) <= most && !strings.HasPrefix(s, views.MadeID) && !strings.ContainsFunc(s, func(r rune) bool {
+	return s != "" && len(s) <= most && !strings.HasPrefix(s, views.CallIDPrefix) && !strings.ContainsFunc(s, func(r rune) bool {
 		return !('a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || r == '_' || r == '-')
 	})
 }
@@ -282,7 +282,7 @@ func (v *modelView) firstWith(call string) (string, error) {
 		v.Pieces.Volatile = true
 		return first, nil
 	}
-	ids, err := session.OpensOf(v.Reader, v.Space, v.Session, call)
+	ids, err := session.CallersOf(v.Reader, v.Space, v.Session, call)
 	if err != nil {
 		return "", err
 	}

@@ -20,7 +20,9 @@ func TestTurnsStayWhole(t *testing.T) {
 	a, b := enginetest.NewReplica(t, "a"), enginetest.NewReplica(t, "b")
 	a.Do("s", session.OpenSession{})
 	a.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("hi")}})
-	a.Do("s", session.Append{Messages: []session.Draft{enginetest.Call(`[{"id":"c1","name":"f","arguments":{"x":1}},{"id":"c2","function":{"name":"g","arguments":"{}"}}]`)}})
+	a.Do("s", session.Append{Messages: []session.Draft{
+		enginetest.Call(`[{"id":"c1","name":"f","arguments":{"x":1}},{"id":"c2","function":{"name":"g","arguments":"{}"}}]`),
+	}})
 	enginetest.SyncAll(a, b)
 	b.Wall = a.Wall + 1
 	b.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("still there?")}}) // interrupts, and stands before the results by its stamp
@@ -75,7 +77,8 @@ func TestResultsFindTheirCalls(t *testing.T) {
 		{"other name", []session.Draft{enginetest.ResultOf("", "h", "stray")}, nil},
 		{"by id", []session.Draft{enginetest.Call(`[{"id":"c1","name":"f"}]`), enginetest.ResultOf("c1", "f", "c1")}, nil},
 		{"by id twice", []session.Draft{enginetest.ResultOf("c1", "f", "again")}, session.ErrCallAnswered},
-		{"twice in one call", []session.Draft{enginetest.Call(`[{"id":"c2","name":"f"}]`), enginetest.ResultOf("c2", "", "1"), enginetest.ResultOf("c2", "", "2")}, session.ErrCallAnswered},
+		{"twice in one call", []session.Draft{enginetest.Call(`[{"id":"c2","name":"f"}]`), enginetest.ResultOf("c2", "", "1"),
+			enginetest.ResultOf("c2", "", "2")}, session.ErrCallAnswered},
 		{"the id again", []session.Draft{enginetest.Say("more"), enginetest.Call(`[{"id":"c1","name":"f"}]`)}, nil},
 		{"its result", []session.Draft{enginetest.ResultOf("c1", "f", "c1 again")}, nil},
 		{"a model without ids", []session.Draft{{ID: "m", Role: session.RoleAssistant, ToolCalls: []byte(`[{"name":"f"},{"name":"f"}]`)}}, nil},
@@ -86,7 +89,8 @@ func TestResultsFindTheirCalls(t *testing.T) {
 		{"interrupted", []session.Draft{enginetest.Say("next"), enginetest.Call(`[{"name":"f","id":"late"}]`), enginetest.Say("never mind")}, nil},
 		{"in the next turn", []session.Draft{enginetest.Call(`[{"name":"f"}]`), enginetest.ResultOf("", "f", "of the next")}, nil},
 		{"late", []session.Draft{enginetest.ResultOf("late", "f", "late")}, nil},
-		{"a user calls nothing", []session.Draft{{Role: "user", Content: []byte(`""`), ToolCalls: []byte(`[{"id":"u","name":"f"}]`)}, enginetest.ResultOf("u", "", "x")}, session.ErrNoCall},
+		{"a user calls nothing", []session.Draft{{Role: "user", Content: []byte(`""`), ToolCalls: []byte(`[{"id":"u","name":"f"}]`)},
+			enginetest.ResultOf("u", "", "x")}, session.ErrNoCall},
 	}
 	for _, s := range steps {
 		if err := add(s.drafts...); !errors.Is(err, s.want) {
@@ -138,7 +142,8 @@ func TestInterruptedTurnIsRepaired(t *testing.T) {
 	r.Do("s", session.RedactMessage{ID: page[1].ID})
 	r.Do("s", session.RedactMessage{ID: page[2].ID})
 	enginetest.WholeAndStrict(t, r, "s")
-	if text := enginetest.Marshal(t, r.Messages("s", session.Query{Model: true, Repair: true})[:3]); strings.Contains(text, `"c1"`) || strings.Contains(text, "one") {
+	if text := enginetest.Marshal(t, r.Messages("s", session.Query{Model: true, Repair: true})[:3]); strings.Contains(text, `"c1"`) ||
+		strings.Contains(text, "one") {
 		t.Errorf("a redacted turn shows\n%s", text)
 	}
 }
@@ -149,13 +154,15 @@ func TestTailIsOfWholeTurns(t *testing.T) {
 	r.Do("s", session.OpenSession{})
 	for i := range 4 {
 		n := fmt.Sprint(i)
-		r.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("q" + n), enginetest.Call(`[{"name":"f"},{"name":"f"}]`), enginetest.ResultOf("", "f", "r"+n), {Role: session.RoleAssistant, Content: []byte(`"a` + n + `"`)}}})
+		r.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("q" + n), enginetest.Call(`[{"name":"f"},{"name":"f"}]`),
+			enginetest.ResultOf("", "f", "r"+n), {Role: session.RoleAssistant, Content: []byte(`"a` + n + `"`)}}})
 	}
 	for _, c := range []struct {
 		q    session.Query
 		want string
 	}{
-		{session.Query{Last: 1}, "q3"}, {session.Query{Last: 5}, "q3"}, {session.Query{Last: 9}, "q3"}, {session.Query{Last: 10}, "q2 q3"}, {session.Query{Last: 100}, "q0 q1 q2 q3"},
+		{session.Query{Last: 1}, "q3"}, {session.Query{Last: 5}, "q3"}, {session.Query{Last: 9}, "q3"}, {session.Query{Last: 10}, "q2 q3"},
+		{session.Query{Last: 100}, "q0 q1 q2 q3"},
 		{session.Query{}, "q0 q1 q2 q3"}, {session.Query{Limit: 10}, "q2 q3"}, {session.Query{Tokens: 1}, "q3"}, {session.Query{Tokens: 1 << 20}, "q0 q1 q2 q3"},
 		{session.Query{Tokens: 1 << 20, Last: 11}, "q2 q3"},
 	} {
@@ -239,7 +246,8 @@ func TestCallAnsweredAtTwoReplicas(t *testing.T) {
 	if last := page[len(page)-1]; string(last.Content) != `"at a"` || len(last.Others) != 1 {
 		t.Errorf("the result is %+v, want that of a with the other", last)
 	}
-	if _, err := a.Try(session.Command{Session: "s", Do: session.Append{Messages: []session.Draft{enginetest.ResultOf("c", "", "thrice")}}}); !errors.Is(err, session.ErrCallAnswered) {
+	if _, err := a.Try(session.Command{Session: "s",
+		Do: session.Append{Messages: []session.Draft{enginetest.ResultOf("c", "", "thrice")}}}); !errors.Is(err, session.ErrCallAnswered) {
 		t.Errorf("a third result: %v", err)
 	}
 }

@@ -251,7 +251,8 @@ func TestURLSafeBase64IsTranslated(t *testing.T) {
 	picture := `{"role":"user","parts":[{"text":null,"inline_data":{"mime_type":"image/png","data":"` + png + `-_-_"}}]}`
 	r := conversation(t, picture)
 	standard := png + "+/+/"
-	for api, want := range map[string]string{"gemini": picture, "openai": "base64," + standard, "responses": "base64," + standard, "anthropic": `"` + standard + `"`} {
+	for api, want := range map[string]string{"gemini": picture, "openai": "base64," + standard, "responses": "base64," + standard, "anthropic": `"` +
+		standard + `"`} {
 		if text := wireText(viewFor(r, api, session.Query{})); !strings.Contains(text, want) {
 			t.Errorf("%s is given %s, want %s in it", api, text, want)
 		}

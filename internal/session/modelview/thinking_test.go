@@ -60,7 +60,8 @@ func TestUnrecordedThinking(t *testing.T) {
 			"top user assistant:a1 user assistant"},
 		"redaction": {func(r *enginetest.Replica) { r.Do("s", session.RedactMessage{ID: "a1"}) }, session.Query{}, "top user assistant"},
 		"redacted result": {func(r *enginetest.Replica) {
-			post(r, asked(3), `{"role":"assistant","tool_calls":[{"id":"c","name":"f"}]}`, `{"id":"r","role":"tool","tool_call_id":"c","content":"3"}`, thinkingAnswer("a3"))
+			post(r, asked(3), `{"role":"assistant","tool_calls":[{"id":"c","name":"f"}]}`, `{"id":"r","role":"tool","tool_call_id":"c","content":"3"}`,
+				thinkingAnswer("a3"))
 			r.Do("s", session.RedactMessage{ID: "r"})
 		}, session.Query{}, "top user assistant:a1 user assistant:a2 user assistant user assistant"},
 		"displaced file": {func(r *enginetest.Replica) {

@@ -55,19 +55,11 @@ func viewOfHead(r session.Reader, space, sessionID string, m *session.Head, q se
 	v.files = modelapi.Show(modelapi.API(q.For), q.Files, q.Allowance.Take)
 	var before, after, through uint64
 	for slot, mark := range map[*uint64]string{&before: q.Before, &after: q.After, &through: q.Branch} {
-		if mark == "" {
-			continue
-		}
-		at, ok, err := session.LocateMessage(r, space, sessionID, m, mark)
-		if err != nil {
+		if *slot, err = v.Marked(mark); err != nil {
 			return session.ModelPage{}, err
 		}
-		if !ok {
-			return session.ModelPage{}, fmt.Errorf("message %.140q: %w", mark, session.ErrNoMessage)
-		}
-		*slot = at.Slot
 	}
-	if v.line, err = v.thought(through); err != nil {
+	if v.line, err = v.shownBranches(through); err != nil {
 		return session.ModelPage{}, err
 	}
 	if err := v.orderAnswers(); err != nil {
@@ -101,7 +93,7 @@ type modelView struct {
 	q      session.Query
 	files  *modelapi.Shown
 	packer *groupPacker
-	line   thought
+	line   shownBranches
 	system []unit // instructions
 	kept   []unit // the turns, nearest first
 	taken  extent // by system and kept together

@@ -59,7 +59,8 @@ func fetchWanted(r *enginetest.Replica, from []*enginetest.Replica) (got bool) {
 			var theirs session.Record
 			if op, theirs, err = session.OpAt(from[i].Tx, enginetest.Space, op.Dot); err == nil && !op.Freed() {
 				rec.Hollow, rec.Bytes, got = false, theirs.Bytes, true
-				err = errors.Join(session.DropRecord(r.Tx, enginetest.Space, op.Dot), session.PutRecord(r.Tx, enginetest.Space, op.Dot, rec), merge.Rebuild(r.Tx, enginetest.Space, "s"))
+				err = errors.Join(session.DropRecord(r.Tx, enginetest.Space, op.Dot), session.PutRecord(r.Tx, enginetest.Space, op.Dot, rec),
+					merge.Rebuild(r.Tx, enginetest.Space, "s"))
 			}
 		}
 		if err != nil {

@@ -162,7 +162,7 @@ func (msg *runMessage) callsStay(r session.Reader, e session.LogEntry) (stay boo
 	}
 	for i, call := range session.CallsOf(&msg.put) {
 		answered := slices.ContainsFunc(results, func(one session.CallResult) bool { return one.Index == uint32(i) })
-		ids, err := session.OpensOf(r, op.Space, op.Session, call.ID)
+		ids, err := session.CallersOf(r, op.Space, op.Session, call.ID)
 		if err != nil || !answered || len(ids) > 1 && ids[len(ids)-1] == session.MessageID(op) {
 			return true, err
 		}
@@ -281,7 +281,8 @@ func shed(tx session.Tx, space, sessionID string, m *session.Head, first, last u
 // unindex deletes the records of a message that goes into a stub. [merge.FillStubs] writes them again.
 func unindex(tx session.Tx, op *session.Op, slot uint64) error {
 	space, sessionID, id, put := op.Space, op.Session, session.MessageID(op), op.Body.(session.Put)
-	keys := [][]byte{session.LogKey(space, sessionID, slot), session.NamedKey(space, sessionID, session.RecMessage, id), session.ResultsKey(space, sessionID, slot)}
+	keys := [][]byte{session.LogKey(space, sessionID, slot), session.NamedKey(space, sessionID, session.RecMessage, id),
+		session.ResultsKey(space, sessionID, slot)}
 	if op.Key != "" && op.KeyIndex == 0 {
 		keys = append(keys, session.NamedKey(space, sessionID, session.RecKey, op.Key))
 	}
@@ -291,9 +292,9 @@ func unindex(tx session.Tx, op *session.Op, slot uint64) error {
 		}
 	}
 	for _, call := range session.CallsOf(&put) {
-		ids, err := session.OpensOf(tx, space, sessionID, call.ID)
+		ids, err := session.CallersOf(tx, space, sessionID, call.ID)
 		if err == nil {
-			err = session.PutOpens(tx, space, sessionID, call.ID, slices.DeleteFunc(ids, func(other string) bool { return other == id }))
+			err = session.PutCallers(tx, space, sessionID, call.ID, slices.DeleteFunc(ids, func(other string) bool { return other == id }))
 		}
 		if err != nil {
 			return err

@@ -86,15 +86,7 @@ func cachedText(r session.Reader, texts *Cache, k textKey, h textHead) (*openedT
 	if o.ops == h.Ops && o.chain == h.chain {
 		return o, nil
 	}
-	key := k.Entry(o.ops)
-	b, err := r.Get(key)
-	if err != nil {
-		return nil, fmt.Errorf("read text %s: %w", k.Name, err)
-	}
-	if b == nil {
-		return nil, session.MissingError(key)
-	}
-	e, err := decodeTextEntry(key, b)
+	e, err := textEntryAt(r, k, o.ops)
 	if err != nil || e.chain != o.chain {
 		return nil, err
 	}

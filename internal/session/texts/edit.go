@@ -187,7 +187,7 @@ func checkSeal(do *session.EditText, r session.Reader, space string, m *session.
 		return nil
 	}
 	seal, _, err := m.SealAt(r, space, *do.Base)
-	if err == nil && seal != do.Seal && do.Base.Len() > session.MostHashed { // perhaps from an earlier release
+	if err == nil && seal != do.Seal && do.Base.Len() > session.MaxHashedOrigins { // perhaps from an earlier release
 		seal, _, err = session.HashChains(r, space, *do.Base)
 	}
 	if err == nil && seal != do.Seal {

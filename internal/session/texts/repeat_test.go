@@ -26,7 +26,8 @@ func TestRepeatedWriteHasOneEffect(t *testing.T) {
 	}{
 		"value":   {enginetest.Patch(`{"address":"old"}`), enginetest.Patch(`{"address":"new"}`), `{"address":"new"} active first "buy ." never []`},
 		"removal": {enginetest.Patch(`{"address":"old"}`), enginetest.Patch(`{"address":null}`), `{} active first "buy ." never []`},
-		"element": {enginetest.Adjustment(session.SetInsert, "/cart", `"tv"`), enginetest.Adjustment(session.SetRemove, "/cart", `"tv"`), `{} active first "buy ." never []`},
+		"element": {enginetest.Adjustment(session.SetInsert, "/cart", `"tv"`), enginetest.Adjustment(session.SetRemove, "/cart", `"tv"`),
+			`{} active first "buy ." never []`},
 		"set":     {enginetest.Adjustment(session.SetInsert, "/cart", `"tv"`), enginetest.Patch(`{"cart":1}`), `{"cart":1} active first "buy ." never []`},
 		"counter": {enginetest.Adjustment(session.CounterAdd, "/n", ""), enginetest.Patch(`{"n":null}`), `{} active first "buy ." never []`},
 		"state":   {session.Move{To: "paused"}, session.Move{To: "active"}, `{} active first "buy ." never []`},
@@ -39,7 +40,8 @@ func TestRepeatedWriteHasOneEffect(t *testing.T) {
 			{{At: "a", Key: "k", Do: c.retried}, {At: "a", Key: "l", Do: c.later}, {At: "z", Key: "k", Do: c.retried}},
 			{{At: "a", Key: "k", Do: c.retried}, {At: "z", Key: "k", Do: c.retried}, {At: "z", Key: "l", Do: c.later}},
 			{{At: "z", Key: "k", Do: c.retried}, {At: "a", Key: "k", Do: c.retried}, {At: "b", Key: "a", Do: nil}, {At: "b", Key: "l", Do: c.later}},
-			{{At: "a", Key: "k", Do: c.retried}, {At: "z", Key: "k", Do: c.retried}, {At: "b", Key: "k", Do: c.retried}, {At: "b", Key: "z", Do: nil}, {At: "z", Key: "l", Do: c.later}},
+			{{At: "a", Key: "k", Do: c.retried}, {At: "z", Key: "k", Do: c.retried}, {At: "b", Key: "k", Do: c.retried}, {At: "b", Key: "z", Do: nil},
+				{At: "z", Key: "l", Do: c.later}},
 		} {
 			s := enginetest.NewSites(t)
 			s.Run(steps)
@@ -117,8 +119,10 @@ func TestFollowersGetARepeatedWriteOnce(t *testing.T) {
 	t.Parallel()
 	s := enginetest.NewSites(t)
 	for _, at := range []string{"a", "z"} {
-		s.Run([]enginetest.Step{{At: at, Key: "m", Do: session.Append{Messages: []session.Draft{enginetest.Say("1"), enginetest.Say("2")}}}, {At: at, Key: "p", Do: enginetest.Patch(`{"v":1}`)},
-			{At: at, Key: "i", Do: enginetest.Adjustment(session.CounterAdd, "/n", "")}, {At: at, Key: "t", Do: typing(text.Edit{Ins: "x"})}, {At: at, Key: "s", Do: session.Move{To: "paused"}}})
+		s.Run([]enginetest.Step{{At: at, Key: "m", Do: session.Append{Messages: []session.Draft{enginetest.Say("1"), enginetest.Say("2")}}},
+			{At: at, Key: "p", Do: enginetest.Patch(`{"v":1}`)},
+			{At: at, Key: "i", Do: enginetest.Adjustment(session.CounterAdd, "/n", "")}, {At: at, Key: "t", Do: typing(text.Edit{Ins: "x"})},
+			{At: at, Key: "s", Do: session.Move{To: "paused"}}})
 	}
 	a, z := s.Rs["a"], s.Rs["z"]
 	atA := Vec(t, a)

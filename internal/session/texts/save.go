@@ -16,14 +16,6 @@ import (
 // snapshot. Package text defines history and snapshot.
 const savedTextVersion = 1
 
-func (k textKey) Saved() []byte {
-	return session.NamedKey(k.Space, k.Session, session.RecTextSaved, k.Name)
-}
-
-func (k textKey) Shown() []byte {
-	return session.NamedKey(k.Space, k.Session, session.RecTextShown, k.Name)
-}
-
 // Store saves the text, and returns the updated head h for the caller to store.
 func (o *openedText) Store(tx session.Tx, h textHead) (textHead, error) {
 	b := binary.AppendUvarint([]byte{savedTextVersion}, o.ops)
@@ -65,12 +57,9 @@ func loadText(r session.Reader, k textKey, h textHead) (*openedText, error) {
 		return o, nil
 	}
 	key := k.Saved()
-	b, err := r.Get(key)
-	switch {
-	case err != nil:
-		return nil, fmt.Errorf("read text %s: %w", k.Name, err)
-	case b == nil:
-		return nil, session.MissingError(key)
+	b, err := k.read(r, key)
+	if err != nil {
+		return nil, err
 	}
 	p := session.Unpacker{Rest: b}
 	if p.Byte() != savedTextVersion {
@@ -105,12 +94,9 @@ func loadText(r session.Reader, k textKey, h textHead) (*openedText, error) {
 // shownDoc opens the saved text, with the saved history if it has to be edited.
 func shownDoc(r session.Reader, k textKey, h textHead, history []byte) (*text.Doc, error) {
 	key := k.Shown()
-	b, err := r.Get(key)
-	switch {
-	case err != nil:
-		return nil, fmt.Errorf("read text %s: %w", k.Name, err)
-	case b == nil:
-		return nil, session.MissingError(key)
+	b, err := k.read(r, key)
+	if err != nil {
+		return nil, err
 	}
 	p := session.Unpacker{Rest: b}
 	if p.Uint() != h.Saved {
@@ -167,58 +153,3 @@ func (o *openedText) keep(tx session.Tx, texts *Cache) error {
 	texts.put(o)
 	return nil
 }
-
-// Bounds of [Cache].
-const (
-	maxOpenTexts  = 64
-	maxOpenEvents = 1 << 19 // some 16 bytes of memory each
-)
-
-// Cache keeps texts that were opened lately, so that the next reader or editor need not read its history. The zero value is ready, a
-// nil one keeps nothing. What it holds is checked against the store on every use, so it may outlive transactions that were rolled
-// back. It is not safe for concurrent use.
-type Cache struct {
-	kept   map[textKey]*openedText
-	events int
-	clock  uint64
-	steps  int // that one call may take; 0: textCallSteps
-}
-
-// take removes a text from the cache and returns it.
-func (t *Cache) take(k textKey) *openedText {
-	if t == nil {
-		return nil
-	}
-	o := t.kept[k]
-	if o != nil {
-		delete(t.kept, k)
-		t.events -= o.size()
-	}
-	return o
-}
-
-// put adds a text, and evicts the least recently used ones.
-func (t *Cache) put(o *openedText) {
-	if t == nil {
-		return
-	}
-	if t.kept == nil {
-		t.kept = map[textKey]*openedText{}
-	}
-	t.take(o.key)
-	t.clock++
-	o.used = t.clock
-	t.kept[o.key] = o
-	t.events += o.size()
-	for len(t.kept) > 1 && (len(t.kept) > maxOpenTexts || t.events > maxOpenEvents) {
-		oldest := o
-		for _, other := range t.kept {
-			if other.used < oldest.used {
-				oldest = other
-			}
-		}
-		t.take(oldest.key)
-	}
-}
-
-func (o *openedText) size() int { return o.events }

@@ -94,7 +94,8 @@ func TestErasedTextLeavesNothing(t *testing.T) {
 			}
 		}
 		for key, value := range r.Tx.Values {
-			if strings.Contains(string(value), "secret") || strings.HasPrefix(key, string(session.Prefix(enginetest.Space, "s"))) && key != string(session.HeadKey(enginetest.Space, "s")) {
+			if strings.Contains(string(value), "secret") || strings.HasPrefix(key, string(session.Prefix(enginetest.Space, "s"))) &&
+				key != string(session.HeadKey(enginetest.Space, "s")) {
 				t.Errorf("record %q is left at %s: %q", key, r.Origin, value)
 			}
 		}

@@ -1,7 +1,6 @@
 package texts
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict/text"
@@ -75,15 +74,7 @@ func (w *Editor) takenBack(o *openedText, seen vclock.Vector) (target vclock.Dot
 
 // listedOp reads the op of a number in the list.
 func (o *openedText) listedOp(r session.Reader, number uint64) (session.Op, error) {
-	key := o.key.Entry(number)
-	b, err := r.Get(key)
-	if err != nil {
-		return session.Op{}, fmt.Errorf("read text %s: %w", o.key.Name, err)
-	}
-	if b == nil {
-		return session.Op{}, session.MissingError(key)
-	}
-	e, err := decodeTextEntry(key, b)
+	e, err := textEntryAt(r, o.key, number)
 	if err != nil {
 		return session.Op{}, err
 	}

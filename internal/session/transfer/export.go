@@ -26,9 +26,9 @@ func SaidBy(op *session.Op) session.Said {
 	return s
 }
 
-// FirstNamed is the inverse of [session.NamedAgain]. It leaves other ids unchanged.
-func FirstNamed(id string) string {
-	inner, ok := strings.CutPrefix(id, session.GivenPrefix)
+// OriginalID is the inverse of [session.ImportedID]. It leaves other ids unchanged.
+func OriginalID(id string) string {
+	inner, ok := strings.CutPrefix(id, session.ImportedIDPrefix)
 	if inner, end := strings.CutSuffix(inner, ":"); ok && end && session.ReservedID(inner) {
 		return inner
 	}
@@ -115,7 +115,7 @@ func (c *copying) head() (*session.CopiedSession, error) {
 }
 
 func copiedOpening(o *session.Opening) session.CopiedOpening {
-	copied := session.CopiedOpening{Order: o.Order.String(), TTL: views.TtlText(o.TTL), Labels: o.Labels}
+	copied := session.CopiedOpening{Order: o.Order.String(), TTL: views.FormatTTL(o.TTL), Labels: o.Labels}
 	if len(o.Replaced) > 0 {
 		copied.Labels = session.WithoutKeys(o.Labels, o.Replaced)
 	}
@@ -143,10 +143,10 @@ func (c *copying) copied(op *session.Op, msg session.Message) session.CopiedMess
 	}
 	if put.Role == session.RoleTool {
 		if rec.Call = "-"; put.CallOf != "" {
-			rec.Call = session.CallName(FirstNamed(put.CallOf), put.CallIndex)
+			rec.Call = session.CallName(OriginalID(put.CallOf), put.CallIndex)
 		}
 	}
-	msg.ID, msg.Parent = FirstNamed(msg.ID), FirstNamed(msg.Parent)
+	msg.ID, msg.Parent = OriginalID(msg.ID), OriginalID(msg.Parent)
 	msg.Origin, msg.Version = "", "" // they are valid only in this cluster
 	return session.CopiedMessage{Message: msg, Record: rec}
 }

@@ -126,12 +126,12 @@ func (c *copying) edits() error {
 	if !c.Head.HasEdits {
 		return nil
 	}
-	all, err := session.ScanNamed(c.Reader, c.Space, c.Session, session.RecEdits, session.WholeEdits)
+	all, err := session.ScanNamed(c.Reader, c.Space, c.Session, session.RecEdits, session.EditsDecoder)
 	if err != nil {
 		return err
 	}
 	for _, id := range session.SortedKeys(all) {
-		e, name := all[id], FirstNamed(id)
+		e, name := all[id], OriginalID(id)
 		if e.Redacted {
 			s, err := c.of(e.By.Dot)
 			if err != nil {
@@ -163,7 +163,7 @@ func (c *copying) puts() error {
 	if !c.Head.PutAgain {
 		return nil
 	}
-	all, err := session.ScanNamed(c.Reader, c.Space, c.Session, session.RecPuts, views.WholeDots)
+	all, err := session.ScanNamed(c.Reader, c.Space, c.Session, session.RecPuts, session.DotsDecoder)
 	if err != nil {
 		return err
 	}
@@ -201,7 +201,7 @@ func (c *copying) tools() error {
 	if !c.Head.HasTools {
 		return nil
 	}
-	all, err := session.ScanNamed(c.Reader, c.Space, c.Session, session.RecTool, views.WholeLedger)
+	all, err := session.ScanNamed(c.Reader, c.Space, c.Session, session.RecTool, session.LedgerDecoder)
 	if err != nil {
 		return err
 	}
@@ -211,7 +211,7 @@ func (c *copying) tools() error {
 			if err != nil {
 				return err
 			}
-			claim.Key, claim.Over = claimedAgain(key, FirstNamed), ""
+			claim.Key, claim.Over = claimedAgain(key, OriginalID), ""
 			if one.Over != (vclock.Dot{}) {
 				over, err := c.of(one.Over)
 				if err != nil {

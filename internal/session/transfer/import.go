@@ -13,16 +13,6 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// requestOf reads the digest of the request that came with the key.
-func requestOf(m *session.MessageRecord) session.Digest {
-	var d session.Digest
-	b, err := hex.DecodeString(m.Request)
-	if err == nil && len(b) == len(d) {
-		copy(d[:], b)
-	}
-	return d
-}
-
 // importer makes the ops of an Import.
 type importer struct {
 	*build.Builder
@@ -68,6 +58,16 @@ func Import(tx session.Tx, env build.Env, cmd *session.Command, do *session.Impo
 	written, err := im.Emit(env, im.ops)
 	written.Imported = &im.done
 	return written, err
+}
+
+// requestOf reads the digest of the request that came with the key.
+func requestOf(m *session.MessageRecord) session.Digest {
+	var d session.Digest
+	b, err := hex.DecodeString(m.Request)
+	if err == nil && len(b) == len(d) {
+		copy(d[:], b)
+	}
+	return d
 }
 
 // date returns the stamp of an item: its date, or the present if it has none. The result is always later than after.
@@ -193,7 +193,7 @@ func (im *importer) stored(id string) (string, error) {
 		}
 		return name, nil
 	}
-	name := session.NamedAgain(id)
+	name := session.ImportedID(id)
 	_, ok, err := session.LocateMessage(im.Tx, im.Cmd.Space, im.Cmd.Session, im.Head, id)
 	if err != nil {
 		return "", err

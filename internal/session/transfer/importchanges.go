@@ -197,7 +197,7 @@ func putBy(c *session.CopiedChange, op *session.Op, redacted bool) bool {
 	put, ok := op.Body.(session.Put)
 	msg, epoch := &c.Again.Message, c.Again.Record.Epoch
 	switch {
-	case !ok || !op.Stamp.Time().Equal(c.At) || op.Actor != c.Actor || FirstNamed(put.Parent) != FirstNamed(msg.Parent):
+	case !ok || !op.Stamp.Time().Equal(c.At) || op.Actor != c.Actor || OriginalID(put.Parent) != OriginalID(msg.Parent):
 		return false
 	case epoch == nil && put.Epoch == 0 || epoch != nil && *epoch != put.Epoch:
 		return false

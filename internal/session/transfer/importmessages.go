@@ -121,7 +121,7 @@ func (im *importer) epoch(rec *session.MessageRecord) uint64 {
 // name sets and returns the stored id of a message. An id that follows from the message's key stays implicit.
 func (im *importer) name(msg *session.ImportedMessage, put *session.Put) (string, error) {
 	rec := &msg.Record
-	if rec.Key != "" && session.KeyedMessageID(im.Cmd.Session, rec.Key, rec.KeyIndex) == msg.ID {
+	if rec.Key != "" && session.KeyedID(im.Cmd.Session, rec.Key, rec.KeyIndex) == msg.ID {
 		put.ID, im.names[msg.ID] = "", msg.ID
 		return msg.ID, nil
 	}

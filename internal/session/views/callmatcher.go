@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/base32"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"iter"
@@ -121,7 +120,7 @@ func (c *CallMatcher) byID(call string) (callRef, error) {
 			answered = callRef{c.Batch[i].ID, index}
 		}
 	}
-	ids, err := session.OpensOf(c.Reading.Reader, c.Reading.Space, c.Reading.Session, call)
+	ids, err := session.CallersOf(c.Reading.Reader, c.Reading.Space, c.Reading.Session, call)
 	if err != nil {
 		return callRef{}, err
 	}
@@ -171,7 +170,7 @@ func (c *CallMatcher) openCall(m *Caller, call string) (index uint32, open, is b
 
 // isCall reports whether name is the call's own id, its [session.CallName] or its [CallID].
 func isCall(c *session.Call, name, message string, index uint32) bool {
-	return c.ID == name || session.CallName(message, index) == name || strings.HasPrefix(name, MadeID) && CallID(message, index) == name
+	return c.ID == name || session.CallName(message, index) == name || strings.HasPrefix(name, CallIDPrefix) && CallID(message, index) == name
 }
 
 // callers searches the latest messages for a call that is not indexed: its id was generated, or an earlier release did not recognise the call.
@@ -334,29 +333,11 @@ func (rd *Reading) caller(at Stop) (Caller, error) {
 	return callerOf(session.MessageID(&op), &put, list), err
 }
 
-// objectOf returns the members of a JSON object, nil for anything else.
-func objectOf(raw []byte) map[string]json.RawMessage {
-	var members map[string]json.RawMessage
-	if len(raw) == 0 || json.Unmarshal(raw, &members) != nil {
-		return nil
-	}
-	return members
-}
-
-// TextOf returns a JSON string, empty for anything else.
-func TextOf(raw []byte) string {
-	var s string
-	if len(raw) == 0 || json.Unmarshal(raw, &s) != nil {
-		return ""
-	}
-	return s
-}
-
-// MadeID begins each [CallID].
-const MadeID = "call_cw_"
+// CallIDPrefix begins each [CallID].
+const CallIDPrefix = "call_cw_"
 
 // CallID generates an id for a call that all model APIs accept.
 func CallID(message string, index uint32) string {
 	sum := sha256.Sum256([]byte(session.CallName(message, index)))
-	return MadeID + strings.ToLower(base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(sum[:15]))
+	return CallIDPrefix + strings.ToLower(base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(sum[:15]))
 }

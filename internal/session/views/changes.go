@@ -100,16 +100,16 @@ func ChangeIn(r session.Reader, op *session.Op) (session.Change, error) { return
 // session only once: that grows with the conversation.
 func ChangesIn(r session.Reader) func(op *session.Op) (session.Change, error) {
 	type name struct{ space, session string }
-	metas := map[name]*session.Head{}
+	heads := map[name]*session.Head{}
 	return func(op *session.Op) (session.Change, error) {
 		n := name{op.Space, op.Session}
-		m, known := metas[n]
+		m, known := heads[n]
 		if !known {
 			var err error
 			if m, err = session.HeadAt(r, op.Space, op.Session); err != nil {
 				return session.Change{}, err
 			}
-			metas[n] = m
+			heads[n] = m
 		}
 		if m == nil {
 			return session.ChangeOf(op), nil
@@ -139,3 +139,7 @@ func shownChange(r session.Reader, m *session.Head, op *session.Op) (session.Cha
 	}
 	return c, nil
 }
+
+// ChangeArrived is the type of the notice that the large values of an incomplete change can now be read. The notice
+// stands for no op: its Dot is that of the incomplete change, and it does not move the follower's version.
+const ChangeArrived = "arrived"

@@ -159,6 +159,44 @@ func (d *digester) message(slot uint64) error {
 	return nil
 }
 
+// texts hashes the texts. A text that is too big to show is too big at every node.
+func (d *digester) texts() error {
+	if !d.Head.HasTexts {
+		return nil
+	}
+	names, err := texts.Names(d.Reader, d.Space, d.Session)
+	if err != nil {
+		return err
+	}
+	for _, name := range names {
+		shown, err := texts.Current(d.Reader, d.Space, d.Session, name)
+		switch {
+		case errors.Is(err, session.ErrTextFull):
+			d.part('T', []byte(name))
+		case err != nil:
+			return err
+		default:
+			d.part('t', []byte(name), []byte(shown))
+		}
+	}
+	return nil
+}
+
+// tools hashes the ledgers.
+func (d *digester) tools() error {
+	if !d.Head.HasTools {
+		return nil
+	}
+	prefix := session.NamedKey(d.Space, d.Session, session.RecTool, "")
+	for e, err := range d.Reader.Scan(prefix, nil, false) {
+		if err != nil {
+			return fmt.Errorf("scan session %s: %w", d.Session, err)
+		}
+		d.part(session.RecTool, e.Key[len(prefix):], e.Value)
+	}
+	return nil
+}
+
 // Digested is a session with the digest of its state.
 type Digested struct {
 	Session  string
@@ -178,7 +216,7 @@ func Digests(r session.Reader, space, after, through string) iter.Seq2[Digested,
 	return func(yield func(Digested, error) bool) {
 		var from []byte
 		if after != "" {
-			from = session.KeyBehind(space, after)
+			from = session.KeyAfter(space, after)
 		}
 		for {
 			name, err := session.SessionFrom(r, space, from)
@@ -199,7 +237,7 @@ func Digests(r session.Reader, space, after, through string) iter.Seq2[Digested,
 			if !yield(d, err) {
 				return
 			}
-			from = session.KeyBehind(space, name)
+			from = session.KeyAfter(space, name)
 		}
 	}
 }
@@ -228,27 +266,4 @@ func SpaceDigest(r session.Reader, space string) (sum [sha256.Size]byte, session
 		sessions++
 	}
 	return [sha256.Size]byte(h.Sum(nil)), sessions, nil
-}
-
-// texts hashes the texts. A text that is too big to show is too big at every node.
-func (d *digester) texts() error {
-	if !d.Head.HasTexts {
-		return nil
-	}
-	names, err := texts.Names(d.Reader, d.Space, d.Session)
-	if err != nil {
-		return err
-	}
-	for _, name := range names {
-		shown, err := texts.Current(d.Reader, d.Space, d.Session, name)
-		switch {
-		case errors.Is(err, session.ErrTextFull):
-			d.part('T', []byte(name))
-		case err != nil:
-			return err
-		default:
-			d.part('t', []byte(name), []byte(shown))
-		}
-	}
-	return nil
 }

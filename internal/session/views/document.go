@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/contexts"
 	"github.com/causeway-sync/causeway/internal/session/merge"
@@ -88,7 +87,7 @@ func ViewOf(r session.Reader, space, sessionID string, m *session.Head) (session
 		return session.Document{}, err
 	}
 	for _, list := range [][]session.Conflict{conflicts, about} {
-		if err := m.DateAll(r, space, list); err != nil {
+		if err := m.DateConflicts(r, space, list); err != nil {
 			return session.Document{}, err
 		}
 	}
@@ -119,61 +118,6 @@ func documentOf(m *session.Head, r session.Reader, space, sessionID string, cont
 		doc.ExpiresAt = new(time.UnixMilli(int64(at)).UTC())
 	}
 	return doc, nil
-}
-
-// headConflicts lists what concurrent openings and transitions left.
-func headConflicts(m *session.Head) []session.Conflict {
-	var all []session.Conflict
-	opened := session.Conflict{Kind: "open", Shown: openingVariant(&m.Opens[0])}
-	for _, o := range m.Opens[1:] {
-		v := openingVariant(&o)
-		if !hasValue(&opened, v) {
-			v.Reason = "opened again; an opening of earlier stamp stands"
-			opened.Others = append(opened.Others, v)
-		}
-	}
-	if len(opened.Others) > 0 {
-		all = append(all, opened)
-	}
-	if others := m.Life.Others(); len(others) > 0 {
-		c := session.Conflict{Kind: "state", Shown: moveVariant(m.Life.Moves[0])}
-		for _, o := range others {
-			v := moveVariant(o)
-			v.Reason = "concurrent; the other state outranks it"
-			c.Others = append(c.Others, v)
-		}
-		all = append(all, c)
-	}
-	return all
-}
-
-func openingVariant(o *session.Opening) session.Variant {
-	value := session.MustEncode(struct {
-		Order  string            `json:"order"`
-		TTL    string            `json:"ttl,omitempty"`
-		Labels map[string]string `json:"labels,omitempty"`
-	}{o.Order.String(), TtlText(o.TTL), o.Labels})
-	return session.Variant{Value: value, At: o.Rank.Stamp.Time(), Actor: o.Actor, Origin: string(o.Rank.Dot.Origin)}
-}
-
-// TtlText formats an idle time, or returns "" for none.
-func TtlText(d time.Duration) string {
-	if d == 0 {
-		return ""
-	}
-	return d.String()
-}
-
-func moveVariant(m conflict.Move) session.Variant {
-	return session.Variant{
-		Value: session.MustEncode(m.To.String()), At: m.Stamp.Time(), Actor: m.Actor, Origin: string(m.Dot.Origin),
-	}
-}
-
-// WholeDots is [DecodeDots] as a [RecordDecoder].
-func WholeDots(b []byte) ([]vclock.Dot, []byte, error) {
-	d, err := session.DecodeDots(nil, b)
-	return d, nil, err
 }
 
 // missingOps returns [session.Document.MissingOps].

@@ -274,3 +274,21 @@ func EdgeOf(part []session.Message, back bool) string {
 	}
 	return id
 }
+
+// objectOf returns the members of a JSON object, nil for anything else.
+func objectOf(raw []byte) map[string]json.RawMessage {
+	var members map[string]json.RawMessage
+	if len(raw) == 0 || json.Unmarshal(raw, &members) != nil {
+		return nil
+	}
+	return members
+}
+
+// TextOf returns a JSON string, empty for anything else.
+func TextOf(raw []byte) string {
+	var s string
+	if len(raw) == 0 || json.Unmarshal(raw, &s) != nil {
+		return ""
+	}
+	return s
+}

@@ -52,9 +52,6 @@ func (rd *Reading) GroupOf(at Stop) (g Group, ok bool, err error) {
 	return g, err == nil && g.Head.Entry != nil, err
 }
 
-// OriginBytes is about the length of an origin.
-const OriginBytes = 32
-
 // ReadGroupAt is [Reading.GroupOf] without the read cache.
 func (rd *Reading) ReadGroupAt(slot uint64) (g Group, ok bool, err error) {
 	at := Stop{Slot: slot}

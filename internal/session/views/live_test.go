@@ -95,7 +95,8 @@ func TestLiveFollowsMessages(t *testing.T) {
 			case n == 12:
 				id := fmt.Sprint("c", step)
 				calls := fmt.Appendf(nil, `[{"id":"%sa","name":"f"},{"id":"%sb","name":"f"}]`, id, id)
-				r.Do("s", session.Append{Messages: []session.Draft{{Role: "assistant", ToolCalls: calls}, enginetest.ResultOf(id+"b", "f", "2"), enginetest.ResultOf(id+"a", "f", "1")}})
+				r.Do("s", session.Append{Messages: []session.Draft{{Role: "assistant", ToolCalls: calls}, enginetest.ResultOf(id+"b", "f", "2"),
+					enginetest.ResultOf(id+"a", "f", "1")}})
 			case n == 13: // perhaps a retry of what another site took
 				if _, err := r.Keyed("s", fmt.Sprint("k", step/40), session.Append{Messages: []session.Draft{enginetest.Say("again")}}); err != nil {
 					t.Fatal(err)

@@ -1,17 +1,13 @@
 package views
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/memo"
-	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/session/contexts"
-	"github.com/causeway-sync/causeway/vclock"
 )
 
 // pageRoom bounds the room that is made for a page before its messages are read.
@@ -176,7 +172,7 @@ func (rd *Reading) show(at Stop, op *session.Op) (msg session.Message, err error
 	if err := rd.Take(messageWeight(&msg)); err != nil {
 		return msg, err
 	}
-	if _, expands := rd.Reader.(large.Expander); expands && markMissing(&msg) {
+	if _, expands := rd.Reader.(large.Expander); expands && hasLargeValues(&msg) {
 		whole := msg // only this copy goes to the heap
 		whole.MissingFiles, err = rd.expand(&whole.Content, &whole.ToolCalls, &whole.Metadata, &whole.More)
 		return whole, err
@@ -210,103 +206,6 @@ func (rd *Reading) Children(slot uint64) ([]string, error) {
 
 // MessageOf returns the message that op puts, without later edits.
 func MessageOf(op *session.Op) session.Message { return session.MessageAt(op, session.VersionOf(op)) }
-
-// putVariant describes a put in a list of conflicts.
-func putVariant(op *session.Op) session.Variant {
-	put, ok := op.Body.(session.Put)
-	if !ok {
-		return session.Variant{Origin: string(op.Dot.Origin), At: op.Stamp.Time()}
-	}
-	value := session.MustEncode(struct {
-		Role       string          `json:"role"`
-		Content    json.RawMessage `json:"content,omitempty"`
-		Name       string          `json:"name,omitempty"`
-		ToolCalls  json.RawMessage `json:"tool_calls,omitempty"`
-		ToolCallID string          `json:"tool_call_id,omitempty"`
-		Metadata   json.RawMessage `json:"metadata,omitempty"`
-	}{
-		put.Role, json.RawMessage(put.Content), put.Name,
-		json.RawMessage(put.ToolCalls), put.ToolCallID, json.RawMessage(put.Metadata),
-	})
-	if len(put.More) > 0 {
-		value = modelapi.Joined(value, session.FurtherMembers(put.More))
-	}
-	return session.Variant{Value: value, At: op.Stamp.Time(), Actor: op.Actor, Origin: string(op.Dot.Origin)}
-}
-
-// messageConflicts lists, by message id, edits that lost against others, then
-// puts of one message that differ. Redacted messages have no conflicts.
-func messageConflicts(r session.Reader, space, sessionID string, m *session.Head) ([]session.Conflict, error) {
-	var conflicts []session.Conflict
-	redacted := map[string]bool{}
-	if m.HasEdits {
-		done, err := session.ScanNamed(r, space, sessionID, session.RecEdits, session.WholeEdits)
-		if err != nil {
-			return nil, err
-		}
-		for _, id := range session.SortedKeys(done) {
-			e := done[id]
-			redacted[id] = e.Redacted
-			for _, reg := range []conflict.Register{e.Content, e.Metadata} {
-				if c, ok := contexts.RegisterConflict("message", id, reg); ok {
-					conflicts = append(conflicts, c)
-				}
-			}
-		}
-	}
-	if m.PutAgain {
-		puts, err := session.ScanNamed(r, space, sessionID, session.RecPuts, WholeDots)
-		if err != nil {
-			return nil, err
-		}
-		for _, id := range session.SortedKeys(puts) {
-			if redacted[id] {
-				continue
-			}
-			c, err := putsConflict(r, space, id, puts[id])
-			if err != nil {
-				return nil, err
-			}
-			if len(c.Others) > 0 {
-				conflicts = append(conflicts, c)
-			}
-		}
-	}
-	slices.SortStableFunc(conflicts, contexts.ByPath)
-	return conflicts, nil
-}
-
-const ReasonPutAgain = "put again; a put of earlier stamp stands"
-
-// putsConflict compares the puts of one message by rank; the first is shown.
-func putsConflict(r session.Reader, space, id string, puts []vclock.Dot) (session.Conflict, error) {
-	c := session.Conflict{Kind: "message", Path: id}
-	ops := make([]session.Op, len(puts))
-	for i, dot := range puts {
-		var err error
-		if ops[i], _, err = session.OpAt(r, space, dot); err != nil {
-			return session.Conflict{}, err
-		}
-	}
-	slices.SortFunc(ops, func(a, b session.Op) int { return session.RankOf(&a).Compare(session.RankOf(&b)) })
-	for i := range ops {
-		v := putVariant(&ops[i])
-		switch {
-		case i == 0:
-			c.Shown = v
-		case !hasValue(&c, v):
-			v.Reason = ReasonPutAgain
-			c.Others = append(c.Others, v)
-		}
-	}
-	return c, nil
-}
-
-// hasValue reports whether a conflict lists the value of v already.
-func hasValue(c *session.Conflict, v session.Variant) bool {
-	same := func(w session.Variant) bool { return v.Deleted == w.Deleted && string(v.Value) == string(w.Value) }
-	return same(c.Shown) || slices.ContainsFunc(c.Others, same)
-}
 
 func messageWeight(m *session.Message) int {
 	return session.ItemBytes + len(m.Content) + len(m.ToolCalls) + len(m.Metadata) + len(m.More) + len(m.Name) +

@@ -224,3 +224,6 @@ func (rd *Reading) byID(id string) (session.Message, error) {
 	msg, _, err := rd.Message(Stop{Slot: at.Slot}, false)
 	return msg, err
 }
+
+// OriginBytes is about the length of an origin.
+const OriginBytes = 32

@@ -13,6 +13,31 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
+// Reading walks the messages of a session in one of its orders.
+type Reading struct {
+	session.Source
+	tree           bool               // depth first, whatever the session's order
+	Allowance      *session.Allowance // counts the messages that are shown; may be nil
+	Pieces         pieces
+	HidesOvertaken bool // the answer has no [session.Message.Overtaken], so nothing is read for it
+
+	epoch uint64 // of the owner, whose beginning was read last
+	began conflict.Rank
+
+	Firsts map[string]string // for package modelview: by call id, the first message that used it
+
+	Segments []conflict.Segment // of the line, once SpotOf has needed them or package modelview has reordered them
+	ahead    logAhead
+}
+
+// Read starts a reading of the session that has the head m.
+func Read(r session.Reader, space, sessionID string, m *session.Head) Reading {
+	return Reading{Source: session.Source{Reader: r, Space: space, Session: sessionID, Head: m}}
+}
+
+// LoadLine loads the older runs of the timeline into the head.
+func (rd *Reading) LoadLine() error { return rd.Head.LoadLine(rd.Reader, rd.Space, rd.Session) }
+
 // PutAt reads the message at a slot as it was put. One that was redacted has no id.
 func (rd *Reading) PutAt(slot uint64) (modelapi.Message, session.Op, error) {
 	e, err := session.LogEntryAt(rd.Reader, rd.Space, rd.Session, slot)
@@ -40,31 +65,6 @@ func (rd *Reading) PutAt(slot uint64) (modelapi.Message, session.Op, error) {
 	}
 	return msg, op, nil
 }
-
-// Reading walks the messages of a session in one of its orders.
-type Reading struct {
-	session.Source
-	tree           bool               // depth first, whatever the session's order
-	Allowance      *session.Allowance // counts the messages that are shown; may be nil
-	Pieces         pieces
-	HidesOvertaken bool // the answer has no [session.Message.Overtaken], so nothing is read for it
-
-	epoch uint64 // of the owner, whose beginning was read last
-	began conflict.Rank
-
-	Firsts map[string]string // for package modelview: by call id, the first message that used it
-
-	Segments []conflict.Segment // of the line, once SpotOf has needed them or package modelview has reordered them
-	ahead    logAhead
-}
-
-// Read starts a reading of the session that has the head m.
-func Read(r session.Reader, space, sessionID string, m *session.Head) Reading {
-	return Reading{Source: session.Source{Reader: r, Space: space, Session: sessionID, Head: m}}
-}
-
-// LoadLine loads the older runs of the timeline into the head.
-func (rd *Reading) LoadLine() error { return rd.Head.LoadLine(rd.Reader, rd.Space, rd.Session) }
 
 // Stop is one message of a walk: its slot, and in a tree the number of forks above it.
 type Stop struct {

@@ -61,11 +61,7 @@ func (p *Repeats) candidates(op *session.Op) (list []session.Op, err error) {
 	x, erases := op.Body.(session.Erase)
 	switch {
 	case erases && (op.Key != "" || x.Cleared): // the keys went with the session; an origin's erasure is its last op there
-		var last []vclock.Dot
-		for origin, seq := range m.Vector.All() {
-			last = append(last, vclock.Dot{Origin: origin, Seq: seq})
-		}
-		list, err = p.read(op.Space, op.Session, last)
+		list, err = p.read(op.Space, op.Session, session.DotsOf(m.Vector))
 	case puts && !m.PutAgain && len(waits) == 0: // no message was put twice
 	default:
 		list, err = session.RepeatsOf(p.r, op)
@@ -104,4 +100,18 @@ func (p *Repeats) read(space, sessionID string, dots []vclock.Dot) ([]session.Op
 		list = append(list, op)
 	}
 	return list, nil
+}
+
+// KnownKey reports whether a command's idempotency key has been used in its
+// session: then it is answered, or refused, without anything being written.
+func KnownKey(r session.Reader, cmd session.Command) (bool, error) {
+	if cmd.Key == "" {
+		return false, nil
+	}
+	for _, key := range session.IdempotencyKeys(&cmd) {
+		if list, err := session.CommandsAt(r, cmd.Space, cmd.Session, key); err != nil || len(list) > 0 {
+			return len(list) > 0, err
+		}
+	}
+	return false, nil
 }

@@ -220,71 +220,6 @@ func (c ToolClaim) compare(d ToolClaim) int {
 		cmp.Compare(flag(c.Decided != session.DecidedCore), flag(d.Decided != session.DecidedCore)), c.rank.Compare(d.rank))
 }
 
-// toolConflicts lists the tool calls that more than one holds a claim of.
-func toolConflicts(r session.Reader, space, sessionID string, m *session.Head) ([]session.Conflict, error) {
-	if !m.HasTools {
-		return nil, nil
-	}
-	ledgers, err := session.ScanNamed(r, space, sessionID, session.RecTool, WholeLedger)
-	if err != nil {
-		return nil, err
-	}
-	var conflicts []session.Conflict
-	for _, key := range session.SortedKeys(ledgers) {
-		if len(ledgers[key]) < 2 {
-			continue
-		}
-		t, err := toolIn(r, space, key, ledgers[key])
-		if err != nil {
-			return nil, err
-		}
-		c := session.Conflict{Kind: "tool", Path: key, Shown: t.Claim.variant()}
-		for i := range t.Others {
-			if !t.Others[i].over && t.Others[i].By != t.Claim.By {
-				v := t.Others[i].variant()
-				v.Reason = "claimed by another executor that could not know"
-				c.Others = append(c.Others, v)
-			}
-		}
-		if len(c.Others) > 0 {
-			conflicts = append(conflicts, c)
-		}
-	}
-	return conflicts, nil
-}
-
-// WholeLedger is [DecodeLedger] as a [RecordDecoder].
-func WholeLedger(b []byte) (session.Ledger, []byte, error) {
-	l, err := session.DecodeLedger(nil, b)
-	return l, nil, err
-}
-
-func (c *ToolClaim) variant() session.Variant {
-	value := session.MustEncode(struct {
-		Claim   string          `json:"claim"`
-		By      string          `json:"by"`
-		Decided string          `json:"decided"`
-		Result  json.RawMessage `json:"result,omitempty"`
-		Failed  bool            `json:"failed,omitempty"`
-	}{c.ID, c.By, c.Decided, c.Result, c.Failed})
-	return session.Variant{Value: value, At: c.At, Actor: c.Actor, Origin: c.Origin}
-}
-
-// tools hashes the ledgers.
-func (d *digester) tools() error {
-	if !d.Head.HasTools {
-		return nil
-	}
-	prefix := session.NamedKey(d.Space, d.Session, session.RecTool, "")
-	for e, err := range d.Reader.Scan(prefix, nil, false) {
-		if err != nil {
-			return fmt.Errorf("scan session %s: %w", d.Session, err)
-		}
-		d.part(session.RecTool, e.Key[len(prefix):], e.Value)
-	}
-	return nil
-}
-
 // recorded returns what the ledger knows of a call that has no result among the
 // messages: by its name, else by its tool and arguments.
 func (rd *Reading) recorded(message string, index uint32, call session.Call) (Tool, error) {
@@ -344,20 +279,6 @@ func (t *Tool) CheckClaim(do *session.ClaimTool) (found bool, err error) {
 	default:
 		return false, &ToolError{Err: session.ErrToolClaimed, Tool: *t}
 	}
-}
-
-// KnownKey reports whether a command's idempotency key has been used in its
-// session: then it is answered, or refused, without anything being written.
-func KnownKey(r session.Reader, cmd session.Command) (bool, error) {
-	if cmd.Key == "" {
-		return false, nil
-	}
-	for _, key := range session.IdempotencyKeys(&cmd) {
-		if list, err := session.CommandsAt(r, cmd.Space, cmd.Session, key); err != nil || len(list) > 0 {
-			return len(list) > 0, err
-		}
-	}
-	return false, nil
 }
 
 // ClaimDot returns the op that made a claim.

@@ -123,14 +123,6 @@ func WholeAndStrict(t testing.TB, r *Replica, sessionID string) {
 	}
 }
 
-func IDsOf(page []session.Message) []string {
-	var ids []string
-	for _, m := range page {
-		ids = append(ids, m.ID)
-	}
-	return ids
-}
-
 // together checks that nothing stands between a call and its results: between
 // a result and the message whose call it closes are only results of that.
 func together(t testing.TB, r *Replica, line []session.Message) {
@@ -177,11 +169,11 @@ func closes(t testing.TB, r *Replica, m session.Message) (put session.Put, of st
 	if put.Role != session.RoleTool || put.CallOf == "" || put.CallOf == m.ID {
 		return put, ""
 	}
-	meta, err := session.HeadAt(r.Tx, Space, "s")
+	head, err := session.HeadAt(r.Tx, Space, "s")
 	if err != nil {
 		t.Fatal(err)
 	}
-	at, ok, err := session.LocateMessage(r.Tx, Space, "s", meta, put.CallOf)
+	at, ok, err := session.LocateMessage(r.Tx, Space, "s", head, put.CallOf)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -189,14 +181,6 @@ func closes(t testing.TB, r *Replica, m session.Message) (put session.Put, of st
 		return put, put.CallOf
 	}
 	return put, ""
-}
-
-func Call(members string) session.Draft {
-	return session.Draft{Role: session.RoleAssistant, Content: []byte(`""`), ToolCalls: []byte(members)}
-}
-
-func ResultOf(id, name, text string) session.Draft {
-	return session.Draft{Role: session.RoleTool, ToolCallID: id, Name: name, Content: []byte(`"` + text + `"`)}
 }
 
 // PagesAgree checks that pages add up to the whole session, in both directions.

@@ -1,7 +1,6 @@
 package session
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
@@ -29,8 +28,7 @@ func packKey(space string, origin vclock.Origin, pack uint64) []byte {
 
 // packPrefix begins the keys of all packs of one feed.
 func packPrefix(space string, origin vclock.Origin) []byte {
-	b := append([]byte(packPrefixAll+space), 0)
-	return append(append(b, origin...), 0)
+	return feedPrefix(packPrefixAll, space, origin)
 }
 
 // packedOp is an op of a pack.
@@ -286,12 +284,11 @@ func PacksPrefix(space string) []byte { return append([]byte(packPrefixAll+space
 
 // ParsePackKey returns the feed that a pack belongs to.
 func ParsePackKey(key []byte) (space string, origin vclock.Origin, err error) {
-	rest, ok := bytes.CutPrefix(key, []byte(packPrefixAll))
-	parts := bytes.SplitN(rest, []byte{0}, 3)
-	if !ok || len(parts) < 3 || len(parts[2]) != 8 {
+	space, dot, ok := parseFeedKey(packPrefixAll, key)
+	if !ok {
 		return "", "", fmt.Errorf("key of emptied ops %q: %w", key, ErrCorrupt)
 	}
-	return string(parts[0]), vclock.Origin(parts[1]), nil
+	return space, dot.Origin, nil
 }
 
 // LastPacked is the highest number of a feed that is in a pack, 0 if there is none.

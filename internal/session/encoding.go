@@ -137,3 +137,11 @@ const RepairHint = "the session's derived records can be rebuilt from its ops"
 func MissingError(key []byte) error {
 	return &CorruptError{Key: key, Err: errors.New("record is missing"), Hint: RepairHint}
 }
+
+// BoolNumber returns 1 for true and 0 for false.
+func BoolNumber(b bool) uint64 {
+	if b {
+		return 1
+	}
+	return 0
+}

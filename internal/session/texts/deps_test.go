@@ -173,7 +173,7 @@ func TestNarrowEditAfterALostMerge(t *testing.T) {
 // The seal of a wide version has the chain of each origin, however the origins were settled.
 func TestSealOfManyOrigins(t *testing.T) {
 	t.Parallel()
-	const days = session.MostHashed + 10
+	const days = session.MaxHashedOrigins + 10
 	r, twin := enginetest.NewReplica(t, "till"), enginetest.NewReplica(t, "till")
 	r.Do("s", session.OpenSession{})
 	twin.Do("s", session.OpenSession{Order: session.Chat})

@@ -1,0 +1,203 @@
+package views
+
+import (
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/contexts"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// headConflicts lists what concurrent openings and transitions left.
+func headConflicts(m *session.Head) []session.Conflict {
+	var all []session.Conflict
+	opened := session.Conflict{Kind: "open", Shown: openingVariant(&m.Opens[0])}
+	for _, o := range m.Opens[1:] {
+		v := openingVariant(&o)
+		if !hasValue(&opened, v) {
+			v.Reason = "opened again; an opening of earlier stamp stands"
+			opened.Others = append(opened.Others, v)
+		}
+	}
+	if len(opened.Others) > 0 {
+		all = append(all, opened)
+	}
+	if others := m.Life.Others(); len(others) > 0 {
+		c := session.Conflict{Kind: "state", Shown: moveVariant(m.Life.Moves[0])}
+		for _, o := range others {
+			v := moveVariant(o)
+			v.Reason = "concurrent; the other state outranks it"
+			c.Others = append(c.Others, v)
+		}
+		all = append(all, c)
+	}
+	return all
+}
+
+func openingVariant(o *session.Opening) session.Variant {
+	value := session.MustEncode(struct {
+		Order  string            `json:"order"`
+		TTL    string            `json:"ttl,omitempty"`
+		Labels map[string]string `json:"labels,omitempty"`
+	}{o.Order.String(), FormatTTL(o.TTL), o.Labels})
+	return session.Variant{Value: value, At: o.Rank.Stamp.Time(), Actor: o.Actor, Origin: string(o.Rank.Dot.Origin)}
+}
+
+// FormatTTL formats an idle time, or returns "" for none.
+func FormatTTL(d time.Duration) string {
+	if d == 0 {
+		return ""
+	}
+	return d.String()
+}
+
+func moveVariant(m conflict.Move) session.Variant {
+	return session.Variant{
+		Value: session.MustEncode(m.To.String()), At: m.Stamp.Time(), Actor: m.Actor, Origin: string(m.Dot.Origin),
+	}
+}
+
+// putVariant describes a put in a list of conflicts.
+func putVariant(op *session.Op) session.Variant {
+	put, ok := op.Body.(session.Put)
+	if !ok {
+		return session.Variant{Origin: string(op.Dot.Origin), At: op.Stamp.Time()}
+	}
+	value := session.MustEncode(struct {
+		Role       string          `json:"role"`
+		Content    json.RawMessage `json:"content,omitempty"`
+		Name       string          `json:"name,omitempty"`
+		ToolCalls  json.RawMessage `json:"tool_calls,omitempty"`
+		ToolCallID string          `json:"tool_call_id,omitempty"`
+		Metadata   json.RawMessage `json:"metadata,omitempty"`
+	}{
+		put.Role, json.RawMessage(put.Content), put.Name,
+		json.RawMessage(put.ToolCalls), put.ToolCallID, json.RawMessage(put.Metadata),
+	})
+	if len(put.More) > 0 {
+		value = modelapi.Joined(value, session.ExtraMembers(put.More))
+	}
+	return session.Variant{Value: value, At: op.Stamp.Time(), Actor: op.Actor, Origin: string(op.Dot.Origin)}
+}
+
+// messageConflicts lists, by message id, edits that lost against others, then
+// puts of one message that differ. Redacted messages have no conflicts.
+func messageConflicts(r session.Reader, space, sessionID string, m *session.Head) ([]session.Conflict, error) {
+	var conflicts []session.Conflict
+	redacted := map[string]bool{}
+	if m.HasEdits {
+		done, err := session.ScanNamed(r, space, sessionID, session.RecEdits, session.EditsDecoder)
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range session.SortedKeys(done) {
+			e := done[id]
+			redacted[id] = e.Redacted
+			for _, reg := range []conflict.Register{e.Content, e.Metadata} {
+				if c, ok := contexts.RegisterConflict("message", id, reg); ok {
+					conflicts = append(conflicts, c)
+				}
+			}
+		}
+	}
+	if m.PutAgain {
+		puts, err := session.ScanNamed(r, space, sessionID, session.RecPuts, session.DotsDecoder)
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range session.SortedKeys(puts) {
+			if redacted[id] {
+				continue
+			}
+			c, err := putsConflict(r, space, id, puts[id])
+			if err != nil {
+				return nil, err
+			}
+			if len(c.Others) > 0 {
+				conflicts = append(conflicts, c)
+			}
+		}
+	}
+	slices.SortStableFunc(conflicts, contexts.ByPath)
+	return conflicts, nil
+}
+
+const ReasonPutAgain = "put again; a put of earlier stamp stands"
+
+// putsConflict compares the puts of one message by rank; the first is shown.
+func putsConflict(r session.Reader, space, id string, puts []vclock.Dot) (session.Conflict, error) {
+	c := session.Conflict{Kind: "message", Path: id}
+	ops := make([]session.Op, len(puts))
+	for i, dot := range puts {
+		var err error
+		if ops[i], _, err = session.OpAt(r, space, dot); err != nil {
+			return session.Conflict{}, err
+		}
+	}
+	slices.SortFunc(ops, func(a, b session.Op) int { return session.RankOf(&a).Compare(session.RankOf(&b)) })
+	for i := range ops {
+		v := putVariant(&ops[i])
+		switch {
+		case i == 0:
+			c.Shown = v
+		case !hasValue(&c, v):
+			v.Reason = ReasonPutAgain
+			c.Others = append(c.Others, v)
+		}
+	}
+	return c, nil
+}
+
+// hasValue reports whether a conflict lists the value of v already.
+func hasValue(c *session.Conflict, v session.Variant) bool {
+	same := func(w session.Variant) bool { return v.Deleted == w.Deleted && string(v.Value) == string(w.Value) }
+	return same(c.Shown) || slices.ContainsFunc(c.Others, same)
+}
+
+// toolConflicts lists the tool calls that more than one holds a claim of.
+func toolConflicts(r session.Reader, space, sessionID string, m *session.Head) ([]session.Conflict, error) {
+	if !m.HasTools {
+		return nil, nil
+	}
+	ledgers, err := session.ScanNamed(r, space, sessionID, session.RecTool, session.LedgerDecoder)
+	if err != nil {
+		return nil, err
+	}
+	var conflicts []session.Conflict
+	for _, key := range session.SortedKeys(ledgers) {
+		if len(ledgers[key]) < 2 {
+			continue
+		}
+		t, err := toolIn(r, space, key, ledgers[key])
+		if err != nil {
+			return nil, err
+		}
+		c := session.Conflict{Kind: "tool", Path: key, Shown: t.Claim.variant()}
+		for i := range t.Others {
+			if !t.Others[i].over && t.Others[i].By != t.Claim.By {
+				v := t.Others[i].variant()
+				v.Reason = "claimed by another executor that could not know"
+				c.Others = append(c.Others, v)
+			}
+		}
+		if len(c.Others) > 0 {
+			conflicts = append(conflicts, c)
+		}
+	}
+	return conflicts, nil
+}
+
+func (c *ToolClaim) variant() session.Variant {
+	value := session.MustEncode(struct {
+		Claim   string          `json:"claim"`
+		By      string          `json:"by"`
+		Decided string          `json:"decided"`
+		Result  json.RawMessage `json:"result,omitempty"`
+		Failed  bool            `json:"failed,omitempty"`
+	}{c.ID, c.By, c.Decided, c.Result, c.Failed})
+	return session.Variant{Value: value, At: c.At, Actor: c.Actor, Origin: c.Origin}
+}
