@@ -59,7 +59,7 @@ func TestRepeatedClaimIsOneClaim(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Run([]enginetest.Step{{At: "z", Key: "l", Do: session.ClaimTool{Tool: "pay", By: "second", Over: &views.ClaimDot(held.Claim)}}})
+	s.Run([]enginetest.Step{{At: "z", Key: "l", Do: session.ClaimTool{Tool: "pay", By: "second", Over: new(views.ClaimDot(held.Claim))}}})
 	enginetest.SyncAll(a, z)
 	got, err := views.ToolOf(a.Tx, enginetest.Space, "s", claim)
 	if err != nil || got.Claim.By != "second" || len(got.Others) != 1 || len(a.View("s").Conflicts) > 0 {
