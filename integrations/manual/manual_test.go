@@ -64,22 +64,22 @@ func TestSearchWorksOffline(t *testing.T) {
 func TestBrokenLinksFailTheBuild(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
-	files := map[string]string{
-		"docs/README.md":         "# Contents\n\n## Start\n\n- [Page](start/page.md)\n",
-		"docs/start/page.md":     "# Page\n\n[a](absent.md) [b](../README.md#no-heading) [c](../../absent.yaml) [d](../../present.yaml)\n",
-		"docs/start/unlisted.md": "# Unlisted\n",
-		"present.yaml":           "key: value\n",
+	files := map[string]string{ // by their paths from the folder docs
+		"README.md":         "# Contents\n\n## Start\n\n- [Page](start/page.md)\n",
+		"start/page.md":     "# Page\n\n[a](absent.md) [b](../README.md#no-heading) [c](../../absent.yaml) [d](../../present.yaml)\n",
+		"start/unlisted.md": "# Unlisted\n",
+		"../present.yaml":   "key: value\n",
 	}
 	for _, name := range []string{".ci/docs/mkdocs.yml", ".ci/docs/hooks.py", ".ci/docs/theme/manual.css"} {
 		text, err := os.ReadFile(filepath.Join(need.Repository(t), name))
 		if err != nil {
 			t.Fatal(err)
 		}
-		files[name] = string(text)
+		files["../"+name] = string(text)
 	}
 	source := t.TempDir()
 	for name, text := range files {
-		path := filepath.Join(source, name)
+		path := filepath.Join(source, "docs", name)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o600)); err != nil {
 			t.Fatal(err)
 		}
