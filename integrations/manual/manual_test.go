@@ -48,8 +48,9 @@ func TestSearchWorksOffline(t *testing.T) {
 	check("contents")
 
 	const result = `document.querySelector(".md-search-result a[href*='reference/limits.html'][href$='#the-read-cache']")`
-	page.Eval(`document.querySelector(".md-search__input").focus(), ""`) // starts to build the index
+	page.Eval(`document.getElementById("__search").click(), ""`) // opens the search, which builds the index
 	page.Until(`document.querySelector(".md-search-result__meta").textContent.includes("Type to start")`)
+	page.Eval(`document.querySelector(".md-search__input").focus(), ""`)
 	page.Type("read_cache")
 	// The theme searches when a key is released, and Type presses no keys.
 	page.Eval(`document.activeElement.dispatchEvent(new KeyboardEvent("keyup"))`)
