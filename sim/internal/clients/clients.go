@@ -11,9 +11,8 @@ import (
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
-// Clients decide what exactly the clients of a run ask for, of simulated nodes and of real
-// ones. Whoever runs them carries the requests out and tells them the answers. Not for
-// several goroutines at once.
+// Clients decides which requests the clients of a run make. The caller sends the requests and reports the answers. It
+// is not safe for concurrent use.
 type Clients struct {
 	versions map[string]string   // last seen, by client, space and session
 	inserted map[string][]string // elements put into sets, by client, space, session and set
@@ -28,7 +27,7 @@ type Clients struct {
 // draft is a text as a client saw it at a version.
 type draft struct{ text, version string }
 
-// Want is what a client wants, however often it has to ask.
+// Want is one request of a client, which stays the same across retries.
 type Want struct {
 	Call   plan.Call
 	Key    string        // idempotency key; empty for none
@@ -52,8 +51,7 @@ func New(keys *uint64) *Clients {
 func (w *Want) place() string { return w.Call.Space + "/" + w.Call.Session }
 func (w *Want) mine() string  { return w.Call.Client + " " + w.place() }
 
-// Begin begins a call of a plan. keeps says that its node knows all the keys that it has
-// answered to.
+// Begin starts a call of a plan. keeps says that the node remembers all idempotency keys that it has answered.
 func (c *Clients) Begin(call plan.Call, keeps bool) *Want {
 	w := &Want{Call: call}
 	if call.Keyed || len(call.Retries) > 0 || call.Kind == plan.CallAdd || call.Kind == plan.CallMove {
@@ -66,8 +64,8 @@ func (c *Clients) Begin(call plan.Call, keeps bool) *Want {
 	return w
 }
 
-// Look begins to decide. It gives the read that the client needs before, to choose a message
-// or because it does not know the text that it edits; nil if it needs none.
+// Look returns the read that the client needs before [Clients.Decide], to choose a message or to get a text. It returns
+// nil if no read is needed.
 func (c *Clients) Look(w *Want) *Want {
 	look := w.Call
 	if look.IfMatch {
@@ -87,8 +85,8 @@ func (c *Clients) ReadText(w *Want, shown, version string) {
 	c.texts[w.mine()+"/"+TextName(w.Call.Target)] = draft{shown, version}
 }
 
-// Decide decides what exactly is asked for. seen is what [Clients.Look] asked for. It is
-// false if there is nothing to ask for.
+// Decide fills in the request. seen is the result of the read from [Clients.Look]. It returns false if there is nothing
+// to request.
 func (c *Clients) Decide(w *Want, seen *check.Seen) bool {
 	switch call := &w.Call; call.Kind {
 	case plan.CallAppend:
@@ -165,7 +163,7 @@ func (c *Clients) typeText(w *Want) {
 	w.Edits, w.Values, w.Drops = edits, []check.Value{{ID: w.Target, Value: word}}, drops
 }
 
-// Asked is the request as a history has it, but for when it was made and what came of it.
+// Asked returns the request as an entry of a history, without times and outcome.
 func (w *Want) Asked(node string) check.Call {
 	return check.Call{Client: w.Call.Client, Node: node, Space: w.Call.Space, Session: w.Call.Session, Do: actions[w.Call.Kind],
 		Key: w.Key, IfMatch: w.Match, Values: w.Values, Target: w.Target, By: w.By, Drops: w.Drops, To: w.Call.To, TTL: w.Call.TTL,

@@ -26,6 +26,7 @@ func PatchOf(path, value string) []byte {
 	return fmt.Appendf(nil, `{%q:%s}`, path[1:], Quoted(value))
 }
 
+// Quoted returns v as a JSON string.
 func Quoted(v string) []byte {
 	b, err := json.Marshal(v)
 	if err != nil {

@@ -177,9 +177,8 @@ func (d *generator) drifting(f *plan.Fault) bool {
 	return d.oneNode(f)
 }
 
-// losing chooses whose copy of the streams loses messages: one core node's, or
-// the leaders'. What is gone shows only to those who read afterwards, so some
-// core node is away when it happens.
+// losing chooses which copy of the streams loses messages: one core node's, or the leaders'. Only a later reader
+// notices a loss at the leaders, so one core node is down at that time.
 func (d *generator) losing(f *plan.Fault) bool {
 	f.Count, f.Cut = 1+d.rng.IntN(100), d.oneIn(3)
 	name := d.cores[d.rng.IntN(len(d.cores))]

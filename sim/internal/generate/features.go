@@ -33,8 +33,8 @@ func (d *generator) commitOps() {
 	}
 }
 
-// idle has nobody say anything for a long time before the faults are healed: sessions
-// expire, message ids are forgotten, links carry heartbeats only.
+// idle sometimes adds a long time without calls before the healing: sessions expire, message ids are forgotten, and
+// links carry only heartbeats.
 func (d *generator) idle() {
 	p := &d.plan
 	if !d.oneIn(40) {
@@ -114,9 +114,8 @@ func (d *generator) damageUnsent() {
 	slices.SortStableFunc(p.Calls, func(a, b plan.Call) int { return int(a.At - b.At) })
 }
 
-// grow has the core begin as one node, now and then. Until the others are there and have
-// what it has, nothing befalls the storage of core nodes or the streams: there is one
-// copy of what is acknowledged then.
+// grow sometimes starts the core with one node. Acknowledged writes have only one copy until the other nodes have
+// caught up, so no storage is harmed before then.
 func (d *generator) grow() {
 	p := &d.plan
 	if len(d.cores) < 3 || p.Expect.Without != nil || !d.oneIn(60) {

@@ -7,9 +7,8 @@ import (
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
-// details draws what the product meets rarely: little credit, small frames, keys
-// used for two requests, conditions on every kind of write, clients that mostly
-// do the same, links with bad times, links that differ from the others.
+// details adds rare conditions: small windows and frames, reused keys, conditional writes of every kind, a skewed mix
+// of calls, burst loss, and uneven links.
 func (d *generator) details() {
 	p, l := &d.plan, d.plan.Workload
 	if d.oneIn(4) {
@@ -61,9 +60,8 @@ func (d *generator) links() {
 	}
 }
 
-// focuses are what half of the seeds are about: one thing, again and again, so
-// that it meets itself and what stands in its way. Chance alone brings together
-// hardly ever what takes three steps.
+// focuses each repeat one kind of trouble many times. Half of the seeds get one, because independent faults hardly ever
+// trigger a bug that takes three steps.
 //
 // Source: the idea is that of buggification in FoundationDB (Zhou et al., SIGMOD
 // 2021), with a plan in place of switches in the code.
@@ -80,7 +78,7 @@ func (d *generator) focus() {
 	}
 }
 
-// addFaults draws faults of a kind in addition, times of them at most.
+// addFaults adds up to times faults of a kind, and lets change adjust each.
 func (d *generator) addFaults(kind plan.FaultKind, times int, change func(*plan.Fault)) {
 	i := slices.IndexFunc(recipes, func(r recipe) bool { return r.kind == kind })
 	for range 1 + d.rng.IntN(times) {
@@ -90,8 +88,7 @@ func (d *generator) addFaults(kind plan.FaultKind, times int, change func(*plan.
 	}
 }
 
-// calm has nothing go wrong at all: then nothing is asked for or sent twice, and
-// all agree at once.
+// calm removes all faults. Nothing may then be requested or sent twice, and all nodes must agree at once.
 func (d *generator) calm() {
 	p := &d.plan
 	p.Faults, p.Links, p.Net = nil, nil, plan.Quality{Delay: d.upTo(50 * time.Millisecond)}
@@ -105,11 +102,10 @@ func (d *generator) calm() {
 	p.Expect.Within, p.Expect.Without = calmWithin, troubles[:]
 }
 
-// calmWithin is how soon after the end of its work a cluster agrees that nothing
-// ever went wrong in: it is looked for after lookAfter.
+// calmWithin is how soon after its last call a cluster without faults must agree.
 const calmWithin = plan.AgreementDelay + 2*time.Second
 
-// troubles are facts that have no place where nothing goes wrong.
+// troubles are the facts that must not occur in a run without faults.
 var troubles = [...]string{
 	"attachment_lost", "clone_suspected", "equivocation", "fenced", "forked", "fork_refused", "frame_dropped",
 	"frame_refused",
@@ -117,8 +113,7 @@ var troubles = [...]string{
 	"record_damaged", "regressed", "spaces_left_out", "store_replaced",
 }
 
-// forks has two machines write under one name, and a machine write again from
-// an old state, behind links that are cut meanwhile.
+// forks clones an edge or restores an old copy of it, often during a partition, and sends writes to that edge.
 func (d *generator) forks() {
 	l, twice := d.plan.Workload, d.edge()
 	if l.Nodes = []string{twice}; d.oneIn(2) {
@@ -168,10 +163,9 @@ func (d *generator) forks() {
 	}
 }
 
-// forkWithoutStreams has a machine write again from an old state while it is cut off, and the
-// streams deleted meanwhile, which do not tell any more what they had of it. Then
-// the core nodes start anew. They take frames before they let anybody attach, who
-// would be told of the fork: other content comes under numbers that they have.
+// forkWithoutStreams forks an edge during a partition, deletes the streams, and restarts the core. Core nodes accept
+// frames before they accept the attach that would reveal the fork, so they get new content under numbers that they
+// hold.
 func (d *generator) forkWithoutStreams(name string) {
 	p, l := &d.plan, d.plan.Workload
 	p.Length = 20*time.Second + p.Length/8
@@ -205,8 +199,8 @@ func (d *generator) twoSpaces(name string) {
 	}
 }
 
-// coreLosesAll has the core lose everything: what it held comes back from edges, also
-// what one wrote that is gone. No other storage is lost.
+// coreLosesAll wipes all core nodes and streams, and no other storage. The edges must bring the data back, including
+// the writes of an edge that has left.
 func (d *generator) coreLosesAll() {
 	for i := range d.plan.Nodes { // a guest's copy may be old, and nobody asks for it
 		if n := &d.plan.Nodes[i]; n.Guests > 0 {
@@ -230,8 +224,8 @@ func (d *generator) coreLosesAll() {
 		plan.Fault{Kind: plan.Wipe, At: at, For: d.between(time.Second, 10*time.Second), Nodes: d.cores})
 }
 
-// damage flips bits in many records while nodes crash and sessions end. Some who
-// are asked for an op give another one, and writes meet damage half way.
+// damage flips bits in many records while nodes crash and sessions are erased. Either some repair requests get forged
+// answers, or batches run into damaged records.
 func (d *generator) damage() {
 	d.addFaults(plan.BitFlip, 8, nil)
 	d.addFaults(plan.BitFlip, 4, func(f *plan.Fault) { f.Class = "op" })
@@ -302,8 +296,8 @@ func (d *generator) expiries() {
 		Delay: 300*time.Millisecond + d.upTo(time.Second)})
 }
 
-// lateRetries stretches a run, so that what is cut is cut for longer than a stream
-// remembers message ids, and has clients ask again long after.
+// lateRetries stretches a run, so that partitions and retries outlast the time for which a stream remembers message
+// ids.
 func (d *generator) lateRetries() {
 	p := &d.plan
 	stretched := d.shape.Length * 5 / 2
@@ -319,8 +313,7 @@ func (d *generator) lateRetries() {
 	d.addFaults(plan.Partition, 3, func(f *plan.Fault) { f.For = max(f.For, d.upTo(p.Length)) })
 }
 
-// transitions has clients at sites that do not hear of each other end, open again and
-// empty the same sessions.
+// transitions has clients at partitioned sites end and reopen the same sessions, and change their sets.
 func (d *generator) transitions() {
 	l := d.plan.Workload
 	l.Sessions, l.Every = 1+d.rng.IntN(3), d.between(500*time.Millisecond, 3*time.Second)
@@ -346,8 +339,7 @@ func (d *generator) clocks() {
 	}
 }
 
-// losses has messages get lost on their way, singly and in bad times, with
-// little credit.
+// losses adds random and burst loss of messages, with a small window.
 func (d *generator) losses() {
 	p := &d.plan
 	p.Messages, p.Window = true, 1+d.rng.IntN(3)
@@ -355,7 +347,7 @@ func (d *generator) losses() {
 	p.Net.Duplicate.P, p.Net.Reorder.P = d.rng.Float64()*0.2, d.rng.Float64()*0.2
 }
 
-// disks has disks be full, slow and fail, and machines die in commits.
+// disks adds full, slow and failing disks, and crashes during commits.
 func (d *generator) disks() {
 	d.addFaults(plan.DiskFull, 4, nil)
 	d.addFaults(plan.SlowDisk, 3, nil)
@@ -387,7 +379,7 @@ func (d *generator) slowStores() {
 		For: d.between(50*time.Millisecond, 2*time.Second), Nodes: []string{name}, Ago: d.between(time.Second, time.Minute)})
 }
 
-// batches has batches come op by op to where they are asked for again.
+// batches delivers batches one op at a time, so that a retry can reach a node that has only a part of its batch.
 func (d *generator) batches() {
 	p, l := &d.plan, d.plan.Workload
 	p.Budget, p.Net.Delay = 1, max(p.Net.Delay, 100*time.Millisecond)
@@ -417,9 +409,8 @@ func (d *generator) retention() {
 	}
 }
 
-// site has the edges of some plans stand in one place, or in two, where they sync
-// directly, and takes the core away from some of them. Where nothing goes wrong
-// nobody needs that.
+// site groups the edges of some plans into one or two sites, within which they sync directly. Unless the plan is calm,
+// it also cuts edges off from the core.
 func (d *generator) site() {
 	if !d.oneIn(4) {
 		return

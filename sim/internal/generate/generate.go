@@ -18,15 +18,15 @@ type Shape struct {
 	Cores, Edges int
 	Length       time.Duration // of the safety phase at most; zero: two minutes
 	Regions      int           // at most; less than 2: one
-	WholeSpaces  bool          // in all plans, not in some: see [Plan.WholeSpaces]
+	WholeSpaces  bool          // in all plans, not in some: see [plan.Plan.WholeSpaces]
 }
 
 // settleTime is how long healed nodes of a drawn plan have to agree. The longest
 // pauses of the machines are 30 s.
 const settleTime = 4 * time.Minute
 
-// Draw makes a plan from a seed: each seed has its own mix of faults, most of
-// them absent, so that those that are there can do their worst (swarm testing).
+// Draw makes a random plan from a seed. Each seed enables only a few kinds of fault, so that faults do not mask each
+// other (swarm testing).
 //
 // Source: Groce et al., Swarm Testing, ISSTA 2012.
 func Draw(seed uint64, shape Shape) *plan.Plan {

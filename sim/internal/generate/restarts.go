@@ -7,21 +7,21 @@ import (
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
-// restarts has an edge of a site stop and start several times. Some of the copies that are restored or cloned
-// were made while it was stopped, and do not know that they are copies.
+// restarts stops and starts an edge several times. It may also restore or clone a copy that was taken while the edge
+// was stopped, and that cannot tell that it is a copy.
 func (d *generator) restarts() {
 	p, edge := &d.plan, []string{d.edge()}
-	var nights []plan.Fault
+	var stops []plan.Fault
 	for range 2 + d.rng.IntN(5) {
-		nights = append(nights, plan.Fault{Kind: plan.Stop, At: d.upTo(p.Length), For: time.Second + d.upTo(2*time.Second), Nodes: edge})
+		stops = append(stops, plan.Fault{Kind: plan.Stop, At: d.upTo(p.Length), For: time.Second + d.upTo(2*time.Second), Nodes: edge})
 	}
-	p.Faults = append(p.Faults, nights...)
+	p.Faults = append(p.Faults, stops...)
 	for _, kind := range []plan.FaultKind{plan.Restore, plan.Clone} {
 		if d.oneIn(2) || slices.ContainsFunc(p.Faults, func(f plan.Fault) bool { return f.Kind == kind }) {
 			continue
 		}
-		night := nights[d.rng.IntN(len(nights))]
-		copied := night.At + night.For/2
+		stop := stops[d.rng.IntN(len(stops))]
+		copied := stop.At + stop.For/2
 		f := plan.Fault{Kind: kind, At: copied + d.between(10*time.Millisecond, 40*time.Second), Nodes: edge, Silent: true, For: time.Second}
 		if f.Ago = f.At - copied; kind == plan.Clone {
 			f.For = p.Length/4 + d.upTo(p.Length/4)

@@ -9,9 +9,8 @@ import (
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
-// displaces reports whether a fault can take an op away that others were made on.
-// Clients are safe from that by their seals; those ops then stand elsewhere than
-// where they were made, and a word may be torn. Such faults and typists do not meet.
+// displaces reports whether a fault can remove an op that later text edits were based on. Those edits then land at
+// other positions and may split a word, so plans with such faults have no typists.
 func displaces(f *plan.Fault) bool { return f.Kind == plan.BitFlip }
 
 // texts draws people who edit texts beside everything else, in one seed of four.
@@ -50,14 +49,14 @@ func (d *generator) displaced() bool {
 	return slices.ContainsFunc(d.plan.Faults, func(f plan.Fault) bool { return displaces(&f) })
 }
 
-// dropTypists sends the typists away if the focus brought faults that they must not meet.
+// dropTypists removes the text edits if the focus has added a fault that displaces them.
 func (d *generator) dropTypists() {
 	if d.displaced() {
 		d.plan.Calls = slices.DeleteFunc(d.plan.Calls, func(c plan.Call) bool { return c.Kind == plan.CallText })
 	}
 }
 
-// slowTypists has the typists type no faster than once in a while.
+// slowTypists drops text edits so that the remaining ones are at least the given time apart.
 func (d *generator) slowTypists(least time.Duration) {
 	next := time.Duration(0)
 	d.plan.Calls = slices.DeleteFunc(d.plan.Calls, func(c plan.Call) bool {

@@ -7,8 +7,8 @@ import (
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
-// time draws who tells the time: mostly several servers of which a minority is
-// bad for a while, now and then half of them, and now and then nobody.
+// time adds time servers. Usually a minority of them misbehaves for a while, and sometimes half of them. Some plans
+// have no servers.
 func (d *generator) time() {
 	t := &d.plan.Time
 	count := 3 + d.rng.IntN(3)
@@ -40,7 +40,7 @@ func (d *generator) time() {
 	}
 }
 
-// badTime makes so many servers bad at most.
+// badTime makes the given number of servers misbehave.
 func (d *generator) badTime(most int) {
 	list := d.plan.Time.Servers
 	d.rng.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
@@ -65,8 +65,8 @@ func (d *generator) lie() time.Duration {
 	return d.upTo(600*time.Millisecond) - 300*time.Millisecond
 }
 
-// doubtfulTime has servers be asked often over ways that vary, some of which lie
-// by so little that it is hard to see while honest ones say nothing.
+// doubtfulTime polls the time servers often, over links with much jitter. Some servers are slightly wrong, and some
+// correct ones are silent.
 func (d *generator) doubtfulTime() {
 	t := &d.plan.Time
 	if len(t.Servers) == 0 {

@@ -13,7 +13,7 @@ import (
 
 // Excuse is a reason for which something is not judged.
 type Excuse struct {
-	Name string // the key in [Result.Excused]
+	Name string // the key in sim.Result.Excused
 	Says string // the reason in a sentence
 }
 

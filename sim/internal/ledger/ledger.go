@@ -15,9 +15,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Ledger is the simulator's own account of every write: where it was made, and to which disks the network brought
-// it. Only a fault of the plan takes something out of the account. If a node drops an op by mistake, the ledger still
-// says that the node has the op, and so the loss is not excused. See excuse.go.
+// Ledger records where each write was made, and to which disks the network brought it. Only a fault of the plan removes
+// a copy. If a node drops an op by mistake, the ledger still says that the node has the op, so the loss is not excused.
 type Ledger struct {
 	writes []*Write // in the order in which they were made
 	byName map[string]*Write
@@ -65,10 +64,10 @@ func placeOf(op *session.Op) opName {
 	return opName{protocol.Feed{Space: op.Space, Origin: op.Dot.Origin}, op.Dot.Seq}
 }
 
-// Disk lists the ops that a disk has committed. It is copied, put back and destroyed with the disk.
+// Disk lists the ops that a disk has committed. It is copied, restored and destroyed with the disk.
 type Disk struct{ Wrote, Received []*Op }
 
-// Clone returns a custody that does not change when c grows.
+// Clone returns a copy that does not change when c grows.
 func (c Disk) Clone() Disk { return Disk{slices.Clip(c.Wrote), slices.Clip(c.Received)} }
 
 // Has reports whether the disk has committed an op.

@@ -8,9 +8,8 @@ import (
 	"github.com/causeway-sync/causeway/sim/internal/clock"
 )
 
-// ClockJudge is an oracle over one keeper. It knows the true time, and whether
-// what the keeper may rely on is so: at most a minority of its sources was wrong,
-// and its machine's clock keeps the rate that a clock is taken to have.
+// ClockJudge compares one [clocksync.Keeper] with the true time. It also tracks whether the keeper's assumptions hold:
+// at most a minority of its sources is wrong, and the machine's clock drifts no more than expected.
 type ClockJudge struct {
 	setup   ClockSetup
 	sound   []int           // by source: samples since the last one that was false
@@ -83,8 +82,7 @@ func (j *ClockJudge) Sampled(i int, s clocksync.Sample) (wrong bool) {
 	return wrong
 }
 
-// CheckAnswer is an oracle: an answer of a core node counts as exactly as uncertain as
-// the core node says. said is the answer, s what was made of it.
+// CheckAnswer checks that the sample s keeps the error bound of the core node's answer from which it was made.
 func (j *ClockJudge) CheckAnswer(said *protocol.ClockTold, s clocksync.Sample) {
 	j.doubts = said.Trust == clocksync.Unsynced
 	off := time.Duration(s.Time - clock.TrueTime(j.setup.Now())).Abs()
@@ -137,7 +135,8 @@ func (j *ClockJudge) reliable() bool {
 	return ppb == j.rate && -int64(clocksync.InitialDrift) <= ppb && ppb <= int64(clocksync.InitialDrift)
 }
 
-// Check is an oracle: true time is within the bound while the keeper vouches for it.
+// Check checks that the true time is within the bound of a trusted clock, and that the time goes back only when it is
+// set.
 func (j *ClockJudge) Check(m clocksync.Moment) {
 	if m.Known && j.shown.Known && !j.set && m.Time < j.shown.Time {
 		j.setup.Report("corrected time goes back only when it is set", "by %v", time.Duration(j.shown.Time-m.Time))
@@ -157,7 +156,7 @@ func (j *ClockJudge) Check(m clocksync.Moment) {
 	}
 }
 
-// CheckStep is an oracle: that somebody set the system clock is noticed at the next look.
+// CheckStep checks that the keeper notices a step of the system clock at its next reading.
 func (j *ClockJudge) CheckStep(at clocksync.Reading, facts []clocksync.Fact) {
 	noticed := false
 	for _, f := range facts {
@@ -177,7 +176,7 @@ func (j *ClockJudge) CheckStep(at clocksync.Reading, facts []clocksync.Fact) {
 	j.setup.Report("a set clock is noticed (I10)", "it was set by %v, and nobody noticed", by)
 }
 
-// CheckRequest is an oracle: who does not want to be asked again is not.
+// CheckRequest checks that the keeper does not query a source that has denied service.
 func (j *ClockJudge) CheckRequest(i int) {
 	if j.denies[i] {
 		j.setup.Report("who refuses is not asked", "%s was asked again", j.setup.Sources[i].Name)

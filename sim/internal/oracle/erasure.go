@@ -12,8 +12,8 @@ import (
 // string of its own.
 var clientValue = regexp.MustCompile(`"v[0-9]+"`)
 
-// contentOfRecord gives the part of a record that may say something. Chains and hashes
-// stand for nothing, and now and then look like a value.
+// contentOfRecord returns the part of a record that can hold a client's value. It leaves out chains and hashes, which
+// sometimes look like a value by chance.
 func contentOfRecord(key, value []byte) []byte {
 	switch {
 	case bytes.HasPrefix(key, []byte("o/")):
@@ -30,7 +30,7 @@ func contentOfRecord(key, value []byte) []byte {
 	return value
 }
 
-// CheckRedacted looks for what redacted messages said.
+// CheckRedacted checks that redacted messages show no content.
 func CheckRedacted(report Report, space, id string, seen *check.Seen) {
 	for i := range seen.Messages {
 		if m := &seen.Messages[i]; m.Redacted && (m.Value != "" || len(m.Others) > 0) {
@@ -40,9 +40,8 @@ func CheckRedacted(report Report, space, id string, seen *check.Seen) {
 	}
 }
 
-// CheckErased looks through all records of a node for what erased sessions said:
-// in the end nothing of it is on the disk. Frames kept as evidence are not looked
-// at.
+// CheckErased checks that no record of a node holds a value of an erased session. It skips the frames that are kept as
+// evidence of forks. eachRecord visits the node's records with a key prefix.
 func CheckErased(report Report, f *check.Final, calls []check.Call, eachRecord func(prefix string, visit func(key, value []byte))) {
 	gone := map[string]string{} // sessions by value
 	for _, c := range calls {

@@ -14,8 +14,7 @@ import (
 // Report takes a violation: the promise that is broken, and a description in the form of [fmt.Sprintf].
 type Report func(promise, format string, args ...any)
 
-// CheckTaken checks that a frame that was taken is held, with the history that
-// it came with (I5).
+// CheckTaken checks that the store holds an accepted frame, with the frame's own chain (I5).
 func CheckTaken(report Report, r session.Reader, f *protocol.Frame) {
 	const promise = "frames are taken with their history (I5)"
 	if head, err := replica.HeadOf(r, f.Feed); err == nil && head.Seq < f.To() {
@@ -27,10 +26,8 @@ func CheckTaken(report Report, r session.Reader, f *protocol.Frame) {
 	}
 }
 
-// CheckPassed checks that a commit has what the store could take of the frames that are read with
-// it. A frame that follows right behind the head of its
-// feed could be taken, if no frame before it in the same commit can have brought
-// that head.
+// CheckPassed checks that a commit has not skipped a frame that directly follows the head of its feed. A frame is
+// exempt if another frame of the same commit may have produced that head.
 func CheckPassed(report Report, tx session.Reader, frames []*protocol.Frame) {
 	for _, f := range frames {
 		head, err := replica.HeadOf(tx, f.Feed)
@@ -47,8 +44,8 @@ func CheckPassed(report Report, tx session.Reader, frames []*protocol.Frame) {
 	}
 }
 
-// CheckFatalDamage checks that only a feed's head beside its last op keeps
-// a node from starting; all else is repaired (I20).
+// CheckFatalDamage checks the damage that has kept a node from starting. Only a damaged feed head together with the
+// feed's last op may do that; all other damage must be repaired (I20).
 func CheckFatalDamage(report Report, damage error) {
 	corrupt, ok := errors.AsType[*session.CorruptError](damage)
 	if !ok || !slices.Contains([]string{"f/", "o/", "h/", "e/"}, string(corrupt.Key[:2])) {

@@ -13,7 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// storeRecords are the records of a space that say something of each other.
+// storeRecords are the records of a space that must agree with each other.
 type storeRecords struct {
 	heads   map[vclock.Origin]vclock.Seq
 	ops     []opRecord
@@ -26,7 +26,7 @@ type opRecord struct {
 	dot      vclock.Dot
 	session  string
 	slot     uint64
-	repaired bool // back, where nothing tells its place
+	repaired bool // the op may have been repaired where its slot cannot be known
 	fold     *session.Fold
 }
 
@@ -99,7 +99,7 @@ func (b *storeRecords) readNotes(r session.Reader, space string) error {
 	return nil
 }
 
-// audit tells what does not fit.
+// audit describes each contradiction.
 func (b *storeRecords) audit() (wrong []string) {
 	say := func(format string, args ...any) { wrong = append(wrong, fmt.Sprintf(format, args...)) }
 	type place struct {

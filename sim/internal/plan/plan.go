@@ -100,7 +100,7 @@ type NodePlan struct {
 	Site string
 }
 
-// TimePlan is who tells the time. Without servers nobody vouches for any clock.
+// TimePlan lists the sources of time. Without servers, no clock is synchronised.
 type TimePlan struct {
 	Servers []TimeServer
 	Poll    time.Duration // between questions to a server; zero: 16 s. Of the core it is asked as often, at least each 16 s

@@ -37,7 +37,7 @@ func (p *Plan) Regions() (names []string) {
 // With several regions, it is the last such moment of any of them.
 func (p *Plan) CoreDestroyed() time.Duration { return RegionsDestroyed(p, 1) }
 
-// RegionsDestroyed returns the last moment from which on the plan does that to so many regions.
+// RegionsDestroyed is [Plan.CoreDestroyed] for the loss of the given number of regions.
 func RegionsDestroyed(p *Plan, regions int) time.Duration {
 	times := make([]time.Duration, regions)
 	for _, name := range p.Regions() {

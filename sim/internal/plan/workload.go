@@ -55,7 +55,7 @@ const lateRetry = DedupWindow + 10*time.Second
 // extraSessions are those that anybody opens, in any way, and more than once.
 const extraSessions = 3
 
-// varyCall draws what makes a call unusual.
+// varyCall adds the rare options to a call: conditions, large values, late retries and reused keys.
 func (p *Plan) varyCall(l *Workload, c *Call, rng *rand.Rand) {
 	write := c.Kind != CallRead && c.Kind != CallChanges
 	if c.Client != "opener" && l.Mix[CallOpen] > 0 && (c.Kind == CallOpen && rng.IntN(2) == 0 || rng.IntN(8) == 0) {
@@ -92,7 +92,7 @@ var DefaultMix = map[CallKind]int{CallAppend: 50, CallPatch: 15, CallRead: 12, C
 // is reopened more often than ended.
 var moves = [...]string{"active", "paused", "active", "paused", "active", "reopened", "reopened", "ended"}
 
-// ClientNodes are the nodes at which clients of a space can be.
+// ClientNodes returns the nodes that the clients of a space can call.
 func ClientNodes(p *Plan, l *Workload, space string) []string {
 	var list []string
 	for _, n := range p.Nodes {
@@ -230,7 +230,7 @@ const TextCount = 2
 // MayBeLarge reports whether calls of this kind have a use for [Call.Large].
 func MayBeLarge(k CallKind) bool { return k == CallAppend || k == CallEdit || k == CallPatch }
 
-// Rand gives the generator of a purpose.
+// Rand returns the random source for one purpose, so that a change to one part of a run does not affect the others.
 func Rand(seed uint64, purpose ...string) *rand.Rand {
 	h := fnv.New64a()
 	for _, p := range purpose {
