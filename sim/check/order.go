@@ -258,3 +258,17 @@ func (s *session) heldAt(x int32, p place) bool {
 	}
 	return false
 }
+
+// eachLearned visits the writes that a process learns of in an entry: those that a read gained, or those of its own request.
+func (s *session) eachLearned(e entry, visit func(write int32)) {
+	if e.view >= 0 {
+		for _, x := range s.views[e.view].gained {
+			visit(x)
+		}
+		return
+	}
+	r := s.requests[e.request]
+	for x := r.first; x < r.first+r.many; x++ {
+		visit(x)
+	}
+}

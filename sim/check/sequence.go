@@ -187,17 +187,7 @@ func (q *sequence) judgeProcess(j *judge, v *view, p int32) {
 	done := int32(0)
 	for _, w := range q.authored[p] {
 		for ; done < s.writes[w].req.places[0].upto; done++ {
-			e := line[done]
-			if e.view >= 0 {
-				for _, x := range s.views[e.view].gained {
-					learn(x)
-				}
-				continue
-			}
-			r := s.requests[e.request]
-			for x := r.first; x < r.first+r.many; x++ {
-				learn(x)
-			}
+			s.eachLearned(line[done], learn)
 		}
 		if q.pos[w] == 0 {
 			continue

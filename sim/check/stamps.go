@@ -292,17 +292,7 @@ func (t *stampTable) judgeProcess(j *judge, s *session, p int32, list []int32) {
 	line, done := s.processes[p].line, int32(0)
 	for _, w := range list {
 		for ; done < s.writes[w].req.places[0].upto; done++ {
-			e := line[done]
-			if e.view >= 0 {
-				for _, x := range s.views[e.view].gained {
-					learn(x)
-				}
-				continue
-			}
-			r := s.requests[e.request]
-			for x := r.first; x < r.first+r.many; x++ {
-				learn(x)
-			}
+			s.eachLearned(line[done], learn)
 		}
 		j.Examined++
 		if latest < 0 || t.rises(stamps[latest].least, stamps[w].least) {
