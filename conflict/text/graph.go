@@ -150,13 +150,18 @@ func (g *graph) entryOf(v lv) int {
 
 // entryFrom is entryOf with a hint: the search begins at the entry near.
 func (g *graph) entryFrom(near int, v lv) int {
-	e := g.entries
-	lo, hi := 0, len(e)
+	return searchNear(len(g.entries), near, v, func(i int) lv { return g.entries[i].from })
+}
+
+// searchNear returns the last of n ascending ranges that starts at or before v. It searches outwards from the index
+// near in doubling steps, so it is fast if the result is close to near.
+func searchNear(n, near int, v lv, start func(int) lv) int {
+	lo, hi := 0, n
 	if near < hi {
-		if e[near].from <= v {
+		if start(near) <= v {
 			lo = near
 			for step := 1; lo+step < hi; step *= 2 {
-				if e[lo+step].from > v {
+				if start(lo+step) > v {
 					hi = lo + step
 					break
 				}
@@ -165,7 +170,7 @@ func (g *graph) entryFrom(near int, v lv) int {
 		} else {
 			hi = near
 			for step := 1; hi-step > 0; step *= 2 {
-				if e[hi-step].from <= v {
+				if start(hi-step) <= v {
 					lo = hi - step
 					break
 				}
@@ -174,7 +179,7 @@ func (g *graph) entryFrom(near int, v lv) int {
 		}
 	}
 	for hi-lo > 1 {
-		if m := int(uint(lo+hi) >> 1); e[m].from <= v {
+		if m := int(uint(lo+hi) >> 1); start(m) <= v {
 			lo = m
 		} else {
 			hi = m

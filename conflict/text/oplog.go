@@ -97,38 +97,8 @@ func (o *oplog) delete(at lv, n, pos int32, kind opKind) {
 // runOf returns the index of the run that holds event v. It is fast for lookups
 // near the previous one.
 func (o *oplog) runOf(v lv) int {
-	r := o.runs
-	lo, hi := 0, len(r)
-	if near := o.near; near < hi {
-		if r[near].at <= v {
-			lo = near
-			for step := 1; lo+step < hi; step *= 2 {
-				if r[lo+step].at > v {
-					hi = lo + step
-					break
-				}
-				lo += step
-			}
-		} else {
-			hi = near
-			for step := 1; hi-step > 0; step *= 2 {
-				if r[hi-step].at <= v {
-					lo = hi - step
-					break
-				}
-				hi -= step
-			}
-		}
-	}
-	for hi-lo > 1 {
-		if m := int(uint(lo+hi) >> 1); r[m].at <= v {
-			lo = m
-		} else {
-			hi = m
-		}
-	}
-	o.near = lo
-	return lo
+	o.near = searchNear(len(o.runs), o.near, v, func(i int) lv { return o.runs[i].at })
+	return o.near
 }
 
 // part returns the events [from, to) of run i as a run of its own.
