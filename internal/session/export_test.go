@@ -29,3 +29,5 @@ var (
 	LabelledKey   = labelledKey
 	PackKey       = packKey
 )
+
+func (p *ParsedPatch) Plain() []Leaf { return p.plain }

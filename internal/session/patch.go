@@ -33,9 +33,17 @@ func checkPaths(object map[string]any, prefix int, left *int) error {
 // so a caller may do that work before: see [Command.Parsed]. A ParsedPatch never changes.
 type ParsedPatch struct {
 	text   []byte
-	Object map[string]any
-	Plain  []Leaf // see [PlainLeaves]
+	object map[string]any
+	plain  []Leaf // see [plainLeaves]
 }
+
+// NewParsedPatch returns the patch that a parsed JSON object stands for.
+func NewParsedPatch(object map[string]any) *ParsedPatch {
+	return &ParsedPatch{object: object, plain: plainLeaves(object)}
+}
+
+// PatchParts returns the object of a patch, and its leaves as [plainLeaves] gives them. The caller must not change them.
+func PatchParts(p *ParsedPatch) (object map[string]any, plain []Leaf) { return p.object, p.plain }
 
 // ParsePatch parses a merge patch, or returns the error with which [author.Run] would refuse it. The result shares the bytes.
 func ParsePatch(patch []byte) (*ParsedPatch, error) {
@@ -46,14 +54,16 @@ func ParsePatch(patch []byte) (*ParsedPatch, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &ParsedPatch{text: patch, Object: object, Plain: PlainLeaves(object)}, nil
+	p := NewParsedPatch(object)
+	p.text = patch
+	return p, nil
 }
 
 // of reports whether p was parsed from these bytes. p may be nil.
 func (p *ParsedPatch) of(patch []byte) bool { return p != nil && bytes.Equal(p.text, patch) }
 
-// PlainLeaves returns the leaves of a patch that only sets values and is within the limits, else nil.
-func PlainLeaves(patch map[string]any) []Leaf {
+// plainLeaves returns the leaves of a patch that only sets values and is within the limits, else nil.
+func plainLeaves(patch map[string]any) []Leaf {
 	if len(patch) == 0 || removes(patch) {
 		return nil
 	}

@@ -41,7 +41,7 @@ func TestParsedPatchServesOnlyItsOwnText(t *testing.T) {
 	for value, reused := range map[string]bool{"1": true, "2": false} {
 		cmd := session.Command{Space: enginetest.Space, Session: "s", Do: session.PatchContext{Patch: []byte(`{"a":` + value + `}`)}, Parsed: parsed}
 		got, err := session.CheckCommand(&cmd)
-		if err != nil || (got == parsed) != reused || !reflect.DeepEqual(got.Plain, []session.Leaf{{Path: "/a", Value: []byte(value)}}) {
+		if err != nil || (got == parsed) != reused || !reflect.DeepEqual(got.Plain(), []session.Leaf{{Path: "/a", Value: []byte(value)}}) {
 			t.Errorf("the patch to %s gives %+v, %v", value, got, err)
 		}
 	}

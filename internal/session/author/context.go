@@ -9,7 +9,8 @@ import (
 )
 
 func (w *author) patch() ([]session.Body, error) {
-	l, err := contexts.Touched(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head, w.parsed.Object)
+	object, _ := session.PatchParts(w.parsed)
+	l, err := contexts.Touched(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head, object)
 	if err != nil {
 		return nil, err
 	}

@@ -41,11 +41,12 @@ func mergePatch(target any, patch map[string]any) map[string]any {
 // Patch returns the leaves that a merge patch writes. Where the context has nothing but values at
 // the paths that it sets, those are all; else see [patchLeaves].
 func Patch(l *session.ContextLeaves, p *session.ParsedPatch) ([]session.Leaf, error) {
-	if len(l.Counters)+len(l.Sets) == 0 && p.Plain != nil && leavesWithin(l, p.Plain) {
-		return slices.Clone(p.Plain), nil
+	object, plain := session.PatchParts(p)
+	if len(l.Counters)+len(l.Sets) == 0 && plain != nil && leavesWithin(l, plain) {
+		return slices.Clone(plain), nil
 	}
 	shown, _ := Render(l)
-	return patchLeaves(shown, p.Object, l)
+	return patchLeaves(shown, object, l)
 }
 
 // leavesWithin reports whether the path of each register in l is in list, which is sorted by path.

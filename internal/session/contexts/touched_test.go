@@ -93,7 +93,7 @@ func drawChange(r *enginetest.Replica, t *rapid.T) session.Action {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, err := contexts.Patch(&some, &session.ParsedPatch{Object: patch, Plain: session.PlainLeaves(patch)}); err != nil || !reflect.DeepEqual(got, want) {
+	if got, err := contexts.Patch(&some, session.NewParsedPatch(patch)); err != nil || !reflect.DeepEqual(got, want) {
 		t.Fatalf("%s of %s writes %+v, %v, want %+v", session.MustEncode(patch), session.MustEncode(shown), got, err, want)
 	}
 	return session.PatchContext{Patch: session.MustEncode(patch)}
