@@ -124,7 +124,8 @@ func (a *api) serving(rt route.Route, count *metrics.Route) http.HandlerFunc {
 // checking returns the check of a route's Accept header and query parameters.
 func checking(rt *route.Route) func(http.ResponseWriter, *http.Request) (*http.Request, error) {
 	marks := slices.Contains(rt.Query, "missing") && !rt.Write // an append marks only in its view
-	destroys := slices.Contains(destructive, rt.Name)
+	// A preview runs under another name, and is as strict as its call.
+	destroys := rt.Preview != nil || slices.Contains(destructive, rt.Name)
 	return func(w http.ResponseWriter, r *http.Request) (_ *http.Request, err error) {
 		if !rt.Plain {
 			err = parse.CheckAccept(r)
