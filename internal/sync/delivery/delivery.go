@@ -106,12 +106,12 @@ func (d *Delivery) Input(ins ...protocol.CoreInput) {
 
 // earlier finds an attach that waits, of the process whose attach in is; -1 if there is none.
 func (d *Delivery) earlier(in protocol.CoreInput) int {
-	later, ok := wiremsg.Received[protocol.Attach](in)
+	later, ok := received[protocol.Attach](in)
 	if !ok {
 		return -1
 	}
 	return slices.IndexFunc(d.inputs, func(waits protocol.CoreInput) bool {
-		a, ok := wiremsg.Received[protocol.Attach](waits)
+		a, ok := received[protocol.Attach](waits)
 		return ok && a.Node == later.Node && a.Instance == later.Instance
 	})
 }
@@ -155,11 +155,11 @@ func (d *Delivery) run() {
 
 func (d *Delivery) step(in protocol.CoreInput) {
 	d.host.BeforeStep(in)
-	if ask, ok := wiremsg.Received[protocol.ResumeAsk](in); ok {
+	if ask, ok := received[protocol.ResumeAsk](in); ok {
 		d.refuseResume(ask)
 		return
 	}
-	if ask, ok := wiremsg.Received[protocol.Attach](in); ok {
+	if ask, ok := received[protocol.Attach](in); ok {
 		asked, err := d.asked(ask)
 		if err != nil {
 			return
@@ -257,4 +257,11 @@ func (d *Delivery) Drop(node string) {
 	if id, attached := d.attached.by[node]; attached {
 		d.Input(protocol.Received{From: node, Message: protocol.Detach{Attachment: id}})
 	}
+}
+
+// received returns the message of an input, if it has the type M.
+func received[M protocol.Message](in protocol.CoreInput) (M, bool) {
+	got, _ := in.(protocol.Received)
+	m, ok := got.Message.(M)
+	return m, ok
 }

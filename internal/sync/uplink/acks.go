@@ -9,7 +9,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/ingest"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -139,7 +138,7 @@ func (s *storeHeads) note(in protocol.EdgeInput, facts []protocol.Fact) {
 			}
 		}
 	}
-	got, _ := wiremsg.Received[protocol.Receipts](in)
+	got, _ := received[protocol.Receipts](in)
 	for _, r := range got.Receipts {
 		if stores := s.heads[r.Feed]; stores != nil && len(stores) < protocol.MaxStores {
 			stores[r.Store] = r.Seq

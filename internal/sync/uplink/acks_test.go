@@ -40,7 +40,7 @@ func TestCursors(t *testing.T) {
 func TestStoredAfterAStoreWasReplaced(t *testing.T) {
 	t.Parallel()
 	f := protocol.Feed{Space: fixture.Space, Origin: "edge-1~a"}
-	var u Uplink
+	u := Uplink{Availability: &Availability{cfg: &Config{}}}
 	stored := func() bool { return u.Stored(fixture.Space, vclock.Dot{Origin: f.Origin, Seq: 3}) }
 	u.stores.note(protocol.Wake{}, []protocol.Fact{protocol.AttachGranted{Required: 2}})
 	for _, store := range []string{"core-1", "core-1", "core-2"} {

@@ -111,3 +111,10 @@ func SubjectHead(a protocol.AskSubject, streamSeq uint64, data []byte) (protocol
 	got.Head = frame.Head()
 	return got, nil
 }
+
+// received returns the message of an input, if it has the type M.
+func received[M protocol.Message](in protocol.EdgeInput) (M, bool) {
+	got, _ := in.(protocol.Received)
+	m, ok := got.Message.(M)
+	return m, ok
+}

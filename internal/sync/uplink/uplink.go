@@ -11,7 +11,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/neighbours"
 	"github.com/causeway-sync/causeway/internal/sync/refill"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
-	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -324,7 +323,7 @@ func (u *Uplink) latestCheckpoint(space string, ops uint64) (c protocol.Checkpoi
 
 // expanded gives an input as the machine takes it; false if it is to be dropped.
 func (u *Uplink) expanded(in protocol.EdgeInput) (_ protocol.EdgeInput, ok bool) {
-	answer, is := wiremsg.Received[protocol.Attached](in)
+	answer, is := received[protocol.Attached](in)
 	if !is {
 		return in, true
 	}

@@ -28,13 +28,6 @@ func OpBytes(frames []*protocol.Frame) (bytes int) {
 	return bytes
 }
 
-// Received gives the message of an input of either machine, if it is of that type.
-func Received[M protocol.Message](in any) (M, bool) {
-	got, _ := in.(protocol.Received)
-	m, ok := got.Message.(M)
-	return m, ok
-}
-
 // DecodeUpload reads an encoded Upload.
 func DecodeUpload(data []byte) (*protocol.Frame, error) {
 	m, err := protocol.DecodeMessage(data)
