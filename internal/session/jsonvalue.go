@@ -9,6 +9,12 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
+// JSONValue is a decoded JSON value of a context. Clients choose its shape, so it has no static type.
+type JSONValue = any
+
+// JSONObject is a decoded JSON object.
+type JSONObject = map[string]JSONValue
+
 // decodeChecked decodes JSON as a [json.Decoder] with UseNumber does, which would check the syntax again, byte by byte.
 //
 // HAZARD: [checkJSON] must have accepted b.
@@ -118,7 +124,7 @@ func encodeJSON(v any) ([]byte, error) {
 }
 
 // DecodeValue decodes JSON that checkJSON has accepted.
-func DecodeValue(b []byte) any {
+func DecodeValue(b []byte) JSONValue {
 	if n := len(b); n > 1 && b[0] == '"' && b[n-1] == '"' && bytes.IndexByte(b, '\\') < 0 {
 		return string(b[1 : n-1]) // the usual case
 	}
@@ -144,7 +150,7 @@ type jsonNull struct{}
 func (jsonNull) MarshalJSON() ([]byte, error) { return []byte("null"), nil }
 
 // MustEncode returns the canonical JSON of a value that always encodes, such as a result of [DecodeValue].
-func MustEncode(v any) []byte {
+func MustEncode(v JSONValue) []byte {
 	b, err := encodeJSON(v)
 	if err != nil {
 		panic(fmt.Sprintf("session: want a decoded JSON value, have %v", err))

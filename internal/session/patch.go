@@ -14,7 +14,7 @@ const maxPathsBytes = 32 * MaxOpBytes
 
 // checkPaths refuses an object whose paths would take far more memory than the object does,
 // before any path is made. left is what remains of [maxPathsBytes].
-func checkPaths(object map[string]any, prefix int, left *int) error {
+func checkPaths(object JSONObject, prefix int, left *int) error {
 	for name, value := range object {
 		path := prefix + 1 + len(name)
 		if *left -= path; *left < 0 {
@@ -38,12 +38,12 @@ type ParsedPatch struct {
 }
 
 // NewParsedPatch returns the patch that a parsed JSON object stands for.
-func NewParsedPatch(object map[string]any) *ParsedPatch {
+func NewParsedPatch(object JSONObject) *ParsedPatch {
 	return &ParsedPatch{object: object, plain: plainLeaves(object)}
 }
 
 // PatchParts returns the object of a patch, and its leaves as [plainLeaves] gives them. The caller must not change them.
-func PatchParts(p *ParsedPatch) (object map[string]any, plain []Leaf) { return p.object, p.plain }
+func PatchParts(p *ParsedPatch) (object JSONObject, plain []Leaf) { return p.object, p.plain }
 
 // ParsePatch parses a merge patch, or returns the error with which [author.Run] would refuse it. The result shares the bytes.
 func ParsePatch(patch []byte) (*ParsedPatch, error) {
@@ -63,7 +63,7 @@ func ParsePatch(patch []byte) (*ParsedPatch, error) {
 func (p *ParsedPatch) of(patch []byte) bool { return p != nil && bytes.Equal(p.text, patch) }
 
 // plainLeaves returns the leaves of a patch that only sets values and is within the limits, else nil.
-func plainLeaves(patch map[string]any) []Leaf {
+func plainLeaves(patch JSONObject) []Leaf {
 	if len(patch) == 0 || removes(patch) {
 		return nil
 	}
@@ -96,7 +96,7 @@ func PointerMembers(path string) []string {
 }
 
 // ParseObject decodes a JSON object; numbers stay as they were written.
-func ParseObject(b []byte) (map[string]any, error) {
+func ParseObject(b []byte) (JSONObject, error) {
 	if err := checkJSON(b); err != nil {
 		return nil, err
 	}
@@ -108,12 +108,12 @@ func ParseObject(b []byte) (map[string]any, error) {
 }
 
 // Flatten returns the leaves below an object by path; null is a value.
-func Flatten(object map[string]any) (map[string][]byte, error) {
+func Flatten(object JSONObject) (map[string][]byte, error) {
 	flat := map[string][]byte{}
 	return flat, flattenInto(flat, "", object)
 }
 
-func flattenInto(flat map[string][]byte, path string, object map[string]any) error {
+func flattenInto(flat map[string][]byte, path string, object JSONObject) error {
 	for name, value := range object {
 		at := PointerTo(path, name)
 		if inner, ok := value.(map[string]any); ok && len(inner) > 0 {
@@ -133,7 +133,7 @@ func flattenInto(flat map[string][]byte, path string, object map[string]any) err
 
 // ObjectLeaves returns the leaves of a whole context. Unlike in a patch, null is
 // a value here.
-func ObjectLeaves(object map[string]any) ([]Leaf, error) {
+func ObjectLeaves(object JSONObject) ([]Leaf, error) {
 	flat, err := Flatten(object)
 	if err != nil {
 		return nil, err
@@ -146,7 +146,7 @@ func ObjectLeaves(object map[string]any) ([]Leaf, error) {
 }
 
 // removes reports whether a merge patch removes a member.
-func removes(patch map[string]any) bool {
+func removes(patch JSONObject) bool {
 	for _, v := range patch {
 		if inner, ok := v.(map[string]any); v == nil || ok && removes(inner) {
 			return true

@@ -42,7 +42,7 @@ func Adjust(l *session.ContextLeaves, changes []session.Adjustment) error {
 
 // PatchAt returns a merge patch that writes where the changes do. None of their paths
 // leads to another one.
-func PatchAt(changes []session.Adjustment) map[string]any {
+func PatchAt(changes []session.Adjustment) session.JSONObject {
 	patch := map[string]any{}
 	for i := range changes {
 		names := session.PointerMembers(changes[i].Path)
@@ -61,7 +61,7 @@ func PatchAt(changes []session.Adjustment) map[string]any {
 }
 
 // descend returns the value shown at path, or nil. If the path leads through something other than an object, it returns ErrWrongKind.
-func descend(shown map[string]any, path string) (any, error) {
+func descend(shown session.JSONObject, path string) (any, error) {
 	var at any = shown
 	for _, name := range session.PointerMembers(path) {
 		object, ok := at.(map[string]any)

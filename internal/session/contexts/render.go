@@ -32,7 +32,7 @@ type renderer struct{ conflicts []session.Conflict }
 
 // Render returns the context as it is shown, decoded, and its conflicts in the
 // order of their paths.
-func Render(l *session.ContextLeaves) (map[string]any, []session.Conflict) {
+func Render(l *session.ContextLeaves) (session.JSONObject, []session.Conflict) {
 	root := &branch{}
 	for path, reg := range l.Registers {
 		root.at(path).register = reg

@@ -14,7 +14,7 @@ import (
 // object that loses members. Reading a whole context would hold up all writes of the node.
 //
 // Below one path it reads at most MaxLeaves+1 live leaves, because a write that replaces that many is refused.
-func Touched(r session.Reader, space, sessionID string, m *session.Head, patch map[string]any) (session.ContextLeaves, error) {
+func Touched(r session.Reader, space, sessionID string, m *session.Head, patch session.JSONObject) (session.ContextLeaves, error) {
 	t := toucher{r: r, space: space, session: sessionID, m: m, ContextLeaves: session.ContextLeaves{
 		Registers: map[string]conflict.Register{}, Counters: map[string]conflict.Counter{}, Sets: map[string]conflict.Set{},
 	}}
@@ -76,7 +76,7 @@ func exactly(path string) span { return span{path, path + "\x00"} }
 func below(path string) span { return span{path + "/", path + string(rune('/'+1))} }
 
 // mark lists what is to be read for the members that the patch names.
-func (t *toucher) mark(path string, patch map[string]any) {
+func (t *toucher) mark(path string, patch session.JSONObject) {
 	names := slices.AppendSeq(make([]string, 0, 8), maps.Keys(patch))
 	slices.Sort(names)
 	for _, name := range names {

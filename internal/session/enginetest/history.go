@@ -289,6 +289,8 @@ func (h *History) NothingLost() {
 				writes[x.Message] = append(writes[x.Message], write{op, string(x.Content)})
 			case session.Redact:
 				redacted[x.Message] = true
+			case session.Transition, session.Put, session.Adjust, session.TextEdit, session.Claim, session.Complete, session.Expire, session.Deadline,
+				session.Erase, session.Erased, session.Checkpoint, session.Relabel, session.LabelErasure, session.Unknown:
 			}
 			for _, l := range list {
 				writes[l.Path] = append(writes[l.Path], write{op, string(l.Value)})

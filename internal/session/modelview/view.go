@@ -49,7 +49,7 @@ func viewOfHead(r session.Reader, space, sessionID string, m *session.Head, q se
 	v := modelView{q: q, Reading: views.Read(r, space, sessionID, m)}
 	v.Allowance, v.HidesOvertaken = q.Allowance.Begin(), q.For != ""
 	if usePieces {
-		v.UsePieces(modelapi.API(strings.Clone(q.For)))
+		v.UsePiecesFor(modelapi.API(strings.Clone(q.For)))
 		v.packer = packerFor(v.Pieces.Table)
 	}
 	v.files = modelapi.Show(modelapi.API(q.For), q.Files, q.Allowance.Take)

@@ -31,7 +31,7 @@ func Messages(r session.Reader, space, sessionID string, q session.Query) (page 
 	rd := Read(r, space, sessionID, m)
 	rd.tree, rd.Allowance = q.Tree, q.Allowance.Begin()
 	if !q.Tree { // each reply changes its parent there
-		rd.UsePieces(nil)
+		rd.usePieces(nil)
 	}
 	slot, err := rd.Marked(mark)
 	if err != nil {

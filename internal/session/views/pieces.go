@@ -8,6 +8,7 @@ import (
 	"reflect"
 
 	"github.com/causeway-sync/causeway/internal/format/memo"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -60,8 +61,8 @@ type pieces struct {
 	buffer    []byte // for packing
 }
 
-// UsePieces has the reading keep its pieces, if its reader can. form tells this kind of read from others.
-func (rd *Reading) UsePieces(form any) {
+// usePieces has the reading keep its pieces, if its reader can. form tells this kind of read from others.
+func (rd *Reading) usePieces(form any) {
 	b := basis{form: form, order: rd.Head.Order(), tools: rd.Head.HasTools, unnamed: rd.Head.Unnamed, clocked: rd.Head.LastClock != 0}
 	if !rd.HidesOvertaken {
 		b.epoch = rd.Head.Owner.Epoch
@@ -71,6 +72,9 @@ func (rd *Reading) UsePieces(form any) {
 		rd.Pieces.Table = source.Memo(memo.Scope{Space: rd.Space, Session: rd.Session, Form: b})
 	}
 }
+
+// UsePiecesFor has the reading keep the pieces that it computes for a model API.
+func (rd *Reading) UsePiecesFor(api modelapi.API) { rd.usePieces(api) }
 
 // keptPiece is a piece as a [memo.Table] has it.
 type keptPiece[T any] struct {
@@ -196,7 +200,7 @@ func MapMessages[F comparable, T any](
 		}
 		rd := new(Read(r, space, sessionID, m))
 		rd.HidesOvertaken = true
-		rd.UsePieces(form)
+		rd.usePieces(form)
 		for _, id := range ids {
 			result, err := Piece(rd, memo.Key{Kind: pieceMapped, Name: id}, func() (result T, size int, err error) {
 				msg, err := rd.byID(id)

@@ -25,6 +25,8 @@ var (
 	computing = group{"sim/scenario", "sim", "internal/session/...", "session", "sim/check", "sim/internal/...", "sim/mistakes", "vclock", "clocksync", "conflict/...", "protocol/...",
 		"internal/format/...", "internal/sync/...", "internal/store/migrate/legacy", "internal/region", "internal/rollout/...", "internal/store/journal",
 		"internal/testing/purity", "internal/search"}
+	// These packages lie among those, but their tests start goroutines.
+	concurrent = group{"internal/sync/ahead"}
 	// These packages test other programs: Python, JavaScript, a browser, or binaries that were built without the detector.
 	programs = group{"integrations/...", "client/js", "sim/report", "internal/tool/bench", "internal/testing/releases/..."}
 	// These packages start clusters. `make stress` repeats them.
@@ -77,7 +79,7 @@ func plan(o options, packages []testPackage) ([]pass, error) {
 		switch {
 		case o.stress > 0 && len(o.patterns) == 0 && !clusters.has(p.path):
 			continue
-		case computing.has(p.path):
+		case computing.has(p.path) && !concurrent.has(p.path):
 			compute.add(p.path)
 		case programs.has(p.path) || !o.full:
 			plain.add(p.path)
