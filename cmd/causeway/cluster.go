@@ -78,7 +78,8 @@ func clusterFound(ctx context.Context, args []string, std streams) error {
 	if cfg.RootKey != "" {
 		key = "Its key stays at " + cfg.RootKey
 	}
-	fmt.Fprintf(std.out, "founded %s, root %s. %s. Without it no core node can be added\n", names[0], trust.RootID(own.Root), key)
+	fmt.Fprintf(std.out, "founded %s, root %s. %s. You need the key to add core nodes, change regions and place spaces\n",
+		names[0], trust.RootID(own.Root), key)
 	if settings.Plain {
 		_, err = fmt.Fprintln(std.out, "Nodes without a certificate are still let in, until causeway cluster secure")
 	}
@@ -197,10 +198,10 @@ func clusterJoin(ctx context.Context, args []string, std streams) error {
 	}
 	key, more := own.Chain[0], ""
 	if own.Who.Role == peers.Core { // what was let in is its issuer
-		key, more = own.Chain[1], ", with --nodes and --join like the others"
+		key, more = own.Chain[1], ", with --nodes and --peers (or --join) like the others"
 	}
 	if own.Settings.Begins != "" {
-		more = ". It begins region " + own.Who.Region + "; add --nodes and --join if that is to have more nodes"
+		more = ". It begins region " + own.Who.Region + "; add --nodes and --peers if that is to have more nodes"
 	}
 	_, err = fmt.Fprintf(std.out, "joined %s as %s, key %s. %sStart it: causeway %s --data %s%s\n",
 		own.Who.Cluster, own.Who.Name, trust.KeyID(key), uses(own.Who), own.Who.Role, *data, more)

@@ -31,7 +31,8 @@ func rootMove(_ context.Context, args []string, std streams) error {
 	if err := credentials.MoveRootKey(*data, files[0]); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(std.out, "the root key is in %s alone. Keep it in a safe place. To add core nodes, name it in the configuration: root_key\n",
+	_, err = fmt.Fprintf(std.out, "the root key is in %s alone. Keep it in a safe place. "+
+		"To add core nodes, change regions or place spaces, name it in the configuration: root_key\n",
 		files[0])
 	return err
 }
