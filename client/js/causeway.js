@@ -218,7 +218,7 @@ export class Client extends EventTarget {
 
   /** What shows a node who asks. One of another cluster than the token's gets neither that nor a write. */
   async #pass(node, signal) {
-    const token = await (typeof this.#token === "function" ? this.#token() : this.#token);
+    const token = String(await (typeof this.#token === "function" ? this.#token() : this.#token) || "").trim();
     if (!token) return "";
     const clusters = clustersOf(token);
     if (!clusters.includes(this.#clusters.get(node))) {
@@ -229,6 +229,7 @@ export class Client extends EventTarget {
       }
       this.#clusters.set(node, cluster);
     }
+    checked(bearer(token));
     return token;
   }
 

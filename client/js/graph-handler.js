@@ -1,11 +1,11 @@
 // Answers the turns of serve with a compiled graph: see docs/develop/serving.md.
 
-import { ATTEMPTS } from "./serve-conversation.js";
+import { ATTEMPTS, CHECK_SPACE } from "./serve-conversation.js";
 import { isChunk, isMessage, nameOf } from "./threads/messages.js";
 import { CHECK, isAnswer, published } from "./threads/publishing.js";
 import { INPUT, TURN } from "./threads/run.js";
 
-/** Gives the prefix and the channel of a CausewaySaver, and the session of a thread. */
+/** Gives the client, the prefix and the channel of a CausewaySaver, and the session of a thread. */
 export const INSIDE = Symbol("causeway saver");
 
 const NOT_SPEAKING = /(^|\.)(tools|before_model|before_agent|pre_model_hook)$/; // nodes that use models for other work
@@ -13,12 +13,17 @@ const NOT_SPEAKING = /(^|\.)(tools|before_model|before_agent|pre_model_hook)$/; 
 /** @type {typeof import("./langgraph.js").graphHandler} */
 export const graphHandler = (given, { context, config = {}, streams } = {}) => {
   const graph = given.graph ?? given; // an agent of LangChain wraps its graph
-  const { prefix, channel, publish } = graph.checkpointer?.[INSIDE] ?? {};
+  const { client, prefix, channel, publish } = graph.checkpointer?.[INSIDE] ?? {};
   if (!channel) throw new TypeError("compile the graph with a CausewaySaver that has a channel for messages");
   const checked = publish !== published || Object.keys(graph.nodes).some((node) => CHECK.test(node) && !node.startsWith("HumanInTheLoop"));
   const speaks = streams ?? ((node) => !checked && !NOT_SPEAKING.test(node));
 
-  return async (turn) => {
+  const checkSpace = (space) => {
+    if (space !== client.space) throw new TypeError(`serve uses the space ${space}, but the CausewaySaver's client ${client.space}: give both the same space`);
+  };
+
+  const handler = async (turn) => {
+    checkSpace(turn.session.space); // serve cannot check a handler that another one wraps
     if (!turn.session.id.startsWith(prefix)) throw new Error(`the session ${turn.session.id} is no thread: give the CausewaySaver the prefix ""`);
     const own = { ...config.configurable, thread_id: turn.session.id.slice(prefix.length), [TURN]: turn.id };
     const state = await graph.getState({ configurable: { ...own, [INPUT]: true } });
@@ -34,6 +39,7 @@ export const graphHandler = (given, { context, config = {}, streams } = {}) => {
     }
     return ""; // the checkpointer has stored the answer
   };
+  return Object.assign(handler, { [CHECK_SPACE]: checkSpace });
 };
 
 /**

@@ -46,7 +46,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
     const opening = (id) => ({ ...open, labels: { ...open?.labels, ...labels?.(id), kind: "langgraph" } });
     this.#setup = { client, prefix, opening, timeout, secret, serde: this.serde, plain: !serde };
     this.#rules = { messages, channels, onConflict, publish };
-    this[INSIDE] = { prefix, channel: messages, publish, sessionOf: (id) => this.#with(id, (link) => link.opened()) };
+    this[INSIDE] = { client, prefix, channel: messages, publish, sessionOf: (id) => this.#with(id, (link) => link.opened()) };
   }
 
   /** Two nodes that are apart may both write the fifth version of a channel: the fraction tells them apart. */

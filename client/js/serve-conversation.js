@@ -10,6 +10,7 @@ import { runHandler } from "./serve-turn.js";
 const TOOL = "causeway.answer";
 const WINDOW = 100; // messages at the end of a conversation in which questions are looked for
 export const ATTEMPTS = 3;
+export const CHECK_SPACE = Symbol("check space"); // a method by which a handler refuses a space before serving begins
 export const RETRY_PAUSE = 1_000; // ms
 
 const gone = (error) => [...GONE, "session_ended", "message_not_found"].includes(codeOf(error));

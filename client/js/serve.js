@@ -4,7 +4,7 @@ import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Unavailable } from "./causeway.js";
 import { effect } from "./questions.js";
-import { Conversation, RETRY_PAUSE } from "./serve-conversation.js";
+import { CHECK_SPACE, Conversation, RETRY_PAUSE } from "./serve-conversation.js";
 
 const MOST_CONVERSATIONS = 1024; // in memory; further changes wait at the node
 
@@ -17,6 +17,7 @@ export const serve = async (client, handler, { space = client.space, name = `age
   }
   if (!name) throw new TypeError("name is empty");
   if (label && !label.includes("=")) throw new TypeError(`label is ${label}, want KEY=VALUE`);
+  handler[CHECK_SPACE]?.(space);
   await new Agent(client, { handler, space, name, label, concurrency, maxAge, grace, patience, onError }, signal).run();
 };
 

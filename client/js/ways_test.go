@@ -38,6 +38,12 @@ func TestPaths(t *testing.T) {
 	runNode(t, "testdata/paths.mjs", "causeway.js", "history.js")
 }
 
+// TestTokens: a token is trimmed, and a malformed one is refused without being shown.
+func TestTokens(t *testing.T) {
+	t.Parallel()
+	runNode(t, "testdata/tokens.mjs", "causeway.js")
+}
+
 // TestViews: an append gives the model view at new and old nodes, as in the other languages.
 func TestViews(t *testing.T) {
 	t.Parallel()

@@ -86,6 +86,12 @@ test("the handler streams, and answers waiting messages together", async (t) => 
   assert.deepEqual([model.prompts, words.join(""), (await stored(id)).map((one) => one.id)], [[["a", "b", "c"]], "re c", ["a", "b", "c", "answer-to-a"]]);
 });
 
+test("a saver of another space is refused", async () => {
+  const handler = graphHandler(shop(saverAt()).agent);
+  await assert.rejects(serve(client, handler, { space: "other" }), /the same space/);
+  await assert.rejects(handler({ session: { id: "s", space: "other" } }), /the same space/);
+});
+
 test("a message while an approval waits closes the call", async (t) => {
   const { agent, ran } = shop(saverAt(), [approvals()]), { ask, answer, turns } = await served(t, graphHandler(agent), "pay:5");
   await until(() => turns.length);

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import asyncio
 from typing import Any
 
-from causeway_sync import AsyncClient, AsyncTurn
+import pytest
+from causeway_sync import AsyncClient, AsyncTurn, Turn
 from causeway_sync._questions import open_questions
-from causeway_sync.langgraph import CausewaySaver
+from causeway_sync.langgraph import CausewaySaver, GraphHandler
 from langchain_core.messages import AIMessage, HumanMessage
 from langchain_core.runnables import RunnableConfig
 from langgraph.graph import START, MessagesState, StateGraph
@@ -38,6 +40,18 @@ async def test_a_question_that_comes_during_a_run_gets_its_own_answer(name: str)
             await heard(chat, lambda change: change.get("type") == "complete", times=2)
         assert sorted(await ids(chat)) == ["answer-to-q1", "answer-to-q2", "q1", "q2"]
         assert {m["content"] async for m in chat.messages() if m["role"] == "assistant"} == {"stored by the saver"}
+
+
+async def test_a_saver_of_another_space_is_refused() -> None:
+    builder = StateGraph(MessagesState).add_node("reply", lambda _: {}).add_edge(START, "reply")
+    handler = GraphHandler(builder.compile(checkpointer=CausewaySaver(CLIENTS[0], prefix="")))
+    async with AsyncClient(EDGES[0]) as client:
+        with pytest.raises(ValueError, match="the same space"):
+            await client.serve(handler, space="other")
+    with pytest.raises(ValueError, match="the same space"):
+        await asyncio.to_thread(CLIENTS[0].serve, handler, space="other")
+    with pytest.raises(ValueError, match="the same space"):
+        handler(Turn({"id": "q"}, {}, "answer-to-q", 1, print, CLIENTS[0].session("s", space="other")))
 
 
 def test_the_saver_neither_asks_nor_closes_questions(name: str) -> None:

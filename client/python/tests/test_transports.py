@@ -15,7 +15,7 @@ import httpx2
 import pytest
 from fake import Handler, Request, serve
 
-from causeway_sync import AsyncClient, Unreachable, _http
+from causeway_sync import AsyncClient, AsyncOutbox, Client, Outbox, Sent, Unreachable, _http, _outbox
 
 pytestmark = pytest.mark.parametrize("aiohttp", [False, True, None])
 
@@ -66,6 +66,40 @@ async def test_redirects_and_unsendable_tokens_fail(aiohttp: bool | None, url: s
     async with AsyncClient(url, token=token, aiohttp=aiohttp, timeout=0) as client:
         with pytest.raises(Unreachable):
             await client.call("GET", path)
+
+
+async def test_blanks_around_a_token_are_stripped(aiohttp: bool | None, url: str, asked: list[Request]) -> None:
+    for token in ("t ", lambda: "\ufefft\t"):
+        async with AsyncClient(url, token=token, aiohttp=aiohttp, timeout=0) as client:
+            await client.call("GET", "/a")
+        with Client(url, token=token, timeout=0) as blocking:
+            blocking.call("GET", "/a")
+    assert [request.headers["authorization"] for request in asked] == ["Bearer t"] * 4
+
+
+@pytest.mark.parametrize("token", ["secret\n", "secret\0", "secret\u2026"])
+async def test_a_malformed_token_is_refused_and_not_shown(aiohttp: bool | None, url: str, token: str) -> None:
+    message = r"^the token has a line break or is not printable ASCII; if it is from a file, use \.strip\(\)$"
+    with Client(url, token=token) as blocking, pytest.raises(Unreachable, match=message):
+        blocking.call("GET", "/a")
+    async with AsyncClient(url, token=lambda: token, aiohttp=aiohttp) as client:
+        with pytest.raises(Unreachable, match=message):
+            await client.call("GET", "/a")
+        with pytest.raises(Unreachable, match=message):
+            await anext(client.follow())
+
+
+async def test_an_outbox_outlasts_a_malformed_token(aiohttp: bool | None, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(_outbox, "LONGEST_PAUSE", 0.001)
+    tokens = iter(["a\nb", "t"] * 2)
+    sent: list[Sent] = []
+    with serve(lambda handler, _: handler.scripted("ok")) as url:
+        with Client(url, token=lambda: next(tokens)) as blocking, Outbox(blocking, on_sent=sent.append) as outbox:
+            outbox.append(blocking.session("s"), {"role": "user", "content": "hello"})
+        client = AsyncClient(url, token=lambda: next(tokens), aiohttp=aiohttp)
+        async with client, AsyncOutbox(client, on_sent=sent.append) as async_outbox:
+            await async_outbox.append(client.session("s"), {"role": "user", "content": "hello"})
+    assert [one.error for one in sent] == [None, None]
 
 
 async def test_a_token_is_fetched_again_after_an_error_of_httpx2(aiohttp: bool | None, url: str) -> None:

@@ -63,7 +63,7 @@ class Connections:
                     request = httpx2.Request(method, str(url))
                     cookies.extract_cookies(httpx2.Response(got.status, headers=got.raw_headers, request=request))
                 return Reply(got.status, got.headers, await got.read(), _http.retry_after(got.headers, time.time()))
-        except (aiohttp.ClientError, OSError, ValueError) as error:  # the last is for a token that no header can hold
+        except (aiohttp.ClientError, OSError, ValueError) as error:  # the last is for a value that no header can hold
             return _http.failure(step.node, error)
 
     async def aclose(self) -> None:

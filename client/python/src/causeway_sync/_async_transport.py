@@ -95,7 +95,7 @@ class AsyncTransport:
 
     async def _token(self) -> str | None:
         token = self._setup.token() if callable(self._setup.token) else self._setup.token
-        return await token if inspect.isawaitable(token) else token
+        return _http.clean_token(await token if inspect.isawaitable(token) else token)
 
     async def _request(self, step: Listen) -> httpx2.Request:
         return self._http.shared.build_request(**_http.request(step, await self._token()), content=step.call.content())

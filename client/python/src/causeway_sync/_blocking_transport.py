@@ -54,7 +54,7 @@ class BlockingTransport:
         token = self._setup.token() if callable(self._setup.token) else self._setup.token
         if token is not None and not isinstance(token, str):
             raise TypeError("the function that gives tokens is to be awaited: use AsyncClient")
-        return self._http.build_request(**_http.request(step, token), content=step.call.content())
+        return self._http.build_request(**_http.request(step, _http.clean_token(token)), content=step.call.content())
 
     def _follow(self, steps: Following) -> Iterator[Change]:
         with closing(self._listen(steps)) as events:

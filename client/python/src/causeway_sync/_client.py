@@ -19,7 +19,7 @@ from ._core import Call
 from ._follow import Follower
 from ._kept import HISTORY_BYTES
 from ._search import SearchOptions, SearchPage, search_body
-from ._serve import Agent
+from ._serve import Agent, check_space
 from ._session import SessionCalls, decoded, path_of, sessions_call
 from ._turn import AsyncTurn, ServeOptions, Settings, Turn, run_handler
 from ._types import Change, Document, LabelErased
@@ -128,6 +128,7 @@ async def serve_threads(
     """Serves with a handler that blocks. The twin has the nodes and the token of the client."""
     if not callable(handler) or inspect.iscoroutinefunction(handler):
         raise TypeError("the handler must be a plain function; an async one needs AsyncClient")
+    check_space(handler, settings.space)
     loop = asyncio.get_running_loop()
 
     async def in_thread(given: AsyncTurn) -> str | None:

@@ -60,7 +60,12 @@ class GraphHandler:
                 self._say(turn, *part)
         return ""
 
+    def _check_space(self, space: str) -> None:
+        if (own := self._graph.checkpointer._homes.space) != space:
+            raise ValueError(f"serve uses the space {space!r}, but the CausewaySaver {own!r}: give both the same space")
+
     def _config_of(self, turn: Turn | AsyncTurn, has_input: bool) -> dict[str, Any]:
+        self._check_space(turn.session._calls.space)  # serve cannot check a handler that another one wraps
         if not turn.session.id.startswith(self._prefix):
             raise ValueError(f'the session {turn.session.id!r} is no thread: give the CausewaySaver prefix=""')
         own = {"thread_id": turn.session.id.removeprefix(self._prefix), TURN: turn.id, INPUT: has_input}

@@ -72,6 +72,18 @@ def setup(
     return Setup(core, token, options)
 
 
+class MalformedToken(Unreachable):
+    """A token cannot be sent in a header. The call is not retried, and the message never includes the token."""
+
+
+def clean_token(token: str | None) -> str:
+    """Strips blanks and a byte order mark, and refuses what a header cannot hold."""
+    token = (token or "").strip(" \t\ufeff")
+    if not (token.isascii() and token.isprintable()):
+        raise MalformedToken("the token has a line break or is not printable ASCII; if it is from a file, use .strip()")
+    return token
+
+
 def _trust(context: ssl.SSLContext, file: Path) -> None:
     """Adds the certificates of a file in PEM, which may be in UTF-16 or have a byte order mark."""
     try:

@@ -15,8 +15,9 @@ from ._async_client import AsyncClient
 from ._async_session import AsyncSession
 from ._blocking_session import Session
 from ._client import Client
-from ._core import LONGEST_PAUSE, Core, Outcome, Pause, Steps, elsewhere, passes
+from ._core import LONGEST_PAUSE, Ask, Core, Outcome, Pause, Steps, elsewhere, passes
 from ._errors import CausewayError, Problem
+from ._http import MalformedToken
 from ._session import SessionCalls, keyed
 from ._spool import Letter, Spool
 from ._types import NewMessage
@@ -157,10 +158,17 @@ class Outbox:
                     step = steps.send(got)
                 except StopIteration:
                     break
-                got = self._wait(step) if isinstance(step, Pause) else self._client._do(step)
+                got = self._wait(step) if isinstance(step, Pause) else self._ask(step)
             if self._last.is_set():
                 return
             self._more.wait()
+
+    def _ask(self, step: Ask) -> Outcome:
+        try:
+            return self._client._do(step)
+        except MalformedToken as error:  # the token function may return a valid one later
+            log.warning("messages wait: %s", error)
+            return error
 
     def _wait(self, pause: Pause) -> Outcome:
         self._stop.wait(pause.seconds)
@@ -203,7 +211,12 @@ class AsyncOutbox:
     async def _run(self) -> None:
         while True:
             self._more.clear()
-            await self._client._run(self._queue.send())
+            try:
+                await self._client._run(self._queue.send())
+            except MalformedToken as error:  # the token function may return a valid one later
+                log.warning("messages wait: %s", error)
+                await asyncio.sleep(LONGEST_PAUSE)
+                continue
             if self._last:
                 return
             await self._more.wait()

@@ -34,12 +34,19 @@ class AgentClient(Protocol):
     async def _run(self, steps: Steps[T]) -> T: ...
 
 
+def check_space(handler: object, space: str) -> None:
+    """Lets a handler that is bound to one space, such as `GraphHandler`, refuse another before serving begins."""
+    if check := getattr(type(handler), "_check_space", None):
+        check(handler, space)
+
+
 class Agent:
     def __init__(
         self, client: AgentClient, handler: Callable[[AsyncTurn], Awaitable[str | None]], settings: Settings
     ) -> None:
         if not callable(handler):
             raise TypeError(f"the handler is a function, not {handler!r}")
+        check_space(handler, settings.space)
         self.client, self.handler, self.settings = client, handler, settings
         self.workers = asyncio.Semaphore(settings.concurrency)
         self.room = asyncio.Semaphore(MOST_CONVERSATIONS)
