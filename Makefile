@@ -122,6 +122,7 @@ integrations/llama/.venv: integrations/llama/requirements.txt
 	touch $@
 
 # The exported names of 0.1.0. TestGoNames in internal/testing/releases checks those of every release.
+# apidiff reports a type that has become an alias as changed. .ci/moved.txt lists those reports.
 RELEASED := internal/testing/releases/testdata/0.1.0/packages.x
 APIDIFF  := $(SHIPPED) $(GO) tool -modfile=.ci/go.mod apidiff -m
 

@@ -1,8 +1,13 @@
 package releases
 
 import (
+	"archive/zip"
+	"bytes"
 	"fmt"
+	"go/constant"
+	"go/token"
 	"go/types"
+	"io/fs"
 	"maps"
 	"path/filepath"
 	"regexp"
@@ -10,6 +15,7 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/tools/go/gcexportdata"
 	"golang.org/x/tools/go/packages"
 
 	"github.com/causeway-sync/causeway/internal/testing/need"
@@ -24,6 +30,55 @@ func TestGoNames(t *testing.T) {
 		dependOn(t, program)
 		run(t, need.Repository(t), "go", "build", program)
 	})
+}
+
+// apidiff does not look into a type that has become an alias (.ci/moved.txt lists those). This test makes the checks that are
+// then missing: constants keep their values, comparable types stay comparable, and interfaces gain no methods.
+func TestGoNamesKeepTheirProperties(t *testing.T) {
+	t.Parallel()
+	archive, err := zip.OpenReader("testdata/0.1.0/packages.x") // as apidiff wrote it: a file for each package
+	must(t, err)
+	defer archive.Close()
+	p := usesProgram{imports: map[string]string{}}
+	for _, file := range archive.File {
+		path, isPackage := strings.CutSuffix(file.Name, ".x")
+		if !isPackage {
+			continue
+		}
+		data, err := fs.ReadFile(archive, file.Name)
+		must(t, err)
+		pkg, err := gcexportdata.Read(bytes.NewReader(data), token.NewFileSet(), map[string]*types.Package{}, path)
+		must(t, err)
+		for _, name := range pkg.Scope().Names() {
+			if o := pkg.Scope().Lookup(name); o.Exported() && pkg.Name() != "main" && !isInternal(pkg.Path()) {
+				p.useProperties(o)
+			}
+		}
+	}
+	if !bytes.Contains(p.body, []byte(".MaxOpBytes == ")) {
+		t.Fatal("the program lacks the constants of package session")
+	}
+	program := filepath.Join(t.TempDir(), "properties.go")
+	writeFile(t, program, p.source())
+	run(t, need.Repository(t), "go", "build", program)
+}
+
+// useProperties adds declarations that compile only while a name has its released properties.
+func (p *usesProgram) useProperties(o types.Object) {
+	if c, ok := o.(*types.Const); ok && c.Val().Kind() != constant.Float {
+		p.line("var _ = map[bool]int{false: 0, %s.%s == %s: 1}", p.qualifier(o.Pkg()), o.Name(), c.Val().ExactString()) // another value repeats a key
+	}
+	named, ok := o.Type().(*types.Named)
+	if !ok || named.Obj() != o || named.TypeParams().Len() > 0 {
+		return
+	}
+	if types.Comparable(named) {
+		p.line("var _ map[%s]bool", p.typeName(named))
+	}
+	private := func(m *types.Func) bool { return !m.Exported() }
+	if i, ok := named.Underlying().(*types.Interface); ok && !slices.ContainsFunc(slices.Collect(i.Methods()), private) {
+		p.line("var _ %s = (%s)(nil)", p.typeName(named), p.typeName(i))
+	}
 }
 
 // recordGoNames generates the program of TestGoNames from the source of a release.
@@ -43,6 +98,10 @@ func recordGoNames(t *testing.T, r Release) []byte {
 			}
 		}
 	}
+	return p.source()
+}
+
+func (p *usesProgram) source() []byte {
 	text := []byte("package uses\n")
 	for _, path := range slices.Sorted(maps.Keys(p.imports)) {
 		text = fmt.Appendf(text, "import %s %q\n", p.imports[path], path)
