@@ -163,3 +163,10 @@ func ToolOfOp(r Reader, op *Op) (Tool, error) { return views.ToolOfOp(r, op) }
 // KnownKey reports whether a command's idempotency key has been used in its session: then it is answered, or refused, without anything
 // being written.
 func KnownKey(r Reader, cmd Command) (bool, error) { return views.KnownKey(r, cmd) }
+
+// MapMessages yields what convert makes of each message with one of the ids, until the first error.
+func MapMessages[F comparable, T any](
+	r Reader, space, session string, ids []string, form F, convert func(F, *Message) (T, int),
+) iter.Seq2[*T, error] {
+	return views.MapMessages(r, space, session, ids, form, convert)
+}

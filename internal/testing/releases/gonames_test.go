@@ -1,13 +1,9 @@
 package releases
 
 import (
-	"archive/zip"
-	"bytes"
 	"fmt"
 	"go/constant"
-	"go/token"
 	"go/types"
-	"io/fs"
 	"maps"
 	"path/filepath"
 	"regexp"
@@ -15,7 +11,6 @@ import (
 	"strings"
 	"testing"
 
-	"golang.org/x/tools/go/gcexportdata"
 	"golang.org/x/tools/go/packages"
 
 	"github.com/causeway-sync/causeway/internal/testing/need"
@@ -32,40 +27,11 @@ func TestGoNames(t *testing.T) {
 	})
 }
 
-// apidiff does not look into a type that has become an alias (.ci/moved.txt lists those). This test makes the checks that are
-// then missing: constants keep their values, comparable types stay comparable, and interfaces gain no methods.
-func TestGoNamesKeepTheirProperties(t *testing.T) {
-	t.Parallel()
-	archive, err := zip.OpenReader("testdata/0.1.0/packages.x") // as apidiff wrote it: a file for each package
-	must(t, err)
-	defer archive.Close()
-	p := usesProgram{imports: map[string]string{}}
-	for _, file := range archive.File {
-		path, isPackage := strings.CutSuffix(file.Name, ".x")
-		if !isPackage {
-			continue
-		}
-		data, err := fs.ReadFile(archive, file.Name)
-		must(t, err)
-		pkg, err := gcexportdata.Read(bytes.NewReader(data), token.NewFileSet(), map[string]*types.Package{}, path)
-		must(t, err)
-		for _, name := range pkg.Scope().Names() {
-			if o := pkg.Scope().Lookup(name); o.Exported() && pkg.Name() != "main" && !isInternal(pkg.Path()) {
-				p.useProperties(o)
-			}
-		}
-	}
-	if !bytes.Contains(p.body, []byte(".MaxOpBytes == ")) {
-		t.Fatal("the program lacks the constants of package session")
-	}
-	program := filepath.Join(t.TempDir(), "properties.go")
-	writeFile(t, program, p.source())
-	run(t, need.Repository(t), "go", "build", program)
-}
-
-// useProperties adds declarations that compile only while a name has its released properties.
+// useProperties adds declarations that compile only while a constant keeps its value, a comparable type stays comparable, and an
+// interface gains no methods. apidiff does not check these for a type that has become an alias.
 func (p *usesProgram) useProperties(o types.Object) {
-	if c, ok := o.(*types.Const); ok && c.Val().Kind() != constant.Float {
+	varies := o.Name() == "LastKind" || o.Name() == "TableFile" // these differ between the releases themselves
+	if c, ok := o.(*types.Const); ok && !varies && c.Val().Kind() != constant.Float {
 		p.line("var _ = map[bool]int{false: 0, %s.%s == %s: 1}", p.qualifier(o.Pkg()), o.Name(), c.Val().ExactString()) // another value repeats a key
 	}
 	named, ok := o.Type().(*types.Named)
@@ -95,13 +61,10 @@ func recordGoNames(t *testing.T, r Release) []byte {
 		for _, name := range pkg.Types.Scope().Names() {
 			if o := pkg.Types.Scope().Lookup(name); o.Exported() {
 				p.use(o)
+				p.useProperties(o)
 			}
 		}
 	}
-	return p.source()
-}
-
-func (p *usesProgram) source() []byte {
 	text := []byte("package uses\n")
 	for _, path := range slices.Sorted(maps.Keys(p.imports)) {
 		text = fmt.Appendf(text, "import %s %q\n", p.imports[path], path)
