@@ -11,7 +11,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
 	"github.com/causeway-sync/causeway/internal/session/modelview"
-	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // toolHistory drives replicas through conversations with tools.
@@ -177,7 +176,7 @@ func (h *toolHistory) tails() {
 	whole := spoken(r.Messages("s", session.Query{Model: true, Repair: true}))
 	var all []session.Message
 	for q := (session.Query{Model: true, Repair: true, Last: limit}); ; {
-		page, next, err := views.Messages(r.Tx, enginetest.Space, "s", q)
+		page, next, err := modelview.Messages(r.Tx, enginetest.Space, "s", q)
 		if err != nil || enginetest.Strict(page) != nil {
 			h.T.Fatalf("tail: %v, %v", err, enginetest.Strict(page))
 		}

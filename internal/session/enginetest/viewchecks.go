@@ -191,7 +191,7 @@ func PagesAgree(t testing.TB, r *Replica, q session.Query) {
 	want := Marshal(t, r.Messages("s", all))
 	var forth, back []session.Message
 	for p := q; ; {
-		page, next, err := views.Messages(r.Tx, Space, "s", p)
+		page, next, err := modelview.Messages(r.Tx, Space, "s", p)
 		if err != nil || len(page) == 0 && next != "" || len(forth)+len(back) > 10_000 {
 			t.Fatalf("page by %+v: %d messages, next %q, %v", p, len(page), next, err)
 		}
@@ -202,7 +202,7 @@ func PagesAgree(t testing.TB, r *Replica, q session.Query) {
 	}
 	q.Tail = true
 	for p := q; ; {
-		page, next, err := views.Messages(r.Tx, Space, "s", p)
+		page, next, err := modelview.Messages(r.Tx, Space, "s", p)
 		if err != nil || len(page) == 0 && next != "" || len(forth)+len(back) > 10_000 {
 			t.Fatalf("page by %+v: %d messages, next %q, %v", p, len(page), next, err)
 		}

@@ -11,7 +11,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
 	"github.com/causeway-sync/causeway/internal/session/modelview"
-	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -167,7 +166,7 @@ func TestTailIsOfWholeTurns(t *testing.T) {
 		{session.Query{Tokens: 1 << 20, Last: 11}, "q2 q3"},
 	} {
 		c.q.Model, c.q.Repair = true, true
-		page, next, err := views.Messages(r.Tx, enginetest.Space, "s", c.q)
+		page, next, err := modelview.Messages(r.Tx, enginetest.Space, "s", c.q)
 		if err != nil || enginetest.Strict(page) != nil {
 			t.Fatalf("%+v: %v, %v", c.q, err, enginetest.Strict(page))
 		}
@@ -183,7 +182,7 @@ func TestTailIsOfWholeTurns(t *testing.T) {
 	}
 	var all []session.Message
 	for q := (session.Query{Model: true, Repair: true, Last: 1}); ; {
-		page, next, err := views.Messages(r.Tx, enginetest.Space, "s", q)
+		page, next, err := modelview.Messages(r.Tx, enginetest.Space, "s", q)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -115,6 +115,7 @@ func everyKind(t *testing.T) *fixture.Peer {
 		if err := tx.Put([]byte("n/ticket"), []byte("\x00\x00\x00\x00\x00\x00\x00\x01core-1~a")); err != nil {
 			return err
 		}
+		//lint:ignore SA1019 the store is to hold a vote, as earlier releases wrote it
 		if _, err := drive.Vote(tx, protocol.CoreConfig{}, protocol.ResumeAsk{Origin: "edge-1~a", Run: 1}); err != nil {
 			return err
 		}
