@@ -19,7 +19,7 @@ import (
 const quorumWait = 10 * time.Second
 
 // edgesWait is how long it expects the edges that it knows: their longest pause between two tries to connect (10 s), and
-// the time that a try may take (5 s).
+// the time that a try may take (5 s). An edge that has failed over asks its usual region more often than that.
 const edgesWait = 15 * time.Second
 
 // returning is what the edges have that attach to a restored core node. If the whole core was restored, only the edges have
@@ -30,6 +30,9 @@ type returning struct {
 	edges  map[string]bool // that have asked to
 	goals  map[protocol.Feed]vclock.Seq
 }
+
+// over reports whether the time for edges to attach has passed.
+func (r *returning) over() bool { return !r.opened.IsZero() && time.Since(r.opened) > edgesWait }
 
 // noteHeads takes note of what a node can give back.
 func (c *Core) noteHeads(a protocol.Attach) {
@@ -48,7 +51,7 @@ func (c *Core) noteHeads(a protocol.Attach) {
 	if r.goals == nil {
 		r.edges, r.goals = map[string]bool{}, map[protocol.Feed]vclock.Seq{}
 	}
-	if !r.opened.IsZero() && time.Since(r.opened) > edgesWait { // or a busy fleet would keep the gate closed
+	if r.over() { // or a busy fleet would keep the gate closed
 		return
 	}
 	r.edges[a.Node] = true
@@ -84,7 +87,7 @@ func (c *Core) lacksOfEdges() (lacks uint64, expected bool) {
 	known, r := c.knownEdges(), &c.returning
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.opened.IsZero() {
+	if r.opened.IsZero() && (c.placed() == nil || c.regions.TakesEdges()) { // edges that have failed over return no sooner
 		r.opened = time.Now()
 	}
 	err := c.node.View(func(v session.Reader) error {
@@ -103,7 +106,7 @@ func (c *Core) lacksOfEdges() (lacks uint64, expected bool) {
 		c.log.Warn("not known what the edges have yet to give back", slog.Any("error", err))
 		return lacks, true
 	}
-	return lacks, time.Since(r.opened) < edgesWait && slices.ContainsFunc(known, func(name string) bool { return !r.edges[name] })
+	return lacks, !r.over() && slices.ContainsFunc(known, func(name string) bool { return !r.edges[name] })
 }
 
 // knownEdges names the edges that have reported to this region, or whose certificates lead them here.

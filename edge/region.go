@@ -163,7 +163,7 @@ func (r *regions) Run(ctx context.Context) error {
 			continue
 		}
 		if asked := r.chooser.Probes(r.situation()); len(asked) > 0 {
-			if ready := r.probe(ctx, asked); r.chooser.Choose(r.situation(), ready) {
+			if ready, restored := r.probe(ctx, asked); r.chooser.Choose(r.situation(), ready, restored) {
 				if err := r.change(ctx); err != nil && ctx.Err() == nil {
 					return fmt.Errorf("leave a region: %w", err)
 				}
@@ -227,8 +227,8 @@ func (r *regions) change(ctx context.Context) error {
 	return nil
 }
 
-// probe returns those of the regions that are ready, in the order of their answers.
-func (r *regions) probe(ctx context.Context, names []string) (ready []string) {
+// probe asks regions, and returns the arguments for [region.Chooser.Choose].
+func (r *regions) probe(ctx context.Context, names []string) (ready, restored []string) {
 	var mu sync.Mutex
 	var asking sync.WaitGroup
 	for _, name := range names {
@@ -236,8 +236,8 @@ func (r *regions) probe(ctx context.Context, names []string) (ready []string) {
 		defer enough()
 		for _, url := range r.e.coresOf(name) {
 			asking.Go(func() {
-				yes, err := r.askReady(ctx, credentials.InRegion(name), url)
-				if !yes {
+				told, err := r.askReady(ctx, credentials.InRegion(name), url)
+				if err != nil || !told.Ready {
 					r.e.log.Debug("a core node is not ready", slog.String("region", name), slog.Any("error", err))
 					return
 				}
@@ -245,26 +245,28 @@ func (r *regions) probe(ctx context.Context, names []string) (ready []string) {
 				mu.Lock()
 				defer mu.Unlock()
 				ready = append(ready, name)
+				if told.Restored {
+					restored = append(restored, name)
+				}
 			})
 		}
 	}
 	asking.Wait()
-	return ready
+	return ready, restored
 }
 
-func (r *regions) askReady(ctx context.Context, takes func(region string) error, url string) (bool, error) {
+func (r *regions) askReady(ctx context.Context, takes func(region string) error, url string) (told trust.ReadyTold, err error) {
 	e := r.e
 	var ask trust.NewsAsk
 	e.news.records.Read(func(b *trust.Ledger) { ask = b.Ask() })
 	data, err := json.Marshal(ask)
 	if err != nil {
-		return false, err
+		return told, err
 	}
 	data, err = link.Ask(ctx, link.Question{Addr: url, TLS: e.own.ToRegion(takes), Proxy: e.proxy,
 		Token: trust.RegionsToken, Inbox: trust.Inbox(e.cfg.Node), Data: data,
 		Subject: func(core string) string { return trust.ViaSubject(core, e.cfg.Node, trust.ReadySubject) }})
 	e.link.Asked(url, err) // a revoked edge may reach no other region than this one
-	var told trust.ReadyTold
 	if err == nil {
 		err = json.Unmarshal(data, &told)
 	}
@@ -272,7 +274,7 @@ func (r *regions) askReady(ctx context.Context, takes func(region string) error,
 		_, err = e.news.records.Add(told.Maps()...)
 		e.recordsMoved()
 	}
-	return told.Ready && err == nil, err
+	return told, err
 }
 
 // report adds the region to the edge's status.

@@ -47,7 +47,7 @@ func (n *node) choose(c *region.Chooser) {
 				!core.core.regions.node.Standings().Partners(core.placed, "").Fill()
 		})
 	})
-	if !c.Choose(n.situation(), ready) {
+	if !c.Choose(n.situation(), ready, nil) {
 		return
 	}
 	fact := "region_changed"

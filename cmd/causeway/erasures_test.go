@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
@@ -53,6 +54,39 @@ func regionsReportErasures(t *testing.T) {
 		status := e2etest.StatusOf(t, us.url)
 		return !status.InMode("restore_unconfirmed") && !status.InMode("restore_catching_up")
 	})
+}
+
+// regionsRestoreAfterFailover is a case of TestTwoRegions. An edge that has failed over has the only copy of an erasure and of a write.
+func regionsRestoreAfterFailover(t *testing.T) {
+	eu, us := twoRegions(t)
+	eu.place("patients", "us", "--pin")
+	eu.place("*", "eu,us")
+	clinic := us.edge("clinic", "patients,default")
+	erased := clinic.open("patients", "erased", "my secret")
+	us.shows(erased+"/messages", "my secret")
+	backup, keys := filepath.Join(t.TempDir(), "backup"), filepath.Join(t.TempDir(), "keys")
+	us.admin("cluster", "keys", keys)
+	us.admin("backup", backup)
+	later := clinic.open("patients", "later", "In no backup")
+	clinic.ask("DELETE", erased, "", "Causeway-Durability", "core").is(200)
+	us.shows(erased, "session_erased")
+
+	us.stop()
+	e2etest.Remove(t, us.cfg.Data)
+	clinic.shows("/v1/status", "failed_over")
+	clinic.shows("/v1/status", `"state":"attached"`)
+	if code, out, errs := cli(t, "", "verify", "--node", clinic.url); code != exitFailed || !containsAll(out+errs, []string{"patients", "region"}) {
+		t.Errorf("verify at the edge that has the only copy: exit %d, %s%s", code, out, errs)
+	}
+
+	ok(t, "restore", backup, us.cfg.Data, "--keys", keys)
+	started := time.Now()
+	us.start()
+	e2etest.AwaitErased(t, us.url+erased+"/messages", started.Add(15*time.Second)) // see docs/operate/backup.md
+	if time.Since(started) >= region.ReturnAfter {
+		t.Error("the edge has waited as it does for a region that was not restored")
+	}
+	us.get(later+"/messages").is(200, "In no backup")
 }
 
 func TestErasuresOfAnEdgeWithoutACore(t *testing.T) {

@@ -27,6 +27,7 @@ func TestTwoRegions(t *testing.T) {
 		name string
 		run  func(*testing.T)
 	}{
+		{"RestoreAfterFailover", regionsRestoreAfterFailover},
 		{"MoveSpace", regionsMoveSpace},
 		{"EraseEverywhere", regionsEraseEverywhere},
 		{"RepinOrphan", regionsRepinOrphan},

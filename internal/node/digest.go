@@ -135,6 +135,9 @@ func (n *Node) askDigest(ctx context.Context, core string, ask protocol.DigestAs
 	if request == nil {
 		return d, fmt.Errorf("%w: no core is configured", refusal.ErrUnavailable)
 	}
+	if !n.regions.Reaches(ask.Space) {
+		return d, fmt.Errorf("%w: the edge is connected to a region that does not serve this space", refusal.ErrUnavailable)
+	}
 	data, err := protocol.AppendMessage(nil, ask)
 	if err != nil {
 		return d, err

@@ -89,7 +89,10 @@ func (c *Chooser) Probes(s Situation) []string {
 }
 
 // Choose takes the regions that were asked and are ready, the nearest first. It reports whether At has changed.
-func (c *Chooser) Choose(s Situation, ready []string) bool {
+//
+// restored lists those of them that are catching up after a restore. The edge returns to such a region at once, because
+// it may have the only copy of a write or an erasure, and the region keeps its clients waiting only for a short time.
+func (c *Chooser) Choose(s Situation, ready, restored []string) bool {
 	wanted, errand := c.wanted(s)
 	if errand && wanted != c.At && !slices.Contains(ready, wanted) {
 		wanted, _ = s.Map.Usual(c.Issuer, s.Spaces)
@@ -97,7 +100,7 @@ func (c *Chooser) Choose(s Situation, ready []string) bool {
 	failing := s.Now-c.worked >= FailAfter || !s.Map.Has(c.At)
 	if !slices.Contains(ready, wanted) {
 		c.unready = s.Now
-	} else if failing || !c.failedOver || s.Now-c.unready >= ReturnAfter {
+	} else if failing || !c.failedOver || s.Now-c.unready >= ReturnAfter || slices.Contains(restored, wanted) {
 		c.At, c.worked, c.failedOver = wanted, s.Now, false
 		return true
 	}

@@ -29,8 +29,10 @@ const (
 
 // ReadyTold says whether a region can take an edge.
 type ReadyTold struct {
-	Ready  bool `json:"ready"`
-	Placed      // the question is a [NewsAsk]
+	Ready bool `json:"ready"`
+	// Restored says that the region has come from a backup, and waits for what its edges can give back.
+	Restored bool `json:"restored,omitempty"`
+	Placed        // the question is a [NewsAsk]
 }
 
 // Placed has the maps of the placement in force that an edge lacks.

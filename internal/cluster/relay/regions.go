@@ -39,7 +39,7 @@ func (r *Relay) tellReady(m trust.Message) error {
 	if err := json.Unmarshal(m.Data, &ask); err != nil {
 		return fmt.Errorf("question whether the region is ready: %w", err)
 	}
-	told := trust.ReadyTold{Ready: r.Regions.TakesEdges()}
+	told := trust.ReadyTold{Ready: r.Regions.TakesEdges(), Restored: r.Restored()}
 	r.Ledger.Read(func(b *trust.Ledger) { told.Placed = b.Placed(ask) })
 	return r.tell(m.Reply, told)
 }

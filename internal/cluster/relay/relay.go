@@ -44,6 +44,7 @@ type Relay struct {
 	// Revocation checks that an administrator has asked for a revocation, and returns the revocation and the administrator.
 	Revocation func(trust.RevokeAsk) (token.Revocation, *token.Claims, error)
 	Retired    func(name string) // is told of a retired edge that has sent all that it wrote
+	Restored   func() bool       // see [trust.ReadyTold.Restored]
 	Dropped    func()            // counts a message that was refused
 	Audit      *audit.Log
 	Log        *slog.Logger
