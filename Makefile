@@ -55,6 +55,9 @@ assistant-test:
 
 integrations/assistant/.venv: examples/assistant/requirements.txt
 
+# Many container images set this variable. Each Python process of the tests would then compile the agent frameworks again.
+unexport PYTHONDONTWRITEBYTECODE
+
 # uv installs these packages in a tenth of the time that pip takes.
 integrations/assistant/.venv integrations/langgraph/.venv integrations/python/.venv: %/.venv: %/requirements.txt | client/python/.venv
 	python3 -m venv --without-pip $@
