@@ -19,7 +19,7 @@ func TestLimitsAreDocumented(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, section, _ := strings.Cut(string(page), "## Limits\n")
-	reached, others, _ := strings.Cut(section, "Drawn plans do not reach")
+	reached, others, _ := strings.Cut(section, "Random plans do not reach")
 	for _, name := range Limits() {
 		if !strings.Contains(reached, "`"+name+"`") {
 			t.Errorf("the page does not name %s among the limits that are reached", name)

@@ -49,7 +49,7 @@ class Excuse(Enum):
     CLAIM_DECIDED_ALONE = Ground(
         "a tool call was granted twice, once by a node that said it decided alone",
         "develop/tools.md",
-        "While the core is away the node decides alone",
+        "While the core is unreachable, the node decides alone",
     )
     CLAIM_NEAR_FAULT = Ground(
         "a tool call was granted twice by the core near a fault",

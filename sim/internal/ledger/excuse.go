@@ -19,7 +19,7 @@ type Excuse struct {
 
 // The excuses. Only coreDestroyed applies to a write that was acknowledged at level core.
 var (
-	diskLost       = Excuse{"disk_lost", "The disk that took the write was wiped or put back, and no other copy was left."}
+	diskLost       = Excuse{"disk_lost", "The disk that took the write was wiped or restored, and no other copy was left."}
 	nodeGone       = Excuse{"node_gone", "The node that took the write left the cluster for good, and no other copy was left."}
 	forkLost       = Excuse{"fork_lost", "After a memory snapshot the core took another write in its place, and its author's disk was lost."}
 	givenUp        = Excuse{"given_up", "A bit of the write flipped before the core had it, and its author gave it up."}
