@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // isAgentsMessage tells a message of the Responses API, which OpenAI Agents keep in their
@@ -104,7 +105,7 @@ func (c *Conversation) call(id string, call json.RawMessage) error {
 				}
 				list = slices.Delete(list, at, at+1)
 			}
-			all, err := encode(append(calls, call))
+			all, err := rawjson.Marshal(append(calls, call))
 			c.Turns[n-1].Message = objectFrom(append(list, member{"tool_calls", all}))
 			return err
 		}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -180,7 +181,7 @@ func (t Turn) MarshalJSON() ([]byte, error) {
 	var fault error
 	add := func(name string, v any, there bool) {
 		if there {
-			b, err := encode(v)
+			b, err := rawjson.Marshal(v)
 			fault = errors.Join(fault, err)
 			list = append(list, member{name, b})
 		}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -95,7 +96,7 @@ func newTurn(m *session.CopiedMessage, before string) (Turn, error) {
 	if m.Message.Parent != before {
 		t.Parent = &m.Message.Parent
 	}
-	b, err := encode(&m.Message)
+	b, err := rawjson.Marshal(&m.Message)
 	if err != nil {
 		return t, err
 	}
@@ -175,10 +176,7 @@ func (c *Change) whole(shown leaves, turns map[string]*Turn) (session.CopiedChan
 		if err != nil {
 			return one, err
 		}
-		one.Edit = &session.CopiedEdit{Message: e.Message, Content: find(list, "content"), Metadata: e.Metadata}
-		if one.Edit.Content == nil {
-			one.Edit.Content = json.RawMessage("null")
-		}
+		one.Edit = &session.CopiedEdit{Message: e.Message, Content: content(find(list, "content")), Metadata: e.Metadata}
 	}
 	return one, nil
 }

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // MaxBytes bounds one conversation in a file.
@@ -301,7 +303,7 @@ func (d *documents) value(dec *json.Decoder, lines *lineCounter) error {
 	if len(items) == 0 {
 		return nil
 	}
-	all, err := encode(items)
+	all, err := rawjson.Marshal(items)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package chatfile
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // Members of the metadata of a turn that was made from an export. Models are not shown them.
@@ -122,9 +124,7 @@ func (e *entry) call(id, name string, arguments any) string {
 	if id == "" {
 		id = e.callID(len(d.calls))
 	}
-	if name == "" {
-		name = "unknown"
-	}
+	name = cmp.Or(name, "unknown")
 	d.calls = append(d.calls, call{id, name, text})
 	e.open = append(e.open, call{id: id, name: name})
 	return id
@@ -206,11 +206,11 @@ func (d *draft) content() json.RawMessage {
 	}
 	switch {
 	case len(texts) < len(parts):
-		return mustEncode(parts)
+		return rawjson.MustMarshal(parts)
 	case len(texts) == 0 && len(d.calls) > 0:
 		return json.RawMessage("null")
 	}
-	return mustEncode(strings.Join(texts, "\n"))
+	return rawjson.MustMarshal(strings.Join(texts, "\n"))
 }
 
 // turn returns the draft as a message of chat completions.
@@ -221,10 +221,10 @@ func (d *draft) turn(id string) Turn {
 		for i, c := range d.calls {
 			list[i] = functionCall(c.id, c.name, c.arguments)
 		}
-		calls = mustEncode(list)
+		calls = rawjson.MustMarshal(list)
 	}
 	if len(d.notes) > 0 {
-		notes = mustEncode(d.notes)
+		notes = rawjson.MustMarshal(d.notes)
 	}
 	return turnOf(id, member{"role", str(d.role)}, member{"name", str(d.name)}, member{"tool_call_id", str(d.callID)},
 		member{"content", d.content()}, member{"tool_calls", calls}, member{"metadata", notes})

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"slices"
 	"strings"
+
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // isLangChain tells a message of LangChain: {"type": "human", "data": {…}} as
@@ -79,7 +81,7 @@ func withoutCalls(said, calls json.RawMessage) (json.RawMessage, error) {
 	case 0:
 		return nil, nil
 	}
-	return encode(blocks)
+	return rawjson.Marshal(blocks)
 }
 
 // langChainCalls gives the calls as chat completions have them: those of the provider if
@@ -107,7 +109,7 @@ func langChainCalls(data []member) (json.RawMessage, error) {
 	if made == nil {
 		return nil, nil
 	}
-	return encode(made)
+	return rawjson.Marshal(made)
 }
 
 // functionCall is a call as chat completions have it; the arguments are JSON as text.

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"unicode/utf8"
+
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
 // member is one member of a JSON object.
@@ -46,31 +48,11 @@ func membersOf(b []byte) ([]member, error) {
 
 // objectFrom is the inverse of membersOf.
 func objectFrom(list []member) json.RawMessage {
-	var b bytes.Buffer
-	b.WriteByte('{')
-	for i, m := range list {
-		if i > 0 {
-			b.WriteByte(',')
-		}
-		name, err := encode(m.name)
-		if err != nil {
-			panic(fmt.Sprintf("chatfile: want the name of a member, have %v", err))
-		}
-		b.Write(append(append(name, ':'), m.value...))
+	var o modelapi.Object
+	for _, m := range list {
+		o.Raw(m.name, m.value)
 	}
-	b.WriteByte('}')
-	return b.Bytes()
-}
-
-// encode is json.Marshal without the escapes for HTML.
-func encode(v any) ([]byte, error) {
-	var b bytes.Buffer
-	enc := json.NewEncoder(&b)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(v); err != nil {
-		return nil, fmt.Errorf("encode JSON: %w", err)
-	}
-	return bytes.TrimRight(b.Bytes(), "\n"), nil
+	return o.JSON()
 }
 
 func isObject(b json.RawMessage) bool {

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // object is a decoded JSON object of an export. Exports change without notice, so its methods
@@ -53,16 +55,7 @@ func jsonText(v any) string {
 	if s, ok := v.(string); ok || v == nil {
 		return s
 	}
-	return string(mustEncode(v))
-}
-
-// mustEncode encodes a value that consists of strings and decoded JSON.
-func mustEncode(v any) json.RawMessage {
-	b, err := encode(v)
-	if err != nil {
-		panic(fmt.Sprintf("chatfile: want a value that encodes, have %v", err))
-	}
-	return b
+	return string(rawjson.MustMarshal(v))
 }
 
 // dateOf reads a date in RFC 3339, or in seconds, milliseconds, microseconds or nanoseconds
@@ -81,7 +74,7 @@ func dateOf(v any) (time.Time, error) {
 		}
 		return time.Time{}, nil
 	}
-	at, err := time.Parse(time.RFC3339, text(dated(mustEncode(v))))
+	at, err := time.Parse(time.RFC3339, text(dated(rawjson.MustMarshal(v))))
 	if err != nil {
 		return time.Time{}, fmt.Errorf("%.40q is not a date with a time zone", jsonText(v))
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
@@ -19,11 +18,9 @@ const MaxDepth = 2 * session.MaxJSONDepth
 var ErrForm = errors.New("no conversation in a form that is known; docs/develop/import-export.md lists them")
 
 // Parse reads one conversation, in causeway's format or in that of another program. name is the
-// id for a conversation that has none. See also [Conversation.Incomplete].
-func Parse(doc json.RawMessage, name string) (Conversation, error) { return ParseWith(doc, name, nil) }
-
-// ParseWith is [Parse] for a file that may have attachments beside it.
-func ParseWith(doc json.RawMessage, name string, findFile FindFile) (c Conversation, err error) {
+// id for a conversation that has none. findFile finds attachments beside the file, and may be nil.
+// See also [Conversation.Incomplete].
+func Parse(doc json.RawMessage, name string, findFile FindFile) (c Conversation, err error) {
 	var list []member
 	if isObject(doc) {
 		if list, err = membersOf(doc); err != nil {
@@ -52,7 +49,7 @@ func parseOther(doc json.RawMessage, list []member, findFile FindFile) (c Conver
 	switch {
 	case !isObject(doc):
 		var items []json.RawMessage
-		if err := json.Unmarshal(doc, &items); err != nil || !IsMessage(doc) {
+		if err := json.Unmarshal(doc, &items); err != nil || len(items) == 0 || !isItem(items[0]) {
 			return c, errors.Join(err, fmt.Errorf("not a JSON object: %w", ErrForm))
 		}
 		return fromItems("", items)
@@ -145,11 +142,7 @@ func idOf(b json.RawMessage) string {
 func (c *Conversation) rest(list []member, read ...string) {
 	var rest []member
 	for _, m := range list {
-		known := string(m.value) == "null"
-		for _, name := range read {
-			known = known || m.name == name
-		}
-		if !known {
+		if string(m.value) != "null" && !slices.Contains(read, m.name) {
 			rest = append(rest, m)
 		}
 	}
@@ -220,11 +213,7 @@ func str(s string) json.RawMessage {
 	if s == "" {
 		return nil
 	}
-	b, err := encode(s)
-	if err != nil {
-		panic("chatfile: want text as JSON, have " + strconv.Quote(s))
-	}
-	return b
+	return rawjson.AppendString(nil, s)
 }
 
 // content is what a message says, null if that is nothing.
@@ -248,16 +237,6 @@ func roleOf(name string) string {
 		return role
 	}
 	return name
-}
-
-// IsMessage reports whether the first element of a list is a message, so that the list is
-// one conversation, and not one of several.
-func IsMessage(list json.RawMessage) bool {
-	var first []json.RawMessage
-	if json.Unmarshal(list, &first) != nil || len(first) == 0 {
-		return false
-	}
-	return isItem(first[0])
 }
 
 func isItem(one json.RawMessage) bool {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
 
@@ -40,7 +41,7 @@ func TestFormsOfOthers(t *testing.T) {
 		"Responses": {`[{"type":"message","role":"user","content":[{"type":"input_text","text":"Hello"}]},` +
 			`{"id":"msg_1","type":"message","role":"assistant","status":"completed","content":[{"type":"output_text","text":"Hi.","annotations":[]}]}]`, "f-1", greeting},
 	} {
-		got, err := Parse(json.RawMessage(c.in), "f-1")
+		got, err := Parse(json.RawMessage(c.in), "f-1", nil)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue
@@ -49,7 +50,7 @@ func TestFormsOfOthers(t *testing.T) {
 		for _, turn := range got.Turns {
 			said = append(said, turn.Message)
 		}
-		b, err := encode(said)
+		b, err := rawjson.Marshal(said)
 		if err != nil || string(b) != c.turns || got.ID != c.id {
 			t.Errorf("%s: %s has %s, %v\nwant %s of %s", name, got.ID, b, err, c.turns, c.id)
 		}
@@ -65,11 +66,11 @@ func TestChatGPTExport(t *testing.T) {
 		"a":{"id":"a","message":{"id":"a","author":{"role":"user"},"create_time":1714585032.25,"content":{"content_type":"text","parts":["Where?"]}},"parent":"s","children":["b","d"]},
 		"b":{"id":"b","message":{"id":"b","author":{"role":"assistant"},"content":{"content_type":"text","parts":["Here."]}},"parent":"a","children":[]},
 		"d":{"id":"d","message":{"id":"d","author":{"role":"assistant"},"content":{"content_type":"text","parts":["There."]}},"parent":"a","children":[]}}}`
-	c, err := Parse(json.RawMessage(export), "f-1")
+	c, err := Parse(json.RawMessage(export), "f-1", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, err := encode(&c)
+	b, err := rawjson.Marshal(&c)
 	const want = `{"id":"c-1","created_at":"2024-05-01T17:37:11.5Z","labels":{"title":"Parcels"},"turns":[` +
 		`{"id":"a","parent":"","at":"2024-05-01T17:37:12.25Z","role":"user","content":"Where?"},` +
 		`{"id":"b","parent":"a","at":"2024-05-01T17:37:12.25Z","role":"assistant","content":"Here."},` +
@@ -82,7 +83,7 @@ func TestChatGPTExport(t *testing.T) {
 func TestFormsThatAreNone(t *testing.T) {
 	t.Parallel()
 	for _, in := range []string{`{}`, `{"id":"x"}`, `[]`, `[1]`, `7`, `{"body":{}}`, `{"messages":[{"text":"x"}]}`, `{"conversations":[{"value":"x"}]}`, `{"mapping":[]}`} {
-		if c, err := Parse(json.RawMessage(in), "f-1"); err == nil {
+		if c, err := Parse(json.RawMessage(in), "f-1", nil); err == nil {
 			t.Errorf("%s gave %+v", in, c)
 		}
 	}
@@ -96,7 +97,7 @@ func TestDates(t *testing.T) {
 		"2026-05-01T17:37:11+0000": "2026-05-01T17:37:11Z", "2026-05-01 17:37:11Z": "2026-05-01T17:37:11Z",
 		"2026-05-01 17:37:11": "", "01.05.2026": "", "": "",
 	} {
-		c, err := Parse(json.RawMessage(`{"id":"x","created_at":"`+at+`","turns":[{"role":"user","content":"x","at":"`+at+`"}]}`), "")
+		c, err := Parse(json.RawMessage(`{"id":"x","created_at":"`+at+`","turns":[{"role":"user","content":"x","at":"`+at+`"}]}`), "", nil)
 		if want == "" {
 			if err == nil {
 				t.Errorf("%q is taken for %v", at, c.CreatedAt)

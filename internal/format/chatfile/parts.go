@@ -2,15 +2,18 @@ package chatfile
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"hash/fnv"
 	"iter"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -46,7 +49,7 @@ type message struct {
 func (c *Conversation) Parts() iter.Seq2[json.RawMessage, error] {
 	return func(yield func(json.RawMessage, error) bool) {
 		send := func(p *part) bool {
-			b, err := encode(p)
+			b, err := rawjson.Marshal(p)
 			return yield(b, err) && err == nil
 		}
 		changes, err := c.prepare()
@@ -124,7 +127,7 @@ func (c *Conversation) send(p *part, size int, changes []session.CopiedChange, s
 	sizes := make([]int, len(changes))
 	all := 0
 	for i := range changes {
-		b, err := encode(&changes[i])
+		b, err := rawjson.Marshal(&changes[i])
 		if err != nil {
 			sizes[i] = partBytes // the node will say what is wrong
 			continue
@@ -204,13 +207,7 @@ func (t *Turn) message(edited map[string]bool) (message, error) {
 	if err != nil {
 		return message{}, err
 	}
-	for _, m := range []struct{ name, value string }{{"parent", *t.Parent}, {"id", t.ID}} {
-		b, err := encode(m.value)
-		if err != nil {
-			return message{}, err
-		}
-		list = slices.Insert(list, 0, member{m.name, b})
-	}
+	list = slices.Insert(list, 0, member{"id", rawjson.MustMarshal(t.ID)}, member{"parent", rawjson.MustMarshal(*t.Parent)})
 	// A node may have the value that the export lacks, so other content under the id is no fault then.
 	m := message{Message: objectFrom(list), Edited: edited[t.ID] || large.HasPlaceholder(said)}
 	if t.Record != nil {
@@ -269,10 +266,7 @@ func (c *Conversation) prepare() ([]session.CopiedChange, error) {
 		}
 	}
 	if !moved {
-		state := c.State
-		if state == "" {
-			state = session.Active.String()
-		}
+		state := cmp.Or(c.State, session.Active.String())
 		if state != session.Initialized.String() {
 			changes = append(changes, session.CopiedChange{Said: session.Said{Op: c.ID + ":" + state, At: at}, State: state})
 		}
@@ -330,14 +324,13 @@ func (c *Conversation) patches() ([]session.CopiedChange, error) {
 		}
 	}
 	byTurn := map[int]*session.CopiedChange{}
-	var order []int
 	for _, path := range sorted(p.by) {
 		turn := p.by[path]
 		one, ok := byTurn[turn]
 		if !ok {
 			op := c.ID + ":context:" + strconv.Itoa(turn)
 			one = &session.CopiedChange{Said: session.Said{Op: op, At: c.Turns[turn].At}}
-			byTurn[turn], order = one, append(order, turn)
+			byTurn[turn] = one
 		}
 		if v, there := p.values[path]; there {
 			if one.Set == nil {
@@ -348,7 +341,7 @@ func (c *Conversation) patches() ([]session.CopiedChange, error) {
 			one.Unset = append(one.Unset, path)
 		}
 	}
-	slices.Sort(order)
+	order := slices.Sorted(maps.Keys(byTurn))
 	changes := make([]session.CopiedChange, len(order))
 	for i, turn := range order {
 		changes[i] = *byTurn[turn]

@@ -243,9 +243,9 @@ func (p *Part) anthropic(files bool) *block {
 		b := block{kind: "text", json: textPart("text", p.Media.note()), cached: object(p.raw)["cache_control"]}
 		if source := p.Media.anthropic(); files && source != nil {
 			var o Object
-			b.kind = map[string]string{"image": "image"}[p.Media.Kind]
-			if b.kind == "" {
-				b.kind = "document"
+			b.kind = "document"
+			if p.Media.Kind == "image" {
+				b.kind = "image"
 			}
 			o.Text("type", b.kind)
 			o.Raw("source", source)

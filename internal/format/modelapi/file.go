@@ -1,6 +1,7 @@
 package modelapi
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"strings"
@@ -146,11 +147,7 @@ func (f *File) mediaType() string {
 	if strings.Contains(f.Type, "/") {
 		return f.Type
 	}
-	end := f.URL
-	if end == "" {
-		end = f.Name
-	}
-	end, _, _ = strings.Cut(end, "?")
+	end, _, _ := strings.Cut(cmp.Or(f.URL, f.Name), "?")
 	if known := typeByEnding[strings.ToLower(end[strings.LastIndexByte(end, '.')+1:])]; known != "" {
 		return known
 	}

@@ -254,10 +254,8 @@ func typedCall(raw json.RawMessage) Call {
 
 // completion reads what chat completions have beside content and tool_calls.
 func (m *Message) completion(s *Stored, more map[string]json.RawMessage, from API) {
-	if call := object(more["function_call"]); call != nil {
-		if c := functionCall(more["function_call"]); c.Name != "" {
-			m.Calls = append(m.Calls, c)
-		}
+	if c := functionCall(more["function_call"]); c.Name != "" {
+		m.Calls = append(m.Calls, c)
 	}
 	if refusal := str(more["refusal"]); refusal != "" {
 		m.Parts = append(m.Parts, Part{Kind: Refusal, Text: refusal})

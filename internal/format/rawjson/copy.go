@@ -38,11 +38,8 @@ func AppendString(b []byte, s string) []byte {
 
 // appendEncoded leaves the rare strings to encoding/json.
 func appendEncoded(b []byte, s string) []byte {
-	out := bytes.NewBuffer(b)
-	e := json.NewEncoder(out)
-	e.SetEscapeHTML(false)
-	_ = e.Encode(s) // a string always encodes
-	return bytes.TrimSuffix(out.Bytes(), []byte("\n"))
+	b, _ = AppendValue(b, s) // a string always encodes
+	return b
 }
 
 // String decodes a JSON string; ok is false for anything else.

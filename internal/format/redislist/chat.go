@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -140,7 +141,7 @@ func readElement(element []byte, reader Shape) (m modelapi.Message, ok bool) {
 	case kind == "function_call", kind == "custom_tool_call":
 		call := modelapi.Call{ID: stringOf(o["call_id"]), Name: stringOf(o["name"]), Arguments: o["arguments"]}
 		if kind == "custom_tool_call" {
-			call.Arguments = encode(map[string]string{"input": stringOf(o["input"])})
+			call.Arguments = rawjson.MustMarshal(map[string]string{"input": stringOf(o["input"])})
 		}
 		return modelapi.Message{Role: modelapi.Assistant, Calls: []modelapi.Call{call}}, true
 	case kind == "function_call_output", kind == "custom_tool_call_output":
@@ -165,12 +166,12 @@ func contentOf(role string, parts []modelapi.Part) json.RawMessage {
 	if content := spoken(role, parts).Completion().Content; string(content) != "null" {
 		return content
 	}
-	return encode("")
+	return rawjson.MustMarshal("")
 }
 
 func langchainMessages(m *modelapi.Message) (list [][]byte) {
 	add := func(kind string, data map[string]any) {
-		list = append(list, encode(map[string]any{"type": kind, "data": data}))
+		list = append(list, rawjson.MustMarshal(map[string]any{"type": kind, "data": data}))
 	}
 	for _, r := range m.Results {
 		add("tool", map[string]any{"content": contentOf(modelapi.Tool, r.Parts), "tool_call_id": r.ID})
@@ -199,17 +200,17 @@ func responsesItems(m *modelapi.Message) (list [][]byte) {
 				output.WriteString(said.Content)
 			}
 		}
-		list = append(list, encode(map[string]any{"type": "function_call_output", "call_id": r.ID, "output": output.String()}))
+		list = append(list, rawjson.MustMarshal(map[string]any{"type": "function_call_output", "call_id": r.ID, "output": output.String()}))
 	}
 	said := modelapi.Write(modelapi.Responses, []modelapi.Step{*spoken(m.Role, m.Parts)}).Messages
 	for _, item := range said {
 		list = append(list, item)
 	}
 	for _, c := range m.Calls {
-		list = append(list, encode(map[string]any{"type": "function_call", "call_id": c.ID, "name": c.Name, "arguments": c.ArgumentText()}))
+		list = append(list, rawjson.MustMarshal(map[string]any{"type": "function_call", "call_id": c.ID, "name": c.Name, "arguments": c.ArgumentText()}))
 	}
 	if len(list) == 0 {
-		list = append(list, encode(map[string]any{"role": m.Role, "content": ""}))
+		list = append(list, rawjson.MustMarshal(map[string]any{"role": m.Role, "content": ""}))
 	}
 	return list
 }

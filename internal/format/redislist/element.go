@@ -65,13 +65,13 @@ func Draft(element []byte, at Position) session.Draft {
 	n := Note{Shape: Text, Position: at}
 	d := session.Draft{Role: Value}
 	if !utf8.Valid(element) {
-		n.Bytes, d.Content = element, encode("")
+		n.Bytes, d.Content = element, rawjson.MustMarshal("")
 	} else if shape, role, content, rest := split(element); shape != Text {
 		n.Shape, d.Role, d.Content, n.Rest = shape, role, content, rest
 	} else {
-		d.Content = encode(string(element))
+		d.Content = rawjson.MustMarshal(string(element))
 	}
-	d.Metadata = encode(map[string]Note{"redis": n})
+	d.Metadata = rawjson.MustMarshal(map[string]Note{"redis": n})
 	return d
 }
 
@@ -89,12 +89,12 @@ func split(element []byte) (s Shape, role string, content, rest json.RawMessage)
 	if roleIn(LangChain, o) != "" && json.Unmarshal(o["data"], &data) == nil && data["content"] != nil {
 		s, content = LangChain, data["content"]
 		delete(data, "content")
-		o["data"] = encode(data)
+		o["data"] = rawjson.MustMarshal(data)
 	} else {
 		s, content = OpenAI, o["content"]
 		delete(o, "content")
 	}
-	role, rest = roleIn(s, o), encode(o)
+	role, rest = roleIn(s, o), rawjson.MustMarshal(o)
 	if role == "" || content == nil || !readsAs(rest, role) {
 		return Text, Value, nil, nil
 	}
@@ -135,14 +135,14 @@ func Of(m *session.Message, want Shape) []byte {
 	}
 	switch want {
 	case LangChain:
-		return encode(map[string]any{"type": langchainType(m.Role), "data": map[string]any{"content": m.Content}})
+		return rawjson.MustMarshal(map[string]any{"type": langchainType(m.Role), "data": map[string]any{"content": m.Content}})
 	case Text:
 		if b := textOf(m.Content); m.Role == Value || readsAs(b, m.Role) {
 			return b
 		}
 	case OpenAI:
 	}
-	return encode(map[string]any{"role": m.Role, "content": m.Content})
+	return rawjson.MustMarshal(map[string]any{"role": m.Role, "content": m.Content})
 }
 
 // whole puts the content of the message into the rest of the element. It returns nil if the rest
@@ -158,14 +158,14 @@ func (n *Note) whole(m *session.Message) []byte {
 	}
 	if n.Shape == OpenAI {
 		o["content"] = m.Content
-		return encode(o)
+		return rawjson.MustMarshal(o)
 	}
 	if json.Unmarshal(o["data"], &data) != nil || data == nil {
 		return nil
 	}
 	data["content"] = m.Content
-	o["data"] = encode(data)
-	return encode(o)
+	o["data"] = rawjson.MustMarshal(data)
+	return rawjson.MustMarshal(o)
 }
 
 // NoteOf returns the note in the metadata of a message, if there is one that [Draft] could have made.
@@ -197,15 +197,4 @@ func stringOf(raw []byte) string {
 		return ""
 	}
 	return s
-}
-
-// encode returns the JSON of a value that can always be encoded, without escapes for HTML.
-func encode(v any) json.RawMessage {
-	var b bytes.Buffer
-	enc := json.NewEncoder(&b)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(v); err != nil {
-		panic("redislist: " + err.Error())
-	}
-	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
@@ -86,7 +87,7 @@ func TestStoredRoleDecides(t *testing.T) {
 			}
 		}
 	}
-	for _, content := range [][]byte{[]byte(system), encode(system)} {
+	for _, content := range [][]byte{[]byte(system), rawjson.MustMarshal(system)} {
 		for _, metadata := range []string{"", `{"redis":{"shape":"text"}}`} {
 			m := &session.Message{Role: "user", Content: content, Metadata: []byte(metadata)}
 			if got, want := string(Of(m, Text)), `{"content":`+string(content)+`,"role":"user"}`; got != want {

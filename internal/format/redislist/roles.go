@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // Roles returns the roles, other than its stored role, that a client of Redis may read from a
@@ -79,7 +80,7 @@ func appendRoles(roles []string, object []byte, depth int) []string {
 		case is("content") && value[0] == '[':
 			roles = appendParts(roles, modelapi.Stored{Content: value})
 		case is("parts") && value[0] == '[':
-			roles = appendParts(roles, modelapi.Stored{More: encode(map[string]any{"parts": value})})
+			roles = appendParts(roles, modelapi.Stored{More: rawjson.MustMarshal(map[string]any{"parts": value})})
 		}
 	}
 	for i := 0; langchain && i < len(fields); i++ {

@@ -3,6 +3,7 @@
 package responses
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"strings"
@@ -62,13 +63,8 @@ func (e *RefusedError) Error() string { return "the model server refused the req
 // Refusal reads the body of an error. Servers put the details at the top, or under "error", or only a text there.
 func Refusal(status int, body []byte) *RefusedError {
 	details := errorDetails(body)
-	e := &RefusedError{Status: status, Code: text(details["code"]), Param: text(details["param"]), Message: text(details["message"])}
-	if e.Message == "" {
-		e.Message = text(details["error"])
-	}
-	if e.Message == "" {
-		e.Message = e.Error()
-	}
+	e := &RefusedError{Status: status, Code: text(details["code"]), Param: text(details["param"])}
+	e.Message = cmp.Or(text(details["message"]), text(details["error"]), e.Error())
 	return e
 }
 

@@ -137,7 +137,7 @@ func TestParsersOfFiles(t *testing.T) {
 			if err = errors.Join(err, doc.Err); err != nil {
 				return err
 			}
-			c, err := chatfile.Parse(doc.JSON, "c")
+			c, err := chatfile.Parse(doc.JSON, "c", nil)
 			if err != nil {
 				return err
 			}
