@@ -13,12 +13,8 @@ const StopGrace = 500 * time.Millisecond
 func Outlast(ctx context.Context, d time.Duration, cause error) (later context.Context, end func()) {
 	later, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 	forget := context.AfterFunc(ctx, func() {
-		timer := time.NewTimer(d)
-		defer timer.Stop()
-		select {
-		case <-timer.C:
+		if Sleep(later, d) == nil {
 			cancel(cause)
-		case <-later.Done():
 		}
 	})
 	return later, func() {

@@ -32,3 +32,13 @@ func Every(ctx context.Context, period time.Duration, do func()) error {
 		}
 	}
 }
+
+// Sleep waits for d. If ctx ends first, it returns ctx.Err().
+func Sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(d):
+		return nil
+	}
+}

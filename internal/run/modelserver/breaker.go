@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/responses"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
@@ -68,10 +69,8 @@ func (p *Pool) failed(s *server, why failure) {
 // watch probes a server until it is up.
 func (p *Pool) watch(s *server) {
 	for pause := p.firstProbe; ; pause = min(2*pause, maxProbePause) {
-		select {
-		case <-p.life.Done():
+		if lifecycle.Sleep(p.life, pause) != nil {
 			return
-		case <-time.After(pause):
 		}
 		if p.isDown(s) { // else a turn has had an answer meanwhile
 			p.probed(s, p.probe(s))

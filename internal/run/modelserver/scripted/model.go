@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/responses"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 const (
@@ -97,10 +98,8 @@ func (c *call) chunks(ctx context.Context, take func([]byte) error) error {
 			delta = c.message(c.words[i], i == 0)
 		}
 		if i > 0 && !last && c.delay > 0 {
-			select {
-			case <-ctx.Done():
-				return ctx.Err()
-			case <-time.After(c.delay):
+			if err := lifecycle.Sleep(ctx, c.delay); err != nil {
+				return err
 			}
 		}
 		chunk, err := json.Marshal(c.completion("chat.completion.chunk", object{"delta": delta}, last))
