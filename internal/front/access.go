@@ -96,15 +96,10 @@ func OpenAccess(ctx context.Context, n *node.Node, c AccessConfig) (*Access, err
 	return a, nil
 }
 
-func (a *Access) beyond() bool { return a.cfg.beyond() }
-
 func (c *AccessConfig) beyond() bool { return config.CheckListen("api", c.API, false) != nil }
 
 // https reports whether the API is to speak HTTPS.
 func (c *AccessConfig) https() bool { return c.Own != nil && c.beyond() && !c.Insecure }
-
-// Secure reports whether the API speaks HTTPS.
-func (a *Access) Secure() bool { return a.web != nil }
 
 // ShareRevocations has share tell the cluster of revoked tokens; it is called before Serve.
 func (a *Access) ShareRevocations(share func(context.Context, token.Revocation) error) {
@@ -242,7 +237,7 @@ func (a *Access) newServer() *httpapi.Server {
 		switch {
 		case a.cfg.Tokens.Require == authn.RequireAlways, a.web != nil:
 			o.Entry = access.Holders
-		case a.beyond():
+		case a.cfg.beyond():
 			o.Entry = access.Anybody
 		}
 	}

@@ -78,7 +78,7 @@ func serveAccess(t *testing.T, c AccessConfig) *served {
 		t.Fatal(errors.Join(err, n.Close()))
 	}
 	s.url = "http://" + l.Addr().String()
-	if s.access.Secure() {
+	if s.access.web != nil {
 		roots := x509.NewCertPool()
 		roots.AddCert(s.access.own.Root)
 		s.client.Transport = &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}
@@ -211,8 +211,8 @@ func TestEntries(t *testing.T) {
 			t.Parallel()
 			c.config.Data, _ = founded(t)
 			s := serveAccess(t, c.config)
-			if code, text := s.ask("GET", "/v1/spaces", "", ""); code != c.code || s.access.Secure() != c.secure {
-				t.Errorf("spaces = %d %s over TLS: %v; want %d over TLS: %v", code, text, s.access.Secure(), c.code, c.secure)
+			if code, text := s.ask("GET", "/v1/spaces", "", ""); code != c.code || (s.access.web != nil) != c.secure {
+				t.Errorf("spaces = %d %s over TLS: %v; want %d over TLS: %v", code, text, s.access.web != nil, c.code, c.secure)
 			}
 			if code, text := s.ask("DELETE", "/v1/cluster/nodes/x", "", ""); code != 401 {
 				t.Errorf("act of an administrator = %d %s", code, text)

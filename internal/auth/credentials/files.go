@@ -95,7 +95,7 @@ func (s *Set) Issuers() []*x509.Certificate {
 	})
 	for _, der := range known {
 		c, err := x509.ParseCertificate(der)
-		if err != nil || containsCertificate(list, c) {
+		if err != nil || slices.ContainsFunc(list, c.Equal) {
 			continue
 		}
 		if _, err := trust.IssuerOf(s.Root, c); err == nil {
@@ -167,7 +167,7 @@ func load(dir *os.Root) (*Set, error) {
 		return nil, err
 	}
 	for _, c := range append(known, s.Chain[1]) {
-		if _, err := trust.IssuerOf(s.Root, c); err == nil && !containsCertificate(s.issuers, c) {
+		if _, err := trust.IssuerOf(s.Root, c); err == nil && !slices.ContainsFunc(s.issuers, c.Equal) {
 			s.issuers = append(s.issuers, c)
 		}
 	}
@@ -179,15 +179,6 @@ func load(dir *os.Root) (*Set, error) {
 		return nil, fmt.Errorf("%s: %w", settingsFile, err)
 	}
 	return s, nil
-}
-
-func containsCertificate(list []*x509.Certificate, c *x509.Certificate) bool {
-	for _, known := range list {
-		if known.Equal(c) {
-			return true
-		}
-	}
-	return false
 }
 
 // RootKey reads the key of the root; [ErrNoRootKey] if it was taken elsewhere.

@@ -155,7 +155,7 @@ func (j *Joining) Take(told trust.JoinTold) (*Set, error) {
 	if err != nil {
 		return nil, fmt.Errorf("certificate in the answer: %w", err)
 	}
-	if !containsCertificate(s.issuers, s.Chain[1]) {
+	if !slices.ContainsFunc(s.issuers, s.Chain[1].Equal) {
 		s.issuers = append(s.issuers, s.Chain[1])
 	}
 	if s.told = told.Records; told.First {

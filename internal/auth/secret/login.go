@@ -166,10 +166,8 @@ func (v *Vault) Run(ctx context.Context) error {
 			pause = min(max(pause, leastRenew), mostRenew)
 		}
 		v.mu.Unlock()
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(pause):
+		if err := lifecycle.Sleep(ctx, pause); err != nil {
+			return err
 		}
 		err := v.renew(ctx)
 		if ctx.Err() != nil {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -160,25 +161,17 @@ func unescaped(s string) (name string, ok bool) {
 			if i+2 >= len(s) {
 				return "", false
 			}
-			high := strings.IndexByte(hexDigits, upper(s[i+1]))
-			low := strings.IndexByte(hexDigits, upper(s[i+2]))
-			if high < 0 || low < 0 {
+			n, err := strconv.ParseUint(s[i+1:i+3], 16, 8)
+			if err != nil {
 				return "", false
 			}
-			c, i = byte(high<<4|low), i+2
+			c, i = byte(n), i+2
 		} else if !plain(c) {
 			return "", false
 		}
 		b = append(b, c)
 	}
 	return string(b), true
-}
-
-func upper(c byte) byte {
-	if 'a' <= c && c <= 'f' {
-		return c - 'a' + 'A'
-	}
-	return c
 }
 
 // Escaped is the name of a session as a scope has it.

@@ -6,9 +6,11 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/asn1"
+	"encoding/base32"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -222,17 +224,8 @@ func RootID(root *x509.Certificate) string {
 func readable(b []byte) string {
 	const digits = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 	var groups []string
-	var bits, n uint
-	var group []byte
-	for _, c := range b {
-		bits, n = bits<<8|uint(c), n+8
-		for n >= 5 {
-			n -= 5
-			group = append(group, digits[bits>>n&31])
-			if len(group) == 4 {
-				groups, group = append(groups, string(group)), nil
-			}
-		}
+	for group := range slices.Chunk(base32.NewEncoding(digits).AppendEncode(nil, b), 4) {
+		groups = append(groups, string(group))
 	}
 	return strings.Join(groups, "-")
 }

@@ -267,3 +267,12 @@ func TestInvitationKnowsItsCluster(t *testing.T) {
 		t.Error("an invitation belongs to the cluster that made it, and to no other one")
 	}
 }
+
+// Backups name their root by this id, and people compare the ids that nodes of different releases show.
+func TestIDsStayTheSame(t *testing.T) {
+	t.Parallel()
+	c := &x509.Certificate{Raw: []byte("root"), RawSubjectPublicKeyInfo: []byte("key")}
+	if got, want := trust.RootID(c)+" "+trust.KeyID(c), "909M-JK8K-FRB3-3EX3 5HRE-2AVT"; got != want {
+		t.Errorf("the ids are %s, want %s", got, want)
+	}
+}

@@ -1,6 +1,7 @@
 package trust
 
 import (
+	"cmp"
 	"crypto/x509"
 	"encoding/json"
 	"fmt"
@@ -56,10 +57,7 @@ func (l *Ledger) addShown(body []byte) error {
 	l.noteName(who)
 	list := append(l.shownBy[who.Name], n)
 	slices.SortFunc(list, func(a, b joined) int {
-		if order := a.Certificate.NotBefore.Compare(b.Certificate.NotBefore); order != 0 {
-			return order
-		}
-		return strings.Compare(hashOf(a.Certificate), hashOf(b.Certificate))
+		return cmp.Or(a.Certificate.NotBefore.Compare(b.Certificate.NotBefore), strings.Compare(hashOf(a.Certificate), hashOf(b.Certificate)))
 	})
 	l.shownBy[who.Name] = list
 	return nil
