@@ -2,7 +2,9 @@ package httpapi_test
 
 import (
 	"encoding/json"
+	"maps"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -53,5 +55,32 @@ func TestToolCalls(t *testing.T) {
 	ask("POST", "tools/-/claim", `{"by":"x","tool":"send"}`, 202, "Causeway-Durability", "core")
 	if !got.Degraded || got.Durability != "local" {
 		t.Errorf("without a core: %+v", got)
+	}
+}
+
+// A claim shows exactly the members that the OpenAPI description lists, and leaves out the optional ones that are empty.
+func TestMembersOfAToolClaim(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	post := func(verb, body string, want []string, headers ...string) (id string) {
+		t.Helper()
+		w := f.do(request("POST", at("s-1", "tools/c%2F9/"+verb), body, headers...))
+		claim := decode[struct{ Claim map[string]json.RawMessage }](t, w).Claim
+		if got := slices.Sorted(maps.Keys(claim)); !slices.Equal(got, want) {
+			t.Fatalf("%s %s: the claim has %v, want %v: %s", verb, body, got, want, w.Body)
+		}
+		return string(claim["id"])
+	}
+	all := strings.Fields("actor at by decided done_at failed id origin over result")
+	first := post("claim", `{"by":"agent 1"}`, strings.Fields("at by decided id origin"))
+	second := post("claim", `{"over":`+first+`}`, strings.Fields("actor at by decided id origin over"), "Causeway-Actor", "agent 2")
+	post("complete", `{"claim":`+second+`,"result":"no paper","failed":true}`, all)
+
+	type schema struct{ Properties map[string]any }
+	described := decode[struct {
+		Components struct{ Schemas map[string]schema }
+	}](t, f.must(t, "GET", "/openapi.json", "")).Components.Schemas["ToolClaim"]
+	if got := slices.Sorted(maps.Keys(described.Properties)); !slices.Equal(got, all) {
+		t.Errorf("the description lists %v, want %v", got, all)
 	}
 }
