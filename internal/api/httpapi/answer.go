@@ -142,10 +142,6 @@ func replyDocument(w http.ResponseWriter, ans *service.Answer, status int) error
 	return exchange.Reply(w, status, documentAnswer{*ans.Document, ans.Durability, ans.Degraded, ans.Fallback})
 }
 
-func replyMessage(w http.ResponseWriter, ans *service.Answer, status int) error {
-	return replyMessages(w, ans, status, false)
-}
-
 func replyMessages(w http.ResponseWriter, ans *service.Answer, status int, batch bool) error {
 	body, err := messagesBody(ans, batch)
 	if err != nil {

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"net/http"
 	"strings"
 
@@ -19,10 +20,7 @@ const consolePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; 
 
 // serveConsole gives a file of the console. What it shows comes by calls, each with the rights of the client.
 func (a *api) serveConsole(w http.ResponseWriter, r *http.Request) {
-	name := strings.TrimPrefix(r.URL.Path, consolePath)
-	if name == "" {
-		name = "index.html"
-	}
+	name := cmp.Or(strings.TrimPrefix(r.URL.Path, consolePath), "index.html")
 	file, ok := console.Find(name)
 	if !ok {
 		exchange.Refuse(w, r, a.log, a.unrouted(r))

@@ -34,11 +34,7 @@ type (
 	}
 )
 
-func (a *api) copySession(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) copySession(w http.ResponseWriter, r *http.Request, space, id string) error {
 	q := parse.NewQuery(r)
 	limit, after := q.Limit(), q.String("after")
 	if after != "" && parse.CheckName(after, "after") != nil {

@@ -10,11 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-func (a *api) digest(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) digest(w http.ResponseWriter, r *http.Request, space, id string) error {
 	q := parse.NewQuery(r)
 	dq := service.DigestQuery{Space: space, Session: id, At: q.Name("at")}
 	if id == "" {
@@ -42,11 +38,7 @@ func (a *api) digest(w http.ResponseWriter, r *http.Request) error {
 	return exchange.Reply(w, http.StatusOK, &d)
 }
 
-func (a *api) repair(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) repair(w http.ResponseWriter, r *http.Request, space, id string) error {
 	body, err := exchange.ReadBody(w, r)
 	if err != nil {
 		return err

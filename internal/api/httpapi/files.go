@@ -82,11 +82,7 @@ func digest(h http.Header) (id string, err error) {
 	return "", nil
 }
 
-func (a *api) listFiles(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) listFiles(w http.ResponseWriter, r *http.Request, space, id string) error {
 	files, err := a.files.Files(r.Context(), space, id)
 	if err != nil {
 		return err
@@ -94,11 +90,7 @@ func (a *api) listFiles(w http.ResponseWriter, r *http.Request) error {
 	return exchange.Reply(w, http.StatusOK, &filesAnswer{exchange.List(files)})
 }
 
-func (a *api) getFile(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) getFile(w http.ResponseWriter, r *http.Request, space, id string) error {
 	if err := exchange.CountTransfer(w); err != nil {
 		return err
 	}

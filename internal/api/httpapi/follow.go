@@ -74,11 +74,7 @@ func (a *api) caughtUp(ctx context.Context, space, id string, next vclock.Vector
 }
 
 // events follows a session or a space as Server-Sent Events.
-func (a *api) events(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) events(w http.ResponseWriter, r *http.Request, space, id string) error {
 	q := parse.NewQuery(r)
 	from, wait := sinceOf(q, w, r), q.Wait()
 	last := r.Header.Get("Last-Event-Id")
@@ -102,11 +98,7 @@ func (a *api) events(w http.ResponseWriter, r *http.Request) error {
 	return events.Serve(space, id, since, wait, signals)
 }
 
-func (a *api) listChanges(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id string) error {
 	q := parse.NewQuery(r)
 	from, limit, wait, brief := sinceOf(q, w, r), q.Limit(), q.Wait(), q.Brief()
 	if q.Err != nil {

@@ -51,11 +51,7 @@ func (a *api) writeMessages(
 	return ans, batch, nil
 }
 
-func (a *api) getMessage(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) getMessage(w http.ResponseWriter, r *http.Request, space, id string) error {
 	name := r.PathValue("id")
 	if err := parse.CheckName(name, "id"); err != nil {
 		return err
@@ -79,7 +75,7 @@ func (a *api) editMessage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return replyMessage(w, &ans, http.StatusOK)
+	return replyMessages(w, &ans, http.StatusOK, false)
 }
 
 func (a *api) redactMessage(w http.ResponseWriter, r *http.Request) error {
@@ -90,14 +86,10 @@ func (a *api) redactMessage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return replyMessage(w, &ans, http.StatusOK)
+	return replyMessages(w, &ans, http.StatusOK, false)
 }
 
-func (a *api) listMessages(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) listMessages(w http.ResponseWriter, r *http.Request, space, id string) error {
 	q := parse.NewQuery(r)
 	mq := service.MessageQuery{
 		Limit: q.Limit(), After: q.String("after"), Before: q.String("before"),

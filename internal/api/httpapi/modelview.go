@@ -6,7 +6,6 @@ import (
 	"net/http"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
-	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -57,11 +56,7 @@ type openTools struct {
 	MissingFiles []string           `json:"missing_files,omitempty" doc:"large values of the last turn that the node lacks; a call is listed once its arguments are here"`
 }
 
-func (a *api) listTools(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) listTools(w http.ResponseWriter, r *http.Request, space, id string) error {
 	last := service.MessageQuery{Model: true, Repair: true, Last: 1, Allowance: a.allowance(w, viewCopies)}
 	p, err := a.svc.ModelView(r.Context(), space, id, last)
 	if err != nil {

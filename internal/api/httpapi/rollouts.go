@@ -60,31 +60,27 @@ type (
 func (a *api) rolloutRoutes() []route.Route {
 	return []route.Route{
 		{Method: http.MethodGet, Path: rolloutsPath, Name: "list-rollouts", Summary: "List the rollouts of a space, and how far they went",
-			Answer: rolloutsAnswer{}, Status: 200, Scope: access.ToRead, Serve: a.listRollouts},
+			Answer: rolloutsAnswer{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listRollouts)},
 		{Method: http.MethodGet, Path: rolloutPath, Name: "get-rollout", Summary: "Show how far a rollout went",
-			Answer: service.Rollout{}, Status: 200, Scope: access.ToRead, Serve: a.getRollout},
+			Answer: service.Rollout{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.showRollout)},
 		{Method: http.MethodPut, Path: rolloutPath, Name: "start-rollout",
 			Summary: "Roll out a version to a share of the edges, then to all; nothing happens if it is the newest one",
-			Body:    startSchema{}, Answer: service.Rollout{}, Status: 200, Scope: access.ToSteer, Write: true, Serve: a.startRollout},
+			Body:    startSchema{}, Answer: service.Rollout{}, Status: 200, Scope: access.ToSteer, Write: true, Serve: withTarget(a.startRollout)},
 		{Method: http.MethodPatch, Path: rolloutPath, Name: "steer-rollout", Summary: "Roll back or pause the newest version",
-			Body: steerSchema{}, Answer: service.Rollout{}, Status: 200, Scope: access.ToSteer, Write: true, Serve: a.steerRollout},
+			Body: steerSchema{}, Answer: service.Rollout{}, Status: 200, Scope: access.ToSteer, Write: true, Serve: withTarget(a.steerRollout)},
 		{Method: http.MethodGet, Path: rolloutPath + "/version", Name: "get-rollout-version",
 			Summary: "Give an application the version to use at this node, or wait for another one than If-None-Match",
-			Query:   []string{"wait"}, Answer: versionAnswer{}, Status: 200, Scope: access.ToRead, Serve: a.rolloutVersion},
+			Query:   []string{"wait"}, Answer: versionAnswer{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.rolloutVersion)},
 		{Method: http.MethodPost, Path: rolloutPath + "/health", Name: "judge-rollout-version",
 			Summary: "Say whether the version works here; if not, this node goes back at once",
-			Body:    service.Judgement{}, Answer: judgedAnswer{}, Status: 200, Scope: access.ToJudge, Serve: a.judgeVersion},
+			Body:    service.Judgement{}, Answer: judgedAnswer{}, Status: 200, Scope: access.ToJudge, Serve: withTarget(a.judgeVersion)},
 		{Method: http.MethodPost, Path: rolloutPath + "/updates", Name: "send-rollout-update",
 			Summary: "Send what was learned here from a version, as safetensors; the mean of all updates is the next version",
 			Query:   []string{"base", "examples"}, File: true, Answer: judgedAnswer{}, Status: 200, Scope: access.ToSteer, Serve: a.learn},
 	}
 }
 
-func (a *api) listRollouts(w http.ResponseWriter, r *http.Request) error {
-	space, _, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) listRollouts(w http.ResponseWriter, r *http.Request, space, _ string) error {
 	names, err := a.rollouts.Names(r.Context(), space)
 	if err != nil {
 		return err
@@ -103,14 +99,6 @@ func (a *api) listRollouts(w http.ResponseWriter, r *http.Request) error {
 	return exchange.Reply(w, http.StatusOK, &out)
 }
 
-func (a *api) getRollout(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
-	return a.showRollout(w, r, space, id)
-}
-
 func (a *api) showRollout(w http.ResponseWriter, r *http.Request, space, id string) error {
 	shown, err := a.rollouts.Rollout(r.Context(), space, id)
 	if err != nil {
@@ -120,11 +108,7 @@ func (a *api) showRollout(w http.ResponseWriter, r *http.Request, space, id stri
 }
 
 // rolloutVersion gives an application the version to use. It waits for another one than the client has.
-func (a *api) rolloutVersion(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) rolloutVersion(w http.ResponseWriter, r *http.Request, space, id string) error {
 	q := parse.NewQuery(r)
 	wait := q.Wait()
 	if q.Err != nil {
@@ -169,11 +153,7 @@ func (a *api) rolloutVersion(w http.ResponseWriter, r *http.Request) error {
 	}
 }
 
-func (a *api) judgeVersion(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) judgeVersion(w http.ResponseWriter, r *http.Request, space, id string) error {
 	body, err := exchange.ReadBody(w, r)
 	if err != nil {
 		return err
@@ -261,11 +241,7 @@ func (a *api) learn(w http.ResponseWriter, r *http.Request) error {
 var errNewest = errors.New("it is the newest version")
 
 // startRollout writes a version, unless it is the newest one already: so a pipeline may say the same each time.
-func (a *api) startRollout(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) startRollout(w http.ResponseWriter, r *http.Request, space, id string) error {
 	known, err := a.rollouts.Rollout(r.Context(), space, id)
 	missing := errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrSessionErased) || errors.Is(err, session.ErrSessionExpired)
 	if err != nil && !missing {
@@ -309,11 +285,7 @@ func (a *api) startRollout(w http.ResponseWriter, r *http.Request) error {
 }
 
 // steerRollout changes what becomes of the newest version.
-func (a *api) steerRollout(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) steerRollout(w http.ResponseWriter, r *http.Request, space, id string) error {
 	known, err := a.rollouts.Rollout(r.Context(), space, id)
 	if err != nil {
 		return err

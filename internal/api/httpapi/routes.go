@@ -156,3 +156,14 @@ func (a *api) unrouted(r *http.Request) error {
 	}
 	return problem.New("method_not_allowed", "%.40q; allowed are %s", r.Method, strings.Join(allowed, ", ")).WithAllowed(allowed)
 }
+
+// withTarget checks the space and the session in the path, and passes them to the handler. id is empty if the path names no session.
+func withTarget(serve func(w http.ResponseWriter, r *http.Request, space, id string) error) func(http.ResponseWriter, *http.Request) error {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		space, id, err := parse.Target(r)
+		if err != nil {
+			return err
+		}
+		return serve(w, r, space, id)
+	}
+}

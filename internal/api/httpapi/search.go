@@ -20,11 +20,7 @@ type (
 	searchAnswer search.Answer
 )
 
-func (a *api) searchMessages(w http.ResponseWriter, r *http.Request) error {
-	space, _, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) searchMessages(w http.ResponseWriter, r *http.Request, space, _ string) error {
 	body, err := exchange.ReadBody(w, r)
 	if err != nil {
 		return err

@@ -100,10 +100,7 @@ type Server struct {
 // NewServer returns a server for svc with limits against slow and oversized
 // requests. It has no address: call Serve of its HTTP part with a listener.
 func NewServer(svc service.Service, o Options) *Server {
-	log := o.Log
-	if log == nil {
-		log = slog.New(slog.DiscardHandler)
-	}
+	log := cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	o.Log = log
 	a := newAPI(svc, o)
 	clients := cmp.Or(o.MaxClients, service.MaxConns)
@@ -126,10 +123,7 @@ func NewServer(svc service.Service, o Options) *Server {
 // Handler returns the API of svc. Nobody looks after its clients that stay
 // connected: they get no heartbeats. See [NewServer].
 func Handler(svc service.Service, log *slog.Logger) http.Handler {
-	if log == nil {
-		log = slog.New(slog.DiscardHandler)
-	}
-	return newAPI(svc, Options{Log: log}).guarded()
+	return newAPI(svc, Options{Log: cmp.Or(log, slog.New(slog.DiscardHandler))}).guarded()
 }
 
 // newAPI keeps svc only behind its guard and in the hub, which checks each subscriber itself.

@@ -74,11 +74,7 @@ func readClear(body []byte, _ *session.Command) (session.Action, error) {
 	return session.ClearSession{}, parse.NoMembers(body)
 }
 
-func (a *api) getSession(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) getSession(w http.ResponseWriter, r *http.Request, space, id string) error {
 	doc, err := a.svc.Session(r.Context(), space, id)
 	if err != nil {
 		return err
@@ -90,11 +86,7 @@ func (a *api) getSession(w http.ResponseWriter, r *http.Request) error {
 	return exchange.Reply(w, http.StatusOK, &doc)
 }
 
-func (a *api) listSessions(w http.ResponseWriter, r *http.Request) error {
-	space, _, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) listSessions(w http.ResponseWriter, r *http.Request, space, _ string) error {
 	q := parse.NewQuery(r)
 	lq := service.ListQuery{
 		State: q.OneOf("state", "", "initialized", "active", "paused", "ended"),
@@ -138,11 +130,7 @@ func badPage(err error) error {
 	return err
 }
 
-func (a *api) release(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) release(w http.ResponseWriter, r *http.Request, space, id string) error {
 	done, err := a.svc.Release(r.Context(), space, id)
 	if err != nil {
 		return err
@@ -150,11 +138,7 @@ func (a *api) release(w http.ResponseWriter, r *http.Request) error {
 	return exchange.Reply(w, http.StatusOK, &done)
 }
 
-func (a *api) sessionStatus(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) sessionStatus(w http.ResponseWriter, r *http.Request, space, id string) error {
 	s, err := a.svc.SessionStatus(r.Context(), space, id)
 	if err != nil {
 		return err
@@ -163,14 +147,11 @@ func (a *api) sessionStatus(w http.ResponseWriter, r *http.Request) error {
 	return exchange.Reply(w, http.StatusOK, &s)
 }
 
-func (a *api) late(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) late(w http.ResponseWriter, r *http.Request, space, id string) error {
 	q := parse.NewQuery(r)
 	limit, after := q.Limit(), vclock.Dot{}
 	if token := q.String("after"); token != "" {
+		var err error
 		if after, err = vclock.ParseDot(token); err != nil {
 			q.Fail("after", "next of the page before")
 		}

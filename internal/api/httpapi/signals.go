@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"net/http"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
@@ -42,9 +43,7 @@ func (a *api) saySignal(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	s.Space, s.Session, s.Actor = space, id, who
-	if s.From == "" {
-		s.From = who
-	}
+	s.From = cmp.Or(s.From, who)
 	if err := a.hub.Say(r.Context(), s, stream.ConnOf(r.Context())); err != nil {
 		return err
 	}

@@ -35,11 +35,7 @@ type (
 	}
 )
 
-func (a *api) getText(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) getText(w http.ResponseWriter, r *http.Request, space, id string) error {
 	name := r.PathValue("name")
 	if err := parse.CheckName(name, "name"); err != nil {
 		return err

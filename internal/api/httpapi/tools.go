@@ -36,11 +36,7 @@ type (
 	}
 )
 
-func (a *api) getTool(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) getTool(w http.ResponseWriter, r *http.Request, space, id string) error {
 	call, err := parse.ToolCall(r)
 	if err != nil {
 		return err

@@ -279,11 +279,7 @@ func (a *api) showUpload(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-func (a *api) cancelUpload(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) cancelUpload(w http.ResponseWriter, r *http.Request, space, id string) error {
 	if err := a.files.CancelUpload(r.Context(), space, id, r.PathValue("upload")); err != nil {
 		return err
 	}

@@ -111,12 +111,9 @@ type prefetchAnswer struct {
 	Here bool `json:"here" doc:"the session is here, as the core has it"`
 }
 
-func (a *api) prefetch(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := parse.Target(r)
-	if err != nil {
-		return err
-	}
+func (a *api) prefetch(w http.ResponseWriter, r *http.Request, space, id string) error {
 	var here bool
+	var err error
 	if a.host != nil {
 		here, err = a.host.Prefetch(r.Context(), space, id)
 	} else {

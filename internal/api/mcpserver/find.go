@@ -12,6 +12,7 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -116,7 +117,7 @@ func (n *node) exactMatches(ctx context.Context, in findIn) ([]listed, error) {
 	if err == nil && in.admits(d) {
 		return []listed{d}, nil
 	}
-	if err == nil || isAbsent(err) || isCode(err, "session_away") {
+	if err == nil || isAbsent(err) || client.IsCode(err, "session_away") {
 		return nil, nil
 	}
 	return nil, err

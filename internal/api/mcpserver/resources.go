@@ -10,6 +10,7 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/closing"
 )
 
@@ -86,12 +87,7 @@ func absent(err error, uri string) error {
 
 // isAbsent reports whether the API has answered that there is no such thing.
 func isAbsent(err error) bool {
-	for _, code := range []string{"session_not_found", "session_erased", "session_expired", "space_not_found", "text_not_found", "bad_name"} {
-		if isCode(err, code) {
-			return true
-		}
-	}
-	return false
+	return client.IsCode(err, "session_not_found", "session_erased", "session_expired", "space_not_found", "text_not_found", "bad_name")
 }
 
 func (n *node) prompt(ctx context.Context, r *mcp.GetPromptRequest) (*mcp.GetPromptResult, error) {

@@ -71,9 +71,3 @@ func coded(err error) error {
 	}
 	return err
 }
-
-// isCode reports whether the API refused something with a code.
-func isCode(err error, code string) bool {
-	p, ok := errors.AsType[*client.Problem](err)
-	return ok && p.Code == code
-}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -169,7 +170,7 @@ func idempotencyKey(text string) string {
 // new one under the id and writes again.
 func (n *node) opening(ctx context.Context, at where, write func() error) error {
 	err := write()
-	if !isCode(err, "session_not_found") && !isCode(err, "session_erased") && !isCode(err, "session_expired") {
+	if !client.IsCode(err, "session_not_found", "session_erased", "session_expired") {
 		return err
 	}
 	if err := n.open(ctx, at); err != nil {
@@ -182,29 +183,22 @@ func (n *node) opening(ctx context.Context, at where, write func() error) error 
 func (n *node) open(ctx context.Context, at where) error {
 	path := "/v1/spaces/" + url.PathEscape(cmp.Or(at.Space, "default")) + "/sessions"
 	err := n.call(ctx, http.MethodPost, path, nil, "", map[string]any{"id": at.Session}, nil)
-	if isCode(err, "session_exists") {
+	if client.IsCode(err, "session_exists") {
 		return nil
 	}
 	return err
 }
 
-type document struct {
-	Context map[string]any `json:"context"`
-	Version string         `json:"version"`
-
-	MissingFiles []string `json:"missing_files,omitempty"`
-}
-
 func (n *node) readContext(ctx context.Context, _ *mcp.CallToolRequest, in where) (*mcp.CallToolResult, contextOut, error) {
-	var d document
+	var d contextOut
 	err := n.call(ctx, http.MethodGet, in.path(markMissing), nil, "", nil, &d)
-	return nil, contextOut(d), err
+	return nil, d, err
 }
 
 func (n *node) updateContext(ctx context.Context, _ *mcp.CallToolRequest, in updateIn) (*mcp.CallToolResult, contextOut, error) {
-	var d document
+	var d contextOut
 	err := n.opening(ctx, in.where, func() error { return n.call(ctx, http.MethodPatch, in.path("/context"), nil, "", in.Changes, &d) })
-	return nil, contextOut(d), err
+	return nil, d, err
 }
 
 func (n *node) claim(ctx context.Context, _ *mcp.CallToolRequest, in claimIn) (*mcp.CallToolResult, claimOut, error) {
@@ -212,7 +206,7 @@ func (n *node) claim(ctx context.Context, _ *mcp.CallToolRequest, in claimIn) (*
 	body := map[string]any{"by": in.By, "tool": "task", "arguments": map[string]string{"task": in.Task}}
 	var t tool
 	err := n.opening(ctx, in.where, func() error { return n.call(ctx, http.MethodPost, in.path("/tools/-/claim"), nil, "", body, &t) })
-	if isCode(err, "tool_claimed") {
+	if client.IsCode(err, "tool_claimed") {
 		return nil, claimOut{Status: "claimed"}, nil
 	}
 	return nil, claimOut{Yours: err == nil && t.Status == "claimed", Status: t.Status, Claim: t.Claim.ID, Result: t.Result}, err
@@ -239,7 +233,7 @@ func (n *node) complete(ctx context.Context, _ *mcp.CallToolRequest, in complete
 func (n *node) wait(ctx context.Context, _ *mcp.CallToolRequest, in waitIn) (*mcp.CallToolResult, waitOut, error) {
 	out := waitOut{Messages: []any{}, Version: in.Since}
 	if out.Version == "" {
-		var d document
+		var d contextOut
 		if err := n.call(ctx, http.MethodGet, in.path(markMissing), nil, "", nil, &d); err != nil {
 			return nil, out, err
 		}

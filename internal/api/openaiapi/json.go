@@ -26,10 +26,7 @@ func fieldsOf(raw []byte) fields { return maps.Collect(modelapi.Members(raw)) }
 
 // text returns a member that is a string, or "".
 func (f fields) text(name string) string {
-	var s string
-	if kindOf(f[name]) != aString || json.Unmarshal(f[name], &s) != nil {
-		return ""
-	}
+	s, _ := rawjson.String(f[name])
 	return s
 }
 
@@ -78,15 +75,7 @@ func kindOf(raw []byte) string {
 }
 
 // encode writes a value whose raw parts are valid JSON, on one line.
-func encode(v any) json.RawMessage {
-	var b bytes.Buffer
-	enc := json.NewEncoder(&b)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(v); err != nil {
-		panic("openaiapi: want a value that encodes, have " + err.Error())
-	}
-	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
-}
+func encode(v any) json.RawMessage { return rawjson.MustMarshal(v) }
 
 func orNull(s string) any {
 	if s == "" {

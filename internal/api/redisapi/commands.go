@@ -34,7 +34,7 @@ var commands = map[string]entry{
 	"hincrby": {hincrby, 3, 3, true}, "hincrbyfloat": {hincrbyfloat, 3, 3, true}, "hstrlen": {hstrlen, 2, 2, false},
 	"hscan": {scanTable(kindHash), 2, -1, false}, "hrandfield": {hrandfield, 1, -1, false},
 
-	"smembers": {smembers, 1, 1, false}, "sismember": {sismember, 2, 2, false}, "scard": {scard, 1, 1, false},
+	"smembers": {combine(inAny), 1, 1, false}, "sismember": {sismember, 2, 2, false}, "scard": {scard, 1, 1, false},
 	"sadd": {change(session.SetInsert), 2, -1, true}, "srem": {change(session.SetRemove), 2, -1, true},
 	"smismember": {smismember, 2, -1, false}, "sscan": {scanTable(kindSet), 2, -1, false}, "smove": {smove, 3, 3, true},
 	"spop": {spop, 1, -1, true}, "srandmember": {srandmember, 1, -1, false}, "sintercard": {sintercard, 2, -1, false},

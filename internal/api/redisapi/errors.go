@@ -50,8 +50,6 @@ func failureOf(err error) failure {
 		return failure("OOM command not allowed: " + err.Error())
 	case errors.Is(err, refusal.ErrReadOnly):
 		return failure("READONLY " + err.Error())
-	case code == "":
-		return failure("ERR " + err.Error())
 	default:
 		return failure("ERR " + code + ": " + err.Error())
 	}

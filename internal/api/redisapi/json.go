@@ -1,7 +1,6 @@
 package redisapi
 
 import (
-	"bytes"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -23,11 +22,7 @@ func appendJSON(b []byte, v any) ([]byte, error) {
 			return appendObject(b, v)
 		}
 	}
-	out := bytes.NewBuffer(b)
-	e := json.NewEncoder(out)
-	e.SetEscapeHTML(false)
-	err := e.Encode(v)
-	return bytes.TrimSuffix(out.Bytes(), []byte("\n")), err
+	return rawjson.AppendValue(b, v)
 }
 
 func appendObject(b []byte, object map[string]any) (_ []byte, err error) {

@@ -208,11 +208,8 @@ func (c *cursors) keep(after string) string {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.after == nil {
-		c.after = map[uint64]string{}
-	}
 	c.last++
-	c.after[c.last] = after
+	put(&c.after, c.last, after)
 	delete(c.after, c.last-maxCursors)
 	return strconv.FormatUint(c.last, 10)
 }

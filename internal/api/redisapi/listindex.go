@@ -254,10 +254,7 @@ func (l *listIndexes) keep(name listName, x *listIndex, anew bool) {
 		l.size -= theirs[len(theirs)-1].size()
 		delete(l.known, other)
 	}
-	if l.known == nil {
-		l.known = map[listName][]*listIndex{}
-	}
-	l.known[name] = append(slices.Clip(versions), x)
+	put(&l.known, name, append(slices.Clip(versions), x))
 }
 
 // index returns the index of the list of a key, as the transaction sees the session.

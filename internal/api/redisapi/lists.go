@@ -12,14 +12,10 @@ const keptBytes = 2 << 20 // of the sessions that a transaction holds in memory
 
 // Errors of list commands, in the words of Redis.
 const (
-	errPopCount redisError = "ERR value is out of range, must be positive"
 	errNumKeys  redisError = "ERR numkeys should be greater than 0"
 	errMPopSize redisError = "ERR count should be greater than 0"
 	errRank     redisError = "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list"
 )
-
-// value is a reply that is one if there is no error.
-func value[T any](v T, err error) (any, error) { return v, err }
 
 // push makes LPUSH and RPUSH, and LPUSHX and RPUSHX for lists that are there.
 func push(head, there bool) command {
@@ -73,7 +69,7 @@ func lrange(t *txn, args [][]byte) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return value(l.window(l.slice(from, to)))
+	return l.window(l.slice(from, to))
 }
 
 func ltrim(t *txn, args [][]byte) (any, error) {
@@ -159,7 +155,7 @@ func pop(head bool) command {
 		if many {
 			var err error
 			if n, err = integer(args[1]); err != nil || n < 0 {
-				return nil, errPopCount
+				return nil, errPositive
 			}
 		}
 		l, err := t.openList(args[0])

@@ -280,7 +280,7 @@ func TestListCommands(t *testing.T) {
 		"LMOVE l s LEFT LEFT", "-"+string(errWrongType), "LMOVE none s LEFT LEFT", "nil", "LLEN l", ":5",
 		"LMOVE l m LEFT RIGHT", `"a"`, "RPOPLPUSH l m", `"a"`, "LRANGE l 0 -1", `["b" "c" "a"]`,
 		"LMPOP 2 none l RIGHT COUNT 2", `["l" ["a" "c"]]`, "LMPOP 1 none LEFT", "nil", "LMPOP 2 l LEFT", "-"+string(errSyntax),
-		"LMPOP 1 l LEFT COUNT 0", "-"+string(errMPopSize), "LPOP l -1", "-"+string(errPopCount),
+		"LMPOP 1 l LEFT COUNT 0", "-"+string(errMPopSize), "LPOP l -1", "-"+string(errPositive),
 		"EXPIRE l 1000", ":1", "RPOPLPUSH l l", `"b"`, "PERSIST l", ":1")
 	deep := strings.Repeat("[", 70) + strings.Repeat("]", 70)
 	for _, element := range []string{

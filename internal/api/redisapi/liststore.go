@@ -53,26 +53,6 @@ func readerOf(h *held, at place) redislist.Reader {
 	return redislist.Reader{Shape: at.shape, Shared: shared && at.list}
 }
 
-// eachMessage visits the messages of a session that are not redacted. They have only their id and their time.
-func (t *txn) eachMessage(h *held, visit func(*session.Message) error) error {
-	if !h.there {
-		return nil
-	}
-	live, err := views.ReadLive(t, t.space, h.id)
-	if err != nil {
-		return err
-	}
-	for m, err := range live.All() {
-		if t.visits++; err == nil {
-			err = visit(&session.Message{ID: m.ID, At: m.At})
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // hasMessages reports whether a session has a message that is not redacted.
 func (t *txn) hasMessages(h *held) (bool, error) {
 	if !h.there || h.messages == 0 {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // kept is how long the empty session stays of which a key was deleted: what other sites wrote
@@ -138,17 +139,23 @@ func (t *txn) dropList(name string) error {
 // redactUntil removes the messages that were written up to a time.
 func (t *txn) redactUntil(name string, until int64) error {
 	h, err := t.hold(name)
+	if err != nil || !h.there {
+		return err
+	}
+	live, err := views.ReadLive(t, t.space, h.id)
 	if err != nil {
 		return err
 	}
 	var ids []string
-	err = t.eachMessage(h, func(m *session.Message) error {
-		if m.Redacted || m.At.UnixMilli() >= until {
-			return nil
+	for m, err := range live.All() {
+		if t.visits++; err == nil && m.At.UnixMilli() < until {
+			ids = append(ids, strings.Clone(m.ID))
+			err = t.memory.add(valueBytes + len(m.ID))
 		}
-		ids = append(ids, strings.Clone(m.ID))
-		return t.memory.add(valueBytes + len(m.ID))
-	})
+		if err != nil {
+			return err
+		}
+	}
 	for i := 0; err == nil && i < len(ids); i++ {
 		err = t.write(name, session.RedactMessage{ID: ids[i]}, func(*held) {})
 	}

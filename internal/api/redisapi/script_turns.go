@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
@@ -67,9 +68,7 @@ func (s *scriptTurns) take(ctx context.Context, client string) (pass func(took t
 		}
 	}
 	if pause := time.Until(s.due); pause > 0 {
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, pause) != nil {
 			release()
 			return nil, context.Cause(ctx)
 		}

@@ -49,8 +49,6 @@ func namesOf(set table) (names [][]byte) {
 	return names
 }
 
-func smembers(t *txn, args [][]byte) (any, error) { return combine(inAny)(t, args) }
-
 func sismember(t *txn, args [][]byte) (any, error) {
 	all, err := t.table(args[0], kindSet)
 	_, there := all.find(string(args[1]))
@@ -203,7 +201,7 @@ func storeSet(how combination) command {
 func sintercard(t *txn, args [][]byte) (any, error) {
 	n, err := integer(args[0])
 	if err != nil || n < 1 {
-		return nil, redisError("ERR numkeys should be greater than 0")
+		return nil, errNumKeys
 	}
 	if n >= int64(len(args)) {
 		return nil, redisError("ERR Number of keys can't be greater than number of args")

@@ -259,7 +259,7 @@ func (h *held) standsForList(at place) bool {
 
 // hasList reports whether the session has messages whose deadline has not come.
 func (t *txn) hasList(h *held) (bool, error) {
-	if !h.there || h.messages == 0 || t.lapsed(h.parts[conversation]) {
+	if t.lapsed(h.parts[conversation]) {
 		return false, nil
 	}
 	return t.hasMessages(h)

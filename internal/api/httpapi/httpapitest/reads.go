@@ -27,12 +27,8 @@ import (
 )
 
 // Locate implements [service.Service], as do the methods that follow.
-func (s *Service) Locate(space, name string) (id string, err error) {
-	err = s.view(func(r session.Reader) error {
-		id, err = session.Locate(r, space, name)
-		return err
-	})
-	return id, err
+func (s *Service) Locate(space, name string) (string, error) {
+	return read(s, func(r session.Reader) (string, error) { return session.Locate(r, space, name) })
 }
 
 // Shorten finds checkpoints.
@@ -53,12 +49,8 @@ func (s *Service) Shorten(space, id string, versions []vclock.Vector) (short []s
 }
 
 // Expand reads a checkpoint.
-func (s *Service) Expand(space string, v session.Version) (all vclock.Vector, err error) {
-	err = s.view(func(r session.Reader) error {
-		all, err = v.Vector(r, space)
-		return err
-	})
-	return all, err
+func (s *Service) Expand(space string, v session.Version) (vclock.Vector, error) {
+	return read(s, func(r session.Reader) (vclock.Vector, error) { return v.Vector(r, space) })
 }
 
 // Session shows one session.
@@ -94,30 +86,20 @@ func (s *Service) Messages(_ context.Context, space, id string, q service.Messag
 }
 
 // ModelView gives the end of a conversation.
-func (s *Service) ModelView(_ context.Context, space, id string, q service.MessageQuery) (p session.ModelPage, err error) {
-	err = s.view(func(r session.Reader) error {
-		p, err = modelview.Page(r, space, id, q)
-		return err
-	})
-	return p, err
+func (s *Service) ModelView(_ context.Context, space, id string, q service.MessageQuery) (session.ModelPage, error) {
+	return read(s, func(r session.Reader) (session.ModelPage, error) { return modelview.Page(r, space, id, q) })
 }
 
 // Search reads the messages themselves.
-func (s *Service) Search(_ context.Context, space string, q search.Query) (answer search.Answer, err error) {
-	err = s.view(func(r session.Reader) error {
-		answer, err = (&search.Space{Source: search.Source{Reader: r, Space: space}}).Run(q)
-		return err
+func (s *Service) Search(_ context.Context, space string, q search.Query) (search.Answer, error) {
+	return read(s, func(r session.Reader) (search.Answer, error) {
+		return (&search.Space{Source: search.Source{Reader: r, Space: space}}).Run(q)
 	})
-	return answer, err
 }
 
 // Copy gives a part of a session.
-func (s *Service) Copy(_ context.Context, space, id, after string, limit int) (part session.Copy, err error) {
-	err = s.view(func(r session.Reader) error {
-		part, err = transfer.CopyOf(r, space, id, after, limit)
-		return err
-	})
-	return part, err
+func (s *Service) Copy(_ context.Context, space, id, after string, limit int) (session.Copy, error) {
+	return read(s, func(r session.Reader) (session.Copy, error) { return transfer.CopyOf(r, space, id, after, limit) })
 }
 
 // Text gives a text.
@@ -133,12 +115,8 @@ func (s *Service) Text(_ context.Context, space, id, name string) (t session.Tex
 }
 
 // Tool shows a tool call.
-func (s *Service) Tool(_ context.Context, space, id string, do session.ClaimTool) (t views.Tool, err error) {
-	err = s.view(func(r session.Reader) error {
-		t, err = views.ToolOf(r, space, id, do)
-		return err
-	})
-	return t, err
+func (s *Service) Tool(_ context.Context, space, id string, do session.ClaimTool) (views.Tool, error) {
+	return read(s, func(r session.Reader) (views.Tool, error) { return views.ToolOf(r, space, id, do) })
 }
 
 // Changes lists them and waits for more.
@@ -197,12 +175,8 @@ func (s *Service) Held(space, id string) (held vclock.Vector, err error) {
 }
 
 // Covers compares with what is held.
-func (s *Service) Covers(space, id string, since vclock.Vector) (whole bool, err error) {
-	err = s.view(func(r session.Reader) error {
-		whole, err = replica.Shows(r, space, id, since)
-		return err
-	})
-	return whole, err
+func (s *Service) Covers(space, id string, since vclock.Vector) (bool, error) {
+	return read(s, func(r session.Reader) (bool, error) { return replica.Shows(r, space, id, since) })
 }
 
 // Behind says that nothing is on its way.
@@ -212,21 +186,13 @@ func (s *Service) Behind(string) bool { return false }
 func (s *Service) Lacks(string, string, []string) (bool, error) { return false, nil }
 
 // HasMessage looks among the messages.
-func (s *Service) HasMessage(space, id, message string) (has bool, err error) {
-	err = s.view(func(r session.Reader) error {
-		has, err = session.HasMessage(r, space, id, message)
-		return err
-	})
-	return has, err
+func (s *Service) HasMessage(space, id, message string) (bool, error) {
+	return read(s, func(r session.Reader) (bool, error) { return session.HasMessage(r, space, id, message) })
 }
 
 // MessageByID gives one message.
-func (s *Service) MessageByID(_ context.Context, space, id, message string) (m session.Message, err error) {
-	err = s.view(func(r session.Reader) error {
-		m, err = views.MessageByID(r, space, id, message)
-		return err
-	})
-	return m, err
+func (s *Service) MessageByID(_ context.Context, space, id, message string) (session.Message, error) {
+	return read(s, func(r session.Reader) (session.Message, error) { return views.MessageByID(r, space, id, message) })
 }
 
 // Digest hashes what a session or a space shows. It knows no runs of sessions.
@@ -327,4 +293,13 @@ func (s *Service) Status(ctx context.Context) (service.Status, error) {
 		return nil
 	})
 	return st, err
+}
+
+// read returns what get finds in the store.
+func read[T any](s *Service, get func(session.Reader) (T, error)) (found T, err error) {
+	err = s.view(func(r session.Reader) error {
+		found, err = get(r)
+		return err
+	})
+	return found, err
 }

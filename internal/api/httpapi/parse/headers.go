@@ -122,15 +122,9 @@ func Actor(r *http.Request) (string, error) {
 
 // Durability returns the level that a write asks for, or "" for the node's policy.
 func Durability(r *http.Request) (service.Durability, error) {
-	switch v := r.Header.Get(HeaderDurability); v {
-	case "":
-		return "", nil
-	case string(service.Local):
-		return service.Local, nil
-	case string(service.Core):
-		return service.Core, nil
-	case string(service.Remote):
-		return service.Remote, nil
+	switch v := service.Durability(r.Header.Get(HeaderDurability)); v {
+	case "", service.Local, service.Core, service.Remote:
+		return v, nil
 	default:
 		return "", problem.New("bad_header", "%s is %.40q, want local, core or remote", HeaderDurability, v).At(HeaderDurability)
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -105,8 +106,7 @@ func (rd Reader) imported(b []byte, path string) (session.ImportedMessage, error
 
 // named reads a draft and, apart from it, its id.
 func (rd Reader) named(b []byte, path string) (d session.Draft, id string, err error) {
-	var rest bytes.Buffer
-	rest.WriteByte('{')
+	var rest modelapi.Object
 	err = rd.Members(b, path, func(name string, v []byte) (err error) {
 		if name == "id" {
 			if id, err = rd.String(v, join(path, name)); err == nil {
@@ -114,18 +114,13 @@ func (rd Reader) named(b []byte, path string) (d session.Draft, id string, err e
 			}
 			return err
 		}
-		if rest.Len() > 1 {
-			rest.WriteByte(',')
-		}
-		text, err := json.Marshal(name)
-		rest.Write(append(append(text, ':'), v...))
-		return err
+		rest.Raw(name, v)
+		return nil
 	})
 	if err != nil {
 		return d, id, err
 	}
-	rest.WriteByte('}')
-	d, err = rd.draft(rest.Bytes(), path)
+	d, err = rd.draft(rest.JSON(), path)
 	return d, id, err
 }
 

@@ -1,9 +1,7 @@
 package problem
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -15,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/tokenwatch"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
@@ -184,15 +183,7 @@ func (p *Problem) SetHeaders(h http.Header) {
 }
 
 // JSON encodes the problem on one line.
-func (p *Problem) JSON() []byte {
-	var b bytes.Buffer
-	enc := json.NewEncoder(&b)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(p); err != nil {
-		panic("httpapi: want a problem that encodes, have " + err.Error())
-	}
-	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
-}
+func (p *Problem) JSON() []byte { return rawjson.MustMarshal(p) }
 
 // Challenge returns the header WWW-Authenticate for the code of a refused token.
 func Challenge(code string) string {

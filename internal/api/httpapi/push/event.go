@@ -10,6 +10,7 @@ import (
 
 	"github.com/klauspost/compress/flate"
 
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/vclock"
@@ -63,7 +64,7 @@ func newItem(c session.Change, env envelope) (live.Item[*Event], error) {
 		return live.Item[*Event]{}, fmt.Errorf("change %q: %w", c.Dot, err)
 	}
 	c.Version = ""
-	e := &Event{json: compact(&c), envelope: env}
+	e := &Event{json: rawjson.MustMarshal(&c), envelope: env}
 	// Before it stand only a word, a session's name and a dot, which hold no quotes.
 	e.gap = bytes.Index(e.json, []byte(emptyVersion)) + len(emptyVersion) - 1
 	if e.gap < len(emptyVersion) {
@@ -76,17 +77,6 @@ func newItem(c session.Change, env envelope) (live.Item[*Event], error) {
 		e.incomplete = &incomplete{c.Session, c.Dot, c.Origin, c.At, c.MissingFiles}
 	}
 	return live.Item[*Event]{Dot: dot, Bytes: len(e.json), Event: e}, nil
-}
-
-// compact encodes what always can be encoded.
-func compact(v any) []byte {
-	var b bytes.Buffer
-	enc := json.NewEncoder(&b)
-	enc.SetEscapeHTML(false) // clients get back the bytes that they wrote
-	if err := enc.Encode(v); err != nil {
-		panic("push: want something that encodes, have " + err.Error())
-	}
-	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
 }
 
 // appendJSON appends the change with its token.

@@ -1,10 +1,13 @@
 package push
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -58,19 +61,11 @@ type Hub struct {
 // to end.
 func NewHub(source Source, o Options) *Hub {
 	h := &Hub{
-		source: source, times: o.Times, most: o.MaxConns, log: o.Log, traces: o.Traces, started: time.Now(),
+		source: source, times: cmp.Or(o.Times, live.DefaultTimes()), most: cmp.Or(o.MaxConns, service.MaxConns),
+		log: cmp.Or(o.Log, slog.New(slog.DiscardHandler)), traces: o.Traces, started: time.Now(),
 		loads: make(chan struct{}, maxLoads()), ending: make(chan struct{}),
 		topics: map[name]*topic{}, conns: map[*Conn]struct{}{}, places: map[string]int{},
 		workers: workers{jobs: make(chan func())},
-	}
-	if h.times == (live.Times{}) {
-		h.times = live.DefaultTimes()
-	}
-	if h.most == 0 {
-		h.most = service.MaxConns
-	}
-	if h.log == nil {
-		h.log = slog.New(slog.DiscardHandler)
 	}
 	h.requests, h.interrupt = context.WithCancelCause(context.Background())
 	h.signals = newSignals(h)
@@ -167,11 +162,7 @@ func (h *Hub) Run(ctx context.Context) error {
 func (h *Hub) all() []*Conn {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	list := make([]*Conn, 0, len(h.conns))
-	for c := range h.conns { // in any order: each is looked at for itself
-		list = append(list, c)
-	}
-	return list
+	return slices.Collect(maps.Keys(h.conns)) // in any order: each is looked at for itself
 }
 
 // close ends every connection, after the answers to its requests. Those that do not take

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/live"
@@ -78,7 +79,7 @@ func newNote(s *live.Signal) *Note {
 	if s.TTL > 0 {
 		shown.TTL = s.TTL.String()
 	}
-	n := &Note{data: compact(shown)}
+	n := &Note{data: rawjson.MustMarshal(shown)}
 	n.text = append(n.text, `{"type":"signal","space":`...)
 	n.text = append(append(n.text, quote(s.Space)...), `,"session":`...)
 	n.text = append(append(n.text, quote(called(s.Space, s.Session).session)...), `,"signal":`...)

@@ -33,7 +33,7 @@ const maxRefBytes = 64 // of what a client calls a request
 // what was read before the fault is returned.
 func readStreamMessage(b []byte) (streamMessage, error) {
 	var msg streamMessage
-	err := parse.Object(b, func(rd parse.Reader, name string, v []byte) error { return msg.member(rd, name, v) })
+	err := parse.Object(b, msg.member)
 	return msg, err
 }
 
