@@ -10,7 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/big"
+	mathrand "math/rand/v2"
 	"net"
 	"net/http"
 	"net/url"
@@ -287,11 +287,7 @@ func backoff(rounds int) time.Duration {
 	if rounds < 7 {
 		bound = min(firstPause<<rounds, longestPause)
 	}
-	n, err := rand.Int(rand.Reader, big.NewInt(int64(bound/2)))
-	if err != nil {
-		return bound // no randomness, no jitter
-	}
-	return bound/2 + time.Duration(n.Int64())
+	return bound/2 + mathrand.N(bound/2)
 }
 
 func pause(ctx context.Context, d time.Duration) error {

@@ -15,6 +15,8 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // File is a file that a session keeps.
@@ -28,12 +30,8 @@ type File struct {
 // Part names the file in the content of a message, which is a list of parts. Views for models give
 // the file in the form of their API.
 func (f *File) Part(name string) json.RawMessage {
-	part, err := encode(map[string]any{"type": "file", "file": map[string]any{
+	return rawjson.MustMarshal(map[string]any{"type": "file", "file": map[string]any{
 		"file_id": f.ID, "filename": name, "media_type": f.Type, "size": f.Size}})
-	if err != nil {
-		panic("client: want a part that encodes, have " + err.Error())
-	}
-	return part
 }
 
 // partBytes is how much of a file is sent at a time: what is lost with a connection.
@@ -87,9 +85,9 @@ type upload struct {
 func (u *upload) files() string { return u.s.path("/files") }
 
 func (u *upload) send(ctx context.Context, node string) (File, error) {
-	known, err := u.known(ctx, node)
-	if err != nil || known != nil {
-		return u.found(known), err
+	f, there, err := u.known(ctx, node)
+	if err != nil || there {
+		return f, err
 	}
 	if u.size <= partBytes {
 		body, err := u.part()
@@ -106,36 +104,29 @@ func (u *upload) send(ctx context.Context, node string) (File, error) {
 			return File{}, err
 		}
 	}
-	known, err = u.known(ctx, node)
-	if err == nil && known == nil {
+	f, there, err = u.known(ctx, node)
+	if err == nil && !there {
 		err = fmt.Errorf("%w: the file was not stored as %s", ErrUnreachable, u.id)
 	}
-	return u.found(known), err
-}
-
-func (u *upload) found(f *File) File {
-	if f == nil {
-		return File{}
-	}
-	return *f
+	return f, err
 }
 
 // known gives the file if the node has it.
-func (u *upload) known(ctx context.Context, node string) (*File, error) {
+func (u *upload) known(ctx context.Context, node string) (_ File, there bool, _ error) {
 	got, _, err := u.s.client.once(ctx, node, &Call{Method: http.MethodGet, Path: u.files(), seen: &u.s.seen})
 	if err != nil {
-		return nil, err
+		return File{}, false, err
 	}
 	var list struct{ Files []File }
 	if err := got.decode(&list); err != nil {
-		return nil, err
+		return File{}, false, err
 	}
-	for i := range list.Files {
-		if list.Files[i].ID == u.id {
-			return &list.Files[i], nil
+	for _, f := range list.Files {
+		if f.ID == u.id {
+			return f, true, nil
 		}
 	}
-	return nil, nil
+	return File{}, false, nil
 }
 
 // next sends a part, after it has asked where to go on.

@@ -16,6 +16,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -162,10 +163,7 @@ func (f *follower) events(ctx context.Context, node string) error {
 	defer cancel(nil)
 	quiet := time.AfterFunc(f.patience, func() { cancel(errMute) })
 	defer quiet.Stop()
-	call, err := f.call("/events", url.Values{"wait": {sessionAwaited}, "signals": {"false"}})
-	if err != nil {
-		return err
-	}
+	call := f.call("/events", url.Values{"wait": {sessionAwaited}, "signals": {"false"}})
 	resp, err := f.client.send(ctx, node, call)
 	if err != nil {
 		return mute(ctx, err)
@@ -224,13 +222,13 @@ func (f *follower) event(name string, data []byte) error {
 }
 
 // call asks for what is behind since. A long version goes into the body.
-func (f *follower) call(rest string, q url.Values) (*Call, error) {
+func (f *follower) call(rest string, q url.Values) *Call {
 	if len(f.since) <= longSince || f.terse {
 		q.Set("since", f.since)
-		return &Call{Method: http.MethodGet, Path: f.path + rest + "?" + q.Encode()}, nil
+		return &Call{Method: http.MethodGet, Path: f.path + rest + "?" + q.Encode()}
 	}
-	body, err := encode(map[string]string{"since": f.since})
-	return &Call{Method: http.MethodPost, Path: f.path + rest + "?" + q.Encode(), Body: body}, err
+	body := rawjson.MustMarshal(map[string]string{"since": f.since})
+	return &Call{Method: http.MethodPost, Path: f.path + rest + "?" + q.Encode(), Body: body}
 }
 
 // older notes that a node of an earlier version takes no body: it is asked once more, without.
@@ -244,10 +242,7 @@ func (f *follower) older(call *Call, err error) error {
 // poll asks for changes, and waits for them, until something fails.
 func (f *follower) poll(ctx context.Context, node string) error {
 	for {
-		call, err := f.call("/changes", url.Values{"wait": {pollWait.String()}, "limit": {strconv.Itoa(pageSize)}})
-		if err != nil {
-			return err
-		}
+		call := f.call("/changes", url.Values{"wait": {pollWait.String()}, "limit": {strconv.Itoa(pageSize)}})
 		got, _, err := f.client.once(ctx, node, call)
 		if err != nil {
 			return f.older(call, err)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -39,9 +40,7 @@ type LabelErased struct {
 // EraseLabel erases all sessions of a space that have a label, such as "user=ann". That includes the sessions that a
 // cut-off site sends later. A session stays if a node that knows of the request gives it the label.
 func (c *Client) EraseLabel(ctx context.Context, space, label string) (done LabelErased, err error) {
-	body, err := encode(map[string]string{"label": label})
-	if err == nil {
-		err = c.Do(ctx, Call{Method: http.MethodPost, Path: Path(space, "", "/erasures"), Body: body}, &done)
-	}
+	body := rawjson.MustMarshal(map[string]string{"label": label})
+	err = c.Do(ctx, Call{Method: http.MethodPost, Path: Path(space, "", "/erasures"), Body: body}, &done)
 	return done, err
 }

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // Why it is built so: there is a file for each message, renamed into its place and synced with its
@@ -82,7 +84,7 @@ func (o *Outbox) Append(s *Session, d Draft) (id string, err error) {
 	if d.ID == "" {
 		d.ID = rand.Text()
 	}
-	if _, err := encode(d); err != nil {
+	if _, err := rawjson.Marshal(d); err != nil {
 		return "", err
 	}
 	l := letter{Number: 1, Space: s.Space, Session: s.ID, Actor: s.Actor, Durability: s.Durability, Draft: d}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"net/http"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // SearchQuery says what [Client.Search] looks for. Only Query is required. docs/develop/search.md has the rules.
@@ -53,7 +55,7 @@ type SearchNeighbour struct {
 // Search finds text in the messages of a space, and returns one page. It retries and fails over like [Client.Do].
 // A node answers for what it holds, so after a failover a write to the former node may be missing.
 func (c *Client) Search(ctx context.Context, space string, q SearchQuery) (page SearchPage, err error) {
-	body, err := encode(q)
+	body, err := rawjson.Marshal(q)
 	if err == nil {
 		err = c.Do(ctx, Call{Method: http.MethodPost, Path: Path(space, "", "/search"), Body: body}, &page)
 	}

@@ -1,10 +1,8 @@
 package client
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
-	"fmt"
 	"iter"
 	"net/http"
 	"net/url"
@@ -13,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -50,7 +49,7 @@ func (s *Session) get(ctx context.Context, rest string, answer any) error {
 
 // post is a write of a body that encodes as JSON.
 func (s *Session) post(rest string, body any) (Call, error) {
-	b, err := encode(body)
+	b, err := rawjson.Marshal(body)
 	return Call{
 		Method: http.MethodPost, Path: s.path(rest), Body: b, Actor: s.Actor, Durability: s.Durability,
 		seen: &s.seen,
@@ -64,17 +63,6 @@ func (s *Session) write(ctx context.Context, rest string, body, answer any) erro
 		return err
 	}
 	return s.client.Do(ctx, call, answer)
-}
-
-// encode is json.Marshal without the escapes for HTML, which would count.
-func encode(v any) ([]byte, error) {
-	var b bytes.Buffer
-	enc := json.NewEncoder(&b)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(v); err != nil {
-		return nil, fmt.Errorf("encode JSON: %w", err)
-	}
-	return bytes.TrimRight(b.Bytes(), "\n"), nil
 }
 
 // Opening says how a new session is to be; all may be left out.
@@ -148,13 +136,10 @@ type Draft struct {
 // MarshalJSON gives the message as the API takes it.
 func (d Draft) MarshalJSON() ([]byte, error) {
 	if d.Text != "" {
-		var err error
-		if d.Content, err = encode(d.Text); err != nil {
-			return nil, err
-		}
+		d.Content = rawjson.MustMarshal(d.Text)
 	}
 	type plain Draft
-	b, err := encode(plain(d))
+	b, err := rawjson.Marshal(plain(d))
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -39,7 +40,7 @@ func TestPages(t *testing.T) {
 		for i := range 200 {
 			batch.Messages = append(batch.Messages, Draft{Role: "user", Content: fmt.Appendf(nil, "%d", i)})
 		}
-		body, err := encode(batch)
+		body, err := rawjson.Marshal(batch)
 		if err != nil {
 			t.Fatal(err)
 		}

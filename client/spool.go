@@ -9,6 +9,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // spool is a directory with a file for each message: a checksum, then JSON. A file
@@ -78,7 +80,7 @@ func checksum(b []byte) string { return fmt.Sprintf("%08x ", crc32.Checksum(b, c
 
 // keep returns when the message will outlast a power cut.
 func (s *spool) keep(l *letter) error {
-	b, err := encode(l)
+	b, err := rawjson.Marshal(l)
 	if err != nil {
 		return err
 	}
