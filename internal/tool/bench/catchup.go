@@ -6,12 +6,10 @@ import (
 	"fmt"
 	"path/filepath"
 	"strconv"
-	"sync"
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/tool/httpraw"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -74,6 +72,12 @@ func (p *process) status() (nodeStatus, error) {
 	return st, err
 }
 
+// attached reports whether an edge has its link to the core.
+func (p *process) attached() (bool, error) {
+	st, err := p.status()
+	return err == nil && st.Link != nil && st.Link.State == "attached", err
+}
+
 func (st nodeStatus) ops() (n uint64) {
 	for _, s := range st.Spaces {
 		n += s.Ops
@@ -127,10 +131,7 @@ func (b *bench) catchUpOn(ctx context.Context, dir string, cores []*process) err
 		return err
 	}
 	link.set(true)
-	if err := until(ctx, catchUpLimit, func() (bool, error) {
-		st, err := edge.status()
-		return err == nil && st.Link != nil && st.Link.State == "attached", err
-	}); err != nil {
+	if err := until(ctx, catchUpLimit, edge.attached); err != nil {
 		return fmt.Errorf("link does not come back: %w", err)
 	}
 	began := time.Now()
@@ -148,29 +149,7 @@ func (b *bench) catchUpOn(ctx context.Context, dir string, cores []*process) err
 // fill appends n messages in big calls.
 func fill(host string, n int) error {
 	const each, workers = 125, 8
-	var all sync.WaitGroup
-	errs := make([]error, workers)
-	for w := range workers {
-		all.Go(func() {
-			c, err := httpraw.Dial(host)
-			if err != nil {
-				errs[w] = err
-				return
-			}
-			defer c.Conn.Close()
-			for i := range n / each / workers {
-				path := fmt.Sprintf("%s/a%d/messages", sessionsPath, (w+i*workers)%clients)
-				status, err := c.Do(c.Request("POST", path, batchBody(each, payloadBytes)))
-				if err == nil && status/100 != 2 {
-					err = fmt.Errorf("append: status %d: %s", status, c.Body)
-				}
-				if err != nil {
-					errs[w] = err
-					return
-				}
-			}
-		})
-	}
-	all.Wait()
-	return errors.Join(errs...)
+	return callOver(workers, host, 0, n/each/workers*workers, func(i int) call {
+		return call{"POST", fmt.Sprintf("/a%d/messages", i%clients), string(batchBody(each, payloadBytes))}
+	})
 }

@@ -2,11 +2,10 @@ package main
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/tool/httpraw"
@@ -20,7 +19,7 @@ const (
 // writes is what a load came to.
 type writes struct {
 	rate     float64
-	total    int // with those before the measurement
+	total    int
 	p50, p99 time.Duration
 }
 
@@ -49,69 +48,43 @@ func single(c *httpraw.Client, i int) []byte {
 // load has n clients send one request after the other for a while, after a
 // short time that does not count. request gives the bytes that client i sends.
 func load(host string, n int, span time.Duration, request func(c *httpraw.Client, i int) []byte) (writes, error) {
-	return measured(n, span, func(i int, began time.Time) ([]time.Duration, int, error) {
-		return oneClient(host, i, began, span, request)
+	began := time.Now().Add(min(span/4, 300*time.Millisecond))
+	took := make([][]time.Duration, n)
+	err := inParallel(n, func(i int) (err error) {
+		took[i], err = oneClient(host, i, began, span, request)
+		return err
 	})
+	return writesOf(slices.Concat(took...), span), err
 }
 
-// measured runs n clients side by side. Each gives the times that its requests took, and
-// how many it made before began.
-func measured(n int, span time.Duration, one func(i int, began time.Time) (took []time.Duration, before int, err error)) (
-	writes, error,
-) {
-	warm := min(span/4, 300*time.Millisecond)
-	var (
-		all       sync.WaitGroup
-		mu        sync.Mutex // guards what follows
-		latencies []time.Duration
-		total     int
-		failures  []error
-	)
-	began := time.Now().Add(warm)
-	for i := range n {
-		all.Go(func() {
-			took, before, err := one(i, began)
-			mu.Lock()
-			defer mu.Unlock()
-			total += before + len(took)
-			latencies = append(latencies, took...)
-			if err != nil {
-				failures = append(failures, err)
-			}
-		})
-	}
-	all.Wait()
-	w := writes{rate: float64(len(latencies)) / span.Seconds(), total: total}
-	w.p50, w.p99 = quantile(latencies, 0.5), quantile(latencies, 0.99)
-	return w, errors.Join(failures...)
+// writesOf sums up the requests that were answered within span.
+func writesOf(took []time.Duration, span time.Duration) writes {
+	return writes{float64(len(took)) / span.Seconds(), len(took), quantile(took, 0.5), quantile(took, 0.99)}
 }
 
-// oneClient gives the times that its requests took, and how many it made
-// before began.
+// oneClient gives the times that its requests took, from began on.
 func oneClient(host string, i int, began time.Time, span time.Duration, request func(c *httpraw.Client, i int) []byte) (
-	took []time.Duration, before int, err error,
+	took []time.Duration, err error,
 ) {
 	c, err := httpraw.Dial(host)
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
 	defer c.Conn.Close()
 	bytes := request(c, i)
 	for {
 		at := time.Now()
 		if at.Sub(began) >= span {
-			return took, before, nil
+			return took, nil
 		}
 		status, err := c.Do(bytes)
 		if err != nil {
-			return took, before, err
+			return took, err
 		}
 		if status/100 != 2 {
-			return took, before, fmt.Errorf("status %d: %s", status, c.Body)
+			return took, fmt.Errorf("status %d: %s", status, c.Body)
 		}
-		if at.Before(began) {
-			before++
-		} else {
+		if !at.Before(began) {
 			took = append(took, time.Since(at))
 		}
 	}
@@ -137,26 +110,25 @@ func (c call) do(client *httpraw.Client) error {
 
 // callEach makes a call for each number in [from, to), many at a time.
 func callEach(host string, from, to int, each func(i int) call) error {
-	var all sync.WaitGroup
-	errs := make([]error, 64)
-	for w := range errs {
-		all.Go(func() {
-			c, err := httpraw.Dial(host)
-			if err != nil {
-				errs[w] = err
-				return
-			}
-			defer c.Conn.Close()
-			for i := from + w; i < to && errs[w] == nil; i += len(errs) {
-				errs[w] = each(i).do(c)
-			}
-		})
-	}
-	all.Wait()
-	return errors.Join(errs...)
+	return callOver(64, host, from, to, each)
 }
 
-// text is a message's content of about n bytes, of words.
+// callOver is [callEach] over the given number of connections.
+func callOver(conns int, host string, from, to int, each func(i int) call) error {
+	return inParallel(conns, func(w int) error {
+		c, err := httpraw.Dial(host)
+		if err != nil {
+			return err
+		}
+		defer c.Conn.Close()
+		for i := from + w; i < to && err == nil; i += conns {
+			err = each(i).do(c)
+		}
+		return err
+	})
+}
+
+// words is a message's content of about n bytes, of words.
 func words(n int) string {
 	const line = "the link to the data centre is down and the conversation goes on at this edge while "
 	return strings.Repeat(line, n/len(line)+1)[:n]

@@ -115,20 +115,13 @@ func (a *audience) hear(ctx context.Context, b *bench, edge *process, what strin
 
 // gather connects the subscribers: each follows one session.
 func (a *audience) gather(url string) error {
-	errs := make([]error, 16)
-	var all sync.WaitGroup
-	for w := range errs {
-		all.Go(func() {
-			for i := w; i < len(a.conns) && errs[w] == nil; i += len(errs) {
-				watcher, err := watchFrom(url, fmt.Sprintf("f%d", i%fanSessions))
-				if errs[w] = err; err == nil {
-					a.conns[i] = watcher
-				}
-			}
-		})
-	}
-	all.Wait()
-	return errors.Join(errs...)
+	const workers = 16
+	return inParallel(workers, func(w int) (err error) {
+		for i := w; i < len(a.conns) && err == nil; i += workers {
+			a.conns[i], err = watchFrom(url, fmt.Sprintf("f%d", i%fanSessions))
+		}
+		return err
+	})
 }
 
 // watchFrom follows a session from now on.
@@ -226,14 +219,12 @@ func (a *audience) read(c *wsraw.Client, count int) {
 // fanWrite makes count appends, over the sessions in turns, at a rate a second.
 // It gives the times until their answers.
 func fanWrite(url string, rate, count int) ([]time.Duration, error) {
-	errs, acked := make([]error, fanWriters), make([][]time.Duration, fanWriters)
-	var all sync.WaitGroup
-	began := time.Now()
-	for w := range errs {
-		all.Go(func() { acked[w], errs[w] = fanWriter(url, w, rate, count, began) })
-	}
-	all.Wait()
-	return slices.Concat(acked...), errors.Join(errs...)
+	acked, began := make([][]time.Duration, fanWriters), time.Now()
+	err := inParallel(fanWriters, func(w int) (err error) {
+		acked[w], err = fanWriter(url, w, rate, count, began)
+		return err
+	})
+	return slices.Concat(acked...), err
 }
 
 // fanWriter makes every fanWriters-th of the appends, each at its time.

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -34,17 +34,6 @@ func measureIdle(ctx context.Context, b *bench) error {
 	b.compare("an idle edge", trafficFigures(usual), other, trafficFigures(eager))
 	b.compare(fmt.Sprint(10*b.size(idleEdges), " idle edges"), fleetFigures(many), fmt.Sprint("with ", b.size(idleEdges)), fleetFigures(few))
 	return nil
-}
-
-// together runs all parts at the same time, each to its end.
-func together(parts ...func() error) error {
-	errs := make([]error, len(parts))
-	var running sync.WaitGroup
-	for i, part := range parts {
-		running.Go(func() { errs[i] = part() })
-	}
-	running.Wait()
-	return errors.Join(errs...)
 }
 
 func trafficFigures(t traffic) []sample {
@@ -92,10 +81,8 @@ func whileIdle(ctx context.Context, core *process, edges int, read func() error)
 		return fmt.Errorf("%d edges attach: %w", edges, err)
 	}
 	for _, pause := range []time.Duration{idleSettle, idleSpan} {
-		select {
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, pause) != nil {
 			return context.Cause(ctx)
-		case <-time.After(pause):
 		}
 		if err := read(); err != nil {
 			return err

@@ -39,7 +39,10 @@ func newPath(ctx context.Context, from, to *process, id string) (*path, error) {
 		return nil, errors.Join(err, fmt.Errorf("open session: status %d: %s", status, p.writer.Body))
 	}
 	return p, until(ctx, 30*time.Second, func() (bool, error) {
-		return p.poll(id, "0s")
+		if err := p.reader.Send(p.ask(id, "0s")); err != nil {
+			return false, err
+		}
+		return p.answer()
 	})
 }
 
@@ -51,13 +54,6 @@ type changesPage struct {
 func (p *path) ask(id, wait string) []byte {
 	q := url.Values{"since": {p.since}, "wait": {wait}, "limit": {"10"}}
 	return p.reader.Request(http.MethodGet, sessionsPath+"/"+id+"/changes?"+q.Encode(), nil)
-}
-
-func (p *path) poll(id, wait string) (bool, error) {
-	if err := p.reader.Send(p.ask(id, wait)); err != nil {
-		return false, err
-	}
-	return p.answer()
 }
 
 func (p *path) answer() (bool, error) {

@@ -43,8 +43,7 @@ func (w *watcher) next() (kind string, err error) {
 		return "", err
 	}
 	var m struct {
-		Type    string          `json:"type"`
-		Problem json.RawMessage `json:"problem"`
+		Type string `json:"type"`
 	}
 	if err := json.Unmarshal(text, &m); err != nil || m.Type == "error" {
 		return "", errors.Join(err, fmt.Errorf("got %s", text))
@@ -98,19 +97,15 @@ func (b *bench) measurePush(ctx context.Context, cores []*process, dir string) (
 	}
 	defer w.Conn.Close()
 	for range b.rounds {
-		for _, take := range []struct {
-			into *[]time.Duration
-			from func() ([]time.Duration, error)
-		}{
-			{&m.socket, func() ([]time.Duration, error) { return w.measure(long.writer, "push") }},
-			{&m.long, func() ([]time.Duration, error) { return long.measure("long") }},
-		} {
-			took, err := take.from()
-			if err != nil {
-				return m, err
-			}
-			*take.into = append(*take.into, took...)
+		took, err := w.measure(long.writer, "push")
+		if err != nil {
+			return m, err
 		}
+		m.socket = append(m.socket, took...)
+		if took, err = long.measure("long"); err != nil {
+			return m, err
+		}
+		m.long = append(m.long, took...)
 	}
 	return m, nil
 }

@@ -58,15 +58,6 @@ func (s speaker) say(body []byte) error {
 	return fmt.Errorf("POST %s: status %d: %s", s.path, status, s.Body)
 }
 
-// inParallel runs n parts at the same time.
-func inParallel(n int, part func(i int) error) error {
-	parts := make([]func() error, n)
-	for i := range parts {
-		parts[i] = func() error { return part(i) }
-	}
-	return together(parts...)
-}
-
 // speak appends messages to a space, one op each, up to the given number. With a pause it keeps to that schedule
 // however long the answers take, and each message says when it was due.
 func speak(p *process, space string, pause time.Duration, messages int) error {

@@ -114,14 +114,6 @@ func (f *federation) startCore(ctx context.Context, name string) (c *regionCore,
 	})
 }
 
-// startEdge starts an edge of a region with one space, and waits until it is attached.
-func (f *federation) startEdge(ctx context.Context, at *regionCore, space string) (*process, error) {
-	if err := f.enrollEdge(ctx, at, space); err != nil {
-		return nil, err
-	}
-	return f.runEdge(ctx, at, space)
-}
-
 func (f *federation) enrollEdge(ctx context.Context, at *regionCore, space string) error {
 	return f.enroll(ctx, at, "edge-"+space, "--spaces", space)
 }
@@ -141,10 +133,7 @@ func (f *federation) runEdge(ctx context.Context, at *regionCore, space string) 
 	if f.stopLater(edge); err != nil {
 		return nil, err
 	}
-	return edge, until(ctx, catchUpLimit, func() (bool, error) {
-		st, err := edge.status()
-		return st.Link != nil && st.Link.State == "attached", err
-	})
+	return edge, until(ctx, catchUpLimit, edge.attached)
 }
 
 // delay starts a proxy for a target, on the same port of farHost.

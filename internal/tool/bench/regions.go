@@ -78,7 +78,10 @@ func (f *federation) lag(ctx context.Context, trip time.Duration) error {
 }
 
 func (f *federation) remote(ctx context.Context, trip time.Duration) error {
-	edge, err := f.startEdge(ctx, f.eu, "shop")
+	if err := f.enrollEdge(ctx, f.eu, "shop"); err != nil {
+		return err
+	}
+	edge, err := f.runEdge(ctx, f.eu, "shop")
 	if err != nil {
 		return err
 	}

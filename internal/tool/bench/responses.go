@@ -46,9 +46,7 @@ func measureResponses(ctx context.Context, b *bench) error {
 	}
 	turn := fmt.Sprintf(`{"role":"user","content":%q},{"role":"assistant","content":%[1]q},`, words(200))
 	history := strings.TrimSuffix(strings.Repeat(turn, askedHistory/2), ",")
-	if err := errors.Join(callEach(edge.host(), 0, b.size(openStreams), func(n int) call {
-		return call{method: "POST", body: fmt.Sprintf(`{"id":"c%d"}`, n)}
-	}), callEach(edge.host(), 0, b.size(openStreams), func(n int) call {
+	if err := errors.Join(open(edge.host(), "c", b.size(openStreams)), callEach(edge.host(), 0, b.size(openStreams), func(n int) call {
 		return call{method: "POST", path: fmt.Sprintf("/c%d/messages?brief=true", n), body: `{"messages":[` + history + "]}"}
 	})); err != nil {
 		return err

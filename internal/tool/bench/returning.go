@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
@@ -192,13 +191,7 @@ func measureReturn(ctx context.Context, b *bench) error {
 		}
 		ctx, cancel := context.WithTimeout(ctx, returnLimit)
 		defer cancel()
-		errs := make([]error, len(all))
-		var running sync.WaitGroup
-		for i, a := range all {
-			running.Go(func() { errs[i] = a.run(ctx) })
-		}
-		running.Wait()
-		if err := errors.Join(errs...); err != nil {
+		if err := inParallel(len(all), func(i int) error { return all[i].run(ctx) }); err != nil {
 			return fmt.Errorf("%d edges: %.500s", strings.Count(err.Error(), "\n")+1, err.Error())
 		}
 		after, err := costOf(cores)

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -149,13 +148,7 @@ func (s *sharer) publish(ctx context.Context, js jetstream.JetStream) error {
 }
 
 func eachSharer(all []*sharer, do func(i int, s *sharer) error) error {
-	errs := make([]error, len(all))
-	var tasks sync.WaitGroup
-	for i, s := range all {
-		tasks.Go(func() { errs[i] = do(i, s) })
-	}
-	tasks.Wait()
-	return errors.Join(errs...)
+	return inParallel(len(all), func(i int) error { return do(i, all[i]) })
 }
 
 // withSharers connects n edges to a new core node; space gives the space of each.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 )
 
@@ -34,17 +33,6 @@ type outcome struct {
 // trial makes a trial with the usual clients and sessions, whose names begin with prefix.
 func (s *stage) trial(on system, prefix string, do step) *trial {
 	return &trial{system: on, step: do, talks: newTalks(prefix, activeSessions, false), clients: clients, span: s.span}
-}
-
-// atOnce calls do for each number below n at the same time, and gives one of the errors.
-func atOnce(n int, do func(i int) error) error {
-	var all sync.WaitGroup
-	errs := make([]error, n)
-	for i := range n {
-		all.Go(func() { errs[i] = do(i) })
-	}
-	all.Wait()
-	return cmp.Or(errs...)
 }
 
 // connected calls do with a new connection for each client.
@@ -126,8 +114,7 @@ func (t *trial) drive(conns []talker, next pace) (writes, error) {
 		}
 	})
 	elapsed := time.Since(began)
-	all := slices.Concat(took...)
-	return writes{float64(len(all)) / elapsed.Seconds(), len(all), quantile(all, 0.5), quantile(all, 0.99)}, err
+	return writesOf(slices.Concat(took...), elapsed), err
 }
 
 // warm uses each connection, and each of the usual number of sessions, before anything counts.

@@ -4,6 +4,7 @@
 package feed
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -16,6 +17,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
@@ -156,15 +159,10 @@ func (f *Feed) call(ctx context.Context, call client.Call, answer any) error {
 }
 
 func (f *Feed) sleep(ctx context.Context, d time.Duration) error {
-	if f.pause != 0 {
-		d = f.pause
-	}
-	select {
-	case <-ctx.Done():
+	if lifecycle.Sleep(ctx, cmp.Or(f.pause, d)) != nil {
 		return context.Cause(ctx)
-	case <-time.After(d):
-		return nil
 	}
+	return nil
 }
 
 // place is the session in which a feed notes how far it came.
@@ -179,11 +177,8 @@ type place struct {
 func (f *Feed) begin(ctx context.Context) (since string, err error) {
 	var at place
 	err = f.call(ctx, client.Call{Method: http.MethodGet, Path: client.Path(f.Space, f.session(), "")}, &at)
-	if p, ok := errors.AsType[*client.Problem](err); ok && (p.Code == "session_not_found" || p.Code == "session_erased") {
-		body, err := json.Marshal(map[string]any{"id": f.session(), "labels": map[string]string{"kind": "feed"}})
-		if err != nil {
-			return "", fmt.Errorf("begin the feed: %w", err)
-		}
+	if client.IsCode(err, "session_not_found", "session_erased") {
+		body := rawjson.MustMarshal(map[string]any{"id": f.session(), "labels": map[string]string{"kind": "feed"}})
 		err = f.call(ctx, client.Call{Method: http.MethodPost, Path: client.Path(f.Space, "", "/sessions"), Body: body}, nil)
 		if err != nil {
 			return "", fmt.Errorf("begin the feed: %w", err)
@@ -224,10 +219,7 @@ func (f *Feed) page(ctx context.Context, since string) (list []Change, next stri
 		Next    string            `json:"next"`
 	}
 	query := url.Values{"wait": {f.pollWait()}, "limit": {fmt.Sprint(pageSize)}}
-	body, err := json.Marshal(map[string]string{"since": since})
-	if err != nil {
-		return nil, "", fmt.Errorf("ask for changes: %w", err)
-	}
+	body := rawjson.MustMarshal(map[string]string{"since": since})
 	call := client.Call{Method: http.MethodPost, Path: client.Path(f.Space, "", "/changes?"+query.Encode()), Body: body}
 	if err := f.call(ctx, call, &page); err != nil {
 		return nil, "", fmt.Errorf("ask for changes: %w", err)

@@ -14,9 +14,8 @@ import (
 
 // Client is one keep-alive connection.
 type Client struct {
-	Conn       net.Conn
-	Body       []byte // of the last answer, until the next one
-	RetryAfter bool   // the last answer said when to come back
+	Conn net.Conn
+	Body []byte // of the last answer, until the next one
 
 	host, more string
 	in         *bufio.Reader
@@ -65,7 +64,6 @@ func (c *Client) Send(request []byte) error {
 // Receive reads an answer; it gives the status.
 func (c *Client) Receive() (status int, err error) {
 	length := -1
-	c.RetryAfter = false
 	for first := true; ; first = false {
 		l, err := c.in.ReadSlice('\n')
 		if err != nil {
@@ -85,7 +83,6 @@ func (c *Client) Receive() (status int, err error) {
 			break
 		}
 		name, value, ok := bytes.Cut(l, []byte(": "))
-		c.RetryAfter = c.RetryAfter || ok && strings.EqualFold(string(name), "retry-after")
 		if ok && strings.EqualFold(string(name), "content-length") {
 			if length, err = strconv.Atoi(string(value)); err != nil {
 				return 0, err

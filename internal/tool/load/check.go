@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"sync"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // arrival is how long messages may take to all nodes and followers after the last one.
@@ -91,9 +93,7 @@ func (t *talk) settled(ctx context.Context, until time.Time, count func(times []
 		if err == nil && lost == 0 || time.Now().After(until) {
 			return lost, twice, err
 		}
-		select {
-		case <-time.After(200 * time.Millisecond):
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, 200*time.Millisecond) != nil {
 			return lost, twice, context.Cause(ctx)
 		}
 	}

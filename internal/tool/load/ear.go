@@ -3,7 +3,6 @@ package load
 import (
 	"bytes"
 	"fmt"
-	"net/http"
 	"sync"
 	"time"
 
@@ -26,16 +25,7 @@ type ear struct {
 func listen(n *Node, space string, hears func(time.Duration)) *ear {
 	e := &ear{space: space, hears: hears, ended: make(chan struct{}), said: make(map[string]time.Time), got: make(map[string]int)}
 	if n.Over != Redis {
-		header := http.Header{}
-		if n.Token != "" {
-			header.Set("Authorization", "Bearer "+n.Token)
-		}
-		if conn, err := n.connect(); err == nil {
-			if e.ws, err = wsraw.New(conn, n.Host, "/v1/stream", wsraw.Options{Header: header}); err != nil {
-				_ = conn.Close() // nothing was said
-				e.ws = nil
-			}
-		}
+		e.ws, _ = n.openStream() // without a WebSocket the ear hears nothing
 	}
 	if e.ws == nil {
 		close(e.ended)

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"bufio"
 	"cmp"
 	"fmt"
 	"io"
@@ -99,24 +100,24 @@ func asked(rate float64) string {
 
 // Print writes the report for people.
 func (r *Report) Print(w io.Writer) error {
-	p := &printer{to: w}
-	p.line("%s at %v. A turn is %s.\n", plural(r.Clients, "client"), r.Nodes, r.turn())
-	p.line("%-14s %9s   %8s %8s %8s %8s   %s", "turns asked", "done", "p50 ms", "p90", "p99", "max", "heard by a follower, p50 and p99")
+	out := bufio.NewWriter(w) // keeps the first error for Flush
+	fmt.Fprintf(out, "%s at %v. A turn is %s.\n\n", plural(r.Clients, "client"), r.Nodes, r.turn())
+	fmt.Fprintf(out, "%-14s %9s   %8s %8s %8s %8s   %s\n", "turns asked", "done", "p50 ms", "p90", "p99", "max", "heard by a follower, p50 and p99")
 	for _, s := range r.Steps {
 		heard := "-"
 		if s.Heard != nil {
 			heard = fmt.Sprintf("%.1f ms, %.1f ms", s.Heard.P50, s.Heard.P99)
 		}
-		p.line("%-14s %7.0f/s   %8.1f %8.1f %8.1f %8.1f   %s", asked(s.Asked), s.Done, s.Turn.P50, s.Turn.P90, s.Turn.P99, s.Turn.Max, heard)
+		fmt.Fprintf(out, "%-14s %7.0f/s   %8.1f %8.1f %8.1f %8.1f   %s\n", asked(s.Asked), s.Done, s.Turn.P50, s.Turn.P90, s.Turn.P99, s.Turn.Max, heard)
 		if s.Fault != "" {
-			p.line("               %d refused, %d failed: %.200s", s.Refused, s.Failed, s.Fault)
+			fmt.Fprintf(out, "               %d refused, %d failed: %.200s\n", s.Refused, s.Failed, s.Fault)
 		}
 	}
 	if r.Bend > 0 {
-		p.line("\nWaiting grows above %.0f turns/s.", r.Bend)
+		fmt.Fprintf(out, "\nWaiting grows above %.0f turns/s.\n", r.Bend)
 	}
-	p.line("\n%s", r.verdict())
-	return p.err
+	fmt.Fprintf(out, "\n%s\n", r.verdict())
+	return out.Flush()
 }
 
 func (r *Report) turn() string {
@@ -138,16 +139,4 @@ func plural(n int, what string) string {
 		return "1 " + what
 	}
 	return fmt.Sprintf("%d %ss", n, what)
-}
-
-// printer remembers the first error.
-type printer struct {
-	to  io.Writer
-	err error
-}
-
-func (p *printer) line(format string, args ...any) {
-	if p.err == nil {
-		_, p.err = fmt.Fprintf(p.to, format+"\n", args...)
-	}
 }

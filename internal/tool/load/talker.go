@@ -57,28 +57,37 @@ func dial(n *Node, space string) (talker, error) {
 	if n.Over == Redis {
 		return dialRedis(conn, n.Token)
 	}
-	header := http.Header{}
 	more := ""
 	if n.Token != "" {
-		header.Set("Authorization", "Bearer "+n.Token)
 		more = "Authorization: Bearer " + n.Token + "\r\n"
 	}
 	h := &overHTTP{httpraw.New(conn, n.Host, more), space, "/v1/spaces/" + url.PathEscape(space) + "/sessions"}
 	if n.Over != WebSocket {
 		return h, nil
 	}
-	second, err := n.connect()
+	ws, err := n.openStream()
 	if err != nil {
 		h.close()
-		return nil, err
-	}
-	ws, err := wsraw.New(second, n.Host, "/v1/stream", wsraw.Options{Header: header})
-	if err != nil {
-		h.close()
-		_ = second.Close() // nothing was said
 		return nil, err
 	}
 	return &overWebSocket{h, ws}, nil
+}
+
+// openStream opens a WebSocket to the node.
+func (n *Node) openStream() (*wsraw.Client, error) {
+	conn, err := n.connect()
+	if err != nil {
+		return nil, err
+	}
+	header := http.Header{}
+	if n.Token != "" {
+		header.Set("Authorization", "Bearer "+n.Token)
+	}
+	ws, err := wsraw.New(conn, n.Host, "/v1/stream", wsraw.Options{Header: header})
+	if err != nil {
+		_ = conn.Close() // nothing was said
+	}
+	return ws, err
 }
 
 // messageBytes is about how long a message is.

@@ -1,11 +1,14 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"sync"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // refusedPause is how long a client that goes as fast as it can waits after a refusal or a failure.
@@ -61,9 +64,7 @@ func (w *worker) run(ctx context.Context, due time.Time, gap time.Duration, from
 			break
 		}
 		if wait := due.Sub(now); wait > 0 {
-			select {
-			case <-time.After(wait):
-			case <-ctx.Done():
+			if lifecycle.Sleep(ctx, wait) != nil {
 				return
 			}
 		}
@@ -109,9 +110,7 @@ func (w *worker) note(took time.Duration, err error) {
 	default:
 		w.failed++
 	}
-	if w.fault == nil {
-		w.fault = err
-	}
+	w.fault = cmp.Or(w.fault, err)
 }
 
 // turn makes one: somebody asks, the agent uses a tool and answers.

@@ -88,10 +88,7 @@ func Dial(url, path string, o Options) (*Client, error) {
 
 // New shakes hands on a connection.
 func New(nc net.Conn, host, path string, o Options) (*Client, error) {
-	if o.Buffer == 0 {
-		o.Buffer = 4 << 10
-	}
-	c := &Client{Conn: nc, in: bufio.NewReaderSize(nc, o.Buffer), deflate: o.Deflate}
+	c := &Client{Conn: nc, in: bufio.NewReaderSize(nc, cmp.Or(o.Buffer, 4<<10)), deflate: o.Deflate}
 	head := "GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n" +
 		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: " + sample + "\r\n"
 	if o.Deflate {
@@ -129,11 +126,7 @@ func New(nc net.Conn, host, path string, o Options) (*Client, error) {
 
 // AppendFrame appends a frame as a client sends it.
 func AppendFrame(b []byte, opcode byte, payload []byte) []byte {
-	return appendFrame(b, fin|opcode, payload)
-}
-
-func appendFrame(b []byte, first byte, payload []byte) []byte {
-	b = append(b, first)
+	b = append(b, fin|opcode)
 	switch n := len(payload); {
 	case n < 126:
 		b = append(b, masked|byte(n))
@@ -168,12 +161,7 @@ func (c *Client) SendPacked(text string) error {
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	payload := bytes.TrimSuffix(b.Bytes(), []byte("\x00\x00\xff\xff"))
-	c.writing.Lock()
-	defer c.writing.Unlock()
-	c.out = appendFrame(c.out[:0], fin|rsv1|Text, payload)
-	_, err = c.Conn.Write(c.out)
-	return err
+	return c.Write(rsv1|Text, bytes.TrimSuffix(b.Bytes(), []byte("\x00\x00\xff\xff")))
 }
 
 // Write writes one frame.
