@@ -3,6 +3,7 @@
 package need
 
 import (
+	"cmp"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -57,10 +58,7 @@ func Tool(t testing.TB, name string, others ...string) string {
 			return path
 		}
 	}
-	pkg, differs := debianPackages[name]
-	if !differs {
-		pkg = name
-	}
+	pkg := cmp.Or(debianPackages[name], name)
 	remedy := "install it, on Debian with `apt-get install " + pkg + "`"
 	if name == "vault" { // Debian has no package of it
 		remedy = "install HashiCorp Vault or OpenBao"

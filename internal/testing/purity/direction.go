@@ -1,17 +1,17 @@
 package purity
 
 import (
-	"errors"
 	"fmt"
 	"go/parser"
 	"go/token"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 const modulePath = "github.com/causeway-sync/causeway"
@@ -85,10 +85,7 @@ var homes = map[string][]string{
 // import what they like.
 func CheckDirection(t *testing.T) {
 	t.Helper()
-	root, err := moduleRoot()
-	if err != nil {
-		t.Fatal(err)
-	}
+	root := need.Repository(t)
 	found, err := misdirected(root)
 	if err != nil {
 		t.Fatal(err)
@@ -104,25 +101,6 @@ func CheckDirection(t *testing.T) {
 		for _, v := range impure {
 			t.Error(v)
 		}
-	}
-}
-
-// moduleRoot returns the nearest directory above that has a go.mod.
-func moduleRoot() (string, error) {
-	dir, err := filepath.Abs(".")
-	if err != nil {
-		return "", fmt.Errorf("find the module: %w", err)
-	}
-	for {
-		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			return dir, nil
-		} else if !errors.Is(err, fs.ErrNotExist) {
-			return "", fmt.Errorf("find the module: %w", err)
-		}
-		if dir == filepath.Dir(dir) {
-			return "", errors.New("find the module: no go.mod above the current directory")
-		}
-		dir = filepath.Dir(dir)
 	}
 }
 
@@ -229,10 +207,5 @@ func below(path, top string) bool {
 }
 
 func belowAny(path string, tops []string) bool {
-	for _, top := range tops {
-		if below(path, top) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(tops, func(top string) bool { return below(path, top) })
 }

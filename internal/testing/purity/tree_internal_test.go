@@ -8,15 +8,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // architecture returns the module's files and the text of docs/internals/architecture.md.
 func architecture(t *testing.T) (fs.FS, string) {
 	t.Helper()
-	root, err := moduleRoot()
-	if err != nil {
-		t.Fatal(err)
-	}
+	root := need.Repository(t)
 	module := os.DirFS(root)
 	page, err := fs.ReadFile(module, "docs/internals/architecture.md")
 	if err != nil {
