@@ -388,7 +388,9 @@ func clusterRootCommands() commandGroup {
 		examples: []string{"causeway cluster root show --data core-1 > root.crt"},
 	}, {
 		name: "move", args: "FILE", run: rootMove, summary: "Move the root key from the data directory into a file",
-		warning:  "The key is deleted from the data directory. Keep the file safe: you need it to add core nodes.",
+		warning: `The key is deleted from the data directory. Keep the file safe: you need the key to add core nodes,
+			change regions and place spaces. For those commands, set root_key to the file in the core node's
+			configuration.`,
 		examples: []string{"causeway cluster root move /mnt/safe/root.key --data core-1"},
 	}}}
 }
