@@ -53,7 +53,7 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 	}
 	defer func() { _ = stream.Close() }() // everything wanted is read by then
 	look := &looking{}
-	err = writeFileFor(rest[0], 0o600, func(w io.Writer) error {
+	err = writeFile(rest[0], 0o600, func(w io.Writer) error {
 		look.End, err = backup.Read(io.TeeReader(bufio.NewReaderSize(stream, 1<<20), w), look)
 		return err
 	})

@@ -23,6 +23,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	wire "github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -245,10 +246,8 @@ func join(ctx context.Context, data, invitation, name string, out io.Writer) (*c
 		if !told {
 			fmt.Fprintf(out, "key %s is to be approved. At a core node: causeway cluster approve %s %s\n", w.Key, w.Node, w.Key)
 		}
-		select {
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, approvalEvery) != nil {
 			return nil, err
-		case <-time.After(approvalEvery):
 		}
 	}
 }

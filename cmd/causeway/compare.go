@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -40,8 +42,7 @@ func (s *side) digest(ctx context.Context, space, id string, q url.Values) (d se
 		q = url.Values{}
 	}
 	q.Set("at", s.at)
-	call := client.Call{Method: http.MethodGet, Path: client.Path(space, id, "/digest?"+q.Encode())}
-	err = s.c.Do(ctx, call, &d)
+	err = apiGet(ctx, s.c, client.Path(space, id, "/digest?"+q.Encode()), &d)
 	if client.IsCode(err, "session_not_found") {
 		return service.Digest{Session: id, Digest: absentSession}, nil
 	}
@@ -71,10 +72,7 @@ func (s *side) look(ctx context.Context, space string) error {
 
 // repair has the node look at a session, of which the other side says otherwise.
 func (s *side) repair(ctx context.Context, space, id string, other service.Digest) error {
-	body, err := encodeJSON(map[string]string{"version": other.Version, "digest": other.Digest})
-	if err != nil {
-		return err
-	}
+	body := rawjson.MustMarshal(map[string]string{"version": other.Version, "digest": other.Digest})
 	path := client.Path(space, id, "/repair")
 	return s.c.Do(ctx, client.Call{Method: http.MethodPost, Path: path, Body: body}, nil)
 }
@@ -177,18 +175,9 @@ func (c *comparison) meet(ctx context.Context, out *compared) error {
 			out.Lacks = lacks
 			return nil
 		}
-		if err := sleep(ctx, comparePause); err != nil {
+		if err := lifecycle.Sleep(ctx, comparePause); err != nil {
 			return err
 		}
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
 	}
 }
 
@@ -260,7 +249,7 @@ func (c *comparison) session(ctx context.Context, out *compared, id string) erro
 		case v == same:
 			return nil
 		case v == moving && try < sessionLooks:
-			if err := sleep(ctx, comparePause); err != nil {
+			if err := lifecycle.Sleep(ctx, comparePause); err != nil {
 				return err
 			}
 		case v == differs || unreadable:

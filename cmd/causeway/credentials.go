@@ -6,7 +6,6 @@ import (
 	"encoding/pem"
 	"flag"
 	"fmt"
-	"net/http"
 	"os"
 	"os/user"
 	"strings"
@@ -109,7 +108,7 @@ func adminToken(ctx context.Context, node *client.Client, own *credentials.Set) 
 		Root, Node string
 		Time       time.Time
 	}
-	if err := node.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/identity"}, &who); err != nil {
+	if err := apiGet(ctx, node, "/v1/identity", &who); err != nil {
 		return "", err
 	}
 	if who.Root != trust.RootID(own.Root) || who.Node != own.Who.Name {

@@ -11,6 +11,7 @@ import (
 	"strconv"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
@@ -88,7 +89,7 @@ func pointOutSpace(ctx context.Context, api *client.Client, space string, out io
 
 func spacesOf(ctx context.Context, api *client.Client) ([]string, error) {
 	var page struct{ Spaces []string }
-	err := api.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/spaces"}, &page)
+	err := apiGet(ctx, api, "/v1/spaces", &page)
 	return page.Spaces, err
 }
 
@@ -110,7 +111,7 @@ func (e *erasing) previewIn(ctx context.Context, space string, what url.Values) 
 }
 
 func (e *erasing) count(ctx context.Context, out io.Writer, space string, what url.Values) (p service.ErasurePreview, _ error) {
-	err := e.api.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(space, "", "/erasures/preview?"+what.Encode())}, &p)
+	err := apiGet(ctx, e.api, client.Path(space, "", "/erasures/preview?"+what.Encode()), &p)
 	switch {
 	case client.IsCode(err, "not_found"):
 		return p, errNoPreview
@@ -153,7 +154,7 @@ func (e *erasing) previewEverywhere(ctx context.Context) preview {
 
 // notForAllSpaces reports whether the node is of an earlier release, or the token is for some spaces only.
 func notForAllSpaces(err error) bool {
-	return client.IsCode(err, "not_found") || client.IsCode(err, "scope_missing")
+	return client.IsCode(err, "not_found", "scope_missing")
 }
 
 // orPrint returns the error, or else prints the value as JSON.
@@ -180,10 +181,7 @@ func (e *erasing) session(ctx context.Context, name string) error {
 
 // ask sends the label.
 func (e *erasing) ask(ctx context.Context, path string, answer any) error {
-	body, err := encodeJSON(e.what)
-	if err != nil {
-		return err
-	}
+	body := rawjson.MustMarshal(e.what)
 	return e.api.Do(ctx, client.Call{Method: http.MethodPost, Path: path, Body: body, Key: e.key, Actor: e.actor, Durability: e.durability}, answer)
 }
 

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -58,7 +57,7 @@ func runErasures(ctx context.Context, args []string, std streams) error {
 	}
 	path, reports := "/v1/spaces/"+url.PathEscape(node.space)+"/erasures", make([]service.ErasureReport, 1)
 	if len(ids) == 1 {
-		err = api.Do(ctx, client.Call{Method: http.MethodGet, Path: path + "/" + url.PathEscape(ids[0])}, &reports[0])
+		err = apiGet(ctx, api, path+"/"+url.PathEscape(ids[0]), &reports[0])
 	} else {
 		reports, err = allErasures(ctx, api, path, query)
 	}
@@ -79,7 +78,7 @@ func runErasures(ctx context.Context, args []string, std streams) error {
 func allErasures(ctx context.Context, api *client.Client, path string, query url.Values) ([]service.ErasureReport, error) {
 	for all := []service.ErasureReport{}; ; {
 		var page service.ErasuresPage
-		if err := api.Do(ctx, client.Call{Method: http.MethodGet, Path: path + "?" + query.Encode()}, &page); err != nil {
+		if err := apiGet(ctx, api, path+"?"+query.Encode(), &page); err != nil {
 			return nil, err
 		}
 		if all = append(all, page.Erasures...); page.Next == "" {
@@ -104,7 +103,7 @@ func unfinishedErasures(reports []service.ErasureReport) error {
 // reportLabel shows the report on a label in all spaces. It fails unless the erasure is finished.
 func reportLabel(ctx context.Context, api *client.Client, query url.Values, asJSON bool, out io.Writer) error {
 	var r service.LabelReport
-	err := api.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/erasures?" + query.Encode()}, &r)
+	err := apiGet(ctx, api, "/v1/erasures?"+query.Encode(), &r)
 	if err != nil || asJSON {
 		return cmp.Or(orPrint(err, out, r), unfinishedLabel(&r))
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"net/http"
 	"text/tabwriter"
 
 	"github.com/causeway-sync/causeway/client"
@@ -26,7 +25,7 @@ func sessionExplain(ctx context.Context, args []string, std streams) error {
 		Messages []session.Message `json:"messages"`
 	}
 	path := client.Path(node.space, rest[0], fmt.Sprintf("/messages?tail=true&explain=true&missing=mark&limit=%d", *last))
-	if err := c.Do(ctx, client.Call{Method: http.MethodGet, Path: path}, &page); err != nil {
+	if err := apiGet(ctx, c, path, &page); err != nil {
 		return err
 	}
 	if *asJSON {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -69,7 +70,7 @@ func runExport(ctx context.Context, args []string, std streams) error {
 		err = ex.write(ctx, std.out)
 	} else {
 		summary = std.out
-		err = writeFileFor(*out, 0o600, func(w io.Writer) error { return ex.write(ctx, w) })
+		err = writeFile(*out, 0o600, func(w io.Writer) error { return ex.write(ctx, w) })
 	}
 	if err != nil {
 		return err
@@ -94,13 +95,8 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	return err
 }
 
-// writeFile makes the file appear whole or not at all.
-func writeFile(name string, write func(io.Writer) error) error {
-	return writeFileFor(name, 0o644, write)
-}
-
-// writeFileFor is writeFile with the rights that the file gets.
-func writeFileFor(name string, rights os.FileMode, write func(io.Writer) error) (err error) {
+// writeFile makes the file appear whole or not at all, with the given permissions.
+func writeFile(name string, rights os.FileMode, write func(io.Writer) error) (err error) {
 	f, err := os.CreateTemp(filepath.Dir(name), filepath.Base(name)+".part-*")
 	if err != nil {
 		return err
@@ -160,16 +156,14 @@ func (ex *exporter) awaitWhole(ctx context.Context, say io.Writer) error {
 	defer cancel()
 	for told := false; ; told = true {
 		var page struct{ Behind bool }
-		err := ex.client.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(ex.space, "", "/sessions?limit=1")}, &page)
+		err := apiGet(ctx, ex.client, client.Path(ex.space, "", "/sessions?limit=1"), &page)
 		if err != nil || !page.Behind {
 			return err
 		}
 		if !told {
 			fmt.Fprintln(say, "a part of the space is still on its way from the core or another region: waiting for it (--partial does not)")
 		}
-		select {
-		case <-time.After(wholeEvery):
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, wholeEvery) != nil {
 			return context.Cause(ctx)
 		}
 	}
@@ -218,7 +212,7 @@ func (ex *exporter) selected(ctx context.Context) iter.Seq2[session.Document, er
 	}
 	return func(yield func(session.Document, error) bool) {
 		var doc session.Document
-		err := ex.client.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(ex.space, ex.name, "?missing=mark")}, &doc)
+		err := apiGet(ctx, ex.client, client.Path(ex.space, ex.name, "?missing=mark"), &doc)
 		yield(doc, err)
 	}
 }

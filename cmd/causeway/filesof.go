@@ -54,7 +54,7 @@ func (ex *exporter) addFiles(ctx context.Context, c *chatfile.Conversation) erro
 }
 
 func isMissingFile(err error) bool {
-	return client.IsCode(err, "file_away") || client.IsCode(err, "file_not_found") || client.IsCode(err, "file_damaged")
+	return client.IsCode(err, "file_away", "file_not_found", "file_damaged")
 }
 
 // saveFile writes a file of a session beside the output, unless it is there already. Only the owner may read it.
@@ -77,7 +77,7 @@ func (ex *exporter) saveFile(ctx context.Context, session, id string) error {
 	if err != nil {
 		return err
 	}
-	err = writeFileFor(path, 0o600, func(w io.Writer) error {
+	err = writeFile(path, 0o600, func(w io.Writer) error {
 		_, err := io.Copy(w, content)
 		return err
 	})

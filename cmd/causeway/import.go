@@ -22,6 +22,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/chatfile"
 	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -276,7 +277,7 @@ func (im *importer) document(ctx context.Context, j *job) error {
 		return j.Err
 	}
 	beside := map[string]string{} // paths by file id
-	c, err := chatfile.ParseWith(j.JSON, j.unnamed(), j.beside.finder(beside))
+	c, err := chatfile.Parse(j.JSON, j.unnamed(), j.beside.finder(beside))
 	grown := false
 	if err == nil {
 		grown, err = im.conversation(ctx, &c, false)
@@ -333,7 +334,7 @@ func withoutOpening(part []byte) ([]byte, error) {
 		return nil, err
 	}
 	delete(members, "session")
-	return encodeJSON(members)
+	return rawjson.Marshal(members)
 }
 
 // conversation writes what the session lacks, and reports whether it added messages to a session that was there. With merge,

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"net/url"
 
 	"github.com/causeway-sync/causeway/client"
@@ -27,8 +26,7 @@ func (im *importer) checkBranch(ctx context.Context, c *chatfile.Conversation) e
 			} `json:"messages"`
 			Next string `json:"next"`
 		}
-		call := client.Call{Method: http.MethodGet, Path: client.Path(im.space, c.ID, "/messages?"+query.Encode())}
-		if err := im.client.Do(ctx, call, &page); err != nil {
+		if err := apiGet(ctx, im.client, client.Path(im.space, c.ID, "/messages?"+query.Encode()), &page); err != nil {
 			return err
 		}
 		for _, m := range page.Messages {

@@ -3,13 +3,13 @@ package main
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"strconv"
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -46,7 +46,7 @@ func (im *importer) younger(ctx context.Context, id, name string, said *session.
 		return false, nil
 	}
 	var part session.Copy
-	err := im.client.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(im.space, id, "/copy?limit=1")}, &part)
+	err := apiGet(ctx, im.client, client.Path(im.space, id, "/copy?limit=1"), &part)
 	if err != nil {
 		return false, err
 	}
@@ -72,7 +72,7 @@ func (im *importer) edit(ctx context.Context, id, name, base string, whole text.
 		if whole.Ins != "" { // the last part is the one that the text is known by
 			by.Op = fmt.Sprintf("%s/%d", said.Op, number)
 		}
-		body, err := encodeJSON(map[string]any{"text": struct {
+		body, err := rawjson.Marshal(map[string]any{"text": struct {
 			session.Said
 			Name  string      `json:"name"`
 			Base  string      `json:"base,omitempty"`

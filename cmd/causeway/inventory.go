@@ -39,7 +39,7 @@ func describeInventory(s *service.Status) string {
 // checkInventory has the node check each kind of data that it holds. That takes an administrator.
 func (v *verified) checkInventory(ctx context.Context, api *client.Client, dry bool) error {
 	var s service.Status
-	err := api.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/status"}, &s)
+	err := apiGet(ctx, api, "/v1/status", &s)
 	if err == nil && len(s.Inventory) == 0 {
 		v.Unchecked = "the node runs a release before 0.3.0"
 	}
@@ -50,7 +50,7 @@ func (v *verified) checkInventory(ctx context.Context, api *client.Client, dry b
 			v.Equal = v.Equal && !slices.ContainsFunc(checked.Findings, func(f service.Finding) bool { return !f.Repaired })
 		}
 	}
-	if client.IsCode(err, "scope_missing") || client.IsCode(err, "token_needed") {
+	if client.IsCode(err, "scope_missing", "token_needed") {
 		v.Unchecked, err = "that takes an administrator", nil
 	}
 	return err

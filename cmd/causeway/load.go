@@ -61,7 +61,7 @@ func runLoad(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	if *out != "" {
-		if err := writeFile(*out, report.Page); err != nil {
+		if err := writeFile(*out, 0o644, report.Page); err != nil {
 			return err
 		}
 	}

@@ -1,16 +1,17 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
+	"context"
 	"flag"
 	"fmt"
 	"io"
+	"net/http"
 	"os"
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 const defaultNode = "http://127.0.0.1:7101"
@@ -64,25 +65,19 @@ func (n *nodeFlags) parse(fs *flag.FlagSet, args []string, least, most int) (*cl
 	return c, rest, err
 }
 
+// apiGet reads a path of the node's API, and decodes the answer unless that is nil.
+func apiGet(ctx context.Context, c *client.Client, path string, answer any) error {
+	return c.Do(ctx, client.Call{Method: http.MethodGet, Path: path}, answer)
+}
+
 // printJSON writes v as one line of JSON, as it is for programs.
 func printJSON(w io.Writer, v any) error {
-	b, err := encodeJSON(v)
+	b, err := rawjson.Marshal(v)
 	if err != nil {
 		return err
 	}
 	_, err = w.Write(append(harmless(b), '\n'))
 	return err
-}
-
-// encodeJSON is json.Marshal without the escapes for HTML.
-func encodeJSON(v any) ([]byte, error) {
-	var b bytes.Buffer
-	enc := json.NewEncoder(&b)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(v); err != nil {
-		return nil, fmt.Errorf("encode JSON: %w", err)
-	}
-	return bytes.TrimRight(b.Bytes(), "\n"), nil
 }
 
 // printTime shows a time in the reader's zone, to the second.

@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 const (
@@ -53,10 +54,8 @@ func clusterPlace(ctx context.Context, args []string, std streams) error {
 		default:
 			ask = trust.AdminAsk{Regions: true}
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("the placing is not finished; run the same command again: %w", ctx.Err())
-		case <-time.After(placeEvery):
+		if err := lifecycle.Sleep(ctx, placeEvery); err != nil {
+			return fmt.Errorf("the placing is not finished; run the same command again: %w", err)
 		}
 	}
 }

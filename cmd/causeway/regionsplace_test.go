@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
@@ -29,7 +30,7 @@ func regionsMoveSpace(t *testing.T) {
 		region   string
 	}{{eu, us, "us"}, {us, eu, "eu"}} {
 		writer := e2etest.Start(func(ctx context.Context) error {
-			for ; sleep(ctx, 20*time.Millisecond) == nil; written++ {
+			for ; lifecycle.Sleep(ctx, 20*time.Millisecond) == nil; written++ {
 				if status, code := e2etest.Try(t, till.url+busy+"/messages", json.RawMessage(userSays("More")), nil); status != 201 {
 					return fmt.Errorf("write during the move: %d %s", status, code)
 				}

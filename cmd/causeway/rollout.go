@@ -17,6 +17,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/run/config"
 )
@@ -82,7 +83,7 @@ func (w *wanted) start(ctx context.Context, node *nodeFlags, again bool, std str
 	if err != nil {
 		return err
 	}
-	body, err := encodeJSON(map[string]any{"content": content, "steps": plan.Steps, "bad": plan.Bad, "heard": plan.Heard,
+	body, err := rawjson.Marshal(map[string]any{"content": content, "steps": plan.Steps, "bad": plan.Bad, "heard": plan.Heard,
 		"silent": plan.Silent, "again": again})
 	if err != nil {
 		return err
@@ -113,12 +114,9 @@ func (w *wanted) content(ctx context.Context, c *client.Client) (any, error) {
 		return string(b), nil
 	}
 	s := c.Session(w.Space, rollout.Prefix+w.Rollout)
-	open, err := encodeJSON(map[string]string{"id": s.ID, "order": "chat"})
-	if err != nil {
-		return nil, err
-	}
+	open := rawjson.MustMarshal(map[string]string{"id": s.ID, "order": "chat"})
 	err = c.Do(ctx, client.Call{Method: http.MethodPost, Path: client.Path(w.Space, "", "/sessions"), Body: open}, nil)
-	if problem, ok := errors.AsType[*client.Problem](err); err != nil && (!ok || problem.Code != "session_exists") {
+	if err != nil && !client.IsCode(err, "session_exists") {
 		return nil, err
 	}
 	f, err := s.PutFile(ctx, bytes.NewReader(b))
@@ -178,10 +176,7 @@ func steer(ctx context.Context, name string, count int, args []string, std strea
 	if err != nil {
 		return err
 	}
-	body, err := encodeJSON(change(rest[1:]))
-	if err != nil {
-		return err
-	}
+	body := rawjson.MustMarshal(change(rest[1:]))
 	return showRollout(ctx, c, client.Call{Method: http.MethodPatch, Path: rolloutPath(node.space, rest[0], ""), Body: body}, std)
 }
 
@@ -206,7 +201,7 @@ func rolloutGet(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	var got struct{ Content json.RawMessage }
-	if err := c.Do(ctx, client.Call{Method: http.MethodGet, Path: rolloutPath(node.space, rest[0], "/version")}, &got); err != nil {
+	if err := apiGet(ctx, c, rolloutPath(node.space, rest[0], "/version"), &got); err != nil {
 		return err
 	}
 	var text string

@@ -5,12 +5,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // rolloutState is what is shown of a rollout.
@@ -53,7 +53,7 @@ func rolloutStatus(ctx context.Context, args []string, std streams) error {
 	}
 	for until := time.Now().Add(*wait); ; {
 		var raw json.RawMessage
-		if err := c.Do(ctx, client.Call{Method: http.MethodGet, Path: rolloutPath(node.space, rest[0], "")}, &raw); err != nil {
+		if err := apiGet(ctx, c, rolloutPath(node.space, rest[0], ""), &raw); err != nil {
 			return err
 		}
 		var at rolloutState
@@ -62,10 +62,8 @@ func rolloutStatus(ctx context.Context, args []string, std streams) error {
 		}
 		going := len(at.Versions) > 0 && at.Versions[0].State != "complete" && at.Versions[0].State != "back"
 		if *wait > 0 && going && time.Now().Before(until) {
-			select {
-			case <-time.After(time.Second):
-			case <-ctx.Done():
-				return ctx.Err()
+			if err := lifecycle.Sleep(ctx, time.Second); err != nil {
+				return err
 			}
 			continue
 		}
@@ -83,7 +81,7 @@ func rolloutStatus(ctx context.Context, args []string, std streams) error {
 
 func listRollouts(ctx context.Context, c *client.Client, space string, asJSON bool, out io.Writer) error {
 	var raw json.RawMessage
-	if err := c.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(space, "", "/rollouts")}, &raw); err != nil {
+	if err := apiGet(ctx, c, client.Path(space, "", "/rollouts"), &raw); err != nil {
 		return err
 	}
 	if asJSON {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -34,7 +35,6 @@ func (w *writeFlags) bind(fs *flag.FlagSet) {
 type written struct {
 	ID         string `json:"id"`
 	State      string `json:"state"`
-	Sessions   int    `json:"sessions"`
 	Durability string `json:"durability"`
 	Degraded   bool   `json:"degraded"`
 }
@@ -110,7 +110,7 @@ func sessionCreate(ctx context.Context, args []string, std streams) error {
 			return err
 		}
 	}
-	body, err := encodeJSON(o)
+	body, err := rawjson.Marshal(o)
 	if err != nil {
 		return err
 	}
@@ -158,7 +158,7 @@ func sessionAppend(ctx context.Context, args []string, std streams) error {
 	if parent != "" {
 		d.Parent = &parent
 	}
-	body, err := encodeJSON(d)
+	body, err := rawjson.Marshal(d)
 	if err != nil {
 		return err
 	}
@@ -180,7 +180,7 @@ func contentOf(content string, texts []string, in io.Reader) (json.RawMessage, e
 	case len(texts) == 0:
 		return nil, usagef("session append: the text is missing; - reads it from standard input")
 	case texts[0] != "-":
-		return encodeJSON(texts[0])
+		return rawjson.Marshal(texts[0])
 	}
 	b, err := io.ReadAll(io.LimitReader(in, maxInput+1))
 	if err != nil {
@@ -189,7 +189,7 @@ func contentOf(content string, texts []string, in io.Reader) (json.RawMessage, e
 	if len(b) > maxInput {
 		return nil, fmt.Errorf("standard input: more than %d bytes", maxInput)
 	}
-	return encodeJSON(strings.TrimSuffix(string(b), "\n"))
+	return rawjson.Marshal(strings.TrimSuffix(string(b), "\n"))
 }
 
 func sessionTransition(ctx context.Context, args []string, std streams) error {
@@ -200,10 +200,7 @@ func sessionTransition(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return err
 	}
-	body, err := encodeJSON(map[string]string{"to": rest[1]})
-	if err != nil {
-		return err
-	}
+	body := rawjson.MustMarshal(map[string]string{"to": rest[1]})
 	call := client.Call{
 		Method: http.MethodPost, Path: client.Path(w.space, rest[0], "/transitions"), Body: body,
 	}
@@ -286,7 +283,7 @@ func sessionList(ctx context.Context, args []string, std streams) error {
 		}
 	}
 	var rest struct{ Behind bool }
-	err = c.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(node.space, "", "/sessions?limit=1")}, &rest)
+	err = apiGet(ctx, c, client.Path(node.space, "", "/sessions?limit=1"), &rest)
 	if rest.Behind {
 		fmt.Fprintln(std.err, "a part of the space is still on its way from the core")
 	}

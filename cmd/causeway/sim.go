@@ -153,7 +153,7 @@ func withReport(found error, page string, r *sim.Result) error {
 	if page == "" {
 		return found
 	}
-	err := writeReport(page, r)
+	err := save(page, report.Write, r)
 	if err != nil && found != nil {
 		return errors.Join(err, errViolated) // not shown yet
 	}
@@ -168,8 +168,7 @@ func showRun(std streams, r *sim.Result, totals *simTotals, asJSON bool) error {
 		printVerdicts(w, r)
 		fmt.Fprintf(w, "%d events, %v simulated in %.2f s (%.0f times real time, %.0f events/s), trace %x\n", r.Events,
 			r.Simulated.Round(time.Millisecond), totals.RealS, totals.SimulatedS/max(totals.RealS, 1e-9), totals.EventsPerS, r.Hash[:8])
-	}
-	if asJSON {
+	} else {
 		if err := printJSON(w, totals); err != nil {
 			return err
 		}
@@ -244,13 +243,13 @@ func printTrace(w io.Writer, r *sim.Result) error {
 	return b.Flush()
 }
 
-func writeReport(name string, r *sim.Result) (err error) {
+// save creates the named file, and writes v to it.
+func save[T any](name string, write func(io.Writer, T) error, v T) error {
 	f, err := os.Create(name)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, f.Close()) }()
-	return report.Write(f, r)
+	return errors.Join(write(f, v), f.Close())
 }
 
 // loadScenario reads a file, or a shipped scenario by its name.
@@ -376,12 +375,7 @@ func runSimExplore(ctx context.Context, args []string, std streams) error {
 
 func showTotals(w io.Writer, t *simTotals, asJSON bool) error {
 	if asJSON {
-		b, err := json.Marshal(t)
-		if err != nil {
-			return err
-		}
-		_, err = fmt.Fprintf(w, "%s\n", b)
-		return err
+		return json.NewEncoder(w).Encode(t)
 	}
 	for _, name := range slices.Sorted(maps.Keys(t.Checks)) {
 		c := t.Checks[name]
@@ -462,7 +456,7 @@ func (e *exploring) explain(ctx context.Context, std streams, failed *sim.Result
 	}
 	if small != failed {
 		name := filepath.Join(e.save, fmt.Sprintf("causeway-seed-%d.yaml", failed.Seed))
-		if err := errors.Join(os.MkdirAll(e.save, 0o755), savePlan(name, small.Plan)); err != nil {
+		if err := errors.Join(os.MkdirAll(e.save, 0o755), save(name, scenario.Write, small.Plan)); err != nil {
 			return again, err
 		}
 		fmt.Fprintf(w, "made smaller: %d nodes, %d calls, %d faults, %v; saved as %s\n", len(small.Plan.Nodes), len(small.Plan.Calls),
@@ -476,20 +470,11 @@ func (e *exploring) explain(ctx context.Context, std streams, failed *sim.Result
 			return again, err
 		}
 		r.Command = again
-		if err := writeReport(e.page, r); err != nil {
+		if err := save(e.page, report.Write, r); err != nil {
 			return again, err
 		}
 	}
 	return again, nil
-}
-
-func savePlan(name string, p *sim.Plan) (err error) {
-	f, err := os.Create(name)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, f.Close()) }()
-	return scenario.Write(f, p)
 }
 
 func runSimLive(ctx context.Context, args []string, std streams) error {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -33,7 +34,7 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 		return probe(ctx, c, "/healthz")
 	}
 	var raw json.RawMessage
-	if err := c.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/status"}, &raw); err != nil {
+	if err := apiGet(ctx, c, "/v1/status", &raw); err != nil {
 		return err
 	}
 	if *asJSON {
@@ -50,7 +51,7 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 		Members []service.Member     `json:"members"`
 		Edges   []service.EdgeStatus `json:"edges"`
 	}
-	if err := c.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/cluster"}, &cluster); err != nil {
+	if err := apiGet(ctx, c, "/v1/cluster", &cluster); err != nil {
 		return err
 	}
 	if err := printEdges(std.out, cluster.Edges); err != nil {
@@ -84,7 +85,7 @@ func printEdges(out io.Writer, edges []service.EdgeStatus) error {
 // probe asks once: an orchestrator repeats the command.
 func probe(ctx context.Context, c *client.Client, path string) error {
 	c.Tries = 1
-	return c.Do(ctx, client.Call{Method: http.MethodGet, Path: path}, nil)
+	return apiGet(ctx, c, path, nil)
 }
 
 // checkReady asks /readyz. In release 0.1.0 that ignores the quorum, so the status is checked too, if the caller may read it.
@@ -93,7 +94,7 @@ func checkReady(ctx context.Context, c *client.Client) error {
 		return err
 	}
 	var s service.Status
-	err := c.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/status"}, &s)
+	err := apiGet(ctx, c, "/v1/status", &s)
 	if p, ok := errors.AsType[*client.Problem](err); ok && (p.Code == "token_needed" || p.Status == http.StatusNotFound) {
 		return nil // the caller has no token, or asks the address of monitor
 	}
@@ -298,12 +299,7 @@ func describeLink(l *service.LinkStatus) string {
 	return text
 }
 
-func orDash(s string) string {
-	if s == "" {
-		return "-"
-	}
-	return s
-}
+func orDash(s string) string { return cmp.Or(s, "-") }
 
 // sessionStatus says what was written at the node in a session and is not at the
 // core yet.
@@ -317,8 +313,7 @@ func sessionStatus(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	var s service.SessionStatus
-	call := client.Call{Method: http.MethodGet, Path: client.Path(node.space, rest[0], "/status")}
-	if err := c.Do(ctx, call, &s); err != nil {
+	if err := apiGet(ctx, c, client.Path(node.space, rest[0], "/status"), &s); err != nil {
 		return err
 	}
 	if *asJSON {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
@@ -42,10 +43,6 @@ func tokenCreate(ctx context.Context, args []string, std streams) error {
 	if life != 0 {
 		body.For = time.Duration(life).String()
 	}
-	text, err := encodeJSON(&body)
-	if err != nil {
-		return err
-	}
 	c, err := node.client()
 	if err != nil {
 		return err
@@ -54,7 +51,7 @@ func tokenCreate(ctx context.Context, args []string, std streams) error {
 		Token, ID, Node string
 		Expires         time.Time `json:"expires_at"`
 	}
-	if err := c.Do(ctx, client.Call{Method: http.MethodPost, Path: "/v1/tokens", Body: text}, &made); err != nil {
+	if err := c.Do(ctx, client.Call{Method: http.MethodPost, Path: "/v1/tokens", Body: rawjson.MustMarshal(&body)}, &made); err != nil {
 		return err
 	}
 	where := "in the whole cluster"
@@ -115,7 +112,7 @@ func tokenShow(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	var raw json.RawMessage
-	if err := c.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/identity"}, &raw); err != nil {
+	if err := apiGet(ctx, c, "/v1/identity", &raw); err != nil {
 		return err
 	}
 	if *asJSON {

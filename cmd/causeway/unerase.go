@@ -16,6 +16,7 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
@@ -93,7 +94,7 @@ func (u *unerasing) checkCluster(ctx context.Context, backup string, ring *keyri
 		return err
 	}
 	var st service.Status
-	if err := u.importer.client.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/status"}, &st); err != nil {
+	if err := apiGet(ctx, u.importer.client, "/v1/status", &st); err != nil {
 		return err
 	}
 	if head.Cluster != st.Cluster || head.Root != "" && st.Trust != nil && head.Root != st.Trust.Root {
@@ -216,11 +217,8 @@ func (u *unerasing) mergeInto(ctx context.Context, c *chatfile.Conversation, lab
 		}
 	}
 	if len(labels) > 0 {
-		body, err := encodeJSON(labels)
-		if err == nil {
-			err = u.importer.client.Do(ctx, client.Call{Method: http.MethodPatch, Path: client.Path(u.space, c.ID, "/labels"), Body: body}, nil)
-		}
-		if err != nil {
+		call := client.Call{Method: http.MethodPatch, Path: client.Path(u.space, c.ID, "/labels"), Body: rawjson.MustMarshal(labels)}
+		if err := u.importer.client.Do(ctx, call, nil); err != nil {
 			return err
 		}
 	}

@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"net/http"
 	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
@@ -89,7 +89,7 @@ func (c *comparison) connect(ctx context.Context, node, with nodeFlags) error {
 	}
 	for until := time.Now().Add(c.wait); ; {
 		var s service.Status
-		if err := api.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/status"}, &s); err != nil {
+		if err := apiGet(ctx, api, "/v1/status", &s); err != nil {
 			return err
 		}
 		switch {
@@ -101,7 +101,7 @@ func (c *comparison) connect(ctx context.Context, node, with nodeFlags) error {
 			return fmt.Errorf("verify: the link of %s is %s since %s; try again later, or name a node by --with",
 				s.Node, s.Link.State, printSince(s.Link.Since))
 		}
-		if err := sleep(ctx, comparePause); err != nil {
+		if err := lifecycle.Sleep(ctx, comparePause); err != nil {
 			return err
 		}
 	}
@@ -111,11 +111,10 @@ func (c *comparison) connect(ctx context.Context, node, with nodeFlags) error {
 func (c *comparison) spaces(ctx context.Context, only string, tell func(*compared) error) (*verified, error) {
 	names := []string{only}
 	if only == "" {
-		var page struct{ Spaces []string }
-		if err := c.node.c.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/spaces"}, &page); err != nil {
+		var err error
+		if names, err = spacesOf(ctx, c.node.c); err != nil {
 			return nil, err
 		}
-		names = page.Spaces
 	}
 	out := &verified{Equal: true}
 	for _, name := range names {
