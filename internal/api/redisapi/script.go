@@ -225,6 +225,8 @@ func toScript(reply any) any {
 		parts = v
 	case pairs:
 		parts = v
+	case couples:
+		parts = v
 	case members:
 		parts = v
 	default:
