@@ -39,10 +39,7 @@ func (c Counter) Add(a Addition) (Counter, error) {
 		return x.Dot.Compare(d)
 	})
 	if !found {
-		next := make([]Addition, 0, len(c.Additions)+1)
-		next = append(next, c.Additions[:i]...)
-		next = append(next, a)
-		c = Counter{append(next, c.Additions[i:]...)}
+		c = Counter{slices.Concat(c.Additions[:i], []Addition{a}, c.Additions[i:])}
 	}
 	_, err := c.Total()
 	return c, err

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -43,12 +44,9 @@ var errChrony = errors.New("not an answer of chronyd")
 
 // Ask asks once.
 func (c Chrony) Ask(ctx context.Context) (clocksync.Sample, error) {
-	read, address := c.Read, c.Address
+	read, address := c.Read, cmp.Or(c.Address, ChronyAddress)
 	if read == nil {
 		read = System
-	}
-	if address == "" {
-		address = ChronyAddress
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()

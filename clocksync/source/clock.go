@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -62,9 +63,7 @@ func New(cfg Config) (*Clock, error) {
 	if cfg.OnFact == nil {
 		cfg.OnFact = func(clocksync.Fact) {}
 	}
-	if cfg.Tick == 0 {
-		cfg.Tick = time.Second
-	}
+	cfg.Tick = cmp.Or(cfg.Tick, time.Second)
 	kc := clocksync.Config{Poll: cfg.Poll, PollMax: cfg.PollMax, Limit: cfg.Limit}
 	for _, s := range cfg.Sources {
 		kc.Sources = append(kc.Sources, s.SourceConfig)

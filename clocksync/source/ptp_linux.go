@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"time"
@@ -25,10 +26,7 @@ func readPTP(device string) (clocksync.Nanos, error) {
 	}
 	var failed error
 	err = raw.Control(func(fd uintptr) { failed = unix.ClockGettime(unix.FdToClockID(int(fd)), &ts) })
-	if err == nil {
-		err = failed
-	}
-	if err != nil {
+	if err = cmp.Or(err, failed); err != nil {
 		return 0, fmt.Errorf("no clock: %w", err)
 	}
 	return clocksync.NanosOf(time.Unix(ts.Unix())), nil

@@ -127,10 +127,7 @@ func Patch(s string, edits ...Edit) (string, error) {
 		if err := e.check(r.length(CodePoints)); err != nil {
 			return "", fmt.Errorf("patch: edit %d: %w", i, err)
 		}
-		r.delete(int32(e.Pos), int32(e.Del))
-		if e.Ins != "" {
-			r.insert(int32(e.Pos), e.Ins)
-		}
+		r.apply(e)
 	}
 	return r.String(), nil
 }

@@ -182,12 +182,7 @@ func Decode(history []byte) (*Doc, error) {
 	if err != nil {
 		return nil, fmt.Errorf("decode history: %w", err)
 	}
-	for _, e := range d.edits(out) {
-		d.text.delete(int32(e.Pos), int32(e.Del))
-		if e.Ins != "" {
-			d.text.insert(int32(e.Pos), e.Ins)
-		}
-	}
+	d.text.apply(d.edits(out)...)
 	return d, nil
 }
 

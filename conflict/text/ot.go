@@ -2,6 +2,8 @@ package text
 
 import (
 	"fmt"
+	"math"
+	"slices"
 	"unicode/utf8"
 )
 
@@ -120,10 +122,7 @@ func Invert(before string, edits ...Edit) ([]Edit, error) {
 		}
 		pos, del := int32(e.Pos), int32(e.Del)
 		inverse[len(edits)-1-i] = Edit{e.Pos, utf8.RuneCountInString(e.Ins), r.slice(pos, pos+del)}
-		r.delete(pos, del)
-		if e.Ins != "" {
-			r.insert(pos, e.Ins)
-		}
+		r.apply(e)
 	}
 	return inverse, nil
 }
@@ -164,11 +163,11 @@ type stretchOf struct {
 // inserted and deleted again leaves no trace. It costs the number of edits
 // times that of the places they touch.
 func Compose(edits ...Edit) []Edit {
-	parts := []stretchOf{{kept: int(^uint(0) >> 1)}}
+	parts := []stretchOf{{kept: math.MaxInt}}
 	for _, e := range single(edits) {
 		i := cutParts(&parts, e.Pos)
 		if e.Ins != "" {
-			parts = append(parts[:i], append([]stretchOf{{ins: e.Ins}}, parts[i:]...)...)
+			parts = slices.Insert(parts, i, stretchOf{ins: e.Ins})
 			continue
 		}
 		end := cutParts(&parts, e.Pos+e.Del)

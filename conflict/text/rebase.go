@@ -110,12 +110,7 @@ func (d *Doc) textAt(at []lv) (string, error) {
 		return "", err
 	}
 	r := newRope("")
-	for _, e := range d.edits(w.out) {
-		r.delete(int32(e.Pos), int32(e.Del))
-		if e.Ins != "" {
-			r.insert(int32(e.Pos), e.Ins)
-		}
-	}
+	r.apply(d.edits(w.out)...)
 	return r.String(), nil
 }
 

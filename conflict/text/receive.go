@@ -39,13 +39,7 @@ func (d *Doc) Apply(runs []Run) ([]Edit, error) {
 	}
 	d.g.forget()
 	edits := d.edits(out)
-	for i := range edits {
-		e := &edits[i]
-		d.text.delete(int32(e.Pos), int32(e.Del))
-		if e.Ins != "" {
-			d.text.insert(int32(e.Pos), e.Ins)
-		}
-	}
+	d.text.apply(edits...)
 	return edits, nil
 }
 

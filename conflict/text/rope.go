@@ -146,6 +146,16 @@ func skip[S ~string | ~[]byte](s S, k int) int {
 	return i
 }
 
+// apply makes the edits in order. They must lie within the text.
+func (r *rope) apply(edits ...Edit) {
+	for _, e := range edits {
+		r.delete(int32(e.Pos), int32(e.Del))
+		if e.Ins != "" {
+			r.insert(int32(e.Pos), e.Ins)
+		}
+	}
+}
+
 // insert puts valid UTF-8 before the code point at pos; pos is in range.
 func (r *rope) insert(pos int32, s string) {
 	l, before := r.seek(pos)
