@@ -1,6 +1,10 @@
 package protocol
 
-import "github.com/causeway-sync/causeway/vclock"
+import (
+	"cmp"
+
+	"github.com/causeway-sync/causeway/vclock"
+)
 
 // SessionAsk asks a core node for a session ahead of the rest of its space: for the ops that
 // Held does not cover. It passes by both machines, like [SessionOps], its answer.
@@ -24,13 +28,13 @@ type SessionOps struct {
 func SessionSubject(core string) string { return "cw.session." + Token(core) }
 
 func checkSessionOps(m SessionOps) error {
-	err := first(name(m.Space, "space"), name(m.Session, "session"), most(len(m.Ops), MaxSessionOps, "ops"),
+	err := cmp.Or(name(m.Space, "space"), name(m.Session, "session"), most(len(m.Ops), MaxSessionOps, "ops"),
 		need(len(m.Heads) == len(m.Ops), "a head for each op"), need(!hasOutlines(m.Ops), "whole ops"))
 	for _, h := range m.Causes {
-		err = first(err, need(h.Origin != "" && h.Seq > 0, "cause"))
+		err = cmp.Or(err, need(h.Origin != "" && h.Seq > 0, "cause"))
 	}
 	for i := range m.Ops {
-		err = first(err, need(len(m.Ops[i].Bytes) > 0, "op"))
+		err = cmp.Or(err, need(len(m.Ops[i].Bytes) > 0, "op"))
 	}
 	return err
 }

@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -16,14 +17,14 @@ import (
 func check(m Message) error {
 	switch m := m.(type) {
 	case Upload:
-		return first(need(len(m.Frame.Entries) > 0 || m.Frame.Folded > 0, "frame"), need(!m.Frame.HasOutlines(), "whole ops"))
+		return cmp.Or(need(len(m.Frame.Entries) > 0 || m.Frame.Folded > 0, "frame"), need(!m.Frame.HasOutlines(), "whole ops"))
 	case Pack:
-		return first(need(len(m.Frames) > 0, "frames"), most(len(m.Frames), MaxPackFrames, "frames"),
+		return cmp.Or(need(len(m.Frames) > 0, "frames"), most(len(m.Frames), MaxPackFrames, "frames"),
 			need(!slices.ContainsFunc(m.Frames, func(f Frame) bool { return f.HasOutlines() }), "whole ops"))
 	case ContentsAsk:
 		return checkContentsAsk(m)
 	case Contents:
-		return first(most(len(m.Ops), MaxContents, "ops"), need(!hasOutlines(m.Ops), "whole ops"))
+		return cmp.Or(most(len(m.Ops), MaxContents, "ops"), need(!hasOutlines(m.Ops), "whole ops"))
 	case Receipts:
 		return checkReceipts(m)
 	case Attach:
@@ -31,20 +32,20 @@ func check(m Message) error {
 	case Attached:
 		return checkAttached(m)
 	case Refused:
-		return first(need(m.Code != 0 && m.Code <= MaxCount, "code"), need(utf8.ValidString(m.Detail), "detail"),
+		return cmp.Or(need(m.Code != 0 && m.Code <= MaxCount, "code"), need(utf8.ValidString(m.Detail), "detail"),
 			need(m.RetryAfter >= 0 && m.RetryAfter <= 24*time.Hour, "retry_after"),
 			most(len(m.Detail), MaxDetailBytes, "detail"))
 	case Deliver:
-		return first(numbered(m.Attachment, m.N), need(len(m.Frames) > 0, "frames"),
+		return cmp.Or(numbered(m.Attachment, m.N), need(len(m.Frames) > 0, "frames"),
 			most(len(m.Frames), MaxDeliverOps, "frames"))
 	case Credit:
 		return need(m.Attachment != 0, "attachment")
 	case Heartbeat:
 		return need(m.Attachment != 0, "attachment")
 	case Want:
-		return first(checkFeed(m.Feed), checkSeq(m.From, 1))
+		return cmp.Or(checkFeed(m.Feed), checkSeq(m.From, 1))
 	case OpAsk:
-		return first(checkFeed(m.Feed), checkSeq(m.Seq, 1), need(m.Through == 0 || m.Through > m.Seq, "through"),
+		return cmp.Or(checkFeed(m.Feed), checkSeq(m.Seq, 1), need(m.Through == 0 || m.Through > m.Seq, "through"),
 			most(int(max(m.Through, m.Seq)-m.Seq)+1, MaxOpsPerAsk, "ops"))
 	case ClockAsk:
 		return checkClockAsk(m)
@@ -63,7 +64,7 @@ func check(m Message) error {
 	case FileList:
 		return checkFileList(m)
 	case SessionAsk:
-		return first(name(m.Space, "space"), name(m.Session, "session"), need(m.Bytes >= 0, "bytes"),
+		return cmp.Or(name(m.Space, "space"), name(m.Session, "session"), need(m.Bytes >= 0, "bytes"),
 			most(m.Bytes, FrameBytesBudget, "bytes"))
 	case SessionOps:
 		return checkSessionOps(m)
@@ -78,7 +79,7 @@ func check(m Message) error {
 	case Signal:
 		return checkSignal(m)
 	case SignalAsk:
-		return first(name(m.Space, "space"), name(m.Session, "session"))
+		return cmp.Or(name(m.Space, "space"), name(m.Session, "session"))
 	case HeadsAsk:
 		return checkHeadsAsk(m)
 	case ChainsAsk:
@@ -101,7 +102,7 @@ func checkReceipts(m Receipts) error {
 		return err
 	}
 	for _, r := range m.Receipts {
-		err := first(checkFeed(r.Feed), checkHead(r.Head), name(r.Store, "store"), name(r.Incarnation, "incarnation"))
+		err := cmp.Or(checkFeed(r.Feed), checkHead(r.Head), name(r.Store, "store"), name(r.Incarnation, "incarnation"))
 		if err != nil {
 			return err
 		}
@@ -110,7 +111,7 @@ func checkReceipts(m Receipts) error {
 }
 
 func checkAttach(m Attach) error {
-	err := first(need(m.Request != 0, "request"), name(m.Node, "node"), name(m.Instance, "instance"),
+	err := cmp.Or(need(m.Request != 0, "request"), name(m.Node, "node"), name(m.Instance, "instance"),
 		name(m.Cluster, "cluster"), need(m.Origin == "" || validOrigin(m.Origin), "origin"),
 		most(len(m.Spaces), MaxSpacesPerNode, "spaces"), need(m.Quiet >= 0 && m.Quiet <= 24*time.Hour, "quiet"),
 		need(m.History >= 0 && m.History <= MaxHistory, "history"))
@@ -120,7 +121,7 @@ func checkAttach(m Attach) error {
 	feeds, last := 0, ""
 	for _, s := range m.Spaces {
 		feeds += bounded(s.Checkpoint, len(s.Feeds))
-		err := first(name(s.Space, "space"), need(s.Space > last, "order of spaces"), most(feeds, MaxFeedsPerAttach, "feeds"),
+		err := cmp.Or(name(s.Space, "space"), need(s.Space > last, "order of spaces"), most(feeds, MaxFeedsPerAttach, "feeds"),
 			checkOriginHeads(s.Feeds), most(len(s.Known), MaxKnownCheckpoints, "checkpoints"))
 		if err != nil {
 			return err
@@ -140,7 +141,7 @@ func bounded(checkpoint session.CheckpointID, feeds int) int {
 }
 
 func checkAttached(m Attached) error {
-	err := first(need(m.Request != 0, "request"), need(m.Attachment != 0, "attachment"), name(m.Store, "store"),
+	err := cmp.Or(need(m.Request != 0, "request"), need(m.Attachment != 0, "attachment"), name(m.Store, "store"),
 		name(m.Incarnation, "incarnation"), need(m.StoresRequired >= 1 && m.StoresRequired <= m.Stores, "stores"),
 		most(m.Stores, MaxStores, "stores"), need(m.Partitions >= 1, "partitions"),
 		most(m.Partitions, MaxCount, "partitions"), most(len(m.Spaces), MaxSpacesPerNode, "spaces"),
@@ -151,7 +152,7 @@ func checkAttached(m Attached) error {
 	feeds, last := 0, ""
 	for _, s := range m.Spaces {
 		feeds += bounded(s.Checkpoint, len(s.Feeds))
-		err := first(name(s.Space, "space"), need(s.Space > last, "order of spaces"),
+		err := cmp.Or(name(s.Space, "space"), need(s.Space > last, "order of spaces"),
 			most(feeds, 2*MaxFeedsPerAttach, "feeds"))
 		if err != nil {
 			return err
@@ -159,7 +160,7 @@ func checkAttached(m Attached) error {
 		last = s.Space
 		lastOrigin := vclock.Origin("")
 		for _, f := range s.Feeds {
-			err := first(need(validOrigin(f.Origin), "origin"), need(f.Origin > lastOrigin, "order of origins"),
+			err := cmp.Or(need(validOrigin(f.Origin), "origin"), need(f.Origin > lastOrigin, "order of origins"),
 				checkHead(f.Head), checkHead(f.Common), need(f.Common.Seq <= f.Head.Seq, "common"),
 				need(f.Common.Seq < f.Head.Seq || f.Common == f.Head, "common chain"))
 			if err != nil {
@@ -172,29 +173,29 @@ func checkAttached(m Attached) error {
 }
 
 func checkHeadsAsk(m HeadsAsk) error {
-	err := first(name(m.Node, "node"), need(len(m.Feeds) > 0, "feeds"), most(len(m.Feeds), MaxFeedsPerAsk, "feeds"))
+	err := cmp.Or(name(m.Node, "node"), need(len(m.Feeds) > 0, "feeds"), most(len(m.Feeds), MaxFeedsPerAsk, "feeds"))
 	for _, f := range m.Feeds {
-		err = first(err, checkFeed(f))
+		err = cmp.Or(err, checkFeed(f))
 	}
 	return err
 }
 
 func checkChainsAsk(m ChainsAsk) error {
-	err := first(name(m.Node, "node"), checkFeed(m.Feed), need(len(m.Seqs) > 0, "seqs"),
+	err := cmp.Or(name(m.Node, "node"), checkFeed(m.Feed), need(len(m.Seqs) > 0, "seqs"),
 		most(len(m.Seqs), MaxSeqsPerAsk, "seqs"))
 	for _, n := range m.Seqs {
-		err = first(err, checkSeq(n, 1))
+		err = cmp.Or(err, checkSeq(n, 1))
 	}
 	return err
 }
 
 func checkChains(m Chains) error {
-	err := first(checkFeed(m.Feed), most(len(m.Heads), MaxSeqsPerAsk, "heads"))
+	err := cmp.Or(checkFeed(m.Feed), most(len(m.Heads), MaxSeqsPerAsk, "heads"))
 	for _, h := range m.Heads {
-		err = first(err, checkHead(h))
+		err = cmp.Or(err, checkHead(h))
 	}
 	for _, f := range m.Folds {
-		err = first(err, checkHead(f.Before), checkHead(f.Last), need(f.Before.Seq < f.Last.Seq, "extent of a fold"))
+		err = cmp.Or(err, checkHead(f.Before), checkHead(f.Last), need(f.Before.Seq < f.Last.Seq, "extent of a fold"))
 	}
 	return err
 }
@@ -202,7 +203,7 @@ func checkChains(m Chains) error {
 func checkOriginHeads(feeds []OriginHead) error {
 	last := vclock.Origin("")
 	for _, f := range feeds {
-		err := first(need(validOrigin(f.Origin), "origin"), need(f.Origin > last, "order of origins"), checkHead(f.Head))
+		err := cmp.Or(need(validOrigin(f.Origin), "origin"), need(f.Origin > last, "order of origins"), checkHead(f.Head))
 		if err != nil {
 			return err
 		}
@@ -212,11 +213,11 @@ func checkOriginHeads(feeds []OriginHead) error {
 }
 
 func checkFeed(f Feed) error {
-	return first(name(f.Space, "space"), need(validOrigin(f.Origin), "origin"))
+	return cmp.Or(name(f.Space, "space"), need(validOrigin(f.Origin), "origin"))
 }
 
 func checkHead(h Head) error {
-	return first(checkSeq(h.Seq, 0), need(h.Seq > 0 || h.Chain == Chain{}, "chain of the empty feed"))
+	return cmp.Or(checkSeq(h.Seq, 0), need(h.Seq > 0 || h.Chain == Chain{}, "chain of the empty feed"))
 }
 
 func checkSeq(n, least vclock.Seq) error {
@@ -227,7 +228,7 @@ func checkSeq(n, least vclock.Seq) error {
 }
 
 func numbered(attachment, n uint64) error {
-	return first(need(attachment != 0, "attachment"), need(n != 0, "n"))
+	return cmp.Or(need(attachment != 0, "attachment"), need(n != 0, "n"))
 }
 
 func name(s, what string) error { return need(validName(s), what) }
@@ -244,13 +245,4 @@ func most(n, bound int, what string) error {
 		return nil
 	}
 	return fmt.Errorf("%d %s: %w", n, what, ErrTooBig)
-}
-
-func first(errs ...error) error {
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }

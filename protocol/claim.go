@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"cmp"
 	"encoding/json"
 	"time"
 	"unicode/utf8"
@@ -57,13 +58,13 @@ const ClaimSubjects = "cw.claim.*"
 const maxDotBytes = 256
 
 func checkClaimAsk(m ClaimAsk) error {
-	return first(name(m.Node, "node"), name(m.Space, "space"), name(m.Session, "session"),
+	return cmp.Or(name(m.Node, "node"), name(m.Space, "space"), name(m.Session, "session"),
 		need(m.Key != "" && m.By != "", "key or by"), plainText(m.Key, session.MaxToolBytes, "key"),
 		plainText(m.By, session.MaxActorBytes, "by"), plainText(m.Over, maxDotBytes, "over"), need(m.At <= maxMillis, "at"))
 }
 
 func checkClaimTold(m ClaimTold) error {
-	return first(name(m.Core, "core"), need(m.Outcome >= ClaimWon && m.Outcome <= ClaimRegional, "outcome"),
+	return cmp.Or(name(m.Core, "core"), need(m.Outcome >= ClaimWon && m.Outcome <= ClaimRegional, "outcome"),
 		need(m.Outcome != ClaimHeld || m.By != "", "by"),
 		plainText(m.By, session.MaxActorBytes, "by"), plainText(m.Node, maxDotBytes, "node"),
 		plainText(m.Claim, maxDotBytes, "claim"), need(m.At <= maxMillis, "at"),
@@ -71,7 +72,7 @@ func checkClaimTold(m ClaimTold) error {
 }
 
 func plainText(s string, bound int, what string) error {
-	return first(most(len(s), bound, what), need(utf8.ValidString(s), what))
+	return cmp.Or(most(len(s), bound, what), need(utf8.ValidString(s), what))
 }
 
 // maxMillis is the year 10895.

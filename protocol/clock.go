@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
@@ -33,13 +34,13 @@ type ClockTold struct {
 const maxTold = 1 << 62
 
 func checkClockAsk(m ClockAsk) error {
-	return first(name(m.Node, "node"), need(m.State <= clocksync.StateStepped, "state"),
+	return cmp.Or(name(m.Node, "node"), need(m.State <= clocksync.StateStepped, "state"),
 		need(m.Alarm <= clocksync.AlarmOffset, "alarm"), need(within(int64(m.Off)), "offset"),
 		need(m.Bound >= 0 && within(int64(m.Bound)), "bound"), need(within(int64(m.Drift)), "drift"))
 }
 
 func checkClockTold(m ClockTold) error {
-	return first(name(m.Core, "core"),
+	return cmp.Or(name(m.Core, "core"),
 		need(0 <= m.Received && m.Received <= m.Sent && m.Sent <= clocksync.MaxNanos, "times"),
 		need(m.Trust <= clocksync.Synced, "trust"), need(m.Bound >= 0 && within(int64(m.Bound)), "bound"))
 }

@@ -106,6 +106,9 @@ const deliveryBytes = 512
 
 func compareNode(a *attachment, node string) int { return strings.Compare(a.node, node) }
 
+func (s SpaceState) compare(space string) int { return strings.Compare(s.Space, space) }
+func (s SpaceHeads) compare(space string) int { return strings.Compare(s.Space, space) }
+
 // deny gives the reason to refuse an Attach, zero for none.
 func (c *Core) deny(in AttachAsked) (code Code, detail string) {
 	a := in.Attach
@@ -186,9 +189,7 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 // wrote, and what it writes under its present origin is not delivered to it. Last come
 // those that it only compares.
 func (m *Attach) urgency(s SpaceState) int {
-	i, ok := slices.BinarySearchFunc(m.Spaces, s.Space, func(h SpaceHeads, space string) int {
-		return strings.Compare(h.Space, space)
-	})
+	i, ok := slices.BinarySearchFunc(m.Spaces, s.Space, SpaceHeads.compare)
 	switch {
 	case ok && m.Spaces[i].Left:
 		return 2
@@ -203,9 +204,7 @@ func (m *Attach) urgency(s SpaceState) int {
 func (c *Core) spacesOf(in AttachAsked) []SpaceState {
 	states := slices.Clone(in.Held)
 	for _, s := range in.Attach.Spaces {
-		i, ok := slices.BinarySearchFunc(states, s.Space, func(t SpaceState, space string) int {
-			return strings.Compare(t.Space, space)
-		})
+		i, ok := slices.BinarySearchFunc(states, s.Space, SpaceState.compare)
 		if !ok {
 			states = slices.Insert(states, i, SpaceState{Space: s.Space})
 		}
@@ -217,9 +216,7 @@ func (c *Core) spacesOf(in AttachAsked) []SpaceState {
 // holds. Feeds in which it holds other content than we do are left out.
 func (c *Core) openLine(a *attachment, m Attach, s SpaceState) {
 	var theirs []OriginHead
-	if i, ok := slices.BinarySearchFunc(m.Spaces, s.Space, func(h SpaceHeads, space string) int {
-		return strings.Compare(h.Space, space)
-	}); ok {
+	if i, ok := slices.BinarySearchFunc(m.Spaces, s.Space, SpaceHeads.compare); ok {
 		if m.Spaces[i].Left {
 			return
 		}

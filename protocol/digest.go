@@ -1,6 +1,8 @@
 package protocol
 
 import (
+	"cmp"
+
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -39,21 +41,21 @@ type SessionSum struct {
 func DigestSubject(core string) string { return "cw.sum." + Token(core) }
 
 func checkDigestAsk(m DigestAsk) error {
-	err := first(name(m.Node, "node"), name(m.Space, "space"),
+	err := cmp.Or(name(m.Node, "node"), name(m.Space, "space"),
 		need(m.Limit >= 0, "limit"), most(m.Limit, MaxDigests, "limit"))
 	for _, s := range []string{m.Session, m.After, m.Through} {
-		err = first(err, need(s == "" || validName(s), "session"))
+		err = cmp.Or(err, need(s == "" || validName(s), "session"))
 	}
 	return err
 }
 
 func checkDigest(m Digest) error {
-	err := first(name(m.Node, "node"), name(m.Space, "space"), need(m.Sessions >= 0, "sessions"),
+	err := cmp.Or(name(m.Node, "node"), name(m.Space, "space"), need(m.Sessions >= 0, "sessions"),
 		most(m.Sessions, MaxDigests, "sessions"), need(m.Next == "" || validName(m.Next), "next"),
 		need(len(m.Each) == 0 || len(m.Each) == m.Sessions, "each"))
 	last := ""
 	for _, s := range m.Each {
-		err = first(err, name(s.Session, "session"), need(s.Session > last, "order of sessions"))
+		err = cmp.Or(err, name(s.Session, "session"), need(s.Session > last, "order of sessions"))
 		last = s.Session
 	}
 	return err

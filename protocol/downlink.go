@@ -308,9 +308,7 @@ func (e *Edge) attached(at Instant, m Attached, out *EdgeOutput) error {
 func (e *Edge) untold(at Instant, m Attached, out *EdgeOutput) {
 	crowded := e.down.untold || m.Unlisted > 0
 	for _, f := range e.order {
-		_, told := slices.BinarySearchFunc(m.Spaces, f.Space, func(s SpaceState, name string) int {
-			return strings.Compare(s.Space, name)
-		})
+		_, told := slices.BinarySearchFunc(m.Spaces, f.Space, SpaceState.compare)
 		if !told && (f.own || e.carries(f.Space) || crowded && e.unconfirmed(f)) {
 			if e.region.fresh && e.compares(f.Space) {
 				e.storeLacks(at, f, 0, out)
@@ -361,9 +359,7 @@ func (e *Edge) behind(m Attached) []FeedSeq {
 func (e *Edge) unshown(m Attached) []string {
 	var list []string
 	for _, space := range e.cfg.Spaces {
-		_, shown := slices.BinarySearchFunc(m.Spaces, space, func(s SpaceState, name string) int {
-			return strings.Compare(s.Space, name)
-		})
+		_, shown := slices.BinarySearchFunc(m.Spaces, space, SpaceState.compare)
 		if !shown {
 			list = append(list, space)
 		}

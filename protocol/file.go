@@ -1,5 +1,10 @@
 package protocol
 
+import (
+	"cmp"
+	"strings"
+)
+
 // File names a file of a session: its content, by its hash.
 type File struct {
 	Space, Session string
@@ -57,35 +62,28 @@ const FileIDBytes = len(fileIDPrefix) + 64
 // ValidFileID reports whether s names a file: "sha256-" and the hash of its content in lower-case
 // hexadecimal.
 func ValidFileID(s string) bool {
-	if len(s) != FileIDBytes || s[:len(fileIDPrefix)] != fileIDPrefix {
-		return false
-	}
-	for i := len(fileIDPrefix); i < len(s); i++ {
-		if c := s[i]; (c < '0' || c > '9') && (c < 'a' || c > 'f') {
-			return false
-		}
-	}
-	return true
+	digits, ok := strings.CutPrefix(s, fileIDPrefix)
+	return ok && len(s) == FileIDBytes && strings.Trim(digits, "0123456789abcdef") == ""
 }
 
 func checkFile(f *File) error {
-	return first(name(f.Space, "space"), name(f.Session, "session"), need(ValidFileID(f.ID), "file"))
+	return cmp.Or(name(f.Space, "space"), name(f.Session, "session"), need(ValidFileID(f.ID), "file"))
 }
 
 func checkFilePart(m FilePart) error {
-	return first(checkFile(&m.File), need(m.Size <= MaxFileBytes, "size of the file"), most(len(m.Data), MaxFilePart, "bytes of a file"),
+	return cmp.Or(checkFile(&m.File), need(m.Size <= MaxFileBytes, "size of the file"), most(len(m.Data), MaxFilePart, "bytes of a file"),
 		need(m.At <= m.Size && uint64(len(m.Data)) <= m.Size-m.At, "place in the file"))
 }
 
 func checkFileAsk(m FileAsk) error {
-	return first(checkFile(&m.File), need(m.At <= MaxFileBytes, "place in the file"),
+	return cmp.Or(checkFile(&m.File), need(m.At <= MaxFileBytes, "place in the file"),
 		need(m.Most >= 1, "bytes of a file"), most(m.Most, MaxFilePart, "bytes of a file"))
 }
 
 func checkFileList(m FileList) error {
-	err := first(most(len(m.Files), MaxFilesListed, "files"), most(len(m.Next), MaxNameBytes, "bytes of the next page's name"))
+	err := cmp.Or(most(len(m.Files), MaxFilesListed, "files"), most(len(m.Next), MaxNameBytes, "bytes of the next page's name"))
 	for i := range m.Files {
-		err = first(err, checkFile(&m.Files[i].File))
+		err = cmp.Or(err, checkFile(&m.Files[i].File))
 	}
 	return err
 }

@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -24,9 +25,9 @@ const (
 )
 
 func checkContentsAsk(m ContentsAsk) error {
-	err := first(name(m.Space, "space"), need(len(m.Ops) > 0, "ops"), most(len(m.Ops), MaxContents, "ops"))
+	err := cmp.Or(name(m.Space, "space"), need(len(m.Ops) > 0, "ops"), most(len(m.Ops), MaxContents, "ops"))
 	for _, d := range m.Ops {
-		err = first(err, need(validOrigin(d.Origin), "origin"), checkSeq(d.Seq, 1))
+		err = cmp.Or(err, need(validOrigin(d.Origin), "origin"), checkSeq(d.Seq, 1))
 	}
 	return err
 }

@@ -1,6 +1,10 @@
 package protocol
 
-import "github.com/causeway-sync/causeway/vclock"
+import (
+	"cmp"
+
+	"github.com/causeway-sync/causeway/vclock"
+)
 
 // ResumeAsk asks every core store to let a process of a node write under an origin. The processes that write
 // under one origin are its runs. The first run does not wait for the answer; it only makes the origin known.
@@ -22,10 +26,10 @@ type ResumeTold struct {
 }
 
 func checkResumeAsk(m ResumeAsk) error {
-	return first(need(validOrigin(m.Origin), "origin"), need(m.Run >= 1 && m.Run <= MaxSeq, "run"), name(m.Instance, "instance"))
+	return cmp.Or(need(validOrigin(m.Origin), "origin"), need(m.Run >= 1 && m.Run <= MaxSeq, "run"), name(m.Instance, "instance"))
 }
 
 func checkResumeTold(m ResumeTold) error {
-	return first(checkResumeAsk(m.Ask), name(m.Store, "store"),
+	return cmp.Or(checkResumeAsk(m.Ask), name(m.Store, "store"),
 		need(m.StoresRequired >= 1 && m.StoresRequired <= m.Stores, "stores"), most(m.Stores, MaxStores, "stores"))
 }

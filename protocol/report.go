@@ -1,5 +1,7 @@
 package protocol
 
+import "cmp"
+
 // NodeReport tells the core nodes how an edge is. It passes by both machines. A core node sends one with
 // only Node to ask that edge for its whole statement about erasures.
 // Times are milliseconds since 1970.
@@ -38,14 +40,14 @@ type Mode struct {
 }
 
 func checkNodeReport(m NodeReport) error {
-	err := first(name(m.Node, "node"), need(len(m.Version) <= MaxNameBytes, "version"), need(len(m.Site) <= MaxNameBytes, "site"),
+	err := cmp.Or(name(m.Node, "node"), need(len(m.Version) <= MaxNameBytes, "version"), need(len(m.Site) <= MaxNameBytes, "site"),
 		most(len(m.Degraded), MaxModes, "degraded modes"), need(len(m.Core) <= MaxNameBytes, "core"))
 	for _, d := range m.Degraded {
-		err = first(err, name(d.Name, "mode"))
+		err = cmp.Or(err, name(d.Name, "mode"))
 	}
-	err = first(err, most(len(m.Rollouts), MaxRollouts, "rollouts"), most(len(m.Erasures), maxErasuresBytes, "bytes about erasures"))
+	err = cmp.Or(err, most(len(m.Rollouts), MaxRollouts, "rollouts"), most(len(m.Erasures), maxErasuresBytes, "bytes about erasures"))
 	for _, u := range m.Rollouts {
-		err = first(err, name(u.Space, "space"), name(u.Session, "session"), need(len(u.Version) <= MaxNameBytes, "version of a rollout"),
+		err = cmp.Or(err, name(u.Space, "space"), name(u.Session, "session"), need(len(u.Version) <= MaxNameBytes, "version of a rollout"),
 			need(len(u.Refused) <= MaxNameBytes, "refused version"), need(len(u.Why) <= MaxNameBytes, "why a version was refused"))
 	}
 	return err

@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"cmp"
 	"encoding/json"
 	"time"
 	"unicode/utf8"
@@ -59,7 +60,7 @@ func ParseSignalSubject(subject string) (node, space, session string, err error)
 }
 
 func checkSignal(m Signal) error {
-	err := first(name(m.Space, "space"), name(m.Session, "session"), name(m.Kind, "kind"),
+	err := cmp.Or(name(m.Space, "space"), name(m.Session, "session"), name(m.Kind, "kind"),
 		most(len(m.Kind), MaxSignalKindBytes, "kind"),
 		most(len(m.From), session.MaxActorBytes, "from"), most(len(m.Actor), session.MaxActorBytes, "actor"),
 		need(utf8.ValidString(m.From) && utf8.ValidString(m.Actor) && utf8.ValidString(m.Text), "text"),
@@ -71,6 +72,6 @@ func checkSignal(m Signal) error {
 	if m.Kind != SignalStream {
 		return need(m.Stream == "" && m.Text == "" && m.At == 0 && m.Run == 0, "words outside a stream")
 	}
-	return first(name(m.Stream, "stream"), need(m.At >= 0, "at"), most(m.At, session.MaxMessageBytes, "at"),
+	return cmp.Or(name(m.Stream, "stream"), need(m.At >= 0, "at"), most(m.At, session.MaxMessageBytes, "at"),
 		need(m.Run >= 1 && m.Run <= MaxSeq, "run"), need(m.TTL == 0, "ttl of a stream"))
 }

@@ -2,6 +2,7 @@ package live
 
 import (
 	"bytes"
+	"slices"
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/protocol"
@@ -232,20 +233,9 @@ const signalOverhead = 160
 
 // unsaid reports whether there is more to tell.
 func (r *room) unsaid(node string) bool {
-	if r.ask || r.owed || len(r.out) > 0 {
-		return true
-	}
-	for _, s := range r.states {
-		if s.unsent {
-			return true
-		}
-	}
-	for _, s := range r.streams {
-		if s.source == node && s.toldBytes < len(s.text) {
-			return true
-		}
-	}
-	return false
+	return r.ask || r.owed || len(r.out) > 0 ||
+		slices.ContainsFunc(r.states, func(s *state) bool { return s.unsent }) ||
+		slices.ContainsFunc(r.streams, func(s *stream) bool { return s.source == node && s.toldBytes < len(s.text) })
 }
 
 // cut gives the front of a text, at most so many bytes of it, in whole code points.

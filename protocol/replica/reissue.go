@@ -39,7 +39,7 @@ import (
 // Nobody else can depend on the ops that are taken out: had they left this node,
 // the core would hold them and the feed would not have forked there, and what
 // depends on them goes up only when a core store has them.
-func (r *Replica) Reissue(tx session.Tx, now Now, f protocol.Feed, after vclock.Seq, known func(protocol.Feed) vclock.Seq) (
+func (r *Replica) Reissue(tx session.Tx, _ Now, f protocol.Feed, after vclock.Seq, known func(protocol.Feed) vclock.Seq) (
 	[]protocol.FeedHead, error,
 ) {
 	if f.Origin == r.origin {
@@ -60,7 +60,7 @@ func (r *Replica) Reissue(tx session.Tx, now Now, f protocol.Feed, after vclock.
 	if err != nil {
 		return nil, err
 	}
-	if err := r.again(tx, now, c); err != nil {
+	if err := r.again(tx, c); err != nil {
 		return nil, err
 	}
 	return heads, r.saveBound(tx)
@@ -342,7 +342,7 @@ func eachOp(r session.Reader, f protocol.Feed, from, to vclock.Seq, visit func(s
 }
 
 // again stores the ops under new dots, unapplied, and rebuilds the sessions.
-func (r *Replica) again(tx session.Tx, now Now, c *cutting) error {
+func (r *Replica) again(tx session.Tx, c *cutting) error {
 	a, err := r.newAppender(tx, protocol.Feed{Space: c.space, Origin: r.origin})
 	if err != nil {
 		return err
@@ -509,11 +509,7 @@ func rebuildAll(tx session.Tx, space string, touched map[string]bool) error {
 			return err
 		}
 	}
-	ids := make([]string, 0, len(touched))
-	for id := range touched {
-		ids = append(ids, id)
-	}
-	slices.Sort(ids)
+	ids := slices.Sorted(maps.Keys(touched))
 	for _, id := range ids {
 		of := func(yield func(vclock.Dot, error) bool) {
 			for _, d := range dots[id] {
