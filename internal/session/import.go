@@ -126,7 +126,7 @@ func (c *CopiedChange) check(what string) error {
 		}
 	}
 	if e := c.Edit; e != nil {
-		if err := errors.Join(checkParts(what, part{"content", e.Content}, part{"metadata", e.Metadata})); err != nil {
+		if err := checkParts(what, part{"content", e.Content}, part{"metadata", e.Metadata}); err != nil {
 			return err
 		}
 	}

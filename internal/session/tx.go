@@ -82,8 +82,7 @@ func ClearPrefixExcept(tx Tx, prefix, kept []byte, limit int) (int, error) {
 				continue
 			}
 			bad, ok := errors.AsType[*CorruptError](err)
-			if !ok || len(bad.Key) < len(prefix) || string(bad.Key[:len(prefix)]) != string(prefix) ||
-				string(bad.Key) < string(from) {
+			if !ok || !bytes.HasPrefix(bad.Key, prefix) || string(bad.Key) < string(from) {
 				return 0, fmt.Errorf("scan %q: %w", prefix, err)
 			}
 			keys = append(keys, bad.Key)

@@ -239,11 +239,7 @@ func (a *applier) saveHead() error {
 
 // listOver updates the index of sessions that are over after an op: the session is listed as not yet noticed, or not at all.
 func listOver(tx session.Tx, space, sessionID string, m *session.Head) error {
-	var at uint64
-	if m.IsOver() {
-		at = 1
-	}
-	return session.MoveOver(tx, space, sessionID, m, at)
+	return session.MoveOver(tx, space, sessionID, m, session.BoolNumber(m.IsOver()))
 }
 
 // age records when the session was last active, and what expiries have seen.
@@ -402,18 +398,13 @@ func (a *applier) setDeadline(x session.Deadline) error {
 			return err
 		}
 	}
-	var rest []session.StoredDeadline
-	for _, d := range a.Head.Deadlines {
-		if !a.Op.Deps.Covers(d.Dot) {
-			rest = append(rest, d)
-		}
-	}
+	rest := without(a.Head.Deadlines, func(d session.StoredDeadline) bool { return a.Op.Deps.Covers(d.Dot) })
 	made := a.Op.Made()
 	d := session.StoredDeadline{Dot: a.Op.Dot, Made: made.Wall, After: uint64(x.After / time.Millisecond), Never: x.Never, Trusted: made.Trust == clocksync.Synced}
 	at := len(rest)
 	for at > 0 && rest[at-1].Dot.Compare(d.Dot) > 0 {
 		at--
 	}
-	a.Head.Deadlines = append(rest[:at:at], append([]session.StoredDeadline{d}, rest[at:]...)...)
+	a.Head.Deadlines = slices.Insert(rest, at, d)
 	return nil
 }

@@ -65,12 +65,7 @@ func (a *applier) detach(slot uint64, e *session.LogEntry) error {
 	if err != nil {
 		return err
 	}
-	kept := list[:0]
-	for _, r := range list {
-		if r.Slot != slot {
-			kept = append(kept, r)
-		}
-	}
+	kept := slices.DeleteFunc(list, func(r session.CallResult) bool { return r.Slot == slot })
 	caller := e.Caller
 	e.Caller = 0
 	return a.putResults(caller, kept)

@@ -1,6 +1,7 @@
 package modelview
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
@@ -23,12 +24,7 @@ func (t *shownBranches) has(slot uint64) bool {
 	if t.kept == nil {
 		return true
 	}
-	i, _ := slices.BinarySearchFunc(t.kept, slot, func(s conflict.Segment, at uint64) int {
-		if s.To < at {
-			return -1
-		}
-		return 1
-	})
+	i, _ := slices.BinarySearchFunc(t.kept, slot, func(s conflict.Segment, at uint64) int { return cmp.Compare(s.To, at) })
 	return i < len(t.kept) && t.kept[i].From <= slot
 }
 

@@ -59,7 +59,7 @@ func (t *modelMessage) openCalls() []session.OpenCall {
 // modelMessages reads a group for an API, and drops a redacted message. Without an API it keeps that message without its content, as
 // programs that read the page expect.
 func (v *modelView) modelMessages(g views.Group, api modelapi.API) ([]modelMessage, error) {
-	x, err := v.Exchange(g, true)
+	x, err := v.Exchange(g)
 	if err == nil && x.Head.Redacted && api == "" && x.Head.Role != session.RoleTool {
 		t := modelMessage{head: x.Head}
 		t.head.Content, t.head.ToolCalls = json.RawMessage(`"[redacted]"`), nil

@@ -24,7 +24,7 @@ func (t *Cache) take(k textKey) *openedText {
 	o := t.kept[k]
 	if o != nil {
 		delete(t.kept, k)
-		t.events -= o.size()
+		t.events -= o.events
 	}
 	return o
 }
@@ -41,7 +41,7 @@ func (t *Cache) put(o *openedText) {
 	t.clock++
 	o.used = t.clock
 	t.kept[o.key] = o
-	t.events += o.size()
+	t.events += o.events
 	for len(t.kept) > 1 && (len(t.kept) > maxOpenTexts || t.events > maxOpenEvents) {
 		oldest := o
 		for _, other := range t.kept {
@@ -52,5 +52,3 @@ func (t *Cache) put(o *openedText) {
 		t.take(oldest.key)
 	}
 }
-
-func (o *openedText) size() int { return o.events }

@@ -2,6 +2,7 @@ package transfer
 
 import (
 	"encoding/hex"
+	"maps"
 	"slices"
 	"strings"
 
@@ -161,11 +162,7 @@ func (c *copying) changes() ([]session.CopiedChange, error) {
 			return nil, err
 		}
 	}
-	list := make([]*saying, 0, len(c.said))
-	for _, s := range c.said {
-		list = append(list, s)
-	}
-	slices.SortFunc(list, func(a, b *saying) int {
+	list := slices.SortedFunc(maps.Values(c.said), func(a, b *saying) int {
 		return session.RankOf(&a.op).Compare(session.RankOf(&b.op))
 	})
 	changes := make([]session.CopiedChange, len(list))

@@ -16,7 +16,6 @@ import (
 // importer makes the ops of an Import.
 type importer struct {
 	*build.Builder
-	env     build.Env
 	do      *session.Import
 	present clocksync.Stamp // the node's time
 	before  vclock.Vector   // of the session
@@ -36,7 +35,7 @@ func Import(tx session.Tx, env build.Env, cmd *session.Command, do *session.Impo
 		m = &session.Head{}
 	}
 	im := importer{
-		Builder: &build.Builder{Tx: tx, Head: m, Cmd: cmd}, env: env, do: do, before: m.Vector,
+		Builder: &build.Builder{Tx: tx, Head: m, Cmd: cmd}, do: do, before: m.Vector,
 		who: m.Owner, names: map[string]string{}, stamps: map[string]clocksync.Stamp{}, dots: map[string]vclock.Dot{},
 	}
 	var err error

@@ -2,6 +2,7 @@ package views
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"slices"
 
@@ -31,7 +32,6 @@ type Exchange struct {
 	Results []answer
 	Tools   []Tool     // of the calls, if they have no result
 	missing [][]string // for each of Tools: the files of its result that the node lacks
-	q       session.Query
 }
 
 // repaired reads the group at a slot, and shows it as [session.Query].Repair says. Nobody may change the result.
@@ -41,20 +41,18 @@ func (rd *Reading) repaired(slot uint64) ([]session.Message, error) {
 		if err != nil {
 			return nil, 0, err
 		}
-		x, err := rd.Exchange(g, true)
+		x, err := rd.Exchange(g)
 		if err != nil {
 			return nil, 0, err
 		}
-		x.q.Repair = true
 		list := x.messages()
 		return list, rd.DetachAll(list), nil
 	})
 	return *list, err
 }
 
-// Exchange reads a group; ledger says whether calls without a result are looked up
-// there.
-func (rd *Reading) Exchange(g Group, ledger bool) (x Exchange, err error) {
+// Exchange reads a group. It looks up calls without a result in the ledger.
+func (rd *Reading) Exchange(g Group) (x Exchange, err error) {
 	if x.Head, x.Calls, err = rd.shown(g.Head); err != nil {
 		return x, err
 	}
@@ -64,9 +62,6 @@ func (rd *Reading) Exchange(g Group, ledger bool) (x Exchange, err error) {
 			return x, err
 		}
 		x.Results = append(x.Results, answer{one, at.Call})
-	}
-	if !ledger {
-		return x, nil
 	}
 	x.Tools, x.missing = make([]Tool, len(x.Calls)), make([][]string, len(x.Calls))
 	for i, c := range x.Calls {
@@ -123,19 +118,19 @@ func (x *Exchange) messages() []session.Message {
 	return page
 }
 
-// closing returns the results of a call: with Repair exactly one.
+// closing returns exactly one result for a call.
 func (x *Exchange) closing(i int) []session.Message {
 	var list []session.Message
 	for _, a := range x.Results {
 		switch {
 		case a.Index != uint32(i):
-		case x.q.Repair && len(list) > 0:
+		case len(list) > 0:
 			list[0].Others = append(list[0].Others, a.ID)
 		default:
 			list = append(list, a.Message)
 		}
 	}
-	if len(list) == 0 && x.q.Repair {
+	if len(list) == 0 {
 		return []session.Message{x.Interrupted(i)}
 	}
 	return list
@@ -166,22 +161,12 @@ func (x *Exchange) Interrupted(i int) session.Message {
 	return m
 }
 
-// orphan shows a result that closes no call, with Repair behind a call made up
-// for it.
+// orphan shows a result that closes no call behind a call made up for it.
 func (x *Exchange) orphan(m session.Message) []session.Message {
-	if !x.q.Repair {
-		return []session.Message{m}
-	}
 	before := (&Exchange{Head: m}).Beside(session.CallName(m.ID, 0), SyntheticOrphan)
 	before.Role, before.Content = session.RoleAssistant, json.RawMessage(`""`)
-	call := session.Call{Name: m.Name}
-	if call.Name == "" {
-		call.Name = "unknown"
-	}
-	id := m.ToolCallID
-	if id == "" {
-		id = before.ID
-	}
+	call := session.Call{Name: cmp.Or(m.Name, "unknown")}
+	id := cmp.Or(m.ToolCallID, before.ID)
 	before.ToolCalls = wireCalls([]session.Call{call}, []string{id})
 	return []session.Message{before, m}
 }
