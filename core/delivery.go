@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/notify"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/delivery"
 	"github.com/causeway-sync/causeway/protocol"
@@ -30,10 +31,10 @@ type deliverer struct {
 	onAttach    func(protocol.Attach)                // a node asks to attach
 	onWant      func(context.Context, protocol.Want) // another core node lacks something
 	onDoubt     func()                               // the streams hid frames, or were made again
-	doubt       chan struct{}                        // has a value when the stream hid frames; closed by nobody
+	doubt       lifecycle.Bell                       // has a value when the stream hid frames; closed by nobody
 	onOverruled func(protocol.FeedSeq)               // see [streams.StreamHost]
 	dropping    sync.Map                             // names of the nodes whose attachments are to end
-	drops       chan struct{}                        // has a value when there are some; closed by nobody
+	drops       lifecycle.Bell                       // has a value when there are some; closed by nobody
 	encoder     protocol.Encoder
 	started     time.Time
 	timer       *time.Timer
@@ -47,8 +48,8 @@ func newDelivery(n *node.Node, b *bus.Bus, cfg protocol.CoreConfig, log *slog.Lo
 	d := &deliverer{
 		node: n, bus: b, log: log, progress: n.Watch(), ready: ready,
 		inputs: make(chan protocol.CoreInput, delivery.MaxDeliveryInputs), onFact: func(protocol.Fact) {}, started: time.Now(),
-		onWant: func(context.Context, protocol.Want) {}, onDoubt: func() {}, doubt: make(chan struct{}, 1),
-		timer: time.NewTimer(time.Hour), drops: make(chan struct{}, 1), onAttach: func(protocol.Attach) {},
+		onWant: func(context.Context, protocol.Want) {}, onDoubt: func() {}, doubt: lifecycle.NewBell(),
+		timer: time.NewTimer(time.Hour), drops: lifecycle.NewBell(), onAttach: func(protocol.Attach) {},
 	}
 	var err error
 	d.loop, err = delivery.New(deliveryHost{d}, cfg, 0, rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())))
@@ -88,45 +89,30 @@ func (d *deliverer) listen(ctx context.Context) (stop func(), err error) {
 		}
 		d.input(ctx, protocol.Received{From: from, Message: m})
 	}
-	answer := func(_, reply string, data []byte) { d.node.AnswerOp(data, reply, d.bus.Publish) }
-	var c func()
-	for _, subject := range []string{protocol.CoreOpAskSubject, protocol.OpAskSubject} {
-		if c, err = d.bus.Subscribe(subject, answer); err != nil {
-			stop()
-			return nil, fmt.Errorf("listen on %s: %w", subject, err)
-		}
-		cancels = append(cancels, c)
+	answer := func(by func(data []byte, reply string, publish func(string, []byte) error)) func(_, _ string, _ []byte) {
+		return func(_, reply string, data []byte) { by(data, reply, d.bus.Publish) }
 	}
-	tell := func(_, reply string, data []byte) { d.node.Clock().Answer(data, reply, d.bus.Publish) }
-	if c, err = d.bus.Subscribe(protocol.ClockSubjects, tell); err != nil {
-		stop()
-		return nil, fmt.Errorf("listen on %s: %w", protocol.ClockSubjects, err)
-	}
-	cancels = append(cancels, c)
 	name := d.node.Name()
-	bring := func(_, reply string, data []byte) { d.node.AnswerSession(data, reply, d.bus.Publish) }
-	if c, err = d.bus.Subscribe(protocol.SessionSubject(name), bring); err != nil {
-		stop()
-		return nil, fmt.Errorf("listen on %s: %w", protocol.SessionSubject(name), err)
-	}
-	cancels = append(cancels, c)
-	sum := func(_, reply string, data []byte) { d.node.AnswerDigest(data, reply, d.bus.Publish) }
-	for _, subject := range []string{protocol.DigestSubject(name), protocol.DigestSubject(protocol.AllCores)} {
-		if c, err = d.bus.Subscribe(subject, sum); err != nil {
-			stop()
-			return nil, fmt.Errorf("listen on %s: %w", subject, err)
-		}
-		cancels = append(cancels, c)
-	}
-	for _, subject := range []string{
-		protocol.AskSubjectOf(name), protocol.AskSubjectOf(protocol.AllCores), protocol.CreditSubjects(name),
+	for _, s := range []struct {
+		subject string
+		handle  func(subject, reply string, data []byte)
+	}{
+		{protocol.CoreOpAskSubject, answer(d.node.AnswerOp)},
+		{protocol.OpAskSubject, answer(d.node.AnswerOp)},
+		{protocol.ClockSubjects, answer(d.node.Clock().Answer)},
+		{protocol.SessionSubject(name), answer(d.node.AnswerSession)},
+		{protocol.DigestSubject(name), answer(d.node.AnswerDigest)},
+		{protocol.DigestSubject(protocol.AllCores), answer(d.node.AnswerDigest)},
+		{protocol.AskSubjectOf(name), take},
+		{protocol.AskSubjectOf(protocol.AllCores), take},
+		{protocol.CreditSubjects(name), take},
 	} {
-		c, err := d.bus.Subscribe(subject, take)
+		cancel, err := d.bus.Subscribe(s.subject, s.handle)
 		if err != nil {
 			stop()
-			return nil, fmt.Errorf("listen on %s: %w", subject, err)
+			return nil, fmt.Errorf("listen on %s: %w", s.subject, err)
 		}
-		cancels = append(cancels, c)
+		cancels = append(cancels, cancel)
 	}
 	return stop, nil
 }
@@ -177,19 +163,11 @@ func (d *deliverer) waiting(in protocol.CoreInput) []protocol.CoreInput {
 // drop calls [delivery.Delivery.Drop] soon.
 func (d *deliverer) drop(node string) {
 	d.dropping.Store(node, nil)
-	select {
-	case d.drops <- struct{}{}:
-	default:
-	}
+	d.drops.Ring()
 }
 
 // greetAgain calls [delivery.Delivery.GreetAgain] soon.
-func (d *deliverer) greetAgain() {
-	select {
-	case d.doubt <- struct{}{}:
-	default:
-	}
-}
+func (d *deliverer) greetAgain() { d.doubt.Ring() }
 
 // deliveryHost implements [delivery.Host].
 type deliveryHost struct{ d *deliverer }

@@ -5,8 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // diskLook is the pause between looks whether the disk is full.
@@ -20,7 +21,7 @@ func (c *Core) diskFull() bool {
 	if slices.ContainsFunc(c.ingests, func(g *ingest) bool { return g.noRoom.Load() }) {
 		return true
 	}
-	free, err := store.FreeBytes(c.cfg.Data)
+	free, err := disk.FreeBytes(c.cfg.Data)
 	if err != nil {
 		return false // as the store does with a disk that cannot be asked
 	}
@@ -32,18 +33,11 @@ const leastFreeBytes = 64 << 10
 
 // watchDisk keeps the degraded mode disk_full until ctx ends. In a core of several nodes, the [watcher] has the edges move.
 func (c *Core) watchDisk(ctx context.Context) error {
-	tick := time.NewTicker(diskLook)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-		}
+	return lifecycle.Every(ctx, diskLook, func() {
 		full := c.diskFull()
 		c.node.SetDegraded("disk_full", full, diskIsFull)
 		c.othersSilent.Store(full && c.hasPeers() && !c.streamsAnswer(ctx))
-	}
+	})
 }
 
 // othersLead reports whether this node's disk is full while the other core nodes lead all streams. A server that has
@@ -82,17 +76,10 @@ func (c *Core) followStreamBytes(ctx context.Context) error {
 		return err
 	}
 	defer cancel()
-	tick := time.NewTicker(resizeEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-		}
+	return lifecycle.Every(ctx, resizeEvery, func() {
 		err := c.bus.Resize(ctx)
 		if ctx.Err() == nil {
 			c.node.SetDegraded(mode, err != nil, "the streams do not have the size of stream_bytes (%v) yet: %v", c.cfg.StreamBytes, err)
 		}
-	}
+	})
 }

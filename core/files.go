@@ -12,6 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -53,10 +54,8 @@ func (c *Core) carryFiles(ctx context.Context) error {
 				carrying.Go(func() { _ = c.node.Files().Bring(ctx, c.fileWay(name)) }) // it ends with ctx
 			}
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(pause):
+		if err := lifecycle.Sleep(ctx, pause); err != nil {
+			return err
 		}
 	}
 }

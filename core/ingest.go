@@ -11,8 +11,10 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -89,10 +91,8 @@ func (g *ingest) reaches(ctx context.Context, seq uint64) bool {
 		if tries == reachTries {
 			return false
 		}
-		select {
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, reachPause) != nil {
 			return false
-		case <-time.After(reachPause):
 		}
 	}
 	return true
@@ -109,10 +109,8 @@ func (g *ingest) begin(ctx context.Context) error {
 			return nil
 		}
 		g.log.Debug("end of stream not known yet", slog.Int("partition", g.partition), slog.Any("error", err))
-		select {
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, endRetry) != nil {
 			return context.Cause(ctx)
-		case <-time.After(endRetry):
 		}
 	}
 }
@@ -166,14 +164,12 @@ func (g *ingest) take(ctx context.Context, b bus.Batch) error {
 	}
 	stream, done := streams.Stream{Host: g, Partition: g.partition, Partitions: g.bus.Partitions()}, false
 	for stream.Take(b.Stream, msgs, func() { done = true }); !done && g.failed == nil; {
-		select {
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, g.pause) != nil {
 			return context.Cause(ctx)
-		case <-time.After(g.pause):
-			next := g.next
-			g.next = nil
-			next()
 		}
+		next := g.next
+		g.next = nil
+		next()
 	}
 	if g.failed == nil {
 		g.setTaken(b.End())
@@ -209,7 +205,7 @@ func (g *ingest) Ingest(frames []*protocol.Frame, beside func(session.Tx) error,
 	then(refused, err)
 }
 
-func (g *ingest) Passing(err error) bool { return store.Passing(err) }
+func (g *ingest) Passing(err error) bool { return disk.Passing(err) }
 
 func (g *ingest) Later(pause time.Duration, do func()) { g.pause, g.next = pause, do }
 

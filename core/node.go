@@ -253,12 +253,8 @@ func (c *Core) openSync() error {
 	c.node.AskThrough(c.request)
 	c.signals = link.NewSignalWire(c.link)
 	c.node.SignalThrough(c.signals)
-	instance, err := node.NewInstance()
-	if err != nil {
-		return err
-	}
 	mc := c.cfg.syncSettings().EdgeMachine()
-	mc.Node, mc.Instance, mc.Cluster, mc.Origin = c.cfg.Node, instance, c.cfg.ClusterName, c.node.Origin()
+	mc.Node, mc.Instance, mc.Cluster, mc.Origin = c.cfg.Node, node.NewInstance(), c.cfg.ClusterName, c.node.Origin()
 	mc.Placement = c.placement()
 	mc.Everything, mc.UploadOnly, mc.StoresRequired = true, !c.hasPeers(), c.cfg.Required()
 	c.sync, err = node.NewSync(c.node, c.link, node.SyncConfig{

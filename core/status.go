@@ -6,12 +6,12 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/membership"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
@@ -21,10 +21,8 @@ func (c *Core) tellReady(ctx context.Context) error {
 		return ctx.Err() // those who need the streams say why there are none
 	}
 	for !c.admits("") {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(meetRetry):
+		if err := lifecycle.Sleep(ctx, meetRetry); err != nil {
+			return err
 		}
 	}
 	c.log.Info("ready", slog.String("node", c.cfg.Node), slog.String("api", c.Addr()), slog.String("nats", c.NATS()))
@@ -40,10 +38,8 @@ func (c *Core) tellReady(ctx context.Context) error {
 				c.log.Warn("no quorum: " + noQuorum)
 			}
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(quorumEvery):
+		if err := lifecycle.Sleep(ctx, quorumEvery); err != nil {
+			return err
 		}
 	}
 }
@@ -107,10 +103,7 @@ func (c *Core) serves() error {
 // report adds the core's part to the node's status.
 func (c *Core) report(st *service.Status) {
 	cs := &service.CoreStatus{Stores: c.cfg.Nodes(), StoresRequired: c.cfg.Required(), Attached: []string{}}
-	for name := range c.attachedNodes() {
-		cs.Attached = append(cs.Attached, name)
-	}
-	sort.Strings(cs.Attached)
+	cs.Attached = append(cs.Attached, slices.Sorted(maps.Keys(c.attachedNodes()))...)
 	st.Edges = c.reports.Edges()
 	streams := c.bus.Streams()
 	since := c.noQuorumSince(streams, time.Now())

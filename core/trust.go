@@ -14,8 +14,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
 	"github.com/causeway-sync/causeway/internal/cluster/relay"
-	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -34,7 +34,7 @@ func (c *Core) identify() error {
 	case own.Who.Role != peers.Core:
 		return fmt.Errorf("%s is the directory of an edge", c.cfg.Data)
 	case own.Who.Name != c.cfg.Node:
-		return &node.OtherNodeError{Kept: own.Who.Name, Wanted: c.cfg.Node}
+		return &origins.OtherNodeError{Kept: own.Who.Name, Wanted: c.cfg.Node}
 	}
 	c.own = own
 	c.cfg.ClusterName = own.ClusterName(c.cfg.ClusterName, DefaultConfig().ClusterName)

@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 const (
@@ -71,10 +72,8 @@ func (e *Edge) runDismissal(ctx context.Context) error {
 		if e.order != nil {
 			return nil // Run destroys the data when all parts have ended
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(pause):
+		if err := lifecycle.Sleep(ctx, pause); err != nil {
+			return err
 		}
 	}
 }

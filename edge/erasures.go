@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 )
@@ -18,10 +19,10 @@ const (
 
 // statements has what the edge tells the core nodes about its erasures; see [erasure.Statement].
 type statements struct {
-	attachment atomic.Uint64 // the last one that was granted
-	wanted     atomic.Bool   // a core node lacks the statement
-	attached   chan struct{} // has a value after an attach; closed by nobody
-	due        chan struct{} // has a value when a report is to go at once; closed by nobody
+	attachment atomic.Uint64  // the last one that was granted
+	wanted     atomic.Bool    // a core node lacks the statement
+	attached   lifecycle.Bell // has a value after an attach; closed by nobody
+	due        lifecycle.Bell // has a value when a report is to go at once; closed by nobody
 
 	mu     sync.Mutex // guards what follows
 	note   erasure.Note
@@ -30,19 +31,12 @@ type statements struct {
 }
 
 func newStatements(run string) *statements {
-	return &statements{attached: make(chan struct{}, 1), due: make(chan struct{}, 1), note: erasure.Note{Run: run}}
-}
-
-func signal(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
+	return &statements{attached: lifecycle.NewBell(), due: lifecycle.NewBell(), note: erasure.Note{Run: run}}
 }
 
 func (s *statements) granted(attachment uint64) {
 	s.attachment.Store(attachment)
-	signal(s.attached)
+	s.attached.Ring()
 }
 
 // set has a report sent if the core nodes do not know all this. It returns how many bytes of the statement go with it.
@@ -56,7 +50,7 @@ func (s *statements) set(statement []byte, attachment uint64, region string) (se
 		return 0
 	}
 	s.note.Sum, s.note.Attachment = sum, attachment
-	signal(s.due)
+	s.due.Ring()
 	return sent
 }
 

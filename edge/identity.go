@@ -11,6 +11,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -32,13 +34,13 @@ func (e *Edge) identify() error {
 	case own.Who.Role != peers.Edge:
 		return fmt.Errorf("%s is the directory of a core node", e.cfg.Data)
 	case own.Who.Name != e.cfg.Node:
-		return &node.OtherNodeError{Kept: own.Who.Name, Wanted: e.cfg.Node}
+		return &origins.OtherNodeError{Kept: own.Who.Name, Wanted: e.cfg.Node}
 	}
 	records, err := own.OpenRecords(e.cfg.Data, func(err error) { e.log.Warn("record of a node not read", slog.Any("error", err)) })
 	if err != nil {
 		return err
 	}
-	e.own, e.news = own, &news{records: records, log: e.log, due: make(chan struct{}, 1)}
+	e.own, e.news = own, &news{records: records, log: e.log, due: lifecycle.NewBell()}
 	usual := DefaultConfig()
 	e.cfg.ClusterName = own.ClusterName(e.cfg.ClusterName, usual.ClusterName)
 	if e.learnsCores = slices.Equal(e.cfg.Core, usual.Core); e.learnsCores {

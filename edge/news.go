@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // news keeps what the edge knows of the cluster's nodes: which core nodes may sign, where they
@@ -24,7 +25,7 @@ type news struct {
 	// certified takes a new certificate of this node, and that of its issuer.
 	certified func(certificate, issuer []byte)
 	log       *slog.Logger
-	due       chan struct{} // has a value when there may be something new; closed by nobody
+	due       lifecycle.Bell // has a value when there may be something new; closed by nobody
 	// heard counts the reasons to ask, and settled is its value when the last exchange that succeeded began.
 	heard, settled atomic.Uint64
 }
@@ -39,10 +40,7 @@ const (
 // hear has the news asked for soon. It does not wait.
 func (n *news) hear() {
 	n.heard.Add(1)
-	select {
-	case n.due <- struct{}{}:
-	default:
-	}
+	n.due.Ring()
 }
 
 // Unsent implements [authn.TrustExchange]. An exchange that has succeeded leaves nothing unsent.
@@ -65,10 +63,8 @@ func (n *news) Run(ctx context.Context) error {
 		case <-tick.C:
 		case <-n.due:
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(rand.N(newsSpread)):
+		if err := lifecycle.Sleep(ctx, rand.N(newsSpread)); err != nil {
+			return err
 		}
 		heard := n.heard.Load()
 		err := n.fetch(ctx)

@@ -61,7 +61,6 @@ type Edge struct {
 	notReady    time.Time                    // from when on it is worth a warning that the core is not ready; owned by the sync loop
 	started     time.Time
 	secrets     *secret.Reader
-	instance    string // of this run, for the core
 
 	mu    sync.Mutex // guards what follows
 	state service.LinkStatus
@@ -238,15 +237,12 @@ func (e *Edge) openLink() error {
 	e.node.Files().FetchThrough(e.fileWay(), e.attachedCores)
 	e.signals = link.NewSignalWire(e.link)
 	e.node.SignalThrough(e.signals)
-	if e.instance, err = node.NewInstance(); err != nil {
-		return err
-	}
 	mc := e.cfg.syncSettings().EdgeMachine()
-	mc.Node, mc.Instance, mc.Cluster, mc.Origin = e.cfg.Node, e.instance, e.cfg.ClusterName, e.node.Origin()
+	mc.Node, mc.Instance, mc.Cluster, mc.Origin = e.cfg.Node, node.NewInstance(), e.cfg.ClusterName, e.node.Origin()
 	mc.Spaces, mc.Everything = e.carried()
 	mc.Packs, mc.Unchecked = true, lc.TLS == nil
 	sc := node.SyncConfig{Machine: mc, Classify: link.Classify, Compression: e.compression, OnFact: e.onFact}
-	e.statements = newStatements(e.instance)
+	e.statements = newStatements(mc.Instance)
 	sc.OnStatementWanted = func() { e.statements.wanted.Store(true) }
 	if e.node.Near() {
 		e.near = newNear(e.cfg, e.node, e.access, e.log)
@@ -347,19 +343,12 @@ func (e *Edge) answerOp(_, reply string, data []byte) { e.node.AnswerOp(data, re
 
 // watchIncoming tells the sync when a big message is on its way here.
 func (e *Edge) watchIncoming(ctx context.Context) error {
-	tick := time.NewTicker(incomingEvery)
-	defer tick.Stop()
 	var coming liveness.Incoming
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-		}
+	return lifecycle.Every(ctx, incomingEvery, func() {
 		if coming.Look(e.link.Came()) {
 			e.sync.Input(ctx, protocol.Incoming{})
 		}
-	}
+	})
 }
 
 func (e *Edge) linkUp(server string) {

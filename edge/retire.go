@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // retireEvery is the pause between looks whether the core has all that a retired edge wrote.
@@ -25,16 +26,9 @@ func (e *Edge) recordsMoved() {
 
 // runRetired tells the core when a retired edge has sent everything, until ctx ends.
 func (e *Edge) runRetired(ctx context.Context) error {
-	tick := time.NewTicker(retireEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-		}
+	return lifecycle.Every(ctx, retireEvery, func() {
 		if !e.node.Retired() || e.attachedTo() == "" {
-			continue
+			return
 		}
 		sent, err := e.node.AllSent(ctx)
 		if err == nil && sent {
@@ -43,5 +37,5 @@ func (e *Edge) runRetired(ctx context.Context) error {
 		if err != nil && ctx.Err() == nil {
 			e.log.Debug("the core is not told that everything was sent", slog.Any("error", err)) // tried again
 		}
-	}
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 const (
@@ -18,29 +19,22 @@ const (
 
 // runWeb has the core make the web certificate, when the edge needs one and is attached.
 func (e *Edge) runWeb(ctx context.Context) error {
-	tick := time.NewTicker(lookAtWeb)
-	defer tick.Stop()
 	var failed time.Time // when the last question without an answer was put
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-		}
+	return lifecycle.Every(ctx, lookAtWeb, func() {
 		e.mu.Lock()
 		state := e.state
 		e.mu.Unlock()
 		// A new address often ends the connection, and the question with it. The next connection need not wait.
 		paused := time.Since(failed) < webPause && state.Since.Before(failed)
 		if state.State != "attached" || paused || !e.access.WantsWeb() {
-			continue
+			return
 		}
 		asked := time.Now()
 		if err := e.askWeb(ctx); err != nil {
 			failed = asked
 			e.log.Warn("no web certificate from the core", slog.Any("error", err))
 		}
-	}
+	})
 }
 
 func (e *Edge) askWeb(ctx context.Context) error {

@@ -21,10 +21,8 @@ func (h *uplinkHost) AskSession(core string, ask protocol.SessionAsk, then func(
 }
 
 func (n *node) answerSession(question []byte, reply func([]byte)) {
-	var answer []byte
-	err := n.view(func(r session.Reader) (err error) {
-		answer, err = delivery.AnswerSessionWithin(r, question, n.w.limits)
-		return err
+	answer, err := storeread.Value(n.view, func(r session.Reader) ([]byte, error) {
+		return delivery.AnswerSessionWithin(r, question, n.w.limits)
 	})
 	if err == nil {
 		reply(answer)

@@ -28,12 +28,7 @@ func (w *world) agreed(a, b *node, f protocol.Feed) vclock.Seq {
 
 // aheadOfCore reports whether a node holds more of one of its own feeds in a space than some core node does.
 func (w *world) aheadOfCore(n *node, space string) bool {
-	var heads []protocol.FeedHead
-	n.look(func(r session.Reader) (err error) {
-		heads, err = replica.Heads(r, space)
-		return err
-	})
-	return slices.ContainsFunc(heads, func(h protocol.FeedHead) bool {
+	return slices.ContainsFunc(n.headsIn(space), func(h protocol.FeedHead) bool {
 		return own(n.name, h.Origin) && slices.ContainsFunc(w.cores, func(c *node) bool {
 			return c.up && !c.gone && c.serves(space) && w.headSeq(c, h.Feed) < h.Seq
 		})
@@ -50,11 +45,7 @@ func (w *world) headsOf(n *node, r session.Reader, space string) []protocol.Feed
 	w.facts["excuse_unreadable"]++
 	origins := []vclock.Origin{n.origin}
 	for _, o := range w.nodes {
-		list, err := w.headsAt(o, space)
-		if err != nil {
-			w.facts["excuse_unreadable"]++
-		}
-		for _, h := range list {
+		for _, h := range o.headsIn(space) {
 			origins = append(origins, h.Origin)
 		}
 	}
@@ -65,12 +56,4 @@ func (w *world) headsOf(n *node, r session.Reader, space string) []protocol.Feed
 		heads = append(heads, protocol.FeedHead{Feed: f, Head: protocol.Head{Seq: oracle.LengthOf(r, f)}})
 	}
 	return heads
-}
-
-func (w *world) headsAt(n *node, space string) (heads []protocol.FeedHead, err error) {
-	err = n.inspect(func(r session.Reader) error {
-		heads, err = replica.Heads(r, space)
-		return err
-	})
-	return heads, err
 }

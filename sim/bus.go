@@ -47,7 +47,7 @@ func (b *bus) toServer(n *node, data []byte, what string, then func(*node, []byt
 	if server == n { // its own
 		why := b.w.cause
 		b.w.after(inProcess, func() {
-			if b.w.cause = why; n.runs() {
+			if b.w.cause = why; n.up {
 				then(n, data, 0)
 			}
 		})
@@ -71,11 +71,7 @@ func (b *bus) dropped(from, to *node, what, why string, cause uint64) {
 func (b *bus) spread(from, server *node, place protocol.Place, name string, data []byte, what string, cause uint64) {
 	for _, c := range server.area.cores {
 		switch place {
-		case protocol.ToCore, protocol.ToCredit:
-			if c.name != name {
-				continue
-			}
-		case protocol.ToReceiving, protocol.ToNode:
+		case protocol.ToCore, protocol.ToCredit, protocol.ToReceiving, protocol.ToNode:
 			if c.name != name {
 				continue
 			}
@@ -167,11 +163,7 @@ func (n *node) hear(from *node, place protocol.Place, data []byte, what string, 
 			return
 		}
 		n.mustBeEntitled(m)
-		if place == protocol.ToNode || place == protocol.ToReceiving {
-			n.stepEdge(protocol.Received{From: from.name, Message: m})
-			return
-		}
-		if _, want := m.(protocol.Want); want {
+		if _, want := m.(protocol.Want); want || place == protocol.ToNode || place == protocol.ToReceiving {
 			n.stepEdge(protocol.Received{From: from.name, Message: m})
 			return
 		}

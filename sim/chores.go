@@ -105,11 +105,7 @@ func (n *node) answerOp(data []byte, reply func([]byte)) {
 		n.w.facts["message_dropped"]++
 		return
 	}
-	var answer []byte
-	err = n.view(func(r session.Reader) (err error) {
-		answer, err = repair.AnswerOp(r, ask)
-		return err
-	})
+	answer, err := storeread.Value(n.view, func(r session.Reader) ([]byte, error) { return repair.AnswerOp(r, ask) })
 	if err == nil && answer != nil {
 		reply(n.w.forged(answer))
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/author"
 	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
@@ -129,10 +130,8 @@ func (w *world) bringing() string {
 		return ""
 	}
 	for _, n := range w.healthy() {
-		var late []session.LateDot
-		err := n.view(func(r session.Reader) (err error) {
-			late, err = author.LateCleared(r, n.name, 1)
-			return err
+		late, err := storeread.Value(n.view, func(r session.Reader) ([]session.LateDot, error) {
+			return author.LateCleared(r, n.name, 1)
 		})
 		if err != nil || len(late) > 0 {
 			return fmt.Sprintf("%s brings what it wrote to a session that was cleared (%v)", n.lane, err)

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -40,10 +41,7 @@ func (w *world) intend(c Call) *intent {
 			if in.done && !r.Always {
 				return
 			}
-			lane := r.Node
-			if lane == "" {
-				lane = c.Node
-			}
+			lane := cmp.Or(r.Node, c.Node)
 			w.try(in, lane)
 		})
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/ledger"
 )
@@ -248,11 +249,7 @@ func (n *node) view(fn func(session.Reader) error) error {
 
 // viewAround is view for what can go on around a damaged record, which fn names.
 func (n *node) viewAround(fn func(session.Reader) (damage, err error)) error {
-	var damage error
-	err := n.view(func(r session.Reader) (err error) {
-		damage, err = fn(r)
-		return err
-	})
+	damage, err := storeread.Value(n.view, fn)
 	_ = n.noticed(damage) // it has been passed on to be repaired
 	return err
 }

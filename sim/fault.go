@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -70,10 +71,7 @@ func (w *world) await(f *Fault) {
 	run := begun(f)
 	switch f.Kind {
 	case Restore, Clone, LoseSynced:
-		ago := f.Ago
-		if ago == 0 {
-			ago = defaultAgo
-		}
+		ago := cmp.Or(f.Ago, defaultAgo)
 		images := map[*node]*image{}
 		w.after(f.At-ago, func() {
 			for _, n := range w.named(f.Nodes) {

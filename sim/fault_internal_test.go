@@ -7,6 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
 )
 
@@ -83,7 +87,7 @@ func TestDamagedHeadExcusesNoMore(t *testing.T) {
 	alone := w.writes(t, "edge-1")
 	n := w.byLane["edge-1"]
 	n.disk.mem.Rot(n.disk.pick("feed", w.chance.disk), w.chance.disk)
-	if _, err := w.headsAt(n, "default"); err == nil {
+	if _, err := storeread.Value(n.inspect, func(r session.Reader) ([]protocol.FeedHead, error) { return replica.Heads(r, "default") }); err == nil {
 		t.Fatal("the head can be read")
 	}
 	w.strike(Fault{Kind: Wipe, Nodes: []string{"edge-1"}})

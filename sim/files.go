@@ -228,24 +228,16 @@ func (h *filesHost) Held(core string, held protocol.FileHeld) {
 
 // askFile asks a core node about a file; then gets the answer once, nil if none came.
 func (n *node) askFile(core string, m protocol.Message, then func(protocol.Message)) {
-	done := false
-	once := func(m protocol.Message) {
-		if !done {
-			done = true
-			then(m)
+	n.firstAnswer(fileAnswer, func(answered func([]byte)) {
+		n.w.bus.request(n, protocol.FileSubject(core), m, "file", n.w.byName[core][:1], (*node).answerFile, answered)
+	}, func(data []byte, err error) {
+		if err != nil {
+			then(nil)
+			return
 		}
-	}
-	to := n.w.byName[core][:1]
-	n.w.bus.request(n, protocol.FileSubject(core), m, "file", to, (*node).answerFile, func(data []byte) {
-		n.run(func() {
-			m, err := protocol.DecodeMessage(data)
-			if err != nil {
-				m = nil
-			}
-			once(m)
-		})
+		answer, _ := protocol.DecodeMessage(data) // nil if it is malformed
+		then(answer)
 	})
-	n.later(fileAnswer, func() { once(nil) })
 }
 
 // answerFile takes and gives parts at a core node.

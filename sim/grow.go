@@ -39,11 +39,7 @@ func (w *world) join(n *node) {
 	w.small = map[protocol.Feed]vclock.Seq{}
 	for _, c := range before {
 		for _, space := range w.spaces() {
-			heads, err := w.headsAt(c, space)
-			if err != nil {
-				w.facts["excuse_unreadable"]++
-			}
-			for _, h := range heads {
+			for _, h := range c.headsIn(space) {
 				w.small[h.Feed] = max(w.small[h.Feed], h.Seq)
 			}
 		}

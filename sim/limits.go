@@ -93,7 +93,7 @@ func (w *world) measureAnswer(a *writes.Answer) {
 // measurePublished counts the limit at which a frame on its way to the core has ended.
 func (w *world) measurePublished(p protocol.Publish, f *protocol.Frame) {
 	w.limits.Full(frameOps, len(f.Entries), protocol.MaxFrameOps)
-	if f.To() < p.Through && len(f.Entries) < p.MaxOps && opBytes(f) > p.MaxBytes/2 {
+	if f.To() < p.Through && len(f.Entries) < p.MaxOps && wiremsg.OpBytes([]*protocol.Frame{f}) > p.MaxBytes/2 {
 		w.limits.Note(firstFrameBytes, p.MaxBytes == protocol.FirstFrameBytes)
 		w.limits.Note(frameBytesBudget, p.MaxBytes == protocol.FrameBytesBudget)
 	}
@@ -103,7 +103,7 @@ func (w *world) measurePublished(p protocol.Publish, f *protocol.Frame) {
 func (w *world) measureDelivered(asked protocol.ReadMissing, frames []*protocol.Frame) {
 	w.limits.Full(deliverOps, opsIn(frames), protocol.MaxDeliverOps)
 	w.limits.Note(deliverFrames, asked.MaxFrames == 0 && len(frames) >= protocol.MaxDeliverFrames)
-	w.limits.Note(compressAbove, opBytes(frames...) > wiremsg.CompressAbove)
+	w.limits.Note(compressAbove, wiremsg.OpBytes(frames) > wiremsg.CompressAbove)
 }
 
 // measureIngested counts a commit of other nodes' ops that has no room for another full frame.
@@ -120,13 +120,4 @@ func opsIn(frames []*protocol.Frame) (ops int) {
 		ops += len(f.Entries)
 	}
 	return ops
-}
-
-func opBytes(frames ...*protocol.Frame) (size int) {
-	for _, f := range frames {
-		for _, e := range f.Entries {
-			size += len(e.Bytes)
-		}
-	}
-	return size
 }

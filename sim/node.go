@@ -126,9 +126,6 @@ func newNode(w *world, p NodePlan, lane string) *node {
 // listens reports whether a core node's server takes connections.
 func (n *node) listens() bool { return n.up && n.core != nil && !n.paused }
 
-// runs reports whether the process is there, even if it is paused.
-func (n *node) runs() bool { return n.up }
-
 // run does something in the process: at once, after the pause if it is
 // paused, never if it is dead.
 func (n *node) run(do func()) {

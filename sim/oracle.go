@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
@@ -457,10 +458,8 @@ func (n *node) checkRecords(space string) {
 		l, err := n.w.listed(raw)
 		return l.op, err
 	}
-	var found []string
-	err := n.inspect(func(r session.Reader) (err error) {
-		found, err = oracle.AuditRecords(r, space, decode)
-		return err
+	found, err := storeread.Value(n.inspect, func(r session.Reader) ([]string, error) {
+		return oracle.AuditRecords(r, space, decode)
 	})
 	if err != nil {
 		n.w.facts["books_unreadable"]++

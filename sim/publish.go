@@ -5,6 +5,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -25,11 +26,7 @@ func (n *node) publish(p protocol.Publish) {
 	if most := n.w.plan.Budget; most > 0 {
 		p.MaxOps = min(p.MaxOps, most)
 	}
-	var frame *protocol.Frame
-	err := n.view(func(r session.Reader) (err error) {
-		frame, err = replica.PublishFrame(r, p)
-		return err
-	})
+	frame, err := storeread.Value(n.view, func(r session.Reader) (*protocol.Frame, error) { return replica.PublishFrame(r, p) })
 	if err != nil || frame == nil {
 		in, _ := uplink.NotPublished(p, err)
 		n.later(0, func() { n.stepEdge(in) })

@@ -83,7 +83,7 @@ func (r *reader) awaitsCutStream() bool {
 	return r.pos.Seq > r.s.committed && r.s.w.now < r.s.w.history.Healed+2*streams.RewindPatience
 }
 
-func (r *reader) alive() bool { return r.n.boots == r.boot && r.n.runs() }
+func (r *reader) alive() bool { return r.n.boots == r.boot && r.n.up }
 
 // kick has the reader look for messages soon. Every change of the stream or of the network kicks.
 func (r *reader) kick() {

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -10,11 +11,7 @@ import (
 // for [sweep.LostCauseWait]. It tells at which node that is under way.
 func (w *world) releasing() (busy string) {
 	for _, n := range w.healthy() {
-		var list []sweep.WaitingOps
-		err := n.view(func(r session.Reader) (err error) {
-			list, err = sweep.CountWaiting(r)
-			return err
-		})
+		list, err := storeread.Value(n.view, sweep.CountWaiting)
 		if err != nil {
 			return n.lane + ": " + err.Error()
 		}

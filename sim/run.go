@@ -215,17 +215,6 @@ func (n *node) grew(queue, size int) {
 	}
 }
 
-// machinesNamed counts a node and its clones. Each of them gets the messages for all: flow control bounds only
-// its own share, and what exceeds [uplink.MaxUplinkInputs] waits in the buffer of the NATS client.
-func (w *world) machinesNamed(name string) (count int) {
-	for _, n := range w.nodes {
-		if n.name == name {
-			count++
-		}
-	}
-	return count
-}
-
 // Numbers of queues.
 const (
 	queueInputs = iota
@@ -536,7 +525,9 @@ func (w *world) finish() *Result {
 	}
 	for _, n := range w.nodes {
 		largest := n.largest
-		largest[queueInputs].Max *= w.machinesNamed(n.name)
+		// Each clone of a node gets the messages for all of them. Flow control bounds only its own share, and what
+		// exceeds [uplink.MaxUplinkInputs] waits in the buffer of the NATS client.
+		largest[queueInputs].Max *= len(w.byName[n.name])
 		w.history.Samples = append(w.history.Samples, largest[:]...)
 		if n.most.Max > 0 {
 			w.history.Samples = append(w.history.Samples, n.most)

@@ -3,6 +3,7 @@ package sim
 import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/texts"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
@@ -14,10 +15,8 @@ func (w *world) readText(in *intent, n *node, seen *check.Seen) bool {
 		return false
 	}
 	base, _ := versionOf(seen.Version)
-	var seal session.Seal
-	err := n.shown(func(r session.Reader) (err error) {
-		seal, err = session.SealOf(r, in.Call.Space, base)
-		return err
+	seal, err := storeread.Value(n.shown, func(r session.Reader) (session.Seal, error) {
+		return session.SealOf(r, in.Call.Space, base)
 	})
 	if err != nil {
 		w.facts["excuse_unreadable"]++
@@ -39,10 +38,8 @@ func (w *world) typed(in *intent, n *node, a writes.Answer) {
 		w.problem(answersBring, n.lane, "the answer to an edit of %s does not fit the client's text: %v", place, err)
 		return
 	}
-	var shown session.Text
-	err = n.shown(func(r session.Reader) (err error) {
-		shown, err = texts.ReadText(r, &n.texts, in.Call.Space, in.Call.Session, in.Target)
-		return err
+	shown, err := storeread.Value(n.shown, func(r session.Reader) (session.Text, error) {
+		return texts.ReadText(r, &n.texts, in.Call.Space, in.Call.Session, in.Target)
 	})
 	if err == nil && shown.Version == version && shown.Text != now {
 		w.problem(answersBring, n.lane, "the answer to an edit of %s brings the client to %q, the node shows %q",

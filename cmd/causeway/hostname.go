@@ -5,8 +5,8 @@ import (
 	"os"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
 )
 
 // hostNode is the name of a node that was given none: that of its machine, so that two
@@ -40,7 +40,7 @@ func thisHost() string {
 // directory has: the machine may have been renamed since.
 func openNamed[N any](name *string, given bool, open func() (N, error)) (N, error) {
 	n, err := open()
-	if other, ok := errors.AsType[*node.OtherNodeError](err); ok && !given {
+	if other, ok := errors.AsType[*origins.OtherNodeError](err); ok && !given {
 		*name = other.Kept
 		return open()
 	}

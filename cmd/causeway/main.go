@@ -15,11 +15,11 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/store/trial"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
 )
 
 // Exit codes.
@@ -101,7 +101,7 @@ func exitCode(ctx context.Context, err error, stderr io.Writer) int {
 	if _, ok := errors.AsType[usageError](err); ok || errors.Is(err, trial.ErrUnfit) {
 		return exitUsage
 	}
-	if _, ok := errors.AsType[*config.FieldError](err); ok || errors.Is(err, node.ErrWrongNode) || errors.Is(err, inventory.ErrOrdered) || errors.Is(err, store.ErrKey) {
+	if _, ok := errors.AsType[*config.FieldError](err); ok || errors.Is(err, origins.ErrWrongNode) || errors.Is(err, inventory.ErrOrdered) || errors.Is(err, store.ErrKey) {
 		return exitUsage
 	}
 	return exitFailed

@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/digests"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -61,11 +62,7 @@ func (n *Node) Digest(ctx context.Context, q service.DigestQuery) (service.Diges
 
 // waiting counts the ops of a space whose dependencies are missing.
 func (n *Node) waiting(space string) (int, error) {
-	var totals replica.Totals
-	err := n.View(func(r session.Reader) (err error) {
-		totals, err = replica.Count(r, space)
-		return err
-	})
+	totals, err := storeread.Value(n.View, func(r session.Reader) (replica.Totals, error) { return replica.Count(r, space) })
 	return int(totals.Waiting), err
 }
 

@@ -6,11 +6,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 )
 
 // A node that has just started, or has just got a new placement, needs some seconds to compare itself with the others.
@@ -24,10 +26,8 @@ func (n *Node) awaitWhole(ctx context.Context, space string) {
 	ctx, cancel := context.WithTimeout(ctx, compareWithin)
 	defer cancel()
 	for n.wholeness(space).HoldsUp(n.patience()) != "" {
-		select {
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, compareEvery) != nil {
 			return
-		case <-time.After(compareEvery):
 		}
 	}
 }
@@ -61,11 +61,7 @@ func (n *Node) mayCount(space string) error {
 func (n *Node) finishErasures(ctx context.Context, space string) error {
 	cmd := session.Command{Space: space, Session: session.ErasureSession, Do: session.EraseDue{}}
 	for {
-		var due []erase.DueErasure
-		err := n.View(func(r session.Reader) (err error) {
-			due, err = erase.DueErasures(r)
-			return err
-		})
+		due, err := storeread.Value(n.View, erase.DueErasures)
 		if err == nil {
 			if !slices.Contains(due, erase.DueErasure{Space: space, Asked: true}) {
 				return nil

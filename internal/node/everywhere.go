@@ -20,6 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -103,10 +104,8 @@ func (n *Node) checkBound(ctx context.Context, label session.Digest, most *uint6
 // StoreEverywhere is [erase.Everywhere.Store] for the spaces that the node stores, and for those of the named ones that it
 // serves. In a space that is still moving here, the work waits until the node serves it.
 func (n *Node) StoreEverywhere(ctx context.Context, q erase.Everywhere, named []string, all bool) error {
-	var known *erase.Everywhere
-	err := n.View(func(r session.Reader) (err error) {
-		known, err = erase.EverywhereFor(r, q.Label)
-		return err
+	known, err := storeread.Value(n.View, func(r session.Reader) (*erase.Everywhere, error) {
+		return erase.EverywhereFor(r, q.Label)
 	})
 	if err != nil || known != nil && known.At.Wall >= q.At.Wall {
 		return err

@@ -8,9 +8,11 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node/freeable"
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/changelog"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -24,10 +26,8 @@ func (n *Node) ForgetWhen(level func(context.Context) bool) { n.caughtUp = level
 // lookForLate puts the degraded mode in force that tells of writes which came to
 // sessions after they had been forgotten, or takes it out of force.
 func (n *Node) lookForLate() {
-	var late []session.LateDot
-	err := n.View(func(r session.Reader) (err error) {
-		late, err = session.LateDots(r, maxLateCounted)
-		return err
+	late, err := storeread.Value(n.View, func(r session.Reader) ([]session.LateDot, error) {
+		return session.LateDots(r, maxLateCounted)
 	})
 	if err != nil {
 		n.cfg.Log.Warn("late writes not counted", slog.Any("error", err))
@@ -89,20 +89,14 @@ func (n *Node) retention() *service.RetentionStatus {
 func (n *Node) estimateFreeable(ctx context.Context) error {
 	var commit uint64 // that the last estimate saw
 	for pause := n.cfg.Sweep; ; {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(pause):
+		if err := lifecycle.Sleep(ctx, pause); err != nil {
+			return err
 		}
 		now := n.store.Commit()
 		if now == commit {
 			continue
 		}
-		var found freeable.Estimate
-		err := n.View(func(r session.Reader) (err error) {
-			found, err = freeable.Of(ctx, r)
-			return err
-		})
+		found, err := storeread.Value(n.View, func(r session.Reader) (freeable.Estimate, error) { return freeable.Of(ctx, r) })
 		commit, pause = now, max(n.cfg.Sweep, found.Pause())
 		switch {
 		case ctx.Err() != nil:

@@ -42,6 +42,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/sync/startup"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
@@ -464,11 +465,7 @@ func (n *Node) View(fn func(session.Reader) error) error { return n.seen(n.store
 // ViewAround is View for what can go on around a damaged record: fn names the
 // record, which is repaired, and the outcome stands.
 func (n *Node) ViewAround(fn func(session.Reader) (damage, err error)) error {
-	var damage error
-	err := n.View(func(r session.Reader) (err error) {
-		damage, err = fn(r)
-		return err
-	})
+	damage, err := storeread.Value(n.View, fn)
 	_ = n.seen(damage) // it has been passed on to be repaired
 	return err
 }

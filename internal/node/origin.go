@@ -17,12 +17,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/timesync"
 )
 
-// ErrWrongNode says that the data directory belongs to another node or cluster.
-var ErrWrongNode = origins.ErrWrongNode
-
-// OtherNodeError says which node a data directory belongs to.
-type OtherNodeError = origins.OtherNodeError
-
 // newIdentity returns who the node is, for new origins.
 func (n *Node) newIdentity() origins.Identity {
 	epoch := func() (string, error) { return newEpoch(rand.Reader, &n.resumes.clocks) }
@@ -43,12 +37,10 @@ func newEpoch(random io.Reader, clocks origins.MachineClocks) (string, error) {
 }
 
 // NewInstance names this start of the process, so that clones are told apart.
-func NewInstance() (string, error) {
+func NewInstance() string {
 	var b [8]byte
-	if _, err := rand.Read(b[:]); err != nil {
-		return "", fmt.Errorf("name this start of the process: %w", err)
-	}
-	return hex.EncodeToString(b[:]), nil
+	rand.Read(b[:]) // never fails
+	return hex.EncodeToString(b[:])
 }
 
 // reanchor makes the node write under a new origin with a new hybrid clock.

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -37,11 +38,8 @@ func (s *Sync) publish(ctx context.Context, p protocol.Publish) protocol.EdgeInp
 	if parts == 0 {
 		return uplink.Failed(p.Feed, p.Attempt, protocol.Unknown)
 	}
-	var frame *protocol.Frame
-	err := s.node.View(func(r session.Reader) error {
-		var err error
-		frame, err = replica.PublishFrame(r, p)
-		return err
+	frame, err := storeread.Value(s.node.View, func(r session.Reader) (*protocol.Frame, error) {
+		return replica.PublishFrame(r, p)
 	})
 	if err != nil || frame == nil {
 		in, early := uplink.NotPublished(p, err)

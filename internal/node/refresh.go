@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/guests"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
@@ -21,10 +22,8 @@ func (n *Node) refreshGuests(ctx context.Context) error {
 	}
 	var due []guests.GuestRecord
 	for pause := guests.GuestEvery; ; {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(pause):
+		if err := lifecycle.Sleep(ctx, pause); err != nil {
+			return err
 		}
 		if len(due) == 0 {
 			var err error

@@ -181,12 +181,7 @@ func (n *Node) AnswerOp(data []byte, reply string, publish func(subject string, 
 		n.cfg.Log.Warn("question for an op dropped", slog.Any("error", err))
 		return
 	}
-	var answer []byte
-	err = n.View(func(r session.Reader) error {
-		var err error
-		answer, err = repair.AnswerOp(r, ask)
-		return err
-	})
+	answer, err := storeread.Value(n.View, func(r session.Reader) ([]byte, error) { return repair.AnswerOp(r, ask) })
 	if errors.Is(err, session.ErrCorrupt) {
 		return
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -71,11 +72,7 @@ func (n *Node) AllSent(ctx context.Context) (bool, error) {
 		if s.Carried == 0 {
 			continue
 		}
-		var held vclock.Vector
-		err := n.View(func(r session.Reader) (err error) {
-			held, err = replica.Vector(r, s.Space)
-			return err
-		})
+		held, err := storeread.Value(n.View, func(r session.Reader) (vclock.Vector, error) { return replica.Vector(r, s.Space) })
 		if err != nil || !n.awaitCore(ctx, s.Space, held) {
 			return false, err
 		}

@@ -77,9 +77,7 @@ func (n *Node) trySettings(ctx context.Context, space string, m *session.Message
 		before, limited := n.admission.Passed()
 		n.takeOver(s)
 		n.cfg.Log.Info("settings taken over", slog.String("version", m.ID))
-		select {
-		case <-time.After(settingsTrial):
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, settingsTrial) != nil {
 			return
 		}
 		if in, out := n.admission.Passed(); out-limited > in-before {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/internal/sync/ingest"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
@@ -175,7 +175,7 @@ func (h uplinkHost) Lost(l origins.Loss) {
 	h.s.tasks.Go(func() { h.s.node.Lost(ctx, l) })
 }
 
-func (h uplinkHost) Passing(err error) bool { return store.Passing(err) }
+func (h uplinkHost) Passing(err error) bool { return disk.Passing(err) }
 
 func (h uplinkHost) Released(r protocol.FeedSeq) { h.s.node.released(r) }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -33,11 +34,7 @@ func (n *Node) wide() (int, error) {
 	if n.cfg.Versions == LongVersions || n.caughtUp == nil && !n.cfg.Alone {
 		return 0, nil
 	}
-	var upgraded bool
-	err := n.View(func(r session.Reader) (err error) {
-		upgraded, err = legacy.Upgraded(r)
-		return err
-	})
+	upgraded, err := storeread.Value(n.View, legacy.Upgraded)
 	if upgraded && n.cfg.Versions != ShortVersions {
 		return 0, err
 	}

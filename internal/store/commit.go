@@ -26,7 +26,6 @@ func (s *Store) commitWith(b *kv.Batch, drop *badgerdb.Drop) error {
 	next := s.commit + 1
 	atOnce := large || drop != nil // a large commit is to free its memory and its room in the journal
 	if err := s.prepare(next, b, atOnce); err != nil {
-		s.counters.refused.Add(1)
 		return err
 	}
 	if err := s.write(next, b); err != nil {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // populated makes a store with tables, sealed and open value log files, and a
@@ -75,7 +76,7 @@ func judge(t *testing.T, what string, im image, data map[string]string) outcome 
 	im.write(t, o.Dir)
 	s, err := store.Open(o)
 	if err != nil {
-		damage, ok := errors.AsType[*store.DamageError](err)
+		damage, ok := errors.AsType[*disk.DamageError](err)
 		if !ok || !strings.HasPrefix(damage.File, o.Dir) || damage.Hint == "" {
 			t.Errorf("%s: Open = %v, want a DamageError that names a file", what, err)
 		}

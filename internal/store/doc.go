@@ -11,16 +11,16 @@
 //     beside Badger (the high-water file) remembers how far commits have come.
 //   - A directory that was copied or restored says so ([Store.Identity]).
 //   - Damage that Badger would skip, truncate or die of is looked for before
-//     Badger is started. [Open] then returns a [*DamageError]. The blocks of a
+//     Badger is started. [Open] then returns a [*disk.DamageError]. The blocks of a
 //     large store's tables are verified later, but before they are relied on.
 //   - A deleted record stays deleted, although Badger's collector can bring it back.
 //   - After [Store.Compact], no file holds the selected records that were deleted or replaced before.
 //   - With [Options.Keys], values are encrypted in Badger and in the journal. Keys are not, in Badger.
 //   - After a failed fsync nothing is written any more ([ErrFailed]).
 //
-// HAZARD: tables are verified once after the store is opened, and by [Store.Scrub].
+// HAZARD: tables are verified once after the store is opened, and before it is rewritten.
 // If the disk changes a table after that, Badger takes the keys of
-// the damaged block for absent until the next scrub.
+// the damaged block for absent until they are verified again.
 //
 // Group commit: all waiting writes go into one transaction. The committer lingers at most twice as long as the last
 // commit took for the writers that it has just answered, and is woken for several of them at a time. While a group is

@@ -33,18 +33,6 @@ var (
 	ErrRunning = errors.New("store: already running")
 )
 
-// DamageError says that the store cannot be opened because a file is damaged.
-type DamageError = disk.DamageError
-
-// RefusedError says that the operating system refuses what the store needs. What the store holds is not damaged.
-type RefusedError = disk.RefusedError
-
-// Passing reports whether err, of [Store.Update], says that nothing was written and that the same may succeed later.
-func Passing(err error) bool { return disk.Passing(err) }
-
-// FreeBytes returns what an unprivileged process can still write in dir.
-func FreeBytes(dir string) (uint64, error) { return disk.FreeBytes(dir) }
-
 // Loss says that the store, when it was opened, had fewer commits than were
 // acknowledged.
 type Loss struct {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/storetest"
 )
 
@@ -101,7 +102,7 @@ func TestFillOnFullDisk(t *testing.T) {
 	}
 	o := options(t)
 	o.Dir = filepath.Join(dir, "store")
-	if err := fill(o, drawn(200_000)); !store.Passing(err) {
+	if err := fill(o, drawn(200_000)); !disk.Passing(err) {
 		t.Errorf("fill = %v, want that there is no room", err)
 	}
 }
@@ -119,7 +120,7 @@ func TestFillWithoutRoomForTables(t *testing.T) {
 	for i := range 130_000 {
 		list = append(list, session.Entry{Key: fmt.Appendf(nil, "k/%08d", i), Value: []byte(strings.Repeat("v", 150) + fmt.Sprint(i))})
 	}
-	if err := fill(o, list); !store.Passing(err) {
+	if err := fill(o, list); !disk.Passing(err) {
 		t.Errorf("fill = %v, want that there is no room", err)
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/storetest"
 )
 
@@ -32,7 +33,7 @@ func (w *writes) run(t *testing.T, r *running, most int) {
 				n := w.next.Add(1)
 				err := r.Update(func(tx session.Tx) error { return tx.Put(crashKey(n), crashValue(n)) })
 				if err != nil {
-					if !store.Passing(err) {
+					if !disk.Passing(err) {
 						t.Errorf("Update = %v", err)
 					}
 					return
@@ -126,7 +127,7 @@ func TestNoInodes(t *testing.T) {
 	written := 0
 	for ; ; written++ {
 		err := r.Update(putOne(fmt.Sprint("big/", written), big))
-		if store.Passing(err) {
+		if disk.Passing(err) {
 			break
 		}
 		if err != nil || written > 1000 {
@@ -178,7 +179,7 @@ func TestOpenOnFullDisk(t *testing.T) {
 	copied.Dir = filepath.Join(dir, "other-store")
 	for range 3 {
 		s, err := store.Open(copied)
-		if refusal, ok := errors.AsType[*store.RefusedError](err); !ok || !strings.Contains(refusal.Hint, "room") {
+		if refusal, ok := errors.AsType[*disk.RefusedError](err); !ok || !strings.Contains(refusal.Hint, "room") {
 			t.Fatalf("Open on a full disk = %v, %v, want the advice to make room", s, err)
 		}
 	}
@@ -215,7 +216,7 @@ func TestFewDescriptors(t *testing.T) {
 		if errors.Is(err, store.ErrInUse) {
 			t.Fatalf("with %d descriptors: %v", few, err)
 		}
-		refusal, ok := errors.AsType[*store.RefusedError](err)
+		refusal, ok := errors.AsType[*disk.RefusedError](err)
 		if err != nil && (!ok || !strings.Contains(refusal.Hint, "LimitNOFILE")) {
 			t.Errorf("with %d descriptors: Open = %v, want the advice to allow more", few, err)
 		}
@@ -257,7 +258,7 @@ func TestForbiddenFiles(t *testing.T) {
 			return err
 		}
 		s, err := store.Open(o)
-		if refusal, ok := errors.AsType[*store.RefusedError](err); !ok || refusal.Hint == "" {
+		if refusal, ok := errors.AsType[*disk.RefusedError](err); !ok || refusal.Hint == "" {
 			t.Errorf("%s may not be read: Open = %v, %v", path, s, err)
 		}
 		return os.Chmod(path, info.Mode().Perm())

@@ -176,10 +176,7 @@ func (s *Store) gather(g *group, n int) {
 // wake is called after a request was queued. It ends [Store.gather] if the queue is long enough.
 func (s *Store) wake() {
 	if n := s.wanted.Load(); n > 0 && int64(len(s.queue)) >= n {
-		select {
-		case s.gathered <- struct{}{}:
-		default:
-		}
+		s.gathered.Ring()
 	}
 }
 

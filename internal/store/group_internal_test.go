@@ -50,7 +50,7 @@ func TestRunsAgainWithoutWhatWasNotWritten(t *testing.T) {
 	<-again
 	refusal <- disk.Short(syscall.ENOSPC)
 	close(refusal) // later commits have room
-	if err := <-first; !Passing(err) {
+	if err := <-first; !disk.Passing(err) {
 		t.Errorf("the first write = %v, want a refusal for room", err)
 	}
 	if err := <-second; err != nil || !slices.Equal(seen, []string{"1", ""}) {

@@ -94,7 +94,12 @@ func (i *identity) adopt() error {
 // keeps its inode and birth time.
 func (i *identity) record() (id string, err error) {
 	id = strings.ToLower(rand.Text())
-	return id, i.replace(func(path string) (string, error) {
+	return id, i.write(id)
+}
+
+// write stores id with the birthmark of the new file.
+func (i *identity) write(id string) error {
+	return i.replace(func(path string) (string, error) {
 		mark, err := markOf(path)
 		return formatIdentity(id, mark), err
 	})
@@ -107,7 +112,7 @@ func (i *identity) disown() error {
 
 func (i *identity) replace(text func(path string) (string, error)) error {
 	temp := filepath.Join(i.dir, identityFile+".new")
-	if err := os.Remove(temp); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := disk.RemoveIfThere(temp); err != nil {
 		return fmt.Errorf("write identity: %w", err)
 	}
 	file, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
@@ -141,10 +146,7 @@ func Disguise(dir string) error {
 		return fmt.Errorf("identity in %s is damaged", dir)
 	}
 	i := &identity{dir: dir}
-	return i.replace(func(path string) (string, error) {
-		mark, err := markOf(path)
-		return formatIdentity(id, mark), err
-	})
+	return i.write(id)
 }
 
 const identityHead = "causeway store identity 1"
@@ -156,12 +158,11 @@ func formatIdentity(id string, m birthmark) string {
 
 // parseIdentity reads what formatIdentity wrote; ok is false for all else.
 func parseIdentity(text string) (id string, m birthmark, ok bool) {
-	var head string
-	lines := strings.SplitN(text, "\n", 2)
-	if head = lines[0]; head != identityHead || len(lines) < 2 {
+	fields, ok := strings.CutPrefix(text, identityHead+"\n")
+	if !ok {
 		return "", birthmark{}, false
 	}
-	if _, err := fmt.Sscanf(lines[1], "id %s\ninode %d\nborn %d.%d\n", &id, &m.inode, &m.seconds, &m.nanos); err != nil {
+	if _, err := fmt.Sscanf(fields, "id %s\ninode %d\nborn %d.%d\n", &id, &m.inode, &m.seconds, &m.nanos); err != nil {
 		return "", birthmark{}, false
 	}
 	if formatIdentity(id, m) != text {

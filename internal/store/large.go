@@ -29,7 +29,6 @@ func (s *Store) admitLarge(g *group, r *request) error {
 	case !s.large(size):
 	case r.bulk:
 		if err := s.space.admitBulk(size); err != nil {
-			s.counters.refused.Add(1)
 			return err
 		}
 	case size.Memory() > kv.MaxCommitBytes && !s.fits(size):

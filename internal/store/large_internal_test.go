@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/journal"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
@@ -154,7 +155,7 @@ func TestHalfACommitIsDamage(t *testing.T) {
 		t.Errorf("the store opens with %d of %d keys", countLarge(t, s), largeKeys)
 		err = s.Close()
 	}
-	if _, ok := errors.AsType[*DamageError](err); !ok {
+	if _, ok := errors.AsType[*disk.DamageError](err); !ok {
 		t.Errorf("Open = %v, want a DamageError", err)
 	}
 }
@@ -241,7 +242,7 @@ func TestALargeCommitNeedsRoom(t *testing.T) {
 		free.Store(c.free)
 		addresses.Store(c.addresses)
 		err := s.Update(t.Context(), Bulk, writeLarge(1))
-		if found := countLarge(t, s); !errors.Is(err, c.want) || err != nil && !Passing(err) || found != c.keys {
+		if found := countLarge(t, s); !errors.Is(err, c.want) || err != nil && !disk.Passing(err) || found != c.keys {
 			t.Errorf("%+v: Update = %v, and %d keys are there", c, err, found)
 		}
 	}

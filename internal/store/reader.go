@@ -194,7 +194,7 @@ func (r reader) Get(key []byte) ([]byte, error) {
 	if err == nil {
 		return value, nil
 	}
-	return nil, r.store.note(r.snap.base.db.Check().Explain(err))
+	return nil, r.snap.base.db.Check().Explain(err)
 }
 
 func (r reader) get(key []byte) (value []byte, err error) {
@@ -235,7 +235,7 @@ func (r reader) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry,
 	return func(yield func(session.Entry, error) bool) {
 		c, err := r.cursor(prefix, from, reverse)
 		if err != nil {
-			yield(session.Entry{}, r.store.note(err))
+			yield(session.Entry{}, err)
 			return
 		}
 		defer c.close()
@@ -263,7 +263,7 @@ func (r reader) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry,
 				return
 			case covered: // also a damaged record that was written again
 			case err != nil:
-				yield(session.Entry{}, r.store.note(err))
+				yield(session.Entry{}, err)
 				return
 			case !yield(e, nil):
 				return
@@ -386,14 +386,6 @@ func caught(cause any, key []byte, err error) error {
 		return err
 	}
 	return kv.Damaged(key, fmt.Errorf("badger panicked: %v", cause))
-}
-
-// note counts damage.
-func (s *Store) note(err error) error {
-	if errors.Is(err, session.ErrCorrupt) {
-		s.counters.damage.Add(1)
-	}
-	return err
 }
 
 // after gives a key behind all keys with prefix, or nil if there is none.

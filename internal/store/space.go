@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/badgerdb"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
 
@@ -47,7 +48,7 @@ type gauge struct {
 func newGauge(o Options) *gauge {
 	g := &gauge{free: o.Free, reserve: o.ReserveBytes, addresses: badgerdb.AddressGauge(), ballast: newBallast(o)}
 	if g.free == nil {
-		g.free = func() (uint64, error) { return FreeBytes(o.Dir) }
+		g.free = func() (uint64, error) { return disk.FreeBytes(o.Dir) }
 	}
 	return g
 }

@@ -12,16 +12,12 @@ import (
 type counters struct {
 	commits atomic.Uint64
 	groups  atomic.Uint64
-	refused atomic.Uint64
-	damage  atomic.Uint64
 }
 
 // Stats is how the store is doing.
 type Stats struct {
 	Commits     uint64 // number of the last commit, counted over the store's life
 	Groups      uint64 // commits since the store was opened
-	Refused     uint64 // Updates refused because of the reserve
-	Damage      uint64 // reads that met a damaged record
 	Collected   uint64 // value log files given back
 	BytesFree   uint64 // on the disk; 0 if it cannot be asked
 	Reserve     Reserve
@@ -47,7 +43,6 @@ const (
 func (s *Store) Stats() Stats {
 	st := Stats{
 		Commits: s.counters.commits.Load(), Groups: s.counters.groups.Load(),
-		Refused: s.counters.refused.Load(), Damage: s.counters.damage.Load(),
 		Collected: s.db().Collected(), Failed: s.failure(),
 		Unconfirmed: s.unconfirmed, Reserve: ReserveFree,
 	}

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 
 	badger "github.com/dgraph-io/badger/v4"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 	"github.com/causeway-sync/causeway/internal/store/disk"
@@ -63,9 +65,9 @@ type Store struct {
 	copy    *copying                 // nil unless a rewrite copies
 	turns   chan func()              // for the committer to call between two commits; closed by nobody
 
-	queue    chan *request // closed by nobody; readers are Run alone
-	wanted   atomic.Int64  // the length of the queue at which to wake the committer; 0 unless it is in gather
-	gathered chan struct{} // wakes the committer then; holds one, closed by nobody
+	queue    chan *request  // closed by nobody; readers are Run alone
+	wanted   atomic.Int64   // the length of the queue at which to wake the committer; 0 unless it is in gather
+	gathered lifecycle.Bell // wakes the committer then; holds one, closed by nobody
 
 	running atomic.Bool
 	stopped chan struct{} // closed by work when it takes no more requests
@@ -135,8 +137,8 @@ func limitsOf(db *badgerdb.DB, extra int) limits {
 
 // Open opens or makes the store at o.Dir. Badger's goroutines, and one that
 // verifies tables, run until [Store.Close]. It returns [ErrInUse] if another process
-// has the directory, a [*RefusedError] if the operating system is in the way, and
-// a [*DamageError] for a store that is damaged. It returns [ErrKey], and changes nothing, if a key is missing.
+// has the directory, a [*disk.RefusedError] if the operating system is in the way, and
+// a [*disk.DamageError] for a store that is damaged. It returns [ErrKey], and changes nothing, if a key is missing.
 // It returns the error of [badgerdb.CheckBuild] if the program
 // was built with modules under which data would not be safe.
 func Open(o Options) (*Store, error) {
@@ -154,10 +156,7 @@ func Open(o Options) (*Store, error) {
 }
 
 func open(o Options) (*Store, error) {
-	log := o.Log
-	if log == nil {
-		log = slog.New(slog.DiscardHandler)
-	}
+	log := cmp.Or(o.Log, slog.New(slog.DiscardHandler))
 	if err := os.MkdirAll(o.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("make store directory: %w", err)
 	}
@@ -172,7 +171,7 @@ func open(o Options) (*Store, error) {
 	}
 	s := &Store{
 		opt: o, log: log, lock: lock, space: newGauge(o),
-		queue: make(chan *request, kv.MaxWaiting), gathered: make(chan struct{}, 1), stopped: make(chan struct{}),
+		queue: make(chan *request, kv.MaxWaiting), gathered: lifecycle.NewBell(), stopped: make(chan struct{}),
 		ended: make(chan struct{}), closing: make(chan struct{}), broken: make(chan struct{}), cache: newCache(o.Profile),
 		upkeep: make(turnstile, 1), writing: make(turnstile, 1), turns: make(chan func()), reads: readcache.New(),
 		released: make(chan struct{}), bases: map[*base]bool{},

@@ -12,6 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // Records whose values lie in the tables. So many are too large to be verified before the store opens.
@@ -67,7 +68,7 @@ func withDamagedRecord(t *testing.T, im image, i int, damage func(around []byte)
 
 func wantDamageOf(t *testing.T, what string, err error, file string) {
 	t.Helper()
-	if damage, ok := errors.AsType[*store.DamageError](err); !ok || damage.File != file || errors.Is(err, session.ErrCorrupt) {
+	if damage, ok := errors.AsType[*disk.DamageError](err); !ok || damage.File != file || errors.Is(err, session.ErrCorrupt) {
 		t.Fatalf("%s: got %v, want the damage of %s", what, err, file)
 	}
 }

@@ -37,7 +37,6 @@ func (s *Store) Update(ctx context.Context, class Class, fn func(tx session.Tx) 
 		return err
 	}
 	if err := s.space.admit(class); err != nil {
-		s.counters.refused.Add(1)
 		return err
 	}
 	switch class {

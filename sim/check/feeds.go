@@ -139,7 +139,7 @@ func (f *feedCheck) compare(l *list, op *Op, known *listing) {
 		*known = listing{op, l}
 		return
 	}
-	if known.op == op || f.sameOp(l.space, known.op, op) || f.fellBack(l) || f.fellBack(known.by) {
+	if known.op == op || f.sameOp(known.op, op) || f.fellBack(l) || f.fellBack(known.by) {
 		return
 	}
 	f.j.violate(fmt.Sprint("content ", l.space, op.dot()), l.violation(op.Session),
@@ -155,7 +155,7 @@ func (f *feedCheck) fellBack(l *list) bool {
 
 // sameOp reports whether two listings are of one op, one of which may hide what
 // was erased or redacted.
-func (f *feedCheck) sameOp(space string, a, b *Op) bool {
+func (f *feedCheck) sameOp(a, b *Op) bool {
 	if a.Session != b.Session || a.Wall != b.Wall || a.Logical != b.Logical ||
 		a.Key != b.Key && a.Key != "" && b.Key != "" {
 		return false

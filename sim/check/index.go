@@ -403,15 +403,7 @@ func countBefore(moments []time.Duration, begin, end time.Duration) (n int, ok b
 
 // excused reports whether a write may be gone.
 func (s *session) excused(w int32) bool {
-	if s.writes[w].req.excused {
-		return true
-	}
-	for _, v := range s.writes[w].values {
-		if s.ix.h.Excused[v.Value] {
-			return true
-		}
-	}
-	return false
+	return s.writes[w].req.excused || slices.ContainsFunc(s.writes[w].values, func(v Value) bool { return s.ix.h.Excused[v.Value] })
 }
 
 // carries reports whether a node carries a space in the end.

@@ -251,12 +251,7 @@ func (s *session) heldAt(x int32, p place) bool {
 	if p.view >= 0 && s.views[p.view].all.has(x) {
 		return true
 	}
-	for _, a := range s.writes[x].req.acks {
-		if a.process == p.process && a.entry < p.upto {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.writes[x].req.acks, func(a position) bool { return a.process == p.process && a.entry < p.upto })
 }
 
 // eachLearned visits the writes that a process learns of in an entry: those that a read gained, or those of its own request.

@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -203,11 +204,7 @@ func (t *stampTable) judgeNodes(j *judge) {
 			}
 		}
 	}
-	names := make([]anchored, 0, len(byPlace))
-	for name := range byPlace {
-		names = append(names, name)
-	}
-	slices.SortFunc(names, func(a, b anchored) int {
+	names := slices.SortedFunc(maps.Keys(byPlace), func(a, b anchored) int {
 		return cmp.Or(cmp.Compare(a.node, b.node), cmp.Compare(a.epoch, b.epoch), cmp.Compare(a.anchors, b.anchors))
 	})
 	for _, name := range names {

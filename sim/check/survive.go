@@ -1,5 +1,7 @@
 package check
 
+import "slices"
+
 // survive: what was acknowledged is at every healthy node in the end, in what
 // it shows and in its changes, whatever the level of the acknowledgement. It may
 // be gone if somebody replaced, removed or redacted it, if the session was
@@ -111,10 +113,5 @@ func (s *session) mayBeRedacted(w int32) bool {
 	default:
 		return false
 	}
-	for _, id := range ids {
-		if len(s.possible(s.redacts[id])) > 0 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(ids, func(id string) bool { return len(s.possible(s.redacts[id])) > 0 })
 }

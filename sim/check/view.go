@@ -157,12 +157,7 @@ func (s *session) movable(w int32) bool {
 	if !r.sole || r.clashing {
 		return true
 	}
-	for _, id := range s.ids[w] {
-		if len(s.puts[id]) > 1 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s.ids[w], func(id string) bool { return len(s.puts[id]) > 1 })
 }
 
 // find gives the write of this session, and the part of it, that wrote a value;

@@ -10,9 +10,9 @@ import (
 // describe names a write for people.
 func (s *session) describe(w int32) string {
 	r := s.writes[w].req
-	value := ""
+	var path, value string
 	if values := s.writes[w].values; len(values) > 0 {
-		value = values[0].Value
+		path, value = values[0].ID, values[0].Value
 	}
 	call := r.calls[0]
 	switch r.do {
@@ -25,10 +25,6 @@ func (s *session) describe(w int32) string {
 	case Redact:
 		return fmt.Sprintf("the redaction of message %s (call %d)", r.target, call)
 	case Patch:
-		path := ""
-		if values := s.writes[w].values; len(values) > 0 {
-			path = values[0].ID
-		}
 		return fmt.Sprintf("%q at leaf %s (call %d)", value, path, call)
 	case Add:
 		return fmt.Sprintf("the addition of %d to %s (call %d)", r.by, r.target, call)

@@ -24,10 +24,7 @@ func (r *run) heal(ctx context.Context) error {
 	if err := r.net.heal(ctx); err != nil {
 		return err
 	}
-	err := r.each(r.everybody(), func(m *member) error {
-		if m.original != nil || r.keptOut(m) {
-			return nil
-		}
+	err := r.each(r.healthy(), func(m *member) error {
 		m.life.Lock()
 		err := m.resume()
 		m.life.Unlock()
@@ -43,12 +40,7 @@ func (r *run) heal(ctx context.Context) error {
 // keptOut reports whether a fault that is not healed befell the node. Such a
 // node is not looked at in the end.
 func (r *run) keptOut(m *member) bool {
-	for _, f := range r.plan.Faults {
-		if f.Permanent && slices.Contains(f.Nodes, m.lane) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(r.plan.Faults, func(f sim.Fault) bool { return f.Permanent && slices.Contains(f.Nodes, m.lane) })
 }
 
 // healthy gives the nodes that have to agree.

@@ -2,6 +2,7 @@ package live
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -57,10 +58,7 @@ type reply struct {
 // ask sends a question to a node. It returns errUnreachable or errNoAnswer if
 // there is no answer.
 func (w *web) ask(ctx context.Context, node string, q question) (*reply, error) {
-	timeout := q.timeout
-	if timeout == 0 {
-		timeout = requestTimeout
-	}
+	timeout := cmp.Or(q.timeout, requestTimeout)
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	var once sync.Once

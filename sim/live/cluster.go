@@ -175,13 +175,7 @@ func (r *run) everybody() []*member {
 
 // named gives the nodes of a fault that are not gone.
 func (r *run) named(names []string) []*member {
-	var list []*member
-	for _, m := range r.everybody() {
-		if slices.Contains(names, m.lane) {
-			list = append(list, m)
-		}
-	}
-	return list
+	return slices.DeleteFunc(r.everybody(), func(m *member) bool { return !slices.Contains(names, m.lane) })
 }
 
 // startAll starts those of the nodes that are there from the beginning, core nodes of a

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/tool/launch"
 	"github.com/causeway-sync/causeway/sim"
 )
@@ -35,10 +37,7 @@ func (r *run) befall(ctx, faults context.Context, x *sim.Fault) error {
 	}
 	f := &running{Fault: x, images: map[string]string{}}
 	if x.Kind == sim.Restore || x.Kind == sim.Clone || x.Kind == sim.LoseSynced {
-		ago := x.Ago
-		if ago == 0 {
-			ago = defaultAgo
-		}
+		ago := cmp.Or(x.Ago, defaultAgo)
 		if !r.until(ctx, x.At-ago) {
 			return nil
 		}
@@ -105,7 +104,7 @@ func (r *run) flap(ctx, faults context.Context, f *running) error {
 func (r *run) copyStores(f *running) error {
 	for _, m := range r.named(f.Nodes) {
 		to := r.copyName()
-		if !exists(filepath.Join(m.store(), databaseDir)) {
+		if !disk.Exists(filepath.Join(m.store(), databaseDir)) {
 			continue
 		}
 		if err := m.snapshot(to); err != nil {

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/sim/check"
 )
 
@@ -86,12 +88,7 @@ func namesOf(space string, o *check.Op) []string {
 }
 
 func isSafe(space string, o *check.Op, safe map[string]bool) bool {
-	for _, name := range namesOf(space, o) {
-		if safe[name] {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(namesOf(space, o), func(name string) bool { return safe[name] })
 }
 
 // held gives what a node holds: it is asked if it answers, else a copy of its
@@ -102,7 +99,7 @@ func (r *run) held(ctx context.Context, m *member) (h holding, err error) {
 			return h, nil
 		}
 	}
-	if !exists(filepath.Join(m.store(), databaseDir)) {
+	if !disk.Exists(filepath.Join(m.store(), databaseDir)) {
 		return nil, nil
 	}
 	copied := r.copyName()
@@ -164,7 +161,7 @@ func (r *run) bySession(ctx context.Context, m *member, space string) (all []ses
 // is opened by an edge that works alone. A directory without a store holds
 // nothing; one that does not open gives nothing up either, which is noted.
 func (r *run) inspect(ctx context.Context, m *member, dir string) (h holding, err error) {
-	if !exists(filepath.Join(dir, databaseDir)) {
+	if !disk.Exists(filepath.Join(dir, databaseDir)) {
 		return nil, nil
 	}
 	api, err := r.ports.Address(loopback)

@@ -3,6 +3,7 @@ package live
 import (
 	"context"
 	"errors"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 	"github.com/causeway-sync/causeway/sim"
@@ -200,7 +202,7 @@ func TestCopyAndFlip(t *testing.T) {
 	if err != nil || !slices.Equal(got, content) {
 		t.Errorf("the copy has %d bytes, %v, want the %d of the original", len(got), err, len(content))
 	}
-	if exists(filepath.Join(to, "lock")) || exists(filepath.Join(to, "streams")) {
+	if disk.Exists(filepath.Join(to, "lock")) || disk.Exists(filepath.Join(to, "streams")) {
 		t.Error("the copy has what was to be left out")
 	}
 	m := &member{dir: to}
@@ -257,7 +259,7 @@ func TestFiltersTakeRules(t *testing.T) {
 				}
 			}
 			slices.Sort(want)
-			if marks := sortedKeys(got); err != nil || !slices.Equal(marks, want) {
+			if marks := slices.Sorted(maps.Keys(got)); err != nil || !slices.Equal(marks, want) {
 				t.Errorf("%T with %+v counts %v, %v, want %v", f, rules, marks, err, want)
 			}
 		}

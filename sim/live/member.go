@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/tool/launch"
 	"github.com/causeway-sync/causeway/sim"
 )
@@ -182,14 +183,7 @@ func (m *member) send(s syscall.Signal, paused bool) error {
 
 // pause waits; it is false if ctx ended first.
 func pause(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
+	return lifecycle.Sleep(ctx, d) == nil
 }
 
 // removeAll removes a directory of the run.

@@ -3,6 +3,7 @@ package live
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -163,7 +164,7 @@ func (n *network) settle(ctx context.Context) error {
 	if n.filter == nil {
 		return nil
 	}
-	for _, lane := range sortedKeys(moved) {
+	for _, lane := range slices.Sorted(maps.Keys(moved)) {
 		if err := n.filter.apply(ctx, lane, n.rulesOf(lane)); err != nil {
 			return fmt.Errorf("packet filters of %s: %w", lane, err)
 		}

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"os"
@@ -49,15 +50,9 @@ func (o Options) withDefaults() (Options, error) {
 		}
 		o.Binary = path
 	}
-	if o.Speed == 0 {
-		o.Speed = 1
-	}
-	if o.MaxLength == 0 {
-		o.MaxLength = defaultMaxLength
-	}
-	if o.Patience == 0 {
-		o.Patience = defaultPatience
-	}
+	o.Speed = cmp.Or(o.Speed, 1)
+	o.MaxLength = cmp.Or(o.MaxLength, defaultMaxLength)
+	o.Patience = cmp.Or(o.Patience, defaultPatience)
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
 	}

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -79,10 +80,7 @@ func (p *people) intend(ctx, patience context.Context, c sim.Call) {
 		if done && !again.Always {
 			continue
 		}
-		lane := again.Node
-		if lane == "" {
-			lane = c.Node
-		}
+		lane := cmp.Or(again.Node, c.Node)
 		tries.Go(func() { p.try(ctx, in, lane) })
 	}
 }

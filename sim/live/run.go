@@ -366,13 +366,6 @@ func (r *run) cleanUp(ctx context.Context) error {
 	return errors.Join(err, removeAll(r.dir))
 }
 
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
-}
-
-func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
-
 func sortedPairs(m map[[2]string]check.Sample) [][2]string {
 	return slices.SortedFunc(maps.Keys(m), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) })
 }

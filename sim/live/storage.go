@@ -9,10 +9,12 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // copyBlock is how much is copied at a time. Blocks of zeros stay holes: the
@@ -30,12 +32,11 @@ func copyDir(from, to string, skip ...string) error {
 		if err != nil {
 			return err
 		}
-		for _, name := range skip {
-			if rel == name && d.IsDir() {
+		if slices.Contains(skip, rel) {
+			if d.IsDir() {
 				return filepath.SkipDir
-			} else if rel == name {
-				return nil
 			}
+			return nil
 		}
 		target := filepath.Join(to, rel)
 		if d.IsDir() {
@@ -114,7 +115,7 @@ func (m *member) putBack(copied string, silent, lost bool) error {
 		if err := removeAll(to); err != nil {
 			return err
 		}
-		if lost && exists(from) {
+		if lost && disk.Exists(from) {
 			if err := copyDir(from, to); err != nil {
 				return err
 			}

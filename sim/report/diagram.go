@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -231,9 +232,7 @@ func marksOf(r *sim.Result) []mark {
 		}
 		out = append(out, m)
 	}
-	slices.SortStableFunc(out, func(a, b mark) int {
-		return int(min(max((b.To-b.From)-(a.To-a.From), -1), 1))
-	})
+	slices.SortStableFunc(out, func(a, b mark) int { return cmp.Compare(b.To-b.From, a.To-a.From) })
 	const most = 5 * MaxFaults
 	if len(out) > most {
 		out = out[:most]

@@ -88,7 +88,7 @@ func endingOf(s *check.Seen) ending {
 	e.Skipped = max(len(s.Messages)-MaxMessages, 0)
 	for _, m := range s.Messages[e.Skipped:] {
 		e.Messages = append(e.Messages, said{ID: clip(m.ID, 60), Value: clip(m.Value, MaxText), Others: clipAll(m.Others),
-			By: nodeOf(m.Origin), Gone: m.Redacted})
+			By: vclock.Origin(m.Origin).Node(), Gone: m.Redacted})
 	}
 	for _, l := range s.Leaves[:min(len(s.Leaves), MaxMessages)] {
 		e.Leaves = append(e.Leaves, said{ID: clip(l.Path, 60), Value: clip(l.Shown, MaxText), Others: clipAll(l.Others),
@@ -112,11 +112,6 @@ func clipAll(values []string) []string {
 		out = append(out, clip(v, MaxText))
 	}
 	return out
-}
-
-// nodeOf gives the node of an origin.
-func nodeOf(origin string) string {
-	return vclock.Origin(origin).Node()
 }
 
 // doWords says what a call does.

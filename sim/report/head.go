@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"slices"
@@ -29,14 +30,8 @@ type fact struct{ Name, Value, Note string }
 // headOf says what the run was and how it ended.
 func headOf(r *sim.Result, problems []problem) head {
 	h := head{
-		Name: r.Plan.Name, Shows: r.Plan.Shows,
-		Command: r.Command, Seed: strconv.FormatUint(r.Seed, 10), Hash: hex.EncodeToString(r.Hash[:]),
-	}
-	if h.Name == "" {
-		h.Name = "Drawn from the seed"
-	}
-	if h.Command == "" {
-		h.Command = commandOf(r)
+		Name: cmp.Or(r.Plan.Name, "Drawn from the seed"), Shows: r.Plan.Shows,
+		Command: cmp.Or(r.Command, commandOf(r)), Seed: strconv.FormatUint(r.Seed, 10), Hash: hex.EncodeToString(r.Hash[:]),
 	}
 	switch {
 	case len(problems) > 0:

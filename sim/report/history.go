@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -69,11 +70,7 @@ func storiesOf(r *sim.Result, problems []problem) (out []json.RawMessage, left i
 			bad[id] = true
 		}
 	}
-	order := make([]place, 0, len(calls))
-	for p := range calls {
-		order = append(order, p)
-	}
-	slices.SortFunc(order, func(a, b place) int {
+	order := slices.SortedFunc(maps.Keys(calls), func(a, b place) int {
 		return cmp.Or(cmp.Compare(broken[b.String()], broken[a.String()]), cmp.Compare(len(calls[b]), len(calls[a])),
 			cmp.Compare(a.space, b.space), cmp.Compare(a.session, b.session))
 	})

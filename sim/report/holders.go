@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -70,12 +71,7 @@ func newHolders(r *sim.Result) *holders {
 // from gives when a node first held a dot; ok is false if it never did.
 func (h *holders) from(node, space string, d vclock.Dot) (at time.Duration, ok bool) {
 	g := h.grown[holding{node, space, d.Origin}]
-	i, _ := slices.BinarySearchFunc(g, d.Seq, func(g growth, want vclock.Seq) int {
-		if g.seq < want {
-			return -1
-		}
-		return 1
-	})
+	i, _ := slices.BinarySearchFunc(g, d.Seq, func(g growth, want vclock.Seq) int { return cmp.Compare(g.seq, want) })
 	if i == len(g) {
 		return 0, false
 	}

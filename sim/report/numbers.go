@@ -114,7 +114,7 @@ func talliesOf(r *sim.Result) []tally {
 	var out []tally
 	for _, do := range slices.Sorted(maps.Keys(kinds)) {
 		s := kinds[do]
-		t := tally{Do: strings.ReplaceAll(do.String(), "_", " "), Calls: number(s.calls), OK: number(s.ok),
+		t := tally{Do: doWords(do), Calls: number(s.calls), OK: number(s.ok),
 			Core: number(s.core), NoAnswer: number(s.silent), Refused: number(s.refused)}
 		if s.refused > 0 {
 			var named []string

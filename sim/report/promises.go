@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -147,7 +148,7 @@ func problemsOf(r *sim.Result) []problem {
 		case a.When == "":
 			return 0
 		default:
-			return int(min(max(a.At-b.At, -1), 1))
+			return cmp.Compare(a.At, b.At)
 		}
 	})
 	return out

@@ -151,13 +151,9 @@ func (b *builder) callNode(v *value, name, space string, at time.Duration) {
 	case b.drawn:
 	case at < n.Join:
 		b.fail(v, "a call to "+name+" at "+show(at), "one after it joins at "+show(n.Join))
-	case !carries(n, space):
+	case !n.Serves(space):
 		b.fail(v, name+", which does not carry space "+space, "a node that does, or spaces: at the node")
 	}
-}
-
-func carries(n sim.NodePlan, space string) bool {
-	return n.Serves(space)
 }
 
 var moves = []string{"active", "paused", "ended", "reopened"}

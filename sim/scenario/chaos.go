@@ -55,12 +55,7 @@ type chaosSpec struct {
 
 // isChaos reports whether a document is one of Kubernetes.
 func isChaos(v *value) bool {
-	for _, p := range v.pairs {
-		if p.key == "apiVersion" || p.key == "kind" {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(v.pairs, func(p pair) bool { return p.key == "apiVersion" || p.key == "kind" })
 }
 
 // addChaos notes a document; what it says is read when the nodes are known.

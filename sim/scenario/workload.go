@@ -121,7 +121,7 @@ func (b *builder) checkWorkload(o object, w *sim.Workload) {
 		}
 		held := slices.ContainsFunc(where, func(name string) bool {
 			n, _ := b.node(name)
-			return carries(n, space)
+			return n.Serves(space)
 		})
 		if !held {
 			b.fail(o.at("spaces"), strconv.Quote(space)+", which no node of the workload carries", "spaces: at one of them")

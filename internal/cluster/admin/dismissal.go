@@ -30,7 +30,7 @@ func (s *Service) answerDismissal(_ context.Context, subject string, ask []byte)
 	}
 	if erasure == trust.EraseOrdered && string(ask) == trust.DismissalAsk {
 		s.cfg.Audit.Act(audit.Line{By: name, Via: audit.Node, Call: "erase-node", Target: &audit.Target{Name: name}, Answer: audit.Answer(nil)})
-		if _, err := s.cfg.Ledger.Note(trust.DeliveredRecord(id), trust.Revoked{Node: name, At: time.Now()}); err != nil {
+		if err := s.cfg.Ledger.Note(trust.DeliveredRecord(id), trust.Revoked{Node: name, At: time.Now()}); err != nil {
 			s.cfg.Log.Warn("delivery of an order to erase not recorded", slog.String("node", name), slog.Any("error", err))
 		}
 	}

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/x509"
@@ -25,10 +26,7 @@ func (s *Service) answerJoin(ctx context.Context, subject string, data []byte) a
 	if errors.Is(err, trust.ErrWaiting) { // it asks again and again
 		return trust.JoinTold{Code: trust.JoinCode(err), Name: told.Name}
 	}
-	code := trust.JoinCode(err)
-	if code == "" {
-		code = "unavailable"
-	}
+	code := cmp.Or(trust.JoinCode(err), "unavailable")
 	if code != "unavailable" {
 		s.cfg.Audit.Refusal(audit.Line{Via: audit.Node, Call: "join-node"}, code)
 	}
@@ -106,7 +104,7 @@ func (s *Service) waits(ctx context.Context, who trust.Identity, record string, 
 // there may not be before they are there.
 func (s *Service) writeJoined(ctx context.Context, who trust.Identity, record string, j trust.Joined) (bool, error) {
 	if who.Role == peers.Core {
-		_, err := s.cfg.Ledger.Note(record, j)
+		err := s.cfg.Ledger.Note(record, j)
 		return err == nil, err
 	}
 	return s.cfg.Ledger.Write(ctx, record, j)

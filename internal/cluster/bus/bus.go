@@ -1,6 +1,7 @@
 package bus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -116,10 +117,7 @@ func (b *Bus) Start(ctx context.Context, gate Gate) error {
 }
 
 func newBus(cfg Config) *Bus {
-	log := cfg.Log
-	if log == nil {
-		log = slog.New(slog.DiscardHandler)
-	}
+	log := cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	return &Bus{
 		cfg:            cfg,
 		log:            log,
@@ -330,12 +328,10 @@ func (b *Bus) stopServer() error {
 		b.srv.Shutdown()
 		b.srv.WaitForShutdown()
 	}()
-	t := time.NewTimer(shutdownTimeout)
-	defer t.Stop()
 	select {
 	case <-done:
 		return nil
-	case <-t.C:
+	case <-time.After(shutdownTimeout):
 		return fmt.Errorf("core: nats server did not stop within %v", shutdownTimeout)
 	}
 }

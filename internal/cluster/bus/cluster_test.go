@@ -10,6 +10,7 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
@@ -45,7 +46,7 @@ func follow(t *testing.T, b *Bus, from Position) *follower {
 			f.msgs = append(f.msgs, batch.Msgs...)
 			f.pos = batch.End()
 			f.mu.Unlock()
-			signal(f.more)
+			lifecycle.Bell(f.more).Ring()
 			return nil
 		})
 		if !errors.Is(err, context.Canceled) {

@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 
 	"github.com/causeway-sync/causeway/internal/cluster/streamfiles"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // A compaction takes the messages of an op stream off this node's disk, while the stream goes on taking writes:
@@ -251,10 +252,8 @@ func insist(ctx context.Context, try func() error) error {
 		if err == nil || errors.Is(err, server.ErrStoreClosed) || Unavailable(err) || time.Since(began) > compactPatience {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, compactLook) != nil {
 			return fmt.Errorf("%w: %w", err, context.Cause(ctx))
-		case <-time.After(compactLook):
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package bus
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -177,7 +178,7 @@ func (c Config) serverOptions() (*server.Options, error) {
 	o := &server.Options{
 		ServerName:             c.Name,
 		Host:                   host,
-		Port:                   serverPort(port),
+		Port:                   cmp.Or(port, server.RANDOM_PORT),
 		NoLog:                  true, // the adapter is set on the server itself
 		NoSigs:                 true,
 		MaxPayload:             MaxPayloadBytes,
@@ -241,14 +242,6 @@ func (c Config) secure(o *server.Options) {
 	if c.Credentials.Settings.Plain {
 		o.AllowNonTLS, o.TLSHandshakeFirstFallback = true, plainWait
 	}
-}
-
-// serverPort translates "any free port" into the server's word for it.
-func serverPort(port int) int {
-	if port == 0 {
-		return server.RANDOM_PORT
-	}
-	return port
 }
 
 // inboxToken makes a node name fit for one token of a subject.

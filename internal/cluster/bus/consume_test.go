@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // F17: a damaged replica leaves messages out; the leader has them.
@@ -177,7 +179,7 @@ func (h heard) Enabled(context.Context, slog.Level) bool { return true }
 func (h heard) Handle(_ context.Context, r slog.Record) error {
 	r.Attrs(func(a slog.Attr) bool {
 		if strings.Contains(a.Value.String(), h.text) {
-			signal(h.c)
+			lifecycle.Bell(h.c).Ring()
 		}
 		return true
 	})

@@ -10,6 +10,8 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
+
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // Times of a hand-over.
@@ -68,10 +70,8 @@ func (b *Bus) yield(ctx context.Context, step func(context.Context) error) error
 		if err == nil {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, yieldLook) != nil {
 			return err
-		case <-time.After(yieldLook):
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
@@ -140,10 +141,8 @@ func (b *Bus) judgeTwice(ctx context.Context, nc *nats.Conn, name string) error 
 		if err := mayRemove(members, name, b.cfg.Replicas); err != nil || look == 2 {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, lookAgain) != nil {
 			return context.Cause(ctx)
-		case <-time.After(lookAgain):
 		}
 	}
 }

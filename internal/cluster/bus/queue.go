@@ -3,6 +3,8 @@ package bus
 import (
 	"context"
 	"sync"
+
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // maxQueueBytes bounds what waits for the handler, one message over at most.
@@ -13,9 +15,9 @@ const maxQueueBytes = 8 << 20
 //
 // Invariant: bytes is the sum of the data of msgs; len(msgs) <= MaxBatch.
 type queue struct {
-	filled  chan struct{} // has a value after a put; never closed
-	emptied chan struct{} // has a value after a take; never closed
-	ended   chan struct{} // closed by close
+	filled  lifecycle.Bell // has a value after a put; never closed
+	emptied lifecycle.Bell // has a value after a take; never closed
+	ended   chan struct{}  // closed by close
 
 	mu     sync.Mutex // guards what follows
 	stream StreamID
@@ -25,8 +27,8 @@ type queue struct {
 
 func newQueue() *queue {
 	return &queue{
-		filled:  make(chan struct{}, 1),
-		emptied: make(chan struct{}, 1),
+		filled:  lifecycle.NewBell(),
+		emptied: lifecycle.NewBell(),
 		ended:   make(chan struct{}),
 	}
 }
@@ -43,7 +45,7 @@ func (q *queue) put(ctx context.Context, stream StreamID, m Msg) error {
 			return context.Cause(ctx)
 		}
 	}
-	signal(q.filled)
+	q.filled.Ring()
 	return nil
 }
 
@@ -67,7 +69,7 @@ func (q *queue) take(ctx context.Context) (Batch, bool) {
 			return Batch{}, false
 		}
 		if b := q.tryTake(); len(b.Msgs) > 0 {
-			signal(q.emptied)
+			q.emptied.Ring()
 			return b, true
 		}
 		select {
@@ -86,11 +88,4 @@ func (q *queue) tryTake() Batch {
 	b := Batch{Stream: q.stream, Msgs: q.msgs}
 	q.msgs, q.bytes = nil, 0
 	return b
-}
-
-func signal(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
 }

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/cluster/streamfiles"
-	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // reviveBytes must be free on the disk before the streams are started anew.
@@ -40,7 +40,7 @@ func (b *Bus) revive() error {
 	if !b.gaveUp.Load() || b.removed() {
 		return nil
 	}
-	if free, err := store.FreeBytes(b.cfg.Dir); err != nil || free < reviveBytes {
+	if free, err := disk.FreeBytes(b.cfg.Dir); err != nil || free < reviveBytes {
 		return nil
 	}
 	if err := b.srv.ShutdownJetStream(); err != nil {

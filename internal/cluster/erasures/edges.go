@@ -32,14 +32,7 @@ func (s *Service) change(name string, do func(*erasure.Edge)) {
 	do(&e)
 	if s.edges[name] = e; !e.Same(&before) || e.Heard/day != before.Heard/day {
 		s.unkept[name] = true
-		s.keepSoon()
-	}
-}
-
-func (s *Service) keepSoon() {
-	select {
-	case s.changed <- struct{}{}:
-	default:
+		s.changed.Ring()
 	}
 }
 
@@ -111,7 +104,7 @@ func (s *Service) keepEdges(ctx context.Context) error {
 		ended, pause := ctx.Err(), keepPause
 		if err := s.keep(context.WithoutCancel(ctx)); err != nil {
 			s.cfg.Log.Warn("not stored which erasures edges have finished", slog.Any("error", err))
-			s.keepSoon()
+			s.changed.Ring()
 			pause = health.ReportEvery
 		}
 		if ended != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/reports"
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
@@ -47,7 +48,7 @@ type Config struct {
 // Service is a core node's part in the erasure report.
 type Service struct {
 	cfg     Config
-	changed chan struct{} // has a value when records are to be stored; closed by nobody
+	changed lifecycle.Bell // has a value when records are to be stored; closed by nobody
 
 	mu      sync.Mutex // guards what follows
 	edges   map[string]erasure.Edge
@@ -57,7 +58,7 @@ type Service struct {
 
 // Open reads the statements that were stored.
 func Open(cfg Config) (*Service, error) {
-	s := &Service{cfg: cfg, changed: make(chan struct{}, 1), unkept: map[string]bool{}}
+	s := &Service{cfg: cfg, changed: lifecycle.NewBell(), unkept: map[string]bool{}}
 	return s, cfg.Store.View(func(r session.Reader) (err error) {
 		s.edges, err = erasure.EdgesKept(r, time.Now().UnixMilli())
 		return err

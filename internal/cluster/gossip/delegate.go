@@ -54,7 +54,7 @@ func (e delegate) MergeRemoteState(data []byte, _ bool) {
 	if err != nil {
 		e.r.log.Debug("gossip: news not read", slog.Any("error", err))
 	}
-	raise(e.r.wake)
+	e.r.wake.Ring()
 }
 
 // NotifyMerge refuses a call that comes from another cluster, or went there, as
@@ -92,7 +92,7 @@ func (e delegate) NotifyAlive(n *memberlist.Node) error {
 	if err == nil && !c.SameRing(e.r.book.Self()) && c.Node != e.r.book.Self().Node {
 		err = errOtherRing
 	}
-	raise(e.r.wake)
+	e.r.wake.Ring()
 	return err
 }
 
@@ -109,7 +109,7 @@ func (e delegate) NotifyJoin(n *memberlist.Node) {
 	e.r.mu.Lock()
 	e.r.book.Joined(time.Now(), n.Name)
 	e.r.mu.Unlock()
-	raise(e.r.wake)
+	e.r.wake.Ring()
 }
 
 // NotifyLeave implements memberlist's EventDelegate.
@@ -118,7 +118,7 @@ func (e delegate) NotifyLeave(n *memberlist.Node) {
 	e.r.book.Lost(time.Now(), n.Name)
 	delete(e.r.trips, n.Name)
 	e.r.mu.Unlock()
-	raise(e.r.wake)
+	e.r.wake.Ring()
 }
 
 // NotifyUpdate has nothing to add: NotifyAlive heard the card.

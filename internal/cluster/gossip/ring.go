@@ -2,7 +2,6 @@ package gossip
 
 import (
 	"context"
-	"errors"
 	"log"
 	"log/slog"
 	"maps"
@@ -13,6 +12,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/causeway-sync/causeway/internal/auth/secret"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -43,14 +43,14 @@ type Config struct {
 // Enabled reports whether the node takes part.
 func (c Config) Enabled() bool { return c.Listen != "" || len(c.Join) > 0 }
 
-// Ring is a node's part in the gossip. Open it, then Run it, or Close it.
+// Ring is a node's part in the gossip. Start it, then Run it, or Close it.
 type Ring struct {
 	cfg     Config
 	log     *slog.Logger
 	list    *memberlist.Memberlist // nil while the node takes no part; owned by Run
 	keys    *keyring
-	wake    chan struct{} // holds a token when the loop is to look again
-	changed chan struct{} // see Changed
+	wake    lifecycle.Bell // holds a token when the loop is to look again
+	changed lifecycle.Bell // see Changed
 
 	closing  sync.Once
 	closeErr error
@@ -66,25 +66,12 @@ type Ring struct {
 	told      time.Time                // when the others were told last
 }
 
-// Open listens, and reads what was known before. Errors name the address, the
-// key or the file that is wrong.
-func Open(ctx context.Context, cfg Config) (*Ring, error) {
-	r, err := Start(ctx, cfg)
-	if err != nil {
-		return nil, err
-	}
-	if _, down := r.Down(); down != nil {
-		return nil, errors.Join(down, r.Close())
-	}
-	return r, nil
-}
-
-// Start is Open for a node that goes on without the ring: if the address cannot be
-// listened on now, Run tries again. Errors are those of the configuration.
+// Start listens, and reads what was known before. If the address cannot be listened on now, the node goes on without
+// the ring, and Run tries again. Errors are those of the configuration: they name the address, key or file that is wrong.
 func Start(ctx context.Context, cfg Config) (*Ring, error) {
 	r := &Ring{
 		cfg: cfg, log: cfg.Log, trips: make(map[string]time.Duration),
-		wake: make(chan struct{}, 1), changed: make(chan struct{}, 1),
+		wake: lifecycle.NewBell(), changed: lifecycle.NewBell(),
 	}
 	var err error
 	if r.keys, err = openKeys(ctx, cfg.KeyFile, cfg.Secrets); err != nil {
@@ -160,7 +147,7 @@ func (r *Ring) Run(ctx context.Context) error {
 		news = r.book.News()
 		r.mu.Unlock()
 		if news != before {
-			raise(r.changed)
+			r.changed.Ring()
 		}
 		if news != saved && now.Sub(savedAt) >= tellEvery {
 			saved, savedAt = news, now
@@ -267,7 +254,7 @@ func (r *Ring) SetCut(cut bool) {
 	r.mu.Lock()
 	r.book.SetCut(time.Now(), cut)
 	r.mu.Unlock()
-	raise(r.wake)
+	r.wake.Ring()
 }
 
 // SetLoad says how many nodes are attached to this one.
@@ -275,11 +262,4 @@ func (r *Ring) SetLoad(nodes int) {
 	r.mu.Lock()
 	r.announce = r.book.SetLoad(uint32(nodes)) || r.announce
 	r.mu.Unlock()
-}
-
-func raise(flag chan struct{}) {
-	select {
-	case flag <- struct{}{}:
-	default:
-	}
 }

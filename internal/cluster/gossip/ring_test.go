@@ -359,3 +359,15 @@ func TestReachable(t *testing.T) {
 		t.Errorf("Reachable(0.0.0.0:1) = %q, want an address of this machine", got)
 	}
 }
+
+// Open is Start for a test, which cannot go on without the ring.
+func Open(ctx context.Context, cfg Config) (*Ring, error) {
+	r, err := Start(ctx, cfg)
+	if err != nil {
+		return nil, err
+	}
+	if _, down := r.Down(); down != nil {
+		return nil, errors.Join(down, r.Close())
+	}
+	return r, nil
+}

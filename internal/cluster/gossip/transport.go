@@ -2,6 +2,7 @@ package gossip
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -42,10 +43,7 @@ func locate(ctx context.Context, cfg Config, before place) (place, error) {
 	if cfg.at != nil {
 		return cfg.at()
 	}
-	where := cfg.Listen
-	if where == "" {
-		where = "127.0.0.1:0"
-	}
+	where := cmp.Or(cfg.Listen, "127.0.0.1:0")
 	ips, port, err := resolve(ctx, where)
 	if err != nil {
 		return place{}, fmt.Errorf("gossip: listen on %s: %w", where, err)

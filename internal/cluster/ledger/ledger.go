@@ -24,6 +24,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -65,7 +66,7 @@ type Ledger struct {
 	stream         bus.StreamID    // that was read last; owned by Run, as is next
 	next           uint64          // number in the stream
 	read           atomic.Bool     // the stream was read to its end once
-	due            chan struct{}   // has a value when Run has something to do; closed by nobody
+	due            lifecycle.Bell  // has a value when Run has something to do; closed by nobody
 	warned         map[string]bool // edges whose records were refused; owned by the caller of [Ledger.TakeBack]
 
 	recording sync.Mutex // held by RecordStrangers
@@ -85,7 +86,7 @@ func Open(cfg Config) (*Ledger, error) {
 		return nil, err
 	}
 	l := &Ledger{cfg: cfg, records: records, stored: make(map[string]bool), there: make(chan struct{}),
-		due: make(chan struct{}, 1), warned: make(map[string]bool), strangers: make(map[string][]*x509.Certificate)}
+		due: lifecycle.NewBell(), warned: make(map[string]bool), strangers: make(map[string][]*x509.Certificate)}
 	l.revokedAtStart = l.revokedCores()
 	return l, nil
 }
@@ -135,7 +136,7 @@ func (l *Ledger) Secured() (yes bool) {
 func (l *Ledger) Run(ctx context.Context) error {
 	stop, err := l.cfg.Bus.Subscribe(bus.TrustSubject+">", func(_, _ string, data []byte) {
 		l.hear(data)
-		l.wake()
+		l.due.Ring()
 	})
 	if err != nil {
 		return err
@@ -169,14 +170,6 @@ func (l *Ledger) Run(ctx context.Context) error {
 			case <-time.After(storedWithin):
 			}
 		}
-	}
-}
-
-// wake has Run compare the copy and the stream soon. It does not wait.
-func (l *Ledger) wake() {
-	select {
-	case l.due <- struct{}{}:
-	default:
 	}
 }
 
@@ -266,7 +259,7 @@ func (l *Ledger) Lacks() string {
 }
 
 // Refill has the records compared with the stream again, in the background.
-func (l *Ledger) Refill() { l.wake() }
+func (l *Ledger) Refill() { l.due.Ring() }
 
 // store puts a record into the stream, and reports whether it is the first of its name.
 func (l *Ledger) store(ctx context.Context, r trust.Record) (bool, error) {
@@ -316,12 +309,12 @@ func (l *Ledger) Write(ctx context.Context, name string, body any) (first bool, 
 }
 
 // Note makes a record that counts at once at this node; the others are told by Run.
-func (l *Ledger) Note(name string, body any) (trust.Record, error) {
+func (l *Ledger) Note(name string, body any) error {
 	r, err := l.sign(name, body)
-	if err == nil {
-		err = l.take(r, false)
+	if err != nil {
+		return err
 	}
-	return r, err
+	return l.take(r, false)
 }
 
 // Announce is Note for what the other core nodes are to hear at once, if there is a quorum.
@@ -341,7 +334,7 @@ func (l *Ledger) TakeAbroad(records []trust.Record) error {
 	added, err := l.records.Add(records...)
 	if added > 0 {
 		l.cfg.Changed()
-		l.wake()
+		l.due.Ring()
 	}
 	return err
 }
@@ -372,8 +365,7 @@ func (l *Ledger) Introduce() error {
 	if known {
 		return nil
 	}
-	_, err := l.Note(trust.CoreRecord(own.Who.Name, me), me)
-	return err
+	return l.Note(trust.CoreRecord(own.Who.Name, me), me)
 }
 
 // RevokedNodes reports for each node whether it was taken out of the cluster.

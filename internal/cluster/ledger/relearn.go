@@ -26,7 +26,7 @@ func (l *Ledger) TakeBack(edge string, records []trust.Record) (added int, err e
 	if added > 0 {
 		l.cfg.Log.Info("an edge had trust records that this node lacked", slog.String("node", edge), slog.Int("records", added))
 		l.cfg.Changed()
-		l.wake()
+		l.due.Ring()
 	}
 	return added, err
 }
@@ -41,7 +41,7 @@ func (l *Ledger) Meet(chain []*x509.Certificate) {
 	l.mu.Lock()
 	l.strangers[record] = chain
 	l.mu.Unlock()
-	l.wake()
+	l.due.Ring()
 }
 
 // RecordStrangers writes a record for each certificate that was met and still has none. Usually the record was only on its way.
@@ -62,7 +62,7 @@ func (l *Ledger) RecordStrangers() {
 		}
 		l.cfg.Log.Info("an edge has shown a certificate that had no record", slog.String("node", chain[0].Subject.CommonName),
 			slog.String("key", trust.KeyID(chain[0])))
-		if _, err := l.Note(record, shown); err != nil {
+		if err := l.Note(record, shown); err != nil {
 			l.cfg.Log.Warn("record of a node not written", slog.String("record", record), slog.Any("error", err))
 		}
 	}

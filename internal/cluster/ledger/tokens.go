@@ -24,7 +24,7 @@ func (l *Ledger) ShareRevocation(ctx context.Context, r token.Revocation) error 
 func (l *Ledger) NoteRevocation(r token.Revocation) error {
 	name, body, err := recordOf(r)
 	if err == nil {
-		_, err = l.Note(name, body)
+		err = l.Note(name, body)
 	}
 	return err
 }

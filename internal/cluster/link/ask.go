@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -50,7 +51,7 @@ func (q Question) askOver(ctx context.Context, c *dialled) ([]byte, error) {
 		err = ErrNoResponder
 	}
 	if err != nil {
-		return nil, fmt.Errorf("ask core node at %s: %w", q.Addr, cmpErr(ctx.Err(), err))
+		return nil, fmt.Errorf("ask core node at %s: %w", q.Addr, cmp.Or(ctx.Err(), err))
 	}
 	return m.Data, nil
 }

@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -99,7 +100,7 @@ func (d dialer) dial(ctx context.Context, server string) (*dialled, error) {
 	}, (*dialled).discard)
 	if won >= 0 {
 		if won > 0 && routes[won] == nil {
-			c.bypassed = cmpErr(errs[0], errSlowProxy)
+			c.bypassed = cmp.Or(errs[0], errSlowProxy)
 		}
 		return c, nil
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // Join makes the node whose data directory this is a member of the cluster that made the
@@ -41,10 +42,8 @@ func Join(ctx context.Context, data, invitation, name string) (*credentials.Set,
 	d := newDialer(ctx, credentials.ToJoin(i, root.Store), ProxyFromEnvironment())
 	told, err := askAround(ctx, d, i, question)
 	for round := 1; round < joinRounds && errors.Is(err, errUndecided); round++ {
-		select {
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, joinPause) != nil {
 			return nil, err
-		case <-time.After(joinPause):
 		}
 		var again error
 		if told, again = askAround(ctx, d, i, question); again == nil || ctx.Err() == nil { // else the earlier error says more
@@ -139,10 +138,8 @@ func Administer(ctx context.Context, data string, ask trust.AdminAsk) (told trus
 		if err == nil || refused || try == administerTries {
 			return told, err
 		}
-		select {
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, administerPause) != nil {
 			return told, err
-		case <-time.After(administerPause):
 		}
 	}
 }

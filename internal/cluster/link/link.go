@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/sync/liveness"
 )
 
@@ -54,7 +56,7 @@ type Link struct {
 	answered   atomic.Pointer[string] // URL at which somebody answered last
 	tried      tried
 	refusals   chan string                        // see Refusals
-	given      chan struct{}                      // holds a token when there are servers
+	given      lifecycle.Bell                     // holds a token when there are servers
 	conn       atomic.Pointer[linkConn]           // the latest; nil in process
 	dialling   atomic.Pointer[context.CancelFunc] // ends the latest call
 
@@ -88,15 +90,12 @@ func New(cfg Config) (*Link, error) {
 	}
 	l := &Link{
 		cfg:      cfg,
-		log:      cfg.Log,
-		given:    make(chan struct{}, 1),
+		log:      cmp.Or(cfg.Log, slog.New(slog.DiscardHandler)),
+		given:    lifecycle.NewBell(),
 		refusals: make(chan string, 1),
 		heard:    make(map[string]bool),
 		subs:     make(map[uint64]*subscription),
 		inflight: make(map[uint64]context.CancelCauseFunc),
-	}
-	if l.log == nil {
-		l.log = slog.New(slog.DiscardHandler)
 	}
 	l.SetServers(cfg.Servers)
 	return l, nil
@@ -160,7 +159,7 @@ func (l *Link) Run(ctx context.Context) error {
 			switch {
 			case e.closed:
 				l.setDown(e.err)
-				return fmt.Errorf("link closed for good: %w", cmpErr(e.err, ErrDown))
+				return fmt.Errorf("link closed for good: %w", cmp.Or(e.err, ErrDown))
 			case e.up:
 				l.setUp(e.server)
 				ask()
@@ -217,13 +216,6 @@ const pingPatience = time.Minute
 
 // Trip is the last round trip to the core node; zero while the link is down.
 func (l *Link) Trip() time.Duration { return time.Duration(l.trip.Load()) }
-
-func cmpErr(err, otherwise error) error {
-	if err != nil {
-		return err
-	}
-	return otherwise
-}
 
 func (l *Link) connect(ctx context.Context, events chan<- linkEvent) (*nats.Conn, error) {
 	tell := func(e linkEvent) {
@@ -352,7 +344,7 @@ func (l *Link) hangUp(err error) bool {
 	l.up = false
 	l.trip.Store(0)
 	for id, cancel := range l.inflight {
-		cancel(fmt.Errorf("link lost: %w", cmpErr(err, ErrDown)))
+		cancel(fmt.Errorf("link lost: %w", cmp.Or(err, ErrDown)))
 		delete(l.inflight, id)
 	}
 	return was

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -29,9 +30,9 @@ type Pilot struct {
 	// Through gives the address by which a core node is reached that says it
 	// listens at addr; nil: that address.
 	Through func(addr string) string
-	lost    chan struct{} // holds a token when the link has gone down
-	useless chan string   // holds the name of a core node that is to be left
-	given   chan struct{} // holds a token when fixed has changed
+	lost    lifecycle.Bell // holds a token when the link has gone down
+	useless chan string    // holds the name of a core node that is to be left
+	given   lifecycle.Bell // holds a token when fixed has changed
 
 	mu    sync.Mutex // guards what follows
 	fixed []string   // URLs that are known without gossip
@@ -41,8 +42,8 @@ type Pilot struct {
 // NewPilot makes a pilot that chooses among the URLs of fixed and those that ring tells of; ring
 // may be nil. at names the core node that the edge is attached to.
 func NewPilot(link *Link, ring *gossip.Ring, fixed []string, at func() string, log *slog.Logger) *Pilot {
-	return &Pilot{link: link, ring: ring, at: at, log: log, lost: make(chan struct{}, 1), useless: make(chan string, 1),
-		given: make(chan struct{}, 1), fixed: slices.Clone(fixed), guide: newGuide(fixed)}
+	return &Pilot{link: link, ring: ring, at: at, log: log, lost: lifecycle.NewBell(), useless: make(chan string, 1),
+		given: lifecycle.NewBell(), fixed: slices.Clone(fixed), guide: newGuide(fixed)}
 }
 
 func newGuide(fixed []string) *peers.Guide {
@@ -58,10 +59,7 @@ func (p *Pilot) SetFixed(urls []string) {
 		return
 	}
 	p.fixed, p.guide = slices.Clone(urls), newGuide(urls)
-	select {
-	case p.given <- struct{}{}:
-	default:
-	}
+	p.given.Ring()
 }
 
 // Limits of a measurement. The first round is short: the link waits for it.
@@ -74,12 +72,7 @@ const (
 )
 
 // LinkLost has the pilot look soon for core nodes that answer. It does not wait.
-func (p *Pilot) LinkLost() {
-	select {
-	case p.lost <- struct{}{}:
-	default:
-	}
-}
+func (p *Pilot) LinkLost() { p.lost.Ring() }
 
 // Leave has the link leave a core node if another one answers. Otherwise the link stays: that
 // node can still deliver what its store holds. Leave does not wait.

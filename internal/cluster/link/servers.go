@@ -29,10 +29,7 @@ func (l *Link) SetServers(urls []string) {
 	l.servers = slices.Clone(urls)
 	nc := l.nc
 	l.mu.Unlock()
-	select {
-	case l.given <- struct{}{}:
-	default:
-	}
+	l.given.Ring()
 	if nc != nil {
 		l.takeServers(nc)
 	}

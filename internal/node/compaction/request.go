@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
@@ -65,10 +66,8 @@ func (c *Compactor) awaitPurges(ctx context.Context) error {
 		if left, err := c.Unpurged(); left == 0 || err != nil {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, lookEvery/10) != nil {
 			return context.Cause(ctx)
-		case <-time.After(lookEvery / 10):
 		}
 	}
 	return nil

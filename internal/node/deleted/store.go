@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 )
 
 // Store is a store without the records of deleted spaces.
@@ -41,7 +42,7 @@ func Hide(whole *store.Store) (*Store, error) {
 		s.Expect(space)
 	}
 	if len(used) > 0 {
-		s.wake() // to remove their marks
+		s.work.Ring() // to remove their marks
 		err = errors.Join(err, fmt.Errorf("an earlier release has used the half deleted spaces %q: run causeway verify", used))
 	}
 	return s, err
@@ -62,10 +63,8 @@ func (s *Store) Expect(space string) {
 	spaces := maps.Clone(*s.spaces.Load())
 	spaces[space] = true
 	s.spaces.Store(&spaces)
-	s.wake()
+	s.work.Ring()
 }
-
-func (s *Store) wake() { s.work.Ring() }
 
 // hide is called after the snapshot of r was taken, so that spaces has all marks in it.
 func (s *Store) hide(r session.Reader) session.Reader {
@@ -125,11 +124,7 @@ func (s *Store) Await(ctx context.Context, space string) error {
 		s.mu.Lock()
 		ended := s.ended
 		s.mu.Unlock()
-		var marked bool
-		err := s.Store.View(func(r session.Reader) (err error) {
-			marked, err = purge.IsDeleted(r, space)
-			return err
-		})
+		marked, err := storeread.Value(s.Store.View, func(r session.Reader) (bool, error) { return purge.IsDeleted(r, space) })
 		if err != nil || !marked {
 			return err
 		}

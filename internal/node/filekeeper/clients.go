@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -187,16 +188,11 @@ func (k *Keeper) Uploaded(ctx context.Context, space, id, upload string) (held, 
 	}
 	held, size, f, err := k.disk.Uploaded(space, id, upload)
 	if err == nil && held == size && f.ID == "" { // it ended before the file had its name
-		held, file, err = k.Upload(ctx, space, id, upload, held, eof{})
+		held, file, err = k.Upload(ctx, space, id, upload, held, strings.NewReader(""))
 		return held, size, file, err
 	}
 	return held, size, f.ID, k.toldUpload(err)
 }
-
-// eof has nothing to read.
-type eof struct{}
-
-func (eof) Read([]byte) (int, error) { return 0, io.EOF }
 
 // CancelUpload implements [service.FileStore].
 func (k *Keeper) CancelUpload(ctx context.Context, space, id, upload string) error {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -130,12 +131,10 @@ func (k *Keeper) fetchDemand(ctx context.Context, d *demand) {
 	err := k.fetchWhole(ctx, d.file)
 	// The first reader may be just ahead of the upload to the core.
 	for pause := pollEvery; err != nil && !d.retry && !k.cutOff() && k.arriving(d.file); pause = min(2*pause, demandStall/8) {
-		select {
-		case <-time.After(pause):
-			err = k.fetchWhole(ctx, d.file)
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, pause) != nil {
 			return
 		}
+		err = k.fetchWhole(ctx, d.file)
 	}
 	came := k.disk.Holds(d.file)
 	if !came {

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -43,10 +44,8 @@ func (k *Keeper) offerAll(ctx context.Context) {
 			break
 		}
 		k.cfg.Log.Debug("files not offered yet", slog.Any("error", err))
-		select {
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, offerRetry) != nil {
 			return
-		case <-time.After(offerRetry):
 		}
 	}
 	k.mu.Lock()

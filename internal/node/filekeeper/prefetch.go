@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/internal/sync/filesync"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -128,11 +129,8 @@ func (p *prefetcher) Update(do func(session.Tx) error, then func(error)) {
 	p.work(func(ctx context.Context) error { return p.k.node.Update(ctx, do) }, then)
 }
 
-func (p *prefetcher) Indexed() (done bool) {
-	err := p.View(func(r session.Reader) (err error) {
-		done, err = migrate.FilesIndexed(r)
-		return err
-	})
+func (p *prefetcher) Indexed() bool {
+	done, err := storeread.Value(p.View, migrate.FilesIndexed)
 	if err != nil {
 		p.Failed(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -83,9 +84,7 @@ func (k *Keeper) FetchSoon(ctx context.Context, f protocol.File, until time.Time
 		if k.cutOff() || errors.Is(err, refusal.ErrDiskReserve) || time.Now().After(until) {
 			return err
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, pause) != nil {
 			return err
 		}
 	}

@@ -215,14 +215,11 @@ func (p *packing) change(c *session.CopiedChange) {
 
 // values packs the values of a context that one op sets.
 func (p *packing) values(byPath map[string]json.RawMessage) map[string]json.RawMessage {
-	paths, room := make([]string, 0, len(byPath)), session.MaxMessageBytes
-	for path := range byPath {
-		paths, room = append(paths, path), room-len(path)-leafBytes
-	}
-	slices.Sort(paths)
+	paths, room := session.SortedKeys(byPath), session.MaxMessageBytes
 	parts := make([]large.Part, len(paths))
 	for i, path := range paths {
 		parts[i].JSON = new([]byte(byPath[path]))
+		room -= len(path) + leafBytes
 	}
 	p.fit("context", room, parts...)
 	packed := make(map[string]json.RawMessage, len(paths))

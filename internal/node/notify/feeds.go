@@ -109,7 +109,7 @@ func (p *Progress) Touch(h protocol.FeedHead) {
 	p.mu.Lock()
 	p.moved.Touch(h.Feed, h.Head)
 	p.mu.Unlock()
-	p.signal()
+	p.changed.Ring()
 }
 
 func (p *Progress) note(h protocol.FeedHead) {
@@ -117,11 +117,9 @@ func (p *Progress) note(h protocol.FeedHead) {
 	ahead := p.moved.Note(h.Feed, h.Head)
 	p.mu.Unlock()
 	if ahead {
-		p.signal()
+		p.changed.Ring()
 	}
 }
-
-func (p *Progress) signal() { p.changed.Ring() }
 
 // reset forgets a feed's furthest head: the feed was cut back.
 func (p *Progress) reset(f protocol.Feed, h protocol.Head) {

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node/degraded"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
@@ -134,10 +135,8 @@ func (g *Gate) Await(ctx context.Context, space string) error {
 		if waited >= requestWait {
 			return errClosed
 		}
-		select {
-		case <-ctx.Done():
+		if lifecycle.Sleep(ctx, lookEvery) != nil {
 			return context.Cause(ctx)
-		case <-time.After(lookEvery):
 		}
 	}
 }
@@ -165,10 +164,8 @@ func (g *Gate) Run(ctx context.Context) error {
 		if last {
 			<-ctx.Done()
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(pause):
+		if err := lifecycle.Sleep(ctx, pause); err != nil {
+			return err
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -33,7 +34,7 @@ func ReadWith(keys *keyring.Ring, from io.Reader, to Target) (c End, err error) 
 		return c, err
 	}
 	if err != nil || k != aHead || !slices.Contains([]string{magic, incrementMagic, sealedMagic}, string(key)) {
-		return c, fmt.Errorf("this is no backup that this version can read: %w", orDamaged(err))
+		return c, fmt.Errorf("this is no backup that this version can read: %w", cmp.Or(err, ErrDamaged))
 	}
 	var h Head
 	if err := json.Unmarshal(value, &h); err != nil {
@@ -76,13 +77,6 @@ func ReadWith(keys *keyring.Ring, from io.Reader, to Target) (c End, err error) 
 			return c, err
 		}
 	}
-}
-
-func orDamaged(err error) error {
-	if err == nil {
-		return ErrDamaged
-	}
-	return err
 }
 
 // ended reads the last record, and compares it with what was read.

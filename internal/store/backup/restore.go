@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
@@ -202,9 +203,5 @@ func (t *restoring) finish() error {
 			return err
 		}
 	}
-	place, err := os.Open(t.place)
-	if err != nil {
-		return err
-	}
-	return errors.Join(place.Sync(), place.Close())
+	return disk.SyncDir(t.place)
 }

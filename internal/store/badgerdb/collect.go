@@ -10,6 +10,7 @@ import (
 
 	badger "github.com/dgraph-io/badger/v4"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
@@ -65,7 +66,7 @@ func (db *DB) collectOnce(ctx context.Context, rewrite func(ValueFile) error) (e
 	}
 	db.collected.Add(1)
 	for disk.Exists(file.path) { // Badger deletes it when no iterator is open
-		if err := sleep(ctx, look); err != nil {
+		if err := lifecycle.Sleep(ctx, look); err != nil {
 			return err
 		}
 	}

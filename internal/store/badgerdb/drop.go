@@ -13,6 +13,7 @@ import (
 
 	badger "github.com/dgraph-io/badger/v4"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
@@ -145,7 +146,7 @@ const (
 func (db *DB) AwaitCalm(ctx context.Context) error {
 	crowded := func(l badger.LevelInfo) bool { return (l.Level == 0 || l.IsBaseLevel) && l.Score >= 1 }
 	for end := time.Now().Add(calmPatience); slices.ContainsFunc(db.Levels(), crowded) && time.Now().Before(end); {
-		if err := sleep(ctx, look); err != nil {
+		if err := lifecycle.Sleep(ctx, look); err != nil {
 			return err
 		}
 	}
@@ -195,7 +196,7 @@ func (db *DB) AwaitDeletions(ctx context.Context) error {
 			for _, t := range db.Tables() {
 				delete(waiting, tablePath(dir, t.ID))
 			}
-			if err := errors.Join(db.Ready(), sleep(ctx, look)); err != nil {
+			if err := errors.Join(db.Ready(), lifecycle.Sleep(ctx, look)); err != nil {
 				return fmt.Errorf("wait for the deletion of %s: %w", path, err)
 			}
 		}

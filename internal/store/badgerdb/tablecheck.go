@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
@@ -100,7 +101,7 @@ func (c *TableCheck) run(ctx context.Context) {
 				return
 			}
 			c.db.cfg.Log.Warn("table is verified later", slog.Any("error", err))
-			if sleep(ctx, checkRetry) != nil {
+			if lifecycle.Sleep(ctx, checkRetry) != nil {
 				return
 			}
 		}
@@ -129,16 +130,7 @@ func (c *TableCheck) pacer(ctx context.Context) func(bytes int64) error {
 		if pause := c.db.cfg.Pause; pause != nil {
 			return pause(ctx)
 		}
-		return sleep(ctx, checkPause)
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
+		return lifecycle.Sleep(ctx, checkPause)
 	}
 }
 

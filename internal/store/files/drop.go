@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -16,10 +17,10 @@ func (s *Store) Drop(f protocol.File) error {
 	defer s.naming.Unlock()
 	_, err := s.takeAway(s.path(f), os.Remove)
 	for _, id := range s.keyIDs() {
-		err = errors.Join(err, remove(withKey(s.path(f), id)+partSuffix))
+		err = errors.Join(err, disk.RemoveIfThere(withKey(s.path(f), id)+partSuffix))
 	}
 	for _, suffix := range []string{waitingSuffix, damagedSuffix, evictedSuffix} {
-		err = errors.Join(err, remove(s.path(f)+suffix))
+		err = errors.Join(err, disk.RemoveIfThere(s.path(f)+suffix))
 	}
 	return err
 }
@@ -47,16 +48,16 @@ func (s *Store) dropAllBut(space, session string, keep map[string]bool) error {
 		switch id, _, _ := strings.Cut(e.Name(), "."); {
 		case keep[id] || e.Name() == labelName: // the label goes last: after a crash it leads to what is left
 		case protocol.ValidFileID(e.Name()):
-			_, err = s.takeAway(filepath.Join(dir, id), remove)
+			_, err = s.takeAway(filepath.Join(dir, id), disk.RemoveIfThere)
 		default:
-			err = remove(filepath.Join(dir, e.Name()))
+			err = disk.RemoveIfThere(filepath.Join(dir, e.Name()))
 		}
 		if err != nil {
 			return err
 		}
 	}
 	if len(keep) > 0 {
-		return syncDir(dir)
+		return disk.SyncDir(dir)
 	}
 	s.dropsSynced = false
 	return os.RemoveAll(dir)
@@ -69,7 +70,7 @@ func (s *Store) SyncDrops() error {
 	if s.dropsSynced {
 		return nil
 	}
-	if err := syncDir(s.Dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := disk.SyncDir(s.Dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	s.dropsSynced = true

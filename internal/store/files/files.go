@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -94,7 +95,7 @@ func (s *Store) enter(space, session string) (string, error) {
 	if err := s.writeSynced(label, space+"\n"+session); err != nil {
 		return "", err
 	}
-	return dir, errors.Join(syncDir(dir), syncDir(s.Dir), syncDir(filepath.Dir(s.Dir)))
+	return dir, errors.Join(disk.SyncDir(dir), disk.SyncDir(s.Dir), disk.SyncDir(filepath.Dir(s.Dir)))
 }
 
 // writeSynced writes a small file, whole or not at all.
@@ -113,14 +114,6 @@ func (s *Store) writeSynced(path, text string) error {
 		return errors.Join(err, os.Remove(file.Name()))
 	}
 	return nil
-}
-
-func syncDir(path string) error {
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
 }
 
 // lock takes a path for a writer; false: somebody else writes there.
@@ -239,7 +232,7 @@ func (s *Store) finish(file *os.File, made *sums, sealed *sealer, f protocol.Fil
 	if err := s.install(file.Name(), f, made.size, waits); err != nil {
 		return f, err
 	}
-	return f, errors.Join(syncDir(filepath.Dir(file.Name())), file.Close())
+	return f, errors.Join(disk.SyncDir(filepath.Dir(file.Name())), file.Close())
 }
 
 // Open opens a file; [ErrUnknown] if it is not here.
@@ -348,7 +341,7 @@ func (s *Store) Add(part protocol.FilePart, waits bool) (held int64, whole bool,
 	if _, err = s.name(p, size, part.File, waits); err != nil {
 		return 0, false, errors.Join(err, p.file.Close(), os.Remove(path))
 	}
-	return p.held, true, remove(path)
+	return p.held, true, disk.RemoveIfThere(path)
 }
 
 // roomToName returns an error unless [Store.name] has room for a file of so many bytes.

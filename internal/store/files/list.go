@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -30,7 +31,7 @@ type Entry struct {
 func (s *Store) List(space, session string) ([]Entry, error) { return s.listOf(space, session, "") }
 
 // Has reports whether anything is stored for a session: files, parts of files, or notes about them.
-func (s *Store) Has(space, session string) bool { return exists(s.place(space, session)) }
+func (s *Store) Has(space, session string) bool { return disk.Exists(s.place(space, session)) }
 
 // ListDamaged gives the files of a session that were found damaged, and are not replaced yet.
 func (s *Store) ListDamaged(space, session string) ([]Entry, error) {

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -42,12 +43,12 @@ func (s *Store) rekeyPlace(ctx context.Context, dir string) error {
 			err = fmt.Errorf("encrypt %s: %w", path, failed)
 		}
 	}
-	return unlessGone(dir, cmp.Or(err, syncDir(dir)))
+	return unlessGone(dir, cmp.Or(err, disk.SyncDir(dir)))
 }
 
 // unlessGone returns err, unless err says that something is missing and path was removed meanwhile.
 func unlessGone(path string, err error) error {
-	if errors.Is(err, fs.ErrNotExist) && !exists(path) {
+	if errors.Is(err, fs.ErrNotExist) && !disk.Exists(path) {
 		return nil
 	}
 	return err
@@ -64,9 +65,9 @@ func (s *Store) rekeyEntry(ctx context.Context, path string) error {
 		}
 		return unlessGone(base+damagedSuffix, s.rekeyDamaged(ctx, base))
 	case strings.HasSuffix(name, partSuffix) && path != withKey(base, s.keyID())+partSuffix: // the sender begins again
-		return remove(path)
+		return disk.RemoveIfThere(path)
 	case strings.HasPrefix(name, newPrefix) && !strings.HasPrefix(name, s.tempPrefix()): // left by a crash
-		return remove(path)
+		return disk.RemoveIfThere(path)
 	case strings.HasSuffix(name, infoSuffix):
 		return unlessGone(path, s.rekeyInfo(base))
 	case strings.HasPrefix(name, upPrefix):
@@ -182,15 +183,15 @@ func (s *Store) rekeyUpload(path string) error {
 			return err
 		})
 	}
-	if err := errors.Join(err, old.file.Close(), syncDir(filepath.Dir(path))); err != nil {
+	if err := errors.Join(err, old.file.Close(), disk.SyncDir(filepath.Dir(path))); err != nil {
 		return err
 	}
 	for _, id := range outdated {
 		if isRegular(withKey(path, id)) {
-			err = errors.Join(err, remove(withKey(path, id)))
+			err = errors.Join(err, disk.RemoveIfThere(withKey(path, id)))
 		}
 	}
-	return errors.Join(err, syncDir(filepath.Dir(path)))
+	return errors.Join(err, disk.SyncDir(filepath.Dir(path)))
 }
 
 // rewrite puts a new file of about so many bytes at path, with the times of the old one. If the old file is removed or
@@ -207,7 +208,7 @@ func (s *Store) rewrite(old *os.File, path string, size int64, write func(to *os
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, remove(file.Name())) }()
+	defer func() { err = errors.Join(err, disk.RemoveIfThere(file.Name())) }()
 	if err := errors.Join(write(file), file.Sync(), file.Close()); err != nil {
 		return err
 	}

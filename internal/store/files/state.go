@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -19,10 +20,10 @@ const (
 )
 
 // Settle notes that enough core nodes have a file.
-func (s *Store) Settle(f protocol.File) error { return remove(s.path(f) + waitingSuffix) }
+func (s *Store) Settle(f protocol.File) error { return disk.RemoveIfThere(s.path(f) + waitingSuffix) }
 
 // Waits reports whether too few core nodes are known to have a file.
-func (s *Store) Waits(f protocol.File) bool { return exists(s.path(f) + waitingSuffix) }
+func (s *Store) Waits(f protocol.File) bool { return disk.Exists(s.path(f) + waitingSuffix) }
 
 // Unsettle notes that too few core nodes have a file, and returns its size; [ErrUnknown] if the file is not here.
 func (s *Store) Unsettle(f protocol.File) (size int64, err error) {
@@ -52,20 +53,20 @@ func (s *Store) Evict(f protocol.File) (bool, error) {
 }
 
 // Holds reports whether a whole file is here, without reading it.
-func (s *Store) Holds(f protocol.File) bool { return exists(s.path(f)) }
+func (s *Store) Holds(f protocol.File) bool { return disk.Exists(s.path(f)) }
 
 // Wanted reports whether a file was here, and was evicted or found damaged.
 func (s *Store) Wanted(f protocol.File) bool {
 	s.naming.Lock() // an eviction removes the file before it leaves its mark
 	defer s.naming.Unlock()
-	return exists(s.path(f)+evictedSuffix) || exists(s.path(f)+damagedSuffix)
+	return disk.Exists(s.path(f)+evictedSuffix) || disk.Exists(s.path(f)+damagedSuffix)
 }
 
 // Evicted reports whether a file was removed by [Store.Evict], and has not come back.
 func (s *Store) Evicted(f protocol.File) bool {
 	s.naming.Lock() // as in Wanted
 	defer s.naming.Unlock()
-	return exists(s.path(f) + evictedSuffix)
+	return disk.Exists(s.path(f) + evictedSuffix)
 }
 
 // setAside takes a damaged file out of use, so that a good copy can take its place, and reports whether it did. opened
@@ -107,14 +108,14 @@ func (s *Store) install(from string, f protocol.File, size int64, waits bool) er
 			return err
 		}
 	}
-	known := exists(path)
+	known := disk.Exists(path)
 	if err := os.Rename(from, path); err != nil {
 		return err
 	}
 	if !known {
 		s.tally.add(filepath.Dir(path), 1, size)
 	}
-	return errors.Join(remove(path+damagedSuffix), remove(path+evictedSuffix))
+	return errors.Join(disk.RemoveIfThere(path+damagedSuffix), disk.RemoveIfThere(path+evictedSuffix))
 }
 
 // takeAway removes or renames a whole file, and reports whether the file was there. The caller holds s.naming.
@@ -138,27 +139,15 @@ const completePrefix = "complete-"
 // MarkComplete notes that a core node has got all files of the other core nodes. incarnation names its present
 // storage, so the mark does not hold for a copy of the directory.
 func (s *Store) MarkComplete(incarnation string) error {
-	return errors.Join(os.MkdirAll(filepath.Join(s.Dir, completePrefix+incarnation), 0o700), syncDir(s.Dir))
+	return errors.Join(os.MkdirAll(filepath.Join(s.Dir, completePrefix+incarnation), 0o700), disk.SyncDir(s.Dir))
 }
 
 // WasComplete reports whether [Store.MarkComplete] was called for this incarnation.
 func (s *Store) WasComplete(incarnation string) bool {
-	return exists(filepath.Join(s.Dir, completePrefix+incarnation))
-}
-
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
+	return disk.Exists(filepath.Join(s.Dir, completePrefix+incarnation))
 }
 
 func isRegular(path string) bool {
 	info, err := os.Lstat(path)
 	return err == nil && info.Mode().IsRegular()
-}
-
-func remove(path string) error {
-	if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return nil
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -59,7 +60,7 @@ func (s *Store) Begin(space, session string, size int64) (upload string, err err
 	if err != nil {
 		return "", err
 	}
-	return upload, errors.Join(file.Close(), syncDir(dir))
+	return upload, errors.Join(file.Close(), disk.SyncDir(dir))
 }
 
 // uploadAt returns the path and the size of an upload. The size is -1 until it is known.
@@ -166,7 +167,7 @@ func (s *Store) Describe(space, session, upload string, size int64, metadata str
 	if err := s.writeSynced(path+infoSuffix, s.sealInfo(path, strconv.FormatInt(size, 10)+"\n"+metadata)); err != nil {
 		return err
 	}
-	return syncDir(filepath.Dir(path))
+	return disk.SyncDir(filepath.Dir(path))
 }
 
 // Metadata returns the metadata of an upload, or "" if it has none.
@@ -251,7 +252,7 @@ func (s *Store) Upload(space, session, upload string, at int64, from io.Reader) 
 	if err := os.Symlink(f.ID, path); err != nil || p.keys == nil { // the client may ask again
 		return held, f, err
 	}
-	return held, f, remove(p.file.Name())
+	return held, f, disk.RemoveIfThere(p.file.Name())
 }
 
 // spool copies a part into a temporary file and verifies it. So an upload never holds bytes that
@@ -300,19 +301,19 @@ func (s *Store) Cancel(space, session, upload string) error {
 	defer s.naming.Unlock()
 	known := false
 	for _, id := range s.keyIDs() {
-		if exists(withKey(path, id)) {
-			known, err = true, errors.Join(err, remove(withKey(path, id)))
+		if disk.Exists(withKey(path, id)) {
+			known, err = true, errors.Join(err, disk.RemoveIfThere(withKey(path, id)))
 		}
 	}
 	if !known {
 		return fmt.Errorf("upload %.80q: %w", upload, ErrUnknown)
 	}
-	return errors.Join(err, remove(path+infoSuffix))
+	return errors.Join(err, disk.RemoveIfThere(path+infoSuffix))
 }
 
 // describesUpload reports whether path is the metadata of an upload that is still there.
 func (s *Store) describesUpload(path string) bool {
 	upload, ok := strings.CutSuffix(path, infoSuffix)
-	return ok && (slices.ContainsFunc(s.keyIDs(), func(id string) bool { return exists(withKey(upload, id)) }) ||
-		exists(withKey(upload, s.keyID()))) // see [Store.openUpload]
+	return ok && (slices.ContainsFunc(s.keyIDs(), func(id string) bool { return disk.Exists(withKey(upload, id)) }) ||
+		disk.Exists(withKey(upload, s.keyID()))) // see [Store.openUpload]
 }

@@ -6,6 +6,7 @@ import (
 	"iter"
 	"maps"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/kv"
@@ -211,29 +212,9 @@ func (m *Mem) Mend(key []byte) {
 	delete(m.sound, string(key))
 }
 
-// RotAny flips one bit in a random record and returns its key, nil if the store
-// is empty.
-func (m *Mem) RotAny(random *rand.Rand) []byte {
-	if m.keys.Len() == 0 {
-		return nil
-	}
-	target := random.IntN(m.keys.Len())
-	for key := range m.keys.Scan("", "", false, false) {
-		if target == 0 {
-			m.Rot([]byte(key), random)
-			return []byte(key)
-		}
-		target--
-	}
-	return nil
-}
-
 // Pick returns the key of a random record below prefix, nil if there is none.
 func (m *Mem) Pick(prefix []byte, random *rand.Rand) []byte {
-	var keys []string
-	for key := range m.keys.Scan(string(prefix), "", false, false) {
-		keys = append(keys, key)
-	}
+	keys := slices.Collect(m.keys.Scan(string(prefix), "", false, false))
 	if len(keys) == 0 {
 		return nil
 	}

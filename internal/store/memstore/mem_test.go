@@ -187,9 +187,6 @@ func TestCloneSharesNothing(t *testing.T) {
 	if !errors.Is(err, session.ErrCorrupt) {
 		t.Errorf("Get of a rotten record = %v, want ErrCorrupt", err)
 	}
-	if key := m.RotAny(rand.New(rand.NewPCG(4, 0))); string(key) != "k" {
-		t.Errorf("RotAny = %q, want k", key)
-	}
 }
 
 // What a transaction wrote before it panicked is gone, as after an error.

@@ -4,7 +4,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
 	"github.com/causeway-sync/causeway/internal/store/migrate/resurrected"
-	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 )
 
 // audited reports whether no audit is due. The marker, n/audit, is set while one is.
@@ -16,11 +16,7 @@ func audited(r session.Reader) (bool, error) {
 // audit reports what the faults of the first release have left in the store, see [legacy.Audit], and removes erased
 // records that have come back. It stays due as long as it finds something that users have to correct.
 func audit(h Host) error {
-	var a *legacy.Audit
-	err := h.View(func(r session.Reader) (err error) {
-		a, err = legacy.BeginAudit(r)
-		return err
-	})
+	a, err := storeread.Value(h.View, legacy.BeginAudit)
 	if a == nil || err != nil {
 		return err
 	}
@@ -44,17 +40,7 @@ func removeResurrected(h Host) error {
 	if err := h.RenewTombstones(); err != nil {
 		return err
 	}
-	var spaces []string
-	err := h.View(func(r session.Reader) (err error) {
-		spaces, err = replica.Spaces(r)
-		return err
-	})
-	for from := []byte(nil); len(spaces) > 0 && err == nil; {
-		if from, err = removeResurrectedFrom(h, spaces[0], from); from == nil {
-			spaces = spaces[1:]
-		}
-	}
-	return err
+	return eachBatch(h, removeResurrectedFrom)
 }
 
 // removeResurrectedFrom looks at some op records, and returns the key of the next one.

@@ -3,6 +3,7 @@ package migrate
 import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 )
 
 // noteRemains has the node compact its store if any op was emptied or folded. Earlier releases deleted the records of an
@@ -10,15 +11,11 @@ import (
 func noteRemains(update Update) error {
 	return update(func(tx session.Tx) error {
 		for _, prefix := range []string{"h/", "e/"} {
-			found := false
-			for _, err := range tx.Scan([]byte(prefix), nil, false) {
-				if err != nil {
-					return err
-				}
-				found = true
-				break
+			first, err := storeread.OneEntry(tx, []byte(prefix), nil, false)
+			if err != nil {
+				return err
 			}
-			if found {
+			if first.Key != nil {
 				return purge.NoteUnknownRemains(tx)
 			}
 		}

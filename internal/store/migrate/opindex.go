@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -17,14 +18,13 @@ type opIndex struct {
 }
 
 // build reads all ops, and notes those that belong into the index.
-func (x opIndex) build(h Host) error {
-	var spaces []string
-	err := h.View(func(r session.Reader) (err error) {
-		spaces, err = replica.Spaces(r)
-		return err
-	})
+func (x opIndex) build(h Host) error { return eachBatch(h, x.buildFrom) }
+
+// eachBatch calls batch for each space, again and again until batch returns no key to go on from.
+func eachBatch(h Host, batch func(h Host, space string, from []byte) (next []byte, err error)) error {
+	spaces, err := storeread.Value(h.View, replica.Spaces)
 	for from := []byte(nil); len(spaces) > 0 && err == nil; {
-		if from, err = x.buildFrom(h, spaces[0], from); from == nil {
+		if from, err = batch(h, spaces[0], from); from == nil {
 			spaces = spaces[1:]
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 )
 
 // Update runs a transaction, and returns when it is committed.
@@ -78,11 +79,7 @@ func (l list) atStart(update Update, foreign bool) error {
 }
 
 func (l list) inBackground(h Host) error {
-	var done []uint64
-	err := h.View(func(r session.Reader) (err error) {
-		done, err = l.finished(r)
-		return err
-	})
+	done, err := storeread.Value(h.View, func(r session.Reader) ([]uint64, error) { return l.finished(r) })
 	if err != nil {
 		return fmt.Errorf("find the migrations that are due: %w", err)
 	}

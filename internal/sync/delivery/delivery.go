@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
@@ -72,11 +73,7 @@ func New(host Host, cfg protocol.CoreConfig, most int, rng *rand.Rand) (*Deliver
 
 // Start takes in what the store holds. Nothing else is done before the first call after it.
 func (d *Delivery) Start() error {
-	var held []protocol.CoreInput
-	err := d.host.View(func(r session.Reader) (err error) {
-		held, err = CoreStart(r)
-		return err
-	})
+	held, err := storeread.Value(d.host.View, CoreStart)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package erasure
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -51,10 +52,7 @@ func (l *Log) Undo(e *Entry) Undoing {
 
 // request returns the erasure of a label for which a session was erased, or else the entry itself.
 func (l *Log) request(e *Entry) *Entry {
-	if cause := l.byDot[e.Cause]; cause != nil {
-		return cause
-	}
-	return e
+	return cmp.Or(l.byDot[e.Cause], e)
 }
 
 // repeats reports whether two entries are one request, which several nodes may have taken.

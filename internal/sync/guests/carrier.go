@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -29,11 +30,7 @@ type Carrier struct {
 
 // NewCarrier loads the guests of the last run. run steps the uplink, which then calls [Carrier.Turn].
 func NewCarrier(host Host, m *protocol.EdgeConfig, s syncconfig.Settings, run func()) (*Carrier, error) {
-	var kept []GuestRecord
-	err := host.View(func(r session.Reader) (err error) {
-		kept, err = GuestsKept(r)
-		return err
-	})
+	kept, err := storeread.Value(host.View, GuestsKept)
 	return &Carrier{host: host, run: run, guests: newGuests(host.Now(), m.Node, s.GuestIdle, m.Spaces, kept, s.Limits)}, err
 }
 

@@ -117,11 +117,7 @@ func (r *Repairer) Mend(c *session.CorruptError, then func()) {
 
 // sound reports whether a record is there and can be read.
 func (r *Repairer) sound(key []byte) bool {
-	var held []byte
-	err := r.Host.View(func(v session.Reader) (err error) {
-		held, err = v.Get(key)
-		return err
-	})
+	held, err := storeread.Value(r.Host.View, func(v session.Reader) ([]byte, error) { return v.Get(key) })
 	return err == nil && held != nil
 }
 

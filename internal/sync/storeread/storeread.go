@@ -73,3 +73,12 @@ func OneEntry(r session.Reader, prefix, from []byte, reverse bool) (session.Entr
 	}
 	return session.Entry{}, nil
 }
+
+// Value runs read inside view, and returns the result of read with the error of view.
+func Value[T any](view func(func(session.Reader) error) error, read func(session.Reader) (T, error)) (value T, err error) {
+	err = view(func(r session.Reader) (err error) {
+		value, err = read(r)
+		return err
+	})
+	return value, err
+}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -176,11 +177,7 @@ func (s *Stream) refuse(frames []*protocol.Frame, refused []error, then func()) 
 			continue
 		}
 		f := frames[i]
-		var seen protocol.FrameSeen
-		err := s.Host.View(func(r session.Reader) (err error) {
-			seen, err = RefusedFrame(r, f)
-			return err
-		})
+		seen, err := storeread.Value(s.Host.View, func(r session.Reader) (protocol.FrameSeen, error) { return RefusedFrame(r, f) })
 		s.Host.Refused(f, errors.Join(why, err))
 		switch {
 		case errors.Is(err, session.ErrCorrupt): // it is repaired, and the frame comes again if it is needed

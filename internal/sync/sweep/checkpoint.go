@@ -43,14 +43,10 @@ func (s *Sweep) Checkpoint(then func()) {
 	ran := s.Host.Ran()
 	var due []session.Command
 	for _, changed := range s.Host.Changed(s.covered) {
-		err := s.Host.View(func(r session.Reader) error {
-			more, err := Checkpoints(r, s.Node, changed, s.Wide, s.Host.Cutoff())
-			due = append(due, more...)
-			return err
+		more := lookUp(s, func(r session.Reader) ([]session.Command, error) {
+			return Checkpoints(r, s.Node, changed, s.Wide, s.Host.Cutoff())
 		})
-		if err != nil {
-			s.putOff(err)
-		}
+		due = append(due, more...)
 	}
 	if len(due) > 0 && !s.Host.Level() { // a node that is behind would write one for each step of its way
 		then()

@@ -16,14 +16,7 @@ import (
 // eraseLabelled carries out requests to erase by label. Each node finishes the requests of its own clients. What
 // arrives from other nodes is left to the core, so that not every edge writes the same erasures.
 func (s *Sweep) eraseLabelled(then func()) {
-	var due []erase.DueErasure
-	err := s.Host.View(func(r session.Reader) (err error) {
-		due, err = erase.DueErasures(r)
-		return err
-	})
-	if err != nil {
-		s.putOff(err)
-	}
+	due := lookUp(s, erase.DueErasures)
 	maps.DeleteFunc(s.rounds, func(space string, _ *erasureRound) bool {
 		return !slices.ContainsFunc(due, func(d erase.DueErasure) bool { return d.Space == space })
 	})

@@ -93,15 +93,10 @@ func (s *Sweep) commit(do func(session.Tx) error, then func(ok bool)) {
 }
 
 // notices lists a batch of the notices with moments from from to by.
-func (s *Sweep) notices(from, by uint64) (list []session.Replacement) {
-	err := s.Host.View(func(r session.Reader) (err error) {
-		list, err = session.Replacements(r, from, by, SweepBatch)
-		return err
+func (s *Sweep) notices(from, by uint64) []session.Replacement {
+	return lookUp(s, func(r session.Reader) ([]session.Replacement, error) {
+		return session.Replacements(r, from, by, SweepBatch)
 	})
-	if err != nil {
-		s.putOff(err)
-	}
-	return list
 }
 
 // dateNotices dates the new notices when that is due, and keeps the store's age while dated ones wait.
@@ -166,10 +161,8 @@ func (s *Sweep) freeDue(after time.Duration, then func()) {
 	}
 	s.took(len(due))
 	callback.Each(due, func(n session.Replacement, next func()) {
-		var dots []vclock.Dot
-		err := s.Host.View(func(r session.Reader) (err error) {
-			dots, err = retention.Unexamined(r, n, purge.PurgeBatch)
-			return err
+		dots, err := storeread.Value(s.Host.View, func(r session.Reader) ([]vclock.Dot, error) {
+			return retention.Unexamined(r, n, purge.PurgeBatch)
 		})
 		if err != nil {
 			s.putOff(err)

@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -131,19 +132,23 @@ func (s *Sweep) putOff(err error) {
 	s.Host.PutOff(err)
 }
 
+// lookUp reads from the store. An error puts the sweep off; what was read until then is still returned.
+func lookUp[T any](s *Sweep, read func(session.Reader) (T, error)) T {
+	found, err := storeread.Value(s.Host.View, read)
+	if err != nil {
+		s.putOff(err)
+	}
+	return found
+}
+
 // inSteps commits step until it says that there is no more, or fails.
 func (s *Sweep) inSteps(step func(session.Tx) (more bool, err error), done func()) {
 	callback.Repeat(func(then func(bool)) {
 		var more bool
-		s.Host.Update(func(tx session.Tx) (err error) {
+		s.commit(func(tx session.Tx) (err error) {
 			more, err = step(tx)
 			return err
-		}, func(err error) {
-			if err != nil {
-				s.putOff(err)
-			}
-			then(more && err == nil)
-		})
+		}, func(ok bool) { then(more && ok) })
 	}, done)
 }
 
@@ -158,14 +163,7 @@ func (s *Sweep) try(do func(then func(error)), then func()) {
 }
 
 func (s *Sweep) expire(then func()) {
-	var due []session.Due
-	err := s.Host.View(func(r session.Reader) (err error) {
-		due, err = s.Host.Idle(r)
-		return err
-	})
-	if err != nil {
-		s.putOff(err)
-	}
+	due := lookUp(s, s.Host.Idle)
 	due = slices.DeleteFunc(due, func(d session.Due) bool { return s.Host.Wholeness(d.Space).Lacks() })
 	s.took(len(due))
 	callback.Each(due, func(d session.Due, next func()) {
@@ -196,18 +194,13 @@ func (s *Sweep) expireOne(d session.Due, then func(error)) {
 }
 
 func (s *Sweep) purge(then func()) {
-	var gone []replica.Gone
-	err := s.Host.View(func(r session.Reader) (err error) {
+	gone := lookUp(s, func(r session.Reader) ([]replica.Gone, error) {
 		holds := s.Host.Holds
 		if s.Alone {
 			holds = nil
 		}
-		gone, err = Purgeable(r, holds)
-		return err
+		return Purgeable(r, holds)
 	})
-	if err != nil {
-		s.putOff(err)
-	}
 	s.took(len(gone))
 	callback.Each(gone, func(g replica.Gone, next func()) {
 		s.inSteps(func(tx session.Tx) (bool, error) {
@@ -225,14 +218,9 @@ func (s *Sweep) purge(then func()) {
 
 // carry brings what this node wrote to sessions that were cleared meanwhile to the next ones.
 func (s *Sweep) carry(then func()) {
-	var late []session.LateDot
-	err := s.Host.View(func(r session.Reader) (err error) {
-		late, err = author.LateCleared(r, s.Node, SweepBatch)
-		return err
+	late := lookUp(s, func(r session.Reader) ([]session.LateDot, error) {
+		return author.LateCleared(r, s.Node, SweepBatch)
 	})
-	if err != nil {
-		s.putOff(err)
-	}
 	callback.Each(late, func(l session.LateDot, next func()) {
 		cmd := session.Command{Space: l.Space, Session: l.Session, Actor: s.Node, Do: session.CarryLate{}}
 		s.try(func(then func(error)) { s.Host.Forget(cmd, then) }, next)
@@ -308,10 +296,8 @@ func (s *Sweep) notice(fresh []session.Over, ran time.Duration, then func()) {
 		then()
 		return
 	}
-	s.Host.Update(func(tx session.Tx) error { return s.forgetting.Notice(tx, fresh, ran) }, func(err error) {
-		if err != nil {
-			s.putOff(err)
-		} else {
+	s.commit(func(tx session.Tx) error { return s.forgetting.Notice(tx, fresh, ran) }, func(ok bool) {
+		if ok {
 			s.forgetting.Noticed(ran)
 		}
 		then()

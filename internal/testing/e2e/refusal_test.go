@@ -11,9 +11,9 @@ import (
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/edge"
-	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -43,8 +43,8 @@ func TestRefusedStarts(t *testing.T) {
 	}{
 		{"port in use", func(cfg *edge.Config) { cfg.API = s.Config.API }, syscall.EADDRINUSE, s.Config.API},
 		{"directory in use", func(cfg *edge.Config) { cfg.Data = s.Dir }, store.ErrInUse, s.Dir},
-		{"directory of another node", func(cfg *edge.Config) { cfg.Node, cfg.Data = "edge-9", stopped(t, c) }, node.ErrWrongNode, `"edge-9"`},
-		{"directory of another cluster", func(cfg *edge.Config) { cfg.Node, cfg.ClusterName, cfg.Data = "spare", "other", stopped(t, c) }, node.ErrWrongNode, `"other"`},
+		{"directory of another node", func(cfg *edge.Config) { cfg.Node, cfg.Data = "edge-9", stopped(t, c) }, origins.ErrWrongNode, `"edge-9"`},
+		{"directory of another cluster", func(cfg *edge.Config) { cfg.Node, cfg.ClusterName, cfg.Data = "spare", "other", stopped(t, c) }, origins.ErrWrongNode, `"other"`},
 		{"data is a file", func(cfg *edge.Config) {
 			cfg.Data = filepath.Join(c.Dir, "file")
 			if err := os.WriteFile(cfg.Data, nil, 0o600); err != nil {

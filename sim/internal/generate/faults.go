@@ -119,7 +119,7 @@ func (d *generator) pausing(f *plan.Fault) bool {
 func (d *generator) storage(f *plan.Fault) bool {
 	name := d.node()
 	if f.Kind == plan.WipeStreams {
-		name = d.cores[d.rng.IntN(len(d.cores))]
+		name = d.core()
 	}
 	if !d.mayHurt(name) {
 		return false
@@ -181,7 +181,7 @@ func (d *generator) drifting(f *plan.Fault) bool {
 // notices a loss at the leaders, so one core node is down at that time.
 func (d *generator) losing(f *plan.Fault) bool {
 	f.Count, f.Cut = 1+d.rng.IntN(100), d.oneIn(3)
-	name := d.cores[d.rng.IntN(len(d.cores))]
+	name := d.core()
 	if d.oneIn(2) {
 		ahead := min(f.At, d.between(time.Second, 20*time.Second))
 		d.plan.Faults = append(d.plan.Faults, plan.Fault{Kind: plan.Crash, At: f.At - ahead, For: ahead + d.upTo(time.Second), Nodes: []string{name}})
@@ -203,6 +203,6 @@ func (d *generator) leaving(f *plan.Fault) bool {
 }
 
 func (d *generator) moving(f *plan.Fault) bool {
-	f.Nodes, f.Peers = []string{d.edge()}, []string{d.cores[d.rng.IntN(len(d.cores))]}
+	f.Nodes, f.Peers = []string{d.edge()}, []string{d.core()}
 	return true
 }

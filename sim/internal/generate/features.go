@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -40,9 +41,7 @@ func (d *generator) idle() {
 	if !d.oneIn(40) {
 		return
 	}
-	if p.Workload.Until == 0 {
-		p.Workload.Until = p.Length
-	}
+	p.Workload.Until = cmp.Or(p.Workload.Until, p.Length)
 	p.Length += d.between(10*time.Minute, time.Hour)
 }
 

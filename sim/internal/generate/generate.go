@@ -5,6 +5,7 @@
 package generate
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -34,9 +35,7 @@ func Draw(seed uint64, shape Shape) *plan.Plan {
 		return drawRegions(seed, shape)
 	}
 	d := &generator{seed: seed, rng: plan.Rand(seed, "plan"), shape: shape}
-	if d.shape.Length == 0 {
-		d.shape.Length = 2 * time.Minute
-	}
+	d.shape.Length = cmp.Or(d.shape.Length, 2*time.Minute)
 	p := &d.plan
 	p.Length = d.shape.Length/4 + d.upTo(d.shape.Length*3/4)
 	p.Settle = settleTime

@@ -57,7 +57,7 @@ const extraSessions = 3
 
 // varyCall adds the rare options to a call: conditions, large values, late retries and reused keys.
 func (p *Plan) varyCall(l *Workload, c *Call, rng *rand.Rand) {
-	write := c.Kind != CallRead && c.Kind != CallChanges
+	write := !IsRead(c.Kind)
 	if c.Client != "opener" && l.Mix[CallOpen] > 0 && (c.Kind == CallOpen && rng.IntN(2) == 0 || rng.IntN(8) == 0) {
 		c.Session = fmt.Sprintf("o%d", rng.IntN(extraSessions))
 	}
@@ -180,7 +180,7 @@ func (p *Plan) clientCalls(l *Workload, name string, i int, rng *rand.Rand) []Ca
 		case CallPatch:
 			c.IfMatch = rng.IntN(8) == 0
 		}
-		if c.Keyed && c.Kind != CallRead && c.Kind != CallChanges {
+		if c.Keyed && !IsRead(c.Kind) {
 			c.Retries = RandomRetries(sites, rng)
 		}
 		calls = append(calls, c)

@@ -19,7 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
-	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -53,7 +53,7 @@ func TestFlippedByteIsNeverServed(t *testing.T) {
 		flip(t, file, at, mask)
 		e, err := edge.Open(context.Background(), s.Config, "test", e2etest.LogOf(t))
 		if err != nil {
-			damage, ok := errors.AsType[*store.DamageError](err)
+			damage, ok := errors.AsType[*disk.DamageError](err)
 			if !ok || damage.File == "" {
 				t.Fatalf("round %d, byte %d of %s: open failed with %v, want a DamageError that names the file", round, at, file, err)
 			}
@@ -239,7 +239,7 @@ func TestFlippedByteAtTheCore(t *testing.T) {
 		flip(t, file, at, mask)
 		n, err := core.Open(context.Background(), c.CoreConfig, "test", e2etest.LogOf(t))
 		if err != nil {
-			damage, ok := errors.AsType[*store.DamageError](err)
+			damage, ok := errors.AsType[*disk.DamageError](err)
 			if !ok || damage.File == "" {
 				t.Fatalf("round %d, byte %d of %s: open failed with %v, want a DamageError that names the file", round, at, file, err)
 			}

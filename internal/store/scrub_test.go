@@ -10,14 +10,13 @@ import (
 // Scrubbed is what a scrub has read.
 type Scrubbed struct {
 	Records uint64
-	Bytes   uint64 // of keys and values
 	Damaged uint64
 }
 
 // Scrub verifies the checksums of all tables, then reads every record whose key
 // begins with prefix (nil for all) in a snapshot, and calls report for each one
 // that is damaged. The error is about the scrub itself: ctx ended, the store is
-// closed, or a table as a whole is damaged ([*DamageError]), in which case
+// closed, or a table as a whole is damaged ([*disk.DamageError]), in which case
 // records may be missing without being reported.
 func (s *Store) Scrub(ctx context.Context, prefix []byte, report func(*session.CorruptError)) (Scrubbed, error) {
 	s.life.RLock()
@@ -51,7 +50,6 @@ func scrubRange(
 			return done, err // the iterator itself failed and cannot go on
 		case isDamage:
 			done.Damaged++
-			r.store.counters.damage.Add(1)
 			report(damage)
 		case err != nil:
 			return done, err
@@ -59,7 +57,6 @@ func scrubRange(
 			return done, nil
 		}
 		done.Records++
-		done.Bytes += uint64(len(e.Key) + len(e.Value))
 	}
 	return done, context.Cause(ctx)
 }
