@@ -101,7 +101,7 @@ func (b *bench) searches(ctx context.Context, edge system, dir string, from, to 
 // awaitRecords waits until a system has made the search records that become due within some time.
 func (s system) awaitRecords(ctx context.Context, due time.Duration) (now usage, err error) {
 	begun := time.Now().Add(due + 3*time.Second) // a node looks for due records every two seconds
-	err = until(ctx, due+10*catchUpLimit, func() (idle bool, err error) {
+	err = until(ctx, due+idleLimit, func() (idle bool, err error) {
 		before := now
 		time.Sleep(time.Second)
 		now, err = s.usage()

@@ -76,6 +76,9 @@ func (s system) usage() (usage, error) {
 	return usage{server, core}, errors.Join(err1, err2)
 }
 
+// idleLimit is how long a system may take to become idle. The search records of 10,000 new sessions can take minutes.
+const idleLimit = 10 * time.Minute
+
 // rest waits until a system has done the work that a load left behind, such as syncing and compacting. That work
 // then counts for this system, and does not slow the next one.
 func (s system) rest(ctx context.Context) (now usage, err error) {
@@ -83,7 +86,7 @@ func (s system) rest(ctx context.Context) (now usage, err error) {
 	if now, err = s.usage(); err != nil {
 		return now, err
 	}
-	err = until(ctx, catchUpLimit, func() (_ bool, err error) {
+	err = until(ctx, idleLimit, func() (_ bool, err error) {
 		before := now
 		time.Sleep(look)
 		if now, err = s.usage(); err != nil || now.server+now.core > before.server+before.core+look/10 {
