@@ -193,6 +193,7 @@ func (a *appender) take(e protocol.Entry, op session.Op, came uint64, done *Inge
 	applied, err := a.apply(op)
 	if errors.Is(err, session.ErrNotReady) {
 		a.space.waiting++
+		delete(a.queues, op.Session)
 		if err := a.tx.Put(session.WaitKey(&op), binary.AppendUvarint(nil, came)); err != nil {
 			return err
 		}
@@ -232,28 +233,66 @@ func (d *Ingested) note(id string) {
 // origin wrote in the session before. So many ops may wait for long at little
 // cost. Erasures need less, and each is looked at.
 func (a *appender) wake(id string) error {
-	prefix, erasures := session.WaitPrefix(a.feed.Space, id), session.WaitErasures(a.feed.Space, id)
-	for progress := true; progress && a.space.waiting > 0; {
+	if a.space.waiting == 0 {
+		return nil
+	}
+	queues, err := a.queuesOf(id)
+	if err != nil {
+		return err
+	}
+	for progress := true; progress; {
 		progress = false
-		for from := prefix; ; {
-			key, err := first(a.tx, prefix, from)
-			if err != nil {
-				return err
-			}
-			if key == nil {
-				break
-			}
-			applied, err := a.tryWaiting(id, key)
-			if err != nil {
-				return err
-			}
-			progress = progress || applied
-			if from = append(key, 0); !applied && !bytes.HasPrefix(key, erasures) {
-				from = append(key[:len(key)-8], "\xff\xff\xff\xff\xff\xff\xff\xff"...)
+		for i := range queues {
+			for q := &queues[i]; q.first != nil; {
+				applied, err := a.tryWaiting(id, q.first)
+				if err != nil {
+					return err
+				}
+				progress = progress || applied
+				if !applied {
+					break
+				}
+				if q.first, err = first(a.tx, q.prefix, append(q.first, 0)); err != nil {
+					return err
+				}
 			}
 		}
 	}
 	return nil
+}
+
+// waitQueue is the waiting ops of one origin in a session, or a single waiting erasure.
+type waitQueue struct {
+	prefix []byte // of the keys of their notes
+	first  []byte // the key of the first note; nil when the queue is empty
+}
+
+// queuesOf lists the queues of a session. The store has to pass over all deleted notes for that, so the appender keeps the list.
+func (a *appender) queuesOf(id string) ([]waitQueue, error) {
+	queues, known := a.queues[id]
+	if known {
+		return queues, nil
+	}
+	prefix, erasures := session.WaitPrefix(a.feed.Space, id), session.WaitErasures(a.feed.Space, id)
+	for from := prefix; ; {
+		key, err := first(a.tx, prefix, from)
+		if err != nil {
+			return nil, err
+		}
+		if key == nil {
+			break
+		}
+		q := waitQueue{prefix: key, first: key}
+		if !bytes.HasPrefix(key, erasures) {
+			q.prefix = key[:len(key)-8]
+		}
+		queues, from = append(queues, q), append(bytes.Clone(q.prefix), "\xff\xff\xff\xff\xff\xff\xff\xff"...)
+	}
+	if a.queues == nil {
+		a.queues = map[string][]waitQueue{}
+	}
+	a.queues[id] = queues
+	return queues, nil
 }
 
 // wakeErasures is wake for a session in which something came that has to wait: an

@@ -233,6 +233,8 @@ type appender struct {
 
 	encoded   []byte // the last op of our own; the next one takes its place
 	conflicts int    // see [Ingested]
+
+	queues map[string][]waitQueue // by session; see queuesOf
 }
 
 func (r *Replica) newAppender(tx session.Tx, f protocol.Feed) (*appender, error) {

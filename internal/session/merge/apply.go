@@ -81,25 +81,39 @@ func isReady(m *session.Head, r session.Reader, op *session.Op) (bool, error) {
 // heldElsewhere reports whether all missing dependencies of an op belong to other sessions. That happens after a fork: two copies of a
 // node used the same numbers, and the ops of the other copy were kept. The ops that the author saw have new numbers, or are gone.
 func heldElsewhere(m *session.Head, r session.Reader, op *session.Op) (bool, error) {
+	var absent []vclock.Dot // these are checked last, because it takes two scans to look for a fold and a gap
 	for o, seq := range op.Deps.All() {
 		if seq <= m.Vector.At(o) {
 			continue
 		}
-		rec, held, err := session.RecordAt(r, op.Space, vclock.Dot{Origin: o, Seq: seq})
-		if rec.InGap() { // the ops of a gap are applied, so this one is of another session
-			continue
-		}
-		if errors.Is(err, session.ErrCorrupt) || err == nil && (!held || rec.Fold != nil) {
-			return false, nil
-		}
-		if err != nil {
+		dot := vclock.Dot{Origin: o, Seq: seq}
+		if b, err := r.Get(session.OpKey(op.Space, o, seq)); b == nil && err == nil {
+			absent = append(absent, dot)
+		} else if other, err := inOtherSession(r, op, dot); !other {
 			return false, err
 		}
-		if other, err := session.DecodeStoredOp(rec.Known()); err != nil || other.Session == op.Session {
-			return false, nil // it is applied first, or repaired
+	}
+	for _, dot := range absent {
+		if other, err := inOtherSession(r, op, dot); !other {
+			return false, err
 		}
 	}
 	return true, nil
+}
+
+// inOtherSession reports whether a missing dependency of an op is stored, and belongs to another session.
+func inOtherSession(r session.Reader, op *session.Op, dep vclock.Dot) (bool, error) {
+	rec, held, err := session.RecordAt(r, op.Space, dep)
+	switch {
+	case rec.InGap(): // the ops of a gap are applied, so this one is of another session
+		return true, nil
+	case errors.Is(err, session.ErrCorrupt):
+		return false, nil
+	case err != nil || !held || rec.Fold != nil:
+		return false, err
+	}
+	other, err := session.DecodeStoredOp(rec.Known())
+	return err == nil && other.Session != op.Session, nil // otherwise it is applied first, or repaired
 }
 
 // Apply merges op into the session's records. It is the same for ops written here and elsewhere and refuses nothing: what op says
