@@ -337,6 +337,34 @@ func TestRevoke(t *testing.T) {
 	}
 }
 
+// TestReplacedDeviceKeepsTrying: a device that is refused has no effect on the device that has its name now.
+func TestReplacedDeviceKeepsTrying(t *testing.T) {
+	t.Parallel()
+	f := startFounded(t)
+	_, lost := f.join(t, "till-7")
+	if _, err := link.Administer(t.Context(), f.data, trust.AdminAsk{Revoke: "till-7"}); err != nil {
+		t.Fatal(err)
+	}
+	_, replacement := f.join(t, "till-7")
+	nc, err := dial(f.addr, replacement.ToCore(), nats.CustomInboxPrefix(trust.Inbox("till-7")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer nc.Close()
+	if old, err := dial(f.addr, lost.ToCore()); err == nil {
+		old.Close()
+		t.Fatal("the lost device is let in")
+	}
+	if v, ok := f.gate.Node("till-7"); !ok || !v.Certificate.Equal(replacement.Certificate()) {
+		t.Error("the messages of the replacement are not checked against its own certificate")
+	}
+	f.join(t, "till-8") // any new record has the gate check its connections
+	f.gate.RecordsMoved()
+	if _, err := nc.Request(trust.ViaSubject("core-1", "till-7", trust.NewsSubject), []byte("{}"), 20*time.Second); err != nil {
+		t.Errorf("the replacement gets no answer: %v", err)
+	}
+}
+
 // askToJoin puts the question of a new node to the core node, as [link.Join] does, but does not keep the answer.
 func (f *founded) askToJoin(t *testing.T, id string, ask trust.JoinAsk) (told trust.JoinTold) {
 	t.Helper()

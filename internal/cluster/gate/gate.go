@@ -101,8 +101,7 @@ func (g *Gate) admit(c bus.Client, chain []*x509.Certificate) *bus.Permissions {
 	if who.Role == peers.Edge {
 		g.ledger.Meet(chain)
 	}
-	g.keep(v, c.Conn)
-	if !g.stays(v) { // asked last: from now on RecordsMoved ends the connection
+	if !g.enter(v, c.Conn) {
 		return nil
 	}
 	g.seen.Note(time.Now(), who.Name)
@@ -129,9 +128,7 @@ func (g *Gate) visits(v Visitor) (yes bool) {
 // root moves over. It may do what edges do without certificates, and cannot touch records,
 // nor hear what administrators and new nodes are told.
 func (g *Gate) admitPlain(c bus.Client) *bus.Permissions {
-	v := Visitor{Who: trust.Identity{Name: c.Name}}
-	g.keep(v, c.Conn)
-	if !g.stays(v) {
+	if !g.enter(Visitor{Who: trust.Identity{Name: c.Name}}, c.Conn) {
 		return nil
 	}
 	may := permissions(
@@ -154,9 +151,14 @@ func (g *Gate) stays(v Visitor) bool {
 		!v.Who.Outdated(g.own.Map())
 }
 
-func (g *Gate) keep(v Visitor, conn uint64) {
+// enter registers a connection if its visitor may be connected, and reports whether it has. Both happen under one lock, so that
+// [Gate.RecordsMoved] misses no connection, and a refused device never displaces the device that has its name now.
+func (g *Gate) enter(v Visitor, conn uint64) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	if !g.stays(v) {
+		return false
+	}
 	if len(g.conns) > 2*g.server.NumConns()+spareConns {
 		g.forget()
 	}
@@ -164,6 +166,7 @@ func (g *Gate) keep(v Visitor, conn uint64) {
 	if v.Certificate != nil {
 		g.nodes[v.Who.Name] = v
 	}
+	return true
 }
 
 // spareConns is how many connections that have ended are remembered at least.
