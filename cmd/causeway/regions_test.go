@@ -33,6 +33,7 @@ func TestTwoRegions(t *testing.T) {
 		{"RepinOrphan", regionsRepinOrphan},
 		{"EraseWithoutRegion", regionsEraseWithoutRegion},
 		{"RemovedReturns", regionsRemovedReturns},
+		{"JoinBeforeLoss", regionsJoinBeforeLoss},
 		{"EraseWhenCaughtUp", regionsEraseWhenCaughtUp},
 		{"FollowMovedSpace", regionsFollowMovedSpace},
 		{"GuardOperator", regionsGuardOperator},

@@ -200,3 +200,30 @@ func regionsRepinOrphan(t *testing.T) {
 	eu.admin("cluster", "grant", "till", "pharm")
 	eu.shows(s+"/messages", "A prescription")
 }
+
+// regionsJoinBeforeLoss has two edges join a region just before it is lost. The survivor cannot fetch their records. It lets in the
+// edge whose record was sent to it. The other edge says that it is refused, and keeps its writes until it is invited again.
+func regionsJoinBeforeLoss(t *testing.T) {
+	eu, us := twoRegions(t)
+	eu.place("*", "eu,us")
+	eu.giveRootKey(us)
+	setLinked(false, us)
+	known := eu.joined("known-till", "shop")
+	us.prints("known-till", "cluster", "nodes")
+	setLinked(false, eu)
+	unknown := eu.joined("late-till", "shop")
+	eu.stop()
+	us.shows("/v1/status", "region_away")
+	us.admin("cluster", "regions", "remove", "eu")
+
+	both := "nats://" + eu.cfg.NATS + ",nats://" + us.cfg.NATS
+	us.shows(startEdge(t, known, "--core", both).open("shop", "first", "Let in")+"/messages", "Let in")
+
+	till := startEdge(t, unknown)
+	order := till.open("shop", "second", "Kept")
+	till.shows("/v1/status", "the core does not let this node in")
+	till.stop()
+	ok(t, "cluster", "join", us.admin("cluster", "invite", "late-till", "--spaces", "shop"), "--data", unknown)
+	startEdge(t, unknown)
+	us.shows(order+"/messages", "Kept")
+}

@@ -194,7 +194,7 @@ func (l *Link) pings() time.Duration {
 }
 
 // Failure says at which address the last failed attempt was, and why it failed; empty once the link was up.
-// It adds the refusal of a proxy on the way to another address, which says more than most failures.
+// It adds a refusal at another address, which says more than most failures.
 func (l *Link) Failure() string { return l.tried.summary() }
 
 // NotLetIn reports whether the core node that was tried last refuses this node.

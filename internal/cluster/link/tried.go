@@ -19,7 +19,7 @@ type tried struct {
 	mu   sync.Mutex // guards what follows
 	told map[string]*lifecycle.Reminder
 	last string // the latest failure, for the status
-	// refusal is the latest failure in which a proxy or a server in front of the core refused, as
+	// refusal is the latest failure in which a proxy, a server in front of the core or another region refused, as
 	// long as it is the latest one at its address, refusedAt.
 	refusal, refusedAt string
 
@@ -37,13 +37,27 @@ func (t *tried) failed(now time.Time, address string, err error, log *slog.Logge
 	} else if address == t.refusedAt {
 		t.refusal, t.refusedAt = "", ""
 	}
+	t.remind(now, address, why, log)
+}
+
+// refused takes a refusal by a core node that the link itself does not dial. It is not the link's latest failure.
+func (t *tried) refused(now time.Time, address string, log *slog.Logger) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.refusal, t.refusedAt = address+": "+errNotLetIn.Error(), address
+	t.remind(now, address, errNotLetIn.Error(), log)
+}
+
+// remind logs a failure if that is due; t.mu is held.
+func (t *tried) remind(now time.Time, address, why string, log *slog.Logger) {
+	failure := address + ": " + why
 	if t.told == nil {
 		t.told = make(map[string]*lifecycle.Reminder)
 	}
-	if t.told[t.last] == nil {
-		t.told[t.last] = new(lifecycle.Reminder)
+	if t.told[failure] == nil {
+		t.told[failure] = new(lifecycle.Reminder)
 	}
-	if t.told[t.last].Due(now) {
+	if t.told[failure].Due(now) {
 		log.Warn("core node not reached", slog.String("address", address), slog.String("why", why))
 	}
 }
@@ -92,8 +106,12 @@ func (l *Link) turnedAway(at string, err error) {
 
 // Asked takes the outcome of an [Ask] with this node's certificate, so that [Link.Refusals] yields its refusal too.
 func (l *Link) Asked(at string, err error) {
-	if errors.Is(err, nats.ErrAuthorization) {
-		l.refusedBy(at)
+	if !errors.Is(err, nats.ErrAuthorization) {
+		return
+	}
+	l.refusedBy(at)
+	if !l.Up() {
+		l.tried.refused(time.Now(), at, l.log)
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/regionlink"
 	"github.com/causeway-sync/causeway/protocol"
@@ -33,6 +34,7 @@ type peer struct {
 	stop  context.CancelFunc
 	addrs []string
 	out   chan trust.Message // closed by nobody
+	news  lifecycle.Bell     // rings when the trust records have changed
 	edges atomic.Pointer[[]service.EdgeStatus]
 }
 
@@ -65,6 +67,7 @@ func (s *Service) connect(ctx context.Context) error {
 			s.peers[name] = p
 		}
 		s.peers[name].followAddresses()
+		s.peers[name].news.Ring()
 	}
 	return nil
 }
@@ -92,7 +95,7 @@ func (s *Service) dial(ctx context.Context, name string) (p *peer, err error) {
 	lc.Node, lc.Log, lc.RetryMax, lc.TLS = s.name, log, redialWithin, s.cfg.Own.ToRegion(credentials.InRegion(name))
 	lc.OnUp = func(server string) { log.Info("connected to another region", slog.String("core", server)) }
 	lc.OnDown = func(err error) { log.Warn("connection to another region lost", slog.Any("error", err)) }
-	p = &peer{s: s, name: name, out: make(chan trust.Message, callsWaiting)}
+	p = &peer{s: s, name: name, out: make(chan trust.Message, callsWaiting), news: lifecycle.NewBell()}
 	if p.link, err = link.New(lc); err != nil {
 		return nil, err
 	}
@@ -107,11 +110,11 @@ func (s *Service) dial(ctx context.Context, name string) (p *peer, err error) {
 		}
 	})
 	s.tasks.Go(func() { p.write(ctx) })
-	s.tasks.Go(func() { every(ctx, 2*regionlink.AwayAfter, p.leaveUnready()) })
-	s.tasks.Go(func() { every(ctx, askAgain, p.askRefusers) })
-	p.poll(ctx, "trust records", pollEvery, (&recordsPoll{peer: p}).do)
-	p.poll(ctx, "files", pollEvery, (&filesPoll{peer: p}).do)
-	p.poll(ctx, "reports of edges", edgesEvery, p.pollEdges)
+	s.tasks.Go(func() { every(ctx, 2*regionlink.AwayAfter, nil, p.leaveUnready()) })
+	s.tasks.Go(func() { every(ctx, askAgain, nil, p.askRefusers) })
+	p.poll(ctx, "trust records", pollEvery, p.news, newRecordsPoll(p).do)
+	p.poll(ctx, "files", pollEvery, nil, (&filesPoll{peer: p}).do)
+	p.poll(ctx, "reports of edges", edgesEvery, nil, p.pollEdges)
 	return p, nil
 }
 
@@ -126,10 +129,10 @@ func (p *peer) leaveUnready() func(context.Context) {
 	}
 }
 
-func (p *peer) poll(ctx context.Context, what string, pause time.Duration, do func(context.Context) error) {
+func (p *peer) poll(ctx context.Context, what string, pause time.Duration, sooner lifecycle.Bell, do func(context.Context) error) {
 	failing := false
 	p.s.tasks.Go(func() {
-		every(ctx, pause, func(ctx context.Context) {
+		every(ctx, pause, sooner, func(ctx context.Context) {
 			if !p.link.Up() {
 				return
 			}

@@ -1,15 +1,18 @@
 package regions
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"math"
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 )
 
 // Trust records are signed, and their order does not matter. So a node lists the names that another region has, and asks for
-// the records that it lacks.
+// the records that it lacks. A node also sends each record that it signs at once: if its region is lost a moment later, the
+// other regions need the record to let a new edge in, or to keep a revoked edge out.
 
 const pageNames = 4096
 
@@ -21,7 +24,7 @@ type cursor struct {
 
 type namesAsk struct {
 	After cursor `json:"after"`
-	// Own has the asker's address. A new region is known by nothing else.
+	// Own has the asker's address, since a new region is known by nothing else, and the records that the asker has just signed.
 	Own []trust.Record `json:"own,omitempty"`
 }
 
@@ -47,20 +50,38 @@ type recordsPoll struct {
 	*peer
 	at         cursor
 	introduced string // the record of this node that the other node is known to have
+	offered    int    // how many records of the ledger [recordsPoll.unsent] has passed
+}
+
+func newRecordsPoll(p *peer) *recordsPoll {
+	poll := &recordsPoll{peer: p}
+	p.s.cfg.Ledger.Read(func(b *trust.Ledger) { _, poll.offered = b.NamesAfter(0, math.MaxInt) })
+	return poll
+}
+
+// unsent returns the records that this node has signed since the last call, at most as many as fit into a message.
+// They are sent once. The other region fetches any that it misses.
+func (p *recordsPoll) unsent() (records []trust.Record) {
+	p.s.cfg.Ledger.Read(func(b *trust.Ledger) {
+		var names []string
+		names, p.offered = b.NamesAfter(p.offered, math.MaxInt)
+		records = b.Pick(names)
+	})
+	return slices.DeleteFunc(records, func(r trust.Record) bool { return !bytes.Equal(r.Issuer, p.s.cfg.Own.Issuer.Certificate.Raw) })
 }
 
 func (p *recordsPoll) do(ctx context.Context) error {
 	for {
-		ask := namesAsk{After: p.at}
+		var address []trust.Record
 		p.s.cfg.Ledger.Read(func(b *trust.Ledger) {
-			ask.Own = slices.DeleteFunc(b.Introduction(p.s.name), func(r trust.Record) bool { return r.Name == p.introduced })
+			address = slices.DeleteFunc(b.Introduction(p.s.name), func(r trust.Record) bool { return r.Name == p.introduced })
 		})
-		told, err := request[namesTold](ctx, p.peer, namesSubject, ask)
+		told, err := request[namesTold](ctx, p.peer, namesSubject, namesAsk{After: p.at, Own: slices.Concat(address, p.unsent())})
 		if err != nil {
 			return err
 		}
-		if len(ask.Own) > 0 {
-			p.introduced = ask.Own[0].Name
+		if len(address) > 0 {
+			p.introduced = address[0].Name
 		} else if told.Next.Run != p.at.Run {
 			p.introduced = ""
 		}

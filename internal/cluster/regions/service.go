@@ -16,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
@@ -94,9 +95,9 @@ type Service struct {
 	name, region string
 	run          uint64 // names this process in the cursors of other nodes
 	born         time.Time
-	records      chan struct{} // has a value when the trust records have changed; closed by nobody
-	calls        chan func()   // for the goroutine of Run; closed by nobody
-	slots        chan struct{} // holds a value for each question that is being answered
+	records      lifecycle.Bell // rings when the trust records have changed
+	calls        chan func()    // for the goroutine of Run; closed by nobody
+	slots        chan struct{}  // holds a value for each question that is being answered
 	ready, leads atomic.Bool
 	dismissed    atomic.Bool
 	view         atomic.Pointer[view] // nil until the first tick
@@ -116,16 +117,11 @@ type Service struct {
 // New makes the service. It starts nothing.
 func New(cfg Config) *Service {
 	return &Service{cfg: cfg, name: cfg.Own.Who.Name, region: cfg.Own.Who.Region, run: rand.Uint64() | 1, born: time.Now(),
-		records: make(chan struct{}, 1), calls: make(chan func(), callsWaiting), slots: make(chan struct{}, answering), peers: map[string]*peer{}}
+		records: lifecycle.NewBell(), calls: make(chan func(), callsWaiting), slots: make(chan struct{}, answering), peers: map[string]*peer{}}
 }
 
 // RecordsMoved says that there are new trust records. It does not wait.
-func (s *Service) RecordsMoved() {
-	select {
-	case s.records <- struct{}{}:
-	default:
-	}
-}
+func (s *Service) RecordsMoved() { s.records.Ring() }
 
 // Run does the exchange until ctx ends.
 func (s *Service) Run(ctx context.Context) (err error) {
@@ -153,7 +149,7 @@ func (s *Service) Run(ctx context.Context) (err error) {
 		}
 		defer stop()
 	}
-	s.tasks.Go(func() { every(ctx, regionlink.TickEvery, s.tick) })
+	s.tasks.Go(func() { every(ctx, regionlink.TickEvery, nil, s.tick) })
 	for s.RecordsMoved(); ; {
 		select {
 		case <-ctx.Done():
@@ -170,12 +166,13 @@ func (s *Service) Run(ctx context.Context) (err error) {
 	}
 }
 
-// every calls do, and again after each pause, until ctx ends.
-func every(ctx context.Context, pause time.Duration, do func(context.Context)) {
+// every calls do, and again after each pause, until ctx ends. A ring of sooner, which may be nil, ends the pause.
+func every(ctx context.Context, pause time.Duration, sooner lifecycle.Bell, do func(context.Context)) {
 	for ctx.Err() == nil {
 		do(ctx)
 		select {
 		case <-ctx.Done():
+		case <-sooner:
 		case <-time.After(pause):
 		}
 	}
