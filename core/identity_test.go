@@ -365,6 +365,28 @@ func TestReplacedDeviceKeepsTrying(t *testing.T) {
 	}
 }
 
+// TestInvitationAtTheWrongEdge: the mistake neither locks the invited node out nor spends its invitation.
+func TestInvitationAtTheWrongEdge(t *testing.T) {
+	t.Parallel()
+	f := startFounded(t)
+	wrong, _ := f.join(t, "till-7")
+	right, invited := f.join(t, "till-8")
+	invitation := f.invite(t, trust.Invited{Node: "till-8", Spaces: tillSpaces})
+	for _, name := range []string{"", "till-7", "till-8"} {
+		if _, err := link.Join(t.Context(), wrong, invitation, name); !errors.Is(err, trust.ErrName) || !strings.Contains(err.Error(), "directory of till-7") {
+			t.Errorf("join with the name %q: %v", name, err)
+		}
+	}
+	nc, err := dial(f.addr, invited.ToCore())
+	if err != nil {
+		t.Fatalf("the invited node is locked out: %v", err)
+	}
+	nc.Close()
+	if _, err := link.Join(t.Context(), right, invitation, ""); err != nil {
+		t.Errorf("the invited node cannot join: %v", err)
+	}
+}
+
 // askToJoin puts the question of a new node to the core node, as [link.Join] does, but does not keep the answer.
 func (f *founded) askToJoin(t *testing.T, id string, ask trust.JoinAsk) (told trust.JoinTold) {
 	t.Helper()

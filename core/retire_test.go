@@ -5,12 +5,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
+	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
 // TestRetire: what was written at a node while the core was away comes first; then the node is out.
@@ -65,4 +67,25 @@ func TestRetire(t *testing.T) {
 	if _, err := link.Administer(ctx, f.data, trust.AdminAsk{Retire: "core-1"}); err == nil || !strings.Contains(err.Error(), "this node") {
 		t.Errorf("retire the core node: %v", err)
 	}
+}
+
+// TestInviteBeforeTheDrain: an invitation takes a space from a retired edge only when the edge has sent its writes.
+func TestInviteBeforeTheDrain(t *testing.T) {
+	t.Parallel()
+	f := startFounded(t)
+	data, _ := f.join(t, "till-7")
+	if _, err := link.Administer(t.Context(), f.data, trust.AdminAsk{Retire: "till-7"}); err != nil {
+		t.Fatal(err)
+	}
+	fewer := trust.Invited{Node: "till-7", Role: peers.Edge, Uses: 1, Until: time.Now().Add(time.Hour), Spaces: tillSpaces[:1]}
+	if _, err := link.Administer(t.Context(), f.data, trust.AdminAsk{Invite: &fewer}); err == nil || !strings.Contains(err.Error(), "writes to store-42") {
+		t.Errorf("an invitation without the space: %v", err)
+	}
+	if _, err := link.Administer(t.Context(), f.data, trust.AdminAsk{Invite: &fewer, Force: true}); err != nil {
+		t.Errorf("the same with force: %v", err)
+	}
+	f.invite(t, trust.Invited{Node: "till-7", Spaces: tillSpaces[1:]}) // it only reads the space that it loses
+	startEdge(t, data, "till-7")
+	await(t, "the node is out", func() bool { return f.nodeNamed(t, "till-7", trust.AdminAsk{}).State == "revoked" })
+	f.invite(t, fewer)
 }

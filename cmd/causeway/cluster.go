@@ -152,7 +152,7 @@ func clusterInvite(ctx context.Context, args []string, std streams) error {
 	approve := fs.Bool("approve", false, "admit each node only after 'causeway cluster approve'")
 	at := fs.String("at", "",
 		"`ADDRESS,...` where the new node reaches the core: HOST:PORT or wss://HOST/PATH (default: the core's listeners)")
-	force := fs.Bool("force", false, "invite a name that a connected node has; that node loses access when the new one joins")
+	force := fs.Bool("force", false, "invite a name that a connected or retiring node has; that node loses access when the new one joins")
 	names, err := parseArgs(fs, args, 1, -1)
 	if err != nil {
 		return err

@@ -318,19 +318,24 @@ func (s *Set) replace(data string) error {
 	return os.RemoveAll(old)
 }
 
-// keep copies what else there is beside credentials: what the node knows of others, say.
+// keep copies the files that the new credentials do not replace. The records that came with the new credentials are added to
+// those that the node has, so that it forgets no revocation.
 func keep(from, to string) error {
 	files, err := os.ReadDir(from)
 	if err != nil {
 		return err
 	}
 	for _, f := range files {
-		if _, err := os.Stat(filepath.Join(to, f.Name())); err == nil || !f.Type().IsRegular() {
+		added, err := os.ReadFile(filepath.Join(to, f.Name()))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		if err == nil && f.Name() != recordsFile || !f.Type().IsRegular() {
 			continue
 		}
 		text, err := os.ReadFile(filepath.Join(from, f.Name()))
 		if err == nil {
-			err = WriteFile(to, f.Name(), text)
+			err = WriteFile(to, f.Name(), append(text, added...))
 		}
 		if err != nil {
 			return err

@@ -1,6 +1,7 @@
 package credentials
 
 import (
+	"cmp"
 	"crypto"
 	"crypto/ed25519"
 	"crypto/rand"
@@ -96,12 +97,23 @@ func NewJoining(data string, i trust.Invitation) (*Joining, error) {
 	return j, nil
 }
 
-// Ask is what the node says; name may be empty.
+// Ask is what the node says; name may be empty. An edge that joins again always gives the name that it has. So the core refuses
+// the invitation of another node before that node's key is replaced.
 func (j *Joining) Ask(name string) (trust.JoinAsk, error) {
+	if j.before != nil {
+		if name = cmp.Or(name, j.before.Who.Name); name != j.before.Who.Name {
+			return trust.JoinAsk{}, j.otherName()
+		}
+	}
 	request, err := trust.RequestKey(rand.Reader, j.key)
 	ask := trust.JoinAsk{Node: name, Key: request}
 	ask.Proof = ask.Prove(j.Invitation.Secret[:])
 	return ask, err
+}
+
+// otherName is the error for an edge that would join again under another name.
+func (j *Joining) otherName() error {
+	return fmt.Errorf("%s is the directory of %s, and can join only with an invitation for that name: %w", j.data, j.before.Who.Name, trust.ErrName)
 }
 
 // WaitingError says that the node is let in when an administrator has approved its key.
@@ -121,6 +133,8 @@ func (j *Joining) Take(told trust.JoinTold) (*Set, error) {
 			return nil, err
 		}
 		return nil, &WaitingError{told.Name, key}
+	} else if errors.Is(err, trust.ErrName) && j.before != nil {
+		return nil, j.otherName()
 	} else if err != nil {
 		return nil, err
 	}
@@ -163,7 +177,7 @@ func (j *Joining) Take(told trust.JoinTold) (*Set, error) {
 	}
 	if j.before != nil {
 		if s.Who.Name != j.before.Who.Name {
-			return nil, fmt.Errorf("it is for %s, and %s is the directory of %s: %w", s.Who.Name, j.data, j.before.Who.Name, trust.ErrName)
+			return nil, j.otherName()
 		}
 		err = s.replace(j.data)
 	} else {

@@ -72,3 +72,46 @@ func TestTake(t *testing.T) {
 		}
 	}
 }
+
+func TestJoiningAgainKeepsTheRecords(t *testing.T) {
+	t.Parallel()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	core, err := credentials.Found(t.TempDir(), "acme", "core-1", credentials.Settings{})
+	must(err)
+	data, names := t.TempDir(), []string{"revoked.first", "revoked.second"}
+	who := trust.Identity{Cluster: "acme", Role: peers.Edge, Name: "till-7", Spaces: []trust.Grant{{Space: "shop"}}}
+	var i trust.Invitation
+	i.Of(trust.Fingerprint(core.Root))
+	for _, name := range names {
+		i.ID[0]++
+		j, err := credentials.NewJoining(data, i)
+		must(err)
+		j.Root = core.Root
+		ask, err := j.Ask("")
+		must(err)
+		key, err := trust.RequestedKey(ask.Key)
+		must(err)
+		c, err := trust.NewNode(rand.Reader, time.Now(), core.Issuer, who, key)
+		must(err)
+		record, err := trust.Sign(rand.Reader, core.Issuer, name, []byte(`{"node":"till-8"}`))
+		must(err)
+		_, err = j.Take(trust.JoinTold{Certificate: c.Raw, Issuer: core.Issuer.Certificate.Raw, Records: []trust.Record{record}})
+		must(err)
+	}
+	own, err := credentials.Load(data)
+	must(err)
+	records, err := own.OpenRecords(data, must)
+	must(err)
+	records.Read(func(b *trust.Ledger) {
+		for _, name := range names {
+			if !b.Has(name) {
+				t.Errorf("the edge lacks the record %s", name)
+			}
+		}
+	})
+}

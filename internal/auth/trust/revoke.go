@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -50,6 +51,23 @@ func (l *Ledger) isRevoked(c *x509.Certificate) bool {
 func (l *Ledger) Retired(c *x509.Certificate) bool {
 	_, yes := l.retired[hashOf(c)]
 	return yes || c.NotBefore.Before(l.retiredBefore[c.Subject.CommonName])
+}
+
+// CheckDrained returns [region.ErrOutage] if an invitation would take a space from a retired edge that may still have writes to
+// send there. Its new certificate could not send them.
+func (l *Ledger) CheckDrained(i Invited) error {
+	last, ok := l.current(i.Node)
+	if !ok || !l.Retired(last.Certificate) || l.isRevoked(last.Certificate) {
+		return nil
+	}
+	next := i.Identity(last.Cluster, i.Node)
+	for _, g := range last.Spaces {
+		if g.Write && !next.may(g.Space, true) {
+			return fmt.Errorf("%s is retired, but may not have sent all its writes to %s; let it connect until it is listed as revoked. "+
+				"With this invitation it could not send them: %w", i.Node, g.Space, region.ErrOutage)
+		}
+	}
+	return nil
 }
 
 // Revoke returns the names and the content of the records that take a node out, with every key that it has got until now.

@@ -146,7 +146,7 @@ func (s *Service) Administer(ctx context.Context, ask trust.AdminAsk) (told trus
 		return trust.AdminTold{Effect: &effect}, err
 	case ask.Invite != nil:
 		if !ask.Force {
-			err = s.checkUnused(ctx, ask.Invite.Node)
+			err = s.checkUnused(ctx, *ask.Invite)
 		}
 		if err == nil {
 			told.Invitations, err = s.invite(ctx, *ask.Invite, ask.At)

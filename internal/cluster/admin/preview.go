@@ -110,17 +110,19 @@ func (s *Service) previewDismissal(ask trust.AdminAsk) (e trust.Effect, err erro
 }
 
 // checkUnused refuses to invite a name that a connected node has: that node is out as soon as the new one joins.
-func (s *Service) checkUnused(ctx context.Context, name string) error {
-	var owner string
+// See also [trust.Ledger.CheckDrained].
+func (s *Service) checkUnused(ctx context.Context, i trust.Invited) (err error) {
+	name, owner := i.Node, ""
 	s.cfg.Ledger.Read(func(b *trust.Ledger) {
+		err = b.CheckDrained(i)
 		for _, n := range b.Nodes() {
 			if n.Name == name && !n.Revoked {
 				owner = b.Map().Owner(n.Region)
 			}
 		}
 	})
-	if owner == "" {
-		return nil
+	if owner == "" || err != nil {
+		return err
 	}
 	here, err := s.Connected(ctx)
 	if err != nil {

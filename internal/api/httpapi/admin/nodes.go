@@ -49,7 +49,7 @@ type invitationSchema struct {
 	Uses    int    `json:"uses,omitempty" doc:"how many nodes may join; absent: 1"`
 	For     string `json:"for,omitempty" doc:"how long it holds, like 30m or 90d; absent: 1h"`
 	Approve bool   `json:"approve,omitempty" doc:"let each node in only after its key was approved"`
-	Force   bool   `json:"force,omitempty" doc:"also if a connected node has the name; that node is out when the new one joins"`
+	Force   bool   `json:"force,omitempty" doc:"also if a connected or retiring node has the name; that node is out when the new one joins"`
 }
 
 // invitationAnswer is a line that lets nodes join.
