@@ -86,7 +86,7 @@ func (n *Node) together(host *writeHost, level service.Durability, do func(write
 			w = guardedWriting{w, n.cfg.Name, space}
 		}
 		return n.admission.WithRoom(observed{w, func(cmd *session.Command, a *writes.Answer) {
-			host.large.Note(a)
+			host.large.Note(cmd, a)
 			wanted := n.level(cmd, level)
 			core, remote = core || wanted != service.Local, remote || wanted == service.Remote
 		}}, do)

@@ -108,7 +108,7 @@ func (h *writeHost) run(w writes.Write) (out writes.Outcome, err error) {
 		if err := w.Apply(tx, h.replica, now, &a); err != nil {
 			return err
 		}
-		h.large.Note(&a)
+		h.large.Note(&w.Cmd, &a)
 		return nil
 	})
 	if err != nil {

@@ -63,6 +63,27 @@ func (k *Keeper) Store(f protocol.File, from io.Reader, size int64) error {
 	return nil
 }
 
+// Copy is [Keeper.Store] with the content of a file that another session of the space has here.
+func (k *Keeper) Copy(f protocol.File, toSession string) error {
+	content, err := k.disk.Open(f)
+	if err != nil {
+		return k.told(err)
+	}
+	f.Session = toSession
+	return errors.Join(k.Store(f, content, content.Size()), content.Close())
+}
+
+// FetchIfNamed fetches a file that is not here, unless its session is known not to name it.
+func (k *Keeper) FetchIfNamed(ctx context.Context, f protocol.File) error {
+	if k.disk.Holds(f) {
+		return nil
+	}
+	if need, err := k.needOf(f.Space, f.Session); err != nil || need.known && !need.named[f.ID] {
+		return err
+	}
+	return k.get(ctx, f)
+}
+
 // Send has a file of [Keeper.Store] brought to the core.
 func (k *Keeper) Send(f protocol.File) {
 	if k.erased(f.Space, f.Session) { // while the file was stored

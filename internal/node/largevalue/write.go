@@ -34,6 +34,8 @@ type Writer struct {
 	needed  map[protocol.File]bool // by the present run of the commit; true: its op is new
 	written map[protocol.File]bool
 	storing func() // set between StoreFiles and SendFiles; ends [filekeeper.Keeper.Storing]
+
+	kept keptFiles
 }
 
 // NewWriter returns the writer for one write of a client.
@@ -268,23 +270,32 @@ func filesOf(op *session.Op) iter.Seq[protocol.File] {
 }
 
 // Reset forgets what [Writer.Note] was told. Each run of the commit begins with it.
-func (w *Writer) Reset() { clear(w.needed) }
+func (w *Writer) Reset() {
+	clear(w.needed)
+	clear(w.kept.cleared)
+}
 
 // Note takes the files of a command that was carried out in the commit.
-func (w *Writer) Note(a *writes.Answer) {
+func (w *Writer) Note(cmd *session.Command, a *writes.Answer) {
+	w.noteKept(cmd, a)
 	for i := range a.Ops {
 		if put, ok := a.Ops[i].Body.(session.Put); ok && !anyMarked(put.Content, put.ToolCalls, put.Metadata, put.More) {
 			continue
 		}
 		for f := range filesOf(&a.Ops[i]) {
-			if w.needed == nil {
-				w.needed = map[protocol.File]bool{}
-			}
 			// The first try may have gone to another node, whose file has not reached the core. A retry has the same bytes.
 			_, packed := w.packer.Files[f.ID]
-			w.needed[f] = w.needed[f] || !a.Replayed || packed && a.Ops[i].Dot.Origin != a.Grown.Origin
+			put(&w.needed, f, w.needed[f] || !a.Replayed || packed && a.Ops[i].Dot.Origin != a.Grown.Origin)
 		}
 	}
+}
+
+// put sets an entry of a map that may be nil. Most writes have no files, and make no map.
+func put[K comparable, V any](m *map[K]V, key K, value V) {
+	if *m == nil {
+		*m = map[K]V{}
+	}
+	(*m)[key] = value
 }
 
 // lacking lists the files that the new ops need and that this write has not stored.
@@ -318,6 +329,12 @@ func (w *Writer) StoreFiles(ctx context.Context, from string) error {
 // store writes the lacking files to the disk.
 func (w *Writer) store(ctx context.Context, from string, mayWait bool) error {
 	for _, f := range w.lacking() {
+		if _, kept := w.kept.sources[f]; kept {
+			if err := w.copyKept(ctx, f, mayWait); err != nil {
+				return err
+			}
+			continue
+		}
 		content, err := w.content(ctx, f, from, mayWait)
 		if err != nil {
 			return err
@@ -329,10 +346,7 @@ func (w *Writer) store(ctx context.Context, from string, mayWait bool) error {
 		if err := w.files.Store(f, io.MultiReader(readers...), int64(size)); err != nil {
 			return err
 		}
-		if w.written == nil {
-			w.written = map[protocol.File]bool{}
-		}
-		w.written[f] = true
+		put(&w.written, f, true)
 	}
 	return nil
 }

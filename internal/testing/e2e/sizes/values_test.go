@@ -248,7 +248,7 @@ func TestReplacedValuesLoseTheirFiles(t *testing.T) {
 	}
 }
 
-// What an edge writes while the session is cleared elsewhere goes to the next session, and so must its file.
+// What an edge writes while the session is cleared elsewhere goes to the next session, and so must its files.
 func TestALateValueOutlivesAClearing(t *testing.T) {
 	t.Parallel()
 	c := e2etest.NewCluster(t, 1)
@@ -258,6 +258,7 @@ func TestALateValueOutlivesAClearing(t *testing.T) {
 	away.Cut(false)
 	e2etest.Await(t, "the link to be down", func() bool { return e2etest.StatusOf(t, away.URL).InMode("link_down") })
 	e2etest.Say(t, away.URL, "s", "user", long("late"))
+	scan := e2etest.Attach(t, away.URL, "s", "a late scan")
 	e2etest.Call(t, "POST", s+"/clear", nil, 200, nil)
 	away.Cut(true)
 	e2etest.Await(t, "the message to be carried over", func() bool {
@@ -265,9 +266,50 @@ func TestALateValueOutlivesAClearing(t *testing.T) {
 			Count int `json:"message_count"`
 		}
 		status, _ := e2etest.Do(t, "GET", s, nil, &doc)
-		return status == 200 && doc.Count == 1
+		return status == 200 && doc.Count == 2
 	})
 	shows(t, s+"/messages", long("late"))
+	e2etest.Await(t, "the attachment to be carried over", func() bool { return slices.Contains(e2etest.FilesAt(t, c.CoreURL, "s"), scan) })
+}
+
+// A batch that replaces a history keeps the attachments that its messages name, and no others.
+func TestAttachmentsOutliveAReplacedHistory(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 1)
+	edge := c.Sites[0]
+	replace := func(session string, ids ...string) (int, string) {
+		parts := []object{{"type": "text", "text": "no file: sha256-" + strings.Repeat("0", 64)}}
+		for _, id := range ids {
+			parts = append(parts, object{"type": "file", "file": object{"file_id": id}})
+		}
+		return e2etest.Try(t, edge.URL+"/v1/spaces/default/batch", object{"writes": []object{
+			{"session": session, "type": "clear"}, {"session": session, "type": "append", "body": object{"role": "user", "content": parts}}}}, nil)
+	}
+	remote := e2etest.Attach(t, c.CoreURL, "s", "stored at the core")
+	c.Converge("default", c.URLs()...)
+	kept := []string{remote, e2etest.Attach(t, edge.URL, "s", "stored at the edge")}
+	e2etest.Attach(t, edge.URL, "s", "left out")
+	if status, code := replace("s", kept...); status != 200 {
+		t.Fatal(status, code)
+	}
+	slices.Sort(kept)
+	c.Converge("default", c.URLs()...)
+	for _, node := range c.URLs() {
+		e2etest.Await(t, "the kept files at "+node, func() bool { return slices.Equal(slices.Sorted(slices.Values(e2etest.FilesAt(t, node, "s"))), kept) })
+	}
+
+	edge.Cut(false)
+	e2etest.Await(t, "the link to be down", func() bool { return e2etest.StatusOf(t, edge.URL).InMode("link_down") })
+	elsewhere := "sha256-" + strings.Repeat("1", 64)
+	if status, code := replace("s", remote, elsewhere); status != 200 {
+		t.Fatalf("offline, with a file that is here and one that is new: %d %s", status, code)
+	}
+	if status, code := replace("s", elsewhere); code != "file_away" {
+		t.Errorf("offline, with a file of the old history that is not here: %d %s", status, code)
+	}
+	if got := e2etest.FilesAt(t, edge.URL, "s"); !slices.Equal(got, []string{remote}) {
+		t.Errorf("after the refusal the session has the files %v", got)
+	}
 }
 
 func TestAnImportOfLargeValuesCanBeRepeated(t *testing.T) {
