@@ -108,6 +108,29 @@ func TestClear(t *testing.T) {
 	}
 }
 
+// TestLateRetryOfAClearing: a retry that comes after a further clearing removes nothing, at any node.
+func TestLateRetryOfAClearing(t *testing.T) {
+	t.Parallel()
+	a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+	a.must("s", session.OpenSession{}, "")
+	for _, key := range []string{"first", "second", "third"} {
+		a.must(a.newest("s"), session.ClearSession{}, key)
+	}
+	a.must(a.newest("s"), say("new"), "")
+	b.pull(a, 100)
+	b.purge()
+	for _, p := range []*peer{a, b} {
+		for key, want := range map[string]error{"first": session.ErrKeyReused, "second": session.ErrKeyReused, "third": nil} {
+			if _, err := p.do(p.newest("s"), session.ClearSession{}, key); !errors.Is(err, want) {
+				t.Errorf("retry of the %s clearing at %s: %v, want %v", key, p.r.Origin(), err, want)
+			}
+		}
+		if got := p.shown("s"); !slices.Equal(got, []string{`"new"`}) {
+			t.Errorf("%s shows %v", p.r.Origin(), got)
+		}
+	}
+}
+
 // TestClearThenExpire: the session that goes on has expired before others bring what they wrote.
 func TestClearThenExpire(t *testing.T) {
 	t.Parallel()

@@ -28,6 +28,9 @@ func clearSession(tx session.Tx, env build.Env, cmd session.Command, m *session.
 	if err := m.Refusal(); err != nil && !errors.Is(err, session.ErrSessionExpired) {
 		return session.Written{}, err
 	}
+	if err := erase.CheckClearedBefore(tx, &cmd); err != nil {
+		return session.Written{}, err
+	}
 	// The next session would have the label from a node that knew of the request, and the cleared one would have none.
 	if due, err := m.AnyErasureDue(tx, cmd.Space, cmd.Session); due != nil || err != nil {
 		return session.Written{}, cmp.Or(err, session.ErrSessionErased)
@@ -43,7 +46,7 @@ func clearSession(tx session.Tx, env build.Env, cmd session.Command, m *session.
 	}
 	first := m.Opens[0]
 	open.Do, open.IfMatch, open.IfMatchToo = session.OpenSession{Order: first.Order, TTL: first.TTL, Labels: m.ShownLabels()}, nil, nil
-	cmd.Do, cmd.Key, cmd.Request = session.EraseSession{Forget: true, Cleared: true}, "", session.Digest{}
+	cmd.Do, cmd.Key, cmd.Request = session.EraseSession{Forget: true, Cleared: true}, erase.ClearingKey(&open), session.Digest{}
 	cleared, err := Run(tx, env, cmd)
 	if err != nil {
 		return session.Written{}, err

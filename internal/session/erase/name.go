@@ -2,6 +2,9 @@ package erase
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -114,11 +117,41 @@ func Replay(r session.Reader, cmd *session.Command) (w session.Written, known bo
 	return w, false, nil
 }
 
+// ClearingKey returns the key for the erasure with which a command clears a session; it is empty for a command without a key. The
+// command's own key is on the opening of the next session, and goes with that session. The erasure stays, so it has only a hash.
+func ClearingKey(cmd *session.Command) string {
+	if cmd.Key == "" {
+		return ""
+	}
+	sum := sha256.Sum256(append([]byte(max(cmd.Key, cmd.KeyToo)), cmd.Request[:]...))
+	return "clear:" + hex.EncodeToString(sum[:16])
+}
+
+// CheckClearedBefore returns [session.ErrKeyReused] if the command has cleared an earlier session of the name. Its first answer is
+// gone then, and clearing again would remove what was written since.
+func CheckClearedBefore(r session.Reader, cmd *session.Command) error {
+	first := session.Command{Space: cmd.Space, Key: ClearingKey(cmd)}
+	if first.Key == "" {
+		return nil
+	}
+	name, generation := session.NameOf(cmd.Session)
+	for back := range min(generation, maxRetriedGenerations) {
+		op, err := erasureUnderKey(r, &first, session.SessionOf(name, generation-1-back))
+		if err != nil {
+			return err
+		}
+		if op != nil {
+			return fmt.Errorf("this request has cleared the session before, and is not carried out again: %w", session.ErrKeyReused)
+		}
+	}
+	return nil
+}
+
 // erasureUnderKey returns the op that erased a session under the command's key, or nil. An origin writes nothing but
 // erasures to a session that it has erased, so these are its last ops there.
 func erasureUnderKey(r session.Reader, cmd *session.Command, sessionID string) (*session.Op, error) {
 	m, err := session.HeadAt(r, cmd.Space, sessionID)
-	if err != nil || m == nil || !m.ErasedOnRequest() {
+	if err != nil || m == nil || !m.ErasedOnRequest() && !m.Cleared {
 		return nil, err
 	}
 	for _, dot := range session.DotsOf(m.Vector) {
