@@ -9,12 +9,21 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // destructive names the calls that cannot be undone. They refuse each parameter and field that they do not know, since
 // its sender may have meant to hold the call back.
 var destructive = []string{"erase-session", "erase-by-label", "erase-everywhere", "clear-session", "redact-message", "clear-late-writes",
 	"release-session", "cancel-upload", "revoke-node", "retire-node", "remove-core-node", "revoke-token", "revoke-tokens"}
+
+// removesContent reports whether a write makes its batch a destructive call.
+func removesContent(cmd session.Command) bool {
+	_, erases := cmd.Do.(session.EraseSession)
+	_, clears := cmd.Do.(session.ClearSession)
+	_, redacts := cmd.Do.(session.RedactMessage)
+	return erases || clears || redacts
+}
 
 // orPreview serves a call, or its preview if the query asks for that. The preview has its own name in the audit log.
 func (a *api) orPreview(rt route.Route, serve func(route.Route) http.HandlerFunc) http.HandlerFunc {

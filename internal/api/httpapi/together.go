@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
@@ -81,6 +82,9 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 	})
 	if err == nil && len(cmds) == 0 {
 		err = problem.New("invalid_body", "writes is missing or empty").At("writes")
+	}
+	if ignored := w.Header().Get(parse.HeaderIgnored); err == nil && ignored != "" && slices.ContainsFunc(cmds, removesContent) {
+		err = problem.New("bad_query", "there is no parameter %.60q here, so nothing was done", ignored)
 	}
 	if err != nil {
 		return err

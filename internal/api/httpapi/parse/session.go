@@ -324,7 +324,7 @@ func Action(kind, message string, body []byte) (session.Action, error) {
 	case "edit":
 		return Edit(body, message)
 	case "redact":
-		return session.RedactMessage{ID: message}, nil
+		return session.RedactMessage{ID: message}, NoMembers(body)
 	case "move":
 		return Move(body)
 	case "patch":
@@ -336,9 +336,9 @@ func Action(kind, message string, body []byte) (session.Action, error) {
 	case "expiry":
 		return Expiry(body)
 	case "clear":
-		return session.ClearSession{}, nil
+		return session.ClearSession{}, NoMembers(body)
 	case "erase":
-		return session.EraseSession{}, nil
+		return session.EraseSession{}, NoMembers(body)
 	}
 	return nil, problem.New("invalid_body", "type is %.40q, want one of open, append, edit, redact, move, patch, adjust, labels, expiry, clear and erase", kind).At("type")
 }
