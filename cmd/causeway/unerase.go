@@ -85,6 +85,7 @@ type unerasing struct {
 	std              streams
 	merge, repeated  bool
 	restored, failed int
+	erasedAgain      map[string]bool // the sessions of the space that only a repetition of the mistake has erased
 }
 
 // checkCluster returns an error for a backup of another cluster. Its sessions may have the same names.
@@ -114,9 +115,8 @@ func (u *unerasing) ask(ctx context.Context, id string) (map[string]*service.Und
 	}
 	found := map[string]*service.Undoing{}
 	for _, space := range spaces {
-		var undoing service.Undoing
-		call := client.Call{Method: http.MethodPost, Path: client.Path(space, "", "/erasures/"+url.PathEscape(id)+"/undo")}
-		if err := u.importer.client.Do(ctx, call, &undoing); err == nil {
+		undoing, err := u.undoing(ctx, space, id)
+		if err == nil {
 			found[space] = &undoing
 		} else if !everywhere || !client.IsCode(err, "not_found") {
 			return nil, err
@@ -132,11 +132,26 @@ func (u *unerasing) ask(ctx context.Context, id string) (map[string]*service.Und
 	return found, nil
 }
 
+func (u *unerasing) undoing(ctx context.Context, space, id string) (undoing service.Undoing, _ error) {
+	call := client.Call{Method: http.MethodPost, Path: client.Path(space, "", "/erasures/"+url.PathEscape(id)+"/undo")}
+	err := u.importer.client.Do(ctx, call, &undoing)
+	return undoing, err
+}
+
 // errOtherRequest says that a session rightly stays erased.
 var errOtherRequest = errors.New("stays erased, because another request covers it")
 
 func (u *unerasing) inSpace(ctx context.Context, space string, undoing *service.Undoing) error {
-	u.space, u.old.space = space, space
+	u.space, u.old.space, u.erasedAgain = space, space, map[string]bool{}
+	for _, id := range undoing.Again {
+		again, err := u.undoing(ctx, space, id)
+		if err != nil {
+			return err
+		}
+		for _, exact := range again.Sessions {
+			u.erasedAgain[exact] = true
+		}
+	}
 	for _, name := range undoing.Kept {
 		fmt.Fprintf(u.std.out, "%s/%s: %v\n", space, plain(name), errOtherRequest)
 	}
@@ -181,7 +196,13 @@ func (u *unerasing) restore(ctx context.Context, exact string, erasedLabels map[
 	if err := u.old.addFiles(ctx, c); err != nil {
 		return err
 	}
+	for u.erasedAgain[session.SessionOf(name, generation+1)] {
+		generation++
+	}
 	c.ID = session.SessionOf(name, generation+1)
+	if err := restartDeadlines(c); err != nil {
+		return err
+	}
 	switch _, err = u.conversation(ctx, c, false); {
 	case client.IsCode(err, "session_erased"):
 		return errors.New("the name was opened again, and erased or cleared since")
@@ -204,8 +225,27 @@ func (u *unerasing) restore(ctx context.Context, exact string, erasedLabels map[
 	return err
 }
 
+// restartDeadlines has the deadlines that have passed count from now. The session was there until the erasure, so its application
+// has usually extended them after the backup.
+func restartDeadlines(c *chatfile.Conversation) error {
+	for i := range c.Changes {
+		change := &c.Changes[i]
+		if change.Expiry == "" || change.Expiry == session.NeverExpires {
+			continue
+		}
+		deadline, err := session.CopiedDeadline(&change.CopiedChange)
+		if err != nil {
+			return err
+		}
+		if time.Since(change.At) >= deadline.After {
+			change.Said = session.Said{Op: change.Op, Actor: change.Actor, Subject: change.Subject}
+		}
+	}
+	return nil
+}
+
 // mergeInto adds a conversation to the open session of its name. That session gets the labels first, so that a later erasure
-// finds the messages.
+// finds the messages. It keeps its own state and expiry.
 func (u *unerasing) mergeInto(ctx context.Context, c *chatfile.Conversation, labels map[string]string) error {
 	now, err := u.importer.client.Session(u.space, c.ID).Document(ctx)
 	if err != nil {
@@ -222,6 +262,7 @@ func (u *unerasing) mergeInto(ctx context.Context, c *chatfile.Conversation, lab
 			return err
 		}
 	}
+	c.Changes = slices.DeleteFunc(c.Changes, func(x chatfile.Change) bool { return x.State != "" || x.Expiry != "" || x.Open != nil })
 	_, err = u.conversation(ctx, c, true)
 	return err
 }

@@ -7,9 +7,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
+	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
@@ -78,6 +81,41 @@ func TestUnerase(t *testing.T) {
 		return containsAll(line, []string{"undo-erasure", id, string(audit.KindAct)})
 	}) {
 		t.Errorf("the audit log has no undo: %q", lines)
+	}
+}
+
+// TestUneraseKeepsSessionsUsable: an old deadline or state ends no session, and a mistake can be undone a second time.
+func TestUneraseKeepsSessionsUsable(t *testing.T) {
+	t.Parallel()
+	c, backup := newRegionCore(t, "core-1", nil), filepath.Join(t.TempDir(), "backup")
+	c.admin("cluster", "found", "acme", "--name", "core-1")
+	c.start()
+	ann, joe := c.labelled("shop", "ann", "wrong"), c.labelled("shop", "joe", "wrong")
+	c.ask("POST", joe+"/expiry", `{"in":"1h"}`).is(200)
+	c.ask("POST", joe+"/transitions", `{"to":"ended"}`).is(200)
+	c.admin("backup", backup)
+	erase := func() string {
+		return c.ask("POST", "/v1/spaces/shop/erasures", `{"label":"user=wrong"}`).is(200, `"sessions":2`).field("id")
+	}
+	id := erase()
+	c.open("shop", "joe", "Hello again")
+	c.admin("unerase", id, backup, "--space", "shop", "--merge")
+	c.get(joe).is(200).lacks(`"expires_at":"`)
+	c.ask("POST", joe+"/messages", userSays("Still open")).is(201)
+
+	erase()
+	c.admin("unerase", id, backup, "--space", "shop", "--repeated")
+	c.get(ann+"/messages").is(200, "Said by")
+}
+
+func TestRestartDeadlines(t *testing.T) {
+	t.Parallel()
+	for expiry, restarts := range map[string]bool{"30m": true, "2h": false, "never": false, "": false} {
+		said := session.Said{Op: "a:1", At: time.Now().Add(-time.Hour)}
+		c := chatfile.Conversation{Changes: []chatfile.Change{{CopiedChange: session.CopiedChange{Said: said, Expiry: expiry}}}}
+		if err := restartDeadlines(&c); err != nil || c.Changes[0].At.IsZero() != restarts || c.Changes[0].Op != said.Op {
+			t.Errorf("an expiry of %q, set an hour ago: %+v, %v", expiry, c.Changes[0].Said, err)
+		}
 	}
 }
 
