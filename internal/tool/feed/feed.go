@@ -229,6 +229,9 @@ func (f *Feed) page(ctx context.Context, since string) (list []Change, next stri
 		if err != nil {
 			return nil, "", err
 		}
+		if c.kind == "open" { // the name may have belonged to a session of another kind, or to an erased one
+			delete(f.feeds, c.Session)
+		}
 		of, err := f.isFeed(ctx, c.Session)
 		if err != nil {
 			return nil, "", err

@@ -162,6 +162,46 @@ func TestBeginAnew(t *testing.T) {
 	}
 }
 
+// TestAnotherFeedBeginsAnew: the position of a feed is not passed on, also if its name was erased when this feed first saw it.
+func TestAnotherFeedBeginsAnew(t *testing.T) {
+	t.Parallel()
+	c, got := node(t), make(chan string, 100)
+	hook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		b, err := io.ReadAll(r.Body)
+		if err != nil {
+			t.Error(err)
+		}
+		got <- string(b)
+	}))
+	t.Cleanup(hook.Close)
+	do := func(method, path, body string) {
+		if err := c.Do(t.Context(), client.Call{Method: method, Path: path, Body: []byte(body)}, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	upTo := func(text string) (all string) {
+		for say(t, c, text); !strings.Contains(all, text); {
+			select {
+			case change := <-got:
+				all += change
+			case <-time.After(waitForServer):
+				t.Fatalf("%q did not come", text)
+			}
+		}
+		return all
+	}
+	const position = `{"id":"feed other","labels":{"kind":"feed"}}`
+	open(t, c)
+	do("POST", "/v1/spaces/default/sessions", position)
+	do("DELETE", client.Path("default", "feed other", ""), "")
+	defer start(t, c, hook.URL)()
+	upTo("before the reset")
+	do("POST", "/v1/spaces/default/sessions", position)
+	if all := upTo("after the reset"); strings.Contains(all, "feed other") {
+		t.Errorf("the feed passes on %s", all)
+	}
+}
+
 // TestOpen: what is wrong in an address is said before anything is sent, and no password shown.
 func TestOpen(t *testing.T) {
 	t.Parallel()
