@@ -282,6 +282,10 @@ func (im *importer) document(ctx context.Context, j *job) error {
 	if err == nil {
 		grown, err = im.conversation(ctx, &c, false)
 	}
+	if client.IsCode(err, "message_exists") && c.ID == j.unnamed() {
+		return fmt.Errorf("conversation %s: %w. It has no id, so it is named after its line and its file, up to the first dot. "+
+			"If another file gives the same name, rename this file", c.ID, err)
+	}
 	if client.IsCode(err, "session_erased") {
 		if !im.reopen {
 			return fmt.Errorf("conversation %s: %w. If the erasure was a mistake, use causeway unerase, or add --reopen", c.ID, err)
