@@ -33,8 +33,8 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 	if given(fs, "since") && *since == "" {
 		return usagef("backup: --since must name a file")
 	}
-	if *since != "" && sameFile(*since, rest[0]) {
-		return usagef("backup: the increment would replace %s, which a restore needs; name another file", *since)
+	if *since != "" && inChain(*since, rest[0]) {
+		return usagef("backup: the increment would replace %s, which a restore needs; name another file", rest[0])
 	}
 	api, err := node.client()
 	if err != nil {
@@ -155,11 +155,11 @@ func runRestore(ctx context.Context, args []string, std streams) error {
 	case err != nil:
 	case len(rest) == 1:
 		done = "checked"
-		look, err = files.check(ring)
+		look, err = files.check(ctx, ring)
 	case *keys != "":
-		look, err = restoreWithKeys(files, rest[1], *keys, ring, *newNode)
+		look, err = restoreWithKeys(ctx, files, rest[1], *keys, ring, *newNode)
 	default:
-		look, err = files.restore(rest[1], ring, *newNode)
+		look, err = files.restore(ctx, rest[1], ring, *newNode)
 	}
 	if err != nil {
 		return fmt.Errorf("restore %s: %w", rest[0], err)
@@ -193,7 +193,7 @@ func openPacked(name string) (io.Reader, io.Closer, error) {
 
 // restoreWithKeys restores a backup for the node whose keys are in a file. That may be another node of the same kind and cluster.
 // The directory gets the keys only if the backup is whole.
-func restoreWithKeys(files backupChain, dir, keysFile string, ring *keyring.Ring, newNode bool) (look *looking, err error) {
+func restoreWithKeys(ctx context.Context, files backupChain, dir, keysFile string, ring *keyring.Ring, newNode bool) (look *looking, err error) {
 	head, err := headOf(files[0], ring)
 	if err == nil {
 		err = head.CheckKey(ring)
@@ -217,7 +217,7 @@ func restoreWithKeys(files backupChain, dir, keysFile string, ring *keyring.Ring
 	if head.Role != keys.Who.Role {
 		return nil, fmt.Errorf("the backup is of %s %s, and the keys are of %s %s", plain(head.Role), plain(head.Node), keys.Who.Role, keys.Who.Name)
 	}
-	if look, err = files.restore(dir, ring, newNode || head.Node != keys.Who.Name); err != nil {
+	if look, err = files.restore(ctx, dir, ring, newNode || head.Node != keys.Who.Name); err != nil {
 		return nil, err
 	}
 	return look, keys.Install()

@@ -33,6 +33,19 @@ func openIncrement(ctx context.Context, api *client.Client, since string, partia
 	return stream, err
 }
 
+// inChain reports whether a restore of the backup in since may need the file target. A target that is no backup is not needed.
+func inChain(since, target string) bool {
+	if sameFile(since, target) {
+		return true
+	}
+	if info, err := os.Stat(target); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	last, err := headOf(since, nil) // openIncrement reports this error
+	replaced, other := headOf(target, nil)
+	return err == nil && other == nil && last.MayNeed(replaced)
+}
+
 // sameFile reports whether two names are of one file that exists.
 func sameFile(a, b string) bool {
 	first, err := os.Stat(a)
@@ -81,8 +94,8 @@ func (f incrementFlags) chainOf(full string, ring *keyring.Ring) (backupChain, e
 }
 
 // check reads all files to their ends, and writes nothing. It also takes a single increment.
-func (c backupChain) check(ring *keyring.Ring) (*looking, error) {
-	return c.read(ring, func(from io.Reader) (backup.Head, backup.End, error) {
+func (c backupChain) check(ctx context.Context, ring *keyring.Ring) (*looking, error) {
+	return c.read(ctx, ring, func(from io.Reader) (backup.Head, backup.End, error) {
 		var look looking
 		end, err := backup.ReadWith(ring, from, &look)
 		return look.Head, end, err
@@ -90,9 +103,9 @@ func (c backupChain) check(ring *keyring.Ring) (*looking, error) {
 }
 
 // restore makes a data directory of the chain.
-func (c backupChain) restore(dir string, ring *keyring.Ring, newNode bool) (*looking, error) {
+func (c backupChain) restore(ctx context.Context, dir string, ring *keyring.Ring, newNode bool) (*looking, error) {
 	r := backup.NewRestorer(ring, dir, newNode)
-	look, err := c.read(ring, r.Add)
+	look, err := c.read(ctx, ring, r.Add)
 	if err == nil {
 		err = r.Finish()
 	}
@@ -100,14 +113,14 @@ func (c backupChain) restore(dir string, ring *keyring.Ring, newNode bool) (*loo
 }
 
 // read gives each file to take, and sums them up: the node is that of the full backup, and the state that of the last file.
-func (c backupChain) read(ring *keyring.Ring, take func(io.Reader) (backup.Head, backup.End, error)) (*looking, error) {
+func (c backupChain) read(ctx context.Context, ring *keyring.Ring, take func(io.Reader) (backup.Head, backup.End, error)) (*looking, error) {
 	look := &looking{withKey: ring != nil, Increments: len(c) - 1}
 	for i, name := range c {
 		from, file, err := openPacked(name)
 		if err != nil {
 			return nil, err
 		}
-		h, end, err := take(from)
+		h, end, err := take(untilDone{ctx, from})
 		if err = errors.Join(err, file.Close()); err != nil {
 			if i > 0 { // the caller names the full backup
 				err = fmt.Errorf("%s: %w", name, err)
@@ -121,4 +134,17 @@ func (c backupChain) read(ring *keyring.Ring, take func(io.Reader) (backup.Head,
 		look.End.Add(end)
 	}
 	return look, nil
+}
+
+// untilDone is a reader that fails when its context has ended, so that an interrupted restore removes what it has written.
+type untilDone struct {
+	ctx  context.Context
+	from io.Reader
+}
+
+func (r untilDone) Read(b []byte) (int, error) {
+	if err := context.Cause(r.ctx); err != nil {
+		return 0, err
+	}
+	return r.from.Read(b)
 }

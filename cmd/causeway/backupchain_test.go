@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"io/fs"
 	"net/http"
 	"net/http/httptest"
@@ -69,6 +70,8 @@ func TestRestoreOfIncrements(t *testing.T) {
 		"this is an increment": {"restore", first, filepath.Join(safe, "data")},
 		"no such file":         {"restore", full, "--increment", filepath.Join(safe, "*.none")},
 		"would replace":        {"backup", "--node", s.URL, "--since", full, full},
+		"replace " + full:      {"backup", "--node", s.URL, "--since", second, full},
+		"replace " + first:     {"backup", "--node", s.URL, "--since", second, first},
 		"full_backup_needed":   {"backup", "--node", c.CoreURL, "--since", full, filepath.Join(safe, "none")},
 		"makes no increments":  {"backup", "--node", oldNode.URL, "--since", full, filepath.Join(safe, "none")},
 	} {
@@ -81,6 +84,10 @@ func TestRestoreOfIncrements(t *testing.T) {
 	e2etest.Remove(t, s.Dir)
 	if out := ok(t, "restore", full, s.Dir, "--increment", filepath.Join(safe, "*.inc*")); !strings.Contains(out, "2 increments") {
 		t.Errorf("restore says %q", out)
+	}
+	left := filepath.Join(s.Dir, "restoring-1") // by a restore that was killed
+	if err := errors.Join(os.Mkdir(left, 0o700), os.WriteFile(filepath.Join(left, "file"), []byte(private), 0o600)); err != nil {
+		t.Fatal(err)
 	}
 	s.Cut(true)
 	c.StartSite(s)

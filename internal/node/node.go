@@ -33,6 +33,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
@@ -193,6 +194,9 @@ func Open(cfg Config) (*Node, error) {
 	s, err := store.Open(cfg.Store)
 	if err != nil {
 		return nil, fmt.Errorf("open store: %w", err)
+	}
+	if err := backup.RemoveUnfinished(cfg.Store.Dir); err != nil {
+		cfg.Log.Error("the copy of an interrupted restore stays on the disk, and no erasure reaches it; delete it", slog.Any("error", err))
 	}
 	shown, err := deleted.Hide(s)
 	if err != nil { // the node must start, to have a damaged store repaired

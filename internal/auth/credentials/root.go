@@ -30,6 +30,13 @@ func MoveRootKey(data, file string) error {
 	if err != nil {
 		return err
 	}
+	own, err := os.Stat(filepath.Join(data, Dir, rootKeyFile))
+	if err != nil {
+		return err
+	}
+	if target, err := os.Stat(file); err == nil && os.SameFile(own, target) {
+		return fmt.Errorf("%s is the key in the data directory; name a new file to move it to: %w", file, fs.ErrExist)
+	}
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	switch {
 	case errors.Is(err, fs.ErrExist) && checkCopy(file, root) == nil: // of an earlier try

@@ -27,6 +27,9 @@ func TestMoveRootKey(t *testing.T) {
 	if err := credentials.MoveRootKey(data, file); !errors.Is(err, fs.ErrExist) {
 		t.Errorf("move over another file: %v", err)
 	}
+	if err := credentials.MoveRootKey(data, filepath.Join(data, credentials.Dir, "root.key")); !errors.Is(err, fs.ErrExist) {
+		t.Errorf("move onto itself: %v", err)
+	}
 	if _, err := credentials.RootKey(data); err != nil {
 		t.Errorf("the key is gone after a move that failed: %v", err)
 	}

@@ -49,3 +49,16 @@ func Order(full Head, increments map[string]Head) (names []string, _ error) {
 	}
 	return names, nil
 }
+
+// full returns the id of the full backup that begins the chain of a backup.
+func (h Head) full() string {
+	if h.Since == nil {
+		return h.ID
+	}
+	return h.Since.Full
+}
+
+// MayNeed reports whether a restore of this backup may need another one: that one begins its chain, or is an earlier increment of it.
+func (h Head) MayNeed(other Head) bool {
+	return h.full() != "" && other.full() == h.full() && (other.Since == nil || other.At.Before(h.At))
+}

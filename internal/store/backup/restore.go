@@ -136,7 +136,7 @@ func (t *restoring) beginStore(h Head) (err error) {
 	if err := os.MkdirAll(t.place, 0o700); err != nil {
 		return err
 	}
-	if t.temp, err = os.MkdirTemp(t.place, "restoring-"); err != nil {
+	if t.temp, err = os.MkdirTemp(t.place, unfinished); err != nil {
 		return err
 	}
 	o := store.DefaultOptions(t.temp)
@@ -149,6 +149,21 @@ func (t *restoring) beginStore(h Head) (err error) {
 	t.options = o
 	if t.db, err = store.Open(o); err == nil {
 		t.records, err = t.db.Fill()
+	}
+	return err
+}
+
+// unfinished begins the name of the directory into which a restore writes.
+const unfinished = "restoring-"
+
+// RemoveUnfinished deletes what killed restores have left in the directory of a store. No erasure would reach those copies.
+// The caller has the store open, so no restore can begin there.
+func RemoveUnfinished(dir string) error {
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		if e.IsDir() && strings.HasPrefix(e.Name(), unfinished) {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, e.Name())))
+		}
 	}
 	return err
 }

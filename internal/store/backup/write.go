@@ -39,8 +39,9 @@ type Head struct {
 
 // Link names a backup.
 type Link struct {
-	ID string    `json:"id"`
-	At time.Time `json:"at"`
+	ID   string    `json:"id"`
+	At   time.Time `json:"at"`
+	Full string    `json:"full,omitempty"` // id of the full backup that begins its chain
 }
 
 func (h Head) magic() string {
@@ -94,7 +95,7 @@ func WriteIncrement(ctx context.Context, to io.Writer, h Head, keys *keyring.Rin
 	if err != nil {
 		return err
 	}
-	h.Since = &Link{ID: before.ID, At: before.At}
+	h.Since = &Link{ID: before.ID, At: before.At, Full: before.full()}
 	return write(ctx, to, h, keys, b, save)
 }
 
