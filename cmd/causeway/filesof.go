@@ -15,33 +15,45 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/chatfile"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
 // filesBeside is the directory with the files that conversations in a file name, each under its id.
 func filesBeside(name string) string { return name + ".files" }
 
-func filesIn(v any) ([]string, error) {
+// filesIn returns the ids of the files that a conversation names anywhere, and those among them that are parts of messages.
+// The others may be text that only looks like an id.
+func filesIn(v any) (ids, parts []string, _ error) {
 	text, err := json.Marshal(v)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return modelapi.FilesIn(text), nil
+	for _, id := range session.FileNamesIn.FindAll(text, -1) {
+		ids = append(ids, string(id))
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids), modelapi.FilesIn(text), nil
 }
 
 // addFiles saves the attachments of a conversation, and notes in the conversation which files are missing.
 func (ex *exporter) addFiles(ctx context.Context, c *chatfile.Conversation) error {
-	ids, err := filesIn(c)
+	ids, parts, err := filesIn(c)
 	if err != nil {
 		return err
 	}
 	if ex.files == "" {
-		ex.left, ids = ex.left+len(ids), nil
+		ex.left, ids = ex.left+len(parts), nil
 	}
 	for _, id := range ids {
-		if err := ex.saveFile(ctx, c.ID, id); isMissingFile(err) {
+		_, part := slices.BinarySearch(parts, id)
+		if !part && slices.Contains(c.Lacks, id) { // of a large value
+			continue
+		}
+		switch err := ex.saveFile(ctx, c.ID, id, part); {
+		case isMissingFile(err) && part:
 			c.Lacks = append(c.Lacks, id)
-		} else if err != nil {
+		case err != nil && !isMissingFile(err):
 			return fmt.Errorf("session %s: file %s: %w", c.ID, id, err)
 		}
 	}
@@ -58,7 +70,7 @@ func isMissingFile(err error) bool {
 }
 
 // saveFile writes a file of a session beside the output, unless it is there already. Only the owner may read it.
-func (ex *exporter) saveFile(ctx context.Context, session, id string) error {
+func (ex *exporter) saveFile(ctx context.Context, session, id string, mayWait bool) error {
 	if err := os.MkdirAll(ex.files, 0o700); err != nil {
 		return err
 	}
@@ -71,7 +83,7 @@ func (ex *exporter) saveFile(ctx context.Context, session, id string) error {
 	}
 	begun := time.Now()
 	content, err := ex.once.Session(ex.space, session).OpenFile(ctx, id)
-	if err != nil && (!isMissingFile(err) || ex.worthWaiting(begun)) {
+	if err != nil && (!isMissingFile(err) || mayWait && ex.worthWaiting(begun)) {
 		content, err = ex.client.Session(ex.space, session).OpenFile(ctx, id)
 	}
 	if err != nil {

@@ -8,11 +8,13 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/edge"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
@@ -53,6 +55,13 @@ func TestExportWithFiles(t *testing.T) {
 	if _, err := s.Append(t.Context(), client.Draft{Role: "user", Content: content}); err != nil {
 		t.Fatal(err)
 	}
+	report, err := s.PutFile(t.Context(), strings.NewReader("named only in a text"))
+	if err == nil {
+		_, err = s.Append(t.Context(), client.Draft{Role: "assistant", Text: "see " + report.ID + ", not sha256-" + strings.Repeat("0", 64)})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 	file := filepath.Join(t.TempDir(), "chats.jsonl")
 	for _, args := range [][]string{{"export", "--node", from, "--out", file}, {"import", "--node", to, file}, {"import", "--node", to, file}} {
 		var out, said strings.Builder
@@ -68,6 +77,9 @@ func TestExportWithFiles(t *testing.T) {
 		if runtime.GOOS != "windows" && info.Mode().Perm() != want {
 			t.Errorf("%s has mode %v, want %v", name, info.Mode().Perm(), want)
 		}
+	}
+	if got := e2etest.FilesAt(t, to, "parcel"); len(got) != 2 || !slices.Contains(got, report.ID) {
+		t.Errorf("imported the files %v", got)
 	}
 	other, err := client.New(to)
 	if err != nil {

@@ -300,7 +300,7 @@ func (im *importer) document(ctx context.Context, j *job) error {
 	}
 	if err == nil {
 		var ids []string
-		if ids, err = filesIn(c); err == nil {
+		if ids, _, err = filesIn(c); err == nil {
 			err = putFiles(ctx, im.client.Session(im.space, c.ID), filesBeside(j.name), ids)
 		}
 	}

@@ -215,7 +215,7 @@ func (u *unerasing) restore(ctx context.Context, exact string, erasedLabels map[
 	if err != nil {
 		return err
 	}
-	ids, err := filesIn(c)
+	ids, _, err := filesIn(c)
 	if err == nil {
 		err = putFiles(ctx, u.importer.client.Session(u.space, c.ID), u.old.files, ids)
 	}
