@@ -67,7 +67,8 @@ func (w *Writer) copyKept(ctx context.Context, f protocol.File, mayWait bool) er
 	defer w.files.Pin(old)()
 	if mayWait {
 		if err := w.files.FetchIfNamed(ctx, old); err != nil && from.required {
-			return fmt.Errorf("the session is not cleared, because a new message keeps a file that this node cannot get: %w", err)
+			// Clients would retry a fetch error, with their other writes waiting behind it. The file may never come.
+			return fmt.Errorf("%w: the session is not cleared, because a new message keeps a file that this node cannot get: %s", session.ErrInvalid, err.Error())
 		}
 	}
 	if !w.files.Holds(old) {

@@ -304,7 +304,7 @@ func TestAttachmentsOutliveAReplacedHistory(t *testing.T) {
 	if status, code := replace("s", remote, elsewhere); status != 200 {
 		t.Fatalf("offline, with a file that is here and one that is new: %d %s", status, code)
 	}
-	if status, code := replace("s", elsewhere); code != "file_away" {
+	if status, code := replace("s", elsewhere); status != 422 {
 		t.Errorf("offline, with a file of the old history that is not here: %d %s", status, code)
 	}
 	if got := e2etest.FilesAt(t, edge.URL, "s"); !slices.Equal(got, []string{remote}) {
