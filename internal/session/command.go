@@ -98,9 +98,10 @@ type ExpireSession struct{}
 
 // EraseSession erases the session, even if it has expired. In a forgotten session it deletes the late ops.
 type EraseSession struct {
-	Forget  bool // no client asked for it: the session had been over for a long time
-	Cleared bool // see [Erase]; for [ClearSession]
-	Earlier bool // without Forget: erase all earlier sessions of the name too
+	Forget  bool   // no client asked for it: the session had been over for a long time
+	Cleared bool   // see [Erase]; for [ClearSession]
+	Earlier bool   // without Forget: erase all earlier sessions of the name too
+	Request uint64 // see [Erase]; for [ClearSession]
 }
 
 // ClearLate deletes the late ops of a forgotten session that are here. Ops that

@@ -14,6 +14,8 @@ type SetExpiry struct {
 	At    time.Time // if zero, the session expires after In
 	In    time.Duration
 	Never bool
+	// IfUnused has any later or concurrent write cancel the expiry; see [Deadline.Unused].
+	IfUnused bool
 }
 
 func (SetExpiry) isAction() {}
@@ -54,12 +56,16 @@ func (do *SetExpiry) check() error {
 
 // StoredDeadline is a [Deadline] that no later one has replaced.
 type StoredDeadline struct {
-	Dot     vclock.Dot
-	Made    uint64 // milliseconds
-	After   uint64 // milliseconds
-	Never   bool
-	Trusted bool // the author's clock was synchronised
+	Dot      vclock.Dot
+	Made     uint64 // milliseconds
+	After    uint64 // milliseconds
+	Never    bool
+	Trusted  bool // the author's clock was synchronised
+	IfUnused bool // see [Deadline.Unused]
 }
+
+// Unused reports whether the last op of the session is a deadline that the next op cancels. That deadline has replaced all others.
+func (m *Head) Unused() bool { return len(m.Deadlines) == 1 && m.Deadlines[0].IfUnused }
 
 // deadline returns the deadline in force: the latest of the concurrent ones. "Never" is later than any time.
 func (m *Head) deadline() (last StoredDeadline, ok bool) {
@@ -75,7 +81,7 @@ func (m *Head) appendDeadlines(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(len(m.Deadlines)))
 	for _, d := range m.Deadlines {
 		b = binary.AppendUvarint(binary.AppendUvarint(PackDot(b, d.Dot), d.Made), d.After)
-		b = append(b, byte(BoolNumber(d.Never)|BoolNumber(d.Trusted)<<1))
+		b = append(b, byte(BoolNumber(d.Never)|BoolNumber(d.Trusted)<<1|BoolNumber(d.IfUnused)<<2))
 	}
 	return b
 }
@@ -85,7 +91,7 @@ func (p *Unpacker) deadlines() []StoredDeadline {
 	for range p.Count() {
 		d := StoredDeadline{Dot: p.Dot(), Made: p.Uint(), After: p.Uint()}
 		flags := p.Byte()
-		d.Never, d.Trusted = flags&1 != 0, flags&2 != 0
+		d.Never, d.Trusted, d.IfUnused = flags&1 != 0, flags&2 != 0, flags&4 != 0
 		list = append(list, d)
 	}
 	return list

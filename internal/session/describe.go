@@ -62,8 +62,8 @@ func (x Complete) describe(_ *Op, c *Change) {
 func (Expire) describe(_ *Op, c *Change) { c.Type = "expire" }
 func (x Deadline) describe(op *Op, c *Change) {
 	c.Type = "expiry"
-	if !x.Never {
-		c.ExpiresAt = new(op.Made().Time().Add(x.After))
+	if !x.Never || x.Unused > 0 {
+		c.ExpiresAt = new(op.Made().Time().Add(max(x.After, x.Unused)))
 	}
 }
 

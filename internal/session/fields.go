@@ -200,6 +200,7 @@ func (x *Complete) fields(c *wire.Codec) {
 func (x *Deadline) fields(c *wire.Codec) {
 	c.Millis(1, &x.After, math.MaxInt64)
 	c.Bit(2, &x.Never)
+	c.Millis(3, &x.Unused, math.MaxInt64)
 }
 
 func (x *Checkpoint) fields(c *wire.Codec) {
@@ -218,6 +219,7 @@ func (x *Erase) fields(c *wire.Codec) {
 	dotFields(c, 4, &x.Cause)
 	c.Bit(6, &x.Earlier)
 	c.Bit(7, &x.Implied)
+	c.Fixed64(8, &x.Request)
 }
 
 func (*Expire) fields(*wire.Codec)     {}

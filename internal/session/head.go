@@ -128,6 +128,9 @@ func (m *Head) ExpiresAt() uint64 {
 // Advance adds the op to the vector, and returns the op's new slot.
 func (m *Head) Advance(op *Op) uint64 {
 	m.Slots++
+	if m.Unused() {
+		m.Deadlines = nil
+	}
 	m.follow(op.Deps)
 	m.Cover(op.Dot)
 	m.Latest = LaterStamp(m.Latest, op.Made())

@@ -165,6 +165,9 @@ type Expire struct{}
 type Deadline struct {
 	After time.Duration // whole milliseconds
 	Never bool
+	// Unused is, with Never, the time after which the session expires if this op has seen all its other ops. Any later or
+	// concurrent write cancels that expiry. Earlier releases see only Never.
+	Unused time.Duration
 }
 
 // Erase removes a session for good; no op, whenever it was written, brings it back.
@@ -184,6 +187,9 @@ type Erase struct {
 	Earlier bool
 	// Implied marks the erasure of such an earlier session. In its feed it precedes the one with Earlier.
 	Implied bool
+	// Request is, with Cleared, a hash of the client's idempotency key and request; zero without a key. The key itself is on the
+	// opening of the next session, and is removed with that session.
+	Request uint64
 }
 
 // Unknown is a body of a later release: stored and forwarded, not applied.

@@ -24,6 +24,7 @@ func IsRepeat(op *Op, other *Op) bool {
 	if x, erases := op.Body.(Erase); erases { // the key of a request to clear is on the op that opens the next session
 		y := other.Body.(Erase)
 		y.Earlier = x.Earlier // earlier releases do not set it
+		y.Request = x.Request // concurrent clearings begin the same next session, so they are one change
 		return x == y && (op.Key != "" || x.Cleared)
 	}
 	return op.Key != "" && sameTarget(op.Body, other.Body)

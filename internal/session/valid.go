@@ -121,6 +121,9 @@ func validBody(body Body) error {
 		if x.After < 0 || x.After%time.Millisecond != 0 || x.Never && x.After != 0 {
 			return fmt.Errorf("deadline after %v", x.After)
 		}
+		if x.Unused < 0 || x.Unused%time.Millisecond != 0 || x.Unused != 0 && !x.Never {
+			return fmt.Errorf("deadline after %v without use", x.Unused)
+		}
 		return nil
 	case Checkpoint:
 		return x.validate()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"pgregory.net/rapid"
 
@@ -128,6 +129,49 @@ func TestLateRetryOfAClearing(t *testing.T) {
 		if got := p.shown("s"); !slices.Equal(got, []string{`"new"`}) {
 			t.Errorf("%s shows %v", p.r.Origin(), got)
 		}
+	}
+}
+
+// TestUnusedExpiry: a concurrent write cancels the expiry that a Redis DEL sets, at both nodes, and keeps its own deadline.
+func TestUnusedExpiry(t *testing.T) {
+	t.Parallel()
+	set, del := session.PatchContext{Patch: []byte(`{"n":1}`)}, session.SetExpiry{In: 24 * time.Hour, IfUnused: true}
+	for want, meanwhile := range map[time.Duration][]session.Action{24 * time.Hour: nil, 0: {set}, time.Hour: {set, session.SetExpiry{In: time.Hour}}} {
+		for _, clears := range []bool{false, true} {
+			a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+			a.must("s", session.OpenSession{}, "")
+			b.pull(a, 100)
+			if clears {
+				a.must("s", session.ClearSession{}, "")
+			}
+			now := a.must(a.newest("s"), del, "").Ops[0].Made().Time()
+			for _, do := range meanwhile {
+				b.must("s", do, "")
+			}
+			b.pull(a, 100)
+			b.carry()
+			a.pull(b, 100)
+			for _, p := range []*peer{a, b} {
+				p.view(func(r session.Reader) error {
+					at, _, err := session.ExpiryOf(r, space, p.newest("s"))
+					if (at == nil) != (want == 0) || at != nil && at.Sub(now).Round(time.Hour) != want {
+						t.Errorf("cleared %t: %s has the expiry %v, want %v after %v", clears, p.r.Origin(), at, want, now)
+					}
+					return err
+				})
+			}
+		}
+	}
+}
+
+// TestConcurrentClearingsAreOneChange: a follower that heard of the second one would drop the messages of the next session.
+func TestConcurrentClearingsAreOneChange(t *testing.T) {
+	t.Parallel()
+	a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+	a.must("s", session.OpenSession{}, "")
+	b.pull(a, 100)
+	if x, y := a.must("s", session.ClearSession{}, "a").Ops[0], b.must("s", session.ClearSession{}, "b").Ops[0]; !session.IsRepeat(&x, &y) {
+		t.Errorf("%+v does not repeat %+v", y, x)
 	}
 }
 

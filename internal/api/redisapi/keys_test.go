@@ -89,6 +89,26 @@ func TestKeysLeaveChatsAlone(t *testing.T) {
 	}
 }
 
+// The session that DEL leaves expires only if it stays empty.
+func TestWriteAfterDelStays(t *testing.T) {
+	t.Parallel()
+	m, clock, connect := timed(t)
+	c, next := connect("all"), session.SessionOf("ann", 1)
+	c.expect("RPUSH message_store:ann x", ":1", "DEL message_store:ann", ":1")
+	m.wantExpiry(t, next, 24*time.Hour)
+	m.byAPI(t, next, hello)
+	clock.pass(25 * time.Hour)
+	c.expect("LLEN message_store:ann", ":1", "TTL message_store:ann", ":-1")
+}
+
+func TestKeysLeaveClaimsAlone(t *testing.T) {
+	t.Parallel()
+	m, _, connect := timed(t)
+	m.byAPI(t, "order", session.OpenSession{}, session.ClaimTool{Tool: "pay", Arguments: []byte("{}"), By: "a"})
+	connect("all").expect("SET order 1 EX 5", "+OK", "DEL order", ":1")
+	m.wantExpiry(t, "order", 0) // fails for a session that was cleared
+}
+
 // A session lasts as long as its longest key, so that the node removes it then.
 func TestSessionLastsAsItsLongestKey(t *testing.T) {
 	t.Parallel()

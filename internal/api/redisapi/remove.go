@@ -10,7 +10,7 @@ import (
 )
 
 // kept is how long the empty session stays of which a key was deleted: what other sites wrote
-// meanwhile comes to it.
+// meanwhile comes to it, and cancels that expiry.
 const kept = 24 * time.Hour
 
 func del(t *txn, args [][]byte) (any, error) {
@@ -70,7 +70,7 @@ func (t *txn) remove(name string, parts map[string]bool) error {
 		if err := t.write(name, session.ClearSession{}, nil); err != nil {
 			return err
 		}
-		return t.write(name, session.SetExpiry{In: kept}, nil)
+		return t.write(name, session.SetExpiry{In: kept, IfUnused: true}, nil)
 	}
 	for member := range parts {
 		if member == conversation {
@@ -91,7 +91,7 @@ func (t *txn) remove(name string, parts map[string]bool) error {
 	case len(left) > 0:
 		return t.settle(name, "", 0) // the session may have lasted only for what was removed
 	case alone && h.expires == nil && t.mayExpire(h) == nil:
-		return t.write(name, session.SetExpiry{In: kept}, nil)
+		return t.write(name, session.SetExpiry{In: kept, IfUnused: true}, nil)
 	}
 	return nil
 }

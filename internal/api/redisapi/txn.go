@@ -176,7 +176,11 @@ func (t *txn) look(name, id string, version vclock.Vector) (*held, error) {
 	if err := json.Unmarshal(doc.Context, &context); err != nil {
 		return nil, err
 	}
-	h.others = len(doc.Texts) > 0
+	head, err := session.ShownHead(t, t.space, id)
+	if err != nil {
+		return nil, err
+	}
+	h.others = len(doc.Texts) > 0 || head.HasTools && h.messages == 0 // the tool calls of a conversation go with its messages
 	for member := range context {
 		h.others = h.others || member != root
 	}
@@ -286,7 +290,7 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 		return err
 	}
 	next := *h
-	if _, sets := do.(session.SetExpiry); sets || h.idle { // an idle time moves the deadline with each write
+	if _, sets := do.(session.SetExpiry); sets || h.expires != nil { // a write moves an idle time, and cancels the expiry after a DEL
 		if next.expires, next.idle, err = session.ExpiryOf(t, t.space, done.Session); err != nil {
 			return err
 		}

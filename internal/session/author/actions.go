@@ -35,6 +35,9 @@ func deadlineFor(do *session.SetExpiry, present clocksync.Stamp) session.Deadlin
 	if x.Never {
 		x.After = 0
 	}
+	if do.IfUnused {
+		return session.Deadline{Never: true, Unused: x.After}
+	}
 	return x
 }
 

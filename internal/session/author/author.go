@@ -163,7 +163,7 @@ func (w *author) bodies() ([]session.Body, error) {
 	case session.SetExpiry:
 		return one(deadlineFor(&do, w.present)), nil
 	case session.EraseSession:
-		return one(session.Erase{Forget: do.Forget, Cleared: do.Cleared}), nil
+		return one(session.Erase{Forget: do.Forget, Cleared: do.Cleared, Request: do.Request}), nil
 	case session.ClearLate:
 		if !w.Head.Forgotten {
 			return nil, nil

@@ -46,7 +46,7 @@ func clearSession(tx session.Tx, env build.Env, cmd session.Command, m *session.
 	}
 	first := m.Opens[0]
 	open.Do, open.IfMatch, open.IfMatchToo = session.OpenSession{Order: first.Order, TTL: first.TTL, Labels: m.ShownLabels()}, nil, nil
-	cmd.Do, cmd.Key, cmd.Request = session.EraseSession{Forget: true, Cleared: true}, erase.ClearingKey(&open), session.Digest{}
+	cmd.Do, cmd.Key, cmd.Request = session.EraseSession{Forget: true, Cleared: true, Request: erase.ClearingHash(&open)}, "", session.Digest{}
 	cleared, err := Run(tx, env, cmd)
 	if err != nil {
 		return session.Written{}, err
@@ -183,8 +183,9 @@ func (c *carrying) read(sessionID string) (more bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	defer c.takeDeadline(ops)
 	for _, op := range ops {
-		if len(c.do.Messages) == session.MaxBatchMessages || len(c.do.Changes) == session.MaxLeaves || c.bytes > session.MaxBatchBytes-session.MaxMessageBytes {
+		if len(c.do.Messages) == session.MaxBatchMessages || len(c.do.Changes) == session.MaxLeaves-1 || c.bytes > session.MaxBatchBytes-session.MaxMessageBytes {
 			return true, nil
 		}
 		if last, err = c.take(op, last); err != nil {
@@ -192,6 +193,22 @@ func (c *carrying) read(sessionID string) (more bool, err error) {
 		}
 	}
 	return false, nil
+}
+
+// takeDeadline adds the last deadline among the late writes, if the target has nothing but those writes. So a Redis key that was
+// set with a deadline during a DEL keeps that deadline. A target that is in use keeps its own expiry. read leaves room for this change.
+func (c *carrying) takeDeadline(ops []*session.Op) {
+	if !c.m.Unused() || len(c.do.Messages)+len(c.do.Changes) == 0 {
+		return
+	}
+	for _, op := range slices.Backward(ops) {
+		if x, dates := op.Body.(session.Deadline); dates {
+			if !x.Never {
+				c.do.Changes = append(c.do.Changes, session.CopiedChange{Said: c.said(op), Expiry: x.After.String()})
+			}
+			return
+		}
+	}
 }
 
 // take adds a write unless the target has it, and returns the id of the last message afterwards. A reply to a message that is gone

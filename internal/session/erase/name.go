@@ -3,7 +3,7 @@ package erase
 import (
 	"cmp"
 	"crypto/sha256"
-	"encoding/hex"
+	"encoding/binary"
 	"fmt"
 	"slices"
 	"strings"
@@ -117,26 +117,24 @@ func Replay(r session.Reader, cmd *session.Command) (w session.Written, known bo
 	return w, false, nil
 }
 
-// ClearingKey returns the key for the erasure with which a command clears a session; it is empty for a command without a key. The
-// command's own key is on the opening of the next session, and goes with that session. The erasure stays, so it has only a hash.
-func ClearingKey(cmd *session.Command) string {
+// ClearingHash returns [session.Erase.Request] for a command that clears a session.
+func ClearingHash(cmd *session.Command) uint64 {
 	if cmd.Key == "" {
-		return ""
+		return 0
 	}
 	sum := sha256.Sum256(append([]byte(max(cmd.Key, cmd.KeyToo)), cmd.Request[:]...))
-	return "clear:" + hex.EncodeToString(sum[:16])
+	return binary.BigEndian.Uint64(sum[:]) | 1
 }
 
 // CheckClearedBefore returns [session.ErrKeyReused] if the command has cleared an earlier session of the name. Its first answer is
 // gone then, and clearing again would remove what was written since.
 func CheckClearedBefore(r session.Reader, cmd *session.Command) error {
-	first := session.Command{Space: cmd.Space, Key: ClearingKey(cmd)}
-	if first.Key == "" {
+	if cmd.Key == "" {
 		return nil
 	}
 	name, generation := session.NameOf(cmd.Session)
 	for back := range min(generation, maxRetriedGenerations) {
-		op, err := erasureUnderKey(r, &first, session.SessionOf(name, generation-1-back))
+		op, err := erasureUnderKey(r, cmd, session.SessionOf(name, generation-1-back))
 		if err != nil {
 			return err
 		}
@@ -147,7 +145,7 @@ func CheckClearedBefore(r session.Reader, cmd *session.Command) error {
 	return nil
 }
 
-// erasureUnderKey returns the op that erased a session under the command's key, or nil. An origin writes nothing but
+// erasureUnderKey returns the op that erased or cleared a session under the command's key, or nil. An origin writes nothing but
 // erasures to a session that it has erased, so these are its last ops there.
 func erasureUnderKey(r session.Reader, cmd *session.Command, sessionID string) (*session.Op, error) {
 	m, err := session.HeadAt(r, cmd.Space, sessionID)
@@ -167,10 +165,15 @@ func erasureUnderKey(r session.Reader, cmd *session.Command, sessionID string) (
 			if err != nil {
 				return nil, err
 			}
-			if _, erases := op.Body.(session.Erase); !erases || op.Session != sessionID {
+			x, erases := op.Body.(session.Erase)
+			if !erases || op.Session != sessionID {
 				break
 			}
-			if op.Request == cmd.Request && slices.Contains(session.IdempotencyKeys(cmd), op.Key) {
+			same := op.Request == cmd.Request && slices.Contains(session.IdempotencyKeys(cmd), op.Key)
+			if _, clears := cmd.Do.(session.ClearSession); clears {
+				same = x.Request == ClearingHash(cmd)
+			}
+			if same {
 				return &op, nil
 			}
 			dot.Seq = op.Deps.At(dot.Origin)

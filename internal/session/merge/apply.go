@@ -415,6 +415,13 @@ func (a *applier) setDeadline(x session.Deadline) error {
 	rest := without(a.Head.Deadlines, func(d session.StoredDeadline) bool { return a.Op.Deps.Covers(d.Dot) })
 	made := a.Op.Made()
 	d := session.StoredDeadline{Dot: a.Op.Dot, Made: made.Wall, After: uint64(x.After / time.Millisecond), Never: x.Never, Trusted: made.Trust == clocksync.Synced}
+	if x.Unused > 0 {
+		if !a.Op.Deps.Includes(a.before) { // a concurrent write has cancelled it
+			a.Head.Deadlines = rest
+			return nil
+		}
+		d.After, d.Never, d.IfUnused = uint64(x.Unused/time.Millisecond), false, true
+	}
 	at := len(rest)
 	for at > 0 && rest[at-1].Dot.Compare(d.Dot) > 0 {
 		at--
