@@ -164,6 +164,34 @@ func TestUnusedExpiry(t *testing.T) {
 	}
 }
 
+// TestLateDeadline: the deadline of late writes goes on in an empty session, unless that session has a later one.
+func TestLateDeadline(t *testing.T) {
+	t.Parallel()
+	hour, day, never := session.SetExpiry{In: time.Hour}, session.SetExpiry{In: 24 * time.Hour}, session.SetExpiry{Never: true}
+	for _, c := range []struct {
+		next       session.Action
+		late, want session.SetExpiry
+	}{{nil, hour, hour}, {day, hour, day}, {hour, day, day}, {day, never, never}, {never, hour, never}, {say("in use"), hour, never}} {
+		a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+		now := a.must("s", session.OpenSession{}, "").Ops[0].Made().Time()
+		b.pull(a, 100)
+		if a.must("s", session.ClearSession{}, ""); c.next != nil {
+			a.must(a.newest("s"), c.next, "")
+		}
+		b.must("s", say("meanwhile"), "")
+		b.must("s", c.late, "")
+		b.pull(a, 100)
+		b.carry()
+		b.view(func(r session.Reader) error {
+			at, _, err := session.ExpiryOf(r, space, b.newest("s"))
+			if (at == nil) != c.want.Never || at != nil && at.Sub(now).Round(time.Hour) != c.want.In {
+				t.Errorf("%+v: the session expires at %v, and began at %v", c, at, now)
+			}
+			return err
+		})
+	}
+}
+
 // TestConcurrentClearingsAreOneChange: a follower that heard of the second one would drop the messages of the next session.
 func TestConcurrentClearingsAreOneChange(t *testing.T) {
 	t.Parallel()

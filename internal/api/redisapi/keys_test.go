@@ -89,7 +89,7 @@ func TestKeysLeaveChatsAlone(t *testing.T) {
 	}
 }
 
-// The session that DEL leaves expires only if it stays empty.
+// The session that DEL leaves expires only if it stays empty, or if the deleted value had a deadline.
 func TestWriteAfterDelStays(t *testing.T) {
 	t.Parallel()
 	m, clock, connect := timed(t)
@@ -99,6 +99,11 @@ func TestWriteAfterDelStays(t *testing.T) {
 	m.byAPI(t, next, hello)
 	clock.pass(25 * time.Hour)
 	c.expect("LLEN message_store:ann", ":1", "TTL message_store:ann", ":-1")
+
+	rate := session.SessionOf("rate", 1)
+	c.expect("INCR rate", ":1", "EXPIRE rate 60", ":1", "DEL rate", ":1")
+	m.byAPI(t, rate, session.PatchContext{Patch: []byte(`{"n":1}`)}) // as a late write of another site is carried over
+	m.wantExpiry(t, rate, 24*time.Hour)
 }
 
 func TestKeysLeaveClaimsAlone(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 )
 
 // kept is how long the empty session stays of which a key was deleted: what other sites wrote
-// meanwhile comes to it, and cancels that expiry.
+// meanwhile comes to it.
 const kept = 24 * time.Hour
 
 func del(t *txn, args [][]byte) (any, error) {
@@ -67,10 +67,14 @@ func (t *txn) remove(name string, parts map[string]bool) error {
 	}
 	// A client that may overwrite a value may also delete it. Without the right to erase, the session stays.
 	if alone && (parts[conversation] || t.may(h, session.ClearSession{}) == nil) {
+		expiry := session.SetExpiry{In: kept, IfUnused: true}
+		if h.expires != nil && !h.idle && !parts[conversation] { // a concurrent INCR must not make a rate limit permanent
+			expiry = session.SetExpiry{In: max(kept, h.expires.Sub(t.now))}
+		}
 		if err := t.write(name, session.ClearSession{}, nil); err != nil {
 			return err
 		}
-		return t.write(name, session.SetExpiry{In: kept, IfUnused: true}, nil)
+		return t.write(name, expiry, nil)
 	}
 	for member := range parts {
 		if member == conversation {

@@ -195,19 +195,27 @@ func (c *carrying) read(sessionID string) (more bool, err error) {
 	return false, nil
 }
 
-// takeDeadline adds the last deadline among the late writes, if the target has nothing but those writes. So a Redis key that was
-// set with a deadline during a DEL keeps that deadline. A target that is in use keeps its own expiry. read leaves room for this change.
+// takeDeadline adds the last deadline among the late writes, if the target has no content but those writes. So a Redis key that was
+// set during a DEL keeps its deadline. If the target has a deadline too, the later one wins. read leaves room for this change.
 func (c *carrying) takeDeadline(ops []*session.Op) {
-	if !c.m.Unused() || len(c.do.Messages)+len(c.do.Changes) == 0 {
+	m := c.m
+	if m.Messages > 0 || m.HasRegisters || m.HasCounters || m.HasSets || m.HasTexts || m.HasTools || len(c.do.Messages)+len(c.do.Changes) == 0 {
 		return
 	}
 	for _, op := range slices.Backward(ops) {
-		if x, dates := op.Body.(session.Deadline); dates {
-			if !x.Never {
-				c.do.Changes = append(c.do.Changes, session.CopiedChange{Said: c.said(op), Expiry: x.After.String()})
-			}
-			return
+		x, dates := op.Body.(session.Deadline)
+		if !dates {
+			continue
 		}
+		change := session.CopiedChange{Said: c.said(op), Expiry: x.After.String()}
+		if x.Never {
+			change.Expiry = session.NeverExpires
+		}
+		later := m.ExpiresAt() != 0 && (x.Never || op.Made().Wall+uint64(x.After.Milliseconds()) > m.ExpiresAt())
+		if len(m.Deadlines) == 0 || m.Unused() || later {
+			c.do.Changes = append(c.do.Changes, change)
+		}
+		return
 	}
 }
 
