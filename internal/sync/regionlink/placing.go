@@ -44,15 +44,25 @@ func (list Standings) TakesBack(placed *region.Map, p region.Placing) bool {
 }
 
 // Outage says why the step from one map to the next would leave the spaces of a pattern without a region that answers. It is
-// empty if it would not, or if they have none now. certain is false while this node has not run for long enough to know.
+// empty if it would not, or if they have none now. certain is false while it is too early to know; see [Standings.down].
 func (list Standings) Outage(now, next *region.Map, pattern string) (why string, certain bool) {
 	away := func(name string) bool { return list.Of(name).Away }
 	regions := next.Rule(pattern).Regions
 	if !all(regions, away) || all(now.Rule(pattern).Regions, away) {
 		return "", false
 	}
-	return fmt.Sprintf("%s would be served only by %s, which does not answer", pattern, strings.Join(regions, ", ")),
-		all(regions, func(name string) bool { return list.Of(name).Silent >= AwayAfter })
+	return fmt.Sprintf("%s would be served only by %s, which does not answer", pattern, strings.Join(regions, ", ")), all(regions, list.down)
+}
+
+// down reports whether a region has been silent for long enough to count as down. A region that has just joined may fetch
+// its copy before its first report arrives, and is not down then.
+func (list Standings) down(name string) bool {
+	fetches := slices.ContainsFunc(list, func(from Standing) bool {
+		lag := from.Report.Lags[name]
+		return lag.Counting && lag.Silent < AwayAfter
+	})
+	of := list.Of(name)
+	return of.Silent >= AwayAfter && (of.Report.Map != 0 || !fetches)
 }
 
 func all(names []string, holds func(string) bool) bool {
