@@ -13,7 +13,7 @@ const LONG = Boolean(process.env.CAUSEWAY_INTEGRATIONS);
 const TEXT = "x".repeat(500);
 
 let drawn = 0;
-const below = (n) => createHash("sha256").update(`${process.env.RAPID_SEED} ${drawn++}`).digest().readUInt32BE() % n;
+const below = (n) => createHash("sha256").update(`${process.env.RAPID_SEED ?? 1} ${drawn++}`).digest().readUInt32BE() % n;
 const oneOf = (list) => list[below(list.length)];
 
 const orNothing = (read) => read.catch((error) => {

@@ -21,6 +21,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
+	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 )
 
 const (
@@ -41,11 +42,14 @@ type response struct {
 }
 
 // faultyModel breaks off some of its answers, and falls silent in others.
-type faultyModel struct{ calls, faults atomic.Int64 }
+type faultyModel struct {
+	seed          uint64
+	calls, faults atomic.Int64
+}
 
 func (m *faultyModel) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if n := m.calls.Add(1); n%11 == 0 {
-		w = &breakingWriter{ResponseWriter: w, left: rand.N(12), before: func() {
+		w = &breakingWriter{ResponseWriter: w, left: rand.New(rand.NewPCG(m.seed, uint64(n))).IntN(12), before: func() {
 			if m.faults.Add(1)%4 == 0 {
 				<-r.Context().Done()
 			}
@@ -76,6 +80,7 @@ type talk struct {
 	ID      string
 	answers map[string]response
 	retries int
+	rng     *rand.Rand
 }
 
 // attempt streams one response. It gives up after a time, or after a number of events if that is above zero.
@@ -122,11 +127,11 @@ func (k *talk) turn(ctx context.Context, node, question string) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, e2etest.Timeout)
 	defer cancel()
 	limit, events := e2etest.Timeout, 0
-	switch rand.N(4) {
+	switch k.rng.IntN(4) {
 	case 0:
-		limit = rand.N(40 * time.Millisecond)
+		limit = time.Duration(k.rng.Int64N(int64(40 * time.Millisecond)))
 	case 1:
-		events = 1 + rand.N(25)
+		events = 1 + k.rng.IntN(25)
 	}
 	for pause := time.Tick(50 * time.Millisecond); ctx.Err() == nil; <-pause {
 		if k.answers[question], err = k.attempt(ctx, node, question, limit, events); err == nil {
@@ -183,7 +188,8 @@ func TestManyTurnsUnderFaults(t *testing.T) {
 }
 
 func turnsUnderFaults(t *testing.T, turns int) (completed int) {
-	model, file := &faultyModel{}, filepath.Join(t.TempDir(), "edge.yaml")
+	seed := seedtest.Seed(t)
+	model, file := &faultyModel{seed: seed}, filepath.Join(t.TempDir(), "edge.yaml")
 	text := fmt.Appendf(nil, `models:
   faulty:
     - {url: %[1]q, api: responses, model: first, spaces: ["*"], silence: 1s}
@@ -199,7 +205,7 @@ func turnsUnderFaults(t *testing.T, turns int) (completed int) {
 	e2etest.AwaitReady(t, edge.URL())
 	talks := make([]talk, turns/turnsOfATalk)
 	for i := range talks {
-		talks[i].answers = map[string]response{}
+		talks[i].answers, talks[i].rng = map[string]response{}, rand.New(rand.NewPCG(seed, uint64(i)))
 		e2etest.Call(t, "POST", edge.URL()+base+"/conversations", struct{}{}, 200, &talks[i])
 	}
 	var clients sync.WaitGroup

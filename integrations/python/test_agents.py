@@ -300,7 +300,7 @@ async def test_a_call_that_needs_the_core_does_not_run_offline(name: str) -> Non
     assert (shop.ran, "offline" in texts(found)[-2]) == ([], True)
 
 
-SEEDS = [int(seed) for seed in os.environ.get("SEEDS", "").split()] or [random.randrange(1 << 30) for _ in range(2)]
+SEEDS = [int(os.environ.get("RAPID_SEED", "1")) + n for n in range(2)]
 
 
 class Walk:

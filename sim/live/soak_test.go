@@ -8,13 +8,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/live"
 )
 
 // Three core nodes and three edges go through drawn mixes of faults, one seed
 // after the other, until the test is stopped or CAUSEWAY_SOAK_UNTIL, a time as in
-// RFC 3339, has passed. CAUSEWAY_SOAK_SEED names the first seed.
+// RFC 3339, has passed. RAPID_SEED names the first seed.
 func TestSoakLive(t *testing.T) {
 	var until time.Time
 	if text := os.Getenv("CAUSEWAY_SOAK_UNTIL"); text != "" {
@@ -23,14 +24,7 @@ func TestSoakLive(t *testing.T) {
 			t.Fatalf("CAUSEWAY_SOAK_UNTIL: %v", err)
 		}
 	}
-	seed := uint64(time.Now().UnixNano())
-	if text := os.Getenv("CAUSEWAY_SOAK_SEED"); text != "" {
-		var err error
-		if seed, err = strconv.ParseUint(text, 0, 64); err != nil {
-			t.Fatalf("CAUSEWAY_SOAK_SEED: %v", err)
-		}
-	}
-	for ; until.IsZero() || time.Now().Before(until); seed++ {
+	for seed := seedtest.Seed(t); until.IsZero() || time.Now().Before(until); seed++ {
 		if !t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) { soak(t, seed) }) {
 			return
 		}

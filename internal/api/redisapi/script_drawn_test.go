@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 )
 
 // luaFrame runs a drawn program, which replaces PROGRAM, and returns what the program logged. Every function and
@@ -128,19 +130,15 @@ func drawLua(rng *rand.Rand, text string, at luaPlace) string {
 	})
 }
 
-// TestDrawnScriptsLikeRedis compares random programs with redis-server. Each run has new seeds, one for each program.
-// CAUSEWAY_LUA_PROGRAMS sets the number of programs, and CAUSEWAY_LUA_SEED the first seed.
+// TestDrawnScriptsLikeRedis compares random programs with redis-server. Each program has its own seed.
+// CAUSEWAY_LUA_PROGRAMS sets the number of programs, and RAPID_SEED the first seed.
 func TestDrawnScriptsLikeRedis(t *testing.T) {
 	t.Parallel()
-	setting := func(name string, usual uint64) uint64 {
-		n, err := strconv.ParseUint(cmp.Or(os.Getenv(name), strconv.FormatUint(usual, 10)), 10, 64)
-		if err != nil {
-			t.Fatalf("%s: %v", name, err)
-		}
-		return n
+	count, err := strconv.ParseUint(cmp.Or(os.Getenv("CAUSEWAY_LUA_PROGRAMS"), "500"), 10, 64)
+	if err != nil {
+		t.Fatalf("CAUSEWAY_LUA_PROGRAMS: %v", err)
 	}
-	count, first := setting("CAUSEWAY_LUA_PROGRAMS", 500), setting("CAUSEWAY_LUA_SEED", rand.Uint64()>>1)
-	t.Logf("CAUSEWAY_LUA_PROGRAMS=%d CAUSEWAY_LUA_SEED=%d", count, first)
+	first := seedtest.Seed(t)
 	ours, theirs := scriptPeers(t)
 	var differences []string
 	for i := range count {
@@ -149,7 +147,7 @@ func TestDrawnScriptsLikeRedis(t *testing.T) {
 		script := strings.Replace(luaFrame, "PROGRAM", program, 1)
 		got, want := ours.do("EVAL", script, "0"), theirs.do("EVAL", script, "0")
 		if got != want || !strings.HasPrefix(want, "[") { // the frame catches every error of a well-formed program
-			differences = append(differences, "CAUSEWAY_LUA_SEED="+strconv.FormatUint(first+i, 10)+"\n"+program+" gives "+got+"\n Redis "+want)
+			differences = append(differences, "RAPID_SEED="+strconv.FormatUint(first+i, 10)+"\n"+program+" gives "+got+"\n Redis "+want)
 		}
 	}
 	if len(differences) > 0 {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/cluster/corestate"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
+	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 	"github.com/causeway-sync/causeway/internal/testing/streamtest"
 )
 
@@ -212,11 +213,12 @@ func TestCompactKilled(t *testing.T) {
 	if n, err := strconv.Atoi(os.Getenv("CAUSEWAY_KILLS")); err == nil {
 		rounds, sizes = n, []int{1, 3}
 	}
+	rng := seedtest.Rand(t)
 	for _, nodes := range sizes {
 		s := killState{dir: t.TempDir(), addrs: strings.Join(freeAddresses(t, nodes), " ")}
 		for round := range rounds {
 			s.key = max(0, round-rounds/3)
-			s.runAndKill(t)
+			s.runAndKill(t, rng)
 		}
 	}
 }
@@ -228,10 +230,12 @@ type killState struct {
 	applied, acked uint64 // the stream must have the messages between the two
 }
 
-func (s *killState) runAndKill(t *testing.T) {
+func (s *killState) runAndKill(t *testing.T, rng *rand.Rand) {
 	t.Helper()
 	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestCompactKilled$", "-test.timeout=3m")
 	child.Env = append(os.Environ(), fmt.Sprintf("CAUSEWAY_TEST_CHILD=%q %q %d %d %d", s.dir, s.addrs, s.key, s.applied, s.acked))
+	child.Env = append(child.Env, fmt.Sprint("RAPID_SEED=", rng.Uint64()))
+	delay := time.Duration(rng.Int64N(int64(200 * time.Millisecond)))
 	out, err := child.StdoutPipe()
 	child.Stderr = child.Stdout
 	if err := errors.Join(err, child.Start()); err != nil {
@@ -247,7 +251,7 @@ func (s *killState) runAndKill(t *testing.T) {
 			s.acked = n
 		case word == "checked":
 			killing.Go(func() {
-				<-time.After(rand.N(200 * time.Millisecond))
+				<-time.After(delay)
 				if err := child.Process.Kill(); err != nil {
 					t.Error(err)
 				}
@@ -322,7 +326,8 @@ func (s killState) work(t *testing.T) {
 			}
 		}()
 	}
+	rng := seedtest.Rand(t)
 	for {
-		fmt.Println("acked", put(t, buses[0], strings.Repeat("forget me", 1+rand.N(2000))))
+		fmt.Println("acked", put(t, buses[0], strings.Repeat("forget me", 1+rng.IntN(2000))))
 	}
 }

@@ -2,7 +2,6 @@ package e2e
 
 import (
 	"io"
-	"math/rand/v2"
 	"strconv"
 	"strings"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
+	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 )
 
 const shortestDeadline = config.Duration(10 * time.Second)
@@ -29,6 +29,7 @@ func TestCompactionSurvivesKillsUnderWrites(t *testing.T) {
 	edge.Config.Privacy = privacy
 	edge.Start()
 	kept, erased := confide(t, edge.URL(), "bob"), []string{}
+	rng := seedtest.Rand(t)
 	for round := 0; kills > 0; round++ {
 		id := "ann-" + strconv.Itoa(round)
 		erased = append(erased, confide(t, edge.URL(), id)...)
@@ -39,7 +40,8 @@ func TestCompactionSurvivesKillsUnderWrites(t *testing.T) {
 				if !compactionOf(t, p).Running {
 					continue
 				}
-				for end := time.Now().Add(rand.N(20 * time.Millisecond << rand.N(5))); time.Now().Before(end); {
+				delay := time.Duration(rng.Int64N(int64(20*time.Millisecond) << rng.IntN(5)))
+				for end := time.Now().Add(delay); time.Now().Before(end); {
 					book.Write(p.URL(), p.Config.Node, 1)
 				}
 				if compactionOf(t, p).Running {

@@ -16,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/testing/releases"
+	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 )
 
 const storeKey, nextStoreKey = "2nYc0Qm7c1vJk8mB5xT4aZr9LwE6sHdU", "q8Fz3Kp1Vb7Nx0Gt5Ry2Mw9Cj4Ls6DaH"
@@ -95,12 +96,13 @@ func TestErasureLeavesNothingOnAnyDisk(t *testing.T) {
 			}
 			restart(away, []string{"nats://" + porttest.Address(t)})
 			e2etest.Call(t, "DELETE", here.URL()+e2etest.Sessions+"/ann", nil, 200, nil)
+			rng := seedtest.Rand(t)
 			late, asked := confide(t, away.URL(), "ann"), time.Now()
 			for left := []*e2etest.Process{here, f.Cores[0]}; len(left) > 0 && time.Since(asked) < 10*time.Second; {
 				left = slices.DeleteFunc(left, func(p *e2etest.Process) bool {
 					running := compactionOf(t, p).Running
 					if running {
-						<-time.After(rand.N(30 * time.Millisecond))
+						<-time.After(time.Duration(rng.Int64N(int64(30 * time.Millisecond))))
 						p.Kill()
 						t.Logf("killed %s", p.Config.Node)
 					}
@@ -153,11 +155,12 @@ func TestConversionSurvivesKills(t *testing.T) {
 				API: porttest.Address(t), NATS: porttest.Address(t)})
 			texts := []string{"Where is parcel 17", "one wrote 17", "9007199254740993"}
 			awaitOnDisk(t, p, "", texts, true)
+			rng := rand.New(rand.NewPCG(seedtest.Seed(t), uint64(round)))
 			for _, keys := range []string{storeKey, nextStoreKey + "\n" + storeKey} {
 				p.Config.Privacy.StoreKey = keyFile(t, keys)
 				p.Start()
 				e2etest.Await(t, "the conversion", func() bool { st := compactionOf(t, p); return st.Running || !st.Converting })
-				<-time.After(rand.N(60 * time.Millisecond))
+				<-time.After(time.Duration(rng.Int64N(int64(60 * time.Millisecond))))
 				p.Kill()
 				p.Start()
 				e2etest.Await(t, "its end", func() bool { return !compactionOf(t, p).Converting })

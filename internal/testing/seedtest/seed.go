@@ -2,6 +2,7 @@
 package seedtest
 
 import (
+	"math/rand/v2"
 	"os"
 	"strconv"
 	"testing"
@@ -21,4 +22,10 @@ func Seed(t testing.TB) uint64 {
 	}
 	t.Logf("RAPID_SEED=%d", seed)
 	return seed
+}
+
+// Rand returns a generator with the seed of [Seed]. The generator is not safe for concurrent use.
+func Rand(t testing.TB) *rand.Rand {
+	t.Helper()
+	return rand.New(rand.NewPCG(Seed(t), 0))
 }

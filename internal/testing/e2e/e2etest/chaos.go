@@ -210,7 +210,7 @@ func (w *writer) post(path string, body any, key string) ([]byte, error) {
 			return nil, fmt.Errorf("POST %s with key %s: %d %s", path, key, status, answer)
 		}
 		w.tally.add("retry")
-		<-time.After(time.Millisecond + rand.N(50*time.Millisecond)) // the jitter of a client
+		<-time.After(time.Millisecond + time.Duration(w.rng.Int64N(int64(50*time.Millisecond)))) // the jitter of a client
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"os"
 	"testing"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 )
 
 // Clients change node and rung each second, while links flap and three nodes
@@ -19,8 +21,7 @@ func TestSoakFollow(t *testing.T) {
 			t.Fatalf("CAUSEWAY_SOAK_FOR: %v", err)
 		}
 	}
-	end, seed := time.Now().Add(span), uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	end, seed := time.Now().Add(span), seedtest.Seed(t)
 	followAnywhere(t, seed, func(int, *rand.Rand) (stay, bool) {
 		now := time.Now()
 		return stay{changes: 1 << 30, patience: time.Second, until: now.Add(time.Second / 2)}, now.Before(end)

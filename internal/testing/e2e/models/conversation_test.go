@@ -20,6 +20,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 )
 
 // talk is a conversation of an agent that runs the loop of docs/develop/models.md.
@@ -200,7 +201,7 @@ func number(t *testing.T, variable string, usual uint64) uint64 {
 // moving window.
 func TestNoRequestIsRefused(t *testing.T) {
 	t.Parallel()
-	count, seed := number(t, "CAUSEWAY_TALKS", 4), number(t, "CAUSEWAY_TALKS_SEED", uint64(rand.Uint32()))
+	count, seed := number(t, "CAUSEWAY_TALKS", 4), seedtest.Seed(t)
 	t.Logf("%d conversations for each API, from the seed %d", count, seed)
 	c := e2etest.NewCluster(t, 2)
 	var talks []*drawnTalk

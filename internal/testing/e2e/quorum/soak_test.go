@@ -6,6 +6,8 @@ import (
 	"os"
 	"testing"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 )
 
 // Fifty edges and thirty core nodes are killed in each round, with another
@@ -19,7 +21,7 @@ func TestSoakKilledNodes(t *testing.T) {
 			t.Fatalf("CAUSEWAY_SOAK_UNTIL: %v", err)
 		}
 	}
-	seed := uint64(time.Now().UnixNano())
+	seed := seedtest.Seed(t)
 	for round := uint64(0); until.IsZero() || time.Now().Before(until); round++ {
 		t.Logf("round %d, seed %d", round, seed+round)
 		if !t.Run("round", func(t *testing.T) { killNodes(t, 50, seed+round) }) {
