@@ -21,6 +21,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/chatfile"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/testing/datatest"
 )
 
 // storedNode serves sessions as a node keeps them.
@@ -240,20 +241,12 @@ func TestImportRefusals(t *testing.T) {
 	}
 }
 
-// TestRealConversations imports and exports recorded data, if it is there.
+// TestRealConversations imports and exports recorded or generated conversations.
 //
 //test:norace imports large files
 func TestRealConversations(t *testing.T) {
 	t.Parallel()
-	dir := os.Getenv("CAUSEWAY_DATA")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared", "data")
-	}
-	files, err := filepath.Glob(filepath.Join(dir, "conversations", "tau-*.jsonl.gz"))
-	if err != nil || len(files) == 0 {
-		t.Skipf("no recorded conversations in %s; set CAUSEWAY_DATA", dir)
-	}
-	for _, name := range files {
+	for _, name := range datatest.Conversations(t, "tau-") {
 		_, url := storedNode(t)
 		ok(t, "import", "--node", url, name)
 		out := filepath.Join(t.TempDir(), "out.jsonl.gz")

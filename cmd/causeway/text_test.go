@@ -2,10 +2,13 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/testing/datatest"
 )
 
 func TestTextReplay(t *testing.T) {
@@ -65,19 +68,12 @@ func TestTextReplay(t *testing.T) {
 	}
 }
 
-// TestRecordedText replays recorded histories, if they are there.
+// TestRecordedText replays a recorded or generated history.
 func TestRecordedText(t *testing.T) {
 	t.Parallel()
-	dir := os.Getenv("CAUSEWAY_DATA")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared", "data")
-	}
-	name := filepath.Join(dir, "editing-traces", "friendsforever.json.gz")
-	if _, err := os.Stat(name); err != nil {
-		t.Skipf("no recorded histories in %s; set CAUSEWAY_DATA", dir)
-	}
-	out := ok(t, "text", "replay", name)
-	if !strings.HasPrefix(out, `{"ok":true,"kind":"concurrent","events":26078,"chars":21362,"decode_ms":`) {
-		t.Errorf("text replay = %s", out)
+	trace := datatest.ConcurrentTrace(t)
+	want := fmt.Sprintf(`{"ok":true,"kind":"concurrent","events":%d,"chars":%d,"decode_ms":`, trace.Events, trace.Chars)
+	if out := ok(t, "text", "replay", trace.Path); !strings.HasPrefix(out, want) {
+		t.Errorf("text replay = %s, want the prefix %s", out, want)
 	}
 }

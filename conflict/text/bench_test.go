@@ -3,23 +3,24 @@ package text_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/conflict/text/trace"
+	"github.com/causeway-sync/causeway/internal/testing/datatest"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // BenchmarkMerge merges recorded branches into an empty document. Goals:
 // friendsforever 8 ms, 25 of it in one document 150 ms.
 func BenchmarkMerge(b *testing.B) {
-	tr := readTrace(b, filepath.Join(recorded(b), "friendsforever.json.gz"))
+	file := datatest.ConcurrentTrace(b)
+	tr := readTrace(b, file.Path)
 	runs, err := tr.Runs()
 	ok(b, err)
-	b.Run("friendsforever", func(b *testing.B) { mergeAll(b, runs, len([]rune(tr.EndContent))) })
-	b.Run("friendsforever-x25", func(b *testing.B) {
+	b.Run(file.Name, func(b *testing.B) { mergeAll(b, runs, len([]rune(tr.EndContent))) })
+	b.Run(file.Name+"-x25", func(b *testing.B) {
 		mergeAll(b, trace.Repeat(runs, 25), 25*len([]rune(tr.EndContent)))
 	})
 }
@@ -38,9 +39,9 @@ func mergeAll(b *testing.B, runs []text.Run, want int) {
 // BenchmarkReplay types recorded histories through the public API. Goal:
 // automerge-paper 30 ms.
 func BenchmarkReplay(b *testing.B) {
-	for _, name := range []string{"automerge-paper", "rustcode", "sveltecomponent"} {
-		b.Run(name, func(b *testing.B) {
-			tr := readTrace(b, filepath.Join(recorded(b), name+".json.gz"))
+	for _, file := range datatest.SequentialTraces(b) {
+		b.Run(file.Name, func(b *testing.B) {
+			tr := readTrace(b, file.Path)
 			var d *text.Doc
 			b.ReportAllocs()
 			for b.Loop() {
@@ -158,7 +159,7 @@ func BenchmarkOpen(b *testing.B) {
 
 // BenchmarkDecode runs a whole saved history again.
 func BenchmarkDecode(b *testing.B) {
-	tr := readTrace(b, filepath.Join(recorded(b), "automerge-paper.json.gz"))
+	tr := readTrace(b, datatest.SequentialTraces(b)[0].Path)
 	d, err := tr.Replay()
 	ok(b, err)
 	history, err := d.AppendHistory(nil)

@@ -7,31 +7,12 @@ import (
 
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/conflict/text/trace"
+	"github.com/causeway-sync/causeway/internal/testing/datatest"
 )
-
-// recorded returns the directory of recorded editing histories, if there is
-// one: in $CAUSEWAY_DATA or beside the repository.
-func recorded(t testing.TB) string {
-	t.Helper()
-	if dir := os.Getenv("CAUSEWAY_DATA"); dir != "" {
-		return filepath.Join(dir, "editing-traces")
-	}
-	dir, err := filepath.Abs(".")
-	ok(t, err)
-	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			break
-		}
-	}
-	return filepath.Join(dir, "..", "shared", "data", "editing-traces")
-}
 
 func readTrace(t testing.TB, path string) *trace.Trace {
 	t.Helper()
 	f, err := os.Open(path)
-	if os.IsNotExist(err) {
-		t.Skipf("no recorded histories: %v; set CAUSEWAY_DATA", err)
-	}
 	ok(t, err)
 	defer func() { _ = f.Close() }()
 	tr, err := trace.Read(f)
@@ -41,10 +22,10 @@ func readTrace(t testing.TB, path string) *trace.Trace {
 
 func TestRecorded(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"automerge-paper", "friendsforever", "rustcode", "sveltecomponent"} {
-		t.Run(name, func(t *testing.T) {
+	for _, file := range append(datatest.SequentialTraces(t), datatest.ConcurrentTrace(t)) {
+		t.Run(file.Name, func(t *testing.T) {
 			t.Parallel()
-			checkTrace(t, readTrace(t, filepath.Join(recorded(t), name+".json.gz")))
+			checkTrace(t, readTrace(t, file.Path))
 		})
 	}
 }

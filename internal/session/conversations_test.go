@@ -11,22 +11,14 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
+	"github.com/causeway-sync/causeway/internal/testing/datatest"
 )
 
-// TestRecordedConversationsAreStrict writes recorded conversations, if they are
-// there: in $CAUSEWAY_DATA or beside the repository, and reads each as a model
+// TestRecordedConversationsAreStrict writes recorded or generated conversations, and reads each as a model
 // would, whole and by its tail.
 func TestRecordedConversationsAreStrict(t *testing.T) {
 	t.Parallel()
-	dir := os.Getenv("CAUSEWAY_DATA")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "shared", "data")
-	}
-	files, err := filepath.Glob(filepath.Join(dir, "conversations", "*.jsonl.gz"))
-	if err != nil || len(files) == 0 {
-		t.Skipf("no recorded conversations in %s; set CAUSEWAY_DATA", dir)
-	}
-	for _, name := range files {
+	for _, name := range datatest.Conversations(t, "") {
 		t.Run(filepath.Base(name), func(t *testing.T) {
 			t.Parallel()
 			n, repaired := 0, 0
@@ -56,6 +48,12 @@ func TestRecordedConversationsAreStrict(t *testing.T) {
 				}
 			})
 			t.Logf("%d conversations; %d synthetic messages", n, repaired)
+			if n == 0 {
+				t.Error("the file has no conversation")
+			}
+			if !datatest.Recorded() && repaired != n/4 {
+				t.Errorf("%d synthetic messages, want %d: every fourth conversation lacks one result", repaired, n/4)
+			}
 		})
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/store/backup"
+	"github.com/causeway-sync/causeway/internal/testing/datatest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
@@ -213,19 +213,12 @@ func loneSearchEdge(t *testing.T) *e2etest.Process {
 //test:norace imports large files
 func TestSearchOfRecordedConversations(t *testing.T) {
 	t.Parallel()
-	dir := os.Getenv("CAUSEWAY_DATA")
-	if dir == "" {
-		dir = filepath.Join(need.Repository(t), "..", "shared", "data")
-	}
-	files, err := filepath.Glob(filepath.Join(dir, "conversations", "tau-*.jsonl.gz"))
-	if err != nil || len(files) == 0 {
-		t.Skipf("no recorded conversations in %s; set CAUSEWAY_DATA", dir)
-	}
+	files := datatest.Conversations(t, "tau-")
 	binary, node := nodetest.Binary(t), loneSearchEdge(t).URL()
 	if out, err := exec.CommandContext(t.Context(), binary, append([]string{"import", "--node", node}, files...)...).CombinedOutput(); err != nil {
 		t.Fatalf("import: %v: %s", err, out)
 	}
-	judgeSearch(t, binary, "recorded", node)
+	judgeSearch(t, binary, "imported", node)
 }
 
 // The release does not know search records. Still it erases them, and its edits are found after the next upgrade.
