@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -336,6 +337,8 @@ func TestLossIsReportedUntilAdopted(t *testing.T) {
 	}
 }
 
+// A scan stops at a damaged record and names its key, and a scan from behind that key reads the rest. `causeway verify`
+// goes through a store in this way.
 func TestScrub(t *testing.T) {
 	t.Parallel()
 	r := start(t, options(t))
@@ -345,18 +348,30 @@ func TestScrub(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	r.Damage(t, []byte("k/2"))
-	var found []string
-	done, err := r.Scrub(context.Background(), []byte("k/"), func(e *session.CorruptError) {
-		found = append(found, string(e.Key))
-	})
-	if err != nil || done.Records != 5 || done.Damaged != 1 || len(found) != 1 || found[0] != "k/2" {
-		t.Errorf("Scrub = %+v, %v, damaged %q, want 5 records and k/2", done, err, found)
+	if !r.Damage(t, []byte("k/2")) {
+		t.Fatal("the record could not be damaged")
 	}
-	ctx, cancel := context.WithCancel(context.Background())
-	cancel()
-	if _, err := r.Scrub(ctx, nil, nil); !errors.Is(err, context.Canceled) {
-		t.Errorf("Scrub with an ended context = %v", err)
+	scan := func(from []byte) (keys []string, err error) {
+		err = r.View(func(v session.Reader) error {
+			for e, err := range v.Scan([]byte("k/"), from, false) {
+				if err != nil {
+					return err
+				}
+				if !bytes.Equal(e.Value, slices.Concat(big, e.Key[len("k/"):])) {
+					t.Errorf("%s has the wrong value %q", e.Key, e.Value)
+				}
+				keys = append(keys, string(e.Key))
+			}
+			return nil
+		})
+		return keys, err
+	}
+	keys, err := scan(nil)
+	if damage, ok := errors.AsType[*session.CorruptError](err); !ok || string(damage.Key) != "k/2" || !slices.Equal(keys, []string{"k/0", "k/1"}) {
+		t.Errorf("Scan = %q, %v, want k/0, k/1 and the damage of k/2", keys, err)
+	}
+	if keys, err := scan([]byte("k/2\x00")); err != nil || !slices.Equal(keys, []string{"k/3", "k/4"}) {
+		t.Errorf("Scan behind the damage = %q, %v, want k/3 and k/4", keys, err)
 	}
 }
 
