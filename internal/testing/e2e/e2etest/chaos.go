@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"math"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -13,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -23,9 +25,10 @@ const SharedSession = "shared"
 const (
 	writersPerRun  = 16
 	requestTimeout = 10 * time.Second // of one try; the writer then tries again
-	// maxThinking is the longest pause of a writer between two messages. It keeps
-	// the load below what two processors carry for six processes.
+	// maxThinking is the longest pause of a writer between two messages.
 	maxThinking = 100 * time.Millisecond
+	// slowPauses is the number of such pauses after a burst has ended: about a second in all.
+	slowPauses = 20
 )
 
 // Tally counts what was acknowledged, and wakes who waits for more.
@@ -99,6 +102,7 @@ type writer struct {
 	rng    *rand.Rand
 	client *http.Client
 	tally  *Tally
+	burst  *atomic.Int64
 	said   []saidMessage // read when the writer has ended
 	err    error         // what no retry can mend
 }
@@ -110,6 +114,7 @@ type Chaos struct {
 	Tally   *Tally
 	stop    context.CancelFunc
 	running sync.WaitGroup
+	burst   atomic.Int64 // messages that may still be written at full pace
 }
 
 // StartChaos sets sixteen writers to work at the given nodes, in turns; every
@@ -118,9 +123,10 @@ type Chaos struct {
 func StartChaos(t testing.TB, seed uint64, nodes ...*Process) *Chaos {
 	ctx, stop := context.WithCancel(context.Background())
 	c := &Chaos{t: t, Tally: newTally(), stop: stop}
+	c.Burst(math.MaxInt64)
 	for i := range writersPerRun {
 		w := &writer{
-			name: fmt.Sprintf("w%d", i), node: nodes[i%len(nodes)], level: "local", tally: c.Tally,
+			name: fmt.Sprintf("w%d", i), node: nodes[i%len(nodes)], level: "local", tally: c.Tally, burst: &c.burst,
 			rng:    rand.New(rand.NewPCG(seed, uint64(i))),
 			client: &http.Client{Timeout: requestTimeout, Transport: &http.Transport{MaxIdleConnsPerHost: 1}},
 		}
@@ -133,6 +139,10 @@ func StartChaos(t testing.TB, seed uint64, nodes ...*Process) *Chaos {
 	t.Cleanup(c.abandon)
 	return c
 }
+
+// Burst lets the writers send so many more messages at full pace. Then each writer sends about one message a second,
+// so that a slow election or restart builds up no backlog that slows the recovery further.
+func (c *Chaos) Burst(messages int64) { c.burst.Store(messages) }
 
 // abandon stops the writers of a test that failed.
 func (c *Chaos) abandon() {
@@ -171,7 +181,13 @@ func (w *writer) run(ctx context.Context) {
 			session = SharedSession
 		}
 		w.err = w.say(session, fmt.Sprintf("%s/%06d", w.name, n))
-		<-time.After(time.Duration(w.rng.Int64N(int64(maxThinking))))
+		w.burst.Add(-1)
+		for range slowPauses {
+			<-time.After(time.Duration(w.rng.Int64N(int64(maxThinking))))
+			if w.burst.Load() > 0 || ctx.Err() != nil {
+				break
+			}
+		}
 	}
 }
 

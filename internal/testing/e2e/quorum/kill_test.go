@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -15,8 +16,11 @@ import (
 // nodes at once. What was acknowledged is on every replica, once, and nothing
 // else. While the core has no quorum the edges go on.
 func TestKilledNodes(t *testing.T) {
-	killNodes(t, 5, 1)
+	killNodes(t, 5, seedtest.Seed(t))
 }
+
+// burst is more messages than a step of killNodes waits for, so each kill meets writers at full pace.
+const burst = 250
 
 func killNodes(t *testing.T, kills int, seed uint64) {
 	edgeKills, coreKills := e2etest.KillCounts(t, kills)
@@ -28,6 +32,7 @@ func killNodes(t *testing.T, kills int, seed uint64) {
 	rng := rand.New(rand.NewPCG(seed, 1<<32))
 
 	for range edgeKills {
+		c.Burst(burst)
 		c.Tally.Await(t, "all", 1+rng.IntN(60))
 		e := f.Edges[rng.IntN(len(f.Edges))]
 		e.Kill()
@@ -38,6 +43,7 @@ func killNodes(t *testing.T, kills int, seed uint64) {
 
 	leaders := 0
 	for i := range coreKills {
+		c.Burst(burst)
 		c.Tally.Await(t, "all", 1+rng.IntN(60))
 		victim := f.Cores[rng.IntN(len(f.Cores))]
 		if leader := leaderOf(t, f); i%2 == 0 && leader != nil {
@@ -52,10 +58,13 @@ func killNodes(t *testing.T, kills int, seed uint64) {
 	t.Logf("%d core nodes killed, %d of them leaders: %d messages acknowledged, %d tries failed", coreKills, leaders,
 		c.Tally.Total("all"), c.Tally.Total("retry"))
 
+	c.Burst(burst)
+	c.Tally.Await(t, "all", 1+rng.IntN(60))
 	for _, p := range f.Cores {
 		p.Kill()
 	}
 	for _, e := range f.Edges {
+		c.Burst(burst)
 		c.Tally.Await(t, e.Config.Node, 100)
 	}
 	for _, p := range f.Cores {
