@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/internal/tool/wsraw"
+	"github.com/causeway-sync/causeway/protocol"
 )
 
 func signalRefusals() []badInput {
@@ -176,6 +178,8 @@ type wire struct {
 	subs map[string]int
 	up   bool
 	ups  uint64
+
+	backlog atomic.Int32 // bytes that wait for the link
 }
 
 type hall struct {
@@ -185,7 +189,7 @@ type hall struct {
 }
 
 func (w *wire) Hear(hear func(string, []byte)) { w.hear = hear }
-func (w *wire) Backlog() int                   { return 0 }
+func (w *wire) Backlog() int                   { return int(w.backlog.Load()) }
 
 func (w *wire) Up() (uint64, bool) {
 	w.net.mu.Lock()
@@ -329,5 +333,30 @@ func TestSignalsOfAnErasedSession(t *testing.T) {
 			t.Errorf("got %+v", m)
 		}
 		s.ask("ack", `{"type":"ping"}`)
+	})
+}
+
+// No signal is given to a link for which ops wait.
+func TestSignalsWaitForOps(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		n := &hall{queue: make(chan func(), 1000)}
+		w := &wire{net: n, node: "n0", subs: map[string]int{}, up: true}
+		everybody := strings.Replace(protocol.SignalSubject(w.node, "default", "s-1"), w.node, "*", 1)
+		n.wires = []*wire{w, {net: n, node: "n1", subs: map[string]int{everybody: 1}, up: true}}
+		f := newFixture(t)
+		f.svc.Signals, f.svc.Name = w, w.node
+		bot := serve(t, f.svc).socket(t, wsraw.Options{})
+		w.backlog.Store(32 << 10)
+		bot.ask("ack", `{"type":"signal","ref":"r","space":"default","session":"s-1","body":{"kind":"wave"}}`)
+		time.Sleep(5 * time.Second)
+		if sent := len(n.queue); sent != 0 {
+			t.Errorf("%d signals were sent while ops waited", sent)
+		}
+		w.backlog.Store(0)
+		time.Sleep(100 * time.Millisecond)
+		if sent := len(n.queue); sent != 1 {
+			t.Errorf("%d signals were sent on the free link, want 1", sent)
+		}
 	})
 }

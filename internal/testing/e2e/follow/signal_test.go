@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 	"github.com/causeway-sync/causeway/internal/tool/wsraw"
 )
 
@@ -140,40 +141,47 @@ func TestSignals(t *testing.T) {
 	}
 }
 
-// Signals do not keep ops from their way: while an edge says as much as it may,
-// over a slow link, what it writes reaches the other edge.
+// Ops overtake the signals that wait for a slow link, and signals leave half of that link free.
+//
+//test:norace sends many large signals
 func TestSignalsDoNotDelayOps(t *testing.T) {
 	t.Parallel()
+	const (
+		rate, burst = 128 << 10, 64 << 10 // a node's budget for signals, in bytes a second and at once
+		others      = 64 << 10            // bytes for ops, reports and framing
+		// The budget needs two minutes for these signals. Each session stays within its own limits.
+		sessions, each, size = 64, 60, 4000
+	)
 	c := e2etest.NewCluster(t, 2)
 	one, two := c.Sites[0], c.Sites[1]
-	e2etest.Call(t, "POST", one.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
+	for i := range sessions {
+		e2etest.Call(t, "POST", one.URL+e2etest.Sessions, map[string]any{"id": fmt.Sprint("s", i)}, 201, nil)
+	}
 	c.Converge("default", c.URLs()...)
-	there := listen(t, two.URL, "s")
-	there.until("the session is there", func() bool { return len(there.words) == 0 })
-	stop := make(chan struct{})
-	ended := make(chan int)
-	go func() {
-		bot := listen(t, one.URL, "s")
-		n := 0
-		for {
-			select {
-			case <-stop:
-				ended <- n
-				return
-			default:
-				bot.say(`{"type":"signal","space":"default","session":"s","body":{"kind":"noise","data":%q}}`, strings.Repeat("x", 3000))
-				n++
-			}
-		}
-	}()
-	began := time.Now()
+	bot, there := listen(t, one.URL, "s0"), listen(t, two.URL, "s0")
+	for i := 1; i < sessions; i++ {
+		there.say(`{"type":"subscribe","space":"default","session":"s%d"}`, i)
+	}
+	one.Proxy.Set(linkproxy.State{Up: true, BytesPerSecond: 2 * rate})
+	began, before := time.Now(), one.Proxy.Stats(linkproxy.ToTarget).Bytes
+	carried := func() uint64 { return one.Proxy.Stats(linkproxy.ToTarget).Bytes - before }
+	noise := strings.Repeat("x", size)
+	for i := range sessions * each {
+		bot.say(`{"type":"signal","space":"default","session":"s%d","body":{"kind":"noise","data":"%s"}}`, i%sessions, noise)
+	}
 	for i := range 20 {
-		id := fmt.Sprintf("m%d", i)
-		e2etest.Call(t, "POST", one.URL+e2etest.Sessions+"/s/messages",
-			map[string]any{"id": id, "role": "user", "content": id}, 201, nil)
+		id := fmt.Sprint("m", i)
+		bot.say(`{"type":"append","space":"default","session":"s0","body":{"id":%q,"role":"user","content":"x"}}`, id)
+		bot.until("the edge has taken the signals and the message", func() bool { return bot.final[id] })
 		there.until("the message is there", func() bool { return there.final[id] })
 	}
-	took := time.Since(began)
-	close(stop)
-	t.Logf("20 messages, one after the other, in %v beside %d signals of 3 KB", took, <-ended)
+	ahead := carried()
+	if ahead > sessions*each*size/2 {
+		t.Errorf("the messages arrived behind %d of the signals' %d bytes", ahead, sessions*each*size)
+	}
+	e2etest.Await(t, "the signals that were overtaken", func() bool { return carried() > ahead+2*rate })
+	// A slow machine only raises this bound.
+	if got, most := carried(), burst+others+uint64(rate*time.Since(began).Seconds()); got > most {
+		t.Errorf("the link carried %d bytes, want at most %d", got, most)
+	}
 }
