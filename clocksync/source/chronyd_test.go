@@ -68,7 +68,7 @@ func TestChronyd(t *testing.T) {
 	t.Parallel()
 	ntp, command := chronyd(t, "local stratum 3")
 	s := firstAnswer(t, source.NTP{Address: ntp}, ntp)
-	if off := time.Since(s.Time.Time()).Abs(); off > 20*time.Millisecond || s.Stratum != 3 {
+	if off := sampleError(s, 0); off > 20*time.Millisecond || s.Stratum != 3 {
 		t.Errorf("by NTP: off by %v, %+v", off, s)
 	}
 	if s, err := (source.Chrony{Address: command}).Ask(t.Context()); err == nil || !strings.Contains(err.Error(), "not synchronised") {
@@ -87,7 +87,7 @@ func TestChronydCorrects(t *testing.T) {
 	}
 	ntp, command := chronyd(t, fmt.Sprintf("server %s port %s iburst minpoll 2 maxpoll 2 trust", host, port))
 	s := firstAnswer(t, source.Chrony{Address: command}, ntp)
-	if off := time.Until(s.Time.Time()) - 10*time.Second; off.Abs() > 200*time.Millisecond || !s.Agreed {
+	if off := sampleError(s, server.Lie); off > 200*time.Millisecond || !s.Agreed {
 		t.Errorf("off by %v, %+v", off, s)
 	}
 }
@@ -106,8 +106,8 @@ func TestChronyds(t *testing.T) {
 	liar := &ntptest.Server{Lie: 300 * time.Millisecond}
 	l := openAt(t, append(addresses, liar.Start(t))...)
 	l.awaitState(t, clocksync.StateSynced)
-	m, truth := l.Now(), time.Now()
-	if off := truth.Sub(m.Time.Time()).Abs(); off > 2*time.Millisecond || off > m.Bound {
+	m, off := l.read()
+	if off > 2*time.Millisecond || off > m.Bound {
 		t.Errorf("off by %v, bound %v, want within 2 ms and the bound", off, m.Bound)
 	}
 	for i, s := range l.Report().Sources {

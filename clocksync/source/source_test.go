@@ -66,6 +66,22 @@ func openAt(t *testing.T, addresses ...string) *lab {
 	return l
 }
 
+// outside returns how far a time lies outside an interval.
+func outside(at, from, to time.Time) time.Duration { return max(from.Sub(at), at.Sub(to), 0) }
+
+// read returns the corrected time and its error. The time that the reading takes does not count.
+func (l *lab) read() (clocksync.Moment, time.Duration) {
+	before, m, after := time.Now(), l.Now(), time.Now()
+	return m, outside(m.Time.Time(), before, after)
+}
+
+// sampleError returns the error of a sample from a source that is ahead of the system clock. Neither the sample's age
+// counts, nor the half of the round trip by which any sample may be wrong.
+func sampleError(s clocksync.Sample, ahead time.Duration) time.Duration {
+	before, age, after := time.Now(), source.System().Elapsed-s.Elapsed, time.Now()
+	return outside(s.Time.Time().Add(age-ahead), before.Add(-s.Delay/2), after.Add(s.Delay/2))
+}
+
 // await takes facts until one is as wanted.
 func (l *lab) await(t *testing.T, what string, want func(clocksync.Fact) bool) {
 	t.Helper()
@@ -96,8 +112,8 @@ func TestRealServers(t *testing.T) {
 	servers := []*ntptest.Server{{}, {}, {}, {Lie: 300 * time.Millisecond}, {Silent: true}, {Kiss: "DENY"}}
 	l := open(t, servers...)
 	l.awaitState(t, clocksync.StateSynced)
-	m, truth := l.Now(), time.Now()
-	if off := truth.Sub(m.Time.Time()).Abs(); off > 2*time.Millisecond || off > m.Bound {
+	m, off := l.read()
+	if off > 2*time.Millisecond || off > m.Bound {
 		t.Errorf("off by %v, bound %v, want within 2 ms and the bound", off, m.Bound)
 	}
 	if m.Trust != clocksync.Synced {
@@ -157,7 +173,7 @@ func TestSystemClockIsSet(t *testing.T) {
 				return ok && (s.By-by).Abs() < time.Second
 			})
 			l.awaitState(t, clocksync.StateSynced)
-			if off := time.Since(l.Now().Time.Time()).Abs(); off > 20*time.Millisecond {
+			if _, off := l.read(); off > 20*time.Millisecond {
 				t.Errorf("corrected time off by %v", off)
 			}
 			if a := l.Report().Alarm; a != clocksync.AlarmOffset {
@@ -183,12 +199,12 @@ func TestStartsWrong(t *testing.T) {
 		return r
 	}
 	s, err := source.NTP{Address: (&ntptest.Server{}).Start(t), Read: read}.Ask(t.Context())
-	if off := time.Since(s.Time.Time()).Abs(); err != nil || off > 20*time.Millisecond {
+	if off := sampleError(s, 0); err != nil || off > 20*time.Millisecond {
 		t.Errorf("asked in 2099: off by %v, %v", off, err)
 	}
 	l.step.Store(int64(time.Until(time.Unix(0, 0))))
 	s, err = source.NTP{Address: (&ntptest.Server{}).Start(t), Read: read}.Ask(t.Context())
-	if off := time.Since(s.Time.Time()).Abs(); err != nil || off > 20*time.Millisecond {
+	if off := sampleError(s, 0); err != nil || off > 20*time.Millisecond {
 		t.Errorf("asked in 1970: off by %v, %v", off, err)
 	}
 }

@@ -63,7 +63,7 @@ async def test_labels(name: str) -> None:
 
 
 def test_outbox_while_everything_is_away(name: str, tmp_path: Path) -> None:
-    client = Client(*EDGES, timeout=1)
+    client = Client(*EDGES)
     session = client.session(name, actor="till 4")
     with cut("doors/edge-1"), cut("doors/edge-2"):
         for i in range(3):  # each in a program of its own

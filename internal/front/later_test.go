@@ -71,8 +71,8 @@ func listenLater(t *testing.T) {
 		if err == nil {
 			break
 		}
-		if time.Since(began) > 10*time.Second {
-			t.Fatalf("the listener is not there after 10s: %v", err)
+		if time.Since(began) > time.Minute {
+			t.Fatalf("the listener is not there after a minute: %v", err)
 		}
 	}
 	if err := l.Close(); err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -48,4 +49,18 @@ func TestALateCloseFailsAndUnlocksLater(t *testing.T) {
 	if err := errors.Join(<-results, <-results, s.Close(), again.Close()); err != nil {
 		t.Error(err)
 	}
+}
+
+func TestHowLongCloseWaits(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var slow, stuck Store
+		stuck.stuck.Store(new(errors.New("no room")))
+		for s, want := range map[*Store]time.Duration{&slow: time.Minute, &stuck: 4 * time.Second} {
+			began := time.Now()
+			if ended := s.awaitEnd(nil); ended || time.Since(began) != want {
+				t.Errorf("awaitEnd = %t after %v, want false after %v", ended, time.Since(began), want)
+			}
+		}
+	})
 }

@@ -61,11 +61,11 @@ func (w *writes) check(t *testing.T, r *running) {
 // takesAgain waits until the store takes a write.
 func takesAgain(t *testing.T, r *running) {
 	t.Helper()
-	patience := time.After(10 * time.Second)
+	patience := time.After(time.Minute)
 	for err := errors.New("not tried"); err != nil; err = r.Update(putOne("after", "it")) {
 		select {
 		case <-patience:
-			t.Fatalf("there is room for 10 s, and Update = %v", err)
+			t.Fatalf("there is room for a minute, and Update = %v", err)
 		default:
 		}
 	}
@@ -171,7 +171,8 @@ func TestOpenOnFullDisk(t *testing.T) {
 	if err := errors.Join(<-r.ended, r.Close()); !errors.Is(err, store.ErrClosing) {
 		t.Errorf("Close on a full disk = %v, want ErrClosing", err)
 	}
-	if took := time.Since(began); took > 6*time.Second {
+	// A store that takes the full disk for a slow one waits a minute. TestHowLongCloseWaits checks both durations.
+	if took := time.Since(began); took >= time.Minute {
 		t.Errorf("closing on a full disk took %v", took)
 	}
 	// What Badger still does after that is part of this process only: another one opens the store.

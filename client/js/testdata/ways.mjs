@@ -211,8 +211,9 @@ const tests = {
   },
 
   async "a node that says when by a date is asked then"() {
-    const begun = Date.now();
+    let begun;
     const node = await serve((response) => {
+      begun ??= Date.now();
       const after = { "Retry-After": new Date(begun + 2000).toUTCString() }; // to the second, rounded down
       if (Date.now() < begun + 900) response.writeHead(503, after).end('{"code": "overloaded", "status": 503}');
       else takes(response);

@@ -164,12 +164,8 @@ func TestClusterOfThree(t *testing.T) {
 	lead := leaderOf(t, buses[0], configs)
 	_, pos := followers[lead].wait(t, 50)
 	followers[lead].stop()
-	began := time.Now()
-	if err := stops[lead](); err != nil {
+	if err := stops[lead](); err != nil { // a server that exceeds shutdownTimeout gives an error
 		t.Fatalf("stop of the leader: %v", err)
-	}
-	if took := time.Since(began); took > shutdownTimeout {
-		t.Errorf("the leader took %v to stop, want at most %v", took, shutdownTimeout)
 	}
 	rest := []int{(lead + 1) % 3, (lead + 2) % 3}
 	keep(t, buses[rest[0]], 51, 100)

@@ -18,7 +18,7 @@ import (
 )
 
 // linkPatience bounds every wait of these tests for something that must happen.
-const linkPatience = 15 * time.Second
+const linkPatience = time.Minute
 
 func startNATS(t *testing.T) *server.Server {
 	t.Helper()

@@ -12,7 +12,7 @@ import (
 
 // Clients send many more writes without waiting than are carried out at a time.
 // A write is let in behind those before it, so none that is inside waits for one
-// that is not: all are made, and soon.
+// that is not: such a wait would end only when MaxWait refuses a write.
 func TestPipelinesShareFewPlaces(t *testing.T) {
 	t.Parallel()
 	const clients, writes = 4, 100
@@ -22,7 +22,6 @@ func TestPipelinesShareFewPlaces(t *testing.T) {
 	s.Config.Limits.Writes, s.Config.Limits.MaxWait = 3, config.Duration(10*time.Second)
 	c.StartSite(s)
 	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
-	began := time.Now()
 	var all sync.WaitGroup
 	for range clients {
 		all.Go(func() {
@@ -47,7 +46,4 @@ func TestPipelinesShareFewPlaces(t *testing.T) {
 		})
 	}
 	all.Wait()
-	if took, wait := time.Since(began), time.Duration(s.Config.Limits.MaxWait); took >= wait {
-		t.Errorf("%d writes took %v: some waited for their turn until it was over, %v", clients*writes, took, wait)
-	}
 }

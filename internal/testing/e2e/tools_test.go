@@ -88,35 +88,53 @@ func TestToolCallIsClaimedOnce(t *testing.T) {
 	e2etest.StrictEverywhere(t, "s", c.URLs()...)
 }
 
-// A claim that asks the core over a link that has gone silent waits for a second,
-// and keeps nobody else from writing, although one write is carried out at a time.
-func TestClaimKeepsNobodyOut(t *testing.T) {
-	t.Parallel()
+// silentCore returns an edge that carries out one write at a time, and gets no answer from the core.
+func silentCore(t *testing.T, coreTimeout time.Duration) *e2etest.Site {
+	t.Helper()
 	c := e2etest.NewCluster(t, 1)
 	s := c.Sites[0]
 	s.Run.End(t)
-	s.Config.CoreTimeout = config.Duration(time.Second)
-	s.Config.Limits.Writes, s.Config.Limits.MaxWait = 1, config.Duration(300*time.Millisecond)
+	s.Config.CoreTimeout = config.Duration(coreTimeout)
+	s.Config.Limits.Writes, s.Config.Limits.MaxWait = 1, config.Duration(10*time.Second)
 	c.StartSite(s)
 	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
 	c.Converge("default", c.URLs()...)
-	s.Proxy.Set(linkproxy.State{Up: true, Hold: linkproxy.Both})
+	s.Proxy.Set(linkproxy.State{Up: true, Hold: linkproxy.FromTarget})
+	return s
+}
+
+func claimPayment(t *testing.T, node string) (got e2etest.Tool) {
+	t.Helper()
+	body := map[string]any{"by": "a", "tool": "pay", "arguments": 1}
+	if status, code := e2etest.Try(t, e2etest.ToolURL(node, "s", "-", "claim"), body, &got); status/100 != 2 {
+		t.Errorf("the claim gets %d %s", status, code)
+	}
+	return got
+}
+
+// A claim that waits for the core keeps nobody else from writing: the core's answer is held until other writes are done.
+func TestClaimKeepsNobodyOut(t *testing.T) {
+	t.Parallel()
+	s := silentCore(t, 50*time.Second)
+	before := s.Proxy.Stats(linkproxy.ToTarget).Bytes
 	claimed := make(chan e2etest.Tool, 1)
 	go func() {
-		var got e2etest.Tool
-		_, _ = e2etest.Try(t, e2etest.ToolURL(s.URL, "s", "-", "claim"),
-			map[string]any{"by": "a", "tool": "pay", "arguments": 1}, &got)
-		claimed <- got
+		defer close(claimed)
+		claimed <- claimPayment(t, s.URL)
 	}()
-	for {
-		select {
-		case got := <-claimed:
-			if got.Fallback != "core_timeout" || got.Claim.Decided != "local" {
-				t.Errorf("the claim got %+v, want it decided here after its time", got)
-			}
-			return
-		default:
-			e2etest.Say(t, s.URL, "s", "user", "meanwhile")
-		}
+	e2etest.Await(t, "the question to the core", func() bool { return s.Proxy.Stats(linkproxy.ToTarget).Bytes > before })
+	for range 5 {
+		e2etest.Say(t, s.URL, "s", "user", "meanwhile")
+	}
+	s.Cut(true)
+	if got := <-claimed; got.Fallback != "" || got.Claim.Decided != "core" {
+		t.Errorf("the claim got %+v, want it decided by the core after the writes", got)
+	}
+}
+
+func TestClaimOverASilentLinkFallsBack(t *testing.T) {
+	t.Parallel()
+	if got := claimPayment(t, silentCore(t, time.Second).URL); got.Fallback != "core_timeout" || got.Claim.Decided != "local" {
+		t.Errorf("the claim got %+v, want it decided here after its time", got)
 	}
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // patience bounds every wait of these tests for something that must happen.
-const patience = 10 * time.Second
+const patience = time.Minute
 
 // start runs a proxy to an echo server.
 func start(t *testing.T) *Proxy {

@@ -10,11 +10,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
-// stopTimeout is what a node may take to end when it is asked to.
-const stopTimeout = 10 * time.Second
-
 // A node that is asked to end under load ends well and in time, and nothing
-// that it acknowledged is lost.
+// that it acknowledged is lost. A node that takes too long exits with a failure:
+// TestGiveUp in cmd/causeway checks that deadline.
 func TestStopUnderLoad(t *testing.T) {
 	f := e2etest.NewFleet(t, 1, 2)
 	e2etest.Call(t, "POST", f.Edges[0].URL()+e2etest.Sessions, map[string]any{"id": e2etest.SharedSession},
@@ -23,13 +21,9 @@ func TestStopUnderLoad(t *testing.T) {
 	c := e2etest.StartChaos(t, 2, f.Edges[0], f.Edges[1], f.Cores[0])
 	for _, p := range f.All() {
 		c.Tally.Await(t, p.Config.Node, 20)
-		began := time.Now()
-		err := p.Terminate()
-		took := time.Since(began).Round(time.Millisecond)
-		if err != nil || took > stopTimeout {
-			t.Errorf("%s ended with %v after %v, want exit code 0 within %v", p.Config.Node, err, took, stopTimeout)
+		if err := p.Terminate(); err != nil {
+			t.Errorf("%s ended with %v, want exit code 0", p.Config.Node, err)
 		}
-		t.Logf("%s ended after %v", p.Config.Node, took)
 		p.Start()
 		c.Tally.Await(t, p.Config.Node, 20)
 	}
@@ -50,7 +44,7 @@ func TestDirectoryRemoved(t *testing.T) {
 		var outcome error
 		select {
 		case outcome = <-ended:
-		case <-time.After(stopTimeout):
+		case <-time.After(e2etest.Timeout):
 			t.Fatalf("%s goes on without its directory", p.Config.Node)
 		}
 		if said := string(p.Tail()); outcome == nil || !strings.Contains(said, "data directory is gone") {
