@@ -131,10 +131,15 @@ APIDIFF  := $(SHIPPED) $(GO) tool -modfile=.ci/go.mod apidiff -m
 
 lint: .ci/node_modules integrations/js/node_modules
 	@out=$$(gofmt -l $$(git ls-files '*.go')) || exit 1; if [ -n "$$out" ]; then echo "gofmt would change:"; echo "$$out"; exit 1; fi
-	@out=$$($(SHIPPED) $(GO) fix -diff ./... 2>&1 | grep -v '^go: downloading'); if [ -n "$$out" ]; then echo "go fix would change:"; echo "$$out"; exit 1; fi
-	$(SHIPPED) $(GO) vet ./...
+	@set -e; staticcheck=$$($(SHIPPED) $(GO) tool -modfile=.ci/go.mod -n staticcheck); \
+	for module in . internal/tool/bench internal/testing/kinds; do \
+	  echo "go fix, vet and staticcheck in $$module"; cd '$(CURDIR)'/$$module; \
+	  out=$$($(SHIPPED) $(GO) fix -diff ./... 2>&1 | sed '/^go: downloading/d'); \
+	  if [ -n "$$out" ]; then echo "go fix would change:"; echo "$$out"; exit 1; fi; \
+	  $(SHIPPED) $(GO) vet ./...; \
+	  $(SHIPPED) "$$staticcheck" ./...; \
+	done
 	$(SHIPPED) GOOS=windows $(GO) build ./client
-	$(SHIPPED) $(GO) tool staticcheck ./...
 	@out=$$($(APIDIFF) -incompatible -allow-internal $(RELEASED) $$($(GO) list -m)) || exit 1; \
 	out=$$(echo "$$out" | grep -vxFf .ci/moved.txt); \
 	if [ -n "$$out" ]; then echo "programs written for the release would not compile:"; echo "$$out"; exit 1; fi
@@ -190,7 +195,8 @@ fuzz:
 	  done; done
 
 bench: build integrations/python/.venv
-	$(GO) run ./internal/tool/bench -binary $(BIN) $(ARGS)
+	$(SHIPPED) $(GO) -C internal/tool/bench build -o '$(CURDIR)/bin/bench' .
+	bin/bench -binary $(BIN) $(ARGS)
 
 SOAK ?= ./internal/cluster/gossip ./internal/store ./internal/testing/e2e/... ./sim/live ./cmd/causeway
 # The first seed comes from the clock, so that each run explores seeds that no other had. It is printed first.

@@ -3,15 +3,17 @@ package releases
 import (
 	"fmt"
 	"go/constant"
+	"go/importer"
+	"go/token"
 	"go/types"
+	"io"
 	"maps"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
-
-	"golang.org/x/tools/go/packages"
 
 	"github.com/causeway-sync/causeway/internal/testing/need"
 )
@@ -48,22 +50,45 @@ func (p *usesProgram) useProperties(o types.Object) {
 }
 
 // recordGoNames generates the program of TestGoNames from the source of a release.
-func recordGoNames(t *testing.T, r Release) []byte {
-	cfg := &packages.Config{Mode: packages.NeedName | packages.NeedTypes, Dir: r.source(t), Env: buildEnv()}
-	listed := run(t, cfg.Dir, "go", "list", "-f", `{{if and .GoFiles (ne .Name "main")}}{{.ImportPath}}{{end}}`, "./...")
-	loaded, err := packages.Load(cfg, slices.DeleteFunc(strings.Fields(string(listed)), isInternal)...)
-	must(t, err)
-	p := usesProgram{imports: map[string]string{}}
-	for _, pkg := range loaded {
-		if len(pkg.Errors) > 0 {
-			t.Fatal(pkg.Errors)
-		}
-		for _, name := range pkg.Types.Scope().Names() {
-			if o := pkg.Types.Scope().Lookup(name); o.Exported() {
-				p.use(o)
-				p.useProperties(o)
+func recordGoNames(t *testing.T, r Release) []byte { return usesOf(t, r.source(t)) }
+
+// publicPackages returns the import paths of the packages that other modules can import from the module in dir.
+func publicPackages(t *testing.T, dir string) []string {
+	t.Helper()
+	listed := run(t, dir, "go", "list", "-f", `{{if and .GoFiles (ne .Name "main")}}{{.ImportPath}}{{end}}`, "./...")
+	return slices.DeleteFunc(strings.Fields(string(listed)), isInternal)
+}
+
+// exportedBy compiles packages of the module in dir, and returns their exported names.
+func exportedBy(t *testing.T, dir string, paths ...string) (exported []types.Object) {
+	t.Helper()
+	compiled := map[string]string{}
+	listed := run(t, dir, "go", append([]string{"list", "-export", "-f", "{{.ImportPath}} {{.Export}}"}, paths...)...)
+	for line := range strings.Lines(string(listed)) {
+		path, file, _ := strings.Cut(strings.TrimSpace(line), " ")
+		compiled[path] = file
+	}
+	lookup := func(path string) (io.ReadCloser, error) { return os.Open(compiled[path]) }
+	loader := importer.ForCompiler(token.NewFileSet(), "gc", lookup)
+	for _, path := range paths {
+		pkg, err := loader.Import(path)
+		must(t, err)
+		for _, name := range pkg.Scope().Names() {
+			if o := pkg.Scope().Lookup(name); o.Exported() {
+				exported = append(exported, o)
 			}
 		}
+	}
+	return exported
+}
+
+// usesOf generates a program that uses every exported name of the module in dir.
+func usesOf(t *testing.T, dir string) []byte {
+	t.Helper()
+	p := usesProgram{imports: map[string]string{}}
+	for _, o := range exportedBy(t, dir, publicPackages(t, dir)...) {
+		p.use(o)
+		p.useProperties(o)
 	}
 	text := []byte("package uses\n")
 	for _, path := range slices.Sorted(maps.Keys(p.imports)) {

@@ -1,9 +1,10 @@
-// Command bench measures causeway. Run it in the root of the module; docs/reference/benchmarks.md describes the method.
+// Command bench measures causeway; docs/reference/benchmarks.md describes the method. It is a module of its own, so that
+// users of causeway do not require its database driver and its charts. Run it in the root of the repository:
 //
-//	go run ./internal/tool/bench                    the comparison with Redis and PostgreSQL
-//	go run ./internal/tool/bench -write             the same, written into the manual
-//	go run ./internal/tool/bench -only turn -quick  one part of it, in one short round
-//	go run ./internal/tool/bench -only fleet,idle   some of the benchmarks for sizing
+//	make bench                           the comparison with Redis and PostgreSQL
+//	make bench ARGS=-write               the same, written into the manual
+//	make bench ARGS='-only turn -quick'  one part of it, in one short round
+//	make bench ARGS='-only fleet,idle'   some of the benchmarks for sizing
 //
 // Servers run as processes of their own, and the clients share the processors with them. Results go to standard
 // output, progress to standard error. The program fails for a wrong answer, and never for a slow one.
