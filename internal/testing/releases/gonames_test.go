@@ -18,12 +18,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
-// A program that uses every exported Go name of a release, with its type, still compiles.
+// A program that uses every exported Go name of a release, with its type, still compiles. The constants of
+// testdata/pinned.txt also have their released values.
 func TestGoNames(t *testing.T) {
 	t.Parallel()
 	Each(t, All, func(t *testing.T, r Release) {
 		program := filepath.Join(t.TempDir(), "uses.go")
-		writeFile(t, program, readFile(t, r.path(t, "uses.go.txt")))
+		writeFile(t, program, []byte(r.program(t)))
 		dependOn(t, program)
 		run(t, need.Repository(t), "go", "build", program)
 	})
@@ -36,16 +37,18 @@ func (p *usesProgram) useProperties(o types.Object) {
 	if c, ok := o.(*types.Const); ok && !varies && c.Val().Kind() != constant.Float {
 		p.line("var _ = map[bool]int{false: 0, %s.%s == %s: 1}", p.qualifier(o.Pkg()), o.Name(), c.Val().ExactString()) // another value repeats a key
 	}
-	named, ok := o.Type().(*types.Named)
-	if !ok || named.Obj() != o || named.TypeParams().Len() > 0 {
+	named, ok := types.Unalias(o.Type()).(*types.Named)
+	if _, isType := o.(*types.TypeName); !ok || !isType || named.TypeParams().Len() > 0 {
 		return
 	}
 	if types.Comparable(named) {
-		p.line("var _ map[%s]bool", p.typeName(named))
+		p.line("var _ map[%s]bool", p.typeName(o.Type()))
 	}
 	private := func(m *types.Func) bool { return !m.Exported() }
 	if i, ok := named.Underlying().(*types.Interface); ok && !slices.ContainsFunc(slices.Collect(i.Methods()), private) {
-		p.line("var _ %s = (%s)(nil)", p.typeName(named), p.typeName(i))
+		if methods := p.typeName(i); methods != "" {
+			p.line("var _ %s = (%s)(nil)", p.typeName(o.Type()), methods)
+		}
 	}
 }
 
@@ -85,8 +88,14 @@ func exportedBy(t *testing.T, dir string, paths ...string) (exported []types.Obj
 // usesOf generates a program that uses every exported name of the module in dir.
 func usesOf(t *testing.T, dir string) []byte {
 	t.Helper()
-	p := usesProgram{imports: map[string]string{}}
-	for _, o := range exportedBy(t, dir, publicPackages(t, dir)...) {
+	p := usesProgram{imports: map[string]string{}, aliases: map[string]types.Object{}}
+	exported := exportedBy(t, dir, publicPackages(t, dir)...)
+	for _, o := range exported {
+		if alias, ok := o.Type().(*types.Alias); ok && alias.Obj() == o {
+			p.aliases[types.TypeString(alias.Rhs(), markPackage)] = o
+		}
+	}
+	for _, o := range exported {
 		p.use(o)
 		p.useProperties(o)
 	}
@@ -101,7 +110,8 @@ func isInternal(path string) bool { return strings.Contains(path+"/", "/internal
 
 // usesProgram collects the imports and declarations of the generated program.
 type usesProgram struct {
-	imports map[string]string // local names by import path
+	imports map[string]string       // local names by import path
+	aliases map[string]types.Object // public aliases by the marked name of their type
 	body    []byte
 }
 
@@ -117,23 +127,40 @@ func (p *usesProgram) qualifier(pkg *types.Package) string {
 	return p.imports[pkg.Path()]
 }
 
-// unwritable matches a type that another module cannot write down, if each package name is replaced by "@".
-var unwritable = regexp.MustCompile(`@\.[a-z_]|^untyped `)
+// markPackage qualifies a name so that markedName finds its import path and the name.
+func markPackage(pkg *types.Package) string { return "@" + pkg.Path() + "@" }
+
+var markedName = regexp.MustCompile(`@([^@]+)@\.(\w+)`)
 
 // madeUpName matches the names that the compiler gives to some unnamed results.
 var madeUpName = regexp.MustCompile(`#rv\d+`)
 
-// typeName returns a type as source text, or "" if it is untyped or involves a private or internal name.
+// typeName returns a type as source text, or "" if it is untyped or involves a private or internal name without a
+// public alias.
 func (p *usesProgram) typeName(typ types.Type) string {
-	internal := false
-	marked := types.TypeString(typ, func(pkg *types.Package) string {
-		internal = internal || isInternal(pkg.Path())
-		return "@"
+	packages := map[string]*types.Package{}
+	mark := func(pkg *types.Package) string {
+		packages[pkg.Path()] = pkg
+		return markPackage(pkg)
+	}
+	writable := true
+	text := markedName.ReplaceAllStringFunc(types.TypeString(typ, mark), func(name string) string {
+		if m := markedName.FindStringSubmatch(name); !isInternal(m[1]) && token.IsExported(m[2]) {
+			return name
+		}
+		if alias := p.aliases[name]; alias != nil {
+			return mark(alias.Pkg()) + "." + alias.Name()
+		}
+		writable = false
+		return name
 	})
-	if internal || unwritable.MatchString(marked) {
+	if !writable || strings.HasPrefix(text, "untyped ") {
 		return ""
 	}
-	return madeUpName.ReplaceAllString(types.TypeString(typ, p.qualifier), "_")
+	return markedName.ReplaceAllStringFunc(madeUpName.ReplaceAllString(text, "_"), func(name string) string {
+		m := markedName.FindStringSubmatch(name)
+		return p.qualifier(packages[m[1]]) + "." + m[2]
+	})
 }
 
 // use adds the declarations that use one exported name.

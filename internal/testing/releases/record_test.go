@@ -59,6 +59,11 @@ func recordClusters(t *testing.T, r Release) []byte {
 		stopAll(nodes...)
 		pack(t, dir, r.path(t, c.name+".tar.gz"))
 	}
+	if slices.Contains(Since(answeredSince), r) {
+		dir := t.TempDir()
+		shown["answered"] = writeAnswered(t, binary, dir)
+		pack(t, dir, r.path(t, "answered.tar.gz"))
+	}
 	return marshal(t, shown)
 }
 

@@ -16,6 +16,7 @@ var All = []Release{
 	{"0.1.0", "aff21b2"},
 	{"0.2.0", "0d759e8"},
 	{"0.3.0", "dbc0990"},
+	{"0.4.0", "6ea0268"},
 }
 
 // Release is a version number and the commit that was released under it.
