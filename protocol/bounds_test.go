@@ -35,7 +35,7 @@ func TestCreditBoundsBytes(t *testing.T) {
 
 func TestAttachmentsAreBounded(t *testing.T) {
 	t.Parallel()
-	for configured, want := range map[int]int{0: MaxAttachments, DefaultCoreConfig().Attachments: 8192} {
+	for configured, want := range map[int]int{0: MaxAttachments, 100: 100} {
 		c := testCore(t)
 		c.cfg.Attachments = configured
 		attach := func(i int) []Send {

@@ -41,7 +41,7 @@ type CoreConfig struct {
 // DefaultCoreConfig gives the values of the product for a cluster of one.
 func DefaultCoreConfig() CoreConfig {
 	return CoreConfig{
-		Stores: 1, StoresRequired: 1, Partitions: 4, Attachments: 8192,
+		Stores: 1, StoresRequired: 1, Partitions: 4, Attachments: MaxAttachments,
 		HeartbeatEvery: HeartbeatEvery, IdleDrop: IdleDrop,
 		Window: CreditWindow, WantEvery: 2 * time.Second, WantMax: 30 * time.Second, WantSpread: 2,
 	}

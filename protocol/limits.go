@@ -51,7 +51,7 @@ const (
 	CreditWindow     = 64      // deliveries sent and not yet credited, per attachment
 	FirstWindow      = 4       // the same for large ones, as long as a link has not shown that it is quick
 	CreditBytes      = 4 << 20 // with so many bytes of ops not yet credited no delivery follows: they wait in the node's memory
-	MaxAttachments   = 4096    // per core node whose CoreConfig has no Attachments
+	MaxAttachments   = 8192    // per core node, unless CoreConfig.Attachments is set
 	MaxInFlight      = 32      // feeds with a question or a frame on its way, per edge half
 	MaxReadsInFlight = 16      // reads of the store under way, per core node
 	MaxWants         = 4096    // feeds with a gap that a core node asks for at a time
