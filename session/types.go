@@ -37,8 +37,6 @@ type (
 	Call = engine.Call
 	// CarryLate moves one batch of this node's late writes from a cleared session into the newest session of its name.
 	CarryLate = engine.CarryLate
-	// Change is one op as clients see it in a list of changes, or a stretch of forgotten ones.
-	Change = engine.Change
 	// ChangeKind is what an [Adjust] does at a path.
 	ChangeKind = engine.ChangeKind
 	// Checkpoint gives a vector a name that all nodes know, so that a [Version] needs to list only what goes beyond it.
@@ -61,8 +59,6 @@ type (
 	Complete = engine.Complete
 	// CompleteTool stores the outcome of a claim.
 	CompleteTool = engine.CompleteTool
-	// Conflict lists what concurrent writes left beside the value that is shown.
-	Conflict = engine.Conflict
 	// ContextSizes lets [Author] keep contexts within [MaxContextBytes] without reading a whole context for each write.
 	ContextSizes = contexts.ContextSizes
 	// CopiedChange is the remaining effect of an op other than a message.
@@ -86,8 +82,6 @@ type (
 	Digest = engine.Digest
 	// Digested is a session with the digest of its state.
 	Digested = views.Digested
-	// Document is a session as clients see it.
-	Document = engine.Document
 	// Draft is a message that a client wants to append.
 	Draft = engine.Draft
 	// Due is a session whose entry in the expiry index is due for a check.
@@ -149,8 +143,6 @@ type (
 	LiveMark = views.LiveMark
 	// LiveMessage is what [Live] tells of a message.
 	LiveMessage = views.LiveMessage
-	// Message is a message as clients see it.
-	Message = engine.Message
 	// MessageRecord has the data of a message's op that [Message] does not show.
 	MessageRecord = engine.MessageRecord
 	// ModelPage is the end of a conversation, prepared as the prompt for a model.
@@ -163,24 +155,18 @@ type (
 	Op = engine.Op
 	// Open begins a session.
 	Open = engine.Open
-	// OpenCall is a tool call without a result at the end of the conversation. It is running or should be run now.
-	OpenCall = engine.OpenCall
 	// OpenSession opens the session; ErrSessionExists if there is one.
 	OpenSession = engine.OpenSession
 	// Order is how a session's messages are shown in one line.
 	Order = engine.Order
 	// Over is a session that has ended or expired.
 	Over = engine.Over
-	// Owner is the node at which the latest user message was written, as far as this replica knows. Other nodes can still write.
-	Owner = engine.Owner
 	// ParsedPatch is a [PatchContext] after parsing, which does not need the session.
 	ParsedPatch = engine.ParsedPatch
 	// PatchContext applies a JSON merge patch (RFC 7396); Patch is a JSON object.
 	PatchContext = engine.PatchContext
 	// PatchLabels sets and removes labels.
 	PatchLabels = engine.PatchLabels
-	// Placing explains why a message follows the previous one on its page.
-	Placing = engine.Placing
 	// Protection restricts a [Command] whose client may not remove anything.
 	Protection = engine.Protection
 	// Put adds a message.
@@ -216,20 +202,10 @@ type (
 	SetExpiry = engine.SetExpiry
 	// State is where a session is in its life; see package conflict for how concurrent moves merge.
 	State = engine.State
-	// Text is a text as clients see it.
-	Text = engine.Text
-	// TextChange lists the edits of one op. They apply in sequence to the text that the author had before the op.
-	TextChange = engine.TextChange
 	// TextEdit edits a named text.
 	TextEdit = engine.TextEdit
 	// Texts keeps texts that were opened lately, so that the next reader or editor need not read its history.
 	Texts = texts.Cache
-	// Tool is the state of a tool call in the ledger.
-	Tool = views.Tool
-	// ToolChange is a claim of a tool call or its outcome, in a list of changes.
-	ToolChange = engine.ToolChange
-	// ToolClaim is one claim and its outcome.
-	ToolClaim = views.ToolClaim
 	// ToolError refuses a claim or an outcome, and has the state of the call that conflicts with it.
 	ToolError = views.ToolError
 	// Transition moves a session to a state.
@@ -238,8 +214,6 @@ type (
 	Tx = engine.Tx
 	// Unknown is a body of a later release: stored and forwarded, not applied.
 	Unknown = engine.Unknown
-	// Variant is one of several concurrent values.
-	Variant = engine.Variant
 	// Version is a version as clients hold it.
 	Version = engine.Version
 	// Written tells what [Author] did.
