@@ -3,7 +3,7 @@ module github.com/causeway-sync/causeway/integrations/dapr
 go 1.26.10
 
 require (
-	github.com/causeway-sync/causeway v0.0.0-20261227124631-cadfcd25749e
+	github.com/causeway-sync/causeway v0.0.0-20261231213520-6ea02685808f
 	github.com/dapr/components-contrib v1.18.0
 	github.com/dapr/dapr v1.18.1
 	github.com/dapr/kit v0.19.0
@@ -31,6 +31,7 @@ require (
 	github.com/emicklei/go-restful/v3 v3.11.0 // indirect
 	github.com/evanphx/json-patch/v5 v5.9.11 // indirect
 	github.com/fxamacker/cbor/v2 v2.9.0 // indirect
+	github.com/gabriel-vasile/mimetype v1.4.17 // indirect
 	github.com/go-jose/go-jose/v4 v4.1.9 // indirect
 	github.com/go-logr/logr v1.4.4 // indirect
 	github.com/go-logr/stdr v1.2.2 // indirect
