@@ -1,6 +1,8 @@
 // Package client speaks to causeway: it writes to sessions, follows them and
 // goes on when a node, or the whole network, does not.
 //
+// This package is meant for applications. docs/reference/go-packages.md lists the others that are.
+//
 //	c, err := client.New("http://127.0.0.1:7101", "http://127.0.0.1:7102")
 //	hello := c.Session("default", "hello")
 //	for change, err := range hello.Follow(ctx, "") {

@@ -1,5 +1,7 @@
 // Package protocol decides what nodes say to each other and when.
 //
+// This package and those below it are not meant for applications; see docs/reference/go-packages.md.
+//
 // It holds the messages and their bytes (wire.proto is the specification), the
 // names of the NATS subjects, and the two halves of sync as step machines:
 // [Edge] sends a node's feeds up to the op stream and takes deliveries from a

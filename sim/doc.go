@@ -1,5 +1,7 @@
 // Package sim runs whole clusters of causeway in virtual time, from one seed.
 //
+// This package and those below it are not meant for applications; see docs/reference/go-packages.md.
+//
 // It drives the very machines, session code and store logic that edge and core
 // ship, over a simulated network, JetStream, disks and clocks. One goroutine,
 // no wall clock: the same plan and seed give the same trace, byte for byte.
