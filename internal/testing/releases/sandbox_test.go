@@ -18,7 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
-// sandbox is a temporary copy of a release's clients and their tests. It uses today's versions of the frameworks.
+// sandbox is a temporary copy of a release's clients, tests and pages. It uses today's versions of the frameworks.
 type sandbox struct {
 	t    *testing.T
 	root string
@@ -32,7 +32,7 @@ type result struct {
 }
 
 func newSandbox(t *testing.T, r Release, files []string) *sandbox {
-	s := &sandbox{t: t, root: r.source(t, append(r.files(t, `^(client|integrations/(js|python))/`), files...)...)}
+	s := &sandbox{t: t, root: r.source(t, append(r.files(t, `^(client|integrations/(js|python))/|^(README|docs/.*)\.md$`), files...)...)}
 	// Some released tests take a still earlier client from the history.
 	gitDir := strings.TrimSpace(string(r.git(t, "rev-parse", "--absolute-git-dir")))
 	s.env = append(os.Environ(), "GIT_DIR="+gitDir, "PYTHONPATH="+s.path("client/python/src"), "NO_COLOR=1")
