@@ -35,8 +35,8 @@ cluster: 127.0.0.1:7301
 # cluster is made. 0 counts the peers, this node included.
 nodes: 0
 
-# Cluster addresses of other core nodes: all of them, or with nodes any one: they
-# tell each other of the rest (this node's own may be among them).
+# Cluster addresses of all core nodes, with or without this one. If nodes is set, one
+# other node is enough, but this node then needs that one to find the rest at a start.
 peers: []
 
 # Where other nodes ask who is there, HOST:PORT, UDP and TCP. None: nobody finds

@@ -78,8 +78,7 @@ spec:
             # Only probes and metrics. The NetworkPolicy below decides who reaches them.
             - --monitor=0.0.0.0:7501
             - --nats=0.0.0.0:7201
-            # The same spelling as in --peers, by which the node knows itself. The node
-            # waits until the name resolves.
+            # The node waits until the name resolves.
             - --cluster=$(POD_NAME).causeway:7301
             - --peers=causeway-0.causeway:7301,causeway-1.causeway:7301,causeway-2.causeway:7301
             - --insecure

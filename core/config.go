@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/authn"
@@ -53,7 +52,7 @@ type Config struct {
 	Size int `yaml:"nodes" help:"number of core nodes: 1, 3 or 5; if not set, this node and its peers are counted"`
 	// Peers are Cluster addresses of other core nodes: all of them, or with Size
 	// any one, or with Join none (this node's own may be among them).
-	Peers []string `yaml:"peers" arg:"HOST:PORT,..." help:"cluster addresses of the other core nodes; one is enough if the number of nodes is set"`
+	Peers []string `yaml:"peers" arg:"HOST:PORT,..." help:"cluster addresses of the core nodes, with or without this one"`
 	// Gossip is where other nodes ask who is there, HOST:PORT, UDP and TCP.
 	Gossip string `yaml:"gossip" arg:"HOST:PORT" help:"listen address (UDP and TCP) for gossip, by which nodes discover each other"`
 	// Join lists gossip addresses of any other core nodes, HOST:PORT; one is enough.
@@ -243,15 +242,7 @@ func (c Config) alone(own *credentials.Set) error {
 }
 
 // named is how many core nodes the configuration names, this one included.
-func (c Config) named() int {
-	if len(c.Peers) == 0 {
-		return 1
-	}
-	if slices.Contains(c.Peers, c.Cluster) {
-		return len(c.Peers)
-	}
-	return len(c.Peers) + 1
-}
+func (c Config) named() int { return bus.NamedNodes(c.Cluster, c.Peers) }
 
 // gossip is the node's part in the gossip, without a log.
 func (c Config) gossip() gossip.Config {

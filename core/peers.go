@@ -3,9 +3,11 @@ package core
 import (
 	"context"
 	"log/slog"
+	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/sync/liveness"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -86,4 +88,18 @@ func (w *watcher) Reach(ctx context.Context, cutOff bool) {
 		w.leave = leave
 		w.core.delivery.input(ctx, protocol.CutOff{Is: leave})
 	}
+}
+
+// Split keeps the degraded mode of a core in which two running nodes have no connection.
+func (w *watcher) Split(pairs []liveness.Pair) {
+	const mode = "core_nodes_split"
+	if len(pairs) == 0 {
+		w.core.node.Recover(mode)
+		return
+	}
+	var details []string
+	for _, pair := range pairs {
+		details = append(details, pair[0]+" and "+pair[1]+" cannot reach each other")
+	}
+	w.core.node.Degrade(mode, strings.Join(details, "; "))
 }

@@ -50,7 +50,10 @@ func (c *Core) tellAway(streams []bus.StreamStatus) {
 	away := map[string]bool{}
 	for _, s := range streams {
 		for _, p := range s.Peers {
-			if p.Offline {
+			switch {
+			case p.Offline && strings.Contains(p.Node, " "): // NATS gives a sentence for a node whose name it does not know
+				away["a core node that has not connected since this node started"] = true
+			case p.Offline:
 				away[p.Node] = true
 			}
 		}

@@ -1,3 +1,4 @@
-// Package network tests an edge behind tinyproxy and a core behind nginx, with real processes in
-// network namespaces. The tests need Linux, root, ip, tc, openssl, nginx and tinyproxy.
+// Package network tests real processes with one network namespace for each machine: the cores of the manual and of
+// configs/, an edge behind tinyproxy, and a core behind nginx. The tests need Linux, root and ip. Those with proxies
+// also need tc, openssl, nginx and tinyproxy.
 package network

@@ -18,6 +18,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/tool/launch"
 )
@@ -33,6 +34,8 @@ type machine struct {
 
 func newMachine(t *testing.T, hosts string) *machine {
 	t.Helper()
+	need.Root(t)
+	need.Tool(t, "ip")
 	m := &machine{t: t, dir: t.TempDir(), jobs: make(chan func())}
 	file := m.write("hosts", "127.0.0.1 localhost\n"+hosts+"\n")
 	made := make(chan error)
@@ -57,7 +60,7 @@ func newMachine(t *testing.T, hosts string) *machine {
 		}
 	}()
 	if err := <-made; err != nil {
-		t.Fatalf("make namespaces, which needs root: %v", err)
+		need.Missing(t, "network namespaces", err.Error())
 	}
 	t.Cleanup(func() { close(m.jobs) })
 	m.ip("link set lo up")
@@ -136,8 +139,14 @@ type server struct {
 
 func (m *machine) start(env []string, args ...string) *server {
 	m.t.Helper()
+	return m.startAs(filepath.Base(args[0])+" "+args[1], env, args...)
+}
+
+// startAs is start with the name of the log.
+func (m *machine) startAs(log string, env []string, args ...string) *server {
+	m.t.Helper()
 	cmd := m.command(env, args...)
-	return &server{nodetest.StartBy(m.t, filepath.Base(args[0])+" "+args[1], cmd, func() (err error) {
+	return &server{nodetest.StartBy(m.t, log, cmd, func() (err error) {
 		m.do(func() { err = cmd.Start() })
 		return err
 	}), m.t}
@@ -160,8 +169,8 @@ func (m *machine) reaches(addr string) bool {
 	return err == nil && c.Close() == nil
 }
 
-// call sends an HTTP request from the machine. The status is zero if there is no answer.
-func (m *machine) call(method, url, contentType string, body []byte) (status int, answer []byte) {
+// call sends an HTTP request from the machine. Each header is "Name: value". The status is zero if there is no answer.
+func (m *machine) call(method, url, contentType string, body []byte, headers ...string) (status int, answer []byte) {
 	client := http.Client{Timeout: 20 * time.Second, Transport: &http.Transport{DisableKeepAlives: true,
 		DialContext: func(_ context.Context, _, addr string) (net.Conn, error) { return m.dial(addr) }}}
 	request, err := http.NewRequestWithContext(m.t.Context(), method, url, bytes.NewReader(body))
@@ -170,6 +179,10 @@ func (m *machine) call(method, url, contentType string, body []byte) (status int
 	}
 	if contentType != "" {
 		request.Header.Set("Content-Type", contentType)
+	}
+	for _, header := range headers {
+		name, value, _ := strings.Cut(header, ": ")
+		request.Header.Set(name, value)
 	}
 	response, err := client.Do(request)
 	if err != nil {

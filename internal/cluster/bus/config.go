@@ -131,29 +131,47 @@ func (c Config) validateCluster() []error {
 		bad("cluster: got %q, want a name without spaces", c.Cluster)
 	}
 	_, port, err := splitAddress(c.ClusterListen)
-	switch {
+	switch named := NamedNodes(c.ClusterListen, c.Peers); {
 	case err != nil:
 		bad("cluster address: %w", err)
 	case port == 0:
 		bad("cluster address %s: want a fixed port", c.ClusterListen)
-	case len(slices.Compact(c.routes())) > c.Replicas:
-		bad("peers: got a cluster of %d addresses, want at most as many as replicas (%d)", len(c.routes()), c.Replicas)
+	case named > c.Replicas:
+		bad("peers: got a cluster of %d addresses, want at most as many as replicas (%d)", named, c.Replicas)
 	}
 	return errs
 }
 
-// routes are the known cluster addresses, this node's own included, which fills
-// the places of those that are not known: the server takes the expected size of
-// the cluster from their number, and the servers tell each other of the rest.
-func (c Config) routes() []string {
-	r := append([]string{c.ClusterListen}, c.Peers...)
-	slices.Sort(r)
-	r = slices.Compact(r)
-	for len(r) < c.Replicas {
-		r = append(r, c.ClusterListen)
+// NamedNodes returns how many core nodes a list of peers names, with the node that listens on the address own.
+//
+// The list may have that node under another spelling, such as a host name for 0.0.0.0. A core has an odd number of
+// nodes, so a list of three or five addresses includes the node if one of them has its port.
+func NamedNodes(own string, peers []string) int {
+	peers = slices.Compact(slices.Sorted(slices.Values(peers)))
+	port := func(addr string) string { return addr[strings.LastIndex(addr, ":")+1:] }
+	hasPort := slices.ContainsFunc(peers, func(peer string) bool { return port(peer) == port(own) })
+	if slices.Contains(peers, own) || hasPort && (len(peers) == 3 || len(peers) == 5) {
+		return len(peers)
 	}
-	slices.Sort(r)
-	return r
+	return len(peers) + 1
+}
+
+// routes returns one address for each core node, because the server takes the size of the cluster from their number.
+// This node's own address stands in for those that are not known; the servers tell each other of the rest.
+//
+// No route is a wildcard such as 0.0.0.0:7301. The server does not dial a node whose listen address is among its routes,
+// and all nodes may listen on the same wildcard.
+func (c Config) routes() []string {
+	routes := slices.Compact(slices.Sorted(slices.Values(c.Peers)))
+	for len(routes) < c.Replicas {
+		routes = append(routes, c.ClusterListen)
+	}
+	for i, route := range routes {
+		if host, port, err := net.SplitHostPort(route); err == nil && net.ParseIP(host).IsUnspecified() {
+			routes[i] = net.JoinHostPort("127.0.0.1", port)
+		}
+	}
+	return routes
 }
 
 // splitAddress splits host:port; an empty host is an error, so that nobody

@@ -22,6 +22,7 @@ const (
 	electedSubjects  = server.JSAdvisoryStreamLeaderElectedPre + ".*"
 	shutdownSubjects = "$SYS.SERVER.*.SHUTDOWN"
 	pingSubject      = "$SYS.REQ.SERVER.PING.IDZ"
+	surveySubject    = "$SYS.REQ.SERVER.PING.ROUTEZ"
 )
 
 const (
@@ -42,6 +43,8 @@ type Watcher interface {
 	// Reach says whether this node is cut off from most core nodes. It is called after each event and each ping, also
 	// when nothing has changed.
 	Reach(ctx context.Context, cutOff bool)
+	// Split lists the running core nodes that cannot reach each other. It is called after each survey.
+	Split(pairs []liveness.Pair)
 }
 
 // watch is the state of [Bus.Watch].
@@ -49,6 +52,7 @@ type watch struct {
 	bus     *Bus
 	watcher Watcher
 	reach   *liveness.Reach
+	mesh    liveness.Mesh
 	elected map[int]bool     // partitions whose new leader was not told of yet
 	look    <-chan time.Time // fires when it is time to look at those; nil: there are none
 }
@@ -68,6 +72,8 @@ func (b *Bus) Watch(ctx context.Context, watcher Watcher) error {
 	w := &watch{bus: b, watcher: watcher, reach: liveness.NewReach(b.cfg.Replicas), elected: make(map[int]bool)}
 	ping := time.NewTicker(liveness.ReachEvery)
 	defer ping.Stop()
+	survey := time.NewTicker(liveness.SurveyEvery)
+	defer survey.Stop()
 	for {
 		select {
 		case <-ctx.Done():
@@ -76,6 +82,11 @@ func (b *Bus) Watch(ctx context.Context, watcher Watcher) error {
 			w.hear(m, inbox)
 		case <-w.look:
 			w.tellElected(ctx)
+		case <-survey.C:
+			watcher.Split(w.mesh.EndSurvey())
+			if err := nc.PublishRequest(surveySubject, surveyInbox(inbox), nil); err != nil {
+				b.log.Debug("core nodes not asked for their connections", slog.Any("error", err))
+			}
 		case <-ping.C:
 			for _, node := range w.reach.Ping() {
 				b.changes.nodeGone(node)
@@ -87,6 +98,9 @@ func (b *Bus) Watch(ctx context.Context, watcher Watcher) error {
 		watcher.Reach(ctx, w.reach.CutOff())
 	}
 }
+
+// surveyInbox returns the subject on which the core nodes list their connections.
+func surveyInbox(inbox string) string { return inbox + ".routes" }
 
 // hearSystem puts the events that a [watch] needs into a channel, with the answers to inbox.
 func (b *Bus) hearSystem(events chan *nats.Msg) (nc *nats.Conn, inbox string, err error) {
@@ -100,7 +114,7 @@ func (b *Bus) hearSystem(events chan *nats.Msg) (nc *nats.Conn, inbox string, er
 		return nil, "", err
 	}
 	inbox = nats.NewInbox()
-	for _, subject := range []string{inbox, electedSubjects, server.JSAdvisoryDomainLeaderElected, shutdownSubjects} {
+	for _, subject := range []string{inbox, surveyInbox(inbox), electedSubjects, server.JSAdvisoryDomainLeaderElected, shutdownSubjects} {
 		if _, err := nc.ChanSubscribe(subject, events); err != nil {
 			nc.Close()
 			return nil, "", fmt.Errorf("listen on %s: %w", subject, err)
@@ -130,7 +144,23 @@ func (w *watch) hear(m *nats.Msg, inbox string) {
 		if node, ok := w.sender(m); ok {
 			w.reach.Answered(node)
 		}
+	case surveyInbox(inbox):
+		w.noteRoutes(m)
 	}
+}
+
+// noteRoutes takes a core node's answer to a survey.
+func (w *watch) noteRoutes(m *nats.Msg) {
+	var answer server.ServerAPIRoutezResponse
+	if err := json.Unmarshal(m.Data, &answer); err != nil || answer.Data == nil {
+		w.bus.log.Debug("connections of a core node not understood", slog.Any("error", err))
+		return
+	}
+	var peers []string
+	for _, route := range answer.Data.Routes {
+		peers = append(peers, route.RemoteName)
+	}
+	w.mesh.Answered(answer.Data.Name, peers)
 }
 
 // sender names the other core node that a message is from; false if it is from this one.
