@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -16,13 +15,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
-// TestTwoRegions runs its cases, each with a cluster of its own, the longest first. They mostly wait for timers, so more of
-// them run at a time than t.Parallel would allow on a small machine.
+// TestTwoRegions runs its cases, each with a cluster of its own.
 func TestTwoRegions(t *testing.T) {
 	t.Parallel()
-	var running sync.WaitGroup
-	defer running.Wait()
-	slots := make(chan struct{}, 6)
 	for _, c := range []struct {
 		name string
 		run  func(*testing.T)
@@ -50,10 +45,9 @@ func TestTwoRegions(t *testing.T) {
 		{"ReportErasures", regionsReportErasures},
 		{"RepairEachOther", regionsRepairEachOther},
 	} {
-		slots <- struct{}{}
-		running.Go(func() {
-			defer func() { <-slots }()
-			t.Run(c.name, c.run)
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			c.run(t)
 		})
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
@@ -66,6 +67,7 @@ func newRegionCore(t *testing.T, name string, changes []func(*core.Config)) *reg
 	dir, cfg := t.TempDir(), core.DefaultConfig()
 	cfg.Node, cfg.Data, cfg.Audit, cfg.Reserve = name, filepath.Join(dir, name), filepath.Join(dir, "audit"), 0
 	cfg.API, cfg.NATS = porttest.Address(t), porttest.Address(t)
+	cfg.CoreTimeout = config.Duration(nodetest.CoreTimeout)
 	for _, change := range changes {
 		change(&cfg)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
 // The cases of this file are about nodes whose knowledge is out of date.
@@ -34,7 +35,7 @@ func (c *regionCore) joined(name, spaces string, flags ...string) string {
 
 func startEdge(t *testing.T, data string, flags ...string) *regionNode {
 	t.Helper()
-	said, stop := startNode(t, append([]string{"edge", "--data", data, "--api", "127.0.0.1:0"}, flags...)...)
+	said, stop := startNode(t, append([]string{"edge", "--data", data, "--api", "127.0.0.1:0", "--core-timeout", nodetest.CoreTimeout.String()}, flags...)...)
 	return &regionNode{t, apiURL.FindString(said), stop}
 }
 

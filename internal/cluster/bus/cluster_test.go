@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
@@ -18,6 +19,7 @@ import (
 // other's before they start.
 func freeAddresses(t *testing.T, n int) []string {
 	t.Helper()
+	nodetest.AwaitSlot(t)
 	out := make([]string, n)
 	for i := range out {
 		out[i] = porttest.Address(t)

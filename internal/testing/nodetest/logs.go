@@ -33,6 +33,7 @@ func Level() string { return cmp.Or(os.Getenv("CAUSEWAY_LOG"), "info") }
 // With CAUSEWAY_LOG it stays in any case.
 func LogDir(t testing.TB) string {
 	t.Helper()
+	AwaitSlot(t)
 	once, _ := logDirs.LoadOrStore(t, sync.OnceValues(func() (string, error) {
 		parent := cmp.Or(os.Getenv("CAUSEWAY_LOGS"), os.TempDir())
 		if err := os.MkdirAll(parent, 0o700); err != nil {

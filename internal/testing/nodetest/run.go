@@ -17,6 +17,9 @@ import (
 // Timeout bounds every wait of a test. It is no promise of speed.
 const Timeout = 60 * time.Second
 
+// CoreTimeout is the core_timeout of test nodes. On a busy machine, a healthy core can need more than the default to confirm a write.
+const CoreTimeout = 15 * time.Second
+
 // Binary returns the path of the causeway program: the one that CAUSEWAY_BINARY names, or else a new build.
 func Binary(t testing.TB) string {
 	t.Helper()

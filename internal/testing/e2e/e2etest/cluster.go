@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
@@ -74,6 +75,7 @@ func newCluster(t testing.TB, edges int, identities bool) *Cluster {
 	c.CoreConfig = core.DefaultConfig()
 	c.CoreConfig.Node, c.CoreConfig.Data = "core-1", filepath.Join(c.Dir, "core-1")
 	c.CoreConfig.API, c.CoreConfig.NATS = porttest.Address(t), porttest.Address(t)
+	c.CoreConfig.CoreTimeout = config.Duration(nodetest.CoreTimeout)
 	c.StartCore()
 	for i := 1; i <= edges; i++ {
 		c.AddSite(fmt.Sprintf("edge-%d", i))
@@ -116,6 +118,7 @@ func (c *Cluster) AddSiteWith(name string, change func(*edge.Config)) *Site {
 	s.Config = edge.DefaultConfig()
 	s.Config.Node, s.Config.Data, s.Config.API = name, s.Dir, porttest.Address(c.t)
 	s.Config.Core, s.Config.Spaces = []string{"nats://" + s.Proxy.Addr()}, []string{"*"}
+	s.Config.CoreTimeout = config.Duration(nodetest.CoreTimeout)
 	change(&s.Config)
 	if c.identities && !credentials.Exist(s.Dir) {
 		c.join(s)

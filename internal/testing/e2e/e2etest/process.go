@@ -10,11 +10,12 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/tool/launch"
 )
 
-// NodeConfig describes a node in a process of its own. Without Binary, the test binary is the node: see [Main].
+// NodeConfig describes a node in a process of its own. Without Binary, the node runs today's code.
 // An edge without Spaces carries all spaces.
 type NodeConfig = launch.Node
 
@@ -53,13 +54,14 @@ func (p *Process) Start() {
 	p.t.Helper()
 	cfg := p.Config
 	cfg.Log = cmp.Or(cfg.Log, nodetest.Level())
+	cfg.Flags = append([]string{"--core-timeout=" + nodetest.CoreTimeout.String()}, cfg.Flags...)
 	if cfg.Role == "edge" {
 		cfg.Site = cmp.Or(cfg.Site, "shop")
 		if cfg.Spaces == nil {
 			cfg.Spaces = []string{"*"}
 		}
 	}
-	cmd := exec.Command(cmp.Or(cfg.Binary, os.Args[0]), cfg.Args()...)
+	cmd := exec.Command(cmp.Or(cfg.Binary, todaysNode()), cfg.Args()...)
 	cmd.Env = append(os.Environ(), BeNode)
 	run, err := launch.Start(cmd, string(p.log))
 	if err != nil {
@@ -76,6 +78,15 @@ func (p *Process) Start() {
 			p.t.Errorf("%s ended by itself: %v", cfg.Node, run.Wait())
 		}
 	})
+}
+
+// todaysNode returns the shipped binary if `make test` has built it. Otherwise, and in a full run, the test binary is
+// the node (see [Main]), so that the race detector watches the node too.
+func todaysNode() string {
+	if shipped := os.Getenv("CAUSEWAY_BINARY"); shipped != "" && !need.IsFull() {
+		return shipped
+	}
+	return os.Args[0]
 }
 
 // running returns nil while the node is down.

@@ -1,0 +1,90 @@
+package nodetest
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"runtime"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+)
+
+const (
+	// clustersPerCore is above one because a cluster spends most of its time waiting for timers.
+	clustersPerCore = 3
+	// slotLease is how long a test counts as a running cluster at most. Without it, tests that wait for their parallel
+	// subtests could have all slots, while tests that wait for a slot use up `go test -parallel`.
+	slotLease = 3 * time.Minute
+)
+
+var machineSlots = slots{
+	dir:   filepath.Join(os.TempDir(), fmt.Sprint("causeway-clusters-", os.Getuid())),
+	count: clustersPerCore * runtime.NumCPU(),
+}
+
+// AwaitSlot waits until the machine has room for the test's cluster, and keeps that room until the test ends. The limit
+// holds across all test processes of a user. Subtests share the slot of their parent.
+//
+// [LogDir] calls it, so only a test whose nodes have no log there must call it.
+func AwaitSlot(t testing.TB) {
+	t.Helper()
+	machineSlots.await(t)
+}
+
+// slots are lock files. The system frees the slots of a process that is killed.
+type slots struct {
+	dir     string
+	count   int
+	holders sync.Map // has the names of this process's tests that have asked for a slot
+}
+
+func (s *slots) await(t testing.TB) {
+	t.Helper()
+	for name := t.Name(); name != "."; name = path.Dir(name) {
+		if _, holds := s.holders.Load(name); holds {
+			return
+		}
+	}
+	s.holders.Store(t.Name(), true)
+	lock, err := s.take()
+	for lock == nil && err == nil {
+		<-time.After(50 * time.Millisecond)
+		lock, err = s.take()
+	}
+	if err != nil {
+		t.Fatalf("slot for a cluster: %v", err)
+	}
+	release := sync.OnceValue(lock.Close)
+	lease := time.AfterFunc(slotLease, func() { _ = release() }) // the cleanup gets the same error
+	t.Cleanup(func() {
+		lease.Stop()
+		s.holders.Delete(t.Name())
+		if err := release(); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+// take returns the locked file of a free slot, or nil if all slots are taken.
+func (s *slots) take() (*os.File, error) {
+	if err := os.MkdirAll(s.dir, 0o700); err != nil {
+		return nil, err
+	}
+	for i := range s.count {
+		file, err := os.OpenFile(filepath.Join(s.dir, fmt.Sprint(i)), os.O_CREATE|os.O_RDWR, 0o600)
+		if err != nil {
+			return nil, err
+		}
+		if err = syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err == nil {
+			return file, nil
+		}
+		if closed := file.Close(); closed != nil || !errors.Is(err, syscall.EWOULDBLOCK) {
+			return nil, errors.Join(err, closed)
+		}
+	}
+	return nil, nil
+}
