@@ -4,7 +4,7 @@ BIN     := bin/causeway
 RELEASE := -trimpath -ldflags '-s -w'
 FUZZTIME ?= 10s
 
-.PHONY: help build dev docs assistant assistant-test quick test test-packages stress python integrations langgraph-tests lint vuln patches check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests kubernetes-test clean
+.PHONY: help build dev docs assistant assistant-test quick test race releases-test adapters-test machines-test mistakes-test lint-ci test-packages stress python integrations langgraph-tests lint vuln patches check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests kubernetes-test clean
 
 help:
 	@echo "make build   static binary for this machine, in bin/"
@@ -14,19 +14,25 @@ help:
 	@echo "make assistant-test  that assistant in a browser, and the Python of the Quickstart (needs Chromium)"
 	@echo "make quick   the pure packages, transcripts and one real cluster; about two minutes"
 	@echo "make test    the tests; FULL=1 adds the race detector and the slow suites (PACKAGES=./core for a part; docs/internals/testing.md)"
+	@echo "make race    the race detector, for the packages without clusters and for one cluster (needs a C compiler)"
+	@echo "make releases-test  the nodes and the client tests of the latest release beside today's (needs Python 3.11 and npm)"
+	@echo "make adapters-test  the Python and JavaScript adapters, and OpenAI's SDKs (needs Python 3.11 and npm)"
+	@echo "make machines-test  the cores of the manual and of configs/, with a network namespace for each machine (needs root)"
 	@echo "make stress  the cluster tests five times beside a busy core (ROUNDS=20 PACKAGES=./core FULL=1)"
 	@echo "make python  ruff and mypy on the Python client, its adapters, the assistant and the judge (needs Python 3.11)"
 	@echo "make integrations  tests with large programs of other projects: Kafka, Dapr, Redis clients, proxies (needs root, npm, Python and Java)"
 	@echo "make langgraph-tests  LangGraph's own tests, with causeway as their checkpointer and store"
 	@echo "make llama-test  a cut site answers with a real llama.cpp server (needs llama-server)"
 	@echo "make lint    gofmt, go fix, vet and staticcheck; eslint and the TypeScript checker (needs npm)"
+	@echo "make lint-ci actionlint on the workflows, and ShellCheck on the scripts of CI"
 	@echo "make patches the store, the streams and erasure with the newest patches of nats-server and Badger (ARGS=MODULE@VERSION)"
 	@echo "make vuln    known vulnerabilities in what the binary is made of (asks vuln.go.dev)"
 	@echo "make check   before a commit: lint, tests, short fuzzing, all platforms"
 	@echo "make bench   an agent's turn beside Redis and PostgreSQL, in about 25 minutes (ARGS=-write updates docs/reference/benchmarks.md)"
 	@echo "make sim     2,000 clusters under random faults, in virtual time, from a fresh seed on (ARGS='--seeds 10000 --first-seed 1')"
 	@echo "make judge   six real nodes under faults for about two minutes, judged by the manual (needs root; ARGS='--seconds 300 --seed 7')"
-	@echo "make soak    the simulator, the judge (needs root), clients that change nodes while links flap (10 min), then kill -9 edges and core nodes under load, and random faults on live clusters, until stopped"
+	@echo "make soak    the simulator, the judge (needs root), clients that change nodes while links flap, kill -9 under load, and random faults on live clusters (MINUTES=10 for each part)"
+	@echo "make mistakes-test  the simulator still catches every seeded mistake"
 	@echo "make mistakes  makes each seeded mistake, looks for the seeds that catch it, and writes them down (an hour)"
 	@echo "make cross   binaries for linux amd64 and arm64, a darwin compile, and the Go client for Windows"
 	@echo "make release  binaries, packages for Linux, pip and npm, container image, manual, contents and checksums, in dist/ (docs/internals/releasing.md)"
@@ -66,11 +72,11 @@ integrations/assistant/.venv integrations/langgraph/.venv integrations/python/.v
 
 # The settings of `make build`. With other settings, Go would compile all dependencies once more.
 SHIPPED := env CGO_ENABLED=0 GOFLAGS=-trimpath
-RUNNER  := $(SHIPPED) CAUSEWAY_FULL=$(filter-out 0,$(FULL)) CAUSEWAY_BINARY='$(CURDIR)/$(BIN)' $(GO) run ./internal/testing/runner
+RUNNER   = $(SHIPPED) CAUSEWAY_FULL=$(filter-out 0,$(FULL)) CAUSEWAY_BINARY='$(CURDIR)/$(BIN)' $(GO) run ./internal/testing/runner
 ROUNDS  ?= 5
 
-# Property tests draw the same cases each time; `make soak` draws new ones.
-quick test stress: export RAPID_SEED ?= 1
+# Tests draw the same cases, in the same order, each time. The long stages of CI set a fresh seed.
+quick test race stress releases-test adapters-test machines-test: export RAPID_SEED ?= 1
 
 quick:
 	$(SHIPPED) $(GO) test ./vclock ./clocksync ./conflict/... ./session/... ./internal/session/... ./protocol/... ./internal/format/... ./internal/sync/... ./internal/region \
@@ -78,12 +84,30 @@ quick:
 	$(SHIPPED) $(GO) test -run '^Test(Direction|FoundSeeds|CutLinkConverges)$$' ./internal/testing/purity ./sim ./internal/testing/e2e
 
 # What the linters and the full tests need from PyPI and npm.
-test-packages: client/python/.venv integrations/python/.venv integrations/assistant/.venv integrations/js/node_modules .ci/node_modules .ci/docs/.venv
+test-packages: client/python/.venv integrations/python/.venv integrations/assistant/.venv integrations/js/node_modules integrations/openai/node_modules \
+  .ci/node_modules .ci/docs/.venv
 
 test stress: build $(if $(filter-out 0,$(FULL)),test-packages)
 
 test:
 	@$(RUNNER) $(PACKAGES)
+
+race: build
+	@$(RUNNER) -race $(PACKAGES)
+
+# The parts of `make test FULL=1` that a change needs to land.
+releases-test adapters-test machines-test: FULL := 1
+releases-test adapters-test: build integrations/python/.venv integrations/js/node_modules .ci/node_modules
+
+releases-test:
+	@CAUSEWAY_RELEASES=latest $(RUNNER) ./internal/testing/releases
+	@CAUSEWAY_RELEASES=latest $(RUNNER) -run 'Released|TestLostWriteTurnsUp|TestCoreRepairsAnEdge' ./internal/testing/e2e
+
+adapters-test: integrations/openai/node_modules
+	@$(RUNNER) ./integrations/python ./integrations/js ./integrations/openai
+
+machines-test: build
+	@$(RUNNER) ./integrations/network
 
 stress:
 	@$(RUNNER) -stress $(ROUNDS) $(PACKAGES)
@@ -110,7 +134,7 @@ integrations/langgraph/.sources: integrations/langgraph/requirements.txt | clien
 	client/python/.venv/bin/pip download -q --no-deps --no-binary langgraph,langgraph-prebuilt -d $@ $$(grep -E '^langgraph(-prebuilt)?==' $<)
 	cd $@ && for name in langgraph langgraph_prebuilt; do mkdir $$name && tar -xzf $$name-*.tar.gz -C $$name --strip-components 1 && rm -r $$name/langgraph || exit 1; done
 
-# A site is cut off, and a real llama.cpp server answers. Needs llama-server, and downloads a model of 270 MB. Not part of CI.
+# A site is cut off, and a real llama.cpp server answers. Needs llama-server, and downloads a model of 270 MB.
 LLAMA_SERVER ?= llama-server
 .PHONY: llama-test
 llama-test: build bin/smollm2.gguf integrations/llama/.venv
@@ -140,6 +164,7 @@ lint: .ci/node_modules integrations/js/node_modules
 	  $(SHIPPED) $(GO) vet ./...; \
 	  $(SHIPPED) "$$staticcheck" ./...; \
 	done
+	$(SHIPPED) $(GO) -C internal/testing/kinds test -count=1 .
 	$(SHIPPED) GOOS=windows $(GO) build ./client
 	@out=$$($(APIDIFF) -incompatible -allow-internal $(RELEASED) $$($(GO) list -m)) || exit 1; \
 	out=$$(echo "$$out" | grep -vxFf .ci/moved.txt | grep -v '^- [^ ]*: value changed from '); \
@@ -151,6 +176,10 @@ lint: .ci/node_modules integrations/js/node_modules
 	.ci/node_modules/.bin/tsc -p .ci/tsconfig.report.json
 	.ci/node_modules/.bin/tsc -p .ci/tsconfig.console.json
 	.ci/node_modules/.bin/tsc -p .ci/tsconfig.assistant.json
+
+lint-ci:
+	actionlint
+	shellcheck -x .ci/run .ci/tools
 
 VULNDB := $(or $(GOVULNDB),https://vuln.go.dev)
 
@@ -191,8 +220,8 @@ check: lint
 # Every fuzz target, one after the other; a finding fails the target and is kept in testdata/fuzz.
 fuzz:
 	@set -e; for pkg in $$($(GO) list ./...); do \
-	  for f in $$($(GO) test -list '^Fuzz' $$pkg | grep '^Fuzz' || true); do \
-	    echo "fuzz $$pkg $$f"; $(GO) test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZTIME) $$pkg; \
+	  for f in $$($(SHIPPED) $(GO) test -list '^Fuzz' $$pkg | grep '^Fuzz' || true); do \
+	    echo "fuzz $$pkg $$f"; $(SHIPPED) $(GO) test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZTIME) $$pkg; \
 	  done; done
 
 bench: build integrations/python/.venv
@@ -211,16 +240,20 @@ SHORT_FAULTS := kill-edge,stop-edge,pause-edge,cut-edge,restore-edge,putback-edg
 judge: build
 	$(JUDGE) --seconds 35 --hold 6 --faults $(SHORT_FAULTS) --self-test $(ARGS)
 
-# Property tests with new cases, new seeds for ten minutes, the big scenarios, the judge for an hour, followers for ten minutes, a live run, then the kill test without end.
+# Property tests with new cases, new seeds, the big scenarios, a live run, the judge, and the tests with the tag soak.
+MINUTES ?= 10
 soak: build
-	RAPID_SEED=$(FIRST_SEED) RAPID_CHECKS=1000 $(GO) test -count=1 -timeout 0 $$($(GO) list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory|seedtest/ {print $$1}')
-	./$(BIN) sim explore --minutes 10 --seeds 0 --first-seed $(FIRST_SEED)
+	RAPID_SEED=$(FIRST_SEED) RAPID_CHECKS=1000 $(SHIPPED) $(GO) test -count=1 -timeout 0 $$($(GO) list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory|seedtest|datatest/ {print $$1}')
+	./$(BIN) sim explore --minutes $(MINUTES) --seeds 0 --first-seed $(FIRST_SEED)
 	for s in thousand-edges-reconnect thousand-edges-thirty-days; do ./$(BIN) sim run $$s || exit 1; done
 	./$(BIN) sim live split-core --speed 12
-	for options in none neighbours pack; do $(JUDGE) --seconds 600 --options $$options || exit 1; done
-	$(JUDGE) --seconds 1800 --regions 2
+	for options in none neighbours pack; do $(JUDGE) --seconds $$((60 * $(MINUTES))) --options $$options || exit 1; done
+	$(JUDGE) --seconds $$((180 * $(MINUTES))) --regions 2
 	python3 -m judge.disaster $(BIN)
-	$(GO) test -tags soak -timeout 0 -run '^TestSoak' -v $(SOAK)
+	CAUSEWAY_SOAK_FOR=$(MINUTES)m $(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -run '^TestSoak' -v $(SOAK)
+
+mistakes-test:
+	$(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -run '^Test(MistakesAreCaught|HarmlessChangesPass)$$' ./sim/mistakes
 
 # Remakes sim/mistakes/testdata/caught.txt and sim/mistakes/README.md.
 mistakes:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -200,6 +201,7 @@ func FuzzDecodeTimeline(f *testing.F) {
 // More nodes write one value at the same time than a vector may name.
 func TestWideRecords(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	var r conflict.Register
 	var s conflict.Set
 	for i := range vclock.MaxWidth + 1 {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 )
@@ -92,6 +93,7 @@ func TestPlansThatMakeNoSense(t *testing.T) {
 // TestShrink: of a plan that breaks a promise what has to do with that is left.
 func TestShrink(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	p := cluster(3, 4, time.Minute)
 	p.Expect.Without = []string{"origin_renewed"}
 	p.Faults = []sim.Fault{

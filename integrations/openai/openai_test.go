@@ -85,12 +85,13 @@ func TestPydanticAI(t *testing.T) {
 
 func TestJavaScript(t *testing.T) {
 	t.Parallel()
-	need.Integrations(t)
+	need.Full(t)
+	need.Made(t, "integrations/openai/node_modules")
 	program(t, "node", "--test", "sdk.test.mjs")
 }
 
 func TestGo(t *testing.T) {
 	t.Parallel()
-	need.Integrations(t)
+	need.Full(t)
 	program(t, "go", "-C", "go", "test", "-count=1", ".")
 }

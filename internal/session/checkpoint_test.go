@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/session/modelview"
 	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -349,6 +350,7 @@ func converse(t *testing.T, seed uint64, short bool) (shown string, based int) {
 // A conversation with short dependencies shows exactly what the same one shows with whole ones.
 func TestShortDepsChangeNothing(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	for seed := range uint64(6) {
 		want, none := converse(t, seed, false)
 		got, based := converse(t, seed, true)

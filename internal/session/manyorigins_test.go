@@ -16,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/modelview"
 	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -116,6 +117,7 @@ func mornings(t *testing.T, seed uint64, checkpoints bool) (shown string, narrow
 // Ops that list only some of their dependencies show exactly what the same ones show with all.
 func TestNarrowOpsChangeNothing(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	for seed := range uint64(2) {
 		want, none := mornings(t, seed, false)
 		got, narrow := mornings(t, seed, true)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // TestDeletedSpaceIsFree: who deletes as much as he writes does not fill the disk.
@@ -14,6 +15,7 @@ import (
 //test:norace fills a large store
 func TestDeletedSpaceIsFree(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	o := options(t)
 	o.CollectEvery = 0 // see Collect
 	r := start(t, o)

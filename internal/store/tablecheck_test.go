@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/disk"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // Records whose values lie in the tables. So many are too large to be verified before the store opens.
@@ -102,6 +103,7 @@ func scanRecords(t *testing.T, v session.Reader, reverse bool) error {
 //test:norace fills a large store
 func TestDamagedBlockOfLargeStore(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	im := largeTables(t)
 	damages := map[string]func([]byte){
 		"bit":     func(b []byte) { b[20] ^= 4 },
@@ -153,6 +155,7 @@ func TestDamagedBlockOfLargeStore(t *testing.T) {
 // not wait for a slow check: it hurries when Badger needs a compaction.
 func TestCompactionsBeginAfterTheCheck(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	im := largeTables(t)
 	tablesOf := func(dir string) []string {
 		names, err := filepath.Glob(filepath.Join(dir, "db", "*.sst"))

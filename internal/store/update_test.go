@@ -16,6 +16,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 func putOne(key, value string) func(session.Tx) error {
@@ -99,6 +100,7 @@ func TestAFailureLeavesTheGroupAlone(t *testing.T) {
 //test:norace fills a large store
 func TestABigWriteTakesAGroupOfItsOwn(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	o := options(t)
 	o.MaxGroupBytes = 64 << 20 // only the transaction limits
 	s, err := store.Open(o)

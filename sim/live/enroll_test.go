@@ -8,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/live"
 	"github.com/causeway-sync/causeway/sim/scenario"
@@ -17,6 +18,7 @@ import (
 // joins again.
 func TestShippedScenarioWithIdentities(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	plan, err := scenario.LoadShipped("split-core", 1)
 	if err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/sim"
@@ -219,6 +220,7 @@ func TestWipedAndRestoredEdges(t *testing.T) {
 // for several times the longest pause between two calls to a missing neighbour.
 func TestSiteWithoutCore(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	const away, back = 2 * s, 2*s + 4*peers.CutMax
 	plan := &sim.Plan{Name: "site without core", Nodes: nodes(1, 2), Length: back, Settle: 40 * s,
 		Calls:  []sim.Call{{Client: "ann", Node: "edge-1", Space: "default", Session: "s0", Kind: sim.CallOpen}},

@@ -18,6 +18,7 @@ import (
 // random, and all of one direction during a partition. Nothing is left behind.
 func TestNamespaces(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	const s = time.Second
 	plan := &sim.Plan{
 		Name: "namespaces", Nodes: nodes(1, 2), Length: 14 * s, Settle: 40 * s,

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/live"
 )
@@ -24,6 +25,7 @@ func twoRegions() *sim.Plan {
 // Two regions are cut apart, and a space is copied meanwhile. In the end each node has the spaces that are placed there.
 func TestTwoRegions(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	plan := twoRegions()
 	plan.Place = append(plan.Place, sim.Placement{At: 4 * s, Pattern: "stock", Regions: []string{"eu", "us"}})
 	plan.Faults = []sim.Fault{{Kind: sim.Partition, At: 3 * s, Nodes: []string{"eu-1"}, Peers: []string{"us-1"}}}

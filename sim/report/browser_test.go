@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
 )
 
@@ -86,6 +87,7 @@ func fifty(t testing.TB) *sim.Result {
 // core of its own.
 func TestBrowser(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	browsertest.Path(t)
 	t.Run("draws fifty thousand events", drawsFiftyThousandEvents)
 	t.Run("hands work", handsWork)

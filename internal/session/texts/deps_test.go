@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
 	"github.com/causeway-sync/causeway/internal/session/texts"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -115,6 +116,7 @@ func editingMornings(t *testing.T, seed uint64, checkpoints bool) (shown string,
 
 func TestNarrowEditsChangeNothing(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	for _, seed := range []uint64{0, seedtest.Seed(t)} {
 		want, all := editingMornings(t, seed, false)
 		if got, some := editingMornings(t, seed, true); got != want || some > all/2 {

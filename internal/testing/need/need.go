@@ -8,9 +8,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+	"time"
 )
 
-// IsFull reports whether this is a run of `make test FULL=1`, as in CI.
+// IsFull reports whether this is a run of the slow suites, as with `make test FULL=1`.
 func IsFull() bool { return os.Getenv("CAUSEWAY_FULL") != "" }
 
 func isIntegrations() bool { return os.Getenv("CAUSEWAY_INTEGRATIONS") != "" }
@@ -35,10 +36,10 @@ func Integrations(t testing.TB) {
 }
 
 // Missing ends a test because something that can be installed is absent. The remedy says how to get it.
-// A plain run skips the test. A run that was asked for everything fails it, so that CI cannot lose a test unnoticed.
+// A plain run skips the test. A run of the slow suites, or of CI, fails it, so that no test is lost unnoticed.
 func Missing(t testing.TB, what, remedy string) {
 	t.Helper()
-	if IsFull() || isIntegrations() {
+	if IsFull() || isIntegrations() || os.Getenv("CAUSEWAY_REQUIRE_TOOLS") != "" {
 		t.Fatalf("needs %s: %s", what, remedy)
 	}
 	t.Skipf("needs %s: %s", what, remedy)
@@ -100,4 +101,14 @@ func Repository(t testing.TB) string {
 	}
 	t.Fatal("the working directory is not in a checkout of causeway")
 	return ""
+}
+
+// SoakEnd returns when a soak test that begins now should end: after CAUSEWAY_SOAK_FOR, or else after ten minutes.
+func SoakEnd(t testing.TB) time.Time {
+	t.Helper()
+	span, err := time.ParseDuration(cmp.Or(os.Getenv("CAUSEWAY_SOAK_FOR"), "10m"))
+	if err != nil {
+		t.Fatalf("CAUSEWAY_SOAK_FOR: %v", err)
+	}
+	return time.Now().Add(span)
 }

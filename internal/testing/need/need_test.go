@@ -18,15 +18,18 @@ func (r *recorded) Fatalf(f string, args ...any) {
 	r.ends = append(r.ends, "fail "+fmt.Sprintf(f, args...))
 }
 
-func TestAMissingToolFailsOnlyAFullRun(t *testing.T) {
+func TestOnlyAPlainRunSkipsForAMissingTool(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
-	t.Setenv("CAUSEWAY_INTEGRATIONS", "")
-	for full, end := range map[string]string{"": "skip", "1": "fail"} {
-		t.Setenv("CAUSEWAY_FULL", full)
+	ends := map[string]string{"UNRELATED": "skip", "CAUSEWAY_FULL": "fail", "CAUSEWAY_INTEGRATIONS": "fail", "CAUSEWAY_REQUIRE_TOOLS": "fail"}
+	for variable, end := range ends {
+		for other := range ends {
+			t.Setenv(other, "")
+		}
+		t.Setenv(variable, "1")
 		r := &recorded{TB: t}
 		Tool(r, "node")
 		if want := end + " needs node: install it, on Debian with `apt-get install nodejs`"; len(r.ends) == 0 || r.ends[0] != want {
-			t.Errorf("CAUSEWAY_FULL=%s: %q, want %q", full, r.ends, want)
+			t.Errorf("%s=1: %q, want %q", variable, r.ends, want)
 		}
 	}
 }

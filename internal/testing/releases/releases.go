@@ -35,12 +35,21 @@ func index(version string) int {
 	return slices.IndexFunc(All, func(r Release) bool { return r.Version == version })
 }
 
+// skipUnlessWanted skips a test of an older release if CAUSEWAY_RELEASES is "latest", as in `make releases-test`.
+func (r Release) skipUnlessWanted(t testing.TB) {
+	t.Helper()
+	if os.Getenv("CAUSEWAY_RELEASES") == "latest" && r != All[len(All)-1] {
+		t.Skip("older release: run `make test FULL=1`")
+	}
+}
+
 // Each runs a parallel subtest for each release of the list.
 func Each(t *testing.T, list []Release, test func(*testing.T, Release)) {
 	t.Helper()
 	for _, r := range list {
 		t.Run(r.Version, func(t *testing.T) {
 			t.Parallel()
+			r.skipUnlessWanted(t)
 			test(t, r)
 		})
 	}

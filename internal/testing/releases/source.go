@@ -37,6 +37,7 @@ func (r Release) source(t testing.TB, paths ...string) string {
 func (r Release) Binary(t testing.TB) string {
 	t.Helper()
 	need.Full(t)
+	r.skipUnlessWanted(t)
 	cache, err := os.UserCacheDir()
 	must(t, err)
 	binary := filepath.Join(cache, "causeway", r.Commit+"-"+runtime.GOARCH, "causeway")

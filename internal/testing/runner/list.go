@@ -19,7 +19,10 @@ type testPackage struct {
 	path   string   // relative to the module
 	raced  []string // the names of its tests without the marker //test:norace
 	norace []string // the names of its tests with that marker
+	slow   int      // how many of all these begin with need.Full or need.Integrations
 }
+
+func (p testPackage) allSlow() bool { return p.slow > 0 && p.slow == len(p.raced)+len(p.norace) }
 
 // list returns the packages that match the patterns, or all, and that have tests.
 func list(patterns []string) ([]testPackage, error) {
@@ -57,13 +60,17 @@ func list(patterns []string) ([]testPackage, error) {
 }
 
 // testFunc matches the start of a test. The marker is on the line before, where gofmt puts it.
-var testFunc = regexp.MustCompile(`(?m)^(//test:norace\b.*\n)?func ((?:Test|Fuzz)\w*)\(`)
+var testFunc = regexp.MustCompile(`(?m)^(//test:norace\b.*\n)?func ((?:Test|Fuzz|Example)\w*)\(`)
+
+// slowStart matches the start of a test that a plain run skips at once.
+var slowStart = regexp.MustCompile(`(?m)^func Test.*\n(?:\tt\.Parallel\(\)\n)?\tneed\.(?:Full|Integrations)\(t\)`)
 
 func (p *testPackage) addTests(source string) {
+	p.slow += len(slowStart.FindAllString(source, -1))
 	for _, match := range testFunc.FindAllStringSubmatch(source, -1) {
 		if marker, name := match[1], match[2]; marker != "" {
 			p.norace = append(p.norace, name)
-		} else {
+		} else if name != "TestMain" {
 			p.raced = append(p.raced, name)
 		}
 	}

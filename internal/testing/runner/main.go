@@ -1,7 +1,7 @@
-// Runner is the program behind `make test` and `make stress`. It divides the tests among a few calls of `go test`,
+// Runner is the program behind `make test`, `make race` and `make stress`. It divides the tests among a few calls of `go test`,
 // so that each test runs once, and ends with a summary: the slowest tests, the tests that did not run, and the failures.
 //
-//	[CAUSEWAY_FULL=1] runner [-stress ROUNDS] [PACKAGE...]
+//	[CAUSEWAY_FULL=1] runner [-stress ROUNDS | -race | -run REGEXP] [PACKAGE...]
 package main
 
 import (
@@ -20,11 +20,16 @@ import (
 func main() {
 	o := options{full: need.IsFull()}
 	flag.IntVar(&o.stress, "stress", 0, "run the packages that start clusters this many times, beside a busy core")
+	flag.BoolVar(&o.race, "race", false, "run only the race detector, for the packages without clusters and for one cluster")
+	flag.StringVar(&o.run, "run", "", "run only the tests that match this regular expression, without the race detector")
 	flag.Parse()
 	o.patterns = flag.Args()
 	began, r := time.Now(), newReport(os.Stdout)
 	err := run(o, r)
 	r.summarize(time.Since(began))
+	if err == nil && o.run != "" && r.passed == 0 {
+		err = fmt.Errorf("no test that matches %s has run", o.run)
+	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"os"
 	"runtime"
 	"slices"
 	"strings"
@@ -28,17 +30,22 @@ var (
 	// These packages lie among those, but their tests start goroutines.
 	concurrent = group{"internal/sync/ahead"}
 	// These packages test other programs: Python, JavaScript, a browser, or binaries that were built without the detector.
-	programs = group{"integrations/...", "client/js", "sim/report", "internal/tool/bench", "internal/testing/releases/..."}
+	programs = group{"integrations/...", "client/js", "sim/report", "internal/testing/releases/..."}
 	// These packages start clusters. `make stress` repeats them.
 	clusters = group{"cmd/causeway", "internal/testing/e2e/...", "core", "edge", "internal/cluster/...", "sim/live", "examples/agent"}
 	// These packages have code for 32-bit processes, so their tests also run in one.
 	narrow = group{"internal/store", "internal/store/badgerdb", "internal/store/disk"}
-	// These modules have a go.mod of their own, to keep their dependencies out of the product's.
-	otherModules = []string{"integrations/telemetry", ".ci/release"}
+	// These modules have a go.mod of their own, to keep their dependencies out of the product's. Their tests are a slow suite.
+	otherModules = []string{"integrations/telemetry", ".ci/release", "internal/tool/bench"}
 )
+
+// The one cluster that `make race` runs under the detector.
+const oneClusterPackage, oneClusterTest = "internal/testing/e2e", "TestCutLinkConverges"
 
 type options struct {
 	full     bool
+	race     bool     // only the race detector, for the packages without clusters and for one cluster
+	run      string   // as for `go test -run`; only without the race detector
 	stress   int      // rounds
 	patterns []string // empty: everything
 }
@@ -57,31 +64,39 @@ func (p *pass) add(path string) { p.packages = append(p.packages, "./"+path) }
 
 func (p pass) command() []string {
 	// `make lint` runs vet. Results are never cached, because Go does not see what the programs that tests start depend on.
-	command := []string{"go", "test", "-json", "-vet=off", "-count=1", "-shuffle=on"}
+	command := []string{"go", "test", "-json", "-vet=off", "-count=1", "-shuffle=" + cmp.Or(os.Getenv("RAPID_SEED"), "on")}
 	if p.background {
 		return slices.Concat([]string{"nice", "-n", "19"}, command, []string{"-timeout=80m"}, p.flags, p.packages)
 	}
-	return slices.Concat(command, []string{"-timeout=30m"}, p.flags, p.packages)
+	return slices.Concat(command, []string{"-timeout=40m"}, p.flags, p.packages)
+}
+
+func racePass(name string) pass {
+	// Only the test itself needs cgo. Programs that it builds share the build cache of the shipped binary.
+	return pass{name: name, flags: []string{"-race", "-exec=env CGO_ENABLED=0"}, env: []string{"CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0"}}
 }
 
 // plan divides the tests of the packages among passes.
 func plan(o options, packages []testPackage) ([]pass, error) {
 	compute := pass{name: "computing", background: true, env: []string{"GOGC=400"}}
-	// Clusters spend much of their time waiting for elections and timers, so more tests than cores run at once. Under the
-	// race detector they compute instead, and more tests at once would only delay the messages of each other's nodes.
-	plain := pass{name: "plain", flags: []string{fmt.Sprint("-parallel=", 2*runtime.GOMAXPROCS(0))}}
-	// Only the test itself needs cgo. Programs that it builds share the build cache of the shipped binary.
-	race := pass{name: "race", flags: []string{"-race", "-exec=env CGO_ENABLED=0"}, env: []string{"CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0"}}
-	norace := pass{name: "norace"}
+	// Clusters spend much of their time waiting for elections and timers, so more tests than cores run at once, within the
+	// limit of nodetest.AwaitSlot. Under the race detector they compute instead, and would only delay each other's nodes.
+	cores := runtime.GOMAXPROCS(0)
+	plain := pass{name: "plain", flags: []string{fmt.Sprint("-p=", cores+2), fmt.Sprint("-parallel=", 3*cores)}}
+	race, norace, slow := racePass("race"), pass{name: "norace"}, []pass{}
 	bits32 := pass{name: "32-bit store", env: []string{"GOARCH=386"}, omitted: o.whyNot32Bit()}
 	var raced, marked []string
 	for _, p := range packages {
 		switch {
-		case o.stress > 0 && len(o.patterns) == 0 && !clusters.has(p.path):
+		case o.stress > 0 && len(o.patterns) == 0 && !clusters.has(p.path), o.race && clusters.has(p.path):
 			continue
+		case o.run != "":
+			plain.add(p.path)
 		case computing.has(p.path) && !concurrent.has(p.path):
 			compute.add(p.path)
-		case programs.has(p.path) || !o.full:
+		case !o.full && p.allSlow(): // linking it would take longer than most tests do
+			slow = append(slow, pass{name: p.path, packages: []string{"./" + p.path}, omitted: need.SlowSuite})
+		case programs.has(p.path) || !o.full && !o.race:
 			plain.add(p.path)
 		default:
 			race.add(p.path)
@@ -102,8 +117,17 @@ func plan(o options, packages []testPackage) ([]pass, error) {
 	names := "^(" + strings.Join(marked, "|") + ")$"
 	race.flags, norace.flags = append(race.flags, "-skip="+names), []string{"-run=" + names}
 
-	passes := []pass{compute, race, plain, norace, bits32}
-	if len(o.patterns) == 0 && o.stress == 0 {
+	passes := append([]pass{compute, race, plain, norace, bits32}, slow...)
+	switch {
+	case o.run != "":
+		plain.flags = append(plain.flags, "-run="+o.run)
+		passes = []pass{plain}
+	case o.race:
+		cluster := racePass("race, one cluster")
+		cluster.add(oneClusterPackage)
+		cluster.flags = append(cluster.flags, "-run=^"+oneClusterTest+"$")
+		passes = []pass{race, cluster}
+	case len(o.patterns) == 0 && o.stress == 0:
 		for _, dir := range otherModules {
 			passes = append(passes, pass{name: dir, dir: dir, packages: []string{"./..."}, omitted: o.whyNotSlow()})
 		}

@@ -37,7 +37,7 @@ func TestEveryTestOfTheRepositoryRunsOnce(t *testing.T) {
 						in = append(in, pass.name)
 					}
 				}
-				if len(in) != 1 {
+				if len(in) != 1 && (full || !p.allSlow()) {
 					t.Errorf("full=%v: %s %s runs in the passes %v", full, p.path, test, in)
 				}
 			}
@@ -47,6 +47,43 @@ func TestEveryTestOfTheRepositoryRunsOnce(t *testing.T) {
 		if !slices.ContainsFunc(packages, func(p testPackage) bool { return group{pattern}.has(p.path) }) {
 			t.Errorf("%s names no package with tests", pattern)
 		}
+	}
+}
+
+func TestShortRaceRunHasOneCluster(t *testing.T) {
+	t.Parallel()
+	packages, err := list([]string{module + "internal/testing/e2e/...", module + "internal/node"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	passes, err := plan(options{race: true}, packages)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var withCluster []string
+	for _, p := range packages {
+		for _, test := range p.raced {
+			runs := slices.ContainsFunc(passes, func(in pass) bool { return in.runs(p.path, test) && slices.Contains(in.flags, "-race") })
+			if runs && clusters.has(p.path) {
+				withCluster = append(withCluster, test)
+			} else if !runs && !clusters.has(p.path) {
+				t.Errorf("%s %s does not run", p.path, test)
+			}
+		}
+	}
+	if !slices.Equal(withCluster, []string{oneClusterTest}) {
+		t.Errorf("the tests with clusters are %v, want %s", withCluster, oneClusterTest)
+	}
+}
+
+func TestOneQuickTestKeepsItsPackage(t *testing.T) {
+	t.Parallel()
+	var p testPackage
+	if p.addTests("func TestMain(m *testing.M) {}\nfunc TestSlow(t *testing.T) {\n\tt.Parallel()\n\tneed.Full(t)\n}\n"); !p.allSlow() {
+		t.Error("a package with only a slow test is built")
+	}
+	if p.addTests("func TestQuick(t *testing.T) {\n\tcheck(t)\n\tneed.Full(t)\n}\n"); p.allSlow() {
+		t.Error("a package with a quick test is left out")
 	}
 }
 

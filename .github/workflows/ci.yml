@@ -1,0 +1,64 @@
+# Runs each stage of .ci/run as a job: the landing stages for a change, and the long stages every night.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch: # runs the long stages, as before a release
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  list:
+    runs-on: ubuntu-24.04
+    outputs:
+      stages: ${{ steps.list.outputs.stages }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: list
+        env:
+          LONG: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'long' || '' }}
+        run: echo "stages=$(.ci/run list ${LONG:+long} | jq -cR 'split(" ")')" >>"$GITHUB_OUTPUT"
+
+  stage:
+    needs: list
+    name: ${{ matrix.stage }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: ${{ fromJSON(needs.list.outputs.stages) }}
+    container:
+      image: golang:1.26-bookworm
+      options: --privileged --init --shm-size=1g # tests make network namespaces
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # earlier releases are built from the history
+          persist-credentials: false
+      - run: git config --system --add safe.directory '*'
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cache/go-build
+            ~/.cache/causeway
+            /go/pkg/mod
+          key: ${{ matrix.stage }}-${{ hashFiles('go.sum') }}
+      - run: .ci/run "$STAGE"
+        env:
+          STAGE: ${{ matrix.stage }}
