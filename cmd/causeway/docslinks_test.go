@@ -14,7 +14,7 @@ var (
 	fences   = regexp.MustCompile("(?ms)^```.*?^```$")
 	links    = regexp.MustCompile(`(?m)(?:\]\(|^\[[^]]+\]: )([^)\s]+)`)
 	headings = regexp.MustCompile(`(?m)^#+ (.*)$`)
-	mentions = regexp.MustCompile(`\bdocs/([A-Za-z0-9./-]+\.md)(?:, "([^"]+)")?`)
+	mentions = regexp.MustCompile(`docs/([A-Za-z0-9./-]+\.md)(?:, "([^"]+)")?`)
 	noAnchor = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
 )
 

@@ -70,8 +70,12 @@ func TestEdgeTellsTheCoreHowItIs(t *testing.T) {
 			}
 		}
 	}
+	var own struct{ Version string }
+	if e2etest.Call(t, "GET", edge.URL()+"/v1/status", nil, 200, &own); own.Version == "" {
+		t.Fatal("the edge shows no version")
+	}
 	await(func(e listed) bool {
-		return e.Node == "edge-1" && e.Version == "test" && e.Sessions == 1 && e.Free > 0 && e.Attached && time.Since(e.Heard) < time.Minute
+		return e.Node == "edge-1" && e.Version == own.Version && e.Sessions == 1 && e.Free > 0 && e.Attached && time.Since(e.Heard) < time.Minute
 	})
 	edge.Kill()
 	if err := core.Terminate(); err != nil {

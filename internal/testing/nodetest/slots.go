@@ -50,11 +50,7 @@ func (s *slots) await(t testing.TB) {
 		}
 	}
 	s.holders.Store(t.Name(), true)
-	lock, err := s.take()
-	for lock == nil && err == nil {
-		<-time.After(50 * time.Millisecond)
-		lock, err = s.take()
-	}
+	lock, err := s.takeInTurn()
 	if err != nil {
 		t.Fatalf("slot for a cluster: %v", err)
 	}
@@ -69,11 +65,28 @@ func (s *slots) await(t testing.TB) {
 	})
 }
 
-// take returns the locked file of a free slot, or nil if all slots are taken.
-func (s *slots) take() (*os.File, error) {
+// takeInTurn waits for a free slot. Tests queue at the lock of the directory, so that a new test overtakes none that waits.
+func (s *slots) takeInTurn() (*os.File, error) {
 	if err := os.MkdirAll(s.dir, 0o700); err != nil {
 		return nil, err
 	}
+	queue, err := os.Open(s.dir)
+	if err != nil {
+		return nil, err
+	}
+	defer queue.Close()
+	if err := syscall.Flock(int(queue.Fd()), syscall.LOCK_EX); err != nil {
+		return nil, err
+	}
+	for ; ; <-time.After(50 * time.Millisecond) {
+		if lock, err := s.take(); lock != nil || err != nil {
+			return lock, err
+		}
+	}
+}
+
+// take returns the locked file of a free slot, or nil if all slots are taken.
+func (s *slots) take() (*os.File, error) {
 	for i := range s.count {
 		file, err := os.OpenFile(filepath.Join(s.dir, fmt.Sprint(i)), os.O_CREATE|os.O_RDWR, 0o600)
 		if err != nil {
