@@ -89,3 +89,8 @@ func (op *Op) KeptFiles() (ids []string) {
 	}
 	return ids
 }
+
+// StaysWhenReplaced reports whether clients can read a value after another one has replaced it; see [GraphMember].
+func StaysWhenReplaced(l Leaf) bool {
+	return strings.HasPrefix(l.Path, keptPaths) || strings.HasPrefix(l.Path, "/"+GraphMember+"/") && !large.Marked(l.Value)
+}

@@ -272,6 +272,32 @@ func TestALateValueOutlivesAClearing(t *testing.T) {
 	e2etest.Await(t, "the attachment to be carried over", func() bool { return slices.Contains(e2etest.FilesAt(t, c.CoreURL, "s"), scan) })
 }
 
+// The files of replaced values are gone by the time that the edge learns of the clearing. Its other writes must not wait for them.
+func TestReplacedLateValuesHoldUpNothing(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 1)
+	away := c.Sites[0]
+	s := open(t, away.URL, "s")
+	c.Converge("default", c.URLs()...)
+	away.Cut(false)
+	for _, id := range []string{"edited", "redacted"} {
+		e2etest.Call(t, "POST", s+"/messages", object{"id": id, "role": "user", "content": long(id)}, 201, nil)
+	}
+	e2etest.Call(t, "PATCH", s+"/messages/edited", object{"content": long("corrected")}, 200, nil)
+	e2etest.Call(t, "DELETE", s+"/messages/redacted", nil, 200, nil)
+	for _, state := range []string{"first", "second"} {
+		e2etest.Call(t, "PATCH", s+"/context", object{"state": long(state)}, 200, nil)
+	}
+	e2etest.Await(t, "the replaced values to be freed", func() bool { return len(e2etest.FilesAt(t, away.URL, "s")) == 2 })
+	atCore := c.CoreURL + e2etest.Sessions + "/s"
+	e2etest.Call(t, "POST", atCore+"/clear", nil, 200, nil)
+	away.Cut(true)
+	e2etest.Await(t, "the values to be carried over", func() bool { return len(e2etest.FilesAt(t, c.CoreURL, "s")) == 2 })
+	c.Converge("default", c.URLs()...)
+	shows(t, atCore+"/messages", long("corrected"))
+	shows(t, atCore, long("second"))
+}
+
 // A batch that replaces a history keeps the attachments that its messages name, and no others.
 func TestAttachmentsOutliveAReplacedHistory(t *testing.T) {
 	t.Parallel()

@@ -1,0 +1,114 @@
+package author
+
+import (
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/session"
+)
+
+// lateWrites is what still counts of the writes that came late to a cleared session. What a later write has replaced
+// or removed is left out: a copy would bring it back, and the file of a replaced value may be gone.
+type lateWrites struct {
+	own       []*session.Op            // of one node, by date; without the kinds below
+	ledger    []*session.Op            // of all nodes: the claims by date, and then the outcomes
+	revisions map[string][]*session.Op // of all nodes, by message: its redaction, or the edits that no other edit replaced
+}
+
+func readLate(r session.Reader, space, sessionID, node string) (lateWrites, error) {
+	var all, outcomes []*session.Op
+	for l, err := range session.EachLate(r, session.LatePrefix(space, sessionID), nil) {
+		if err != nil {
+			return lateWrites{}, err
+		}
+		if l.Op != nil {
+			all = append(all, l.Op)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *session.Op) int { return a.Made().Compare(b.Made()) })
+	late := lateWrites{revisions: map[string][]*session.Op{}}
+	for _, op := range all {
+		switch x := op.Body.(type) {
+		case session.Claim:
+			late.ledger = append(late.ledger, op)
+		case session.Complete:
+			outcomes = append(outcomes, op)
+		case session.Redact:
+			late.revisions[x.Message] = []*session.Op{op}
+		case session.Edit:
+			late.addEdit(op, x)
+		case session.Open, session.Transition, session.Put, session.Set, session.Adjust, session.TextEdit, session.Expire, session.Deadline,
+			session.Erase, session.Erased, session.Checkpoint, session.Relabel, session.LabelErasure, session.Unknown:
+			if op.Dot.Origin.Node() == node {
+				late.own = append(late.own, op)
+			}
+		}
+	}
+	late.ledger = append(late.ledger, outcomes...)
+	dropReplacedValues(late.own)
+	return late, nil
+}
+
+// addEdit adds the latest edit of a message, in place of the edits that its author had seen.
+func (l *lateWrites) addEdit(op *session.Op, x session.Edit) {
+	var concurrent []*session.Op
+	for _, earlier := range l.revisions[x.Message] {
+		before, edits := earlier.Body.(session.Edit)
+		switch {
+		case !edits:
+			return // the message is redacted
+		case earlier.Dot.Origin.Node() != op.Dot.Origin.Node() && !op.Deps.Covers(earlier.Dot):
+			concurrent = append(concurrent, earlier)
+		case len(x.Metadata) > 0: // it replaces all of the earlier edit
+		case len(x.Content)+len(before.Metadata) > session.MaxMessageBytes: // no op has room for both
+			concurrent = append(concurrent, earlier)
+		default:
+			x.Metadata = before.Metadata
+		}
+	}
+	op.Body = x
+	l.revisions[x.Message] = append(concurrent, op)
+}
+
+// remainsOf returns a message without the content that was redacted, and without the large values that an edit replaced.
+func (l *lateWrites) remainsOf(id string, put session.Put) *session.Put {
+	for _, op := range l.revisions[id] {
+		x, edits := op.Body.(session.Edit)
+		if !edits {
+			put.Name, put.Content, put.ToolCalls, put.Metadata, put.More = "", []byte(`""`), nil, nil, nil
+		}
+		if large.Marked(put.Content) {
+			put.Content = []byte(`""`)
+		}
+		if len(x.Metadata) > 0 && large.Marked(put.Metadata) {
+			put.Metadata = nil
+		}
+	}
+	return &put
+}
+
+// dropReplacedValues takes the values, additions and set elements out of ops that a later one of them replaces or removes.
+func dropReplacedValues(ops []*session.Op) {
+	type element struct{ path, value string }
+	written, removed := map[string]bool{}, map[element]bool{}
+	for _, op := range slices.Backward(ops) {
+		if x, sets := op.Body.(session.Set); sets {
+			x.Leaves = slices.DeleteFunc(slices.Clone(x.Leaves), func(l session.Leaf) bool { return written[l.Path] && !session.StaysWhenReplaced(l) })
+			for _, l := range x.Leaves {
+				written[l.Path] = true
+			}
+			op.Body = x
+		}
+		if x, adjusts := op.Body.(session.Adjust); adjusts {
+			x.Changes = slices.DeleteFunc(slices.Clone(x.Changes), func(a session.Adjustment) bool {
+				return written[a.Path] || removed[element{a.Path, string(a.Value)}]
+			})
+			for _, a := range x.Changes {
+				if a.Kind == session.SetRemove {
+					removed[element{a.Path, string(a.Value)}] = true
+				}
+			}
+			op.Body = x
+		}
+	}
+}

@@ -1,0 +1,168 @@
+package replica_test
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// content describes the messages, tool calls and context of a name, without their ids.
+func (p *peer) content(name string) (lines []string) {
+	p.t.Helper()
+	id := p.newest(name)
+	p.view(func(r session.Reader) error {
+		page, _, err := views.Messages(r, space, id, session.Query{Limit: 1000})
+		if err != nil {
+			return err
+		}
+		for _, m := range page {
+			line := fmt.Sprintf("%s %s %s redacted=%t", m.Role, m.Content, m.Metadata, m.Redacted)
+			if len(m.ToolCalls) > 0 {
+				tool, err := views.ToolInLedger(r, space, id, session.CallName(m.ID, 0))
+				if err != nil {
+					return err
+				}
+				line += fmt.Sprintf(" %s %s others=%d", tool.Status, tool.Result, len(tool.Others))
+			}
+			lines = append(lines, line)
+		}
+		doc, err := views.View(r, space, id)
+		lines = append(lines, fmt.Sprintf("%s conflicts=%d", doc.Context, len(doc.Conflicts)))
+		return err
+	})
+	return lines
+}
+
+func callTool(id string) session.Append {
+	calls := fmt.Appendf(nil, `[{"id":%q,"type":"function","function":{"name":"pay","arguments":"{}"}}]`, id)
+	return session.Append{Messages: []session.Draft{{Role: "assistant", ToolCalls: calls}}}
+}
+
+// writeDrawn makes random writes to the session s.
+func (p *peer) writeDrawn(t *rapid.T) {
+	adjust := func(kind session.ChangeKind, value string) session.Action {
+		return session.AdjustContext{Changes: []session.Adjustment{{Kind: kind, Path: "/set", Value: []byte(value)}}}
+	}
+	p.must("s", adjust(session.SetInsert, "0"), "")
+	messages, calls, claims := []string{"none"}, []string{"none"}, []vclock.Dot{{Origin: "none~1", Seq: 1}}
+	for i := range rapid.IntRange(1, 60).Draw(t, "writes") {
+		name, text := fmt.Sprint("n", i), fmt.Appendf(nil, `"text %d"`, i)
+		message, call := rapid.SampledFrom(messages).Draw(t, "message"), rapid.SampledFrom(calls).Draw(t, "call")
+		do := rapid.SampledFrom([]session.Action{
+			callTool(name),
+			session.ClaimTool{Call: call, By: "agent"},
+			session.CompleteTool{Claim: claims[len(claims)-1], Result: text},
+			say(name),
+			session.Append{Messages: []session.Draft{{ID: name, Role: "user", Content: text}}},
+			session.Append{Messages: []session.Draft{{Role: "tool", ToolCallID: call, Content: text}}},
+			session.EditMessage{ID: message, Content: text},
+			session.EditMessage{ID: message, Content: text, Metadata: fmt.Appendf(nil, `{"m":%d}`, i)},
+			session.RedactMessage{ID: message},
+			session.PatchContext{Patch: fmt.Appendf(nil, `{"v":%d}`, i)},
+			session.PatchContext{Patch: fmt.Appendf(nil, `{"v":{"w":%d},"count":null}`, i)},
+			session.AdjustContext{Changes: []session.Adjustment{{Kind: session.CounterAdd, Path: "/count", By: 1}}},
+			adjust(session.SetInsert, "1"),
+			adjust(session.SetRemove, "1"),
+		}).Draw(t, "write")
+		w, err := p.do("s", do, rapid.SampledFrom([]string{"", name}).Draw(t, "key"))
+		refusals := []error{nil, session.ErrNoMessage, session.ErrMessageRedacted, session.ErrNoCall, session.ErrCallAnswered, session.ErrNoClaim, session.ErrToolDone}
+		if !slices.ContainsFunc(refusals, func(refusal error) bool { return errors.Is(err, refusal) }) {
+			t.Fatal(err)
+		}
+		for _, op := range w.Ops {
+			if put, ok := op.Body.(session.Put); ok {
+				if messages = append(messages, session.MessageID(&op)); len(put.ToolCalls) > 0 {
+					calls = append(calls, name)
+				}
+			} else if _, ok := op.Body.(session.Claim); ok {
+				claims = append(claims, op.Dot)
+			}
+		}
+	}
+}
+
+// A clearing that has seen none of a site's writes changes nothing that the site shows, however often that happens.
+func TestClearingLeavesUnseenWritesAsTheyWere(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+		a.must("s", session.OpenSession{}, "")
+		b.pull(a, 100)
+		b.writeDrawn(t)
+		want := b.content("s")
+		for range rapid.IntRange(1, 3).Draw(t, "clearings") {
+			a.must(a.newest("s"), session.ClearSession{}, "")
+			b.pull(a, 100)
+			b.carry()
+		}
+		agree(t, []*peer{a, b})
+		for _, p := range []*peer{a, b} {
+			if got := p.content("s"); !slices.Equal(got, want) {
+				t.Fatalf("%s shows\n%s\nwant\n%s", p.r.Origin(), strings.Join(got, "\n"), strings.Join(want, "\n"))
+			}
+		}
+	})
+}
+
+// What a third site did to a late message goes with that message, and the redacted text is not written again.
+func TestCarriedMessagesKeepTheChangesOfOthers(t *testing.T) {
+	t.Parallel()
+	a, b, c := newPeer(t, "a~1"), newPeer(t, "b~1"), newPeer(t, "c~1")
+	a.must("s", session.OpenSession{}, "")
+	b.pull(a, 100)
+	a.must("s", session.ClearSession{}, "")
+	pin := b.must("s", say("PIN 4711"), "key").Ops[0]
+	b.must("s", callTool("c1"), "")
+	c.pull(b, 100)
+	c.must("s", session.RedactMessage{ID: session.MessageID(&pin)}, "")
+	claim := c.must("s", session.ClaimTool{Call: "c1", By: "agent"}, "").Ops[0]
+	c.must("s", session.CompleteTool{Claim: claim.Dot, Result: []byte(`"paid"`)}, "")
+	b.pull(c, 100)
+	b.pull(a, 100)
+	b.purge()
+	for _, op := range b.must("s", session.CarryLate{}, "").Ops {
+		if text := fmt.Sprintf("%s", op.JSON()); strings.Contains(text, "4711") {
+			t.Errorf("the redacted text is written again: %s", text)
+		}
+	}
+	if got, want := b.content("s"), c.content("s"); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// The late writes need several batches, and the first try comes while the purge has found only some of them.
+func TestManyLateWritesAreCarriedWhole(t *testing.T) {
+	t.Parallel()
+	a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+	a.must("s", session.OpenSession{}, "")
+	b.pull(a, 100)
+	a.must("s", session.ClearSession{}, "")
+	for i := range 2*session.MaxBatchBytes/100_000 + 2 {
+		call := fmt.Sprint("c", i)
+		put := b.must("s", callTool(call), "").Ops[0]
+		b.must("s", session.ClaimTool{Call: call, By: "agent"}, "")
+		b.must("s", session.EditMessage{ID: session.MessageID(&put), Content: fmt.Appendf(nil, `"%100000d"`, i)}, "")
+	}
+	want := b.content("s")
+	b.pull(a, 100)
+	if err := b.update(func(tx session.Tx) error {
+		_, err := merge.Purge(tx, space, "s", 3)
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+	b.must("s", session.CarryLate{}, "")
+	b.carry()
+	if got := b.content("s"); !slices.Equal(got, want) {
+		t.Errorf("the %d lines of the copy differ from the %d that the site showed", len(got), len(want))
+	}
+}
