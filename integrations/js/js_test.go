@@ -19,7 +19,6 @@ var reads = []string{".", "suites", "token", "../../client/js", "../../client/js
 
 func needNode(t *testing.T) {
 	t.Helper()
-	need.Full(t)
 	need.Tool(t, "node")
 	need.Made(t, "integrations/js/node_modules")
 }
@@ -50,12 +49,14 @@ func vitest(args ...string) []string {
 
 func TestThreadOfAnOldWorker(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	program(t, vitest("--testNamePattern", "^"+oldWorker, "threads.test.js")...)
 }
 
 // TestWithRecommendedToken: each adapter passes its main suite with the token that its page recommends.
 func TestWithRecommendedToken(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	needNode(t)
 	for file, page := range tokenPages {
 		t.Run(file, func(t *testing.T) {
@@ -71,6 +72,7 @@ func TestWithRecommendedToken(t *testing.T) {
 // TestAdapters: programs go on while links are cut, and those of the documentation run.
 func TestAdapters(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	tests, err := filepath.Glob("*.test.mjs")
 	if err != nil {
 		t.Fatal(err)

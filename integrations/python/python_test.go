@@ -78,6 +78,7 @@ causeway_sync.Client(sys.argv[1]).serve(lambda turn: "about " + turn.question["c
 // TestClient runs the client's own tests, which need no framework and no node.
 func TestClient(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	venv := need.Made(t, "client/python/.venv")
 	cmd := exec.CommandContext(t.Context(), filepath.Join(venv, "bin", "pytest"), "-q")
 	cmd.Dir, cmd.Stdout, cmd.Stderr = filepath.Dir(venv), t.Output(), t.Output()

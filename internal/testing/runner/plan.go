@@ -39,6 +39,11 @@ var (
 	otherModules = []string{"integrations/telemetry", ".ci/release", "internal/tool/bench"}
 )
 
+// These tests compute for long under the race detector. `make race` leaves them to `make test FULL=1`; a plain run has them too.
+var slowUnderRace = []string{"TestTextThatTakesLongToMerge", "TestListCostIgnoresHistory", "TestDumpsLikeRedis", "TestDrawnScriptsLikeRedis",
+	"TestMemoryLimit", "TestStreamGarbage", "TestFillOnFullDisk", "TestFillWithoutRoomForTables", "TestDamagedValueFileNeedsARewrite",
+	"TestEveryTestOfTheRepositoryRunsOnce"}
+
 // The one cluster that `make race` runs under the detector.
 const oneClusterPackage, oneClusterTest = "internal/testing/e2e", "TestCutLinkConverges"
 
@@ -113,6 +118,9 @@ func plan(o options, packages []testPackage) ([]pass, error) {
 		if slices.Contains(raced, name) { // -skip applies to all packages, so the other test would not run at all
 			return nil, fmt.Errorf("two tests are named %s, and only one has the marker //test:norace: rename one", name)
 		}
+	}
+	if o.race {
+		marked = append(marked, slowUnderRace...)
 	}
 	names := "^(" + strings.Join(marked, "|") + ")$"
 	race.flags, norace.flags = append(race.flags, "-skip="+names), []string{"-run=" + names}

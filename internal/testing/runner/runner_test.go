@@ -66,7 +66,7 @@ func TestShortRaceRunHasOneCluster(t *testing.T) {
 			runs := slices.ContainsFunc(passes, func(in pass) bool { return in.runs(p.path, test) && slices.Contains(in.flags, "-race") })
 			if runs && clusters.has(p.path) {
 				withCluster = append(withCluster, test)
-			} else if !runs && !clusters.has(p.path) {
+			} else if !runs && !clusters.has(p.path) && !slices.Contains(slowUnderRace, test) {
 				t.Errorf("%s %s does not run", p.path, test)
 			}
 		}
