@@ -166,3 +166,50 @@ func TestManyLateWritesAreCarriedWhole(t *testing.T) {
 		t.Errorf("the %d lines of the copy differ from the %d that the site showed", len(got), len(want))
 	}
 }
+
+// More than a batch of late checkpoints has lost against a newer one. The message behind them must arrive.
+func TestOutdatedLateValuesHoldUpNothing(t *testing.T) {
+	t.Parallel()
+	checkpoint := func(i int) session.Action {
+		return session.PatchContext{Patch: fmt.Appendf(nil, `{"langgraph":{"k":"%100000d"}}`, i)}
+	}
+	a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+	a.must("s", session.OpenSession{}, "")
+	b.pull(a, 100)
+	for i := range 2 * session.MaxBatchBytes / 100_000 {
+		b.must("s", checkpoint(i), "")
+	}
+	b.must("s", say("last"), "")
+	a.wall = b.wall + 1000
+	a.must("s", session.ClearSession{}, "")
+	a.must(a.newest("s"), checkpoint(-1), "")
+	b.pull(a, 100)
+	for range 3 { // each step sets 1 MB aside
+		b.purge()
+	}
+	b.must("s", session.CarryLate{}, "")
+	if got := b.shown("s"); !slices.Equal(got, []string{`"last"`}) {
+		t.Errorf("got %v, want the last message", got)
+	}
+}
+
+// Two origins of one node, as after a restore, have not seen each other's values.
+func TestConcurrentLateValuesStayAConflict(t *testing.T) {
+	t.Parallel()
+	a, before, after := newPeer(t, "a~1"), newPeer(t, "b~1"), newPeer(t, "b~2")
+	a.must("s", session.OpenSession{}, "")
+	for i, p := range []*peer{before, after} {
+		p.pull(a, 100)
+		p.wall += uint64(1000 * i)
+		p.must("s", session.PatchContext{Patch: fmt.Appendf(nil, `{"v":%d}`, i)}, "")
+	}
+	after.pull(before, 100)
+	for range 2 {
+		a.must(a.newest("s"), session.ClearSession{}, "")
+		after.pull(a, 100)
+		after.carry()
+		if got := after.content("s"); !slices.Equal(got, []string{`{"v":1} conflicts=1`}) {
+			t.Errorf("got %v, want both values", got)
+		}
+	}
+}

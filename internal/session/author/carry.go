@@ -89,18 +89,20 @@ func carryLate(tx session.Tx, env build.Env, cmd session.Command, m *session.Hea
 	if c.present, err = build.StampAfter(env, clocksync.Stamp{}); err != nil {
 		return session.Written{}, err
 	}
-	more, err := c.read(cmd.Session)
-	if err != nil {
+	if c.late, err = readLate(tx, cmd.Space, cmd.Session, c.node); err != nil {
 		return session.Written{}, err
 	}
 	var written session.Written
-	if len(c.do.Messages)+len(c.do.Changes) > 0 {
-		into := session.Command{Space: cmd.Space, Session: target, Do: c.do}
-		if written, err = Run(tx, env, into); err != nil {
+	left := slices.Concat(c.late.own, c.late.ledger)
+	for len(left) > 0 && len(written.Ops) == 0 { // a batch writes nothing if the target has newer values for all of it
+		if left, err = c.fill(left); err == nil && len(c.do.Messages)+len(c.do.Changes) > 0 {
+			written, err = Run(tx, env, session.Command{Space: cmd.Space, Session: target, Do: c.do})
+		}
+		if err != nil {
 			return session.Written{}, err
 		}
 	}
-	if more {
+	if len(left) > 0 {
 		return written, nil
 	}
 	for _, patch := range c.labels {
@@ -136,25 +138,23 @@ type carrying struct {
 	present clocksync.Stamp
 }
 
-// read adds late writes until the batch is full; more says that others are left.
-func (c *carrying) read(sessionID string) (more bool, err error) {
-	if c.late, err = readLate(c.tx, c.space, sessionID, c.node); err != nil {
-		return false, err
-	}
+// fill makes a new batch of the first of the writes, and returns those for which it has no room.
+func (c *carrying) fill(ops []*session.Op) (left []*session.Op, err error) {
+	c.do, c.bytes = session.Import{}, 0
 	last, err := views.LastMessage(c.tx, c.space, c.to, c.m)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
 	defer c.takeDeadline(c.late.own)
-	for _, op := range slices.Concat(c.late.own, c.late.ledger) {
-		if c.full(op) {
-			return true, nil
+	for i, op := range ops {
+		if i > 0 && c.full(op) {
+			return ops[i:], nil
 		}
 		if last, err = c.take(op, last); err != nil {
-			return false, fmt.Errorf("write %v: %w", op.Dot, err)
+			return nil, fmt.Errorf("write %v: %w", op.Dot, err)
 		}
 	}
-	return false, nil
+	return nil, nil
 }
 
 // full reports whether the batch lacks room for a write. A message needs room for its edits too.
@@ -164,7 +164,7 @@ func (c *carrying) full(next *session.Op) bool {
 }
 
 // takeDeadline adds the last deadline among the late writes, if the target has no content but those writes. So a Redis key that was
-// set during a DEL keeps its deadline. If the target has a deadline too, the later one wins. read leaves room for this change.
+// set during a DEL keeps its deadline. If the target has a deadline too, the later one wins. fill leaves room for this change.
 func (c *carrying) takeDeadline(ops []*session.Op) {
 	m := c.m
 	if m.Messages > 0 || m.HasRegisters || m.HasCounters || m.HasSets || m.HasTexts || m.HasTools || len(c.do.Messages)+len(c.do.Changes) == 0 {
@@ -324,10 +324,10 @@ func (c *carrying) message(op *session.Op, written *session.Put, last string) (s
 	case session.ReservedID(msg.ID):
 		stored = session.ImportedID(msg.ID)
 	}
-	there, other, err := c.there(stored, written, x)
+	there, other, err := c.there(stored, written)
 	if err == nil && (other || session.CheckImportedMessage(&msg, "message") != nil) { // another message has its id, or the id is too long
 		msg.ID = op.Dot.String()
-		there, _, err = c.there(session.ImportedID(msg.ID), written, x)
+		there, _, err = c.there(session.ImportedID(msg.ID), written)
 	}
 	if c.ids[old] = msg.ID; err == nil {
 		err = c.revise(old)
@@ -345,8 +345,8 @@ func (c *carrying) message(op *session.Op, written *session.Put, last string) (s
 	return msg.ID, nil
 }
 
-// there reports whether the target session has a message under id, as it was written or as it is copied, or a different one.
-func (c *carrying) there(id string, written, copied *session.Put) (same, other bool, err error) {
+// there reports whether the target session has this message under id, perhaps as a copy without its content, or a different one.
+func (c *carrying) there(id string, x *session.Put) (same, other bool, err error) {
 	at, ok, err := session.LocateMessage(c.tx, c.space, c.to, c.m, id)
 	if err != nil || !ok {
 		return false, false, err
@@ -357,7 +357,7 @@ func (c *carrying) there(id string, written, copied *session.Put) (same, other b
 			return false, false, err
 		}
 		put, ok := op.Body.(session.Put)
-		if ok && put.Role == written.Role && (transfer.SameJSON(put.Content, written.Content) || transfer.SameJSON(put.Content, copied.Content)) {
+		if ok && put.Role == x.Role && (transfer.SameJSON(put.Content, x.Content) || op.Imported && string(put.Content) == noContent) {
 			return true, false, nil
 		}
 	}

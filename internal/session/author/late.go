@@ -5,7 +5,11 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
+
+// noContent stands in a copied message for content that is gone.
+const noContent = `""`
 
 // lateWrites is what still counts of the writes that came late to a cleared session. What a later write has replaced
 // or removed is left out: a copy would bring it back, and the file of a replaced value may be gone.
@@ -25,6 +29,11 @@ func readLate(r session.Reader, space, sessionID, node string) (lateWrites, erro
 			all = append(all, l.Op)
 		}
 	}
+	widenDeps(all)
+	// The file of another node's large value may never arrive, and this node's writes must not wait for it.
+	all = slices.DeleteFunc(all, func(op *session.Op) bool {
+		return op.Dot.Origin.Node() != node && slices.ContainsFunc(op.JSON(), large.Marked)
+	})
 	slices.SortStableFunc(all, func(a, b *session.Op) int { return a.Made().Compare(b.Made()) })
 	late := lateWrites{revisions: map[string][]*session.Op{}}
 	for _, op := range all {
@@ -49,6 +58,18 @@ func readLate(r session.Reader, space, sessionID, node string) (lateWrites, erro
 	return late, nil
 }
 
+// widenDeps adds to each op what the earlier ops of its origin had seen, which a stored op may leave out. The ops are in
+// the order of their dots. Imported ops are concurrent on purpose, and stay so.
+func widenDeps(ops []*session.Op) {
+	seen := map[vclock.Origin]vclock.Vector{}
+	for _, op := range ops {
+		wide := seen[op.Dot.Origin].Merge(op.Deps)
+		if seen[op.Dot.Origin] = wide.With(op.Dot); !op.Imported {
+			op.Deps = wide
+		}
+	}
+}
+
 // addEdit adds the latest edit of a message, in place of the edits that its author had seen.
 func (l *lateWrites) addEdit(op *session.Op, x session.Edit) {
 	var concurrent []*session.Op
@@ -57,7 +78,7 @@ func (l *lateWrites) addEdit(op *session.Op, x session.Edit) {
 		switch {
 		case !edits:
 			return // the message is redacted
-		case earlier.Dot.Origin.Node() != op.Dot.Origin.Node() && !op.Deps.Covers(earlier.Dot):
+		case !op.Deps.Covers(earlier.Dot):
 			concurrent = append(concurrent, earlier)
 		case len(x.Metadata) > 0: // it replaces all of the earlier edit
 		case len(x.Content)+len(before.Metadata) > session.MaxMessageBytes: // no op has room for both
@@ -75,10 +96,10 @@ func (l *lateWrites) remainsOf(id string, put session.Put) *session.Put {
 	for _, op := range l.revisions[id] {
 		x, edits := op.Body.(session.Edit)
 		if !edits {
-			put.Name, put.Content, put.ToolCalls, put.Metadata, put.More = "", []byte(`""`), nil, nil, nil
+			put.Name, put.Content, put.ToolCalls, put.Metadata, put.More = "", []byte(noContent), nil, nil, nil
 		}
 		if large.Marked(put.Content) {
-			put.Content = []byte(`""`)
+			put.Content = []byte(noContent)
 		}
 		if len(x.Metadata) > 0 && large.Marked(put.Metadata) {
 			put.Metadata = nil
@@ -90,24 +111,24 @@ func (l *lateWrites) remainsOf(id string, put session.Put) *session.Put {
 // dropReplacedValues takes the values, additions and set elements out of ops that a later one of them replaces or removes.
 func dropReplacedValues(ops []*session.Op) {
 	type element struct{ path, value string }
-	written, removed := map[string]bool{}, map[element]bool{}
+	written, removed := map[string]vclock.Vector{}, map[element]vclock.Vector{} // what the later ops had seen
 	for _, op := range slices.Backward(ops) {
 		if x, sets := op.Body.(session.Set); sets {
-			x.Leaves = slices.DeleteFunc(slices.Clone(x.Leaves), func(l session.Leaf) bool { return written[l.Path] && !session.StaysWhenReplaced(l) })
 			for _, l := range x.Leaves {
-				written[l.Path] = true
+				written[l.Path] = written[l.Path].Merge(op.Deps)
 			}
+			x.Leaves = slices.DeleteFunc(x.Leaves, func(l session.Leaf) bool { return written[l.Path].Covers(op.Dot) && !session.StaysWhenReplaced(l) })
 			op.Body = x
 		}
 		if x, adjusts := op.Body.(session.Adjust); adjusts {
-			x.Changes = slices.DeleteFunc(slices.Clone(x.Changes), func(a session.Adjustment) bool {
-				return written[a.Path] || removed[element{a.Path, string(a.Value)}]
-			})
 			for _, a := range x.Changes {
-				if a.Kind == session.SetRemove {
-					removed[element{a.Path, string(a.Value)}] = true
+				if e := (element{a.Path, string(a.Value)}); a.Kind == session.SetRemove {
+					removed[e] = removed[e].Merge(op.Deps)
 				}
 			}
+			x.Changes = slices.DeleteFunc(x.Changes, func(a session.Adjustment) bool {
+				return written[a.Path].Covers(op.Dot) || removed[element{a.Path, string(a.Value)}].Covers(op.Dot)
+			})
 			op.Body = x
 		}
 	}
