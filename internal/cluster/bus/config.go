@@ -145,15 +145,22 @@ func (c Config) validateCluster() []error {
 // NamedNodes returns how many core nodes a list of peers names, with the node that listens on the address own.
 //
 // The list may have that node under another spelling, such as a host name for 0.0.0.0. A core has an odd number of
-// nodes, so a list of three or five addresses includes the node if one of them has its port.
+// nodes, so a list of three or five addresses includes the node if one of them may lead to it.
 func NamedNodes(own string, peers []string) int {
 	peers = slices.Compact(slices.Sorted(slices.Values(peers)))
-	port := func(addr string) string { return addr[strings.LastIndex(addr, ":")+1:] }
-	hasPort := slices.ContainsFunc(peers, func(peer string) bool { return port(peer) == port(own) })
-	if slices.Contains(peers, own) || hasPort && (len(peers) == 3 || len(peers) == 5) {
+	mayHaveOwn := slices.ContainsFunc(peers, func(peer string) bool { return mayLeadTo(peer, own) })
+	if slices.Contains(peers, own) || mayHaveOwn && (len(peers) == 3 || len(peers) == 5) {
 		return len(peers)
 	}
 	return len(peers) + 1
+}
+
+// mayLeadTo reports whether an address may be another spelling of a listen address. It resolves no names.
+func mayLeadTo(addr, listen string) bool {
+	host, port, err := splitAddress(addr)
+	ownHost, ownPort, ownErr := splitAddress(listen)
+	ip, ownIP := net.ParseIP(host), net.ParseIP(ownHost)
+	return err == nil && ownErr == nil && port == ownPort && (ip == nil || ownIP == nil || ownIP.IsUnspecified() || ip.Equal(ownIP))
 }
 
 // routes returns one address for each core node, because the server takes the size of the cluster from their number.
