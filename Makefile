@@ -229,8 +229,8 @@ bench: build integrations/python/.venv
 	bin/bench -binary $(BIN) $(ARGS)
 
 SOAK ?= ./internal/cluster/gossip ./internal/store ./internal/testing/e2e/... ./sim/live ./cmd/causeway
-# The first seed comes from the clock, so that each run explores seeds that no other had. It is printed first.
-FIRST_SEED = $$(date +%s)000
+# Without RAPID_SEED, the first seed comes from the clock, so that each run explores seeds that no other had. It is printed first.
+FIRST_SEED = $${RAPID_SEED:-$$(date +%s)}000
 sim: build
 	./$(BIN) sim explore --first-seed $(FIRST_SEED) --seeds 2000 $(ARGS)
 

@@ -31,8 +31,8 @@ var (
 	concurrent = group{"internal/sync/ahead"}
 	// These packages test other programs: Python, JavaScript, a browser, or binaries that were built without the detector.
 	programs = group{"integrations/...", "client/js", "sim/report", "internal/testing/releases/..."}
-	// These packages start clusters. `make stress` repeats them.
-	clusters = group{"cmd/causeway", "internal/testing/e2e/...", "core", "edge", "internal/cluster/...", "sim/live", "examples/agent"}
+	// These packages start clusters. `make stress` repeats them, and `make race` leaves them out.
+	clusters = group{"cmd/causeway", "internal/testing/e2e/...", "core", "internal/cluster/bus", "internal/cluster/gossip", "sim/live", "examples/agent"}
 	// These packages have code for 32-bit processes, so their tests also run in one.
 	narrow = group{"internal/store", "internal/store/badgerdb", "internal/store/disk"}
 	// These modules have a go.mod of their own, to keep their dependencies out of the product's. Their tests are a slow suite.
