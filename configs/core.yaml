@@ -97,6 +97,11 @@ retention: 0s
 # unless an earlier release ran on this store with retention. The same at all core nodes.
 free_replaced: auto
 
+# How sessions are cleared: auto or legacy. With auto they are cleared in place once all
+# nodes have release 0.5.0 or later. With legacy at any core node, the cluster clears as
+# 0.4.0 does, so that you can go back. See docs/operate/upgrade.md.
+clearing: auto
+
 # Idle time after which sessions expire that are opened at this node without a ttl
 # of their own. 0s: they never do.
 session_ttl: 0s

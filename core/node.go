@@ -70,7 +70,8 @@ type Core struct {
 	claims   *claims.Judge
 	quotas   *relay.Quotas // of edges
 	erasers  erasers
-	reports  *reports.Reports // likewise
+	legacy   atomic.Pointer[string] // why this region must not clear sessions in place; see clearing.go
+	reports  *reports.Reports       // likewise
 	erasures *erasures.Service
 	secrets  *secret.Reader
 	started  time.Time
@@ -167,6 +168,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 		}
 		c.openAdministration()
 	}
+	c.node.StartClearing(c.decideClearing(nil))
 	if err := c.bus.Start(ctx, admits); err != nil {
 		return err
 	}
@@ -223,7 +225,7 @@ func (c *Core) openDelivery() error {
 	pc := c.cfg.syncSettings().CoreMachine()
 	pc.Node, pc.Incarnation, pc.Cluster = c.cfg.Node, c.node.Incarnation(), c.cfg.ClusterName
 	pc.Stores, pc.StoresRequired, pc.Partitions = c.cfg.Nodes(), c.cfg.Required(), c.cfg.Partitions
-	pc.Placement = c.placement()
+	pc.Placement, pc.InPlace = c.placement(), c.node.ClearsInPlace()
 	var err error
 	if pc.Retention, err = c.node.FreesAfter(); err != nil {
 		return err
@@ -333,6 +335,7 @@ func (c *Core) run(ctx context.Context, handOver func(context.Context) error) er
 		{Name: "readiness", Run: c.tellReady},
 		{Name: "disk", Run: c.watchDisk},
 		{Name: "stream size", Run: c.followStreamBytes},
+		{Name: "clearing", Run: c.watchReleases},
 		{Name: "reports", Run: c.reports.Run},
 		{Name: "erasures", Run: c.erasures.Run},
 		{Name: "files of edges", Run: c.carryFiles},

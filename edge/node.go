@@ -115,6 +115,7 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 	if err != nil {
 		return nil, errors.Join(err, e.node.Close(), e.listener.Close())
 	}
+	e.node.StartAsEdge()
 	e.node.Report(e.report)
 	if e.own != nil {
 		e.loadDismissal()

@@ -76,7 +76,7 @@ func (e *Edge) tellReport(ctx context.Context, core string, reports *health.Repo
 // reportOf sums a status up.
 func reportOf(st *service.Status, site string) protocol.NodeReport {
 	r := protocol.NodeReport{Node: st.Node, Version: short(st.Version), Site: short(site), BytesFree: st.Store.BytesFree,
-		Files: uint64(st.Files.Waiting)}
+		Files: uint64(st.Files.Waiting), Removes: true}
 	for i := range st.Spaces {
 		s := &st.Spaces[i]
 		r.Backlog += s.Backlog

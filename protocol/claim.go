@@ -20,6 +20,7 @@ type ClaimAsk struct {
 	Over    string // id of the claim to be taken over; may be empty
 	At      uint64 // when the asker asked, in milliseconds since 1970
 	Strict  bool   // the asker refuses [ClaimRegional]
+	After   string // the clearing since which the key stands for another call; may be empty
 }
 
 // ClaimOutcome is what the core says to a [ClaimAsk]. Numbers are on the wire

@@ -23,6 +23,7 @@ type CoreConfig struct {
 	Packs          bool // the node takes frames at [PackSubject]
 
 	Retention time.Duration // told to nodes that attach; see [Attached]
+	InPlace   bool          // likewise, until the input [InPlace]
 
 	Attachments    int           // nodes attached at a time; zero: MaxAttachments
 	Window         int           // deliveries sent and not yet credited, per attachment
@@ -81,7 +82,7 @@ func (c CoreConfig) Validate() error {
 
 // CoreInput is the closed set of what can happen to a [Core]: [Advanced],
 // [Replaced], [FrameSeen], [AttachAsked], [Read], [ChainsFound],
-// [Fence], [Elected], [CutOff], [Received] and [Wake]. Attach never comes as
+// [Fence], [Elected], [CutOff], [InPlace], [Received] and [Wake]. Attach never comes as
 // Received: the driver looks the store up and gives AttachAsked.
 type CoreInput interface{ isCoreInput() }
 
@@ -285,6 +286,8 @@ func (c *Core) apply(at Instant, in CoreInput, out *CoreOutput) error {
 		c.fenced[in.Origin] = true
 	case Elected:
 		c.tellAll(at, in.Partition+1, out)
+	case InPlace:
+		c.setInPlace(at, in.Is, out)
 	case CutOff:
 		c.setCutOff(at, in.Is, out)
 	case Received:

@@ -48,6 +48,7 @@ type downlink struct {
 	packs      bool          // the core node packs frames
 	partitions int           // op streams of the cluster
 	cutOff     bool          // the core node has said that it is, see [CutOff]
+	inPlace    bool          // what the core node said last, see [InPlace]
 }
 
 func (d *downlink) deadlines(w *earliest, e *Edge) {
@@ -285,7 +286,8 @@ func (e *Edge) attached(at Instant, m Attached, out *EdgeOutput) error {
 	behind := e.behind(m)
 	out.fact(AttachGranted{Core: d.peer, Attachment: m.Attachment, Stores: m.Stores, Required: m.StoresRequired,
 		Partitions: m.Partitions, Behind: behind, Unshown: e.unshown(m),
-		Unlisted: m.Unlisted, Retention: m.Retention})
+		Unlisted: m.Unlisted, Retention: m.Retention, InPlace: m.InPlace})
+	d.inPlace = m.InPlace
 	known := e.present(m.Store, m.Incarnation, out)
 	e.confirmAnew(out)
 	for _, s := range m.Spaces {
@@ -477,6 +479,7 @@ func (e *Edge) heartbeat(at Instant, m Heartbeat, out *EdgeOutput) {
 	d := &e.down
 	if d.state == joined && m.Attachment == d.attachment {
 		e.hearOfStreams(at, m, out)
+		e.hearInPlace(m.InPlace, out)
 	}
 	switch {
 	case d.state != joined || m.Attachment != d.attachment:

@@ -111,6 +111,7 @@ func (m *Attached) fields(c *wire.Codec) {
 	c.Millis(10, &m.Quiet, 24*time.Hour)
 	c.Bool(11, &m.Packs)
 	c.Millis(12, &m.Retention, MaxHistory)
+	c.Bool(13, &m.InPlace)
 }
 
 func (s *SpaceState) fields(c *wire.Codec) {
@@ -175,6 +176,7 @@ func (m *Heartbeat) fields(c *wire.Codec) {
 	wire.Uint(c, 3, &m.Written, math.MaxUint64)
 	wire.Uint(c, 4, &m.Elected, MaxCount)
 	c.Bool(5, &m.CutOff)
+	c.Bool(6, &m.InPlace)
 }
 
 func (m *Detach) fields(c *wire.Codec) { c.Fixed64(1, &m.Attachment) }
@@ -233,6 +235,7 @@ func (m *NodeReport) fields(c *wire.Codec) {
 	wire.List(c, 10, &m.Rollouts, MaxRollouts, (*RolloutUse).fields)
 	wire.Uint(c, 11, &m.Files, MaxSeq)
 	c.Bytes(12, &m.Erasures, maxErasuresBytes)
+	c.Bool(13, &m.Removes)
 }
 
 // fileFields are the first three of a message about a file.
@@ -349,6 +352,7 @@ func (m *ClaimAsk) fields(c *wire.Codec) {
 	wire.Text(c, 6, &m.Over, maxDotBytes)
 	wire.Uint(c, 7, &m.At, math.MaxUint64)
 	c.Bool(8, &m.Strict)
+	wire.Text(c, 9, &m.After, maxDotBytes)
 }
 
 func (m *ClaimTold) fields(c *wire.Codec) {

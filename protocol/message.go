@@ -86,6 +86,7 @@ type Attached struct {
 	Quiet          time.Duration // that of the Attach, if the core node knows what that is
 	Packs          bool          // the core node packs the frames of edges: see [Pack]
 	Retention      time.Duration // after which replaced values are freed; zero: never
+	InPlace        bool          // see [InPlace]
 }
 
 // SpaceState is what a core store holds of a space.
@@ -135,6 +136,8 @@ type Heartbeat struct {
 	Elected int
 	// CutOff says that the core node reaches too few of the others, see [CutOff].
 	CutOff bool
+	// InPlace is as in [Attached].
+	InPlace bool
 }
 
 // Want asks whoever holds the feed to send it up again from a number.

@@ -19,6 +19,8 @@ type NodeReport struct {
 	Files        uint64       // stored there that too few core nodes hold
 	// Erasures says which erasures the edge has finished, in JSON; empty: of an earlier version.
 	Erasures []byte
+	// Removes says that the edge applies removals within a session; see [InPlace].
+	Removes bool
 }
 
 // maxErasuresBytes bounds [NodeReport.Erasures].

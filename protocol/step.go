@@ -86,6 +86,7 @@ type (
 		Unshown                      []string
 		Unlisted                     int
 		Retention                    time.Duration
+		InPlace                      bool
 	}
 	// AttachFailed says that a core node did not answer or refused. The driver
 	// may try another one with LinkUp.

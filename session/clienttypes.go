@@ -15,8 +15,8 @@ import (
 //
 //	type Change struct {
 //		// Type is "open", "transition", "message", "edit", "redact", "context", "adjust", "text", "claim", "complete", "labels", "expiry",
-//		// "expire", "erase", "erased", "repeat", "replaced" or "unknown". Spaces also have "forgotten", "checkpoint" and "erasure",
-//		// late writes "damaged", and streams "arrived".
+//		// "clear", "order", "expire", "erase", "erased", "repeat", "replaced" or "unknown". Spaces also have "forgotten", "checkpoint" and
+//		// "erasure", late writes "damaged", and streams "arrived".
 //		Type    string          `json:"type"`
 //		Session string          `json:"session"`
 //		Dot     string          `json:"op"`      // vclock.Dot.String
@@ -31,6 +31,10 @@ import (
 //		Context json.RawMessage `json:"context,omitempty"` // open, context: merge patch; adjust: list of ops
 //		Text    *TextChange     `json:"text,omitempty"`
 //		Tool    *ToolChange     `json:"tool,omitempty"` // claim, complete
+//		// Removed has the ids of the messages that a change of the type "clear" takes away.
+//		Removed []string `json:"removed,omitempty"`
+//		// Order has the ids of the messages with which the session begins after a change of the type "order".
+//		Order []string `json:"order,omitempty"`
 //		// Labels is the merge patch of a change of the type "labels".
 //		Labels json.RawMessage `json:"labels,omitempty"`
 //		// ExpiresAt is the deadline of an expiry; absent for never.

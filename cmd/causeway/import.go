@@ -111,6 +111,8 @@ func (im *importer) show(w io.Writer, s *importSummary) error {
 
 // importer writes conversations, several at a time.
 type importer struct {
+	generations map[string]uint64 // see generationsAfter
+
 	importOptions
 	client                    *client.Client
 	conversations, turns      atomic.Int64
@@ -187,7 +189,10 @@ func (im *importer) progress(w io.Writer) (stop func()) {
 // files imports all files. It goes on after a conversation that is damaged or refused, and
 // ends when no more can be written: what was written stays, and another run goes on from
 // there.
-func (im *importer) files(ctx context.Context, names []string) error {
+func (im *importer) files(ctx context.Context, names []string) (err error) {
+	if im.generations, err = generationsAfter(names); err != nil {
+		return err
+	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	jobs := make(chan job) // closed by this function
@@ -280,7 +285,7 @@ func (im *importer) document(ctx context.Context, j *job) error {
 	c, err := chatfile.Parse(j.JSON, j.unnamed(), j.beside.finder(beside))
 	grown := false
 	if err == nil {
-		grown, err = im.conversation(ctx, &c, false)
+		grown, err = im.afterEarlier(ctx, &c)
 	}
 	if client.IsCode(err, "message_exists") && c.ID == j.unnamed() {
 		return fmt.Errorf("conversation %s: %w. It has no id, so it is named after its line and its file, up to the first dot. "+
@@ -319,18 +324,6 @@ func (im *importer) document(ctx context.Context, j *job) error {
 // notExported is imported in place of a value that an export lacks. A placeholder would promise that the value arrives.
 const notExported = `"[causeway: this content was missing from the export]"`
 
-// nextSession returns the exact name of the first session of a name that the node does not have.
-func (im *importer) nextSession(ctx context.Context, id string) (string, error) {
-	for name, generation := session.NameOf(id); ; generation++ {
-		next := session.SessionOf(name, generation+1)
-		if _, err := im.client.Session(im.space, next).Document(ctx); client.IsCode(err, "session_not_found") {
-			return next, nil
-		} else if err != nil && !isGone(err) {
-			return id, err
-		}
-	}
-}
-
 // withoutOpening returns a part of a copy for a session that somebody else has opened.
 func withoutOpening(part []byte) ([]byte, error) {
 	var members map[string]json.RawMessage
@@ -364,7 +357,13 @@ func (im *importer) conversation(ctx context.Context, c *chatfile.Conversation, 
 
 // finish writes the texts of a conversation, and ends it if that is asked for.
 func (im *importer) finish(ctx context.Context, c *chatfile.Conversation) error {
-	for _, name := range slices.Sorted(maps.Keys(c.Texts)) {
+	names := slices.Sorted(maps.Keys(c.Texts))
+	for _, change := range c.Changes {
+		if _, listed := c.Texts[change.Text]; change.Text != "" && !listed { // the text is empty
+			names = append(names, change.Text)
+		}
+	}
+	for _, name := range names {
 		if err := im.text(ctx, c, name); err != nil {
 			return fmt.Errorf("text %s: %w", name, err)
 		}

@@ -22,6 +22,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/testing/datatest"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
 // storedNode serves sessions as a node keeps them.
@@ -333,6 +334,24 @@ func TestLongTextsTravel(t *testing.T) {
 		var back chatfile.Conversation
 		if err := json.Unmarshal([]byte(ok(t, "export", "--node", url)), &back); err != nil || back.Texts["t"] != long {
 			t.Fatalf("text of %d bytes came back with %d, %v", len(long), len(back.Texts["t"]), err)
+		}
+	}
+}
+
+func TestImportOfSeveralSessionsOfAName(t *testing.T) {
+	t.Parallel()
+	from, to := e2etest.NewCluster(t, 0).CoreURL, e2etest.NewCluster(t, 0).CoreURL
+	for _, id := range []string{"n~~ann~~0", "n~~ann~~2"} {
+		say(t, "POST", from+"/v1/spaces/default/sessions", "", `{"id":"`+id+`"}`)
+		say(t, "POST", from+"/v1/spaces/default/sessions/"+id+"/messages", "", `{"role":"user","content":"in `+id+`"}`)
+	}
+	file := exportFile(t, t.TempDir(), ok(t, "export", "--node", from))
+	for _, node := range []string{to, to, from} {
+		ok(t, "import", "--node", node, file)
+		for id, want := range map[string]string{"ann": "in n~~ann~~2", "n~~ann~~0": "in n~~ann~~0"} {
+			if got := modelIsTold(t, node, id); len(got) != 1 || !strings.Contains(got[0], want) {
+				t.Errorf("%s has %q, want %q", id, got, want)
+			}
 		}
 	}
 }

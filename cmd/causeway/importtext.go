@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"unicode/utf8"
 
@@ -20,8 +21,12 @@ func (im *importer) text(ctx context.Context, c *chatfile.Conversation, name str
 	if err != nil && !isGone(err) {
 		return err
 	}
-	want := c.Texts[name]
-	if here.Text == want {
+	want, listed := c.Texts[name]
+	if !listed { // the text is empty, and need only exist
+		if doc, err := im.client.Session(im.space, c.ID).Document(ctx); err != nil || slices.Contains(doc.Texts, name) {
+			return err
+		}
+	} else if here.Text == want {
 		return nil
 	}
 	said := session.Said{Op: c.ID + ":text:" + name + ":" + strconv.Itoa(len(here.Text))}
@@ -68,6 +73,10 @@ func (im *importer) edit(ctx context.Context, id, name, base string, whole text.
 		}
 		part.Ins, whole.Ins = whole.Ins[:n], whole.Ins[n:]
 		whole.Pos, whole.Del = whole.Pos+utf8.RuneCountInString(part.Ins), 0
+		edits := []text.Edit{part}
+		if part == (text.Edit{}) { // an empty text comes into being by an edit that leaves nothing
+			edits = []text.Edit{{Ins: " "}, {Del: 1}}
+		}
 		by := said
 		if whole.Ins != "" { // the last part is the one that the text is known by
 			by.Op = fmt.Sprintf("%s/%d", said.Op, number)
@@ -77,7 +86,7 @@ func (im *importer) edit(ctx context.Context, id, name, base string, whole text.
 			Name  string      `json:"name"`
 			Base  string      `json:"base,omitempty"`
 			Edits []text.Edit `json:"edits"`
-		}{by, name, base, []text.Edit{part}}})
+		}{by, name, base, edits}})
 		if err != nil {
 			return err
 		}

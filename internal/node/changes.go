@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,7 +35,7 @@ func (n *Node) Changes(ctx context.Context, space, id string, since vclock.Vecto
 		return changes, next, notYet(err, since)
 	}
 	woken := lifecycle.NewBell()
-	defer n.hub.Watch(space, id, woken.Ring)()
+	defer n.hub.Watch(space, firstOfName(id), woken.Ring)()
 	timer := time.NewTimer(wait)
 	defer timer.Stop()
 	for {
@@ -160,7 +161,7 @@ func (n *Node) MessageByID(ctx context.Context, space, id, message string) (msg 
 
 // Follow implements [service.Service].
 func (n *Node) Follow(space, id string, moved func()) (stop func()) {
-	unwatch := n.hub.Watch(space, id, moved)
+	unwatch := n.hub.Watch(space, firstOfName(id), moved)
 	if n.configured(space) || n.guests == nil {
 		return unwatch
 	}
@@ -182,6 +183,14 @@ func (n *Node) changes(ctx context.Context, space, id string, since vclock.Vecto
 	if id == "" && err == nil && !service.Brief(ctx) {
 		err = n.look(func(r session.Reader) error { return views.NumberChanges(r, space, changes, since) })
 	}
+	if id != "" && len(changes) > 0 && changes[0].Type == "open" {
+		err = n.look(func(r session.Reader) error {
+			present, err := continuation(r, space, id)
+			end, unread := changelog.MissedEnd(r, space, present, since)
+			changes = append(end, changes...)
+			return cmp.Or(err, unread)
+		})
+	}
 	return changes, next, err
 }
 
@@ -198,6 +207,11 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 			changes, next, more = p.Changes, p.Next, p.More
 		} else {
 			changes, next, more, err = changelog.List(set.Over(r), space, id, since, b)
+			if errors.Is(err, session.ErrSessionErased) {
+				if id, err = continuation(set.Over(r), space, id); err == nil {
+					changes, next, more, err = changelog.List(set.Over(r), space, id, since, b)
+				}
+			}
 		}
 		if err != nil {
 			return err

@@ -26,7 +26,7 @@ func (n *Node) sweep(ctx context.Context) error {
 		s.Settings.Retention = 0
 		s.CoreRetention = func() time.Duration { return time.Duration(n.coreRetention.Load()) }
 	}
-	s.Erases = n.caughtUp != nil || n.cfg.Alone
+	s.Erases, s.ReleaseFiles = n.caughtUp != nil || n.cfg.Alone, n.files.Release
 	if n.backlogSince != nil {
 		s.Backlogs = sweep.Backlogs{Patience: n.patience(), Wall: n.Wall, Since: n.backlogSince}
 	}
@@ -171,6 +171,11 @@ func (n *Node) changed(space string, sessions ...string) {
 	n.rollouts.Changed(space, sessions...)
 	n.searcher.Changed(space, sessions...)
 	n.hub.Notify(space, sessions...)
+	for _, id := range sessions {
+		if first := firstOfName(id); first != id {
+			n.hub.Notify(space, first)
+		}
+	}
 }
 
 // running is for how long the node has been.

@@ -34,3 +34,21 @@ func nameDigest(r session.Reader, d *service.Digest) (err error) {
 	}
 	return err
 }
+
+// firstOfName returns the first session with the name of a session. Followers watch that one, so that they also learn of a
+// session that continues theirs.
+func firstOfName(id string) string {
+	if name, generation := session.NameOf(id); generation > 0 {
+		return session.SessionOf(name, 0)
+	}
+	return id
+}
+
+// continuation is [session.Continuation].
+func continuation(r session.Reader, space, id string) (string, error) {
+	m, err := session.HeadAt(r, space, id)
+	if err == nil {
+		id, _, err = session.Continuation(r, space, id, m)
+	}
+	return id, err
+}

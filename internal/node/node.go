@@ -164,6 +164,7 @@ type Node struct {
 	guests   *Sync // nil: there are none; set before the API is served
 	searcher *searcher.Searcher
 
+	clearing      atomic.Pointer[service.ClearingStatus]
 	coreRetention atomic.Int64 // the retention that an edge's core has told, as a time.Duration
 
 	uplink *Sync // of an edge, else nil; set before the API is served
@@ -222,6 +223,9 @@ func Open(cfg Config) (*Node, error) {
 	n.resumes.poll()
 	n.identity = n.newIdentity()
 	if err := n.settle(); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	if err := n.loadClearing(); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	n.files = n.openFiles() // after settle, which may give the store a new identity

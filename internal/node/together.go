@@ -25,6 +25,7 @@ func (n *Node) WriteAll(ctx context.Context, cmds []session.Command, level servi
 			return nil, fmt.Errorf("write %d: %w", i, err)
 		}
 	}
+	session.JoinRewrites(cmds)
 	var answers []service.Answer
 	last, err := n.together(host, level, func(w writes.Writing) error {
 		answers = answers[:0]

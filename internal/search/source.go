@@ -46,6 +46,9 @@ func searched(t *listing.Transcript) bool {
 
 // entryAt reads a slot directly; see [listing.Transcript.At].
 func (s *Source) entryAt(t *listing.Transcript, slot uint64) (e entry, changed uint64, err error) {
+	if t.Vacated(slot) {
+		return entry{slot: slot}, 0, nil
+	}
 	s.work += slotWork
 	said, changed, err := t.At(slot)
 	if errors.Is(err, session.ErrHistoryAway) {

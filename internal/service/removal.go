@@ -10,7 +10,7 @@ import (
 
 // Removal describes a command that removes or hides content, for the audit log.
 type Removal struct {
-	Effect         string // erase, erase-label, labels, clear, clear-late, expiry, redact, import, edit, branch or open
+	Effect         string // erase, erase-label, labels, clear, compact, clear-late, expiry, redact, import, edit, branch or open
 	Space, Session string // Session is the name
 	Message        string // with redact and edit
 	// Erasing says that the command needs the right to erase, or may need it depending on what the session holds.
@@ -31,7 +31,9 @@ func RemovalOf(who *token.Claims, cmd *session.Command) (r Removal, ok bool) {
 	case session.PatchLabels:
 		r.Effect, ok = "labels", relies
 	case session.ClearSession:
-		r.Effect, ok = "clear", true
+		if r.Effect, ok = "clear", true; cmd.Rewrite != nil && cmd.Rewrite.Compacts {
+			r.Effect = "compact"
+		}
 	case session.ClearLate:
 		r.Effect, ok = "clear-late", true
 	case session.ExpireSession, session.SetExpiry:

@@ -128,6 +128,7 @@ type Answer struct {
 	Messages   []session.Message // for Append, EditMessage and RedactMessage
 	Edits      []text.Edit       // for EditText: the others' edits since its base
 	Tool       *views.Tool       // for ClaimTool and CompleteTool
+	Order      []string          // see [session.OrderIn]
 	Imported   *session.Imported // for Import
 	Request    vclock.Dot        // for EraseLabel: the op of the request
 	Erased     uint64            // for EraseLabel: how many sessions had the label
@@ -176,7 +177,7 @@ func BriefAnswerOf(w *writes.Answer, level Durability, fallback string) Answer {
 // outcomeOf is [AnswerOf] without the messages.
 func outcomeOf(w *writes.Answer, level Durability, fallback string) Answer {
 	a := Answer{Version: w.Version, Seal: w.Seal, Durability: level, Replayed: w.Replayed, Degraded: fallback != "",
-		Fallback: fallback, Document: w.Document, Edits: w.Others, Tool: w.Tool, Imported: w.Imported}
+		Fallback: fallback, Document: w.Document, Edits: w.Others, Tool: w.Tool, Imported: w.Imported, Order: session.OrderIn(w.Ops)}
 	if len(w.Ops) > 0 {
 		a.Last = w.Ops[len(w.Ops)-1].Dot
 		if x, is := w.Ops[0].Body.(session.LabelErasure); is {
@@ -308,6 +309,8 @@ type Status struct {
 	Trust    *TrustStatus  `json:"trust,omitempty" doc:"absent if the cluster was not founded"`
 	Gossip   *GossipStatus `json:"-"` // part of /v1/cluster; nil without gossip
 	Edges    []EdgeStatus  `json:"-"` // likewise; at core nodes
+
+	Clearing *ClearingStatus `json:"clearing,omitempty"`
 
 	Conflicts uint64 `json:"-"` // values that came and were written elsewhere at the same time, since the start
 
@@ -520,4 +523,21 @@ type ReadCacheStatus struct {
 	Limit  int    `json:"limit" doc:"bytes that it may take now"`
 	Hits   uint64 `json:"hits" doc:"a read looks up one or two entries for each message"`
 	Misses uint64 `json:"misses"`
+}
+
+// ClearingStatus says how the node clears sessions, and why.
+type ClearingStatus struct {
+	InPlace bool   `json:"in_place" doc:"false: a clearing begins the next session of the name, as in releases up to 0.4.0"`
+	Reason  string `json:"reason"`
+}
+
+// AllUpgraded is the usual [ClearingStatus.Reason].
+const AllUpgraded = "all nodes have release 0.5.0 or later"
+
+// Summary is the status in one line.
+func (c *ClearingStatus) Summary() string {
+	if c.InPlace {
+		return "in place: " + c.Reason
+	}
+	return "legacy: " + c.Reason
 }

@@ -47,11 +47,13 @@ const (
 	fieldCheckpoint   = 30
 	fieldRelabel      = 31
 	fieldLabelErasure = 32
-	fieldLast         = fieldLabelErasure // the last known kind
+	fieldRemove       = 33
+	fieldLast         = fieldRemove // the last known kind
 	fieldBodyMax      = 127
 
 	fieldBase           = 128
 	fieldSeenCheckpoint = 129
+	fieldLasting        = 130
 )
 
 // LastKind is the last kind of op that this release applies; see [merge.HasUnknown].
@@ -85,6 +87,7 @@ func (op *Op) fields(c *wire.Codec) {
 func (op *Op) lastFields(c *wire.Codec) {
 	wire.Uint(c, fieldBase, &op.Base, math.MaxUint64)
 	c.Hash(fieldSeenCheckpoint, op.Checkpoint[:])
+	c.Bit(fieldLasting, &op.Lasting)
 }
 
 // Append appends the encoded op to b and returns the longer slice. Equal ops
@@ -94,6 +97,9 @@ func (op *Op) lastFields(c *wire.Codec) {
 func (op *Op) Append(b []byte) ([]byte, error) {
 	if err := ValidateOp(op); err != nil {
 		return b, fmt.Errorf("%w: %w", ErrInvalid, err)
+	}
+	if op.Fate != Intact {
+		op = op.wrapped()
 	}
 	start := len(b)
 	c := wire.Writer(b)
@@ -133,7 +139,7 @@ func checkContent(body Body) error {
 		err = checkParts("edit", part{"content", x.Content}, part{"metadata", x.Metadata})
 	case Complete:
 		err = checkParts("complete", part{"result", x.Result})
-	case Open, Transition, Redact, Set, Adjust, TextEdit, Claim, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
+	case Open, Transition, Redact, Remove, Set, Adjust, TextEdit, Claim, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrMalformed, err)
@@ -147,6 +153,7 @@ func DecodeStoredOp(b []byte) (Op, error) {
 		return Op{}, fmt.Errorf("op of %d bytes, at most %d: %w", len(b), MaxOpBytes, ErrMalformed)
 	}
 	var op Op
+	var erased []byte
 	c := wire.Reader(b)
 	for c.More() {
 		if kind, _ := c.Field(); kind >= fieldBodyMin && kind <= fieldBodyMax {
@@ -156,11 +163,16 @@ func DecodeStoredOp(b []byte) (Op, error) {
 			if raw, ok := c.Take(kind); ok {
 				var err error
 				op.Body, err = decodeBody(kind, raw)
-				c.Fail(err)
+				if c.Fail(err); kind == fieldErased {
+					erased = raw
+				}
 			}
 		}
 		op.fields(&c)
 		op.lastFields(&c)
+	}
+	if len(erased) > 0 {
+		c.Fail(op.unwrap(erased))
 	}
 	if err := c.Err(); err != nil {
 		return Op{}, fmt.Errorf("%w: %v", ErrMalformed, err)
@@ -185,6 +197,8 @@ func decodeBody(kind protowire.Number, raw []byte) (Body, error) {
 		return readBody(&c, (*Edit).fields)
 	case fieldRedact:
 		return readBody(&c, (*Redact).fields)
+	case fieldRemove:
+		return readBody(&c, (*Remove).fields)
 	case fieldSet:
 		return readBody(&c, (*Set).fields)
 	case fieldAdjust:

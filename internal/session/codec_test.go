@@ -99,6 +99,10 @@ func sampleOps() []session.Op {
 			At: clocksync.Stamp{Wall: 1_760_000_000_000, Logical: 2, Trust: clocksync.Synced},
 		},
 		session.Erase{Cause: ops[0].Dot, Earlier: true, Implied: true},
+		session.Remove{Scope: session.AllReplaced, Messages: []string{"a", "b"}, Keep: []string{"c"}, Order: []string{"d", "c"}},
+		session.Open{After: session.AfterExpiry, Labels: map[string]string{"user": "ann"}, Knew: session.KnownErasures{Listed: true, Inherited: 7}},
+		session.Put{Role: "user", Content: []byte(`"a"`), Beside: true, Stays: true},
+		session.Deadline{Never: true, Lifts: true}, session.Deadline{After: time.Second, OfKeys: true},
 	} {
 		op := ops[1]
 		op.Dot.Seq, op.Body = vclock.Seq(len(ops)+1), body
@@ -219,7 +223,7 @@ func TestDecodeToleratesExtraFields(t *testing.T) {
 	t.Parallel()
 	for _, op := range sampleOps() {
 		b := enginetest.Encode(t, &op)
-		for _, extra := range [][]byte{{0x98, 0x08, 5}, {0x92, 0x08, 2, 'h', 'i'}} { // fields 131 and 130
+		for _, extra := range [][]byte{{0x98, 0x08, 5}, {0xa2, 0x08, 2, 'h', 'i'}} { // fields 131 and 132
 			got, err := session.DecodeOp(slices.Concat(extra, b))
 			if err != nil || !reflect.DeepEqual(got, op) {
 				t.Errorf("DecodeOp with an extra field = %+v, %v", got, err)

@@ -25,6 +25,12 @@ type Command struct {
 	Protect *Protection
 	// Parsed saves the parsing of a [PatchContext]. It may be nil, and is ignored if it was made from another patch.
 	Parsed *ParsedPatch
+	// Rewrite is set for the two commands that replace a history.
+	Rewrite *Rewrite
+	// ByName lets the command go to the session that continues this one, if this one was cleared since the name was looked up.
+	ByName bool
+	// Lasting is [Op].Lasting.
+	Lasting bool
 }
 
 // SubjectBeside returns the subject to store in an op: that of the command, or "" if it equals the actor.
@@ -49,7 +55,7 @@ type OpenSession struct {
 	TTL     time.Duration
 	Labels  map[string]string
 	Context []byte // a JSON object, or nil
-	// Renew opens the next session of the name if this one is over.
+	// Renew uses the name again if its session has expired or is erased.
 	Renew bool
 }
 
@@ -138,8 +144,8 @@ func IdempotencyKeys(cmd *Command) []string {
 	return []string{cmd.Key, cmd.KeyToo}
 }
 
-// ClearSession removes all that this node has of the session, and opens the next session of its name with the same order, idle time
-// and labels. Concurrent writes of other nodes move to the new session; see [CarryLate].
+// ClearSession removes the messages, context, texts and tool calls that this node has, and resets the state. Concurrent writes
+// stay. While older nodes take part, it begins the next session of the name instead; see [CarryLate].
 type ClearSession struct{}
 
 // CarryLate moves one batch of this node's late writes from a cleared session into the newest session of its name.

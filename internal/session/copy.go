@@ -62,6 +62,8 @@ type MessageRecord struct {
 	Request  string  `json:"request,omitempty" doc:"digest of the request that came with the key, in hex"`
 	Epoch    *uint64 `json:"epoch,omitempty" doc:"of the session's owner, as the author knew of it; absent: the first, or where the person is"`
 	Call     string  `json:"call,omitempty" doc:"of a tool's message: the call that it answers, as MESSAGE:N; - for none"`
+	Beside   bool    `json:"beside,omitempty" doc:"its author had seen no other reply to its parent, so it replaces none"`
+	Stays    bool    `json:"stays,omitempty" doc:"the authors of later replies to its parent had not seen it, so they do not replace it"`
 }
 
 // CopiedChange is the remaining effect of an op other than a message. It has one of the members after Said, or several if one op can
@@ -76,6 +78,7 @@ type CopiedChange struct {
 	Add    map[string]int64             `json:"add,omitempty" doc:"to counters, by path"`
 	Insert map[string][]json.RawMessage `json:"insert,omitempty" doc:"into sets, by path"`
 	Expiry string                       `json:"expiry,omitempty" doc:"how long after the change the session expires, like 30m; never"`
+	OfKeys bool                         `json:"of_keys,omitempty" doc:"with expiry: the deadline is that of Redis keys, and ends no conversation"`
 	Edit   *CopiedEdit                  `json:"edit,omitempty"`
 	Redact string                       `json:"redact,omitempty" doc:"a message"`
 	Again  *CopiedMessage               `json:"again,omitempty" doc:"the message as another site put it under the same id"`

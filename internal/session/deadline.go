@@ -16,6 +16,8 @@ type SetExpiry struct {
 	Never bool
 	// IfUnused has any later or concurrent write cancel the expiry; see [Deadline.Unused].
 	IfUnused bool
+	// OfKeys and Lifts are as in [Deadline].
+	OfKeys, Lifts bool
 }
 
 func (SetExpiry) isAction() {}
@@ -40,7 +42,7 @@ func CopiedDeadline(c *CopiedChange) (Deadline, error) {
 		return Deadline{Never: c.Expiry != ""}, nil
 	}
 	after, err := time.ParseDuration(c.Expiry)
-	x := Deadline{After: after}
+	x := Deadline{After: after, OfKeys: c.OfKeys}
 	if err != nil || validBody(x) != nil {
 		return x, fmt.Errorf("expiry is %.40q: %w", c.Expiry, ErrInvalid)
 	}
@@ -62,6 +64,7 @@ type StoredDeadline struct {
 	Never    bool
 	Trusted  bool // the author's clock was synchronised
 	IfUnused bool // see [Deadline.Unused]
+	OfKeys   bool
 }
 
 // Unused reports whether the last op of the session is a deadline that the next op cancels. That deadline has replaced all others.
@@ -69,19 +72,19 @@ func (m *Head) Unused() bool { return len(m.Deadlines) == 1 && m.Deadlines[0].If
 
 // deadline returns the deadline in force: the latest of the concurrent ones. "Never" is later than any time.
 func (m *Head) deadline() (last StoredDeadline, ok bool) {
-	for i, d := range m.Deadlines {
-		if i == 0 || !last.Never && (d.Never || d.Made+d.After > last.Made+last.After) {
-			last = d
+	for _, d := range m.Deadlines {
+		if !m.spares(d) && (!ok || !last.Never && (d.Never || d.Made+d.After > last.Made+last.After)) {
+			last, ok = d, true
 		}
 	}
-	return last, len(m.Deadlines) > 0
+	return last, ok
 }
 
 func (m *Head) appendDeadlines(b []byte) []byte {
 	b = binary.AppendUvarint(b, uint64(len(m.Deadlines)))
 	for _, d := range m.Deadlines {
 		b = binary.AppendUvarint(binary.AppendUvarint(PackDot(b, d.Dot), d.Made), d.After)
-		b = append(b, byte(BoolNumber(d.Never)|BoolNumber(d.Trusted)<<1|BoolNumber(d.IfUnused)<<2))
+		b = append(b, byte(BoolNumber(d.Never)|BoolNumber(d.Trusted)<<1|BoolNumber(d.IfUnused)<<2|BoolNumber(d.OfKeys)<<3))
 	}
 	return b
 }
@@ -91,7 +94,7 @@ func (p *Unpacker) deadlines() []StoredDeadline {
 	for range p.Count() {
 		d := StoredDeadline{Dot: p.Dot(), Made: p.Uint(), After: p.Uint()}
 		flags := p.Byte()
-		d.Never, d.Trusted, d.IfUnused = flags&1 != 0, flags&2 != 0, flags&4 != 0
+		d.Never, d.Trusted, d.IfUnused, d.OfKeys = flags&1 != 0, flags&2 != 0, flags&4 != 0, flags&8 != 0
 		list = append(list, d)
 	}
 	return list

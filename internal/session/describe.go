@@ -13,8 +13,13 @@ func ChangeOf(op *Op) Change {
 		Session: op.Session, Dot: op.Dot.String(), Version: VersionOf(op), At: op.Made().Time(),
 		Actor: op.Actor, Subject: op.Subject, Origin: string(op.Dot.Origin), Key: op.ClientKey(),
 	}
-	if op.Body != nil {
+	if _, types := op.Body.(TextEdit); op.Fate == Removed || op.Fate == Blanked && types {
+		c.Type = ChangeReplaced
+	} else if op.Body != nil {
 		op.Body.describe(op, &c)
+	}
+	if op.Fate == Blanked && c.Message != nil {
+		c.Message.Content, c.Message.Redacted = nil, true
 	}
 	return c
 }
@@ -35,6 +40,12 @@ func (x Edit) describe(_ *Op, c *Change) {
 func (x Redact) describe(_ *Op, c *Change) {
 	c.Type, c.Message = "redact", &Message{
 		ID: x.Message, Redacted: true, At: c.At, Actor: c.Actor, Origin: c.Origin, Version: c.Version,
+	}
+}
+
+func (x Remove) describe(_ *Op, c *Change) {
+	if c.Type, c.Removed, c.Order = "clear", x.Messages, x.Order; len(x.Order) > 0 {
+		c.Type = "order"
 	}
 }
 
@@ -175,10 +186,13 @@ func MessageAt(op *Op, version string) Message {
 	if !ok {
 		return Message{}
 	}
+	if op.Fate != Intact {
+		put.ToolCalls = nil
+	}
 	return Message{
-		Dot: op.Dot, ID: MessageID(op), Role: put.Role, Content: modelapi.Whole(put.Content), Name: put.Name,
+		Redacted: op.Fate != Intact, Dot: op.Dot, ID: MessageID(op), Role: put.Role, Content: modelapi.Whole(put.Content), Name: put.Name,
 		ToolCalls: modelapi.Whole(put.ToolCalls), ToolCallID: put.ToolCallID, Parent: put.Parent,
-		Metadata: modelapi.Whole(put.Metadata), More: modelapi.Whole(put.More), At: op.Stamp.Time(), Actor: op.Actor,
+		Metadata: modelapi.Whole(put.Metadata), More: modelapi.Whole(put.More), At: op.Made().Time(), Actor: op.Actor,
 		Origin: string(op.Dot.Origin), Version: version, Prompt: put.Prompt,
 	}
 }

@@ -118,7 +118,7 @@ func SessionsIn(key, value []byte) (sessions []string) {
 		ops = []packedOp{{Rec: rec}}
 	}
 	for i := range ops {
-		if op, err := DecodeStoredOp(ops[i].Rec.Known()); err == nil && (!ops[i].Rec.Hollow || op.Key != "") {
+		if op, err := DecodeStoredOp(ops[i].Rec.Known()); err == nil && (!ops[i].Rec.Hollow || op.Key != "" || op.Fate != Intact) {
 			sessions = append(sessions, op.Session)
 		}
 	}

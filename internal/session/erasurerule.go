@@ -16,6 +16,8 @@ import (
 type KnownErasures struct {
 	Listed bool        // false in ops without labels, and in ops of releases that know no such requests
 	IDs    []ErasureID // the requests that were in force for the labels of the op
+	// Inherited is, in an opening that continues a cleared session, when that session got the labels; see [LabelledAt].
+	Inherited uint64
 }
 
 func (k KnownErasures) validate() error {
@@ -43,6 +45,14 @@ func ErasuresKnownFor(r Reader, space string, labels map[string]string) (KnownEr
 // surelyLater is how far apart two trusted stamps must be to prove the order of their ops.
 const surelyLater = time.Minute
 
+// LabelledAt returns when the labels of an op were given, in milliseconds since 1970, or 1 if no trusted clock says so.
+func LabelledAt(op *Op) uint64 {
+	if _, knew, _ := LabelsOf(op.Body); knew.Inherited != 0 || op.Made().Trust != clocksync.Synced {
+		return max(knew.Inherited, 1)
+	}
+	return op.Made().Wall
+}
+
 // ErasureCovers reports whether the request, which is in force, covers an op that wrote its label.
 func ErasureCovers(x *LabelErasure, r Reader, op *Op) (bool, error) {
 	_, knew, _ := LabelsOf(op.Body)
@@ -53,7 +63,7 @@ func ErasureCovers(x *LabelErasure, r Reader, op *Op) (bool, error) {
 		return true, nil
 	case !knew.Listed: // an earlier release does not say what it knew
 		return made.Wall <= x.At.Wall, nil
-	case made.Trust == clocksync.Synced && x.At.Trust != clocksync.Unsynced && made.Wall > x.At.Wall+uint64(surelyLater.Milliseconds()):
+	case x.At.Trust != clocksync.Unsynced && LabelledAt(op) > x.At.Wall+uint64(surelyLater.Milliseconds()):
 		return false, nil // a new or restored node takes writes before it has the old requests
 	}
 	for _, id := range knew.IDs {

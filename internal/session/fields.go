@@ -22,6 +22,7 @@ func (x Transition) append(b []byte) []byte {
 }
 func (x Edit) append(b []byte) []byte   { return appendBody(b, fieldEdit, &x, (*Edit).fields) }
 func (x Redact) append(b []byte) []byte { return appendBody(b, fieldRedact, &x, (*Redact).fields) }
+func (x Remove) append(b []byte) []byte { return appendBody(b, fieldRemove, &x, (*Remove).fields) }
 func (x Set) append(b []byte) []byte    { return appendBody(b, fieldSet, &x, (*Set).fields) }
 func (x Adjust) append(b []byte) []byte { return appendBody(b, fieldAdjust, &x, (*Adjust).fields) }
 func (x TextEdit) append(b []byte) []byte {
@@ -68,6 +69,8 @@ func (x *Open) fields(c *wire.Codec) {
 	labelFields(c, 3, &x.Labels)
 	wire.List(c, 4, &x.Context, MaxLeaves, (*Leaf).fields)
 	x.Knew.fields(c, 5)
+	wire.Uint(c, 7, &x.After, AfterExpiry)
+	wire.Uint(c, 8, &x.Knew.Inherited, clocksync.MaxWall)
 }
 
 func (x *Relabel) fields(c *wire.Codec) {
@@ -151,6 +154,8 @@ func PutFields(x *Put, c *wire.Codec) {
 	wire.Uint(c, 11, &x.Epoch, maxEpoch)
 	c.Bytes(12, &x.More, MaxMessageBytes)
 	wire.Uint(c, 13, &x.Prompt, math.MaxUint64)
+	c.Bit(14, &x.Beside)
+	c.Bit(15, &x.Stays)
 }
 
 func (x *Edit) fields(c *wire.Codec) {
@@ -160,6 +165,14 @@ func (x *Edit) fields(c *wire.Codec) {
 }
 
 func (x *Redact) fields(c *wire.Codec) { wire.Text(c, 1, &x.Message, MaxNameBytes) }
+
+func (x *Remove) fields(c *wire.Codec) {
+	id := func(id *string, c *wire.Codec) { wire.Text(c, 1, id, MaxNameBytes) }
+	wire.Uint(c, 1, &x.Scope, AllExpired)
+	wire.List(c, 2, &x.Messages, maxListed, id)
+	wire.List(c, 3, &x.Keep, maxListed, id)
+	wire.List(c, 4, &x.Order, maxListed, id)
+}
 
 func (x *Set) fields(c *wire.Codec) { wire.List(c, 1, &x.Leaves, MaxLeaves, (*Leaf).fields) }
 
@@ -201,6 +214,8 @@ func (x *Deadline) fields(c *wire.Codec) {
 	c.Millis(1, &x.After, math.MaxInt64)
 	c.Bit(2, &x.Never)
 	c.Millis(3, &x.Unused, math.MaxInt64)
+	c.Bit(4, &x.Lifts)
+	c.Bit(5, &x.OfKeys)
 }
 
 func (x *Checkpoint) fields(c *wire.Codec) {

@@ -22,6 +22,7 @@ type Head struct {
 	PutAgain      bool
 	HasRepeats    bool // several ops of one request have written items; see merge/repeat.go
 	Replacing     bool // the session has an undated [Replacement]
+	BesideKeys    bool // the context has records outside [KeysMember]
 	HasTexts      bool
 	HasStubs      bool
 	HasTools      bool
@@ -39,6 +40,7 @@ type Head struct {
 	Top           clocksync.Stamp // highest rank of an op
 	TopUnknown    bool            // an earlier release wrote the record, without Top; see [Head.FindTop]
 	LastClock     uint64          // latest wall time of an [Op.Clock]; 0 if there is none
+	Lasting       uint64          // latest wall time of an op with [Op].Lasting; 0 if there is none
 	Bucket        uint64          // position in the activity index; 0: not listed
 	ExpiryIndex   uint64          // position in the expiry index; 0: not listed
 	Opens         []Opening       // by rank, smallest first; the first one decides
@@ -46,6 +48,7 @@ type Head struct {
 	Line          conflict.Timeline // perhaps without its older runs
 	Older         olderRuns
 	Owner         OwnerState
+	Removals      Removals
 	Tail          Tail
 	Expiry        *ExpiryState
 	OverIndex     uint64           // position in the index of sessions that are over; 0: not listed

@@ -15,32 +15,35 @@ const (
 	// so applies nothing before it has fetched all ops and rebuilt the session.
 	headVersionStubs = 3
 
-	headErased    = 1 << 0
-	headExpiry    = 1 << 1
-	headCounters  = 1 << 2
-	headSets      = 1 << 3
-	headRegisters = 1 << 4
-	headEdits     = 1 << 5
-	headPutAgain  = 1 << 6
-	headTexts     = 1 << 7
-	headTools     = 1 << 8
-	headOver      = 1 << 9
-	headForgotten = 1 << 10
-	headOwner     = 1 << 11
-	headEmptied   = 1 << 12
-	headTop       = 1 << 13
-	headUnnamed   = 1 << 14
-	headCleared   = 1 << 15
-	headDeadline  = 1 << 16
-	headSystems   = 1 << 17
-	headOlder     = 1 << 18
-	headRepeats   = 1 << 19
-	headWide      = 1 << 20
-	headErasing   = 1 << 21
-	headRelabels  = 1 << 22
-	headEarlier   = 1 << 23
-	headHoles     = 1 << 24
-	headReplacing = 1 << 25
+	headErased     = 1 << 0
+	headExpiry     = 1 << 1
+	headCounters   = 1 << 2
+	headSets       = 1 << 3
+	headRegisters  = 1 << 4
+	headEdits      = 1 << 5
+	headPutAgain   = 1 << 6
+	headTexts      = 1 << 7
+	headTools      = 1 << 8
+	headOver       = 1 << 9
+	headForgotten  = 1 << 10
+	headOwner      = 1 << 11
+	headEmptied    = 1 << 12
+	headTop        = 1 << 13
+	headUnnamed    = 1 << 14
+	headCleared    = 1 << 15
+	headDeadline   = 1 << 16
+	headSystems    = 1 << 17
+	headOlder      = 1 << 18
+	headRepeats    = 1 << 19
+	headWide       = 1 << 20
+	headErasing    = 1 << 21
+	headRelabels   = 1 << 22
+	headEarlier    = 1 << 23
+	headHoles      = 1 << 24
+	headReplacing  = 1 << 25
+	headRemovals   = 1 << 26
+	headLasting    = 1 << 27
+	headBesideKeys = 1 << 28
 )
 
 // Append appends the stored form of the head to b.
@@ -97,6 +100,12 @@ func (m *Head) Append(b []byte) []byte {
 	if m.wide.is() {
 		b = m.wide.followed.AppendBinary(append(b, m.wide.id[:]...))
 	}
+	if m.Lasting != 0 {
+		b = binary.AppendUvarint(b, m.Lasting)
+	}
+	if m.HasRemovals() {
+		b = m.Removals.append(b)
+	}
 	if m.Relabelled() {
 		b = m.AppendRelabels(b)
 	}
@@ -131,6 +140,9 @@ func (m *Head) flags() uint64 {
 	set(headCleared, m.Cleared)
 	set(headErasing, m.Erasing)
 	set(headRelabels, m.Relabelled())
+	set(headRemovals, m.HasRemovals())
+	set(headLasting, m.Lasting != 0)
+	set(headBesideKeys, m.BesideKeys)
 	set(headHoles, m.HasHoles)
 	set(headEarlier, m.Earlier)
 	set(headWide, m.wide.is())
@@ -215,6 +227,12 @@ func DecodeHead(key, b []byte) (*Head, error) {
 	if flags&headWide != 0 {
 		copy(m.wide.id[:], p.Take(uint64(len(m.wide.id))))
 		m.wide.recent, m.wide.followed = m.Vector, p.Vector()
+	}
+	if m.BesideKeys = flags&headBesideKeys != 0; flags&headLasting != 0 {
+		m.Lasting = p.Uint()
+	}
+	if flags&headRemovals != 0 {
+		m.Removals = p.removals()
 	}
 	if flags&headRelabels != 0 {
 		m.readRelabels(&p)

@@ -395,3 +395,23 @@ func LosePack(tx Tx, key []byte, head vclock.Seq) error {
 	}
 	return tx.Put(key, encodePack(ops))
 }
+
+// BlankedMessages returns the blanked messages in up to limit packs of a space, from a key on, and the key to go on from. It passes
+// over damaged packs.
+func BlankedMessages(r Reader, space string, from []byte, limit int) (ops []Op, next []byte, _ error) {
+	for e, err := range r.Scan([]byte(packPrefixAll+space+"\x00"), from, false) {
+		if bad, ok := errors.AsType[*CorruptError](err); ok && len(bad.Key) > 0 {
+			return ops, append(slices.Clone(bad.Key), 0), nil
+		}
+		if limit--; err != nil || limit < 0 {
+			return ops, slices.Clone(e.Key), err
+		}
+		packed, _ := decodePack(e.Key, e.Value, packNumber(e.Key))
+		for i := range packed {
+			if op, err := DecodeStoredOp(packed[i].Rec.Bytes); err == nil && op.Fate == Blanked && MessageID(&op) != "" {
+				ops = append(ops, op)
+			}
+		}
+	}
+	return ops, nil, nil
+}

@@ -25,6 +25,10 @@ const (
 	RecFreeing     = 'F' // the last slot that was examined for replaced values, see retention/replaced.go
 	RecCounter     = 'n' // + path
 	RecSet         = 'e' // + path
+	RecCleared     = 'C' // see Cleared
+	RecTombstone   = 'D' // + id: the compaction that removed the message
+	RecWithdrawn   = 'R' // + id, see Source.Redactions
+	RecExpired     = 'X' // + slot, see Scrub
 	RecUnknown     = 'u'
 	recAlone       = 'a' // never in a store: see PutAlone
 	recSettled     = 'O' // origins that have not written lately, see settled.go

@@ -41,7 +41,7 @@ func (op *Op) JSON() (texts [][]byte) {
 		leaves = x.Context
 	case Set:
 		leaves = x.Leaves
-	case Transition, Redact, TextEdit, Claim, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
+	case Transition, Redact, Remove, TextEdit, Claim, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
 	}
 	for _, l := range leaves {
 		texts = append(texts, l.Value)
@@ -93,4 +93,14 @@ func (op *Op) KeptFiles() (ids []string) {
 // StaysWhenReplaced reports whether clients can read a value after another one has replaced it; see [GraphMember].
 func StaysWhenReplaced(l Leaf) bool {
 	return strings.HasPrefix(l.Path, keptPaths) || strings.HasPrefix(l.Path, "/"+GraphMember+"/") && !large.Marked(l.Value)
+}
+
+// FilesOfOp returns the ids of the attachments and large values that an op names.
+func FilesOfOp(op *Op) (ids []string) {
+	for _, text := range op.JSON() {
+		for _, id := range FileNamesIn.FindAll(text, -1) {
+			ids = append(ids, string(id))
+		}
+	}
+	return ids
 }

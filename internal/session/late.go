@@ -16,9 +16,9 @@ func (m *Head) CameLate(op *Op) bool {
 	switch op.Body.(type) {
 	case Expire, Erase, Erased:
 		return false
-	case Open, Transition, Put, Edit, Redact, Set, Adjust, TextEdit, Claim, Complete, Deadline, Checkpoint, Relabel, LabelErasure, Unknown:
+	case Open, Transition, Put, Edit, Redact, Remove, Set, Adjust, TextEdit, Claim, Complete, Deadline, Checkpoint, Relabel, LabelErasure, Unknown:
 	}
-	return m.Forgotten && !m.Known.Covers(op.Dot)
+	return m.Forgotten && op.Fate != Removed && !m.Known.Covers(op.Dot)
 }
 
 // Forgotten reports whether the session was erased only because it had been over for

@@ -28,3 +28,9 @@ const (
 	MaxContextBytes   = 8 << 20 // paths and values together
 	ContextValueBytes = 64      // what each value counts beside its path and its bytes
 )
+
+// Bounds of a removal.
+const (
+	MaxCleared = 50_000 // messages, values and tool calls that one commit can remove at every node
+	MaxOrdered = 1024   // messages for which an order always has room; more drafts are not compared with the stored messages
+)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -15,7 +16,9 @@ type LogEntry struct {
 	Message bool   // the slot holds a message
 	Again   bool   // another put of a message that is in an earlier slot
 	Edited  bool   // message: there is a record of edits
-	Root    bool   // message: stands at the root, whatever parent its put names
+	Root    bool   // message: stands at the root, or below Under, whatever parent its put names
+	Under   string // with Root: id of the parent that a removal gave it
+	Place   uint64 // message: its position, from 1, in the order that removals gave; 0 none
 	Called  bool   // message: results were tied to its calls
 	Caller  uint64 // message: slot of the message whose call it closes; 0 none
 	Dot     vclock.Dot
@@ -30,6 +33,7 @@ const (
 	entryOther   = 1 << 4 // Shown differs from Dot
 	entryCalled  = 1 << 5
 	entryResult  = 1 << 6 // there is a caller
+	entryPlaced  = 1 << 7 // Under and Place follow
 )
 
 func (e *LogEntry) Append(b []byte) []byte {
@@ -46,12 +50,16 @@ func (e *LogEntry) Append(b []byte) []byte {
 	set(entryOther, e.Shown != e.Dot)
 	set(entryCalled, e.Called)
 	set(entryResult, e.Caller != 0)
+	set(entryPlaced, e.Under != "" || e.Place != 0)
 	b = PackDot(append(b, flags), e.Dot)
 	if e.Shown != e.Dot {
 		b = PackDot(b, e.Shown)
 	}
 	if e.Caller != 0 {
 		b = binary.AppendUvarint(b, e.Caller)
+	}
+	if flags&entryPlaced != 0 {
+		b = binary.AppendUvarint(PackText(b, e.Under), e.Place)
 	}
 	return b
 }
@@ -69,7 +77,31 @@ func DecodeLogEntry(key, b []byte) (LogEntry, error) {
 	if flags&entryResult != 0 {
 		e.Caller = p.Uint()
 	}
+	if flags&entryPlaced != 0 {
+		e.Under, e.Place = p.Text(), p.Uint()
+	}
 	return e, p.End(key)
+}
+
+// Parent returns the id of the parent under which a message is shown.
+func (e *LogEntry) Parent(shown *Put) string {
+	if e.Root {
+		return e.Under
+	}
+	return shown.Parent
+}
+
+// Stamp returns the stamp by which a message is sorted. One that a removal has placed precedes all others.
+func (e *LogEntry) Stamp(shown *Op) clocksync.Stamp {
+	if e.Place != 0 {
+		return clocksync.Stamp{Wall: e.Place}
+	}
+	return shown.Stamp
+}
+
+// ChatKey returns the key of a message in the order of a chat.
+func (e *LogEntry) ChatKey(shown *Op) []byte {
+	return ChatKey(shown.Space, shown.Session, e.Stamp(shown), shown.Dot)
 }
 
 func LogEntryAt(r Reader, space, session string, slot uint64) (LogEntry, error) {
@@ -127,6 +159,11 @@ func LocateOther(r Reader, space, session string, m *Head, id string, applied vc
 	}
 	if rec.Slot == 0 { // the op was restored without its local slot
 		return Location{}, false, fmt.Errorf("place of message %s: %w", id, MissingError(HeadKey(space, session)))
+	}
+	if m.HasRemovals() {
+		if e, err := LogEntryAt(r, space, session, rec.Slot); !e.Message {
+			return Location{}, false, err
+		}
 	}
 	return Location{Slot: rec.Slot, Puts: []vclock.Dot{dot}}, true, nil
 }
@@ -192,7 +229,7 @@ func Successor(r Reader, space, session string, m *Head) conflict.Successor {
 	}
 }
 
-// HasMessage reports whether the session has a message of that id here. A
+// HasMessage reports whether the session has a message of that id here, or had one before a compaction. A
 // session that is not here yet has none; one that was erased or has expired is
 // refused.
 func HasMessage(r Reader, space, session, id string) (bool, error) {
@@ -203,8 +240,10 @@ func HasMessage(r Reader, space, session, id string) (bool, error) {
 	case err != nil:
 		return false, err
 	}
-	_, ok, err := LocateMessage(r, space, session, m, id)
-	return ok, err
+	if _, ok, err := LocateMessage(r, space, session, m, id); ok || err != nil {
+		return ok, err
+	}
+	return (&Source{Reader: r, Space: space, Session: session, Head: m}).Compacted(id)
 }
 
 // IDAt returns the id of the message at a slot.

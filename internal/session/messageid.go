@@ -102,5 +102,9 @@ func (op *Op) ClientKey() string {
 	if strings.HasPrefix(op.Key, againPrefix) {
 		return ""
 	}
+	if rest, reused := strings.CutPrefix(op.Key, reusedPrefix); reused {
+		_, key, _ := strings.Cut(rest, ":")
+		return key
+	}
 	return op.Key
 }

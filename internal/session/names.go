@@ -198,3 +198,9 @@ func ShownName(r Reader, space, session string) (string, error) {
 	}
 	return ExactName(session), nil
 }
+
+// NextSession returns the stored name of the generation that follows a session. The result may exceed [MaxNameBytes].
+func NextSession(session string) string {
+	name, generation := NameOf(session)
+	return SessionOf(name, generation+1)
+}

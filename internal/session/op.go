@@ -28,6 +28,8 @@ type Op struct {
 	Request  Digest          // of the request that came with Key; zero without a key
 	Imported bool            // Stamp and Actor are those of a file, see [Import]
 	Body     Body
+	Lasting  bool // it sets a Redis key without a deadline; see keydeadline.go
+	Fate     Fate // what was left of Body when the op was stored or sent
 
 	// Checkpoint, unless it is zero, names a checkpoint that the author had seen all of. Deps then leaves out origins that have not
 	// written since, and that the op does not need; see build/narrow.go.
@@ -38,7 +40,7 @@ type Op struct {
 type Digest [16]byte
 
 // Body is the closed set of changes: [Open], [Transition], [Put], [Edit],
-// [Redact], [Set], [Adjust], [TextEdit], [Claim], [Complete], [Expire], [Deadline],
+// [Redact], [Remove], [Set], [Adjust], [TextEdit], [Claim], [Complete], [Expire], [Deadline],
 // [Erase], [Erased], [Checkpoint], [Relabel], [LabelErasure] and [Unknown].
 //
 //sumtype:decl
@@ -88,7 +90,18 @@ type Open struct {
 	Labels  map[string]string
 	Context []Leaf
 	Knew    KnownErasures
+	After   Reopening
 }
+
+// Reopening says what an [Open] follows in its session.
+type Reopening uint8
+
+// The kinds of opening. Numbers are on the wire and never change meaning.
+const (
+	AfterNothing Reopening = 0
+	AfterClear   Reopening = 1 // it changes nothing, and tells followers to read the session anew
+	AfterExpiry  Reopening = 2 // it replaces the openings that its author had seen
+)
 
 // Transition moves a session to a state. Epoch is the lifecycle epoch in which
 // the move was made; a reopening counts it up and moves to Active.
@@ -113,6 +126,10 @@ type Put struct {
 	Epoch      uint64 // of the session's owner, as the author knew it; see [Owner]
 	More       []byte // JSON object of further members, such as a model's API attached; empty: none
 	Prompt     uint64 // hash of the prompt that the author was given; 0: not recorded. See [ModelPage].Prompt
+
+	// An imported message depends on all earlier ones, so these say which replies to its parent were concurrent.
+	Beside bool // it replaces no other reply
+	Stays  bool // no imported reply replaces it
 }
 
 // Edit replaces a message's content, and its metadata when that is not empty.
@@ -168,6 +185,10 @@ type Deadline struct {
 	// Unused is, with Never, the time after which the session expires if this op has seen all its other ops. Any later or
 	// concurrent write cancels that expiry. Earlier releases see only Never.
 	Unused time.Duration
+	// Lifts says, with Never, that the op only takes earlier deadlines away, so that the idle time counts again.
+	Lifts bool
+	// OfKeys says that the deadline is that of the session's Redis keys; see keydeadline.go.
+	OfKeys bool
 }
 
 // Erase removes a session for good; no op, whenever it was written, brings it back.
@@ -177,6 +198,7 @@ type Erase struct {
 	// session; see [Late].
 	Forget bool
 	// Cleared says, with Forget, that a client cleared the session. The next session of the name continues it and gets its late ops; see [CarryLate].
+	// Without Forget it says that the erasure has come over a clearing, and goes on over further ones; see erase/legacy_cleared.go.
 	Cleared bool
 	// More says that the session has more origins than one op can list: the next op of the
 	// feed is an erasure too, and lists others. Until the last one, nothing counts as late.

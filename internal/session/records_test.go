@@ -15,7 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// everyKind has an op of each kind in session s, but for those that end it.
+// everyKind has an op of each kind in session s, but for those that end or empty it.
 func everyKind(tb testing.TB) *enginetest.Replica {
 	tb.Helper()
 	r := enginetest.NewReplica(tb, "a")
@@ -29,7 +29,7 @@ func everyKind(tb testing.TB) *enginetest.Replica {
 	}
 	for _, body := range bodies {
 		switch body.(type) {
-		case session.Erase, session.Erased:
+		case session.Erase, session.Erased, session.Remove:
 			continue
 		case session.Claim:
 			claim = r.Env().Next()
@@ -64,6 +64,9 @@ func emit(r *enginetest.Replica, body session.Body) {
 func TestPurgeLeavesNoRecord(t *testing.T) {
 	t.Parallel()
 	r := everyKind(t)
+	emit(r, session.Remove{Messages: []string{"m1"}})
+	emit(r, session.Redact{Message: "m1"})
+	emit(r, session.Remove{Scope: session.AllExpired})
 	emit(r, session.Erase{})
 	emit(r, session.Erased{})
 	enginetest.PurgeAll(t, r)
@@ -78,8 +81,8 @@ func TestPurgeLeavesNoRecord(t *testing.T) {
 // lookups are kinds of records that only help to find others.
 var lookups = map[byte]bool{
 	session.RecMessage: true, session.RecKey: true, session.RecEpoch: true, session.RecCallID: true, session.RecResults: true, session.RecUnknown: true,
-	session.RecSystem: true,
-	session.RecSkip:   true,
+	session.RecSystem: true, session.RecWithdrawn: true,
+	session.RecSkip: true,
 }
 
 // A record of a session counts in its digest and in its copy, unless it is a lookup.
@@ -109,7 +112,7 @@ func TestDigestAndCopyHaveEveryRecord(t *testing.T) {
 			counts[kind] = counts[kind] || err != nil || enginetest.Marshal(t, got) != enginetest.Marshal(t, whole)
 		}
 		for kind, counted := range counts {
-			if counted == lookups[kind] {
+			if counted == lookups[kind] && (name != "copy" || kind != session.RecMessage) { // a copy looks up the replies of a fork
 				t.Errorf("records of kind %q: counted in the %s: %v, lookup: %v", kind, name, counted, lookups[kind])
 			}
 		}

@@ -1,6 +1,10 @@
 package session
 
-import "github.com/causeway-sync/causeway/vclock"
+import (
+	"slices"
+
+	"github.com/causeway-sync/causeway/vclock"
+)
 
 // Renaming maps messages and ops that were written again under another dot to their new names. It leaves other names unchanged.
 type Renaming struct {
@@ -23,6 +27,16 @@ func (x Edit) renamed(r Renaming) Body {
 
 func (x Redact) renamed(r Renaming) Body {
 	x.Message = r.Message(x.Message)
+	return x
+}
+
+func (x Remove) renamed(r Renaming) Body {
+	for _, ids := range [...]*[]string{&x.Messages, &x.Keep, &x.Order} {
+		*ids = slices.Clone(*ids)
+		for i, id := range *ids {
+			(*ids)[i] = r.Message(id)
+		}
+	}
 	return x
 }
 

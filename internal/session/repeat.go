@@ -27,6 +27,9 @@ func IsRepeat(op *Op, other *Op) bool {
 		y.Request = x.Request // concurrent clearings begin the same next session, so they are one change
 		return x == y && (op.Key != "" || x.Cleared)
 	}
+	if _, adjusts := op.Body.(Adjust); adjusts && max(op.Fate, other.Fate) == Removed {
+		return op.Key != ""
+	}
 	return op.Key != "" && sameTarget(op.Body, other.Body)
 }
 
@@ -40,6 +43,8 @@ func sameTarget(a, b Body) bool {
 		return x.Message == b.(Edit).Message
 	case Redact:
 		return x == b.(Redact)
+	case Remove:
+		return slices.Equal(x.Messages, b.(Remove).Messages) && slices.Equal(x.Order, b.(Remove).Order)
 	case Transition:
 		return x.To == b.(Transition).To
 	case TextEdit:

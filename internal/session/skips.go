@@ -1,6 +1,9 @@
 package session
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+	"sort"
+)
 
 // SkipKey is the key of one end of a skip: a range of slots without live messages. See merge/skips.go.
 func SkipKey(space, session string, slot uint64) []byte {
@@ -48,7 +51,7 @@ func (rd *Source) NextLive(slot uint64, back bool, crossed func(near, far uint64
 		} else {
 			slot++
 		}
-		if slot == 0 || slot > rd.Head.Slots {
+		if slot = rd.NearestInRun(slot, back); slot == 0 || slot > rd.Head.Slots {
 			return slot, nil
 		}
 		far, err := rd.skipAt(slot)
@@ -66,4 +69,22 @@ func (rd *Source) NextLive(slot uint64, back bool, crossed func(near, far uint64
 			return slot, err
 		}
 	}
+}
+
+// NearestInRun steps over the slots that removals have left without messages, forwards or backwards. It reads nothing.
+func (rd *Source) NearestInRun(slot uint64, back bool) uint64 {
+	m := rd.Head
+	if slot >= m.Removals.Slot || m.Older.Apart {
+		return slot
+	}
+	runs := m.Line.Runs
+	switch i := sort.Search(len(runs), func(i int) bool { return runs[i].To >= slot }); {
+	case i < len(runs) && (runs[i].From <= slot || !back):
+		return max(slot, runs[i].From)
+	case !back:
+		return m.Slots + 1
+	case i > 0:
+		return runs[i-1].To
+	}
+	return 0
 }

@@ -266,7 +266,7 @@ func (s *Stub) Put(tx Tx, space, session string, m *Head) error {
 	return PutHead(tx, space, session, m)
 }
 
-// TakesStubs reports whether a session can get stubs. The chat order needs a record for each message.
+// TakesStubs reports whether a session can get stubs. The chat order and removals need a record for each message.
 func (m *Head) TakesStubs() bool {
-	return m != nil && m.Opened() && !m.Gone() && !m.HasHoles && m.Order() == Turns
+	return m != nil && m.Opened() && !m.Gone() && !m.HasHoles && !m.HasRemovals() && m.Order() == Turns
 }

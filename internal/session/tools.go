@@ -200,3 +200,6 @@ const (
 	DecidedCore  = "core"
 	DecidedLocal = "local"
 )
+
+// AppendBinary appends the stored form of l to b.
+func (l Ledger) AppendBinary(b []byte) []byte { return l.Append(b) }

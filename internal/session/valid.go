@@ -107,6 +107,8 @@ func validBody(body Body) error {
 			return errors.New("redaction without message")
 		}
 		return nil
+	case Remove:
+		return x.validate()
 	case Set:
 		return validLeaves(x.Leaves)
 	case Adjust:
@@ -149,6 +151,8 @@ func validBody(body Body) error {
 
 func (x *Open) validate() error {
 	switch {
+	case x.After > AfterExpiry || x.Knew.Inherited > clocksync.MaxWall:
+		return errors.New("opening of no known kind, or with a wrong time")
 	case x.Order > Chat:
 		return fmt.Errorf("order %d", x.Order)
 	case x.TTL < 0 || x.TTL%time.Millisecond != 0:

@@ -90,8 +90,8 @@ type Message struct {
 // Change is one op as clients see it in a list of changes, or a stretch of forgotten ones.
 type Change struct {
 	// Type is "open", "transition", "message", "edit", "redact", "context", "adjust", "text", "claim", "complete", "labels", "expiry",
-	// "expire", "erase", "erased", "repeat", "replaced" or "unknown". Spaces also have "forgotten", "checkpoint" and "erasure",
-	// late writes "damaged", and streams "arrived".
+	// "clear", "order", "expire", "erase", "erased", "repeat", "replaced" or "unknown". Spaces also have "forgotten", "checkpoint" and
+	// "erasure", late writes "damaged", and streams "arrived".
 	Type    string          `json:"type"`
 	Session string          `json:"session"`
 	Dot     string          `json:"op"`      // vclock.Dot.String
@@ -106,6 +106,10 @@ type Change struct {
 	Context json.RawMessage `json:"context,omitempty"` // open, context: merge patch; adjust: list of ops
 	Text    *TextChange     `json:"text,omitempty"`
 	Tool    *ToolChange     `json:"tool,omitempty"` // claim, complete
+	// Removed has the ids of the messages that a change of the type "clear" takes away.
+	Removed []string `json:"removed,omitempty"`
+	// Order has the ids of the messages with which the session begins after a change of the type "order".
+	Order []string `json:"order,omitempty"`
 	// Labels is the merge patch of a change of the type "labels".
 	Labels json.RawMessage `json:"labels,omitempty"`
 	// ExpiresAt is the deadline of an expiry; absent for never.

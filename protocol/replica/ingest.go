@@ -156,7 +156,7 @@ func decodeOps(f *protocol.Frame, skip int) ([]session.Op, error) {
 		if op.Dot != want || op.Space != f.Space {
 			return nil, fmt.Errorf("op %v of %s found as %v of %s: %w", op.Dot, op.Space, want, f.Space, ErrForeign)
 		}
-		if _, erased := op.Body.(session.Erased); erased != e.Hollow {
+		if session.IsHollow(&op) != e.Hollow {
 			return nil, fmt.Errorf("op %v of %s: hollow without a hollow body or the reverse: %w", want, f.Space, ErrForeign)
 		}
 		ops = append(ops, op)

@@ -42,7 +42,7 @@ func Recover(tx session.Tx, f *protocol.Frame) (sessions []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if !ready && !f.Entries[0].Hollow { // an op that was emptied shows nothing, and what it follows may be forgotten
+	if !ready && !session.ShowsErasure(&op) { // an op that was emptied shows nothing, and what it follows may be forgotten
 		return nil, fmt.Errorf("op %v of %s: %w", op.Dot, f.Space, session.ErrNotReady)
 	}
 	var stale staleSessions
@@ -52,12 +52,12 @@ func Recover(tx session.Tx, f *protocol.Frame) (sessions []string, err error) {
 	return slices.Sorted(maps.Keys(stale)), stale.rebuild(tx, f.Space)
 }
 
-// LoseContent puts a stand-in in the place of the outline that this store has of the same op. An edge leaves out a
+// LoseContent puts a stand-in or the rest of a removed op in the place of the outline that this store has of the same op. An edge leaves out a
 // content because the core holds the op, and cannot see that the core has only a stand-in. LoseContent ignores any other
 // entry.
 func LoseContent(tx session.Tx, space string, e protocol.Entry) error {
 	op, malformed := session.DecodeOp(e.Bytes)
-	if malformed != nil || !op.StandsIn() {
+	if malformed != nil || !session.IsHollow(&op) || session.ShowsErasure(&op) {
 		return nil
 	}
 	rec, _, err := session.RecordAt(tx, space, op.Dot)

@@ -369,8 +369,7 @@ func (r *Replica) again(tx session.Tx, c *cutting) error {
 		if err := erasureindex.Note(a.tx, &moved); err != nil {
 			return err
 		}
-		_, hollow := op.Body.(session.Erased)
-		if err := a.store(protocol.Entry{Bytes: b, Hash: protocol.HashOp(b), Hollow: hollow}, 0); err != nil {
+		if err := a.store(protocol.Entry{Bytes: b, Hash: protocol.HashOp(b), Hollow: session.IsHollow(&op)}, 0); err != nil {
 			return err
 		}
 	}

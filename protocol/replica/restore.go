@@ -348,13 +348,13 @@ func restoreTold(tx session.Tx, f protocol.Feed, dot vclock.Dot, chain protocol.
 	if err != nil {
 		return err
 	}
-	if _, erased := op.Body.(session.Erased); op.Dot != dot || op.Space != f.Space || e.Hollow != erased {
+	if op.Dot != dot || op.Space != f.Space || e.Hollow != session.IsHollow(&op) {
 		return ErrForeign
 	}
 	if err := restore(tx, f, dot, chain, e); err != nil {
 		return err
 	}
-	if err := stale.addIfSwapped(tx, &op); err != nil || !e.Hollow || op.StandsIn() {
+	if err := stale.addIfSwapped(tx, &op); err != nil || !session.ShowsErasure(&op) {
 		return err
 	}
 	return merge.Emptied(tx, f.Space, op.Session)
@@ -382,7 +382,7 @@ func restore(tx session.Tx, f protocol.Feed, dot vclock.Dot, chain protocol.Chai
 	if rec, err = merge.KeptOf(tx, f.Space, &op, rec); err != nil {
 		return err
 	}
-	if err := session.DropRecord(tx, f.Space, dot); err != nil {
+	if err := errors.Join(session.DropRecord(tx, f.Space, dot), merge.NoteRestored(tx, &op, rec.Slot)); err != nil {
 		return err
 	}
 	return session.PutRecord(tx, f.Space, dot, rec)

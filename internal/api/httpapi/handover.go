@@ -70,7 +70,7 @@ func (a *api) catchUp(w http.ResponseWriter, r *http.Request, name string, stay 
 		return nil // the usual case needs no subscription and no timer
 	}
 	woken := lifecycle.NewBell()
-	defer a.followName(space, id, woken.Ring)()
+	defer a.svc.Follow(space, id, woken.Ring)()
 	patience := time.NewTimer(time.Until(deadline))
 	defer patience.Stop()
 	for {

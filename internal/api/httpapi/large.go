@@ -17,7 +17,7 @@ import (
 
 // takeLarge are the calls whose bodies may carry large values.
 var takeLarge = []string{
-	"open-session", "write-together", "import-session", "patch-context", "append-messages", "edit-message", "complete-tool",
+	"open-session", "write-together", "compact-session", "import-session", "patch-context", "append-messages", "edit-message", "complete-tool",
 }
 
 // bodyLimit returns how large the body of a call may be.

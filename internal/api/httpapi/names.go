@@ -1,9 +1,12 @@
 package httpapi
 
 import (
+	"cmp"
+	"errors"
 	"net/http"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -36,13 +39,15 @@ func called(r *http.Request) string {
 	return name
 }
 
-// followName calls moved after each change of a session, and when its name is used again.
-func (a *api) followName(space, id string, moved func()) (stop func()) {
-	name, generation := session.NameOf(id)
-	stopped := a.svc.Follow(space, id, moved)
-	stopNext := a.svc.Follow(space, session.SessionOf(name, generation+1), moved)
-	return func() {
-		stopped()
-		stopNext()
+// serveByName serves a request. A read is served again if its session was cleared in the legacy way since the name was looked up.
+func (a *api) serveByName(w http.ResponseWriter, r *http.Request, rt *route.Route, name string) error {
+	for {
+		located, err := r.PathValue("session"), rt.Serve(w, r)
+		if !errors.Is(err, session.ErrSessionErased) || r.Method != http.MethodGet || rt.Plain || r.URL.Query().Has("wait") {
+			return err
+		}
+		if failed := a.locate(r, name); failed != nil || r.PathValue("session") == located {
+			return cmp.Or(failed, err)
+		}
 	}
 }

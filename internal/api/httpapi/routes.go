@@ -110,7 +110,7 @@ func (a *api) serving(rt route.Route, count *metrics.Route) http.HandlerFunc {
 			}
 		}()
 		if err == nil {
-			err = stay.judge(rt.Serve(w, stay.staying(r)))
+			err = stay.judge(a.serveByName(w, stay.staying(r), &rt, name))
 		}
 		if err = problem.CutShort(r.Context(), err); err != nil {
 			status = problem.From(err).Status

@@ -66,13 +66,7 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 				return problem.New("too_large", "more than %d writes", MaxTogether).At(name).WithLimit(MaxTogether)
 			}
 			at := "writes[" + strconv.Itoa(i) + "]"
-			cmd := whole
-			if cmd.Key != "" {
-				cmd.Key += "/" + strconv.Itoa(i)
-			}
-			if cmd.KeyToo != "" {
-				cmd.KeyToo += "/" + strconv.Itoa(i)
-			}
+			cmd := partOf(whole, i)
 			if err := a.readWrite(r.Context(), rd, v, at, &cmd); err != nil {
 				return fmt.Errorf("%s: %w", at, err)
 			}
@@ -102,10 +96,24 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 		for _, m := range all[i].Messages {
 			one.Messages = append(one.Messages, m.ID)
 		}
+		if len(all[i].Order) > len(one.Messages) { // some of the messages were kept
+			one.Messages = all[i].Order
+		}
 		answer.Writes = append(answer.Writes, one)
 	}
 	_, status := writeStatus(w, last, http.StatusOK)
 	return exchange.Reply(w, status, &answer)
+}
+
+// partOf returns the command for one write of a request, which has an idempotency key of its own.
+func partOf(cmd session.Command, i int) session.Command {
+	if cmd.Key != "" {
+		cmd.Key += "/" + strconv.Itoa(i)
+	}
+	if cmd.KeyToo != "" {
+		cmd.KeyToo += "/" + strconv.Itoa(i)
+	}
+	return cmd
 }
 
 // writeAll has the service carry out the writes. A gap in any of their sessions counts for all.
@@ -173,6 +181,7 @@ func (a *api) readWrite(ctx context.Context, rd parse.Reader, b []byte, at strin
 	if cmd.Session, err = a.svc.Locate(ctx, cmd.Space, name); err != nil {
 		return err
 	}
+	cmd.ByName = !session.IsExact(name)
 	cmd.Do, err = parse.Action(kind, message, body)
 	if open, ok := cmd.Do.(session.OpenSession); ok {
 		open.Renew = !session.IsExact(name)

@@ -29,8 +29,12 @@ func TestToolCalls(t *testing.T) {
 		}
 		return w.Header()
 	}
+	if w := f.do(request("POST", at("s-1", "tools/c%2F9/claim"), `{"by":"x"}`)); !strings.Contains(w.Body.String(), "tool_call_unknown") {
+		t.Errorf("claim of a redacted call: %d %s", w.Code, w.Body)
+	}
+	f.must(t, "POST", at("s-1", "messages"), `{"id":"m-3","role":"assistant","tool_calls":[{"id":"c-8","function":{"name":"f"}},{"id":"c/9","function":{"name":"f"}}]}`)
 	ask("GET", "tools/c%2F9", "", 200)
-	if got.Status != "open" || got.Key != "m-2:2" {
+	if got.Status != "open" || got.Key != "m-3:1" {
 		t.Errorf("before: %+v", got)
 	}
 	h := ask("POST", "tools/c%2F9/claim", ``, 201, "Causeway-Actor", "agent 1")
@@ -62,6 +66,7 @@ func TestToolCalls(t *testing.T) {
 func TestMembersOfAToolClaim(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
+	f.must(t, "POST", at("s-1", "messages"), `{"role":"assistant","tool_calls":[{"id":"c/9","function":{"name":"f"}}]}`)
 	post := func(verb, body string, want []string, headers ...string) (id string) {
 		t.Helper()
 		w := f.do(request("POST", at("s-1", "tools/c%2F9/"+verb), body, headers...))

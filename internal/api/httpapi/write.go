@@ -21,7 +21,7 @@ func (a *api) command(r *http.Request, body []byte) (session.Command, service.Du
 	if err != nil {
 		return session.Command{}, "", err
 	}
-	cmd := session.Command{Space: space, Session: id}
+	cmd := session.Command{Space: space, Session: id, ByName: id != "" && r.PathValue(exactName) == ""}
 	if cmd.Actor, err = access.ActorOf(r); err != nil {
 		return cmd, "", err
 	}

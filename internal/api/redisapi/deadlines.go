@@ -60,7 +60,7 @@ func (t *txn) deadlines(h *held) (map[string]int64, error) {
 		}
 	}
 	some, err := t.hasList(h)
-	if some || h.others && !t.lapsed(h.parts[conversation]) {
+	if some || (h.others || h.awaited) && !t.lapsed(h.parts[conversation]) {
 		all[conversation] = h.deadline(conversation)
 	}
 	return all, err
@@ -139,6 +139,11 @@ func (t *txn) settle(name, part string, until int64) error {
 		if last != never {
 			do = session.SetExpiry{At: time.UnixMilli(last)}
 		}
+		if last != never && !talks {
+			if do.OfKeys, err = t.ofKeys(h); err != nil {
+				return err
+			}
+		}
 		if err := t.write(name, do, func(*held) {}); err != nil {
 			return err
 		}
@@ -200,6 +205,9 @@ func (t *txn) ready(key []byte) error {
 	if some, err := t.hasList(h); err != nil || some {
 		return err
 	}
+	if awaits, err := t.awaitsConversation(h); awaits && h.messages == 0 && len(h.parts) == 0 || err != nil { // its expiry stays
+		return err
+	}
 	if err := t.endList(at.session, at.part); err != nil {
 		return err
 	}
@@ -220,6 +228,17 @@ func (t *txn) readyValue(key []byte) error {
 	if err != nil || !h.there {
 		return err
 	}
+	some, err := t.hasList(h)
+	if err != nil {
+		return err
+	}
+	awaits, err := t.awaitsConversation(h)
+	if awaits && !some { // the session must outlast the key
+		err = t.write(at.session, session.PatchContext{Patch: encode(map[string]any{root: map[string]any{awaited: map[string]any{"apart": true}}})}, nil)
+	}
+	if err != nil {
+		return err
+	}
 	p := h.parts[at.part]
 	if p != nil && (p.Until != 0 || p.List) {
 		if err := t.wipe(at.session, at.part); err != nil {
@@ -227,8 +246,7 @@ func (t *txn) readyValue(key []byte) error {
 		}
 		p = nil
 	}
-	some, err := t.hasList(h)
-	if err == nil && some && (p == nil || !p.Apart) {
+	if (some || awaits) && (p == nil || !p.Apart) {
 		err = t.patch(key, map[string]any{"apart": true}, func(p *part) { p.Apart = true })
 	}
 	if err != nil || h.expires == nil || h.idle {

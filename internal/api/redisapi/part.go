@@ -13,7 +13,7 @@ import (
 )
 
 // root is the member of a session's context that holds the parts.
-const root = "redis"
+const root = session.KeysMember
 
 // part is what the context of a session says of one key.
 type part struct {

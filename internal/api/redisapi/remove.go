@@ -9,8 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
-// kept is how long the empty session stays of which a key was deleted: what other sites wrote
-// meanwhile comes to it.
+// kept is how long the empty session of a deleted key stays, unless somebody writes to it.
 const kept = 24 * time.Hour
 
 func del(t *txn, args [][]byte) (any, error) {
@@ -63,13 +62,16 @@ func (t *txn) remove(name string, parts map[string]bool) error {
 		if err != nil {
 			return err
 		}
-		alone = !some
+		alone = !some && !h.awaited
 	}
 	// A client that may overwrite a value may also delete it. Without the right to erase, the session stays.
 	if alone && (parts[conversation] || t.may(h, session.ClearSession{}) == nil) {
 		expiry := session.SetExpiry{In: kept, IfUnused: true}
 		if h.expires != nil && !h.idle && !parts[conversation] { // a concurrent INCR must not make a rate limit permanent
 			expiry = session.SetExpiry{In: max(kept, h.expires.Sub(t.now))}
+			if expiry.OfKeys, err = t.ofKeys(h); err != nil {
+				return err
+			}
 		}
 		if err := t.write(name, session.ClearSession{}, nil); err != nil {
 			return err

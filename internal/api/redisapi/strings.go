@@ -106,7 +106,10 @@ func (t *txn) vacate(key []byte, kind string) (*part, error) {
 }
 
 // put writes a string, whatever was there. Additions to the former one are dropped, and its deadline stays.
-func (t *txn) put(key, value []byte) error {
+func (t *txn) put(key, value []byte) error { return t.putString(key, value, false) }
+
+// putString is put. lasting marks the write as that of a SET without a deadline.
+func (t *txn) putString(key, value []byte, lasting bool) error {
 	p, err := t.vacate(key, kindString)
 	if err != nil {
 		return err
@@ -114,6 +117,10 @@ func (t *txn) put(key, value []byte) error {
 	stored, do := t.prepared.stored, t.prepared.do
 	if p.Added != nil || !t.prepared.sets(key, value) {
 		stored, do = stringPatch(key, value, p.Added)
+	}
+	if lasting {
+		t.lasting = do.Patch
+		defer func() { t.lasting = nil }()
 	}
 	return t.writePatch(key, do, func(p *part) { p.String, p.Added = stored, p.Added.on(stored) })
 }
@@ -206,7 +213,13 @@ func set(t *txn, args [][]byte) (any, error) {
 	if s.expiry == "KEEPTTL" && p != nil {
 		until = t.deadlineOf(h, placeOf(string(key)))
 	}
-	if err := t.put(key, args[1]); err != nil {
+	lasting := until == never
+	if lasting {
+		if lasting, err = t.lasts(h); err != nil {
+			return nil, err
+		}
+	}
+	if err := t.putString(key, args[1], lasting); err != nil {
 		return nil, err
 	}
 	if err := t.expire(key, until); err != nil || s.get {

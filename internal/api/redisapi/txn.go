@@ -1,6 +1,7 @@
 package redisapi
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -36,6 +37,7 @@ type txn struct {
 	trail   trail
 	undo    undo
 
+	lasting  []byte      // the patch of a SET without a deadline
 	prepared preparedSet // for the present command; mostly zero
 
 	noRollout map[string]bool // sessions that the present command has found to hold no rollout
@@ -70,9 +72,11 @@ type held struct {
 	messages int              // those that were taken away included
 	parts    map[string]*part // nobody changes them
 	others   bool             // there is more than what clients of Redis wrote, beside messages
+	awaited  bool             // it has the part [awaited]
 	feed     bool             // it holds the position of a change feed
 	blank    bool             // its large values were not read; see [txn.blind]
 	size     int              // about
+	restated restated
 }
 
 // encode is for values that can always be encoded.
@@ -194,7 +198,10 @@ func (t *txn) look(name, id string, version vclock.Vector) (*held, error) {
 			h.markFiled(name, stored)
 		}
 	}
-	return h, nil
+	h.awaited = h.parts[awaited] != nil
+	h.others = h.others || h.awaited && h.messages == 0
+	delete(h.parts, awaited)
+	return h, t.restate(h, head)
 }
 
 // get gives what is held of a key of a kind; the part is nil if the key does not exist. Another kind is an error.
@@ -284,12 +291,16 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 			return err
 		}
 	}
+	if err := t.storeRestated(h); err != nil {
+		return err
+	}
 	done, err := t.say(h.id, do)
 	delete(t.held, name)
 	if err != nil || after == nil {
 		return err
 	}
 	next := *h
+	next.restated = restated{}
 	if _, sets := do.(session.SetExpiry); sets || h.expires != nil { // a write moves an idle time, and cancels the expiry after a DEL
 		if next.expires, next.idle, err = session.ExpiryOf(t, t.space, done.Session); err != nil {
 			return err
@@ -313,6 +324,9 @@ func (t *txn) say(id string, do session.Action) (done writes.Answer, err error) 
 		return done, err
 	}
 	cmd := session.Command{Space: t.space, Session: id, Do: do, Parsed: t.prepared.parsed}
+	if patch, is := do.(session.PatchContext); is {
+		cmd.Lasting = bytes.Equal(patch.Patch, t.lasting)
+	}
 	done, err = t.w.Write(cmd)
 	t.wrote = t.wrote || !lacksRight(err)
 	name, _ := session.NameOf(id)
@@ -328,7 +342,7 @@ func (t *txn) say(id string, do session.Action) (done writes.Answer, err error) 
 	return done, err
 }
 
-// begin opens a session, or the next one of the name if the last one is over.
+// begin opens a session, or uses one again that is over.
 func (t *txn) begin(h *held, name string) (err error) {
 	steps := []session.Action{session.OpenSession{Renew: true}}
 	if h.expires != nil { // its deadline has come, and nobody has noticed yet

@@ -11,7 +11,7 @@ type Section string
 
 // The sections.
 const (
-	Size     Section = "size"     // asked before the streams are resized
+	Size     Section = "size"     // asked before the streams are resized, and to find older nodes
 	Progress Section = "progress" // asked before a stream is compacted
 	Members  Section = "members"  // asked by administration; only nodes with a certificate answer
 )
@@ -33,6 +33,9 @@ type State struct {
 	// Size
 	StreamBytes int64    `json:"stream_bytes,omitempty"` // as configured
 	Applied     []uint64 `json:"applied,omitempty"`      // by partition: the last message that the store has
+
+	Removes bool   `json:"removes,omitempty"` // the node applies removals within a session
+	Legacy  string `json:"legacy,omitempty"`  // why the cluster must not write those, as far as this node itself knows
 
 	// Progress
 	Position streams.Position `json:"position,omitzero"`  // of the store in the partition's stream

@@ -266,3 +266,15 @@ func (r *Reports) TellLeft(name string) {
 		r.cfg.Log.Debug("other core nodes are not told that a node has gone", slog.Any("error", err))
 	}
 }
+
+// Older returns the first edge, by name, whose last report came from a release that applies no removals, or "".
+func (r *Reports) Older() (first string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for name, h := range r.heard {
+		if !h.Removes && (first == "" || name < first) {
+			first = name
+		}
+	}
+	return first
+}

@@ -116,7 +116,8 @@ func (a *Controller) ClassOfFrames(frames []*protocol.Frame) store.Class {
 			}
 			op, err := session.DecodeOp(f.Entries[i].Bytes) // what is wrong with an op is for the replica to say
 			_, request := op.Body.(session.LabelErasure)
-			if _, is := op.Body.(session.Erase); (is || request) && err == nil {
+			_, removes := op.Body.(session.Remove)
+			if _, is := op.Body.(session.Erase); (is || request || removes) && err == nil {
 				erases = true
 			}
 		}

@@ -90,13 +90,29 @@ func (c *Compactor) eraseFiles(ctx context.Context, notes []purge.Note) error {
 // compactStore copies the whole store if damage is in the way: a copy leaves damaged files behind.
 func (c *Compactor) compactStore(ctx context.Context, selected selection, rest func(time.Duration) time.Duration) error {
 	s := c.opt.Store
-	emptied := s.Update(ctx, store.Erase, purge.EmptyEvidence)
+	emptied := errors.Join(s.Update(ctx, store.Erase, purge.EmptyEvidence), c.dropSearch(ctx, selected.notes))
 	err := c.opt.Seen(s.Compact(ctx, selected, rest))
 	if errors.Is(err, store.ErrValueFile) || errors.Is(err, session.ErrCorrupt) {
 		c.opt.Log.Warn("the whole store is copied because of damage", slog.Any("error", err))
 		err = s.Rewrite(ctx, rest)
 	}
 	return errors.Join(emptied, err)
+}
+
+// dropSearch deletes the search records of the noted sessions, which may still have redacted text. The next search makes them again.
+func (c *Compactor) dropSearch(ctx context.Context, notes []purge.Note) error {
+	for some := range slices.Chunk(notes, lookAtNotes) {
+		err := c.opt.Store.Update(ctx, store.Erase, func(tx session.Tx) (err error) {
+			for i := 0; i < len(some) && err == nil; i++ {
+				err = session.DropSearch(tx, some[i].Space, some[i].Session)
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // convert writes all data again, with the present key.

@@ -1,6 +1,7 @@
 package filekeeper
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -65,6 +66,9 @@ func (k *Keeper) PutFile(ctx context.Context, space, id string, from io.Reader, 
 		return service.File{}, k.told(err)
 	}
 	k.stored(f, size)
+	if err := k.noteAgain(f); err != nil {
+		return service.File{}, k.told(err)
+	}
 	return k.show(f, files.Entry{ID: f.ID, Size: size, Since: k.node.Wall(), Waits: true})
 }
 
@@ -84,11 +88,15 @@ func (k *Keeper) Files(ctx context.Context, space, id string) ([]service.File, e
 		return nil, err
 	}
 	entries, err := k.disk.List(space, id)
-	if err != nil {
+	removed, unread := k.removedFiles(space, id)
+	if err = cmp.Or(err, unread); err != nil {
 		return nil, k.told(err)
 	}
 	var all []service.File
 	for _, e := range entries {
+		if _, gone := removed[e.ID]; gone {
+			continue
+		}
 		f, err := k.show(protocol.File{Space: space, Session: id, ID: e.ID}, e)
 		if err != nil && !errors.Is(err, refusal.ErrNoFile) && !errors.Is(err, refusal.ErrFileDamaged) {
 			return nil, err
@@ -117,7 +125,9 @@ func (k *Keeper) OpenFile(ctx context.Context, space, id, name string) (service.
 	if err := k.node.Readable(ctx, space, id); err != nil {
 		return nil, err
 	}
-	if !protocol.ValidFileID(name) {
+	if removed, err := k.removedFiles(space, id, name); err != nil {
+		return nil, k.told(err)
+	} else if len(removed) > 0 || !protocol.ValidFileID(name) {
 		return nil, fmt.Errorf("%.80q: %w", name, refusal.ErrNoFile)
 	}
 	f := protocol.File{Space: space, Session: id, ID: name}
@@ -158,8 +168,9 @@ func (k *Keeper) Upload(ctx context.Context, space, id, upload string, at int64,
 	}
 	if f.ID != "" {
 		k.stored(f, held)
+		err = k.told(k.noteAgain(f))
 	}
-	return held, f.ID, nil
+	return held, f.ID, err
 }
 
 // DescribeUpload implements [service.FileStore].

@@ -25,6 +25,11 @@ func (k *Keeper) Erase(space, id string) error {
 
 func (k *Keeper) dropAllBut(space, id string, keep map[string]bool) error {
 	err := k.disk.DropAllBut(space, id, keep)
+	for key := range k.again.Range {
+		if f := key.(protocol.File); f.Space == space && f.Session == id {
+			k.again.Delete(f)
+		}
+	}
 	k.mu.Lock()
 	k.waiting = slices.DeleteFunc(k.waiting, func(w fileWaiting) bool { return w.Space == space && w.Session == id && !keep[w.ID] })
 	k.mu.Unlock()
@@ -85,6 +90,9 @@ func (k *Keeper) add(part protocol.FilePart, waits bool) (held int64, whole bool
 	held, whole, err = k.disk.Add(part, waits)
 	switch {
 	case !k.erased(part.Space, part.Session):
+		if whole && slices.Contains(k.releasedOf(part.Space, part.Session), part.ID) {
+			k.Changed(part.Space, part.Session)
+		}
 	case k.takesNothing(part.Space, part.Session):
 		return 0, false, k.unlessErased(part.Space, part.Session, err)
 	default:

@@ -88,6 +88,7 @@ type Keeper struct {
 	demands *demands
 
 	storing  atomic.Int64   // requests of clients that are storing a file now
+	again    sync.Map       // by protocol.File, a slot; see [Keeper.cameAfter]
 	scanned  atomic.Bool    // the disk was looked through since the start, so waiting is whole
 	compare  lifecycle.Bell // has a value when the files are to be compared with other nodes
 	mending  lifecycle.Bell // has a value when a file was found damaged
@@ -97,14 +98,15 @@ type Keeper struct {
 	tellEdge atomic.Pointer[func(subject string, data []byte) error] // nil at an edge
 	abroad   atomic.Pointer[abroad]                                  // nil unless this is a core node of a cluster with regions
 
-	mu      sync.Mutex // guards what follows
-	waiting []fileWaiting
-	enough  int                     // core nodes that are to have a file
-	come    map[lifecycle.Bell]bool // are told when there is a new one
-	touched map[[2]string]bool      // sessions that changed
-	wanted  chan [2]string          // sessions whose files somebody is about to want
-	way     *Way                    // nil: the node has no core, or is the only core node
-	others  func() []string         // the core nodes at the other end of way
+	mu       sync.Mutex // guards what follows
+	waiting  []fileWaiting
+	enough   int                     // core nodes that are to have a file
+	come     map[lifecycle.Bell]bool // are told when there is a new one
+	released map[[2]string][]string  // by space and session; see [Keeper.Release]
+	touched  map[[2]string]bool      // sessions that changed
+	wanted   chan [2]string          // sessions whose files somebody is about to want
+	way      *Way                    // nil: the node has no core, or is the only core node
+	others   func() []string         // the core nodes at the other end of way
 	// fetching has a file that is fetched now; its channel is closed afterwards.
 	fetching map[protocol.File]chan struct{}
 	sought   map[protocol.File]bool      // files that another node asked for in vain lately
@@ -121,7 +123,7 @@ func New(cfg Config, n Node) *Keeper {
 		come: make(map[lifecycle.Bell]bool), touched: make(map[[2]string]bool), wanted: make(chan [2]string, 64),
 		fetching: make(map[protocol.File]chan struct{}), sought: make(map[protocol.File]bool),
 		pinned: make(map[protocol.File]int), damaged: make(map[protocol.File]time.Time)}
-	k.disk = &files.Store{Dir: cfg.Dir, Keys: cfg.Keys, Room: k.roomFor, Damaged: k.foundDamaged}
+	k.disk = &files.Store{Dir: cfg.Dir, Keys: cfg.Keys, Room: k.roomFor, Damaged: k.foundDamaged, Again: func(f protocol.File) { k.again.LoadOrStore(f, uint64(0)) }}
 	k.prefetch = newPrefetcher(k)
 	if k.peers() > 0 && !k.disk.WasComplete(n.Incarnation()) {
 		k.lacks = notCompared

@@ -53,7 +53,10 @@ func (k *Keeper) offerAll(ctx context.Context) {
 	k.offers -= asked
 }
 
-var errNoCore = errors.New("no core node can be reached")
+var (
+	errNoCore = errors.New("no core node can be reached")
+	errBehind = errors.New("the op that has removed a file at the core may still be on its way")
+)
 
 // offer asks core nodes about each confirmed file behind a cursor, and sends again what they lack. It returns how far
 // it came.
@@ -68,6 +71,9 @@ func (k *Keeper) offer(ctx context.Context, after string, cores func() []string)
 		}
 		if !f.Waits && k.wayToCore().takes(f.Space) {
 			safe, err := k.confirmed(ctx, f, cores())
+			if err == nil && !safe && k.node.Behind(f.Space) {
+				err = errBehind
+			}
 			if err == nil && !safe {
 				_, err = k.sendIfNeeded(f, &tidied)
 			}
@@ -85,6 +91,9 @@ func (k *Keeper) sendIfNeeded(f files.Stored, tidied *files.Session) (needed boo
 	if *tidied != f.Session {
 		*tidied = f.Session
 		k.Tidy(f.Space, f.Session.ID)
+	}
+	if removed, err := k.removedFiles(f.Space, f.Session.ID, f.File().ID); len(removed) > 0 || err != nil {
+		return false, err
 	}
 	return k.sendAgain(f.File())
 }

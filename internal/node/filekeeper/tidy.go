@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"math"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -129,7 +130,14 @@ func (k *Keeper) dropUnneeded(space, id string) error {
 		return k.dropAllBut(space, id, need.named)
 	}
 	for _, e := range entries {
-		if f := (protocol.File{Space: space, Session: id, ID: e.ID}); !need.keeps(e.ID, time.Since(e.Since)) {
+		f, age := protocol.File{Space: space, Session: id, ID: e.ID}, time.Since(e.Since)
+		if need.known && k.unrelease(f) {
+			age = math.MaxInt64
+		}
+		if age > filesGrace || !need.keeps(e.ID, age) {
+			k.again.Delete(f)
+		}
+		if !need.keeps(e.ID, age) {
 			k.forget(f)
 			if err := k.disk.Drop(f); err != nil {
 				return err
@@ -149,11 +157,12 @@ type fileNeed struct {
 	named map[string]bool // by id
 	// referred are files of large values whose ops are here. If such a file is not named, its values were replaced.
 	referred map[string]bool
+	removed  map[string]views.RemovedFile
 }
 
 // keeps reports whether a file that was stored so long ago is needed. A young one may still be named by a message.
 func (n fileNeed) keeps(id string, age time.Duration) bool {
-	return n.named[id] || !n.gone && (!n.known || age <= filesGrace && !n.referred[id])
+	return n.named[id] || n.removed[id].Expired || !n.gone && (!n.known || age <= filesGrace && !n.referred[id])
 }
 
 func (k *Keeper) needOf(space, id string) (need fileNeed, err error) {
@@ -164,6 +173,9 @@ func (k *Keeper) needOf(space, id string) (need fileNeed, err error) {
 		}
 		if err == nil && !need.gone {
 			need.referred, err = views.FilesReferred(r, space, id)
+		}
+		if err == nil {
+			need.removed, err = views.FilesRemoved(r, space, id)
 		}
 		own := func(o vclock.Origin) bool { return o.Node() == k.cfg.Node }
 		waits, bad := replica.Waiting(r, space, id, own) // what waits may name further ones

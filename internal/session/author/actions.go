@@ -27,7 +27,7 @@ func (w *author) takeCheckpoint(x session.Checkpoint) ([]session.Body, error) {
 
 // deadlineFor makes the op's body; present is the node's time.
 func deadlineFor(do *session.SetExpiry, present clocksync.Stamp) session.Deadline {
-	x := session.Deadline{After: do.In, Never: do.Never}
+	x := session.Deadline{After: do.In, Never: do.Never, Lifts: do.Lifts && do.Never, OfKeys: do.OfKeys && !do.Never}
 	if !do.At.IsZero() {
 		x.After = do.At.Sub(present.Time())
 	}
@@ -102,6 +102,9 @@ func (w *author) completeTool(do *session.CompleteTool) ([]session.Body, error) 
 		return nil, err
 	}
 	at, ok := l.Find(do.Claim)
+	if !ok && w.Head.WasCleared() {
+		return nil, fmt.Errorf("claim %v was cleared: %w", do.Claim, session.ErrNoClaim)
+	}
 	if !ok {
 		return nil, session.MissingError(session.NamedKey(w.Cmd.Space, w.Cmd.Session, session.RecTool, claim.Key))
 	}
@@ -125,25 +128,20 @@ func (w *author) completeTool(do *session.CompleteTool) ([]session.Body, error) 
 	return one(session.Complete{Claim: do.Claim, Result: do.Result, Failed: do.Failed}), nil
 }
 
-func (w *author) open(do *session.OpenSession) ([]session.Body, error) {
-	ttl, err := session.WholeMillis(do.TTL)
+func opening(r session.Reader, space string, do *session.OpenSession) (x session.Open, err error) {
+	x = session.Open{Order: do.Order, Labels: do.Labels}
+	if x.TTL, err = session.WholeMillis(do.TTL); err != nil {
+		return x, err
+	}
+	if x.Knew, err = session.ErasuresKnownFor(r, space, x.Labels); err != nil || len(do.Context) == 0 {
+		return x, err
+	}
+	object, err := session.ParseObject(do.Context)
 	if err != nil {
-		return nil, err
+		return x, fmt.Errorf("context: %w", err)
 	}
-	x := session.Open{Order: do.Order, TTL: ttl, Labels: do.Labels}
-	if x.Knew, err = session.ErasuresKnownFor(w.Tx, w.Cmd.Space, x.Labels); err != nil {
-		return nil, err
-	}
-	if len(do.Context) > 0 {
-		object, err := session.ParseObject(do.Context)
-		if err != nil {
-			return nil, fmt.Errorf("context: %w", err)
-		}
-		if x.Context, err = session.ObjectLeaves(object); err != nil {
-			return nil, err
-		}
-	}
-	return one(x), nil
+	x.Context, err = session.ObjectLeaves(object)
+	return x, err
 }
 
 func (w *author) move(to string) ([]session.Body, error) {

@@ -1,6 +1,7 @@
 package author
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/causeway-sync/causeway/clocksync"
@@ -28,15 +29,18 @@ func Run(tx session.Tx, env build.Env, cmd session.Command) (session.Written, er
 	if err == nil {
 		err = checkPresent(&cmd, tx)
 	}
-	if do, opens := cmd.Do.(session.OpenSession); err == nil && opens && do.Renew {
-		cmd.Session, err = renewed(tx, cmd)
-	}
 	if err != nil {
 		return session.Written{}, err
 	}
 	m, err := session.HeadAt(tx, cmd.Space, cmd.Session)
+	if err == nil && cmd.ByName {
+		cmd.Session, m, err = session.Continuation(tx, cmd.Space, cmd.Session, m)
+	}
 	if err != nil {
 		return session.Written{}, err
+	}
+	if do, opens := cmd.Do.(session.OpenSession); opens && do.Renew {
+		return openAgain(tx, env, cmd, m, &do)
 	}
 	if _, clears := cmd.Do.(session.ClearSession); clears {
 		return clearSession(tx, env, cmd, m)
@@ -66,6 +70,9 @@ func Run(tx session.Tx, env build.Env, cmd session.Command) (session.Written, er
 func authorOnce(tx session.Tx, env build.Env, cmd session.Command, m *session.Head, patch *session.ParsedPatch) (session.Written, error) {
 	if cmd.Said != nil && cmd.Said.Op != "" {
 		cmd.Key, cmd.Request = session.ImportedPrefix+cmd.Said.Op, session.Digest{}
+	}
+	if err := (&session.Source{Reader: tx, Space: cmd.Space, Session: cmd.Session, Head: m}).UseStoredKeys(&cmd); err != nil {
+		return session.Written{}, err
 	}
 	written, known, partly, err := build.Replay(tx, &cmd, m)
 	if known && err == nil {
@@ -137,10 +144,14 @@ type author struct {
 func (w *author) bodies() ([]session.Body, error) {
 	switch do := w.Cmd.Do.(type) {
 	case session.OpenSession:
-		return w.open(&do)
+		x, err := opening(w.Tx, w.Cmd.Space, &do)
+		return one(x), err
 	case session.Move:
 		return w.move(do.To)
 	case session.Append:
+		if rw := w.Cmd.Rewrite; rw != nil && rw.Plan != nil {
+			return w.appendPlanned(do.Messages, rw.Plan)
+		}
 		return w.appendMessages(do.Messages)
 	case session.EditMessage:
 		return one(session.Edit{Message: do.ID, Content: do.Content, Metadata: do.Metadata}), w.editable(do.ID)
@@ -180,25 +191,32 @@ func (w *author) bodies() ([]session.Body, error) {
 
 func one(body session.Body) []session.Body { return []session.Body{body} }
 
-// renewed returns the session that cmd opens: the one that it names, or the next
-// generation of the name if that one is over. A retry gets its first answer, as long as
-// that is kept. A name that is too long for a further generation stays with its last one.
-func renewed(r session.Reader, cmd session.Command) (string, error) {
-	for {
-		m, err := session.HeadAt(r, cmd.Space, cmd.Session)
-		if err != nil || m == nil || !m.Gone() && !m.Expired() {
-			return cmd.Session, err
+// openAgain opens a name whose session may be over. An expired session is used again if that is possible. Otherwise the next
+// generation of the name is opened, unless the name is too long for one. A retry gets its first answer, as long as that is kept.
+func openAgain(tx session.Tx, env build.Env, cmd session.Command, m *session.Head, do *session.OpenSession) (session.Written, error) {
+	for m != nil && (m.Gone() || m.Expired()) {
+		known, err := views.KnownKey(tx, cmd)
+		if err != nil {
+			return session.Written{}, err
 		}
-		if known, err := views.KnownKey(r, cmd); known || err != nil {
-			return cmd.Session, err
+		if !known && !m.Gone() {
+			if written, err := reuseExpired(tx, env, cmd, m, do); !errors.Is(err, errNotInPlace) {
+				return written, err
+			}
 		}
-		name, generation := session.NameOf(cmd.Session)
-		next := session.SessionOf(name, generation+1)
-		if len(next) > session.MaxNameBytes {
-			return cmd.Session, nil
+		next := session.NextSession(cmd.Session)
+		if known || len(next) > session.MaxNameBytes {
+			break
 		}
 		cmd.Session = next
+		if m, err = session.HeadAt(tx, cmd.Space, next); err != nil {
+			return session.Written{}, err
+		}
 	}
+	if m != nil && m.Gone() {
+		return session.Written{}, session.ErrSessionErased
+	}
+	return authorOnce(tx, env, cmd, m, nil)
 }
 
 // checkPresent refuses a protected command about an earlier or a later session of a name. A session that is over is

@@ -3,48 +3,249 @@ package author
 import (
 	"cmp"
 	"errors"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/build"
 	"github.com/causeway-sync/causeway/internal/session/erase"
-	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/internal/session/texts"
+	"github.com/causeway-sync/causeway/vclock"
 )
+
+// listBytes bounds the ids that one op lists as removed.
+const listBytes = 64 << 10
+
+// errNotInPlace says that a session must be cleared by beginning the next session of its name. Nothing was written.
+var errNotInPlace = errors.New("the session cannot be cleared in place")
 
 // clearSession carries out a ClearSession.
 func clearSession(tx session.Tx, env build.Env, cmd session.Command, m *session.Head) (session.Written, error) {
-	open := cmd
-	known, err := views.KnownKey(tx, cmd)
-	if known || err != nil {
-		open.Do = session.OpenSession{}
-		return Run(tx, env, open) // Run replays the first answer
+	c := clearing{Source: session.Source{Reader: tx, Space: cmd.Space, Session: cmd.Session, Head: m}, tx: tx, env: env, cmd: cmd}
+	if cmd.Rewrite != nil {
+		cmd.Rewrite.Plan = nil
 	}
 	if err := m.Refusal(); err != nil && !errors.Is(err, session.ErrSessionExpired) {
 		return session.Written{}, err
 	}
-	if err := erase.CheckClearedBefore(tx, &cmd); err != nil {
-		return session.Written{}, err
+	if written, known, err := c.replay(); known || err != nil {
+		return written, err
 	}
-	// The next session would have the label from a node that knew of the request, and the cleared one would have none.
+	// The new history must not outlast an erasure that this node knows of.
 	if due, err := m.AnyErasureDue(tx, cmd.Space, cmd.Session); due != nil || err != nil {
 		return session.Written{}, cmp.Or(err, session.ErrSessionErased)
 	}
-	name, generation := session.NameOf(cmd.Session)
-	open.Session = session.SessionOf(name, generation+1)
-	if len(open.Session) > session.MaxNameBytes {
-		return session.Written{}, &session.LimitError{Err: session.ErrTooBig, What: "name of a session that is cleared", Got: len(open.Session),
-			Max: session.MaxNameBytes}
+	if cmd.Rewrite != nil && cmd.Rewrite.Compacts {
+		err := c.compact()
+		return c.written, err
 	}
-	if next, err := session.HeadAt(tx, open.Space, open.Session); err != nil || !errors.Is(next.Refusal(), session.ErrNoSession) {
-		return session.Written{}, cmp.Or(err, session.ErrSessionExists)
-	}
-	first := m.Opens[0]
-	open.Do, open.IfMatch, open.IfMatchToo = session.OpenSession{Order: first.Order, TTL: first.TTL, Labels: m.ShownLabels()}, nil, nil
-	cmd.Do, cmd.Key, cmd.Request = session.EraseSession{Forget: true, Cleared: true, Request: erase.ClearingHash(&open)}, "", session.Digest{}
-	cleared, err := Run(tx, env, cmd)
-	if err != nil {
+	if err := build.Admit(m, &cmd); err != nil {
 		return session.Written{}, err
 	}
-	opened, err := Run(tx, env, open)
-	opened.Ops = append(cleared.Ops, opened.Ops...)
-	return opened, err
+	scope := session.AllCleared
+	if cmd.Rewrite != nil {
+		scope = session.AllReplaced
+	}
+	open, err := c.reopening()
+	if err == nil {
+		err = c.clear(scope, open)
+	}
+	if errors.Is(err, errNotInPlace) {
+		return clearByNextSession(tx, env, cmd, m)
+	}
+	return c.written, err
+}
+
+// reuseExpired carries out an OpenSession for a session that has expired, or returns errNotInPlace. An opening that drops a
+// label may be another person's, and an erasure by that label must still find the earlier conversation.
+func reuseExpired(tx session.Tx, env build.Env, cmd session.Command, m *session.Head, do *session.OpenSession) (session.Written, error) {
+	labels := session.LabelHashesOf(&session.Op{Body: session.Open{Labels: do.Labels}})
+	due, err := m.AnyErasureDue(tx, cmd.Space, cmd.Session)
+	if err != nil || due != nil || slices.ContainsFunc(m.LabelHashes(), func(h session.Digest) bool { return !slices.Contains(labels, h) }) {
+		return session.Written{}, cmp.Or(err, errNotInPlace)
+	}
+	c := clearing{Source: session.Source{Reader: tx, Space: cmd.Space, Session: cmd.Session, Head: m}, tx: tx, env: env, cmd: cmd}
+	x, err := opening(tx, cmd.Space, do)
+	if x.After = session.AfterExpiry; err == nil {
+		err = cmp.Or(build.Admit(&session.Head{}, &cmd), c.UseStoredKeys(&c.cmd))
+	}
+	if err == nil { // a refused command writes nothing
+		_, err = (&build.Builder{Tx: tx, Head: m, Cmd: &c.cmd}).Ops(env, one(x))
+	}
+	if err == nil {
+		err = c.clear(session.AllExpired, x)
+	}
+	return c.written, err
+}
+
+// clearing writes the ops of a command that removes something.
+type clearing struct {
+	session.Source
+	tx      session.Tx
+	env     build.Env
+	cmd     session.Command
+	written session.Written
+}
+
+// replay answers a retry. After a later clearing the retry is refused, since the rest of its batch would be written again.
+func (c *clearing) replay() (written session.Written, known bool, err error) {
+	given := c.cmd
+	for _, key := range session.IdempotencyKeys(&given) {
+		if since, err := c.ClearedSince(key, given.Request); since || err != nil {
+			return written, false, cmp.Or(err, erase.ErrClearedBefore)
+		}
+	}
+	if err := c.UseStoredKeys(&c.cmd); err != nil {
+		return written, false, err
+	}
+	if written, known, _, err = build.Replay(c.tx, &c.cmd, c.Head); !known {
+		return written, false, cmp.Or(err, erase.CheckClearedBefore(c.tx, &given))
+	}
+	if given.Rewrite != nil && c.Head.HasRemovals() { // the rest of the first try may not have arrived
+		var stored []storedMessage
+		if stored, err = c.messages(); err == nil {
+			given.Rewrite.Plan, err = c.plan(stored)
+		}
+	}
+	return written, true, err
+}
+
+// reopening returns the opening that ends a clearing. Released clients read a session anew when they see one. The core may have
+// forgotten a session whose time is over, so then the opening says all that a next session needs.
+func (c *clearing) reopening() (session.Open, error) {
+	if over, err := c.over(); !over {
+		return session.Open{After: session.AfterClear}, err
+	}
+	first := &c.Head.Opens[0]
+	x, err := opening(c.tx, c.Space, &session.OpenSession{Order: first.Order, TTL: first.TTL, Labels: c.Head.ShownLabels()})
+	x.After = session.AfterExpiry
+	return x, err
+}
+
+// over reports whether the session has expired, or is about to be found so.
+func (c *clearing) over() (bool, error) {
+	present, err := build.StampAfter(c.env, c.Head.Latest)
+	at := c.Head.ExpiresAt()
+	return c.Head.Expired() || at != 0 && at <= present.Wall, err
+}
+
+// clear removes all that the session has, and writes an opening under the command's key.
+func (c *clearing) clear(scope session.Scope, open session.Open) error {
+	steps, err := c.stepsToClear(scope)
+	if errors.Is(err, session.ErrHistoryAway) || errors.Is(err, session.ErrTextFull) {
+		return errNotInPlace
+	}
+	unkeyed := session.Command{Space: c.Space, Session: c.Session, Actor: c.cmd.Actor, Subject: c.cmd.Subject}
+	for i := 0; i < len(steps) && err == nil; i++ {
+		err = c.emit(&unkeyed, steps[i].follows, steps[i].body)
+	}
+	if err != nil {
+		return err
+	}
+	return c.emit(&c.cmd, nil, open)
+}
+
+// step is the body of an op, and for the edit of a text the ops that it must list.
+type step struct {
+	body    session.Body
+	follows []vclock.Dot
+}
+
+func (c *clearing) stepsToClear(scope session.Scope) (steps []step, err error) {
+	m := c.Head
+	if err := c.checkInPlace(); err != nil {
+		return nil, err
+	}
+	if steps, err = c.deletionsOfTexts(); err != nil {
+		return nil, err
+	}
+	stored, err := c.messages()
+	if err != nil {
+		return nil, err
+	}
+	x := session.Remove{Scope: scope}
+	if rw := c.cmd.Rewrite; rw != nil {
+		if rw.Plan, err = c.plan(stored); err != nil {
+			return nil, err
+		}
+		x.Keep = keptIn(rw.Plan)
+	}
+	for _, body := range removals(x, stored, x.Takes()) {
+		steps = append(steps, step{body: body})
+	}
+	// A transition also has the agents of released clients look at the session again, and stop answering a cleared question.
+	if state, epoch := m.Life.Shown(); state != session.Initialized || len(stored) > 0 && m.Owner.Epoch > 0 {
+		steps = append(steps, step{body: session.Transition{To: session.Initialized, Epoch: epoch}})
+	}
+	over, err := c.over()
+	onlyOfKeys := !slices.ContainsFunc(m.Deadlines, func(d session.StoredDeadline) bool { return !d.OfKeys })
+	if len(m.Deadlines) > 0 && (onlyOfKeys || over) {
+		steps = append(steps, step{body: session.Deadline{Never: true, Lifts: true}})
+	}
+	return steps, err
+}
+
+// checkInPlace returns errNotInPlace if older nodes take part, or if the session has more than [session.MaxCleared] items.
+func (c *clearing) checkInPlace() error {
+	m := c.Head
+	if on, err := session.RemovesInPlace(c.tx); !on || m.Messages > session.MaxCleared {
+		return cmp.Or(err, errNotInPlace)
+	}
+	items, has := m.Messages, [...]bool{m.HasRegisters, m.HasCounters, m.HasSets, m.HasTools}
+	for i, kind := range [...]byte{session.RecRegister, session.RecCounter, session.RecSet, session.RecTool} {
+		if !has[i] {
+			continue
+		}
+		for _, err := range c.tx.Scan(session.NamedKey(c.Space, c.Session, kind, ""), nil, false) {
+			if items++; err != nil || items > session.MaxCleared {
+				return cmp.Or(err, errNotInPlace)
+			}
+		}
+	}
+	return nil
+}
+
+func (c *clearing) deletionsOfTexts() (steps []step, _ error) {
+	if !c.Head.HasTexts {
+		return nil, nil
+	}
+	names, err := texts.Names(c.tx, c.Space, c.Session)
+	for _, name := range names {
+		x, follows, err := texts.Deletion(c.tx, c.Space, c.Session, name)
+		if err != nil {
+			return nil, err
+		}
+		steps = append(steps, step{x, follows})
+	}
+	return steps, err
+}
+
+// removals returns as many copies of x as it takes to list the messages that are gone, and at least one.
+func removals(x session.Remove, stored []storedMessage, gone func(id string) bool) (bodies []session.Body) {
+	size := 0
+	for _, msg := range stored {
+		if !gone(msg.id) {
+			continue
+		}
+		if size >= listBytes {
+			bodies = append(bodies, x)
+			x.Messages, size = nil, 0
+		}
+		x.Messages, size = append(x.Messages, msg.id), size+len(msg.id)+4
+	}
+	return append(bodies, x)
+}
+
+func (c *clearing) emit(cmd *session.Command, follows []vclock.Dot, bodies ...session.Body) error {
+	w := build.Builder{Tx: c.tx, Head: c.Head, Cmd: cmd, Follows: follows}
+	ops, err := w.Ops(c.env, bodies)
+	if err != nil {
+		return err
+	}
+	written, err := w.Emit(c.env, ops)
+	if err != nil {
+		return err
+	}
+	c.written.Ops, c.written.Version = append(c.written.Ops, written.Ops...), written.Version
+	c.Head, err = session.HeadAt(c.tx, c.Space, c.Session)
+	return err
 }

@@ -20,10 +20,8 @@ func (w *author) appendMessages(drafts []session.Draft) ([]session.Body, error) 
 	for i := range drafts {
 		d := &drafts[i]
 		if d.Parent != nil {
-			if parent = *d.Parent; parent != "" {
-				if err := w.known(parent, fresh); err != nil {
-					return nil, err
-				}
+			if parent, err = w.parent(*d.Parent, parent, fresh); err != nil {
+				return nil, err
 			}
 		}
 		put := session.PutOfDraft(d, parent)
@@ -49,20 +47,34 @@ func (w *author) appendMessages(drafts []session.Draft) ([]session.Body, error) 
 // made of the message's op, which does not exist yet.
 func fromBatch(i int) string { return "\x00" + strconv.Itoa(i) }
 
-func (w *author) known(parent string, fresh map[string]bool) error {
-	if session.ValidName(parent) {
-		if fresh[parent] {
-			return nil
+// parent checks the parent that a client names. The reply to a message that a compaction has removed follows the last message.
+func (w *author) parent(named, last string, fresh map[string]bool) (string, error) {
+	if named == "" {
+		return "", nil
+	}
+	if session.ValidName(named) {
+		if fresh[named] {
+			return named, nil
 		}
-		if _, ok, err := session.LocateMessage(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head, parent); ok || err != nil {
-			return err
+		if _, ok, err := session.LocateMessage(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head, named); ok || err != nil {
+			return named, err
+		}
+		if compacted, err := w.source().Compacted(named); compacted || err != nil {
+			return last, err
 		}
 	}
-	return fmt.Errorf("parent %.140q: %w", parent, session.ErrUnknownParent)
+	return "", fmt.Errorf("parent %.140q: %w", named, session.ErrUnknownParent)
+}
+
+func (w *author) source() *session.Source {
+	return &session.Source{Reader: w.Tx, Space: w.Cmd.Space, Session: w.Cmd.Session, Head: w.Head}
 }
 
 func (w *author) free(id string, fresh map[string]bool) error {
 	_, taken, err := session.LocateMessage(w.Tx, w.Cmd.Space, w.Cmd.Session, w.Head, id)
+	if err == nil && !taken {
+		taken, err = w.source().Compacted(id)
+	}
 	if err == nil && (taken && !w.again || fresh[id]) {
 		err = fmt.Errorf("message %s: %w", id, session.ErrMessageExists)
 	}

@@ -25,11 +25,17 @@ func Replay(r session.Reader, cmd *session.Command, m *session.Head) (w session.
 			if c.Request != cmd.Request {
 				continue
 			}
-			if c.Count < opCount(cmd) {
+			if whole, err := isWhole(r, cmd, c); err != nil {
+				return session.Written{}, false, false, err
+			} else if !whole {
 				partly, cmd.Key = true, key // its messages are named after the key
 				continue
 			}
 			w, err = Replayed(r, cmd.Space, c)
+			src := session.Source{Reader: r, Space: cmd.Space, Session: cmd.Session, Head: m}
+			for i := 0; i < len(w.Ops) && err == nil && m != nil && m.HasRemovals(); i++ {
+				w.Ops[i], err = src.Remains(w.Ops[i])
+			}
 			return w, err == nil, false, err
 		}
 	}
@@ -39,12 +45,15 @@ func Replay(r session.Reader, cmd *session.Command, m *session.Head) (w session.
 	return session.Written{}, false, partly, err
 }
 
-// opCount is the number of ops that the command makes, if it makes any.
-func opCount(cmd *session.Command) uint64 {
-	if do, ok := cmd.Do.(session.Append); ok {
-		return uint64(len(do.Messages))
+// isWhole reports whether all ops of a command have arrived. Only an Append can lack some.
+func isWhole(r session.Reader, cmd *session.Command, c session.KeyedCommand) (bool, error) {
+	do, _ := cmd.Do.(session.Append)
+	if whole := c.Count >= uint64(len(do.Messages)); whole || cmd.Rewrite == nil {
+		return whole, nil
 	}
-	return 1
+	last, _, err := session.OutlineAt(r, cmd.Space, c.DotAt(c.Count-1))
+	_, orders := last.Body.(session.Remove)
+	return orders, err
 }
 
 // Replayed reads back what was written under a key.
@@ -88,7 +97,8 @@ func Admit(m *session.Head, cmd *session.Command) error {
 	if _, is := cmd.Do.(session.Checkpoint); is && errors.Is(err, session.ErrNoSession) { // its session is never opened
 		return nil
 	}
-	if _, erases := cmd.Do.(session.EraseSession); erases && errors.Is(err, session.ErrSessionExpired) || m != nil && ClearsLate(cmd, m) {
+	_, clears := cmd.Do.(session.ClearSession)
+	if _, erases := cmd.Do.(session.EraseSession); (erases || clears) && errors.Is(err, session.ErrSessionExpired) || m != nil && ClearsLate(cmd, m) {
 		err = nil
 	}
 	if cmd.Said != nil && cmd.Protect == nil && (err == nil || errors.Is(err, session.ErrSessionExpired)) {
@@ -100,7 +110,7 @@ func Admit(m *session.Head, cmd *session.Command) error {
 	if cmd.IfMatch != nil && !versionMatches(cmd, m.Vector) {
 		return session.ErrVersionMoved
 	}
-	if state, _ := m.Life.Shown(); state == session.Ended {
+	if state, _ := m.Life.Shown(); state == session.Ended && cmd.Rewrite == nil {
 		switch cmd.Do.(type) {
 		case session.Append, session.EditMessage, session.PatchContext, session.AdjustContext, session.EditText, session.ClaimTool:
 			return session.ErrSessionEnded // a claimed call may still be completed

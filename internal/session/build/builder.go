@@ -60,10 +60,13 @@ func (w *Builder) Ops(env Env, bodies []session.Body) ([]session.Op, error) {
 			put.Epoch = who.Next(put.Role, dot.Origin)
 			body = put
 		}
+		if x, ok := body.(session.Remove); ok {
+			body = session.Renaming{Message: func(id string) string { return named(id, ops) }}.Body(x)
+		}
 		op := session.Op{
 			Dot: vclock.Dot{Origin: dot.Origin, Seq: dot.Seq + vclock.Seq(i)}, Space: w.Cmd.Space, Session: w.Cmd.Session,
 			Deps: deps, Stamp: stamp, Actor: w.Cmd.Actor, Subject: session.SubjectBeside(w.Cmd, w.Cmd.Actor),
-			Key: w.Cmd.Key, Body: body,
+			Key: w.Cmd.Key, Body: body, Lasting: w.Cmd.Lasting,
 		}
 		if op.Key != "" {
 			op.KeyIndex, op.Request = uint32(i), w.Cmd.Request

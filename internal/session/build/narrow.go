@@ -23,7 +23,7 @@ import (
 // So a merge never needs the checkpoint, and a node that does not know [session.Op.Checkpoint] merges the op as all others do.
 // Without a checkpoint an op lists all origins as long as it has room for them.
 //
-// An erasure and an expiry must list all origins. If they are too many, it is written as several ops, each with a part.
+// An erasure, a clearing and an expiry must list all origins. If they are too many, it is written as several ops, each with a part.
 
 // partWidth is how many origins an op lists of a list that is spread over several ops.
 const partWidth = vclock.MaxWidth / 4
@@ -86,6 +86,10 @@ func listsAll(body session.Body) (part session.Body, all bool) {
 	if x, erases := body.(session.Erase); erases {
 		x.More = true
 		return x, true
+	}
+	if x, removes := body.(session.Remove); removes {
+		x.Messages = nil
+		return x, x.Scope != session.OnlyMessages
 	}
 	_, expires := body.(session.Expire)
 	return body, expires
@@ -154,9 +158,19 @@ func (l *dependencies) repeated(body session.Body) bool {
 func (w *Builder) needed(body session.Body) (dots []vclock.Dot, err error) {
 	switch x := body.(type) {
 	case session.Put:
-		return w.neededByPut(&x)
+		dots, err = w.neededByPut(&x)
+		return append(dots, w.Head.Removals.Orders...), err
+	case session.Remove:
+		if x.Scope == session.OnlyMessages {
+			dots, err = w.putsOf(slices.Concat(x.Messages, x.Order)...)
+		}
+		return append(dots, w.Head.Removals.Orders...), err
+	case session.Open:
+		for i := 0; i < len(w.Head.Opens) && x.After == session.AfterExpiry; i++ {
+			dots = append(dots, w.Head.Opens[i].Rank.Dot)
+		}
 	case session.TextEdit:
-		return w.Follows, nil
+		return append(slices.Clip(w.Follows), w.Head.Removals.LastClear.Dot), nil
 	case session.Claim:
 		return []vclock.Dot{x.Over}, nil
 	case session.Complete:
@@ -165,7 +179,7 @@ func (w *Builder) needed(body session.Body) (dots []vclock.Dot, err error) {
 		return w.putsOf(x.Message)
 	case session.Edit:
 		dots, err = w.putsOf(x.Message)
-	case session.Open, session.Set, session.Adjust, session.Transition, session.Deadline, session.Expire, session.Erase, session.Erased,
+	case session.Set, session.Adjust, session.Transition, session.Deadline, session.Expire, session.Erase, session.Erased,
 		session.Checkpoint, session.Relabel, session.LabelErasure, session.Unknown:
 	}
 	_, clears := merge.CellsOf(body)
@@ -321,7 +335,7 @@ func withBase(r session.Reader, op session.Op) (session.Op, error) {
 			deps = deps.With(vclock.Dot{Origin: dot.Origin, Seq: op.Deps.At(dot.Origin)})
 		}
 	}
-	if deps.Len() < op.Deps.Len() {
+	if deps = deps.Merge(session.Restrict(op.Deps, m.Removals.Orders)); deps.Len() < op.Deps.Len() {
 		op.Deps, op.Base = deps, base.Dot.Seq
 	}
 	return op, nil

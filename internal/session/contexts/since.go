@@ -24,6 +24,9 @@ func LeavesSince(r session.Reader, space, sessionID string, since vclock.Vector,
 	if err != nil || !m.Vector.Includes(since) {
 		return nil, false, err
 	}
+	if _, spares := m.SparingDeadline(); spares {
+		return nil, false, nil
+	}
 	dots, ok, err := lastOps(r, space, sessionID, m, since, most)
 	if err != nil || !ok {
 		return nil, false, err

@@ -290,6 +290,7 @@ func (h *History) NothingLost() {
 			case session.Redact:
 				redacted[x.Message] = true
 			case session.Transition, session.Put, session.Adjust, session.TextEdit, session.Claim, session.Complete, session.Expire, session.Deadline,
+				session.Remove,
 				session.Erase, session.Erased, session.Checkpoint, session.Relabel, session.LabelErasure, session.Unknown:
 			}
 			for _, l := range list {

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 
@@ -126,7 +127,10 @@ func ClearingHash(cmd *session.Command) uint64 {
 	return binary.BigEndian.Uint64(sum[:]) | 1
 }
 
-// CheckClearedBefore returns [session.ErrKeyReused] if the command has cleared an earlier session of the name. Its first answer is
+// ErrClearedBefore refuses the retry of a clearing that another clearing has followed.
+var ErrClearedBefore = fmt.Errorf("this request has cleared the session before, and is not carried out again: %w", session.ErrKeyReused)
+
+// CheckClearedBefore returns [ErrClearedBefore] if the command has cleared an earlier session of the name. Its first answer is
 // gone then, and clearing again would remove what was written since.
 func CheckClearedBefore(r session.Reader, cmd *session.Command) error {
 	if cmd.Key == "" {
@@ -139,45 +143,52 @@ func CheckClearedBefore(r session.Reader, cmd *session.Command) error {
 			return err
 		}
 		if op != nil {
-			return fmt.Errorf("this request has cleared the session before, and is not carried out again: %w", session.ErrKeyReused)
+			return ErrClearedBefore
 		}
 	}
 	return nil
 }
 
-// erasureUnderKey returns the op that erased or cleared a session under the command's key, or nil. An origin writes nothing but
-// erasures to a session that it has erased, so these are its last ops there.
+// erasureUnderKey returns the op that erased or cleared a session under the command's key, or nil.
 func erasureUnderKey(r session.Reader, cmd *session.Command, sessionID string) (*session.Op, error) {
 	m, err := session.HeadAt(r, cmd.Space, sessionID)
 	if err != nil || m == nil || !m.ErasedOnRequest() && !m.Cleared {
 		return nil, err
 	}
-	for _, dot := range session.DotsOf(m.Vector) {
-		for dot.Seq > 0 {
-			rec, held, err := session.RecordAt(r, cmd.Space, dot)
-			if err != nil {
-				return nil, err
-			}
-			if !held || rec.Fold != nil {
-				break
-			}
-			op, err := session.DecodeStoredOp(rec.Known())
-			if err != nil {
-				return nil, err
-			}
-			x, erases := op.Body.(session.Erase)
-			if !erases || op.Session != sessionID {
-				break
-			}
-			same := op.Request == cmd.Request && slices.Contains(session.IdempotencyKeys(cmd), op.Key)
-			if _, clears := cmd.Do.(session.ClearSession); clears {
-				same = x.Request == ClearingHash(cmd)
-			}
-			if same {
-				return &op, nil
-			}
-			dot.Seq = op.Deps.At(dot.Origin)
+	for op, err := range erasuresOf(r, cmd.Space, sessionID, m) {
+		if err != nil {
+			return nil, err
+		}
+		same := op.Request == cmd.Request && slices.Contains(session.IdempotencyKeys(cmd), op.ClientKey())
+		if _, clears := cmd.Do.(session.ClearSession); clears {
+			same = op.Body.(session.Erase).Request == ClearingHash(cmd)
+		}
+		if same {
+			return op, nil
 		}
 	}
 	return nil, nil
+}
+
+// erasuresOf yields the [session.Erase] ops of a session. An origin writes nothing but erasures to a session that it has erased, so
+// these are its last ops there.
+func erasuresOf(r session.Reader, space, sessionID string, m *session.Head) iter.Seq2[*session.Op, error] {
+	return func(yield func(*session.Op, error) bool) {
+		for _, dot := range session.DotsOf(m.Vector) {
+			for dot.Seq > 0 {
+				var op session.Op
+				rec, held, err := session.RecordAt(r, space, dot)
+				if held && rec.Fold == nil {
+					op, err = session.DecodeStoredOp(rec.Known())
+				}
+				if _, erases := op.Body.(session.Erase); err == nil && (!erases || op.Session != sessionID) {
+					break
+				}
+				if !yield(&op, err) || err != nil {
+					return
+				}
+				dot.Seq = op.Deps.At(dot.Origin)
+			}
+		}
+	}
 }

@@ -59,6 +59,11 @@ func (t *Transcript) Slots() uint64 {
 	return 0
 }
 
+// Vacated reports, without a read, whether a removal has left nothing at a slot.
+func (t *Transcript) Vacated(slot uint64) bool {
+	return !t.rd.Head.HasTools && t.rd.NearestInRun(slot, false) != slot
+}
+
 // At reads a slot. said is the message there as it is shown now, or a result in the ledger; that has the id of the calling
 // message, if known, and is [views.SyntheticRecorded]. changed is the slot of an earlier message that the op has changed, or 0.
 func (t *Transcript) At(slot uint64) (said *session.Message, changed uint64, err error) {
@@ -81,6 +86,9 @@ func (t *Transcript) At(slot uint64) (said *session.Message, changed uint64, err
 	}
 	var id string
 	if x, ok := op.Body.(session.Complete); ok {
+		if fate, err := rd.FateOf(&op); fate != session.Intact || err != nil {
+			return nil, 0, err
+		}
 		claim, _, err := session.ClaimAt(rd.Reader, rd.Space, rd.Session, op.Deps, x.Claim)
 		said = &session.Message{Role: session.RoleTool, Content: x.Result, At: op.Stamp.Time(), Synthetic: views.SyntheticRecorded}
 		if message, _, ok := session.ParseCallName(claim.Key); ok {

@@ -188,6 +188,7 @@ type applier struct {
 	before vclock.Vector // the session's vector before op
 
 	conflicts int    // see [Applied]
+	unsorted  bool   // the tree of messages must be built again
 	redacted  uint64 // slot of the message that op is the first to redact
 }
 
@@ -207,6 +208,9 @@ func (a *applier) apply() error {
 	if !a.Head.Erased {
 		a.age()
 		known, err := a.commands()
+		if err == nil {
+			err = a.reduceOnArrival(known)
+		}
 		if err != nil {
 			return err
 		}
@@ -227,6 +231,11 @@ func (a *applier) apply() error {
 	}
 	if err := putEntry(a.Tx, a.Op.Space, a.Op.Session, a.slot, a.at); err != nil {
 		return err
+	}
+	if a.unsorted {
+		if err := a.rearrange(); err != nil {
+			return err
+		}
 	}
 	if err := a.skipRedaction(); err != nil {
 		return err
@@ -267,6 +276,9 @@ func (a *applier) age() {
 		return
 	}
 	m.Updated = session.LaterStamp(m.Updated, op.Stamp)
+	if op.Lasting {
+		m.Lasting = max(m.Lasting, op.Made().Wall)
+	}
 	m.LastClock = max(m.LastClock, op.Clock.Wall)
 	if m.Expiry != nil {
 		m.Expiry.Live = m.Expiry.Live.With(op.Dot)
@@ -288,6 +300,8 @@ func (a *applier) applyBody() error {
 		return a.edit(&x)
 	case session.Redact:
 		return a.redact(x.Message)
+	case session.Remove:
+		return a.applyRemove(&x)
 	case session.Set:
 		return a.set(x.Leaves)
 	case session.Adjust:
@@ -321,10 +335,18 @@ func (a *applier) applyBody() error {
 func (a *applier) open(x *session.Open) error {
 	m := a.Head
 	before := m.Order()
+	switch x.After {
+	case session.AfterClear:
+		return nil
+	case session.AfterExpiry:
+		m.Opens = without(m.Opens, func(o session.Opening) bool { return a.Op.Deps.Covers(o.Rank.Dot) })
+	case session.AfterNothing:
+	}
 	o := session.Opening{Rank: session.RankOf(a.Op), Actor: a.Op.Actor, Order: x.Order, TTL: x.TTL, Labels: x.Labels}
 	at, _ := slices.BinarySearchFunc(m.Opens, o.Rank, func(o session.Opening, r conflict.Rank) int { return o.Rank.Compare(r) })
 	m.Opens = slices.Insert(m.Opens, at, o)
 	if after := m.Order(); after != before {
+		a.unsorted = len(m.Removals.Orders) > 0
 		if err := reorder(a.Tx, a.Op.Space, a.Op.Session, m); err != nil {
 			return err
 		}
@@ -415,11 +437,11 @@ func (a *applier) setDeadline(x session.Deadline) error {
 	rest := without(a.Head.Deadlines, func(d session.StoredDeadline) bool { return a.Op.Deps.Covers(d.Dot) })
 	made := a.Op.Made()
 	d := session.StoredDeadline{Dot: a.Op.Dot, Made: made.Wall, After: uint64(x.After / time.Millisecond), Never: x.Never, Trusted: made.Trust == clocksync.Synced}
+	if d.OfKeys = x.OfKeys; x.Lifts || x.Unused > 0 && !a.Op.Deps.Includes(a.before) { // a concurrent write cancels the latter
+		a.Head.Deadlines = rest
+		return nil
+	}
 	if x.Unused > 0 {
-		if !a.Op.Deps.Includes(a.before) { // a concurrent write has cancelled it
-			a.Head.Deadlines = rest
-			return nil
-		}
 		d.After, d.Never, d.IfUnused = uint64(x.Unused/time.Millisecond), false, true
 	}
 	at := len(rest)

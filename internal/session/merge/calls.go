@@ -114,6 +114,9 @@ func (a *applier) complete(x *session.Complete) error {
 		return err
 	}
 	at, ok := l.Find(x.Claim)
+	if !ok && a.Head.WasCleared() {
+		return nil
+	}
 	if !ok {
 		return session.MissingError(session.NamedKey(a.Op.Space, a.Op.Session, session.RecTool, claim.Key))
 	}

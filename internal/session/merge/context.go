@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 type binaryAppender interface{ AppendBinary([]byte) []byte }
@@ -24,6 +25,7 @@ func (a *applier) set(written []session.Leaf) error {
 	for i := range written {
 		a.Head.HasRegisters = true
 		l := &written[i]
+		a.Head.NotePath(l.Path)
 		reg, replaces, err := session.ReadNamed(a.Tx, session.NamedKey(space, sessionID, session.RecRegister, l.Path), conflict.DecodeRegister)
 		if replaces {
 			err = a.noteReplacement()
@@ -72,6 +74,7 @@ func (a *applier) reset(path string) error {
 func (a *applier) adjust(changes []session.Adjustment) error {
 	sums := map[string]int64{}
 	for i := range changes {
+		a.Head.NotePath(changes[i].Path)
 		if c := &changes[i]; c.Kind == session.CounterAdd {
 			sums[c.Path] = session.AddClamped(sums[c.Path], c.By)
 		}
@@ -142,4 +145,25 @@ func (a *applier) noteReplacement() error {
 	}
 	a.Head.Replacing = true
 	return a.Tx.Put(session.Replacement{Space: a.Op.Space, Session: a.Op.Session}.Key(), nil)
+}
+
+func registerWithout(reg conflict.Register, gone func(vclock.Dot) bool) conflict.Register {
+	return conflict.Register{Values: without(reg.Values, func(v conflict.Value) bool { return gone(v.Dot) })}
+}
+
+func counterWithout(n conflict.Counter, gone func(vclock.Dot) bool) conflict.Counter {
+	return conflict.Counter{Additions: without(n.Additions, func(x conflict.Addition) bool { return gone(x.Dot) })}
+}
+
+// setWithout takes insertions out of a set: those of one element, or of all if element is empty.
+func setWithout(s conflict.Set, element string, gone func(vclock.Dot) bool) (next conflict.Set) {
+	for _, e := range s.Elements {
+		if element == "" || element == string(e.Value) {
+			e.Dots = without(e.Dots, gone)
+		}
+		if len(e.Dots) > 0 {
+			next.Elements = append(next.Elements, e)
+		}
+	}
+	return next
 }

@@ -34,8 +34,8 @@ func fillsHole(m *session.Head, r session.Reader, op *session.Op) (bool, error) 
 		return false, nil
 	}
 	holes, err := Holes(r, op.Space, op.Session)
-	_, opens := op.Body.(session.Open) // it replaces the opening that noteHoles may have made up
-	return opens || holes.Covers(op.Dot), err
+	x, opens := op.Body.(session.Open) // it replaces the opening that noteHoles may have made up
+	return opens && x.After == session.AfterNothing || holes.Covers(op.Dot), err
 }
 
 // Release applies the waiting ops of a session, without the causes that are still missing. It rebuilds the session from
@@ -107,7 +107,8 @@ func (a *applier) noteHoles() error {
 		return fmt.Errorf("note missing causes: %w", err)
 	}
 	a.Head.HasHoles = true
-	if _, opens := op.Body.(session.Open); opens || a.Head.Opened() || op.Session == session.CheckpointSession || op.Session == session.ErasureSession {
+	if x, opens := op.Body.(session.Open); opens && x.After != session.AfterClear ||
+		a.Head.Opened() || op.Session == session.CheckpointSession || op.Session == session.ErasureSession {
 		return nil
 	}
 	return a.open(&session.Open{Order: session.Turns})

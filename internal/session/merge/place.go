@@ -44,6 +44,9 @@ func (a *applier) put(x *session.Put) error {
 	if err := a.addToLine(parent, rank); err != nil {
 		return fmt.Errorf("place message %s: %w", id, err)
 	}
+	if a.unsorted, err = a.meetsTrunk(parent, known); err != nil {
+		return err
+	}
 	m.Messages++
 	m.Tail = session.Tail{Slot: a.slot, ID: id}
 	a.at.Message, a.at.Root = true, !known && x.Parent != ""
@@ -51,7 +54,7 @@ func (a *applier) put(x *session.Put) error {
 		return err
 	}
 	if m.Order() == session.Chat {
-		return putChat(a.Tx, space, sessionID, rank, a.slot)
+		return putChat(a.Tx, &a.at, a.Op, a.slot)
 	}
 	return nil
 }
@@ -71,6 +74,11 @@ func (a *applier) putAgain(id string, at session.Location, parent uint64, root b
 		return session.NoLogEntry(a.Tx, space, sessionID, at.Slot)
 	}
 	a.at.Again, m.PutAgain = true, true
+	if m.HasEdits { // the message may be redacted
+		if err := a.noteScrub(a.slot, a.slot); err != nil {
+			return err
+		}
+	}
 	first, _, err := session.OutlineAt(a.Tx, space, at.Puts[0])
 	if err != nil {
 		return err
@@ -85,6 +93,9 @@ func (a *applier) putAgain(id string, at session.Location, parent uint64, root b
 	slices.SortFunc(at.Puts[1:], vclock.Dot.Compare)
 	if err := a.putLocated(id, at); err != nil {
 		return err
+	}
+	if a.unsorted = m.HasRemovals(); a.unsorted {
+		return nil
 	}
 	if err := m.LoadLine(a.Tx, space, sessionID); err != nil {
 		return err
@@ -118,7 +129,7 @@ func (a *applier) putAgain(id string, at session.Location, parent uint64, root b
 	if err := a.Tx.Delete(session.ChatKey(space, sessionID, first.Stamp, first.Dot)); err != nil {
 		return fmt.Errorf("move message %s: %w", id, err)
 	}
-	return putChat(a.Tx, space, sessionID, rank, at.Slot)
+	return putChat(a.Tx, &e, a.Op, at.Slot)
 }
 
 // place finds the slot of the parent that a put names. A parent counts if the
@@ -163,8 +174,8 @@ func (a *applier) seen(id string) (slot uint64, ok bool, err error) {
 	return 0, false, nil
 }
 
-func putChat(tx session.Tx, space, sessionID string, rank conflict.Rank, slot uint64) error {
-	if err := tx.Put(session.ChatKey(space, sessionID, rank.Stamp, rank.Dot), binary.AppendUvarint(nil, slot)); err != nil {
+func putChat(tx session.Tx, e *session.LogEntry, shown *session.Op, slot uint64) error {
+	if err := tx.Put(e.ChatKey(shown), binary.AppendUvarint(nil, slot)); err != nil {
 		return fmt.Errorf("store chat order: %w", err)
 	}
 	return nil
@@ -186,6 +197,9 @@ func (a *applier) edit(x *session.Edit) error {
 
 // redact removes the content, including that of earlier and later edits.
 func (a *applier) redact(id string) error {
+	if err := a.noteRedacted(id); err != nil {
+		return err
+	}
 	return a.change(id, func(e *session.StoredEdits) {
 		rank := session.RankOf(a.Op)
 		if !e.Redacted || rank.Compare(e.By) < 0 {
@@ -242,7 +256,7 @@ func reorder(tx session.Tx, space, sessionID string, m *session.Head) error {
 				if err != nil {
 					return err
 				}
-				if err := putChat(tx, space, sessionID, session.RankOf(&op), slot); err != nil {
+				if err := putChat(tx, &e, &op, slot); err != nil {
 					return err
 				}
 			}
@@ -281,6 +295,10 @@ func (a *applier) addToLine(parent uint64, rank conflict.Rank) error {
 		m.Older.Last = a.slot
 	} else {
 		m.Older.Last = 0
+	}
+	if parent != 0 && parent == m.Tail.Slot && parent+longestStep < m.Removals.Slot { // no run may span what was removed
+		m.Line.Runs, m.Line.Tip = append(m.Line.Runs, conflict.Run{From: a.slot, To: a.slot, Parent: parent, Rank: rank}), rank
+		return nil
 	}
 	return m.Line.Add(a.slot, parent, rank, session.Successor(a.Tx, space, sessionID, m))
 }

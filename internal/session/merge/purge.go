@@ -95,10 +95,13 @@ func purgeSlot(tx session.Tx, space, sessionID string, m *session.Head, slot uin
 		if err := session.FoldOp(tx, space, e.Dot, rec); err != nil {
 			return 0, err
 		}
-	case !rec.Hollow || op.Freed(): // a freed op still has its key
+	case !rec.Hollow || op.Freed() || op.Fate != session.Intact: // these still have their keys
 		if m.CameLate(&op) {
 			if err := rec.Away(space, e.Dot); err != nil {
 				return 0, err
+			}
+			if x, opens := op.Body.(session.Open); opens && x.After == session.AfterExpiry {
+				m.Cleared = true // the name was used again, so the late writes belong in its next session
 			}
 			late = len(rec.Bytes)
 			if err := tx.Put(session.LateKey(space, sessionID, e.Dot), rec.Bytes); err != nil {
@@ -128,6 +131,10 @@ func purgeRest(tx session.Tx, space, sessionID string, m *session.Head, limit in
 		n, err = session.ClearPrefix(tx, session.LatePrefix(space, sessionID), limit)
 	}
 	if err != nil || n >= limit {
+		return n, err
+	}
+	notes, err := session.ClearPrefix(tx, session.ScrubPrefix(space, sessionID), limit-n)
+	if n += notes; err != nil || n >= limit {
 		return n, err
 	}
 	cleared, err := session.ClearPrefixExcept(tx, session.Prefix(space, sessionID), session.HeadKey(space, sessionID), limit-n)

@@ -77,7 +77,7 @@ func CellsOf(body session.Body) (fills, clears []Cell) {
 		fills = []Cell{{Kind: session.RecHead, Part: PartState}}
 	case session.Deadline:
 		fills = []Cell{{Kind: session.RecHead, Part: PartDeadline}}
-	case session.Put, session.Redact, session.TextEdit, session.Claim, session.Complete, session.Expire, session.Erase, session.Erased,
+	case session.Put, session.Redact, session.Remove, session.TextEdit, session.Claim, session.Complete, session.Expire, session.Erase, session.Erased,
 		session.Checkpoint, session.LabelErasure, session.Unknown:
 	}
 	return fills, fills
@@ -88,7 +88,7 @@ func MergesByOrder(body session.Body) bool {
 	switch body.(type) {
 	case session.Open, session.Set, session.Adjust, session.Edit, session.Transition, session.Deadline, session.Relabel:
 		return true
-	case session.Put, session.Redact, session.TextEdit, session.Claim, session.Complete, session.Expire, session.Erase, session.Erased,
+	case session.Put, session.Redact, session.Remove, session.TextEdit, session.Claim, session.Complete, session.Expire, session.Erase, session.Erased,
 		session.Checkpoint, session.LabelErasure, session.Unknown:
 	}
 	return false
@@ -96,6 +96,9 @@ func MergesByOrder(body session.Body) bool {
 
 // merge applies the op's body. known are the commands under its key.
 func (a *applier) merge(known []session.KeyedCommand) error {
+	if a.Op.Fate != session.Intact {
+		return a.mergeReduced()
+	}
 	if !MergesByOrder(session.AsWritten(a.Op)) {
 		return a.applyBody()
 	}
@@ -170,9 +173,7 @@ func (r *repeatMerge) writeWith(op *session.Op) (session.RetriedWrite, error) {
 // Only ops that pass the filter are read. A write comes once for each of these ops.
 func (r *repeatMerge) unseen(filter func(vclock.Dot) bool) iter.Seq2[session.RetriedWrite, error] {
 	return func(yield func(session.RetriedWrite, error) bool) {
-		logged := *r.Head
-		logged.Slots = r.slot - 1 // the op that is being applied is not in the log yet
-		for dot, err := range UncoveredOps(r.Tx, r.Op.Space, r.Op.Session, &logged, r.repeated[0].Deps) {
+		for dot, err := range UncoveredOps(r.Tx, r.Op.Space, r.Op.Session, r.logged(), r.repeated[0].Deps) {
 			if err == nil && (r.repeated.Has(dot) || !filter(dot)) {
 				continue
 			}
@@ -183,7 +184,10 @@ func (r *repeatMerge) unseen(filter func(vclock.Dot) bool) iter.Seq2[session.Ret
 			if errors.Is(err, session.ErrHistoryAway) { // a message
 				continue
 			}
-			if err == nil && !MergesByOrder(session.AsWritten(&op)) {
+			if err == nil && MergesByOrder(op.Body) {
+				op, err = r.source().Remains(op)
+			}
+			if err == nil && (op.Fate != session.Intact || !MergesByOrder(session.AsWritten(&op))) {
 				continue
 			}
 			var w session.RetriedWrite
@@ -296,28 +300,14 @@ func (r *repeatMerge) clearFollowed(refilled []session.RetriedWrite) error {
 
 // remove takes the items out of a cell for whose dots gone reports true.
 func (r *repeatMerge) remove(c Cell, gone func(vclock.Dot) bool) error {
-	values := func(reg conflict.Register) conflict.Register {
-		return conflict.Register{Values: without(reg.Values, func(v conflict.Value) bool { return gone(v.Dot) })}
-	}
+	values := func(reg conflict.Register) conflict.Register { return registerWithout(reg, gone) }
 	switch {
 	case c.Kind == session.RecRegister:
 		return rewrite(r.applier, c, conflict.DecodeRegister, values)
 	case c.Kind == session.RecCounter:
-		return rewrite(r.applier, c, conflict.DecodeCounter, func(n conflict.Counter) conflict.Counter {
-			return conflict.Counter{Additions: without(n.Additions, func(x conflict.Addition) bool { return gone(x.Dot) })}
-		})
+		return rewrite(r.applier, c, conflict.DecodeCounter, func(n conflict.Counter) conflict.Counter { return counterWithout(n, gone) })
 	case c.Kind == session.RecSet:
-		return rewrite(r.applier, c, conflict.DecodeSet, func(s conflict.Set) (next conflict.Set) {
-			for _, e := range s.Elements {
-				if c.Part == "" || c.Part == string(e.Value) {
-					e.Dots = without(e.Dots, gone)
-				}
-				if len(e.Dots) > 0 {
-					next.Elements = append(next.Elements, e)
-				}
-			}
-			return next
-		})
+		return rewrite(r.applier, c, conflict.DecodeSet, func(s conflict.Set) conflict.Set { return setWithout(s, c.Part, gone) })
 	case c.Kind == session.RecEdits:
 		return rewrite(r.applier, c, session.EditsDecoder, func(e session.StoredEdits) session.StoredEdits {
 			if c.Part == PartContent {

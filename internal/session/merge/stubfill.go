@@ -71,7 +71,7 @@ func (f *filling) store(tx session.Tx, op *session.Op, rec session.Record) error
 		if rec, err = session.HollowOp(op, rec); err == nil && rec.Slot == 0 {
 			rec.Slot, err = slotAfterPurge(m, tx, op)
 		}
-	case rec.Hollow && !op.StandsIn():
+	case session.ShowsErasure(op):
 		err = Emptied(tx, f.space, f.session)
 	}
 	if err != nil {

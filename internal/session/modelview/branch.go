@@ -54,9 +54,7 @@ func (v *modelView) shownBranches(through uint64) (shownBranches, error) {
 
 // sibling is what decides whether a branch replaces another.
 type sibling struct {
-	dot     vclock.Dot
-	seen    vclock.Vector
-	role    string
+	views.Reply
 	open    bool // it calls tools and is not finished: what follows goes on with it
 	deleted bool // it is redacted and has no reply
 }
@@ -67,7 +65,7 @@ func (v *modelView) replaced(fork []conflict.Branch, out []bool) error {
 		key := memo.Key{Kind: views.PieceSibling, Slot: b.From, Name: nameOfSlots(b.To, session.BoolNumber(b.Ends))}
 		reply, err := views.Piece(&v.Reading, key, func() (sibling, int, error) {
 			s, err := v.sibling(b)
-			return s, (s.seen.Len() + 1) * (views.BytesOf[vclock.Dot](1) + views.OriginBytes), err
+			return s, (s.Seen.Len() + 2) * (views.BytesOf[vclock.Dot](1) + views.OriginBytes), err
 		})
 		if err != nil {
 			return err
@@ -76,25 +74,22 @@ func (v *modelView) replaced(fork []conflict.Branch, out []bool) error {
 	}
 	for i := range replies {
 		old := &replies[i]
-		if old.role != modelapi.User && old.role != modelapi.Assistant || old.open {
+		if old.Role != modelapi.User && old.Role != modelapi.Assistant || old.open {
 			continue
 		}
 		out[i] = slices.ContainsFunc(replies, func(by sibling) bool {
-			return by.role == old.role && !by.deleted && by.seen.Covers(old.dot)
+			return !by.deleted && by.Replaces(&old.Reply)
 		})
 	}
 	return nil
 }
 
 func (v *modelView) sibling(b conflict.Branch) (sibling, error) {
-	msg, op, err := v.PutAt(b.From)
-	if err == nil {
-		err = session.Widen(v.Reader, &op)
-	}
+	reply, msg, err := v.ReplyAt(b.From)
 	if err != nil {
 		return sibling{}, err
 	}
-	r := sibling{dot: op.Dot, seen: op.Deps, role: msg.Role, deleted: b.Ends && b.From == b.To && msg.ID == "", open: len(msg.Results) > 0}
+	r := sibling{Reply: reply, deleted: b.Ends && b.From == b.To && msg.ID == "", open: len(msg.Results) > 0}
 	if len(msg.Calls) == 0 || !b.Ends {
 		return r, nil
 	}

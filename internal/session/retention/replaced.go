@@ -96,7 +96,9 @@ func FreeReplaced(tx session.Tx, n session.Replacement, held vclock.Vector, limi
 			break
 		}
 		op, _, err := session.OutlineAt(tx, n.Space, dot)
-		if err == nil {
+		if _, removes := op.Body.(session.Remove); removes {
+			err = releaseExpired(tx, n.Space, n.Session, slot+1)
+		} else if err == nil {
 			err = f.examine(&op)
 		}
 		if err != nil {
@@ -215,7 +217,7 @@ func (f *freeing) countReplaced(dot vclock.Dot, count uint64, by *session.Op) er
 	}
 	f.left -= 1 + len(rec.Bytes)/freeBytesEach
 	places, freeable := placesOf(&op)
-	if !freeable || rec.Outline != nil || !by.Deps.Includes(op.Deps) {
+	if !freeable || rec.Hollow || rec.Outline != nil || !by.Deps.Includes(op.Deps) {
 		return nil
 	}
 	if all := uint64(len(places)); count < all {
@@ -253,14 +255,22 @@ func (f *freeing) needed(op *session.Op) (bool, error) {
 }
 
 // free stores a stand-in in the place of an op.
-func free(tx session.Tx, op session.Op, rec session.Record) (err error) {
-	if fileindex.MayName(rec.Bytes) {
+func free(tx session.Tx, op session.Op, rec session.Record) error {
+	op.Actor, op.Subject, op.Body = freedActor, "", session.Erased{Replaced: true}
+	return storeHollow(tx, op, rec)
+}
+
+// storeHollow stores what is left of an op in the place of its record.
+func storeHollow(tx session.Tx, op session.Op, rec session.Record) (err error) {
+	if rec.Outline != nil || fileindex.MayName(rec.Bytes) {
 		if err := tx.Delete(fileindex.Entry(op.Space, op.Session, op.Dot)); err != nil {
 			return err
 		}
 	}
-	op.Actor, op.Subject, op.Body = freedActor, "", session.Erased{Replaced: true}
-	rec.Hollow, rec.Hash = true, sha256.Sum256(rec.Bytes)
+	if !rec.Hollow && rec.Outline == nil {
+		rec.Hash = sha256.Sum256(rec.Bytes)
+	}
+	rec.Hollow, rec.Outline = true, nil
 	if rec.Bytes, err = op.Append(nil); err != nil {
 		return err
 	}

@@ -126,7 +126,7 @@ func (msg *runMessage) root() bool { return msg.put.Parent == "" }
 // mustStay reports whether a message cannot be in a stub. Otherwise it sets the message's reach.
 func (msg *runMessage) mustStay(r session.Reader, m *session.Head, e session.LogEntry) (bool, error) {
 	op, put := msg.op, &msg.put
-	if e.Edited || modelapi.RoleFor(put.Role) == modelapi.System || put.CallOf != "" && e.Caller == 0 ||
+	if e.Edited || session.IsHollow(op) || modelapi.RoleFor(put.Role) == modelapi.System || put.CallOf != "" && e.Caller == 0 ||
 		slices.ContainsFunc([][]byte{put.ToolCalls, put.Metadata, put.More}, fileindex.MayName) {
 		return true, nil
 	}

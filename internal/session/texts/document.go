@@ -28,6 +28,7 @@ type openedText struct {
 	Doc    *text.Doc
 	ops    uint64 // how many ops of the list are merged
 	chain  textChain
+	drops  uint64                          // of the head
 	counts map[vclock.Origin][]textCount   // ascending
 	last   vclock.Vector                   // the last op of each origin in counts
 	events int                             // of the document
@@ -80,7 +81,7 @@ func openText(r session.Reader, texts *Cache, k textKey) (*openedText, error) {
 // what that holds; else nil.
 func cachedText(r session.Reader, texts *Cache, k textKey, h textHead) (*openedText, error) {
 	o := texts.take(k)
-	if o == nil || o.ops > h.Ops || o.ops == 0 {
+	if o == nil || o.ops > h.Ops || o.ops == 0 || o.drops != h.drops {
 		return nil, nil
 	}
 	if o.ops == h.Ops && o.chain == h.chain {

@@ -69,6 +69,9 @@ func (w *Editor) Edit(do *session.EditText) ([]session.Body, error) {
 	if !w.m.Vector.Includes(base) {
 		return nil, fmt.Errorf("version %v: %w", base, session.ErrBaseUnknown)
 	}
+	if !followsClearing(w.m, base) { // the edits since then have cleared text
+		return nil, fmt.Errorf("the session was cleared since version %v: %w", base, session.ErrBaseTooOld)
+	}
 	if err := checkSeal(do, w.tx, w.cmd.Space, w.m); err != nil {
 		return nil, err
 	}
@@ -102,7 +105,7 @@ func (w *Editor) mayBegin(name string) error {
 		return nil
 	}
 	h, err := textHeadAt(w.tx, textKey{w.cmd.Space, w.cmd.Session, name})
-	if err != nil || h.Ops > 0 {
+	if err != nil || h.shown() {
 		return err
 	}
 	names, err := Names(w.tx, w.cmd.Space, w.cmd.Session)
@@ -141,7 +144,7 @@ func (w *Editor) Finish() error {
 // Replay computes done.Others for a retried command: the edits beyond the command's base that its author had.
 func Replay(r session.Reader, cmd *session.Command, m *session.Head, done *session.Written) error {
 	do, ok := cmd.Do.(session.EditText)
-	if !ok || do.Base == nil && !do.Undo || len(done.Ops) == 0 {
+	if !ok || do.Base == nil && !do.Undo || len(done.Ops) == 0 || session.IsHollow(&done.Ops[0]) {
 		return nil
 	}
 	if err := checkSeal(&do, r, cmd.Space, m); err != nil {

@@ -69,6 +69,8 @@ type textHead struct {
 	Saved    uint64 // of them, those that the saved document holds
 	bytes    uint64 // of the saved document
 	repeated bool   // some ops repeat each other
+	cleared  uint64 // how many ops at the beginning of the list were cleared
+	drops    uint64 // see [DropSaved]
 	chain    textChain
 }
 
@@ -81,9 +83,19 @@ func textHeadAt(r session.Reader, k textKey) (textHead, error) {
 	if b == nil {
 		return textHead{}, nil
 	}
+	return decodeTextHead(key, b)
+}
+
+// shown reports whether the text has an edit that was not cleared.
+func (h *textHead) shown() bool { return h.Ops > h.cleared }
+
+func decodeTextHead(key, b []byte) (textHead, error) {
 	p := session.Unpacker{Rest: b}
 	h := textHead{repeated: p.Byte() == 1, Ops: p.Uint(), Saved: p.Uint(), bytes: p.Uint()}
 	copy(h.chain[:], p.Take(uint64(len(h.chain))))
+	if len(p.Rest) > 0 {
+		h.cleared, h.drops = p.Uint(), p.Uint()
+	}
 	if h.Saved > h.Ops || h.Ops == 0 {
 		p.Fail()
 	}
@@ -95,7 +107,10 @@ func putTextHead(tx session.Tx, k textKey, h textHead) error {
 	for _, n := range []uint64{h.Ops, h.Saved, h.bytes} {
 		b = binary.AppendUvarint(b, n)
 	}
-	if err := tx.Put(k.Head(), append(b, h.chain[:]...)); err != nil {
+	if b = append(b, h.chain[:]...); h.cleared+h.drops > 0 {
+		b = binary.AppendUvarint(binary.AppendUvarint(b, h.cleared), h.drops)
+	}
+	if err := tx.Put(k.Head(), b); err != nil {
 		return fmt.Errorf("store text %s: %w", k.Name, err)
 	}
 	return nil
@@ -131,7 +146,11 @@ func Names(r session.Reader, space, sessionID string) ([]string, error) {
 		if err != nil {
 			return nil, fmt.Errorf("scan session %s: %w", sessionID, err)
 		}
-		names = append(names, string(e.Key[len(prefix):]))
+		if h, err := decodeTextHead(e.Key, e.Value); err != nil {
+			return nil, err
+		} else if h.shown() {
+			names = append(names, string(e.Key[len(prefix):]))
+		}
 	}
 	return names, nil
 }

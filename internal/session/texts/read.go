@@ -20,7 +20,7 @@ func ReadText(r session.Reader, texts *Cache, space, sessionID, name string) (se
 			return session.Text{}, err
 		}
 	}
-	if h.Ops == 0 {
+	if !h.shown() {
 		return session.Text{}, fmt.Errorf("text %.140q: %w", name, session.ErrNoText)
 	}
 	shown, err := shownText(r, texts, k, h)

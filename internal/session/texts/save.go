@@ -53,7 +53,7 @@ func (o *openedText) Store(tx session.Tx, h textHead) (textHead, error) {
 // loadText reads the saved document, or gives one without ops.
 func loadText(r session.Reader, k textKey, h textHead) (*openedText, error) {
 	o := newOpenedText(k)
-	if h.Saved == 0 {
+	if o.drops = h.drops; h.Saved == 0 {
 		return o, nil
 	}
 	key := k.Saved()

@@ -46,6 +46,10 @@ func (w *Editor) undo(o *openedText, base vclock.Vector) (text.Merged, vclock.Do
 
 // takenBack finds the op to undo. spans are the events of that op, of the edits that were undone before it, and of their undos.
 func (w *Editor) takenBack(o *openedText, seen vclock.Vector) (target vclock.Dot, spans []text.Span, err error) {
+	cleared, err := (&session.Source{Reader: w.tx, Space: o.key.Space, Session: o.key.Session, Head: w.m}).Cleared()
+	if err != nil {
+		return target, nil, err
+	}
 	undone := map[vclock.Dot]bool{}
 	for number := o.ops; number > 0 && o.ops-number < textUndoOps; number-- {
 		op, err := o.listedOp(w.tx, number)
@@ -56,6 +60,9 @@ func (w *Editor) takenBack(o *openedText, seen vclock.Vector) (target vclock.Dot
 		_, repeated := o.gone[op.Dot]
 		if !ok || repeated || op.Actor != w.cmd.Actor || op.Actor == "" && op.Dot.Origin != w.origin {
 			continue
+		}
+		if !followsClearing(w.m, op.Deps) && slices.ContainsFunc(x.Edits, func(e text.Edit) bool { return e.Del > 0 }) || cleared.Seen.Covers(op.Dot) {
+			break // cleared text must not come back
 		}
 		made, taken := o.Made(op.Dot)
 		found := !undone[op.Dot] && x.Undone.Seq == 0 && seen.Covers(op.Dot)

@@ -18,7 +18,7 @@ func SaidBy(op *session.Op) session.Said {
 	if !op.Clock.IsZero() {
 		s.Rank = op.Stamp.Time()
 	}
-	if first, ok := strings.CutPrefix(op.Key, session.ImportedPrefix); ok {
+	if first, ok := strings.CutPrefix(op.ClientKey(), session.ImportedPrefix); ok {
 		s.Op = first
 	}
 	if op.Stamp.Trust != clocksync.Unsynced {
@@ -46,7 +46,7 @@ func CopyOf(r session.Reader, space, sessionID, after string, limit int) (sessio
 	if err != nil {
 		return session.Copy{}, err
 	}
-	c := copying{Reading: views.Read(r, space, sessionID, m)}
+	c := copying{Reading: views.Read(r, space, sessionID, m), forks: map[uint64]concurrency{}}
 	var part session.Copy
 	if after == "" {
 		if part.Session, err = c.head(); err != nil {
@@ -58,6 +58,9 @@ func CopyOf(r session.Reader, space, sessionID, after string, limit int) (sessio
 	}
 	slot, err := c.Marked(after)
 	if err != nil {
+		return session.Copy{}, err
+	}
+	if c.ranked, err = c.ranks(); err != nil {
 		return session.Copy{}, err
 	}
 	// Use the tree order. In the usual order a tool result may precede its parent.
@@ -87,7 +90,9 @@ func CopyOf(r session.Reader, space, sessionID, after string, limit int) (sessio
 // copying collects the changes of a session other than its messages, by op.
 type copying struct {
 	views.Reading
-	said map[vclock.Dot]*saying
+	said   map[vclock.Dot]*saying
+	forks  map[uint64]concurrency     // by slot
+	ranked map[uint64]clocksync.Stamp // see [copying.ranks]
 }
 
 type saying struct {
@@ -129,7 +134,35 @@ func (c *copying) message(msg session.Message) (session.CopiedMessage, error) {
 	if err != nil {
 		return session.CopiedMessage{}, err
 	}
-	return c.copied(&op, msg), nil
+	copied := c.copied(&op, msg)
+	if epoch := copied.Record.Epoch; c.Head.HasRemovals() && msg.Role != session.RoleUser && !msg.Overtaken && epoch != nil && *epoch < c.Head.Owner.Epoch {
+		*epoch = 0 // in an import, the next epoch may begin with another message
+	}
+	if put, _ := op.Body.(session.Put); put.CallOf != "" && c.Head.HasRemovals() {
+		at, _, err := c.Find(put.CallOf)
+		if err != nil {
+			return copied, err
+		}
+		if !slices.ContainsFunc(at.Puts, op.Deps.Covers) { // the call was removed, and another message may have its id
+			copied.Record.Call = "-"
+		}
+	}
+	if err := c.LoadLine(); err != nil || len(c.Head.Line.Runs) < 2 && len(c.ranked) == 0 {
+		return copied, err
+	}
+	slot, err := c.Marked(msg.ID)
+	if err != nil {
+		return copied, err
+	}
+	if stamp, differs := c.ranked[slot]; differs {
+		copied.Record.Rank, copied.Record.Logical = stamp.Time(), 0
+		if epoch := copied.Record.Epoch; epoch != nil {
+			*epoch = min(*epoch, 1) // no move of the user is dated back
+		}
+	}
+	among, err := c.concurrencyOf(slot)
+	copied.Record.Beside, copied.Record.Stays = among.beside, among.stays
+	return copied, err
 }
 
 func (c *copying) copied(op *session.Op, msg session.Message) session.CopiedMessage {
@@ -178,6 +211,9 @@ func (c *copying) of(dot vclock.Dot) (*saying, error) {
 		return s, nil
 	}
 	op, _, err := session.OpAt(c.Reader, c.Space, dot)
+	if err == nil {
+		op, err = c.Remains(op)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -3,10 +3,12 @@ package transfer
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -21,7 +23,9 @@ func (c *copying) openings() error {
 		if err != nil {
 			return err
 		}
-		s.change.Open = new(copiedOpening(o))
+		if s.change.Open = new(copiedOpening(o)); c.Head.Relabelled() && maps.Equal(o.Labels, c.Head.Opens[0].Labels) {
+			s.change.Open.Labels = c.Head.ShownLabels() // as in the deciding one, with which it has no conflict
+		}
 	}
 	return nil
 }
@@ -39,11 +43,14 @@ func (c *copying) moves() error {
 
 func (c *copying) deadlines() error {
 	for _, d := range c.Head.Deadlines {
+		if d.OfKeys && c.Head.Lasting > d.Made {
+			continue
+		}
 		s, err := c.of(d.Dot)
 		if err != nil {
 			return err
 		}
-		if s.change.Expiry = session.NeverExpires; !d.Never {
+		if s.change.Expiry, s.change.OfKeys = session.NeverExpires, d.OfKeys; !d.Never {
 			s.change.Expiry = (time.Duration(d.After) * time.Millisecond).String()
 		}
 	}
@@ -182,10 +189,20 @@ func (c *copying) puts() error {
 			if e.Redacted {
 				again = session.Message{ID: again.ID, Role: again.Role, Parent: again.Parent, At: again.At, Actor: again.Actor}
 			}
+			if c.Head.HasRemovals() { // the parent may be gone, and decides nothing
+				again.Parent = ""
+			}
 			change := session.CopiedChange{Said: SaidBy(&op), Again: new(c.copied(&op, again))}
 			alike := slices.ContainsFunc(told, func(before session.Op) bool { return putBy(&change, &before, e.Redacted) })
 			if told = append(told, op); alike || len(told) == 1 { // the first one is the winner
 				continue
+			}
+			if first := views.MessageOf(&told[0]); !e.Redacted && SameJSON(first.Content, again.Content) && SameJSON(first.Metadata, again.Metadata) {
+				e.Onto(&first)                   // the copy has the winner as it was edited, and a retry must not conflict with it
+				if large.Marked(first.Content) { // its copy would get another file, and so seem to differ
+					continue
+				}
+				change.Again.Message.Content, change.Again.Message.Metadata = first.Content, first.Metadata
 			}
 			if change.Again.Record.Key != "" { // it names the op
 				change.Op = ""
@@ -212,7 +229,7 @@ func (c *copying) tools() error {
 				return err
 			}
 			claim.Key, claim.Over = claimedAgain(key, OriginalID), ""
-			if one.Over != (vclock.Dot{}) {
+			if _, listed := all[key].Find(one.Over); listed {
 				over, err := c.of(one.Over)
 				if err != nil {
 					return err

@@ -95,9 +95,12 @@ func (im *importer) add(body session.Body, said *session.Said, stamp clocksync.S
 		Actor: said.Actor, Subject: cmp.Or(said.Subject, session.SubjectBeside(im.Cmd, said.Actor)), Body: body,
 	}
 	if said.Op != "" {
-		op.Key = session.ImportedPrefix + said.Op
+		var err error
+		if op.Key, err = im.keyOf(said.Op); err != nil {
+			return nil, err
+		}
 	}
-	if !said.Rank.IsZero() && session.IsRanked(body) {
+	if _, puts := body.(session.Put); !said.Rank.IsZero() && (session.IsRanked(body) || puts && im.Cmd.Protect == nil) {
 		op.Clock = clocksync.Stamp{Wall: uint64(said.At.UnixMilli())}
 	}
 	if err := im.Narrow(&op); err != nil {
@@ -156,15 +159,33 @@ func (im *importer) known(name string) (bool, error) {
 	if name == "" {
 		return false, nil
 	}
-	if slices.ContainsFunc(im.ops, func(op session.Op) bool { return op.Key == session.ImportedPrefix+name }) {
+	if slices.ContainsFunc(im.ops, func(op session.Op) bool { return op.ClientKey() == session.ImportedPrefix+name }) {
 		return true, nil
 	}
-	list, err := im.Head.CommandsAt(im.Tx, im.Cmd.Space, im.Cmd.Session, session.ImportedPrefix+name)
+	list, err := im.importedAs(name)
 	if err != nil || len(list) > 0 {
 		return len(list) > 0, err
 	}
 	_, here, err := im.here(name)
 	return here, err
+}
+
+func (im *importer) source() *session.Source {
+	return &session.Source{Reader: im.Tx, Space: im.Cmd.Space, Session: im.Cmd.Session, Head: im.Head}
+}
+
+// keyOf returns the idempotency key for the import of the named op.
+func (im *importer) keyOf(name string) (string, error) {
+	return im.source().StoredKey(session.ImportedPrefix+name, session.Digest{})
+}
+
+// importedAs returns the imports of the named op since the session was last cleared.
+func (im *importer) importedAs(name string) ([]session.KeyedCommand, error) {
+	key, err := im.keyOf(name)
+	if err != nil {
+		return nil, err
+	}
+	return im.Head.CommandsAt(im.Tx, im.Cmd.Space, im.Cmd.Session, key)
 }
 
 // here finds the named op if this session has the original.
@@ -181,7 +202,11 @@ func (im *importer) here(name string) (vclock.Dot, bool, error) {
 		return dot, false, err
 	}
 	op, err := session.DecodeStoredOp(rec.Known())
-	return dot, err == nil && op.Session == im.Cmd.Session, err
+	if err != nil || op.Session != im.Cmd.Session {
+		return dot, false, err
+	}
+	fate, err := im.source().FateOf(&op)
+	return dot, fate != session.Removed, err
 }
 
 // stored maps a message id of the copy to its id in the session.

@@ -163,7 +163,7 @@ func (im *importer) again(c *session.CopiedChange) error {
 		if err != nil {
 			return err
 		}
-		if putBy(c, &op, e.Redacted) {
+		if putBy(c, &op, e.Redacted || len(e.Content.Values) > 0) {
 			return nil
 		}
 	}
@@ -192,17 +192,17 @@ func (im *importer) again(c *session.CopiedChange) error {
 	return err
 }
 
-// putBy reports whether op is the put in c.Again. It ignores the content of a redacted message.
-func putBy(c *session.CopiedChange, op *session.Op, redacted bool) bool {
+// putBy reports whether op is the put in c.Again. It ignores the content of a message that was changed since.
+func putBy(c *session.CopiedChange, op *session.Op, changed bool) bool {
 	put, ok := op.Body.(session.Put)
 	msg, epoch := &c.Again.Message, c.Again.Record.Epoch
 	switch {
-	case !ok || !op.Stamp.Time().Equal(c.At) || op.Actor != c.Actor || OriginalID(put.Parent) != OriginalID(msg.Parent):
+	case !ok || !op.Stamp.Time().Equal(c.At) || op.Actor != c.Actor || msg.Parent != "" && OriginalID(put.Parent) != OriginalID(msg.Parent):
 		return false
 	case epoch == nil && put.Epoch == 0 || epoch != nil && *epoch != put.Epoch:
 		return false
 	}
-	return redacted || SameJSON(put.Content, msg.Content) && SameJSON(put.ToolCalls, msg.ToolCalls)
+	return changed || SameJSON(put.Content, msg.Content) && SameJSON(put.ToolCalls, msg.ToolCalls)
 }
 
 func DraftOf(m *session.Message) session.Draft {

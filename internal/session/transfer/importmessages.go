@@ -2,6 +2,7 @@ package transfer
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -91,7 +92,7 @@ func (im *importer) put(msg *session.ImportedMessage, closing *views.CallMatcher
 	if err := im.answers(msg, &put, id, closing); err != nil {
 		return err
 	}
-	put.Epoch = im.epoch(&rec)
+	put.Epoch, put.Beside, put.Stays = im.epoch(&rec), rec.Beside, rec.Stays
 	rec.Op = ""
 	stamp, err := im.date(&rec.Said, im.protectedAfter(after))
 	if err != nil {
@@ -122,12 +123,24 @@ func (im *importer) epoch(rec *session.MessageRecord) uint64 {
 func (im *importer) name(msg *session.ImportedMessage, put *session.Put) (string, error) {
 	rec := &msg.Record
 	if rec.Key != "" && session.KeyedID(im.Cmd.Session, rec.Key, rec.KeyIndex) == msg.ID {
-		put.ID, im.names[msg.ID] = "", msg.ID
-		return msg.ID, nil
+		if removed, err := im.wasRemoved(msg); !removed {
+			put.ID, im.names[msg.ID] = "", msg.ID
+			return msg.ID, err
+		}
 	}
 	var err error
 	put.ID, err = im.stored(msg.ID)
 	return put.ID, err
+}
+
+// wasRemoved reports whether the session had a message under the same key. With that key, the import would be a retry without effect.
+func (im *importer) wasRemoved(msg *session.ImportedMessage) (bool, error) {
+	if !im.Head.HasRemovals() {
+		return false, nil
+	}
+	known, err := session.CommandsAt(im.Tx, im.Cmd.Space, im.Cmd.Session, msg.Record.Key)
+	_, live, unread := session.LocateMessage(im.Tx, im.Cmd.Space, im.Cmd.Session, im.Head, msg.ID)
+	return len(known) > 0 && !live, cmp.Or(err, unread)
 }
 
 // parent finds the message that another one follows, and its stamp.
@@ -186,7 +199,7 @@ func (im *importer) dot(name string) (vclock.Dot, bool, error) {
 	if dot, ok := im.dots[name]; ok {
 		return dot, true, nil
 	}
-	list, err := im.Head.CommandsAt(im.Tx, im.Cmd.Space, im.Cmd.Session, session.ImportedPrefix+name)
+	list, err := im.importedAs(name)
 	if err != nil {
 		return vclock.Dot{}, false, err
 	}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -82,7 +83,7 @@ func (c *CallMatcher) find(put *session.Put, id string) (ref callRef, ok bool, e
 	}
 	alone := modelapi.MayStandAlone(put.More)
 	if call := cmp.Or(put.ToolCallID, modelapi.CallOf(put.More)); call != "" {
-		if ref, err = c.byID(call); alone && errors.Is(err, session.ErrNoCall) {
+		if ref, err = c.byID(call); alone && errors.Is(err, session.ErrNoCall) || errors.Is(err, errCallCompacted) {
 			return callRef{}, false, nil
 		}
 		return ref, err == nil, err
@@ -121,6 +122,9 @@ func (c *CallMatcher) byID(call string) (callRef, error) {
 		}
 	}
 	ids, err := session.CallersOf(c.Reading.Reader, c.Reading.Space, c.Reading.Session, call)
+	if err == nil && len(ids) > 1 {
+		err = c.sortByRank(ids[max(len(ids)-rankedCallers, 0):])
+	}
 	if err != nil {
 		return callRef{}, err
 	}
@@ -151,8 +155,37 @@ func (c *CallMatcher) byID(call string) (callRef, error) {
 	if answered.message != "" {
 		return answered, fmt.Errorf("tool call %.140q: %w", call, session.ErrCallAnswered)
 	}
+	if len(ids) > 0 {
+		if compacted, err := c.Reading.Compacted(ids[len(ids)-1]); compacted || err != nil {
+			return callRef{}, fmt.Errorf("tool call %.140q: %w", call, cmp.Or(err, errCallCompacted))
+		}
+	}
 	return callRef{}, fmt.Errorf("tool call %.140q: %w", call, session.ErrNoCall)
 }
+
+// rankedCallers is how many of the last messages with one call id are compared. Some models use the same id in every turn.
+const rankedCallers = 8
+
+// sortByRank sorts messages, so that all nodes take the same one of several concurrent messages for the latest.
+func (c *CallMatcher) sortByRank(ids []string) error {
+	ranks := map[string]conflict.Rank{}
+	for _, id := range ids {
+		at, ok, err := c.Reading.Find(id)
+		if ok {
+			var op session.Op
+			op, _, err = session.OutlineAt(c.Reading.Reader, c.Reading.Space, at.Puts[0])
+			ranks[id] = session.RankOf(&op)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	slices.SortStableFunc(ids, func(a, b string) int { return ranks[a].Compare(ranks[b]) })
+	return nil
+}
+
+// errCallCompacted says that a call is gone, although its result may still be appended.
+var errCallCompacted = fmt.Errorf("a compaction has removed it: %w", session.ErrNoCall)
 
 // openCall finds the first open call of an id in a message, or the last that
 // is answered; is tells whether the message has any call of that id.

@@ -1,6 +1,7 @@
 package views
 
 import (
+	"cmp"
 	"errors"
 	"iter"
 	"slices"
@@ -46,7 +47,7 @@ func ChangesWithin(r session.Reader, space, sessionID string, since vclock.Vecto
 		if err != nil {
 			return nil, since, false, err
 		}
-		c, err := shownChange(r, m, &op)
+		c, err := shownChange(r, m, &op, false)
 		if err == nil {
 			err = repeats.Mark(&c, &op, next.Covers)
 		}
@@ -86,6 +87,8 @@ func MessagesOf(ops []session.Op) (messages []session.Message) {
 	for i := range ops {
 		if _, puts := ops[i].Body.(session.Put); puts {
 			messages = append(slices.Grow(messages, len(ops)-i), MessageOf(&ops[i]))
+		} else if x, edits := ops[i].Body.(session.Edit); edits && ops[i].Fate == session.Removed {
+			messages = append(messages, session.Message{ID: x.Message, Redacted: true, At: ops[i].Made().Time(), Origin: string(ops[i].Dot.Origin)})
 		} else if m := session.ChangeOf(&ops[i]).Message; m != nil {
 			messages = append(messages, *m)
 		}
@@ -114,20 +117,32 @@ func ChangesIn(r session.Reader) func(op *session.Op) (session.Change, error) {
 		if m == nil {
 			return session.ChangeOf(op), nil
 		}
-		return shownChange(r, m, op)
+		return shownChange(r, m, op, true)
 	}
 }
 
-func shownChange(r session.Reader, m *session.Head, op *session.Op) (session.Change, error) {
+// shownChange describes what is left of an op. withExpired also shows what the session had before it expired.
+func shownChange(r session.Reader, m *session.Head, op *session.Op, withExpired bool) (session.Change, error) {
 	if _, erase := op.Body.(session.Erase); m.Gone() && !erase {
 		return session.ErasedChange(op), nil
 	}
-	wide := *op
-	if err := session.Widen(r, &wide); err != nil {
+	src := session.Source{Reader: r, Space: op.Space, Session: op.Session, Head: m}
+	wide, err := src.Remains(*op)
+	if err == nil && withExpired && wide.Fate != op.Fate {
+		var expired bool
+		if expired, err = src.OnlyExpired(op); expired {
+			wide = *op
+		}
+	}
+	if err = cmp.Or(err, session.Widen(r, &wide)); err != nil {
 		return session.Change{}, err
 	}
 	c := session.ChangeOf(&wide)
-	if c.Message == nil || c.Message.Redacted || !m.HasEdits {
+	if len(c.Removed) > 0 && m.Vector.Covers(op.Dot) && !m.Unnamed {
+		c.Removed, err = withoutSurvivors(&src, op, c.Removed)
+		return c, err
+	}
+	if c.Message == nil || c.Type == "redact" || !m.HasEdits {
 		return c, nil
 	}
 	done, err := session.EditsAt(r, op.Space, op.Session, c.Message.ID)
@@ -138,6 +153,24 @@ func shownChange(r session.Reader, m *session.Head, op *session.Op) (session.Cha
 		done.Onto(c.Message)
 	}
 	return c, nil
+}
+
+// withoutSurvivors leaves those ids out of a removal's list under which another site has concurrently written a message.
+func withoutSurvivors(src *session.Source, removal *session.Op, ids []string) (gone []string, _ error) {
+	for _, id := range ids {
+		at, live, err := session.LocateMessage(src.Reader, src.Space, src.Session, src.Head, id)
+		var seen vclock.Vector
+		if live {
+			seen, err = session.Causes(src.Reader, src.Space, at.Puts[0])
+		}
+		if err != nil {
+			return nil, err
+		}
+		if !live || seen.Covers(removal.Dot) {
+			gone = append(gone, id)
+		}
+	}
+	return gone, nil
 }
 
 // ChangeArrived is the type of the notice that the large values of an incomplete change can now be read. The notice

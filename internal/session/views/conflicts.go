@@ -26,7 +26,8 @@ func headConflicts(m *session.Head) []session.Conflict {
 	if len(opened.Others) > 0 {
 		all = append(all, opened)
 	}
-	if others := m.Life.Others(); len(others) > 0 {
+	clears := func(move conflict.Move) bool { return move.To == session.Initialized } // a clearing contests no concurrent write
+	if others := slices.DeleteFunc(slices.Clone(m.Life.Others()), clears); len(others) > 0 {
 		c := session.Conflict{Kind: "state", Shown: moveVariant(m.Life.Moves[0])}
 		for _, o := range others {
 			v := moveVariant(o)
@@ -172,7 +173,7 @@ func toolConflicts(r session.Reader, space, sessionID string, m *session.Head) (
 		if len(ledgers[key]) < 2 {
 			continue
 		}
-		t, err := toolIn(r, space, key, ledgers[key])
+		t, err := toolIn(&session.Source{Reader: r, Space: space, Session: sessionID, Head: m}, key, ledgers[key])
 		if err != nil {
 			return nil, err
 		}

@@ -142,13 +142,13 @@ func (d *digester) message(slot uint64) error {
 		}
 	}
 	if e.Root {
-		put.Parent = ""
+		put.Parent = e.Under
 	}
 	puts, err := d.Reader.Get(session.NamedKey(d.Space, d.Session, session.RecPuts, id))
 	if err != nil {
 		return fmt.Errorf("read puts of message %s: %w", id, err)
 	}
-	put.More = nil // nodes that do not know it have the same digest; the dot says which op it is
+	put.More, put.Beside, put.Stays = nil, false, false // nodes that do not know these have the same digest; the dot says which op it is
 	c := wire.Writer(nil)
 	session.PutFields(&put, &c)
 	said, err := c.Written()

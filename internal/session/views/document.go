@@ -101,7 +101,9 @@ func documentOf(m *session.Head, r session.Reader, space, sessionID string, cont
 		ID: sessionID, Space: space, State: state.String(), Order: m.Order().String(), Version: m.Vector.String(),
 		Context: context, Conflicts: conflicts, MessageCount: int(m.Messages),
 		CreatedAt: m.Opens[0].Rank.Stamp.Time(), UpdatedAt: m.Active().Time(), Labels: m.ShownLabels(),
-		Owner: m.Owner.View(),
+	}
+	if m.Messages > 0 {
+		doc.Owner = m.Owner.View()
 	}
 	if m.HasTexts {
 		if doc.Texts, err = texts.Names(r, space, sessionID); err != nil {

@@ -7,12 +7,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // FilesNamed returns the files that a session's current messages, context, conflicts and tool results refer to, and those of
 // [session.Op.KeptFiles]. gone says that the session was erased or forgotten; then only the files of late writes count.
 func FilesNamed(r session.Reader, space, sessionID string) (named map[string]bool, gone bool, err error) {
-	doc, err := View(r, space, sessionID)
+	m, err := session.ShownHead(r, space, sessionID)
 	switch {
 	case errors.Is(err, session.ErrSessionErased):
 		named, err = lateFiles(r, space, sessionID)
@@ -22,6 +23,11 @@ func FilesNamed(r session.Reader, space, sessionID string) (named map[string]boo
 	case err != nil:
 		return nil, false, err
 	}
+	doc, err := ViewOf(r, space, sessionID, m)
+	if err != nil {
+		return nil, false, err
+	}
+	src := &session.Source{Reader: r, Space: space, Session: sessionID, Head: m}
 	named = map[string]bool{}
 	nameFiles(named, doc.Context)
 	for _, c := range doc.Conflicts {
@@ -29,7 +35,7 @@ func FilesNamed(r session.Reader, space, sessionID string) (named map[string]boo
 			nameFiles(named, v.Value)
 		}
 	}
-	if err := errors.Join(resultFiles(r, space, sessionID, named), keptFiles(r, space, sessionID, doc.Context, named)); err != nil {
+	if err := errors.Join(resultFiles(src, named), keptFiles(src, doc.Context, named)); err != nil {
 		return nil, false, err
 	}
 	for after := ""; ; {
@@ -58,31 +64,16 @@ func nameFiles(named map[string]bool, texts ...[]byte) {
 }
 
 // keptFiles adds the files of all checkpoints of a session with this context.
-func keptFiles(r session.Reader, space, sessionID string, context []byte, named map[string]bool) error {
+func keptFiles(src *session.Source, context []byte, named map[string]bool) error {
 	if !bytes.Contains(context, []byte(`"`+session.GraphMember+`"`)) {
 		return nil
 	}
-	for e, err := range r.Scan(fileindex.EntriesOf(space, sessionID), nil, false) {
-		if err != nil {
-			return err
-		}
-		_, _, dot := fileindex.Parse(e.Key)
-		rec, held, err := session.RecordAt(r, space, dot)
-		if err != nil {
-			return err
-		}
-		if !held || rec.Bytes == nil {
-			continue
-		}
-		op, err := session.DecodeOp(rec.Bytes)
-		if err != nil {
-			return err
-		}
-		for _, id := range op.KeptFiles() {
+	return eachWithFiles(src, func(op *session.Op, _ uint64, fate session.Fate) error {
+		for _, id := range new(session.Reduced(*op, fate)).KeptFiles() {
 			named[id] = true
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // replacedReach is how many of the last ops of a session [FilesReferred] reads.
@@ -97,7 +88,7 @@ func FilesReferred(r session.Reader, space, sessionID string) (map[string]bool, 
 	}
 	referred := map[string]bool{}
 	for slot := m.Slots; slot > 0 && m.Slots-slot < replacedReach; slot-- {
-		op, err := opInSlot(r, space, sessionID, slot)
+		op, err := (&session.Source{Reader: r, Space: space, Session: sessionID}).OpInSlot(slot)
 		if err != nil {
 			return nil, err
 		}
@@ -110,14 +101,63 @@ func FilesReferred(r session.Reader, space, sessionID string) (map[string]bool, 
 	return referred, nil
 }
 
-// opInSlot reads an op of a session's log, or its outline. A message in a stub is empty: its outline would name no file.
-func opInSlot(r session.Reader, space, sessionID string, slot uint64) (session.Op, error) {
-	e, row, err := session.EntryOrRow(r, space, sessionID, slot)
-	if err != nil || row != nil {
-		return session.Op{Dot: e.Dot, Body: session.Put{}}, err
+// RemovedFile is a file that an op named before the op was removed or redacted.
+type RemovedFile struct {
+	Slot    uint64 // of the last such op
+	Expired bool   // the changes of the space still show one of these ops
+}
+
+// FilesRemoved returns the files of removed and redacted ops that are not emptied yet. Other ops may name them too.
+func FilesRemoved(r session.Reader, space, sessionID string) (removed map[string]RemovedFile, _ error) {
+	m, err := session.HeadAt(r, space, sessionID)
+	if m == nil || m.Gone() || !m.HasEdits && !m.HasRemovals() {
+		return nil, err
 	}
-	op, _, err := session.OutlineAt(r, space, e.Dot)
-	return op, err
+	src := session.Source{Reader: r, Space: space, Session: sessionID, Head: m}
+	err = eachWithFiles(&src, func(op *session.Op, slot uint64, fate session.Fate) error {
+		if fate == session.Intact {
+			return nil
+		}
+		expired, err := src.OnlyExpired(op)
+		for _, id := range session.FilesOfOp(op) {
+			session.Assign(&removed, id, RemovedFile{max(slot, removed[id].Slot), expired || removed[id].Expired})
+		}
+		return err
+	})
+	return removed, err
+}
+
+// eachWithFiles visits the ops of a session that may name files.
+func eachWithFiles(src *session.Source, visit func(op *session.Op, slot uint64, fate session.Fate) error) error {
+	var dots []vclock.Dot
+	for e, err := range src.Reader.Scan(fileindex.EntriesOf(src.Space, src.Session), nil, false) {
+		if err != nil {
+			return err
+		}
+		_, _, dot := fileindex.Parse(e.Key)
+		dots = append(dots, dot)
+	}
+	for _, dot := range dots {
+		rec, held, err := session.RecordAt(src.Reader, src.Space, dot)
+		if err != nil {
+			return err
+		}
+		if !held || rec.Bytes == nil {
+			continue
+		}
+		op, err := session.DecodeStoredOp(rec.Bytes)
+		if err != nil {
+			return err
+		}
+		fate, err := src.FateOf(&op)
+		if err == nil {
+			err = visit(&op, rec.Slot, fate)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // lateFiles returns the attachments and large values of the writes which came late to a forgotten session. These writes
@@ -137,7 +177,7 @@ func lateFiles(r session.Reader, space, sessionID string) (map[string]bool, erro
 		}
 	}
 	for slot := m.Purged + 1; slot <= m.Slots; slot++ { // [merge.Purge] has not set these aside yet
-		op, err := opInSlot(r, space, sessionID, slot)
+		op, err := (&session.Source{Reader: r, Space: space, Session: sessionID}).OpInSlot(slot)
 		if err != nil {
 			return nil, err
 		}
@@ -157,15 +197,18 @@ func lateFiles(r session.Reader, space, sessionID string) (map[string]bool, erro
 }
 
 // resultFiles adds the files that hold large results of tool calls.
-func resultFiles(r session.Reader, space, sessionID string, named map[string]bool) error {
-	ledgers, err := session.ScanNamed(r, space, sessionID, session.RecTool, session.LedgerDecoder)
+func resultFiles(src *session.Source, named map[string]bool) error {
+	ledgers, err := session.ScanNamed(src.Reader, src.Space, src.Session, session.RecTool, session.LedgerDecoder)
 	if err != nil {
 		return err
 	}
 	for _, l := range ledgers {
 		for _, c := range l {
 			for _, dot := range c.Done {
-				op, _, err := session.OpAt(r, space, dot)
+				op, _, err := session.OpAt(src.Reader, src.Space, dot)
+				if err == nil {
+					op, err = src.Remains(op)
+				}
 				if err != nil {
 					return err
 				}

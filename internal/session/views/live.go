@@ -136,7 +136,7 @@ func (l *Live) Passed(mark LiveMark) (bool, error) {
 // is false, messages may have moved, as when a concurrent branch arrives, and the caller must begin again with [Live.All].
 func (l *Live) Since(mark LiveMark) (changed []LiveMessage, next LiveMark, ok bool, err error) {
 	rd := &l.rd
-	if mark.order != rd.Head.Order() || mark.run != l.newestRun() {
+	if mark.slots < rd.Head.Removals.Slot || mark.order != rd.Head.Order() || mark.run != l.newestRun() {
 		return nil, mark, false, nil
 	}
 	if passed, err := l.Passed(mark); !passed {

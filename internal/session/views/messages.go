@@ -147,11 +147,11 @@ func (rd *Reading) show(at Stop, op *session.Op) (msg session.Message, err error
 		return session.Message{}, err
 	}
 	msg = session.MessageAt(op, shownVersion(rd.Head, op))
-	if msg.Overtaken, err = rd.overtaken(op); err != nil {
+	if msg.Overtaken, err = rd.overtaken(op, e); err != nil {
 		return session.Message{}, err
 	}
 	if e.Root {
-		msg.Parent = ""
+		msg.Parent = e.Under
 	}
 	if e.Edited {
 		done, err := session.EditsAt(rd.Reader, rd.Space, rd.Session, msg.ID)

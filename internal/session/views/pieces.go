@@ -35,17 +35,17 @@ const (
 // basis is all that a piece may know beside the records that are read for it. It stands in for the head of the session,
 // on which no piece can depend, since every write changes the head.
 type basis struct {
-	form                    any    // which kind of read
-	epoch                   uint64 // of the owner; 0 if the read does not show [session.Message.Overtaken]
-	order                   session.Order
-	tools, unnamed, clocked bool
+	form                              any    // which kind of read
+	epoch                             uint64 // of the owner; 0 if the read does not show [session.Message.Overtaken]
+	order                             session.Order
+	tools, unnamed, clocked, removals bool
 }
 
 // head returns a head that has only what b says. It has the vector too, for [Reading.Find].
 func (b *basis) head(m *session.Head) *session.Head {
 	return &session.Head{
 		Owner: session.OwnerState{Epoch: b.epoch}, Opens: []session.Opening{{Order: b.order}}, HasTools: b.tools, Unnamed: b.unnamed,
-		LastClock: session.BoolNumber(b.clocked), Vector: m.Vector,
+		LastClock: session.BoolNumber(b.clocked), Vector: m.Vector, Removals: session.Removals{Slot: session.BoolNumber(b.removals)},
 	}
 }
 
@@ -64,6 +64,7 @@ type pieces struct {
 // usePieces has the reading keep its pieces, if its reader can. form tells this kind of read from others.
 func (rd *Reading) usePieces(form any) {
 	b := basis{form: form, order: rd.Head.Order(), tools: rd.Head.HasTools, unnamed: rd.Head.Unnamed, clocked: rd.Head.LastClock != 0}
+	b.removals = rd.Head.HasRemovals()
 	if !rd.HidesOvertaken {
 		b.epoch = rd.Head.Owner.Epoch
 	}

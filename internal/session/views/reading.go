@@ -60,6 +60,8 @@ func (rd *Reading) PutAt(slot uint64) (modelapi.Message, session.Op, error) {
 			return msg, op, err
 		}
 		if done.Redacted {
+			put = session.Reduced(op, session.Blanked).Body.(session.Put) // as it will be stored
+			msg = modelapi.Read(session.StoredPut(&put))
 			msg.ID = ""
 		}
 	}
@@ -178,7 +180,7 @@ func (rd *Reading) SpotOf(slot uint64) (Spot, error) {
 				return "", 0, err
 			}
 			op, _, err := session.OutlineAt(rd.Reader, rd.Space, e.Shown)
-			key := session.ChatKey(rd.Space, rd.Session, op.Stamp, op.Dot)
+			key := e.ChatKey(&op)
 			return string(key), len(key), err
 		})
 		return Spot{Chat: *key}, err

@@ -62,7 +62,7 @@ func (p *Repeats) candidates(op *session.Op) (list []session.Op, err error) {
 	switch {
 	case erases && (op.Key != "" || x.Cleared): // the keys went with the session; an origin's erasure is its last op there
 		list, err = p.read(op.Space, op.Session, session.DotsOf(m.Vector))
-	case puts && !m.PutAgain && len(waits) == 0: // no message was put twice
+	case puts && !m.PutAgain && !m.HasRemovals() && len(waits) == 0: // no message was put twice
 	default:
 		list, err = session.RepeatsOf(p.r, op)
 	}
@@ -107,6 +107,13 @@ func (p *Repeats) read(space, sessionID string, dots []vclock.Dot) ([]session.Op
 func KnownKey(r session.Reader, cmd session.Command) (bool, error) {
 	if cmd.Key == "" {
 		return false, nil
+	}
+	m, err := session.HeadAt(r, cmd.Space, cmd.Session)
+	if err == nil {
+		err = (&session.Source{Reader: r, Space: cmd.Space, Session: cmd.Session, Head: m}).UseStoredKeys(&cmd)
+	}
+	if err != nil {
+		return false, err
 	}
 	for _, key := range session.IdempotencyKeys(&cmd) {
 		if list, err := session.CommandsAt(r, cmd.Space, cmd.Session, key); err != nil || len(list) > 0 {

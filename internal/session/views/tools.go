@@ -93,9 +93,21 @@ func ToolOfCall(r session.Reader, space, sessionID string, m *session.Head, do s
 	rd := Read(r, space, sessionID, m)
 	find := CallMatcher{Reading: rd}
 	ref, err := find.byID(do.Call)
+	if errors.Is(err, session.ErrNoCall) && m.HasTools {
+		return rd.toolWithoutMessage(do.Call, err)
+	}
 	answered := errors.Is(err, session.ErrCallAnswered)
 	if err != nil && !answered {
 		return Tool{}, err
+	}
+	if m.HasEdits {
+		edits, err := session.EditsAt(r, space, sessionID, ref.message)
+		if err != nil {
+			return Tool{}, err
+		}
+		if edits.Redacted {
+			return rd.toolWithoutMessage(do.Call, fmt.Errorf("tool call %.140q is redacted: %w", do.Call, session.ErrNoCall))
+		}
 	}
 	t, err := ToolInLedger(r, space, sessionID, session.CallName(ref.message, ref.index))
 	if err == nil && answered && t.Status != ToolDone {
@@ -125,15 +137,40 @@ func (rd *Reading) answeredTool(t *Tool, ref callRef) error {
 
 // ToolInLedger is [ToolAt] without checking that the session is visible.
 func ToolInLedger(r session.Reader, space, sessionID, key string) (Tool, error) {
-	l, err := session.LedgerAt(r, space, sessionID, key)
+	m, err := session.HeadAt(r, space, sessionID)
 	if err != nil {
 		return Tool{}, err
 	}
-	return toolIn(r, space, key, l)
+	rd := Read(r, space, sessionID, cmp.Or(m, &session.Head{}))
+	return rd.tool(key)
+}
+
+func (rd *Reading) tool(key string) (Tool, error) {
+	l, err := session.LedgerAt(rd.Reader, rd.Space, rd.Session, key)
+	if err != nil {
+		return Tool{}, err
+	}
+	return toolIn(&rd.Source, key, l)
+}
+
+// toolWithoutMessage finds the latest claimed call of a name whose message is compacted or redacted. It returns unknown if there is none.
+func (rd *Reading) toolWithoutMessage(call string, unknown error) (found Tool, _ error) {
+	ledgers, err := session.ScanNamed(rd.Reader, rd.Space, rd.Session, session.RecTool, session.LedgerDecoder)
+	for _, key := range session.SortedKeys(ledgers) {
+		t, err := toolIn(&rd.Source, key, ledgers[key])
+		if err != nil {
+			return Tool{}, err
+		}
+		claim, _ := t.Claim.op.Body.(session.Claim)
+		if (key == call || claim.Call == call) && session.CallerOf(key) != "" && (found.Claim == nil || t.Claim.At.After(found.Claim.At)) {
+			found, unknown = t, nil
+		}
+	}
+	return found, cmp.Or(err, unknown)
 }
 
 // toolIn shows a ledger.
-func toolIn(r session.Reader, space, key string, l session.Ledger) (Tool, error) {
+func toolIn(src *session.Source, key string, l session.Ledger) (Tool, error) {
 	t := Tool{Key: key, Status: ToolOpen}
 	if len(l) == 0 {
 		return t, nil
@@ -141,7 +178,7 @@ func toolIn(r session.Reader, space, key string, l session.Ledger) (Tool, error)
 	all := make([]ToolClaim, len(l))
 	for i, c := range l {
 		var err error
-		if all[i], err = showClaim(l, r, space, c); err != nil {
+		if all[i], err = showClaim(l, src, c); err != nil {
 			return t, err
 		}
 	}
@@ -170,8 +207,8 @@ func withoutRepeats(all []ToolClaim) []ToolClaim {
 }
 
 // showClaim reads a claim and its first outcome.
-func showClaim(l session.Ledger, r session.Reader, space string, c session.StoredClaim) (ToolClaim, error) {
-	op, _, err := session.OpAt(r, space, c.Dot)
+func showClaim(l session.Ledger, src *session.Source, c session.StoredClaim) (ToolClaim, error) {
+	op, _, err := session.OpAt(src.Reader, src.Space, c.Dot)
 	if err != nil {
 		return ToolClaim{}, err
 	}
@@ -189,7 +226,10 @@ func showClaim(l session.Ledger, r session.Reader, space string, c session.Store
 	}
 	var first conflict.Rank
 	for _, dot := range c.Done {
-		op, _, err := session.OpAt(r, space, dot)
+		op, _, err := session.OpAt(src.Reader, src.Space, dot)
+		if err == nil {
+			op, err = src.Remains(op)
+		}
 		if err != nil {
 			return t, err
 		}
@@ -226,7 +266,7 @@ func (rd *Reading) recorded(message string, index uint32, call session.Call) (To
 	if !rd.Head.HasTools {
 		return Tool{}, nil
 	}
-	t, err := ToolInLedger(rd.Reader, rd.Space, rd.Session, session.CallName(message, index))
+	t, err := rd.tool(session.CallName(message, index))
 	if err != nil || t.Status != ToolOpen {
 		return t, err
 	}
@@ -235,7 +275,7 @@ func (rd *Reading) recorded(message string, index uint32, call session.Call) (To
 	if err != nil {
 		return t, nil // arguments that are not JSON cannot have been claimed
 	}
-	return ToolInLedger(rd.Reader, rd.Space, rd.Session, key)
+	return rd.tool(key)
 }
 
 // ToolAt returns the state of a key in the ledger. A hidden session has no claims.
@@ -283,3 +323,42 @@ func (t *Tool) CheckClaim(do *session.ClaimTool) (found bool, err error) {
 
 // ClaimDot returns the op that made a claim.
 func ClaimDot(c *ToolClaim) vclock.Dot { return c.dot }
+
+// ClaimedAfter returns the clearing after which the key of a claim is used anew, or "". The core remembers granted claims for a
+// day, and must not hold those from before the clearing against a new call.
+func ClaimedAfter(r session.Reader, space, sessionID, key string) (string, error) {
+	m, err := session.HeadAt(r, space, sessionID)
+	if m == nil || !m.WasCleared() {
+		return "", err
+	}
+	clearing := m.Removals.LastClear.Dot
+	if id := session.CallerOf(key); id != "" {
+		at, ok, err := session.LocateMessage(r, space, sessionID, m, id)
+		if _, own := session.OwnDot(id); !ok || own || session.ReservedID(id) { // a generated id is never used again
+			return "", err
+		}
+		seen, err := session.Causes(r, space, at.Puts[0])
+		if err != nil {
+			return "", err
+		}
+		if !seen.Covers(clearing) { // a node that lacks the last clearing must come to the same result
+			return lastClearingIn(&session.Source{Reader: r, Space: space, Session: sessionID, Head: m}, seen)
+		}
+	}
+	return clearing.String(), nil
+}
+
+// lastClearingIn returns the latest clearing that seen covers, or "". It reads the whole log.
+func lastClearingIn(src *session.Source, seen vclock.Vector) (clearing string, _ error) {
+	var last conflict.Rank
+	for slot := range src.Head.Removals.Slot {
+		op, err := src.OpInSlot(slot + 1)
+		if err != nil {
+			return "", err
+		}
+		if x, _ := op.Body.(session.Remove); x.Scope != session.OnlyMessages && seen.Covers(op.Dot) && session.RankOf(&op).Compare(last) > 0 {
+			last, clearing = session.RankOf(&op), op.Dot.String()
+		}
+	}
+	return clearing, nil
+}

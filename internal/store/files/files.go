@@ -37,6 +37,8 @@ type Store struct {
 	Room func(bytes int64) error
 	// Damaged is told of each file that is found damaged, whoever reads it. The file is out of use then. It may be nil.
 	Damaged func(f protocol.File, why error)
+	// Again is told of each upload of a file that was here already. It must not call the store, and may be nil.
+	Again func(protocol.File)
 
 	naming      sync.Mutex // is held while a whole file comes or goes; it guards what follows
 	tally       tally

@@ -114,6 +114,8 @@ func (s *Store) install(from string, f protocol.File, size int64, waits bool) er
 	}
 	if !known {
 		s.tally.add(filepath.Dir(path), 1, size)
+	} else if waits && s.Again != nil {
+		s.Again(f)
 	}
 	return errors.Join(disk.RemoveIfThere(path+damagedSuffix), disk.RemoveIfThere(path+evictedSuffix))
 }

@@ -24,6 +24,7 @@ var all = list{
 	{number: 5, name: "note the bytes of earlier erasures", atStart: noteRemains},
 	{number: erasuresNumber, name: "index erasures", inBackground: indexErasures},
 	{number: filesNumber, name: "index the ops that name files", inBackground: indexFiles},
+	{number: 8, name: "apply the redacted messages that came emptied", inBackground: applyBlanked},
 }
 
 type list []migration

@@ -9,12 +9,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // ClaimSlot is the subject of a call's slot in the core's claim stream. While the core can be reached, the executor that
 // takes the slot first runs the call.
 func ClaimSlot(ask protocol.ClaimAsk) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s\x00%s\x00%s", ask.Space, ask.Session, ask.Key))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s\x00%s\x00%s", ask.Space, ask.Session, ask.Key+ask.After))
 	return claimSlotPrefix + hex.EncodeToString(sum[:16])
 }
 
@@ -27,6 +28,11 @@ const ClaimSlots = claimSlotPrefix + ">"
 // nil if nothing stands against it. Of a claim that is to be taken over, over
 // is the executor.
 func JudgeClaim(r session.Reader, ask protocol.ClaimAsk) (told *protocol.ClaimTold, over string, err error) {
+	if clearing, malformed := vclock.ParseDot(ask.After); malformed == nil {
+		if held, err := session.Vector(r, ask.Space, ask.Session); !held.Covers(clearing) { // the ledger here is from before
+			return nil, "", err
+		}
+	}
 	t, err := views.ToolAt(r, ask.Space, ask.Session, ask.Key)
 	if err != nil {
 		return nil, "", fmt.Errorf("ledger of %s: %w", ask.Session, err)

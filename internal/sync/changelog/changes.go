@@ -97,7 +97,7 @@ func SpacePage(r session.Reader, space string, since vclock.Vector, b session.Bo
 		case err != nil:
 			return Page{Next: since}, err
 		case len(l.changes) > 0 || l.skipped.IsEmpty():
-			return Page{l.changes, l.next(), more || !l.skipped.IsEmpty()}, NameChanges(r, space, l.changes)
+			return Page{l.changes, l.next(), more || !l.skipped.IsEmpty()}, nil
 		case stuck && l.held:
 			return Page{Next: since}, nil
 		case stuck: // after a fork, ops can name each other as causes
@@ -153,6 +153,9 @@ func (l *lister) take(f *protocol.Frame) error {
 			return err
 		}
 		l.changes, l.listed[f.Origin] = append(l.changes, c), op.Dot.Seq
+		if err := l.name(); err != nil {
+			return err
+		}
 	}
 	return nil
 }

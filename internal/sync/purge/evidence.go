@@ -1,6 +1,7 @@
 package purge
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -43,6 +44,10 @@ func emptyFrame(tx session.Tx, stored session.Entry) error {
 			continue
 		}
 		kept, err := merge.KeptOf(tx, frame.Space, &op, session.Record{Bytes: e.Bytes})
+		m, unread := session.HeadAt(tx, frame.Space, op.Session)
+		if err = cmp.Or(err, unread); err == nil && m != nil && !m.Gone() && (m.HasRemovals() || m.HasEdits) {
+			kept, err = session.HollowOp(&op, kept) // the op was made again under another dot, and that one may be removed
+		}
 		if err != nil {
 			return err
 		}

@@ -17,7 +17,7 @@ import (
 // Note says that records were deleted whose bytes may still be on the disk. The note is written in the commit of the
 // deletion, and removed after the next compaction, so a crash cannot make a node overlook the bytes.
 type Note struct {
-	// Gone is the erased session. A note without a space stands for many sessions: see forgottenRemains and
+	// Gone is the session that was erased, or that had removed ops. A note without a space stands for many sessions: see forgottenRemains and
 	// [erasureindex.RemainsKey].
 	replica.Gone
 	// Since is when the deletion was asked for, in milliseconds since 1970; 0 if that is not known.
@@ -97,6 +97,11 @@ func NoteUnstored(tx session.Tx, space string, entries []protocol.Entry) error {
 	last := ""
 	for _, e := range entries {
 		op, ok := withContent(e)
+		if ok && !e.Hollow {
+			if err := noteIfRemoved(tx, space, &op); err != nil {
+				return err
+			}
+		}
 		if !ok || op.Session == last {
 			continue
 		}
@@ -106,6 +111,15 @@ func NoteUnstored(tx session.Tx, space string, entries []protocol.Entry) error {
 		}
 	}
 	return nil
+}
+
+// noteIfRemoved notes the remains of an op's session, if the store has emptied that op after a removal.
+func noteIfRemoved(tx session.Tx, space string, op *session.Op) error {
+	stored, _, err := session.OutlineAt(tx, space, op.Dot)
+	if _, err := storeread.SplitDamage(err); err != nil || stored.Fate == session.Intact {
+		return err
+	}
+	return noteRemains(tx, replica.Gone{Space: space, Session: stored.Session}, 0)
 }
 
 // withContent decodes an op, unless it is one that an erasure leaves as it is. Bytes that are no op belong to no session.

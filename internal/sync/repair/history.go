@@ -82,7 +82,7 @@ func ContentsOf(r session.Reader, ask protocol.ContentsAsk) (told protocol.Conte
 		if err != nil {
 			return told, fmt.Errorf("contents of %s: %w", ask.Space, err)
 		}
-		if !held || rec.Hollow && !standsIn(rec.Bytes) || rec.Outline != nil {
+		if !held || rec.Hollow && showsErasure(rec.Bytes) || rec.Outline != nil {
 			continue
 		}
 		told.Ops = append(told.Ops, protocol.Entry{Bytes: rec.Bytes, Hash: rec.Hash, Hollow: rec.Hollow})
@@ -218,4 +218,10 @@ func (r *Repairer) fillByFrames(key []byte, then func(error)) {
 			return func(tx session.Tx) error { return replica.FillGap(tx, f, now) }, err
 		},
 	}.run(r.Host.Update, r.thenFillRest(key, then))
+}
+
+// showsErasure is [session.Op.ShowsErasure] for an encoded op.
+func showsErasure(encoded []byte) bool {
+	op, err := session.DecodeOp(encoded)
+	return err != nil || session.ShowsErasure(&op)
 }

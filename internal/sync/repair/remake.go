@@ -50,6 +50,7 @@ var remakes = []struct {
 	{"x/", 2, emptyAgain}, // when to look at a session
 	{"v/", 2, emptyAgain}, // that a session is over
 	{"R/", 2, emptyAgain}, // that values were replaced; their time begins anew
+	{"G/", 3, emptyAgain}, // that removed ops are to be emptied; all earlier slots are looked at
 	{"g/", 2, emptyAgain}, // that an erased session is to be purged
 	{"q/", 2, emptyAgain}, // that its bytes may still be on the disk
 	{"k/", 2, emptyAgain}, // that a space is deleted
@@ -80,6 +81,7 @@ var remakes = []struct {
 	{"n/replaced", 1, dropIt},      // the sessions get their notices again
 	{"n/migrations", 1, dropIt},    // migrations are safe to repeat
 	{"n/foreign", 1, emptyAgain},   // only its presence counts
+	{"n/inplace", 1, emptyAgain},   // likewise
 	{"n/restored/", 1, emptyAgain}, // likewise
 	{"n/filled", 1, dropIt},        // a store with ops counts as filled
 	{"n/everywhere/", 1, dropIt},   // the trust records have the request

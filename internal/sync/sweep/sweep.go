@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/session/author"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
 	"github.com/causeway-sync/causeway/internal/sync/callback"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
@@ -76,6 +75,8 @@ type Sweep struct {
 	// that to its core.
 	Erases   bool
 	Backlogs Backlogs
+	// ReleaseFiles gets [retention.Scrubbed.Files] after the commit. It may be nil.
+	ReleaseFiles func(space, id string, files map[string]uint64)
 
 	rounds map[string]*erasureRound // by space
 
@@ -89,6 +90,8 @@ type Sweep struct {
 	covered      time.Duration // what changed before has the checkpoints that were due
 	forgetting   Forgetting
 	freeing      freeingState
+	scrubFrom    []byte                   // key of the next note that scrub looks at
+	continuing   map[string]time.Duration // since when a purge waits; see eraseContinued
 	busy         bool
 }
 
@@ -110,7 +113,7 @@ func (s *Sweep) Do() {
 		return
 	}
 	s.busy = true
-	steps := []func(then func()){s.expire, s.eraseLabelled, s.purge, s.carry, s.endWaits, s.free, s.forget, s.leaveOut, s.checkpoint}
+	steps := []func(then func()){s.expire, s.eraseLabelled, s.purge, s.scrub, s.carry, s.endWaits, s.free, s.forget, s.leaveOut, s.checkpoint}
 	passes := 0
 	callback.Repeat(func(again func(bool)) {
 		s.more, s.failed = false, false
@@ -203,28 +206,23 @@ func (s *Sweep) purge(then func()) {
 	})
 	s.took(len(gone))
 	callback.Each(gone, func(g replica.Gone, next func()) {
-		s.inSteps(func(tx session.Tx) (bool, error) {
-			done, err := purge.Step(tx, g)
-			s.Settings.Limits.Note(limits.PurgeBatch, !done && err == nil)
-			return done, err
-		}, next)
+		s.eraseContinued(g, func(ready bool) {
+			if !ready {
+				next()
+				return
+			}
+			s.inSteps(func(tx session.Tx) (bool, error) {
+				done, err := purge.Step(tx, g)
+				s.Settings.Limits.Note(limits.PurgeBatch, !done && err == nil)
+				return done, err
+			}, next)
+		})
 	}, func() {
 		if len(gone) > 0 {
 			s.Host.Purged(len(gone))
 		}
 		then()
 	})
-}
-
-// carry brings what this node wrote to sessions that were cleared meanwhile to the next ones.
-func (s *Sweep) carry(then func()) {
-	late := lookUp(s, func(r session.Reader) ([]session.LateDot, error) {
-		return author.LateCleared(r, s.Node, SweepBatch)
-	})
-	callback.Each(late, func(l session.LateDot, next func()) {
-		cmd := session.Command{Space: l.Space, Session: l.Session, Actor: s.Node, Do: session.CarryLate{}}
-		s.try(func(then func(error)) { s.Host.Forget(cmd, then) }, next)
-	}, then)
 }
 
 // forget notes which sessions are over, and forgets those that have been for long enough.

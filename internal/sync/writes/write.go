@@ -74,19 +74,19 @@ func (w Write) Claim(h WriteHost, do session.ClaimTool, commit Commit, then func
 		}
 		then(out, err)
 	}
-	key, settled, err := w.ledger(h, &do)
+	ask, settled, err := w.ledger(h, &do)
 	switch {
 	case err != nil:
 		known(Outcome{}, err)
 	case settled:
 		commit(w, known)
 	default:
-		w.arbitrate(h, do, key, commit, known)
+		w.arbitrate(h, do, ask, commit, known)
 	}
 }
 
-// ledger gives the key of a claim, and whether there is nothing left to decide.
-func (w Write) ledger(h WriteHost, do *session.ClaimTool) (key string, settled bool, err error) {
+// ledger gives the question for the core, and whether there is nothing left to decide.
+func (w Write) ledger(h WriteHost, do *session.ClaimTool) (ask protocol.ClaimAsk, settled bool, err error) {
 	err = h.View(func(r session.Reader) error {
 		if settled, err = views.KnownKey(r, w.Cmd); err != nil || settled {
 			return err
@@ -95,17 +95,19 @@ func (w Write) ledger(h WriteHost, do *session.ClaimTool) (key string, settled b
 		if err != nil {
 			return err
 		}
-		key = t.Key
+		ask = protocol.ClaimAsk{Space: w.Cmd.Space, Session: w.Cmd.Session, Key: t.Key, By: do.By, Strict: do.CoreOnly}
+		if ask.After, err = views.ClaimedAfter(r, ask.Space, ask.Session, ask.Key); err != nil {
+			return err
+		}
 		settled, err = t.CheckClaim(do)
 		return err
 	})
-	return key, settled, err
+	return ask, settled, err
 }
 
 // arbitrate asks the core and carries out its verdict.
-func (w Write) arbitrate(h WriteHost, do session.ClaimTool, key string, commit Commit, then func(Outcome, error)) {
+func (w Write) arbitrate(h WriteHost, do session.ClaimTool, ask protocol.ClaimAsk, commit Commit, then func(Outcome, error)) {
 	h.Stored() // whoever waits for the core takes nobody's place; what is written then is small
-	ask := protocol.ClaimAsk{Space: w.Cmd.Space, Session: w.Cmd.Session, Key: key, By: do.By, Strict: do.CoreOnly}
 	if do.Over != nil {
 		ask.Over = do.Over.String()
 	}
@@ -120,10 +122,10 @@ func (w Write) arbitrate(h WriteHost, do session.ClaimTool, key string, commit C
 		if told != nil && told.Outcome == protocol.ClaimRegional {
 			why = RegionAway
 		}
-		v := arbiter.JudgeTold(do, key, told, do.CoreOnly)
+		v := arbiter.JudgeTold(do, ask.Key, told, do.CoreOnly)
 		if !v.Write {
 			if errors.Is(v.Err, arbiter.ErrNoArbiter) {
-				v.Err = fmt.Errorf("claim %.140q: %w: %w (%s)", key, refusal.ErrNoArbiter, v.Err, why)
+				v.Err = fmt.Errorf("claim %.140q: %w: %w (%s)", ask.Key, refusal.ErrNoArbiter, v.Err, why)
 			}
 			out := Outcome{Core: true}
 			out.Tool, out.Replayed = v.Tool, true

@@ -130,6 +130,7 @@ export class Talk {
     Object.assign(this, { about, unsent, calls: tools });
     this.#messages = messages;
     for (const { id } of messages) this.#saying.delete(id);
+    for (const name of this.#texts.keys()) if (!about.texts?.includes(name)) this.#texts.delete(name); // it was cleared
     await Promise.all([...this.#texts.keys()].map((name) => this.#readText(name)));
   }
 

@@ -117,6 +117,7 @@ func (s *Service) WriteAll(_ context.Context, cmds []session.Command, _ service.
 	s.writes++
 	now := replica.Now{Wall: uint64(began.UnixMilli()) + s.writes}
 	err = s.mem.Update(func(tx session.Tx) error {
+		session.JoinRewrites(cmds)
 		for _, cmd := range cmds {
 			a, err := writes.WriteIn(tx, s.rep, now, cmd)
 			if err != nil {

@@ -64,6 +64,7 @@ var Kinds = []Kind{
 	{409, "stream_moved", "the words do not follow what was said"},
 	{410, "session_erased", "session was erased"},
 	{410, "session_expired", "session has expired"},
+	{409, "upgrade_pending", "older nodes take part in the cluster"},
 	{412, "version_moved", "session moved on from the given version"},
 	{412, "tus_version", "version of the tus protocol is not supported"},
 	{413, "body_too_large", "body is too large"},

@@ -18,6 +18,7 @@ patch-labels {"user": "ann", "guest": null}
 erase-by-label {"label": "user=bob"}
 erase-everywhere {"label": "user=bob"}
 set-expiry {"in": "30m"}
+compact-session {"replaces": ["m-1", "m-2"], "messages": [{"role": "user", "content": "Summary: Ann has lost a parcel."}, {"keep": "m-2"}]}
 patch-context {"parcel": {"shelf": 3}}
 adjust-context {"ops": [{"op": "add", "path": "/visits", "by": 1}, {"op": "insert", "path": "/tags", "value": "new"}]}
 append-messages {"role": "user", "content": "Is my parcel here?"}

@@ -233,6 +233,7 @@ type Status struct {
 		Ops              uint64
 		Backlog, Waiting uint64
 	}
+	Clearing  service.ClearingStatus
 	Inventory []service.Stock
 	Disk      map[string]uint64 `json:"disk_bytes"`
 	Retention struct {
@@ -246,6 +247,21 @@ type Status struct {
 			Name, Leader  string
 			Last, Applied uint64
 		}
+	}
+}
+
+func (s Status) backlog() (ops uint64) {
+	for _, space := range s.Spaces {
+		ops += space.Backlog
+	}
+	return ops
+}
+
+// AwaitClearing waits until the nodes clear sessions in place, or do not.
+func AwaitClearing(t testing.TB, inPlace bool, nodes ...string) {
+	t.Helper()
+	for _, node := range nodes {
+		Await(t, "the way of clearing at "+node, func() bool { return StatusOf(t, node).Clearing.InPlace == inPlace })
 	}
 }
 

@@ -38,7 +38,7 @@ func ProgramWithToken(t *testing.T, page string, reads []string, name string, ar
 		err = admin.Do(t.Context(), client.Call{Method: http.MethodPost, Path: "/v1/tokens", Body: body}, &made)
 		return made.Token, err
 	}
-	operator, err := create(tokenAsk{Subject: "operator", Scope: "erase:*"})
+	operator, err := create(tokenAsk{Subject: "operator", Scope: "erase:* status"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +56,7 @@ func ProgramWithToken(t *testing.T, page string, reads []string, name string, ar
 	}))
 	t.Cleanup(tokens.Close)
 	t.Logf("%s recommends %+v", page, recommended)
-	runProgram(t, append(waysEnv(t, c), "CAUSEWAY_PAGE_TOKEN="+tokens.URL, "CAUSEWAY_OPERATOR_TOKEN="+operator), reads, name, args...)
+	runProgram(t, append(waysEnv(t, c, "Authorization", "Bearer "+operator), "CAUSEWAY_PAGE_TOKEN="+tokens.URL, "CAUSEWAY_OPERATOR_TOKEN="+operator), reads, name, args...)
 }
 
 // tokenAsk is the body of POST /v1/tokens.

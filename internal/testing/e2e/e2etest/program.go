@@ -63,7 +63,8 @@ func ProgramEnv(t *testing.T, count int) []string {
 }
 
 // waysEnv puts a door before each edge, and returns the variables with which a program finds and cuts the ways.
-func waysEnv(t *testing.T, c *Cluster) []string {
+// login has the headers with which the status is read.
+func waysEnv(t *testing.T, c *Cluster, login ...string) []string {
 	t.Helper()
 	ways := map[string]*linkproxy.Proxy{}
 	var edges []string
@@ -83,6 +84,15 @@ func waysEnv(t *testing.T, c *Cluster) []string {
 		if way == nil || json.NewDecoder(r.Body).Decode(&want) != nil {
 			http.Error(w, "no such way", http.StatusNotFound)
 			return
+		}
+		for _, s := range c.Sites {
+			if s.Proxy == way && !want.Up && way.State().Up { // tests count on other sites to get what was written before the cut
+				Await(t, s.Name+" to send its writes", func() bool {
+					var status Status
+					Call(t, http.MethodGet, s.URL+"/v1/status", nil, http.StatusOK, &status, login...)
+					return status.backlog() == 0
+				})
+			}
 		}
 		way.Set(linkproxy.State{Up: want.Up})
 	}))

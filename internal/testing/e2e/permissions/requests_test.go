@@ -122,6 +122,8 @@ func (s *scene) writes() []write {
 			"POST", "/signals", "",
 			object{"stream": "answer", "at": 0, "delta": s.mark}},
 		{one("clear", s.does(erase)), "clear", "POST", "/clear", "", nil},
+		{marks("compact", append([]effect{s.does(erase)}, says...)...), "", "POST", "/compact", "",
+			object{"replaces": []string{}, "messages": []any{message}}},
 		{one("erase", s.does(erase)), "erase", "DELETE", "", "", nil},
 		{marks("edit a text", s.does(talk)), "", "POST", "/texts/notes/edits", "",
 			object{"edits": []object{{"pos": 0, "ins": s.mark}}}},

@@ -222,7 +222,9 @@ var actOf = map[string]act{
 	"open": store, "message": talk, "edit": talk, "redact": talk, "text": talk, "claim": talk, "complete": talk,
 	"context": set, "adjust": set, "transition": set, "expiry": expire, "erase": erase, "clear": erase,
 	"labels": set, "erasure": eraseLabel,
-	"erased": set, // a lock that was taken and released: the purge may have emptied its ops before they are read
+	"erased":   set, // a lock that was taken and released: the purge may have emptied its ops before they are read
+	"replaced": set, // likewise
+	"order":    erase,
 }
 
 var generationPattern = regexp.MustCompile(`^n~~(.*)~~\d+$`)

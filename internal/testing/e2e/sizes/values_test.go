@@ -251,7 +251,10 @@ func TestReplacedValuesLoseTheirFiles(t *testing.T) {
 // What an edge writes while the session is cleared elsewhere goes to the next session, and so must its files.
 func TestALateValueOutlivesAClearing(t *testing.T) {
 	t.Parallel()
-	c := e2etest.NewCluster(t, 1)
+	e2etest.InBothWays(t, 1, aLateValueOutlivesAClearing)
+}
+
+func aLateValueOutlivesAClearing(t *testing.T, c *e2etest.Cluster, _ bool) {
 	away := c.Sites[0]
 	s := open(t, c.CoreURL, "s")
 	c.Converge("default", c.URLs()...)
@@ -275,7 +278,10 @@ func TestALateValueOutlivesAClearing(t *testing.T) {
 // The files of replaced values are gone by the time that the edge learns of the clearing. Its other writes must not wait for them.
 func TestReplacedLateValuesHoldUpNothing(t *testing.T) {
 	t.Parallel()
-	c := e2etest.NewCluster(t, 1)
+	e2etest.InBothWays(t, 1, replacedLateValuesHoldUpNothing)
+}
+
+func replacedLateValuesHoldUpNothing(t *testing.T, c *e2etest.Cluster, _ bool) {
 	away := c.Sites[0]
 	s := open(t, away.URL, "s")
 	c.Converge("default", c.URLs()...)
@@ -301,7 +307,10 @@ func TestReplacedLateValuesHoldUpNothing(t *testing.T) {
 // A batch that replaces a history keeps the attachments that its messages name, and no others.
 func TestAttachmentsOutliveAReplacedHistory(t *testing.T) {
 	t.Parallel()
-	c := e2etest.NewCluster(t, 1)
+	e2etest.InBothWays(t, 1, attachmentsOutliveAReplacedHistory)
+}
+
+func attachmentsOutliveAReplacedHistory(t *testing.T, c *e2etest.Cluster, inPlace bool) {
 	edge := c.Sites[0]
 	replace := func(session string, ids ...string) (int, string) {
 		parts := []object{{"type": "text", "text": "no file: sha256-" + strings.Repeat("0", 64)}}
@@ -330,11 +339,15 @@ func TestAttachmentsOutliveAReplacedHistory(t *testing.T) {
 	if status, code := replace("s", remote, elsewhere); status != 200 {
 		t.Fatalf("offline, with a file that is here and one that is new: %d %s", status, code)
 	}
-	if status, code := replace("s", elsewhere); status != 422 {
+	want, left := 422, []string{remote}
+	if inPlace { // no file is copied
+		want, left = 200, nil
+	}
+	if status, code := replace("s", elsewhere); status != want {
 		t.Errorf("offline, with a file of the old history that is not here: %d %s", status, code)
 	}
-	if got := e2etest.FilesAt(t, edge.URL, "s"); !slices.Equal(got, []string{remote}) {
-		t.Errorf("after the refusal the session has the files %v", got)
+	if got := e2etest.FilesAt(t, edge.URL, "s"); !slices.Equal(got, left) {
+		t.Errorf("in the end the session has the files %v", got)
 	}
 }
 

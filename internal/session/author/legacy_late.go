@@ -1,6 +1,7 @@
 package author
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
@@ -30,6 +31,7 @@ func readLate(r session.Reader, space, sessionID, node string) (lateWrites, erro
 		}
 	}
 	widenDeps(all)
+	all = withoutRemoved(all)
 	// The file of another node's large value may never arrive, and this node's writes must not wait for it.
 	all = slices.DeleteFunc(all, func(op *session.Op) bool {
 		return op.Dot.Origin.Node() != node && slices.ContainsFunc(op.JSON(), large.Marked)
@@ -46,6 +48,7 @@ func readLate(r session.Reader, space, sessionID, node string) (lateWrites, erro
 			late.revisions[x.Message] = []*session.Op{op}
 		case session.Edit:
 			late.addEdit(op, x)
+		case session.Remove:
 		case session.Open, session.Transition, session.Put, session.Set, session.Adjust, session.TextEdit, session.Expire, session.Deadline,
 			session.Erase, session.Erased, session.Checkpoint, session.Relabel, session.LabelErasure, session.Unknown:
 			if op.Dot.Origin.Node() == node {
@@ -132,4 +135,37 @@ func dropReplacedValues(ops []*session.Op) {
 			op.Body = x
 		}
 	}
+}
+
+// withoutRemoved leaves out the messages, values and claims that a removal among the ops has taken away.
+func withoutRemoved(ops []*session.Op) []*session.Op {
+	for _, by := range slices.Clone(ops) {
+		x, removes := by.Body.(session.Remove)
+		if !removes {
+			continue
+		}
+		takes := x.Takes()
+		ops = slices.DeleteFunc(ops, func(op *session.Op) bool {
+			_, puts := op.Body.(session.Put)
+			_, sets := op.Body.(session.Set)
+			_, adjusts := op.Body.(session.Adjust)
+			claim, claims := op.Body.(session.Claim)
+			return (puts || sets || adjusts || claims) && by.Deps.Covers(op.Dot) && takes(cmp.Or(session.MessageID(op), session.CallerOf(claim.Key)))
+		})
+		if x.Scope == session.OnlyMessages {
+			continue
+		}
+		for _, op := range ops {
+			if _, opens := op.Body.(session.Open); opens && by.Deps.Covers(op.Dot) {
+				*op = session.Reduced(*op, session.Blanked)
+			}
+		}
+	}
+	return ops
+}
+
+// reopening returns the command for a late op that used an expired session again, while the core forgot that session.
+func reopening(op *session.Op) (do session.OpenSession, ok bool) {
+	x, _ := op.Body.(session.Open)
+	return session.OpenSession{Order: x.Order, TTL: x.TTL, Labels: x.Labels, Context: session.ChangeOf(op).Context, Renew: true}, x.After == session.AfterExpiry
 }

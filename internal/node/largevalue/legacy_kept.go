@@ -30,6 +30,7 @@ type source struct {
 // noteKept adds the attachments that a command takes over to the needed files.
 func (w *Writer) noteKept(cmd *session.Command, a *writes.Answer) {
 	_, clears := cmd.Do.(session.ClearSession)
+	clears = clears && a.Session != cmd.Session // a session that is cleared in place keeps its files
 	_, late := cmd.Do.(session.CarryLate)
 	if a.Replayed || !clears && !late && len(w.kept.cleared) == 0 {
 		return

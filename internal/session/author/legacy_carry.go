@@ -39,8 +39,9 @@ func LateCleared(r session.Reader, node string, limit int) ([]session.LateDot, e
 		if m == nil || !m.Cleared {
 			continue
 		}
-		switch _, _, err := newestOfName(r, l.Space, l.Session); {
-		case err == nil, errors.Is(err, session.ErrSessionExpired):
+		_, reopens := reopening(l.Op)
+		switch newest, _, err := newestOfName(r, l.Space, l.Session); {
+		case err == nil, errors.Is(err, session.ErrSessionExpired), reopens && newest == l.Session:
 			list = append(list, l.LateDot)
 		case !errors.Is(err, session.ErrSessionErased) && !errors.Is(err, session.ErrNoSession):
 			return nil, err
@@ -74,9 +75,20 @@ func carryLate(tx session.Tx, env build.Env, cmd session.Command, m *session.Hea
 	if m.Purged < m.Slots { // the purge has not set all late writes aside yet, and the last part would delete the others too
 		return session.Written{}, nil
 	}
+	node := env.Next().Origin.Node()
+	late, err := readLate(tx, cmd.Space, cmd.Session, node)
+	if err != nil {
+		return session.Written{}, err
+	}
 	target, to, err := newestOfName(tx, cmd.Space, cmd.Session)
-	if errors.Is(err, session.ErrSessionExpired) {
-		open := session.Command{Space: cmd.Space, Session: target, Actor: cmd.Actor, Subject: cmd.Subject, Do: session.OpenSession{Renew: true}}
+	do, opens := session.OpenSession{Renew: true}, errors.Is(err, session.ErrSessionExpired)
+	for _, op := range late.own {
+		if again, ok := reopening(op); ok && target == cmd.Session {
+			do, opens = again, true
+		}
+	}
+	if opens {
+		open := session.Command{Space: cmd.Space, Session: target, Actor: cmd.Actor, Subject: cmd.Subject, Do: do}
 		if _, err = Run(tx, env, open); err == nil {
 			target, to, err = newestOfName(tx, cmd.Space, cmd.Session)
 		}
@@ -84,14 +96,12 @@ func carryLate(tx session.Tx, env build.Env, cmd session.Command, m *session.Hea
 	if err != nil {
 		return session.Written{}, fmt.Errorf("session that goes on: %w", err)
 	}
-	c := carrying{tx: tx, space: cmd.Space, to: target, m: to, node: env.Next().Origin.Node(),
+	c := carrying{tx: tx, space: cmd.Space, to: target, m: to, node: node, late: late,
 		ids: map[string]string{}, claims: map[vclock.Dot]string{}}
 	if c.present, err = build.StampAfter(env, clocksync.Stamp{}); err != nil {
 		return session.Written{}, err
 	}
-	if c.late, err = readLate(tx, cmd.Space, cmd.Session, c.node); err != nil {
-		return session.Written{}, err
-	}
+
 	var written session.Written
 	left := slices.Concat(c.late.own, c.late.ledger)
 	for len(left) > 0 && len(written.Ops) == 0 { // a batch writes nothing if the target has newer values for all of it
@@ -229,7 +239,7 @@ func (c *carrying) take(op *session.Op, last string) (string, error) {
 		if claim := c.claims[x.Claim]; claim != "" {
 			change.Tool = &session.ToolChange{Claim: claim, Result: x.Result, Failed: x.Failed}
 		}
-	case session.Open, session.Transition, session.Edit, session.Redact, session.TextEdit, session.Expire,
+	case session.Open, session.Transition, session.Edit, session.Redact, session.Remove, session.TextEdit, session.Expire,
 		session.Deadline, session.Erase, session.Erased, session.Checkpoint, session.LabelErasure, session.Unknown:
 		return last, nil
 	}

@@ -1,0 +1,106 @@
+package redisapi
+
+import (
+	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/session"
+)
+
+// The deadline of a key does not always end its session: see internal/session/keydeadline.go. A view then shows each key with
+// the deadline that is its own, and the next write stores those deadlines in the parts.
+
+// restated is what a view shows differently from the store.
+type restated struct {
+	untils map[string]any     // a patch of the parts
+	expiry *session.SetExpiry // takes the deadline of the keys away from the session
+}
+
+// restate corrects the deadlines in a new view.
+func (t *txn) restate(h *held, m *session.Head) error {
+	d, spares := m.SparingDeadline()
+	if spares {
+		h.restated.expiry = &session.SetExpiry{Never: true, Lifts: true}
+		if h.expires != nil && !h.idle {
+			h.restated.expiry = &session.SetExpiry{At: *h.expires}
+		}
+	}
+	for member, p := range h.parts {
+		if p.kind() == kindNone || !spares && (p.Until == 0 || m.Lasting == 0) {
+			continue
+		}
+		until, given := int64(d.Made+d.After), d.Made
+		if p.Until != 0 {
+			op, err := t.writerOf(h, member, "until")
+			if until, given = p.Until, op.Made().Wall; err != nil {
+				return err
+			}
+		}
+		value, err := t.writerOf(h, member, "string")
+		if err != nil {
+			return err
+		}
+		var stored any = tally(until)
+		if (value.Lasting || len(h.parts) == 1 && m.Lasting > given) && value.Made().Wall > given {
+			until, stored = 0, nil
+		}
+		if until != p.Until {
+			p.Until = until
+			put(&h.restated.untils, member, any(map[string]any{"until": stored}))
+		}
+	}
+	return nil
+}
+
+// writerOf returns the op whose value a field of a part shows, or the zero op.
+func (t *txn) writerOf(h *held, member, field string) (op session.Op, _ error) {
+	reg, _, err := session.ReadNamed(t, session.NamedKey(t.space, h.id, session.RecRegister, "/"+root+"/"+member+"/"+field), conflict.DecodeRegister)
+	if v, shown := reg.Shown(); shown {
+		op, _, err = session.OutlineAt(t, t.space, v.Dot)
+	}
+	return op, err
+}
+
+// storeRestated writes what the view of a session has corrected.
+func (t *txn) storeRestated(h *held) (err error) {
+	if h.restated.untils != nil {
+		_, err = t.say(h.id, session.PatchContext{Patch: encode(map[string]any{root: h.restated.untils})})
+	}
+	if do := h.restated.expiry; do != nil && err == nil && t.may(h, *do) == nil {
+		_, err = t.say(h.id, *do)
+	}
+	return err
+}
+
+// ofKeys reports whether a new deadline of a session is to be marked as that of its keys. Older nodes would ignore the mark.
+func (t *txn) ofKeys(h *held) (bool, error) {
+	if on, err := session.RemovesInPlace(t); !on {
+		return false, err
+	}
+	m, err := session.HeadAt(t, t.space, h.id)
+	return m != nil && m.OnlyKeys(), err
+}
+
+// lasts reports whether a SET without a deadline is to be marked as such. A SET that sees a deadline removes it by itself.
+func (t *txn) lasts(h *held) (bool, error) {
+	if on, err := session.RemovesInPlace(t); !on || !h.there || h.expires == nil {
+		return on, err
+	}
+	m, err := session.HeadAt(t, t.space, h.id)
+	return m != nil && !m.EndsWithKeys(), err
+}
+
+// awaited is the part that marks a session as a conversation before its first message. It belongs to no key.
+const awaited = "conversation"
+
+// awaitsConversation reports whether a session without a list was opened for a conversation: it is not the rest of a key.
+func (t *txn) awaitsConversation(h *held) (bool, error) {
+	if len(h.parts) > 1 || len(h.parts) == 1 && h.parts[conversation] == nil || h.others {
+		return false, nil
+	}
+	m, err := session.ShownHead(t, t.space, h.id)
+	if err != nil || m.Unused() || m.EndsWithKeys() {
+		return false, err
+	}
+	_, generation := session.NameOf(h.id)
+	untouched := h.messages == 0 && !m.HasRegisters && !m.HasSets && !m.WasCleared() && (generation == 0 || len(m.Deadlines) == 0)
+	return untouched || m.Owner.Epoch > 0 || len(m.AllLabels()) > 0, nil
+}

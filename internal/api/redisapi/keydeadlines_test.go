@@ -1,0 +1,57 @@
+package redisapi
+
+import (
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/session"
+)
+
+func newInPlaceNode(t *testing.T) *listNode {
+	n := newListNode(t)
+	if err := n.mem.Update(func(tx session.Tx) error { return session.SetRemovesInPlace(tx, true) }); err != nil {
+		t.Fatal(err)
+	}
+	return n
+}
+
+func TestGetCostIgnoresDeletions(t *testing.T) {
+	t.Parallel()
+	n, rounds := newInPlaceNode(t), 0
+	measure := func(until int) [3]int {
+		for ; rounds < until; rounds++ {
+			n.cost("set k v", "del k")
+		}
+		return [...]int{n.cost("set k v"), n.cost("get k"), n.cost("del k")}
+	}
+	young, old := measure(10), measure(10_000)
+	t.Logf("SET, GET and DEL read %v records after 10 rounds, and %v after 10,000", young, old)
+	for i := range young {
+		if old[i] > young[i]*5/4 {
+			t.Errorf("command %d reads more", i)
+		}
+	}
+}
+
+func TestLockSparesAnEmptiedConversation(t *testing.T) {
+	t.Parallel()
+	for name, empty := range map[string]func(*listNode){
+		"cleared":  func(n *listNode) { n.write("ann", session.ClearSession{}) },
+		"redacted": func(n *listNode) { n.write("ann", session.RedactMessage{ID: "m"}) },
+		"popped":   func(n *listNode) { n.do("lpop message_store:ann") },
+	} {
+		n := newInPlaceNode(t)
+		n.write("ann", session.OpenSession{})
+		n.write("ann", session.Append{Messages: []session.Draft{{ID: "m", Role: "user", Content: []byte(`"hello"`)}}})
+		empty(n)
+		n.do("set ann held nx ex 30")
+		if err := n.mem.View(func(r session.Reader) error {
+			at, _, err := session.ExpiryOf(r, "default", "ann")
+			if at != nil {
+				t.Errorf("%s: the conversation expires at %v", name, at)
+			}
+			return err
+		}); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

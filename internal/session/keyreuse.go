@@ -1,0 +1,81 @@
+package session
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"sort"
+	"strconv"
+)
+
+// A client may use an idempotency key again after a clearing. Each use is stored under a key of its own, so the merge never
+// takes a new write for a retry of a removed one.
+
+// reusedPrefix begins the stored key of each use but the first. No HTTP header has a control character.
+const reusedPrefix = "\x01"
+
+// keyOfUse returns the stored key of one use of a client's key, counted from 0.
+func keyOfUse(key string, use int) string {
+	if use == 0 {
+		return key
+	}
+	prefix := reusedPrefix + strconv.Itoa(use) + ":"
+	if len(prefix)+len(key) > MaxKeyBytes {
+		return fmt.Sprintf("%s%x", prefix, sha256.Sum256([]byte(key)))
+	}
+	return prefix + key
+}
+
+// StoredKey returns the key under which a request is known, or is to be written.
+func (rd *Source) StoredKey(key string, request Digest) (string, error) {
+	if key == "" || rd.Head == nil || !rd.Head.WasCleared() {
+		return key, nil
+	}
+	uses, last, err := rd.usesOf(key)
+	if uses == 0 || err != nil {
+		return key, err
+	}
+	cleared, err := rd.Cleared()
+	if slices.ContainsFunc(last, func(c KeyedCommand) bool {
+		return cleared.Reset.Covers(c.First) || cleared.Seen.Covers(c.First) && c.Request != request
+	}) {
+		return keyOfUse(key, uses), err
+	}
+	return keyOfUse(key, uses-1), err
+}
+
+// ClearedSince reports whether the latest use of a key was for this request, and a clearing has seen that use.
+func (rd *Source) ClearedSince(key string, request Digest) (bool, error) {
+	if key == "" || rd.Head == nil || !rd.Head.WasCleared() {
+		return false, nil
+	}
+	_, last, err := rd.usesOf(key)
+	cleared, unread := rd.Cleared()
+	return slices.ContainsFunc(last, func(c KeyedCommand) bool { return c.Request == request && cleared.Seen.Covers(c.First) }), cmp.Or(err, unread)
+}
+
+// usesOf counts the uses of a key by a binary search, and returns the commands of the last one.
+func (rd *Source) usesOf(key string) (uses int, last []KeyedCommand, err error) {
+	unused := func(use int) bool {
+		known, unread := CommandsAt(rd.Reader, rd.Space, rd.Session, keyOfUse(key, use))
+		if err = cmp.Or(err, unread); len(known) > 0 && use >= uses {
+			uses, last = use+1, known
+		}
+		return len(known) == 0
+	}
+	bound := 0
+	for !unused(bound) {
+		bound = 2*bound + 1
+	}
+	sort.Search(bound, unused)
+	return uses, last, err
+}
+
+// UseStoredKeys replaces the idempotency keys of a command by their [Source.StoredKey].
+func (rd *Source) UseStoredKeys(cmd *Command) (err error) {
+	if cmd.Key, err = rd.StoredKey(cmd.Key, cmd.Request); err == nil {
+		cmd.KeyToo, err = rd.StoredKey(cmd.KeyToo, cmd.Request)
+	}
+	return err
+}

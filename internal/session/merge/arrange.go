@@ -1,0 +1,288 @@
+package merge
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// A removal may give an order, such as a summary and then the last turn. The listed messages form the trunk of the tree,
+// whatever parents they name. Concurrent orders are merged. Any other message keeps its parent, with two exceptions, in
+// which it follows the end of the trunk:
+//
+//   - Its parent was removed.
+//   - Its author did not know the order, and it would stand at a place of the trunk that the order has made.
+//
+// The result depends only on the messages that are left and on the orders in force.
+
+// placed is a message while the tree is built again.
+type placed struct {
+	id      string
+	slot    uint64
+	entry   session.LogEntry // as it is stored
+	chatKey []byte           // likewise; nil unless the session is a chat
+	system  bool             // one of its puts is a system message
+	puts    []*session.Op    // by rank, without their contents; the first one is shown
+
+	parent  *placed // nil: the root
+	moved   bool    // the parent is not the author's choice
+	place   int     // in the trunk, from 1
+	replies int
+	results []session.CallResult
+}
+
+func (p *placed) put() session.Put {
+	x, _ := p.puts[0].Body.(session.Put)
+	return x
+}
+
+func (p *placed) rank() conflict.Rank { return session.RankOf(p.puts[0]) }
+
+// seenBy reports whether the author of an op had seen the message. p may be nil.
+func (p *placed) seenBy(op *session.Op) bool {
+	return p != nil && slices.ContainsFunc(p.puts, func(put *session.Op) bool { return op.Deps.Covers(put.Dot) })
+}
+
+// opAt reads an op of the session, which may be the one that is being applied.
+func (a *applier) opAt(dot vclock.Dot) (session.Op, error) {
+	if dot == a.Op.Dot {
+		return *a.Op, nil
+	}
+	op, _, err := session.OutlineAt(a.Tx, a.Op.Space, dot)
+	return op, err
+}
+
+// loadMessages reads all messages of the session, by slot.
+func (a *applier) loadMessages() (list []*placed, _ error) {
+	space, id, m := a.Op.Space, a.Op.Session, a.Head
+	if m.HasStubs { // one error names all that must be fetched
+		if err := nothingLeftOut(a.Tx, space, id, nil); err != nil {
+			return nil, err
+		}
+	}
+	if err := m.LoadLine(a.Tx, space, id); err != nil {
+		return nil, err
+	}
+	for _, run := range m.Line.Runs {
+		for slot := run.From; slot <= run.To; slot++ {
+			e, err := session.LogEntryAt(a.Tx, space, id, slot)
+			if err == nil && e.Message {
+				list = append(list, &placed{slot: slot, entry: e})
+				err = a.loadPuts(list[len(list)-1])
+			}
+			if err != nil {
+				return nil, err
+			}
+		}
+	}
+	return list, nil
+}
+
+func (a *applier) loadPuts(p *placed) error {
+	shown, err := a.opAt(p.entry.Shown)
+	if err != nil {
+		return err
+	}
+	if p.id, p.puts = session.MessageID(&shown), []*session.Op{&shown}; a.Head.Order() == session.Chat {
+		p.chatKey = p.entry.ChatKey(&shown)
+	}
+	if a.Head.PutAgain {
+		dots, _, err := session.ReadNamed(a.Tx, a.key(session.RecPuts, p.id), session.DotsDecoder)
+		for i := 0; i < len(dots) && err == nil; i++ {
+			if other := new(session.Op); dots[i] != shown.Dot {
+				*other, err = a.opAt(dots[i])
+				p.puts = append(p.puts, other)
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for _, op := range p.puts {
+		x, _ := op.Body.(session.Put)
+		x.Content, x.ToolCalls, x.Metadata, x.More = nil, nil, nil, nil
+		op.Body, p.system = x, p.system || modelapi.RoleFor(x.Role) == modelapi.System
+	}
+	slices.SortFunc(p.puts, func(x, y *session.Op) int { return session.RankOf(x).Compare(session.RankOf(y)) })
+	return nil
+}
+
+// knowsOrders reports whether the author of an op had seen all orders in force.
+func (a *applier) knowsOrders(op *session.Op) bool {
+	return !slices.ContainsFunc(a.Head.Removals.Orders, func(dot vclock.Dot) bool { return !op.Deps.Covers(dot) })
+}
+
+// meetsTrunk reports whether an order decides the place of a new message. parent and known are what [applier.place] gave.
+func (a *applier) meetsTrunk(parent uint64, known bool) (bool, error) {
+	if len(a.Head.Removals.Orders) == 0 || known && a.knowsOrders(a.Op) {
+		return false, nil
+	}
+	if parent == 0 {
+		return true, nil
+	}
+	e, err := session.LogEntryAt(a.Tx, a.Op.Space, a.Op.Session, parent)
+	return e.Place != 0, err
+}
+
+// rearrange builds the tree again, after the op has got its entry in the log.
+func (a *applier) rearrange() error {
+	list, err := a.loadMessages()
+	if err != nil {
+		return err
+	}
+	return a.arrange(list)
+}
+
+// arrange builds the tree of the messages, and stores what has changed.
+func (a *applier) arrange(list []*placed) error {
+	byID := make(map[string]*placed, len(list))
+	for _, p := range list {
+		byID[p.id] = p
+	}
+	trunk, err := a.trunk(byID)
+	if err != nil {
+		return err
+	}
+	var end *placed
+	for i, p := range trunk {
+		named, known := namedParent(p, byID)
+		p.place, p.parent, p.moved, end = i+1, end, !known || named != end, p
+	}
+	callers := map[*placed]uint64{}
+	for _, p := range list {
+		if p.place == 0 {
+			named, known := namedParent(p, byID)
+			if p.parent = named; !known || !a.knowsOrders(p.puts[0]) && a.madeByOrder(named, trunk) {
+				p.parent, p.moved = end, true
+			}
+		}
+		if p.parent != nil {
+			p.parent.replies++
+		}
+		x := p.put()
+		if caller := byID[x.CallOf]; x.Role == session.RoleTool && caller != p && caller.seenBy(p.puts[0]) {
+			callers[p], caller.results = caller.slot, append(caller.results, session.CallResult{Index: x.CallIndex, Slot: p.slot})
+		}
+	}
+	for _, p := range list {
+		if err := a.storePlace(p, callers[p]); err != nil {
+			return fmt.Errorf("place message %s: %w", p.id, err)
+		}
+	}
+	m := a.Head
+	if m.Line, m.Messages, m.Tail = lineOf(list), uint64(len(list)), (session.Tail{}); len(list) > 0 {
+		m.Tail = session.Tail{Slot: list[len(list)-1].slot, ID: list[len(list)-1].id}
+	}
+	return nil
+}
+
+// namedParent is [applier.place] among loaded messages.
+func namedParent(p *placed, byID map[string]*placed) (parent *placed, known bool) {
+	id := p.put().Parent
+	if parent = byID[id]; id == "" || parent == nil {
+		return nil, id == ""
+	}
+	return parent, slices.ContainsFunc(parent.puts, func(put *session.Op) bool {
+		return p.puts[0].Deps.Covers(put.Dot) && session.RankOf(put).Compare(p.rank()) < 0
+	})
+}
+
+// madeByOrder reports whether the trunk has decided what follows a message, or the root for nil.
+func (a *applier) madeByOrder(parent *placed, trunk []*placed) bool {
+	if parent == nil {
+		return len(trunk) > 0
+	}
+	return parent.place != 0 && (parent.place == len(trunk) || trunk[parent.place].moved || a.Head.Order() == session.Chat)
+}
+
+// trunk merges the orders in force. An order goes out of force when none of its messages is left.
+func (a *applier) trunk(byID map[string]*placed) (trunk []*placed, err error) {
+	orders := make([]session.Op, len(a.Head.Removals.Orders))
+	for i, dot := range a.Head.Removals.Orders {
+		if orders[i], err = a.opAt(dot); err != nil {
+			return nil, err
+		}
+	}
+	slices.SortFunc(orders, func(x, y session.Op) int { return session.MadeOrder(&x, &y) })
+	a.Head.Removals.Orders = nil
+	for i := range orders {
+		var listed []*placed
+		x, _ := orders[i].Body.(session.Remove)
+		for _, id := range x.Order {
+			if p := byID[id]; p.seenBy(&orders[i]) {
+				listed = append(listed, p)
+			}
+		}
+		if len(listed) > 0 {
+			trunk, a.Head.Removals.Orders = interleave(trunk, listed), append(a.Head.Removals.Orders, orders[i].Dot)
+		}
+	}
+	return trunk, nil
+}
+
+// interleave adds the messages that first lacks, each before the next message of second that both lists have.
+func interleave(first, second []*placed) (merged []*placed) {
+	before, added := make(map[*placed][]*placed, len(first)), map[*placed]bool{}
+	for _, p := range first {
+		before[p] = nil
+	}
+	var waiting []*placed
+	for _, p := range second {
+		if earlier, shared := before[p]; shared {
+			before[p], waiting = append(earlier, waiting...), nil
+		} else if !added[p] {
+			added[p], waiting = true, append(waiting, p)
+		}
+	}
+	for _, p := range first {
+		merged = append(append(merged, before[p]...), p)
+	}
+	return append(merged, waiting...)
+}
+
+func (a *applier) storePlace(p *placed, caller uint64) error {
+	e := p.entry
+	e.Shown, e.Root, e.Under, e.Place, e.Caller = p.puts[0].Dot, p.moved, "", uint64(p.place), caller
+	if p.moved && p.parent != nil {
+		e.Under = p.parent.id
+	}
+	if e.Called = e.Called || len(p.results) > 0; e.Called {
+		stored, err := session.ResultsAt(a.Tx, a.Op.Space, a.Op.Session, p.slot)
+		if err == nil && !slices.Equal(stored, p.results) {
+			err = a.putResults(p.slot, p.results)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if e == p.entry {
+		return nil
+	}
+	if p.chatKey != nil {
+		if err := errors.Join(a.Tx.Delete(p.chatKey), putChat(a.Tx, &e, p.puts[0], p.slot)); err != nil {
+			return err
+		}
+	}
+	return errors.Join(a.listSystem(new(p.put()), p.slot), putEntry(a.Tx, a.Op.Space, a.Op.Session, p.slot, e))
+}
+
+// longestStep is the largest distance between two messages of a run that spans a removal. A reader visits each slot of a run.
+const longestStep = 16
+
+func lineOf(list []*placed) (line conflict.Timeline) {
+	for i, p := range list {
+		if i > 0 && p.parent == list[i-1] && p.parent.replies == 1 && line.Tip.Compare(p.rank()) < 0 && p.slot-p.parent.slot <= longestStep {
+			line.Runs[len(line.Runs)-1].To = p.slot
+		} else {
+			line.Runs = append(line.Runs, conflict.Run{From: p.slot, To: p.slot, Parent: cmp.Or(p.parent, &placed{}).slot, Rank: p.rank()})
+		}
+		line.Tip = p.rank()
+	}
+	return line
+}

@@ -1,0 +1,84 @@
+package transfer
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
+)
+
+// An import writes all messages under one origin, each after the one before, and writes no removals. This file works out what
+// the import needs to show the same tree and the same model view.
+
+// ranks returns the stamps that messages need in the place of their own, by slot. A compaction puts a summary before older
+// messages, but an import ranks each reply after its parent.
+func (c *copying) ranks() (map[uint64]clocksync.Stamp, error) {
+	if len(c.Head.Removals.Orders) == 0 {
+		return nil, nil
+	}
+	ranks, firstReply := map[uint64]clocksync.Stamp{}, map[string]clocksync.Stamp{}
+	for at, err := range c.From(0, true) { // replies come before their parents
+		e, unread := session.LogEntryAt(c.Reader, c.Space, c.Session, at.Slot)
+		if err = cmp.Or(err, unread); err != nil {
+			return nil, err
+		}
+		if !e.Message {
+			continue
+		}
+		op, _, err := session.OutlineAt(c.Reader, c.Space, e.Shown)
+		if err != nil {
+			return nil, err
+		}
+		put, _ := op.Body.(session.Put)
+		stamp := op.Stamp
+		for _, id := range [...]string{session.MessageID(&op), e.Parent(&put)} { // it precedes its replies, and its next sibling
+			if next, has := firstReply[id]; has && next.Compare(stamp) <= 0 {
+				stamp = clocksync.Stamp{Wall: max(next.Wall, 2) - 1}
+			}
+		}
+		if c.Head.Order() == session.Chat {
+			stamp = e.Stamp(&op)
+		}
+		if stamp != op.Stamp {
+			ranks[at.Slot] = stamp
+		}
+		firstReply[e.Parent(&put)] = stamp
+	}
+	return ranks, nil
+}
+
+// concurrency says of a reply what [session.Put.Beside] and [session.Put.Stays] say.
+type concurrency struct{ beside, stays bool }
+
+// concurrencyOf returns how the message at a slot stands to the other replies to its parent.
+func (c *copying) concurrencyOf(slot uint64) (concurrency, error) {
+	if known, ok := c.forks[slot]; ok || c.Head.Order() == session.Chat {
+		return known, nil
+	}
+	runs := c.Head.Line.Runs
+	at, begins := slices.BinarySearchFunc(runs, slot, func(r conflict.Run, slot uint64) int { return cmp.Compare(r.From, slot) })
+	if !begins {
+		return concurrency{}, nil
+	}
+	slots, _ := c.Head.Line.Replies(runs[at].Parent)
+	replies := make([]views.Reply, len(slots))
+	for i := range slots {
+		var err error
+		if replies[i], _, err = c.ReplyAt(slots[i]); err != nil {
+			return concurrency{}, err
+		}
+	}
+	replacing := map[string]bool{} // the roles of later replies that replace another one
+	for i, r := range slices.Backward(replies) {
+		replaces := slices.ContainsFunc(replies[:i], func(old views.Reply) bool { return r.Replaces(&old) })
+		c.forks[slots[i]] = concurrency{
+			beside: !replaces && slices.ContainsFunc(replies[:i], func(old views.Reply) bool { return old.Role == r.Role }),
+			stays:  replacing[r.Role] && !slices.ContainsFunc(replies[i+1:], func(by views.Reply) bool { return by.Replaces(&r) }),
+		}
+		replacing[r.Role] = replacing[r.Role] || replaces
+	}
+	return c.forks[slot], nil
+}
