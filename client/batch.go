@@ -19,7 +19,7 @@ func (s *Session) AppendAll(ctx context.Context, list []Draft) ([]session.Messag
 
 // Replace clears the session and appends up to [session.MaxAppendMessages] messages in one commit. After an error or a
 // crash the node has the old history or the new one. Clearing also removes the context and the texts, and needs the
-// right to erase.
+// right to erase. To shorten a conversation, use [Session.Compact].
 func (s *Session) Replace(ctx context.Context, list []Draft) error {
 	type write struct {
 		Session string  `json:"session"`
@@ -36,4 +36,17 @@ func (s *Session) Replace(ctx context.Context, list []Draft) error {
 	}
 	call.Path = Path(s.Space, "", "/batch")
 	return s.client.Do(ctx, call, nil)
+}
+
+// Compact replaces the messages with the ids in replaces by a summary, followed by the stored messages in keep. It is one
+// commit, and needs the right to erase. All other messages, the context and the deadline stay.
+func (s *Session) Compact(ctx context.Context, replaces []string, summary []Draft, keep ...string) error {
+	history := make([]any, 0, len(summary)+len(keep))
+	for _, d := range summary {
+		history = append(history, d)
+	}
+	for _, id := range keep {
+		history = append(history, map[string]string{"keep": id})
+	}
+	return s.write(ctx, "/compact", map[string]any{"replaces": replaces, "messages": history}, nil)
 }

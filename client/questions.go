@@ -64,7 +64,7 @@ func effect(c session.Change) (opens, closes bool) {
 		return c.Message.Role == "user", c.Message.Role == "assistant"
 	}
 	return c.Type == "transition" || c.Type == "context" && field(c.Context, "takeovers") != nil,
-		slices.Contains([]string{"complete", "redact", "erase", "expire"}, c.Type)
+		slices.Contains([]string{"complete", "redact", "clear", "erase", "expire"}, c.Type)
 }
 
 func isQuestion(m session.Message) bool {

@@ -35,7 +35,7 @@ func (r *repeats) mark(c session.Change) session.Change {
 			Type: session.ChangeRepeat, Session: c.Session, Dot: c.Dot, Version: c.Version, At: c.At, Origin: c.Origin, Repeats: first.op,
 		}
 	}
-	if c.Type == "erase" || c.Type == "expire" { // the next session of this name has keys of its own
+	if c.Type == "erase" || c.Type == "expire" || c.Type == "clear" { // keys may be used again from here on
 		ended := func(w keyedWrite, _ firstTry) bool { return w.session == c.Session }
 		maps.DeleteFunc(r.recent, ended)
 		maps.DeleteFunc(r.older, ended)

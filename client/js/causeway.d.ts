@@ -165,6 +165,10 @@ export interface Change {
   actor?: string;
   origin: string;
   message?: Message;
+  /** For the type "clear": the ids of the messages that are gone. */
+  removed?: string[];
+  /** For the type "order": the ids of the messages with which the session now begins. */
+  order?: string[];
   /** For the type "repeat": the op as which this write was told before. There is nothing to do but to keep the version. */
   repeats?: string;
   /** In the changes of a space: something that the author had seen in the session has not been told yet. */
@@ -395,6 +399,8 @@ export class Session {
   move(to: "active" | "paused" | "ended" | "reopened", options?: WriteOptions): Promise<SessionDocument>;
   /** Takes away what the session has at this node. What others write at the same time stays. */
   clear(): Promise<SessionDocument>;
+  /** Replaces the messages with the given ids in one commit. `{ keep: id }` keeps a stored message at its place in the list. */
+  compact(replaces: string[], messages: (NewMessage | { keep: string })[], options?: WriteOptions): Promise<{ messages: string[]; version: Version }>;
   /** Erases the session and the earlier ones of its name at all nodes. The name can be used again. */
   erase(): Promise<{ session: string; erased: true; version: Version }>;
   /** Sets labels, and removes those whose value is null. Other labels stay. */

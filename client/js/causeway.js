@@ -482,6 +482,7 @@ export class Session {
   patch(context, options) { return this.#write("patch", "PATCH", this.#path("context"), context, options); }
   label(labels, options) { return this.#write("patch", "PATCH", this.#path("labels"), labels, options); }
   clear() { return this.#client.call("POST", this.#path("clear"), { key: random() }); }
+  compact(replaces, messages, options) { return this.#write("append", "POST", this.#path("compact"), { replaces, messages }, options); }
   erase() { return this.#client.call("DELETE", this.#path(), { key: random() }); }
   adjust(ops, options) { return this.#write("adjust", "POST", this.#path("context", "ops"), { ops }, options); }
 
@@ -653,7 +654,7 @@ class Repeats {
     const name = JSON.stringify([session, key, type, change.message?.id]);
     const first = this.#told.get(name);
     if (first && first.origin !== origin) return { type: "repeat", session, op, version, at, origin, repeats: first.op };
-    if (type === "erase" || type === "expire") { // the next session of this name has keys of its own
+    if (type === "erase" || type === "expire" || type === "clear") { // keys may be used again from here on
       for (const [old, write] of this.#told) if (write.session === session) this.#told.delete(old);
     } else if (key) {
       this.#told.set(name, { session, op, origin });

@@ -6,6 +6,7 @@
 import { MemorySession, UserError } from "@openai/agents-core";
 import { GONE, codeOf, digest, textsIn } from "./adapter.js";
 import { Problem } from "./causeway.js";
+import { Known, keptOf, replacedOf } from "./compaction.js";
 import { readHistory } from "./history.js";
 import { locate, textOfId } from "./names.js";
 import { Erased, MOST_MESSAGES, appendInBatch, ofEarlierVersion, reopen, replaceMessages } from "./replace.js";
@@ -14,11 +15,14 @@ const LEAST_READ = 20; // messages
 const PART = /(^|_)(text|image|file|audio)(_url)?$/; // types of the parts of a content
 const UNPAIRED = ["tool_call_unknown", "tool_call_answered"];
 
+const NO_COMPACTION = ["not_found", "upgrade_pending", "batch_too_large"]; // refusals by a cluster that can only clear and append
+
 export class CausewaySession {
   #client;
   #id;
   #open;
-  #given = new Set(); // ids of the messages whose items getItems gave last
+  #known; // undefined until the first read
+  #knownBefore; // the same before the last read
   #foundErased = false; // by the last getItems, and nothing was written since
   #used = false; // this object has read or written, so a run may have begun before an erasure
 
@@ -35,7 +39,10 @@ export class CausewaySession {
   async getItems(limit = Infinity) {
     let erased = false;
     const latest = await this.#latest(limit, () => { erased = true; });
-    [this.#given, this.#foundErased, this.#used] = [new Set(latest.map(({ id }) => id)), erased, true];
+    const earlier = (latest.length >= limit && this.#known) || [];
+    [this.#knownBefore, this.#known] = [this.#known, new Known([...earlier, ...latest.map(({ id }) => id)])];
+    this.#known.partial = latest.length >= limit && (this.#knownBefore?.partial ?? true);
+    [this.#foundErased, this.#used] = [erased, true];
     return latest.map(({ item }) => item);
   }
 
@@ -55,12 +62,13 @@ export class CausewaySession {
     for (;;) {
       const [last] = await this.#latest(1);
       if (!last) return undefined;
-      this.#given.delete(last.id);
+      this.#known?.delete(last.id);
       if (await orNothing((await this.#session()).redact(last.id))) return last.item; // else another caller was first
     }
   }
 
   async clearSession() {
+    this.#known = this.#knownBefore = undefined;
     const session = await this.#session();
     try {
       await orNothing(session.clear());
@@ -70,9 +78,12 @@ export class CausewaySession {
     }
   }
 
-  async replaceItems(items) {
+  replaceItems(items) { return this.#replace(items, this.#known); }
+
+  async #replace(items, known) {
+    if (await this.#compact(items, known)) return undefined;
     if (!items.length) return this.clearSession();
-    await this.#refuseRedacted();
+    this.#known = this.#knownBefore = undefined;
     const opener = (session) => reopen(session, this.#open, items.every(isQuestion));
     const replace = (messages) => replaceMessages(this.#client, this.#id, opener, messages);
     try {
@@ -92,8 +103,11 @@ export class CausewaySession {
     });
   }
 
-  /** What the SDK's runner calls in place of clearSession and addItems when a model has compacted the history. */
-  replaceHistoryWithCompaction(items) { return this.replaceItems(items); }
+  /**
+   * What the SDK's runner calls in place of clearSession and addItems when a model has compacted the history.
+   * The SDK has just read the history again, for a rollback. What only that read gave is not in the compaction.
+   */
+  replaceHistoryWithCompaction(items) { return this.#replace(items, this.#knownBefore ?? this.#known); }
 
   async applyHistoryMutations(args) {
     const before = await this.getItems(), memory = new MemorySession({ initialItems: before });
@@ -136,7 +150,7 @@ export class CausewaySession {
       }
       const old = known ? known.metadata?.operation.replaces ?? [] : operation.replaces;
       for (const one of old) {
-        this.#given.delete(one);
+        this.#known?.delete(one);
         await orNothing(session.redact(one));
       }
       return;
@@ -149,12 +163,33 @@ export class CausewaySession {
     return items.every(isQuestion) || isNew && !items.some(({ type }) => type === "compaction");
   }
 
-  /** Throws if a message was redacted since getItems gave it: a history that was made from those items may hold its words. */
-  async #refuseRedacted() {
-    if (!this.#given.size) return;
-    const messages = await orNothing(readHistory(this.#client, await this.#session(), { tree: true })) ?? [];
-    if (!messages.some(({ id, redacted }) => redacted && this.#given.has(id))) return;
-    throw new Problem({ status: 409, code: "message_redacted", title: "a message was redacted since the history was read" });
+  /** Replaces the known messages. It returns false if the session must be cleared instead. */
+  async #compact(items, known) {
+    const session = await this.#session(), messages = await orNothing(readHistory(this.#client, session, { tree: true }));
+    if (messages?.some(({ id, redacted }) => redacted && known?.has(id))) { // the items may hold its words
+      throw new Problem({ status: 409, code: "message_redacted", title: "a message was redacted since the history was read" });
+    }
+    if (!messages || items.length > MOST_MESSAGES) return false;
+    const stored = messages.map((message) => ({
+      id: message.id,
+      marks: message.redacted || message.missing_files ? [] : itemsOf(message).map(canonical),
+      spent: Boolean(message.redacted || message.metadata?.operation),
+    }));
+    const replaced = known ? replacedOf(stored, known) : stored;
+    const ids = [...new Set([...known ?? [], ...replaced.map(({ id }) => id)])];
+    const keeps = keptOf(items.map((item) => ({ mark: canonical(item), callId: item.callId })), replaced);
+    const history = items.map((item, i) => (keeps[i] ? { keep: keeps[i] } : messageOf(item)));
+    try {
+      const written = await session.compact(ids, history).catch((error) => {
+        if (!UNPAIRED.includes(error.code)) throw error;
+        return session.compact(ids, history.map(asNote));
+      });
+      [this.#known, this.#knownBefore] = [new Known([...written.messages, ...keeps.filter(Boolean)]), undefined];
+      return true;
+    } catch (error) {
+      if ([...NO_COMPACTION, ...GONE].includes(codeOf(error))) return false;
+      throw error;
+    }
   }
 
   /** The latest items, each with the id of its message. */
@@ -181,8 +216,10 @@ export class CausewaySession {
     const opener = (session) => reopen(session, this.#open, anew);
     try {
       const session = await this.#session();
-      if (messages.length > MOST_MESSAGES && !options) await appendInBatch(this.#client, session, opener, messages);
-      else await session.append(messages, { ...options, brief: true });
+      const named = messages.map((message) => ({ ...message, id: message.id ?? `m-${crypto.randomUUID()}` }));
+      if (messages.length > MOST_MESSAGES && !options) await appendInBatch(this.#client, session, opener, named);
+      else await session.append(named, { ...options, brief: true });
+      for (const { id } of named) for (const known of [this.#known, this.#knownBefore]) known?.add(id);
       [this.#foundErased, this.#used] = [false, true];
     } catch (error) {
       if (error instanceof Erased) throw error;
@@ -203,7 +240,7 @@ export function atomicCompaction(compacting) {
   if (!(session instanceof CausewaySession) || typeof compacting.replaceUnderlyingSessionItems !== "function") {
     throw new TypeError("atomicCompaction needs an OpenAIResponsesCompactionSession over a CausewaySession, of an SDK that it knows");
   }
-  compacting.replaceUnderlyingSessionItems = ({ outputItems }) => session.replaceItems(outputItems);
+  compacting.replaceUnderlyingSessionItems = ({ outputItems }) => session.replaceHistoryWithCompaction(outputItems);
   return compacting;
 }
 

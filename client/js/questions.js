@@ -30,7 +30,7 @@ export function parentFor(question, messages) {
 export function effect({ type, message = undefined, context = undefined }) {
   const role = type === "message" && message.role;
   if (role === "user" || type === "transition" || type === "context" && context?.takeovers !== undefined) return "opens";
-  return role === "assistant" || ["complete", "redact", "erase", "expire"].includes(type) ? "closes" : "";
+  return role === "assistant" || ["complete", "redact", "clear", "erase", "expire"].includes(type) ? "closes" : "";
 }
 
 /** A model answers what was written through the OpenAI endpoint. */

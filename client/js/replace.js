@@ -41,7 +41,7 @@ export async function replaceMessages(client, id, opener, messages) {
 export async function appendInBatch(client, session, opener, messages, first = []) {
   const writes = [...first];
   for (let at = 0; at < messages.length; at += MOST_MESSAGES) {
-    const named = messages.slice(at, at + MOST_MESSAGES).map((message) => ({ ...message, id: `m-${crypto.randomUUID()}` }));
+    const named = messages.slice(at, at + MOST_MESSAGES).map((message) => ({ ...message, id: message.id ?? `m-${crypto.randomUUID()}` }));
     writes.push({ session: session.id, type: "append", body: { messages: named } });
   }
   const path = `/v1/spaces/${encodeURIComponent(session.space)}/batch`;

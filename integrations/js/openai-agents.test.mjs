@@ -114,6 +114,18 @@ test("many items are one commit", async () => {
   assert.deepEqual(await session.getItems(), lines(10_050));
 });
 
+test("a replacement leaves what was not read", async () => {
+  const client = clientOf(edges[0]), session = new CausewaySession(client, "unread"), other = client.session("unread");
+  await session.addItems(lines(2));
+  const read = await session.getItems(), [, kept] = (await other.messages()).messages;
+  await other.append({ id: "unread", role: "user", content: "One more thing" });
+  await other.patch({ cart: 1 });
+  await session.replaceItems([{ role: "user", content: "summary" }, read[1]]);
+  const [first, ...rest] = (await other.messages()).messages;
+  assert.deepEqual([first.content, ...rest.map(({ id }) => id)], ["summary", kept.id, "unread"]);
+  assert.deepEqual((await other.document()).context, { cart: 1 });
+});
+
 /** Does some work with a client that is closed after so many writes, as if its program was killed. Tells whether it ended. */
 async function killedAfter(writes, work) {
   const client = clientOf(edges[0]);

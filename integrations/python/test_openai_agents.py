@@ -291,6 +291,17 @@ async def test_a_run_that_ends_after_an_erasure_stores_nothing(session: Causeway
     assert await session.get_items() == greeting
 
 
+async def test_a_replacement_leaves_what_was_not_read(session: CausewaySession, name: str) -> None:
+    await session.add_items([{"role": "user", "content": word} for word in ("old", "kept")])
+    read, other = await session.get_items(), Client(*EDGES).session(name)
+    kept = other.tail(1)[0]["id"]
+    other.append({"role": "user", "content": "unread"})
+    other.patch({"cart": 1})
+    await session.replace_items([{"role": "user", "content": "summary"}, read[1]])
+    assert [message["content"] for message in other.messages()] == ["summary", "kept", "unread"]
+    assert (other.message(kept)["content"], other.document()["context"]) == ("kept", {"cart": 1})
+
+
 async def test_a_replacement_does_not_undo_a_redaction(session: CausewaySession, name: str) -> None:
     await session.add_items([{"id": word, "role": "user", "content": word} for word in ("secret", "kept", "popped")])
     before = await session.get_items()

@@ -326,6 +326,17 @@ def test_copies_and_deleted_runs(name: str) -> None:
     assert say(agent(space=name), "b", "on") == [*said, "on", "re on"]
 
 
+def test_a_copy_has_the_files(name: str) -> None:
+    graph = agent(space=name)
+    say(graph, "a", "hello")
+    source, target = (CLIENTS[0].session(id, space=name) for id in "ab")
+    part = source.put_file(b"a receipt", "receipt.txt")
+    source.append({"role": "user", "content": [part]})
+    graph.checkpointer.copy_thread("a", "b")
+    source.erase()
+    assert target.file(part["file"]["file_id"]) == b"a receipt"
+
+
 def test_an_export_has_the_latest_state(name: str) -> None:
     for text in ("find1", "buy1"):
         said = say(agent(), name, text, cart=[text * 200])

@@ -121,7 +121,7 @@ export class Link {
         if (codeOf(error) !== "version_away") throw error;
         return { behind: true };
       });
-      if (page.behind || page.changes.some(({ type }) => type === "open")) {
+      if (page.behind || page.changes.some(({ type }) => ["open", "clear", "order"].includes(type))) {
         thread.move();
         return this.#load(Boolean(page.behind));
       }

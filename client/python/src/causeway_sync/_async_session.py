@@ -95,6 +95,9 @@ class AsyncSession:
     async def clear(self) -> Document:
         return await self._run(self._calls.ask("POST", "clear"))
 
+    async def compact(self, replaces: Sequence[str], messages: Sequence[NewMessage]) -> list[str]:
+        return await self._run(self._calls.compact(replaces, messages))
+
     async def redact(self, message: str) -> Message:
         return await self._run(self._calls.ask("DELETE", "messages", message))
 

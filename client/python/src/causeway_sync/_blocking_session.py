@@ -117,6 +117,13 @@ class Session:
         """Removes the messages, context and texts that the node has. What other sites write meanwhile stays."""
         return self._run(self._calls.ask("POST", "clear"))
 
+    def compact(self, replaces: Sequence[str], messages: Sequence[NewMessage]) -> list[str]:
+        """Replaces the messages with the given ids in one commit, and returns the ids of the new ones.
+
+        ``{"keep": id}`` among ``messages`` keeps a stored message at that place. Everything else in the session stays.
+        """
+        return self._run(self._calls.compact(replaces, messages))
+
     def redact(self, message: str) -> Message:
         """Deletes the content of a message, everywhere."""
         return self._run(self._calls.ask("DELETE", "messages", message))

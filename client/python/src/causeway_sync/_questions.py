@@ -55,7 +55,7 @@ def effect(change: Mapping[str, Any]) -> Literal["opens", "closes", ""]:
         case {"type": "context", "context": {"takeovers": _}}:
             return "opens"
         case {"type": "message", "message": {"role": "assistant"}} | {
-            "type": "complete" | "redact" | "erase" | "expire"
+            "type": "complete" | "redact" | "clear" | "erase" | "expire"
         }:
             return "closes"
     return ""

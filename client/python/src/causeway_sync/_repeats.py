@@ -27,7 +27,7 @@ class Repeats:
     def mark(self, change: Change) -> Change:
         """Returns the change, or one of the type "repeat" if its write was seen before as another op."""
         kind, session = change["type"], change["session"]
-        if kind in ("erase", "expire"):  # the next session of this name has keys of its own
+        if kind in ("erase", "expire", "clear"):  # keys may be used again from here on
             self._told = {write: first for write, first in self._told.items() if write.session != session}
             return change
         if "key" not in change:

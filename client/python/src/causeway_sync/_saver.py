@@ -22,6 +22,7 @@ from langgraph.checkpoint.serde.base import SerializerProtocol
 from ._core import Steps
 from ._errors import AmbiguousResume, Problem
 from ._homes import MISSING
+from ._session import SessionCalls
 from ._threads import deltas
 from ._threads.archive import INTERRUPT, RESUME, Entry, Foreign, Place, place_of
 from ._threads.link import Link
@@ -207,11 +208,11 @@ class SaverSteps:
                 raise
         self.link.forget()
 
-    def export(self) -> Steps[Thread]:
+    def export(self) -> Steps[tuple[Thread, SessionCalls]]:
         yield from self._read_all()
-        return deepcopy(self.thread)
+        return deepcopy(self.thread), (yield from self.link.home.locate())
 
-    def copy(self, source: Thread) -> Steps[None]:
+    def copy(self, source: Thread, origin: SessionCalls) -> Steps[None]:
         heads = {place_of(head) for ns in {ns for ns, _ in source.archive.checkpoints} for head in source.heads(ns)}
         old = {source.archive.pack(entry): place_of(entry) for entry in source.legacy.values()}
 
@@ -226,6 +227,7 @@ class SaverSteps:
             draft.entries += [*source.live, *(name for name, place in old.items() if place in heads)]
 
         if source.archive.checkpoints or source.conversation.lines:
+            yield from self.link.copy_files(origin, source)
             yield from self.link.commit(plan)
 
     def delete_runs(self, run_ids: Sequence[str]) -> Steps[None]:

@@ -102,6 +102,11 @@ class SessionCalls:
         call = Call("POST", path, body, self.headers, key, self.seen, self.doubted, opens=opens, brief=True)
         yield from self.core.call(call)
 
+    def compact(self, replaces: Sequence[str], messages: Sequence[NewMessage]) -> Steps[list[str]]:
+        body = {"replaces": list(replaces), "messages": list(messages)}
+        answer: dict[str, list[str]] = yield from self.ask("POST", "compact", body=body)
+        return answer["messages"]
+
     def edit_message(self, id: str, content: Any, metadata: Any) -> Steps[Message]:
         body = {"content": content, **({} if metadata is None else {"metadata": metadata})}
         return (yield from self.ask("PATCH", "messages", id, body=body))

@@ -183,10 +183,10 @@ class CausewaySaver(BaseCheckpointSaver[str]):
             await self._arun(id, SaverSteps.delete_runs, run_ids)
 
     def copy_thread(self, source_thread_id: str, target_thread_id: str) -> None:
-        self._run(target_thread_id, SaverSteps.copy, self._run(source_thread_id, SaverSteps.export))
+        self._run(target_thread_id, SaverSteps.copy, *self._run(source_thread_id, SaverSteps.export))
 
     async def acopy_thread(self, source_thread_id: str, target_thread_id: str) -> None:
-        await self._arun(target_thread_id, SaverSteps.copy, await self._arun(source_thread_id, SaverSteps.export))
+        await self._arun(target_thread_id, SaverSteps.copy, *await self._arun(source_thread_id, SaverSteps.export))
 
     def prune(self, thread_ids: Sequence[str], *, strategy: str = "keep_latest") -> None:
         for id in thread_ids:

@@ -12,16 +12,19 @@ from agents.memory.session_settings import SessionSettings, coerce_session_setti
 from ._async_client import AsyncClient
 from ._both import Both
 from ._client import Client
+from ._compaction import Known, Stored, kept
 from ._core import Steps, T
 from ._errors import Problem
 from ._history import View, forget, read
 from ._homes import MISSING, Home, Homes
 from ._items import Form, is_further, is_question, to_item, to_message
-from ._replace import append_messages, of_earlier_version, replace_messages
+from ._replace import MOST_MESSAGES, append_messages, of_earlier_version, replace_messages
 
 LABELS = {"kind": "openai-agents"}
 ITEMS_WITH_IDS = View(True, lambda message: [(message["id"], item) for item in to_item(message)])
-REDACTED = View(True, lambda message: [message["id"]] if message.get("redacted") else [])
+MESSAGES = View(True, lambda message: [(message["id"], to_item(message), bool(message.get("redacted")))])
+# Refusals of a compaction by a cluster that can only clear and append.
+NO_COMPACTION = ("not_found", "upgrade_pending", "batch_too_large")
 # Refusals of an item of a further type: by a node of an earlier version, for a member that has another meaning there,
 # for a role that the token lacks, or for an output whose call the node does not know.
 NOT_AS_IT_IS = ("invalid_body", "unknown_field", "role_not_allowed", "tool_call_unknown", "tool_call_answered")
@@ -55,7 +58,8 @@ class CausewaySession:
         homes = Homes(self._both.core, space, {**LABELS, **(labels or {})}, ttl, doubted=1)
         # str() of a member of a string enum is its name, not its value.
         self._home = Home(homes, str.__str__(session_id) if isinstance(session_id, str) else str(session_id))
-        self._given: set[str] = set()  # ids of the messages whose items get_items gave last
+        self._known: Known | None = None  # None until the first read
+        self._known_before: Known | None = None  # before the last read
         # Until the next write: the last get_items found the session erased; this object erased it in order to clear it.
         self._found_erased = self._erased_here = False
         self._used = False  # this object has read or written, so a run may have begun before an erasure
@@ -73,12 +77,13 @@ class CausewaySession:
             await self._both.run_async(self._add([dict(item) for item in items]))
 
     async def replace_items(self, items: list[TResponseInputItem]) -> None:
-        """Replaces the history in one commit: after a failure or a kill, the old or the new history is there."""
-        await self._both.run_async(self._replace([dict(item) for item in items]))
+        """Replaces the history in one commit. What others have added since this object read it stays."""
+        await self._both.run_async(self._replace([dict(item) for item in items], self._known))
 
     async def _atomic_replace_items(self, items: list[TResponseInputItem]) -> bool:
         """What ``OpenAIResponsesCompactionSession`` calls in place of `clear_session` and `add_items`."""
-        await self.replace_items(items)
+        # The SDK has just read the history again, for a rollback. What only that read gave is not in the compaction.
+        await self._both.run_async(self._replace([dict(item) for item in items], self._known_before or self._known))
         return True
 
     async def pop_item(self) -> TResponseInputItem | None:
@@ -91,8 +96,10 @@ class CausewaySession:
 
     def _get(self, limit: int | None) -> Steps[list[TResponseInputItem]]:
         found, lack = yield from self._read(ITEMS_WITH_IDS, limit)
-        self._given, self._found_erased = {id for id, _ in found}, lack == "session_erased"
-        self._used = True
+        earlier = (self._known or Known(partial=True)) if len(found) == limit else Known()
+        known = Known(earlier.ids | {id for id, _ in found}, +earlier.added, earlier.partial)
+        self._known_before, self._known = self._known, known
+        self._found_erased, self._used = lack == "session_erased", True
         return [item for _, item in found]
 
     def _read(self, view: View[T], limit: int | None) -> Steps[tuple[list[T], str]]:
@@ -113,7 +120,8 @@ class CausewaySession:
             message, item = found[-1]
             calls = yield from self._home.locate()
             forget(calls, ITEMS_WITH_IDS)
-            self._given.discard(message)
+            if self._known:
+                self._known.ids.discard(message)
             try:
                 yield from calls.ask("DELETE", "messages", message)
                 return item
@@ -122,6 +130,7 @@ class CausewaySession:
                     raise
 
     def _clear(self) -> Steps[None]:
+        self._known = self._known_before = None
         calls = yield from self._home.locate()
         for call in (("POST", "clear"), ("DELETE",)):
             try:
@@ -140,6 +149,8 @@ class CausewaySession:
         anew = self._begins_anew(items)
         try:
             yield from _in_best_form(items, lambda messages: append_messages(self._home, messages, anew))
+            if self._known:
+                self._known.add(items)
             self._found_erased, self._erased_here, self._used = False, False, True
             return
         except Problem as problem:
@@ -155,19 +166,43 @@ class CausewaySession:
         is_new = self._found_erased or (one_turn and not self._used)
         return self._erased_here or all(map(is_question, items)) or (is_new and not compacted)
 
-    def _refuse_redacted(self) -> Steps[None]:
-        """Raises if a message was redacted since `get_items` gave it: a history made from that may hold its words."""
-        if self._given and self._given.intersection((yield from self._read(REDACTED, None))[0]):
+    def _compact(self, items: list[dict[str, Any]], known: Known | None) -> Steps[bool]:
+        """Replaces the known messages. It returns False if the session must be cleared instead."""
+        found, lack = yield from self._read(MESSAGES, None)
+        stored = [Stored(*one) for one in found]
+        known = known or Known({message.id for message in stored if not message.redacted})
+        if any(message.redacted and message.id in known.ids for message in stored):  # the items may hold its words
             title = "a message was redacted since the history was read"
             raise Problem(409, {"code": "message_redacted", "title": title})
+        if lack or len(items) > MOST_MESSAGES:
+            return False
+        replaced = known.replaced(stored)
+        ids, keeps = sorted(known.ids | {message.id for message in replaced}), kept(items, replaced)
+        calls = yield from self._home.locate()
 
-    def _replace(self, items: list[dict[str, Any]]) -> Steps[None]:
+        def write(messages: list[dict[str, Any]]) -> Steps[None]:
+            history = [{"keep": id} if id else message for id, message in zip(keeps, messages, strict=True)]
+            written = yield from calls.compact(ids, history)
+            self._known, self._known_before = Known({*written, *filter(None, keeps)}), None
+
+        try:
+            yield from _in_best_form(items, write)
+        except Problem as problem:
+            if problem.code in (*NO_COMPACTION, *MISSING):
+                return False
+            raise
+        self._found_erased, self._erased_here, self._used = False, False, True
+        return True
+
+    def _replace(self, items: list[dict[str, Any]], known: Known | None) -> Steps[None]:
+        if (yield from self._compact(items, known)):
+            return
         if not items:
             return (yield from self._clear())
-        yield from self._refuse_redacted()
         anew = self._erased_here or all(map(is_question, items))
         try:
             yield from _in_best_form(items, lambda messages: replace_messages(self._home, messages, anew))
+            self._known = self._known_before = None
             self._found_erased, self._erased_here, self._used = False, False, True
             return
         except Problem as problem:

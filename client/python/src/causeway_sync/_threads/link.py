@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import re
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import replace
@@ -15,7 +16,7 @@ from .._homes import MISSING, Home
 from .._session import SessionCalls, path_of
 from .._takeover import moment
 from . import legacy
-from .archive import KEY, Lacking, Place
+from .archive import KEY, Lacking, Place, text_of
 from .conversation import Line
 from .messages import Stored, as_first_named
 from .thread import Draft, Thread, Write, lots
@@ -25,6 +26,7 @@ PAGE: dict[str, str | int] = {"limit": 1000, "brief": "true", "missing": "fail"}
 BATCH = 64, 1 << 20  # writes and characters
 MOVED = ("version_moved", "session_away", *MISSING)
 REFUSED = ("tool_call_unknown", "tool_call_answered", "scope_missing", "role_not_allowed")
+FILE_ID = re.compile(r"sha256-[0-9a-f]{64}")
 CONTESTED = 60.0  # seconds for which a write is tried while others keep writing
 
 log = logging.getLogger("causeway_sync")
@@ -82,7 +84,7 @@ class Link:
                 if problem.code != "version_away":
                     raise
                 page = {"behind": True, "changes": []}
-            if page.get("behind") or any(change["type"] == "open" for change in page["changes"]):
+            if page.get("behind") or any(change["type"] in ("open", "clear", "order") for change in page["changes"]):
                 thread.move()
                 return (yield from self._load(calls, behind=bool(page.get("behind"))))
             if not page["changes"]:
@@ -238,6 +240,21 @@ class Link:
                 if (tries := tries + 1) > 3:
                     yield Pause(backoff(0))
                 yield from self.refresh()
+
+    def copy_files(self, origin: SessionCalls, source: Thread) -> Steps[None]:
+        """Stores the files of another thread. Its messages may name files that the node has not fetched yet."""
+        listed: dict[str, Any] = yield from origin.ask("GET", "files")
+        named = FILE_ID.findall(text_of([line.stored for line in source.conversation.lines.values()]))
+        for id in sorted({*named, *(file["id"] for file in listed["files"])}):
+            try:
+                content = yield from origin.file(id)
+            except Problem as problem:
+                if problem.code != "file_not_found":  # the other thread lacks it too
+                    raise
+                continue
+            if not self.thread.version:
+                yield from self._open()
+            yield from (yield from self.home.locate()).put_file(content, "")
 
     def _open(self) -> Steps[None]:
         calls = yield from self.home.locate()
