@@ -38,6 +38,7 @@ type keyedWrite struct {
 	session, key string
 	index        uint32
 	request      session.Digest
+	removal      string // two tries of a compaction may find different messages, and then both count
 }
 
 // followerName says who follows which space. The lane is empty for the follower that moves from node to node.
@@ -157,7 +158,10 @@ func (f *follower) judgeOnce(r session.Reader, n *node, c *session.Change, op *s
 	if op.Key == "" {
 		return nil
 	}
-	name := keyedWrite{op.Session, op.Key, op.KeyIndex, op.Request}
+	name := keyedWrite{session: op.Session, key: op.Key, index: op.KeyIndex, request: op.Request}
+	if x, removes := op.Body.(session.Remove); removes {
+		name.removal = fmt.Sprint(x.Messages, x.Order)
+	}
 	first, got := f.writes[name]
 	switch repeat := c.Type == views.ChangeRepeat; {
 	case repeat && !got:

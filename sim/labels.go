@@ -207,7 +207,7 @@ func (w *world) judgeLabels() {
 			}
 			said := clients.Quoted("said in " + id)
 			n.eachRecord("", func(key, value []byte) {
-				if bytes.Contains(value, said) && !bytes.HasPrefix(key, []byte("e/")) { // the evidence of a fork stays
+				if bytes.Contains(value, said) && !bytes.HasPrefix(key, []byte("z/frame/")) { // a compaction of the disk empties the evidence of a fork
 					w.problem("nothing is left of erased sessions", n.lane, "a message of %s is in the record at %q", id, key)
 				}
 			})

@@ -46,8 +46,8 @@ func (w *world) foundRegions() (err error) {
 	if len(names) == 1 && len(w.plan.Place) == 0 {
 		return nil
 	}
-	if p := w.plan; p.Files+p.Rollouts+p.Clears > 0 || slices.ContainsFunc(p.Nodes, func(n NodePlan) bool { return n.Core && n.Join > 0 }) {
-		return fmt.Errorf("%w: files, rollouts, clears and a core that grows are simulated with one region only", errPlan)
+	if p := w.plan; p.Files+p.Rollouts+p.Clears+p.Mixed > 0 || slices.ContainsFunc(p.Nodes, func(n NodePlan) bool { return n.Core && n.Join > 0 }) {
+		return fmt.Errorf("%w: files, rollouts, clears, mixed and a core that grows are simulated with one region only", errPlan)
 	}
 	w.placed = region.Single(names[0])
 	for _, name := range names {

@@ -178,6 +178,7 @@ func (w *world) judgeRollout() {
 // beside reports whether a session is none that the checkers know of.
 func (w *world) beside(id string) bool {
 	name, _ := session.NameOf(id)
-	return id == session.CheckpointSession || name == clearedName && w.plan.Clears > 0 || name == rolloutName && w.plan.Rollouts > 0 ||
+	return id == session.CheckpointSession || name == mixedName && w.plan.Mixed > 0 ||
+		name == clearedName && w.plan.Clears > 0 || name == rolloutName && w.plan.Rollouts > 0 ||
 		name == toolsName && w.plan.ToolCalls > 0 || w.labelled(id)
 }

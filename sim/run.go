@@ -164,6 +164,7 @@ func (w *world) beginAll() {
 	}
 	w.callNext()
 	w.clears()
+	w.mixes()
 	w.storeFiles()
 	w.rollouts()
 	w.toolCalls()
@@ -374,7 +375,7 @@ const agreeEvery = 500 * time.Millisecond
 
 func (w *world) lookForAgreement() {
 	if w.reason = w.disagreement(); w.reason == nil {
-		w.reason = because(cmp.Or(w.releasing(), w.notReady(), w.unsettled(), w.clockNotReady(), w.unanswered(), w.bringing(), w.retiring(), w.erasing()))
+		w.reason = because(cmp.Or(w.releasing(), w.notReady(), w.unsettled(), w.clockNotReady(), w.unanswered(), w.bringing(), w.scrubbing(), w.retiring(), w.erasing()))
 	}
 	if w.reason != nil {
 		w.after(w.scale(agreeEvery), w.lookForAgreement)
@@ -407,6 +408,7 @@ func (w *world) lookForAgreement() {
 	}
 	w.checkLate()
 	w.judgeClears()
+	w.judgeMixed()
 	w.judgeFiles()
 	w.judgeLabels()
 	w.judgeRollout()

@@ -71,6 +71,9 @@ func (n *node) ops(space string) ([]check.Op, error) {
 						return fmt.Errorf("op of %s of %s: %w", f.Origin, space, err)
 					}
 					o := l.shown
+					if whole := n.w.said[stampedName(l.op)]; l.op.Fate != session.Intact { // the checkers know a redacted op by its values
+						o.Values = whole
+					}
 					if n.w.facts["session_ahead"] > 0 && own(n.name, f.Origin) {
 						o.Ahead = !before.Includes(l.op.Deps.Without(f.Origin))
 					}

@@ -65,6 +65,7 @@ type world struct {
 	calls      []Call
 	nextCall   int
 	clearing   clearing
+	mixing     []*mixedRequest
 	rolling    rollingOut
 	executing  executing
 	labelling  labelling

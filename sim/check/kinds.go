@@ -7,7 +7,7 @@ var kinds = map[string]Action{
 	"patch": Patch, "context": Patch, "set": Patch, "add": Add, "insert": Insert, "remove": Remove, "adjust": adjusts,
 	"move": Move, "transition": Move, "erase": Erase, "text": Text,
 	"expire": expires, "erased": hollow, "unknown": foreign, "claim": foreign, "complete": foreign,
-	"deadline": foreign, "expiry": foreign, "checkpoint": foreign,
+	"deadline": foreign, "expiry": foreign, "checkpoint": foreign, "clear": foreign, "order": foreign,
 	"relabel": foreign, "labels": foreign, "labelerasure": foreign, "erasure": foreign,
 	"replaced": replaced,
 }

@@ -37,6 +37,9 @@ func TestEveryKindIsKnown(t *testing.T) {
 		if name == "textedit" {
 			name = check.Text.String()
 		}
+		if name == "remove" { // here that is the removal of an element from a set
+			name = "clear"
+		}
 		named, known := check.Kinds[name]
 		shown, shownKnown := check.Kinds[seen.Kind]
 		if !known || !shownKnown || named != shown {

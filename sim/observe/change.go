@@ -40,6 +40,7 @@ func Change(c *session.Change) (check.Op, error) {
 	case "adjust":
 		o.Values, err = adjusted(c.Context)
 	case "open", "transition", "redact", "claim", "complete", "expiry", "expire", "erase", "erased", "unknown", "forgotten", "checkpoint",
+		"clear", "order",
 		"labels", "erasure", views.ChangeRepeat, session.ChangeReplaced:
 	default:
 		err = fmt.Errorf("type %q", c.Type)

@@ -78,8 +78,8 @@ func splice(t *testing.T, text, table string) string {
 var facts = [...]struct{ names, noticed string }{
 	{"unreachable no_responders",
 		"a client asked a node that was down; nobody served the stream"},
-	{"attach_granted attach_denied attach_failed attachment_lost node_attached node_gone core_cut_off",
-		"attachments of nodes to a core node; that core node reaches no majority"},
+	{"attach_granted attach_denied attach_failed attachment_lost node_attached node_gone core_cut_off in_place",
+		"attachments of nodes to a core node; that core node reaches no majority, or changes its way of clearing"},
 	{"publish_unsettled resending ignored gap_found upheld store_replaced spaces_left_out",
 		"outcome of a frame unknown; sent again; a message of no use; a missing frame; most core stores agree " +
 			"with the node where a fork seemed to be; a core store began anew; too many spaces"},
@@ -120,7 +120,7 @@ var facts = [...]struct{ names, noticed string }{
 		"a node took a large value from a client; the write got level `core`; a cut-off edge that was in sync showed one"},
 	{"label_erased node_retired", "an erasure by label was acknowledged; a retired edge had sent everything, and left"},
 	{"version_started version_used version_back", "versions that are rolled out"},
-	{"session_cleared session_forgotten write_came_late name_used_again value_freed",
+	{"session_cleared mixed_removal session_forgotten write_came_late name_used_again value_freed",
 		"lives of sessions"},
 	{"node_revoked node_cut node_turned_away node_invited_again neighbour_gave unknown_op_kept",
 		"nodes"},

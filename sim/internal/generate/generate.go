@@ -83,6 +83,9 @@ func Draw(seed uint64, shape Shape) *plan.Plan {
 		p.Window = 1
 	}
 	d.hardwareClocks()
+	if seed > lastPlainSeed {
+		d.using("mixed").mixed()
+	}
 	slices.SortStableFunc(p.Faults, func(a, b plan.Fault) int { return int(a.At - b.At) })
 	return p
 }

@@ -34,7 +34,7 @@ func drawRegions(seed uint64, shape Shape) *plan.Plan {
 	d.retention()
 	d.toolCalls()
 	d.memorySnapshots()
-	p.PackFrames, p.SpreadLeaders, p.SmallLimits, p.Clears = d.oneIn(4), d.oneIn(2), d.oneIn(4), 0
+	p.PackFrames, p.SpreadLeaders, p.SmallLimits, p.Clears, p.Mixed = d.oneIn(4), d.oneIn(2), d.oneIn(4), 0, 0
 	if d.oneIn(3) {
 		p.Wide = 2
 	}

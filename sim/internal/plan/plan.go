@@ -65,9 +65,11 @@ type Plan struct {
 	ToolCalls int
 	// Labels is how many writes go to sessions with labels. Some of them erase all sessions with a label.
 	Labels int
-	// Clears is how often people write to one session, which they clear now and then. It does not
+	// Clears is how often people write to one session, which they clear now and then in the legacy way. It does not
 	// go with faults that destroy what a node holds.
-	Clears   int
+	Clears int
+	// Mixed is how many writes of all kinds go to one session. With it, the nodes remove in place and empty redacted ops.
+	Mixed    int
 	Files    int       // that people store at edges
 	Rollouts int       // versions that people roll out
 	Time     TimePlan  // who tells the nodes what time it is

@@ -42,7 +42,7 @@ func Facts() []string {
 		"op_in_between", "op_lost", "op_recovered", "hash_lost", "op_not_given_up", "op_orphaned", "ops_not_reissued", "ops_reissued",
 		"origin_not_renewed", "origin_not_resumed", "origin_not_suspended", "origin_renewed", "origin_resumed",
 		"read_in_fork", "read_of_remains", "record_beyond_repair", "record_damaged", "record_repaired", "resume_hidden", "resume_noticed",
-		"session_ahead", "session_cleared", "session_dropped", "session_forgotten", "stamp_ahead", "stamp_behind", "stamps_put_back", "storage_moved", "storage_unusable",
+		"mixed_removal", "session_ahead", "session_cleared", "session_dropped", "session_forgotten", "stamp_ahead", "stamp_behind", "stamps_put_back", "storage_moved", "storage_unusable",
 		"stream_replaced",
 		"subject_head_unreadable", "time_contested", "time_false", "time_falseticker", "time_refused", "time_set", "told_away", "unknown_op_kept", "unreachable", "version_back", "version_expanded",
 		"attach_shortened", "checkpoint_lacking", "version_started", "version_used",
@@ -54,7 +54,7 @@ func Facts() []string {
 		"breaker_opened", "claim_after_its_slot", "claim_granted", "claim_local", "claim_refused", "claim_undecided", "claim_without_core",
 	}
 	for _, f := range [...]protocol.Fact{
-		protocol.AttachGranted{}, protocol.AttachFailed{}, protocol.AttachmentLost{}, protocol.CoreCutOff{},
+		protocol.AttachGranted{}, protocol.AttachFailed{}, protocol.AttachmentLost{}, protocol.CoreCutOff{}, protocol.InPlace{},
 		protocol.Ignored{}, protocol.Resending{},
 		protocol.PublishUnsettled{}, protocol.Forked{}, protocol.Upheld{}, protocol.Regressed{}, protocol.Fenced{}, protocol.StoreReplaced{},
 		protocol.SpacesLeftOut{}, protocol.NodeAttached{}, protocol.NodeGone{}, protocol.AttachDenied{},
