@@ -4,7 +4,7 @@ BIN     := bin/causeway
 RELEASE := -trimpath -ldflags '-s -w'
 FUZZTIME ?= 10s
 
-.PHONY: help build dev docs assistant assistant-test quick test race releases-test adapters-test machines-test mistakes-test lint-ci test-packages stress python integrations langgraph-tests lint vuln patches check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests kubernetes-test clean
+.PHONY: help build dev docs assistant assistant-test quick test race releases-test adapters-test machines-test mistakes-test lint-ci test-packages stress python integrations langgraph-tests lint vuln patches check fuzz bench sim judge pairs soak mistakes cover cross release release-check reproducible manifests kubernetes-test clean
 
 help:
 	@echo "make build   static binary for this machine, in bin/"
@@ -31,6 +31,7 @@ help:
 	@echo "make bench   an agent's turn beside Redis and PostgreSQL, in about 25 minutes (ARGS=-write updates docs/reference/benchmarks.md)"
 	@echo "make sim     2,000 clusters under random faults, in virtual time, from a fresh seed on (ARGS='--seeds 10000 --first-seed 1')"
 	@echo "make judge   six real nodes under faults for about two minutes, judged by the manual (needs root; ARGS='--seconds 300 --seed 7')"
+	@echo "make pairs   random writes of many kinds to the same sessions, with cuts and restarts (ARGS='--seed 7 --batches 20')"
 	@echo "make soak    the simulator, the judge (needs root), clients that change nodes while links flap, kill -9 under load, and random faults on live clusters (MINUTES=10 for each part)"
 	@echo "make mistakes-test  the simulator still catches every seeded mistake"
 	@echo "make mistakes  makes each seeded mistake, looks for the seeds that catch it, and writes them down (an hour)"
@@ -240,6 +241,10 @@ SHORT_FAULTS := kill-edge,stop-edge,pause-edge,cut-edge,restore-edge,putback-edg
 judge: build
 	$(JUDGE) --seconds 35 --hold 6 --faults $(SHORT_FAULTS) --self-test $(ARGS)
 
+PAIRS := python3 -m judge.pairs $(BIN)
+pairs: build
+	$(PAIRS) $(ARGS)
+
 # Property tests with new cases, new seeds, the big scenarios, a live run, the judge, and the tests with the tag soak.
 MINUTES ?= 10
 soak: build
@@ -250,6 +255,7 @@ soak: build
 	for options in none neighbours pack; do $(JUDGE) --seconds $$((60 * $(MINUTES))) --options $$options || exit 1; done
 	$(JUDGE) --seconds $$((180 * $(MINUTES))) --regions 2
 	python3 -m judge.disaster $(BIN)
+	$(PAIRS) --seed $(FIRST_SEED) --batches $$((3 * $(MINUTES)))
 	CAUSEWAY_SOAK_FOR=$(MINUTES)m $(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -run '^TestSoak' -v $(SOAK)
 
 mistakes-test:

@@ -1,0 +1,1 @@
+"""A random tester for faults between features. See docs/internals/pairs.md."""

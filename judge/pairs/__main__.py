@@ -1,0 +1,145 @@
+"""Looks for faults between features. Exit status: 0 the laws held, 1 findings, 2 no verdict."""
+
+import argparse
+import json
+import random
+import shutil
+import signal
+import sys
+import tempfile
+import time
+import traceback
+from collections import Counter
+from pathlib import Path
+
+from judge.pairs.batch import COPIES, check, play
+from judge.pairs.cluster import Cluster
+from judge.pairs.coverage import Coverage
+from judge.pairs.draw import LIFE, draw, families
+from judge.pairs.network import PORTS
+from judge.pairs.script import Script
+from judge.pairs.shrinking import Finding
+from judge.system import NoVerdictError
+
+
+def arguments() -> argparse.Namespace:
+    p = argparse.ArgumentParser(prog="python3 -m judge.pairs", description=__doc__)
+    p.add_argument("binary", type=Path)
+    p.add_argument("--seed", type=int, default=int(time.time()) * 1000, help="of the first batch; default: a fresh one")
+    p.add_argument("--batches", type=int, default=5)
+    p.add_argument("--scripts", type=int, default=150, help="new scripts in each batch")
+    p.add_argument("--shrink", type=int, default=300, help="variants of failing scripts in each batch")
+    p.add_argument(
+        "--without", default="", help="families of operations to leave out, with commas; 'life' is the whole life cycle"
+    )
+    p.add_argument("--out", type=Path, help="a file for the findings; a run continues it")
+    p.add_argument("--replay", type=Path, help="run only the scripts of this file of findings, once")
+    p.add_argument("--first-port", type=int, default=16000, help=f"the first of {PORTS} ports on loopback")
+    p.add_argument("--clearing", choices=("auto", "legacy"), default="auto", help="the core's way of clearing")
+    p.add_argument("--copies", choices=("one", "all"), default="one", help="kinds of copy that each batch checks")
+    return p.parse_args()
+
+
+class Run:
+    def __init__(self, args: argparse.Namespace) -> None:
+        self.args, self.coverage, self.complete = args, Coverage(), True
+        source = args.replay or (args.out if args.out and args.out.exists() else None)
+        old = json.loads(source.read_text()) if source else {}
+        self.findings = [Finding.load(record) for record in old.get("findings", [])]
+        self.count: Counter[str] = Counter({} if args.replay else old.get("count", {}))
+
+    def no_verdict(self, why: str) -> None:
+        self.complete = False
+        print("no verdict:", why, flush=True)
+
+    def batch(self, scripts: list[Script], rng: random.Random, copies: list[str]) -> bool:
+        """Runs scripts on a new cluster, and says whether that came to its end."""
+        cluster = Cluster(str(self.args.binary.resolve()), tempfile.mkdtemp(prefix="pairs-"), self.args.first_port)
+        try:
+            cluster.start(legacy=self.args.clearing == "legacy")
+            play(cluster, scripts, rng)
+            check(cluster, scripts, rng, copies)
+        except Exception as error:
+            why = str(error) if isinstance(error, NoVerdictError) else traceback.format_exc()
+            self.no_verdict(f"{why}; the logs are in {cluster.dir}")
+            return False
+        finally:
+            cluster.close()
+            for s in scripts:
+                if s.error:
+                    self.no_verdict("\n    ".join([f"{s.name}: {s.error}", *s.log]))
+        shutil.rmtree(cluster.dir)
+        return True
+
+    def note(self, scripts: list[Script]) -> None:
+        for s in scripts:
+            self.count.update({"ops": len(s.ran), "scripts": 1, "failing scripts": int(bool(s.failures))})
+            for step in s.ran:
+                self.count[f"op {step.op} {'taken' if step in s.done else 'refused'}"] += 1
+                self.coverage.note(step)
+            for law in s.failures:
+                self.count["law " + law] += 1
+                if not any(f.explains(law, s) for f in self.findings):
+                    self.findings.append(Finding(law, s, self.count["ops"]))
+
+    def search(self, seed: int) -> None:
+        """One batch of new scripts, and of smaller variants of those that failed."""
+        rng, began = random.Random(seed), time.monotonic()
+        banned = set(self.args.without.split(","))
+        fresh = [draw(rng, banned | LIFE if "life" in banned else banned) for _ in range(self.args.scripts)]
+        shrinking: list[Finding] = []
+        variants: list[Script] = []
+        for f in self.findings:
+            if not f.small and len(variants) < self.args.shrink:
+                shrinking.append(f)
+                variants += f.variants(random.Random(seed))
+        wanted = COPIES if self.args.copies == "all" else [COPIES[seed % len(COPIES)]]
+        copies = [w for w in COPIES if w in wanted or any(f.law.startswith(w) for f in shrinking)]
+        if self.batch(fresh + variants, rng, copies):
+            for f in shrinking:
+                f.shrink()
+        self.note(fresh)
+        if self.args.out:
+            self.args.out.write_text(
+                json.dumps({"count": self.count, "findings": [f.record() for f in self.findings]}, indent=1)
+            )
+        print(f"seed {seed}: {self.summary()}, {time.monotonic() - began:.0f} s", flush=True)
+
+    def replay(self) -> None:
+        """Runs the scripts of the findings. Any law that they break now is a finding."""
+        old, self.findings = self.findings, []
+        scripts = [f.script for f in old]
+        if self.batch(scripts, random.Random(self.args.seed), list(COPIES)):
+            for f in old:
+                verdict = "FAILS" if f.law in f.script.failures else "no verdict" if f.script.error else "holds"
+                print(verdict, f.law, sorted(families(f.script)))
+        self.note(scripts)
+
+    def summary(self) -> str:
+        return f"{self.count['ops']} operations, {len(self.findings)} findings"
+
+
+def main() -> int:
+    args = arguments()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(2))
+    print(f"first seed {args.seed}", flush=True)
+    try:
+        tester = Run(args)
+        if args.replay:
+            tester.replay()
+        else:
+            for seed in range(args.seed, args.seed + args.batches):
+                tester.search(seed)
+    except Exception:  # Python's own status would be that of a finding
+        traceback.print_exc()
+        return 2
+    for error in tester.coverage.errors():
+        tester.no_verdict(error)
+    for f in tester.findings:
+        print(f"\n{f.law}: {f.detail}", *f.log, sep="\n    ")
+    print(tester.summary() + ("" if tester.complete else "; a part of the run has no verdict"))
+    return 1 if tester.findings else 0 if tester.complete else 2
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,144 @@
+"""A batch runs many scripts side by side on one cluster."""
+
+import json
+import random
+import signal
+import subprocess
+import traceback
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from pathlib import Path
+
+from judge.api import Json
+from judge.pairs.clients import SPACE
+from judge.pairs.cluster import Cluster, Node
+from judge.pairs.draw import OPS
+from judge.pairs.isolation import intrude
+from judge.pairs.laws import compare, judge, judge_step
+from judge.pairs.markers import MARK
+from judge.pairs.reads import follow, read, replay, space_changes, state
+from judge.pairs.script import CUT, ROUNDS, Script
+from judge.pairs.step import SkipError, Step
+from judge.system import PATIENCE, TIED, NoVerdictError
+
+COPIES = ("import", "restore", "restart", "new edge", "history")
+
+
+def play_round(s: Script, round: int, sites: dict[str, Node]) -> None:
+    if round == 0 and s.box == "chat":
+        s.open(sites[next((p.site for p in s.steps if p.round == 0), "A")])
+    views: dict[str, Json] = {}
+    for n in (n for n, p in enumerate(s.steps) if p.round == round):
+        t = Step(s, n, sites[s.steps[n].site])
+        t.before = views.pop(t.site, {}) or state(s, t.node)
+        if "code" in t.before["session"]:
+            s.found_gone.append(t)
+        if s.box == "chat" and "code" in t.before["session"] and t.op != "retry":
+            s.open(t.node)
+            t.before = state(s, t.node)
+            s.log.append(f"{round} {t.site} (opens the name again)")
+        t.sent = t.node.own.sent = set()
+        try:
+            OPS[t.op].send(t)
+        except SkipError:
+            continue
+        s.get(t.op, (t.status, t.answer))
+        views[t.site] = state(s, t.node)
+        s.ran.append(t)
+        s.log.append(
+            f"{round} {t.site} {t.op} {' '.join(t.wrote)} {t.removed or ''} "
+            f"{f'keeps {sorted(t.kept)} ' if t.kept else ''}{f'of {t.first.op} {t.first.n}' if t.first else ''} "
+            f"by {t.request[0]} -> {t.status} {str(t.answer)[-130:] if t.status >= 300 else ''}"
+        )
+        judge_step(s, t, views[t.site])
+
+
+def each(work: Callable[[Script], None], scripts: list[Script]) -> None:
+    def guarded(s: Script) -> None:
+        try:
+            if not s.error:
+                work(s)
+        except Exception:  # one odd answer ends only its script; the run reports it
+            s.error = traceback.format_exc()
+
+    with ThreadPoolExecutor(32) as pool:
+        list(pool.map(guarded, scripts))
+
+
+def play(c: Cluster, scripts: list[Script], rng: random.Random) -> None:
+    """Runs all scripts side by side on a new cluster."""
+    for number, s in enumerate(scripts):
+        s.begin(number)
+    named, since = {s.name: s for s in scripts}, ""
+    for round in range(ROUNDS):
+        if round in CUT:
+            c.cut()
+        each(partial(play_round, round=round, sites=c.sites), scripts)
+        if round in CUT:
+            if any(c.attached()):
+                raise NoVerdictError("the cut did not hold")
+            node = c.sites[rng.choice("ABC")]
+            node.stop(rng.choice([signal.SIGKILL, signal.SIGTERM]))
+            node.start(*node.flags)
+            c.heal()
+        c.settle(quiet=3.5 if round in CUT else 1.5)
+        each(partial(follow, node=c.sites["ABC"[round % 3]]), scripts)
+        changes, since = space_changes(c.core, since)
+        for change in changes:
+            if change.get("session") in named:
+                replay(named[change["session"]].mirror, change)
+
+
+def check(c: Cluster, scripts: list[Script], rng: random.Random, copies: list[str]) -> None:
+    """Checks the laws on the settled cluster, and on copies of it."""
+    first, *others = rng.sample(list(c.sites.values()), 3)
+    if len({n.http("GET", SPACE + "/digest")[1].get("digest") for n in c.sites.values()}) > 1:
+        scripts[0].fail("the digests of the space differ", "")
+    c.run("export", "--node", first.url, "--out", c.dir + "/all.jsonl")
+    wide = {
+        "export": MARK.findall(Path(c.dir, "all.jsonl").read_text()),
+        "space changes": MARK.findall(json.dumps(space_changes(first)[0])),
+    }
+
+    def conclude(s: Script) -> None:
+        s.final = read(s, first, everything=True)
+        judge(s, s.final | {door: [m for m in found if int(m[1:5]) == s.number] for door, found in wide.items()})
+        compare(s, others[s.number % 2], "another node")
+
+    each(conclude, scripts)
+    for what in copies:
+        node = copy_of(c, what, scripts)
+        each(partial(compare, node=node, what=what), scripts)
+        if node not in c.sites.values():
+            node.stop()
+    token = c.run("token", "create", "other", "--scope", "erase:default/other-* ask:echo", "--data", c.core.data)
+    if c.core.http("POST", SPACE + "/sessions", {"id": "other-1"}, {"Authorization": "Bearer " + token})[0] != 201:
+        raise NoVerdictError("the customer's token does not work")
+    each(lambda s: intrude(s, c.core, token), scripts[:12])
+
+
+def copy_of(c: Cluster, what: str, scripts: list[Script]) -> Node:
+    """A node that must give the same answers."""
+    if what == "import":
+        node = Node(c, "edge", "imported").start("--core", "")
+        command = [*TIED, c.binary, "import", "--node", node.url, c.dir + "/all.jsonl"]
+        r = subprocess.run(command, input="", capture_output=True, text=True, timeout=2 * PATIENCE)
+        for s in scripts:
+            for line in (
+                line for line in (r.stdout + r.stderr).splitlines() if r.returncode and f"s{s.number:04}" in line
+            ):
+                s.fail("import refuses the export", line[-300:])
+    elif what == "restore":
+        c.run("backup", "--data", c.sites["A"].data, c.dir + "/a.backup")
+        node = Node(c, "edge", "restored")
+        c.run("restore", c.dir + "/a.backup", node.data, "--new-node")
+        c.run("cluster", "join", c.run("cluster", "invite", node.name, "--data", c.core.data), "--data", node.data)
+        c.settle(node.start(), quiet=0.5)
+    elif what == "restart":
+        node = c.sites["B"]
+        node.stop()
+        c.settle(node.start(*node.flags, "--limits.read-cache", "0", "--search", "off"), quiet=0.5)
+    else:
+        c.settle(node := c.edge(what.replace(" ", "-"), *["--history", "1s"] * (what == "history")), quiet=1)
+    return node

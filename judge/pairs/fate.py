@@ -1,0 +1,86 @@
+"""What must have become of a marker, given what each step had seen."""
+
+from judge.pairs.script import Script
+from judge.pairs.step import Step
+
+STAYS, EITHER = "stays", "either"
+# Of the outcomes that several removals demand, the first of these counts.
+OUTCOMES = ("erase", "redact", "clear", "compact", "expire", "overwrite", "last wins", EITHER, STAYS)
+
+
+def fate(s: Script, mark: str) -> str:
+    """STAYS, EITHER, or how the marker was removed."""
+    kind, slot = s.slots[mark]
+    steps = [e for e in s.done if not e.idle]
+    tries = [e for e in steps if mark in e.original.wrote and not (e.renewed and kind == "file")]
+    tries = [w for w in tries if not any(e.renewed and e.saw(w) for e in tries)]
+    if mark in s.unsure or not tries:
+        return EITHER
+    outcomes = [STAYS]
+    for r in steps:
+        for how, where in r.original.removed:
+            if r not in tries and slot[: len(where)] == where and not all(w.saw(r) for w in tries):
+                outcomes.append(outcome(mark, tries, r, how))
+    if kind in ("edit", "result") and any(("redact", slot) in e.removed for e in s.done):
+        outcomes.append(EITHER)
+    if kind == "task" and any(e.op == "redis_clear" and e.saw(tries[0]) for e in steps):
+        outcomes.append(EITHER)  # DEL clears the whole session if that has no context and no text
+    if all(w.renewed and w.original.op == "import_one" for w in tries) and any(e.does("expire") for e in steps):
+        outcomes.append(EITHER)  # an import leaves a deadline that has passed
+    for r in (r for r in steps if r.original.op == "erase_label" and tries[-1].saw(r)):
+        if not any(e.saw(r) and (e is tries[-1] or tries[-1].saw(e)) for e in s.found_gone):
+            outcomes.append(EITHER)  # the site has the request, and has not erased the session yet
+    return min(outcomes, key=OUTCOMES.index)
+
+
+def outcome(mark: str, tries: list[Step], r: Step, how: str) -> str:
+    """What the removal r does to a marker, which the tries wrote before it or beside it."""
+    s = r.script
+    kind, slot = s.slots[mark]
+    steps = [e for e in s.done if not e.idle]
+    keepers = [e for e in steps if slot in e.original.kept]
+    if r in keepers or (how, kind) in (("clear", "label"), ("overwrite", "result"), ("compact", "result")):
+        return STAYS
+    if r.op in ("erase", "conversation_delete") and all(erasure_covers(r, w) for w in tries):
+        return how
+    if how == "redact" and not all(erasure_covers(r, w) for w in tries):
+        return EITHER  # a retry went to a later conversation
+    seen, clears = any(r.saw(w) for w in tries), how in ("clear", "compact")
+    twice = r.beside(e for e in steps if e.original is r.original)
+    if twice and not (seen and not r.first and r.site == tries[0].site):
+        return EITHER  # only one of the attempts counts
+    if seen and ((clears and r.beside(keepers)) or (how == "expire" and r.beside(s.done))):
+        return EITHER  # another site keeps the message, or may take the expiry back
+    if seen and s.box == "counter" and r.beside(e for e in steps if e.op == "kv_incr" and e.site == tries[0].site):
+        return EITHER  # INCR writes the sum of its site, as docs/integrate/redis.md says
+    if how == "redact" or (seen and not ((clears or how == "erase") and r.beside(tries))):
+        return how
+    if seen or how in ("erase", "last wins"):
+        return EITHER
+    if how == "expire":
+        # A site that has the write and finds the session expired removes the write when it reuses the name.
+        reused = any(e.saw(r) and e.saw(w) for e in s.found_gone for w in tries)
+        if reused or "code" in s.final["session"]:
+            return EITHER
+    saw_message = any(r.saw(e) for e in s.done if slot[1] in e.original.wrote)
+    if (clears or how == "expire") and kind in ("edit", "result") and saw_message and slot not in r.original.kept:
+        return EITHER  # its message has gone
+    return STAYS
+
+
+def erasure_covers(erasure: Step, write: Step) -> bool:
+    """Whether the write went to the erased conversation, and not to one that its site opened after an erasure."""
+    return not any(e.does("erase") and write.saw(e) and not erasure.saw(e) for e in write.script.done)
+
+
+def key_is_free(retry: Step) -> bool:
+    """Whether the site has seen a plain clear, an expiry or an erasure of one of the latest attempts."""
+    known = [e for e in retry.script.done if retry.saw(e) and not e.idle]
+
+    def frees(r: Step, attempt: Step) -> bool:
+        if r.does("erase") or r.does("expire"):
+            return r is not attempt and not attempt.saw(r)
+        return r.does("clear") and (r.original.op != "replace" or attempt.original.op == "respond") and r.saw(attempt)
+
+    attempts = [e for e in known if e.original is retry.first]
+    return any(frees(r, a) for r in known for a in attempts if not any(later.saw(a) for later in attempts))

@@ -1,0 +1,71 @@
+"""A script is the story of one conversation or Redis key: its plan, and the record of its run."""
+
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, Any, NamedTuple
+from urllib.parse import quote
+
+from judge.api import Json
+from judge.pairs.clients import SPACE, Client, Reply
+
+if TYPE_CHECKING:
+    from judge.pairs.step import Step
+
+ROUNDS = 5
+CUT = (1, 3)  # the rounds in which all links are cut
+Slot = tuple[str, ...]  # where a marker lies: a kind and a name. A removal names the beginning of slots.
+
+
+class Planned(NamedTuple):
+    round: int
+    site: str
+    op: str
+    seed: int
+
+
+class Script:
+    def __init__(self, box: str, style: int, steps: Iterable[Iterable[Any]]) -> None:
+        self.box = box  # "chat", or the type of a Redis key
+        self.style = style  # 1: a name that must be escaped; 2: the order "chat"
+        self.steps = [Planned(*step) for step in steps]
+        self.ran: list[Step] = []
+        self.done: list[Step] = []  # the steps that succeeded
+        self.found_gone: list[Step] = []  # the steps whose site had no readable session
+        self.slots: dict[str, tuple[str, Slot]] = {}  # the kind and the slot of each marker
+        self.unsure: set[str] = set()  # markers that may or may not be written
+        self.refused: set[str] = set()
+        self.files: list[str] = []
+        self.calls: list[str] = []
+        self.since = ""  # the position of the session's follower
+        self.followed: dict[str, bool] = {}  # its message ids; False if redacted
+        self.mirror: dict[str, bool] = {}  # the same for the space's follower
+        self.final: Json = {}
+        self.failures: dict[str, str] = {}  # details by law
+        self.error = ""  # the traceback of an exception
+        self.log: list[str] = []
+
+    def begin(self, number: int) -> None:
+        self.number, self.name = number, f"s{number:04}" + "@example.org" * (self.style & 1)
+        self.path = f"{SPACE}/sessions/{quote(self.name)}"
+        self.openai = f"{SPACE}/openai/conversations/{quote(self.name)}"
+
+    def fail(self, law: str, detail: str) -> None:
+        self.failures.setdefault(law, detail)
+
+    def get(self, door: str, answer: Reply) -> Any:
+        """The content of an answer, which must not be a server's error."""
+        status, content = answer
+        if door == "response_delete" and "session_away" in str(content):  # a cut-off node does not know the response
+            return content
+        if status == 0 or (
+            status >= 500
+            and not (isinstance(content, dict) and content.get("code") in ("file_away", "history_away", "overloaded"))
+        ):
+            self.fail(f"status {status}: {door}", str(content)[:300])
+        return content
+
+    def open(self, node: Client) -> None:
+        node.http(
+            "POST",
+            SPACE + "/sessions",
+            {"id": self.name, "labels": {"user": self.name}, "order": "chat" if self.style & 2 else "turns"},
+        )
