@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -126,16 +125,17 @@ func (d *Doc) walkTo(base lv, heads []lv, limit int) (*walker, error) {
 	return w, w.visitAll(events, false)
 }
 
-// counterparts maps the inserts of each copy to those of the original. A copy that inserts another text is left out.
+// counterparts maps the inserts of each copy to those of the original. A copy that inserts a text of another length is left out.
+// The characters are not compared, because a clearing blanks them in one copy after the other.
 func (d *Doc) counterparts(original []span, copies []Span) (map[lv]lv, error) {
-	want, text := d.inserts(original)
+	want := d.inserts(original)
 	of := map[lv]lv{}
 	for _, c := range copies {
 		events, err := d.numbers([]Span{c})
 		if err != nil {
 			return nil, err
 		}
-		if got, same := d.inserts(events); same == text {
+		if got := d.inserts(events); len(got) == len(want) {
 			for i, v := range got {
 				of[v] = want[i]
 			}
@@ -144,18 +144,16 @@ func (d *Doc) counterparts(original []span, copies []Span) (map[lv]lv, error) {
 	return of, nil
 }
 
-// inserts returns the inserts among some events, and their characters.
-func (d *Doc) inserts(events []span) (list []lv, text string) {
-	var b strings.Builder
+// inserts returns the inserts among some events.
+func (d *Doc) inserts(events []span) (list []lv) {
 	for _, s := range events {
 		for v := s.from; v < s.to; v++ {
 			if d.o.runs[d.o.runOf(v)].kind == opInsert {
 				list = append(list, v)
-				d.o.inserted(&b, v, v+1)
 			}
 		}
 	}
-	return list, b.String()
+	return list
 }
 
 // blindTo returns the events of a version that precede none of those heads which follow the event v.
