@@ -430,6 +430,8 @@ func (e *Edge) onFact(f protocol.Fact) {
 		}
 		if e.link.Up() {
 			e.setState(service.LinkStatus{State: "connecting", Core: f.Core})
+		} else { // the attachment may have been noted after the link's loss
+			e.setState(service.LinkStatus{State: "down"})
 		}
 	case protocol.StoreReplaced:
 		e.node.Inventory().Refill()
