@@ -1,0 +1,1 @@
+"""Power cuts below the file system. See docs/internals/power-cuts.md."""

@@ -1,0 +1,32 @@
+"""Moments that a random choice rarely hits. An aim gives those of a phase, the most promising first."""
+
+import os
+import re
+from collections import Counter
+
+from judge.powercut.disk import Disk
+from judge.powercut.ledger import marker
+
+# The beginning of a message that is too large for the tables.
+TEXT = re.compile(marker(r"s\d+").encode() + rb"[0-9a-f]{2000}")
+
+
+def last_flushes(disk: Disk, began: int, ended: int) -> list[int]:
+    """A command puts its result in place at its end."""
+    return [moment for moment, _ in disk.flushes() if began <= moment < ended][::-1]
+
+
+def moves(disk: Disk, began: int, ended: int) -> list[int]:
+    """The flushes that write the most large messages from before the phase once more, as a compaction does."""
+    old: set[bytes] = set()
+    moved = Counter[int]()
+    with disk.log.open("rb") as log:
+        for moment, writes in disk.flushes():
+            if moment >= ended:
+                break
+            texts = {text for w in writes for text in TEXT.findall(os.pread(log.fileno(), w.length, w.position))}
+            if moment < began:
+                old |= texts
+            elif again := texts & old:
+                moved[moment] = len(again)
+    return [moment for moment, _ in moved.most_common()]
