@@ -139,6 +139,11 @@ func (r *Replica) Write(tx session.Tx, now Now, cmd session.Command) (session.Wr
 	if err != nil || written.Replayed {
 		return written, err
 	}
+	for _, id := range a.erased { // no op of an erased session has to wait
+		if err := a.wake(id); err != nil {
+			return written, err
+		}
+	}
 	if err := a.save(); err != nil {
 		return written, err
 	}
@@ -231,8 +236,9 @@ type appender struct {
 	space spaceState
 	own   bool // the feed is of this node, which keeps the hashes of its ops; see keepHash
 
-	encoded   []byte // the last op of our own; the next one takes its place
-	conflicts int    // see [Ingested]
+	encoded   []byte   // the last op of our own; the next one takes its place
+	erased    []string // the sessions that our own ops have erased
+	conflicts int      // see [Ingested]
 
 	queues map[string][]waitQueue // by session; see queuesOf
 }
@@ -279,6 +285,9 @@ func (a *appender) append(op session.Op) error {
 	done, err := a.apply(op)
 	if err != nil {
 		return err
+	}
+	if done.Gone {
+		a.erased = append(a.erased, op.Session)
 	}
 	return a.store(protocol.Entry{Bytes: b, Hash: protocol.HashOp(b)}, done.Slot)
 }
