@@ -139,7 +139,7 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 			return
 		}
 		w.ledger.NoteCall(id, a.Ops)
-		for i := 0; i < len(a.Ops) && w.plan.Retention > 0; i++ {
+		for i := 0; i < len(a.Ops) && (w.plan.Retention > 0 || w.plan.Mixed > 0); i++ {
 			name := stampedName(&a.Ops[i])
 			w.callOf[name], w.said[name] = id, ledger.ValuesOf(&a.Ops[i])
 		}

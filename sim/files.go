@@ -25,6 +25,8 @@ type storedFile struct {
 
 // fileNode is what a node has to do with files, beside its disk.
 type fileNode struct {
+	histories int // how often the edge has fetched old messages
+
 	disk  []*storedFile        // by name; survives crashes
 	bring []*filesync.Uploader // at an edge one, at a core node one for each of the others
 	got   map[protocol.File]bool

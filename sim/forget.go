@@ -75,13 +75,13 @@ func (w *world) checkLateIn(space string, kept map[string]bool) {
 	})
 }
 
-// noteFreed tells the checkers if an op has come to the node without its values.
+// noteFreed tells the checkers if an op has come to the node without its values, or without its redacted text.
 func (n *node) noteFreed(e protocol.Entry, original *session.Op) {
 	if !e.Hollow {
 		return
 	}
 	call, known := n.w.callOf[stampedName(original)]
-	if op, err := session.DecodeOp(e.Bytes); err != nil || !op.Freed() || !known {
+	if op, err := session.DecodeOp(e.Bytes); err != nil || !op.Freed() && op.Fate == session.Intact || !known {
 		return
 	}
 	h := &n.w.history

@@ -31,6 +31,7 @@ func (h repairHost) FetchContents(ask protocol.ContentsAsk, then func(answer []b
 	}, func(answer []byte, err error) {
 		if err == nil {
 			n.w.facts["history_fetched"]++
+			n.files.histories++
 		}
 		then(answer, err)
 	})

@@ -25,11 +25,12 @@ const statusEvery = time.Second
 
 // syncPoint changes whenever an edge may have learned something from other nodes, or lost something. A report that the
 // edge is in sync binds it until then, however long it is cut off and whatever its own clients write.
-// A new placement is such news: it may have the edge serve a space again of which it has an old copy.
-type syncPoint struct{ starts, received, resets, maps int }
+// A new placement is such news: it may have the edge serve a space again of which it has an old copy. So is
+// fetched history, whose messages may have large values.
+type syncPoint struct{ starts, received, resets, maps, fetches int }
 
 func (n *node) syncPoint() syncPoint {
-	return syncPoint{n.starts, len(n.disk.holds.Received), len(n.w.history.Resets), len(n.maps.has)}
+	return syncPoint{n.starts, len(n.disk.holds.Received), len(n.w.history.Resets), len(n.maps.has), n.files.histories}
 }
 
 // wasInSync reports whether the edge is bound by a report that it is in sync.

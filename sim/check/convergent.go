@@ -88,7 +88,8 @@ func (s *session) judgeRegisters(j *judge, v *view, g *conflictGraph) {
 			continue
 		}
 		for _, x := range reg.writes {
-			if x != reg.top && v.known.has(x) && !s.removal(x) && s.writes[x].req.sole && !s.lostFrom(&reg, x) && !s.cameFreed(v, x) {
+			if x != reg.top && v.known.has(x) && !s.removal(x) && s.writes[x].req.sole && !s.lostFrom(&reg, x) && !s.cameFreed(v, x) &&
+				!s.replacedByRetry(v, &reg, x) {
 				g.loses(v, x, reg.top)
 			}
 		}
@@ -98,6 +99,13 @@ func (s *session) judgeRegisters(j *judge, v *view, g *conflictGraph) {
 			s.judgeInit(j, v, path)
 		}
 	}
+}
+
+// replacedByRetry reports whether x may have given way to a retried write. The value on top has then seen another try of
+// that write, and was never compared with x.
+func (s *session) replacedByRetry(v *view, reg *register, x int32) bool {
+	return !slices.Contains(reg.values, x) &&
+		slices.ContainsFunc(reg.writes, func(y int32) bool { return s.hiddenRetry(v, y, reg.values) && s.mayFollow(y, x) })
 }
 
 // lostFrom reports whether a register lacks a write that faults have destroyed. Later writes are shown without it, so it

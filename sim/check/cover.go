@@ -138,7 +138,7 @@ func (l *look) isRedacted(id string) bool {
 	return ok && l.v.seen.Messages[at].Redacted
 }
 
-// cameFreed reports whether the node got a patch without its values. It may then lack the later values too, until the end.
+// cameFreed reports whether the node got a write without its content. It may then lack what replaced the write, until the end.
 func (s *session) cameFreed(v *view, w int32) bool {
 	return !v.isFinal() && slices.ContainsFunc(s.ix.h.CameFreed[v.node], func(call int) bool {
 		return slices.Contains(s.writes[w].req.calls, int32(call))

@@ -301,7 +301,7 @@ func (s *session) replaced(v *view, w int32, part int) bool {
 func (s *session) replacedOp(v *view, w int32, part int, origin string) bool {
 	list := s.replacers(w, part)
 	for i := len(list) - 1; i >= 0; i-- {
-		if y := list[i]; (v.known.has(y) || s.listedTwice(v, y)) && s.mayReplace(v, y, w, origin) {
+		if y := list[i]; (v.known.has(y) || s.hiddenRetry(v, y, list)) && s.mayReplace(v, y, w, origin) {
 			s.over[w] = y
 			return true
 		}
@@ -321,11 +321,15 @@ func (s *session) replacedOp(v *view, w int32, part int, origin string) bool {
 	return false
 }
 
-// listedTwice reports whether a final view's node lists several tries of a write. One try may have replaced a value,
-// and a later write may have replaced the other try, so that the view shows no sign of the write.
-func (s *session) listedTwice(v *view, w int32) bool {
-	l := s.lists[v.node]
-	return v.isFinal() && l != nil && s.writes[w].req.key != "" && len(l.ops[w]) > 1
+// hiddenRetry reports whether a view may have several tries of a write. One try may have replaced a value, and one of the
+// other writes may have replaced the other try, so that the view shows no sign of the write.
+func (s *session) hiddenRetry(v *view, w int32, others []int32) bool {
+	r := s.writes[w].req
+	if v.isFinal() {
+		l := s.lists[v.node]
+		return l != nil && r.key != "" && len(l.ops[w]) > 1
+	}
+	return r.key != "" && !r.sole && r.begin <= v.end && slices.ContainsFunc(others, func(z int32) bool { return v.known.has(z) && s.mayFollow(z, w) })
 }
 
 // absent reports whether the final list of changes shows that a write had no
