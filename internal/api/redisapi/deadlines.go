@@ -205,7 +205,7 @@ func (t *txn) ready(key []byte) error {
 	if some, err := t.hasList(h); err != nil || some {
 		return err
 	}
-	if awaits, err := t.awaitsConversation(h); awaits && h.messages == 0 && len(h.parts) == 0 || err != nil { // its expiry stays
+	if awaits, err := t.awaitsConversation(h); (awaits || h.messages > 0) && len(h.parts) == 0 || err != nil { // its expiry stays
 		return err
 	}
 	if err := t.endList(at.session, at.part); err != nil {

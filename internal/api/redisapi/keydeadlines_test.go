@@ -2,6 +2,7 @@ package redisapi
 
 import (
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -54,4 +55,15 @@ func TestLockSparesAnEmptiedConversation(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+}
+
+func TestPushKeepsTheExpiryOfARedactedConversation(t *testing.T) {
+	t.Parallel()
+	m, _, connect := timed(t)
+	said := session.Append{Messages: []session.Draft{{ID: "m", Role: "user", Content: []byte(`"hello"`)}}}
+	m.byAPI(t, "ann", session.OpenSession{}, said, session.SetExpiry{In: time.Minute}, session.RedactMessage{ID: "m"})
+	c := connect("all")
+	c.expect("LPUSH message_store:ann x", ":1")
+	m.wantExpiry(t, "ann", time.Minute)
+	c.expect("RPUSH queue x", ":1", "EXPIRE queue 60", ":1", "LPOP queue", `"x"`, "RPUSH queue y", ":1", "TTL queue", ":-1")
 }
