@@ -4,13 +4,13 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -55,7 +55,7 @@ func (o devOptions) issueToken() (string, error) {
 	text, err := token.Sign(&token.Claims{ID: "dev-" + rand.Text(), Subject: "developer", Scope: token.Scope{Admin: true}, Actors: []string{"*"},
 		Cluster: own.Who.Cluster, Issued: now, Expires: now.Add(devTokenLife)}, own.Issuer.Key, rand.Reader)
 	if err == nil {
-		err = os.WriteFile(o.tokenFile(), []byte(text+"\n"), 0o600)
+		err = disk.WriteFile(o.tokenFile(), []byte(text+"\n"))
 	}
 	return text, err
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bufio"
-	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
@@ -10,8 +9,6 @@ import (
 	"iter"
 	"net/http"
 	"net/url"
-	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -92,39 +89,6 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	}
 	_, err = fmt.Fprintf(summary, "exported %d conversations, %d turns in %.1f s: %.0f turns/s\n",
 		s.Conversations, s.Turns, s.Seconds, s.TurnsPerS)
-	return err
-}
-
-// writeFile makes the file appear whole or not at all, with the given permissions.
-func writeFile(name string, rights os.FileMode, write func(io.Writer) error) (err error) {
-	f, err := os.CreateTemp(filepath.Dir(name), filepath.Base(name)+".part-*")
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, ignoreGone(f.Close()), ignoreGone(os.Remove(f.Name())))
-		}
-	}()
-	var w io.Writer = f
-	finish := func() error { return nil }
-	if strings.HasSuffix(name, ".gz") {
-		z := gzip.NewWriter(f)
-		w, finish = z, z.Close
-	}
-	if err := errors.Join(write(w), finish()); err != nil {
-		return err
-	}
-	if err := errors.Join(f.Chmod(rights), f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), name)
-}
-
-func ignoreGone(err error) error {
-	if errors.Is(err, os.ErrClosed) || errors.Is(err, os.ErrNotExist) {
-		return nil
-	}
 	return err
 }
 

@@ -18,6 +18,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/live"
 	"github.com/causeway-sync/causeway/sim/report"
@@ -245,7 +246,10 @@ func printTrace(w io.Writer, r *sim.Result) error {
 
 // save creates the named file, and writes v to it.
 func save[T any](name string, write func(io.Writer, T) error, v T) error {
-	f, err := os.Create(name)
+	if info, err := os.Lstat(name); err != nil || info.Mode().IsRegular() {
+		return disk.Write(partName(name), 0o666, func(w io.Writer) (string, error) { return name, write(w, v) })
+	}
+	f, err := os.Create(name) // a link or a device, such as /dev/stdout, must not be replaced
 	if err != nil {
 		return err
 	}

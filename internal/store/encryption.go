@@ -62,15 +62,7 @@ func (s *Store) noteKey(used []string) error {
 
 func (s *Store) listKeys(ids ...string) error {
 	path := filepath.Join(s.opt.Dir, encryptionFile)
-	file, err := os.OpenFile(path+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err == nil {
-		_, err = file.WriteString(strings.Join(ids, "\n") + "\n")
-		err = errors.Join(err, file.Sync(), file.Close())
-	}
-	if err == nil {
-		err = errors.Join(os.Rename(file.Name(), path), disk.SyncDir(s.opt.Dir))
-	}
-	if err != nil {
+	if err := disk.WriteFile(path, []byte(strings.Join(ids, "\n")+"\n")); err != nil {
 		return fmt.Errorf("write the list of keys: %w", err)
 	}
 	return nil

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -112,21 +113,14 @@ func (i *identity) disown() error {
 
 func (i *identity) replace(text func(path string) (string, error)) error {
 	temp := filepath.Join(i.dir, identityFile+".new")
-	if err := disk.RemoveIfThere(temp); err != nil {
-		return fmt.Errorf("write identity: %w", err)
-	}
-	file, err := os.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	err := disk.Write(temp, 0o600, func(w io.Writer) (string, error) {
+		content, err := text(temp)
+		if err == nil {
+			_, err = io.WriteString(w, content)
+		}
+		return filepath.Join(i.dir, identityFile), err
+	})
 	if err != nil {
-		return fmt.Errorf("write identity: %w", err)
-	}
-	content, err := text(temp)
-	if err == nil {
-		_, err = file.WriteString(content)
-	}
-	if err = errors.Join(err, file.Sync(), file.Close()); err == nil {
-		err = os.Rename(temp, filepath.Join(i.dir, identityFile))
-	}
-	if err = errors.Join(err, disk.SyncDir(i.dir)); err != nil {
 		return fmt.Errorf("write identity: %w", err)
 	}
 	return nil

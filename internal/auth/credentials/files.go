@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -265,7 +266,7 @@ func (s *Set) write(data string, rootKey crypto.Signer) error {
 	if err := os.Rename(temp, place); err != nil {
 		return errors.Join(fmt.Errorf("credentials: %w", err), os.RemoveAll(temp))
 	}
-	return syncDir(data)
+	return disk.SyncDir(data)
 }
 
 // Directories beside that of the credentials: one that is written, and one that was replaced.
@@ -312,7 +313,7 @@ func (s *Set) replace(data string) error {
 	if err != nil {
 		return fmt.Errorf("credentials: %w", err)
 	}
-	if err := syncDir(data); err != nil {
+	if err := disk.SyncDir(data); err != nil {
 		return err
 	}
 	return os.RemoveAll(old)
@@ -345,11 +346,6 @@ func keep(from, to string) error {
 }
 
 func (s *Set) fill(place string, rootKey crypto.Signer) error {
-	dir, err := os.OpenRoot(place)
-	if err != nil {
-		return err
-	}
-	defer dir.Close()
 	settings, err := s.Settings.encode()
 	if err != nil {
 		return err
@@ -378,45 +374,16 @@ func (s *Set) fill(place string, rootKey crypto.Signer) error {
 		}
 	}
 	for name, text := range files {
-		if err := writeFile(dir, name, text); err != nil {
+		if err := WriteFile(place, name, text); err != nil {
 			return err
 		}
 	}
-	return syncDir(place)
+	return nil
 }
 
-// writeFile replaces a file: it is there whole or as it was, also after a crash.
-func writeFile(dir *os.Root, name string, text []byte) error {
-	f, err := dir.OpenFile(name+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(text)
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return dir.Rename(name+".new", name)
-}
-
-// WriteFile replaces a file beside the credentials, in the directory place.
+// WriteFile durably replaces a file beside the credentials, in the directory place.
 func WriteFile(place, name string, text []byte) error {
-	dir, err := os.OpenRoot(place)
-	if err != nil {
-		return err
-	}
-	defer dir.Close()
-	if err := writeFile(dir, name, text); err != nil {
-		return err
-	}
-	return syncDir(place)
-}
-
-func syncDir(place string) error {
-	d, err := os.Open(place)
-	if err != nil {
-		return fmt.Errorf("credentials: %w", err)
-	}
-	return errors.Join(d.Sync(), d.Close())
+	return disk.WriteFile(filepath.Join(place, name), text)
 }
 
 func encodeCertificates(list ...*x509.Certificate) []byte {

@@ -89,7 +89,7 @@ func NewJoining(data string, i trust.Invitation) (*Joining, error) {
 	}
 	text, err := encodeKey(j.key)
 	if err == nil {
-		err = writeFile(dir, joiningFile, text)
+		err = WriteFile(data, joiningFile, text)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("join: %w", err)
@@ -214,12 +214,7 @@ const natsFile = "nats"
 
 // Reachable keeps the address, HOST:PORT, at which a core node is administered.
 func (s *Set) Reachable(data, addr string) error {
-	dir, err := os.OpenRoot(filepath.Join(data, Dir))
-	if err != nil {
-		return fmt.Errorf("credentials: %w", err)
-	}
-	defer dir.Close()
-	return writeFile(dir, natsFile, []byte(addr+"\n"))
+	return WriteFile(filepath.Join(data, Dir), natsFile, []byte(addr+"\n"))
 }
 
 // AddressOf gives what [Set.Reachable] has kept.

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // keyFiles are the files that say who a node is. No backup has them.
@@ -92,7 +94,7 @@ func (k *SavedKeys) unpack(archive *tar.Reader) error {
 		}
 		text, err := io.ReadAll(archive)
 		if err == nil {
-			err = writeFile(dir, name, text)
+			err = WriteFile(k.temp, name, text)
 		}
 		if err != nil {
 			return err
@@ -107,13 +109,10 @@ func (k *SavedKeys) Install() error {
 	if Exist(k.data) {
 		return nil
 	}
-	if err := syncDir(k.temp); err != nil {
-		return err
-	}
 	if err := os.Rename(k.temp, filepath.Join(k.data, Dir)); err != nil {
 		return fmt.Errorf("credentials: %w", err)
 	}
-	return syncDir(k.data)
+	return disk.SyncDir(k.data)
 }
 
 // Close deletes the unpacked keys, unless they were installed.

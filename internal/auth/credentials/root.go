@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // RootText is the certificate of the cluster's root in PEM, for programs that are to trust it.
@@ -51,13 +52,13 @@ func MoveRootKey(data, file string) error {
 			return errors.Join(fmt.Errorf("copy the root key: %w", err), os.Remove(file))
 		}
 	}
-	if err := syncDir(filepath.Dir(file)); err != nil {
+	if err := disk.SyncDir(filepath.Dir(file)); err != nil {
 		return err
 	}
 	if err := os.Remove(filepath.Join(data, Dir, rootKeyFile)); err != nil {
 		return err
 	}
-	return syncDir(filepath.Join(data, Dir))
+	return disk.SyncDir(filepath.Join(data, Dir))
 }
 
 // checkCopy reads the key again before the other copy is deleted.

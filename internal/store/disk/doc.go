@@ -1,3 +1,3 @@
-// Package disk holds what the store and its workarounds for Badger both need from the file system: allocating blocks,
-// syncing directories, and the errors that tell a damaged file from a refusal of the operating system.
+// Package disk holds what the store, its workarounds for Badger and the commands need from the file system: allocating blocks,
+// writing files durably, and the errors that tell a damaged file from a refusal of the operating system.
 package disk
