@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -192,8 +191,7 @@ func (t *restoring) Entry(key, value []byte) error {
 
 // File takes a file. It is offered to the core again.
 func (t *restoring) File(f protocol.File, content io.Reader) error {
-	_, _, err := t.disk.Put(f.Space, f.Session, content, math.MaxInt64-1, f.ID)
-	return err
+	return t.disk.Restore(f, content)
 }
 
 // finish moves the store to its place, all but its identity.

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"sync"
@@ -150,6 +151,15 @@ func (s *Store) Put(space, session string, from io.Reader, most int64, want stri
 	return s.write(protocol.File{Space: space, Session: session, ID: want}, most, true, func(to io.Writer) error {
 		return s.copy(to, io.LimitReader(from, most+1))
 	})
+}
+
+// Restore stores a file of a backup. The limits for clients do not apply: a node has held that file.
+func (s *Store) Restore(f protocol.File, from io.Reader) error {
+	if _, err := s.enter(f.Space, f.Session); err != nil {
+		return err
+	}
+	_, _, err := s.write(f, math.MaxInt64, true, func(to io.Writer) error { return s.copy(to, from) })
+	return err
 }
 
 // write stores the content that fill writes as a whole file.
