@@ -159,7 +159,7 @@ func runRestore(ctx context.Context, args []string, std streams) error {
 	case *keys != "":
 		look, err = restoreWithKeys(ctx, files, rest[1], *keys, ring, *newNode)
 	default:
-		look, err = files.restore(ctx, rest[1], ring, *newNode)
+		look, err = files.restore(ctx, rest[1], ring, *newNode, nil)
 	}
 	if err != nil {
 		return fmt.Errorf("restore %s: %w", rest[0], err)
@@ -217,10 +217,7 @@ func restoreWithKeys(ctx context.Context, files backupChain, dir, keysFile strin
 	if head.Role != keys.Who.Role {
 		return nil, fmt.Errorf("the backup is of %s %s, and the keys are of %s %s", plain(head.Role), plain(head.Node), keys.Who.Role, keys.Who.Name)
 	}
-	if look, err = files.restore(ctx, dir, ring, newNode || head.Node != keys.Who.Name); err != nil {
-		return nil, err
-	}
-	return look, keys.Install()
+	return files.restore(ctx, dir, ring, newNode || head.Node != keys.Who.Name, keys)
 }
 
 // headOf reads only the beginning of a backup.

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 )
@@ -102,10 +103,14 @@ func (c backupChain) check(ctx context.Context, ring *keyring.Ring) (*looking, e
 	})
 }
 
-// restore makes a data directory of the chain.
-func (c backupChain) restore(ctx context.Context, dir string, ring *keyring.Ring, newNode bool) (*looking, error) {
+// restore makes a data directory of the chain. It installs keys, unless they are nil, before the store appears: until then an
+// interrupted restore can be repeated.
+func (c backupChain) restore(ctx context.Context, dir string, ring *keyring.Ring, newNode bool, keys *credentials.SavedKeys) (*looking, error) {
 	r := backup.NewRestorer(ring, dir, newNode)
 	look, err := c.read(ctx, ring, r.Add)
+	if err == nil && keys != nil {
+		err = keys.Install()
+	}
 	if err == nil {
 		err = r.Finish()
 	}

@@ -21,7 +21,7 @@ import (
 // serveBackup restores a backup into a directory, and returns a client that reads it. The node does not run, so it neither
 // expires nor erases anything. Its address has a secret path, which keeps the other users of the machine out.
 func serveBackup(ctx context.Context, files backupChain, dir string, keys *keyring.Ring) (api *client.Client, stop func() error, _ error) {
-	look, err := files.restore(ctx, dir, keys, false)
+	look, err := files.restore(ctx, dir, keys, false, nil)
 	if err != nil {
 		return nil, nil, err
 	}

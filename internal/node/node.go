@@ -192,6 +192,9 @@ func Open(cfg Config) (*Node, error) {
 		cfg.Read = source.System
 	}
 	cfg.EraseWithin = cmp.Or(cfg.EraseWithin, compaction.DefaultConfig().Within())
+	if err := backup.CheckFinished(cfg.Store.Dir); err != nil {
+		return nil, err
+	}
 	s, err := store.Open(cfg.Store)
 	if err != nil {
 		return nil, fmt.Errorf("open store: %w", err)

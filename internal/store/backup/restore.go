@@ -7,12 +7,10 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
@@ -71,7 +69,7 @@ func (r *Restorer) Close() (err error) {
 		err = r.t.db.Close()
 	}
 	if r.t.temp != "" {
-		err = errors.Join(err, os.RemoveAll(r.t.temp))
+		err = errors.Join(err, discard(r.t.temp))
 	}
 	return err
 }
@@ -127,6 +125,11 @@ func (t *restoring) beginStore(h Head) (err error) {
 	if h.Role == "core" {
 		t.place = filepath.Join(t.dir, inventory.CoreStore)
 	}
+	for _, temp := range interrupted(t.place) {
+		if err := discard(temp); err != nil {
+			return err
+		}
+	}
 	for _, name := range []string{"db", "highwater", "journal-1", identity} {
 		if _, err := os.Lstat(filepath.Join(t.place, name)); !errors.Is(err, os.ErrNotExist) {
 			return fmt.Errorf("%s: %w", t.place, errors.Join(err, ErrOccupied))
@@ -146,7 +149,7 @@ func (t *restoring) beginStore(h Head) (err error) {
 	o.ReserveBytes = 0 // the disk says when it is full
 	t.disk = files.Store{Dir: filepath.Join(t.temp, "files"), Keys: t.keys, Room: func(int64) error { return nil }}
 	t.options = o
-	if t.db, err = store.Open(o); err == nil {
+	if t.db, err = store.Open(o); err == nil { // this also makes the names of the directories above it durable
 		t.records, err = t.db.Fill()
 	}
 	return err
@@ -203,18 +206,5 @@ func (t *restoring) finish() error {
 	if err := t.keepTrust(); err != nil { // first: a store without it would let revoked nodes in
 		return err
 	}
-	if err := os.Remove(filepath.Join(t.temp, identity)); err != nil {
-		return err
-	}
-	made, err := os.ReadDir(t.temp)
-	if err != nil {
-		return err
-	}
-	slices.SortStableFunc(made, func(a, b os.DirEntry) int { return strings.Compare(b.Name(), a.Name()) }) // db last
-	for _, e := range made {
-		if err := os.Rename(filepath.Join(t.temp, e.Name()), filepath.Join(t.place, e.Name())); err != nil {
-			return err
-		}
-	}
-	return disk.SyncDir(t.place)
+	return move(t.temp)
 }
