@@ -1,16 +1,15 @@
 package main
 
 import (
-	"bufio"
-	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
-	"os"
+	"net/http"
 	"slices"
 
+	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/store/backup"
@@ -24,7 +23,8 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("backup")
 	node.bind(fs)
 	partial := fs.Bool("partial", false, "back up a core node even if its data is incomplete, such as the only survivor of a cluster")
-	since := fs.String("since", "", "`FILE` earlier backup, full or incremental; copy only what it lacks")
+	strict := fs.Bool("strict", false, "fail if the backup is PARTIAL or has something LEFT OUT; such a backup is written to FILE"+incompleteSuffix)
+	since := fs.String("since", "", "`FILE` earlier backup, full or incremental, or - for standard input; copy only what it lacks")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
 	rest, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
@@ -33,34 +33,49 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 	if given(fs, "since") && *since == "" {
 		return usagef("backup: --since must name a file")
 	}
-	if *since != "" && inChain(*since, rest[0]) {
-		return usagef("backup: the increment would replace %s, which a restore needs; name another file", rest[0])
+	target := backupTarget{name: rest[0], strict: *strict, std: std}
+	if target.name == standardStream && isTerminal(std.out) {
+		return usagef("backup: standard output is a terminal; redirect it, or name a file")
+	}
+	earlier, err := target.follow(*since)
+	if err != nil {
+		return err
 	}
 	api, err := node.client()
 	if err != nil {
 		return err
 	}
-	open := api.Backup
-	if *partial {
-		open = api.PartialBackup
-	}
-	if *since != "" {
-		open = func(ctx context.Context) (io.ReadCloser, error) { return openIncrement(ctx, api, *since, *partial) }
-	}
-	stream, err := open(ctx)
+	stream, err := openBackup(ctx, api, earlier, *partial)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = stream.Close() }() // everything wanted is read by then
-	look := &looking{}
-	err = writeFile(rest[0], 0o600, func(w io.Writer) error {
-		look.End, err = backup.Read(io.TeeReader(bufio.NewReaderSize(stream, 1<<20), w), look)
-		return err
-	})
+	look, err := target.write(stream)
 	if err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}
-	return look.print(std.out, "backed up", *asJSON)
+	return target.report(look, *asJSON)
+}
+
+// openBackup asks a node for a full backup, or for an increment if earlier is the head of a backup.
+func openBackup(ctx context.Context, api *client.Client, earlier []byte, partial bool) (io.ReadCloser, error) {
+	if earlier == nil && partial {
+		return api.PartialBackup(ctx)
+	}
+	if earlier == nil {
+		return api.Backup(ctx)
+	}
+	stream, err := api.IncrementalBackup(ctx, earlier, partial)
+	if earlier != nil && isUnknownCall(err) {
+		return nil, fmt.Errorf("the node's release makes no increments; upgrade the node, or leave out --since: %w", err)
+	}
+	return stream, err
+}
+
+// isUnknownCall reports whether a node's release lacks a call whose path names nothing else that could be missing.
+func isUnknownCall(err error) bool {
+	p, ok := errors.AsType[*client.Problem](err)
+	return ok && p.Status == http.StatusNotFound
 }
 
 // looking reads a backup for what it says of itself; its checksums are compared on the way.
@@ -150,7 +165,7 @@ func runRestore(ctx context.Context, args []string, std streams) error {
 	}
 	var look *looking
 	done := "restored"
-	files, err := increments.chainOf(rest[0], ring)
+	files, err := increments.chainOf(&backupSource{std.in}, rest[0], ring)
 	switch {
 	case err != nil:
 	case len(rest) == 1:
@@ -174,27 +189,10 @@ func runRestore(ctx context.Context, args []string, std streams) error {
 	return errors.Join(look.print(std.out, done, *asJSON), err)
 }
 
-// openPacked opens a file, and unpacks it if it was compressed.
-func openPacked(name string) (io.Reader, io.Closer, error) {
-	file, err := os.Open(name)
-	if err != nil {
-		return nil, nil, err
-	}
-	from := bufio.NewReaderSize(file, 1<<20)
-	if begin, _ := from.Peek(2); string(begin) != "\x1f\x8b" {
-		return from, file, nil
-	}
-	plain, err := gzip.NewReader(from)
-	if err != nil {
-		return nil, nil, errors.Join(err, file.Close())
-	}
-	return plain, file, nil
-}
-
 // restoreWithKeys restores a backup for the node whose keys are in a file. That may be another node of the same kind and cluster.
 // The directory gets the keys only if the backup is whole.
 func restoreWithKeys(ctx context.Context, files backupChain, dir, keysFile string, ring *keyring.Ring, newNode bool) (look *looking, err error) {
-	head, err := headOf(files[0], ring)
+	head, err := files.source.head(files.names[0], ring)
 	if err == nil {
 		err = head.CheckKey(ring)
 	}
@@ -219,28 +217,6 @@ func restoreWithKeys(ctx context.Context, files backupChain, dir, keysFile strin
 	}
 	return files.restore(ctx, dir, ring, newNode || head.Node != keys.Who.Name, keys)
 }
-
-// headOf reads only the beginning of a backup.
-func headOf(name string, ring *keyring.Ring) (backup.Head, error) {
-	from, file, err := openPacked(name)
-	if err != nil {
-		return backup.Head{}, err
-	}
-	defer func() { _ = file.Close() }() // it was only read
-	var look headOnly
-	if _, err := backup.ReadWith(ring, from, &look); !errors.Is(err, errEnough) {
-		return backup.Head{}, err
-	}
-	return look.Head, nil
-}
-
-var errEnough = errors.New("the rest of the backup is not wanted")
-
-// headOnly ends the reading of a backup after its head.
-type headOnly struct{ looking }
-
-// Begin implements [backup.Target].
-func (l *headOnly) Begin(h backup.Head) error { l.Head = h; return errEnough }
 
 // beyond is how a node and a backup stand to each other in a space.
 type beyond struct {

@@ -2,57 +2,17 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"path/filepath"
 
-	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 )
-
-// openIncrement asks a node for what the backup in a file lacks. It reads only the head of that file.
-func openIncrement(ctx context.Context, api *client.Client, since string, partial bool) (io.ReadCloser, error) {
-	head, err := headOf(since, nil)
-	if err != nil {
-		return nil, fmt.Errorf("backup --since %s: %w", since, err)
-	}
-	earlier, err := json.Marshal(head)
-	if err != nil {
-		return nil, err
-	}
-	stream, err := api.IncrementalBackup(ctx, earlier, partial)
-	if p, ok := errors.AsType[*client.Problem](err); ok && p.Status == http.StatusNotFound {
-		return nil, fmt.Errorf("the node's release makes no increments; upgrade the node, or leave out --since: %w", err)
-	}
-	return stream, err
-}
-
-// inChain reports whether a restore of the backup in since may need the file target. A target that is no backup is not needed.
-func inChain(since, target string) bool {
-	if sameFile(since, target) {
-		return true
-	}
-	if info, err := os.Stat(target); err != nil || !info.Mode().IsRegular() {
-		return false
-	}
-	last, err := headOf(since, nil) // openIncrement reports this error
-	replaced, other := headOf(target, nil)
-	return err == nil && other == nil && last.MayNeed(replaced)
-}
-
-// sameFile reports whether two names are of one file that exists.
-func sameFile(a, b string) bool {
-	first, err := os.Stat(a)
-	second, other := os.Stat(b)
-	return err == nil && other == nil && os.SameFile(first, second)
-}
 
 // incrementFlags are the values of --increment: names of files, or patterns.
 type incrementFlags []string
@@ -63,35 +23,40 @@ func (f *incrementFlags) bind(fs *flag.FlagSet) {
 }
 
 // backupChain names the files of a full backup and of its increments, in order.
-type backupChain []string
+type backupChain struct {
+	source *backupSource
+	names  []string
+}
 
 // chainOf orders the increments of a full backup by their heads. It fails unless they form one chain without a gap.
-func (f incrementFlags) chainOf(full string, ring *keyring.Ring) (backupChain, error) {
+func (f incrementFlags) chainOf(source *backupSource, full string, ring *keyring.Ring) (backupChain, error) {
+	chain := backupChain{source, []string{full}}
 	if len(f) == 0 { // the file is read only once then, so it may be a pipe
-		return backupChain{full}, nil
+		return chain, nil
 	}
-	first, err := headOf(full, ring)
+	first, err := source.head(full, ring)
 	if err != nil {
-		return nil, err
+		return chain, err
 	}
 	heads := make(map[string]backup.Head)
 	for _, pattern := range f {
 		names := []string{pattern}
 		if _, missing := os.Stat(pattern); missing != nil {
 			if names, err = filepath.Glob(pattern); len(names) == 0 {
-				return nil, errors.Join(missing, err)
+				return chain, errors.Join(missing, err)
 			}
 		}
 		for _, name := range names {
-			h, err := headOf(name, ring)
+			h, err := source.head(name, ring)
 			if err != nil {
-				return nil, fmt.Errorf("%s: %w", name, err)
+				return chain, fmt.Errorf("%s: %w", name, err)
 			}
 			heads[filepath.Clean(name)] = backup.Head{ID: h.ID, At: h.At, Since: h.Since} // the rest may be large
 		}
 	}
 	increments, err := backup.Order(first, heads)
-	return append(backupChain{full}, increments...), err
+	chain.names = append(chain.names, increments...)
+	return chain, err
 }
 
 // check reads all files to their ends, and writes nothing. It also takes a single increment.
@@ -119,9 +84,9 @@ func (c backupChain) restore(ctx context.Context, dir string, ring *keyring.Ring
 
 // read gives each file to take, and sums them up: the node is that of the full backup, and the state that of the last file.
 func (c backupChain) read(ctx context.Context, ring *keyring.Ring, take func(io.Reader) (backup.Head, backup.End, error)) (*looking, error) {
-	look := &looking{withKey: ring != nil, Increments: len(c) - 1}
-	for i, name := range c {
-		from, file, err := openPacked(name)
+	look := &looking{withKey: ring != nil, Increments: len(c.names) - 1}
+	for i, name := range c.names {
+		from, file, err := c.source.open(name)
 		if err != nil {
 			return nil, err
 		}
@@ -138,7 +103,7 @@ func (c backupChain) read(ctx context.Context, ring *keyring.Ring, take func(io.
 		look.Head = h
 		look.End.Add(end)
 	}
-	return look, nil
+	return look, c.source.drain(c.names[0])
 }
 
 // untilDone is a reader that fails when its context has ended, so that an interrupted restore removes what it has written.

@@ -120,13 +120,14 @@ func operatorCommands() commandGroup {
 		examples: []string{"causeway token create ann --scope write:shop --data core-1"},
 	}, {
 		name: "backup", args: "FILE", run: runBackup, summary: "Write a full or incremental backup of a running node",
-		details:  `A backup does not contain the node's keys; save those with "causeway cluster keys".`,
-		examples: []string{"causeway backup sunday.backup.gz", "causeway backup monday.inc.gz --since sunday.backup.gz"},
+		details: `With - as FILE, the backup goes to standard output and the summary to standard error.
+			A backup does not contain the node's keys; save those with "causeway cluster keys".`,
+		examples: []string{"causeway backup sunday.backup.gz --strict", "causeway backup monday.inc.gz --since sunday.backup.gz --strict"},
 	}, {
 		name: "restore", args: "FILE [DIRECTORY]", run: runRestore,
 		summary: "Check a backup, or restore it into a new data directory",
-		details: `FILE is a full backup; name its increments with --increment. Without DIRECTORY the files are only
-			checked.`,
+		details: `FILE is a full backup, or - for standard input; name its increments with --increment.
+			Without DIRECTORY the files are only checked.`,
 		examples: []string{
 			"causeway restore sunday.backup.gz",
 			"causeway restore sunday.backup.gz core-1 --increment '*.inc.gz' --keys core-1.keys",

@@ -34,6 +34,7 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	node.bindSpace(fs)
 	out := fs.String("out", "", "`FILE` file to write, compressed if its name ends in .gz (default: standard output)")
 	partial := fs.Bool("partial", false, "export the sessions that are complete at the node, without waiting for the others")
+	strict := fs.Bool("strict", false, "fail if a session or a file is left out; the output is still written")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
 	label := fs.String("label", "", "`KEY=VALUE` export only the sessions with this label")
 	name := fs.String("session", "", "`ID` export only this session")
@@ -72,22 +73,31 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return err
 	}
+	err = ex.report(summary, std.err, begun, *asJSON)
+	if err == nil && *strict && len(ex.away)+len(ex.missing)+ex.left > 0 {
+		return errors.New("the export is not whole")
+	}
+	return err
+}
+
+// report names what was left out, and prints the summary.
+func (ex *exporter) report(summary, warnings io.Writer, begun time.Time, asJSON bool) error {
 	for _, id := range ex.away {
-		fmt.Fprintf(std.err, "session %s is not in the output: the node could not fetch its older messages from the core\n", id)
+		fmt.Fprintf(warnings, "session %s is not in the output: the node could not fetch its older messages from the core\n", id)
 	}
 	for _, f := range ex.missing {
-		fmt.Fprintf(std.err, "session %s is in the output without file %s: the node could not get the file\n", f.Session, f.ID)
+		fmt.Fprintf(warnings, "session %s is in the output without file %s: the node could not get the file\n", f.Session, f.ID)
 	}
 	if ex.left > 0 {
-		fmt.Fprintf(std.err, "%d files are not in the output: --out has them written beside it\n", ex.left)
+		fmt.Fprintf(warnings, "%d files are not in the output: --out has them written beside it\n", ex.left)
 	}
 	s := importSummary{Conversations: ex.conversations, Turns: ex.turns, Seconds: time.Since(begun).Seconds()}
 	s.MissingFiles = int64(len(ex.missing))
 	s.TurnsPerS = float64(s.Turns) / max(s.Seconds, 1e-9)
-	if *asJSON {
+	if asJSON {
 		return printJSON(summary, s)
 	}
-	_, err = fmt.Fprintf(summary, "exported %d conversations, %d turns in %.1f s: %.0f turns/s\n",
+	_, err := fmt.Fprintf(summary, "exported %d conversations, %d turns in %.1f s: %.0f turns/s\n",
 		s.Conversations, s.Turns, s.Seconds, s.TurnsPerS)
 	return err
 }

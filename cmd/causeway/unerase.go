@@ -44,14 +44,15 @@ func runUnerase(ctx context.Context, args []string, std streams) (err error) {
 	if u.importer.client, err = u.importOptions.client(); err != nil {
 		return err
 	}
-	if err := u.checkCluster(ctx, rest[1], ring); err != nil {
+	source := &backupSource{std.in}
+	if err := u.checkCluster(ctx, source, rest[1], ring); err != nil {
 		return fmt.Errorf("%s: %w", rest[1], err)
 	}
 	found, err := u.ask(ctx, rest[0])
 	if err != nil {
 		return err
 	}
-	files, err := increments.chainOf(rest[1], ring)
+	files, err := increments.chainOf(source, rest[1], ring)
 	if err != nil {
 		return fmt.Errorf("%s: %w", rest[1], err)
 	}
@@ -89,8 +90,8 @@ type unerasing struct {
 }
 
 // checkCluster returns an error for a backup of another cluster. Its sessions may have the same names.
-func (u *unerasing) checkCluster(ctx context.Context, backup string, ring *keyring.Ring) error {
-	head, err := headOf(backup, ring)
+func (u *unerasing) checkCluster(ctx context.Context, source *backupSource, backup string, ring *keyring.Ring) error {
+	head, err := source.head(backup, ring)
 	if err != nil {
 		return err
 	}

@@ -74,6 +74,9 @@ func (e *End) Add(next End) {
 	}
 }
 
+// Whole reports whether a backup has all that its node is meant to have. [Head.NotCovered] is by configuration, and no lack.
+func Whole(h Head, e End) bool { return h.Partial == "" && len(e.LeftOut) == 0 }
+
 // maxLeftOut bounds how many things an [End] names.
 const maxLeftOut = 1000
 
