@@ -224,6 +224,16 @@ func (c *Client) IncrementalBackup(ctx context.Context, earlier []byte, partial 
 	return c.stream(ctx, http.MethodPost, "/v1/backup/increment?partial="+strconv.FormatBool(partial), earlier)
 }
 
+// UnconfirmedBackup is [Client.IncrementalBackup], or a full backup if earlier is nil, that the node does not record as its
+// last whole backup. The caller does that with POST /v1/backup/confirm, once it has stored the backup.
+func (c *Client) UnconfirmedBackup(ctx context.Context, earlier []byte, partial bool) (io.ReadCloser, error) {
+	query := "?unconfirmed=true&partial=" + strconv.FormatBool(partial)
+	if earlier == nil {
+		return c.open(ctx, "/v1/backup"+query)
+	}
+	return c.stream(ctx, http.MethodPost, "/v1/backup/increment"+query, earlier)
+}
+
 // isFile reports whether an answer can be a file from a node: that has a media type, and never HTML.
 func isFile(h http.Header) bool {
 	media := h.Get("Content-Type")

@@ -110,6 +110,21 @@ groups:
         annotations:
           summary: "{{ $labels.node }} has erased unusually many sessions within an hour"
           description: If nobody meant to, revoke the token or the node, and keep your backups. The core's audit log shows whether another edge sent the ops.
+      - alert: CausewayBackupMissing
+        # The newest backup of any core node of each region. The age is +Inf at a node that never had one.
+        # A cluster with one region has no causeway_region_info.
+        expr: |
+          min by (name) (
+            (
+              causeway_backup_age_seconds * on (job, instance) group_left (name) causeway_region_info
+              or on (job, instance) causeway_backup_age_seconds
+            ) and on (job, instance) causeway_core_attached
+          ) > 26 * 3600
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "No core node{{ with $labels.name }} of region {{ . }}{{ end }} has a recent whole backup"
+          description: Back up one core node, and see why the job fails. A backup that says PARTIAL or LEFT OUT does not count.
       - alert: CausewayRegionAway
         expr: max by (peer) (causeway_region_away) == 1
         for: 2m

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
@@ -54,18 +55,31 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}
+	if backup.Whole(look.Head, look.End) {
+		if err := confirmBackup(ctx, &node, api, look.At); err != nil {
+			fmt.Fprintln(std.err, "causeway: warning: the backup is whole, but the node has not recorded it:", plain(err.Error()))
+		}
+	}
 	return target.report(look, *asJSON)
+}
+
+// confirmBackup tells the node that a whole backup is stored. Nodes of earlier releases keep no record of that.
+func confirmBackup(ctx context.Context, node *nodeFlags, api *client.Client, at time.Time) (err error) {
+	if node.data != "" { // the token made from the directory may have expired during a long backup
+		if api, err = node.client(); err != nil {
+			return err
+		}
+	}
+	err = api.Do(ctx, client.Call{Method: http.MethodPost, Path: "/v1/backup/confirm?backup_at=" + at.UTC().Format(time.RFC3339Nano)}, nil)
+	if isUnknownCall(err) {
+		return nil
+	}
+	return err
 }
 
 // openBackup asks a node for a full backup, or for an increment if earlier is the head of a backup.
 func openBackup(ctx context.Context, api *client.Client, earlier []byte, partial bool) (io.ReadCloser, error) {
-	if earlier == nil && partial {
-		return api.PartialBackup(ctx)
-	}
-	if earlier == nil {
-		return api.Backup(ctx)
-	}
-	stream, err := api.IncrementalBackup(ctx, earlier, partial)
+	stream, err := api.UnconfirmedBackup(ctx, earlier, partial)
 	if earlier != nil && isUnknownCall(err) {
 		return nil, fmt.Errorf("the node's release makes no increments; upgrade the node, or leave out --since: %w", err)
 	}

@@ -5,7 +5,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -70,5 +72,56 @@ func TestBackupThroughPipes(t *testing.T) {
 		if code, _, errs := cli(t, full[:len(full)/2], "restore", "-"); code != 1 {
 			t.Errorf("half a backup: exit %d, %s", code, errs)
 		}
+	}
+}
+
+func lastBackupOf(t *testing.T, node string) time.Time {
+	t.Helper()
+	st := service.Status{LastBackup: new(time.Time)}
+	e2etest.Call(t, "GET", node+"/v1/status", nil, 200, &st)
+	return *st.LastBackup
+}
+
+func TestOnlyWholeBackupsCount(t *testing.T) {
+	t.Parallel()
+	node, dir := e2etest.NewCluster(t, 0).CoreURL, t.TempDir()
+	e2etest.AwaitReady(t, node)
+	if !strings.Contains(e2etest.Page(t, node+"/metrics"), "causeway_backup_age_seconds +Inf") {
+		t.Error("a node without a backup shows an age")
+	}
+	counts := func(what string, want bool, act func()) {
+		t.Helper()
+		before := lastBackupOf(t, node)
+		act()
+		if got := lastBackupOf(t, node).After(before); got != want {
+			t.Errorf("%s counts: %v, want %v", what, got, want)
+		}
+	}
+	file := filepath.Join(dir, "b")
+	command := func() { ok(t, "backup", "--node", node, file) }
+	get := func() { e2etest.Page(t, node+"/v1/backup") }
+	counts("the command", true, command)
+	counts("an increment", true, func() { ok(t, "backup", "--node", node, file+".inc", "--since", file) })
+	counts("GET", true, get)
+	counts("HEAD", false, func() { e2etest.Call(t, "HEAD", node+"/v1/backup", nil, 200, nil) })
+	counts("a backup that cannot get its name", false, func() { cli(t, "", "backup", "--node", node, dir) })
+	showLostPhoto(t, node, "ann")
+	counts("the command with LEFT OUT", false, command)
+	counts("GET with LEFT OUT", false, get)
+}
+
+func TestLastBackupSurvivesARestart(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 1)
+	s := c.Sites[0]
+	e2etest.Call(t, "POST", s.URL+"/v1/backup/confirm", nil, 400, nil)
+	e2etest.Call(t, "POST", s.URL+"/v1/backup/confirm?backup_at=2999-01-01T00:00:00Z", nil, 200, nil)
+	s.Run.End(t)
+	c.StartSite(s)
+	if at := lastBackupOf(t, s.URL); time.Since(at).Abs() > time.Hour {
+		t.Errorf("the last backup is of %v, want about now", at)
+	}
+	if out := ok(t, "status", "--node", s.URL); !strings.Contains(out, "the last whole one is of") {
+		t.Errorf("the status is %s", out)
 	}
 }

@@ -169,6 +169,7 @@ func printStatus(out io.Writer, s *service.Status) error {
 		row("clearing", "%s", s.Clearing.Summary())
 	}
 	row("store", "%.1f GB free, %d commits, %d repairs", float64(s.Store.BytesFree)/1e9, s.Store.Commits, s.Store.Repairs)
+	row("backup", "%s", describeBackup(s.LastBackup))
 	if c := s.Store.Compaction; c != nil {
 		printCompaction(row, c)
 	}
@@ -266,6 +267,13 @@ func describeBacklog(s *service.Status) string {
 		return text + "; last receipt " + printSince(*s.Receipt)
 	}
 	return text + "; no receipt since the start"
+}
+
+func describeBackup(last *time.Time) string {
+	if last == nil {
+		return "none recorded at this node"
+	}
+	return "the last whole one is of " + printSince(*last)
 }
 
 // describeStreams names the streams that need a look only.

@@ -223,7 +223,7 @@ func (a *Access) server() *httpapi.Server {
 
 func (a *Access) newServer() *httpapi.Server {
 	o := httpapi.Options{Log: a.node.Log(), AllowOrigins: a.cfg.AllowOrigins, Hosts: a.cfg.Hosts, MaxClients: a.node.Admission().Clients(), Budget: a.node.Admission().Budget(), Agents: mcpserver.Handler, Files: a.node.Files(), Rollouts: a.node.Rollouts(), Traces: a.node.Traces(),
-		Backup: a.node.Backup, Increment: a.node.Increment,
+		Backup: a.node.Backup, Increment: a.node.Increment, ConfirmBackup: a.node.ConfirmBackup,
 		Verify: a.node.Inventory().Verify, Serving: a.node.Serving, Erasures: a.node.Erasures, Eraser: a.node, Compact: a.node.Compact,
 		Identity: admin.Identity{Cluster: a.node.Cluster(), Node: a.node.Name()}}
 	o.Audit, o.Models = a.audit, a.models

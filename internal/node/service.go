@@ -280,7 +280,7 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 	if report != nil {
 		report(&st)
 	}
-	err := n.reportIncomplete(&st)
+	err := cmp.Or(n.reportIncomplete(&st), n.reportBackup(&st))
 	return st, err
 }
 

@@ -199,6 +199,21 @@ func ForAdministrators[In, Out any](act func(context.Context, In) (Out, error)) 
 // Backup writes a copy of a node. It refuses a core node that is incomplete, before it writes anything, unless partial is set.
 type Backup func(ctx context.Context, to io.Writer, partial bool) error
 
+// BackupReceiver is a writer for a [Backup] or an [Increment] that wants to know whether it got a whole one.
+type BackupReceiver interface {
+	io.Writer
+	// Whole is called after the last write, with the time of the backup, unless the backup has failed or lacks something.
+	Whole(at time.Time)
+}
+
+// StoredBackup describes a whole backup that its receiver has stored.
+type StoredBackup struct {
+	At time.Time `json:"at" doc:"the time in the summary of the backup"`
+}
+
+// ConfirmBackup records a backup as the node's last whole one, and returns what it has recorded.
+type ConfirmBackup func(context.Context, StoredBackup) (StoredBackup, error)
+
 // GuardBackup is [ForAdministrators] for a function that copies the node.
 func GuardBackup(backup Backup) Backup {
 	if backup == nil {

@@ -312,6 +312,8 @@ type Status struct {
 
 	Clearing *ClearingStatus `json:"clearing,omitempty"`
 
+	LastBackup *time.Time `json:"last_backup_at,omitempty" doc:"when the last whole backup of this node began; absent if none is recorded"`
+
 	Conflicts uint64 `json:"-"` // values that came and were written elsewhere at the same time, since the start
 
 	Files     FilesStatus      `json:"files" doc:"that too few core nodes are known to have"`

@@ -160,3 +160,37 @@ tests:
               summary: till-2 has erased unusually many sessions within an hour
               description: If nobody meant to, revoke the token or the node, and keep your backups. The core's audit log shows whether another edge sent the ops.
       - {eval_time: 26h10m, alertname: CausewayManyErasures, exp_alerts: []}
+  - name: a core that never had a backup gives an alert, although an edge has one
+    interval: 4m
+    input_series:
+      - {series: 'causeway_backup_age_seconds{instance="core-1"}', values: Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf}
+      - {series: 'causeway_core_attached{instance="core-1"}', values: 1x16}
+      - {series: 'causeway_backup_age_seconds{instance="till-7"}', values: 60x16}
+    alert_rule_test:
+      - eval_time: 65m
+        alertname: CausewayBackupMissing
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: No core node has a recent whole backup
+              description: Back up one core node, and see why the job fails. A backup that says PARTIAL or LEFT OUT does not count.
+  - name: a recent backup of one core node is enough, but only for its region
+    interval: 4m
+    input_series:
+      - {series: 'causeway_backup_age_seconds{instance="eu-1"}', values: 60x16}
+      - {series: 'causeway_core_attached{instance="eu-1"}', values: 1x16}
+      - {series: 'causeway_region_info{instance="eu-1",name="eu"}', values: 1x16}
+      - {series: 'causeway_backup_age_seconds{instance="eu-2"}', values: Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf Inf}
+      - {series: 'causeway_core_attached{instance="eu-2"}', values: 1x16}
+      - {series: 'causeway_region_info{instance="eu-2",name="eu"}', values: 1x16}
+      - {series: 'causeway_backup_age_seconds{instance="us-1"}', values: 100000x16}
+      - {series: 'causeway_core_attached{instance="us-1"}', values: 1x16}
+      - {series: 'causeway_region_info{instance="us-1",name="us"}', values: 1x16}
+    alert_rule_test:
+      - eval_time: 65m
+        alertname: CausewayBackupMissing
+        exp_alerts:
+          - exp_labels: {severity: warning, name: us}
+            exp_annotations:
+              summary: No core node of region us has a recent whole backup
+              description: Back up one core node, and see why the job fails. A backup that says PARTIAL or LEFT OUT does not count.

@@ -73,6 +73,8 @@ type Options struct {
 	Backup service.Backup
 	// Increment writes what an earlier backup lacks.
 	Increment service.Increment
+	// ConfirmBackup records the last whole backup; nil: the node does not.
+	ConfirmBackup service.ConfirmBackup
 	// Verify checks a part of the node's stored data; nil: the node does not.
 	Verify func(context.Context, service.CheckAsk) (service.Checked, error)
 	// Erasures reports which nodes have finished erasures; nil: the node does not.
@@ -137,7 +139,7 @@ func newAPI(svc service.Service, o Options) *api {
 	}
 	a.admin = admin.New(a.svc, admin.Options{
 		Auth: a.auth, Log: o.Log, Identity: o.Identity, Administer: o.Administer,
-		Backup: o.Backup, Increment: o.Increment, Verify: o.Verify, Compact: o.Compact,
+		Backup: o.Backup, Increment: o.Increment, Confirm: o.ConfirmBackup, Verify: o.Verify, Compact: o.Compact,
 	})
 	a.hub = push.NewHub(shortSource{svc, a}, push.Options{Times: o.Times, MaxConns: o.MaxClients, Log: o.Log, Traces: o.Traces})
 	if o.Files == nil {

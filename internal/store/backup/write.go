@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
@@ -118,6 +119,9 @@ func write(ctx context.Context, to io.Writer, h Head, keys *keyring.Ring, b *bas
 	if err = w.finish(err); w.sealer != nil {
 		w.recorder = w.sealer.envelope
 		err = w.finish(err)
+	}
+	if receiver, ok := to.(service.BackupReceiver); ok && err == nil && Whole(w.head, w.end) {
+		receiver.Whole(w.head.At)
 	}
 	return err
 }

@@ -84,6 +84,7 @@ var remakes = []struct {
 	{"n/inplace", 1, emptyAgain},   // likewise
 	{"n/restored/", 1, emptyAgain}, // likewise
 	{"n/filled", 1, dropIt},        // a store with ops counts as filled
+	{"n/backup", 1, dropIt},        // the next backup writes it again
 	{"n/everywhere/", 1, dropIt},   // the trust records have the request
 	{"n/clock", 1, ownAgain},
 	{"n/origin", 1, ownAgain},

@@ -96,7 +96,7 @@ func everyKind(t *testing.T) *fixture.Peer {
 			return err
 		}
 		for _, key := range []string{"n/part", "n/core/mall\x00edge-9~a", "n/contests", "n/migrations", "n/foreign", "n/erased/edge-1",
-			"n/filled", "n/everywhere/label", "n/replaced", "n/inplace", string((&session.Scrub{Space: "mall", Session: "s", Cause: 1}).Key())} {
+			"n/filled", "n/backup", "n/everywhere/label", "n/replaced", "n/inplace", string((&session.Scrub{Space: "mall", Session: "s", Cause: 1}).Key())} {
 			if err := tx.Put([]byte(key), []byte{1}); err != nil {
 				return err
 			}

@@ -20,6 +20,7 @@ type Options struct {
 	Administer Administer
 	Backup     service.Backup
 	Increment  service.Increment
+	Confirm    service.ConfirmBackup
 	Verify     func(context.Context, service.CheckAsk) (service.Checked, error)
 	Compact    func(context.Context, string) (service.Compacted, error)
 }
@@ -33,6 +34,7 @@ type Handlers struct {
 	administer Administer
 	copies     service.Backup
 	increments service.Increment
+	confirms   service.ConfirmBackup
 	verifies   func(context.Context, service.CheckAsk) (service.Checked, error)
 	compacts   func(context.Context, string) (service.Compacted, error)
 }
@@ -41,7 +43,7 @@ type Handlers struct {
 func New(svc *service.Guard, o Options) *Handlers {
 	return &Handlers{
 		svc: svc, auth: o.Auth, log: o.Log, identity: o.Identity, administer: service.ForAdministrators(o.Administer),
-		copies: service.GuardBackup(o.Backup), increments: service.GuardIncrement(o.Increment),
+		copies: service.GuardBackup(o.Backup), increments: service.GuardIncrement(o.Increment), confirms: service.ForAdministrators(o.Confirm),
 		verifies: service.ForAdministrators(o.Verify), compacts: service.ForAdministrators(o.Compact),
 	}
 }
@@ -84,10 +86,13 @@ func (a *Handlers) Routes() []route.Route {
 		{Method: http.MethodGet, Path: "/v1/clock", Name: "clock", Summary: "Show the node's clock",
 			Answer: service.ClockStatus{}, Status: 200, Scope: access.ToStatus, Serve: a.clock},
 		{Method: http.MethodGet, Path: "/v1/backup", Name: "backup", Summary: "Copy the whole node, as of one commit; causeway backup reads it",
-			Query: []string{"partial"}, Status: 200, Scope: access.ToAdmin, Plain: true, Serve: a.backup},
+			Query: []string{"partial", "unconfirmed"}, Status: 200, Scope: access.ToAdmin, Plain: true, Serve: a.backup},
 		{Method: http.MethodPost, Path: "/v1/backup/increment", Name: "backup-increment",
 			Summary: "Copy what an earlier backup lacks; the body is the head of that backup, as causeway backup --since sends it",
-			Query:   []string{"partial"}, Status: 200, Scope: access.ToAdmin, Plain: true, File: true, Serve: a.increment},
+			Query:   []string{"partial", "unconfirmed"}, Status: 200, Scope: access.ToAdmin, Plain: true, File: true, Serve: a.increment},
+		{Method: http.MethodPost, Path: "/v1/backup/confirm", Name: "confirm-backup",
+			Summary: "Record that a whole backup is stored; causeway backup calls it",
+			Query:   []string{"backup_at"}, Answer: service.StoredBackup{}, Status: 200, Scope: access.ToAdmin, Serve: a.confirmBackup},
 		{Method: http.MethodPost, Path: "/v1/inventory/{kind}/verify", Name: "verify-inventory",
 			Summary: "Check a part of the node's stored data of one kind, and repair it; causeway verify calls it",
 			Query:   []string{"after", "dry_run"}, Answer: service.Checked{}, Status: 200, Scope: access.ToAdmin, Serve: a.verify},

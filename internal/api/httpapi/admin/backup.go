@@ -40,13 +40,13 @@ func (a *Handlers) streamCopy(w http.ResponseWriter, r *http.Request, write serv
 		return fmt.Errorf("%w: this node makes no copies", refusal.ErrUnavailable)
 	}
 	q := parse.NewQuery(r)
-	partial := q.Flag("partial")
+	partial, unconfirmed := q.Flag("partial"), q.Flag("unconfirmed")
 	if q.Err != nil {
 		return q.Err
 	}
 	w.Header().Set("Content-Type", "application/octet-stream")
 	w.Header().Set("Cache-Control", "no-store")
-	out := exchange.Download(w)
+	out := &backupReceiver{Writer: exchange.Download(w)}
 	// The bound of a request's body would end its context, and the copy with that.
 	if err := http.NewResponseController(w).SetReadDeadline(time.Time{}); err != nil && !errors.Is(err, http.ErrNotSupported) {
 		return err
@@ -62,7 +62,50 @@ func (a *Handlers) streamCopy(w http.ResponseWriter, r *http.Request, write serv
 		a.log.Warn("backup failed", "error", err)
 		panic(http.ErrAbortHandler) // the answer has begun: its end must not look like one
 	}
+	if out.whole != nil && !unconfirmed && r.Method != http.MethodHead {
+		a.confirmSent(r.Context(), w, *out.whole)
+	}
 	return nil
+}
+
+// backupReceiver implements [service.BackupReceiver].
+type backupReceiver struct {
+	io.Writer
+	whole *service.StoredBackup
+}
+
+func (b *backupReceiver) Whole(at time.Time) { b.whole = &service.StoredBackup{At: at} }
+
+// confirmSent records a backup whose client will not confirm it, if its last byte can be sent. The client may hang up as soon
+// as it has that byte.
+func (a *Handlers) confirmSent(ctx context.Context, w http.ResponseWriter, b service.StoredBackup) {
+	if a.confirms == nil || http.NewResponseController(w).Flush() != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), exchange.AnswerTimeout)
+	defer cancel()
+	if _, err := a.confirms(ctx, b); err != nil {
+		a.log.Warn("time of the backup not recorded", "error", err)
+	}
+}
+
+func (a *Handlers) confirmBackup(w http.ResponseWriter, r *http.Request) error {
+	if a.confirms == nil {
+		return fmt.Errorf("%w: this node makes no copies", refusal.ErrUnavailable)
+	}
+	q := parse.NewQuery(r)
+	at := q.Time("backup_at")
+	if at.IsZero() {
+		q.Fail("backup_at", "the time of the backup")
+	}
+	if q.Err != nil {
+		return q.Err
+	}
+	recorded, err := a.confirms(r.Context(), service.StoredBackup{At: at})
+	if err != nil {
+		return err
+	}
+	return exchange.Reply(w, http.StatusOK, &recorded)
 }
 
 // verify checks a part of the stored data of one kind.

@@ -1,6 +1,7 @@
 package metrics
 
 import (
+	"math"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -217,6 +218,11 @@ func (out sink) storage(s *service.Status) {
 	out.gauge("causeway_store_commits", "Commits of the store.")(float64(s.Store.Commits))
 	out.gauge("causeway_store_free_bytes", "Free space under the data directory.")(float64(s.Store.BytesFree))
 	out.gauge("causeway_store_repairs", "Damaged records repaired.")(float64(s.Store.Repairs))
+	backupAge := math.Inf(1)
+	if s.LastBackup != nil {
+		backupAge = age(s.LastBackup)
+	}
+	out.gauge("causeway_backup_age_seconds", "Age of the last whole backup of this node; +Inf if none is recorded.")(backupAge)
 	if c := s.Store.ReadCache; c != nil {
 		out.gauge("causeway_read_cache_bytes", "Memory that the read cache takes.")(float64(c.Bytes))
 		out.counter("causeway_read_cache_hits_total", "Lookups that the read cache answered; a read makes one or two for each message.")(float64(c.Hits))

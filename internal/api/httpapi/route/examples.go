@@ -51,6 +51,7 @@ approve-node {"key": "KEY"}
 make-token {"subject": "ann", "scope": "write:store-42", "say": "user", "for": "12h"}
 exchange-token {"for": "720h"}
 revoke-tokens ?subject=ann
+confirm-backup ?backup_at=2026-01-31T02:00:00Z
 `
 
 // ExampleOf returns the address of a call, with names in it, and a body.

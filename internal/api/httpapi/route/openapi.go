@@ -22,6 +22,10 @@ type Description struct{ JSON, HTML []byte }
 var queryParams = map[string]struct{ kind, doc string }{
 	"durability": {"string", "local: a core node is ready as soon as it takes writes at level local, also without a quorum"},
 	"partial":    {"boolean", "also copy a core node that is incomplete"},
+	"backup_at":  {"string", "the time in the summary of the backup, as in RFC 3339; required"},
+
+	"unconfirmed": {"boolean", "do not record this backup as the last whole one; the caller confirms it once it is stored"},
+
 	"compaction": {"string", "id of a compaction that is still running, to wait for it"},
 	"dry_run":    {"boolean", "change nothing, and only report what is wrong or what the call would affect"},
 	"state":      {"string", "initialized, active, paused or ended"},
