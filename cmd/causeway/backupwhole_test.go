@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -123,5 +124,21 @@ func TestLastBackupSurvivesARestart(t *testing.T) {
 	}
 	if out := ok(t, "status", "--node", s.URL); !strings.Contains(out, "the last whole one is of") {
 		t.Errorf("the status is %s", out)
+	}
+}
+
+func TestBackupOfTheTimer(t *testing.T) {
+	t.Parallel()
+	c, dir, bin := e2etest.NewCluster(t, 0), t.TempDir(), filepath.Join(t.TempDir(), "bin")
+	e2etest.AwaitReady(t, c.CoreURL)
+	commandHere(t, bin)
+	script, err := filepath.Abs("../../configs/causeway-backup.sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	runScript(t, dir, bin, c.CoreURL, fmt.Sprintf("touch core.backup.gz.{part-1,incomplete}; sh %q core %q .", script, c.CoreConfig.Data))
+	ok(t, "restore", filepath.Join(dir, "core.backup.gz"))
+	if left, err := os.ReadDir(dir); err != nil || len(left) != 1 {
+		t.Errorf("the directory has %v, %v; want only the backup", left, err)
 	}
 }
