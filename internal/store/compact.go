@@ -16,7 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
 
-// ErrValueFile says that [Store.Compact] had to leave a file on the disk, usually a damaged one. [Store.Rewrite] removes that file.
+// ErrValueFile says that [Store.Compact] had to leave a file on the disk. [Store.Rewrite] removes that file.
 var ErrValueFile = badgerdb.ErrValueFile
 
 // Selection says what a compaction takes off the disk.
@@ -44,7 +44,11 @@ func (s *Store) Compact(ctx context.Context, selected Selection, rest func(worke
 			return err
 		}
 		defer func() { err = errors.Join(err, s.space.compacted(err == nil)) }()
-		c := &compaction{store: s, db: s.db(), selected: selected, owners: badgerdb.Owners{}, rest: rest}
+		c := &compaction{store: s, db: s.db(), selected: selected, owners: badgerdb.Owners{}, rest: rest, neighbours: neighbourBytes}
+		if err := c.run(ctx); !errors.Is(err, session.ErrCorrupt) {
+			return err
+		}
+		c.drop, c.last, c.neighbours = nil, nil, 0 // a damaged record cannot be written again, so no range may include it
 		return c.run(ctx)
 	})
 }
@@ -78,6 +82,7 @@ type compaction struct {
 	rest     func(time.Duration) time.Duration
 
 	resumed    time.Time       // when the last pause ended
+	neighbours int64           // see neighbourBytes
 	drop       *badgerdb.Drop  // is being collected; nil if it has no range yet
 	last       []byte          // the prefix that was looked at last
 	owners     badgerdb.Owners // of all that was selected so far
@@ -156,9 +161,9 @@ func (c *compaction) take(ctx context.Context, removed []kv.Removed) error {
 		}
 		return nil
 	}
-	neighbours := int64(neighbourBytes)
+	neighbours := c.neighbours
 	if c.store.HasLongView() {
-		neighbours = neighbourBytesKept
+		neighbours = min(neighbours, neighbourBytesKept)
 	}
 	for _, one := range removed {
 		if one.Owner != "" {

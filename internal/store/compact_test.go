@@ -206,31 +206,62 @@ func TestCompactionNeedsFixedRoom(t *testing.T) {
 	c.compare()
 }
 
-func TestDamagedValueFileNeedsARewrite(t *testing.T) {
+func TestDamagedValueCostsOneRecord(t *testing.T) {
+	t.Parallel()
+	for name, damage := range map[string]struct{ in, with string }{
+		"erased value": {"secretsecret", "S"}, "live value": {"besidebeside", "B"}, "zeros": {"besidebeside", strings.Repeat("\x00", 600)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			dir, key := t.TempDir(), []byte("ann-beside")
+			c := openCompacted(t, dir, "", map[string]string{})
+			c.confide()
+			c.set(map[string]string{string(key): strings.Repeat("beside", 200)})
+			c.fill(12)
+			c.stop()
+			path := filepath.Join(dir, "db", "000001.vlog")
+			content, err := os.ReadFile(path)
+			noError(t, err)
+			c = openCompacted(t, dir, "", c.want)
+			c.erase()
+			file, err := os.OpenFile(path, os.O_WRONLY, 0)
+			noError(t, err)
+			_, err = file.WriteAt([]byte(damage.with), int64(bytes.Index(content, []byte(damage.in))))
+			noError(t, errors.Join(err, file.Close()))
+			noError(t, c.Compact(t.Context(), ofOwners{"ann"}, noRest))
+			c.wantSecret(dir, false)
+			if _, err := os.Stat(path); !errors.Is(err, os.ErrNotExist) {
+				t.Errorf("the damaged file is still there: %v", err)
+			}
+			err = c.View(func(r session.Reader) error { _, err := r.Get(key); return err })
+			if errors.Is(err, session.ErrCorrupt) == (name == "erased value") {
+				t.Errorf("the live record reads with %v", err)
+			}
+			c.set(map[string]string{string(key): ""})
+			c.compare()
+		})
+	}
+}
+
+func TestRewriteWaitsForLongViews(t *testing.T) {
+	t.Parallel()
+	c := openCompacted(t, t.TempDir(), "", map[string]string{})
+	if err := c.LongView(func() error { return c.Rewrite(t.Context(), noRest) }); !errors.Is(err, store.ErrLongView) {
+		t.Fatalf("got %v, want ErrLongView", err)
+	}
+}
+
+func TestManifestRecordThatEndsInZeros(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	c := openCompacted(t, dir, "", map[string]string{})
 	c.confide()
-	c.fill(12)
 	c.stop()
-	path := filepath.Join(dir, "db", "000001.vlog")
-	content, err := os.ReadFile(path)
+	file, err := os.OpenFile(filepath.Join(dir, "db", "MANIFEST"), os.O_WRONLY|os.O_APPEND, 0)
 	noError(t, err)
-	c = openCompacted(t, dir, "", c.want)
-	c.erase()
-	file, err := os.OpenFile(path, os.O_WRONLY, 0)
-	noError(t, err)
-	_, err = file.WriteAt([]byte("S"), int64(bytes.Index(content, []byte("secretsecret"))))
+	_, err = file.Write([]byte{0, 0, 0, 6, 0xde, 0xad, 0xbe, 0xef, 0x0a, 4, 0, 0, 0, 0})
 	noError(t, errors.Join(err, file.Close()))
-	if err := c.Compact(t.Context(), ofOwners{"ann"}, noRest); !errors.Is(err, store.ErrValueFile) {
-		t.Fatalf("got %v, want ErrValueFile", err)
-	}
-	if err := c.LongView(func() error { return c.Rewrite(t.Context(), noRest) }); !errors.Is(err, store.ErrLongView) {
-		t.Fatalf("got %v, want ErrLongView", err)
-	}
-	noError(t, c.Rewrite(t.Context(), noRest))
-	c.wantSecret(dir, false)
-	c.compare()
+	openCompacted(t, dir, "", c.want).compare()
 }
 
 // An open scan keeps Badger's write-ahead file, which a start after a crash replays.

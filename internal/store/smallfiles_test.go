@@ -91,7 +91,7 @@ func TestRestartsLeaveFewFiles(t *testing.T) {
 	}
 }
 
-// Merging reads a file up to its first bad entry and then deletes it. So a damaged file must be left out.
+// Badger reads a file up to its first bad entry and then deletes it.
 func TestMergingKeepsWhatLiesBehindDamage(t *testing.T) {
 	t.Parallel()
 	const header, records, runs = 20, 3, 20

@@ -49,9 +49,7 @@ func (s *Store) collect(ctx context.Context) {
 		if s.db().Check().Await(ctx) != nil || s.upkeep.enter(ctx) != nil {
 			return
 		}
-		if db := s.db(); db.Collects() {
-			db.CollectAll(ctx, func(file badgerdb.ValueFile) error { return s.rewriteValues(ctx, file) })
-		}
+		s.db().CollectAll(ctx, func(file badgerdb.ValueFile) error { return s.rewriteValues(ctx, file) })
 		s.holdBallast()
 		s.upkeep.leave()
 	}

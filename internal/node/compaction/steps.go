@@ -87,7 +87,7 @@ func (c *Compactor) eraseFiles(ctx context.Context, notes []purge.Note) error {
 	return cmp.Or(failed, ctx.Err())
 }
 
-// compactStore copies the whole store if damage is in the way: a copy leaves damaged files behind.
+// compactStore copies the whole store as a last resort, if a record that the compaction itself must read is damaged.
 func (c *Compactor) compactStore(ctx context.Context, selected selection, rest func(time.Duration) time.Duration) error {
 	s := c.opt.Store
 	emptied := errors.Join(s.Update(ctx, store.Erase, purge.EmptyEvidence), c.dropSearch(ctx, selected.notes))

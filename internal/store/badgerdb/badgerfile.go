@@ -10,7 +10,6 @@ import (
 	"math"
 	"os"
 	"runtime/debug"
-	"slices"
 
 	"github.com/dgraph-io/badger/v4/pb"
 	"github.com/dgraph-io/badger/v4/y"
@@ -105,22 +104,23 @@ func walkLog(b []byte, at int) logEnd {
 		at = next
 	}
 	if rest := b[at:]; !allZero(rest[:min(len(rest), entryHeaderMax)]) {
-		end.later = laterEntry(rest, searchBytes)
+		_, e := nextEntry(rest, searchBytes)
+		end.later = e.version()
 	}
 	return end
 }
 
-// laterEntry looks for a good entry within so many bytes behind the damaged one at the start of b.
-func laterEntry(b []byte, within int) uint64 {
+// nextEntry looks for a good entry within so many bytes behind the damaged one at the start of b. at is 0 if there is none.
+func nextEntry(b []byte, within int) (at int, e logEntry) {
 	for at := 1; at < min(len(b), within); at++ {
 		if b[at] == 0 && allZero(b[at:min(len(b), at+entryHeaderMax)]) {
 			continue
 		}
 		if e, ok := decodeEntry(b[at:]); ok && len(e.key) > versionBytes {
-			return e.version()
+			return at, e
 		}
 	}
-	return 0
+	return 0, logEntry{}
 }
 
 // logEntry is one entry of a log file.
@@ -259,48 +259,6 @@ func plainHeader(b []byte) error {
 		return errors.New("the header names an encryption key")
 	}
 	return nil
-}
-
-// ErrValueFile says that a file of the value log cannot be collected. If the file is damaged, Badger's collector would stop
-// reading at the damage, and delete the file.
-var ErrValueFile = errors.New("a value log file cannot be collected")
-
-// eachValue visits the entries of a value log file. An entry is valid only during its visit.
-func eachValue(path string, visit func(logEntry)) error {
-	return mapped(path, func(b []byte) error {
-		if err := plainHeader(b); err != nil || len(b) == 0 {
-			return err
-		}
-		for at := logHeaderBytes; at < len(b); {
-			e, ok := decodeEntry(b[at:])
-			if !ok || len(e.key) <= versionBytes {
-				return zerosFrom(path, int64(at))
-			}
-			visit(e)
-			at += e.size
-		}
-		return nil
-	})
-}
-
-// zerosFrom returns [ErrValueFile] unless the rest of a file is zeros. It uses no map: on tmpfs that would fill the holes.
-func zerosFrom(path string, from int64) error {
-	for at := from; ; at += searchBytes {
-		part, err := readPart(path, at, searchBytes)
-		if err != nil || len(part) == 0 {
-			return err
-		}
-		if !allZero(part) {
-			return fmt.Errorf("%w: %s is damaged at %d", ErrValueFile, path, from)
-		}
-	}
-}
-
-// keysOf lists the keys of a value log file that is not written any more, sorted and each once.
-func keysOf(path string) (keys [][]byte, err error) {
-	err = eachValue(path, func(e logEntry) { keys = append(keys, bytes.Clone(unversioned(e.key))) })
-	slices.SortFunc(keys, bytes.Compare)
-	return slices.CompactFunc(keys, bytes.Equal), err
 }
 
 func allZero(b []byte) bool { return bytes.Count(b, []byte{0}) == len(b) }

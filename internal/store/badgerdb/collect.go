@@ -18,9 +18,6 @@ import (
 // rest is moved out of it.
 const collectRatio = 0.5
 
-// Collects reports whether [DB.CollectAll] may run. It may not if it is switched off, or if a value log file is damaged.
-func (db *DB) Collects() bool { return db.collects }
-
 // Collected returns how many value log files were rewritten.
 func (db *DB) Collected() uint64 { return db.collected.Load() }
 

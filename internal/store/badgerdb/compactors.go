@@ -34,11 +34,14 @@ func tryCompactor(db *badger.DB) error {
 }
 
 // startCompactors starts the compactors of a Badger that was opened without any. stop must be called before Badger is closed.
+//
+// Compactor 0 is left out. It alone merges level 0 into itself, after which Badger sorts that level by key instead of by age.
+// A value that the collector has moved keeps its version, so the pointer into the deleted file could then win.
 func startCompactors(db *badger.DB) (stop func()) {
 	levels := levelsOf(db).UnsafePointer()
 	closer := z.NewCloser(compactors)
 	for id := range compactors {
-		go runCompactor(levels, firstCompactor()+id, closer)
+		go runCompactor(levels, 1+id, closer)
 	}
 	return closer.SignalAndWait
 }

@@ -51,7 +51,6 @@ type DB struct {
 	diskBytes uint64 // the size of the file system
 	examined  atomic.Uint64
 
-	collects      bool
 	collected     atomic.Uint64
 	hasSmallFiles bool // that are marked for the collector
 	preparedFile  int  // number of the value log file that Badger may rewrite; owned by the collector
@@ -78,21 +77,20 @@ func (db *DB) open() error {
 		return err
 	}
 	suspect := filepath.Join(db.cfg.Dir, suspectFile)
-	found, err := probe(db.cfg.path(), disk.Exists(suspect), db.cfg.Log)
+	unverified, err := probe(db.cfg.path(), disk.Exists(suspect), db.cfg.Log)
 	if err != nil {
 		return err
 	}
 	if err := disk.RemoveIfThere(suspect); err != nil {
 		return err
 	}
-	db.collects = db.cfg.Collect && !found.damagedLog
-	if db.hasSmallFiles, err = prepareDiscards(db.cfg.path(), db.collects); err != nil { // the next start tries again
+	if db.hasSmallFiles, err = prepareDiscards(db.cfg.path(), db.cfg.Collect); err != nil { // the next start tries again
 		db.cfg.Log.Warn("some value log files cannot be collected", slog.Any("error", err))
 	}
 	if db.diskBytes, err = disk.TotalBytes(db.cfg.Dir); err != nil {
 		return err
 	}
-	return db.start(found.unverified)
+	return db.start(unverified)
 }
 
 // filesToOpen are those that Badger makes when it is opened.

@@ -58,6 +58,9 @@
 //  10. Small files (smallfiles.go). Badger begins a value log file at each start and keeps all of them open. This package
 //     edits Badger's statistics so that the collector merges them. Test: store.TestRestartsLeaveFewFiles.
 //
+//  11. Unreadable values (valuefile.go). Badger's collector would lose all values behind an unreadable one. This package
+//     overwrites that one first. Test: store.TestDamagedValueCostsOneRecord.
+//
 // Three precautions stay in package store, because they are part of its own reads and writes: it recovers from
 // Badger's panics, it reads values without Badger's prefetching, and it locks the directory itself.
 package badgerdb

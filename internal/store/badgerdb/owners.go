@@ -47,7 +47,7 @@ type ValueSearch struct {
 // ValueFiles returns the numbers of the value log's files, rising. Badger writes to the last one.
 func (db *DB) ValueFiles() ([]int, error) { return valueFiles(db.cfg.path()) }
 
-// InFinished searches a file to which Badger no longer writes. It returns [ErrValueFile] if the file is damaged.
+// InFinished searches a file to which Badger no longer writes.
 func (s ValueSearch) InFinished(id int) (bool, error) {
 	hashes, err := s.index(id)
 	for hash := range slices.Chunk(hashes, 8) {

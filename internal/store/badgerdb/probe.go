@@ -1,6 +1,8 @@
 package badgerdb
 
 import (
+	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -15,12 +17,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/store/disk"
 )
-
-// findings is what is known of the files before Badger is started.
-type findings struct {
-	damagedLog bool            // the newest value log file is damaged within
-	unverified map[uint64]bool // tables whose blocks are left to [TableCheck]
-}
 
 // probe looks for damage in Badger's directory that Badger itself would not
 // report. Badger v4.9.6
@@ -41,8 +37,8 @@ type findings struct {
 // tells; and value log files, whose entries are verified one by one when read.
 //
 // What probe reads does not grow with the store, but for the indexes of the tables. With
-// allTables it verifies every block of every table, however large they are.
-func probe(dir string, allTables bool, log *slog.Logger) (f findings, err error) {
+// allTables it verifies every block of every table, however large they are. It returns the tables that are left to [TableCheck].
+func probe(dir string, allTables bool, log *slog.Logger) (unverified map[uint64]bool, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = disk.Damaged(dir, fmt.Errorf("reading panicked: %v", cause))
@@ -53,27 +49,27 @@ func probe(dir string, allTables bool, log *slog.Logger) (f findings, err error)
 		names, err = removeStrayIndexes(dir, names)
 	}
 	if err != nil {
-		return f, err
+		return nil, err
 	}
 	if err := openable(dir, names); err != nil || len(names) == 0 {
-		return f, err
+		return nil, err
 	}
 	if names, err = dropEmpty(dir, names, log); err != nil {
-		return f, err
+		return nil, err
 	}
 	var durable uint64
-	durable, f.unverified, err = probeTables(dir, names, allTables, log)
+	durable, unverified, err = probeTables(dir, names, allTables, log)
 	if err != nil {
-		return f, err
+		return nil, err
 	}
 	durable, value, err := probeMemtables(dir, names, durable)
 	if err != nil {
-		return f, err
+		return nil, err
 	}
-	if f.damagedLog, err = probeValues(dir, names, durable, value, log); err != nil {
-		return f, err
+	if err := probeValues(dir, names, durable, value); err != nil {
+		return nil, err
 	}
-	return f, errors.Join(probeDiscard(dir), probeRegistry(dir))
+	return unverified, errors.Join(probeDiscard(dir), probeRegistry(dir))
 }
 
 // spareDescriptors are what Badger needs beside those of the files that are there.
@@ -195,6 +191,9 @@ func probeTables(dir string, names []string, all bool, log *slog.Logger) (versio
 // readManifest replays the manifest. A crash can tear its last record; a
 // damaged length looks the same, but then some other length fits the checksum.
 func readManifest(path string, log *slog.Logger) (badger.Manifest, error) {
+	if err := dropUnwrittenRecord(path); err != nil {
+		return badger.Manifest{}, err
+	}
 	file, err := os.Open(path)
 	if err != nil {
 		return badger.Manifest{}, err
@@ -216,6 +215,24 @@ func readManifest(path string, log *slog.Logger) (badger.Manifest, error) {
 		return badger.Manifest{}, errors.New("a record has the wrong length")
 	}
 	return manifest, nil
+}
+
+// dropUnwrittenRecord cuts off the last record of a manifest if a power cut has left its length, and zeros in place of its
+// end. Badger acts on a record only after it is synced. No whole record ends with zeros, which Protobuf leaves out.
+func dropUnwrittenRecord(path string) error {
+	const head = 8 // of the file; and of a record: length, checksum
+	b, err := os.ReadFile(path)
+	for at := head; err == nil && at+head < len(b); {
+		size, rest := uint64(binary.BigEndian.Uint32(b[at:])), b[at+head:]
+		if size >= uint64(len(rest)) {
+			if at > head && bytes.HasSuffix(rest, []byte{0, 0}) && tornRecord(b[at:]) {
+				return cutOff(path, int64(at))
+			}
+			break
+		}
+		at += head + int(size)
+	}
+	return err
 }
 
 // probeMemtables checks that the write-ahead files follow one another without a
@@ -245,30 +262,31 @@ func probeMemtables(dir string, names []string, version uint64) (_ uint64, value
 
 // probeValues looks at the newest value log file, the only one that Badger reads whole and cuts off behind its last
 // good entry. Badger is kept from that by an empty next file, which it takes for the newest:
-//   - if good entries of durable commits lie behind a damaged one. damagedLog is true then.
+//   - if good entries of durable commits lie behind an unreadable one. That is no proof of damage, because the collector
+//     appends values under their old versions, and a power cut can tear those. A read reports a value that is lost.
 //   - if the file is large. After a crash its end is found from known, an entry of a durable commit, and it is cut off here.
-func probeValues(dir string, names []string, durable uint64, known valueAt, log *slog.Logger) (damagedLog bool, err error) {
+func probeValues(dir string, names []string, durable uint64, known valueAt) error {
 	ids, err := numbered(dir, names, ".vlog")
 	if err != nil {
-		return false, err
+		return err
 	}
 	for _, id := range ids {
 		path := valuePath(dir, id)
 		if err := headerIsPlain(path); err != nil {
-			return false, disk.Damaged(path, err)
+			return disk.Damaged(path, err)
 		}
 	}
 	if len(ids) == 0 {
-		return false, nil
+		return nil
 	}
 	newest := ids[len(ids)-1]
 	path := valuePath(dir, newest)
 	closed, err := largeAndClosed(path)
 	if err != nil {
-		return false, disk.Damaged(path, err)
+		return disk.Damaged(path, err)
 	}
 	if closed {
-		return false, beginValueFile(dir, newest+1)
+		return beginValueFile(dir, newest+1)
 	}
 	if known.file != newest {
 		known.offset = logHeaderBytes
@@ -276,18 +294,16 @@ func probeValues(dir string, names []string, durable uint64, known valueAt, log 
 	end, err := walkFile(path, known.offset)
 	switch {
 	case err != nil:
-		return false, disk.Damaged(path, err)
+		return disk.Damaged(path, err)
 	case end.later != 0 && end.later <= durable: // else it is whole, or torn within what was never acknowledged
-		log.Error("value log file is damaged; records in it will be refused", slog.String("file", path),
-			slog.Int("offset", end.offset))
-		return true, beginValueFile(dir, newest+1)
+		return beginValueFile(dir, newest+1)
 	case end.offset < smallFileBytes:
-		return false, nil
+		return nil
 	}
 	if err := cutOff(path, int64(end.offset)); err != nil {
-		return false, fmt.Errorf("end value log file: %w", err)
+		return fmt.Errorf("end value log file: %w", err)
 	}
-	return false, beginValueFile(dir, newest+1)
+	return beginValueFile(dir, newest+1)
 }
 
 // largeAndClosed reports whether a value log file is large, and was cut to its content. A file that is being written

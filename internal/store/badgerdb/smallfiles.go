@@ -21,7 +21,7 @@ func markSmallFiles(dir string, stats discards) (marked bool, err error) {
 		return false, err
 	}
 	for _, id := range small[:min(len(small), mergeMax)] {
-		if _, err := keysOf(valuePath(dir, id)); err == nil { // a damaged file stays, and must not hold up the others
+		if _, err := keysOf(valuePath(dir, id)); err == nil { // a file that cannot be read stays, and must not hold up the others
 			stats[id], marked = firstMark, true
 		}
 	}

@@ -41,7 +41,7 @@ var (
 
 // These tests compute for long under the race detector. `make race` leaves them to `make test FULL=1`; a plain run has them too.
 var slowUnderRace = []string{"TestTextThatTakesLongToMerge", "TestListCostIgnoresHistory", "TestDumpsLikeRedis", "TestDrawnScriptsLikeRedis",
-	"TestMemoryLimit", "TestStreamGarbage", "TestFillOnFullDisk", "TestFillWithoutRoomForTables", "TestDamagedValueFileNeedsARewrite",
+	"TestMemoryLimit", "TestStreamGarbage", "TestFillOnFullDisk", "TestFillWithoutRoomForTables", "TestDamagedValueCostsOneRecord",
 	"TestEveryTestOfTheRepositoryRunsOnce"}
 
 // The one cluster that `make race` runs under the detector.
