@@ -82,7 +82,7 @@ func (c CoreConfig) Validate() error {
 
 // CoreInput is the closed set of what can happen to a [Core]: [Advanced],
 // [Replaced], [FrameSeen], [AttachAsked], [Read], [ChainsFound],
-// [Fence], [Elected], [CutOff], [InPlace], [Received] and [Wake]. Attach never comes as
+// [Fence], [Elected], [CutOff], [InPlace], [Fill], [Received] and [Wake]. Attach never comes as
 // Received: the driver looks the store up and gives AttachAsked.
 type CoreInput interface{ isCoreInput() }
 
@@ -208,8 +208,9 @@ type (
 //
 // Invariant, per attachment: credited <= sent <= credited + window.
 type Core struct {
-	cfg CoreConfig
-	rng *rand.Rand
+	fill Fill // the last such input
+	cfg  CoreConfig
+	rng  *rand.Rand
 
 	feeds      map[Feed]*coreFeed
 	spaces     map[string][]*attachment // who takes a space, ascending by node, but for:
@@ -286,6 +287,8 @@ func (c *Core) apply(at Instant, in CoreInput, out *CoreOutput) error {
 		c.fenced[in.Origin] = true
 	case Elected:
 		c.tellAll(at, in.Partition+1, out)
+	case Fill:
+		c.setFill(at, in, out)
 	case InPlace:
 		c.setInPlace(at, in.Is, out)
 	case CutOff:

@@ -147,7 +147,7 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 	answer := Attached{
 		Request: m.Request, Attachment: a.id, Store: c.cfg.Node, Incarnation: c.cfg.Incarnation,
 		Stores: c.cfg.Stores, StoresRequired: c.cfg.StoresRequired, Partitions: c.cfg.Partitions,
-		Quiet: a.quiet, Packs: c.cfg.Packs, Retention: min(c.cfg.Retention, MaxHistory), InPlace: c.cfg.InPlace,
+		Quiet: a.quiet, Packs: c.cfg.Packs, Retention: min(c.cfg.Retention, MaxHistory), InPlace: c.cfg.InPlace, Fill: c.fill,
 	}
 	room, feeds := MaxMessageBytes-4<<10, 2*c.cfg.Limits.Of(limits.FeedsPerAttach, MaxFeedsPerAttach)
 	for _, s := range m.Spaces {

@@ -49,6 +49,7 @@ type downlink struct {
 	partitions int           // op streams of the cluster
 	cutOff     bool          // the core node has said that it is, see [CutOff]
 	inPlace    bool          // what the core node said last, see [InPlace]
+	fill       Fill          // likewise
 }
 
 func (d *downlink) deadlines(w *earliest, e *Edge) {
@@ -286,8 +287,8 @@ func (e *Edge) attached(at Instant, m Attached, out *EdgeOutput) error {
 	behind := e.behind(m)
 	out.fact(AttachGranted{Core: d.peer, Attachment: m.Attachment, Stores: m.Stores, Required: m.StoresRequired,
 		Partitions: m.Partitions, Behind: behind, Unshown: e.unshown(m),
-		Unlisted: m.Unlisted, Retention: m.Retention, InPlace: m.InPlace})
-	d.inPlace = m.InPlace
+		Unlisted: m.Unlisted, Retention: m.Retention, InPlace: m.InPlace, Fill: m.Fill})
+	d.inPlace, d.fill = m.InPlace, m.Fill
 	known := e.present(m.Store, m.Incarnation, out)
 	e.confirmAnew(out)
 	for _, s := range m.Spaces {
@@ -493,6 +494,7 @@ func (e *Edge) heartbeat(at Instant, m Heartbeat, out *EdgeOutput) {
 		e.lose(at, "written elsewhere", out)
 	default:
 		d.heard = at
+		e.hearFill(at, m.Fill, out)
 	}
 }
 

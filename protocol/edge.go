@@ -263,6 +263,7 @@ type (
 		Nonce     uint64
 		Unsettled *[]Unsettled
 		Packer    string
+		GiveUp    bool // messages that the edge has dropped go up as lost ops
 	}
 	// AskSubject asks for the last message on the feed's subject.
 	AskSubject struct {

@@ -112,6 +112,7 @@ func (m *Attached) fields(c *wire.Codec) {
 	c.Bool(11, &m.Packs)
 	c.Millis(12, &m.Retention, MaxHistory)
 	c.Bool(13, &m.InPlace)
+	wire.Uint(c, 14, &m.Fill, math.MaxUint8)
 }
 
 func (s *SpaceState) fields(c *wire.Codec) {
@@ -177,6 +178,7 @@ func (m *Heartbeat) fields(c *wire.Codec) {
 	wire.Uint(c, 4, &m.Elected, MaxCount)
 	c.Bool(5, &m.CutOff)
 	c.Bool(6, &m.InPlace)
+	wire.Uint(c, 7, &m.Fill, math.MaxUint8)
 }
 
 func (m *Detach) fields(c *wire.Codec) { c.Fixed64(1, &m.Attachment) }
@@ -236,6 +238,8 @@ func (m *NodeReport) fields(c *wire.Codec) {
 	wire.Uint(c, 11, &m.Files, MaxSeq)
 	c.Bytes(12, &m.Erasures, maxErasuresBytes)
 	c.Bool(13, &m.Removes)
+	wire.Text(c, 14, &m.Spaces, maxSpacesBytes)
+	c.Bool(15, &m.Behind)
 }
 
 // fileFields are the first three of a message about a file.
@@ -257,12 +261,15 @@ func (m *FileHeld) fields(c *wire.Codec) {
 	wire.Uint(c, 4, &m.Held, MaxFileBytes)
 	wire.Uint(c, 5, &m.Cores, MaxCount)
 	c.Bool(6, &m.Full)
+	c.Bool(7, &m.Frees)
 }
 
 func (m *FileAsk) fields(c *wire.Codec) {
 	fileFields(c, &m.File)
 	wire.Uint(c, 4, &m.At, MaxFileBytes)
 	wire.Uint(c, 5, &m.Most, MaxFilePart)
+	wire.Uint(c, 6, &m.Ops, MaxSeq)
+	c.Millis(7, &m.Ago, MaxHistory)
 }
 
 func (m *FileListAsk) fields(c *wire.Codec) { wire.Text(c, 1, &m.After, MaxNameBytes) }

@@ -3,6 +3,7 @@ package protocol
 import (
 	"cmp"
 	"strings"
+	"time"
 )
 
 // File names a file of a session: its content, by its hash.
@@ -27,6 +28,7 @@ type FileHeld struct {
 	Held  uint64
 	Cores int  // core nodes that are known to hold all of it
 	Full  bool // there is no room for more
+	Frees bool // the answer to a [FileAsk] with Ops
 }
 
 // FileAsk asks a core node for a part of a file.
@@ -34,6 +36,10 @@ type FileAsk struct {
 	File
 	At   uint64
 	Most int // bytes, at least 1
+	// With Ops the question is instead whether the edge may free what was replaced in the file's session so long Ago.
+	// Ops is how many ops of that session the edge has.
+	Ops uint64
+	Ago time.Duration
 }
 
 // FileListAsk asks another core node which files it has. The answer is a [FileList].

@@ -87,6 +87,7 @@ type Attached struct {
 	Packs          bool          // the core node packs the frames of edges: see [Pack]
 	Retention      time.Duration // after which replaced values are freed; zero: never
 	InPlace        bool          // see [InPlace]
+	Fill           Fill
 }
 
 // SpaceState is what a core store holds of a space.
@@ -136,8 +137,9 @@ type Heartbeat struct {
 	Elected int
 	// CutOff says that the core node reaches too few of the others, see [CutOff].
 	CutOff bool
-	// InPlace is as in [Attached].
+	// InPlace and Fill are as in [Attached].
 	InPlace bool
+	Fill    Fill
 }
 
 // Want asks whoever holds the feed to send it up again from a number.

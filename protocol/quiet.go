@@ -28,7 +28,7 @@ func (c *Core) greet(at Instant, id uint64, out *CoreOutput) {
 }
 
 func (c *Core) heartbeat(a *attachment) Heartbeat {
-	return Heartbeat{Attachment: a.id, N: a.deliveries.Sent(), Written: a.written, CutOff: c.cutOff, InPlace: c.cfg.InPlace}
+	return Heartbeat{Attachment: a.id, N: a.deliveries.Sent(), Written: a.written, CutOff: c.cutOff, InPlace: c.cfg.InPlace, Fill: c.fill}
 }
 
 // checkBy has attachments be looked at no later than at t.

@@ -3,7 +3,7 @@ package protocol
 import "cmp"
 
 // NodeReport tells the core nodes how an edge is. It passes by both machines. A core node sends one with
-// only Node to ask that edge for its whole statement about erasures.
+// only Node to ask that edge for its whole statement about erasures, or with Core too to ask for a report.
 // Times are milliseconds since 1970.
 type NodeReport struct {
 	Node         string
@@ -21,10 +21,16 @@ type NodeReport struct {
 	Erasures []byte
 	// Removes says that the edge applies removals within a session; see [InPlace].
 	Removes bool
+	// Spaces names the spaces that the edge can write to while it is cut off, separated by commas; empty: any space.
+	Spaces string
+	Behind bool // ops are still on their way to the edge
 }
 
 // maxErasuresBytes bounds [NodeReport.Erasures].
 const maxErasuresBytes = 32 << 10
+
+// maxSpacesBytes bounds [NodeReport.Spaces].
+const maxSpacesBytes = 16 << 10
 
 // RolloutUse says which version of a rollout the applications of an edge use, and what they said of it.
 type RolloutUse struct {
@@ -47,7 +53,8 @@ func checkNodeReport(m NodeReport) error {
 	for _, d := range m.Degraded {
 		err = cmp.Or(err, name(d.Name, "mode"))
 	}
-	err = cmp.Or(err, most(len(m.Rollouts), MaxRollouts, "rollouts"), most(len(m.Erasures), maxErasuresBytes, "bytes about erasures"))
+	err = cmp.Or(err, most(len(m.Rollouts), MaxRollouts, "rollouts"), most(len(m.Erasures), maxErasuresBytes, "bytes about erasures"),
+		most(len(m.Spaces), maxSpacesBytes, "bytes of spaces"))
 	for _, u := range m.Rollouts {
 		err = cmp.Or(err, name(u.Space, "space"), name(u.Session, "session"), need(len(u.Version) <= MaxNameBytes, "version of a rollout"),
 			need(len(u.Refused) <= MaxNameBytes, "refused version"), need(len(u.Why) <= MaxNameBytes, "why a version was refused"))

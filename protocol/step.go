@@ -87,6 +87,7 @@ type (
 		Unlisted                     int
 		Retention                    time.Duration
 		InPlace                      bool
+		Fill                         Fill
 	}
 	// AttachFailed says that a core node did not answer or refused. The driver
 	// may try another one with LinkUp.

@@ -34,6 +34,9 @@ type upFeed struct {
 	nonce    uint64
 	rewound  Instant // when the last resend began
 
+	dropped Instant    // since when the core needs an op whose content is not here; zero: it needs none
+	reached vclock.Seq // how far our own tries have brought the feed since then
+
 	phase    phase
 	attempt  uint64
 	overdue  uint64     // the attempt before, if it was a publish that was not answered in time
@@ -135,7 +138,7 @@ func (f *upFeed) mustHold() {
 // forget drops what only holds for a connection.
 func (f *upFeed) forget() {
 	f.phase, f.expected, f.hold, f.failures, f.asked, f.doubts = idle, false, 0, 0, 0, 0
-	f.upheld, f.overdue, f.ended, f.behind = 0, 0, 0, FeedSeq{}
+	f.upheld, f.overdue, f.ended, f.behind, f.dropped = 0, 0, 0, FeedSeq{}, 0
 }
 
 func (f *upFeed) mark(h Head, l *limits.Set) {

@@ -254,7 +254,7 @@ func (e *Edge) begin(at Instant, f *upFeed, out *EdgeOutput) {
 	p := Publish{Feed: f.Feed, Attempt: f.attempt, From: f.next, Expect: f.expect,
 		// The store may hold more already than we were told.
 		Through: f.head.Seq, MaxOps: int(min(MaxFrameOps, f.head.Seq-f.next+1)), MaxBytes: e.frame,
-		Unsettled: e.unsettledBeside(f), Packer: e.packer(f)}
+		Unsettled: e.unsettledBeside(f), Packer: e.packer(f), GiveUp: e.givesUpHistory(at, f)}
 	f.packed = p.Packer != ""
 	if f.next <= f.renewed {
 		p.Nonce = f.nonce
@@ -276,7 +276,10 @@ func (e *Edge) published(at Instant, in Published, out *EdgeOutput) error {
 	took := time.Duration(at - f.sent)
 	e.measure(took)
 	e.frame = nextBudget(e.frame, took) // on a thin link a big one would hold up all behind it
-	f.failures, f.overdue = 0, 0
+	f.failures, f.overdue, f.reached = 0, 0, in.Head.Seq
+	if in.Head.Seq >= f.through {
+		f.dropped = 0
+	}
 	if in.Head.Seq < f.through { // the frame was full, so waiting gains nothing
 		f.pace = pace{}
 	}
@@ -314,6 +317,12 @@ func (e *Edge) publishFailed(at Instant, in PublishFailed, out *EdgeOutput) {
 	}
 	e.touched = f
 	e.unsettled(at, f, in.Kind, out)
+	if in.Kind == LeftOut {
+		f.hold = min(f.hold, at.Later(e.cfg.AskEvery))
+		if f.dropped == 0 {
+			f.dropped, f.reached = at, f.flight-1
+		}
+	}
 	if in.Kind == LeftOut && f.own { // the op came from the core, so receipts may end the need to send it
 		out.send(ToAllCores, "", HeadsAsk{Node: e.cfg.Node, Feeds: []Feed{f.Feed}})
 	}

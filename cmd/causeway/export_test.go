@@ -44,6 +44,7 @@ func TestExportWhenHistoryIsNeeded(t *testing.T) {
 	e2etest.CopyTo(t, c.CoreConfig.Data, backup)
 	c.StartCore()
 	e2etest.Await(t, "the edge to say that it is stuck", func() bool { return e2etest.StatusOf(t, stuck.URL).InMode("history_needed") })
+	stuck.Cut(false) // before it gives the message up
 	say("kept", "after the restore")
 	say("new", "after the restore")
 

@@ -65,3 +65,30 @@ func (h Outlined) Put(tx Tx, space, session string) error {
 	}
 	return tx.Put(outlinedKey(space, session), binary.AppendUvarint(binary.AppendUvarint(nil, h.Through), h.Fetched))
 }
+
+// Confirmed records when an edge first saw that the core has all ops of a session. The zero value stands for never.
+type Confirmed struct {
+	Slots uint64 // how many ops those were
+	At    uint64 // in milliseconds since 1970
+}
+
+func confirmedKey(space, session string) []byte { return NamedKey(space, session, recOutlined, "c") }
+
+func ConfirmedAt(r Reader, space, session string) (Confirmed, error) {
+	key := confirmedKey(space, session)
+	b, err := r.Get(key)
+	if err != nil || b == nil {
+		return Confirmed{}, err
+	}
+	p := Unpacker{Rest: b}
+	c := Confirmed{Slots: p.Uint(), At: p.Uint()}
+	return c, p.End(key)
+}
+
+// Put stores c, unless the session is gone.
+func (c Confirmed) Put(tx Tx, space, session string) error {
+	if m, err := HeadAt(tx, space, session); err != nil || m == nil || m.Gone() {
+		return err
+	}
+	return tx.Put(confirmedKey(space, session), binary.AppendUvarint(binary.AppendUvarint(nil, c.Slots), c.At))
+}

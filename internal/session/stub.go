@@ -182,18 +182,14 @@ func stubNamed(r Reader, space, session string, hash []byte) (*Stub, int, error)
 }
 
 // lack is the error for a reader who needs more than the stub has. It names the first op that is still to be fetched. If
-// there is none, the repair of a damaged gap has brought the ops, and the session has to be rebuilt.
+// there is none, the repair of a damaged gap has brought the ops, or the core has lost them. The session then has to be rebuilt.
 func (s *Stub) lack(r Reader, space, session string) error {
 	if err := NotInGaps(r, space, s.Dots()); err != nil {
 		return err
 	}
 	for i := range s.Rows {
-		_, rec, err := OutlineAt(r, space, s.Dot(i))
-		if err != nil {
+		if _, _, err := OutlineAt(r, space, s.Dot(i)); err != nil {
 			return err
-		}
-		if rec.Fold != nil { // the core has forgotten the session, and the erasure is on its way
-			return AwayError(space, s.Dot(i))
 		}
 	}
 	return MissingError(LogKey(space, session, s.Rows[0].Slot))

@@ -51,6 +51,9 @@ func PublishFrame(r session.Reader, p protocol.Publish) (*protocol.Frame, error)
 		return nil, err
 	}
 	f, err := c.frame(r, math.MaxUint64, &Budget{Ops: p.MaxOps, Bytes: p.MaxBytes})
+	if p.GiveUp && errors.Is(err, session.ErrHistoryAway) {
+		f, err = c.lostFrame(r, Budget{Ops: p.MaxOps, Bytes: p.MaxBytes})
+	}
 	switch {
 	case err != nil || f.Folded > 0 && f.To() > p.Through:
 		return nil, err

@@ -145,3 +145,27 @@ func gapsBehind(r session.Reader, f protocol.Feed, after vclock.Seq) (firsts []v
 	}
 	return firsts, err
 }
+
+// lostFrame is [cursor.frame] at a dropped message that no node has any more. An outline goes as a stand-in. A gap has no
+// hashes for stand-ins, so it goes as a fold. The store stays as it is, in case a newer backup of the core turns up.
+func (c *cursor) lostFrame(r session.Reader, left Budget) (f *protocol.Frame, err error) {
+	if g := c.rec.Fold; g != nil {
+		return &protocol.Frame{Feed: c.feed, From: g.First, Prev: g.Before, Folded: uint64(g.Last-g.First) + 1, Last: g.Chain}, nil
+	}
+	f = &protocol.Frame{Feed: c.feed, From: c.next}
+	f.Prev, err = chainBefore(r, c.feed, c.next)
+	for err == nil && c.read && c.rec.Outline != nil && left.Ops > 0 && left.Bytes > 0 {
+		var op session.Op
+		if op, err = session.DecodeOp(c.rec.Outline); err != nil {
+			break
+		}
+		op = session.Op{Dot: op.Dot, Space: op.Space, Session: op.Session, Deps: op.Deps, Stamp: op.Stamp, Clock: op.Clock,
+			Actor: c.feed.Origin.Node(), Body: session.Erased{}}
+		rec := session.Record{Hollow: true, Hash: c.rec.Hash, Chain: c.rec.Chain}
+		rec.Bytes, err = op.Append(nil)
+		if c.take(f, rec, &left); err == nil && c.next <= c.head.Seq {
+			err = c.peek(r)
+		}
+	}
+	return f, err
+}

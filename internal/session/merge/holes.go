@@ -2,7 +2,6 @@ package merge
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -114,11 +113,20 @@ func (a *applier) noteHoles() error {
 	return a.open(&session.Open{Order: session.Turns})
 }
 
-// hadHoles reports whether a session that is about to be rebuilt shows ops without their causes.
+// hadHoles reports whether a session that is about to be rebuilt shows ops without their causes. That includes the messages
+// of a stub for which the core had only a fold.
 func hadHoles(r session.Reader, space, sessionID string) (bool, error) {
 	holes, err := Holes(r, space, sessionID)
-	if errors.Is(err, session.ErrCorrupt) {
-		return true, nil
+	if err != nil || !holes.IsEmpty() {
+		return true, unlessDamage(err)
 	}
-	return !holes.IsEmpty(), err
+	stubs, err := stubsOf(r, space, sessionID)
+	for _, s := range stubs {
+		for _, dot := range s.Dots() {
+			if _, folded, err := session.FoldAt(r, space, dot); folded || unlessDamage(err) != nil {
+				return true, err
+			}
+		}
+	}
+	return false, unlessDamage(err)
 }

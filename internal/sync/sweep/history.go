@@ -32,9 +32,16 @@ func (s *Sweep) leaveOut(then func()) {
 	before := SweepCutoff(s.Host.Cutoff(), s.Settings.History)
 	var list []Idling
 	var end bool
+	var confirmed []confirmation
 	err := s.Host.View(func(r session.Reader) error {
 		var damage, err error
-		list, end, damage, err = s.idle.Next(r, before, func(space string, d vclock.Dot) bool {
+		list, end, damage, err = s.idle.next(r, before, func(space, id string) (bool, error) {
+			c, known, err := s.confirmationOf(r, space, id)
+			if !known && c.Slots > 0 {
+				confirmed = append(confirmed, confirmation{space, id, c})
+			}
+			return known && c.At < before, err
+		}, func(space string, d vclock.Dot) bool {
 			stored := s.Host.Holds(space, d) && s.Host.Stored(space, d)
 			s.unsure = s.unsure || !stored
 			return stored
@@ -55,7 +62,46 @@ func (s *Sweep) leaveOut(then func()) {
 		s.inSteps(func(tx session.Tx) (bool, error) {
 			return retention.Shed(tx, one.Space, one.Session, one.Version, before, purge.PurgeBatch)
 		}, next)
-	}, then)
+	}, func() { s.keepConfirmed(confirmed, then) })
+}
+
+// confirmation is when the core had a session. History counts from then, and not from the dates of the messages: imported
+// messages, and those of a long outage, are older than any backup that has them.
+type confirmation struct {
+	space, id string
+	session.Confirmed
+}
+
+// confirmationOf returns the stored confirmation if it covers all ops of a session. Otherwise it returns the one to store now,
+// which is zero if the core lacks ops or nothing is left to drop.
+func (s *Sweep) confirmationOf(r session.Reader, space, id string) (c session.Confirmed, stored bool, _ error) {
+	m, err := session.HeadAt(r, space, id)
+	if err != nil || m == nil || m.Gone() {
+		return c, false, err
+	}
+	if dropped, err := session.OutlinedAt(r, space, id); err != nil || dropped.Through >= m.Slots {
+		return c, false, err
+	}
+	if c, err := session.ConfirmedAt(r, space, id); err != nil || c.Slots == m.Slots {
+		return c, true, err
+	}
+	if backlog.HoldsAll(space, m.Vector, s.Host.Holds) {
+		c = session.Confirmed{Slots: m.Slots, At: s.Host.Cutoff()}
+	}
+	return c, false, nil
+}
+
+func (s *Sweep) keepConfirmed(list []confirmation, then func()) {
+	if len(list) == 0 {
+		then()
+		return
+	}
+	s.commit(func(tx session.Tx) (err error) {
+		for _, c := range list {
+			err = cmp.Or(err, c.Put(tx, c.space, c.id))
+		}
+		return err
+	}, func(bool) { then() })
 }
 
 // StaysWhole reports whether a session keeps its contents at every edge: applications need the versions of a
@@ -76,6 +122,13 @@ type IdleSessions struct{ space, session string } // the last one that was looke
 func (s *IdleSessions) Next(r session.Reader, before uint64, holds func(space string, d vclock.Dot) bool) (
 	list []Idling, end bool, damage, err error,
 ) {
+	return s.next(r, before, func(string, string) (bool, error) { return true, nil }, holds)
+}
+
+// next is Next for the sessions that pick accepts.
+func (s *IdleSessions) next(r session.Reader, before uint64, pick func(space, id string) (bool, error), holds func(string, vclock.Dot) bool) (
+	list []Idling, end bool, damage, err error,
+) {
 	spaces, err := replica.Spaces(r)
 	left := SweepBatch
 	for i := 0; i < len(spaces) && err == nil; i++ {
@@ -89,7 +142,11 @@ func (s *IdleSessions) Next(r session.Reader, before uint64, holds func(space st
 		var names []string
 		names, err = session.SessionNames(r, space, s.session, left)
 		for _, s.session = range names {
-			version, err := retention.Outlinable(r, space, s.session, before)
+			var version vclock.Vector
+			picked, err := pick(space, s.session)
+			if picked && err == nil {
+				version, err = retention.Outlinable(r, space, s.session, before)
+			}
 			bad, err := storeread.SplitDamage(err)
 			if err != nil {
 				return nil, false, nil, err

@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/callback"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // This file decides when an op stops waiting for its causes. Waits are timed by the monotonic clock.
@@ -47,6 +48,7 @@ func (c *waitClocks) uncounted(key []byte, ran time.Duration) time.Duration {
 type waitingRun struct {
 	note        session.Entry // of the first op
 	first, last session.Op
+	folded      bool // the op before the first one has come as a fold, so its content will never come
 }
 
 // waitingSession is a session in which ops wait.
@@ -106,7 +108,7 @@ func (s *Sweep) judgeWait(w *waitingSession, level func() bool) func(session.Tx)
 		if level() {
 			seconds += uint64(more / time.Second)
 		}
-		overdue = overdue || seconds >= uint64(LostCauseWait/time.Second)
+		overdue = overdue || seconds >= uint64(LostCauseWait/time.Second) || run.folded && seconds > 0
 		if value := binary.AppendUvarint([]byte{0}, seconds); !bytes.Equal(value, run.note.Value) {
 			notes = append(notes, session.Entry{Key: run.note.Key, Value: value})
 		}
@@ -199,6 +201,11 @@ func (w *waitingSession) read(r session.Reader) error {
 		ready, err := merge.Ready(r, run.first)
 		if err != nil {
 			return err
+		}
+		if origin := run.first.Dot.Origin; run.first.Deps.At(origin) > applied.At(origin) && !applied.IsEmpty() {
+			if _, run.folded, err = session.FoldAt(r, w.space, vclock.Dot{Origin: origin, Seq: run.first.Deps.At(origin)}); err != nil {
+				return err
+			}
 		}
 		_, erases := run.last.Body.(session.LabelErasure)
 		w.ready, w.urgent = w.ready || ready, w.urgent || erases || applied.Merge(holes).Includes(run.first.Deps)

@@ -1,6 +1,7 @@
 package uplink
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"maps"
@@ -50,10 +51,46 @@ func (u *Uplink) loadAcks(r session.Reader, held []protocol.Persisted) error {
 
 // acked tells the host that the core's quorum has a feed up to a number.
 func (u *Uplink) acked(a protocol.FeedSeq) {
+	if u.unproven != nil {
+		u.unproven.Note(protocol.FeedSeq{Feed: a.Feed, Seq: max(a.Seq, u.unproven.seqs[a.Feed])})
+		return
+	}
 	u.host.Acked(a)
 	if _, kept := u.kept.stored[a.Feed]; kept || u.cfg.Machine.Near && a.Origin.Node() != u.cfg.Machine.Node {
 		u.kept.due.Note(a)
 	}
+}
+
+// noteAcks passes on the confirmations of a step. While the link was down the core may have been restored, and may lack the
+// causes of a write that it confirms now. Only the answer to an attach tells that, so an edge holds confirmations back until then.
+func (u *Uplink) noteAcks(in protocol.EdgeInput, out *protocol.EdgeOutput) {
+	if _, linked := in.(protocol.LinkUp); linked && u.atEdge() {
+		u.unproven = cmp.Or(u.unproven, &Cursors{})
+	}
+	for _, a := range out.Unacked {
+		if u.host.Unacked(a); u.unproven != nil && u.unproven.seqs[a.Feed] > a.Seq {
+			u.unproven.Note(a)
+		}
+	}
+	if held := u.unproven; held != nil && slices.ContainsFunc(out.Facts, isGrant) {
+		u.unproven = nil
+		for _, a := range held.Take() {
+			u.acked(a)
+		}
+	}
+	for _, r := range out.Released {
+		u.cursors.Note(r)
+		u.host.Released(r)
+		u.acked(r) // the stream may never say so: a neighbour carried it there, or we did before a restart
+	}
+	for _, a := range out.Acked {
+		u.acked(a)
+	}
+}
+
+func isGrant(f protocol.Fact) bool {
+	_, is := f.(protocol.AttachGranted)
+	return is
 }
 
 // keepAcks stores the confirmations that have changed. The next attach makes up for those that a crash loses.

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/backlog"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -56,4 +57,36 @@ func TestStoredAfterAStoreWasReplaced(t *testing.T) {
 	if u.stores.note(protocol.Wake{}, []protocol.Fact{protocol.StoreReplaced{Store: "core-2"}}); stored() {
 		t.Error("stored although one of the two stores was replaced")
 	}
+}
+
+// ackedHost notes confirmations as a node does.
+type ackedHost struct {
+	Host
+	acks backlog.Acks
+}
+
+func (h *ackedHost) Acked(a protocol.FeedSeq)   { h.acks.Note(a.Feed, a.Seq) }
+func (h *ackedHost) Unacked(a protocol.FeedSeq) { h.acks.Lower(a.Feed, a.Seq) }
+func (*ackedHost) Released(protocol.FeedSeq)    {}
+
+// A restored core confirms a write before it says that it has lost the write's cause.
+func TestNoLevelCoreBeforeTheAttach(t *testing.T) {
+	t.Parallel()
+	write, cause := vclock.Dot{Origin: "edge-1~a", Seq: 1}, vclock.Dot{Origin: "core-1~a", Seq: 9}
+	through := func(d vclock.Dot, seq vclock.Seq) []protocol.FeedSeq {
+		return []protocol.FeedSeq{{Feed: protocol.Feed{Space: fixture.Space, Origin: d.Origin}, Seq: seq}}
+	}
+	h := &ackedHost{acks: backlog.Acks{Near: true}}
+	u := Uplink{host: h}
+	step := func(in protocol.EdgeInput, out protocol.EdgeOutput, want bool) {
+		t.Helper()
+		if u.noteAcks(in, &out); h.acks.HoldsAll("edge-1", fixture.Space, vclock.Of(write, cause)) != want {
+			t.Errorf("level core: %v, want %v", !want, want)
+		}
+	}
+	step(protocol.Wake{}, protocol.EdgeOutput{Acked: through(cause, 9)}, false)
+	step(protocol.LinkUp{}, protocol.EdgeOutput{}, false)
+	step(protocol.Wake{}, protocol.EdgeOutput{Released: through(write, 1)}, false)
+	step(protocol.Wake{}, protocol.EdgeOutput{Unacked: through(cause, 2), Facts: []protocol.Fact{protocol.AttachGranted{}}}, false)
+	step(protocol.Wake{}, protocol.EdgeOutput{Acked: through(cause, 9)}, true)
 }

@@ -104,13 +104,17 @@ func (a *alerts) noteStuck(in protocol.EdgeInput, out *protocol.EdgeOutput) {
 	case protocol.Published:
 		a.stuck = slices.DeleteFunc(a.stuck, func(f protocol.Feed) bool { return f == in.Feed })
 	}
+	for _, p := range out.Publish {
+		if p.GiveUp && slices.Contains(a.stuck, p.Feed) {
+			a.host.Problem(health.Problem{Name: "op_lost", Detail: fmt.Sprintf(
+				"the core has lost messages of space %s that this edge had dropped, from op %d of %s on; later writes sync without them", p.Space, p.From, p.Origin)})
+		}
+	}
 	for _, r := range out.Released {
 		a.stuck = slices.DeleteFunc(a.stuck, func(f protocol.Feed) bool { return f == r.Feed })
 	}
-	for _, f := range out.Facts {
-		if _, granted := f.(protocol.AttachGranted); granted {
-			a.stuck = nil
-		}
+	if slices.ContainsFunc(out.Facts, isGrant) {
+		a.stuck = nil
 	}
 	switch len(a.stuck) {
 	case before:

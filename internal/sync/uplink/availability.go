@@ -78,7 +78,7 @@ func (a *Availability) feedsWillBeCut() {
 
 // Behind reports whether a part of a space is still on its way from the core.
 func (a *Availability) Behind(space string) bool {
-	return a.fetcher != nil && (a.lack.starts(a.host.Now()) || a.lack.of(space) || !a.lack.heard && a.lack.part != 0)
+	return a.fetcher != nil && (a.lack.starts(a.host.Now()) || a.lack.of(space) || a.lack.filling || !a.lack.heard && a.lack.part != 0)
 }
 
 // BehindAnywhere reports whether [Availability.Behind] is true for any space, also for one of which no op has arrived yet.
@@ -150,7 +150,8 @@ func (a *Availability) observe(in protocol.EdgeInput, facts []protocol.Fact, gue
 // MayLack reports whether a session may be among what the node still has to fetch.
 //
 //   - A core node: while it is [refill.Runner.Refilling].
-//   - An attached edge: while the core has more of the space, unless the core has just told what it has of the session.
+//   - An attached edge: while its region is being refilled. Also while the core has more of the space, unless the core has
+//     just told what it has of the session.
 //   - An edge that is cut off: only if the link broke while the edge was being refilled. Any such edge may lack a few
 //     writes, and clients must be able to begin conversations there.
 func (a *Availability) MayLack(space, id string) bool {
@@ -161,9 +162,9 @@ func (a *Availability) MayLack(space, id string) bool {
 	case f.set.Of(space, id) != nil:
 		return false
 	case l.core == "":
-		return l.refilled && (l.of(space) || !l.heard)
+		return l.refilled && (l.of(space) || l.filling || !l.heard)
 	}
-	return l.of(space) && !f.level[topic{space, id}]
+	return l.filling || l.of(space) && !f.level[topic{space, id}]
 }
 
 // CatchUp says how far an edge is from having what a core node has shown of a space.

@@ -68,3 +68,20 @@ func TestAnswerThatCannotBeTaken(t *testing.T) {
 		t.Errorf("shown %v, may be lacking %v; want false and true", e.set.Of(fixture.Space, "s") != nil, e.u.Availability.MayLack(fixture.Space, "s"))
 	}
 }
+
+func TestEdgeOfARefillingRegionLacksSessions(t *testing.T) {
+	t.Parallel()
+	a := Availability{host: stoppedClock{}, fetcher: &sessionFetcher{}, lack: lack{bare: true}}
+	for _, fill := range []protocol.Fill{protocol.Filling, protocol.Filled} {
+		a.lack.granted(1, protocol.AttachGranted{Core: "core-1", Fill: fill}, nil, nil)
+		for _, a.lack.core = range []string{"core-1", ""} {
+			if want := fill == protocol.Filling; a.BehindAnywhere() != want || a.MayLack("shop", "s") != want {
+				t.Errorf("fill %d, attached to %q: behind %v, may lack %v", fill, a.lack.core, a.BehindAnywhere(), a.MayLack("shop", "s"))
+			}
+		}
+	}
+}
+
+type stoppedClock struct{ availabilityHost }
+
+func (stoppedClock) Now() protocol.Instant { return 1 }

@@ -36,6 +36,7 @@ type lack struct {
 	came   map[string]protocol.Instant             // when spaces were complete that were not at the attach
 
 	linked  bool     // the link is up
+	filling bool     // the core node has said that its region is being refilled
 	unshown []string // spaces of which the core node has said nothing
 
 	bare bool // the store had no op of another node at the start, and no core node was heard since
@@ -65,7 +66,8 @@ func (l *lack) granted(at protocol.Instant, g protocol.AttachGranted, held func(
 		}
 		l.spaces[b.Space][b.Origin] = b.Seq
 	}
-	l.refilled = len(g.Behind) > 0 &&
+	l.filling = g.Fill == protocol.Filling
+	l.refilled = (len(g.Behind) > 0 || l.filling) &&
 		(l.refilled || l.bare || slices.ContainsFunc(g.Behind, func(b protocol.FeedSeq) bool { return much(b.Space) }))
 	l.bare = false
 }
@@ -78,7 +80,7 @@ func (l *lack) persisted(at protocol.Instant, p protocol.Persisted) {
 	if delete(feeds, p.Origin); len(feeds) == 0 {
 		delete(l.spaces, p.Space)
 		l.came[p.Space] = at
-		l.refilled = l.refilled && len(l.spaces) > 0
+		l.refilled = l.refilled && (len(l.spaces) > 0 || l.filling)
 	}
 }
 
@@ -97,7 +99,7 @@ func (l *lack) keep(host keeper) {
 	var part byte
 	if l.refilled {
 		part = partRefilled
-	} else if len(l.spaces) > 0 {
+	} else if len(l.spaces) > 0 || l.filling {
 		part = partLacking
 	}
 	if !l.heard || part == l.part {

@@ -57,13 +57,14 @@ type Uplink struct {
 	// When the machine, Peers and Guests want their next call; zero if they want none.
 	wake, visit, carry protocol.Instant
 
-	core    string // see AttachedTo
-	told    KnownHeads
-	unread  []protocol.Feed // feeds that have grown and whose heads are damaged
-	cursors Cursors
-	kept    keptAcks
-	stores  storeHeads
-	alerts  alerts
+	core     string // see AttachedTo
+	told     KnownHeads
+	unread   []protocol.Feed // feeds that have grown and whose heads are damaged
+	cursors  Cursors
+	kept     keptAcks
+	unproven *Cursors // confirmations that wait for an attach; nil if none have to. See noteAcks
+	stores   storeHeads
+	alerts   alerts
 
 	origin     vclock.Origin // that the machine writes under
 	nextOrigin vclock.Origin // that noteOrigin has queued; no head may overtake it
@@ -309,6 +310,7 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 	guestsChanged := u.Guests.Observe(in, &out)
 	u.Availability.observe(in, out.Facts, guestsChanged)
 	u.Neighbours.Observe(u.host.Now(), in, out.Facts)
+	u.noteAcks(in, &out)
 	u.carryOut(&out)
 }
 
@@ -336,17 +338,6 @@ func (u *Uplink) expanded(in protocol.EdgeInput) (_ protocol.EdgeInput, ok bool)
 }
 
 func (u *Uplink) carryOut(out *protocol.EdgeOutput) {
-	for _, a := range out.Unacked {
-		u.host.Unacked(a)
-	}
-	for _, r := range out.Released {
-		u.cursors.Note(r)
-		u.host.Released(r)
-		u.acked(r) // the stream may never say so: a neighbour carried it there, or we did before a restart
-	}
-	for _, a := range out.Acked {
-		u.acked(a)
-	}
 	u.deliveries = append(u.deliveries, out.Ingest...)
 	u.commit()
 	for _, l := range out.Lookup {
