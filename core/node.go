@@ -177,7 +177,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	c.node.ServesWhile(c.serves)
 	c.node.CatchUpBy(c.catchUp)
 	c.node.BacklogsBy(func(node string) uint64 { return c.reports.BacklogSince(node) })
-	c.node.LagsBy(c.reports.Lagging)
+	c.node.HearsEdgesBy(c.reports.HeardSince)
 	if err := c.openDelivery(); err != nil {
 		return err
 	}
@@ -336,6 +336,7 @@ func (c *Core) run(ctx context.Context, handOver func(context.Context) error) er
 		{Name: "disk", Run: c.watchDisk},
 		{Name: "stream size", Run: c.followStreamBytes},
 		{Name: "clearing", Run: c.watchReleases},
+		{Name: "refill notices", Run: c.tellFill},
 		{Name: "reports", Run: c.reports.Run},
 		{Name: "erasures", Run: c.erasures.Run},
 		{Name: "files of edges", Run: c.carryFiles},

@@ -1,12 +1,14 @@
 package core
 
 import (
+	"context"
 	"log/slog"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/cluster/erasures"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/protocol"
@@ -121,4 +123,23 @@ func (c *Core) knownEdges() (names []string) {
 	}
 	revoked := c.revokedNodes()
 	return slices.DeleteFunc(names, func(name string) bool { return revoked[name] })
+}
+
+// fillEvery is the pause between two looks at whether the region is being refilled.
+const fillEvery = 500 * time.Millisecond
+
+// absentEdgesWait is how long after a start the core expects an absent edge, which may have messages that the core has lost.
+const absentEdgesWait = 24 * time.Hour
+
+// tellFill keeps the edges informed about the refill until ctx ends.
+func (c *Core) tellFill(ctx context.Context) error {
+	tell := func() {
+		fill := c.node.Fill()
+		if fill == protocol.Filled && time.Since(c.started) < absentEdgesWait && c.reports.SilentSince(c.started) {
+			fill = 0
+		}
+		c.delivery.input(ctx, fill)
+	}
+	tell()
+	return lifecycle.Every(ctx, fillEvery, tell)
 }

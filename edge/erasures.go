@@ -39,6 +39,15 @@ func (s *statements) granted(attachment uint64) {
 	s.attached.Ring()
 }
 
+// want has a report sent, which a core node has asked for.
+func (s *statements) want(withStatement bool) {
+	if withStatement {
+		s.wanted.Store(true)
+	} else {
+		s.due.Ring()
+	}
+}
+
 // set has a report sent if the core nodes do not know all this. It returns how many bytes of the statement go with it.
 func (s *statements) set(statement []byte, attachment uint64, region string) (sent int) {
 	s.mu.Lock()

@@ -244,7 +244,7 @@ func (e *Edge) openLink() error {
 	mc.Packs, mc.Unchecked = true, lc.TLS == nil
 	sc := node.SyncConfig{Machine: mc, Classify: link.Classify, Compression: e.compression, OnFact: e.onFact}
 	e.statements = newStatements(mc.Instance)
-	sc.OnStatementWanted = func() { e.statements.wanted.Store(true) }
+	sc.OnReportWanted = e.statements.want
 	if e.node.Near() {
 		e.near = newNear(e.cfg, e.node, e.access, e.log)
 		sc.Near = e.near

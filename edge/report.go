@@ -51,7 +51,7 @@ func (e *Edge) tellReport(ctx context.Context, core string, reports *health.Repo
 		return err
 	}
 	report := reportOf(&st, e.cfg.Site)
-	report.Core = core
+	report.Core, report.Spaces, report.Behind = core, e.offlineSpaces(&st), e.node.Behind("")
 	report.Rollouts = slices.DeleteFunc(e.node.Rollouts().InUse(), func(u protocol.RolloutUse) bool { return !e.reaches(u.Space) })
 	if !reports.Due(protocol.Instant(time.Since(e.started)), core, report) {
 		return nil
@@ -71,6 +71,23 @@ func (e *Edge) tellReport(ctx context.Context, core string, reports *health.Repo
 		}
 	}
 	return nil
+}
+
+// maxReportedSpaces keeps reports small. An edge with more spaces counts as an edge of all spaces.
+const maxReportedSpaces = 100
+
+// offlineSpaces is [protocol.NodeReport.Spaces].
+func (e *Edge) offlineSpaces(st *service.Status) string {
+	names, everything := e.carried()
+	for i := range st.Spaces {
+		names = append(names, st.Spaces[i].Space)
+	}
+	slices.Sort(names)
+	names = slices.DeleteFunc(slices.Compact(names), func(space string) bool { return !e.reaches(space) })
+	if len(names) > maxReportedSpaces || everything && (e.own == nil || e.own.Rights().Everything()) {
+		return ""
+	}
+	return strings.Join(names, ",")
 }
 
 // reportOf sums a status up.

@@ -21,7 +21,7 @@ import (
 
 // sweep runs [sweep.Sweep].
 func (n *Node) sweep(ctx context.Context) error {
-	s := sweep.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, Alone: n.cfg.Alone, Settings: n.cfg.Sync, Lagging: n.lagging}
+	s := sweep.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, Alone: n.cfg.Alone, Settings: n.cfg.Sync, Rule: n.files}
 	if n.caughtUp == nil {
 		s.Settings.Retention = 0
 		s.CoreRetention = func() time.Duration { return time.Duration(n.coreRetention.Load()) }
@@ -44,8 +44,8 @@ func (n *Node) sweep(ctx context.Context) error {
 	return lifecycle.Every(ctx, n.cfg.Sweep, s.Do)
 }
 
-// LagsBy sets [sweep.Sweep.Lagging], before the node runs.
-func (n *Node) LagsBy(lagging func(time.Duration) bool) { n.lagging = lagging }
+// HearsEdgesBy sets how a core node knows that the edges of a space have sent their writes. Call it before the node runs.
+func (n *Node) HearsEdgesBy(heard func(space string, since time.Time) bool) { n.edgesHeard = heard }
 
 // FreesAfter is [sweep.FreesAfter].
 func (n *Node) FreesAfter() (after time.Duration, err error) {

@@ -32,6 +32,7 @@ func (n *Node) IsAhead(space, id string) bool { return n.ahead.Load().Of(space, 
 // TidyFiles removes the files of a session that are not needed, and counts the others.
 func (n *Node) TidyFiles(space, id string) (int, error) {
 	n.files.Tidy(space, id)
+	n.files.FreeSpares(context.Background())
 	list, err := (&files.Store{Dir: filepath.Join(n.cfg.Store.Dir, "files")}).List(space, id)
 	return len(list), err
 }

@@ -29,7 +29,7 @@ func (n *Node) Backup(ctx context.Context, to io.Writer, partial bool) error {
 	if err != nil {
 		return err
 	}
-	return backup.Write(ctx, to, head, n.cfg.Store.Keys, n.inventory.Save)
+	return backup.Write(ctx, to, head, n.cfg.Store.Keys, n.save)
 }
 
 // Increment implements [service.Increment].
@@ -38,7 +38,7 @@ func (n *Node) Increment(ctx context.Context, to io.Writer, earlier []byte, part
 	if err != nil {
 		return err
 	}
-	return backup.WriteIncrement(ctx, to, head, n.cfg.Store.Keys, earlier, n.inventory.Save)
+	return backup.WriteIncrement(ctx, to, head, n.cfg.Store.Keys, earlier, n.save)
 }
 
 // beginBackup describes the node for a backup. It refuses an incomplete core node unless partial is set.
@@ -55,6 +55,9 @@ func (n *Node) beginBackup(partial bool) (backup.Head, error) {
 	}
 	if head.NotCovered = n.regions.Unserved(); whole.Outlines {
 		head.NotCovered = append(head.NotCovered, "the contents of old messages that this edge has left at the core")
+	}
+	if n.cfg.Role == "edge" && !n.cfg.Alone && (n.cfg.Sync.FileCache > 0 || n.files.ToCome().LeftAtCore > 0) {
+		head.NotCovered = append(head.NotCovered, "the files that this edge has left at the core")
 	}
 	n.cfg.Log.Info("backup begins", slog.Time("at", head.At))
 	return head, nil

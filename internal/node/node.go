@@ -174,11 +174,11 @@ type Node struct {
 	refilling  atomic.Bool // see [refill.Runner.Refilling]
 
 	gate         restored.Gate
-	coreCatchUp  func() completeness.CatchUp // nil at an edge; see [Node.CatchUpBy]
-	backlogSince func(node string) uint64    // nil at an edge
-	lagging      func(time.Duration) bool    // likewise
-	survey       Survey                      // nil at an edge
-	cluster      Cluster                     // nil at an edge, and without certificates
+	coreCatchUp  func() completeness.CatchUp  // nil at an edge; see [Node.CatchUpBy]
+	backlogSince func(node string) uint64     // nil at an edge
+	edgesHeard   func(string, time.Time) bool // likewise
+	survey       Survey                       // nil at an edge
+	cluster      Cluster                      // nil at an edge, and without certificates
 }
 
 // Requester sends a request over NATS and returns the first answer.

@@ -94,7 +94,20 @@ func behind(key []byte) string {
 	return base64.RawURLEncoding.EncodeToString(append(slices.Clone(key), 0))
 }
 
-// Save implements [inventory.Holding]. It saves the store as of one commit.
-func (n opsHolding) Save(_ context.Context, to inventory.Backup) error {
-	return n.store.LongView(func() error { return n.View(to.Store) })
+// Save implements [inventory.Holding]. It saves the store as of one commit, which also decides what files the backup needs.
+func (n opsHolding) Save(ctx context.Context, to inventory.Backup) error {
+	return n.store.LongView(func() error {
+		return n.View(func(r session.Reader) error {
+			if err := n.files.ListBackup(ctx, to, r); err != nil {
+				to.LeftOut("perhaps files that have not reached this node: " + n.seen(err).Error())
+			}
+			return to.Store(r)
+		})
+	})
+}
+
+// save writes all that the node holds into a backup.
+func (n *Node) save(ctx context.Context, to inventory.Backup) error {
+	defer n.files.BeginBackup(to)()
+	return n.inventory.Save(ctx, to)
 }

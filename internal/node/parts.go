@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // partHost is the node as the packages below this one see it. It implements [filekeeper.Node] and [rollouts.Node].
@@ -30,6 +31,14 @@ func (h partHost) Writable(space string) error { return h.writable(space) }
 func (h partHost) Filling() bool { return h.Unread() }
 
 func (h partHost) Seen(err error) error { return h.seen(err) }
+
+func (h partHost) CoreHolds(space string, d vclock.Dot) bool {
+	return h.cfg.Alone || sweepHost{Node: h.Node}.Holds(space, d)
+}
+
+func (h partHost) Knows(space string, ago time.Duration) bool {
+	return h.wholeness(space).Knows(ago, false) && (h.edgesHeard == nil || h.edgesHeard(space, time.Now().Add(-ago)))
+}
 
 func (h partHost) Readable(ctx context.Context, space, id string) error {
 	_, err := h.Session(service.WithBrief(ctx), space, id)

@@ -40,8 +40,8 @@ type SyncConfig struct {
 	Compression func() protocol.Compression
 	// OnFact sees every fact; may be nil.
 	OnFact func(protocol.Fact)
-	// OnStatementWanted is called when a core node asks which erasures the edge has finished; may be nil.
-	OnStatementWanted func()
+	// OnReportWanted is called when a core node asks for a report, perhaps with the erasures that the edge has finished; may be nil.
+	OnReportWanted func(withStatement bool)
 	// Refill has the node visit other core nodes, once they are known by [Sync.Meet];
 	// the machine is told LinkUp without a core node then.
 	Refill bool
@@ -143,8 +143,8 @@ func (s *Sync) Receive(ctx context.Context, data []byte) {
 	case protocol.Receipts:
 		s.node.Receipted()
 	case protocol.NodeReport:
-		if s.cfg.OnStatementWanted != nil {
-			s.cfg.OnStatementWanted()
+		if s.cfg.OnReportWanted != nil {
+			s.cfg.OnReportWanted(m.Core == "")
 		}
 		return
 	case protocol.FileHeld:

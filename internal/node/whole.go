@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
@@ -41,6 +42,17 @@ func (n *Node) Behind(space string) bool { return n.wholeness(space).Lacks() }
 
 // CatchesUp is [completeness.Wholeness.CatchesUp] for all spaces.
 func (n *Node) CatchesUp() bool { return n.wholeness("").CatchesUp() }
+
+// Fill is what a core node tells its edges about the data of its region.
+func (n *Node) Fill() protocol.Fill {
+	switch region := (completeness.Copy{Restored: n.gate.Ready() != nil, Partners: n.regions.Partners("")}).Wholeness(); {
+	case region.Extent == completeness.Filling && region.CatchesUp():
+		return protocol.Filling
+	case region.Extent == completeness.Whole && !n.Unread():
+		return protocol.Filled
+	}
+	return 0
+}
 
 // complete returns [refusal.ErrIncomplete] if the node has yet to get what it is meant to have stored already.
 func (n *Node) complete() error {

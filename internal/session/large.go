@@ -70,12 +70,22 @@ func (m *Message) FilesIn() (ids []string) {
 func (m *Message) FilesShown() []string { return modelapi.FilesIn(m.Content) }
 
 // GraphMember is the member of a context in which the LangGraph adapters keep the latest checkpoints. Its earlier values are
-// the earlier checkpoints. So they are not replaced values, and stay as long as the session.
+// the earlier checkpoints. So they are not replaced values, and stay until they are pruned.
 const GraphMember = "langgraph"
 
 // keptPaths begins the paths of the checkpoints whose files stay too. Adapters of release 0.3.0 use other keys. Nodes have
 // removed files of those, so no node may wait for them.
 const keptPaths = "/" + GraphMember + "/k"
+
+// PrunesFor reports whether a leaf prunes checkpoints. That is the key "prune-WRITER" of [GraphMember]. The adapter has then
+// written all that it still needs again, at the paths that begin with kept.
+func PrunesFor(l Leaf) (kept string, prunes bool) {
+	writer, prunes := strings.CutPrefix(l.Path, "/"+GraphMember+"/prune-")
+	if !prunes || l.Deleted {
+		return "", false
+	}
+	return "/" + GraphMember + "/" + writer, true
+}
 
 // KeptFiles returns the files of the checkpoints in an op. They stay when the context no longer shows them.
 func (op *Op) KeptFiles() (ids []string) {
@@ -97,7 +107,13 @@ func StaysWhenReplaced(l Leaf) bool {
 
 // FilesOfOp returns the ids of the attachments and large values that an op names.
 func FilesOfOp(op *Op) (ids []string) {
-	for _, text := range op.JSON() {
+	texts := op.JSON()
+	if x, edits := op.Body.(TextEdit); edits {
+		for _, e := range x.Edits {
+			texts = append(texts, []byte(e.Ins))
+		}
+	}
+	for _, text := range texts {
 		for _, id := range FileNamesIn.FindAll(text, -1) {
 			ids = append(ids, string(id))
 		}

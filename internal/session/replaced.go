@@ -3,6 +3,7 @@ package session
 import (
 	"encoding/binary"
 	"fmt"
+	"math"
 )
 
 // An op whose values were all replaced can be freed: a stand-in without content takes its place. The stand-in keeps the
@@ -47,11 +48,19 @@ type Replacement struct {
 	Slots          uint64 // how many ops those are; 0 if not dated, or if the notice was damaged
 }
 
+// PrunedAt is the time of the notice that an op has pruned checkpoints; see [PrunesFor]. Its Slots is the slot of that op.
+const PrunedAt = math.MaxInt64
+
 func (n Replacement) Key() []byte { return timedKey(replacementPrefix, n.At, n.Space, n.Session) }
 
 // Replacements lists up to limit notices with a time between from and by, earliest first.
-func Replacements(r Reader, from, by uint64, limit int) (list []Replacement, _ error) {
-	for e, err := range r.Scan([]byte(replacementPrefix), binary.BigEndian.AppendUint64([]byte(replacementPrefix), from), false) {
+func Replacements(r Reader, from, by uint64, limit int) ([]Replacement, error) {
+	return ReplacementsFrom(r, Replacement{At: from}, by, limit)
+}
+
+// ReplacementsFrom is [Replacements] from a notice on.
+func ReplacementsFrom(r Reader, from Replacement, by uint64, limit int) (list []Replacement, _ error) {
+	for e, err := range r.Scan([]byte(replacementPrefix), from.Key(), false) {
 		if err != nil {
 			return nil, fmt.Errorf("scan sessions with replaced values: %w", err)
 		}

@@ -27,7 +27,8 @@ type asker = func(subject string, data []byte, wait time.Duration, then func(ans
 
 // Files has the core node's files; see package filekeeper.
 type Files interface {
-	ExchangeAbroad(came func(protocol.File), holds func(space string) bool, holders func(space string) []asker)
+	ExchangeAbroad(came func(protocol.File), holds func(space string) bool, holders, partners func(space string) []asker)
+	Frees(protocol.FileAsk) protocol.FileHeld
 	Unspread(f protocol.File) bool
 	Import(ctx context.Context, ask asker, listed []protocol.FileListed) (gone bool, err error)
 	Page(after string) (protocol.FileList, error)
@@ -106,8 +107,16 @@ func asNew(files []protocol.File) []protocol.FileListed {
 
 func (s *Service) giveFile(to string, m trust.Message) error {
 	body, err := protocol.DecodeMessage(m.Data)
-	if ask, ok := body.(protocol.FileAsk); !ok || !s.cfg.Own.Map().Accepts(to, s.region, ask.Space) {
+	ask, ok := body.(protocol.FileAsk)
+	if !ok || !s.cfg.Own.Map().Accepts(to, s.region, ask.Space) {
 		return errors.Join(err, trust.ErrForbidden)
+	}
+	if ask.Ops > 0 {
+		told, err := protocol.AppendMessage(nil, s.cfg.Files.Frees(ask))
+		if err != nil {
+			return err
+		}
+		return s.cfg.Bus.Publish(m.Reply, told)
 	}
 	s.cfg.Files.Answer(m.Data, m.Reply, s.cfg.Bus.Publish)
 	return nil
@@ -124,6 +133,16 @@ func (s *Service) holders(space string) (ways []asker) {
 	}
 	for _, name := range names {
 		if p := s.peer(name); p != nil && p.link.Up() && s.holds(space) {
+			ways = append(ways, p.link.Ask)
+		}
+	}
+	return ways
+}
+
+// partnerWays returns the ways to all other regions of a space, also those that are down.
+func (s *Service) partnerWays(space string) (ways []asker) {
+	for _, name := range s.cfg.Own.Map().Partners(s.region, space) {
+		if p := s.peer(name); p != nil {
 			ways = append(ways, p.link.Ask)
 		}
 	}

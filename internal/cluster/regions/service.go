@@ -142,7 +142,7 @@ func (s *Service) Run(ctx context.Context) (err error) {
 	if s.node, err = regionlink.New(host{s}, cfg, rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))); err != nil {
 		return fmt.Errorf("list the spaces: %w", err)
 	}
-	s.cfg.Files.ExchangeAbroad(s.recent.add, s.holds, s.holders)
+	s.cfg.Files.ExchangeAbroad(s.recent.add, s.holds, s.holders, s.partnerWays)
 	for subject, hear := range map[string]func(subject, reply string, data []byte){sharedSubject + "*": s.hearShared, "cw.sig.>": s.passSignal} {
 		stop, err := s.cfg.Bus.Subscribe(subject, hear)
 		if err != nil {

@@ -57,13 +57,14 @@ type Reports struct {
 	past  map[string]service.EdgePast // of each edge; what was once written there stays
 	news  map[string]bool             // edges whose report is not written down
 
-	lagging string // the edge that [Reports.Lagging] found last
+	asked  map[string]time.Time // when each edge was last asked for a report
+	warned map[string]time.Time // when each edge was last logged as lagging
 }
 
 // Open reads the reports that were written down.
 func Open(cfg Config) (*Reports, error) {
 	r := &Reports{cfg: cfg, heard: make(map[string]health.Heard), past: make(map[string]service.EdgePast),
-		news: make(map[string]bool)}
+		news: make(map[string]bool), asked: make(map[string]time.Time), warned: make(map[string]time.Time)}
 	return r, cfg.Store.View(func(v session.Reader) error {
 		list, err := health.ReportsKept(v)
 		for _, h := range list {
@@ -146,6 +147,8 @@ func (r *Reports) keep(ctx context.Context, gone func(node string) bool) error {
 			over = append(over, name)
 			delete(r.heard, name)
 			delete(r.past, name)
+			delete(r.asked, name)
+			delete(r.warned, name)
 		}
 	}
 	r.mu.Unlock()
@@ -173,24 +176,6 @@ func (r *Reports) BacklogSince(node string) uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.heard[node].BacklogSince
-}
-
-// Lagging reports whether an edge has been away for a time, or has a backlog of that age. It logs such an edge once.
-// Reports come seldom, so a backlog counts only from the age of a minute.
-func (r *Reports) Lagging(by time.Duration) bool {
-	var found string
-	for _, e := range r.Edges() {
-		if e.Core == "" && time.Since(e.Heard) >= by || e.BacklogSince != nil && time.Since(*e.BacklogSince) >= max(by, time.Minute) {
-			found = e.Node
-		}
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if found != "" && found != r.lagging {
-		r.cfg.Log.Warn("replaced values are kept for an edge that lags", slog.String("edge", found))
-	}
-	r.lagging = found
-	return found != ""
 }
 
 // Edges lists the edges by name; those that are attached here are heard all the time.

@@ -24,14 +24,15 @@ type Asker = func(subject string, data []byte, wait time.Duration, then func(ans
 
 // ExchangeAbroad has came called with each file that is stored from now on. A file that no core node of this region has is
 // fetched from the regions that holders returns for its space. The refill takes only files of spaces that this region holds.
-func (k *Keeper) ExchangeAbroad(came func(protocol.File), holds func(space string) bool, holders func(space string) []Asker) {
-	k.abroad.Store(&abroad{came, holds, holders})
+func (k *Keeper) ExchangeAbroad(came func(protocol.File), holds func(space string) bool, holders, partners func(space string) []Asker) {
+	k.abroad.Store(&abroad{came, holds, holders, partners})
 }
 
 type abroad struct {
-	came    func(protocol.File)
-	holds   func(space string) bool
-	holders func(space string) []Asker
+	came     func(protocol.File)
+	holds    func(space string) bool
+	holders  func(space string) []Asker
+	partners func(space string) []Asker // all other regions that take writes of the space
 }
 
 func (k *Keeper) placedElsewhere(f protocol.FileListed) bool {

@@ -31,7 +31,7 @@ func (k *Keeper) SpacesWaiting() (spaces []string) {
 }
 
 // Owed reports whether this node has a file that it still has to bring to the core's quorum.
-func (k *Keeper) Owed(f protocol.File) bool { return !k.AtCore(f) }
+func (k *Keeper) Owed(f protocol.File) bool { return !k.AtCore(f) && !k.spares.has(f) }
 
 // NotAtCore returns a test for the files of a session that the core is not known to have: this node owes them, or is itself
 // still waiting for them.

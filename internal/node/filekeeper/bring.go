@@ -155,7 +155,15 @@ func (k *Keeper) Answer(data []byte, reply string, publish func(subject string, 
 		}
 		go func() { answer(k.take(m)) }() // all of it is read
 	case protocol.FileAsk:
-		answer(k.give(m))
+		if m.Ops == 0 {
+			answer(k.give(m))
+			return
+		}
+		go func() {
+			told := k.Frees(m)
+			told.Frees = told.Frees && k.CoreFrees(m.Space, m.Session, m.Ago)
+			answer(told)
+		}()
 	case protocol.FileListAsk:
 		if page, err := k.list(m); err == nil {
 			answer(page)

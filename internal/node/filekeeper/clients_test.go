@@ -175,7 +175,7 @@ func TestFilesGoWithTheirSession(t *testing.T) {
 	f.call("POST", "/v1/spaces/default/sessions/s/messages", `{"id":"m2","role":"user","content":"`+idOf("redacted")+`"}`)
 	f.call("DELETE", "/v1/spaces/default/sessions/s/messages/m2", "")
 	count := func() int {
-		f.Files().Tidy("default", "s")
+		f.Files().Look(t.Context(), "default", "s")
 		list, err := f.Files().Disk().List("default", "s")
 		if err != nil {
 			t.Fatal(err)

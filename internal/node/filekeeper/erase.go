@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -24,7 +25,11 @@ func (k *Keeper) Erase(space, id string) error {
 }
 
 func (k *Keeper) dropAllBut(space, id string, keep map[string]bool) error {
-	err := k.disk.DropAllBut(space, id, keep)
+	at := files.Session{Space: space, ID: id}
+	entries, err := k.disk.List(space, id)
+	k.handOver(at, slices.DeleteFunc(entries, func(e files.Entry) bool { return keep[e.ID] })...)
+	err = errors.Join(err, k.disk.DropAllBut(space, id, keep))
+	k.spares.set(at, nil)
 	for key := range k.again.Range {
 		if f := key.(protocol.File); f.Space == space && f.Session == id {
 			k.again.Delete(f)

@@ -4,13 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
-	"github.com/causeway-sync/causeway/protocol"
 )
 
 // Report implements [inventory.Holding].
@@ -124,95 +122,4 @@ func (v *fileCheck) file(ctx context.Context, f files.Stored) error {
 		v.found(v.repair, "too few core nodes had %s", describeFile(f.File()))
 	}
 	return err
-}
-
-// Save implements [inventory.Holding]. A damaged file is fetched again, or else left out and named. A missing file is named too.
-func (k *Keeper) Save(ctx context.Context, to inventory.Backup) error {
-	missing := k.missingNow(ctx, to)
-	late := append(k.stillDamaged(), missing...) // these may arrive while the backup runs, behind the walk below
-	since, named := to.Files()
-	for _, f := range named {
-		if k.disk.Holds(f) {
-			late = append(late, f)
-		}
-	}
-	unsaved := make(map[protocol.File]bool, len(late))
-	for _, f := range late {
-		unsaved[f] = true
-	}
-	for f, err := range k.disk.StoredSince(since) {
-		if errors.Is(err, files.ErrDamaged) {
-			to.LeftOut(err.Error())
-			continue
-		}
-		if err == nil {
-			err = k.save(ctx, to, f.File())
-		}
-		if err != nil {
-			return err
-		}
-		delete(unsaved, f.File())
-	}
-	for _, f := range late {
-		if !unsaved[f] {
-			continue
-		}
-		delete(unsaved, f)
-		if !k.disk.Holds(f) && !k.disk.Wanted(f) {
-			to.LeftOut(describeFile(f) + ", which has not reached this node")
-		} else if err := k.save(ctx, to, f); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// checkWait is how long a backup waits for a node that is still finding out which files it lacks.
-const checkWait = 10 * time.Second
-
-// missingNow lists the files that are still to come. If the list may be too short, it notes that in the backup.
-func (k *Keeper) missingNow(ctx context.Context, to inventory.Backup) (missing []protocol.File) {
-	ctx, cancel := context.WithTimeout(ctx, checkWait)
-	defer cancel()
-	report := k.ToCome()
-	for ; report.Checking && ctx.Err() == nil; report = k.ToCome() {
-		select {
-		case <-time.After(newsEvery):
-		case <-ctx.Done():
-		}
-	}
-	if report.Checking {
-		to.LeftOut("perhaps files that have not reached this node, which is still looking through its sessions")
-	}
-	for _, s := range report.Sessions {
-		for _, id := range s.Files {
-			missing = append(missing, protocol.File{Space: s.Space, Session: s.Session, ID: id})
-		}
-	}
-	return missing
-}
-
-// save reads a file twice, since a part that is in the backup cannot be taken back.
-func (k *Keeper) save(ctx context.Context, to inventory.Backup, f protocol.File) error {
-	err := k.disk.Check(f)
-	if errors.Is(err, files.ErrDamaged) && k.mendNow(ctx, f) {
-		err = k.disk.Check(f)
-	}
-	var content *files.Content
-	if err == nil {
-		content, err = k.disk.Open(f)
-	}
-	switch {
-	case err == nil:
-		err = errors.Join(to.File(f, content), content.Close())
-	case slices.Contains(k.stillDamaged(), f):
-		to.LeftOut(describeFile(f) + ", which is damaged")
-		return nil
-	case errors.Is(err, files.ErrUnknown):
-		return nil // it was removed meanwhile
-	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", describeFile(f), err)
-	}
-	return nil
 }

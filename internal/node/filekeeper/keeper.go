@@ -68,6 +68,11 @@ type Node interface {
 	AwaitSession(ctx context.Context, space, id string, wait time.Duration)
 	// Filling reports whether this is a core node that lacks ops which the streams or other core nodes have.
 	Filling() bool
+	// CoreHolds reports whether enough core stores are known to hold an op, or there is no core.
+	CoreHolds(space string, d vclock.Dot) bool
+	// Knows reports whether the node has all that was written to a space until some time ago. At a core node that covers
+	// the other regions, and the writes that edges made while they were cut off.
+	Knows(space string, ago time.Duration) bool
 	// Seen converts an error of the store to one of the API, and has a damaged record repaired.
 	Seen(err error) error
 	// Incarnation names the node's present storage.
@@ -86,6 +91,10 @@ type Keeper struct {
 	born time.Time
 
 	demands *demands
+	spares  spares
+	backups backups
+	tidying sync.Mutex   // one look at a session at a time
+	grown   atomic.Int64 // bytes stored since the last look
 
 	storing  atomic.Int64   // requests of clients that are storing a file now
 	again    sync.Map       // by protocol.File, a slot; see [Keeper.cameAfter]
@@ -123,7 +132,10 @@ func New(cfg Config, n Node) *Keeper {
 		come: make(map[lifecycle.Bell]bool), touched: make(map[[2]string]bool), wanted: make(chan [2]string, 64),
 		fetching: make(map[protocol.File]chan struct{}), sought: make(map[protocol.File]bool),
 		pinned: make(map[protocol.File]int), damaged: make(map[protocol.File]time.Time)}
-	k.disk = &files.Store{Dir: cfg.Dir, Keys: cfg.Keys, Room: k.roomFor, Damaged: k.foundDamaged, Again: func(f protocol.File) { k.again.LoadOrStore(f, uint64(0)) }}
+	k.disk = &files.Store{Dir: cfg.Dir, Keys: cfg.Keys, Room: k.roomFor, Damaged: k.foundDamaged, Again: func(f protocol.File) {
+		k.again.LoadOrStore(f, uint64(0))
+		k.backups.storedAgain(f)
+	}}
 	k.prefetch = newPrefetcher(k)
 	if k.peers() > 0 && !k.disk.WasComplete(n.Incarnation()) {
 		k.lacks = notCompared

@@ -92,7 +92,7 @@ func (k *Keeper) sendIfNeeded(f files.Stored, tidied *files.Session) (needed boo
 		*tidied = f.Session
 		k.Tidy(f.Space, f.Session.ID)
 	}
-	if removed, err := k.removedFiles(f.Space, f.Session.ID, f.File().ID); len(removed) > 0 || err != nil {
+	if removed, err := k.removedFiles(f.Space, f.Session.ID, f.File().ID); len(removed) > 0 || err != nil || k.spares.has(f.File()) {
 		return false, err
 	}
 	return k.sendAgain(f.File())
@@ -130,7 +130,11 @@ func (k *Keeper) reachable() []string {
 }
 
 // askCore sends a question about files, and waits for an answer of type T.
-func askCore[T protocol.Message](ctx context.Context, k *Keeper, subject string, question protocol.Message) (told T, err error) {
+func askCore[T protocol.Message](ctx context.Context, k *Keeper, subject string, question protocol.Message) (T, error) {
+	return askThrough[T](ctx, k.wayToCore().Ask, subject, question)
+}
+
+func askThrough[T protocol.Message](ctx context.Context, ask Asker, subject string, question protocol.Message) (told T, err error) {
 	data, err := protocol.AppendMessage(nil, question)
 	if err != nil {
 		return told, err
@@ -140,7 +144,7 @@ func askCore[T protocol.Message](ctx context.Context, k *Keeper, subject string,
 		err  error
 	}
 	answered := make(chan answer, 1)
-	k.wayToCore().Ask(subject, data, fileAnswer, func(data []byte, err error) { answered <- answer{data, err} })
+	ask(subject, data, fileAnswer, func(data []byte, err error) { answered <- answer{data, err} })
 	var a answer
 	select {
 	case a = <-answered:

@@ -49,6 +49,12 @@ func (k *Keeper) ToCome() (report filesync.FilesToCome) {
 	return report
 }
 
+// lacking is [filesync.Lacking].
+func (k *Keeper) lacking(r session.Reader, space, id string, attachments bool) (list []protocol.File, err error) {
+	k.prefetch.call(func() { list, err = filesync.Lacking(&k.prefetch.loop, r, space, id, attachments) })
+	return list, err
+}
+
 // LinkChanged says that the edge has attached to a core node, or has lost it.
 func (k *Keeper) LinkChanged() { k.prefetch.news.Ring() }
 

@@ -23,6 +23,9 @@ type fileWaiting struct {
 // stored notes a file that is to go to core nodes.
 func (k *Keeper) stored(f protocol.File, size int64) {
 	k.came(f)
+	if k.grown.Add(size) > lookAfterBytes {
+		k.TidySoon()
+	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.cfg.Alone || k.enough == AllCores && k.peers() <= 0 {
@@ -39,6 +42,17 @@ func (k *Keeper) stored(f protocol.File, size int64) {
 
 func compareFiles(w fileWaiting, f protocol.File) int {
 	return cmp.Or(cmp.Compare(w.Space, f.Space), cmp.Compare(w.Session, f.Session), cmp.Compare(w.ID, f.ID))
+}
+
+// queued lists the files of a session that are on their way to core nodes.
+func (k *Keeper) queued(space, id string) (list []protocol.File) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	at, _ := slices.BinarySearchFunc(k.waiting, protocol.File{Space: space, Session: id}, compareFiles)
+	for ; at < len(k.waiting) && k.waiting[at].Space == space && k.waiting[at].Session == id; at++ {
+		list = append(list, k.waiting[at].File)
+	}
+	return list
 }
 
 // behind gives the next file that a core node is to get.

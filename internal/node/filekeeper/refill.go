@@ -144,7 +144,7 @@ func (r *refill) compareWith(ctx context.Context, peer string, filling bool) err
 // withoutList finds out why nobody answers for the list of a core node. A node of an earlier release still answers
 // questions about single files. It cannot fetch what it lacks either, so it is offered all files.
 func (k *Keeper) withoutList(ctx context.Context, peer string) error {
-	none := protocol.File{Space: "default", Session: "none", ID: "sha256-" + strings.Repeat("0", 64)}
+	none := protocol.File{Space: "default", Session: "none", ID: noFile}
 	if _, err := askCore[protocol.FileHeld](ctx, k, protocol.FileSubject(peer), protocol.FilePart{File: none, Size: 1}); err != nil {
 		return fmt.Errorf("%w: %w", errPeerAway, err)
 	}

@@ -9,7 +9,10 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/files"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -121,7 +124,7 @@ func (k *Keeper) evictFrom(ctx context.Context, candidates []files.Stored, total
 			k.LostAtCore(f.File())
 			continue
 		}
-		gone, failed := k.evictOne(f.File())
+		gone, failed := k.evictOne(f)
 		if err = errors.Join(err, failed); gone {
 			count, freed = count+1, freed+f.Size
 		}
@@ -141,11 +144,19 @@ func (k *Keeper) evictable(before time.Time) (list []files.Stored, bytes int64, 
 	if all, _ := k.disk.Total(); k.scanned.Load() && all <= int64(waiting) {
 		return nil, 0, nil
 	}
+	var at files.Session
+	var unsent func(id string) bool
 	for f, err := range k.disk.All("") {
 		if err != nil && !errors.Is(err, files.ErrDamaged) { // eachSession logs that
 			return nil, 0, err
 		}
-		if err == nil && !f.Waits && (before.IsZero() || f.Used.Before(before)) {
+		if err != nil || f.Waits || !before.IsZero() && !f.Used.Before(before) || k.backups.need(f) {
+			continue
+		}
+		if f.Session != at {
+			at, unsent = f.Session, k.namedByUnsent(f.Session)
+		}
+		if !unsent(f.Entry.ID) {
 			list, bytes = append(list, f), bytes+f.Size
 		}
 	}
@@ -153,7 +164,23 @@ func (k *Keeper) evictable(before time.Time) (list []files.Stored, bytes int64, 
 	return list, bytes, nil
 }
 
-func (k *Keeper) evictOne(f protocol.File) (bool, error) {
+// namedByUnsent returns a test for the files that an unsent op of a session may name. The core can take such a file for an
+// unused upload, so its earlier confirmation does not count.
+func (k *Keeper) namedByUnsent(at files.Session) func(id string) bool {
+	named, err := storeread.Value(k.node.View, func(r session.Reader) (map[string]bool, error) {
+		return views.FilesUnsent(r, at.Space, at.ID, k.node.CoreHolds)
+	})
+	if err != nil {
+		k.prefetch.Failed(err)
+	}
+	return func(id string) bool { return err != nil || named[id] }
+}
+
+func (k *Keeper) evictOne(stored files.Stored) (bool, error) {
+	f := stored.File()
+	if k.namedByUnsent(stored.Session)(f.ID) || k.backups.need(stored) { // either may have come since the file was listed
+		return false, nil
+	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if _, waits := slices.BinarySearchFunc(k.waiting, f, compareFiles); waits || k.pinned[f] > 0 {
@@ -163,7 +190,7 @@ func (k *Keeper) evictOne(f protocol.File) (bool, error) {
 	return k.disk.Evict(f)
 }
 
-// Pin keeps a file from being evicted until unpin is called.
+// Pin keeps a file from being evicted or freed until unpin is called.
 func (k *Keeper) Pin(f protocol.File) (unpin func()) {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"maps"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -51,10 +53,12 @@ func (k *Keeper) keepFiles(ctx context.Context) error {
 		touched := k.touched
 		k.touched = make(map[[2]string]bool)
 		clear(k.sought)
+		k.grown.Store(0)
 		k.mu.Unlock()
 		for at := range touched {
 			k.Tidy(at[0], at[1])
 		}
+		k.FreeSpares(ctx)
 	}
 }
 
@@ -85,6 +89,7 @@ func (k *Keeper) recall(space, id string) error {
 	for _, e := range entries {
 		if e.Waits {
 			k.stored(protocol.File{Space: space, Session: id, ID: e.ID}, e.Size)
+			k.Changed(space, id) // a replaced value need not be sent
 		}
 	}
 	damaged, other := k.disk.ListDamaged(space, id)
@@ -97,6 +102,7 @@ func (k *Keeper) recall(space, id string) error {
 // Changed notes sessions whose files may have to come or go.
 func (k *Keeper) Changed(space string, sessions ...string) {
 	k.prefetch.sessionsChanged(space, sessions)
+	k.backups.changed(space, sessions)
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for _, id := range sessions {
@@ -104,24 +110,34 @@ func (k *Keeper) Changed(space string, sessions ...string) {
 	}
 }
 
-// Tidy removes the files of a session that are not needed.
-func (k *Keeper) Tidy(space, id string) {
+// Tidy removes the files of a session that were erased, cleared or redacted, and notes those that have become spare.
+func (k *Keeper) Tidy(space, id string) { k.tidy(space, id, nil) }
+
+// tidy is Tidy, and also removes the listed files if they are still spare.
+func (k *Keeper) tidy(space, id string, free []spare) {
 	// Stale also without a finished file: abandoned uploads count against the session's limit.
-	if err := errors.Join(k.dropUnneeded(space, id), k.disk.Stale(space, id, filesGrace)); err != nil {
+	if err := errors.Join(k.dropUnneeded(space, id, free), k.disk.Stale(space, id, filesGrace)); err != nil {
 		k.cfg.Log.Warn("files of a session not looked through", slog.String("space", space), slog.String("session", id), slog.Any("error", err))
 	}
 }
 
-func (k *Keeper) dropUnneeded(space, id string) error {
+func (k *Keeper) dropUnneeded(space, id string, free []spare) error {
+	at := files.Session{Space: space, ID: id}
 	if !k.disk.Has(space, id) {
+		k.spares.set(at, nil)
 		return nil
 	}
+	k.tidying.Lock()
+	defer k.tidying.Unlock()
 	entries, err := k.disk.List(space, id)
 	damaged, other := k.disk.ListDamaged(space, id)
-	if err := errors.Join(err, other); err != nil {
+	parts, third := k.disk.ListParts(space, id)
+	if err := errors.Join(err, other, third); err != nil {
 		return err
 	}
-	entries = append(entries, damaged...)
+	k.mu.Lock()
+	inUse := maps.Clone(k.pinned) // before the session is read: a write pins its files until its op is committed
+	k.mu.Unlock()
 	need, err := k.needOf(space, id)
 	if err != nil {
 		return err
@@ -129,25 +145,50 @@ func (k *Keeper) dropUnneeded(space, id string) error {
 	if need.gone {
 		return k.dropAllBut(space, id, need.named)
 	}
-	for _, e := range entries {
-		f, age := protocol.File{Space: space, Session: id, ID: e.ID}, time.Since(e.Since)
-		if need.known && k.unrelease(f) {
+	if len(damaged) > 0 {
+		defer k.mending.Ring()
+	}
+	parts = slices.DeleteFunc(parts, func(e files.Entry) bool { return !need.referred[e.ID] })
+	before, now, last := k.spares.of(at), time.Now(), need.lastWhole(entries)
+	after := map[string]spare{}
+	for _, e := range slices.Concat(entries, damaged, parts) {
+		f, age := protocol.File{Space: space, Session: id, ID: e.ID}, now.Sub(e.Since)
+		s, was := before[e.ID]
+		known := was && s.Since.Equal(e.Since)
+		released := need.known && inUse[f] == 0 && k.unrelease(f)
+		if released || known {
 			age = math.MaxInt64
 		}
 		if age > filesGrace || !need.keeps(e.ID, age) {
 			k.again.Delete(f)
 		}
-		if !need.keeps(e.ID, age) {
-			k.forget(f)
-			if err := k.disk.Drop(f); err != nil {
-				return err
+		if !known {
+			s = spare{noticed: now, version: need.version, value: need.referred[e.ID]}
+		}
+		s.Entry, s.last = e, last[e.ID] || s.last && !need.referred[e.ID]
+		switch _, removed := need.removed[e.ID]; {
+		case known && !need.known && !need.named[e.ID]:
+			after[e.ID] = s
+		case need.keeps(e.ID, age) || inUse[f] > 0:
+			if was && e.Waits { // it counts again, or a write waits for it
+				k.stored(f, e.Size)
+			}
+			if inUse[f] > 0 && !need.named[e.ID] {
+				k.Changed(space, id)
+			}
+		case released || removed || known && slices.ContainsFunc(free, func(o spare) bool { return o.ID == e.ID }):
+			k.handOver(at, e)
+			if err = errors.Join(err, k.disk.DropListed(f, e.Since)); !k.disk.Holds(f) {
+				k.forget(f)
+			}
+		default:
+			if after[e.ID] = s; k.cfg.Edge { // the link has better things to carry
+				k.forget(f)
 			}
 		}
 	}
-	if len(damaged) > 0 {
-		k.mending.Ring()
-	}
-	return nil
+	k.spares.set(at, after)
+	return err
 }
 
 // fileNeed says which files a session needs.
@@ -158,11 +199,28 @@ type fileNeed struct {
 	// referred are files of large values whose ops are here. If such a file is not named, its values were replaced.
 	referred map[string]bool
 	removed  map[string]views.RemovedFile
+	values   views.FileVersions
+	version  vclock.Vector // of the session
 }
 
 // keeps reports whether a file that was stored so long ago is needed. A young one may still be named by a message.
 func (n fileNeed) keeps(id string, age time.Duration) bool {
 	return n.named[id] || n.removed[id].Expired || !n.gone && (!n.known || age <= filesGrace && !n.referred[id])
+}
+
+// lastWhole returns the newest version that is here of each value whose current version is not.
+func (n fileNeed) lastWhole(here []files.Entry) map[string]bool {
+	held, last := map[string]bool{}, map[string]bool{}
+	for _, e := range here {
+		held[e.ID] = true
+	}
+	for _, ids := range n.values {
+		lacks := slices.IndexFunc(ids, func(id string) bool { return n.named[id] && !held[id] })
+		if i := slices.IndexFunc(ids, func(id string) bool { return held[id] && !n.named[id] }); lacks >= 0 && i >= 0 {
+			last[ids[i]] = true
+		}
+	}
+	return last
 }
 
 func (k *Keeper) needOf(space, id string) (need fileNeed, err error) {
@@ -172,7 +230,11 @@ func (k *Keeper) needOf(space, id string) (need fileNeed, err error) {
 			return nil
 		}
 		if err == nil && !need.gone {
-			need.referred, err = views.FilesReferred(r, space, id)
+			need.values, err = views.ValueFiles(r, space, id)
+			need.referred = need.values.All()
+		}
+		if err == nil {
+			need.version, err = session.Vector(r, space, id)
 		}
 		if err == nil {
 			need.removed, err = views.FilesRemoved(r, space, id)

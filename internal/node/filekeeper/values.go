@@ -121,6 +121,10 @@ func (k *Keeper) AtCore(f protocol.File) bool {
 
 // AwaitCore waits until [Keeper.AtCore] is true for a file. It reports false if ctx ends first.
 func (k *Keeper) AwaitCore(ctx context.Context, f protocol.File) bool {
+	defer k.Pin(f)()
+	if k.spares.has(f) && !k.AtCore(f) { // the write is repeated after another one has replaced its value
+		k.Send(f)
+	}
 	tick := time.NewTicker(pollEvery)
 	defer tick.Stop()
 	for !k.AtCore(f) {

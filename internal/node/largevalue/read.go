@@ -428,7 +428,7 @@ func Unsent(files *filekeeper.Keeper, r session.Reader, space string, m *session
 		return false, err
 	}
 	for f := range filesOf(&op) {
-		if !files.AtCore(f) {
+		if files.Owed(f) {
 			return true, nil
 		}
 	}

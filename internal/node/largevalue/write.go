@@ -329,6 +329,8 @@ func (w *Writer) StoreFiles(ctx context.Context, from string) error {
 // store writes the lacking files to the disk.
 func (w *Writer) store(ctx context.Context, from string, mayWait bool) error {
 	for _, f := range w.lacking() {
+		done, unpin := w.storing, w.files.Pin(f) // the file may be that of a replaced value, which is about to be freed
+		w.storing = func() { unpin(); done() }
 		if _, kept := w.kept.sources[f]; kept {
 			if err := w.copyKept(ctx, f, mayWait); err != nil {
 				return err

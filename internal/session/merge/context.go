@@ -30,6 +30,9 @@ func (a *applier) set(written []session.Leaf) error {
 		if replaces {
 			err = a.noteReplacement()
 		}
+		if _, prunes := session.PrunesFor(*l); prunes && err == nil && a.slot > 0 { // a repeated write is merged again without a slot
+			err = a.Tx.Put(session.Replacement{Space: space, Session: sessionID, At: session.PrunedAt}.Key(), binary.AppendUvarint(nil, a.slot))
+		}
 		if err != nil {
 			return err
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -234,6 +235,11 @@ func (r *repeatMerge) refill(w session.RetriedWrite) error {
 	fills, _ := CellsOf(op.Body)
 	for _, c := range fills {
 		if err := r.remove(c, w.Has); err != nil {
+			return err
+		}
+	}
+	if len(session.FilesOfOp(&op)) > 0 { // the node may have stopped looking for the file of a value that counts again
+		if err := fileindex.Add(r.Tx, op.Space, op.Session, op.Dot); err != nil {
 			return err
 		}
 	}

@@ -243,6 +243,11 @@ func (f *freeing) needed(op *session.Op) (bool, error) {
 	if !f.m.HasRepeats {
 		return false, nil
 	}
+	return f.counts(op)
+}
+
+// counts reports whether an op has been repeated, or is the last write at one of its paths.
+func (f *freeing) counts(op *session.Op) (bool, error) {
 	written, _ := session.LeavesOf(op.Body)
 	for _, l := range written {
 		reg, _, err := session.ReadNamed(f.tx, session.NamedKey(op.Space, op.Session, session.RecRegister, l.Path), conflict.DecodeRegister)

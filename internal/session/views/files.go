@@ -7,10 +7,11 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// FilesNamed returns the files that a session's current messages, context, conflicts and tool results refer to, and those of
+// FilesNamed returns the files that a session's current messages, context, conflicts, texts and tool results refer to, and those of
 // [session.Op.KeptFiles]. gone says that the session was erased or forgotten; then only the files of late writes count.
 func FilesNamed(r session.Reader, space, sessionID string) (named map[string]bool, gone bool, err error) {
 	m, err := session.ShownHead(r, space, sessionID)
@@ -35,7 +36,7 @@ func FilesNamed(r session.Reader, space, sessionID string) (named map[string]boo
 			nameFiles(named, v.Value)
 		}
 	}
-	if err := errors.Join(resultFiles(src, named), keptFiles(src, doc.Context, named)); err != nil {
+	if err := errors.Join(resultFiles(src, named), textFiles(src, named), keptFiles(src, doc.Context, named)); err != nil {
 		return nil, false, err
 	}
 	for after := ""; ; {
@@ -63,6 +64,20 @@ func nameFiles(named map[string]bool, texts ...[]byte) {
 	}
 }
 
+// textFiles adds the files to which the shared texts link.
+func textFiles(src *session.Source, named map[string]bool) error {
+	if !src.Head.HasTexts {
+		return nil
+	}
+	names, err := texts.Names(src.Reader, src.Space, src.Session)
+	for i := 0; i < len(names) && err == nil; i++ {
+		var content string
+		content, err = texts.Current(src.Reader, src.Space, src.Session, names[i])
+		nameFiles(named, []byte(content))
+	}
+	return err
+}
+
 // keptFiles adds the files of all checkpoints of a session with this context.
 func keptFiles(src *session.Source, context []byte, named map[string]bool) error {
 	if !bytes.Contains(context, []byte(`"`+session.GraphMember+`"`)) {
@@ -82,23 +97,72 @@ const replacedReach = 4096
 // FilesReferred returns the files that hold large values of the last ops of a session. Those of them that [FilesNamed] does
 // not give hold only values that were replaced or redacted.
 func FilesReferred(r session.Reader, space, sessionID string) (map[string]bool, error) {
+	versions, err := ValueFiles(r, space, sessionID)
+	return versions.All(), err
+}
+
+// FileVersions lists, for each message and each path of the context, the files that have held its values, the newest first.
+type FileVersions map[string][]string
+
+// All returns the set of the files.
+func (v FileVersions) All() map[string]bool {
+	all := map[string]bool{}
+	for _, ids := range v { // in any order: a set
+		for _, id := range ids {
+			all[id] = true
+		}
+	}
+	return all
+}
+
+// ValueFiles is [FilesReferred] by place.
+func ValueFiles(r session.Reader, space, sessionID string) (FileVersions, error) {
 	m, err := session.ShownHead(r, space, sessionID)
 	if err != nil {
 		return nil, err
 	}
-	referred := map[string]bool{}
+	versions := FileVersions{}
 	for slot := m.Slots; slot > 0 && m.Slots-slot < replacedReach; slot-- {
 		op, err := (&session.Source{Reader: r, Space: space, Session: sessionID}).OpInSlot(slot)
 		if err != nil {
 			return nil, err
 		}
-		for _, text := range op.JSON() {
+		for i, text := range op.JSON() {
 			for ref := range large.Refs(text) {
-				referred[ref.File] = true
+				place := placeOf(&op, i)
+				versions[place] = append(versions[place], ref.File)
 			}
 		}
 	}
-	return referred, nil
+	return versions, nil
+}
+
+// placeOf names the path or the message of one of the texts of [session.Op.JSON].
+func placeOf(op *session.Op, text int) string {
+	if leaves, _ := session.LeavesOf(op.Body); len(leaves) > 0 {
+		return leaves[text].Path
+	}
+	if x, edits := op.Body.(session.Edit); edits {
+		return x.Message
+	}
+	return session.MessageID(op)
+}
+
+// FilesUnsent returns the files that those ops of a session name which the core does not hold.
+func FilesUnsent(r session.Reader, space, sessionID string, holds func(string, vclock.Dot) bool) (named map[string]bool, _ error) {
+	for e, err := range r.Scan(fileindex.EntriesOf(space, sessionID), nil, false) {
+		var rec session.Record
+		if _, _, dot := fileindex.Parse(e.Key); err == nil && !holds(space, dot) {
+			rec, _, err = session.RecordAt(r, space, dot)
+		}
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range session.FileNamesIn.FindAll(rec.Bytes, -1) {
+			session.Assign(&named, string(id), true)
+		}
+	}
+	return named, nil
 }
 
 // RemovedFile is a file that an op named before the op was removed or redacted.
@@ -169,11 +233,8 @@ func lateFiles(r session.Reader, space, sessionID string) (map[string]bool, erro
 		return named, err
 	}
 	note := func(op *session.Op) {
-		for _, text := range op.JSON() {
-			nameFiles(named, text)
-			for ref := range large.Refs(text) {
-				named[ref.File] = true
-			}
+		for _, id := range session.FilesOfOp(op) {
+			named[id] = true
 		}
 	}
 	for slot := m.Purged + 1; slot <= m.Slots; slot++ { // [merge.Purge] has not set these aside yet

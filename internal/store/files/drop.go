@@ -6,15 +6,22 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
 // Drop removes a file, and all that is noted about it.
-func (s *Store) Drop(f protocol.File) error {
+func (s *Store) Drop(f protocol.File) error { return s.DropListed(f, time.Time{}) }
+
+// DropListed is Drop, unless the file was stored again after a listing gave its [Entry.Since].
+func (s *Store) DropListed(f protocol.File, since time.Time) error {
 	s.naming.Lock()
 	defer s.naming.Unlock()
+	if info, err := os.Lstat(s.path(f)); err == nil && !since.IsZero() && !info.ModTime().Equal(since) {
+		return nil
+	}
 	_, err := s.takeAway(s.path(f), os.Remove)
 	for _, id := range s.keyIDs() {
 		err = errors.Join(err, disk.RemoveIfThere(withKey(s.path(f), id)+partSuffix))

@@ -30,6 +30,15 @@ type Entry struct {
 // List gives the files of a session by name.
 func (s *Store) List(space, session string) ([]Entry, error) { return s.listOf(space, session, "") }
 
+// ListParts gives the files of a session of which only a beginning has come from another node.
+func (s *Store) ListParts(space, session string) (parts []Entry, failed error) {
+	for _, key := range s.keyIDs() {
+		list, err := s.listOf(space, session, withKey("", key)+partSuffix)
+		parts, failed = append(parts, list...), errors.Join(failed, err)
+	}
+	return parts, failed
+}
+
 // Has reports whether anything is stored for a session: files, parts of files, or notes about them.
 func (s *Store) Has(space, session string) bool { return disk.Exists(s.place(space, session)) }
 

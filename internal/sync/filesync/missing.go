@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/retention"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -196,22 +197,42 @@ func (p *Prefetch) walkIndex(r session.Reader) error {
 	return nil
 }
 
+// search finds the files that a session shows in r, and that the disk lacks.
+func (p *Prefetch) search(r session.Reader, s sessionKey) (search needSearch, err error) {
+	wall := p.Host.Wall()
+	idleFor := func(d time.Duration) (idle bool) {
+		if p.Fetches && d > 0 && err == nil {
+			idle, err = retention.IdleSince(r, s.space, s.id, wall-min(wall, uint64(d.Milliseconds())))
+		}
+		return idle
+	}
+	search = needSearch{sessionKey: s, r: r, disk: p.Host, needs: map[string]fileNeed{}, beyondHistory: idleFor(p.History), notRecent: idleFor(recentFor)}
+	if err == nil {
+		err = search.run()
+	}
+	return search, err
+}
+
+// Lacking lists the large values, and if asked the attachments, that a session shows in r and that are still to come.
+// It omits those that an edge leaves at the core.
+func Lacking(p *Prefetch, r session.Reader, space, id string, attachments bool) (lacking []protocol.File, _ error) {
+	s := sessionKey{space, id}
+	search, err := p.search(r, s)
+	for _, name := range slices.Sorted(maps.Keys(search.needs)) {
+		if search.needs[name].size == 0 && !attachments {
+			continue
+		}
+		known := p.absent[s][name]
+		if left := search.needs[name].old || known != nil && known.noRoom || p.Fetches && p.Host.Evicted(s.file(name)); !left && p.Host.Carries(space) {
+			lacking = append(lacking, s.file(name))
+		}
+	}
+	return lacking, err
+}
+
 // lookAt brings the absent files of a session up to date.
 func (p *Prefetch) lookAt(s sessionKey) {
-	search := needSearch{sessionKey: s, disk: p.Host, needs: map[string]fileNeed{}}
-	wall := p.Host.Wall()
-	err := p.Host.View(func(r session.Reader) (err error) {
-		idleFor := func(d time.Duration) (idle bool) {
-			if p.Fetches && d > 0 && err == nil {
-				idle, err = retention.IdleSince(r, s.space, s.id, wall-min(wall, uint64(d.Milliseconds())))
-			}
-			return idle
-		}
-		if search.r, search.beyondHistory, search.notRecent = r, idleFor(p.History), idleFor(recentFor); err != nil {
-			return err
-		}
-		return search.run()
-	})
+	search, err := storeread.Value(p.Host.View, func(r session.Reader) (needSearch, error) { return p.search(r, s) })
 	if delete(p.unread, s); err != nil {
 		p.unread[s] = true
 		p.Host.Failed(err)

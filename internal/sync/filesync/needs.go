@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"maps"
+	"regexp"
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/format/fileindex"
@@ -74,10 +75,10 @@ func (s *needSearch) visit(dot vclock.Dot) (keep bool, err error) {
 	if err != nil || op.Session != s.id {
 		return false, err
 	}
+	keep = slices.ContainsFunc(session.FilesOfOp(&op), func(id string) bool { return s.disk.Holds(s.file(id)) }) // also for a mere link
 	sizes := s.filesOf(&op)
 	for _, id := range slices.Sorted(maps.Keys(sizes)) {
 		if s.disk.Holds(s.file(id)) {
-			keep = true
 			continue
 		}
 		shown, err := s.shows(&op, id)
@@ -112,7 +113,7 @@ func (s *needSearch) add(op *session.Op, id string, size int64) error {
 func (s *needSearch) filesOf(op *session.Op) map[string]int64 {
 	sizes := map[string]int64{}
 	_, content := messageOf(op)
-	attached := modelapi.FilesIn(content)
+	attached := append(modelapi.FilesIn(content), linkedFiles(op)...)
 	for ref := range large.Refs(content) {
 		// A reference lists all ids in its value, also those in plain text. Only the value tells which are attachments.
 		if slices.ContainsFunc(ref.Mentions(), func(id string) bool { return !s.disk.Holds(s.file(id)) }) {
@@ -132,6 +133,20 @@ func (s *needSearch) filesOf(op *session.Op) map[string]int64 {
 	return sizes
 }
 
+// fileLink finds a relative link to a file of the session. A bare id in a text may be any hash.
+var fileLink = regexp.MustCompile(`(?:^|[^/])\bfiles/(sha256-[0-9a-f]{64})`)
+
+// linkedFiles returns the files to which an edit of a shared text adds a link. They count as attachments.
+func linkedFiles(op *session.Op) (ids []string) {
+	x, _ := op.Body.(session.TextEdit)
+	for _, e := range x.Edits {
+		for _, link := range fileLink.FindAllStringSubmatch(e.Ins, -1) {
+			ids = append(ids, link[1])
+		}
+	}
+	return ids
+}
+
 // messageOf returns the id and the content of the message that an op puts or edits. The id is empty for other ops.
 func messageOf(op *session.Op) (id string, content []byte) {
 	if put, ok := op.Body.(session.Put); ok {
@@ -146,7 +161,7 @@ func (s *needSearch) shows(op *session.Op, id string) (shown bool, err error) {
 	names := func(texts ...[]byte) bool {
 		return slices.ContainsFunc(texts, func(text []byte) bool { return bytes.Contains(text, []byte(id)) })
 	}
-	if _, completes := op.Body.(session.Complete); completes || slices.Contains(op.KeptFiles(), id) {
+	if _, completes := op.Body.(session.Complete); completes || slices.Contains(append(op.KeptFiles(), linkedFiles(op)...), id) {
 		if s.named == nil {
 			var gone bool
 			if s.named, gone, err = views.FilesNamed(s.r, s.space, s.id); gone {

@@ -32,7 +32,7 @@ func (r *Reports) Due(at protocol.Instant, core string, now protocol.NodeReport)
 // alike compares reports. Space on a disk changes all the time: an eighth of it is worth a word.
 func alike(a, b protocol.NodeReport) bool {
 	return a.Version == b.Version && a.Site == b.Site && a.Backlog == b.Backlog && a.BacklogSince == b.BacklogSince &&
-		a.Sessions == b.Sessions && a.Files == b.Files && slices.Equal(a.Degraded, b.Degraded) &&
+		a.Spaces == b.Spaces && a.Behind == b.Behind && a.Sessions == b.Sessions && a.Files == b.Files && slices.Equal(a.Degraded, b.Degraded) &&
 		slices.Equal(a.Rollouts, b.Rollouts) && coarse(a.BytesFree) == coarse(b.BytesFree)
 }
 

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"slices"
@@ -25,16 +26,22 @@ const (
 	datingsPerRetention = 8
 	// leastWithFiles is the least retention in a session with files. A node finds the file of a replaced value by its op.
 	leastWithFiles = time.Minute
-	// longestReturn is the most time that an edge gets to catch up before the core frees values again.
-	longestReturn = time.Hour
 )
+
+// FreeingRule is the node's one rule for freeing values and files; see package filekeeper. Both methods are about what was
+// replaced in a session so long ago.
+type FreeingRule interface {
+	MayFree(space, id string, ago time.Duration) bool
+	// CoreFrees asks the core and the other regions too. That is for what the node would not fetch again.
+	CoreFrees(space, id string, ago time.Duration) bool
+}
 
 // freeingState is what [Sweep.free] remembers between sweeps.
 type freeingState struct {
-	after  time.Duration // see [FreesAfter]
-	resume time.Duration // when the pause for an edge that lags ends
-	dated  time.Duration // when all notices were dated last; zero: not since the start
-	noted  bool          // the sessions of earlier releases have their notices
+	after time.Duration       // see [FreesAfter]
+	from  session.Replacement // where the round through the due notices goes on
+	dated time.Duration       // when all notices were dated last; zero: not since the start
+	noted bool                // the sessions of earlier releases have their notices
 }
 
 // retention is that of the node itself, or at an edge that of its core.
@@ -60,15 +67,6 @@ func FreesAfter(r session.Reader, s syncconfig.Settings) (time.Duration, error) 
 		s.Retention = 0
 	}
 	return s.Retention, errors.Join(err, other)
-}
-
-// waitsForEdge reports whether a core node frees nothing now, because an edge lags by half the period or has just
-// returned. That edge may bring the first try of a request whose retry replaced a value, and then the value counts again.
-func (s *Sweep) waitsForEdge(after time.Duration) bool {
-	if s.Lagging != nil && s.Lagging(after/2) { // the core notices an absence late
-		s.freeing.resume = s.Host.Ran() + min(after, longestReturn)
-	}
-	return s.Host.Ran() < s.freeing.resume
 }
 
 // free frees the values that were replaced longer ago than the retention period, and the answers that were kept for
@@ -97,6 +95,18 @@ func (s *Sweep) notices(from, by uint64) []session.Replacement {
 	return lookUp(s, func(r session.Reader) ([]session.Replacement, error) {
 		return session.Replacements(r, from, by, SweepBatch)
 	})
+}
+
+// nextNotices is notices in rounds, so that the notices which have to wait hold up no others. It moves the cursor.
+func (s *Sweep) nextNotices(cursor *session.Replacement, from, by uint64) []session.Replacement {
+	start := cmp.Or(*cursor, session.Replacement{At: from})
+	list := lookUp(s, func(r session.Reader) ([]session.Replacement, error) {
+		return session.ReplacementsFrom(r, start, by, SweepBatch)
+	})
+	if *cursor = (session.Replacement{}); len(list) == SweepBatch {
+		*cursor = list[SweepBatch-1]
+	}
+	return list
 }
 
 // dateNotices dates the new notices when that is due, and keeps the store's age while dated ones wait.
@@ -155,10 +165,11 @@ func (s *Sweep) date(tx session.Tx, n session.Replacement, after time.Duration) 
 
 // freeDue makes one commit for each notice whose retention period is over.
 func (s *Sweep) freeDue(after time.Duration, then func()) {
-	due := s.notices(1, SweepCutoff(s.forgetting.age(s.Host.Ran()), after))
-	if len(due) > 0 && s.waitsForEdge(after) {
-		due = nil
-	}
+	now := s.forgetting.age(s.Host.Ran())
+	due := s.nextNotices(&s.freeing.from, 1, SweepCutoff(now, after))
+	due = slices.DeleteFunc(due, func(n session.Replacement) bool {
+		return s.Rule != nil && !s.Rule.MayFree(n.Space, n.Session, time.Duration(now-n.At)*time.Millisecond)
+	})
 	s.took(len(due))
 	callback.Each(due, func(n session.Replacement, next func()) {
 		dots, err := storeread.Value(s.Host.View, func(r session.Reader) ([]vclock.Dot, error) {

@@ -106,7 +106,7 @@ func TestWhenACoreNodeFrees(t *testing.T) {
 			}
 		}
 		for _, h.ran = range []time.Duration{time.Minute, 2 * time.Hour} { // each after a start
-			s := Sweep{Host: h, Node: "core-1", Lagging: func(time.Duration) bool { return c.lagging },
+			s := Sweep{Host: h, Node: "core-1", Rule: fixedRule(!c.lagging),
 				Settings: syncconfig.Settings{Retention: time.Hour, Keys: syncconfig.Keys{FreeReplaced: c.key}}}
 			if err := s.Start(); err != nil {
 				t.Fatal(err)
@@ -148,3 +148,8 @@ func TestExpiredAnswersGoAndLaterOnesStay(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+type fixedRule bool
+
+func (r fixedRule) MayFree(string, string, time.Duration) bool   { return bool(r) }
+func (r fixedRule) CoreFrees(string, string, time.Duration) bool { return bool(r) }

@@ -67,8 +67,8 @@ type Sweep struct {
 	Settings syncconfig.Settings
 	// CoreRetention gives, at an edge, the retention that its core has told; zero: none. It is nil at a core node.
 	CoreRetention func() time.Duration
-	// Lagging reports, at a core node, whether an edge may have unsent writes of that age. It may be nil.
-	Lagging func(time.Duration) bool
+	// Rule says when replaced values and pruned checkpoints may go. With nil nothing holds them up.
+	Rule FreeingRule
 	// Wide is the number of origins from which versions get a checkpoint; zero: none do. See [session.Checkpoints.Due].
 	Wide int
 	// Erases says that the node decides which sessions the requests of other nodes to erase by label cover. An edge leaves
@@ -90,6 +90,7 @@ type Sweep struct {
 	covered      time.Duration // what changed before has the checkpoints that were due
 	forgetting   Forgetting
 	freeing      freeingState
+	pruning      pruningState
 	scrubFrom    []byte                   // key of the next note that scrub looks at
 	continuing   map[string]time.Duration // since when a purge waits; see eraseContinued
 	busy         bool
@@ -113,7 +114,7 @@ func (s *Sweep) Do() {
 		return
 	}
 	s.busy = true
-	steps := []func(then func()){s.expire, s.eraseLabelled, s.purge, s.scrub, s.carry, s.endWaits, s.free, s.forget, s.leaveOut, s.checkpoint}
+	steps := []func(then func()){s.expire, s.eraseLabelled, s.purge, s.scrub, s.carry, s.endWaits, s.free, s.freePruned, s.forget, s.leaveOut, s.checkpoint}
 	passes := 0
 	callback.Repeat(func(again func(bool)) {
 		s.more, s.failed = false, false

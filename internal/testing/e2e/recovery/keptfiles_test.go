@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
@@ -148,6 +149,24 @@ func TestEdgeEvictsFiles(t *testing.T) {
 		if contentAt(t, s.URL, session, id) != content(session+" ") {
 			t.Errorf("the file of %s is not what was stored", session)
 		}
+	}
+}
+
+// The core may take a file for unused while the op that names it is unsent, so the edge keeps that file.
+func TestUnsentOpKeepsItsFile(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 0)
+	s := c.AddSiteWith("edge-1", func(cfg *edge.Config) { cfg.Sync.FileCache = 250_000 })
+	id := e2etest.Attach(t, s.URL, "one", strings.Repeat("1", 100_000))
+	e2etest.Attach(t, s.URL, "two", strings.Repeat("2", 100_000))
+	awaitSent(t, s)
+	s.Cut(false)
+	e2etest.Say(t, s.URL, "one", "user", "see "+id)
+	time.Sleep(time.Second) // in which the index of files is tidied
+	e2etest.Attach(t, s.URL, "three", strings.Repeat("3", 250_000))
+	e2etest.Await(t, "the other file to go", func() bool { return len(e2etest.FilesAt(t, s.URL, "two")) == 0 })
+	if len(e2etest.FilesAt(t, s.URL, "one")) == 0 {
+		t.Error("the file was evicted")
 	}
 }
 

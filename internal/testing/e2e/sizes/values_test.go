@@ -275,7 +275,7 @@ func aLateValueOutlivesAClearing(t *testing.T, c *e2etest.Cluster, _ bool) {
 	e2etest.Await(t, "the attachment to be carried over", func() bool { return slices.Contains(e2etest.FilesAt(t, c.CoreURL, "s"), scan) })
 }
 
-// The files of replaced values are gone by the time that the edge learns of the clearing. Its other writes must not wait for them.
+// The edge no longer sends the files of replaced values when it learns of the clearing. Its other writes must not wait for them.
 func TestReplacedLateValuesHoldUpNothing(t *testing.T) {
 	t.Parallel()
 	e2etest.InBothWays(t, 1, replacedLateValuesHoldUpNothing)
@@ -294,7 +294,9 @@ func replacedLateValuesHoldUpNothing(t *testing.T, c *e2etest.Cluster, _ bool) {
 	for _, state := range []string{"first", "second"} {
 		e2etest.Call(t, "PATCH", s+"/context", object{"state": long(state)}, 200, nil)
 	}
-	e2etest.Await(t, "the replaced values to be freed", func() bool { return len(e2etest.FilesAt(t, away.URL, "s")) == 2 })
+	e2etest.Await(t, "the redacted value to be freed, and the replaced ones to leave the queue", func() bool {
+		return len(e2etest.FilesAt(t, away.URL, "s")) == 4 && e2etest.Stocks(t, away.URL)["files"].Unsent == 2
+	})
 	atCore := c.CoreURL + e2etest.Sessions + "/s"
 	e2etest.Call(t, "POST", atCore+"/clear", nil, 200, nil)
 	away.Cut(true)

@@ -1,0 +1,91 @@
+package reports
+
+import (
+	"log/slog"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/protocol"
+)
+
+const (
+	// askEach is the pause between two requests for an edge's report, for each edge of the space. So a large fleet is not asked
+	// at all: its edges report by themselves within [health.ReportAnyway].
+	askEach = 5 * time.Second
+	// An edge that has held something up for lagWarnAfter is logged, once in lagWarnEvery.
+	lagWarnAfter = 2 * health.ReportAnyway
+	lagWarnEvery = time.Hour
+)
+
+// HeardSince reports whether each edge of a space has said, since a moment, that it has caught up and has sent all that it had
+// written until then. A connection proves nothing, because a core node notices a silent cut only minutes later.
+func (r *Reports) HeardSince(space string, since time.Time) bool {
+	lagging, ask := r.lagging(space, since, time.Now())
+	for _, name := range ask {
+		data, err := protocol.AppendMessage(nil, protocol.NodeReport{Node: name, Core: r.cfg.Node})
+		if err == nil {
+			err = r.cfg.Bus.Publish(protocol.DeliverSubject(name), data)
+		}
+		if err != nil {
+			r.cfg.Log.Debug("edge not asked for a report", slog.String("edge", name), slog.Any("error", err))
+		}
+	}
+	return len(lagging) == 0
+}
+
+// lagging lists the edges that fail [Reports.HeardSince], and those of them to ask for a report now.
+func (r *Reports) lagging(space string, since, now time.Time) (lagging, ask []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var pause time.Duration
+	for name, h := range r.heard {
+		if !writes(h, space) {
+			continue
+		}
+		if pause += askEach; sentThrough(h) <= uint64(max(since.UnixMilli(), 0)) {
+			lagging = append(lagging, name)
+		}
+	}
+	for _, name := range lagging {
+		if now.Sub(since) > lagWarnAfter && now.Sub(r.warned[name]) > lagWarnEvery {
+			r.warned[name] = now
+			r.cfg.Log.Warn("replaced values are kept for an edge that lags", slog.String("edge", name), slog.String("space", space))
+		}
+		if h := r.heard[name]; h.Core != "" && !moment(h.At).After(since) && pause < health.ReportAnyway && now.Sub(r.asked[name]) > pause {
+			r.asked[name], ask = now, append(ask, name)
+		}
+	}
+	return lagging, ask
+}
+
+// writes reports whether an edge can write to a space while it is cut off.
+func writes(h health.Heard, space string) bool {
+	return h.Spaces == "" || strings.Contains(","+h.Spaces+",", ","+space+",")
+}
+
+// sentThrough returns the time before which the core has all writes of an edge, in milliseconds since 1970; 0: not known.
+func sentThrough(h health.Heard) uint64 {
+	switch {
+	case h.Behind:
+		return 0
+	case h.Core == "": // At is when the core noticed that the edge had gone
+		h.At -= min(h.At, uint64(2*protocol.MaxQuiet.Milliseconds()))
+	}
+	if h.Backlog > 0 {
+		return min(h.BacklogSince, h.At)
+	}
+	return h.At
+}
+
+// SilentSince reports whether any known edge has not been heard since a moment.
+func (r *Reports) SilentSince(since time.Time) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, h := range r.heard {
+		if moment(h.At).Before(since) {
+			return true
+		}
+	}
+	return false
+}
