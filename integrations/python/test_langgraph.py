@@ -6,6 +6,7 @@ import time
 from collections.abc import AsyncIterator, Callable, Sequence
 from typing import Annotated, Any, TypedDict
 
+import httpx2
 from causeway_sync import AsyncClient, Client
 from causeway_sync.langgraph import CausewaySaver
 from langgraph.channels.delta import DeltaChannel
@@ -162,6 +163,50 @@ def test_pruned_threads_are_whole(name: str) -> None:
     (last,) = fresh.list(config)
     assert last.checkpoint["channel_values"]["log"] == ["1", "hi", "2", "hi"]
     assert last.checkpoint["channel_values"]["name"] == long
+
+
+def stored(edge: str, name: str) -> int:
+    """The size of the checkpoints that an edge has of a thread."""
+    changes = httpx2.get(f"{edge}/v1/spaces/default/sessions/{name}/changes?limit=1000").json().get("changes", [])
+    return sum(len(str(change.get("context", ""))) for change in changes)
+
+
+def test_pruning_frees_checkpoints(name: str) -> None:
+    """Each turn has a new worker and a long value. After the pruning one value is left, and the thread goes on."""
+    config, rng = {"configurable": {"thread_id": name}}, random.Random(1)
+
+    def worker(edge: str) -> Any:
+        return graph(CausewaySaver(Client(edge)), lambda state: {"log": ["hi"]}, Named)
+
+    for round in range(2):
+        for size in (3_000_000, 20_000, 20_000, 20_000):
+            state = worker(EDGES[0]).invoke({"log": ["q"], "name": rng.randbytes(size).hex()}, config)
+        until(lambda state=state: worker(EDGES[1]).get_state(config).values == state)
+        worker(EDGES[0]).checkpointer.prune([name])
+        for edge in EDGES:
+            until(lambda edge=edge: not httpx2.get(f"{edge}/v1/spaces/default/sessions/{name}/files").json()["files"])
+            until(lambda edge=edge: stored(edge, name) < 50_000)
+            (last,) = worker(edge).get_state_history(config)
+            assert last.values == state
+        assert state["log"] == ["q", "hi"] * 4 * (round + 1)
+
+
+def test_pruning_spares_an_offline_branch(name: str) -> None:
+    config = {"configurable": {"thread_id": name}}
+    long = random.Random(1).randbytes(20_000).hex()
+    one, two = (graph(CausewaySaver(Client(edge)), lambda state: {"log": ["hi"]}, Named) for edge in EDGES)
+    one.invoke({"log": ["0"], "name": long}, config)
+    until(lambda: two.get_state(config).values.get("log") == ["0", "hi"] and not two.get_state(config).next)
+    with cut("links/edge-1"):
+        two.invoke({"log": ["2"], "name": "short"}, config)
+        two.checkpointer.prune([name])
+        one.invoke({"log": ["1"]}, config)
+        time.sleep(15)  # in which nothing may be freed
+    until(lambda: all(len(site.checkpointer.branches(config)) == 2 for site in (one, two)))
+    time.sleep(8)
+    for edge in EDGES:
+        names = {found.checkpoint["channel_values"]["name"] for found in CausewaySaver(Client(edge)).branches(config)}
+        assert names == {long, "short"}
 
 
 def test_goes_on_where_nobody_knows_the_thread(name: str) -> None:

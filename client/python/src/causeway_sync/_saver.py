@@ -246,10 +246,35 @@ class SaverSteps:
         latest = {one["ns"]: one for one in reversed(history)}
         kept = {place for last in (*latest.values(), *self.thread.heads("")) for place in self._needed(last)}
         yield from self._drop({place_of(one) for one in history} - kept)
+        yield from self._free()
+
+    def _free(self) -> Steps[None]:
+        """Lets the nodes free the deleted checkpoints, unless a merge may need them."""
+
+        def plan(draft: Draft) -> None:
+            thread, archive = self.thread, self.thread.archive
+            kept, gone = archive.history(), archive.deleted & archive.checkpoints.keys()
+            merges = any(one.get("merged") and self._deltas(one) - one["values"].keys() for one in kept)
+            if gone and thread.whole and len(thread.heads("")) < 2 and not merges and not thread.legacy:
+                draft.pruned = sorted(thread.used)
+                draft.entries.append(archive.pack({"kind": "deleted", "places": sorted(gone)}))
+                for one in kept:
+                    draft.entries += map(archive.pack, [one, *archive.tasks.get(place_of(one), {}).values()])
+
+        yield from self._read_all()
+        if self.thread.archive.deleted - self.thread.pruned:
+            try:
+                yield from self.link.commit(plan)
+            finally:
+                self.link.thread = Thread(self.link.secret)  # without the deleted entries
+
+    def _deltas(self, entry: Entry) -> set[str]:
+        """The channels of a checkpoint that are built from the writes of earlier ones."""
+        return set(self.values.decode(entry["metadata"]).get("counters_since_delta_snapshot", ()))
 
     def _needed(self, last: Entry) -> Iterator[Place]:
         """A checkpoint and those before it of which a DeltaChannel is built: back to where its value is stored."""
-        missing = set(self.values.decode(last["metadata"]).get("counters_since_delta_snapshot", ()))
+        missing = self._deltas(last)
         entry: Entry | None = last
         while entry:
             yield place_of(entry)

@@ -130,6 +130,7 @@ class Link:
         slots = (context or {}).get(KEY) or {}
         if not isinstance(slots, dict):
             raise CausewayError(f"the context's key {KEY!r} is reserved for checkpoints")
+        (thread or self.thread).note_patch(slots)
         return {key: (thread or self.thread).archive.take(piece) for key, piece in slots.items() if piece}
 
     def _take_document(self, document: Mapping[str, Any]) -> None:
@@ -270,7 +271,10 @@ class Link:
             plan(draft)
             live = thread.live_after(draft.entries)
             added = [*thread.unsent_entries, *thread.archive.with_values(draft.entries)]
-            patches, slots = thread.context_writes(live, dict.fromkeys(added), draft.bulk)
+            if draft.pruned is None:
+                patches, slots = thread.context_writes(live, dict.fromkeys(added), draft.bulk)
+            else:
+                patches, slots = thread.pruning_writes(live, dict.fromkeys(added), draft)
             version = thread.version
             for lot in lots([*thread.message_writes(draft), *patches], *BATCH):
                 version = yield from self._batch(lot, version)

@@ -16,6 +16,7 @@ from .messages import Stored, id_of_copy
 Write: TypeAlias = dict[str, Any]  # of a batch
 Visit: TypeAlias = tuple[list[str], list[Any]]  # the heads and the encoded messages that a fork would replace
 
+PRUNE = "prune-"  # begins the key that lets nodes free the patches of all writers but the one that follows it
 MOST_ITEMS = 256  # messages or values in one write
 BULK = 32 << 20  # characters of a patch that is meant to go into a file
 FIELDS = ("id", "role", "content", "name", "tool_calls", "tool_call_id", "parent", "metadata")
@@ -33,6 +34,8 @@ class Draft:
     """The context is full: write the whole state in large patches, which a node keeps in files."""
     mirrors: list[Stored] | None = None
     """The same checkpoints for workers of release 0.2.0; None if the thread has no such workers."""
+    pruned: list[str] | None = None
+    """The keys of earlier patches, if nodes are to free those. `entries` then has all that the history still needs."""
     entries: list[str] = field(default_factory=list)
     appended: list[str] = field(default_factory=list)
     edited: dict[str, Stored] = field(default_factory=dict)  # as they were before
@@ -52,6 +55,8 @@ class Thread:
         self.conversation = Conversation()
         self.version = ""  # empty if the node has no such session
         self.slots: dict[str, str] = {}  # what the context holds; "" for a key with a conflict
+        self.used: set[str] = set()  # the keys whose last patch has entries
+        self.pruned: set[Place] = set()  # the deleted checkpoints that nodes were told to free
         self.live: set[str] = set()  # the entries of the latest state
         self.whole = False  # the history was read
         self.legacy: dict[str, Entry] = {}
@@ -63,6 +68,15 @@ class Thread:
         self.visited: dict[str, Visit] = {}  # by the id of an earlier checkpoint that was asked for
         self.writer = _new_writer()
         self._clock = 0
+
+    def note_patch(self, slots: Mapping[str, Any]) -> None:
+        """Keeps `used` and `pruned` up to date. Patches come in the order of the changes."""
+        if any(slots.values()):
+            self.used.update(slots)
+        else:
+            self.used.difference_update(slots)
+        if any(key.startswith(PRUNE) for key in slots):
+            self.pruned = set(self.archive.deleted)
 
     def tick(self) -> int:
         """Orders the entries about one checkpoint, also if the clock of an earlier writer was ahead."""
@@ -182,6 +196,24 @@ class Thread:
         patches += [dict(lot) for stage in stages for lot in lots(stage.items(), MOST_ITEMS, BULK if bulk else PIECE)]
         slots = {key: piece for key, piece in self.slots.items() if key not in gone}
         return [{"type": "patch", "body": {KEY: patch}} for patch in patches], {**slots, **new}
+
+    def pruning_writes(
+        self, live: Sequence[str], added: Iterable[str], draft: Draft
+    ) -> tuple[list[Write], dict[str, str]]:
+        """Like `context_writes`, but writes all entries again under new keys, and then lets nodes free earlier patches.
+
+        A node frees a patch only if each of its keys was written again, so the keys that were removed are removed anew.
+        """
+        self.writer, before = _new_writer(), self.slots
+        try:
+            self.slots = dict.fromkeys(before, "pruned")
+            writes, slots = self.context_writes(live, added, draft.bulk)
+        finally:
+            self.slots = before
+        removed = [key for key in draft.pruned or () if not before.get(key)]
+        for keys in (*lots(removed, MOST_ITEMS, PIECE), [PRUNE + self.writer]):
+            writes += ({"type": "patch", "body": {KEY: dict.fromkeys(keys, value)}} for value in ("", None))
+        return writes, slots
 
 
 def lots(items: Iterable[Any], count: int, size: int) -> Iterator[list[Any]]:
