@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 import operator
+import os
 import random
 import time
 from collections.abc import AsyncIterator, Callable, Sequence
@@ -165,10 +166,15 @@ def test_pruned_threads_are_whole(name: str) -> None:
     assert last.checkpoint["channel_values"]["name"] == long
 
 
+def listed(edge: str, name: str, what: str) -> list[Any]:
+    headers = {"Authorization": f"Bearer {token}"} if (token := os.environ.get("CAUSEWAY_OPERATOR_TOKEN")) else {}
+    url = f"{edge}/v1/spaces/default/sessions/lg:{name}/{what}?limit=1000"
+    return httpx2.get(url, headers=headers, timeout=30).raise_for_status().json()[what]
+
+
 def stored(edge: str, name: str) -> int:
     """The size of the checkpoints that an edge has of a thread."""
-    changes = httpx2.get(f"{edge}/v1/spaces/default/sessions/{name}/changes?limit=1000").json().get("changes", [])
-    return sum(len(str(change.get("context", ""))) for change in changes)
+    return sum(len(str(change.get("context", ""))) for change in listed(edge, name, "changes"))
 
 
 def test_pruning_frees_checkpoints(name: str) -> None:
@@ -184,7 +190,7 @@ def test_pruning_frees_checkpoints(name: str) -> None:
         until(lambda state=state: worker(EDGES[1]).get_state(config).values == state)
         worker(EDGES[0]).checkpointer.prune([name])
         for edge in EDGES:
-            until(lambda edge=edge: not httpx2.get(f"{edge}/v1/spaces/default/sessions/{name}/files").json()["files"])
+            until(lambda edge=edge: not listed(edge, name, "files"))
             until(lambda edge=edge: stored(edge, name) < 50_000)
             (last,) = worker(edge).get_state_history(config)
             assert last.values == state
