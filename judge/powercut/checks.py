@@ -102,7 +102,8 @@ class Aftermath:
         (restore,) = self.ledger.outputs
         if self.moment < restore.moment:
             # A cut in the last flushes may leave the finished directory, which a restore may refuse to overwrite.
-            finished = fingerprint(restore.path) == restore.content
+            # Its work directory may still be there; the node deletes that.
+            finished = restore.content.items() <= fingerprint(restore.path).items()
             try:
                 run(self.binary, *restore.command)
             except CommandError as error:
