@@ -140,8 +140,9 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 		}
 		w.ledger.NoteCall(id, a.Ops)
 		for i := 0; i < len(a.Ops) && (w.plan.Retention > 0 || w.plan.Mixed > 0); i++ {
-			name := stampedName(&a.Ops[i])
-			w.callOf[name], w.said[name] = id, ledger.ValuesOf(&a.Ops[i])
+			if name := stampedName(&a.Ops[i]); a.Ops[i].Fate == session.Intact { // a retry may be answered with the emptied op
+				w.callOf[name], w.said[name] = id, ledger.ValuesOf(&a.Ops[i])
+			}
 		}
 		if !in.Call.Core && !in.Call.Remote || len(a.Ops) == 0 {
 			w.answered(in, n, id, a, false)
