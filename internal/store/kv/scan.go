@@ -1,6 +1,8 @@
 package kv
 
 import (
+	"bytes"
+	"errors"
 	"iter"
 	"slices"
 	"sort"
@@ -39,6 +41,10 @@ func (b *Batch) merge(prefix, from []byte, reverse bool, yield func(session.Entr
 		again = false
 		for e, err := range b.base.Scan(prefix, from, reverse) {
 			if err != nil {
+				if key := b.overwritten(err); key != nil && !reverse && bytes.Compare(key, from) >= 0 {
+					from, again = append(bytes.Clone(key), 0), true
+					break
+				}
 				yield(session.Entry{}, err)
 				return
 			}
@@ -167,4 +173,15 @@ func (s *spans) add(a, b string) {
 		joined = span{min(joined.low, (*s)[to].low), max(joined.high, (*s)[to].high)}
 	}
 	*s = slices.Replace(*s, from, to, joined)
+}
+
+// overwritten returns the key of a damaged record that a pending write replaces or deletes, or nil. A repair scans forward over
+// the records that it is writing again.
+func (b *Batch) overwritten(err error) []byte {
+	if bad, damaged := errors.AsType[*session.CorruptError](err); damaged {
+		if _, pending := b.index[string(bad.Key)]; pending {
+			return bad.Key
+		}
+	}
+	return nil
 }

@@ -1,0 +1,257 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: ""
+length: 1m6.101540365s
+settle: 4m
+required: 0
+messages: true
+window: 2
+small_limits: true
+ahead_ops: 1
+mixed: 93
+files: 15
+timing: {}
+nodes:
+  - {core: core-1, drift: -23ppm}
+  - {core: core-2, drift: 32ppm}
+  - {core: core-3, drift: -15.5ppm}
+  - {edge: edge-1, spaces: ["*"], drift: -34.75ppm, ntp: true}
+  - {edge: edge-2, spaces: ["*"], drift: -11.25ppm}
+  - {edge: edge-3, spaces: ["*"], drift: -12ppm, compress: true}
+  - {edge: edge-4, spaces: ["*"], drift: -20ppm, compress: true}
+  - {edge: edge-5, spaces: ["*"], drift: 30.5ppm, compress: true}
+links:
+  default: {delay: 11.192645ms, jitter: 8.58819ms, loss: 4.564642428212025%, reorder: 16.394874818441593%, corrupt: 0.6072846662482565%}
+time: {poll: 1.213461679s, servers: [{name: ntp-1, delay: 129.246489ms, jitter: 129.246489ms}, {name: ntp-2, delay: 103.271863ms, jitter: 417.991µs, conduct: mute, from: 24.364743011s, for: 13.972548191s}, {name: ntp-3, delay: 14.048113ms, jitter: 46.978167ms}]}
+calls:
+  - {at: 1ms, client: opener, node: edge-1, open: s0, space: default, keyed: true, order: turns}
+  - {at: 2ms, client: opener, node: edge-2, open: s1, space: default, keyed: true, order: turns}
+  - {at: 99.251647ms, client: c1, node: edge-2, append: s1, space: default, target: 6, batch: 3, keyed: true}
+  - {at: 247.086219ms, client: c1, node: edge-2, insert: s0, space: default, target: 3, keyed: true, retries: [{after: 2.233s, node: edge-4, always: true}]}
+  - {at: 478.757705ms, client: c3, node: edge-4, append: s0, space: default, target: 2, batch: 3, core: true, keyed: true, retries: [{after: 2.283s}, {after: 10.425s}]}
+  - {at: 791.941949ms, client: c0, node: edge-4, append: s1, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 6.626s}]}
+  - {at: 814.225549ms, client: c0, node: edge-4, insert: s0, space: default, core: true, keyed: true, retries: [{after: 622ms, always: true}]}
+  - {at: 2.499914614s, client: c0, node: edge-4, read: s1, space: default, target: 7, keyed: true}
+  - {at: 2.634657968s, client: c1, node: edge-2, insert: s0, space: default, target: 7, keyed: true, retries: [{after: 8.234s}, {after: 10.926s, node: edge-5}]}
+  - {at: 3.18513437s, client: c2, node: edge-3, insert: s0, space: default, target: 5, keyed: true, retries: [{after: 1.193s}, {after: 2.537s, node: edge-1}]}
+  - {at: 3.194189088s, client: c1, node: edge-2, append: s0, space: default, target: 6, batch: 3, core: true, keyed: true, retries: [{after: 9.059s, always: true}, {after: 13.141s}]}
+  - {at: 3.233211191s, client: c1, node: edge-2, erase: s0, space: default, core: true, keyed: true}
+  - {at: 3.434688146s, client: c2, node: edge-3, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 5.742s, node: edge-3}, {after: 6.094s, node: edge-4, always: true}]}
+  - {at: 3.593760365s, client: c2, node: edge-3, append: s0, space: default, target: 4, batch: 2, core: true, keyed: true, retries: [{after: 2.1s, always: true}, {after: 3.714s, node: edge-2}]}
+  - {at: 3.665765517s, client: c0, node: edge-4, add: s0, space: default, target: 2, keyed: true}
+  - {at: 3.891890252s, client: c1, node: edge-2, insert: s0, space: default, target: 7}
+  - {at: 4.252319076s, client: c2, node: edge-3, insert: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 7.373s}, {after: 13.006s, node: edge-5}]}
+  - {at: 5.747115526s, client: c2, node: edge-3, read: s0, space: default, target: 5, keyed: true}
+  - {at: 5.785466232s, client: c2, node: edge-3, append: s0, space: default, target: 5, batch: 4, keyed: true}
+  - {at: 6.004863946s, client: c1, node: edge-5, read: s0, space: default, target: 7, keyed: true}
+  - {at: 6.046543449s, client: c1, node: edge-5, append: s0, space: default, target: 1, batch: 2, keyed: true, retries: [{after: 480ms}]}
+  - {at: 6.441079587s, client: c0, node: edge-4, read: s1, space: default, target: 1, core: true, keyed: true}
+  - {at: 6.57547665s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 3, keyed: true}
+  - {at: 7.550950934s, client: c2, node: edge-1, read: s0, space: default, keyed: true}
+  - {at: 7.970499154s, client: c0, node: edge-1, add: s1, space: default, keyed: true}
+  - {at: 8.129866824s, client: c1, node: edge-4, append: s0, space: default, target: 1, batch: 4, core: true, keyed: true}
+  - {at: 8.180576487s, client: c0, node: edge-1, insert: s0, space: default, target: 6, core: true, keyed: true, retries: [{after: 7.666s}]}
+  - {at: 8.317365282s, client: c2, node: edge-1, insert: s0, space: default, target: 1, keyed: true}
+  - {at: 8.331163721s, client: c0, node: edge-1, insert: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 5.5s, node: edge-5}, {after: 10.966s, node: edge-2, always: true}]}
+  - {at: 8.710359818s, client: c3, node: edge-4, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 489ms}]}
+  - {at: 8.859056894s, client: c0, node: edge-1, insert: s0, space: default, target: 2, keyed: true}
+  - {at: 9.002784743s, client: c2, node: edge-1, insert: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 6.722s}, {after: 14.572s, always: true}]}
+  - {at: 9.024214472s, client: c1, node: edge-4, append: s1, space: default, target: 2, batch: 2, core: true, keyed: true}
+  - {at: 9.801069355s, client: c2, node: edge-1, append: s1, space: default, target: 6, batch: 3, keyed: true, retries: [{after: 2.448s}]}
+  - {at: 10.090428431s, client: c1, node: edge-4, read: s1, space: default, target: 2, keyed: true}
+  - {at: 10.862417746s, client: c1, node: edge-4, insert: s0, space: default, target: 6, keyed: true}
+  - {at: 11.351355675s, client: c0, node: edge-1, append: s1, space: default, target: 7, batch: 4, core: true, keyed: true, retries: [{after: 2.344s, always: true}]}
+  - {at: 11.440417132s, client: c2, node: edge-3, read: s0, space: default, target: 2, core: true, keyed: true}
+  - {at: 11.600510214s, client: c1, node: edge-4, append: s0, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 1.862s}, {after: 7.113s}]}
+  - {at: 11.840839324s, client: c2, node: edge-3, read: s1, space: default, keyed: true}
+  - {at: 12.111274035s, client: c2, node: edge-3, insert: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 12.65781583s, client: c3, node: edge-4, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 6.801s}]}
+  - {at: 13.272352267s, client: c0, node: edge-1, redact: s0, space: default, target: 3, keyed: true, retries: [{after: 5.363s, always: true}]}
+  - {at: 13.318050628s, client: c1, node: edge-5, insert: s1, space: default, target: 1, keyed: true}
+  - {at: 13.833434759s, client: c3, node: edge-2, redact: s0, space: default, target: 1, keyed: true, retries: [{after: 8.95s, node: edge-2}, {after: 9.193s}]}
+  - {at: 14.142470584s, client: c1, node: edge-3, insert: s1, space: default, target: 7, core: true, keyed: true}
+  - {at: 14.252743676s, client: c3, node: edge-2, insert: s0, space: default, core: true}
+  - {at: 14.898964868s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 3, keyed: true, retries: [{after: 3.53s}, {after: 11.014s}]}
+  - {at: 15.549887764s, client: c2, node: edge-3, read: s1, space: default, target: 7, keyed: true}
+  - {at: 15.848219816s, client: c2, node: edge-3, insert: s0, space: default, target: 7, keyed: true, retries: [{after: 6.954s, node: edge-2, always: true}, {after: 9.923s}]}
+  - {at: 16.003727867s, client: c0, node: edge-4, insert: s0, space: default, keyed: true, retries: [{after: 5.628s}, {after: 12.968s}]}
+  - {at: 16.239720578s, client: c0, node: edge-4, insert: s0, space: default}
+  - {at: 16.395385692s, client: c3, node: edge-2, insert: s0, space: default, target: 1, core: true, keyed: true, retries: [{after: 5.618s, always: true}, {after: 12.485s, node: edge-5}]}
+  - {at: 16.503397079s, client: c0, node: edge-4, append: s1, space: default, target: 5, batch: 4, core: true, keyed: true, retries: [{after: 3.634s, node: edge-5}, {after: 11.909s, node: edge-2, always: true}]}
+  - {at: 16.57662125s, client: c2, node: edge-3, insert: s0, space: default, target: 4, keyed: true}
+  - {at: 17.358041152s, client: c1, node: edge-3, append: s0, space: default, target: 2, batch: 3, large: true, keyed: true, retries: [{after: 8.824s, always: true}]}
+  - {at: 17.368122627s, client: c0, node: edge-4, insert: s1, space: default, target: 5, keyed: true}
+  - {at: 17.520195324s, client: c3, node: edge-2, add: s0, space: default, target: 6, keyed: true, retries: [{after: 3.382s, always: true}, {after: 10.434s, node: edge-1, always: true}]}
+  - {at: 17.786418072s, client: c1, node: edge-3, insert: s0, space: default, target: 1, core: true, keyed: true, retries: [{after: 6.953s}]}
+  - {at: 17.883536263s, client: c3, node: edge-2, append: s0, space: default, target: 6, batch: 3, keyed: true, retries: [{after: 6.929s, node: edge-5, always: true}, {after: 11.736s, node: edge-4, always: true}]}
+  - {at: 17.953738983s, client: c1, node: edge-3, insert: s0, space: default, target: 6, keyed: true, retries: [{after: 7.983s, node: edge-3}]}
+  - {at: 19.506051023s, client: c3, node: edge-2, insert: s0, space: default, target: 5, keyed: true}
+  - {at: 19.541036915s, client: c0, node: edge-5, insert: s0, space: default, keyed: true, retries: [{after: 3.864s}]}
+  - {at: 19.673681464s, client: c0, node: edge-5, append: s1, space: default, target: 1, batch: 4, keyed: true, retries: [{after: 211ms}, {after: 7.977s}]}
+  - {at: 19.936564556s, client: c3, node: edge-2, append: s1, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 2.596s}]}
+  - {at: 20.307622897s, client: c1, node: edge-3, read: s0, space: default, keyed: true}
+  - {at: 20.567656603s, client: c0, node: edge-5, append: s1, space: default, target: 2, batch: 1}
+  - {at: 20.889450964s, client: c3, node: edge-2, insert: s0, space: default, keyed: true, retries: [{after: 129ms, node: edge-2}, {after: 1.534s}]}
+  - {at: 21.023289524s, client: c2, node: edge-3, append: s0, space: default, target: 3, batch: 4, keyed: true}
+  - {at: 21.235571715s, client: c0, node: edge-5, append: s0, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 3.937s}]}
+  - {at: 21.494648632s, client: c2, node: edge-4, read: s0, space: default, target: 7, core: true, keyed: true}
+  - {at: 21.514923587s, client: c3, node: edge-2, append: s0, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 8.583s, node: edge-3, always: true}]}
+  - {at: 22.264264676s, client: c3, node: edge-2, insert: s0, space: default, target: 2, keyed: true}
+  - {at: 22.416088968s, client: c3, node: edge-2, insert: s0, space: default, target: 3, keyed: true, retries: [{after: 4.439s, always: true}]}
+  - {at: 22.62584163s, client: c1, node: edge-3, insert: s1, space: default, target: 7, core: true, keyed: true, retries: [{after: 5.577s, always: true}]}
+  - {at: 23.028883063s, client: c0, node: edge-5, append: s0, space: default, target: 6, batch: 1, large: true, keyed: true}
+  - {at: 23.166592606s, client: c1, node: edge-3, append: s0, space: default, batch: 2, core: true, keyed: true, retries: [{after: 3.303s}]}
+  - {at: 23.245054933s, client: c0, node: edge-5, insert: s1, space: default, target: 5}
+  - {at: 23.982458465s, client: c0, node: edge-4, insert: s0, space: default, core: true, keyed: true, retries: [{after: 2.354s}, {after: 8.87s}]}
+  - {at: 24.094654388s, client: c3, node: edge-2, insert: s0, space: default, target: 1, core: true, keyed: true, retries: [{after: 3.075s}]}
+  - {at: 24.412245633s, client: c0, node: edge-4, append: s0, space: default, target: 7, batch: 4, keyed: true, retries: [{after: 5.288s, node: edge-5}]}
+  - {at: 24.42543963s, client: c0, node: edge-4, insert: s0, space: default, keyed: true, retries: [{after: 5.56s}, {after: 13.63s}]}
+  - {at: 24.439909859s, client: c3, node: edge-2, insert: s0, space: default, target: 2, keyed: true, retries: [{after: 5.574s, always: true}]}
+  - {at: 24.635732564s, client: c0, node: edge-3, add: s0, space: default, target: 7, keyed: true, retries: [{after: 5.994s}]}
+  - {at: 25.104329059s, client: c3, node: edge-2, append: s0, space: default, batch: 4, keyed: true}
+  - {at: 25.549659203s, client: c1, node: edge-3, append: s0, space: default, target: 5, batch: 2, keyed: true}
+  - {at: 26.522494031s, client: c2, node: edge-4, append: s0, space: default, batch: 3, keyed: true, retries: [{after: 2.435s, node: edge-3}, {after: 6.597s}]}
+  - {at: 26.634404861s, client: c1, node: edge-3, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 27.003024362s, client: c1, node: edge-3, append: s0, space: default, target: 7, batch: 4, keyed: true, retries: [{after: 2.299s, node: edge-3, always: true}]}
+  - {at: 27.11730147s, client: c1, node: edge-3, insert: s0, space: default, target: 5, keyed: true}
+  - {at: 27.366724804s, client: c1, node: edge-1, append: s0, space: default, target: 1, batch: 4, keyed: true, retries: [{after: 2.202s, always: true}]}
+  - {at: 28.574495758s, client: c0, node: edge-5, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true}
+  - {at: 30.043504717s, client: c2, node: edge-4, redact: s0, space: default, target: 6, core: true, keyed: true, retries: [{after: 4.713s, node: edge-1}, {after: 10.569s}]}
+  - {at: 30.603061384s, client: c0, node: edge-1, insert: s1, space: default, target: 7, keyed: true, retries: [{after: 966ms, node: edge-4}]}
+  - {at: 30.932063198s, client: c0, node: edge-1, insert: s0, space: default, target: 5, keyed: true}
+  - {at: 31.191731847s, client: c0, node: edge-1, append: s0, space: default, batch: 3, core: true, keyed: true}
+  - {at: 31.369353524s, client: c2, node: edge-4, insert: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 8.915s}, {after: 11.217s}]}
+  - {at: 31.6962711s, client: c3, node: edge-2, insert: s1, space: default, target: 1, keyed: true, retries: [{after: 3.283s}, {after: 9.366s}]}
+  - {at: 31.767724367s, client: c1, node: edge-5, insert: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 31.775189615s, client: c2, node: edge-4, edit: s1, space: default, target: 6, core: true, keyed: true, retries: [{after: 4.932s, node: edge-2}]}
+  - {at: 31.927508728s, client: c2, node: edge-4, read: s0, space: default, target: 3, keyed: true}
+  - {at: 32.082010168s, client: c3, node: edge-2, insert: s0, space: default, target: 3, core: true}
+  - {at: 32.320435667s, client: c1, node: edge-5, read: s0, space: default, target: 2, keyed: true}
+  - {at: 32.46501905s, client: c1, node: edge-5, append: s0, space: default, target: 3, batch: 2, core: true, keyed: true, retries: [{after: 367ms, node: edge-3}, {after: 8.947s}]}
+  - {at: 32.480221578s, client: c3, node: edge-2, append: s0, space: default, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 7.128s}, {after: 13.219s, node: edge-4, always: true}]}
+  - {at: 32.7816205s, client: c2, node: edge-3, insert: s1, space: default, target: 3, core: true, keyed: true}
+  - {at: 32.832789036s, client: c2, node: edge-5, erase: s0, space: default, target: 7}
+  - {at: 33.461761598s, client: c3, node: edge-2, append: s1, space: default, target: 5, batch: 3, keyed: true}
+  - {at: 33.690235879s, client: c0, node: edge-1, insert: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 6.701s, always: true}, {after: 13.997s, node: edge-5}]}
+  - {at: 33.975226101s, client: c3, node: edge-2, append: s0, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 6.526s}]}
+  - {at: 34.977814431s, client: c2, node: edge-2, insert: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 2.201s}]}
+  - {at: 35.204895353s, client: c1, node: edge-5, append: s0, space: default, target: 1, batch: 2, keyed: true, retries: [{after: 1.872s}]}
+  - {at: 35.661206678s, client: c3, node: edge-2, insert: s0, space: default, target: 1}
+  - {at: 35.948423033s, client: c2, node: edge-2, edit: s0, space: default, target: 7, keyed: true, retries: [{after: 1.588s}]}
+  - {at: 36.408583827s, client: c0, node: edge-1, insert: s0, space: default, target: 5, keyed: true, retries: [{after: 4.926s, node: edge-2}]}
+  - {at: 36.593819671s, client: c2, node: edge-2, insert: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 926ms, always: true}, {after: 1.138s, node: edge-4, always: true}]}
+  - {at: 36.637960822s, client: c0, node: edge-1, read: s0, space: default, target: 7, keyed: true}
+  - {at: 36.861062277s, client: c3, node: edge-2, insert: s0, space: default, target: 3, keyed: true, retries: [{after: 6.981s}, {after: 15.024s, node: edge-4, always: true}]}
+  - {at: 37.272016513s, client: c2, node: edge-4, insert: s0, space: default, target: 4, keyed: true, retries: [{after: 5.49s, node: edge-2}]}
+  - {at: 37.400185162s, client: c1, node: edge-5, insert: s1, space: default, target: 6, core: true, keyed: true, retries: [{after: 4.191s}]}
+  - {at: 37.413632756s, client: c0, node: edge-1, add: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 7.611s, node: edge-1}]}
+  - {at: 37.57409194s, client: c3, node: edge-2, insert: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 2.617s}]}
+  - {at: 38.574291479s, client: c2, node: edge-4, add: s0, space: default, target: 6, keyed: true, retries: [{after: 8.206s}]}
+  - {at: 38.653648528s, client: c1, node: edge-5, insert: s1, space: default, target: 1, core: true}
+  - {at: 38.77752329s, client: c3, node: edge-2, insert: s1, space: default, target: 1, keyed: true, retries: [{after: 1.196s}, {after: 9.678s, node: edge-4}]}
+  - {at: 39.106553475s, client: c1, node: edge-5, append: s0, space: default, target: 3, batch: 2, core: true, keyed: true, retries: [{after: 3.975s}]}
+  - {at: 39.834074509s, client: c3, node: edge-2, read: s0, space: default, target: 3, keyed: true}
+  - {at: 39.859852152s, client: c1, node: edge-5, insert: s1, space: default, target: 2, keyed: true, retries: [{after: 3.885s, always: true}, {after: 4.782s}]}
+  - {at: 41.106261795s, client: c3, node: edge-2, add: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 42.072346862s, client: c1, node: edge-5, append: s1, space: default, target: 6, batch: 3, core: true, keyed: true, retries: [{after: 1.49s}, {after: 7.696s}]}
+  - {at: 42.626400848s, client: c1, node: edge-5, append: s0, space: default, target: 2, batch: 4, keyed: true}
+  - {at: 42.696625113s, client: c0, node: edge-1, insert: s1, space: default, target: 6, core: true, keyed: true, retries: [{after: 1.467s, node: edge-5, always: true}, {after: 9.251s, node: edge-4}]}
+  - {at: 43.459417983s, client: c0, node: edge-5, insert: s1, space: default, keyed: true, retries: [{after: 8.023s}]}
+  - {at: 43.480803072s, client: c3, node: edge-2, insert: s0, space: default, target: 3, keyed: true, retries: [{after: 3.521s, always: true}]}
+  - {at: 43.648167427s, client: c2, node: edge-4, read: s0, space: default, target: 4, keyed: true}
+  - {at: 43.828210837s, client: c3, node: edge-2, append: s0, space: default, target: 1, batch: 4, keyed: true, retries: [{after: 8.884s, node: edge-5}]}
+  - {at: 44.058726822s, client: c0, node: edge-5, read: s0, space: default, target: 2, core: true, keyed: true}
+  - {at: 44.205215388s, client: c3, node: edge-3, edit: s0, space: default, target: 2}
+  - {at: 44.484998741s, client: c0, node: edge-5, append: s0, space: default, target: 5, batch: 4, keyed: true}
+  - {at: 44.826489159s, client: c1, node: edge-5, append: s0, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 45.402670689s, client: c1, node: edge-5, append: s0, space: default, batch: 4, keyed: true, retries: [{after: 4.152s, node: edge-4}, {after: 12.584s, always: true}]}
+  - {at: 45.717377969s, client: c2, node: edge-4, insert: s1, space: default, target: 4, core: true, keyed: true, retries: [{after: 228ms}, {after: 7.243s, node: edge-5, always: true}]}
+  - {at: 46.259342025s, client: c0, node: edge-5, insert: s0, space: default, keyed: true, retries: [{after: 4.332s}, {after: 5.835s}]}
+  - {at: 46.931672331s, client: c3, node: edge-3, add: s0, space: default, target: 7, keyed: true, retries: [{after: 7.993s}]}
+  - {at: 46.939124966s, client: c0, node: edge-5, insert: s0, space: default, target: 4, keyed: true, retries: [{after: 4.118s}]}
+  - {at: 47.072397743s, client: c0, node: edge-5, insert: s0, space: default, target: 6, keyed: true}
+  - {at: 47.444797296s, client: c1, node: edge-5, append: s0, space: default, target: 7, batch: 4, core: true, keyed: true}
+  - {at: 47.452624504s, client: c0, node: edge-5, insert: s0, space: default, target: 7}
+  - {at: 47.473788172s, client: c1, node: edge-5, insert: s0, space: default, target: 1, keyed: true, retries: [{after: 1.746s, node: edge-2}]}
+  - {at: 47.477516634s, client: c2, node: edge-4, append: s0, space: default, target: 7, batch: 3, core: true, keyed: true}
+  - {at: 47.839416705s, client: c3, node: edge-3, insert: s0, space: default, target: 4, keyed: true, retries: [{after: 7.687s}, {after: 15.091s}]}
+  - {at: 48.339843356s, client: c2, node: edge-4, insert: s0, space: default, target: 6}
+  - {at: 48.763734515s, client: c1, node: edge-5, insert: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 48.817834782s, client: c3, node: edge-3, append: s0, space: default, target: 5, batch: 3, keyed: true}
+  - {at: 49.051456932s, client: c0, node: edge-5, insert: s0, space: default, target: 5, core: true, keyed: true, retries: [{after: 4.23s}, {after: 10.693s}]}
+  - {at: 49.365246793s, client: c3, node: edge-3, insert: s0, space: default, target: 2, keyed: true}
+  - {at: 49.597872935s, client: c1, node: edge-5, erase: s1, space: default, target: 5, core: true, keyed: true, retries: [{after: 866ms, node: edge-4}, {after: 4.444s}]}
+  - {at: 49.854558457s, client: c1, node: edge-5, insert: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 4.678s}, {after: 12.336s}]}
+  - {at: 50.367596675s, client: c0, node: edge-5, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true}
+  - {at: 50.944988853s, client: c3, node: edge-3, add: s0, space: default, target: 5, core: true, keyed: true, retries: [{after: 2.914s}, {after: 3.052s, node: edge-4}]}
+  - {at: 51.272205776s, client: c0, node: edge-5, insert: s1, space: default, target: 1, keyed: true, retries: [{after: 7.179s, node: edge-2, always: true}]}
+  - {at: 51.354006423s, client: c3, node: edge-3, append: s0, space: default, batch: 2, core: true, keyed: true, retries: [{after: 2.908s}]}
+  - {at: 51.414654014s, client: c0, node: edge-5, append: s0, space: default, target: 7, batch: 2, keyed: true}
+  - {at: 51.525555171s, client: c2, node: edge-4, append: s0, space: default, target: 6, batch: 4, keyed: true}
+  - {at: 51.57707613s, client: c0, node: edge-5, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 4.798s, node: edge-5}]}
+  - {at: 52.074957762s, client: c3, node: edge-3, append: s0, space: default, target: 5, batch: 4, keyed: true}
+  - {at: 52.23326332s, client: c1, node: edge-5, add: s0, space: default, target: 5, keyed: true}
+  - {at: 52.634220151s, client: c3, node: edge-4, read: s0, space: default, keyed: true}
+  - {at: 53.588218059s, client: c0, node: edge-5, insert: s0, space: default, target: 4, keyed: true, retries: [{after: 4.99s, always: true}]}
+  - {at: 53.870476482s, client: c2, node: edge-4, insert: s0, space: default, keyed: true, retries: [{after: 6.758s}]}
+  - {at: 55.658883711s, client: c0, node: edge-5, append: s0, space: default, target: 3, batch: 4, keyed: true}
+  - {at: 55.945781682s, client: c3, node: edge-4, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 420ms}, {after: 7.057s}]}
+  - {at: 55.957383114s, client: c1, node: edge-4, insert: s0, space: default, target: 4, core: true}
+  - {at: 56.16380482s, client: c1, node: edge-4, insert: s0, space: default, core: true, keyed: true, retries: [{after: 393ms}]}
+  - {at: 56.428047129s, client: c1, node: edge-4, edit: s0, space: default, target: 6}
+  - {at: 56.650841752s, client: c3, node: edge-4, append: s1, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 5.398s}]}
+  - {at: 57.052091936s, client: c3, node: edge-1, append: s1, space: default, batch: 1, core: true}
+  - {at: 57.092068542s, client: c1, node: edge-5, append: s0, space: default, target: 2, batch: 4, core: true, keyed: true}
+  - {at: 57.339735983s, client: c3, node: edge-1, read: s0, space: default, target: 4, core: true, keyed: true}
+  - {at: 58.343777464s, client: c3, node: edge-1, append: s0, space: default, batch: 2, keyed: true, retries: [{after: 5.008s, node: edge-1}, {after: 5.499s, node: edge-1}]}
+  - {at: 59.003228247s, client: c3, node: edge-1, read: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 59.037584108s, client: c1, node: edge-5, append: s1, space: default, batch: 3}
+  - {at: 59.561119035s, client: c1, node: edge-5, insert: s1, space: default, target: 3, core: true}
+  - {at: 1m0.074310295s, client: c2, node: edge-5, insert: s1, space: default, target: 4, core: true, keyed: true, retries: [{after: 7.283s}]}
+  - {at: 1m0.160024936s, client: c0, node: edge-5, append: s1, space: default, target: 3, batch: 3, keyed: true, retries: [{after: 8.592s, node: edge-1, always: true}]}
+  - {at: 1m0.482344662s, client: c1, node: edge-2, insert: s0, space: default, target: 3, keyed: true}
+  - {at: 1m1.541347661s, client: c3, node: edge-1, insert: s0, space: default, target: 2, keyed: true}
+  - {at: 1m1.886679817s, client: c0, node: edge-5, insert: s0, space: default, keyed: true, retries: [{after: 8.767s, node: edge-2}]}
+  - {at: 1m2.689236704s, client: c1, node: edge-2, append: s1, space: default, target: 1, batch: 2, keyed: true}
+  - {at: 1m2.791338304s, client: c1, node: edge-2, append: s0, space: default, target: 5, batch: 3, core: true, keyed: true, retries: [{after: 1.855s}]}
+  - {at: 1m2.914060964s, client: c1, node: edge-2, edit: s1, space: default, target: 7, keyed: true, retries: [{after: 4.67s}]}
+  - {at: 1m2.946461415s, client: c2, node: edge-5, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 4.674s, node: edge-3}]}
+  - {at: 1m3.548575227s, client: c3, node: edge-1, append: s0, space: default, target: 3, batch: 4}
+  - {at: 1m3.560391803s, client: c2, node: edge-5, read: s0, space: default, target: 3, keyed: true}
+  - {at: 1m4.872728824s, client: c2, node: edge-5, read: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 1m4.939864981s, client: c3, node: edge-1, insert: s0, space: default, target: 5, keyed: true}
+  - {at: 1m5.193654702s, client: c2, node: edge-5, append: s0, space: default, target: 6, batch: 4}
+  - {at: 1m5.239024868s, client: c3, node: edge-1, insert: s0, space: default, keyed: true, retries: [{after: 1.118s}, {after: 8.716s}]}
+  - {at: 1m5.273765659s, client: c1, node: edge-2, insert: s1, space: default, target: 5, core: true, keyed: true, retries: [{after: 2.115s}]}
+  - {at: 1m5.787676527s, client: c1, node: edge-2, append: s1, space: default, batch: 1, core: true, keyed: true, retries: [{after: 121ms}, {after: 5.596s}]}
+faults:
+  - {at: 4.64319659s, for: 32.017386841s, bit_flip: {nodes: [edge-5], class: run}}
+  - {at: 6.381611377s, for: 3.515983508s, bit_flip: {nodes: [edge-5], class: run}}
+  - {at: 6.917328915s, for: 6.560598947s, move_link: {nodes: [edge-3], to: [core-2]}}
+  - {at: 7.821298149s, for: 23.42430369s, bit_flip: {nodes: [edge-4], class: session}}
+  - {at: 8.537510651s, for: 32.666131924s, partition: {nodes: [core-3, edge-1]}}
+  - {at: 10.099830297s, for: 7.250812648s, partition: {nodes: [core-1, core-2, core-3, edge-1, edge-2, edge-3, edge-5], direction: from}}
+  - {at: 11.631425186s, for: 4.672119179s, crash: {nodes: [edge-1]}}
+  - {at: 11.955211994s, for: 25.500183648s, bit_flip: {nodes: [edge-4], class: run}}
+  - {at: 12.180548027s, for: 3.931514694s, crash: {nodes: [edge-2]}}
+  - {at: 13.797454249s, for: 1.006870972s, disk_full: {nodes: [edge-2]}}
+  - {at: 23.217954978s, for: 1.214529454s, crash: {nodes: [edge-4]}}
+  - {at: 30.346684269s, for: 2.725473589s, bit_flip: {nodes: [edge-4], class: run}}
+  - {at: 31.231500509s, for: 840.163896ms, restore: {nodes: [edge-4], ago: 10.097641351s, silent: true, memory: true, no_rtc: true}}
+  - {at: 33.393552575s, for: 18.162474214s, clone: {nodes: [edge-4], ago: 1.625176137s, silent: true, memory: true, no_rtc: true}}
+  - {at: 35.691486961s, for: 21.615166066s, crash: {nodes: [edge-4]}}
+  - {at: 35.786581645s, for: 20.368852767s, crash: {nodes: [edge-3]}}
+  - {at: 43.564437059s, for: 1.548345252s, fsync_error: {nodes: [edge-2]}}
+  - {at: 45.522827276s, for: 24.143032892s, bit_flip: {nodes: [core-1], class: session}}
+  - {at: 46.831585898s, for: 22.326764522s, partition: {nodes: [core-1, core-2, core-3, edge-1, edge-5], from: [edge-3], direction: to}}
+  - {at: 50.007606611s, for: 8.561194849s, bit_flip: {nodes: [edge-1], class: session}}
+  - {at: 54.918270317s, for: 769.460448ms, crash: {nodes: [edge-5]}}
+  - {at: 56.120021641s, for: 27.660620165s, bit_flip: {nodes: [edge-4], class: run}}
+  - {at: 58.972612569s, for: 16.606048067s, bit_flip: {nodes: [edge-4], class: run}}
+  - {at: 1m2.763989413s, for: 3.295001173s, crash: {nodes: [core-1]}}
+  - {at: 1m2.787650193s, for: 30.980512247s, crash: {nodes: [edge-4]}}
+  - {at: 1m4.927061603s, for: 1.213135086s, partition: {nodes: [core-2, edge-1, edge-5], from: [edge-1]}}
+  - {at: 1m5.028255128s, for: 22.298657934s, crash: {nodes: [edge-1]}}
+  - {at: 1m5.194116332s, for: 16.097302952s, bit_flip: {nodes: [edge-3], class: session}}
+expect: {converge: true}
