@@ -23,38 +23,38 @@ const (
 	maxValues       = 200  // in an example of a schema
 )
 
-// Model answers requests whose path ends with /chat/completions or /responses.
+// Model answers requests whose path ends with /chat/completions, /responses, /embeddings or /models.
 type Model struct {
 	Delay time.Duration // between two words
 }
 
 // ServeHTTP implements [http.Handler].
 func (m Model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	c := &call{w: w, delay: m.Delay, id: rand.Text()}
-	answer := c.chat
-	if strings.HasSuffix(r.URL.Path, "/responses") {
-		answer = c.responses
-	} else if !strings.HasSuffix(r.URL.Path, "/chat/completions") {
-		http.NotFound(w, r)
-		return
-	}
-	err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxRequestBytes)).Decode(&c.asked)
-	if err == nil {
-		c.reply, err = c.asked.reply()
-	}
 	w.Header().Set("Content-Type", "application/json")
-	if err != nil {
-		w.WriteHeader(http.StatusBadRequest)
-		err = json.NewEncoder(w).Encode(object{"error": object{"type": "invalid_request_error", "message": err.Error()}})
-	} else {
-		if c.asked.Stream {
-			w.Header().Set("Content-Type", "text/event-stream")
-		}
-		err = answer(r.Context())
+	body := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxRequestBytes))
+	c := &call{w: w, delay: m.Delay, id: rand.Text()}
+	var err error
+	switch path := r.URL.Path; {
+	case strings.HasSuffix(path, "/chat/completions"):
+		err = c.serve(r.Context(), body, c.chat)
+	case strings.HasSuffix(path, "/responses"):
+		err = c.serve(r.Context(), body, c.responses)
+	case strings.HasSuffix(path, "/embeddings"):
+		err = embed(w, body)
+	case strings.HasSuffix(path, "/models"):
+		model := object{"id": "scripted", "object": "model", "created": 0, "owned_by": "causeway"}
+		err = json.NewEncoder(w).Encode(object{"object": "list", "data": []any{model}})
+	default:
+		http.NotFound(w, r)
 	}
 	if err != nil {
 		panic(http.ErrAbortHandler) // the client is gone
 	}
+}
+
+func refuse(w http.ResponseWriter, reason error) error {
+	w.WriteHeader(http.StatusBadRequest)
+	return json.NewEncoder(w).Encode(object{"error": object{"type": "invalid_request_error", "message": reason.Error()}})
 }
 
 // call is one request with its reply.
@@ -67,17 +67,38 @@ type call struct {
 	sequence int
 }
 
+// serve reads the request, and lets answer write the reply.
+func (c *call) serve(ctx context.Context, body *json.Decoder, answer func(context.Context) error) error {
+	err := body.Decode(&c.asked)
+	if err == nil {
+		c.reply, err = c.asked.reply()
+	}
+	if err != nil {
+		return refuse(c.w, err)
+	}
+	if c.asked.Stream {
+		c.w.Header().Set("Content-Type", "text/event-stream")
+	}
+	return answer(ctx)
+}
+
 // message returns a message of Chat Completions, or a piece of one.
 func (c *call) message(text string, first bool) object {
+	message := object{}
+	if first { // the Python SDK joins the roles of all pieces
+		message["role"] = "assistant"
+	}
 	if c.tool == "" {
-		return object{"role": "assistant", "content": text}
+		message["content"] = text
+		return message
 	}
 	function := object{"arguments": text}
 	toolCall := object{"index": 0, "function": function}
 	if first {
 		toolCall["id"], toolCall["type"], function["name"] = "call_"+c.id, "function", c.tool
 	}
-	return object{"role": "assistant", "tool_calls": []any{toolCall}}
+	message["tool_calls"] = []any{toolCall}
+	return message
 }
 
 func (c *call) completion(kind string, choice object, last bool) object {
