@@ -58,6 +58,9 @@ for (const { name, delta, before, steps } of stories) {
       const mapped = async (some, of) => Object.fromEntries(await Promise.all(Object.keys(some).map(async (key) => [key, await of(key)])));
       const found = {
         state: () => said,
+        pairs: () => values.messages.map(({ tool_call_id: call, tool_calls: calls = [] }, i) =>
+          (call ? `${call}=${said[i]}` : said[i] + calls.map((one) => `[${one.id}]`).join(""))),
+        stored: () => shown.length,
         shown: () => shown,
         has: (some) => some.filter((text) => lines.includes(text)),
         lacks: (some) => some.filter((text) => !lines.includes(text)),
@@ -85,7 +88,9 @@ for (const { name, delta, before, steps } of stories) {
       else if (step.ask) {
         await clients[site].session(id, { open: {} }).append({ role: "user", content: step.ask });
         await graph.invoke({ messages: [] }, config);
-      } else if (step.raises) await assert.rejects(graph.invoke(resume, config), /decision may be meant/);
+      } else if (step.items) await clients[site].session(id, { open: {} }).append(step.items);
+      else if (step.redact_id) await clients[site].call("DELETE", `/v1/spaces/default/sessions/${id}/messages/${step.redact_id}`);
+      else if (step.raises) await assert.rejects(graph.invoke(resume, config), /decision may be meant/);
       else if (resume) await graph.invoke(resume, step.asked ? await asking(graph, step.asked) : config);
       else if (step.update) await graph.updateState(config, step.update);
       else if (step.copy) {

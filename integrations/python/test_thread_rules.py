@@ -14,7 +14,7 @@ from langgraph.channels import DeltaChannel
 from langgraph.graph import END, START, StateGraph, add_messages
 from langgraph.types import Command, interrupt
 
-from test_threads import CLIENTS, apart, shown, texts, thread
+from test_threads import CLIENTS, apart, shown, thread
 
 STORIES = json.loads((Path(__file__).parents[2] / "client/testdata/threads.json").read_text())["stories"]
 
@@ -52,6 +52,13 @@ def fold(messages: Any, updates: Any) -> Any:
     return messages
 
 
+def with_calls(message: Any) -> str:
+    """The text of a message, and the calls that it makes or answers."""
+    if message.type == "tool":
+        return f"{message.tool_call_id}={'no result' if 'has no result' in message.text else message.text}"
+    return message.text + "".join(f"[{call['id']}]" for call in getattr(message, "tool_calls", ()))
+
+
 class Notes(TypedDict):
     count: Annotated[int, operator.add]
 
@@ -85,6 +92,12 @@ class Story:
                 session.open()
                 session.append({"role": "user", "content": text})
                 graph.invoke({"messages": []}, config)
+            case {"items": items}:
+                session.open()
+                for item in items:
+                    session.append(item)
+            case {"redact_id": id}:
+                session.redact(id)
             case {"resume": answer, "raises": True}:
                 with pytest.raises((AmbiguousResume, RuntimeError), match=r"decision may be meant|interrupt id"):
                     graph.invoke(Command(resume=answer), config)
@@ -117,10 +130,12 @@ class Story:
 
     def expect(self, graph: Any, want: dict[str, Any]) -> None:
         state = graph.get_state(thread(self.name))
-        said = ["no result" if "has no result" in text else text for text in texts(state.values)]
+        said = ["no result" if "has no result" in one.text else one.text for one in state.values["messages"]]
         lines, unresolved = "\n".join(said).split("\n"), state.metadata.get("unresolved", {})
         found = {
             "state": lambda _: said,
+            "pairs": lambda _: [with_calls(one) for one in state.values["messages"]],
+            "stored": lambda _: len(list(CLIENTS[0].session(self.name).messages())),
             "shown": lambda _: shown(self.name),
             "has": lambda some: [text for text in some if text in lines],
             "lacks": lambda some: [text for text in some if text not in lines],

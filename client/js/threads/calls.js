@@ -3,6 +3,7 @@
 // What this module adds is never stored. Each read derives it anew, so a result that arrives later takes its place.
 
 import { ToolMessage } from "@langchain/core/messages";
+import { isOutput } from "./items.js";
 import { SEVERAL, fromStored, isMessage, nameOf } from "./messages.js";
 import { isAnswer } from "./publishing.js";
 
@@ -48,21 +49,27 @@ export function openCaller(messages) {
 
 /**
  * Leaves out the results of redacted calls. Stand-ins replace redacted results, and those that the calls of the closed messages lack.
+ * Calls in items count as closed, because no run of the graph waits for them.
  * @param {any[]} messages
  * @param {Conversation} conversation
  * @param {Set<string>} given the closed messages
  */
 export function paired(messages, conversation, given) {
   const redacted = [...conversation.lines.values()].map(({ stored }) => stored).filter((stored) => stored.redacted);
-  if (!redacted.length && !given.size) return messages;
-  const closed = new Set([...given, ...redacted.filter(({ role }) => role === "tool").map(({ id }) => conversation.caller(id))]);
+  const inItems = [...conversation.lines.values()].filter(({ calls, stored }) => calls.length || isOutput(stored)).map(({ stored }) => stored.id);
+  if (!redacted.length && !given.size && !inItems.length) return messages;
+  const closed = new Set([...given, ...inItems, ...redacted.filter(({ role }) => role === "tool").map(({ id }) => conversation.caller(id))]);
   const found = [], gone = new Set(redacted.map(({ id }) => id));
-  let waiting = new Set(); // the last calls, while they lack a result
+  let asked = []; // the last calls
+  let waiting = new Set(); // those that get a stand-in, while they lack a result
+  const lacksCall = ({ id, tool_call_id: call }) => // the parent of an item need not be its call
+    (isOutput(conversation.lines.get(id)?.stored ?? {}) ? !asked.includes(call) : gone.has(conversation.caller(nameOf(id ?? ""))));
   for (const message of [...unredacted(messages, conversation), undefined]) {
     if (!isResult(message)) {
       for (const id of waiting) found.push(new ToolMessage({ content: NO_RESULT, id: STAND_IN + id, tool_call_id: id, status: "error" }));
-      waiting = new Set(isMessage(message) && closed.has(nameOf(message.id ?? "")) ? message.tool_calls?.map(({ id }) => id) : []);
-    } else if (!waiting.delete(message.tool_call_id) && gone.has(conversation.caller(nameOf(message.id ?? "")))) continue;
+      asked = isMessage(message) && message.tool_calls?.map(({ id }) => id) || [];
+      waiting = new Set(asked.length && closed.has(nameOf(message.id ?? "")) ? asked : []);
+    } else if (!waiting.delete(message.tool_call_id) && lacksCall(message)) continue;
     found.push(message);
   }
   return found.slice(0, -1);
@@ -80,7 +87,7 @@ export function withRivals(messages, conversation, unplaced) {
     const at = names.some((name) => unplaced.has(name)) ? messages.findIndex((one) => isResult(one) && names.includes(nameOf(one.id ?? ""))) : -1;
     if (at < 0) continue;
     const { id, name, tool_call_id } = messages[at], all = names.filter((one) => one === nameOf(id) || unplaced.has(one));
-    const content = [SEVERAL, ...all.map((one, i) => `${i + 1}. ${fromStored(conversation.line(one).stored).text}`)].join("\n");
+    const content = [SEVERAL, ...all.map((one, i) => `${i + 1}. ${fromStored(conversation.line(one).at()).text}`)].join("\n");
     messages[at] = new ToolMessage({ id, name, tool_call_id, content, status: "success" });
     found.push(call);
   }

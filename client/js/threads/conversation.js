@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { isClosing } from "../questions.js";
 import { Lacking } from "./archive.js";
+import { asChat, isCall, isReasoning } from "./items.js";
 import { CLASSES, SEVERAL, STATISTICS, callsOf, equal, extrasOf, fieldsOf, fromStored } from "./messages.js";
 
 /** @typedef {import("./messages.js").Stored} Stored */
@@ -17,13 +18,23 @@ const editedBy = (stored) => String(extrasOf(stored)?.checkpoint ?? "");
 export class Line {
   /** @type {Stored[]} */
   earlier = [];
+  /** @type {Stored[]} the items that are this message's tool calls */
+  calls = [];
+  /** An earlier line shows this item. */
+  joined = false;
   /** @type {Record<string, any> | undefined} */
   #fields;
 
   /** @param {Stored} stored */
   constructor(stored) { this.stored = stored; }
 
-  get shown() { return !this.stored.redacted && Object.hasOwn(CLASSES, this.stored.role) && !isClosing(this.stored); }
+  get shown() {
+    const hidden = this.joined || this.stored.redacted || isClosing(this.stored) || isReasoning(this.stored);
+    return !hidden && Object.hasOwn(CLASSES, this.stored.role);
+  }
+
+  /** @param {Stored[]} calls */
+  setCalls(calls) { [this.calls, this.#fields] = [calls, undefined]; }
 
   /** @param {Stored} stored */
   revise(stored) {
@@ -32,7 +43,7 @@ export class Line {
   }
 
   /**
-   * The message as an earlier checkpoint had it. An edit by another program holds for all checkpoints.
+   * The message as the state has it, or an earlier checkpoint. Another program's edit holds for all of them.
    * @param {string} [checkpoint]
    */
   at(checkpoint) {
@@ -41,7 +52,7 @@ export class Line {
       if (!checkpoint || editedBy(stored) <= checkpoint || editedBy(stored) === editedBy(former)) break;
       stored = former;
     }
-    return stored;
+    return asChat(stored, this.calls);
   }
 
   /**
@@ -53,9 +64,9 @@ export class Line {
     if (message.type === "tool" && String(message.content).startsWith(SEVERAL)) return true;
     const fields = fieldsOf(message);
     if (!extrasOf(this.stored)) for (const key of STATISTICS) delete fields[key]; // a streamed answer, stored before its node returned
-    if (isDeepStrictEqual(fields, this.#fields ??= fieldsOf(fromStored(this.stored)))) return true;
+    if (isDeepStrictEqual(fields, this.#fields ??= fieldsOf(fromStored(this.at())))) return true;
     // A run that was under way during somebody's edit must not take the edit back.
-    return this.earlier.some((one) => ["", editedBy(one)].includes(editedBy(this.stored)) && equal(fromStored(one), message));
+    return this.earlier.some((one) => ["", editedBy(one)].includes(editedBy(this.stored)) && equal(fromStored(asChat(one, this.calls)), message));
   }
 }
 
@@ -64,11 +75,29 @@ export class Conversation {
   /** @type {Map<string, Line>} */
   lines = new Map();
   ordered = true;
+  /** @type {Map<string, Line>} the first line of each answer in items, by the id of its last item */
+  #answers = new Map();
 
   /** @param {Stored} stored */
   add(stored) {
     this.ordered &&= stored.parent === [...this.lines.keys()].at(-1);
     this.lines.set(stored.id, new Line(stored));
+    this.#join(this.line(stored.id));
+  }
+
+  /**
+   * Makes one message of an answer's text and the calls that follow it, which are separate items.
+   * @param {Line} line
+   */
+  #join(line) {
+    const { stored } = line;
+    if (stored.role !== "assistant" || isClosing(stored)) return;
+    const follows = isCall(stored) || isReasoning(stored) || stored.redacted, first = follows && this.#answers.get(stored.parent) || line;
+    line.joined = first !== line;
+    line.setCalls([]);
+    if (line.joined) this.#answers.delete(stored.parent);
+    if (line.joined || isCall(stored) || stored.type === "message") this.#answers.set(stored.id, first);
+    if (isCall(stored)) first.setCalls([...first.calls, stored]);
   }
 
   /**
@@ -86,6 +115,8 @@ export class Conversation {
       known.delete(stored.id);
     }
     for (const [name, line] of known) this.lines.set(name, line);
+    this.#answers.clear();
+    for (const line of this.lines.values()) this.#join(line);
     return new Set(known.keys());
   }
 
@@ -132,11 +163,11 @@ export class Conversation {
    */
   results() {
     const found = new Map(), latest = new Map();
-    for (const [name, { stored, shown }] of this.lines) {
-      const calls = new Map(callsOf(stored).map(({ id }) => [id, []]));
+    for (const [name, line] of this.lines) {
+      const stored = line.at(), calls = new Map(callsOf(stored).map(({ id }) => [id, []]));
       if (calls.size) found.set(name, calls);
       for (const [id, names] of calls) latest.set(id, names);
-      if (stored.role === "tool" && shown) latest.get(stored.tool_call_id ?? extrasOf(stored)?.tool_call_id)?.push(name);
+      if (stored.role === "tool" && line.shown) latest.get(stored.tool_call_id ?? extrasOf(stored)?.tool_call_id)?.push(name);
     }
     return found;
   }
@@ -177,7 +208,8 @@ export class Conversation {
       if (index.has(caller)) {
         const at = past(index.get(caller) + 1, "tool");
         placed[at].push(...found);
-        if (found.length < unanswered.length && at === state.length && !closed) end = index.get(caller); // the run will append the results
+        const waits = found.length < unanswered.length && !closed && !this.line(caller).calls.length;
+        if (waits && at === state.length) end = index.get(caller); // the run will append the results
       } else if (found.length === calls.size) following.set(caller, found);
       else fresh.delete(caller);
     }

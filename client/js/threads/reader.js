@@ -174,7 +174,7 @@ export class Reader {
     if (others.length && head.legacy) names.length = names.findLastIndex(Boolean) + 1;
     if (unseen.length) {
       const state = messages, placed = conversation.weave(names, unseen, others.length ? this.#fixed(names, values) : 0, closed.has(caller));
-      messages = placed.flatMap((some, at) => [...some.map((name) => fromStored(conversation.line(name).stored)), ...state.slice(at, at + 1)]);
+      messages = placed.flatMap((some, at) => [...some.map((name) => fromStored(conversation.line(name).at())), ...state.slice(at, at + 1)]);
       messages.push(...state.slice(placed.length));
       if (others.length) messages = this.#behindNamed(messages, new Set(names), others, values, caller);
       for (const name of placed.flat()) seen.add(name);

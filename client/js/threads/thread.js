@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { batches } from "../adapter.js";
 import { Archive, KEPT, KEY, PIECE, before, latestFirst, place, placeOf } from "./archive.js";
 import { Conversation } from "./conversation.js";
+import { itemMembers } from "./items.js";
 import { idOfCopy } from "./messages.js";
 
 /** @typedef {{ heads: string[], seen: any[] }} Visit the heads and the encoded messages that a fork would replace */
@@ -137,10 +138,10 @@ export class Thread {
     }
     const held = (name) => stored(name).held ?? name;
     const bodies = [...names, ...draft.appended].map(stored).map((one) => {
-      const { role, content = "", name, tool_calls, tool_call_id, parent } = one, id = idOfCopy(one.id);
+      const item = itemMembers(one), { role, content = item ? undefined : "", name, tool_calls, tool_call_id, parent } = one, id = idOfCopy(one.id);
       if (id !== one.id) one.held = id;
       const metadata = one.metadata ?? (one.held && { langchain: {} }); // the mark keeps a copy from being a new question
-      return { id, role, content, name, tool_calls, tool_call_id, metadata, ...(conversation.lines.has(parent) && { parent: held(parent) }) };
+      return { ...item, id, role, content, name, tool_calls, tool_call_id, metadata, ...(conversation.lines.has(parent) && { parent: held(parent) }) };
     });
     for (const messages of batches([...bodies, ...draft.mirrors ?? []])) yield { type: "append", body: { messages } };
     for (const { id, content, metadata } of [...draft.edited.keys()].map(stored)) yield { type: "edit", message: held(id), body: { content, metadata } };

@@ -5,6 +5,7 @@ import { INTERRUPT, WRITES_IDX_MAP } from "@langchain/langgraph-checkpoint";
 import { bySaver } from "../questions.js";
 import { place, placeOf } from "./archive.js";
 import { isStandIn, openCaller, withStandIns } from "./calls.js";
+import { asChat, isCall } from "./items.js";
 import { mirror } from "./legacy.js";
 import { CONTROL } from "./merge.js";
 import { equal, fromStored, isChunk, isMessage, isObject, nameOf, toStored, withId } from "./messages.js";
@@ -278,11 +279,11 @@ export class Writer {
    */
   #replace(message, checkpoint) {
     const name = nameOf(message.id), line = this.thread.conversation.line(name), { draft } = this, { stored } = line;
-    if (line.standsFor(message) || draft.cautious || !line.shown || draft.edited.has(name) || draft.appended.includes(name)) return;
+    if (line.standsFor(message) || draft.cautious || !line.shown || isCall(stored) || draft.edited.has(name) || draft.appended.includes(name)) return;
     const now = toStored(message), langchain = { ...now.metadata.langchain, checkpoint, ...(!bySaver(stored.metadata) && { foreign: true }) };
-    for (const key of ["name", "tool_call_id"]) if (key in now && now[key] !== stored[key]) langchain[key] = now[key];
+    for (const key of ["name", "tool_call_id"]) if (key in now && now[key] !== line.at()[key]) langchain[key] = now[key];
     const edited = { ...stored, content: now.content, metadata: { ...(isObject(stored.metadata) && stored.metadata), langchain } };
-    if (isDeepStrictEqual(now.content, stored.content) && !equal(fromStored(edited), message)) return;
+    if (isDeepStrictEqual(now.content, line.at().content) && !equal(fromStored(asChat(edited, line.calls)), message)) return;
     draft.edited.set(name, stored);
     line.revise(edited);
   }

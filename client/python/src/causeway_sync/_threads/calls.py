@@ -11,6 +11,7 @@ from typing import Any
 from langchain_core.messages import AIMessage, BaseMessage, ToolMessage
 
 from .conversation import Conversation
+from .items import is_output
 from .messages import SEVERAL, from_stored, name_of
 from .publishing import is_answer
 
@@ -61,24 +62,30 @@ def open_caller(messages: Sequence[Any]) -> str | None:
 
 def paired(messages: Sequence[Any], conversation: Conversation, closed: Collection[str]) -> list[Any]:
     """Leaves out the results of redacted calls. Stand-ins replace redacted results, and those that the calls of the
-    ``closed`` messages lack."""
+    ``closed`` messages lack. Calls in items count as closed, because no run of the graph waits for them."""
+    closed = {*closed, *(name for name, line in conversation.lines.items() if line.calls)}
     redacted = [name for name, line in conversation.lines.items() if line.stored.get("redacted")]
-    if not redacted and not closed:
+    outputs = {name for name, line in conversation.lines.items() if is_output(line.stored)}
+    if not redacted and not closed and not outputs:
         return list(messages)
     messages = unredacted(list(messages), conversation, None)
     closed = {*closed, *(conversation.caller(name) or "" for name in redacted if conversation.role(name) == "tool")}
     found: list[Any] = []
-    waiting: list[str] = []  # the last calls, while they lack a result
+    asked: list[str] = []  # the last calls
+    waiting: list[str] = []  # those that get a stand-in, while they lack a result
     for message in (*messages, None):
         if isinstance(message, ToolMessage):
             if message.tool_call_id in waiting:
                 waiting.remove(message.tool_call_id)
+            elif message.id in outputs:  # its parent need not be its call
+                if message.tool_call_id not in asked:
+                    continue
             elif conversation.caller(name_of(message.id or "")) in redacted:
                 continue
         else:
             found += [ToolMessage(NO_RESULT, id=STAND_IN + id, tool_call_id=id, status="error") for id in waiting]
-            closes = isinstance(message, AIMessage) and name_of(message.id or "") in closed
-            waiting = [call["id"] for call in message.tool_calls if call["id"]] if closes and message else []
+            asked = [call["id"] for call in message.tool_calls if call["id"]] if isinstance(message, AIMessage) else []
+            waiting = list(asked) if asked and message and name_of(message.id or "") in closed else []
         found.append(message)
     return found[:-1]
 
@@ -95,7 +102,7 @@ def with_rivals(messages: list[Any], conversation: Conversation, unplaced: Colle
     found = []
     for at, message in enumerate(messages):
         if isinstance(message, ToolMessage) and (rival := rivals.get(name_of(message.id or ""))):
-            texts = (from_stored(conversation.lines[name].stored).text for name in rival[1])
+            texts = (from_stored(conversation.lines[name].at()).text for name in rival[1])
             content = "\n".join([SEVERAL, *(f"{n}. {text}" for n, text in enumerate(texts, 1))])
             messages[at] = message.model_copy(update={"content": content, "status": "success"})
             found.append(rival[0])

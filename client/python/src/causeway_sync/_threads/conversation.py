@@ -9,6 +9,7 @@ from langchain_core.messages import BaseMessage
 
 from .._questions import is_closing
 from .archive import Lacking
+from .items import as_chat, is_call, is_reasoning
 from .messages import CLASSES, SEVERAL, STATISTICS, Stored, calls_of, equal, extras_of, from_stored
 
 
@@ -23,31 +24,37 @@ class Line:
     def __init__(self, stored: Stored) -> None:
         self.stored = stored
         self.earlier: list[Stored] = []
+        self.calls: list[Stored] = []  # the items that are this message's tool calls
+        self.joined = False  # an earlier line shows this item
         self._object: BaseMessage | None = None  # for comparisons; never handed out
 
     @property
     def shown(self) -> bool:
-        return not self.stored.get("redacted") and self.stored["role"] in CLASSES and not is_closing(self.stored)
+        hidden = self.joined or self.stored.get("redacted") or is_closing(self.stored) or is_reasoning(self.stored)
+        return not hidden and self.stored["role"] in CLASSES
+
+    def set_calls(self, calls: list[Stored]) -> None:
+        self.calls, self._object = calls, None
 
     def revise(self, stored: Stored) -> None:
         if any(stored.get(key) != self.stored.get(key) for key in ("content", "metadata")):
             self.earlier.append(self.stored)
         self.stored, self._object = stored, None
 
-    def at(self, checkpoint: str | None) -> Stored:
-        """The message as an earlier checkpoint had it. An edit by another program holds for all checkpoints."""
+    def at(self, checkpoint: str | None = None) -> Stored:
+        """The message as the state has it, or an earlier checkpoint. Another program's edit holds for all of them."""
         stored = self.stored
         for former in reversed(self.earlier):
             if not checkpoint or _edited_by(stored) <= checkpoint or _edited_by(stored) == _edited_by(former):
                 break
             stored = former
-        return stored
+        return as_chat(stored, self.calls)
 
     def stands_for(self, message: BaseMessage) -> bool:
         """Whether a message of the state needs nothing stored beside this one."""
         if not self.shown:
             return bool(self.stored.get("redacted"))
-        self._object = self._object or from_stored(self.stored)
+        self._object = self._object or from_stored(self.at())
         if equal(self._object, message) or (message.type == "tool" and str(message.content).startswith(SEVERAL)):
             return True
         if extras_of(self.stored) is None:  # a streamed answer, stored before the graph's node returned it
@@ -56,7 +63,7 @@ class Line:
                 return True
         # A run that was under way during somebody's edit must not take the edit back.
         outdated = (one for one in self.earlier if _edited_by(self.stored) in ("", _edited_by(one)))
-        return any(equal(from_stored(one), message) for one in outdated)
+        return any(equal(from_stored(as_chat(one, self.calls)), message) for one in outdated)
 
 
 class Conversation:
@@ -66,11 +73,27 @@ class Conversation:
         self.lines: dict[str, Line] = {}
         self.ordered = True
         self.size = 0  # characters, about
+        self._answers: dict[str, Line] = {}  # the first line of each answer in items, by the id of its last item
 
     def add(self, stored: Stored) -> None:
         self.ordered &= stored.get("parent") == next(reversed(self.lines), None)
-        self.lines[stored["id"]] = Line(stored)
+        self.lines[stored["id"]] = line = Line(stored)
         self.size += len(str(stored.get("content")))
+        self._join(line)
+
+    def _join(self, line: Line) -> None:
+        """Makes one message of an answer's text and the calls that follow it, which are separate items."""
+        stored = line.stored
+        if stored["role"] != "assistant" or is_closing(stored):
+            return
+        follows = is_call(stored) or is_reasoning(stored) or stored.get("redacted")
+        first = self._answers.pop(stored.get("parent", ""), None) if follows else None
+        line.joined = first is not None
+        line.set_calls([])
+        if first or is_call(stored) or stored.get("type") == "message":
+            first = self._answers[stored["id"]] = first or line
+            if is_call(stored):
+                first.set_calls([*first.calls, stored])
 
     def relist(self, listed: Iterable[Stored]) -> set[str]:
         """Takes all messages of a node. It keeps the known ones that the node lacks, and returns their ids."""
@@ -85,7 +108,9 @@ class Conversation:
                 line.revise(stored)
                 self.lines[stored["id"]] = line
         self.lines.update(known)
-        self.ordered = True
+        self.ordered, self._answers = True, {}
+        for line in self.lines.values():
+            self._join(line)
         return set(known)
 
     def line(self, name: str) -> Line:
@@ -121,11 +146,11 @@ class Conversation:
         found: dict[str, dict[str, list[str]]] = {}
         latest: dict[str, list[str]] = {}
         for name, line in self.lines.items():
-            if calls := calls_of(line.stored):
+            if calls := calls_of(line.at()):
                 found[name] = {call["id"]: [] for call in calls}
                 latest.update(found[name])
             elif line.stored["role"] == "tool" and line.shown:
-                call = line.stored.get("tool_call_id") or (extras_of(line.stored) or {}).get("tool_call_id")
+                call = line.at().get("tool_call_id") or (extras_of(line.stored) or {}).get("tool_call_id")
                 latest.get(str(call), []).append(name)
         return found
 
@@ -158,7 +183,7 @@ class Conversation:
             if caller in index:
                 at = self._past(state, index[caller] + 1, ("tool",))
                 placed.setdefault(at, []).extend(found)
-                if len(found) < len(unanswered) and at == len(state) and not closed:
+                if len(found) < len(unanswered) and at == len(state) and not closed and not self.lines[caller].calls:
                     end = index[caller]  # the run will append the results when it goes on
             elif len(found) == len(calls):
                 following[caller] = found

@@ -188,7 +188,7 @@ class Reader:
         first = self._fixed(names, values, channel) if len(heads) > 1 else 0
         placed = conversation.weave(names, new, first, caller in closed) if new else {}
         for at in sorted(placed, reverse=True):
-            messages[at:at] = [from_stored(conversation.lines[name].stored) for name in placed[at]]
+            messages[at:at] = [from_stored(conversation.lines[name].at()) for name in placed[at]]
         if placed and len(heads) > 1:
             messages = self._behind_named(messages, present, heads[1:], values, caller)
         if unplaced := set(new).difference(*placed.values()):

@@ -11,6 +11,7 @@ from typing import Any, TypeAlias
 
 from .archive import KEPT, KEY, PIECE, Archive, Entry, Place, before, place_of
 from .conversation import Conversation
+from .items import item_members
 from .messages import Stored, id_of_copy
 
 Write: TypeAlias = dict[str, Any]  # of a batch
@@ -157,7 +158,8 @@ class Thread:
         bodies = []
         for name in (*names, *draft.appended):
             stored = lines[name].stored
-            body = {"content": "", **{key: stored[key] for key in FIELDS if key in stored}, "id": id_of_copy(name)}
+            body = item_members(stored) or {"content": ""}
+            body.update({key: stored[key] for key in FIELDS if key in stored}, id=id_of_copy(name))
             if body["id"] != name:  # the mark keeps a copy from being a new question
                 stored["held"], body["metadata"] = body["id"], body.get("metadata") or {"langchain": {}}
             parent = body.pop("parent", None)

@@ -99,7 +99,7 @@ class Values:
         if type(value) is not dict:
             if line.stands_for(value):
                 return {"span": [name, name]}
-        elif all(line.stored.get(key) == one for key, one in value.items()):
+        elif all(line.at().get(key) == one for key, one in value.items()):
             return {"message": name}
         return {"message": name, "value": self.dump(value)}
 

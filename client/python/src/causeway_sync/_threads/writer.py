@@ -16,6 +16,7 @@ from .._questions import by_saver
 from . import legacy
 from .archive import INTERRUPT, Entry, Place, place_of
 from .calls import is_stand_in, open_caller, with_stand_ins
+from .items import as_chat, is_call
 from .merge import CONTROL, Rules
 from .messages import Stored, equal, from_stored, name_of, to_stored
 from .publishing import START, at_rest, is_answer, upcoming
@@ -308,16 +309,16 @@ class Writer:
         line, draft = self.conversation.lines[name], self.draft
         if type(message) is dict or line.stands_for(message):
             return
-        if draft.cautious or not line.shown or name in draft.edited or name in draft.appended:
+        if draft.cautious or not line.shown or is_call(line.stored) or name in draft.edited or name in draft.appended:
             return
         new, metadata = to_stored(message, name), line.stored.get("metadata")
-        moved = {key: new[key] for key in ("name", "tool_call_id") if key in new and new[key] != line.stored.get(key)}
+        moved = {key: new[key] for key in ("name", "tool_call_id") if key in new and new[key] != line.at().get(key)}
         extras = {**new["metadata"]["langchain"], **moved, "checkpoint": checkpoint}
         if not by_saver(line.stored):
             extras["foreign"] = True
         metadata = {**(metadata if isinstance(metadata, dict) else {}), "langchain": extras}
         edited = {**line.stored, "content": new["content"], "metadata": metadata}
-        if new["content"] != line.stored.get("content") or equal(from_stored(edited), message):
+        if new["content"] != line.at().get("content") or equal(from_stored(as_chat(edited, line.calls)), message):
             draft.edited[name] = line.stored
             line.revise(edited)
 
