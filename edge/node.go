@@ -488,6 +488,7 @@ func (e *Edge) setState(st service.LinkStatus) {
 		}
 		e.state = st
 		e.node.Files().LinkChanged()
+		e.access.LinkChanged()
 	}
 }
 

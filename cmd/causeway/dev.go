@@ -264,8 +264,8 @@ func (d *devCluster) control() http.Handler {
 	mux.HandleFunc("GET /{$}", nodes)
 	mux.HandleFunc("PUT /links/{link}", d.network.setLink)
 	mux.HandleFunc("PUT /regions/{region}", d.setRegion)
-	mux.Handle("POST /scripted/site/", scripted.Model{})
-	mux.HandleFunc("POST /scripted/cloud/{node}/", d.cloudModel)
+	mux.Handle("/scripted/site/", scripted.Model{})
+	mux.HandleFunc("/scripted/cloud/{node}/", d.cloudModel)
 	var urls []string
 	for _, n := range d.nodes() {
 		urls = append(urls, n.API)

@@ -6,18 +6,13 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/secret"
-	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
 )
 
-const (
-	devModelName    = "assistant"
-	devModelSilence = config.Duration(5 * time.Minute) // there is no fallback, and a laptop may have to load the model first
-)
+const devModelName = "assistant"
 
 // devModel has the flags that name a real model server.
 type devModel struct{ url, name, key string }
@@ -34,7 +29,7 @@ func (o devOptions) models(node string) modelserver.Config {
 	all := []string{"*"}
 	if m := o.model; m.url != "" {
 		return modelserver.Config{devModelName: {
-			{URL: m.url, API: modelserver.Chat, Model: cmp.Or(m.name, devModelName), Key: m.key, Spaces: all, Silence: devModelSilence},
+			{URL: m.url, API: modelserver.Chat, Model: cmp.Or(m.name, devModelName), Key: m.key, Spaces: all},
 		}}
 	}
 	base := "http://" + o.addr(0) + "/scripted/"

@@ -371,5 +371,8 @@ func printModels(row func(name, format string, args ...any), servers []service.M
 		}
 		row("model", "%s: %s at %s%s; answers: %d, as a fallback: %d, failures: %d",
 			s.Model, s.Serves, s.Host, down, s.Answers, s.Fallbacks, s.Failures)
+		if s.Unfit > 0 {
+			row("model", "%s: %s is no fallback for %d requests, last because of %s", s.Model, s.Serves, s.Unfit, s.UnfitField)
+		}
 	}
 }

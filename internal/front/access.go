@@ -127,6 +127,9 @@ func (a *Access) Revocation(ask trust.RevokeAsk) (r token.Revocation, by *token.
 	return a.tokens.Dated(token.Revocation{ID: ask.ID, Subject: ask.Subject}), who, nil
 }
 
+// LinkChanged says that the link to the core has come or gone. Model servers are often behind the same line.
+func (a *Access) LinkChanged() { a.models.Recheck() }
+
 // RecordsMoved says that the cluster's records tell something new.
 func (a *Access) RecordsMoved() { a.tokens.Reread() }
 

@@ -129,7 +129,8 @@ func (g *Guard) Messages(ctx context.Context, space, id string, q MessageQuery) 
 	if err := Check(ctx, Read{space, id}); err != nil {
 		return nil, "", err
 	}
-	return g.node.Messages(ctx, space, id, q)
+	msgs, next, err := g.node.Messages(ctx, space, id, q)
+	return hidePrompts(ctx, msgs, inMessage), next, err
 }
 
 // ModelView is [Service.ModelView].
@@ -160,7 +161,9 @@ func (g *Guard) Copy(ctx context.Context, space, id, after string, limit int) (s
 	if err := Check(ctx, Read{space, id}); err != nil {
 		return session.Copy{}, err
 	}
-	return g.node.Copy(ctx, space, id, after, limit)
+	part, err := g.node.Copy(ctx, space, id, after, limit)
+	part.Messages, part.Changes = hidePrompts(ctx, part.Messages, inCopiedMessage), hidePrompts(ctx, part.Changes, inCopiedChange)
+	return part, err
 }
 
 // Text is [Service.Text].
@@ -186,7 +189,8 @@ func (g *Guard) Changes(
 	if err := Check(ctx, Read{space, id}); err != nil {
 		return nil, vclock.Vector{}, err
 	}
-	return g.node.Changes(ctx, space, id, since, limit, wait)
+	changes, next, err := g.node.Changes(ctx, space, id, since, limit, wait)
+	return hidePrompts(ctx, changes, inChange), next, err
 }
 
 // Held is [Service.Held].
@@ -218,7 +222,11 @@ func (g *Guard) MessageByID(ctx context.Context, space, id, message string) (ses
 	if err := Check(ctx, Read{space, id}); err != nil {
 		return session.Message{}, err
 	}
-	return g.node.MessageByID(ctx, space, id, message)
+	msg, err := g.node.MessageByID(ctx, space, id, message)
+	if !ReadsPrompts(ctx) {
+		inMessage(&msg)
+	}
+	return msg, err
 }
 
 // Digest is [Service.Digest].
@@ -258,7 +266,9 @@ func (g *Guard) Late(ctx context.Context, space, id string, after vclock.Dot, li
 	if err := Check(ctx, Read{space, id}); err != nil {
 		return Late{}, err
 	}
-	return g.node.Late(ctx, space, id, after, limit)
+	late, err := g.node.Late(ctx, space, id, after, limit)
+	late.Writes = hidePrompts(ctx, late.Writes, inChange)
+	return late, err
 }
 
 // Status is [Service.Status]. It names only the incomplete sessions that the client may read.

@@ -41,6 +41,11 @@ type Query struct {
 	// Unsaved, with Model, are messages that end the page although they are not stored. Each needs an id. A second result of a
 	// call is shown with that call again; with Before it replaces the first result. Unsaved may be nil.
 	Unsaved *Append
+	// KeepInstructions, with Tokens, keeps the leading and the latest system messages even if they do not fit. The others
+	// leave the page with their turns.
+	KeepInstructions bool
+	// SkipAway, with Model, begins the page behind the messages that are only at the core, instead of fetching them.
+	SkipAway bool
 }
 
 // EstimateTokens returns a high estimate of a message's tokens: one for three bytes of text, the providers' price of each file, and

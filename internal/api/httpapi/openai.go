@@ -25,7 +25,8 @@ const openaiPath = route.SpacePath + "/openai"
 
 // openaiHeaders are what OpenAI's SDK for JavaScript sends from a browser.
 const openaiHeaders = "OpenAI-Organization, OpenAI-Project, User-Agent, X-Stainless-Arch, X-Stainless-Helper-Method, X-Stainless-Lang, " +
-	"X-Stainless-OS, X-Stainless-Package-Version, X-Stainless-Retry-Count, X-Stainless-Runtime, X-Stainless-Runtime-Version, X-Stainless-Timeout"
+	"X-Stainless-OS, X-Stainless-Package-Version, X-Stainless-Retry-Count, X-Stainless-Runtime, X-Stainless-Runtime-Version, X-Stainless-Timeout, " +
+	openaiapi.HeaderSession
 
 // mountOpenAI puts the routes of package openaiapi on the mux. Of svc they learn only the node's name and whether it is cut off.
 func (a *api) mountOpenAI(svc service.Service, o *Options) {
@@ -63,7 +64,7 @@ func (a *api) servingOpenAI(rt *openaiapi.Route) http.HandlerFunc {
 		r, trace := a.traces.Call(a.audit.Begin(r))
 		r, err := a.auth.Authorize(r, want)
 		defer exchange.OpenAccount(w, r, a.budget, access.ClientOf).Close()
-		call := &openaiapi.Call{W: w, R: r}
+		call := &openaiapi.Call{W: w, R: r, TellIgnored: func(names []string) { parse.TellIgnored(w, names) }}
 		if err == nil {
 			call.Detach = a.detacher(r, name)
 			err = a.serveOpenAI(rt, call)

@@ -126,7 +126,7 @@ func TestRefusalsNameTheField(t *testing.T) {
 	for param, more := range map[string]object{
 		"prompt":                      {"prompt": object{"id": "p"}},
 		"context_management":          {"context_management": []any{}},
-		"temperature":                 {"temperature": "hot"},
+		"max_output_tokens":           {"max_output_tokens": "few"},
 		"store":                       {"store": false, "background": true},
 		"metadata":                    {"metadata": object{"k": strings.Repeat("字", 512)}},
 		"tools[0].type":               {"tools": []object{{"type": "web_search"}}},

@@ -25,17 +25,23 @@ func (e *Endpoint) conversation(c *Call, name string, right token.Right) (doc se
 		return doc, err
 	}
 	err = e.await(c, c.Session, func() error {
-		id, err := e.node.Locate(c.ctx(), c.space(), name)
-		if err == nil {
-			c.Session = id
-			doc, err = e.node.Session(service.WithBrief(c.ctx()), c.space(), id)
-		}
+		doc, err = e.locate(c, name)
 		return err
 	})
 	if errors.Is(err, session.ErrNoSession) {
 		err = fmt.Errorf("conversation not found: %w", err)
 	}
 	return doc, err
+}
+
+// locate reads the present session of a name, and sets c.Session.
+func (e *Endpoint) locate(c *Call, name string) (session.Document, error) {
+	id, err := e.node.Locate(c.ctx(), c.space(), name)
+	if err != nil {
+		return session.Document{}, err
+	}
+	c.Session = id
+	return e.node.Session(service.WithBrief(c.ctx()), c.space(), id)
 }
 
 // named is [Endpoint.conversation] for the name in the path.
@@ -48,7 +54,7 @@ func conversationOf(doc *session.Document) object {
 }
 
 func (e *Endpoint) createConversation(c *Call) error {
-	body, err := readBody(c.Body, "items", "metadata")
+	body, err := c.readBody("items", "metadata")
 	if err != nil {
 		return err
 	}
@@ -57,11 +63,16 @@ func (e *Endpoint) createConversation(c *Call) error {
 		return err
 	}
 	key := c.newKey()
-	c.Session = "conv_" + key
+	c.Session = c.newName("conv_" + key)
 	drafts, err := e.readItems(c, body["items"], "items", key)
 	if err != nil {
 		return err
 	}
+	user, err := e.shareLabels(c, labels)
+	if err != nil {
+		return err
+	}
+	maps.Copy(labels, user)
 	cmds := []session.Command{c.keyed(c.Session, session.OpenSession{Labels: labels})}
 	if len(drafts) > 0 {
 		add := c.keyed(c.Session, session.Append{Messages: drafts})
@@ -93,7 +104,7 @@ func (e *Endpoint) getConversation(c *Call) error {
 
 // updateConversation replaces the labels. The label user stays unless it is set anew, since erasing a person relies on it.
 func (e *Endpoint) updateConversation(c *Call) error {
-	body, err := readBody(c.Body, "metadata")
+	body, err := c.readBody("metadata")
 	if err != nil {
 		return err
 	}
@@ -137,31 +148,47 @@ func (e *Endpoint) deleteConversation(c *Call) error {
 }
 
 func (e *Endpoint) createItems(c *Call) error {
-	body, err := readBody(c.Body, "items")
+	body, err := c.readBody("items")
 	if err != nil {
 		return err
 	}
 	if body["items"] == nil {
 		return invalid("items", anArray)
 	}
-	if _, err := e.named(c, token.Write); err != nil {
+	doc, err := e.named(c, token.Write)
+	if err != nil {
 		return err
 	}
 	if err := e.checkNew(c, body["items"]); err != nil {
 		return err
 	}
 	drafts, err := e.readItems(c, body["items"], "items", c.newKey())
-	if err == nil && len(drafts) > 0 {
-		err = e.appendItems(c.ctx(), c.keyed(c.Session, nil), drafts)
+	if err != nil {
+		return err
+	}
+	msgs, err := e.addedBefore(c, drafts)
+	if err == nil && len(msgs) == 0 && len(drafts) > 0 {
+		msgs, err = e.addItems(c, &doc, drafts)
 	}
 	if err != nil {
 		return err
 	}
 	var items []fields
-	for i := range drafts {
-		items = append(items, itemsOf(c.Session, messageOf(&drafts[i]))...)
+	for i := range msgs {
+		items = append(items, itemsOf(c.Session, &msgs[i])...)
 	}
 	return c.reply(listOf(items, len(items), false))
+}
+
+func (e *Endpoint) addItems(c *Call, doc *session.Document, drafts []session.Draft) (msgs []session.Message, err error) {
+	user, err := e.shareLabels(c, doc.Labels)
+	if err != nil {
+		return nil, err
+	}
+	for i := range drafts {
+		msgs = append(msgs, *messageOf(&drafts[i]))
+	}
+	return msgs, e.appendItems(c.ctx(), c.keyed(c.Session, nil), drafts, false, c.addLabels(doc, user)...)
 }
 
 // checkNew refuses items that c.Session has already.

@@ -1,7 +1,8 @@
-// Package openaiapi serves OpenAI's Conversations and Responses API from ordinary sessions.
+// Package openaiapi serves OpenAI's Conversations, Responses and Chat Completions API from ordinary sessions.
 //
 // A conversation is a session, and an item is a message. A response is its items and an empty closing message, whose
-// metadata is a [record]. Responses without a conversation form a chain, which has a session of its own.
+// metadata is a [record]. Responses without a conversation form a chain, which has a session of its own. A chat
+// completion is translated into a response, and back.
 //
 // A [run] makes one response. It outlives its request, calls the model with the model view and the unsaved input, and
 // stores the turn in one commit. Requests only read its events.
@@ -20,6 +21,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -75,12 +77,17 @@ type Call struct {
 	// Detach returns a context of the client that outlives the request, and ends with the token or by stop.
 	Detach func() (ctx context.Context, stop func())
 
+	// TellIgnored names in a header of the answer what had no effect.
+	TellIgnored func(names []string)
+
 	// Session is set by the endpoint: the session that the call was about, if any.
 	Session string
 
-	source   string   // the session of the first item that the call copies by reference
-	answered bool     // a part of the answer was sent, so no SDK repeats the request
-	leaves   []func() // end the visits of the call
+	cited    []ref             // the stored items whose ids the request has
+	ignored  []string          // for TellIgnored
+	chunks   *responses.Chunks // nil unless the client speaks Chat Completions
+	answered bool              // a part of the answer was sent, so no SDK repeats the request
+	leaves   []func()          // end the visits of the call
 }
 
 // Route is one call of the API.
@@ -111,6 +118,9 @@ func (e *Endpoint) Routes() []Route {
 		{"DELETE", response, "delete-response", false, nil, e.deleteResponse},
 		{"GET", response + "/input_items", "list-input-items", false, page, e.listInputItems},
 		{"POST", response + "/cancel", "cancel-response", false, nil, e.cancelResponse},
+		{"POST", "/responses/compact", "compact-response", true, nil, e.compact},
+		{"POST", "/chat/completions", "create-chat-completion", true, nil, e.createCompletion},
+		{"POST", "/embeddings", "create-embeddings", true, nil, e.createEmbeddings},
 	}
 }
 
@@ -123,18 +133,49 @@ func (rt *Route) Serve(c *Call) error {
 	}()
 	for name, values := range c.R.URL.Query() {
 		if name = strings.TrimSuffix(name, "[]"); !slices.Contains(rt.query, name) {
-			return unsupported(name)
-		}
-		if name == "include" && slices.ContainsFunc(values, func(v string) bool { return !alwaysIncluded(v) }) {
-			return unsupported(name)
+			c.ignore(name)
+		} else if name == "include" && slices.ContainsFunc(values, func(v string) bool { return !alwaysIncluded(v) }) {
+			c.ignore(name)
 		}
 	}
 	if rt.Method != http.MethodPost {
-		if _, err := readBody(c.Body); err != nil {
+		if _, err := c.readBody(); err != nil {
 			return err
 		}
 	}
+	if rt.Method == http.MethodDelete && len(c.ignored) > 0 { // it may be meant to limit what is deleted
+		return unsupported(slices.Min(c.ignored))
+	}
 	return rt.serve(c)
+}
+
+func (c *Call) ignore(names ...string) {
+	for _, name := range names {
+		if c.chunks != nil {
+			name = responses.ChatName(name)
+		}
+		c.ignored = append(c.ignored, name)
+	}
+}
+
+func (c *Call) tellIgnored() {
+	if len(c.ignored) > 0 {
+		c.TellIgnored(c.ignored)
+		c.ignored = nil
+	}
+}
+
+// may reports whether the client's token allows a command.
+func (c *Call) may(cmd *session.Command) bool {
+	return service.Check(c.ctx(), service.Write{Command: cmd}) == nil
+}
+
+// untilRevoked returns the context for a call to a model that has no run. It ends with the request or the client's token.
+func (c *Call) untilRevoked() (_ context.Context, stop func()) {
+	client, detached := c.Detach()
+	ctx, cancel := context.WithTimeoutCause(client, MaxRunTime, errTimeout)
+	unlink := context.AfterFunc(c.ctx(), cancel)
+	return ctx, func() { unlink(); cancel(); detached() }
 }
 
 // alwaysIncluded reports whether a value of include names something that items show if they have it.
@@ -160,6 +201,7 @@ func (c *Call) keyed(id string, do session.Action) session.Command {
 
 func (c *Call) reply(v any) error {
 	body := encode(v)
+	c.tellIgnored()
 	c.W.Header().Set("Content-Type", "application/json")
 	c.W.Header().Set("Content-Length", strconv.Itoa(len(body)))
 	if _, err := c.W.Write(body); err != nil {

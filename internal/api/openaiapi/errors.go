@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"strconv"
 
@@ -16,6 +17,8 @@ var ErrClientGone = errors.New("the client has gone")
 
 // errCancelled is the cause of a run that its client has cancelled.
 var errCancelled = errors.New("the response was cancelled")
+
+var errTimeout = refuse(http.StatusGatewayTimeout, "response_timeout", "", "a response may take %v", MaxRunTime)
 
 // Error is a refusal as clients get it.
 type Error struct {
@@ -58,11 +61,12 @@ func (e *Endpoint) Explain(err error) *Error {
 	if refused, ok := errors.AsType[*modelserver.RefusedError](err); ok {
 		return refuse(http.StatusBadRequest, cmp.Or(refused.Code, "model_refused"), refused.Param, "%s", refused.Message)
 	}
+	if none, ok := errors.AsType[*modelserver.UnavailableError](err); ok {
+		return unanswered(none)
+	}
 	switch {
 	case errors.Is(err, modelserver.ErrUnknownModel):
 		return refuse(http.StatusNotFound, "model_not_found", "model", "%.400s", err.Error())
-	case errors.Is(err, modelserver.ErrUnavailable):
-		return refuse(http.StatusServiceUnavailable, "model_unavailable", "", "no model server has answered")
 	case errors.Is(err, modelserver.ErrBroken):
 		return refuse(http.StatusBadGateway, "model_broken", "", "the answer of the model server broke off")
 	}
@@ -74,6 +78,17 @@ func (e *Endpoint) Explain(err error) *Error {
 		told.Status = http.StatusBadRequest
 	case errors.Is(err, session.ErrNoCall):
 		told.Status, told.Param = http.StatusBadRequest, "input"
+	}
+	return told
+}
+
+func unanswered(why *modelserver.UnavailableError) *Error {
+	told := refuse(http.StatusServiceUnavailable, "model_unavailable", "", "%s", why.Error())
+	if told.RetryAfter = int(math.Ceil(why.RetryAfter.Seconds())); why.Status == http.StatusTooManyRequests {
+		told.Status, told.Code = why.Status, "rate_limit_exceeded"
+	}
+	if why.Unfit != nil {
+		told.Param = why.Unfit.Field
 	}
 	return told
 }

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
@@ -51,6 +52,14 @@ type node struct {
 	httpapitest.Service
 	behind, panics atomic.Bool
 	wrote          func() // called after each commit of several commands; may be nil
+	read           func() // called after each read of messages; may be nil
+}
+
+func (n *node) Messages(ctx context.Context, space, id string, q service.MessageQuery) ([]session.Message, string, error) {
+	if n.read != nil {
+		defer n.read()
+	}
+	return n.Service.Messages(ctx, space, id, q)
 }
 
 func (n *node) Behind(string) bool { return n.behind.Load() }
@@ -92,7 +101,7 @@ func newFixture(t *testing.T) *fixture {
 	pool, err := modelserver.New(t.Context(), modelserver.Config{
 		"chat":      {{URL: model.URL, API: "chat", Model: "small", Spaces: []string{"*"}, Pinned: true, Tokens: 300}},
 		"responses": {{URL: model.URL, API: "responses", Model: "large", Spaces: []string{"*"}}},
-	}, modelserver.Options{})
+	}, modelserver.Options{FirstProbe: time.Hour})
 	f.check(err)
 	t.Cleanup(pool.Close)
 	f.options = httpapi.Options{Models: pool, Budget: limits.NewBudget(1), Pinned: func(string) bool { return f.pinned.Load() }}
@@ -198,12 +207,32 @@ func (f *fixture) conversation() string { return f.do("POST", "/conversations", 
 // timeOut requests a response, and gives up while the model works on it.
 func (f *fixture) timeOut(body object) {
 	defer f.pause()()
+	f.giveUp(body)
+}
+
+// giveUp is [fixture.timeOut] for a model that is paused.
+func (f *fixture) giveUp(body object) {
 	ctx, giveUp := context.WithCancel(f.t.Context())
 	go func() {
 		<-f.asked
 		giveUp()
 	}()
 	f.send(ctx, "POST", "/responses", body).is(503)
+}
+
+// events follows a stream until it has caught up.
+func (f *fixture) events(path, bearer string) answer {
+	ctx, stop := context.WithCancel(f.t.Context())
+	defer stop()
+	w, r := httptest.NewRecorder(), httptest.NewRequestWithContext(ctx, "GET", "http://localhost/v1/spaces/shop/"+path, nil)
+	r.Header.Set("Authorization", "Bearer "+bearer)
+	r.Header.Set("Accept", "text/event-stream")
+	f.server.HTTP.Handler.ServeHTTP(flushing{w, func() {
+		if strings.Contains(w.Body.String(), "caught_up") {
+			stop()
+		}
+	}}, r)
+	return answer{w, f.t}
 }
 
 // holds checks how many messages a session has.

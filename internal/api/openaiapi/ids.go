@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -35,6 +37,22 @@ func keyOf(parts ...string) string {
 // newKey names what a call makes. With an idempotency key a retry gets the same name, at every node.
 func (c *Call) newKey() string {
 	return keyOf(c.R.URL.Path, c.Command.Subject, cmp.Or(c.Command.Key, rand.Text()))
+}
+
+// newName returns the stored name for a new session. A token for a prefix of names gets a name with that prefix.
+func (c *Call) newName(name string) string {
+	if who, err := service.ClientOf(c.ctx()); err == nil && who != nil && !who.Scope.Allows(token.Write, c.space(), name) {
+		name = who.Scope.Prefix(token.Write, c.space()) + name
+	}
+	return session.SessionOf(name, 0)
+}
+
+var chainName = regexp.MustCompile(`^` + chainPrefix + `|` + chainPrefix + `[a-z2-7]{16}$`)
+
+// isChain reports whether the endpoint has opened a session for responses without a conversation.
+func isChain(id string) bool {
+	name, _ := session.NameOf(id)
+	return chainName.MatchString(name)
 }
 
 // itemID returns the id of the message for an item of a type, at an index of the input or output that key names.
@@ -96,3 +114,8 @@ func parseResponse(id string) (ref, error) {
 
 // start returns the id of the message that says that a background response has begun.
 func (r ref) start() string { return startPrefix + strings.TrimPrefix(r.message, responsePrefix) }
+
+// responseAt returns the response to which a closing message belongs.
+func responseAt(id, closer string) ref {
+	return ref{session: id, message: strings.Replace(closer, startPrefix, responsePrefix, 1)}
+}

@@ -24,9 +24,12 @@ func (e *Endpoint) readItems(c *Call, raw json.RawMessage, param, key string) ([
 	signed := bytes.Contains(raw, []byte(`"encrypted_content"`))
 	drafts := make([]session.Draft, len(items))
 	for i := range items {
-		item := fieldsOf(items[i]).withoutNulls()
+		item := unpacked(fieldsOf(items[i]).withoutNulls())
 		given, kind := item.text("id"), item.text("type")
 		at, stored := parseRef(given)
+		if stored {
+			c.cited = append(c.cited, at)
+		}
 		switch {
 		case kind == "item_reference" || len(item) == 1 && given != "":
 			found, msg, err := e.findItem(c, given)
@@ -36,7 +39,7 @@ func (e *Endpoint) readItems(c *Call, raw json.RawMessage, param, key string) ([
 			if err != nil {
 				return nil, err
 			}
-			item, given, c.source = found, givenID(&msg), cmp.Or(c.source, at.session)
+			item, given = found, givenID(&msg)
 		case stored && signed: // the model's server takes its reasoning back only under the ids that it gave
 			given = ""
 			if msg, err := e.node.MessageByID(c.ctx(), c.space(), at.session, at.message); err == nil { // else it goes without
@@ -45,22 +48,28 @@ func (e *Endpoint) readItems(c *Call, raw json.RawMessage, param, key string) ([
 		case stored:
 			given = ""
 		}
-		if err := checkItem(item, fmt.Sprintf("%s[%d]", param, i)); err != nil {
+		if err := c.checkItem(item, fmt.Sprintf("%s[%d]", param, i)); err != nil {
 			return nil, err
 		}
 		drafts[i] = draftOf(item, itemID(item.text("type"), key, i), given)
+		if stored && isChain(at.session) {
+			drafts[i].Metadata = modelapi.Joined(drafts[i].Metadata, encode(object{copiedFrom: at.session}))
+		}
 	}
 	return drafts, nil
 }
+
+// copiedFrom is the member of a message's metadata that names the chain from which its item was copied.
+const copiedFrom = "copied_from"
 
 // givenID returns the id that an item had before the endpoint named it, or "".
 func givenID(msg *session.Message) string { return fieldsOf(msg.Metadata).text("given_id") }
 
 // checkItem refuses an item that is not supported, and completes the short forms of the others.
-func checkItem(item fields, param string) error {
+func (c *Call) checkItem(item fields, param string) error {
 	for name := range item {
 		if session.ReservedMember(name) && !slices.Contains([]string{"id", "role", "name", "content"}, name) {
-			return unsupported(param + "." + name)
+			c.ignore(param + "." + name)
 		}
 	}
 	var texts []string
@@ -82,7 +91,15 @@ func checkItem(item fields, param string) error {
 		if err := checkContent(item["output"], param+".output"); err != nil {
 			return err
 		}
-	case "reasoning":
+	case "apply_patch_call", "apply_patch_call_output", "local_shell_call", "local_shell_call_output", "shell_call", "shell_call_output",
+		"computer_call", "computer_call_output", "tool_search_call", "tool_search_output":
+		if texts = []string{"call_id"}; kindOf(fieldsOf(item["output"])["file_id"]) != "" {
+			return unsupported(param + ".output.file_id")
+		}
+		if err := checkTools(item["tools"], param+".tools"); err != nil {
+			return err
+		}
+	case reasoning:
 	default:
 		return unsupported(param + ".type")
 	}
@@ -140,14 +157,9 @@ func completeMessage(item fields) {
 
 // draftOf returns the message that stores an item. given is the id under which a model's server knows the item, or "".
 func draftOf(item fields, id, given string) session.Draft {
-	d := session.Draft{ID: id, Role: modelapi.Assistant, Name: item.text("name")}
+	d := session.Draft{ID: id, Role: roleOf(item), Name: item.text("name")}
 	if kindOf(item["content"]) != "" {
 		d.Content = encode(item["content"])
-	}
-	if kind := item.text("type"); kind == "message" {
-		d.Role = item.text("role")
-	} else if strings.HasSuffix(kind, "_call_output") {
-		d.Role = modelapi.Tool
 	}
 	more := maps.Clone(item)
 	maps.DeleteFunc(more, func(name string, _ json.RawMessage) bool { return session.ReservedMember(name) })
@@ -155,12 +167,26 @@ func draftOf(item fields, id, given string) session.Draft {
 	if given != "" {
 		metadata["given_id"] = given
 	}
+	if attached := more[modelapi.AttachedMember]; attached != nil { // a server of Responses would refuse that member
+		metadata[modelapi.AttachedMember] = attached
+		delete(more, modelapi.AttachedMember)
+	}
 	d.More, d.Metadata = encode(more), encode(metadata)
 	return d
 }
 
+func roleOf(item fields) string {
+	switch kind := item.text("type"); {
+	case kind == "message":
+		return item.text("role")
+	case strings.HasSuffix(kind, "_output"):
+		return modelapi.Tool
+	}
+	return modelapi.Assistant
+}
+
 func messageOf(d *session.Draft) *session.Message {
-	return &session.Message{ID: d.ID, Role: d.Role, Name: d.Name, Content: d.Content, More: d.More}
+	return &session.Message{ID: d.ID, Role: d.Role, Name: d.Name, Content: d.Content, More: d.More, Metadata: d.Metadata}
 }
 
 // itemsOf shows a message of a session as items. A redacted or closing message has none.
@@ -178,6 +204,9 @@ func itemsOf(id string, msg *session.Message) (items []fields) {
 		}
 		if kindOf(msg.Content) != "" {
 			item["content"] = msg.Content
+		}
+		if attached := fieldsOf(msg.Metadata)[modelapi.AttachedMember]; attached != nil {
+			item[modelapi.AttachedMember] = attached
 		}
 		items = []fields{item}
 	} else {

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -28,6 +29,15 @@ func fieldsOf(raw []byte) fields { return maps.Collect(modelapi.Members(raw)) }
 func (f fields) text(name string) string {
 	s, _ := rawjson.String(f[name])
 	return s
+}
+
+// number returns a member that is a whole number, or 0.
+func (f fields) number(name string) int {
+	n, err := strconv.Atoi(string(f[name]))
+	if err != nil {
+		return 0
+	}
+	return n
 }
 
 func (f fields) isTrue(name string) bool { return string(f[name]) == "true" }
@@ -87,8 +97,34 @@ func orNull(s string) any {
 // recordDepth is how much deeper a field lies in a [record] than in its request.
 const recordDepth = 2
 
-// readBody reads a request that may have the known members. It may be empty.
-func readBody(body []byte, known ...string) (fields, error) {
+// readBody reads a request, and ignores all members but the known ones.
+func (c *Call) readBody(known ...string) (fields, error) {
+	f, err := readBody(c.Body)
+	c.keepOnly(f, known...)
+	return f, err
+}
+
+func (c *Call) keepOnly(f fields, known ...string) {
+	for name := range f {
+		if !slices.Contains(known, name) {
+			c.ignore(name)
+			delete(f, name)
+		}
+	}
+}
+
+// readBody reads the members of a request that are not null. The request may be empty.
+func readBody(body []byte) (fields, error) {
+	if countValues(body) > MaxValues { // each takes much more memory than its text
+		return nil, errTooManyValues
+	}
+	return readObject(body)
+}
+
+var errTooManyValues = refuse(http.StatusRequestEntityTooLarge, "too_large", "", "a request may have %d JSON values", MaxValues)
+
+// readObject is [readBody] without a limit on the values inside the members.
+func readObject(body []byte) (fields, error) {
 	if body = bytes.TrimSpace(body); len(body) == 0 {
 		return fields{}, nil
 	}
@@ -98,16 +134,13 @@ func readBody(body []byte, known ...string) (fields, error) {
 	if most := session.MaxJSONDepth - recordDepth; rawjson.Depth(body) > most {
 		return nil, refuse(http.StatusBadRequest, "too_deep", "", "JSON may have %d levels", most)
 	}
-	if countValues(body) > MaxValues { // each takes much more memory than its text
-		return nil, refuse(http.StatusRequestEntityTooLarge, "too_large", "", "a request may have %d JSON values", MaxValues)
-	}
 	f := fields{}
 	for name, value := range modelapi.Members(body) {
 		if kindOf(value) == "" {
 			continue
 		}
-		if !slices.Contains(known, name) {
-			return nil, unsupported(name)
+		if len(f) == MaxValues {
+			return nil, errTooManyValues
 		}
 		f[name] = bytes.Clone(value) // a run keeps some members for longer than the body
 	}

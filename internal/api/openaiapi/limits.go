@@ -14,8 +14,9 @@ const (
 	MaxValues    = 100_000          // in the JSON of one request
 	MaxPageItems = 100
 
-	ChainTTL = 30 * 24 * time.Hour // idle time of a session that has responses but no conversation
-	Patience = 5 * time.Second     // for an id that another node may have made
+	ChainTTL  = 30 * 24 * time.Hour // idle time of a session that has responses but no conversation
+	RetryTime = 15 * time.Minute    // from the beginning of a turn, while a retry without a key gets that turn
+	Patience  = 5 * time.Second     // for an id that another node may have made
 
 	defaultPageItems = 20
 	keptShare        = 16              // finished runs together keep at most the memory budget divided by this
@@ -25,5 +26,12 @@ const (
 	eventBytes       = 32              // what an event takes beside its text
 	inputCopies      = 3               // input is in memory as drafts, as history and as the request to the server
 	storeTime        = time.Minute
-	scanPage         = 256 // messages that are read at once
+	scanPage         = 256  // messages that are read at once
+	messageBytes     = 512  // what a message that was read takes beside its texts
+	latestMessages   = 32   // in which the last turns of a session are looked for
+	recentChains     = 16   // of one user, that a resent history is compared with
+	resentSpread     = 4    // stored messages that are read for each resent item: closing messages and other turns lie between them
+	repeatedBytes    = 256  // shorter instructions and tools are stored with each turn
+	placeTries       = 8    // to store a turn while others write to its session
+	leastPartBytes   = 1024 // of a transcript that is summarised in parts
 )

@@ -23,9 +23,6 @@ const (
 	cancelled  = "cancelled"
 )
 
-// recordMember is the member of a closing message's metadata that holds its record.
-const recordMember = "openai_response"
-
 // record is what is stored of a response beside its items. It has none of their text, so redacting an item leaves no copy.
 type record struct {
 	Response fields   `json:"response"`          // without the id, the output and defaults
@@ -34,12 +31,35 @@ type record struct {
 	Request  string   `json:"request,omitempty"` // digest, if the request had an idempotency key
 	Node     string   `json:"node,omitempty"`    // that runs a background response
 
+	Asked string            `json:"asked,omitempty"` // see [Call.asked]
+	Same  map[string]string `json:"same,omitempty"`  // for each field that Response leaves out, the closing message that has it
+	Apart *apart            `json:"apart,omitempty"`
+
 	message string // that has the record
 }
 
 func (r *record) draft(id string) session.Draft {
-	return session.Draft{ID: id, Role: modelapi.Assistant, Content: []byte(`""`), Metadata: encode(object{recordMember: r})}
+	return session.Draft{ID: id, Role: modelapi.Assistant, Content: []byte(`""`), Metadata: encode(object{closing.Member: r})}
 }
+
+// recordOf reads the record of a closing message. If it was deleted or overwritten, the record is empty and ok is false.
+func recordOf(msg *session.Message) (rec *record, ok bool) {
+	rec = &record{message: msg.ID}
+	if json.Unmarshal(fieldsOf(msg.Metadata)[closing.Member], rec) != nil || rec.Response == nil || max(len(rec.Input), len(rec.Output)) > MaxItems {
+		return &record{}, false
+	}
+	return rec, true
+}
+
+// wholeInput returns the messages of the input, with those that earlier responses have stored.
+func (r *record) wholeInput() []span {
+	if r.Apart != nil && r.Apart.Input != nil {
+		return r.Apart.Input
+	}
+	return spansOf(r.Input, nil)
+}
+
+func (r *record) created() time.Time { return time.Unix(int64(r.Response.number("created_at")), 0) }
 
 func (r *record) status() string { return r.Response.text("status") }
 
@@ -63,9 +83,9 @@ func (e *Endpoint) readRecord(c *Call, at ref) (*record, error) {
 	if err != nil {
 		return nil, err
 	}
-	rec := &record{message: msg.ID}
-	if json.Unmarshal(fieldsOf(msg.Metadata)[recordMember], rec) != nil || rec.Response == nil || max(len(rec.Input), len(rec.Output)) > MaxItems {
-		return nil, notFound("response") // it was deleted or overwritten
+	rec, ok := recordOf(&msg)
+	if !ok {
+		return nil, notFound("response")
 	}
 	if rec.status() == inProgress && !ran && !running() && (rec.Node == e.o.Name || time.Since(msg.At) > MaxRunTime+storeTime) {
 		rec.fail(&Error{Code: "interrupted", Message: "the node that made the response has stopped, or cannot be reached"})
@@ -98,9 +118,14 @@ func (e *Endpoint) storedItems(c *Call, ids []string) (items []fields, err error
 }
 
 // appendItems appends messages to the session of cmd in one commit, after the commands of before. A session takes only
-// one result for a call, so a call that gets another result is stored again.
-func (e *Endpoint) appendItems(ctx context.Context, cmd session.Command, drafts []session.Draft, before ...session.Command) error {
+// one result for a call, so a call that gets another result is stored again. aside marks the messages as a side question.
+func (e *Endpoint) appendItems(ctx context.Context, cmd session.Command, drafts []session.Draft, aside bool, before ...session.Command) error {
 	write := func(drafts []session.Draft) error {
+		for i := range drafts {
+			if d := &drafts[i]; aside && !closing.Is(d.ID) && !modelapi.Aside(d.Metadata) {
+				d.Metadata = modelapi.Joined(d.Metadata, encode(object{modelapi.AsideMember: true}))
+			}
+		}
 		cmd.Do = session.Append{Messages: drafts}
 		_, err := e.node.WriteAll(ctx, append(slices.Clip(before), cmd), "")
 		return err
@@ -127,8 +152,8 @@ func (e *Endpoint) withAnswerAgain(ctx context.Context, cmd *session.Command, dr
 	if err != nil {
 		return nil, err
 	}
-	var rec record
-	if json.Unmarshal(fieldsOf(last.Metadata)[recordMember], &rec) != nil {
+	rec, ok := recordOf(&last)
+	if !ok {
 		return nil, session.ErrCallAnswered
 	}
 	var again []session.Draft

@@ -1,6 +1,9 @@
 package openaiapi
 
 import (
+	"bytes"
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,72 +16,75 @@ import (
 
 // requestField describes a member of a request for a response.
 type requestField struct {
+	binds bool   // it is honoured or refused. Other members are hints, which never cause an error.
 	kinds string // that its value may have
 	shown string // JSON that a response shows if the member is absent; "" if responses do not repeat it
 }
 
+const binding, hint = true, false
+
 var requestFields = map[string]requestField{
-	"background":             {aBoolean, "false"},
-	"conversation":           {aString + " or " + anObject, ""},
-	"frequency_penalty":      {aNumber, "0"},
-	"include":                {anArray, ""},
-	"input":                  {aString + " or " + anArray, ""},
-	"instructions":           {aString, "null"},
-	"max_output_tokens":      {aNumber, "null"},
-	"max_tool_calls":         {aNumber, "null"},
-	"metadata":               {anObject, "{}"},
-	"model":                  {aString, `""`},
-	"parallel_tool_calls":    {aBoolean, "true"},
-	"presence_penalty":       {aNumber, "0"},
-	"previous_response_id":   {aString, "null"},
-	"prompt_cache_key":       {aString, "null"},
-	"prompt_cache_retention": {aString, ""},
-	"reasoning":              {anObject, "null"},
-	"safety_identifier":      {aString, "null"},
-	"service_tier":           {aString, `"default"`},
-	"store":                  {aBoolean, "true"},
-	"stream":                 {aBoolean, ""},
-	"stream_options":         {anObject, ""},
-	"temperature":            {aNumber, "1"},
-	"text":                   {anObject, `{"format":{"type":"text"}}`},
-	"tool_choice":            {aString + " or " + anObject, `"auto"`},
-	"tools":                  {anArray, "[]"},
-	"top_logprobs":           {aNumber, "0"},
-	"top_p":                  {aNumber, "1"},
-	"truncation":             {aString, `"disabled"`},
-	"user":                   {aString, "null"},
+	"background":             {binding, aBoolean, "false"},
+	"conversation":           {binding, aString + " or " + anObject, ""},
+	"frequency_penalty":      {hint, aNumber, "0"},
+	"include":                {hint, anArray, ""},
+	"input":                  {binding, aString + " or " + anArray, ""},
+	"instructions":           {binding, aString, "null"},
+	"max_output_tokens":      {binding, aNumber, "null"},
+	"max_tool_calls":         {hint, aNumber, "null"},
+	"metadata":               {binding, anObject, "{}"},
+	"model":                  {binding, aString, `""`},
+	"parallel_tool_calls":    {hint, aBoolean, "true"},
+	"presence_penalty":       {hint, aNumber, "0"},
+	"previous_response_id":   {binding, aString, "null"},
+	"prompt_cache_key":       {hint, aString, "null"},
+	"prompt_cache_retention": {hint, aString, ""},
+	"reasoning":              {hint, anObject, "null"},
+	"safety_identifier":      {binding, aString, "null"},
+	"seed":                   {hint, aNumber, ""},
+	"service_tier":           {hint, aString, `"default"`},
+	"stop":                   {hint, aString + " or " + anArray, ""},
+	"store":                  {binding, aBoolean, "true"},
+	"stream":                 {binding, aBoolean, ""},
+	"stream_options":         {hint, anObject, ""},
+	"temperature":            {hint, aNumber, "1"},
+	"text":                   {binding, anObject, `{"format":{"type":"text"}}`},
+	"tool_choice":            {binding, aString + " or " + anObject, `"auto"`},
+	"tools":                  {binding, anArray, "[]"},
+	"top_logprobs":           {hint, aNumber, "0"},
+	"top_p":                  {hint, aNumber, "1"},
+	"truncation":             {binding, aString, `"disabled"`},
+	"user":                   {binding, aString, "null"},
 }
 
-// readRequest checks a request for a response, except for the items of its input.
-func readRequest(body []byte) (fields, error) {
-	f, err := readBody(body, slices.Collect(maps.Keys(requestFields))...)
-	if err != nil {
-		return nil, err
-	}
+// checkRequest checks a request for a response, except for the items of its input. It removes the hints that it cannot use,
+// and completes short forms.
+func (c *Call) checkRequest(f fields) error {
 	for _, name := range slices.Sorted(maps.Keys(f)) {
-		if want := requestFields[name].kinds; !strings.Contains(want, kindOf(f[name])) {
-			return nil, invalid(name, want)
+		switch field := requestFields[name]; {
+		case name == "prompt" || name == "moderation" || name == "context_management":
+			return unsupported(name)
+		case strings.Contains(field.kinds, kindOf(f[name])):
+		case field.binds:
+			return invalid(name, field.kinds)
+		default:
+			c.ignore(name)
+			delete(f, name)
 		}
 	}
 	switch truncation := f.text("truncation"); {
 	case f.text("model") == "" || len(f["model"]) > session.MaxActorBytes:
-		return nil, invalid("model", "the name of a model")
+		return invalid("model", "the name of a model")
 	case f["conversation"] != nil && f["previous_response_id"] != nil:
-		return nil, invalid("previous_response_id", "either this or conversation")
+		return invalid("previous_response_id", "either this or conversation")
 	case f.isTrue("background") && string(f["store"]) == "false":
-		return nil, invalid("store", "true for a background response")
+		return invalid("store", "true for a background response")
 	case f["truncation"] != nil && truncation != "auto" && truncation != "disabled":
-		return nil, invalid("truncation", "auto or disabled")
+		return invalid("truncation", "auto or disabled")
 	}
 	for name, value := range modelapi.Members(f["stream_options"]) {
-		if name != "include_obfuscation" || string(value) == "true" {
-			return nil, unsupported("stream_options." + name)
-		}
-	}
-	tools, _ := modelapi.Elements(f["tools"])
-	for i := range tools { // others would run at the model's server, with the operator's key
-		if kind := fieldsOf(tools[i]).text("type"); kind != "function" && kind != "custom" {
-			return nil, unsupported(fmt.Sprintf("tools[%d].type", i))
+		if name != "include_usage" && string(value) != "false" {
+			c.ignore("stream_options." + name)
 		}
 	}
 	if kindOf(f["input"]) == aString {
@@ -87,7 +93,48 @@ func readRequest(body []byte) (fields, error) {
 	if kindOf(f["conversation"]) == anObject {
 		f["conversation"] = encode(fieldsOf(f["conversation"]).text("id"))
 	}
-	return f, nil
+	gatherTools(f)
+	return checkTools(f["tools"], "tools")
+}
+
+// gatherTools moves the tools that stand in items of the input to the other tools, where every server takes them.
+func gatherTools(f fields) {
+	if !bytes.Contains(f["input"], []byte(`"additional_tools"`)) {
+		return
+	}
+	tools, _ := modelapi.Elements(f["tools"])
+	items, _ := modelapi.Elements(f["input"])
+	f["input"] = encode(slices.DeleteFunc(items, func(raw json.RawMessage) bool {
+		item := fieldsOf(raw)
+		more, ok := modelapi.Elements(item["tools"])
+		if ok = ok && item.text("type") == "additional_tools"; ok {
+			tools = append(tools, more...)
+		}
+		return ok
+	}))
+	if len(tools) > 0 {
+		f["tools"] = encode(tools)
+	}
+}
+
+// checkTools refuses the tools that the client does not run itself. They would run at the model's server, with the operator's key.
+func checkTools(list json.RawMessage, param string) error {
+	tools, _ := modelapi.Elements(list)
+	for i := range tools {
+		tool, at := fieldsOf(tools[i]), fmt.Sprintf("%s[%d]", param, i)
+		switch kind := tool.text("type"); {
+		case kind == "function", kind == "custom", kind == "apply_patch", kind == "local_shell", kind == "computer", kind == "computer_use_preview":
+		case kind == "shell" && cmp.Or(fieldsOf(tool["environment"]).text("type"), "local") == "local":
+		case kind == "tool_search" && tool.text("execution") == "client":
+		case kind == "namespace":
+			if err := checkTools(tool["tools"], at+".tools"); err != nil {
+				return err
+			}
+		default:
+			return unsupported(at + ".type")
+		}
+	}
+	return nil
 }
 
 // begun returns what a response in progress repeats of its request.

@@ -8,34 +8,47 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
 func (e *Endpoint) createResponse(c *Call) error {
-	service.Committed(c.ctx()) // it was admitted, and must not keep writes out while the model answers
-	t, err := e.newTurn(c)
+	f, err := readBody(c.Body)
 	if err != nil {
 		return err
 	}
-	if r := e.liveRun(c, t.at); t.store && (r == nil || r.read(0).err != nil) && (c.Command.Key != "" || !t.exists) {
-		switch rec, err := e.readRecord(c, t.at); { // this also refuses a space that the node does not carry
-		case err == nil && rec.Request != t.rec.Request:
-			return session.ErrKeyReused
-		case err == nil:
-			return e.sendStored(c, t.at, rec, t.stream, 0)
-		case !absent(err):
-			return err
-		}
+	if c.R.Header.Get(HeaderSession) != "" {
+		c.ignore(HeaderSession)
 	}
-	if err := e.o.Models.Check(e.modelRequest(t)); err != nil {
+	return e.respond(c, f)
+}
+
+// respond serves a request for a response.
+func (e *Endpoint) respond(c *Call, f fields) error {
+	service.Committed(c.ctx()) // it was admitted, and must not keep writes out while the model answers
+	if err := c.checkRequest(f); err != nil {
 		return err
 	}
-	joinable := t.exists || c.Command.Key != ""
+	err := e.serveTurn(c, f, true)
+	if errors.Is(err, errChainBusy) {
+		err = e.serveTurn(c, f, false)
+	}
+	return err
+}
+
+func (e *Endpoint) serveTurn(c *Call, f fields, mayContinue bool) error {
+	t, err := e.newTurn(c, f, mayContinue)
+	if err != nil {
+		return err
+	}
+	if a := t.attempt; a != nil && a.rec != nil {
+		return e.sendStored(c, a.at, a.rec, t.stream, 0)
+	}
+	joinable := c.Command.Key != "" || t.store && (t.exists || t.attempt != nil || t.labels[userLabel] != "")
 	r, err := e.start(c, t)
 	if err != nil {
 		return err
@@ -45,14 +58,19 @@ func (e *Endpoint) createResponse(c *Call) error {
 	} else {
 		err = sendOutcome(c, r)
 	}
-	if c.answered {
-		r.delivered.Store(true)
-	}
-	resumable := r.store && (r.stream && r.delivered.Load() || r.background)
-	if r.readers.Add(-1) == 0 && !resumable && (r.delivered.Load() || !joinable) { // nobody can ask for it again
+	resumable := r.store && (r.stream && c.answered || r.background)
+	if r.readers.Add(-1) == 0 && !resumable && (c.answered || !joinable) { // nobody can ask for it again
 		r.drop(errNotKept)
 	}
 	return err
+}
+
+// sendResponse answers with a response, in the form of the client's API.
+func (c *Call) sendResponse(response json.RawMessage) error {
+	if c.chunks != nil {
+		return c.reply(responses.Completion(response))
+	}
+	return c.reply(c.shown(response))
 }
 
 // sendOutcome answers with the finished response, or with a background response as soon as its input is stored.
@@ -64,7 +82,8 @@ func sendOutcome(c *Call, r *run) error {
 	if p.response == nil || p.err != nil && !r.background {
 		return p.err
 	}
-	return c.reply(p.response)
+	c.ignore(p.ignored...)
+	return c.sendResponse(p.response)
 }
 
 // sendEvents streams the events of a run from a number on.
@@ -73,6 +92,7 @@ func (e *Endpoint) sendEvents(c *Call, r *run, from int) error {
 	if err != nil || p.response == nil {
 		return cmp.Or(err, p.err)
 	}
+	c.ignore(p.ignored...)
 	for {
 		if err := c.sendEvents(p.events...); err != nil || p.ended {
 			return err
@@ -93,7 +113,13 @@ func (e *Endpoint) sendEvents(c *Call, r *run, from int) error {
 func (c *Call) sendEvents(events ...[]byte) error {
 	c.W.Header().Set("Content-Type", "text/event-stream")
 	c.W.Header().Set("X-Accel-Buffering", "no")
+	c.tellIgnored()
 	for _, event := range events {
+		if c.chunks != nil {
+			event = c.chunks.Of(event)
+		} else {
+			event = c.shownEvent(event)
+		}
 		if _, err := c.W.Write(event); err != nil {
 			return ErrClientGone
 		}
@@ -105,12 +131,12 @@ func (c *Call) sendEvents(events ...[]byte) error {
 // only the last event.
 func (e *Endpoint) sendStored(c *Call, at ref, rec *record, stream bool, from int) error {
 	output, err := e.storedItems(c, rec.Output)
-	if err != nil {
+	if err = cmp.Or(err, e.withRepeats(c, rec)); err != nil {
 		return err
 	}
 	response := responseOf(at, rec.Response, output)
 	if !stream {
-		return c.reply(response)
+		return c.sendResponse(encode(response))
 	}
 	if rec.status() == inProgress {
 		return runsElsewhere(rec)
@@ -215,7 +241,7 @@ func (e *Endpoint) getResponse(c *Call) error {
 			return err
 		}
 		if !stream && p.response != nil {
-			return c.reply(p.response)
+			return c.sendResponse(p.response)
 		}
 	}
 	rec, err := e.awaitRecord(c, at)
@@ -231,7 +257,7 @@ func stop(c *Call, r *run) (json.RawMessage, error) {
 		return nil, nil
 	}
 	end := c.command(c.Session, session.Append{Messages: []session.Draft{{Role: modelapi.Assistant}}})
-	if err := service.Check(c.ctx(), service.Write{Command: &end}); err != nil {
+	if err := service.Check(c.ctx(), service.Write{Command: &end}); err != nil && r.retry.credential != c.Credential {
 		return nil, err
 	}
 	service.Committed(c.ctx())
@@ -241,7 +267,7 @@ func stop(c *Call, r *run) (json.RawMessage, error) {
 }
 
 func (e *Endpoint) cancelResponse(c *Call) error {
-	if _, err := readBody(c.Body); err != nil {
+	if _, err := c.readBody(); err != nil {
 		return err
 	}
 	at, r, err := e.response(c, c.R.PathValue("response"), token.Write)
@@ -253,7 +279,7 @@ func (e *Endpoint) cancelResponse(c *Call) error {
 		return err
 	}
 	if response != nil {
-		return c.reply(response)
+		return c.sendResponse(response)
 	}
 	rec, err := e.awaitRecord(c, at)
 	if err != nil {
@@ -278,25 +304,24 @@ func (e *Endpoint) listInputItems(c *Call) error {
 	if err != nil {
 		return err
 	}
-	ids := rec.Input
+	input, err := e.readSpans(c, c.Session, rec.wholeInput())
+	if err != nil {
+		return err
+	}
 	if p.backwards {
-		slices.Reverse(ids)
+		slices.Reverse(input)
 	}
 	if p.after != "" {
 		after, ok := parseRef(p.after)
-		i := slices.Index(ids, after.message)
+		i := slices.IndexFunc(input, func(m session.Message) bool { return m.ID == after.message })
 		if !ok || i < 0 {
 			return notFound("the item of after was")
 		}
-		ids = ids[i+1:]
+		input = input[i+1:]
 	}
 	var items []fields
-	for ; len(ids) > 0 && len(items) <= p.limit; ids = ids[1:] {
-		more, err := e.storedItems(c, ids[:1])
-		if err != nil {
-			return err
-		}
-		items = append(items, more...)
+	for i := 0; i < len(input) && len(items) <= p.limit; i++ {
+		items = append(items, itemsOf(c.Session, &input[i])...)
 	}
 	return c.reply(listOf(items, p.limit, false))
 }
@@ -335,7 +360,7 @@ func (e *Endpoint) deleteStored(c *Call, at ref) error {
 		return err
 	}
 	erase := c.command(at.session, session.EraseSession{})
-	if !strings.HasPrefix(at.session, chainPrefix) || service.Check(c.ctx(), service.Write{Command: &erase}) != nil {
+	if !isChain(at.session) || !c.may(&erase) {
 		return e.redact(c, ids)
 	}
 	version, err := e.node.Held(c.ctx(), c.space(), at.session)

@@ -37,7 +37,7 @@ func TestRetryWithKeyGetsTheFirstResponse(t *testing.T) {
 	}
 }
 
-func TestRetryWithoutKeyJoinsAnUndeliveredRun(t *testing.T) {
+func TestRetryWithoutKeyGivesOneTurn(t *testing.T) {
 	f := newFixture(t)
 	id := f.conversation()
 	for calls, conversation := range []any{id, nil} { // two customers can send the same first words
@@ -48,7 +48,10 @@ func TestRetryWithoutKeyJoinsAnUndeliveredRun(t *testing.T) {
 		}
 	}
 	f.holds(id, 3)
-	f.ask("one", object{"conversation": id}, "X-Stainless-Retry-Count", "1").is(200, `"one", "one"`)
+	f.start()
+	f.ask("one", object{"conversation": id}, "X-Stainless-Retry-Count", "2").is(200, `said: "one".`)
+	f.ask("one", object{"conversation": id}, "X-Stainless-Retry-Count", "0").is(200, `said: "one", "one".`)
+	f.ask("two", object{"conversation": id}, "X-Stainless-Retry-Count", "1").is(200, `said: "one", "one", "two".`)
 }
 
 func TestSameWordsLaterAreANewQuestion(t *testing.T) {
@@ -135,7 +138,7 @@ func TestRightsAreCheckedBeforeTheModelIsCalled(t *testing.T) {
 	in := object{"conversation": f.conversation(), "instructions": "Be brief."}
 	for bearer, code := range map[string]string{
 		"erase:shop": "scope_missing", "write:shop ask:responses": "scope_missing", "read:shop ask:*": "scope_missing",
-		"write:shop/other ask:*": "scope_missing", "write:shop ask:*|user system": "role_not_allowed",
+		"write:shop/other ask:*":          "scope_missing",
 		"write:shop ask:*|user assistant": "role_not_allowed", "write:shop ask:*|system assistant": "role_not_allowed",
 	} {
 		if f.ask("one", in, "Authorization", "Bearer "+bearer).is(403, code); len(f.asked) > 0 {
@@ -207,5 +210,5 @@ func TestTakeoverStoresOnlyTheQuestion(t *testing.T) {
 	}
 	f.get("sessions/"+id+"/messages").is(200, `"via":"openai"`, "!assistant")
 	set(object{"until": "2026-01-01T10:05:00Z"})
-	f.ask("two", object{"conversation": id}).is(200, `"one", "two"`)
+	f.ask("two", object{"conversation": id, "model": "responses"}).is(200, `"one", "two"`)
 }

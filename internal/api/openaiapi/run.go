@@ -4,28 +4,21 @@ import (
 	"cmp"
 	"container/list"
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
-	"net/http"
 	"runtime/debug"
 	"slices"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
-	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/limits"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/live"
 )
 
 // errNotKept ends the life of a finished run.
@@ -36,6 +29,9 @@ type run struct {
 	key                       runKey
 	retry                     retryKey
 	store, background, stream bool
+	chat                      bool // its client speaks Chat Completions
+	alone                     bool // see [turn]
+	overtakes                 bool // it is the next turn of its session, and ends those that their clients have left
 	hold                      *limits.Hold
 
 	life   context.Context         // ends when the run is dropped
@@ -43,8 +39,7 @@ type run struct {
 	work   context.Context         // of the call to the model
 	cancel context.CancelCauseFunc // ends the work only
 
-	delivered atomic.Bool  // a client has got an answer, or its beginning
-	readers   atomic.Int32 // requests that read it now
+	readers atomic.Int32 // requests that read it now
 
 	place     *list.Element // guarded by the lock of [runs]
 	keptBytes int           // likewise
@@ -59,6 +54,7 @@ type progress struct {
 	events   [][]byte        // as they are sent; nil unless the request asked for a stream
 	response json.RawMessage // nil until it is certain that the request is not refused
 	stored   []string        // the messages whose content the run holds
+	ignored  []string        // what the model that answers did not get
 	ended    bool
 	err      error         // why it failed or was dropped
 	changed  chan struct{} // closed by the next change
@@ -77,6 +73,8 @@ func (r *run) read(from int) progress {
 }
 
 func (r *run) ended() bool { return r.read(0).ended }
+
+func (r *run) left() bool { return !r.background && r.readers.Load() == 0 }
 
 // await returns the progress as soon as it is enough, or the run has ended.
 func (r *run) await(ctx context.Context, from int, enough func(*progress) bool) (progress, error) {
@@ -128,44 +126,26 @@ func lastEvent(status string) string {
 	return "response.incomplete"
 }
 
-// repeated returns the undelivered run that an SDK's retry without an idempotency key is to join, or nil. After the
-// conversation has gone on, the same words are a new question.
-func (e *Endpoint) repeated(c *Call, t *turn, key retryKey) (*run, error) {
-	attempt := cmp.Or(c.R.Header.Get("X-Stainless-Retry-Count"), "0")
-	last := e.runs.latestOf(key)
-	if attempt == "0" || !t.exists || c.Command.Key != "" || last == nil || last.delivered.Load() {
-		return nil, nil
-	}
-	e.dropIfRemoved(last)
-	switch p := last.read(0); {
-	case p.err != nil:
-		return nil, nil
-	case !p.ended || !t.store || t.parent != "":
-		return last, nil
-	}
-	msgs, _, err := e.node.Messages(c.ctx(), c.space(), c.Session, session.Query{Tail: true, Limit: 1, Allowance: c.Allowance})
-	if len(msgs) == 0 || msgs[0].ID != last.key.at.message {
-		return nil, err
-	}
-	return last, nil
-}
-
 // start runs a turn, or finds the run that the request repeats. The caller is counted among the readers.
 func (e *Endpoint) start(c *Call, t *turn) (*run, error) {
-	r := &run{key: runKey{c.space(), t.at}, retry: retryKey{c.Credential, c.Command.Actor, c.space(), sha256.Sum256(c.Body)},
-		store: t.store, background: t.background, stream: t.stream, hold: e.o.Budget.Hold(c.Client)}
-	last, err := e.repeated(c, t, r.retry)
-	if err != nil {
+	if t.attempt != nil {
+		t.attempt.run.readers.Add(1)
+		return t.attempt.run, nil
+	}
+	if err := e.o.Models.Check(e.modelRequest(t)); err != nil {
 		return nil, err
 	}
+	r := &run{key: runKey{c.space(), t.at}, retry: c.retryKey(), store: t.store, background: t.background, stream: t.stream,
+		chat: c.chunks != nil, alone: t.alone, overtakes: t.store && !t.aside && !t.mayFork, hold: e.o.Budget.Hold(c.Client)}
+	t.left = r.left
 	if t.background {
 		r.state.stored = t.rec.Input
 	}
 	r.state.changed = make(chan struct{})
 	r.readers.Add(1)
 	size := len(encode(t.request))
-	for i := range t.input {
-		size += len(t.input[i].Content) + len(t.input[i].More)
+	for _, d := range t.view.unsaved {
+		size += len(d.Content) + len(d.More) + len(d.Metadata)
 	}
 	if err := r.hold.Stretch(runBytes + inputCopies*size); err != nil {
 		return nil, err
@@ -173,7 +153,7 @@ func (e *Endpoint) start(c *Call, t *turn) (*run, error) {
 	client, stop := c.Detach()
 	r.life, r.drop = context.WithCancelCause(client)
 	r.work, r.cancel = context.WithCancelCause(r.life)
-	found, err := e.runs.enter(r, last)
+	found, err := e.runs.enter(r)
 	if found != r {
 		r.drop(errNotKept)
 		stop()
@@ -279,19 +259,26 @@ func (e *Endpoint) answer(r *run, t *turn, out *emitter) (_ record, _ []fields, 
 	if t.background {
 		out.open()
 	}
-	ctx, cancel := context.WithTimeoutCause(r.work, MaxRunTime,
-		refuse(http.StatusGatewayTimeout, "response_timeout", "", "a response may take %v", MaxRunTime))
+	ctx, cancel := context.WithTimeoutCause(r.work, MaxRunTime, errTimeout)
 	defer cancel()
 	request := e.modelRequest(t)
 	room := &session.Allowance{Bytes: e.o.Budget.Size() / 8, Reserve: func(n int) error { return r.hold.Stretch(inputCopies * n) }}
-	request.History = func(api modelapi.API, tokens int, fallback bool) ([]json.RawMessage, error) {
+	whole := true
+	request.Reserve = r.hold.Stretch
+	request.Began = func(model string, ignored []string) {
+		if !whole {
+			ignored = append(ignored, "history")
+		}
+		if r.change(func(p *progress) { p.ignored = ignored }); r.chat { // each chunk names the model
+			t.rec.Response["model"] = encode(model)
+		}
+	}
+	request.History = func(api modelapi.API, tokens int) (history []json.RawMessage, err error) {
 		if !request.Pinned && e.o.Pinned(request.Space) {
 			return nil, fmt.Errorf("the space was pinned meanwhile; ask again: %w", refusal.ErrUnavailable)
 		}
-		if !fallback && t.request.text("truncation") != "auto" {
-			tokens = 0
-		}
-		return e.history(ctx, t, room, api, tokens)
+		history, whole, err = e.history(ctx, t, room, api, tokens)
+		return history, err
 	}
 	result, err := e.o.Models.Respond(ctx, request, out.emit)
 	if err = cmp.Or(context.Cause(ctx), err); err != nil {
@@ -314,88 +301,8 @@ func (e *Endpoint) abandon(r *run, t *turn, opened bool, why error) (record, err
 	if !t.background || !opened || r.life.Err() != nil {
 		return rec, why
 	}
-	if err := e.commit(r.life, t, rec.draft(t.at.message)); err != nil {
+	if err := e.commit(r.life, t, nil, &rec, t.at.message); err != nil {
 		e.o.Log.Warn("the end of a background response was not stored", slog.Any("error", err)) // readers see it as interrupted
 	}
 	return rec, why
-}
-
-// emitter passes the events of a model's server on to the readers of a run and the followers of its session.
-type emitter struct {
-	e       *Endpoint
-	r       *run
-	t       *turn
-	opened  bool
-	ids     map[int]json.RawMessage // of the items, by their index
-	streams map[string]bool         // by message: whether its stream of signals still takes words
-}
-
-// open tells that the response exists. Until then a failure is an HTTP status, which SDKs can retry.
-func (m *emitter) open() {
-	if m.opened {
-		return
-	}
-	m.opened = true
-	response := encode(responseOf(m.t.at, m.t.rec.Response, nil))
-	m.r.change(func(p *progress) {
-		p.response = response
-		m.r.addEvent("response.created", fields{"response": response})
-		m.r.addEvent("response.in_progress", fields{"response": response})
-	})
-}
-
-func (m *emitter) emit(event modelserver.Event) error {
-	m.open()
-	f := fields{}
-	maps.Copy(f, event.Fields)
-	index, err := strconv.Atoi(string(f["output_index"]))
-	if err != nil || index < 0 || index >= MaxItems {
-		return modelserver.ErrBroken
-	}
-	if f["item"] != nil {
-		item := fieldsOf(f["item"])
-		m.ids[index] = m.t.shownID(item, index)
-		item["id"] = m.ids[index]
-		f["item"] = encode(item)
-	} else {
-		f["item_id"] = m.ids[index]
-	}
-	size, total := len(f["delta"])+len(f["item"]), 0 // the answer is collected also without a stream
-	if m.r.stream {
-		m.r.change(func(*progress) {
-			size += m.r.addEvent(event.Type, f)
-			total = m.r.bytes
-		})
-	}
-	if total > MaxRunBytes {
-		return refuse(http.StatusBadGateway, "response_too_large", "", "the events of a response may have %d bytes", MaxRunBytes)
-	}
-	if event.Type == "response.output_text.delta" && m.t.store && m.t.exists {
-		id := m.t.outputID("message", index).message
-		if takes, known := m.streams[id]; takes || !known {
-			m.streams[id] = m.say(live.Signal{Stream: id, Text: f.text("delta")})
-		}
-	}
-	return m.r.hold.Grow(size)
-}
-
-// say reports whether followers were told a signal. If not, they get the answer when it is stored.
-func (m *emitter) say(s live.Signal) bool {
-	cmd := &m.t.cmd
-	s.Space, s.Session, s.Actor, s.From, s.Kind, s.At = cmd.Space, cmd.Session, cmd.Actor, cmd.Actor, protocol.SignalStream, live.AtEnd
-	err := m.e.o.Say(m.r.life, s)
-	if err != nil {
-		m.e.o.Log.Debug("words of a response not signalled", slog.Any("error", err))
-	}
-	return err == nil
-}
-
-func (m *emitter) endStreams(stored bool) {
-	for id := range m.streams {
-		if stored {
-			m.e.o.Final(m.t.cmd.Space, m.t.cmd.Session, id)
-		} else {
-			m.say(live.Signal{Stream: id, Ended: true})
-		}
-	}
 }

@@ -4,6 +4,7 @@ import (
 	"container/list"
 	"crypto/sha256"
 	"net/http"
+	"slices"
 	"sync"
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
@@ -16,27 +17,35 @@ type runKey struct {
 	at    ref
 }
 
+type sessionKey struct{ space, id string }
+
+func (k runKey) session() sessionKey { return sessionKey{k.space, k.at.session} }
+
 // retryKey is equal for the attempts of one request.
 type retryKey struct {
-	credential, actor, space string
-	request                  [sha256.Size]byte
+	credential, actor string
+	request           [sha256.Size]byte
+}
+
+func (c *Call) retryKey() retryKey {
+	return retryKey{c.Credential, c.Command.Actor, sha256.Sum256(c.Body)}
 }
 
 // runs are the runs that requests can find: those in progress, and finished ones that are kept for a while.
 type runs struct {
 	room int // bytes for finished runs
 
-	mu       sync.Mutex // guards what follows
-	byKey    map[runKey]*run
-	latest   map[retryKey]*run
-	active   map[string]int // by credential
-	finished list.List      // of *run, oldest first
-	bytes    int            // of finished
-	closed   bool
+	mu        sync.Mutex // guards what follows
+	byKey     map[runKey]*run
+	bySession map[sessionKey][]*run // those in progress that are to be stored
+	active    map[string]int        // by credential
+	finished  list.List             // of *run, oldest first
+	bytes     int                   // of finished
+	closed    bool
 }
 
 func newRuns(room int) *runs {
-	return &runs{room: room, byKey: map[runKey]*run{}, latest: map[retryKey]*run{}, active: map[string]int{}}
+	return &runs{room: room, byKey: map[runKey]*run{}, bySession: map[sessionKey][]*run{}, active: map[string]int{}}
 }
 
 func (s *runs) find(key runKey) *run {
@@ -45,14 +54,20 @@ func (s *runs) find(key runKey) *run {
 	return s.byKey[key]
 }
 
-func (s *runs) latestOf(key retryKey) *run {
+// working returns the run of a request if it is in progress in a session, and otherwise nil.
+func (s *runs) working(space, id string, key retryKey) *run {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.latest[key]
+	for _, r := range s.bySession[sessionKey{space, id}] {
+		if r.retry == key && r.work.Err() == nil && !r.ended() {
+			return r
+		}
+	}
+	return nil
 }
 
-// enter adds a run and returns it, or returns the run that its request is to join. last is what [Endpoint.repeated] gave.
-func (s *runs) enter(r *run, last *run) (*run, error) {
+// enter adds a run and returns it, or returns the run that its request is to join.
+func (s *runs) enter(r *run) (*run, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if same := s.byKey[r.key]; same != nil && same.read(0).err == nil {
@@ -61,17 +76,26 @@ func (s *runs) enter(r *run, last *run) (*run, error) {
 		}
 		return same, nil
 	}
-	if last != nil {
-		return last, nil
-	}
 	if s.closed {
 		return nil, refusal.ErrStopping
 	}
 	if s.active[r.retry.credential] >= MaxRuns {
 		return nil, refuse(http.StatusTooManyRequests, "too_many_responses", "", "a token may have %d responses in progress", MaxRuns)
 	}
+	others := s.bySession[r.key.session()]
+	if r.alone && slices.ContainsFunc(others, func(other *run) bool { return !other.left() && !other.ended() }) {
+		return nil, errChainBusy
+	}
+	for _, other := range others {
+		if r.overtakes && other.left() {
+			other.cancel(errOvertaken)
+		}
+	}
+	if r.store {
+		s.bySession[r.key.session()] = append(others, r)
+	}
 	s.active[r.retry.credential]++
-	s.byKey[r.key], s.latest[r.retry] = r, r
+	s.byKey[r.key] = r
 	return r, nil
 }
 
@@ -81,6 +105,10 @@ func (s *runs) keep(r *run, size int) {
 	defer s.mu.Unlock()
 	if s.active[r.retry.credential]--; s.active[r.retry.credential] == 0 {
 		delete(s.active, r.retry.credential)
+	}
+	in := r.key.session()
+	if s.bySession[in] = slices.DeleteFunc(s.bySession[in], func(other *run) bool { return other == r }); len(s.bySession[in]) == 0 {
+		delete(s.bySession, in)
 	}
 	r.place, r.keptBytes = s.finished.PushBack(r), size
 	s.bytes += size
@@ -103,9 +131,6 @@ func (s *runs) remove(r *run) {
 func (s *runs) unlist(r *run) {
 	if s.byKey[r.key] == r {
 		delete(s.byKey, r.key)
-	}
-	if s.latest[r.retry] == r {
-		delete(s.latest, r.retry)
 	}
 	if r.place != nil {
 		s.finished.Remove(r.place)

@@ -14,7 +14,7 @@ func TestRunsAreBounded(t *testing.T) {
 		r := &run{key: runKey{space: strconv.Itoa(len(all))}, retry: retryKey{credential: credential}}
 		r.life, r.drop = context.WithCancelCause(t.Context())
 		all = append(all, r)
-		_, err := s.enter(r, nil)
+		_, err := s.enter(r)
 		return err
 	}
 	for i := range MaxRuns + 1 {

@@ -236,6 +236,16 @@ func (s Scope) Names(r Right, space, name, prefix string) bool {
 	})
 }
 
+// Prefix returns the first prefix of session names for which the right is given in a space, or "".
+func (s Scope) Prefix(r Right, space string) string {
+	for _, p := range s.places {
+		if p.right >= r && p.space.matches(space) && p.session.open {
+			return p.session.text
+		}
+	}
+	return ""
+}
+
 // Enters reports whether the right is given somewhere in the space.
 func (s Scope) Enters(r Right, space string) bool {
 	return s.Admin || slices.ContainsFunc(s.places, func(p place) bool { return p.right >= r && p.space.matches(space) })

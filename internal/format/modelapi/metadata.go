@@ -56,3 +56,16 @@ func (s *Stored) adaptersCompaction() json.RawMessage {
 	}
 	return nil
 }
+
+// AsideMember is the member of the metadata with which the OpenAI endpoint marks the messages of a side question, such as
+// a job's request for a title.
+const AsideMember = "aside"
+
+// Aside reports whether a message belongs to a side question. The model of the conversation is not shown such a message.
+func Aside(metadata json.RawMessage) bool {
+	if !bytes.Contains(metadata, []byte(AsideMember)) {
+		return false
+	}
+	members := object(metadata)
+	return str(members["via"]) == "openai" && string(members[AsideMember]) == "true"
+}

@@ -196,7 +196,7 @@ func (c *Call) openAI(id string) json.RawMessage {
 	o.Text("type", kind)
 	o.Raw(kind, inner.JSON())
 	if given == nil {
-		return o.JSON()
+		return Joined(o.JSON(), c.attached)
 	}
 	for name, value := range Members(c.raw) {
 		switch name {

@@ -75,6 +75,7 @@ type Call struct {
 	Arguments json.RawMessage // as given; nil if absent
 	Custom    bool            // Arguments are free text
 
+	attached json.RawMessage // see [Attached]
 	original
 }
 

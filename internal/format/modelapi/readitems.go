@@ -117,6 +117,7 @@ func (m *Message) itemCall(s *Stored, more map[string]json.RawMessage) {
 	if c.Name == "" { // of a tool that Responses knows by itself
 		c.Name, c.Arguments = strings.TrimSuffix(kind, "_call"), more["action"]
 	}
+	m.attach(&c, s.Metadata)
 	if m.Calls = append(m.Calls, c); m.Role == Assistant && len(m.Calls) == 1 {
 		m.item = c.raw
 	}

@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
 // chunk is one event of Chat Completions.
@@ -11,10 +14,7 @@ type chunk struct {
 	Error   json.RawMessage
 	Choices []struct {
 		Finish string `json:"finish_reason"`
-		Delta  struct {
-			Content, Refusal string
-			Calls            []callDelta `json:"tool_calls"`
-		}
+		Delta  withMembers[messageDelta]
 	}
 	Usage *struct {
 		Input        int `json:"prompt_tokens"`
@@ -27,6 +27,11 @@ type chunk struct {
 			Reasoning int `json:"reasoning_tokens"`
 		} `json:"completion_tokens_details"`
 	}
+}
+
+type messageDelta struct {
+	Content, Refusal string
+	Calls            []withMembers[callDelta] `json:"tool_calls"`
 }
 
 type callDelta struct {
@@ -44,11 +49,13 @@ const (
 
 // item is a function call, or a message with one part.
 type item struct {
-	index        int
-	kind, id     string
-	callID, name string
-	content      []byte          // the text or the arguments
-	done         json.RawMessage // nil while the item is open
+	index    int
+	kind, id string
+	callID   string
+	tool     toolKind
+	attached modelapi.Attached
+	content  []byte          // the text or the arguments
+	done     json.RawMessage // nil while the item is open
 }
 
 func (it *item) part() object {
@@ -58,10 +65,25 @@ func (it *item) part() object {
 	return object{"type": it.kind, "text": string(it.content), "annotations": []any{}, "logprobs": []any{}}
 }
 
+func (it *item) call(status string) object {
+	call := object{"type": "function_call", "id": it.id, "status": status, "call_id": it.callID, "name": it.tool.name}
+	if !it.tool.custom {
+		call["arguments"] = string(it.content)
+	} else {
+		call["type"], call["input"] = "custom_tool_call", cmp.Or(text(members(it.content)["input"]), string(it.content))
+	}
+	if it.tool.namespace != "" {
+		call["namespace"] = it.tool.namespace
+	}
+	if attached := it.attached.JSON(); attached != nil {
+		call[modelapi.AttachedMember] = attached
+	}
+	return call
+}
+
 func (it *item) whole(status string) object {
 	if it.kind == kindCall {
-		return object{"type": "function_call", "id": it.id, "status": status, "call_id": it.callID, "name": it.name,
-			"arguments": string(it.content)}
+		return it.call(status)
 	}
 	parts := []object{}
 	if status != "in_progress" {
@@ -71,17 +93,21 @@ func (it *item) whole(status string) object {
 }
 
 type chatStream struct {
-	unique  string
-	items   []*item
-	message *item         // the open message, if any
-	calls   map[int]*item // by the server's index; all stay open to the end, because their deltas may alternate
-	finish  string
-	usage   json.RawMessage
-	events  []Event // of the current step
+	unique   string
+	tools    map[string]toolKind
+	attached attachments // of the message; the first call keeps them
+	items    []*item
+	message  *item         // the open message, if any
+	calls    map[int]*item // by the server's index; all stay open to the end, because their deltas may alternate
+	finish   string
+	usage    json.RawMessage
+	events   []Event // of the current step
 }
 
-// FromChat reads a stream of Chat Completions. unique goes into the ids of items, and of calls that come without one.
-func FromChat(unique string) Stream { return &chatStream{unique: unique, calls: map[int]*item{}} }
+// fromChat reads a stream of Chat Completions. unique goes into the ids of items, and of calls that come without one.
+func fromChat(unique string, tools map[string]toolKind) Stream {
+	return &chatStream{unique: unique, tools: tools, calls: map[int]*item{}, attached: attachments{}}
+}
 
 func (s *chatStream) Take(data []byte) ([]Event, bool, error) {
 	if string(data) == "[DONE]" {
@@ -103,11 +129,12 @@ func (s *chatStream) Take(data []byte) ([]Event, bool, error) {
 	}
 	choice := c.Choices[0]
 	s.events, s.finish = nil, cmp.Or(choice.Finish, s.finish)
-	s.say(kindText, choice.Delta.Content)
-	s.say(kindRefusal, choice.Delta.Refusal)
-	for _, d := range choice.Delta.Calls {
+	s.attached.add(modelapi.Unknown(choice.Delta.all))
+	s.say(kindText, choice.Delta.known.Content)
+	s.say(kindRefusal, choice.Delta.known.Refusal)
+	for _, d := range choice.Delta.known.Calls {
 		if len(s.items) <= MaxItems {
-			s.call(d)
+			s.call(d.known, modelapi.Unknown(d.all))
 		}
 	}
 	if len(s.items) > MaxItems {
@@ -126,13 +153,17 @@ func (s *chatStream) say(kind, delta string) {
 	s.extend(s.message, delta)
 }
 
-func (s *chatStream) call(d callDelta) {
-	it := s.calls[d.Index]
+func (s *chatStream) call(d callDelta, attached Fields) {
+	it, tool := s.calls[d.Index], cmp.Or(s.tools[d.Function.Name], toolKind{name: d.Function.Name})
 	if it == nil || d.ID != "" && d.ID != it.callID && d.Function.Name != "" { // some servers give every call the index 0
-		it = s.open("fc", &item{kind: kindCall, callID: cmp.Or(d.ID, s.nextID("call")), name: d.Function.Name})
+		it = s.open("fc", &item{kind: kindCall, callID: cmp.Or(d.ID, s.nextID("call")), tool: tool})
+		if it.attached.Call = (Fields{}); len(s.calls) == 0 {
+			it.attached.Message = s.attached
+		}
 		s.calls[d.Index] = it
 	}
-	it.name = cmp.Or(it.name, d.Function.Name)
+	it.tool = cmp.Or(it.tool, tool)
+	attachments(it.attached.Call).add(attached)
 	if d.Function.Arguments != "" {
 		s.extend(it, d.Function.Arguments)
 	}
@@ -158,6 +189,9 @@ func (s *chatStream) open(prefix string, it *item) *item {
 
 func (s *chatStream) extend(it *item, delta string) {
 	it.content = append(it.content, delta...)
+	if it.tool.custom { // its input is known only when the arguments are whole
+		return
+	}
 	fields := object{"delta": delta}
 	if it.kind == kindText {
 		fields["logprobs"] = []any{}
@@ -166,10 +200,14 @@ func (s *chatStream) extend(it *item, delta string) {
 }
 
 func (s *chatStream) close(it *item, status string) {
-	switch content := string(it.content); it.kind {
-	case kindCall:
-		s.tell(it, it.kind+".done", object{"arguments": content, "name": it.name})
-	case kindRefusal:
+	switch content := string(it.content); {
+	case it.tool.custom:
+		input := it.call(status)["input"]
+		s.tell(it, "custom_tool_call_input.delta", object{"delta": input})
+		s.tell(it, "custom_tool_call_input.done", object{"input": input})
+	case it.kind == kindCall:
+		s.tell(it, it.kind+".done", object{"arguments": content, "name": it.tool.name})
+	case it.kind == kindRefusal:
 		s.tell(it, it.kind+".done", object{"refusal": content})
 	default:
 		s.tell(it, it.kind+".done", object{"text": content, "logprobs": []any{}})
@@ -192,7 +230,7 @@ func (s *chatStream) tell(it *item, kind string, fields object) {
 
 func (s *chatStream) End() ([]Event, Answer, error) {
 	a := Answer{Status: "completed", Output: []json.RawMessage{}, Usage: s.usage}
-	switch s.finish {
+	switch reason, _, _ := strings.Cut(s.finish, ":"); reason {
 	case "":
 		return nil, Answer{}, ErrCutShort
 	case "error", "abort":
@@ -200,11 +238,11 @@ func (s *chatStream) End() ([]Event, Answer, error) {
 	case "length":
 		a.Status, a.IncompleteDetails = "incomplete", encode(object{"reason": "max_output_tokens"})
 	case "content_filter":
-		a.Status, a.IncompleteDetails = "incomplete", encode(object{"reason": s.finish})
+		a.Status, a.IncompleteDetails = "incomplete", encode(object{"reason": reason})
 	}
 	s.events = nil
 	for _, it := range s.items {
-		if it.kind == kindCall && it.name == "" {
+		if it.kind == kindCall && it.tool.name == "" {
 			return nil, Answer{}, ErrMalformed
 		}
 		if it.kind == kindCall && len(it.content) == 0 && a.Status == "completed" {

@@ -1,12 +1,12 @@
 // Package responses translates a request of OpenAI's Responses API for a model server, and the server's stream into
 // the events of Responses. The server speaks Chat Completions or Responses. Package modelapi translates the history.
+//
+// A client of Chat Completions takes the same way: its request is translated into Responses first, and the events back.
 package responses
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
-	"strings"
 )
 
 // MaxItems bounds the output items of one answer.
@@ -50,42 +50,6 @@ type FieldError struct{ Field, Reason string }
 
 func (e *FieldError) Error() string { return e.Field + ": " + e.Reason }
 
-// RefusedError says that a server found fault with a request.
-//
-// HAZARD: Message may quote the conversation. It is for the client, not for logs, so Error leaves it out.
-type RefusedError struct {
-	Status               int
-	Code, Param, Message string
-}
-
-func (e *RefusedError) Error() string { return "the model server refused the request" }
-
-// Refusal reads the body of an error. Servers put the details at the top, or under "error", or only a text there.
-func Refusal(status int, body []byte) *RefusedError {
-	details := errorDetails(body)
-	e := &RefusedError{Status: status, Code: text(details["code"]), Param: text(details["param"])}
-	e.Message = cmp.Or(text(details["message"]), text(details["error"]), e.Error())
-	return e
-}
-
-func errorDetails(body []byte) Fields {
-	outer := members(body)
-	if inner := members(outer["error"]); inner != nil {
-		return inner
-	}
-	return outer
-}
-
-// streamError tells a fault of the request from a fault of the server. OpenAI reports both inside the stream.
-func streamError(body []byte) error {
-	e := Refusal(400, body)
-	if text(errorDetails(body)["type"]) == "invalid_request_error" || e.Code == "context_length_exceeded" ||
-		e.Code == "invalid_prompt" || strings.HasPrefix(e.Code, "invalid_image") {
-		return e
-	}
-	return ErrFailed
-}
-
 type object = map[string]any
 
 // encode takes only plain values, and JSON that has been parsed before.
@@ -118,6 +82,14 @@ func members(v json.RawMessage) (f Fields) {
 		}
 	}
 	return f
+}
+
+// elements returns the elements of v, or nil if v is no list.
+func elements(v json.RawMessage) (list []json.RawMessage) {
+	if len(v) == 0 || v[0] == '"' || json.Unmarshal(v, &list) != nil {
+		return nil
+	}
+	return list
 }
 
 func event(kind string, index int, more object) Event {

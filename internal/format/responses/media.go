@@ -44,6 +44,16 @@ func (m Media) Filter(history []json.RawMessage, chat bool) ([]json.RawMessage, 
 	return nil, &FieldError{"input", "the model's server takes no links to pictures or files; send a data: URL"}
 }
 
+// Check returns the error of [Media.Filter]. It reads only what follows the model's last output.
+func (m Media) Check(history []json.RawMessage) error {
+	first := len(history)
+	for first > 0 && !byModel(history[first-1]) {
+		first--
+	}
+	_, err := m.Filter(history[first:], true)
+	return err
+}
+
 func byModel(message json.RawMessage) bool {
 	f := members(message)
 	return text(f["role"]) == "assistant" || strings.HasSuffix(text(f["type"]), "_call")
@@ -51,11 +61,14 @@ func byModel(message json.RawMessage) bool {
 
 // replace returns the message with notes, or nil if the message needs none.
 func (m Media) replace(message json.RawMessage, note object) json.RawMessage {
-	if !bytes.Contains(message, []byte("[")) { // plain text
+	if !bytes.Contains(message, []byte("[")) && !bytes.Contains(message, []byte("url")) { // plain text
 		return nil
 	}
 	f, changed := members(message), false
 	for _, field := range []string{"content", "output"} {
+		if screenshot := members(f[field]); screenshot != nil && m.forbids(f[field]) {
+			f[field], changed = encode(note), true
+		}
 		var parts []json.RawMessage
 		if json.Unmarshal(f[field], &parts) != nil || !slices.ContainsFunc(parts, m.forbids) {
 			continue
@@ -75,7 +88,7 @@ func (m Media) replace(message json.RawMessage, note object) json.RawMessage {
 
 func (m Media) forbids(part json.RawMessage) bool {
 	f := members(part)
-	if kind := text(f["type"]); m == NoMedia && kind != "refusal" && !strings.HasSuffix(kind, "text") {
+	if kind := text(f["type"]); m == NoMedia && kind != "" && kind != "refusal" && !strings.HasSuffix(kind, "text") {
 		return true
 	}
 	for name, v := range f {

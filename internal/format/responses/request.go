@@ -2,72 +2,143 @@ package responses
 
 import (
 	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
 )
 
 const encryptedReasoning = "reasoning.encrypted_content"
 
-// ofNode lists the fields that the node acts on. No server gets the client's values.
-var ofNode = []string{"model", "input", "store", "stream", "stream_options", "background", "conversation",
-	"previous_response_id", "metadata", "user", "safety_identifier"}
+// hint is a field that only tunes an answer. A request is still valid without it.
+type hint struct {
+	name  string // as the client knows it; "" for a hint that the node adds
+	field string // of the server's request
+	value json.RawMessage
+}
+
+// hintFields has the hints that a server may get, and the field for each in Responses and in Chat Completions. An
+// empty field means that the API has none.
+var hintFields = []struct{ name, responses, chat string }{
+	{"frequency_penalty", "frequency_penalty", "frequency_penalty"},
+	{"max_tool_calls", "max_tool_calls", ""},
+	{"parallel_tool_calls", "parallel_tool_calls", "parallel_tool_calls"},
+	{"presence_penalty", "presence_penalty", "presence_penalty"},
+	{"prompt_cache_key", "prompt_cache_key", "prompt_cache_key"},
+	{"prompt_cache_retention", "prompt_cache_retention", "prompt_cache_retention"},
+	{"seed", "", "seed"},
+	{"service_tier", "service_tier", "service_tier"},
+	{"stop", "", "stop"},
+	{"temperature", "temperature", "temperature"},
+	{"top_logprobs", "top_logprobs", ""},
+	{"top_p", "top_p", "top_p"},
+}
 
 // Request is a translated request that lacks only the model and the history.
 type Request struct {
-	fields  object
-	history string            // the name of its field
-	before  []json.RawMessage // messages that precede the history
+	// Ignored names the hints of the client that the server does not get.
+	Ignored []string
+
+	chat         bool
+	binding      object
+	hints        []hint
+	instructions string              // for Chat Completions
+	tools        map[string]toolKind // likewise, by the name that the server knows
+	form         historyForm
 }
 
 // Body returns the body of a streaming call.
 func (r *Request) Body(model string, history []json.RawMessage) ([]byte, error) {
-	body := maps.Clone(r.fields)
+	body := maps.Clone(r.binding)
+	for _, h := range r.hints {
+		body[h.field] = h.value
+	}
 	body["model"], body["stream"] = model, true
-	body[r.history] = append(append([]json.RawMessage{}, r.before...), history...)
+	if r.chat {
+		body["messages"] = r.history(history)
+	} else {
+		body["input"] = r.history(history)
+	}
 	return json.Marshal(body)
 }
 
-// forServer returns the names of the fields that are meant for a server, sorted.
-func forServer(fields Fields) []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(fields)), func(name string) bool {
-		return absent(fields[name]) || slices.Contains(ofNode, name)
-	})
+// Stream returns the reader for the answer. unique goes into the ids that the server does not give.
+func (r *Request) Stream(unique string) Stream {
+	if r.chat {
+		return fromChat(unique, r.tools)
+	}
+	return fromResponses()
+}
+
+func (r *Request) hint(name, field string, value json.RawMessage) {
+	switch {
+	case absent(value):
+	case field == "":
+		r.Ignored = append(r.Ignored, name)
+	default:
+		r.hints = append(r.hints, hint{name, field, value})
+	}
 }
 
 // PassOn prepares a request for a server of Responses. The server stores nothing, so it is asked for the encrypted
-// reasoning that later turns need. The error is a [*FieldError].
+// reasoning that later turns need.
 func PassOn(fields Fields) (*Request, error) {
-	r := &Request{fields: object{"store": false}, history: "input"}
-	for _, name := range forServer(fields) {
-		r.fields[name] = fields[name]
+	r := &Request{binding: object{"store": false}}
+	for _, name := range []string{"instructions", "tools", "tool_choice", "max_output_tokens", "truncation"} {
+		if !absent(fields[name]) {
+			r.binding[name] = fields[name]
+		}
 	}
-	var include []string
-	if v := fields["include"]; !absent(v) && json.Unmarshal(v, &include) != nil {
-		return nil, &FieldError{"include", "must be a list of strings"}
+	style := members(fields["text"])
+	if format := style["format"]; format != nil {
+		r.binding["text"] = object{"format": format}
 	}
-	if !slices.Contains(include, encryptedReasoning) {
-		include = append(include, encryptedReasoning)
+	if delete(style, "format"); len(style) > 0 {
+		r.hint("text.verbosity", "text", fields["text"]) // takes the place of the binding part
 	}
-	r.fields["include"] = include
+	for _, h := range hintFields {
+		r.hint(h.name, h.responses, fields[h.name])
+	}
+	r.hint("reasoning", "reasoning", fields["reasoning"])
+	include, name := otherIncludes(fields), ""
+	if len(elements(fields["include"])) > 0 {
+		name = "include"
+	}
+	r.hint(name, "include", encode(append(include, encode(encryptedReasoning))))
 	return r, nil
+}
+
+func otherIncludes(fields Fields) []json.RawMessage {
+	return slices.DeleteFunc(elements(fields["include"]), func(v json.RawMessage) bool { return text(v) == encryptedReasoning })
 }
 
 // ToChat translates a request for a server of Chat Completions. The error is a [*FieldError].
 func ToChat(fields Fields) (*Request, error) {
-	r := &Request{fields: object{"stream_options": object{"include_usage": true}}, history: "messages"}
-	for _, name := range forServer(fields) {
-		if err := r.translate(name, fields[name]); err != nil {
-			return nil, err
+	r := &Request{chat: true, binding: object{}, instructions: text(fields["instructions"])}
+	if v := fields["max_output_tokens"]; !absent(v) {
+		r.binding["max_tokens"] = v // more servers know it than max_completion_tokens
+	}
+	if err := r.translateTools(fields["tools"], fields["tool_choice"]); err != nil {
+		return nil, err
+	}
+	for _, h := range hintFields {
+		if h.name != "parallel_tool_calls" || len(r.tools) > 0 { // Chat Completions refuses that field without tools
+			r.hint(h.name, h.chat, fields[h.name])
 		}
 	}
-	if r.fields["tools"] == nil { // Chat Completions refuses these fields without tools
-		if choice := fields["tool_choice"]; !absent(choice) && text(choice) != "auto" && text(choice) != "none" {
-			return nil, &FieldError{"tool_choice", "needs tools"}
+	inner := map[string]string{"text.verbosity": "verbosity", "reasoning.effort": "reasoning_effort"}
+	for _, section := range []string{"reasoning", "text"} {
+		f := members(fields[section])
+		for _, member := range slices.Sorted(maps.Keys(f)) {
+			if name := section + "." + member; name != "text.format" {
+				r.hint(name, inner[name], f[member])
+			} else if !r.format(members(f[member])) {
+				return nil, notInChat(name)
+			}
 		}
-		delete(r.fields, "tool_choice")
-		delete(r.fields, "parallel_tool_calls")
 	}
+	if len(otherIncludes(fields)) > 0 {
+		r.Ignored = append(r.Ignored, "include")
+	}
+	r.hint("", "stream_options", encode(object{"include_usage": true}))
 	return r, nil
 }
 
@@ -75,111 +146,16 @@ func notInChat(field string) error {
 	return &FieldError{field, "is not supported as given, because the model's server speaks Chat Completions"}
 }
 
-func (r *Request) translate(name string, v json.RawMessage) error {
-	ok := true
-	switch name {
-	case "temperature", "top_p", "presence_penalty", "frequency_penalty", "parallel_tool_calls", "service_tier",
-		"prompt_cache_key", "prompt_cache_retention":
-		r.fields[name] = v
-	case "max_output_tokens":
-		r.fields["max_tokens"] = v // more servers know it than max_completion_tokens
-	case "truncation": // the node shortens the history
-	case "instructions":
-		var s string
-		if ok = json.Unmarshal(v, &s) == nil; s != "" {
-			r.before = append(r.before, encode(object{"role": "system", "content": s}))
-		}
-	case "include": // the answer has no reasoning items that could lack their encrypted content
-		var list []string
-		ok = json.Unmarshal(v, &list) == nil && !slices.ContainsFunc(list, func(s string) bool { return s != encryptedReasoning })
-	case "top_logprobs":
-		ok = string(v) == "0"
-	case "tools":
-		return r.tools(v)
-	case "tool_choice":
-		ok = r.toolChoice(v)
-	case "text", "reasoning":
-		return r.section(name, members(v))
-	default:
-		ok = false
-	}
-	if !ok {
-		return notInChat(name)
-	}
-	return nil
-}
-
-// section translates the members of text or reasoning.
-func (r *Request) section(name string, f Fields) error {
-	if f == nil {
-		return &FieldError{name, "must be an object"}
-	}
-	for _, member := range slices.Sorted(maps.Keys(f)) {
-		v, path := f[member], name+"."+member
-		switch {
-		case path == "text.verbosity":
-			r.fields["verbosity"] = v
-		case path == "text.format" && r.format(members(v)):
-		case path == "reasoning.effort":
-			r.fields["reasoning_effort"] = v
-		case path == "reasoning.summary" && text(v) == "auto": // the best summary there is, which is none
-		default:
-			return notInChat(path)
-		}
-	}
-	return nil
-}
-
 func (r *Request) format(f Fields) (known bool) {
 	switch kind := text(f["type"]); kind {
 	case "text":
 	case "json_object":
-		r.fields["response_format"] = f
+		r.binding["response_format"] = f
 	case "json_schema":
 		delete(f, "type")
-		r.fields["response_format"] = object{"type": kind, kind: f}
+		r.binding["response_format"] = object{"type": kind, kind: f}
 	default:
 		return false
 	}
 	return true
-}
-
-func (r *Request) tools(v json.RawMessage) error {
-	var list []json.RawMessage
-	if json.Unmarshal(v, &list) != nil {
-		return &FieldError{"tools", "must be a list"}
-	}
-	var tools []object
-	for i, tool := range list {
-		f, path := members(tool), fmt.Sprintf("tools[%d].", i)
-		if text(f["type"]) != "function" {
-			return notInChat(path + "type")
-		}
-		if text(f["name"]) == "" {
-			return &FieldError{path + "name", "is required"}
-		}
-		for _, name := range slices.Sorted(maps.Keys(f)) {
-			switch {
-			case name == "name", name == "description", name == "parameters", name == "strict":
-			case name == "type", name == "defer_loading" && string(f[name]) == "false":
-				delete(f, name)
-			default:
-				return notInChat(path + name)
-			}
-		}
-		tools = append(tools, object{"type": "function", "function": f})
-	}
-	if tools != nil {
-		r.fields["tools"] = tools
-	}
-	return nil
-}
-
-func (r *Request) toolChoice(v json.RawMessage) (known bool) {
-	if f := members(v); f != nil {
-		r.fields["tool_choice"] = object{"type": "function", "function": object{"name": f["name"]}}
-		return text(f["type"]) == "function" && text(f["name"]) != ""
-	}
-	r.fields["tool_choice"] = v
-	return slices.Contains([]string{"auto", "none", "required"}, text(v))
 }

@@ -24,21 +24,21 @@ func TestRequests(t *testing.T) {
 		translate    func(Fields) (*Request, error)
 		fields, want string
 	}{
-		{ToChat, `{"tools":[],"tool_choice":"auto","parallel_tool_calls":true,"include":[],"user":"ann"}`, `{` + chat + `,"messages":["h"]}`},
+		{ToChat, `{"tools":[],"tool_choice":"auto","parallel_tool_calls":true,"include":[],"user":"ann"}`, `{` + chat + `,"messages":[{"role":"user","content":"H"}]}`},
 		{ToChat, `{"instructions":"Be brief","temperature":0,"max_output_tokens":9,"reasoning":{"effort":"low","summary":null},
 			"tools":[{"type":"function","name":"f","parameters":{},"strict":null}],"tool_choice":{"type":"function","name":"f"},
 			"text":{"format":{"type":"json_schema","name":"s","schema":{}}}}`,
-			`{` + chat + `,"messages":[{"role":"system","content":"Be brief"},"h"],"temperature":0,"max_tokens":9,"reasoning_effort":"low",
+			`{` + chat + `,"messages":[{"role":"system","content":"Be brief"},{"role":"user","content":"H"}],"temperature":0,"max_tokens":9,"reasoning_effort":"low",
 			"tools":[{"type":"function","function":{"name":"f","parameters":{}}}],"tool_choice":{"type":"function","function":{"name":"f"}},
 			"response_format":{"type":"json_schema","json_schema":{"name":"s","schema":{}}}}`},
 		{PassOn, `{"store":true,"conversation":"c","metadata":{},"include":["x"],"max_tool_calls":1}`,
-			`{"model":"m","stream":true,"store":false,"input":["h"],"include":["x","reasoning.encrypted_content"],"max_tool_calls":1}`},
+			`{"model":"m","stream":true,"store":false,"input":[{"role":"user","content":"H"}],"include":["x","reasoning.encrypted_content"],"max_tool_calls":1}`},
 	} {
 		r, err := c.translate(members([]byte(c.fields)))
 		if err != nil {
 			t.Fatal(err)
 		}
-		body, err := r.Body("m", []json.RawMessage{encode("h")})
+		body, err := r.Body("m", []json.RawMessage{encode(object{"role": "user", "content": "H"})})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -49,14 +49,10 @@ func TestRequests(t *testing.T) {
 func TestChatNamesWhatItCannotHonour(t *testing.T) {
 	t.Parallel()
 	for field, fields := range map[string]string{
-		"tools[0].type":     `{"tools":[{"type":"web_search"}]}`,
-		"tools[0].name":     `{"tools":[{"type":"function"}]}`,
-		"tool_choice":       `{"tool_choice":"required"}`,
-		"text.format":       `{"text":{"format":{"type":"grammar"}}}`,
-		"reasoning.summary": `{"reasoning":{"summary":"detailed"}}`,
-		"include":           `{"include":["message.output_text.logprobs"]}`,
-		"top_logprobs":      `{"top_logprobs":3}`,
-		"unknown":           `{"unknown":1}`,
+		"tools[0].type": `{"tools":[{"type":"web_search"}]}`,
+		"tools[0].name": `{"tools":[{"type":"function"}]}`,
+		"tool_choice":   `{"tool_choice":"required"}`,
+		"text.format":   `{"text":{"format":{"type":"grammar"}}}`,
 	} {
 		_, err := ToChat(members([]byte(fields)))
 		if e, ok := errors.AsType[*FieldError](err); !ok || e.Field != field {
@@ -93,7 +89,7 @@ const chatWithCalls = `{"choices":[{"delta":{"role":"assistant","content":null}}
 
 func TestChatStream(t *testing.T) {
 	t.Parallel()
-	kinds, a, err := play(FromChat("u"), chatWithCalls)
+	kinds, a, err := play(fromChat("u", nil), chatWithCalls)
 	const begin = "0:output_item.added 0:content_part.added 0:output_text.delta 0:output_text.done 0:content_part.done 0:output_item.done " +
 		"1:output_item.added 1:function_call_arguments.delta 2:output_item.added 1:function_call_arguments.delta 3:output_item.added"
 	if err != nil || !strings.HasPrefix(kinds, begin) || strings.Count(kinds, "output_item.done") != 4 {
@@ -117,7 +113,7 @@ const responsesWithoutIndexes = `{"type":"response.created","response":{}}
 
 func TestResponsesStream(t *testing.T) {
 	t.Parallel()
-	kinds, a, err := play(FromResponses(), responsesWithoutIndexes)
+	kinds, a, err := play(fromResponses(), responsesWithoutIndexes)
 	const want = "0:output_item.added 0:output_item.done 1:output_item.added 1:output_text.delta 1:output_item.done"
 	if err != nil || kinds != want || a.Status != "incomplete" {
 		t.Fatalf("%s, %s, %v", kinds, a.Status, err)
@@ -132,14 +128,14 @@ func TestBrokenStreams(t *testing.T) {
 		lines  string
 		want   error
 	}{
-		{FromChat(""), `{"choices":[{"delta":{"content":"Half"}}]}` + "\n[DONE]", ErrCutShort},
-		{FromChat(""), `{"choices":[`, ErrMalformed},
-		{FromChat(""), `{"error":{"code":500}}`, ErrFailed},
-		{FromChat(""), strings.Repeat(`{"choices":[{"delta":{"content":"a","refusal":"b"}}]}`+"\n", MaxItems), ErrTooMany},
-		{FromResponses(), `{"type":"response.created"}`, ErrCutShort},
-		{FromResponses(), `{"type":"response.output_text.delta","output_index":7}`, ErrMalformed},
-		{FromResponses(), `{"type":"response.failed","response":{"error":{"code":"server_error"}}}`, ErrFailed},
-		{FromResponses(), `{"type":"error","error":{"code":"context_length_exceeded","message":"m"}}`,
+		{fromChat("", nil), `{"choices":[{"delta":{"content":"Half"}}]}` + "\n[DONE]", ErrCutShort},
+		{fromChat("", nil), `{"choices":[`, ErrMalformed},
+		{fromChat("", nil), `{"error":{"code":500}}`, ErrFailed},
+		{fromChat("", nil), strings.Repeat(`{"choices":[{"delta":{"content":"a","refusal":"b"}}]}`+"\n", MaxItems), ErrTooMany},
+		{fromResponses(), `{"type":"response.created"}`, ErrCutShort},
+		{fromResponses(), `{"type":"response.output_text.delta","output_index":7}`, ErrMalformed},
+		{fromResponses(), `{"type":"response.failed","response":{"error":{"code":"server_error"}}}`, ErrFailed},
+		{fromResponses(), `{"type":"error","error":{"code":"context_length_exceeded","message":"m"}}`,
 			&RefusedError{Status: 400, Code: "context_length_exceeded", Message: "m"}},
 	} {
 		if _, _, err := play(c.stream, c.lines); !reflect.DeepEqual(err, c.want) {
@@ -153,7 +149,7 @@ func FuzzStreams(f *testing.F) {
 	f.Add(chatWithCalls)
 	f.Add(responsesWithoutIndexes)
 	f.Fuzz(func(t *testing.T, lines string) {
-		for _, s := range []Stream{FromChat("u"), FromResponses()} {
+		for _, s := range []Stream{fromChat("u", nil), fromResponses()} {
 			kinds, a, err := play(s, lines)
 			for i, item := range a.Output {
 				if err != nil || members(item) == nil || !strings.Contains(kinds, fmt.Sprintf("%d:output_item.done", i)) {

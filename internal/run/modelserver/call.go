@@ -18,6 +18,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/responses"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // dialect is what differs between the APIs of servers.
@@ -25,96 +26,165 @@ type dialect struct {
 	route     string
 	form      modelapi.API
 	translate func(responses.Fields) (*responses.Request, error)
-	newStream func() responses.Stream
 }
 
 func dialectOf(api string) dialect {
 	if api == Responses {
-		return dialect{"responses", modelapi.Responses, responses.PassOn, responses.FromResponses}
+		return dialect{"responses", modelapi.Responses, responses.PassOn}
 	}
-	return dialect{"chat/completions", modelapi.OpenAI, responses.ToChat, func() responses.Stream { return responses.FromChat(rand.Text()) }}
+	return dialect{"chat/completions", modelapi.OpenAI, responses.ToChat}
 }
 
 // failure is a fault of a server, not of the request or the caller. It holds no key and nothing of a body.
-type failure string
+type failure struct {
+	reason     string
+	status     int           // of the server's answer, or 0
+	retryAfter time.Duration // 0: not told
+}
 
-func (f failure) Error() string { return string(f) }
+func (f failure) Error() string { return f.reason }
 
 // exchange is one call to a server.
 type exchange struct {
 	*server
-	sentKey  string
-	silence  time.Duration
-	watchdog *time.Timer // ends the call
-	emit     func(Event) error
-	emitErr  error
-	held     []Event // the beginning of the first item, until it has content
-	flowing  bool    // events have been emitted
+	hurried bool // see [candidate]
+	emit    func(Event) error
+	reserve func(bytes int) error // may be nil
+
+	sentKey   string
+	body      io.Reader
+	heard     lifecycle.Bell // rings for each sign of life
+	cancel    context.CancelCauseFunc
+	callerErr error // of emit or reserve
+
+	buffered, reserved int     // bytes that were read since the last emitted event, and the most that there have been
+	held               []Event // the beginning of the first item, until it has content
+	flowing            bool    // events have been emitted
 }
 
-// call asks one server. The error is a [failure], a [*RefusedError], or that of ctx or emit.
-func (p *Pool) call(ctx context.Context, s *server, body []byte, emit func(Event) error) (responses.Answer, error) {
-	calling, cancel := context.WithCancel(ctx)
-	defer cancel()
-	x := &exchange{server: s, emit: emit, silence: cmp.Or(time.Duration(s.Silence), DefaultSilence)}
-	x.watchdog = time.AfterFunc(x.silence, cancel)
-	defer x.watchdog.Stop()
-	answer, err := p.post(calling, x, body)
-	switch e, refused := errors.AsType[*RefusedError](err); {
-	case err == nil:
-	case x.emitErr != nil:
-		err = x.emitErr
-	case ctx.Err() != nil:
-		err = ctx.Err()
-	case refused:
-		e.Code, e.Param, e.Message = withoutKey(e.Code, x.sentKey), withoutKey(e.Param, x.sentKey), withoutKey(e.Message, x.sentKey)
-	case calling.Err() != nil:
-		err = failure(fmt.Sprintf("silent for %v", x.silence))
-	default:
-		if withURL, ok := err.(*url.Error); ok {
-			err = withURL.Err
-		}
-		err = failure(fmt.Sprintf("%.300s", withoutKey(err.Error(), x.sentKey)))
+// call asks one server for one answer. The errors are those of [Pool.post].
+func (p *Pool) call(ctx context.Context, r *Request, c *candidate, body []byte, emit func(Event) error) (a responses.Answer, err error) {
+	x := &exchange{server: c.server, hurried: c.hurried, emit: emit, reserve: r.Reserve}
+	err = p.post(ctx, x, c.route, body, func(from io.Reader) (err error) {
+		a, err = x.readAnswer(from, c.request.Stream(rand.Text()))
+		return err
+	})
+	return a, err
+}
+
+// post gives the body of a successful call to read. The error is a [failure], a [*RefusedError], or that of ctx or the caller.
+func (p *Pool) post(ctx context.Context, x *exchange, route string, body []byte, read func(io.Reader) error) (err error) {
+	calling, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	x.calls.Add(1)
+	defer x.calls.Add(-1)
+	x.heard, x.cancel = lifecycle.NewBell(), cancel
+	go func() { cancel(p.awaitSilence(calling, x, len(body))) }()
+	resp, err := p.send(calling, x, http.MethodPost, route, body)
+	if err != nil {
+		return x.explain(ctx, calling, err)
 	}
-	return answer, err
+	defer resp.Body.Close()
+	if x.body = resp.Body; resp.StatusCode != http.StatusOK {
+		return x.explain(ctx, calling, statusError(resp))
+	}
+	return x.explain(ctx, calling, read(x))
 }
 
-func (p *Pool) post(ctx context.Context, x *exchange, body []byte) (none responses.Answer, err error) {
+// awaitSilence returns why a call is to end. A model may think for minutes without a byte, and a dead link looks the
+// same. A ping tells them apart, unless the operator has set a timeout of their own.
+func (p *Pool) awaitSilence(ctx context.Context, x *exchange, bodyBytes int) error {
+	limit, quiet := cmp.Or(time.Duration(x.Silence), DefaultSilence), p.pingPatience/4
+	silence := time.NewTimer(limit)
+	ping := time.NewTimer(quiet + time.Duration(bodyBytes/slowUpload)*time.Second) // a ping would wait behind the upload
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-x.heard:
+			silence.Reset(limit)
+		case <-silence.C:
+			return failure{reason: fmt.Sprintf("silent for %v", limit)}
+		case <-ping.C:
+			if !x.hurried || x.Silence != 0 {
+				continue
+			}
+			if err := p.reachable(x.server); err != nil && len(x.heard) == 0 {
+				return err
+			}
+		}
+		ping.Reset(quiet)
+	}
+}
+
+func (p *Pool) send(ctx context.Context, x *exchange, method, route string, body []byte) (*http.Response, error) {
 	if x.key.Load() == nil {
 		if err := p.loadKey(ctx, x.server); err != nil {
-			return none, err
+			return nil, err
 		}
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, x.target, bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(ctx, method, x.base.JoinPath(route).String(), bytes.NewReader(body))
 	if err != nil {
-		return none, err
+		return nil, err
 	}
 	req.Header.Set("Content-Type", "application/json")
-	req.Header.Set("Accept", "text/event-stream")
+	if route == x.route {
+		req.Header.Set("Accept", "text/event-stream")
+	}
 	req.Header["Idempotency-Key"] = nil // is not sent; has net/http try again if the server had closed a reused connection
 	if x.sentKey = *x.key.Load(); x.sentKey != "" {
 		req.Header.Set("Authorization", "Bearer "+x.sentKey)
 	}
-	resp, err := p.client.Do(req)
-	if err != nil {
-		return none, err
-	}
-	defer resp.Body.Close()
-	switch resp.StatusCode {
-	case http.StatusOK:
-		return x.read(resp.Body)
-	case http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity:
-		text, err := io.ReadAll(io.LimitReader(resp.Body, maxRefusalBytes))
-		if err != nil {
-			return none, err
-		}
-		return none, responses.Refusal(resp.StatusCode, text)
-	}
-	return none, fmt.Errorf("status %d %s", resp.StatusCode, http.StatusText(resp.StatusCode))
+	return p.client.Do(req)
 }
 
-func (x *exchange) read(body io.Reader) (none responses.Answer, err error) {
-	stream := x.newStream()
+func statusError(resp *http.Response) error {
+	text, err := io.ReadAll(io.LimitReader(resp.Body, maxRefusalBytes))
+	if refused := responses.Refusal(resp.StatusCode, text); err == nil && refused != nil {
+		return refused
+	}
+	why := failure{reason: fmt.Sprintf("status %d %s", resp.StatusCode, http.StatusText(resp.StatusCode)), status: resp.StatusCode}
+	if wait, err := time.ParseDuration(resp.Header.Get("Retry-After") + "s"); err == nil {
+		why.retryAfter = wait
+	} else if until, err := http.ParseTime(resp.Header.Get("Retry-After")); err == nil {
+		why.retryAfter = time.Until(until)
+	}
+	return why
+}
+
+// explain says whose fault an error is, and removes the key from it. calling is the context of the call, inside the caller's ctx.
+func (x *exchange) explain(ctx, calling context.Context, err error) error {
+	switch e, refused := errors.AsType[*RefusedError](err); {
+	case err == nil:
+	case x.callerErr != nil:
+		return x.callerErr
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case refused:
+		e.Code, e.Param, e.Message = withoutKey(e.Code, x.sentKey), withoutKey(e.Param, x.sentKey), withoutKey(e.Message, x.sentKey)
+	case calling.Err() != nil:
+		return context.Cause(calling)
+	case !errors.As(err, new(failure)):
+		if withURL, ok := err.(*url.Error); ok {
+			err = withURL.Err
+		}
+		return failure{reason: fmt.Sprintf("%.300s", withoutKey(err.Error(), x.sentKey))}
+	}
+	return err
+}
+
+// Read reads the body of the answer. Any byte is a sign of life, and counts against the caller's memory until an event
+// has passed it on.
+func (x *exchange) Read(b []byte) (int, error) {
+	n, err := x.body.Read(b)
+	x.heard.Ring()
+	if x.buffered += n; x.buffered > x.reserved && x.reserve != nil {
+		x.callerErr, x.reserved = x.reserve(bufferCopies*(x.buffered-x.reserved)), x.buffered
+	}
+	return n, cmp.Or(x.callerErr, err)
+}
+
+func (x *exchange) readAnswer(body io.Reader, stream responses.Stream) (none responses.Answer, err error) {
 	for data, err := range eventData(body) {
 		if err != nil {
 			return none, err
@@ -137,16 +207,13 @@ func (x *exchange) read(body io.Reader) (none responses.Answer, err error) {
 	if err != nil {
 		return none, err
 	}
-	x.watchdog.Reset(drainTimeout)
+	defer time.AfterFunc(drainTimeout, func() { x.cancel(nil) }).Stop()
 	_, _ = io.Copy(io.Discard, body) // only so that the connection is used again: the answer is whole
 	return answer, nil
 }
 
-// pass emits events. The time that the caller takes for them is no silence of the server.
-// An empty first item is held back, so that another server can still answer if nothing follows.
+// pass emits events. An empty first item is held back, so that another server can still answer if nothing follows.
 func (x *exchange) pass(events []Event) error {
-	x.watchdog.Stop()
-	defer x.watchdog.Reset(x.silence)
 	if !x.flowing {
 		x.held = append(x.held, events...)
 		const beginning = 2 // events: the item, and its first part
@@ -156,9 +223,11 @@ func (x *exchange) pass(events []Event) error {
 		events, x.held, x.flowing = x.held, nil, true
 	}
 	for _, e := range events {
-		if x.emitErr = x.emit(e); x.emitErr != nil {
-			return x.emitErr
+		if err := x.emit(e); err != nil {
+			x.callerErr = err
+			return err
 		}
+		x.buffered = 0
 	}
 	return nil
 }

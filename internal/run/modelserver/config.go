@@ -36,7 +36,7 @@ type Server struct {
 	Pinned  bool            `yaml:"pinned"`  // the server may get the text of pinned spaces too
 	Tokens  int             `yaml:"tokens"`  // how much history the model takes; 0: no limit
 	Media   responses.Media `yaml:"media"`   // which pictures and files the server gets
-	Silence config.Duration `yaml:"silence"` // how long the server may send no event; 0: DefaultSilence
+	Silence config.Duration `yaml:"silence"` // how long the server may send nothing; 0: DefaultSilence
 }
 
 var (

@@ -5,8 +5,8 @@ import "time"
 const (
 	// MaxAnswerBytes bounds the stream of one answer, as the server sends it.
 	MaxAnswerBytes = 32 << 20
-	// DefaultSilence is how long a server may send no event, unless its configuration says otherwise.
-	DefaultSilence = 30 * time.Second
+	// DefaultSilence is how long a server may send nothing, unless its configuration says otherwise.
+	DefaultSilence = 5 * time.Minute
 
 	maxEventBytes   = 4 << 20
 	maxRefusalBytes = 16 << 10
@@ -15,4 +15,16 @@ const (
 	drainTimeout    = 50 * time.Millisecond // for the end of the body after the last event
 	firstProbe      = time.Second           // after a failure; the pause then doubles
 	maxProbePause   = 15 * time.Second
+	maxRetryPause   = time.Minute // between probes, whatever Retry-After says
+
+	pingPatience  = 7 * time.Second
+	pingOwnEvery  = 30 * time.Second // for a server without a key
+	pingPaidEvery = 10 * time.Minute // for the others, which are often behind a metered link
+	maxListBytes  = 64 << 10
+	slowUpload    = 32 << 10 // bytes a second
+
+	rememberRefusals = 10 * time.Minute
+	maxRefusals      = 256 // different settings for each server
+	leastTokens      = 64  // of a history that is shortened after an overflow
+	bufferCopies     = 2   // of what was read and is not passed on yet
 )

@@ -68,8 +68,8 @@ func open(t *testing.T, o Options, servers ...Server) *Pool {
 }
 
 func request(t *testing.T, fields string) Request {
-	r := Request{Model: "assistant", Space: "store-1", History: func(api modelapi.API, tokens int, fallback bool) ([]json.RawMessage, error) {
-		return []json.RawMessage{fmt.Appendf(nil, `{"role":"user","content":"%s %d %t"}`, api, tokens, fallback)}, nil
+	r := Request{Model: "assistant", Space: "store-1", History: func(api modelapi.API, tokens int) ([]json.RawMessage, error) {
+		return []json.RawMessage{fmt.Appendf(nil, `{"role":"user","content":"%s %d"}`, api, tokens)}, nil
 	}}
 	if err := json.Unmarshal([]byte(fields), &r.Fields); err != nil {
 		t.Fatal(err)
@@ -88,11 +88,12 @@ func wantAnswer(t *testing.T, p *Pool, r Request, model string, fallback bool) R
 	return got
 }
 
-func awaitUp(t *testing.T, p *Pool) {
+// await waits until the server at a position is up, or down.
+func await(t *testing.T, p *Pool, position int, up bool) {
 	t.Helper()
-	for deadline := time.Now().Add(time.Minute); p.Status()[0].DownSince != nil; time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(time.Minute); (p.Status()[position].DownSince == nil) != up; time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("still down: %+v", p.Status())
+			t.Fatalf("unchanged: %+v", p.Status())
 		}
 	}
 }
@@ -105,7 +106,7 @@ func TestBothAPIs(t *testing.T) {
 		s.API = api
 		p := open(t, noProbes, s)
 		for fields, want := range map[string]string{
-			`{"instructions":"Be brief"}`: string(dialectOf(api).form) + ` 0 false\". Instructions: \"Be brief`,
+			`{"instructions":"Be brief"}`: string(dialectOf(api).form) + ` 0\". Instructions: \"Be brief`,
 			`{"max_output_tokens":2}`:     `incomplete {"reason":"max_output_tokens"}`,
 			`{"tools":[{"type":"function","name":"f","parameters":` + schema + `}]}`: `"arguments":"{\"n\":1}"`,
 			`{"text":{"format":{"type":"json_schema","schema":` + schema + `}}}`:     `"text":"{\"n\":1}"`,
@@ -141,7 +142,7 @@ func TestFallback(t *testing.T) {
 		}
 		p := open(t, noProbes, cloud, site)
 		for range 3 {
-			if r := wantAnswer(t, p, request(t, `{}`), "small", true); !bytes.Contains(r.Output[0], []byte("openai 600 true")) {
+			if r := wantAnswer(t, p, request(t, `{}`), "small", true); !bytes.Contains(r.Output[0], []byte("openai 600")) {
 				t.Errorf("the history is not that of a fallback: %s", r.Output)
 			}
 		}
@@ -158,6 +159,10 @@ func TestNoTurnWaitsForAProbe(t *testing.T) {
 	var calls atomic.Int32
 	probing, back := make(chan struct{}), make(chan struct{})
 	p := open(t, Options{FirstProbe: time.Millisecond}, serve(t, "large", func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet {
+			fmt.Fprint(w, "large")
+			return
+		}
 		switch calls.Add(1) {
 		case 1, 2:
 			w.WriteHeader(http.StatusServiceUnavailable)
@@ -175,7 +180,7 @@ func TestNoTurnWaitsForAProbe(t *testing.T) {
 	<-probing
 	wantAnswer(t, p, request(t, `{}`), "small", true)
 	close(back)
-	awaitUp(t, p)
+	await(t, p, 0, true)
 	wantAnswer(t, p, request(t, `{}`), "large", false)
 }
 
@@ -187,11 +192,11 @@ func TestLastServerIsTriedWhileDown(t *testing.T) {
 			works(w, r)
 		}
 	}))
-	if _, err := p.Respond(t.Context(), request(t, `{}`), discard); !errors.Is(err, ErrUnavailable) {
+	if _, err := p.Respond(t.Context(), request(t, `{}`), discard); !errors.As(err, new(*UnavailableError)) {
 		t.Fatal(err)
 	}
 	wantAnswer(t, p, request(t, `{}`), "m", false)
-	awaitUp(t, p)
+	await(t, p, 0, true)
 }
 
 func TestNoFallbackAfterOutput(t *testing.T) {
@@ -220,7 +225,7 @@ func TestSpacesAndPins(t *testing.T) {
 	other.Spaces, other.Pinned, site.Spaces, site.Pinned = []string{"store"}, true, []string{"store-*"}, true
 	p, r := open(t, noProbes, forbidden(t), other, site), request(t, `{}`)
 	r.Pinned = true
-	if _, err := p.Respond(t.Context(), r, discard); !errors.Is(err, ErrUnavailable) {
+	if _, err := p.Respond(t.Context(), r, discard); !errors.As(err, new(*UnavailableError)) {
 		t.Errorf("while the pinned server fails: %v", err)
 	}
 	if got := p.Models("store-1", false); !slices.Equal(got, []string{"assistant"}) {
@@ -236,10 +241,10 @@ func TestSpacesAndPins(t *testing.T) {
 
 func TestUnableServerIsSkipped(t *testing.T) {
 	t.Parallel()
-	able, r := serve(t, "able", works), request(t, `{"top_logprobs":2}`)
+	able, r := serve(t, "able", works), request(t, `{"tools":[{"type":"apply_patch"}]}`)
 	able.API = Responses
 	wantAnswer(t, open(t, noProbes, forbidden(t), able), r, "able", false)
-	if e, ok := errors.AsType[*FieldError](open(t, noProbes, forbidden(t)).Check(r)); !ok || e.Field != "top_logprobs" {
+	if e, ok := errors.AsType[*FieldError](open(t, noProbes, forbidden(t)).Check(r)); !ok || e.Field != "tools[0].type" {
 		t.Errorf("got %v", e)
 	}
 }
@@ -286,7 +291,7 @@ func TestKeyIsReadAgain(t *testing.T) {
 	p := open(t, Options{FirstProbe: time.Millisecond}, s, serve(t, "small", works))
 	wantAnswer(t, p, request(t, `{}`), "small", true)
 	writeKey(t, dir, "new")
-	awaitUp(t, p)
+	await(t, p, 0, true)
 	wantAnswer(t, p, request(t, `{}`), "large", false)
 }
 
@@ -328,7 +333,7 @@ func TestMedia(t *testing.T) {
 	} {
 		s, r := serve(t, "m", works), request(t, `{}`)
 		s.Media = c.media
-		r.History = func(modelapi.API, int, bool) (list []json.RawMessage, err error) {
+		r.History = func(modelapi.API, int) (list []json.RawMessage, err error) {
 			err = json.Unmarshal([]byte("["+c.history+"]"), &list)
 			return list, err
 		}

@@ -84,7 +84,9 @@ func (v *modelView) relate(units []unit) (steps []modelapi.Placed, err error) {
 				step.Joins, step.Apart = t.joins(shown.list[n-1]), !t.follows(shown.list[n-1])
 			}
 			if step.Gap = t.role != modelapi.System && t.parent != "" && !shown.has(t.parent); step.Gap && t.item {
-				if step.Gap, err = v.inAnswer(t.parent); err != nil {
+				if step.Gap, err = v.inAnswer(t.parent); v.skips(err) {
+					step.Gap = true
+				} else if err != nil {
 					return nil, err
 				}
 			}

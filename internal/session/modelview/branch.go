@@ -46,7 +46,10 @@ func (v *modelView) shownBranches(through uint64) (shownBranches, error) {
 			}
 			return out, nil
 		}
-		return out, v.replaced(fork, out)
+		if err := v.replaced(fork, out); err != nil && !v.skips(err) {
+			return nil, err
+		}
+		return out, nil
 	})
 	slices.SortFunc(kept, func(a, b conflict.Segment) int { return int(int64(a.From) - int64(b.From)) })
 	return shownBranches{kept}, err

@@ -66,7 +66,7 @@ func (v *modelView) modelMessages(g views.Group, api modelapi.API) ([]modelMessa
 		t.Message = modelapi.Read(modelapi.Stored{ID: t.head.ID, Role: t.head.Role, Content: t.head.Content})
 		return []modelMessage{t}, nil
 	}
-	if err != nil || x.Head.Redacted {
+	if err != nil || x.Head.Redacted || modelapi.Aside(x.Head.Metadata) {
 		return nil, err
 	}
 	steps := modelapi.Tell(storedMessage(&x.Head))

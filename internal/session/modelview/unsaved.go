@@ -116,6 +116,9 @@ func (r *unsavedResult) answer(list []modelMessage, repeated *[]modelMessage) bo
 // answerStored gives results to the stored calls before a slot, and returns the calls that are shown a second time. It
 // returns [session.ErrNoCall] if a result has no call.
 func (v *modelView) answerStored(before uint64, results []unsavedResult) (repeated []modelMessage, err error) {
+	if len(results) == 0 {
+		return nil, nil
+	}
 	again := &repeated
 	if before != 0 { // the stored results are of another branch
 		again = nil

@@ -62,7 +62,7 @@ func viewOfHead(r session.Reader, space, sessionID string, m *session.Head, q se
 	if v.line, err = v.shownBranches(through); err != nil {
 		return session.ModelPage{}, err
 	}
-	if err := v.orderAnswers(); err != nil {
+	if err := v.orderAnswers(); err != nil && !v.skips(err) {
 		return session.ModelPage{}, fmt.Errorf("answers of session %s: %w", sessionID, err)
 	}
 	if err := v.readUnsaved(before); err != nil {
@@ -95,6 +95,7 @@ type modelView struct {
 	packer *groupPacker
 	line   shownBranches
 	system []unit // instructions
+	old    []unit // further instructions, which stay only with their turns; oldest first
 	kept   []unit // the turns, nearest first
 	taken  extent // by system and kept together
 	next   string
@@ -121,6 +122,7 @@ func (v *modelView) walk(before, after uint64) (err error) {
 	if before == 0 && after == 0 {
 		v.ReadLogEnd(cmp.Or(v.q.Last, v.q.Limit))
 	}
+	v.setOldInstructionsAside()
 	v.recount()
 	v.kept = make([]unit, 0, min(cmp.Or(v.q.Last, max(v.q.Limit, 0)), int(v.Head.Messages), usualUnits))
 	var now []unit
@@ -129,10 +131,13 @@ func (v *modelView) walk(before, after uint64) (err error) {
 	var place views.Spot
 	spoke := false
 	for at, err := range v.backwards(before) {
-		if err != nil {
-			return err
+		var g *modelGroup
+		if err == nil {
+			g, err = v.modelGroupAt(at.Slot)
 		}
-		g, err := v.modelGroupAt(at.Slot)
+		if v.skips(err) {
+			break
+		}
 		if err != nil {
 			return err
 		}
@@ -154,6 +159,7 @@ func (v *modelView) walk(before, after uint64) (err error) {
 			continue
 		}
 		if spoke && !u.speaks && v.gap == "" {
+			now = v.withInstructions(now, &place)
 			if more, err := v.join(&now); !more {
 				return err
 			}
@@ -181,7 +187,7 @@ func (v *modelView) walk(before, after uint64) (err error) {
 		}
 		now = append(now, unit{body, place})
 	}
-	v.next = ""
+	v.next, now = "", v.withInstructions(now, nil)
 	_, err = v.join(&now)
 	return err
 }
@@ -450,7 +456,7 @@ func (v *modelView) shorten() (err error) {
 // dropInstructions leaves out the latest instructions that do not fit.
 func (v *modelView) dropInstructions() {
 	slices.SortStableFunc(v.system, func(a, b unit) int { return a.place.Compare(b.place) })
-	for len(v.system) > 0 && !v.affords(extent{}) {
+	for !v.q.KeepInstructions && len(v.system) > 0 && !v.affords(extent{}) {
 		v.system = v.system[:len(v.system)-1]
 		v.left++
 		v.recount()

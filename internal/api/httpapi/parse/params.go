@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
-// HeaderIgnored names the query parameters that a call does not have.
+// HeaderIgnored names the query parameters that a call does not have, and the hints that the OpenAI endpoint has dropped.
 const HeaderIgnored = "Causeway-Ignored"
 
 // Bounds of that header.
@@ -41,17 +41,27 @@ func CheckParams(w http.ResponseWriter, r *http.Request, known []string) (*http.
 			p.Hint = "use " + right
 			return r, p
 		}
-		ignored = append(ignored, url.QueryEscape(name[:min(len(name), maxIgnoredBytes)]))
+		ignored = append(ignored, name)
 		delete(values, name)
 	}
 	if len(ignored) == 0 {
 		return r, nil
 	}
-	w.Header().Set(HeaderIgnored, strings.Join(ignored[:min(len(ignored), maxIgnored)], ", "))
+	TellIgnored(w, ignored)
 	cleaned := *r
 	cleaned.URL = new(*r.URL)
 	cleaned.URL.RawQuery = values.Encode()
 	return &cleaned, nil
+}
+
+// TellIgnored sets [HeaderIgnored].
+func TellIgnored(w http.ResponseWriter, names []string) {
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	names = names[:min(len(names), maxIgnored)]
+	for i, name := range names {
+		names[i] = url.QueryEscape(name[:min(len(name), maxIgnoredBytes)])
+	}
+	w.Header().Set(HeaderIgnored, strings.Join(names, ", "))
 }
 
 // allKnown reports whether a query has only known parameters, without decoding it. An escaped name counts as unknown.

@@ -11,6 +11,7 @@ import (
 	"github.com/klauspost/compress/flate"
 
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/vclock"
@@ -25,7 +26,8 @@ type Event struct {
 	message string // id of the message that it puts; empty for other changes
 	got     func() // tells the traces that a reader has it; nil: they do not ask
 
-	incomplete *incomplete // nil unless the change has placeholders
+	forCustomers *Event      // without the instructions of a response; nil if the change has none
+	incomplete   *incomplete // nil unless the change has placeholders
 
 	token atomic.Pointer[string] // the topic's, once it is known
 
@@ -76,7 +78,13 @@ func newItem(c session.Change, env envelope) (live.Item[*Event], error) {
 	if c.Incomplete() {
 		e.incomplete = &incomplete{c.Session, c.Dot, c.Origin, c.At, c.MissingFiles}
 	}
-	return live.Item[*Event]{Dot: dot, Bytes: len(e.json), Event: e}, nil
+	var other live.Item[*Event]
+	if shown := service.WithoutPrompt(c.Message); shown != c.Message {
+		c.Message = shown
+		other, err = newItem(c, env)
+		e.forCustomers = other.Event
+	}
+	return live.Item[*Event]{Dot: dot, Bytes: len(e.json) + other.Bytes, Event: e}, err
 }
 
 // appendJSON appends the change with its token.

@@ -213,7 +213,7 @@ func (h *Hub) subscribe(ctx context.Context, s *Sub, n name, since vclock.Vector
 	if err != nil {
 		return nil, err
 	}
-	s.topic = t
+	s.topic, s.customer = t, !service.ReadsPrompts(ctx)
 	if n.session == "" {
 		s.note = nil // signals of all sessions of a space would be too many
 	}

@@ -1,8 +1,10 @@
 package push
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -130,6 +132,7 @@ type Sub struct {
 	reader  *live.Reader // guarded by topic.mu, like patient
 	patient bool         // a session that is not here yet is waited for
 
+	customer bool // see [service.ReadsPrompts]
 	arrivals arrivals
 
 	listening sync.Mutex // guards what follows
@@ -166,6 +169,12 @@ func (b *Batch) Empty() bool { return len(b.Changes) == 0 && !b.Tell }
 // Next gives what comes next. An error is final for the subscription.
 func (s *Sub) Next() (Batch, error) {
 	b, err := s.next()
+	if s.customer {
+		b.Changes = slices.Clone(b.Changes)
+		for i, d := range b.Changes {
+			b.Changes[i].Event = cmp.Or(d.Event.forCustomers, d.Event)
+		}
+	}
 	if err == nil {
 		err = s.addArrivals(&b)
 	}

@@ -1,0 +1,39 @@
+package openaiapi
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/causeway-sync/causeway/internal/run/modelserver"
+	"github.com/causeway-sync/causeway/internal/service"
+)
+
+func (e *Endpoint) createEmbeddings(c *Call) error {
+	service.Committed(c.ctx())
+	if err := c.Allowance.Reserve(len(c.Body)); err != nil {
+		return err
+	}
+	f, err := readObject(c.Body) // the input may have a number for each token, and is not taken apart
+	if err != nil {
+		return err
+	}
+	c.keepOnly(f, "model", "input", "dimensions", "encoding_format")
+	model := f.text("model")
+	if delete(f, "model"); model == "" {
+		return invalid("model", "the name of a model")
+	}
+	if kind := kindOf(f["input"]); kind != aString && kind != anArray {
+		return invalid("input", aString+" or "+anArray)
+	}
+	if err := service.Check(c.ctx(), service.Ask{Model: model}); err != nil {
+		return err
+	}
+	ctx, stop := c.untilRevoked()
+	defer stop()
+	answer, err := e.o.Models.Embed(ctx, modelserver.Request{Model: model, Space: c.space(), Pinned: e.o.Pinned(c.space()),
+		Fields: f, Reserve: c.Allowance.Reserve})
+	if err = cmp.Or(context.Cause(ctx), err); err != nil {
+		return err
+	}
+	return c.reply(answer)
+}

@@ -1,0 +1,194 @@
+package openaiapi
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"iter"
+	"net/http"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/format/closing"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/modelview"
+)
+
+// view says what the model of a turn is told: a part of the session, and then further messages.
+type view struct {
+	stored  bool   // it has a part of the session
+	branch  string // the message to which that part leads; "": all that is not replaced
+	before  string // the message before which that part ends; "": it has all
+	unsaved []session.Draft
+}
+
+// history returns what a model is told, and whether that is all. With tokens above 0 it leaves out the earliest turns
+// that do not fit. Unless the client forbids truncation, it also leaves out turns that cannot be fetched from the core.
+func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance, api modelapi.API, tokens int) (_ []json.RawMessage, whole bool, err error) {
+	q := session.Query{
+		Model: true, Repair: true, For: string(api), SystemInPlace: true, Before: t.view.before, Branch: t.view.branch,
+		Unsaved: &session.Append{Messages: t.view.unsaved}, KeepInstructions: true, Allowance: room,
+	}
+	if tokens > 0 {
+		q.Tokens = max(tokens-modelapi.Tokens(len(t.request["instructions"])+len(t.request["tools"])), tokens/4, 1)
+		q.Step = q.Tokens / 4
+	}
+	read := func() (session.ModelPage, error) {
+		if q.SkipAway = t.away; !t.view.stored {
+			return modelview.UnsavedPage(q)
+		}
+		return e.node.ModelView(service.WithMarks(ctx, service.PagePatience), t.cmd.Space, t.cmd.Session, q)
+	}
+	page, err := read()
+	if errors.Is(err, session.ErrHistoryAway) && !t.away && t.request.text("truncation") != "disabled" {
+		t.away = true
+		page, err = read()
+	}
+	switch {
+	case err != nil:
+		return nil, false, err
+	case page.Left > 0:
+		return nil, false, refuse(http.StatusBadRequest, "context_length_exceeded", "input", "the system messages are too long")
+	case tokens == 0 && page.Next != "" && t.request.text("truncation") != "auto":
+		return nil, false, refuse(http.StatusBadRequest, "context_length_exceeded", "truncation", "the history is too long; set truncation to auto")
+	case api == modelapi.Responses:
+		page.Wire = withoutOwnIDs(page.Wire)
+	}
+	return page.Wire, page.Next == "" && !t.away, nil
+}
+
+// apart is the history of a response that is not simply the branch before it: the client has resent its own history, or
+// has asked a side question. It names messages, and has none of their text.
+type apart struct {
+	Base    string `json:"base,omitempty"`    // the message with whose branch the history begins
+	Earlier []span `json:"earlier,omitempty"` // what follows, before the input
+	Input   []span `json:"input,omitempty"`   // the whole input, if a part of it was stored before
+}
+
+// span is a row of messages, each of which replies to the one before it.
+type span struct {
+	Last  string `json:"last"`
+	Count int    `json:"count"`
+}
+
+// spansOf packs a list of messages. A span may include closing messages, which show as nothing.
+func spansOf(ids []string, parents map[string]string) (spans []span) {
+	for _, id := range slices.Compact(ids) {
+		last, parent, steps := len(spans)-1, parents[id], 1
+		if last >= 0 && spans[last].Last != parent && closing.Is(parent) {
+			parent, steps = parents[parent], 2
+		}
+		if last >= 0 && spans[last].Last == parent {
+			spans[last] = span{id, spans[last].Count + steps}
+		} else {
+			spans = append(spans, span{id, 1})
+		}
+	}
+	return spans
+}
+
+// readSpans reads messages of a session. It leaves out those that were cleared, with the rest of their span.
+func (e *Endpoint) readSpans(c *Call, sessionID string, spans []span) (msgs []session.Message, err error) {
+	for _, s := range spans {
+		first := len(msgs)
+		for id := s.Last; id != "" && len(msgs) < first+s.Count; {
+			msg, err := e.node.MessageByID(c.ctx(), c.space(), sessionID, id)
+			if errors.Is(err, session.ErrNoMessage) {
+				break
+			}
+			if err == nil && len(msgs) > MaxValues {
+				err = errTooManyValues
+			}
+			if err == nil {
+				err = c.Allowance.Reserve(messageBytes + len(msg.Content) + len(msg.More) + len(msg.Metadata))
+			}
+			if err != nil {
+				return nil, err
+			}
+			msgs, id = append(msgs, msg), msg.Parent
+		}
+		slices.Reverse(msgs[first:])
+	}
+	return msgs, nil
+}
+
+// continueApart gives a turn the history of a previous response that has an [apart].
+func (e *Endpoint) continueApart(c *Call, t *turn, previous *record) error {
+	end := spansOf(append(previous.Output, previous.message), nil)
+	msgs, err := e.readSpans(c, c.Session, slices.Concat(previous.Apart.Earlier, previous.wholeInput(), end))
+	if err != nil {
+		return err
+	}
+	base := previous.Apart.Base
+	t.view = view{stored: base != "", branch: base, before: base}
+	ids, parents, calls := []string{}, map[string]string{}, map[string]bool{}
+	for i := range msgs {
+		ids, parents[msgs[i].ID] = append(ids, msgs[i].ID), msgs[i].Parent
+		for _, item := range itemsOf(c.Session, &msgs[i]) {
+			call := item.text("call_id")
+			if calls[call] = calls[call] || isCall(item); call == "" || calls[call] || base != "" { // else its call was deleted
+				t.view.unsaved = append(t.view.unsaved, draftOf(item, msgs[i].ID, givenID(&msgs[i])))
+			}
+		}
+	}
+	t.rec.Apart = &apart{Base: base, Earlier: spansOf(ids, parents)}
+	return nil
+}
+
+// backwards yields the last messages of a session in the order of its tree, the latest first. It ends early at messages
+// that are only at the core.
+func (e *Endpoint) backwards(ctx context.Context, space, id string, most int, room *session.Allowance) iter.Seq2[*session.Message, error] {
+	return func(yield func(*session.Message, error) bool) {
+		for q := (session.Query{Tail: true, Tree: true, Limit: min(most, scanPage), Allowance: room}); most > 0 && q.Limit > 0; {
+			msgs, next, err := e.node.Messages(ctx, space, id, q)
+			if errors.Is(err, session.ErrHistoryAway) {
+				ctx, q.Limit = service.WithAsStored(ctx), q.Limit/2
+				continue
+			}
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			for i := range slices.Backward(msgs) {
+				if !yield(&msgs[i], nil) {
+					return
+				}
+			}
+			if q.Before, most = next, most-len(msgs); next == "" {
+				return
+			}
+		}
+	}
+}
+
+// latest is [Endpoint.backwards] for a look at the ids and roles of the last few messages. It fetches nothing.
+func (e *Endpoint) latest(ctx context.Context, space, id string) iter.Seq2[*session.Message, error] {
+	return e.backwards(service.WithAsStored(ctx), space, id, latestMessages, &session.Allowance{Bytes: runBytes})
+}
+
+// withoutOwnIDs removes the ids that no model's server knows. Reasoning cannot be sent without an id, and is left out.
+func withoutOwnIDs(items []json.RawMessage) []json.RawMessage {
+	kept := make([]json.RawMessage, 0, len(items))
+	for _, raw := range items {
+		if !bytes.Contains(raw, []byte("_cw")) && !bytes.Contains(raw, []byte(`"content":null`)) {
+			kept = append(kept, raw)
+			continue
+		}
+		var item modelapi.Object
+		own, reasons := false, false
+		for name, value := range modelapi.Members(raw) {
+			reasons = reasons || name == "type" && string(value) == `"reasoning"`
+			if name == "id" && ownID.Match(bytes.Trim(value, `"`)) {
+				own = true
+			} else if name != "content" || kindOf(value) != "" { // an import writes null for no content
+				item.Raw(name, value)
+			}
+		}
+		if !own || !reasons {
+			kept = append(kept, item.JSON())
+		}
+	}
+	return kept
+}

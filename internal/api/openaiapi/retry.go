@@ -1,0 +1,125 @@
+package openaiapi
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/format/closing"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
+)
+
+// A request with an idempotency key finds its first attempt exactly, because the ids of a turn follow from the key.
+// OpenAI's SDKs send no key, but count their retries. Such a retry gets the last turn of its session if that turn is
+// recent and asked the same. The rule errs only if a person repeats their last words, and the first attempt is lost.
+
+// attempt is an earlier attempt of a request: in progress, or stored.
+type attempt struct {
+	at  ref
+	run *run    // nil if the turn has ended
+	rec *record // nil otherwise
+}
+
+// retries reports whether an SDK repeats a request that has no idempotency key.
+func (c *Call) retries() bool {
+	return c.Command.Key == "" && cmp.Or(c.R.Header.Get("X-Stainless-Retry-Count"), "0") != "0"
+}
+
+// asked returns a digest of who asks with which settings. It lacks the words of the input, which a redaction must remove entirely.
+func (c *Call) asked(request fields, items int) string {
+	return keyOf(c.R.URL.Path, c.Command.Subject, c.Command.Actor, strconv.Itoa(items), string(encode(request)))
+}
+
+// findAttempt sets t.attempt and c.Session if a session has an earlier attempt of the request.
+func (e *Endpoint) findAttempt(c *Call, t *turn, id string) (err error) {
+	a := attempt{at: ref{session: id, message: responsePrefix + t.key}}
+	switch {
+	case c.retries():
+		if a.run = e.runs.working(c.space(), id, c.retryKey()); a.run == nil {
+			a.at, a.rec, err = e.lastIfSame(c, t, id)
+		}
+	case c.Command.Key != "" || !t.exists: // for a new session this refuses a space that the node does not carry
+		if a.run = e.liveRun(c, a.at); a.run == nil || a.run.read(0).err != nil {
+			a.run = nil
+			a.rec, err = e.readRecord(c, a.at)
+		}
+		if a.run != nil && a.run.retry.request != c.retryKey().request || a.rec != nil && a.rec.Request != t.rec.Request {
+			return session.ErrKeyReused
+		}
+	}
+	if err != nil && !absent(err) {
+		return err
+	}
+	if a.run != nil || a.rec != nil {
+		t.attempt, c.Session = &a, id
+	}
+	return nil
+}
+
+// lastIfSame returns the last turn of a session if it is recent and has the same request, and otherwise a nil record.
+func (e *Endpoint) lastIfSame(c *Call, t *turn, id string) (at ref, _ *record, err error) {
+	for msg, err := range e.latest(c.ctx(), c.space(), id) {
+		if err != nil || modelapi.RoleFor(msg.Role) == modelapi.User || closing.Is(msg.ID) && msg.Redacted {
+			return at, nil, err
+		}
+		if closing.Is(msg.ID) {
+			at = responseAt(id, msg.ID)
+			break
+		}
+	}
+	if at.message == "" {
+		return at, nil, nil
+	}
+	rec, err := e.readRecord(c, at)
+	if err != nil || rec.Asked != t.rec.Asked || time.Since(rec.created()) > RetryTime {
+		return at, nil, err
+	}
+	stored, err := e.readSpans(c, id, rec.wholeInput())
+	if err != nil || !endsAlike(stored, t.input) {
+		return at, nil, err
+	}
+	return at, rec, nil
+}
+
+// endsAlike reports whether messages and drafts say the same behind the last answer among them.
+func endsAlike(stored []session.Message, drafts []session.Draft) bool {
+	question := func(gists []gist) []gist {
+		first := len(gists)
+		for first > 0 && gists[first-1].role != modelapi.Assistant {
+			first--
+		}
+		return gists[max(first-1, 0):]
+	}
+	return slices.Equal(question(storedGists(stored)), question(gistsOf(drafts)))
+}
+
+func storedGists(msgs []session.Message) (gists []gist) {
+	for i := range msgs {
+		for _, item := range itemsOf("", &msgs[i]) {
+			gists = append(gists, gistOf(item))
+		}
+	}
+	return gists
+}
+
+// addedBefore returns the last messages of c.Session if the call is a retry that would add them again, and otherwise nil.
+func (e *Endpoint) addedBefore(c *Call, drafts []session.Draft) (last []session.Message, err error) {
+	if !c.retries() {
+		return nil, nil
+	}
+	for msg, err := range e.backwards(service.WithMarks(c.ctx(), 0), c.space(), c.Session, len(drafts), c.Allowance) {
+		if err != nil {
+			return nil, err
+		}
+		if len(last) < len(drafts) && msg.Actor == c.Command.Actor {
+			last = append(last, *msg)
+		}
+	}
+	if slices.Reverse(last); !slices.Equal(storedGists(last), gistsOf(drafts)) {
+		return nil, nil
+	}
+	return last, nil
+}

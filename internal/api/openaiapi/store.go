@@ -1,0 +1,169 @@
+package openaiapi
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/run/modelserver"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
+)
+
+// errOvertaken ends a turn whose client has left, as after a Stop button, when the conversation has gone on.
+var errOvertaken = refuse(http.StatusConflict, "overtaken", "", "the client had left, and the conversation has gone on")
+
+// commit stores in one commit what is not stored yet of a turn's input, some output, and a record in the message closer.
+// rec may be nil.
+func (e *Endpoint) commit(ctx context.Context, t *turn, output []session.Draft, rec *record, closer string) error {
+	if !t.store || len(t.input) == 0 && rec == nil {
+		return nil
+	}
+	for try := 1; ; try++ {
+		cmd, err := e.place(ctx, t)
+		if err != nil {
+			return err
+		}
+		drafts := slices.Concat(t.input, output)
+		if rec != nil {
+			short, err := e.withoutRepeats(ctx, t, *rec)
+			if err != nil {
+				return err
+			}
+			short.Apart = t.rec.Apart
+			drafts = append(drafts, short.draft(closer))
+		}
+		if t.parent != "" {
+			drafts[0].Parent = new(t.parent)
+		}
+		if try == placeTries { // an answer must not be lost because its session never rests
+			cmd.IfMatch = nil
+		}
+		err = e.appendItems(service.WithAnswers(ctx), cmd, drafts, t.aside, t.prepare...)
+		if errors.Is(err, session.ErrVersionMoved) {
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		if t.input, t.prepare, t.exists, t.mayFork = nil, nil, true, false; t.parent != "" {
+			t.parent = drafts[len(drafts)-1].ID
+		}
+		return nil
+	}
+}
+
+// place looks at what was written to the session while the model answered, and returns the command that stores the
+// turn if nothing more is written. It makes a turn a side question rather than a branch that would replace later turns.
+func (e *Endpoint) place(ctx context.Context, t *turn) (session.Command, error) {
+	cmd, left := t.cmd, t.exists && t.left()
+	if !t.mayFork && !left {
+		return cmd, nil
+	}
+	version, err := e.node.Held(ctx, cmd.Space, cmd.Session)
+	if err != nil {
+		return cmd, err
+	}
+	if cmd.IfMatch = &version; t.mayFork {
+		next, _, err := e.node.Messages(service.WithAsStored(ctx), cmd.Space, cmd.Session, session.Query{Tree: true, After: t.parent, Limit: 1})
+		if errors.Is(err, session.ErrHistoryAway) || len(next) > 0 && next[0].Parent == t.parent {
+			t.rec.Apart, t.parent, t.aside, t.mayFork = &apart{Base: t.parent}, "", true, false
+		} else if err != nil && !errors.Is(err, session.ErrNoMessage) {
+			return cmd, err
+		}
+	}
+	if !left || t.aside {
+		return cmd, nil
+	}
+	for msg, err := range e.backwards(service.WithAsStored(ctx), cmd.Space, cmd.Session, scanPage, &session.Allowance{Bytes: runBytes}) {
+		if err != nil {
+			return cmd, err
+		}
+		if modelapi.RoleFor(msg.Role) == modelapi.User && !t.seen.Covers(msg.Dot) && !modelapi.Aside(msg.Metadata) {
+			return cmd, errOvertaken
+		}
+	}
+	return cmd, nil
+}
+
+// begin stores what must be there before the model is called.
+func (e *Endpoint) begin(ctx context.Context, t *turn) (err error) {
+	// An erasure by label must find the session while the model answers. Two requests may open a named session.
+	if len(t.prepare) > 0 && (len(t.labels) > 0 || !isChain(t.at.session)) {
+		if _, err := e.node.WriteAll(ctx, t.prepare, service.Local); err != nil && !errors.Is(err, session.ErrSessionExists) {
+			return err
+		}
+		t.prepare, t.exists = nil, true
+	}
+	if t.exists {
+		if t.seen, err = e.node.Held(ctx, t.cmd.Space, t.cmd.Session); err != nil {
+			return err
+		}
+	}
+	if err := e.mayAnswer(ctx, t); err != nil || !t.background {
+		return err
+	}
+	t.rec.Node = e.o.Name
+	if err = e.commit(ctx, t, nil, &t.rec, t.at.start()); t.rec.Apart == nil {
+		t.view = view{stored: true, branch: t.parent, before: t.at.start()}
+	}
+	return err
+}
+
+// mayAnswer refuses a turn in a session that has ended, or that a person has taken over. That person gets the question.
+func (e *Endpoint) mayAnswer(ctx context.Context, t *turn) error {
+	if !t.exists {
+		return nil
+	}
+	doc, err := e.node.Session(service.WithMarks(ctx, 0), t.cmd.Space, t.cmd.Session)
+	if err != nil || !t.store {
+		return err
+	}
+	if doc.State == session.Ended.String() {
+		return session.ErrSessionEnded
+	}
+	for _, takeover := range modelapi.Members(fieldsOf(doc.Context)["takeovers"]) {
+		if f := fieldsOf(takeover); f["by"] == nil || f.text("from") == "" || f.text("until") != "" {
+			continue
+		}
+		if err := e.commit(ctx, t, nil, nil, ""); err != nil && !errors.Is(err, session.ErrMessageExists) { // a retry has the same ids
+			return err
+		}
+		return takenOverError()
+	}
+	return nil
+}
+
+// finish stores the turn with the model's result, and returns its record and output.
+func (e *Endpoint) finish(ctx context.Context, t *turn, result *modelserver.Result) (rec record, output []fields, err error) {
+	if len(result.Output) > MaxItems {
+		return rec, nil, modelserver.ErrBroken
+	}
+	rec = t.rec
+	rec.Response = maps.Clone(rec.Response)
+	maps.Copy(rec.Response, fields{"model": encode(result.Model), "status": encode(result.Status),
+		"usage": encode(result.Usage), "incomplete_details": encode(result.IncompleteDetails)}.withoutNulls())
+	if result.Status == completed {
+		rec.Response["completed_at"] = encode(time.Now().Unix())
+	}
+	signed := slices.ContainsFunc(result.Output, func(item json.RawMessage) bool { return fieldsOf(item).text("encrypted_content") != "" })
+	var drafts []session.Draft
+	for i, raw := range result.Output {
+		item, given := fieldsOf(modelapi.Whole(raw)), ""
+		if signed {
+			given = item.text("id")
+		}
+		d := draftOf(item, t.outputID(item.text("type"), i).message, given)
+		d.Role, item["id"] = modelapi.Assistant, t.shownID(item, i) // a server speaks for no other role
+		drafts, output, rec.Output = append(drafts, d), append(output, item), append(rec.Output, d.ID)
+	}
+	if err := e.mayAnswer(ctx, t); err != nil {
+		return rec, nil, err
+	}
+	return rec, output, e.commit(ctx, t, drafts, &rec, t.at.message)
+}

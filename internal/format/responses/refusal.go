@@ -1,0 +1,138 @@
+package responses
+
+import (
+	"cmp"
+	"encoding/json"
+	"net/http"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// RefusedError says that a server found fault with a request.
+//
+// HAZARD: Message may quote the conversation. It is for the client, not for logs, so Error leaves it out.
+type RefusedError struct {
+	Status               int
+	Code, Param, Message string
+}
+
+func (e *RefusedError) Error() string { return "the model server refused the request" }
+
+// Servers have no common codes for these refusals, but they use the same few words.
+var (
+	overflowWords = regexp.MustCompile(`(?i)context[ _](length|size|window)|maximum (model|prompt) length|prompt is too long|input token count|length of the messages`)
+	filterWords   = regexp.MustCompile(`(?i)content[ _]?(filter|policy|management)|policy[ _]?violation|invalid_prompt|moderation|flagged`)
+	templateWords = regexp.MustCompile(`(?i)jinja|chat template`)
+)
+
+// Overflow reports whether the request was too long for the model.
+func (e *RefusedError) Overflow() bool {
+	return e.Status == http.StatusRequestEntityTooLarge || overflowWords.MatchString(e.Code+" "+e.Message)
+}
+
+// Filtered reports whether a content filter has refused the request.
+func (e *RefusedError) Filtered() bool { return filterWords.MatchString(e.Code + " " + e.Message) }
+
+// Refusal reads the body of an error. It returns nil if the fault is the server's, and not the request's.
+func Refusal(status int, body []byte) *RefusedError {
+	details := errorDetails(body)
+	e := &RefusedError{Status: status, Code: text(details["code"]), Param: text(details["param"])}
+	e.Message = cmp.Or(text(details["message"]), text(details["error"]), e.Error())
+	switch {
+	case status == http.StatusBadRequest, status == http.StatusRequestEntityTooLarge, status == http.StatusUnprocessableEntity:
+	case status == http.StatusForbidden && e.Filtered():
+	case status == http.StatusInternalServerError && templateWords.MatchString(e.Message):
+	default:
+		return nil
+	}
+	return e
+}
+
+// errorDetails finds the details at the top of a body or under "error". The body may be a list of one error.
+func errorDetails(body []byte) Fields {
+	if list := elements(body); len(list) > 0 {
+		body = list[0]
+	}
+	outer := members(body)
+	if inner := members(outer["error"]); inner != nil {
+		return inner
+	}
+	return outer
+}
+
+// streamError tells a fault of the request from a fault of the server. OpenAI reports both inside the stream.
+func streamError(body []byte) error {
+	e := Refusal(http.StatusBadRequest, body)
+	if text(errorDetails(body)["type"]) == "invalid_request_error" || e.Overflow() || e.Filtered() || strings.HasPrefix(e.Code, "invalid_image") {
+		return e
+	}
+	return ErrFailed
+}
+
+// Simplify changes a refused request so that the server may take it, and reports false if only binding parts are left.
+// It gives up as little as it can: the fields that the refusal names, else details of the history, else the hints on
+// reasoning, else all hints. avoided has the fields that it has passed to [Request.Avoid].
+func (r *Request) Simplify(e *RefusedError, history []json.RawMessage) (avoided []string, ok bool) {
+	avoid := func(is func(field string) bool) bool {
+		for _, h := range r.hints {
+			if is(h.field) {
+				avoided = append(avoided, h.field)
+			}
+		}
+		r.Avoid(avoided)
+		return len(avoided) > 0
+	}
+	if r.binding["max_tokens"] != nil && strings.Contains(e.Message, "max_completion_tokens") {
+		avoided = []string{"max_tokens"}
+	}
+	param, _, _ := strings.Cut(strings.ReplaceAll(e.Param, "[", "."), ".")
+	ok = avoid(func(field string) bool { return field == param }) ||
+		r.simplifyHistory(history) ||
+		avoid(func(field string) bool { return strings.Contains(e.Message, field) }) ||
+		avoid(func(field string) bool { return field == "include" || strings.HasPrefix(field, "reasoning") }) ||
+		avoid(func(string) bool { return true })
+	return avoided, ok
+}
+
+// simplifyHistory moves to the next form that changes the history, and reports whether there is one.
+func (r *Request) simplifyHistory(history []json.RawMessage) bool {
+	sent := func() (list []Fields) {
+		for _, raw := range elements(encode(r.history(history))) {
+			list = append(list, members(raw))
+		}
+		return list
+	}
+	for before := sent(); r.form < retold; {
+		if r.form++; !reflect.DeepEqual(sent(), before) {
+			return true
+		}
+	}
+	return false
+}
+
+// Avoid removes fields from the server's request. It drops hints, and sends max_tokens under its newer name.
+func (r *Request) Avoid(fields []string) {
+	if most := r.binding["max_tokens"]; most != nil && slices.Contains(fields, "max_tokens") {
+		r.binding["max_completion_tokens"] = most
+		delete(r.binding, "max_tokens")
+	}
+	r.hints = slices.DeleteFunc(r.hints, func(h hint) bool {
+		drop := slices.Contains(fields, h.field)
+		if drop && h.name != "" {
+			r.Ignored = append(r.Ignored, h.name)
+		}
+		return drop
+	})
+}
+
+// Settings is equal for requests with the same hints, of which a server will refuse the same ones.
+func (r *Request) Settings() (settings []byte) {
+	for _, h := range r.hints {
+		if settings = append(settings, h.field...); h.field != "prompt_cache_key" { // its value differs by conversation
+			settings = append(settings, h.value...)
+		}
+	}
+	return settings
+}

@@ -1,0 +1,70 @@
+package modelserver
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+)
+
+// Embed passes a request for embeddings on, and returns the server's answer. Vectors of two models cannot be compared, so
+// it falls back only to servers with the same model as the first one. The errors are those of [Pool.Respond].
+func (p *Pool) Embed(ctx context.Context, r Request) (json.RawMessage, error) {
+	var model string
+	var up, down []*server
+	for _, s := range p.serving(r.Space, false) { // pinning a space must not change its model
+		if s.name != r.Model {
+			continue
+		}
+		switch model = cmp.Or(model, s.Model); {
+		case s.Model != model || !s.serves(r.Space, r.Pinned):
+		case p.isDown(s):
+			down = append(down, s)
+		default:
+			up = append(up, s)
+		}
+	}
+	if len(up)+len(down) == 0 {
+		return nil, ErrUnknownModel
+	}
+	none := &UnavailableError{}
+	for _, s := range slices.Concat(up, down) {
+		answer, err := p.embed(ctx, s, &r)
+		why, failed := errors.AsType[failure](err)
+		if err == nil {
+			p.answered(&candidate{server: s})
+		}
+		if !failed {
+			return answer, err
+		}
+		if none.add(why); why.status == 0 { // a status may mean only that this is no model for embeddings
+			p.failed(s, why)
+		}
+	}
+	return nil, none
+}
+
+func (p *Pool) embed(ctx context.Context, s *server, r *Request) (answer json.RawMessage, err error) {
+	fields := map[string]any{"model": s.Model}
+	for name, value := range r.Fields {
+		fields[name] = value
+	}
+	body, err := json.Marshal(fields)
+	if err != nil {
+		return nil, fmt.Errorf("encode the request to the model server: %w", err)
+	}
+	err = p.post(ctx, &exchange{server: s, reserve: r.Reserve}, "embeddings", body, func(from io.Reader) (err error) {
+		if answer, err = io.ReadAll(io.LimitReader(from, MaxAnswerBytes)); err != nil {
+			return err
+		}
+		var list struct{ Data []struct{} }
+		if json.Unmarshal(answer, &list) != nil || list.Data == nil {
+			return fmt.Errorf("the answer is no list of embeddings of at most %d bytes", MaxAnswerBytes)
+		}
+		return nil
+	})
+	return answer, err
+}

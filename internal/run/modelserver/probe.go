@@ -1,0 +1,135 @@
+package modelserver
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/responses"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+)
+
+// A ping asks a server for its list of models, which costs nothing. A probe asks the model for a few tokens. A ping
+// cannot prove that a server is back, because one that is overloaded or out of credit still lists its models.
+
+// Recheck has all servers checked soon. A node calls it when its link changes.
+func (p *Pool) Recheck() {
+	for _, s := range p.all() {
+		s.recheck.Ring()
+	}
+}
+
+// watch checks a server until ctx ends: now and then while it is up, and with growing pauses while it is down.
+func (p *Pool) watch(ctx context.Context, s *server) {
+	every := pingOwnEvery
+	if s.Key != "" {
+		every = pingPaidEvery
+	}
+	for pause := p.firstProbe; lifecycle.Sleep(ctx, pause) == nil; {
+		down := p.isDown(s)
+		err := p.check(ctx, s, down)
+		if ctx.Err() != nil {
+			return
+		}
+		if down || err != nil { // a good ping does not outweigh a call that has failed meanwhile
+			p.checked(s, err)
+		}
+		if why, _ := errors.AsType[failure](err); err != nil {
+			pause = max(min(2*pause, maxProbePause), min(why.retryAfter, maxRetryPause))
+		} else {
+			select {
+			case <-s.recheck:
+			case <-time.After(every):
+			case <-ctx.Done():
+			}
+			pause = p.firstProbe
+		}
+	}
+}
+
+// check returns nil if a server works. It probes only a server that is down, or whose ping has a new and doubtful
+// answer. The key is read again, because it may have been replaced.
+func (p *Pool) check(ctx context.Context, s *server, down bool) error {
+	keyErr := p.loadKey(ctx, s)
+	doubt, err := p.ping(ctx, s)
+	switch {
+	case err != nil && s.calls.Load() > 0 && !down: // some servers take one request at a time; the calls will tell
+		return nil
+	case err == nil && (down || doubt != "" && doubt != s.harmless):
+		err = p.probe(ctx, s)
+	}
+	if refused, is := errors.AsType[*RefusedError](err); is {
+		if err = nil; s.refusesAll.Load() {
+			err = refusesAll(refused)
+		}
+	}
+	if err == nil {
+		s.harmless = doubt
+	} else if keyErr != nil {
+		return fmt.Errorf("%w; %w", err, keyErr)
+	}
+	return err
+}
+
+func refusesAll(e *RefusedError) failure {
+	return failure{reason: fmt.Sprintf("it refuses every request with status %d, as at a spending limit", e.Status), status: e.Status}
+}
+
+// ping returns an error if the server gives no answer at all. doubt describes an answer that suggests a fault. That is
+// no proof: some servers refuse the list to a good key, or list a model under another name.
+func (p *Pool) ping(ctx context.Context, s *server) (doubt string, err error) {
+	pinging, cancel := context.WithTimeoutCause(ctx, p.pingPatience, failure{reason: fmt.Sprintf("silent for %v", p.pingPatience)})
+	defer cancel()
+	x := &exchange{server: s}
+	resp, err := p.send(pinging, x, http.MethodGet, "models", nil)
+	if err != nil {
+		return "", x.explain(ctx, pinging, err)
+	}
+	defer resp.Body.Close()
+	s.pinged.Store(new(time.Now()))
+	list, unread := io.ReadAll(io.LimitReader(resp.Body, maxListBytes))
+	switch status, free := resp.StatusCode, s.Key == ""; {
+	case status == http.StatusOK && free && unread == nil && !strings.Contains(string(list), s.Model):
+		return "the model is not listed", nil
+	case status == http.StatusNotFound && free, status == http.StatusUnauthorized, status/100 == 3,
+		status/100 == 5 && status != http.StatusNotImplemented:
+		return resp.Status, nil
+	}
+	return "", nil
+}
+
+// reachable is [Pool.ping] for the calls that wait for a server. They share one ping, and its answer counts for a while.
+func (p *Pool) reachable(s *server) error {
+	if last := s.pinged.Load(); last != nil && time.Since(*last) < p.pingPatience {
+		return nil
+	}
+	_, err, _ := s.pings.Do("", func() (any, error) { return p.ping(p.life, s) })
+	return err
+}
+
+// probe asks for a few tokens, with no text of any user. A model that has never answered may be one for embeddings.
+func (p *Pool) probe(ctx context.Context, s *server) error {
+	r := Request{Fields: responses.Fields{"max_output_tokens": json.RawMessage("16")}, History: probeHistory}
+	request, err := s.translate(r.Fields)
+	if err != nil {
+		return err
+	}
+	_, err = p.ask(ctx, &r, &candidate{server: s, request: request, hurried: true}, func(Event) error { return nil })
+	if why, _ := errors.AsType[failure](err); !s.talks.Load() && why.status != 0 && why.status != http.StatusTooManyRequests {
+		if _, unembedded := p.embed(ctx, s, &Request{Fields: responses.Fields{"input": json.RawMessage(`"Say OK."`)}}); unembedded == nil {
+			return nil
+		}
+	}
+	return cmp.Or(ctx.Err(), err)
+}
+
+func probeHistory(modelapi.API, int) ([]json.RawMessage, error) {
+	return []json.RawMessage{json.RawMessage(`{"role":"user","content":"Say OK."}`)}, nil
+}

@@ -1,0 +1,175 @@
+package modelserver
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/responses"
+)
+
+// candidate is a server of the model that a request asks for.
+type candidate struct {
+	*server
+	request  *responses.Request
+	unfit    error // a [*FieldError] if the server cannot honour the request
+	down     bool
+	fallback bool
+	hurried  bool // another server could answer, so the call ends as soon as this one is unreachable
+
+	history []json.RawMessage // of the last call
+	began   bool              // it has emitted an event
+}
+
+// candidates returns the servers to try, of which at least one fits. Those that are down come last.
+func (p *Pool) candidates(r *Request) ([]*candidate, error) {
+	var up, down []*candidate
+	whyNone := ErrUnknownModel
+	for _, s := range p.serving(r.Space, r.Pinned) {
+		if s.name != r.Model {
+			continue
+		}
+		c := &candidate{server: s, down: p.isDown(s), fallback: whyNone == nil}
+		if c.request, c.unfit = s.translate(r.Fields); whyNone != nil {
+			whyNone = c.unfit
+		}
+		if c.down {
+			down = append(down, c)
+		} else {
+			up = append(up, c)
+		}
+	}
+	return append(up, down...), whyNone
+}
+
+// Check returns [ErrUnknownModel], or a [*FieldError] if no server can honour the request. It calls nothing.
+func (p *Pool) Check(r Request) error {
+	_, err := p.candidates(&r)
+	return err
+}
+
+// Respond asks the model, and gives each event to emit. It tries the next server only while nothing has been emitted.
+// Errors are those of [Pool.Check], an [*UnavailableError], [ErrBroken], a [*RefusedError], or those of ctx, emit and r.
+func (p *Pool) Respond(ctx context.Context, r Request, emit func(Event) error) (Result, error) {
+	list, err := p.candidates(&r)
+	if err != nil {
+		return Result{}, err
+	}
+	none := &UnavailableError{}
+	var whyNone error
+	for i, c := range list {
+		c.hurried = c.down || slices.ContainsFunc(list[i+1:], func(next *candidate) bool { return !next.down })
+		a, err := p.ask(ctx, &r, c, emit)
+		if unfit, is := errors.AsType[*FieldError](err); is {
+			p.unfit(c.server, unfit.Field)
+			none.Unfit = unfit
+			continue
+		}
+		if refused, is := errors.AsType[*RefusedError](err); is && !c.began && p.refusesProbeToo(ctx, c.server, refused) {
+			whyNone, err = refused, refusesAll(refused)
+		}
+		if err == nil {
+			p.answered(c)
+			p.countUnfit(&r, c.history, list[i+1:])
+		}
+		why, failed := errors.AsType[failure](err)
+		if !failed {
+			return Result{Model: c.Model, Fallback: c.fallback, Answer: a}, err
+		}
+		if p.failed(c.server, why); c.began {
+			return Result{}, ErrBroken
+		}
+		none.add(why)
+		whyNone = cmp.Or(whyNone, error(none))
+	}
+	return Result{}, cmp.Or(whyNone, error(none.Unfit))
+}
+
+// ask calls one server. After an overflow it calls again with less history, and after another refusal with a simpler request.
+func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Event) error) (a responses.Answer, err error) {
+	if c.unfit != nil {
+		return a, c.unfit
+	}
+	shortens, tokens := c.fallback || r.Shorten, 0
+	if shortens {
+		tokens = c.Tokens
+	}
+	settings := sha256.Sum256(c.request.Settings())
+	c.request.Avoid(p.refusedFields(c.server, settings))
+	begin := func() {
+		if !c.began && r.Began != nil {
+			r.Began(c.Model, c.request.Ignored)
+		}
+		c.began = true
+	}
+	var sent []byte
+	var avoided []string
+	for {
+		body, unready := c.body(r, tokens)
+		if unready != nil {
+			return a, unready
+		}
+		if !bytes.Equal(body, sent) { // else the last refusal stands
+			a, err = p.call(ctx, r, c, body, func(e Event) error { begin(); return emit(e) })
+		}
+		sent = body
+		refused, again := errors.AsType[*RefusedError](err)
+		switch {
+		case err == nil:
+			begin()
+			c.talks.Store(true)
+			p.rememberRefused(c.server, settings, avoided) // only the last change is known to have helped
+		case !again || c.began || refused.Filtered():
+			again = false
+		case refused.Overflow():
+			tokens = min(cmp.Or(tokens, len(body)), modelapi.Tokens(len(body))) / 2
+			again = shortens && tokens >= leastTokens
+		default:
+			avoided, again = c.request.Simplify(refused, c.history)
+		}
+		if !again {
+			return a, err
+		}
+	}
+}
+
+// body returns the request with as much of the history as fits into tokens, or with all of it for 0.
+func (c *candidate) body(r *Request, tokens int) (body []byte, err error) {
+	if c.history, err = r.History(c.form, tokens); err != nil {
+		return nil, err
+	}
+	if c.history, err = c.Media.Filter(c.history, c.API == Chat); err != nil {
+		return nil, err
+	}
+	if body, err = c.request.Body(c.Model, c.history); err != nil {
+		return nil, fmt.Errorf("encode the request to the model server: %w", err)
+	}
+	return body, nil
+}
+
+// refusesProbeToo reports whether a refusal has nothing to do with the request. Some servers say so that their credit is used up.
+func (p *Pool) refusesProbeToo(ctx context.Context, s *server, e *RefusedError) bool {
+	if e.Filtered() || e.Overflow() || e.Param != "" {
+		return false
+	}
+	same, refused := errors.AsType[*RefusedError](p.probe(ctx, s))
+	s.refusesAll.Store(refused && *same == *e)
+	return refused && *same == *e
+}
+
+// countUnfit notes which of the later servers could not have answered, so that the status shows it before an outage.
+func (p *Pool) countUnfit(r *Request, history []json.RawMessage, later []*candidate) {
+	for _, c := range later {
+		if unfit, is := errors.AsType[*FieldError](cmp.Or(c.unfit, c.Media.Check(history))); is {
+			p.unfit(c.server, unfit.Field)
+		} else if c.Tokens > 0 && modelapi.Tokens(responses.PromptBytes(r.Fields, history)) > c.Tokens {
+			p.unfit(c.server, "instructions")
+		}
+	}
+}
