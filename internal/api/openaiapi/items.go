@@ -222,8 +222,8 @@ func itemsOf(id string, msg *session.Message) (items []fields) {
 
 // translated returns the results, words and calls of a message in any format as items.
 func translated(msg *session.Message) (items []fields) {
-	read := modelapi.Read(modelapi.Stored{ID: msg.ID, Role: msg.Role, Name: msg.Name, ToolCallID: msg.ToolCallID, Content: msg.Content,
-		ToolCalls: msg.ToolCalls, More: msg.More, Metadata: msg.Metadata, Edited: msg.EditedAt != nil})
+	read := modelapi.Read(modelapi.Stored{ID: msg.ID, Role: msg.Role, Name: msg.Name, ToolCallID: cmp.Or(msg.ToolCallID, modelapi.CallOf(msg.More)),
+		Content: msg.Content, ToolCalls: msg.ToolCalls, More: msg.More, Metadata: msg.Metadata, Edited: msg.EditedAt != nil})
 	for _, r := range read.Results {
 		item := fields{"type": encode("function_call_output"), "call_id": encode(r.ID), "output": said(modelapi.User, r.Parts)["content"]}
 		item.orElse("output", `""`)

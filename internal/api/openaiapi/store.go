@@ -35,7 +35,9 @@ func (e *Endpoint) commit(ctx context.Context, t *turn, output []session.Draft, 
 			if err != nil {
 				return err
 			}
-			short.Apart = t.rec.Apart
+			if short.Apart = t.rec.Apart; rec.Request != "" { // followers then see a retry at another node as a repeat
+				cmd.Key, cmd.Request = closer, t.digest
+			}
 			drafts = append(drafts, short.draft(closer))
 		}
 		if t.parent != "" {

@@ -23,6 +23,7 @@ type turn struct {
 	key     string          // from which the ids of its messages follow
 	cmd     session.Command // has the space, the session and the author
 	request fields
+	digest  session.Digest // of the request, if it has an idempotency key
 	rec     record
 	view    view
 	away    bool // a part of the history cannot be fetched
@@ -59,7 +60,7 @@ func (e *Endpoint) newTurn(c *Call, f fields, mayContinue bool) (_ *turn, err er
 		return nil, err
 	}
 	if t.input = input; c.Command.Key != "" {
-		t.rec.Request = hex.EncodeToString(c.Command.Request[:])
+		t.digest, t.rec.Request = c.Command.Request, hex.EncodeToString(c.Command.Request[:])
 	}
 	t.rec.Asked = c.asked(t.request, len(input))
 	if err := e.readTurnLabels(c, t); err != nil {

@@ -104,8 +104,8 @@ type chatStream struct {
 	events   []Event // of the current step
 }
 
-// fromChat reads a stream of Chat Completions. unique goes into the ids of items, and of calls that come without one.
-func fromChat(unique string, tools map[string]toolKind) Stream {
+// FromChat reads a stream of Chat Completions. unique goes into the ids of items, and of calls that come without one.
+func FromChat(unique string, tools map[string]toolKind) Stream {
 	return &chatStream{unique: unique, tools: tools, calls: map[int]*item{}, attached: attachments{}}
 }
 

@@ -63,9 +63,9 @@ func (r *Request) Body(model string, history []json.RawMessage) ([]byte, error) 
 // Stream returns the reader for the answer. unique goes into the ids that the server does not give.
 func (r *Request) Stream(unique string) Stream {
 	if r.chat {
-		return fromChat(unique, r.tools)
+		return FromChat(unique, r.tools)
 	}
-	return fromResponses()
+	return FromResponses()
 }
 
 func (r *Request) hint(name, field string, value json.RawMessage) {

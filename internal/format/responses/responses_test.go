@@ -89,7 +89,7 @@ const chatWithCalls = `{"choices":[{"delta":{"role":"assistant","content":null}}
 
 func TestChatStream(t *testing.T) {
 	t.Parallel()
-	kinds, a, err := play(fromChat("u", nil), chatWithCalls)
+	kinds, a, err := play(FromChat("u", nil), chatWithCalls)
 	const begin = "0:output_item.added 0:content_part.added 0:output_text.delta 0:output_text.done 0:content_part.done 0:output_item.done " +
 		"1:output_item.added 1:function_call_arguments.delta 2:output_item.added 1:function_call_arguments.delta 3:output_item.added"
 	if err != nil || !strings.HasPrefix(kinds, begin) || strings.Count(kinds, "output_item.done") != 4 {
@@ -113,7 +113,7 @@ const responsesWithoutIndexes = `{"type":"response.created","response":{}}
 
 func TestResponsesStream(t *testing.T) {
 	t.Parallel()
-	kinds, a, err := play(fromResponses(), responsesWithoutIndexes)
+	kinds, a, err := play(FromResponses(), responsesWithoutIndexes)
 	const want = "0:output_item.added 0:output_item.done 1:output_item.added 1:output_text.delta 1:output_item.done"
 	if err != nil || kinds != want || a.Status != "incomplete" {
 		t.Fatalf("%s, %s, %v", kinds, a.Status, err)
@@ -128,14 +128,14 @@ func TestBrokenStreams(t *testing.T) {
 		lines  string
 		want   error
 	}{
-		{fromChat("", nil), `{"choices":[{"delta":{"content":"Half"}}]}` + "\n[DONE]", ErrCutShort},
-		{fromChat("", nil), `{"choices":[`, ErrMalformed},
-		{fromChat("", nil), `{"error":{"code":500}}`, ErrFailed},
-		{fromChat("", nil), strings.Repeat(`{"choices":[{"delta":{"content":"a","refusal":"b"}}]}`+"\n", MaxItems), ErrTooMany},
-		{fromResponses(), `{"type":"response.created"}`, ErrCutShort},
-		{fromResponses(), `{"type":"response.output_text.delta","output_index":7}`, ErrMalformed},
-		{fromResponses(), `{"type":"response.failed","response":{"error":{"code":"server_error"}}}`, ErrFailed},
-		{fromResponses(), `{"type":"error","error":{"code":"context_length_exceeded","message":"m"}}`,
+		{FromChat("", nil), `{"choices":[{"delta":{"content":"Half"}}]}` + "\n[DONE]", ErrCutShort},
+		{FromChat("", nil), `{"choices":[`, ErrMalformed},
+		{FromChat("", nil), `{"error":{"code":500}}`, ErrFailed},
+		{FromChat("", nil), strings.Repeat(`{"choices":[{"delta":{"content":"a","refusal":"b"}}]}`+"\n", MaxItems), ErrTooMany},
+		{FromResponses(), `{"type":"response.created"}`, ErrCutShort},
+		{FromResponses(), `{"type":"response.output_text.delta","output_index":7}`, ErrMalformed},
+		{FromResponses(), `{"type":"response.failed","response":{"error":{"code":"server_error"}}}`, ErrFailed},
+		{FromResponses(), `{"type":"error","error":{"code":"context_length_exceeded","message":"m"}}`,
 			&RefusedError{Status: 400, Code: "context_length_exceeded", Message: "m"}},
 	} {
 		if _, _, err := play(c.stream, c.lines); !reflect.DeepEqual(err, c.want) {
@@ -149,7 +149,7 @@ func FuzzStreams(f *testing.F) {
 	f.Add(chatWithCalls)
 	f.Add(responsesWithoutIndexes)
 	f.Fuzz(func(t *testing.T, lines string) {
-		for _, s := range []Stream{fromChat("u", nil), fromResponses()} {
+		for _, s := range []Stream{FromChat("u", nil), FromResponses()} {
 			kinds, a, err := play(s, lines)
 			for i, item := range a.Output {
 				if err != nil || members(item) == nil || !strings.Contains(kinds, fmt.Sprintf("%d:output_item.done", i)) {

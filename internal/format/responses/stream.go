@@ -14,8 +14,8 @@ type passedStream struct {
 	final  Fields // the response of the last event
 }
 
-// fromResponses reads a stream of Responses. It passes on the events about items, and numbers the items without gaps.
-func fromResponses() Stream { return &passedStream{output: []json.RawMessage{}} }
+// FromResponses reads a stream of Responses. It passes on the events about items, and numbers the items without gaps.
+func FromResponses() Stream { return &passedStream{output: []json.RawMessage{}} }
 
 func (s *passedStream) Take(data []byte) ([]Event, bool, error) {
 	if string(data) == "[DONE]" {

@@ -159,7 +159,7 @@ func (c *call) responses(ctx context.Context) error {
 	if err := c.event("response.created", object{"response": response}); err != nil {
 		return err
 	}
-	stream := responses.FromChat(c.id)
+	stream := responses.FromChat(c.id, nil)
 	err := c.chunks(ctx, func(chunk []byte) error {
 		events, _, err := stream.Take(chunk)
 		if err != nil {
