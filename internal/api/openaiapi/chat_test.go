@@ -76,7 +76,7 @@ func TestChatCompletionsAddOnlyWhatIsNew(t *testing.T) {
 	turn(history)
 	f.holds("ann@shop", 15)
 	f.get("sessions/ann@shop/messages").is(200, `!"text":"my card"`, `!"role":"system"`)
-	f.get("sessions?label=user=ann").is(200, "ann@shop")
+	f.get("sessions?label=user=ann").is(200, `"message_count":15`)
 }
 
 func TestChatRefusalsNameTheField(t *testing.T) {

@@ -32,7 +32,9 @@ func TestResentHistoryContinuesItsChain(t *testing.T) {
 			for i := range 4 {
 				history = append(history, says("user", fmt.Sprint("q", i)))
 				a := f.ask(history, object{"user": user})
-				last = f.ask(history, object{"user": user, "store": i > 0 || user != nil}, "X-Stainless-Retry-Count", "1").id()
+				if last = a.id(); i > 0 || user != nil { // two nameless customers can send the same first words
+					f.ask(history, object{"user": user}, "X-Stainless-Retry-Count", "1").is(200, last)
+				}
 				if history = append(history, a.said()...); user != nil {
 					withoutIDs(history)
 				}
@@ -143,7 +145,7 @@ func TestPromptIsStoredOnceAndHiddenFromCustomers(t *testing.T) {
 		f.start()
 	}
 	for bearer, want := range map[string]string{"write:shop|user": "!secret", "write:shop": "secret"} {
-		f.events("sessions/"+id+"/changes", bearer).is(200, "openai_response", want)
+		f.events("sessions/"+id+"/events", bearer).is(200, "openai_response", want)
 	}
 }
 

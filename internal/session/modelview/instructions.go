@@ -41,7 +41,7 @@ func (v *modelView) withInstructions(turn []unit, behind *views.Spot) []unit {
 	}
 	own := v.old[n:]
 	if v.old = v.old[:n]; len(own) == 0 || v.oldest() != "" {
-		return append(turn, own...)
+		return slices.Insert(turn, 0, own...) // the turn still begins with its question; the page is sorted later
 	}
 	v.system = append(v.system, own...)
 	v.recount()
