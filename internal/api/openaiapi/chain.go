@@ -46,18 +46,34 @@ func (e *Endpoint) chooseChain(c *Call, t *turn, mayContinue bool) error {
 		return nil
 	}
 	input := gistsOf(t.input)
+	var copied *resent
 	for i := range chains {
 		doc := &chains[i]
 		r, err := e.compare(c, doc.ID, input)
-		if err != nil && !unavailable(err) {
+		if unavailable(err) {
+			continue
+		}
+		if err != nil {
 			return err
 		}
 		certain := doc.ID == cited && len(t.users) > 0
-		if r.answered && (certain || r.atEnd && (r.gapless || doc.ID == cited)) {
+		related := r.answered && (r.gapless || doc.ID == cited)
+		if certain || related && r.atEnd {
 			c.Session, t.exists, t.alone = doc.ID, true, !certain
 			t.keepFresh(&r)
-			break
+			return nil
 		}
+		if related && copied == nil {
+			copied = &r
+		}
+	}
+	if copied != nil && slices.Contains(copied.places, removed) { // the copy must not have what was redacted either
+		for i, place := range copied.places {
+			if place != removed || fieldsOf(t.input[i].More)["call_id"] != nil { // a result needs its call
+				copied.places[i] = fresh
+			}
+		}
+		t.keepFresh(copied)
 	}
 	return nil
 }
@@ -81,7 +97,7 @@ func (e *Endpoint) likelyChains(c *Call, t *turn) (chains []session.Document, ci
 		return nil, "", err
 	}
 	return slices.DeleteFunc(chains, func(doc session.Document) bool {
-		return !isChain(doc.ID) || doc.State == session.Ended.String() || !t.fitsLabels(doc.Labels) ||
+		return !isChain(doc.ID) || doc.State == session.Ended.String() || !t.fitsLabels(doc.Labels, doc.ID == cited) ||
 			service.Check(ctx, service.Reach{Right: token.Write, Space: c.space(), Session: doc.ID}) != nil
 	}), cited, nil
 }

@@ -68,7 +68,7 @@ func (e *Endpoint) createConversation(c *Call) error {
 	if err != nil {
 		return err
 	}
-	user, err := e.shareLabels(c, labels)
+	user, err := e.shareLabels(c, labels, drafts)
 	if err != nil {
 		return err
 	}
@@ -181,7 +181,7 @@ func (e *Endpoint) createItems(c *Call) error {
 }
 
 func (e *Endpoint) addItems(c *Call, doc *session.Document, drafts []session.Draft) (msgs []session.Message, err error) {
-	user, err := e.shareLabels(c, doc.Labels)
+	user, err := e.shareLabels(c, doc.Labels, drafts)
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -59,10 +60,10 @@ func (t *turn) isUser(labels map[string]string) bool {
 	return slices.Contains(t.users, labels[userLabel]) || len(t.users) > 0 && t.users[0] == labels[safetyLabel]
 }
 
-// fitsLabels reports whether nothing in the labels of a chain suggests that it is another person's. Without a user, any
-// label may be the one that names the person.
-func (t *turn) fitsLabels(labels map[string]string) bool {
-	if user := t.labels[userLabel]; user != "" {
+// fitsLabels reports whether nothing in the labels of a chain suggests that it is another person's. Any label may be
+// the one that names the person, unless the request has both the chain's user and its ids.
+func (t *turn) fitsLabels(labels map[string]string, cited bool) bool {
+	if user := t.labels[userLabel]; user != "" && cited {
 		return user == labels[userLabel]
 	}
 	for name, value := range t.labels {
@@ -116,21 +117,22 @@ func (c *Call) addLabels(doc *session.Document, labels map[string]string) []sess
 	return []session.Command{patch}
 }
 
-// shareLabels is for items that are copied into a conversation. The chains from which they come get the conversation's
-// labels. It returns the user of the items, if they have one.
-func (e *Endpoint) shareLabels(c *Call, labels map[string]string) (user map[string]string, err error) {
+// shareLabels is for items that are copied into the conversation c.Session. The chains from which they come get the
+// conversation's labels. It returns the user of the items, if the conversation has none.
+func (e *Endpoint) shareLabels(c *Call, labels map[string]string, items []session.Draft) (user map[string]string, err error) {
 	for _, id := range c.citedSessions() {
 		source, err := e.node.Session(service.WithBrief(c.ctx()), c.space(), id)
-		if unavailable(err) {
-			continue
+		same := false
+		if err == nil {
+			same, err = e.sharesQuestion(c, id, items)
 		}
-		if err != nil {
+		if err != nil && !unavailable(err) {
 			return nil, err
 		}
-		if name := source.Labels[userLabel]; name != "" && user == nil && labels[userLabel] == "" {
+		if name := source.Labels[userLabel]; same && name != "" && user == nil && labels[userLabel] == "" {
 			user = map[string]string{userLabel: name}
 		}
-		if !isChain(id) {
+		if !same || !isChain(id) {
 			continue
 		}
 		for _, patch := range c.addLabels(&source, labels) {
@@ -140,4 +142,22 @@ func (e *Endpoint) shareLabels(c *Call, labels map[string]string) (user map[stri
 		}
 	}
 	return user, nil
+}
+
+// sharesQuestion reports whether a user's words from the session source are among some items, or at the end of c.Session.
+// An answer alone says nothing about the person: it may be a greeting that every conversation gets.
+func (e *Endpoint) sharesQuestion(c *Call, source string, items []session.Draft) (bool, error) {
+	said := map[string][]gist{c.Session: gistsOf(items)}
+	for id, most := range map[string]int{c.Session: latestMessages, source: resentSpread*len(items) + latestMessages} {
+		for msg, err := range e.backwards(service.WithMarks(c.ctx(), 0), c.space(), id, most, c.Allowance) {
+			if absent(err) {
+				break
+			}
+			if err != nil {
+				return false, err
+			}
+			said[id] = append(said[id], storedGists([]session.Message{*msg})...)
+		}
+	}
+	return slices.ContainsFunc(said[source], func(g gist) bool { return g.role == modelapi.User && slices.Contains(said[c.Session], g) }), nil
 }

@@ -109,7 +109,8 @@ func overlay(input, stored []gist) overlap {
 	for i := answer + 1; i < len(input); i++ {
 		last, rest := i == len(input)-1, stored[next:]
 		n := slices.IndexFunc(rest, func(g gist) bool { return g == input[i] || g.removed() && g.role == input[i].role && !last })
-		if n >= 0 && (o.answered || !last) { // a lone question is always new
+		// The current question is old only if its answer is regenerated: it has a history, and is the last one stored.
+		if n >= 0 && (!last || o.answered && !slices.ContainsFunc(rest[n+1:], func(g gist) bool { return g.role == modelapi.User })) {
 			o.places[i], next = next+n, next+n+1
 		} else if input[i].spoken() {
 			break
@@ -155,7 +156,7 @@ func (t *turn) keepFresh(r *resent) {
 	for i, d := range t.input {
 		switch place := r.places[i]; place {
 		case removed:
-			t.unproven = append(t.unproven, d)
+			t.unproven = append(t.unproven, d.ID)
 		case fresh:
 			if len(kept) > 0 {
 				r.parents[d.ID] = kept[len(kept)-1].ID

@@ -72,11 +72,11 @@ func (e *Endpoint) place(ctx context.Context, t *turn) (session.Command, error) 
 		return cmd, err
 	}
 	if cmd.IfMatch = &version; t.mayFork {
-		next, _, err := e.node.Messages(service.WithAsStored(ctx), cmd.Space, cmd.Session, session.Query{Tree: true, After: t.parent, Limit: 1})
-		if errors.Is(err, session.ErrHistoryAway) || len(next) > 0 && next[0].Parent == t.parent {
-			t.rec.Apart, t.parent, t.aside, t.mayFork = &apart{Base: t.parent}, "", true, false
-		} else if err != nil && !errors.Is(err, session.ErrNoMessage) {
+		if t.aside, err = e.wentOn(ctx, t); err != nil {
 			return cmd, err
+		}
+		if t.aside {
+			t.rec.Apart, t.parent, t.mayFork = &apart{Base: t.parent}, "", false
 		}
 	}
 	if !left || t.aside {
@@ -91,6 +91,32 @@ func (e *Endpoint) place(ctx context.Context, t *turn) (session.Command, error) 
 		}
 	}
 	return cmd, nil
+}
+
+// wentOn reports whether a conversation has a question of its own below a turn's parent. Questions that came with a
+// previous_response_id do not count: a new reply replaces them, as in a chain.
+func (e *Endpoint) wentOn(ctx context.Context, t *turn) (bool, error) {
+	q := session.Query{Tree: true, After: t.parent, Limit: scanPage, Allowance: &session.Allowance{Bytes: session.MaxBatchBytes}}
+	later, more, err := e.node.Messages(service.WithAsStored(ctx), t.cmd.Space, t.cmd.Session, q)
+	switch {
+	case errors.Is(err, session.ErrHistoryAway):
+		return true, nil
+	case err != nil && !errors.Is(err, session.ErrNoMessage):
+		return false, err
+	}
+	below, questions := map[string]bool{t.parent: true}, map[string]bool{}
+	for i := range later {
+		msg := &later[i]
+		if below[msg.ID] = below[msg.Parent]; !below[msg.ID] {
+			return len(questions) > 0, nil
+		}
+		if modelapi.RoleFor(msg.Role) == modelapi.User {
+			questions[msg.ID] = true
+		} else if rec, _ := recordOf(msg); rec.Response["previous_response_id"] != nil {
+			maps.DeleteFunc(questions, func(id string, _ bool) bool { return slices.Contains(rec.Input, id) })
+		}
+	}
+	return len(questions) > 0 || more != "", nil
 }
 
 // begin stores what must be there before the model is called.

@@ -29,7 +29,7 @@ type turn struct {
 	away    bool // a part of the history cannot be fetched
 
 	input    []session.Draft // what is to be stored of the input; nil once it is
-	unproven []session.Draft // resent items that are neither stored nor to be stored
+	unproven []string        // resent items that are neither stored nor to be stored
 	attempt  *attempt        // if it is set, the request is a retry and the rest does not count
 
 	exists  bool          // the session is open
@@ -73,7 +73,11 @@ func (e *Endpoint) newTurn(c *Call, f fields, mayContinue bool) (_ *turn, err er
 		return nil, invalid("input", "a string or at least one item")
 	}
 	t.at, t.cmd = ref{session: c.Session, message: responsePrefix + t.key}, c.command(c.Session, nil)
-	t.view.unsaved = append(t.view.unsaved, input...)
+	for i := range input { // a customer must not put words into the place of a redacted answer
+		if !slices.Contains(t.unproven, input[i].ID) || c.may(new(c.command(c.Session, session.Append{Messages: input[i : i+1]}))) {
+			t.view.unsaved = append(t.view.unsaved, input[i])
+		}
+	}
 	for i := range t.input {
 		t.rec.Input = append(t.rec.Input, t.input[i].ID)
 	}
@@ -150,7 +154,7 @@ func (t *turn) actions(input []session.Draft) []service.Action {
 		return actions
 	}
 	add := t.cmd
-	said := slices.Concat(t.input, t.unproven)
+	said := slices.Clip(t.input)
 	if tools, _ := modelapi.Elements(t.request["tools"]); len(tools) > 0 ||
 		cmp.Or(fieldsOf(fieldsOf(t.request["text"])["format"]).text("type"), "text") != "text" ||
 		len(input) > 0 && input[len(input)-1].Role == modelapi.Assistant { // some servers continue such a message

@@ -101,6 +101,10 @@ func TestSideQuestionHidesNoTurn(t *testing.T) {
 	f.ask("which", in).is(200, `said: "cake", "no nuts", "which".`)
 	f.ask("shorter", object{"previous_response_id": title}).is(200, `said: "cake", "title", "shorter".`)
 	f.get("sessions/"+id+"/messages?view=model").is(200, "no nuts", "which", "!title")
+	last := object{"previous_response_id": f.ask("that", in).id()}
+	f.ask("Paris", last).is(200)
+	f.ask("Rome", last).is(200)
+	f.ask("go", in).is(200, `"that", "Rome", "go".`)
 }
 
 func TestStoppedTurnNeverLandsBehindALaterOne(t *testing.T) {
@@ -124,7 +128,9 @@ func TestFallbackKeepsTheLeadingAndTheCurrentInstructions(t *testing.T) {
 	for i := range 20 {
 		input = append(input, says("user", fmt.Sprint("q", i)), says("assistant", "a"), says("developer", fmt.Sprint("note", i, ".")))
 	}
-	f.ask(append(input, says("user", "now")), object{"truncation": "auto"}).is(200, rules, "note19.", "note18.", `"q19", "now"`, "!note0.", `!"q0"`).ignored("history")
+	f.ask(append(input, says("user", "now")), object{"truncation": "auto"}).is(200, rules, "note19.", `"now"`, "!note0.", `!"q0"`).ignored("history")
+	input[0] = says("system", "rules")
+	f.ask(append(input, says("user", "now")), object{"truncation": "auto"}).is(200, "rules", "note18.", `"q19", "now"`, "!note0.")
 }
 
 func TestPromptIsStoredOnceAndHiddenFromCustomers(t *testing.T) {
@@ -165,4 +171,27 @@ func TestCustomerAsksAndCannotForge(t *testing.T) {
 		f.ask("two", forged, ann...).is(403, "role_not_allowed")
 	}
 	f.holds(id, 3)
+}
+
+func TestGreetingCarriesNobodysLabel(t *testing.T) {
+	f := newFixture(t)
+	greeting := f.ask("greet", nil).said()
+	f.do("POST", "/conversations", object{"items": greeting, "metadata": object{"user": "ann"}}).is(200)
+	f.do("POST", "/conversations", object{"items": greeting}).is(200, "!ann")
+	f.chains("?label=user=ann", 0)
+}
+
+func TestOtherLabelsKeepChatsOfOneUserApart(t *testing.T) {
+	f := newFixture(t)
+	of := func(customer string) object { return object{"user": "app", "metadata": object{"customer": customer}} }
+	f.ask([]object{says("user", "hi"), withoutIDs(f.ask("hi", of("e")).said())[0], says("user", "on")}, of("f")).is(200)
+	f.chains("?label=customer=f", 1)
+}
+
+func TestRepeatedQuestionBehindAnExampleIsNew(t *testing.T) {
+	f := newFixture(t)
+	for _, text := range []string{"yes", "no", "yes"} {
+		f.chat([]object{says("user", "example"), says("assistant", "reply"), says("user", text)}, nil, "Causeway-Session", "s").is(200)
+	}
+	f.holds("s", 11)
 }

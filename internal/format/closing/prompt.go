@@ -11,7 +11,7 @@ import (
 const Member = "openai_response"
 
 // Prompt returns the fields of a response in which the application instructs the model.
-func Prompt() []string { return []string{"instructions", "tools", "text"} }
+func Prompt() []string { return []string{"instructions", "tools", "tool_choice", "text"} }
 
 // WithoutPrompt returns the metadata of a message without the fields of [Prompt]. found reports whether it had any.
 func WithoutPrompt(id string, metadata json.RawMessage) (_ json.RawMessage, found bool) {

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/responses"
@@ -155,12 +156,16 @@ func (c *candidate) body(r *Request, tokens int) (body []byte, err error) {
 
 // refusesProbeToo reports whether a refusal has nothing to do with the request. Some servers say so that their credit is used up.
 func (p *Pool) refusesProbeToo(ctx context.Context, s *server, e *RefusedError) bool {
-	if e.Filtered() || e.Overflow() || e.Param != "" {
+	last := s.disproved.Load()
+	if e.Filtered() || e.Overflow() || e.Param != "" || last != nil && time.Since(*last) < maxRetryPause {
 		return false
 	}
 	same, refused := errors.AsType[*RefusedError](p.probe(ctx, s))
-	s.refusesAll.Store(refused && *same == *e)
-	return refused && *same == *e
+	all := refused && *same == *e
+	if s.refusesAll.Store(all); !all {
+		s.disproved.Store(new(time.Now())) // a client with bad requests must not cause a probe for each
+	}
+	return all
 }
 
 // countUnfit notes which of the later servers could not have answered, so that the status shows it before an outage.

@@ -32,6 +32,7 @@ type server struct {
 	calls      atomic.Int32              // in progress
 	talks      atomic.Bool               // it has answered a question, so its model is not one for embeddings
 	refusesAll atomic.Bool               // it has refused a turn and a probe in the same words
+	disproved  atomic.Pointer[time.Time] // when a probe last showed that it does not
 
 	state        service.ModelServer   // guarded by Pool.mu, like what follows
 	refused      map[settings][]string // the fields that it has refused in requests with some settings
