@@ -42,7 +42,8 @@ func calls(t *testing.T) string {
 func TestExamples(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	wrong := []string{"malformed_json", "unknown_field", "invalid_body", "bad_query", "bad_name", "bad_version", "bad_header", "batch_too_large"}
+	wrong := []string{"malformed_json", "unknown_field", "invalid_body", "bad_query", "bad_name", "bad_version", "bad_header", "batch_too_large",
+		"invalid_value", "unsupported_parameter"}
 	for _, c := range httpapi.Calls() {
 		if c.Members != "" && c.Body == "" {
 			t.Errorf("%s %s has no example of its body", c.Method, c.Path)
@@ -52,9 +53,12 @@ func TestExamples(t *testing.T) {
 			continue // these go on; this service has no files
 		}
 		w := f.do(request(c.Method, strings.ReplaceAll(c.Example, "30s", "0s"), c.Body))
-		var p struct{ Code, Detail string }
-		if w.Code >= 400 && json.Unmarshal(w.Body.Bytes(), &p) != nil || slices.Contains(wrong, p.Code) {
-			t.Errorf("%s %s %s: %d %s %s", c.Method, c.Example, c.Body, w.Code, p.Code, p.Detail)
+		var p struct {
+			Code  string
+			Error struct{ Code string } // in OpenAI's form
+		}
+		if w.Code >= 400 && json.Unmarshal(w.Body.Bytes(), &p) != nil || slices.Contains(wrong, p.Code+p.Error.Code) {
+			t.Errorf("%s %s %s: %d %s", c.Method, c.Example, c.Body, w.Code, w.Body)
 		}
 		if w.Header().Get("Causeway-Ignored") != "" {
 			t.Errorf("%s %s has parameters that are ignored", c.Method, c.Example)

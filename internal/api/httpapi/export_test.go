@@ -44,7 +44,7 @@ func membersOf(v any) string {
 
 // Calls gives the calls in the order of the page for people.
 func Calls() (list []Call) {
-	routes := (&api{}).routes()
+	routes := append((&api{}).routes(), openaiCalls()...)
 	titles, calls := route.BySection(routes)
 	for _, title := range titles {
 		for _, rt := range calls[title] {

@@ -32,6 +32,9 @@ func described(t *testing.T, f *fixture) map[string][]string {
 	}
 	calls := map[string][]string{}
 	for path, item := range doc.Paths {
+		if strings.Contains(path, "/openai/") {
+			continue // the OpenAI endpoint has its own rules for parameters
+		}
 		for method, op := range item {
 			call := strings.ToUpper(method) + " " + path
 			calls[call] = nil

@@ -28,7 +28,7 @@ func (a *api) mount() {
 	a.describe = sync.OnceValue(func() route.Description {
 		names := maps.Clone(schemaNames)
 		maps.Copy(names, admin.SchemaNames)
-		return route.Describe(routes, names, describeView)
+		return route.Describe(slices.Concat(routes, openaiCalls()), names, describeView)
 	})
 	for _, rt := range routes {
 		if rt.Scope == 0 {

@@ -52,12 +52,20 @@ make-token {"subject": "ann", "scope": "write:store-42", "say": "user", "for": "
 exchange-token {"for": "720h"}
 revoke-tokens ?subject=ann
 confirm-backup ?backup_at=2026-01-31T02:00:00Z
+openai-create-conversation {"metadata": {"user": "ann"}}
+openai-update-conversation {"metadata": {"shop": "42"}}
+openai-list-items ?order=asc&limit=10
+openai-create-items {"items": [{"role": "user", "content": "Is my parcel here?"}]}
+openai-create-response {"model": "assistant", "conversation": "hello", "input": "Is my parcel here?"}
+openai-compact-response {"model": "assistant", "input": [{"role": "user", "content": "Is my parcel here?"}]}
+openai-create-chat-completion {"model": "assistant", "messages": [{"role": "user", "content": "Is my parcel here?"}]}
+openai-create-embeddings {"model": "embedder", "input": "parcel"}
 `
 
 // ExampleOf returns the address of a call, with names in it, and a body.
 func ExampleOf(rt *Route) (path, body string) {
 	path = strings.NewReplacer("{space}", "default", "{session}", "hello", "{id}", "m-1", "{call}", "c-1", "{file}", "sha256-…", "{upload}", "u-1", "{rollout}", "prompt",
-		"{erasure}", "edge-1~k3x9a0qz.17").
+		"{erasure}", "edge-1~k3x9a0qz.17", "{conversation}", "hello", "{item}", "msg_1", "{response}", "resp_1").
 		Replace(rt.Path)
 	name := "notes"
 	if strings.HasPrefix(path, "/v1/cluster") {

@@ -129,6 +129,9 @@ func Describe(routes []Route, schemaNames map[reflect.Type]string, amend func(hu
 }
 
 func operation(registry huma.Registry, rt *Route, failure *huma.Response) *huma.Operation {
+	if strings.HasPrefix(rt.Path, OpenAIPrefix) {
+		return openaiOperation(registry, rt)
+	}
 	op := &huma.Operation{
 		OperationID: rt.Name, Method: rt.Method, Path: rt.Path, Summary: rt.Summary,
 		Responses: map[string]*huma.Response{},

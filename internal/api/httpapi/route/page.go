@@ -51,7 +51,7 @@ var sections = [...]struct{ title, prefix string }{
 	{"Messages and context", SessionPath + "/context"}, {"Shared texts", SessionPath + "/texts"}, {"Tool calls", SessionPath + "/tools"},
 	{"Files", SessionPath + "/files"}, {"Files", SessionPath + "/uploads"}, {"Live", SessionPath + "/events"}, {"Live", SessionPath + "/changes"},
 	{"Live", SessionPath + "/signals"}, {"Live", SpacePath + "/events"}, {"Live", SpacePath + "/changes"}, {"Live", "/v1/stream"},
-	{"Cluster", "/v1/cluster"}, {"Tokens", "/v1/tokens"}, {"Tokens", IdentityPath},
+	{"Cluster", "/v1/cluster"}, {"Tokens", "/v1/tokens"}, {"Tokens", IdentityPath}, {"OpenAI endpoint", OpenAIPrefix},
 }
 
 func sectionOf(rt *Route) (title string) {

@@ -33,7 +33,8 @@ type Route struct {
 	Method, Path           string
 	Name                   string // operation id
 	Summary                string
-	Query                  []string // of queryParams
+	Query                  []string // of queryParams, or of openaiParams
+	Headers                []string // of openaiParams
 	Body                   any      // a value of the type of the request body; nil for none
 	Answer                 any      // a value of the type of the good answer; nil for none
 	BatchBody, BatchAnswer any      // the same for a call that also takes a batch
