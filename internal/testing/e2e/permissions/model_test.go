@@ -49,6 +49,7 @@ const (
 	report     act = "report on a rollout"
 	publish    act = "publish"
 	askModel   act = "call the model of that name"
+	enter      act = "use the space as one of its writers"
 )
 
 // effect is something that a request reads or changes. An empty name stands for the whole space.
@@ -106,6 +107,8 @@ func (t token) allows(e effect) bool {
 		return false
 	case e.act == askModel:
 		return t.admin || matches(t.models, e.name)
+	case e.act == enter:
+		return t.admin || slices.ContainsFunc(t.grants, func(g grant) bool { return g.right >= mayWrite && matches(g.space, e.space) })
 	case e.act == report:
 		return operates(mayRead)
 	case !has(mayWrite), e.act == erase && !has(mayErase), e.removes && !has(mayErase) && !unrestricted:

@@ -36,7 +36,7 @@ var ways = []way{
 	{name: "Redis channels", requests: channelRequests, each: 1, targets: []target{prompted}},
 	{name: "MCP", requests: mcpRequests, each: 1, targets: allTargets, files: true},
 	// A request for a missing session would wait for it.
-	{name: "OpenAI", requests: openaiRequests, each: 3, targets: []target{prompted, plain, corrected, feed, rollout, erased, earlier}},
+	{name: "OpenAI", requests: openaiRequests, each: 5, targets: []target{prompted, plain, corrected, feed, rollout, erased, earlier}},
 	{name: "files", requests: fileRequests, each: 2, targets: allTargets, files: true},
 }
 
@@ -137,7 +137,10 @@ func (w way) run(t *rapid.T, n *node, p plan, count *tally) {
 		if changed && a.refused() && !r.steps {
 			s.fail(r, a, "the request was refused, but has changed something")
 		}
-		if blind != nil && !r.filters {
+		if changed && r.apart {
+			s.fail(r, a, "the request names no session, but has changed something")
+		}
+		if blind != nil && !r.filters && !(r.apart && a.ok && blind[i].ok) {
 			if count.compared++; a.ok != blind[i].ok || a.text != blind[i].text {
 				s.fail(r, a, "the answer differs from that for a missing session, which was %s", blind[i].text)
 			}
@@ -179,7 +182,12 @@ func (s *scene) judgeEffects(r request, a answer, files bool) (changed, marked b
 	}
 	for _, c := range s.admin.changes() {
 		changed, marked = true, marked || strings.Contains(c.text, s.mark)
-		must(s.effectOf(c, r.route), c.text)
+		e := s.effectOf(c, r.route)
+		if r.answers && e.role == "assistant" && !strings.Contains(c.text, `"text":"`+s.mark+`"`) { // not the client's own message
+			must(effect{act: askModel, name: modelName}, c.text)
+			e.role = ""
+		}
+		must(e, c.text)
 	}
 	if changed && s.target != rollout && s.target != updates {
 		for _, e := range s.losses(s.view()) {
@@ -188,7 +196,7 @@ func (s *scene) judgeEffects(r request, a answer, files bool) (changed, marked b
 	}
 	if marked && s.heard == nil {
 		for _, role := range s.shownToRedis() {
-			if !s.token.says(role) {
+			if answered := r.answers && role == "assistant"; !answered && !s.token.says(role) { // its change was judged above
 				s.fail(r, a, "Redis clients are shown the message with the role %s", role)
 			}
 		}

@@ -18,6 +18,8 @@ type request struct {
 
 	shows   bool // a success shows the secret of the session
 	writes  bool // a success stores the mark
+	answers bool // a success stores a model's answer, for which the token need not say assistant
+	apart   bool // it names no session: it must change nothing, and its answer has new ids each time
 	filters bool // without the right it may succeed, and show nothing
 	opens   bool // it can succeed only if the session is missing
 	mayFail bool // it may fail for other reasons than a missing right
