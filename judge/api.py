@@ -11,6 +11,7 @@ from judge.history import NO_ANSWER, UNSENT, Event
 
 Json = dict[str, Any]
 BROKEN = (OSError, http.client.HTTPException)  # what a connection raises
+OPENAI = "/openai/"  # follows the space in the addresses of the OpenAI endpoint
 
 
 @dataclass
@@ -54,7 +55,7 @@ def flaw(method: str, url: str, answer: Answer) -> str:
         whole = answer.headers.get("content-type", "").startswith("text/event-stream")
     elif "/files/" in address or address == "/v1/backup":
         whole = bool(answer.raw)
-    elif method == "GET" or address.endswith("/files"):
+    elif method == "GET" or address.endswith("/files") or OPENAI in address:
         whole = bool(answer.json)
     elif address.endswith("/claim") and answer.status == 200:  # tells of an earlier claim, and writes nothing
         whole = "status" in answer.json

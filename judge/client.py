@@ -5,7 +5,7 @@ import random
 import time
 from dataclasses import dataclass, field, replace
 
-from judge.api import Answer, Caller, Json, path
+from judge.api import OPENAI, Answer, Caller, Json, path
 from judge.cluster import Node
 from judge.content import ACTOR
 from judge.history import UNSENT, Event, now
@@ -20,13 +20,18 @@ class Request:
     session: str
     value: str = ""
     method: str = "GET"
-    rest: str = ""  # of the address, behind the session
+    rest: str = ""  # of the address, behind the session; behind the space if it begins with OPENAI
     body: Json | bytes | None = None
     headers: dict[str, str] = field(default_factory=dict)
     info: Json = field(default_factory=dict)  # what the checks need to know of the request
 
+    @property
+    def at_endpoint(self) -> bool:
+        """The OpenAI endpoint takes neither a version nor a level of durability."""
+        return self.rest.startswith(OPENAI)
+
     def url(self) -> str:
-        address = path(self.session)
+        address = path(self.session.split("/")[0] if self.at_endpoint else self.session)
         return address.rpartition("/")[0] if self.kind == "open" else address + self.rest
 
     def repeated(self) -> "Request":
@@ -84,7 +89,8 @@ class Client:
         answer = self.caller.ask(node, request.method, request.url(), request.body, headers)
         event.end = now()
         event.status = answer.status
-        event.code = answer.json.get("code", "")
+        refusal = answer.json.get("error") or answer.json
+        event.code = refusal.get("code", "")
         event.level = answer.json.get("durability", "")
         event.behind = "causeway-behind" in answer.headers
         event.replayed = "causeway-replayed" in answer.headers
@@ -92,14 +98,14 @@ class Client:
         if headers.get("Causeway-Durability") == "remote":
             event.info["short_of_remote"] = answer.json.get("fallback", "")
         if answer.status >= 400:
-            event.info["detail"] = answer.json.get("detail")
+            event.info["detail"] = refusal.get("detail") or refusal.get("message")
         self.world.history.append(event)
         return event, answer
 
     def call(self, request: Request) -> tuple[Event, Answer]:
         """Sends a request once to the client's node, with the client's version."""
         view = self.view(request.session)
-        event, answer = self.send(request, self.node, view.version)
+        event, answer = self.send(request, self.node, "" if request.at_endpoint else view.version)
         if event.behind or event.unknown or event.status == UNSENT:
             del self.views[request.session]
         elif event.fresh and request.method != "GET":
@@ -108,10 +114,9 @@ class Client:
 
     def sign(self, request: Request, keyed: bool = True) -> Request:
         """Gives a write its headers. By the actor, followers tell which write a change comes from."""
-        headers = {
-            "Causeway-Durability": self.rng.choice(self.levels),
-            "Causeway-Actor": ACTOR + request.value,
-        }
+        headers = {"Causeway-Actor": ACTOR + request.value}
+        if not request.at_endpoint:
+            headers["Causeway-Durability"] = self.rng.choice(self.levels)
         if keyed:
             headers["Idempotency-Key"] = request.value
         return replace(request, headers=headers | request.headers, info=request.info | {"keyed": keyed, "named": True})

@@ -8,6 +8,7 @@ from judge.api import Json
 ACTOR = "c:"  # the actor of a write is this and its value
 LARGE = 300_000  # bytes; a node keeps a value of more than 252 KiB in a file
 LARGE_KEY = "klarge-"  # the key of a large value in a context is this and its word
+CLOSING = "+end"  # the word of the empty message that closes a turn is that of its question, and this
 PLACEHOLDER = "[causeway: this content has not arrived yet]"
 
 
@@ -32,7 +33,11 @@ def word(message: Json) -> str:
     content = message.get("content")
     if is_missing(message, content):
         return str(message["actor"]).removeprefix(ACTOR)
-    return str(content[0]["file"]["filename"]) if isinstance(content, list) else unpadded(str(content))
+    if message.get("id", "").startswith("resp_cw"):
+        return str(message["actor"]).removeprefix(ACTOR) + CLOSING
+    if isinstance(content, list):
+        return str(content[0].get("text") or content[0]["file"]["filename"])
+    return unpadded(str(content))
 
 
 @dataclass

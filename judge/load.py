@@ -39,7 +39,14 @@ OTHERS: list[tuple[Workload, float]] = [
     (workloads.again, 4),
 ]
 # Workloads that an earlier release may refuse. They are left out while a node runs the binary of --old.
-NEWER: list[tuple[Workload, float]] = [(workloads.share_document, 0.7), (customers.stay, 0.4), (customers.leave, 0.5)]
+NEWER: list[tuple[Workload, float]] = [
+    (workloads.share_document, 0.7),
+    (customers.stay, 0.4),
+    (customers.leave, 0.5),
+    (workloads.respond, 1),
+    (workloads.complete_chat, 1),
+    (retries.turn, 1),
+]
 CLAIMS, ERASURES = 5.5, 0.75  # weights too
 
 

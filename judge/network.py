@@ -46,9 +46,12 @@ class Network:
         for name in names:
             self.plug_in(name)
 
+    def gateway(self, name: str) -> str:
+        """An address of the router. No cut keeps a node from it."""
+        return self.addresses[name].removesuffix("2") + "1"
+
     def plug_in(self, name: str) -> None:
-        address = self.addresses[name]
-        gateway = address.removesuffix("2") + "1"
+        address, gateway = self.addresses[name], self.gateway(name)
         at_router = [
             f"link add {name} type veth peer name eth0 netns {self.namespaces[name]}",
             f"addr add {gateway}/24 dev {name}",

@@ -100,7 +100,11 @@ class Offline:
             event, page = self.read(session, f"/messages?limit=1000&missing=mark{after}")
             yield event
             for message in page.json.get("messages") or []:
-                if isinstance(content := message.get("content"), list) and session not in self.incomplete:
+                if (
+                    isinstance(content := message.get("content"), list)
+                    and session not in self.incomplete
+                    and "file" in content[0]
+                ):
                     yield self.read(session, f"/files/{content[0]['file']['file_id']}")[0]
             if not page.json.get("next"):
                 return

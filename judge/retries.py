@@ -33,6 +33,10 @@ def message(client: Client) -> bool:
     return twice(client, writes.append(client, client.rng.choice(ROAMING)))
 
 
+def turn(client: Client) -> bool:
+    return twice(client, writes.turn(client, chat=client.chance(0.5)))
+
+
 def counter(client: Client) -> bool:
     return twice(client, writes.add(client, client.rng.choice(ROAMING)))
 

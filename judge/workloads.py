@@ -36,6 +36,14 @@ def share_document(client: Client) -> bool:
     return say_large(client, any_session(client))
 
 
+def respond(client: Client) -> bool:
+    return client.write(writes.turn(client, chat=False))[0].ok
+
+
+def complete_chat(client: Client) -> bool:
+    return client.write(writes.turn(client, chat=True))[0].ok
+
+
 def read(client: Client, session: str) -> bool:
     """Reads the last messages. What the client says next must stand behind them."""
     listing, page = client.call(Request("read", session, rest="/messages?tail=true&limit=8&missing=mark"))

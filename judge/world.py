@@ -15,8 +15,9 @@ PROBE = "default/probe"
 ROAMING = ["default/roam-turns", "default/roam-chat", "shop/roam-turns"]
 VALUES = ["default/values", "shop/values"]
 TEXTS = "shop/texts"
+ASKED = "shop/asked"  # has the turns of the OpenAI endpoint
 
-LASTING = [*STEADY, *ROAMING, *VALUES, TEXTS, TOOLS, PROBE]
+LASTING = [*STEADY, *ROAMING, *VALUES, TEXTS, ASKED, TOOLS, PROBE]
 
 
 class World:

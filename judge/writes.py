@@ -1,10 +1,11 @@
 """The writes that workloads are made of. Each has a word of its own, by which the checks find its effect."""
 
-from judge.api import Json
+from judge.api import OPENAI, Json
 from judge.client import Client, Request
-from judge.content import LARGE, LARGE_KEY, padded, word
+from judge.content import CLOSING, LARGE, LARGE_KEY, padded, word
 from judge.history import now
-from judge.world import TEXTS
+from judge.model import ANSWER, MODEL
+from judge.world import ASKED, TEXTS
 
 BITS = 48  # additions to one counter; a JSON number holds 53 bits
 
@@ -33,6 +34,20 @@ def append_padded(client: Client, session: str, size: int = LARGE, count: int = 
     body = {"messages": [{"role": "user", "content": padded(said, size)} for said in words]}
     info = {"words": words, "after": client.view(session).seen, "large": size >= LARGE}
     return Request("append", session, words[0], "POST", "/messages", body, info=info)
+
+
+def turn(client: Client, chat: bool) -> Request:
+    """A turn by Responses or by Chat Completions. The checks take it for a batch of three messages."""
+    value, name = client.new(ASKED), ASKED.split("/")[1]
+    question = [{"role": "user", "content": value}]
+    if chat:
+        rest, headers = "chat/completions", {"Causeway-Session": name}
+        body = {"model": MODEL, "messages": question}
+    else:
+        rest, headers = "responses", {}
+        body = {"model": MODEL, "input": question, "conversation": name, "truncation": "auto"}
+    info = {"words": [value, value + ANSWER, value + CLOSING], "after": []}
+    return Request("append", ASKED, value, "POST", OPENAI + rest, body, headers, info)
 
 
 def add(client: Client, session: str) -> Request:

@@ -7,6 +7,7 @@ from judge.checks.excuses import Excuse
 from judge.checks.facts import Facts
 from judge.checks.verdict import Verdict
 from judge.history import Event, group
+from judge.world import ASKED
 
 # The kinds of writes, besides messages, that always make a change if they are acknowledged.
 CHANGING = ("add", "insert", "put", "type", "move", "label")
@@ -69,7 +70,9 @@ class Followed:
         else:
             # Server-Sent Events say only after the changes whether the node is behind, and only if it still is.
             behind = later.behind or later.info.get("streamed")
-            moved = earlier.node != later.node and behind and later.info.get("key") == facts.write_of(word)
+            # The key of a turn is not the client's, but follows from it.
+            key = earlier.info.get("key") if later.session == ASKED else facts.write_of(word)
+            moved = earlier.node != later.node and behind and key and later.info.get("key") == key
             text += f". Tries: {facts.story(word)}"
             verdict.fail_unless(moved, Excuse.MOVED_TO_NODE_BEHIND, "retry-delivered-twice", text)
 

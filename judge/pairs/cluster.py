@@ -1,17 +1,15 @@
 """Real nodes on loopback."""
 
-import http.server
-import json
 import signal
 import subprocess
-import threading
 import time
 from pathlib import Path
 from typing import Self
 
 from judge.api import Json
+from judge.model import serve
 from judge.pairs.clients import Client, PerThread
-from judge.pairs.model import Model
+from judge.pairs.model import Echo
 from judge.pairs.network import Link, Ports
 from judge.system import PATIENCE, TIED, NoVerdictError, run, until
 
@@ -60,24 +58,7 @@ class Cluster:
         self.links: dict[str, Link] = {}
         self.core = Node(self, "core", "core-1")
         self.sites = {"C": self.core}
-        self.model = http.server.ThreadingHTTPServer(("127.0.0.1", self.ports.take()), Model)
-        threading.Thread(target=self.model.serve_forever, daemon=True).start()
-        with open(folder + "/models.yaml", "w") as f:
-            json.dump(
-                {
-                    "models": {
-                        "echo": [
-                            {
-                                "url": f"http://127.0.0.1:{self.model.server_port}/v1",
-                                "api": "chat",
-                                "model": "echo",
-                                "spaces": ["*"],
-                            }
-                        ]
-                    }
-                },
-                f,
-            )
+        self.model = serve(Echo, ("127.0.0.1", self.ports.take()), Path(folder, "models.yaml"))
 
     def start(self, legacy: bool) -> None:
         self.run("cluster", "found", "acme", "--data", self.core.data, "--name", "core-1")

@@ -85,12 +85,17 @@ def branch(t: Step) -> None:
 @op("respond", 3)
 def respond(t: Step) -> None:
     t.writes("message", part="b")
-    t.http("POST", SPACE + "/openai/responses", {"model": "echo", "conversation": t.name, "input": t.writes("message")})
+    question = t.writes("message")
+    if t.rng.random() < 0.6:
+        t.http("POST", SPACE + "/openai/responses", {"model": "echo", "conversation": t.name, "input": question})
+    else:
+        body = {"model": "echo", "messages": [{"role": "user", "content": question}]}
+        t.http("POST", SPACE + "/openai/chat/completions", body, {"Causeway-Session": t.name})
 
 
 @op("respond")
 def response_delete(t: Step) -> None:
-    first = t.pick([e for e in t.script.done if e.op == "respond" and t.saw(e)])
+    first = t.pick([e for e in t.script.done if e.op == "respond" and "output" in e.answer and t.saw(e)])
     for mark in first.wrote:
         t.removes("redact", "message", mark)
     t.send("http", "DELETE", f"{SPACE}/openai/responses/{first.answer['id']}")

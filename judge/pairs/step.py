@@ -87,9 +87,10 @@ class Step:
         self.status, self.answer = getattr(self.node, request[0])(*request[1:])
         return self.answer
 
-    def http(self, method: str, path: str, body: Json | None = None) -> None:
+    def http(self, method: str, path: str, body: Json | None = None, headers: Json | None = None) -> None:
         keyed = self.rng.random() < 0.8
-        self.send("http", method, path, body, {"Idempotency-Key": self.key} if keyed else {}, keyed=keyed)
+        key = {"Idempotency-Key": self.key} if keyed else {}
+        self.send("http", method, path, body, key | (headers or {}), keyed=keyed)
 
     def redis(self, *commands: Command) -> Any:
         return self.send("redis", *commands)
