@@ -66,6 +66,29 @@ def test_a_graph_and_the_endpoint_take_turns(client: OpenAI, conversation: str, 
     assert kinds(client, conversation) == TOOL_TURN * 4 + TURN
 
 
+def test_a_graph_and_chat_completions_take_turns(client: OpenAI, conversation: str, graph: Any) -> None:
+    def ask(messages: list[Any], **more: Any) -> Any:
+        headers = {"Causeway-Session": conversation}
+        answer = client.chat.completions.create(model="chat", messages=messages, extra_headers=headers, **more)
+        return answer.choices[0].message
+
+    question = {"role": "user", "content": "one"}
+    call = ask([question], tools=[{"type": "function", "function": {"name": "stock"}}])
+    ask([question, call, {"role": "tool", "tool_call_id": call.tool_calls[0].id, "content": "seven"}])
+    messages = graph.invoke({"messages": ["two"]}, thread(conversation))["messages"]
+    assert [one.type for one in messages] == ["human", "ai", "tool", "ai"] * 2
+    ask(convert_to_openai_messages([*messages, "three"]))
+    assert kinds(client, conversation) == TOOL_TURN * 2 + TURN
+
+
+def test_a_graph_gets_no_side_question(client: OpenAI, conversation: str, graph: Any) -> None:
+    first = client.responses.create(model="chat", conversation=conversation, input="one")
+    client.responses.create(model="chat", conversation=conversation, input="two")
+    client.responses.create(model="chat", previous_response_id=first.id, input="A title?")
+    messages = graph.invoke({"messages": ["three"]}, thread(conversation))["messages"]
+    assert [one.text for one in messages if one.type == "human"] == ["one", "two", "three"]
+
+
 def test_all_kinds_of_items(client: OpenAI, graph: Any) -> None:
     conversation = client.conversations.create(items=ITEMS).id
     before = items(client, conversation)

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { isClosing } from "../questions.js";
 import { Lacking } from "./archive.js";
-import { asChat, isCall, isReasoning } from "./items.js";
+import { asChat, isCall, isOpaque, isSideQuestion } from "./items.js";
 import { CLASSES, SEVERAL, STATISTICS, callsOf, equal, extrasOf, fieldsOf, fromStored } from "./messages.js";
 
 /** @typedef {import("./messages.js").Stored} Stored */
@@ -29,7 +29,7 @@ export class Line {
   constructor(stored) { this.stored = stored; }
 
   get shown() {
-    const hidden = this.joined || this.stored.redacted || isClosing(this.stored) || isReasoning(this.stored);
+    const hidden = this.joined || this.stored.redacted || isClosing(this.stored) || isOpaque(this.stored) || isSideQuestion(this.stored);
     return !hidden && Object.hasOwn(CLASSES, this.stored.role);
   }
 
@@ -91,8 +91,8 @@ export class Conversation {
    */
   #join(line) {
     const { stored } = line;
-    if (stored.role !== "assistant" || isClosing(stored)) return;
-    const follows = isCall(stored) || isReasoning(stored) || stored.redacted, first = follows && this.#answers.get(stored.parent) || line;
+    if (stored.role !== "assistant" || isClosing(stored) || isSideQuestion(stored)) return;
+    const follows = isCall(stored) || isOpaque(stored) || stored.redacted, first = follows && this.#answers.get(stored.parent) || line;
     line.joined = first !== line;
     line.setCalls([]);
     if (line.joined) this.#answers.delete(stored.parent);

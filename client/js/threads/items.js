@@ -18,10 +18,19 @@ export const isCall = ({ type, role, call_id: id, edited_at: edited }) => CALLS.
 export const isOutput = ({ type, role, call_id: id }) => OUTPUTS.includes(type) && role === "tool" && typeof id === "string";
 
 /**
- * Only the model server that wrote reasoning can read it, so a state does not have it.
+ * Whether this is reasoning, or a call of a tool that the API defines. Chat Completions has no form for those.
  * @param {Stored} stored
  */
-export const isReasoning = ({ type, role }) => type === "reasoning" && role === "assistant";
+export function isOpaque({ type, role, content, call_id: id }) {
+  const builtIn = typeof type === "string" && type.endsWith("_call") && !CALLS.includes(type) && id !== undefined && !content;
+  return (type === "reasoning" || builtIn) && role === "assistant";
+}
+
+/**
+ * Whether the endpoint keeps this message from later turns, as it does with a job's request for a title.
+ * @param {Stored} stored
+ */
+export const isSideQuestion = ({ metadata }) => metadata?.via === "openai" && metadata.aside === true;
 
 /**
  * What a copy of an item needs beside the fields of a message; nothing for other messages.
@@ -30,7 +39,7 @@ export const isReasoning = ({ type, role }) => type === "reasoning" && role === 
 export function itemMembers(stored) {
   const members = () => Object.fromEntries(MEMBERS.map((key) => [key, stored[key]]));
   if (isOutput(stored)) return { ...members(), output: stored.content ?? stored.output };
-  if (isCall(stored) || isReasoning(stored)) return members();
+  if (isCall(stored) || stored.type === "reasoning") return members();
   return stored.type === "message" ? { type: "message" } : undefined;
 }
 

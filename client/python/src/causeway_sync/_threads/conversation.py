@@ -9,7 +9,7 @@ from langchain_core.messages import BaseMessage
 
 from .._questions import is_closing
 from .archive import Lacking
-from .items import as_chat, is_call, is_reasoning
+from .items import as_chat, is_call, is_opaque, is_side_question
 from .messages import CLASSES, SEVERAL, STATISTICS, Stored, calls_of, equal, extras_of, from_stored
 
 
@@ -30,8 +30,8 @@ class Line:
 
     @property
     def shown(self) -> bool:
-        hidden = self.joined or self.stored.get("redacted") or is_closing(self.stored) or is_reasoning(self.stored)
-        return not hidden and self.stored["role"] in CLASSES
+        hidden = self.joined or self.stored.get("redacted") or is_closing(self.stored) or is_opaque(self.stored)
+        return not hidden and not is_side_question(self.stored) and self.stored["role"] in CLASSES
 
     def set_calls(self, calls: list[Stored]) -> None:
         self.calls, self._object = calls, None
@@ -84,9 +84,9 @@ class Conversation:
     def _join(self, line: Line) -> None:
         """Makes one message of an answer's text and the calls that follow it, which are separate items."""
         stored = line.stored
-        if stored["role"] != "assistant" or is_closing(stored):
+        if stored["role"] != "assistant" or is_closing(stored) or is_side_question(stored):
             return
-        follows = is_call(stored) or is_reasoning(stored) or stored.get("redacted")
+        follows = is_call(stored) or is_opaque(stored) or stored.get("redacted")
         first = self._answers.pop(stored.get("parent", ""), None) if follows else None
         line.joined = first is not None
         line.set_calls([])

@@ -22,14 +22,22 @@ def is_output(stored: Stored) -> bool:
     return stored.get("type") in OUTPUTS and stored["role"] == "tool" and isinstance(stored.get("call_id"), str)
 
 
-def is_reasoning(stored: Stored) -> bool:
-    """Only the model server that wrote reasoning can read it, so a state does not have it."""
-    return stored.get("type") == "reasoning" and stored["role"] == "assistant"
+def is_opaque(stored: Stored) -> bool:
+    """Whether this is reasoning, or a call of a tool that the API defines. Chat Completions has no form for those."""
+    kind = str(stored.get("type"))
+    built_in = kind.endswith("_call") and kind not in CALLS and "call_id" in stored and not stored.get("content")
+    return (kind == "reasoning" or built_in) and stored["role"] == "assistant"
+
+
+def is_side_question(stored: Stored) -> bool:
+    """Whether the endpoint keeps this message from later turns, as it does with a job's request for a title."""
+    metadata = stored.get("metadata")
+    return isinstance(metadata, dict) and metadata.get("via") == "openai" and metadata.get("aside") is True
 
 
 def item_members(stored: Stored) -> Stored:
     """What a copy of an item needs beside the fields of a message. Empty for other messages."""
-    if is_call(stored) or is_output(stored) or is_reasoning(stored):
+    if is_call(stored) or is_output(stored) or stored.get("type") == "reasoning":
         members = {key: stored[key] for key in MEMBERS if key in stored}
         return {**members, "output": _output(stored)} if is_output(stored) else members
     return {"type": "message"} if stored.get("type") == "message" else {}
