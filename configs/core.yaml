@@ -148,6 +148,10 @@ hosts: []
 tls:
   certificate: ""
   key: ""
+  # A name for the site's browsers, such as shop.local, and a directory for its certificates. The
+  # name gets a root of its own, which can vouch for no other site. See docs/secure/tablet.md.
+  local_name: ""
+  local_dir: ""
 
 # Who needs a token once the cluster was founded: beyond (clients of other machines, and those
 # that come through a proxy) or always. See docs/secure/tokens.md.

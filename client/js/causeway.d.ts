@@ -242,10 +242,23 @@ export class Unavailable extends Error {
   problem?: Problem;
 }
 
+/** Why writes wait. The client keeps them, and goes on trying. */
+export interface Blocked {
+  /**
+   * "unreachable": no node answers. "token": the token function failed, or the node refuses its token.
+   * "node": a node cannot take the write now, and error is a Problem.
+   */
+  reason: "unreachable" | "token" | "node";
+  /** For people, in English. */
+  message: string;
+  /** What the attempt at the last node ended with. */
+  error: Error;
+}
+
 /**
  * Uses one of several nodes, and the next when that fails.
  *
- * Event "change": node, connected or waiting are others now. Event "refused", a CustomEvent with { write, problem } as
+ * Event "change": node, connected, waiting or blocked has changed. Event "refused", a CustomEvent with { write, problem } as
  * its detail: a write that waited was refused and is gone. Event "held", with the same detail: the first write
  * goes on waiting, because its space is placed in other regions than those of the nodes.
  */
@@ -261,6 +274,8 @@ export class Client extends EventTarget {
   readonly connected: boolean;
   /** Writes that no node has acknowledged yet, the oldest first. */
   readonly waiting: Write[];
+  /** Why the oldest waiting write did not get through at its last attempt; undefined if no attempt of it has failed. */
+  readonly blocked: Blocked | undefined;
   /** With open, a session that a node does not have is opened there by the first write to it. */
   session(id: string, options?: { space?: string; open?: Opening }): Session;
   /** Follows a session, or a whole space. */

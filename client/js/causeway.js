@@ -65,6 +65,8 @@ export class Client extends EventTarget {
   #queue;
   #answers = new Map(); // by write: who waits for the answer
   #sending = false;
+  #blocked;
+  #tokenErrors = new WeakSet(); // what the token function has thrown
   #resting = new Set(); // functions that end a pause
   #closed = new AbortController();
   /** @type {any} */ #token;
@@ -96,6 +98,9 @@ export class Client extends EventTarget {
   get waiting() {
     return this.#queue.writes.map((write) => ({ ...write, body: write.body && JSON.parse(write.body) }));
   }
+
+  /** Why the oldest waiting write did not get through at its last attempt. */
+  get blocked() { return this.#blocked; }
 
   session(id, { space = this.space, open = undefined } = {}) { return new Session(this, space, id, open); }
 
@@ -166,14 +171,26 @@ export class Client extends EventTarget {
           write.nodes = this.#nodes; // those that it was made for have sent it away, and this client may have more
           this.dispatchEvent(new CustomEvent("held", { detail: { write, problem: error } }));
         }
-        if (held || error instanceof Unavailable) await this.#rest(tries++, error.after);
-        else if (!this.#closed.signal.aborted) this.#settle(write, "reject", error);
+        if (held || error instanceof Unavailable) {
+          this.#blocked = this.#explain(held ? error : error.cause);
+          this.#tell();
+          await this.#rest(tries++, error.after);
+        } else if (!this.#closed.signal.aborted) this.#settle(write, "reject", error);
       }
     }
     this.#sending = false;
   }
 
+  #explain(error) {
+    if (this.#tokenErrors.has(error) || error.code === "token_invalid" || error instanceof Problem && error.status === 401) {
+      return { reason: "token", message: `no valid token: ${error.message}`, error };
+    }
+    if (error instanceof Problem) return { reason: "node", message: error.message, error };
+    return { reason: "unreachable", message: `cannot reach ${this.#nodes.join(" or ")}: ${networkFault(error)}`, error };
+  }
+
   #settle(write, how, result) {
+    this.#blocked = undefined;
     this.#queue.remove(write);
     this.#answers.get(write)?.[how](result);
     this.#answers.delete(write);
@@ -216,9 +233,19 @@ export class Client extends EventTarget {
     return !!code && status < 500 && status !== 429 && !LOCAL.includes(code) && !(status === 401 && this.#token);
   }
 
+  async #readToken() {
+    try {
+      return String(await (typeof this.#token === "function" ? this.#token() : this.#token) || "").trim();
+    } catch (thrown) {
+      const error = thrown instanceof Object ? thrown : new Error(thrown);
+      this.#tokenErrors.add(error);
+      throw error;
+    }
+  }
+
   /** What shows a node who asks. One of another cluster than the token's gets neither that nor a write. */
   async #pass(node, signal) {
-    const token = String(await (typeof this.#token === "function" ? this.#token() : this.#token) || "").trim();
+    const token = await this.#readToken();
     if (!token) return "";
     const clusters = clustersOf(token);
     if (!clusters.includes(this.#clusters.get(node))) {
@@ -400,7 +427,7 @@ export class Client extends EventTarget {
   #told = "";
   #tell() {
     const writes = this.#queue.writes; // changes come and go at its ends
-    const state = [this.connected && this.node, writes.length, writes[0]?.key].join();
+    const state = [this.connected && this.node, writes.length, writes[0]?.key, this.#blocked?.message].join();
     if (state === this.#told) return;
     this.#told = state;
     this.dispatchEvent(new Event("change"));
@@ -783,6 +810,14 @@ export function applyEdits(text, edits) {
     points = [...points.slice(0, pos), ...ins, ...points.slice(pos + del)];
   }
   return points.join("");
+}
+
+/** Says why a request got no answer of a node. Node gives a cause; browsers hide it from the page. */
+function networkFault({ name, message, cause }) {
+  if (name === "TimeoutError") return "no answer in time";
+  if (name === "SyntaxError") return "something answers that is not a node";
+  if (name !== "TypeError") return message;
+  return cause?.message || cause?.code || "the node or the network is down, the certificate is not trusted, or allow_origins lacks this page";
 }
 
 /** Whether something refused that stands between here and a node. */

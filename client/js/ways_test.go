@@ -44,6 +44,12 @@ func TestTokens(t *testing.T) {
 	runNode(t, "testdata/tokens.mjs", "causeway.js")
 }
 
+// TestBlocked: a client says why its writes wait.
+func TestBlocked(t *testing.T) {
+	t.Parallel()
+	runNode(t, "testdata/blocked.mjs", "causeway.js")
+}
+
 // TestViews: an append gives the model view at new and old nodes, as in the other languages.
 func TestViews(t *testing.T) {
 	t.Parallel()

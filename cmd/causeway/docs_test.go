@@ -122,6 +122,7 @@ func TestDocs(t *testing.T) {
 			case e.language == "console" && e.page == "docs/"+networkPage+".md": // TestNetworkOfDocs runs it
 			case e.language == "console" && e.page == "docs/operate/safeguards.md": // TestMistakesOfDocs runs it
 			case e.language == "console" && e.page == "docs/operate/regions.md": // TestRegionsOfDocs runs it
+			case e.file != "" && e.page == "docs/secure/tablet.md": // integrations/network runs it
 			case e.language == "console" && e.page == "docs/operate/core.md": // integrations/network runs it
 			case e.page == "docs/operate/install.md" && strings.Contains(e.text, "found acme"): // TestKubernetesOfDocs runs it
 			case e.page == "docs/operate/install.md" && strings.HasSuffix(e.notRun, "make kubernetes-test runs it"):

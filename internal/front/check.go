@@ -30,6 +30,9 @@ func CheckAccess(ctx context.Context, c AccessConfig, log *slog.Logger) error {
 		_, err := readPair(ctx, c.TLS, c.Secrets)
 		errs = append(errs, ifUsed(c, err, log))
 	}
+	if err := checkLocal(c); err != nil {
+		log.Warn("tls.local_name gets no certificate", slog.Any("error", err))
+	}
 	if c.Audit != "" {
 		if _, err := os.Stat(filepath.Dir(c.Audit)); err != nil {
 			log.Warn("audit: the node starts, but cannot write its audit log", slog.Any("error", err))

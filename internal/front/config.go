@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/causeway-sync/causeway/internal/auth/localca"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -16,15 +17,29 @@ type TLSConfig struct {
 	// its key. They are read again when a file changes; while they do not fit the old ones hold.
 	Certificate string `yaml:"certificate" arg:"FILE" help:"HTTPS certificate with its chain; issued by the cluster if not set"`
 	Key         string `yaml:"key" arg:"SECRET" help:"private key of the HTTPS certificate"`
+	// LocalName gets a certificate from an authority of the node's own, which can vouch for no other site. LocalDir
+	// holds that authority, its root for browsers, and the certificate for the server of the site's pages.
+	LocalName string `yaml:"local_name" arg:"NAME" help:"name that the site's browsers call, such as shop.local; it gets a root certificate of its own"`
+	LocalDir  string `yaml:"local_dir" arg:"DIR" help:"existing directory for the certificates of tls.local_name"`
 }
 
 // KeyRef is the reference to the key.
 func (c TLSConfig) KeyRef() secret.Ref { return secret.Ref{Key: "tls.key", From: c.Key} }
 
-// Validate reports one without the other.
+// Validate reports keys that do not fit together, and a local name that a public site could have.
 func (c TLSConfig) Validate() error {
 	if (c.Certificate == "") != (c.Key == "") {
 		return &config.FieldError{Path: "tls.key", Got: fmt.Sprintf("only one of it and tls.certificate (%q)", c.Certificate), Rule: "both, or none"}
+	}
+	switch {
+	case c.LocalName == "" && c.LocalDir == "":
+	case !localca.ValidName(c.LocalName):
+		return &config.FieldError{Path: "tls.local_name", Got: strconv.Quote(c.LocalName),
+			Rule: fmt.Sprintf("a lower-case name of at most %d characters that ends in .local, .internal or .home.arpa", localca.MaxName)}
+	case c.LocalDir == "":
+		return &config.FieldError{Path: "tls.local_dir", Got: "none", Rule: "a directory for the certificates of tls.local_name"}
+	case c.Certificate != "":
+		return &config.FieldError{Path: "tls.local_name", Got: "both it and tls.certificate", Rule: "one of them"}
 	}
 	return nil
 }

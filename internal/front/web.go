@@ -46,6 +46,7 @@ type webCertificate struct {
 	now   atomic.Pointer[tls.Certificate] // nil at an edge for which the core has not made one yet
 	read  [2]fileState                    // the files as they were read last
 
+	local     localCertificate
 	addresses *addresses
 	unfit     time.Time // since when the certificate lacks an address; zero: it does not. Owned by Run
 }
@@ -58,7 +59,14 @@ type fileState struct {
 
 func newWebCertificate(ctx context.Context, n *node.Node, c AccessConfig) (*webCertificate, error) {
 	w := &webCertificate{data: c.Data, files: c.TLS, keys: c.Secrets, own: c.Own, node: n, since: time.Now(), addresses: newAddresses(c.API)}
-	return w, w.renew(ctx)
+	w.local.name, w.local.dir = c.TLS.LocalName, c.TLS.LocalDir
+	if err := w.renew(ctx); err != nil {
+		return nil, err
+	}
+	if err := w.local.renew(w.leaf()); err != nil { // the other clients are served, and check tries again
+		n.Log().Warn("certificate of tls.local_name not renewed", slog.Any("error", err))
+	}
+	return w, nil
 }
 
 // renew reads the files, or makes a certificate if there are none.
@@ -245,9 +253,12 @@ func (w *webCertificate) check(ctx context.Context) {
 		return
 	}
 	end, lacks := have.Leaf.NotAfter, w.lacksForLong(have.Leaf)
+	localErr := w.local.renew(have.Leaf)
 	switch left := end.Sub(w.node.Wall()); {
 	case err != nil:
 		w.node.SetDegraded(webCondition, true, "the old one stays in force until %s: %v", end.Format(time.RFC3339), err)
+	case localErr != nil:
+		w.node.SetDegraded(webCondition, true, "tls.local_name: %v", localErr)
 	case lacks != "":
 		w.node.SetDegraded(webCondition, true, "it does not name the new address %s yet, so clients must call the node by its name; "+
 			"an edge gets a new certificate when it reaches the core", lacks)
@@ -306,7 +317,10 @@ func (w *webCertificate) config() *tls.Config {
 	forNodes.NextProtos = []string{"http/1.1"}
 	return &tls.Config{
 		MinVersion: tls.VersionTLS12, NextProtos: clientProtocols,
-		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+		GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+			if local := w.local.shownTo(hello); local != nil {
+				return local, nil
+			}
 			if have := w.now.Load(); have != nil {
 				return have, nil
 			}

@@ -23,7 +23,13 @@ type Page struct {
 // Open opens a page of the given size in a browser of its own. flags are those of Chromium, as --name or --name=value.
 func Open(t testing.TB, url string, width, height int, flags ...string) *Page {
 	t.Helper()
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(Path(t)))
+	return OpenWith(t, Path(t), url, width, height, flags...)
+}
+
+// OpenWith is [Open] with a program that starts Chromium, for example in another network namespace.
+func OpenWith(t testing.TB, program, url string, width, height int, flags ...string) *Page {
+	t.Helper()
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program))
 	for _, flag := range slices.Concat(commonFlags, flags) {
 		if name, value, ok := strings.Cut(strings.TrimPrefix(flag, "--"), "="); ok {
 			options = append(options, chromedp.Flag(name, value))
@@ -68,6 +74,14 @@ func (p *Page) Size(width, height int) {
 func (p *Page) Go(url string) {
 	p.t.Helper()
 	run(p, "go to "+url, chromedp.Navigate(url))
+}
+
+// Refusal is [Page.Go] for an address that the browser may refuse. It returns the browser's error, or "" if the page loads.
+func (p *Page) Refusal(url string) string {
+	if _, err := chromedp.Run(p.tab, chromedp.Navigate(url)); err != nil {
+		return err.Error()
+	}
+	return ""
 }
 
 // Eval gives the value of an expression in the page, as text; a promise is

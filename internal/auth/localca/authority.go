@@ -1,0 +1,115 @@
+package localca
+
+import (
+	"crypto"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
+	"fmt"
+	"net"
+	"regexp"
+	"slices"
+	"time"
+)
+
+// MaxName is the length of the longest name, which must fit a certificate's common name.
+const MaxName = 64
+
+var localName = regexp.MustCompile(`^([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)+(local|internal|home\.arpa)$`)
+
+// ValidName reports whether a name is in lower case, and in a domain that is reserved for private networks.
+func ValidName(name string) bool { return len(name) <= MaxName && localName.MatchString(name) }
+
+// Authority issues certificates for one name.
+type Authority struct {
+	name   string
+	issuer tls.Certificate // its chain ends with the root
+}
+
+// Create makes an authority for a valid name, and returns it as PEM for [Parse]. The text holds a private key.
+func Create(name string) ([]byte, error) {
+	id := rand.Text()[:8] // browsers confuse authorities that have the same subject
+	root, rootKey, err := sign(constrained(name, "causeway root "+id, 1), nil, nil)
+	if err != nil {
+		return nil, err
+	}
+	issuer, key, err := sign(constrained(name, "causeway issuer "+id, 0), root, rootKey)
+	if err != nil {
+		return nil, err
+	}
+	return encode(key, issuer, root)
+}
+
+// Parse reads what [Create] made for the same name.
+func Parse(name string, text []byte) (*Authority, error) {
+	issuer, err := tls.X509KeyPair(text, text)
+	if err != nil {
+		return nil, err
+	}
+	if len(issuer.Certificate) != 2 || !slices.Equal(issuer.Leaf.PermittedDNSDomains, []string{name}) {
+		return nil, fmt.Errorf("it is not an authority for %s", name)
+	}
+	return &Authority{name: name, issuer: issuer}, nil
+}
+
+// Root returns the certificate that browsers must trust, as PEM.
+func (a *Authority) Root() []byte { return certificatePEM(a.issuer.Certificate[1]) }
+
+// Issue makes a server's certificate, and returns it as PEM with its issuer and its new private key.
+func (a *Authority) Issue(from, until time.Time) ([]byte, error) {
+	leaf, key, err := sign(&x509.Certificate{
+		Subject: pkix.Name{CommonName: a.name}, DNSNames: []string{a.name}, NotBefore: from, NotAfter: until,
+		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}, BasicConstraintsValid: true,
+	}, a.issuer.Leaf, a.issuer.PrivateKey)
+	if err != nil {
+		return nil, err
+	}
+	return encode(key, leaf, a.issuer.Leaf)
+}
+
+// constrained describes an authority for servers of one name, which may have depth further authorities below it.
+func constrained(name, title string, depth int) *x509.Certificate {
+	return &x509.Certificate{
+		Subject:   pkix.Name{Organization: []string{name}, CommonName: title},
+		NotBefore: time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC), NotAfter: time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC),
+		IsCA: true, BasicConstraintsValid: true, MaxPathLen: depth, MaxPathLenZero: depth == 0,
+		KeyUsage: x509.KeyUsageCertSign, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
+		// Critical, so that a client which does not know name constraints refuses the chain.
+		PermittedDNSDomainsCritical: true, PermittedDNSDomains: []string{name},
+		// A constraint on names does not limit addresses.
+		ExcludedIPRanges: []*net.IPNet{{IP: net.IPv4zero.To4(), Mask: net.CIDRMask(0, 32)}, {IP: net.IPv6zero, Mask: net.CIDRMask(0, 128)}},
+	}
+}
+
+// sign makes a key and its certificate. Without a parent, the certificate is self-signed.
+func sign(template, parent *x509.Certificate, parentKey crypto.PrivateKey) (*x509.Certificate, *ecdsa.PrivateKey, error) {
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		return nil, nil, fmt.Errorf("make a key: %w", err)
+	}
+	if parent == nil {
+		parent, parentKey = template, key
+	}
+	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), parentKey)
+	if err != nil {
+		return nil, nil, fmt.Errorf("make certificate %s: %w", template.Subject.CommonName, err)
+	}
+	made, err := x509.ParseCertificate(der)
+	return made, key, err
+}
+
+func encode(key *ecdsa.PrivateKey, own, parent *x509.Certificate) ([]byte, error) {
+	der, err := x509.MarshalPKCS8PrivateKey(key)
+	if err != nil {
+		return nil, fmt.Errorf("encode a key: %w", err)
+	}
+	return slices.Concat(certificatePEM(own.Raw), certificatePEM(parent.Raw), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der})), nil
+}
+
+func certificatePEM(der []byte) []byte {
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
+}
