@@ -51,9 +51,10 @@ type Options struct {
 
 // Endpoint serves the routes. It is safe for concurrent use.
 type Endpoint struct {
-	o    Options
-	node *service.Guard
-	runs *runs
+	o       Options
+	node    *service.Guard
+	runs    *runs
+	answers answers
 }
 
 // New returns an endpoint.

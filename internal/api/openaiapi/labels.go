@@ -24,6 +24,9 @@ func (e *Endpoint) readTurnLabels(c *Call, t *turn) (err error) {
 	}
 	safety := t.request.text(safetyLabel)
 	t.users = slices.DeleteFunc([]string{t.labels[userLabel], safety, t.request.text("user")}, func(s string) bool { return s == "" })
+	if len(t.users) == 0 && c.chunks == nil && t.request["conversation"] == nil && t.request["previous_response_id"] == nil {
+		e.recognise(c, t.input, true)
+	}
 	for _, id := range c.citedSessions() {
 		source, err := e.node.Session(service.WithBrief(c.ctx()), c.space(), id)
 		if err != nil && !unavailable(err) {
@@ -120,6 +123,7 @@ func (c *Call) addLabels(doc *session.Document, labels map[string]string) []sess
 // shareLabels is for items that are copied into the conversation c.Session. The chains from which they come get the
 // conversation's labels. It returns the user of the items, if the conversation has none.
 func (e *Endpoint) shareLabels(c *Call, labels map[string]string, items []session.Draft) (user map[string]string, err error) {
+	e.recognise(c, items, false) // the question may have been added before
 	for _, id := range c.citedSessions() {
 		source, err := e.node.Session(service.WithBrief(c.ctx()), c.space(), id)
 		same := false

@@ -34,4 +34,7 @@ const (
 	repeatedBytes    = 256  // shorter instructions and tools are stored with each turn
 	placeTries       = 8    // to store a turn while others write to its session
 	leastPartBytes   = 1024 // of a transcript that is summarised in parts
+	knownAnswers     = 4096 // that are remembered at least, and twice as many at most
+	distinctCallID   = 16   // bytes of a call's id that is not just a count
+	distinctText     = 40   // bytes of an answer that is more than a stock phrase
 )

@@ -193,5 +193,6 @@ func (e *Endpoint) finish(ctx context.Context, t *turn, result *modelserver.Resu
 	if err := e.mayAnswer(ctx, t); err != nil {
 		return rec, nil, err
 	}
+	e.rememberAnswer(t, output)
 	return rec, output, e.commit(ctx, t, drafts, &rec, t.at.message)
 }

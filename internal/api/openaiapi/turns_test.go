@@ -195,3 +195,16 @@ func TestRepeatedQuestionBehindAnExampleIsNew(t *testing.T) {
 	}
 	f.holds("s", 11)
 }
+
+func TestUniqueAnswerStandsForItsID(t *testing.T) {
+	f := newFixture(t)
+	turn := func(text string, more object) []object {
+		return append([]object{says("user", text)}, withoutIDs(f.ask(text, more).said())...)
+	}
+	f.ask(append(turn("one", nil), says("user", "on")), nil).is(200)
+	f.chains("", 1)
+	f.do("POST", "/conversations", object{"items": turn("two", object{"user": "ann"})}).is(200, `"user":"ann"`)
+	f.ask(append(turn("two", nil), says("user", "on")), nil).is(200) // Ann got the same answer
+	f.chains("", 4)
+	f.chains("?label=user=ann", 1)
+}
