@@ -30,6 +30,8 @@ type bench struct {
 	write  bool          // the comparison goes into the manual
 	quick  bool          // see size
 
+	litellm string // the command of LiteLLM's proxy, or empty
+
 	ports   ports.Set
 	started atomic.Int64 // servers so far
 }
@@ -128,6 +130,7 @@ func parseFlags(args []string) (*bench, error) {
 	fs.BoolVar(&b.write, "write", false, "put the table, its summary and the chart into the manual")
 	fs.StringVar(&b.binary, "binary", "", "the causeway to measure; if empty, CAUSEWAY_BINARY or a new build")
 	fs.StringVar(&b.python, "python", "integrations/python/.venv/bin/python", "a Python with the OpenAI Agents SDK")
+	fs.StringVar(&b.litellm, "litellm", "", "the litellm command, whose proxy the benchmark responses then measures too")
 	if err := fs.Parse(args); err != nil {
 		return nil, err
 	}
