@@ -69,7 +69,7 @@ integrations/assistant/.venv: examples/assistant/requirements.txt
 unexport PYTHONDONTWRITEBYTECODE
 
 # uv installs these packages in a tenth of the time that pip takes.
-integrations/assistant/.venv integrations/langgraph/.venv integrations/python/.venv: %/.venv: %/requirements.txt | client/python/.venv
+integrations/assistant/.venv integrations/langgraph/.venv integrations/openai/.venv integrations/python/.venv: %/.venv: %/requirements.txt | client/python/.venv
 	python3 -m venv --without-pip $@
 	UV_HTTP_TIMEOUT=180 client/python/.venv/bin/uv pip sync -q --python $@ $<
 	@touch $@

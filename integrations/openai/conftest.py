@@ -9,6 +9,7 @@ import pytest
 from openai import OpenAI
 
 os.environ["OPENAI_AGENTS_DISABLE_TRACING"] = "1"  # it would be sent to OpenAI
+os.environ["LANGSMITH_TRACING"] = "false"
 EDGES = os.environ["CAUSEWAY_EDGES"].split()
 URLS = [edge + "/v1/spaces/default/openai" for edge in EDGES]
 TOKEN = os.environ["CAUSEWAY_TOKEN"]

@@ -54,33 +54,39 @@ func addSites(t *testing.T, c *e2etest.Cluster, moreConfig string) {
 	}
 }
 
+func newToken(t *testing.T, c *e2etest.Cluster, scope string) string {
+	t.Helper()
+	var made struct{ Token string }
+	create := client.Call{Method: http.MethodPost, Path: "/v1/tokens",
+		Body: fmt.Appendf(nil, `{"subject": "shop", "scope": %q}`, scope)}
+	if err := e2etest.Admin(t, c.CoreURL, c.CoreConfig.Data).Do(t.Context(), create, &made); err != nil {
+		t.Fatal(err)
+	}
+	return made.Token
+}
+
 // program runs a program beside two edges that require a token, which the program finds in CAUSEWAY_TOKEN.
 func program(t *testing.T, name string, args ...string) {
 	t.Helper()
 	c := e2etest.NewFounded(t, 0)
 	addSites(t, c, "tokens: {require: always}")
-	var made struct{ Token string }
-	create := client.Call{Method: http.MethodPost, Path: "/v1/tokens",
-		Body: []byte(`{"subject": "shop", "scope": "erase:default ask:chat ask:responses ask:slow"}`)}
-	if err := e2etest.Admin(t, c.CoreURL, c.CoreConfig.Data).Do(t.Context(), create, &made); err != nil {
-		t.Fatal(err)
-	}
+	token := newToken(t, c, "erase:default ask:chat ask:responses ask:slow")
 	const source = "../../client/python/src"
 	reads := []string{".", "go", source + "/causeway_sync", source + "/causeway_sync/_threads"}
-	e2etest.ProgramAt(t, c, []string{"CAUSEWAY_TOKEN=" + made.Token, "PYTHONPATH=" + source}, reads, name, args...)
+	e2etest.ProgramAt(t, c, []string{"CAUSEWAY_TOKEN=" + token, "PYTHONPATH=" + source}, reads, name, args...)
 }
 
 func TestPython(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
 	need.Made(t, "integrations/python/.venv")
-	program(t, "../python/.venv/bin/python", "-m", "pytest", "-q", "--tb=short", "test_sdk.py", "test_agents_sdk.py", "test_graph.py")
+	program(t, "../python/.venv/bin/python", "-m", "pytest", "-q", "--tb=short", "test_sdk.py", "test_chat.py", "test_agents_sdk.py", "test_graph.py")
 }
 
-func TestPydanticAI(t *testing.T) {
+func TestFrameworks(t *testing.T) {
 	t.Parallel()
 	need.Integrations(t)
-	program(t, ".venv/bin/python", "-m", "pytest", "-q", "--tb=short", "test_pydantic_ai.py")
+	program(t, ".venv/bin/python", "-m", "pytest", "-q", "--tb=short", "test_pydantic_ai.py", "test_langchain.py")
 }
 
 func TestJavaScript(t *testing.T) {

@@ -1,0 +1,60 @@
+// Ordinary programs, one for each JavaScript row of the table that clients_test.go makes. They are driven like those of clients.py.
+import { createInterface } from "node:readline";
+import { openai } from "@ai-sdk/openai";
+import { generateText, stepCountIs, streamText, tool } from "ai";
+import OpenAI from "openai";
+import { z } from "zod";
+
+const instructions = "Be brief";
+const parameters = { type: "object", properties: { article: { type: "string" } } };
+const stock = ({ article }) => `seven ${article}`;
+
+function responses(model, user) {
+  const client = new OpenAI(), input = [];
+  const request = { model, user, instructions, input, tools: [{ type: "function", name: "stock", parameters }] };
+  return async (content, stream) => {
+    input.push({ role: "user", content });
+    for (;;) {
+      let text = "";
+      const response = await (stream
+        ? client.responses.stream(request).on("response.output_text.delta", ({ delta }) => { text += delta; }).finalResponse()
+        : client.responses.create(request));
+      input.push(...response.output);
+      const calls = response.output.filter(({ type }) => type === "function_call");
+      if (calls.length === 0) return stream ? text : response.output_text;
+      for (const call of calls) input.push({ type: "function_call_output", call_id: call.call_id, output: stock(JSON.parse(call.arguments)) });
+    }
+  };
+}
+
+function chat(model, user) {
+  const client = new OpenAI();
+  const tools = [{ type: "function", function: { name: "stock", function: stock, parse: JSON.parse, parameters } }];
+  let history = [{ role: "system", content: instructions }];
+  return async (content, stream) => {
+    const run = client.chat.completions.runTools({ model, user, tools, stream, messages: [...history, { role: "user", content }] });
+    const text = await run.finalContent();
+    history = run.messages;
+    return text;
+  };
+}
+
+function ai(model, user) {
+  const messages = [];
+  const tools = { stock: tool({ inputSchema: z.object({ article: z.string() }), execute: stock }) };
+  const request = { model: openai(model), instructions, messages, tools, stopWhen: stepCountIs(2), providerOptions: { openai: { user } } };
+  return async (content, stream) => {
+    messages.push({ role: "user", content });
+    const result = stream ? streamText(request) : await generateText(request);
+    messages.push(...await result.responseMessages);
+    return result.text;
+  };
+}
+
+const programs = { responses, chat, ai }, chats = {};
+for await (const line of createInterface({ input: process.stdin })) {
+  const turn = JSON.parse(line);
+  chats[turn.chat] ??= programs[turn.program](turn.model, turn.user || undefined);
+  const answer = await chats[turn.chat](turn.question, turn.stream).then((text) => ({ text }), (error) => ({ error: error.stack }));
+  process.stdout.write(`${JSON.stringify(answer)}\n`);
+}
