@@ -153,7 +153,7 @@ tls:
   local_name: ""
   local_dir: ""
 
-# Who needs a token once the cluster was founded: beyond (clients of other machines, and those
+# Who needs a token once the cluster was founded: beyond (all if api listens beyond loopback, else those
 # that come through a proxy) or always. See docs/secure/tokens.md.
 tokens:
   require: beyond

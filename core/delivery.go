@@ -29,6 +29,7 @@ type deliverer struct {
 	ready       func(node string) bool  // a node's attach may be granted
 	onFact      func(protocol.Fact)
 	onAttach    func(protocol.Attach)                // a node asks to attach
+	onWord      func(node string)                    // an attached node has spoken
 	onWant      func(context.Context, protocol.Want) // another core node lacks something
 	onDoubt     func()                               // the streams hid frames, or were made again
 	doubt       lifecycle.Bell                       // has a value when the stream hid frames; closed by nobody
@@ -49,7 +50,7 @@ func newDelivery(n *node.Node, b *bus.Bus, cfg protocol.CoreConfig, log *slog.Lo
 		node: n, bus: b, log: log, progress: n.Watch(), ready: ready,
 		inputs: make(chan protocol.CoreInput, delivery.MaxDeliveryInputs), onFact: func(protocol.Fact) {}, started: time.Now(),
 		onWant: func(context.Context, protocol.Want) {}, onDoubt: func() {}, doubt: lifecycle.NewBell(),
-		timer: time.NewTimer(time.Hour), drops: lifecycle.NewBell(), onAttach: func(protocol.Attach) {},
+		timer: time.NewTimer(time.Hour), drops: lifecycle.NewBell(), onAttach: func(protocol.Attach) {}, onWord: func(string) {},
 	}
 	var err error
 	d.loop, err = delivery.New(deliveryHost{d}, cfg, 0, rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())))
@@ -87,6 +88,7 @@ func (d *deliverer) listen(ctx context.Context) (stop func(), err error) {
 		if err != nil {
 			from = ""
 		}
+		d.onWord(from)
 		d.input(ctx, protocol.Received{From: from, Message: m})
 	}
 	answer := func(by func(data []byte, reply string, publish func(string, []byte) error)) func(_, _ string, _ []byte) {

@@ -150,9 +150,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	if err := c.openErasures(); err != nil {
 		return err
 	}
-	c.reports, err = reports.Open(reports.Config{Node: cfg.Node, Store: c.node, Bus: c.bus, Attached: c.attachedNodes,
-		Revoked: c.revokedNodes, Erasures: c.erasures.Hear, Dropped: c.node.MessageDropped, Log: log})
-	if err != nil {
+	if err := c.openReports(); err != nil {
 		return err
 	}
 	c.node.Report(c.report)
@@ -193,7 +191,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 
 func (c *Core) accessConfig() front.AccessConfig {
 	cfg := c.cfg
-	return front.AccessConfig{Administer: c.administer,
+	return front.AccessConfig{Administer: c.administer, Examine: c.examine,
 		API: cfg.API, Listener: c.listener, Monitor: c.monitor, Data: cfg.Data, Own: c.own, Insecure: cfg.Insecure,
 		TLS: cfg.TLS, Secrets: c.secrets, Tokens: cfg.Tokens, Audit: cfg.Audit, AllowOrigins: cfg.AllowOrigins, Hosts: cfg.Hosts, Models: cfg.Models}
 }
@@ -233,7 +231,7 @@ func (c *Core) openDelivery() error {
 	if c.delivery, err = newDelivery(c.node, c.bus, pc, c.log, c.admits); err != nil {
 		return err
 	}
-	c.delivery.onFact, c.delivery.onAttach = c.onFact, c.noteHeads
+	c.delivery.onFact, c.delivery.onAttach, c.delivery.onWord = c.onFact, c.noteHeads, c.reports.Contact
 	for p := range c.cfg.Partitions {
 		c.ingests = append(c.ingests, &ingest{erasers: &c.erasers, node: c.node, bus: c.bus, delivery: c.delivery, partition: p, hasPeers: c.hasPeers(),
 			log: c.log, made: time.Now()})

@@ -24,6 +24,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/run/recentlog"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
@@ -62,6 +63,10 @@ type Edge struct {
 	started     time.Time
 	secrets     *secret.Reader
 
+	recent       *recentlog.Log
+	absences     absences
+	examinations chan uint64 // requests of core nodes; closed by nobody
+
 	mu    sync.Mutex // guards what follows
 	state service.LinkStatus
 	lost  time.Time // see lostAt
@@ -73,10 +78,14 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 	if inventory.Ordered(cfg.Data) {
 		return nil, resumeDestruction(cfg.Data)
 	}
+	recent := new(recentlog.Log)
+	log = recent.Beside(log)
 	if e, err = configure(cfg, log); err != nil {
 		return nil, err
 	}
 	cfg = e.cfg
+	e.recent, e.examinations = recent, make(chan uint64, maxExaminations)
+	e.absences.begin(e.started, "the edge was not running, and was started")
 	monitor, err := front.OpenMonitor(ctx, cfg.Monitor, log)
 	if err != nil {
 		return nil, err
@@ -244,7 +253,7 @@ func (e *Edge) openLink() error {
 	mc.Packs, mc.Unchecked = true, lc.TLS == nil
 	sc := node.SyncConfig{Machine: mc, Classify: link.Classify, Compression: e.compression, OnFact: e.onFact}
 	e.statements = newStatements(mc.Instance)
-	sc.OnReportWanted = e.statements.want
+	sc.OnReportWanted, sc.OnExamine = e.statements.want, e.examine
 	if e.node.Near() {
 		e.near = newNear(e.cfg, e.node, e.access, e.log)
 		sc.Near = e.near
@@ -282,6 +291,7 @@ func (e *Edge) Run(ctx context.Context) error {
 			lifecycle.Part{Name: "incoming", Run: e.watchIncoming},
 			lifecycle.Part{Name: "signals", Run: e.signals.Run},
 			lifecycle.Part{Name: "report", Run: e.tellCore},
+			lifecycle.Part{Name: "diagnosis", Run: e.diagnose},
 			lifecycle.Part{Name: "erasures", Run: e.watchErasures},
 			lifecycle.Part{Name: "files up", Run: func(ctx context.Context) error { return e.node.Files().Bring(ctx, e.fileWay()) }},
 			lifecycle.Part{Name: "offered files", Run: e.node.Files().RunOffers},
@@ -366,6 +376,7 @@ func (e *Edge) linkDown(err error) {
 	st.LastSeen = &now
 	e.setState(st)
 	tellLinkDown(e.log, err)
+	e.absences.begin(time.Now(), linkLoss(err))
 	e.lostAt(now)
 	if e.pilot != nil {
 		e.pilot.LinkLost()
@@ -420,11 +431,13 @@ func (e *Edge) onFact(f protocol.Fact) {
 			tellAttached(e.log, f, e.lostAt(time.Time{}), time.Now())
 		}
 		e.notReady = time.Time{}
+		e.absences.end(time.Now())
 		e.node.CoreAnswers()
 		e.node.Files().EnoughCores(f.Required)
 		e.setState(service.LinkStatus{State: "attached", Core: f.Core})
 		e.statements.granted(f.Attachment)
 	case protocol.AttachmentLost:
+		e.absences.detached(time.Now(), f)
 		if f.Reason != "link" && !e.shared.Has(e.cfg.Node, time.Now()) { // that the link is lost was told
 			e.log.Warn("attachment lost", slog.String("core", f.Core), slog.String("reason", f.Reason))
 		}
@@ -441,6 +454,7 @@ func (e *Edge) onFact(f protocol.Fact) {
 		tellAttachFailed(e.log, e.levelOf(f), f)
 		if f.Code != 0 {
 			e.setRefusal(f)
+			e.absences.hindered(f.Core + " refused the edge: " + f.Code.String())
 		}
 		if e.mover.Move(protocol.Instant(time.Since(e.started)), f) {
 			e.link.MoveOn()

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/cluster/findings"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/protocol"
@@ -45,13 +46,29 @@ func (e *Edge) tellCore(ctx context.Context) error {
 	}
 }
 
-func (e *Edge) tellReport(ctx context.Context, core string, reports *health.Reports) error {
+// currentReport says how the edge is, as far as the region in use may know.
+func (e *Edge) currentReport(ctx context.Context) (protocol.NodeReport, error) {
 	st, err := e.node.Status(ctx)
 	if err != nil {
-		return err
+		return protocol.NodeReport{}, err
+	}
+	findings.Scrub(&st)
+	if e.confined(&st) {
+		findings.ConfineModes(st.Degraded)
 	}
 	report := reportOf(&st, e.cfg.Site)
-	report.Core, report.Spaces, report.Behind = core, e.offlineSpaces(&st), e.node.Behind("")
+	report.Spaces, report.Behind = e.offlineSpaces(&st), e.node.Behind("")
+	report.Absence, err = json.Marshal(e.absences.latest())
+	return report, err
+}
+
+func (e *Edge) tellReport(ctx context.Context, core string, reports *health.Reports) error {
+	region := e.regionInUse()
+	report, err := e.currentReport(ctx)
+	if err != nil || region != e.regionInUse() { // another report follows the next attach
+		return err
+	}
+	report.Core = core
 	report.Rollouts = slices.DeleteFunc(e.node.Rollouts().InUse(), func(u protocol.RolloutUse) bool { return !e.reaches(u.Space) })
 	if !reports.Due(protocol.Instant(time.Since(e.started)), core, report) {
 		return nil
@@ -103,7 +120,7 @@ func reportOf(st *service.Status, site string) protocol.NodeReport {
 		}
 	}
 	for _, d := range st.Degraded[:min(len(st.Degraded), protocol.MaxModes)] {
-		r.Degraded = append(r.Degraded, protocol.Mode{Name: d.Name, Since: millis(d.Since)})
+		r.Degraded = append(r.Degraded, protocol.Mode{Name: d.Name, Since: millis(d.Since), Detail: d.Detail})
 	}
 	return r
 }

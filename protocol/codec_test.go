@@ -77,8 +77,8 @@ func samples() []Message {
 		Signal{Space: "s1", Session: "s-1", Kind: SignalStream, From: "bot", Actor: "bot", Stream: "m-1", Run: 2, At: 12,
 			Text: "schöne ", Ended: true},
 		SignalAsk{"s1", "s-1"},
-		NodeReport{"edge-1", "v1.2.3", "shop 42", 7, 1_767_366_245_678, 12, math.MaxUint64, []Mode{{"disk_low", 1_767_366_245_000}}, "core-1",
-			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0, nil, false, "", false},
+		NodeReport{"edge-1", "v1.2.3", "shop 42", 7, 1_767_366_245_678, 12, math.MaxUint64, []Mode{{"disk_low", 1_767_366_245_000, ""}}, "core-1",
+			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0, nil, false, "", false, nil, 0, nil},
 		FilePart{File{"default", "s", fileID}, 7, 2, []byte("hello")},
 		FileHeld{File{"default", "s", fileID}, 7, 2, true, false},
 		FileAsk{File{"default", "s", fileID}, 5, MaxFilePart, 0, 0},
@@ -116,6 +116,7 @@ func moreSamples() []Message {
 		ClaimAsk{Node: "edge-1", Space: "s1", Session: "session-1", Key: "m:0", By: "agent", At: 1, After: "edge-1~a.7"},
 		Attached{Request: 1, Attachment: 2, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4, InPlace: true},
 		Heartbeat{Attachment: 3, N: 1, InPlace: true}, NodeReport{Node: "edge-1", Removes: true},
+		NodeReport{Node: "edge-1", Degraded: []Mode{{"disk_low", 5, "7 bytes are free"}}, Absence: []byte("{}"), Examine: 9, Findings: []byte{1}},
 	}
 }
 

@@ -240,6 +240,9 @@ func (m *NodeReport) fields(c *wire.Codec) {
 	c.Bool(13, &m.Removes)
 	wire.Text(c, 14, &m.Spaces, maxSpacesBytes)
 	c.Bool(15, &m.Behind)
+	c.Bytes(16, &m.Absence, maxAbsenceBytes)
+	wire.Uint(c, 17, &m.Examine, math.MaxUint64)
+	c.Bytes(18, &m.Findings, maxFindingsBytes)
 }
 
 // fileFields are the first three of a message about a file.
@@ -340,6 +343,7 @@ func (m *RolloutUse) fields(c *wire.Codec) {
 func (m *Mode) fields(c *wire.Codec) {
 	nameField(c, 1, &m.Name)
 	wire.Uint(c, 2, &m.Since, maxTold)
+	wire.Text(c, 3, &m.Detail, maxReasonBytes)
 }
 
 func (m *ClockTold) fields(c *wire.Codec) {

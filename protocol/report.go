@@ -24,7 +24,20 @@ type NodeReport struct {
 	// Spaces names the spaces that the edge can write to while it is cut off, separated by commas; empty: any space.
 	Spaces string
 	Behind bool // ops are still on their way to the edge
+	// Absence says when and why the edge was last without the core, in JSON; empty: of an earlier version, which cannot be examined.
+	Absence []byte
+	// Examine is the number of a core node's request for the edge's status and log. The answer repeats it.
+	Examine uint64
+	// Findings is that answer, in JSON compressed with gzip.
+	Findings []byte
 }
+
+// Bounds of [Mode.Detail], [NodeReport.Absence] and [NodeReport.Findings].
+const (
+	maxReasonBytes   = 512
+	maxAbsenceBytes  = 4 << 10
+	maxFindingsBytes = 64 << 10
+)
 
 // maxErasuresBytes bounds [NodeReport.Erasures].
 const maxErasuresBytes = 32 << 10
@@ -43,18 +56,20 @@ type RolloutUse struct {
 
 // Mode is a degraded mode that is in force.
 type Mode struct {
-	Name  string
-	Since uint64
+	Name   string
+	Since  uint64
+	Detail string // the reason, for people; empty: of an earlier version
 }
 
 func checkNodeReport(m NodeReport) error {
 	err := cmp.Or(name(m.Node, "node"), need(len(m.Version) <= MaxNameBytes, "version"), need(len(m.Site) <= MaxNameBytes, "site"),
 		most(len(m.Degraded), MaxModes, "degraded modes"), need(len(m.Core) <= MaxNameBytes, "core"))
 	for _, d := range m.Degraded {
-		err = cmp.Or(err, name(d.Name, "mode"))
+		err = cmp.Or(err, name(d.Name, "mode"), most(len(d.Detail), maxReasonBytes, "bytes of a reason"))
 	}
 	err = cmp.Or(err, most(len(m.Rollouts), MaxRollouts, "rollouts"), most(len(m.Erasures), maxErasuresBytes, "bytes about erasures"),
-		most(len(m.Spaces), maxSpacesBytes, "bytes of spaces"))
+		most(len(m.Spaces), maxSpacesBytes, "bytes of spaces"), most(len(m.Absence), maxAbsenceBytes, "bytes about an absence"),
+		most(len(m.Findings), maxFindingsBytes, "bytes of findings"))
 	for _, u := range m.Rollouts {
 		err = cmp.Or(err, name(u.Space, "space"), name(u.Session, "session"), need(len(u.Version) <= MaxNameBytes, "version of a rollout"),
 			need(len(u.Refused) <= MaxNameBytes, "refused version"), need(len(u.Why) <= MaxNameBytes, "why a version was refused"))

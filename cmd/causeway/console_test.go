@@ -112,6 +112,12 @@ func TestConsole(t *testing.T) {
 	o.Until(`location.pathname === "/console/"`)
 	startWrong(t, base)
 	o.sees(fmt.Sprintf("All %d edges are attached.", edges+1), "wrong: 95 s slow", "clock offset", "What to do: set it")
+	o.Eval(`document.querySelector("a[href='#edge/edge-wrong']").click()`)
+	o.sees("Recent log", "msg=attached", "set the system clock right")
+	o.looksRight("edge")
+	o.presses("Ask again")
+	o.sees("Recent log")
+	o.Eval(`location.hash = ""`)
 
 	say(t, "POST", url(101)+"/v1/spaces/default/sessions", "Ann", `{"id": "hello", "labels": {"shop": "42"}}`)
 	say(t, "POST", hello(1)+"/messages", "Ann", `{"role": "user", "content": "Is my parcel here? <img src=x>"}`)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -23,9 +24,34 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 	asJSON := fs.Bool("json", false, "print the result as JSON")
 	ready := fs.Bool("ready", false, "readiness probe: exit with 1 unless the node accepts writes and, if it is a core node, edges")
 	alive := fs.Bool("alive", false, "liveness probe: exit with 1 unless the node's process answers")
-	c, _, err := node.parse(fs, args, 0, 0)
+	edge := fs.String("edge", "", "`NAME` ask this edge, through a core node, for its status and its recent log; needs an administrator")
+	file := fs.String("config", "", "`FILE` configuration file of a node on this machine; connect to that node")
+	if err := parseFlags(fs, args); err != nil {
+		return err
+	}
+	probing := *ready || *alive
+	if given(fs, "edge") && (probing || *edge == "") {
+		return usagef("status: --edge needs a name, and does not go with --ready or --alive")
+	}
+	switch named := given(fs, "node") || node.data != ""; {
+	case *file != "" && named:
+		return usagef("status: --config does not go with --node or --data")
+	case *file != "":
+		if err := node.useConfig(ctx, *file, probing); err != nil {
+			return err
+		}
+	case named || probing || os.Getenv(envNode) != "": // another node must not answer a probe
+	case *edge != "":
+		node.node = defaultCore
+	default:
+		node.node = firstListening(ctx, defaultNode, defaultCore)
+	}
+	c, err := node.client()
 	if err != nil {
 		return err
+	}
+	if *edge != "" {
+		return examineEdge(ctx, c, *edge, *asJSON, std.out)
 	}
 	if *ready {
 		return checkReady(ctx, c)
@@ -33,11 +59,15 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 	if *alive {
 		return probe(ctx, c, "/healthz")
 	}
+	return showStatus(ctx, c, *asJSON, std)
+}
+
+func showStatus(ctx context.Context, c *client.Client, asJSON bool, std streams) error {
 	var raw json.RawMessage
 	if err := apiGet(ctx, c, "/v1/status", &raw); err != nil {
 		return err
 	}
-	if *asJSON {
+	if asJSON {
 		return printJSON(std.out, raw)
 	}
 	var s service.Status
@@ -58,28 +88,6 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	return printMembers(std.out, cluster.Members)
-}
-
-func printEdges(out io.Writer, edges []service.EdgeStatus) error {
-	if len(edges) == 0 {
-		return nil
-	}
-	fmt.Fprintln(out)
-	t := newTable(out, "EDGE", "SITE", "VERSION", "HEARD", "BACKLOG", "SINCE", "UNSENT FILES", "SESSIONS", "FREE", "DEGRADED")
-	for i := range edges {
-		e := &edges[i]
-		since := "-"
-		if e.BacklogSince != nil {
-			since = printSince(*e.BacklogSince)
-		}
-		var modes []string
-		for _, d := range e.Degraded {
-			modes = append(modes, d.Name)
-		}
-		t.row(e.Node, orDash(e.Site), orDash(e.Version), howLong(time.Since(e.Heard)), fmt.Sprint(e.Backlog), since, fmt.Sprint(e.Files), fmt.Sprint(e.Sessions),
-			fmt.Sprintf("%.1f GB", float64(e.BytesFree)/1e9), orDash(strings.Join(modes, ", ")))
-	}
-	return t.flush()
 }
 
 // probe asks once: an orchestrator repeats the command.
@@ -154,7 +162,7 @@ func printStatus(out io.Writer, s *service.Status) error {
 			row("incomplete", "%s: %s", stock.Kind, stock.Lacks)
 		}
 	}
-	if s.Files.Waiting > 0 {
+	if s.Files.Waiting > 0 && s.Files.Since != nil {
 		row("files", "%d are not at the core yet, %.1f MB, the oldest since %s", s.Files.Waiting, float64(s.Files.Bytes)/1e6, printSince(*s.Files.Since))
 	}
 	if c := s.Core; c != nil {

@@ -41,6 +41,7 @@ type AccessConfig struct {
 	Tokens       authn.Config
 	Audit        string           // file; empty: none
 	Administer   admin.Administer // nil: the node does not answer for the cluster's nodes
+	Examine      service.Examine  // nil at an edge
 	AllowOrigins []string
 	Hosts        []string
 	Models       modelserver.Config
@@ -230,6 +231,7 @@ func (a *Access) newServer() *httpapi.Server {
 		Verify: a.node.Inventory().Verify, Serving: a.node.Serving, Erasures: a.node.Erasures, Eraser: a.node, Compact: a.node.Compact,
 		Identity: admin.Identity{Cluster: a.node.Cluster(), Node: a.node.Name()}}
 	o.Audit, o.Models = a.audit, a.models
+	o.Examine = a.cfg.Examine
 	if own := a.own; own != nil {
 		o.Tokens, o.Administer = a.tokens, a.cfg.Administer
 		o.Pinned = func(space string) bool {

@@ -42,6 +42,8 @@ type SyncConfig struct {
 	OnFact func(protocol.Fact)
 	// OnReportWanted is called when a core node asks for a report, perhaps with the erasures that the edge has finished; may be nil.
 	OnReportWanted func(withStatement bool)
+	// OnExamine is called with [protocol.NodeReport.Examine] of a request. It must not block; may be nil.
+	OnExamine func(request uint64)
 	// Refill has the node visit other core nodes, once they are known by [Sync.Meet];
 	// the machine is told LinkUp without a core node then.
 	Refill bool
@@ -143,7 +145,9 @@ func (s *Sync) Receive(ctx context.Context, data []byte) {
 	case protocol.Receipts:
 		s.node.Receipted()
 	case protocol.NodeReport:
-		if s.cfg.OnReportWanted != nil {
+		if m.Examine != 0 && s.cfg.OnExamine != nil {
+			s.cfg.OnExamine(m.Examine)
+		} else if s.cfg.OnReportWanted != nil {
 			s.cfg.OnReportWanted(m.Core == "")
 		}
 		return

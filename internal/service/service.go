@@ -397,6 +397,11 @@ type EdgeStatus struct {
 	Core         string       `json:"core,omitempty" doc:"core node to which it is attached, as far as is known here"`
 	Rollouts     []RolloutUse `json:"-"`
 	Past         *EdgePast    `json:"past,omitempty" doc:"with past=true"`
+
+	State   string    `json:"state" doc:"connected; stalled: it reaches the core, but does not sync; away; unknown: this core node cannot tell"`
+	Contact time.Time `json:"last_contact_at" doc:"when a core node last heard from it"`
+	Stale   bool      `json:"stale" doc:"the counts and modes are those of an old report; the present ones are not known"`
+	Absence *Absence  `json:"last_absence,omitempty" doc:"when and why it was last without the core"`
 }
 
 // EdgePast is how an edge was, by minute, the last one at the end; of at most an hour.
@@ -407,8 +412,9 @@ type EdgePast struct {
 
 // EdgeMode is a degraded mode of an edge.
 type EdgeMode struct {
-	Name  string    `json:"name"`
-	Since time.Time `json:"since"`
+	Name   string    `json:"name"`
+	Since  time.Time `json:"since"`
+	Detail string    `json:"detail,omitempty" doc:"the reason; edges before release 0.5.0 give none"`
 }
 
 // GossipStatus is what a node has heard of the others.

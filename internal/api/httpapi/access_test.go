@@ -315,6 +315,7 @@ func TestWithoutToken(t *testing.T) {
 	f.must(t, "GET", "/v1/status", "", "Authorization", "Basic YTpi") // of a proxy with accounts of its own
 	for _, c := range []*http.Request{
 		request("DELETE", "/v1/cluster/nodes/core-3", ""),
+		request("GET", "/v1/cluster/nodes/till-7/status", ""),
 		request("POST", "/v1/tokens", `{"subject":"ann","scope":"status"}`),
 		request("DELETE", "/v1/tokens/x", ""),
 		request("GET", "/v1/spaces", "", "Forwarded", "for=192.0.2.1"),
@@ -330,7 +331,7 @@ func TestWithoutToken(t *testing.T) {
 		t.Errorf("a bad token where none is needed = %d %s", w.Code, w.Body)
 	}
 	counted := f.must(t, "GET", "/metrics", "").Body.String()
-	for _, want := range []string{`causeway_refused_total{code="token_needed"} 6`, `causeway_refused_total{code="token_invalid"} 1`} {
+	for _, want := range []string{`causeway_refused_total{code="token_needed"} 7`, `causeway_refused_total{code="token_invalid"} 1`} {
 		if !strings.Contains(counted, want+"\n") {
 			t.Errorf("metrics lack %s", want)
 		}

@@ -51,6 +51,8 @@ type Options struct {
 	Identity admin.Identity
 	// Administer answers for the nodes of the cluster; nil: this node does not.
 	Administer admin.Administer
+	// Examine asks an edge for its status and log; nil: this is no core node.
+	Examine service.Examine
 	// Entry says who needs none to get in.
 	Entry access.Entry
 	// Audit records who did what; nil: refusals are only counted.
@@ -138,7 +140,7 @@ func newAPI(svc service.Service, o Options) *api {
 		mux: http.NewServeMux(), origins: o.AllowOrigins, hosts: hostsOf(&o), digesting: make(chan struct{}, 1),
 	}
 	a.admin = admin.New(a.svc, admin.Options{
-		Auth: a.auth, Log: o.Log, Identity: o.Identity, Administer: o.Administer,
+		Auth: a.auth, Log: o.Log, Identity: o.Identity, Administer: o.Administer, Examine: o.Examine,
 		Backup: o.Backup, Increment: o.Increment, Confirm: o.ConfirmBackup, Verify: o.Verify, Compact: o.Compact,
 	})
 	a.hub = push.NewHub(shortSource{svc, a}, push.Options{Times: o.Times, MaxConns: o.MaxClients, Log: o.Log, Traces: o.Traces})

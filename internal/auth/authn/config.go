@@ -12,7 +12,7 @@ import (
 type Config struct {
 	// Require is "beyond" for clients of other machines, or "always". Without a founded
 	// cluster there are no tokens.
-	Require string `yaml:"require" arg:"beyond|always" help:"which clients need a token once the cluster is founded; beyond means those on other machines"`
+	Require string `yaml:"require" arg:"beyond|always" help:"which clients need a token once the cluster is founded; beyond means all if api listens beyond loopback, else those behind a proxy"`
 	// Issuers are identity providers whose tokens this node takes, and exchanges for ones that
 	// hold at all nodes.
 	Issuers []provider.Config `yaml:"issuers"`

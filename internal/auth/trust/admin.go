@@ -73,7 +73,7 @@ type AdminNode struct {
 	Key    string    `json:"key,omitempty"`
 	Spaces string    `json:"spaces,omitempty"`
 	Region string    `json:"region,omitempty" doc:"to which it belongs; absent in a cluster that never had a second region"`
-	State  string    `json:"state,omitempty" doc:"connected, away, waiting (for approval), retired, revoked, elsewhere (of another region), or plain (no certificate)"`
+	State  string    `json:"state,omitempty" doc:"connected, stalled, unknown, away, waiting (for approval), retired, revoked, elsewhere (of another region), or plain (no certificate)"`
 	Erase  string    `json:"erase,omitempty" doc:"of an edge that was revoked with the order to erase its data: ordered, or delivered once a core node has sent the order to the edge"`
 	Joined time.Time `json:"joined_at,omitzero"`
 	Seen   time.Time `json:"seen_at,omitzero" doc:"when it was connected last; absent: not known"`

@@ -79,6 +79,9 @@ func spacesOf(body protocol.Message) (spaces []string, _ error) {
 			spaces = append(spaces, f.Space)
 		}
 	case protocol.NodeReport:
+		if b.Examine != 0 && b.Spaces != "" {
+			spaces = strings.Split(b.Spaces, ",")
+		}
 		for _, u := range b.Rollouts {
 			spaces = append(spaces, u.Space)
 		}

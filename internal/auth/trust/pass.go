@@ -109,6 +109,13 @@ func OpAskSubject(space string) string {
 	return protocol.OpAskSubject + "." + protocol.Token(space)
 }
 
+// DiagnosisSubject is where an edge sends the reports that are only for people: its answer to an examination, and how it is
+// while it is connected but not attached.
+func DiagnosisSubject(node string) string { return "cw.diagnosis." + protocol.Token(node) }
+
+// DiagnosisSubjects matches every [DiagnosisSubject].
+const DiagnosisSubjects = "cw.diagnosis.*"
+
 // LastSubject is where a node asks for the last frame of a feed, named by its subject.
 const LastSubject = "cw.last"
 
@@ -172,7 +179,7 @@ func (i Identity) judge(subject string, body protocol.Message) error {
 	case protocol.ContentsAsk:
 		return errors.Join(need(isOfCore(subject, "cw.session.")), i.reads(b.Space))
 	case protocol.NodeReport:
-		return need(subject == protocol.ReportSubject(i.Name) && b.Node == i.Name)
+		return need((subject == protocol.ReportSubject(i.Name) || subject == DiagnosisSubject(i.Name)) && b.Node == i.Name)
 	case protocol.ClaimAsk:
 		return errors.Join(need(subject == protocol.ClaimSubject(i.Name) && b.Node == i.Name), i.writes(b.Space))
 	case protocol.DigestAsk:

@@ -88,6 +88,8 @@ func TestPass(t *testing.T) {
 		"attach by way of a credit":            {say("cw.crd.core-1.till-7", attach("till-7", false)), "", trust.ErrForbidden},
 		"time":                                 {say("cw.time.till-7", protocol.ClockAsk{Node: "till-7"}), "cw.time.till-7", nil},
 		"report":                               {say("cw.report.till-7", protocol.NodeReport{Node: "till-7"}), "cw.report.till-7", nil},
+		"diagnosis":                            {say("cw.diagnosis.till-7", protocol.NodeReport{Node: "till-7"}), "cw.diagnosis.till-7", nil},
+		"diagnosis of another node":            {say("cw.diagnosis.till-7", protocol.NodeReport{Node: "till-8"}), "", trust.ErrForbidden},
 		"report of another node":               {say("cw.report.till-7", protocol.NodeReport{Node: "till-8"}), "", trust.ErrForbidden},
 		"part of a file":                       {say("cw.file.core-1", protocol.FilePart{File: file("store-42")}), "cw.file.core-1", nil},
 		"part of a file where it reads":        {say("cw.file.core-1", protocol.FilePart{File: file("customers-eu")}), "", trust.ErrSpace},

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/corestate"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -90,6 +91,10 @@ func (s *Service) listNodes(ctx context.Context, unseen time.Duration) ([]trust.
 		return nil, err
 	}
 	now := time.Now().UTC()
+	edges := make(map[string]service.EdgeStatus)
+	for _, e := range s.cfg.Edges() {
+		edges[e.Node] = e
+	}
 	list := make([]trust.AdminNode, len(nodes))
 	for i, n := range nodes {
 		certified, connected := here[n.Name]
@@ -115,6 +120,9 @@ func (s *Service) listNodes(ctx context.Context, unseen time.Duration) ([]trust.
 		if connected && !n.Revoked {
 			list[i].Seen = now
 		}
+		if e, reports := edges[n.Name]; reports {
+			showEdge(&list[i], &e)
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(here)) {
 		list = append(list, trust.AdminNode{Name: name, Role: peers.Edge, State: "plain", Seen: now})
@@ -124,6 +132,19 @@ func (s *Service) listNodes(ctx context.Context, unseen time.Duration) ([]trust.
 		list = slices.DeleteFunc(list, func(n trust.AdminNode) bool { return !n.Unseen(now.Add(-unseen)) })
 	}
 	return list, nil
+}
+
+// lingers is the longest time for which a connection stays open after a silent cut.
+const lingers = 10 * time.Minute
+
+// showEdge gives a node the state that all other views show, because an open connection proves nothing. A closed one does.
+func showEdge(n *trust.AdminNode, e *service.EdgeStatus) {
+	if n.State == service.EdgeConnected || n.State == service.EdgeAway && e.State == service.EdgeUnknown {
+		n.State = e.State
+	}
+	if e.Stale && n.Seen.Sub(e.Contact) < lingers {
+		n.Seen = e.Contact
+	}
 }
 
 // adminNode shows a node as the records have it.

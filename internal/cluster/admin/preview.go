@@ -95,7 +95,10 @@ func (s *Service) previewDismissal(ask trust.AdminAsk) (e trust.Effect, err erro
 	for _, edge := range s.cfg.Edges() {
 		if edge.Node == name {
 			e.Sessions, e.Unsent = edge.Sessions, edge.Backlog+edge.Files
-			last = "the counts are those that " + name + " reported at " + edge.Heard.UTC().Format(time.RFC3339)
+			last = "the counts are those that " + name + " reported at " + edge.Contact.Format(time.RFC3339)
+			if edge.Stale {
+				last += "; what it has written since is not known"
+			}
 		}
 	}
 	switch {

@@ -22,7 +22,12 @@ const (
 // written until then. A connection proves nothing, because a core node notices a silent cut only minutes later.
 func (r *Reports) HeardSince(space string, since time.Time) bool {
 	lagging, ask := r.lagging(space, since, time.Now())
-	for _, name := range ask {
+	r.askForReports(ask)
+	return len(lagging) == 0
+}
+
+func (r *Reports) askForReports(edges []string) {
+	for _, name := range edges {
 		data, err := protocol.AppendMessage(nil, protocol.NodeReport{Node: name, Core: r.cfg.Node})
 		if err == nil {
 			err = r.cfg.Bus.Publish(protocol.DeliverSubject(name), data)
@@ -31,7 +36,6 @@ func (r *Reports) HeardSince(space string, since time.Time) bool {
 			r.cfg.Log.Debug("edge not asked for a report", slog.String("edge", name), slog.Any("error", err))
 		}
 	}
-	return len(lagging) == 0
 }
 
 // lagging lists the edges that fail [Reports.HeardSince], and those of them to ask for a report now.

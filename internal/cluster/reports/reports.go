@@ -8,10 +8,10 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"slices"
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/health"
@@ -38,14 +38,17 @@ type Bus interface {
 
 // Config is what [Reports] needs.
 type Config struct {
-	Node     string // name of this core node
-	Store    Store
-	Bus      Bus
-	Attached func() map[string]bool    // the edges that are attached to this node
-	Revoked  func() map[string]bool    // the edges whose reports are to be forgotten
-	Dropped  func()                    // counts a message that is no report
-	Erasures func(protocol.NodeReport) // takes what a report says about erasures; may be nil
-	Log      *slog.Logger
+	Node      string // name of this core node
+	Store     Store
+	Bus       Bus
+	Attached  func() map[string]bool    // the edges that are attached to this node
+	Cores     int                       // core nodes of the region
+	Wall      func() time.Time          // this node's corrected time
+	Connected func() map[string]bool    // has a key for each open connection to this node; nil: not known
+	Revoked   func() map[string]bool    // the edges whose reports are to be forgotten
+	Dropped   func()                    // counts a message that is no report
+	Erasures  func(protocol.NodeReport) // takes what a report says about erasures; may be nil
+	Log       *slog.Logger
 }
 
 // Reports has what each edge told of itself last.
@@ -59,12 +62,20 @@ type Reports struct {
 
 	asked  map[string]time.Time // when each edge was last asked for a report
 	warned map[string]time.Time // when each edge was last logged as lagging
+
+	started  time.Time
+	contacts map[string]contact          // of the edges in heard
+	rosters  map[string]time.Time        // when each other core node last sent its roster
+	stalled  map[string]health.Heard     // last reports of edges that are not attached; only people rely on them
+	pending  map[examination]chan []byte // each has room for the answer; closed by nobody
 }
 
 // Open reads the reports that were written down.
 func Open(cfg Config) (*Reports, error) {
 	r := &Reports{cfg: cfg, heard: make(map[string]health.Heard), past: make(map[string]service.EdgePast),
-		news: make(map[string]bool), asked: make(map[string]time.Time), warned: make(map[string]time.Time)}
+		news: make(map[string]bool), asked: make(map[string]time.Time), warned: make(map[string]time.Time), started: time.Now(),
+		contacts: make(map[string]contact), rosters: make(map[string]time.Time), stalled: make(map[string]health.Heard),
+		pending: make(map[examination]chan []byte)}
 	return r, cfg.Store.View(func(v session.Reader) error {
 		list, err := health.ReportsKept(v)
 		for _, h := range list {
@@ -86,13 +97,15 @@ func (r *Reports) take(subject, _ string, data []byte) {
 	if r.cfg.Erasures != nil {
 		r.cfg.Erasures(report)
 	}
-	report.Erasures = nil
+	report.Erasures, report.Findings = nil, nil
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if _, known := r.heard[report.Node]; !known && len(r.heard) >= maxReports {
 		return
 	}
 	r.heard[report.Node], r.news[report.Node] = health.Heard{NodeReport: report, At: uint64(time.Now().UnixMilli())}, true
+	r.contacts[report.Node] = contact{core: report.Core, at: time.Now(), confirmed: time.Now(), current: true}
+	delete(r.stalled, report.Node)
 }
 
 // left notes that an edge was lost by a core node; data is as at [protocol.LeftSubject].
@@ -105,8 +118,15 @@ func (r *Reports) left(_, _ string, data []byte) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if c, known := r.contacts[gone.Node]; known && c.core == gone.Core {
+		r.contacts[gone.Node] = contact{at: c.at}
+	}
 	if h, known := r.heard[gone.Node]; known && h.Core == gone.Core { // else it is elsewhere already
-		h.Core, h.At = "", uint64(time.Now().UnixMilli())
+		last := time.Now() // a core node of an earlier release does not tell the last contact
+		if _, tells := r.rosters[gone.Core]; tells || gone.Core == r.cfg.Node {
+			last = later(r.contacts[gone.Node].at, moment(h.At))
+		}
+		h.Core, h.At = "", uint64(last.UnixMilli())
 		r.heard[gone.Node], r.news[gone.Node] = h, true
 	}
 }
@@ -141,6 +161,9 @@ func (r *Reports) keep(ctx context.Context, gone func(node string) bool) error {
 		}
 	}
 	clear(r.news)
+	maps.DeleteFunc(r.stalled, func(name string, h health.Heard) bool {
+		return time.Since(moment(h.At)) > health.ReportKept || gone(name)
+	})
 	var over []string
 	for name, h := range r.heard {
 		if time.Since(time.UnixMilli(int64(h.At))) > health.ReportKept || gone(name) {
@@ -149,6 +172,7 @@ func (r *Reports) keep(ctx context.Context, gone func(node string) bool) error {
 			delete(r.past, name)
 			delete(r.asked, name)
 			delete(r.warned, name)
+			delete(r.contacts, name)
 		}
 	}
 	r.mu.Unlock()
@@ -178,49 +202,20 @@ func (r *Reports) BacklogSince(node string) uint64 {
 	return r.heard[node].BacklogSince
 }
 
-// Edges lists the edges by name; those that are attached here are heard all the time.
-func (r *Reports) Edges() []service.EdgeStatus {
-	self, attached, now := r.cfg.Node, r.cfg.Attached(), time.Now()
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	list := make([]service.EdgeStatus, 0, len(r.heard))
-	for _, name := range slices.Sorted(maps.Keys(r.heard)) {
-		h := r.heard[name]
-		e := service.EdgeStatus{Node: h.Node, Site: h.Site, Version: h.Version, Heard: moment(h.At), Attached: attached[h.Node],
-			Backlog: h.Backlog, Files: h.Files, Sessions: h.Sessions, BytesFree: h.BytesFree, Degraded: []service.EdgeMode{}, Rollouts: h.Rollouts}
-		if e.Attached {
-			e.Heard, e.Core = now.UTC(), self
-		} else if h.Core != self && now.Sub(e.Heard) < health.ReportAnyway+time.Minute {
-			e.Core = h.Core
-		}
-		if p, ok := r.past[h.Node]; ok {
-			e.Past = &p
-		}
-		if h.BacklogSince > 0 {
-			e.BacklogSince = new(moment(h.BacklogSince))
-		}
-		for _, d := range h.Degraded {
-			e.Degraded = append(e.Degraded, service.EdgeMode{Name: d.Name, Since: moment(d.Since)})
-		}
-		list = append(list, e)
-	}
-	return list
-}
-
 func moment(millis uint64) time.Time { return time.UnixMilli(int64(millis)).UTC() }
 
 // Run takes the reports of all edges until ctx ends.
 func (r *Reports) Run(ctx context.Context) error {
-	cancel, err := r.cfg.Bus.Subscribe(protocol.ReportSubjects, r.take)
-	if err != nil {
-		return fmt.Errorf("listen on %s: %w", protocol.ReportSubjects, err)
+	for subject, handle := range map[string]func(subject, reply string, data []byte){
+		protocol.ReportSubjects: r.take, protocol.LeftSubject: r.left, rosterSubject: r.takeRoster, trust.DiagnosisSubjects: r.takeDiagnosis,
+	} {
+		cancel, err := r.cfg.Bus.Subscribe(subject, handle)
+		if err != nil {
+			return fmt.Errorf("listen on %s: %w", subject, err)
+		}
+		defer cancel()
 	}
-	defer cancel()
-	unhear, err := r.cfg.Bus.Subscribe(protocol.LeftSubject, r.left)
-	if err != nil {
-		return fmt.Errorf("listen on %s: %w", protocol.LeftSubject, err)
-	}
-	defer unhear()
+	rosters := time.Tick(rosterEvery)
 	tick := time.NewTicker(keepReportEvery)
 	defer tick.Stop()
 	for {
@@ -228,6 +223,9 @@ func (r *Reports) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			last = true
+		case <-rosters:
+			r.tellRoster()
+			continue
 		case <-tick.C:
 		}
 		r.note(r.Edges(), time.Now())

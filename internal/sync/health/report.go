@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math/bits"
 	"slices"
+	"strings"
+	"unicode"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
@@ -32,8 +34,22 @@ func (r *Reports) Due(at protocol.Instant, core string, now protocol.NodeReport)
 // alike compares reports. Space on a disk changes all the time: an eighth of it is worth a word.
 func alike(a, b protocol.NodeReport) bool {
 	return a.Version == b.Version && a.Site == b.Site && a.Backlog == b.Backlog && a.BacklogSince == b.BacklogSince &&
-		a.Spaces == b.Spaces && a.Behind == b.Behind && a.Sessions == b.Sessions && a.Files == b.Files && slices.Equal(a.Degraded, b.Degraded) &&
-		slices.Equal(a.Rollouts, b.Rollouts) && coarse(a.BytesFree) == coarse(b.BytesFree)
+		a.Spaces == b.Spaces && a.Behind == b.Behind && a.Sessions == b.Sessions && a.Files == b.Files && slices.EqualFunc(a.Degraded, b.Degraded, sameMode) &&
+		bytes.Equal(a.Absence, b.Absence) && slices.Equal(a.Rollouts, b.Rollouts) && coarse(a.BytesFree) == coarse(b.BytesFree)
+}
+
+// sameMode ignores the numbers in a reason, such as free bytes, because they change all the time.
+func sameMode(a, b protocol.Mode) bool {
+	words := func(s string) []string {
+		return strings.FieldsFunc(s, func(r rune) bool { return !unicode.IsLetter(r) })
+	}
+	return a.Name == b.Name && a.Since == b.Since && slices.Equal(words(a.Detail), words(b.Detail))
+}
+
+// OfMachine reports whether a degraded mode is about the machine, so that its reason names no space or session.
+func OfMachine(mode string) bool {
+	kind, _, _ := strings.Cut(mode, "_")
+	return slices.Contains([]string{"clock", "disk", "memory", "model", "gossip", "overloaded"}, kind) || mode == "failed_over"
 }
 
 // coarse keeps the four highest bits of n.
@@ -53,9 +69,15 @@ type Heard struct {
 
 func reportKey(node string) []byte { return append(bytes.Clone(reportPrefix), node...) }
 
-// KeepReports writes down what edges told last.
+// KeepReports writes down what edges told last. It leaves out reasons that may name a session, because no erasure would reach them.
 func KeepReports(tx session.Tx, list []Heard) error {
 	for _, h := range list {
+		h.Degraded = slices.Clone(h.Degraded)
+		for i, d := range h.Degraded {
+			if !OfMachine(d.Name) {
+				h.Degraded[i].Detail = ""
+			}
+		}
 		b, err := protocol.AppendMessage(binary.BigEndian.AppendUint64(nil, h.At), h.NodeReport)
 		if err == nil {
 			err = tx.Put(reportKey(h.Node), b)

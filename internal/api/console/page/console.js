@@ -1,6 +1,7 @@
 // The console of a node: which view is open, who asks, and how the node is.
 import { Client, Unavailable } from "./causeway.js";
 import { fill, h } from "./ui.js";
+import { Edge } from "./edge.js";
 import { Sites } from "./sites.js";
 import { Sessions } from "./sessions.js";
 import { Talk } from "./talk.js";
@@ -8,7 +9,7 @@ import { Rollouts } from "./rollouts.js";
 
 const EVERY = 5000; // ms between looks at what has no events
 const $ = (id) => document.getElementById(id);
-const views = { "": Sites, sessions: Sessions, session: Talk, rollouts: Rollouts };
+const views = { "": Sites, edge: Edge, sessions: Sessions, session: Talk, rollouts: Rollouts };
 const refusals = {
   token_needed: "This node wants to know who asks.",
   token_invalid: "This token is not valid here.",
@@ -28,6 +29,7 @@ const app = {
     const asked = new URLSearchParams(Object.entries(query).filter(([, value]) => value));
     return this.client.call("GET", `/v1/${path}${asked.size ? `?${asked}` : ""}`);
   },
+  look,
   draw() {
     fill($("main"), trouble ? [refused()] : view.draw());
     if (!trouble) view.drawn?.();
@@ -86,7 +88,7 @@ async function go() {
     trouble = undefined;
     view?.close?.();
     view = new (views[name] ?? Sites)(app, names.map(decodeURIComponent), new URLSearchParams(query));
-    const chosen = name === "session" ? "sessions" : name;
+    const chosen = { session: "sessions", edge: "" }[name] ?? name;
     fill(
       $("nav"),
       [

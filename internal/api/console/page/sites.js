@@ -8,6 +8,8 @@ const KEPT = 60; // minutes that are drawn
 const [WIDTH, HEIGHT] = [72, 20]; // of such a line, in pixels
 const MANY = 8; // edges from which on they can be filtered
 const HEAD = ["edge", "link", "not at the core yet", "lag", "clock", "version"];
+const TROUBLES = { away: "cut off", stalled: "not syncing", unknown: "not known" }; // by the state that the core gives
+const troubleOf = ({ up, state }) => up === false && (TROUBLES[state] ?? TROUBLES.away);
 const thisMinute = () => Math.floor(Date.now() / 60000);
 
 export class Sites {
@@ -73,11 +75,13 @@ export class Sites {
           "div",
           { className: "cores" },
           cores.map((core) => coreBox(core, edges, role)),
-          box(
-            "cut off",
-            "",
-            edges.filter(({ up }) => up === false),
-            "card warn",
+          Object.values(TROUBLES).map((title) =>
+            box(
+              title,
+              "",
+              edges.filter((edge) => troubleOf(edge) === title),
+              "card warn",
+            ),
           ),
         ),
         box(
@@ -108,7 +112,9 @@ export class Sites {
 
 /** Puts together what the node says of itself and of the others. */
 function summary(status, { members, edges = [], link, core, role, node }, clock) {
-  const known = new Map(edges.map((edge) => [edge.node, { ...edge, up: Boolean(edge.core), away: edge.heard_at }]));
+  const known = new Map(
+    edges.map((edge) => [edge.node, { ...edge, up: edge.state === "connected", away: edge.last_contact_at }]),
+  );
   if (role === "edge") known.set(node, itself(status, link));
   const cores = new Map(core && [[node, { node, state: "self", ...core }]]);
   for (const { node: name, role: what, site, state, rtt, api } of members) {
@@ -160,17 +166,19 @@ function modesOf(status, edges, role) {
     modes.get(name).nodes.push({ node, from, detail });
   };
   for (const { name, since: from, detail } of status.degraded) add(name, status.node, from, detail);
-  for (const { node, up, away, degraded } of edges) {
+  for (const { node, state, up, away, degraded } of edges) {
     if (node === status.node) continue;
-    if (up === false && role === "core") add("link_down", node, away);
-    for (const { name, since: from } of degraded) if (name !== "link_down") add(name, node, from);
+    if (up === false && state === "away" && role === "core") add("link_down", node, away);
+    for (const { name, since: from, detail } of degraded) {
+      if (name !== "link_down" || state === "stalled") add(name, node, from, detail && `${node}: ${detail}`);
+    }
   }
   if ([...modes.keys()].some((name) => name.startsWith("clock_"))) modes.delete("edge_clocks"); // it says the same
   return [...modes.values()];
 }
 
 function sentence({ role, node, core, edges, region, regions }) {
-  const cut = edges.filter(({ up }) => up === false).length,
+  const cut = edges.filter((edge) => troubleOf(edge) === TROUBLES.away).length,
     all = edges.filter(({ up }) => up !== undefined);
   if (role === "edge") {
     if (cut) return `${node} is cut off. It goes on, and sends later what is written here.`;
@@ -178,13 +186,15 @@ function sentence({ role, node, core, edges, region, regions }) {
   }
   if (!core.quorum) return "The core has no quorum. Edges go on, and keep what is written there.";
   if (!all.length) return "No edge has been here yet.";
+  const attached = all.filter(({ up }) => up).length;
+  if (!cut && attached < all.length) return `Known to be attached: ${attached} of ${plural(all.length, "edge")}.`;
   if (!cut) return all.length === 1 ? "The only edge is attached." : `All ${all.length} edges are attached.`;
   const some = `${cut} of ${plural(all.length, "edge")} ${cut === 1 ? "is" : "are"} cut off`;
   if (regions.length > 1) return `${some}, or in another region.`;
   return `${some}. What is written there is kept, and sent later.`;
 }
 
-function modeCard({ name, nodes }, texts) {
+export function modeCard({ name, nodes }, texts) {
   const { means, do: todo } = texts[name] ?? texts[name.replace(/_\d+$/, "_N")] ?? {};
   const details = nodes.filter(({ detail }) => detail).map(({ detail }) => h("p", {}, detail));
   return h(
@@ -255,11 +265,12 @@ function table(edges, pasts, self) {
       clockOf(clock),
       version,
     ];
+    const name = node === self ? node : h("a", { href: `#edge/${encodeURIComponent(node)}` }, node);
     const bad = [up === false, backlog > 0 || edge.unsent_files > 0, lag >= 1, clock?.alarm];
     return h(
       "tr",
       { key: node },
-      h("th", { scope: "row" }, node, " ", h("small", {}, site)),
+      h("th", { scope: "row" }, name, " ", h("small", {}, site)),
       cells.map((cell, i) => h("td", { "data-name": HEAD[i + 1], className: bad[i] ? "cut" : i ? "dull" : "" }, cell)),
     );
   };
@@ -283,13 +294,18 @@ function table(edges, pasts, self) {
   );
 }
 
-const linkOf = ({ up, core, away }) => (up ? core : `cut off for ${span(since(away))}`);
+function linkOf(edge) {
+  const trouble = troubleOf(edge),
+    silent = span(since(edge.away));
+  if (trouble === TROUBLES.away) return `cut off for ${silent}`;
+  return [trouble || edge.core, edge.stale && `, last contact ${silent} ago`];
+}
 
-function waiting({ node, backlog, unsent_files: files, up, backlog_since: oldest }, self) {
-  if (!backlog && !files) return up === false && node !== self ? "not known" : "nothing";
+function waiting({ node, backlog, unsent_files: files, stale, backlog_since: oldest }, self) {
+  if (!backlog && !files) return stale ? "not known" : "nothing";
   const unsent = [backlog && plural(backlog, "change"), files && plural(files, "file")].filter(Boolean).join(", ");
   if (node === self) return backlog ? h("a", { href: "#sessions?pending=true" }, unsent) : unsent;
-  return [unsent, up === false && " when last heard", oldest && [", oldest ", moment(oldest)]];
+  return [unsent, stale && " when last heard", oldest && [", oldest ", moment(oldest)]];
 }
 
 /** The last hour as a line, the present at the right. least is what the height stands for if there was no more. */

@@ -18,6 +18,7 @@ type Options struct {
 	Log        *slog.Logger
 	Identity   Identity
 	Administer Administer
+	Examine    service.Examine
 	Backup     service.Backup
 	Increment  service.Increment
 	Confirm    service.ConfirmBackup
@@ -32,6 +33,7 @@ type Handlers struct {
 	log        *slog.Logger
 	identity   Identity
 	administer Administer
+	examines   service.Examine
 	copies     service.Backup
 	increments service.Increment
 	confirms   service.ConfirmBackup
@@ -44,7 +46,7 @@ func New(svc *service.Guard, o Options) *Handlers {
 	return &Handlers{
 		svc: svc, auth: o.Auth, log: o.Log, identity: o.Identity, administer: service.ForAdministrators(o.Administer),
 		copies: service.GuardBackup(o.Backup), increments: service.GuardIncrement(o.Increment), confirms: service.ForAdministrators(o.Confirm),
-		verifies: service.ForAdministrators(o.Verify), compacts: service.ForAdministrators(o.Compact),
+		verifies: service.ForAdministrators(o.Verify), compacts: service.ForAdministrators(o.Compact), examines: service.ForAdministrators(o.Examine),
 	}
 }
 
@@ -57,6 +59,9 @@ func (a *Handlers) Routes() []route.Route {
 			Query: []string{"past"}, Answer: clusterAnswer{}, Status: 200, Scope: access.ToStatus, Serve: a.cluster},
 		{Method: http.MethodGet, Path: "/v1/cluster/nodes", Name: "list-nodes", Summary: "List the nodes of a founded cluster; only at a core node",
 			Query: []string{"unseen"}, Answer: nodesAnswer{}, Status: 200, Scope: access.ToAdmin, Serve: a.listNodes},
+		{Method: http.MethodGet, Path: "/v1/cluster/nodes/{name}/status", Name: "examine-edge",
+			Summary: "Ask an edge for its status and its recent log; only at a core node",
+			Answer:  service.Examination{}, Status: 200, Scope: access.ToAdmin, Serve: a.examine},
 		{Method: http.MethodPatch, Path: "/v1/cluster/nodes/{name}", Name: "grant-node", Summary: "Give a node more spaces; only at a core node",
 			Body: rightsSchema{}, Answer: nodeAnswer{}, Status: 200, Scope: access.ToAdmin, Serve: a.grantNode},
 		{Method: http.MethodPost, Path: "/v1/cluster/invitations", Name: "invite-node", Summary: "Create an invitation for an edge; only at a core node",

@@ -1,10 +1,15 @@
 package admin
 
 import (
+	"errors"
+	"fmt"
 	"net/http"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
@@ -35,6 +40,22 @@ func (a *Handlers) cluster(w http.ResponseWriter, r *http.Request) error {
 		answer.Members, answer.Refused = s.Gossip.Members, s.Gossip.Refused
 	}
 	return exchange.Reply(w, http.StatusOK, &answer)
+}
+
+func (a *Handlers) examine(w http.ResponseWriter, r *http.Request) error {
+	name := r.PathValue("name")
+	access.DetailsOf(r.Context()).Target = &audit.Target{Name: fmt.Sprintf("%.140s", name)}
+	if a.examines == nil {
+		return problem.New("not_found", "only core nodes examine edges")
+	}
+	found, err := a.examines(r.Context(), name)
+	if errors.Is(err, service.ErrNoReport) {
+		return problem.New("node_not_found", "%.140q: %v", name, err)
+	} else if err != nil {
+		return err
+	}
+	w.Header().Set("Cache-Control", "no-store")
+	return exchange.Reply(w, http.StatusOK, &found)
 }
 
 func (a *Handlers) clock(w http.ResponseWriter, r *http.Request) error {

@@ -159,17 +159,25 @@ func (out sink) cluster(s *service.Status) {
 // edges sends what the edges have reported to a core node.
 func (out sink) edges(edges []service.EdgeStatus) {
 	heard := out.gauge("causeway_edge_last_heard_seconds", "Time since an edge told how it is.", "node")
-	backlog := out.gauge("causeway_edge_backlog_ops", "Ops that the core still needs from an edge, whoever wrote them.", "node")
-	files := out.gauge("causeway_edge_unsent_files", "Files stored at an edge that too few core nodes hold.", "node")
-	lag := out.gauge("causeway_edge_lag_seconds", "Age of the oldest op of an edge that too few core stores hold.", "node")
+	state := out.gauge("causeway_edge_state", "State of an edge: connected, stalled, away or unknown; always 1.", "node", "state")
+	contact := out.gauge("causeway_edge_last_contact_seconds", "Time since any core node of the region heard from an edge.", "node")
+	backlog := out.gauge("causeway_edge_backlog_ops", "Ops that the core still needs from an edge, whoever wrote them. Absent if not known.", "node")
+	files := out.gauge("causeway_edge_unsent_files", "Files stored at an edge that too few core nodes hold. Absent if not known.", "node")
+	lag := out.gauge("causeway_edge_lag_seconds", "Age of the oldest op of an edge that too few core stores hold. Absent if not known.", "node")
 	free := out.gauge("causeway_edge_free_bytes", "Free space under the data directory of an edge.", "node")
 	degraded := out.gauge("causeway_edge_degraded", "Degraded modes in force at edges.", "node", "mode")
 	for i := range edges {
 		e := &edges[i]
 		heard(age(&e.Heard), e.Node)
-		backlog(float64(e.Backlog), e.Node)
-		files(float64(e.Files), e.Node)
-		lag(age(e.BacklogSince), e.Node)
+		state(1, e.Node, e.State)
+		contact(age(&e.Contact), e.Node)
+		if !e.Stale || e.Backlog > 0 { // an old zero would say that nothing waits
+			backlog(float64(e.Backlog), e.Node)
+			lag(age(e.BacklogSince), e.Node)
+		}
+		if !e.Stale || e.Files > 0 {
+			files(float64(e.Files), e.Node)
+		}
 		free(float64(e.BytesFree), e.Node)
 		for _, d := range e.Degraded {
 			degraded(1, e.Node, d.Name)

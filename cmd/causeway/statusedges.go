@@ -1,0 +1,112 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/service"
+)
+
+// printEdges lists what a core node knows of edges, and then the reasons for their degraded modes.
+func printEdges(out io.Writer, edges []service.EdgeStatus) error {
+	if len(edges) == 0 {
+		return nil
+	}
+	fmt.Fprintln(out)
+	t := newTable(out, "EDGE", "SITE", "VERSION", "HEARD", "BACKLOG", "SINCE", "UNSENT FILES", "SESSIONS", "FREE", "STATE", "DEGRADED")
+	var reasons strings.Builder
+	for _, e := range edges {
+		if e.State == "" { // of a core node before release 0.5.0
+			e.Contact, e.Stale = e.Heard, e.Core == ""
+		}
+		since := "-"
+		if e.BacklogSince != nil {
+			since = printSince(*e.BacklogSince)
+		}
+		var modes []string
+		for _, d := range e.Degraded {
+			if modes = append(modes, d.Name); d.Detail != "" {
+				fmt.Fprintf(&reasons, "%s at %s: %s\n", plain(d.Name), plain(e.Node), plain(d.Detail))
+			}
+		}
+		t.row(e.Node, orDash(e.Site), orDash(e.Version), howLong(time.Since(e.Contact)), reported(fmt.Sprint(e.Backlog), e.Stale), since,
+			reported(fmt.Sprint(e.Files), e.Stale), fmt.Sprint(e.Sessions), fmt.Sprintf("%.1f GB", float64(e.BytesFree)/1e9),
+			orDash(e.State), reported(orDash(strings.Join(modes, ", ")), e.Stale))
+	}
+	if err := t.flush(); err != nil || reasons.Len() == 0 {
+		return err
+	}
+	_, err := fmt.Fprint(out, "\n", reasons.String())
+	return err
+}
+
+// reported shows a value of an edge's last report.
+func reported(value string, stale bool) string {
+	switch {
+	case !stale:
+		return value
+	case value == "0" || value == "-":
+		return "unknown"
+	}
+	return "unknown (was " + value + ")"
+}
+
+// examineEdge prints an edge's status and log. If the edge does not answer, it prints what the core knows, and fails.
+func examineEdge(ctx context.Context, c *client.Client, name string, asJSON bool, out io.Writer) error {
+	var x service.Examination
+	err := apiGet(ctx, c, "/v1/cluster/nodes/"+url.PathEscape(name)+"/status", &x)
+	switch {
+	case client.IsCode(err, "not_found"):
+		return fmt.Errorf("--edge needs a core node of release 0.5.0 or later: %w", err)
+	case err != nil:
+		return err
+	case asJSON:
+		err = printJSON(out, &x)
+	default:
+		err = printExamination(out, &x)
+	}
+	if err == nil && x.Findings == nil {
+		return fmt.Errorf("%s was not examined: %s", name, x.Unanswered)
+	}
+	return err
+}
+
+func printExamination(out io.Writer, x *service.Examination) error {
+	fmt.Fprintf(out, "%s: %s, last contact %s\n", plain(x.Edge.Node), plain(x.Edge.State), printSince(x.Edge.Contact))
+	if a := x.Edge.Absence; a != nil {
+		fmt.Fprintf(out, "last absence, %s to %s: %s\n", printTime(a.Since), printTime(a.Until), plain(a.Why))
+	}
+	f := x.Findings
+	if f == nil {
+		return printEdges(out, []service.EdgeStatus{x.Edge})
+	}
+	if ahead := (time.Duration(x.ClockAheadMS) * time.Millisecond).Round(time.Second); ahead != 0 {
+		way := "ahead of"
+		if ahead < 0 {
+			way = "behind"
+		}
+		fmt.Fprintf(out, "its system clock shows %s, which is %s %s the core\n", printTime(f.SystemTime), howLong(ahead.Abs()), way)
+	}
+	for _, what := range f.Omitted {
+		fmt.Fprintln(out, "left out:", plain(what))
+	}
+	fmt.Fprintln(out)
+	if err := printStatus(out, &f.Status); err != nil {
+		return err
+	}
+	if err := printMembers(out, f.Members); err != nil {
+		return err
+	}
+	fmt.Fprintln(out, "\nRECENT LOG")
+	for _, line := range f.Log {
+		if _, err := fmt.Fprintln(out, plain(line)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

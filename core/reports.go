@@ -1,0 +1,23 @@
+package core
+
+import (
+	"context"
+
+	"github.com/causeway-sync/causeway/internal/cluster/reports"
+	"github.com/causeway-sync/causeway/internal/service"
+)
+
+func (c *Core) openReports() (err error) {
+	cfg := reports.Config{Node: c.cfg.Node, Store: c.node, Bus: c.bus, Attached: c.attachedNodes, Cores: c.cfg.Nodes(), Wall: c.node.Wall,
+		Revoked: c.revokedNodes, Erasures: c.erasures.Hear, Dropped: c.node.MessageDropped, Log: c.log}
+	if c.gate != nil {
+		cfg.Connected = c.gate.Connected
+	}
+	c.reports, err = reports.Open(cfg)
+	return err
+}
+
+// examine is for the API, which is opened before the reports.
+func (c *Core) examine(ctx context.Context, edge string) (service.Examination, error) {
+	return c.reports.Examine(ctx, edge)
+}

@@ -1,0 +1,103 @@
+package reports
+
+import (
+	"encoding/json"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/sync/health"
+)
+
+const (
+	rosterSubject = "cw.cores.edges" // edges have no right to it
+	rosterEvery   = 5 * time.Second
+	rosterLost    = 4 * rosterEvery // after which what a roster said is no longer known
+	rosterPage    = 1024            // edges in one message
+	maxAsked      = 128             // edges of one page that are asked for a report
+)
+
+// roster tells the other core nodes which edges are attached to one of them. So a node that has missed reports, because it
+// was down or cut off, finds that out. It has ages and no times, because clocks differ.
+type roster struct {
+	Core  string        `json:"core"`
+	Edges []rosterEntry `json:"edges"`
+}
+
+type rosterEntry struct {
+	Node     string `json:"node"`
+	SilentMS int64  `json:"silent"` // since its last word
+	ReportMS int64  `json:"report"` // since its last report
+	Closed   bool   `json:"closed,omitempty"`
+}
+
+// ownEdges lists the edges that are attached here, and notes whose connections have ended.
+func (r *Reports) ownEdges(now time.Time) (edges []rosterEntry) {
+	attached := r.cfg.Attached()
+	connected := attached
+	if r.cfg.Connected != nil {
+		connected = r.cfg.Connected()
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for name := range attached {
+		if c := r.contacts[name]; c.core == r.cfg.Node {
+			_, open := connected[name]
+			c.closed = !open && c.at.Before(now)
+			r.contacts[name] = c
+			edges = append(edges, rosterEntry{name, now.Sub(c.at).Milliseconds(), now.Sub(moment(r.heard[name].At)).Milliseconds(), c.closed})
+		}
+	}
+	return edges
+}
+
+func (r *Reports) tellRoster() {
+	pages := slices.Collect(slices.Chunk(r.ownEdges(time.Now()), rosterPage))
+	if r.cfg.Cores <= 1 {
+		return
+	}
+	if len(pages) == 0 {
+		pages = append(pages, nil)
+	}
+	for _, page := range pages {
+		data, err := json.Marshal(roster{r.cfg.Node, page})
+		if err == nil {
+			err = r.cfg.Bus.Publish(rosterSubject, data)
+		}
+		if err != nil {
+			r.cfg.Log.Debug("other core nodes are not told which edges are here", slog.Any("error", err))
+		}
+	}
+}
+
+func (r *Reports) takeRoster(_, _ string, data []byte) {
+	var told roster
+	if err := json.Unmarshal(data, &told); err != nil {
+		r.cfg.Dropped()
+	} else if told.Core != r.cfg.Node {
+		r.askForReports(r.learn(told, time.Now()))
+	}
+}
+
+// learn takes another node's roster, and returns the edges whose latest report this node lacks.
+func (r *Reports) learn(told roster, now time.Time) (ask []string) {
+	ago := func(millis int64) time.Time { return now.Add(-time.Duration(millis) * time.Millisecond) }
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.rosters[told.Core] = now
+	for _, e := range told.Edges {
+		h, known := r.heard[e.Node]
+		c, at := r.contacts[e.Node], ago(e.SilentMS)
+		if c.core != told.Core && c.at.After(at) || !known && len(r.heard) >= maxReports { // it has moved on, or there is no room
+			continue
+		}
+		current := h.Core == told.Core && ago(e.ReportMS).Sub(moment(h.At)) < rosterEvery
+		if known {
+			r.contacts[e.Node] = contact{core: told.Core, at: later(c.at, at), confirmed: now, closed: e.Closed, current: current}
+		}
+		if !current && !e.Closed && len(ask) < maxAsked && now.Sub(r.asked[e.Node]) > health.ReportEvery {
+			r.asked[e.Node], ask = now, append(ask, e.Node)
+		}
+	}
+	return ask
+}

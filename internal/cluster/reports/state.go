@@ -1,0 +1,128 @@
+package reports
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/health"
+)
+
+// freshFor is how long after the last contact a report counts as the present state. By default an idle edge speaks every 30 s.
+const freshFor = 45 * time.Second
+
+// contact is what this node has learnt about an edge's link since its own start.
+type contact struct {
+	core      string    // where the edge is attached; empty: nowhere
+	at        time.Time // of the edge's last word
+	confirmed time.Time // when the edge or that core node last said that it is attached
+	closed    bool      // the connection has ended, but the attachment has not timed out yet
+	current   bool      // this node has the edge's latest report
+}
+
+// Contact notes that this node has heard from an edge.
+func (r *Reports) Contact(edge string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if c, known := r.contacts[edge]; known {
+		c.at, c.closed = time.Now(), false
+		r.contacts[edge] = c
+	}
+}
+
+// Edges lists the edges by name. Every view of an edge's state is made from this list.
+func (r *Reports) Edges() []service.EdgeStatus {
+	attached, now := r.cfg.Attached(), time.Now()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	list := make([]service.EdgeStatus, 0, len(r.heard))
+	for name := range r.heard {
+		list = append(list, r.edge(name, attached[name], now))
+	}
+	for name := range r.stalled {
+		if _, listed := r.heard[name]; !listed {
+			list = append(list, r.edge(name, attached[name], now))
+		}
+	}
+	slices.SortFunc(list, func(a, b service.EdgeStatus) int { return cmp.Compare(a.Node, b.Node) })
+	return list
+}
+
+// state decides how an edge is, and to which core node it is attached; r.mu is held.
+func (r *Reports) state(name string, attachedHere bool, now time.Time) (state, core string) {
+	c, met := r.contacts[name]
+	elsewhere := c.core != "" && c.core != r.cfg.Node
+	roster, sendsRosters := r.rosters[c.core]
+	patience := rosterLost
+	if !sendsRosters { // an earlier release
+		patience = health.ReportAnyway + time.Minute
+	}
+	switch stalled := moment(r.stalled[name].At); {
+	case now.Sub(stalled) < freshFor:
+		return service.EdgeStalled, ""
+	case c.closed:
+		return service.EdgeAway, ""
+	case elsewhere && now.Sub(c.confirmed) < patience:
+		return service.EdgeConnected, c.core
+	case attachedHere:
+		return service.EdgeConnected, r.cfg.Node
+	case elsewhere && now.Sub(roster) >= rosterLost:
+		return service.EdgeUnknown, "" // its core node is silent too
+	case !met && len(r.rosters) < r.cfg.Cores-1 && now.Sub(r.started) < patience:
+		return service.EdgeUnknown, "" // it may be at a core node that has not spoken yet
+	}
+	return service.EdgeAway, ""
+}
+
+// latest returns an edge's last report of either kind; r.mu is held.
+func (r *Reports) latest(name string) (h health.Heard, known bool) {
+	if h, known = r.stalled[name]; !known {
+		h, known = r.heard[name]
+	}
+	return h, known
+}
+
+// edge describes a known edge; r.mu is held.
+func (r *Reports) edge(name string, attachedHere bool, now time.Time) service.EdgeStatus {
+	h, _ := r.latest(name)
+	c := r.contacts[name]
+	e := service.EdgeStatus{Node: name, Site: h.Site, Version: h.Version, Heard: moment(cmp.Or(r.heard[name].At, h.At)), Attached: attachedHere,
+		Contact: later(c.at, moment(h.At)).UTC(), Backlog: h.Backlog, Files: h.Files, Sessions: h.Sessions, BytesFree: h.BytesFree,
+		Degraded: []service.EdgeMode{}, Rollouts: r.heard[name].Rollouts}
+	e.State, e.Core = r.state(name, attachedHere, now)
+	e.Stale = e.State != service.EdgeStalled && (e.State != service.EdgeConnected || !c.current || now.Sub(e.Contact) >= freshFor)
+	if attachedHere {
+		e.Heard = now.UTC()
+	}
+	if p, ok := r.past[name]; ok {
+		e.Past = &p
+	}
+	if h.BacklogSince > 0 {
+		e.BacklogSince = new(moment(h.BacklogSince))
+	}
+	for _, d := range h.Degraded {
+		e.Degraded = append(e.Degraded, service.EdgeMode{Name: d.Name, Since: moment(d.Since), Detail: d.Detail})
+	}
+	if a := new(service.Absence); len(h.Absence) > 0 && json.Unmarshal(h.Absence, a) == nil && a.Why != "" { // else the edge told none
+		a.Since, a.Until = plausible(a.Since), plausible(a.Until)
+		e.Absence = a
+	}
+	return e
+}
+
+// plausible keeps a time of an edge within what JSON can encode, so that one edge cannot break the list of all.
+func plausible(t time.Time) time.Time {
+	if t = t.UTC(); t.Year() < 0 || t.Year() > 9999 {
+		return time.Time{}
+	}
+	return t
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}

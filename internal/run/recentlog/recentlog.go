@@ -1,0 +1,82 @@
+// Package recentlog keeps the last lines of a node's log in memory, in a form that may leave the machine.
+//
+// It keeps no debug lines, and of the attributes only numbers, times and the texts of known keys. So a new attribute is
+// withheld until somebody adds it to the list.
+package recentlog
+
+import (
+	"log/slog"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+)
+
+const (
+	maxLines     = 200
+	maxLineBytes = 1024
+	maxTextBytes = 512
+	withheld     = "[withheld]"
+)
+
+// shown are the keys whose texts hold no content of a session and no secret. "key" is that of a configuration, or a fingerprint.
+var shown = strings.Fields(`msg address api code core detail dir directory do err error for issuer key kind level method mode
+	neighbour node op origin reason region rollout server source space spaces state step verdict version was what why`)
+
+var (
+	// private matches what errors repeat of their input: quoted text, JSON, and tokens.
+	private = regexp.MustCompile(`(?s)"(?:[^"\\]|\\.)*"?|\{.*|\b(?:Bearer |eyJ|sk-|hv[sb]\.)[\w.~+/=*-]{8,}`)
+	address = regexp.MustCompile(`(://)(?:[^/\s]*@)?([^\s?]*)(?:\?\S*)?`)
+	head    = regexp.MustCompile(`^(?:time=\S+ )?level=\S+ msg=(?:"(?:[^"\\]|\\.)*"|\S*)`)
+)
+
+// Scrub returns at most 512 bytes of an error's text, without quoted input, tokens, and the passwords and queries of URLs.
+func Scrub(text string) string {
+	return cut(address.ReplaceAllString(private.ReplaceAllString(text, withheld), "$1$2"), maxTextBytes)
+}
+
+func cut(text string, bytes int) string {
+	return strings.Clone(strings.ToValidUTF8(text[:min(len(text), bytes)], ""))
+}
+
+// Bare returns a line without its attributes.
+func Bare(line string) string { return head.FindString(line) }
+
+// Log has the last 200 lines. The zero value is empty.
+type Log struct {
+	mu    sync.Mutex // guards lines
+	lines []string
+}
+
+// Beside returns a logger that writes to both log and l. The level of log does not apply to l.
+func (l *Log) Beside(log *slog.Logger) *slog.Logger {
+	return slog.New(slog.NewMultiHandler(log.Handler(), slog.NewTextHandler(writer{l}, &slog.HandlerOptions{ReplaceAttr: filter})))
+}
+
+// Lines returns a copy of the lines, oldest first.
+func (l *Log) Lines() []string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return append([]string{}, l.lines...)
+}
+
+func filter(_ []string, a slog.Attr) slog.Attr {
+	switch kind := a.Value.Kind(); {
+	case kind != slog.KindString && kind != slog.KindAny:
+		return a
+	case slices.Contains(shown, a.Key):
+		return slog.String(a.Key, Scrub(a.Value.String()))
+	}
+	return slog.String(a.Key, withheld)
+}
+
+// writer takes one line with each call.
+type writer struct{ log *Log }
+
+func (w writer) Write(line []byte) (int, error) {
+	l := w.log
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.lines = append(l.lines[max(len(l.lines)+1-maxLines, 0):], cut(strings.TrimSpace(string(line)), maxLineBytes))
+	return len(line), nil
+}
