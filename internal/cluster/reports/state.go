@@ -8,6 +8,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/protocol"
 )
 
 // freshFor is how long after the last contact a report counts as the present state. By default an idle edge speaks every 30 s.
@@ -68,6 +70,8 @@ func (r *Reports) state(name string, attachedHere bool, now time.Time) (state, c
 		return service.EdgeConnected, c.core
 	case attachedHere:
 		return service.EdgeConnected, r.cfg.Node
+	case now.Sub(c.at) < health.ReportEvery && slices.ContainsFunc(r.heard[name].Degraded, pausesIngest):
+		return service.EdgeStalled, "" // such an edge attaches for a moment, again and again
 	case elsewhere && now.Sub(roster) >= rosterLost:
 		return service.EdgeUnknown, "" // its core node is silent too
 	case !met && len(r.rosters) < r.cfg.Cores-1 && now.Sub(r.started) < patience:
@@ -75,6 +79,8 @@ func (r *Reports) state(name string, attachedHere bool, now time.Time) (state, c
 	}
 	return service.EdgeAway, ""
 }
+
+func pausesIngest(m protocol.Mode) bool { return m.Name == uplink.IngestPaused }
 
 // latest returns an edge's last report of either kind; r.mu is held.
 func (r *Reports) latest(name string) (h health.Heard, known bool) {

@@ -65,6 +65,8 @@ func TestStateOfAnEdge(t *testing.T) {
 	if e := want("left", now, "away", true); !e.Contact.Equal(now) {
 		t.Errorf("the last contact is %v, want %v", e.Contact, now)
 	}
+	r.heard["till"].Degraded[0].Name = "ingest_paused"
+	want("left with a full disk", now, "stalled", false)
 	r.takeDiagnosis("", "", report)
 	want("connected, but not attached", moment(r.stalled["till"].At), "stalled", false)
 }

@@ -28,7 +28,7 @@ export class Edge {
     };
     return [
       h("h1", {}, this.title),
-      h("p", {}, h("button", { onclick: again }, "Ask again")),
+      h("p", { className: "again" }, h("button", { onclick: again }, "Ask again")),
       this.#found ? examination(this.#found, this.#texts) : h("p", {}, "Asking the edge …"),
     ];
   }
@@ -39,11 +39,15 @@ function examination({ edge, findings, unanswered, clock_ahead_ms: ahead = 0 }, 
     modes = (findings?.status ?? edge).degraded ?? [],
     warn = (text) => h("p", { className: "card warn" }, text);
   return [
-    h("p", {}, `State: ${state}. Last contact: `, moment(contact), "."),
-    absence && h("p", {}, "Last absence, ", moment(absence.since), " to ", moment(absence.until), `: ${absence.why}.`),
+    h(
+      "div",
+      { className: "card" },
+      h("p", {}, `State: ${state}. Last contact: `, moment(contact), "."),
+      absence && h("p", {}, "Last absence, ", moment(absence.since), " to ", moment(absence.until), `: ${absence.why}.`),
+    ),
     unanswered && warn(`Not examined: ${unanswered}. This page shows only its last report.`),
     Math.abs(ahead) >= 1000 &&
-      warn(`Its system clock is ${span(Math.abs(ahead) / 1000)} ${ahead > 0 ? "ahead of" : "behind"} the core.`),
+      warn(`Its system clock is ${span(Math.ceil(Math.abs(ahead) / 1000))} ${ahead > 0 ? "ahead of" : "behind"} the core.`),
     findings?.omitted?.map((what) => warn(`Left out: ${what}.`)),
     modes.map(({ name, since: from, detail }) => modeCard({ name, nodes: [{ node, from, detail }] }, texts)),
     findings && details(findings),
@@ -57,7 +61,7 @@ function details({ status, log }) {
     [`Version ${version}, started `, moment(started)],
     link && `Link: ${[link.state, link.core, link.rtt].filter(Boolean).join(", ")}`,
     spaces && `Not at the core yet: ${plural(backlog, "change")}, ${plural(files.waiting, "file")}`,
-    ...models.map(({ serves, host, reason }) => `Model ${serves} at ${host}: ${reason || "up"}`),
+    ...models.map(({ server_model: serves, host, reason }) => `Model ${serves} at ${host}: ${reason || "up"}`),
   ];
   return [
     h(
