@@ -43,7 +43,8 @@ type Client struct {
 	// its context ends. Set it before the first call.
 	Tries int
 	// Token gives what shows the nodes who asks; nil if they ask for nothing. It is called for
-	// each try, also while others go on, and may give another one when the last has expired.
+	// each try, also while others go on, and may give another one when the last has expired: a call
+	// or a stream that ends with token_expired is tried once more. See [TokenFile].
 	// It may give the content of a token file as it is: with a line break, a byte order mark, or in UTF-16.
 	// Set it before the first call.
 	Token func(context.Context) (string, error)
@@ -56,6 +57,7 @@ type Client struct {
 	nodes []string
 	at    atomic.Int32 // the node in use
 	http  *http.Client
+	dates *certificateClock // nil without Trust
 	// wait pauses between tries; tests replace it.
 	wait func(context.Context, time.Duration) error
 }
@@ -94,6 +96,8 @@ func New(nodes ...string) (*Client, error) {
 
 // Trust takes certificates in PEM, such as the root of a cluster, for those of authorities, beside
 // those that the machine knows. The PEM may be in UTF-16, or have a byte order mark. Call it before the first call.
+//
+// A certificate under the root of a cluster is also accepted before its first day, since the machine's clock may be behind.
 func (c *Client) Trust(certificates []byte) error {
 	roots, err := x509.SystemCertPool()
 	if err != nil {
@@ -102,7 +106,9 @@ func (c *Client) Trust(certificates []byte) error {
 	if !roots.AppendCertsFromPEM(textfile.Decode(certificates)) {
 		return errors.New("no certificate in PEM")
 	}
-	c.http.Transport.(*http.Transport).TLSClientConfig = &tls.Config{RootCAs: roots}
+	c.dates = &certificateClock{roots: x509.NewCertPool()}
+	c.dates.roots.AppendCertsFromPEM(textfile.Decode(certificates))
+	c.http.Transport.(*http.Transport).TLSClientConfig = &tls.Config{RootCAs: roots, Time: c.dates.now}
 	return nil
 }
 
@@ -220,11 +226,16 @@ type tour struct {
 	unheard error
 	away    error
 	after   time.Duration // the longest wait that a node of this round asked for
+	renewed bool          // a try was repeated because its token had expired
 }
 
 // failed notes an error of the present node and goes on to the next. It returns
 // the error that stands, if one does.
 func (t *tour) failed(c *Client, err error) error {
+	if c.Token != nil && !t.renewed && IsCode(err, "token_expired") {
+		t.renewed = true
+		return nil
+	}
 	switch judge(err) {
 	case refused:
 		return err
@@ -383,7 +394,7 @@ func (c *Client) send(ctx context.Context, node string, call *Call) (*http.Respo
 	if err := c.authorize(ctx, r); err != nil {
 		return nil, err
 	}
-	resp, err := c.http.Do(r)
+	resp, err := c.request(r)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}

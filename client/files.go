@@ -187,7 +187,7 @@ func (u *upload) do(ctx context.Context, node, method, path string, body []byte,
 	if err := u.s.client.authorize(ctx, r); err != nil {
 		return nil, err
 	}
-	resp, err := u.s.client.http.Do(r)
+	resp, err := u.s.client.request(r)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}
@@ -259,7 +259,7 @@ func (c *Client) stream(ctx context.Context, method, path string, body []byte) (
 		if err := c.authorize(ctx, r); err != nil {
 			return nil, err
 		}
-		resp, err := c.http.Do(r)
+		resp, err := c.request(r)
 		switch {
 		case err != nil:
 			err = fmt.Errorf("%w: %w", ErrUnreachable, err)

@@ -177,7 +177,7 @@ func (f *follower) events(ctx context.Context, node string) error {
 	name := ""
 	for lines.Scan() {
 		quiet.Reset(f.patience)
-		f.heard = true
+		f.heard, f.tour.renewed = true, false
 		field, value, _ := bytes.Cut(lines.Bytes(), []byte(": "))
 		switch string(field) {
 		case "event":
@@ -247,6 +247,7 @@ func (f *follower) poll(ctx context.Context, node string) error {
 		if err != nil {
 			return f.older(call, err)
 		}
+		f.tour.renewed = false
 		var page struct {
 			Changes []session.Change `json:"changes"`
 		}

@@ -15,7 +15,6 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/format/textfile"
 )
 
 // Environment variables with defaults of flags.
@@ -52,10 +51,7 @@ func (c *credentialFlags) client(node string) (*client.Client, error) {
 		}
 	}
 	if c.token != "" {
-		made.Token = func(context.Context) (string, error) {
-			text, err := os.ReadFile(c.token) // again for each try: it may have been renewed
-			return strings.TrimSpace(string(textfile.Decode(text))), err
-		}
+		made.Token = client.TokenFile(c.token)
 	}
 	return made, nil
 }

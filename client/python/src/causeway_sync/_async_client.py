@@ -32,6 +32,9 @@ class AsyncClient(AsyncTransport):
     called for each try. ``trust`` is a file of certificates in PEM, such as the root of a cluster, that count beside
     those of the machine. ``history_bytes`` bounds the memory of the histories that the client keeps; 0 keeps none.
 
+    ``token_file`` takes the place of ``token``, and is read for each try. ``space`` is the space of all calls and
+    adapters that name none.
+
     Calls are made with aiohttp, which is faster than httpx2, unless the program mocks or instruments httpx2.
     ``aiohttp=True`` uses aiohttp even then, and ``aiohttp=False`` never does.
     """
@@ -40,12 +43,14 @@ class AsyncClient(AsyncTransport):
         self,
         *nodes: str,
         token: str | Callable[[], str | Awaitable[str]] | None = None,
+        token_file: str | os.PathLike[str] | None = None,
+        space: str = "default",
         timeout: float | None = 30.0,
         trust: str | os.PathLike[str] | None = None,
         history_bytes: int = HISTORY_BYTES,
         aiohttp: bool | None = None,
     ) -> None:
-        super().__init__(_http.setup(nodes, token, timeout, trust, history_bytes), aiohttp)
+        super().__init__(_http.setup(nodes, token, timeout, trust, history_bytes, token_file, space), aiohttp)
 
     async def __aenter__(self) -> Self:
         return self
@@ -74,38 +79,40 @@ class AsyncClient(AsyncTransport):
         self,
         id: str,
         *,
-        space: str = "default",
+        space: str | None = None,
         actor: str = "",
         durability: Literal["", "local", "core", "remote"] = "",
     ) -> AsyncSession:
         """Names a session; it need not exist yet. ``actor`` is who writes, and the executor of tool calls."""
-        return AsyncSession(self, SessionCalls(self._core, space, id, actor, durability))
+        return AsyncSession(self, SessionCalls(self._core, self._core.space_or(space), id, actor, durability))
 
     async def sessions(
-        self, space: str = "default", *, state: str | None = None, label: str | None = None, by_name: bool = False
+        self, space: str | None = None, *, state: str | None = None, label: str | None = None, by_name: bool = False
     ) -> AsyncIterator[Document]:
         """All sessions, newest activity first. One that is written to meanwhile may come twice, but not by name."""
         after = None
         while True:
-            page = await self.call("GET", sessions_call(space, after, state, label, by_name).path)
+            page = await self.call("GET", sessions_call(self._core.space_or(space), after, state, label, by_name).path)
             for session in page["sessions"]:
                 yield session
             if not (after := page.get("next")):
                 return
 
-    async def search(self, query: str, space: str = "default", **options: Unpack[SearchOptions]) -> SearchPage:
+    async def search(self, query: str, space: str | None = None, **options: Unpack[SearchOptions]) -> SearchPage:
         """Finds text in the messages that the node holds. For the following page, pass ``next`` as ``after``."""
+        space = self._core.space_or(space)
         page: SearchPage = await self.call("POST", path_of(space, "", "search"), search_body(query, options))
         return page
 
-    async def erase_label(self, label: str, space: str = "default") -> LabelErased:
+    async def erase_label(self, label: str, space: str | None = None) -> LabelErased:
         """Erases all sessions with a label, such as ``user=ann``, also those that a cut-off site sends later."""
+        space = self._core.space_or(space)
         done: LabelErased = await self.call("POST", path_of(space, "", "erasures"), {"label": label})
         return done
 
-    def follow(self, space: str = "default", since: str = "") -> AsyncIterator[Change]:
+    def follow(self, space: str | None = None, since: str = "") -> AsyncIterator[Change]:
         """`Session.follow` of all sessions of a space, those included that begin later."""
-        return self._follow(Follower(self._core, path_of(space), since).run())
+        return self._follow(Follower(self._core, path_of(self._core.space_or(space)), since).run())
 
     async def serve(
         self,
@@ -115,6 +122,7 @@ class AsyncClient(AsyncTransport):
         **options: Unpack[ServeOptions],
     ) -> None:
         """`Client.serve` with tasks for threads. A handler whose answer is no longer wanted is cancelled."""
+        options.setdefault("space", self._core.space)
         await Agent(self, handler, Settings(**options)).run_until(stop or asyncio.Event())
 
     async def call(

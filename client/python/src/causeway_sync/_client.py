@@ -36,17 +36,22 @@ class Client(BlockingTransport):
     (None: it is tried for as long as it takes). ``token`` shows the nodes who asks: a text, or a function that is
     called for each try. ``trust`` is a file of certificates in PEM, such as the root of a cluster, that count beside
     those of the machine. ``history_bytes`` bounds the memory of the histories that the client keeps; 0 keeps none.
+
+    ``token_file`` takes the place of ``token``, and is read for each try. ``space`` is the space of all calls and
+    adapters that name none.
     """
 
     def __init__(
         self,
         *nodes: str,
         token: str | Callable[[], str] | None = None,
+        token_file: str | os.PathLike[str] | None = None,
+        space: str = "default",
         timeout: float | None = 30.0,
         trust: str | os.PathLike[str] | None = None,
         history_bytes: int = HISTORY_BYTES,
     ) -> None:
-        super().__init__(_http.setup(nodes, token, timeout, trust, history_bytes))
+        super().__init__(_http.setup(nodes, token, timeout, trust, history_bytes, token_file, space))
 
     def __enter__(self) -> Self:
         return self
@@ -67,37 +72,39 @@ class Client(BlockingTransport):
         self,
         id: str,
         *,
-        space: str = "default",
+        space: str | None = None,
         actor: str = "",
         durability: Literal["", "local", "core", "remote"] = "",
     ) -> Session:
         """Names a session; it need not exist yet. ``actor`` is who writes, and the executor of tool calls."""
-        return Session(self, SessionCalls(self._core, space, id, actor, durability))
+        return Session(self, SessionCalls(self._core, self._core.space_or(space), id, actor, durability))
 
     def sessions(
-        self, space: str = "default", *, state: str | None = None, label: str | None = None, by_name: bool = False
+        self, space: str | None = None, *, state: str | None = None, label: str | None = None, by_name: bool = False
     ) -> Iterator[Document]:
         """All sessions, newest activity first. One that is written to meanwhile may come twice, but not by name."""
         after = None
         while True:
-            page = self.call("GET", sessions_call(space, after, state, label, by_name).path)
+            page = self.call("GET", sessions_call(self._core.space_or(space), after, state, label, by_name).path)
             yield from page["sessions"]
             if not (after := page.get("next")):
                 return
 
-    def search(self, query: str, space: str = "default", **options: Unpack[SearchOptions]) -> SearchPage:
+    def search(self, query: str, space: str | None = None, **options: Unpack[SearchOptions]) -> SearchPage:
         """Finds text in the messages that the node holds. For the following page, pass ``next`` as ``after``."""
+        space = self._core.space_or(space)
         page: SearchPage = self.call("POST", path_of(space, "", "search"), search_body(query, options))
         return page
 
-    def erase_label(self, label: str, space: str = "default") -> LabelErased:
+    def erase_label(self, label: str, space: str | None = None) -> LabelErased:
         """Erases all sessions with a label, such as ``user=ann``, also those that a cut-off site sends later."""
+        space = self._core.space_or(space)
         done: LabelErased = self.call("POST", path_of(space, "", "erasures"), {"label": label})
         return done
 
-    def follow(self, space: str = "default", since: str = "") -> Iterator[Change]:
+    def follow(self, space: str | None = None, since: str = "") -> Iterator[Change]:
         """`Session.follow` of all sessions of a space, those included that begin later."""
-        return self._follow(Follower(self._core, path_of(space), since).run())
+        return self._follow(Follower(self._core, path_of(self._core.space_or(space)), since).run())
 
     def serve(
         self,
@@ -113,6 +120,7 @@ class Client(BlockingTransport):
         """
         twin = AsyncClient.__new__(AsyncClient)
         AsyncTransport.__init__(twin, self._setup)
+        options.setdefault("space", self._core.space)
         asyncio.run(serve_threads(self, twin, handler, stop or threading.Event(), Settings(**options)))
 
     def call(

@@ -226,6 +226,8 @@ class Core:
         timeout: float | None,
         clock: Callable[[], float],
         history_bytes: int = HISTORY_BYTES,
+        space: str = "default",
+        renews: bool = False,
     ) -> None:
         if not nodes:
             raise ValueError("no address of a node")
@@ -238,6 +240,12 @@ class Core:
         self.clock = clock
         self.at = 0  # the node in use
         self.histories = Histories(history_bytes)
+        self.space = space
+        self.renews = renews  # the next try may have another token
+
+    def space_or(self, named: str | None) -> str:
+        """The space that a call names, or else that of the client."""
+        return self.space if named is None else named
 
     def leave(self, node: int) -> None:
         """Has everybody who uses the node use the next one."""
@@ -317,9 +325,13 @@ class Tour:
         self.unheard: Problem | None = None
         self.away: CausewayError | None = None
         self.after = 0.0  # the longest wait that a node of this round asked for
+        self.renewed = False  # a try was repeated because its token had expired
 
     def failed(self, error: CausewayError) -> CausewayError | None:
         """Notes an error of the present node and goes on to the next. It returns the error that stands, if one does."""
+        if self.core.renews and not self.renewed and isinstance(error, Problem) and error.code == "token_expired":
+            self.renewed = True
+            return None
         verdict = judge(error)
         if verdict is Verdict.REFUSED:
             return error

@@ -156,7 +156,7 @@ class Follower:
             if isinstance(event, CausewayError):
                 raise event
             assert isinstance(event, Event)
-            self.heard = True
+            self.heard, self.tour.renewed = True, False
             if event.name == "signal" and self.signals:
                 if not self.said.take(signal := parse(event.data)):
                     raise Unreachable("words of a stream are missing")  # a new connection gets them all
@@ -183,6 +183,7 @@ class Follower:
                 if self.older(call, refused.reply):
                     return
                 raise
+            self.tour.renewed = False
             for change in got.value["changes"]:
                 yield from self.take(change)
 

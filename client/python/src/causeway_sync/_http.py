@@ -10,6 +10,7 @@ import time
 from contextlib import suppress
 from dataclasses import dataclass
 from email.utils import parsedate_to_datetime
+from functools import partial
 from pathlib import Path
 from types import FunctionType
 from typing import Any
@@ -59,9 +60,15 @@ def setup(
     timeout: float | None,
     trust: str | os.PathLike[str] | None,
     history_bytes: int,
+    token_file: str | os.PathLike[str] | None = None,
+    space: str = "default",
 ) -> Setup:
     """Checks what a client is given. Nodes of this machine are never asked through a proxy."""
-    core = Core(nodes, timeout, time.monotonic, history_bytes)
+    if token_file is not None:
+        if token is not None:
+            raise TypeError("give token or token_file, not both")
+        token = partial(_read_token, Path(token_file).absolute())
+    core = Core(nodes, timeout, time.monotonic, history_bytes, space, callable(token))
     verify: ssl.SSLContext | bool = False  # there is nothing to verify, and certificates take long to load
     if any(node.startswith("https") for node in core.nodes):
         verify = ssl.create_default_context()
@@ -74,6 +81,17 @@ def setup(
 
 class MalformedToken(Unreachable):
     """A token cannot be sent in a header. The call is not retried, and the message never includes the token."""
+
+
+def _read_token(file: Path) -> str:
+    """Reads a token file, which may be in UTF-16 or have a byte order mark."""
+    try:
+        token = file.read_bytes().replace(b"\0", b"").decode("ascii", "ignore").strip()
+    except OSError as error:
+        raise MalformedToken(f"token_file cannot be read: {error}") from error
+    if not token:
+        raise MalformedToken(f"token_file is empty: {file}")
+    return token
 
 
 def clean_token(token: str | None) -> str:

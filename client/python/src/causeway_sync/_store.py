@@ -31,7 +31,7 @@ class CausewayStore(BaseStore):
         self,
         client: Client | AsyncClient,
         *,
-        space: str = "default",
+        space: str | None = None,
         index: IndexConfig | None = None,
         model: str | None = None,
         labels: Mapping[str, str] | Callable[[Namespace], Mapping[str, str]] | None = None,
@@ -45,6 +45,7 @@ class CausewayStore(BaseStore):
             raise TypeError(f'ttl is {ttl!r}, want a duration such as "720h", or {{"default_ttl": MINUTES}}')
         self.index_config = index
         self._both = Both(client)
+        space = self._both.core.space_or(space)
         sessions = Sessions(self._both.core, space, labels if callable(labels) else lambda _: labels or {}, ttl)
         self._operations = Operations(sessions, Index(index, model) if index else None)
 

@@ -64,7 +64,7 @@ class CausewaySaver(BaseCheckpointSaver[str]):
         self,
         client: Client | AsyncClient,
         *,
-        space: str = "default",
+        space: str | None = None,
         serde: SerializerProtocol | None = None,
         labels: Mapping[str, str] | Callable[[str], Mapping[str, str]] | None = None,
         ttl: str | None = None,
@@ -80,6 +80,7 @@ class CausewaySaver(BaseCheckpointSaver[str]):
             messages = "messages" if is_plain(self.serde) else None
         self._rules = Rules(messages, {} if channels is None else channels, on_conflict, publish)
         self._both = Both(client)
+        space = self._both.core.space_or(space)
         self._homes = homes = Homes(self._both.core, space, {"kind": "langgraph"}, ttl, prefix, doubted=1)
 
         def link(id: str) -> Link:

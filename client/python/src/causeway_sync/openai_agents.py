@@ -45,7 +45,7 @@ class CausewaySession:
         session_id: str,
         client: Client | AsyncClient,
         *,
-        space: str = "default",
+        space: str | None = None,
         session_settings: SessionSettings | dict[str, Any] | None = None,
         labels: Mapping[str, str] | None = None,
         ttl: str | None = None,
@@ -55,6 +55,7 @@ class CausewaySession:
         self.session_id = session_id
         self.session_settings: SessionSettings | None = coerce_session_settings(session_settings or SessionSettings())
         self._both = Both(client)
+        space = self._both.core.space_or(space)
         homes = Homes(self._both.core, space, {**LABELS, **(labels or {})}, ttl, doubted=1)
         # str() of a member of a string enum is its name, not its value.
         self._home = Home(homes, str.__str__(session_id) if isinstance(session_id, str) else str(session_id))
