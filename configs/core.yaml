@@ -153,8 +153,9 @@ tls:
   local_name: ""
   local_dir: ""
 
-# Who needs a token once the cluster was founded: beyond (all if api listens beyond loopback, else those
-# that come through a proxy) or always. See docs/secure/tokens.md.
+# Who needs a token once the cluster was founded: always, or beyond. With beyond, all clients need one
+# if api is not a loopback address, also those on this machine. On loopback only administrators and
+# clients behind a proxy do. See docs/secure/tokens.md.
 tokens:
   require: beyond
   # Identity providers (OpenID Connect) whose tokens this node takes, and exchanges:
@@ -173,6 +174,9 @@ tokens:
   #     max_exchange: 24h                    # longest life of an exchanged token, or never; default: 30d
   # See docs/secure/identity-providers.md.
   issuers: []
+  # Files in which this node keeps valid tokens for programs. See docs/secure/token-files.md.
+  #   - {path: /var/lib/causeway-tokens/backend/token, subject: backend, scope: "write:store-42"}
+  files: []
 
 # HashiCorp Vault, for references that begin with vault: its URL, the AppRole of this node
 # (secret_id refers to the secret id, wrapped or not), and the file of the authorities that signed

@@ -61,7 +61,7 @@ func (c *Core) openAdministration() {
 		Degrade: c.node.Degrade, Audit: c.access.Audit(), Log: c.log})
 	c.relay = &relay.Relay{Own: c.own, Bus: c.bus, Ledger: c.ledger, Quotas: c.quotas, Edge: c.gate.Node, Regions: c.regions,
 		Revocation: c.access.Revocation, Retired: c.admin.Retired, Restored: c.node.Restored, Dropped: c.node.MessageDropped,
-		Audit: c.access.Audit(), Log: c.log}
+		WebDate: c.access.WebDate, Audit: c.access.Audit(), Log: c.log}
 	c.access.ShareRevocations(c.ledger.ShareRevocation)
 	c.access.ExchangeTrust(c.ledger)
 }

@@ -120,15 +120,15 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 	if err != nil {
 		return nil, errors.Join(err, e.listener.Close())
 	}
+	if e.own != nil {
+		e.loadDismissal() // first: a revoked node must not write token files
+	}
 	e.access, err = front.OpenAccess(ctx, e.node, e.accessConfig())
 	if err != nil {
 		return nil, errors.Join(err, e.node.Close(), e.listener.Close())
 	}
 	e.node.StartAsEdge()
 	e.node.Report(e.report)
-	if e.own != nil {
-		e.loadDismissal()
-	}
 	if err := e.openWays(ctx); err != nil {
 		return nil, errors.Join(err, e.node.Close(), e.listener.Close())
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/edge"
+	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
@@ -109,6 +110,8 @@ func TestTokenAtEdge(t *testing.T) {
 	must("cluster", "join", strings.TrimSpace(invitation), "--data", till)
 	ec := edge.DefaultConfig()
 	ec.Node, ec.Data, ec.API = "till-7", till, "127.0.0.1:0"
+	kept := filepath.Join(t.TempDir(), "kept")
+	ec.Tokens.Files = []authn.FileConfig{{Path: kept, Subject: "ann", Scope: "read:store-42"}}
 	e, err := edge.Open(t.Context(), ec, "test", nodetest.Log(t, ec.Node))
 	if err != nil {
 		t.Fatal(err)
@@ -129,6 +132,9 @@ func TestTokenAtEdge(t *testing.T) {
 	show := []string{"token", "show", "--node", "http://" + e.Addr(), "--token-file", token}
 	if out := must(show...); !strings.Contains(out, "write:store-42") {
 		t.Errorf("at the edge: %s", out)
+	}
+	if out := must("token", "show", "--node", "http://"+e.Addr(), "--token-file", kept); !strings.Contains(out, "read:store-42") {
+		t.Errorf("the token file: %s", out)
 	}
 	// The edge's own administrator revokes there only; one of the cluster everywhere.
 	if out := must("token", "revoke", "--subject", "bob", "--data", till); !strings.Contains(out, "at till-7 only") {
@@ -154,11 +160,12 @@ func TestTokenAtEdge(t *testing.T) {
 	must("token", "revoke", "--subject", "ann", "--data", data)
 	for until := time.Now().Add(20 * time.Second); ; <-time.After(20 * time.Millisecond) {
 		_, _, errs := cli(t, "", show...)
-		if strings.Contains(errs, "token_revoked") {
+		_, _, ofFile := cli(t, "", "token", "show", "--node", "http://"+e.Addr(), "--token-file", kept)
+		if strings.Contains(errs, "token_revoked") && strings.Contains(ofFile, "token_revoked") {
 			return
 		}
 		if time.Now().After(until) {
-			t.Fatalf("20 s after the revocation the edge says %q", errs)
+			t.Fatalf("20 s after the revocation the edge says %q and %q", errs, ofFile)
 		}
 	}
 }

@@ -45,6 +45,8 @@ type AccessConfig struct {
 	AllowOrigins []string
 	Hosts        []string
 	Models       modelserver.Config
+
+	tokens *authn.Tokens // set by OpenAccess, for the date of the web certificate
 }
 
 // Access is how clients get to a node's API.
@@ -78,6 +80,9 @@ func OpenAccess(ctx context.Context, n *node.Node, c AccessConfig) (*Access, err
 		return nil, err
 	}
 	if a.own == nil {
+		if len(c.Tokens.Files) > 0 {
+			n.Log().Warn(noTokenFiles)
+		}
 		return a, nil
 	}
 	if a.tokens, err = authn.Open(a.own, c.Data, c.Tokens.Issuers, n.Clock(), n.Log()); err != nil {
@@ -86,7 +91,9 @@ func OpenAccess(ctx context.Context, n *node.Node, c AccessConfig) (*Access, err
 	if records := a.tokens.Holding(); records != nil {
 		n.HoldTrust(trust.RootID(a.own.Root), records)
 	}
+	a.openTokenFiles()
 	if c.https() {
+		c.tokens = a.tokens
 		if a.web, err = newWebCertificate(ctx, n, c); err != nil {
 			return nil, err
 		}
@@ -255,7 +262,7 @@ func (a *Access) run(ctx context.Context) error {
 		<-ctx.Done()
 		return ctx.Err()
 	}
-	parts := []lifecycle.Part{{Name: "tokens", Run: a.tokens.Run}}
+	parts := []lifecycle.Part{{Name: "tokens", Run: a.tokens.Run}, {Name: "token files", Run: a.watchTokens}}
 	if len(a.cfg.Tokens.Issuers) > 0 {
 		parts = append(parts, lifecycle.Part{Name: "identity providers", Run: a.tokens.RunProviders})
 	}

@@ -33,6 +33,13 @@ func CheckAccess(ctx context.Context, c AccessConfig, log *slog.Logger) error {
 	if err := checkLocal(c); err != nil {
 		log.Warn("tls.local_name gets no certificate", slog.Any("error", err))
 	}
+	for _, f := range c.Tokens.Files {
+		if c.Own == nil {
+			log.Warn(noTokenFiles, slog.String("path", f.Path))
+		} else if err := mayWrite(filepath.Dir(f.Path)); err != nil {
+			log.Warn("tokens.files: the node starts, but cannot write a token file", slog.String("path", f.Path), slog.Any("error", err))
+		}
+	}
 	if c.Audit != "" {
 		if _, err := os.Stat(filepath.Dir(c.Audit)); err != nil {
 			log.Warn("audit: the node starts, but cannot write its audit log", slog.Any("error", err))

@@ -18,6 +18,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
@@ -49,6 +50,9 @@ type webCertificate struct {
 	local     localCertificate
 	addresses *addresses
 	unfit     time.Time // since when the certificate lacks an address; zero: it does not. Owned by Run
+
+	tokens  *authn.Tokens             // nil: the node's clock gives the date
+	fetched atomic.Pointer[time.Time] // when the core last gave a certificate
 }
 
 // fileState tells whether a file changed.
@@ -59,6 +63,7 @@ type fileState struct {
 
 func newWebCertificate(ctx context.Context, n *node.Node, c AccessConfig) (*webCertificate, error) {
 	w := &webCertificate{data: c.Data, files: c.TLS, keys: c.Secrets, own: c.Own, node: n, since: time.Now(), addresses: newAddresses(c.API)}
+	w.tokens = c.tokens
 	w.local.name, w.local.dir = c.TLS.LocalName, c.TLS.LocalDir
 	if err := w.renew(ctx); err != nil {
 		return nil, err
@@ -132,7 +137,7 @@ func (w *webCertificate) make() error {
 	if w.own.Issuer.Key == nil {
 		return w.load()
 	}
-	made, err := makeWeb(w.node.Wall(), w.own, w.addresses.next(w.leaf()))
+	made, err := makeWeb(w.date(), w.own, w.addresses.next(w.leaf()))
 	if err == nil {
 		w.now.Store(made)
 	}
@@ -180,7 +185,7 @@ func (w *webCertificate) wanted() bool {
 // outdated reports whether the cluster's certificate is missing or old, or lacks an address of the machine.
 func (w *webCertificate) outdated() bool {
 	have := w.leaf()
-	return have == nil || w.node.Wall().Sub(have.NotBefore).Abs() > renewWeb || w.addresses.due(have)
+	return have == nil || w.aged(have) || w.addresses.due(have)
 }
 
 // leaf gives the certificate that clients are shown; nil if there is none.
@@ -217,6 +222,7 @@ func (w *webCertificate) install(key *ecdsa.PrivateKey, told trust.WebTold) erro
 		return fmt.Errorf("web certificate: %w", err)
 	}
 	w.now.Store(&pair)
+	w.fetched.Store(new(time.Now()))
 	w.node.SetDegraded(webCondition, false, "")
 	if err := errors.Join(credentials.WriteFile(w.dir(), webKeyFile, keyText), credentials.WriteFile(w.dir(), webFile, text)); err != nil {
 		return fmt.Errorf("web certificate: %w", err)
@@ -254,7 +260,7 @@ func (w *webCertificate) check(ctx context.Context) {
 	}
 	end, lacks := have.Leaf.NotAfter, w.lacksForLong(have.Leaf)
 	localErr := w.local.renew(have.Leaf)
-	switch left := end.Sub(w.node.Wall()); {
+	switch left := end.Sub(w.date()); {
 	case err != nil:
 		w.node.SetDegraded(webCondition, true, "the old one stays in force until %s: %v", end.Format(time.RFC3339), err)
 	case localErr != nil:

@@ -22,7 +22,7 @@ def test_follow_reads_the_token_file_again(tmp_path: Path, blocking: bool) -> No
             handler.scripted("401 token_expired")
             return
         file.write_text(token + "a")
-        events = f'event: change\ndata: {{"type": "state", "version": "{token}"}}\n\n'
+        events = f'event: change\ndata: {{"type": "state", "session": "s", "op": "e:1", "version": "{token}"}}\n\n'
         events += 'event: problem\ndata: {"status": 401, "code": "token_expired"}\n\n'
         handler.reply(200, events.encode(), "text/event-stream")
 

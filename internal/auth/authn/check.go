@@ -20,6 +20,5 @@ func CheckTokens(ctx context.Context, data string, issuers []provider.Config, lo
 			log.Warn(fmt.Sprintf("tokens.issuers[%d].keys: the node starts, but refuses the tokens of this provider", i), slog.Any("error", err))
 		}
 	}
-	_, err := t.readKept()
-	return err
+	return t.readKept()
 }

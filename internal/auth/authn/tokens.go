@@ -69,6 +69,11 @@ type Tokens struct {
 
 	exchange TrustExchange // nil: the node is alone
 
+	files       []*tokenFile
+	nodeRevoked func() bool
+	madeForFile func(*token.Claims)
+	renewing    sync.Mutex // held while a file is renewed; taken before mu
+
 	rereading sync.Mutex // keeps an older list of revocations from replacing a newer one
 
 	mu         sync.Mutex // guards what follows
@@ -79,6 +84,7 @@ type Tokens struct {
 	kept       keptTokens
 	revoked    token.Revoked // by the whole cluster, and by this node alone
 	time       token.Vouched
+	written    time.Time // the last time that was to be written to the disk
 	making     *intake.Buckets
 }
 
@@ -99,10 +105,8 @@ type basis struct {
 
 // keptTokens is what outlives a restart.
 type keptTokens struct {
-	// Time is the last one for which a source of time vouched: tokens that had expired by
-	// then stay so.
-	Time    time.Time          `json:"time,omitzero"`
-	Revoked []token.Revocation `json:"revoked,omitempty"`
+	token.Floor                    // tokens that had expired by then stay so
+	Revoked     []token.Revocation `json:"revoked,omitempty"`
 }
 
 // Clock is the node's clock.
@@ -111,6 +115,8 @@ type Clock interface {
 	Moment() clocksync.Moment
 	// Elapsed returns the machine's monotonic time.
 	Elapsed() time.Duration
+	// OnCoreTime names what is told each time that a core node gives.
+	OnCoreTime(func(at time.Time, vouched bool))
 }
 
 // Open reads what the node's data directory has about tokens.
@@ -128,40 +134,37 @@ func Open(own *credentials.Set, data string, issuers []provider.Config, clock Cl
 	if err := t.addRestoredRecords(data); err != nil {
 		return nil, err
 	}
-	t.Reread()
-	found, err := t.readKept()
-	if err != nil {
+	if err := t.readKept(); err != nil {
 		return nil, err
 	}
-	if found {
-		t.time = token.Vouched{Time: t.kept.Time, Elapsed: t.elapsed()}
-	}
+	t.resumeTime()
 	if err := credentials.TakeRestored(data, credentials.RestoredTokens, t.addRestored); err != nil {
 		return nil, fmt.Errorf("revoked tokens of the backup: %w", err)
 	}
-	t.revoked.Add(t.kept.Revoked...)
+	t.Reread()
+	clock.OnCoreTime(t.hearCore)
 	return t, nil
 }
 
 // readKept reads what an earlier run has kept about tokens, if anything.
-func (t *Tokens) readKept() (found bool, err error) {
+func (t *Tokens) readKept() error {
 	name := filepath.Join(t.dir, tokensFile)
 	text, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
+		return nil
 	}
 	if err == nil {
 		err = json.Unmarshal(text, &t.kept)
 	}
 	if err != nil {
-		return false, fmt.Errorf("revoked tokens: %s: %w", name, err)
+		return fmt.Errorf("revoked tokens: %s: %w", name, err)
 	}
-	return true, nil
+	return nil
 }
 
 // addRestored keeps the revocations of a backup beside those that the node has.
 func (t *Tokens) addRestored(lines [][]byte) error {
-	kept := keptTokens{Time: t.kept.Time, Revoked: slices.Clone(t.kept.Revoked)}
+	kept := keptTokens{Floor: t.kept.Floor, Revoked: slices.Clone(t.kept.Revoked)}
 	for _, line := range lines {
 		var r token.Revocation
 		if err := json.Unmarshal(line, &r); err != nil {
@@ -192,35 +195,17 @@ func (t *Tokens) Run(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
-			return errors.Join(ctx.Err(), t.keepTime(0))
+			t.keepTime(0)
+			return ctx.Err()
 		case <-tick.C:
 		}
 		t.mu.Lock()
 		t.lookUpKeys()
 		t.forgetExpired()
 		t.mu.Unlock()
-		if err := t.keepTime(timeKeptFor); err != nil {
-			t.log.Warn("trusted time not kept", slog.Any("error", err))
-		}
+		t.keepTime(timeKeptFor)
 	}
 }
-
-// keepTime writes the trusted time if it moved by more than a span.
-func (t *Tokens) keepTime(span time.Duration) error {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.clock()
-	moved := t.time.Time.Sub(t.kept.Time)
-	if moved == 0 || moved.Abs() < span {
-		return nil
-	}
-	kept := t.kept
-	kept.Time = t.time.Time
-	return t.keep(kept)
-}
-
-// clock is the time for tokens. The caller holds the lock.
-func (t *Tokens) clock() token.Clock { return t.time.See(t.moment(), t.elapsed()) }
 
 // keep writes what outlives a restart. The caller holds the lock.
 func (t *Tokens) keep(kept keptTokens) error {
@@ -314,6 +299,21 @@ func (t *Tokens) remember(name [sha256.Size]byte, k knownToken) {
 
 // Check implements [service.Tokens].
 func (t *Tokens) Check(text string) (*token.Claims, error) {
+	c, err := t.check(text)
+	if err == nil {
+		return c, nil
+	}
+	if errors.Is(err, token.ErrExpired) {
+		t.keepExpired(c.Expires)
+		if failed := t.renewExpired(text); failed != nil {
+			return nil, fmt.Errorf("its file is not renewed, see the node's status: %w", err)
+		}
+	}
+	return nil, err
+}
+
+// check also returns the claims with [token.ErrExpired].
+func (t *Tokens) check(text string) (*token.Claims, error) {
 	name := sha256.Sum256([]byte(text))
 	t.mu.Lock()
 	moment := t.moment()
@@ -326,32 +326,21 @@ func (t *Tokens) Check(text string) (*token.Claims, error) {
 	if c == nil {
 		read, err := t.providers.Check(text, t.own.Who.Cluster, now, func() (token.Claims, error) { return t.checkOwn(text, keys, under.placed, now) })
 		if err != nil {
-			return nil, err
+			return &read, err
 		}
 		c = &read
+		t.learnTime(text, c, now)
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if now.Passed(c.Expires) {
-		return nil, fmt.Errorf("at %s: %w", c.Expires.Format(time.RFC3339), token.ErrExpired)
+		return c, fmt.Errorf("at %s: %w", c.Expires.Format(time.RFC3339), token.ErrExpired)
 	}
 	if t.revoked.Hits(c) {
 		return nil, fmt.Errorf("of %q: %w", c.Subject, token.ErrRevoked)
 	}
 	t.remember(name, knownToken{c, len(text), under})
 	return c, nil
-}
-
-// Now implements [service.Tokens]. It is not before a time that has certainly come, or new
-// tokens would be over at once, and revoked ones hold on.
-func (t *Tokens) Now() time.Time {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	now := t.moment().Time.Time()
-	if come := t.clock().Earliest(); come.After(now) {
-		return come
-	}
-	return now
 }
 
 // Make implements [service.Tokens]. What a core node makes holds in the whole cluster.
@@ -441,9 +430,9 @@ func (t *Tokens) passOn(ctx context.Context, ask trust.RevokeAsk) error {
 func (t *Tokens) add(r token.Revocation) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	kept, clock := keptTokens{Time: t.kept.Time}, t.clock()
+	kept, clock := keptTokens{Floor: t.kept.Floor}, t.clock()
 	for _, old := range t.kept.Revoked {
-		if !clock.Passed(old.Until) {
+		if !t.lapsed(old, clock) {
 			kept.Revoked = append(kept.Revoked, old)
 		}
 	}
@@ -475,7 +464,7 @@ func (t *Tokens) Reread() {
 	defer t.mu.Unlock()
 	clock := t.clock()
 	t.revoked = token.Revoked{}
-	t.revoked.Add(slices.DeleteFunc(shared, func(r token.Revocation) bool { return clock.Passed(r.Until) })...)
+	t.revoked.Add(slices.DeleteFunc(shared, func(r token.Revocation) bool { return t.lapsed(r, clock) })...)
 	t.revoked.Add(t.kept.Revoked...)
 	t.lookUpKeys()
 }

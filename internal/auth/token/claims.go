@@ -101,8 +101,8 @@ func patternOf(s string) pattern {
 	return pattern{text, open}
 }
 
-// check says what is wrong with claims whoever signed them.
-func (c *Claims) check() error {
+// Validate says what is wrong with claims whoever signed them.
+func (c *Claims) Validate() error {
 	switch {
 	case !text(c.Subject):
 		return invalid("sub is %.60q, want 1 to %d bytes of text without control characters", c.Subject, session.MaxActorBytes)

@@ -10,8 +10,9 @@ import (
 //
 // While a source of time vouches for the machine's clock, that is its time and the bound of
 // its error. Afterwards, also when the node was started again, it is the last such time and
-// what the machine counted since: it runs late then, and a token holds longer. A machine's
-// clock for which nobody ever vouched is taken as it is: nothing better is known.
+// what the machine counted since: it runs late then, and a token holds longer. If nobody
+// ever vouched, it is the latest time that the machine's clock or the core has shown, counted on
+// likewise. Such a clock may be years behind, so it does not prove that a date lies in the future.
 type Clock struct {
 	earliest, latest time.Time // latest zero: not known
 }
@@ -28,26 +29,88 @@ func (c Clock) Before(t time.Time) bool { return !c.latest.IsZero() && c.latest.
 // Earliest is a time that has certainly come.
 func (c Clock) Earliest() time.Time { return c.earliest }
 
-// Vouched is the last time for which a source vouched, with what the machine counted then. The
-// zero value knows of none.
-type Vouched struct {
-	Time    time.Time
-	Elapsed time.Duration // by the clock that also runs while the machine sleeps
+// Floor has the times that are known to have come. A node keeps it on its disk. A zero time is not known.
+type Floor struct {
+	Time time.Time `json:"time,omitzero"` // a source vouched for it; the others are zero then
+	Core time.Time `json:"core,omitzero"` // a core node has shown it
+	Own  time.Time `json:"own,omitzero"`  // the machine's clock has shown it
 }
+
+// Latest returns the latest of the times.
+func (f Floor) Latest() time.Time { return later(f.Time, later(f.Core, f.Own)) }
+
+// Vouched is a [Floor] that moves on with the machine's counter. The zero value knows of no time.
+type Vouched struct {
+	Floor
+	Elapsed time.Duration // at the floor, by the clock that also runs while the machine sleeps
+}
+
+const (
+	// maxLeap is how far a clock may be behind. A time beyond that is a fault, and is not remembered.
+	maxLeap = 10 * 365 * 24 * time.Hour
+	// coreSlack is how far the core's time may fall back, by delay or from node to node, without having been set back.
+	coreSlack = time.Minute
+	// firstSecond is the start of 2026. No cluster is older.
+	firstSecond = 1767225600
+)
+
+// Unset reports whether a clock that shows t cannot have been set.
+func Unset(t time.Time) bool { return t.Unix() < firstSecond }
+
+func horizon(from time.Time) time.Time { return later(from, time.Unix(firstSecond, 0)).Add(maxLeap) }
 
 // See takes what a node's clock says, and gives the time for tokens.
 func (v *Vouched) See(m clocksync.Moment, elapsed time.Duration) Clock {
+	at := m.Time.Time()
 	if m.Trust != clocksync.Unsynced && m.Known {
-		at := m.Time.Time()
-		v.Time, v.Elapsed = at.Add(-m.Bound), elapsed
+		*v = Vouched{Floor{Time: at.Add(-m.Bound)}, elapsed}
 		return Clock{v.Time, at.Add(m.Bound)}
 	}
-	if v.Time.IsZero() {
-		return At(m.Time.Time())
+	if v.count(elapsed); !v.Time.IsZero() {
+		return Clock{earliest: v.Time}
 	}
+	if at.Before(horizon(v.Latest())) {
+		v.Own = later(v.Own, at)
+	}
+	at = later(at, v.Latest())
+	return Clock{at, horizon(at)}
+}
+
+// Hear takes a time that a core node has just told, and whether a source vouched for it there. Unless the core's clock was set
+// back, it overrules what the machine's clock showed earlier: an edge whose clock was ahead once must not stay there.
+func (v *Vouched) Hear(at time.Time, vouched bool, elapsed time.Duration) {
+	v.Learn(at, elapsed)
+	if vouched {
+		v.Floor = Floor{Time: later(v.Time, at)}
+	} else if v.Core.Sub(at).Abs() < coreSlack && v.Own.After(v.Core.Add(coreSlack)) {
+		v.Own = v.Core
+	}
+}
+
+// Learn takes a time that a core node has shown at some point, such as the date of a token.
+func (v *Vouched) Learn(at time.Time, elapsed time.Duration) {
+	if v.count(elapsed); v.Time.IsZero() && !Unset(at) && at.Before(horizon(v.Latest())) {
+		v.Core = later(v.Core, at)
+	}
+}
+
+// count moves the floor on by what the machine has counted.
+func (v *Vouched) count(elapsed time.Duration) {
 	counted := max(elapsed-v.Elapsed, 0)
-	slow := counted / (time.Second / maxSlow) // the machine may count too fast by that
-	return Clock{earliest: v.Time.Add(counted - slow)}
+	v.Elapsed += counted
+	counted -= counted / (time.Second / maxSlow) // the machine may count too fast by that
+	for _, t := range []*time.Time{&v.Time, &v.Core, &v.Own} {
+		if !t.IsZero() {
+			*t = t.Add(counted)
+		}
+	}
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
 }
 
 // maxSlow is by how much a machine's counter may run too fast, a second.

@@ -60,7 +60,7 @@ type wire struct {
 // Sign makes a token with the claims, to the second. It returns [ErrInvalid] for claims that
 // [Check] would not take. random is for keys that need it.
 func Sign(c *Claims, key crypto.Signer, random io.Reader) (string, error) {
-	if err := c.check(); err != nil {
+	if err := c.Validate(); err != nil {
 		return "", err
 	}
 	method, err := algorithm(key.Public())
@@ -124,7 +124,7 @@ func Check(text string, keys []crypto.PublicKey, cluster string, now Clock) (Cla
 	if err != nil {
 		return Claims{}, err
 	}
-	if err := c.check(); err != nil {
+	if err := c.Validate(); err != nil {
 		return Claims{}, err
 	}
 	return c, said.dated(&c, now, 0)

@@ -109,7 +109,7 @@ func (p *Provider) Check(text, cluster string, now Clock) (Claims, error) {
 		c.Expires, err = said.date("exp")
 	}
 	if err == nil {
-		err = c.check()
+		err = c.Validate()
 	}
 	if err != nil {
 		return Claims{}, err

@@ -1,7 +1,10 @@
 package token
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -41,7 +44,17 @@ func (s *Revoked) Hits(c *Claims) bool {
 
 func (s *Revoked) hits(a Ancestor) bool {
 	before, ok := s.subjects[a.Subject]
-	return s.ids[a.ID] || ok && a.Issued <= before.Unix()
+	return s.ids[a.ID] || ok && (a.Issued <= before.Unix() || strings.HasPrefix(a.ID, filePrefix))
+}
+
+// filePrefix begins the ids of [FileID].
+const filePrefix = "f-"
+
+// FileID returns the id that all tokens share which a node writes to its token files for a subject. A revocation of the
+// subject hits them whatever their date, so neither a renewal nor a wrong clock escapes it.
+func FileID(node, subject string) string {
+	sum := sha256.Sum256([]byte(node + " " + subject))
+	return filePrefix + hex.EncodeToString(sum[:10])
 }
 
 // MaxLineage is how many tokens may stand before a token, each made with the one before.

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -65,7 +64,7 @@ func (r *Relay) tellWeb(who trust.Identity, m trust.Message) error {
 	if err != nil {
 		return fmt.Errorf("key for a web certificate: %w", err)
 	}
-	web, err := trust.NewWeb(rand.Reader, time.Now(), r.Own.Issuer, who.Name, ask.Addresses, key)
+	web, err := trust.NewWeb(rand.Reader, r.WebDate(), r.Own.Issuer, who.Name, ask.Addresses, key)
 	if err != nil {
 		return err
 	}

@@ -46,6 +46,7 @@ type Relay struct {
 	Retired    func(name string) // is told of a retired edge that has sent all that it wrote
 	Restored   func() bool       // see [trust.ReadyTold.Restored]
 	Dropped    func()            // counts a message that was refused
+	WebDate    func() time.Time  // of a new web certificate
 	Audit      *audit.Log
 	Log        *slog.Logger
 }

@@ -47,6 +47,8 @@ type Clock struct {
 	sources []string    // their names, by number
 	ahead   atomic.Bool // see SetAhead
 
+	onCoreTime atomic.Pointer[func(time.Time, bool)]
+
 	mu    sync.Mutex           // guards edges
 	edges map[string]edgeClock // by node; at a core node
 }
@@ -105,6 +107,10 @@ func (c *Clock) Wall() time.Time { return c.source.Now().Time.Time() }
 
 // Elapsed returns the machine's monotonic time, which goes on while the machine is suspended.
 func (c *Clock) Elapsed() time.Duration { return c.opts.Read().Elapsed }
+
+// OnCoreTime names what is told each time that a core node gives, and whether a source vouches for it there. That time has
+// passed when it arrives, so it also counts on a link that is too slow to correct the clock.
+func (c *Clock) OnCoreTime(hear func(at time.Time, vouched bool)) { c.onCoreTime.Store(&hear) }
 
 // Reconnected says that there is a link again: sources of time that were silent are asked at once.
 func (c *Clock) Reconnected() { c.source.Reconnected() }
@@ -214,6 +220,9 @@ func (c *Clock) noteAlarm(r *clocksync.Report) {
 	}
 }
 
+// corePatience is how long the core may take to tell the time. It allows for a round trip of 3 s.
+const corePatience = 4 * time.Second
+
 // coreProbe asks the core over the link what time it is.
 type coreProbe struct{ clock *Clock }
 
@@ -227,7 +236,7 @@ func (p coreProbe) Ask(ctx context.Context) (clocksync.Sample, error) {
 	if err != nil {
 		return clocksync.Sample{}, fmt.Errorf("ask the core for the time: %w", err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, clocksync.MaxDistance)
+	ctx, cancel := context.WithTimeout(ctx, corePatience)
 	defer cancel()
 	begin := p.clock.opts.Read()
 	answer, err := request(ctx, protocol.ClockSubject(p.clock.opts.Node), ask)
@@ -239,6 +248,9 @@ func (p coreProbe) Ask(ctx context.Context) (clocksync.Sample, error) {
 	told, ok := m.(protocol.ClockTold)
 	if err != nil || !ok {
 		return clocksync.Sample{}, errors.Join(errors.New("the core's answer is not the time"), err)
+	}
+	if hear := p.clock.onCoreTime.Load(); hear != nil {
+		(*hear)(told.Sent.Time().Add(-told.Bound), told.Trust != clocksync.Unsynced)
 	}
 	return timesync.TimeTold(begin, end, told)
 }

@@ -101,7 +101,8 @@ func (a *Authenticator) Identify(r *http.Request) (*token.Claims, error) {
 		return a.Tokens.Check(text)
 	}
 	if a.Entry == Holders {
-		return nil, fmt.Errorf("the header Authorization: Bearer is missing: %w", token.ErrNeeded)
+		return nil, fmt.Errorf("the header Authorization: Bearer is missing; with an API beyond loopback or tokens.require: always, "+
+			"programs on the node's own machine need it too: %w", token.ErrNeeded)
 	}
 	for _, name := range proxyHeaders {
 		if a.Entry == Machine && r.Header.Get(name) != "" {
