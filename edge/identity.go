@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"sync"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
@@ -12,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
@@ -55,7 +58,10 @@ func (e *Edge) identify() error {
 		}
 	}
 	e.regions = newRegions(e)
-	return within(own.Who, e.cfg.Spaces)
+	if err := e.loadWithdrawn(); err != nil {
+		return err
+	}
+	return within(own.Who, e.cfg.Spaces, e.givenUp())
 }
 
 // knownCores gives the URLs of the invitation and of the core nodes of its region. The
@@ -103,11 +109,11 @@ func (e *Edge) followCores() {
 	e.regions.changed()
 }
 
-// within checks that the certificate names all spaces that are to be carried.
-func within(who trust.Identity, spaces []string) error {
+// within checks that the certificate names all spaces that are to be carried, apart from those that were withdrawn.
+func within(who trust.Identity, spaces, givenUp []string) error {
 	var errs []error
 	for i, s := range spaces {
-		if !who.Reads(s) {
+		if !who.Reads(s) && !slices.Contains(givenUp, s) {
 			errs = append(errs, &config.FieldError{Path: fmt.Sprintf("spaces[%d]", i), Got: s,
 				Rule: "a space of the node's certificate: " + trust.FormatGrants(who.Spaces)})
 		}
@@ -134,40 +140,70 @@ func (e *Edge) carried() (names []string, everything bool) {
 	return slices.Compact(names), slices.Contains(e.cfg.Spaces, node.AllSpaces)
 }
 
-// asked lists where other nodes ask for ops whose records are damaged there.
-func (e *Edge) asked() []string {
+// opListeners has the subscriptions at which other nodes ask for ops whose records are damaged there.
+type opListeners struct {
+	mu     sync.Mutex
+	cancel map[string]func() // by subject
+}
+
+// asked lists the subjects for [opListeners] that the edge's rights allow.
+func (e *Edge) asked() (subjects []string) {
 	if e.own == nil {
 		return []string{protocol.OpAskSubject}
 	}
-	subjects := make([]string, len(e.own.Who.Spaces))
-	for i, g := range e.own.Who.Spaces {
-		subjects[i] = trust.OpAskSubject(g.Space)
+	for _, g := range e.own.Rights().Spaces {
+		subjects = append(subjects, trust.OpAskSubject(g.Space))
 	}
 	return subjects
 }
 
-// certified takes a certificate with more rights, by which the edge lives from now on.
-func (e *Edge) certified(certificate, issuer []byte) {
+// listenForOps subscribes to these subjects, and to no others.
+func (e *Edge) listenForOps(subjects []string) error {
+	l := &e.opListeners
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for subject, cancel := range l.cancel {
+		if !slices.Contains(subjects, subject) {
+			cancel()
+			delete(l.cancel, subject)
+		}
+	}
+	for _, subject := range subjects {
+		if l.cancel[subject] == nil {
+			cancel, err := e.link.Subscribe(subject, e.answerOp)
+			if err != nil {
+				return fmt.Errorf("listen on %s: %w", subject, err)
+			}
+			session.Assign(&l.cancel, subject, cancel)
+		}
+	}
+	return nil
+}
+
+// certified takes a certificate with other rights, by which the edge lives from now on. The lock of [withdrawal] is held.
+func (e *Edge) certified(certificate, issuer []byte) error {
 	before := e.own.Rights()
 	if err := e.own.Renew(e.cfg.Data, certificate, issuer); err != nil {
-		e.log.Warn("the node goes on with its old certificate", slog.Any("error", err))
-		return
+		return err
+	}
+	e.withdrawal.offer.Store(nil)
+	e.node.CloseSpaces(nil)
+	if e.near != nil {
+		e.near.renewed.Store(new(time.Now()))
 	}
 	who := e.own.Rights()
 	e.regions.changed()
-	e.log.Info("the node may use more spaces", slog.String("spaces", trust.FormatGrants(who.Spaces)))
+	e.log.Info("the node's spaces have changed", slog.String("spaces", trust.FormatGrants(who.Spaces)))
 	e.link.Renew() // first: on the connection of before it may not listen to what is new
+	if err := e.listenForOps(e.asked()); err != nil {
+		e.log.Warn("other nodes cannot ask for ops", slog.Any("error", err))
+	}
 	for _, g := range who.Spaces {
-		if before.Reads(g.Space) {
-			continue
-		}
-		if _, err := e.link.Subscribe(trust.OpAskSubject(g.Space), e.answerOp); err != nil {
-			e.log.Warn("other nodes cannot ask for ops", slog.String("space", g.Space), slog.Any("error", err))
-		}
-		if e.follows {
+		if e.follows && !before.Reads(g.Space) && !slices.Contains(e.cfg.Spaces, g.Space) {
 			e.carry(g.Space)
 		}
 	}
+	return nil
 }
 
 // carry has the edge carry a space that its certificate did not name at the start.

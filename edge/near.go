@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
@@ -34,6 +35,10 @@ type near struct {
 	access *front.Access
 	log    *slog.Logger
 
+	attachedTo func() string             // see [Edge.attachedTo]; set before Run
+	heardAlone atomic.Pointer[time.Time] // when a neighbour last said that it has no core
+	renewed    atomic.Pointer[time.Time] // when this edge last got another certificate
+
 	mu    sync.Mutex        // guards what follows
 	addrs map[string]string // where the neighbours' APIs are
 	met   map[string]directly
@@ -54,11 +59,21 @@ const wireType = "application/x-causeway"
 // pullTimeout is how much longer than the neighbour waits an answer may take.
 const pullTimeout = 5 * time.Second
 
+// nearIdle is how long an edge keeps an unused connection to a neighbour.
+const nearIdle = time.Minute
+
+// justRenewed reports whether there may be connections on which this edge has shown its former certificate. They are closed
+// after their next use, since that certificate has other rights or is revoked.
+func (n *near) justRenewed() bool {
+	at := n.renewed.Load()
+	return at != nil && time.Since(*at) < 2*nearIdle
+}
+
 func newNear(cfg Config, n *node.Node, access *front.Access, log *slog.Logger) *near {
 	certificates := access.ToNeighbours()
 	return &near{
 		site: cfg.Site, node: n, access: access, log: log, addrs: make(map[string]string), met: make(map[string]directly),
-		client: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 2, IdleConnTimeout: time.Minute,
+		client: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 2, IdleConnTimeout: nearIdle,
 			TLSClientConfig: certificates},
 			// A redirect could lead to plain HTTP, where no certificate limits the answer.
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
@@ -84,11 +99,15 @@ func (n *near) Neighbours() (names []string) {
 	return names
 }
 
+func (n *near) address(name string) string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.addrs[name]
+}
+
 // Pull implements [neighbours.Transport].
 func (n *near) Pull(name string, question []byte, alone bool, then func(answer []byte, err error)) {
-	n.mu.Lock()
-	addr := n.addrs[name]
-	n.mu.Unlock()
+	addr := n.address(name)
 	n.sync.Work(func(ctx context.Context) func() {
 		answer, err := n.post(ctx, addr, question, alone)
 		return func() { then(answer, err) }
@@ -128,6 +147,7 @@ func (n *near) post(ctx context.Context, addr string, question []byte, alone boo
 		return nil, err
 	}
 	req.Header.Set("Content-Type", wireType)
+	req.Close = n.justRenewed()
 	res, err := n.client.Do(req)
 	if err != nil {
 		return nil, err
@@ -150,7 +170,7 @@ func (n *near) post(ctx context.Context, addr string, question []byte, alone boo
 // mount has neighbours answered beside the API.
 func (n *near) mount(api http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path != pullPath {
+		if r.URL.Path != pullPath && r.URL.Path != filePath {
 			api.ServeHTTP(w, r)
 			return
 		}
@@ -163,6 +183,9 @@ func (n *near) serve(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "only neighbours ask here", http.StatusUnsupportedMediaType)
 		return
 	}
+	if n.justRenewed() {
+		w.Header().Set("Connection", "close")
+	}
 	who, err := n.access.FromNeighbour(r)
 	if err != nil {
 		http.Error(w, "only neighbours ask here", http.StatusForbidden)
@@ -173,13 +196,7 @@ func (n *near) serve(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "the question is too long", http.StatusRequestEntityTooLarge)
 		return
 	}
-	if who != nil {
-		data, err = who.PassNear(data)
-	}
-	var answer []byte
-	if err == nil {
-		answer, err = n.sync.Hear(r.Context(), data, r.URL.Query().Get("alone") == "true")
-	}
+	answer, err := n.answer(r, who, data)
 	switch {
 	case errors.Is(err, trust.ErrSpace), errors.Is(err, trust.ErrForbidden):
 		n.node.MessageDropped()
@@ -201,6 +218,23 @@ func (n *near) serve(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", wireType)
 		_, _ = w.Write(answer) // a neighbour that is gone asks again
 	}
+}
+
+// answer returns nil if there is nothing to give.
+func (n *near) answer(r *http.Request, who *trust.Identity, question []byte) (_ []byte, err error) {
+	if r.URL.Path == filePath {
+		return n.answerFile(who, question)
+	}
+	if who != nil {
+		if question, err = who.PassNear(question); err != nil {
+			return nil, err
+		}
+	}
+	alone := r.URL.Query().Get("alone") == "true"
+	if alone {
+		n.heardAlone.Store(new(time.Now()))
+	}
+	return n.sync.Hear(r.Context(), question, alone)
 }
 
 // report says with whom this node synced directly.

@@ -107,6 +107,8 @@ func (n *news) fetch(ctx context.Context) error {
 		}
 		if err == nil && len(told.Certificate) > 0 {
 			n.certified(told.Certificate, told.Issuer)
+		} else if err == nil && len(told.Narrower) > 0 {
+			n.certified(told.Narrower, told.Issuer)
 		}
 		if told.Wants && !told.More { // also when this edge's disk is full
 			err = errors.Join(err, n.sendBack(ctx, listed))

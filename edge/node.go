@@ -60,6 +60,8 @@ type Edge struct {
 	mover       liveness.Mover               // owned by the sync loop
 	shared      membership.SharedNames       // this node's, if another one has it too
 	notReady    time.Time                    // from when on it is worth a warning that the core is not ready; owned by the sync loop
+	withdrawal  withdrawal
+	opListeners opListeners
 	started     time.Time
 	secrets     *secret.Reader
 
@@ -218,8 +220,10 @@ func (e *Edge) fileWay() filekeeper.Way {
 	return filekeeper.Way{Ask: e.link.Ask, Core: e.attachedTo, Busy: func() bool { return e.sync.Publishing() }, Takes: e.reaches}
 }
 
-// reaches reports whether the region that the edge uses now takes a space.
-func (e *Edge) reaches(space string) bool { return e.regions == nil || e.regions.Reaches(space) }
+// reaches reports whether the region that the edge uses now takes a space from it.
+func (e *Edge) reaches(space string) bool {
+	return e.regions == nil || e.regions.Reaches(space) && !slices.Contains(e.givenUp(), space)
+}
 
 func (e *Edge) openLink() error {
 	lc := link.DefaultConfig()
@@ -237,7 +241,7 @@ func (e *Edge) openLink() error {
 	}
 	e.node.AskThrough(e.link.Request)
 	if e.news != nil {
-		e.news.ask, e.news.moved, e.news.certified = e.link.Request, e.recordsMoved, e.certified
+		e.news.ask, e.news.moved, e.news.certified = e.link.Request, e.recordsMoved, e.offered
 		e.access.ExchangeTrust(e.news)
 		e.access.PassRevocations(func(ctx context.Context, ask []byte) ([]byte, error) {
 			return e.link.Request(ctx, trust.RevokeSubject, ask)
@@ -256,7 +260,8 @@ func (e *Edge) openLink() error {
 	sc.OnReportWanted, sc.OnExamine = e.statements.want, e.examine
 	if e.node.Near() {
 		e.near = newNear(e.cfg, e.node, e.access, e.log)
-		sc.Near = e.near
+		sc.Near, e.near.attachedTo = e.near, e.attachedTo
+		e.node.Files().FetchNear(e.near)
 	}
 	if e.sync, err = node.NewSync(e.node, e.link, sc); err == nil && e.near != nil {
 		e.near.sync = e.sync
@@ -300,7 +305,7 @@ func (e *Edge) Run(ctx context.Context) error {
 	if e.news != nil && e.link != nil {
 		parts = append(parts, lifecycle.Part{Name: "news", Run: e.news.Run}, lifecycle.Part{Name: "web certificate", Run: e.runWeb},
 			lifecycle.Part{Name: "retirement", Run: e.runRetired}, lifecycle.Part{Name: "dismissal", Run: e.runDismissal},
-			lifecycle.Part{Name: "regions", Run: e.regions.Run})
+			lifecycle.Part{Name: "regions", Run: e.regions.Run}, lifecycle.Part{Name: "withdrawal", Run: e.runWithdrawal})
 	}
 	if e.cfg.Settings != "" {
 		parts = append(parts, lifecycle.Part{Name: "settings", Run: func(ctx context.Context) error { return e.node.FollowSettings(ctx, e.cfg.Settings) }})
@@ -333,12 +338,8 @@ func (e *Edge) runLink(ctx context.Context) error {
 		}
 		defer cancel()
 	}
-	for _, subject := range e.asked() {
-		cancel, err := e.link.Subscribe(subject, e.answerOp)
-		if err != nil {
-			return fmt.Errorf("listen on %s: %w", subject, err)
-		}
-		defer cancel()
+	if err := e.listenForOps(e.asked()); err != nil { // until the link ends
+		return err
 	}
 	if e.news != nil {
 		cancel, err := e.link.Subscribe(trust.NewsSubject, func(string, string, []byte) { e.news.hear() })

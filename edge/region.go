@@ -37,6 +37,7 @@ type regions struct {
 	surveyed time.Time
 	chooser  region.Chooser // owned by Run, as is the rest
 	told     *region.Map    // to the sync
+	givenUp  []string       // likewise
 }
 
 type regionInUse struct {
@@ -134,14 +135,18 @@ func (r *regions) changed() {
 
 // follow tells the link and the sync what the edge may use in its region.
 func (r *regions) follow(ctx context.Context) {
-	placed := r.e.own.Map()
-	if placed == nil {
-		return
-	}
-	r.e.link.Confine(r.e.own.Rights().In(placed, r.chooser.At))
-	if placed != r.told || r.chooser.Issuer != r.issuer() {
+	placed, givenUp := r.e.own.Map(), r.e.givenUp()
+	changed := !slices.Equal(givenUp, r.givenUp)
+	in := protocol.InRegion{Admits: func(string) bool { return true }}
+	if placed != nil {
+		r.e.link.Confine(r.e.own.Rights().In(placed, r.chooser.At))
+		changed = changed || placed != r.told || r.chooser.Issuer != r.issuer()
 		r.told, r.chooser.Issuer = placed, r.issuer()
-		r.e.sync.Input(ctx, uplink.InRegion(placed, r.chooser.At, r.issuer()))
+		in = uplink.InRegion(placed, r.chooser.At, r.issuer())
+	}
+	if r.givenUp = givenUp; changed {
+		admits := func(space string) bool { return in.Admits(space) && !slices.Contains(givenUp, space) }
+		r.e.sync.Input(ctx, protocol.InRegion{Name: in.Name, Admits: admits})
 	}
 }
 

@@ -298,12 +298,31 @@ func clusterNodes(ctx context.Context, args []string, std streams) error {
 		if n.Erase != "" {
 			n.State += ", erase " + n.Erase
 		}
+		if len(n.Leaving) > 0 {
+			n.State += ", leaving " + strings.Join(n.Leaving, ",")
+		}
 		if n.Region != "" {
 			n.Role += " of " + n.Region
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", n.Name, n.Role, n.Key, n.Spaces, seen, n.State)
 	}
+	printEarlierDevices(w, told.Nodes)
 	return w.Flush()
+}
+
+func printEarlierDevices(w io.Writer, nodes []trust.AdminNode) {
+	for _, n := range nodes {
+		for _, d := range n.Earlier {
+			state := "replaced"
+			if d.Revoked {
+				state = "revoked"
+			}
+			if d.Erase != "" {
+				state += ", erase " + d.Erase
+			}
+			fmt.Fprintf(w, "earlier device of %s: key %s, joined %s, %s\n", n.Name, d.Key, d.Joined.Format(time.DateOnly), state)
+		}
+	}
 }
 
 func clusterApprove(ctx context.Context, args []string, std streams) error {
@@ -345,6 +364,7 @@ func clusterRevoke(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster revoke")
 	data := bindData(fs, core.DefaultConfig().Data)
 	erase := fs.Bool("erase", false, "order the edge to destroy its data, including unsent writes, when it next connects")
+	key := fs.String("key", "", "`KEY` of the device to revoke, or all; needed if several devices have joined under the name")
 	unknown := fs.Bool("unknown", false, "revoke an edge that is not listed, because it joined after the backup from which the core was restored")
 	var care careFlags
 	care.bind(fs)
@@ -353,16 +373,26 @@ func clusterRevoke(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	var told trust.AdminTold
-	ask := trust.AdminAsk{Revoke: names[0], Unknown: *unknown, Erase: *erase}
+	ask := trust.Revocation(names[0], *key)
+	ask.Unknown, ask.Erase = *unknown, *erase
 	proceed, err := care.proceed(ctx, std, administering(ctx, *data, ask))
 	if proceed {
 		told, err = administer(ctx, *data, ask)
 	}
-	if err != nil && !*unknown && strings.HasSuffix(err.Error(), trust.ErrUnknownNode.Error()) { // it comes as text
+	if err != nil && strings.HasSuffix(err.Error(), trust.ErrSeveralDevices.Error()) {
+		return fmt.Errorf("%w, with --key KEY or --key all. Nothing was changed", err)
+	}
+	if err != nil && !*unknown && ask.RevokeDevice == nil && strings.HasSuffix(err.Error(), trust.ErrUnknownNode.Error()) { // it comes as text
 		return fmt.Errorf("%w. If the core was restored from a backup that is older than this edge, add --unknown", err)
 	}
 	if err != nil || !proceed {
 		return err
+	}
+	what := names[0]
+	if ask.RevokeDevice != nil {
+		if what = "device " + *key + " of " + what; told.Known.Of == 0 {
+			return errEarlierCore
+		}
 	}
 	for _, n := range told.Nodes {
 		if n.State == "waiting" {
@@ -370,14 +400,14 @@ func clusterRevoke(ctx context.Context, args []string, std streams) error {
 				n.Name, n.Name, n.Key)
 		}
 	}
-	_, err = fmt.Fprintf(std.out, "%s is out, %d of %d core nodes know. What it sent before stays\n", names[0], told.Known.By, told.Known.Of)
+	_, err = fmt.Fprintf(std.out, "%s is out, %d of %d core nodes know. What it sent before stays\n", what, told.Known.By, told.Known.Of)
 	if err != nil || !*erase {
 		return err
 	}
 	if !told.Erase {
 		return errors.New("the order to erase was not given, because this core node runs an earlier version. Upgrade the node, and repeat the command")
 	}
-	_, err = fmt.Fprintf(std.out, "%s destroys its data when it is next heard from. causeway cluster nodes shows whether it got the order\n", names[0])
+	_, err = fmt.Fprintf(std.out, "%s destroys its data when it is next heard from. causeway cluster nodes shows whether it got the order\n", what)
 	return err
 }
 

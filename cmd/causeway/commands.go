@@ -327,6 +327,11 @@ func clusterMemberCommands() commandGroup {
 		name: "grant", args: "NAME SPACE[:read],...", run: clusterGrant, summary: "Give a node access to more spaces",
 		examples: []string{"causeway cluster grant till-7 store-43,prices:read --data core-1"},
 	}, {
+		name: "withdraw", args: "NAME SPACE,...", run: clusterWithdraw, summary: "Take spaces from an edge after it has sent its writes",
+		details: `The edge stops accepting writes to these spaces, sends what it has, and deletes its copy. An edge that is
+			offline does so when it connects.`,
+		examples: []string{"causeway cluster withdraw till-7 store-43 --data core-1"},
+	}, {
 		name: "retire", args: "NAME", run: clusterRetire, summary: "Revoke a node after it has sent all its writes",
 		warning:  "The node stops accepting writes, and then leaves the cluster. Preview the effect with --dry-run.",
 		examples: []string{"causeway cluster retire till-7 --data core-1"},
@@ -335,7 +340,7 @@ func clusterMemberCommands() commandGroup {
 		details: "Writes that the core already has are kept.",
 		warning: `The node can no longer send its remaining writes, and --erase destroys them. For a node that you still
 			trust, use "causeway cluster retire".`,
-		examples: []string{"causeway cluster revoke till-7 --dry-run --data core-1"},
+		examples: []string{"causeway cluster revoke till-7 --dry-run --data core-1", "causeway cluster revoke till-7 --key 3F7K-QD2M --erase --data core-1"},
 	}, {
 		name: "remove", args: "NAME", run: clusterRemove,
 		summary:  "Remove a lost core node after its replacement has joined",

@@ -178,6 +178,15 @@ func (a *Access) ByNeighbour(state *tls.ConnectionState, answer []byte) error {
 	return err
 }
 
+// NeighbourReads returns an error unless the edge at the other end of a connection may read a space.
+func (a *Access) NeighbourReads(state *tls.ConnectionState, space string) error {
+	who, err := a.own.Neighbour(state)
+	if err == nil && !who.Reads(space) {
+		err = trust.ErrSpace
+	}
+	return err
+}
+
 // Report adds to the node's status its model servers, and who it is in its cluster.
 func (a *Access) Report(st *service.Status) {
 	a.models.Report(st)

@@ -73,4 +73,20 @@ func TestNeighbourByCertificate(t *testing.T) {
 			t.Errorf("%s: got %d %s, %v; want %d", name, resp.StatusCode, text, err, c.want)
 		}
 	}
+
+	renewed, err := trust.NewNode(rand.Reader, time.Now(), own.Issuer, own.Who, own.Key.Public())
+	if err == nil {
+		err = served.own.Renew(data, renewed.Raw, own.Issuer.Certificate.Raw)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	conn, err := tls.Dial("tcp", l.Addr().String(), &tls.Config{InsecureSkipVerify: true, NextProtos: []string{credentials.Protocol, "http/1.1"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	if !conn.ConnectionState().PeerCertificates[0].Equal(renewed) {
+		t.Error("neighbours are shown the certificate of the start, not the renewed one")
+	}
 }

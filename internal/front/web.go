@@ -319,8 +319,6 @@ var clientProtocols = []string{"h2", "http/1.1"}
 
 // config is for the API's listener.
 func (w *webCertificate) config() *tls.Config {
-	forNodes := w.own.ForEdges()
-	forNodes.NextProtos = []string{"http/1.1"}
 	return &tls.Config{
 		MinVersion: tls.VersionTLS12, NextProtos: clientProtocols,
 		GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
@@ -334,6 +332,8 @@ func (w *webCertificate) config() *tls.Config {
 		},
 		GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 			if slices.Contains(hello.SupportedProtos, credentials.Protocol) {
+				forNodes := w.own.ForEdges() // the certificate changes with the spaces
+				forNodes.NextProtos = []string{"http/1.1"}
 				return forNodes, nil
 			}
 			return nil, nil

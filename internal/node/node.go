@@ -82,7 +82,7 @@ type Config struct {
 	Sources    []source.Source          // of time, beside those that Clock names
 	Limits     admission.LimitsConfig   // of what clients may ask; the zero value counts as [admission.DefaultLimitsConfig]
 	Policy     intake.Policy            // how firmly writes are acknowledged that do not say it
-	// Rights gives those of the node's certificate, which may grow; nil: it may use every space.
+	// Rights gives those of the node's certificate, which may change; nil: it may use every space.
 	Rights func() trust.Identity
 	// Alone says that the node has no core, and nobody else gets its ops.
 	Alone bool
@@ -115,6 +115,7 @@ type Node struct {
 
 	near       bool        // see Near
 	retired    atomic.Bool // see Retire
+	closing    closedSpaces
 	revoked    atomic.Bool // see SetRevoked
 	hasDefault bool        // the space default is carried from the start
 

@@ -72,7 +72,7 @@ func (n *Node) openFiles() *filekeeper.Keeper {
 	return filekeeper.New(filekeeper.Config{
 		Node: c.Name, Dir: filepath.Join(c.Store.Dir, "files"), Edge: c.Role == "edge", Alone: c.Alone, Cores: c.Cores,
 		Largest: int64(c.Limits.FileBytes), Cache: uint64(c.Sync.FileCache), Reserve: c.Store.ReserveBytes,
-		History: c.Sync.History, Keys: c.Store.Keys, Volume: n.store, Modes: n.modes, Log: c.Log,
+		ReadOnly: n.readOnly, History: c.Sync.History, Keys: c.Store.Keys, Volume: n.store, Modes: n.modes, Log: c.Log,
 	}, partHost{n})
 }
 

@@ -8,11 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
-	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
-	"github.com/causeway-sync/causeway/internal/sync/storeread"
-	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/vclock"
 )
 
 // errRetired is for clients.
@@ -72,7 +68,7 @@ func (n *Node) AllSent(ctx context.Context) (bool, error) {
 		if s.Carried == 0 {
 			continue
 		}
-		held, err := storeread.Value(n.View, func(r session.Reader) (vclock.Vector, error) { return replica.Vector(r, s.Space) })
+		held, err := n.heldOf(s.Space)
 		if err != nil || !n.awaitCore(ctx, s.Space, held) {
 			return false, err
 		}

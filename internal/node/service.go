@@ -58,7 +58,7 @@ func (n *Node) writable(space string) error {
 	if err := n.carried(space); err != nil {
 		return err
 	}
-	if n.readOnly(space) {
+	if n.readOnly(space) || n.closing.has(space) {
 		return fmt.Errorf("write into space %q: %w", space, refusal.ErrSpaceNotAllowed)
 	}
 	return n.member()

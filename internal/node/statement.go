@@ -58,6 +58,7 @@ func (n *Node) Statement(finished map[string]erasure.Marks) ([]byte, error) {
 		spaces = append(spaces, "default")
 	}
 	n.uplink.call(func(u *uplink.Uplink) { spaces = append(spaces, u.Guests.Spaces()...) }) // first: a guest that leaves is in the store
+	spaces = slices.DeleteFunc(spaces, func(space string) bool { return !n.mayRead(space) })
 	err := n.View(func(r session.Reader) error {
 		held, err := replica.Spaces(r)
 		spaces = append(spaces, held...)

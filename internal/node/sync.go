@@ -84,7 +84,7 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	}
 	s.parts.Store(int64(cfg.Partitions))
 	rng := func() *rand.Rand { return rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())) }
-	lc := uplink.Config{Machine: cfg.Machine, Settings: n.cfg.Sync, ReadOnly: n.readOnly}
+	lc := uplink.Config{Machine: cfg.Machine, Settings: n.cfg.Sync, ReadOnly: n.readOnly, Leaves: n.leaves}
 	if cfg.Refill {
 		lc.Refill = refill.New(rng())
 	}

@@ -75,6 +75,8 @@ func (n *Node) writingTogether(ctx context.Context, space string) *writeHost {
 // together is [Node.Together] for commands that are packed already.
 func (n *Node) together(host *writeHost, level service.Durability, do func(writes.Writing) error) (a service.Answer, err error) {
 	space := host.space
+	n.closing.enter(space)
+	defer n.closing.leave(space)
 	if err := n.writable(space); err != nil {
 		return a, err
 	}

@@ -23,6 +23,8 @@ import (
 
 // Write implements [service.Service].
 func (n *Node) Write(ctx context.Context, cmd session.Command, level service.Durability) (a service.Answer, err error) {
+	n.closing.enter(cmd.Space)
+	defer n.closing.leave(cmd.Space)
 	if err := n.writable(cmd.Space); err != nil {
 		return a, err
 	}

@@ -32,8 +32,12 @@ func Administration(ask *trust.AdminAsk) (call string, target *Target) {
 		return "approve-node", &Target{Name: ask.Approve.Node, Key: ask.Approve.Key}
 	case ask.Grant != nil:
 		return "grant-node", &Target{Name: ask.Grant.Node, Spaces: trust.FormatGrants(ask.Grant.Spaces)}
+	case ask.Withdraw != nil:
+		return "withdraw-spaces", &Target{Name: ask.Withdraw.Node, Spaces: strings.Join(ask.Withdraw.Spaces, ",")}
+	case ask.RevokeDevice != nil:
+		return "revoke-node", &Target{Name: ask.RevokeDevice.Node, Key: ask.RevokeDevice.Key, Erase: ask.Erase}
 	case ask.Revoke != "":
-		return "revoke-node", &Target{Name: ask.Revoke, Erase: ask.Erase}
+		return "revoke-node", &Target{Name: ask.Revoke, Erase: ask.Erase, Force: ask.Force}
 	case ask.Retire != "":
 		return "retire-node", &Target{Name: ask.Retire}
 	case ask.Place != nil:

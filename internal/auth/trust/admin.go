@@ -16,6 +16,9 @@ type AdminAsk struct {
 	Grant   *Granting  `json:"grant,omitempty"`
 	Revoke  string     `json:"revoke,omitempty"`
 	Erase   bool       `json:"erase,omitempty"` // for Revoke: the edge is to destroy its data
+	// RevokeDevice is Revoke for one key. It stands apart, so that an earlier release does not revoke all keys.
+	RevokeDevice *Device      `json:"revoke_device,omitempty"`
+	Withdraw     *Withdrawing `json:"withdraw,omitempty"`
 	// Unknown has Revoke take out an edge of which the core has no record.
 	Unknown      bool            `json:"unknown,omitempty"`
 	Retire       string          `json:"retire,omitempty"` // revoke it when the core has what it wrote
@@ -23,7 +26,7 @@ type AdminAsk struct {
 	Place        *region.Placing `json:"place,omitempty"`
 	Regions      bool            `json:"regions,omitempty"` // list them
 	RemoveRegion string          `json:"remove_region,omitempty"`
-	// Force has Invite take a name that a connected or retiring node has.
+	// Force has Invite take a name that a connected or retiring node has, and Revoke take out all devices of a name.
 	Force bool `json:"force,omitempty"`
 	// Preview asks what another act would affect. The act stands apart, so that an earlier release does not carry it out.
 	Preview *AdminAsk `json:"preview,omitempty"`
@@ -77,6 +80,9 @@ type AdminNode struct {
 	Erase  string    `json:"erase,omitempty" doc:"of an edge that was revoked with the order to erase its data: ordered, or delivered once a core node has sent the order to the edge"`
 	Joined time.Time `json:"joined_at,omitzero"`
 	Seen   time.Time `json:"seen_at,omitzero" doc:"when it was connected last; absent: not known"`
+
+	Leaving []string        `json:"leaving,omitempty" doc:"spaces that were withdrawn, and that the edge has not given up yet"`
+	Earlier []EarlierDevice `json:"earlier_devices,omitempty" doc:"that had this name; only in the list of nodes"`
 }
 
 // Unseen reports whether nobody has seen the node since a time, and it has not joined since

@@ -12,7 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
-// An order to erase is a revocation by name with [Revoked.Erase]. Nodes of earlier versions take it for an ordinary
+// An order to erase is a revocation by name or key with [Revoked.Erase]. Nodes of earlier versions take it for an ordinary
 // revocation, and pass it on. The edge hears of the order in its dismissal.
 
 // deliveredRecord begins the name of the note that a core node has sent the order to the edge with a certificate.
@@ -48,7 +48,8 @@ func (l *Ledger) Erasure(id string) string {
 	j, known := l.certificate(id)
 	counts := func(order string) bool {
 		issuer, err := x509.ParseCertificate(l.records[revokedRecord+order].Issuer)
-		return err == nil && !l.IssuerOut(issuer) && j.Certificate.NotBefore.Before(l.revoked[order].Before)
+		r := l.revoked[order]
+		return err == nil && !l.IssuerOut(issuer) && (j.Certificate.NotBefore.Before(r.Before) || r.Key == KeyID(j.Certificate))
 	}
 	switch {
 	case !known || j.Role != peers.Edge || !slices.ContainsFunc(l.eraseOrders[j.Name], counts):

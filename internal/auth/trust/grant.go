@@ -22,9 +22,6 @@ type Granting struct {
 // Grant says who a node is that gets more spaces, and under which name of a record its new
 // certificate is to be kept; there is none if it has these rights already, from a region that was not removed. The certificate is
 // for the key of have. Errors are [ErrUnknownNode], [ErrRevoked], [ErrWaiting] and [ErrInvalid].
-//
-// No space can be taken away like this: what the node wrote there and has not sent would count
-// nowhere else.
 func (l *Ledger) Grant(g Granting) (who Identity, record string, have *x509.Certificate, err error) {
 	last, ok := l.current(g.Node)
 	if !ok {
@@ -44,7 +41,7 @@ func (l *Ledger) Grant(g Granting) (who Identity, record string, have *x509.Cert
 		return who, "", have, err
 	}
 	for _, j := range l.onlyShown(g.Node) { // what was granted after the backup from which the core was restored
-		if sameKey(j.Certificate, have) && !l.inDoubt(j) {
+		if sameKey(j.Certificate, have) && !l.inDoubt(j) && !l.isRevoked(j.Certificate) {
 			if who.Spaces, err = joinGrants(who.Spaces, j.Spaces); err != nil {
 				return who, "", have, err
 			}
@@ -77,18 +74,23 @@ func joinGrants(have, more []Grant) ([]Grant, error) {
 // Newest gives the last certificate that was made for the key of c, with that of its
 // issuer; nil if that is c, or if it lacks a right of c.
 func (l *Ledger) Newest(who Identity, c *x509.Certificate) (newest, issuer []byte) {
-	last, ok := l.current(who.Name)
-	shown, err := parseNames(namesOf(c))
-	if !ok || err != nil || last.Certificate.Equal(c) || !sameKey(last.Certificate, c) || !last.covers(shown) || l.inDoubt(last) {
-		return nil, nil
-	}
-	if _, known := l.certificate(hashOf(c)); !known { // c may be the newer one
-		return nil, nil
-	}
-	if !l.Map().MayRenew(last.Region, cmp.Or(who.Region, region.Main), who.Named()) {
+	last, ok := l.successor(who, c)
+	if shown, err := parseNames(namesOf(c)); !ok || err != nil || !last.covers(shown) {
 		return nil, nil
 	}
 	return last.Certificate.Raw, last.issuer
+}
+
+// successor returns the certificate that counts for a node, and whether the node may exchange c for it.
+func (l *Ledger) successor(who Identity, c *x509.Certificate) (joined, bool) {
+	last, ok := l.current(who.Name)
+	if !ok || last.Certificate.Equal(c) || !sameKey(last.Certificate, c) || l.inDoubt(last) {
+		return last, false
+	}
+	if _, known := l.certificate(hashOf(c)); !known { // c may be the newer one
+		return last, false
+	}
+	return last, l.Map().MayRenew(last.Region, cmp.Or(who.Region, region.Main), who.Named())
 }
 
 // Rights gives who a node is by the last certificate for its key.

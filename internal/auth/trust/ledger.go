@@ -41,6 +41,8 @@ type Joined struct {
 	Node []byte    `json:"node"` // certificate
 	Turn int       `json:"turn"` // see [Ledger.Turn]
 	At   time.Time `json:"at"`   // for people
+	// Supersedes has the hashes of the key's earlier certificates, if this one takes spaces away; see [Ledger.Withdraw].
+	Supersedes []string `json:"supersedes,omitempty"`
 }
 
 // Coring is what a core node says of itself.
@@ -59,9 +61,10 @@ type Node struct {
 	Identity
 	Certificate *x509.Certificate
 	Revoked     bool
-	Retired     bool   // see [Ledger.Retired]
-	Waiting     bool   // for approval; see [Ledger.Doubts]
-	Erase       string // see [Ledger.Erasure]
+	Retired     bool     // see [Ledger.Retired]
+	Waiting     bool     // for approval; see [Ledger.Doubts]
+	Erase       string   // see [Ledger.Erasure]
+	Leaving     []string // those of Spaces that the edge has yet to give up; see [Ledger.Withdraw]
 }
 
 // Ledger is the state that the records of a cluster add up to. The order in which they
@@ -84,6 +87,8 @@ type Ledger struct {
 	revokedBefore map[string]time.Time // by name of the node; see [Revoked.Before]
 	retiredBefore map[string]time.Time // likewise
 	eraseOrders   map[string][]string  // likewise: keys of revoked
+	revokedKeys   map[string][]string  // likewise; see [Revoked.Key]
+	superseded    map[string][]string  // likewise; see [Joined.Supersedes]
 
 	order      []string // names of the records, as they were added
 	news       []string // names of those that edges may have, sorted
@@ -109,7 +114,8 @@ func NewLedger(root *x509.Certificate) *Ledger {
 		cores: make(map[string]Coring), revoked: make(map[string]Revoked),
 		retired: make(map[string]Revoked), asked: make(map[string]Asked),
 		shown: make(map[string]joined), shownBy: make(map[string][]joined), namedBy: make(map[string][]string),
-		revokedBefore: make(map[string]time.Time), retiredBefore: make(map[string]time.Time), eraseOrders: make(map[string][]string)}
+		revokedBefore: make(map[string]time.Time), retiredBefore: make(map[string]time.Time), eraseOrders: make(map[string][]string),
+		revokedKeys: make(map[string][]string), superseded: make(map[string][]string)}
 }
 
 // Add takes a record, and reports whether it is new. Of two with one name the first counts.
@@ -140,7 +146,11 @@ func (l *Ledger) Add(r Record) (bool, error) {
 		}
 	case revokedRecord:
 		err = addOut(l.revoked, l.revokedBefore, rest, r.Body)
-		if out := l.revoked[rest]; out.Erase {
+		out := l.revoked[rest]
+		if out.Key != "" {
+			l.revokedKeys[out.Node] = append(l.revokedKeys[out.Node], out.Key)
+		}
+		if out.Erase {
 			l.eraseOrders[out.Node] = append(l.eraseOrders[out.Node], rest)
 		}
 	case retiredRecord:
@@ -194,6 +204,11 @@ func (l *Ledger) addNode(r Record, j Joined) error {
 	n := joined{Node: Node{Identity: who, Certificate: c}, turn: j.Turn, granted: strings.HasPrefix(r.Name, grantRecord), issuer: r.Issuer}
 	l.joined[r.Name], l.since[hashOf(c)] = n, n
 	l.noteName(who)
+	for _, hash := range j.Supersedes {
+		if !slices.Contains(l.superseded[who.Name], hash) {
+			l.superseded[who.Name] = append(l.superseded[who.Name], hash)
+		}
+	}
 	if now, ok := l.last[who.Name]; !ok || now.before(n) {
 		l.last[who.Name] = n
 	}
@@ -276,7 +291,7 @@ func (l *Ledger) Nodes() []Node {
 		if !ok {
 			continue
 		}
-		n := last.Node
+		n := l.withLeaving(last)
 		n.Revoked, n.Waiting = l.isRevoked(n.Certificate), l.inDoubt(last)
 		n.Retired, n.Erase = l.Retired(n.Certificate), l.Erasure(hashOf(n.Certificate))
 		list = append(list, n)

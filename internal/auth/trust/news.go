@@ -50,6 +50,8 @@ type NewsTold struct {
 	// rights. Issuer is the certificate of its issuer.
 	Certificate []byte `json:"certificate,omitempty"`
 	Issuer      []byte `json:"issuer,omitempty"`
+	// Narrower stands in the place of Certificate if it lacks a right. Earlier versions would take that at once.
+	Narrower []byte `json:"narrower,omitempty"`
 }
 
 // forEdges reports whether edges may have a record. Invitations hold secrets, and which other

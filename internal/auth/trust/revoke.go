@@ -26,6 +26,8 @@ type Revoked struct {
 	At   time.Time `json:"at"`
 	// Before extends the record to all certificates of the edge Node that have an earlier date. A restored core may not know them all.
 	Before time.Time `json:"before,omitzero"`
+	// Key extends the record to all certificates of the edge Node for the key with this [KeyID].
+	Key string `json:"key,omitempty"`
 	// Erase orders the edges with those certificates to destroy their data.
 	Erase bool `json:"erase,omitempty"`
 }
@@ -43,7 +45,8 @@ func addOut(into map[string]Revoked, before map[string]time.Time, hash string, b
 
 func (l *Ledger) isRevoked(c *x509.Certificate) bool {
 	_, yes := l.revoked[hashOf(c)]
-	return yes || c.NotBefore.Before(l.revokedBefore[c.Subject.CommonName])
+	keys := l.revokedKeys[c.Subject.CommonName]
+	return yes || c.NotBefore.Before(l.revokedBefore[c.Subject.CommonName]) || len(keys) > 0 && slices.Contains(keys, KeyID(c))
 }
 
 // Retired reports whether a node is to go: it takes no more writes, and is revoked when the core
@@ -61,7 +64,7 @@ func (l *Ledger) CheckDrained(i Invited) error {
 		return nil
 	}
 	next := i.Identity(last.Cluster, i.Node)
-	for _, g := range last.Spaces {
+	for _, g := range l.withLeaving(last).Spaces {
 		if g.Write && !next.may(g.Space, true) {
 			return fmt.Errorf("%s is retired, but may not have sent all its writes to %s; let it connect until it is listed as revoked. "+
 				"With this invitation it could not send them: %w", i.Node, g.Space, region.ErrOutage)

@@ -72,11 +72,12 @@ func (l *Ledger) certificate(hash string) (joined, bool) {
 	return j, ok
 }
 
-// onlyShown lists the certificates of a name that are known only because the edge showed them, oldest first.
+// onlyShown lists the certificates of a name that are known only because the edge showed them, oldest first. It leaves out
+// those from which a space was withdrawn.
 func (l *Ledger) onlyShown(name string) []joined {
 	return slices.DeleteFunc(slices.Clone(l.shownBy[name]), func(j joined) bool {
 		_, recorded := l.since[hashOf(j.Certificate)]
-		return recorded
+		return recorded || slices.Contains(l.superseded[name], hashOf(j.Certificate))
 	})
 }
 
@@ -101,7 +102,9 @@ func (l *Ledger) current(name string) (last joined, ok bool) {
 		case !ok:
 			last, ok = j, true
 		case sameKey(j.Certificate, last.Certificate):
-			if j.covers(last.Identity) && !last.covers(j.Identity) {
+			// One certificate of a key is revoked when the edge has given up a space.
+			lastOut, out := l.isRevoked(last.Certificate), l.isRevoked(j.Certificate)
+			if lastOut && !out || lastOut == out && j.covers(last.Identity) && !last.covers(j.Identity) {
 				last = j
 			}
 		case j.Certificate.NotBefore.After(last.Certificate.NotBefore):
@@ -112,9 +115,7 @@ func (l *Ledger) current(name string) (last joined, ok bool) {
 }
 
 // covers reports whether the node has all rights of the other one.
-func (i Identity) covers(other Identity) bool {
-	return !slices.ContainsFunc(other.Spaces, func(g Grant) bool { return !i.may(g.Space, g.Write) })
-}
+func (i Identity) covers(other Identity) bool { return len(other.Loses(i)) == 0 }
 
 // NotBefore returns the date for a new key of an edge. That is now, unless an earlier key or a revocation of this name has a
 // later date: the clocks of core nodes may be wrong, and certificates count in whole seconds.

@@ -6,7 +6,6 @@
 package admin
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -155,9 +154,11 @@ func (s *Service) Administer(ctx context.Context, ask trust.AdminAsk) (told trus
 		return s.approve(ctx, *ask.Approve)
 	case ask.Grant != nil:
 		told, err = s.grant(ctx, *ask.Grant)
-	case ask.Revoke != "" || ask.Retire != "":
+	case ask.Withdraw != nil:
+		told, err = s.withdraw(ctx, *ask.Withdraw)
+	case ask.Dismissed() != "":
 		told, err = s.dismiss(ctx, ask)
-		told.Erase = ask.Erase && ask.Revoke != "" && err == nil
+		told.Erase = ask.Erase && ask.Retire == "" && err == nil
 	case ask.Place != nil:
 		return s.place(ctx, *ask.Place)
 	case ask.RemoveRegion != "":
@@ -248,7 +249,14 @@ func (s *Service) approve(ctx context.Context, a trust.Approving) (told trust.Ad
 // dismissal returns the records that revoke or retire a node. A retired node takes no more writes, and is revoked when it has
 // sent what it wrote before.
 func dismissal(ask trust.AdminAsk, b *trust.Ledger) ([]string, trust.Revoked, error) {
+	if ask.Revoke != "" && !ask.Force {
+		if err := b.CheckOneDevice(ask.Revoke, ask.Erase); err != nil {
+			return nil, trust.Revoked{}, err
+		}
+	}
 	switch {
+	case ask.RevokeDevice != nil:
+		return b.RevokeDevice(*ask.RevokeDevice, time.Now(), ask.Erase)
 	case ask.Revoke == "":
 		return b.Retire(ask.Retire, time.Now())
 	case ask.Erase:
@@ -264,9 +272,9 @@ func (s *Service) checkOther(name string) error {
 	return nil
 }
 
-// dismiss revokes or retires all certificates of a node.
+// dismiss revokes or retires all certificates of a node, or of one of its keys.
 func (s *Service) dismiss(ctx context.Context, ask trust.AdminAsk) (told trust.AdminTold, err error) {
-	name := cmp.Or(ask.Revoke, ask.Retire)
+	name := ask.Dismissed()
 	if err := s.checkOther(name); err != nil {
 		return told, err
 	}

@@ -37,7 +37,7 @@ func (s *Service) WatchNodes(ctx context.Context) error {
 			s.keepSightings()
 			return ctx.Err()
 		case name := <-s.leaving:
-			_, err := s.dismiss(ctx, trust.AdminAsk{Revoke: name})
+			_, err := s.dismiss(ctx, trust.Revocation(name, trust.AllKeys))
 			s.cfg.Audit.Act(audit.Line{By: name, Via: audit.Node, Call: "revoke-node", Target: &audit.Target{Name: name},
 				Answer: audit.Answer(err)})
 			if err != nil && ctx.Err() == nil {
@@ -85,7 +85,8 @@ func (s *Service) Connected(ctx context.Context) (map[string]bool, error) {
 // and that were not revoked.
 func (s *Service) listNodes(ctx context.Context, unseen time.Duration) ([]trust.AdminNode, error) {
 	var nodes []trust.Node
-	s.cfg.Ledger.Read(func(b *trust.Ledger) { nodes = b.Nodes() })
+	var earlier map[string][]trust.EarlierDevice
+	s.cfg.Ledger.Read(func(b *trust.Ledger) { nodes, earlier = b.Nodes(), b.EarlierDevices() })
 	here, err := s.Connected(ctx)
 	if err != nil {
 		return nil, err
@@ -100,6 +101,7 @@ func (s *Service) listNodes(ctx context.Context, unseen time.Duration) ([]trust.
 		certified, connected := here[n.Name]
 		delete(here, n.Name)
 		list[i] = adminNode(n)
+		list[i].Earlier = earlier[n.Name]
 		list[i].Seen = s.cfg.Seen.Last(n.Name)
 		if placed := s.cfg.Own.Map(); placed != nil && n.Role == peers.Core {
 			list[i].Region = n.Region
@@ -150,7 +152,7 @@ func showEdge(n *trust.AdminNode, e *service.EdgeStatus) {
 // adminNode shows a node as the records have it.
 func adminNode(n trust.Node) trust.AdminNode {
 	shown := trust.AdminNode{Name: n.Name, Role: n.Role, Key: trust.KeyID(n.Certificate), Spaces: trust.FormatGrants(n.Spaces),
-		Joined: n.Certificate.NotBefore, Erase: n.Erase}
+		Joined: n.Certificate.NotBefore, Erase: n.Erase, Leaving: n.Leaving}
 	switch {
 	case n.Revoked:
 		shown.State = "revoked"

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -39,7 +38,7 @@ func (s *Service) preview(ctx context.Context, ask trust.AdminAsk) (e trust.Effe
 			}
 		}
 		return e, s.compare(ctx, now, next, &e)
-	case ask.Revoke != "" || ask.Retire != "":
+	case ask.Dismissed() != "":
 		return s.previewDismissal(ask)
 	}
 	return e, fmt.Errorf("this act has no preview: %w", trust.ErrInvalid)
@@ -77,15 +76,25 @@ func (s *Service) compare(ctx context.Context, now, next *region.Map, e *trust.E
 }
 
 func (s *Service) previewDismissal(ask trust.AdminAsk) (e trust.Effect, err error) {
-	name, role := cmp.Or(ask.Revoke, ask.Retire), peers.Edge
+	name, role := ask.Dismissed(), peers.Edge
 	if err := s.checkOther(name); err != nil {
 		return e, err
 	}
+	var out trust.Revoked
+	replaced := false
 	s.cfg.Ledger.Read(func(b *trust.Ledger) {
-		if _, _, err = dismissal(ask, b); slices.Contains(b.CoreNames(), name) {
+		if _, out, err = dismissal(ask, b); slices.Contains(b.CoreNames(), name) {
 			role = peers.Core
 		}
+		replaced = slices.ContainsFunc(b.EarlierDevices()[name], func(d trust.EarlierDevice) bool { return d.Key == out.Key })
 	})
+	if replaced { // the reports are those of the present device
+		e.Losses = []string{"the replaced device " + out.Key + " is revoked; the present " + name + " is not affected"}
+		if ask.Erase {
+			e.Losses = append(e.Losses, out.Key+" destroys its data, with the writes that it has not sent")
+		}
+		return e, err
+	}
 	if role == peers.Core {
 		e.Cores, e.Losses = []string{name}, []string{"the tokens that " + name + " made end"}
 		return e, err

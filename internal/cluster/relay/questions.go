@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -75,6 +76,21 @@ func (r *Relay) tellWeb(who trust.Identity, m trust.Message) error {
 	return r.Bus.Publish(m.Reply, data)
 }
 
+// endWithdrawal revokes the earlier certificates of an edge that has given up spaces.
+func (r *Relay) endWithdrawal(edge gate.Visitor) (err error) {
+	name := edge.Who.Name
+	var records []string
+	r.Ledger.Read(func(b *trust.Ledger) { records = b.GivenUp(name, edge.Certificate) })
+	if len(records) == 0 {
+		return nil
+	}
+	for _, record := range records {
+		err = errors.Join(err, r.Ledger.Note(record, trust.Revoked{Node: name, At: time.Now()}))
+	}
+	r.Audit.Act(audit.Line{By: name, Via: audit.Node, Call: "withdraw-spaces", Target: &audit.Target{Name: name}, Answer: audit.Answer(err)})
+	return err
+}
+
 // tellNews answers an edge that asks for what it should know of other nodes.
 func (r *Relay) tellNews(to gate.Visitor, m *nats.Msg) error {
 	var ask trust.NewsAsk
@@ -87,10 +103,15 @@ func (r *Relay) tellNews(to gate.Visitor, m *nats.Msg) error {
 		}
 		return r.Bus.Publish(m.Reply, []byte("{}"))
 	}
+	if err := r.endWithdrawal(to); err != nil {
+		return err // the edge asks again
+	}
 	var told trust.NewsTold
 	r.Ledger.Read(func(b *trust.Ledger) {
 		told = b.News(ask)
-		told.Certificate, told.Issuer = b.Newest(to.Who, to.Certificate)
+		if told.Certificate, told.Issuer = b.Newest(to.Who, to.Certificate); told.Certificate == nil {
+			told.Narrower, told.Issuer = b.Narrower(to.Who, to.Certificate)
+		}
 		ask.Sent = ask.Sent && b.Retired(to.Certificate)
 	})
 	if ask.Sent {

@@ -35,7 +35,7 @@ type fileNode struct {
 	h   http.Handler
 }
 
-func openFiles(t testing.TB) *fileNode {
+func openFiles(t testing.TB, prepare ...func(*filekeeper.Keeper)) *fileNode {
 	t.Helper()
 	limits := admission.DefaultLimitsConfig()
 	limits.FileBytes = 100_000
@@ -44,6 +44,9 @@ func openFiles(t testing.TB) *fileNode {
 		CoreTimeout: time.Second, Clock: clock.DefaultConfig(), Limits: limits, Log: slog.New(slog.DiscardHandler), Alone: true})
 	if err != nil {
 		t.Fatal(err)
+	}
+	for _, do := range prepare {
+		do(n.Files())
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	done := make(chan error, 1)

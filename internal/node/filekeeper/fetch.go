@@ -50,9 +50,9 @@ func (k *Keeper) getInRegion(ctx context.Context, f protocol.File) error {
 	return k.fetchOnce(ctx, f, k.reachable())
 }
 
-// fetchOnce tries each of the core nodes for a file, or waits for whoever does so already.
+// fetchOnce tries each of the core nodes for a file and then the neighbours, or waits for whoever does so already.
 func (k *Keeper) fetchOnce(ctx context.Context, f protocol.File, cores []string) error {
-	if len(cores) == 0 { // a fetch that began before the link was cut is not worth waiting for
+	if len(cores) == 0 && len(k.neighbours()) == 0 { // a fetch that began before the link was cut is not worth waiting for
 		return fmt.Errorf("%s: %w", f.ID, refusal.ErrFileAway)
 	}
 	for !k.enter(f) {
@@ -73,7 +73,12 @@ func (k *Keeper) fetchOnce(ctx context.Context, f protocol.File, cores []string)
 			return fmt.Errorf("%s cannot be fetched: %w", f.ID, err)
 		}
 	}
-	return fmt.Errorf("%s: %w", f.ID, refusal.ErrFileAway)
+	err := k.fetchNear(ctx, f, 0)
+	if err == nil {
+		k.Changed(f.Space, f.Session)
+		k.came(f)
+	}
+	return err
 }
 
 // Want has the files of a session fetched for somebody who is about to come.

@@ -37,6 +37,8 @@ type Config struct {
 	Volume  Volume
 	Modes   *degraded.Modes
 	Log     *slog.Logger
+	// ReadOnly reports whether the node may not write a space. It may be nil.
+	ReadOnly func(space string) bool
 }
 
 // Volume tells how much room the disk has. The node's store implements it.
@@ -90,6 +92,7 @@ type Keeper struct {
 	disk *files.Store
 	born time.Time
 
+	near    Neighbours // nil: there are none; set before the node runs
 	demands *demands
 	spares  spares
 	backups backups

@@ -69,7 +69,7 @@ func (k *Keeper) offer(ctx context.Context, after string, cores func() []string)
 		if err != nil {
 			return after, err
 		}
-		if !f.Waits && k.wayToCore().takes(f.Space) {
+		if !f.Waits && k.wayToCore().takes(f.Space) && !k.readOnly(f.Space) {
 			safe, err := k.confirmed(ctx, f, cores())
 			if err == nil && !safe && k.node.Behind(f.Space) {
 				err = errBehind

@@ -81,6 +81,8 @@ func (p *prefetcher) call(do func()) {
 	core := ""
 	if cores := p.k.reachable(); len(cores) > 0 && p.k.scanned.Load() { // the room is not known before the scan
 		core = cores[0]
+	} else if p.k.scanned.Load() && len(p.k.neighbours()) > 0 {
+		core = anyNeighbour
 	}
 	p.loop.Reach(core)
 	p.newsMu.Lock()
@@ -197,7 +199,7 @@ func (p *prefetcher) Fetch(core string, fetch filesync.Download, written uint64,
 			return k.await(ctx, f)
 		}
 		defer k.leave(f)
-		if err := k.fetchFrom(ctx, *k.wayToCore(), core, fetch); err != nil {
+		if err := k.fetchAhead(ctx, core, fetch); err != nil {
 			k.cfg.Log.Debug("file not fetched ahead", fileAttrs(f), slog.Any("error", err))
 			return err
 		}
@@ -206,6 +208,16 @@ func (p *prefetcher) Fetch(core string, fetch filesync.Download, written uint64,
 		k.came(f)
 		return err
 	}, then)
+}
+
+// fetchAhead turns to the neighbours if there is no core node, or if that lacks the file.
+func (k *Keeper) fetchAhead(ctx context.Context, core string, fetch filesync.Download) error {
+	if core != anyNeighbour {
+		if err := k.fetchFrom(ctx, *k.wayToCore(), core, fetch); !errors.Is(err, errNotThere) {
+			return err
+		}
+	}
+	return k.fetchNear(ctx, fetch.File, fetch.Largest)
 }
 
 // Failed logs at a low level what a degraded mode reports already, since each look meets it again.

@@ -29,6 +29,7 @@ type Messages struct {
 	Spaces                  []string // that are carried, sorted
 
 	readOnly    func(space string) bool // see [uplink.Config.ReadOnly]
+	leaves      func(space string) bool // see [Config.Leaves]
 	left        map[protocol.Feed]bool
 	contests    contests
 	held        replica.HeadCache
@@ -81,8 +82,10 @@ func (n *Messages) Leave(f protocol.Feed) {
 	n.left[f] = true
 }
 
-// Excludes reports whether the feed of a frame was given to [Messages.Leave].
-func (n *Messages) Excludes(f *protocol.Frame) bool { return n.left[f.Feed] }
+// Excludes reports whether the feed of a frame was given to [Messages.Leave], or its space was withdrawn.
+func (n *Messages) Excludes(f *protocol.Frame) bool {
+	return n.left[f.Feed] || n.leaves != nil && n.leaves(f.Space)
+}
 
 // Moved says that feeds have grown.
 func (n *Messages) Moved(feeds []protocol.FeedHead) {
@@ -110,6 +113,9 @@ func (n *Messages) AskOf(r session.Reader, neighbour string, origin vclock.Origi
 			return ask, nil, err
 		}
 		spaces = slices.Compact(slices.Sorted(slices.Values(slices.Concat(spaces, held))))
+	}
+	if n.leaves != nil && !n.Everything {
+		spaces = slices.DeleteFunc(slices.Clone(spaces), n.leaves)
 	}
 	ask = protocol.Attach{Request: request, Node: n.Node, Instance: n.Instance, Cluster: n.Cluster, Origin: origin,
 		Everything: n.Everything && len(spaces) <= protocol.MaxSpacesPerNode}

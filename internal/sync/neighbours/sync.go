@@ -55,6 +55,8 @@ type Config struct {
 	Schedule  *peers.Neighbours
 	// ReadOnly reports whether the edge may only read a space. No ops of such a space are offered. It may be nil.
 	ReadOnly func(space string) bool
+	// Leaves reports whether a space was withdrawn from the edge. No ops of it are asked for or taken. It may be nil.
+	Leaves func(space string) bool
 }
 
 // Sync syncs an edge with its neighbours. [peers.Neighbours] decides whom to ask and when, and [Messages] makes the
@@ -91,7 +93,7 @@ func New(node Node, loop Loop, cfg Config, rng *rand.Rand) *Sync {
 		look: true, given: make(map[protocol.Feed]vclock.Seq),
 		messages: Messages{
 			Node: m.Node, Instance: m.Instance, Cluster: m.Cluster, Everything: m.Everything,
-			Spaces: slices.Compact(slices.Sorted(slices.Values(m.Spaces))), readOnly: cfg.ReadOnly,
+			Spaces: slices.Compact(slices.Sorted(slices.Values(m.Spaces))), readOnly: cfg.ReadOnly, leaves: cfg.Leaves,
 		},
 	}
 }

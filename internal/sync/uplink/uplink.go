@@ -30,6 +30,8 @@ type Config struct {
 	// ReadOnly reports whether the edge may only read a space; it may be nil. Neighbours refuse ops of such a space from
 	// this edge, so none are offered.
 	ReadOnly func(space string) bool
+	// Leaves is [neighbours.Config.Leaves].
+	Leaves func(space string) bool
 	// Ahead fetches the sessions that clients of an edge ask for while their spaces are on their way; nil: none are.
 	Ahead AheadHost
 	// AheadOps is how many ops of a space the edge must lack for that; zero: [AheadOps].
@@ -92,7 +94,7 @@ func New(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
 	}
 	u.Peers = refill.NewRunner(host, cfg.Refill, u.run)
 	if cfg.Near != nil {
-		near := neighbours.Config{Machine: &cfg.Machine, Transport: cfg.Near, Schedule: cfg.Neighbours, ReadOnly: cfg.ReadOnly}
+		near := neighbours.Config{Machine: &cfg.Machine, Transport: cfg.Near, Schedule: cfg.Neighbours, ReadOnly: cfg.ReadOnly, Leaves: cfg.Leaves}
 		u.Neighbours = neighbours.New(host, neighbourLoop{u}, near, rng)
 	}
 	if cfg.Settings.GuestIdle > 0 && !cfg.Machine.Everything {

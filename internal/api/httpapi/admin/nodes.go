@@ -37,6 +37,11 @@ type rightsSchema struct {
 	Spaces string `json:"spaces" doc:"what the node gets beside the spaces that it has, like store-43,customers-eu:read"`
 }
 
+// withdrawalSchema only describes the body.
+type withdrawalSchema struct {
+	Spaces string `json:"spaces" doc:"that the edge is to give up, like store-43,customers-eu"`
+}
+
 // keySchema only describes the body.
 type keySchema struct {
 	Key string `json:"key" doc:"as the node shows it that waits, like 3F7K-QD2M"`
@@ -114,6 +119,14 @@ func (a *Handlers) grantNode(w http.ResponseWriter, r *http.Request) error {
 	return a.changeNode(w, r, trust.AdminAsk{Grant: &trust.Granting{Node: r.PathValue("name"), Spaces: grants}})
 }
 
+func (a *Handlers) withdrawSpaces(w http.ResponseWriter, r *http.Request) error {
+	spaces, err := readMember(w, r, "spaces")
+	if err != nil {
+		return err
+	}
+	return a.changeNode(w, r, trust.Withdrawal(r.PathValue("name"), spaces))
+}
+
 func (a *Handlers) approveNode(w http.ResponseWriter, r *http.Request) error {
 	key, err := readMember(w, r, "key")
 	if err != nil {
@@ -132,25 +145,27 @@ func readMember(w http.ResponseWriter, r *http.Request, want string) (text strin
 	return text, err
 }
 
-func revocation(name string) trust.AdminAsk { return trust.AdminAsk{Revoke: name} }
+func revocation(r *http.Request) trust.AdminAsk {
+	return trust.Revocation(r.PathValue("name"), r.URL.Query().Get("key"))
+}
 
-func retirement(name string) trust.AdminAsk { return trust.AdminAsk{Retire: name} }
+func retirement(r *http.Request) trust.AdminAsk { return trust.AdminAsk{Retire: r.PathValue("name")} }
 
-// changingNode serves an act that needs only the name of a node.
-func (a *Handlers) changingNode(act func(name string) trust.AdminAsk) func(http.ResponseWriter, *http.Request) error {
+// changingNode serves an act that has no body.
+func (a *Handlers) changingNode(act func(*http.Request) trust.AdminAsk) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		return a.changeNode(w, r, act(r.PathValue("name")))
+		return a.changeNode(w, r, act(r))
 	}
 }
 
 // previewingNode serves the preview of such an act.
-func (a *Handlers) previewingNode(act func(name string) trust.AdminAsk) func(http.ResponseWriter, *http.Request) error {
+func (a *Handlers) previewingNode(act func(*http.Request) trust.AdminAsk) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		do, err := a.administrator()
 		if err != nil {
 			return err
 		}
-		told, err := do(r.Context(), trust.AdminAsk{Preview: new(act(r.PathValue("name")))})
+		told, err := do(r.Context(), trust.AdminAsk{Preview: new(act(r))})
 		if err != nil {
 			return err
 		}

@@ -47,6 +47,7 @@ list-erasures ?label=user=ann
 list-nodes ?unseen=90d
 grant-node {"spaces": "store-43,customers-eu:read"}
 invite-node {"node": "till-7", "spaces": "store-42", "for": "1h"}
+withdraw-spaces {"spaces": "store-43"}
 approve-node {"key": "KEY"}
 make-token {"subject": "ann", "scope": "write:store-42", "say": "user", "for": "12h"}
 exchange-token {"for": "720h"}

@@ -1,0 +1,167 @@
+package edge
+
+import (
+	"context"
+	"crypto/x509"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+)
+
+const (
+	withdrawnFile = "withdrawn" // has a [withdrawn]
+	withdrawEvery = time.Second // between looks whether the core has all of a space that the edge gives up
+)
+
+// withdrawn names the spaces that the edge has given up after the core had all of them. It holds for one key, because
+// a new invitation can take a space away without that care.
+type withdrawn struct {
+	Key    string   `json:"key"`
+	Spaces []string `json:"spaces"`
+}
+
+// offer is a certificate that the edge takes when it has sent what it has of some spaces.
+type offer struct {
+	certificate, issuer []byte
+	loses               []string
+}
+
+// withdrawal is the edge's part in [trust.Ledger.Withdraw].
+type withdrawal struct {
+	kept  atomic.Pointer[withdrawn] // nil: no space was given up
+	offer atomic.Pointer[offer]     // nil: none. The core repeats it after a restart
+
+	mu      sync.Mutex // held while the offer or the certificate changes, and while a copy is deleted
+	deleted bool       // nothing is left of the spaces that were given up; owned by runWithdrawal
+}
+
+func (e *Edge) loadWithdrawn() error {
+	var kept withdrawn
+	path := filepath.Join(e.cfg.Data, credentials.Dir, withdrawnFile)
+	text, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err == nil {
+		err = json.Unmarshal(text, &kept)
+	}
+	if err != nil {
+		return fmt.Errorf("read %s: %w", path, err)
+	}
+	if kept.Key == trust.KeyID(e.own.Certificate()) {
+		e.withdrawal.kept.Store(&kept)
+	}
+	return nil
+}
+
+// givenUp lists the spaces that were withdrawn, and not granted again.
+func (e *Edge) givenUp() []string {
+	if kept := e.withdrawal.kept.Load(); kept != nil {
+		return slices.DeleteFunc(slices.Clone(kept.Spaces), e.own.Rights().Reads)
+	}
+	return nil
+}
+
+// offered takes a new certificate at once, unless it lacks a right.
+func (e *Edge) offered(certificate, issuer []byte) {
+	w := &e.withdrawal
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	var who trust.Identity
+	chain, err := x509.ParseCertificates(slices.Concat(certificate, issuer))
+	if err == nil {
+		who, err = trust.Verify(e.own.Root, chain)
+	}
+	if err == nil { // a restored core may offer a certificate that was given up
+		e.news.records.Read(func(b *trust.Ledger) { err = b.InForce(who, chain[0]) })
+	}
+	if loses := e.own.Rights().Loses(who); err == nil && len(loses) > 0 {
+		if was := w.offer.Load(); was == nil || !slices.Equal(was.certificate, certificate) {
+			e.node.CloseSpaces(loses)
+			w.offer.Store(&offer{certificate, issuer, loses})
+			e.log.Info("spaces were withdrawn: the node takes no more writes there, and sends what it has", slog.Any("spaces", loses))
+		}
+		return
+	}
+	if err == nil {
+		err = e.certified(certificate, issuer)
+	}
+	if err != nil {
+		e.log.Warn("the node goes on with its old certificate", slog.Any("error", err))
+	}
+}
+
+// runWithdrawal gives up spaces until ctx ends.
+func (e *Edge) runWithdrawal(ctx context.Context) error {
+	told := ""
+	return lifecycle.Every(ctx, withdrawEvery, func() {
+		err := errors.Join(e.deleteGivenUp(ctx), e.acceptOffer(ctx))
+		if err != nil && ctx.Err() == nil && err.Error() != told {
+			told = err.Error()
+			e.log.Warn("giving up a space is tried again", slog.Any("error", err))
+		}
+	})
+}
+
+// acceptOffer takes the offered certificate if the core has all that the edge could no longer send.
+func (e *Edge) acceptOffer(ctx context.Context) error {
+	w := &e.withdrawal
+	o := w.offer.Load()
+	if o == nil || e.attachedTo() == "" {
+		return nil
+	}
+	for _, space := range o.loses {
+		if sent, err := e.node.SpaceSent(ctx, space); err != nil || !sent {
+			return err
+		}
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.offer.Load() != o { // the spaces may have been open meanwhile
+		return nil
+	}
+	kept := withdrawn{Key: trust.KeyID(e.own.Certificate()), Spaces: append(e.givenUp(), o.loses...)}
+	text, err := json.Marshal(kept)
+	if err == nil { // first: without the new certificate the file has no effect
+		err = credentials.WriteFile(filepath.Join(e.cfg.Data, credentials.Dir), withdrawnFile, text)
+	}
+	if err != nil {
+		return err
+	}
+	w.kept.Store(&kept)
+	w.deleted = false
+	return e.certified(o.certificate, o.issuer)
+}
+
+// deleteGivenUp removes the copies, which no erasure would reach any more. It looks again after a deletion, since
+// ops may have been on their way.
+func (e *Edge) deleteGivenUp(ctx context.Context) error {
+	w := &e.withdrawal
+	if w.deleted {
+		return nil
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, space := range e.givenUp() {
+		if found, err := e.node.DeleteCopy(ctx, space); err != nil {
+			return err
+		} else if found {
+			e.log.Info("the copy of a withdrawn space was deleted", slog.String("space", space))
+			return nil
+		}
+	}
+	w.deleted = true
+	return nil
+}
