@@ -102,7 +102,7 @@ func tabletFile(t *testing.T, name string) string {
 func (l *lan) openShop() {
 	l.Helper()
 	till, tablet := l.hosts["till"], l.hosts["tablet"]
-	here := strings.NewReplacer("/srv/shop", till.dir, "/var/lib/causeway/edge", "data")
+	here := strings.NewReplacer("/var/lib/causeway-tokens/shop", till.dir, "/var/lib/causeway/edge", "data")
 	for _, name := range []string{"edge.yaml", "backend.mjs", "page.js", "start.sh"} {
 		till.write(name, here.Replace(tabletFile(l.T, name)))
 	}
