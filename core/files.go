@@ -62,6 +62,6 @@ func (c *Core) carryFiles(ctx context.Context) error {
 
 // fileWay leads to one other core node.
 func (c *Core) fileWay(name string) filekeeper.Way {
-	return filekeeper.Way{Ask: c.link.Ask, Core: func() string { return name }, Busy: func() bool { return false },
+	return filekeeper.Way{Ask: c.link.Ask, Core: func() string { return name },
 		Absent: func(err error) bool { return errors.Is(err, link.ErrNoResponder) }}
 }

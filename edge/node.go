@@ -217,7 +217,7 @@ func (e *Edge) attachedCores() []string {
 }
 
 func (e *Edge) fileWay() filekeeper.Way {
-	return filekeeper.Way{Ask: e.link.Ask, Core: e.attachedTo, Busy: func() bool { return e.sync.Publishing() }, Takes: e.reaches}
+	return filekeeper.Way{Ask: e.link.Ask, Core: e.attachedTo, Takes: e.reaches}
 }
 
 // reaches reports whether the region that the edge uses now takes a space from it.

@@ -200,8 +200,6 @@ func (n *node) readFile(f protocol.File, at int64, most int) ([]byte, error) {
 	return data[:min(len(data), most)], nil
 }
 
-func (h *filesHost) Busy() bool { return len(h.n.link.calls) > 0 }
-
 func (h *filesHost) Say(core string, part protocol.FilePart, then func(*protocol.FileHeld)) {
 	h.n.askFile(core, part, func(m protocol.Message) {
 		held, ok := m.(protocol.FileHeld)

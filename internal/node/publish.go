@@ -32,8 +32,6 @@ func (s *Sync) ask(ctx context.Context, a protocol.AskSubject) protocol.EdgeInpu
 }
 
 func (s *Sync) publish(ctx context.Context, p protocol.Publish) protocol.EdgeInput {
-	s.frames.Add(1)
-	defer s.frames.Add(-1)
 	parts := int(s.parts.Load())
 	if parts == 0 {
 		return uplink.Failed(p.Feed, p.Attempt, protocol.Unknown)

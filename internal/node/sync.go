@@ -65,7 +65,6 @@ type Sync struct {
 	progress *notify.Progress
 	tasks    sync.WaitGroup
 	parts    atomic.Int64 // partitions of the cluster; zero: not known yet
-	frames   atomic.Int64 // on their way to the core
 	complete atomic.Bool  // see [uplink.Availability.Complete]
 
 	mu     sync.Mutex // guards what follows; held by callers of the loop
@@ -106,9 +105,6 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	}
 	return s, nil
 }
-
-// Publishing reports whether ops are on their way to the core.
-func (s *Sync) Publishing() bool { return s.frames.Load() > 0 }
 
 // call calls the loop, which then does what is due.
 func (s *Sync) call(do func(*uplink.Uplink)) {

@@ -20,8 +20,6 @@ type Way struct {
 	Ask func(subject string, data []byte, wait time.Duration, then func(answer []byte, err error))
 	// Core names the core node at the other end; empty: there is none now.
 	Core func() string
-	// Busy reports whether something more urgent is on its way.
-	Busy func() bool
 	// Absent reports whether an error of Ask says that nobody listens on the subject; at core nodes.
 	Absent func(error) bool
 	// Takes reports whether the region at the other end takes a space; nil: all.
@@ -100,8 +98,6 @@ func (h *filesHost) Read(f protocol.File, at int64, most int) ([]byte, error) {
 	}
 	return part, err
 }
-
-func (h *filesHost) Busy() bool { return h.way.Busy() }
 
 func (h *filesHost) Say(core string, part protocol.FilePart, then func(*protocol.FileHeld)) {
 	data, err := protocol.AppendMessage(nil, part)

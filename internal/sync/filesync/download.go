@@ -58,7 +58,7 @@ const maxGaps = 8
 // Do fetches the file, and calls then once.
 func (f *Download) Do(then func(error)) {
 	f.then, f.size, f.began = then, -1, f.Host.Now()
-	f.pace = pace{window: float64(f.Window), floor: float64(f.Window)}
+	f.pace = pace{floor: int64(f.Window)}
 	var err error
 	if f.held, err = f.Host.Held(f.File); err != nil {
 		f.end(err)
@@ -82,7 +82,7 @@ func (f *Download) ask() {
 		if most == 0 {
 			return
 		}
-		at, sent := f.next, f.Host.Now()
+		at, sent, behind := f.next, f.Host.Now(), f.flying
 		f.next += int64(most)
 		f.flying += int64(most)
 		f.Host.Ask(protocol.FileAsk{File: f.File, At: uint64(at), Most: most}, func(part *protocol.FilePart, err error) {
@@ -94,7 +94,7 @@ func (f *Download) ask() {
 				f.end(err)
 				return
 			}
-			f.pace.took(f.Host.Now(), most, time.Duration(f.Host.Now()-sent))
+			f.pace.took(sent, f.Host.Now(), behind, int64(most))
 			f.came(*part)
 		})
 	}

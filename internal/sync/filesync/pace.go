@@ -1,54 +1,57 @@
 package filesync
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// pace says how many bytes of files may be on their way, so that they take what everything else
-// leaves of a link: it shrinks as soon as the parts wait for one another. See RFC 6817 (LEDBAT).
+// pace bounds the bytes of files in flight, because a message waits behind them on the link's one connection.
+//
+// The bound is what the link has lately delivered in its shortest round trip plus some slack. So the link stays busy, and
+// a message waits for about the slack. Congestion and loss are left to TCP.
 type pace struct {
-	window float64
-	floor  float64          // below which the window does not shrink
-	steady bool             // parts had to wait once
-	least  [2]time.Duration // that a part took, in the present stretch of time and the one before
-	began  protocol.Instant // of the present one
+	floor    int64 // below which the window does not shrink
+	window   int64 // zero before the first answer
+	set      protocol.Instant
+	shortest time.Duration // round trip
 }
 
 const (
-	partLeast   = 4 << 10              // on a thin link a bigger one would hold up who speaks
-	partMost    = 64 << 10             // bytes of a part
-	partShare   = 8                    // parts that are on their way, if they can be bigger than the least
-	paceTarget  = 4 * time.Millisecond // that parts may wait for one another
-	paceMost    = 4 << 20
-	paceStretch = time.Minute // after which the shortest time is measured anew
+	partLeast = 4 << 10  // on a thin link a larger part would hold up messages
+	partMost  = 64 << 10 // bytes of a part
+	partShare = 8        // parts in flight, if they can be larger than the least
+
+	paceFirst = 16 << 10 // about TCP's initial window
+	paceMost  = 4 << 20
+	// The slack is one round trip, so that the window can double in each, but within these bounds.
+	slackLeast = 100 * time.Millisecond
+	slackMost  = time.Second
 )
 
-// part is how many bytes the next part has; 0: so many are on their way that none may be sent.
+// part returns how many bytes the next part has, or 0 if no more may be in flight.
 func (p *pace) part(flying int64) int {
-	if flying > 0 && float64(flying+partLeast) > p.window {
+	window := max(cmp.Or(p.window, paceFirst), p.floor)
+	if flying >= window {
 		return 0
 	}
-	return int(min(max(p.window/partShare, partLeast), partMost))
+	return int(min(max(window/partShare, partLeast), partMost))
 }
 
-// took notes how long it took until a part was answered.
-func (p *pace) took(now protocol.Instant, bytes int, d time.Duration) {
-	if p.least[0] == 0 || now-p.began > protocol.Instant(paceStretch) {
-		p.least[1], p.least[0], p.began = p.least[0], d, now
+// took notes the answer to a part of so many bytes, which was sent behind others. All of them have arrived by now.
+func (p *pace) took(sent, now protocol.Instant, behind, bytes int64) {
+	trip := max(time.Duration(now-sent), time.Microsecond)
+	if behind == 0 || p.shortest == 0 || trip < p.shortest { // a lone part shows when the link has become slower
+		p.shortest = trip
 	}
-	p.least[0] = min(p.least[0], d)
-	base := p.least[0]
-	if p.least[1] > 0 {
-		base = min(base, p.least[1])
+	if p.window == 0 {
+		p.window, p.set = paceFirst, now
 	}
-	off := float64(paceTarget-(d-base)) / float64(paceTarget)
-	p.window = max(p.window, partLeast)
-	if p.steady = p.steady || off < 0.5; p.steady {
-		p.window += max(off, -1) * float64(bytes) * float64(bytes) / p.window
-	} else {
-		p.window += float64(bytes) // slow start: twice as much with each round trip
+	span := p.shortest + min(max(p.shortest, slackLeast), slackMost)
+	fits := int64(float64(behind+bytes) * min(float64(span)/float64(trip), 2))
+	// Jitter, loss and a busy processor delay some parts, so the best recent part counts.
+	if fits >= p.window || now > p.set.Later(2*span) {
+		p.window, p.set = min(max(fits, p.window*3/4, partLeast), paceMost), now
 	}
-	p.window = min(max(p.window, partLeast, p.floor), paceMost)
 }

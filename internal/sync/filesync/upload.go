@@ -17,15 +17,13 @@ type UploadHost interface {
 	Waiting(core string, behind protocol.File) (f protocol.File, size int64, ok bool)
 	// Read reads a part of a file.
 	Read(f protocol.File, at int64, most int) ([]byte, error)
-	// Busy reports whether something else is on its way to the core.
-	Busy() bool
 	// Say sends a part, in the order of the calls, and calls then with the answer; nil: none came.
 	Say(core string, part protocol.FilePart, then func(*protocol.FileHeld))
 	// Held tells what a core node said of a file.
 	Held(core string, held protocol.FileHeld)
 }
 
-// Uploader brings files to a core node: one after the other, behind everything else, and from where it
+// Uploader brings files to a core node: one after the other, at the [pace] of the link, and from where it
 // stopped. With the last part the core node checks the whole against its name. Files are offered until
 // enough core nodes have them, and again at a start, each day, and when a core store was replaced.
 type Uploader struct {
@@ -39,8 +37,12 @@ type Uploader struct {
 	// soon is the pause before the next look at what waits; zero: filesEvery. It is short after a file was sent, and
 	// then doubles: the core node is passing the file on to the others, and a write at level core waits to hear that.
 	soon time.Duration
+	// begun has the core node that holds the beginning of each unfinished file. After a cut the edge is often attached to
+	// another node, which passes the parts on.
+	begun map[protocol.File]string
 
 	file  protocol.File // that is brought, or was
+	to    string        // the core node that gets it
 	size  int64
 	state filesState
 	next  int64 // where the next part begins
@@ -57,9 +59,10 @@ const (
 
 const (
 	filesEvery   = 5 * time.Second      // between looks at what waits, when nothing came to wake us
-	filesBusy    = 5 * time.Millisecond // until something else may have left
+	filesSoon    = 5 * time.Millisecond // until the next look, when something is about to change
 	filesRetry   = time.Second
 	filesRetries = 6 // doublings of the pause
+	maxBegun     = 256
 )
 
 // Reach says which core node there is now; empty: none.
@@ -90,7 +93,7 @@ func (s *Uploader) Wake() {
 			s.soon = min(2*s.soon, filesEvery)
 			return
 		}
-		s.file, s.size, s.state = f, size, filesAsked
+		s.file, s.to, s.size, s.state = f, cmp.Or(s.begun[f], s.core), size, filesAsked
 		s.say(0, nil)
 		return
 	}
@@ -99,14 +102,10 @@ func (s *Uploader) Wake() {
 		if most == 0 {
 			return
 		}
-		if s.Host.Busy() {
-			s.Host.Wake(filesBusy)
-			return
-		}
 		data, err := s.Host.Read(s.file, s.next, most)
 		if err != nil || len(data) == 0 { // it is gone, or damaged
 			s.leave(s.file)
-			s.Host.Wake(filesBusy)
+			s.Host.Wake(filesSoon)
 			return
 		}
 		s.next += int64(len(data))
@@ -116,23 +115,34 @@ func (s *Uploader) Wake() {
 
 // say sends a part; without data it asks.
 func (s *Uploader) say(at int64, data []byte) {
-	turn, sent, bytes := s.turn, s.Host.Now(), int64(max(len(data), 1))
+	turn, sent, behind, bytes := s.turn, s.Host.Now(), s.flying, int64(max(len(data), 1))
 	s.flying += bytes
 	part := protocol.FilePart{File: s.file, Size: uint64(s.size), At: uint64(at), Data: data}
-	s.Host.Say(s.core, part, func(held *protocol.FileHeld) {
+	s.Host.Say(s.to, part, func(held *protocol.FileHeld) {
 		if turn != s.turn {
 			return
 		}
 		s.flying -= bytes
 		if held == nil || held.File != s.file || held.Full {
+			if s.to != s.core && (held != nil || s.state == filesAsked) {
+				delete(s.begun, s.file)
+			}
 			s.fail()
 			return
 		}
 		if len(data) > 0 {
-			s.pace.took(s.Host.Now(), len(data), time.Duration(s.Host.Now()-sent))
+			s.pace.took(sent, s.Host.Now(), behind, bytes)
+			s.noteBegun()
 		}
 		s.heard(at+int64(len(data)), *held)
 	})
+}
+
+func (s *Uploader) noteBegun() {
+	if s.begun == nil || len(s.begun) > maxBegun { // erased files are never finished
+		s.begun = map[protocol.File]string{}
+	}
+	s.begun[s.file] = s.to
 }
 
 // heard goes on after an answer to a part that ended at so many bytes.
@@ -142,9 +152,10 @@ func (s *Uploader) heard(through int64, held protocol.FileHeld) {
 	case held.Cores > 0: // it has all, and checked it
 		s.fails = 0
 		if s.state != filesAsked {
-			s.soon = filesBusy
+			s.soon = filesSoon
 		}
-		s.Host.Held(s.core, held)
+		delete(s.begun, s.file)
+		s.Host.Held(s.to, held)
 		s.leave(s.file)
 	case s.state == filesAsked:
 		s.state, s.next = filesGo, has
