@@ -38,6 +38,10 @@ const AtEnd = -1
 // heals itself: each piece says where it stands; whoever finds a gap asks, and
 // whoever has the stream tells it from the beginning.
 //
+// Words leave a node only for a while after another node has asked. A node asks when its first follower joins. To find
+// those that follow already, the speaker now and then sends an offer: an empty piece beyond the end of the stream. Nodes
+// of every release take that for a gap, and ask.
+//
 // Invariant: a room is there only while somebody listens in it, something holds
 // in it or is still to be told; bytes is the size of all streams.
 type Board struct {
@@ -72,6 +76,7 @@ type room struct {
 	asked     protocol.Instant
 	owed      bool // who asked is to be answered, AskEvery after the last answer at the earliest
 	answered  protocol.Instant
+	wanted    protocol.Instant // until when other nodes get the words of streams; zero: they do not
 	streams   []*stream
 	states    []*state
 	ended     []tomb
@@ -88,6 +93,8 @@ type stream struct {
 	touched         protocol.Instant
 	toldBytes       int // what other nodes were told, if it is said here
 	toldPoints      int
+	offered         protocol.Instant // zero: an offer is to be sent
+
 }
 
 // state is a signal that holds until a time.
@@ -311,7 +318,9 @@ func (b *Board) sayWords(at protocol.Instant, where Room, r *room, st *stream, s
 		st.run = 1
 	} else if s.At == 0 {
 		st.run++
-		st.toldBytes, st.toldPoints = 0, 0
+		if st.toldBytes, st.toldPoints = 0, 0; st.source != b.node {
+			st.offered = 0
+		}
 	}
 	st.source, st.from, st.actor, st.touched = b.node, s.From, s.Actor, at
 	if s.At == 0 {
@@ -437,6 +446,8 @@ const (
 	SayRate  = 64 << 10
 	SayBurst = 512 << 10
 
-	StreamSilence = time.Minute            // after it a stream in which nothing is said is over
-	AskEvery      = 250 * time.Millisecond // least time between two questions, or answers, in a session
+	StreamSilence = time.Minute                // after it a stream in which nothing is said is over
+	AskEvery      = 250 * time.Millisecond     // least time between two questions, or answers, in a session
+	offerEvery    = 10 * time.Second           // while a stream goes on
+	wantedFor     = offerEvery + 5*time.Second // after a question; the next offer and its answer take a round trip
 )

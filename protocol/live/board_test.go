@@ -458,6 +458,7 @@ func TestBudget(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	here.board.Asked(hall)
 	sizes := []int{}
 	for here.board.Pending() {
 		bytes := 0
@@ -520,5 +521,34 @@ func TestBounds(t *testing.T) {
 	here.board.Expire(w.at)
 	if got := here.board.TakeInterest(); len(got) != 2 || got[1].Hear {
 		t.Errorf("interest %+v, want it to have begun and ended", got)
+	}
+}
+
+func TestWordsLeaveOnlyWhileAnotherNodeWantsThem(t *testing.T) {
+	t.Parallel()
+	w := newTown(t, 2, 1)
+	speak := func() (sent int) { // 200 words in 20 s
+		before := w.sent
+		for range 200 {
+			if err := w.say(w.sites[0], words("m1", "w", live.AtEnd)); err != nil {
+				t.Fatal(err)
+			}
+			w.sites[0].board.Expire(w.at)
+			w.pump(1 << 20)
+			w.wait(100 * time.Millisecond)
+		}
+		return w.sent - before
+	}
+	if sent := speak(); sent > 2 {
+		t.Errorf("%d messages without a follower, want two offers", sent)
+	}
+	l := w.join(w.sites[1])
+	if speak(); len(l.texts["m1"]) != 400 {
+		t.Errorf("a follower has %d of 400 words", len(l.texts["m1"]))
+	}
+	w.sites[1].board.Leave(hall)
+	speak()
+	if sent := speak(); sent > 2 {
+		t.Errorf("%d messages after the follower has left, want two offers", sent)
 	}
 }

@@ -139,6 +139,9 @@ func (b *Board) repeat(r *room) {
 func (b *Board) Relinked() {
 	for where, r := range b.rooms {
 		b.repeat(r)
+		for _, s := range r.streams {
+			s.offered = 0
+		}
 		if r.unsaid(b.node) {
 			b.mark(where, r)
 		}
@@ -197,8 +200,11 @@ func (b *Board) tell(at protocol.Instant, where Room, r *room, list []protocol.M
 		add(protocol.SignalAsk{Space: where.Space, Session: where.Session}, 0)
 	}
 	if r.owed && due(at, r.answered) {
-		r.owed, r.answered = false, max(at, 1)
+		r.owed, r.answered, r.wanted = false, max(at, 1), at.Later(wantedFor)
 		b.repeat(r)
+	}
+	if at >= r.wanted {
+		r.wanted = 0
 	}
 	for len(r.out) > 0 && budget > 0 {
 		add(r.out[0], len(r.out[0].Data))
@@ -215,7 +221,11 @@ func (b *Board) tell(at protocol.Instant, where Room, r *room, list []protocol.M
 		}
 	}
 	for _, s := range r.streams {
-		for s.source == b.node && s.toldBytes < len(s.text) && budget > 0 {
+		if s.source == b.node && s.offered == 0 && budget > 0 {
+			s.offered = max(at, 1)
+			add(s.words(where, min(s.points+1, MaxStreamBytes), ""), 0)
+		}
+		for s.source == b.node && r.wanted != 0 && s.toldBytes < len(s.text) && budget > 0 {
 			piece := cut(s.text[s.toldBytes:], protocol.MaxSignalTextBytes)
 			add(s.words(where, s.toldPoints, piece), len(piece))
 			s.toldBytes += len(piece)
@@ -235,7 +245,9 @@ const signalOverhead = 160
 func (r *room) unsaid(node string) bool {
 	return r.ask || r.owed || len(r.out) > 0 ||
 		slices.ContainsFunc(r.states, func(s *state) bool { return s.unsent }) ||
-		slices.ContainsFunc(r.streams, func(s *stream) bool { return s.source == node && s.toldBytes < len(s.text) })
+		slices.ContainsFunc(r.streams, func(s *stream) bool {
+			return s.source == node && (s.offered == 0 || r.wanted != 0 && s.toldBytes < len(s.text))
+		})
 }
 
 // cut gives the front of a text, at most so many bytes of it, in whole code points.
@@ -250,9 +262,10 @@ func cut(text []byte, most int) string {
 }
 
 // Expire ends what has held for its time and streams in which nothing is said
-// any more, and gives what those who follow here are to be told.
+// any more, and gives what those who follow here are to be told. It also renews the offers of streams.
 func (b *Board) Expire(at protocol.Instant) []Signal {
 	var told []Signal
+	waiting := len(b.dirty)
 	for where, r := range b.rooms {
 		for _, s := range append([]*state{}, r.states...) {
 			if at < s.until {
@@ -264,6 +277,10 @@ func (b *Board) Expire(at protocol.Instant) []Signal {
 			told = append(told, end)
 		}
 		for _, s := range append([]*stream{}, r.streams...) {
+			if s.source == b.node && s.offered != 0 && at >= s.offered.Later(offerEvery) {
+				s.offered = 0
+				b.mark(where, r)
+			}
 			if at < s.touched.Later(StreamSilence) {
 				continue
 			}
@@ -277,6 +294,7 @@ func (b *Board) Expire(at protocol.Instant) []Signal {
 		}
 		b.settle(where, r)
 	}
+	sortRooms(b.dirty[waiting:])
 	sortSignals(told)
 	return told
 }

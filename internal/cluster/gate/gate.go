@@ -108,7 +108,9 @@ func (g *Gate) admit(c bus.Client, chain []*x509.Certificate) *bus.Permissions {
 	if who.Role == peers.Core { // of another region
 		return permissions(who.Publishes(me), []string{protocol.DeliverSubject(who.Name), trust.Inbox(who.Name) + ".>"})
 	}
-	return permissions(who.Publishes(me), v.Who.Subscribes())
+	may := permissions(who.Publishes(me), v.Who.Subscribes())
+	may.Hidden = []string{"cw.sig." + protocol.Token(who.Name) + ".>"} // the relay publishes them again, so NoEcho does not hold
+	return may
 }
 
 // visits reports whether a node is of this region, or may visit it. An edge is of this region too if this region has renewed its

@@ -207,6 +207,9 @@ func (s *signals) hear(subject string, data []byte) {
 		s.dropped(subject, err)
 		return
 	}
+	if node == s.node { // a core node before 0.5.0 sends an edge's signals back
+		return
+	}
 	m, err := protocol.DecodeMessage(data)
 	if err != nil {
 		s.dropped(subject, err)
@@ -372,10 +375,10 @@ func (s *signals) tick() {
 	s.mu.Lock()
 	s.spread(s.board.Expire(s.hub.now()), nil)
 	times, up := s.link()
-	changed := up != s.up || times != s.times
+	changed := up != s.up || times != s.times || s.board.Pending()
 	s.mu.Unlock()
 	s.tune()
 	if changed {
-		s.kick() // what was missed is asked for
+		s.kick() // what was missed is asked for, and streams are offered
 	}
 }
