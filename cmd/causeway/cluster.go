@@ -36,6 +36,9 @@ func bindData(fs *flag.FlagSet, usual string) *string {
 // administerTimeout bounds a question to a core node.
 const administerTimeout = 15 * time.Second
 
+// joinTimeout bounds joining, which takes five round trips and may cross a slow link.
+const joinTimeout = 40 * time.Second
+
 func administer(ctx context.Context, data string, ask trust.AdminAsk) (trust.AdminTold, error) {
 	ctx, cancel := context.WithTimeout(ctx, administerTimeout)
 	defer cancel()
@@ -125,7 +128,7 @@ func found(ctx context.Context, cfg core.Config, cluster string, settings creden
 	if cfg.RootKey == "" {
 		return credentials.Found(cfg.Data, cluster, cfg.Node, settings)
 	}
-	ctx, cancel := context.WithTimeout(ctx, administerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
 	log := slog.New(slog.NewTextHandler(std.err, nil))
 	secrets, err := secret.Open(cfg.Vault, cfg.Data, log)
@@ -236,7 +239,7 @@ const approvalEvery = 2 * time.Second
 // join makes the node a member; if that needs an approval, it says so to out and waits.
 func join(ctx context.Context, data, invitation, name string, out io.Writer) (*credentials.Set, error) {
 	for told := false; ; told = true {
-		limited, cancel := context.WithTimeout(ctx, administerTimeout)
+		limited, cancel := context.WithTimeout(ctx, joinTimeout)
 		own, err := wire.Join(limited, data, invitation, name)
 		cancel()
 		w, waits := errors.AsType[*credentials.WaitingError](err)

@@ -28,11 +28,11 @@ type Config struct {
 	TLS *tls.Config
 	// Proxy, when not nil, is the HTTP proxy through which core nodes are reached.
 	Proxy *Proxy
-	// DialTimeout bounds connecting, and each handshake.
+	// DialTimeout bounds connecting, and each handshake. A handshake gets three round trips more.
 	DialTimeout time.Duration
 	// PingInterval and MaxPingsOut tell a dead link: no answer to the last
 	// MaxPingsOut pings when the next is due, though nothing else is on its way. A
-	// link whose round trip takes longer than their product never stays up.
+	// slow link gets two round trips more.
 	PingInterval time.Duration
 	MaxPingsOut  int
 	// Notice is how soon a dead link is noticed while nothing is sent over it: the

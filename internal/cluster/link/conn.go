@@ -57,14 +57,27 @@ func (d dialer) watch(c net.Conn) *linkConn {
 // linkConn is a TCP connection that knows how much went over it.
 type linkConn struct {
 	net.Conn
-	ctx           context.Context // of Run
-	timeout       time.Duration   // of a write of one piece
-	relayed       bool            // it passes a proxy or a server in front of the core
-	stop          func() bool
+	ctx     context.Context // of Run
+	timeout time.Duration   // of a write of one piece
+	relayed bool            // it passes a proxy or a server in front of the core
+	stop    func() bool
+	trip    time.Duration // the slowest step of connecting, which is about one round trip
+
 	in, out       *rate.Limiter // nil: no limit
 	read, written atomic.Int64
 	unanswered    atomic.Bool // nothing was read since the last write began
 	silent        atomic.Bool // it was ended because nothing came
+}
+
+// slack is what a step of several round trips may take longer on this connection than on a fast one.
+func (c *linkConn) slack() time.Duration { return 3 * c.trip }
+
+// SetDeadline adds the slack to the deadline that the NATS client sets for its handshake.
+func (c *linkConn) SetDeadline(t time.Time) error {
+	if !t.IsZero() {
+		t = t.Add(c.slack())
+	}
+	return c.Conn.SetDeadline(t)
 }
 
 // giveUp ends a connection that is dead.

@@ -148,18 +148,19 @@ func (d dialer) open(ctx context.Context, to address, proxy *Proxy) (*dialled, e
 		return nil, err
 	}
 	wire := d.watch(tcp)
-	wire.relayed = proxy != nil || to.scheme != "nats"
+	wire.relayed, wire.trip = proxy != nil || to.scheme != "nats", min(time.Since(began), d.timeout)
 	c := &dialled{Conn: wire, wire: wire, began: began, trips: 2 + len(layers)}
 	stop := context.AfterFunc(ctx, func() { _ = wire.Close() }) // the layer that waits gets the error
 	for _, add := range layers {
 		var next net.Conn
-		if err = wire.SetReadDeadline(time.Now().Add(d.timeout)); err == nil {
+		step := time.Now()
+		if err = wire.SetReadDeadline(step.Add(d.timeout + wire.slack())); err == nil {
 			next, err = add(c.Conn)
 		}
 		if err != nil {
 			break
 		}
-		c.Conn = next
+		c.Conn, wire.trip = next, max(wire.trip, min(time.Since(step), d.timeout))
 	}
 	if !stop() {
 		err = ctx.Err()
@@ -186,7 +187,7 @@ func (d dialer) tcp(ctx context.Context, host, port string) (net.Conn, error) {
 			return nil, err
 		}
 	}
-	nd := net.Dialer{Timeout: d.timeout, KeepAlive: -1} // the link looks after it, at its own pace
+	nd := net.Dialer{Timeout: d.timeout, Control: smallSegments, KeepAlive: -1} // the link looks after it, at its own pace
 	c, won, errs := firstOf(ctx, ips, addressHeadStart, func(ctx context.Context, ip string) (net.Conn, error) {
 		return nd.DialContext(ctx, "tcp", net.JoinHostPort(ip, port))
 	}, func(c net.Conn) { _ = c.Close() }) // nothing was sent over it

@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 )
 
-const dismissalTimeout = 5 * time.Second
+const dismissalTimeout = 20 * time.Second // for five round trips of a slow link
 
 // AskDismissal asks a core node that refuses this node whether it is out for good. The caller checks the signature of the answer.
 func AskDismissal(ctx context.Context, addr string, own *credentials.Set, proxy *Proxy, ask string) (told trust.DismissalTold, _ error) {

@@ -98,7 +98,7 @@ const joinPatience = 7 * time.Second
 func askToJoin(ctx context.Context, c *dialled, addr string, i trust.Invitation, question []byte, others bool) (told trust.JoinTold, err error) {
 	if others {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, joinPatience)
+		ctx, cancel = context.WithTimeout(ctx, joinPatience+c.wire.slack())
 		defer cancel()
 	}
 	answer, err := Question{

@@ -152,7 +152,7 @@ func (l *Link) Run(ctx context.Context) error {
 			if due {
 				ask()
 			}
-			if silent > l.cfg.MaxPingsOut {
+			if trip := min(cmp.Or(l.Trip(), c.trip), l.cfg.DialTimeout); silent > l.cfg.MaxPingsOut+int(2*trip/l.cfg.PingInterval) {
 				c.giveUp()
 			}
 		case e := <-events:

@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"strconv"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
@@ -22,6 +23,10 @@ func Answering(log *slog.Logger, next http.Handler) http.Handler {
 		watched, ok := w.(answerWatcher)
 		if !ok {
 			watched = &watchedWriter{ResponseWriter: w}
+		}
+		if !ok && r.Method != http.MethodGet && r.Method != http.MethodHead {
+			// It fails only if the connection is closed or has no deadlines.
+			_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(WriteWait + AnswerTimeout))
 		}
 		next.ServeHTTP(watched, r)
 		if watched.begun() {

@@ -15,6 +15,7 @@ const (
 	HeaderTimeout = 5 * time.Second  // a client that sends its headers too slowly is disconnected
 	BodyTimeout   = 30 * time.Second // whole request
 	AnswerTimeout = 60 * time.Second // from the end of the headers to the end of the answer
+	WriteWait     = time.Minute      // that a write gets in addition: the longest core_timeout
 )
 
 // A file comes with at least SlowestBytes in each Patience. One that goes may stall for as long.
