@@ -4,7 +4,7 @@ BIN     := bin/causeway
 RELEASE := -trimpath -ldflags '-s -w'
 FUZZTIME ?= 10s
 
-.PHONY: help build dev docs assistant assistant-test quick test race releases-test adapters-test machines-test mistakes-test lint-ci test-packages stress python integrations langgraph-tests lint vuln patches check fuzz bench sim judge pairs backups powercuts soak mistakes cover cross release release-check reproducible manifests kubernetes-test clean
+.PHONY: help build dev docs assistant assistant-test quick test race releases-test adapters-test machines-test mistakes-test lint-ci test-packages stress python integrations langgraph-tests lint vuln patches check fuzz bench sim judge pairs backups links powercuts soak mistakes cover cross release release-check reproducible manifests kubernetes-test clean
 
 help:
 	@echo "make build   static binary for this machine, in bin/"
@@ -33,6 +33,7 @@ help:
 	@echo "make sim     2,000 clusters under random faults, in virtual time, from a fresh seed on (ARGS='--seeds 10000 --first-seed 1')"
 	@echo "make judge   six real nodes under faults for about two minutes, judged by the manual (needs root; ARGS='--seconds 300 --seed 7')"
 	@echo "make pairs   random writes of many kinds to the same sessions, with cuts and restarts (ARGS='--seed 7 --batches 20')"
+	@echo "make links   files, messages and streams over slow and lossy links, beside plain HTTP (needs root)"
 	@echo "make backups  backups and restores of real nodes, judged from outside (ARGS=--help)"
 	@echo "make powercuts  100 power cuts below the file system (needs root, FUSE and loop devices; ARGS='--seed 7 --scenario edge')"
 	@echo "make soak    the simulator, the judge (needs root), clients that change nodes while links flap, kill -9 under load, and random faults on live clusters (MINUTES=10 for each part)"
@@ -262,6 +263,9 @@ pairs: build
 
 backups: build
 	python3 -m judge.backups $(BIN) $(ARGS)
+
+links: build
+	for trial in $(or $(ARGS),small-packets far streams mobile satellite thin); do python3 -m judge.links $(BIN) $$trial || exit; done
 
 # The upgrades start from release 0.4.0.
 OLD ?= bin/released/6ea0268/causeway
