@@ -61,3 +61,15 @@ func configure(cfg Config, log *slog.Logger) (*Core, error) {
 	c.secrets, err = secret.Open(c.cfg.Vault, c.cfg.Data, c.log)
 	return c, err
 }
+
+// Reload applies the model servers, allowed origins and identity providers of a configuration to the running node. All
+// other keys keep their values. After an error nothing has changed.
+func (c *Core) Reload(ctx context.Context, cfg Config) error {
+	if err := cfg.Validate(); err != nil {
+		return err
+	}
+	return c.access.Reload(ctx, cfg.Models, cfg.AllowOrigins, cfg.Tokens.Issuers)
+}
+
+// Log returns the node's logger.
+func (c *Core) Log() *slog.Logger { return c.log }

@@ -35,3 +35,15 @@ func Check(ctx context.Context, cfg Config, log *slog.Logger) error {
 	}
 	return errors.Join(err, front.CheckAccess(ctx, e.accessConfig(), log), gossip.Check(ctx, gc), badgerdb.CheckBuild(cfg.Data))
 }
+
+// Reload applies the model servers, allowed origins and identity providers of a configuration to the running node. All
+// other keys keep their values. After an error nothing has changed.
+func (e *Edge) Reload(ctx context.Context, cfg Config) error {
+	if err := cfg.Validate(); err != nil {
+		return err
+	}
+	return e.access.Reload(ctx, cfg.Models, cfg.AllowOrigins, cfg.Tokens.Issuers)
+}
+
+// Log returns the edge's logger. An administrator can read its recent lines from the core.
+func (e *Edge) Log() *slog.Logger { return e.log }

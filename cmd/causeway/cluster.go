@@ -128,7 +128,7 @@ func found(ctx context.Context, cfg core.Config, cluster string, settings creden
 	if cfg.RootKey == "" {
 		return credentials.Found(cfg.Data, cluster, cfg.Node, settings)
 	}
-	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
+	ctx, cancel := context.WithTimeout(ctx, administerTimeout)
 	defer cancel()
 	log := slog.New(slog.NewTextHandler(std.err, nil))
 	secrets, err := secret.Open(cfg.Vault, cfg.Data, log)

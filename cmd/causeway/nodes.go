@@ -20,28 +20,35 @@ import (
 func runEdge(ctx context.Context, args []string, std streams) error {
 	keys := func(c *edge.Config) nodeKeys { return nodeKeys{&c.Node, &c.Data, &c.Log, &c.Limits} }
 	return runNode(ctx, "edge", "", args, std, edge.DefaultConfig, keys, edge.Check,
-		func(cfg *edge.Config, named bool, log *slog.Logger) error {
+		func(cfg *edge.Config, named bool, log *slog.Logger) (openNode[edge.Config], error) {
 			e, err := openNamed(&cfg.Node, named, func() (*edge.Edge, error) { return edge.Open(ctx, *cfg, version(), log) })
 			if err != nil {
-				return err
+				return nil, err
 			}
 			fmt.Fprintf(std.out, "edge %s %s at %s\n", cfg.Node, answers(e.Listening()), e.URL())
-			return e.Run(ctx)
+			return e, nil
 		})
 }
 
 func runCore(ctx context.Context, args []string, std streams) error {
 	keys := func(c *core.Config) nodeKeys { return nodeKeys{&c.Node, &c.Data, &c.Log, &c.Limits} }
 	return runNode(ctx, "core", "-core", args, std, core.DefaultConfig, keys, core.Check,
-		func(cfg *core.Config, named bool, log *slog.Logger) error {
+		func(cfg *core.Config, named bool, log *slog.Logger) (openNode[core.Config], error) {
 			c, err := openNamed(&cfg.Node, named, func() (*core.Core, error) { return core.Open(ctx, *cfg, version(), log) })
 			if err != nil {
-				return err
+				return nil, err
 			}
 			fmt.Fprintf(std.out, "core node %s %s at %s, edges connect to %s\n",
 				cfg.Node, answers(c.Listening()), c.URL(), c.NATS())
-			return c.Run(ctx)
+			return c, nil
 		})
+}
+
+// openNode is an edge or a core node with a configuration of type T.
+type openNode[T any] interface {
+	Run(context.Context) error
+	Reload(context.Context, T) error
+	Log() *slog.Logger
 }
 
 // nodeKeys are keys that the configurations of both kinds of node have.
@@ -55,7 +62,7 @@ type nodeKeys struct {
 func runNode[T interface{ Validate() error }](
 	ctx context.Context, role, suffix string, args []string, std streams,
 	defaults func() T, keys func(*T) nodeKeys, check func(context.Context, T, *slog.Logger) error,
-	run func(cfg *T, named bool, log *slog.Logger) error,
+	open func(cfg *T, named bool, log *slog.Logger) (openNode[T], error),
 ) error {
 	cfg := defaults()
 	key := keys(&cfg)
@@ -93,12 +100,28 @@ func runNode[T interface{ Validate() error }](
 	if err != nil {
 		return err
 	}
-	reloadOnHangup(ctx, log, level, func() (string, error) {
+	hangups := catchHangups()
+	n, err := open(&cfg, named, log)
+	if err != nil {
+		return err
+	}
+	read := func() (T, error) {
 		again := defaults()
+		*keys(&again).node = *key.node
 		_, err := loadNode(role, args, &again)
-		return *keys(&again).log, err
+		return again, err
+	}
+	go reloadOnHangup(ctx, hangups, n.Log(), cfg, read, func(again T) error {
+		_, next, err := newLog(io.Discard, *keys(&again).log)
+		if err == nil {
+			err = n.Reload(ctx, again)
+		}
+		if err == nil {
+			level.Set(next.Level())
+		}
+		return err
 	})
-	return run(&cfg, named, log)
+	return n.Run(ctx)
 }
 
 func answers(listening bool) string {

@@ -58,7 +58,7 @@ type Access struct {
 	web    *webCertificate  // nil: the API speaks HTTP
 	api    *httpapi.Server  // made by server
 	audit  *audit.Log
-	models *modelserver.Pool // nil: none is configured
+	models *modelserver.Pool
 
 	redisConns int // file descriptors that the API leaves to clients of Redis
 
@@ -271,10 +271,8 @@ func (a *Access) run(ctx context.Context) error {
 		<-ctx.Done()
 		return ctx.Err()
 	}
-	parts := []lifecycle.Part{{Name: "tokens", Run: a.tokens.Run}, {Name: "token files", Run: a.watchTokens}}
-	if len(a.cfg.Tokens.Issuers) > 0 {
-		parts = append(parts, lifecycle.Part{Name: "identity providers", Run: a.tokens.RunProviders})
-	}
+	parts := []lifecycle.Part{{Name: "tokens", Run: a.tokens.Run}, {Name: "identity providers", Run: a.tokens.RunProviders},
+		{Name: "token files", Run: a.watchTokens}}
 	if a.web != nil {
 		parts = append(parts, lifecycle.Part{Name: "web certificate", Run: a.web.Run})
 	}

@@ -83,6 +83,14 @@ func TestIdentityProvider(t *testing.T) {
 		if code, text := s.ask("POST", "/v1/tokens/exchange", "", made.Token); code != 403 {
 			t.Errorf("exchange of an exchanged token = %d %s", code, text)
 		}
+		for _, issuers := range [][]provider.Config{nil, c.Issuers} {
+			if err := s.access.Reload(t.Context(), nil, nil, issuers); err != nil {
+				t.Fatal(err)
+			}
+			if code, text := s.ask("GET", "/v1/identity", "", login); (code == 200) != (issuers != nil) {
+				t.Errorf("after a reload with %d providers = %d %s", len(issuers), code, text)
+			}
+		}
 	}
 	bad := authn.Config{Require: "never", Issuers: []provider.Config{{Keys: "http://login.example/keys", Scopes: map[string]string{"a": "b"},
 		OAuthScopes: map[string]string{"a": "b"}, Subjects: map[string]string{"a": "b"}, Emails: map[string]string{"*": "admin"}}}}

@@ -19,7 +19,7 @@ func (a *api) openStream(w http.ResponseWriter, r *http.Request) error {
 	if err := stream.CheckUpgrade(r); err != nil {
 		return err
 	}
-	if err := a.guard.Check(asWrite(r)); err != nil && !a.origins.has(r.Header.Get("Origin")) {
+	if err := a.guard.Check(asWrite(r)); err != nil && !a.origins.Load().has(r.Header.Get("Origin")) {
 		return problem.New("cross_origin", "the request comes from a page of %.80q", r.Header.Get("Origin"))
 	}
 	return a.sockets.Open(w, r)

@@ -6,8 +6,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-
-	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
 // ForeignHost reports whether a request came to a loopback address under a name that is not
@@ -23,15 +21,4 @@ func ForeignHost(r *http.Request, hosts []string) bool {
 		return !ip.IsLoopback() && !slices.Contains(hosts, name)
 	}
 	return name != "localhost" && !strings.HasSuffix(name, ".localhost") && !slices.Contains(hosts, name)
-}
-
-// hostsOf adds the hosts of the allowed origins to those that are configured.
-func hostsOf(o *Options) []string {
-	hosts := slices.Clone(o.Hosts)
-	for _, origin := range o.AllowOrigins {
-		if u, err := url.Parse(strings.TrimSuffix(origin, config.AnyPort)); err == nil {
-			hosts = append(hosts, u.Hostname())
-		}
-	}
-	return hosts
 }

@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -24,10 +25,26 @@ const (
 const preflightSeconds = "7200"
 
 // origins are sites whose pages may use the API; see [config.CheckOrigins].
-type origins []string
+type origins struct {
+	allowed []string
+	hosts   []string // theirs, and those of [Options]
+}
 
-func (o origins) has(origin string) bool {
-	return slices.ContainsFunc(o, func(allowed string) bool {
+// AllowOrigins replaces [Options].AllowOrigins. Streams that are open stay open.
+func (s *Server) AllowOrigins(allowed []string) { s.api.allowOrigins(allowed) }
+
+func (a *api) allowOrigins(allowed []string) {
+	o := &origins{allowed: allowed, hosts: slices.Clone(a.hosts)}
+	for _, origin := range allowed {
+		if u, err := url.Parse(strings.TrimSuffix(origin, config.AnyPort)); err == nil {
+			o.hosts = append(o.hosts, u.Hostname())
+		}
+	}
+	a.origins.Store(o)
+}
+
+func (o *origins) has(origin string) bool {
+	return slices.ContainsFunc(o.allowed, func(allowed string) bool {
 		host, any := strings.CutSuffix(allowed, config.AnyPort)
 		port, same := strings.CutPrefix(origin, host)
 		return allowed == origin || any && same && (port == "" || port[0] == ':')
@@ -43,7 +60,7 @@ func (a *api) crossOrigin(r *http.Request) error {
 	if reads && strings.HasPrefix(r.URL.Path, "/v1/") && r.Header.Get("Sec-Fetch-Site") != "same-site" {
 		checked = asWrite(r)
 	}
-	if a.guard.Check(checked) == nil || a.origins.has(origin) {
+	if a.guard.Check(checked) == nil || a.origins.Load().has(origin) {
 		return nil
 	}
 	return problem.New("cross_origin", "the request comes from a page of %.80q", origin)
@@ -58,14 +75,13 @@ func asWrite(r *http.Request) *http.Request {
 
 // shared lets browsers show the answers of next to pages of the allowed
 // origins, and to no others (the CORS protocol of https://fetch.spec.whatwg.org).
-func shared(allowed origins, next http.Handler) http.Handler {
-	if len(allowed) == 0 {
-		return next
-	}
+func (a *api) shared(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		h, origin := w.Header(), r.Header.Get("Origin")
-		h.Add("Vary", "Origin")
-		if !allowed.has(origin) {
+		h, origin, sites := w.Header(), r.Header.Get("Origin"), a.origins.Load()
+		if len(sites.allowed) > 0 {
+			h.Add("Vary", "Origin")
+		}
+		if !sites.has(origin) {
 			next.ServeHTTP(w, r)
 			return
 		}

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
@@ -109,7 +110,7 @@ func NewServer(svc service.Service, o Options) *Server {
 	a := newAPI(svc, o)
 	clients := cmp.Or(o.MaxClients, service.MaxConns)
 	s := &Server{Clients: a.hub, api: a, HTTP: &http.Server{
-		Handler:           tellKeepAlive(shared(o.AllowOrigins, newHTTP2Streams(log, 2*clients, a.guarded()))),
+		Handler:           tellKeepAlive(a.shared(newHTTP2Streams(log, 2*clients, a.guarded()))),
 		ReadHeaderTimeout: exchange.HeaderTimeout,
 		ReadTimeout:       exchange.BodyTimeout,
 		WriteTimeout:      exchange.AnswerTimeout,
@@ -137,8 +138,9 @@ func newAPI(svc service.Service, o Options) *api {
 		auth:  &access.Authenticator{Tokens: o.Tokens, Entry: o.Entry, Log: o.Log, Writes: isWrite},
 		audit: access.Auditor{Log: cmp.Or(o.Audit, audit.New(audit.Options{}))},
 		log:   o.Log, traces: o.Traces, metrics: metrics.NewRegistry(o.Log), budget: o.Budget, serves: o.Serving,
-		mux: http.NewServeMux(), origins: o.AllowOrigins, hosts: hostsOf(&o), digesting: make(chan struct{}, 1),
+		mux: http.NewServeMux(), hosts: o.Hosts, digesting: make(chan struct{}, 1),
 	}
+	a.allowOrigins(o.AllowOrigins)
 	a.admin = admin.New(a.svc, admin.Options{
 		Auth: a.auth, Log: o.Log, Identity: o.Identity, Administer: o.Administer, Examine: o.Examine,
 		Backup: o.Backup, Increment: o.Increment, Confirm: o.ConfirmBackup, Verify: o.Verify, Compact: o.Compact,
@@ -203,7 +205,7 @@ func (a *api) rightHost(r *http.Request) error {
 
 // ownHost refuses a request for which [ForeignHost] holds.
 func (a *api) ownHost(r *http.Request) error {
-	if !ForeignHost(r, a.hosts) {
+	if !ForeignHost(r, a.origins.Load().hosts) {
 		return nil
 	}
 	return problem.New("wrong_host", "%.80q does not name this machine", r.Host).At("Host")
@@ -255,7 +257,7 @@ type api struct {
 	gate     service.Admitter // nil: every write is admitted
 	host     service.Host     // nil: all spaces are here
 	guard    http.CrossOriginProtection
-	origins  origins
+	origins  atomic.Pointer[origins]
 	hosts    []string // see [Options]
 	auth     *access.Authenticator
 	admin    *admin.Handlers

@@ -22,6 +22,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
@@ -61,7 +62,7 @@ type Tokens struct {
 	log     *slog.Logger
 	dir     string
 
-	providers provider.Set
+	providers atomic.Pointer[providers]
 	// share tells the cluster of a revocation; nil at an edge, where ask puts a
 	// [trust.RevokeAsk] to the core.
 	share func(context.Context, token.Revocation) error
@@ -97,10 +98,11 @@ type knownToken struct {
 
 // basis is what the check of a token depends on. A token is checked again when that has changed.
 type basis struct {
-	placed    *region.Map
-	issuers   uint64 // [Tokens.issuers]
-	providers uint64 // [provider.Set.KeyChanges]
-	timed     bool   // a source vouched for the time; without one, dates in the future cannot be refused
+	placed     *region.Map
+	issuers    uint64 // [Tokens.issuers]
+	configured *providers
+	providers  uint64 // [provider.Set.KeyChanges]
+	timed      bool   // a source vouched for the time; without one, dates in the future cannot be refused
 }
 
 // keptTokens is what outlives a restart.
@@ -123,8 +125,7 @@ type Clock interface {
 func Open(own *credentials.Set, data string, issuers []provider.Config, clock Clock, log *slog.Logger) (*Tokens, error) {
 	t := &Tokens{own: own, moment: clock.Moment, elapsed: clock.Elapsed, log: log,
 		dir: filepath.Join(data, credentials.Dir), known: map[[sha256.Size]byte]knownToken{}}
-	var err error
-	if t.providers, err = provider.Open(issuers, t.dir, log); err != nil {
+	if err := t.UseProviders(issuers); err != nil {
 		return nil, err
 	}
 	t.making = intake.NewBuckets(intake.Quotas{
@@ -184,9 +185,6 @@ func (t *Tokens) ShareRevocations(share func(context.Context, token.Revocation) 
 
 // PassRevocations has ask put a [trust.RevokeAsk] to the core; it is called before Run.
 func (t *Tokens) PassRevocations(ask func(context.Context, []byte) ([]byte, error)) { t.ask = ask }
-
-// RunProviders keeps the keys of identity providers up to date until ctx ends.
-func (t *Tokens) RunProviders(ctx context.Context) error { return t.providers.Run(ctx) }
 
 // Run keeps the trusted time on the disk until ctx ends.
 func (t *Tokens) Run(ctx context.Context) error {
@@ -314,17 +312,17 @@ func (t *Tokens) Check(text string) (*token.Claims, error) {
 
 // check also returns the claims with [token.ErrExpired].
 func (t *Tokens) check(text string) (*token.Claims, error) {
-	name := sha256.Sum256([]byte(text))
+	name, configured := sha256.Sum256([]byte(text)), t.providers.Load()
 	t.mu.Lock()
 	moment := t.moment()
 	c, now := t.known[name].claims, t.time.See(moment, t.elapsed())
-	keys, under := t.trusted, basis{t.own.Map(), t.issuers, t.providers.KeyChanges(), moment.Known && moment.Trust != clocksync.Unsynced}
+	keys, under := t.trusted, basis{t.own.Map(), t.issuers, configured, configured.KeyChanges(), moment.Known && moment.Trust != clocksync.Unsynced}
 	if t.known[name].under != under {
 		c = nil
 	}
 	t.mu.Unlock()
 	if c == nil {
-		read, err := t.providers.Check(text, t.own.Who.Cluster, now, func() (token.Claims, error) { return t.checkOwn(text, keys, under.placed, now) })
+		read, err := configured.Check(text, t.own.Who.Cluster, now, func() (token.Claims, error) { return t.checkOwn(text, keys, under.placed, now) })
 		if err != nil {
 			return &read, err
 		}

@@ -13,6 +13,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"reflect"
 	"slices"
 	"sync"
 	"time"
@@ -105,21 +106,30 @@ type Pool struct {
 	life   context.Context // of the probes
 	stop   context.CancelFunc
 	probes sync.WaitGroup
-	mu     sync.Mutex // guards the state of the servers
+	mu     sync.Mutex // guards servers, their state, and additions to probes
 }
 
-// New reads the keys of a valid configuration, and starts to check its servers. It returns nil if c has no model.
+// New reads the keys of a valid configuration, and starts to check its servers.
 // Keys in Vault are read at their first use, so that a node starts without Vault.
 func New(ctx context.Context, c Config, o Options) (*Pool, error) {
-	if len(c) == 0 {
-		return nil, nil
-	}
 	transport := outbound.Transport()
 	transport.MaxIdleConnsPerHost, transport.MaxResponseHeaderBytes = idleConnections, maxHeaderBytes
 	p := &Pool{secrets: o.Secrets, log: cmp.Or(o.Log, slog.New(slog.DiscardHandler)), firstProbe: cmp.Or(o.FirstProbe, firstProbe),
 		pingPatience: cmp.Or(o.PingPatience, pingPatience)}
 	p.client = &http.Client{Transport: transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	use, err := p.Prepare(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	p.life, p.stop = context.WithCancel(context.WithoutCancel(ctx))
+	use()
+	return p, nil
+}
+
+// Prepare reads the keys of a valid configuration, and returns the function that puts it in force.
+func (p *Pool) Prepare(ctx context.Context, c Config) (use func(), _ error) {
+	var servers []*server
 	for _, name := range c.names() {
 		for i, cfg := range c[name] {
 			s := &server{Server: cfg, name: name, path: pathOf(name, i), dialect: dialectOf(cfg.API), recheck: lifecycle.NewBell()}
@@ -134,14 +144,37 @@ func New(ctx context.Context, c Config, o Options) (*Pool, error) {
 					return nil, err
 				}
 			}
-			p.servers = append(p.servers, s)
+			servers = append(servers, s)
 		}
 	}
-	p.life, p.stop = context.WithCancel(context.WithoutCancel(ctx))
-	for _, s := range p.servers {
-		p.probes.Go(func() { p.watch(p.life, s) })
+	return func() { p.replace(servers) }, nil
+}
+
+// replace changes the servers. One with unchanged settings keeps its state, and only gets its new key. Turns in progress finish.
+func (p *Pool) replace(servers []*server) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.life.Err() != nil {
+		return
 	}
-	return p, nil
+	for _, old := range p.servers {
+		i := slices.IndexFunc(servers, func(s *server) bool { return s.path == old.path && reflect.DeepEqual(s.Server, old.Server) })
+		if i < 0 {
+			old.unwatch()
+			continue
+		}
+		old.key.Store(cmp.Or(servers[i].key.Load(), old.key.Load()))
+		old.recheck.Ring()
+		servers[i] = old
+	}
+	for _, s := range servers {
+		if s.unwatch == nil {
+			var ctx context.Context
+			ctx, s.unwatch = context.WithCancel(p.life)
+			p.probes.Go(func() { p.watch(ctx, s) })
+		}
+	}
+	p.servers = servers
 }
 
 // Close ends the probes and the idle connections.
@@ -149,7 +182,9 @@ func (p *Pool) Close() {
 	if p == nil {
 		return
 	}
+	p.mu.Lock()
 	p.stop()
+	p.mu.Unlock()
 	p.probes.Wait()
 	p.client.CloseIdleConnections()
 }
@@ -158,6 +193,8 @@ func (p *Pool) all() []*server {
 	if p == nil {
 		return nil
 	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	return slices.Clone(p.servers)
 }
 

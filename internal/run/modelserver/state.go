@@ -1,6 +1,7 @@
 package modelserver
 
 import (
+	"context"
 	"crypto/sha256"
 	"fmt"
 	"log/slog"
@@ -25,6 +26,7 @@ type server struct {
 	base *url.URL
 	key  atomic.Pointer[string] // nil until it has been read
 
+	unwatch    context.CancelFunc
 	recheck    lifecycle.Bell
 	harmless   string // the doubt of a ping that a probe has disproved; only [Pool.watch] uses it
 	pings      singleflight.Group
