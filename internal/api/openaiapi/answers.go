@@ -70,17 +70,17 @@ func (e *Endpoint) rememberAnswer(t *turn, output []fields) {
 	}
 }
 
-// recognise cites the chain of the last known answer among items that have no ids. With withQuestion, the items must have
+// recognise cites the chain of the last known answer among items whose ids cite none. With withQuestion, the items must have
 // its question too.
 func (e *Endpoint) recognise(c *Call, items []session.Draft, withQuestion bool) {
-	if len(c.cited) > 0 {
+	if slices.ContainsFunc(c.cited, func(at ref) bool { return isChain(at.session) }) {
 		return
 	}
 	gists := gistsOf(items)
 	for _, g := range slices.Backward(gists) {
 		o := e.answers.find(answerKey{c.space(), c.Command.Subject, g})
 		if o.chain != "" && (!withQuestion || slices.Contains(gists, o.question)) {
-			c.cited = []ref{{session: o.chain}}
+			c.cited = append(c.cited, ref{session: o.chain})
 			return
 		}
 	}

@@ -5,8 +5,12 @@
 package responses
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // MaxItems bounds the output items of one answer.
@@ -64,32 +68,47 @@ func encode(v any) json.RawMessage {
 func absent(v json.RawMessage) bool { return len(v) == 0 || string(v) == "null" }
 
 // text returns the string that v is, or "".
-func text(v json.RawMessage) (s string) {
-	if json.Unmarshal(v, &s) != nil {
-		return ""
-	}
+func text(v json.RawMessage) string {
+	s, _ := rawjson.String(v)
 	return s
 }
 
 // members returns the members of v that are not null, or nil if v is no object.
-func members(v json.RawMessage) (f Fields) {
-	if json.Unmarshal(v, &f) != nil {
+func members(v json.RawMessage) Fields {
+	list, ok := inner(v, '{')
+	if !ok {
 		return nil
 	}
-	for name, value := range f {
-		if absent(value) {
+	f := make(Fields, len(list)/2)
+	for pair := range slices.Chunk(list, 2) {
+		if name := text(pair[0]); absent(pair[1]) {
 			delete(f, name)
+		} else {
+			f[name] = pair[1]
 		}
 	}
 	return f
 }
 
 // elements returns the elements of v, or nil if v is no list.
-func elements(v json.RawMessage) (list []json.RawMessage) {
-	if len(v) == 0 || v[0] == '"' || json.Unmarshal(v, &list) != nil {
-		return nil
-	}
+func elements(v json.RawMessage) []json.RawMessage {
+	list, _ := inner(v, '[')
 	return list
+}
+
+// inner returns copies of the names and values in v, if v is valid JSON that begins with the bracket.
+func inner(v []byte, bracket byte) (list []json.RawMessage, ok bool) {
+	if v = bytes.TrimSpace(v); len(v) == 0 || v[0] != bracket {
+		return nil, false
+	}
+	if _, ok := rawjson.Scan(v, rawjson.DepthLimit); !ok && !json.Valid(v) { // which allows more depth
+		return nil, false
+	}
+	list = make([]json.RawMessage, 0, 4)
+	for value := range rawjson.Inner(v) {
+		list = append(list, bytes.Clone(value))
+	}
+	return list, true
 }
 
 func event(kind string, index int, more object) Event {

@@ -61,7 +61,8 @@ func byModel(message json.RawMessage) bool {
 
 // replace returns the message with notes, or nil if the message needs none.
 func (m Media) replace(message json.RawMessage, note object) json.RawMessage {
-	if !bytes.Contains(message, []byte("[")) && !bytes.Contains(message, []byte("url")) { // plain text
+	links := bytes.Contains(message, []byte("url")) || bytes.Contains(message, []byte(`\u00`)) // a name may be escaped
+	if !links && (m != NoMedia || !bytes.Contains(message, []byte("["))) {
 		return nil
 	}
 	f, changed := members(message), false

@@ -3,7 +3,6 @@ package responses
 import (
 	"cmp"
 	"encoding/json"
-	"net/http"
 	"reflect"
 	"regexp"
 	"slices"
@@ -20,6 +19,14 @@ type RefusedError struct {
 
 func (e *RefusedError) Error() string { return "the model server refused the request" }
 
+const (
+	statusBadRequest    = 400
+	statusForbidden     = 403
+	statusTooLarge      = 413
+	statusUnprocessable = 422
+	statusInternal      = 500
+)
+
 // Servers have no common codes for these refusals, but they use the same few words.
 var (
 	overflowWords = regexp.MustCompile(`(?i)context[ _](length|size|window)|maximum (model|prompt) length|prompt is too long|input token count|length of the messages`)
@@ -29,7 +36,7 @@ var (
 
 // Overflow reports whether the request was too long for the model.
 func (e *RefusedError) Overflow() bool {
-	return e.Status == http.StatusRequestEntityTooLarge || overflowWords.MatchString(e.Code+" "+e.Message)
+	return e.Status == statusTooLarge || overflowWords.MatchString(e.Code+" "+e.Message)
 }
 
 // Filtered reports whether a content filter has refused the request.
@@ -41,9 +48,9 @@ func Refusal(status int, body []byte) *RefusedError {
 	e := &RefusedError{Status: status, Code: text(details["code"]), Param: text(details["param"])}
 	e.Message = cmp.Or(text(details["message"]), text(details["error"]), e.Error())
 	switch {
-	case status == http.StatusBadRequest, status == http.StatusRequestEntityTooLarge, status == http.StatusUnprocessableEntity:
-	case status == http.StatusForbidden && e.Filtered():
-	case status == http.StatusInternalServerError && templateWords.MatchString(e.Message):
+	case status == statusBadRequest, status == statusTooLarge, status == statusUnprocessable:
+	case status == statusForbidden && e.Filtered():
+	case status == statusInternal && templateWords.MatchString(e.Message):
 	default:
 		return nil
 	}
@@ -64,7 +71,7 @@ func errorDetails(body []byte) Fields {
 
 // streamError tells a fault of the request from a fault of the server. OpenAI reports both inside the stream.
 func streamError(body []byte) error {
-	e := Refusal(http.StatusBadRequest, body)
+	e := Refusal(statusBadRequest, body)
 	if text(errorDetails(body)["type"]) == "invalid_request_error" || e.Overflow() || e.Filtered() || strings.HasPrefix(e.Code, "invalid_image") {
 		return e
 	}
