@@ -21,11 +21,6 @@ func TestRevokeReplacedDevice(t *testing.T) {
 	f.grant(t, "till-7", "store-43") // a second certificate of that key
 	data, present := f.join(t, "till-7")
 	till, key := runTill(t, data, "till-7", func(*edge.Config) {}), trust.KeyID(stolen.Certificate())
-	for _, ask := range []trust.AdminAsk{{Revoke: "till-7"}, {Revoke: "till-7", Erase: true}, {Preview: &trust.AdminAsk{Revoke: "till-7"}}} {
-		if _, err := link.Administer(ctx, f.data, ask); err == nil || !strings.Contains(err.Error(), key) {
-			t.Fatalf("%+v: %v, want a list of the keys", ask, err)
-		}
-	}
 	if _, err := link.Administer(ctx, f.data, trust.Revocation("till-7", "AAAA-AAAA")); err == nil {
 		t.Error("a key that nobody has was revoked")
 	}

@@ -367,7 +367,7 @@ func clusterRevoke(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster revoke")
 	data := bindData(fs, core.DefaultConfig().Data)
 	erase := fs.Bool("erase", false, "order the edge to destroy its data, including unsent writes, when it next connects")
-	key := fs.String("key", "", "`KEY` of the device to revoke, or all; needed if several devices have joined under the name")
+	key := fs.String("key", "", "`KEY` of the one device to revoke; without it, a replacement of the same name is revoked too")
 	unknown := fs.Bool("unknown", false, "revoke an edge that is not listed, because it joined after the backup from which the core was restored")
 	var care careFlags
 	care.bind(fs)
@@ -381,9 +381,6 @@ func clusterRevoke(ctx context.Context, args []string, std streams) error {
 	proceed, err := care.proceed(ctx, std, administering(ctx, *data, ask))
 	if proceed {
 		told, err = administer(ctx, *data, ask)
-	}
-	if err != nil && strings.HasSuffix(err.Error(), trust.ErrSeveralDevices.Error()) {
-		return fmt.Errorf("%w, with --key KEY or --key all. Nothing was changed", err)
 	}
 	if err != nil && !*unknown && ask.RevokeDevice == nil && strings.HasSuffix(err.Error(), trust.ErrUnknownNode.Error()) { // it comes as text
 		return fmt.Errorf("%w. If the core was restored from a backup that is older than this edge, add --unknown", err)

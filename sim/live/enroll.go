@@ -65,7 +65,7 @@ func (r *run) administer(ctx context.Context, at string, m *member, ask trust.Ad
 // revoke takes a node out of the cluster.
 func (r *run) revoke(ctx context.Context, at string, m *member) error {
 	done := func(context.Context, trust.AdminTold) error { return nil }
-	return r.administer(ctx, at, m, trust.Revocation(m.plan.Name, trust.AllKeys), done)
+	return r.administer(ctx, at, m, trust.AdminAsk{Revoke: m.plan.Name}, done)
 }
 
 // readmit has a node that was revoked join again, with the data that it has.

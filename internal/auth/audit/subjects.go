@@ -37,7 +37,7 @@ func Administration(ask *trust.AdminAsk) (call string, target *Target) {
 	case ask.RevokeDevice != nil:
 		return "revoke-node", &Target{Name: ask.RevokeDevice.Node, Key: ask.RevokeDevice.Key, Erase: ask.Erase}
 	case ask.Revoke != "":
-		return "revoke-node", &Target{Name: ask.Revoke, Erase: ask.Erase, Force: ask.Force}
+		return "revoke-node", &Target{Name: ask.Revoke, Erase: ask.Erase}
 	case ask.Retire != "":
 		return "retire-node", &Target{Name: ask.Retire}
 	case ask.Place != nil:

@@ -26,7 +26,7 @@ type AdminAsk struct {
 	Place        *region.Placing `json:"place,omitempty"`
 	Regions      bool            `json:"regions,omitempty"` // list them
 	RemoveRegion string          `json:"remove_region,omitempty"`
-	// Force has Invite take a name that a connected or retiring node has, and Revoke take out all devices of a name.
+	// Force has Invite take a name that a connected or retiring node has.
 	Force bool `json:"force,omitempty"`
 	// Preview asks what another act would affect. The act stands apart, so that an earlier release does not carry it out.
 	Preview *AdminAsk `json:"preview,omitempty"`

@@ -1,21 +1,13 @@
 package trust
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
-
-// ErrSeveralDevices says that a name alone does not tell a stolen edge from its replacement.
-var ErrSeveralDevices = errors.New("say which key is to be revoked")
-
-// AllKeys stands for every device that has joined under a name.
-const AllKeys = "all"
 
 // Device is one of the edges that have joined under a name.
 type Device struct {
@@ -31,10 +23,10 @@ type EarlierDevice struct {
 	Erase   string    `json:"erase,omitempty" doc:"ordered or delivered"`
 }
 
-// Revocation returns the question that revokes a node. The key may be empty, or [AllKeys].
+// Revocation returns the question that revokes a node. An empty key stands for every device of the name.
 func Revocation(name, key string) AdminAsk {
-	if key == "" || key == AllKeys {
-		return AdminAsk{Revoke: name, Force: key == AllKeys}
+	if key == "" {
+		return AdminAsk{Revoke: name}
 	}
 	return AdminAsk{RevokeDevice: &Device{Node: name, Key: key}}
 }
@@ -80,21 +72,6 @@ func (l *Ledger) EarlierDevices() map[string][]EarlierDevice {
 		}
 	}
 	return all
-}
-
-// CheckOneDevice returns [ErrSeveralDevices] if a revocation by name would harm an edge that has replaced another one.
-func (l *Ledger) CheckOneDevice(name string, erase bool) error {
-	earlier := l.EarlierDevices()[name]
-	last, _ := l.current(name)
-	if len(earlier) == 0 || !erase && l.isRevoked(last.Certificate) {
-		return nil
-	}
-	var keys []string
-	for _, d := range earlier {
-		keys = append(keys, fmt.Sprintf("%s (joined %s, replaced)", d.Key, d.Joined.UTC().Format(time.RFC3339)))
-	}
-	return fmt.Errorf("several devices have joined as %s: %s, and %s (joined %s, the present one): %w", name, strings.Join(keys, ", "),
-		KeyID(last.Certificate), last.Certificate.NotBefore.UTC().Format(time.RFC3339), ErrSeveralDevices)
 }
 
 // RevokeDevice is [Ledger.Revoke] or [Ledger.RevokeAndErase] for one key of an edge. A key without a record is [ErrUnknownNode].

@@ -249,11 +249,6 @@ func (s *Service) approve(ctx context.Context, a trust.Approving) (told trust.Ad
 // dismissal returns the records that revoke or retire a node. A retired node takes no more writes, and is revoked when it has
 // sent what it wrote before.
 func dismissal(ask trust.AdminAsk, b *trust.Ledger) ([]string, trust.Revoked, error) {
-	if ask.Revoke != "" && !ask.Force {
-		if err := b.CheckOneDevice(ask.Revoke, ask.Erase); err != nil {
-			return nil, trust.Revoked{}, err
-		}
-	}
 	switch {
 	case ask.RevokeDevice != nil:
 		return b.RevokeDevice(*ask.RevokeDevice, time.Now(), ask.Erase)

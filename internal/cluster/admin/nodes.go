@@ -37,7 +37,7 @@ func (s *Service) WatchNodes(ctx context.Context) error {
 			s.keepSightings()
 			return ctx.Err()
 		case name := <-s.leaving:
-			_, err := s.dismiss(ctx, trust.Revocation(name, trust.AllKeys))
+			_, err := s.dismiss(ctx, trust.AdminAsk{Revoke: name})
 			s.cfg.Audit.Act(audit.Line{By: name, Via: audit.Node, Call: "revoke-node", Target: &audit.Target{Name: name},
 				Answer: audit.Answer(err)})
 			if err != nil && ctx.Err() == nil {

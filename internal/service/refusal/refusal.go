@@ -157,7 +157,6 @@ var codes = []struct {
 	{live.ErrTooLong, "message_too_large"},
 	{erase.ErrTooManySessions, "too_many_sessions"},
 	{region.ErrOutage, "would_cause_outage"},
-	{trust.ErrSeveralDevices, "would_cause_outage"},
 	{session.ErrBatchTooBig, "batch_too_large"},
 	{session.ErrTooBig, "too_large"},
 	{session.ErrInvalid, "invalid_body"},
