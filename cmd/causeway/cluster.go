@@ -359,6 +359,9 @@ func clusterGrant(ctx context.Context, args []string, std streams) error {
 	}
 	for _, n := range told.Nodes {
 		fmt.Fprintf(std.out, "%s may use %s, %d of %d core nodes know\n", n.Name, n.Spaces, told.Known.By, told.Known.Of)
+		if len(n.Leaving) > 0 {
+			fmt.Fprintf(std.out, "%s gets new spaces only when it has given up %s\n", n.Name, strings.Join(n.Leaving, ","))
+		}
 	}
 	return nil
 }

@@ -291,15 +291,15 @@ func TestClientsAsDocumented(t *testing.T) {
 
 func checkTable(t *testing.T) {
 	const path, head = "../../docs/integrate/openai.md", "| client | version | online | offline | back online | sessions for one chat |\n"
-	table := head + "|---|---|---|---|---|---|\n"
+	lines := []string{head, "|---|---|---|---|---|---|\n"}
 	for _, r := range rows() {
 		results := "cloud model | site's model | cloud model"
 		if r.hosted {
 			results = "400 | 400 | 400"
 		}
-		table += fmt.Sprintf("| %s | %s | %s | %d |\n", r.title, r.version(t), results, r.sessions)
+		lines = append(lines, fmt.Sprintf("| %s | %s | %s | %d |\n", r.title, r.version(t), results, r.sessions))
 	}
-	page := read(t, path)
+	page, table := read(t, path), strings.Join(lines, "")
 	old := regexp.MustCompile(regexp.QuoteMeta(head) + `(\|.*\n)*`).FindString(page)
 	if old != "" && os.Getenv("UPDATE") != "" {
 		must(t, os.WriteFile(path, []byte(strings.Replace(page, old, table, 1)), 0o644))

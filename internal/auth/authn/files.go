@@ -34,7 +34,6 @@ func (t *Tokens) KeepFiles(files []FileConfig, nodeRevoked func() bool, made fun
 		t.files = append(t.files, &tokenFile{FileConfig: f, id: token.FileID(t.own.Who.Name, f.Subject)})
 	}
 	t.nodeRevoked, t.madeForFile = nodeRevoked, made
-	t.Reread() // old revocations count for the files
 }
 
 // lapsed reports whether a revocation may be forgotten. One that ends a token file never may, or the access would come back.

@@ -141,3 +141,18 @@ func TestClockThatWasAhead(t *testing.T) {
 		s.want(what, s.ofCore(now.AddDate(70, 0, 0)), token.ErrInvalid)
 	}
 }
+
+func TestRevocationOutlastsATimeThatWasAhead(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	s := newTill(t, now)
+	text := s.ofCore(now.Add(-time.Minute))
+	for _, subject := range []string{"ann", "bob"} {
+		if err := s.add(s.Dated(token.Revocation{Subject: subject})); err != nil {
+			t.Fatal(err)
+		}
+		s.boot(now.Add(150 * day))
+	}
+	s.wall, s.vouched = now, true
+	s.want("when the time is right again", text, token.ErrRevoked)
+}

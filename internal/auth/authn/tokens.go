@@ -430,7 +430,7 @@ func (t *Tokens) add(r token.Revocation) error {
 	defer t.mu.Unlock()
 	kept, clock := keptTokens{Floor: t.kept.Floor}, t.clock()
 	for _, old := range t.kept.Revoked {
-		if !t.lapsed(old, clock) {
+		if len(t.kept.Revoked) < tokensTaken || !t.lapsed(old, clock) { // only for room, since the time may be ahead
 			kept.Revoked = append(kept.Revoked, old)
 		}
 	}
@@ -460,9 +460,8 @@ func (t *Tokens) Reread() {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	clock := t.clock()
 	t.revoked = token.Revoked{}
-	t.revoked.Add(slices.DeleteFunc(shared, func(r token.Revocation) bool { return t.lapsed(r, clock) })...)
+	t.revoked.Add(shared...) // also those that seem to have lapsed: the time may be ahead, and be corrected
 	t.revoked.Add(t.kept.Revoked...)
 	t.lookUpKeys()
 }
