@@ -72,7 +72,7 @@ func (a *Handlers) Routes() []route.Route {
 		{Method: http.MethodPost, Path: "/v1/cluster/nodes/{name}/approve", Name: "approve-node", Summary: "Approve a node that waits to join; only at a core node",
 			Body: keySchema{}, Answer: nodeAnswer{}, Status: 200, Scope: access.ToAdmin, Serve: a.approveNode},
 		{Method: http.MethodPost, Path: "/v1/cluster/nodes/{name}/revoke", Name: "revoke-node", Summary: "Take a node out of the cluster at once; only at a core node",
-			Query: []string{route.DryRun, "key"}, Answer: nodeAnswer{}, Status: 200, Scope: access.ToAdmin, Serve: a.changingNode(revocation), Preview: a.previewingNode(revocation)},
+			Query: []string{route.DryRun, "device"}, Answer: nodeAnswer{}, Status: 200, Scope: access.ToAdmin, Serve: a.changingNode(revocation), Preview: a.previewingNode(revocation)},
 		{Method: http.MethodPost, Path: "/v1/cluster/nodes/{name}/retire", Name: "retire-node",
 			Summary: "Take a node out of the cluster when the core has all that the node holds; only at a core node",
 			Query:   route.PreviewQuery, Answer: nodeAnswer{}, Status: 200, Scope: access.ToAdmin, Serve: a.changingNode(retirement), Preview: a.previewingNode(retirement)},

@@ -146,7 +146,7 @@ func readMember(w http.ResponseWriter, r *http.Request, want string) (text strin
 }
 
 func revocation(r *http.Request) trust.AdminAsk {
-	return trust.Revocation(r.PathValue("name"), r.URL.Query().Get("key"))
+	return trust.Revocation(r.PathValue("name"), r.URL.Query().Get("device"))
 }
 
 func retirement(r *http.Request) trust.AdminAsk { return trust.AdminAsk{Retire: r.PathValue("name")} }

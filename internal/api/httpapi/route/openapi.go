@@ -56,7 +56,7 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"through":    {"string", "the last session of the run; absent: as many as fit"},
 	"subject":    {"string", "whose tokens"},
 	"session":    {"string", "the name of a session"},
-	"key":        {"string", "the key of one device; without it, all devices of the name"},
+	"device":     {"string", "the key of one device; without it, all devices of the name"},
 	"unseen":     {"string", "only nodes that were not connected for so long, like 90d"},
 	"past":       {"boolean", "at a core node: also how the edges were in the last hour"},
 	"words":      {"string", "only sessions in which these words stand: all in one message, or in the name and the labels"},
