@@ -284,10 +284,15 @@ export class Client extends EventTarget {
   /** Finds text in the messages that the node holds, and returns one page. Like other reads, it asks each node at most
    * once, and does not wait for queued writes. */
   search(query: string, options?: SearchOptions): Promise<SearchPage>;
-  /** Erases all sessions with a label, such as "user=ann", also those that a cut-off site sends later. It asks each node
+  /** Erases one space's sessions with a label, such as "user=ann", also those that a cut-off site sends later. It asks each node
    * once. The id names the request in its report; sessions counts those that the node had. */
   eraseLabel(label: string, options?: WriteOptions & { space?: string; key?: string }):
     Promise<{ id: string; space: string; sessions: number; durability: "local" | "core" | "remote" }>;
+  /** eraseLabel in all spaces and regions. Ask a core node: an edge covers only its own spaces, and says so in not_covered. */
+  eraseLabelEverywhere(label: string, options?: WriteOptions & { key?: string }):
+    Promise<{ id: string; spaces: Awaited<ReturnType<Client["eraseLabel"]>>[]; not_covered: string[] }>;
+  /** The sessions that wait for a person, oldest first, in all spaces that the token may read. count includes those beyond the limit. */
+  waitingSessions(options?: { limit?: number; signal?: AbortSignal }): Promise<{ waiting: WaitingSession[]; count: number }>;
   /** Makes any call of the API at the first node that can answer it. */
   call(method: string, path: string,
     options?: WriteOptions & { body?: any; key?: string; signal?: AbortSignal }): Promise<any>;
@@ -454,13 +459,36 @@ export class Session {
   follow(options?: FollowOptions): AsyncGenerator<Followed, void, void>;
 
   /**
-   * Stops the agents in this conversation. Reply with the role "assistant" and `metadata: { human: true }`. Default: the client's actor.
+   * Stops the agents in this conversation, and lists it as waiting for a reply. Default: the client's actor.
    * `answer` is the id of an answer that goes on; the session of a turn sets it.
    */
   takeOver(by?: string, options?: { answer?: string }): Promise<SessionDocument>;
   /** Ends all takeovers that the node knows, so that agents answer again. */
   handBack(by?: string): Promise<SessionDocument>;
+  /** Appends a person's reply, which answers all earlier questions, and ends a wait for one. */
+  reply(text: string): Promise<Message>;
+  /** Has an agent try the questions with these ids again, however old they are. Default: all unanswered ones. */
+  askAgain(...questions: string[]): Promise<SessionDocument>;
+  /** Puts the session on the waiting list, or takes it off. If the node refuses the label, that is logged once. A fresh document saves a read. */
+  setWaiting(reason: WaitingReason, waits: boolean, document?: SessionDocument): Promise<SessionDocument>;
 }
+
+export type WaitingReason = "handoff" | "approval" | "failed";
+
+/** A session that waits for a person. */
+export interface WaitingSession { space: string; id: string; reasons: WaitingReason[]; since: string; labels: Record<string, string> }
+
+/** A question that the agents have given up. */
+export interface Unanswered {
+  /** The id of its message. */
+  question: string;
+  /** "failed", "expired" or "takeover". */
+  reason: string;
+  retrying: boolean;
+}
+
+/** The questions that the agents have given up, sorted by id. */
+export function unanswered(document: Pick<SessionDocument, "context">): Unanswered[];
 
 /** Who has taken the conversation over, and since when; undefined while agents answer. `except` leaves out the takeovers of one answer's handler. */
 export function takenOver(document: Pick<SessionDocument, "context">, options?: { except?: string }): { by: string; from: string } | undefined;

@@ -135,6 +135,12 @@ export class Client extends EventTarget {
     return this.call("POST", `/v1/spaces/${encodeURIComponent(space)}/erasures`, request);
   }
 
+  eraseLabelEverywhere(label, options = {}) { return this.call("POST", "/v1/erasures", { body: { label }, key: random(), ...options }); }
+
+  waitingSessions({ limit = undefined, signal = undefined } = {}) {
+    return this.call("GET", "/v1/waiting" + (limit === undefined ? "" : `?limit=${limit}`), { signal });
+  }
+
   /** One call, made at one node after another until one can answer it. */
   async call(method, path, { body = undefined, ...rest } = {}) {
     return this.#round({ method, path, body: body && JSON.stringify(body), actor: this.actor, ...rest });
@@ -298,8 +304,8 @@ export class Client extends EventTarget {
       return { version: response.headers.get("Causeway-Version"), ...(said.view && !said.id && { view: said.view }) };
     }
     const answer = await (response.status === 413 ? response.json().catch(() => ({})) : response.json());
-    // Each write that a node has made has a version. A call that was claimed before is answered without a write.
-    if (response.ok && (!key || answer.version || answer.writes?.[0]?.version || answer.claim)) return answer;
+    // Each write that a node has made has a version, except for a repeated claim and an erasure in all spaces.
+    if (response.ok && (!key || answer.version || answer.writes?.[0]?.version || answer.claim || answer.not_covered !== undefined)) return answer;
     throw refusal(answer, response.status, retryAfter(response));
   }
 
@@ -553,16 +559,67 @@ export class Session {
   async takeOver(by = this.#client.actor, { answer = "" } = {}) {
     const id = random();
     const { updated_at: from } = await this.patch({ takeovers: { [id]: { by, ...(answer && { answer }) } } });
-    return this.patch({ takeovers: { [id]: { from } } });
+    return this.#listHandoff(true, await this.patch({ takeovers: { [id]: { from } } }));
   }
 
   async handBack(by = this.#client.actor) {
     const document = await this.document({ missing: "mark" });
     const open = takeovers(document).filter(({ until }) => !until);
-    if (!open.length) return document;
+    if (!open.length) return this.#listHandoff(false, document);
     const set = (fields) => this.patch({ takeovers: Object.fromEntries(open.map(({ id }) => [id, fields])) });
-    return set({ until: (await set({ back_by: by })).updated_at });
+    return this.#listHandoff(false, await set({ until: (await set({ back_by: by })).updated_at }));
   }
+
+  // The takeover, hand-back or reply is stored, so the caller must not repeat it. serve repairs the labels.
+  #notListed(error) { console.warn(`causeway: the waiting list was not updated for session ${this.id}: ${error.message}`); }
+
+  async #listHandoff(waits, document) {
+    return await this.setWaiting("handoff", waits, document).catch((error) => this.#notListed(error)) ?? document;
+  }
+
+  async setWaiting(reason, waits, document = undefined) {
+    if (!["handoff", "approval", "failed"].includes(reason)) throw new RangeError(`reason is ${reason}, want handoff, approval or failed`);
+    const label = `waiting.${reason}`, before = document ?? await this.document({ missing: "mark" });
+    if ((before.labels[label] === "yes") === waits) return before; // another write would restart the waiting time
+    try {
+      return await this.#client.call("PATCH", this.#path("labels"), { body: { [label]: waits ? "yes" : null }, key: random() });
+    } catch (error) {
+      if (![403, 404, 405, 413].includes(error.status) || error.code?.startsWith("session_")) throw error;
+      if (!warned.has(error.code)) console.warn(`causeway: the node refuses the label ${label}, so the waiting list is not kept: ${error.message}`);
+      warned.add(error.code);
+      return before;
+    }
+  }
+
+  async reply(content) {
+    if (!content) throw new TypeError("the reply is empty");
+    const message = await this.append({ role: "assistant", content, metadata: { human: true } });
+    try {
+      const document = await this.document({ missing: "mark" }), answered = unanswered(document).map(({ question }) => [question, null]);
+      if (answered.length) await this.patch({ unanswered: Object.fromEntries(answered) });
+      for (const reason of ["failed", "handoff"]) await this.setWaiting(reason, false, document);
+    } catch (error) {
+      this.#notListed(error);
+    }
+    return message;
+  }
+
+  async askAgain(...questions) {
+    const document = await this.document({ missing: "mark" });
+    for (const id of questions) await this.#client.call("GET", `${this.#path("messages", id)}?missing=mark`); // throws for a wrong id
+    const ids = questions.length ? questions : unanswered(document).map(({ question }) => question);
+    const retries = ids.filter((id) => !retrying(document.context.unanswered?.[id])).map((id) => [id, { retry: random() }]);
+    return retries.length ? this.patch({ unanswered: Object.fromEntries(retries) }) : document;
+  }
+}
+
+const warned = new Set(); // codes of the refusals that are logged only once
+const isText = (value) => typeof value === "string" && value !== "";
+const retrying = (mark) => isText(mark?.retry) && mark.retry !== mark.tried;
+
+export function unanswered({ context }) {
+  return Object.entries(Array.isArray(context?.unanswered) ? {} : context?.unanswered ?? {}).filter(([, mark]) => isText(mark?.reason))
+    .sort(([a], [b]) => (a < b ? -1 : 1)).map(([question, mark]) => ({ question, reason: mark.reason, retrying: retrying(mark) }));
 }
 
 /** The takeovers of a session, oldest first. Any client can write to the context, so malformed entries are left out. */

@@ -23,6 +23,7 @@ from ._turn import AsyncTurn, Turn
 from ._types import (
     Change,
     Document,
+    ErasedEverywhere,
     FilePart,
     Heard,
     LabelErased,
@@ -34,6 +35,7 @@ from ._types import (
     TextEdit,
     Tool,
 )
+from ._waiting import Unanswered, WaitingPage, WaitingSession, unanswered
 
 __all__ = [
     "Answer",
@@ -46,6 +48,7 @@ __all__ = [
     "Change",
     "Client",
     "Document",
+    "ErasedEverywhere",
     "FilePart",
     "Heard",
     "LabelErased",
@@ -66,10 +69,14 @@ __all__ = [
     "TextEdit",
     "Tool",
     "Turn",
+    "Unanswered",
     "Unreachable",
     "ViewFailed",
+    "WaitingPage",
+    "WaitingSession",
     "apply_edits",
     "incomplete",
     "missed_takeover",
     "taken_over",
+    "unanswered",
 ]

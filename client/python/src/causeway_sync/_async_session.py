@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import AsyncIterator, Mapping, Sequence
 from typing import Any, Literal
 
-from . import _history, _takeover
+from . import _history, _takeover, _waiting
 from ._answer import AsyncAnswer
 from ._async_transport import AsyncTransport
 from ._core import Steps, T
@@ -149,6 +149,15 @@ class AsyncSession:
 
     async def hand_back(self, by: str | None = None) -> Document:
         return await self._run(_takeover.hand_back(self._calls, by))
+
+    async def reply(self, text: str) -> Message:
+        return await self._run(_waiting.reply(self._calls, text))
+
+    async def ask_again(self, *questions: str) -> Document:
+        return await self._run(_waiting.ask_again(self._calls, questions))
+
+    async def set_waiting(self, reason: _waiting.Reason, waits: bool) -> Document:
+        return await self._run(_waiting.set_waiting(self._calls, reason, waits))
 
     def follow(self, since: str = "") -> AsyncIterator[Change]:
         calls = self._calls

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Literal
 
-from . import _history, _takeover
+from . import _history, _takeover, _waiting
 from ._answer import Answer
 from ._blocking_transport import BlockingTransport
 from ._core import Steps, T
@@ -191,12 +191,24 @@ class Session:
         return self._client._listen(Follower(calls.core, path_of(calls.space, calls.id), since, signals=True).run())
 
     def take_over(self, by: str | None = None) -> Document:
-        """Stops the agents in this conversation. Reply with role assistant and the metadata ``{"human": True}``."""
+        """Stops the agents in this conversation, and lists it as waiting for a `reply`."""
         return self._run(_takeover.take_over(self._calls, by))
 
     def hand_back(self, by: str | None = None) -> Document:
         """Ends all takeovers that the node knows, so that agents answer again."""
         return self._run(_takeover.hand_back(self._calls, by))
+
+    def reply(self, text: str) -> Message:
+        """Appends a person's reply, which answers all earlier questions, and ends a wait for one."""
+        return self._run(_waiting.reply(self._calls, text))
+
+    def ask_again(self, *questions: str) -> Document:
+        """Has an agent try the questions with these ids again, however old they are. Default: all `unanswered` ones."""
+        return self._run(_waiting.ask_again(self._calls, questions))
+
+    def set_waiting(self, reason: _waiting.Reason, waits: bool) -> Document:
+        """Puts the session on the waiting list, or takes it off. If the node refuses the label, that is logged once."""
+        return self._run(_waiting.set_waiting(self._calls, reason, waits))
 
     def follow(self, since: str = "") -> Iterator[Change]:
         """Every change behind ``since``, once, each after all that it depends on; then it waits for more.

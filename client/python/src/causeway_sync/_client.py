@@ -20,9 +20,10 @@ from ._follow import Follower
 from ._kept import HISTORY_BYTES
 from ._search import SearchOptions, SearchPage, search_body
 from ._serve import Agent, check_space
-from ._session import SessionCalls, decoded, path_of, sessions_call
+from ._session import SessionCalls, decoded, path_of, sessions_call, with_query
 from ._turn import AsyncTurn, ServeOptions, Settings, Turn, run_handler
-from ._types import Change, Document, LabelErased
+from ._types import Change, Document, ErasedEverywhere, LabelErased
+from ._waiting import WaitingPage
 
 Handler = Callable[[Turn], str | None]
 Stop = threading.Event
@@ -97,10 +98,20 @@ class Client(BlockingTransport):
         return page
 
     def erase_label(self, label: str, space: str | None = None) -> LabelErased:
-        """Erases all sessions with a label, such as ``user=ann``, also those that a cut-off site sends later."""
+        """Erases one space's sessions with a label, such as ``user=ann``, also those that arrive later."""
         space = self._core.space_or(space)
         done: LabelErased = self.call("POST", path_of(space, "", "erasures"), {"label": label})
         return done
+
+    def erase_label_everywhere(self, label: str) -> ErasedEverywhere:
+        """`erase_label` in all spaces and regions. Ask a core node: an edge covers only its own spaces."""
+        done: ErasedEverywhere = self.call("POST", "/v1/erasures", {"label": label})
+        return done
+
+    def waiting_sessions(self, *, limit: int | None = None) -> WaitingPage:
+        """The sessions that wait for a person, oldest first, in all spaces that the token may read."""
+        page: WaitingPage = self.call("GET", with_query("/v1/waiting", {"limit": limit}))
+        return page
 
     def follow(self, space: str | None = None, since: str = "") -> Iterator[Change]:
         """`Session.follow` of all sessions of a space, those included that begin later."""

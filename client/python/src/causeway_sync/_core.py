@@ -242,6 +242,7 @@ class Core:
         self.histories = Histories(history_bytes)
         self.space = space
         self.renews = renews  # the next try may have another token
+        self.warned: set[str] = set()  # codes of the refusals that are logged only once
 
     def space_or(self, named: str | None) -> str:
         """The space that a call names, or else that of the client."""

@@ -11,6 +11,7 @@ from typing import Any
 from ._core import Steps
 from ._session import SessionCalls
 from ._types import Document, Message
+from ._waiting import list_handoff
 
 
 def moment(text: object) -> float:
@@ -65,13 +66,15 @@ def missed_takeover(message: Message, document: Document) -> bool:
 
 def take_over(calls: SessionCalls, by: str | None) -> Steps[Document]:
     own = {"answer": calls.answering} if calls.answering else {}
-    return (yield from _record(calls, [secrets.token_hex(16)], {"by": _who(calls, by), **own}, "from"))
+    document = yield from _record(calls, [secrets.token_hex(16)], {"by": _who(calls, by), **own}, "from")
+    return (yield from list_handoff(calls, True, document))
 
 
 def hand_back(calls: SessionCalls, by: str | None) -> Steps[Document]:
     document = yield from calls.marked_document()
-    ids = [one["id"] for one in takeovers(document) if "until" not in one]
-    return (yield from _record(calls, ids, {"back_by": _who(calls, by)}, "until")) if ids else document
+    if ids := [one["id"] for one in takeovers(document) if "until" not in one]:
+        document = yield from _record(calls, ids, {"back_by": _who(calls, by)}, "until")
+    return (yield from list_handoff(calls, False, document))
 
 
 def _who(calls: SessionCalls, by: str | None) -> str:

@@ -118,6 +118,14 @@ class LabelErased(TypedDict):
     durability: str
 
 
+class ErasedEverywhere(TypedDict):
+    """The answer to an erasure by label in all spaces."""
+
+    id: str
+    spaces: list[LabelErased]  # of the node that answered; other regions follow by themselves
+    not_covered: list[str]  # what the request does not reach
+
+
 TextEdit: TypeAlias = Mapping[str, Any]
 """``{"pos": 0, "del": 1, "ins": "a"}``. Places and lengths count code points, as Python does."""
 
