@@ -31,7 +31,7 @@ def fold(text: str) -> str:
             elif unicodedata.name(base, "").startswith(("LATIN", "GREEK")):
                 continue
             kept.append(char)
-        text = unicodedata.normalize("NFC", "".join(kept)).translate(str.maketrans("łøđ", "lod"))
+        text = unicodedata.normalize("NFC", "".join(kept)).translate(str.maketrans("łøđ\u2019\u2018\u02bc", "lod'''"))
     return " ".join(text.casefold().split())
 
 
@@ -110,7 +110,7 @@ def brute_force(messages: list[Message], terms: list[str], query: Json) -> Hits:
 def ask(node: str, terms: list[str], query: Json) -> Hits:
     """Returns the hits of all pages, and checks their ranges."""
     hits: Hits = Counter()
-    quoted = (f'"{term}"' if " " in term or query.get("match") == "any" else term for term in terms)
+    quoted = (f'"{term}"' if not fold(term).isalnum() or query.get("match") == "any" else term for term in terms)
     body = {**query, "query": " ".join(quoted)}
     while True:
         headers = {"Content-Type": "application/json"}

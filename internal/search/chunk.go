@@ -78,13 +78,18 @@ func (c *chunk) encode(records map[uint64][]byte) {
 // decode reads a record of a log with so many slots into c, which then shares memory with b.
 func (c *chunk) decode(first, slots uint64, b []byte) error {
 	d := decoder{rest: b}
-	if string(d.bytes()) != folding {
+	made := d.bytes()
+	curly := string(made) == foldingWithApostrophes
+	if string(made) != folding && !curly {
 		return errStaleRecords
 	}
 	c.first, c.last, c.entries = first, d.number(), c.entries[:0]
 	for next := first; len(d.rest) > 0 && !d.failed; {
 		e := entry{slot: d.number(), at: int64(d.number()), omitted: omission(d.number()), role: d.bytes(), text: d.bytes()}
 		d.failed = d.failed || e.slot < next || e.slot > c.last
+		if curly {
+			e.text = straightened(e.text)
+		}
 		c.entries, next = append(c.entries, e), e.slot+1
 	}
 	if d.failed || c.last < first || c.last > slots {

@@ -1,8 +1,10 @@
 package search
 
 import (
+	"bytes"
 	"iter"
 	"slices"
+	"strings"
 	"unicode"
 	"unicode/utf8"
 
@@ -12,10 +14,26 @@ import (
 
 // folding names the rules by which a message becomes folded text. Change its number with [Fold], and when
 // modelapi.SearchText finds other text in a message. Records of another folding are made again.
-const folding = "1/" + norm.Version
+const folding = "2/" + norm.Version
 
-// Fold returns a text as a search compares it: in NFKC, without case, without the accents of Latin and Greek letters, and
-// with one space for each run of white space. Marks in other scripts change the word, so they stay.
+// foldingWithApostrophes is that of release 0.4.0. Its records stay in use, since [straightened] makes up the difference.
+const foldingWithApostrophes = "1/" + norm.Version
+
+// apostrophes are what keyboards and word processors write for '.
+const apostrophes = "’‘ʼ"
+
+// straightened returns a text with ' for each apostrophe. It does not change the bytes of its argument.
+func straightened(text []byte) []byte {
+	for _, r := range apostrophes {
+		if bytes.ContainsRune(text, r) {
+			text = bytes.ReplaceAll(text, []byte(string(r)), []byte("'"))
+		}
+	}
+	return text
+}
+
+// Fold returns a text as a search compares it: in NFKC, without case, without the accents of Latin and Greek letters, with one
+// kind of apostrophe, and with one space for each run of white space. Marks in other scripts change the word, so they stay.
 func Fold(text string) []byte {
 	out := make([]byte, 0, len(text))
 	for _, piece := range foldedPieces(text) {
@@ -66,6 +84,8 @@ func foldSegment(segment string, known *map[string]string) string {
 			return foldASCII(segment)
 		case unicode.IsSpace(r):
 			return " "
+		case strings.ContainsRune(apostrophes, r):
+			return "'"
 		case unicode.SimpleFold(r) == r && norm.NFKD.PropertiesString(segment).Decomposition() == nil:
 			return segment
 		}
@@ -86,7 +106,7 @@ func foldSegment(segment string, known *map[string]string) string {
 	if *known == nil {
 		*known = map[string]string{}
 	}
-	(*known)[segment] = norm.NFC.String(string(kept))
+	(*known)[segment] = string(straightened(norm.NFC.Bytes([]byte(string(kept)))))
 	return (*known)[segment]
 }
 

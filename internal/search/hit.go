@@ -2,10 +2,8 @@ package search
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"math"
-	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -77,9 +75,8 @@ func (r *running) confirm(c *candidate) (*Hit, error) {
 	}
 	text, omitted, err := r.textOf(c.session, said)
 	r.omitted |= omitted
-	rarest := slices.MinFunc(c.counts, func(a, b termCount) int { return cmp.Compare(r.having[a.term], r.having[b.term]) })
 	hit := &Hit{Message: said.ID, Role: said.Role, At: said.At, Score: math.Round(r.score(c)*1e4) / 1e4}
-	if hit.Snippet, hit.Ranges = snippet(text, r.terms[rarest.term], r.terms); hit.Ranges == nil || err != nil {
+	if hit.Snippet, hit.Ranges = snippet(text, r.terms, r.weights()); hit.Ranges == nil || err != nil {
 		return nil, err
 	}
 	hit.Session, err = session.ShownName(r, r.Source.Space, c.session)
@@ -109,13 +106,13 @@ func (r *running) neighbours(id string, q session.Query) (list []Neighbour, _ er
 	return list, r.omit(err)
 }
 
-// snippet cuts out what stands around the first occurrence of one term, and finds all terms in that.
-func snippet(text string, anchor []byte, terms [][]byte) (_ string, ranges [][2]int) {
-	at := bytes.Index(Fold(text), anchor)
-	if at < 0 {
+// snippet cuts out what stands around the best cluster of terms, and finds all terms in that.
+func snippet(text string, terms [][]byte, weights []int) (_ string, ranges [][2]int) {
+	first, found := bestCluster(Fold(text), terms, weights)
+	if !found {
 		return "", nil
 	}
-	shown := unfold(text, []span{{at, at + len(anchor)}})[0]
+	shown := unfold(text, []span{first})[0]
 	for range leadRunes {
 		_, size := utf8.DecodeLastRuneInString(text[:shown.from])
 		shown.from -= size

@@ -41,6 +41,8 @@ type Query struct {
 	Limit   int       `json:"limit,omitempty" minimum:"0" maximum:"100" doc:"hits; 20 if absent or 0"`
 	After   string    `json:"after,omitempty" doc:"next of the answer before"`
 
+	ExceptRoles []string `json:"except_roles,omitempty" maxItems:"16" doc:"no messages with one of these roles"`
+
 	// Words stand in place of Query, for the list of sessions. They have no syntax, and must all be in one message.
 	Words []string `json:"-"`
 	// Readable reports whether the client may read a session; nil allows all.
@@ -77,6 +79,8 @@ func (q *Query) Check() error {
 		return &QueryError{Field: "label", Want: "key=value"}
 	case len(q.Roles) > MaxRoles:
 		return atMost("roles", MaxRoles, "roles")
+	case len(q.ExceptRoles) > MaxRoles:
+		return atMost("except_roles", MaxRoles, "roles")
 	case q.Around < 0 || q.Around > MaxAround:
 		return atMost("around", MaxAround, "messages, and 0 or more")
 	case q.Limit < 0 || q.Limit > MaxHits:
@@ -112,15 +116,35 @@ func (q *Query) split() (words []word) {
 
 // terms returns what is looked for, folded and without repeats.
 func (q *Query) terms() (terms [][]byte) {
+	var typed [][]byte
 	for _, w := range q.split() {
-		if folded := bytes.TrimSpace(Fold(w.text)); w.phrase || q.Match != MatchAny {
+		folded := bytes.TrimSpace(Fold(w.text))
+		switch typed = append(typed, folded); {
+		case w.phrase:
 			terms = append(terms, folded)
-		} else {
+		case q.Match == MatchAny:
 			terms = append(terms, loosened(folded)...)
+		default:
+			terms = append(terms, trimmed(folded))
 		}
+	}
+	if !slices.ContainsFunc(terms, func(term []byte) bool { return len(term) > 0 }) { // the query is only punctuation
+		terms = typed
 	}
 	slices.SortFunc(terms, bytes.Compare)
 	return slices.DeleteFunc(slices.CompactFunc(terms, bytes.Equal), func(term []byte) bool { return len(term) == 0 })
+}
+
+// trimmed returns a word without the punctuation that a sentence puts around it. C#, 50%, -5 and .env stay whole.
+func trimmed(word []byte) []byte {
+	encloses := func(r rune) bool {
+		return r == '¿' || r == '¡' || unicode.In(r, unicode.Quotation_Mark, unicode.Ps, unicode.Pe)
+	}
+	ends := func(r rune) bool { return encloses(r) || unicode.Is(unicode.Terminal_Punctuation, r) }
+	if !bytes.ContainsFunc(word, func(r rune) bool { return !unicode.Is(unicode.Pd, r) }) { // a dash between words
+		return nil
+	}
+	return bytes.TrimRightFunc(bytes.TrimLeftFunc(word, encloses), ends)
 }
 
 // loosened returns the terms for a word of a whole question: without the punctuation around it, and with overlapping
@@ -149,6 +173,7 @@ func unspaced(r rune) bool {
 // admits reports whether an entry passes the filters of messages.
 func (q *Query) admits(e *entry) bool {
 	at := time.UnixMilli(e.at)
+	has := func(role string) bool { return role == string(e.role) }
 	return !at.Before(q.From) && (q.Until.IsZero() || !at.After(q.Until)) &&
-		(len(q.Roles) == 0 || slices.ContainsFunc(q.Roles, func(role string) bool { return role == string(e.role) }))
+		(len(q.Roles) == 0 || slices.ContainsFunc(q.Roles, has)) && !slices.ContainsFunc(q.ExceptRoles, has)
 }

@@ -48,10 +48,25 @@ func (r *ranking) count(text []byte) (counts []termCount) {
 func (r *ranking) score(c *candidate) (sum float64) {
 	length := 1 - lengthWeight + lengthWeight*float64(c.length)*float64(r.messages)/float64(r.bytes)
 	for _, t := range c.counts {
-		having, count := float64(r.having[t.term]), float64(t.count)
-		sum += math.Log(1+(float64(r.messages)-having+0.5)/(having+0.5)) * count * (saturation + 1) / (count + saturation*length)
+		count := float64(t.count)
+		sum += r.rarity(int(t.term)) * count * (saturation + 1) / (count + saturation*length)
 	}
 	return sum
+}
+
+// rarity returns the inverse document frequency of a term.
+func (r *ranking) rarity(term int) float64 {
+	having := float64(r.having[term])
+	return math.Log(1 + (float64(r.messages)-having+0.5)/(having+0.5))
+}
+
+// weights returns what each term is worth in a snippet. Length counts too, because among few messages "is" is as rare as "kettle".
+func (r *ranking) weights() []int {
+	weights := make([]int, len(r.terms))
+	for i, term := range r.terms {
+		weights[i] = (1 + int(1000*r.rarity(i))) * len(term)
+	}
+	return weights
 }
 
 // best returns the first n candidates in an order.

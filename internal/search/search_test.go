@@ -146,6 +146,9 @@ func TestMatches(t *testing.T) {
 		{"ＡＢＣ１２３", "abc123", "ＡＢＣ１２３"}, {"ｶﾀｶﾅ", "カタカナ", "ｶﾀｶﾅ"}, {"ｶﾞｽ", "ガス", "ｶﾞｽ"}, {"我在北京用iPhone拍", "京 phone", "京Phone"},
 		{"ΟΔΌΣ", "οδος", "ΟΔΌΣ"}, {"İzmir", "izmir", "İzmir"}, {"\u1112\u1161\u11ab글", "한", "\u1112\u1161\u11ab"}, {"Йод", "йод", "Йод"},
 		{"a red\n\u00a0kettle", `"red kettle"`, "red\n\u00a0kettle"}, {strings.Repeat("é", 200) + "x" + strings.Repeat("ß", 200), "x", "x"},
+		{"O’Brien", "O'Brien", "O’Brien"}, {"O'Brien", "‘O’Brien’,", "O'Brien"}, {"мʼята", "м'ята", "мʼята"}, {"ŉ", "'n", "ŉ"},
+		{"a kettle", "¿(kettle)?", "kettle"}, {"red kettle", "“red” – kettle ?", "redkettle"}, {"水壶坏了", "水壶？", "水壶"}, {"why??", "??", "??"},
+		{"a kettle", `"kettle?"`, ""}, {"C or C#", "c#?", "C#"}, {"env .env", ".env.", ".env"}, {"5 -5%", "-5%", "-5%"},
 		{"Łódź", "lodz", "Łódź"}, {"ガス", "カス", ""}, {"йод", "иод", ""}, {"ข้าว", "ขาว", ""}, {"kettle red", `"red kettle`, ""},
 	} {
 		s, marked := newSite(t), ""
@@ -168,7 +171,7 @@ func TestEveryMatchHasASnippet(t *testing.T) {
 		folded := []rune(string(Fold(text)))
 		from := rapid.IntRange(0, len(folded)-1).Draw(t, "from")
 		term := []byte(string(folded[from:rapid.IntRange(from+1, len(folded)).Draw(t, "to")]))
-		part, ranges := snippet(text, term, [][]byte{term})
+		part, ranges := snippet(text, [][]byte{term}, []int{1})
 		if len(ranges) == 0 || ranges[len(ranges)-1][1] > utf8.RuneCountInString(part) || !strings.Contains(text, strings.Trim(part, "…")) {
 			t.Fatalf("%q has the ranges %v for %q", part, ranges, term)
 		}
@@ -378,5 +381,42 @@ func TestDamagedSessionIsOmitted(t *testing.T) {
 	s.mem.Rot(session.OpKey(space, s.rep.Origin(), 4), rand.New(rand.NewPCG(1, 1)))
 	if a := s.search(Query{Query: "tea"}); fmt.Sprint(a.Omitted, snippets(a)) != "[record_damaged] [green tea]" || a.Damage == nil {
 		t.Errorf("got %+v", a)
+	}
+}
+
+func TestExceptRoles(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.talk("s", "my kettle")
+	s.do("s", session.Append{Messages: []session.Draft{{Role: "system", Content: quoted("You sell kettles.")}}})
+	if got := fmt.Sprint(snippets(s.search(Query{Query: "kettle", ExceptRoles: []string{"system"}}))); got != "[my kettle]" {
+		t.Errorf("without the role system: %s", got)
+	}
+}
+
+func TestSnippetShowsTheBestMatch(t *testing.T) {
+	t.Parallel()
+	const best = "The kettle has the serial number KX-4471."
+	for gap := range 30 {
+		s, filler := newSite(t), strings.Repeat("Мы переехали. ", gap)
+		s.talk("s", "What is up with my kettle? "+filler+best+filler+" Is the number wrong?")
+		got := snippets(s.search(Query{Query: "What is the serial number of my kettle?", Match: MatchAny}))
+		if len(got) != 1 || !strings.Contains(got[0], best) {
+			t.Errorf("behind %d sentences: %q", gap, got)
+		}
+	}
+}
+
+func TestRecordsWithApostrophesStayInUse(t *testing.T) {
+	t.Parallel()
+	s, records := newSite(t), map[uint64][]byte{}
+	s.talk("s", "O’Brien")
+	(&chunk{first: 1, last: 2, entries: []entry{{slot: 2, role: []byte("user"), text: []byte("o’brien")}}}).encode(records)
+	copy(records[1][1:], foldingWithApostrophes)
+	s.must(s.mem.Update(func(tx session.Tx) error { return tx.Put(session.SearchKey(space, "s", 1), records[1]) }))
+	for _, query := range []string{"O'Brien", "O’Brien"} {
+		if a := s.search(Query{Query: query}); len(a.Hits) != 1 || a.Stale != nil {
+			t.Errorf("%s finds %v; stale: %v", query, snippets(a), a.Stale)
+		}
 	}
 }

@@ -49,7 +49,8 @@ func readSearch(b []byte) (q search.Query, err error) {
 		want string
 	}{
 		"query": {&q.Query, text}, "match": {&q.Match, text}, "order": {&q.Order, text}, "label": {&q.Label, text}, "session": {&q.Session, text},
-		"roles": {&q.Roles, "a list of strings"}, "from": {&q.From, moment}, "until": {&q.Until, moment},
+		"roles": {&q.Roles, "a list of strings"}, "except_roles": {&q.ExceptRoles, "a list of strings"},
+		"from": {&q.From, moment}, "until": {&q.Until, moment},
 		"around": {&q.Around, number}, "limit": {&q.Limit, number}, "after": {&q.After, text},
 	}
 	err = parse.Object(b, func(_ parse.Reader, name string, value []byte) error {
