@@ -147,3 +147,9 @@ groups:
         annotations:
           summary: "{{ $labels.node }} has failed over to another region"
           description: Its own region is down or out of its reach. Spaces that are placed only there stay at the edge until it returns.
+      - alert: CausewayCustomerWaits
+        expr: max by (reason) (causeway_waiting_oldest_seconds) > 15 * 60
+        labels: {severity: warning}
+        annotations:
+          summary: A customer has waited {{ $value | humanizeDuration }} for a person ({{ $labels.reason }})
+          description: Open "Waiting for a person" in the console, and reply, decide or have the question tried again.

@@ -41,6 +41,7 @@ func regionsPinnedSpace(t *testing.T) {
 	eu.place("east", "eu")
 	ward := eu.edge("ward", "default,"+pinnedSpace)
 	s := ward.open(pinnedSpace, "s", pinnedText)
+	ward.ask("PATCH", s+"/labels", `{"waiting.failed":"yes"}`).is(200)
 	eu.shows(s+"/files", ward.attach(s, pinnedText))
 	ward.shows(eu.open("default", "s", "Public")+"/messages", "Public")
 
@@ -49,6 +50,7 @@ func regionsPinnedSpace(t *testing.T) {
 	for _, n := range []*regionNode{&eu.regionNode, ward} {
 		n.shows(s+"/messages", pinnedText, "Authorization", "Bearer "+ours)
 		n.shows(e2etest.Sessions+"/s/messages", "Public", "Authorization", "Bearer "+theirs)
+		n.shows("/v1/waiting", pinnedSpace, "Authorization", "Bearer "+ours)
 		n.closesRoutes(theirs)
 		n.readByMCP(ours).is(200, pinnedText)
 		n.readByMCP(theirs).is(200, "pinned").lacks(pinnedText)
@@ -75,7 +77,7 @@ func (n *regionNode) closesRoutes(token string) {
 		Paths map[string]map[string]json.RawMessage
 	}
 	n.get("/openapi.json").is(200).into(&api)
-	open := []string{"/healthz", "/readyz", "/openapi.json", "/docs", "/v1/identity", "/v1/spaces", "/v1/stream", "/mcp"}
+	open := []string{"/healthz", "/readyz", "/openapi.json", "/docs", "/v1/identity", "/v1/spaces", "/v1/waiting", "/v1/stream", "/mcp"}
 	bodies := map[string]string{"/v1/tokens": `{"subject":"bob","scope":"read:*"}`}
 	parameter, refused := regexp.MustCompile(`\{\w+\}`), 0
 	for route, methods := range api.Paths {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
 // absentNode panics when one of its methods is called.
@@ -59,7 +60,7 @@ func TestEveryMethodHasARule(t *testing.T) {
 // call calls a method for the space shop and returns its last result.
 func call(ctx context.Context, method reflect.Value) error {
 	cmd := session.Command{Space: "shop", Session: "shop", Do: session.OpenSession{}}
-	samples := []any{ctx, "shop", cmd, []session.Command{cmd}, DigestQuery{Space: "shop"}}
+	samples := []any{ctx, "shop", cmd, []session.Command{cmd}, DigestQuery{Space: "shop"}, waiting.Query{Spaces: []string{"shop"}}}
 	var args []reflect.Value
 	for in := range method.Type().Ins() {
 		arg := reflect.Zero(in)

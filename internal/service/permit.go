@@ -8,6 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/waiting"
 	"github.com/causeway-sync/causeway/protocol/live"
 )
 
@@ -201,7 +202,7 @@ func mayWrite(who *token.Claims, cmd *session.Command) error {
 	if err := cmp.Or(maySpeak(who, cmd), mayWriteGraphState(who, cmd.Do)); err != nil {
 		return err
 	}
-	if mayRemove(who, cmd.Space, name) {
+	if mayRemove(who, cmd.Space, name) || waiting.IsPatch(cmd.Do) && who.MaySay(modelapi.Assistant) {
 		return nil
 	}
 	if what := removal(cmd.Do); what != "" {

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/listing"
 	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/internal/session/waiting"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -38,6 +39,8 @@ type Service interface {
 	ModelView(ctx context.Context, space, id string, q MessageQuery) (session.ModelPage, error)
 	// Search finds text in the messages that the node has of a space. The query must have passed its Check.
 	Search(ctx context.Context, space string, q search.Query) (search.Answer, error)
+	// Waiting lists the sessions that wait for a person. It passes over spaces that clients cannot use here.
+	Waiting(ctx context.Context, q waiting.Query) (waiting.Page, error)
 	// Copy gives the part of a session behind a message, as it goes into a file.
 	Copy(ctx context.Context, space, id, after string, limit int) (session.Copy, error)
 	// Text gives a named text of a session.

@@ -194,3 +194,17 @@ tests:
             exp_annotations:
               summary: No core node of region us has a recent whole backup
               description: Back up one core node, and see why the job fails. A backup that says PARTIAL or LEFT OUT does not count.
+  - name: a customer who waits raises one alert, however many nodes have the session
+    interval: 1m
+    input_series:
+      - {series: 'causeway_waiting_oldest_seconds{instance="core",reason="failed"}', values: 0+60x20}
+      - {series: 'causeway_waiting_oldest_seconds{instance="edge",reason="failed"}', values: 0+60x20}
+      - {series: 'causeway_waiting_oldest_seconds{instance="core",reason="handoff"}', values: 600x20}
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: CausewayCustomerWaits
+        exp_alerts:
+          - exp_labels: {severity: warning, reason: failed}
+            exp_annotations:
+              summary: A customer has waited 16m 0s for a person (failed)
+              description: Open "Waiting for a person" in the console, and reply, decide or have the question tried again.

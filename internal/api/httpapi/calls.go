@@ -181,6 +181,8 @@ func (a *api) spaceRoutes() []route.Route {
 	return []route.Route{
 		{Method: http.MethodGet, Path: "/v1/spaces", Name: "list-spaces", Summary: "List the spaces that this node carries",
 			Answer: spacesPage{}, Status: 200, Scope: access.ToEnter, Serve: a.spaces},
+		{Method: http.MethodGet, Path: "/v1/waiting", Name: "list-waiting", Summary: "List the sessions that wait for a person, in all spaces, the oldest first",
+			Query: []string{"limit"}, Answer: waitingPage{}, Status: 200, Scope: access.ToEnter, Serve: a.listWaiting},
 	}
 }
 

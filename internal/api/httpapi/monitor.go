@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"log/slog"
 	"net/http"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
@@ -57,7 +58,11 @@ func (a *api) serveMetrics(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	totals, err := a.svc.WaitingTotals(r.Context())
+	if err != nil { // the other metrics matter most when the store fails
+		a.log.Warn("waiting sessions not counted", slog.Any("error", err))
+	}
 	w.Header().Set("X-Content-Type-Options", "nosniff")
-	a.metrics.Serve(w, r, &metrics.Snapshot{Status: status, Live: a.hub.Stats(), Refused: a.audit.Log.Refused(), Traces: a.traces})
+	a.metrics.Serve(w, r, &metrics.Snapshot{Status: status, Waiting: totals, Live: a.hub.Stats(), Refused: a.audit.Log.Refused(), Traces: a.traces})
 	return nil
 }

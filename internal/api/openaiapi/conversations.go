@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
 // conversation finds the session of a name, in which the client needs a right, and sets c.Session.
@@ -50,7 +51,7 @@ func (e *Endpoint) named(c *Call, right token.Right) (session.Document, error) {
 }
 
 func conversationOf(doc *session.Document) object {
-	return object{"id": doc.ID, "object": "conversation", "created_at": doc.CreatedAt.Unix(), "metadata": doc.Labels}
+	return object{"id": doc.ID, "object": "conversation", "created_at": doc.CreatedAt.Unix(), "metadata": waiting.Without(doc.Labels)}
 }
 
 func (e *Endpoint) createConversation(c *Call) error {
@@ -103,6 +104,7 @@ func (e *Endpoint) getConversation(c *Call) error {
 }
 
 // updateConversation replaces the labels. The label user stays unless it is set anew, since erasing a person relies on it.
+// The waiting labels are no metadata, and stay too.
 func (e *Endpoint) updateConversation(c *Call) error {
 	body, err := c.readBody("metadata")
 	if err != nil {
@@ -122,7 +124,7 @@ func (e *Endpoint) updateConversation(c *Call) error {
 	if user := doc.Labels["user"]; user != "" {
 		patch.Set["user"] = cmp.Or(patch.Set["user"], user)
 	}
-	for _, name := range slices.Sorted(maps.Keys(doc.Labels)) {
+	for _, name := range slices.Sorted(maps.Keys(waiting.Without(doc.Labels))) {
 		if _, stays := patch.Set[name]; !stays {
 			patch.Remove = append(patch.Remove, name)
 		}

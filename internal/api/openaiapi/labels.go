@@ -8,6 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
 // A person is erased by label, so each session that gets their words must get their labels too.
@@ -32,7 +33,7 @@ func (e *Endpoint) readTurnLabels(c *Call, t *turn) (err error) {
 		if err != nil && !unavailable(err) {
 			return err
 		}
-		for name, value := range source.Labels {
+		for name, value := range waiting.Without(source.Labels) {
 			// A safety_identifier is usually a hash, so the name in a conversation goes first.
 			if name != userLabel || len(t.users) == 0 || t.isUser(source.Labels) || !isChain(id) && t.request["user"] == nil {
 				t.labels[name] = cmp.Or(t.labels[name], value)
@@ -139,7 +140,7 @@ func (e *Endpoint) shareLabels(c *Call, labels map[string]string, items []sessio
 		if !same || !isChain(id) {
 			continue
 		}
-		for _, patch := range c.addLabels(&source, labels) {
+		for _, patch := range c.addLabels(&source, waiting.Without(labels)) {
 			if _, err := e.node.Write(c.ctx(), patch, service.Local); err != nil {
 				return nil, err
 			}

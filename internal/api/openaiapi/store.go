@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"log/slog"
 	"maps"
 	"net/http"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
 // errOvertaken ends a turn whose client has left, as after a Stop button, when the conversation has gone on.
@@ -161,6 +163,11 @@ func (e *Endpoint) mayAnswer(ctx context.Context, t *turn) error {
 		}
 		if err := e.commit(ctx, t, nil, nil, ""); err != nil && !errors.Is(err, session.ErrMessageExists) { // a retry has the same ids
 			return err
+		}
+		if !waiting.Handoff.In(doc.Labels) { // another write would make the session the youngest on the list
+			if err := e.node.HandOff(ctx, t.cmd); err != nil { // the question is stored, so the client must not send it again
+				e.o.Log.Warn("question during a takeover not listed as waiting", slog.String("space", t.cmd.Space), slog.Any("error", err))
+			}
 		}
 		return takenOverError()
 	}

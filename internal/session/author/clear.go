@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/build"
 	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/session/texts"
+	"github.com/causeway-sync/causeway/internal/session/waiting"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -60,7 +61,8 @@ func clearSession(tx session.Tx, env build.Env, cmd session.Command, m *session.
 func reuseExpired(tx session.Tx, env build.Env, cmd session.Command, m *session.Head, do *session.OpenSession) (session.Written, error) {
 	labels := session.LabelHashesOf(&session.Op{Body: session.Open{Labels: do.Labels}})
 	due, err := m.AnyErasureDue(tx, cmd.Space, cmd.Session)
-	if err != nil || due != nil || slices.ContainsFunc(m.LabelHashes(), func(h session.Digest) bool { return !slices.Contains(labels, h) }) {
+	dropped := func(h session.Digest) bool { return !slices.Contains(labels, h) && !waiting.IsHash(h) }
+	if err != nil || due != nil || slices.ContainsFunc(m.LabelHashes(), dropped) {
 		return session.Written{}, cmp.Or(err, errNotInPlace)
 	}
 	c := clearing{Source: session.Source{Reader: tx, Space: cmd.Space, Session: cmd.Session, Head: m}, tx: tx, env: env, cmd: cmd}
@@ -116,7 +118,7 @@ func (c *clearing) reopening() (session.Open, error) {
 		return session.Open{After: session.AfterClear}, err
 	}
 	first := &c.Head.Opens[0]
-	x, err := opening(c.tx, c.Space, &session.OpenSession{Order: first.Order, TTL: first.TTL, Labels: c.Head.ShownLabels()})
+	x, err := opening(c.tx, c.Space, &session.OpenSession{Order: first.Order, TTL: first.TTL, Labels: waiting.Without(c.Head.ShownLabels())})
 	x.After = session.AfterExpiry
 	return x, err
 }
@@ -171,6 +173,9 @@ func (c *clearing) stepsToClear(scope session.Scope) (steps []step, err error) {
 	}
 	for _, body := range removals(x, stored, x.Takes()) {
 		steps = append(steps, step{body: body})
+	}
+	if keys := waiting.Keys(m.AllLabels()); len(keys) > 0 { // the takeovers and the questions go too
+		steps = append(steps, step{body: session.Relabel{Remove: keys}})
 	}
 	// A transition also has the agents of released clients look at the session again, and stop answering a cleared question.
 	if state, epoch := m.Life.Shown(); state != session.Initialized || len(stored) > 0 && m.Owner.Epoch > 0 {

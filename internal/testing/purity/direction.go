@@ -39,7 +39,7 @@ var apart = [][]string{{"internal/node", "internal/api"}, {"edge", "core", "sim"
 var pure = []string{
 	"vclock", "clocksync", "conflict", "conflict/text", "session", "sim/netem",
 	"internal/session", "internal/session/contexts", "internal/session/texts", "internal/session/merge",
-	"internal/session/retention", "internal/session/views", "internal/session/modelview", "internal/session/listing",
+	"internal/session/retention", "internal/session/views", "internal/session/modelview", "internal/session/listing", "internal/session/waiting",
 	"internal/session/build", "internal/session/erase", "internal/session/transfer", "internal/session/author",
 	"protocol", "protocol/live", "protocol/peers", "protocol/replica", "protocol/drive",
 	"internal/format/chatfile", "internal/format/large", "internal/format/modelapi", "internal/format/rawjson",

@@ -31,6 +31,7 @@ type Details struct {
 	Erasure  string // id of a request to erase by label
 	Removals []service.Removal
 	Read     []string // sessions of which a list has shown a message
+	Spaces   []string // of which a list over all spaces has shown sessions
 	Viewed   bool     // an append has returned the model view
 }
 
@@ -84,6 +85,10 @@ func (a Auditor) Note(r *http.Request, call string, want Scope, space, id string
 		a.Log.Act(line)
 	case d.Token != nil:
 		a.Log.Token(line)
+	case err == nil && len(d.Spaces) > 0:
+		for _, line.Space = range d.Spaces {
+			a.Log.Read(line)
+		}
 	case err == nil && (want.Reads() || d.Viewed) && space != "":
 		a.Log.Read(line)
 		for _, name := range d.Read {

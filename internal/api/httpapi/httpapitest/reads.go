@@ -18,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/internal/session/transfer"
 	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/internal/session/waiting"
 	"github.com/causeway-sync/causeway/internal/sync/changelog"
 	"github.com/causeway-sync/causeway/internal/sync/digests"
 	"github.com/causeway-sync/causeway/protocol"
@@ -302,4 +303,9 @@ func read[T any](s *Service, get func(session.Reader) (T, error)) (found T, err 
 		return err
 	})
 	return found, err
+}
+
+// Waiting reads the label index.
+func (s *Service) Waiting(_ context.Context, q waiting.Query) (waiting.Page, error) {
+	return read(s, func(r session.Reader) (waiting.Page, error) { return (&waiting.Source{Shown: r, Stored: r}).List(q) })
 }

@@ -9,11 +9,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
 // Snapshot is the state of a node at one scrape. It is a [prometheus.Collector].
 type Snapshot struct {
 	Status  service.Status
+	Waiting map[waiting.Reason]waiting.Total // nil if unknown
 	Live    push.Stats
 	Refused map[string]uint64 // calls, by the code of the refusal
 	Traces  *telemetry.Tracer // may be nil
@@ -34,6 +36,7 @@ func (s *Snapshot) Collect(ch chan<- prometheus.Metric) {
 	out.storage(&s.Status)
 	out.intake(&s.Status)
 	out.clock(&s.Status.Clock)
+	out.waiting(s.Waiting)
 	out.live(s.Live)
 	out.models(s.Status.Models)
 	out.counter("causeway_refused_total", "Calls that the client had no right to make, by code.", "code").each(s.Refused)
@@ -298,4 +301,17 @@ func (out sink) live(s push.Stats) {
 	out.gauge("causeway_live_topics", "Sessions and spaces that somebody follows here.")(float64(s.Topics))
 	out.counter("causeway_live_too_slow_total", "WebSockets ended because the client did not read.")(float64(s.TooSlow))
 	out.counter("causeway_signals_lost_total", "Signals that other nodes were not told, or that came and did not fit.")(float64(s.SignalsLost))
+}
+
+// waiting sends how many sessions wait for a person, and for how long.
+func (out sink) waiting(totals map[waiting.Reason]waiting.Total) {
+	if totals == nil {
+		return
+	}
+	count := out.gauge("causeway_waiting_sessions", "Sessions that wait for a person.", "reason")
+	oldest := out.gauge("causeway_waiting_oldest_seconds", "How long the oldest session has waited for a person; 0 if none waits.", "reason")
+	for _, reason := range waiting.Reasons {
+		count(float64(totals[reason].Count), string(reason))
+		oldest(age(totals[reason].Oldest), string(reason))
+	}
 }

@@ -1,0 +1,26 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/waiting"
+)
+
+// Waiting implements [service.Service].
+func (n *Node) Waiting(ctx context.Context, q waiting.Query) (page waiting.Page, err error) {
+	q.Spaces = slices.DeleteFunc(slices.Clone(q.Spaces), func(space string) bool { return n.carried(space) != nil })
+	behind, set := slices.ContainsFunc(q.Spaces, n.Behind), n.ahead.Load() // first, as in show
+	ahead := map[string][]string{}
+	for _, one := range set.All() {
+		ahead[one.Space] = append(ahead[one.Space], one.ID)
+	}
+	err = n.read(ctx, func(r session.Reader) (err error) {
+		page, err = (&waiting.Source{Shown: set.Over(r), Stored: r, Ahead: ahead}).List(q)
+		return err
+	})
+	page.Incomplete = page.Incomplete || behind
+	return page, errors.Join(err, n.unlessDamage(page.Damage))
+}

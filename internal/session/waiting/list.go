@@ -1,0 +1,165 @@
+package waiting
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/session"
+)
+
+// Query asks for the sessions that have waited longest.
+type Query struct {
+	Spaces []string
+	Limit  int // 0 only counts
+	// Readable reports whether the client may read a session; nil allows all.
+	Readable func(space, session string) bool
+	// Allowance bounds the memory of the page; it may be nil.
+	Allowance *session.Allowance
+}
+
+// Page is the front of the list.
+type Page struct {
+	Waiting    []Waiter `json:"waiting" doc:"the oldest first"`
+	Count      int      `json:"count" doc:"of all sessions that wait, also beyond the limit"`
+	Incomplete bool     `json:"incomplete,omitempty" doc:"more may wait: the node is still fetching a space, or repairs a record"`
+
+	Totals map[Reason]Total `json:"-"`
+	Damage error            `json:"-"` // one of the damaged records that were passed over
+}
+
+// Waiter is a session that waits.
+type Waiter struct {
+	Space   string            `json:"space"`
+	ID      string            `json:"id"`
+	Reasons []Reason          `json:"reasons" doc:"handoff, approval or failed"`
+	Since   time.Time         `json:"since" doc:"when the oldest of its waiting labels was set"`
+	Labels  map[string]string `json:"labels"`
+}
+
+// Total sums up the sessions that wait for one reason.
+type Total struct {
+	Count  int
+	Oldest *time.Time // nil if none waits
+}
+
+// Source is one snapshot of a node.
+type Source struct {
+	Shown  session.Reader      // as clients see it
+	Stored session.Reader      // without the sessions in Ahead
+	Ahead  map[string][]string // by space, the sessions that have come ahead of it, which no index lists yet
+}
+
+// List reads only the sessions that have a waiting label. It leaves out those that have ended or expired, since nobody can
+// reply there.
+func (s *Source) List(q Query) (Page, error) {
+	page := Page{Waiting: []Waiter{}, Totals: map[Reason]Total{}}
+	for _, space := range q.Spaces {
+		ids, err := s.labelled(space)
+		if err := page.passDamage(err); err != nil {
+			return Page{}, err
+		}
+		for _, id := range ids {
+			if q.Readable != nil && !q.Readable(space, id) {
+				continue
+			}
+			if m, err := session.HeadAt(s.Shown, space, id); err == nil {
+				page.add(space, id, m)
+			} else if err := page.passDamage(err); err != nil {
+				return Page{}, err
+			}
+			if len(page.Waiting) > 2*q.Limit {
+				page.keepOldest(q.Limit)
+			}
+		}
+	}
+	page.keepOldest(q.Limit)
+	err := s.describe(&page, q.Allowance.Begin())
+	return page, err
+}
+
+// labelled returns the sessions of a space that may wait. With an error it returns those that it could read.
+func (s *Source) labelled(space string) (ids []string, failed error) {
+	ids = slices.Clone(s.Ahead[space])
+	for _, reason := range Reasons {
+		prefix := session.LabelPrefix(space, reason.hash())
+		for e, err := range s.Stored.Scan(prefix, nil, false) {
+			if err != nil {
+				failed = fmt.Errorf("scan labels: %w", err)
+				break
+			}
+			ids = append(ids, string(e.Key[len(prefix):]))
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids), failed
+}
+
+// describe gives the sessions of a page their labels and the names that clients use, and ends the page with the allowance.
+func (s *Source) describe(page *Page, allowance *session.Allowance) error {
+	for i := range page.Waiting {
+		if allowance.Spent() {
+			page.Waiting = page.Waiting[:i]
+			break
+		}
+		w, size := &page.Waiting[i], session.ItemBytes
+		m, err := session.HeadAt(s.Shown, w.Space, w.ID)
+		if err != nil {
+			return err
+		}
+		w.Labels = m.ShownLabels()
+		for key, value := range w.Labels {
+			size += len(key) + len(value)
+		}
+		w.ID, err = session.ShownName(s.Shown, w.Space, w.ID)
+		if err := cmp.Or(page.passDamage(err), allowance.Take(size)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// add takes a session if it waits. m may be nil.
+func (p *Page) add(space, id string, m *session.Head) {
+	if m == nil || !m.Visible() {
+		return
+	}
+	if state, _ := m.Life.Shown(); state == session.Ended {
+		return
+	}
+	w, labels := Waiter{Space: space, ID: id}, m.AllLabels()
+	for _, reason := range Reasons {
+		if !reason.In(labels) {
+			continue
+		}
+		since, total := reason.since(m), p.Totals[reason]
+		if w.Reasons == nil || since.Before(w.Since) {
+			w.Since = since
+		}
+		if total.Count++; total.Oldest == nil || since.Before(*total.Oldest) {
+			total.Oldest = &since
+		}
+		w.Reasons, p.Totals[reason] = append(w.Reasons, reason), total
+	}
+	if w.Reasons != nil {
+		p.Waiting, p.Count = append(p.Waiting, w), p.Count+1
+	}
+}
+
+func (p *Page) keepOldest(n int) {
+	slices.SortFunc(p.Waiting, func(a, b Waiter) int {
+		return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.Space, b.Space), cmp.Compare(a.ID, b.ID))
+	})
+	p.Waiting = p.Waiting[:min(n, len(p.Waiting))]
+}
+
+// passDamage notes a damaged record, which must not hide the other sessions, and returns any other error.
+func (p *Page) passDamage(err error) error {
+	if !errors.Is(err, session.ErrCorrupt) {
+		return err
+	}
+	p.Incomplete, p.Damage = true, err
+	return nil
+}
