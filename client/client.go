@@ -51,8 +51,13 @@ type Client struct {
 	// HistoryBytes bounds the memory of the histories that [Session.History] keeps. [New] sets it to 64 MiB; 0 keeps
 	// none. Set it before the first call.
 	HistoryBytes int
+	// Space is used by the calls that are given an empty space. Set it before the first call.
+	Space string
+	// Actor is the first value of [Session.Actor]. Set it before the first call.
+	Actor string
 
 	histories *histories
+	warned    atomic.Bool // that a node refuses the labels of the waiting list
 
 	nodes []string
 	at    atomic.Int32 // the node in use

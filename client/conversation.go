@@ -30,13 +30,17 @@ type conversation struct {
 	agent   *agent
 	session *Session
 	changed chan struct{} // has a value after a change; only agent.wake sends
-	settled []string      // questions that are done, although no answer is here
+	began   time.Time
+	settled []task // that are done, although no answer is here
 	progress
 }
 
+// task is a question, or a retry of it. Each has a claim of its own.
+type task struct{ question, retry string }
+
 // progress is what this agent knows about the question that is next.
 type progress struct {
-	question   string
+	task
 	since      time.Time
 	attempts   int
 	rival      holder
@@ -59,7 +63,7 @@ func gone(err error) bool {
 
 // run returns when no question is open. It fails if the token does not allow the work.
 func (c *conversation) run(ctx context.Context) error {
-	for worked := time.Now(); time.Since(worked) < c.agent.MaxAge; {
+	for worked := time.Now(); ; {
 		c.agent.workers <- struct{}{}
 		wait, err := c.step(ctx)
 		<-c.agent.workers
@@ -70,13 +74,15 @@ func (c *conversation) run(ctx context.Context) error {
 			return err
 		case err != nil:
 			c.report("session cannot be served now", err)
+			if time.Since(worked) >= c.agent.MaxAge {
+				return nil
+			}
 			wait = retryPause
 		default:
 			worked = time.Now()
 		}
 		c.rest(ctx, wait)
 	}
-	return nil
 }
 
 func (c *conversation) rest(ctx context.Context, wait time.Duration) {
@@ -99,38 +105,67 @@ func (c *conversation) served(d session.Document) bool {
 
 func (c *conversation) mine(t session.Tool) bool { return holderOf(t).by == c.agent.Name }
 
-// look reads the session and its open questions. Without any it gives errIdle.
-func (c *conversation) look(ctx context.Context) (d session.Document, open []session.Message, err error) {
-	ctx, cancel := context.WithTimeout(ctx, stepPatience)
-	defer cancel()
-	if d, err = c.session.MarkedDocument(ctx); err == nil && c.served(d) && len(openTakeovers(d)) == 0 {
-		open, err = c.session.History(ctx, questionWindow)
+// history reads the window, or all messages if a marked question is outside it.
+func (c *conversation) history(ctx context.Context, d session.Document) ([]session.Message, error) {
+	messages, err := c.session.History(ctx, questionWindow)
+	for id, m := range marks(d) {
+		if len(messages) == questionWindow && m.followed() && !among(messages, id) {
+			return c.session.History(ctx, 0)
+		}
 	}
-	open = openQuestions(open)
-	c.settled = slices.DeleteFunc(c.settled, func(id string) bool { return !among(open, id) })
-	open = slices.DeleteFunc(open, func(m session.Message) bool {
-		return time.Since(m.At) > c.agent.MaxAge || slices.Contains(c.settled, m.ID)
-	})
-	if err == nil && len(open) == 0 {
-		err = errIdle
-	}
-	return d, open, err
+	return messages, err
 }
 
-// step works on the next question, and gives the time until the next step.
+// review reads the session, and brings its marks and labels up to date.
+func (c *conversation) review(ctx context.Context) (d session.Document, a agenda, err error) {
+	ctx, cancel := context.WithTimeout(ctx, stepPatience)
+	defer cancel()
+	c.agent.listed.Delete(c.session.ID)
+	if d, err = c.session.MarkedDocument(ctx); err != nil || !c.served(d) {
+		return d, a, err
+	}
+	messages, err := c.history(ctx, d)
+	if err != nil {
+		return d, a, err
+	}
+	if a = agendaOf(d, messages, time.Now().Add(-c.agent.MaxAge)); len(a.stale) > 0 {
+		if err := c.writeMarks(ctx, a.stale, nil); err != nil {
+			return d, a, err
+		}
+	}
+	if len(a.held) > 0 {
+		first := slices.MinFunc(a.held, func(x, y session.Message) int { return x.At.Compare(y.At) })
+		c.agent.listed.Store(c.session.ID, first.At.Add(c.agent.MaxAge))
+	} else if a.failed || a.handoff {
+		c.agent.listed.Store(c.session.ID, time.Time{})
+	}
+	return d, a, c.session.list(ctx, d, a, c.agent.Log)
+}
+
+// step works on the next question, and gives the time until the next step. Without a question it gives errIdle.
 func (c *conversation) step(ctx context.Context) (time.Duration, error) {
-	d, open, err := c.look(ctx)
+	d, a, err := c.review(ctx)
 	if err != nil {
 		return 0, err
 	}
-	if open = slices.DeleteFunc(open, func(m session.Message) bool { return m.Incomplete() }); len(open) == 0 {
+	open, known := slices.Concat(a.answer, a.overdue), marks(d)
+	taskOf := func(m session.Message) task { return task{m.ID, known[m.ID].pendingRetry()} }
+	c.settled = slices.DeleteFunc(c.settled, func(t task) bool { return !among(open, t.question) })
+	if open = slices.DeleteFunc(open, func(m session.Message) bool { return slices.Contains(c.settled, taskOf(m)) }); len(open) == 0 {
+		return 0, errIdle
+	}
+	if open = slices.DeleteFunc(open, func(m session.Message) bool { return m.Incomplete() && among(a.answer, m.ID) }); len(open) == 0 {
 		return retryPause, nil // a question is answered when its content has arrived
 	}
-	if c.question != open[0].ID {
-		c.progress = progress{question: open[0].ID, since: time.Now()}
+	if c.task != taskOf(open[0]) {
+		c.progress = progress{task: taskOf(open[0]), since: time.Now()}
 	}
-	if left := c.agent.Grace - time.Since(c.since); left > 0 {
-		if here, err := c.agent.askedHere(ctx, open[len(open)-1]); !here { // the person is at another site
+	overdue, since, asked := among(a.overdue, c.question), c.since, slices.Concat(a.overdue, a.answer)
+	if overdue {
+		since = c.began
+	}
+	if left := c.agent.Grace - time.Since(since); left > 0 {
+		if here, err := c.agent.askedHere(ctx, asked[len(asked)-1]); !here { // the person is at another site
 			return left, err
 		}
 	}
@@ -138,8 +173,11 @@ func (c *conversation) step(ctx context.Context) (time.Duration, error) {
 	case err != nil || !free:
 		return c.agent.Patience / 3, err
 	case t.Status == session.ToolDone:
-		c.settled = append(c.settled, c.question)
-		return 0, nil
+		return 0, c.conclude(ctx, t.Failed, "failed") // agents before 0.5.0 do not mark their failures
+	case overdue && len(openTakeovers(d)) > 0:
+		return 0, c.conclude(ctx, true, "takeover")
+	case overdue: // the claim stays open for an agent with a higher MaxAge
+		return 0, c.conclude(ctx, true, "expired")
 	case c.attempts == maxAttempts:
 		c.endStream(ctx)
 		return 0, c.settle(ctx, `"failed"`, true)
@@ -150,7 +188,11 @@ func (c *conversation) step(ctx context.Context) (time.Duration, error) {
 
 // claim claims the question, and gives the ledger's entry, whoever holds the claim.
 func (c *conversation) claim(ctx context.Context, over string) (t session.Tool, err error) {
-	body := map[string]any{"tool": answerTool, "arguments": map[string]string{"question": c.question}}
+	arguments := map[string]string{"question": c.question}
+	if c.retry != "" {
+		arguments["retry"] = c.retry
+	}
+	body := map[string]any{"tool": answerTool, "arguments": arguments}
 	if over != "" {
 		body["over"] = over
 	}
@@ -283,8 +325,37 @@ func (c *conversation) store(ctx context.Context, text string) error {
 	return err
 }
 
+func (c *conversation) writeMarks(ctx context.Context, questions []string, fields map[string]any) error {
+	_, err := c.session.patchEntries(ctx, "unanswered", questions, fields)
+	if refusedWith(err, http.StatusForbidden, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity) {
+		c.report("marks were not written", err) // a full context must not hold up later questions
+		return nil
+	}
+	return err
+}
+
+// conclude ends the work on the task. If the question stays unanswered, it is marked with the reason.
+func (c *conversation) conclude(ctx context.Context, unanswered bool, reason string) error {
+	fields := map[string]any{}
+	if c.retry != "" {
+		fields["tried"], fields["reason"] = c.retry, nil
+	}
+	if unanswered {
+		fields["reason"] = reason
+	}
+	if len(fields) > 0 {
+		if err := c.writeMarks(ctx, []string{c.question}, fields); err != nil {
+			return err
+		}
+	}
+	c.settled = append(c.settled, c.task)
+	return nil
+}
+
 func (c *conversation) settle(ctx context.Context, result string, failed bool) error {
-	c.settled = append(c.settled, c.question)
+	if err := c.conclude(ctx, failed, "failed"); err != nil {
+		return err
+	}
 	t, err := c.claim(ctx, "")
 	if err == nil && t.Status != session.ToolDone && c.mine(t) && holderOf(t).id != "" {
 		_, err = c.session.Complete(ctx, Tool{Tool: t}, json.RawMessage(result), failed)

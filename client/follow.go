@@ -53,7 +53,7 @@ func (s *Session) Follow(ctx context.Context, since string) iter.Seq2[session.Ch
 // Follow is [Session.Follow] of all sessions of a space, those included that
 // begin later.
 func (c *Client) Follow(ctx context.Context, space, since string) iter.Seq2[session.Change, error] {
-	return c.follow(ctx, Path(space, "", ""), since)
+	return c.follow(ctx, Path(cmp.Or(space, c.Space), "", ""), since)
 }
 
 func (c *Client) follow(ctx context.Context, path, since string) iter.Seq2[session.Change, error] {

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -41,6 +42,26 @@ type LabelErased struct {
 // cut-off site sends later. A session stays if a node that knows of the request gives it the label.
 func (c *Client) EraseLabel(ctx context.Context, space, label string) (done LabelErased, err error) {
 	body := rawjson.MustMarshal(map[string]string{"label": label})
-	err = c.Do(ctx, Call{Method: http.MethodPost, Path: Path(space, "", "/erasures"), Body: body}, &done)
+	err = c.Do(ctx, Call{Method: http.MethodPost, Path: Path(cmp.Or(space, c.Space), "", "/erasures"), Body: body}, &done)
+	return done, err
+}
+
+// ErasedEverywhere is the answer to [Client.EraseLabelEverywhere].
+type ErasedEverywhere struct {
+	ID         string          `json:"id"`
+	Spaces     []ErasedInSpace `json:"spaces"`      // of the node that answered; other regions follow by themselves
+	NotCovered []string        `json:"not_covered"` // what the request does not reach
+}
+
+// ErasedInSpace is the part of an erasure in one space.
+type ErasedInSpace struct {
+	LabelErased
+	Space string `json:"space"`
+}
+
+// EraseLabelEverywhere is [Client.EraseLabel] in all spaces and regions. Ask a core node: an edge covers only its own spaces.
+func (c *Client) EraseLabelEverywhere(ctx context.Context, label string) (done ErasedEverywhere, err error) {
+	body := rawjson.MustMarshal(map[string]string{"label": label})
+	err = c.Do(ctx, Call{Method: http.MethodPost, Path: "/v1/erasures", Body: body}, &done)
 	return done, err
 }

@@ -26,21 +26,26 @@ func answerID(question string) string {
 
 // openQuestions gives the questions without an answer, in the order of the messages.
 func openQuestions(messages []session.Message) []session.Message {
-	var human time.Time
-	answered := map[string]bool{}
+	human, answered := lastHumanReply(messages), map[string]bool{}
 	for _, m := range slices.Backward(messages) {
-		reply := isReply(m)
-		if reply && byHuman(m) && m.At.After(human) {
-			human = m.At
-		}
 		// A reply whose id names no question answers all its ancestors.
-		if answered[m.ID] || reply && !strings.HasPrefix(m.ID, answerPrefix) {
+		if answered[m.ID] || isReply(m) && !strings.HasPrefix(m.ID, answerPrefix) {
 			answered[m.Parent] = true
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(messages), func(m session.Message) bool {
 		return !isQuestion(m) || answered[m.ID] || m.At.Before(human) || among(messages, answerID(m.ID))
 	})
+}
+
+// lastHumanReply is when a person last replied, or zero.
+func lastHumanReply(messages []session.Message) (at time.Time) {
+	for _, m := range messages {
+		if m.At.After(at) && byHuman(m) && isReply(m) {
+			at = m.At
+		}
+	}
+	return at
 }
 
 func among(messages []session.Message, id string) bool {
@@ -63,7 +68,13 @@ func effect(c session.Change) (opens, closes bool) {
 	if c.Type == "message" && c.Message != nil {
 		return c.Message.Role == "user", c.Message.Role == "assistant"
 	}
-	return c.Type == "transition" || c.Type == "context" && field(c.Context, "takeovers") != nil,
+	if c.Type == "labels" {
+		return slices.ContainsFunc(waitingReasons, func(reason string) bool { return field(c.Labels, "waiting."+reason) != nil }), false
+	}
+	if c.Type == "context" {
+		return field(c.Context, "takeovers") != nil || field(c.Context, "unanswered") != nil, false
+	}
+	return c.Type == "transition",
 		slices.Contains([]string{"complete", "redact", "clear", "erase", "expire"}, c.Type)
 }
 

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"time"
@@ -57,7 +58,7 @@ type SearchNeighbour struct {
 func (c *Client) Search(ctx context.Context, space string, q SearchQuery) (page SearchPage, err error) {
 	body, err := rawjson.Marshal(q)
 	if err == nil {
-		err = c.Do(ctx, Call{Method: http.MethodPost, Path: Path(space, "", "/search"), Body: body}, &page)
+		err = c.Do(ctx, Call{Method: http.MethodPost, Path: Path(cmp.Or(space, c.Space), "", "/search"), Body: body}, &page)
 	}
 	return page, err
 }

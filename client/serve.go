@@ -23,7 +23,7 @@ type ServeOptions struct {
 	Name        string        // that no other running agent has; default: a random one
 	Label       string        // serves only the sessions with this label, such as "desk=parcels"
 	Concurrency int           // handlers that run at a time; default 16
-	MaxAge      time.Duration // older questions are not answered; default 10 minutes
+	MaxAge      time.Duration // older questions are marked as unanswered; default 10 minutes
 	Grace       time.Duration // for which a question of another site is left to the agent there; default 2 s
 	Patience    time.Duration // an agent that has not renewed its claim for this long counts as dead; default 15 s
 	Log         *slog.Logger  // gets the errors after which the agent goes on; default [slog.Default]
@@ -67,7 +67,7 @@ func (c *Client) Serve(ctx context.Context, space string, o ServeOptions, handle
 	o.Patience, o.Concurrency = cmp.Or(o.Patience, 15*time.Second), cmp.Or(o.Concurrency, 16)
 	ctx, fail := context.WithCancelCause(ctx)
 	a := &agent{
-		ServeOptions: o, client: c, space: space, handle: handle, fail: fail, active: map[string]*conversation{},
+		ServeOptions: o, client: c, space: cmp.Or(space, c.Space), handle: handle, fail: fail, active: map[string]*conversation{},
 		workers: make(chan struct{}, o.Concurrency), room: make(chan struct{}, maxConversations),
 	}
 	fail(a.follow(ctx))
@@ -85,6 +85,7 @@ type agent struct {
 	workers, room chan struct{} // semaphores; their holders end with the context
 	running       sync.WaitGroup
 	names         sync.Map // of nodes, by their place in the client
+	listed        sync.Map // sessions that wait for a person, and the time at which a question becomes overdue, or zero
 
 	mu     sync.Mutex // guards active
 	active map[string]*conversation
@@ -105,14 +106,17 @@ func (a *agent) follow(ctx context.Context) error {
 		}
 		a.visit(ctx, d.ID)
 	}
+	a.running.Go(func() { a.revisit(ctx) })
 	for change, err := range a.client.Follow(ctx, a.space, now.Version) {
 		if err != nil {
 			return fmt.Errorf("follow space %s: %w", a.space, err)
 		}
 		if opens, closes := effect(change); opens {
 			a.visit(ctx, change.Session)
-		} else if closes {
-			a.wake(change.Session)
+		} else if closes && !a.wake(change.Session) {
+			if _, listed := a.listed.Load(change.Session); listed {
+				a.visit(ctx, change.Session)
+			}
 		}
 	}
 	return nil
@@ -134,11 +138,19 @@ func (a *agent) visit(ctx context.Context, id string) {
 		return
 	}
 	a.room <- struct{}{}
-	c := &conversation{agent: a, session: a.client.Session(a.space, id), changed: make(chan struct{}, 1)}
+	c := &conversation{agent: a, session: a.client.Session(a.space, id), changed: make(chan struct{}, 1), began: time.Now()}
 	c.session.Actor = a.Name
 	a.mu.Lock()
-	a.active[id] = c
+	_, taken := a.active[id]
+	if !taken {
+		a.active[id] = c
+	}
 	a.mu.Unlock()
+	if taken { // another goroutine was faster
+		<-a.room
+		a.visit(ctx, id)
+		return
+	}
 	a.running.Go(func() {
 		defer func() { <-a.room }()
 		for ctx.Err() == nil {

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"iter"
@@ -34,7 +35,7 @@ type Session struct {
 
 // Session names a session; it need not exist yet.
 func (c *Client) Session(space, id string) *Session {
-	return &Session{Space: space, ID: id, client: c}
+	return &Session{Space: cmp.Or(space, c.Space), ID: id, Actor: c.Actor, client: c}
 }
 
 // path is [Path], except that an empty ID does not stand for the space: checkPath refuses it.
@@ -262,7 +263,7 @@ func (c *Client) Sessions(ctx context.Context, space string, f SessionFilter) it
 			Sessions []session.Document `json:"sessions"`
 			Next     string             `json:"next"`
 		}
-		err := c.Do(ctx, Call{Method: http.MethodGet, Path: Path(space, "", "/sessions?"+q.Encode())}, &page)
+		err := c.Do(ctx, Call{Method: http.MethodGet, Path: Path(cmp.Or(space, c.Space), "", "/sessions?"+q.Encode())}, &page)
 		return page.Sessions, page.Next, err
 	})
 }

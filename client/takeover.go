@@ -78,41 +78,55 @@ func MissedTakeover(m session.Message, d session.Document) bool {
 
 func byHuman(m session.Message) bool { return string(field(m.Metadata, "human")) == "true" }
 
-// TakeOver stops the agents in this conversation, in the name of Actor. Reply with the role assistant and the metadata
-// {"human": true}. A handler that calls it on the session of its turn goes on, and its answer is stored.
+// TakeOver stops the agents in this conversation, in the name of Actor, and lists it as waiting for a
+// [Session.Reply]. A handler that calls it on the session of its turn goes on, and its answer is stored.
 func (s *Session) TakeOver(ctx context.Context) (session.Document, error) {
 	who := map[string]any{"by": s.Actor}
 	if answer := s.answering.Load(); answer != nil {
 		who["answer"] = *answer
 	}
-	return s.record(ctx, []Takeover{{id: rand.Text()}}, who, "from")
+	d, err := s.record(ctx, []Takeover{{id: rand.Text()}}, who, "from")
+	if err != nil {
+		return d, err
+	}
+	return s.listHandoff(ctx, d, true), nil
 }
 
 // HandBack ends all takeovers that the node knows, so that agents answer again.
 func (s *Session) HandBack(ctx context.Context) (session.Document, error) {
 	d, err := s.MarkedDocument(ctx)
 	if open := openTakeovers(d); err == nil && len(open) > 0 {
-		return s.record(ctx, open, map[string]any{"back_by": s.Actor}, "until")
+		d, err = s.record(ctx, open, map[string]any{"back_by": s.Actor}, "until")
 	}
-	return d, err
+	if err != nil {
+		return d, err
+	}
+	return s.listHandoff(ctx, d, false), nil
 }
 
 // record writes twice. The first write gives the time by the node's clock, which also dates the answers.
 func (s *Session) record(ctx context.Context, list []Takeover, who map[string]any, when string) (d session.Document, err error) {
-	patch := func(fields map[string]any) error {
-		entries := map[string]any{}
-		for _, t := range list {
-			entries[t.id] = fields
-		}
-		call, err := s.post("/context", map[string]any{"takeovers": entries})
-		if err != nil {
-			return err
-		}
-		call.Method = http.MethodPatch
-		return s.client.Do(ctx, call, &d)
+	var ids []string
+	for _, t := range list {
+		ids = append(ids, t.id)
 	}
-	if err = patch(who); err == nil {
-		err = patch(map[string]any{when: d.UpdatedAt})
+	if d, err = s.patchEntries(ctx, "takeovers", ids, who); err != nil {
+		return d, err
 	}
+	return s.patchEntries(ctx, "takeovers", ids, map[string]any{when: d.UpdatedAt})
+}
+
+// patchEntries merges the fields into entries of one object of the context. With nil it removes the entries.
+func (s *Session) patchEntries(ctx context.Context, object string, ids []string, fields map[string]any) (d session.Document, err error) {
+	entries := map[string]any{}
+	for _, id := range ids {
+		entries[id] = fields
+	}
+	call, err := s.post("/context", map[string]any{object: entries})
+	if err != nil {
+		return d, err
+	}
+	call.Method = http.MethodPatch
+	err = s.client.Do(ctx, call, &d)
 	return d, err
 }

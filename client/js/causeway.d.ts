@@ -19,7 +19,7 @@ export interface ClientOptions {
   /**
    * Where writes that wait are kept. Default: the page's localStorage, or only the memory where there is none. All
    * pages of a site share what waits there; each may send it, to the nodes that it was made for, and it takes
-   * effect once.
+   * effect once. In Node, outbox() of "@causeway-sync/client/node" keeps them on disk.
    */
   storage?: Pick<Storage, "length" | "key" | "getItem" | "setItem" | "removeItem">;
   /** Begins the names in the storage. Default: "causeway". */
@@ -292,7 +292,7 @@ export class Client extends EventTarget {
   eraseLabelEverywhere(label: string, options?: WriteOptions & { key?: string }):
     Promise<{ id: string; spaces: Awaited<ReturnType<Client["eraseLabel"]>>[]; not_covered: string[] }>;
   /** The sessions that wait for a person, oldest first, in all spaces that the token may read. count includes those beyond the limit. */
-  waitingSessions(options?: { limit?: number; signal?: AbortSignal }): Promise<{ waiting: WaitingSession[]; count: number }>;
+  waitingSessions(options?: { limit?: number; signal?: AbortSignal }): Promise<{ waiting: WaitingSession[]; count: number; incomplete?: boolean }>;
   /** Makes any call of the API at the first node that can answer it. */
   call(method: string, path: string,
     options?: WriteOptions & { body?: any; key?: string; signal?: AbortSignal }): Promise<any>;

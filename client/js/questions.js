@@ -12,12 +12,15 @@ export const answerId = (question) => PREFIX + ((PREFIX + question).length <= MO
 /** The questions without an answer, in the order of the messages. */
 export function openQuestions(messages) {
   const ids = new Set(messages.map(({ id }) => id)), replies = messages.filter(isReply);
-  const human = Math.max(...replies.filter(({ metadata }) => metadata?.human === true).map(({ at }) => Date.parse(at)));
+  const human = lastHumanReply(replies);
   // A reply whose id names no question answers all its ancestors.
   const answered = new Set(replies.map(({ id }) => id).filter((id) => !id.startsWith(PREFIX)));
   for (const { id, parent } of messages.toReversed()) if (answered.has(id)) answered.add(parent);
   return messages.filter(isQuestion).filter(({ id, at }) => !ids.has(answerId(id)) && !answered.has(id) && Date.parse(at) >= human);
 }
+
+/** When a person last replied, or -Infinity. */
+export const lastHumanReply = (messages) => Math.max(...messages.filter((one) => one.metadata?.human === true && isReply(one)).map(({ at }) => Date.parse(at)));
 
 /** The last message that descends from the question. Behind that message, an answer replaces no tool call. */
 export function parentFor(question, messages) {
@@ -27,9 +30,11 @@ export function parentFor(question, messages) {
 }
 
 /** Whether a change may give an agent work ("opens"), or may end the work that an agent has ("closes"). */
-export function effect({ type, message = undefined, context = undefined }) {
+export function effect({ type, message = undefined, context = undefined, labels = undefined }) {
   const role = type === "message" && message.role;
-  if (role === "user" || type === "transition" || type === "context" && context?.takeovers !== undefined) return "opens";
+  if (role === "user" || type === "transition") return "opens";
+  if (type === "context" && ["takeovers", "unanswered"].some((key) => context?.[key] !== undefined)) return "opens";
+  if (type === "labels" && ["waiting.failed", "waiting.handoff", "waiting.approval"].some((key) => labels?.[key] !== undefined)) return "opens";
   return role === "assistant" || ["complete", "redact", "clear", "erase", "expire"].includes(type) ? "closes" : "";
 }
 

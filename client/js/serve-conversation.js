@@ -2,24 +2,26 @@
 // package offers. See docs/develop/serving.md.
 
 import { GONE, codeOf } from "./adapter.js";
+import { WINDOW, agendaOf, followed, marks, pendingRetry } from "./agenda.js";
 import { incomplete, takenOver } from "./causeway.js";
 import { readHistory } from "./history.js";
 import { answerId, openQuestions, parentFor } from "./questions.js";
 import { runHandler } from "./serve-turn.js";
 
 const TOOL = "causeway.answer";
-const WINDOW = 100; // messages at the end of a conversation in which questions are looked for
 export const ATTEMPTS = 3;
 export const CHECK_SPACE = Symbol("check space"); // a method by which a handler refuses a space before serving begins
 export const RETRY_PAUSE = 1_000; // ms
 
-const gone = (error) => [...GONE, "session_ended", "message_not_found"].includes(codeOf(error));
+export const gone = (error) => [...GONE, "session_ended", "message_not_found"].includes(codeOf(error));
 
 /** Who has the claim, and its id. The id is missing while only the core knows of the claim. */
 const holder = ({ claim }) => `${claim?.id} ${claim?.by}`;
 
-/** What this agent knows about the question that is next. rival is the holder of another agent's claim. */
-const progressOf = (question) => ({ question, since: performance.now(), attempts: 0, rival: "", rivalSince: 0 });
+/** What this agent knows about the question that is next. Each retry has a claim of its own. rival is the holder of another agent's claim. */
+const progressOf = ({ question = "", retry = "" }) => ({ question, retry, since: performance.now(), attempts: 0, rival: "", rivalSince: 0 });
+
+const same = (a) => (b) => a.question === b.question && a.retry === b.retry;
 
 export class Conversation {
   changed = false; // since the session was last read
@@ -27,8 +29,9 @@ export class Conversation {
   #settings;
   #session;
   #path;
-  #progress = progressOf("");
-  #settled = []; // questions that are done, although no answer is here
+  #progress = progressOf({});
+  #began = performance.now();
+  #settled = []; // questions and retries that are done, although no answer is here
   #endRest = () => {};
 
   constructor(agent, id) {
@@ -80,37 +83,52 @@ export class Conversation {
   #report(what, cause) { this.#settings.onError(new Error(`session ${this.#session.id}: ${what}`, { cause })); }
   #get(rest = "") { return this.#agent.call("GET", `${this.#path}${rest}?missing=mark`); }
   #post(rest, body, key = undefined, brief = false) { return this.#agent.call("POST", this.#path + rest, { body, key, brief }); }
-  #tail() { return this.#agent.retry((signal) => readHistory(this.#agent.client, this.#session, { last: WINDOW, signal })); }
+  #history(last = undefined) { return this.#agent.retry((signal) => readHistory(this.#agent.client, this.#session, { last, signal })); }
   #mine({ claim }) { return claim?.by === this.#settings.name; }
 
-  /** answer is the id of a running answer. A takeover by its own handler does not stop it. */
-  #served(document, answer = "") {
+  #served(document) {
     const [key, value] = this.#settings.label.split(/=(.*)/s);
-    return (!key || document.labels[key] === value) && document.state !== "ended" && !takenOver(document, { except: answer });
+    return (!key || document.labels[key] === value) && document.state !== "ended";
+  }
+
+  /** Reads the messages, and brings the marks and the labels up to date. */
+  async #review(document) {
+    const { maxAge } = this.#settings, tail = await this.#history(WINDOW);
+    const beyond = tail.length === WINDOW && followed(document).some((id) => tail.every((message) => message.id !== id));
+    const agenda = agendaOf(document, beyond ? await this.#history() : tail, Date.now() - maxAge);
+    if (agenda.stale.length) await this.#writeMarks(Object.fromEntries(agenda.stale.map((id) => [id, null])));
+    for (const reason of ["failed", "handoff"]) await this.#agent.retry(() => this.#session.setWaiting(reason, agenda[reason], document));
+    if (agenda.failed || agenda.handoff) this.#agent.listed.set(this.#session.id, Math.min(...agenda.held.map(({ at }) => Date.parse(at))) + maxAge);
+    return agenda;
   }
 
   /** Works on the next question. It returns the ms until the next step, or nothing if no question is open. */
   async #step() {
-    const { maxAge, grace, patience } = this.#settings, document = await this.#get();
+    this.#agent.listed.delete(this.#session.id);
+    const { grace, patience } = this.#settings, document = await this.#get();
     if (!this.#served(document)) return undefined;
-    const questions = openQuestions(await this.#tail()).filter(({ at }) => Date.parse(at) > Date.now() - maxAge);
-    this.#settled = this.#settled.filter((id) => questions.some((one) => one.id === id));
-    const unsettled = questions.filter(({ id }) => !this.#settled.includes(id)), question = unsettled.find((one) => !incomplete(one));
-    if (!question) return unsettled.length ? RETRY_PAUSE : undefined; // a question is answered when its content has arrived
-    if (this.#progress.question !== question.id) this.#progress = progressOf(question.id);
-    const left = this.#progress.since + grace - performance.now();
-    if (left > 0 && !await this.#agent.askedHere(questions.at(-1))) return left; // the person is at another site
+    const { answer, overdue } = await this.#review(document), known = marks(document);
+    const work = [...answer, ...overdue]
+      .map((message) => ({ message, question: message.id, retry: pendingRetry(known.get(message.id)), overdue: overdue.includes(message) }));
+    this.#settled = this.#settled.filter((one) => work.some(same(one)));
+    const unsettled = work.filter((one) => !this.#settled.some(same(one))), next = unsettled.find((one) => one.overdue || !incomplete(one.message));
+    if (!next) return unsettled.length ? RETRY_PAUSE : undefined; // a question is answered when its content has arrived
+    if (!same(next)(this.#progress)) this.#progress = progressOf(next);
+    const left = (next.overdue ? this.#began : this.#progress.since) + grace - performance.now();
+    if (left > 0 && !await this.#agent.askedHere(answer.at(-1) ?? overdue.at(-1))) return left; // the person is at another site
     const tool = await this.#acquire();
     if (!tool) return patience / 3;
-    if (tool.status !== "done") return this.#answer(question, document, tool);
-    this.#settled.push(question.id);
+    if (tool.status === "done") await this.#conclude(tool.failed ? "failed" : null); // agents before 0.5.0 do not mark their failures
+    else if (next.overdue) await this.#conclude(takenOver(document) ? "takeover" : "expired"); // the claim stays open for a higher maxAge
+    else return this.#answer(next.message, document, tool);
     return 0;
   }
 
   /** Claims the question, and gives the ledger's entry, whoever holds the claim. A repeated claim needs no key. */
   async #claim(over = undefined) {
+    const { question, retry } = this.#progress;
     try {
-      return await this.#post("/tools/-/claim", { tool: TOOL, arguments: { question: this.#progress.question }, over });
+      return await this.#post("/tools/-/claim", { tool: TOOL, arguments: { question, ...(retry && { retry }) }, over });
     } catch (error) {
       if (error.code !== "tool_claimed") throw error;
       return error.tool;
@@ -184,7 +202,7 @@ export class Conversation {
       const { question } = this.#progress;
       if ((await this.#get(`/messages/${question}`)).redacted) return false;
       const document = await this.#get(), answer = answerId(question), earlier = handedBack(began, answer);
-      return this.#served(document, answer) && handedBack(document, answer).every((id) => earlier.includes(id));
+      return this.#served(document) && !takenOver(document, { except: answer }) && handedBack(document, answer).every((id) => earlier.includes(id));
     } catch (error) {
       if (gone(error)) return false;
       throw error;
@@ -213,7 +231,7 @@ export class Conversation {
   }
 
   async #store(content) {
-    const { question } = this.#progress, id = answerId(question), messages = await this.#tail();
+    const { question } = this.#progress, id = answerId(question), messages = await this.#history(WINDOW);
     const among = (some) => some.some((message) => message.id === question);
     if (!content || among(messages) && !among(openQuestions(messages))) return this.#tell({ ended: true });
     const parent = among(messages) ? parentFor(question, messages) : undefined;
@@ -224,8 +242,24 @@ export class Conversation {
     }
   }
 
+  async #writeMarks(unanswered) {
+    try {
+      await this.#agent.call("PATCH", `${this.#path}/context`, { body: { unanswered }, key: crypto.randomUUID() });
+    } catch (error) {
+      if (![403, 413, 422].includes(error.status)) throw error; // a full context must not hold up later questions
+      this.#report("the marks were not written", error);
+    }
+  }
+
+  /** Ends the work on the question. With a reason it is marked as unanswered. */
+  async #conclude(reason) {
+    const { question, retry } = this.#progress;
+    if (reason || retry) await this.#writeMarks({ [question]: { reason, ...(retry && { tried: retry }) } });
+    this.#settled.push({ question, retry });
+  }
+
   async #settle(failed) {
-    this.#settled.push(this.#progress.question);
+    await this.#conclude(failed ? "failed" : null);
     const tool = await this.#claim();
     if (tool.status === "done" || !this.#mine(tool) || !tool.claim.id) return;
     await this.#post(`/tools/${tool.key}/complete`, { claim: tool.claim.id, result: failed ? "failed" : "handled", failed });

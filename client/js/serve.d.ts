@@ -25,7 +25,7 @@ export interface ServeOptions {
   label?: string;
   /** Handlers that run at a time. Default: 16. */
   concurrency?: number;
-  /** Older questions are not answered. Default: 10 minutes. */
+  /** Older questions are marked as unanswered. Default: 10 minutes. */
   maxAge?: number;
   /** How long a question of another site is left to the agent there. Default: 2 s. */
   grace?: number;

@@ -2,11 +2,15 @@
 
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
+import { WINDOW } from "./agenda.js";
 import { Unavailable } from "./causeway.js";
-import { effect } from "./questions.js";
-import { CHECK_SPACE, Conversation, RETRY_PAUSE } from "./serve-conversation.js";
+import { readHistory } from "./history.js";
+import { effect, openQuestions } from "./questions.js";
+import { CHECK_SPACE, Conversation, RETRY_PAUSE, gone } from "./serve-conversation.js";
 
 const MOST_CONVERSATIONS = 1024; // in memory; further changes wait at the node
+const LOOK_BACK = 7 * 24 * 3_600_000; // ms beyond maxAge, for questions that were asked while no agent ran
+const DUE_POLL = 1_000; // ms
 
 /** @type {typeof import("./serve.js").serve} */
 export const serve = async (client, handler, { space = client.space, name = `agent-${crypto.randomUUID().slice(-12)}`, label = "",
@@ -22,6 +26,8 @@ export const serve = async (client, handler, { space = client.space, name = `age
 };
 
 class Agent {
+  listed = new Map(); // sessions that wait for a person, and when a question becomes overdue
+  #searches = []; // for the work that no change announces
   #end = new AbortController();
   #failure;
   #room = new Slots(MOST_CONVERSATIONS);
@@ -40,6 +46,7 @@ class Agent {
   async run() {
     await this.#follow().catch((error) => this.#fail(error));
     this.#end.abort();
+    await Promise.all(this.#searches);
     await Promise.all([...this.#active.values()].map(({ ended }) => ended));
     if (this.#failure) throw this.#failure;
   }
@@ -52,29 +59,65 @@ class Agent {
   async #follow() {
     // The version is read before the list, so that no question falls between the list and the changes.
     const { version: since } = await this.call("GET", `${this.path}/digest?limit=1`, {}, Infinity);
-    await this.#visitRecent();
+    for await (const { id } of this.#sessions(this.settings.label, this.settings.maxAge)) await this.#visit(id);
+    this.#searches = [this.#visitOlder(), this.#visitDue()].map((search) => search.catch((error) => this.#fail(error)));
     for await (const { change } of this.client.follow({ space: this.settings.space, since, signal: this.signal })) {
       const does = change && effect(change);
-      if (does === "opens" || does && this.#active.has(change.session)) await this.#visit(change.session);
+      if (does === "opens" || does && (this.#active.has(change.session) || this.listed.has(change.session))) await this.#visit(change.session);
     }
   }
 
-  async #visitRecent() {
-    const { label, maxAge } = this.settings, oldest = Date.now() - maxAge;
-    for (const query = new URLSearchParams(label ? { label } : {}); ;) {
+  /** The sessions that were written to within so many ms. */
+  async *#sessions(label, within = Infinity) {
+    const oldest = Date.now() - within;
+    for (const query = new URLSearchParams({ missing: "mark", ...(label && { label }) }); ;) {
       const { sessions, next } = await this.call("GET", `${this.path}/sessions?${query}`, {}, Infinity);
-      for (const { id, updated_at: updated } of sessions) {
-        if (Date.parse(updated) < oldest) return;
-        await this.#visit(id);
+      for (const document of sessions) {
+        if (Date.parse(document.updated_at) < oldest || this.signal.aborted) return;
+        yield document;
       }
       if (!next) return;
       query.set("after", next);
     }
   }
 
+  /** Reads one session at a time, so that new questions do not wait. */
+  async #visitOlder() {
+    const { label, maxAge, onError } = this.settings;
+    try {
+      for (const waiting of ["waiting.failed=yes", "waiting.handoff=yes"]) {
+        for await (const { id } of this.#sessions(waiting)) await this.#visit(id);
+      }
+      for await (const { id, state, updated_at: updated } of this.#sessions(label, maxAge + LOOK_BACK)) {
+        if (Date.parse(updated) < Date.now() - maxAge && state !== "ended" && await this.#hasQuestions(id)) await this.#visit(id);
+      }
+    } catch (cause) {
+      if (!this.signal.aborted) onError(new Error("older questions were not looked for", { cause }));
+    }
+  }
+
+  async #hasQuestions(id) {
+    try {
+      return openQuestions(await readHistory(this.client, { space: this.settings.space, id }, { last: WINDOW, signal: this.signal })).length > 0;
+    } catch (error) {
+      return !gone(error); // the visit tries again, and reports the error
+    }
+  }
+
+  async #visitDue() {
+    for (;;) {
+      await sleep(DUE_POLL, undefined, { signal: this.signal });
+      for (const [id, due] of [...this.listed]) if (due < Date.now()) await this.#visit(id);
+    }
+  }
+
   async #visit(id) {
     if (this.#active.has(id)) return this.#active.get(id).conversation.wake();
     await this.#room.take();
+    if (this.#active.has(id)) { // another caller was faster
+      this.#room.give();
+      return this.#visit(id);
+    }
     const conversation = new Conversation(this, id);
     this.#active.set(id, { conversation, ended: this.#attend(id, conversation) });
   }

@@ -29,7 +29,7 @@ func TestRepeats(t *testing.T) {
 // TestServing: questions and takeovers are judged as in the other languages.
 func TestServing(t *testing.T) {
 	t.Parallel()
-	runNode(t, "testdata/serving.mjs", "causeway.js", "questions.js", "../testdata/serving.json")
+	runNode(t, "testdata/serving.mjs", "causeway.js", "questions.js", "agenda.js", "../testdata/serving.json")
 }
 
 // TestPaths: no name leads a call to another path.
@@ -60,6 +60,12 @@ func TestViews(t *testing.T) {
 func TestSearch(t *testing.T) {
 	t.Parallel()
 	runNode(t, "testdata/search.mjs", "causeway.js")
+}
+
+// TestOutbox: in Node, writes in an outbox survive kill -9, and are sent in order under their keys.
+func TestOutbox(t *testing.T) {
+	t.Parallel()
+	runNode(t, "testdata/outbox.mjs", "causeway.js", "node.js")
 }
 
 // runNode runs a program, which reads the files.

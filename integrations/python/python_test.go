@@ -3,11 +3,13 @@ package python
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
@@ -70,6 +72,21 @@ func TestServesAroundMissingValues(t *testing.T) {
 causeway_sync.Client(sys.argv[1]).serve(lambda turn: "about " + turn.question["content"][:9])`
 	e2etest.ServesAroundMissingValues(t, func(ctx context.Context, node string) error {
 		agent := exec.CommandContext(ctx, ".venv/bin/python", "-c", program, node)
+		agent.Env, agent.Stderr = append(os.Environ(), "PYTHONPATH=../../client/python/src"), t.Output()
+		return agent.Run()
+	})
+}
+
+func TestMarksUnanswered(t *testing.T) {
+	t.Parallel()
+	need.Full(t)
+	need.Made(t, "integrations/python/.venv")
+	const program = `import sys, causeway_sync
+def handler(turn):
+    return None if turn.question["id"] == "silent" else turn.document["labels"]["mended"] and "At last"
+causeway_sync.Client(sys.argv[1]).serve(handler, max_age=float(sys.argv[2]))`
+	e2etest.MarksUnanswered(t, func(ctx context.Context, node string, maxAge time.Duration) error {
+		agent := exec.CommandContext(ctx, ".venv/bin/python", "-c", program, node, fmt.Sprint(maxAge.Seconds()))
 		agent.Env, agent.Stderr = append(os.Environ(), "PYTHONPATH=../../client/python/src"), t.Output()
 		return agent.Run()
 	})

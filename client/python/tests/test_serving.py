@@ -8,8 +8,10 @@ from pathlib import Path
 import pytest
 
 from causeway_sync import missed_takeover, taken_over
+from causeway_sync._agenda import agenda_of
 from causeway_sync._questions import answer_id, effect, open_questions, parent_for
 from causeway_sync._said import Said
+from causeway_sync._takeover import moment
 from causeway_sync._turn import Settings
 
 CASES = json.loads((Path(__file__).parents[2] / "testdata" / "serving.json").read_text())
@@ -28,6 +30,13 @@ def test_rules() -> None:
     for case in CASES["takeovers"]:
         assert (taken_over(case) or {"by": ""})["by"] == case["by"], case["name"]
         assert [m["id"] for m in CASES["messages"] if missed_takeover(m, case)] == case["missed"], case["name"]
+
+
+def test_agendas() -> None:
+    for case in CASES["agendas"]:
+        got = vars(agenda_of(case, case["messages"], moment(CASES["oldest"])))
+        got |= {name: [question["id"] for question in got[name]] for name in ("answer", "overdue", "held")}
+        assert {name: value for name, value in got.items() if value} == case["want"], case["name"]
 
 
 def test_pieces_of_a_stream() -> None:

@@ -34,7 +34,7 @@ class AsyncClient(AsyncTransport):
     those of the machine. ``history_bytes`` bounds the memory of the histories that the client keeps; 0 keeps none.
 
     ``token_file`` takes the place of ``token``, and is read for each try. ``space`` is the space of all calls and
-    adapters that name none.
+    adapters that name none, and ``actor`` is who writes in the sessions that name none.
 
     Calls are made with aiohttp, which is faster than httpx2, unless the program mocks or instruments httpx2.
     ``aiohttp=True`` uses aiohttp even then, and ``aiohttp=False`` never does.
@@ -46,12 +46,13 @@ class AsyncClient(AsyncTransport):
         token: str | Callable[[], str | Awaitable[str]] | None = None,
         token_file: str | os.PathLike[str] | None = None,
         space: str = "default",
+        actor: str = "",
         timeout: float | None = 30.0,
         trust: str | os.PathLike[str] | None = None,
         history_bytes: int = HISTORY_BYTES,
         aiohttp: bool | None = None,
     ) -> None:
-        super().__init__(_http.setup(nodes, token, timeout, trust, history_bytes, token_file, space), aiohttp)
+        super().__init__(_http.setup(nodes, token, timeout, trust, history_bytes, token_file, space, actor), aiohttp)
 
     async def __aenter__(self) -> Self:
         return self

@@ -39,7 +39,7 @@ class Client(BlockingTransport):
     those of the machine. ``history_bytes`` bounds the memory of the histories that the client keeps; 0 keeps none.
 
     ``token_file`` takes the place of ``token``, and is read for each try. ``space`` is the space of all calls and
-    adapters that name none.
+    adapters that name none, and ``actor`` is who writes in the sessions that name none.
     """
 
     def __init__(
@@ -48,11 +48,12 @@ class Client(BlockingTransport):
         token: str | Callable[[], str] | None = None,
         token_file: str | os.PathLike[str] | None = None,
         space: str = "default",
+        actor: str = "",
         timeout: float | None = 30.0,
         trust: str | os.PathLike[str] | None = None,
         history_bytes: int = HISTORY_BYTES,
     ) -> None:
-        super().__init__(_http.setup(nodes, token, timeout, trust, history_bytes, token_file, space))
+        super().__init__(_http.setup(nodes, token, timeout, trust, history_bytes, token_file, space, actor))
 
     def __enter__(self) -> Self:
         return self

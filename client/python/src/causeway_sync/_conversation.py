@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import asyncio
+import math
 import time
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
+from ._agenda import WINDOW, Agenda, agenda_of, followed
 from ._answer import log, say
 from ._async_session import AsyncSession
 from ._errors import CausewayError, Problem
@@ -17,9 +19,9 @@ from ._session import keyed
 from ._takeover import moment, stops, taken_over
 from ._turn import AsyncTurn, Settings
 from ._types import Document, Message, Tool
+from ._waiting import marks, pending_retry, set_waiting
 
 TOOL = "causeway.answer"
-WINDOW = 100  # messages at the end of a conversation in which questions are looked for
 ATTEMPTS = 3
 RETRY_PAUSE = 1.0  # seconds
 GONE = ("session_not_found", "session_erased", "session_expired", "session_ended", "message_not_found")
@@ -30,6 +32,7 @@ class Progress:
     """What this agent knows about the question that is next."""
 
     question: str = ""
+    retry: str = ""  # each retry has a claim of its own
     since: float = field(default_factory=time.monotonic)
     attempts: int = 0
     rival: tuple[str, str] | None = None  # the holder and the id of another agent's claim
@@ -41,6 +44,7 @@ class Agent(Protocol):
 
     settings: Settings
     workers: asyncio.Semaphore
+    listed: dict[str, float]
 
     async def asked_here(self, question: Message) -> bool: ...
     async def handle(self, turn: AsyncTurn) -> str | None: ...
@@ -51,7 +55,8 @@ class Conversation:
         self.agent, self.settings, self.session = agent, agent.settings, session
         self.changed = asyncio.Event()
         self.progress = Progress()
-        self.settled: set[str] = set()  # questions that are done, although no answer is here
+        self.began = time.monotonic()
+        self.settled: set[tuple[str, str]] = set()  # questions and retries that are done, although no answer is here
 
     async def run(self) -> None:
         """Returns when no question is open. It raises if the token does not allow the work."""
@@ -86,34 +91,55 @@ class Conversation:
         labelled = not key or document["labels"].get(key) == value
         return labelled and document["state"] != "ended"
 
+    async def review(self, document: Document) -> Agenda:
+        """Reads the messages, and brings the marks and the labels up to date."""
+        messages = await self.session.history(WINDOW)
+        if len(messages) == WINDOW and followed(document) - {message["id"] for message in messages}:
+            messages = await self.session.history()
+        agenda = agenda_of(document, messages, time.time() - self.settings.max_age)
+        if agenda.stale:
+            await self.write_marks(dict.fromkeys(agenda.stale))
+        await self.session._run(set_waiting(self.session._calls, "failed", agenda.failed, document))
+        await self.session._run(set_waiting(self.session._calls, "handoff", agenda.handoff, document))
+        if agenda.failed or agenda.handoff:
+            asked = min((moment(q["at"]) for q in agenda.held), default=math.inf)
+            self.agent.listed[self.session.id] = asked + self.settings.max_age
+        return agenda
+
     async def step(self) -> float | None:
         """Works on the next question. It returns the seconds until the next step, or None if nothing is open."""
+        self.agent.listed.pop(self.session.id, None)
         document = await self.document()
-        if not self.served(document) or taken_over(document):
+        if not self.served(document):
             return None
-        oldest = time.time() - self.settings.max_age
-        questions = [q for q in open_questions(await self.session.history(WINDOW)) if moment(q["at"]) > oldest]
-        self.settled &= {q["id"] for q in questions}
-        unsettled = [q for q in questions if q["id"] not in self.settled]
-        question = next((q for q in unsettled if not incomplete(q)), None)
-        if not question:
+        agenda, known = await self.review(document), marks(document)
+        work = {(q["id"], pending_retry(known.get(q["id"], {}))): q for q in agenda.answer + agenda.overdue}
+        self.settled &= work.keys()
+        unsettled = [key for key in work if key not in self.settled]
+        key = next((key for key in unsettled if not incomplete(work[key]) or work[key] in agenda.overdue), None)
+        if not key:
             return RETRY_PAUSE if unsettled else None  # a question is answered when its content has arrived
-        if self.progress.question != question["id"]:
-            self.progress = Progress(question["id"])
-        grace = self.progress.since + self.settings.grace - time.monotonic()
-        if grace > 0 and not await self.agent.asked_here(questions[-1]):  # the person is at another site
-            return grace
+        if (self.progress.question, self.progress.retry) != key:
+            self.progress = Progress(*key)
+        overdue = work[key] in agenda.overdue
+        grace = (self.began if overdue else self.progress.since) + self.settings.grace - time.monotonic()
+        if grace > 0 and not await self.agent.asked_here((agenda.answer or agenda.overdue)[-1]):
+            return grace  # the person is at another site
         tool = await self.acquire()
         if not tool:
             return self.settings.patience / 3
-        if tool["status"] == "done":
-            self.settled.add(question["id"])
-            return 0
-        return await self.answer(question, document, tool)
+        if tool["status"] == "done":  # agents before 0.5.0 do not mark their failures
+            await self.conclude("failed" if tool.get("failed") else None)
+        elif overdue:  # the claim stays open for an agent with a higher max_age
+            await self.conclude("takeover" if taken_over(document) else "expired")
+        else:
+            return await self.answer(work[key], document, tool)
+        return 0
 
     async def claim(self, over: str | None = None) -> Tool:
         """Claims the question, and gives the ledger's entry, whoever holds the claim."""
-        body = {"tool": TOOL, "arguments": {"question": self.progress.question}, "over": over}
+        retry = {"retry": self.progress.retry} if self.progress.retry else {}
+        body = {"tool": TOOL, "arguments": {"question": self.progress.question, **retry}, "over": over}
         try:
             return await self.session._run(self.session._calls.claim("-", body))
         except Problem as problem:
@@ -220,8 +246,23 @@ class Conversation:
             if problem.code not in ("message_exists", "idempotency_key_reused"):  # another agent was faster
                 raise
 
+    async def write_marks(self, patch: dict[str, Any]) -> None:
+        try:
+            await self.session.patch({"unanswered": patch})
+        except Problem as problem:
+            if problem.status not in (403, 413, 422):  # a full context must not hold up later questions
+                raise
+            log.error("the marks in session %s were not written: %s", self.session.id, problem)
+
+    async def conclude(self, reason: str | None) -> None:
+        """Ends the work on the question. With a reason it is marked as unanswered."""
+        question, retry = self.progress.question, self.progress.retry
+        if reason or retry:
+            await self.write_marks({question: {"reason": reason, **({"tried": retry} if retry else {})}})
+        self.settled.add((question, retry))
+
     async def settle(self, failed: bool) -> None:
-        self.settled.add(self.progress.question)
+        await self.conclude("failed" if failed else None)
         tool = await self.claim()
         if tool["status"] != "done" and self.mine(tool) and holder(tool)[1]:
             await self.session.complete(tool, "failed" if failed else "handled", failed=failed)

@@ -228,6 +228,7 @@ class Core:
         history_bytes: int = HISTORY_BYTES,
         space: str = "default",
         renews: bool = False,
+        actor: str = "",
     ) -> None:
         if not nodes:
             raise ValueError("no address of a node")
@@ -240,7 +241,7 @@ class Core:
         self.clock = clock
         self.at = 0  # the node in use
         self.histories = Histories(history_bytes)
-        self.space = space
+        self.space, self.actor = space, actor
         self.renews = renews  # the next try may have another token
         self.warned: set[str] = set()  # codes of the refusals that are logged only once
 

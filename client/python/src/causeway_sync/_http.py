@@ -62,13 +62,14 @@ def setup(
     history_bytes: int,
     token_file: str | os.PathLike[str] | None = None,
     space: str = "default",
+    actor: str = "",
 ) -> Setup:
     """Checks what a client is given. Nodes of this machine are never asked through a proxy."""
     if token_file is not None:
         if token is not None:
             raise TypeError("give token or token_file, not both")
         token = partial(_read_token, Path(token_file).absolute())
-    core = Core(nodes, timeout, time.monotonic, history_bytes, space, callable(token))
+    core = Core(nodes, timeout, time.monotonic, history_bytes, space, callable(token), actor)
     verify: ssl.SSLContext | bool = False  # there is nothing to verify, and certificates take long to load
     if any(node.startswith("https") for node in core.nodes):
         verify = ssl.create_default_context()

@@ -25,7 +25,7 @@ def open_questions(messages: Sequence[Message]) -> list[Message]:
     """The questions without an answer, in the order of the messages."""
     ids = {message["id"] for message in messages}
     replies = [message for message in messages if _is_reply(message)]
-    human = max((moment(reply["at"]) for reply in replies if by_human(reply)), default=0)
+    human = last_human_reply(replies)
     # A reply whose id names no question answers all its ancestors.
     answered = {reply["id"] for reply in replies if not reply["id"].startswith(PREFIX)}
     for message in reversed(messages):
@@ -36,6 +36,11 @@ def open_questions(messages: Sequence[Message]) -> list[Message]:
         for m in messages
         if _is_question(m) and answer_id(m["id"]) not in ids and m["id"] not in answered and moment(m["at"]) >= human
     ]
+
+
+def last_human_reply(messages: Sequence[Message]) -> float:
+    """When a person last replied, or 0."""
+    return max((moment(m["at"]) for m in messages if by_human(m) and _is_reply(m)), default=0)
 
 
 def parent_for(question: str, messages: Sequence[Message]) -> str:
@@ -52,7 +57,9 @@ def effect(change: Mapping[str, Any]) -> Literal["opens", "closes", ""]:
     match change:
         case {"type": "message", "message": {"role": "user"}} | {"type": "transition"}:
             return "opens"
-        case {"type": "context", "context": {"takeovers": _}}:
+        case {"type": "context", "context": {"takeovers": _} | {"unanswered": _}}:
+            return "opens"
+        case {"type": "labels", "labels": {"waiting.failed": _} | {"waiting.handoff": _} | {"waiting.approval": _}}:
             return "opens"
         case {"type": "message", "message": {"role": "assistant"}} | {
             "type": "complete" | "redact" | "clear" | "erase" | "expire"

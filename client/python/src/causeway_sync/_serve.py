@@ -3,21 +3,27 @@
 from __future__ import annotations
 
 import asyncio
+import math
 import threading
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 from typing import Any, Protocol
 
+from ._agenda import WINDOW
+from ._answer import log
 from ._async_session import AsyncSession
-from ._conversation import Conversation
+from ._conversation import Conversation, gone
 from ._core import Call, Core, Steps, T
-from ._questions import effect
+from ._errors import CausewayError
+from ._questions import effect, open_questions
 from ._session import path_of, sessions_call
 from ._takeover import moment
 from ._turn import AsyncTurn, Settings
-from ._types import Change, Message
+from ._types import Change, Document, Message
 
 MOST_CONVERSATIONS = 1024  # in memory; further changes wait at the node
+LOOK_BACK = 7 * 24 * 3600  # seconds beyond max_age, for questions that were asked while no agent ran
+DUE_POLL = 1.0  # seconds
 STOP_POLL = 0.1  # seconds between looks at the event that stops the agent, which may be a thread's
 
 
@@ -52,6 +58,7 @@ class Agent:
         self.room = asyncio.Semaphore(MOST_CONVERSATIONS)
         self.tasks = asyncio.TaskGroup()
         self.active: dict[str, Conversation] = {}
+        self.listed: dict[str, float] = {}  # sessions that wait for a person, and when a question becomes overdue
         self.names: dict[str, str] = {}  # of nodes, by address
 
     async def run_until(self, stop: threading.Event | asyncio.Event) -> None:
@@ -72,8 +79,11 @@ class Agent:
         try:
             async with self.tasks:
                 await self.visit_recent()
+                self.tasks.create_task(self.visit_older())
+                self.tasks.create_task(self.visit_due())
                 async for change in self.client.follow(space, since):
-                    if (does := effect(change)) == "opens" or (does and change["session"] in self.active):
+                    does = effect(change)
+                    if does == "opens" or (does and self.attends(change["session"])):
                         await self.visit(change["session"])
         except ExceptionGroup as group:
             raise group.exceptions[0] from None
@@ -82,23 +92,61 @@ class Agent:
         """Waits for a node however long it takes: an agent may start before its node."""
         return (await self.client._run(self.client._core.call(call, forever=True))).value
 
-    async def visit_recent(self) -> None:
-        after, oldest = None, time.time() - self.settings.max_age
+    async def sessions(self, label: str | None, within: float = math.inf) -> AsyncIterator[Document]:
+        """The sessions that were written to within so many seconds."""
+        after, oldest = None, time.time() - within
         while True:
-            page = await self.read(sessions_call(self.settings.space, after, None, self.settings.label, False))
+            page = await self.read(sessions_call(self.settings.space, after, None, label, False))
             for document in page["sessions"]:
                 if moment(document["updated_at"]) < oldest:
                     return
-                await self.visit(document["id"])
+                yield document
             if not (after := page.get("next")):
                 return
+
+    async def visit_recent(self) -> None:
+        async for document in self.sessions(self.settings.label, self.settings.max_age):
+            await self.visit(document["id"])
+
+    async def visit_older(self) -> None:
+        """Reads one session at a time, so that new questions do not wait."""
+        try:
+            for label in ("waiting.failed=yes", "waiting.handoff=yes"):
+                async for document in self.sessions(label):
+                    await self.visit(document["id"])
+            async for document in self.sessions(self.settings.label, self.settings.max_age + LOOK_BACK):
+                old = moment(document["updated_at"]) < time.time() - self.settings.max_age
+                if old and document["state"] != "ended" and await self.has_questions(document["id"]):
+                    await self.visit(document["id"])
+        except CausewayError as error:
+            log.warning("older questions were not looked for: %s", error)
+
+    async def has_questions(self, id: str) -> bool:
+        try:
+            return bool(open_questions(await self.session(id).history(WINDOW)))
+        except CausewayError as error:
+            return not gone(error)  # the visit tries again, and reports the error
+
+    async def visit_due(self) -> None:
+        while True:
+            await asyncio.sleep(DUE_POLL)
+            for id in [id for id, due in self.listed.items() if due < time.time()]:
+                await self.visit(id)
+
+    def session(self, id: str) -> AsyncSession:
+        return self.client.session(id, space=self.settings.space, actor=self.settings.name)
+
+    def attends(self, id: str) -> bool:
+        return id in self.active or id in self.listed
 
     async def visit(self, id: str) -> None:
         if id not in self.active:
             await self.room.acquire()
-            session = self.client.session(id, space=self.settings.space, actor=self.settings.name)
-            self.active[id] = Conversation(self, session)
-            self.tasks.create_task(self.attend(id))
+            if id in self.active:  # another task was faster
+                self.room.release()
+            else:
+                self.active[id] = Conversation(self, self.session(id))
+                self.tasks.create_task(self.attend(id))
         self.active[id].changed.set()
 
     async def attend(self, id: str) -> None:

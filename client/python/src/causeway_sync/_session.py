@@ -58,7 +58,7 @@ class SessionCalls:
         self.seen = Seen()
         self.answering = ""  # in the session of a turn: the id of the answer, which a takeover does not stop
         self._path = path_of(space, id)
-        self.headers = {"Causeway-Actor": actor, "Causeway-Durability": durability}
+        self.headers = {"Causeway-Actor": actor or core.actor, "Causeway-Durability": durability}
 
     def call(self, method: str, *rest: str, body: Any = None, key: str = "", query: Query | None = None) -> Call:
         path = with_query("/".join([self._path, *(quote(name, safe="") for name in rest)]), query or {})

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Sequence
-from typing import Literal, TypeAlias, TypedDict, get_args
+from typing import Literal, NotRequired, TypeAlias, TypedDict, get_args
 
 from ._answer import log
 from ._core import Steps
@@ -30,6 +30,7 @@ class WaitingPage(TypedDict):
 
     waiting: list[WaitingSession]
     count: int  # includes those beyond the limit
+    incomplete: NotRequired[bool]  # the node may lack sessions
 
 
 class Unanswered(TypedDict):
@@ -43,11 +44,12 @@ class Unanswered(TypedDict):
 def marks(document: Document) -> dict[str, dict[str, str]]:
     """The entries of "unanswered", by question. Any client can write to the context, so malformed ones are left out."""
     entries = document["context"].get("unanswered")
-    return {
-        id: {name: value for name, value in one.items() if value and isinstance(value, str)}
+    found = {
+        id: {name: one[name] for name in ("reason", "retry", "tried") if one.get(name) and isinstance(one[name], str)}
         for id, one in (entries.items() if isinstance(entries, dict) else ())
         if isinstance(one, dict)
     }
+    return {id: mark for id, mark in found.items() if mark}
 
 
 def pending_retry(mark: dict[str, str]) -> str:

@@ -1,0 +1,54 @@
+// Decides what an agent has to do in a conversation. It does no IO, and is no part of what the package offers.
+// ../testdata/serving.json holds the clients of all languages to the same rules.
+
+import { takenOver } from "./causeway.js";
+import { lastHumanReply, openQuestions } from "./questions.js";
+
+export const WINDOW = 100; // messages at the end of a conversation in which questions are looked for
+
+/** The entries of "unanswered", by question. Any client can write to the context, so malformed ones are left out. */
+export function marks({ context }) {
+  const found = new Map();
+  for (const [id, entry] of Object.entries(Array.isArray(context?.unanswered) ? {} : context?.unanswered ?? {})) {
+    const [reason, retry, tried] = ["reason", "retry", "tried"].map((name) => (typeof entry?.[name] === "string" ? entry[name] : ""));
+    if (reason || retry || tried) found.set(id, { reason, retry, tried });
+  }
+  return found;
+}
+
+/** The id of the retry that no agent has finished yet, or an empty string. */
+export const pendingRetry = (mark) => (mark?.retry === mark?.tried ? "" : mark.retry);
+
+/** The questions that count even outside the window. */
+export const followed = (document) => [...marks(document)].filter(([, mark]) => mark.reason || pendingRetry(mark)).map(([id]) => id);
+
+/** A question from before `oldest` is overdue. */
+export function agendaOf(document, messages, oldest) {
+  const agenda = {
+    answer: [], // questions for the handler
+    overdue: [], // questions to mark, unless a handler has dealt with them
+    held: [], // questions that wait for a hand-back, and may become overdue
+    stale: [], // marks to remove
+    failed: false, // the session is to have the label waiting.failed
+    handoff: false, // and waiting.handoff
+  };
+  const known = marks(document), takeover = takenOver(document);
+  const counted = new Set([...followed(document), ...messages.slice(-WINDOW).map(({ id }) => id)]);
+  for (const question of openQuestions(messages).filter(({ id }) => counted.has(id))) {
+    const mark = known.get(question.id), recent = Date.parse(question.at) > oldest;
+    known.delete(question.id);
+    agenda.failed ||= Boolean(mark?.reason);
+    if (pendingRetry(mark)) {
+      const postponed = !mark.reason && document.labels["waiting.approval"] === "yes";
+      if (!takeover && !postponed) agenda.answer.push(question);
+    } else if (recent && !mark?.tried && mark?.reason !== "failed") (takeover ? agenda.held : agenda.answer).push(question);
+    else if (!mark) agenda.overdue.push(question);
+  }
+  agenda.stale = [...known.keys()].sort();
+  if (takeover) {
+    const replied = lastHumanReply(messages);
+    const wrote = messages.some(({ role, redacted, at }) => role === "user" && !redacted && Date.parse(at) >= replied);
+    agenda.handoff = wrote || replied < Date.parse(takeover.from);
+  }
+  return agenda;
+}

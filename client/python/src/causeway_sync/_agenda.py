@@ -1,0 +1,51 @@
+"""Decides what an agent has to do in a conversation. It does no IO; client/testdata/serving.json has the cases."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from ._questions import last_human_reply, open_questions
+from ._takeover import moment, taken_over
+from ._types import Document, Message
+from ._waiting import marks, pending_retry
+
+WINDOW = 100  # messages at the end of a conversation in which questions are looked for
+
+
+@dataclass
+class Agenda:
+    answer: list[Message] = field(default_factory=list)  # questions for the handler
+    overdue: list[Message] = field(default_factory=list)  # questions to mark, unless a handler has dealt with them
+    held: list[Message] = field(default_factory=list)  # questions that wait for a hand-back, and may become overdue
+    stale: list[str] = field(default_factory=list)  # marks to remove
+    failed: bool = False  # the session is to have the label waiting.failed
+    handoff: bool = False  # and waiting.handoff
+
+
+def followed(document: Document) -> set[str]:
+    """The questions that count even outside the window."""
+    return {id for id, mark in marks(document).items() if "reason" in mark or pending_retry(mark)}
+
+
+def agenda_of(document: Document, messages: Sequence[Message], oldest: float) -> Agenda:
+    """A question from before ``oldest`` is overdue."""
+    agenda, known, takeover = Agenda(), marks(document), taken_over(document)
+    counted = followed(document) | {message["id"] for message in messages[-WINDOW:]}
+    for question in (q for q in open_questions(messages) if q["id"] in counted):
+        mark, recent = known.pop(question["id"], {}), moment(question["at"]) > oldest
+        agenda.failed |= "reason" in mark
+        if pending_retry(mark):
+            postponed = "reason" not in mark and document["labels"].get("waiting.approval") == "yes"
+            if not takeover and not postponed:
+                agenda.answer.append(question)
+        elif recent and "tried" not in mark and mark.get("reason") != "failed":
+            (agenda.held if takeover else agenda.answer).append(question)
+        elif not mark:
+            agenda.overdue.append(question)
+    agenda.stale = sorted(known)
+    if takeover:
+        replied = last_human_reply(messages)
+        wrote = any(m["role"] == "user" and not m.get("redacted") and moment(m["at"]) >= replied for m in messages)
+        agenda.handoff = wrote or replied < moment(takeover["from"])
+    return agenda

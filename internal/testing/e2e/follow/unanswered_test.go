@@ -1,0 +1,52 @@
+package follow
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os/exec"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
+)
+
+func TestGoMarksUnanswered(t *testing.T) {
+	t.Parallel()
+	e2etest.MarksUnanswered(t, func(ctx context.Context, node string, maxAge time.Duration) error {
+		c, err := client.New(node)
+		if err != nil {
+			return err
+		}
+		options := client.ServeOptions{MaxAge: maxAge, Log: slog.New(slog.NewTextHandler(t.Output(), nil))}
+		return c.Serve(ctx, "default", options, func(_ context.Context, turn *client.Turn) error {
+			if turn.Question.ID == "silent" {
+				return nil
+			}
+			if turn.Document.Labels["mended"] == "" {
+				return errors.New("the model is away")
+			}
+			_, err := fmt.Fprint(turn, "At last")
+			return err
+		})
+	})
+}
+
+func TestJSMarksUnanswered(t *testing.T) {
+	t.Parallel()
+	need.Tool(t, "node")
+	const program = `import { Client } from "./causeway.js"; import { serve } from "./serve.js";
+		await serve(new Client({ nodes: [process.argv[1]] }), ({ question, document }) => {
+			if (question.id === "silent") return undefined;
+			if (!document.labels.mended) throw new Error("the model is away");
+			return "At last";
+		}, { maxAge: Number(process.argv[2]), onError: (error) => console.error(error.message, error.cause?.message) });`
+	e2etest.MarksUnanswered(t, func(ctx context.Context, node string, maxAge time.Duration) error {
+		agent := exec.CommandContext(ctx, "node", "--input-type=module", "-e", program, node, fmt.Sprint(maxAge.Milliseconds()))
+		agent.Dir, agent.Stderr = "../../../../client/js", t.Output()
+		return agent.Run()
+	})
+}
