@@ -22,6 +22,8 @@ type SearchQuery struct {
 	Around  int       `json:"around,omitempty"`  // 0 to 5 neighbouring messages on each side of a hit
 	Limit   int       `json:"limit,omitempty"`   // hits in a page: 20 by default, at most 100
 	After   string    `json:"after,omitempty"`   // Next of the page before
+
+	ExceptRoles []string `json:"except_roles,omitempty"` // no messages with one of these roles
 }
 
 // SearchPage is the answer to [Client.Search].

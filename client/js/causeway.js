@@ -135,10 +135,13 @@ export class Client extends EventTarget {
     return this.call("POST", `/v1/spaces/${encodeURIComponent(space)}/erasures`, request);
   }
 
-  eraseLabelEverywhere(label, options = {}) { return this.call("POST", "/v1/erasures", { body: { label }, key: random(), ...options }); }
+  eraseLabelEverywhere(label, options = {}) {
+    const request = { body: { label }, key: random(), ...options };
+    return this.call("POST", "/v1/erasures", request);
+  }
 
-  waitingSessions({ limit = undefined, signal = undefined } = {}) {
-    return this.call("GET", "/v1/waiting" + (limit === undefined ? "" : `?limit=${limit}`), { signal });
+  waitingSessions({ limit = undefined, ...options } = {}) {
+    return this.call("GET", "/v1/waiting" + (limit === undefined ? "" : `?limit=${limit}`), options);
   }
 
   /** One call, made at one node after another until one can answer it. */

@@ -14,6 +14,7 @@ class SearchOptions(TypedDict, total=False):
     label: str | None
     session: str | None
     roles: list[str] | None
+    except_roles: list[str] | None
     from_: datetime | str | None
     until: datetime | str | None
     around: int

@@ -50,3 +50,30 @@ func TestJSMarksUnanswered(t *testing.T) {
 		return agent.Run()
 	})
 }
+
+// TestClientInAllSpaces: a client has a default space and actor, and lists and erases in all spaces.
+func TestClientInAllSpaces(t *testing.T) {
+	t.Parallel()
+	d, ctx := newDesk(t, e2etest.NewCluster(t, 0).CoreURL), t.Context()
+	c := d.client
+	c.Space, c.Actor = "shop", "Bob"
+	for _, space := range []string{"", "office"} {
+		s := c.Session(space, "ann")
+		d.must(s.Open(ctx, client.Opening{Labels: map[string]string{"user": "ann"}}))
+		if taken, _ := client.TakenOver(d.must(s.TakeOver(ctx))); taken.By != "Bob" {
+			t.Errorf("taken over by %q, want Bob", taken.By)
+		}
+	}
+	d.must(c.Session("shop", "ann").SetWaiting(ctx, "approval", true))
+	if page, err := c.WaitingSessions(ctx, 1); err != nil || page.Count != 2 || len(page.Waiting) != 1 || page.Waiting[0].ID != "ann" {
+		t.Errorf("WaitingSessions = %+v, %v, want one of two sessions", page, err)
+	}
+	done, err := c.EraseLabelEverywhere(ctx, "user=ann")
+	erased := map[string]int{}
+	for _, in := range done.Spaces {
+		erased[in.Space] = in.Sessions
+	}
+	if err != nil || erased["shop"] != 1 || erased["office"] != 1 {
+		t.Errorf("EraseLabelEverywhere = %+v, %v, want one session in each space", done, err)
+	}
+}
