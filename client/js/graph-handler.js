@@ -13,10 +13,11 @@ const NOT_SPEAKING = /(^|\.)(tools|before_model|before_agent|pre_model_hook)$/; 
 /** @type {typeof import("./langgraph.js").graphHandler} */
 export const graphHandler = (given, { context, config = {}, streams } = {}) => {
   const graph = given.graph ?? given; // an agent of LangChain wraps its graph
-  const { client, prefix, channel, publish } = graph.checkpointer?.[INSIDE] ?? {};
+  const { client, prefix, channel, publish, keepApprovals, attend } = graph.checkpointer?.[INSIDE] ?? {};
   if (!channel) throw new TypeError("compile the graph with a CausewaySaver that has a channel for messages");
   const checked = publish !== published || Object.keys(graph.nodes).some((node) => CHECK.test(node) && !node.startsWith("HumanInTheLoop"));
   const speaks = streams ?? ((node) => !checked && !NOT_SPEAKING.test(node));
+  const hasBreakpoints = graph.interruptBefore?.length > 0 || graph.interruptAfter?.length > 0;
 
   const checkSpace = (space) => {
     if (space !== client.space) throw new TypeError(`serve uses the space ${space}, but the CausewaySaver's client ${client.space}: give both the same space`);
@@ -26,10 +27,13 @@ export const graphHandler = (given, { context, config = {}, streams } = {}) => {
     checkSpace(turn.session.space); // serve cannot check a handler that another one wraps
     if (!turn.session.id.startsWith(prefix)) throw new Error(`the session ${turn.session.id} is no thread: give the CausewaySaver the prefix ""`);
     const own = { ...config.configurable, thread_id: turn.session.id.slice(prefix.length), [TURN]: turn.id };
-    const state = await graph.getState({ configurable: { ...own, [INPUT]: true } });
+    const getState = () => graph.getState({ configurable: { ...own, [INPUT]: true } });
+    const look = async () => attend(own.thread_id, turn.question.id, hasBreakpoints && atBreakpoint(graph, await getState()));
+    const standing = keepApprovals && await look(), state = await getState();
+    if (standing && (standing.waits || standing.read && !state.tasks.length)) return "";
     const paused = state.tasks.some(({ interrupts }) => interrupts?.length) || atBreakpoint(graph, state);
     const later = after(state.values[channel], turn.question.id);
-    if (later.length && (paused || !state.tasks.length && later.some(isAnswer))) return ""; // an earlier run has seen the question
+    if (!standing && later.length && (paused || !state.tasks.length && later.some(isAnswer))) return ""; // an earlier run has seen the question
     // The last attempt tells the model of the failure.
     const resumes = state.metadata?.turn === turn.id && state.tasks.length > 0 && !paused && turn.attempt < ATTEMPTS;
     const options = { ...config, configurable: { ...own, [INPUT]: !resumes }, context: context?.(turn), signal: turn.signal, streamMode: "messages" };
@@ -37,6 +41,7 @@ export const graphHandler = (given, { context, config = {}, streams } = {}) => {
       const nested = about.langgraph_checkpoint_ns?.includes("|");
       if (message.type === "ai" && isChunk(message) && !nested && speaks(about.langgraph_node)) turn.write(message.text);
     }
+    if (keepApprovals || hasBreakpoints) await look();
     return ""; // the checkpointer has stored the answer
   };
   return Object.assign(handler, { [CHECK_SPACE]: checkSpace });

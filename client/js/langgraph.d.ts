@@ -31,6 +31,11 @@ export interface SaverOptions {
   onConflict?: (conflict: Conflict) => unknown;
   /** Whether a new message goes into the conversation now. It gets the nodes that run next. Default: published. */
   publish?: (message: BaseMessage, upcoming: string[]) => boolean;
+  /**
+   * A run that waits at an interrupt lasts until somebody decides: graphHandler answers further messages afterwards, and
+   * toolClaims does not give up an approved call while the core is away. Default: false.
+   */
+  keepApprovals?: boolean;
   /** Signs checkpoints, so that others who may write to the session cannot make any. */
   secret?: string;
   /** How the sessions of new threads are opened: a ttl, labels. */
@@ -66,6 +71,12 @@ export declare class AmbiguousResume extends Error {
   constructor(threadId: string, checkpointIds: string[]);
   threadId: string;
   checkpointIds: string[];
+}
+
+/** A thread does not wait for the decision that a resume gave. Nothing has run. */
+export declare class StaleResume extends Error {
+  constructor(threadId: string);
+  threadId: string;
 }
 
 export interface HandlerOptions {

@@ -1,8 +1,9 @@
 // A checkpointer of LangGraph.js that keeps each thread as a conversation in causeway: see docs/integrate/langgraph.md.
 
-import { BaseCheckpointSaver, RESUME, copyCheckpoint, getCheckpointId } from "@langchain/langgraph-checkpoint";
+import { BaseCheckpointSaver, INTERRUPT, RESUME, copyCheckpoint, getCheckpointId } from "@langchain/langgraph-checkpoint";
 import { INSIDE } from "./graph-handler.js";
 import { textOfId } from "./names.js";
+import { awaited, decisionIn, fitting, wasRead } from "./threads/approvals.js";
 import { Foreign, place } from "./threads/archive.js";
 import { deltaHistory } from "./threads/deltas.js";
 import { Link } from "./threads/link.js";
@@ -10,6 +11,7 @@ import { giveIds } from "./threads/messages.js";
 import { START, published } from "./threads/publishing.js";
 import { BEGINNING, Reader } from "./threads/reader.js";
 import { SEEN, runOf } from "./threads/run.js";
+import { isRun, stateForRun, takeInput } from "./threads/start.js";
 import { Writer } from "./threads/writer.js";
 
 export { graphHandler } from "./graph-handler.js";
@@ -31,6 +33,17 @@ export class AmbiguousResume extends Error {
   }
 }
 
+export class StaleResume extends Error {
+  name = "StaleResume";
+
+  /** @param {string} threadId */
+  constructor(threadId) {
+    super(`the thread ${threadId} does not wait for this decision: the interrupt was decided or cancelled, or has not reached this node. ` +
+      "Read the state again. Continue a decided run with the input null");
+    this.threadId = threadId;
+  }
+}
+
 export class CausewaySaver extends BaseCheckpointSaver {
   /** @type {import("./threads/link.js").Setup} */
   #setup;
@@ -41,12 +54,17 @@ export class CausewaySaver extends BaseCheckpointSaver {
 
   /** @param {import("./causeway.js").Client} client @param {import("./langgraph.js").SaverOptions} options */
   constructor(client, { open, labels, timeout = 60_000, serde, prefix = "lg:", messages = serde ? null : "messages", channels = {}, onConflict, secret = "",
-    publish = published } = {}) {
+    publish = published, keepApprovals = false } = {}) {
     super(serde);
     const opening = (id) => ({ ...open, labels: { ...open?.labels, ...labels?.(id), kind: "langgraph" } });
     this.#setup = { client, prefix, opening, timeout, secret, serde: this.serde, plain: !serde };
-    this.#rules = { messages, channels, onConflict, publish };
-    this[INSIDE] = { client, prefix, channel: messages, publish, sessionOf: (id) => this.#with(id, (link) => link.opened()) };
+    this.#rules = { messages, channels, onConflict, publish, keepApprovals };
+    this[INSIDE] = {
+      client, prefix, channel: messages, publish, keepApprovals,
+      sessionOf: (id) => this.#with(id, (link) => link.opened()),
+      attend: (id, question, atBreakpoint) => this.#with(id, (link) => this.#attend(link, question, atBreakpoint)),
+      hasApproval: (id) => this.#with(id, async (link) => (await this.#awaited(link)).some(({ kept }) => kept || keepApprovals)),
+    };
   }
 
   /** Two nodes that are apart may both write the fifth version of a channel: the fraction tells them apart. */
@@ -58,22 +76,25 @@ export class CausewaySaver extends BaseCheckpointSaver {
     return this.#with(thread_id, async (link) => {
       await link.refresh();
       const latest = !ns && (!id || id === this.#reader(link).heads()[0]?.id), entry = !latest && await find(link, config);
-      const found = await link.reading(() => (latest ? this.#latest(link, Boolean(id), runOf(config)) : entry && this.#reader(link).stored(entry)));
+      const found = await link.reading(() => (latest ? this.#latest(link, Boolean(id), config) : entry && this.#reader(link).stored(entry)));
       if (!found) return undefined;
       if (SEEN in config.configurable) found.config.configurable[SEEN] ??= "{}"; // LangGraph would otherwise hand the caller's old note on
       const unmerged = () => [...link.thread.heads(""), ...this.#reader(link).waiting()];
       if (latest || (await link.reading(unmerged)).includes(entry)) link.thread.visited.delete(found.checkpoint.id);
       else if (!ns) link.thread.visited.set(id, this.#reader(link).visit()); // what continues this checkpoint is a fork by time travel
+      const start = !ns && isRun(config) && link.thread.archive.checkpoints.get(place("", found.checkpoint.id));
+      if (start) link.fits.set(start, await link.reading(() => fitting(this.#reader(link), start)));
       link.handed.add(found.checkpoint.id);
       link.erased.delete(found.checkpoint.id);
       return found;
     });
   }
 
-  /** @param {Link} link @param {boolean} hasId @param {import("./threads/run.js").Run} run */
-  async #latest(link, hasId, { note, hasInput }) {
+  /** @param {Link} link @param {boolean} hasId @param {import("@langchain/core/runnables").RunnableConfig} config */
+  async #latest(link, hasId, config) {
+    const { note, hasInput } = runOf(config), named = hasId && !note.waiting;
     if (link.thread.version && !link.thread.conversation.ordered && this.#reader(link).unseen().length) await link.relist();
-    return this.#reader(link).latest(hasId && !note.waiting, hasInput);
+    return isRun(config) && !hasInput ? stateForRun(this.#reader(link), named) : this.#reader(link).latest(named, hasInput);
   }
 
   async *list(config, { limit = Infinity, before = undefined, filter = {} } = {}) {
@@ -109,6 +130,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
   async put(config, given, metadata, newVersions) {
     const { thread_id, checkpoint_ns: ns = "", checkpoint_id: parent } = needed(config, "thread_id");
     const checkpoint = copyCheckpoint(given), { id, channel_values: values } = checkpoint, channel = this.#rules.messages, run = runOf(config);
+    if (metadata.source === "input") takeInput(values[channel], values[START]?.[channel]);
     if (channel && !ns) for (const update of [values[channel], values[START]?.[channel]]) giveIds(update);
     await this.#with(thread_id, async (link) => {
       const copies = !ns && metadata.source === "fork" && link.thread.archive.continued.has(place(ns, parent));
@@ -116,7 +138,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
       const tasks = link.early.get(place(ns, id)) ?? [], continues = parent ?? metadata.parents?.[""];
       link.thread.visited.delete(parent);
       link.early.delete(place(ns, id));
-      await link.persist(async (manner) => {
+      await this.#persist(link, config, tasks, async (manner) => {
         if (parent && !parent.startsWith(BEGINNING)) await lookFor(link, ns, parent);
         await link.commit(async (draft) => {
           const writer = new Writer(link, this.#rules, run, draft);
@@ -127,16 +149,32 @@ export class CausewaySaver extends BaseCheckpointSaver {
         link.erased.delete(id);
         (link.erased.has(continues) ? link.erased : link.handed).add(id);
       });
+      if (link.thread.labelled && !ns) await this.#relabel(link).catch(unlisted(link));
     });
     return { configurable: { thread_id, checkpoint_ns: ns, checkpoint_id: id } };
   }
 
-  async putWrites(config, writes, taskId, path = "") {
+  /** It is not async: LangGraph does not wait for the result, so only an immediate error keeps a run from starting. */
+  putWrites(config, writes, taskId, path = "") {
+    const decision = isRun(config) && decisionIn(taskId, writes);
+    if (decision && !this.#takes(config, ...decision)) throw new StaleResume(textOfId(config.configurable.thread_id));
+    return this.#putWrites(config, writes, taskId, path);
+  }
+
+  /** Whether a decision can reach the interrupt that it names. */
+  #takes(config, interrupt, value) {
+    const { thread_id, checkpoint_ns: ns, checkpoint_id: id } = config.configurable, link = this.#links.get(textOfId(thread_id));
+    if (ns || !link || runOf(config).note.waiting) return true;
+    if (!link.thread.heads("").length) return !interrupt && !this.#rules.keepApprovals;
+    return link.fits.get(link.thread.archive.checkpoints.get(place("", id)))?.(interrupt, value) ?? true;
+  }
+
+  async #putWrites(config, writes, taskId, path) {
     const { thread_id, checkpoint_ns: ns = "", checkpoint_id: id } = needed(config, "thread_id", "checkpoint_id");
     const task = { task: taskId, path, writes: [...writes] }, run = runOf(config);
     if (run.note.waiting && writes.some(([channel]) => channel === RESUME)) throw new AmbiguousResume(textOfId(thread_id), run.note.waiting);
     for (const [channel, update] of writes) if (channel === this.#rules.messages && !ns) giveIds(update);
-    await this.#with(thread_id, (link) => link.persist(async (manner) => {
+    await this.#with(thread_id, (link) => this.#persist(link, config, [task], async (manner) => {
       const entry = await lookFor(link, ns, id);
       if (!entry && !link.erased.has(id)) {
         // LangGraph stores in the background, so writes can overtake their checkpoint. Nothing can read them without it,
@@ -150,6 +188,48 @@ export class CausewaySaver extends BaseCheckpointSaver {
         await writer.task(ns, id, task, !entry.legacy && link.thread.heads(ns).includes(entry));
       }, id, manner);
     }));
+  }
+
+  /**
+   * Stores a step of a run, and sets the label waiting.approval if a task asks for a decision.
+   * @param {Link} link
+   * @param {import("@langchain/core/runnables").RunnableConfig} config
+   * @param {import("./threads/writer.js").Task[]} tasks
+   * @param {Parameters<Link["persist"]>[0]} write
+   */
+  async #persist(link, config, tasks, write) {
+    const { checkpoint_ns: ns, checkpoint_id: id } = config.configurable, listed = !ns && (this.#rules.keepApprovals || runOf(config).turn);
+    const asks = listed && tasks.some(({ writes }) => writes.some(([channel]) => channel === INTERRUPT));
+    // First, so that whoever sees the interrupt also sees the label. Writes that overtake their checkpoint come here again with it.
+    if (asks && link.thread.archive.checkpoints.has(place("", id))) await link.label(true).catch(unlisted(link));
+    await link.persist(write);
+    if (asks) await this.#relabel(link).catch(unlisted(link));
+  }
+
+  /**
+   * Returns whether the thread waits. It looks again after a write, because another run may have gone on.
+   * @param {Link} link
+   */
+  async #relabel(link, stopped = false) {
+    for (let written; ;) {
+      const waits = (await this.#awaited(link, stopped)).length > 0;
+      if (waits === written) return waits;
+      await link.label(written = waits);
+    }
+  }
+
+  /** @param {Link} link */
+  #awaited(link, stopped = false) { return link.reading(() => awaited(this.#reader(link), stopped)); }
+
+  /**
+   * Repairs the label, and defers a question while an approval is kept.
+   * @param {Link} link @param {string} question @param {boolean} atBreakpoint
+   */
+  async #attend(link, question, atBreakpoint) {
+    await link.refresh();
+    const waits = await this.#relabel(link, atBreakpoint);
+    if (waits && this.#rules.keepApprovals && link.thread.labelled) await link.defer(question);
+    return { waits, read: await link.reading(() => wasRead(this.#reader(link), question)) };
   }
 
   async deleteThread(id) { await this.#with(id, (link) => link.erase()); }
@@ -208,6 +288,12 @@ export class CausewaySaver extends BaseCheckpointSaver {
     }
   }
 }
+
+/**
+ * A label that cannot be written must not fail the run.
+ * @param {Link} link
+ */
+const unlisted = ({ id }) => (error) => console.warn(`causeway: the waiting list was not updated for thread ${id}: ${error.message}`);
 
 /**
  * The checkpoint that a config means.

@@ -19,10 +19,11 @@ export const toolClaims = (saver, { tools, offline = true } = {}) => ({
   async wrapToolCall(request, run) {
     const { id, name, args } = request.toolCall;
     if (tools && !tools.includes(name)) return run(request);
-    const session = await saver[INSIDE].sessionOf(request.runtime.configurable.thread_id);
+    const { thread_id: thread } = request.runtime.configurable, session = await saver[INSIDE].sessionOf(thread);
     // A person may edit the arguments, and a model may use an id again. So the call's message names it.
     const caller = request.state?.messages?.findLast((message) => message.tool_calls?.some((call) => call.id === id));
-    const tool = await claim(session, { tool: TOOL, arguments: { call: id, of: caller?.id ?? args }, by: `agent-${randomUUID().slice(-12)}`, fallback: offline });
+    const body = { tool: TOOL, arguments: { call: id, of: caller?.id ?? args }, by: `agent-${randomUUID().slice(-12)}`, fallback: offline };
+    const tool = await claim(session, body, () => saver[INSIDE].hasApproval(thread));
     if (tool.status === "done") return new ToolMessage({ content: tool.result, tool_call_id: id, name, status: tool.failed ? "error" : "success" });
     let outcome;
     try {
@@ -40,14 +41,15 @@ export const toolClaims = (saver, { tools, offline = true } = {}) => ({
  * The ledger's entry. It is done if the call must not run.
  * @param {import("./causeway.js").Session} session
  * @param {Record<string, any>} body
+ * @param {() => Promise<boolean>} approved whether the run has an approval that an outage must not use up
  * @returns {Promise<any>}
  */
-async function claim(session, body) {
+async function claim(session, body, approved) {
   try {
     const tool = await session.claim("-", body);
     return tool.failed && tool.result === PAUSED ? await session.claim("-", { ...body, over: tool.claim.id }) : tool;
   } catch (error) {
-    if (!Object.hasOwn(REFUSALS, codeOf(error))) throw error;
+    if (!Object.hasOwn(REFUSALS, codeOf(error)) || codeOf(error) === "no_arbiter" && await approved()) throw error;
     return { status: "done", failed: true, result: REFUSALS[codeOf(error)] };
   }
 }

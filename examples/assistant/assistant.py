@@ -104,7 +104,7 @@ async def call_model(state: MessagesState, runtime: Runtime[Run]) -> MessagesSta
 async def run_agent(site: str, node: str, model: ChatOpenAI) -> None:
     """Answers questions through the node of one site, until it is cancelled."""
     async with AsyncClient(node) as client:
-        saver = CausewaySaver(client, prefix="")  # the thread is the session that the browser writes to
+        saver = CausewaySaver(client, prefix="", keep_approvals=True)  # the thread is the browser's session
         store = CausewayStore(client, labels=lambda namespace: {"user": namespace[1]})  # for "Forget me"
 
         builder = StateGraph(MessagesState, context_schema=Run)

@@ -6,12 +6,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { test } from "node:test";
 import { BaseChatModel } from "@langchain/core/language_models/chat_models";
-import { AIMessage, AIMessageChunk, HumanMessage, RemoveMessage } from "@langchain/core/messages";
+import { AIMessage, AIMessageChunk, HumanMessage, RemoveMessage, ToolMessage } from "@langchain/core/messages";
 import { ChatGenerationChunk } from "@langchain/core/outputs";
 import { Annotation, Command, MessagesAnnotation, START, StateGraph, interrupt } from "@langchain/langgraph";
 import { createAgent, createMiddleware, humanInTheLoopMiddleware, summarizationMiddleware, tool } from "langchain";
 import { z } from "zod";
-import { CausewaySaver, graphHandler, toolClaims } from "@causeway-sync/client/langgraph";
+import { AmbiguousResume, CausewaySaver, StaleResume, graphHandler, toolClaims } from "@causeway-sync/client/langgraph";
 import { serve } from "@causeway-sync/client/serve";
 import { clientOf, door, edges, link, until } from "./cluster.mjs";
 
@@ -130,6 +130,134 @@ test("a claimed call runs once, also after an interrupt in the tool", async () =
   await one.invoke({ messages: [new HumanMessage("sign:7")] }, thread(`${id}-2`));
   await one.invoke(new Command({ resume: "yes" }), thread(`${id}-2`));
   assert.deepEqual(ran, ["5", "7 yes"]);
+});
+
+const keeper = () => new CausewaySaver(client, { prefix: "", keepApprovals: true }), resume = (value) => new Command({ resume: value });
+const listed = async (id, site = 0) => (await clientOf(edges[site]).waitingSessions({ limit: 1000 })).waiting.find((one) => one.id === id)?.reasons ?? [];
+const order = ({ messages }) => ({ messages: [new AIMessage(messages.at(-1).text === "order" ? `ordered ${interrupt("sure?")}` : `re ${messages.at(-1).text}`)] });
+const desk = (checkpointer) => new StateGraph(MessagesAnnotation).addNode("order", order).addEdge(START, "order").compile({ checkpointer });
+const gate = (checkpointer) => new StateGraph(MessagesAnnotation).addNode("order", order).addNode("gate", () => ({})).addEdge("gate", "order")
+  .addConditionalEdges(START, ({ messages }) => (messages.at(-1).text === "open" ? "gate" : "order")).compile({ checkpointer, interruptBefore: ["gate"] });
+
+const synced = (id) => until(async () => {
+  const [one, two] = await Promise.allSettled(edges.map((edge) => clientOf(edge).session(id).document()));
+  return one.value && one.value.version === two.value?.version;
+});
+
+/** Does something while the first site is cut off. The session is in sync before and after. */
+async function apart(id, work) {
+  await synced(id);
+  await link(1, false);
+  const result = await work().finally(() => link(1, true));
+  await synced(id);
+  return result;
+}
+
+for (const [build, question, decision, want] of [
+  [(saver) => shop(saver, [approvals()]).agent, "pay:5", approve(), "re paid 5, receipt 1"],
+  [(saver) => shop(saver).agent, "sign:5", resume("yes"), "re signed 1"],
+  [desk, "order", resume("yes"), "ordered yes"],
+  [gate, "open", null, "re open"],
+]) {
+  test(`the approval of ${question} outlasts messages and a cut`, async (t) => {
+    const { id, ask, answer, turns } = await served(t, graphHandler(build(keeper()))), office = build(saverAt(1)); // without the option
+    const askAndWait = (text) => ask(text).then(() => until(() => turns.includes(text)));
+    await askAndWait(question);
+    await askAndWait("hello");
+    await apart(id, async () => {
+      await askAndWait("anyone");
+      assert.deepEqual([await listed(id, 0), await listed(id, 1)], [["approval"], ["approval"]]);
+      assert.ok(texts((await (office.graph ?? office).getState(thread(id))).values).includes("hello"));
+      await office.invoke(decision, thread(id));
+      assert.deepEqual(await listed(id, 1), []);
+    });
+    assert.deepEqual([await answer(question), await answer("hello"), await listed(id)], [want, "re anyone", []]);
+  });
+}
+
+test("a lost label comes back, and a program's own input ends a kept approval", async (t) => {
+  const { id, chat: session, ask, turns } = await served(t, graphHandler(desk(keeper())), "order");
+  await until(() => turns.length);
+  await session.setWaiting("approval", false);
+  await until(async () => (await listed(id)).length);
+  await ask("hello");
+  await until(() => turns.includes("hello"));
+  await session.takeOver("Bea");
+  assert.deepEqual([texts(await desk(keeper()).invoke({ messages: [] }, thread(id))), await listed(id)], [["order", "hello", "re hello"], ["handoff"]]);
+});
+
+test("a cancelled approval leaves the list", async (t) => {
+  const graph = desk(saverAt()), { id, ask, answer, turns } = await served(t, graphHandler(graph), "order");
+  await until(() => turns.length);
+  const [asked] = (await graph.getState(thread(id))).tasks[0].interrupts;
+  assert.deepEqual(await listed(id), ["approval"]);
+  await ask("hello");
+  assert.deepEqual([await answer("hello"), await listed(id)], ["re hello", []]);
+  await assert.rejects(graph.invoke(resume({ [asked.id]: "yes" }), thread(id)), StaleResume);
+});
+
+for (const [question, decision, want] of [["pay:5", approve().resume, "5"], ["sign:5", "yes", "5 yes"]]) {
+  test(`an outage does not use up the approval of ${question}`, async () => {
+    const id = randomUUID(), saver = keeper(), { agent, ran } = shop(saver, [approvals(), toolClaims(saver, { offline: false })]);
+    await say(agent, id, "hello");
+    await synced(id); // the core is reachable
+    const [asked] = (await say(agent, id, question)).__interrupt__, decide = () => agent.invoke(resume({ [asked.id]: decision }), thread(id));
+    await apart(id, () => assert.rejects(decide(), /the core cannot be asked/));
+    assert.deepEqual([ran, await listed(id)], [[], ["approval"]]);
+    if (decision.decisions) await assert.rejects(agent.invoke(resume({ decisions: [{ type: "reject" }] }), thread(id)), StaleResume);
+    assert.deepEqual(ran, []);
+    await decide();
+    assert.deepEqual([ran, await listed(id)], [[want], []]);
+  });
+}
+
+test("a resume that reaches no interrupt throws", async () => {
+  const id = randomUUID(), graph = desk(keeper()), refuses = (value) => assert.rejects(graph.invoke(resume(value), thread(id)), StaleResume);
+  await refuses("early");
+  await say(graph, id, "order");
+  await refuses({ ["f".repeat(32)]: "other" });
+  await graph.invoke(resume("yes"), thread(id));
+  await refuses("late");
+  assert.deepEqual((await stored(id)).map(({ content }) => content), ["order", "ordered yes"]);
+});
+
+test("a resume by the id of another branch throws", async () => {
+  const id = randomUUID(), one = desk(keeper()), two = desk(saverAt(1));
+  await say(one, id, "hello");
+  const [asked] = await apart(id, async () => (await say(one, id, "order").finally(() => say(two, id, "thanks"))).__interrupt__);
+  const error = await one.invoke(resume({ [asked.id]: "yes" }), thread(id)).catch((thrown) => thrown);
+  assert.ok(error instanceof AmbiguousResume);
+  const state = await one.invoke(resume({ [asked.id]: "yes" }), { configurable: { thread_id: id, checkpoint_id: error.checkpointIds[0] } });
+  assert.deepEqual([texts(state).at(-1), await listed(id)], ["ordered yes", []]);
+});
+
+for (const [again, want] of [
+  [{ messages: [] }, "re This call has no res"],
+  [null, "re paid 5, receipt 1"],
+  [{ messages: [new ToolMessage({ content: "none", tool_call_id: "call-5" })] }, "re none"],
+]) {
+  test(`a user's handler answers "${want}" after a failed tool`, async (t) => {
+    let left = 1;
+    const failing = createMiddleware({ name: "failing", wrapToolCall: (request, run) => (left-- > 0 ? assert.fail("timeout") : run(request)) });
+    const { agent, model } = shop(saverAt(), [failing]);
+    const { id, turns } = await served(t, async ({ attempt, session }) => { await agent.invoke(attempt > 1 ? again : { messages: [] }, thread(session.id)); }, "pay:5");
+    await until(() => turns.length > 1);
+    assert.deepEqual([(await stored(id)).at(-1).content, model.prompts.length], [want, 2]);
+  });
+}
+
+test("a user's handler gets a valid history after a takeover", async (t) => {
+  let turn;
+  const wrapToolCall = () => client.session(turn.session.id).takeOver("Bea").then(() => new Promise(() => {}));
+  const { agent, model } = shop(saverAt(), [createMiddleware({ name: "hanging", wrapToolCall })]);
+  const handler = async (given) => { await agent.invoke({ messages: [] }, { ...thread((turn = given).session.id), signal: given.signal, durability: "sync" }); };
+  const { id, chat: session, ask, turns } = await served(t, handler, "pay:5");
+  await until(() => turns.length);
+  await session.reply("Paid by hand.");
+  await session.handBack("Bea");
+  await ask("hello");
+  await until(() => turns.length > 1);
+  assert.deepEqual([(await stored(id)).at(-1).content, model.prompts.length], ["re hello", 2]);
 });
 
 const State = Annotation.Root({ ...MessagesAnnotation.spec, cart: Annotation({ reducer: (a, b) => a.concat(b), default: () => [] }), note: Annotation() });

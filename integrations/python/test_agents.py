@@ -5,7 +5,11 @@ from __future__ import annotations
 import asyncio
 import os
 import random
+import re
 import threading
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from typing import Any
 from uuid import uuid4
 
@@ -72,6 +76,8 @@ class Summarizer(Model):
 class Shop:
     """Tools that note their runs."""
 
+    model = Model
+
     def __init__(self) -> None:
         self.prompts, self.ran, self.failures = [], [], 0
 
@@ -97,7 +103,7 @@ class Shop:
 
     def agent(self, saver: Any, *middleware: Any) -> Any:
         tools = [self.pay, self.stock, self.scan, self.sign]
-        return create_agent(Model(prompts=self.prompts), tools, middleware=middleware, checkpointer=saver)
+        return create_agent(self.model(prompts=self.prompts), tools, middleware=middleware, checkpointer=saver)
 
     def check_prompts(self) -> None:
         for prompt in self.prompts:
@@ -106,6 +112,32 @@ class Shop:
 
 def saver(client: Any = CLIENTS[0]) -> CausewaySaver:
     return CausewaySaver(client, prefix="")
+
+
+def keeper(client: Any = CLIENTS[0]) -> CausewaySaver:
+    return CausewaySaver(client, prefix="", keep_approvals=True)
+
+
+def listed(name: str, site: int = 0) -> list[str]:
+    """Why a session is on the waiting list."""
+    page = CLIENTS[site].waiting_sessions(limit=1000)
+    return [reason for one in page["waiting"] if one["id"] == name for reason in one["reasons"]]
+
+
+@contextmanager
+def served(name: str, *handlers: Any) -> Iterator[None]:
+    """Opens a session, and serves it with one handler for each site."""
+    CLIENTS[0].session(name).open(labels={"test": name})
+    stop = threading.Event()
+    with ThreadPoolExecutor() as pool:
+        options = {"stop": stop, "label": f"test={name}"}
+        agents = [pool.submit(CLIENTS[site].serve, handler, **options) for site, handler in enumerate(handlers)]
+        try:
+            yield
+        finally:
+            stop.set()
+            for agent in agents:
+                agent.result()
 
 
 def approvals() -> Any:
@@ -371,4 +403,79 @@ def test_random_turns_at_two_sites(seed: int) -> None:
         said = " ".join(texts(graph.get_state(walk.config).values))
         assert [mark for mark in walk.asked if mark not in said] == []
     assert set(walk.shop.ran) <= walk.approved
+    walk.shop.check_prompts()
+
+
+class Clerk(Model):
+    """Names in each answer the marks of all questions that it has read."""
+
+    def reply(self, messages: list[Any]) -> dict[str, Any]:
+        reply, marks = super().reply(messages), re.findall(r"#\d+#", " ".join(one.text for one in messages))
+        return reply if "tool_calls" in reply else {"content": " ".join(sorted(set(marks)))}
+
+
+class ServedWalk(Walk):
+    """The customer writes into the session, also while an approval waits. Each site has an agent and a manager."""
+
+    def __init__(self, seed: int) -> None:
+        super().__init__(seed)
+        self.shop.model, self.name = Clerk, self.config["configurable"]["thread_id"]
+        self.managers = [self.worker(keeper(client)) for client in CLIENTS]
+
+    def ask(self, site: int, tool: str) -> None:
+        self.asked.append(f"#{len(self.asked)}#")
+        self.shop.failures = self.random.choice([0, 1])
+        CLIENTS[site].session(self.name).append({"role": "user", "content": tool + self.asked[-1]})
+
+    def unanswered(self, site: int) -> list[str]:
+        messages = list(CLIENTS[site].session(self.name).messages())
+        asked, said = (str([m.get("content") for m in messages if m["role"] == role]) for role in ("user", "assistant"))
+        return [mark for mark in self.asked if mark in asked and mark not in said]
+
+    def settle(self, site: int) -> bool:
+        """The law: every question ends answered, or on the list. Returns whether an approval waits."""
+
+        def holds() -> bool:
+            waits = self.branches(site) or self.managers[site].get_state(self.config).interrupts
+            return listed(self.name, site) == (["approval"] if waits else []) and bool(
+                waits or not self.unanswered(site)
+            )
+
+        until(holds)
+        return bool(listed(self.name, site))
+
+    def branches(self, site: int) -> list[str] | None:
+        return (self.managers[site].get_state(self.config).metadata or {}).get("unresolved", {}).get("__interrupt__")
+
+    def decide(self, site: int) -> None:
+        self.resume(self.managers[site], self.branches(site), self.random.choice(["approve", "reject"]))
+
+    def move(self, site: int) -> None:
+        if self.settle(site) and self.random.random() < 0.5:
+            self.decide(site)
+        else:
+            self.ask(site, self.random.choice(["", "", "pay:", "pay:", "stock:"]))
+        self.settle(site)
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_random_questions_end_answered_or_on_the_list(seed: int) -> None:
+    walk = ServedWalk(seed)
+    with served(walk.name, *(GraphHandler(walk.worker(keeper(client))) for client in CLIENTS)):
+        for tool in ("pay:", ""):
+            walk.ask(0, tool)
+            assert walk.settle(0)
+        for _ in range(2):
+            with apart(walk.name):
+                for _ in range(walk.random.randrange(3, 7)):
+                    walk.move(walk.random.randrange(2))
+            walk.move(0)
+        while walk.settle(0):
+            walk.decide(0)
+        until(lambda: not listed(walk.name, 1))
+    assert walk.unanswered(0) == []
+    assert set(walk.shop.ran) == walk.approved
+    messages = list(CLIENTS[0].session(walk.name).messages())
+    calls = {call["id"] for one in messages for call in one.get("tool_calls", ()) if call["function"]["name"] == "pay"}
+    assert calls <= {one.get("tool_call_id") for one in messages}, "an approval was cancelled"
     walk.shop.check_prompts()

@@ -167,16 +167,29 @@ export class Archive {
   }
 
   /**
-   * Whether a checkpoint waits at an interrupt or before a node, and no run has gone on from it.
+   * Whether a checkpoint waits at an interrupt, before a node or after a decision, and no run has gone on from it.
    * @param {Entry} entry
    */
   waits(entry) {
-    const writes = this.writes(placeOf(entry)), sends = entry.values[TASKS] && !["[]", '{"json":[]}'].includes(JSON.stringify(entry.values[TASKS]));
-    const done = new Set(writes.filter(({ channel }) => ![INTERRUPT, RESUME, ERROR].includes(channel)).map(({ task }) => task));
-    const beforeNode = !writes.length && !entry.legacy && (sends || Object.keys(entry.values).some((channel) => channel.startsWith(TRIGGER)));
-    return (beforeNode || writes.some(({ task, channel }) => channel === INTERRUPT && !done.has(task))) &&
-      ![...this.checkpoints.values()].some(({ parent }) => parent === entry.id);
+    const beforeNode = !this.writes(placeOf(entry)).length && !entry.legacy && hasNext(entry);
+    return (beforeNode || entry.decided || this.interrupts(entry).length > 0) && ![...this.checkpoints.values()].some(({ parent }) => parent === entry.id);
   }
+
+  /**
+   * The encoded values by which the unfinished tasks of a checkpoint ask for a decision.
+   * @param {Entry} entry
+   */
+  interrupts(entry) {
+    const writes = this.writes(placeOf(entry));
+    const done = new Set(writes.filter(({ channel }) => ![INTERRUPT, RESUME, ERROR].includes(channel)).map(({ task }) => task));
+    return writes.filter(({ task, channel }) => channel === INTERRUPT && !done.has(task)).map(({ value }) => value);
+  }
+
+  /**
+   * The encoded values that the tasks of a checkpoint wrote to a channel.
+   * @param {Entry} entry @param {string} name
+   */
+  written(entry, name) { return this.writes(placeOf(entry)).filter(({ channel }) => channel === name).map(({ value }) => value); }
 
   /**
    * The nearest checkpoint of today's form at or before one. Only those know what the state has dropped.
@@ -203,4 +216,13 @@ export class Archive {
     }
     return [...found].reverse();
   }
+}
+
+/**
+ * Whether a checkpoint starts a node.
+ * @param {Entry} checkpoint
+ */
+export function hasNext({ values }) {
+  const sends = values[TASKS] && !["[]", '{"json":[]}'].includes(JSON.stringify(values[TASKS]));
+  return sends || Object.keys(values).some((channel) => channel.startsWith(TRIGGER));
 }

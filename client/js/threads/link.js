@@ -1,5 +1,6 @@
 // Reads and writes the session of one thread.
 
+import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { GONE, codeOf } from "../adapter.js";
 import { Problem, Unavailable } from "../causeway.js";
@@ -24,6 +25,7 @@ import { Values } from "./values.js";
 
 const PAGE = "limit=1000&brief=true&missing=fail"; // a state is whole, or an error
 const BATCH = { writes: 64, bytes: 1 << 20 };
+const LABEL = "waiting.approval";
 const MOVED = ["version_moved", ...GONE];
 const REFUSED = ["tool_call_unknown", "tool_call_answered", "scope_missing", "role_not_allowed"];
 
@@ -43,6 +45,8 @@ export class Link {
   handed = new Set();
   /** @type {Set<string>} those of them that belong to an erased session */
   erased = new Set();
+  /** @type {WeakMap<object, import("./approvals.js").Fits>} the decisions that a run from a checkpoint takes */
+  fits = new WeakMap();
   #setup;
   #inline = false; // see Manner
   #mirrors = true; // the token may write them
@@ -88,6 +92,24 @@ export class Link {
     return this.#session();
   }
 
+  /**
+   * Puts the session on the waiting list, or takes it off.
+   * @param {boolean} waits
+   */
+  async label(waits) {
+    if (!this.thread.version || this.thread.labelled === waits) return;
+    await (await this.#session()).setWaiting("approval", waits);
+    await this.refresh();
+  }
+
+  /**
+   * Has serve ask a question again when the label has gone.
+   * @param {string} question
+   */
+  async defer(question) {
+    await this.#call("PATCH", `sessions/${encodeURIComponent((await this.#session()).id)}/context`, { unanswered: { [question]: { retry: randomUUID() } } });
+  }
+
   async erase() {
     try {
       await (await this.#session()).erase();
@@ -127,9 +149,9 @@ export class Link {
       }
       // Only the node knows what stands after concurrent changes, so such parts are read anew.
       let patched = false, revised = false;
-      for (const { type, context, message: given } of page.changes) {
+      for (const { type, context, labels, message: given } of page.changes) {
         const message = given && asFirstNamed(given);
-        patched ||= KEY in (context ?? {});
+        patched ||= KEY in (context ?? {}) || LABEL in (labels ?? {});
         take(context, thread);
         if (!message) continue;
         revised ||= type !== "message" || thread.conversation.lines.has(message.id) || isLegacy(message);
@@ -161,9 +183,10 @@ export class Link {
     [this.thread.version, this.thread.whole] = [document.version, false];
   }
 
-  /** @param {{ context: Record<string, any>, conflicts: any[] }} document */
-  #takeDocument({ context, conflicts }) {
+  /** @param {{ context: Record<string, any>, conflicts: any[], labels: Record<string, string> }} document */
+  #takeDocument({ context, conflicts, labels }) {
     const { thread } = this, found = take(context, thread);
+    thread.labelled = labels[LABEL] === "yes";
     thread.slots = new Map(Object.entries(context[KEY] ?? {}));
     for (const { kind, path, others } of conflicts) { // one site has used a key again while another site removed the key
       if (kind !== "context" || !path.startsWith(`/${KEY}/`)) continue;

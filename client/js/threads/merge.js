@@ -12,6 +12,7 @@ import { isMessage } from "./messages.js";
  * @property {Record<string, any>} channels
  * @property {(conflict: import("../langgraph.js").Conflict) => unknown} [onConflict]
  * @property {(message: import("./messages.js").Message, upcoming: string[]) => boolean} publish
+ * @property {boolean} [keepApprovals]
  */
 
 export const CONTROL = /^(__|branch:|join:|start:)/; // the channels by which LangGraph decides what runs next

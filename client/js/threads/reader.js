@@ -3,6 +3,7 @@
 import { inspect } from "node:util";
 import { INTERRUPT, TASKS, isDeltaSnapshot, maxChannelVersion } from "@langchain/langgraph-checkpoint";
 import { digest } from "../adapter.js";
+import { openQuestions } from "../questions.js";
 import { Lacking, place, placeOf } from "./archive.js";
 import { openCaller, paired, unredacted, withRivals } from "./calls.js";
 import { lineage } from "./deltas.js";
@@ -23,6 +24,9 @@ const UNIQUE = 16; // characters of an id that no other text has by chance
 const WHOLE = { depth: null, maxArrayLength: null, maxStringLength: null };
 
 export class Reader {
+  /** @type {Set<string>} messages that stay out of the latest state */
+  #deferred = new Set();
+
   /** @param {import("./link.js").Link} link @param {import("./merge.js").Rules} rules */
   constructor({ id, thread, values }, rules) {
     this.id = id;
@@ -91,11 +95,11 @@ export class Reader {
   /** The checkpoints of other branches that wait at an interrupt. The latest state does not have their tasks. */
   waiting() {
     const { archive } = this.thread, heads = this.heads(), listed = heads.flatMap(({ unresolved }) => unresolved?.[INTERRUPT] ?? []);
-    if (listed.length) this.#needHistory();
+    if (listed.length) this.needHistory();
     return [...new Set([...heads.slice(1), ...listed.flatMap((id) => archive.checkpoints.get(place("", id)) ?? [])])].filter((one) => archive.waits(one));
   }
 
-  #needHistory() {
+  needHistory() {
     if (this.thread.version && !this.thread.whole) throw new Lacking("the earlier checkpoints are not read");
   }
 
@@ -104,7 +108,7 @@ export class Reader {
    * @param {boolean} named the caller has asked for this very checkpoint, and not for the latest one
    * @param {boolean} hasInput
    */
-  async latest(named, hasInput) {
+  async latest(named, hasInput, resumes = false) {
     const heads = this.heads(), note = {}, merge = new Merge(this.id, this.values, this.rules);
     if (!heads.length) return undefined;
     const found = await this.stored(heads[0], true), { channel_values: values, channel_versions: versions } = found.checkpoint;
@@ -119,6 +123,7 @@ export class Reader {
       }
       note.merged = heads.slice(1).map(({ id }) => id);
     }
+    this.#deferred = new Set(resumes ? this.#later(heads) : []);
     if (this.rules.messages) await this.#weave(heads, values, merge, note, hasInput);
     if (note.seen) versions[this.rules.messages] ??= 0;
     const waiting = this.waiting();
@@ -129,6 +134,16 @@ export class Reader {
       found.config.configurable[SEEN] = JSON.stringify({ of: heads[0].id, merged: note.merged, woven: note.woven, waiting: note.waiting });
     }
     return found;
+  }
+
+  /**
+   * A kept run of serve resumes without the messages that came while it waited. They get turns of their own.
+   * @param {Entry[]} heads
+   */
+  #later([head, ...others]) {
+    if (!head.kept || !head.turn || !this.thread.labelled) return [];
+    const listed = [...this.thread.conversation.lines.values()].map(({ stored }) => stored);
+    return (others.length ? openQuestions(listed) : listed.filter(({ role }) => role !== "tool")).map(({ id }) => id);
   }
 
   /** @param {Record<string, any>} metadata @param {Entry[]} heads @param {Set<string>} found @param {Entry[]} waiting @param {Record<string, any>} note */
@@ -169,7 +184,7 @@ export class Reader {
     let messages = (values[channel] ?? []).filter((one) => !dropped.has(this.values.name(one)));
     const names = messages.map((one) => this.values.name(one)), present = new Set(names), caller = openCaller(messages);
     const closed = new Set([...heads.flatMap((one) => one.closed ?? []), ...fresh && caller ? [caller] : []]);
-    const unseen = this.unseen(kept).filter((name) => !present.has(name)), seen = new Set(dropped);
+    const unseen = this.unseen(kept).filter((name) => !present.has(name) && !this.#deferred.has(name)), seen = new Set(dropped);
     // An old worker's turns are not in the session, and follow those of the earlier branch.
     if (others.length && head.legacy) names.length = names.findLastIndex(Boolean) + 1;
     if (unseen.length) {
@@ -236,12 +251,12 @@ export class Reader {
    * @param {Entry[]} heads @param {Record<string, any>} values @param {Record<string, any>} note @param {boolean} fresh
    */
   #weaveDelta(heads, values, note, fresh) {
-    this.#needHistory();
+    this.needHistory();
     const { archive, conversation } = this.thread, channel = this.rules.messages, visited = new Set(), all = [...conversation.lines.keys()];
     const writes = heads.flatMap((head) => [...lineage(archive, head, visited)]).flatMap((entry) => archive.writes(placeOf(entry)));
     const written = writes.filter((write) => write.channel === channel).map(({ value }) => value);
     const known = new Set(this.values.names([written, heads.map((head) => [head.left, head.values[START]])]));
-    const unseen = all.filter((name) => !known.has(name) && conversation.line(name).shown);
+    const unseen = all.filter((name) => !known.has(name) && !this.#deferred.has(name) && conversation.line(name).shown);
     const lastCalls = conversation.results().get(conversation.caller(all.findLast((name) => known.has(name))));
     const names = fresh || [...lastCalls?.values() ?? []].every((results) => results.length) ? conversation.weave([], unseen, 0, true)[0] : [];
     if (!names.length) return;

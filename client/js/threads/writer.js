@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { INTERRUPT, WRITES_IDX_MAP } from "@langchain/langgraph-checkpoint";
 import { bySaver } from "../questions.js";
-import { place, placeOf } from "./archive.js";
+import { place } from "./archive.js";
 import { isStandIn, openCaller, withStandIns } from "./calls.js";
 import { asChat, isCall } from "./items.js";
 import { mirror } from "./legacy.js";
@@ -60,10 +60,11 @@ export class Writer {
     const { note, versions, rest } = split(checkpoint), read = note.of === parentId ? note : {}; // what the reader has added to the parent
     const unresolved = this.#unresolved(read.unresolved ?? parent?.unresolved ?? {}, metadata, changed), given = checkpoint.channel_values;
     const over = (ns || !parentId ? thread.heads(ns).map(({ id }) => id) : fork?.heads ?? []).filter((id) => id !== parentId && id !== checkpoint.id);
+    const marks = ns ? {} : this.#keep(parent, metadata.source, atRest(given));
     /** @type {Entry} */
     const entry = {
       kind: "checkpoint", ns, id: checkpoint.id, at: thread.tick(), parent: parentId?.startsWith(BEGINNING) ? undefined : parentId,
-      checkpoint: await values.dump(rest), versions, values: {},
+      checkpoint: await values.dump(rest), versions, values: {}, ...marks,
       metadata: await values.dump(read.conflicts ? { ...metadata, conflicts: read.conflicts } : metadata), merged: read.merged, turn: this.run.turn,
       ...(unresolved.length && { unresolved: Object.fromEntries(unresolved) }),
       ...(over.length && { over }), ...(ns.includes(":") && { root: metadata.parents?.[""] }),
@@ -81,6 +82,27 @@ export class Writer {
     this.draft.entries.push(thread.archive.pack(entry));
     if (!this.draft.mirrors) return;
     await this.#mirror(entry, { ...rest, channel_versions: versions }, metadata, { ...given, ...this.#renamed }, read.of || this.#renamed ? given : changed);
+  }
+
+  /**
+   * Hands on the marks of a run with keepApprovals; see approvals.js.
+   * @param {Entry | undefined} parent @param {string} source @param {boolean} ends
+   */
+  #keep(parent, source, ends) {
+    const continues = parent?.kept && source !== "input";
+    if (continues) this.#adoptTurn(parent);
+    if (ends || !continues && !this.rules.keepApprovals) return {};
+    const resumed = parent && ["loop", "fork"].includes(source) && !this.run.hasInput;
+    const decided = resumed && (parent.decided || source === "loop" && this.thread.archive.written(parent, INTERRUPT).length > 0);
+    return { kept: true, ...(decided && { decided }) };
+  }
+
+  /**
+   * Whoever resumes a kept run answers that run's question, and so leaves later questions open.
+   * @param {Entry} entry
+   */
+  #adoptTurn({ kept, turn }) {
+    if (kept && !this.run.turn && !this.thread.conversation.lines.has(turn)) this.run = { ...this.run, turn };
   }
 
   /**
@@ -204,15 +226,14 @@ export class Writer {
   }
 
   /** @param {Entry} checkpoint */
-  #written(checkpoint) {
-    return this.thread.archive.writes(placeOf(checkpoint)).filter(({ channel }) => channel === this.channel).map(({ value }) => value);
-  }
+  #written(checkpoint) { return this.thread.archive.written(checkpoint, this.channel); }
 
   /**
    * Has new messages follow those of a stored checkpoint and its finished tasks.
    * @param {Entry} checkpoint
    */
   resume(checkpoint) {
+    this.#adoptTurn(checkpoint);
     this.#state = this.values.names([checkpoint.values[this.channel], checkpoint.values[START], this.#written(checkpoint)]);
     this.#left = new Set(this.values.names(checkpoint.left));
     this.#aside = new Set(this.values.asides(checkpoint.values[this.channel]).keys());

@@ -38,6 +38,17 @@ class AmbiguousResume(CausewayError):
         )
 
 
+class StaleResume(CausewayError):
+    """A LangGraph thread does not wait for the decision that a resume gave. Nothing has run."""
+
+    def __init__(self, thread_id: str) -> None:
+        self.thread_id = thread_id
+        super().__init__(
+            f"the thread {thread_id!r} does not wait for this decision: the interrupt was decided or cancelled, "
+            "or has not reached this node. Read the state again. Continue a decided run with the input None"
+        )
+
+
 class Problem(CausewayError):
     """An error answer of a node. Go by ``code``; docs/reference/http.md lists them."""
 

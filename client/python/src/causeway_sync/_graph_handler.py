@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping
-from typing import Any, overload
+from typing import Any, cast, overload
 
 from langchain_core.messages import AIMessageChunk, BaseMessage
 
 from ._conversation import ATTEMPTS
+from ._saver import SaverSteps, Standing
 from ._threads.messages import name_of
 from ._threads.publishing import CHECK, is_answer, published
 from ._threads.run import INPUT, TURN
@@ -39,6 +40,8 @@ class GraphHandler:
         checked |= rules.publish is not published
         self._graph, self._context, self._config = graph, context, config or {}
         self._channel, self._prefix = rules.messages, graph.checkpointer._homes.prefix
+        self._keeps = rules.keep_approvals
+        self._has_breakpoints = bool(graph.interrupt_before_nodes or graph.interrupt_after_nodes)
         self._streams = streams or (lambda node: not checked and node.rpartition(".")[2] not in NOT_SPEAKING)
 
     @overload
@@ -49,16 +52,34 @@ class GraphHandler:
         """The result is empty, because the checkpointer stores the answer."""
         if isinstance(turn, AsyncTurn):
             return self._answer(turn)
-        if run := self._run(turn, self._graph.get_state(self._config_of(turn, has_input=True))):
+        config = self._config_of(turn, has_input=True)
+        standing = self._attend(turn, config) if self._keeps else None
+        if run := self._run(turn, self._graph.get_state(config), standing):
             for part in self._graph.stream(**run):
                 self._say(turn, *part)
+            if self._keeps or self._has_breakpoints:
+                self._attend(turn, config)
         return ""
 
     async def _answer(self, turn: AsyncTurn) -> str:
-        if run := self._run(turn, await self._graph.aget_state(self._config_of(turn, has_input=True))):
+        config = self._config_of(turn, has_input=True)
+        standing = await self._aattend(turn, config) if self._keeps else None
+        if run := self._run(turn, await self._graph.aget_state(config), standing):
             async for part in self._graph.astream(**run):
                 self._say(turn, *part)
+            if self._keeps or self._has_breakpoints:
+                await self._aattend(turn, config)
         return ""
+
+    def _attend(self, turn: Turn, config: Mapping[str, Any]) -> Standing:
+        saver, thread = self._graph.checkpointer, config["configurable"]["thread_id"]
+        stopped = self._has_breakpoints and self._at_breakpoint(self._graph.get_state(config))
+        return cast(Standing, saver._run(thread, SaverSteps.attend, turn.question["id"], stopped))
+
+    async def _aattend(self, turn: AsyncTurn, config: Mapping[str, Any]) -> Standing:
+        saver, thread = self._graph.checkpointer, config["configurable"]["thread_id"]
+        stopped = self._has_breakpoints and self._at_breakpoint(await self._graph.aget_state(config))
+        return cast(Standing, await saver._arun(thread, SaverSteps.attend, turn.question["id"], stopped))
 
     def _check_space(self, space: str) -> None:
         if (own := self._graph.checkpointer._homes.space) != space:
@@ -71,14 +92,16 @@ class GraphHandler:
         own = {"thread_id": turn.session.id.removeprefix(self._prefix), TURN: turn.id, INPUT: has_input}
         return {**self._config, "configurable": {**self._config.get("configurable", {}), **own}}
 
-    def _run(self, turn: Turn | AsyncTurn, state: Any) -> dict[str, Any] | None:
+    def _run(self, turn: Turn | AsyncTurn, state: Any, standing: Standing | None) -> dict[str, Any] | None:
         """The arguments of the run for a turn, or None if the turn needs no run."""
+        if standing and (standing.waits or (standing.read and not state.tasks)):
+            return None
         own = (state.metadata or {}).get("turn") == turn.id
         messages = [one for one in state.values.get(self._channel, ()) if isinstance(one, BaseMessage)]
         names = [name_of(one.id or "") for one in messages]
         later = messages[names.index(turn.question["id"]) + 1 :] if turn.question["id"] in names else []
         paused = bool(state.interrupts) or self._at_breakpoint(state)
-        if later and (paused or (not state.tasks and any(map(is_answer, later)))):
+        if not standing and later and (paused or (not state.tasks and any(map(is_answer, later)))):
             return None  # an earlier run has seen the question
         # The last attempt tells the model of the failure.
         resumes = own and state.tasks and not paused and turn.attempt < ATTEMPTS

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+import secrets
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from copy import deepcopy
-from typing import Any
+from typing import Any, NamedTuple
 
 from langchain_core.runnables import RunnableConfig
 from langgraph.checkpoint.base import (
@@ -20,20 +21,29 @@ from langgraph.checkpoint.base import (
 from langgraph.checkpoint.serde.base import SerializerProtocol
 
 from ._core import Steps
-from ._errors import AmbiguousResume, Problem
+from ._errors import AmbiguousResume, CausewayError, Problem
 from ._homes import MISSING
 from ._session import SessionCalls
-from ._threads import deltas
+from ._threads import approvals, deltas
 from ._threads.archive import INTERRUPT, RESUME, Entry, Foreign, Place, place_of
-from ._threads.link import Link
+from ._threads.link import Link, log
 from ._threads.merge import Rules
 from ._threads.reader import BEGINNING, Reader, config_of
 from ._threads.run import SEEN, Run, run_of
+from ._threads.start import Start
 from ._threads.thread import Draft, Thread
 from ._threads.values import Values
 from ._threads.writer import Task, Writer
+from ._turn import is_serving
 
 NO_TASK = "00000000-0000-0000-0000-000000000000"  # LangGraph's id for the writes of a Command
+
+
+class Standing(NamedTuple):
+    """What a question finds in its thread."""
+
+    waits: bool  # for an approval
+    read: bool  # a finished run has had the question in its state
 
 
 class SaverSteps:
@@ -58,34 +68,45 @@ class SaverSteps:
         yield from self.link.refresh()
         yield from self.link.read_history()
 
-    def get(self, config: RunnableConfig) -> Steps[CheckpointTuple | None]:
+    def get(self, config: RunnableConfig, start: Start | None) -> Steps[CheckpointTuple | None]:
         ns, id = _place(config)
         yield from self.link.refresh()
         if not ns and (not id or id in [head["id"] for head in self.reader.heads()[:1]]):
-            found = yield from self._latest(bool(id), run_of(config))
+            found = yield from self._latest(bool(id), run_of(config), start)
             self.thread.visited.pop(found.checkpoint["id"] if found else "", None)
         elif entry := (yield from self._find(config)):
             found = yield from self.link.reading(lambda: self.reader.stored(entry))
             if not ns and entry not in (*self.thread.heads(""), *(yield from self.link.reading(self._waiting))):
                 self.thread.visited[entry["id"]] = self.reader.visit()  # what continues it is a fork by time travel
         else:
-            return None
+            found = None
         if found:
             if SEEN in config["configurable"]:  # LangGraph would otherwise hand the caller's old note on
                 found.config["configurable"].setdefault(SEEN, "{}")
             self.link.handed.add(found.checkpoint["id"])
             self.link.erased.discard(found.checkpoint["id"])
+        if start and (decisions := start.decisions) and not ns:
+            origin = self.thread.archive.checkpoints.get(("", found.checkpoint["id"])) if found else None
+            run = run_of({"configurable": config["configurable"] | (found.config["configurable"] if found else {})})
+            yield from self.link.reading(lambda: approvals.check_resume(self.reader, origin, decisions, run))
         return found
 
     def _waiting(self) -> list[Entry]:
         return self.reader.waiting()
 
-    def _latest(self, has_id: bool, run: Run) -> Steps[CheckpointTuple | None]:
+    def _latest(self, has_id: bool, run: Run, start: Start | None) -> Steps[CheckpointTuple | None]:
         stale = self.thread.version and not self.thread.conversation.ordered
         if stale and (yield from self.link.reading(lambda: self.reader.unseen())):
             yield from self.link.relist()
         named = has_id and "waiting" not in run.note
-        return (yield from self.link.reading(lambda: self.reader.latest(named, run.has_input)))
+        abandons = bool(start and is_serving() and start.abandons_calls(self.rules.messages or ""))
+
+        def read() -> CheckpointTuple | None:
+            reader = self.reader
+            closes = abandons and any(not approvals.has_ended(reader, head) for head in reader.heads()[:1])
+            return reader.latest(named, run.has_input or closes, resumes=bool(start and start.resumes))
+
+        return (yield from self.link.reading(read))
 
     def _find(self, config: RunnableConfig) -> Steps[Entry | None]:
         ns, id = _place(config)
@@ -161,10 +182,12 @@ class SaverSteps:
         if parent and not parent.startswith(BEGINNING):
             yield from self._look_for((ns, parent))
         try:
-            yield from link.commit(plan, continues)
+            yield from self._commit(config, plan, continues, tasks)
         finally:
             link.erased.discard(id)
             (link.erased if continues in link.erased else link.handed).add(id)
+        if self.thread.labelled and not ns:
+            yield from self._logging(self._relabel())
         return config_of(link.home.id, ns, id)
 
     def _look_for(self, place: Place) -> Steps[Entry | None]:
@@ -197,7 +220,51 @@ class SaverSteps:
             current = any(head["id"] == id and not head.get("legacy") for head in self.thread.heads(ns))
             writer.task((ns, id), task, publish=current)
 
-        yield from self.link.commit(plan, id)
+        yield from self._commit(config, plan, id, [task])
+
+    def _commit(
+        self, config: RunnableConfig, plan: Callable[[Draft], None], continues: str | None, tasks: Sequence[Task]
+    ) -> Steps[None]:
+        """Stores a step of a run, and sets the label waiting.approval if a task asks for a decision."""
+        listed = not _place(config)[0] and (self.rules.keep_approvals or run_of(config).turn)
+        asks = listed and any(channel == INTERRUPT for task in tasks for channel, _ in task.writes)
+        if asks and continues not in self.link.erased:  # first, so that whoever sees the interrupt also sees the label
+            yield from self._logging(self.link.label(True))
+        yield from self.link.commit(plan, continues)
+        if asks:
+            yield from self._logging(self._relabel())
+
+    def _logging(self, steps: Steps[object]) -> Steps[None]:
+        """A label that cannot be written must not fail the run."""
+        try:
+            yield from steps
+        except CausewayError as error:
+            log.warning("the waiting list was not updated for thread %s: %s", self.link.home.id, error)
+
+    def _relabel(self, stopped: bool = False) -> Steps[bool]:
+        """Returns whether the thread waits. It looks again after a write, because another run may have gone on."""
+        written = None
+        while written != (waits := bool((yield from self._awaited(stopped)))):
+            yield from self.link.label(written := waits)
+        return waits
+
+    def _awaited(self, stopped: bool = False) -> Steps[list[Entry]]:
+        return self.link.reading(lambda: approvals.awaited(self.reader, stopped))
+
+    def has_approval(self) -> Steps[bool]:
+        """Whether a run with ``keep_approvals`` has asked a person, and has not ended."""
+        if self.rules.keep_approvals and not self.thread.version:
+            yield from self.link.refresh()
+        return any(self.rules.keep_approvals or one.get("kept") for one in (yield from self._awaited()))
+
+    def attend(self, question: str, at_breakpoint: bool) -> Steps[Standing]:
+        """Repairs the label. If an approval is kept, `serve` is told to ask again when the label has gone."""
+        yield from self.link.refresh()
+        waits = yield from self._relabel(at_breakpoint)
+        if waits and self.rules.keep_approvals and self.thread.labelled:
+            calls = yield from self.link.home.locate()
+            yield from calls.ask("PATCH", "context", body={"unanswered": {question: {"retry": secrets.token_hex(16)}}})
+        return Standing(waits, (yield from self.link.reading(lambda: approvals.was_read(self.reader, question))))
 
     def delete(self) -> Steps[None]:
         calls = yield from self.link.home.locate()

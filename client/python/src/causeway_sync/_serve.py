@@ -18,7 +18,7 @@ from ._errors import CausewayError
 from ._questions import effect, open_questions
 from ._session import path_of, sessions_call
 from ._takeover import moment
-from ._turn import AsyncTurn, Settings
+from ._turn import AsyncTurn, Settings, handling
 from ._types import Change, Document, Message
 
 MOST_CONVERSATIONS = 1024  # in memory; further changes wait at the node
@@ -160,7 +160,8 @@ class Agent:
         return question["origin"].partition("~")[0] == self.names[self.client.node]
 
     async def handle(self, turn: AsyncTurn) -> str | None:
-        result = await self.handler(turn)
+        with handling(turn):
+            result = await self.handler(turn)
         if result is not None and not isinstance(result, str):
             raise TypeError(f"a handler returns a string or None, not {type(result).__name__}")
         return result

@@ -12,6 +12,7 @@ from ._both import Both
 from ._core import Steps
 from ._errors import Problem
 from ._homes import Home, Homes, lack_of
+from ._saver import SaverSteps
 from ._threads.merge import Rules
 from ._threads.messages import is_json
 from ._types import Tool
@@ -31,22 +32,27 @@ class Saver(Protocol):
     _homes: Homes
     _rules: Rules
 
+    def _run(self, thread: object, method: Callable[[SaverSteps], Steps[bool]], /) -> bool: ...
+    async def _arun(self, thread: object, method: Callable[[SaverSteps], Steps[bool]], /) -> bool: ...
+
 
 class ToolClaims:
     """Wraps tool calls: ``ToolNode(tools, wrap_tool_call=claims.wrap, awrap_tool_call=claims.awrap)``.
 
     A call that was begun before, at any site, does not run again. The model gets its result, or learns that there is
     none. ``tools`` names the tools to claim; by default all. Without ``offline``, no call runs while the core is away.
+    If the saver has ``keep_approvals``, an approved call then raises the node's `Problem`, and can be resumed later.
     """
 
     def __init__(self, saver: Saver, tools: Collection[str] | None = None, *, offline: bool = True) -> None:
         self._both, self._homes, self._tools, self._offline = saver._both, saver._homes, tools, offline
-        self._channel = saver._rules.messages
+        self._saver, self._channel = saver, saver._rules.messages
 
     def wrap(self, request: Any, run: Callable[[Any], Any]) -> Any:
         if not self._covers(request):
             return run(request)
-        if isinstance(claim := self._both.run(self._claim(request)), ToolMessage):
+        approved = not self._offline and self._saver._run(self._home(request).id, SaverSteps.has_approval)
+        if isinstance(claim := self._both.run(self._claim(request, approved)), ToolMessage):
             return claim
         try:
             result = run(request)
@@ -59,7 +65,8 @@ class ToolClaims:
     async def awrap(self, request: Any, run: Callable[[Any], Awaitable[Any]]) -> Any:
         if not self._covers(request):
             return await run(request)
-        if isinstance(claim := await self._both.run_async(self._claim(request)), ToolMessage):
+        approved = not self._offline and await self._saver._arun(self._home(request).id, SaverSteps.has_approval)
+        if isinstance(claim := await self._both.run_async(self._claim(request, approved)), ToolMessage):
             return claim
         try:
             result = await run(request)
@@ -75,7 +82,7 @@ class ToolClaims:
     def _home(self, request: Any) -> Home:
         return Home(self._homes, str(request.runtime.config["configurable"]["thread_id"]))
 
-    def _claim(self, request: Any) -> Steps[Tool | ToolMessage]:
+    def _claim(self, request: Any, approved: bool) -> Steps[Tool | ToolMessage]:
         """The claim, or the message that takes the place of the call's run."""
         call, home = request.tool_call, self._home(request)
         calls = yield from home.locate()
@@ -92,7 +99,7 @@ class ToolClaims:
             if tool.get("failed") and tool.get("result") == PAUSED:
                 tool = yield from calls.claim("-", {**body, "over": tool["claim"]["id"]})
         except Problem as problem:
-            if problem.code not in REFUSALS:
+            if problem.code not in REFUSALS or (approved and problem.code == "no_arbiter"):
                 raise
             tool = {"key": "", "status": "done", "failed": True, "result": REFUSALS[problem.code]}
         if tool["status"] != "done":

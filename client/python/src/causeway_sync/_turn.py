@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import TypedDict
@@ -81,18 +82,30 @@ class AsyncTurn(_Turn):
     session: AsyncSession
 
 
-_running: ContextVar[list[Turn]] = ContextVar("turn")  # emptied when the handler ends
+_running: ContextVar[list[_Turn]] = ContextVar("turn")  # emptied when the handler ends
 
 
-def run_handler(handler: Callable[[Turn], str | None], turn: Turn) -> str | None:
-    """Calls a handler that cannot be cancelled, so that the adapters in it can ask `is_stopped`."""
+@contextmanager
+def handling(turn: _Turn) -> Iterator[None]:
+    """Lets the adapters in a handler ask `is_serving` and `is_stopped`."""
     _running.set(turns := [turn])
     try:
-        return handler(turn)
+        yield
     finally:
         turns.clear()
 
 
+def run_handler(handler: Callable[[Turn], str | None], turn: Turn) -> str | None:
+    """Calls a handler in a thread."""
+    with handling(turn):
+        return handler(turn)
+
+
+def is_serving() -> bool:
+    """Whether the caller works for a handler."""
+    return bool(_running.get([]))
+
+
 def is_stopped() -> bool:
-    """Whether the caller works for a handler whose answer is no longer wanted."""
-    return any(turn.stopped for turn in _running.get([]))
+    """Whether the caller works for a handler that cannot be cancelled, and whose answer is no longer wanted."""
+    return any(isinstance(turn, Turn) and turn.stopped for turn in _running.get([]))

@@ -24,7 +24,7 @@ from ._async_client import AsyncClient
 from ._both import Both
 from ._client import Client
 from ._core import Steps, T
-from ._errors import AmbiguousResume
+from ._errors import AmbiguousResume, StaleResume
 from ._graph_handler import GraphHandler
 from ._homes import Home, Homes
 from ._saver import SaverSteps
@@ -33,11 +33,21 @@ from ._threads.link import Link
 from ._threads.merge import Conflict, Rules
 from ._threads.pool import Pool
 from ._threads.publishing import published
+from ._threads.start import start_of
 from ._threads.values import is_plain
 from ._threads.writer import Task
 from ._tool_claims import ToolClaims
 
-__all__ = ["AmbiguousResume", "CausewaySaver", "CausewayStore", "Conflict", "GraphHandler", "ToolClaims", "published"]
+__all__ = [
+    "AmbiguousResume",
+    "CausewaySaver",
+    "CausewayStore",
+    "Conflict",
+    "GraphHandler",
+    "StaleResume",
+    "ToolClaims",
+    "published",
+]
 
 P = ParamSpec("P")
 Method: TypeAlias = Callable[Concatenate[SaverSteps, P], Steps[T]]
@@ -58,6 +68,9 @@ class CausewaySaver(BaseCheckpointSaver[str]):
     (give ``builder.channels``), or else get the value that ``on_conflict`` returns. With a ``secret``, checkpoints are
     signed, so that others who may write to the session cannot make any. ``publish`` gets a new message and the nodes
     that run next, and says whether the message goes into the conversation now.
+
+    With ``keep_approvals``, a run that waits at an interrupt lasts until somebody decides: `GraphHandler` answers
+    further messages afterwards, and `ToolClaims` does not give up an approved call while the core is away.
     """
 
     def __init__(
@@ -74,11 +87,12 @@ class CausewaySaver(BaseCheckpointSaver[str]):
         on_conflict: Callable[[Conflict], Any] | None = None,
         secret: str = "",
         publish: Callable[[BaseMessage, Sequence[str]], bool] = published,
+        keep_approvals: bool = False,
     ) -> None:
         super().__init__(serde=serde)
         if isinstance(messages, EllipsisType):
             messages = "messages" if is_plain(self.serde) else None
-        self._rules = Rules(messages, {} if channels is None else channels, on_conflict, publish)
+        self._rules = Rules(messages, {} if channels is None else channels, on_conflict, publish, keep_approvals)
         self._both = Both(client)
         space = self._both.core.space_or(space)
         self._homes = homes = Homes(self._both.core, space, {"kind": "langgraph"}, ttl, prefix, doubted=1)
@@ -105,10 +119,10 @@ class CausewaySaver(BaseCheckpointSaver[str]):
         return (yield from self._homes.ids())
 
     def get_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
-        return self._run(_thread(config), SaverSteps.get, config)
+        return self._run(_thread(config), SaverSteps.get, config, start_of(config))
 
     async def aget_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
-        return await self._arun(_thread(config), SaverSteps.get, config)
+        return await self._arun(_thread(config), SaverSteps.get, config, start_of(config))
 
     def list(
         self,

@@ -23,6 +23,7 @@ Place: TypeAlias = tuple[str, str]  # namespace and id of a checkpoint
 
 KEY = "langgraph"  # in the context
 FORMAT = "py1"
+ERROR = "__error__"
 TRIGGER = "branch:to:"  # begins the channel that starts a node
 INTERRUPT, RESUME = "__interrupt__", "__resume__"
 KEPT = "k"  # begins the keys whose large values a node keeps after they have left the context
@@ -157,19 +158,21 @@ class Archive:
                     found[one["task"], index] = writes_sort_key(one["path"], one["task"], index), channel, value
         return [(key[1], channel, value) for key, channel, value in sorted(found.values(), key=lambda one: one[0])]
 
+    def written(self, entry: Entry, channel: str) -> list[Any]:
+        """The encoded values that the tasks of a checkpoint wrote to a channel."""
+        return [value for _, name, value in self.writes(place_of(entry)) if name == channel]
+
     def waits(self, entry: Entry) -> bool:
-        """Whether a checkpoint waits at an interrupt or before a node, and no run has gone on from it."""
-        writes, values = self.writes(place_of(entry)), entry["values"]
-        sends = values.get("__pregel_tasks", []) not in ([], {"json": []})
-        before_node = not writes and not entry.get("legacy") and (sends or any(TRIGGER in one for one in values))
-        if not before_node and not self.interrupts(entry):
+        """Whether a checkpoint waits at an interrupt, before a node or after a decision, and is not continued."""
+        before_node = not self.writes(place_of(entry)) and not entry.get("legacy") and has_next(entry)
+        if not before_node and not self.interrupts(entry) and not entry.get("decided"):
             return False
         return not any(one["parent"] == entry["id"] for one in self.checkpoints.values())
 
     def interrupts(self, entry: Entry) -> list[tuple[str, str, Any]]:
         """The writes by which the unfinished tasks of a checkpoint ask for a decision."""
         writes = self.writes(place_of(entry))
-        done = {task for task, channel, _ in writes if channel not in (INTERRUPT, RESUME, "__error__")}
+        done = {task for task, channel, _ in writes if channel not in (INTERRUPT, RESUME, ERROR)}
         return [write for write in writes if write[1] == INTERRUPT and write[0] not in done]
 
     def own(self, entry: Entry) -> Entry:
@@ -188,6 +191,12 @@ class Archive:
                     found[ref] = None
                     ref = self.entry(ref).get("base")
         return list(reversed(found))
+
+
+def has_next(checkpoint: Entry) -> bool:
+    """Whether a checkpoint starts a node."""
+    values = checkpoint["values"]
+    return values.get("__pregel_tasks", []) not in ([], {"json": []}) or any(TRIGGER in one for one in values)
 
 
 def before(checkpoint: Entry) -> list[Place]:

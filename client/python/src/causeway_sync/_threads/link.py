@@ -15,6 +15,7 @@ from .._errors import CausewayError, Problem
 from .._homes import MISSING, Home
 from .._session import SessionCalls, path_of
 from .._takeover import moment
+from .._waiting import set_waiting
 from . import legacy
 from .archive import KEY, Lacking, Place, text_of
 from .conversation import Line
@@ -27,6 +28,7 @@ BATCH = 64, 1 << 20  # writes and characters
 MOVED = ("version_moved", "session_away", *MISSING)
 REFUSED = ("tool_call_unknown", "tool_call_answered", "scope_missing", "role_not_allowed")
 FILE_ID = re.compile(r"sha256-[0-9a-f]{64}")
+LABEL = "waiting.approval"
 CONTESTED = 60.0  # seconds for which a write is tried while others keep writing
 
 log = logging.getLogger("causeway_sync")
@@ -92,7 +94,7 @@ class Link:
             # Only the node knows what stands after concurrent changes, so such parts are read anew.
             patched = revised = False
             for change in page["changes"]:
-                patched |= KEY in (change.get("context") or {})
+                patched |= KEY in (change.get("context") or {}) or LABEL in (change.get("labels") or {})
                 self._take(change.get("context"))
                 if message := as_first_named(change.get("message") or {}):
                     known = message["id"] in thread.conversation.lines or message["role"] in legacy.ROLES
@@ -136,6 +138,7 @@ class Link:
     def _take_document(self, document: Mapping[str, Any]) -> None:
         thread = self.thread
         names = {name for key, name in self._take(document["context"]).items() if "-" not in key}
+        thread.labelled = document["labels"].get(LABEL) == "yes"
         thread.slots = dict(document["context"].get(KEY) or {})
         for conflict in document["conflicts"]:  # one site has used a key again while another site removed the key
             if conflict["kind"] == "context" and conflict["path"].startswith(f"/{KEY}/"):
@@ -241,6 +244,12 @@ class Link:
                 if (tries := tries + 1) > 3:
                     yield Pause(backoff(0))
                 yield from self.refresh()
+
+    def label(self, waits: bool) -> Steps[None]:
+        """Puts the session on the waiting list, or takes it off."""
+        if self.thread.version and self.thread.labelled != waits:
+            yield from set_waiting((yield from self.home.locate()), "approval", waits)
+            yield from self.refresh()
 
     def copy_files(self, origin: SessionCalls, source: Thread) -> Steps[None]:
         """Stores the files of another thread. Its messages may name files that the node has not fetched yet."""

@@ -39,6 +39,7 @@ class Rules:
     channels: Mapping[str, Any]
     on_conflict: Callable[[Conflict], Any] | None
     publish: Callable[[BaseMessage, Sequence[str]], bool]
+    keep_approvals: bool = False
 
 
 class Merge:

@@ -10,6 +10,7 @@ from langchain_core.messages import BaseMessage
 from langchain_core.runnables import RunnableConfig
 from langgraph.checkpoint.base import CheckpointTuple
 
+from .._questions import open_questions
 from .archive import INTERRUPT, Entry, Lacking, Place, place_of, text_of
 from .calls import open_caller, paired, unredacted, with_rivals
 from .deltas import lineage
@@ -35,6 +36,7 @@ def config_of(thread: str, ns: str, id: str) -> RunnableConfig:
 class Reader:
     def __init__(self, id: str, thread: Thread, values: Values, rules: Rules) -> None:
         self.id, self.thread, self.values, self.rules = id, thread, values, rules
+        self._deferred: set[str] = set()  # messages that stay out of the latest state
 
     def stored(self, entry: Entry, latest: bool = False) -> CheckpointTuple:
         """A checkpoint as it was written. For the ``latest`` state the conversation is left to the caller."""
@@ -86,15 +88,15 @@ class Reader:
         archive, heads = self.thread.archive, self.heads()
         listed = [id for head in heads for id in head.get("unresolved", {}).get(INTERRUPT, ())]
         if listed:
-            self._need_history()
+            self.need_history()
         others = [*heads[1:], *(archive.checkpoints[at] for id in listed if (at := ("", id)) in archive.checkpoints)]
         return list({one["id"]: one for one in others if archive.waits(one)}.values())
 
-    def _need_history(self) -> None:
+    def need_history(self) -> None:
         if self.thread.version and not self.thread.whole:
             raise Lacking("the earlier checkpoints are not read")
 
-    def latest(self, named: bool, has_input: bool) -> CheckpointTuple | None:
+    def latest(self, named: bool, has_input: bool, resumes: bool = False) -> CheckpointTuple | None:
         """The latest checkpoint, with what other sites and other programs have added to the thread.
 
         ``named`` says that the caller has asked for this very checkpoint, and not for the latest one.
@@ -112,6 +114,7 @@ class Reader:
                     values.pop(name, None)  # LangGraph then asks for the writes of all branches
             note["merged"] = [head["id"] for head in heads[1:]]
         if channel := self.rules.messages:
+            self._deferred = self._later(heads) if resumes else set()
             self._weave(channel, heads, values, merge, note, has_input)
             if "seen" in note:
                 versions.setdefault(channel, FIRST_VERSION)
@@ -125,6 +128,16 @@ class Reader:
         if told := {key: note[key] for key in ("merged", "woven", "waiting") if key in note}:
             found.config["configurable"][SEEN] = text_of({"of": heads[0]["id"], **told})
         return found
+
+    def _later(self, heads: list[Entry]) -> set[str]:
+        """A kept run of `serve` resumes without the messages that came while it waited. They get turns of their own."""
+        lines = self.thread.conversation.lines
+        if not (heads[0].get("kept") and heads[0].get("turn") and self.thread.labelled):
+            return set()
+        if len(heads) == 1:
+            return {name for name, line in lines.items() if line.stored["role"] != "tool"}
+        listed: list[Any] = [line.stored for line in lines.values()]
+        return {one["id"] for one in open_questions(listed)}
 
     def _list_conflicts(
         self, found: CheckpointTuple, heads: list[Entry], names: set[str], waiting: list[Entry], note: dict[str, Any]
@@ -182,7 +195,7 @@ class Reader:
         if (caller := open_caller(messages)) and fresh:
             closed.add(caller)
         present = set(names)
-        new = [name for name in self.unseen(merge.kept) if name not in present]
+        new = [name for name in self.unseen(merge.kept) if name not in present and name not in self._deferred]
         while len(heads) > 1 and head.get("legacy") and names and not names[-1]:
             names.pop()  # an old worker's turns are not in the session, and follow those of the earlier branch
         first = self._fixed(names, values, channel) if len(heads) > 1 else 0
@@ -241,12 +254,12 @@ class Reader:
         self, channel: str, heads: list[Entry], values: dict[str, Any], note: dict[str, Any], fresh: bool
     ) -> None:
         """Notes the messages that no task has written. They are added at the end; see `deltas.history`."""
-        self._need_history()
+        self.need_history()
         archive, conversation, visited = self.thread.archive, self.thread.conversation, set[Place]()
         written = [[head.get("left", []), head["values"].get(START, [])] for head in heads]
         for entry in (one for head in heads for one in lineage(archive, head, visited)):
             written.append([value for _, name, value in archive.writes(place_of(entry)) if name == channel])
-        known = set(self.values.names(written))
+        known = set(self.values.names(written)) | self._deferred
         new = [name for name, line in conversation.lines.items() if name not in known and line.shown]
         last = next((name for name in reversed(conversation.lines) if name in known), None)
         open_calls = not all(conversation.results().get(conversation.caller(last) or "", {}).values())

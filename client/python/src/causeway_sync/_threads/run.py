@@ -15,6 +15,7 @@ TURN = "__causeway_turn"  # the id of the answer that the run is to give
 INPUT = "new_input"  # the run begins with new input, so calls without a result get none
 SEEN = "__causeway_seen"  # the reader's note on the state from which the run goes on
 RESOLVED = "resolved"  # the name of a conflict that the application has dealt with
+STRICT = "__pregel_strict_resume"
 
 
 @dataclass(frozen=True)
@@ -26,6 +27,8 @@ class Run:
     """The run belongs to a handler whose answer is no longer wanted."""
     note: dict[str, Any]
     """The reader's note, if it is about the checkpoint of the config."""
+    strict: bool
+    """LangGraph checks the ids of a resume itself."""
 
 
 def run_of(config: RunnableConfig) -> Run:
@@ -33,4 +36,4 @@ def run_of(config: RunnableConfig) -> Run:
     note = json.loads(given.get(SEEN) or "{}")
     current = not given.get("checkpoint_ns") and note.get("of") == given.get("checkpoint_id")
     turn, resolved = given.get(TURN, ""), str(given.get(RESOLVED, ""))
-    return Run(turn, bool(given.get(INPUT)), resolved, is_stopped(), note if current else {})
+    return Run(turn, bool(given.get(INPUT)), resolved, is_stopped(), note if current else {}, bool(given.get(STRICT)))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import secrets
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from langchain_core.messages import BaseMessage, BaseMessageChunk
@@ -74,6 +74,8 @@ class Writer:
             entry["merged"] = read["merged"]
         if unresolved := self._unresolved({**parent, **read}.get("unresolved", {}), metadata, changed):
             entry["unresolved"] = unresolved
+        if not ns:
+            self._keep(entry, parent, metadata.get("source", ""), at_rest(checkpoint["channel_values"]))
         if self.run.turn:
             entry["turn"] = self.run.turn
         if over := over - {parent_id, checkpoint["id"]}:
@@ -100,6 +102,23 @@ class Writer:
         if self.draft.mirrors is not None:
             given = checkpoint["channel_values"] | self.renamed
             self.draft.mirrors += self._mirror(entry, rest, metadata, given, given if read or self.renamed else changed)
+
+    def _keep(self, entry: Entry, parent: Entry, source: str, ends: bool) -> None:
+        """Hands on the marks of a run with ``keep_approvals``; see `approvals`."""
+        if continues := parent.get("kept") and source != "input":
+            self._adopt_turn(parent)
+        if ends or not (continues or self.rules.keep_approvals):
+            return
+        entry["kept"] = True
+        if parent and source in ("loop", "fork") and not self.run.has_input:
+            passed = source == "loop" and self.thread.archive.written(parent, INTERRUPT)
+            if passed or parent.get("decided"):
+                entry["decided"] = True
+
+    def _adopt_turn(self, entry: Entry) -> None:
+        """Whoever resumes a kept run answers that run's question, and so leaves later questions open."""
+        if entry.get("kept") and not self.run.turn and (turn := entry.get("turn", "")) not in self.conversation.lines:
+            self.run = replace(self.run, turn=turn)
 
     def _unresolved(self, listed: Entry, metadata: Mapping[str, Any], changed: ChannelVersions) -> Entry:
         """New input ends all interrupts, as with other checkpointers. `update_state` settles the channels it writes."""
@@ -244,6 +263,7 @@ class Writer:
 
     def resume(self, checkpoint: Entry) -> None:
         """Has new messages follow those of a stored checkpoint and its finished tasks."""
+        self._adopt_turn(checkpoint)
         stored = checkpoint["values"]
         self.state = self.values.names([stored.get(self.channel, []), stored.get(START, [])])
         self.state += self._written((checkpoint["ns"], checkpoint["id"]))
