@@ -318,6 +318,7 @@ export interface SearchOptions {
   label?: string;
   session?: string;
   roles?: string[];
+  except_roles?: string[];
   from?: Date | string;
   until?: Date | string;
   /** 0 to 5 neighbouring messages on each side of a hit. */
@@ -491,7 +492,7 @@ export interface Unanswered {
 export function unanswered(document: Pick<SessionDocument, "context">): Unanswered[];
 
 /** Who has taken the conversation over, and since when; undefined while agents answer. `except` leaves out the takeovers of one answer's handler. */
-export function takenOver(document: Pick<SessionDocument, "context">, options?: { except?: string }): { by: string; from: string } | undefined;
+export function takenOver(document: Pick<SessionDocument, "context">, options?: { except?: string }): { by: string; from: string; answer?: string } | undefined;
 
 /** Whether an agent wrote the message while a human had the conversation. It stays true after the hand-back. */
 export function missedTakeover(message: Pick<Message, "role" | "metadata" | "redacted" | "at"> & { id?: string },

@@ -92,3 +92,62 @@ func TestConsoleSearch(t *testing.T) {
 	o.presses("Find")
 	o.sees("may be incomplete. Old messages are at the core.", "Nothing so far.")
 }
+
+// lists waits until the rows are these conversations, each as space/name, in any order.
+func (o operator) lists(sorted string) {
+	o.t.Helper()
+	o.Until(fmt.Sprintf(`!document.body.innerText.includes("Searching …") &&
+		[...document.querySelectorAll(".inbox a")].map((a) => a.hash.replace(/^#session.|\?.*/g, "")).sort().join(" ") === %q`, sorted))
+}
+
+// TestConsoleSearchesAllSpaces: prompts are left out unless asked for, looser matches are offered, and a space that
+// fails does not hide the others.
+//
+//test:norace tests pages, with the same nodes as other tests
+func TestConsoleSearchesAllSpaces(t *testing.T) {
+	t.Parallel()
+	_, url := fakeNode(t)
+	for space, message := range map[string]string{
+		"north": `{"role": "user", "content": "Has my kettle an insurance?"}`,
+		"south": `{"role": "caller", "content": "My kettle leaks."}`,
+	} {
+		sessions := url + "/v1/spaces/" + space + "/sessions"
+		say(t, "POST", sessions, "Ann", fmt.Sprintf(`{"id": "chat", "labels": {"user": "O’Brien %s", "app": "till"}}`, space))
+		say(t, "POST", sessions+"/chat/messages", "Ann", `{"role": "system", "content": "Offer an insurance."}`)
+		say(t, "POST", sessions+"/chat/messages", "Ann", message)
+	}
+	const both = "north/chat south/chat"
+	o := openConsole(t, url+"/console/#sessions?space=south")
+	o.lists("south/chat")
+	o.finds("kettle?")
+	o.lists(both)
+	o.is(`document.querySelector("[name=space]").selectedOptions[0].text`, "all spaces")
+	o.seesNo("Erase by label") // which covers one space
+	o.finds("O'Brien, south")
+	o.lists("south/chat")
+	o.finds("app=till")
+	o.lists(both)
+	o.finds("insurance")
+	o.lists("north/chat")
+	o.Eval(`document.querySelector("[name=prompts]").click()`)
+	o.lists(both)
+	o.Eval(`document.querySelector("[name=space]").focus()`)
+	o.Keys("s")
+	o.lists("south/chat")
+	o.Eval(`location.hash = "sessions?words=insurance&names=all"`)
+	o.lists("north/chat")
+
+	o.finds("leaking kettles")
+	o.sees("There are none.")
+	o.tabsTo("Show looser matches")
+	o.Enter()
+	o.lists(both)
+	o.is(`document.querySelector(".snippet").textContent`, "caller: My kettle leaks.")
+	o.looksRight("looser")
+
+	o.Eval(`{ const real = fetch; window.fetch = async (url, how) =>
+		url.endsWith("/north/search") ? Response.json({ code: "overloaded", title: "busy" }, { status: 503 }) : real(url, how); 0 }`)
+	o.finds("kettle")
+	o.lists("south/chat")
+	o.sees("The space north was not searched")
+}

@@ -162,4 +162,22 @@ func TestDeskRights(t *testing.T) {
 	e2etest.Call(t, "DELETE", node+"/v1/spaces/shop/sessions/ö@x (1)", nil, http.StatusOK, nil, "Authorization", admin)
 	o.Eval(`dispatchEvent(new Event("hashchange"))`) // the page looks again, without waiting for its timer
 	o.sees("There are none.")
+
+	for _, id := range []string{"ann-1", "ben-1"} {
+		sessions := node + "/v1/spaces/depot/sessions"
+		e2etest.Call(t, "POST", sessions, map[string]any{"id": id, "labels": map[string]string{"waiting.handoff": "yes"}}, http.StatusCreated, nil, "Authorization", admin)
+		e2etest.Call(t, "POST", sessions+"/"+id+"/messages", map[string]any{"role": "user", "content": "kettle"}, http.StatusCreated, nil, "Authorization", admin)
+	}
+	staff := tokenOf(t, own, "read:shop write:depot/ann-*", func(claims *token.Claims) { claims.Say = []string{"assistant"} })
+	o.Eval(fmt.Sprintf("location.hash = 'token=%s'", staff))
+	o.counts(1)
+	o.Eval(`location.hash = "sessions"`)
+	o.sees("Your token cannot list this space.")
+	o.finds("kettle")
+	o.lists("depot/ann-1")
+	o.Eval(`document.querySelector(".inbox a").click()`)
+	o.presses("Take over")
+	o.sees("Ann Öster took over")
+	o.writes("I am here.")
+	o.counts(0)
 }

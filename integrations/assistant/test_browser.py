@@ -106,6 +106,25 @@ def test_reload_and_takeover(context: BrowserContext) -> None:
     expect(two.locator("article")).to_have_count(7)  # four questions and three answers
 
 
+def test_an_unanswered_question_is_tried_again(context: BrowserContext, base: int) -> None:
+    page = context.new_page()
+    page.goto("/?user=kai&chat=kai-1")
+    ask(page, "Where is parcel 17?", "Parcel 17")
+    session = f"http://127.0.0.1:{base + 101}/v1/spaces/default/sessions/kai-1"
+    desk = opened_by(page, "Staff view")
+    click(desk, "Take over")
+    expect(page.locator("#notice")).to_contain_text("taken over")
+    question = {"id": "q", "role": "user", "content": "And parcel 42?"}
+    expect(page.request.post(f"{session}/messages", data=question)).to_be_ok()
+    expect(page.request.patch(f"{session}/context", data={"unanswered": {"q": {"reason": "failed"}}})).to_be_ok()
+    expect(page.get_by_role("log")).to_contain_text("could not be answered")
+
+    click(desk, "Hand back and try again")
+    expect(page.locator(ANSWERS).last).to_contain_text("Parcel 42 is on shelf 8.")
+    expect(page.get_by_role("log")).not_to_contain_text("could not be answered")
+    expect(desk.locator("main")).not_to_contain_text("got no answer")
+
+
 def test_first_page_and_desk(context: BrowserContext) -> None:
     page = context.new_page()
     page.goto("/?user=lea")

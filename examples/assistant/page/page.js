@@ -1,5 +1,5 @@
 // The customer's page. It talks to the node of its site, and never to the agent.
-import { Client, Unavailable, missedTakeover, takenOver } from "./causeway.js";
+import { Client, Unavailable, missedTakeover, takenOver, unanswered } from "./causeway.js";
 import { markdown } from "./markdown.js";
 
 const $ = (id) => document.getElementById(id);
@@ -28,7 +28,7 @@ async function read() {
 async function subscribe() {
   await read().catch(fail);
   for await (const { change, signal } of session.follow({ since: about?.version })) {
-    if (change?.type === "context" && !change.context?.["takeovers"]) continue; // a checkpoint of the graph
+    if (change?.type === "context" && !["takeovers", "unanswered"].some((key) => change.context?.[key] !== undefined)) continue; // a checkpoint of the graph
     if (!signal) await read().catch(fail);
     else if (signal.ended) drafts.delete(signal.stream);
     else if (signal.stream) drafts.set(signal.stream, signal.text);
@@ -63,6 +63,8 @@ function make(name, { className = "", ariaBusy = null }, ...children) {
 
 function noteOf(message) {
   if (!message.origin) return message.role === "user" ? "sending …" : "writing …";
+  const failure = unanswered(about).find(({ question }) => question === message.id);
+  if (failure) return `could not be answered: ${failure.retrying ? "trying again …" : "waiting for a person"}`;
   if (missedTakeover(message, about)) return "written without knowing of the takeover";
   return cut && message.durability === "local" ? "saved here, not synced yet" : "";
 }

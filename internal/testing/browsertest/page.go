@@ -133,6 +133,12 @@ func (p *Page) Enter() {
 	}
 }
 
+// Keys presses one key for each character, so a space presses a button that has the focus. "\t" is Tab, and "\x1b" Escape.
+func (p *Page) Keys(keys string) {
+	p.t.Helper()
+	run(p, "press keys", chromedp.KeyEvent(keys))
+}
+
 // Dark makes the page dark or light.
 func (p *Page) Dark(dark bool) {
 	p.t.Helper()

@@ -1,5 +1,5 @@
 // What a conversation is made of: messages, branches, calls of tools, files, and what sites contradict each other in.
-import { incomplete, missedTakeover } from "./causeway.js";
+import { incomplete, missedTakeover, unanswered } from "./causeway.js";
 import { h, moment, nodeOf, plain } from "./ui.js";
 
 const reasons = {
@@ -8,6 +8,11 @@ const reasons = {
   tie: "It was written in the same millisecond as what stands before it; the names of the nodes decide.",
   result: "It is a result, and stands with its call.",
 };
+const failures = new Map([
+  ["failed", "The agent failed."],
+  ["expired", "No agent came in time."],
+  ["takeover", "Nobody replied during the takeover."],
+]);
 const clocks = {
   synced: "The clock was right.",
   holdover: "The clock had been right a while before.",
@@ -51,6 +56,7 @@ export function drawMessage(message, results, talk) {
   const { id, role, content, tool_calls: calls, explain } = message,
     open = talk.why.has(id);
   const missed = missedTakeover(message, talk.about);
+  const failure = unanswered(talk.about).find(({ question }) => question === id);
   const shown = [message, ...(Array.isArray(calls) ? calls : []).map((call) => results.get(call?.id))];
   const kinds = { says: true, user: role === "user", missed, found: shown.some((one) => one && one.id === talk.start) };
   return h(
@@ -83,6 +89,7 @@ export function drawMessage(message, results, talk) {
     message.redacted ? h("p", { className: "soft" }, "removed") : parts(content, message, talk),
     Array.isArray(calls) && calls.map((call) => drawCall(call ?? {}, id, results.get(call?.id), talk)),
     incomplete(message) && h("p", { className: "warn note" }, "A part of this message has not come to this node yet."),
+    failure && h("p", { className: "warn note" }, "Not answered. ", failures.get(failure.reason)),
     missed && h("p", { className: "warn note" }, "The agent wrote this without knowing that a person had taken over."),
     message.overtaken && h("p", { className: "warn note" }, "its author did not know that the person had moved on"),
   );

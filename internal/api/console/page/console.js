@@ -6,10 +6,11 @@ import { Sites } from "./sites.js";
 import { Sessions } from "./sessions.js";
 import { Talk } from "./talk.js";
 import { Rollouts } from "./rollouts.js";
+import { Waiting } from "./waiting.js";
 
 const EVERY = 5000; // ms between looks at what has no events
 const $ = (id) => document.getElementById(id);
-const views = { "": Sites, edge: Edge, sessions: Sessions, session: Talk, rollouts: Rollouts };
+const views = { "": Sites, edge: Edge, sessions: Sessions, session: Talk, rollouts: Rollouts, waiting: Waiting };
 const refusals = {
   token_needed: "This node wants to know who asks.",
   token_invalid: "This token is not valid here.",
@@ -23,13 +24,14 @@ const app = {
   /** @type {Client} */ client: undefined,
   /** @type {any} */ identity: {},
   queue: "causeway-console", // where unsent writes are in localStorage
-  lists: new Map(), // by space: the address of the list that was open last, with its filters
+  list: "", // the address of the list that was open last, with its filters
   /** Reads from the node. */
   ask(path, query = {}) {
     const asked = new URLSearchParams(Object.entries(query).filter(([, value]) => value));
     return this.client.call("GET", `/v1/${path}${asked.size ? `?${asked}` : ""}`);
   },
   look,
+  count,
   draw() {
     fill($("main"), trouble ? [refused()] : view.draw());
     if (!trouble) view.drawn?.();
@@ -37,6 +39,8 @@ const app = {
 };
 
 let view, trouble, open; // what is open, why nothing can be shown, and the address of both
+let tab; // the entry of the navigation that the view belongs to
+let waiting; // how many conversations wait for a person; "?" if the node did not tell
 
 function enter(token) {
   if (token) sessionStorage.setItem("token", token);
@@ -44,7 +48,7 @@ function enter(token) {
   const kept = sessionStorage.getItem("token") ?? "";
   const actor = kept ? undefined : "console"; // a token says who it is
   app.client = new Client({ nodes: [app.node], actor, token: kept, queue: app.queue });
-  open = undefined;
+  open = waiting = undefined;
 }
 
 function refused() {
@@ -88,16 +92,8 @@ async function go() {
     trouble = undefined;
     view?.close?.();
     view = new (views[name] ?? Sites)(app, names.map(decodeURIComponent), new URLSearchParams(query));
-    const chosen = { session: "sessions", edge: "" }[name] ?? name;
-    fill(
-      $("nav"),
-      [
-        ["", "Sites"],
-        ["sessions", "Conversations"],
-        ["rollouts", "Rollouts"],
-      ].map(([to, title]) => h("a", { href: "#" + to, "aria-current": to === chosen ? "page" : undefined }, title)),
-    );
-    document.title = `${view.title} · ${app.identity.node ?? "causeway"}`;
+    tab = { session: app.list === "#waiting" ? "waiting" : "sessions", edge: "" }[name] ?? name;
+    drawHeader();
     scrollTo(0, 0);
     app.draw();
     if (document.activeElement === document.body) $("main").focus(); // what had the focus has gone with the view before
@@ -105,14 +101,40 @@ async function go() {
   await look();
 }
 
+function drawHeader() {
+  const node = app.identity.node ?? "causeway";
+  $("where").textContent = node;
+  document.title = `${waiting ? `(${waiting}) ` : ""}${view.title} · ${node}`;
+  const link = (to, ...title) => h("a", { href: "#" + to, "aria-current": to === tab ? "page" : undefined }, title);
+  fill($("nav"), [
+    link("", "Sites"),
+    link("sessions", "Conversations"),
+    link("rollouts", "Rollouts"),
+    link("waiting", "Waiting", Boolean(waiting) && [" ", h("b", { className: "count" }, waiting)]),
+  ]);
+}
+
+/** Reads who waits for a person, and shows their number. A failure shows as "?", and only the list says more. */
+function count(limit = 1) {
+  const { client } = app,
+    counted = client.waitingSessions({ limit });
+  const show = (number) => {
+    if (client === app.client) waiting = number; // else the token has changed
+    drawHeader();
+  };
+  counted.then((page) => show(page.count), () => show("?"));
+  return counted;
+}
+
 /** Whether an error takes the view away. A busy or slow node does not; the code of a browser's timeout is a number. */
 const isRefusal = (error) => typeof error?.code === "string" && ![429, 503].includes(error.status);
 
 async function look() {
-  const looking = view;
+  const looking = view,
+    counted = count(view.limit);
   try {
     app.identity = await app.ask("identity");
-    await looking.look();
+    await looking.look(counted);
     trouble = undefined;
     say("");
   } catch (error) {
@@ -123,7 +145,7 @@ async function look() {
     else if (error.cause?.status === 429) say("The node is busy. What stands here is from before.");
     else if (!problem) say(`${app.identity.node ?? "The node"} does not answer. What stands here is from before.`);
   }
-  $("where").textContent = app.identity.node ?? "causeway";
+  drawHeader();
   if (looking === view) app.draw();
 }
 
@@ -132,8 +154,11 @@ function say(text) {
 }
 
 addEventListener("hashchange", go);
-setInterval(() => {
-  if (!document.hidden) look();
-}, EVERY);
+$("skip").onclick = (event) => {
+  event.preventDefault(); // a new address would open another view
+  $("main").focus();
+};
+document.addEventListener("visibilitychange", () => document.hidden || look());
+setInterval(() => (document.hidden ? count() : look()), EVERY); // the title of a hidden tab is still seen
 enter();
 go();

@@ -26,6 +26,7 @@ export function rightsOf({ scope = "erase:*", say }, space, session = "") {
       return matches(spaces, space) && (!sessions || (name !== "" && matches(sessions, name)));
     });
   return {
+    list: has("read"),
     write: has("write", session),
     reply: has("write", session) && (!say || say.includes("assistant")),
     label: has("erase", session) || (has("write") && !say),

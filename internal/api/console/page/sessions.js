@@ -1,10 +1,12 @@
-// The conversations of a space, and how one is found: by name, label, state, time, and by words in its messages.
+// The conversations of a space, and how one is found in all spaces: by name, label, state, time, and by words in its messages.
 import { takenOver } from "./causeway.js";
+import { whoHas } from "./desk.js";
 import { Eraser } from "./labels.js";
 import { unformatted } from "./markdown.js";
 import { rightsOf } from "./rights.js";
 import { drawHit, drawOmitted, GONE, Search } from "./search.js";
-import { disputes, h, labels, moment, plain, plural, titleOf } from "./ui.js";
+import { disputes, h, labels, linkTo, moment, plural, titleOf } from "./ui.js";
+import { drawReasons, reasonsOf } from "./waiting.js";
 
 const PAGE = 30; // conversations that are fetched at a time
 const ROUNDS = 20; // calls of one search, each of which looks at a bounded part of the space
@@ -31,8 +33,7 @@ export class Sessions {
   #spaces = [];
   #list; // undefined until something was read
   #next; // where the list goes on
-  /** @type {Search} */ #search; // undefined without words, and if the list itself searches all names and labels
-  #incomplete = false; // the list could not search all messages
+  /** @type {Search} */ #search; // undefined without words
   #failure = ""; // of a search by words, which only a person starts again
   #searching = false;
   #refreshing = false;
@@ -50,13 +51,23 @@ export class Sessions {
   async #open() {
     this.#spaces = (await this.#app.ask("spaces")).spaces;
     if (!this.#asked.space && !this.#spaces.includes(this.#space)) this.#space = this.#spaces[0] ?? this.#space;
-    this.#app.lists.set(this.#space, this.#address);
+    this.#app.list = this.#address;
     this.#eraser ??= new Eraser(this.#app, this.#space, () => {
       if (this.#asked.words) return this.#recheck().then(() => this.#app.draw());
       this.#list = undefined; // if this read fails, the next look reads all again
       return this.#more([], "");
     });
     if (!this.#list && !this.#searching) await this.#more([], ""); // another look may have been faster
+  }
+
+  /** Whether this is a search through several spaces. */
+  get #everywhere() {
+    return Boolean(this.#asked.words) && !this.#asked.space && this.#spaces.length > 1;
+  }
+
+  /** Whether the token reads only single conversations of a space. It can search them, but not list them. */
+  #isNarrow(space) {
+    return this.#spaces.includes(space) && !rightsOf(this.#app.identity, space).list;
   }
 
   #filters() {
@@ -71,35 +82,34 @@ export class Sessions {
     };
   }
 
-  async #listed(query) {
-    const path = `spaces/${encodeURIComponent(this.#space)}/sessions`;
-    const page = await this.#app.ask(path, { limit: PAGE, ...this.#filters(), ...query });
-    if (query.words && (page.incomplete?.length || page.behind)) this.#incomplete = true;
-    const of = (list, { id }) => list?.find(({ session }) => session === id);
-    const sessions = page.sessions.map((one) => ({ ...one, found: of(page.found, one), preview: of(page.previews, one) }));
+  async #listed(space, query) {
+    if (this.#isNarrow(space)) return { sessions: [] };
+    const page = await this.#app.ask(`spaces/${encodeURIComponent(space)}/sessions`, { limit: PAGE, ...this.#filters(), ...query });
+    const sessions = page.sessions.map((one) => ({ ...one, preview: page.previews?.find(({ session }) => session === one.id) }));
     return { sessions, next: page.next, exact: page.exact };
   }
 
   async #page(after) {
-    const { words, names, memories } = this.#asked;
-    if (words && !names && !after) {
-      this.#search = new Search(this.#app, this.#space, words, this.#filters(), (query) => this.#listed(query));
+    const { words, memories } = this.#asked;
+    if (words && !after) {
+      const spaces = this.#everywhere ? this.#spaces : [this.#space];
+      this.#search = new Search(this.#app, spaces, this.#asked, this.#filters(), (space, query) => this.#listed(space, query));
     }
-    const { sessions, next, exact } = await (this.#search?.page() ?? this.#listed({ after, words, preview: true }));
+    const { sessions, next, exact } = await (this.#search?.page() ?? this.#listed(this.#space, { after, preview: true }));
     return { sessions: sessions.filter((one) => memories || !MEMORY.includes(one.labels.kind)), next, exact };
   }
 
   /** Adds what follows to a list, until a page is full, a name or label has matched exactly, or the end is reached. */
   async #more(list, after) {
     this.#searching = true;
-    if (!after) [this.#calls, this.#readAt, this.#failure, this.#incomplete] = [0, Date.now(), "", false];
+    if (!after) [this.#calls, this.#readAt, this.#failure] = [0, Date.now(), ""];
     this.#app.draw();
     const wanted = list.length + PAGE;
     try {
       for (let round = 0; round < ROUNDS && list.length < wanted; round++) {
         const { sessions, next, exact } = await this.#page(after);
         for (const one of sessions) {
-          const at = list.findIndex(({ id }) => id === one.id);
+          const at = list.findIndex(({ space, id }) => space === one.space && id === one.id);
           if (at < 0) list.push(one);
           else if (one.found) list[at] = one;
         }
@@ -159,10 +169,11 @@ export class Sessions {
 
   #form() {
     /** @type {Record<string, string>} */
-    const asked = { ...this.#asked, space: this.#space };
+    const asked = { ...this.#asked, space: this.#everywhere ? "" : this.#space };
     const submit = (event) => {
       event.preventDefault();
       const form = new FormData(event.target.form ?? event.target);
+      if (form.get("words") && !asked.words && event.target.name !== "space") form.delete("space"); // a new search covers all
       const given = [...form].map(([name, value]) => [name, String(value)]).filter(([, value]) => value);
       location.hash = `sessions?${new URLSearchParams(given)}`;
       if (location.hash === this.#address && asked.words && !this.#searching) this.#more([], "");
@@ -170,9 +181,9 @@ export class Sessions {
     const choice = (name, options, label) =>
       h(
         "select",
-        { name, ariaLabel: label, onchange: submit },
+        { key: name, name, ariaLabel: label, onchange: submit },
         Object.entries(options).map(([value, title]) =>
-          h("option", { value, selected: value === (asked[name] ?? "") }, title),
+          h("option", { key: value, value, selected: value === (asked[name] ?? "") }, title),
         ),
       );
     const box = (name, title) =>
@@ -197,7 +208,7 @@ export class Sessions {
       this.#spaces.length > 1 &&
         choice(
           "space",
-          Object.fromEntries(this.#spaces.map((name) => [name, name])),
+          { ...(asked.words && { "": "all spaces" }), ...Object.fromEntries(this.#spaces.map((name) => [name, name])) },
           "Space",
         ),
       choice("state", states, "State"),
@@ -211,6 +222,7 @@ export class Sessions {
       box("conflicts", "in conflict"),
       box("pending", "not at the core yet"),
       box("memories", "also memories of agents"),
+      box("prompts", "also system prompts"),
     );
   }
 
@@ -219,7 +231,8 @@ export class Sessions {
     const omitted = [...(this.#search?.omitted ?? [])];
     return [
       this.#failure && h("p", { className: "card bad", role: "alert" }, `The search failed: ${this.#failure}. Press Find to try again.`),
-      (omitted.length > 0 || this.#incomplete) && drawOmitted(omitted),
+      omitted.length > 0 && drawOmitted(omitted),
+      this.#asked.loose && h("p", { className: "soft find" }, "Looser matches: one word, or its beginning, is enough. The best come first."),
       this.#search?.older &&
         h(
           "p",
@@ -230,17 +243,28 @@ export class Sessions {
     ];
   }
 
+  /** What stands in place of an empty list. */
+  #nothing() {
+    const { words, loose } = this.#asked;
+    if (!words && this.#isNarrow(this.#space)) return h("p", {}, "Your token cannot list this space. Search for words of a message.");
+    return h(
+      "p",
+      { role: "status" },
+      this.#next || this.#failure || this.#search?.omitted.size ? "Nothing so far. " : "There are none. ",
+      words && !loose && !this.#failure && h("a", { href: `${this.#address}&loose=true` }, "Show looser matches"),
+    );
+  }
+
   draw() {
     const list = this.#list ?? [],
-      next = this.#next,
-      partial = next || this.#failure || this.#incomplete || this.#search?.omitted.size;
+      next = this.#next;
     return [
       h("h1", {}, "Conversations"),
       this.#form(),
-      rightsOf(this.#app.identity, this.#space).eraseByLabel && this.#eraser?.draw(),
+      !this.#everywhere && rightsOf(this.#app.identity, this.#space).eraseByLabel && this.#eraser?.draw(),
       this.#gaps(),
-      list.length > 0 && h("ul", { className: "list inbox" }, list.map(row)),
-      this.#list && !list.length && !this.#searching && h("p", {}, partial ? "Nothing so far." : "There are none."),
+      list.length > 0 && h("ul", { key: "list", className: "list inbox" }, list.map((one) => row(one, this.#everywhere))),
+      this.#list && !list.length && !this.#searching && this.#nothing(),
       this.#searching && h("p", { role: "status" }, "Searching …"),
       next &&
         !this.#searching &&
@@ -259,24 +283,26 @@ function lastMessage({ actor, role, human, text, omitted }) {
   );
 }
 
-function row(about) {
+function row(about, withSpace) {
   const { id, space, state, labels: marks, message_count: count, updated_at: at, owner, found, preview } = about;
   const [conflicts, human] = [disputes(about), takenOver(about)];
-  const to = `#session/${encodeURIComponent(space)}/${encodeURIComponent(id)}`;
+  const to = linkTo(about);
   return h(
     "li",
-    { key: id },
+    { key: to },
     h("a", { href: found?.message ? `${to}?at=${encodeURIComponent(found.message)}` : to }, h("b", {}, titleOf(about))),
     " ",
+    drawReasons(reasonsOf(about)),
     labels(marks),
     conflicts.length > 0 && h("span", { className: "label warn" }, plural(conflicts.length, "conflict")),
-    human && h("span", { className: "label human" }, `${plain(human.by || "A person")} took over`),
+    human && h("span", { className: "label human" }, whoHas(human)),
     found?.snippet && drawHit(found),
-    found?.text ? h("p", {}, "… ", found.text, " …") : preview && lastMessage(preview),
+    preview && lastMessage(preview),
     h(
       "p",
       { className: "soft" },
       moment(at),
+      withSpace && ` · in ${space}`,
       ` · ${plural(count, "message")}`,
       state !== "initialized" && ` · ${state}`,
       owner && ` · at ${owner.node}`,

@@ -7,6 +7,7 @@ import { fork } from "./forks.js";
 import { labelEditor } from "./labels.js";
 import { rightsOf } from "./rights.js";
 import { disputes, h, labels, moment, plain, plural, since, span, titleOf } from "./ui.js";
+import { drawReasons, reasonsOf } from "./waiting.js";
 
 const PAGE = 60; // messages that are fetched at a time
 const MOST = 500; // that are fetched again after a change
@@ -191,6 +192,7 @@ export class Talk {
     );
     this.#app.draw();
     const taken = await answer;
+    this.#app.count();
     await this.#again();
     this.#app.draw(); // also if the node does not answer
     return taken;
@@ -221,7 +223,8 @@ export class Talk {
     const rights = rightsOf(this.#app.identity, about.space, about.id);
     return [
       this.#bar(
-        this.#desk.buttons(about, rights),
+        this.#desk.buttons(about, rights, this.#app.identity.subject ?? this.#app.client.actor),
+        this.#desk.failures(about, rights),
         this.#desk.confirmation(),
         this.#refused && h("p", { className: "card bad", role: "alert" }, this.#refused),
       ),
@@ -233,7 +236,7 @@ export class Talk {
   /** The part that stays in view. */
   #bar(...more) {
     const { space, id } = this.#session,
-      href = this.#app.lists.get(space) ?? `#sessions?space=${encodeURIComponent(space)}`;
+      href = this.#app.list || `#sessions?space=${encodeURIComponent(space)}`;
     return h(
       "div",
       { key: "bar", className: "bar" },
@@ -282,6 +285,7 @@ export class Talk {
         about.owner && ` · the person is at ${about.owner.node}`,
         titleOf(about) !== about.id && ` · ${about.id}`,
         " ",
+        drawReasons(reasonsOf(about)),
         labels(about.labels),
       ),
       waits &&

@@ -39,12 +39,19 @@ export function fill(parent, children) {
       before = there && made.get(there);
     let child = there;
     if (!there || before?.tag !== next?.tag || before?.props.key !== key) child = next ? create(next) : new Text();
-    if (child !== at) parent.insertBefore(child, at);
+    keyed.delete(key);
+    if (child !== at && child.contains(document.activeElement)) removeFrom(at, child); // a moved element loses the focus
+    else if (child !== at) parent.insertBefore(child, at);
     if (next) dress(child, next);
     else if (child.data !== plain(one)) child.data = plain(one);
     at = child.nextSibling;
   }
-  while (at) {
+  removeFrom(at, null);
+}
+
+/** Removes a node and its next siblings, up to but not including end. */
+function removeFrom(at, end) {
+  while (at !== end) {
     const next = at.nextSibling;
     at.remove();
     at = next;
@@ -113,16 +120,21 @@ export const prose = (text) => text.split("`").map((part, i) => (i % 2 ? h("code
 
 export const nodeOf = (origin) => origin?.split("~")[0];
 
+/** Labels as they are written. Those that say why a conversation waits are put into words by waiting.js. */
 export const labels = (all) =>
-  Object.entries(all).map(([name, value]) => h("span", { className: "label" }, `${name} ${value}`));
+  Object.entries(all)
+    .filter((pair) => !/^waiting\.(handoff|approval|failed)=yes$/.test(pair.join("=")))
+    .map(([name, value]) => h("span", { className: "label" }, `${name} ${value}`));
+
+export const linkTo = ({ space, id }) => `#session/${encodeURIComponent(space)}/${encodeURIComponent(id)}`;
 
 const UUID = /^(lg:)?[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
 /** What people call a conversation: its label "title", or else its name, unless that is a UUID. */
 export function titleOf({ id, labels: { title, user }, created_at: begun }) {
-  if (title || !UUID.test(id)) return title || id;
+  if (title || !UUID.test(id) || !(user || begun)) return title || id;
   return user ? `Chat with ${user}` : `Chat of ${new Date(begun).toLocaleString([], { dateStyle: "medium", timeStyle: "short" })}`;
 }
 
-/** The conflicts of a session that people should see. The clients handle those in takeovers and in checkpoints. */
-export const disputes = ({ conflicts }) => conflicts.filter(({ path }) => !/^\/(takeovers|langgraph)\//.test(path));
+/** The conflicts of a session that people should see. The clients handle those in takeovers, marks and checkpoints. */
+export const disputes = ({ conflicts }) => conflicts.filter(({ path }) => !/^\/(takeovers|unanswered|langgraph)\//.test(path));
