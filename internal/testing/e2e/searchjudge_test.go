@@ -256,3 +256,27 @@ func TestReleaseErasesSearchRecords(t *testing.T) {
 		}
 	}
 }
+
+// Release 0.4.0 keeps curly apostrophes in its records. Each release finds the text in the records of the other.
+//
+//test:norace searches many files
+func TestApostrophesInRecordsOfARelease(t *testing.T) {
+	t.Parallel()
+	released, p := releases.Numbered("0.4.0").Binary(t), loneSearchEdge(t)
+	for i, step := range []struct{ binary, query, record string }{
+		{released, "O’Brien", "o’brien 0"}, {"", "O'Brien", "o'brien 1"}, {released, "O’Brien", "o’brien 2"},
+	} {
+		if err := p.Terminate(); err != nil {
+			t.Fatal(err)
+		}
+		p.Config.Binary = step.binary
+		p.Start()
+		id := fmt.Sprint("s", i)
+		openFor(t, p.URL(), id, "ann")
+		e2etest.Say(t, p.URL(), id, "user", fmt.Sprint("O’Brien ", i))
+		if got := hitsOf(t, p.URL(), step.query); got != i+1 {
+			t.Errorf("step %d: %s has %d hits, want %d", i, step.query, got, i+1)
+		}
+		awaitOnDisk(t, p, "", []string{step.record}, true)
+	}
+}
