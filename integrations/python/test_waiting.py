@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import pytest
-from causeway_sync import AsyncClient, Client, Problem, taken_over, unanswered
+from causeway_sync import AsyncClient, AsyncTurn, Client, Problem, taken_over, unanswered
 
 from conftest import EDGES, cut
+from test_serving import agent, ask, heard, stored
 
 
 def test_staff_work_at_a_cut_off_site(name: str) -> None:
@@ -30,6 +31,29 @@ def test_staff_work_at_a_cut_off_site(name: str) -> None:
         chat.take_over()
         chat.hand_back()
         assert reasons() == []
+
+
+async def test_a_failure_during_a_cut_is_retried_once_from_another_site(name: str) -> None:
+    attempts = []
+
+    async def handler(turn: AsyncTurn) -> str:
+        attempts.append(turn.attempt)
+        if len(attempts) <= 3:
+            raise ConnectionError("the model is away")
+        return "At last"
+
+    async with AsyncClient(EDGES[0]) as shop, AsyncClient(EDGES[1]) as office, agent(0, name, handler):
+        here, there = shop.session(name), office.session(name)
+        with cut("links/edge-1"):
+            await here.open(labels={"test": name})
+            await ask(here, "q")
+            await heard(here, lambda change: change.get("labels") == {"waiting.failed": "yes"})
+        await heard(there, lambda change: change.get("labels") == {"waiting.failed": "yes"})
+        async with agent(1, name, handler):
+            await there.ask_again()
+            await stored(there, "answer-to-q")
+            await heard(there, lambda change: change.get("labels") == {"waiting.failed": None})
+        assert (attempts, unanswered(await there.document())) == ([1, 2, 3, 1], [])
 
 
 def test_a_takeover_holds_if_its_label_is_refused(name: str, caplog: pytest.LogCaptureFixture) -> None:
