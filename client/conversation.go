@@ -326,7 +326,7 @@ func (c *conversation) store(ctx context.Context, text string) error {
 }
 
 func (c *conversation) writeMarks(ctx context.Context, questions []string, fields map[string]any) error {
-	_, err := c.session.patchEntries(ctx, "unanswered", questions, fields)
+	_, err := c.session.patchEntries(ctx, "causeway_unanswered", questions, fields)
 	if refusedWith(err, http.StatusForbidden, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity) {
 		c.report("marks were not written", err) // a full context must not hold up later questions
 		return nil

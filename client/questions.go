@@ -72,7 +72,7 @@ func effect(c session.Change) (opens, closes bool) {
 		return slices.ContainsFunc(waitingReasons, func(reason string) bool { return field(c.Labels, "waiting."+reason) != nil }), false
 	}
 	if c.Type == "context" {
-		return field(c.Context, "takeovers") != nil || field(c.Context, "unanswered") != nil, false
+		return field(c.Context, "takeovers") != nil || field(c.Context, "causeway_unanswered") != nil, false
 	}
 	return c.Type == "transition",
 		slices.Contains([]string{"complete", "redact", "clear", "erase", "expire"}, c.Type)

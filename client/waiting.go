@@ -46,7 +46,7 @@ func (c *Client) WaitingSessions(ctx context.Context, limit int) (page WaitingPa
 	return page, err
 }
 
-// mark is an entry of "unanswered" in the context.
+// mark is an entry of "causeway_unanswered" in the context.
 type mark struct{ reason, retry, tried string }
 
 // pendingRetry is the id of the retry that no agent has finished yet, or empty.
@@ -63,7 +63,7 @@ func (m mark) followed() bool { return m.reason != "" || m.pendingRetry() != "" 
 // marks gives the marks by question. Any client can write to the context, so malformed entries are left out.
 func marks(d session.Document) map[string]mark {
 	var entries map[string]any
-	if json.Unmarshal(field(d.Context, "unanswered"), &entries) != nil {
+	if json.Unmarshal(field(d.Context, "causeway_unanswered"), &entries) != nil {
 		return nil
 	}
 	found := map[string]mark{}
@@ -116,7 +116,7 @@ func (s *Session) AskAgain(ctx context.Context, questions ...string) (session.Do
 	if ids = slices.DeleteFunc(ids, func(id string) bool { return known[id].pendingRetry() != "" }); len(ids) == 0 {
 		return d, nil
 	}
-	return s.patchEntries(ctx, "unanswered", ids, map[string]any{"retry": rand.Text()})
+	return s.patchEntries(ctx, "causeway_unanswered", ids, map[string]any{"retry": rand.Text()})
 }
 
 // Reply appends a person's reply, which answers all earlier questions, and ends a wait for one.
@@ -130,7 +130,7 @@ func (s *Session) Reply(ctx context.Context, text string) (session.Message, erro
 	}
 	d, err := s.MarkedDocument(ctx)
 	if answered := slices.Collect(maps.Keys(marks(d))); len(answered) > 0 {
-		d, err = s.patchEntries(ctx, "unanswered", answered, nil)
+		d, err = s.patchEntries(ctx, "causeway_unanswered", answered, nil)
 	}
 	if err == nil {
 		err = s.list(ctx, d, agenda{}, slog.Default())

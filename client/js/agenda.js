@@ -6,10 +6,10 @@ import { lastHumanReply, openQuestions } from "./questions.js";
 
 export const WINDOW = 100; // messages at the end of a conversation in which questions are looked for
 
-/** The entries of "unanswered", by question. Any client can write to the context, so malformed ones are left out. */
+/** The entries of "causeway_unanswered", by question. Any client can write to the context, so malformed ones are left out. */
 export function marks({ context }) {
   const found = new Map();
-  for (const [id, entry] of Object.entries(Array.isArray(context?.unanswered) ? {} : context?.unanswered ?? {})) {
+  for (const [id, entry] of Object.entries(Array.isArray(context?.causeway_unanswered) ? {} : context?.causeway_unanswered ?? {})) {
     const [reason, retry, tried] = ["reason", "retry", "tried"].map((name) => (typeof entry?.[name] === "string" ? entry[name] : ""));
     if (reason || retry || tried) found.set(id, { reason, retry, tried });
   }

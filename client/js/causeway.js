@@ -599,7 +599,7 @@ export class Session {
     const message = await this.append({ role: "assistant", content, metadata: { human: true } });
     try {
       const document = await this.document({ missing: "mark" }), answered = unanswered(document).map(({ question }) => [question, null]);
-      if (answered.length) await this.patch({ unanswered: Object.fromEntries(answered) });
+      if (answered.length) await this.patch({ causeway_unanswered: Object.fromEntries(answered) });
       for (const reason of ["failed", "handoff"]) await this.setWaiting(reason, false, document);
     } catch (error) {
       this.#notListed(error);
@@ -611,8 +611,8 @@ export class Session {
     const document = await this.document({ missing: "mark" });
     for (const id of questions) await this.#client.call("GET", `${this.#path("messages", id)}?missing=mark`); // throws for a wrong id
     const ids = questions.length ? questions : unanswered(document).map(({ question }) => question);
-    const retries = ids.filter((id) => !retrying(document.context.unanswered?.[id])).map((id) => [id, { retry: random() }]);
-    return retries.length ? this.patch({ unanswered: Object.fromEntries(retries) }) : document;
+    const retries = ids.filter((id) => !retrying(document.context.causeway_unanswered?.[id])).map((id) => [id, { retry: random() }]);
+    return retries.length ? this.patch({ causeway_unanswered: Object.fromEntries(retries) }) : document;
   }
 }
 
@@ -621,7 +621,7 @@ const isText = (value) => typeof value === "string" && value !== "";
 const retrying = (mark) => isText(mark?.retry) && mark.retry !== mark.tried;
 
 export function unanswered({ context }) {
-  return Object.entries(Array.isArray(context?.unanswered) ? {} : context?.unanswered ?? {}).filter(([, mark]) => isText(mark?.reason))
+  return Object.entries(Array.isArray(context?.causeway_unanswered) ? {} : context?.causeway_unanswered ?? {}).filter(([, mark]) => isText(mark?.reason))
     .sort(([a], [b]) => (a < b ? -1 : 1)).map(([question, mark]) => ({ question, reason: mark.reason, retrying: retrying(mark) }));
 }
 

@@ -33,7 +33,7 @@ export function parentFor(question, messages) {
 export function effect({ type, message = undefined, context = undefined, labels = undefined }) {
   const role = type === "message" && message.role;
   if (role === "user" || type === "transition") return "opens";
-  if (type === "context" && ["takeovers", "unanswered"].some((key) => context?.[key] !== undefined)) return "opens";
+  if (type === "context" && ["takeovers", "causeway_unanswered"].some((key) => context?.[key] !== undefined)) return "opens";
   if (type === "labels" && ["waiting.failed", "waiting.handoff", "waiting.approval"].some((key) => labels?.[key] !== undefined)) return "opens";
   return role === "assistant" || ["complete", "redact", "clear", "erase", "expire"].includes(type) ? "closes" : "";
 }

@@ -244,7 +244,7 @@ export class Conversation {
 
   async #writeMarks(unanswered) {
     try {
-      await this.#agent.call("PATCH", `${this.#path}/context`, { body: { unanswered }, key: crypto.randomUUID() });
+      await this.#agent.call("PATCH", `${this.#path}/context`, { body: { causeway_unanswered: unanswered }, key: crypto.randomUUID() });
     } catch (error) {
       if (![403, 413, 422].includes(error.status)) throw error; // a full context must not hold up later questions
       this.#report("the marks were not written", error);

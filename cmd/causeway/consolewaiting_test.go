@@ -144,7 +144,7 @@ func TestConsoleUnanswered(t *testing.T) {
 	say(t, "POST", hello+"/messages", "Ann", `{"id": "q", "role": "user", "content": "Where is my refund?"}`)
 	say(t, "PATCH", hello+"/labels", "agent", `{"waiting.failed": "yes"}`)
 	fail := func() {
-		say(t, "PATCH", hello+"/context", "agent", `{"unanswered": {"q": {"reason": "failed", "retry": null}}}`)
+		say(t, "PATCH", hello+"/context", "agent", `{"causeway_unanswered": {"q": {"reason": "failed", "retry": null}}}`)
 		ann.sees("This question could not be answered. It is waiting for a person.")
 	}
 	fail()

@@ -116,7 +116,9 @@ def test_an_unanswered_question_is_tried_again(context: BrowserContext, base: in
     expect(page.locator("#notice")).to_contain_text("taken over")
     question = {"id": "q", "role": "user", "content": "And parcel 42?"}
     expect(page.request.post(f"{session}/messages", data=question)).to_be_ok()
-    expect(page.request.patch(f"{session}/context", data={"unanswered": {"q": {"reason": "failed"}}})).to_be_ok()
+    expect(
+        page.request.patch(f"{session}/context", data={"causeway_unanswered": {"q": {"reason": "failed"}}})
+    ).to_be_ok()
     expect(page.get_by_role("log")).to_contain_text("could not be answered")
 
     click(desk, "Hand back and try again")

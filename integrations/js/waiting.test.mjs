@@ -11,7 +11,7 @@ test("staff work at a cut-off site", async (t) => {
   t.after(() => link(1, true));
   const chat = client.session(crypto.randomUUID());
   const reasons = async () => (await client.waitingSessions({ limit: 1000 })).waiting.find(({ id }) => id === chat.id)?.reasons.sort() ?? [];
-  await chat.open({ context: { unanswered: { q: { reason: "failed" } } } });
+  await chat.open({ context: { causeway_unanswered: { q: { reason: "failed" } } } });
   await chat.append({ id: "q", role: "user", content: "Hello?" });
   await chat.setWaiting("failed", true);
   await chat.takeOver("Ann");

@@ -30,7 +30,7 @@ def say(name: str, text: str) -> None:
 def say_and_wait(name: str, text: str) -> None:
     """Returns when the handler has put the question off."""
     say(name, text)
-    until(lambda: text in CLIENTS[0].session(name).document()["context"].get("unanswered", {}))
+    until(lambda: text in CLIENTS[0].session(name).document()["context"].get("causeway_unanswered", {}))
 
 
 def desk(checkpointer: Any) -> Any:

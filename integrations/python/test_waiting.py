@@ -17,7 +17,7 @@ def test_staff_work_at_a_cut_off_site(name: str) -> None:
             return sorted(reason for one in listed if one["id"] == name for reason in one["reasons"])
 
         chat = client.session(name)
-        chat.open(context={"unanswered": {"q": {"reason": "failed"}}})
+        chat.open(context={"causeway_unanswered": {"q": {"reason": "failed"}}})
         chat.append({"id": "q", "role": "user", "content": "Hello?"})
         chat.set_waiting("failed", True)
         assert taken_over(chat.take_over())["by"] == "Ann"

@@ -107,7 +107,7 @@ export class Link {
    * @param {string} question
    */
   async defer(question) {
-    await this.#call("PATCH", `sessions/${encodeURIComponent((await this.#session()).id)}/context`, { unanswered: { [question]: { retry: randomUUID() } } });
+    await this.#call("PATCH", `sessions/${encodeURIComponent((await this.#session()).id)}/context`, { causeway_unanswered: { [question]: { retry: randomUUID() } } });
   }
 
   async erase() {

@@ -28,7 +28,7 @@ async function read() {
 async function subscribe() {
   await read().catch(fail);
   for await (const { change, signal } of session.follow({ since: about?.version })) {
-    if (change?.type === "context" && !["takeovers", "unanswered"].some((key) => change.context?.[key] !== undefined)) continue; // a checkpoint of the graph
+    if (change?.type === "context" && !["takeovers", "causeway_unanswered"].some((key) => change.context?.[key] !== undefined)) continue; // a checkpoint of the graph
     if (!signal) await read().catch(fail);
     else if (signal.ended) drafts.delete(signal.stream);
     else if (signal.stream) drafts.set(signal.stream, signal.text);

@@ -248,7 +248,7 @@ class Conversation:
 
     async def write_marks(self, patch: dict[str, Any]) -> None:
         try:
-            await self.session.patch({"unanswered": patch})
+            await self.session.patch({"causeway_unanswered": patch})
         except Problem as problem:
             if problem.status not in (403, 413, 422):  # a full context must not hold up later questions
                 raise

@@ -57,7 +57,7 @@ def effect(change: Mapping[str, Any]) -> Literal["opens", "closes", ""]:
     match change:
         case {"type": "message", "message": {"role": "user"}} | {"type": "transition"}:
             return "opens"
-        case {"type": "context", "context": {"takeovers": _} | {"unanswered": _}}:
+        case {"type": "context", "context": {"takeovers": _} | {"causeway_unanswered": _}}:
             return "opens"
         case {"type": "labels", "labels": {"waiting.failed": _} | {"waiting.handoff": _} | {"waiting.approval": _}}:
             return "opens"

@@ -263,7 +263,9 @@ class SaverSteps:
         waits = yield from self._relabel(at_breakpoint)
         if waits and self.rules.keep_approvals and self.thread.labelled:
             calls = yield from self.link.home.locate()
-            yield from calls.ask("PATCH", "context", body={"unanswered": {question: {"retry": secrets.token_hex(16)}}})
+            yield from calls.ask(
+                "PATCH", "context", body={"causeway_unanswered": {question: {"retry": secrets.token_hex(16)}}}
+            )
         return Standing(waits, (yield from self.link.reading(lambda: approvals.was_read(self.reader, question))))
 
     def delete(self) -> Steps[None]:

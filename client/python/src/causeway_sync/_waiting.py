@@ -42,8 +42,8 @@ class Unanswered(TypedDict):
 
 
 def marks(document: Document) -> dict[str, dict[str, str]]:
-    """The entries of "unanswered", by question. Any client can write to the context, so malformed ones are left out."""
-    entries = document["context"].get("unanswered")
+    """The marks in the context, by question. Any client can write there, so malformed ones are left out."""
+    entries = document["context"].get("causeway_unanswered")
     found = {
         id: {name: one[name] for name in ("reason", "retry", "tried") if one.get(name) and isinstance(one[name], str)}
         for id, one in (entries.items() if isinstance(entries, dict) else ())
@@ -99,7 +99,7 @@ def ask_again(calls: SessionCalls, questions: Sequence[str]) -> Steps[Document]:
     known = marks(document)
     ids = questions or [one["question"] for one in unanswered(document)]
     retries = {id: {"retry": secrets.token_hex(16)} for id in ids if not pending_retry(known.get(id, {}))}
-    return (yield from calls.ask("PATCH", "context", body={"unanswered": retries})) if retries else document
+    return (yield from calls.ask("PATCH", "context", body={"causeway_unanswered": retries})) if retries else document
 
 
 def reply(calls: SessionCalls, text: str) -> Steps[Message]:
@@ -109,7 +109,7 @@ def reply(calls: SessionCalls, text: str) -> Steps[Message]:
     try:
         document = yield from calls.marked_document()
         if answered := dict.fromkeys(marks(document)):
-            document = yield from calls.ask("PATCH", "context", body={"unanswered": answered})
+            document = yield from calls.ask("PATCH", "context", body={"causeway_unanswered": answered})
         yield from set_waiting(calls, "failed", False, document)
         yield from set_waiting(calls, "handoff", False, document)
     except CausewayError as error:  # the caller must not send the reply again
