@@ -3,6 +3,7 @@ package waiting_test
 import (
 	"fmt"
 	"iter"
+	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -24,11 +25,11 @@ func list(t *testing.T, r session.Reader, q waiting.Query) waiting.Page {
 func wantList(t *testing.T, r *enginetest.Replica, limit int, want string) waiting.Page {
 	t.Helper()
 	page := list(t, r.Tx, waiting.Query{Limit: limit})
-	got := fmt.Sprint(page.Count)
+	words := []string{fmt.Sprint(page.Count)}
 	for _, w := range page.Waiting {
-		got += fmt.Sprint(" ", w.ID, w.Reasons)
+		words = append(words, fmt.Sprint(w.ID, w.Reasons))
 	}
-	if got != want {
+	if got := strings.Join(words, " "); got != want {
 		t.Fatalf("the list is %q, want %q", got, want)
 	}
 	return page
