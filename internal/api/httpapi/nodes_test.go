@@ -40,7 +40,7 @@ func TestNodes(t *testing.T) {
 		{"POST", "/till-7/approve", `{"key":"3F7K-QD2M"}`, `{"approve":{"node":"till-7","key":"3F7K-QD2M"}}`,
 			`{"node":"till-7","role":"edge","state":"away","known":{"by":2,"of":3}}`},
 		{"POST", "/till-7/revoke", "", `{"revoke":"till-7"}`, `{"node":"till-7","role":"edge","state":"away","known":{"by":2,"of":3}}`},
-		{"POST", "/till-7/revoke?key=3F7K-QD2M", "", `{"revoke_device":{"node":"till-7","key":"3F7K-QD2M"}}`,
+		{"POST", "/till-7/revoke?device=3F7K-QD2M", "", `{"revoke_device":{"node":"till-7","key":"3F7K-QD2M"}}`,
 			`{"node":"till-7","role":"edge","state":"away","known":{"by":2,"of":3}}`},
 		{"POST", "/till-7/withdraw", `{"spaces":"a, b"}`, `{"withdraw":{"node":"till-7","spaces":["a","b"]}}`,
 			`{"node":"till-7","role":"edge","state":"away","known":{"by":2,"of":3}}`},
