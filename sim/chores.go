@@ -12,7 +12,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -225,7 +224,7 @@ func (n *node) writeAs(c class, cmd session.Command, told func(id string), done 
 // topic names a session.
 type topic struct{ space, id string }
 
-// writeHost implements [writes.AsyncHost].
+// writeHost implements [writes.Host].
 type writeHost struct {
 	*node
 	class  class
@@ -236,7 +235,7 @@ type writeHost struct {
 
 func (h writeHost) View(read func(session.Reader) error) error { return h.shown(read) }
 
-func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
+func (h writeHost) Update(do writes.Transaction, then func(error)) {
 	var set *ahead.Set
 	h.author(h.class, func(tx session.Tx) error {
 		now := h.now()
@@ -252,7 +251,7 @@ func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) err
 
 func (h writeHost) Mend(c *session.CorruptError, then func()) { h.mend(c, then) }
 
-func (h writeHost) Tried(tx session.Reader, _ replica.Now, a *writes.Answer, err error) {
+func (h writeHost) Tried(tx session.Reader, _ *session.Command, a *writes.Answer, err error) {
 	h.told(a.Session)
 	h.lookAtStamp(*a)
 	if err == nil && !a.Replayed {

@@ -97,15 +97,13 @@ func (w *world) writeMixed(n *node, rng *rand.Rand) {
 		q.draw(rng, fmt.Sprintf("mark%dz", len(w.mixing)), &v, shown.IsEmpty())
 		w.mixing = append(w.mixing, q)
 	}
-	var all writes.Answer
 	host := writeHost{node: n, class: intake, to: topic{"default", mixedName}, told: func(string) {}}
-	host.Update(func(tx session.Tx, rep *replica.Replica, now replica.Now) (err error) {
-		all, err = q.try(tx, rep, now)
-		host.Tried(tx, now, &all, err)
-		return err
-	}, func(err error) {
-		if err == nil && len(all.Ops) > 0 {
-			host.Written(&all)
+	writes.Commit(host, false, func(tx session.Tx, rep *replica.Replica, now replica.Now) ([]writes.Answer, error) {
+		all, err := q.try(tx, rep, now)
+		host.Tried(tx, nil, &all, err)
+		return []writes.Answer{all}, err
+	}, func(written []writes.Answer, err error) {
+		if err == nil && !written[0].Replayed {
 			w.facts["mixed_removal"] += int(session.BoolNumber(q.removes != nil))
 		}
 	})

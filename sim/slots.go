@@ -46,7 +46,7 @@ func (a *area) slotOf(subject string) *slot {
 	return s
 }
 
-// AskClaim implements [writes.WriteHost].
+// AskClaim implements [writes.Host].
 func (h writeHost) AskClaim(ask protocol.ClaimAsk, then func(*protocol.ClaimTold)) {
 	n := h.node
 	ask.Node, ask.At = n.name, n.now().Wall

@@ -82,7 +82,7 @@ func (n *node) storeValues(ops []session.Op) {
 	}
 }
 
-// AwaitFiles implements [writes.WriteHost].
+// AwaitFiles implements [writes.Host].
 func (h writeHost) AwaitFiles(then func(stored bool)) {
 	until := h.w.now + coreTimeout
 	var look func()

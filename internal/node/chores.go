@@ -83,8 +83,7 @@ func (h sweepHost) Stored(space string, d vclock.Dot) (yes bool) {
 func (h sweepHost) Forget(cmd session.Command, then func(error)) { h.Write(cmd, then) }
 
 func (h sweepHost) write(class store.Class, cmd session.Command, then func(error)) {
-	_, err := h.writing(h.ctx, class, cmd.Space, cmd.Session).run(writes.Write{Cmd: cmd})
-	then(err)
+	writes.Write{Cmd: cmd}.Do(h.writing(h.ctx, class, cmd.Space, cmd.Session), func(_ writes.Outcome, err error) { then(err) })
 }
 
 func (h sweepHost) Idle(r session.Reader) ([]session.Due, error) {

@@ -80,33 +80,29 @@ func (n *Node) together(host *writeHost, level service.Durability, do func(write
 	if err := n.writable(space); err != nil {
 		return a, err
 	}
-	core, remote, hides := false, false, n.mayHide(space)
-	var batch *writes.Batch
-	err = host.commit(false, func(tx session.Tx, now replica.Now) error {
-		batch = writes.NewBatch(tx, n.replica, now)
+	hides := n.mayHide(space)
+	var waits struct{ core, remote bool }
+	writes.Commit(host, false, func(tx session.Tx, rep *replica.Replica, now replica.Now) ([]writes.Answer, error) {
+		batch := writes.NewBatch(tx, rep, now)
 		var w writes.Writing = batch
-		if core, remote = false, false; hides {
+		if waits.core, waits.remote = false, false; hides {
 			w = guardedWriting{w, n.cfg.Name, space}
 		}
-		return n.admission.WithRoom(observed{w, func(cmd *session.Command, a *writes.Answer) {
+		err := n.admission.WithRoom(observed{w, func(cmd *session.Command, a *writes.Answer) {
 			host.large.Note(cmd, a)
 			wanted := n.level(cmd, level)
-			core, remote = core || wanted != service.Local, remote || wanted == service.Remote
+			waits.core, waits.remote = waits.core || wanted != service.Local, waits.remote || wanted == service.Remote
 		}}, do)
-	})
-	if err != nil {
-		return a, err
-	}
-	for i := range batch.Answers {
-		if written := &batch.Answers[i]; !written.Replayed && len(written.Ops) > 0 {
-			host.announce(written)
+		return batch.Answers, err
+	}, func(written []writes.Answer, err error) {
+		if host.err = err; err == nil && waits.core {
+			writes.AwaitLevel(host, written, waits.remote, writes.Outcome{}, host.finish)
 		}
+	})
+	if host.err != nil {
+		return a, host.err
 	}
-	var out writes.Outcome
-	if core {
-		writes.AwaitLevel(host, batch.Answers, remote, out, func(o writes.Outcome, e error) { out, err = o, e })
-	}
-	return service.AnswerOf(&writes.Answer{}, service.LevelOf(&out), out.Fallback), err
+	return service.AnswerOf(&writes.Answer{}, service.LevelOf(&host.out), host.out.Fallback), nil
 }
 
 // observed calls look for each command that was written.

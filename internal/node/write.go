@@ -17,7 +17,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -47,12 +46,8 @@ func (n *Node) write(ctx context.Context, cmd session.Command, level service.Dur
 	}
 	level = n.level(&cmd, level)
 	w := writes.Write{Cmd: cmd, Core: level != service.Local, Remote: level == service.Remote, Brief: service.Brief(ctx)}
-	var out writes.Outcome
-	if do, claims := cmd.Do.(session.ClaimTool); claims {
-		out, err = host.claim(w, do)
-	} else {
-		out, err = host.run(w)
-	}
+	w.Do(host, host.finish)
+	out, err := host.out, host.err
 	if w.Brief {
 		a = service.BriefAnswerOf(&out.Answer, service.LevelOf(&out), out.Fallback)
 	} else {
@@ -88,7 +83,7 @@ func (n *Node) usual(cmd session.Command) session.Command {
 	return cmd
 }
 
-// writeHost is one write at this node. It implements [writes.WriteHost] by blocking, so each callback has run when
+// writeHost is one write at this node. It implements [writes.Host] by blocking, so each callback has run when
 // the call that took it returns.
 type writeHost struct {
 	*Node
@@ -97,64 +92,32 @@ type writeHost struct {
 	class     store.Class // how full the disk may be; see admission.ClassOf
 	begun     int64       // see [telemetry.Tracer.Now]
 	large     *largevalue.Writer
+
+	early *ahead.Set     // the sessions that the transaction saw ahead of their space
+	out   writes.Outcome // set by finish
+	err   error          // likewise
 }
 
 func (n *Node) writing(ctx context.Context, class store.Class, space, id string) *writeHost {
 	return &writeHost{Node: n, space: space, id: id, ctx: ctx, class: class, begun: n.traces.Now(), large: largevalue.NewWriter(n.files)}
 }
 
-// run commits a write, hands it to sync, and waits for its level.
-func (h *writeHost) run(w writes.Write) (out writes.Outcome, err error) {
-	var a writes.Answer
-	err = h.commit(true, func(tx session.Tx, now replica.Now) error {
-		if err := w.Apply(tx, h.replica, now, &a); err != nil {
-			return err
-		}
-		h.large.Note(&w.Cmd, &a)
-		return nil
-	})
-	if err != nil {
-		return out, err
-	}
-	if !a.Replayed {
-		h.announce(&a)
-	}
-	w.Finish(h, a, func(o writes.Outcome, e error) { out, err = o, e })
-	return out, err
+func (h *writeHost) finish(out writes.Outcome, err error) { h.out, h.err = out, err }
+
+func (h *writeHost) Update(do writes.Transaction, then func(error)) {
+	then(h.seen(h.commitWithFiles(do)))
 }
 
-// claim is run for the claim of a tool call, which the core decides before the commit.
-func (h *writeHost) claim(w writes.Write, do session.ClaimTool) (out writes.Outcome, err error) {
-	commit := func(w writes.Write, then func(writes.Outcome, error)) { then(h.run(w)) }
-	w.Claim(h, do, commit, func(o writes.Outcome, e error) { out, err = o, e })
-	return out, err
-}
+func (h *writeHost) Mend(c *session.CorruptError, then func()) { h.mend(h.ctx, c, then) }
 
-// transaction writes commands. It runs on the store's goroutine, perhaps more than once.
-type transaction func(tx session.Tx, now replica.Now) error
-
-// commit returns nil when the transaction is durable. It tries again after the repair of a damaged record and, with
-// mergeTexts, while a text is being merged.
-func (h *writeHost) commit(mergeTexts bool, apply transaction) error {
-	defer h.Stored()
-	var retry writes.Retry
-	for {
-		err := h.seen(h.commitWithFiles(apply))
-		if err == nil {
-			return nil
-		}
-		again, damaged := retry.After(err, mergeTexts && h.Goes())
-		if !again {
-			return err
-		}
-		if damaged != nil {
-			h.mend(h.ctx, damaged, func() {})
-		}
+func (h *writeHost) Tried(_ session.Reader, cmd *session.Command, a *writes.Answer, err error) {
+	if err == nil {
+		h.large.Note(cmd, a)
 	}
 }
 
 // commitWithFiles makes the files of large values durable before the ops that name them; see [largevalue.Writer].
-func (h *writeHost) commitWithFiles(apply transaction) error {
+func (h *writeHost) commitWithFiles(apply writes.Transaction) error {
 	if err := h.commitOnce(apply); !errors.Is(err, largevalue.ErrFilesFirst) {
 		return err
 	}
@@ -166,31 +129,25 @@ func (h *writeHost) commitWithFiles(apply transaction) error {
 }
 
 // commitOnce runs the transaction in the store's next commit.
-func (h *writeHost) commitOnce(apply transaction) error {
-	var set *ahead.Set // the sessions that have arrived before the rest of their space
+func (h *writeHost) commitOnce(apply writes.Transaction) error {
 	err := h.author(h.ctx, h.class, func(tx session.Tx) error {
 		now := h.clock.Now()
-		set = h.ahead.Load()
-		w, err := set.Begin(tx, h.replica, h.space, h.id)
-		if err != nil {
-			return err
-		}
-		h.large.Reset()
-		err = apply(w.Tx, now)
-		if timesync.RunsAhead(h.replica, now) {
-			h.clock.SetAhead(true)
-		}
-		if err != nil {
-			return err
-		}
-		if err := h.large.Ready(h.ctx, h.id); err != nil {
-			return err
-		}
-		return w.End(h.replica, now)
+		h.early = h.ahead.Load()
+		return h.early.Write(tx, h.replica, now, h.space, h.id, func(tx session.Tx) error {
+			h.large.Reset()
+			err := apply(tx, h.replica, now)
+			if timesync.RunsAhead(h.replica, now) {
+				h.clock.SetAhead(true)
+			}
+			if err != nil {
+				return err
+			}
+			return h.large.Ready(h.ctx, h.id)
+		})
 	})
 	switch {
 	case err != nil:
-	case set.Of(h.space, "") != nil:
+	case h.early.Of(h.space, "") != nil:
 		h.uplink.call(func(u *uplink.Uplink) { u.Availability.Wrote(h.space) })
 	default:
 		h.unlessComplete(func(u *uplink.Uplink) {
@@ -202,8 +159,8 @@ func (h *writeHost) commitOnce(apply transaction) error {
 	return err
 }
 
-// announce wakes the uplink and the followers after a commit that added ops.
-func (h *writeHost) announce(a *writes.Answer) {
+// Written wakes the uplink and the followers after a commit that added ops.
+func (h *writeHost) Written(a *writes.Answer) {
 	if h.traces != nil {
 		h.traces.Wrote(telemetry.CallOf(h.ctx), h.begun, a.Ops)
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -15,51 +14,22 @@ import (
 // answerPrefix begins the answers that are kept for retries.
 var answerPrefix = []byte("y/")
 
-// Writing is a write between [Set.Begin] and [Writing.End].
-type Writing struct {
-	Tx session.Tx // what the write reads and writes
-
-	store session.Tx
-	over  *kv.Batch // Tx, if the set has the session; else nil, and Tx is the store's
-	space string
-}
-
-// Write calls do between [Set.Begin] and [Writing.End].
+// Write runs a write to a session, or without an id to several of a space. If the set has any of them, do sees those,
+// and its ops go into the node's feed in the store as if they had come from another node. The set does not change.
 func (s *Set) Write(tx session.Tx, rep *replica.Replica, now replica.Now, space, id string, do func(session.Tx) error) error {
-	w, err := s.Begin(tx, rep, space, id)
-	if err != nil {
-		return err
-	}
-	if err := do(w.Tx); err != nil {
-		return err
-	}
-	return w.End(rep, now)
-}
-
-// Begin starts a write to a session, or without an id to several of a space. If the set has any of them, the write
-// sees those. The set does not change.
-func (s *Set) Begin(tx session.Tx, rep *replica.Replica, space, id string) (Writing, error) {
 	if s.Of(space, id) == nil {
-		return Writing{Tx: tx}, nil
+		return do(tx)
 	}
 	current, err := s.writable(tx, rep.Origin().Node(), space)
 	if err != nil {
-		return Writing{}, err
+		return err
 	}
 	if current.Bytes() > MaxAllBytes {
-		return Writing{}, fmt.Errorf("too much was written to sessions whose spaces are on their way: %w", refusal.ErrMemoryReserve)
+		return fmt.Errorf("too much was written to sessions whose spaces are on their way: %w", refusal.ErrMemoryReserve)
 	}
 	b := newBatch(current.Over(tx))
-	return Writing{Tx: b, store: tx, over: b, space: space}, nil
-}
-
-// End puts the ops for sessions of the set into the node's feed in the store, as if they had come from another node.
-//
-// HAZARD: without End those ops are lost, although the commit succeeds.
-func (wr Writing) End(rep *replica.Replica, now replica.Now) error {
-	tx, b, space := wr.store, wr.over, wr.space
-	if b == nil {
-		return nil
+	if err := do(b); err != nil {
+		return err
 	}
 	for w := range b.All() {
 		if key := []byte(w.Key); bytes.HasPrefix(key, answerPrefix) && !w.Deleted {

@@ -17,7 +17,7 @@ type Writing interface {
 // Batch is the [Writing] of one run of a transaction.
 type Batch struct {
 	session.Reader
-	Answers []Answer // of the commands that were not refused
+	Answers []Answer // of the commands that have ops
 
 	tx  session.Tx
 	rep *replica.Replica
@@ -34,7 +34,7 @@ func (b *Batch) Write(cmd session.Command) (a Answer, err error) {
 	if a.Written, err = b.rep.Write(b.tx, b.now, cmd); err == nil {
 		err = a.Place(b.tx, cmd, b.rep.Origin())
 	}
-	if err == nil {
+	if err == nil && len(a.Ops) > 0 {
 		b.Answers = append(b.Answers, a)
 	}
 	return a, err

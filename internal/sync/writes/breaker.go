@@ -106,7 +106,7 @@ func (b *Breaker) locked(do func()) {
 
 // ask runs a client's request to the core, unless the breaker is open. The fallback is empty if the request succeeded.
 // A failure counts against the core only if the request says that the core was silent.
-func (b *Breaker) ask(client WriteHost, space string, request func(done func(ok, silent bool)), then func(fallback string)) {
+func (b *Breaker) ask(client Host, space string, request func(done func(ok, silent bool)), then func(fallback string)) {
 	fallBack := func(why string) {
 		b.locked(func() { b.fellBack++ })
 		then(why)
@@ -136,7 +136,7 @@ func (b *Breaker) ask(client WriteHost, space string, request func(done func(ok,
 // AwaitCore waits for a write at level core: until the core's quorum holds the ops of needs, which are the write's ops and
 // their causes, and then until the core has the files of the write's large values. The fallback is empty if both happened
 // in time.
-func AwaitCore(h WriteHost, space string, needs vclock.Vector, then func(fallback string)) {
+func AwaitCore(h Host, space string, needs vclock.Vector, then func(fallback string)) {
 	files := func(fallback string) {
 		if fallback != "" {
 			then(fallback)

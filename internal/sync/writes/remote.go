@@ -77,7 +77,7 @@ func (a *RemoteAsk) Within(space string) bool {
 func (a *RemoteAsk) Patience() time.Duration { return min(max(a.Wait, 0), maxRemoteWait) }
 
 // AwaitLevel waits for the writes of one commit to reach level core, and with remote a second region. It notes the result in out.
-func AwaitLevel(h WriteHost, writes []Answer, remote bool, out Outcome, then func(Outcome, error)) {
+func AwaitLevel(h Host, writes []Answer, remote bool, out Outcome, then func(Outcome, error)) {
 	var ops []session.Op
 	var needs vclock.Vector
 	for i := range writes {

@@ -8,20 +8,30 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/answers"
 	"github.com/causeway-sync/causeway/internal/sync/arbiter"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
-	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// WriteHost is what a write needs apart from its commit: to read the store, and to wait for the core.
-type WriteHost interface {
+// Transaction runs in a commit of the node's store. It may run more than once.
+type Transaction func(tx session.Tx, rep *replica.Replica, now replica.Now) error
+
+// Host is a node as one write uses it. A real node blocks, and calls each callback before it returns. A simulated node
+// calls it later.
+type Host interface {
 	View(read func(session.Reader) error) error
+	// Update tells when a transaction is durable, or why it is not.
+	Update(do Transaction, then func(error))
+	// Mend has a damaged record repaired.
+	Mend(c *session.CorruptError, then func())
+	// Tried is called in the transaction of a [Write], which may still fail or run again.
+	Tried(tx session.Reader, cmd *session.Command, a *Answer, err error)
+	// Written is called after the commit, for each command that was not a repeat.
+	Written(a *Answer)
 	// Stored is called when nothing is left to be written but what waits for the core.
 	Stored()
 	// Goes reports whether somebody still waits for the answer.
@@ -40,9 +50,7 @@ type WriteHost interface {
 	AskClaim(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold))
 }
 
-// Write is a client's command on its way into the store. A node takes these steps in order: [Write.Apply] in a
-// transaction, again for as long as [Retry] says so, and after the commit [Write.Finish]. The claim of a tool call
-// goes through [Write.Claim] first.
+// Write is a client's command on its way into the store.
 type Write struct {
 	Cmd    session.Command
 	Core   bool // the answer is to wait for the core's quorum
@@ -59,12 +67,33 @@ type Outcome struct {
 	Fallback string // why the core did not do what was asked of it; empty: it did, or nothing was
 }
 
-// Commit commits and finishes a write.
-type Commit func(w Write, then func(Outcome, error))
+// Do takes all steps of a write: it has the claim of a tool call decided, commits, and waits for the write's level.
+func (w Write) Do(h Host, then func(Outcome, error)) {
+	if do, claims := w.Cmd.Do.(session.ClaimTool); claims {
+		w.claim(h, do, then)
+	} else {
+		w.commit(h, then)
+	}
+}
 
-// Claim decides who runs a tool call, and calls commit if the claim is to be written. The node's store decides first,
+func (w Write) commit(h Host, then func(Outcome, error)) {
+	Commit(h, true, func(tx session.Tx, rep *replica.Replica, now replica.Now) ([]Answer, error) {
+		written := make([]Answer, 1)
+		err := w.apply(tx, rep, now, &written[0])
+		h.Tried(tx, &w.Cmd, &written[0], err)
+		return written, err
+	}, func(written []Answer, err error) {
+		if err != nil {
+			then(Outcome{}, err)
+			return
+		}
+		w.finish(h, written[0], then)
+	})
+}
+
+// claim decides who runs a tool call, and commits the claim if it is to be written. The node's store decides first,
 // then the core. If the core cannot be asked, this node decides, and the outcome says so.
-func (w Write) Claim(h WriteHost, do session.ClaimTool, commit Commit, then func(Outcome, error)) {
+func (w Write) claim(h Host, do session.ClaimTool, then func(Outcome, error)) {
 	do.Arbitrated = false // nobody but the core says so
 	w.Cmd.Do = do
 	known := func(out Outcome, err error) {
@@ -79,14 +108,14 @@ func (w Write) Claim(h WriteHost, do session.ClaimTool, commit Commit, then func
 	case err != nil:
 		known(Outcome{}, err)
 	case settled:
-		commit(w, known)
+		w.commit(h, known)
 	default:
-		w.arbitrate(h, do, ask, commit, known)
+		w.arbitrate(h, do, ask, known)
 	}
 }
 
 // ledger gives the question for the core, and whether there is nothing left to decide.
-func (w Write) ledger(h WriteHost, do *session.ClaimTool) (ask protocol.ClaimAsk, settled bool, err error) {
+func (w Write) ledger(h Host, do *session.ClaimTool) (ask protocol.ClaimAsk, settled bool, err error) {
 	err = h.View(func(r session.Reader) error {
 		if settled, err = views.KnownKey(r, w.Cmd); err != nil || settled {
 			return err
@@ -106,7 +135,7 @@ func (w Write) ledger(h WriteHost, do *session.ClaimTool) (ask protocol.ClaimAsk
 }
 
 // arbitrate asks the core and carries out its verdict.
-func (w Write) arbitrate(h WriteHost, do session.ClaimTool, ask protocol.ClaimAsk, commit Commit, then func(Outcome, error)) {
+func (w Write) arbitrate(h Host, do session.ClaimTool, ask protocol.ClaimAsk, then func(Outcome, error)) {
 	h.Stored() // whoever waits for the core takes nobody's place; what is written then is small
 	if do.Over != nil {
 		ask.Over = do.Over.String()
@@ -134,7 +163,7 @@ func (w Write) arbitrate(h WriteHost, do session.ClaimTool, ask protocol.ClaimAs
 		}
 		do.Arbitrated = v.Arbitrated
 		w.Cmd.Do = do
-		commit(w, func(out Outcome, err error) {
+		w.commit(h, func(out Outcome, err error) {
 			if v.Degraded && err == nil {
 				out.Fallback = why
 			}
@@ -143,8 +172,8 @@ func (w Write) arbitrate(h WriteHost, do session.ClaimTool, ask protocol.ClaimAs
 	})
 }
 
-// Apply writes the command's ops in tx, and fills in the answer.
-func (w Write) Apply(tx session.Tx, rep *replica.Replica, now replica.Now, a *Answer) (err error) {
+// apply writes the command's ops in tx, and fills in the answer.
+func (w Write) apply(tx session.Tx, rep *replica.Replica, now replica.Now, a *Answer) (err error) {
 	if a.Written, err = rep.Write(tx, now, w.Cmd); err != nil {
 		return err
 	}
@@ -155,23 +184,8 @@ func (w Write) Apply(tx session.Tx, rep *replica.Replica, now replica.Now, a *An
 	return a.Fill(tx, w.Cmd, rep.Origin())
 }
 
-// Retry decides whether a transaction runs again. The zero value is ready for one write.
-type Retry struct{ damage storeread.Damage }
-
-// After reports whether to try again after err, and which record to repair first, if any. A long text is merged a part
-// at a time, with one try for each part, for as long as mayMerge is true.
-//
-// HAZARD: other writes run between two tries, including later ones of the same client.
-func (r *Retry) After(err error, mayMerge bool) (again bool, repair *session.CorruptError) {
-	if mayMerge && errors.Is(err, texts.ErrTextBehind) {
-		return true, nil
-	}
-	repair = r.damage.Next(err)
-	return repair != nil, repair
-}
-
-// Finish completes the answer of a committed write, and waits for the level that the write asks for.
-func (w Write) Finish(h WriteHost, written Answer, then func(Outcome, error)) {
+// finish completes the answer of a committed write, and waits for the level that the write asks for.
+func (w *Write) finish(h Host, written Answer, then func(Outcome, error)) {
 	out := Outcome{Answer: written}
 	if written.Large && !w.Brief {
 		shown := written // Show moves the version on, and the wait is for the version that was written
@@ -199,7 +213,7 @@ type Answer struct {
 }
 
 // needs returns the ops that the core needs to show the write; see [backlog.AtCore.Has].
-func (a *Answer) needs(h WriteHost) (vclock.Vector, error) {
+func (a *Answer) needs(h Host) (vclock.Vector, error) {
 	if !a.Replayed {
 		return a.withCauses(), nil
 	}
@@ -227,7 +241,7 @@ func (a *Answer) withCauses() vclock.Vector {
 
 // WriteIn is [replica.Replica.Write] and [Answer.Fill].
 func WriteIn(tx session.Tx, rep *replica.Replica, now replica.Now, cmd session.Command) (a Answer, err error) {
-	err = Write{Cmd: cmd}.Apply(tx, rep, now, &a)
+	err = Write{Cmd: cmd}.apply(tx, rep, now, &a)
 	return a, err
 }
 

@@ -3,6 +3,7 @@ package writes_test
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
@@ -19,28 +20,32 @@ import (
 // writer is a host that lists what it is asked for. The core answers with told.
 type writer struct {
 	*fixture.Host
-	told   *protocol.ClaimTold
-	behind int // texts that have to be merged before the write
-	asked  []string
+	told  *protocol.ClaimTold
+	fails []error // of the next commits
+	asked []string
 	farCore
 }
 
-func (w *writer) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
-	if w.asked = append(w.asked, "update"); w.behind > 0 {
-		w.behind--
-		then(texts.ErrTextBehind)
+func (w *writer) Update(do writes.Transaction, then func(error)) {
+	if w.asked = append(w.asked, "update"); len(w.fails) > 0 {
+		err := w.fails[0]
+		w.fails = w.fails[1:]
+		then(err)
 		return
 	}
 	w.WallTime++
 	then(w.Disk.Update(func(tx session.Tx) error { return do(tx, w.Rep, replica.Now{Wall: w.WallTime}) }))
 }
 
-func (w *writer) Mend(_ *session.CorruptError, then func()) { then() }
+func (w *writer) Mend(c *session.CorruptError, then func()) {
+	w.asked = append(w.asked, "mend-"+string(c.Key))
+	then()
+}
 
-func (w *writer) Tried(session.Reader, replica.Now, *writes.Answer, error) {}
-func (w *writer) Written(*writes.Answer)                                   { w.asked = append(w.asked, "written") }
-func (w *writer) Stored()                                                  { w.asked = append(w.asked, "stored") }
-func (w *writer) Goes() bool                                               { return !w.left }
+func (w *writer) Tried(session.Reader, *session.Command, *writes.Answer, error) {}
+func (w *writer) Written(*writes.Answer)                                        { w.asked = append(w.asked, "written") }
+func (w *writer) Stored()                                                       { w.asked = append(w.asked, "stored") }
+func (w *writer) Goes() bool                                                    { return !w.left }
 
 func (w *writer) Breaker() *writes.Breaker {
 	w.breaker.Host = w
@@ -71,7 +76,7 @@ func (w *writer) try(do session.Action, core bool) (out writes.Outcome, asked []
 // TestWrite: a write goes on until its text is merged; then the core is waited for if that was wanted.
 func TestWrite(t *testing.T) {
 	t.Parallel()
-	w := &writer{Host: fixture.NewHost(t, "edge-1"), behind: 2}
+	w := &writer{Host: fixture.NewHost(t, "edge-1"), fails: []error{texts.ErrTextBehind, texts.ErrTextBehind}}
 	out, asked, err := w.try(session.OpenSession{}, true)
 	want := []string{"update", "update", "update", "stored", "written", "core"}
 	if err != nil || !slices.Equal(asked, want) || out.Core || out.Fallback != writes.CoreTimeout || out.Document == nil {
@@ -156,22 +161,28 @@ func (*writer) AskRemote(_ writes.RemoteAsk, then func(string)) { then(writes.On
 func TestRetry(t *testing.T) {
 	t.Parallel()
 	first, second := &session.CorruptError{Key: []byte("a")}, &session.CorruptError{Key: []byte("b")}
-	var retry writes.Retry
-	for i, c := range []struct {
-		err             error
-		mayMerge, again bool
-		repair          *session.CorruptError
+	behind := texts.ErrTextBehind
+	for _, c := range []struct {
+		fails            []error
+		mergeTexts, left bool
+		asked            string
+		err              error
 	}{
-		{err: texts.ErrTextBehind, mayMerge: true, again: true},
-		{err: texts.ErrTextBehind},
-		{err: first, again: true, repair: first},
-		{err: second, again: true, repair: second},
-		{err: first, mayMerge: true},
-		{err: session.ErrSessionExists, mayMerge: true},
-		{mayMerge: true},
+		{mergeTexts: true, asked: "update stored written"},
+		{fails: []error{behind, first}, mergeTexts: true, asked: "update update mend-a update stored written"},
+		{fails: []error{behind}, asked: "update stored", err: behind},
+		{fails: []error{behind}, mergeTexts: true, left: true, asked: "update stored", err: behind},
+		{fails: []error{first, second, first}, asked: "update mend-a update mend-b update stored", err: first},
+		{fails: []error{session.ErrSessionExists}, mergeTexts: true, asked: "update stored", err: session.ErrSessionExists},
 	} {
-		if again, repair := retry.After(c.err, c.mayMerge); again != c.again || repair != c.repair {
-			t.Errorf("try %d: again = %v, repair = %p, want %v and %p", i, again, repair, c.again, c.repair)
+		w := &writer{Host: fixture.NewHost(t, "edge-1"), fails: c.fails}
+		w.left = c.left
+		got := errors.New("no answer")
+		writes.Commit(w, c.mergeTexts, func(session.Tx, *replica.Replica, replica.Now) ([]writes.Answer, error) {
+			return []writes.Answer{{}, {Written: session.Written{Replayed: true}}}, nil
+		}, func(_ []writes.Answer, err error) { got = err })
+		if asked := strings.Join(w.asked, " "); asked != c.asked || !errors.Is(got, c.err) {
+			t.Errorf("commits fail with %v: got %v after %q, want %v after %q", c.fails, got, asked, c.err, c.asked)
 		}
 	}
 }
