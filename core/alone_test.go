@@ -44,7 +44,7 @@ func TestNotAlone(t *testing.T) {
 // The other core nodes say that one is away, until it is back.
 func TestTellAway(t *testing.T) {
 	t.Parallel()
-	n, err := node.Open(node.Config{Name: "core-1", Role: "core", Cluster: "test", Store: store.CoreOptions(t.TempDir()),
+	n, err := node.Open(node.Config{Name: "core-1", Role: node.Standalone{}, Cluster: "test", Store: store.CoreOptions(t.TempDir()),
 		Log: slog.New(slog.DiscardHandler), Clock: clock.DefaultConfig()})
 	if err != nil {
 		t.Fatal(err)

@@ -6,9 +6,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 )
 
-// compactStreams removes the bytes of all op messages that the store has applied from this node's streams directory.
+// CompactStreams removes the bytes of all op messages that the store has applied from this node's streams directory.
 // It may be called again after an error, and by several goroutines and core nodes at once.
-func (c *Core) compactStreams(ctx context.Context) error {
+func (c role) CompactStreams(ctx context.Context) error {
 	return c.bus.Compact(ctx, func(partition int) uint64 { return c.ingests[partition].applied.Load() })
 }
 

@@ -55,7 +55,7 @@ func TestCompactStreams(t *testing.T) {
 		var all sync.WaitGroup
 		for _, c := range cores {
 			all.Go(func() {
-				if err := c.compactStreams(t.Context()); err != nil {
+				if err := (role{c}).CompactStreams(t.Context()); err != nil {
 					t.Errorf("%s: %v", c.cfg.Node, err)
 				}
 			})

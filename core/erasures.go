@@ -19,7 +19,6 @@ func (c *Core) openErasures() (err error) {
 	c.erasures, err = erasures.Open(erasures.Config{Node: c.cfg.Node, Region: c.region(), Cores: c.cfg.Nodes(), Store: c.node, Bus: c.bus,
 		Map: c.placed, Members: c.members, Replaced: c.replaced, Seen: seen, Edges: func() []service.EdgeStatus { return c.reports.Edges() },
 		Attached: c.attachedNodes, Log: c.log})
-	c.node.SurveyThrough(c.survey)
 	return err
 }
 
@@ -39,8 +38,8 @@ func (c *Core) replaced() (nodes []trust.Node) {
 	return nodes
 }
 
-// survey asks all regions about erasures.
-func (c *Core) survey(ctx context.Context, ask erasure.Ask) ([]erasure.Region, error) {
+// Survey asks all regions about erasures.
+func (c role) Survey(ctx context.Context, ask erasure.Ask) ([]erasure.Region, error) {
 	told, err := c.erasures.Region(ctx, ask)
 	all := []erasure.Region{{Name: c.region(), Told: told, Heard: time.Now().UnixMilli()}}
 	if err == nil && c.regions != nil {

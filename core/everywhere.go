@@ -17,10 +17,10 @@ import (
 // everywhereEvery is the pause between two looks for new requests.
 const everywhereEvery = time.Second
 
-// abroad implements [node.Cluster].
-type abroad struct{ *Core }
-
-func (c abroad) Announce(ctx context.Context, request erase.Everywhere) error {
+func (c role) Announce(ctx context.Context, request erase.Everywhere) error {
+	if c.own == nil { // without certificates there is one region, and each core node gets every space
+		return c.node.StoreEverywhere(ctx, request, nil, false)
+	}
 	q := trust.Everywhere{Everywhere: request, Regions: append(c.placed().Others(c.region()), c.region())}
 	if err := c.ledger.Announce(ctx, q.Record(), q); err != nil {
 		return err
@@ -28,7 +28,10 @@ func (c abroad) Announce(ctx context.Context, request erase.Everywhere) error {
 	return c.takeUp(ctx, &q)
 }
 
-func (c abroad) Tallies(ctx context.Context, ask service.TallyAsk) (reports []service.LabelReport) {
+func (c role) Tallies(ctx context.Context, ask service.TallyAsk) (reports []service.LabelReport) {
+	if c.regions == nil {
+		return nil
+	}
 	placed, told := c.placed(), c.regions.Tallies(ctx, ask)
 	for _, name := range placed.Others(c.region()) {
 		report, answered := told[name]

@@ -135,11 +135,11 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 		return err
 	}
 	c.node, err = node.Open(node.Config{
-		Name: cfg.Node, Role: "core", Cluster: cfg.ClusterName, Version: version, Spaces: []string{node.AllSpaces},
+		Name: cfg.Node, Role: role{c}, Cluster: cfg.ClusterName, Version: version, Spaces: []string{node.AllSpaces},
 		Data: cfg.Data, Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: sweep.SweepEvery, SweepGrace: sweep.CoreSweepGrace, Log: log,
 		Clock: cfg.Clock, Limits: cfg.Limits, Policy: policy, Sync: cfg.syncSettings(),
-		SessionTTL: time.Duration(cfg.SessionTTL), Cores: cfg.Nodes(), Versions: cfg.Versions, Search: cfg.Search,
-		EraseWithin: cfg.Privacy.Within(), CompactStreams: c.compactStreams,
+		SessionTTL: time.Duration(cfg.SessionTTL), Versions: cfg.Versions, Search: cfg.Search,
+		EraseWithin: cfg.Privacy.Within(),
 	})
 	if err != nil {
 		return err
@@ -153,9 +153,6 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	if err := c.openReports(); err != nil {
 		return err
 	}
-	c.node.Report(c.report)
-	c.node.Rollouts().DecideBy(c.reports.Edges)
-	c.node.ForgetWhen(c.level)
 	c.node.Files().EnoughCores(filekeeper.AllCores)
 	c.claims = &claims.Judge{Node: c.node, Bus: c.bus, Ready: c.caughtUp, Log: c.log}
 	var admits bus.Gate // nil: everybody may connect
@@ -170,12 +167,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	if err := c.bus.Start(ctx, admits); err != nil {
 		return err
 	}
-	c.node.RemoveThrough(c.bus.Remove)
 	c.node.Files().TellEdgesThrough(c.bus.Publish)
-	c.node.ServesWhile(c.serves)
-	c.node.CatchUpBy(c.catchUp)
-	c.node.BacklogsBy(func(node string) uint64 { return c.reports.BacklogSince(node) })
-	c.node.HearsEdgesBy(c.reports.HeardSince)
 	if err := c.openDelivery(); err != nil {
 		return err
 	}
@@ -250,9 +242,7 @@ func (c *Core) openSync() error {
 	if c.link, err = link.New(lc); err != nil {
 		return err
 	}
-	c.node.AskThrough(c.request)
 	c.signals = link.NewSignalWire(c.link)
-	c.node.SignalThrough(c.signals)
 	mc := c.cfg.syncSettings().EdgeMachine()
 	mc.Node, mc.Instance, mc.Cluster, mc.Origin = c.cfg.Node, node.NewInstance(), c.cfg.ClusterName, c.node.Origin()
 	mc.Placement = c.placement()
@@ -266,7 +256,6 @@ func (c *Core) openSync() error {
 		c.delivery.onDoubt = c.sync.Doubt
 	}
 	c.delivery.onOverruled = c.sync.Overruled
-	c.node.LacksWhile(func() bool { return !c.caughtUp() })
 	c.delivery.onWant = func(ctx context.Context, w protocol.Want) { c.sync.Input(ctx, protocol.Received{Message: w}) }
 	return err
 }
@@ -413,9 +402,9 @@ func (c *Core) admits(node string) bool {
 	return c.caughtUp() && c.knowsRevoked() && !c.out() && (!c.hasPeers() || c.sync.Admits(node))
 }
 
-// level reports whether this node has read what the streams hold now. One that is
+// Level reports whether this node has read what the streams hold now. One that is
 // cut off from the others cannot know where they end.
-func (c *Core) level(ctx context.Context) bool {
+func (c role) Level(ctx context.Context) bool {
 	if !c.admits("") {
 		return false
 	}

@@ -29,9 +29,6 @@ func (c *Core) openRegions() error {
 		Connected: func(ctx context.Context) (map[string]bool, error) { return c.admin.Connected(ctx) },
 		Erasures:  c.erasures.Region, Through: func(addr string) string { return c.through(addr) }, Log: c.log})
 	c.claims.Abroad = c.regions.Claim
-	c.node.UseRegions(c.regions)
-	c.node.EraseThrough(abroad{c})
-	c.node.Rollouts().DecideBy(c.regions.Edges)
 	return nil
 }
 

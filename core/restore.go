@@ -68,8 +68,8 @@ func (c *Core) noteHeads(a protocol.Attach) {
 	}
 }
 
-// catchUp says how far a restored core node is from having what the other core nodes, its edges and the other regions have.
-func (c *Core) catchUp() completeness.CatchUp {
+// RestoreProgress says how far a restored core node is from having what the other core nodes, its edges and the other regions have.
+func (c role) RestoreProgress() completeness.CatchUp {
 	if !c.admits("") || c.node.Unread() {
 		quorum := !c.cutOff.Load() && c.noQuorumSince(c.bus.Streams(), time.Now()).IsZero()
 		return completeness.CatchUp{Busy: quorum || time.Since(c.started) < quorumWait}

@@ -86,8 +86,8 @@ func (c *Core) noQuorumSince(streams []bus.StreamStatus, now time.Time) time.Tim
 	return c.leaderless
 }
 
-// serves returns an error if edges cannot attach here, or what they send cannot reach level core.
-func (c *Core) serves() error {
+// Syncing returns an error if edges cannot attach here, or what they send cannot reach level core.
+func (c role) Syncing() error {
 	switch {
 	case c.out():
 		return errors.New("the node was revoked, or its region was removed")
@@ -103,8 +103,8 @@ func (c *Core) serves() error {
 	return nil
 }
 
-// report adds the core's part to the node's status.
-func (c *Core) report(st *service.Status) {
+// Report adds the core's part to the node's status.
+func (c role) Report(st *service.Status) {
 	cs := &service.CoreStatus{Stores: c.cfg.Nodes(), StoresRequired: c.cfg.Required(), Attached: []string{}}
 	cs.Attached = append(cs.Attached, slices.Sorted(maps.Keys(c.attachedNodes()))...)
 	st.Edges = c.reports.Edges()

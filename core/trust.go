@@ -105,8 +105,8 @@ func (c *Core) revokedNodes() map[string]bool {
 	return c.ledger.RevokedNodes()
 }
 
-// request asks other nodes. Edges with certificates hear a question for an op only through the relay.
-func (c *Core) request(ctx context.Context, subject string, data []byte) ([]byte, error) {
+// Request asks other nodes. Edges with certificates hear a question for an op only through the relay.
+func (c role) Request(ctx context.Context, subject string, data []byte) ([]byte, error) {
 	m, err := protocol.DecodeMessage(data)
 	ask, ok := m.(protocol.OpAsk)
 	if c.relay == nil || err != nil || !ok || subject != protocol.OpAskSubject {

@@ -30,7 +30,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/sync/liveness"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
-	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -113,9 +112,9 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 		return nil, errors.Join(err, e.listener.Close())
 	}
 	e.node, err = node.Open(node.Config{
-		Name: cfg.Node, Role: "edge", Cluster: cfg.ClusterName, Version: version, Spaces: cfg.Spaces,
+		Name: cfg.Node, Role: e.role(), Cluster: cfg.ClusterName, Version: version, Spaces: cfg.Spaces,
 		Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: sweep.SweepEvery, Log: log,
-		Clock: cfg.Clock, ProbeCore: cfg.hasCore(), Limits: cfg.Limits, Policy: policy, Alone: !cfg.hasCore(),
+		Clock: cfg.Clock, Limits: cfg.Limits, Policy: policy,
 		SessionTTL: time.Duration(cfg.SessionTTL), Sync: cfg.syncSettings(), Rights: e.rights(), Versions: cfg.Versions, Search: cfg.Search,
 		EraseWithin: cfg.Privacy.Within(),
 	})
@@ -129,8 +128,9 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 	if err != nil {
 		return nil, errors.Join(err, e.node.Close(), e.listener.Close())
 	}
-	e.node.StartAsEdge()
-	e.node.Report(e.report)
+	if !cfg.hasCore() {
+		e.node.StartClearing(service.ClearingStatus{InPlace: true, Reason: "the edge has no core"})
+	}
 	if err := e.openWays(ctx); err != nil {
 		return nil, errors.Join(err, e.node.Close(), e.listener.Close())
 	}
@@ -183,7 +183,6 @@ func (e *Edge) openWays(ctx context.Context) (err error) {
 		e.link.SetServers(e.cfg.Core)
 	}
 	if e.own != nil {
-		e.node.UseRegions(e.regions)
 		e.regions.follow(ctx)
 		e.followCores()
 	}
@@ -239,7 +238,6 @@ func (e *Edge) openLink() error {
 	if e.link, err = link.New(lc); err != nil {
 		return err
 	}
-	e.node.AskThrough(e.link.Request)
 	if e.news != nil {
 		e.news.ask, e.news.moved, e.news.certified = e.link.Request, e.recordsMoved, e.offered
 		e.access.ExchangeTrust(e.news)
@@ -250,7 +248,6 @@ func (e *Edge) openLink() error {
 	}
 	e.node.Files().FetchThrough(e.fileWay(), e.attachedCores)
 	e.signals = link.NewSignalWire(e.link)
-	e.node.SignalThrough(e.signals)
 	mc := e.cfg.syncSettings().EdgeMachine()
 	mc.Node, mc.Instance, mc.Cluster, mc.Origin = e.cfg.Node, node.NewInstance(), e.cfg.ClusterName, e.node.Origin()
 	mc.Spaces, mc.Everything = e.carried()
@@ -531,46 +528,3 @@ const incomingEvery = time.Second
 // compressFrom is the round trip from which on the link and not the processor
 // is taken for the bottleneck.
 const compressFrom = 5 * time.Millisecond
-
-// report adds the link to the node's status.
-func (e *Edge) report(st *service.Status) {
-	e.access.Report(st)
-	if e.link == nil {
-		return
-	}
-	e.mu.Lock()
-	state := e.state
-	e.mu.Unlock()
-	if rtt := e.link.Trip(); rtt > 0 && state.State != "down" {
-		state.RTT = rtt.Round(10 * time.Microsecond).String()
-	}
-	if state.State == "down" {
-		state.Failure = e.link.Failure()
-	}
-	st.Link = &state
-	if e.regions != nil {
-		e.regions.report(st)
-	}
-	e.shared.Report(st, time.Now())
-	if e.ring != nil {
-		membership.ReportMembers(st, e.ring, e.pilot.Trips())
-	}
-	if e.near != nil {
-		e.near.report(st)
-	}
-	paused := slices.ContainsFunc(st.Degraded, func(d service.Degradation) bool { return d.Name == uplink.IngestPaused })
-	if state.State != "attached" && !paused {
-		detail := "the core is not reachable; writes are kept here and sent when it is"
-		if why := e.link.Failure(); why != "" {
-			detail += "; tried last " + why
-		}
-		if state.Refused != "" {
-			detail = "the core refuses this node: " + state.Refused
-		}
-		st.Degraded = append(st.Degraded, service.Degradation{Name: "link_down", Since: state.Since, Detail: detail})
-		if e.own != nil && e.link.NotLetIn() && !e.node.Revoked() { // the node itself reports a revocation that is proven
-			st.Degraded = append(st.Degraded, service.Degradation{Name: "revoked", Since: state.Since,
-				Detail: "the core does not let this node in: it was revoked, or joined again elsewhere. What it has not sent stays here; export it"})
-		}
-	}
-}

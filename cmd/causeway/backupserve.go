@@ -30,8 +30,8 @@ func serveBackup(ctx context.Context, files backupChain, dir string, keys *keyri
 		opts = store.CoreOptions(filepath.Join(dir, inventory.CoreStore))
 	}
 	opts.Keys, opts.Log, opts.ReserveBytes = keys, quiet, 0
-	n, err := node.Open(node.Config{Name: look.Node, Role: look.Role, Cluster: look.Cluster, Spaces: []string{node.AllSpaces}, Data: dir,
-		Store: opts, Clock: edge.DefaultConfig().Clock, Alone: true, Log: quiet})
+	n, err := node.Open(node.Config{Name: look.Node, Role: node.Standalone{}, Cluster: look.Cluster, Spaces: []string{node.AllSpaces}, Data: dir,
+		Store: opts, Clock: edge.DefaultConfig().Clock, Log: quiet})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -27,15 +28,34 @@ import (
 // replicaNode is a real node without a link.
 type replicaNode struct {
 	*node.Node
-	t   testing.TB
-	url string
-	dir string
+	t    testing.TB
+	url  string
+	dir  string
+	link *fakeLink
+}
+
+// fakeLink is the role of an edge whose core is played by a test.
+type fakeLink struct {
+	node.Standalone
+	answer atomic.Value // a clock.Requester
+	status atomic.Pointer[service.LinkStatus]
+}
+
+func (*fakeLink) Alone() bool { return false }
+
+func (l *fakeLink) Report(s *service.Status) { s.Link = l.status.Load() }
+
+func (l *fakeLink) Request(ctx context.Context, subject string, data []byte) ([]byte, error) {
+	if answer, ok := l.answer.Load().(clock.Requester); ok {
+		return answer(ctx, subject, data)
+	}
+	return nil, errors.New("the link is down")
 }
 
 func startReplica(t testing.TB, name string) *replicaNode {
 	t.Helper()
-	dir := t.TempDir()
-	n, err := node.Open(node.Config{Name: name, Role: "edge", Cluster: "test", Store: store.DefaultOptions(dir),
+	dir, link := t.TempDir(), new(fakeLink)
+	n, err := node.Open(node.Config{Name: name, Role: link, Cluster: "test", Store: store.DefaultOptions(dir),
 		CoreTimeout: time.Second, Sweep: time.Hour, Log: slog.New(slog.DiscardHandler), Clock: clock.DefaultConfig(),
 		Limits: admission.DefaultLimitsConfig()})
 	if err != nil {
@@ -52,7 +72,7 @@ func startReplica(t testing.TB, name string) *replicaNode {
 			t.Error(err)
 		}
 	})
-	return &replicaNode{n, t, api.URL, dir}
+	return &replicaNode{n, t, api.URL, dir, link}
 }
 
 func (n *replicaNode) write(id string, actions ...session.Action) {
@@ -301,7 +321,7 @@ func TestVerifyLagging(t *testing.T) {
 func TestVerifyWithTheCore(t *testing.T) {
 	t.Parallel()
 	edge, other := pair(t)
-	edge.AskThrough(func(_ context.Context, subject string, data []byte) (answer []byte, err error) {
+	edge.link.answer.Store(func(_ context.Context, subject string, data []byte) (answer []byte, err error) {
 		if subject != protocol.DigestSubject(protocol.AllCores) && subject != protocol.DigestSubject("core-1") {
 			return nil, fmt.Errorf("nobody listens on %s", subject)
 		}
@@ -338,7 +358,7 @@ func TestVerifyNeedsAnother(t *testing.T) {
 	if code, _, errs := cli(t, "", "verify", "--node", n.url); code != 2 || !strings.Contains(errs, "--with") {
 		t.Errorf("verify of a node without a core: exit %d %s", code, errs)
 	}
-	n.Report(func(s *service.Status) { s.Link = &service.LinkStatus{State: "down"} })
+	n.link.status.Store(&service.LinkStatus{State: "down"})
 	code, _, errs := cli(t, "", "verify", "--wait", "0s", "--node", n.url)
 	if code != 1 || !strings.Contains(errs, "is down since") {
 		t.Errorf("verify without a link: exit %d %s", code, errs)

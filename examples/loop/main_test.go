@@ -97,8 +97,8 @@ func openNode(t *testing.T) http.Handler {
 	t.Helper()
 	o := store.DefaultOptions(t.TempDir())
 	o.ReserveBytes = 1 << 20
-	n, err := node.Open(node.Config{Name: "edge-1", Role: "edge", Store: o, Spaces: []string{node.AllSpaces}, CoreTimeout: time.Second,
-		Sweep: time.Second, Log: slog.New(slog.DiscardHandler), Clock: clock.DefaultConfig(), Alone: true})
+	n, err := node.Open(node.Config{Name: "edge-1", Role: node.Standalone{}, Store: o, Spaces: []string{node.AllSpaces}, CoreTimeout: time.Second,
+		Sweep: time.Second, Log: slog.New(slog.DiscardHandler), Clock: clock.DefaultConfig()})
 	if err != nil {
 		t.Fatal(err)
 	}

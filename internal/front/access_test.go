@@ -57,7 +57,7 @@ type served struct {
 
 func serveAccess(t *testing.T, c AccessConfig) *served {
 	t.Helper()
-	n, err := node.Open(node.Config{Name: "core-1", Role: "core", Cluster: "acme", Spaces: []string{node.AllSpaces}, Clock: clock.DefaultConfig(),
+	n, err := node.Open(node.Config{Name: "core-1", Role: node.Standalone{}, Cluster: "acme", Spaces: []string{node.AllSpaces}, Clock: clock.DefaultConfig(),
 		Store: store.DefaultOptions(filepath.Join(c.Data, "store")), CoreTimeout: time.Second, Sweep: time.Second, Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
@@ -336,7 +336,7 @@ func openNode(t *testing.T) *node.Node {
 	t.Helper()
 	o := store.DefaultOptions(t.TempDir())
 	o.ReserveBytes = 1 << 20
-	n, err := node.Open(node.Config{Name: "edge-1", Role: "edge", Store: o, CoreTimeout: time.Second, Sweep: time.Second,
+	n, err := node.Open(node.Config{Name: "edge-1", Role: node.Standalone{}, Store: o, CoreTimeout: time.Second, Sweep: time.Second,
 		Log: slog.New(slog.DiscardHandler), Clock: clock.DefaultConfig()})
 	if err != nil {
 		t.Fatal(err)

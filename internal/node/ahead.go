@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -24,14 +23,9 @@ func (h uplinkHost) AskSession(core string, ask protocol.SessionAsk, then func(a
 
 // askForOps asks a core node for ops of a session.
 func (n *Node) askForOps(ctx context.Context, core string, ask protocol.Message) ([]byte, error) {
-	request := n.requester()
-	data, err := protocol.AppendMessage(nil, ask)
-	if err != nil || request == nil {
-		return nil, errors.Join(err, protocol.ErrUnexpected)
-	}
 	ctx, cancel := context.WithTimeout(ctx, storeread.SessionTimeout)
 	defer cancel()
-	answer, err := request(ctx, protocol.SessionSubject(core), data)
+	answer, err := n.askCore(ctx, protocol.SessionSubject(core), ask)
 	if err != nil {
 		n.cfg.Log.Debug("ops of a session not fetched", slog.String("core", core), slog.Any("error", err))
 	}

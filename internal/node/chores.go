@@ -21,14 +21,13 @@ import (
 
 // sweep runs [sweep.Sweep].
 func (n *Node) sweep(ctx context.Context) error {
-	s := sweep.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, Alone: n.cfg.Alone, Settings: n.cfg.Sync, Rule: n.files}
-	if n.caughtUp == nil {
+	s := sweep.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, Alone: n.role.Alone(), Settings: n.cfg.Sync, Rule: n.files}
+	s.Erases, s.ReleaseFiles = !isLinkedEdge(n.role), n.files.Release
+	if core, ok := n.role.(CoreRole); ok {
+		s.Backlogs = sweep.Backlogs{Patience: n.patience(), Wall: n.Wall, Since: core.BacklogSince}
+	} else {
 		s.Settings.Retention = 0
 		s.CoreRetention = func() time.Duration { return time.Duration(n.coreRetention.Load()) }
-	}
-	s.Erases, s.ReleaseFiles = n.caughtUp != nil || n.cfg.Alone, n.files.Release
-	if n.backlogSince != nil {
-		s.Backlogs = sweep.Backlogs{Patience: n.patience(), Wall: n.Wall, Since: n.backlogSince}
 	}
 	var err error
 	if s.Wide, err = n.wide(); err != nil {
@@ -37,15 +36,12 @@ func (n *Node) sweep(ctx context.Context) error {
 	if s.Wide > 0 {
 		n.lookAtAllSpaces(ctx)
 	}
-	n.lookForLate()
+	n.retention.lookForLate()
 	if err := s.Start(); err != nil {
 		return err
 	}
 	return lifecycle.Every(ctx, n.cfg.Sweep, s.Do)
 }
-
-// HearsEdgesBy sets how a core node knows that the edges of a space have sent their writes. Call it before the node runs.
-func (n *Node) HearsEdgesBy(heard func(space string, since time.Time) bool) { n.edgesHeard = heard }
 
 // FreesAfter is [sweep.FreesAfter].
 func (n *Node) FreesAfter() (after time.Duration, err error) {
@@ -104,17 +100,22 @@ func (h sweepHost) Holds(space string, d vclock.Dot) bool {
 	if !h.own(d.Origin) && h.readOnly(space) {
 		return true // the node cannot pass the op on, so waiting would only keep erased content here
 	}
-	return h.storedOf(protocol.Feed{Space: space, Origin: d.Origin}) >= d.Seq
+	return h.acks.stored(protocol.Feed{Space: space, Origin: d.Origin}) >= d.Seq
 }
 
-func (h sweepHost) Level() bool { return h.cfg.Alone || h.caughtUp(h.ctx) }
+func (h sweepHost) Level() bool {
+	if core, ok := h.role.(CoreRole); ok {
+		return core.Level(h.ctx)
+	}
+	return h.role.Alone()
+}
 
 func (h sweepHost) Current(space string) (yes bool) {
-	if s := h.uplink; s != nil && !h.cfg.Alone {
+	if s := h.uplink; s != nil {
 		s.call(func(u *uplink.Uplink) { yes = u.Availability.CatchUp(space).Level })
 		return yes
 	}
-	return (h.cfg.Alone || h.caughtUp != nil) && !h.Behind(space) && h.Level()
+	return !h.Behind(space) && h.Level()
 }
 
 func (h sweepHost) Wholeness(space string) completeness.Wholeness { return h.wholeness(space) }
@@ -124,11 +125,11 @@ func (h sweepHost) Waited(space, id string) { h.changed(space, id) }
 func (h sweepHost) Ran() time.Duration { return time.Duration(h.running()) }
 
 func (h sweepHost) Forgotten(o session.Over) {
-	h.forgotten.Add(1)
+	h.retention.forgotten.Add(1)
 	h.cfg.Log.Info("session forgotten", slog.String("space", o.Space), slog.String("session", o.Session))
 }
 
-func (h sweepHost) Purged(int) { h.lookForLate() }
+func (h sweepHost) Purged(int) { h.retention.lookForLate() }
 
 func (h sweepHost) PutOff(err error) {
 	if h.ctx.Err() == nil {

@@ -16,13 +16,6 @@ func (n *Node) loadClearing() error {
 	return err
 }
 
-// StartAsEdge has an edge clear in place if it has no core. Call it before the node runs.
-func (n *Node) StartAsEdge() {
-	if n.cfg.Alone {
-		n.StartClearing(service.ClearingStatus{InPlace: true, Reason: "the edge has no core"})
-	}
-}
-
 // ClearsInPlace is [session.RemovesInPlace].
 func (n *Node) ClearsInPlace() bool { return n.clearing.Load().InPlace }
 
@@ -47,7 +40,7 @@ func (n *Node) storeClearing(update func(func(session.Tx) error) error, way serv
 // clearAsTheCore has an edge follow its core node.
 func (n *Node) clearAsTheCore(ctx context.Context, on bool) {
 	switch {
-	case n.cfg.Role != "edge":
+	case isCore(n.role):
 	case on:
 		n.SetClearing(ctx, service.ClearingStatus{InPlace: true, Reason: service.AllUpgraded})
 	default:

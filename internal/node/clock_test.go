@@ -94,11 +94,14 @@ func openClocked(t *testing.T, name, dir string, m *machine, sources ...source.S
 
 func openWith(t *testing.T, name, dir string, m *machine, change func(*node.Config)) *clocked {
 	t.Helper()
-	role, _, _ := strings.Cut(name, "-")
+	var role node.Role = new(node.FakeLink)
+	if strings.HasPrefix(name, "core-") {
+		role = node.Standalone{} // like a core node, it asks no other node for the time
+	}
 	c := &clocked{machine: m, dir: dir, log: lines{make(chan string, 100_000)}}
 	cfg := node.Config{
 		Name: name, Role: role, Cluster: "test", Spaces: []string{node.AllSpaces}, Store: store.DefaultOptions(dir),
-		CoreTimeout: time.Second, Sweep: time.Hour, ProbeCore: role == "edge", Clock: clock.DefaultConfig(), Read: m.read,
+		CoreTimeout: time.Second, Sweep: time.Hour, Clock: clock.DefaultConfig(), Read: m.read,
 		Log: slog.New(slog.NewTextHandler(io.Writer(c.log), nil)),
 	}
 	cfg.Clock.Chrony = "off"

@@ -13,8 +13,12 @@ import (
 )
 
 func (n *Node) openCompactor() *compaction.Compactor {
-	return compaction.New(compaction.Options{Within: n.cfg.EraseWithin, Store: n.store.Store.Store, Files: n.files,
-		Streams: n.cfg.CompactStreams, Seen: n.seen, Wall: n.Wall, Modes: n.modes, Log: n.cfg.Log})
+	opts := compaction.Options{Within: n.cfg.EraseWithin, Store: n.store.Store.Store, Files: n.files,
+		Seen: n.seen, Wall: n.Wall, Modes: n.modes, Log: n.cfg.Log}
+	if core, ok := n.role.(CoreRole); ok {
+		opts.Streams = core.CompactStreams
+	}
+	return compaction.New(opts)
 }
 
 // sweepUpdate commits a step of the sweep. The purge of an erased session makes room, so a full disk does not refuse it.

@@ -128,11 +128,10 @@ func (n *Node) askDigest(ctx context.Context, core string, ask protocol.DigestAs
 	if core == anyCore {
 		core = protocol.AllCores
 	}
-	request := n.requester()
-	if request == nil {
+	if n.role.Alone() {
 		return d, fmt.Errorf("%w: no core is configured", refusal.ErrUnavailable)
 	}
-	if !n.regions.Reaches(ask.Space) {
+	if !n.role.Regions().Reaches(ask.Space) {
 		return d, fmt.Errorf("%w: the edge is connected to a region that does not serve this space", refusal.ErrUnavailable)
 	}
 	data, err := protocol.AppendMessage(nil, ask)
@@ -141,7 +140,7 @@ func (n *Node) askDigest(ctx context.Context, core string, ask protocol.DigestAs
 	}
 	ctx, cancel := context.WithTimeout(ctx, repair.DigestTimeout)
 	defer cancel()
-	answer, err := request(ctx, protocol.DigestSubject(core), data)
+	answer, err := n.role.Request(ctx, protocol.DigestSubject(core), data)
 	if err != nil {
 		return d, fmt.Errorf("%w: digest of the core: %w", refusal.ErrUnavailable, err)
 	}

@@ -4,7 +4,7 @@
 // A [Node] takes commands and frames into the store's group commit, answers reads
 // from snapshots, and wakes those who wait for changes. What a node does by itself is
 // decided in internal/sync: here is the work that it asks for ([Sync]). Edges add
-// their link, core nodes their bus.
+// their link, core nodes their bus. The node reaches those through the [Role] that it gets when it is opened.
 //
 // Each other job has a package below this one, which does not import it and gets only what it needs of the node (see
 // parts.go): filekeeper and largevalue for files, admission for load and free disk, clock, rollouts, notify, recent

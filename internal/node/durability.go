@@ -7,7 +7,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
@@ -64,10 +63,10 @@ type breakerHost struct {
 	ctx context.Context // of probeCore, which alone causes pings
 }
 
-func (h *breakerHost) HasCore() bool { return h.requester() != nil }
+func (h *breakerHost) HasCore() bool { return !h.role.Alone() }
 
 func (h *breakerHost) Lacking(space string, version vclock.Vector) vclock.Vector {
-	return h.lacking(space, version)
+	return h.acks.lacking(space, version)
 }
 
 func (h *breakerHost) Awaited(in protocol.Awaited) {
@@ -90,15 +89,11 @@ func (h *breakerHost) Tripped(open bool) {
 
 // askCore sends a request to the core nodes and returns the first answer.
 func (n *Node) askCore(ctx context.Context, subject string, ask protocol.Message) ([]byte, error) {
-	request := n.requester()
-	if request == nil {
-		return nil, refusal.ErrUnavailable
-	}
 	data, err := protocol.AppendMessage(nil, ask)
 	if err != nil {
 		return nil, err
 	}
-	return request(ctx, subject, data)
+	return n.role.Request(ctx, subject, data)
 }
 
 // probeCore has the breaker try the core again and again, until ctx ends.

@@ -76,6 +76,3 @@ func (n *Node) finishErasures(ctx context.Context, space string) error {
 
 // patience is [sweep.Backlogs.Patience]. A session waits for two rounds at most, and a compaction needs half of the deadline.
 func (n *Node) patience() time.Duration { return n.cfg.EraseWithin / 8 }
-
-// BacklogsBy sets [sweep.Backlogs.Since] at a core node. Call it before Run.
-func (n *Node) BacklogsBy(since func(node string) uint64) { n.backlogSince = since }

@@ -39,7 +39,7 @@ func (n *Node) PreviewErasure(ctx context.Context, q service.ErasureQuery) (p se
 		p.Sessions, p.Empty = len(ids), held.Ops == 0
 		return err
 	})
-	if err != nil || n.survey == nil {
+	if err != nil || !isCore(n.role) {
 		return p, err
 	}
 	_, nodes, err := n.whoFinished(ctx, erasure.Ask{Space: q.Space})

@@ -17,12 +17,6 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Survey asks the regions of the cluster which nodes have finished some erasures.
-type Survey func(context.Context, erasure.Ask) ([]erasure.Region, error)
-
-// SurveyThrough is called at a core node, before the API is served.
-func (n *Node) SurveyThrough(s Survey) { n.survey = s }
-
 // Erasures implements [service.Erasures].
 func (n *Node) Erasures(ctx context.Context, q service.ErasureQuery) (page service.ErasuresPage, err error) {
 	if err := n.carried(q.Space); err != nil {
@@ -42,7 +36,7 @@ func (n *Node) Erasures(ctx context.Context, q service.ErasureQuery) (page servi
 	}
 	for i := range page.Erasures {
 		report := &page.Erasures[i]
-		report.Checked, report.OnlyHere = n.Wall().UTC(), n.survey == nil && !n.cfg.Alone
+		report.Checked, report.OnlyHere = n.Wall().UTC(), isLinkedEdge(n.role)
 		noteStates(report, i, regions, nodes, q.ID != "")
 	}
 	return page, nil
@@ -91,8 +85,8 @@ func listErasures(r session.Reader, q service.ErasureQuery) (page service.Erasur
 
 // whoFinished asks the cluster. An edge looks only at itself.
 func (n *Node) whoFinished(ctx context.Context, ask erasure.Ask) (regions []erasure.Region, nodes []erasure.Node, err error) {
-	if n.survey != nil {
-		regions, err = n.survey(ctx, ask)
+	if core, ok := n.role.(CoreRole); ok {
+		regions, err = core.Survey(ctx, ask)
 		for _, r := range regions {
 			nodes = append(nodes, r.Nodes...)
 		}

@@ -24,17 +24,6 @@ import (
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
-// Cluster is how a core node with a certificate reaches the other core nodes and regions about erasures in all spaces.
-type Cluster interface {
-	// Announce tells all core nodes of a request. Each of them calls [Node.StoreEverywhere].
-	Announce(context.Context, erase.Everywhere) error
-	// Tallies returns a report of each other region on the spaces that this region does not serve.
-	Tallies(context.Context, service.TallyAsk) []service.LabelReport
-}
-
-// EraseThrough is called before the API is served.
-func (n *Node) EraseThrough(c Cluster) { n.cluster = c }
-
 // notAtAnEdge is what a request or a report lacks that is made at an edge with a core.
 const notAtAnEdge = "the spaces that this edge does not carry; ask a core node"
 
@@ -63,12 +52,9 @@ func (n *Node) EraseEverywhere(ctx context.Context, cmd session.Command, level s
 		done.Spaces = append(done.Spaces, service.ErasedInSpace{ID: a.Request.String(), Space: space, Sessions: a.Erased,
 			Version: a.Version.String(), Durability: a.Durability, Degraded: a.Degraded, Fallback: a.Fallback, Waits: a.Waits})
 	}
-	switch { // last, or a sweep would write the request into a space before this node does
-	case n.cluster != nil:
-		err = errors.Join(err, n.cluster.Announce(ctx, q))
-	case n.survey != nil: // without certificates there is one region, and each core node gets every space
-		err = errors.Join(err, n.StoreEverywhere(ctx, q, nil, false))
-	case !n.cfg.Alone:
+	if core, ok := n.role.(CoreRole); ok { // last, or a sweep would write the request into a space before this node does
+		err = errors.Join(err, core.Announce(ctx, q))
+	} else if !n.role.Alone() {
 		done.NotCovered = append(done.NotCovered, notAtAnEdge)
 	}
 	return done, err
@@ -118,7 +104,7 @@ func (n *Node) StoreEverywhere(ctx context.Context, q erase.Everywhere, named []
 
 // served returns those of the spaces that the node serves.
 func (n *Node) served(spaces []string) []string {
-	return slices.DeleteFunc(slices.Clone(spaces), func(space string) bool { return n.regions.Serves(space) != nil })
+	return slices.DeleteFunc(slices.Clone(spaces), func(space string) bool { return n.role.Regions().Serves(space) != nil })
 }
 
 // ReportLabel implements [service.Eraser].
@@ -127,17 +113,17 @@ func (n *Node) ReportLabel(ctx context.Context, ask service.TallyAsk) (service.L
 	if err != nil {
 		return report, err
 	}
-	if n.cluster != nil {
-		for _, other := range n.cluster.Tallies(ctx, ask) {
+	if core, ok := n.role.(CoreRole); ok {
+		for _, other := range core.Tallies(ctx, ask) {
 			addTally(&report, &other)
 		}
 	}
-	switch report.OnlyHere = n.survey == nil && !n.cfg.Alone; {
+	switch report.OnlyHere = isLinkedEdge(n.role); {
 	case ask.Count:
 		return report, nil
 	case report.OnlyHere:
 		report.Finished, report.NotCovered = false, append(report.NotCovered, notAtAnEdge)
-	case report.Request == nil && !n.cfg.Alone:
+	case report.Request == nil && !n.role.Alone():
 		report.NotCovered = append(report.NotCovered, "spaces whose first data arrives later, because nobody has asked for all spaces")
 	}
 	report.Finished = report.Finished && (report.Spaces > 0 || report.Request != nil)

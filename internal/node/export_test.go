@@ -2,9 +2,12 @@ package node
 
 import (
 	"context"
+	"errors"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
@@ -12,7 +15,7 @@ import (
 )
 
 // Released has enough core stores hold a feed up to a number.
-func (n *Node) Released(r protocol.FeedSeq) { n.released(r) }
+func (n *Node) Released(r protocol.FeedSeq) { n.acks.release(r) }
 
 // FillSlots has long reads wait until free is called.
 func (n *Node) FillSlots() (free func()) {
@@ -63,3 +66,21 @@ type timedSweep struct {
 }
 
 func (h *timedSweep) Ran() time.Duration { return h.ran }
+
+// FakeLink is the role of an edge whose core is played by a test. The link is down until [Node.AskThrough] is called.
+type FakeLink struct {
+	Standalone
+	answer atomic.Pointer[clock.Requester]
+}
+
+func (*FakeLink) Alone() bool { return false }
+
+func (l *FakeLink) Request(ctx context.Context, subject string, data []byte) ([]byte, error) {
+	if answer := l.answer.Load(); answer != nil {
+		return (*answer)(ctx, subject, data)
+	}
+	return nil, errors.New("the link is down")
+}
+
+// AskThrough says who answers over the node's [FakeLink].
+func (n *Node) AskThrough(answer clock.Requester) { n.role.(*FakeLink).answer.Store(&answer) }

@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/node/freeable"
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
@@ -18,34 +20,6 @@ import (
 
 // maxLateCounted bounds how many late ops are counted.
 const maxLateCounted = 1000
-
-// ForgetWhen says that sessions may be forgotten, and how the node finds out that
-// it has read what the streams hold now. It is called before Run.
-func (n *Node) ForgetWhen(level func(context.Context) bool) { n.caughtUp = level }
-
-// lookForLate puts the degraded mode in force that tells of writes which came to
-// sessions after they had been forgotten, or takes it out of force.
-func (n *Node) lookForLate() {
-	late, err := storeread.Value(n.View, func(r session.Reader) ([]session.LateDot, error) {
-		return session.LateDots(r, maxLateCounted)
-	})
-	if err != nil {
-		n.cfg.Log.Warn("late writes not counted", slog.Any("error", err))
-		return
-	}
-	n.late.Store(int64(len(late)))
-	if len(late) == 0 {
-		n.modes.Clear("late_writes")
-		return
-	}
-	first := late[0]
-	detail := fmt.Sprintf("%d writes came to sessions that had been forgotten, the first to %s of %s; they are kept: "+
-		"read them at GET …/late, and take them away by DELETE …/late", len(late), first.Session, first.Space)
-	if n.modes.Set("late_writes", detail) {
-		n.cfg.Log.Warn("writes came to sessions that had been forgotten", slog.Int("writes", len(late)),
-			slog.String("space", first.Space), slog.String("session", first.Session), slog.String("op", first.Dot.String()))
-	}
-}
 
 // Late implements [service.Service].
 func (n *Node) Late(ctx context.Context, space, id string, after vclock.Dot, limit int) (late service.Late, err error) {
@@ -73,11 +47,48 @@ func (n *Node) Late(ctx context.Context, space, id string, after vclock.Dot, lim
 	return late, err
 }
 
-// retention is nil at a node that has nothing to tell of it.
-func (n *Node) retention() *service.RetentionStatus {
-	s := service.RetentionStatus{Forgotten: n.forgotten.Load(), Late: int(n.late.Load()), Freeable: n.freeable.Load()}
-	if n.cfg.Sync.Retention > 0 {
-		s.After = n.cfg.Sync.Retention.String()
+// retentionReport tells operators what retention has done, and what it would free.
+type retentionReport struct {
+	cfg    *Config
+	view   func(func(session.Reader) error) error
+	commit func() uint64 // the number of the store's last commit
+	wall   func() time.Time
+	modes  *degraded.Modes
+
+	forgotten atomic.Uint64                          // sessions, by this node since the start
+	late      atomic.Int64                           // writes that came to sessions which had been forgotten
+	freeable  atomic.Pointer[service.FreeableStatus] // nil: no session is over, or none were counted yet
+}
+
+// lookForLate puts the degraded mode in force that tells of writes which came to
+// sessions after they had been forgotten, or takes it out of force.
+func (rr *retentionReport) lookForLate() {
+	late, err := storeread.Value(rr.view, func(r session.Reader) ([]session.LateDot, error) {
+		return session.LateDots(r, maxLateCounted)
+	})
+	if err != nil {
+		rr.cfg.Log.Warn("late writes not counted", slog.Any("error", err))
+		return
+	}
+	rr.late.Store(int64(len(late)))
+	if len(late) == 0 {
+		rr.modes.Clear("late_writes")
+		return
+	}
+	first := late[0]
+	detail := fmt.Sprintf("%d writes came to sessions that had been forgotten, the first to %s of %s; they are kept: "+
+		"read them at GET …/late, and take them away by DELETE …/late", len(late), first.Session, first.Space)
+	if rr.modes.Set("late_writes", detail) {
+		rr.cfg.Log.Warn("writes came to sessions that had been forgotten", slog.Int("writes", len(late)),
+			slog.String("space", first.Space), slog.String("session", first.Session), slog.String("op", first.Dot.String()))
+	}
+}
+
+// status is nil at a node that has nothing to tell of it.
+func (rr *retentionReport) status() *service.RetentionStatus {
+	s := service.RetentionStatus{Forgotten: rr.forgotten.Load(), Late: int(rr.late.Load()), Freeable: rr.freeable.Load()}
+	if rr.cfg.Sync.Retention > 0 {
+		s.After = rr.cfg.Sync.Retention.String()
 	}
 	if s == (service.RetentionStatus{}) {
 		return nil
@@ -86,27 +97,27 @@ func (n *Node) retention() *service.RetentionStatus {
 }
 
 // estimateFreeable keeps the status supplied with what retention would free, so that a status call reads nothing for it.
-func (n *Node) estimateFreeable(ctx context.Context) error {
+func (rr *retentionReport) estimateFreeable(ctx context.Context) error {
 	var commit uint64 // that the last estimate saw
-	for pause := n.cfg.Sweep; ; {
+	for pause := rr.cfg.Sweep; ; {
 		if err := lifecycle.Sleep(ctx, pause); err != nil {
 			return err
 		}
-		now := n.store.Commit()
+		now := rr.commit()
 		if now == commit {
 			continue
 		}
-		found, err := storeread.Value(n.View, func(r session.Reader) (freeable.Estimate, error) { return freeable.Of(ctx, r) })
-		commit, pause = now, max(n.cfg.Sweep, found.Pause())
+		found, err := storeread.Value(rr.view, func(r session.Reader) (freeable.Estimate, error) { return freeable.Of(ctx, r) })
+		commit, pause = now, max(rr.cfg.Sweep, found.Pause())
 		switch {
 		case ctx.Err() != nil:
 		case err != nil:
-			n.cfg.Log.Warn("not known what retention would free", slog.Any("error", err))
+			rr.cfg.Log.Warn("not known what retention would free", slog.Any("error", err))
 			pause = max(pause, time.Minute)
 		case found.Sessions == 0:
-			n.freeable.Store(nil)
+			rr.freeable.Store(nil)
 		default:
-			n.freeable.Store(&service.FreeableStatus{Sessions: found.Sessions, Bytes: found.Bytes, At: n.Wall().UTC()})
+			rr.freeable.Store(&service.FreeableStatus{Sessions: found.Sessions, Bytes: found.Bytes, At: rr.wall().UTC()})
 		}
 	}
 }

@@ -10,23 +10,6 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// OnUnanswered sets who is told of an op of our own whose record is damaged and
-// which nobody had.
-func (n *Node) OnUnanswered(tell func(protocol.OpAsk)) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.unanswered = tell
-}
-
-func (n *Node) tellUnanswered(ask protocol.OpAsk) {
-	n.mu.Lock()
-	tell := n.unanswered
-	n.mu.Unlock()
-	if tell != nil {
-		tell(ask)
-	}
-}
-
 // Lost tells the operator of ops that were given up, and has those who stopped at their records go on.
 func (n *Node) Lost(ctx context.Context, l origins.Loss) {
 	problem := l.Problem()
@@ -48,7 +31,7 @@ func (n *Node) Lost(ctx context.Context, l origins.Loss) {
 // seekLoop runs [repair.Seeker]. It has a goroutine of its own, because most of its questions run into their timeout, and
 // clients wait for the loop that repairs.
 func (n *Node) seekLoop(ctx context.Context) error {
-	seeker := repair.Seeker{Host: repairHost{n, ctx}, Node: n.cfg.Name, Core: n.cfg.Cores > 0}
+	seeker := repair.Seeker{Host: repairHost{n, ctx}, Node: n.cfg.Name, Core: isCore(n.role)}
 	return lifecycle.Every(ctx, repair.SeekEvery, seeker.Tick)
 }
 

@@ -36,9 +36,11 @@ func TestBreakerOfTheCore(t *testing.T) {
 	n := openForIntake(t, admission.DefaultLimitsConfig())
 	asked := 0
 	ask := func(fail error) string { return awaitWith(t.Context(), n, func() bool { asked++; return fail == nil }) }
+	n.role = Standalone{}
 	if got := ask(nil); got != writes.NoCore || asked != 0 {
 		t.Errorf("without a core: %q after %d questions, want %q and none", got, asked, writes.NoCore)
 	}
+	n.role = new(FakeLink)
 	var answers atomic.Bool
 	probed := make(chan struct{}, 100) // closed by nobody
 	n.AskThrough(func(context.Context, string, []byte) ([]byte, error) {

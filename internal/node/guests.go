@@ -84,7 +84,7 @@ func (n *Node) visit(ctx context.Context, space, id string) (seen time.Time, lea
 
 // isGuest reports whether a space is one that the node carries while clients use it.
 func (n *Node) isGuest(space string) bool {
-	return n.guests != nil && !n.configured(space) && n.mayRead(space) && n.regions.Serves(space) == nil
+	return n.guests != nil && !n.configured(space) && n.mayRead(space) && n.role.Regions().Serves(space) == nil
 }
 
 // Prefetch implements [service.Host].

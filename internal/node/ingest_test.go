@@ -34,8 +34,13 @@ func open(t *testing.T, name string) *node.Node {
 // test ends.
 func openAt(t *testing.T, name, dir string) (n *node.Node, stop func()) {
 	t.Helper()
+	return openAs(t, name, dir, new(node.FakeLink))
+}
+
+func openAs(t *testing.T, name, dir string, role node.Role) (n *node.Node, stop func()) {
+	t.Helper()
 	n, err := node.Open(node.Config{
-		Name: name, Role: "edge", Cluster: "test", Spaces: []string{node.AllSpaces}, Store: store.DefaultOptions(dir),
+		Name: name, Role: role, Cluster: "test", Spaces: []string{node.AllSpaces}, Store: store.DefaultOptions(dir),
 		CoreTimeout: time.Second, Sweep: time.Hour, Log: slog.New(slog.DiscardHandler),
 		Clock: clock.DefaultConfig(), Limits: admission.DefaultLimitsConfig(),
 	})

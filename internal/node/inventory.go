@@ -43,7 +43,7 @@ func (n *Node) Increment(ctx context.Context, to io.Writer, earlier []byte, part
 
 // beginBackup describes the node for a backup. It refuses an incomplete core node unless partial is set.
 func (n *Node) beginBackup(partial bool) (backup.Head, error) {
-	head := backup.Head{Node: n.cfg.Name, Role: n.cfg.Role, Cluster: n.cfg.Cluster, Root: n.root, Program: n.cfg.Version, At: n.Wall().UTC()}
+	head := backup.Head{Node: n.cfg.Name, Role: roleName(n.role), Cluster: n.cfg.Cluster, Root: n.root, Program: n.cfg.Version, At: n.Wall().UTC()}
 	whole := n.wholeness("")
 	if err := n.complete(); err != nil {
 		if !partial {
@@ -53,27 +53,23 @@ func (n *Node) beginBackup(partial bool) (backup.Head, error) {
 	} else if whole.Lacks() {
 		head.Partial = whole.Why
 	}
-	if head.NotCovered = n.regions.Unserved(); whole.Outlines {
+	if head.NotCovered = n.role.Regions().Unserved(); whole.Outlines {
 		head.NotCovered = append(head.NotCovered, "the contents of old messages that this edge has left at the core")
 	}
-	if n.cfg.Role == "edge" && !n.cfg.Alone && (n.cfg.Sync.FileCache > 0 || n.files.ToCome().LeftAtCore > 0) {
+	if isLinkedEdge(n.role) && (n.cfg.Sync.FileCache > 0 || n.files.ToCome().LeftAtCore > 0) {
 		head.NotCovered = append(head.NotCovered, "the files that this edge has left at the core")
 	}
 	n.cfg.Log.Info("backup begins", slog.Time("at", head.At))
 	return head, nil
 }
 
-// ServesWhile sets what else a core node needs, beside being complete, to be of use to edges. Call it before the API
-// is served.
-func (n *Node) ServesWhile(check func() error) { n.serves = check }
-
 // Serving returns an error if the node is a core node that has no quorum, or is incomplete.
 func (n *Node) Serving() error { return cmp.Or(n.Syncing(), n.complete()) }
 
 // Syncing is [Node.Serving] without what the node has yet to get from edges and other regions. It must sync to get that.
 func (n *Node) Syncing() error {
-	if n.serves != nil {
-		if err := n.serves(); err != nil {
+	if core, ok := n.role.(CoreRole); ok {
+		if err := core.Syncing(); err != nil {
 			return err
 		}
 	}

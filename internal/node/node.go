@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -31,14 +30,11 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
-	"github.com/causeway-sync/causeway/internal/sync/backlog"
-	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/sync/ingest"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
@@ -54,7 +50,7 @@ import (
 // Config is what the shared part of a node needs.
 type Config struct {
 	Name    string // of the node
-	Role    string // "edge" or "core"
+	Role    Role
 	Cluster string
 	Version string // of the program, for the status
 	Spaces  []string
@@ -77,113 +73,81 @@ type Config struct {
 	SessionTTL time.Duration
 	Log        *slog.Logger
 	Clock      clock.Config
-	ProbeCore  bool                     // ask the core for the time over the link
 	Read       func() clocksync.Reading // the machine's clocks; [source.System] when nil
 	Sources    []source.Source          // of time, beside those that Clock names
 	Limits     admission.LimitsConfig   // of what clients may ask; the zero value counts as [admission.DefaultLimitsConfig]
 	Policy     intake.Policy            // how firmly writes are acknowledged that do not say it
 	// Rights gives those of the node's certificate, which may change; nil: it may use every space.
 	Rights func() trust.Identity
-	// Alone says that the node has no core, and nobody else gets its ops.
-	Alone bool
 	// EraseWithin is the deadline for removing erased bytes from the disk; zero: the default.
 	EraseWithin time.Duration
-	// CompactStreams is [compaction.Options.Streams]; at a core node.
-	CompactStreams func(context.Context) error
-	// Cores is how many core nodes there are; at a core node.
-	Cores int
 	// HardwareClock is the file with the seconds of the hardware clock; empty: the one that Linux provides.
 	HardwareClock string
 }
 
 // Node holds the store and the replica. Open it, run it, then close it.
 type Node struct {
-	cfg     Config
-	store   *recent.Store
-	replica *replica.Replica // touched by the committer only
+	cfg        Config
+	role       Role
+	started    time.Time
+	born       time.Time // the same, by the clock of this process
+	near       bool      // see Near
+	hasDefault bool      // the space default is carried from the start
+	root       string    // names the cluster's root in backups; empty without certificates
+	live       atomic.Pointer[settings]
+
+	// What is stored, and under which origin.
+	store     *recent.Store
+	replica   *replica.Replica // touched by the committer only
+	identity  origins.Identity
+	origin    currentOrigin
+	resumes   resumes
+	inventory inventory.Inventory
+	clearing  atomic.Pointer[service.ClearingStatus]
+
+	// What lets clients in.
+	admission *admission.Controller
+	slots     readSlots
+	gate      restored.Gate
+	closing   closedSpaces
+	retired   atomic.Bool // see Retire
+	revoked   atomic.Bool // see SetRevoked
+
+	// What follows commits, and what serves reads.
 	hub     notify.Hub
 	feeds   notify.Feeds
-	started time.Time
-	born    time.Time // the same, by the clock of this process
 	idle    idle
 	prompts prompts.Shown
-	modes   *degraded.Modes
-	repairs atomic.Uint64               // records repaired since the start
-	dropped atomic.Uint64               // messages dropped since the start
-	clashes atomic.Uint64               // see [service.Status.Conflicts]
-	damage  chan func(*repair.Repairer) // calls for the loop that repairs
+	texts   textReader
 
-	near       bool        // see Near
-	retired    atomic.Bool // see Retire
-	closing    closedSpaces
-	revoked    atomic.Bool // see SetRevoked
-	hasDefault bool        // the space default is carried from the start
-
-	admission   *admission.Controller
+	// Sync. [NewSync] sets the first three before the API is served; they stay nil at a node that is alone.
+	sync        atomic.Pointer[Sync]
+	uplink      *Sync // the same, at an edge
+	guests      *Sync // the same, if it carries spaces for guests
+	ahead       atomic.Pointer[ahead.Set]
+	refilling   atomic.Bool // see [refill.Runner.Refilling]
+	acks        *coreAcks
 	breaker     writes.Breaker
 	breakerHost breakerHost
-	slots       readSlots
 
-	caughtUp  func(context.Context) bool // see ForgetWhen; nil: nothing is forgotten
-	forgotten atomic.Uint64              // sessions, by this node since the start
-	late      atomic.Int64               // writes that came to sessions which had been forgotten
+	// Jobs that run by themselves.
+	clock         *clock.Clock
+	files         *filekeeper.Keeper
+	rollouts      *rollouts.Manager
+	compactor     *compaction.Compactor
+	searcher      *searcher.Searcher
+	damage        chan func(*repair.Repairer) // calls for the loop that repairs
+	coreRetention atomic.Int64                // the retention that an edge's core has told, as a time.Duration
 
-	freeable atomic.Pointer[service.FreeableStatus] // nil: no session is over, or none were counted yet
-
-	reading sync.Mutex  // guards what follows
-	texts   texts.Cache // that were read; those that are edited are the replica's
-
-	clock    *clock.Clock
-	resumes  resumes
-	identity origins.Identity
-
-	mu         sync.Mutex // guards what follows
-	origin     vclock.Origin
-	acked      backlog.Acks                                 // the core's quorum has it
-	ackers     chan struct{}                                // closed and replaced when acked moves
-	report     func(*service.Status)                        // the shell's part of the status
-	releasedTo map[protocol.Feed]vclock.Seq                 // released from the outbox
-	receipted  time.Time                                    // when the last receipt came
-	request    Requester                                    // to the core nodes; nil without a link
-	unanswered func(protocol.OpAsk)                         // is told of ops of our own that nobody had; may be nil
-	remove     func(ctx context.Context, name string) error // a core node; nil at an edge
-	wire       service.Wire                                 // to the signals of other nodes; nil without a link
-
-	regions   Regions
-	inventory inventory.Inventory
-	root      string // names the cluster's root in backups; empty without certificates
+	// What operators see.
+	modes     *degraded.Modes
+	traces    *telemetry.Tracer // nil: nobody asked for traces
+	retention *retentionReport
 	diskUse   diskUse
-	serves    func() error // nil at an edge; see [Node.ServesWhile]
-
-	files    *filekeeper.Keeper
-	rollouts *rollouts.Manager
-	live     atomic.Pointer[settings]
-	traces   *telemetry.Tracer // nil: nobody asked for traces
-
-	compactor *compaction.Compactor
-
-	guests   *Sync // nil: there are none; set before the API is served
-	searcher *searcher.Searcher
-
-	clearing      atomic.Pointer[service.ClearingStatus]
-	coreRetention atomic.Int64 // the retention that an edge's core has told, as a time.Duration
-
-	uplink *Sync // of an edge, else nil; set before the API is served
-	ahead  atomic.Pointer[ahead.Set]
-
-	incomplete func() bool // nil: see [Node.LacksWhile]
-	refilling  atomic.Bool // see [refill.Runner.Refilling]
-
-	gate         restored.Gate
-	coreCatchUp  func() completeness.CatchUp  // nil at an edge; see [Node.CatchUpBy]
-	backlogSince func(node string) uint64     // nil at an edge
-	edgesHeard   func(string, time.Time) bool // likewise
-	survey       Survey                       // nil at an edge
-	cluster      Cluster                      // nil at an edge, and without certificates
+	repairs   atomic.Uint64 // records repaired since the start
+	dropped   atomic.Uint64 // messages dropped since the start
+	clashes   atomic.Uint64 // see [service.Status.Conflicts]
 }
-
-// Requester sends a request over NATS and returns the first answer.
-type Requester = func(ctx context.Context, subject string, data []byte) ([]byte, error)
 
 // Open opens the store and settles under which origin the node writes. A
 // store that is new, was copied or restored, or lost acknowledged commits gets
@@ -208,9 +172,8 @@ func Open(cfg Config) (*Node, error) {
 		cfg.Log.Error("the deletion of a moved space cannot go on", slog.Any("error", err))
 	}
 	n := &Node{
-		cfg: cfg, store: recent.Watch(shown), hasDefault: cfg.Rights == nil || cfg.Rights().Reads("default"), slots: newReadSlots(),
-		damage: make(chan func(*repair.Repairer), damageQueue), regions: oneRegion{},
-		acked: backlog.Acks{Near: cfg.Sync.Neighbours}, ackers: make(chan struct{}), releasedTo: make(map[protocol.Feed]vclock.Seq),
+		cfg: cfg, role: cfg.Role, store: recent.Watch(shown), hasDefault: cfg.Rights == nil || cfg.Rights().Reads("default"), slots: newReadSlots(),
+		damage: make(chan func(*repair.Repairer), damageQueue), acks: newCoreAcks(cfg.Name, cfg.Sync.Neighbours || isLinkedEdge(cfg.Role)),
 	}
 	n.modes, n.searcher = degraded.New(n.Wall, cfg.Log), n.openSearcher()
 	if n.clock, err = n.openClock(); err != nil {
@@ -222,6 +185,7 @@ func Open(cfg Config) (*Node, error) {
 	}
 	n.admission = admission.New(cfg.Limits, s, cfg.Store.ReserveBytes, n.modes)
 	n.breakerHost.Node, n.breaker.Host = n, &n.breakerHost
+	n.retention = &retentionReport{cfg: &n.cfg, view: n.View, commit: n.store.Commit, wall: n.Wall, modes: n.modes}
 	n.live.Store(configured(&cfg))
 	n.resumes.clocks = machineClocks{path: cmp.Or(cfg.HardwareClock, linuxHardwareClock), log: cfg.Log}
 	n.resumes.poll()
@@ -254,7 +218,8 @@ func (n *Node) settle() error {
 	if err != nil {
 		return err
 	}
-	n.replica, n.origin, n.near = run.Replica, run.Replica.Origin(), run.Near
+	n.replica, n.near = run.Replica, run.Near
+	n.origin.set(run.Replica.Origin())
 	if run.Near != n.cfg.Sync.Neighbours {
 		n.Degrade(run.Crowded.Name, run.Crowded.Detail)
 	}
@@ -265,7 +230,7 @@ func (n *Node) settle() error {
 	if err := n.store.AdoptIdentity(); err != nil {
 		return fmt.Errorf("record identity: %w", err)
 	}
-	n.cfg.Log.Warn("writes continue under a new origin", slog.String("why", why), slog.String("origin", string(n.origin)))
+	n.cfg.Log.Warn("writes continue under a new origin", slog.String("why", why), slog.String("origin", string(n.Origin())))
 	return nil
 }
 
@@ -288,7 +253,7 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "clock", Run: func(ctx context.Context) error { return n.clock.Run(ctx, n.reanchor) }},
 		lifecycle.Part{Name: "resumes", Run: n.resumes.run},
 		lifecycle.Part{Name: "sweep", Run: n.sweep},
-		lifecycle.Part{Name: "retention estimate", Run: n.estimateFreeable},
+		lifecycle.Part{Name: "retention estimate", Run: n.retention.estimateFreeable},
 		lifecycle.Part{Name: "compaction", Run: n.compactor.Run},
 		lifecycle.Part{Name: "rollouts", Run: n.rollouts.Run},
 		lifecycle.Part{Name: "intake", Run: n.admission.Run},
@@ -318,7 +283,7 @@ func (n *Node) Around(ctx context.Context, parts ...lifecycle.Part) error {
 		done <- err
 	}()
 	err := lifecycle.Run(inner, parts...)
-	if n.cfg.Alone && ctx.Err() != nil {
+	if n.role.Alone() && ctx.Err() != nil {
 		n.lastCheckpoints(outer)
 	}
 	stopNode()
@@ -340,13 +305,6 @@ func (n *Node) Name() string { return n.cfg.Name }
 
 // Incarnation names the node's present storage.
 func (n *Node) Incarnation() string { return n.store.Identity().ID }
-
-// Origin is the origin under which the node writes now.
-func (n *Node) Origin() vclock.Origin {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.origin
-}
 
 // Rewrite makes a change of feeds, and tells who watches them.
 func (n *Node) Rewrite(ctx context.Context, r origins.Rewrite) (done origins.Reissued, err error) {
@@ -395,44 +353,8 @@ func (n *Node) regrown(f protocol.Feed) {
 // Watch returns a new reader of which feeds move from now on, by local writes and by ingest.
 func (n *Node) Watch() *notify.Progress { return n.feeds.Watch() }
 
-// released notes how far enough core stores hold a feed.
-func (n *Node) released(r protocol.FeedSeq) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.releasedTo[r.Feed] = r.Seq
-}
-
-// Receipted notes that a receipt came.
-func (n *Node) Receipted() {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.receipted = n.Wall().UTC()
-}
-
 // MessageDropped counts a message of a peer that could not be read or was refused.
 func (n *Node) MessageDropped() { n.dropped.Add(1) }
-
-// Report sets the function that fills in the shell's part of the status.
-func (n *Node) Report(fill func(*service.Status)) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.report = fill
-}
-
-// AskThrough sets how the core nodes are asked for ops whose records are
-// damaged here.
-func (n *Node) AskThrough(r Requester) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.request = r
-}
-
-// requester returns how the core nodes are asked; nil without a link.
-func (n *Node) requester() Requester {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.request
-}
 
 // Reconnected says that there is a link again: sources of time that were silent are asked at once, and so are other
 // nodes for damaged ops.
@@ -444,32 +366,17 @@ func (n *Node) Reconnected() {
 	}
 }
 
-// RemoveThrough sets how core nodes are taken out of the cluster. It is called
-// before the API is served.
-func (n *Node) RemoveThrough(remove func(ctx context.Context, name string) error) { n.remove = remove }
-
 // RemoveNode implements [service.Service].
 func (n *Node) RemoveNode(ctx context.Context, name string) error {
-	if n.remove == nil {
+	core, ok := n.role.(CoreRole)
+	if !ok {
 		return fmt.Errorf("%s is an edge; ask a core node: %w", n.cfg.Name, refusal.ErrUnsafeRemoval)
 	}
-	return n.remove(ctx, name)
-}
-
-// SignalThrough sets how signals come to other nodes. It is called before the
-// API is served.
-func (n *Node) SignalThrough(w service.Wire) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.wire = w
+	return core.Remove(ctx, name)
 }
 
 // Wire implements [service.Service].
-func (n *Node) Wire() (name string, w service.Wire) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.cfg.Name, n.wire
-}
+func (n *Node) Wire() (name string, w service.Wire) { return n.cfg.Name, n.role.Signals() }
 
 // View reads from a consistent snapshot.
 func (n *Node) View(fn func(session.Reader) error) error { return n.seen(n.store.View(fn)) }
@@ -533,9 +440,7 @@ func (n *Node) ingest(ctx context.Context, frames []*protocol.Frame, extra func(
 
 // renewed notes that the store has a new origin.
 func (n *Node) renewed(origin vclock.Origin, why string) {
-	n.mu.Lock()
-	n.origin = origin
-	n.mu.Unlock()
+	n.origin.set(origin)
 	if why == "" { // the storage is not in doubt
 		return
 	}

@@ -20,7 +20,7 @@ func openOnDisk(t *testing.T, limits admission.LimitsConfig, free func() (uint64
 	t.Helper()
 	o := store.DefaultOptions(t.TempDir())
 	o.ReserveBytes, o.Free = 1<<20, free
-	n, err := Open(Config{Name: "edge-1", Role: "edge", Store: o, CoreTimeout: time.Second, Sweep: time.Second,
+	n, err := Open(Config{Name: "edge-1", Role: new(FakeLink), Store: o, CoreTimeout: time.Second, Sweep: time.Second,
 		Log: slog.New(slog.DiscardHandler), Limits: limits, Clock: clock.DefaultConfig()})
 	if err != nil {
 		t.Fatal(err)

@@ -9,12 +9,14 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/internal/sync/timesync"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // newIdentity returns who the node is, for new origins.
@@ -62,4 +64,22 @@ func (n *Node) reanchor(ctx context.Context) error {
 	n.renewed(done.Origin, fmt.Sprintf("stamps were %v ahead of the time that the sources agree on",
 		done.Ahead.Round(time.Second)))
 	return nil
+}
+
+// Origin is the origin under which the node writes now.
+func (n *Node) Origin() vclock.Origin { return n.origin.get() }
+
+// currentOrigin is the replica's origin for goroutines other than the committer.
+type currentOrigin struct{ value atomic.Value }
+
+func (c *currentOrigin) get() vclock.Origin {
+	origin, _ := c.value.Load().(vclock.Origin) // empty until the start has settled it
+	return origin
+}
+
+func (c *currentOrigin) set(origin vclock.Origin) { c.value.Store(origin) }
+
+// change reports false, and does nothing, if the node has already left the change's first origin.
+func (c *currentOrigin) change(o origins.OriginChange) bool {
+	return c.value.CompareAndSwap(o.From, o.To)
 }

@@ -63,7 +63,7 @@ func (n *Node) noteOrigins(spaces []service.SpaceStatus, due []int) error {
 		}
 	}
 	where := "the core nodes"
-	if n.cfg.Alone {
+	if n.role.Alone() {
 		where = "this node"
 	}
 	n.modes.Note("checkpoints_needed", wide == 0 && (most >= crowdedSpace || all >= crowdedNode),

@@ -21,7 +21,7 @@ func (n *Node) own(o vclock.Origin) bool { return o.Node() == n.cfg.Name }
 func (n *Node) backlog(r session.Reader, heads []protocol.FeedHead, s *service.SpaceStatus) error {
 	var oldest []vclock.Dot
 	for _, h := range heads {
-		if held := n.storedOf(h.Feed); held < h.Seq {
+		if held := n.acks.stored(h.Feed); held < h.Seq {
 			oldest = append(oldest, vclock.Dot{Origin: h.Origin, Seq: held + 1})
 			if s.Backlog += uint64(h.Seq - held); !n.own(h.Origin) {
 				s.Carried += uint64(h.Seq - held)
@@ -34,7 +34,7 @@ func (n *Node) backlog(r session.Reader, heads []protocol.FeedHead, s *service.S
 			return err
 		}
 		for _, d := range ops {
-			if d.Seq <= n.storedOf(protocol.Feed{Space: s.Space, Origin: d.Origin}) {
+			if d.Seq <= n.acks.stored(protocol.Feed{Space: s.Space, Origin: d.Origin}) {
 				s.Backlog, oldest = s.Backlog+1, append(oldest, d)
 			}
 		}
@@ -96,9 +96,9 @@ func (n *Node) SessionStatus(_ context.Context, space, id string) (s service.Ses
 func (n *Node) sessionBacklog(r session.Reader, s *service.SessionStatus, id string, applied vclock.Vector) error {
 	var dots []vclock.Dot
 	for o, seq := range applied.All() {
-		dots = append(dots, vclock.Dot{Origin: o, Seq: min(seq, n.storedOf(protocol.Feed{Space: s.Space, Origin: o}))})
+		dots = append(dots, vclock.Dot{Origin: o, Seq: min(seq, n.acks.stored(protocol.Feed{Space: s.Space, Origin: o}))})
 	}
-	stored, core := vclock.Of(dots...), n.atCore(r, s.Space, applied)
+	stored, core := vclock.Of(dots...), n.acks.ofSession(r, s.Space, applied)
 	withFiles, err := largevalue.OpsWith(r, s.Space, id, n.files.NotAtCore(s.Space, id))
 	if err != nil {
 		return err
@@ -109,7 +109,7 @@ func (n *Node) sessionBacklog(r session.Reader, s *service.SessionStatus, id str
 	}
 	for d, err := range views.Uncovered(r, s.Space, id, since) {
 		if errors.Is(err, session.ErrSessionErased) { // its log is gone or going: what is left is the erasure
-			s.Pending, s.Backlog = min(n.lacking(s.Space, applied).Len(), 1), min(applied.Beyond(stored).Len(), 1)
+			s.Pending, s.Backlog = min(n.acks.lacking(s.Space, applied).Len(), 1), min(applied.Beyond(stored).Len(), 1)
 			return nil
 		}
 		if err != nil {

@@ -13,7 +13,8 @@ import (
 // what was written here, in this session.
 func TestSessionStatus(t *testing.T) {
 	t.Parallel()
-	n, other := open(t, "edge-1"), open(t, "edge-2")
+	n, _ := openAs(t, "edge-1", t.TempDir(), node.Standalone{}) // an edge with a core counts the ops of others too
+	other := open(t, "edge-2")
 	say := func(n *node.Node, id, text string) {
 		t.Helper()
 		write(t, n, id, session.Append{Messages: []session.Draft{{Role: "user", Content: []byte(text)}}})

@@ -33,11 +33,21 @@ func (h partHost) Filling() bool { return h.Unread() }
 func (h partHost) Seen(err error) error { return h.seen(err) }
 
 func (h partHost) CoreHolds(space string, d vclock.Dot) bool {
-	return h.cfg.Alone || sweepHost{Node: h.Node}.Holds(space, d)
+	return h.role.Alone() || sweepHost{Node: h.Node}.Holds(space, d)
 }
 
 func (h partHost) Knows(space string, ago time.Duration) bool {
-	return h.wholeness(space).Knows(ago, false) && (h.edgesHeard == nil || h.edgesHeard(space, time.Now().Add(-ago)))
+	core, ok := h.role.(CoreRole)
+	return h.wholeness(space).Knows(ago, false) && (!ok || core.EdgesHeard(space, time.Now().Add(-ago)))
+}
+
+func (h partHost) IsCore() bool { return isCore(h.role) }
+
+func (h partHost) Edges() []service.EdgeStatus {
+	if core, ok := h.role.(CoreRole); ok {
+		return core.Edges()
+	}
+	return nil
 }
 
 func (h partHost) Readable(ctx context.Context, space, id string) error {
@@ -70,7 +80,7 @@ func (h partHost) AwaitSession(ctx context.Context, space, id string, left time.
 func (n *Node) openFiles() *filekeeper.Keeper {
 	c := &n.cfg
 	return filekeeper.New(filekeeper.Config{
-		Node: c.Name, Dir: filepath.Join(c.Store.Dir, "files"), Edge: c.Role == "edge", Alone: c.Alone, Cores: c.Cores,
+		Node: c.Name, Dir: filepath.Join(c.Store.Dir, "files"), Edge: !isCore(n.role), Alone: n.role.Alone(), Cores: coreCount(n.role),
 		Largest: int64(c.Limits.FileBytes), Cache: uint64(c.Sync.FileCache), Reserve: c.Store.ReserveBytes,
 		ReadOnly: n.readOnly, History: c.Sync.History, Keys: c.Store.Keys, Volume: n.store, Modes: n.modes, Log: c.Log,
 	}, partHost{n})
@@ -79,8 +89,8 @@ func (n *Node) openFiles() *filekeeper.Keeper {
 func (n *Node) openClock() (*clock.Clock, error) {
 	c := &n.cfg
 	opts := clock.Options{Config: c.Clock, Node: c.Name, Read: c.Read, Sources: c.Sources, Dropped: n.MessageDropped, Modes: n.modes, Log: c.Log}
-	if c.ProbeCore {
-		opts.Core = n.requester
+	if isLinkedEdge(n.role) {
+		opts.Core = n.role.Request
 	}
 	return clock.Open(opts)
 }

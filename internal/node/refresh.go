@@ -44,7 +44,7 @@ func (n *Node) staleCopies(age time.Duration) (stale []guests.GuestRecord, err e
 	err = n.ViewAround(func(r session.Reader) (damage, err error) {
 		spaces, err := replica.Spaces(r)
 		for _, space := range spaces {
-			if !n.isGuest(space) || !n.regions.Reaches(space) {
+			if !n.isGuest(space) || !n.role.Regions().Reaches(space) {
 				continue
 			}
 			seen, bad, err := guests.GuestSeen(r, space)

@@ -30,37 +30,34 @@ type Regions interface {
 	FetchOp(ctx context.Context, ask protocol.OpAsk) []byte
 }
 
-// oneRegion implements [Regions] for a cluster without certificates.
-type oneRegion struct{}
+// OneRegion implements [Regions] for a cluster without certificates.
+type OneRegion struct{}
 
-func (oneRegion) Serves(string) error { return nil }
+func (OneRegion) Serves(string) error { return nil }
 
-func (oneRegion) Reaches(string) bool { return true }
+func (OneRegion) Reaches(string) bool { return true }
 
-func (oneRegion) Partners(string) completeness.Partners { return completeness.Partners{} }
+func (OneRegion) Partners(string) completeness.Partners { return completeness.Partners{} }
 
-func (oneRegion) Unserved() []string { return nil }
+func (OneRegion) Unserved() []string { return nil }
 
-func (oneRegion) Remote(context.Context, writes.RemoteAsk) string { return writes.OneRegion }
+func (OneRegion) Remote(context.Context, writes.RemoteAsk) string { return writes.OneRegion }
 
-func (oneRegion) Forgettable(_ context.Context, due []session.Over) []session.Over { return due }
+func (OneRegion) Forgettable(_ context.Context, due []session.Over) []session.Over { return due }
 
-func (oneRegion) FetchOp(context.Context, protocol.OpAsk) []byte { return nil }
+func (OneRegion) FetchOp(context.Context, protocol.OpAsk) []byte { return nil }
 
-// UseRegions is called before Run, in a cluster with certificates.
-func (n *Node) UseRegions(r Regions) { n.regions = r }
-
-func (h *writeHost) Reaches(space string) bool { return h.regions.Reaches(space) }
+func (h *writeHost) Reaches(space string) bool { return h.role.Regions().Reaches(space) }
 
 func (h *writeHost) AskRemote(ask writes.RemoteAsk, then func(fallback string)) {
 	ctx, cancel := context.WithTimeout(h.ctx, h.cfg.CoreTimeout)
 	defer cancel()
 	ask.Files, ask.Wait = h.large.Needed(), h.cfg.CoreTimeout
-	then(h.regions.Remote(ctx, ask))
+	then(h.role.Regions().Remote(ctx, ask))
 }
 
 func (h sweepHost) Forgettable(due []session.Over, then func([]session.Over)) {
-	then(h.regions.Forgettable(h.ctx, due))
+	then(h.role.Regions().Forgettable(h.ctx, due))
 }
 
 // Overruled is [uplink.Uplink.Overruled].

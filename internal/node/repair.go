@@ -58,7 +58,7 @@ const damageQueue = 64 // calls waiting for the loop that repairs
 
 // repairLoop runs [repair.Repairer].
 func (n *Node) repairLoop(ctx context.Context) error {
-	repairs := repair.Repairer{Host: repairHost{n, ctx}, Node: n.cfg.Name, OnlyCore: n.cfg.Cores == 1}
+	repairs := repair.Repairer{Host: repairHost{n, ctx}, Node: n.cfg.Name, OnlyCore: coreCount(n.role) == 1}
 	again := time.NewTicker(repair.RepairEvery)
 	defer again.Stop()
 	for {
@@ -119,8 +119,8 @@ func (h repairHost) Touch(heads []protocol.FeedHead) {
 func (h repairHost) Rebuilt(space, id string) { h.hub.Notify(space, id) }
 
 func (h repairHost) Unanswered(ask protocol.OpAsk) {
-	if h.ctx.Err() == nil {
-		h.tellUnanswered(ask)
+	if s := h.sync.Load(); s != nil && h.ctx.Err() == nil {
+		s.call(func(u *uplink.Uplink) { u.Unanswered(ask) })
 	}
 }
 
@@ -149,13 +149,12 @@ func (n *Node) mended(key []byte) {
 // fetchOp asks other nodes for an op.
 func (n *Node) fetchOp(ctx context.Context, subject string, ask protocol.OpAsk) ([]byte, error) {
 	if subject == repair.OtherRegions {
-		if answer := n.regions.FetchOp(ctx, ask); answer != nil {
+		if answer := n.role.Regions().FetchOp(ctx, ask); answer != nil {
 			return answer, nil
 		}
 		return nil, errors.New("no other region gave the op")
 	}
-	request := n.requester()
-	if request == nil {
+	if n.role.Alone() {
 		return nil, errors.New("no core is configured")
 	}
 	data, err := protocol.AppendMessage(nil, ask)
@@ -164,7 +163,7 @@ func (n *Node) fetchOp(ctx context.Context, subject string, ask protocol.OpAsk) 
 	}
 	ctx, cancel := context.WithTimeout(ctx, repair.FetchTimeout)
 	defer cancel()
-	answer, err := request(ctx, subject, data)
+	answer, err := n.role.Request(ctx, subject, data)
 	if err != nil {
 		return nil, fmt.Errorf("fetch op %d of %s of %s: %w", ask.Seq, ask.Origin, ask.Space, err)
 	}

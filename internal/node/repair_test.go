@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
@@ -190,7 +191,7 @@ func TestGiveUp(t *testing.T) {
 }
 
 // ask sends questions for ops to a node.
-func ask(n *node.Node) node.Requester {
+func ask(n *node.Node) clock.Requester {
 	return func(_ context.Context, _ string, data []byte) (answer []byte, err error) {
 		n.AnswerOp(data, "inbox", func(_ string, data []byte) error {
 			answer = data

@@ -17,14 +17,14 @@ func (n *Node) openGate() error {
 	fresh, err := store.Restored(n.cfg.Store.Dir)
 	if err == nil && fresh {
 		err = n.store.Prepare(func(tx session.Tx) error {
-			if n.cfg.Role == "core" {
+			if isCore(n.role) {
 				return restored.Mark(tx, []string{restored.AllSpaces})
 			}
 			spaces, err := replica.Spaces(tx)
 			return errors.Join(err, restored.Mark(tx, spaces))
 		})
 	}
-	if err != nil || n.cfg.Alone { // the marks stay for a start with a core
+	if err != nil || n.role.Alone() { // the marks stay for a start with a core
 		return err
 	}
 	return n.store.View(func(r session.Reader) error {
@@ -34,17 +34,14 @@ func (n *Node) openGate() error {
 }
 
 func (n *Node) catchUp(space string) (c completeness.CatchUp) {
-	switch {
-	case n.coreCatchUp != nil:
-		return n.coreCatchUp()
-	case n.uplink != nil && n.regions.Reaches(space):
+	if core, ok := n.role.(CoreRole); ok {
+		return core.RestoreProgress()
+	}
+	if n.uplink != nil && n.role.Regions().Reaches(space) {
 		n.uplink.call(func(u *uplink.Uplink) { c = u.Availability.CatchUp(space) })
 	}
 	return c
 }
-
-// CatchUpBy sets what tells how far a restored core node is. Call it before Run.
-func (n *Node) CatchUpBy(tell func() completeness.CatchUp) { n.coreCatchUp = tell }
 
 // Restored reports whether the node has come from a backup, and has not caught up with the cluster since.
 func (n *Node) Restored() bool { return n.gate.Marked() }

@@ -75,20 +75,9 @@ func (n *Node) author(ctx context.Context, class store.Class, do func(session.Tx
 		}
 		return do(tx)
 	})
-	if err == nil && change.To != "" && n.switchOrigin(change) {
+	if err == nil && change.To != "" && n.origin.change(change) {
 		n.cfg.Log.Warn("writes continue under a new origin", slog.String("why", "the hardware clock shows that the machine was resumed"),
 			slog.String("origin", string(change.To)))
 	}
 	return err
-}
-
-// switchOrigin applies a change, and reports false if the node has already left the change's first origin.
-func (n *Node) switchOrigin(change origins.OriginChange) bool {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.origin != change.From {
-		return false
-	}
-	n.origin = change.To
-	return true
 }

@@ -26,7 +26,7 @@ func TestResumeTakesANewOrigin(t *testing.T) {
 	if err := os.WriteFile(rtc, []byte("1700000000\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	n, err := Open(Config{Name: "edge-1", Role: "edge", Store: store.DefaultOptions(t.TempDir()), Sweep: time.Hour,
+	n, err := Open(Config{Name: "edge-1", Role: new(FakeLink), Store: store.DefaultOptions(t.TempDir()), Sweep: time.Hour,
 		Log: slog.New(slog.DiscardHandler), Clock: clock.DefaultConfig(), HardwareClock: rtc})
 	if err != nil {
 		t.Fatal(err)

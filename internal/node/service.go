@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -13,7 +12,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/modelview"
-	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/internal/session/transfer"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -44,7 +42,7 @@ func (n *Node) carried(space string) error {
 	if !n.mayRead(space) {
 		return fmt.Errorf("space %q: %w", space, refusal.ErrSpaceNotAllowed)
 	}
-	if err := n.regions.Serves(space); err != nil {
+	if err := n.role.Regions().Serves(space); err != nil {
 		return err
 	}
 	if n.Carries(space) {
@@ -67,16 +65,6 @@ func (n *Node) writable(space string) error {
 // Admit implements [service.Admitter].
 func (n *Node) Admit(ctx context.Context, space, client string, class intake.Class) (func(), []intake.Standing, error) {
 	return n.admission.Admit(ctx, space, client, class)
-}
-
-// untilMerged asks for a text again while a part of it has to be merged first. In
-// between, others have their turn.
-func untilMerged(ctx context.Context, ask func() error) error {
-	for {
-		if err := ask(); !errors.Is(err, texts.ErrTextBehind) || ctx.Err() != nil {
-			return err
-		}
-	}
 }
 
 // Session implements [service.Service].
@@ -210,26 +198,10 @@ func (n *Node) Copy(ctx context.Context, space, id, after string, limit int) (pa
 	return part, err
 }
 
-// Text implements [service.Service].
-func (n *Node) Text(ctx context.Context, space, id, name string) (t session.Text, err error) {
-	if err := n.carried(space); err != nil {
-		return t, err
-	}
-	err = untilMerged(ctx, func() error {
-		return n.look(func(r session.Reader) error {
-			n.reading.Lock()
-			defer n.reading.Unlock()
-			t, err = texts.ReadText(r, &n.texts, space, id, name)
-			return err
-		})
-	})
-	return t, err
-}
-
 // Spaces implements [service.Service]: the configured spaces and those held, unless clients must use them in another region.
 func (n *Node) Spaces(context.Context) ([]string, error) {
 	spaces, err := n.storedSpaces()
-	return slices.DeleteFunc(spaces, func(s string) bool { return n.regions.Serves(s) != nil }), err
+	return slices.DeleteFunc(spaces, func(s string) bool { return n.role.Regions().Serves(s) != nil }), err
 }
 
 // storedSpaces lists the configured spaces and those held, also those that are moving into or out of this region.
@@ -253,7 +225,7 @@ func (n *Node) storedSpaces() ([]string, error) {
 func (n *Node) Status(ctx context.Context) (service.Status, error) {
 	stats := n.store.Stats()
 	st := service.Status{
-		Node: n.cfg.Name, Role: n.cfg.Role, Cluster: n.cfg.Cluster, Version: n.cfg.Version,
+		Node: n.cfg.Name, Role: roleName(n.role), Cluster: n.cfg.Cluster, Version: n.cfg.Version,
 		Origin: string(n.Origin()), Started: n.started.UTC(),
 		Dropped: n.dropped.Load(), Conflicts: n.clashes.Load(),
 		Clock: n.clock.Status(),
@@ -264,22 +236,14 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 		n.modes.Set("store_failed", fmt.Sprintf(
 			"no more writes are taken: %v; restart when the disk is sound", stats.Failed))
 	}
-	st.Intake, st.Guard, st.Retention = n.admission.Status(), n.breakerStatus(), n.retention()
+	st.Intake, st.Guard, st.Retention = n.admission.Status(), n.breakerStatus(), n.retention.status()
 	st.Store.ReadCache = new(service.ReadCacheStatus(n.store.ReadCache().Stats()))
 	st.Disk, st.Clearing = n.diskBytes(), n.clearing.Load()
 	if err := n.inventory.Report(ctx, &st); err != nil {
 		return st, err
 	}
-	st.Degraded = n.modes.All()
-	n.mu.Lock()
-	report := n.report
-	if !n.receipted.IsZero() {
-		st.Receipt = new(n.receipted)
-	}
-	n.mu.Unlock()
-	if report != nil {
-		report(&st)
-	}
+	st.Degraded, st.Receipt = n.modes.All(), n.acks.lastReceipt()
+	n.role.Report(&st)
 	err := cmp.Or(n.reportIncomplete(&st), n.reportBackup(&st))
 	return st, err
 }

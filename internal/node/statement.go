@@ -54,7 +54,7 @@ func marksOf(r session.Reader, space string) (erasure.Marks, error) {
 func (n *Node) Statement(finished map[string]erasure.Marks) ([]byte, error) {
 	s := erasure.Statement{Spaces: map[string]erasure.Marks{}, All: slices.Contains(n.cfg.Spaces, AllSpaces)}
 	spaces := slices.DeleteFunc(slices.Clone(n.cfg.Spaces), func(space string) bool { return space == AllSpaces })
-	if n.hasDefault && n.regions.Serves("default") == nil {
+	if n.hasDefault && n.role.Regions().Serves("default") == nil {
 		spaces = append(spaces, "default")
 	}
 	n.uplink.call(func(u *uplink.Uplink) { spaces = append(spaces, u.Guests.Spaces()...) }) // first: a guest that leaves is in the store
@@ -68,7 +68,7 @@ func (n *Node) Statement(finished map[string]erasure.Marks) ([]byte, error) {
 		return nil, err
 	}
 	for _, space := range spaces {
-		if !n.regions.Reaches(space) {
+		if !n.role.Regions().Reaches(space) {
 			s.Unnamed = true
 		} else if !s.All || finished[space] != nil {
 			s.Spaces[space] = finished[space]

@@ -92,14 +92,13 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	}
 	if !cfg.Refill && !cfg.Machine.UploadOnly { // a core node takes spaces whole
 		lc.Ahead, n.uplink = uplinkHost{s}, s
-		n.acked.Near = true
 	}
 	var err error
 	if s.loop, err = uplink.New(uplinkHost{s}, lc, rng()); err != nil {
 		return nil, err
 	}
 	n.refilling.Store(s.loop.Peers.Refilling())
-	n.OnUnanswered(func(ask protocol.OpAsk) { s.call(func(u *uplink.Uplink) { u.Unanswered(ask) }) })
+	n.sync.Store(s)
 	if s.loop.Guests != nil {
 		n.guests = s
 	}
@@ -139,7 +138,7 @@ func (s *Sync) Receive(ctx context.Context, data []byte) {
 	}
 	switch m := m.(type) {
 	case protocol.Receipts:
-		s.node.Receipted()
+		s.node.acks.noteReceipt(s.node.Wall())
 	case protocol.NodeReport:
 		if m.Examine != 0 && s.cfg.OnExamine != nil {
 			s.cfg.OnExamine(m.Examine)

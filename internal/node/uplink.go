@@ -180,11 +180,11 @@ func (h uplinkHost) Lost(l origins.Loss) {
 
 func (h uplinkHost) Passing(err error) bool { return disk.Passing(err) }
 
-func (h uplinkHost) Released(r protocol.FeedSeq) { h.s.node.released(r) }
+func (h uplinkHost) Released(r protocol.FeedSeq) { h.s.node.acks.release(r) }
 
 func (h uplinkHost) Acked(a protocol.FeedSeq) { h.s.node.Acked(a.Feed, a.Seq) }
 
-func (h uplinkHost) Unacked(a protocol.FeedSeq) { h.s.node.unacked(a) }
+func (h uplinkHost) Unacked(a protocol.FeedSeq) { h.s.node.acks.lower(a) }
 
 func (h uplinkHost) Ask(a protocol.AskSubject) {
 	h.answer(func(ctx context.Context) protocol.EdgeInput { return h.s.ask(ctx, a) })

@@ -31,7 +31,7 @@ func CheckVersions(value string) error {
 
 // wide gives [sweep.Sweep.Wide]. The core writes the checkpoints; where there is none, each edge does.
 func (n *Node) wide() (int, error) {
-	if n.cfg.Versions == LongVersions || n.caughtUp == nil && !n.cfg.Alone {
+	if n.cfg.Versions == LongVersions || isLinkedEdge(n.role) {
 		return 0, nil
 	}
 	upgraded, err := storeread.Value(n.View, legacy.Upgraded)

@@ -17,7 +17,7 @@ func TestCheckpointKeepsTheReserve(t *testing.T) {
 	t.Parallel()
 	for free, want := range map[uint64]bool{3 << 18: false, 1 << 30: true} { // the reserve is 1 MiB
 		n := openOnDisk(t, admission.DefaultLimitsConfig(), func() (uint64, error) { return free, nil })
-		n.cfg.Alone = true
+		n.role = Standalone{}
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error, 1)
 		go func() { done <- n.store.Run(ctx) }()

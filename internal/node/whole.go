@@ -16,7 +16,7 @@ import (
 
 // wholeness says whether the node has the whole of a space; with "", of all spaces that it serves.
 func (n *Node) wholeness(space string) completeness.Wholeness {
-	c := completeness.Copy{Unread: n.Unread(), Outlines: n.cfg.Sync.History > 0, Partners: n.regions.Partners(space)}
+	c := completeness.Copy{Unread: n.Unread(), Outlines: n.cfg.Sync.History > 0, Partners: n.role.Regions().Partners(space)}
 	if space == "" {
 		c.Restored = n.gate.Ready() != nil
 	} else {
@@ -30,7 +30,7 @@ func (n *Node) wholeness(space string) completeness.Wholeness {
 
 // MayLack implements [service.Host]. An edge knows for each session whether it may still come.
 func (n *Node) MayLack(space, id string) (yes bool) {
-	if n.cfg.Role == "core" {
+	if isCore(n.role) {
 		return n.wholeness(space).Lacks()
 	}
 	n.unlessComplete(func(u *uplink.Uplink) { yes = u.Availability.MayLack(space, id) })
@@ -45,7 +45,7 @@ func (n *Node) CatchesUp() bool { return n.wholeness("").CatchesUp() }
 
 // Fill is what a core node tells its edges about the data of its region.
 func (n *Node) Fill() protocol.Fill {
-	switch region := (completeness.Copy{Restored: n.gate.Ready() != nil, Partners: n.regions.Partners("")}).Wholeness(); {
+	switch region := (completeness.Copy{Restored: n.gate.Ready() != nil, Partners: n.role.Regions().Partners("")}).Wholeness(); {
 	case region.Extent == completeness.Filling && region.CatchesUp():
 		return protocol.Filling
 	case region.Extent == completeness.Whole && !n.Unread():
@@ -64,10 +64,10 @@ func (n *Node) complete() error {
 }
 
 // Unread is [completeness.Copy.Unread].
-func (n *Node) Unread() bool { return n.refilling.Load() || n.incomplete != nil && n.incomplete() }
-
-// LacksWhile says when a core node has not read its streams yet. Call it before the API is served.
-func (n *Node) LacksWhile(incomplete func() bool) { n.incomplete = incomplete }
+func (n *Node) Unread() bool {
+	core, ok := n.role.(CoreRole)
+	return ok && (n.refilling.Load() || !core.CaughtUp())
+}
 
 // filledKey says whether a core node whose store was empty at a start has been level with the other regions since.
 var filledKey = []byte("n/filled")

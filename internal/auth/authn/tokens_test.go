@@ -86,7 +86,7 @@ func TestTokenIsCheckedAgainOnlyUnderOtherKeys(t *testing.T) {
 // openOnNode opens the tokens in data with the clock of a new node.
 func openOnNode(t *testing.T, own *credentials.Set, data string) (*node.Node, *Tokens) {
 	t.Helper()
-	n, err := node.Open(node.Config{Name: "edge-1", Role: "edge", Store: store.DefaultOptions(t.TempDir()),
+	n, err := node.Open(node.Config{Name: "edge-1", Role: node.Standalone{}, Store: store.DefaultOptions(t.TempDir()),
 		Log: slog.New(slog.DiscardHandler), Clock: clock.DefaultConfig()})
 	if err != nil {
 		t.Fatal(err)

@@ -28,9 +28,8 @@ type Options struct {
 	Node    string                   // the node's name
 	Read    func() clocksync.Reading // the machine's clocks
 	Sources []source.Source          // of time, beside those that Config names
-	// Core returns the function that sends a request to the core, or nil while there is no link. Without Core the core is
-	// no source of time.
-	Core func() Requester
+	// Core sends a request to the core. Without it the core is no source of time.
+	Core Requester
 	// Dropped counts a message of another node that could not be read.
 	Dropped func()
 	Modes   *degraded.Modes
@@ -227,10 +226,6 @@ const corePatience = 4 * time.Second
 type coreProbe struct{ clock *Clock }
 
 func (p coreProbe) Ask(ctx context.Context) (clocksync.Sample, error) {
-	request := p.clock.opts.Core()
-	if request == nil {
-		return clocksync.Sample{}, errors.New("no core is configured")
-	}
 	r := p.clock.source.Report()
 	ask, err := protocol.AppendMessage(nil, timesync.AskTime(p.clock.opts.Node, &r))
 	if err != nil {
@@ -239,7 +234,7 @@ func (p coreProbe) Ask(ctx context.Context) (clocksync.Sample, error) {
 	ctx, cancel := context.WithTimeout(ctx, corePatience)
 	defer cancel()
 	begin := p.clock.opts.Read()
-	answer, err := request(ctx, protocol.ClockSubject(p.clock.opts.Node), ask)
+	answer, err := p.clock.opts.Core(ctx, protocol.ClockSubject(p.clock.opts.Node), ask)
 	end := p.clock.opts.Read()
 	if err != nil {
 		return clocksync.Sample{}, fmt.Errorf("ask the core for the time: %w", err)

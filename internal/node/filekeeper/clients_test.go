@@ -40,8 +40,8 @@ func openFiles(t testing.TB, prepare ...func(*filekeeper.Keeper)) *fileNode {
 	limits := admission.DefaultLimitsConfig()
 	limits.FileBytes = 100_000
 	dir := t.TempDir()
-	n, err := node.Open(node.Config{Name: "edge-1", Role: "edge", Cluster: "test", Store: store.DefaultOptions(dir), Sweep: time.Hour,
-		CoreTimeout: time.Second, Clock: clock.DefaultConfig(), Limits: limits, Log: slog.New(slog.DiscardHandler), Alone: true})
+	n, err := node.Open(node.Config{Name: "edge-1", Role: node.Standalone{}, Cluster: "test", Store: store.DefaultOptions(dir), Sweep: time.Hour,
+		CoreTimeout: time.Second, Clock: clock.DefaultConfig(), Limits: limits, Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,6 +25,10 @@ import (
 
 // Node is what a [Manager] needs of the node. A rollout is a session, which it reads and writes as a client does.
 type Node interface {
+	// IsCore reports whether this is a core node. Only those decide about rollouts.
+	IsCore() bool
+	// Edges returns what the edges have reported to a core node.
+	Edges() []service.EdgeStatus
 	Write(ctx context.Context, cmd session.Command, level service.Durability) (service.Answer, error)
 	Messages(ctx context.Context, space, id string, q service.MessageQuery) (page []session.Message, next string, err error)
 	MessageByID(ctx context.Context, space, id, message string) (session.Message, error)
@@ -57,7 +61,6 @@ type Manager struct {
 	node  Node
 	files Files
 	log   *slog.Logger
-	edges func() []service.EdgeStatus // nil: this is no core node
 
 	mu    sync.Mutex // guards what follows
 	used  map[topic]*rolloutUse
@@ -115,7 +118,7 @@ func (at topic) rollout() string {
 
 // place is the node's name if it takes part: core nodes use complete versions only.
 func (r *Manager) place() string {
-	if r.edges != nil {
+	if r.node.IsCore() {
 		return ""
 	}
 	return r.name
@@ -317,12 +320,12 @@ func (r *Manager) Rollout(ctx context.Context, space, id string) (service.Rollou
 		return service.Rollout{}, err
 	}
 	var edges []rollout.Edge
-	if r.edges != nil {
-		edges = r.edgesOf(at, r.edges())
+	if r.node.IsCore() {
+		edges = r.edgesOf(at, r.node.Edges())
 	} else {
 		edges = r.edgesOf(at, []service.EdgeStatus{{Node: r.name, Heard: r.node.Wall(), Rollouts: r.InUse()}})
 	}
-	return service.RolloutOf(at.name(), at.rollout(), list, edges, r.edges != nil), nil
+	return service.RolloutOf(at.name(), at.rollout(), list, edges, r.node.IsCore()), nil
 }
 
 const namesPage = 64
@@ -356,13 +359,10 @@ func (r *Manager) storedNames(space string) (names []string, err error) {
 	return names, err
 }
 
-// DecideBy makes the node one that decides about rollouts, by what the edges report. It is called before Run.
-func (r *Manager) DecideBy(edges func() []service.EdgeStatus) { r.edges = edges }
-
 // Changed notes that there are rollouts.
 func (r *Manager) Changed(space string, sessions ...string) {
 	for _, id := range sessions {
-		if r.edges != nil && rollout.Is(id) {
+		if r.node.IsCore() && rollout.Is(id) {
 			r.mu.Lock()
 			r.known[topic{space, id}] = time.Time{}
 			r.mu.Unlock()
@@ -402,7 +402,7 @@ func (r *Manager) spread(ctx context.Context, leads func() func(space string) bo
 	if len(due) == 0 {
 		return
 	}
-	ours, edges := leads(), r.edges()
+	ours, edges := leads(), r.node.Edges()
 	for _, at := range due {
 		if !ours(at.space) {
 			continue

@@ -95,7 +95,7 @@ func TestLostWriteTurnsUp(t *testing.T) {
 // withStore opens the store of a stopped edge as a node without a core.
 func withStore(t *testing.T, s *e2etest.Site, do func(*node.Node) error) {
 	t.Helper()
-	n, err := node.Open(node.Config{Name: s.Name, Role: "edge", Cluster: s.Config.ClusterName, Spaces: []string{node.AllSpaces},
+	n, err := node.Open(node.Config{Name: s.Name, Role: node.Standalone{}, Cluster: s.Config.ClusterName, Spaces: []string{node.AllSpaces},
 		Store: store.DefaultOptions(s.Dir), Sweep: time.Hour, Log: e2etest.LogOf(t), Clock: clock.DefaultConfig()})
 	if err != nil {
 		t.Fatal(err)

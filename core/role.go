@@ -1,0 +1,44 @@
+package core
+
+import (
+	"context"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/service"
+)
+
+// role implements [node.CoreRole]. Its longer methods are in the files of their subjects.
+type role struct{ *Core }
+
+var _ node.CoreRole = role{} // with a method missing, the node would run as an edge
+
+func (role) Alone() bool { return false }
+
+func (c role) Regions() node.Regions {
+	if c.regions == nil {
+		return node.OneRegion{}
+	}
+	return c.regions
+}
+
+func (c role) Signals() service.Wire { return c.signals }
+
+func (c role) Cores() int { return c.cfg.Nodes() }
+
+func (c role) Remove(ctx context.Context, name string) error { return c.bus.Remove(ctx, name) }
+
+func (c role) CaughtUp() bool { return c.caughtUp() }
+
+func (c role) Edges() []service.EdgeStatus {
+	if c.regions == nil {
+		return c.reports.Edges()
+	}
+	return c.regions.Edges()
+}
+
+func (c role) EdgesHeard(space string, since time.Time) bool {
+	return c.reports.HeardSince(space, since)
+}
+
+func (c role) BacklogSince(node string) uint64 { return c.reports.BacklogSince(node) }
