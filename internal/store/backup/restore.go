@@ -24,25 +24,20 @@ var ErrOccupied = errors.New("there is a store already; move the directory aside
 // Restore makes a data directory of a backup, or fills one that has no store. What else is
 // there stays. A store appears only when the backup was read to its end and found whole. For a
 // new node of the cluster it leaves out what is about the old one.
-func Restore(from io.Reader, dir string, newNode bool) (Head, End, error) {
-	return RestoreWith(nil, from, dir, newNode)
-}
-
-// RestoreWith is [Restore] for a node with keys, which decrypt an encrypted backup and encrypt the new store. If the key of
-// the backup is missing, it returns [ErrKey] before it writes anything.
-func RestoreWith(keys *keyring.Ring, from io.Reader, dir string, newNode bool) (h Head, c End, err error) {
-	r := NewRestorer(keys, dir, newNode)
+func Restore(from io.Reader, dir string, newNode bool) (h Head, c End, err error) {
+	r := NewRestorer(nil, dir, newNode)
 	if h, c, err = r.Add(from); err == nil {
 		err = r.Finish()
 	}
 	return h, c, errors.Join(err, r.Close())
 }
 
-// Restorer is [RestoreWith] for a chain: add the full backup and each of its increments in order, finish, and close.
+// Restorer is [Restore] for a chain: add the full backup and each of its increments in order, finish, and close.
 // After an error only [Restorer.Close] may be called.
 type Restorer struct{ t restoring }
 
-// NewRestorer writes nothing yet.
+// NewRestorer writes nothing yet. The keys decrypt an encrypted backup and encrypt the new store. If the key of
+// the backup is missing, [Restorer.Add] returns [ErrKey] before it writes anything.
 func NewRestorer(keys *keyring.Ring, dir string, newNode bool) *Restorer {
 	return &Restorer{restoring{keys: keys, dir: dir, newNode: newNode, trust: make(map[string]map[string]int)}}
 }

@@ -68,7 +68,9 @@ func TestEncrypted(t *testing.T) {
 	}
 	for _, keys := range []*keyring.Ring{nil, ring(t, "b", "")} {
 		dir := filepath.Join(t.TempDir(), "restored")
-		if _, _, err := RestoreWith(keys, bytes.NewReader(whole), dir, false); !errors.Is(err, ErrKey) || !strings.Contains(err.Error(), id) {
+		r := NewRestorer(keys, dir, false)
+		_, _, err := r.Add(bytes.NewReader(whole))
+		if err := errors.Join(err, r.Close()); !errors.Is(err, ErrKey) || !strings.Contains(err.Error(), id) {
 			t.Errorf("keys %v: %v", keys.IDs(), err)
 		}
 		if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) {
