@@ -331,7 +331,7 @@ func TestVerifyWithTheCore(t *testing.T) {
 		})
 		return answer, nil
 	})
-	edge.Report(func(s *service.Status) { s.Link = &service.LinkStatus{State: "attached"} })
+	edge.link.status.Store(&service.LinkStatus{State: "attached"})
 	for i := range 2 * runSessions {
 		edge.write(fmt.Sprintf("s%03d", i), session.OpenSession{Context: []byte(`{"n":1}`)})
 	}
