@@ -50,6 +50,7 @@ func (e *Edge) persisted(at Instant, in Persisted) error {
 	f := e.feed(in.Feed)
 	if f.Origin == e.cfg.Origin {
 		e.down.written += uint64(in.Seq - f.head.Seq)
+		f.pace.wrote(at, f.pending())
 	}
 	if old != nil && f.own && f.Origin != e.cfg.Origin {
 		f.expected = false // it grew from below: the stream has it
@@ -248,7 +249,7 @@ func (e *Edge) begin(at Instant, f *upFeed, out *EdgeOutput) {
 	}
 	f.phase, f.flight, f.through, f.sent, f.overdue = publishing, f.next, f.head.Seq, at, 0
 	if e.cfg.Paces && f.Origin == e.cfg.Origin {
-		f.pace.sent(at)
+		f.pace.sent(at, f.head.Seq-f.next+1)
 	}
 	f.deadline = at.Later(min(e.cfg.PublishTimeout, 2*e.patience()<<min(f.failures, 10)))
 	p := Publish{Feed: f.Feed, Attempt: f.attempt, From: f.next, Expect: f.expect,
