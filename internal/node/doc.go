@@ -10,8 +10,6 @@
 // parts.go): filekeeper and largevalue for files, admission for load and free disk, clock, rollouts, notify, recent
 // and degraded. Tokens are in internal/auth/authn.
 //
-// One goroutine owns each thing that changes: the store's committer owns the store and the replica, and [Sync.Run]
-// owns the uplink. A core node adds one goroutine for the delivery to edges, and one for each stream that it ingests.
-// The goroutines exchange inputs over bounded channels. Watchers ([notify.Progress]) hear of a commit after it is
-// durable, and before anything that results from it.
+// The store's committer owns the store and the replica. A mutex guards the uplink: see [Sync]. Watchers
+// ([notify.Progress]) hear of a commit after it is durable, and before anything that results from it.
 package node

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -11,58 +12,82 @@ import (
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
-func (s *Sync) ask(ctx context.Context, a protocol.AskSubject) protocol.EdgeInput {
-	ctx, cancel := context.WithTimeout(ctx, uplink.SendTimeout)
-	defer cancel()
-	parts := int(s.parts.Load())
-	if parts == 0 {
-		return uplink.Failed(a.Feed, a.Attempt, protocol.Unknown)
-	}
-	stream := protocol.StreamName(protocol.Partition(a.Space, parts))
-	seq, _, data, err := s.conn.SubjectHead(ctx, stream, protocol.OpSubject(a.Feed, parts))
-	if err != nil {
-		return uplink.Failed(a.Feed, a.Attempt, protocol.Unknown)
-	}
-	got, err := uplink.SubjectHead(a, seq, data)
-	if err != nil {
-		s.node.MessageDropped()
-		s.node.cfg.Log.Warn("last message of a feed is not a frame", slog.String("space", a.Space), slog.Any("error", err))
-	}
-	return got
+// Publish reads a frame from the store, puts it on the core's stream, and tells the uplink how that ended.
+func (h uplinkHost) Publish(p protocol.Publish) {
+	s := h.s
+	s.Work(func(ctx context.Context) func() {
+		parts := int(s.parts.Load())
+		if parts == 0 {
+			return h.tell(uplink.Failed(p.Feed, p.Attempt, protocol.Unknown))
+		}
+		frame, err := storeread.Value(s.node.View, func(r session.Reader) (*protocol.Frame, error) {
+			return replica.PublishFrame(r, p)
+		})
+		if err != nil || frame == nil {
+			in, early := uplink.NotPublished(p, err)
+			if !early {
+				s.node.cfg.Log.Error("frame cannot be read", slog.String("space", p.Space),
+					slog.Uint64("from", uint64(p.From)), slog.Any("error", err))
+			}
+			return h.tell(in)
+		}
+		data, err := protocol.AppendMessage(nil, protocol.Upload{Frame: *frame, Compression: s.cfg.Compression()})
+		if err != nil {
+			s.node.cfg.Log.Error("frame cannot be encoded", slog.String("space", p.Space), slog.Any("error", err))
+			return h.tell(uplink.Failed(p.Feed, p.Attempt, protocol.Unreadable))
+		}
+		ctx, cancel := context.WithTimeout(ctx, uplink.SendTimeout)
+		defer cancel()
+		begun := s.node.traces.Now()
+		subject, id := protocol.OpSubject(p.Feed, parts), protocol.MsgID(frame, p.Nonce)
+		if p.Packer != "" {
+			subject, id = protocol.PackSubject(p.Packer), ""
+		}
+		seq, _, err := s.conn.PublishFrame(ctx, subject, data, id, p.Expect)
+		if err != nil {
+			return h.tell(uplink.Failed(p.Feed, p.Attempt, s.cfg.Classify(err)))
+		}
+		s.node.traces.Passed("publish", begun, frame, len(frame.Entries))
+		return h.tell(uplink.PublishedOf(p, frame, seq))
+	})
 }
 
-func (s *Sync) publish(ctx context.Context, p protocol.Publish) protocol.EdgeInput {
-	parts := int(s.parts.Load())
-	if parts == 0 {
-		return uplink.Failed(p.Feed, p.Attempt, protocol.Unknown)
-	}
-	frame, err := storeread.Value(s.node.View, func(r session.Reader) (*protocol.Frame, error) {
-		return replica.PublishFrame(r, p)
-	})
-	if err != nil || frame == nil {
-		in, early := uplink.NotPublished(p, err)
-		if !early {
-			s.node.cfg.Log.Error("frame cannot be read", slog.String("space", p.Space),
-				slog.Uint64("from", uint64(p.From)), slog.Any("error", err))
+// Ask tells the uplink which frame of a feed is the last on the core's stream.
+func (h uplinkHost) Ask(a protocol.AskSubject) {
+	s := h.s
+	s.Work(func(ctx context.Context) func() {
+		ctx, cancel := context.WithTimeout(ctx, uplink.SendTimeout)
+		defer cancel()
+		parts := int(s.parts.Load())
+		if parts == 0 {
+			return h.tell(uplink.Failed(a.Feed, a.Attempt, protocol.Unknown))
 		}
-		return in
-	}
-	data, err := protocol.AppendMessage(nil, protocol.Upload{Frame: *frame, Compression: s.cfg.Compression()})
+		stream := protocol.StreamName(protocol.Partition(a.Space, parts))
+		seq, _, data, err := s.conn.SubjectHead(ctx, stream, protocol.OpSubject(a.Feed, parts))
+		if err != nil {
+			return h.tell(uplink.Failed(a.Feed, a.Attempt, protocol.Unknown))
+		}
+		got, err := uplink.SubjectHead(a, seq, data)
+		if err != nil {
+			s.node.MessageDropped()
+			s.node.cfg.Log.Warn("last message of a feed is not a frame", slog.String("space", a.Space), slog.Any("error", err))
+		}
+		return h.tell(got)
+	})
+}
+
+// tell makes an input the outcome of [Sync.Work].
+func (h uplinkHost) tell(in protocol.EdgeInput) func() { return func() { h.s.loop.Input(in) } }
+
+// Send gives a message away without a promise; the machine asks again if no
+// answer comes.
+func (h uplinkHost) Send(m protocol.Send) {
+	data, err := protocol.AppendMessage(nil, m.Message)
 	if err != nil {
-		s.node.cfg.Log.Error("frame cannot be encoded", slog.String("space", p.Space), slog.Any("error", err))
-		return uplink.Failed(p.Feed, p.Attempt, protocol.Unreadable)
+		h.s.node.cfg.Log.Error("message cannot be encoded", slog.String("kind", fmt.Sprintf("%T", m.Message)), slog.Any("error", err))
+		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, uplink.SendTimeout)
-	defer cancel()
-	begun := s.node.traces.Now()
-	subject, id := protocol.OpSubject(p.Feed, parts), protocol.MsgID(frame, p.Nonce)
-	if p.Packer != "" {
-		subject, id = protocol.PackSubject(p.Packer), ""
+	if err := h.s.conn.Publish(m.Subject(h.s.node.cfg.Name), data); err != nil {
+		h.s.node.cfg.Log.Debug("message not sent", slog.Any("error", err))
 	}
-	seq, _, err := s.conn.PublishFrame(ctx, subject, data, id, p.Expect)
-	if err != nil {
-		return uplink.Failed(p.Feed, p.Attempt, s.cfg.Classify(err))
-	}
-	s.node.traces.Passed("publish", begun, frame, len(frame.Entries))
-	return uplink.PublishedOf(p, frame, seq)
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node/notify"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/neighbours"
 	"github.com/causeway-sync/causeway/internal/sync/refill"
@@ -53,12 +54,15 @@ type SyncConfig struct {
 
 // Sync runs a [uplink.Uplink]: an edge over its link, a core node over the connection to
 // its own bus.
+//
+// A mutex guards the uplink. [Sync.Run] calls it for commits, timers and messages. Requests, and work that has ended,
+// call it on their own goroutines.
 type Sync struct {
 	node     *Node
 	conn     Conn
 	cfg      SyncConfig
 	inputs   chan protocol.EdgeInput // closed by nobody
-	outcomes chan func()             // of work that the loop asked for; closed by nobody
+	changed  lifecycle.Bell          // tells Run that the loop has failed, or that Busy has changed
 	ended    chan struct{}           // closed by Run when it takes no more inputs
 	started  time.Time
 	timer    *time.Timer
@@ -78,7 +82,7 @@ type Sync struct {
 func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	s := &Sync{
 		node: n, conn: conn, cfg: cfg, progress: n.Watch(), started: time.Now(),
-		inputs: make(chan protocol.EdgeInput, uplink.MaxUplinkInputs), outcomes: make(chan func()),
+		inputs: make(chan protocol.EdgeInput, uplink.MaxUplinkInputs), changed: lifecycle.NewBell(),
 		ended: make(chan struct{}), timer: time.NewTimer(time.Hour),
 	}
 	s.parts.Store(int64(cfg.Partitions))
@@ -109,7 +113,11 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 func (s *Sync) call(do func(*uplink.Uplink)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	busy := s.loop.Busy()
 	do(s.loop)
+	if s.failed != nil || s.loop.Busy() != busy {
+		s.changed.Ring()
+	}
 	s.complete.Store(s.loop.Availability.Complete())
 	s.node.refilling.Store(s.loop.Peers.Refilling())
 }
@@ -174,16 +182,17 @@ func (s *Sync) Hear(ctx context.Context, question []byte, alone bool) ([]byte, e
 	return nil, nil
 }
 
-// Work does something beside the loop, and then tells the loop of the outcome. It is called
-// by those that do the work of the loop.
+// Work runs do on a new goroutine, and then calls what do returns with s.mu held. It drops that outcome if the loop has
+// failed or is ending. Only the loop's hosts call it, so s.mu is held.
 func (s *Sync) Work(do func(ctx context.Context) (then func())) {
 	ctx := s.ctx
 	s.tasks.Go(func() {
 		then := do(ctx)
-		select {
-		case s.outcomes <- then:
-		case <-s.ended:
-		}
+		s.call(func(*uplink.Uplink) {
+			if s.failed == nil && ctx.Err() == nil {
+				then()
+			}
+		})
 	})
 }
 
@@ -208,8 +217,14 @@ func (s *Sync) Run(ctx context.Context) error {
 	keep := time.NewTicker(uplink.KeepEvery)
 	defer keep.Stop()
 	for {
+		s.mu.Lock()
+		busy, failed := s.loop.Busy(), s.failed
+		s.mu.Unlock()
+		if failed != nil {
+			return failed
+		}
 		inputs := s.inputs
-		if s.busy() {
+		if busy { // the senders wait
 			inputs = nil
 		}
 		select {
@@ -217,17 +232,13 @@ func (s *Sync) Run(ctx context.Context) error {
 			return ctx.Err()
 		case in := <-inputs:
 			s.call(func(u *uplink.Uplink) { u.Input(in) })
-		case then := <-s.outcomes:
-			s.call(func(*uplink.Uplink) { then() })
+		case <-s.changed:
 		case <-s.timer.C:
 			s.call((*uplink.Uplink).Wake)
 		case <-s.progress.Changed():
 			s.call((*uplink.Uplink).Wake)
 		case <-keep.C:
 			s.call(s.tick)
-		}
-		if err := s.failure(); err != nil {
-			return err
 		}
 	}
 }
@@ -239,16 +250,6 @@ func (s *Sync) tick(u *uplink.Uplink) {
 		u.Input(protocol.Room{})
 	}
 	u.Tick()
-}
-
-func (s *Sync) busy() (yes bool) {
-	s.call(func(u *uplink.Uplink) { yes = u.Busy() })
-	return yes
-}
-
-func (s *Sync) failure() (err error) {
-	s.call(func(*uplink.Uplink) { err = s.failed })
-	return err
 }
 
 // Meet says who the other core nodes are.

@@ -18,16 +18,8 @@ import (
 )
 
 // uplinkHost does the work that the loop of a [Sync] asks for; it implements [uplink.Host].
-// Its methods are called with s.mu held.
+// Its methods are called with s.mu held. Those that send to the core are in publish.go.
 type uplinkHost struct{ s *Sync }
-
-// answer is work whose outcome is an input.
-func (h uplinkHost) answer(do func(ctx context.Context) protocol.EdgeInput) {
-	h.s.Work(func(ctx context.Context) func() {
-		in := do(ctx)
-		return func() { h.s.loop.Input(in) }
-	})
-}
 
 func (h uplinkHost) Now() protocol.Instant { return protocol.Instant(time.Since(h.s.started)) }
 
@@ -185,24 +177,3 @@ func (h uplinkHost) Released(r protocol.FeedSeq) { h.s.node.acks.release(r) }
 func (h uplinkHost) Acked(a protocol.FeedSeq) { h.s.node.Acked(a.Feed, a.Seq) }
 
 func (h uplinkHost) Unacked(a protocol.FeedSeq) { h.s.node.acks.lower(a) }
-
-func (h uplinkHost) Ask(a protocol.AskSubject) {
-	h.answer(func(ctx context.Context) protocol.EdgeInput { return h.s.ask(ctx, a) })
-}
-
-func (h uplinkHost) Publish(p protocol.Publish) {
-	h.answer(func(ctx context.Context) protocol.EdgeInput { return h.s.publish(ctx, p) })
-}
-
-// Send gives a message away without a promise; the machine asks again if no
-// answer comes.
-func (h uplinkHost) Send(m protocol.Send) {
-	data, err := protocol.AppendMessage(nil, m.Message)
-	if err != nil {
-		h.s.node.cfg.Log.Error("message cannot be encoded", slog.String("kind", fmt.Sprintf("%T", m.Message)), slog.Any("error", err))
-		return
-	}
-	if err := h.s.conn.Publish(m.Subject(h.s.node.cfg.Name), data); err != nil {
-		h.s.node.cfg.Log.Debug("message not sent", slog.Any("error", err))
-	}
-}
