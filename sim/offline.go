@@ -38,7 +38,7 @@ func (n *node) wasInSync() bool { return n.files.inSync == n.syncPoint() && n.ha
 
 // reportsInSync reports whether the edge's status says that it is in sync, and has left no file at the core.
 func (n *node) reportsInSync() bool {
-	behind, waiting := false, uint64(0)
+	behind, waiting := n.half.loop.Availability.ShowsAhead(), uint64(0)
 	err := n.inspect(func(r session.Reader) error {
 		for _, space := range n.w.spaces() {
 			totals, err := replica.Count(r, space)
