@@ -75,7 +75,8 @@ func (t *stampTable) borrowed(space, session string, at stamp) bool {
 // maybeBorrowed reports whether the stamp before one may have been that of a write that is
 // gone. Then it may lie ahead of what the node wrote afterwards.
 func (t *stampTable) maybeBorrowed(space, session string, at stamp) bool {
-	return at.logical > 0 && !t.given[stamp{at.wall, at.logical - 1}] && t.lost[t.ix.named[space+"/"+session]]
+	name := space + "/" + session
+	return at.logical > 0 && !t.given[stamp{at.wall, at.logical - 1}] && (t.lost[t.ix.named[name]] || t.gaveUp[name])
 }
 
 // rises reports whether b is later than a, as far as stamps are known.
@@ -114,12 +115,14 @@ type stampTable struct {
 	given  map[stamp]bool       // to any op
 	forgot bool                 // some list has ops of which nothing is told
 	lost   map[*session]bool    // sessions of which writes may be gone
+	gaveUp map[string]bool      // sessions with a stand-in, which lacks the stamp of its op; by space/id
 }
 
 // stampTable takes the stamps from the final lists: there each op has the place
 // that it keeps.
 func (ix *index) stampTable() *stampTable {
-	t := &stampTable{ix: ix, stamps: map[*session][]stamped{}, taken: map[sessionStamp]int{}, given: map[stamp]bool{}, lost: map[*session]bool{}}
+	t := &stampTable{ix: ix, stamps: map[*session][]stamped{}, taken: map[sessionStamp]int{}, given: map[stamp]bool{},
+		lost: map[*session]bool{}, gaveUp: map[string]bool{}}
 	for _, s := range ix.sessions {
 		for w := range s.writes {
 			t.lost[s] = t.lost[s] || s.excused(int32(w))
@@ -140,6 +143,9 @@ func (ix *index) stampTable() *stampTable {
 			t.forgot = t.forgot || op.Ops > 0
 			t.taken[sessionStamp{l.space, op.Session, op.stamp()}]++
 			t.given[op.stamp()] = true
+			if ix.standsIn(l, op) {
+				t.gaveUp[l.space+"/"+op.Session] = true
+			}
 			t.take(l.space, op)
 		}
 	})
