@@ -1,6 +1,8 @@
 package purity
 
 import (
+	"go/parser"
+	"go/token"
 	"io/fs"
 	"os"
 	"path"
@@ -24,41 +26,34 @@ func architecture(t *testing.T) (fs.FS, string) {
 	return module, string(page)
 }
 
-// The tree of the page has a line for each package and for no folder that is gone, and marks the pure packages.
-func TestTreeOfArchitecture(t *testing.T) {
+// Each package says what its job is: the page leaves the list of packages to `go list`.
+func TestPackagesHaveComments(t *testing.T) {
 	t.Parallel()
-	module, page := architecture(t)
-	_, tree, _ := strings.Cut(page, "<!-- tree -->\n```\n")
-	tree, _, _ = strings.Cut(tree, "```")
-	listed := map[string]bool{}
-	var above []string
-	for _, line := range regexp.MustCompile(`(?m)^( *)(\S+)/( \*)?`).FindAllStringSubmatch(tree, -1) {
-		above = append(above[:len(line[1])/2], line[2])
-		dir := path.Join(above...)
-		listed[dir] = true
-		if _, err := fs.Stat(module, dir); err != nil {
-			t.Errorf("the tree lists a folder that is not there: %v", err)
-		}
-		if marked, want := line[3] != "", slices.Contains(pure, dir); marked != want {
-			t.Errorf("%s is marked as pure: %v, want %v", dir, marked, want)
-		}
-	}
-	oneLineEach := []string{"examples", "integrations", "internal/testing/e2e", "client/js", "client/python"}
+	module, commented := os.DirFS(need.Repository(t)), map[string]bool{}
 	err := fs.WalkDir(module, ".", func(name string, entry fs.DirEntry, err error) error {
-		dir := path.Dir(name)
 		switch {
 		case err != nil:
 			return err
-		case entry.IsDir() && name != "." && (name[0] == '.' || entry.Name() == "testdata" || slices.Contains(oneLineEach, name)):
+		case entry.IsDir() && name != "." && (entry.Name()[0] == '.' || slices.Contains([]string{"testdata", "node_modules", "bin"}, entry.Name())):
 			return fs.SkipDir
-		case strings.HasSuffix(name, ".go") && !listed[dir]:
-			listed[dir] = true
-			t.Errorf("the tree in docs/internals/architecture.md has no line for %s", dir)
+		case !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") || commented[path.Dir(name)]:
+			return nil
 		}
-		return nil
+		source, err := fs.ReadFile(module, name)
+		if err != nil {
+			return err
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), name, source, parser.PackageClauseOnly|parser.ParseComments)
+		commented[path.Dir(name)] = err == nil && file.Doc != nil
+		return err
 	})
 	if err != nil {
 		t.Fatal(err)
+	}
+	for dir, ok := range commented {
+		if !ok {
+			t.Errorf("%s has no package comment", dir)
+		}
 	}
 }
 
