@@ -18,7 +18,7 @@ const mostChanges = 500
 // They have no Durability, and MissingFiles only if they are [session.Message.Incomplete].
 //
 // The client keeps what it has read, within [Client.HistoryBytes], and the next call asks a node only for the changes
-// since. docs/develop/reading.md has the rules.
+// since. docs/reference/clients.md has the rules.
 func (s *Session) History(ctx context.Context, n int) ([]session.Message, error) {
 	if n < 0 {
 		return nil, fmt.Errorf("history of the last %d messages: want 0 or more", n)
@@ -90,6 +90,14 @@ func (s *Session) readHistory(ctx context.Context, n int) (*history, error) {
 
 // updated returns a history with the messages that were appended since. It returns nil if anything else may have
 // happened, and after an error: reading anew reports the error if it matters.
+//
+// All three clients use these steps:
+//  1. Fetch the changes since the history's version. Give up if the node is behind.
+//  2. Skip changes of the context, texts, labels, state, expiry and tool ledger. Accept a message whose id is new and
+//     whose version is that of its change. Give up at any other change.
+//  3. Append the new messages if each has the previous one as its parent and is not older, and none has the role tool.
+//  4. Otherwise, or if there is no new message, read the end of the session. Give up unless it consists of the last
+//     known message and the new ones.
 func (s *Session) updated(ctx context.Context, old *history) *history {
 	ask := func(rest string) (historyPage, bool) {
 		page, err := s.historyPage(ctx, rest, &s.seen, len(s.client.nodes))

@@ -1,4 +1,4 @@
-"""A shop assistant that answers at every site, also while the site is offline. docs/start/assistant.md explains it.
+"""A shop assistant that answers at every site, also while the site is offline. README.md explains it.
 
 Run `make dev` in one terminal and `make assistant` in another.
 """

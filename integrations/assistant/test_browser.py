@@ -1,4 +1,4 @@
-"""The walk through docs/start/assistant.md, with the scripted model."""
+"""The walk through examples/assistant/README.md, with the scripted model."""
 
 import re
 import subprocess

@@ -22,5 +22,5 @@ def test_quickstart_prints_what_it_says(base: int) -> None:
 
 def test_guide_quotes_the_example() -> None:
     source = " ".join((ROOT / "examples/assistant/assistant.py").read_text().split())
-    for block in blocks((ROOT / "docs/start/assistant.md").read_text(), "python"):
+    for block in blocks((ROOT / "examples/assistant/README.md").read_text(), "python"):
         assert " ".join(block.split()) in source

@@ -16,11 +16,9 @@ from conftest import EDGES
 ROOT = Path(__file__).parents[2]
 PACKAGE = ROOT / "client" / "python"
 PAGES = [
-    "README.md",
     "client/python/README.md",
-    "docs/develop/approvals.md",
+    "docs/develop/serving.md",
     "docs/integrate/langgraph.md",
-    "docs/integrate/memory.md",
     "docs/integrate/openai-agents.md",
 ]
 

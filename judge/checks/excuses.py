@@ -48,7 +48,7 @@ class Excuse(Enum):
     )
     CLAIM_DECIDED_ALONE = Ground(
         "a tool call was granted twice, once by a node that said it decided alone",
-        "develop/tools.md",
+        "develop/models.md",
         "While the core is unreachable, the node decides alone",
     )
     CLAIM_NEAR_FAULT = Ground(
@@ -63,7 +63,7 @@ class Excuse(Enum):
     )
     EDGE_CUT_OFF = Ground(
         "near a fault, an edge denied a session that it never had to a client that sent no version",
-        "develop/failover.md",
+        "reference/sessions.md",
         "An edge that is merely cut off, or has never reached the core, cannot know what was opened elsewhere. "
         "Without a version it says 404.",
     )
@@ -79,23 +79,23 @@ class Excuse(Enum):
     )
     RETRY_OF_LOST = Ground(
         "a follower got a write from a node that then lost it, and got the client's retry too",
-        "develop/live.md",
+        "reference/changes.md",
         "If a node loses a change with its disk after you got it, and the client retries the request, "
         "you get the retry as a new change.",
     )
     MOVED_TO_NODE_BEHIND = Ground(
         "a follower moved to a node that was behind, and got a retry with the key of the first try",
-        "develop/live.md",
+        "reference/changes.md",
         "you got the first try at one node, and go on at a node that does not have that op yet.",
     )
     AHEAD_OF_SPACE = Ground(
         "a follower of a space got a change that was marked early from the edge that wrote it",
-        "develop/live.md",
+        "reference/changes.md",
         "The node wrote the change itself, to a session that came ahead of its space.",
     )
     CAUSE_OVERDUE = Ground(
         "a follower of a space got a change that was marked early after a minute",
-        "develop/live.md",
+        "reference/changes.md",
         "The cause has not come for a minute, because a link is cut or the cause is lost.",
     )
     OLD_EMPTY = Ground(
