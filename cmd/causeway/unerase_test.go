@@ -119,7 +119,7 @@ func TestRestartDeadlines(t *testing.T) {
 	}
 }
 
-// TestMistakesOfDocs runs the examples of docs/operate/safeguards.md.
+// TestMistakesOfDocs runs the examples of docs/secure/erasure.md.
 //
 //test:norace tests a page, with the same nodes as other tests
 func TestMistakesOfDocs(t *testing.T) {
@@ -132,13 +132,13 @@ func TestMistakesOfDocs(t *testing.T) {
 		f.does(step)
 	}
 	var said strings.Builder
-	for _, step := range stepsOf(t, "operate/safeguards", "--dry-run", 2) {
+	for _, step := range stepsOf(t, "secure/erasure", "--dry-run", 2) {
 		said.WriteString(f.does(step))
 	}
 	var erased struct{ ID string }
 	f.must(json.Unmarshal([]byte(f.does("eu-1$ causeway erase --label store=7 --space shop --json --data data")), &erased))
 	f.does("eu-1$ causeway store compact --data data") // causeway erasures fails until the bytes are gone
-	for _, step := range stepsOf(t, "operate/safeguards", "unerase", 2) {
+	for _, step := range stepsOf(t, "secure/erasure", "unerase", 2) {
 		said.WriteString(f.does(strings.Replace(step, "eu-1~k3x9a0qz.2", erased.ID, 1)))
 	}
 	if !containsAll(said.String(), []string{"shop: this erases 1 session for good (visit)", "* loses its copy in eu", erased.ID, "restored 1 session"}) {

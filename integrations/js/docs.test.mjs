@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { promisify } from "node:util";
 import { edges } from "./cluster.mjs";
 
-const adapters = ["langgraph", "memory", "openai-agents", "ai-sdk"];
+const adapters = ["langgraph", "openai-agents", "ai-sdk"];
 
 // A page's JavaScript blocks form one program. A text block is the output of the block before it.
 for (const page of ["client/js/README", ...adapters.map((name) => `docs/integrate/${name}`)]) {

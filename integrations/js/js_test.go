@@ -34,7 +34,7 @@ func program(t *testing.T, args ...string) {
 var tokenPages = map[string]string{
 	"suites":                 "docs/integrate/langgraph.md",
 	"langgraph.test.mjs":     "docs/integrate/langgraph.md",
-	"store.test.mjs":         "docs/integrate/memory.md",
+	"store.test.mjs":         "docs/reference/memory-format.md",
 	"openai-agents.test.mjs": "docs/integrate/openai-agents.md",
 	"ai-sdk.test.mjs":        "docs/integrate/ai-sdk.md",
 	"ai-sdk-resume.test.mjs": "docs/integrate/ai-sdk.md",

@@ -203,7 +203,7 @@ def main() -> None:
     args = parser.parse_args()
     files = [args.folder / f"{name}.jinja" for name in args.templates]
     if missing := [file.name for file in files if not file.is_file()]:
-        parser.error(f"{args.folder} lacks {', '.join(missing)}: see LLAMA_TEMPLATES in docs/operate/model-servers.md")
+        parser.error(f"{args.folder} lacks {', '.join(missing)}: see LLAMA_TEMPLATES in integrations/llama/README.md")
     server = [args.llama_server, "-m", args.model, "--host", HOST, "--port", LLAMA, "-c", CONTEXT, "-t", 1, "-np", 1]
     total: Counter[str] = Counter()
     for file in files:

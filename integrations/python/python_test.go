@@ -37,7 +37,7 @@ var reads = []string{".", "../../client/python", "../../client/python/src/causew
 // tokenPages has the main tests of each adapter, and the page that recommends the adapter's token.
 var tokenPages = map[string]string{
 	"test_langgraph.py test_roles.py::test_checkpointer": "docs/integrate/langgraph.md",
-	"test_store.py test_roles.py::test_store":            "docs/integrate/memory.md",
+	"test_store.py test_roles.py::test_store":            "docs/reference/memory-format.md",
 	"test_openai_agents.py":                              "docs/integrate/openai-agents.md",
 }
 

@@ -11,11 +11,11 @@ import pytest
 import redis
 from limits import strategies
 
-PAGE = Path(__file__).parents[3] / "docs" / "integrate" / "redis-scripts.md"
+PAGE = Path(__file__).parents[3] / "docs" / "integrate" / "redis.md"
 
 
 def test_page(edges):
-    text = PAGE.read_text()
+    text = PAGE.read_text().split("\n## Locks and rate limits\n")[1]
     program, output = (re.search(rf"^```{language}\n(.*?)^```", text, re.DOTALL | re.MULTILINE)[1] for language in ("python", "text"))
     program = program.replace("redis://127.0.0.1:6379", edges.urls[0])
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, timeout=120)

@@ -132,7 +132,7 @@ func TestLongIntegerReply(t *testing.T) {
 // which group each belongs. UPDATE=1 writes the table anew.
 func TestDocumentedCommands(t *testing.T) {
 	t.Parallel()
-	const page = "../../../docs/integrate/redis.md"
+	const page = "../../../docs/reference/redis.md"
 	titles := []string{"string:Strings", "bitmap:Bits of strings", "hyperloglog:HyperLogLogs", "hash:Hashes", "set:Sets", "list:Lists",
 		"generic:Keys", "transactions:Transactions", "scripting:Scripts", "pubsub:Channels", "connection:Connection", "server:Server"}
 	real, groups := dialUnix(t, redis(t)), map[string][]string{}

@@ -96,7 +96,7 @@ func (o outcome) check(t *testing.T, all Set, alg string) {
 	}
 }
 
-// TestExamplesOfTheManual gives each example of docs/secure/identity-providers.md tokens in the shapes that its provider sends.
+// TestExamplesOfTheManual gives each example of docs/reference/identity-providers.md tokens in the shapes that its provider sends.
 func TestExamplesOfTheManual(t *testing.T) {
 	t.Parallel()
 	const store, handbook, ann = "write:store-42", "read:handbook", "ann@example.org"
@@ -141,7 +141,7 @@ func TestExamplesOfTheManual(t *testing.T) {
 				"urn:zitadel:iam:org:project:PROJECT-ID:roles": claims{"shop-42-staff": claims{"201": "acme.zitadel.cloud"}}}, store, ""},
 		},
 	}
-	page, err := os.ReadFile("../../../docs/secure/identity-providers.md")
+	page, err := os.ReadFile("../../../docs/reference/identity-providers.md")
 	if err != nil {
 		t.Fatal(err)
 	}
