@@ -25,9 +25,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/tool/launch"
 )
 
-const recoveryPage = "operate/recovery"
+const recoveryPage = "operate/backup"
 
-// TestRecoveryOfDocs does what docs/operate/recovery.md says, with a process for each node. A core of three is lost and restored
+// TestRecoveryOfDocs does what docs/operate/backup.md says, with a process for each node. A core of three is lost and restored
 // from a backup. Then it loses two nodes, goes on with one, and grows back to three.
 //
 //test:norace tests pages, with the same nodes as other tests

@@ -24,11 +24,14 @@ func TestTwoMachinesOfDocs(t *testing.T) {
 	}
 }
 
-// TestSecurityOfDocs does what docs/secure/nodes.md and docs/secure/tokens.md say, with the two machines of
-// docs/operate/cluster.md. The edge is invited as the page says, and has a conversation before a token is made for it.
+// TestSecurityOfDocs does what docs/operate/cluster.md and docs/secure/tokens.md say about nodes and tokens, with two
+// machines. The edge is invited as the page says, and has a conversation before a token is made for it.
 func TestSecurityOfDocs(t *testing.T) {
 	t.Parallel()
-	setUp, nodes := stepsOf(t, "operate/cluster", "cluster found", 6), stepsOf(t, "secure/nodes", "cluster retire", 5)
+	setUp, nodes := stepsOf(t, "operate/cluster", "cluster found", 6), stepsOf(t, "operate/cluster", "cluster retire", 5)
+	for i := range nodes { // the page shows them at the core of three
+		nodes[i] = strings.NewReplacer("core-1$", "core$", "--data data", "--data core-1").Replace(nodes[i])
+	}
 	m := newMachines(t)
 	setUp[2] = nodes[0]
 	for _, step := range slices.Concat(setUp, nodes[1:3],

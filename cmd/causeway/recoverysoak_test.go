@@ -102,7 +102,9 @@ func TestSoakRestoreWithOneKey(t *testing.T) {
 	f.write("till-1", "till-2")
 	f.lose("core-1", "core-2", "core-3")
 
-	f.follow("--new-node", 11)
+	for _, step := range stepsOf(t, "reference/recovery", "--new-node", 11) {
+		f.does(step)
+	}
 	f.count("core-1", "core-4", "core-5")
 	f.does("core-1$ causeway cluster revoke core-3 --data data")
 	said := f.does("core-1$ causeway cluster revoke core-2 --data data")

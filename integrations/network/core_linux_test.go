@@ -38,7 +38,7 @@ func excerpt(t *testing.T, name, from, to string) string {
 // is in peers gets that list in place of the manual's.
 func manualCore(t *testing.T, peers map[string]string) *lan {
 	t.Helper()
-	const page = "docs/operate/core.md"
+	const page = "docs/operate/cluster.md"
 	l := newLAN(t, "example.net", "core-1", "core-2", "core-3", "shop")
 	for _, name := range threeCores {
 		file := strings.ReplaceAll(excerpt(t, page, "```yaml\n", "```"), ": core-1", ": "+name)
