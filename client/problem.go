@@ -16,7 +16,7 @@ import (
 // out is unknown then, and to be found out by trying it again under its key.
 var ErrUnreachable = errors.New("no answer from the node")
 
-// Problem is an error answer of a node. Go by Code; docs/reference/http.md lists them.
+// Problem is an error answer of a node. Go by Code; docs/reference/errors.md lists them.
 type Problem struct {
 	Status int      `json:"status"`
 	Code   string   `json:"code"`
@@ -28,6 +28,8 @@ type Problem struct {
 	Tool *session.Tool `json:"tool"`
 	// Regions serve the space, if the code is space_elsewhere. The client does not go there by itself.
 	Regions []Region `json:"regions"`
+	// Docs is the place in the manual that explains the code. It is empty if the node is older than 0.5.0.
+	Docs string `json:"docs"`
 }
 
 // Region says where the core nodes of a region answer.

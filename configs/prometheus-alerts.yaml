@@ -1,5 +1,5 @@
 # Alert rules for Prometheus. Core nodes tell of all edges, so these need not be scraped themselves.
-# Each alert says what to do; docs/operate/troubleshooting.md has more on each degraded mode.
+# Each alert says what to do; docs/reference/errors.md has more on each degraded mode.
 groups:
   - name: causeway
     rules:
@@ -29,14 +29,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} says {{ $labels.mode }}"
-          description: Look the mode up in docs/operate/troubleshooting.md, which says what to do.
+          description: Look the mode up in docs/reference/errors.md, which says what to do.
       - alert: CausewayDegraded
         expr: max by (instance, mode) (causeway_degraded{mode!~"link_down|failed_over|region_away|region_behind"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} says {{ $labels.mode }}"
-          description: Look the mode up in docs/operate/troubleshooting.md, which says what to do.
+          description: Look the mode up in docs/reference/errors.md, which says what to do.
       - alert: CausewayOpsWait
         expr: max by (instance, space) (causeway_space_waiting_ops) > 0
         for: 15m

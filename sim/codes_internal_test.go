@@ -12,12 +12,12 @@ import (
 // Codes are those of the API, and files may still have the names that the release had.
 func TestCodes(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("../docs/reference/http.md") // a test of package httpapi writes its table of codes
+	text, err := os.ReadFile("../docs/reference/errors.md") // a test of package problem writes it
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, code := range Codes() {
-		if !regexp.MustCompile(`(?m)^\| \d+ \| .` + code + `. \|`).Match(text) {
+		if !regexp.MustCompile(`(?m)^### ` + code + `\n\n\*\*\d+`).Match(text) {
 			t.Errorf("%s is no code of the API", code)
 		}
 	}

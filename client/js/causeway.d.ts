@@ -219,6 +219,8 @@ export class Problem extends Error {
   title: string;
   detail?: string;
   hint?: string;
+  /** The place in the manual that explains the code. */
+  docs?: string;
   field?: string;
   limit?: number;
   legal?: string[];

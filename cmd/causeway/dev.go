@@ -274,7 +274,7 @@ func (d *devCluster) control() http.Handler {
 	mux.Handle("GET /chat/", http.StripPrefix("/chat", chat.HandlerFor(urls...)))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if httpapi.ForeignHost(r, nil) {
-			problem(w, http.StatusForbidden, "wrong_host", "the name in Host is not this machine's")
+			writeProblem(w, http.StatusForbidden, "wrong_host", "the name in Host is not this machine's")
 			return
 		}
 		mux.ServeHTTP(w, r)
@@ -289,7 +289,7 @@ func answerJSON(w http.ResponseWriter, status int, v any) {
 	_ = enc.Encode(v) // the client is gone: nobody is left to tell
 }
 
-func problem(w http.ResponseWriter, status int, code, detail string) {
+func writeProblem(w http.ResponseWriter, status int, code, detail string) {
 	w.Header().Set("Content-Type", "application/problem+json")
 	w.WriteHeader(status)
 	_ = json.NewEncoder(w).Encode(map[string]any{

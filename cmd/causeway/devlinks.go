@@ -80,7 +80,7 @@ func (n *devNetwork) link(name string) *link {
 func (n *devNetwork) setLink(w http.ResponseWriter, r *http.Request) {
 	name := r.PathValue("link")
 	if n.link(name) == nil {
-		problem(w, http.StatusNotFound, "link_not_found", fmt.Sprintf("there is no edge or link %q here", name))
+		writeProblem(w, http.StatusNotFound, "link_not_found", fmt.Sprintf("there is no edge or link %q here", name))
 		return
 	}
 	var want link
@@ -119,7 +119,7 @@ func (n *devNetwork) region(name string) devRegion {
 func (d *devCluster) setRegion(w http.ResponseWriter, r *http.Request) {
 	name := r.PathValue("region")
 	if d.opts.regions == 1 || !slices.Contains(devRegions, name) {
-		problem(w, http.StatusNotFound, "region_not_found", fmt.Sprintf("there is no region %q here; --regions 2 makes eu and us", name))
+		writeProblem(w, http.StatusNotFound, "region_not_found", fmt.Sprintf("there is no region %q here; --regions 2 makes eu and us", name))
 		return
 	}
 	want := struct{ Up bool }{d.network.region(name).Up}
@@ -135,7 +135,7 @@ func readSetting(w http.ResponseWriter, r *http.Request, into any, example strin
 	dec.DisallowUnknownFields()
 	err := dec.Decode(into)
 	if err != nil {
-		problem(w, http.StatusBadRequest, "malformed_json", fmt.Sprintf("want %s: %v", example, err))
+		writeProblem(w, http.StatusBadRequest, "malformed_json", fmt.Sprintf("want %s: %v", example, err))
 	}
 	return err == nil
 }

@@ -42,7 +42,7 @@ func (o devOptions) models(node string) modelserver.Config {
 // cloudModel is a scripted model that an edge reaches only while its link is up.
 func (d *devCluster) cloudModel(w http.ResponseWriter, r *http.Request) {
 	if l := d.network.link(r.PathValue("node")); l != nil && !*l.Up {
-		problem(w, http.StatusServiceUnavailable, "link_down", "the link of this edge is cut")
+		writeProblem(w, http.StatusServiceUnavailable, "link_down", "the link of this edge is cut")
 		return
 	}
 	scripted.Model{}.ServeHTTP(w, r)

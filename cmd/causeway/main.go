@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
@@ -96,6 +97,9 @@ func exitCode(ctx context.Context, err error, stderr io.Writer) int {
 	if !errors.Is(err, errShown) {
 		for line := range strings.Lines(explainHTTPS(err).Error()) {
 			fmt.Fprintln(stderr, "causeway:", plain(strings.TrimSpace(line)))
+		}
+		if p, ok := errors.AsType[*client.Problem](err); ok && p.Docs != "" {
+			fmt.Fprintln(stderr, "causeway: see", plain(p.Docs))
 		}
 	}
 	if _, ok := errors.AsType[usageError](err); ok || errors.Is(err, trial.ErrUnfit) {

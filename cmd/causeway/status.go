@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
@@ -144,6 +145,7 @@ func printStatus(out io.Writer, s *service.Status) error {
 	row("started", "%s, writes as %s", printSince(s.Started), s.Origin)
 	for _, d := range s.Degraded {
 		row("degraded", "%s since %s: %s", d.Name, printSince(d.Since), d.Detail)
+		row("", "see %s", problem.Docs(d.Name))
 	}
 	if len(s.Degraded) == 0 {
 		row("degraded", "no")

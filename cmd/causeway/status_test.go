@@ -47,6 +47,27 @@ func TestStatusReady(t *testing.T) {
 	}
 }
 
+func TestCommandsLeadToTheManual(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		status     int
+		body, want string
+	}{
+		{200, `{"degraded":[{"name":"ingest_paused_3"}]}`, "see docs/reference/errors.md#ingest_paused\n"},
+		{403, `{"code":"wrong_host","docs":"docs/reference/errors.md#wrong_host"}`, "see docs/reference/errors.md#wrong_host\n"},
+	} {
+		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Type", "application/json")
+			w.WriteHeader(c.status)
+			_, _ = w.Write([]byte(c.body))
+		}))
+		if _, out, errs := cli(t, "", "status", "--node", s.URL); !strings.Contains(out+errs, c.want) {
+			t.Errorf("status prints %q and %q for %s, want %q", out, errs, c.body, c.want)
+		}
+		s.Close()
+	}
+}
+
 // TestCoreGetsReady: a core node tells that edges may attach, and its log that it was stopped.
 func TestCoreGetsReady(t *testing.T) {
 	t.Parallel()

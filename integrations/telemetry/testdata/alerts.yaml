@@ -86,7 +86,7 @@ tests:
           - exp_labels: {severity: warning, node: till-7, mode: disk_low}
             exp_annotations:
               summary: till-7 says disk_low
-              description: Look the mode up in docs/operate/troubleshooting.md, which says what to do.
+              description: Look the mode up in docs/reference/errors.md, which says what to do.
   - name: a region that is away and one that is slow give one alert each
     interval: 1m
     input_series:

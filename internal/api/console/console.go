@@ -1,7 +1,6 @@
 // Package console has the pages that each node shows to people. They use the API like any client.
 //
-// page/modes.json explains the degraded modes in the words of the docs. After a change to those,
-// `UPDATE=1 go test ./internal/api/console` makes the file again.
+// page/modes.json explains the degraded modes. It is generated from internal/node/degraded/modes.yaml.
 package console
 
 import (

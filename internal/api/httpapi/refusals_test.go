@@ -26,7 +26,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// badInput is one input that is refused. The first of each code is its example in docs/reference/http.md.
+// badInput is one input that is refused.
 type badInput struct {
 	input  string
 	status int
@@ -425,6 +425,7 @@ func TestRefusalMembers(t *testing.T) {
 	}{
 		{post("transitions", `{"to":"active"}`)(f), `"legal":["paused","ended"]`},
 		{post("messages", message(256<<10))(f), `"limit":257920`},
+		{post("messages", "{")(f), `"docs":"docs/reference/errors.md#malformed_json"`},
 		{post("messages", `{"messages":[`+hello+`,{"role":7,"content":1}]}`)(f), `"field":"messages[1].role"`},
 	} {
 		if w := f.do(c.r); !strings.Contains(w.Body.String(), c.want) {
@@ -446,12 +447,7 @@ func TestDocumentedTables(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var codes strings.Builder
-	codes.WriteString("| status | code | meaning |\n|---|---|---|\n")
-	for _, k := range problem.Kinds {
-		fmt.Fprintf(&codes, "| %d | `%s` | %s |\n", k.Status, k.Code, k.Title)
-	}
-	want := splice(t, splice(t, text, "codes", codes.String()), "calls", calls(t))
+	want := splice(t, text, "calls", calls(t))
 	if os.Getenv("UPDATE") != "" {
 		if err := os.WriteFile(path, want, 0o644); err != nil {
 			t.Fatal(err)

@@ -137,7 +137,7 @@ func TestRefusalsNameTheField(t *testing.T) {
 	} {
 		f.ask("one", more).is(400, `"param":"`+param+`"`)
 	}
-	f.do("DELETE", "/conversations/x?dry_run=true", nil).is(400, `"param":"dry_run"`)
+	f.do("DELETE", "/conversations/x?dry_run=true", nil).is(400, `"param":"dry_run"`, `"docs":"docs/reference/errors.md#unsupported_parameter"`)
 	f.ask(make([]int, 2*openaiapi.MaxValues), nil).is(413)
 	f.get("sessions").is(200, "!chain_")
 }

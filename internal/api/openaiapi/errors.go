@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -25,6 +26,8 @@ type Error struct {
 	Status               int
 	Code, Param, Message string
 	RetryAfter           int // seconds; 0: not told
+
+	describedAs string // the code under which the manual explains it, if Code is a model server's
 }
 
 func (e *Error) Error() string { return e.Message }
@@ -59,7 +62,9 @@ func (e *Endpoint) Explain(err error) *Error {
 		return refuse(http.StatusBadRequest, "unsupported_parameter", field.Field, "%s: %s", field.Field, field.Reason)
 	}
 	if refused, ok := errors.AsType[*modelserver.RefusedError](err); ok {
-		return refuse(http.StatusBadRequest, cmp.Or(refused.Code, "model_refused"), refused.Param, "%s", refused.Message)
+		told := refuse(http.StatusBadRequest, cmp.Or(refused.Code, "model_refused"), refused.Param, "%s", refused.Message)
+		told.describedAs = "model_refused"
+		return told
 	}
 	if none, ok := errors.AsType[*modelserver.UnavailableError](err); ok {
 		return unanswered(none)
@@ -109,6 +114,7 @@ func (e *Error) Send(w http.ResponseWriter) error {
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(e.Status)
-	_, err := w.Write(encode(object{"error": object{"type": kind, "code": e.Code, "param": orNull(e.Param), "message": e.Message}}))
+	_, err := w.Write(encode(object{"error": object{"type": kind, "code": e.Code, "param": orNull(e.Param), "message": e.Message,
+		"docs": problem.Docs(cmp.Or(e.describedAs, e.Code))}}))
 	return err
 }

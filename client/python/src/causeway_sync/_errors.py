@@ -50,7 +50,7 @@ class StaleResume(CausewayError):
 
 
 class Problem(CausewayError):
-    """An error answer of a node. Go by ``code``; docs/reference/http.md lists them."""
+    """An error answer of a node. Go by ``code``; docs/reference/errors.md lists them."""
 
     def __init__(self, status: int, body: Mapping[str, Any]) -> None:
         self.status = status
@@ -59,6 +59,8 @@ class Problem(CausewayError):
         self.title: str = body.get("title", "")
         self.detail: str = body.get("detail", "")
         self.hint: str = body.get("hint", "")
+        self.docs: str = body.get("docs", "")
+        """The place in the manual that explains the code."""
         self.unheard: Unreachable | None = None
         """Set if some node could not be asked: it may know what the others do not."""
         text = f"{self.title} ({status} {self.code})"

@@ -195,7 +195,7 @@ function sentence({ role, node, core, edges, region, regions }) {
 }
 
 export function modeCard({ name, nodes }, texts) {
-  const { means, do: todo } = texts[name] ?? texts[name.replace(/_\d+$/, "_N")] ?? {};
+  const { means, do: todo } = texts[name.replace(/_\d+$/, "")] ?? {};
   const details = nodes.filter(({ detail }) => detail).map(({ detail }) => h("p", {}, detail));
   return h(
     "article",

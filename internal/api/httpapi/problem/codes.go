@@ -7,7 +7,7 @@ type Kind struct {
 	Title  string
 }
 
-// Kinds are all codes. The table in the manual is generated from them.
+// Kinds are all codes. Each needs a description in codes.yaml; docs/reference/errors.md is generated from both.
 var Kinds = []Kind{
 	{400, "malformed_json", "body is not JSON"},
 	{400, "invalid_utf8", "text is not UTF-8"},

@@ -24,7 +24,7 @@ import (
 // Problem is the body of every error answer (RFC 9457). Code is stable and
 // what programs go by; Title belongs to the code; Detail is for people.
 type Problem struct {
-	Type   string   `json:"type" doc:"docs/reference/http.md lists the codes"`
+	Type   string   `json:"type" doc:"docs/reference/errors.md lists the codes"`
 	Title  string   `json:"title"`
 	Status int      `json:"status"`
 	Detail string   `json:"detail,omitempty"`
@@ -33,6 +33,7 @@ type Problem struct {
 	Limit  int      `json:"limit,omitempty" doc:"the limit that was passed"`
 	Legal  []string `json:"legal,omitempty" doc:"legal moves"`
 	Hint   string   `json:"hint,omitempty" doc:"what the operator can do"`
+	Docs   string   `json:"docs,omitempty" doc:"the place in the manual that explains the code"`
 
 	Tool    *views.Tool      `json:"tool,omitempty" doc:"who has claimed the tool call"`
 	Regions []region.Address `json:"regions,omitempty" doc:"that serve the space"`
@@ -54,11 +55,19 @@ func New(code, format string, args ...any) *Problem {
 		if k.Code == code {
 			return &Problem{
 				Type: "urn:causeway:problem:" + code, Title: k.Title, Status: k.Status, Code: code,
-				Detail: Clip(fmt.Sprintf(format, args...)),
+				Detail: Clip(fmt.Sprintf(format, args...)), Docs: Docs(code),
 			}
 		}
 	}
 	panic("httpapi: want a code of the table, have " + code)
+}
+
+// Docs returns the place in the manual that explains an error code or a degraded mode.
+func Docs(name string) string {
+	if mode, numbered := strings.CutSuffix(strings.TrimRight(name, "0123456789"), "_"); numbered { // such as ingest_paused_3
+		name = mode
+	}
+	return "docs/reference/errors.md#" + name
 }
 
 // At names the member, header or parameter at fault, and returns p.

@@ -43,6 +43,7 @@ type (
 		Type    string  `json:"type"`
 		Code    string  `json:"code" doc:"of a problem, of the endpoint, or of the model server"`
 		Param   *string `json:"param" doc:"the field that was refused"`
+		Docs    string  `json:"docs,omitempty" doc:"the place in the manual that explains the code"`
 		Message string  `json:"message"`
 	}
 )

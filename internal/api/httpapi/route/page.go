@@ -89,7 +89,7 @@ func page(doc *huma.OpenAPI, routes []Route) []byte {
 		g.Map(titles, func(title string) g.Node {
 			return g.Group{pageHeading(title), g.Map(calls[title], func(rt *Route) g.Node { return pageCall(rt, doc.Paths[rt.Path]) })}
 		}),
-		pageHeading("Problems"), pageProblems(),
+		pageHeading("Problems"), h.P(g.Text("docs/reference/errors.md in the manual says what to do about each code.")), pageProblems(),
 		pageHeading("Schemas"),
 		g.Map(slices.Sorted(maps.Keys(schemas)), func(name string) g.Node { return pageSchema(name, schemas[name]) }))
 	var out bytes.Buffer

@@ -1,0 +1,395 @@
+# The degraded modes. The texts are Markdown, with links from docs/reference.
+# UPDATE=1 go test ./internal/api/httpapi/problem -run Documented writes them into docs/reference/errors.md.
+# It also gives "means" and "do" to the console.
+
+# Links and the core
+link_down:
+  means: >-
+    The edge is not attached to a core node, and keeps its writes until it is.
+  do: >-
+    Wait if the site is offline. Otherwise look up the detail under
+    [“An edge does not attach”](../operate/monitoring.md#an-edge-does-not-attach) in the manual.
+core_unreachable:
+  means: >-
+    The core did not confirm writes in time, so writes that ask for level `core` get `local`.
+  do: >-
+    Check the link, and the core for `no_quorum`.
+core_stalled:
+  means: >-
+    The edge is attached, but the core has not stored its writes for 15 s.
+  do: >-
+    Check the status of the core nodes.
+no_quorum:
+  means: >-
+    Too few core nodes are running.
+  do: >-
+    Start the others.
+core_node_away:
+  means: >-
+    Another core node is down. If a second of three fails, writes wait.
+  do: >-
+    Start it, or [replace it](../operate/cluster.md#replacing-a-core-node).
+core_nodes_split:
+  means: >-
+    Two running core nodes cannot reach each other, so the failure of a third can stop the core.
+  do: >-
+    Open the `cluster` port between the two nodes, and list all core nodes in `peers`.
+store_incomplete:
+  means: >-
+    This core node is fetching data that it lacks.
+  do: >-
+    Keep the other core nodes running until this ends.
+name_shared:
+  means: >-
+    Two running nodes have the same name, for example after a directory was copied. Sync is slow, but nothing is lost.
+  do: >-
+    When one of them has no backlog, give it another `node` and an empty `data`.
+checkpoints_needed:
+  means: >-
+    256 origins of a space, or 1,024 in all, are not covered by a [checkpoint](sessions.md#versions), so versions grow with each
+    restart.
+  do: >-
+    When all nodes are upgraded, set `versions: short` at the core nodes. If that is set, check this edge's link.
+spaces_left_out:
+  means: >-
+    The edge has more than 1,024 spaces, or 4,096 origins without a checkpoint. It fetches the excess again whenever it attaches.
+  do: >-
+    Use fewer spaces, or set `versions: short` at the core nodes.
+neighbours_off:
+  means: >-
+    The edge has 3,072 origins without a checkpoint, and has stopped using [neighbours](../operate/edges.md#neighbours).
+  do: >-
+    Use fewer spaces, or set `versions: short` at the core nodes. Then restart the edge.
+  more: |
+    With neighbours, each space may keep 31 origins without a checkpoint, so an edge with many spaces can reach this limit.
+gossip_down:
+  means: >-
+    The node cannot listen for gossip, and uses the addresses that it knows.
+  do: >-
+    Remove the cause that the detail names.
+model_server_down:
+  means: >-
+    A [model server](../integrate/openai.md#fallback) has failed. The next one answers, if there is one.
+  do: >-
+    Wait if the site is offline; otherwise follow the detail. For status 401, replace the key.
+
+# Regions
+region_away:
+  means: >-
+    Another region is unreachable or not ready.
+  do: >-
+    Check the link and that region. If it is lost, [restore or remove it](../operate/regions.md#lose-a-region).
+  more: |
+    A node that was started during the outage shows the lag as `not known`, and its metrics count from its start.
+region_behind:
+  means: >-
+    Another region lacks ops that are more than a minute old.
+  do: >-
+    Wait after an outage or a new placement; otherwise check the link's bandwidth and that region's status.
+region_filling:
+  means: >-
+    This core node started with an empty disk, and is fetching its spaces from other regions.
+  do: >-
+    Wait. If `region_away` shows too, check the link.
+  more: |
+    Meanwhile the region is not ready, refuses backups, and answers `session_away` instead of 404. If a region that shares its spaces is
+    unreachable, this lasts until that region is back or removed. Once the refill has begun, attached edges also answer `session_away`, make
+    exports wait, and do not report `in_sync`.
+region_removed:
+  means: >-
+    This core node's region was removed, so it serves nothing and redirects its edges.
+  do: >-
+    Switch it off when its edges have left.
+  more: |
+    A removed core node serves as before until it reaches another region. Writes that clients made directly at that node reach the cluster
+    only if an edge has fetched them.
+placement_conflict:
+  means: >-
+    Two placements were signed without knowledge of each other, and their [merge](placement.md#concurrent-placements) is in force.
+  do: >-
+    Check `causeway cluster regions`; placing any rule confirms the result.
+space_moved:
+  means: >-
+    No single region serves all spaces of this edge, so some sync only about once a minute, or not at all.
+  do: >-
+    [Place](../operate/regions.md#place-spaces) them in one region, or take one out of `spaces`.
+failed_over:
+  means: >-
+    The edge has moved to [another region](../operate/regions.md#failover).
+  do: >-
+    Check its usual region. The edge returns by itself.
+writes_held_back:
+  means: >-
+    The edge has writes in a space that its current region does not take.
+  do: >-
+    Bring a region of that space back, or [place the space](../operate/regions.md#place-spaces).
+
+# Disk, memory and load
+disk_low:
+  means: >-
+    Less than twice `reserve` is free, or a store on armv7 is near its size limit. Imports are refused.
+  do: >-
+    [Make room](../operate/sizing.md#when-the-disk-fills-up).
+disk_reserve:
+  means: >-
+    Less than `reserve` is free, or a store on armv7 is at its [size limit](../operate/install.md#what-a-node-needs). Writes that add data
+    are refused.
+  do: >-
+    [Make room](../operate/sizing.md#when-the-disk-fills-up).
+  more: |
+    The node still accepts erasing and clearing, unless the same batch or transaction adds something. Expiry, redaction and deleting context
+    values work down to half of `reserve`. Below that, erasures share a write budget of a quarter of `reserve`, which a compaction or a
+    restart resets. An erasure from another node arrives only if at most 256 KiB of other changes are queued before it. Otherwise, erase at
+    the full node itself.
+disk_full:
+  means: >-
+    This core node's disk is full, so it stores nothing that edges send. Its edges move to another core node.
+  do: >-
+    Make room. The mode then ends by itself.
+  more: |
+    The mode begins when less than half of `reserve` is free, or the disk refuses a write. An edge that knows only this core node stays, and
+    accepts writes at level `local`. Stopped streams start again once 16 MiB are free.
+memory_low:
+  means: >-
+    Only a quarter of the memory is left. Imports are refused.
+  do: >-
+    Raise the memory limit.
+memory_reserve:
+  means: >-
+    Only an eighth of the memory is left. All writes are refused.
+  do: >-
+    Raise the memory limit.
+overloaded:
+  means: >-
+    Writes were refused within the last 10 s.
+  do: >-
+    Find the busiest client, and set a quota or use a faster disk.
+stream_bytes_pending:
+  means: >-
+    This core node's `stream_bytes` has not taken effect yet.
+  do: >-
+    Give all core nodes the same value, and start those that are down.
+  more: |
+    The smallest value of any core node applies to all, and the size changes only while all core nodes run. A lower value also waits until
+    every core node has stored the changes that would be dropped. If a full disk prevents that, make room, or choose a value that holds
+    those changes.
+compaction_delayed:
+  means: >-
+    A compaction has failed or takes too long, so erased or unencrypted data stays on the disk.
+  do: >-
+    Follow the detail: make room, start or upgrade the other core nodes, or raise `erase_within`; the node tries again.
+  more: |
+    A node removes erased bytes by a compaction, which begins half of `erase_within` after an erasure, so that many erasures share it. It
+    begins at once if the disk is so full that the node refuses writes, or if most of a small store is unused. Clients keep reading and
+    writing, with short pauses. The log line `compacted` has the duration. These things can delay a compaction:
+
+    - Soon after a start, the node first finishes the check of the store's tables.
+    - A long read, such as that of `causeway verify`, keeps replaced files for some seconds. At a busy node the compaction may have to be
+      repeated.
+    - The node is [copying its whole store](security.md#when-the-whole-store-is-copied).
+    - A core node drops changes from its streams only if a majority of the core's stores has them. It waits 2 s for a node that is down, and
+      15 s for a store that is behind. A node that was down may then need 10 s longer to get ready. Without a majority, the compaction fails
+      after 30 s and is tried again later.
+    - If `streams/` has old streams, as after `cluster recover`, the compaction fails with the names of the directories to delete.
+ingest_paused:
+  means: >-
+    A full disk or damage keeps an edge from storing deliveries, or a core node from reading a stream (`ingest_paused_N`, with the number of
+    the stream).
+  do: >-
+    Follow the detail; sync resumes by itself. Stop a damaged core node if two others are healthy, so that its edges move.
+late_writes:
+  means: >-
+    Writes arrived for forgotten sessions.
+  do: >-
+    Read `GET …/late`, write again what you need, and call `DELETE …/late`. Raise `retention`.
+  more: |
+    An edge that is restored from a copy older than `retention` can cause late writes too. With `If-Match`, `DELETE …/late` succeeds only if
+    no more writes have arrived since you read them. If you erase the session, all later writes to it are refused.
+
+# Restored or damaged data
+store_moved:
+  means: >-
+    The directory was copied, moved or restored.
+  do: >-
+    If you did that yourself, there is nothing to do. The mode stays until the next start.
+  more: |
+    Before Linux 4.11, a node detects a copy only by an inode number, which a copy can get by chance. After you upgrade such a kernel, the
+    node reports this mode once.
+restore_catching_up:
+  means: >-
+    The node was restored, and clients wait until it has the [erasures made since](recovery.md#erasures-made-since-the-backup).
+  do: >-
+    Wait until the node has caught up.
+restore_unconfirmed:
+  means: >-
+    The node was restored and cannot catch up with the cluster, so it may show sessions that were erased since.
+  do: >-
+    Repair its link, or start the other core nodes and regions.
+store_failed:
+  means: >-
+    The disk failed, and the node exits with code 1.
+  do: >-
+    Check the disk, and restart the node.
+store_lost_commits:
+  means: >-
+    The disk lost acknowledged writes. What the core has is fetched.
+  do: >-
+    Check the disk; ask clients about the last writes. The mode stays until the next start.
+high_water_unusable:
+  means: >-
+    The file `highwater` is damaged, and writes may have been lost.
+  do: >-
+    Check the disk. The mode stays until the next start.
+origin_renewed:
+  means: >-
+    The node took a new origin. It was resumed from a [memory snapshot](recovery.md#snapshots-of-a-running-machine),
+    built on the writes of a resumed neighbour, or had a clock that was far ahead.
+  do: >-
+    Look for a second machine that was resumed from that snapshot. The mode stays until the next start.
+op_lost:
+  means: >-
+    A change was damaged before it reached the core, or a restored core lacks messages that this edge had dropped. A damaged change is
+    recovered if another node has it.
+  do: >-
+    Tell the users of the session or space that the detail names. After damage, check the disk. The mode stays until the next start.
+repairs_unverified:
+  means: >-
+    A repair made before an upgrade may have accepted wrong content.
+  do: >-
+    Run [`causeway verify`](../operate/monitoring.md#do-two-nodes-hold-the-same). The mode stays until the next start.
+messages_doubled:
+  means: >-
+    Messages were stored twice before an upgrade.
+  do: >-
+    Redact the message that the detail names. The next start names another one, if any.
+conflicts_misranked:
+  means: >-
+    Before an upgrade, the node showed the wrong one of concurrent values.
+  do: >-
+    Write the value that you want where the detail says. The next start names another one, if any.
+ops_not_reissued:
+  means: >-
+    Changes that collided with the core's are not stored again yet.
+  do: >-
+    Make room on the disk. If the mode stays, keep the directory and [export](../develop/import-export.md) the sessions.
+history_needed:
+  means: >-
+    The core lacks messages that this edge has [dropped](../operate/edges.md#less-history-at-an-edge), so later changes wait.
+  do: >-
+    Restore a newer backup of the core, or start the edges that are off. Otherwise the edge gives the messages up.
+  more: |
+    Other edges and regions give back what they have. Once every known edge has connected, or the core has run for a day, the edge waits
+    another 30 s. It then gives up the messages that it or a core node had written, reports `op_lost`, and sends its later writes. No edge
+    gives up while another region is silent. Revoke an edge that will not return, so that the core does not wait for it.
+feed_forked:
+  means: >-
+    This node and the core have different changes from another node.
+  do: >-
+    Start all core nodes, so that a majority can decide. Look for two nodes with that name.
+record_damaged:
+  means: >-
+    A record is damaged. It is fetched or rebuilt when it is read.
+  do: >-
+    Check the disk. If the mode stays, see [“Damage”](../operate/monitoring.md#damage) in the manual.
+file_damaged:
+  means: >-
+    A file is damaged, and no good copy has come yet.
+  do: >-
+    Check the disk. If the mode stays, store the file again or erase its session.
+  more: |
+    A node checks a file at every read, and fetches a good copy from the core nodes or from the edges that wrote in its session. If no node
+    has one, the content stays on disk as `ID.damaged`, and backups leave the file out.
+files_missing:
+  means: >-
+    This core node is fetching files from the others.
+  do: >-
+    Keep the other core nodes running until this ends. If the mode stays, follow the detail.
+files_not_compared:
+  means: >-
+    A core node on a new disk has not reached one of the others, which may have files that it lacks.
+  do: >-
+    Start that node; replace no other disk until this ends.
+
+# Security
+retired:
+  means: >-
+    The node is leaving the cluster.
+  do: >-
+    Leave it on until `causeway cluster nodes` says revoked.
+  more: |
+    The node also sends the writes that it holds for neighbours. A read-only edge cannot send those, so it stays until the core has them
+    from elsewhere or you revoke it.
+revoked:
+  means: >-
+    The node was removed from the cluster.
+  do: >-
+    Export what it has not sent, or [invite it again](../operate/cluster.md).
+plain_nodes:
+  means: >-
+    Nodes without a certificate are accepted.
+  do: >-
+    [Give them certificates](../operate/upgrade.md#give-a-running-cluster-an-identity).
+invitation_reused:
+  means: >-
+    Somebody presented an invitation that was already used.
+  do: >-
+    Find out who had the invitation. Revoke the node that joined if it is not yours.
+vault:
+  means: >-
+    The node cannot log in to Vault.
+  do: >-
+    Unseal Vault, or give the node a new secret id.
+web_certificate:
+  means: >-
+    The API's certificate is missing, does not match, [lacks a new address](../secure/tokens.md#https) or expires within 14 days, or a file
+    in `tls.local_dir` cannot be used.
+  do: >-
+    Remove the cause that the detail names.
+token_file:
+  means: >-
+    A [token file](../secure/tokens.md#token-files) is not renewed: it cannot be written, or was revoked.
+  do: >-
+    Follow the detail before the token expires.
+token_time:
+  means: >-
+    The clock is behind the [time for tokens](security.md#wrong-clocks).
+  do: >-
+    Set the clock. If it is right, give the core a time source.
+audit:
+  means: >-
+    The audit file cannot be written, so its lines go to the node's log.
+  do: >-
+    Check the file's permissions and its disk.
+
+# Clocks
+clock_offset:
+  means: >-
+    causeway's own time is right, but the system clock is wrong.
+  do: >-
+    Set the system clock.
+clock_contested:
+  means: >-
+    The time sources contradict each other.
+  do: >-
+    Find the wrong source with `GET /v1/clock` and remove it, or add more sources.
+  more: |
+    A node trusts a single source, and two sources only while they agree. `GET /v1/clock` calls a good source `truechimer`, an outvoted one
+    `falseticker`, and sources without a majority `contested`.
+clock_differs:
+  means: >-
+    This clock and the core's differ, and neither has a time source.
+  do: >-
+    Give the core a time source.
+clock_unsure:
+  means: >-
+    No time source answers accurately enough.
+  do: >-
+    Check the firewall and the servers' names, or use nearer servers.
+  more: |
+    `GET /v1/clock` calls a source `silent` if it does not answer, `refusing` if it refuses to tell the time, and `unvouched` if it is not
+    synchronised itself. `unsynced` in the status line `clock` is not an alarm: it means that the node has no time source.
+edge_clocks:
+  means: >-
+    Some edges of this core node have a clock alarm.
+  do: >-
+    Check the edges that the detail names.
