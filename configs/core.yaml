@@ -50,7 +50,7 @@ join: []
 # A file of keys that encrypt gossip, one a line, 16, 24 or 32 bytes in base64
 # (openssl rand -base64 32). The first one is used to send, all of them to read.
 # The file is read again each minute. With keys gossip may listen on any address.
-# Like all secrets they may lie elsewhere: see docs/secure/secrets.md.
+# Like all secrets they may lie elsewhere: see docs/secure/encryption.md.
 gossip_key: ""
 
 # The host under which others reach this node, if it is not that of the
@@ -79,7 +79,7 @@ pack_frames: false
 
 # Whether versions that name many origins are shortened: short, long or auto. Nodes of
 # release 0.1.0 refuse short ones, so auto is long in a store that was upgraded from it.
-# The same at all core nodes. See docs/develop/failover.md, "Versions".
+# The same at all core nodes. See docs/reference/sessions.md, "Versions".
 versions: auto
 
 # Whether the node keeps the records that make a search fast. With off a search still works,
@@ -90,7 +90,7 @@ search: "on"
 # and its space on the disks is free again. One that ended expires after this time,
 # and is forgotten after as long again. 0 keeps all for ever. Choose
 # more than the longest time that an edge is away, and the same at all core nodes.
-# Replaced values are freed after the same time. See docs/operate/retention.md.
+# Replaced values are freed after the same time. See docs/operate/sizing.md.
 retention: 0s
 
 # Whether retention also frees replaced values: always, never or auto. With auto it does,
@@ -143,7 +143,7 @@ allow_origins: []
 hosts: []
 
 # Certificate and key of the API, files in PEM, as certbot and Caddy write them; the key may lie
-# elsewhere (docs/secure/secrets.md). They are read again when they change. The API speaks HTTPS when it listens beyond loopback and the cluster
+# elsewhere (docs/secure/encryption.md). They are read again when they change. The API speaks HTTPS when it listens beyond loopback and the cluster
 # was founded. Without files a core node makes a certificate itself.
 tls:
   certificate: ""
@@ -172,15 +172,15 @@ tokens:
   #     email_verified_claim: xms_edov       # a claim that counts like email_verified
   #     trust_emails: false                  # true: addresses count as verified without a claim
   #     max_exchange: 24h                    # longest life of an exchanged token, or never; default: 30d
-  # See docs/secure/identity-providers.md.
+  # See docs/reference/identity-providers.md.
   issuers: []
-  # Files in which this node keeps valid tokens for programs. See docs/secure/token-files.md.
+  # Files in which this node keeps valid tokens for programs. See docs/secure/tokens.md.
   #   - {path: /var/lib/causeway-tokens/backend/token, subject: backend, scope: "write:store-42"}
   files: []
 
 # HashiCorp Vault, for references that begin with vault: its URL, the AppRole of this node
 # (secret_id refers to the secret id, wrapped or not), and the file of the authorities that signed
-# its certificate, if the system does not know them. See docs/secure/secrets.md.
+# its certificate, if the system does not know them. See docs/secure/encryption.md.
 vault:
   address: ""
   role_id: ""
@@ -197,11 +197,11 @@ vault:
 root_key: ""
 
 # A file that gets a JSON line for each erasure, act of an administrator, new token, reader and
-# refusal: see docs/secure/audit.md. It is rotated, and may be moved away at any time.
+# refusal: see docs/secure/README.md. It is rotated, and may be moved away at any time.
 audit: ""
 
 # The models that clients of the OpenAI endpoint may ask for, each with its servers in the order in
-# which they are tried. Without this key the node calls no model. See docs/operate/model-servers.md.
+# which they are tried. Without this key the node calls no model. See docs/integrate/openai.md.
 #models:
 #  assistant:
 #    - {url: "https://models.example/v1", api: responses, model: large, key: "file:model.key", spaces: ["*"]}

@@ -41,7 +41,7 @@ gossip: ""
 # A file of keys that encrypt gossip, one a line, 16, 24 or 32 bytes in base64
 # (openssl rand -base64 32). The first one is used to send, all of them to read.
 # The file is read again each minute. With keys gossip may listen on any address.
-# Like all secrets they may lie elsewhere: see docs/secure/secrets.md.
+# Like all secrets they may lie elsewhere: see docs/secure/encryption.md.
 gossip_key: ""
 
 # The host under which others reach this node, if it is not that of the
@@ -75,11 +75,11 @@ history: 0s
 
 # How many bytes of files are kept here. Above that, files that the core has are removed,
 # the least recently used first. With 0 that happens only when the disk runs short.
-# See docs/operate/files.md.
+# See docs/operate/edges.md.
 file_cache: 0
 
 # Whether versions that name many origins are shortened: short, long or auto. It counts only
-# without a core; else the core decides. See docs/develop/failover.md, "Versions".
+# without a core; else the core decides. See docs/reference/sessions.md, "Versions".
 versions: auto
 
 # Whether the node keeps the records that make a search fast. With off a search still works,
@@ -139,7 +139,7 @@ allow_origins: []
 hosts: []
 
 # Certificate and key of the API, files in PEM, as certbot and Caddy write them; the key may lie
-# elsewhere (docs/secure/secrets.md). They are read again when they change. The API speaks HTTPS when it listens beyond loopback and the cluster
+# elsewhere (docs/secure/encryption.md). They are read again when they change. The API speaks HTTPS when it listens beyond loopback and the cluster
 # was founded. Without files a core node makes a certificate itself.
 tls:
   certificate: ""
@@ -168,18 +168,18 @@ tokens:
   #     email_verified_claim: xms_edov       # a claim that counts like email_verified
   #     trust_emails: false                  # true: addresses count as verified without a claim
   #     max_exchange: 24h                    # longest life of an exchanged token, or never; default: 30d
-  # See docs/secure/identity-providers.md.
+  # See docs/reference/identity-providers.md.
   issuers: []
-  # Files in which this node keeps valid tokens for programs. See docs/secure/token-files.md.
+  # Files in which this node keeps valid tokens for programs. See docs/secure/tokens.md.
   #   - {path: /var/lib/causeway-tokens/backend/token, subject: backend, scope: "write:store-42"}
   files: []
 
 # A file that gets a JSON line for each erasure, act of an administrator, new token, reader and
-# refusal: see docs/secure/audit.md. It is rotated, and may be moved away at any time.
+# refusal: see docs/secure/README.md. It is rotated, and may be moved away at any time.
 audit: ""
 
 # The models that clients of the OpenAI endpoint may ask for, each with its servers in the order in
-# which they are tried. Without this key the node calls no model. See docs/operate/model-servers.md.
+# which they are tried. Without this key the node calls no model. See docs/integrate/openai.md.
 #models:
 #  assistant:
 #    - {url: "https://models.example/v1", api: responses, model: large, key: "file:model.key", spaces: ["*"]}

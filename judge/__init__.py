@@ -1,4 +1,4 @@
-"""Runs a real causeway cluster under faults, and judges it by its manual: see docs/internals/judge.md.
+"""Runs a real causeway cluster under faults, and judges it by its manual: see judge/README.md.
 
 The judge imports nothing of the product. It knows the command line, the HTTP API and the manual.
 """

@@ -156,7 +156,7 @@ class Faults:
 
     @contextmanager
     def wipe(self, core: Node, parts: list[str]) -> Iterator[list[Node]]:
-        """docs/operate/data-directories.md: only while all others run, and none is being filled."""
+        """docs/operate/backup.md: only while all others run, and none is being filled."""
         if not until(lambda: self.world.over.is_set() or self.core_is_whole(), 30) or self.world.over.is_set():
             self.skip(core, "no wipe: the core did not become whole in time")
             yield []

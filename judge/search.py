@@ -22,7 +22,7 @@ Hits = Counter[tuple[str, str, str]]  # by session, message and role
 
 
 def fold(text: str) -> str:
-    """Removes the differences that docs/develop/search.md says do not count."""
+    """Removes the differences that docs/reference/sessions.md says do not count."""
     if not text.isascii():
         kept, base = [], " "
         for char in unicodedata.normalize("NFKD", unicodedata.normalize("NFKC", text).casefold()):

@@ -15,6 +15,6 @@
 // This package has the world: nodes, network, streams, disks, faults, and the oracles that look at several of them.
 // Plans, their generation and shrinking, allowed losses and the other self-contained parts are below sim/internal.
 //
-// The page docs/internals/simulator.md says what stands in for the network, JetStream, disks and clocks, what a seed
+// The page sim/model.md says what stands in for the network, JetStream, disks and clocks, what a seed
 // draws, what is checked and what is not.
 package sim

@@ -129,7 +129,7 @@ func TestForkWithoutSnapshotIsAProblem(t *testing.T) {
 
 func TestExcusesAreDocumented(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../docs/internals/simulator.md")
+	page, err := os.ReadFile("model.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -44,7 +44,7 @@ type keyedWrite struct {
 // followerName says who follows which space. The lane is empty for the follower that moves from node to node.
 type followerName struct{ lane, space string }
 
-// follower returns a follower of a space. After a reset of its node it begins anew, as docs/develop/live.md says.
+// follower returns a follower of a space. After a reset of its node it begins anew, as docs/reference/changes.md says.
 func (n *node) follower(lane, space string) *follower {
 	w, name := n.w, followerName{lane, space}
 	f := w.followers[name]

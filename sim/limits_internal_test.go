@@ -14,7 +14,7 @@ import (
 // The manual says of every limit of sync whether drawn plans reach it. Times are no such limits.
 func TestLimitsAreDocumented(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../docs/internals/simulator.md")
+	page, err := os.ReadFile("model.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,6 +16,7 @@ exclude_docs: |
   # Pointers for the page names that released binaries print.
   /*.md
   !/README.md
+  /operate/troubleshooting.md
   # Parts of the theme that the site does not use.
   *.map
   /sitemap.xml

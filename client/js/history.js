@@ -1,4 +1,4 @@
-// Reads a history once, and then only its changes. docs/develop/reading.md has the rules; the types are in history.d.ts.
+// Reads a history once, and then only its changes. docs/reference/clients.md has the rules; the types are in history.d.ts.
 
 import { incomplete } from "./causeway.js";
 import { Histories } from "./history-kept.js";

@@ -1,4 +1,4 @@
-// The store of LangGraph.js: see docs/integrate/memory.md. langgraph.js exports it.
+// The store of LangGraph.js: see docs/integrate/langgraph.md. langgraph.js exports it.
 
 import { isDeepStrictEqual } from "node:util";
 import { BaseStore, InMemoryStore, InvalidNamespaceError } from "@langchain/langgraph-checkpoint";

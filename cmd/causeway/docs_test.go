@@ -76,13 +76,16 @@ func examplesOf(t *testing.T, page string) (list []example) {
 	return list
 }
 
-// pages returns all pages of the manual, the README and the guide for contributors.
+// pages returns all pages of the manual, also those of the simulator and the judge, the README and the guide for contributors.
 func pages(t *testing.T) []string {
 	t.Helper()
 	list, err := filepath.Glob("../../docs/*/*.md")
 	if err != nil || len(list) < 50 {
 		t.Fatalf("%d pages, %v", len(list), err)
 	}
+	list = append(list, "../../sim/README.md", "../../sim/model.md", "../../sim/fault-coverage.md",
+		"../../sim/scenario/README.md", "../../sim/scenario/facts.md",
+		"../../judge/README.md", "../../judge/pairs/README.md", "../../judge/powercut/README.md")
 	first := "../../docs/start/quickstart.md" // others go on with its session
 	return append([]string{first}, append(slices.DeleteFunc(list, func(page string) bool { return page == first }),
 		"../../docs/README.md", "../../README.md", "../../CONTRIBUTING.md")...)
@@ -102,7 +105,7 @@ func TestDocs(t *testing.T) {
 	here := func(text string) string { return moved(t, text, base) }
 	bin := filepath.Join(dir, "bin")
 	commandHere(t, bin)
-	if err := os.WriteFile(filepath.Join(dir, "my.yaml"), []byte(examplesOf(t, "../../docs/reference/scenarios.md")[0].text), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "my.yaml"), []byte(examplesOf(t, "../../sim/scenario/README.md")[0].text), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	run, left := 0, 0
@@ -117,13 +120,14 @@ func TestDocs(t *testing.T) {
 			all := examplesOf(t, page)
 			switch {
 			case e.file != "" && e.page == loginPage: // TestLoginExample runs it
-			case e.language == "console" && (e.page == loginPage || e.page == "docs/secure/nodes.md"): // TestSecurityOfDocs runs it
-			case e.language == "console" && e.page == "docs/"+recoveryPage+".md": // TestRecoveryOfDocs and TestSoakRestoreWithOneKey run it
+			case e.language == "console" && e.page == loginPage: // TestSecurityOfDocs runs it
+			case e.language == "console" && e.page == "docs/"+recoveryPage+".md": // TestRecoveryOfDocs runs it
+			case e.language == "console" && e.page == "docs/reference/recovery.md": // TestSoakRestoreWithOneKey runs it
 			case e.language == "console" && e.page == "docs/"+networkPage+".md": // TestNetworkOfDocs runs it
-			case e.language == "console" && e.page == "docs/operate/safeguards.md": // TestMistakesOfDocs runs it
+			case e.language == "console" && e.page == "docs/secure/erasure.md": // TestMistakesOfDocs runs it
 			case e.language == "console" && e.page == "docs/operate/regions.md": // TestRegionsOfDocs runs it
 			case e.file != "" && e.page == "docs/secure/tablet.md": // integrations/network runs it
-			case e.language == "console" && e.page == "docs/operate/core.md": // integrations/network runs it
+			case e.language == "console" && e.page == "docs/operate/cluster.md": // integrations/network and docstwo_test.go run it
 			case e.page == "docs/operate/install.md" && strings.Contains(e.text, "found acme"): // TestKubernetesOfDocs runs it
 			case e.page == "docs/operate/install.md" && strings.HasSuffix(e.notRun, "make kubernetes-test runs it"):
 			case e.notRun != "":
@@ -252,7 +256,7 @@ func TestCommandsInDocs(t *testing.T) {
 					checked += checkCommands(t, e.String(), line)
 				}
 			case "yaml":
-				if !strings.HasSuffix(page, "reference/scenarios.md") { // read by the tests of package scenario
+				if !strings.HasSuffix(page, "sim/scenario/README.md") { // read by the tests of package scenario
 					checkConfiguration(t, &e)
 				}
 			case "json":

@@ -49,7 +49,7 @@ func TestDocumentedConfiguration(t *testing.T) {
 				defaultOf(ofEdge.Lookup(f.name)), defaultOf(ofCore.Lookup(f.name)), helpMarkdown(f.text))
 		}
 	}
-	fmt.Fprintf(&b, "\nA scenario file can set these keys with [`config`](scenarios.md#configuration-keys): `%s`.\n",
+	fmt.Fprintf(&b, "\nA scenario file can set these keys with [`config`](../../sim/scenario/README.md#configuration-keys): `%s`.\n",
 		strings.Join(config.Keys[syncconfig.Keys](), "`, `"))
 	checkGeneratedPart(t, "../../docs/reference/configuration.md", "keys", b.String())
 }

@@ -5,7 +5,7 @@ from collections import Counter
 from judge.checks.excuses import Excuse
 from judge.checks.facts import Facts
 
-# docs/internals/judge.md says what each means.
+# judge/README.md says what each means.
 CHECKS = (
     "lost",
     "file-lost-after-wipes",

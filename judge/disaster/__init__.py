@@ -1,1 +1,1 @@
-"""Cuts two regions apart, heals them, and then loses one for good. See docs/internals/judge.md."""
+"""Cuts two regions apart, heals them, and then loses one for good. See judge/README.md."""

@@ -1,1 +1,1 @@
-"""A random tester for faults between features. See docs/internals/pairs.md."""
+"""A random tester for faults between features. See judge/pairs/README.md."""

@@ -1,1 +1,1 @@
-"""Power cuts below the file system. See docs/internals/power-cuts.md."""
+"""Power cuts below the file system. See judge/powercut/README.md."""

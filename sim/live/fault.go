@@ -262,7 +262,7 @@ func (r *run) startOf(ctx context.Context, m *member) error {
 	return r.replace(ctx, m, failed.text)
 }
 
-// replace does what docs/operate/troubleshooting.md tells to do with damaged storage: the
+// replace does what docs/operate/monitoring.md tells to do with damaged storage: the
 // node starts with an empty directory.
 func (r *run) replace(ctx context.Context, m *member, why string) error {
 	r.rec.fact(m.lane, "storage_unusable", why)

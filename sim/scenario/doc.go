@@ -5,7 +5,7 @@
 // workload, calls, faults and expectations, and any number of Chaos Mesh
 // NetworkChaos documents beside it. [Load] turns them into a [sim.Plan]. The plan
 // is a function of the text and the seed: the seed chooses where a NetworkChaos
-// document leaves a choice (mode one, fixed, …). docs/reference/scenarios.md lists every
+// document leaves a choice (mode one, fixed, …). sim/scenario/README.md lists every
 // key.
 //
 // Reading is strict, as that of internal/run/config: everything that is wrong is

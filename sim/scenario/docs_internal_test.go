@@ -10,11 +10,11 @@ import (
 	"github.com/causeway-sync/causeway/sim"
 )
 
-// TestDocumented loads every example of docs/reference/scenarios.md, and looks there for
+// TestDocumented loads every example of sim/scenario/README.md, and looks there for
 // every key that files may have.
 func TestDocumented(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("../../docs/reference/scenarios.md")
+	text, err := os.ReadFile("README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,7 +35,7 @@ func TestDocumented(t *testing.T) {
 	if examples < 10 {
 		t.Errorf("%d examples found, want at least 10", examples)
 	}
-	const facts = "../../docs/reference/scenario-facts.md"
+	const facts = "facts.md"
 	written, err := os.ReadFile(facts)
 	if err != nil {
 		t.Fatal(err)
@@ -57,7 +57,7 @@ func TestDocumented(t *testing.T) {
 		sim.Countable(), sim.Codes(), sim.Facts())
 	for _, key := range keys {
 		if !strings.Contains(string(text), "`"+key+"`") && !strings.Contains(string(text), key+":") {
-			t.Errorf("neither docs/reference/scenarios.md nor %s names %s", facts, key)
+			t.Errorf("neither sim/scenario/README.md nor %s names %s", facts, key)
 		}
 	}
 }

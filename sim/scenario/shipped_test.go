@@ -53,12 +53,12 @@ func TestShippedScenariosHold(t *testing.T) {
 	}
 }
 
-// TestScenariosAreNamed: what docs/internals/fault-coverage.md and the list of promises call S:name is shipped, and
+// TestScenariosAreNamed: what sim/fault-coverage.md and the list of promises call S:name is shipped, and
 // each shipped scenario defends something there.
 func TestScenariosAreNamed(t *testing.T) {
 	t.Parallel()
 	named := map[string]bool{}
-	for _, file := range []string{"../../docs/internals/fault-coverage.md", "../../internal/testing/e2e/promises.txt"} {
+	for _, file := range []string{"../fault-coverage.md", "../../internal/testing/e2e/promises.txt"} {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

@@ -1,5 +1,5 @@
 // Package audit writes a node's audit log: who did what, who read what, and who was refused. Every way into a node calls
-// the same [Log]. docs/secure/audit.md describes the lines and the files.
+// the same [Log]. docs/reference/security.md describes the lines and the files.
 //
 // Anybody can cause refusals, so their lines are limited in rate. Lines about acts are never left out, and rotation
 // moves them to files that lines of other kinds cannot fill.

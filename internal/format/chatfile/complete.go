@@ -33,7 +33,7 @@ func (c *Conversation) Incomplete() error {
 	if more := c.gapCount - len(c.gaps); more > 0 {
 		list += fmt.Sprintf("; and %d more", more)
 	}
-	return fmt.Errorf("imported only in part (see docs/develop/import-export.md): %s", list)
+	return fmt.Errorf("imported only in part (see docs/reference/export-format.md): %s", list)
 }
 
 // checkMessage records a gap if a message of the file has words, and the turns made of it have none.

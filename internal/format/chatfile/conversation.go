@@ -14,7 +14,7 @@ import (
 )
 
 // Conversation is one conversation of a file. Of what a file does not say the zero
-// value is left. docs/develop/import-export.md has the members.
+// value is left. docs/reference/export-format.md has the members.
 type Conversation struct {
 	ID        string            `json:"id"`
 	CreatedAt time.Time         `json:"created_at,omitzero"`
@@ -92,7 +92,7 @@ func parseLine(line []byte) (Conversation, error) {
 			list[i].value = dated(m.value)
 		}
 		if !slices.Contains(lineMembers, m.name) {
-			return c, fmt.Errorf("unknown member %q; docs/develop/import-export.md lists them", m.name)
+			return c, fmt.Errorf("unknown member %q; docs/reference/export-format.md lists them", m.name)
 		}
 		if string(m.value) == "null" && m.name != "meta" {
 			return c, fmt.Errorf("member %q is null", m.name)

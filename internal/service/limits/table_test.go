@@ -88,7 +88,7 @@ func table() []section {
 			{"a field of an audit line", size(audit.MaxFieldBytes) + "; a scope " + size(audit.MaxScopeBytes) + "; a list " + count(audit.MaxListItems) + " items", "is cut"},
 			{"audit lines about refusals in " + span(audit.RefusalWindow), count(audit.MaxRefusals) + "; of one address " + count(audit.MaxClientRefusals), "one line counts the rest"},
 			{"feeds of other nodes that get audit lines, for one edge in " + span(audit.CarriedWindow), count(audit.MaxCarriedFeeds), "one line counts the other frames"},
-			{"an audit file", size(audit.MaxFileBytes), "is [rotated](../secure/audit.md#bounds)"},
+			{"an audit file", size(audit.MaxFileBytes), "is [rotated](security.md#bounds)"},
 		}},
 	}
 }

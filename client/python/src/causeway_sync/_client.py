@@ -128,7 +128,7 @@ class Client(BlockingTransport):
         """Calls the handler, in a thread, for each question in a space that no other agent answers.
 
         The answer is the string that the handler returns, or else what it gave to ``turn.write``. The call returns
-        when ``stop`` is set. docs/develop/serving.md has the rules and the options.
+        when ``stop`` is set. docs/reference/clients.md has the rules and the options.
         """
         twin = AsyncClient.__new__(AsyncClient)
         AsyncTransport.__init__(twin, self._setup)

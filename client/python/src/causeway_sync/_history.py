@@ -1,4 +1,4 @@
-"""Reads a history once, and then only its changes, as steps; see `_core`. docs/develop/reading.md has the rules."""
+"""Reads a history once, and then only its changes, as steps; see `_core`. docs/reference/clients.md has the rules."""
 
 from __future__ import annotations
 

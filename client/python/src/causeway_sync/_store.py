@@ -1,4 +1,4 @@
-"""The store of LangGraph: see docs/integrate/memory.md."""
+"""The store of LangGraph: see docs/integrate/langgraph.md."""
 
 from __future__ import annotations
 

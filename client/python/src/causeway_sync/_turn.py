@@ -16,7 +16,7 @@ from ._types import Document, Message
 
 
 class ServeOptions(TypedDict, total=False):
-    """docs/develop/serving.md describes the options. Times are in seconds."""
+    """docs/reference/clients.md describes the options. Times are in seconds."""
 
     space: str
     name: str
