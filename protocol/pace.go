@@ -8,7 +8,7 @@ import (
 
 const (
 	frameGap   = 25 * time.Millisecond // between the frames of a busy feed
-	frameBurst = 16                    // busy frames that a feed may send without gaps after a pause
+	frameBurst = 16                    // so many busy frames make a feed busy
 	bulkOps    = 8                     // a frame with so many ops counts as busy
 )
 
@@ -16,16 +16,23 @@ const (
 // a busy feed collects its ops for a moment. In a dialogue that gains nothing: the next write comes only when the last
 // one has arrived.
 //
-// It is a token bucket in which only busy frames cost a token: those with many ops, and those with a write that came
-// before the stream had the one before it. The zero value is a full bucket.
+// So only busy frames count: those with many ops, and those with a write that came before the stream had the one before
+// it. The zero value is a feed that is not busy.
 type pace struct {
-	full       Instant // when the bucket is full again
-	lastWrite  Instant
-	overlapped bool // since the last frame, a write came before the stream had the one before it
+	busyFrames           int // at most 3*frameBurst
+	lastFrame, lastWrite Instant
+	overlapped           bool // since the last frame, a write came before the stream had the one before it
 }
 
+func (p *pace) busy() bool { return p.busyFrames >= frameBurst }
+
 // next returns when the next frame may go.
-func (p *pace) next() Instant { return p.full - min(p.full, Instant((frameBurst-1)*frameGap)) }
+func (p *pace) next() Instant {
+	if !p.busy() {
+		return 0
+	}
+	return p.lastFrame.Later(frameGap)
+}
 
 func (p *pace) wrote(at Instant, overlaps bool) {
 	p.lastWrite, p.overlapped = at, p.overlapped || overlaps
@@ -33,12 +40,16 @@ func (p *pace) wrote(at Instant, overlaps bool) {
 
 func (p *pace) sent(at Instant, ops vclock.Seq) {
 	switch {
-	case ops < bulkOps && at > p.lastWrite.Later(frameGap/2):
-		p.full = 0 // the writes stopped while the frame waited, so the writers probably wait for it
-	case ops >= bulkOps || p.overlapped:
-		p.full = max(p.full, at).Later(frameGap)
+	case !p.overlapped && at > p.lastFrame.Later(4*frameGap): // the feed has paused
+		p.busyFrames = 0
+	case ops >= bulkOps, p.overlapped && at <= p.lastWrite.Later(frameGap/2):
+		p.busyFrames = min(p.busyFrames+1, 3*frameBurst)
+	case p.overlapped: // the writes stopped while the frame waited: by chance, or because the writers wait for it
+		p.busyFrames = max(p.busyFrames-frameBurst, 0)
+	case p.busy(): // the write has waited alone
+		p.busyFrames = 0
 	}
-	p.overlapped = false
+	p.lastFrame, p.overlapped = at, false
 }
 
 // Hurry says that somebody waits until the core has what the node wrote to a space, so those ops do not wait for

@@ -137,7 +137,8 @@ func TestBusyFeedSharesFrames(t *testing.T) {
 		framesPerSecond  int
 	}{
 		{"1,000 writes a second", ms, ms, true, 1, 45},
-		{"330 writes a second", 2 * ms, 3 * ms, true, 1, 80},
+		{"330 writes a second", 2 * ms, 3 * ms, true, 1, 60},
+		{"330 writes a second, which seldom overlap", ms / 2, 3 * ms, true, 1, 80},
 		{"large commits that do not overlap", ms, 15 * ms, false, 15, 42},
 		{"an answer in pieces, near the core", 15 * ms, 10 * ms, false, 1, 42},
 		{"an answer in pieces, far from the core", 100 * ms, 10 * ms, false, 1, 10},
