@@ -76,7 +76,7 @@ func RelaxWhenBusy() (stop func()) {
 
 const (
 	usualGrowth = 100      // of the heap between two collections, in percent of the live heap
-	leastGrowth = 40       // with less, the collector would mark a large read cache too often
+	leastGrowth = 20       // with less, the collector would mark a large read cache too often
 	busyBytes   = 16 << 20 // allocated in admission.Every
 	busyGrowth  = 40 << 20 // bytes
 )

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
-	"strings"
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/vclock"
@@ -140,8 +139,10 @@ func WaitsPrefix(space string) []byte { return append([]byte("w/"+space), 0) }
 
 // Prefix begins the keys of everything that belongs to one session, apart from
 // its op records and its entries in the indexes of the space.
-func Prefix(space, session string) []byte {
-	b := make([]byte, 0, 2+len(space)+1+len(session)+1+24)
+func Prefix(space, session string) []byte { return prefixWithRoom(space, session, 24) }
+
+func prefixWithRoom(space, session string, room int) []byte {
+	b := make([]byte, 0, 2+len(space)+1+len(session)+1+room)
 	b = append(append(append(b, "s/"...), space...), 0)
 	return append(append(b, session...), 0)
 }
@@ -149,17 +150,37 @@ func Prefix(space, session string) []byte {
 // ValuesPrefix returns the prefix of all values of a context, given the key of one of them. For other keys it returns "". Each patch
 // of the context scans this prefix.
 func ValuesPrefix(key string) string {
-	rest, ok := strings.CutPrefix(key, "s/")
-	if !ok {
-		return ""
+	if _, within, kind := OwnerOfKey(key); kind == RecRegister {
+		return within
 	}
-	_, rest, _ = strings.Cut(rest, "\x00") // the space
-	_, rest, _ = strings.Cut(rest, "\x00") // the session
-	if rest == "" || rest[0] != RecRegister {
-		return ""
-	}
-	return key[:len(key)-len(rest)+1]
+	return ""
 }
+
+// OwnerOfKey returns the session that a key names, as its space, a zero byte and its id. A key that names no session is its
+// own owner. For a key below [Prefix], it also returns the kind of the record, and the prefix of the session's records of that kind.
+func OwnerOfKey[K string | []byte](key K) (owner, within K, kind byte) {
+	switch prefix := key[:min(2, len(key))]; string(prefix) {
+	case newestPrefix:
+		return key[2:], within, 0
+	case "s/":
+		for at, zeros := 2, 0; at < len(key)-1; at++ {
+			if key[at] == 0 {
+				if zeros++; zeros == 2 {
+					return key[2:at], key[:at+2], key[at+1]
+				}
+			}
+		}
+	}
+	return key, within, 0
+}
+
+// ReadWithMessage reports whether records of a kind are written with a message, and read to show it.
+func ReadWithMessage(kind byte) bool {
+	return kind == RecLog || kind == recCallID || kind == recResults
+}
+
+// IsOpKey reports whether a key is an [OpKey].
+func IsOpKey(key []byte) bool { return bytes.HasPrefix(key, []byte("o/")) }
 
 func spacePrefix(space string) []byte { return append([]byte("s/"+space), 0) }
 
@@ -176,7 +197,7 @@ func SystemKey(space, session string, slot uint64) []byte {
 
 // NamedKey is the key of a session's record of one kind, such as [RecEdits]. An empty name gives the prefix of that kind.
 func NamedKey(space, session string, kind byte, name string) []byte {
-	return append(append(Prefix(space, session), kind), name...)
+	return append(append(prefixWithRoom(space, session, 1+len(name)+8), kind), name...)
 }
 
 // ChatKey orders the messages of a session by stamp, then dot.

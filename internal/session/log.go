@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict"
@@ -81,6 +82,21 @@ func DecodeLogEntry(key, b []byte) (LogEntry, error) {
 		e.Under, e.Place = p.Text(), p.Uint()
 	}
 	return e, p.End(key)
+}
+
+// UneditedMessageKey returns the [OpKey] of a message, given its log entry. It returns nil if the message was edited or
+// redacted, and for any other record.
+func UneditedMessageKey(key string, value []byte) []byte {
+	owner, _, kind := OwnerOfKey(key)
+	if kind != RecLog {
+		return nil
+	}
+	e, err := DecodeLogEntry(nil, value)
+	if err != nil || !e.Message || e.Edited {
+		return nil
+	}
+	space, _, _ := strings.Cut(owner, "\x00")
+	return OpKey(space, e.Shown.Origin, e.Shown.Seq)
 }
 
 // Parent returns the id of the parent under which a message is shown.

@@ -41,7 +41,7 @@ func (s *Store) commitWith(b *kv.Batch, drop *badgerdb.Drop) error {
 			return s.fail(err)
 		}
 	}
-	s.reads.Invalidate(next, b.All())
+	s.cache.Commit(next, b)
 	s.show(func(now *snapshot) *snapshot {
 		return &snapshot{base: now.base, tables: now.tables, number: next}
 	})

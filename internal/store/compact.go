@@ -59,8 +59,8 @@ const unexaminedMax = 256
 // CompactionBehind reports whether so much was written since the last complete compaction that the next one would take
 // long to find its files. That is also so for a large store that an earlier release or a restore has written.
 func (s *Store) CompactionBehind() (behind bool, err error) {
-	err = s.View(func(r session.Reader) error {
-		db := r.(reader).snap.base.db
+	err = s.view(func(r reader) error {
+		db := r.snap.base.db
 		if db.Check().Pending() {
 			return nil
 		}

@@ -17,9 +17,9 @@ func (s *Store) RenewTombstones(ctx context.Context) error {
 	}
 	for from := []byte{}; from != nil; {
 		var keys [][]byte
-		err := s.View(func(r session.Reader) (err error) { // keeps the database open
+		err := s.view(func(r reader) (err error) { // keeps the database open
 			defer func() { err = caught(recover(), from, err) }()
-			keys, from = r.(reader).snap.base.db.Shadowed(from)
+			keys, from = r.snap.base.db.Shadowed(from)
 			return nil
 		})
 		if err = cmp.Or(err, context.Cause(ctx)); err == nil {

@@ -27,7 +27,7 @@ func (s *Store) dropKeys(ctx context.Context, d *badgerdb.Drop) error {
 	return s.flushAfter(ctx, func() error {
 		snap := s.hold()
 		defer s.drop(snap)
-		r := reader{store: s, snap: snap, committer: true}
+		r := reader{store: s, snap: snap}
 		live := kv.NewBatch(r, s.limits.threshold)
 		for _, prefix := range d.Prefixes {
 			if err := live.Delete(prefix); err != nil { // see the hazard at [badgerdb.Drop.Do]

@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 	"github.com/causeway-sync/causeway/internal/store/kv"
+	"github.com/causeway-sync/causeway/internal/store/readcache"
 )
 
 // Filler writes the first records of a store, in the order of their keys. They go straight into the
@@ -115,6 +116,7 @@ func (f *Filler) End() error {
 		return fmt.Errorf("fill store: %w", err)
 	}
 	f.store.filling = nil
+	f.store.cache = readcache.New(f.store.opt.Profile.writeCacheBytes()) // no commit has told it of the records
 	f.store.db().EndFill()
 	f.store.show(func(*snapshot) *snapshot {
 		return &snapshot{base: f.store.db().newBase(), tables: []*memtable{f.store.active}}

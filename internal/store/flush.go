@@ -146,9 +146,7 @@ func (s *Store) flush(m *memtable, salt uint64) (taken bool, dropErr error) {
 	}
 	s.show(func(now *snapshot) *snapshot {
 		rest := slices.DeleteFunc(slices.Clone(now.tables), func(t *memtable) bool { return t == m })
-		next := s.db().newBase()
-		next.inherit(now.base, m)
-		return &snapshot{base: next, tables: rest, number: now.number}
+		return &snapshot{base: s.db().newBase(), tables: rest, number: now.number}
 	})
 	return true, dropErr
 }

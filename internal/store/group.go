@@ -62,7 +62,7 @@ func (s *Store) begin() *group {
 func (s *Store) rest(g *group) {
 	last := g.snap
 	g.snap = s.hold()
-	r := cached{reader: reader{store: s, snap: g.snap, committer: true}, cache: s.cache}
+	r := s.cache.Reader(reader{store: s, snap: g.snap}, g.snap.number)
 	if g.batch == nil {
 		g.batch = kv.NewBatch(r, s.limits.threshold)
 	} else {
@@ -93,11 +93,9 @@ func (s *Store) land(g *group) bool {
 	}
 	s.pace.until = time.Now().Add(min(2*s.pace.took, waitMax))
 	if f.err != nil {
-		s.cache = newCache(s.opt.Profile)
 		g.stale = g.batch != nil
 		return true
 	}
-	s.cache.contexts.committed(f.batch.All())
 	if g.batch != nil {
 		s.rest(g)
 	}
@@ -238,9 +236,6 @@ func (s *Store) launch(g *group) {
 		s.waiting = append(g.ran, s.waiting...)
 		s.drop(g.snap)
 		return
-	}
-	for w := range g.batch.All() {
-		s.cache.written(w.Key, w.Value) // if the commit fails there is a new cache
 	}
 	s.flight = g
 	go func() {

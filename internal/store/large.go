@@ -24,7 +24,7 @@ func (s *Store) large(size kv.Size) bool { return !s.fits(size) || size.Payload 
 // admitLarge decides whether the large transaction that a request has just ended may be committed. If so, it takes
 // the writes that change nothing out of g: a session that is rebuilt has most of its records as they were.
 func (s *Store) admitLarge(g *group, r *request) error {
-	changed := g.batch.Changed(reader{store: s, snap: g.snap, committer: true})
+	changed := g.batch.Changed(reader{store: s, snap: g.snap})
 	switch size := changed.Size(); {
 	case !s.large(size):
 	case r.bulk:

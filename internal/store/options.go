@@ -25,6 +25,14 @@ const (
 	CoreProfile
 )
 
+// writeCacheBytes is the cache's share for sessions that are only written.
+func (p Profile) writeCacheBytes() int {
+	if p == CoreProfile {
+		return 32 << 20
+	}
+	return 4 << 20
+}
+
 // BuilderBytes is the memory that a busy store keeps for building tables, with [EdgeProfile]. [CoreProfile] takes more.
 const BuilderBytes = badgerdb.BuilderBytes
 

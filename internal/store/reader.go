@@ -5,10 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"maps"
 	"runtime/debug"
 	"slices"
-	"sync"
 	"sync/atomic"
 
 	badger "github.com/dgraph-io/badger/v4"
@@ -35,50 +33,6 @@ type base struct {
 
 	kept     atomic.Pointer[memtable] // see [base.dropped]
 	outdated atomic.Pointer[error]    // why kept is not complete
-
-	mu     sync.RWMutex        // guards what follows
-	absent map[string]struct{} // short keys that txn does not have: each call on a session asks for one
-}
-
-// Bounds of the absent keys that a base remembers.
-const (
-	absentKeysMax  = 4096
-	absentBytesMax = 256 // of one
-)
-
-// get is [badger.Txn.Get]; it gives nil for an absent key, and remembers that if it is told to.
-func (b *base) get(key []byte, remember bool) (*badger.Item, error) {
-	b.mu.RLock()
-	_, absent := b.absent[string(key)]
-	b.mu.RUnlock()
-	if absent {
-		return nil, nil
-	}
-	item, err := b.txn.Get(key)
-	if !errors.Is(err, badger.ErrKeyNotFound) {
-		return item, err
-	}
-	if remember && len(key) <= absentBytesMax {
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		if b.absent == nil || len(b.absent) == absentKeysMax {
-			b.absent = make(map[string]struct{})
-		}
-		b.absent[string(key)] = struct{}{}
-	}
-	return nil, nil
-}
-
-// inherit takes over the keys that are still absent from the base before b. Between the two, Badger has taken only m and
-// the store's own marks. Nobody uses b yet.
-func (b *base) inherit(before *base, m *memtable) {
-	before.mu.Lock()
-	b.absent, before.absent = before.absent, nil
-	before.mu.Unlock()
-	maps.DeleteFunc(b.absent, func(key string, _ struct{}) bool { return m.latest[key] != nil })
-	for _, mark := range [][]byte{commitKey, journalKey, partialKey} {
-		delete(b.absent, string(mark))
-	}
 }
 
 // hold takes a share in the present snapshot.
@@ -146,8 +100,6 @@ func (s *Store) end(snap *snapshot) {
 type reader struct {
 	store *Store
 	snap  *snapshot
-
-	committer bool // it has a cache of its own, and most absent keys that it asks for are about to be written
 }
 
 // recent gives the last write at key that Badger does not have.
@@ -200,12 +152,13 @@ func (r reader) Get(key []byte) ([]byte, error) {
 func (r reader) get(key []byte) (value []byte, err error) {
 	defer func() { err = caught(recover(), key, err) }()
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
-	item, err := r.snap.base.get(key, !r.committer)
+	r.store.counters.lookups.Add(1)
+	item, err := r.snap.base.txn.Get(key)
+	if errors.Is(err, badger.ErrKeyNotFound) {
+		return nil, nil
+	}
 	if err != nil {
 		return nil, kv.Damaged(key, err)
-	}
-	if item == nil {
-		return nil, nil
 	}
 	return r.store.codec.valueOf(key, item)
 }
@@ -298,6 +251,7 @@ func (r reader) cursor(prefix, from []byte, reverse bool) (*cursor, error) {
 func (r reader) iterate(prefix, from []byte, reverse bool) (c *cursor, err error) {
 	defer func() { err = caught(recover(), prefix, err) }()
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
+	r.store.counters.lookups.Add(1)
 	start := from
 	if !reverse {
 		if string(from) < string(prefix) {

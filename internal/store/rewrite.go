@@ -10,8 +10,6 @@ import (
 	"time"
 
 	badger "github.com/dgraph-io/badger/v4"
-
-	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // ErrLongView says that [Store.Rewrite] has to wait for the end of a [Store.LongView].
@@ -113,8 +111,8 @@ const mostlyDeadKeys = 100_000
 
 // MostlyDead reports whether more than half of the database is unused. It says no if many records are still in use.
 func (s *Store) MostlyDead(ctx context.Context) (dead bool, err error) {
-	err = s.View(func(r session.Reader) error {
-		db := r.(reader).snap.base.db
+	err = s.view(func(r reader) error {
+		db := r.snap.base.db
 		live, counted, err := s.liveBytes(ctx, mostlyDeadKeys)
 		if err != nil || !counted {
 			return err

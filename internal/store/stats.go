@@ -12,12 +12,14 @@ import (
 type counters struct {
 	commits atomic.Uint64
 	groups  atomic.Uint64
+	lookups atomic.Uint64
 }
 
 // Stats is how the store is doing.
 type Stats struct {
 	Commits     uint64 // number of the last commit, counted over the store's life
 	Groups      uint64 // commits since the store was opened
+	Lookups     uint64 // searches in Badger since then, for a key or for the start of a scan
 	Collected   uint64 // value log files given back
 	BytesFree   uint64 // on the disk; 0 if it cannot be asked
 	Reserve     Reserve
@@ -42,7 +44,7 @@ const (
 // Stats gives the present figures. It walks the directory.
 func (s *Store) Stats() Stats {
 	st := Stats{
-		Commits: s.counters.commits.Load(), Groups: s.counters.groups.Load(),
+		Commits: s.counters.commits.Load(), Groups: s.counters.groups.Load(), Lookups: s.counters.lookups.Load(),
 		Collected: s.db().Collected(), Failed: s.failure(),
 		Unconfirmed: s.unconfirmed, Reserve: ReserveFree,
 	}

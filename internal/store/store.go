@@ -103,10 +103,9 @@ type Store struct {
 
 	waiting []*request // are to run before those of the queue; owned by Run, as what follows
 	flight  *group     // is being committed
-	cache   *cache
 	pace    pace
 
-	reads *readcache.Cache
+	cache *readcache.Cache
 
 	counters    counters
 	unconfirmed bool
@@ -172,8 +171,8 @@ func open(o Options) (*Store, error) {
 	s := &Store{
 		opt: o, log: log, lock: lock, space: newGauge(o),
 		queue: make(chan *request, kv.MaxWaiting), gathered: lifecycle.NewBell(), stopped: make(chan struct{}),
-		ended: make(chan struct{}), closing: make(chan struct{}), broken: make(chan struct{}), cache: newCache(o.Profile),
-		upkeep: make(turnstile, 1), writing: make(turnstile, 1), turns: make(chan func()), reads: readcache.New(),
+		ended: make(chan struct{}), closing: make(chan struct{}), broken: make(chan struct{}),
+		upkeep: make(turnstile, 1), writing: make(turnstile, 1), turns: make(chan func()), cache: readcache.New(o.Profile.writeCacheBytes()),
 		released: make(chan struct{}), bases: map[*base]bool{},
 	}
 	if err := s.open(); err != nil {
@@ -305,6 +304,11 @@ func (s *Store) AdoptIdentity() error {
 // wait for commits, nor commits for views. What fn gives out must be copied,
 // as all slices are already.
 func (s *Store) View(fn func(r session.Reader) error) error {
+	return s.view(func(r reader) error { return fn(readcache.Stored(s.cache.Reader(r, r.snap.number))) })
+}
+
+// view is View without any cache.
+func (s *Store) view(fn func(reader) error) error {
 	s.life.RLock()
 	defer s.life.RUnlock()
 	if s.closed {
@@ -317,8 +321,8 @@ func (s *Store) View(fn func(r session.Reader) error) error {
 
 // CachedView is [Store.View] with a reader that uses the read cache.
 func (s *Store) CachedView(fn func(*readcache.View) error) error {
-	return s.View(func(r session.Reader) error { return s.reads.View(r, r.(reader).snap.number, fn) })
+	return s.view(func(r reader) error { return s.cache.View(r, r.snap.number, fn) })
 }
 
-// ReadCache returns the cache of [Store.CachedView]. It has no room until somebody resizes it.
-func (s *Store) ReadCache() *readcache.Cache { return s.reads }
+// ReadCache returns the cache of [Store.CachedView]. It has no room for windows until somebody resizes it.
+func (s *Store) ReadCache() *readcache.Cache { return s.cache }

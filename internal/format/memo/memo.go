@@ -27,8 +27,12 @@ type Key struct {
 type Table interface {
 	// Find returns a result as a value or as bytes, or neither. Readers share the result, so nobody may change it.
 	Find(Key) (value any, packed []byte)
+	// Empty reports whether the scope had no results when the read began.
+	Empty() bool
 	// Begin starts the computation of a result. Computations do not nest.
 	Begin()
+	// Use makes the result depend on a record of the session that was read before Begin.
+	Use(key []byte)
 	// End offers the result, which takes so many bytes, and depends on the records read since Begin. A nil result is not kept.
 	End(key Key, result any, bytes int)
 	// EndPacked is End for a result that is bytes. It copies them.

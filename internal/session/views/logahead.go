@@ -15,13 +15,12 @@ type logAhead struct {
 // Bounds of the entries for which a scan pays.
 const leastAhead, mostAhead = 16, 64
 
-// ReadLogEnd reads the last entries of the log for a page of so many messages that keeps no pieces. A piece has to read
-// its entry by itself, or it would not depend on it.
+// ReadLogEnd reads the last entries of the log for a page of so many messages for which no pieces are kept yet.
 //
 // The scan ends at a missing or damaged entry. If the page needs that one, its look-up reports the fault.
 func (rd *Reading) ReadLogEnd(messages int) {
 	count := min(uint64(max(messages, 0)), mostAhead, rd.Head.Slots)
-	if rd.Pieces.Table != nil || count < leastAhead {
+	if rd.Pieces.Table != nil && !rd.Pieces.Table.Empty() || count < leastAhead {
 		return
 	}
 	a := &rd.ahead
@@ -43,6 +42,9 @@ func (rd *Reading) ReadLogEnd(messages int) {
 // entry is [session.LogEntryAt] for the session that is being read.
 func (rd *Reading) entry(slot uint64) (session.LogEntry, error) {
 	if a := &rd.ahead; slot >= a.first && slot-a.first < uint64(len(a.entries)) {
+		if rd.Pieces.Computing {
+			rd.Pieces.Table.Use(session.LogKey(rd.Space, rd.Session, slot))
+		}
 		return a.entries[slot-a.first], nil
 	}
 	return session.LogEntryAt(rd.Reader, rd.Space, rd.Session, slot)

@@ -131,7 +131,7 @@ func PackedPiece[T any](rd *Reading, key memo.Key, with Packer[T], compute func(
 		p.Table.EndPacked(key, p.buffer)
 	} else {
 		size += BytesOf[keptPiece[T]](1)
-		p.Table.End(key, kept, size+size/16) // the allocator rounds the sizes of strings and structs up
+		p.Table.End(key, kept, size+size/8) // the allocator rounds the sizes of strings and structs up
 	}
 	return &kept.value, nil
 }

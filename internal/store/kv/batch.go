@@ -88,6 +88,15 @@ func (b *Batch) Get(key []byte) ([]byte, error) {
 	return b.base.Get(key)
 }
 
+// Pending returns the pending write at a key, if there is one.
+func (b *Batch) Pending(key []byte) (w Write, ok bool) {
+	at, ok := b.index[string(key)]
+	if ok {
+		w = b.pending[at]
+	}
+	return w, ok
+}
+
 // Put is described at [session.Tx].
 func (b *Batch) Put(key, value []byte) error {
 	if err := checkKey(key); err != nil {

@@ -1,70 +1,73 @@
-// Package readcache keeps what reads have computed from the records of a store, such as a message in the form of a
-// model's API. Each session has one window, with the results that its latest reads have used.
+// Package readcache keeps one state in memory for each active session, so that a turn does not search Badger. A state has:
 //
-// The cache knows nothing of edits, erasures, sync or repairs. It notes which records were read for each result, and the
-// store calls [Cache.Invalidate] with the keys of each commit before any reader can see that commit. So a reader gets a
-// result only if it would compute the same one from its own snapshot.
+//   - the session's latest small records, such as its head, and its context;
+//   - a filter of its idempotency keys and ids, because nearly every look-up of those finds nothing;
+//   - a window with what its latest reads have computed, such as messages in the form of a model's API.
 //
-// The cache is not built on a library, because eviction and the index of dependencies must change in one step.
+// The cache knows nothing of edits, erasures, sync or repairs. The store calls [Cache.Commit] before any reader can see
+// a commit, and each write goes to the state that its key names. Everything in a state notes from which commit on it
+// holds. So a reader gets only what it would read or compute from its own snapshot.
+//
+// The cache is not built on a library, because a commit changes states in place.
 package readcache
 
 import (
 	"container/list"
 	"hash/maphash"
-	"iter"
 	"maps"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
-
-	"github.com/causeway-sync/causeway/internal/store/kv"
 )
 
 const (
-	largestShare = 16      // one result takes at most this fraction of the cache
-	windowShare  = 2       // and one window this fraction
-	stripes      = 1 << 14 // with fewer, more results are refused because another record was written
-	keysAtOnce   = 1024    // of a large commit, before readers get the lock again
+	stripes     = 1 << 14 // with fewer, more is refused because another record was written
+	stepsAtOnce = 256     // of a long job, before others get the lock again
 )
-
-type sessionName struct{ space, id string }
 
 // Cache is safe for concurrent use.
 type Cache struct {
 	seed         maphash.Seed
 	hits, misses atomic.Uint64
-	scratches    sync.Pool // see [memo.Table]
+	views        sync.Pool
 
-	mu         sync.Mutex // guards what follows; taken before the lock of a window
-	limit      int
-	bytes      int
-	peak       int // most bytes since the maps were made
-	windows    map[sessionName]*window
-	numbered   map[uint32]*window
-	lastNumber uint32
-	queue      list.List // of *window, the one that was read longest ago first
-	reads      uint64    // of all sessions; this is the cache's clock
-	swept      uint64    // reads at the last call of DropIdle
-	refused    refusals
-	dependents dependents
-	written    [stripes]uint64 // the last commit that wrote a key or a range with a hash in the stripe
+	mu     sync.Mutex // guards what follows, and the states; taken before the lock of a window
+	states map[string]*state
+	peak   int // most states since the map was made
+	// The budget has two shares, so that an import or a first sync does not push out the sessions that people read.
+	read    share  // states with a window
+	unread  share  // the others
+	reads   uint64 // of all windows; this is the cache's clock
+	swept   uint64 // reads at the last call of DropIdle
+	refused refusals
+	outside outside
+	written [stripes]uint64 // the last commit that wrote a key or a range with a hash in the stripe
 }
 
-// New returns a cache that keeps nothing until [Cache.Resize] gives it room.
-func New() *Cache {
-	return &Cache{seed: maphash.MakeSeed(), windows: map[sessionName]*window{}, numbered: map[uint32]*window{}, dependents: newDependents()}
+// share is a part of the budget.
+type share struct {
+	queue        list.List // of *state, the one that was used longest ago first
+	bytes, limit int
 }
 
-// Resize sets how many bytes the cache may take.
+func (h *share) oldest() *state { return h.queue.Front().Value.(*state) }
+
+// New returns a cache with so many bytes for sessions that are only written. It keeps no windows until [Cache.Resize]
+// gives it room for them.
+func New(unreadBytes int) *Cache {
+	return &Cache{seed: maphash.MakeSeed(), states: map[string]*state{}, unread: share{limit: unreadBytes},
+		views: sync.Pool{New: func() any { return new(View) }}}
+}
+
+// Resize sets how many bytes the sessions that are read may take.
 func (c *Cache) Resize(limit int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.limit = limit
+	c.read.limit = limit
 	c.evict(0)
 }
 
-// DropIdle drops the sessions that nobody has read since the last call.
+// DropIdle drops the sessions whose windows nobody has read since the last call.
 func (c *Cache) DropIdle() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -72,7 +75,7 @@ func (c *Cache) DropIdle() {
 	c.swept = c.reads
 }
 
-// Stats says how full the cache is and how well it serves.
+// Stats says how much the sessions that are read take, and how well their windows serve.
 type Stats struct {
 	Bytes, Limit int
 	Hits, Misses uint64 // of results; a page needs one or two for each message
@@ -82,67 +85,87 @@ type Stats struct {
 func (c *Cache) Stats() Stats {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return Stats{c.bytes, c.limit, c.hits.Load(), c.misses.Load()}
+	return Stats{c.read.bytes, c.read.limit, c.hits.Load(), c.misses.Load()}
 }
 
-// Invalidate drops the results that depend on what a commit writes or deletes. It must return before a reader sees the commit.
-func (c *Cache) Invalidate(commit uint64, writes iter.Seq[kv.Write]) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	outdated, n := map[uint32][]uint32{}, 0 // hashes, by the number of a window
-	note := func(key string) {
-		hash := uint32(maphash.String(c.seed, key))
-		c.written[hash%stripes] = commit
-		for number := range c.dependents.of(hash) {
-			outdated[number] = append(outdated[number], hash)
-		}
+func (c *Cache) hash(key []byte) uint32       { return uint32(maphash.Bytes(c.seed, key)) }
+func (c *Cache) hashString(key string) uint32 { return uint32(maphash.String(c.seed, key)) }
+
+// since returns a commit after which none of the hashed keys and ranges was written.
+func (c *Cache) since(hashes ...uint32) (commit uint64) {
+	for _, hash := range hashes {
+		commit = max(commit, c.written[hash%stripes])
 	}
-	for w := range writes {
-		note(w.Key)
-		if within := rangeOf(w.Key); within != "" && within != w.Key {
-			note(within)
-		}
-		if n++; n%keysAtOnce == 0 {
-			c.mu.Unlock()
-			c.mu.Lock()
-		}
+	return commit
+}
+
+// stateOf returns the state of a name, and makes it if there is none. The caller must count it.
+func (c *Cache) stateOf(name string) *state {
+	s := c.states[name]
+	if s == nil {
+		s = &state{name: strings.Clone(name)}
+		c.states[s.name] = s
+		c.peak = max(c.peak, len(c.states))
+		s.moveTo(&c.unread)
 	}
-	for number, hashes := range outdated {
-		if w := c.numbered[number]; w != nil {
-			slices.Sort(hashes)
-			c.change(w, func() { c.drop(w, func(r *result) bool { return r.readAny(hashes) }) })
-		}
+	return s
+}
+
+func (c *Cache) remove(s *state) {
+	if w := s.window; w != nil { // a reader may still have it
+		w.mu.Lock()
+		w.shelf = shelf{}
+		w.mu.Unlock()
+	}
+	delete(c.states, s.name)
+	s.moveTo(nil)
+	s.window = nil
+}
+
+// evict removes the states that were used longest ago, until the rest fits and all windows were read after a moment.
+func (c *Cache) evict(readAfter uint64) {
+	for c.unread.bytes > c.unread.limit {
+		c.remove(c.unread.oldest())
+	}
+	for n := 1; c.read.queue.Len() > 0 && (c.read.bytes > c.read.limit || c.read.oldest().window.read <= readAfter); n++ {
+		c.remove(c.read.oldest())
+		c.yield(n)
+	}
+	if c.read.queue.Len() == 0 {
+		c.outside = outside{}
+	}
+	if len(c.states) < c.peak/4 { // a map keeps the memory of its largest size
+		c.states, c.peak = maps.Collect(maps.All(c.states)), len(c.states)
 	}
 }
 
-// rangeOf returns the beginning of a key up to the byte behind its second zero, or "" if the key is shorter. For the
-// record of a session that is the space, the session and the kind of record. A scan depends on the range of its prefix.
-func rangeOf(key string) string {
-	_, rest, _ := strings.Cut(key, "\x00")
-	if _, rest, _ = strings.Cut(rest, "\x00"); rest == "" {
-		return ""
+// yield lets others have the lock now and then during a long job.
+func (c *Cache) yield(step int) {
+	if step%stepsAtOnce == 0 {
+		c.mu.Unlock()
+		c.mu.Lock()
 	}
-	return key[:len(key)-len(rest)+1]
 }
 
 // begin notes a read of a session, and returns its window, or nil. admitted says whether the read's results are wanted.
 //
 // A full cache takes a session only in place of one that has been idle for much longer than the new one was. Otherwise
 // sessions that take turns would push each other out, and none would ever be found.
-func (c *Cache) begin(name sessionName) (w *window, admitted bool) {
+func (c *Cache) begin(name []byte) (w *window, admitted bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.reads++
-	if w = c.windows[name]; w != nil {
-		w.read = c.reads
-		c.queue.MoveToBack(w.place)
-		return w, true
+	if s := c.states[string(name)]; s != nil && s.window != nil {
+		s.window.read = c.reads
+		c.read.queue.MoveToBack(s.place)
+		c.catchUp(s)
+		return s.window, true
 	}
-	if len(c.windows) == 0 || c.bytes+c.bytes/len(c.windows) <= c.limit {
-		return nil, c.limit > 0
+	if n := c.read.queue.Len(); n == 0 || c.read.bytes+c.read.bytes/n <= c.read.limit {
+		return nil, c.read.limit > 0
 	}
-	idle := c.reads - c.queue.Front().Value.(*window).read
-	return nil, idle > 2*c.refused.pause(maphash.Comparable(c.seed, name), c.reads)
+	idle := c.reads - c.read.oldest().window.read
+	return nil, idle > 2*c.refused.pause(maphash.Bytes(c.seed, name), c.reads)
 }
 
 // refusals remembers when sessions without a window were last read. A session can take the place of another one.
@@ -162,103 +185,3 @@ func (r *refusals) pause(hash, now uint64) uint64 {
 	last.tag, last.read = uint32(hash>>32), uint32(now)
 	return pause
 }
-
-// keep stores results that were computed from the snapshot of a commit, but none that a later commit may have outdated.
-func (c *Cache) keep(name sessionName, form any, results []result, snapshot uint64) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	w := c.windowOf(name)
-	c.change(w, func() {
-		number := w.numberOf(form)
-		c.drop(w, w.outgrown(number, len(results)))
-		valid := results[:0]
-		for _, r := range results {
-			for hash := range r.hashes() {
-				r.since = max(r.since, c.written[hash%stripes])
-			}
-			r.form, r.used = number, w.reads
-			// It is there already if another reader was faster, or has a later snapshot.
-			if w.find(&r) != nil || r.since > snapshot || r.bytes() > c.limit/largestShare || w.held+r.bytes() > c.limit/windowShare {
-				continue
-			}
-			for hash := range r.hashes() {
-				c.dependents.add(hash, w.number)
-			}
-			valid, w.held = append(valid, r), w.held+r.bytes()
-		}
-		w.insert(valid)
-	})
-	c.evict(0)
-}
-
-// windowOf returns the window of a session, and makes it if there is none.
-func (c *Cache) windowOf(name sessionName) *window {
-	if w := c.windows[name]; w != nil {
-		return w
-	}
-	for c.lastNumber++; c.numbered[c.lastNumber] != nil; {
-		c.lastNumber++
-	}
-	name = sessionName{strings.Clone(name.space), strings.Clone(name.id)} // they may be parts of a long request
-	w := &window{name: name, number: c.lastNumber, read: c.reads}
-	c.windows[name], c.numbered[w.number], w.place = w, w, c.queue.PushBack(w)
-	c.bytes += w.bytes()
-	return w
-}
-
-// change calls do with a window locked, counts the window anew, and removes it if it is empty.
-func (c *Cache) change(w *window, do func()) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	c.bytes -= w.bytes()
-	if do(); len(w.results) > 0 {
-		c.bytes += w.bytes()
-		c.peak = max(c.peak, c.bytes)
-		return
-	}
-	delete(c.windows, w.name)
-	delete(c.numbered, w.number)
-	c.queue.Remove(w.place)
-}
-
-// drop removes results from a window, within [Cache.change].
-func (c *Cache) drop(w *window, goes func(*result) bool) {
-	kept := 0
-	for i := range w.results {
-		r := &w.results[i]
-		if !goes(r) {
-			w.results[kept] = *r
-			kept++
-			continue
-		}
-		w.held -= r.bytes()
-		for hash := range r.hashes() {
-			c.dependents.remove(hash, w.number)
-		}
-	}
-	w.results = slices.Delete(w.results, kept, len(w.results))
-}
-
-// evictAtOnce is how many windows are removed before commits and readers get the lock again.
-const evictAtOnce = 64
-
-// evict removes the windows that were read longest ago, until the rest fits and was read after a moment.
-func (c *Cache) evict(readAfter uint64) {
-	for n := 1; c.queue.Len() > 0; n++ {
-		w := c.queue.Front().Value.(*window)
-		if c.bytes <= c.limit && w.read > readAfter {
-			break
-		}
-		c.change(w, func() { c.drop(w, func(*result) bool { return true }) })
-		if n%evictAtOnce == 0 {
-			c.mu.Unlock()
-			c.mu.Lock()
-		}
-	}
-	if c.bytes < c.peak/4 {
-		c.windows, c.numbered, c.dependents.first, c.peak = shrunk(c.windows), shrunk(c.numbered), shrunk(c.dependents.first), c.bytes
-	}
-}
-
-// shrunk returns a copy of a map. The map itself keeps the memory of its largest size.
-func shrunk[K comparable, V any](m map[K]V) map[K]V { return maps.Collect(maps.All(m)) }

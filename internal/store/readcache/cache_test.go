@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // bench keeps named results in the cache of a disk.
@@ -105,7 +107,8 @@ func TestCommitDropsWhatDependsOnIt(t *testing.T) {
 		many = append(many, strconv.Itoa(i))
 	}
 	b.write(append(many, "b")...)
-	if got, want := b.cache.Stats(), (readcache.Stats{Limit: 1 << 20, Hits: 2, Misses: 4}); got != want {
+	b.want("b", false)
+	if got, want := b.cache.Stats(), (readcache.Stats{Limit: 1 << 20, Hits: 2, Misses: 5}); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
 }
@@ -126,7 +129,7 @@ func TestOldSnapshots(t *testing.T) {
 
 func TestCommitDuringComputation(t *testing.T) {
 	t.Parallel()
-	const key = "s/shop\x00s\x00y1"
+	const key = "s/\x00scan\x00y1"
 	for name, read := range map[string]func(session.Reader) error{"get": gets(key), "scan": scans(key[:len(key)-1])} {
 		b := newBench(t)
 		b.snapshot().keep(name, func(r session.Reader) error {
@@ -142,7 +145,7 @@ func TestCommitDuringComputation(t *testing.T) {
 
 func TestScanDependsOnItsRange(t *testing.T) {
 	t.Parallel()
-	const of = "s/shop\x00s\x00"
+	const of = "s/\x00s\x00"
 	for _, c := range []struct {
 		prefix, written string
 		kept            bool
@@ -151,20 +154,23 @@ func TestScanDependsOnItsRange(t *testing.T) {
 		{of + "y", of + "y", false},
 		{of + "y1\x00", of + "y1\x002", false},
 		{of + "y", of + "z1", true},
-		{of + "y", "s/shop\x00t\x00y1", true},
-		{of, "other", false}, // a wider scan is never kept
+		{of + "y", "s/\x00t\x00y1", true},
+		{"s/\x00t\x00y", "other", false}, // a scan of another session is never kept
+		{of, "other", false},             // a wider scan is never kept
 		{"s/", "other", false},
 	} {
-		b, name := newBench(t), c.prefix+" after "+c.written
-		b.keep(name, scans(c.prefix))
-		b.write(c.written)
-		b.want(name, c.kept)
+		t.Run(c.prefix+" after "+c.written, func(t *testing.T) {
+			b := newBench(t)
+			b.keep("s", scans(c.prefix))
+			b.write(c.written)
+			b.want("s", c.kept)
+		})
 	}
 }
 
 func TestResultOfFailedReadIsNotKept(t *testing.T) {
 	t.Parallel()
-	const key = "s/shop\x00s\x00y1"
+	const key = "s/\x00scan\x00y1"
 	b := newBench(t)
 	b.write(key)
 	b.Rot([]byte(key), rand.New(rand.NewPCG(1, 1)))
@@ -195,7 +201,11 @@ func TestEvictionSparesWhatIsUsed(t *testing.T) {
 	if s := b.cache.Stats(); s.Bytes > s.Limit || s.Bytes < s.Limit*9/10 {
 		t.Errorf("the full cache has %+v", s)
 	}
-	if b.write("shared"); b.cache.Stats().Bytes != 0 {
+	b.write("shared")
+	for i := range 300 {
+		b.want(strconv.Itoa(i), false)
+	}
+	if b.want("used", false); b.cache.Stats().Bytes != 0 {
 		t.Errorf("the empty cache has %+v", b.cache.Stats())
 	}
 }
@@ -282,4 +292,25 @@ func TestIdleSessionsAreDropped(t *testing.T) {
 	b.cache.DropIdle()
 	b.want("active", true)
 	b.want("idle", false)
+}
+
+// Erasing and appending many ops costs the other sessions nothing, also when the list of rewritten ops is emptied.
+func TestRewrittenOpsReachOnlyTheirResults(t *testing.T) {
+	t.Parallel()
+	b := newBench(t)
+	var ops []string
+	for seq := range vclock.Seq(20_000) {
+		ops = append(ops, string(session.OpKey("shop", "a~1", seq)))
+	}
+	b.keep("first", gets(ops[0]))
+	b.keep("erased", gets(ops[1]))
+	b.keep("last", gets(ops[19_000]))
+	before := b.cache.Stats().Bytes
+	b.write(slices.Concat(ops[1:19_000], ops[19_001:])...)
+	if after := b.cache.Stats().Bytes; after > before-10_000 {
+		t.Errorf("the cache had %d bytes and has %d", before, after)
+	}
+	b.want("first", true)
+	b.want("erased", false)
+	b.want("last", true)
 }

@@ -133,8 +133,8 @@ func (q query) ask(r session.Reader) (a answer) {
 
 // compare asks one snapshot with and without the cache, and returns an error if any byte of the answers differs.
 func (q query) compare(v *readcache.View) (answer, error) {
-	plain := uncachedReader{v, q.files}
-	want, got := q.ask(plain), q.ask(cachedReader{plain, v})
+	plain := uncachedReader{v.Store(), q.files}
+	want, got := q.ask(plain), q.ask(cachedReader{uncachedReader{v, q.files}, v})
 	if !reflect.DeepEqual(got, want) {
 		cached, err1 := json.Marshal(got)
 		uncached, err2 := json.Marshal(want)
@@ -153,7 +153,7 @@ func (q query) compare(v *readcache.View) (answer, error) {
 
 // isSound reports whether all messages of a session can be read.
 func isSound(v *readcache.View, id string) bool {
-	_, err := messagesIn(struct{ session.Reader }{v}, id)
+	_, err := messagesIn(v.Store(), id)
 	return err == nil
 }
 
@@ -166,7 +166,7 @@ func compareDrawn(d dice, of disk, values *sync.Map, form string) (a answer, err
 		} else if err != nil {
 			return err
 		}
-		known, err := messagesIn(struct{ session.Reader }{v}, id)
+		known, err := messagesIn(v.Store(), id)
 		if err != nil && !errors.Is(err, session.ErrCorrupt) {
 			return err
 		}

@@ -2,7 +2,8 @@ package readcache_test
 
 import (
 	"errors"
-	"slices"
+	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -21,6 +22,8 @@ import (
 const (
 	space = "shop"
 	start = 1_000_000 // of the clocks, in milliseconds
+
+	unreadBytes = 16 << 10
 )
 
 // disk is a store with a read cache.
@@ -36,19 +39,28 @@ type memDisk struct {
 }
 
 func newMemDisk(cacheBytes int) memDisk {
-	d := memDisk{memstore.New(), readcache.New()}
+	d := memDisk{memstore.New(), readcache.New(unreadBytes)}
 	d.cache.Resize(cacheBytes)
 	return d
 }
 
 func (d memDisk) Update(do func(session.Tx) error) error {
-	var noted notingTx
+	var b *kv.Batch
+	before := d.Commits()
 	err := d.Mem.Update(func(tx session.Tx) error {
-		noted.Tx = tx
-		return do(&noted)
+		b = kv.NewBatch(checkedReader{d.cache.Reader(tx, before), tx}, 0)
+		err := do(b)
+		for w := range b.All() {
+			if err == nil && w.Deleted {
+				err = tx.Delete([]byte(w.Key))
+			} else if err == nil {
+				err = tx.Put([]byte(w.Key), w.Value)
+			}
+		}
+		return err
 	})
 	if err == nil {
-		d.cache.Invalidate(d.Commits(), slices.Values(noted.writes))
+		d.cache.Commit(d.Commits(), b)
 	}
 	return err
 }
@@ -60,20 +72,18 @@ func (d memDisk) CachedView(read func(*readcache.View) error) error {
 // snapshot returns a disk that keeps the present records, and shares the cache.
 func (d memDisk) snapshot() memDisk { return memDisk{d.Clone(), d.cache} }
 
-// notingTx notes the keys that are written.
-type notingTx struct {
-	session.Tx
-	writes []kv.Write
+// checkedReader panics if a transaction gets another value from the cache than the store has. An error could pass for a refusal.
+type checkedReader struct {
+	session.Reader
+	store session.Reader
 }
 
-func (n *notingTx) Put(key, value []byte) error {
-	n.writes = append(n.writes, kv.Write{Key: string(key)})
-	return n.Tx.Put(key, value)
-}
-
-func (n *notingTx) Delete(key []byte) error {
-	n.writes = append(n.writes, kv.Write{Key: string(key)})
-	return n.Tx.Delete(key)
+func (r checkedReader) Get(key []byte) ([]byte, error) {
+	got, err := r.Reader.Get(key)
+	if want, _ := r.store.Get(key); !reflect.DeepEqual(got, want) {
+		panic(fmt.Sprintf("%q is %q, want %q", key, got, want))
+	}
+	return got, err
 }
 
 // site is a node with a clock of its own.
@@ -102,7 +112,7 @@ func must(t *testing.T, err error) {
 func look[T any](s *site, read func(session.Reader) (T, error)) (result T) {
 	s.t.Helper()
 	must(s.t, s.CachedView(func(v *readcache.View) (err error) {
-		result, err = read(struct{ session.Reader }{v})
+		result, err = read(v.Store())
 		return err
 	}))
 	return result

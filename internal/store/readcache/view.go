@@ -1,7 +1,7 @@
 package readcache
 
 import (
-	"encoding/binary"
+	"bytes"
 	"hash/maphash"
 	"iter"
 	"slices"
@@ -10,159 +10,192 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// View reads one snapshot of the store, and notes the records from which a result is computed. It belongs to one goroutine.
+const (
+	largestShare = 16        // one result takes at most this fraction of the cache
+	windowShare  = 2         // and one window this fraction
+	windowMax    = 1 << 30   // so that positions in a window have 32 bits
+	offeredBytes = 256 << 10 // a read computes so much before it hands that to the cache
+)
+
+// View is a [Reader] for reads of messages. It notes the records from which a result is computed. It belongs to one goroutine.
 //
 // Other readers may wrap a View, as long as every record that they return comes from it.
 type View struct {
-	cache    *Cache
-	store    session.Reader
-	snapshot uint64 // number of its last commit
+	reader Reader
+
+	name     []byte // of the latest scope's session
+	form     any
+	window   *window
+	number   uint32 // of the form; 0 if the scope had no results when the read began
+	admitted bool   // the cache takes the results of the scope
 
 	computing bool     // a result is being computed, and may be kept
 	reads     []uint32 // hashes of the keys and ranges that were read for it
+	offered   shelf
+	outside   []place // of the keys that were read for those results, and do not name the session
+	scratch   any
 
-	table    *scoped // of the latest scope; nil if the cache did not take that
-	uncached bool    // the cache did not take the latest scope
-
-	scratch any
-
-	hits, misses    uint64
-	uncachedRecords uint64
+	hits, misses, uncachedRecords uint64
 }
 
 // View calls read with a view of r, which must show the store as a commit left it.
 func (c *Cache) View(r session.Reader, commit uint64, read func(*View) error) error {
-	v := &View{cache: c, store: r, snapshot: commit}
+	v := c.views.Get().(*View)
+	v.reader = c.Reader(r, commit)
 	err := read(v)
-	if v.scratch != nil {
-		c.scratches.Put(v.scratch)
-	}
-	v.table.keep()
+	v.handOver()
 	c.hits.Add(v.hits)
 	c.misses.Add(v.misses + v.uncachedRecords/2) // a message is two records
+	*v = View{name: v.name[:0], reads: v.reads, offered: v.offered, outside: v.outside[:0], scratch: v.scratch}
+	c.views.Put(v)
 	return err
 }
 
 // Get implements [session.Reader].
-func (v *View) Get(key []byte) ([]byte, error) {
-	value, err := v.store.Get(key)
-	if v.computing = v.computing && err == nil; v.computing {
-		v.reads = append(v.reads, uint32(maphash.Bytes(v.cache.seed, key)))
+func (v *View) Get(key []byte) (value []byte, err error) {
+	owner, _, kind := session.OwnerOfKey(key)
+	isOp := session.IsOpKey(key)
+	if !v.computing && !isOp && !session.ReadWithMessage(kind) { // the many records of a page would push the head out
+		return v.reader.Get(key)
 	}
-	if v.uncached {
-		v.uncachedRecords++
+	c, known := v.reader.cache, false
+	hash, own := c.hash(key), bytes.Equal(owner, v.name)
+	if v.window != nil && (own || isOp) {
+		value, known = v.reader.find(v.name, key, kind, hash)
+	}
+	if !known {
+		value, err = v.reader.store.Get(key)
+	}
+	if v.noteRecord(err); v.computing {
+		if v.reads = append(v.reads, hash); !own {
+			v.outside = append(v.outside, placeOf(key, c.hash))
+		}
 	}
 	return value, err
 }
 
-// Scan implements [session.Reader].
+// Scan implements [session.Reader]. A result is kept only if it scans records of one kind of its own session.
 func (v *View) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
 	if v.computing {
-		within := rangeOf(string(prefix))
-		v.computing, v.reads = within != "", append(v.reads, uint32(maphash.String(v.cache.seed, within)))
+		owner, within, kind := session.OwnerOfKey(prefix)
+		v.computing, v.reads = kind != 0 && bytes.Equal(owner, v.name), append(v.reads, v.reader.cache.hash(within))
 	}
 	return func(yield func(session.Entry, error) bool) {
-		for e, err := range v.store.Scan(prefix, from, reverse) {
-			if v.uncached {
-				v.uncachedRecords++
-			}
-			if v.computing = v.computing && err == nil; !yield(e, err) {
+		for e, err := range v.reader.Scan(prefix, from, reverse) {
+			if v.noteRecord(err); !yield(e, err) {
 				return
 			}
 		}
 	}
 }
 
+func (v *View) noteRecord(err error) {
+	if v.computing = v.computing && err == nil; len(v.name) > 0 && !v.admitted {
+		v.uncachedRecords++
+	}
+}
+
 // Memo implements [memo.Source].
 func (v *View) Memo(scope memo.Scope) memo.Table {
-	v.table.keep()
-	name := sessionName{scope.Space, scope.Session}
-	w, admitted := v.cache.begin(name)
-	if v.table, v.uncached = nil, !admitted; !admitted {
+	v.handOver()
+	v.name, v.form, v.number = append(append(append(v.name[:0], scope.Space...), 0), scope.Session...), scope.Form, 0
+	if v.window, v.admitted = v.reader.cache.begin(v.name); !v.admitted {
 		return nil
 	}
-	v.table = &scoped{View: v, name: name, form: scope.Form, window: w}
-	if w != nil {
-		v.table.number = w.begin(scope.Form)
+	if v.window != nil {
+		v.number = v.window.begin(scope.Form)
 	}
-	return v.table
+	return table{v}
 }
 
-// offeredBytes is how much a read computes before it hands that to the cache.
-const offeredBytes = 256 << 10
+// table implements [memo.Table] for the latest scope of a view.
+type table struct{ *View }
 
-// scoped implements [memo.Table].
-type scoped struct {
-	*View
-	name   sessionName
-	form   any
-	window *window
-	number uint32 // of the form; 0 if the scope had no results when the read began
-
-	offered []result
-	bytes   int // of those
-}
-
-func (s *scoped) keyOf(key memo.Key) result {
-	r := result{form: s.number, kind: uint32(key.Kind), slot: key.Slot}
+func (t table) keyOf(key memo.Key) result {
+	r := result{form: t.number, kind: uint32(key.Kind), slot: key.Slot}
 	if key.Name != "" {
-		r.slot += maphash.String(s.cache.seed, key.Name)
+		r.slot += maphash.String(t.reader.cache.seed, key.Name)
 	}
 	return r
 }
 
-func (s *scoped) Find(key memo.Key) (value any, packed []byte) {
-	if w := s.window; s.number != 0 {
+func (t table) Find(key memo.Key) (value any, packed []byte) {
+	if w := t.window; t.number != 0 {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		wanted := s.keyOf(key)
-		if r := w.find(&wanted); r != nil && r.since <= s.snapshot && string(r.data[r.hashesEnd:r.nameEnd]) == key.Name {
-			s.hits++
+		wanted := t.keyOf(key)
+		if r := w.find(&wanted); r != nil && r.since <= t.reader.snapshot && string(w.dataOf(r)[:r.nameBytes]) == key.Name {
+			t.hits++
 			r.used = w.reads
-			return r.value, slices.Clip(r.data[r.nameEnd:])
+			return w.valueOf(r), w.dataOf(r)[r.nameBytes:]
 		}
 	}
-	s.misses++
+	t.misses++
 	return nil, nil
 }
 
-func (s *scoped) Scratch() *any {
-	if s.scratch == nil {
-		s.scratch = s.cache.scratches.Get()
-	}
-	return &s.scratch
-}
+func (t table) Empty() bool { return t.number == 0 }
 
-func (s *scoped) Begin() { s.computing, s.reads = true, s.reads[:0] }
+func (t table) Scratch() *any { return &t.scratch }
 
-func (s *scoped) End(key memo.Key, value any, bytes int) { s.end(key, value, bytes, nil) }
+func (t table) Begin() { t.computing, t.reads = true, t.reads[:0] }
 
-func (s *scoped) EndPacked(key memo.Key, packed []byte) { s.end(key, nil, 0, packed) }
+func (t table) Use(key []byte) { t.reads = append(t.reads, t.reader.cache.hash(key)) }
 
-func (s *scoped) end(key memo.Key, value any, bytes int, packed []byte) {
-	valid := s.computing && (value != nil || packed != nil)
-	if s.computing = false; !valid {
+func (t table) End(key memo.Key, value any, bytes int) { t.end(key, value, bytes, nil) }
+
+func (t table) EndPacked(key memo.Key, packed []byte) { t.end(key, nil, 0, packed) }
+
+func (t table) end(key memo.Key, value any, bytes int, packed []byte) {
+	valid := t.computing && (value != nil || packed != nil)
+	if t.computing = false; !valid {
 		return
 	}
-	slices.Sort(s.reads)
-	hashes, r := slices.Compact(s.reads), s.keyOf(key)
-	r.value, r.valueBytes, r.hashesEnd, r.nameEnd = value, uint32(bytes), uint32(4*len(hashes)), uint32(4*len(hashes)+len(key.Name))
-	r.data = slices.Grow(r.data, int(r.nameEnd)+len(packed))
-	for _, hash := range hashes {
-		r.data = binary.LittleEndian.AppendUint32(r.data, hash)
-	}
-	r.data = append(append(r.data, key.Name...), packed...)
-	if s.offered, s.bytes = append(s.offered, r), s.bytes+resultBytes+r.bytes(); s.bytes >= offeredBytes {
-		s.keep()
+	slices.Sort(t.reads)
+	o, r := &t.offered, t.keyOf(key)
+	r.valueBytes, r.nameBytes = uint32(bytes), uint32(len(key.Name))
+	o.store(&r, slices.Compact(t.reads), key.Name, packed, value)
+	if o.results = append(o.results, r); o.held >= offeredBytes {
+		t.handOver()
 	}
 }
 
-// keep hands the offered results to the cache. s may be nil.
-func (s *scoped) keep() {
-	if s == nil || len(s.offered) == 0 {
+// handOver gives the offered results to the window, but none that a commit after the snapshot may have outdated.
+func (v *View) handOver() {
+	c, o := v.reader.cache, &v.offered
+	if len(o.results) == 0 {
 		return
 	}
-	slices.SortFunc(s.offered, func(a, b result) int { return compare(&a, &b) })
-	s.cache.keep(s.name, s.form, slices.CompactFunc(s.offered, func(a, b result) bool { return compare(&a, &b) == 0 }), s.snapshot)
-	s.offered, s.bytes = nil, 0
+	slices.SortFunc(o.results, func(a, b result) int { return compare(&a, &b) })
+	o.results = slices.CompactFunc(o.results, func(a, b result) bool { return compare(&a, &b) == 0 })
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	s := c.stateOf(string(v.name))
+	if s.window == nil {
+		s.window = &window{read: c.reads, rewrites: c.outside.rewrites}
+		s.moveTo(&c.read)
+	}
+	for _, p := range v.outside {
+		c.outside.watch(p)
+	}
+	// The results take the place of the records that they were computed from.
+	s.records = slices.DeleteFunc(s.records, func(r record) bool { return slices.Contains(o.hashes, r.hash) })
+	c.changeWindow(s, func(w *window) {
+		number := w.numberOf(v.form)
+		w.drop(w.outgrown(number, len(o.results)))
+		room := min(c.read.limit/windowShare, windowMax) - w.held
+		o.drop(func(r *result) bool {
+			r.form, r.used, r.since = number, w.reads, c.since(o.hashesOf(r)...)
+			// The window has it already if another reader was faster, or has a later snapshot.
+			if w.find(r) != nil || r.since > v.reader.snapshot || r.bytes() > min(room, c.read.limit/largestShare) {
+				return true
+			}
+			room -= r.bytes()
+			return false
+		})
+		w.merge(o)
+	})
+	o.reset()
+	v.outside = v.outside[:0]
+	c.evict(0)
 }
