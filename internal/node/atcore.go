@@ -32,6 +32,9 @@ func (n *Node) awaitCore(ctx context.Context, space string, version vclock.Vecto
 
 // noteDurability says in the messages of a session whether the core can show them.
 func (n *Node) noteDurability(r session.Reader, space, id string, msgs []session.Message) error {
+	if len(msgs) == 0 {
+		return nil
+	}
 	applied, err := session.Vector(r, space, id)
 	if err != nil {
 		return err

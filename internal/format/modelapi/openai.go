@@ -15,16 +15,26 @@ type Completion struct {
 	More       json.RawMessage // what the server attached to the message, to go back to it; nil: nothing
 }
 
-func (p *Prepared) forOpenAI(s *Step) {
+func (p *Prepared) forOpenAI(s *Step, all []Completion) {
 	if s.Empty() && !slices.ContainsFunc(s.Parts, func(p Part) bool { return p.Kind == Other && p.api == OpenAI }) {
 		return
 	}
-	c := s.Completion()
-	p.said = blocksOf(c.json())
-	for i := range s.Answers {
-		c := s.ToolMessage(i)
-		p.results = append(p.results, block{json: c.json()})
+	if len(all) == 0 {
+		all = s.AppendCompletions(nil)
 	}
+	p.said = blocksOf(all[0].json())
+	for i := range s.Answers {
+		p.results = append(p.results, block{json: all[1+i].json()})
+	}
+}
+
+// AppendCompletions appends the message, and then the results of its calls.
+func (s *Step) AppendCompletions(list []Completion) []Completion {
+	list = append(list, s.Completion())
+	for i := range s.Answers {
+		list = append(list, s.ToolMessage(i))
+	}
+	return list
 }
 
 func joinOpenAI(steps []Placed) Page {

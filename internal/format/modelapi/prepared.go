@@ -64,9 +64,10 @@ type Page struct {
 
 // Prepare puts a step into the form of an API. The result is valid JSON without whitespace, and shares no memory with the step.
 // Its files are those that the API takes in a request without other files; see [Shown.Fits].
-func Prepare(api API, s *Step) (Prepared, error) {
+// A caller that has the result of [Step.AppendCompletions] passes it, so that the step is not encoded twice.
+func Prepare(api API, s *Step, completions ...Completion) (Prepared, error) {
 	if !s.hasFiles() {
-		return prepareCompact(api, s)
+		return prepareCompact(api, s, completions...)
 	}
 	alone := Show(api, nil, nil)
 	p, err := alone.Prepare(*s)
@@ -74,8 +75,8 @@ func Prepare(api API, s *Step) (Prepared, error) {
 	return p, err
 }
 
-func prepareCompact(api API, s *Step) (p Prepared, err error) {
-	p = prepare(api, s)
+func prepareCompact(api API, s *Step, completions ...Completion) (p Prepared, err error) {
+	p = prepare(api, s, completions...)
 	for _, list := range [...][]block{p.said, p.results, p.loose} {
 		for i := range list {
 			b := &list[i]
@@ -93,7 +94,7 @@ func prepareCompact(api API, s *Step) (p Prepared, err error) {
 	return p, nil
 }
 
-func prepare(api API, s *Step) Prepared {
+func prepare(api API, s *Step, completions ...Completion) Prepared {
 	p := Prepared{role: s.Role, changed: s.changed, unsure: s.unsure, fleeting: s.fleeting}
 	switch api {
 	case Responses:
@@ -105,7 +106,7 @@ func prepare(api API, s *Step) Prepared {
 	case Interactions:
 		p.forInteractions(s)
 	default:
-		p.forOpenAI(s)
+		p.forOpenAI(s, completions)
 	}
 	return p
 }

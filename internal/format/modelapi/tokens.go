@@ -1,5 +1,9 @@
 package modelapi
 
+import (
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
+)
+
 // What a file costs, in tokens, where its size does not tell. Providers count a
 // picture of a usual size as 250 to 1,600, a page of a document as 250 to 3,000, a
 // second of sound as 10 to 32.
@@ -34,6 +38,9 @@ func (f *File) tokensOf(encoded int) int {
 // Weight says how many bytes of text are in content and what its files cost in
 // tokens. How JSON escapes the text does not count.
 func Weight(content []byte) (bytes, tokens int) {
+	if n, ok := rawjson.StringLen(content); ok { // most messages
+		return n + 2, 0
+	}
 	var m Message
 	m.content(content, "")
 	for i := range m.Parts {

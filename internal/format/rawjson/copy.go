@@ -14,6 +14,23 @@ const (
 	shortEscaped = `"\bfnrt`
 )
 
+// StringLen returns the length of what [String] returns. It decodes the string only if that has unusual escapes.
+func StringLen(raw []byte) (n int, ok bool) {
+	if len(raw) == 0 || raw[0] != '"' {
+		return 0, false
+	}
+	for rest := raw[1:]; ; n, rest = n+1, rest[2:] {
+		plain := skipPlain(rest, 0)
+		if n, rest = n+plain, rest[plain:]; string(rest) == `"` && utf8.Valid(raw) {
+			return n, true
+		}
+		if len(rest) < 2 || rest[0] != '\\' || strings.IndexByte(shortEscaped, rest[1]) < 0 {
+			s, ok := decoded(raw)
+			return len(s), ok
+		}
+	}
+}
+
 // AppendString appends s as a JSON string.
 func AppendString(b []byte, s string) []byte {
 	if isPlainName(s) {

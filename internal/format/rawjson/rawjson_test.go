@@ -49,6 +49,9 @@ func FuzzString(f *testing.F) {
 		if got, ok := rawjson.String(b); ok != isText || got != text {
 			t.Errorf("String(%q) = %q, %v; want %q, %v", b, got, ok, text, isText)
 		}
+		if got, ok := rawjson.StringLen(b); ok != isText || got != len(text) {
+			t.Errorf("StringLen(%q) = %d, %v; want %d, %v", b, got, ok, len(text), isText)
+		}
 		want := bytes.NewBufferString("x")
 		e := json.NewEncoder(want)
 		e.SetEscapeHTML(false)

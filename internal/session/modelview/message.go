@@ -329,14 +329,11 @@ func (v *modelView) earliest(ids []string, call string) (first string, err error
 	return first, nil
 }
 
-// messages returns a step in the format of chat completions, with causeway's extra members. An empty step gives none.
-func (t *modelMessage) messages() []session.Message {
-	if t.Empty() {
-		return nil
-	}
-	page := []session.Message{shownAs(t.head, t.Completion())}
+// appendMessages appends a step in the format of chat completions, with causeway's extra members.
+func (t *modelMessage) appendMessages(page []session.Message, completions []modelapi.Completion) []session.Message {
+	page = append(page, shownAs(t.head, completions[0]))
 	for i := range t.closed {
-		page = append(page, shownAs(t.closed[i], t.ToolMessage(i)))
+		page = append(page, shownAs(t.closed[i], completions[1+i]))
 	}
 	return page
 }

@@ -3,6 +3,7 @@ package modelview
 import (
 	"encoding/binary"
 	"slices"
+	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
@@ -14,6 +15,7 @@ type groupPacker struct {
 	forms modelapi.Unpacker
 	room  []unpackedGroup // allocated for several groups at once
 	next  string          // the parent of the last group; a page is read backwards, so that is usually the next id
+	ids   strings.Builder // holds the ids of one read, so that each needs no allocation
 	first [usualGroups]unpackedGroup
 }
 
@@ -29,6 +31,7 @@ func packerFor(table memo.Table) *groupPacker {
 	}
 	k.room, k.next = k.first[:], ""
 	k.forms.Reset()
+	k.ids.Reset()
 	return k
 }
 
@@ -101,9 +104,9 @@ func (k *groupPacker) Unpack(b []byte) *modelGroup {
 	u.count, u.tokens, u.at, u.speaks = int(p.Uint()), int(p.Uint()), int64(p.Uint()), flags&packedSpeaks != 0
 	t.role, t.prompt, t.id = packedRoles()[p.Uint()], modelapi.Prompt(p.Uint()), k.next
 	if id := p.Bytes(); string(id) != t.id {
-		t.id = string(id)
+		t.id = k.id(id)
 	}
-	t.parent = p.Text()
+	t.parent = k.id(p.Bytes())
 	u.id, u.list, k.next = t.id, all.list[:], t.parent
 	if t.item = flags&packedItem != 0; t.item {
 		t.dot, t.version = p.Dot(), p.Text()
@@ -111,9 +114,20 @@ func (k *groupPacker) Unpack(b []byte) *modelGroup {
 	if flags&packedCalls != 0 {
 		t.calls = &readyCalls{edited: flags&packedEdited != 0, closedBy: make([]string, p.Uint())}
 		for i := range t.calls.closedBy {
-			t.calls.closedBy[i] = p.Text()
+			t.calls.closedBy[i] = k.id(p.Bytes())
 		}
 	}
 	k.forms.Unpack(&t.form, t.role, p.Rest)
 	return &all.group
+}
+
+// id returns b as a string.
+func (k *groupPacker) id(b []byte) string {
+	const idsBytes = 1024
+	if k.ids.Cap()-k.ids.Len() < len(b) {
+		k.ids.Reset()
+		k.ids.Grow(idsBytes)
+	}
+	k.ids.Write(b)
+	return k.ids.String()[k.ids.Len()-len(b):]
 }

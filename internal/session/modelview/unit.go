@@ -159,14 +159,18 @@ func (v *modelView) unitOf(list []modelMessage) (_ *unitBody, err error) {
 	u := &unitBody{source: list, list: make([]readyMessage, len(list))}
 	for i := range list {
 		t := &list[i]
-		messages := t.messages()
+		messages, completions := make([]session.Message, 0, 2), make([]modelapi.Completion, 0, 2)
+		if !t.Empty() {
+			completions = t.AppendCompletions(completions)
+			messages = t.appendMessages(messages, completions)
+		}
 		for j := range messages {
 			u.tokens += messages[j].EstimateTokens()
 		}
 		u.count, u.tokens = u.count+len(messages), u.tokens+t.OriginalTokens(api)
 		u.id = cmp.Or(u.id, views.EdgeOf(messages, true))
 		if u.list[i] = t.ready(); api == "" {
-			u.list[i].messages = messages
+			u.list[i].messages = append([]session.Message(nil), messages...)
 			continue
 		}
 		if t.Opaque() {
@@ -177,7 +181,7 @@ func (v *modelView) unitOf(list []modelMessage) (_ *unitBody, err error) {
 			if v.q.Files != nil {
 				u.tokens += v.files.Tokens(&t.Step)
 			}
-		} else if u.list[i].form, err = modelapi.Prepare(api, &t.Step); err != nil {
+		} else if u.list[i].form, err = modelapi.Prepare(api, &t.Step, completions...); err != nil {
 			return nil, err
 		}
 	}
