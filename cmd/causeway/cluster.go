@@ -78,7 +78,7 @@ func clusterFound(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return belongs(*data, err)
 	}
-	key := "Take its key away: causeway cluster root move FILE --data " + *data
+	key := "Take its key away once all core nodes have joined: causeway cluster root move FILE --data " + *data
 	if cfg.RootKey != "" {
 		key = "Its key stays at " + cfg.RootKey
 	}
