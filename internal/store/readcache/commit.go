@@ -77,26 +77,30 @@ func (c *Cache) outdate(s *state, hashes []uint32) {
 	})
 }
 
-// dropResults drops the results for which a key was read that has changed since. Their text leaves the window at once.
+// dropResults drops the results for which a key was read that has changed since.
 func (c *Cache) dropResults(s *state, changed func(hash uint32, since uint64) bool) {
 	c.changeWindow(s, func(w *window) {
-		if w.drop(func(r *result) bool {
+		dataStays := w.drop(func(r *result) bool {
 			return slices.ContainsFunc(w.hashesOf(r), func(hash uint32) bool { return changed(hash, r.since) })
-		}) {
+		})
+		if dataStays && w.worthCompacting() { // it may be redacted text
 			w.compact(&shelf{})
 		}
 	})
 }
 
-// changeWindow calls do with the window of a state locked. It removes the state if the window is empty then.
+// changeWindow calls do with the window of a state locked. It removes the window if that is empty then.
 func (c *Cache) changeWindow(s *state, do func(*window)) {
 	w := s.window
 	w.mu.Lock()
 	do(w)
 	w.mu.Unlock()
-	if s.count(); len(w.results) == 0 {
-		c.remove(s)
+	if len(w.results) == 0 {
+		s.window = nil
+		s.records = slices.DeleteFunc(s.records, func(r record) bool { return session.IsOpKey([]byte(r.key)) }) // see [Cache.catchUp]
+		s.moveTo(&c.unread)
 	}
+	s.count()
 }
 
 // outside follows the records that windows use, but whose keys do not name the window's session. Nearly all are ops.

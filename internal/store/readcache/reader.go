@@ -70,29 +70,32 @@ func (r Reader) keepRecord(owner, key, value []byte, hash uint32) {
 
 // missedName counts a look-up of a name that found nothing. After several, it fills the filter of the session with that prefix.
 func (r Reader) missedName(owner, prefix []byte) {
+	var ranges [session.RecKey - session.RecMessage + 1]uint32
+	first := append(slices.Clip(prefix), 0)
+	for i := range ranges {
+		first[len(prefix)] = session.RecKey - byte(i)
+		ranges[i] = r.cache.hash(first)
+	}
 	due := false
 	r.keep(owner, func(s *state, _ uint64) {
 		s.names.missed++
 		due = s.names.unknown() && s.names.missed%namesMissed == 0
-	})
+	}, ranges[:]...) // the scan of an outdated snapshot would be in vain
 	if !due {
 		return
 	}
 	all := names{coverage: coverage{whole: true}}
-	for e, err := range r.store.Scan(prefix, append(slices.Clip(prefix), session.RecMessage), false) {
-		if err != nil { // whoever needs that record gets the error
+	for e, err := range r.store.Scan(prefix, first, false) {
+		if err != nil || all.givenUp { // whoever needs a damaged record gets its error
+			r.keep(owner, func(s *state, _ uint64) { s.names = names{coverage: coverage{givenUp: true}} })
 			return
 		}
-		if !isName(e.Key[len(prefix)]) || all.tooLarge {
+		if !isName(e.Key[len(prefix)]) {
 			break
 		}
 		all.add(r.cache.hash(e.Key))
 	}
-	var ranges []uint32
-	for kind := byte(session.RecMessage); isName(kind); kind++ {
-		ranges = append(ranges, r.cache.hash(append(slices.Clip(prefix), kind)))
-	}
-	r.keep(owner, func(s *state, since uint64) { s.names = all; s.names.since = since }, ranges...)
+	r.keep(owner, func(s *state, since uint64) { s.names = all; s.names.since = since }, ranges[:]...)
 }
 
 // Scan implements [session.Reader].
@@ -125,7 +128,7 @@ func (r Reader) context(owner, prefix []byte) (x context) {
 		if err != nil { // the caller scans the store, and gets the error if it needs this record
 			return context{}
 		}
-		if x.put(e.Key, e.Value); x.tooLarge {
+		if x.put(e.Key, e.Value); x.givenUp {
 			break
 		}
 	}

@@ -2,11 +2,14 @@ package readcache_test
 
 import (
 	"bytes"
+	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"math/rand/v2"
 	"reflect"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -64,5 +67,73 @@ func TestReadersAgainstTheStore(t *testing.T) {
 				t.Fatalf("the states take %d bytes", n)
 			}
 		}
+	}
+}
+
+// The filter is filled once, and not from a snapshot that lacks names.
+func TestNamesAreScannedOnce(t *testing.T) {
+	t.Parallel()
+	b := newBench(t)
+	b.write("s/a\x00x\x00k1")
+	old := b.snapshot()
+	b.write("s/a\x00x\x00k2")
+	for _, c := range []struct {
+		at   bench
+		want int
+	}{{old, 100}, {b, 12 + 3}, {b, 0}} {
+		must(t, c.at.View(func(store session.Reader) error {
+			counted := &countingReader{Reader: store}
+			for i := range 100 {
+				must(t, gets(fmt.Sprint("s/a\x00x\x00i", i))(b.cache.Reader(counted, c.at.Commits())))
+			}
+			if counted.records != c.want {
+				t.Errorf("%d records were read, want %d", counted.records, c.want)
+			}
+			return nil
+		}))
+	}
+}
+
+// A large commit gives up the cache's lock several times. Readers see all of it or nothing.
+func TestReadersBesideLargeCommits(t *testing.T) {
+	t.Parallel()
+	disk := newRealDisk(t)
+	key := func(i int) []byte { return fmt.Appendf(nil, "s/a\x00%d\x00%c", i/3, "mkr"[i%3]) }
+	check := func(r session.Reader) error {
+		want, err := r.Get(key(0))
+		for i := 0; i < 900 && err == nil; i++ {
+			var got []byte
+			if got, err = r.Get(key(i)); !bytes.Equal(got, want) {
+				return fmt.Errorf("%q is %v, want %v", key(i), got, want)
+			}
+		}
+		return err
+	}
+	writing, stop := context.WithCancel(t.Context())
+	var readers sync.WaitGroup
+	defer readers.Wait()
+	defer stop()
+	for range 2 {
+		readers.Go(func() {
+			for writing.Err() == nil {
+				if err := errors.Join(disk.View(check), disk.CachedView(func(v *readcache.View) error { return check(v) })); err != nil {
+					t.Error(err)
+					return
+				}
+			}
+		})
+	}
+	for round := range byte(30) {
+		must(t, disk.Update(func(tx session.Tx) error {
+			err := check(tx)
+			for i := range 900 {
+				if round%3 == 2 {
+					err = errors.Join(err, tx.Delete(key(i)))
+				} else {
+					err = errors.Join(err, tx.Put(key(i), []byte{round}))
+				}
+			}
+			return err
+		}))
 	}
 }

@@ -115,6 +115,12 @@ func (h *shelf) size() (hashes, data int) {
 	return hashes, data
 }
 
+// worthCompacting reports whether the data is quickly copied, or much of it is unused. Commits wait for the copy.
+func (h *shelf) worthCompacting() bool {
+	_, used := h.size()
+	return used <= offeredBytes || used < len(h.data)/8*7
+}
+
 // compact copies the results into new arrays, which have room for those of another shelf and a few turns more.
 func (h *shelf) compact(coming *shelf) {
 	old := *h

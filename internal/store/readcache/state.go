@@ -124,13 +124,13 @@ func (s *state) write(w kv.Write, kind byte, hash uint32, commit uint64) {
 
 // coverage says whether a state knows all keys of a range.
 type coverage struct {
-	since    uint64
-	whole    bool
-	tooLarge bool // so it is not scanned again
+	since   uint64
+	whole   bool
+	givenUp bool // the range is too large or damaged, and is not scanned again
 }
 
 func (c coverage) holds(snapshot uint64) bool { return c.whole && c.since <= snapshot }
-func (c coverage) unknown() bool              { return !c.whole && !c.tooLarge }
+func (c coverage) unknown() bool              { return !c.whole && !c.givenUp }
 
 // names is the filter of a session's idempotency keys, message ids and call ids. A key whose hash it lacks is absent.
 type names struct {
@@ -152,7 +152,7 @@ func (n *names) add(hash uint32) {
 		n.hashes = slices.Insert(n.hashes, at, hash)
 	}
 	if len(n.hashes) > namesMax {
-		*n = names{coverage: coverage{tooLarge: true}}
+		*n = names{coverage: coverage{givenUp: true}}
 	}
 }
 
@@ -192,6 +192,6 @@ func (x *context) put(key, value []byte) {
 	}
 	x.values = slices.Concat(x.values[:at], []session.Entry{{Key: slices.Clip(key), Value: slices.Clip(value)}}, rest)
 	if len(x.values) > recordsMax || x.bytes() > recordBytesMax {
-		*x = context{coverage: coverage{tooLarge: true}}
+		*x = context{coverage: coverage{givenUp: true}}
 	}
 }
