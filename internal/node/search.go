@@ -43,7 +43,7 @@ func (n *Node) Search(ctx context.Context, space string, q search.Query) (search
 }
 
 func (n *Node) searchSource(r session.Reader, space string) search.Source {
-	return search.Source{Reader: r, Space: space, Value: func(id string, ref large.Ref) ([]byte, error) {
+	return search.Source{Reader: r, Space: space, Now: n.Wall(), Value: func(id string, ref large.Ref) ([]byte, error) {
 		value, err := n.files.ReadPart(protocol.File{Space: space, Session: id, ID: ref.File}, int64(ref.At), ref.Size)
 		if errors.Is(err, refusal.ErrNoFile) || errors.Is(err, refusal.ErrFileDamaged) {
 			return nil, large.ErrMissing

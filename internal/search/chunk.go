@@ -1,6 +1,7 @@
 package search
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 
@@ -39,15 +40,39 @@ type entry struct {
 	role, text []byte // the text is folded
 }
 
-// chunk is one search record. Its key has its first slot. The value has [folding], the last slot, and then the fields of
-// each entry. Numbers are varints, and texts follow their length.
+// chunk is one search record. Its key has its first slot. The value has a header, the last slot, and then the fields of
+// each entry. Numbers are varints, and the header and texts follow their length. The header is [folding]; if there are
+// small chunks before this one, a zero byte and their fields follow.
 type chunk struct {
 	first, last uint64
 	entries     []entry // by slot
+	before      []part  // the small chunks right before this one, so that an update need not read them
 }
 
-// chunkBytes is the size at which a chunk ends. The last chunk of a session is written again as the session grows.
+// chunkBytes is the size at which a chunk ends.
 const chunkBytes = 32 << 10
+
+// size returns about how many bytes the entries take in a record.
+func (c *chunk) size() (size uint64) {
+	const numberBytes = 12
+	for _, e := range c.entries {
+		if len(e.text) > 0 || e.omitted&^omitHistory != 0 {
+			size += uint64(numberBytes + len(e.role) + len(e.text))
+		}
+	}
+	return size
+}
+
+func (c *chunk) header() []byte {
+	header := []byte(folding)
+	if len(c.before) > 0 {
+		header = append(header, 0)
+	}
+	for _, p := range c.before {
+		header = binary.AppendUvarint(binary.AppendUvarint(header, p.first), p.bytes)
+	}
+	return header
+}
 
 // errStaleRecords says that the records of a session are damaged, or of another folding.
 var errStaleRecords = errors.New("the search records must be made again")
@@ -55,10 +80,10 @@ var errStaleRecords = errors.New("the search records must be made again")
 // encode returns the records for a chunk of any size, by their first slots. It leaves out the entries that say nothing.
 func (c *chunk) encode(records map[uint64][]byte) {
 	var body []byte
-	first, away := c.first, false
+	first, header, away := c.first, c.header(), false
 	end := func(last uint64) {
-		records[first] = append(binary.AppendUvarint(protowire.AppendString(nil, folding), last), body...)
-		first, body = last+1, nil
+		records[first] = append(binary.AppendUvarint(protowire.AppendBytes(nil, header), last), body...)
+		first, header, body = last+1, []byte(folding), nil
 	}
 	for _, e := range c.entries {
 		if len(e.text) == 0 && (e.omitted == 0 || e.omitted == omitHistory && away) {
@@ -78,12 +103,16 @@ func (c *chunk) encode(records map[uint64][]byte) {
 // decode reads a record of a log with so many slots into c, which then shares memory with b.
 func (c *chunk) decode(first, slots uint64, b []byte) error {
 	d := decoder{rest: b}
-	made := d.bytes()
+	made, before, _ := bytes.Cut(d.bytes(), []byte{0})
 	curly := string(made) == foldingWithApostrophes
 	if string(made) != folding && !curly {
 		return errStaleRecords
 	}
-	c.first, c.last, c.entries = first, d.number(), c.entries[:0]
+	c.first, c.last, c.entries, c.before = first, d.number(), c.entries[:0], c.before[:0]
+	for parts := (decoder{rest: before}); len(parts.rest) > 0 && !d.failed; {
+		p := part{first: parts.number(), bytes: parts.number()}
+		c.before, d.failed = append(c.before, p), parts.failed || p.first == markSlot || p.first >= first
+	}
 	for next := first; len(d.rest) > 0 && !d.failed; {
 		e := entry{slot: d.number(), at: int64(d.number()), omitted: omission(d.number()), role: d.bytes(), text: d.bytes()}
 		d.failed = d.failed || e.slot < next || e.slot > c.last

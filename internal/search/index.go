@@ -23,7 +23,7 @@ const markSlot = 0
 // stepWork bounds what one [Source.Prepare] reads, and so the size of its commit.
 const stepWork = 4 << 20
 
-// Due reports whether the records of a session end before its log does, or are of no use.
+// Due reports whether the records of a session end before its log does, should be joined, or are of no use.
 func (s *Source) Due(id string) (due, anew bool, err error) {
 	t, err := listing.TranscriptOf(s, s.Space, id)
 	if t == nil || !searched(t) {
@@ -33,7 +33,7 @@ func (s *Source) Due(id string) (due, anew bool, err error) {
 	if errors.Is(err, errStaleRecords) {
 		return true, true, nil
 	}
-	return err == nil && last.last < t.Slots(), false, err
+	return err == nil && (last.last < t.Slots() || s.scattered(t, last)), false, err
 }
 
 // Begin is the first step.
@@ -53,7 +53,7 @@ type Update struct {
 	More bool // further steps are needed
 
 	space, session string
-	records        map[uint64][]byte
+	records        map[uint64][]byte // nil deletes one
 	drop           bool
 }
 
@@ -67,7 +67,7 @@ func (s *Source) Prepare(id string) (*Update, error) {
 	if t == nil || !searched(t) {
 		return u, err
 	}
-	chunks, err := s.extend(t)
+	chunks, replaced, err := s.extend(t)
 	if errors.Is(err, errStaleRecords) {
 		u.More, u.drop = true, true
 		return u, nil
@@ -75,44 +75,57 @@ func (s *Source) Prepare(id string) (*Update, error) {
 	if err != nil {
 		return nil, err
 	}
+	for _, first := range replaced {
+		u.records[first] = nil
+	}
 	for _, c := range chunks {
 		c.encode(u.records)
 	}
-	u.More = chunks[0].last < t.Slots()
+	u.More = len(chunks) > 0 && chunks[0].last < t.Slots()
 	return u, nil
 }
 
-// extend returns the last chunk with further slots, and then the other chunks that these slots have changed.
-func (s *Source) extend(t *listing.Transcript) ([]*chunk, error) {
+// extend returns a new last chunk with further slots, and then the other chunks that these slots have changed. replaced
+// has the first slots of the chunks that were joined into the new one.
+func (s *Source) extend(t *listing.Transcript) (chunks []*chunk, replaced []uint64, _ error) {
 	last, err := s.chunkBefore(t, t.Slots())
-	if err != nil {
-		return nil, err
+	if err != nil || last.last == t.Slots() && !s.scattered(t, last) {
+		return nil, nil, err
 	}
-	chunks, before := []*chunk{last}, last.last
-	for limit := s.work + stepWork; last.last < t.Slots() && s.work < limit; {
-		e, changed, err := s.entryAt(t, last.last+1)
+	added := &chunk{first: last.last + 1, last: last.last}
+	var changes []entry
+	for limit := s.work + stepWork; added.last < t.Slots() && s.work < limit; {
+		e, changed, err := s.entryAt(t, added.last+1)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		if last.entries, last.last = append(last.entries, e), e.slot; changed == 0 || changed > before {
+		if added.entries, added.last = append(added.entries, e), e.slot; changed == 0 || changed > last.last {
 			continue
 		}
-		at := slices.IndexFunc(chunks, func(c *chunk) bool { return c.first <= changed && changed <= c.last })
-		if at < 0 {
+		if e, _, err = s.entryAt(t, changed); err != nil {
+			return nil, nil, err
+		}
+		changes = append(changes, e)
+		if !slices.ContainsFunc(chunks, func(c *chunk) bool { return c.has(changed) }) {
 			c, err := s.chunkBefore(t, changed)
-			if err != nil || c.last < changed {
-				return nil, cmp.Or(err, errStaleRecords)
+			if err != nil || !c.has(changed) {
+				return nil, nil, cmp.Or(err, errStaleRecords)
 			}
 			s.work += textWork * chunkBytes // it is written again
-			at, chunks = len(chunks), append(chunks, c)
+			chunks = append(chunks, c)
 		}
-		if e, _, err = s.entryAt(t, changed); err != nil {
-			return nil, err
-		}
-		chunks[at].set(e)
 	}
-	return chunks, nil
+	if replaced, err = s.join(t, last, added); err != nil {
+		return nil, nil, err
+	}
+	chunks = append([]*chunk{added}, slices.DeleteFunc(chunks, func(c *chunk) bool { return added.has(c.first) })...)
+	for _, e := range changes {
+		chunks[slices.IndexFunc(chunks, func(c *chunk) bool { return c.has(e.slot) })].set(e)
+	}
+	return chunks, replaced, nil
 }
+
+func (c *chunk) has(slot uint64) bool { return c.first <= slot && slot <= c.last }
 
 func (c *chunk) set(e entry) {
 	at, found := slices.BinarySearchFunc(c.entries, e.slot, func(e entry, slot uint64) int { return cmp.Compare(e.slot, slot) })
@@ -137,7 +150,12 @@ func (u *Update) Commit(tx session.Tx) error {
 		return session.DropSearch(tx, u.space, u.session)
 	}
 	for _, first := range slices.Sorted(maps.Keys(u.records)) {
-		if err := tx.Put(session.SearchKey(u.space, u.session, first), u.records[first]); err != nil {
+		if key := session.SearchKey(u.space, u.session, first); u.records[first] == nil {
+			err = tx.Delete(key)
+		} else {
+			err = tx.Put(key, u.records[first])
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -47,7 +47,7 @@ type running struct {
 	ranking
 	q      *Query
 	filter listing.ListQuery
-	first  chunk // memory for [scan.run]
+	front  front // memory for [scan.run]
 
 	found   []candidate
 	omitted omission
@@ -182,7 +182,7 @@ func (r *running) candidates(t *listing.Transcript, after cursor) (found []candi
 			found = r.add(found, r.q.Order, c)
 		}
 	}}
-	whole, err := s.run(&r.first)
+	whole, err := s.run(&r.front)
 	if err != nil {
 		return nil, r.omit(err)
 	}

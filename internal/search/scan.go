@@ -28,20 +28,42 @@ type scan struct {
 	anew    bool
 }
 
-// run reports whether the budget has sufficed. first is memory for a chunk.
-func (s *scan) run(first *chunk) (whole bool, err error) {
+// front is memory for the first chunks of a session, which are all chunks of most sessions. Each names the key of the
+// next, so they take only a look-up each. Later chunks are found from the end, by a scan each, which costs several look-ups.
+type front [16]chunk
+
+// frontBytes ends a [front] of large chunks early.
+const frontBytes = 512 << 10
+
+func (s *scan) readFront(f *front) ([]chunk, error) {
+	n := 0
+	for next, limit := uint64(1), s.work+frontBytes; n < len(f) && next <= s.next && s.work < limit; n++ {
+		if found, err := s.chunkFrom(s.t, next, &f[n]); !found {
+			return f[:n], err
+		}
+		next = f[n].last + 1
+	}
+	return f[:n], nil
+}
+
+// run reports whether the budget has sufficed.
+func (s *scan) run(f *front) (whole bool, err error) {
 	s.limit, s.next = s.work+Budget, s.t.Slots()
-	found, err := s.chunkFrom(s.t, 1, first)
-	s.stale = !found
-	for c := first; found && err == nil && s.goesOn(); c = first {
-		if first.last < s.next { // a look-up is cheaper than a scan, and most sessions have one chunk
+	chunks, err := s.readFront(f)
+	s.stale = len(chunks) == 0
+	for len(chunks) > 0 && err == nil && s.goesOn() {
+		c := &chunks[len(chunks)-1]
+		if c.last < s.next {
 			c, err = s.chunkBefore(s.t, s.next)
+		}
+		if err == nil && c.first == chunks[len(chunks)-1].first {
+			chunks = chunks[:len(chunks)-1]
 		}
 		if err == nil && s.next < s.t.Slots() && c.last != s.next {
 			err = errStaleRecords
 		}
 		if err == nil {
-			s.stale = s.stale || s.next-c.last >= staleSlots
+			s.stale = s.stale || s.next-c.last >= staleSlots || s.next == s.t.Slots() && s.scattered(s.t, c)
 			if err = s.directly(c.last); err == nil && s.goesOn() {
 				err = s.chunk(c)
 			}

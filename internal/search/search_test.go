@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 	"unicode/utf8"
 
 	"pgregory.net/rapid"
@@ -29,6 +30,7 @@ type site struct {
 	mem   *memstore.Mem
 	rep   *replica.Replica
 	wall  uint64
+	now   time.Time // see [Source].Now
 	reads int
 }
 
@@ -76,7 +78,7 @@ func (s *site) talk(id string, texts ...string) {
 func (s *site) prepare(stale Stale) (u *Update) {
 	s.must(s.mem.Update(func(tx session.Tx) error { return Begin(tx, space, stale) }))
 	s.must(s.mem.View(func(r session.Reader) (err error) {
-		u, err = (&Source{Reader: r, Space: space}).Prepare(stale.Session)
+		u, err = (&Source{Reader: r, Space: space, Now: s.now}).Prepare(stale.Session)
 		return err
 	}))
 	return u
@@ -123,7 +125,7 @@ func (s *site) searchAfter(work int64, q Query) (a Answer) {
 	s.must(s.mem.View(func(r session.Reader) error {
 		held, err := replica.Vector(r, space)
 		if err == nil {
-			a, err = (&Space{Source: Source{Reader: counting{r, &s.reads}, Space: space, work: work}, Held: held}).Run(q)
+			a, err = (&Space{Source: Source{Reader: counting{r, &s.reads}, Space: space, Now: s.now, work: work}, Held: held}).Run(q)
 		}
 		return err
 	}))
@@ -188,7 +190,7 @@ func TestRecordsChangeNoAnswer(t *testing.T) {
 		s.talk("b", "-")
 		name, term := rapid.SampledFrom([]string{"a", "b"}), rapid.SampledFrom([]string{"tea", "kettle", "lid"})
 		text := rapid.Custom(func(t *rapid.T) string {
-			return term.Draw(t, "word") + strings.Repeat(".", rapid.SampledFrom([]int{0, 0, chunkBytes / 2}).Draw(t, "padding"))
+			return term.Draw(t, "word") + strings.Repeat(".", rapid.SampledFrom([]int{0, 0, smallBytes, chunkBytes / 2}).Draw(t, "padding"))
 		})
 		t.Repeat(map[string]func(*rapid.T){
 			"append": func(t *rapid.T) {

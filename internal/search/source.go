@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"strings"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
@@ -34,6 +35,8 @@ type Source struct {
 	Space string
 	// Value reads a large value, or returns [large.ErrMissing]. It fetches nothing. If it is nil, all are missing.
 	Value func(session string, ref large.Ref) ([]byte, error)
+	// Now tells which sessions rest; see restAfter. If it is zero, none does.
+	Now time.Time
 
 	work int64
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/search"
 )
 
-// A session gets its records when it has been quiet, so that a conversation does not rewrite them with each message.
+// A session gets its records when it has been quiet, so that a conversation does not add one with each message.
 const (
 	quiet     = 2 * time.Minute
 	longest   = 30 * time.Minute // for a session that is never quiet

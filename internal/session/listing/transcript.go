@@ -2,6 +2,7 @@ package listing
 
 import (
 	"slices"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -50,6 +51,9 @@ func (t *Transcript) Next() string { return t.at.token() }
 
 // Matches reports whether the session passes the filters of a list, other than its name.
 func (t *Transcript) Matches(q ListQuery) bool { return q.matches(t.rd.Head) }
+
+// Active is the time of the session's last activity.
+func (t *Transcript) Active() time.Time { return t.rd.Head.Active().Time() }
 
 // Slots is the last slot of the log, or 0 if the session has neither messages nor results of tools.
 func (t *Transcript) Slots() uint64 {
