@@ -144,7 +144,7 @@ func (c *compaction) choose(changes []badgerdb.Change) (removed []kv.Removed, er
 }
 
 // How many bytes of live records a range may have. They are written again, which costs less than many small ranges. But
-// a long view keeps them in memory.
+// a long view keeps them in memory, and their old copies in the value log take room until the files are rewritten.
 const (
 	neighbourBytes     = 256 << 10
 	neighbourBytesKept = 4 << 10
@@ -173,7 +173,9 @@ func (c *compaction) take(ctx context.Context, removed []kv.Removed) error {
 			if bytes.Equal(prefix, c.last) {
 				continue
 			}
-			c.last = prefix
+			if c.last = prefix; c.crampedCore() {
+				neighbours = min(neighbours, neighbourBytesKept)
+			}
 			if err := c.db.StaleRanges(prefix, neighbours, add); err != nil {
 				return err
 			}
@@ -199,17 +201,21 @@ func (c *compaction) endDrop(ctx context.Context) error {
 	return c.pause(ctx)
 }
 
-// cleanValues rewrites the files of the value log that hold dropped values of the selected owners.
+// cleanValues removes the dropped values of the selected owners from the value log.
 func (c *compaction) cleanValues(ctx context.Context) error {
 	search := badgerdb.ValueSearch{DB: c.db.DB, Wanted: c.owners, OwnersOf: c.ownersOf}
 	all, err := c.db.ValueFiles()
 	if err != nil {
 		return err
 	}
+	inFinished, err := c.finder(ctx, search)
+	if err != nil {
+		return err
+	}
 	var found []int
 	var damage error // a damaged file does not hold up the others
 	for _, id := range all[:len(all)-1] {
-		has, err := search.InFinished(id)
+		has, err := inFinished(id)
 		if errors.Is(err, ErrValueFile) {
 			damage = err
 		} else if err := cmp.Or(err, c.pause(ctx)); err != nil {
@@ -236,6 +242,26 @@ func (c *compaction) cleanValues(ctx context.Context) error {
 		err = c.db.CollectFiles(ctx, []int{newest}, rewrite, c.pause)
 	}
 	return cmp.Or(err, damage)
+}
+
+// finder returns the function that tells whether a finished file must be rewritten. At a core node, that function blanks
+// a few values in place instead. An edge does not risk that: in a power cut, cheap flash can lose the bytes around a write.
+func (c *compaction) finder(ctx context.Context, search badgerdb.ValueSearch) (func(id int) (bool, error), error) {
+	if c.store.opt.Profile != CoreProfile || c.crampedCore() {
+		return search.InFinished, nil
+	}
+	mostlyLive, err := c.db.MostlyLive()
+	return func(id int) (bool, error) {
+		if mostlyLive(id) {
+			return search.Blank(id)
+		}
+		return search.InFinished(id)
+	}, cmp.Or(err, c.db.AwaitDeletions(ctx))
+}
+
+// crampedCore reports whether this is a core node so near to its reserve that space counts for more than written bytes.
+func (c *compaction) crampedCore() bool {
+	return c.store.opt.Profile == CoreProfile && c.store.space.fits(2*c.store.opt.ReserveBytes) != nil
 }
 
 // ownersOf opens a value for [Selection.Owners]. Padding has no envelope, and no owner.

@@ -43,7 +43,7 @@ func (db *DB) options() badger.Options {
 		o.MemTableSize = 32 << 20
 		o.NumMemtables = 3
 		o.BaseTableSize = 1 << 20 // and twice as much on each further level
-		o.ValueThreshold = 1 << 10
+		o.ValueThreshold = 512    // merges write what is in the tables about eight times
 		o.ValueLogFileSize = int64(min(max(db.diskBytes/valueFilesMax, valueFileBytes), 64<<20))
 		return o
 	}
@@ -64,7 +64,7 @@ const edgeTableBytes = 2 << 20
 // BuilderBytes is the memory that Badger keeps for building the tables of a busy edge: up to eight of those buffers.
 const BuilderBytes = 8 * 2 * edgeTableBytes
 
-// An erasure rewrites whole files of the value log, so they are small. But each takes a descriptor and a memory map. So a
+// An erasure can rewrite whole files of the value log, so they are small. But each takes a descriptor and a memory map. So a
 // core node with a large disk has larger files.
 const (
 	valueFileBytes = 4 << 20  // at which Badger begins the next file

@@ -9,7 +9,8 @@
 // # Removing bytes
 //
 // A [Drop] takes keys out of the tables with Badger's DropPrefix (stale.go, drop.go). A [ValueSearch] then finds the files
-// of the value log that had their values, and the collector rewrites those files (owners.go).
+// of the value log that had their values, and the collector rewrites those files (owners.go). Where a file has only a
+// few of the values, they can be overwritten in place instead (blank.go).
 //
 // # The workarounds
 //

@@ -31,8 +31,12 @@ func ownersPath(dir string, id int) string {
 // Owners is a set of owners of values, such as sessions.
 type Owners map[uint64]bool
 
-// Add adds an owner.
-func (o Owners) Add(name string) { o[xxhash.Sum64String(name)] = true }
+// Add adds owners.
+func (o Owners) Add(names ...string) {
+	for _, name := range names {
+		o[xxhash.Sum64String(name)] = true
+	}
+}
 
 func (o Owners) has(name string) bool { return o[xxhash.Sum64String(name)] }
 
@@ -49,10 +53,18 @@ func (db *DB) ValueFiles() ([]int, error) { return valueFiles(db.cfg.path()) }
 
 // InFinished searches a file to which Badger no longer writes.
 func (s ValueSearch) InFinished(id int) (bool, error) {
+	if named, err := s.named(id); !named {
+		return false, err
+	}
+	return s.In(id)
+}
+
+// named reports whether the index of a finished file has one of the owners.
+func (s ValueSearch) named(id int) (bool, error) {
 	hashes, err := s.index(id)
 	for hash := range slices.Chunk(hashes, 8) {
 		if s.Wanted[binary.BigEndian.Uint64(hash)] {
-			return s.In(id)
+			return true, nil
 		}
 	}
 	return false, err
@@ -60,13 +72,17 @@ func (s ValueSearch) InFinished(id int) (bool, error) {
 
 // In searches a file by reading it. Nobody may write to the file meanwhile.
 func (s ValueSearch) In(id int) (found bool, err error) {
-	err = eachValue(valuePath(s.DB.cfg.path(), id), func(e logEntry) {
-		key := unversioned(e.key)
-		found = found || slices.ContainsFunc(s.OwnersOf(key, e.value), s.Wanted.has) && !s.DB.hasVersion(key, e.version())
-	})
+	err = eachValue(valuePath(s.DB.cfg.path(), id), func(_ int, e logEntry) { found = found || s.wants(e, s.ownersOf(e)) })
 	return found, err
 }
 
+func (s ValueSearch) ownersOf(e logEntry) []string { return s.OwnersOf(unversioned(e.key), e.value) }
+
+func (s ValueSearch) wants(e logEntry, owners []string) bool {
+	return slices.ContainsFunc(owners, s.Wanted.has) && !s.DB.hasVersion(unversioned(e.key), e.version())
+}
+
+// hasVersion also sees a commit that has only reached the value log so far, because a new transaction waits for it.
 func (db *DB) hasVersion(key []byte, version uint64) (has bool) {
 	db.versions(badger.IteratorOptions{Prefix: key}, key, func(item *badger.Item) bool {
 		same := bytes.Equal(item.Key(), key)
@@ -88,21 +104,22 @@ func (s ValueSearch) index(id int) ([]byte, error) {
 		return hashes, nil
 	}
 	owners := Owners{}
-	err = eachValue(valuePath(dir, id), func(e logEntry) {
-		for _, name := range s.OwnersOf(unversioned(e.key), e.value) {
-			owners.Add(name)
-		}
-	})
-	if err != nil {
+	if err := eachValue(valuePath(dir, id), func(_ int, e logEntry) { owners.Add(s.ownersOf(e)...) }); err != nil {
 		return nil, err
 	}
+	return s.writeIndex(id, info.Size(), owners), nil
+}
+
+// writeIndex stores the index of a file of some size, and returns the hashes.
+func (s ValueSearch) writeIndex(id int, size int64, owners Owners) []byte {
+	dir, index := s.DB.cfg.path(), binary.BigEndian.AppendUint64(nil, uint64(size))
 	for _, hash := range slices.Sorted(maps.Keys(owners)) {
 		index = binary.BigEndian.AppendUint64(index, hash)
 	}
 	if err := writeHint(ownersPath(dir, id), index); err != nil { // a full disk must not stop the search that makes room
 		s.DB.cfg.Log.Warn("the next compaction reads a value log file again", slog.Any("error", err))
 	}
-	return index[8:], nil
+	return index[8:]
 }
 
 // removeStrayIndexes removes the indexes of files that are gone, and returns the names that are not those of an index.

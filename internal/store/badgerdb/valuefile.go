@@ -22,12 +22,12 @@ var ErrValueFile = errors.New("a value log file cannot be collected")
 
 // eachValue visits the readable entries of a value log file, and overwrites the rest. An entry is valid only during its
 // visit. Nobody else may write to the file meanwhile.
-func eachValue(path string, visit func(logEntry)) error {
+func eachValue(path string, visit func(at int, e logEntry)) error {
 	return mapped(path, func(b []byte) (err error) {
 		err = plainHeader(b)
 		for at := logHeaderBytes; at < len(b) && err == nil; {
 			if e, ok := decodeEntry(b[at:]); ok && len(e.key) > versionBytes {
-				visit(e)
+				visit(at, e)
 				at += e.size
 			} else {
 				at, err = bridge(path, b, at)
@@ -95,7 +95,7 @@ func overwrite(path string, at int, b []byte) error {
 
 // keysOf lists the keys of a value log file that is not written any more, sorted and each once.
 func keysOf(path string) (keys [][]byte, err error) {
-	err = eachValue(path, func(e logEntry) { keys = append(keys, bytes.Clone(unversioned(e.key))) })
+	err = eachValue(path, func(_ int, e logEntry) { keys = append(keys, bytes.Clone(unversioned(e.key))) })
 	slices.SortFunc(keys, bytes.Compare)
 	return slices.CompactFunc(keys, bytes.Equal), err
 }
