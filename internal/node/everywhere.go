@@ -130,7 +130,7 @@ func (n *Node) ReportLabel(ctx context.Context, ask service.TallyAsk) (service.L
 	if slices.ContainsFunc(report.Nodes, func(n service.ErasureNode) bool { return n.State == erasure.Revoked }) {
 		report.NotCovered = append(report.NotCovered, "the disks of revoked devices")
 	}
-	report.NotCovered = append(report.NotCovered, "backups, exports, and what change feeds have passed on")
+	report.NotCovered = append(report.NotCovered, "backups, exports, old data directories, and what change feeds have passed on")
 	return report, nil
 }
 
