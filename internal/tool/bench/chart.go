@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"errors"
 	"image/color"
 	"math"
 	"strconv"
@@ -99,29 +98,6 @@ func addLine(p *plot.Plot, i int, xys plotter.XYs) ([]plot.Thumbnailer, error) {
 	points.Color, points.Shape, points.Radius = line.Color, shapes[i%len(shapes)], 3
 	p.Add(line, points)
 	return []plot.Thumbnailer{line, points}, nil
-}
-
-// sessionsChart draws the rate and the processor time of a turn over the number of active sessions, as SVG.
-func sessionsChart(curves []sessionsCurve) ([]byte, error) {
-	legend := plot.NewLegend()
-	left, right := newPanel("Rate", "active sessions", "turns per second"), newPanel("Processor time", "active sessions", "ms for a turn")
-	for i, c := range curves {
-		var rates, times plotter.XYs
-		for _, p := range c.points {
-			x := float64(p.sessions)
-			rates, times = append(rates, plotter.XY{X: x, Y: p.rate}), append(times, plotter.XY{X: x, Y: p.processor.Seconds() * 1000})
-		}
-		look, err1 := addLine(left, i, rates)
-		_, err2 := addLine(right, i, times)
-		if err := errors.Join(err1, err2); err != nil {
-			return nil, err
-		}
-		legend.Add(c.name, look...)
-	}
-	for _, p := range []*plot.Plot{left, right} {
-		p.X.Scale, p.X.Tick.Marker, p.Y.Min = plot.LogScale{}, plot.LogTicks{Prec: -1}, 0
-	}
-	return sideBySide(left, right, legend)
 }
 
 // roundTicks marks 1, 2 and 5 times the powers of ten.

@@ -16,12 +16,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// comparison measures an edge beside what a user would pick instead.
-type comparison struct {
-	*bench
-	report
-}
-
 // part is a piece of the comparison that -only can select.
 type part struct {
 	name string
@@ -29,44 +23,51 @@ type part struct {
 }
 
 func parts() []part {
-	return []part{{"many", manyPart}, {"turn", turnPart}, {"alone", alonePart}, {"python", pythonPart},
-		{"reads", readPart}, {"writes", writePart}, {"curve", curvePart}, {"sessions", sessionsPart}}
+	return []part{{"lasting", lastingPart}, {"alone", alonePart}, {"reads", readPart}, {"writes", writePart}, {"python", pythonPart}, {"curve", curvePart}}
 }
 
-// runParts runs the chosen parts and prints their table. If a part fails, the others still run, but no page is written.
+// runParts runs the chosen parts. If one fails, the others still run.
 func (b *bench) runParts(ctx context.Context) error {
-	c := &comparison{bench: b}
-	setting, err := c.setting(ctx)
+	setting, err1 := b.setting(ctx)
+	version, err2 := versionOf(ctx, b.binary)
+	err := errors.Join(err1, err2)
+	if err == nil && b.write {
+		err = replaceBlock(tablePage, "machine", setting)
+	}
 	if err != nil {
 		return err
 	}
+	fmt.Print(setting)
 	for _, p := range parts() {
 		if !slices.Contains(b.only, p.name) || ctx.Err() != nil {
 			continue
 		}
 		began := time.Now()
-		s := &stage{comparison: c, dir: filepath.Join(b.dir, p.name)}
-		if err := os.Mkdir(s.dir, 0o700); err != nil {
-			return err
-		}
-		if failed := errors.Join(p.run(ctx, s), s.clear()); failed != nil {
+		progress("part %s begins", p.name)
+		if failed := b.runPart(ctx, p, version); failed != nil {
 			progress("part %s: %v", p.name, failed)
 			err = errors.Join(err, fmt.Errorf("part %s failed", p.name))
 		}
 		progress("part %s took %.1f s", p.name, time.Since(began).Seconds())
 	}
-	text := setting + "\n" + c.markdown()
-	fmt.Println(text)
-	for _, curve := range c.curves {
-		for _, w := range curve.points {
-			fmt.Printf("%s, %s offered: p50 %s, p99 %s\n", curve.name, perSecond(w.rate), millis(w.p50), millis(w.p99))
-		}
-		fmt.Println()
-	}
-	if err = errors.Join(err, ctx.Err()); err != nil || !b.write {
+	return errors.Join(err, ctx.Err())
+}
+
+// runPart runs one part. With -write, what it has measured goes into the manual at once.
+func (b *bench) runPart(ctx context.Context, p part, version string) error {
+	s := &stage{bench: b, dir: filepath.Join(b.dir, p.name)}
+	if err := os.Mkdir(s.dir, 0o700); err != nil {
 		return err
 	}
-	return c.writePages(text)
+	err := p.run(ctx, s)
+	s.note("Measured on %s with causeway %s, by `make bench ARGS=\"%s\"`.", time.Now().Format(time.DateOnly), version, b.arguments(p))
+	if err != nil {
+		s.note("Some figures are missing, because their measurement failed.")
+	}
+	if b.write && ctx.Err() == nil && (err == nil || len(s.sections) > 0) {
+		err = errors.Join(err, writePages(p.name, s.markdown()))
+	}
+	return errors.Join(err, s.clear())
 }
 
 var (
@@ -74,13 +75,13 @@ var (
 	processorModel = regexp.MustCompile(`model name\s*: (.+)`)
 )
 
-// setting describes the command, the machine and the other programs. It fails if a program is missing.
-func (c *comparison) setting(ctx context.Context) (string, error) {
-	programs := [][]string{{"Linux", "uname", "-r"}, {localRedis, "redis-server", "--version"}, {localPostgres, postgresProgram("postgres"), "--version"}}
-	if slices.Contains(c.only, "python") {
-		programs = append(programs, []string{"Python", c.python, "--version"},
-			[]string{"OpenAI Agents SDK", c.python, "-c", "import importlib.metadata as m; print(m.version('openai-agents'))"})
-	}
+func versionOf(ctx context.Context, binary string) (string, error) {
+	out, err := output(exec.CommandContext(ctx, binary, "version"))
+	return versionNumber.FindString(out), err
+}
+
+// versionsOf lists the versions of programs. Each is given as its name and the command that prints its version.
+func versionsOf(ctx context.Context, programs ...[]string) (string, error) {
 	var versions []string
 	for _, p := range programs {
 		out, err := output(exec.CommandContext(ctx, p[1], p[2:]...))
@@ -89,10 +90,20 @@ func (c *comparison) setting(ctx context.Context) (string, error) {
 		}
 		versions = append(versions, p[0]+" "+versionNumber.FindString(out))
 	}
+	return strings.Join(versions, ", "), nil
+}
+
+// setting describes the machine and the other programs. It fails if a program is missing.
+func (b *bench) setting(ctx context.Context) (string, error) {
+	versions, err := versionsOf(ctx, []string{"Linux", "uname", "-r"}, []string{localRedis, "redis-server", "--version"},
+		[]string{localPostgres, postgresProgram("postgres"), "--version"}, []string{"OpenSSL", "openssl", "version"})
+	if err != nil {
+		return "", err
+	}
 	var info unix.Sysinfo_t
 	var disk unix.Statfs_t
 	cpus, err := os.ReadFile("/proc/cpuinfo")
-	if err := errors.Join(err, unix.Sysinfo(&info), unix.Statfs(c.dir, &disk)); err != nil {
+	if err := errors.Join(err, unix.Sysinfo(&info), unix.Statfs(b.dir, &disk)); err != nil {
 		return "", err
 	}
 	if disk.Type == unix.TMPFS_MAGIC {
@@ -102,20 +113,21 @@ func (c *comparison) setting(ctx context.Context) (string, error) {
 	if found := processorModel.FindSubmatch(cpus); found != nil {
 		model = string(found[1])
 	}
-	return fmt.Sprintf("Measured on %s with `make bench ARGS=\"%s\"`.\n"+
-		"Servers and clients share %d cores (%s) and %.0f GB of memory. The load average before the run was %.1f.\n%s.\n",
-		time.Now().Format(time.DateOnly), c.arguments(), runtime.NumCPU(), model, float64(info.Totalram)*float64(info.Unit)/1e9,
-		float64(info.Loads[0])/(1<<unix.SI_LOAD_SHIFT), strings.Join(versions, ", ")), nil
+	progress("the load average is %.1f", float64(info.Loads[0])/(1<<unix.SI_LOAD_SHIFT))
+	return fmt.Sprintf("Servers and clients share %d cores (%s) and %.0f GB of memory.\n%s.\n",
+		runtime.NumCPU(), model, float64(info.Totalram)*float64(info.Unit)/1e9, versions), nil
 }
 
-// arguments gives the flags that repeat this run.
-func (c *comparison) arguments() string {
-	args := fmt.Sprintf("-rounds %d -span %v", c.rounds, c.span)
-	if len(c.only) < len(parts()) {
-		args += " -only " + strings.Join(c.only, ",")
+// arguments gives the flags that repeat a part of this run.
+func (b *bench) arguments(p part) string {
+	args := fmt.Sprintf("-only %s -rounds %d", p.name, b.rounds)
+	if b.quick {
+		args += " -quick"
 	}
-	if c.write {
-		args += " -write"
+	if p.name != "lasting" {
+		args += fmt.Sprint(" -span ", b.span)
+	} else if b.earlier != "" {
+		args += " -earlier BINARY"
 	}
 	return args
 }

@@ -10,19 +10,23 @@ import (
 
 func TestPagesQuoteTheTable(t *testing.T) {
 	t.Parallel()
-	blockOf := func(page string) string {
-		_, block, _, err := cutPage(filepath.Join("../../..", page))
+	blockOf := func(page, name string) string {
+		_, block, _, err := cutPage(filepath.Join("../../..", page), name)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return block
 	}
-	want, err := headline(blockOf(tablePage))
+	tables := blockOf(tablePage, "machine")
+	for _, p := range parts() {
+		tables += blockOf(tablePage, p.name)
+	}
+	want, err := headline(tables)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, page := range headlinePages() {
-		if got := blockOf(page); got != want {
+		if got := blockOf(page, ""); got != want {
 			t.Errorf("%s says\n%s\nbut the table of %s gives\n%s", page, got, tablePage, want)
 		}
 	}
@@ -79,13 +83,13 @@ func TestTimeCountsFromWhenAStepWasDue(t *testing.T) {
 
 func TestReportComparesRates(t *testing.T) {
 	t.Parallel()
-	r := report{sections: []section{{turnTitle, []result{
+	r := report{sections: []section{{readTitle, []result{
 		{name: plainEdge, writes: writes{rate: 2000}, beside: []string{localRedis, localPostgres}},
 		{name: localRedis, writes: writes{rate: 10000}},
 		{name: localPostgres, writes: writes{rate: 1000}},
 	}}}}
-	const want = "| system | per second | p50 | p99 | ÷ Redis | ÷ PostgreSQL |\n|---|--:|--:|--:|--:|--:|\n" +
-		"| edge | 2,000 | 0.0 ms | 0.0 ms | 0.20 | 2.00 |\n"
+	const want = "| system | per second | ÷ Redis | ÷ PostgreSQL |\n|---|--:|--:|--:|\n" +
+		"| edge | 2,000 | 0.20 | 2.00 |\n"
 	if got := r.markdown(); !strings.Contains(got, want) {
 		t.Errorf("no %q in\n%s", want, got)
 	}
@@ -97,16 +101,23 @@ func TestReportComparesRates(t *testing.T) {
 func TestHeadlineReadsANewReport(t *testing.T) {
 	t.Parallel()
 	r := report{sections: []section{
-		{shortTitle, []result{
+		{speedTitle, []result{
 			{name: productionEdge, writes: writes{rate: 1001}},
 			{name: localRedis, writes: writes{rate: 1002}},
 			{name: localPostgres, writes: writes{rate: 1003}},
+			{name: equalPostgres, writes: writes{rate: 1004}},
 		}},
-		{turnTitle, []result{{name: farName(localPostgres), writes: writes{rate: 2, p50: 104 * time.Millisecond}, slowest: 1, fastest: 3}}},
-		{aloneTitle, []result{{name: productionEdge, writes: writes{rate: 2, p50: 105 * time.Millisecond}}}},
+		costs(costTitle, []*contender{
+			{system: system{name: productionEdge}, busy: tally{usage: usage{15, 5}}, indexed: tally{usage: usage{18, 7}}},
+			{system: system{name: equalPostgres}, busy: tally{usage: usage{9, 1}}},
+		}, func(c *contender) []costRow { return []costRow{{"", c.busy, 0}, {withRecords, c.indexed, 0}} }),
+		{aloneTitle, []result{
+			{name: farName(localPostgres), writes: writes{p50: 104 * time.Millisecond}},
+			{name: productionEdge, writes: writes{p50: 105 * time.Millisecond}},
+		}},
 	}}
 	text, err := headline(r.markdown())
-	for _, want := range []string{"1,001", "1,002", "1,003", "104 ms", "105 ms"} {
+	for _, want := range []string{"1,001", "1,002", "1,003", "1,004", "2.00 times", "2.50 times", "104 ms", "105 ms"} {
 		if err != nil || !strings.Contains(text, want) {
 			t.Errorf("the headline lacks %q: %s, %v", want, text, err)
 		}
@@ -115,7 +126,7 @@ func TestHeadlineReadsANewReport(t *testing.T) {
 
 func TestBadFlagsAreRefused(t *testing.T) {
 	t.Parallel()
-	for _, args := range []string{"-only turns", "-only turn,fleet", "-only turn -write", "-rounds 0", "turn"} {
+	for _, args := range []string{"-only turns", "-only alone,fleet", "-only fleet -write", "-rounds 0", "turn"} {
 		if _, err := parseFlags(strings.Fields(args)); err == nil {
 			t.Errorf("%q was accepted", args)
 		}

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"time"
 
@@ -47,14 +48,21 @@ func curvePart(ctx context.Context, s *stage) error {
 			}
 		}
 	}
+	var curves []curve
 	for i, t := range trials {
 		c := curve{name: t.name}
 		for _, rounds := range points[i] {
-			c.points = append(c.points, rounds.median())
+			w := rounds.median()
+			c.points = append(c.points, w)
+			fmt.Printf("%s, %s offered: p50 %s, p99 %s\n", c.name, perSecond(w.rate), millis(w.p50), millis(w.p99))
 		}
-		s.curves = append(s.curves, c)
+		curves = append(curves, c)
 	}
-	return nil
+	svg, err := chart(curves)
+	if err != nil || !s.write {
+		return err
+	}
+	return os.WriteFile(chartFile, svg, 0o644)
 }
 
 // offer is an open loop: steps become due at a fixed rate, whether the system keeps up or not, and wait for a free

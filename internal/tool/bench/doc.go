@@ -3,7 +3,7 @@
 //
 //	make bench                           the comparison with Redis and PostgreSQL
 //	make bench ARGS=-write               the same, written into the manual
-//	make bench ARGS='-only turn -quick'  one part of it, in one short round
+//	make bench ARGS='-only alone'        one part of it
 //	make bench ARGS='-only fleet,idle'   some of the benchmarks for sizing
 //
 // Servers run as processes of their own, and the clients share the processors with them. Results go to standard
@@ -14,4 +14,7 @@
 // A part (parts.go) starts systems (systems.go) and measures trials (trial.go) in alternating rounds. A trial repeats
 // a step, such as a turn, through a talker (talks.go), of which each protocol has one. The results make a report
 // (report.go), which -write puts into the manual (pages.go).
+//
+// The part "lasting" (lasting.go) gives the headline. It takes no medians, which would drop the rare merges of tables: each
+// contender (contender.go) goes through all its sessions in whole cycles, and all that it has spent is divided by its turns.
 package main

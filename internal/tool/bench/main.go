@@ -22,7 +22,7 @@ type bench struct {
 	table
 	dir    string        // for all data; removed at the end
 	binary string        // causeway, stripped
-	rounds int           // of each measurement; the median counts
+	rounds int           // of each measurement
 	span   time.Duration // of one measurement of throughput
 	only   []string      // names of the parts, or of the benchmarks, to measure
 	sizing bool          // they are benchmarks for sizing
@@ -30,6 +30,7 @@ type bench struct {
 	write  bool          // the comparison goes into the manual
 	quick  bool          // see size
 
+	earlier string // another causeway that the part "lasting" measures too, or empty
 	litellm string // the command of LiteLLM's proxy, or empty
 
 	ports   ports.Set
@@ -124,11 +125,12 @@ func parseFlags(args []string) (*bench, error) {
 	b, whole := &bench{}, strings.Join(partNames, ",")
 	fs := flag.NewFlagSet("bench", flag.ContinueOnError)
 	only := fs.String("only", whole, "parts of the comparison, or benchmarks for sizing, with commas; sizing: all of those")
-	fs.BoolVar(&b.quick, "quick", false, "one short round, in place of -rounds and -span; for sizing also a tenth of the size")
-	fs.IntVar(&b.rounds, "rounds", 3, "times that each figure is measured; the median counts")
+	fs.BoolVar(&b.quick, "quick", false, "one short round, in place of -rounds and -span; for lasting and sizing also a tenth of the size")
+	fs.IntVar(&b.rounds, "rounds", 3, "times that each figure is measured; in the part lasting, cycles through all sessions")
 	fs.DurationVar(&b.span, "span", 1500*time.Millisecond, "length of one measurement of throughput")
-	fs.BoolVar(&b.write, "write", false, "put the table, its summary and the chart into the manual")
+	fs.BoolVar(&b.write, "write", false, "put the results of the chosen parts into the manual")
 	fs.StringVar(&b.binary, "binary", "", "the causeway to measure; if empty, CAUSEWAY_BINARY or a new build")
+	fs.StringVar(&b.earlier, "earlier", "", "an earlier causeway, which the part lasting measures in the same run")
 	fs.StringVar(&b.python, "python", "integrations/python/.venv/bin/python", "a Python with the OpenAI Agents SDK")
 	fs.StringVar(&b.litellm, "litellm", "", "the litellm command, whose proxy the benchmark responses then measures too")
 	if err := fs.Parse(args); err != nil {
@@ -150,8 +152,8 @@ func parseFlags(args []string) (*bench, error) {
 		return nil, errors.New("-rounds and -span must be above zero")
 	case !b.sizing && !allIn(partNames):
 		return nil, fmt.Errorf("-only takes either parts (%s) or benchmarks (%s), not %q", whole, strings.Join(sizingNames, ","), *only)
-	case b.write && *only != whole && *only != "steady":
-		return nil, errors.New("-write needs the whole comparison, or -only steady")
+	case b.write && b.sizing && *only != "steady":
+		return nil, errors.New("-write needs parts of the comparison, or -only steady")
 	}
 	return b, nil
 }
@@ -165,9 +167,12 @@ func (b *bench) runSizing(ctx context.Context) (err error) {
 		if failed := m.run(ctx, b); failed != nil {
 			err = errors.Join(err, fmt.Errorf("benchmark %s: %w", m.name, failed))
 		}
+		err, b.rows = errors.Join(err, b.print(os.Stdout)), nil
 		progress("benchmark %s took %.1f s", m.name, time.Since(began).Seconds())
 	}
-	return errors.Join(err, b.print(os.Stdout))
+	return err
 }
 
-func progress(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args...) }
+func progress(format string, args ...any) {
+	fmt.Fprintln(os.Stderr, time.Now().Format(time.TimeOnly), fmt.Sprintf(format, args...))
+}

@@ -10,76 +10,87 @@ import (
 
 // What -write changes, from the root of the module.
 const (
-	tablePage         = "docs/reference/benchmarks.md"
-	chartFile         = "docs/images/latency.svg"
-	sessionsChartFile = "docs/images/sessions.svg"
+	tablePage = "docs/reference/benchmarks.md"
+	chartFile = "docs/images/latency.svg"
 
-	blockBegin = "<!-- written by make bench -->\n"
-	blockEnd   = "<!-- end of what make bench writes -->\n"
+	blockEnd = "<!-- end of what make bench writes -->\n"
 )
 
 // headlinePages quote the table.
 func headlinePages() []string { return []string{"README.md", "docs/start/comparison.md"} }
 
-// cutPage reads a page and cuts it at its markers.
-func cutPage(file string) (before, block, after string, err error) {
+// blockBegin is the line before a block. The blocks of tablePage have names; a headline has none.
+func blockBegin(name string) string {
+	if name != "" {
+		name = ": " + name
+	}
+	return "<!-- written by make bench" + name + " -->\n"
+}
+
+// cutPage reads a page and cuts it at the markers of a block.
+func cutPage(file, name string) (before, block, after string, err error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return "", "", "", err
 	}
-	before, rest, _ := strings.Cut(string(text), blockBegin)
+	before, rest, _ := strings.Cut(string(text), blockBegin(name))
 	block, after, ok := strings.Cut(rest, blockEnd)
 	if !ok {
-		return "", "", "", fmt.Errorf("%s lacks the lines %q and %q", file, blockBegin, blockEnd)
+		return "", "", "", fmt.Errorf("%s lacks the lines %q and %q", file, blockBegin(name), blockEnd)
 	}
 	return before, block, after, nil
 }
 
-func replaceBlock(file, block string) error {
-	before, _, after, err := cutPage(file)
+func replaceBlock(file, name, block string) error {
+	before, _, after, err := cutPage(file, name)
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(file, []byte(before+blockBegin+block+blockEnd+after), 0o644)
+	return os.WriteFile(file, []byte(before+blockBegin(name)+block+blockEnd+after), 0o644)
 }
 
 // headline sums up the turn. It reads the table as a page has it, so that a test can hold the pages against each other.
 func headline(table string) (string, error) {
 	const rate, p50 = rateColumn, p50Column
 	var err error
+	cellsOf := func(row string) []string { return strings.Split(strings.TrimSuffix(row, " |"), " | ") }
 	cell := func(title, name, column string) string {
 		_, turn, _ := strings.Cut(table, "### "+title+"\n\n")
 		turn, _, _ = strings.Cut(turn, "\n\n")
 		rows := strings.Split(turn, "\n")
-		i := slices.Index(strings.Split(rows[0], " | "), column)
+		i := slices.Index(cellsOf(rows[0]), column)
 		for _, row := range rows {
-			if cells := strings.Split(row, " | "); cells[0] == "| "+name && 0 < i && i < len(cells) {
+			if cells := cellsOf(row); cells[0] == "| "+name && 0 < i && i < len(cells) {
 				return cells[i]
 			}
 		}
 		err = fmt.Errorf("the table has no turn of %q", name)
 		return ""
 	}
-	text := fmt.Sprintf("An agent's turn is one read of %d messages and two durable writes, in two round trips. With %s active conversations, TLS,\n"+
-		"a token for each user, idempotency keys, encryption and a core node on the same machine, one edge serves %s turns a second to %d clients.\n"+
-		"Without TLS or a replica, Redis serves %s on that machine and PostgreSQL %s. For one client alone, a turn of three round trips\n"+
-		"takes %s at that edge. At a lightly loaded PostgreSQL %d ms away it takes %s.\n",
-		pageMessages, grouped(manySessions), cell(shortTitle, productionEdge, rate), clients, cell(shortTitle, localRedis, rate),
-		cell(shortTitle, localPostgres, rate), cell(aloneTitle, productionEdge, p50), farTrip.Milliseconds(), cell(turnTitle, farName(localPostgres), p50))
+	text := fmt.Sprintf("An agent's turn is one read of %d messages and two durable writes. With %s active conversations, TLS, a token for each user,\n"+
+		"idempotency keys, encryption and a core node on the same machine, one edge serves %s turns a second to %d clients.\n"+
+		"PostgreSQL with TLS, idempotency keys and a replica serves %s on that machine. Without those, PostgreSQL serves %s and Redis %s.\n"+
+		"Edge and core take %s times the processor time of PostgreSQL and its replica, or %s times with their search index.\n"+
+		"For one client alone, a turn takes %s at an edge. At a PostgreSQL %d ms away it takes %s.\n",
+		pageMessages, grouped(manySessions), cell(speedTitle, productionEdge, rate), clients,
+		cell(speedTitle, equalPostgres, rate), cell(speedTitle, localPostgres, rate), cell(speedTitle, localRedis, rate),
+		cell(costTitle, productionEdge, bothColumn), cell(costTitle, productionEdge+withRecords, bothColumn),
+		cell(aloneTitle, productionEdge, p50), farTrip.Milliseconds(), cell(aloneTitle, farName(localPostgres), p50))
 	return text, err
 }
 
-// writePages puts the table, its headline and the charts into the manual.
-func (r *report) writePages(table string) error {
-	summary, err1 := headline(table)
-	svg, err2 := chart(r.curves)
-	bySessions, err3 := sessionsChart(r.bySessions)
-	if err := errors.Join(err1, err2, err3); err != nil {
+// writePages puts the tables of a part into the manual, and brings the headline up to date.
+func writePages(part, tables string) error {
+	if err := replaceBlock(tablePage, part, tables); err != nil {
 		return err
 	}
-	err := errors.Join(replaceBlock(tablePage, table), os.WriteFile(chartFile, svg, 0o644), os.WriteFile(sessionsChartFile, bySessions, 0o644))
+	text, err := os.ReadFile(tablePage)
+	summary, failed := headline(string(text))
+	if err := errors.Join(err, failed); err != nil {
+		return err
+	}
 	for _, page := range headlinePages() {
-		err = errors.Join(err, replaceBlock(page, summary))
+		err = errors.Join(err, replaceBlock(page, "", summary))
 	}
 	return err
 }

@@ -5,19 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 )
 
-// Titles of the sections that the goals and the headline refer to.
+// Titles of the sections.
 const (
-	turnTitle   = "Turn"
 	aloneTitle  = "Turn, one client alone"
 	readTitle   = "Read of 50 messages"
 	appendTitle = "Append"
 	setTitle    = "`SET` of 1,000 keys"
 )
 
-// Names of the rows that the goals refer to.
+// Names of rows.
 const (
 	openAIView  = "edge, `for=openai`"
 	briefAppend = "edge, `brief=true`"
@@ -48,61 +46,43 @@ func (s *stage) addSection(title string, trials []*trial, beside ...string) {
 			sec.results = append(sec.results, t.result())
 		}
 	}
-	s.sections = append(s.sections, sec)
-}
-
-// addTurns adds trials of the turn to the table, with the memory of the edges.
-func (s *stage) addTurns(title string, trials []*trial) {
-	s.addSection(title, trials, localRedis, localPostgres)
-	for i, t := range trials {
-		if t.edge {
-			s.sections[len(s.sections)-1].results[i].peak = t.peak
-		}
-	}
-}
-
-// turnPart measures the turn in every system.
-func turnPart(ctx context.Context, s *stage) error {
-	trials, err := s.turnTrials(ctx, plainEdge, productionEdge, localRedis, localPostgres)
-	if err != nil {
-		return err
-	}
-	production, farRedis, farPostgres := trials[1], *trials[2], *trials[3] // the same sessions
-	toRedis, err1 := s.far(ctx, farRedis.addr)
-	toPostgres, err2 := s.far(ctx, farPostgres.addr)
-	if err := errors.Join(err1, err2); err != nil {
-		return err
-	}
-	farRedis.system = farRedis.as(farName(localRedis), redisAPI(toRedis).dial)
-	farPostgres.system = farPostgres.as(farName(localPostgres), postgresAPI(toPostgres).dial)
-	for _, t := range trials {
-		t.span *= 2 // long enough for a store to flush and compact
-	}
-	trials = append(trials, &farRedis, &farPostgres)
-	if err := s.alternate(ctx, trials...); err != nil {
-		return err
-	}
-	s.addTurns(turnTitle, trials)
-	s.notes = append(s.notes, fmt.Sprintf("After %v of turns at full speed, the %s and its core were in sync and idle within %.1f s.",
-		production.span, productionEdge, medianRound(production.rounds, func(o outcome) time.Duration { return o.tail }).Seconds()))
-	return nil
+	s.show(sec)
 }
 
 func farName(name string) string { return fmt.Sprintf("%s, %d ms away", name, farTrip.Milliseconds()) }
 
 // alonePart measures the turn of one client in one session.
 func alonePart(ctx context.Context, s *stage) error {
-	trials, err := s.turnTrials(ctx, plainEdge, productionEdge, localRedis, localPostgres)
+	systems, err := s.systems(ctx, plainEdge, productionEdge, localRedis, localPostgres)
 	if err != nil {
 		return err
 	}
-	for _, t := range trials {
-		t.clients, t.talks, t.span = 1, t.talks[:1], t.span/2
+	production, redis, postgres := systems[1], systems[2], systems[3]
+	toRedis, err1 := s.far(ctx, redis.addr)
+	toPostgres, err2 := s.far(ctx, postgres.addr)
+	if err := errors.Join(err1, err2); err != nil {
+		return err
+	}
+	redis, postgres = redis.as(farName(localRedis), redisAPI(toRedis).dial), postgres.as(farName(localPostgres), postgresAPI{addr: toPostgres}.dial)
+	var trials []*trial
+	add := func(on system, do step) {
+		trials = append(trials, &trial{system: on, step: do, talks: newTalks(fmt.Sprint("s", len(trials)), 1, false), clients: 1, span: s.span / 3})
+	}
+	for _, on := range append(systems, postgres) {
+		add(on, takeTurn)
+	}
+	for _, on := range []system{production, redis, postgres} {
+		add(on.as(on.name+", two round trips", on.dial), takeShortTurn)
 	}
 	if err := s.alternate(ctx, trials...); err != nil {
 		return err
 	}
-	s.addSection(aloneTitle, trials, localRedis, localPostgres)
+	sec := section{title: aloneTitle}
+	for _, t := range trials {
+		r := t.result()
+		sec.results = append(sec.results, result{name: r.name, writes: writes{p50: r.p50, p99: r.p99}})
+	}
+	s.show(sec)
 	return nil
 }
 

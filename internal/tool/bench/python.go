@@ -31,6 +31,11 @@ type sdkRow struct {
 
 // pythonPart measures the turn through the sessions of the OpenAI Agents SDK.
 func pythonPart(ctx context.Context, s *stage) error {
+	versions, err := versionsOf(ctx, []string{"Python", s.python, "--version"},
+		[]string{"OpenAI Agents SDK", s.python, "-c", "import importlib.metadata as m; print(m.version('openai-agents'))"})
+	if err != nil {
+		return err
+	}
 	systems, err := s.systems(ctx, plainEdge, localRedis)
 	if err != nil {
 		return err
@@ -63,7 +68,8 @@ func pythonPart(ctx context.Context, s *stage) error {
 		}
 		sec.results[0].beside = []string{localRedis, "SQLite"}
 		sec.results[1].beside = sec.results[0].beside
-		s.sections = append(s.sections, sec)
+		s.show(sec)
 	}
+	s.note("%s.", versions)
 	return nil
 }

@@ -7,13 +7,22 @@ import (
 	"time"
 )
 
-// report is what the comparison has measured.
+// report is what a part of the comparison has measured.
 type report struct {
 	sections []section
 	notes    []string // sentences below the table
-	curves   []curve
+}
 
-	bySessions []sessionsCurve
+// show adds a section, and prints it at once.
+func (r *report) show(s section) {
+	r.sections = append(r.sections, s)
+	fmt.Printf("\n### %s\n\n%s\n", s.title, r.table(s))
+}
+
+// note adds a sentence, and prints it at once.
+func (r *report) note(format string, args ...any) {
+	r.notes = append(r.notes, fmt.Sprintf(format, args...))
+	fmt.Println(r.notes[len(r.notes)-1])
 }
 
 // section has the results of one load.
@@ -31,6 +40,7 @@ type result struct {
 	client           time.Duration // processor time of the Python program for one step
 	peak             resident
 	beside           []string // rows of the same section that the rate is compared with
+	more             []cell
 }
 
 func (r *report) find(title, name string) (result, bool) {
@@ -59,8 +69,8 @@ func (r *report) markdown() string {
 	for _, s := range r.sections {
 		fmt.Fprintf(&b, "### %s\n\n%s\n", s.title, r.table(s))
 	}
-	if len(r.notes) > 0 {
-		fmt.Fprintf(&b, "### Notes\n\n%s\n", strings.Join(r.notes, "\n"))
+	for _, note := range r.notes {
+		fmt.Fprintln(&b, note)
 	}
 	return b.String()
 }
@@ -71,7 +81,7 @@ func (r *report) table(s section) string {
 	rows := make([]map[string]string, len(s.results))
 	for i, res := range s.results {
 		rows[i] = map[string]string{}
-		for _, c := range append(res.cells(), r.compared(s.title, res)...) {
+		for _, c := range slices.Concat(res.cells(), res.more, r.compared(s.title, res)) {
 			rows[i][c.column] = c.text
 			if !slices.Contains(columns, c.column) {
 				columns = append(columns, c.column)
@@ -95,22 +105,22 @@ func (r *report) table(s section) string {
 
 func (r result) cells() []cell {
 	figure := func(value float64, unit string) string {
-		if value <= 0 {
-			return ""
+		if value > 0 {
+			return strings.TrimSpace(grouped(value) + " " + unit)
 		}
-		return grouped(value) + " " + unit
+		return ""
 	}
 	processor := cell{"CPU", figure(r.cost.server.Seconds()*1e6, "µs")}
 	if r.client > 0 {
 		processor = cell{"Python's CPU", figure(r.client.Seconds()*1e6, "µs")}
 	}
 	return []cell{
-		{rateColumn, grouped(r.rate)},
+		{rateColumn, figure(r.rate, "")},
 		{"spread", figure(100*(r.fastest-r.slowest)/r.rate, "%")},
 		{p50Column, roundMillis(r.p50)},
 		{"p99", roundMillis(r.p99)},
 		processor,
-		{"core's CPU", figure(r.cost.core.Seconds()*1e6, "µs")},
+		{"core or replica", figure(r.cost.core.Seconds()*1e6, "µs")},
 		{"memory", figure(float64(r.peak.anonymous)/1e6, "MB")},
 		{"with files", figure(float64(r.peak.total)/1e6, "MB")},
 	}
@@ -138,10 +148,20 @@ func grouped(v float64) string {
 }
 
 func roundMillis(d time.Duration) string {
+	if d == 0 {
+		return ""
+	}
 	if d < 10*time.Millisecond {
 		return fmt.Sprintf("%.1f ms", d.Seconds()*1000)
 	}
 	return grouped(d.Seconds()*1000) + " ms"
+}
+
+func kilobytes(bytes int64) string {
+	if bytes == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%.1f KB", float64(bytes)/1e3)
 }
 
 func decimalMB(bytes int64) string { return grouped(float64(bytes)/1e6) + " MB" }

@@ -98,18 +98,6 @@ func (b *bench) searches(ctx context.Context, edge system, dir string, from, to 
 	return figures, nil
 }
 
-// awaitRecords waits until a system has made the search records that become due within some time.
-func (s system) awaitRecords(ctx context.Context, due time.Duration) (now usage, err error) {
-	begun := time.Now().Add(due + 3*time.Second) // a node looks for due records every two seconds
-	err = until(ctx, due+idleLimit, func() (idle bool, err error) {
-		before := now
-		time.Sleep(time.Second)
-		now, err = s.usage()
-		return time.Now().After(begun) && now.server+now.core < before.server+before.core+100*time.Millisecond, err
-	})
-	return now, err
-}
-
 // searchAll returns the processor time for all pages of a query, which must have one hit.
 func searchAll(edge *process, q search.Query) (time.Duration, error) {
 	c, err := httpraw.Dial(edge.host())
@@ -162,7 +150,7 @@ func sqliteSearch(ctx context.Context, sessions int) (time.Duration, error) {
 
 // withSearchOff measures appends and turns beside an edge without search records.
 func (b *bench) withSearchOff(ctx context.Context, key string) (err error) {
-	s := &stage{comparison: &comparison{bench: b}, dir: filepath.Join(b.dir, "search-off")}
+	s := &stage{bench: b, dir: filepath.Join(b.dir, "search-off")}
 	defer func() { err = errors.Join(err, s.clear()) }()
 	on, err1 := s.startEdgeWith(ctx, "--store-key", key)
 	off, err2 := s.startEdgeWith(ctx, "--store-key", key, "--search", "off")

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/tls"
@@ -31,6 +32,8 @@ import (
 const (
 	plainEdge      = "edge"
 	productionEdge = "edge in production"
+	earlierEdge    = "earlier edge"
+	equalPostgres  = "PostgreSQL, equal duties"
 	localRedis     = "Redis"
 	localPostgres  = "PostgreSQL"
 	bareHandler    = "bare handler"
@@ -47,10 +50,11 @@ type system struct {
 	addr   string // where it speaks the protocol of Redis or PostgreSQL
 	edge   bool
 
-	core    *process                            // of an edge that has one
-	synced  func(context.Context) (bool, error) // that core has all writes
-	cache   func(context.Context) (readCache, error)
-	restart func(ctx context.Context, flags ...string) error // the edge, with further flags
+	core    *process                            // the core node of an edge, or the replica of PostgreSQL
+	synced  func(context.Context) (bool, error) // core has all writes
+	data    string                              // directory of an edge in production
+	restart func(context.Context) error         // that edge
+	tidy    func(context.Context) error         // has PostgreSQL do now what it would do some time after a bulk load
 }
 
 // as gives the same server with another kind of client.
@@ -59,9 +63,10 @@ func (s system) as(name string, dial func(context.Context) (talker, error)) syst
 	return s
 }
 
-// stage has the servers of one part of the comparison. Each part starts with empty ones.
+// stage has the servers and the results of one part of the comparison. Each part starts with empty servers.
 type stage struct {
-	*comparison
+	*bench
+	report
 	dir   string
 	stops []func()
 }
@@ -76,14 +81,15 @@ func (s *stage) clear() error {
 // systems starts the servers with these names, in that order.
 func (s *stage) systems(ctx context.Context, names ...string) ([]system, error) {
 	starts := map[string]func(context.Context) (system, error){plainEdge: s.startEdge, productionEdge: s.startProduction,
-		localRedis: s.startRedis, localPostgres: s.startPostgres, bareHandler: s.startBare}
+		localRedis: s.startRedis, localPostgres: s.startPostgres, bareHandler: s.startBare,
+		equalPostgres: s.startEqualPostgres, earlierEdge: s.startEarlier}
 	all := make([]system, len(names))
 	for i, name := range names {
 		var err error
 		if all[i], err = starts[name](ctx); err != nil {
 			return nil, fmt.Errorf("start %s: %w", name, err)
 		}
-		all[i].name = name
+		all[i].name = cmp.Or(all[i].name, name)
 	}
 	return all, nil
 }
@@ -101,7 +107,7 @@ func (s *stage) startEdgeWith(ctx context.Context, flags ...string) (system, err
 	if err != nil {
 		return system{}, err
 	}
-	return system{server: p, dial: apiOf(p).dial, addr: addr, edge: true, cache: apiOf(p).readCache}, nil
+	return system{server: p, dial: apiOf(p).dial, addr: addr, edge: true}, nil
 }
 
 func (s *stage) startBare(ctx context.Context) (system, error) {
@@ -148,12 +154,12 @@ func (s *stage) startProduction(ctx context.Context) (system, error) {
 		return system{}, err
 	}
 	edge := &process{}
-	start := func(ctx context.Context, flags ...string) error {
+	start := func(ctx context.Context) error {
 		if edge.Process != nil {
 			edge.stop()
 		}
 		p, err := s.startNode(ctx, launch.Node{Role: "edge", Node: "edge-1", Data: data, API: "0.0.0.0:" + portOf(api.host),
-			Core: []string{cores[0].nats}, Flags: append(flags, "--store-key", key, "--tokens.require", "always")})
+			Core: []string{cores[0].nats}, Flags: []string{"--store-key", key, "--tokens.require", "always"}})
 		if err != nil {
 			return err
 		}
@@ -168,7 +174,7 @@ func (s *stage) startProduction(ctx context.Context) (system, error) {
 		})
 		return errors.Join(err, why)
 	}
-	return system{server: edge, dial: api.dial, edge: true, core: cores[0], synced: api.synced, cache: api.readCache, restart: start}, start(ctx)
+	return system{server: edge, dial: api.dial, edge: true, core: cores[0], synced: api.synced, data: data, restart: start}, start(ctx)
 }
 
 // secureAPI gives a free address, and what a client needs for an edge of the cluster there.

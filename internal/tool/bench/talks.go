@@ -29,6 +29,7 @@ type talk struct {
 
 	varied, japanese, edited, branches bool   // see variedTalks
 	callAt                             int    // within variedPeriod
+	further                            int    // turns that a varied session has before the load, beyond historyMessages
 	authorization                      string // a line of the header, or empty
 }
 
@@ -66,10 +67,16 @@ func variedTalks(n int) []talk {
 
 // history is how many messages the session has before the load.
 func (t *talk) history() int {
-	if t.varied {
-		return historyMessages + 1
+	if !t.varied {
+		return historyMessages
 	}
-	return historyMessages
+	n := historyMessages + 1
+	for range t.further {
+		if n += 2; t.calls(n - 1) {
+			n += 2
+		}
+	}
+	return n
 }
 
 // calls reports whether the message with a number is a tool call.
@@ -88,7 +95,7 @@ func (t *talk) next() []byte {
 			`"function":{"name":"find","arguments":"{\"order\":7}"}}]`, t.length)
 	case t.calls(t.length - 1):
 		m = fmt.Appendf(m, `{"role":"tool","tool_call_id":"call_%d"`, t.length-1)
-	case t.length%2 == t.history()%2:
+	case t.varied == (t.length%2 == 1):
 		m = append(m, `{"role":"user"`...)
 	default:
 		m = append(m, `{"role":"assistant"`...)

@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -16,18 +15,15 @@ type trial struct {
 	talks   []talk // client i has the talks i, i+clients, …, and goes round them
 	clients int
 	span    time.Duration
-	least   int // steps of each client in a round
 
 	at     [clients]int // for each client, how far behind its first talk the next one is
 	rounds []outcome
-	peak   resident
 }
 
 // outcome is what one round of a trial came to.
 type outcome struct {
 	writes
-	cost usage         // of one step
-	tail time.Duration // from the end of the load until the system was at rest
+	cost usage // of one step
 }
 
 // trial makes a trial with the usual clients and sessions, whose names begin with prefix.
@@ -37,7 +33,7 @@ func (s *stage) trial(on system, prefix string, do step) *trial {
 
 // connected calls do with a new connection for each client.
 func (t *trial) connected(ctx context.Context, do func([]talker) error) error {
-	ctx, cancel := context.WithTimeout(ctx, 15*time.Minute+10*t.span)
+	ctx, cancel := context.WithTimeout(ctx, 30*time.Minute+10*t.span)
 	defer cancel()
 	conns := make([]talker, t.clients)
 	err := atOnce(t.clients, func(i int) error {
@@ -61,23 +57,29 @@ func (t *trial) connected(ctx context.Context, do func([]talker) error) error {
 	return nil
 }
 
-// seed makes the sessions that do not exist yet.
+// seed makes the sessions that do not exist yet, and waits until the system is at rest.
 func (t *trial) seed(ctx context.Context) error {
-	// Few clients, so that the memory for these large calls is not taken for that of the load.
-	few := trial{system: t.system, clients: 4}
+	err := t.begin(ctx)
+	if err == nil {
+		_, err = t.rest(ctx)
+	}
+	return err
+}
+
+func (t *trial) begin(ctx context.Context) error {
+	few := trial{system: t.system, clients: 4} // these calls are large
 	return few.connected(ctx, func(conns []talker) error {
-		if err := atOnce(len(conns), func(i int) (err error) {
+		return atOnce(len(conns), func(i int) (err error) {
 			for n := i; n < len(t.talks) && err == nil; n += len(conns) {
 				if t.talks[n].length == 0 {
 					err = cmp.Or(conns[i].begin(&t.talks[n]), ctx.Err())
 				}
+				if n > 0 && n%2500 == 0 {
+					progress("%s has %d sessions", t.name, n)
+				}
 			}
 			return err
-		}); err != nil {
-			return err
-		}
-		_, err := t.rest(ctx)
-		return err
+		})
 	})
 }
 
@@ -127,24 +129,22 @@ func (t *trial) warm(ctx context.Context, conns []talker) (usage, error) {
 
 // round measures the trial once.
 func (t *trial) round(ctx context.Context) error {
-	stop := t.server.watchMemory(&t.peak)
-	err := t.connected(ctx, func(conns []talker) error {
+	return t.connected(ctx, func(conns []talker) error {
 		before, err := t.warm(ctx, conns)
 		if err != nil {
 			return err
 		}
-		w, err := t.drive(conns, flatOut(t.span, max(t.least, 1)))
+		w, err := t.drive(conns, flatOut(t.span, 1))
 		if err != nil {
 			return err
 		}
-		ended := time.Now()
 		after, err := t.rest(ctx)
 		steps := time.Duration(w.total)
 		cost := usage{(after.server - before.server) / steps, (after.core - before.core) / steps}
-		t.rounds = append(t.rounds, outcome{w, cost, time.Since(ended)})
+		t.rounds = append(t.rounds, outcome{w, cost})
+		progress("%s, round %d: %v", t.name, len(t.rounds), w)
 		return err
 	})
-	return errors.Join(err, stop())
 }
 
 // alternate measures the trials in turns, so that a slow moment of the machine does not fall on one of them.
