@@ -54,7 +54,7 @@ class Excuse(Enum):
     CLAIM_NEAR_FAULT = Ground(
         "a tool call was granted twice by the core near a fault",
         "start/guarantees.md",
-        "Sites that are apart, or were a moment ago, may both run it; both are then shown.",
+        "Sites that are disconnected, or were a moment ago, may both run it. Both runs are then shown.",
     )
     OPENED_A_MOMENT_AGO = Ground(
         "a node denied a new session to a client that sent no version",
@@ -75,7 +75,7 @@ class Excuse(Enum):
     FILE_CAME_LATE = Ground(
         "a node of the healed cluster served a file only when it was asked again",
         "develop/files.md",
-        "Other nodes fetch it when somebody reads it: 503 file_away if they cannot.",
+        "Other nodes fetch it when somebody reads it, and answer 503 file_away if they cannot.",
     )
     RETRY_OF_LOST = Ground(
         "a follower got a write from a node that then lost it, and got the client's retry too",
