@@ -17,11 +17,12 @@ func TestPagesQuoteTheTable(t *testing.T) {
 		}
 		return block
 	}
-	tables := blockOf(tablePage, "machine")
+	var tables strings.Builder
+	tables.WriteString(blockOf(tablePage, "machine"))
 	for _, p := range parts() {
-		tables += blockOf(tablePage, p.name)
+		tables.WriteString(blockOf(tablePage, p.name))
 	}
-	want, err := headline(tables)
+	want, err := headline(tables.String())
 	if err != nil {
 		t.Fatal(err)
 	}
