@@ -154,10 +154,9 @@ func (d dialer) open(ctx context.Context, to address, proxy *Proxy) (*dialled, e
 	for _, add := range layers {
 		var next net.Conn
 		step := time.Now()
-		if err = wire.SetReadDeadline(step.Add(d.timeout + wire.slack())); err == nil {
-			next, err = add(c.Conn)
-		}
-		if err != nil {
+		// This fails only if a layer has closed the connection. The next layer then fails too, and is told the reason.
+		_ = wire.SetReadDeadline(step.Add(d.timeout + wire.slack()))
+		if next, err = add(c.Conn); err != nil {
 			break
 		}
 		c.Conn, wire.trip = next, max(wire.trip, min(time.Since(step), d.timeout))
