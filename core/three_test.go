@@ -1,6 +1,8 @@
 package core
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"path/filepath"
 	"slices"
@@ -12,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -57,6 +60,9 @@ func TestThreeWithIdentities(t *testing.T) {
 		return err == nil && slices.Equal(i.Cores, []string{cores[1].addr, cores[0].addr, cores[2].addr})
 	})
 	data, till := cores[1].join(t, "till-7")
+	if cores[2].backedUpLedger(t).Turn("till-7") <= 1 {
+		t.Error("a backup lacks the edge that has just joined at another core node")
+	}
 	e, _ := startEdge(t, data, "till-7")
 	at, err := client.New("http://" + e.Addr())
 	if err != nil {
@@ -136,4 +142,33 @@ func (c *founded) connectedTo(t *testing.T, name string) bool {
 		t.Fatal(err)
 	}
 	return slices.ContainsFunc(list.Routes, func(r *server.RouteInfo) bool { return r.RemoteName == name })
+}
+
+// backedUpLedger makes a backup of the node, and returns the trust records in it.
+func (c *founded) backedUpLedger(t *testing.T) *trust.Ledger {
+	t.Helper()
+	var saved bytes.Buffer
+	if err := c.node.Backup(t.Context(), &saved, true); err != nil {
+		t.Fatal(err)
+	}
+	dir, ledger := t.TempDir(), trust.NewLedger(c.own.Root)
+	if _, _, err := backup.Restore(&saved, dir, false); err != nil {
+		t.Fatal(err)
+	}
+	err := credentials.TakeRestored(dir, credentials.RestoredRecords, func(lines [][]byte) error {
+		for _, line := range lines {
+			var r trust.Record
+			if err := json.Unmarshal(line, &r); err != nil {
+				return err
+			}
+			if _, err := ledger.Add(r); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return ledger
 }

@@ -49,6 +49,9 @@ func (n *news) Unsent() (records int, comparing bool) { return 0, n.heard.Load()
 // Lacks implements [authn.TrustExchange].
 func (n *news) Lacks() string { return "" }
 
+// CatchUp implements [authn.TrustExchange]. An edge's backup does not wait for the link.
+func (n *news) CatchUp(context.Context) error { return nil }
+
 // Refill implements [authn.TrustExchange].
 func (n *news) Refill() { n.hear() }
 

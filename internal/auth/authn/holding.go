@@ -21,6 +21,8 @@ type TrustExchange interface {
 	Unsent() (records int, comparing bool)
 	// Lacks says what a core node has yet to get from the others; empty if nothing.
 	Lacks() string
+	// CatchUp has a core node read the records that the other core nodes have stored until now.
+	CatchUp(context.Context) error
 	// Refill has the records compared with the core again, in the background.
 	Refill()
 }
@@ -119,7 +121,12 @@ func (h *trustHolding) Verify(_ context.Context, _ string, repair bool) (service
 }
 
 // Save implements [inventory.Holding].
-func (h *trustHolding) Save(_ context.Context, to inventory.Backup) error {
+func (h *trustHolding) Save(ctx context.Context, to inventory.Backup) error {
+	if with := h.tokens.exchange; with != nil {
+		if err := with.CatchUp(ctx); err != nil { // a node that has lost its quorum needs a backup most
+			h.tokens.log.Warn("the backup may lack nodes that have just joined at other core nodes", slog.Any("error", err))
+		}
+	}
 	save := func(key string, v any) error {
 		value, err := json.Marshal(v)
 		if err != nil {

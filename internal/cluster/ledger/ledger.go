@@ -63,11 +63,13 @@ type Ledger struct {
 	revokedAtStart int             // core nodes; those never get a connection
 	there          chan struct{}   // closed when the stream is there
 	once           sync.Once       // closes there
-	stream         bus.StreamID    // that was read last; owned by Run, as is next
-	next           uint64          // number in the stream
 	read           atomic.Bool     // the stream was read to its end once
 	due            lifecycle.Bell  // has a value when Run has something to do; closed by nobody
 	warned         map[string]bool // edges whose records were refused; owned by the caller of [Ledger.TakeBack]
+
+	reading sync.Mutex   // held by CatchUp; guards what follows
+	stream  bus.StreamID // that was read last
+	next    uint64       // number in the stream
 
 	recording sync.Mutex // held by RecordStrangers
 
@@ -148,7 +150,7 @@ func (l *Ledger) Run(ctx context.Context) error {
 	tick := time.NewTicker(tellEvery)
 	defer tick.Stop()
 	for {
-		if err := l.catchUp(ctx); err != nil && ctx.Err() == nil {
+		if err := l.exchange(ctx); err != nil && ctx.Err() == nil {
 			l.cfg.Log.Debug("records of nodes not read", slog.Any("error", err)) // until there is a quorum
 		}
 		// Not at once: others hear of it on the connections that this ends.
@@ -186,8 +188,22 @@ func (l *Ledger) hear(data []byte) {
 	}
 }
 
-// catchUp reads what is new in the stream, and writes what it lacks.
-func (l *Ledger) catchUp(ctx context.Context) error {
+// exchange reads what is new in the stream, and writes what it lacks.
+func (l *Ledger) exchange(ctx context.Context) error {
+	if err := l.CatchUp(ctx); err != nil {
+		return err
+	}
+	if err := l.Introduce(); err != nil {
+		l.cfg.Log.Warn("record of this node not written", slog.Any("error", err))
+	}
+	l.RecordStrangers()
+	return l.tell(ctx)
+}
+
+// CatchUp reads the stream to its end. It needs a quorum. [Ledger.Run] does the same, but can be seconds behind.
+func (l *Ledger) CatchUp(ctx context.Context) error {
+	l.reading.Lock()
+	defer l.reading.Unlock()
 	s, err := l.cfg.Bus.EnsureTrustStream(ctx)
 	if err != nil {
 		return err
@@ -205,11 +221,7 @@ func (l *Ledger) catchUp(ctx context.Context) error {
 		}
 	}
 	l.read.Store(true)
-	if err := l.Introduce(); err != nil {
-		l.cfg.Log.Warn("record of this node not written", slog.Any("error", err))
-	}
-	l.RecordStrangers()
-	return l.tell(ctx)
+	return nil
 }
 
 func (l *Ledger) readAt(ctx context.Context, s bus.TrustStream, seq uint64) error {
