@@ -279,6 +279,31 @@ func (h *ledgerHistory) wild(r *enginetest.Replica) {
 	}
 }
 
+// results lists the results that a replica may show for a claim. A redaction of the calling message removes them,
+// unless the claim came after the redaction.
+func (h *ledgerHistory) results(r *enginetest.Replica, claim *session.Op) (results []string) {
+	held, err := session.Vector(r.Tx, enginetest.Space, "s")
+	if err != nil {
+		h.T.Fatal(err)
+	}
+	redacted := false
+	for _, of := range h.Rs {
+		for seq := range held.At(of.Origin) {
+			op := h.Op(r, vclock.Dot{Origin: of.Origin, Seq: seq + 1})
+			if c, ok := op.Body.(session.Complete); ok && c.Claim == claim.Dot && op.Deps.Covers(claim.Dot) {
+				results = append(results, string(c.Result))
+			}
+			if x, ok := op.Body.(session.Redact); ok && x.Message == session.CallerOf(claim.Body.(session.Claim).Key) {
+				redacted = redacted || !claim.Deps.Covers(op.Dot)
+			}
+		}
+	}
+	if redacted && len(results) > 0 {
+		return []string{"null"}
+	}
+	return results
+}
+
 // everyClaim is the slow twin: each claim that is held is shown under its key,
 // and each outcome whose author had seen its claim with that. Of claims made
 // at one replica without a takeover there is one.
@@ -298,17 +323,7 @@ func (h *ledgerHistory) everyClaim(r *enginetest.Replica) {
 		if i < 0 {
 			h.T.Fatalf("claim %v is not in the ledger of %s: %s", dot, x.Key, enginetest.Marshal(r.TB, t))
 		}
-		var results []string
-		for _, of := range h.Rs {
-			for n := range r.Feeds[of.Origin] {
-				at := vclock.Dot{Origin: of.Origin, Seq: vclock.Seq(n + 1)}
-				done := h.Op(r, at)
-				c, ok := done.Body.(session.Complete)
-				if v, err := session.Vector(r.Tx, enginetest.Space, "s"); ok && err == nil && v.Covers(at) && c.Claim == dot && done.Deps.Covers(dot) {
-					results = append(results, string(c.Result))
-				}
-			}
-		}
+		results := h.results(r, &op)
 		if got := string(all[i].Result); (got == "") != (len(results) == 0) || got != "" && !slices.Contains(results, got) {
 			h.T.Fatalf("claim %v has the result %s, of %q", dot, got, results)
 		}
