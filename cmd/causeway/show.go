@@ -10,6 +10,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -36,7 +37,7 @@ func (s *shownSession) print(out io.Writer) error {
 	d := &s.Session
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(w, "session\t%s in %s\n", plain(d.ID), plain(d.Space))
-	fmt.Fprintf(w, "state\t%s, order %s, %d messages\n", d.State, d.Order, d.MessageCount)
+	fmt.Fprintf(w, "state\t%s, order %s, %s\n", d.State, d.Order, plural(d.MessageCount, "message"))
 	fmt.Fprintf(w, "created\t%s, updated %s\n", printTime(d.CreatedAt), printTime(d.UpdatedAt))
 	if d.ExpiresAt != nil {
 		fmt.Fprintf(w, "expires\t%s\n", printTime(*d.ExpiresAt))
@@ -95,6 +96,9 @@ func printMessage(out io.Writer, m *session.Message) error {
 		who += " " + m.Name
 	}
 	var marks []string
+	if closing.Is(m.ID) {
+		marks = append(marks, "status of a response")
+	}
 	if m.EditedAt != nil {
 		marks = append(marks, "edited")
 	}
