@@ -325,6 +325,9 @@ func (w *world) notReady() string {
 		if !n.link.up {
 			return n.lane + " has no link"
 		}
+		if n.core == nil && (n.half.loop == nil || n.half.loop.AttachedTo() == "") { // an edge that lacks no op agrees all the same
+			return n.lane + " is not attached"
+		}
 		if len(n.link.calls) > 0 { // e.g. a publication whose answer was lost
 			return n.lane + " waits for an answer"
 		}
