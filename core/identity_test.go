@@ -492,6 +492,15 @@ func TestMoveOver(t *testing.T) {
 	}
 	f, _ = startCore(t, coreData, strings.TrimPrefix(at, "nats://"))
 	say("till-7", "till-8") // both as they were
+	file, err := sessions["till-7"].PutFile(ctx, strings.NewReader("a receipt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	await(t, "a file passes between edges without certificates", func() bool {
+		content, err := sessions["till-8"].OpenFile(ctx, file.ID)
+		return err == nil && content.Close() == nil
+	})
+	await(t, "an edge without a certificate can be examined", func() bool { _, err := f.examine(ctx, "till-7"); return err == nil })
 
 	grants := []trust.Grant{{Space: "default", Write: true}}
 	for _, name := range []string{"till-7", "till-8"} {

@@ -135,7 +135,7 @@ func (g *Gate) admitPlain(c bus.Client) *bus.Permissions {
 	}
 	may := permissions(
 		[]string{"cw.op.>", "cw.pack.*", "cw.ask.*", "cw.held", "cw.have", "cw.claim.*", "cw.time.*", "cw.sum.*",
-			"cw.session.*", "cw.sig.>", "cw.crd.*.*", "_INBOX.>"},
+			"cw.session.*", "cw.sig.>", "cw.crd.*.*", "cw.file.*", protocol.ReportSubjects, trust.DiagnosisSubjects, "_INBOX.>"},
 		[]string{"cw.dlv.*", "cw.rcpt.*", "cw.have", "cw.sig.>", "_INBOX.>"})
 	for p := range g.server.Partitions() {
 		may.Publish = append(may.Publish, "$JS.API.STREAM.MSG.GET."+bus.StreamName(p))
