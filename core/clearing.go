@@ -30,6 +30,9 @@ func (c *Core) watchReleases(ctx context.Context) error {
 				return
 			}
 		}
+		for _, s := range states {
+			c.reports.NoteMute(s.Node, false) // core nodes attach too, but tell their release in their state
+		}
 		before := c.node.ClearsInPlace()
 		if c.node.SetClearing(ctx, c.decideClearing(states)); c.node.ClearsInPlace() != before {
 			c.delivery.input(ctx, protocol.InPlace{Is: !before})

@@ -223,7 +223,7 @@ func (c *Core) openDelivery() error {
 	if c.delivery, err = newDelivery(c.node, c.bus, pc, c.log, c.admits); err != nil {
 		return err
 	}
-	c.delivery.onFact, c.delivery.onAttach, c.delivery.onWord = c.onFact, c.noteHeads, c.reports.Contact
+	c.delivery.onFact, c.delivery.onAttach, c.delivery.onWord = c.onFact, c.onAttach, c.reports.Contact
 	for p := range c.cfg.Partitions {
 		c.ingests = append(c.ingests, &ingest{erasers: &c.erasers, node: c.node, bus: c.bus, delivery: c.delivery, partition: p, hasPeers: c.hasPeers(),
 			log: c.log, made: time.Now()})
@@ -420,6 +420,13 @@ func (c role) Level(ctx context.Context) bool {
 // caughtUp reports whether each stream was read to where it ended at the start.
 func (c *Core) caughtUp() bool {
 	return !slices.ContainsFunc(c.ingests, func(g *ingest) bool { return !g.caughtUp() })
+}
+
+func (c *Core) onAttach(a protocol.Attach) {
+	c.noteHeads(a)
+	if a.Cluster == c.cfg.ClusterName {
+		c.reports.NoteMute(a.Node, !a.ManyFrames) // that field came with the reports
+	}
 }
 
 func (c *Core) onFact(f protocol.Fact) {
