@@ -35,11 +35,12 @@ def intrude(s: Script, node: Client, token: str) -> None:
             )
             for who in (s.name, "other-1")
         ] + [("GET", f"{own}/files/{file}", None)]
-    calls += [e.request[1:4] for e in s.done if e.keyed and e.request[0] == "http"][:1]
     calls += [("GET", own + "/messages?view=model&for=openai", None)]
     answers = [(c[1], node.http(*c, login)) for c in calls] + [
         ("mcp", node.mcp("search_messages", {"query": f"q{s.number:04}x"}, login))
     ]
+    for _, method, path, body, headers in [e.request for e in s.done if e.keyed and e.request[0] == "http"][:1]:
+        answers.append((path, node.http(method, path, body, headers | login)))
     for command in (
         ["COPY", s.name, "other-2", "REPLACE"],
         ["DUMP", "other-2"],
