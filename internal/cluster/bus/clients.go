@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"reflect"
 	"runtime"
+	"strings"
 
 	"github.com/nats-io/nats-server/v2/server"
 )
@@ -41,7 +42,7 @@ func (a authenticator) Check(c server.ClientAuthentication) bool {
 		return true
 	}
 	opts := c.GetOpts()
-	if opts.Username == systemUser {
+	if strings.HasPrefix(opts.Token, systemPrefix) {
 		return a.bus.system.check(c)
 	}
 	if a.bus.cfg.Credentials == nil {

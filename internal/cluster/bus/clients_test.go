@@ -3,10 +3,13 @@ package bus
 import (
 	"bufio"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/nats-io/nats.go"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 )
@@ -65,6 +68,26 @@ func TestReloadDoesNotJudgeClients(t *testing.T) {
 			if !strings.Contains(lines.Text(), s.want) {
 				t.Errorf("%q is answered with %q, %v; want %s", s.send, lines.Text(), lines.Err(), s.want)
 			}
+		}
+	}
+}
+
+// A core node that starts connects to the system account while it loads the addresses that gossip finds.
+func TestReloadKeepsSystemConnections(t *testing.T) {
+	t.Parallel()
+	b, _ := runBus(t, testConfig(t.TempDir()))
+	waitReady(t, b)
+	for range 200 {
+		reloaded := make(chan error, 1)
+		go func() { reloaded <- b.reload(nil) }()
+		nc, err := b.ConnectSystem("tests", nats.NoReconnect())
+		if err := errors.Join(err, <-reloaded, b.reload(nil)); err != nil {
+			t.Fatal(err)
+		}
+		_, err = nc.Request(pingSubject, nil, patience)
+		nc.Close()
+		if err != nil {
+			t.Fatalf("a request after a reload: %v", err)
 		}
 	}
 }

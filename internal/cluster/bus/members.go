@@ -73,31 +73,31 @@ func mayRemove(members []member, name string, nodes int) error {
 // errNoAnswer says that nobody leads the streams' cluster now.
 var errNoAnswer = fmt.Errorf("the core nodes have no leader: %w", refusal.ErrUnavailable)
 
-// systemUser is the user that may change the cluster. Only this process knows the
-// password, which it makes up.
-const systemUser = "causeway-system"
+// systemPrefix begins the token that may change the cluster. Only this process knows the rest, which it makes up.
+const systemPrefix = "causeway-system:"
 
-// system lets this process into the server's system account.
+// system lets this process into the server's system account. The process shows a token and no user name, because
+// a reload of the server's options closes every connection whose user the options do not list.
 type system struct {
-	srv      *server.Server // set before anybody connects
-	password string
+	srv   *server.Server // set before anybody connects
+	token string
 }
 
-func newSystem() *system { return &system{password: rand.Text()} }
+func newSystem() *system { return &system{token: systemPrefix + rand.Text()} }
 
-// check authenticates a client that claims to be [systemUser].
+// check authenticates a client whose token begins with [systemPrefix].
 func (s *system) check(c server.ClientAuthentication) bool {
-	if c.GetOpts().Password != s.password {
+	if c.GetOpts().Token != s.token {
 		return false
 	}
-	c.RegisterUser(&server.User{Username: systemUser, Account: s.srv.SystemAccount()})
+	c.RegisterUser(&server.User{Account: s.srv.SystemAccount()})
 	return true
 }
 
 // ConnectSystem connects to the system account; does tells people what for.
 func (b *Bus) ConnectSystem(does string, more ...nats.Option) (*nats.Conn, error) {
 	nc, err := nats.Connect("", append(more, nats.Name("core "+b.cfg.Name+" "+does), nats.InProcessServer(b.srv),
-		nats.UserInfo(systemUser, b.system.password), nats.Timeout(startTimeout))...)
+		nats.Token(b.system.token), nats.Timeout(startTimeout))...)
 	if err != nil {
 		return nil, fmt.Errorf("connect to the system account: %w", err)
 	}

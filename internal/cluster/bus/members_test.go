@@ -116,8 +116,8 @@ func copied(ctx context.Context, b *Bus, name string) bool {
 func TestSystemAccountIsClosed(t *testing.T) {
 	t.Parallel()
 	b, _ := runBus(t, testConfig(t.TempDir()))
-	if nc, err := nats.Connect(b.ClientURL(), nats.UserInfo(systemUser, "guess")); !errors.Is(err, nats.ErrAuthorization) {
-		t.Errorf("Connect as %s with a guess = %v, %v, want %v", systemUser, nc, err, nats.ErrAuthorization)
+	if nc, err := nats.Connect(b.ClientURL(), nats.Token(systemPrefix+"guess")); !errors.Is(err, nats.ErrAuthorization) {
+		t.Errorf("Connect with a guessed token = %v, %v, want %v", nc, err, nats.ErrAuthorization)
 	}
 	nc, err := nats.Connect(b.ClientURL())
 	if err != nil {

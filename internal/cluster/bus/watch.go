@@ -104,9 +104,8 @@ func surveyInbox(inbox string) string { return inbox + ".routes" }
 
 // hearSystem puts the events that a [watch] needs into a channel, with the answers to inbox.
 func (b *Bus) hearSystem(events chan *nats.Msg) (nc *nats.Conn, inbox string, err error) {
-	// The server closes the connection whenever it loads its options again.
 	nc, err = b.ConnectSystem("watches", nats.MaxReconnects(-1), nats.ReconnectWait(50*time.Millisecond),
-		nats.ReconnectJitter(0, 0), nats.IgnoreAuthErrorAbort(), nats.IgnoreDiscoveredServers(),
+		nats.ReconnectJitter(0, 0), nats.IgnoreDiscoveredServers(),
 		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) {
 			b.log.Debug("watch over the core nodes", slog.Any("error", err))
 		}))
