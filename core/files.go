@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/cluster/link"
@@ -35,20 +34,17 @@ func (c *Core) carryFiles(ctx context.Context) error {
 	}
 	var carrying sync.WaitGroup
 	defer carrying.Wait()
-	var peers atomic.Pointer[[]string]
-	peers.Store(new([]string))
-	c.node.Files().FetchThrough(c.fileWay(""), func() []string { return *peers.Load() })
 	carrying.Go(func() { _ = c.node.Files().RunRefill(ctx) }) // it ends with ctx
 	bringing := make(map[string]bool)
 	for pause := meetRetry; ; {
 		if names, err := c.bus.PeerNames(ctx); err != nil {
 			c.log.Debug("other core nodes not known", slog.Any("error", err))
-		} else if slices.Sort(names); !slices.Equal(names, *peers.Load()) {
-			peers.Store(&names)
+		} else if slices.Sort(names); !slices.Equal(names, c.otherCores()) {
+			c.filePeers.Store(&names)
 			c.node.Inventory().Refill()
 			pause = peersEvery
 		}
-		for _, name := range *peers.Load() {
+		for _, name := range c.otherCores() {
 			if !bringing[name] {
 				bringing[name] = true
 				carrying.Go(func() { _ = c.node.Files().Bring(ctx, c.fileWay(name)) }) // it ends with ctx
@@ -58,6 +54,22 @@ func (c *Core) carryFiles(ctx context.Context) error {
 			return err
 		}
 	}
+}
+
+// otherCores names the other core nodes, as far as [Core.carryFiles] has found them.
+func (c *Core) otherCores() []string {
+	if names := c.filePeers.Load(); names != nil {
+		return *names
+	}
+	return nil
+}
+
+func (c role) FileLinks() filekeeper.Links {
+	links := filekeeper.Links{TellEdge: c.bus.Publish}
+	if c.hasPeers() {
+		links.Way, links.Cores = new(c.fileWay("")), c.otherCores
+	}
+	return links
 }
 
 // fileWay leads to one other core node.

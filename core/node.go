@@ -32,7 +32,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/admission"
-	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/process"
@@ -77,7 +76,8 @@ type Core struct {
 	started  time.Time
 	cutOff   atomic.Bool // most core nodes do not answer; the streams notice that later
 
-	othersSilent atomic.Bool // the disk is full, and a stream has no leader at the other core nodes either
+	filePeers    atomic.Pointer[[]string] // see [Core.otherCores]
+	othersSilent atomic.Bool              // the disk is full, and a stream has no leader at the other core nodes either
 	returning    returning
 
 	mu         sync.Mutex // guards what follows
@@ -153,7 +153,6 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	if err := c.openReports(); err != nil {
 		return err
 	}
-	c.node.Files().EnoughCores(filekeeper.AllCores)
 	c.claims = &claims.Judge{Node: c.node, Bus: c.bus, Ready: c.caughtUp, Log: c.log}
 	var admits bus.Gate // nil: everybody may connect
 	if c.own != nil {
@@ -167,7 +166,6 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	if err := c.bus.Start(ctx, admits); err != nil {
 		return err
 	}
-	c.node.Files().TellEdgesThrough(c.bus.Publish)
 	if err := c.openDelivery(); err != nil {
 		return err
 	}

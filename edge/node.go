@@ -246,7 +246,6 @@ func (e *Edge) openLink() error {
 		})
 		e.recordsMoved() // since the last run
 	}
-	e.node.Files().FetchThrough(e.fileWay(), e.attachedCores)
 	e.signals = link.NewSignalWire(e.link)
 	mc := e.cfg.syncSettings().EdgeMachine()
 	mc.Node, mc.Instance, mc.Cluster, mc.Origin = e.cfg.Node, node.NewInstance(), e.cfg.ClusterName, e.node.Origin()
@@ -258,7 +257,6 @@ func (e *Edge) openLink() error {
 	if e.node.Near() {
 		e.near = newNear(e.cfg, e.node, e.access, e.log)
 		sc.Near, e.near.attachedTo = e.near, e.attachedTo
-		e.node.Files().FetchNear(e.near)
 	}
 	if e.sync, err = node.NewSync(e.node, e.link, sc); err == nil && e.near != nil {
 		e.near.sync = e.sync

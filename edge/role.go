@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/cluster/membership"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 )
@@ -43,6 +44,14 @@ func (e linkedRole) Request(ctx context.Context, subject string, data []byte) ([
 }
 
 func (e linkedRole) Signals() service.Wire { return e.signals }
+
+func (e linkedRole) FileLinks() filekeeper.Links {
+	links := filekeeper.Links{Way: new(e.fileWay()), Cores: e.attachedCores}
+	if e.near != nil {
+		links.Near = e.near
+	}
+	return links
+}
 
 // Report adds the link to the node's status.
 func (e linkedRole) Report(st *service.Status) {

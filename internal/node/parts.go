@@ -41,6 +41,8 @@ func (h partHost) Knows(space string, ago time.Duration) bool {
 	return h.wholeness(space).Knows(ago, false) && (!ok || core.EdgesHeard(space, time.Now().Add(-ago)))
 }
 
+func (h partHost) FileLinks() filekeeper.Links { return h.role.FileLinks() }
+
 func (h partHost) IsCore() bool { return isCore(h.role) }
 
 func (h partHost) Edges() []service.EdgeStatus {

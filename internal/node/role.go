@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session/erase"
@@ -24,6 +25,8 @@ type Role interface {
 	Request(ctx context.Context, subject string, data []byte) ([]byte, error)
 	// Signals returns the wire to other nodes, or nil if the node is alone.
 	Signals() service.Wire
+	// FileLinks returns the connections over which files are fetched.
+	FileLinks() filekeeper.Links
 	// Report adds the role's part to the node's status.
 	Report(*service.Status)
 }
@@ -75,6 +78,8 @@ func (Standalone) Request(context.Context, string, []byte) ([]byte, error) {
 }
 
 func (Standalone) Signals() service.Wire { return nil }
+
+func (Standalone) FileLinks() filekeeper.Links { return filekeeper.Links{} }
 
 func (Standalone) Report(*service.Status) {}
 

@@ -35,18 +35,20 @@ type fileNode struct {
 	h   http.Handler
 }
 
-func openFiles(t testing.TB, prepare ...func(*filekeeper.Keeper)) *fileNode {
+func openFiles(t testing.TB) *fileNode {
+	t.Helper()
+	return openFilesAs(t, node.Standalone{})
+}
+
+func openFilesAs(t testing.TB, role node.Role) *fileNode {
 	t.Helper()
 	limits := admission.DefaultLimitsConfig()
 	limits.FileBytes = 100_000
 	dir := t.TempDir()
-	n, err := node.Open(node.Config{Name: "edge-1", Role: node.Standalone{}, Cluster: "test", Store: store.DefaultOptions(dir), Sweep: time.Hour,
+	n, err := node.Open(node.Config{Name: "edge-1", Role: role, Cluster: "test", Store: store.DefaultOptions(dir), Sweep: time.Hour,
 		CoreTimeout: time.Second, Clock: clock.DefaultConfig(), Limits: limits, Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
-	}
-	for _, do := range prepare {
-		do(n.Files())
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	done := make(chan error, 1)

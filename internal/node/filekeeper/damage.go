@@ -77,7 +77,7 @@ func (k *Keeper) mendNow(ctx context.Context, f protocol.File) bool {
 	if k.fetchWhole(ctx, f) == nil {
 		return true
 	}
-	if k.tellEdge.Load() == nil {
+	if k.cfg.Edge {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, edgesAnswer) // mendFiles has asked them
@@ -94,18 +94,12 @@ func (k *Keeper) mendNow(ctx context.Context, f protocol.File) bool {
 	return true
 }
 
-// TellEdgesThrough sets how a core node sends a message to an edge.
-func (k *Keeper) TellEdgesThrough(publish func(subject string, data []byte) error) {
-	k.tellEdge.Store(&publish)
-}
-
 // askEdges tells the nodes that wrote in a file's session that this core node has lost the file. An edge that has only
 // read the file offers it within a day.
 func (k *Keeper) askEdges(f protocol.File) {
-	publish := k.tellEdge.Load()
 	k.mu.Lock()
 	asked, damaged := k.damaged[f]
-	due := publish != nil && damaged && time.Since(asked) >= askEdgesEvery
+	due := !k.cfg.Edge && damaged && time.Since(asked) >= askEdgesEvery
 	if due {
 		k.damaged[f] = time.Now()
 	}
@@ -120,7 +114,7 @@ func (k *Keeper) askEdges(f protocol.File) {
 		for origin := range writers.All() {
 			if name := origin.Node(); !told[name] {
 				told[name] = true
-				err = errors.Join(err, (*publish)(protocol.DeliverSubject(name), data))
+				err = errors.Join(err, k.node.FileLinks().TellEdge(protocol.DeliverSubject(name), data))
 			}
 		}
 	}

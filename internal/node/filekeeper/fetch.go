@@ -15,20 +15,6 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// FetchThrough says how files are fetched that are not here: from one of these core nodes.
-func (k *Keeper) FetchThrough(way Way, cores func() []string) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.way, k.others = &way, cores
-}
-
-// wayToCore returns nil if the node has no core, or is the only core node.
-func (k *Keeper) wayToCore() *Way {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return k.way
-}
-
 // get fetches a file from the core, or at a core node from another region.
 func (k *Keeper) get(ctx context.Context, f protocol.File) error {
 	if err := k.getInRegion(ctx, f); err != nil && !k.getAbroad(ctx, f) {

@@ -77,6 +77,8 @@ type Node interface {
 	Knows(space string, ago time.Duration) bool
 	// Seen converts an error of the store to one of the API, and has a damaged record repaired.
 	Seen(err error) error
+	// FileLinks returns the connections to other nodes. It takes no lock.
+	FileLinks() Links
 	// Incarnation names the node's present storage.
 	Incarnation() string
 	// Wall returns the corrected time.
@@ -92,7 +94,6 @@ type Keeper struct {
 	disk *files.Store
 	born time.Time
 
-	near    Neighbours // nil: there are none; set before the node runs
 	demands *demands
 	spares  spares
 	backups backups
@@ -107,8 +108,7 @@ type Keeper struct {
 	soon     lifecycle.Bell // has a value when the touched sessions are to be looked at without a pause
 	room     roomMaker
 	prefetch *prefetcher
-	tellEdge atomic.Pointer[func(subject string, data []byte) error] // nil at an edge
-	abroad   atomic.Pointer[abroad]                                  // nil unless this is a core node of a cluster with regions
+	abroad   atomic.Pointer[abroad] // nil unless this is a core node of a cluster with regions
 
 	mu       sync.Mutex // guards what follows
 	waiting  []fileWaiting
@@ -117,8 +117,6 @@ type Keeper struct {
 	released map[[2]string][]string  // by space and session; see [Keeper.Release]
 	touched  map[[2]string]bool      // sessions that changed
 	wanted   chan [2]string          // sessions whose files somebody is about to want
-	way      *Way                    // nil: the node has no core, or is the only core node
-	others   func() []string         // the core nodes at the other end of way
 	// fetching has a file that is fetched now; its channel is closed afterwards.
 	fetching map[protocol.File]chan struct{}
 	sought   map[protocol.File]bool      // files that another node asked for in vain lately
@@ -139,6 +137,9 @@ func New(cfg Config, n Node) *Keeper {
 		k.again.LoadOrStore(f, uint64(0))
 		k.backups.storedAgain(f)
 	}}
+	if !cfg.Edge {
+		k.enough = allCores
+	}
 	k.prefetch = newPrefetcher(k)
 	if k.peers() > 0 && !k.disk.WasComplete(n.Incarnation()) {
 		k.lacks = notCompared

@@ -24,16 +24,6 @@ type Neighbours interface {
 // anyNeighbour stands in the place of a core node while an edge fetches ahead without one. No node has this name.
 const anyNeighbour = "(neighbours)"
 
-// FetchNear has the edge ask its neighbours for files that it cannot get from the core. It is called before the node runs.
-func (k *Keeper) FetchNear(near Neighbours) { k.near = near }
-
-func (k *Keeper) neighbours() []string {
-	if k.near == nil {
-		return nil
-	}
-	return k.near.FileSources()
-}
-
 // GiveNear answers a neighbour whose right to the space was checked. The error is [refusal.ErrNoFile] for a file that is
 // not here, and for one that an erasure or a redaction has removed.
 func (k *Keeper) GiveNear(ask protocol.FileAsk) (protocol.FilePart, error) {
@@ -74,7 +64,7 @@ func (k *Keeper) fetchFromNeighbour(ctx context.Context, name string, f protocol
 	held, whole, err := k.disk.Held(f)
 	for err == nil && !whole {
 		var part protocol.FilePart
-		if part, err = k.near.AskFile(ctx, name, protocol.FileAsk{File: f, At: uint64(held), Most: protocol.MaxFilePart}); err != nil {
+		if part, err = k.node.FileLinks().Near.AskFile(ctx, name, protocol.FileAsk{File: f, At: uint64(held), Most: protocol.MaxFilePart}); err != nil {
 			return err
 		}
 		if largest > 0 && int64(part.Size) > largest {

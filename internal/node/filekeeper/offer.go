@@ -118,17 +118,6 @@ func (k *Keeper) confirmed(ctx context.Context, f files.Stored, cores []string) 
 	return true, nil
 }
 
-// reachable returns the core nodes that files can be fetched from, and that can be asked about files.
-func (k *Keeper) reachable() []string {
-	k.mu.Lock()
-	others := k.others
-	k.mu.Unlock()
-	if others == nil {
-		return nil
-	}
-	return others()
-}
-
 // askCore sends a question about files, and waits for an answer of type T.
 func askCore[T protocol.Message](ctx context.Context, k *Keeper, subject string, question protocol.Message) (T, error) {
 	return askThrough[T](ctx, k.wayToCore().Ask, subject, question)

@@ -28,7 +28,7 @@ func (k *Keeper) stored(f protocol.File, size int64) {
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.cfg.Alone || k.enough == AllCores && k.peers() <= 0 {
+	if k.cfg.Alone || k.enough == allCores && k.peers() <= 0 {
 		return // its mark stays: there may be a core one day
 	}
 	at, known := slices.BinarySearchFunc(k.waiting, f, compareFiles)
@@ -63,8 +63,9 @@ func (k *Keeper) behind(core string, f protocol.File) (next protocol.File, size 
 	if known {
 		at++
 	}
+	way := k.wayToCore()
 	for _, w := range k.waiting[at:] {
-		if k.enough == AllCores && slices.Contains(w.cores, core) || !k.way.takes(w.Space) {
+		if k.enough == allCores && slices.Contains(w.cores, core) || !way.takes(w.Space) {
 			continue
 		}
 		return w.File, w.size, true
@@ -72,8 +73,8 @@ func (k *Keeper) behind(core string, f protocol.File) (next protocol.File, size 
 	return next, 0, false
 }
 
-// AllCores, for [Keeper.EnoughCores], is what a core node uses: it brings a file to each of the others itself.
-const AllCores = 0
+// allCores is the number of core nodes that is enough at a core node, which brings a file to each of the others itself.
+const allCores = 0
 
 // held notes that a core node has a file, as others may: so many in all.
 func (k *Keeper) held(core string, f protocol.File, cores int) {
@@ -87,7 +88,7 @@ func (k *Keeper) held(core string, f protocol.File, cores int) {
 	if !slices.Contains(w.cores, core) {
 		w.cores = append(w.cores, core)
 	}
-	done := k.enough != AllCores && cores >= k.enough || k.enough == AllCores && len(w.cores) >= k.peers()
+	done := k.enough != allCores && cores >= k.enough || k.enough == allCores && len(w.cores) >= k.peers()
 	if !done {
 		return
 	}
