@@ -51,7 +51,7 @@ func (s *Session) Follow(ctx context.Context, since string) iter.Seq2[session.Ch
 }
 
 // Follow is [Session.Follow] of all sessions of a space, those included that
-// begin later.
+// begin later. A change that comes before one that it depends on is marked [session.Change.Early].
 func (c *Client) Follow(ctx context.Context, space, since string) iter.Seq2[session.Change, error] {
 	return c.follow(ctx, Path(cmp.Or(space, c.Space), "", ""), since)
 }

@@ -16,6 +16,7 @@ type Change struct {
 	Type, Session, Version string
 	Op                     Dot
 	Message                *Message
+	Early                  bool
 }
 
 // Dot is a dot in JSON.

@@ -85,7 +85,7 @@ func (f *follower) takeShown(c *session.Change) error {
 	if err != nil {
 		return err
 	}
-	seen := e2etest.Change{Type: c.Type, Session: c.Session, Version: c.Version, Op: e2etest.Dot{Dot: dot}}
+	seen := e2etest.Change{Type: c.Type, Session: c.Session, Version: c.Version, Op: e2etest.Dot{Dot: dot}, Early: c.Early}
 	if c.Message != nil {
 		seen.Message = &e2etest.Message{ID: c.Message.ID, Version: c.Message.Version}
 	}

@@ -35,12 +35,14 @@ func newFollower(session string) *follower {
 		of: map[string]vclock.Vector{}, stays: map[string]int{}}
 }
 
-// take notes a change: none twice, and none before what its author had seen.
+// take notes a change: none twice, and none before what its author had seen. The exception is a write of an edge
+// that is catching up, which the follower of a space gets marked as early; see docs/reference/changes.md.
 func (f *follower) take(c *e2etest.Change) error {
 	if f.seen[c.Op.Dot] {
 		return fmt.Errorf("%v came twice", c.Op)
 	}
-	if c.Message != nil && c.Type == "message" {
+	writtenAhead := c.Early && f.session == "" && strings.HasPrefix(c.Op.Origin.Node(), "edge")
+	if c.Message != nil && c.Type == "message" && !writtenAhead {
 		at, err := vclock.Parse(c.Message.Version)
 		if err != nil {
 			return err
