@@ -241,7 +241,9 @@ func (r *run) final(ctx context.Context, m *member, digests map[[2]string]digest
 func (r *run) sessionsOf(space string, ops []check.Op) []string {
 	names := map[string]bool{}
 	for i := range ops {
-		names[ops[i].Session] = true
+		if ops[i].Kind != "forgotten" { // which names no session
+			names[ops[i].Session] = true
+		}
 	}
 	r.rec.mu.Lock()
 	defer r.rec.mu.Unlock()
