@@ -3,8 +3,6 @@ package disk
 import (
 	"errors"
 	"os"
-
-	"golang.org/x/sys/unix"
 )
 
 // Exists reports whether there is a file at path.
@@ -28,22 +26,4 @@ func RemoveIfThere(path string) error {
 		return err
 	}
 	return nil
-}
-
-// Allocated gives the bytes that a file takes on the disk.
-func Allocated(path string) (uint64, error) {
-	var st unix.Stat_t
-	if err := unix.Lstat(path, &st); err != nil {
-		return 0, &os.PathError{Op: "lstat", Path: path, Err: err}
-	}
-	return uint64(st.Blocks) * 512, nil
-}
-
-// TotalBytes gives about the size of the file system that has dir.
-func TotalBytes(dir string) (uint64, error) {
-	var st unix.Statfs_t
-	if err := unix.Statfs(dir, &st); err != nil {
-		return 0, &os.PathError{Op: "statfs", Path: dir, Err: err}
-	}
-	return st.Blocks * uint64(st.Bsize), nil
 }

@@ -3,7 +3,6 @@ package disk
 import (
 	"errors"
 	"fmt"
-	"path/filepath"
 	"strings"
 	"syscall"
 )
@@ -71,16 +70,3 @@ func Short(err error) error {
 // Passing reports whether err says that nothing was written and that
 // the same may succeed later.
 func Passing(err error) bool { return errors.Is(err, ErrReserve) || errors.Is(err, ErrShort) }
-
-// FaultIn turns a panic over a mapped file into an error. A fault means that the disk
-// cannot be read, or that it is full: reading a hole takes a block in some file systems.
-func FaultIn(path string, cause any) error {
-	if _, fault := cause.(interface{ Addr() uintptr }); !fault {
-		return fmt.Errorf("reading %s panicked: %v", path, cause)
-	}
-	errno := syscall.EIO
-	if free, err := FreeBytes(filepath.Dir(path)); err == nil && free == 0 {
-		errno = syscall.ENOSPC
-	}
-	return fmt.Errorf("read %s: %w", path, errno)
-}
