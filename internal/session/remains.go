@@ -101,7 +101,7 @@ func (rd *Source) fateOfClaim(key string, claim vclock.Dot) (Fate, error) {
 
 // fateOfResult lets the result of a tool call go with its claim, and with a redaction of the calling message.
 func (rd *Source) fateOfResult(op *Op, x *Complete) (Fate, error) {
-	if !rd.Head.Vector.Covers(x.Claim) {
+	if !rd.Head.Vector.Covers(x.Claim) || x.Claim == op.Dot { // the op's own record is stored only after the op is applied
 		return Intact, nil
 	}
 	claimed, _, err := CoveredOp(rd.Reader, rd.Space, rd.Session, x.Claim)

@@ -203,6 +203,26 @@ func TestClaimIsTakenOver(t *testing.T) {
 	}
 }
 
+// An op of a faulty node must not stop that node's feed.
+func TestOutcomeThatNamesItselfIsIgnored(t *testing.T) {
+	t.Parallel()
+	r := withCall(t, "a")
+	r.Do("s", session.RedactMessage{ID: r.Messages("s", session.Query{})[0].ID})
+	m, err := session.HeadAt(r.Tx, enginetest.Space, "s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	op := session.Op{Dot: r.Env().Next(), Space: enginetest.Space, Session: "s", Deps: m.Vector}
+	op.Body = session.Complete{Claim: op.Dot, Result: []byte(`1`)}
+	op.Stamp, err = r.Env().Stamp(m.Latest)
+	if err := errors.Join(err, r.Env().Emit(op)); err != nil {
+		t.Fatal(err)
+	}
+	if got := tool(r, session.ClaimTool{Call: "c1"}); got.Status != views.ToolOpen {
+		t.Errorf("the ledger says %s", enginetest.Marshal(t, got))
+	}
+}
+
 // ledgerHistory has claims and outcomes among the rest, honest and not.
 type ledgerHistory struct{ toolHistory }
 
