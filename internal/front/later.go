@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/run/portcheck"
 )
 
 // awaitEvery is the pause between looks whether an address is there.
@@ -48,6 +49,9 @@ func Listens(l net.Listener) bool {
 // AwaitAddress returns when this machine has the address of a listener that somebody else
 // opens; the error is the end of ctx.
 func AwaitAddress(ctx context.Context, what, addr string, log *slog.Logger) error {
+	if portcheck.Free(ctx, addr) == nil {
+		return nil
+	}
 	l, err := ListenLater(ctx, what, addr, log)
 	if err != nil {
 		return context.Cause(ctx) // if that goes on, who opens it says what is wrong

@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/causeway-sync/causeway/internal/cluster/streamfiles"
+	"github.com/causeway-sync/causeway/internal/run/portcheck"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
 )
@@ -148,15 +149,10 @@ func probeAddress(ctx context.Context, addr string) error {
 	if addr == "" {
 		return nil
 	}
-	var lc net.ListenConfig
-	l, err := lc.Listen(ctx, "tcp", addr)
-	if err != nil {
+	if err := portcheck.Free(ctx, addr); err != nil {
 		if oe, ok := errors.AsType[*net.OpError](err); ok {
 			err = oe.Err
 		}
-		return &AddressError{Addr: addr, Err: err}
-	}
-	if err := l.Close(); err != nil {
 		return &AddressError{Addr: addr, Err: err}
 	}
 	return nil

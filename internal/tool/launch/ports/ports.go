@@ -6,6 +6,7 @@
 package ports
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -13,6 +14,8 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+
+	"github.com/causeway-sync/causeway/internal/run/portcheck"
 )
 
 // Loopback is the usual host of reserved ports.
@@ -59,7 +62,7 @@ func (s *Set) Reserve(host string, base int, offsets []int) error {
 		guard, err := net.Listen("tcp", address(Loopback, base+offset+guardStep))
 		if err == nil {
 			taken.guards = append(taken.guards, guard)
-			err = checkFree(address(host, base+offset))
+			err = portcheck.Free(context.Background(), address(host, base+offset))
 		}
 		if err != nil {
 			return errors.Join(err, taken.Release())
@@ -69,15 +72,6 @@ func (s *Set) Reserve(host string, base int, offsets []int) error {
 	defer s.mu.Unlock()
 	s.guards = append(s.guards, taken.guards...)
 	return nil
-}
-
-func checkFree(addr string) error {
-	defer holdForks()()
-	l, err := net.Listen("tcp", addr)
-	if err != nil {
-		return err
-	}
-	return l.Close()
 }
 
 // Release ends all reservations of the set.
@@ -90,9 +84,5 @@ func (s *Set) Release() (err error) {
 	s.guards = nil
 	return err
 }
-
-// AwaitForks waits for the child processes that are just being started. Call it between closing a port and opening it
-// again: until a child runs its program, it has a copy of each listener of this process.
-func AwaitForks() { holdForks()() }
 
 func address(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }

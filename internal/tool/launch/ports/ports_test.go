@@ -3,6 +3,8 @@ package ports
 import (
 	"net"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/run/portcheck"
 )
 
 // Two sets share no memory, so they stand for two processes.
@@ -18,7 +20,7 @@ func TestReservationOutlastsTheServer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if checkFree(server.Addr().String()) == nil {
+		if portcheck.Free(t.Context(), server.Addr().String()) == nil {
 			t.Errorf("port %d counts as free while a server listens", port)
 		}
 		if err := server.Close(); err != nil {
