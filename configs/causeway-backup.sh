@@ -1,6 +1,6 @@
 #!/bin/sh
 # Backs up a node of this machine, for causeway-backup@.service.
-# Usage: causeway-backup core|edge DATA_DIRECTORY BACKUP_DIRECTORY
+# Usage: causeway-backup.sh core|edge DATA_DIRECTORY BACKUP_DIRECTORY
 set -eu
 role=$1 data=$2 into=$3
 file=$into/$role.backup.gz

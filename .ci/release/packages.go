@@ -103,7 +103,7 @@ func (r *release) packageOf(t target, format, arch, temp string) error {
 				file(filepath.Join(temp, "causeway-core.service"), units+"causeway-core.service", "", 0o644),
 				file(source("configs/causeway-backup@.service"), units+"causeway-backup@.service", "", 0o644),
 				file(source("configs/causeway-backup@.timer"), units+"causeway-backup@.timer", "", 0o644),
-				file(source("configs/causeway-backup.sh"), "/usr/libexec/causeway-backup", "", 0o755),
+				file(source("configs/causeway-backup.sh"), "/usr/libexec/causeway/backup", "", 0o755),
 				file(source(".ci/release/sysusers.conf"), "/usr/lib/sysusers.d/causeway.conf", "", 0o644),
 				file(source("configs/edge.yaml"), "/etc/causeway/edge.yaml", "config|noreplace", 0o644),
 				file(source("configs/core.yaml"), "/etc/causeway/core.yaml", "config|noreplace", 0o644),
