@@ -10,6 +10,10 @@ import (
 
 func TestChildProcessesDoNotKeepThePort(t *testing.T) {
 	t.Parallel()
+	// Before its first child, Go tries out pidfds with a fork that takes no lock.
+	if err := exec.Command("true").Run(); err != nil {
+		t.Fatal(err)
+	}
 	addr, started := porttest.Address(t), make(chan error, 1)
 	go func() {
 		var err error
