@@ -159,7 +159,8 @@ func FuzzSavedText(f *testing.F) {
 			r.Tx.Values[string(key)], r.Tx.Keys = b, nil
 			r.Texts = nil
 			_, err := texts.ReadText(r.Tx, nil, enginetest.Space, "s", "doc")
-			if err != nil && !errors.Is(err, session.ErrCorrupt) && !errors.Is(err, session.ErrTextFull) {
+			cleared := errors.Is(err, session.ErrNoText) && string(key) == string(k.Head()) // a head may say so
+			if err != nil && !cleared && !errors.Is(err, session.ErrCorrupt) && !errors.Is(err, session.ErrTextFull) {
 				t.Fatalf("ReadText with %q at %q: %v", b, key, err)
 			}
 			if o, err := texts.LoadText(r.Tx, k, texts.TextHead{Ops: 1, Saved: 1}); err == nil {
