@@ -290,7 +290,7 @@ func TestClientsAsDocumented(t *testing.T) {
 }
 
 func checkTable(t *testing.T) {
-	const path, head = "../../docs/reference/openai.md", "| client | version | online | offline | back online | sessions for one chat |\n"
+	const path, head = "../../docs/integrate/openai-clients.md", "| client | version | online | offline | back online | sessions for one chat |\n"
 	lines := []string{head, "|---|---|---|---|---|---|\n"}
 	for _, r := range rows() {
 		results := "cloud model | site's model | cloud model"
