@@ -67,6 +67,8 @@ func TestDesk(t *testing.T) {
 		page.seesNo("4711")
 	}
 
+	warnsOfEndpoint(o, url(101))
+
 	// Another tab has left unsent messages behind.
 	ann.Eval(fmt.Sprintf(`import("./causeway.js").then(({ Client }) => {
 		const tab = new Client({ nodes: [%q] });
@@ -84,6 +86,18 @@ func TestDesk(t *testing.T) {
 	say(t, "POST", url(101)+e2etest.Sessions, "", `{"id": "hello"}`)
 	ann.is(fmt.Sprintf("fetch(%q).then((answer) => answer.status)", hello), "200") // the browser has not kept the 410
 	rendersMarkdown(ann)
+}
+
+// warnsOfEndpoint checks the note that appears when the customer writes through the OpenAI endpoint. A reply that is being
+// typed keeps its text and the focus.
+func warnsOfEndpoint(o operator, node string) {
+	o.seesNo("OpenAI endpoint")
+	o.Eval(`document.querySelector(".reply textarea").focus()`)
+	o.Type("I refunded")
+	say(o.t, "POST", node+"/v1/spaces/default/openai/conversations/hello/items", "Ann", `{"items": [{"role": "user", "content": "And my refund?"}]}`)
+	o.sees("does not reach the customer's program unless that program follows the session", "only if the program uses the stored history")
+	o.is(`document.activeElement.value`, "I refunded")
+	o.looksRight("endpoint")
 }
 
 // rendersMarkdown checks what becomes an element, and what stays text.

@@ -5,6 +5,10 @@ import { h, moment, plain, plural } from "./ui.js";
 /** @typedef {import("./causeway.js").SessionDocument} SessionDocument */
 /** @typedef {ReturnType<typeof import("./rights.js").rightsOf>} Rights */
 
+const OPENAI_NOTE =
+  "This customer writes through the OpenAI endpoint. Your reply does not reach the customer's program unless that program follows the session. " +
+  "The model gets your reply only if the program uses the stored history.";
+
 const focus = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (document.querySelector(selector))?.focus();
 
 /** @param {ReturnType<typeof takenOver>} takeover */
@@ -129,8 +133,9 @@ export class Desk {
   /**
    * @param {SessionDocument} about
    * @param {Rights} rights
+   * @param {boolean} viaOpenAI whether the conversation has messages of the OpenAI endpoint
    */
-  replyBox(about, rights) {
+  replyBox(about, rights, viaOpenAI) {
     if (about.state === "ended") return h("p", { className: "soft" }, "This conversation has ended.");
     if (!rights.reply) return h("p", { className: "soft" }, "Your token does not allow replies here.");
     const onsubmit = (/** @type {SubmitEvent & { target: HTMLFormElement }} */ event) => {
@@ -148,7 +153,8 @@ export class Desk {
     return h(
       "form",
       { key: "reply", className: "reply", onsubmit },
-      h("textarea", { name: "reply", rows: 2, ariaLabel: "Reply", placeholder, value: this.#draft, oninput, onkeydown }),
+      viaOpenAI && h("p", { key: "note", role: "note", className: "note" }, OPENAI_NOTE),
+      h("textarea", { key: "text", name: "reply", rows: 2, ariaLabel: "Reply", placeholder, value: this.#draft, oninput, onkeydown }),
       h("button", {}, "Send"),
     );
   }

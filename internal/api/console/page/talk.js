@@ -221,6 +221,7 @@ export class Talk {
     if (!about) return [this.#bar(), h("p", {}, "Asking the node …")];
     this.#atEnd = innerHeight + scrollY > document.body.scrollHeight - 60;
     const rights = rightsOf(this.#app.identity, about.space, about.id);
+    const viaOpenAI = this.#messages.some(({ metadata }) => metadata?.via === "openai");
     return [
       this.#bar(
         this.#desk.buttons(about, rights, this.#app.identity.subject ?? this.#app.client.actor),
@@ -229,7 +230,7 @@ export class Talk {
         this.#refused && h("p", { className: "card bad", role: "alert" }, this.#refused),
       ),
       h("div", { key: "thread", className: "thread" }, this.#thread(rights)),
-      this.#desk.replyBox(about, rights),
+      this.#desk.replyBox(about, rights, viaOpenAI),
     ];
   }
 
