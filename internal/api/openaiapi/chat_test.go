@@ -98,7 +98,7 @@ func TestHintsCauseNoError(t *testing.T) {
 	f := newFixture(t)
 	f.ask("one", object{"temperature": "hot", "novel": 1, "max_tool_calls": 1, "reasoning": object{"effort": "low", "context": "all"}, "stream": true}).
 		ignored("max_tool_calls, novel, reasoning.context, temperature")
-	f.chat([]object{says("user", "one")}, object{"model": "responses", "seed": 1, "store": true, "temperature": 0}).ignored("seed, store")
+	f.chat([]object{says("user", "one")}, object{"model": "responses", "seed": 1, "store": true, "temperature": 0}).ignored("store")
 	f.get("/conversations/" + f.conversation() + "/items?include[]=novel&other=1").ignored("include, other")
 }
 

@@ -264,7 +264,7 @@ func (e *Endpoint) answer(r *run, t *turn, out *emitter) (_ record, _ []fields, 
 	request := e.modelRequest(t)
 	room := &session.Allowance{Bytes: e.o.Budget.Size() / 8, Reserve: func(n int) error { return r.hold.Stretch(inputCopies * n) }}
 	whole := true
-	request.Reserve = r.hold.Stretch
+	request.Reserve, request.Chat = r.hold.Stretch, r.chat
 	request.Began = func(model string, ignored []string) {
 		if !whole {
 			ignored = append(ignored, "history")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"math"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
@@ -12,9 +13,10 @@ import (
 // chunk is one event of Chat Completions.
 type chunk struct {
 	Error   json.RawMessage
-	Choices []struct {
-		Finish string `json:"finish_reason"`
-		Delta  withMembers[messageDelta]
+	Choices [1]struct { // the node asks for one, and further ones are not decoded
+		Finish   string `json:"finish_reason"`
+		Delta    withMembers[messageDelta]
+		Logprobs json.RawMessage
 	}
 	Usage *struct {
 		Input        int `json:"prompt_tokens"`
@@ -30,8 +32,26 @@ type chunk struct {
 }
 
 type messageDelta struct {
-	Content, Refusal string
-	Calls            []withMembers[callDelta] `json:"tool_calls"`
+	Content deltaText
+	Refusal string
+	Calls   []withMembers[callDelta] `json:"tool_calls"`
+}
+
+// deltaText is the text of a delta, which comes as a string or as a list of parts. Other parts, such as thinking, are left out.
+type deltaText string
+
+func (d *deltaText) UnmarshalJSON(data []byte) error {
+	if data[0] != '[' {
+		return json.Unmarshal(data, (*string)(d))
+	}
+	var words strings.Builder
+	for _, raw := range elements(data) {
+		if part := members(raw); text(part["type"]) == "text" {
+			words.WriteString(text(part["text"]))
+		}
+	}
+	*d = deltaText(words.String())
+	return nil
 }
 
 type callDelta struct {
@@ -55,6 +75,7 @@ type item struct {
 	tool     toolKind
 	attached modelapi.Attached
 	content  []byte          // the text or the arguments
+	logprobs jsonList        // of the text
 	done     json.RawMessage // nil while the item is open
 }
 
@@ -62,7 +83,7 @@ func (it *item) part() object {
 	if it.kind == kindRefusal {
 		return object{"type": it.kind, "refusal": string(it.content)}
 	}
-	return object{"type": it.kind, "text": string(it.content), "annotations": []any{}, "logprobs": []any{}}
+	return object{"type": it.kind, "text": string(it.content), "annotations": []any{}, "logprobs": it.logprobs.json()}
 }
 
 func (it *item) call(status string) object {
@@ -99,6 +120,7 @@ type chatStream struct {
 	items    []*item
 	message  *item         // the open message, if any
 	calls    map[int]*item // by the server's index; all stay open to the end, because their deltas may alternate
+	logprobs jsonList      // of tokens whose text is still to come, such as the first bytes of a character
 	finish   string
 	usage    json.RawMessage
 	events   []Event // of the current step
@@ -113,6 +135,9 @@ func (s *chatStream) Take(data []byte) ([]Event, bool, error) {
 	if string(data) == "[DONE]" {
 		return nil, true, nil
 	}
+	if tooManyValues(data, math.MaxInt) {
+		return nil, false, ErrTooMany
+	}
 	var c chunk
 	if json.Unmarshal(data, &c) != nil {
 		return nil, false, ErrMalformed
@@ -124,13 +149,11 @@ func (s *chatStream) Take(data []byte) ([]Event, bool, error) {
 		s.usage = encode(object{"input_tokens": u.Input, "output_tokens": u.Output, "total_tokens": u.Input + u.Output,
 			"input_tokens_details": u.InputDetails, "output_tokens_details": u.OutputDetails})
 	}
-	if len(c.Choices) == 0 {
-		return nil, false, nil
-	}
 	choice := c.Choices[0]
 	s.events, s.finish = nil, cmp.Or(choice.Finish, s.finish)
 	s.attached.add(modelapi.Unknown(choice.Delta.all))
-	s.say(kindText, choice.Delta.known.Content)
+	s.logprobs.add(members(choice.Logprobs)["content"])
+	s.say(kindText, string(choice.Delta.known.Content))
 	s.say(kindRefusal, choice.Delta.known.Refusal)
 	for _, d := range choice.Delta.known.Calls {
 		if len(s.items) <= MaxItems {
@@ -194,7 +217,8 @@ func (s *chatStream) extend(it *item, delta string) {
 	}
 	fields := object{"delta": delta}
 	if it.kind == kindText {
-		fields["logprobs"] = []any{}
+		it.logprobs.add(s.logprobs.json())
+		fields["logprobs"], s.logprobs = s.logprobs.json(), nil
 	}
 	s.tell(it, it.kind+".delta", fields)
 }
@@ -210,7 +234,7 @@ func (s *chatStream) close(it *item, status string) {
 	case it.kind == kindRefusal:
 		s.tell(it, it.kind+".done", object{"refusal": content})
 	default:
-		s.tell(it, it.kind+".done", object{"text": content, "logprobs": []any{}})
+		s.tell(it, it.kind+".done", object{"text": content, "logprobs": it.logprobs.json()})
 	}
 	if it.kind != kindCall {
 		s.tell(it, "content_part.done", object{"part": it.part()})

@@ -17,6 +17,7 @@ func Completion(response json.RawMessage) json.RawMessage {
 	message := Fields{"role": encode("assistant"), "content": nil, "refusal": nil}
 	var calls []Fields
 	var content, refusal string
+	var logprobs []json.RawMessage
 	for _, raw := range elements(r["output"]) {
 		item := members(raw)
 		if call := chatCall(item, argumentsOf(item)); call != nil {
@@ -26,6 +27,9 @@ func Completion(response json.RawMessage) json.RawMessage {
 			calls = append(calls, call)
 		}
 		content, refusal = content+wordsOf(item, "text"), refusal+wordsOf(item, "refusal")
+		for _, part := range elements(item["content"]) {
+			logprobs = append(logprobs, members(part)["logprobs"])
+		}
 	}
 	if calls != nil {
 		message["tool_calls"] = encode(calls)
@@ -37,9 +41,21 @@ func Completion(response json.RawMessage) json.RawMessage {
 		message["content"] = encode(content)
 	}
 	completion := headOf(r, "chat.completion")
-	completion["choices"] = []object{{"index": 0, "message": message, "logprobs": nil, "finish_reason": finishReason(r, calls != nil)}}
+	completion["choices"] = []object{{"index": 0, "message": message, "logprobs": chatLogprobs(logprobs...), "finish_reason": finishReason(r, calls != nil)}}
 	completion["usage"] = chatUsage(r)
 	return encode(completion)
+}
+
+// chatLogprobs joins lists of log probabilities in the form of Chat Completions. It returns nil if they are empty.
+func chatLogprobs(lists ...json.RawMessage) Fields {
+	var all jsonList
+	for _, list := range lists {
+		all.add(list)
+	}
+	if all == nil {
+		return nil
+	}
+	return Fields{"content": all.json(), "refusal": nil}
 }
 
 // Text returns what the messages among some output items say.
@@ -120,7 +136,7 @@ func (c *Chunks) Of(event []byte) []byte {
 		return c.chunk(Fields{"role": encode("assistant"), "content": encode("")}, nil)
 	case "response.output_text.delta":
 		c.streamed[at] = true
-		return c.chunk(Fields{"content": e["delta"]}, nil)
+		return c.chunk(Fields{"content": e["delta"]}, nil, e["logprobs"])
 	case "response.refusal.delta":
 		c.streamed[at] = true
 		return c.chunk(Fields{"refusal": e["delta"]}, nil)
@@ -188,8 +204,8 @@ func (c *Chunks) call(at string, call, delta Fields) []byte {
 	return c.chunk(delta, nil)
 }
 
-func (c *Chunks) chunk(delta Fields, finish any) []byte {
-	c.head["choices"] = []object{{"index": 0, "delta": delta, "logprobs": nil, "finish_reason": finish}}
+func (c *Chunks) chunk(delta Fields, finish any, logprobs ...json.RawMessage) []byte {
+	c.head["choices"] = []object{{"index": 0, "delta": delta, "logprobs": chatLogprobs(logprobs...), "finish_reason": finish}}
 	return sent(c.head)
 }
 

@@ -16,12 +16,15 @@ import (
 // MaxItems bounds the output items of one answer.
 const MaxItems = 1024
 
+// maxEventValues bounds the JSON values that are decoded of one event. Each takes much more memory than its text.
+const maxEventValues = 100_000
+
 // Faults of a server's stream. They quote nothing of the stream, so they may be logged.
 var (
 	ErrMalformed = errors.New("the stream has a malformed event")
 	ErrCutShort  = errors.New("the answer is no event stream, or ends too early")
 	ErrFailed    = errors.New("the stream reports an error")
-	ErrTooMany   = errors.New("the answer has too many items")
+	ErrTooMany   = errors.New("the answer has too many items, or an event has too many values")
 )
 
 // Fields are the members of a JSON object.
@@ -109,6 +112,27 @@ func inner(v []byte, bracket byte) (list []json.RawMessage, ok bool) {
 		list = append(list, bytes.Clone(value))
 	}
 	return list, true
+}
+
+// tooManyValues reports whether the upper levels of an event exceed [maxEventValues]. The event may be invalid JSON.
+func tooManyValues(data []byte, levels int) bool {
+	values, depth, quoted := 0, 0, false
+	for i := 0; i < len(data); i++ {
+		switch c := data[i]; {
+		case c == '\\':
+			i++
+		case c == '"':
+			quoted = !quoted
+		case quoted:
+		case c == '{' || c == '[':
+			depth++
+		case c == '}' || c == ']':
+			depth--
+		case c == ',' && depth <= levels:
+			values++
+		}
+	}
+	return values > maxEventValues
 }
 
 func event(kind string, index int, more object) Event {

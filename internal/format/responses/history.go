@@ -33,8 +33,11 @@ const opening = "[The conversation begins.]"
 
 // history returns the history in the form that the server gets now.
 func (r *Request) history(history []json.RawMessage) any {
+	if !r.chat {
+		history = withoutSpeakers(history)
+	}
 	if !r.chat && r.form == asStored {
-		return append([]json.RawMessage{}, history...)
+		return history
 	}
 	list := make([]Fields, 0, len(history)+1)
 	if r.instructions != "" {
@@ -52,10 +55,28 @@ func (r *Request) history(history []json.RawMessage) any {
 			list = append(list, f)
 		}
 	}
-	if r.chat {
+	switch {
+	case r.hasResponses:
+		return withParallelCalls(list)
+	case r.chat:
 		return alternating(withParallelCalls(list))
 	}
 	return list
+}
+
+// withoutSpeakers returns items of Responses without the name that a message may have only in Chat Completions.
+func withoutSpeakers(items []json.RawMessage) []json.RawMessage {
+	items = append([]json.RawMessage{}, items...)
+	for i, raw := range items {
+		if !bytes.Contains(raw, []byte(`"name"`)) {
+			continue
+		}
+		if f := members(raw); f["role"] != nil {
+			delete(f, "name")
+			items[i] = encode(f)
+		}
+	}
+	return items
 }
 
 // only removes all members but the named ones.
@@ -207,6 +228,19 @@ func Transcript(history []json.RawMessage) string {
 		}
 	}
 	return b.String()
+}
+
+// DigitsOverflow reports whether a request exceeds tokens because of its digits, each of which is a token for
+// many models. The history is one of Chat Completions.
+func DigitsOverflow(fields Fields, history []json.RawMessage, tokens int) bool {
+	transcript, digits := Transcript(history), 0
+	for _, c := range transcript {
+		if '0' <= c && c <= '9' {
+			digits++
+		}
+	}
+	rest := modelapi.Tokens(PromptBytes(fields, history) + len(transcript) - digits)
+	return rest <= tokens && rest+digits > tokens
 }
 
 // PromptBytes returns the size of what no shortening takes from a request: its instructions, tools and leading system messages.

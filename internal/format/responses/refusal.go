@@ -32,6 +32,7 @@ var (
 	overflowWords = regexp.MustCompile(`(?i)context[ _](length|size|window)|maximum (model|prompt) length|prompt is too long|input token count|length of the messages`)
 	filterWords   = regexp.MustCompile(`(?i)content[ _]?(filter|policy|management)|policy[ _]?violation|invalid_prompt|moderation|flagged`)
 	templateWords = regexp.MustCompile(`(?i)jinja|chat template`)
+	apiWords      = regexp.MustCompile(`(?i)/responses|responses (api|endpoint)|chat[ /]?completions?\b|not a chat model`)
 )
 
 // Overflow reports whether the request was too long for the model.
@@ -41,6 +42,12 @@ func (e *RefusedError) Overflow() bool {
 
 // Filtered reports whether a content filter has refused the request.
 func (e *RefusedError) Filtered() bool { return filterWords.MatchString(e.Code + " " + e.Message) }
+
+// WantsResponses reports whether a refusal in Chat Completions is about that API itself.
+func (e *RefusedError) WantsResponses() bool {
+	aboutElement := strings.Contains(e.Param, "[") // of messages or tools, whose words the refusal may quote
+	return !aboutElement && apiWords.MatchString(e.Message)
+}
 
 // Refusal reads the body of an error. It returns nil if the fault is the server's, and not the request's.
 func Refusal(status int, body []byte) *RefusedError {
@@ -81,6 +88,7 @@ func streamError(body []byte) error {
 // Simplify changes a refused request so that the server may take it, and reports false if only binding parts are left.
 // It gives up as little as it can: the fields that the refusal names, else details of the history, else the hints on
 // reasoning, else all hints. avoided has the fields that it has passed to [Request.Avoid].
+// A request of [TryChat] gives up only fields that the refusal names.
 func (r *Request) Simplify(e *RefusedError, history []json.RawMessage) (avoided []string, ok bool) {
 	avoid := func(is func(field string) bool) bool {
 		for _, h := range r.hints {
@@ -95,12 +103,28 @@ func (r *Request) Simplify(e *RefusedError, history []json.RawMessage) (avoided 
 		avoided = []string{"max_tokens"}
 	}
 	param, _, _ := strings.Cut(strings.ReplaceAll(e.Param, "[", "."), ".")
-	ok = avoid(func(field string) bool { return field == param }) ||
+	named := func(field string) bool { return field == param }
+	mentioned := func(field string) bool { return strings.Contains(e.Message, field) }
+	if r.hasResponses {
+		ok = !e.WantsResponses() && (avoid(named) || avoid(mentioned))
+		return avoided, ok
+	}
+	ok = avoid(named) ||
 		r.simplifyHistory(history) ||
-		avoid(func(field string) bool { return strings.Contains(e.Message, field) }) ||
+		avoid(mentioned) ||
 		avoid(func(field string) bool { return field == "include" || strings.HasPrefix(field, "reasoning") }) ||
 		avoid(func(string) bool { return true })
 	return avoided, ok
+}
+
+// RaiseOutputLimit raises a limit that is valid in Chat Completions, but too low for Responses. It reports whether it did.
+func (r *Request) RaiseOutputLimit() bool {
+	const field = "max_output_tokens"
+	if n := wholeNumber(encode(r.binding[field])); n < 1 || n >= leastOutputLimit {
+		return false
+	}
+	r.binding[field], r.Ignored = leastOutputLimit, append(r.Ignored, field)
+	return true
 }
 
 // simplifyHistory moves to the next form that changes the history, and reports whether there is one.
@@ -136,6 +160,9 @@ func (r *Request) Avoid(fields []string) {
 
 // Settings is equal for requests with the same hints, of which a server will refuse the same ones.
 func (r *Request) Settings() (settings []byte) {
+	if len(r.tools) > 0 { // some models refuse reasoning only together with tools
+		settings = append(settings, "tools"...)
+	}
 	for _, h := range r.hints {
 		if settings = append(settings, h.field...); h.field != "prompt_cache_key" { // its value differs by conversation
 			settings = append(settings, h.value...)

@@ -28,7 +28,7 @@ var hintFields = []struct{ name, responses, chat string }{
 	{"service_tier", "service_tier", "service_tier"},
 	{"stop", "", "stop"},
 	{"temperature", "temperature", "temperature"},
-	{"top_logprobs", "top_logprobs", ""},
+	{"top_logprobs", "top_logprobs", "top_logprobs"},
 	{"top_p", "top_p", "top_p"},
 }
 
@@ -38,6 +38,7 @@ type Request struct {
 	Ignored []string
 
 	chat         bool
+	hasResponses bool // the request is in Chat Completions, and the server has Responses too
 	binding      object
 	hints        []hint
 	instructions string              // for Chat Completions
@@ -97,6 +98,7 @@ func PassOn(fields Fields) (*Request, error) {
 	for _, h := range hintFields {
 		r.hint(h.name, h.responses, fields[h.name])
 	}
+	r.addServerFields(fields)
 	r.hint("reasoning", "reasoning", fields["reasoning"])
 	include, name := otherIncludes(fields), ""
 	if len(elements(fields["include"])) > 0 {
@@ -120,10 +122,15 @@ func ToChat(fields Fields) (*Request, error) {
 		return nil, err
 	}
 	for _, h := range hintFields {
-		if h.name != "parallel_tool_calls" || len(r.tools) > 0 { // Chat Completions refuses that field without tools
+		switch {
+		case h.name == "parallel_tool_calls" && len(r.tools) == 0: // Chat Completions refuses that field without tools
+		case h.name == "top_logprobs" && string(fields["logprobs"]) != "true":
+			r.hint(h.name, "", fields[h.name])
+		default:
 			r.hint(h.name, h.chat, fields[h.name])
 		}
 	}
+	r.addServerFields(fields)
 	inner := map[string]string{"text.verbosity": "verbosity", "reasoning.effort": "reasoning_effort"}
 	for _, section := range []string{"reasoning", "text"} {
 		f := members(fields[section])
@@ -139,6 +146,20 @@ func ToChat(fields Fields) (*Request, error) {
 		r.Ignored = append(r.Ignored, "include")
 	}
 	r.hint("", "stream_options", encode(object{"include_usage": true}))
+	return r, nil
+}
+
+// TryChat is [ToChat] for a server that can be asked in Responses instead. So the request makes no concessions to chat
+// templates: the messages keep their order, and a tool that would have to become a function is an error.
+func TryChat(fields Fields) (*Request, error) {
+	if slices.ContainsFunc(elements(fields["tools"]), func(tool json.RawMessage) bool { return text(members(tool)["type"]) != "function" }) {
+		return nil, notInChat("tools")
+	}
+	r, err := ToChat(fields)
+	if err != nil {
+		return nil, err
+	}
+	r.hasResponses = true
 	return r, nil
 }
 

@@ -147,6 +147,7 @@ func TestBrokenStreams(t *testing.T) {
 // FuzzStreams checks that an accepted stream gives only objects as items, and has finished each with an event.
 func FuzzStreams(f *testing.F) {
 	f.Add(chatWithCalls)
+	f.Add(chatWithParts)
 	f.Add(responsesWithoutIndexes)
 	f.Fuzz(func(t *testing.T, lines string) {
 		for _, s := range []Stream{FromChat("u", nil), FromResponses()} {

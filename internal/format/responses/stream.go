@@ -21,6 +21,10 @@ func (s *passedStream) Take(data []byte) ([]Event, bool, error) {
 	if string(data) == "[DONE]" {
 		return nil, true, nil
 	}
+	const decodedLevels = 3 // the event, its response, and the list of items
+	if tooManyValues(data, decodedLevels) {
+		return nil, false, ErrTooMany
+	}
 	f := members(data)
 	kind := text(f["type"])
 	switch {

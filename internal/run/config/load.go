@@ -127,9 +127,29 @@ func (d *decoder) decode(n ast.Node, path string, v reflect.Value) {
 		d.sequence(n, path, v)
 	case reflect.Map:
 		d.mapping(n, path, v)
+	case reflect.Interface:
+		d.untyped(n, path, v)
 	default:
 		d.scalar(n, path, v)
 	}
+}
+
+// untyped decodes into a value of type any, which gets the type that the YAML has.
+func (d *decoder) untyped(n ast.Node, path string, v reflect.Value) {
+	var value reflect.Value
+	switch n := n.(type) {
+	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
+		v.Set(reflect.ValueOf(n.(ast.ScalarNode).GetValue()))
+		return
+	case *ast.MappingNode, *ast.MappingValueNode:
+		value = reflect.ValueOf(new(map[string]any))
+	case *ast.SequenceNode:
+		value = reflect.ValueOf(new([]any))
+	default:
+		value = reflect.ValueOf(new(string))
+	}
+	d.decode(n, path, value.Elem())
+	v.Set(value.Elem())
 }
 
 // pairs gives the members of a mapping node.

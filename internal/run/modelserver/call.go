@@ -16,30 +16,16 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
-
-// dialect is what differs between the APIs of servers.
-type dialect struct {
-	route     string
-	form      modelapi.API
-	translate func(responses.Fields) (*responses.Request, error)
-}
-
-func dialectOf(api string) dialect {
-	if api == Responses {
-		return dialect{"responses", modelapi.Responses, responses.PassOn}
-	}
-	return dialect{"chat/completions", modelapi.OpenAI, responses.ToChat}
-}
 
 // failure is a fault of a server, not of the request or the caller. It holds no key and nothing of a body.
 type failure struct {
 	reason     string
 	status     int           // of the server's answer, or 0
 	retryAfter time.Duration // 0: not told
+	badStream  bool          // the status was 200, but the body had no answer
 }
 
 func (f failure) Error() string { return f.reason }
@@ -128,7 +114,7 @@ func (p *Pool) send(ctx context.Context, x *exchange, method, route string, body
 		return nil, err
 	}
 	req.Header.Set("Content-Type", "application/json")
-	if route == x.route {
+	if route == chatRoute || route == responsesRoute {
 		req.Header.Set("Accept", "text/event-stream")
 	}
 	req.Header["Idempotency-Key"] = nil // is not sent; has net/http try again if the server had closed a reused connection
@@ -168,7 +154,8 @@ func (x *exchange) explain(ctx, calling context.Context, err error) error {
 		if withURL, ok := err.(*url.Error); ok {
 			err = withURL.Err
 		}
-		return failure{reason: fmt.Sprintf("%.300s", withoutKey(err.Error(), x.sentKey))}
+		return failure{reason: fmt.Sprintf("%.300s", withoutKey(err.Error(), x.sentKey)),
+			badStream: errors.Is(err, responses.ErrCutShort) || errors.Is(err, responses.ErrMalformed) || errors.Is(err, responses.ErrFailed)}
 	}
 	return err
 }

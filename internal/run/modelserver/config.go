@@ -1,6 +1,7 @@
 package modelserver
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -37,6 +38,7 @@ type Server struct {
 	Tokens  int             `yaml:"tokens"`  // how much history the model takes; 0: no limit
 	Media   responses.Media `yaml:"media"`   // which pictures and files the server gets
 	Silence config.Duration `yaml:"silence"` // how long the server may send nothing; 0: DefaultSilence
+	Fields  map[string]any  `yaml:"fields"`  // of each request, in place of the client's; see [responses.Request.Fix]
 }
 
 var (
@@ -88,7 +90,25 @@ func (s Server) validate(path string, vault bool) error {
 	if s.Silence != 0 {
 		errs = append(errs, config.CheckRange(path+".silence", time.Duration(s.Silence), 10*time.Millisecond, time.Hour))
 	}
-	return errors.Join(errs...)
+	_, err := s.fixedFields(path)
+	return errors.Join(append(errs, err)...)
+}
+
+// fixedFields checks Fields, and returns them as JSON.
+func (s Server) fixedFields(path string) (responses.Fields, error) {
+	fixed := responses.Fields{}
+	var errs []error
+	for _, name := range slices.Sorted(maps.Keys(s.Fields)) {
+		at := path + ".fields." + name
+		value, err := json.Marshal(s.Fields[name])
+		if err != nil {
+			errs = append(errs, &config.FieldError{Path: at, Got: err.Error(), Rule: "a value that JSON can hold"})
+		} else if want, ok := responses.CheckFixed(name, value); !ok {
+			errs = append(errs, &config.FieldError{Path: at, Got: fmt.Sprintf("%.60s", value), Rule: want})
+		}
+		fixed[name] = value
+	}
+	return fixed, errors.Join(errs...)
 }
 
 // CheckURL checks the base URL of a server. The error does not show the URL, which may hold a key.

@@ -52,6 +52,13 @@ func (p *Pool) embed(ctx context.Context, s *server, r *Request) (answer json.Ra
 	for name, value := range r.Fields {
 		fields[name] = value
 	}
+	for name, value := range s.Fields {
+		if value == nil {
+			delete(fields, name)
+		} else {
+			fields[name] = value
+		}
+	}
 	body, err := json.Marshal(fields)
 	if err != nil {
 		return nil, fmt.Errorf("encode the request to the model server: %w", err)

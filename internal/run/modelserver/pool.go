@@ -70,6 +70,7 @@ type Request struct {
 	Model, Space string
 	Pinned       bool                       // the space is pinned
 	Fields       map[string]json.RawMessage // of the Responses request
+	Chat         bool                       // the client speaks Chat Completions
 	Shorten      bool                       // the first server may get a shortened history too, not only a fallback
 	// History returns the stored history and the new input in the form of api. It is called for each attempt. With tokens
 	// above 0 it is to leave out the earliest turns that do not fit.
@@ -132,12 +133,15 @@ func (p *Pool) Prepare(ctx context.Context, c Config) (use func(), _ error) {
 	var servers []*server
 	for _, name := range c.names() {
 		for i, cfg := range c[name] {
-			s := &server{Server: cfg, name: name, path: pathOf(name, i), dialect: dialectOf(cfg.API), recheck: lifecycle.NewBell()}
+			s := &server{Server: cfg, name: name, path: pathOf(name, i), recheck: lifecycle.NewBell()}
 			base, err := url.Parse(cfg.URL)
 			if err != nil {
 				return nil, CheckURL(s.path+".url", cfg.URL)
 			}
 			s.base = base
+			if s.fixed, err = cfg.fixedFields(s.path); err != nil {
+				return nil, err
+			}
 			s.state = service.ModelServer{Model: name, Position: i, Serves: cfg.Model, Host: base.Host}
 			if !s.keyRef(s.path).InVault() {
 				if err := p.loadKey(ctx, s); err != nil {

@@ -117,11 +117,9 @@ func (p *Pool) reachable(s *server) error {
 // probe asks for a few tokens, with no text of any user. A model that has never answered may be one for embeddings.
 func (p *Pool) probe(ctx context.Context, s *server) error {
 	r := Request{Fields: responses.Fields{"max_output_tokens": json.RawMessage("16")}, History: probeHistory}
-	request, err := s.translate(r.Fields)
-	if err != nil {
-		return err
-	}
-	_, err = p.ask(ctx, &r, &candidate{server: s, request: request, hurried: true}, func(Event) error { return nil })
+	c := &candidate{server: s, hurried: true}
+	c.prepare(dialectOf(s.API), &r)
+	_, err := p.ask(ctx, &r, c, func(Event) error { return nil })
 	if why, _ := errors.AsType[failure](err); !s.talks.Load() && why.status != 0 && why.status != http.StatusTooManyRequests {
 		if _, unembedded := p.embed(ctx, s, &Request{Fields: responses.Fields{"input": json.RawMessage(`"Say OK."`)}}); unembedded == nil {
 			return nil

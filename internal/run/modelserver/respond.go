@@ -18,6 +18,7 @@ import (
 // candidate is a server of the model that a request asks for.
 type candidate struct {
 	*server
+	dialect
 	request  *responses.Request
 	unfit    error // a [*FieldError] if the server cannot honour the request
 	down     bool
@@ -37,7 +38,8 @@ func (p *Pool) candidates(r *Request) ([]*candidate, error) {
 			continue
 		}
 		c := &candidate{server: s, down: p.isDown(s), fallback: whyNone == nil}
-		if c.request, c.unfit = s.translate(r.Fields); whyNone != nil {
+		c.prepare(dialectOf(s.API), r)
+		if whyNone != nil {
 			whyNone = c.unfit
 		}
 		if c.down {
@@ -66,7 +68,7 @@ func (p *Pool) Respond(ctx context.Context, r Request, emit func(Event) error) (
 	var whyNone error
 	for i, c := range list {
 		c.hurried = c.down || slices.ContainsFunc(list[i+1:], func(next *candidate) bool { return !next.down })
-		a, err := p.ask(ctx, &r, c, emit)
+		a, err := p.askInClientsAPI(ctx, &r, c, emit)
 		if unfit, is := errors.AsType[*FieldError](err); is {
 			p.unfit(c.server, unfit.Field)
 			none.Unfit = unfit
@@ -131,6 +133,7 @@ func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Even
 		case refused.Overflow():
 			tokens = min(cmp.Or(tokens, len(body)), modelapi.Tokens(len(body))) / 2
 			again = shortens && tokens >= leastTokens
+		case r.Chat && c.request.RaiseOutputLimit():
 		default:
 			avoided, again = c.request.Simplify(refused, c.history)
 		}
@@ -142,16 +145,31 @@ func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Even
 
 // body returns the request with as much of the history as fits into tokens, or with all of it for 0.
 func (c *candidate) body(r *Request, tokens int) (body []byte, err error) {
-	if c.history, err = r.History(c.form, tokens); err != nil {
+	if c.history, err = c.fittingHistory(r, tokens); err != nil {
 		return nil, err
 	}
-	if c.history, err = c.Media.Filter(c.history, c.API == Chat); err != nil {
+	if c.history, err = c.Media.Filter(c.history, c.route == chatRoute); err != nil {
 		return nil, err
 	}
 	if body, err = c.request.Body(c.Model, c.history); err != nil {
 		return nil, fmt.Errorf("encode the request to the model server: %w", err)
 	}
 	return body, nil
+}
+
+// fittingHistory returns the history that fits into tokens. It asks for less if the text is full of numbers, which take
+// more tokens than their size suggests. Ollama reports no overflow: it drops messages and answers without them.
+func (c *candidate) fittingHistory(r *Request, tokens int) ([]json.RawMessage, error) {
+	for budget := tokens; ; {
+		history, err := r.History(c.form, budget)
+		if err != nil || tokens == 0 || c.route != chatRoute || !responses.DigitsOverflow(r.Fields, history, tokens) {
+			return history, err
+		}
+		budget = budget * 3 / 4 // in fixed steps, so that the next turn begins alike and the server's cache serves it
+		if budget < max(tokens/4, modelapi.Tokens(responses.PromptBytes(r.Fields, history))+leastTokens) {
+			return history, nil
+		}
+	}
 }
 
 // refusesProbeToo reports whether a refusal has nothing to do with the request. Some servers say so that their credit is used up.

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
+	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 )
@@ -20,11 +21,11 @@ import (
 // server is a configured server with its state.
 type server struct {
 	Server
-	dialect
-	name string // of the model, for clients
-	path string // in the configuration
-	base *url.URL
-	key  atomic.Pointer[string] // nil until it has been read
+	fixed responses.Fields // Server.Fields as JSON
+	name  string           // of the model, for clients
+	path  string           // in the configuration
+	base  *url.URL
+	key   atomic.Pointer[string] // nil until it has been read
 
 	unwatch    context.CancelFunc
 	recheck    lifecycle.Bell
@@ -37,7 +38,7 @@ type server struct {
 	disproved  atomic.Pointer[time.Time] // when a probe last showed that it does not
 
 	state        service.ModelServer   // guarded by Pool.mu, like what follows
-	refused      map[settings][]string // the fields that it has refused in requests with some settings
+	refused      map[settings][]string // the fields, or the route, that it has refused in requests with some settings
 	refusedSince time.Time
 }
 
