@@ -44,11 +44,27 @@ func (a *api) mountOpenAI(svc service.Service, o *Options) {
 		},
 	})
 	for _, rt := range a.openai.Routes() {
-		a.mux.HandleFunc(rt.Method+" "+openaiPath+rt.Path, a.servingOpenAI(&rt))
+		serve := a.servingOpenAI(&rt)
+		a.mux.HandleFunc(rt.Method+" "+openaiPath+rt.Path, serve)
+		if alias, has := openaiAliases[rt.Path]; has {
+			a.mux.HandleFunc(rt.Method+" "+openaiPath+alias, serve)
+		}
 	}
-	a.mux.HandleFunc(openaiPath+"/", func(w http.ResponseWriter, r *http.Request) {
-		a.refuseOpenAI(w, problem.New("not_found", "%.10s %.200q is not supported", r.Method, r.URL.Path))
-	})
+	const noAnthropic = ": the node does not serve Anthropic's API; use an OpenAI client"
+	const noAudio = ": the node serves no audio; give the program the URL of a speech server for that"
+	for path, advice := range map[string]string{"/": "", "/messages": noAnthropic, "/v1/messages": noAnthropic,
+		"/audio/": noAudio, "/deployments/{model}/audio/": noAudio, "/realtime": noAudio} {
+		a.mux.HandleFunc(openaiPath+path, func(w http.ResponseWriter, r *http.Request) {
+			a.refuseOpenAI(w, problem.New("not_found", "%.10s %.200q is not supported%s", r.Method, r.URL.Path, advice))
+		})
+	}
+}
+
+// openaiAliases has a second path for some routes: that of Azure's clients, or one for names with a slash.
+var openaiAliases = map[string]string{
+	"/chat/completions": "/deployments/{model}/chat/completions",
+	"/embeddings":       "/deployments/{model}/embeddings",
+	"/models/{model}":   "/models/{model...}",
 }
 
 // servingOpenAI is [api.serving] for a route of package openaiapi.

@@ -31,6 +31,7 @@ func openaiDetails() map[string]route.Route {
 	actor, keyed := []string{parse.HeaderActor}, []string{parse.HeaderKey, parse.HeaderActor}
 	return map[string]route.Route{
 		"list-models":         {Summary: "List the models that the token may call in the space"},
+		"get-model":           {Summary: "Show a model that the token may call in the space"},
 		"create-conversation": {Summary: "Open a session as a conversation", Headers: keyed, Body: openAIConversation{}},
 		"get-conversation":    {Summary: "Show a session as a conversation"},
 		"update-conversation": {Summary: "Replace the labels of a conversation", Headers: keyed, Body: openAIMetadata{}},

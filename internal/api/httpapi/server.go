@@ -173,6 +173,7 @@ func isWrite(r *http.Request) bool { return !exchange.OnlyReads(r) && r.URL.Path
 // came under a foreign name.
 func (a *api) guarded() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r = a.withOpenAIKey(r)
 		if err := a.rightHost(r); err != nil {
 			a.refuse(w, r, err)
 			return

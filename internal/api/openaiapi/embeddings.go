@@ -18,6 +18,7 @@ func (e *Endpoint) createEmbeddings(c *Call) error {
 		return err
 	}
 	c.keepOnly(f, "model", "input", "dimensions", "encoding_format")
+	c.takeModelFromPath(f)
 	model := f.text("model")
 	if delete(f, "model"); model == "" {
 		return invalid("model", "the name of a model")

@@ -106,6 +106,7 @@ func (e *Endpoint) Routes() []Route {
 	include, page := []string{"include"}, []string{"after", "limit", "order", "include"}
 	return []Route{
 		{"GET", "/models", "list-models", false, nil, e.listModels},
+		{"GET", "/models/{model}", "get-model", false, nil, e.getModel},
 		{"POST", "/conversations", "create-conversation", false, nil, e.createConversation},
 		{"GET", conversation, "get-conversation", false, nil, e.getConversation},
 		{"POST", conversation, "update-conversation", false, nil, e.updateConversation},
@@ -275,14 +276,4 @@ func (e *Endpoint) follow(space, id string) (moved <-chan struct{}, stop func())
 
 func absent(err error) bool {
 	return errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrNoMessage) || errors.Is(err, refusal.ErrSessionAway)
-}
-
-func (e *Endpoint) listModels(c *Call) error {
-	models := []object{}
-	for _, name := range e.o.Models.Models(c.space(), e.o.Pinned(c.space())) {
-		if service.Check(c.ctx(), service.Ask{Model: name}) == nil {
-			models = append(models, object{"id": name, "object": "model", "created": 0, "owned_by": "causeway"})
-		}
-	}
-	return c.reply(object{"object": "list", "data": models})
 }

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/responses"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -60,11 +62,12 @@ var requestFields = map[string]requestField{
 // checkRequest checks a request for a response, except for the items of its input. It removes the hints that it cannot use,
 // and completes short forms.
 func (c *Call) checkRequest(f fields) error {
+	c.takeModelFromPath(f)
 	for _, name := range slices.Sorted(maps.Keys(f)) {
 		switch field := requestFields[name]; {
 		case name == "prompt" || name == "moderation" || name == "context_management":
 			return unsupported(name)
-		case strings.Contains(field.kinds, kindOf(f[name])):
+		case strings.Contains(field.kinds, kindOf(f[name])), responses.IsServerField(name):
 		case field.binds:
 			return invalid(name, field.kinds)
 		default:
@@ -93,8 +96,30 @@ func (c *Call) checkRequest(f fields) error {
 	if kindOf(f["conversation"]) == anObject {
 		f["conversation"] = encode(fieldsOf(f["conversation"]).text("id"))
 	}
+	if service.Check(c.ctx(), service.Ask{Model: f.text("model"), Instructs: true}) != nil {
+		c.dropBackendHints(f)
+	}
 	gatherTools(f)
 	return checkTools(f["tools"], "tools")
+}
+
+// dropBackendHints removes the hints that are not for a customer to give: they raise the price, or can dictate the answer.
+func (c *Call) dropBackendHints(f fields) {
+	for name := range f {
+		if name == "service_tier" || name == "prompt_cache_retention" || responses.IsServerField(name) {
+			c.ignore(name)
+			delete(f, name)
+		}
+	}
+	reasoning := fieldsOf(f["reasoning"]).withoutNulls()
+	delete(f, "reasoning")
+	for name, value := range reasoning {
+		if name == "summary" {
+			f["reasoning"] = encode(fields{name: value})
+		} else {
+			c.ignore("reasoning." + name)
+		}
+	}
 }
 
 // gatherTools moves the tools that stand in items of the input to the other tools, where every server takes them.

@@ -66,7 +66,7 @@ openai-create-embeddings {"model": "embedder", "input": "parcel"}
 // ExampleOf returns the address of a call, with names in it, and a body.
 func ExampleOf(rt *Route) (path, body string) {
 	path = strings.NewReplacer("{space}", "default", "{session}", "hello", "{id}", "m-1", "{call}", "c-1", "{file}", "sha256-…", "{upload}", "u-1", "{rollout}", "prompt",
-		"{erasure}", "edge-1~k3x9a0qz.17", "{conversation}", "hello", "{item}", "msg_1", "{response}", "resp_1").
+		"{erasure}", "edge-1~k3x9a0qz.17", "{conversation}", "hello", "{item}", "msg_1", "{response}", "resp_1", "{model}", "assistant").
 		Replace(rt.Path)
 	name := "notes"
 	if strings.HasPrefix(path, "/v1/cluster") {
