@@ -55,13 +55,13 @@ func LabelledAt(op *Op) uint64 {
 
 // ErasureCovers reports whether the request, which is in force, covers an op that wrote its label.
 func ErasureCovers(x *LabelErasure, r Reader, op *Op) (bool, error) {
-	_, knew, _ := LabelsOf(op.Body)
+	labels, knew, _ := LabelsOf(op.Body)
 	switch made := op.Made(); {
 	case slices.Contains(knew.IDs, x.ID):
 		return false, nil
 	case x.Held.Covers(op.Dot):
 		return true, nil
-	case !knew.Listed: // an earlier release does not say what it knew
+	case !knew.Listed || onlyBySafetyLabel(labels, x.Label): // an earlier release does not say what it knew
 		return made.Wall <= x.At.Wall, nil
 	case x.At.Trust != clocksync.Unsynced && LabelledAt(op) > x.At.Wall+uint64(surelyLater.Milliseconds()):
 		return false, nil // a new or restored node takes writes before it has the old requests
@@ -187,7 +187,7 @@ func LabelWrites(r Reader, space, session string, label Digest) (writes []Op, er
 		return nil, nil
 	}
 	for _, v := range m.labelValues() {
-		if v.hash() != label {
+		if !slices.Contains(v.hashes(), label) {
 			continue
 		}
 		op, _, err := OutlineAt(r, space, v.Dot)
@@ -203,11 +203,12 @@ func LabelWrites(r Reader, space, session string, label Digest) (writes []Op, er
 func (op *Op) keepsLabel(hash Digest, others []Op) bool {
 	labels, _, _ := LabelsOf(op.Body)
 	for key, value := range labels {
-		if (&Label{key, value}).hash() == hash {
-			return !slices.ContainsFunc(others, func(other Op) bool {
-				x, relabels := other.Body.(Relabel)
-				return relabels && other.Deps.Covers(op.Dot) && slices.Contains(RelabelledKeys(x), key)
-			})
+		replaces := func(other Op) bool {
+			x, relabels := other.Body.(Relabel)
+			return relabels && other.Deps.Covers(op.Dot) && slices.Contains(RelabelledKeys(x), key)
+		}
+		if slices.Contains(Label{key, value}.hashes(), hash) && !slices.ContainsFunc(others, replaces) {
+			return true
 		}
 	}
 	return false

@@ -24,11 +24,18 @@ func LabelHash(label string) Digest {
 	return Digest(sum[:LabelBytes])
 }
 
-func (l *Label) hash() Digest { return LabelHash(l.Key + "=" + l.Value) }
+// hashes returns the hashes by which the label is found. A further name of a person is also found as [UserLabel].
+func (l Label) hashes() []Digest {
+	own := LabelHash(l.Key + "=" + l.Value)
+	if l.Key == UserLabel || !NamesPerson(l.Key) {
+		return []Digest{own}
+	}
+	return []Digest{own, LabelHash(UserLabel + "=" + l.Value)}
+}
 
 func hashesOf(labels map[string]string) (hashes []Digest) {
 	for _, key := range SortedKeys(labels) {
-		hashes = append(hashes, (&Label{key, labels[key]}).hash())
+		hashes = append(hashes, Label{key, labels[key]}.hashes()...)
 	}
 	return hashes
 }

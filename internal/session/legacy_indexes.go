@@ -41,3 +41,17 @@ func NoteReplacements(tx Tx, space, session string) error {
 	}
 	return tx.Put(Replacement{Space: space, Session: session}.Key(), nil)
 }
+
+// NoteFurtherNames adds the further names of a session's person to the label index, where earlier releases did not list them
+// as [UserLabel]. It returns the number of records that it wrote.
+func NoteFurtherNames(tx Tx, space, session string) (int, error) {
+	m, err := HeadAt(tx, space, session)
+	if err != nil || m == nil {
+		return 0, err
+	}
+	var further []Digest
+	for _, v := range m.labelValues() {
+		further = append(further, v.hashes()[1:]...)
+	}
+	return len(further), ListLabels(tx, space, session, further)
+}

@@ -119,7 +119,7 @@ func (m *Head) WritersOf(key string) (dots []vclock.Dot) {
 // LabelHashes returns the hashes of all current labels, including values that lose against a concurrent one.
 func (m *Head) LabelHashes() (hashes []Digest) {
 	for _, v := range m.labelValues() {
-		hashes = append(hashes, v.hash())
+		hashes = append(hashes, v.hashes()...)
 	}
 	return hashes
 }

@@ -72,7 +72,7 @@ func (a *api) searchSessions(ctx context.Context, space string, lq service.ListQ
 	if s.phrase == "" || lq.ByName || !first && !strings.Contains(lq.After, ".") {
 		return a.scanSessions(ctx, space, lq, s)
 	}
-	key, value, isLabel := strings.Cut(s.phrase, "=")
+	key, _, isLabel := strings.Cut(s.phrase, "=")
 	isLabel = isLabel && key != "" && lq.Label == "" // the list of another label is short already
 	named := func(doc *session.Document) bool { return doc.ID == s.phrase }
 	step := func(q service.ListQuery, within, then string) (*sessionsPage, error) {
@@ -107,8 +107,7 @@ func (a *api) searchSessions(ctx context.Context, space string, lq service.ListQ
 		return a.scanSessions(ctx, space, lq, s)
 	}
 	lq.After, s.given = after, func(doc *session.Document) bool {
-		have, has := doc.Labels[key]
-		return named(doc) || isLabel && has && have == value
+		return named(doc) || isLabel && session.HasLabel(doc.Labels, s.phrase)
 	}
 	return step(lq, restStep, "")
 }

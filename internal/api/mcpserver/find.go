@@ -125,9 +125,7 @@ func (n *node) exactMatches(ctx context.Context, in findIn) ([]listed, error) {
 
 // admits reports whether a session has the state and the label that are searched.
 func (in *findIn) admits(d listed) bool {
-	key, value, _ := strings.Cut(in.Label, "=")
-	have, has := d.Labels[key]
-	return (in.State == "" || d.State == in.State) && (in.Label == "" || has && have == value)
+	return (in.State == "" || d.State == in.State) && (in.Label == "" || session.HasLabel(d.Labels, in.Label))
 }
 
 // list reads one page of the sessions in the state that is searched.

@@ -275,3 +275,20 @@ func TestReplacedLateLabelsDoNotCount(t *testing.T) {
 	a.Do(session.ErasureSession, eraseAnn)
 	wantLeft(a, "removed", "replaced")
 }
+
+// An earlier release does not say whether it knew of an erasure by a safety_identifier, so the time decides.
+func TestErasureByAFurtherName(t *testing.T) {
+	t.Parallel()
+	core, edge, _ := enginetest.Indexed(t)
+	edge.Trust = clocksync.Holdover
+	edge.Do("before", session.OpenSession{Labels: map[string]string{"user": "Ann L.", "safety_identifier": "ann"}})
+	core.Wall = edge.Wall + 1000
+	core.Do(session.ErasureSession, eraseAnn)
+	edge.Wall += 2000
+	edge.Do("after", session.OpenSession{Labels: map[string]string{"user": "Ann L.", "safety_identifier": "ann"}})
+	edge.Do("alias", session.OpenSession{Labels: map[string]string{"user": "Ann L.", "user.alias.1": "ann"}})
+	edge.Do("other", session.OpenSession{Labels: map[string]string{"user": "bob", "friend": "ann"}})
+	core.PullAll(edge)
+	judge(core)
+	wantLeft(core, "after", "other")
+}

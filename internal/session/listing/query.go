@@ -60,12 +60,7 @@ func (q *ListQuery) matches(m *session.Head) bool {
 	if state, _ := m.Life.Shown(); q.State != "" && q.State != state.String() {
 		return false
 	}
-	if q.Label == "" {
-		return true
-	}
-	k, v := CutLabel(q.Label)
-	have, ok := m.ShownLabels()[k]
-	return ok && have == v
+	return q.Label == "" || session.HasLabel(m.ShownLabels(), q.Label)
 }
 
 // start returns the place behind which a page by activity begins. It is zero for the front of the list.

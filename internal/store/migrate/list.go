@@ -25,6 +25,7 @@ var all = list{
 	{number: erasuresNumber, name: "index erasures", inBackground: indexErasures},
 	{number: filesNumber, name: "index the ops that name files", inBackground: indexFiles},
 	{number: 8, name: "apply the redacted messages that came emptied", inBackground: applyBlanked},
+	{number: 9, name: "index the further names of persons", atStart: indexFurtherNames},
 }
 
 type list []migration
