@@ -200,6 +200,9 @@ limits:
   space_burst: 0
   client_rate: 0
   client_burst: 0
+  # Model tokens an hour for each customer, whose access token may say neither
+  # system nor assistant; 0: no limit.
+  customer_tokens: 3000000
   # At a core node: frames and signals a second that each edge may send up, and
   # their bytes. The rest waits at the edge; 0: no limit.
   edge_rate: 0

@@ -246,7 +246,7 @@ func (a *Access) newServer() *httpapi.Server {
 		Backup: a.node.Backup, Increment: a.node.Increment, ConfirmBackup: a.node.ConfirmBackup,
 		Verify: a.node.Inventory().Verify, Serving: a.node.Serving, Erasures: a.node.Erasures, Eraser: a.node, Compact: a.node.Compact,
 		Identity: admin.Identity{Cluster: a.node.Cluster(), Node: a.node.Name()}}
-	o.Audit, o.Models = a.audit, a.models
+	o.Audit, o.Models, o.ModelQuota = a.audit, a.models, a.node.Admission()
 	o.Examine = a.cfg.Examine
 	if own := a.own; own != nil {
 		o.Tokens, o.Administer = a.tokens, a.cfg.Administer

@@ -137,6 +137,18 @@ func (n *Node) HasMessage(space, id, message string) (has bool, err error) {
 	return has, err
 }
 
+// Provenance implements [service.Service].
+func (n *Node) Provenance(space string, q views.ProvenanceQuery) (p views.Provenance, err error) {
+	if err := n.carried(space); err != nil {
+		return p, err
+	}
+	err = n.look(func(r session.Reader) error {
+		p, err = views.ProvenanceOf(r, space, q)
+		return err
+	})
+	return p, err
+}
+
 // MessageByID implements [service.Service].
 func (n *Node) MessageByID(ctx context.Context, space, id, message string) (msg session.Message, err error) {
 	if err := n.carried(space); err != nil {

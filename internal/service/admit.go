@@ -19,6 +19,14 @@ type Admitter interface {
 		leave func(), standings []intake.Standing, err error)
 }
 
+// ModelQuota bounds the tokens of models that each customer uses.
+type ModelQuota interface {
+	// AdmitModelUse counts the input of a request, or returns a [*RateError] if the client has used up its quota.
+	AdmitModelUse(client string, tokens int) error
+	// ChargeModelUse counts the output of a request that was admitted.
+	ChargeModelUse(client string, tokens int)
+}
+
 // RateError refuses a request that is over a quota.
 type RateError struct {
 	Scope intake.Scope

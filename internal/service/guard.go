@@ -217,6 +217,14 @@ func (g *Guard) HasMessage(ctx context.Context, space, id, message string) (bool
 	return g.node.HasMessage(space, id, message)
 }
 
+// Provenance is [Service.Provenance].
+func (g *Guard) Provenance(ctx context.Context, space string, q views.ProvenanceQuery) (views.Provenance, error) {
+	if err := Check(ctx, Read{space, q.Session}); err != nil {
+		return views.Provenance{}, err
+	}
+	return g.node.Provenance(space, q)
+}
+
 // MessageByID is [Service.MessageByID].
 func (g *Guard) MessageByID(ctx context.Context, space, id, message string) (session.Message, error) {
 	if err := Check(ctx, Read{space, id}); err != nil {

@@ -52,6 +52,7 @@ type (
 	Ask struct {
 		Model     string
 		Instructs bool // the request has instructions, which speak as the system
+		Dictates  bool // the request has tools or an output format, which can dictate what the assistant says
 	}
 	// ReadStatus reads the state of the node.
 	ReadStatus struct{}
@@ -173,9 +174,7 @@ func withinRules(who *token.Claims, action Action) error {
 	case JudgeRollout:
 		return mayUseRollout(who, token.Read, a.Space, nameOf(a.Session))
 	case Ask:
-		if a.Instructs {
-			return maySay(who, modelapi.System, "instructions")
-		}
+		return mayAsk(who, a)
 	case Enter, Reach, Read, Subscribe, ReadStatus, Administer:
 	}
 	return nil

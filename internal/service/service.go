@@ -77,6 +77,8 @@ type Service interface {
 	// HasMessage reports whether a session has a message here; one that is not
 	// here has none.
 	HasMessage(space, id, message string) (bool, error)
+	// Provenance says who opened a session, and whether anything was removed from it.
+	Provenance(space string, q views.ProvenanceQuery) (views.Provenance, error)
 	// MessageByID gives one message.
 	MessageByID(ctx context.Context, space, id, message string) (session.Message, error)
 	// Wire is the node's name and how signals come to other nodes; nil if they do not.

@@ -56,6 +56,17 @@ func maySay(who *token.Claims, role, where string) error {
 	return fmt.Errorf("%s: role %.60q, want one of %q: %w", where, role, who.Say, token.ErrRole)
 }
 
+// mayAsk refuses a request to a model that speaks in a role which the token does not allow.
+func mayAsk(who *token.Claims, a Ask) error {
+	if err := maySay(who, modelapi.System, "instructions"); a.Instructs && err != nil {
+		return err
+	}
+	if a.Dictates {
+		return maySay(who, modelapi.Assistant, "tools or an output format")
+	}
+	return nil
+}
+
 // mayBe refuses a name under which something is written, unless it is empty.
 func mayBe(who *token.Claims, name, where string) error {
 	if name == "" || who.MayBe(name) {

@@ -26,7 +26,7 @@ const openaiPath = route.SpacePath + "/openai"
 // openaiHeaders are what OpenAI's SDK for JavaScript sends from a browser.
 const openaiHeaders = "OpenAI-Organization, OpenAI-Project, User-Agent, X-Stainless-Arch, X-Stainless-Helper-Method, X-Stainless-Lang, " +
 	"X-Stainless-OS, X-Stainless-Package-Version, X-Stainless-Retry-Count, X-Stainless-Runtime, X-Stainless-Runtime-Version, X-Stainless-Timeout, " +
-	openaiapi.HeaderSession
+	openaiapi.HeaderSession + ", " + openaiapi.HeaderUser + ", " + openaiapi.HeaderHistory + ", " + openaiapi.HeaderTask
 
 // mountOpenAI puts the routes of package openaiapi on the mux. Of svc they learn only the node's name and whether it is cut off.
 func (a *api) mountOpenAI(svc service.Service, o *Options) {
@@ -36,7 +36,7 @@ func (a *api) mountOpenAI(svc service.Service, o *Options) {
 		pinned = func(string) bool { return false }
 	}
 	a.openai = openaiapi.New(openaiapi.Options{
-		Node: a.svc, Name: name, Models: o.Models, Budget: a.budget, Log: a.log, Pinned: pinned, Final: a.hub.Final, Explain: a.explain,
+		Node: a.svc, Name: name, Models: o.Models, Quota: o.ModelQuota, Budget: a.budget, Log: a.log, Pinned: pinned, Final: a.hub.Final, Explain: a.explain,
 		Say: func(ctx context.Context, s live.Signal) error { return a.hub.Say(ctx, s, nil) },
 		CutOff: func(ctx context.Context) bool {
 			st, err := svc.Status(ctx)

@@ -28,6 +28,7 @@ func openaiCalls() (calls []route.Route) {
 // openaiDetails returns what only the description knows of each route, by the route's name.
 func openaiDetails() map[string]route.Route {
 	include, page := []string{"include"}, []string{"after", "limit", "order", "include"}
+	turn := []string{route.HeaderSession, route.HeaderUser, route.HeaderHistory, route.HeaderTask, parse.HeaderKey, parse.HeaderActor, route.HeaderRetries}
 	actor, keyed := []string{parse.HeaderActor}, []string{parse.HeaderKey, parse.HeaderActor}
 	return map[string]route.Route{
 		"list-models":         {Summary: "List the models that the token may call in the space"},
@@ -41,14 +42,14 @@ func openaiDetails() map[string]route.Route {
 		"get-item":            {Summary: "Show one item", Query: include},
 		"delete-item":         {Summary: "Redact the message of an item", Headers: actor},
 		"create-response": {Summary: "Ask a model, and store the turn",
-			Headers: []string{parse.HeaderKey, parse.HeaderActor, route.HeaderRetries}, Body: openAIResponseRequest{}},
+			Headers: turn, Body: openAIResponseRequest{}},
 		"get-response":     {Summary: "Show a response, or resume its stream", Query: []string{"stream", "starting_after", "include"}},
 		"delete-response":  {Summary: "Redact the messages of a response", Headers: actor},
 		"list-input-items": {Summary: "List the input of a response, without the history", Query: page},
 		"cancel-response":  {Summary: "Cancel a response; only at the node that runs it"},
 		"compact-response": {Summary: "Have a model shorten a history; nothing is stored", Body: openAICompactRequest{}},
 		"create-chat-completion": {Summary: "Ask a model by Chat Completions; the turn is stored only with Causeway-Session",
-			Headers: []string{route.HeaderSession, parse.HeaderKey, parse.HeaderActor, route.HeaderRetries}, Body: openAIChatRequest{}},
+			Headers: turn, Body: openAIChatRequest{}},
 		"create-embeddings": {Summary: "Ask a model for embeddings; nothing is stored", Body: openAIEmbeddingsRequest{}},
 	}
 }

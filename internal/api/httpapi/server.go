@@ -92,6 +92,8 @@ type Options struct {
 	Pinned func(space string) bool
 	// Models answer the requests for responses; nil: the node calls no model.
 	Models *modelserver.Pool
+	// ModelQuota bounds the use of Models by customers; nil: no bound.
+	ModelQuota service.ModelQuota
 }
 
 // Server serves the API. Both of its parts run together: HTTP serves, and

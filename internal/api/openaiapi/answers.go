@@ -2,7 +2,6 @@ package openaiapi
 
 import (
 	"slices"
-	"sync"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -11,44 +10,15 @@ import (
 // Some frameworks remove the ids from the items that they resend, or copy into a conversation. A distinctive answer
 // that this node has given to only one chat then stands for its id.
 
-// answers remembers digests of the latest answers in chains. The zero value is ready for use.
-type answers struct {
-	mu         sync.Mutex
-	newer, old map[answerKey]origin
-}
-
-type answerKey struct {
-	space, subject string
-	answer         gist
-}
-
 // origin says where an answer was given. It is zero if several chats got that answer.
 type origin struct {
 	chain    string
-	question gist
+	question string // as a digest
 }
 
-func (a *answers) find(key answerKey) origin {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if o, known := a.newer[key]; known {
-		return o
-	}
-	return a.old[key]
-}
-
-func (a *answers) add(key answerKey, o origin) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for _, generation := range []map[answerKey]origin{a.old, a.newer} {
-		if other, known := generation[key]; known && other.chain != o.chain {
-			o = origin{}
-		}
-	}
-	if a.newer == nil || len(a.newer) == knownAnswers {
-		a.old, a.newer = a.newer, map[answerKey]origin{}
-	}
-	a.newer[key] = o
+// answerKey is the digest under which [Endpoint].answers has the [origin] of an answer.
+func answerKey(cmd *session.Command, g gist) string {
+	return keyOf(cmd.Space, cmd.Subject, g.role, g.call, g.words)
 }
 
 // rememberAnswer notes the output of a turn in a chain.
@@ -59,13 +29,16 @@ func (e *Endpoint) rememberAnswer(t *turn, output []fields) {
 	o := origin{chain: t.at.session}
 	for i, d := range slices.Backward(t.view.unsaved) {
 		if d.Role == modelapi.User {
-			o.question = gistsOf(t.view.unsaved[i : i+1])[0]
+			o.question = keyOf(gistsOf(t.view.unsaved[i : i+1])[0].words)
 			break
 		}
 	}
 	for _, item := range output {
 		if len(item.text("call_id")) >= distinctCallID || len(plainText(item["content"])) >= distinctText {
-			e.answers.add(answerKey{t.cmd.Space, t.cmd.Subject, gistOf(item)}, o)
+			key := answerKey(&t.cmd, gistOf(item))
+			if other, known, _ := e.answers.PeekOrAdd(key, o); known && other.(origin).chain != o.chain {
+				e.answers.Add(key, origin{})
+			}
 		}
 	}
 }
@@ -78,8 +51,9 @@ func (e *Endpoint) recognise(c *Call, items []session.Draft, withQuestion bool) 
 	}
 	gists := gistsOf(items)
 	for _, g := range slices.Backward(gists) {
-		o := e.answers.find(answerKey{c.space(), c.Command.Subject, g})
-		if o.chain != "" && (!withQuestion || slices.Contains(gists, o.question)) {
+		found, _ := e.answers.Get(answerKey(&c.Command, g))
+		o, _ := found.(origin)
+		if o.chain != "" && (!withQuestion || slices.ContainsFunc(gists, func(g gist) bool { return keyOf(g.words) == o.question })) {
 			c.cited = append(c.cited, ref{session: o.chain})
 			return
 		}

@@ -1,13 +1,16 @@
 package openaiapi
 
 import (
+	"cmp"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // errChainBusy says that another request is continuing a chain, and may be another person's.
@@ -42,49 +45,113 @@ func (e *Endpoint) chooseChain(c *Call, t *turn, mayContinue bool) error {
 			return err
 		}
 	}
-	if !resends || !mayContinue {
+	if !resends {
 		return nil
 	}
 	input := gistsOf(t.input)
-	var copied *resent
+	var source *ending // the chain from which the input forks
 	for i := range chains {
 		doc := &chains[i]
-		r, err := e.compare(c, doc.ID, input)
+		s, err := e.readEnding(c, t, doc.ID, resentSpread*len(input)+scanPage)
 		if unavailable(err) {
 			continue
 		}
 		if err != nil {
 			return err
 		}
+		p := s.newTurn(input, t.rec.Asked)
 		certain := doc.ID == cited && len(t.users) > 0
-		related := r.answered && (r.gapless || doc.ID == cited)
-		if certain || related && r.atEnd {
+		lacks := func(g gist) bool { return g.asks() && s.find(g) < 0 }
+		related := p.stored >= 0 && s.items[p.stored].gist == input[p.answer] &&
+			(doc.ID == cited || s.Removed || s.LabelErased || !slices.ContainsFunc(input[:p.answer], lacks))
+		atEnd := p.stored >= s.finished-1 || p.again != "" && takenOver(doc)
+		if mayContinue && (certain || related && atEnd) {
 			c.Session, t.exists, t.alone = doc.ID, true, !certain
-			t.keepFresh(&r)
+			t.continueChain(s, input, p)
 			return nil
 		}
-		if related && copied == nil {
-			copied = &r
+		t.lostPast = t.lostPast || s.Removed
+		if related && source == nil {
+			source = s
 		}
 	}
-	if copied != nil && slices.Contains(copied.places, removed) { // the copy must not have what was redacted either
-		for i, place := range copied.places {
-			if place != removed || fieldsOf(t.input[i].More)["call_id"] != nil { // a result needs its call
-				copied.places[i] = fresh
-			}
+	return e.copyHistory(c, t, input, cmp.Or(source, &ending{}))
+}
+
+// continueChain makes a turn add its new items to a chain. Its record names the stored messages that the rest of the input
+// repeats, so that a reply to the response gets the same history.
+func (t *turn) continueChain(s *ending, input []gist, p position) {
+	items, ids := s.withCalls(t.input, input, p.start), []string{}
+	earlier := *s
+	for i, g := range slices.Backward(input[:p.start]) {
+		if at := earlier.find(g); at >= 0 && g.role != modelapi.System {
+			ids, earlier.items = append(ids, s.items[at].id), s.items[:at]
+		} else if at = s.find(g); at >= 0 {
+			ids = append(ids, s.items[at].id)
+		} else if g.role == modelapi.System && !s.Removed { // the program has changed its instructions
+			ids, items = append(ids, t.input[i].ID), slices.Insert(items, 0, t.input[i])
 		}
-		t.keepFresh(copied)
 	}
+	slices.Reverse(ids)
+	for _, d := range items {
+		if !slices.Contains(ids, d.ID) {
+			ids = append(ids, d.ID)
+		}
+	}
+	t.keepNewTurn(items, p)
+	if !t.storedHistory {
+		t.rec.Apart = &apart{Input: spansOf(ids, s.parents)}
+	}
+}
+
+// copyHistory decides what a new chain gets of a resent history. That is all, unless the history may have text that was
+// removed. Then the chain gets what its source still has, and the new turn.
+func (e *Endpoint) copyHistory(c *Call, t *turn, input []gist, source *ending) error {
+	for _, id := range append(c.citedSessions(), c.Session) {
+		past, err := e.node.Provenance(c.ctx(), c.space(), views.ProvenanceQuery{Session: id, Labels: withNames(t.labels, t.names)})
+		if err != nil && !unavailable(err) {
+			return err
+		}
+		t.lostPast = t.lostPast || past.Removed || past.LabelErased
+	}
+	if !t.lostPast && len(source.items) == 0 {
+		return nil
+	}
+	source.Removed = t.lostPast
+	p := source.newTurn(input, t.rec.Asked)
+	copied := &ending{}
+	var items []session.Draft
+	for i, g := range input[:p.start] {
+		called := g.role != modelapi.Tool || slices.ContainsFunc(copied.items, func(item storedItem) bool { return item.call == g.call })
+		if called && (source.find(g) >= 0 || g.role == modelapi.System && !t.lostPast) {
+			items, copied.items = append(items, t.input[i]), append(copied.items, storedItem{gist: g})
+		}
+	}
+	t.keepNewTurn(append(items, copied.withCalls(t.input, input, p.start)...), position{})
 	return nil
 }
 
 // likelyChains returns the chains that a turn could belong to: the one that its item ids cite, and the latest ones of its user.
+// Any token can open a session with any label, so a label counts only in the chains that this client has opened.
 func (e *Endpoint) likelyChains(c *Call, t *turn) (chains []session.Document, cited string, err error) {
-	ctx := service.WithBrief(c.ctx())
-	if user := t.labels[userLabel]; user != "" {
-		q := service.ListQuery{Label: userLabel + "=" + user, Limit: recentChains, Allowance: c.Allowance}
-		if chains, _, err = e.node.Sessions(service.WithMarks(ctx, 0), c.space(), q); err != nil && !unavailable(err) {
+	ctx := service.WithMarks(c.ctx(), 0)
+	var labelled []session.Document
+	if user := t.labels[session.UserLabel]; user != "" {
+		q := service.ListQuery{Label: session.UserLabel + "=" + user, Limit: recentChains, Allowance: c.Allowance}
+		if labelled, _, err = e.node.Sessions(ctx, c.space(), q); err != nil && !unavailable(err) {
 			return nil, "", err
+		}
+	}
+	for _, doc := range labelled {
+		past, err := e.node.Provenance(ctx, c.space(), views.ProvenanceQuery{Session: doc.ID})
+		if err != nil && !unavailable(err) {
+			return nil, "", err
+		}
+		if strings.HasPrefix(doc.ID, chainPrefix) { // only a token for the whole space opens such a name
+			t.lostPast = t.lostPast || past.Removed
+		}
+		if err == nil && past.Opener == cmp.Or(c.Command.Subject, c.Command.Actor) {
+			chains = append(chains, doc)
 		}
 	}
 	if cited, err = e.citedChain(c); err == nil && cited != "" {
@@ -110,7 +177,8 @@ func (e *Endpoint) citedChain(c *Call) (string, error) {
 			return at.session, nil
 		}
 		msg, err := e.node.MessageByID(service.WithMarks(c.ctx(), 0), c.space(), at.session, at.message)
-		if from := fieldsOf(msg.Metadata).text(copiedFrom); err != nil || isChain(from) && session.ValidName(from) {
+		own := msg.Actor == c.Command.Actor && msg.EditedAt == nil // others can write any metadata
+		if from := fieldsOf(msg.Metadata).text(copiedFrom); err != nil || own && isChain(from) && session.ValidName(from) {
 			return from, err
 		}
 	}

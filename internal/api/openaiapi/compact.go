@@ -34,7 +34,7 @@ func (e *Endpoint) compact(c *Call) error {
 	if err := c.checkRequest(f); err != nil {
 		return err
 	}
-	t, err := e.newTurn(c, f, false)
+	t, err := e.newTurn(c, f, headers{}, false)
 	if err != nil {
 		return err
 	}
@@ -84,6 +84,7 @@ func (e *Endpoint) summarise(c *Call, t *turn, rest string) (summary string, usa
 		}
 		input, output = input+fieldsOf(result.Usage).number("input_tokens"), output+fieldsOf(result.Usage).number("output_tokens")
 	}
+	t.meter.charge(output)
 	return summary, object{"input_tokens": input, "output_tokens": output, "total_tokens": input + output,
 		"input_tokens_details": object{"cached_tokens": 0, "cache_write_tokens": 0}, "output_tokens_details": object{"reasoning_tokens": 0}}, nil
 }

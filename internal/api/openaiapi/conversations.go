@@ -51,7 +51,7 @@ func (e *Endpoint) named(c *Call, right token.Right) (session.Document, error) {
 }
 
 func conversationOf(doc *session.Document) object {
-	return object{"id": doc.ID, "object": "conversation", "created_at": doc.CreatedAt.Unix(), "metadata": waiting.Without(doc.Labels)}
+	return object{"id": doc.ID, "object": "conversation", "created_at": doc.CreatedAt.Unix(), "metadata": metadataOf(doc.Labels)}
 }
 
 func (e *Endpoint) createConversation(c *Call) error {
@@ -121,11 +121,13 @@ func (e *Endpoint) updateConversation(c *Call) error {
 	if err != nil {
 		return err
 	}
-	if user := doc.Labels["user"]; user != "" {
-		patch.Set["user"] = cmp.Or(patch.Set["user"], user)
+	user := cmp.Or(patch.Set[session.UserLabel], doc.Labels[session.UserLabel])
+	replaced := metadataOf(doc.Labels)
+	if user != doc.Labels[session.UserLabel] { // the aliases were another person's
+		replaced = waiting.Without(doc.Labels)
 	}
-	for _, name := range slices.Sorted(maps.Keys(waiting.Without(doc.Labels))) {
-		if _, stays := patch.Set[name]; !stays {
+	for _, name := range slices.Sorted(maps.Keys(replaced)) {
+		if _, stays := patch.Set[name]; !stays && name != session.UserLabel {
 			patch.Remove = append(patch.Remove, name)
 		}
 	}
@@ -134,7 +136,10 @@ func (e *Endpoint) updateConversation(c *Call) error {
 			return err
 		}
 	}
-	doc.Labels = patch.Set
+	doc.Labels = maps.Clone(patch.Set)
+	if user != "" {
+		doc.Labels[session.UserLabel] = user
+	}
 	return c.reply(conversationOf(&doc))
 }
 

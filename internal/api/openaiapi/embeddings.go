@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
 )
@@ -27,6 +28,9 @@ func (e *Endpoint) createEmbeddings(c *Call) error {
 		return invalid("input", aString+" or "+anArray)
 	}
 	if err := service.Check(c.ctx(), service.Ask{Model: model}); err != nil {
+		return err
+	}
+	if err := e.meterOf(c).admit(modelapi.Tokens(len(c.Body))); err != nil {
 		return err
 	}
 	ctx, stop := c.untilRevoked()

@@ -21,6 +21,8 @@ import (
 	"strings"
 	"time"
 
+	lru "github.com/hashicorp/golang-lru"
+
 	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
@@ -31,11 +33,12 @@ import (
 	"github.com/causeway-sync/causeway/protocol/live"
 )
 
-// Options are what an [Endpoint] needs. Only Models and Budget may be nil.
+// Options are what an [Endpoint] needs. Only Models, Quota and Budget may be nil.
 type Options struct {
 	Node   *service.Guard
 	Name   string // of the node
 	Models *modelserver.Pool
+	Quota  service.ModelQuota
 	Budget *limits.Budget
 	Log    *slog.Logger
 	// Pinned reports whether a space is pinned to its regions.
@@ -54,12 +57,13 @@ type Endpoint struct {
 	o       Options
 	node    *service.Guard
 	runs    *runs
-	answers answers
+	answers *lru.Cache // see [answerKey]
 }
 
 // New returns an endpoint.
 func New(o Options) *Endpoint {
-	return &Endpoint{o: o, node: o.Node, runs: newRuns(o.Budget.Size() / keptShare)}
+	answers, _ := lru.New(knownAnswers) // it fails only for a size below 1
+	return &Endpoint{o: o, node: o.Node, answers: answers, runs: newRuns(o.Budget.Size() / keptShare)}
 }
 
 // Close ends all runs, and refuses new ones.

@@ -2,6 +2,7 @@ package openaiapi_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -28,7 +29,7 @@ import (
 
 type object = map[string]any
 
-// tokens takes "SCOPE" and "SCOPE|ROLES" as tokens.
+// tokens takes "SCOPE", "SCOPE|ROLES" and "SCOPE|ROLES|SUBJECT" as tokens.
 type tokens struct {
 	service.Tokens
 	revoked sync.Map
@@ -40,7 +41,8 @@ func (k *tokens) Check(text string) (*token.Claims, error) {
 	}
 	words, roles, limited := strings.Cut(text, "|")
 	scope, err := token.ParseScope(words)
-	who := &token.Claims{Subject: "ann", Scope: scope}
+	roles, subject, _ := strings.Cut(roles, "|")
+	who := &token.Claims{Subject: cmp.Or(subject, "ann"), Scope: scope}
 	if limited {
 		who.Say = strings.Fields(roles)
 	}
@@ -104,6 +106,7 @@ func newFixture(t *testing.T) *fixture {
 	}, modelserver.Options{FirstProbe: time.Hour})
 	f.check(err)
 	t.Cleanup(pool.Close)
+	f.check(f.node.ClearInPlace())
 	f.options = httpapi.Options{Models: pool, Budget: limits.NewBudget(1), Pinned: func(string) bool { return f.pinned.Load() }}
 	f.start()
 	return f

@@ -22,6 +22,27 @@ type view struct {
 	branch  string // the message to which that part leads; "": all that is not replaced
 	before  string // the message before which that part ends; "": it has all
 	unsaved []session.Draft
+	fitted  bool // the earliest turns may be left out for every model, not only for a fallback
+}
+
+var errLongRules = refuse(http.StatusBadRequest, "context_length_exceeded", "input", "the system messages are too long")
+
+// viewBehind returns the view of the branch that leads to the closing message base, of further messages, and of an input.
+// base may be empty.
+func viewBehind(base string, msgs []session.Message, input []session.Draft) view {
+	v := view{stored: base != "", branch: base, before: base}
+	calls := map[string]bool{}
+	for i := range msgs {
+		for _, item := range itemsOf("", &msgs[i]) {
+			call := item.text("call_id")
+			calls[call] = calls[call] || isCall(item)
+			if call == "" || calls[call] || base != "" { // else its call was deleted
+				v.unsaved = append(v.unsaved, draftOf(item, msgs[i].ID, givenID(&msgs[i])))
+			}
+		}
+	}
+	v.unsaved = append(v.unsaved, input...)
+	return v
 }
 
 // history returns what a model is told, and whether that is all. With tokens above 0 it leaves out the earliest turns
@@ -50,13 +71,13 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 	case err != nil:
 		return nil, false, err
 	case page.Left > 0:
-		return nil, false, refuse(http.StatusBadRequest, "context_length_exceeded", "input", "the system messages are too long")
-	case tokens == 0 && page.Next != "" && t.request.text("truncation") != "auto":
+		return nil, false, errLongRules
+	case tokens == 0 && page.Next != "" && !t.view.fitted:
 		return nil, false, refuse(http.StatusBadRequest, "context_length_exceeded", "truncation", "the history is too long; set truncation to auto")
 	case api == modelapi.Responses:
 		page.Wire = withoutOwnIDs(page.Wire)
 	}
-	return page.Wire, page.Next == "" && !t.away, nil
+	return page.Wire, page.Next == "" && !t.away, t.meter.admit(page.Tokens)
 }
 
 // apart is the history of a response that is not simply the branch before it: the client has resent its own history, or
@@ -114,24 +135,19 @@ func (e *Endpoint) readSpans(c *Call, sessionID string, spans []span) (msgs []se
 	return msgs, nil
 }
 
-// continueApart gives a turn the history of a previous response that has an [apart].
-func (e *Endpoint) continueApart(c *Call, t *turn, previous *record) error {
+// continueApart gives a turn the history of a previous response that has an [apart], and the messages between the two.
+func (e *Endpoint) continueApart(c *Call, t *turn, previous *record, between []session.Message) error {
 	end := spansOf(append(previous.Output, previous.message), nil)
 	msgs, err := e.readSpans(c, c.Session, slices.Concat(previous.Apart.Earlier, previous.wholeInput(), end))
 	if err != nil {
 		return err
 	}
+	msgs = append(msgs, between...)
 	base := previous.Apart.Base
-	t.view = view{stored: base != "", branch: base, before: base}
-	ids, parents, calls := []string{}, map[string]string{}, map[string]bool{}
+	t.view = viewBehind(base, msgs, t.input)
+	ids, parents := []string{}, map[string]string{}
 	for i := range msgs {
 		ids, parents[msgs[i].ID] = append(ids, msgs[i].ID), msgs[i].Parent
-		for _, item := range itemsOf(c.Session, &msgs[i]) {
-			call := item.text("call_id")
-			if calls[call] = calls[call] || isCall(item); call == "" || calls[call] || base != "" { // else its call was deleted
-				t.view.unsaved = append(t.view.unsaved, draftOf(item, msgs[i].ID, givenID(&msgs[i])))
-			}
-		}
 	}
 	t.rec.Apart = &apart{Base: base, Earlier: spansOf(ids, parents)}
 	return nil

@@ -12,6 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -300,4 +301,16 @@ func listOf(items []fields, limit int, more bool) object {
 		page["data"], page["first_id"], page["last_id"] = items, items[0]["id"], items[len(items)-1]["id"]
 	}
 	return page
+}
+
+// plainText joins the texts of a content, and the data of its pictures and files.
+func plainText(content json.RawMessage) string {
+	text, _ := rawjson.String(content)
+	texts := []string{text}
+	parts, _ := modelapi.Elements(content)
+	for i := range parts {
+		part := fieldsOf(parts[i])
+		texts = append(texts, cmp.Or(part.text("text"), part.text("refusal"), part.text("image_url"), part.text("file_data")))
+	}
+	return strings.TrimSpace(strings.Join(texts, ""))
 }

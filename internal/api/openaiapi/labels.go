@@ -2,20 +2,27 @@ package openaiapi
 
 import (
 	"cmp"
+	"crypto/rand"
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
 // A person is erased by label, so each session that gets their words must get their labels too.
 
 const (
-	userLabel   = "user"
-	safetyLabel = "safety_identifier" // keeps that field if the label user has another name of the person
+	// sharedLabel marks a conversation in which several people have asked. No request gives it the label user again.
+	sharedLabel = "user.shared"
+	// inferredKey begins the idempotency key of a write that labels a conversation with the person who asks. Only such a
+	// label is withdrawn when a second person asks. A label that the application has set stays.
+	inferredKey = "asker-"
 )
 
 // readTurnLabels collects the labels of the request, and those of the sessions from which its input comes.
@@ -23,30 +30,59 @@ func (e *Endpoint) readTurnLabels(c *Call, t *turn) (err error) {
 	if t.labels, err = readLabels(t.request["metadata"]); err != nil || !t.store {
 		return err
 	}
-	safety := t.request.text(safetyLabel)
-	t.users = slices.DeleteFunc([]string{t.labels[userLabel], safety, t.request.text("user")}, func(s string) bool { return s == "" })
-	if len(t.users) == 0 && c.chunks == nil && t.request["conversation"] == nil && t.request["previous_response_id"] == nil {
+	safety := t.request.text(session.SafetyLabel)
+	t.users = slices.DeleteFunc([]string{t.headers.user, t.labels[session.UserLabel], safety, t.request.text("user")}, func(s string) bool { return s == "" })
+	t.names = slices.Clone(t.users)
+	if t.headers.user != "" {
+		t.labels[session.UserLabel] = t.headers.user
+	}
+	if len(t.users) == 0 && t.headers.session == "" && t.request["conversation"] == nil && t.request["previous_response_id"] == nil {
 		e.recognise(c, t.input, true)
 	}
-	for _, id := range c.citedSessions() {
+	for _, id := range slices.DeleteFunc(c.citedSessions(), t.headers.names) {
 		source, err := e.node.Session(service.WithBrief(c.ctx()), c.space(), id)
 		if err != nil && !unavailable(err) {
 			return err
 		}
-		for name, value := range waiting.Without(source.Labels) {
-			// A safety_identifier is usually a hash, so the name in a conversation goes first.
-			if name != userLabel || len(t.users) == 0 || t.isUser(source.Labels) || !isChain(id) && t.request["user"] == nil {
+		// A safety_identifier is usually a hash, so the name in a conversation goes first.
+		samePerson := len(t.users) == 0 || t.isUser(source.Labels) || !isChain(id) && len(t.users) == 1 && safety != ""
+		for name, value := range metadataOf(source.Labels) {
+			if samePerson || !session.NamesPerson(name) {
 				t.labels[name] = cmp.Or(t.labels[name], value)
 			}
 		}
+		if samePerson {
+			t.names = append(t.names, session.NamesIn(source.Labels)...)
+		}
 	}
 	if len(t.users) > 0 {
-		t.labels[userLabel] = cmp.Or(t.labels[userLabel], t.users[0])
+		t.labels[session.UserLabel] = cmp.Or(t.labels[session.UserLabel], t.users[0])
 	}
-	if safety != "" && safety != t.labels[userLabel] {
-		t.labels[safetyLabel] = safety
+	if safety != "" && safety != t.labels[session.UserLabel] {
+		t.labels[session.SafetyLabel] = safety
 	}
 	return nil
+}
+
+// metadataOf returns the labels of a session without those that the node keeps for itself.
+func metadataOf(labels map[string]string) map[string]string {
+	shown := maps.Clone(waiting.Without(labels))
+	maps.DeleteFunc(shown, func(key, _ string) bool { return key == sharedLabel || strings.HasPrefix(key, session.AliasPrefix) })
+	return shown
+}
+
+// withNames returns labels with an alias for each name that they lack, up to [MaxAliases].
+func withNames(labels map[string]string, names []string) map[string]string {
+	labels = maps.Clone(labels)
+	for _, name := range names {
+		for n := 1; n <= MaxAliases && name != labels[session.UserLabel] && len(labels) < session.MaxLabels; n++ {
+			if key := session.AliasPrefix + strconv.Itoa(n); cmp.Or(labels[key], name) == name {
+				labels[key] = name
+				break
+			}
+		}
+	}
+	return labels
 }
 
 // citedSessions returns the sessions of the items that the call has sent with their ids, the latest first.
@@ -59,16 +95,17 @@ func (c *Call) citedSessions() (ids []string) {
 	return ids
 }
 
-// isUser reports whether the request names the user of a session.
+// isUser reports whether the request names the user of a session. One side's first name must match, because a further
+// name may be one that a program sends for everybody.
 func (t *turn) isUser(labels map[string]string) bool {
-	return slices.Contains(t.users, labels[userLabel]) || len(t.users) > 0 && t.users[0] == labels[safetyLabel]
+	return slices.Contains(t.users, labels[session.UserLabel]) || len(t.users) > 0 && slices.Contains(session.NamesIn(labels), t.users[0])
 }
 
 // fitsLabels reports whether nothing in the labels of a chain suggests that it is another person's. Any label may be
 // the one that names the person, unless the request has both the chain's user and its ids.
 func (t *turn) fitsLabels(labels map[string]string, cited bool) bool {
-	if user := t.labels[userLabel]; user != "" && cited {
-		return user == labels[userLabel]
+	if user := t.labels[session.UserLabel]; user != "" && cited {
+		return user == labels[session.UserLabel]
 	}
 	for name, value := range t.labels {
 		if labels[name] != value {
@@ -78,19 +115,20 @@ func (t *turn) fitsLabels(labels map[string]string, cited bool) bool {
 	return true
 }
 
-// label plans the opening of a new session, or the labels that the session lacks.
+// label plans the opening of a new session, or the change of its labels.
 func (e *Endpoint) label(c *Call, t *turn) error {
 	chain := isChain(c.Session)
 	if !t.exists {
-		open := c.command(c.Session, session.OpenSession{TTL: ChainTTL, Labels: t.labels})
+		labels := withNames(t.labels, t.names)
+		open := c.command(c.Session, session.OpenSession{TTL: ChainTTL, Labels: labels})
 		if !chain || !c.may(&open) { // a customer's token sets no expiry
-			open.Do = session.OpenSession{Labels: t.labels}
+			open.Do = session.OpenSession{Labels: labels}
 		}
-		t.prepare = []session.Command{open}
+		t.prepare = []session.Command{t.inferring(open)}
 		return nil
 	}
 	if !chain { // the metadata of a response is not that of its conversation
-		maps.DeleteFunc(t.labels, func(name, _ string) bool { return name != userLabel })
+		maps.DeleteFunc(t.labels, func(name, _ string) bool { return name != session.UserLabel })
 	}
 	if len(t.labels) == 0 {
 		return nil
@@ -99,21 +137,55 @@ func (e *Endpoint) label(c *Call, t *turn) error {
 	if err != nil {
 		return err
 	}
-	if known := doc.Labels[userLabel]; chain && known != "" && cmp.Or(t.labels[userLabel], known) != known && !t.isUser(doc.Labels) {
-		return invalid(safetyLabel, "the same user as in the previous response")
+	known := doc.Labels[session.UserLabel]
+	other := known != "" && cmp.Or(t.labels[session.UserLabel], known) != known && !t.isUser(doc.Labels)
+	switch {
+	case other && chain:
+		return invalid(session.SafetyLabel, "the same user as in the previous response")
+	case other:
+		return e.withdrawUser(c, t, &doc)
+	case known != "" || doc.Labels[sharedLabel] == "":
+		wanted := maps.Clone(t.labels)
+		maps.Copy(wanted, doc.Labels)
+		for _, patch := range c.addLabels(&doc, withNames(wanted, t.names)) {
+			t.prepare = append(t.prepare, t.inferring(patch))
+		}
 	}
-	t.prepare = c.addLabels(&doc, t.labels)
+	return nil
+}
+
+// inferring marks a command that labels a conversation with the person who asks; see [inferredKey].
+func (t *turn) inferring(cmd session.Command) session.Command {
+	if t.labels[session.UserLabel] != "" && !isChain(cmd.Session) {
+		cmd.Key = inferredKey + rand.Text()
+		cmd.Request = session.LabelHash(cmd.Key)
+	}
+	return cmd
+}
+
+// withdrawUser plans to take the first asker's names off a conversation in which a second person asks.
+func (e *Endpoint) withdrawUser(c *Call, t *turn, doc *session.Document) error {
+	past, err := e.node.Provenance(c.ctx(), c.space(), views.ProvenanceQuery{Session: doc.ID})
+	if err != nil || len(t.users) == 0 || !slices.ContainsFunc(past.UserKeys, func(key string) bool { return strings.HasPrefix(key, inferredKey) }) {
+		return err
+	}
+	names := slices.DeleteFunc(session.SortedKeys(doc.Labels), func(key string) bool { return !session.NamesPerson(key) })
+	t.prepare = c.patchLabels(doc.ID, session.PatchLabels{Set: map[string]string{sharedLabel: "yes"}, Remove: names})
 	return nil
 }
 
 // addLabels returns the command that gives a session the labels that it lacks, if there are any and the client may.
 func (c *Call) addLabels(doc *session.Document, labels map[string]string) []session.Command {
-	labels = maps.Clone(labels)
-	maps.DeleteFunc(labels, func(name, _ string) bool { _, has := doc.Labels[name]; return has })
+	labels = session.WithoutKeys(labels, session.SortedKeys(doc.Labels))
 	if len(labels) == 0 {
 		return nil
 	}
-	patch := c.command(doc.ID, session.PatchLabels{Set: labels})
+	return c.patchLabels(doc.ID, session.PatchLabels{Set: labels})
+}
+
+// patchLabels returns the command for a change of labels, or tells the client that its token does not allow that.
+func (c *Call) patchLabels(id string, do session.PatchLabels) []session.Command {
+	patch := c.command(id, do)
 	if !c.may(&patch) {
 		c.ignore("labels")
 		return nil
@@ -134,13 +206,13 @@ func (e *Endpoint) shareLabels(c *Call, labels map[string]string, items []sessio
 		if err != nil && !unavailable(err) {
 			return nil, err
 		}
-		if name := source.Labels[userLabel]; same && name != "" && user == nil && labels[userLabel] == "" {
-			user = map[string]string{userLabel: name}
+		if name := source.Labels[session.UserLabel]; same && name != "" && user == nil && labels[session.UserLabel] == "" && labels[sharedLabel] == "" {
+			user = withNames(map[string]string{session.UserLabel: name}, session.NamesIn(source.Labels))
 		}
 		if !same || !isChain(id) {
 			continue
 		}
-		for _, patch := range c.addLabels(&source, waiting.Without(labels)) {
+		for _, patch := range c.addLabels(&source, metadataOf(labels)) {
 			if _, err := e.node.Write(c.ctx(), patch, service.Local); err != nil {
 				return nil, err
 			}

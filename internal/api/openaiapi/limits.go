@@ -13,6 +13,10 @@ const (
 	MaxItems     = 4096             // in the input of one request, and in the output of one response
 	MaxValues    = 100_000          // in the JSON of one request
 	MaxPageItems = 100
+	MaxAliases   = 16 // further names of the person in one session
+
+	LeastCharge       = 5000   // tokens that one request counts at least against a customer's quota
+	MaxCustomerOutput = 32_768 // tokens to which a customer can raise the output limit
 
 	ChainTTL  = 30 * 24 * time.Hour // idle time of a session that has responses but no conversation
 	RetryTime = 15 * time.Minute    // from the beginning of a turn, while a retry without a key gets that turn
@@ -34,7 +38,7 @@ const (
 	repeatedBytes    = 256  // shorter instructions and tools are stored with each turn
 	placeTries       = 8    // to store a turn while others write to its session
 	leastPartBytes   = 1024 // of a transcript that is summarised in parts
-	knownAnswers     = 4096 // that are remembered at least, and twice as many at most
+	knownAnswers     = 8192 // that are remembered
 	distinctCallID   = 16   // bytes of a call's id that is not just a count
 	distinctText     = 40   // bytes of an answer that is more than a stock phrase
 )

@@ -33,6 +33,7 @@ type record struct {
 
 	Asked string            `json:"asked,omitempty"` // see [Call.asked]
 	Same  map[string]string `json:"same,omitempty"`  // for each field that Response leaves out, the closing message that has it
+	Again string            `json:"again,omitempty"` // the question of an earlier response that this one answers anew
 	Apart *apart            `json:"apart,omitempty"`
 
 	message string // that has the record
@@ -55,6 +56,9 @@ func recordOf(msg *session.Message) (rec *record, ok bool) {
 func (r *record) wholeInput() []span {
 	if r.Apart != nil && r.Apart.Input != nil {
 		return r.Apart.Input
+	}
+	if r.Again != "" {
+		return spansOf([]string{r.Again}, nil)
 	}
 	return spansOf(r.Input, nil)
 }

@@ -2,54 +2,41 @@ package openaiapi
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/json"
 	"slices"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
-	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
-// Most frameworks send the whole history with each request. This file finds out which of those items a session has
-// already. That decides only what is stored: the model gets the history as the client sent it.
-
-// gist is what an item says, without the ids, defaults and spacing that frameworks change.
-type gist struct {
-	role string            // for a model, or reasoning
-	sum  [sha256.Size]byte // zero for a message that was redacted or edited
-}
+// Most frameworks send the whole history with each request. The new turn is what follows the last answer in that history.
+// Earlier items are never added to a session that has a dialogue, so it does not matter how a program trims or rewords them.
 
 const reasoning = "reasoning"
 
+// gist is what an item says, without the ids, defaults and spacing that frameworks change.
+type gist struct {
+	role  string // for a model, or reasoning
+	call  string // the id of a tool call, also in its result
+	words string
+}
+
+// gistOf leaves out the arguments of a call, which frameworks encode anew. The id and the name tell calls apart.
 func gistOf(item fields) gist {
-	var arguments any
-	if json.Unmarshal([]byte(item.text("arguments")), &arguments) != nil {
-		arguments = item["arguments"]
+	g := gist{modelapi.RoleFor(roleOf(item)), item.text("call_id"), plainText(item["content"]) + plainText(item["output"])}
+	if isCall(item) {
+		g.words = item.text("name")
+	} else if item.text("type") == reasoning {
+		g.role, g.words = reasoning, item.text("encrypted_content")
 	}
-	g := gist{role: modelapi.RoleFor(roleOf(item))}
-	if item.text("type") == reasoning {
-		g.role = reasoning
-	}
-	g.sum = sha256.Sum256(encode([]any{item.text("type"), item.text("call_id"), item.text("input"), item.text("encrypted_content"),
-		arguments, plainText(item["content"]), plainText(item["output"])}))
+	g.words = withoutSpacing.Replace(g.words)
 	return g
 }
 
-// plainText joins the texts of a content, and the data of its pictures and files.
-func plainText(content json.RawMessage) string {
-	text, _ := rawjson.String(content)
-	texts := []string{text}
-	parts, _ := modelapi.Elements(content)
-	for i := range parts {
-		part := fieldsOf(parts[i])
-		texts = append(texts, cmp.Or(part.text("text"), part.text("refusal"), part.text("image_url"), part.text("file_data")))
-	}
-	return strings.TrimSpace(strings.Join(texts, ""))
-}
+var withoutSpacing = strings.NewReplacer(" ", "", "\n", "", "\r", "", "\t", "")
 
 func gistsOf(drafts []session.Draft) []gist {
 	gists := make([]gist, len(drafts))
@@ -59,112 +46,158 @@ func gistsOf(drafts []session.Draft) []gist {
 	return gists
 }
 
-func (g gist) removed() bool { return g.sum == [sha256.Size]byte{} }
+func (g gist) asks() bool    { return g.role == modelapi.User || g.role == modelapi.Tool }
+func (g gist) answers() bool { return g.role == modelapi.Assistant }
 
-// spoken reports whether the item is a step of the dialogue. Frameworks add, move and drop the others.
-func (g gist) spoken() bool { return g.role != modelapi.System && g.role != reasoning }
-
-// The places of input items that are not among the stored ones.
-const (
-	fresh   = -1 // it is to be stored
-	removed = -2 // it may be a message that was redacted or edited, and must not come back
-)
-
-// overlap is how an input lies over the stored items.
-type overlap struct {
-	places   []int // for each item of the input: its index among the stored items, fresh or removed
-	answered bool  // the input has a stored answer
-	gapless  bool  // all spoken items before that answer are stored too
-	atEnd    bool  // the stored dialogue has nothing behind the input
+// storedItem is an item at the end of a session.
+type storedItem struct {
+	gist
+	id      string
+	removed bool   // it was redacted or edited, so only its role is known
+	byModel bool   // it is in the output of a response
+	asked   string // [record].Asked of its turn
 }
 
-// overlay finds an input among stored items. The last answer that both have divides the input. What follows that answer
-// is stored only if it follows there too, so the same words in a later turn are new.
-func overlay(input, stored []gist) overlap {
-	o := overlap{places: slices.Repeat([]int{fresh}, len(input)), gapless: true}
-	where := map[gist][]int{}
-	for i, g := range stored {
-		where[g] = append(where[g], i)
-	}
-	answer, next := len(input)-1, 0
-	for answer >= 0 && (input[answer].role != modelapi.Assistant || where[input[answer]] == nil) {
-		answer--
-	}
-	for i, before := answer, len(stored); i >= 0; i-- {
-		switch same := where[input[i]]; {
-		case same != nil:
-			n, _ := slices.BinarySearch(same, before)
-			if o.places[i] = same[max(n-1, 0)]; input[i].spoken() {
-				before = o.places[i]
-			}
-		case input[i].role == reasoning || where[gist{role: input[i].role}] != nil:
-			o.places[i] = removed
-		case input[i].spoken():
-			o.gapless = false
-		}
-	}
-	if o.answered = answer >= 0; o.answered {
-		next = o.places[answer] + 1
-	}
-	for i := answer + 1; i < len(input); i++ {
-		last, rest := i == len(input)-1, stored[next:]
-		n := slices.IndexFunc(rest, func(g gist) bool { return g == input[i] || g.removed() && g.role == input[i].role && !last })
-		// The current question is old only if its answer is regenerated: it has a history, and is the last one stored.
-		if n >= 0 && (!last || o.answered && !slices.ContainsFunc(rest[n+1:], func(g gist) bool { return g.role == modelapi.User })) {
-			o.places[i], next = next+n, next+n+1
-		} else if input[i].spoken() {
-			break
-		}
-	}
-	o.atEnd = !slices.ContainsFunc(stored[next:], gist.spoken)
-	return o
+// is reports whether a resent item is this one. A voice agent resends only the part of an answer that it has spoken.
+func (s storedItem) is(g gist) bool {
+	return !s.removed && s.role == g.role && s.call == g.call && (s.words == g.words || g.answers() && strings.HasPrefix(s.words, g.words))
 }
 
-// resent is an [overlap] with a session.
-type resent struct {
-	overlap
-	ids     []string          // the message of each stored item
-	parents map[string]string // of all messages that were read
+// ending is the end of a session.
+type ending struct {
+	views.Provenance
+	items    []storedItem
+	parents  map[string]string // of the messages that were read
+	lastTurn int               // the index at which the last finished turn begins
+	finished int               // the index behind that turn. Replies of staff and unanswered questions may follow.
 }
 
-// compare lays an input over the end of a session.
-func (e *Endpoint) compare(c *Call, id string, input []gist) (resent, error) {
-	r := resent{parents: map[string]string{}}
-	var stored []gist
-	for msg, err := range e.backwards(service.WithMarks(c.ctx(), 0), c.space(), id, resentSpread*len(input)+scanPage, c.Allowance) {
+// readEnding reads up to a number of messages at the end of a session.
+func (e *Endpoint) readEnding(c *Call, t *turn, id string, most int) (_ *ending, err error) {
+	s := &ending{parents: map[string]string{}}
+	q := views.ProvenanceQuery{Session: id, Labels: withNames(t.labels, t.names)}
+	rec := &record{}
+	var behind []int // for each closing message, the number of items that follow it
+	for msg, err := range e.backwards(service.WithMarks(c.ctx(), 0), c.space(), id, most, c.Allowance) {
 		if err != nil {
-			return r, err
+			return nil, err
 		}
-		if r.parents[msg.ID] = msg.Parent; (msg.Redacted || msg.EditedAt != nil) && !closing.Is(msg.ID) {
-			stored, r.ids = append(stored, gist{role: modelapi.RoleFor(msg.Role)}), append(r.ids, msg.ID)
+		s.parents[msg.ID] = msg.Parent
+		if closing.Is(msg.ID) {
+			rec, _ = recordOf(msg)
+			q.Since, behind = cmp.Or(q.Since, msg.ID), append(behind, len(s.items))
 			continue
 		}
-		for _, item := range slices.Backward(itemsOf(id, msg)) {
-			stored, r.ids = append(stored, gistOf(item)), append(r.ids, msg.ID)
+		item := storedItem{id: msg.ID, removed: msg.Redacted || msg.EditedAt != nil, byModel: slices.Contains(rec.Output, msg.ID), asked: rec.Asked}
+		gists := []gist{{role: modelapi.RoleFor(msg.Role)}}
+		if !item.removed {
+			gists = storedGists([]session.Message{*msg})
+		}
+		for _, item.gist = range slices.Backward(gists) {
+			s.items = append(s.items, item)
 		}
 	}
-	slices.Reverse(stored)
-	slices.Reverse(r.ids)
-	r.overlap = overlay(input, stored)
-	return r, nil
+	slices.Reverse(s.items)
+	behind = append(behind, len(s.items), len(s.items))
+	s.finished, s.lastTurn = len(s.items)-behind[0], len(s.items)-behind[1]
+	s.Provenance, err = e.node.Provenance(c.ctx(), c.space(), q)
+	return s, err
 }
 
-// keepFresh makes a turn store only the items that its session lacks.
-func (t *turn) keepFresh(r *resent) {
-	var all []string
-	var kept []session.Draft
-	for i, d := range t.input {
-		switch place := r.places[i]; place {
-		case removed:
-			t.unproven = append(t.unproven, d.ID)
-		case fresh:
-			if len(kept) > 0 {
-				r.parents[d.ID] = kept[len(kept)-1].ID
-			}
-			all, kept = append(all, d.ID), append(kept, d)
-		default:
-			all = append(all, r.ids[place])
+// find returns the index of the latest stored item that a resent item is, or -1.
+func (s *ending) find(g gist) int {
+	return lastIndex(s.items, func(item storedItem) bool { return item.is(g) })
+}
+
+// isAnswer reports whether the assistant's item at an index, or -1, is a step of the dialogue. A program may repeat its other
+// words, such as an example, in every turn.
+func (s *ending) isAnswer(i int) bool {
+	return i >= 0 && (i >= s.finished || s.items[i].byModel || s.items[i].call != "")
+}
+
+// position says where the new turn of an input begins.
+type position struct {
+	start  int    // the index of the first new item
+	answer int    // the index of the input's last answer, or -1
+	stored int    // the index of that answer in the [ending], or -1
+	again  string // the stored question, if the input only asks for another answer to it
+}
+
+// lastAnswer returns the index of the input's last answer, or -1. Further messages of the assistant in the same row are the
+// program's own. So are a tool call and a final message that the session does not have.
+func (s *ending) lastAnswer(input []gist) int {
+	answer := -1
+	for i, g := range slices.Backward(input) {
+		switch {
+		case g.answers() && s.isAnswer(s.find(g)):
+			return i
+		case g.answers() && g.call == "" && i < len(input)-1:
+			answer = i
+		case answer >= 0 && g.role != reasoning:
+			return answer
 		}
 	}
-	t.input, t.rec.Apart = kept, &apart{Input: spansOf(all, r.parents)}
+	return answer
+}
+
+// newTurn finds the new turn of an input. asked is [record].Asked of its request.
+func (s *ending) newTurn(input []gist, asked string) position {
+	p := position{answer: s.lastAnswer(input), stored: -1}
+	p.start = p.answer + 1
+	last := lastIndex(input, func(g gist) bool { return g.asks() || g.answers() })
+	since := s.items[s.lastTurn:] // what the session got after that answer
+	if p.answer >= 0 {
+		p.stored, since = s.find(input[p.answer]), s.items[s.finished:]
+	}
+	known := s.isAnswer(p.stored)
+	if known {
+		since = s.items[p.stored+1:]
+	}
+	if p.answer >= 0 && p.stored < 0 && !slices.ContainsFunc(input[:p.answer], gist.asks) {
+		p.start = p.answer // a greeting, which answers nothing
+	}
+	// The program may have sent a question before without keeping an answer, as during a takeover.
+	// If a removal may have taken such items without a trace, only the last question is certain to be new.
+	untraceable := s.Removed && slices.ContainsFunc(input, gist.answers) && (s.ClearedSince || s.finished == 0 || p.stored < 0)
+	for i := p.start; i <= last; i++ {
+		g := input[i]
+		current := g.asks() && i == last || g.role == modelapi.Tool && !slices.ContainsFunc(input[i:last+1], func(later gist) bool { return later.role != g.role })
+		sent := func(item storedItem) bool { return item.is(g) || item.removed && item.role == g.role }
+		if !current && g.role != modelapi.System && (untraceable || slices.ContainsFunc(since, sent)) {
+			p.start = i + 1
+		}
+	}
+	if known && last >= p.start && input[last] != input[last-1] {
+		question := lastIndex(since, storedItem.asks)
+		for i, item := range since {
+			if i == question && item.is(input[last]) || item.removed && item.role == input[last].role && item.asked == asked {
+				p.start, p.again = last+1, item.id
+			}
+		}
+	}
+	return p
+}
+
+// withCalls returns the new turn, and before it the calls that its tool results need and the session lacks. Such a call may
+// have been removed, so it comes without its arguments.
+func (s *ending) withCalls(input []session.Draft, gists []gist, start int) (turn []session.Draft) {
+	for i, result := range gists[start:] {
+		call := lastIndex(gists[:start+i], func(g gist) bool { return g.answers() && g.call == result.call })
+		if result.role != modelapi.Tool || call < 0 || call >= start || s.find(gists[call]) >= 0 {
+			continue
+		}
+		bare := fields{"type": encode("function_call"), "call_id": encode(result.call), "name": encode(cmp.Or(input[call].Name, "tool")), "arguments": encode("{}")}
+		turn = append(turn, draftOf(bare, input[call].ID, ""))
+	}
+	return append(turn, input[start:]...)
+}
+
+// lastIndex returns the index of the last element that satisfies a test, or -1.
+func lastIndex[T any](list []T, test func(T) bool) int {
+	for i := range slices.Backward(list) {
+		if test(list[i]) {
+			return i
+		}
+	}
+	return -1
 }

@@ -21,34 +21,38 @@ func (e *Endpoint) createResponse(c *Call) error {
 	if err != nil {
 		return err
 	}
-	if c.R.Header.Get(HeaderSession) != "" {
-		c.ignore(HeaderSession)
-	}
 	return e.respond(c, f)
 }
 
 // respond serves a request for a response.
 func (e *Endpoint) respond(c *Call, f fields) error {
 	service.Committed(c.ctx()) // it was admitted, and must not keep writes out while the model answers
+	h, err := readHeaders(c.R.Header)
+	if err != nil {
+		return err
+	}
+	if h.task {
+		f["store"] = encode(false)
+	}
 	if err := c.checkRequest(f); err != nil {
 		return err
 	}
-	err := e.serveTurn(c, f, true)
+	err = e.serveTurn(c, f, h, true)
 	if errors.Is(err, errChainBusy) {
-		err = e.serveTurn(c, f, false)
+		err = e.serveTurn(c, f, h, false)
 	}
 	return err
 }
 
-func (e *Endpoint) serveTurn(c *Call, f fields, mayContinue bool) error {
-	t, err := e.newTurn(c, f, mayContinue)
+func (e *Endpoint) serveTurn(c *Call, f fields, h headers, mayContinue bool) error {
+	t, err := e.newTurn(c, f, h, mayContinue)
 	if err != nil {
 		return err
 	}
 	if a := t.attempt; a != nil && a.rec != nil {
 		return e.sendStored(c, a.at, a.rec, t.stream, 0)
 	}
-	joinable := c.Command.Key != "" || t.store && (t.exists || t.attempt != nil || t.labels[userLabel] != "")
+	joinable := c.Command.Key != "" || t.store && (t.exists || t.attempt != nil || t.labels[session.UserLabel] != "")
 	r, err := e.start(c, t)
 	if err != nil {
 		return err
@@ -346,7 +350,7 @@ func (e *Endpoint) deleteResponse(c *Call) error {
 	return c.reply(object{"id": at.String(), "object": "response", "deleted": true})
 }
 
-// deleteStored redacts the messages of a response. It erases a chain that has no other response, if the client may.
+// deleteStored redacts the messages of a response. It never erases the chain, which a cut-off site may have continued.
 func (e *Endpoint) deleteStored(c *Call, at ref) error {
 	rec, err := e.awaitRecord(c, at)
 	if err != nil {
@@ -359,31 +363,7 @@ func (e *Endpoint) deleteStored(c *Call, at ref) error {
 	if err != nil {
 		return err
 	}
-	erase := c.command(at.session, session.EraseSession{})
-	if !isChain(at.session) || !c.may(&erase) {
-		return e.redact(c, ids)
-	}
-	version, err := e.node.Held(c.ctx(), c.space(), at.session)
-	if err != nil {
-		return err
-	}
-	for q := (session.Query{Limit: scanPage, Allowance: c.Allowance}); ; {
-		var msgs []session.Message
-		if msgs, q.After, err = e.node.Messages(c.ctx(), c.space(), at.session, q); err != nil {
-			return err
-		}
-		if slices.ContainsFunc(msgs, func(m session.Message) bool { return !m.Redacted && !slices.Contains(ids, m.ID) }) {
-			return e.redact(c, ids)
-		}
-		if q.After == "" {
-			break
-		}
-	}
-	erase.IfMatch = &version
-	if _, err = e.node.Write(c.ctx(), erase, ""); errors.Is(err, session.ErrVersionMoved) { // another turn has come
-		return e.redact(c, ids)
-	}
-	return err
+	return e.redact(c, ids)
 }
 
 // messagesOf lists the messages that were stored for a response and are not redacted.

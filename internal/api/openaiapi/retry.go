@@ -84,16 +84,15 @@ func (e *Endpoint) lastIfSame(c *Call, t *turn, id string) (at ref, _ *record, e
 	return at, rec, nil
 }
 
-// endsAlike reports whether messages and drafts say the same behind the last answer among them.
+// endsAlike reports whether drafts end with what some messages say from their last answer on.
 func endsAlike(stored []session.Message, drafts []session.Draft) bool {
-	question := func(gists []gist) []gist {
-		first := len(gists)
-		for first > 0 && gists[first-1].role != modelapi.Assistant {
-			first--
-		}
-		return gists[max(first-1, 0):]
+	unspoken := func(g gist) bool { return !g.asks() && !g.answers() }
+	was, is := slices.DeleteFunc(storedGists(stored), unspoken), slices.DeleteFunc(gistsOf(drafts), unspoken)
+	if len(was) == 0 {
+		return len(is) == 0 || !is[len(is)-1].asks()
 	}
-	return slices.Equal(question(storedGists(stored)), question(gistsOf(drafts)))
+	was = was[max(lastIndex(was, gist.answers), 0):]
+	return slices.Equal(was, is[max(len(is)-len(was), 0):])
 }
 
 func storedGists(msgs []session.Message) (gists []gist) {

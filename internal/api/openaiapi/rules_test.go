@@ -102,7 +102,7 @@ func TestChainsLeaveNoHiddenCopy(t *testing.T) {
 	f.get("/responses/" + second).is(404)
 	f.get("sessions/"+chain+"/messages").is(200, `"one"`, `!"two"`)
 	f.do("DELETE", "/responses/"+first, nil).is(200)
-	f.get("sessions/" + chain).is(410)
+	f.get("sessions/"+chain+"/messages").is(200, "!one") // the chain stays for the turns that a cut-off site may have
 }
 
 func TestSecondResultOfACall(t *testing.T) {
@@ -211,4 +211,13 @@ func TestTakeoverStoresOnlyTheQuestion(t *testing.T) {
 	f.get("sessions/"+id+"/messages").is(200, `"via":"openai"`, "!assistant")
 	set(object{"until": "2026-01-01T10:05:00Z"})
 	f.ask("two", object{"conversation": id, "model": "responses"}).is(200, `"one", "two"`)
+}
+
+func TestClearedResponseIsNotServed(t *testing.T) {
+	f := newFixture(t)
+	id := f.conversation()
+	path := "/responses/" + f.ask("one", object{"conversation": id, "stream": true}).id()
+	f.get(path).is(200, "scripted")
+	f.do("POST", "sessions/"+id+"/clear", nil).is(200)
+	f.get(path+"?stream=true").is(404, "!scripted")
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/limits"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
@@ -132,15 +133,12 @@ func (e *Endpoint) start(c *Call, t *turn) (*run, error) {
 		t.attempt.run.readers.Add(1)
 		return t.attempt.run, nil
 	}
-	if err := e.o.Models.Check(e.modelRequest(t)); err != nil {
+	if err := cmp.Or(e.o.Models.Check(e.modelRequest(t)), t.meter.check()); err != nil {
 		return nil, err
 	}
 	r := &run{key: runKey{c.space(), t.at}, retry: c.retryKey(), store: t.store, background: t.background, stream: t.stream,
 		chat: c.chunks != nil, alone: t.alone, overtakes: t.store && !t.aside && !t.mayFork, hold: e.o.Budget.Hold(c.Client)}
 	t.left = r.left
-	if t.background {
-		r.state.stored = t.rec.Input
-	}
 	r.state.changed = make(chan struct{})
 	r.readers.Add(1)
 	size := len(encode(t.request))
@@ -209,14 +207,14 @@ func (e *Endpoint) watch(r *run, moved, worked <-chan struct{}) {
 	}
 }
 
-// dropIfRemoved drops a run whose session is gone, or of which a stored message was redacted or edited.
+// dropIfRemoved drops a run whose session is gone, or of which a stored message was redacted, edited or cleared.
 func (e *Endpoint) dropIfRemoved(r *run) {
-	for _, id := range append([]string{r.key.at.start()}, r.read(0).stored...) {
+	for i, id := range append([]string{r.key.at.start()}, r.read(0).stored...) {
 		msg, err := e.node.MessageByID(service.WithBrief(r.life), r.key.space, r.key.at.session, id)
 		switch {
 		case err != nil && !absent(err):
 			r.drop(err)
-		case msg.EditedAt != nil:
+		case msg.EditedAt != nil, i > 0 && errors.Is(err, session.ErrNoMessage): // only a background response has the first
 			r.drop(notFound("response"))
 		}
 	}
@@ -226,6 +224,7 @@ func (e *Endpoint) dropIfRemoved(r *run) {
 func (e *Endpoint) execute(r *run, t *turn) {
 	out := &emitter{e: e, r: r, t: t, ids: map[int]json.RawMessage{}, streams: map[string]bool{}}
 	rec, output, err := e.answer(r, t, out)
+	stored := t.store && err == nil
 	out.endStreams(err == nil)
 	if err != nil {
 		rec, err = e.abandon(r, t, out.opened, err)
@@ -237,8 +236,11 @@ func (e *Endpoint) execute(r *run, t *turn) {
 	response, size := encode(responseOf(t.at, rec.Response, output)), 0
 	r.change(func(p *progress) {
 		if p.ended, p.err = true, err; out.opened {
-			p.response, p.stored = response, append(rec.Output, t.at.message)
+			p.response = response
 			r.addEvent(lastEvent(rec.status()), fields{"response": response})
+		}
+		if stored {
+			p.stored = append(rec.Output, t.at.message)
 		}
 		size = keptRunBytes + r.bytes + len(response)
 	})
@@ -257,6 +259,7 @@ func (e *Endpoint) answer(r *run, t *turn, out *emitter) (_ record, _ []fields, 
 		return record{}, nil, err
 	}
 	if t.background {
+		r.change(func(p *progress) { p.stored = append(slices.Clip(t.rec.Input), t.at.start()) })
 		out.open()
 	}
 	ctx, cancel := context.WithTimeoutCause(r.work, MaxRunTime, errTimeout)
@@ -280,7 +283,12 @@ func (e *Endpoint) answer(r *run, t *turn, out *emitter) (_ record, _ []fields, 
 		history, whole, err = e.history(ctx, t, room, api, tokens)
 		return history, err
 	}
-	result, err := e.o.Models.Respond(ctx, request, out.emit)
+	written := 0 // an answer that is cancelled has no usage
+	result, err := e.o.Models.Respond(ctx, request, func(event modelserver.Event) error {
+		written += len(event.Fields["delta"])
+		return out.emit(event)
+	})
+	t.meter.charge(cmp.Or(fieldsOf(result.Usage).number("output_tokens"), modelapi.Tokens(written)))
 	if err = cmp.Or(context.Cause(ctx), err); err != nil {
 		return record{}, nil, err
 	}

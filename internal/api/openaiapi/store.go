@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"log/slog"
 	"maps"
 	"net/http"
 	"slices"
@@ -14,7 +13,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
 // errOvertaken ends a turn whose client has left, as after a Stop button, when the conversation has gone on.
@@ -139,39 +137,12 @@ func (e *Endpoint) begin(ctx context.Context, t *turn) (err error) {
 		return err
 	}
 	t.rec.Node = e.o.Name
-	if err = e.commit(ctx, t, nil, &t.rec, t.at.start()); t.rec.Apart == nil {
-		t.view = view{stored: true, branch: t.parent, before: t.at.start()}
+	err = e.commit(ctx, t, nil, &t.rec, t.at.start())
+	if t.view.stored && t.rec.Apart == nil { // the model now gets the input from the session
+		t.view.branch, t.view.before = t.parent, t.at.start()
+		t.view.unsaved = slices.DeleteFunc(t.view.unsaved, func(d session.Draft) bool { return !instructs(d) || slices.Contains(t.rec.Input, d.ID) })
 	}
 	return err
-}
-
-// mayAnswer refuses a turn in a session that has ended, or that a person has taken over. That person gets the question.
-func (e *Endpoint) mayAnswer(ctx context.Context, t *turn) error {
-	if !t.exists {
-		return nil
-	}
-	doc, err := e.node.Session(service.WithMarks(ctx, 0), t.cmd.Space, t.cmd.Session)
-	if err != nil || !t.store {
-		return err
-	}
-	if doc.State == session.Ended.String() {
-		return session.ErrSessionEnded
-	}
-	for _, takeover := range modelapi.Members(fieldsOf(doc.Context)["takeovers"]) {
-		if f := fieldsOf(takeover); f["by"] == nil || f.text("from") == "" || f.text("until") != "" {
-			continue
-		}
-		if err := e.commit(ctx, t, nil, nil, ""); err != nil && !errors.Is(err, session.ErrMessageExists) { // a retry has the same ids
-			return err
-		}
-		if !waiting.Handoff.In(doc.Labels) { // another write would make the session the youngest on the list
-			if err := e.node.HandOff(ctx, t.cmd); err != nil { // the question is stored, so the client must not send it again
-				e.o.Log.Warn("question during a takeover not listed as waiting", slog.String("space", t.cmd.Space), slog.Any("error", err))
-			}
-		}
-		return takenOverError()
-	}
-	return nil
 }
 
 // finish stores the turn with the model's result, and returns its record and output.

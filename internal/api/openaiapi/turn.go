@@ -6,7 +6,9 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
+	"net/http"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
@@ -23,14 +25,18 @@ type turn struct {
 	key     string          // from which the ids of its messages follow
 	cmd     session.Command // has the space, the session and the author
 	request fields
+	headers headers
+	meter   *meter
 	digest  session.Digest // of the request, if it has an idempotency key
 	rec     record
 	view    view
 	away    bool // a part of the history cannot be fetched
 
-	input    []session.Draft // what is to be stored of the input; nil once it is
-	unproven []string        // resent items that are neither stored nor to be stored
-	attempt  *attempt        // if it is set, the request is a retry and the rest does not count
+	storedHistory bool // the model gets the session in place of a history that the request resends
+	lostPast      bool // that history comes from a session which has lost messages, so it must not be copied
+
+	input   []session.Draft // what is to be stored of the input; nil once it is
+	attempt *attempt        // if it is set, the request is a retry and the rest does not count
 
 	exists  bool          // the session is open
 	seen    vclock.Vector // of the session, when the turn began
@@ -41,6 +47,7 @@ type turn struct {
 	left    func() bool   // reports whether the client has left a turn that is not in the background
 
 	users   []string          // the names that the request has for its person
+	names   []string          // those, and the names in the sessions from which its input comes
 	labels  map[string]string // that the session is to get
 	prepare []session.Command // open or label the session; nil once they are stored
 
@@ -48,18 +55,26 @@ type turn struct {
 }
 
 // newTurn reads a checked request, and finds the session that it is about. mayContinue lets a resent history continue its chain.
-func (e *Endpoint) newTurn(c *Call, f fields, mayContinue bool) (_ *turn, err error) {
-	if err := service.Check(c.ctx(), service.Ask{Model: f.text("model"), Instructs: f.text("instructions") != ""}); err != nil {
+func (e *Endpoint) newTurn(c *Call, f fields, h headers, mayContinue bool) (_ *turn, err error) {
+	if err := service.Check(c.ctx(), service.Ask{Model: f.text("model"), Instructs: f.text("instructions") != "", Dictates: dictates(f)}); err != nil {
 		return nil, err
 	}
-	t := &turn{key: c.newKey(), request: maps.Clone(f), rec: record{Response: begun(f, time.Now())},
+	if limit, _ := strconv.ParseFloat(string(f["max_output_tokens"]), 64); limit > MaxCustomerOutput && c.isCustomer() {
+		f["max_output_tokens"] = encode(MaxCustomerOutput)
+	}
+	t := &turn{key: c.newKey(), request: maps.Clone(f), headers: h, meter: e.meterOf(c), rec: record{Response: begun(f, time.Now())},
 		store: string(f["store"]) != "false", background: f.isTrue("background"), stream: f.isTrue("stream")}
+	t.storedHistory = h.storedHistory || t.store && c.isCustomer() // a customer could resend words that the assistant never said
 	delete(t.request, "input")
 	input, err := e.readItems(c, f["input"], "input", t.key)
 	if err != nil {
 		return nil, err
 	}
-	if t.input = input; c.Command.Key != "" {
+	if err := service.Check(c.ctx(), service.Ask{Model: f.text("model"), Instructs: slices.ContainsFunc(input, instructs)}); err != nil {
+		return nil, err
+	}
+	t.input, t.view.unsaved = input, slices.Clone(input)
+	if c.Command.Key != "" {
 		t.digest, t.rec.Request = c.Command.Request, hex.EncodeToString(c.Command.Request[:])
 	}
 	t.rec.Asked = c.asked(t.request, len(input))
@@ -73,34 +88,46 @@ func (e *Endpoint) newTurn(c *Call, f fields, mayContinue bool) (_ *turn, err er
 		return nil, invalid("input", "a string or at least one item")
 	}
 	t.at, t.cmd = ref{session: c.Session, message: responsePrefix + t.key}, c.command(c.Session, nil)
-	for i := range input { // a customer must not put words into the place of a redacted answer
-		if !slices.Contains(t.unproven, input[i].ID) || c.may(new(c.command(c.Session, session.Append{Messages: input[i : i+1]}))) {
-			t.view.unsaved = append(t.view.unsaved, input[i])
-		}
-	}
+	t.view.fitted = f.text("truncation") == "auto" || f["truncation"] == nil && (t.view.fitted || h.storedHistory)
 	for i := range t.input {
 		t.rec.Input = append(t.rec.Input, t.input[i].ID)
 	}
-	if t.store {
-		err = e.label(c, t)
+	if !t.store {
+		return t, nil
 	}
-	return t, cmp.Or(err, service.Check(c.ctx(), t.actions(input)...))
+	if err := cmp.Or(e.addRules(c, t), e.label(c, t)); err != nil {
+		return nil, err
+	}
+	return t, service.Check(c.ctx(), t.writes(input)...)
 }
 
 // findSession sets c.Session, and what the model is told of that session.
 func (e *Endpoint) findSession(c *Call, t *turn, mayContinue bool) (err error) {
+	h := &t.headers
+	previous, _ := parseRef(t.request.text("previous_response_id"))
 	switch {
-	case c.chunks != nil && t.store:
-		return e.useNamedSession(c, t)
 	case t.request["conversation"] != nil:
 		t.view.stored = true
 		_, err = e.conversation(c, t.request.text("conversation"), token.Write)
+	case h.storedHistory && h.names(previous.session): // the session may have gone on elsewhere, or have been removed
+		if _, err := e.awaitRecord(c, previous); err != nil && !unavailable(err) && e.Explain(err).Status != http.StatusNotFound {
+			return err
+		}
+		return e.useNamedSession(c, t)
 	case t.request["previous_response_id"] != nil:
 		err = e.continueResponse(c, t)
+	case h.session != "" && (t.store || h.storedHistory):
+		return e.useNamedSession(c, t)
+	case h.storedHistory:
+		return badHeader(HeaderHistory, HeaderSession+" beside it")
 	default:
 		return e.chooseChain(c, t, mayContinue)
 	}
-	if t.exists = true; err != nil || !t.store {
+	if h.session != "" && !h.names(c.Session) {
+		c.ignore(HeaderSession)
+	}
+	t.exists = true
+	if err != nil || !t.store {
 		return err
 	}
 	return e.findAttempt(c, t, c.Session)
@@ -135,29 +162,35 @@ func (e *Endpoint) continueResponse(c *Call, t *turn) error {
 			return err
 		}
 	}
-	if t.aside = previous.Apart != nil && !isChain(at.session); !t.aside {
+	t.aside = previous.Apart != nil && !isChain(at.session)
+	var between []session.Message
+	if !t.aside {
+		if between, err = e.saidWithStaff(c, previous.message); err != nil {
+			return err
+		}
 		t.parent, t.mayFork = previous.message, !isChain(at.session)
 	}
-	if previous.Apart != nil {
-		return e.continueApart(c, t, previous)
+	if len(between) > 0 {
+		t.parent = between[len(between)-1].ID
 	}
-	t.view = view{stored: true, branch: previous.message, before: previous.message}
+	if previous.Apart != nil {
+		return e.continueApart(c, t, previous, between)
+	}
+	t.view = viewBehind(previous.message, between, t.input)
 	return nil
 }
 
-// actions lists what the client must be allowed before the model is called. The right to ask covers the model's
-// answer, unless the client could dictate that answer with a schema or a tool.
-func (t *turn) actions(input []session.Draft) []service.Action {
-	instructs := slices.ContainsFunc(input, func(d session.Draft) bool { return modelapi.RoleFor(d.Role) == modelapi.System })
-	actions := []service.Action{service.Ask{Model: t.request.text("model"), Instructs: instructs}}
-	if !t.store {
-		return actions
-	}
+// dictates reports whether a request could dictate the model's answer, with a tool or a schema.
+func dictates(request fields) bool {
+	tools, _ := modelapi.Elements(request["tools"])
+	return len(tools) > 0 || cmp.Or(fieldsOf(fieldsOf(request["text"])["format"]).text("type"), "text") != "text"
+}
+
+// writes lists what the client must be allowed to store, before the model is called. The right to ask covers the answer.
+func (t *turn) writes(input []session.Draft) (actions []service.Action) {
 	add := t.cmd
 	said := slices.Clip(t.input)
-	if tools, _ := modelapi.Elements(t.request["tools"]); len(tools) > 0 ||
-		cmp.Or(fieldsOf(fieldsOf(t.request["text"])["format"]).text("type"), "text") != "text" ||
-		len(input) > 0 && input[len(input)-1].Role == modelapi.Assistant { // some servers continue such a message
+	if len(input) > 0 && input[len(input)-1].Role == modelapi.Assistant { // some servers continue such a message
 		said = append(said, session.Draft{Role: modelapi.Assistant})
 	}
 	add.Do = session.Append{Messages: said}
@@ -169,7 +202,7 @@ func (t *turn) actions(input []session.Draft) []service.Action {
 
 func (e *Endpoint) modelRequest(t *turn) modelserver.Request {
 	return modelserver.Request{Model: t.request.text("model"), Space: t.cmd.Space, Pinned: e.o.Pinned(t.cmd.Space), Fields: t.request,
-		Shorten: t.request.text("truncation") == "auto"}
+		Shorten: t.view.fitted}
 }
 
 // outputID returns where the item at an index of the output is stored.

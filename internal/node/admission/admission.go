@@ -44,6 +44,7 @@ type Controller struct {
 
 	mu         sync.Mutex // guards what follows
 	buckets    *intake.Buckets
+	modelUse   *intake.Buckets
 	gate       *intake.Gate
 	waiting    map[intake.Ticket]chan bool // each takes one value: whether to go in
 	mem        intake.Reserves
@@ -65,7 +66,7 @@ func New(c LimitsConfig, s Store, reserveBytes uint64, modes *degraded.Modes) *C
 	return &Controller{
 		store: s, reserveBytes: reserveBytes, modes: modes,
 		maxWait: time.Duration(c.MaxWait), memory: memory, buckets: intake.NewBuckets(c.quotas()),
-		budget: limits.NewBudget(memory), readCache: c.readCacheBytes(),
+		budget: limits.NewBudget(memory), readCache: c.readCacheBytes(), modelUse: intake.NewBuckets(c.modelQuotas()),
 		gate:    intake.NewGate(intake.GateConfig{Room: c.Writes, Waiting: c.Waiting, MaxWait: time.Duration(c.MaxWait)}),
 		waiting: make(map[intake.Ticket]chan bool), limited: make(map[intake.Scope]uint64),
 	}
@@ -279,5 +280,24 @@ func (a *Controller) Passed() (in, limited uint64) {
 func (a *Controller) SetQuotas(c LimitsConfig) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.buckets = intake.NewBuckets(c.quotas())
+	a.buckets, a.modelUse = intake.NewBuckets(c.quotas()), intake.NewBuckets(c.modelQuotas())
+}
+
+// AdmitModelUse implements [service.ModelQuota].
+func (a *Controller) AdmitModelUse(client string, tokens int) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	now := time.Now()
+	if wait := a.modelUse.Wait(now, client); wait > 0 {
+		return fmt.Errorf("limits.customer_tokens: %w", &service.RateError{Scope: intake.OfClient, Wait: wait})
+	}
+	a.modelUse.Charge(now, client, tokens)
+	return nil
+}
+
+// ChargeModelUse implements [service.ModelQuota].
+func (a *Controller) ChargeModelUse(client string, tokens int) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.modelUse.Charge(time.Now(), client, tokens)
 }

@@ -27,6 +27,8 @@ type LimitsConfig struct {
 	// under one Causeway-Actor, or from one address without it.
 	ClientRate  float64 `yaml:"client_rate" help:"maximum writes per second from each client; 0 means no limit"`
 	ClientBurst int     `yaml:"client_burst" help:"writes that each client may send in one burst"`
+	// CustomerTokens bounds what a customer, whose token may say neither system nor assistant, can cost the operator.
+	CustomerTokens int `yaml:"customer_tokens" help:"model tokens per hour for each customer, whose access token may say neither system nor assistant; 0 means no limit"`
 	// EdgeRate is how many frames and signals a second a core node takes from each edge, and
 	// EdgeBytes how many bytes; what is more comes later. At edges they mean nothing.
 	EdgeRate  float64      `yaml:"edge_rate" help:"core nodes only: maximum sync frames and signals per second from each edge; 0 means no limit"`
@@ -51,9 +53,9 @@ type LimitsConfig struct {
 	ReadCache config.Bytes `yaml:"read_cache" help:"cache for recently read messages, at most an eighth of the memory limit; small machines get a smaller default; 0 turns it off"`
 }
 
-// DefaultLimitsConfig limits no rates.
+// DefaultLimitsConfig limits no rate of writes.
 func DefaultLimitsConfig() LimitsConfig {
-	return LimitsConfig{FileBytes: 64 << 20, ReadCache: defaultReadCache, Writes: 256, Waiting: 1024, MaxWait: config.Duration(time.Second)}
+	return LimitsConfig{CustomerTokens: 3_000_000, FileBytes: 64 << 20, ReadCache: defaultReadCache, Writes: 256, Waiting: 1024, MaxWait: config.Duration(time.Second)}
 }
 
 // Validate reports everything that is wrong at once.
@@ -76,6 +78,9 @@ func (c LimitsConfig) Validate() error {
 		if q.rate > 0 && q.burst == 0 {
 			bad(q.scope+"_burst", q.burst, "at least 1 beside a rate")
 		}
+	}
+	if c.CustomerTokens < 0 {
+		bad("customer_tokens", c.CustomerTokens, "0 for no limit, or more")
 	}
 	if !(c.EdgeRate >= 0 && c.EdgeRate <= 1e6) {
 		bad("edge_rate", c.EdgeRate, "0 to 1000000")
@@ -129,6 +134,10 @@ func (c LimitsConfig) quotas() intake.Quotas {
 		intake.OfSpace:  {Rate: c.SpaceRate, Burst: c.SpaceBurst},
 		intake.OfClient: {Rate: c.ClientRate, Burst: c.ClientBurst},
 	}
+}
+
+func (c LimitsConfig) modelQuotas() intake.Quotas {
+	return intake.Quotas{intake.OfClient: {Rate: float64(c.CustomerTokens) / time.Hour.Seconds(), Burst: c.CustomerTokens}}
 }
 
 // ParsePolicy reads the rules of the durability policy.

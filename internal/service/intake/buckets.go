@@ -54,7 +54,7 @@ const MaxBuckets = 8192
 
 // Buckets holds the token buckets.
 //
-// Invariant: no bucket is ever above its burst or below zero.
+// Invariant: no bucket is ever above its burst. Only [Buckets.Charge] takes one below zero.
 type Buckets struct {
 	quotas Quotas
 	of     [scopes]map[string]*bucket
@@ -126,6 +126,22 @@ func (b *Buckets) Take(at time.Time, space, client string) Admission {
 		a.Standings = append(a.Standings, k.standing(at, Scope(s), b.quotas[s]))
 	}
 	return a
+}
+
+// Wait returns how long a client must wait until its own bucket is no longer empty.
+func (b *Buckets) Wait(at time.Time, client string) time.Duration {
+	if !b.quotas[OfClient].Limited() {
+		return 0
+	}
+	return b.bucket(at, OfClient, client).wait(at)
+}
+
+// Charge takes an amount out of a client's own bucket, and may overdraw it: some costs are known only afterwards. One
+// charge takes a full bucket at most.
+func (b *Buckets) Charge(at time.Time, client string, amount int) {
+	if q := b.quotas[OfClient]; q.Limited() && amount > 0 {
+		b.bucket(at, OfClient, client).ReserveN(at, min(amount, q.burst()))
+	}
 }
 
 // bucket finds a bucket or makes it.

@@ -191,6 +191,11 @@ func (s *Service) HasMessage(space, id, message string) (bool, error) {
 	return read(s, func(r session.Reader) (bool, error) { return session.HasMessage(r, space, id, message) })
 }
 
+// Provenance says who opened a session, and whether anything was removed from it.
+func (s *Service) Provenance(space string, q views.ProvenanceQuery) (views.Provenance, error) {
+	return read(s, func(r session.Reader) (views.Provenance, error) { return views.ProvenanceOf(r, space, q) })
+}
+
 // MessageByID gives one message.
 func (s *Service) MessageByID(_ context.Context, space, id, message string) (session.Message, error) {
 	return read(s, func(r session.Reader) (session.Message, error) { return views.MessageByID(r, space, id, message) })

@@ -16,6 +16,9 @@ const OpenAIPrefix = SpacePath + "/openai/"
 // The request headers that only the OpenAI endpoint reads.
 const (
 	HeaderSession = "Causeway-Session"
+	HeaderUser    = "Causeway-User"
+	HeaderHistory = "Causeway-History"
+	HeaderTask    = "Causeway-Task"
 	HeaderRetries = "X-Stainless-Retry-Count"
 )
 
@@ -30,7 +33,10 @@ var openaiParams = map[string]struct{ in, kind, doc string }{
 
 	parse.HeaderKey:   {"header", "string", "the same request under the same key is stored once"},
 	parse.HeaderActor: {"header", "string", "who asks; at most 256 bytes"},
-	HeaderSession:     {"header", "string", "store the turn in this session, which is opened if needed; a resent history adds only what is new"},
+	HeaderSession:     {"header", "string", "store the turn in this session, which is opened if needed; a resent history adds only its new turn"},
+	HeaderUser:        {"header", "string", "the person who asks, for erasures by the label user; escaped as in a URL path"},
+	HeaderHistory:     {"header", "string", "stored: the model gets the stored conversation in place of the request's history"},
+	HeaderTask:        {"header", "string", "any value marks a side request, such as one for a title, which is not stored"},
 	HeaderRetries:     {"header", "integer", "OpenAI's SDKs send it. Above 0, a request that repeats the last turn of its conversation gets that turn"},
 }
 

@@ -1,0 +1,122 @@
+package openaiapi
+
+import (
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
+)
+
+// useNamedSession makes a turn add to the session of [HeaderSession], which need not exist.
+func (e *Endpoint) useNamedSession(c *Call, t *turn) error {
+	doc, err := e.findNamedSession(c, t)
+	if err == nil && t.store {
+		err = e.findAttempt(c, t, c.Session)
+	}
+	if err != nil || t.attempt != nil {
+		return err
+	}
+	sent := t.input
+	// The last turn may be long, as with many parallel tool calls.
+	steps := len(sent) - lastIndex(sent, func(d session.Draft) bool { return d.Role == modelapi.User })
+	s := &ending{}
+	if t.exists {
+		s, err = e.readEnding(c, t, c.Session, latestMessages+2*steps)
+	} else {
+		s.Provenance, err = e.node.Provenance(c.ctx(), c.space(), views.ProvenanceQuery{Session: c.Session, Labels: withNames(t.labels, t.names)})
+	}
+	if err != nil {
+		return err
+	}
+	gists := gistsOf(sent)
+	begun := doc.MessageCount > len(s.parents) || slices.ContainsFunc(s.items, storedItem.asks)
+	s.Removed = s.Removed || t.lostPast || s.LabelErased
+	p := s.newTurn(gists, t.rec.Asked)
+	if !begun && !s.Removed { // the past is stored too, except for a greeting that the session has
+		p.start = 1 + lastIndex(gists, func(g gist) bool { return g.answers() && s.find(g) >= 0 })
+	}
+	t.keepNewTurn(s.withCalls(sent, gists, p.start), p)
+	t.input = slices.DeleteFunc(t.input, instructs)
+	t.noteInstructions(sent)
+	return nil
+}
+
+// findNamedSession sets c.Session and t.exists. A name whose session has expired or was erased is opened again.
+func (e *Endpoint) findNamedSession(c *Call, t *turn) (doc session.Document, err error) {
+	name := t.headers.session
+	c.Session = session.SessionOf(session.NameOf(name))
+	if err := service.Check(c.ctx(), service.Reach{Right: token.Write, Space: c.space(), Session: c.Session}); err != nil {
+		return doc, err
+	}
+	if err := e.visit(c, c.Session); err != nil {
+		return doc, err
+	}
+	doc, err = e.locate(c, name)
+	switch {
+	case gone(err) && !t.store:
+		c.Session, t.lostPast = c.newName(chainPrefix+t.key), true // a run ends if its session is gone
+		return doc, nil
+	case gone(err) && !session.IsExact(name):
+		open := t.inferring(c.command(c.Session, session.OpenSession{Labels: withNames(t.labels, t.names), Renew: true}))
+		if _, err := e.node.Write(c.ctx(), open, service.Local); err != nil && !errors.Is(err, session.ErrSessionExists) {
+			return doc, err
+		}
+		doc, err = e.locate(c, name)
+	case absent(err):
+		return doc, nil
+	}
+	t.exists = err == nil
+	return doc, err
+}
+
+// noteInstructions keeps the system messages of an input as the instructions of the turn's record. So they are stored only
+// when they change, customers cannot read them, and they do not bind later turns.
+func (t *turn) noteInstructions(input []session.Draft) {
+	texts := []string{t.request.text("instructions")}
+	for _, d := range input {
+		if instructs(d) {
+			texts = append(texts, plainText(d.Content))
+		}
+	}
+	if len(texts) > 1 {
+		t.rec.Response["instructions"] = joinInstructions(texts)
+	}
+}
+
+func joinInstructions(texts []string) json.RawMessage {
+	return encode(strings.TrimSpace(strings.Join(texts, "\n\n")))
+}
+
+func instructs(d session.Draft) bool { return modelapi.RoleFor(d.Role) == modelapi.System }
+
+// keepNewTurn makes a turn store only some items of its input. With the stored history, the model gets the request's
+// instructions, the session and those items. Otherwise the model gets the input as it came.
+func (t *turn) keepNewTurn(items []session.Draft, p position) {
+	sent := t.input
+	t.input, t.rec.Again = items, p.again
+	if !t.storedHistory {
+		return
+	}
+	if p.again != "" {
+		items = sent[p.start-1:]
+	}
+	texts, leading := []string{t.request.text("instructions")}, true
+	items = slices.Clone(items)
+	for i, d := range sent {
+		leading = leading && instructs(d)
+		if leading || instructs(d) && i < p.start {
+			texts = append(texts, plainText(d.Content))
+			items = slices.DeleteFunc(items, func(item session.Draft) bool { return item.ID == d.ID })
+		}
+	}
+	if len(texts) > 1 {
+		t.request["instructions"] = joinInstructions(texts)
+	}
+	t.view = view{stored: t.exists, unsaved: items, fitted: true}
+}

@@ -1,0 +1,300 @@
+package openaiapi_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// program is a chat program that keeps its own history, and names the session "s".
+type program struct {
+	*fixture
+	responses bool // it uses that API
+	headers   []string
+	history   []object
+	fields    object
+}
+
+// eachProgram runs a test with both APIs, with and without the stored history.
+func eachProgram(t *testing.T, test func(*program)) {
+	t.Parallel()
+	for _, api := range []string{"chat", "responses"} {
+		for _, history := range []string{"", "stored"} {
+			t.Run(api+"/"+history, func(t *testing.T) {
+				test(&program{fixture: newFixture(t), responses: api == "responses", fields: object{"model": "responses"},
+					headers: []string{"Causeway-Session", "s", "Causeway-User", "ann", "Causeway-History", history}})
+			})
+		}
+	}
+}
+
+func (p *program) post(history []object, headers ...string) answer {
+	if p.responses {
+		return p.ask(history, p.fields, slices.Concat(p.headers, headers)...)
+	}
+	return p.chat(history, p.fields, slices.Concat(p.headers, headers)...)
+}
+
+// say asks a question, and keeps it with its answer.
+func (p *program) say(text string) answer {
+	p.history = append(p.history, says("user", text))
+	a := p.post(p.history)
+	if a.Code == 200 {
+		p.history = append(p.history, a.said()...)
+	}
+	return a
+}
+
+// callTool has the model call a tool, and adds the result to the history.
+func (p *program) callTool(question string) {
+	p.fields["tools"] = []object{{"type": "function", "name": "look", "function": object{"name": "look"}}}
+	a := p.say(question)
+	delete(p.fields, "tools")
+	if p.responses {
+		p.history = append(p.history, object{"type": "function_call_output", "call_id": a.find("call_id", ""), "output": "sunny"})
+	} else {
+		p.history = append(p.history, object{"role": "tool", "tool_call_id": a.find("id", "call_"), "content": "sunny"})
+	}
+}
+
+// items returns the texts of a session's items, with "A" for a model's answer, and the id for each text.
+func (f *fixture) items(id string) (texts []string, ids map[string]string) {
+	f.t.Helper()
+	var page struct {
+		Data []struct {
+			ID, Name, Output string
+			Content          []struct{ Text string }
+		}
+	}
+	f.check(json.Unmarshal(f.get("/conversations/"+id+"/items?order=asc&limit=100").is(200).Body.Bytes(), &page))
+	ids = map[string]string{}
+	for _, item := range page.Data {
+		text := item.Name + item.Output
+		for _, part := range item.Content {
+			text += part.Text
+		}
+		if strings.HasPrefix(text, "This is a scripted") {
+			text = "A"
+		}
+		texts, ids[text] = append(texts, text), item.ID
+	}
+	return texts, ids
+}
+
+func (f *fixture) shows(id, want string) {
+	f.t.Helper()
+	if got, _ := f.items(id); strings.Join(got, " ") != want {
+		f.t.Fatalf("%s has %q, want %q", id, got, want)
+	}
+}
+
+func (f *fixture) redact(id, text string) {
+	_, ids := f.items(id)
+	f.do("DELETE", "/conversations/"+id+"/items/"+ids[text], nil).is(200)
+}
+
+func (f *fixture) takeOver(id string) (handBack func()) {
+	set := func(takeover object) {
+		f.do("PATCH", "sessions/"+id+"/context", object{"takeovers": object{"k": takeover}}).is(200)
+	}
+	set(object{"by": "Sam", "from": "2026-01-01T10:00:00Z"})
+	return func() { set(object{"until": "2026-01-01T10:05:00Z"}) }
+}
+
+func (f *fixture) staffSays(id, text string) {
+	f.do("POST", "sessions/"+id+"/messages", object{"role": "assistant", "content": text, "metadata": object{"human": true}}).is(201)
+}
+
+func TestOnlyTheNewTurnIsAdded(t *testing.T) {
+	eachProgram(t, func(p *program) {
+		p.history = []object{says("system", "Be brief."), says("user", "old"), says("assistant", "past")}
+		p.say("yes").is(200, `Instructions: "Be brief."`, `"old", "yes".`)
+		p.history[3], p.history[4] = says("user", "reworded"), says("assistant", "reworded too")
+		p.say("yes")
+		p.history = p.history[len(p.history)-1:]
+		p.say("trimmed")
+		for range 2 {
+			p.history = append(p.history, says("assistant", "more?"))
+			p.say("no")
+		}
+		regenerated := p.post(p.history[:len(p.history)-1]).find("id", "")
+		p.post(p.history[:len(p.history)-1], "X-Stainless-Retry-Count", "1").is(200, regenerated)
+		p.history = []object{says("assistant", "welcome")}
+		p.say("back")
+		p.post(append(p.history, says("system", "Ask whether she is there."))).is(200, "Ask whether")
+		p.shows("s", "old past yes A yes A trimmed A more? no A more? no A A welcome back A A")
+	})
+}
+
+func TestNewInstanceGetsTheStoredHistory(t *testing.T) {
+	eachProgram(t, func(p *program) {
+		picture := object{"role": "user", "content": []object{{"type": "image_url", "image_url": object{"url": pixel}}}}
+		p.chat([]object{picture}, nil, p.headers...).is(200)
+		p.callTool("nuts")
+		p.post(p.history).is(200, `Tool results: "sunny".`)
+		anew := []object{says("system", "Be kind."), says("user", "cake")}
+		p.post(anew, "Causeway-History", "stored").is(200, `"nuts", "cake".`, `Tool results: "sunny".`, "Pictures: 1.", `Instructions: "Be kind."`)
+		p.post(anew, "Causeway-History", "").is(200, "!nuts")
+	})
+}
+
+func TestStoredHistoryIsFitted(t *testing.T) {
+	f := newFixture(t)
+	headers := []string{"Causeway-Session", "s", "Causeway-History", "stored"}
+	first := f.ask(strings.Repeat("long ", 300), nil, headers...).id()
+	f.chat([]object{says("user", "two")}, nil, headers...).is(200, "!long").ignored("history")
+	f.ask("three", object{"previous_response_id": first, "model": "responses"}, headers...).is(200, `"two", "three".`)
+}
+
+func TestResendRestoresNothing(t *testing.T) {
+	t.Parallel()
+	for name, remove := range map[string]func(p *program, id string){
+		"redact": func(p *program, id string) { p.redact(id, "PIN") },
+		"clear":  func(p *program, id string) { p.do("POST", "sessions/"+id+"/clear", nil).is(200) },
+		"expire": func(p *program, id string) { p.node.Expire("shop", id) },
+		"compact": func(p *program, id string) {
+			_, ids := p.items(id)
+			message := ids["PIN"][:len("msg_cw")+16]
+			p.do("POST", "sessions/"+id+"/compact", object{"replaces": []string{message}, "messages": []object{says("user", "summary")}}).is(200)
+		},
+		"erase":  func(p *program, id string) { p.do("DELETE", "sessions/"+id, nil).is(200) },
+		"person": func(p *program, _ string) { p.do("POST", "erasures", object{"label": "user=ann"}).is(200) },
+	} {
+		for _, situation := range []string{"answered", "taken over", "tool", "chain"} {
+			t.Run(name+"/"+situation, func(t *testing.T) {
+				eachProgram(t, func(p *program) {
+					if situation == "chain" {
+						p.responses, p.headers = true, []string{"Causeway-User", "ann"}
+					}
+					p.say("hello")
+					id := p.get("sessions").find("id", "")
+					switch situation {
+					case "taken over":
+						handBack := p.takeOver(id)
+						p.say("PIN").is(409)
+						handBack()
+					case "tool":
+						p.callTool("PIN")
+					default:
+						p.say("PIN")
+					}
+					remove(p, id)
+					if situation == "tool" {
+						p.history = append(p.history, p.post(p.history).is(200, "sunny").said()...)
+					}
+					p.say("thanks").is(200)
+					p.say("bye").is(200)
+					got, _ := p.items(p.get("sessions?label=user=ann").find("id", ""))
+					if slices.Contains(got, "PIN") || !strings.HasSuffix(strings.Join(got, " "), "thanks A bye A") {
+						p.t.Errorf("got %q, want the last two turns without the PIN", got)
+					}
+				})
+			})
+		}
+	}
+}
+
+func TestRegenerationRestoresNoRedactedQuestion(t *testing.T) {
+	eachProgram(t, func(p *program) {
+		p.say("hello")
+		p.say("PIN")
+		p.redact("s", "PIN")
+		p.post(p.history[:3]).is(200)
+		p.shows("s", "hello A A A")
+	})
+}
+
+func TestSideRequestsStayOut(t *testing.T) {
+	eachProgram(t, func(p *program) {
+		p.say("hello")
+		title := []object{says("user", "title")}
+		p.post(title, "Causeway-Task", "title_generation").is(200, `said: "title".`)
+		p.fields["store"] = false
+		p.post(title, "Causeway-History", "stored").is(200, `said: "hello", "title".`)
+		p.shows("s", "hello A")
+		p.do("DELETE", "sessions/s", nil).is(200)
+		p.post(title).is(200, `said: "title".`)
+		p.get("sessions").is(200, `"sessions":[]`)
+	})
+}
+
+func TestBadHeadersAreNamed(t *testing.T) {
+	f := newFixture(t)
+	for _, header := range [][]string{{"Causeway-History", "all"}, {"Causeway-History", "stored"}, {"Causeway-User", "%ff"}, {"Causeway-Session", "%"}} {
+		f.ask("one", nil, header...).is(400, "bad_header", fmt.Sprintf(`"param":%q`, header[0]))
+	}
+}
+
+func TestTakeoverHoldsForResentHistories(t *testing.T) {
+	eachProgram(t, func(p *program) {
+		if p.responses && !slices.Contains(p.headers, "stored") {
+			p.headers = nil // a chain
+		}
+		p.say("hello")
+		id := p.get("sessions").find("id", "")
+		handBack := p.takeOver(id)
+		p.say("help").is(409)
+		p.staffSays(id, "refunded")
+		p.say("help").is(409)
+		handBack()
+		<-p.asked
+		p.say("thanks").is(200)
+		if got := <-p.asked; strings.Contains(got, "refunded") != slices.Contains(p.headers, "stored") {
+			p.t.Errorf("the model got %s", got)
+		}
+		p.shows(id, "hello A help refunded help thanks A")
+	})
+}
+
+func TestReplyToAResponseKnowsWhatStaffSaid(t *testing.T) {
+	f := newFixture(t)
+	behind := object{"previous_response_id": f.ask("hello", nil).id()}
+	<-f.asked
+	id := f.get("sessions").find("id", "chain_")
+	handBack := f.takeOver(id)
+	f.ask("help", behind).is(409)
+	f.staffSays(id, "refunded")
+	f.ask("when", behind).is(409)
+	handBack()
+	f.ask("first", behind).is(200, `"hello", "help", "when`)
+	last := f.ask("second", behind).is(200, "!first").id()
+	f.ask("bye", object{"previous_response_id": last}).is(200)
+	for range 3 {
+		if got := <-f.asked; strings.Count(got, "refunded") != 1 {
+			t.Errorf("the model got %s, want the reply of staff once", got)
+		}
+	}
+}
+
+func TestErasureFindsEachName(t *testing.T) {
+	f := newFixture(t)
+	for i := range 4 {
+		names := strings.Fields(fmt.Sprintf("header%[1]d display%[1]d hash%[1]d login%[1]d", i))
+		for _, conversation := range []any{nil, f.conversation()} {
+			f.ask("one", object{"conversation": conversation, "metadata": object{"user": names[1]}, "safety_identifier": names[2], "user": names[3]},
+				"Causeway-User", names[0]).is(200)
+		}
+		f.get("sessions?label=user="+names[i]).is(200, "chain_", "conv_")
+		f.do("POST", "erasures", object{"label": "user=" + names[i]}).is(200)
+		f.get("sessions").is(200, `"sessions":[]`)
+	}
+}
+
+func TestSecondAskerWithdrawsOnlyAnInferredLabel(t *testing.T) {
+	f := newFixture(t)
+	owned, signedIn := f.do("POST", "/conversations", object{"metadata": object{"user": "cy"}}).id(), f.conversation()
+	f.do("PATCH", "sessions/"+signedIn+"/labels", object{"user": "cy"}).is(200)
+	statuses := map[string]int{f.conversation(): 200, "named": 200, owned: 410, signedIn: 410}
+	for id := range statuses {
+		for _, user := range []string{"cy", "di", "cy"} {
+			f.ask("one", object{"user": "the app"}, "Causeway-Session", id, "Causeway-User", user).is(200)
+			f.do("POST", "sessions/"+id+"/clear", nil).is(200)
+		}
+	}
+	f.do("POST", "erasures", object{"label": "user=cy"}).is(200)
+	for id, status := range statuses {
+		f.get("sessions/" + id).is(status)
+	}
+}

@@ -1,0 +1,82 @@
+package openaiapi
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/format/closing"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/waiting"
+)
+
+// mayAnswer refuses a turn in a session that has ended, or that a person has taken over. That person gets the question.
+func (e *Endpoint) mayAnswer(ctx context.Context, t *turn) error {
+	if !t.exists {
+		return nil
+	}
+	doc, err := e.node.Session(service.WithMarks(ctx, 0), t.cmd.Space, t.cmd.Session)
+	if err != nil || !t.store {
+		return err
+	}
+	if doc.State == session.Ended.String() {
+		return session.ErrSessionEnded
+	}
+	if !takenOver(&doc) {
+		return nil
+	}
+	if err := e.commit(ctx, t, nil, nil, ""); err != nil && !errors.Is(err, session.ErrMessageExists) { // a retry has the same ids
+		return err
+	}
+	if !waiting.Handoff.In(doc.Labels) { // another write would make the session the youngest on the list
+		if err := e.node.HandOff(ctx, t.cmd); err != nil { // the question is stored, so the client must not send it again
+			e.o.Log.Warn("question during a takeover not listed as waiting", slog.String("space", t.cmd.Space), slog.Any("error", err))
+		}
+	}
+	return takenOverError()
+}
+
+// takenOver reports whether a person has taken over a session, and has not handed it back.
+func takenOver(doc *session.Document) bool {
+	for _, takeover := range modelapi.Members(fieldsOf(doc.Context)["takeovers"]) {
+		if f := fieldsOf(takeover); f["by"] != nil && f.text("from") != "" && f.text("until") == "" {
+			return true
+		}
+	}
+	return false
+}
+
+// saidWithStaff returns what staff and the customer said to each other between a response and the next one. The customer's
+// program has no id of these messages, so its next request still names the earlier response.
+func (e *Endpoint) saidWithStaff(c *Call, previous string) (said []session.Message, _ error) {
+	ctx := service.WithMarks(c.ctx(), 0)
+	later, _, err := e.node.Messages(ctx, c.space(), c.Session, session.Query{Tree: true, After: previous, Limit: scanPage, Allowance: c.Allowance})
+	if err != nil && !errors.Is(err, session.ErrHistoryAway) {
+		return nil, err
+	}
+	below := map[string]bool{previous: true}
+	for _, msg := range later {
+		if !below[msg.Parent] {
+			continue
+		}
+		if !closing.Is(msg.ID) {
+			below[msg.ID], said = true, append(said, msg)
+			continue
+		}
+		rec, _ := recordOf(&msg)
+		said = slices.DeleteFunc(said, func(m session.Message) bool {
+			return m.Redacted || slices.Contains(rec.Input, m.ID) || slices.Contains(rec.Output, m.ID) || fieldsOf(m.Metadata)["copy_of"] != nil
+		})
+	}
+	if len(said) == 0 || slices.ContainsFunc(said, func(m session.Message) bool { return fieldsOf(m.Metadata).isTrue("human") }) {
+		return said, nil
+	}
+	doc, err := e.node.Session(ctx, c.space(), c.Session)
+	if err != nil || fieldsOf(doc.Context)["takeovers"] == nil {
+		return nil, err
+	}
+	return said, nil
+}
