@@ -124,6 +124,9 @@ func TestReplacementUndoesNoErasure(t *testing.T) {
 				shop.replace("summary")
 				shop.replace("shorter")
 				c.Sites[1].Cut(true)
+				// A node also says "session_erased" before it has the shop's writes. With legacy clearing, it then shows those
+				// writes until the core has erased them.
+				c.Converge("default", c.URLs()...)
 				awaitShown(t, c, "session_erased")
 				office.open()
 				office.say("new")

@@ -1,0 +1,52 @@
+package erase_test
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
+	"github.com/causeway-sync/causeway/internal/session/erase"
+)
+
+// A cut-off shop clears a session twice while the office erases it. Only the core erases the sessions that the shop has begun,
+// so the name is in use again until then. docs/reference/known-issues.md describes that interval.
+func TestCoreCarriesAnErasureOverClearings(t *testing.T) {
+	t.Parallel()
+	const clearings = 2
+	for by, erasure := range map[string]session.Command{
+		"name":  {Session: "ann", Do: session.EraseSession{Earlier: true}},
+		"label": {Session: session.ErasureSession, Do: eraseAnn},
+	} {
+		t.Run(by, func(t *testing.T) {
+			t.Parallel()
+			office, shop, core := enginetest.Indexed(t)
+			open := session.OpenSession{Labels: enginetest.User("ann"), Renew: true}
+			office.Do("ann", open)
+			enginetest.SyncAll(office, shop, core)
+			office.Do(erasure.Session, erasure.Do)
+			for generation := range uint64(clearings) {
+				shop.Do(session.SessionOf("ann", generation), session.ClearSession{})
+			}
+			wantLeft(office)
+
+			enginetest.SyncAll(office, shop, core)
+			if _, err := office.Try(session.Command{Session: "ann", Do: open}); !errors.Is(err, session.ErrSessionExists) {
+				t.Fatalf("an opening before the core's sweep gives %v; if the known fault is gone, remove it from the manual", err)
+			}
+
+			for generation := range uint64(clearings) {
+				cmds, waits, err := erase.Continued(core.Tx, enginetest.Space, session.SessionOf("ann", generation))
+				if waits || err != nil {
+					t.Fatalf("generation %d: waits is %v, the error is %v", generation, waits, err)
+				}
+				for _, cmd := range cmds {
+					core.Do(cmd.Session, cmd.Do)
+				}
+			}
+			enginetest.SyncAll(office, shop, core)
+			office.Do("ann", open)
+			wantLeft(office, session.SessionOf("ann", clearings+1))
+		})
+	}
+}
