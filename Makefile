@@ -267,8 +267,8 @@ backups: build
 links: build
 	for trial in $(or $(ARGS),small-packets far streams mobile satellite thin); do python3 -m judge.links $(BIN) $$trial || exit; done
 
-# The upgrades start from release 0.4.0.
-OLD ?= bin/released/6ea0268/causeway
+# The upgrades start from release 0.5.0.
+OLD ?= bin/released/5337c1f/causeway
 powercuts: build $(OLD)
 	python3 -m judge.powercut $(BIN) --old $(OLD) $(ARGS)
 

@@ -19,6 +19,7 @@ import (
 
 const (
 	answeredSince = "0.4.0" // the first release that can write the cluster "answered"
+	chatSince     = "0.5.0" // the first release that stores Chat Completions
 	openAI        = "/v1/spaces/default/openai"
 	fullBackup    = "full.backup.gz"
 	increment     = "1.inc.gz"
@@ -41,6 +42,14 @@ func TestStoredResponses(t *testing.T) {
 			t.Errorf("a retry gets the response %s, want %s", id, ids["first"])
 		}
 		respond(t, nodes[1], object{"input": "after the upgrade", "previous_response_id": ids["second"]})
+		if r.atLeast(chatSince) {
+			history := chat(t, nodes[1], ids["chat"].([]any), "And the other one?")
+			var stored struct{ Data []object }
+			e2etest.Call(t, "GET", nodes[1].URL+openAI+"/conversations/chat/items", nil, 200, &stored)
+			if len(stored.Data) != len(history) {
+				t.Errorf("the continued chat is stored as %v, want each message of %v once", stored.Data, history)
+			}
+		}
 		converge(t, nodes...)
 	})
 }
@@ -69,15 +78,18 @@ func answeredNodes(t *testing.T, dir string) []*Node {
 	return nodes
 }
 
-// writeAnswered returns the ids of what it has stored, and under "shown" what the API shows.
-func writeAnswered(t *testing.T, binary, dir string) object {
-	nodes := answeredNodes(t, dir)
+// writeAnswered returns the ids of what it has stored, under "chat" the history of a chat, and under "shown" what the API shows.
+func writeAnswered(t *testing.T, r Release, dir string) object {
+	binary, nodes := r.Binary(t), answeredNodes(t, dir)
 	startAll(binary, nodes...)
 	till := nodes[1]
 	var conversation struct{ ID string }
 	e2etest.Call(t, "POST", till.URL+openAI+"/conversations", object{"metadata": object{"user": "ann"}}, 200, &conversation)
 	ids := object{"conversation": conversation.ID}
 	ids["first"] = askFirst(t, till, ids)
+	if r.atLeast(chatSince) {
+		ids["chat"] = chat(t, till, nil, "Is my parcel here?")
+	}
 	run(t, dir, binary, "backup", fullBackup, "--node", till.URL)
 	ids["second"] = respond(t, till, object{"input": "It is from the Café.", "previous_response_id": ids["first"]})
 	run(t, dir, binary, "backup", increment, "--since", fullBackup, "--node", till.URL)
@@ -130,6 +142,16 @@ func respond(t *testing.T, n *Node, request object, headers ...string) string {
 	var response struct{ ID string }
 	e2etest.Call(t, "POST", n.URL+openAI+"/responses", request, 200, &response, headers...)
 	return response.ID
+}
+
+// chat sends a history and a question to the session "chat" by Chat Completions. It returns the history with the new turn.
+func chat(t *testing.T, n *Node, history []any, question string) []any {
+	t.Helper()
+	history = append(history, object{"role": "user", "content": question})
+	var completion struct{ Choices []struct{ Message object } }
+	request := object{"model": "assistant", "user": "bob", "messages": history}
+	e2etest.Call(t, "POST", n.URL+openAI+"/chat/completions", request, 200, &completion, "Causeway-Session", "chat")
+	return append(history, completion.Choices[0].Message)
 }
 
 func showAnswered(t *testing.T, n *Node, ids object) object {

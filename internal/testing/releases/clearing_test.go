@@ -12,6 +12,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 )
 
+const inPlaceSince = "0.5.0" // the first release that removes content within a session
+
 // An edge of 0.4.0 is cut off while the other nodes upgrade, replace a history and erase another one.
 func TestClearingBesideACutOffRelease(t *testing.T) {
 	t.Parallel()

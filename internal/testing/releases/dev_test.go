@@ -39,8 +39,8 @@ func TestStoredSessions(t *testing.T) {
 }
 
 // writeDev stores one of everything that a session can hold, some of it in conflict. It returns what the API shows.
-func writeDev(t *testing.T, binary, dir string) object {
-	nodes := cluster(t, dir, 1, 2)
+func writeDev(t *testing.T, r Release, dir string) object {
+	binary, nodes := r.Binary(t), cluster(t, dir, 1, 2)
 	startAll(binary, nodes...)
 	hub, first := nodes[0], nodes[1].URL+e2etest.Sessions
 	for i := range 60 {
@@ -71,6 +71,13 @@ func writeDev(t *testing.T, binary, dir string) object {
 	e2etest.Call(t, "DELETE", first+"/s-52/messages/question", nil, 200, nil)
 	send(t, "PATCH", first+"/s-52/messages/answer", `{"content": "On the left shelf."}`)
 	send(t, "POST", first+"/s-53/tools/-/claim", `{"by": "till", "tool": "refund", "arguments": {"n": 53}}`)
+	if r.atLeast(inPlaceSince) {
+		e2etest.AwaitClearing(t, true, nodes[1].URL)
+		e2etest.Call(t, "POST", first+"/s-54/clear", nil, 200, nil)
+		e2etest.Say(t, nodes[1].URL, "s-54", "user", "after the clearing")
+		send(t, "POST", first+"/s-55/compact", `{"replaces": ["question", "answer"], "messages": [{"role": "user", "content": "summary"}, {"keep": "answer"}]}`)
+		e2etest.Call(t, "DELETE", first+"/s-56/messages/answer", nil, 200, nil)
+	}
 	converge(t, nodes...)
 	shown := object{}
 	for _, id := range sessionsOf(t, hub.URL, "") {

@@ -20,7 +20,7 @@ func TestBesideReleasedEdge(t *testing.T) {
 			Each(t, All, func(t *testing.T, r Release) {
 				binary, c := r.Binary(t), start(t, 1)
 				old := NewEdge(t, "edge-old", c.NATS).Start(binary)
-				e2etest.AwaitClearing(t, false, c.URLs()...) // the cluster has noticed the older edge
+				e2etest.AwaitClearing(t, r.atLeast(inPlaceSince), c.URLs()...) // an older edge brings legacy clearing back
 				besideReleased(t, c.Sites[0].URL, old.URL, c.CoreURL)
 			})
 		})

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 
@@ -46,10 +45,10 @@ func TestRecorded(t *testing.T) {
 // recordClusters writes an archive of each cluster, and returns what the clusters showed.
 func recordClusters(t *testing.T, r Release) []byte {
 	binary, dir := r.Binary(t), t.TempDir()
-	shown := object{"sessions": writeDev(t, binary, dir)}
+	shown := object{"sessions": writeDev(t, r, dir)}
 	pack(t, dir, r.path(t, "dev.tar.gz"))
 	for _, c := range certifiedClusters {
-		if !slices.Contains(Since(c.since), r) {
+		if !r.atLeast(c.since) {
 			continue
 		}
 		dir := t.TempDir()
@@ -59,9 +58,9 @@ func recordClusters(t *testing.T, r Release) []byte {
 		stopAll(nodes...)
 		pack(t, dir, r.path(t, c.name+".tar.gz"))
 	}
-	if slices.Contains(Since(answeredSince), r) {
+	if r.atLeast(answeredSince) {
 		dir := t.TempDir()
-		shown["answered"] = writeAnswered(t, binary, dir)
+		shown["answered"] = writeAnswered(t, r, dir)
 		pack(t, dir, r.path(t, "answered.tar.gz"))
 	}
 	return marshal(t, shown)

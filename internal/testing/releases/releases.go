@@ -17,6 +17,7 @@ var All = []Release{
 	{"0.2.0", "0d759e8"},
 	{"0.3.0", "dbc0990"},
 	{"0.4.0", "6ea0268"},
+	{"0.5.0", "5337c1f"},
 }
 
 // Release is a version number and the commit that was released under it.
@@ -30,6 +31,9 @@ func Since(version string) []Release { return All[index(version):] }
 
 // Before returns the releases before the one with that version number.
 func Before(version string) []Release { return All[:index(version)] }
+
+// atLeast reports whether r is the release with that version number or a later one.
+func (r Release) atLeast(version string) bool { return slices.Contains(Since(version), r) }
 
 func index(version string) int {
 	return slices.IndexFunc(All, func(r Release) bool { return r.Version == version })
