@@ -97,11 +97,11 @@ func TestPermit(t *testing.T) {
 		"imported actor as subject":     {page, write("ann", opening(session.Said{Subject: "agent-1"})), token.ErrActor},
 		"imported subject of anybody":   {token.Anybody(), write("ann", opening(session.Said{Subject: "boss"})), nil},
 
-		"model":                  {claims(t, "ask:small"), Ask{"small", true}, nil},
+		"model":                  {claims(t, "ask:small"), Ask{Model: "small", Instructs: true}, nil},
 		"model by its prefix":    {claims(t, "ask:sm*"), Ask{Model: "small"}, nil},
 		"another model":          {claims(t, "ask:small"), Ask{Model: "large"}, token.ErrMore},
 		"model without the word": {claims(t, "erase:* status"), Ask{Model: "small"}, token.ErrMore},
-		"instructions of a page": {claims(t, "ask:*", "user"), Ask{"small", true}, token.ErrRole},
+		"instructions of a page": {claims(t, "ask:*", "user"), Ask{Model: "small", Instructs: true}, token.ErrRole},
 
 		"steering by an agent":         {agent, steer, nil},
 		"steering by its own token":    {pipeline, steer, nil},

@@ -29,16 +29,17 @@ func openaiCalls() (calls []route.Route) {
 func openaiDetails() map[string]route.Route {
 	include, page := []string{"include"}, []string{"after", "limit", "order", "include"}
 	turn := []string{route.HeaderSession, route.HeaderUser, route.HeaderHistory, route.HeaderTask, parse.HeaderKey, parse.HeaderActor, route.HeaderRetries}
+	labelled := []string{route.HeaderUser, parse.HeaderKey, parse.HeaderActor}
 	actor, keyed := []string{parse.HeaderActor}, []string{parse.HeaderKey, parse.HeaderActor}
 	return map[string]route.Route{
 		"list-models":         {Summary: "List the models that the token may call in the space"},
 		"get-model":           {Summary: "Show a model that the token may call in the space"},
-		"create-conversation": {Summary: "Open a session as a conversation", Headers: keyed, Body: openAIConversation{}},
+		"create-conversation": {Summary: "Open a session as a conversation", Headers: labelled, Body: openAIConversation{}},
 		"get-conversation":    {Summary: "Show a session as a conversation"},
 		"update-conversation": {Summary: "Replace the labels of a conversation", Headers: keyed, Body: openAIMetadata{}},
 		"delete-conversation": {Summary: "Erase a conversation", Headers: actor, Scope: access.ToErase},
 		"list-items":          {Summary: "List the messages of a conversation as items", Query: page},
-		"create-items":        {Summary: "Append items to a conversation", Query: include, Headers: keyed, Body: openAIItems{}},
+		"create-items":        {Summary: "Append items to a conversation", Query: include, Headers: labelled, Body: openAIItems{}},
 		"get-item":            {Summary: "Show one item", Query: include},
 		"delete-item":         {Summary: "Redact the message of an item", Headers: actor},
 		"create-response": {Summary: "Ask a model, and store the turn",

@@ -14,7 +14,7 @@ func (e *Endpoint) createCompletion(c *Call) error {
 		return err
 	}
 	c.chunks = &responses.Chunks{Usage: fieldsOf(f["stream_options"]).isTrue("include_usage")}
-	stores := c.R.Header.Get(HeaderSession) != "" && string(f["store"]) != "false"
+	stores := c.headers.session != "" && string(f["store"]) != "false"
 	if f["store"] != nil && f.isTrue("store") != stores {
 		c.ignore("store")
 	}

@@ -34,7 +34,8 @@ func (e *Endpoint) compact(c *Call) error {
 	if err := c.checkRequest(f); err != nil {
 		return err
 	}
-	t, err := e.newTurn(c, f, headers{}, false)
+	c.headers = headers{} // the summary is of the request's history
+	t, err := e.newTurn(c, f, false)
 	if err != nil {
 		return err
 	}

@@ -88,6 +88,9 @@ func (e *Endpoint) createConversation(c *Call) error {
 	if err := e.write(c, cmds...); err != nil {
 		return err
 	}
+	if err := e.labelWriter(c); err != nil {
+		return err
+	}
 	doc, err := e.node.Session(service.WithBrief(c.ctx()), c.space(), c.Session)
 	if err != nil {
 		return err
@@ -171,6 +174,9 @@ func (e *Endpoint) createItems(c *Call) error {
 	}
 	drafts, err := e.readItems(c, body["items"], "items", c.newKey())
 	if err != nil {
+		return err
+	}
+	if err := e.labelWriter(c); err != nil {
 		return err
 	}
 	msgs, err := e.addedBefore(c, drafts)

@@ -88,6 +88,7 @@ type Call struct {
 	// Session is set by the endpoint: the session that the call was about, if any.
 	Session string
 
+	headers  headers
 	cited    []ref             // the stored items whose ids the request has
 	ignored  []string          // for TellIgnored
 	chunks   *responses.Chunks // nil unless the client speaks Chat Completions
@@ -151,6 +152,10 @@ func (rt *Route) Serve(c *Call) error {
 	}
 	if rt.Method == http.MethodDelete && len(c.ignored) > 0 { // it may be meant to limit what is deleted
 		return unsupported(slices.Min(c.ignored))
+	}
+	var err error
+	if c.headers, err = readHeaders(c.R.Header); err != nil {
+		return err
 	}
 	return rt.serve(c)
 }

@@ -33,7 +33,7 @@ func (e *Endpoint) readItems(c *Call, raw json.RawMessage, param, key string) ([
 		}
 		switch {
 		case kind == "item_reference" || len(item) == 1 && given != "":
-			found, msg, err := e.findItem(c, given)
+			found, msg, err := e.referredItem(c, given)
 			if err == nil {
 				err = c.Allowance.Reserve(len(msg.Content) + len(msg.More) + len(msg.ToolCalls))
 			}

@@ -31,15 +31,15 @@ func (e *Endpoint) readTurnLabels(c *Call, t *turn) (err error) {
 		return err
 	}
 	safety := t.request.text(session.SafetyLabel)
-	t.users = slices.DeleteFunc([]string{t.headers.user, t.labels[session.UserLabel], safety, t.request.text("user")}, func(s string) bool { return s == "" })
+	t.users = slices.DeleteFunc([]string{c.headers.user, t.labels[session.UserLabel], safety, t.request.text("user")}, func(s string) bool { return s == "" })
 	t.names = slices.Clone(t.users)
-	if t.headers.user != "" {
-		t.labels[session.UserLabel] = t.headers.user
+	if c.headers.user != "" {
+		t.labels[session.UserLabel] = c.headers.user
 	}
-	if len(t.users) == 0 && t.headers.session == "" && t.request["conversation"] == nil && t.request["previous_response_id"] == nil {
+	if len(t.users) == 0 && c.headers.session == "" && t.request["conversation"] == nil && t.request["previous_response_id"] == nil {
 		e.recognise(c, t.input, true)
 	}
-	for _, id := range slices.DeleteFunc(c.citedSessions(), t.headers.names) {
+	for _, id := range slices.DeleteFunc(c.citedSessions(), c.headers.names) {
 		source, err := e.node.Session(service.WithBrief(c.ctx()), c.space(), id)
 		if err != nil && !unavailable(err) {
 			return err
@@ -154,6 +154,19 @@ func (e *Endpoint) label(c *Call, t *turn) error {
 	return nil
 }
 
+// labelWriter labels the conversation c.Session with the person of [HeaderUser], as a turn would.
+func (e *Endpoint) labelWriter(c *Call) error {
+	user := c.headers.user
+	if user == "" {
+		return nil
+	}
+	t := &turn{exists: true, users: []string{user}, labels: map[string]string{session.UserLabel: user}}
+	if err := e.label(c, t); err != nil || len(t.prepare) == 0 {
+		return err
+	}
+	return e.write(c, t.prepare...)
+}
+
 // inferring marks a command that labels a conversation with the person who asks; see [inferredKey].
 func (t *turn) inferring(cmd session.Command) session.Command {
 	if t.labels[session.UserLabel] != "" && !isChain(cmd.Session) {
@@ -206,7 +219,7 @@ func (e *Endpoint) shareLabels(c *Call, labels map[string]string, items []sessio
 		if err != nil && !unavailable(err) {
 			return nil, err
 		}
-		if name := source.Labels[session.UserLabel]; same && name != "" && user == nil && labels[session.UserLabel] == "" && labels[sharedLabel] == "" {
+		if name := source.Labels[session.UserLabel]; same && name != "" && user == nil && c.headers.user == "" && labels[session.UserLabel] == "" && labels[sharedLabel] == "" {
 			user = withNames(map[string]string{session.UserLabel: name}, session.NamesIn(source.Labels))
 		}
 		if !same || !isChain(id) {

@@ -49,7 +49,7 @@ func (e *Endpoint) useNamedSession(c *Call, t *turn) error {
 
 // findNamedSession sets c.Session and t.exists. A name whose session has expired or was erased is opened again.
 func (e *Endpoint) findNamedSession(c *Call, t *turn) (doc session.Document, err error) {
-	name := t.headers.session
+	name := c.headers.session
 	c.Session = session.SessionOf(session.NameOf(name))
 	if err := service.Check(c.ctx(), service.Reach{Right: token.Write, Space: c.space(), Session: c.Session}); err != nil {
 		return doc, err
@@ -119,4 +119,21 @@ func (t *turn) keepNewTurn(items []session.Draft, p position) {
 		t.request["instructions"] = joinInstructions(texts)
 	}
 	t.view = view{stored: t.exists, unsaved: items, fitted: true}
+}
+
+// referredItem is [Endpoint.findItem] for a reference in an input. Some frameworks resend answers only as references, and their
+// chat must go on after a removal. So a note takes the place of an item that the session of [HeaderSession] has lost.
+func (e *Endpoint) referredItem(c *Call, id string) (fields, session.Message, error) {
+	at, _ := parseRef(id)
+	if !c.headers.names(at.session) {
+		return e.findItem(c, id)
+	}
+	msg, err := e.node.MessageByID(service.WithBrief(c.ctx()), c.space(), at.session, at.message)
+	if absent(err) || gone(err) || msg.Redacted {
+		past, err := e.node.Provenance(c.ctx(), c.space(), views.ProvenanceQuery{Session: at.session})
+		if err == nil && past.Removed { // otherwise the item may be on its way
+			return fields{"role": encode(modelapi.Assistant), "content": encode("[removed]")}, session.Message{}, nil
+		}
+	}
+	return e.findItem(c, id)
 }

@@ -298,3 +298,18 @@ func TestSecondAskerWithdrawsOnlyAnInferredLabel(t *testing.T) {
 		f.get("sessions/" + id).is(status)
 	}
 }
+
+func TestReferencesOutliveARemoval(t *testing.T) {
+	f := newFixture(t)
+	first := f.ask("PIN", nil, "Causeway-Session", "s").find("id", "msg_")
+	f.do("DELETE", "sessions/s", nil).is(200)
+	f.ask([]object{says("user", "PIN"), {"id": first}, says("user", "thanks")}, nil, "Causeway-Session", "s").is(200)
+	f.shows("s", "thanks A")
+}
+
+func TestUserHeaderLabelsAConversation(t *testing.T) {
+	f := newFixture(t)
+	id := f.do("POST", "/conversations", nil, "Causeway-User", "ann%40shop").is(200, `"user":"ann@shop"`).id()
+	f.do("POST", "/conversations/"+id+"/items", object{"items": []object{says("user", "hi")}}, "Causeway-User", "bob").is(200)
+	f.get("/conversations/"+id).is(200, `"metadata":{}`)
+}

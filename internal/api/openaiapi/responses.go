@@ -27,25 +27,21 @@ func (e *Endpoint) createResponse(c *Call) error {
 // respond serves a request for a response.
 func (e *Endpoint) respond(c *Call, f fields) error {
 	service.Committed(c.ctx()) // it was admitted, and must not keep writes out while the model answers
-	h, err := readHeaders(c.R.Header)
-	if err != nil {
-		return err
-	}
-	if h.task {
+	if c.headers.task {
 		f["store"] = encode(false)
 	}
 	if err := c.checkRequest(f); err != nil {
 		return err
 	}
-	err = e.serveTurn(c, f, h, true)
+	err := e.serveTurn(c, f, true)
 	if errors.Is(err, errChainBusy) {
-		err = e.serveTurn(c, f, h, false)
+		err = e.serveTurn(c, f, false)
 	}
 	return err
 }
 
-func (e *Endpoint) serveTurn(c *Call, f fields, h headers, mayContinue bool) error {
-	t, err := e.newTurn(c, f, h, mayContinue)
+func (e *Endpoint) serveTurn(c *Call, f fields, mayContinue bool) error {
+	t, err := e.newTurn(c, f, mayContinue)
 	if err != nil {
 		return err
 	}

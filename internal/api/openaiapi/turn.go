@@ -25,7 +25,6 @@ type turn struct {
 	key     string          // from which the ids of its messages follow
 	cmd     session.Command // has the space, the session and the author
 	request fields
-	headers headers
 	meter   *meter
 	digest  session.Digest // of the request, if it has an idempotency key
 	rec     record
@@ -55,16 +54,16 @@ type turn struct {
 }
 
 // newTurn reads a checked request, and finds the session that it is about. mayContinue lets a resent history continue its chain.
-func (e *Endpoint) newTurn(c *Call, f fields, h headers, mayContinue bool) (_ *turn, err error) {
+func (e *Endpoint) newTurn(c *Call, f fields, mayContinue bool) (_ *turn, err error) {
 	if err := service.Check(c.ctx(), service.Ask{Model: f.text("model"), Instructs: f.text("instructions") != "", Dictates: dictates(f)}); err != nil {
 		return nil, err
 	}
 	if limit, _ := strconv.ParseFloat(string(f["max_output_tokens"]), 64); limit > MaxCustomerOutput && c.isCustomer() {
 		f["max_output_tokens"] = encode(MaxCustomerOutput)
 	}
-	t := &turn{key: c.newKey(), request: maps.Clone(f), headers: h, meter: e.meterOf(c), rec: record{Response: begun(f, time.Now())},
+	t := &turn{key: c.newKey(), request: maps.Clone(f), meter: e.meterOf(c), rec: record{Response: begun(f, time.Now())},
 		store: string(f["store"]) != "false", background: f.isTrue("background"), stream: f.isTrue("stream")}
-	t.storedHistory = h.storedHistory || t.store && c.isCustomer() // a customer could resend words that the assistant never said
+	t.storedHistory = c.headers.storedHistory || t.store && c.isCustomer() // a customer could resend words that the assistant never said
 	delete(t.request, "input")
 	input, err := e.readItems(c, f["input"], "input", t.key)
 	if err != nil {
@@ -88,7 +87,7 @@ func (e *Endpoint) newTurn(c *Call, f fields, h headers, mayContinue bool) (_ *t
 		return nil, invalid("input", "a string or at least one item")
 	}
 	t.at, t.cmd = ref{session: c.Session, message: responsePrefix + t.key}, c.command(c.Session, nil)
-	t.view.fitted = f.text("truncation") == "auto" || f["truncation"] == nil && (t.view.fitted || h.storedHistory)
+	t.view.fitted = f.text("truncation") == "auto" || f["truncation"] == nil && (t.view.fitted || c.headers.storedHistory)
 	for i := range t.input {
 		t.rec.Input = append(t.rec.Input, t.input[i].ID)
 	}
@@ -103,7 +102,7 @@ func (e *Endpoint) newTurn(c *Call, f fields, h headers, mayContinue bool) (_ *t
 
 // findSession sets c.Session, and what the model is told of that session.
 func (e *Endpoint) findSession(c *Call, t *turn, mayContinue bool) (err error) {
-	h := &t.headers
+	h := &c.headers
 	previous, _ := parseRef(t.request.text("previous_response_id"))
 	switch {
 	case t.request["conversation"] != nil:

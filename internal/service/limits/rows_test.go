@@ -40,7 +40,7 @@ func requestLimits() []limit {
 		{"writes at a time; writes that wait (`limits.writes`, `limits.waiting`)",
 			count(defaults.Writes) + "; " + count(defaults.Waiting), "`overloaded`"},
 		{"writes a second (`limits.client_rate`, `space_rate`, `node_rate`)", "none unless set", "`rate_limited`"},
-		{"model tokens an hour for a [customer](openai.md#rights) (`limits.customer_tokens`)", "3,000,000", "`rate_limited`"},
+		{"model tokens an hour for a [customer](openai.md#rights) (`limits.customer_tokens`)", count(defaults.CustomerTokens), "`rate_limited`"},
 	}
 }
 
