@@ -59,12 +59,18 @@ func (e *Endpoint) chooseChain(c *Call, t *turn, mayContinue bool) error {
 		if err != nil {
 			return err
 		}
-		p := s.newTurn(input, t.rec.Asked)
+		answer := s.lastAnswer(input)
+		if s.finished > 0 && answer >= 0 && s.find(input[answer]) < 0 { // the program may have answered some questions itself
+			if latest := lastIndex(input[:answer], s.items[s.finished-1].is); latest >= 0 {
+				answer = latest
+			}
+		}
+		p := s.newTurn(input, answer)
 		certain := doc.ID == cited && len(t.users) > 0
 		lacks := func(g gist) bool { return g.asks() && s.find(g) < 0 }
-		related := p.stored >= 0 && s.items[p.stored].gist == input[p.answer] &&
-			(doc.ID == cited || s.Removed || s.LabelErased || !slices.ContainsFunc(input[:p.answer], lacks))
-		atEnd := p.stored >= s.finished-1 || p.again != "" && takenOver(doc)
+		related := p.stored >= 0 && s.items[p.stored].gist == input[answer] &&
+			(doc.ID == cited || s.Removed || s.LabelErased || !slices.ContainsFunc(input[:answer], lacks))
+		atEnd := p.stored >= s.finished-1 || related && takenOver(doc) && slices.ContainsFunc(input[:answer], gist.asks)
 		if mayContinue && (certain || related && atEnd) {
 			c.Session, t.exists, t.alone = doc.ID, true, !certain
 			t.continueChain(s, input, p)
@@ -107,23 +113,25 @@ func (t *turn) continueChain(s *ending, input []gist, p position) {
 // copyHistory decides what a new chain gets of a resent history. That is all, unless the history may have text that was
 // removed. Then the chain gets what its source still has, and the new turn.
 func (e *Endpoint) copyHistory(c *Call, t *turn, input []gist, source *ending) error {
+	ownLoss := source.Removed // the removal is known to concern this chat, and not only its person
 	for _, id := range append(c.citedSessions(), c.Session) {
 		past, err := e.node.Provenance(c.ctx(), c.space(), views.ProvenanceQuery{Session: id, Labels: withNames(t.labels, t.names)})
 		if err != nil && !unavailable(err) {
 			return err
 		}
-		t.lostPast = t.lostPast || past.Removed || past.LabelErased
+		ownLoss = ownLoss || past.Removed
+		t.lostPast = t.lostPast || ownLoss || past.LabelErased
 	}
 	if !t.lostPast && len(source.items) == 0 {
 		return nil
 	}
 	source.Removed = t.lostPast
-	p := source.newTurn(input, t.rec.Asked)
+	p := source.newTurn(input, source.lastAnswer(input))
 	copied := &ending{}
 	var items []session.Draft
 	for i, g := range input[:p.start] {
 		called := g.role != modelapi.Tool || slices.ContainsFunc(copied.items, func(item storedItem) bool { return item.call == g.call })
-		if called && (source.find(g) >= 0 || g.role == modelapi.System && !t.lostPast) {
+		if called && (source.find(g) >= 0 || g.role == modelapi.System && !ownLoss) {
 			items, copied.items = append(items, t.input[i]), append(copied.items, storedItem{gist: g})
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // A vendor's compaction item can be read only by that vendor. So the node asks the model for a summary, and puts that
@@ -108,4 +109,9 @@ func unpacked(item fields) fields {
 		return item
 	}
 	return fields{"id": item["id"], "role": encode(modelapi.Assistant), "content": item["encrypted_content"]}
+}
+
+// isSummary reports whether a message of an input stands for a compaction item, and so for earlier turns.
+func isSummary(d session.Draft) bool {
+	return d.Role == modelapi.Assistant && strings.HasPrefix(plainText(d.Content), summaryMark)
 }

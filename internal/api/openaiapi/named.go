@@ -37,13 +37,17 @@ func (e *Endpoint) useNamedSession(c *Call, t *turn) error {
 	gists := gistsOf(sent)
 	begun := doc.MessageCount > len(s.parents) || slices.ContainsFunc(s.items, storedItem.asks)
 	s.Removed = s.Removed || t.lostPast || s.LabelErased
-	p := s.newTurn(gists, t.rec.Asked)
+	p := s.newTurn(gists, s.lastAnswer(gists))
 	if !begun && !s.Removed { // the past is stored too, except for a greeting that the session has
 		p.start = 1 + lastIndex(gists, func(g gist) bool { return g.answers() && s.find(g) >= 0 })
+	} else {
+		p.start += 1 + lastIndex(sent[p.start:], isSummary)
 	}
 	t.keepNewTurn(s.withCalls(sent, gists, p.start), p)
 	t.input = slices.DeleteFunc(t.input, instructs)
-	t.noteInstructions(sent)
+	if !s.Removed { // a system message may have a summary of what was removed
+		t.noteInstructions(sent)
+	}
 	return nil
 }
 
@@ -119,6 +123,9 @@ func (t *turn) keepNewTurn(items []session.Draft, p position) {
 		t.request["instructions"] = joinInstructions(texts)
 	}
 	t.view = view{stored: t.exists, unsaved: items, fitted: true}
+	if p.again != "" && items[0].Role == modelapi.User {
+		t.view.before = p.again // the model does not see the answer that it replaces
+	}
 }
 
 // referredItem is [Endpoint.findItem] for a reference in an input. Some frameworks resend answers only as references, and their

@@ -196,14 +196,40 @@ func TestResendRestoresNothing(t *testing.T) {
 	}
 }
 
-func TestRegenerationRestoresNoRedactedQuestion(t *testing.T) {
+func TestNoNewQuestionIsLost(t *testing.T) {
 	eachProgram(t, func(p *program) {
-		p.say("hello")
-		p.say("PIN")
+		for _, question := range []string{"one", "two"} {
+			p.history = []object{says("user", question), says("user", "context")}
+			p.say("page-"+question).is(200, question)
+		}
+		p.post(append(p.history, says("user", "PIN"))).is(200)
 		p.redact("s", "PIN")
-		p.post(p.history[:3]).is(200)
-		p.shows("s", "hello A A A")
+		p.say("edited")
+		p.post(append(p.history, says("user", "prefilled"), says("assistant", "This"))).is(200, "prefilled")
+		p.shows("s", "one context page-one A two context page-two A A edited A prefilled This A")
 	})
+}
+
+func TestProgramCallsAToolItself(t *testing.T) {
+	f := newFixture(t)
+	history := append([]object{says("user", "one")}, f.ask("one", nil, "Causeway-Session", "s").said()...)
+	f.ask(append(history, says("user", "two"), says("assistant", "searching"),
+		object{"type": "function_call", "call_id": "c", "name": "look", "arguments": "{}"},
+		object{"type": "function_call_output", "call_id": "c", "output": "found"}), nil, "Causeway-Session", "s").is(200)
+	f.shows("s", "one A two searching look found A")
+}
+
+func TestTakeoverOfAChainHoldsBehindTheProgramsWords(t *testing.T) {
+	f := newFixture(t)
+	ann := object{"user": "ann"}
+	history := slices.Concat([]object{says("user", "one")}, withoutIDs(f.ask("one", ann).said()), []object{says("user", "yes")})
+	id := f.get("sessions").find("id", "chain_")
+	f.takeOver(id)
+	f.ask(history, ann).is(409)
+	f.staffSays(id, "refund?")
+	f.ask(history, ann).is(409)
+	f.ask(append(history, says("assistant", "wait"), says("user", "ok")), ann).is(409)
+	f.shows(id, "one A yes refund? yes wait ok")
 }
 
 func TestSideRequestsStayOut(t *testing.T) {
@@ -312,4 +338,12 @@ func TestUserHeaderLabelsAConversation(t *testing.T) {
 	id := f.do("POST", "/conversations", nil, "Causeway-User", "ann%40shop").is(200, `"user":"ann@shop"`).id()
 	f.do("POST", "/conversations/"+id+"/items", object{"items": []object{says("user", "hi")}}, "Causeway-User", "bob").is(200)
 	f.get("/conversations/"+id).is(200, `"metadata":{}`)
+}
+
+func TestCompactionItemIsThePast(t *testing.T) {
+	f := newFixture(t)
+	first := f.ask("one", nil, "Causeway-Session", "s").id()
+	short := f.do("POST", "/responses/compact", object{"model": "chat", "previous_response_id": first}).said()
+	f.ask(append(short, says("user", "two")), nil, "Causeway-Session", "s").is(200)
+	f.shows("s", "one A two A")
 }

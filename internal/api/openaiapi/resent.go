@@ -53,9 +53,8 @@ func (g gist) answers() bool { return g.role == modelapi.Assistant }
 type storedItem struct {
 	gist
 	id      string
-	removed bool   // it was redacted or edited, so only its role is known
-	byModel bool   // it is in the output of a response
-	asked   string // [record].Asked of its turn
+	removed bool // it was redacted or edited, so only its role is known
+	byModel bool // it is in the output of a response
 }
 
 // is reports whether a resent item is this one. A voice agent resends only the part of an answer that it has spoken.
@@ -68,8 +67,7 @@ type ending struct {
 	views.Provenance
 	items    []storedItem
 	parents  map[string]string // of the messages that were read
-	lastTurn int               // the index at which the last finished turn begins
-	finished int               // the index behind that turn. Replies of staff and unanswered questions may follow.
+	finished int               // the index behind the last finished turn. Replies of staff and unanswered questions may follow.
 }
 
 // readEnding reads up to a number of messages at the end of a session.
@@ -77,7 +75,6 @@ func (e *Endpoint) readEnding(c *Call, t *turn, id string, most int) (_ *ending,
 	s := &ending{parents: map[string]string{}}
 	q := views.ProvenanceQuery{Session: id, Labels: withNames(t.labels, t.names)}
 	rec := &record{}
-	var behind []int // for each closing message, the number of items that follow it
 	for msg, err := range e.backwards(service.WithMarks(c.ctx(), 0), c.space(), id, most, c.Allowance) {
 		if err != nil {
 			return nil, err
@@ -85,10 +82,10 @@ func (e *Endpoint) readEnding(c *Call, t *turn, id string, most int) (_ *ending,
 		s.parents[msg.ID] = msg.Parent
 		if closing.Is(msg.ID) {
 			rec, _ = recordOf(msg)
-			q.Since, behind = cmp.Or(q.Since, msg.ID), append(behind, len(s.items))
+			q.Since = cmp.Or(q.Since, msg.ID)
 			continue
 		}
-		item := storedItem{id: msg.ID, removed: msg.Redacted || msg.EditedAt != nil, byModel: slices.Contains(rec.Output, msg.ID), asked: rec.Asked}
+		item := storedItem{id: msg.ID, removed: msg.Redacted || msg.EditedAt != nil, byModel: slices.Contains(rec.Output, msg.ID)}
 		gists := []gist{{role: modelapi.RoleFor(msg.Role)}}
 		if !item.removed {
 			gists = storedGists([]session.Message{*msg})
@@ -96,10 +93,11 @@ func (e *Endpoint) readEnding(c *Call, t *turn, id string, most int) (_ *ending,
 		for _, item.gist = range slices.Backward(gists) {
 			s.items = append(s.items, item)
 		}
+		if q.Since != "" {
+			s.finished += len(gists)
+		}
 	}
 	slices.Reverse(s.items)
-	behind = append(behind, len(s.items), len(s.items))
-	s.finished, s.lastTurn = len(s.items)-behind[0], len(s.items)-behind[1]
 	s.Provenance, err = e.node.Provenance(c.ctx(), c.space(), q)
 	return s, err
 }
@@ -118,64 +116,71 @@ func (s *ending) isAnswer(i int) bool {
 // position says where the new turn of an input begins.
 type position struct {
 	start  int    // the index of the first new item
-	answer int    // the index of the input's last answer, or -1
-	stored int    // the index of that answer in the [ending], or -1
+	stored int    // the index of the input's last answer in the [ending], or -1
 	again  string // the stored question, if the input only asks for another answer to it
 }
 
 // lastAnswer returns the index of the input's last answer, or -1. Further messages of the assistant in the same row are the
-// program's own. So are a tool call and a final message that the session does not have.
+// program's own. So is a row that ends the input or calls a tool, if the session does not have it.
 func (s *ending) lastAnswer(input []gist) int {
-	answer := -1
+	answer, own := -1, true
 	for i, g := range slices.Backward(input) {
-		switch {
-		case g.answers() && s.isAnswer(s.find(g)):
-			return i
-		case g.answers() && g.call == "" && i < len(input)-1:
-			answer = i
-		case answer >= 0 && g.role != reasoning:
+		switch at := s.find(g); {
+		case g.role == reasoning:
+		case !g.answers() && answer >= 0:
 			return answer
+		case !g.answers():
+			own = false
+		case s.isAnswer(at) && (!own || s.items[at].gist == g):
+			return i
+		case g.call != "":
+			own = true
+		case !own:
+			answer = i
 		}
 	}
 	return answer
 }
 
-// newTurn finds the new turn of an input. asked is [record].Asked of its request.
-func (s *ending) newTurn(input []gist, asked string) position {
-	p := position{answer: s.lastAnswer(input), stored: -1}
-	p.start = p.answer + 1
-	last := lastIndex(input, func(g gist) bool { return g.asks() || g.answers() })
-	since := s.items[s.lastTurn:] // what the session got after that answer
-	if p.answer >= 0 {
-		p.stored, since = s.find(input[p.answer]), s.items[s.finished:]
+// newTurn finds the new turn of an input, behind the answer at an index or -1.
+func (s *ending) newTurn(input []gist, answer int) position {
+	p := position{start: answer + 1, stored: -1}
+	question := lastIndex(s.items, storedItem.asks)
+	since := s.items[max(question, 0):] // what the session has behind that answer
+	if answer >= 0 {
+		p.stored, since = s.find(input[answer]), s.items[s.finished:]
 	}
-	known := s.isAnswer(p.stored)
-	if known {
+	if s.isAnswer(p.stored) {
 		since = s.items[p.stored+1:]
+	} else if answer >= 0 && p.stored < 0 && !slices.ContainsFunc(input[:answer], gist.asks) {
+		p.start = answer // a greeting, which answers nothing
 	}
-	if p.answer >= 0 && p.stored < 0 && !slices.ContainsFunc(input[:p.answer], gist.asks) {
-		p.start = p.answer // a greeting, which answers nothing
-	}
-	// The program may have sent a question before without keeping an answer, as during a takeover.
-	// If a removal may have taken such items without a trace, only the last question is certain to be new.
+	// The program may have sent a question before without keeping an answer, as during a takeover. If a removal may have
+	// taken such items without a trace, only the current question is certain to be new.
 	untraceable := s.Removed && slices.ContainsFunc(input, gist.answers) && (s.ClearedSince || s.finished == 0 || p.stored < 0)
-	for i := p.start; i <= last; i++ {
-		g := input[i]
-		current := g.asks() && i == last || g.role == modelapi.Tool && !slices.ContainsFunc(input[i:last+1], func(later gist) bool { return later.role != g.role })
-		sent := func(item storedItem) bool { return item.is(g) || item.removed && item.role == g.role }
-		if !current && g.role != modelapi.System && (untraceable || slices.ContainsFunc(since, sent)) {
+	current, end := currentQuestion(input)
+	for i := p.start; i < current; i++ {
+		sent := func(item storedItem) bool { return item.gist == input[i] || item.removed && item.role == input[i].role }
+		if input[i].role != modelapi.System && (untraceable || slices.ContainsFunc(since, sent)) {
 			p.start = i + 1
 		}
 	}
-	if known && last >= p.start && input[last] != input[last-1] {
-		question := lastIndex(since, storedItem.asks)
-		for i, item := range since {
-			if i == question && item.is(input[last]) || item.removed && item.role == input[last].role && item.asked == asked {
-				p.start, p.again = last+1, item.id
-			}
-		}
+	// The same question behind the same answer asks for another answer, unless it was said twice or replies to staff.
+	byStaff := func(item storedItem) bool { return item.answers() && !item.byModel }
+	if s.isAnswer(p.stored) && question > p.stored && s.items[question].is(input[end-1]) && input[end-1] != input[end-2] &&
+		!slices.ContainsFunc(s.items[question:], byStaff) {
+		p.start, p.again = end, s.items[question].id
 	}
 	return p
+}
+
+// currentQuestion returns the range of the user's message, or of the tool results, with which an input ends.
+func currentQuestion(input []gist) (from, to int) {
+	to = 1 + lastIndex(input, func(g gist) bool { return g.asks() || g.answers() })
+	if to > 0 && input[to-1].role == modelapi.User {
+		return to - 1, to
+	}
+	return 1 + lastIndex(input[:to], func(g gist) bool { return g.role != modelapi.Tool }), to
 }
 
 // withCalls returns the new turn, and before it the calls that its tool results need and the session lacks. Such a call may
