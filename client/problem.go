@@ -149,3 +149,6 @@ func passes(err error) bool {
 	p, ok := errors.AsType[*Problem](err)
 	return errors.Is(err, ErrUnreachable) || ok && (p.Status >= http.StatusInternalServerError || p.Code == notCauseway)
 }
+
+// action says what the client does after an error.
+type action string

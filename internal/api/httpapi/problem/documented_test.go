@@ -58,6 +58,7 @@ func TestDocumentedErrors(t *testing.T) {
 			}
 		}
 	}
+	b.WriteString(actionsSection())
 	b.WriteString("\n## Error codes\n")
 	var both []string
 	for _, name := range names(kinds) {
