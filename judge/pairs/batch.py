@@ -16,13 +16,27 @@ from judge.pairs.cluster import Cluster, Node
 from judge.pairs.draw import OPS
 from judge.pairs.isolation import intrude
 from judge.pairs.laws import compare, judge, judge_step
+from judge.pairs.laws_shop import judge_shop
 from judge.pairs.markers import MARK
 from judge.pairs.reads import follow, read, replay, space_changes, state
-from judge.pairs.script import CUT, ROUNDS, Script
+from judge.pairs.script import BACKEND, CUSTOMERS, CUT, ROUNDS, Script
 from judge.pairs.step import SkipError, Step
 from judge.system import PATIENCE, TIED, NoVerdictError
 
 COPIES = ("import", "restore", "restart", "new edge", "history")
+
+
+def finds_name_closed(t: Step) -> bool:
+    """Whether an erased or expired name is left as it is for this step. The OpenAI endpoint opens the name itself."""
+    return t.op == "retry" or (OPS[t.op].family == "resend" and t.rng.random() < 0.7)
+
+
+def give_tokens(s: Script, c: Cluster) -> None:
+    rights = {who: [f"write:default/{s.subject(who)}-* ask:echo", "--say", "user"] for who in CUSTOMERS}
+    rights[BACKEND] = ["write:default ask:echo"]
+    for who, flags in rights.items():
+        token = c.run("token", "create", s.subject(who), "--data", c.core.data, "--scope", *flags)
+        s.logins[who] = {"Authorization": "Bearer " + token}
 
 
 def play_round(s: Script, round: int, sites: dict[str, Node]) -> None:
@@ -34,7 +48,7 @@ def play_round(s: Script, round: int, sites: dict[str, Node]) -> None:
         t.before = views.pop(t.site, {}) or state(s, t.node)
         if "code" in t.before["session"]:
             s.found_gone.append(t)
-        if s.box == "chat" and "code" in t.before["session"] and t.op != "retry":
+        if s.box == "chat" and "code" in t.before["session"] and not finds_name_closed(t):
             s.open(t.node)
             t.before = state(s, t.node)
             s.log.append(f"{round} {t.site} (opens the name again)")
@@ -44,13 +58,17 @@ def play_round(s: Script, round: int, sites: dict[str, Node]) -> None:
         except SkipError:
             continue
         s.get(t.op, (t.status, t.answer))
-        views[t.site] = state(s, t.node)
         s.ran.append(t)
+        if s.box == "shop":
+            views.clear()  # the step may have opened a session that those views lack
+        views[t.site] = state(s, t.node)
         s.log.append(
             f"{round} {t.site} {t.op} {' '.join(t.wrote)} {t.removed or ''} "
             f"{f'keeps {sorted(t.kept)} ' if t.kept else ''}{f'of {t.first.op} {t.first.n}' if t.first else ''} "
-            f"by {t.request[0]} -> {t.status} {str(t.answer)[-130:] if t.status >= 300 else ''}"
+            f"by {t.speaker or t.request[0]} -> {t.status} {str(t.answer)[-130:] if t.status >= 300 else t.session}"
         )
+        if OPS[t.op].family == "resend":
+            s.log.append(f"    {t.request[2]} {json.dumps(t.request[3])}")
         judge_step(s, t, views[t.site])
 
 
@@ -70,6 +88,7 @@ def play(c: Cluster, scripts: list[Script], rng: random.Random) -> None:
     """Runs all scripts side by side on a new cluster."""
     for number, s in enumerate(scripts):
         s.begin(number)
+    each(partial(give_tokens, c=c), [s for s in scripts if s.box == "shop"])
     named, since = {s.name: s for s in scripts}, ""
     for round in range(ROUNDS):
         if round in CUT:
@@ -103,7 +122,10 @@ def check(c: Cluster, scripts: list[Script], rng: random.Random, copies: list[st
 
     def conclude(s: Script) -> None:
         s.final = read(s, first, everything=True)
-        judge(s, s.final | {door: [m for m in found if int(m[1:5]) == s.number] for door, found in wide.items()})
+        if s.box == "shop":
+            judge_shop(s, first)
+        else:
+            judge(s, s.final | {door: [m for m in found if int(m[1:5]) == s.number] for door, found in wide.items()})
         compare(s, others[s.number % 2], "another node")
 
     each(conclude, scripts)
@@ -115,7 +137,7 @@ def check(c: Cluster, scripts: list[Script], rng: random.Random, copies: list[st
     token = c.run("token", "create", "other", "--scope", "erase:default/other-* ask:echo", "--data", c.core.data)
     if c.core.http("POST", SPACE + "/sessions", {"id": "other-1"}, {"Authorization": "Bearer " + token})[0] != 201:
         raise NoVerdictError("the customer's token does not work")
-    each(lambda s: intrude(s, c.core, token), scripts[:12])
+    each(lambda s: intrude(s, c.core, token), [s for s in scripts if s.box != "shop"][:12])
 
 
 def copy_of(c: Cluster, what: str, scripts: list[Script]) -> Node:

@@ -2,13 +2,16 @@
 
 import random
 
-from judge.pairs import ops_chat, ops_life, ops_redis
+from judge.pairs import ops_chat, ops_life, ops_redis, ops_resend, ops_shop
 from judge.pairs.reads import REDIS_READ
 from judge.pairs.script import CUT, ROUNDS, Planned, Script
 from judge.pairs.step import Op
 
 OPS = {
-    name: op for module in (ops_chat, ops_life, ops_redis) for name, op in vars(module).items() if isinstance(op, Op)
+    name: op
+    for module in (ops_chat, ops_life, ops_redis, ops_resend, ops_shop)
+    for name, op in vars(module).items()
+    if isinstance(op, Op)
 }
 LIFE = {"clear", "replace", "compact", "erase", "erase-label", "expire", "DEL", "lapse"}
 
@@ -22,9 +25,9 @@ def draw(rng: random.Random, banned: set[str]) -> Script:
 
     Some have no life cycle, whose faults would hide others.
     """
-    box = rng.choice(["chat"] * 15 + list(REDIS_READ))
+    box = rng.choice(["chat"] * 15 + ["shop"] * 3 + list(REDIS_READ))
     banned = banned | (LIFE if rng.random() < 0.25 else set())
-    ops = [name for name, f in OPS.items() if f.box in (box, "key" * (box != "chat")) and f.family not in banned]
+    ops = [name for name, f in OPS.items() if f.box in (box, "key" * (box in REDIS_READ)) and f.family not in banned]
     if box == "chat":
         offered = sorted({OPS[name].family for name in ops})
         some = set(
@@ -32,6 +35,8 @@ def draw(rng: random.Random, banned: set[str]) -> Script:
             + rng.sample(sorted(LIFE & set(offered)) or ["say"], 1)
             + ["retry"] * rng.randrange(2)
         )
+        if rng.random() < 0.25:
+            some |= {"resend", "redact"}
         some |= {"call"} if some & {"claim", "result"} else {"insert"} if "remove" in some else set()
         ops = [
             name

@@ -80,7 +80,7 @@ def key_is_free(retry: Step) -> bool:
     def frees(r: Step, attempt: Step) -> bool:
         if r.does("erase") or r.does("expire"):
             return r is not attempt and not attempt.saw(r)
-        return r.does("clear") and (r.original.op != "replace" or attempt.original.op == "respond") and r.saw(attempt)
+        return r.does("clear") and (r.original.op != "replace" or attempt.original.asks_model) and r.saw(attempt)
 
     attempts = [e for e in known if e.original is retry.first]
     return any(frees(r, a) for r in known for a in attempts if not any(later.saw(a) for later in attempts))

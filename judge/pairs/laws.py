@@ -22,10 +22,10 @@ INCIDENTAL = OF_NODE | {"updated_at", "missing_files"}
 def judge_step(s: Script, t: Step, after: Json) -> None:
     changed = difference(without(t.before, INCIDENTAL), without(after, INCIDENTAL))
     if t.status // 100 != 2:
-        if t.op == "respond" or t.status == 0:  # during a takeover the question is stored
+        if t.asks_model or t.status == 0:  # during a takeover the question is stored
             s.unsure |= set(t.original.wrote)
             s.slots |= t.wrote
-        elif changed and not (t.first and t.first.op == "respond"):
+        elif changed and not (t.first and t.first.asks_model):
             s.fail("a refused call changes " + changed[0].split("/")[0], changed[1])
         s.refused |= {m for m, (kind, _) in t.wrote.items() if kind != "file"}
         return

@@ -4,7 +4,7 @@ import json
 import re
 from typing import Any
 
-MARK = re.compile(r"q\d{4}x\d\d[a-c]z")  # script, step, part
+MARK = re.compile(r"q\d{4}x\d\d[a-d]z")  # script, step, part
 PAD = " " + "." * 270_000  # makes a value large
 
 # The members of an answer that may differ between nodes, and between clusters.

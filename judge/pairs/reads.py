@@ -7,6 +7,7 @@ from urllib.parse import quote
 
 from judge.api import Json
 from judge.pairs.clients import SPACE, Client, Command
+from judge.pairs.markers import marks
 from judge.pairs.script import Script
 
 REDIS_READ: dict[str, Command] = {
@@ -22,7 +23,15 @@ def fetch(s: Script, node: Client, door: str, rest: str) -> Any:
     return s.get(door, node.http("GET", s.path + rest))
 
 
+def shown_in(s: Script, node: Client, name: str) -> list[str]:
+    """The markers in one session of a shop."""
+    return marks(s.get("messages", node.http("GET", f"{SPACE}/sessions/{name}/messages?view=tree&limit=200")))
+
+
 def state(s: Script, node: Client) -> Json:
+    if s.box == "shop":
+        names = dict.fromkeys(e.session for e in s.ran if e.session)
+        return {"session": {}, "chats": {name: shown_in(s, node, name) for name in names}}
     get = partial(fetch, s, node)
     view = {"session": get("session", "?missing=mark")}
     if s.box == "chat":

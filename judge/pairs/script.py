@@ -1,4 +1,4 @@
-"""A script is the story of one conversation or Redis key: its plan, and the record of its run."""
+"""A script is the story of one conversation, shop or Redis key: its plan, and the record of its run."""
 
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -12,6 +12,7 @@ if TYPE_CHECKING:
 
 ROUNDS = 5
 CUT = (1, 3)  # the rounds in which all links are cut
+CUSTOMERS, BACKEND = ("ann", "ben"), "backend"  # the speakers of a shop
 Slot = tuple[str, ...]  # where a marker lies: a kind and a name. A removal names the beginning of slots.
 
 
@@ -24,7 +25,7 @@ class Planned(NamedTuple):
 
 class Script:
     def __init__(self, box: str, style: int, steps: Iterable[Iterable[Any]]) -> None:
-        self.box = box  # "chat", or the type of a Redis key
+        self.box = box  # "chat", "shop", or the type of a Redis key
         self.style = style  # 1: a name that must be escaped; 2: the order "chat"
         self.steps = [Planned(*step) for step in steps]
         self.ran: list[Step] = []
@@ -35,6 +36,7 @@ class Script:
         self.refused: set[str] = set()
         self.files: list[str] = []
         self.calls: list[str] = []
+        self.logins: dict[str, Json] = {}  # in a shop: the header with the token of each speaker
         self.since = ""  # the position of the session's follower
         self.followed: dict[str, bool] = {}  # its message ids; False if redacted
         self.mirror: dict[str, bool] = {}  # the same for the space's follower
@@ -47,6 +49,10 @@ class Script:
         self.number, self.name = number, f"s{number:04}" + "@example.org" * (self.style & 1)
         self.path = f"{SPACE}/sessions/{quote(self.name)}"
         self.openai = f"{SPACE}/openai/conversations/{quote(self.name)}"
+
+    def subject(self, speaker: str) -> str:
+        """The subject of a speaker's token. The names of a customer's sessions begin with it."""
+        return f"s{self.number:04}-{speaker}"
 
     def fail(self, law: str, detail: str) -> None:
         self.failures.setdefault(law, detail)

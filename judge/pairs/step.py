@@ -37,10 +37,17 @@ class Step:
         self.idle = False  # it must change nothing
         self.first: Step | None = None  # the step that it retries
         self.renewed = False  # a retry that was a new write, because its key was free again
+        self.turn: list[Json] = []  # the messages that it added to a program's own history
+        self.speaker = ""  # in a shop: whose token it used
+        self.session = ""  # in a shop: the session that it changed
 
     @property
     def original(self) -> "Step":
         return self.first or self
+
+    @property
+    def asks_model(self) -> bool:
+        return self.op in ("respond", "resend", "resend_stored")
 
     def does(self, how: str) -> bool:
         """Whether it removed something in this way."""
@@ -129,7 +136,7 @@ class Op:
     send: Callable[[Step], None]
     family: str
     weight: int
-    box: str  # "chat", a type of Redis key, or "key" for all those types
+    box: str  # "chat", "shop", a type of Redis key, or "key" for all those types
 
 
 def op(family: str, weight: int = 1, box: str = "chat") -> Callable[[Callable[[Step], None]], Op]:

@@ -1,0 +1,57 @@
+"""The laws for a shop, whose script has several sessions and several tokens."""
+
+from judge.pairs.clients import SPACE, Client
+from judge.pairs.markers import marks
+from judge.pairs.model import reported
+from judge.pairs.script import CUSTOMERS, Script
+
+
+def judge_shop(s: Script, node: Client) -> None:
+    for name, shown in s.final["chats"].items():
+        judge_chat(s, name, shown)
+    for customer in CUSTOMERS:
+        judge_customer(s, node, customer)
+
+
+def judge_chat(s: Script, name: str, shown: list[str]) -> None:
+    steps = [e for e in s.done if e.session == name]
+    if len({e.speaker for e in steps if e.turn}) > 1:
+        s.fail("the turns of two tokens share a session", name)
+    removed = {mark: how for e in steps for how, some in e.removed for mark in some}
+    # A chain gets the resent turns that its site lacks, even if another site is storing them too.
+    turns = [e for e in steps if e.op == "chain_turn"]
+    unsynced = {
+        mark
+        for e in turns
+        for mark in marks(e.request)
+        if mark not in e.before["chats"].get(name, [])
+        and e.beside(o for o in turns if mark in marks([o.request, o.turn]))
+    }
+    for mark in (m for m in shown if m not in unsynced):
+        if mark in removed:
+            s.fail(f"shown after {removed[mark]}: turn", f"{mark} is in {name}")
+        if shown.count(mark) > 1:
+            s.fail("a turn is stored twice", f"{mark} in {name}")
+    for e in steps:
+        erased = any(r.does("erase") and not e.saw(r) for r in steps)
+        for mark in e.wrote:
+            if mark not in shown and mark not in removed and not erased:
+                s.fail("lost: turn", f"{mark} is not in {name}")
+
+
+def judge_customer(s: Script, node: Client, customer: str) -> None:
+    """A customer gets her own words and no others, from the model and from each read."""
+    login, steps = s.logins[customer], [e for e in s.ran if e.speaker == customer]
+    found = {
+        "answers": marks([e.answer for e in steps]),
+        "the model's input": [m for e in steps if e.turn for m in reported(e.turn[-1]["content"])],
+        "search": marks(node.http("POST", SPACE + "/search", {"query": f"q{s.number:04}x", "limit": 100}, login)),
+    }
+    for name, shown in s.final["chats"].items():
+        found[name] = marks(node.http("GET", f"{SPACE}/sessions/{name}/messages?view=tree&limit=200", None, login))
+        if name.startswith(s.subject(customer)) and found[name] != shown:
+            s.fail("a customer cannot read her own chat", name)
+    own = {mark for e in steps for mark in e.wrote}
+    for door, some in found.items():
+        if foreign := sorted(set(some) - own):
+            s.fail("a customer reads another's words", f"{customer} finds {foreign} in {door}")

@@ -1,0 +1,80 @@
+"""The turns of a program that resends its history to a named session."""
+
+from urllib.parse import quote
+
+from judge.api import Json
+from judge.pairs.markers import marks
+from judge.pairs.model import reported
+from judge.pairs.program import COMPLETIONS, RESPONSES, answer_of, body_for, question, resent
+from judge.pairs.reads import state
+from judge.pairs.step import Step, op
+
+
+@op("resend", 6)
+def resend(t: Step) -> None:
+    take_turn(t, stored=False)
+
+
+@op("resend", 6)
+def resend_stored(t: Step) -> None:
+    take_turn(t, stored=True)
+
+
+def take_turn(t: Step, stored: bool) -> None:
+    # A site that has never seen a question of this chat stores the whole past, so it gets no turns of other sites.
+    turns = [e for e in t.script.done if e.turn]
+    seen = [e for e in turns if t.saw(e)]
+    history = resent(t, turns, 0.4) if seen else []
+    new = [*before_question(t, history), question(t)]
+    instructions = [{"role": "system", "content": "Be brief."}] * t.rng.randrange(2)
+    headers = {"Causeway-Session": quote(t.name), "Causeway-User": quote(t.name)}
+    if stored:
+        headers["Causeway-History"] = "stored"
+    path = t.rng.choice([RESPONSES, COMPLETIONS])
+    t.http("POST", path, body_for(path, instructions + history + new, ids=t.rng.random() < 0.5), headers)
+    # A retry may go to any site, and may follow a removal. It must store the same messages there.
+    t.keyed = t.keyed and len(new) == 1 and any(e.round < t.round for e in seen)
+    if t.status != 200:
+        if t.status != 409:  # a takeover, or an ended session
+            t.script.fail("a turn is refused", str(t.answer))
+        return
+    t.turn = [*new, answer_of(t)]
+    if len(new) > 1 and follows_removal(t) and t.mark("c") not in marks(state(t.script, t.node)):
+        del t.wrote[t.mark("c")]  # the node cannot always tell the program's own words from a removed message
+    got = reported(t.turn[-1]["content"])
+    if stored:
+        judge_stored_history(t, got, [mark for mark in marks(new) if mark in t.wrote])
+    elif got != marks(history + new):
+        t.script.fail("the model does not get the request's history", f"{t.mark()} came with {got}")
+
+
+def follows_removal(t: Step) -> bool:
+    return any(slot[:1] in ((), ("message",)) for e in t.script.done if t.saw(e) for _, slot in e.original.removed)
+
+
+def before_question(t: Step, history: list[Json]) -> list[Json]:
+    """Now and then a chat arrives with a past, or the program says words of its own."""
+    if t.rng.random() < 0.6:
+        return []
+    if history:
+        return [{"role": "assistant", "content": t.writes("message", part="c")}]
+    if any(t.saw(e) for e in t.script.ran):
+        return []
+    return [
+        {"role": "user", "content": t.writes("message", part="c")},
+        {"role": "assistant", "content": t.writes("message", part="d")},
+    ]
+
+
+def judge_stored_history(t: Step, got: list[str], new: list[str]) -> None:
+    s, messages = t.script, t.before["messages"].get("messages", [])
+    shown = marks(messages) + new
+    # The messages only refer to files and to the results of claims.
+    indirect = {mark for mark, (kind, _) in s.slots.items() if kind in ("file", "result")}
+    if extra := [m for m in got if got.count(m) > shown.count(m) and m not in indirect]:
+        s.fail("the model gets more than the stored history", f"{t.mark()} came with {extra}")
+    said = marks([m.get("content") for m in messages if m["role"] in ("user", "assistant")])
+    if any(e.op == "branch" for e in s.done) or "PAD" in str(messages):
+        said = []  # the model gets one branch, and only what fits
+    if lacking := [m for m in said + new if m not in got]:
+        s.fail("the model lacks stored history", f"{t.mark()} came without {lacking}")
