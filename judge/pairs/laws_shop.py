@@ -18,16 +18,7 @@ def judge_chat(s: Script, name: str, shown: list[str]) -> None:
     if len({e.speaker for e in steps if e.turn}) > 1:
         s.fail("the turns of two tokens share a session", name)
     removed = {mark: how for e in steps for how, some in e.removed for mark in some}
-    # A chain gets the resent turns that its site lacks, even if another site is storing them too.
-    turns = [e for e in steps if e.op == "chain_turn"]
-    unsynced = {
-        mark
-        for e in turns
-        for mark in marks(e.request)
-        if mark not in e.before["chats"].get(name, [])
-        and e.beside(o for o in turns if mark in marks([o.request, o.turn]))
-    }
-    for mark in (m for m in shown if m not in unsynced):
+    for mark in shown:
         if mark in removed:
             s.fail(f"shown after {removed[mark]}: turn", f"{mark} is in {name}")
         if shown.count(mark) > 1:

@@ -60,7 +60,7 @@ func (e *Endpoint) chooseChain(c *Call, t *turn, mayContinue bool) error {
 			return err
 		}
 		answer := s.lastAnswer(input)
-		if s.finished > 0 && answer >= 0 && s.find(input[answer]) < 0 { // the program may have answered some questions itself
+		if takenOver(doc) && s.finished > 0 && answer >= 0 && s.find(input[answer]) < 0 { // no model has given that answer
 			if latest := lastIndex(input[:answer], s.items[s.finished-1].is); latest >= 0 {
 				answer = latest
 			}
