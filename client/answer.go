@@ -31,8 +31,8 @@ func (s *Session) say(ctx context.Context, sig any) error {
 	inTime, cancel := context.WithTimeout(ctx, sayTimeout)
 	defer cancel()
 	node := s.client.at.Load()
-	_, _, err = s.client.once(inTime, s.client.nodes[node], &call)
-	if judge(err) == away && ctx.Err() == nil {
+	_, err = s.client.once(inTime, s.client.nodes[node], &call, answerPatience)
+	if next := judge(err); (next == failover || next == newToken) && ctx.Err() == nil {
 		s.client.leave(node)
 	}
 	return err

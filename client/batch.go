@@ -20,6 +20,8 @@ func (s *Session) AppendAll(ctx context.Context, list []Draft) ([]session.Messag
 // Replace clears the session and appends up to [session.MaxAppendMessages] messages in one commit. After an error or a
 // crash the node has the old history or the new one. Clearing also removes the context and the texts, and needs the
 // right to erase. To shorten a conversation, use [Session.Compact].
+//
+// Replace first waits until the client's outboxes have sent what they hold for the session.
 func (s *Session) Replace(ctx context.Context, list []Draft) error {
 	type write struct {
 		Session string  `json:"session"`
@@ -32,6 +34,9 @@ func (s *Session) Replace(ctx context.Context, list []Draft) error {
 	}
 	call, err := s.post("", map[string][]write{"writes": writes})
 	if err != nil {
+		return err
+	}
+	if err := s.client.outboxes.awaitEarlier(ctx, s.path("")); err != nil {
 		return err
 	}
 	call.Path = Path(s.Space, "", "/batch")

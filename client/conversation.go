@@ -63,6 +63,7 @@ func gone(err error) bool {
 
 // run returns when no question is open. It fails if the token does not allow the work.
 func (c *conversation) run(ctx context.Context) error {
+	var token tokenWait
 	for worked := time.Now(); ; {
 		c.agent.workers <- struct{}{}
 		wait, err := c.step(ctx)
@@ -70,6 +71,8 @@ func (c *conversation) run(ctx context.Context) error {
 		switch p, refused := errors.AsType[*Problem](err); {
 		case ctx.Err() != nil, errors.Is(err, errIdle), gone(err):
 			return nil
+		case token.again(ctx, c.agent.client, err):
+			continue
 		case refused && (p.Status == http.StatusUnauthorized || p.Status == http.StatusForbidden):
 			return err
 		case err != nil:
@@ -79,7 +82,7 @@ func (c *conversation) run(ctx context.Context) error {
 			}
 			wait = retryPause
 		default:
-			worked = time.Now()
+			worked, token = time.Now(), tokenWait{}
 		}
 		c.rest(ctx, wait)
 	}

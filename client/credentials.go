@@ -1,23 +1,13 @@
 package client
 
 import (
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"net/http"
-	"os"
 	"sync/atomic"
 	"time"
 )
-
-// TokenFile returns a function for [Client.Token] that reads a file for each try, such as one that a node keeps fresh.
-func TokenFile(path string) func(context.Context) (string, error) {
-	return func(context.Context) (string, error) {
-		text, err := os.ReadFile(path)
-		return string(text), err
-	}
-}
 
 // request sends r. It does so once more if only the machine's clock has kept the connection from being made.
 func (c *Client) request(r *http.Request) (*http.Response, error) {

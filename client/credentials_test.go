@@ -39,7 +39,7 @@ func TestFollowReadsTokenFileAgain(t *testing.T) {
 	if err := errors.Join(err, os.WriteFile(path, []byte("a\n"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	c.Token = TokenFile(path)
+	c.Token, c.Tries = TokenFile(path), 1 // with Tries, Follow does not wait for a fourth token
 	got := ""
 	for change, end := range c.Follow(t.Context(), "shop", "") {
 		got, err = got+change.Version+",", end

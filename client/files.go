@@ -1,8 +1,6 @@
 package client
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/base64"
@@ -15,6 +13,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
@@ -47,29 +46,22 @@ func (s *Session) PutFile(ctx context.Context, content io.ReadSeeker) (File, err
 	}
 	up := upload{s: s, content: content, size: size, id: "sha256-" + hex.EncodeToString(sum.Sum(nil)),
 		digest: "sha-256=:" + base64.StdEncoding.EncodeToString(sum.Sum(nil)) + ":"}
-	c, t := s.client, tour{node: s.client.at.Load()}
-	for try := 1; ; try++ {
+	var f File
+	t := s.client.newTour(s.client.Tries)
+	up.patience = func(call *Call) time.Duration { return t.patience(ctx, s.client, call) }
+	last := ""
+	err = t.run(ctx, s.client, func(node string) (err error) {
+		if node != last {
+			last, up.place, up.at = node, "", 0
+		}
 		before := up.at
-		f, err := up.send(ctx, c.nodes[t.node])
-		if err == nil || ctx.Err() != nil {
-			return f, err
+		f, err = up.send(ctx, node)
+		if up.at > before && len(s.client.nodes) == 1 { // the next attempt keeps the progress
+			t.try = 0
 		}
-		node := t.node
-		if over := t.failed(c, err); over != nil {
-			return f, over
-		}
-		if t.node != node {
-			up.place, up.at = "", 0
-		} else if up.at > before {
-			try = 0
-		}
-		if try == c.Tries {
-			return f, err
-		}
-		if stop := c.wait(ctx, t.pause()); stop != nil {
-			return f, fmt.Errorf("%w, after %w", stop, err)
-		}
-	}
+		return err
+	})
+	return f, err
 }
 
 // upload is a file on its way to a node.
@@ -80,6 +72,7 @@ type upload struct {
 	id, digest string
 	place      string // where it goes on; empty: it has not begun
 	at         int64
+	patience   func(*Call) time.Duration
 }
 
 func (u *upload) files() string { return u.s.path("/files") }
@@ -113,7 +106,8 @@ func (u *upload) send(ctx context.Context, node string) (File, error) {
 
 // known gives the file if the node has it.
 func (u *upload) known(ctx context.Context, node string) (_ File, there bool, _ error) {
-	got, _, err := u.s.client.once(ctx, node, &Call{Method: http.MethodGet, Path: u.files(), seen: &u.s.seen})
+	call := u.s.call(http.MethodGet, "/files")
+	got, err := u.s.client.once(ctx, node, &call, u.patience(&call))
 	if err != nil {
 		return File{}, false, err
 	}
@@ -174,22 +168,16 @@ func (u *upload) part() ([]byte, error) {
 
 // do makes a request of an upload; see https://tus.io/protocols/resumable-upload.
 func (u *upload) do(ctx context.Context, node, method, path string, body []byte, headers ...string) (http.Header, error) {
-	r, err := http.NewRequestWithContext(ctx, method, node+path, bytes.NewReader(body))
-	if err != nil {
-		return nil, fmt.Errorf("%s %s: %w", method, path, err)
-	}
+	call := &Call{Method: method, Path: path, Body: body, headers: map[string]string{"Content-Type": ""}}
 	if len(headers) == 0 || headers[0] != "Repr-Digest" {
-		r.Header.Set("Tus-Resumable", "1.0.0")
+		call.headers["Tus-Resumable"] = "1.0.0"
 	}
 	for i := 0; i < len(headers); i += 2 {
-		r.Header.Set(headers[i], headers[i+1])
+		call.headers[headers[i]] = headers[i+1]
 	}
-	if err := u.s.client.authorize(ctx, r); err != nil {
-		return nil, err
-	}
-	resp, err := u.s.client.request(r)
+	resp, err := u.s.client.send(ctx, node, call, u.patience(call))
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
+		return nil, err
 	}
 	defer func() { _ = resp.Body.Close() }() // everything wanted is read by then
 	if resp.StatusCode >= 400 {
@@ -205,23 +193,25 @@ func (u *upload) do(ctx context.Context, node, method, path string, body []byte,
 // OpenFile reads a file; its node fetches it if it is not there. One that has not come from another
 // site yet is asked for again, as long as the client tries. What is damaged ends with an error.
 func (s *Session) OpenFile(ctx context.Context, id string) (io.ReadCloser, error) {
-	return s.client.open(ctx, s.path("/files/"+url.PathEscape(id)))
+	return s.client.stream(ctx, s.call(http.MethodGet, "/files/"+url.PathEscape(id)))
 }
 
 // Backup reads a copy of everything that the node holds, as of one commit, in the form that the
 // command causeway restore takes. It is for administrators.
-func (c *Client) Backup(ctx context.Context) (io.ReadCloser, error) { return c.open(ctx, "/v1/backup") }
+func (c *Client) Backup(ctx context.Context) (io.ReadCloser, error) {
+	return c.backup(ctx, http.MethodGet, "/v1/backup", nil)
+}
 
 // PartialBackup is [Client.Backup], also of a core node that has yet to get data from the other core nodes.
 func (c *Client) PartialBackup(ctx context.Context) (io.ReadCloser, error) {
-	return c.open(ctx, "/v1/backup?partial=true")
+	return c.backup(ctx, http.MethodGet, "/v1/backup?partial=true", nil)
 }
 
 // IncrementalBackup reads what an earlier backup lacks; earlier is the head of that backup, as the command causeway backup
 // --since sends it. partial is as for [Client.PartialBackup]. A node that cannot continue that backup answers with the
 // code full_backup_needed, and a node of an earlier release with not_found.
 func (c *Client) IncrementalBackup(ctx context.Context, earlier []byte, partial bool) (io.ReadCloser, error) {
-	return c.stream(ctx, http.MethodPost, "/v1/backup/increment?partial="+strconv.FormatBool(partial), earlier)
+	return c.backup(ctx, http.MethodPost, "/v1/backup/increment?partial="+strconv.FormatBool(partial), earlier)
 }
 
 // UnconfirmedBackup is [Client.IncrementalBackup], or a full backup if earlier is nil, that the node does not record as its
@@ -229,9 +219,9 @@ func (c *Client) IncrementalBackup(ctx context.Context, earlier []byte, partial 
 func (c *Client) UnconfirmedBackup(ctx context.Context, earlier []byte, partial bool) (io.ReadCloser, error) {
 	query := "?unconfirmed=true&partial=" + strconv.FormatBool(partial)
 	if earlier == nil {
-		return c.open(ctx, "/v1/backup"+query)
+		return c.backup(ctx, http.MethodGet, "/v1/backup"+query, nil)
 	}
-	return c.stream(ctx, http.MethodPost, "/v1/backup/increment"+query, earlier)
+	return c.backup(ctx, http.MethodPost, "/v1/backup/increment"+query, earlier)
 }
 
 // isFile reports whether an answer can be a file from a node: that has a media type, and never HTML.
@@ -240,41 +230,29 @@ func isFile(h http.Header) bool {
 	return media != "" && !strings.HasPrefix(media, "text/html")
 }
 
-// open reads an answer while it comes.
-func (c *Client) open(ctx context.Context, path string) (io.ReadCloser, error) {
-	return c.stream(ctx, http.MethodGet, path, nil)
+func (c *Client) backup(ctx context.Context, method, path string, earlier []byte) (io.ReadCloser, error) {
+	return c.stream(ctx, Call{Method: method, Path: path, Body: earlier, headers: map[string]string{"Content-Type": ""}})
 }
 
-// stream is open for any request that changes nothing.
-func (c *Client) stream(ctx context.Context, method, path string, body []byte) (io.ReadCloser, error) {
-	if err := checkPath(path); err != nil {
-		return nil, err
-	}
-	t := tour{node: c.at.Load()}
-	for try := 1; ; try++ {
-		r, err := http.NewRequestWithContext(ctx, method, c.nodes[t.node]+path, bytes.NewReader(body))
-		if err != nil {
-			return nil, fmt.Errorf("read %s: %w", path, err)
+// stream makes a call that changes nothing, and returns the answer while it comes.
+func (c *Client) stream(ctx context.Context, call Call) (body io.ReadCloser, err error) {
+	t := c.newTour(c.Tries)
+	err = t.run(ctx, c, func(node string) error {
+		patience := unwatched // a node may work on a backup for long without sending anything
+		if call.seen != nil {
+			patience = t.patience(ctx, c, &call)
 		}
-		if err := c.authorize(ctx, r); err != nil {
-			return nil, err
-		}
-		resp, err := c.request(r)
+		resp, err := c.send(ctx, node, &call, patience)
 		switch {
 		case err != nil:
-			err = fmt.Errorf("%w: %w", ErrUnreachable, err)
-		case resp.StatusCode == http.StatusOK && isFile(resp.Header):
-			return resp.Body, nil
-		case resp.StatusCode == http.StatusOK:
-			err = errors.Join(noAnswer(resp), resp.Body.Close())
-		default:
-			err = errors.Join(readProblem(resp), resp.Body.Close())
+			return err
+		case resp.StatusCode != http.StatusOK:
+			return errors.Join(call.problem(node, resp), resp.Body.Close())
+		case !isFile(resp.Header):
+			return errors.Join(noAnswer(resp), resp.Body.Close())
 		}
-		if over := t.failed(c, err); over != nil || try == c.Tries {
-			return nil, cmp.Or(over, err)
-		}
-		if stop := c.wait(ctx, t.pause()); stop != nil {
-			return nil, fmt.Errorf("%w, after %w", stop, err)
-		}
-	}
+		body = resp.Body
+		return nil
+	})
+	return body, err
 }

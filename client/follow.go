@@ -45,7 +45,7 @@ const (
 //
 // It ends with an error: that of ctx, or why there will be no more changes, such
 // as session_erased. A refusal by something on the way to the node is waited out for a
-// quarter of a minute, or not at all if it says that the request itself is at fault.
+// quarter of a minute, or not at all if it says that the request itself is at fault. For a 401, see [Client.Token].
 func (s *Session) Follow(ctx context.Context, since string) iter.Seq2[session.Change, error] {
 	return s.client.follow(ctx, s.path(""), since)
 }
@@ -82,8 +82,9 @@ type follower struct {
 	terse  bool // the present node takes no versions in bodies
 	barred int  // refusals by a proxy or the like, since a node, or a proxy that reaches none, was heard
 
-	repeats  repeats
-	patience time.Duration // with a node that says nothing
+	tokenWait tokenWait
+	repeats   repeats
+	patience  time.Duration // with a node that says nothing
 }
 
 // errOlder says that a node is to be asked as earlier versions want it.
@@ -111,12 +112,15 @@ func (f *follower) run(ctx context.Context) error {
 		}
 		f.polls, f.terse = false, false
 		good := f.since != before || f.heard && time.Since(begun) > longestPause
-		if good && judge(err) == away { // then the node is asked once more
+		if good {
+			f.tokenWait = tokenWait{}
+		}
+		if good && judge(err) == failover { // then the node is asked once more
 			f.tour, f.barred = tour{node: f.tour.node}, 0
-		} else if end := f.end(err, f.tour.failed(f.client, err)); end != nil {
+		} else if end := f.end(err, f.tour.failed(f.client, err)); end != nil && !f.tokenWait.again(ctx, f.client, end) {
 			return end
 		}
-		if stop := f.client.wait(ctx, f.tour.pause()); stop != nil {
+		if stop := f.client.wait(ctx, f.tour.pauseAfter(err)); stop != nil {
 			return stop
 		}
 	}
@@ -164,7 +168,7 @@ func (f *follower) events(ctx context.Context, node string) error {
 	quiet := time.AfterFunc(f.patience, func() { cancel(errMute) })
 	defer quiet.Stop()
 	call := f.call("/events", url.Values{"wait": {sessionAwaited}, "signals": {"false"}})
-	resp, err := f.client.send(ctx, node, call)
+	resp, err := f.client.send(ctx, node, call, unwatched)
 	if err != nil {
 		return mute(ctx, err)
 	}
@@ -243,7 +247,7 @@ func (f *follower) older(call *Call, err error) error {
 func (f *follower) poll(ctx context.Context, node string) error {
 	for {
 		call := f.call("/changes", url.Values{"wait": {pollWait.String()}, "limit": {strconv.Itoa(pageSize)}})
-		got, _, err := f.client.once(ctx, node, call)
+		got, err := f.client.once(ctx, node, call, answerPatience)
 		if err != nil {
 			return f.older(call, err)
 		}

@@ -203,7 +203,7 @@ func TestAnswer(t *testing.T) {
 	c, _ := dial(t, lossy)
 	s := opened(t, c)
 	call := Call{Method: http.MethodGet, Path: Path("default", "s", "/events")}
-	resp, err := c.send(t.Context(), c.nodes[0], &call)
+	resp, err := c.send(t.Context(), c.nodes[0], &call, unwatched)
 	if err != nil {
 		t.Fatal(err)
 	}

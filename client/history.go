@@ -51,7 +51,9 @@ type historyPage struct {
 }
 
 func (s *Session) historyPage(ctx context.Context, rest string, saw *seen, tries int) (historyPage, error) {
-	got, err := s.client.do(ctx, Call{Method: http.MethodGet, Path: s.path(rest + "&missing=mark"), seen: saw}, tries)
+	call := s.call(http.MethodGet, rest+"&missing=mark")
+	call.seen = saw
+	got, err := s.client.do(ctx, call, tries)
 	if err != nil {
 		return historyPage{}, err
 	}
@@ -65,7 +67,7 @@ func (s *Session) historyPage(ctx context.Context, rest string, saw *seen, tries
 func (s *Session) readHistory(ctx context.Context, n int) (*history, error) {
 	h := history{path: s.path("")}
 	var messages []session.Message
-	for end, saw := "tail=true", &s.seen; !h.whole && (n == 0 || len(messages) < n); {
+	for end, saw := "tail=true", s.seen(); !h.whole && (n == 0 || len(messages) < n); {
 		limit := pageSize
 		if n > 0 {
 			limit = min(limit, n-len(messages))
@@ -100,7 +102,7 @@ func (s *Session) readHistory(ctx context.Context, n int) (*history, error) {
 //     known message and the new ones.
 func (s *Session) updated(ctx context.Context, old *history) *history {
 	ask := func(rest string) (historyPage, bool) {
-		page, err := s.historyPage(ctx, rest, &s.seen, len(s.client.nodes))
+		page, err := s.historyPage(ctx, rest, s.seen(), len(s.client.nodes))
 		return page, err == nil && !page.Behind && page.node == old.node
 	}
 	h := *old

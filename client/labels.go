@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
+	"maps"
 	"net/http"
 
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
@@ -31,6 +33,28 @@ func (s *Session) Label(ctx context.Context, set map[string]string, remove ...st
 	return d, err
 }
 
+// addLabels reads the session, and gives it those of the labels whose keys it lacks.
+func (s *Session) addLabels(ctx context.Context, labels map[string]string) (session.Document, error) {
+	d, err := s.MarkedDocument(ctx)
+	missing := maps.Clone(labels)
+	for key := range d.Labels {
+		delete(missing, key)
+	}
+	if err != nil || len(missing) == 0 {
+		return d, err
+	}
+	labelled, err := s.Label(ctx, missing)
+	if blames(err) && !IsCode(err, "session_erased") || refusedWith(err, http.StatusForbidden) && !s.queued {
+		s.warnOfLabels(err)
+		return d, nil
+	}
+	return labelled, err
+}
+
+func (s *Session) warnOfLabels(err error) {
+	slog.Warn("labels were not added, so an erasure by label may miss the session", slog.String("session", s.ID), slog.Any("error", err))
+}
+
 // LabelErased is the answer to [Client.EraseLabel].
 type LabelErased struct {
 	ID         string `json:"id"`         // names the request in its report
@@ -43,6 +67,9 @@ type LabelErased struct {
 func (c *Client) EraseLabel(ctx context.Context, space, label string) (done LabelErased, err error) {
 	body := rawjson.MustMarshal(map[string]string{"label": label})
 	err = c.Do(ctx, Call{Method: http.MethodPost, Path: Path(cmp.Or(space, c.Space), "", "/erasures"), Body: body}, &done)
+	if err == nil {
+		c.dropLabelledCopies(ctx, cmp.Or(space, c.Space), label)
+	}
 	return done, err
 }
 
@@ -63,5 +90,8 @@ type ErasedInSpace struct {
 func (c *Client) EraseLabelEverywhere(ctx context.Context, label string) (done ErasedEverywhere, err error) {
 	body := rawjson.MustMarshal(map[string]string{"label": label})
 	err = c.Do(ctx, Call{Method: http.MethodPost, Path: "/v1/erasures", Body: body}, &done)
+	if err == nil {
+		c.dropLabelledCopies(ctx, "", label)
+	}
 	return done, err
 }

@@ -5,14 +5,17 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"log/slog"
+	"strings"
 	"sync"
+	"unicode"
 
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // Why it is built so: there is a file for each message, renamed into its place and synced with its
 // directory, and no mark of what was sent. What comes back after a power cut is sent again, under its key.
-// So nothing is ever written in place, and nothing is compacted.
+// So no message is ever written in place, and nothing is compacted.
 
 // MaxOutboxBytes bounds what waits in an [Outbox]. A message counts at least
 // 4 KiB, so there are at most 16,384.
@@ -21,195 +24,132 @@ const MaxOutboxBytes = 64 << 20
 // ErrOutboxFull says that a message was not taken: too much waits already.
 var ErrOutboxFull = errors.New("client: the outbox is full")
 
-// Outbox takes messages whether or not a node can be reached, and sends them one
-// after the other, in the order in which they were taken.
+// Outbox takes messages whether or not a node can be reached. It sends those of each session in the order in which they
+// were taken, and different sessions side by side.
 //
 // With a directory a message is on disk when [Outbox.Append] returns, and stays
-// there until a node has it on its own disk, or all nodes have refused it: neither
+// there until a node has it on its own disk: neither
 // kill -9 nor a power cut loses it, if the disk keeps what it says it has synced.
 // It is tried under one idempotency key for as long as it takes, so it is in the
 // session once. Without a directory it lives as long as the program.
 //
-// A message for a space that is placed in other regions than those of the client's nodes is kept too, and later messages
-// wait behind it. Open the directory with a client that also has a node of such a region.
+// If a node refuses that very message or its session, the message moves to [Outbox.Refused]. After any other error,
+// such as an expired token or a space in another region, the session waits, and [Outbox.Blocked] says why.
 //
-// HAZARD: a directory belongs to one program at a time.
+// Several workers may share a directory, if its file system has locks. Any of them may send any message, so they
+// need tokens with the same rights.
 type Outbox struct {
-	client *Client
-	spool  *spool // nil: in memory only
-	more   chan struct{}
-	seen   map[[2]string]*seen // by space and session; belongs to Run
-
-	mu    sync.Mutex // guards what follows
-	queue []letter
-	bytes int
-}
-
-// letter is a message on its way.
-type letter struct {
-	Number     uint64 `json:"number"`
-	Space      string `json:"space"`
-	Session    string `json:"session"`
-	Actor      string `json:"actor,omitempty"`
-	Durability string `json:"durability,omitempty"`
-	Draft      Draft  `json:"draft"`
+	client  *Client
+	storage storage
+	queues  *queues
+	more    chan string // paths of sessions that got a letter
+	blocked sync.Map    // Sent, by the session's path
 }
 
 // OpenOutbox opens an outbox with what is left in its directory, which is made if
 // there is none; "" keeps messages in memory. [Outbox.Run] sends them.
 func OpenOutbox(c *Client, dir string) (*Outbox, error) {
-	o := &Outbox{client: c, more: make(chan struct{}, 1)}
-	if dir == "" {
-		return o, nil
-	}
+	o := &Outbox{client: c, storage: &memory{}, more: make(chan string, 256)}
 	var err error
-	if o.spool, o.queue, err = openSpool(dir); err != nil {
+	if dir != "" {
+		o.storage, err = openSpool(dir)
+	}
+	if err == nil {
+		o.queues, err = openQueues(o.storage)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("outbox %s: %w", dir, err)
 	}
-	for i := range o.queue {
-		o.bytes += o.queue[i].size()
+	if c != nil { // without a client, the outbox can only take messages
+		c.outboxes.add(o)
 	}
 	return o, nil
-}
-
-func (l *letter) size() int {
-	d := &l.Draft
-	return max(4<<10, len(d.Text)+len(d.Content)+len(d.ToolCalls)+len(d.Metadata))
 }
 
 // Append takes a message for a session and gives its id, which is the draft's, or
 // made up here. The session is opened if no node that answers has it. Without a
 // parent the message follows the last one that the node sees when it takes it.
+//
+// The message carries the labels that were last given to [Session.Open] of s, even if that call failed.
 func (o *Outbox) Append(s *Session, d Draft) (id string, err error) {
+	var labels map[string]string
+	if opened := s.labels.Load(); opened != nil {
+		labels = *opened
+	}
+	return o.AppendWithLabels(s, d, labels)
+}
+
+// AppendWithLabels is [Outbox.Append] with labels, which the session gets as by [Session.Open].
+func (o *Outbox) AppendWithLabels(s *Session, d Draft, labels map[string]string) (id string, err error) {
 	if d.ID == "" {
 		d.ID = rand.Text()
 	}
-	if _, err := rawjson.Marshal(d); err != nil {
+	body, err := rawjson.Marshal(d)
+	if err == nil {
+		err = o.take(s, &letter{Draft: body, Labels: labels, id: d.ID})
+	}
+	if err != nil {
 		return "", err
-	}
-	l := letter{Number: 1, Space: s.Space, Session: s.ID, Actor: s.Actor, Durability: s.Durability, Draft: d}
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.bytes+l.size() > MaxOutboxBytes {
-		return "", ErrOutboxFull
-	}
-	if n := len(o.queue); n > 0 {
-		l.Number = o.queue[n-1].Number + 1
-	}
-	if o.spool != nil {
-		if err := o.spool.keep(&l); err != nil {
-			return "", fmt.Errorf("outbox: message %s: %w", d.ID, err)
-		}
-	}
-	o.queue = append(o.queue, l)
-	o.bytes += l.size()
-	select {
-	case o.more <- struct{}{}:
-	default:
 	}
 	return d.ID, nil
 }
 
-// Len counts the messages that no node has yet.
-func (o *Outbox) Len() int {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return len(o.queue)
+// Clear queues a clearing of the session, which keeps its place among the session's messages. It needs the right to erase.
+func (o *Outbox) Clear(s *Session) error { return o.take(s, &letter{ClearKey: rand.Text()}) }
+
+func (o *Outbox) take(s *Session, l *letter) error {
+	for _, header := range []string{l.id, s.Actor, s.Durability} {
+		if strings.ContainsFunc(header, unicode.IsControl) {
+			return fmt.Errorf("outbox: %q cannot be sent, because it has a control character", header)
+		}
+	}
+	l.Space, l.Session, l.Actor, l.Durability = s.Space, s.ID, s.Actor, s.Durability
+	if err := o.queues.add(l); errors.Is(err, ErrOutboxFull) {
+		return ErrOutboxFull
+	} else if err != nil {
+		return fmt.Errorf("outbox: session %s: %w", s.ID, err)
+	}
+	select {
+	case o.more <- l.path():
+	default: // the next scan finds the session
+	}
+	return nil
 }
 
-// Sent is what became of a message.
+// Len counts the messages and clearings that no node has yet, including those of other workers.
+func (o *Outbox) Len() int {
+	o.refresh()
+	return o.queues.count()
+}
+
+func (o *Outbox) refresh() {
+	if err := o.queues.refresh(); err != nil {
+		slog.Warn("the outbox cannot read the messages of other workers", slog.Any("error", err))
+	}
+}
+
+// Sent is what became of a message. Message is empty for a clearing.
 type Sent struct {
 	Space, Session, Message string
-	// Err is nil if a node has the message. Otherwise all nodes refused it, for
-	// good, and it is let go.
+	// Err is nil if a node has the message. Otherwise it is the refusal, or in [Outbox.Blocked] the reason for waiting.
 	Err error
 }
 
-// Run sends until ctx ends, which it returns. done is told of each message, in
-// order; after a crash it may be told of the last one again. done may be nil.
+// Blocked returns the first message of each session that waits after an error, in no particular order.
+func (o *Outbox) Blocked() (list []Sent) {
+	for _, why := range o.blocked.Range {
+		list = append(list, why.(Sent))
+	}
+	return list
+}
+
+// Run sends until ctx ends, which it returns. done is told of each message that this worker has sent or got refused: one
+// at a time, and in order for each session. After a crash it may be told of a session's last message again.
+// done may be nil. If done panics, that is logged.
+//
+// HAZARD: done must not wait for the outbox, as [Session.Replace] does. Use [Outbox.Clear] there.
 func (o *Outbox) Run(ctx context.Context, done func(Sent)) error {
-	for {
-		o.mu.Lock()
-		queue := o.queue
-		o.mu.Unlock()
-		if len(queue) == 0 {
-			select {
-			case <-o.more:
-			case <-ctx.Done():
-				return context.Cause(ctx)
-			}
-			continue
-		}
-		l := &queue[0]
-		err := o.send(ctx, l)
-		if ctx.Err() != nil {
-			return context.Cause(ctx)
-		}
-		if passes(err) || IsCode(err, spaceElsewhere) {
-			if err := o.client.wait(ctx, longestPause); err != nil {
-				return err
-			}
-			continue
-		}
-		if done != nil {
-			done(Sent{l.Space, l.Session, l.Draft.ID, err})
-		}
-		if err := o.drop(l); err != nil {
-			return err
-		}
-	}
-}
-
-// send appends the message, however long it takes.
-func (o *Outbox) send(ctx context.Context, l *letter) error {
-	s := o.client.Session(l.Space, l.Session)
-	s.Actor, s.Durability = l.Actor, l.Durability
-	call, err := s.appending(l.Draft)
-	if err != nil {
-		return err
-	}
-	call.seen, call.opens = o.seenOf(l), true
-	if _, err = o.client.do(ctx, call, 0); !IsCode(err, "session_not_found") {
-		return err
-	}
-	open, err := s.opening(Opening{})
-	if err != nil {
-		return err
-	}
-	if _, err := o.client.do(ctx, open, 0); err != nil && !IsCode(err, "session_exists") {
-		return err
-	}
-	call.opens = false
-	_, err = o.client.do(ctx, call, 0)
-	return err
-}
-
-// maxSeen bounds the sessions of which an outbox remembers what it saw. Of one that it
-// has forgotten a message may stand beside the one before it, if that went to another node.
-const maxSeen = 4096
-
-func (o *Outbox) seenOf(l *letter) *seen {
-	name := [2]string{l.Space, l.Session}
-	if o.seen[name] == nil {
-		if o.seen == nil || len(o.seen) >= maxSeen {
-			o.seen = make(map[[2]string]*seen)
-		}
-		o.seen[name] = &seen{}
-	}
-	return o.seen[name]
-}
-
-// drop lets go of the first message.
-func (o *Outbox) drop(l *letter) error {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.spool != nil {
-		if err := o.spool.drop(l.Number); err != nil {
-			return fmt.Errorf("outbox: %w", err)
-		}
-	}
-	o.bytes -= l.size()
-	o.queue[0] = letter{} // lets go of the content
-	o.queue = o.queue[1:]
-	return nil
+	s := sender{Outbox: o, done: done, sending: make(chan struct{}, maxSending), retrying: make(chan struct{}, maxRetrying)}
+	s.run(ctx)
+	return context.Cause(ctx)
 }

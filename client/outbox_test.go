@@ -97,7 +97,7 @@ func TestOutbox(t *testing.T) {
 		}
 		i++
 	}
-	files, err := os.ReadDir(dir)
+	files, err := filepath.Glob(filepath.Join(dir, "[0-9]*"))
 	if err != nil || i != 12 || len(files) != 0 {
 		t.Errorf("%d messages, want 12; %d files are left, %v", i, len(files), err)
 	}
@@ -163,10 +163,10 @@ func TestOutboxIsBounded(t *testing.T) {
 	t.Parallel()
 	c, _ := dial(t, away502)
 	o := openOutbox(t, c, "")
-	o.bytes = MaxOutboxBytes - 200<<10
+	o.queues.bytes = MaxOutboxBytes - 200<<10
 	s := c.Session("default", "s")
 	for n, d := range []Draft{
-		{Role: "user", Text: strings.Repeat("x", 100<<10)}, {Role: "user", Text: strings.Repeat("x", 96<<10)},
+		{Role: "user", Text: strings.Repeat("x", 100<<10)}, {Role: "user", Text: strings.Repeat("x", 95<<10)},
 		{Role: "user", Text: "small"}, {Role: "user", Text: "too much"},
 	} {
 		if _, err := o.Append(s, d); errors.Is(err, ErrOutboxFull) != (n == 3) {

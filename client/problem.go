@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/causeway-sync/causeway/session"
 )
@@ -30,6 +32,8 @@ type Problem struct {
 	Regions []Region `json:"regions"`
 	// Docs is the place in the manual that explains the code. It is empty if the node is older than 0.5.0.
 	Docs string `json:"docs"`
+
+	wait time.Duration // from Retry-After
 }
 
 // Region says where the core nodes of a region answer.
@@ -69,7 +73,17 @@ func readProblem(resp *http.Response) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}
-	return parseProblem(resp.StatusCode, b)
+	p := parseProblem(resp.StatusCode, b)
+	p.wait = retryAfter(resp.Header, time.Now())
+	return p
+}
+
+// askedWait returns the Retry-After of an error answer, or 0.
+func askedWait(err error) time.Duration {
+	if p, ok := errors.AsType[*Problem](err); ok {
+		return p.wait
+	}
+	return 0
 }
 
 func parseProblem(status int, b []byte) *Problem {
@@ -83,35 +97,25 @@ func parseProblem(status int, b []byte) *Problem {
 	return p
 }
 
-// verdict says what an error means for the same call at another time or node.
-type verdict uint8
+// action says what the client does after an error. The table is in actions.go.
+type action string
 
 const (
-	refused verdict = iota // by every node, at any time
-	tooMany                // the same node takes it later
-	away                   // the node does not answer, or not now
-	unheard                // the node may not have heard yet of what the call is about, or cannot do it by itself
+	retry     action = "retry"      // the same node takes the call later
+	failover  action = "failover"   // the node does not answer, or not now
+	askOthers action = "ask_others" // the node may be behind, or has a fault of its own
+	newToken  action = "token"      // another token or another node may help
+	giveUp    action = "give_up"    // every node would answer the same
 )
-
-// unheardCodes are refusals that another node may not share: what the call is
-// about was written elsewhere and is on its way, or the node has a fault of its own.
-var unheardCodes = []string{
-	"space_not_found", "session_not_found", "file_not_found", "message_not_found", "text_not_found", "unknown_parent",
-	"tool_call_unknown", "tool_claim_unknown", "base_unknown", "record_damaged", "internal", "disk_reserve",
-	"version_away", spaceElsewhere, notCauseway,
-}
 
 // clearer returns the refusal that tells more, or else the later one. A node that serves the space knows most.
 func clearer(earlier, later error) error {
-	if earlier != nil && !IsCode(earlier, "space_not_found") && IsCode(later, "space_not_found", spaceElsewhere) {
+	notServing := IsCode(later, "space_not_found", spaceElsewhere) || refusedWith(later, http.StatusForbidden) && !IsCode(later, notCauseway)
+	if earlier != nil && !IsCode(earlier, "space_not_found") && notServing {
 		return earlier
 	}
 	return later
 }
-
-// awayStatuses are answers of a node that takes nothing now, or of a proxy before
-// a dead one.
-var awayStatuses = []int{http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout}
 
 // badRequests are answers of a proxy that finds fault with the request: it will get the same
 // again. Others may come from a network that wants a login, or from a proxy that knows no node yet.
@@ -125,21 +129,27 @@ func (p *Problem) onTheWay() bool {
 		p.Status != http.StatusRequestTimeout && p.Status != http.StatusTooManyRequests
 }
 
-func judge(err error) verdict {
-	p, ok := errors.AsType[*Problem](err)
+// judge returns the action for the error of one attempt.
+func judge(err error) action {
+	p, answered := errors.AsType[*Problem](err)
 	switch {
-	case !ok && errors.Is(err, ErrUnreachable):
-		return away
-	case !ok:
-		return refused
-	case p.Status == http.StatusTooManyRequests:
-		return tooMany
-	case slices.Contains(awayStatuses, p.Status) && p.Code != "version_away":
-		return away
-	case slices.Contains(unheardCodes, p.Code):
-		return unheard
+	case answered:
+		return cmp.Or(actions[p.Code], actionsByStatus[p.Status], askOthers)
+	case errors.Is(err, ErrUnreachable):
+		return failover
+	case errors.Is(err, errToken) && errors.Is(err, errSilent):
+		return retry
 	}
-	return refused
+	return giveUp
+}
+
+// blames reports whether the error of a call refuses that very write or its session.
+func blames(err error) bool {
+	p, answered := errors.AsType[*Problem](err)
+	if !answered || errors.Is(err, errToken) {
+		return false
+	}
+	return slices.Contains(blamesWrite, p.Code) || p.Code == notCauseway && p.Status == http.StatusRequestEntityTooLarge
 }
 
 // passes reports whether it is worth going on after an error that ends a single
@@ -149,6 +159,3 @@ func passes(err error) bool {
 	p, ok := errors.AsType[*Problem](err)
 	return errors.Is(err, ErrUnreachable) || ok && (p.Status >= http.StatusInternalServerError || p.Code == notCauseway)
 }
-
-// action says what the client does after an error.
-type action string

@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"net/http"
 	"sync"
+	"sync/atomic"
+
+	lru "github.com/hashicorp/golang-lru"
 
 	"github.com/causeway-sync/causeway/session"
 )
@@ -15,12 +18,44 @@ const headerVersion = "Causeway-Version"
 // headerBehind says that a node has waited for that version in vain.
 const headerBehind = "Causeway-Behind"
 
-// problem reads an error answer. For a call that opens its session, a node that has waited in vain for the session
-// counts like one that has not heard of it: the node that has it may be cut off for long, or gone for good.
+// maxSeen bounds the sessions whose versions a client remembers.
+const maxSeen = 16384
+
+// versions has what the client saw of the sessions that it used last.
+type versions struct{ byPath *lru.Cache }
+
+func newVersions() (*versions, error) {
+	cache, err := lru.New(maxSeen)
+	return &versions{cache}, err
+}
+
+// of returns the entry of a session, which is added if there is none.
+func (v *versions) of(path string) *seen {
+	for {
+		if entry, ok := v.byPath.Get(path); ok {
+			return entry.(*seen)
+		}
+		v.byPath.ContainsOrAdd(path, &seen{})
+	}
+}
+
+// insists reports whether the call waits for a session that only an unreachable node has. That node may be cut off
+// for long, or gone for good. So outboxes and new [Session] values get session_not_found, and can open the session anew.
+func (c *Call) insists() bool { return c.known == nil || c.known.Load() && !c.queued }
+
+// version returns the version that the node is to wait for, or "".
+func (c *Call) version(node string) string {
+	if !c.insists() && c.seen.absentAt.Load() == node {
+		return ""
+	}
+	return c.seen.elsewhere(node)
+}
+
+// problem reads an error answer.
 func (c *Call) problem(node string, resp *http.Response) error {
 	err := readProblem(resp)
-	if c.opens && resp.Header.Get(headerBehind) != "" && IsCode(err, "session_away") {
-		c.seen.note(node, resp.Header)
+	if !c.insists() && resp.Header.Get(headerBehind) != "" && IsCode(err, "session_away") {
+		c.seen.absentAt.Store(node)
 		return &Problem{Status: http.StatusNotFound, Code: "session_not_found", Title: "the session has not come", Detail: err.Error()}
 	}
 	return err
@@ -28,6 +63,8 @@ func (c *Call) problem(node string, resp *http.Response) error {
 
 // seen is what a program saw of a session, and at which node last.
 type seen struct {
+	absentAt atomic.Value // the node that has waited for the session in vain, or ""
+
 	mu            sync.Mutex // guards what follows
 	node, version string
 	behind        bool // that node lacked some of it
@@ -60,6 +97,9 @@ func (s *seen) elsewhere(node string) string {
 	return s.version
 }
 
+// latest is the version that was seen at any node.
+func (s *seen) latest() string { return s.elsewhere("") }
+
 // note takes an answer down. A node that does not have what was seen elsewhere has
 // waited for it: it is not asked to wait again.
 func (s *seen) note(node string, h http.Header) {
@@ -68,8 +108,9 @@ func (s *seen) note(node string, h http.Header) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	wasAbsent := s.absentAt.Swap("") == node
 	if s.node != node {
-		s.behind = h.Get(headerBehind) != ""
+		s.behind = wasAbsent || h.Get(headerBehind) != ""
 	}
 	if v := h.Get(headerVersion); v != "" {
 		s.node, s.version = node, both(s.version, v, s.behind)

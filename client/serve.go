@@ -92,22 +92,16 @@ type agent struct {
 }
 
 func (a *agent) follow(ctx context.Context) error {
-	// The version is read before the list, so that no question falls between the list and the changes.
-	var now struct{ Version string }
-	if err := a.client.Do(ctx, Call{Method: http.MethodGet, Path: Path(a.space, "", "/digest?limit=1")}, &now); err != nil {
-		return fmt.Errorf("read the version of space %s: %w", a.space, err)
+	var token tokenWait
+	version, err := a.visitRecent(ctx)
+	for token.again(ctx, a.client, err) {
+		version, err = a.visitRecent(ctx)
 	}
-	for d, err := range a.client.Sessions(ctx, a.space, SessionFilter{Label: a.Label}) {
-		if err != nil {
-			return fmt.Errorf("list space %s: %w", a.space, err)
-		}
-		if time.Since(d.UpdatedAt) > a.MaxAge {
-			break
-		}
-		a.visit(ctx, d.ID)
+	if err != nil {
+		return err
 	}
 	a.running.Go(func() { a.revisit(ctx) })
-	for change, err := range a.client.Follow(ctx, a.space, now.Version) {
+	for change, err := range a.client.Follow(ctx, a.space, version) {
 		if err != nil {
 			return fmt.Errorf("follow space %s: %w", a.space, err)
 		}
@@ -120,6 +114,25 @@ func (a *agent) follow(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// visitRecent visits the sessions that may have an open question, and returns the version to follow from.
+func (a *agent) visitRecent(ctx context.Context) (string, error) {
+	// The version is read before the list, so that no question falls between the list and the changes.
+	var now struct{ Version string }
+	if err := a.client.Do(ctx, Call{Method: http.MethodGet, Path: Path(a.space, "", "/digest?limit=1")}, &now); err != nil {
+		return "", fmt.Errorf("read the version of space %s: %w", a.space, err)
+	}
+	for d, err := range a.client.Sessions(ctx, a.space, SessionFilter{Label: a.Label}) {
+		if err != nil {
+			return "", fmt.Errorf("list space %s: %w", a.space, err)
+		}
+		if time.Since(d.UpdatedAt) > a.MaxAge {
+			break
+		}
+		a.visit(ctx, d.ID)
+	}
+	return now.Version, nil
 }
 
 // wake tells a conversation of a change, and reports whether the conversation is active.

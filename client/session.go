@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"iter"
+	"maps"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -29,8 +30,10 @@ type Session struct {
 	Durability string
 
 	client    *Client
-	seen      seen
-	answering atomic.Pointer[string] // in the session of a turn: the id of the answer, which a takeover does not stop
+	known     atomic.Bool                       // a node has answered a call of this value
+	labels    atomic.Pointer[map[string]string] // of the last Open, for outboxes
+	queued    bool                              // an outbox makes the calls
+	answering atomic.Pointer[string]            // in the session of a turn: the id of the answer, which a takeover does not stop
 }
 
 // Session names a session; it need not exist yet.
@@ -43,18 +46,24 @@ func (s *Session) path(rest string) string {
 	return Path(s.Space, "", "/sessions/"+url.PathEscape(s.ID)+rest)
 }
 
+// call returns a request about the session that sees the client's earlier writes.
+func (s *Session) call(method, rest string) Call {
+	return Call{Method: method, Path: s.path(rest), seen: s.seen(), known: &s.known, queued: s.queued}
+}
+
+func (s *Session) seen() *seen { return s.client.versions.of(s.path("")) }
+
 // get reads what the session has at rest.
 func (s *Session) get(ctx context.Context, rest string, answer any) error {
-	return s.client.Do(ctx, Call{Method: http.MethodGet, Path: s.path(rest), seen: &s.seen}, answer)
+	return s.client.Do(ctx, s.call(http.MethodGet, rest), answer)
 }
 
 // post is a write of a body that encodes as JSON.
 func (s *Session) post(rest string, body any) (Call, error) {
 	b, err := rawjson.Marshal(body)
-	return Call{
-		Method: http.MethodPost, Path: s.path(rest), Body: b, Actor: s.Actor, Durability: s.Durability,
-		seen: &s.seen,
-	}, err
+	call := s.call(http.MethodPost, rest)
+	call.Body, call.Actor, call.Durability = b, s.Actor, s.Durability
+	return call, err
 }
 
 // write makes a write and decodes its answer.
@@ -74,15 +83,19 @@ type Opening struct {
 	Context json.RawMessage   `json:"context,omitempty"` // a JSON object
 }
 
-// Open opens the session, or reads it if there is one.
+// Open opens the session, or reads it if there is one. An existing session gets the labels that it lacks, and keeps
+// the values that it has. If the node refuses to add the labels, Open logs a warning and succeeds.
 func (s *Session) Open(ctx context.Context, o Opening) (session.Document, error) {
+	if len(o.Labels) > 0 {
+		s.labels.Store(new(maps.Clone(o.Labels)))
+	}
 	call, err := s.opening(o)
 	if err != nil {
 		return session.Document{}, err
 	}
 	var d session.Document
 	if err = s.client.Do(ctx, call, &d); IsCode(err, "session_exists") {
-		return s.MarkedDocument(ctx)
+		return s.addLabels(ctx, o.Labels)
 	}
 	return d, err
 }
@@ -161,10 +174,13 @@ func (s *Session) Append(ctx context.Context, d Draft) (session.Message, error) 
 func (s *Session) appending(d Draft) (Call, error) {
 	call, err := s.post("/messages", d)
 	if d.ID != "" {
-		call.Key = "message:" + d.ID
+		call.Key = messageKey(d.ID)
 	}
 	return call, err
 }
+
+// messageKey is the idempotency key of a message with an id.
+func messageKey(id string) string { return "message:" + id }
 
 // TextOf gives the text of a message's content: a string as it is, of a list of
 // parts the text of each, anything else as JSON.

@@ -1,95 +1,121 @@
 package client
 
 import (
-	"cmp"
-	"encoding/json"
+	"encoding/binary"
 	"errors"
-	"fmt"
-	"hash/crc32"
+	"io"
 	"os"
-	"slices"
-	"strings"
-
-	"github.com/causeway-sync/causeway/internal/format/rawjson"
+	"path/filepath"
 )
 
-// spool is a directory with a file for each message: a checksum, then JSON. A file
+// spool is the [storage] in a directory, which several processes may share. A file
 // appears whole or not at all. Removals are not synced: a message that comes back
 // after a power cut is sent again under its key.
 //
 // No file or directory stays open between calls, because Windows could not move or delete it meanwhile.
 type spool struct{ dir string } // absolute, because the program may change its working directory
 
-const unfinished = ".part" // ends the name of a file that is being written
+const (
+	unfinished  = ".part"   // ends the name of a file that is being written
+	claimed     = ".lock"   // ends the name of the file that a worker locks while it sends a message
+	counterFile = "counter" // holds the last number that was given to a message
+)
 
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
-
-func openSpool(dir string) (*spool, []letter, error) {
+func openSpool(dir string) (*spool, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if err := syncNewDirectory(dir); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	dir, err := absolute(dir)
-	if err != nil {
-		return nil, nil, err
-	}
-	s := &spool{dir}
-	queue, err := s.read()
-	if err != nil {
-		return nil, nil, err
-	}
-	return s, queue, nil
+	return &spool{dir}, err
 }
 
 // path does not use filepath.Join, which would resolve ".." without regard to symbolic links.
 func (s *spool) path(name string) string { return s.dir + string(os.PathSeparator) + name }
 
-func (s *spool) read() ([]letter, error) {
-	files, err := os.ReadDir(s.dir)
-	if err != nil {
-		return nil, err
-	}
-	var queue []letter
-	for _, f := range files {
-		if strings.HasSuffix(f.Name(), unfinished) {
-			if err := s.remove(f.Name()); err != nil {
-				return nil, err
-			}
-			continue
-		}
-		b, err := os.ReadFile(s.path(f.Name()))
-		if err != nil {
-			return nil, err
-		}
-		var l letter
-		whole := len(b) > 9 && string(b[:9]) == checksum(b[9:]) && json.Unmarshal(b[9:], &l) == nil
-		if !whole || f.Name() != fileOf(l.Number) {
-			return nil, fmt.Errorf("%s is damaged, or none of ours: move it away to go on without it", f.Name())
-		}
-		queue = append(queue, l)
-	}
-	slices.SortFunc(queue, func(a, b letter) int { return cmp.Compare(a.Number, b.Number) })
-	return queue, nil
+func (s *spool) read(name string) (b []byte, err error) {
+	err = retryWhileInUse(func() error {
+		b, err = os.ReadFile(s.path(name))
+		return err
+	})
+	return b, err
 }
 
-func fileOf(number uint64) string { return fmt.Sprintf("%d.json", number) }
+func (s *spool) size(name string) (int, error) {
+	info, err := os.Stat(s.path(name))
+	if err != nil {
+		return 0, err
+	}
+	return int(info.Size()), nil
+}
 
-func checksum(b []byte) string { return fmt.Sprintf("%08x ", crc32.Checksum(b, castagnoli)) }
+func (s *spool) list(folder string) (names []string, err error) {
+	files, err := os.ReadDir(s.path(folder))
+	for _, f := range files {
+		names = append(names, f.Name())
+	}
+	return names, unlessMissing(err)
+}
 
-// keep returns when the message will outlast a power cut.
-func (s *spool) keep(l *letter) error {
-	b, err := rawjson.Marshal(l)
+// exclusively does not sync the counter: after a power cut, opening the outbox raises it to the highest number in use.
+func (s *spool) exclusively(change func(last uint64) (uint64, error)) (err error) {
+	f, err := s.lock(counterFile, true)
 	if err != nil {
 		return err
 	}
-	name := fileOf(l.Number)
+	defer func() { err = errors.Join(err, f.Close()) }()
+	var b [8]byte
+	if _, err := f.ReadAt(b[:], 0); err != nil && !errors.Is(err, io.EOF) {
+		return err
+	}
+	last := binary.LittleEndian.Uint64(b[:])
+	next, err := change(last)
+	if err == nil && next > last {
+		_, err = f.WriteAt(binary.LittleEndian.AppendUint64(nil, next), 0)
+	}
+	return err
+}
+
+func (s *spool) claim(name string) (release func() error, err error) {
+	f, err := s.lock(name+claimed, false)
+	if err != nil {
+		return nil, err
+	}
+	return func() error {
+		// While the message waits, all workers must find the same lock file.
+		if err := f.Close(); err != nil || !missing(s, name) {
+			return err
+		}
+		return s.remove(name + claimed)
+	}, nil
+}
+
+// lock opens and locks a file. The lock ends when the file is closed, or the process dies.
+func (s *spool) lock(name string, wait bool) (*os.File, error) {
+	f, err := os.OpenFile(s.path(name), os.O_RDWR|os.O_CREATE, 0o666)
+	if err != nil {
+		return nil, err
+	}
+	if err := lockFile(f, wait); err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	return f, nil
+}
+
+// write returns when the file will outlast a power cut.
+func (s *spool) write(name string, b []byte) error {
+	if folder := filepath.Dir(name); folder != "." {
+		if err := errors.Join(os.MkdirAll(s.path(folder), 0o700), syncNewDirectory(s.path(folder))); err != nil {
+			return err
+		}
+	}
 	f, err := os.Create(s.path(name + unfinished))
 	if err != nil {
 		return err
 	}
-	_, err = f.WriteString(checksum(b) + string(b))
+	_, err = f.Write(b)
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return errors.Join(err, s.remove(name+unfinished))
 	}
@@ -102,10 +128,8 @@ func (s *spool) keep(l *letter) error {
 	return nil
 }
 
-func (s *spool) drop(number uint64) error { return s.remove(fileOf(number)) }
-
 func (s *spool) remove(name string) error {
-	return retryWhileInUse(func() error { return os.Remove(s.path(name)) })
+	return retryWhileInUse(func() error { return unlessMissing(os.Remove(s.path(name))) })
 }
 
 // syncAndClose takes the results of a call that opens a file or a directory.

@@ -26,7 +26,7 @@ func syncNewDirectory(dir string) error {
 }
 
 // syncName makes the new name of a file survive a power cut.
-func (s *spool) syncName(string) error { return syncAndClose(os.Open(s.dir)) }
+func (s *spool) syncName(name string) error { return syncAndClose(os.Open(s.path(filepath.Dir(name)))) }
 
 // retryWhileInUse needs only one attempt here, because an open file can be renamed and removed.
 func retryWhileInUse(change func() error) error { return change() }

@@ -17,7 +17,7 @@ func TestOutboxWaitsForFileInUse(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, _, err := openSpool(dir)
+		s, err := openSpool(dir)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -38,14 +38,14 @@ func TestOutboxWaitsForFileInUse(t *testing.T) {
 			})
 		}
 		hold(fileOf(1)+unfinished, time.Second)
-		if err := s.keep(&letter{Number: 1}); err != nil {
+		if err := s.write(fileOf(1), nil); err != nil {
 			t.Fatalf("keep while the file is in use for a second: %v", err)
 		}
 		hold(fileOf(1), longestInUse+time.Second)
-		if err := s.drop(1); !errors.Is(err, errSharingViolation) {
+		if err := s.remove(fileOf(1)); !errors.Is(err, errSharingViolation) {
 			t.Fatalf("drop while the file stays in use: %v, want a sharing violation", err)
 		}
-		if err := s.drop(1); err != nil {
+		if err := s.remove(fileOf(1)); err != nil {
 			t.Fatalf("drop while the file is in use for another second: %v", err)
 		}
 	})
