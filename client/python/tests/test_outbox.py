@@ -41,6 +41,7 @@ def test_messages_outlast_the_program(tmp_path: Path) -> None:
     away = Client("http://127.0.0.1:1")
     for message in letters("1", "2", "bad", "3"):  # each in a program of its own
         Outbox(away, tmp_path / "out").append(away.session("new", actor="till 4"), message)
+    away.close()
     (tmp_path / "out" / "5.part").write_bytes(b"half")
     node, sent = Node(), queue.Queue[Sent]()
     with serve(node.take) as url, Outbox(Client(url), tmp_path / "out", sent.put) as outbox:
@@ -48,7 +49,8 @@ def test_messages_outlast_the_program(tmp_path: Path) -> None:
         assert len(outbox) == 0
     assert [one.error and one.error.code for one in found] == [None, None, "invalid_body", None]  # type: ignore[attr-defined]
     assert [(one["content"], one["actor"]) for one in node.messages.values()] == [(n, "till 4") for n in "123"]
-    assert list((tmp_path / "out").iterdir()) == []
+    assert [file.name for file in (tmp_path / "out").iterdir()] == ["refused"]
+    assert [one.message["content"] for one in outbox.refused()] == ["bad"]
 
 
 async def test_async_outbox(tmp_path: Path) -> None:
@@ -74,7 +76,7 @@ def test_outbox_is_bounded(monkeypatch: pytest.MonkeyPatch) -> None:
     outbox = Outbox(client)
     for message in letters("1", "2"):
         outbox.append(client.session("s"), message)
-    with pytest.raises(OutboxFull):
+    with pytest.raises(OutboxFull), outbox:
         outbox.append(client.session("s"), message)
 
 

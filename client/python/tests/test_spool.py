@@ -19,8 +19,11 @@ def test_waits_for_a_file_in_use(tmp_path: Path, monkeypatch: pytest.MonkeyPatch
         monkeypatch.setattr(os, name, Mock(wraps=getattr(os, name), side_effect=[PermissionError, DEFAULT]))
     spool = _spool.Spool(tmp_path)
     spool.add({"content": "hello"}, **TO)
-    assert [letter.message for letter in _spool.Spool(tmp_path).letters] == [{"content": "hello"}]
-    spool.drop()
+    (queue,) = spool.scan()
+    ((name, letter),) = _spool.Spool(tmp_path).waiting(queue)
+    assert letter.message == {"content": "hello"}
+    with spool.store.claim(queue):
+        spool.drop(queue, name)
     assert not list(tmp_path.iterdir())
 
 

@@ -13,9 +13,11 @@ from ._async_client import AsyncClient
 from ._async_session import AsyncSession
 from ._blocking_session import Session
 from ._client import Client
+from ._delivery import Sent
 from ._errors import CausewayError, OutboxFull, Problem, Stopped, Unreachable, ViewFailed
 from ._missing import incomplete
-from ._outbox import AsyncOutbox, Outbox, Sent
+from ._outbox import AsyncOutbox, Outbox
+from ._refusals import Refusal
 from ._search import SearchHit, SearchNeighbour, SearchPage
 from ._session import apply_edits
 from ._takeover import missed_takeover, taken_over
@@ -58,6 +60,7 @@ __all__ = [
     "Outbox",
     "OutboxFull",
     "Problem",
+    "Refusal",
     "SearchHit",
     "SearchNeighbour",
     "SearchPage",

@@ -16,6 +16,7 @@ from yarl import URL
 
 from . import _http
 from ._core import Ask, Outcome, Reply
+from ._deadline import Deadline
 
 # aiohttp has no timeout for sending. A body of so many bytes fits its buffer, so the timeout for reading covers it.
 MOST_BODY = 48 << 10
@@ -45,7 +46,9 @@ class Connections:
         """Whether aiohttp makes a request as httpx2 would."""
         return node in self._nodes and len(content or b"") <= MOST_BODY
 
-    async def send(self, step: Ask, content: bytes | None, token: str | None, cookies: httpx2.Cookies) -> Outcome:
+    async def send(
+        self, step: Ask, content: bytes | None, token: str | None, cookies: httpx2.Cookies, deadline: Deadline
+    ) -> Outcome:
         """Makes a request with the cookies of httpx2, so that a balancer takes both libraries for one client."""
         if not self._session or self._session.closed:
             self._life = _session_of_loop(self._verify)
@@ -57,12 +60,17 @@ class Connections:
         method, url = step.call.method, URL(step.node + quote(step.call.path, safe=IN_URLS), encoded=True)
         if cookies and (cookie := httpx2.Request(method, str(url), cookies=cookies).headers.get("cookie")):
             headers["Cookie"] = cookie
+        limits = _http.timeouts(deadline)
+        timeout = aiohttp.ClientTimeout(total=None, connect=limits.connect, sock_read=limits.read)
         try:
-            async with self._session.request(method, url, data=content, headers=headers, allow_redirects=False) as got:
+            async with self._session.request(
+                method, url, data=content, headers=headers, allow_redirects=False, timeout=timeout
+            ) as got:
                 if "set-cookie" in got.headers:
                     request = httpx2.Request(method, str(url))
                     cookies.extract_cookies(httpx2.Response(got.status, headers=got.raw_headers, request=request))
-                return Reply(got.status, got.headers, await got.read(), _http.retry_after(got.headers, time.time()))
+                body = b"".join([deadline.received(chunk) async for chunk in got.content.iter_any()])
+                return Reply(got.status, got.headers, body, _http.retry_after(got.headers, time.time()))
         except (aiohttp.ClientError, OSError, ValueError) as error:  # the last is for a value that no header can hold
             return _http.failure(step.node, error)
 
@@ -87,7 +95,6 @@ async def _session_of_loop(verify: ssl.SSLContext | bool) -> AsyncGenerator[aioh
     async with _Connector(ssl=verify, limit=0, keepalive_timeout=_http.IDLE, socket_factory=_socket) as connector:
         yield aiohttp.ClientSession(
             connector=connector,
-            timeout=aiohttp.ClientTimeout(total=None, connect=_http.TIMEOUT.connect, sock_read=_http.TIMEOUT.read),
             cookie_jar=aiohttp.DummyCookieJar(),
             skip_auto_headers=["Content-Type"],
             max_field_size=MOST_HEADER,

@@ -15,7 +15,7 @@ from ._follow import Follower
 from ._kept import HISTORY_BYTES
 from ._search import SearchOptions, SearchPage, search_body
 from ._serve import Agent
-from ._session import SessionCalls, decoded, path_of, sessions_call, with_query
+from ._session import SessionCalls, decoded, erase_by_label, path_of, sessions_call, with_query
 from ._turn import AsyncTurn, ServeOptions, Settings
 from ._types import Change, Document, ErasedEverywhere, LabelErased
 from ._waiting import WaitingPage
@@ -64,6 +64,7 @@ class AsyncClient(AsyncTransport):
         """Closes the connections, also those that adapters made with this client."""
         with self._lock:
             pools, twin, self._pools, self._twin = self._pools, self._twin, {}, None
+            self._closes += 1
         if twin:
             twin._http.close()
         for loop, pool in pools.items():
@@ -109,12 +110,12 @@ class AsyncClient(AsyncTransport):
     async def erase_label(self, label: str, space: str | None = None) -> LabelErased:
         """Erases one space's sessions with a label, such as ``user=ann``, also those that arrive later."""
         space = self._core.space_or(space)
-        done: LabelErased = await self.call("POST", path_of(space, "", "erasures"), {"label": label})
+        done: LabelErased = await self._run(erase_by_label(self._core, space, label))
         return done
 
     async def erase_label_everywhere(self, label: str) -> ErasedEverywhere:
         """`erase_label` in all spaces and regions. Ask a core node: an edge covers only its own spaces."""
-        done: ErasedEverywhere = await self.call("POST", "/v1/erasures", {"label": label})
+        done: ErasedEverywhere = await self._run(erase_by_label(self._core, None, label))
         return done
 
     async def waiting_sessions(self, *, limit: int | None = None) -> WaitingPage:

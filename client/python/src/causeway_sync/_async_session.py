@@ -44,7 +44,9 @@ class AsyncSession:
         labels: Mapping[str, str] | None = None,
         context: Mapping[str, Any] | None = None,
     ) -> Document:
-        return await self._run(self._calls.open({"order": order, "ttl": ttl, "labels": labels, "context": context}))
+        return await self._run(
+            self._calls.open_labelled({"order": order, "ttl": ttl, "labels": labels, "context": context})
+        )
 
     async def document(self) -> Document:
         return await self._run(self._calls.document())
@@ -93,7 +95,7 @@ class AsyncSession:
         return await self._run(self._calls.edit_message(id, content, metadata))
 
     async def clear(self) -> Document:
-        return await self._run(self._calls.ask("POST", "clear"))
+        return await self._run(self._calls.clear())
 
     async def compact(self, replaces: Sequence[str], messages: Sequence[NewMessage]) -> list[str]:
         return await self._run(self._calls.compact(replaces, messages))
@@ -114,7 +116,7 @@ class AsyncSession:
         return await self._run(self._calls.ask("PATCH", "labels", body=dict(labels)))
 
     async def erase(self) -> None:
-        await self._run(self._calls.ask("DELETE"))
+        await self._run(self._calls.erase())
 
     async def put_file(self, content: bytes, name: str = "") -> FilePart:
         return await self._run(self._calls.put_file(content, name))

@@ -14,9 +14,9 @@ import httpx2
 
 from . import _http
 from ._blocking_transport import BlockingTransport
-from ._core import Ask, Outcome, Pause, Steps, T
+from ._core import Ask, Outcome, Pause, Steps, T, log
 from ._errors import CausewayError
-from ._follow import Event, Following, Found, Hear, Listen
+from ._follow import SILENCE, Event, Following, Found, Hear, Listen
 from ._lanes import Lanes
 from ._types import Change, Heard
 
@@ -39,6 +39,7 @@ class AsyncTransport:
 
             self._aiohttp = _aiohttp.Connections
         self._twin: BlockingTransport | None = None
+        self._closes = 0  # a close ends the subscriptions, but the client can be used again
         self._lock = threading.Lock()  # guards the pools and the twin
 
     @property
@@ -74,28 +75,31 @@ class AsyncTransport:
             await asyncio.sleep(step.seconds)
             return None
         try:
-            token, content = await self._token(), step.call.content()
+            deadline, content = step.deadline(), step.call.content()
+            token = await self._token(deadline.left())
+            deadline.allow(content)
             lanes = self._http  # after the wait for the token, during which the client may have been closed
             if (
                 lanes.aiohttp
                 and lanes.aiohttp.takes(step.node, content)
                 and (self._always_aiohttp or not _http.is_patched())
             ):
-                return await lanes.aiohttp.send(step, content, token, lanes.shared.cookies)
-            request = lanes.shared.build_request(**_http.request(step, token), content=content)
+                return await lanes.aiohttp.send(step, content, token, lanes.shared.cookies, deadline)
+            request = lanes.shared.build_request(**_http.request(step, token, deadline), content=content)
             if len(request.content) > LARGE:
                 # A node that refuses a body closes the connection while the body is being sent. asyncio then drops
                 # the answer, and the refusal would look like a node that is away. A blocking socket reads the answer.
-                response = await asyncio.to_thread(self._blocking()._http.send, request)
-            else:
-                response = await lanes.send(request)
-            return _http.reply(response, response.content)
-        except httpx2.HTTPError as error:
+                return await asyncio.to_thread(self._blocking()._send, request, deadline)
+            return await lanes.send(request, deadline)
+        except (httpx2.HTTPError, TimeoutError) as error:
             return _http.failure(step.node, error)
 
-    async def _token(self) -> str | None:
+    async def _token(self, seconds: float = SILENCE) -> str | None:
         token = self._setup.token() if callable(self._setup.token) else self._setup.token
-        return _http.clean_token(await token if inspect.isawaitable(token) else token)
+        if inspect.isawaitable(token):
+            async with asyncio.timeout(seconds):
+                return _http.clean_token(await token)
+        return _http.clean_token(token)
 
     async def _request(self, step: Listen) -> httpx2.Request:
         return self._http.shared.build_request(**_http.request(step, await self._token()), content=step.call.content())
@@ -108,9 +112,11 @@ class AsyncTransport:
 
     async def _listen(self, steps: Following) -> AsyncGenerator[Heard, None]:
         got: Outcome | Event = None
-        stream = _Stream(self)
+        stream, closes = _Stream(self), self._closes
         try:
             while True:
+                if self._closes != closes:
+                    raise CausewayError("the client was closed")
                 step = steps.send(got)
                 got = None
                 if isinstance(step, Found):
@@ -131,6 +137,7 @@ class _Stream:
 
     def __init__(self, client: AsyncTransport) -> None:
         self.client = client
+        self.opened = False  # the source of tokens has worked, so it may work again
         self.response: httpx2.Response | None = None
         self.events: AsyncIterator[httpx2.ServerSentEvent]
 
@@ -138,10 +145,16 @@ class _Stream:
         await self.close()
         try:
             self.response = await self.client._http.shared.send(await self.client._request(step), stream=True)
+            self.opened = True
             good = self.response.status_code == 200
             self.events = aiter(httpx2.EventSource(self.response, _http.MOST_EVENT))
             return _http.reply(self.response, b"" if good else await self.response.aread())
-        except httpx2.HTTPError as error:
+        except _http.MalformedToken as error:
+            if not self.opened:
+                raise
+            log.warning("waiting for a new token: %s", error)
+            return error
+        except (httpx2.HTTPError, TimeoutError) as error:
             return _http.silence(error)
 
     async def next(self) -> Event | CausewayError:

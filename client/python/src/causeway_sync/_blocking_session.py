@@ -44,8 +44,11 @@ class Session:
         labels: Mapping[str, str] | None = None,
         context: Mapping[str, Any] | None = None,
     ) -> Document:
-        """Opens the session, or reads it if there is one. After ``ttl``, such as "30m", without a write it expires."""
-        return self._run(self._calls.open({"order": order, "ttl": ttl, "labels": labels, "context": context}))
+        """Opens the session, or reads it and adds the labels that it lacks.
+
+        After ``ttl``, such as "30m", without a write the session expires.
+        """
+        return self._run(self._calls.open_labelled({"order": order, "ttl": ttl, "labels": labels, "context": context}))
 
     def document(self) -> Document:
         """Reads the session without its messages."""
@@ -115,7 +118,7 @@ class Session:
 
     def clear(self) -> Document:
         """Removes the messages, context and texts that the node has. What other sites write meanwhile stays."""
-        return self._run(self._calls.ask("POST", "clear"))
+        return self._run(self._calls.clear())
 
     def compact(self, replaces: Sequence[str], messages: Sequence[NewMessage]) -> list[str]:
         """Replaces the messages with the given ids in one commit, and returns the ids of the new ones.
@@ -145,7 +148,7 @@ class Session:
 
     def erase(self) -> None:
         """Erases the session. A later `open` begins a new one under its name."""
-        self._run(self._calls.ask("DELETE"))
+        self._run(self._calls.erase())
 
     def put_file(self, content: bytes, name: str = "") -> FilePart:
         """Stores a file, once, and gives the part of a message's content that names it."""

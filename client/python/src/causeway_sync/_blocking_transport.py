@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import os
+import threading
 import time
 from collections.abc import Generator, Iterator
+from concurrent.futures import Future, wait
 from contextlib import closing
 
 import httpx2
 
 from . import _http
-from ._core import Ask, Outcome, Pause, Steps, T
-from ._errors import CausewayError
+from ._core import Ask, Outcome, Pause, Reply, Steps, T, log
+from ._deadline import Deadline
+from ._errors import CausewayError, Unreachable
 from ._follow import Event, Following, Found, Hear, Listen
 from ._types import Change, Heard
 
@@ -40,21 +43,47 @@ class BlockingTransport:
                 return result
             got = self._do(step)
 
-    def _do(self, step: Ask | Pause) -> Outcome:
+    def _do(self, step: Ask | Pause, own_thread: bool = False) -> Outcome:
+        """``own_thread`` says that the caller is a thread of this package, whose state no token function needs."""
         if isinstance(step, Pause):
             time.sleep(step.seconds)
             return None
         try:
-            response = self._http.send(self._request(step))
-            return _http.reply(response, response.content)
-        except httpx2.HTTPError as error:
+            deadline, content = step.deadline(), step.call.content()
+            token = self._token_within(deadline.left()) if own_thread and self._core.renews else self._token()
+            deadline.allow(content)
+            request = self._http.build_request(**_http.request(step, token, deadline), content=content)
+            return self._send(request, deadline)
+        except (httpx2.HTTPError, TimeoutError) as error:
             return _http.failure(step.node, error)
 
-    def _request(self, step: Ask | Listen) -> httpx2.Request:
+    def _send(self, request: httpx2.Request, deadline: Deadline) -> Reply:
+        with closing(self._http.send(request, stream=True)) as response:
+            return _http.reply(response, b"".join(map(deadline.received, response.iter_bytes())))
+
+    def _token_within(self, seconds: float) -> str:
+        """Asks for the token in a thread that is left behind if it hangs."""
+        token: Future[str] = Future()
+
+        def ask() -> None:
+            try:
+                token.set_result(self._token())
+            except BaseException as error:
+                token.set_exception(error)
+
+        threading.Thread(target=ask, name="causeway token", daemon=True).start()
+        if not wait([token], seconds).done:
+            raise Unreachable("the token function does not return")
+        return token.result()
+
+    def _token(self) -> str:
         token = self._setup.token() if callable(self._setup.token) else self._setup.token
         if token is not None and not isinstance(token, str):
             raise TypeError("the function that gives tokens is to be awaited: use AsyncClient")
-        return self._http.build_request(**_http.request(step, _http.clean_token(token)), content=step.call.content())
+        return _http.clean_token(token)
+
+    def _request(self, step: Listen) -> httpx2.Request:
+        return self._http.build_request(**_http.request(step, self._token()), content=step.call.content())
 
     def _follow(self, steps: Following) -> Iterator[Change]:
         with closing(self._listen(steps)) as events:
@@ -87,6 +116,7 @@ class _Stream:
 
     def __init__(self, client: BlockingTransport) -> None:
         self.client = client
+        self.opened = False  # the source of tokens has worked, so it may work again
         self.response: httpx2.Response | None = None
         self.events: Iterator[httpx2.ServerSentEvent] = iter(())
 
@@ -94,9 +124,15 @@ class _Stream:
         self.close()
         try:
             self.response = self.client._http.send(self.client._request(step), stream=True)
+            self.opened = True
             good = self.response.status_code == 200
             self.events = iter(httpx2.EventSource(self.response, _http.MOST_EVENT))
             return _http.reply(self.response, b"" if good else self.response.read())
+        except _http.MalformedToken as error:
+            if not self.opened:
+                raise
+            log.warning("waiting for a new token: %s", error)
+            return error
         except httpx2.HTTPError as error:
             return _http.silence(error)
 

@@ -20,7 +20,7 @@ from ._follow import Follower
 from ._kept import HISTORY_BYTES
 from ._search import SearchOptions, SearchPage, search_body
 from ._serve import Agent, check_space
-from ._session import SessionCalls, decoded, path_of, sessions_call, with_query
+from ._session import SessionCalls, decoded, erase_by_label, path_of, sessions_call, with_query
 from ._turn import AsyncTurn, ServeOptions, Settings, Turn, run_handler
 from ._types import Change, Document, ErasedEverywhere, LabelErased
 from ._waiting import WaitingPage
@@ -101,12 +101,12 @@ class Client(BlockingTransport):
     def erase_label(self, label: str, space: str | None = None) -> LabelErased:
         """Erases one space's sessions with a label, such as ``user=ann``, also those that arrive later."""
         space = self._core.space_or(space)
-        done: LabelErased = self.call("POST", path_of(space, "", "erasures"), {"label": label})
+        done: LabelErased = self._run(erase_by_label(self._core, space, label))
         return done
 
     def erase_label_everywhere(self, label: str) -> ErasedEverywhere:
         """`erase_label` in all spaces and regions. Ask a core node: an edge covers only its own spaces."""
-        done: ErasedEverywhere = self.call("POST", "/v1/erasures", {"label": label})
+        done: ErasedEverywhere = self._run(erase_by_label(self._core, None, label))
         return done
 
     def waiting_sessions(self, *, limit: int | None = None) -> WaitingPage:

@@ -68,7 +68,8 @@ class Conversation:
                     pause = await self.step()
                 worked = time.monotonic()
             except CausewayError as error:
-                if isinstance(error, Problem) and error.status in (401, 403):
+                final = (403,) if self.session._calls.core.renews else (401, 403)
+                if isinstance(error, Problem) and error.status in final:
                     raise
                 pause = None
                 if not gone(error):

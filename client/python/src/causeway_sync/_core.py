@@ -7,17 +7,25 @@ of it, and return the result. `Client` and `AsyncClient` carry the same generato
 from __future__ import annotations
 
 import json
+import logging
+import math
 import random
 import re
 import secrets
 from collections.abc import Awaitable, Callable, Generator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from enum import Enum, auto
-from typing import Any, TypeAlias, TypeVar
+from functools import lru_cache
+from typing import Any, Protocol, TypeAlias, TypeVar
 from urllib.parse import urlsplit
+from weakref import WeakSet
 
+from ._actions import ACTIONS, BLAMES_WRITE, BY_STATUS
+from ._deadline import USUAL_TIMEOUT, Deadline, requested_wait, share
 from ._errors import CausewayError, Problem, Unreachable
 from ._kept import HISTORY_BYTES, Histories
+from ._seen import MOST_SESSIONS, Latest, Seen
+
+log = logging.getLogger("causeway_sync")
 
 T = TypeVar("T")
 Token: TypeAlias = str | Callable[[], str | Awaitable[str]] | None
@@ -26,6 +34,8 @@ FIRST_PAUSE = 0.05  # seconds
 LONGEST_PAUSE = 2.0
 LONGEST_ASKED = 5.0  # that a node may ask to wait
 DOUBTED = 6  # rounds that a refusal is doubted while some node does not answer
+TOKEN_ROUNDS = 200  # that follow and serve wait for a new token: about five minutes
+RETURN_AFTER = 30.0  # seconds after which the first node is used again
 UNSENDABLE = re.compile(r"[\x00-\x08\x0a-\x1f\x7f\ud800-\udfff]|^[ \t]|[ \t]$")  # in the value of a header
 NO_NAME = re.compile(r"/(\.|%2[eE]){0,2}(/|\Z)")  # in a path
 
@@ -93,14 +103,18 @@ class Ask:
 
     node: str
     call: Call
+    seconds: float = USUAL_TIMEOUT
+
+    def deadline(self) -> Deadline:
+        return Deadline(self.seconds + requested_wait(self.call.path, self.headers()))
 
     def headers(self) -> dict[str, str]:
         call = self.call
         found = {**call.headers, "Idempotency-Key": call.key}
         if call.body is not None:
             found["Content-Type"] = "application/octet-stream" if isinstance(call.body, bytes) else "application/json"
-        if call.seen and call.seen.node != self.node:
-            found["Causeway-Version"] = call.seen.version
+        if call.seen:
+            found["Causeway-Version"] = call.seen.version_for(self.node)
         return {name: value for name, value in found.items() if value}
 
 
@@ -123,7 +137,7 @@ class Reply:
     def problem(self) -> Problem:
         try:
             body = json.loads(self.content)
-            if isinstance(body, dict) and body.get("code"):
+            if isinstance(body, dict) and body.get("code") and isinstance(body["code"], str):
                 return Problem(self.status, body)
         except ValueError:
             pass
@@ -137,48 +151,31 @@ Outcome: TypeAlias = Reply | CausewayError | None
 Steps: TypeAlias = Generator[Ask | Pause, Outcome, T]
 
 
-@dataclass(slots=True)
-class Seen:
-    """What a program saw of a session last, and at which node. Another node waits until it has as much."""
+class Backlog(Protocol):
+    """What the calls of a client need of its outboxes."""
 
-    node: str = ""
-    version: str = ""
-
-    def note(self, node: str, headers: Mapping[str, str]) -> None:
-        version = headers.get("causeway-version", "")
-        if version or self.version:
-            self.node, self.version = node, version or self.version
-
-
-class Verdict(Enum):
-    """What an error means for the same call at another time or node."""
-
-    REFUSED = auto()  # by every node, at any time
-    TOO_MANY = auto()  # the same node takes it later
-    AWAY = auto()  # the node does not answer, or not now
-    UNHEARD = auto()  # the node may not have heard yet of what the call is about, or cannot do it by itself
+    def clear_in_turn(self, space: str, session: str, headers: Mapping[str, str]) -> Steps[bool]: ...
+    def forget_session(self, space: str, session: str) -> None: ...
+    def forget_label(self, space: str | None, label: str) -> Steps[None]: ...
 
 
 NOT_CAUSEWAY = "not_causeway"
 ELSEWHERE = "space_elsewhere"
-UNHEARD_CODES = {
-    "space_not_found", "session_not_found", "file_not_found", "message_not_found", "text_not_found", "unknown_parent",
-    "tool_call_unknown", "tool_claim_unknown", "base_unknown", "record_damaged", "internal", "disk_reserve",
-    "version_away", ELSEWHERE, NOT_CAUSEWAY,
-}  # fmt: skip
 AT_FAULT = {400, 405, 406, 413, 414, 415, 431}  # statuses of a proxy that will say the same again
 
 
-def judge(error: CausewayError) -> Verdict:
-    if isinstance(error, Unreachable):
-        return Verdict.AWAY
-    if not isinstance(error, Problem):
-        return Verdict.REFUSED
-    if error.status == 429:
-        return Verdict.TOO_MANY
-    if error.status in (502, 503, 504) and error.code != "version_away":
-        return Verdict.AWAY
-    return Verdict.UNHEARD if error.code in UNHEARD_CODES else Verdict.REFUSED
+def action(error: CausewayError) -> str:
+    """What a client does after an error: "retry", "failover", "ask_others", "token" or "give_up"."""
+    if isinstance(error, Problem):
+        return ACTIONS.get(error.code) or BY_STATUS.get(error.status, "ask_others")
+    return "failover" if isinstance(error, Unreachable) else "give_up"
+
+
+def blames_write(problem: Problem) -> bool:
+    """Whether that very write or its session is refused, and no node that is away may know better."""
+    if problem.code not in ACTIONS:
+        return problem.status == 413  # what is too large for a proxy will stay so
+    return problem.code in BLAMES_WRITE and not problem.unheard
 
 
 def elsewhere(error: CausewayError) -> bool:
@@ -239,11 +236,19 @@ class Core:
         self.nodes = [node.rstrip("/") for node in nodes]
         self.timeout = timeout
         self.clock = clock
-        self.at = 0  # the node in use
+        self._at = 0
+        self._returns = 0.0  # when the first node is used again
+        self.latest: Callable[[str, str], Latest] = lru_cache(MOST_SESSIONS)(lambda space, session: Latest())
+        self.outboxes: WeakSet[Backlog] = WeakSet()
         self.histories = Histories(history_bytes)
         self.space, self.actor = space, actor
         self.renews = renews  # the next try may have another token
         self.warned: set[str] = set()  # codes of the refusals that are logged only once
+
+    @property
+    def at(self) -> int:
+        """The node in use."""
+        return self._at if self.clock() < self._returns else 0
 
     def space_or(self, named: str | None) -> str:
         """The space that a call names, or else that of the client."""
@@ -252,15 +257,15 @@ class Core:
     def leave(self, node: int) -> None:
         """Has everybody who uses the node use the next one."""
         if self.at == node:
-            self.at = self.after(node)
+            self._at, self._returns = self.after(node), self.clock() + RETURN_AFTER
 
     def after(self, node: int) -> int:
         return (node + 1) % len(self.nodes)
 
-    def once(self, node: int, call: Call) -> Steps[Reply]:
+    def once(self, node: int, call: Call, within: float = math.inf) -> Steps[Reply]:
         """One try."""
         check_path(call.path)
-        got = yield Ask(self.nodes[node], call)
+        got = yield Ask(self.nodes[node], call, min(within, share(self.timeout, len(self.nodes))))
         if isinstance(got, CausewayError):
             raise got
         assert got is not None
@@ -282,28 +287,40 @@ class Core:
             call.seen.note(self.nodes[node], got.headers)
         return got
 
-    def call(self, call: Call, forever: bool = False, tries: int | None = None) -> Steps[Reply]:
-        """Makes a call at one node after another until one carries it out, all refuse it, or time or tries are over."""
+    def call(
+        self, call: Call, forever: bool = False, tries: int | None = None, rounds: int | None = None
+    ) -> Steps[Reply]:
+        """Makes a call at one node after another until one carries it out, all refuse it, or time or tries are over.
+
+        ``rounds`` takes the place of the timeout: all nodes are asked so often, or until a doubted refusal stands.
+        """
         call.check()
         if call.method != "GET" and not call.key:
             call = replace(call, key=secrets.token_hex(16))
-        tour = Tour(self, call.doubted)
-        end = None if forever or self.timeout is None else self.clock() + self.timeout
+        tour = Tour(self, call.doubted, patient=forever)
+        end = math.inf if forever or rounds or self.timeout is None else self.clock() + self.timeout
         tried = 0
+        answers: dict[int, Problem] = {}  # the last of each node
         while True:
             after, tried = 0.0, tried + 1
             try:
-                return (yield from self.once(tour.node, call))
+                return (yield from self.once(tour.node, call, end - self.clock() if tour.rounds else math.inf))
             except Refused as refused:
-                error: CausewayError = call.problem(refused.reply)
+                answers[tour.node] = problem = call.problem(refused.reply)
+                if call.seen and problem.status == 503 and refused.reply.headers.get("causeway-behind"):
+                    call.seen.latest.behind.add(self.nodes[tour.node])
+                error: CausewayError = problem
                 after = refused.reply.after
             except CausewayError as failed:
+                if self.clock() >= end and tour.node in answers:  # tells more than an attempt that was cut short
+                    raise answers[tour.node] from failed
                 error = failed
             stands = tour.failed(error)
             if stands:
                 raise stands
             pause = tour.pause_after(error, after)
-            if tried == tries or (end is not None and self.clock() + pause > end):
+            late = self.clock() + pause > end and (tour.rounds or not self.timeout)  # each node gets one attempt
+            if late or tried == tries or (rounds and tour.rounds >= rounds and not tour.doubts):
                 raise error
             yield Pause(pause)
 
@@ -319,44 +336,69 @@ class Refused(CausewayError):
 class Tour:
     """The way of one call, or of one who follows, from node to node."""
 
-    def __init__(self, core: Core, doubted: int = DOUBTED, node: int | None = None) -> None:
+    def __init__(self, core: Core, doubted: int = DOUBTED, node: int | None = None, patient: bool = False) -> None:
         self.core, self.doubted = core, doubted
+        self.patient = patient and core.renews  # waits for a new token
         self.node = core.at if node is None else node
         self.asked = 0  # nodes in this round
         self.rounds = 0  # that have ended since something last went well
         self.unheard: Problem | None = None
         self.away: CausewayError | None = None
         self.after = 0.0  # the longest wait that a node of this round asked for
-        self.renewed = False  # a try was repeated because its token had expired
+        self.denied: dict[int, CausewayError] = {}  # the nodes of this round that refused the token
+        self.doubts = False  # the last round had a refusal, and a node that was away
+        self.renewed = False  # a try was repeated because its token was refused
+        self.denied_rounds = 0
+
+    def admitted(self) -> None:
+        """Notes that a node has accepted the token."""
+        self.renewed, self.denied_rounds = False, 0
 
     def failed(self, error: CausewayError) -> CausewayError | None:
         """Notes an error of the present node and goes on to the next. It returns the error that stands, if one does."""
-        if self.core.renews and not self.renewed and isinstance(error, Problem) and error.code == "token_expired":
-            self.renewed = True
-            return None
-        verdict = judge(error)
-        if verdict is Verdict.REFUSED:
-            return error
-        if verdict is Verdict.TOO_MANY:
-            self.rounds += 1
-            return None
-        if verdict is Verdict.AWAY:
-            self.away = error
-            self.core.leave(self.node)
-        elif isinstance(error, Problem):
-            self.unheard = clearer(self.unheard, error)
+        match action(error):
+            case "give_up":
+                return error
+            case "retry":
+                self.rounds += 1
+                self.doubts = False
+                return None
+            case "token" if self.core.renews and not self.renewed:
+                self.renewed = True
+                return None
+            case "token":
+                self.denied[self.node] = error
+                if self.node:  # a spare does not stay in use
+                    self.core.leave(self.node)
+            case "failover":
+                self.away = error
+                self.core.leave(self.node)
+            case _:
+                assert isinstance(error, Problem)
+                self.unheard = clearer(self.unheard, error)
         self.node = self.core.after(self.node)
         self.asked += 1
-        if self.asked < len(self.core.nodes):
-            return None
+        return self.end_round() if self.asked == len(self.core.nodes) else None
+
+    def end_round(self) -> CausewayError | None:
+        """Returns the error that stands now that all nodes were asked, if one does."""
         self.rounds += 1
-        stands, away = self.unheard, self.away
-        self.asked, self.unheard, self.away = 0, None, None
-        if stands and away:
-            if self.rounds < self.doubted:
-                return None
-            stands.unheard = away if isinstance(away, Unreachable) else Unreachable(str(away))
+        stands, away, denied = self.unheard, self.away, self.denied
+        self.asked, self.unheard, self.away, self.denied = 0, None, None, {}
+        self.doubts = bool(stands and away)
+        if len(denied) == len(self.core.nodes):
+            return None if self.waits_for_token(denied[0]) else denied[0]
+        if self.doubts and self.rounds < self.doubted:
+            return None
+        if stands and (unasked := away or denied.get(0)):
+            stands.unheard = unasked if isinstance(unasked, Unreachable) else Unreachable(str(unasked))
         return stands
+
+    def waits_for_token(self, error: CausewayError) -> bool:
+        if self.patient and not self.denied_rounds:
+            log.warning("waiting for a new token: %s", error)
+        self.denied_rounds += 1
+        return self.patient and self.denied_rounds < TOKEN_ROUNDS
 
     def pause(self) -> float:
         """Short before the next node, longer before all are asked again."""
@@ -367,7 +409,7 @@ class Tour:
         self.after = max(self.after, asked)
         if self.asked and elsewhere(error):
             return 0.0  # nothing has failed, and each call for the space comes this way
-        if self.asked and judge(error) is not Verdict.TOO_MANY:
+        if self.asked and action(error) != "retry":
             return self.pause()
         asked, self.after = self.after, 0.0
         return max(asked, self.pause())

@@ -9,6 +9,10 @@ from typing import Any
 class CausewayError(Exception):
     """Any error of this package."""
 
+    def __reduce__(self) -> tuple[Any, ...]:
+        """Unpickles without ``__init__``, whose parameters differ from ``args`` in subclasses."""
+        return Exception.__new__, (type(self), *self.args), vars(self)
+
 
 class Unreachable(CausewayError):
     """No node gave an answer. Whether a write was made is unknown; trying it again under its key is harmless."""

@@ -19,9 +19,8 @@ from ._core import (
     Refused,
     Reply,
     Tour,
-    Verdict,
+    action,
     check_path,
-    judge,
     on_the_way,
     passes,
 )
@@ -77,7 +76,7 @@ class Follower:
 
     def __init__(self, core: Core, path: str, since: str, signals: bool = False) -> None:
         self.core, self.path, self.since = core, path, since
-        self.tour = Tour(core)
+        self.tour = Tour(core, patient=True)
         self.heard = False  # an event came of the present stream
         self.polls = False  # events do not get through from the present node, so it is asked for changes
         self.terse = False  # the present node takes no versions in bodies
@@ -104,8 +103,8 @@ class Follower:
                 yield Found({"type": "signal", "signal": signal})
             self.polls = self.terse = False
             lasted = self.core.clock() - begun
-            if judge(error) is Verdict.AWAY and (self.since != before or (self.heard and lasted > LONGEST_PAUSE)):
-                self.tour, self.barred = Tour(self.core, node=self.tour.node), 0  # the node is asked once more
+            if action(error) == "failover" and (self.since != before or (self.heard and lasted > LONGEST_PAUSE)):
+                self.tour, self.barred = Tour(self.core, patient=True), 0  # begins again at the node in use
             else:
                 end = self.end(error, self.tour.failed(error))
                 if end:
@@ -156,7 +155,8 @@ class Follower:
             if isinstance(event, CausewayError):
                 raise event
             assert isinstance(event, Event)
-            self.heard, self.tour.renewed = True, False
+            self.heard = True
+            self.tour.admitted()
             if event.name == "signal" and self.signals:
                 if not self.said.take(signal := parse(event.data)):
                     raise Unreachable("words of a stream are missing")  # a new connection gets them all
@@ -183,7 +183,7 @@ class Follower:
                 if self.older(call, refused.reply):
                     return
                 raise
-            self.tour.renewed = False
+            self.tour.admitted()
             for change in got.value["changes"]:
                 yield from self.take(change)
 

@@ -8,10 +8,11 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 from typing import Any, Generic, cast
 
-from ._core import Seen, Steps, T
+from ._core import Steps, T
 from ._errors import CausewayError
 from ._kept import History, Place
 from ._missing import incomplete
+from ._seen import Latest, Seen
 from ._session import PAGE, Query, SessionCalls
 from ._types import Change, Message
 
@@ -79,7 +80,7 @@ def _read_anew(calls: SessionCalls, view: View[T], last: int | None) -> Steps[Hi
     while not _suffices(history, last):
         call = calls.call("GET", "messages", query=view.query(limit, before))
         if history.node:  # one address may stand for several nodes
-            call = replace(call, seen=Seen(version=history.version))
+            call = replace(call, seen=Seen(Latest(version=history.version), insists=True))
         reply = yield from calls.core.call(call)
         messages = reply.value["messages"]
         if messages and not before:

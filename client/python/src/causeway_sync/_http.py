@@ -18,6 +18,7 @@ from typing import Any
 import httpx2
 
 from ._core import LONGEST_ASKED, Ask, Core, Reply, Token
+from ._deadline import Deadline
 from ._errors import CausewayError, Unreachable
 from ._follow import SILENCE, Event, Listen, Silent
 
@@ -115,12 +116,18 @@ def _trust(context: ssl.SSLContext, file: Path) -> None:
         context.load_verify_locations(cadata=text)
 
 
-def request(step: Ask | Listen, token: str | None) -> dict[str, Any]:
+def timeouts(deadline: Deadline) -> httpx2.Timeout:
+    """How long a connection may be silent."""
+    left = deadline.left()
+    return httpx2.Timeout(min(left, TIMEOUT.read or left), connect=min(left, TIMEOUT.connect or left), pool=None)
+
+
+def request(step: Ask | Listen, token: str | None, deadline: Deadline | None = None) -> dict[str, Any]:
     """Arguments of ``client.build_request``, except the content."""
     headers = {name: value.encode() for name, value in Ask(step.node, step.call).headers().items()}
     if token:
         headers["Authorization"] = b"Bearer " + token.encode()
-    timeout = STREAMING if isinstance(step, Listen) else TIMEOUT
+    timeout = timeouts(deadline) if deadline else STREAMING
     return {"method": step.call.method, "url": step.node + step.call.path, "headers": headers, "timeout": timeout}
 
 
@@ -171,7 +178,7 @@ def failure(node: str, error: Exception) -> CausewayError:
     return Unreachable(f"{node}: {why}")
 
 
-def silence(error: httpx2.HTTPError) -> CausewayError:
+def silence(error: Exception) -> CausewayError:
     """Why there are no more events."""
     if isinstance(error, httpx2.ReadTimeout):
         return Silent("no events get through")

@@ -4,14 +4,29 @@ from __future__ import annotations
 
 import time
 from collections import deque
+from collections.abc import AsyncIterator
+from contextlib import aclosing
 from typing import TYPE_CHECKING, Any
 
 import httpx2
 
-from ._http import IDLE
+from ._core import Reply
+from ._deadline import Deadline
+from ._http import IDLE, reply
 
 if TYPE_CHECKING:
     from ._aiohttp import Connections
+
+CHUNK = 64 << 10  # bytes
+
+
+class _Chunks(httpx2.ByteStream):
+    """A body in parts, so that the timeout for writing applies to each part and a slow upload succeeds."""
+
+    async def __aiter__(self) -> AsyncIterator[bytes]:
+        for content in self:
+            for start in range(0, len(content), CHUNK):
+                yield content[start : start + CHUNK]
 
 
 class Lanes:
@@ -29,7 +44,9 @@ class Lanes:
         self._all: set[httpx2.AsyncClient] = set()
         self._idle: deque[tuple[float, httpx2.AsyncClient]] = deque()  # each with the time of its last use
 
-    async def send(self, request: httpx2.Request) -> httpx2.Response:
+    async def send(self, request: httpx2.Request, deadline: Deadline) -> Reply:
+        if len(request.content) > CHUNK:
+            request.stream = _Chunks(request.content)
         while len(self._idle) > 1 and self._idle[0][0] < time.monotonic() - IDLE:
             _, unused = self._idle.popleft()
             await unused.aclose()
@@ -37,7 +54,8 @@ class Lanes:
         lane = self._idle.pop()[1] if self._idle else httpx2.AsyncClient(**self._options)
         self._all.add(lane)
         try:
-            return await lane.send(request)
+            async with aclosing(await lane.send(request, stream=True)) as response:
+                return reply(response, b"".join([deadline.received(chunk) async for chunk in response.aiter_bytes()]))
         finally:
             self._idle.append((time.monotonic(), lane))
 

@@ -11,9 +11,10 @@ from dataclasses import replace
 from typing import Any, TypeAlias, cast
 from urllib.parse import quote, urlencode
 
-from ._core import DOUBTED, Call, Core, Reply, Seen, Steps, T
+from ._core import DOUBTED, Call, Core, Reply, Steps, T, action, log
 from ._errors import CausewayError, Problem, ViewFailed
 from ._missing import MARK
+from ._seen import Seen
 from ._types import Document, FilePart, Message, ModelPage, NewMessage, Text, TextEdit, Tool
 
 Query: TypeAlias = Mapping[str, str | int | None]  # None is left out
@@ -55,7 +56,8 @@ class SessionCalls:
         if id in ("", ".", ".."):
             raise ValueError(f"a session cannot be called {id!r}")
         self.core, self.space, self.id, self.doubted = core, space, id, doubted
-        self.seen = Seen()
+        self.seen = Seen(core.latest(space, id))
+        self.labels: dict[str, str] = {}  # that the program opened the session with, or tried to
         self.answering = ""  # in the session of a turn: the id of the answer, which a takeover does not stop
         self._path = path_of(space, id)
         self.headers = {"Causeway-Actor": actor or core.actor, "Causeway-Durability": durability}
@@ -81,6 +83,39 @@ class SessionCalls:
             if problem.code != "session_exists":
                 raise
         return (yield from self.marked_document())
+
+    def open_labelled(self, options: Mapping[str, Any]) -> Steps[Document]:
+        """`open`, which also adds the labels that an existing session lacks."""
+        self.labels = dict(options["labels"] or {})
+        document = yield from self.open(options)
+        return (yield from self.add_labels(self.labels, document)) or document
+
+    def add_labels(
+        self, labels: Mapping[str, str], document: Document | None = None, rounds: int | None = None
+    ) -> Steps[Document | None]:
+        """Adds the labels that the session lacks, and returns its document if it has changed. A refusal is logged."""
+        try:
+            if document is None:
+                document = decoded((yield from self.core.call(self.call("GET", query=MARK), rounds=rounds)))
+            if missing := {name: value for name, value in labels.items() if name not in document.get("labels", {})}:
+                reply = yield from self.core.call(self.call("PATCH", "labels", body=missing), rounds=rounds)
+                return cast(Document, decoded(reply))
+        except Problem as problem:
+            if action(problem) != "give_up" or problem.code == "session_erased":
+                raise
+            log.warning("labels were not added to session %s, so an erasure by label may miss it: %s", self.id, problem)
+        return None
+
+    def clear(self) -> Steps[Document]:
+        for outbox in list(self.core.outboxes):
+            if (yield from outbox.clear_in_turn(self.space, self.id, self.headers)):
+                return (yield from self.marked_document())
+        return (yield from self.ask("POST", "clear"))
+
+    def erase(self) -> Steps[None]:
+        for outbox in list(self.core.outboxes):  # first, because the session may never have reached a node
+            outbox.forget_session(self.space, self.id)
+        yield from self.ask("DELETE")
 
     def document(self) -> Steps[Document]:
         return (yield from self.ask("GET"))
@@ -182,6 +217,15 @@ class SessionCalls:
     def complete(self, tool: Tool, result: Any, failed: bool) -> Steps[Tool]:
         body = {"claim": tool.get("claim", {}).get("id", ""), "result": result, **({"failed": True} if failed else {})}
         return (yield from self.ask("POST", "tools", tool["key"], "complete", body=body))
+
+
+def erase_by_label(core: Core, space: str | None, label: str) -> Steps[Any]:
+    """Erases the sessions with a label in one space or in all, and the outboxes' copies of their messages."""
+    path = "/v1/erasures" if space is None else path_of(space, "", "erasures")
+    reply = yield from core.call(Call("POST", path, {"label": label}))
+    for outbox in list(core.outboxes):
+        yield from outbox.forget_label(space, label)
+    return decoded(reply)
 
 
 def sessions_call(
