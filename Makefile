@@ -27,6 +27,7 @@ help:
 	@echo "make lint    gofmt, go fix, vet and staticcheck; eslint and the TypeScript checker (needs npm)"
 	@echo "make lint-ci actionlint on the workflows, and ShellCheck on the scripts of CI"
 	@echo "make patches the store, the streams and erasure with the newest patches of nats-server and Badger (ARGS=MODULE@VERSION)"
+	@echo "make newest-langgraph  the adapters with the newest LangGraph (needs Python 3.11 and npm)"
 	@echo "make vuln    known vulnerabilities in what the binary is made of (asks vuln.go.dev)"
 	@echo "make check   before a commit: lint, tests, short fuzzing, all platforms"
 	@echo "make bench   an agent's turn beside Redis and PostgreSQL, in about 25 minutes (ARGS=-write updates docs/reference/benchmarks.md)"
@@ -196,7 +197,7 @@ lint: .ci/node_modules integrations/js/node_modules
 
 lint-ci:
 	actionlint
-	shellcheck -x .ci/run .ci/tools
+	shellcheck -x .ci/run .ci/tools .ci/newest-langgraph
 
 VULNDB := $(or $(GOVULNDB),https://vuln.go.dev)
 
@@ -228,6 +229,10 @@ integrations/kafka/jars: integrations/kafka/pom.xml
 
 patches:
 	GO=$(GO) .ci/patches $(ARGS)
+
+.PHONY: newest-langgraph
+newest-langgraph: client/python/.venv
+	GO=$(GO) .ci/newest-langgraph
 
 check: lint
 	$(MAKE) test

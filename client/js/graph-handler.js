@@ -1,6 +1,7 @@
 // Answers the turns of serve with a compiled graph: see docs/develop/serving.md.
 
 import { ATTEMPTS, CHECK_SPACE } from "./serve-conversation.js";
+import { TRIGGER } from "./threads/archive.js";
 import { isChunk, isMessage, nameOf } from "./threads/messages.js";
 import { CHECK, isAnswer, published } from "./threads/publishing.js";
 import { INPUT, TURN } from "./threads/run.js";
@@ -15,6 +16,9 @@ export const graphHandler = (given, { context, config = {}, streams } = {}) => {
   const graph = given.graph ?? given; // an agent of LangChain wraps its graph
   const { client, prefix, channel, publish, keepApprovals, attend } = graph.checkpointer?.[INSIDE] ?? {};
   if (!channel) throw new TypeError("compile the graph with a CausewaySaver that has a channel for messages");
+  if (!Object.keys(graph.channels).some((name) => name.startsWith(TRIGGER))) {
+    throw new TypeError(`the graph lacks the channels ${TRIGGER}: use a StateGraph, and a version of @langchain/langgraph that @causeway-sync/client declares`);
+  }
   const checked = publish !== published || Object.keys(graph.nodes).some((node) => CHECK.test(node) && !node.startsWith("HumanInTheLoop"));
   const speaks = streams ?? ((node) => !checked && !NOT_SPEAKING.test(node));
   const hasBreakpoints = graph.interruptBefore?.length > 0 || graph.interruptAfter?.length > 0;

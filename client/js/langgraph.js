@@ -8,10 +8,10 @@ import { Foreign, place } from "./threads/archive.js";
 import { deltaHistory } from "./threads/deltas.js";
 import { Link } from "./threads/link.js";
 import { giveIds } from "./threads/messages.js";
-import { START, published } from "./threads/publishing.js";
+import { START, atRest, published } from "./threads/publishing.js";
 import { BEGINNING, Reader } from "./threads/reader.js";
-import { SEEN, runOf } from "./threads/run.js";
-import { isRun, stateForRun, takeInput } from "./threads/start.js";
+import { ASK_AGAIN, SEEN, runOf } from "./threads/run.js";
+import { checkUnchanged, isRun, latestFor, notingCaller, takeInput } from "./threads/start.js";
 import { Writer } from "./threads/writer.js";
 
 export { graphHandler } from "./graph-handler.js";
@@ -39,7 +39,8 @@ export class StaleResume extends Error {
   /** @param {string} threadId */
   constructor(threadId) {
     super(`the thread ${threadId} does not wait for this decision: the interrupt was decided or cancelled, or has not reached this node. ` +
-      "Read the state again. Continue a decided run with the input null");
+      "Read the state again. Continue a decided run with the input null. " +
+      "If a user's message was edited or redacted while the run waited, give new input to ask again");
     this.threadId = threadId;
   }
 }
@@ -59,6 +60,9 @@ export class CausewaySaver extends BaseCheckpointSaver {
     const opening = (id) => ({ ...open, labels: { ...open?.labels, ...labels?.(id), kind: "langgraph" } });
     this.#setup = { client, prefix, opening, timeout, secret, serde: this.serde, plain: !serde };
     this.#rules = { messages, channels, onConflict, publish, keepApprovals };
+    for (const name of ["getTuple", "putWrites"]) {
+      if (this[name] !== CausewaySaver.prototype[name]) this[name] = notingCaller(this[name]);
+    }
     this[INSIDE] = {
       client, prefix, channel: messages, publish, keepApprovals,
       sessionOf: (id) => this.#with(id, (link) => link.opened()),
@@ -92,9 +96,9 @@ export class CausewaySaver extends BaseCheckpointSaver {
 
   /** @param {Link} link @param {boolean} hasId @param {import("@langchain/core/runnables").RunnableConfig} config */
   async #latest(link, hasId, config) {
-    const { note, hasInput } = runOf(config), named = hasId && !note.waiting;
+    const named = hasId && !runOf(config).note.waiting;
     if (link.thread.version && !link.thread.conversation.ordered && this.#reader(link).unseen().length) await link.relist();
-    return isRun(config) && !hasInput ? stateForRun(this.#reader(link), named) : this.#reader(link).latest(named, hasInput);
+    return latestFor(this.#reader(link), named, config);
   }
 
   async *list(config, { limit = Infinity, before = undefined, filter = {} } = {}) {
@@ -130,7 +134,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
   async put(config, given, metadata, newVersions) {
     const { thread_id, checkpoint_ns: ns = "", checkpoint_id: parent } = needed(config, "thread_id");
     const checkpoint = copyCheckpoint(given), { id, channel_values: values } = checkpoint, channel = this.#rules.messages, run = runOf(config);
-    if (metadata.source === "input") takeInput(values[channel], values[START]?.[channel]);
+    if (metadata.source === "input") takeInput(values[channel], values[START]?.[channel], run);
     if (channel && !ns) for (const update of [values[channel], values[START]?.[channel]]) giveIds(update);
     await this.#with(thread_id, async (link) => {
       const copies = !ns && metadata.source === "fork" && link.thread.archive.continued.has(place(ns, parent));
@@ -149,6 +153,9 @@ export class CausewaySaver extends BaseCheckpointSaver {
         link.erased.delete(id);
         (link.erased.has(continues) ? link.erased : link.handed).add(id);
       });
+      if (!ns && atRest(values) && link.thread.archive.checkpoints.get(place(ns, parent))?.served) {
+        for (const question of config.configurable[ASK_AGAIN] ?? []) await link.defer(question).catch(unlisted(link));
+      }
       if (link.thread.labelled && !ns) await this.#relabel(link).catch(unlisted(link));
     });
     return { configurable: { thread_id, checkpoint_ns: ns, checkpoint_id: id } };
@@ -156,8 +163,9 @@ export class CausewaySaver extends BaseCheckpointSaver {
 
   /** It is not async: LangGraph does not wait for the result, so only an immediate error keeps a run from starting. */
   putWrites(config, writes, taskId, path = "") {
-    const decision = isRun(config) && decisionIn(taskId, writes);
-    if (decision && !this.#takes(config, ...decision)) throw new StaleResume(textOfId(config.configurable.thread_id));
+    const decision = decisionIn(taskId, writes);
+    if (decision) checkUnchanged(config);
+    if (decision && isRun(config) && !this.#takes(config, ...decision)) throw new StaleResume(textOfId(config.configurable.thread_id));
     return this.#putWrites(config, writes, taskId, path);
   }
 

@@ -1,13 +1,17 @@
 // Decides whether a thread waits for a person, and whether a decision fits. It does no IO.
 //
 // A checkpoint is "kept" if it belongs to an unfinished run with keepApprovals. It is also "decided" if that run has
-// passed an interrupt. Both marks are stored, so they hold in whichever program resumes the run.
+// passed an interrupt. It is "served" if a user's own handler of serve began the run. The marks are stored, so they hold
+// in whichever program resumes the run.
 
 import { isDeepStrictEqual } from "node:util";
 import { ERROR, INTERRUPT, RESUME } from "@langchain/langgraph-checkpoint";
+import { answerId, openQuestions } from "../questions.js";
 import { hasNext, place } from "./archive.js";
+import { hasChanged } from "./edits.js";
 import { CONTROL } from "./merge.js";
 import { atRest } from "./publishing.js";
+import { ASK_AGAIN, RESUMED_TURN } from "./run.js";
 import { mapValues } from "./values.js";
 
 /** @typedef {import("./archive.js").Entry} Entry */
@@ -47,6 +51,20 @@ export async function hasEnded({ thread: { archive }, values }, entry) {
 }
 
 /**
+ * The config with which another program finishes a run of serve, and leaves later questions to serve.
+ * An answer without a turn's id would count as the answer to those questions too.
+ * @param {Reader} reader @param {import("./run.js").Run} run
+ */
+export function leavingOpen(reader, run) {
+  const [head] = reader.heads();
+  if (run.serving || !head.turn && !head.served) return {};
+  const questions = openQuestions([...reader.thread.conversation.lines.values()].map(({ stored }) => stored)).map(({ id }) => id);
+  const later = reader.later().filter((id) => questions.includes(id));
+  if (!later.length) return {};
+  return { [RESUMED_TURN]: head.turn ?? answerId(questions.find((id) => !later.includes(id)) ?? head.id), [ASK_AGAIN]: later };
+}
+
+/**
  * The decision in the writes of a Command, as arguments for Fits.
  * @param {string} task @param {[string, any][]} writes
  * @returns {[string, unknown] | undefined}
@@ -64,6 +82,8 @@ export function decisionIn(task, writes) {
  */
 export async function fitting(reader, entry) {
   const pending = await ids(reader, reader.thread.archive.interrupts(entry)), ended = await hasEnded(reader, entry);
+  const shown = pending.length && entry.edits ? reader.values.names(entry.values[reader.rules.messages]) : [];
+  if (shown.some((name) => hasChanged(name, entry.edits, reader.thread.conversation))) return () => false;
   if (entry.decided && !pending.length) return repeating(reader, entry);
   if (reader.rules.keepApprovals || entry.kept) return (id) => !ended && (!id || pending.includes(id));
   return (id) => !ended || !id; // LangGraph's own tests want an unknown id to be ignored while other interrupts wait

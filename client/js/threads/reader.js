@@ -3,7 +3,6 @@
 import { inspect } from "node:util";
 import { INTERRUPT, TASKS, isDeltaSnapshot, maxChannelVersion } from "@langchain/langgraph-checkpoint";
 import { digest } from "../adapter.js";
-import { openQuestions } from "../questions.js";
 import { Lacking, place, placeOf } from "./archive.js";
 import { openCaller, paired, unredacted, withRivals } from "./calls.js";
 import { lineage } from "./deltas.js";
@@ -107,9 +106,12 @@ export class Reader {
    * The latest checkpoint, with what other sites and other programs have added to the thread.
    * @param {boolean} named the caller has asked for this very checkpoint, and not for the latest one
    * @param {boolean} hasInput
+   * @param {object} unfinished what to do if the latest run has not ended
+   * @param {boolean} [unfinished.alone] leave other branches to the next run
+   * @param {"defer" | "note"} [unfinished.later] leave later messages to the next run, or list them in the note
    */
-  async latest(named, hasInput, resumes = false) {
-    const heads = this.heads(), note = {}, merge = new Merge(this.id, this.values, this.rules);
+  async latest(named, hasInput, { alone, later } = {}) {
+    const heads = alone ? this.heads().slice(0, 1) : this.heads(), note = {}, merge = new Merge(this.id, this.values, this.rules);
     if (!heads.length) return undefined;
     const found = await this.stored(heads[0], true), { channel_values: values, channel_versions: versions } = found.checkpoint;
     if (heads.length > 1) {
@@ -123,27 +125,26 @@ export class Reader {
       }
       note.merged = heads.slice(1).map(({ id }) => id);
     }
-    this.#deferred = new Set(resumes ? this.#later(heads) : []);
+    const deferred = later === "defer" ? [...this.thread.conversation.lines] : [], names = later ? this.later() : [];
+    this.#deferred = new Set(deferred.filter(([, { stored }]) => stored.role !== "tool").map(([name]) => name));
+    if (names.length) note[later === "defer" ? "deferred" : "later"] = this.values.encodeNames(names);
     if (this.rules.messages) await this.#weave(heads, values, merge, note, hasInput);
     if (note.seen) versions[this.rules.messages] ??= 0;
     const waiting = this.waiting();
-    if (heads.length > 1 || heads[0].unresolved) this.#listConflicts(found.metadata, heads, merge.conflicts, waiting, note);
+    if (heads.length > 1 || waiting.length || heads[0].unresolved) this.#listConflicts(found.metadata, heads, merge.conflicts, waiting, note);
     if (waiting.length && !named) this.#guard(found, heads[0], waiting, note);
     if (Object.keys(note).length) versions[NOTE + JSON.stringify({ of: heads[0].id, ...note })] = 0;
-    if (note.merged || note.woven || note.waiting) {
-      found.config.configurable[SEEN] = JSON.stringify({ of: heads[0].id, merged: note.merged, woven: note.woven, waiting: note.waiting });
-    }
+    const told = Object.entries(note).filter(([key]) => ["merged", "woven", "waiting", "later", "deferred"].includes(key));
+    if (told.length) found.config.configurable[SEEN] = JSON.stringify({ of: heads[0].id, ...Object.fromEntries(told) });
     return found;
   }
 
-  /**
-   * A kept run of serve resumes without the messages that came while it waited. They get turns of their own.
-   * @param {Entry[]} heads
-   */
-  #later([head, ...others]) {
-    if (!head.kept || !head.turn || !this.thread.labelled) return [];
-    const listed = [...this.thread.conversation.lines.values()].map(({ stored }) => stored);
-    return (others.length ? openQuestions(listed) : listed.filter(({ role }) => role !== "tool")).map(({ id }) => id);
+  /** The messages that a paused run resumes without. It does get the results of its tool calls. */
+  later() {
+    const [head] = this.heads(), unseen = this.unseen();
+    const isDelta = unseen.length > 0 && !Array.isArray(this.values.resolve(head.values[this.rules.messages] ?? {}));
+    const known = isDelta ? this.#inDelta([head]) : new Set();
+    return unseen.filter((name) => !known.has(name) && this.thread.conversation.line(name).stored.role !== "tool");
   }
 
   /** @param {Record<string, any>} metadata @param {Entry[]} heads @param {Set<string>} found @param {Entry[]} waiting @param {Record<string, any>} note */
@@ -247,15 +248,23 @@ export class Reader {
   }
 
   /**
+   * The messages that a DeltaChannel has had.
+   * @param {Entry[]} heads
+   */
+  #inDelta(heads) {
+    this.needHistory();
+    const { archive } = this.thread, visited = new Set();
+    const writes = heads.flatMap((head) => [...lineage(archive, head, visited)]).flatMap((entry) => archive.writes(placeOf(entry)));
+    const written = writes.filter(({ channel }) => channel === this.rules.messages).map(({ value }) => value);
+    return new Set(this.values.names([written, heads.map((head) => [head.left, head.values[START]])]));
+  }
+
+  /**
    * Notes the messages that no task has written. They are added at the end; see deltaHistory.
    * @param {Entry[]} heads @param {Record<string, any>} values @param {Record<string, any>} note @param {boolean} fresh
    */
   #weaveDelta(heads, values, note, fresh) {
-    this.needHistory();
-    const { archive, conversation } = this.thread, channel = this.rules.messages, visited = new Set(), all = [...conversation.lines.keys()];
-    const writes = heads.flatMap((head) => [...lineage(archive, head, visited)]).flatMap((entry) => archive.writes(placeOf(entry)));
-    const written = writes.filter((write) => write.channel === channel).map(({ value }) => value);
-    const known = new Set(this.values.names([written, heads.map((head) => [head.left, head.values[START]])]));
+    const { conversation } = this.thread, channel = this.rules.messages, known = this.#inDelta(heads), all = [...conversation.lines.keys()];
     const unseen = all.filter((name) => !known.has(name) && !this.#deferred.has(name) && conversation.line(name).shown);
     const lastCalls = conversation.results().get(conversation.caller(all.findLast((name) => known.has(name))));
     const names = fresh || [...lastCalls?.values() ?? []].every((results) => results.length) ? conversation.weave([], unseen, 0, true)[0] : [];

@@ -5,6 +5,7 @@ import { INTERRUPT, WRITES_IDX_MAP } from "@langchain/langgraph-checkpoint";
 import { bySaver } from "../questions.js";
 import { place } from "./archive.js";
 import { isStandIn, openCaller, withStandIns } from "./calls.js";
+import { editsIn } from "./edits.js";
 import { asChat, isCall } from "./items.js";
 import { mirror } from "./legacy.js";
 import { CONTROL } from "./merge.js";
@@ -58,8 +59,9 @@ export class Writer {
   async checkpoint(ns, parentId, checkpoint, metadata, changed, fork) {
     const { thread, values } = this, parent = thread.archive.checkpoints.get(place(ns, parentId));
     const { note, versions, rest } = split(checkpoint), read = note.of === parentId ? note : {}; // what the reader has added to the parent
-    const unresolved = this.#unresolved(read.unresolved ?? parent?.unresolved ?? {}, metadata, changed), given = checkpoint.channel_values;
+    const unresolved = this.#unresolved(read.unresolved ?? parent?.unresolved ?? {}, metadata, changed), given = { ...checkpoint.channel_values };
     const over = (ns || !parentId ? thread.heads(ns).map(({ id }) => id) : fork?.heads ?? []).filter((id) => id !== parentId && id !== checkpoint.id);
+    if (read.later && ["update", "fork"].includes(metadata.source) && !atRest(given)) this.#leaveOutLater(given, read);
     const marks = ns ? {} : this.#keep(parent, metadata.source, atRest(given));
     /** @type {Entry} */
     const entry = {
@@ -85,23 +87,42 @@ export class Writer {
   }
 
   /**
-   * Hands on the marks of a run with keepApprovals; see approvals.js.
+   * Keeps updateState, which reads the state as getState does, from adding later messages to a paused run.
+   * @param {Record<string, any>} given @param {Record<string, any>} note
+   */
+  #leaveOutLater(given, note) {
+    const { values, channel } = this;
+    let later = new Set(values.names(note.later));
+    if (Array.isArray(given[channel])) {
+      // A later message that the update itself removes or replaces is the caller's choice.
+      const isUntouched = (one) => later.has(values.name(one)) && this.thread.conversation.line(values.name(one)).standsFor(one);
+      later = new Set(given[channel].filter(isUntouched).map((one) => values.name(one)));
+      given[channel] = given[channel].filter((one) => !later.has(values.name(one)));
+    }
+    for (const key of ["seen", "woven"]) note[key] &&= values.encodeNames(values.names(note[key]).filter((name) => !later.has(name)));
+  }
+
+  /**
+   * Hands on the marks of an unfinished run; see approvals.js.
    * @param {Entry | undefined} parent @param {string} source @param {boolean} ends
    */
   #keep(parent, source, ends) {
     const continues = parent?.kept && source !== "input";
-    if (continues) this.#adoptTurn(parent);
-    if (ends || !continues && !this.rules.keepApprovals) return {};
+    if (parent && source !== "input") this.#adoptTurn(parent);
+    if (ends) return {};
+    const served = this.run.serving && !this.run.turn || parent?.served && source !== "input", marks = served ? { served } : {};
+    if (!continues && !this.rules.keepApprovals) return marks;
     const resumed = parent && ["loop", "fork"].includes(source) && !this.run.hasInput;
     const decided = resumed && (parent.decided || source === "loop" && this.thread.archive.written(parent, INTERRUPT).length > 0);
-    return { kept: true, ...(decided && { decided }) };
+    return { ...marks, kept: true, ...(decided && { decided }) };
   }
 
   /**
-   * Whoever resumes a kept run answers that run's question, and so leaves later questions open.
+   * Whoever resumes a run of serve answers that run's question, and so leaves later questions open.
    * @param {Entry} entry
    */
-  #adoptTurn({ kept, turn }) {
+  #adoptTurn({ kept, turn, served }) {
+    if ((turn || served) && !this.run.turn) this.run = { ...this.run, turn: this.run.resumedTurn };
     if (kept && !this.run.turn && !this.thread.conversation.lines.has(turn)) this.run = { ...this.run, turn };
   }
 
@@ -147,6 +168,7 @@ export class Writer {
     this.#store(messages, values.asides(own?.values[channel]), upcoming(Object.keys(given)), entry.id);
     if (isList) {
       entry.values[channel] = values.shorten(await values.encodeConversation(list, this.#aside), former);
+      if (!atRest(given)) entry.edits = editsIn(messages.map((one) => [values.name(one), one]), this.thread.conversation);
       const callers = new Set([...parent?.closed ?? [], ...withStandIns(given[channel]), await this.#cutShort(list, given, parent)]);
       const closed = this.#state.filter((name) => callers.has(name));
       if (closed.length) entry.closed = closed;

@@ -28,13 +28,13 @@ from ._threads import approvals, deltas
 from ._threads.archive import INTERRUPT, RESUME, Entry, Foreign, Place, place_of
 from ._threads.link import Link, log
 from ._threads.merge import Rules
+from ._threads.publishing import at_rest
 from ._threads.reader import BEGINNING, Reader, config_of
-from ._threads.run import SEEN, Run, run_of
-from ._threads.start import Start
+from ._threads.run import ASK_AGAIN, SEEN, run_of
+from ._threads.start import Start, View
 from ._threads.thread import Draft, Thread
 from ._threads.values import Values
 from ._threads.writer import Task, Writer
-from ._turn import is_serving
 
 NO_TASK = "00000000-0000-0000-0000-000000000000"  # LangGraph's id for the writes of a Command
 
@@ -68,11 +68,11 @@ class SaverSteps:
         yield from self.link.refresh()
         yield from self.link.read_history()
 
-    def get(self, config: RunnableConfig, start: Start | None) -> Steps[CheckpointTuple | None]:
+    def get(self, config: RunnableConfig, caller: Start | View | None) -> Steps[CheckpointTuple | None]:
         ns, id = _place(config)
         yield from self.link.refresh()
         if not ns and (not id or id in [head["id"] for head in self.reader.heads()[:1]]):
-            found = yield from self._latest(bool(id), run_of(config), start)
+            found = yield from self._latest(config, caller)
             self.thread.visited.pop(found.checkpoint["id"] if found else "", None)
         elif entry := (yield from self._find(config)):
             found = yield from self.link.reading(lambda: self.reader.stored(entry))
@@ -85,7 +85,7 @@ class SaverSteps:
                 found.config["configurable"].setdefault(SEEN, "{}")
             self.link.handed.add(found.checkpoint["id"])
             self.link.erased.discard(found.checkpoint["id"])
-        if start and (decisions := start.decisions) and not ns:
+        if isinstance(caller, Start) and (decisions := caller.decisions) and not ns:
             origin = self.thread.archive.checkpoints.get(("", found.checkpoint["id"])) if found else None
             run = run_of({"configurable": config["configurable"] | (found.config["configurable"] if found else {})})
             yield from self.link.reading(lambda: approvals.check_resume(self.reader, origin, decisions, run))
@@ -94,17 +94,22 @@ class SaverSteps:
     def _waiting(self) -> list[Entry]:
         return self.reader.waiting()
 
-    def _latest(self, has_id: bool, run: Run, start: Start | None) -> Steps[CheckpointTuple | None]:
+    def _latest(self, config: RunnableConfig, caller: Start | View | None) -> Steps[CheckpointTuple | None]:
         stale = self.thread.version and not self.thread.conversation.ordered
         if stale and (yield from self.link.reading(lambda: self.reader.unseen())):
             yield from self.link.relist()
-        named = has_id and "waiting" not in run.note
-        abandons = bool(start and is_serving() and start.abandons_calls(self.rules.messages or ""))
+        run = run_of(config)
+        named = bool(get_checkpoint_id(config)) and "waiting" not in run.note
+        abandons = isinstance(caller, Start) and run.serving and caller.abandons_calls(self.rules.messages or "")
 
         def read() -> CheckpointTuple | None:
             reader = self.reader
             closes = abandons and any(not approvals.has_ended(reader, head) for head in reader.heads()[:1])
-            return reader.latest(named, run.has_input or closes, resumes=bool(start and start.resumes))
+            paused = approvals.may_resume(reader, caller, run, (config.get("metadata") or {}).get("run_id"))
+            found = reader.latest(named, run.has_input or closes, paused)
+            if found and paused:
+                found.config["configurable"].update(approvals.leaving_open(reader, run))
+            return found
 
         return (yield from self.link.reading(read))
 
@@ -186,6 +191,8 @@ class SaverSteps:
         finally:
             link.erased.discard(id)
             (link.erased if continues in link.erased else link.handed).add(id)
+        if (questions := config["configurable"].get(ASK_AGAIN)) and not ns and at_rest(checkpoint["channel_values"]):
+            yield from self._logging(self._ask_again(questions))
         if self.thread.labelled and not ns:
             yield from self._logging(self._relabel())
         return config_of(link.home.id, ns, id)
@@ -262,11 +269,13 @@ class SaverSteps:
         yield from self.link.refresh()
         waits = yield from self._relabel(at_breakpoint)
         if waits and self.rules.keep_approvals and self.thread.labelled:
-            calls = yield from self.link.home.locate()
-            yield from calls.ask(
-                "PATCH", "context", body={"causeway_unanswered": {question: {"retry": secrets.token_hex(16)}}}
-            )
+            yield from self._ask_again([question])
         return Standing(waits, (yield from self.link.reading(lambda: approvals.was_read(self.reader, question))))
+
+    def _ask_again(self, questions: Sequence[str]) -> Steps[None]:
+        calls = yield from self.link.home.locate()
+        marks = {question: {"retry": secrets.token_hex(16)} for question in questions}
+        yield from calls.ask("PATCH", "context", body={"causeway_unanswered": marks})
 
     def delete(self) -> Steps[None]:
         calls = yield from self.link.home.locate()

@@ -33,7 +33,7 @@ from ._threads.link import Link
 from ._threads.merge import Conflict, Rules
 from ._threads.pool import Pool
 from ._threads.publishing import published
-from ._threads.start import start_of
+from ._threads.start import caller_of, noting_caller
 from ._threads.values import is_plain
 from ._threads.writer import Task
 from ._tool_claims import ToolClaims
@@ -103,6 +103,12 @@ class CausewaySaver(BaseCheckpointSaver[str]):
 
         self._pool = Pool(self._both, link)
 
+    def __init_subclass__(cls, **kwargs: Any) -> None:
+        super().__init_subclass__(**kwargs)
+        for name in ("get_tuple", "aget_tuple"):
+            if (method := getattr(cls, name)) is not getattr(CausewaySaver, name):
+                setattr(cls, name, noting_caller(method))
+
     def _run(self, thread: object, method: Method[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T:
         """Takes an id of any type, such as a UUID. As with LangGraph's own savers, its text is what counts."""
         return self._pool.run(str(thread), lambda link: method(self._steps(link), *args, **kwargs))
@@ -119,10 +125,10 @@ class CausewaySaver(BaseCheckpointSaver[str]):
         return (yield from self._homes.ids())
 
     def get_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
-        return self._run(_thread(config), SaverSteps.get, config, start_of(config))
+        return self._run(_thread(config), SaverSteps.get, config, caller_of(config))
 
     async def aget_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
-        return await self._arun(_thread(config), SaverSteps.get, config, start_of(config))
+        return await self._arun(_thread(config), SaverSteps.get, config, caller_of(config))
 
     def list(
         self,

@@ -1,7 +1,8 @@
 """Decides whether a thread waits for a person, and whether a decision fits. It does no IO.
 
 A checkpoint is "kept" if it belongs to an unfinished run with ``keep_approvals``. It is also "decided" if that run has
-passed an interrupt. Both marks are stored, so they hold in whichever program resumes the run.
+passed an interrupt. It is "served" if a user's own handler of `serve` began the run. The marks are stored, so they hold
+in whichever program resumes the run.
 """
 
 from __future__ import annotations
@@ -10,11 +11,14 @@ from collections.abc import Mapping
 from typing import Any
 
 from .._errors import AmbiguousResume, StaleResume
+from .._questions import answer_id, open_questions
 from .archive import ERROR, INTERRUPT, RESUME, Entry, has_next
+from .edits import has_changed
 from .merge import CONTROL
 from .publishing import at_rest
 from .reader import Reader
-from .run import Run
+from .run import ASK_AGAIN, TURN, Run
+from .start import Start, View
 
 
 def awaited(reader: Reader, stopped: bool = False) -> list[Entry]:
@@ -44,10 +48,41 @@ def has_ended(reader: Reader, entry: Entry) -> bool:
     return at_rest(control) and not archive.written(entry, INTERRUPT) and not archive.written(entry, ERROR)
 
 
+def may_resume(reader: Reader, caller: Start | View | None, run: Run, run_id: object) -> bool:
+    """Whether a read may continue an unfinished run. In doubt it does, so that no approval covers a later message."""
+    heads = reader.heads()
+    if not heads or isinstance(caller, View) or has_ended(reader, heads[0]):
+        return False
+    if not caller:
+        return not run.has_input
+    # LangGraph ignores the input of a run that has the id of the unfinished one.
+    return caller.resumes or bool(run_id and run_id == reader.values.decode(heads[0]["metadata"]).get("run_id"))
+
+
+def leaving_open(reader: Reader, run: Run) -> dict[str, Any]:
+    """The config with which another program finishes a run of `serve`, and leaves later questions to `serve`.
+
+    An answer without a turn's id would count as the answer to those questions too.
+    """
+    head = reader.heads()[0]
+    if run.serving or not (head.get("turn") or head.get("served")):
+        return {}
+    listed: list[Any] = [line.stored for line in reader.thread.conversation.lines.values()]
+    questions, later = [one["id"] for one in open_questions(listed)], set(reader.later())
+    if later.isdisjoint(questions):
+        return {}
+    turn = head.get("turn") or answer_id(next((id for id in questions if id not in later), head["id"]))
+    return {TURN: turn, ASK_AGAIN: [id for id in questions if id in later] if head.get("served") else []}
+
+
 def check_resume(reader: Reader, entry: Entry | None, decisions: Mapping[str, Any], run: Run) -> None:
-    """Raises if the decisions would not reach the interrupts that they name."""
+    """Raises if the decisions would not reach the interrupts that they name, or a user's message has changed."""
     pending = _ids(reader, [write[2] for write in reader.thread.archive.interrupts(entry)]) if entry else set()
     unknown = decisions.keys() - pending - {""}
+    if pending and entry and "edits" in entry:
+        names = reader.values.names(entry["values"].get(reader.rules.messages, []))
+        if any(has_changed(name, entry["edits"], reader.thread.conversation) for name in names):
+            raise StaleResume(reader.id)
     if waiting := run.note.get("waiting"):
         if unknown:
             raise AmbiguousResume(reader.id, waiting)

@@ -10,7 +10,6 @@ from langchain_core.messages import BaseMessage
 from langchain_core.runnables import RunnableConfig
 from langgraph.checkpoint.base import CheckpointTuple
 
-from .._questions import open_questions
 from .archive import INTERRUPT, Entry, Lacking, Place, place_of, text_of
 from .calls import open_caller, paired, unredacted, with_rivals
 from .deltas import lineage
@@ -96,16 +95,22 @@ class Reader:
         if self.thread.version and not self.thread.whole:
             raise Lacking("the earlier checkpoints are not read")
 
-    def latest(self, named: bool, has_input: bool, resumes: bool = False) -> CheckpointTuple | None:
+    def latest(self, named: bool, has_input: bool, paused: bool = False) -> CheckpointTuple | None:
         """The latest checkpoint, with what other sites and other programs have added to the thread.
 
-        ``named`` says that the caller has asked for this very checkpoint, and not for the latest one.
+        ``named`` says that the caller has asked for this very checkpoint, and not for the latest one. With ``paused``,
+        the state is the one at which its run stopped: later messages and other branches are left to the next run.
         """
         if not (heads := self.heads()):
             return None
         found, merge = self.stored(heads[0], latest=True), Merge(self.id, self.values, self.rules)
         values, versions = found.checkpoint["channel_values"], found.checkpoint["channel_versions"]
         note: dict[str, Any] = {}
+        if paused:
+            heads, lines = heads[:1], self.thread.conversation.lines
+            self._deferred = {name for name, line in lines.items() if line.stored["role"] != "tool"}
+            if self.later():
+                note["deferred"] = True
         if len(heads) > 1:
             values.update(merge.of(heads))
             for name in (*values, *(name for name in merge.deltas for head in heads if name in head["versions"])):
@@ -114,12 +119,11 @@ class Reader:
                     values.pop(name, None)  # LangGraph then asks for the writes of all branches
             note["merged"] = [head["id"] for head in heads[1:]]
         if channel := self.rules.messages:
-            self._deferred = self._later(heads) if resumes else set()
             self._weave(channel, heads, values, merge, note, has_input)
             if "seen" in note:
                 versions.setdefault(channel, FIRST_VERSION)
         waiting = self.waiting()
-        if len(heads) > 1 or "unresolved" in heads[0]:
+        if len(heads) > 1 or waiting or "unresolved" in heads[0]:
             self._list_conflicts(found, heads, merge.conflicts, waiting, note)
         if waiting and not named:
             self._guard(found, heads[0], waiting, note)
@@ -129,15 +133,13 @@ class Reader:
             found.config["configurable"][SEEN] = text_of({"of": heads[0]["id"], **told})
         return found
 
-    def _later(self, heads: list[Entry]) -> set[str]:
-        """A kept run of `serve` resumes without the messages that came while it waited. They get turns of their own."""
-        lines = self.thread.conversation.lines
-        if not (heads[0].get("kept") and heads[0].get("turn") and self.thread.labelled):
-            return set()
-        if len(heads) == 1:
-            return {name for name, line in lines.items() if line.stored["role"] != "tool"}
-        listed: list[Any] = [line.stored for line in lines.values()]
-        return {one["id"] for one in open_questions(listed)}
+    def later(self) -> list[str]:
+        """The messages that a paused run resumes without. It does get the results of its tool calls."""
+        heads, channel, unseen = self.heads()[:1], self.rules.messages, self.unseen()
+        if unseen and channel and not isinstance(self.values.resolve(heads[0]["values"].get(channel, {})), list):
+            known = self._in_delta(channel, heads)
+            unseen = [name for name in unseen if name not in known]
+        return [name for name in unseen if self.thread.conversation.role(name) != "tool"]
 
     def _list_conflicts(
         self, found: CheckpointTuple, heads: list[Entry], names: set[str], waiting: list[Entry], note: dict[str, Any]
@@ -250,16 +252,20 @@ class Reader:
         messages = (one for some in lists if type(some) is list for one in some if isinstance(one, BaseMessage))
         return [one for one in messages if one.id not in known and not self.values.name(one)]
 
+    def _in_delta(self, channel: str, heads: list[Entry]) -> set[str]:
+        """The messages that a DeltaChannel has had."""
+        self.need_history()
+        archive, visited = self.thread.archive, set[Place]()
+        written = [[head.get("left", []), head["values"].get(START, [])] for head in heads]
+        for entry in (one for head in heads for one in lineage(archive, head, visited)):
+            written.append([value for _, name, value in archive.writes(place_of(entry)) if name == channel])
+        return set(self.values.names(written))
+
     def _weave_delta(
         self, channel: str, heads: list[Entry], values: dict[str, Any], note: dict[str, Any], fresh: bool
     ) -> None:
         """Notes the messages that no task has written. They are added at the end; see `deltas.history`."""
-        self.need_history()
-        archive, conversation, visited = self.thread.archive, self.thread.conversation, set[Place]()
-        written = [[head.get("left", []), head["values"].get(START, [])] for head in heads]
-        for entry in (one for head in heads for one in lineage(archive, head, visited)):
-            written.append([value for _, name, value in archive.writes(place_of(entry)) if name == channel])
-        known = set(self.values.names(written)) | self._deferred
+        conversation, known = self.thread.conversation, self._in_delta(channel, heads) | self._deferred
         new = [name for name, line in conversation.lines.items() if name not in known and line.shown]
         last = next((name for name in reversed(conversation.lines) if name in known), None)
         open_calls = not all(conversation.results().get(conversation.caller(last) or "", {}).values())

@@ -1,16 +1,25 @@
-"""Finds out how a run begins: with new input, or with a decision."""
+"""Finds out why a state is read: for a run with new input, for a resume, or for ``get_state``.
+
+LangGraph does not tell a checkpointer, so this module looks at the call stack. Approvals do not depend on that: a
+caller that is not recognised gets the state at which the run paused.
+"""
 
 from __future__ import annotations
 
 import inspect
 import re
+from collections.abc import Callable
 from dataclasses import dataclass
+from functools import wraps
 from typing import Any
 
 from langchain_core.runnables import RunnableConfig
 
+from .internals import check_internals, unsupported
+
+CALLER = "__causeway_caller"  # the key of "configurable" that carries the caller through a subclass
 INTERRUPT_ID = re.compile("[0-9a-f]{32}")
-DEPTH = 12  # frames between LangGraph's loop and the checkpointer, with room for subclasses and tracing
+DEPTH = 12  # frames between LangGraph's loop and the checkpointer, with room for wrappers and tracing
 
 
 @dataclass(frozen=True)
@@ -41,18 +50,46 @@ class Start:
         return not self.resumes and not any(kind in ("tool", "remove") for kind in kinds)
 
 
-def start_of(config: RunnableConfig) -> Start | None:
-    """The start of the run that is loading its state with this config. It is None for other reads.
+class View:
+    """A call of ``get_state``, whose result no run continues."""
 
-    HAZARD: this reads the calling loop's private fields. LangGraph passes no input to a checkpointer, and a resume by
-    id that matches nothing makes no further call. If the fields change, the result is None and test_approvals.py fails.
-    """
+
+def caller_of(config: RunnableConfig) -> Start | View | None:
+    """Who is reading the state with this config, or None if that is not known."""
+    noted = config["configurable"].get(CALLER)
+    return noted if isinstance(noted, Start | View) else _on_stack()
+
+
+def _on_stack() -> Start | View | None:
     frame = inspect.currentframe()
     for _ in range(DEPTH):
         if not frame or not (frame := frame.f_back):
             break
-        if frame.f_code.co_name in ("__enter__", "__aenter__"):
-            loop: Any = frame.f_locals.get("self")
-            if getattr(loop, "checkpoint_config", None) is config and hasattr(loop, "input"):
-                return Start(loop.input)
+        if not frame.f_globals.get("__name__", "").startswith("langgraph.pregel"):
+            continue
+        check_internals()
+        if frame.f_code.co_name in ("get_state", "aget_state"):
+            return View()
+        if frame.f_code.co_name not in ("__enter__", "__aenter__"):
+            break
+        loop: Any = frame.f_locals.get("self")
+        if not hasattr(loop, "input"):
+            raise unsupported("the field input of its loop")
+        return Start(loop.input)
     return None
+
+
+def noting_caller(method: Callable[..., Any]) -> Callable[..., Any]:
+    """Wraps a subclass's ``get_tuple`` or ``aget_tuple``, which may go on in another thread or task."""
+
+    @wraps(method)
+    def read(self: object, config: RunnableConfig, *args: Any, **kwargs: Any) -> Any:
+        if caller := _on_stack():
+            config = {**config, "configurable": {**config.get("configurable", {}), CALLER: caller}}
+        return method(self, config, *args, **kwargs)
+
+    @wraps(method)
+    async def read_async(*args: Any, **kwargs: Any) -> Any:
+        return await read(*args, **kwargs)
+
+    return read_async if inspect.iscoroutinefunction(method) else read

@@ -16,6 +16,7 @@ from .._questions import by_saver
 from . import legacy
 from .archive import INTERRUPT, Entry, Place, place_of
 from .calls import is_stand_in, open_caller, with_stand_ins
+from .edits import edits_in
 from .items import as_chat, is_call
 from .merge import CONTROL, Rules
 from .messages import Stored, equal, from_stored, name_of, to_stored
@@ -65,6 +66,8 @@ class Writer:
         if ns or not parent_id:
             over.update(head["id"] for head in self.thread.heads(ns))
         read = note if note.get("of") == parent_id else {}  # what the reader has added to the parent
+        if read.get("deferred") and metadata.get("source") == "input":
+            self._check_input(checkpoint["channel_values"].get(START))
         if "conflicts" in read:
             metadata = {**metadata, "conflicts": read["conflicts"]}
         entry: Entry = {"kind": "checkpoint", "ns": ns, "id": checkpoint["id"], "at": self.thread.tick()}
@@ -103,8 +106,19 @@ class Writer:
             given = checkpoint["channel_values"] | self.renamed
             self.draft.mirrors += self._mirror(entry, rest, metadata, given, given if read or self.renamed else changed)
 
+    def _check_input(self, given: Any) -> None:
+        """Refuses a run that was taken for a resume, and so has no new message to answer."""
+        if isinstance(given, dict) and not given.get(self.channel):
+            raise CausewayError(
+                "the checkpointer could not see that this run has new input, and left out the messages that came "
+                'after the last run paused: put "new_input": True into configurable'
+            )
+
     def _keep(self, entry: Entry, parent: Entry, source: str, ends: bool) -> None:
-        """Hands on the marks of a run with ``keep_approvals``; see `approvals`."""
+        """Hands on the marks of an unfinished run; see `approvals`."""
+        served = (self.run.serving and not self.run.turn) or (parent.get("served") and source != "input")
+        if served and not ends:
+            entry["served"] = True
         if continues := parent.get("kept") and source != "input":
             self._adopt_turn(parent)
         if ends or not (continues or self.rules.keep_approvals):
@@ -160,6 +174,8 @@ class Writer:
             aside = self.aside = self._store(messages, names, was_aside, upcoming(given), entry["id"])
             names = [name if name in self.conversation.lines or name in aside else None for name in names]
             entry["values"][self.channel] = values.shorten(values.encode_list(messages, names, aside), former)
+            if not at_rest(given):
+                entry["edits"] = edits_in(zip(names, messages, strict=True), self.conversation)
             if closed := closed.union(self._cut_short(messages, given, parent)).intersection(names):
                 entry["closed"] = sorted(closed)
         else:
