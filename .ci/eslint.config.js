@@ -32,7 +32,7 @@ export default [
   { files: ["**/*.html"], plugins: { html } },
   { languageOptions: { globals: { ...globals.browser, ...globals.node } } },
   {
-    files: ["internal/api/console/page/**", "examples/**", "sim/report/page/**", "client/js/causeway.js"],
+    files: ["internal/api/console/page/**", "examples/**", "sim/report/page/**", "client/js/src/**"],
     rules: {
       "no-restricted-syntax": ["error", ...textStaysText],
       "no-eval": "error", "no-implied-eval": "error", "no-new-func": "error", "no-script-url": "error",

@@ -21,16 +21,37 @@ export interface ClientOptions {
    * pages of a site share what waits there; each may send it, to the nodes that it was made for, and it takes
    * effect once. In Node, outbox() of "@causeway-sync/client/node" keeps them on disk.
    */
-  storage?: Pick<Storage, "length" | "key" | "getItem" | "setItem" | "removeItem">;
-  /** Begins the names in the storage. Default: "causeway". */
+  storage?: WriteStorage;
+  /** Begins the names in the storage. Clients that act for different users need different queues. Default: "causeway". */
   queue?: string;
   /** Writes that may wait; more are refused with a RangeError. Default: 1000. */
   most?: number;
   /** Bounds the memory of the histories that readHistory and the adapters keep; 0 keeps none. Default: 64 MiB. */
   historyBytes?: number;
+  /** The default of each call's timeout. */
+  timeout?: number;
 }
 
-export interface WriteOptions {
+/** The part of localStorage that a client uses. */
+export interface WriteStorage {
+  readonly length: number;
+  key(index: number): string | null;
+  getItem(name: string): string | null;
+  setItem(name: string, value: string): void;
+  removeItem(name: string): void;
+}
+
+export interface CallOptions {
+  /**
+   * The ms after which the call fails with Unavailable; 0 asks each node once. By default a read is retried for 30 s in Node
+   * and once in a browser, and writes and files wait for as long as it takes.
+   */
+  timeout?: number;
+  signal?: AbortSignal;
+}
+
+/** For a queued write, timeout and signal end only the waiting. The write is still sent. */
+export interface WriteOptions extends CallOptions {
   /** "core" waits for the core's quorum, "remote" also for a second region; see Causeway-Durability. */
   durability?: "local" | "core" | "remote";
   /** Refuses the write if the session moved on from this version. */
@@ -42,7 +63,7 @@ export interface Write {
   /** Its idempotency key, the same in all attempts. */
   key: string;
   /** A "patch" changes the context or the labels. */
-  type: "open" | "append" | "edit" | "redact" | "move" | "patch" | "adjust" | "complete";
+  type: "open" | "append" | "edit" | "redact" | "move" | "patch" | "adjust" | "complete" | "clear";
   space: string;
   session: string;
   /** When it was made, in ms since 1970. */
@@ -51,6 +72,14 @@ export interface Write {
   body?: any;
   /** The nodes that it was made for: it goes to no others, and waits in the storage for a client that has one of them. */
   nodes?: string[];
+  /** Why its last attempt failed. Later writes of its session wait behind it. */
+  blocked?: Blocked;
+}
+
+export interface Refusal {
+  write: Write;
+  /** A proxy's 413 has a status, but no code. */
+  problem: Problem;
 }
 
 export interface NewMessage {
@@ -228,6 +257,8 @@ export class Problem extends Error {
   tool?: any;
   /** With space_elsewhere: who serves the space. The client does not go there by itself. */
   regions?: { region: string; urls: string[] }[];
+  /** The write is still in the queue: do not make it again. */
+  queued?: boolean;
 }
 
 /** An append is stored, but the conversation could not be read after it. Call forModel later, and do not append again. */
@@ -242,6 +273,12 @@ export class Unavailable extends Error {
   after: number;
   /** What a node said that could be reached and lacks something, which another one may have. */
   problem?: Problem;
+  /** If the nodes refuse the token: their code, such as "token_expired". */
+  code?: string;
+  /** With code: whether the token comes from a function, so that a later call may have a better one. */
+  renews?: boolean;
+  /** The write is still in the queue: do not make it again. */
+  queued?: boolean;
 }
 
 /** Why writes wait. The client keeps them, and goes on trying. */
@@ -261,7 +298,7 @@ export interface Blocked {
  * Uses one of several nodes, and the next when that fails.
  *
  * Event "change": node, connected, waiting or blocked has changed. Event "refused", a CustomEvent with { write, problem } as
- * its detail: a write that waited was refused and is gone. Event "held", with the same detail: the first write
+ * its detail: a write that waited was refused; its body is JSON text. Event "held", with the same detail: a write
  * goes on waiting, because its space is placed in other regions than those of the nodes.
  */
 export class Client extends EventTarget {
@@ -276,32 +313,41 @@ export class Client extends EventTarget {
   readonly connected: boolean;
   /** Writes that no node has acknowledged yet, the oldest first. */
   readonly waiting: Write[];
-  /** Why the oldest waiting write did not get through at its last attempt; undefined if no attempt of it has failed. */
+  /** Why the write that has failed for longest did not get through; undefined if no waiting write has failed. */
   readonly blocked: Blocked | undefined;
-  /** With open, a session that a node does not have is opened there by the first write to it. */
+  /** Copies of the last 100 refused writes, oldest first. Clearing or erasing a session drops its copies. */
+  readonly refused: Refusal[];
+  /** Drops the copy of the refused write with this key, or all copies. */
+  discardRefused(key?: string): void;
+  addEventListener(type: "refused" | "held", listener: (event: Event & { detail: Refusal }) => void,
+    options?: Parameters<EventTarget["addEventListener"]>[2]): void;
+  addEventListener(...args: Parameters<EventTarget["addEventListener"]>): void;
+  removeEventListener(type: "refused" | "held", listener: (event: Event & { detail: Refusal }) => void,
+    options?: Parameters<EventTarget["removeEventListener"]>[2]): void;
+  removeEventListener(...args: Parameters<EventTarget["removeEventListener"]>): void;
+  /** With open, the first write opens the session at a node that lacks it, or adds the labels that the session lacks. */
   session(id: string, options?: { space?: string; open?: Opening }): Session;
   /** Follows a session, or a whole space. */
   follow(options?: FollowOptions & { space?: string; session?: string }): AsyncGenerator<Followed, void, void>;
   status(): Promise<any>;
-  /** Finds text in the messages that the node holds, and returns one page. Like other reads, it asks each node at most
-   * once, and does not wait for queued writes. */
+  /** Finds text in the messages that the node holds, and returns one page. Like other reads, it does not wait for queued writes. */
   search(query: string, options?: SearchOptions): Promise<SearchPage>;
-  /** Erases one space's sessions with a label, such as "user=ann", also those that a cut-off site sends later. It asks each node
-   * once. The id names the request in its report; sessions counts those that the node had. */
+  /** Erases one space's sessions with a label, such as "user=ann", also those that a cut-off site sends later.
+   * The id names the request in its report; sessions counts those that the node had. */
   eraseLabel(label: string, options?: WriteOptions & { space?: string; key?: string }):
     Promise<{ id: string; space: string; sessions: number; durability: "local" | "core" | "remote" }>;
   /** eraseLabel in all spaces and regions. Ask a core node: an edge covers only its own spaces, and says so in not_covered. */
   eraseLabelEverywhere(label: string, options?: WriteOptions & { key?: string }):
     Promise<{ id: string; spaces: Awaited<ReturnType<Client["eraseLabel"]>>[]; not_covered: string[] }>;
   /** The sessions that wait for a person, oldest first, in all spaces that the token may read. count includes those beyond the limit. */
-  waitingSessions(options?: { limit?: number; signal?: AbortSignal }): Promise<{ waiting: WaitingSession[]; count: number; incomplete?: boolean }>;
-  /** Makes any call of the API at the first node that can answer it. */
+  waitingSessions(options?: CallOptions & { limit?: number }): Promise<{ waiting: WaitingSession[]; count: number; incomplete?: boolean }>;
+  /** Makes any call of the API at the first node that can answer it. Only a GET and a call with a key are retried. */
   call(method: string, path: string,
     options?: WriteOptions & { body?: any; key?: string; signal?: AbortSignal }): Promise<any>;
   /** Stores a file at a path, and gives its id; see Session.putFile. */
   upload(path: string, file: Blob, options?: FileOptions): Promise<string>;
   /** Reads a file; see Session.file. */
-  download(path: string, options?: { signal?: AbortSignal }): Promise<Blob>;
+  download(path: string, options?: CallOptions): Promise<Blob>;
   /** Tries again now instead of after the present pause. Pages do it when they are online or seen again. */
   retry(): void;
   /** Stops sending and following. What waits in the storage is sent by the next client; its promises here stay open.
@@ -310,7 +356,7 @@ export class Client extends EventTarget {
 }
 
 /** docs/develop/search.md has the rules. */
-export interface SearchOptions {
+export interface SearchOptions extends CallOptions {
   space?: string;
   /** With "all", the default, each term occurs somewhere in the session. */
   match?: "all" | "any";
@@ -329,7 +375,6 @@ export interface SearchOptions {
   limit?: number;
   /** next of the page before. */
   after?: string;
-  signal?: AbortSignal;
 }
 
 export interface SearchPage {
@@ -364,8 +409,7 @@ export interface SearchNeighbour {
   text: string;
 }
 
-export interface FileOptions {
-  signal?: AbortSignal;
+export interface FileOptions extends CallOptions {
   /** Is told how much of the file a node has, from 0 to 1. */
   progress?: (part: number) => void;
 }
@@ -378,17 +422,16 @@ export interface FilePart {
 }
 
 /**
- * One session. Writes are made in their order; the promise of each is kept when a node has acknowledged it, however
- * long that takes, or broken by a Problem when it is refused. Reads, claims, clear and erase ask each node once, and fail
- * with Unavailable.
+ * One session. Writes are made in their order; the promise of each is kept when a node has acknowledged it, or
+ * broken by a Problem when it is refused. Reads, claims and erase are not queued, and fail with Unavailable.
  */
 export class Session {
   constructor(client: Client, space: string, id: string, open?: Opening);
   readonly space: string;
   readonly id: string;
   /** Fails with file_away if the node lacks a large value of the context, unless missing is "mark". */
-  document(options?: { missing?: "mark" | "fail" }): Promise<SessionDocument>;
-  messages(query?: Record<string, string | number | boolean>):
+  document(options?: CallOptions & { missing?: "mark" | "fail" }): Promise<SessionDocument>;
+  messages(query?: Record<string, string | number | boolean>, options?: CallOptions):
     Promise<{ messages: Message[]; next?: string; tokens?: number }>;
 
   message(id: string): Promise<Message>;
@@ -396,15 +439,16 @@ export class Session {
   /** Stores a photo, a recording or any other file. After a lost connection it goes on where it was. Messages name it by the part. */
   putFile(file: Blob, options?: FileOptions & { name?: string }): Promise<FilePart>;
   /** Reads a file by its file_id. One that has not come from another site yet is waited for. */
-  file(id: string, options?: { signal?: AbortSignal }): Promise<Blob>;
+  file(id: string, options?: CallOptions): Promise<Blob>;
 
   /** The end of the conversation as the API of a model takes it; open lists the tool calls that are to be run first. */
-  forModel(api: "openai" | "responses" | "anthropic" | "gemini" | "interactions", query?: Record<string, string | number | boolean>): Promise<{
+  forModel(api: "openai" | "responses" | "anthropic" | "gemini" | "interactions", query?: Record<string, string | number | boolean>,
+    options?: CallOptions): Promise<{
     messages: any[]; system?: any; last_role?: "user" | "assistant" | "tool"; open?: OpenCall[]; tokens?: number; next?: string;
     missing_files?: string[];
   }>;
 
-  /** Opens the session, or reads it if there is one. */
+  /** Opens the session. If it exists, adds the labels that it lacks, and warns if the token may not. */
   open(body?: Opening, options?: WriteOptions): Promise<SessionDocument>;
   /** Waits for a second region. The answer has the level that was reached. */
   append(message: NewMessage, options: WriteOptions & { durability: "remote" }): Promise<Message<"local" | "core" | "remote">>;
@@ -420,8 +464,9 @@ export class Session {
   editMessage(id: string, body: { content: Json; metadata?: Json }, options?: WriteOptions): Promise<Message>;
   redact(id: string, options?: WriteOptions): Promise<Message>;
   move(to: "active" | "paused" | "ended" | "reopened", options?: WriteOptions): Promise<SessionDocument>;
-  /** Takes away what the session has at this node. What others write at the same time stays. */
-  clear(): Promise<SessionDocument>;
+  /** Takes away what the session has at this node. What others write at the same time stays. It waits behind the session's
+   * queued writes. If there are none and no node answers, it fails like a read. */
+  clear(options?: CallOptions): Promise<SessionDocument>;
   /** Replaces the messages with the given ids in one commit. `{ keep: id }` keeps a stored message at its place in the list. */
   compact(replaces: string[], messages: (NewMessage | { keep: string })[], options?: WriteOptions): Promise<{ messages: string[]; version: Version }>;
   /** Erases the session and the earlier ones of its name at all nodes. The name can be used again. */
@@ -446,7 +491,7 @@ export class Session {
    * "done", result has what came of it. Else carry it out, and complete it.
    */
   claim(call: string, body?: { by?: string; tool?: string; arguments?: Json; over?: string; fallback?: boolean },
-    options?: { signal?: AbortSignal }): Promise<Tool>;
+    options?: CallOptions): Promise<Tool>;
   /** Stores what came of a claimed call; waits for a node like every write. */
   complete(tool: Tool, result: Json, failed?: boolean, options?: WriteOptions): Promise<Tool>;
 

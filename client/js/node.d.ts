@@ -2,8 +2,8 @@ import type { ClientOptions } from "./causeway.js";
 
 /**
  * Gives a client's `storage` that keeps waiting writes in a directory, which it creates. A write is on disk when its call
- * returns, before its promise settles; if the disk refuses it, the promise is rejected at once. The next client with this
- * directory and one of the same nodes sends what is left. Only one program may use a directory at a time.
+ * returns, before its promise settles; if the disk refuses it, the promise is rejected at once. Several processes may share the
+ * directory. Any client with one of the same nodes sends what another has left.
  * It throws if a file is damaged.
  */
 export function outbox(directory: string): NonNullable<ClientOptions["storage"]>;

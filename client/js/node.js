@@ -17,60 +17,111 @@ export const tokenFile = (path) => {
 /** @type {typeof import("./node.js").outbox} */
 export const outbox = (directory) => new Outbox(directory);
 
-/** A storage with a file for each write: a checksum, then JSON. A file appears whole or not at all. */
+const FOLDERS = ["refused", "cleared"]; // for the items whose names begin so; waiting writes are in the directory itself
+const ABANDONED = 3_600_000; // ms after which no live process is still writing a temporary file
+
+/** A storage with a file for each item: a checksum, then JSON. A file appears whole or not at all, so processes can share the directory. */
 class Outbox {
   #directory;
-  #items = new Map();
-  #names; // of #items, or undefined after a change
+  #items = new Map(); // by file, relative to the directory: { name, value }
+  #names = []; // as of the last listing
+  #reported = new Set(); // files that could not be read
 
   constructor(directory) {
     if (!directory) throw new TypeError("an outbox needs a directory");
     this.#directory = resolve(directory);
-    const first = fs.mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
-    for (let made = this.#directory; first && made.startsWith(first); made = dirname(made)) syncDirectory(dirname(made));
-    for (const name of fs.readdirSync(this.#directory)) {
-      const file = join(this.#directory, name);
-      if (/^[0-9a-f]{32}\.json\.part$/.test(name)) fs.rmSync(file);
-      else if (name.endsWith(".json")) this.#read(file);
+    makeDirectory(this.#directory);
+    for (const file of this.#files(/^[0-9a-f]{32}\.json\.(part|[0-9a-f-]{36}\.tmp)$/)) {
+      const path = join(this.#directory, file), age = Date.now() - fs.statSync(path, { throwIfNoEntry: false })?.mtimeMs;
+      if (file.endsWith(".part") || age > ABANDONED) remove(path); // .part is of 0.5.0, which had a directory to itself
+    }
+    for (const file of this.#files()) this.#items.set(file, this.#read(file));
+    this.#list();
+  }
+
+  #files(pattern = /^[0-9a-f]{32}\.json$/) {
+    const top = fs.readdirSync(this.#directory), matches = (name) => pattern.test(name);
+    const below = (folder) => fs.readdirSync(join(this.#directory, folder)).filter(matches).map((name) => join(folder, name));
+    return [...top.filter(matches), ...FOLDERS.filter((folder) => top.includes(folder)).flatMap(below)];
+  }
+
+  /** Lists the directory, and reads only the files that are new. */
+  #list() {
+    const items = new Map();
+    for (const file of this.#files()) {
+      try {
+        const item = this.#items.get(file) ?? this.#read(file);
+        if (item) items.set(file, item);
+      } catch (error) {
+        if (!this.#reported.has(file)) process.emitWarning(`causeway: ${error.message}`);
+        this.#reported.add(file);
+      }
+    }
+    this.#items = items;
+    this.#names = Array.from(items.values(), ({ name }) => name);
+  }
+
+  /** Returns undefined if another process has removed the file. */
+  #read(file) {
+    const path = join(this.#directory, file);
+    try {
+      const [checksum, content = ""] = fs.readFileSync(path, "utf8").split(/ (.*)/s);
+      const item = checksum === digest(content) && JSON.parse(content);
+      if (!item || file !== fileOf(item.name)) throw new Error(`${path} is damaged, or not of this outbox: move it away to go on without it`);
+      return item;
+    } catch (error) {
+      if (error.code === "ENOENT") return undefined;
+      throw error;
     }
   }
 
-  #read(file) {
-    const [checksum, content = ""] = fs.readFileSync(file, "utf8").split(/ (.*)/s);
-    const item = checksum === digest(content) && JSON.parse(content);
-    if (!item || file !== this.#file(item.name)) throw new Error(`${file} is damaged, or not of this outbox: move it away to go on without it`);
-    this.#items.set(item.name, item.value);
+  /** Also takes the listing that key goes by. */
+  get length() {
+    this.#list();
+    return this.#names.length;
   }
 
-  #file(name) { return join(this.#directory, `${digest(name)}.json`); }
+  key(index) { return this.#names[index] ?? null; }
 
-  get length() { return this.#items.size; }
-  key(index) { return (this.#names ??= [...this.#items.keys()])[index] ?? null; }
-  getItem(name) { return this.#items.get(name) ?? null; }
+  getItem(name) {
+    const file = fileOf(name);
+    if (!fs.statSync(join(this.#directory, file), { throwIfNoEntry: false })) return null;
+    return (this.#items.get(file) ?? this.#read(file))?.value ?? null;
+  }
 
   /** The item outlasts a power cut when this returns. If it throws, the item is not kept. */
   setItem(name, value) {
-    const content = JSON.stringify({ name, value }), whole = this.#file(name), part = `${whole}.part`;
+    const content = JSON.stringify({ name, value }), file = fileOf(name);
+    const whole = join(this.#directory, file), part = `${whole}.${crypto.randomUUID()}.tmp`;
     try {
+      if (dirname(whole) !== this.#directory) makeDirectory(dirname(whole));
       fs.writeFileSync(part, `${digest(content)} ${content}`, { mode: 0o600 });
       sync(part, "r+");
       fs.renameSync(part, whole);
       if (WINDOWS) sync(whole, "r+");
-      syncDirectory(this.#directory);
+      syncDirectory(dirname(whole));
     } catch (error) {
-      for (const file of [part, whole]) remove(file);
+      for (const path of [part, whole]) remove(path);
       throw error;
     }
-    this.#items.set(name, value);
-    this.#names = undefined;
+    this.#items.set(file, { name, value });
   }
 
   /** A removal is not synced: a write that comes back is sent again under its key. */
   removeItem(name) {
-    this.#items.delete(name);
-    this.#names = undefined;
-    remove(this.#file(name));
+    const file = fileOf(name);
+    fs.rmSync(join(this.#directory, file), { force: true });
+    this.#items.delete(file);
   }
+}
+
+/** @type {(name: string) => string} */
+const fileOf = (name) => join(FOLDERS.find((folder) => name.startsWith(`${folder}/`)) ?? "", `${digest(name)}.json`);
+
+/** @param {string} path */
+function makeDirectory(path) {
+  const first = fs.mkdirSync(path, { recursive: true, mode: 0o700 });
+  for (let made = path; first && made.startsWith(first); made = dirname(made)) syncDirectory(dirname(made));
 }
 
 const WINDOWS = process.platform === "win32"; // cannot sync a directory, and writes a name when its file is synced
@@ -86,7 +137,7 @@ function sync(path, flags) {
   }
 }
 
-/** A file that stays must not fail a write that a node has acknowledged. */
+/** Removes a leftover file, and only warns if the file stays. */
 function remove(file) {
   try {
     fs.rmSync(file, { force: true });

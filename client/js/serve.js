@@ -131,7 +131,7 @@ class Agent {
 
   /** Makes a call, and tries again for some ms while no node answers. Unlike a queued write, it ends with the agent. */
   call(method, path, options = {}, within = undefined) {
-    return this.retry((signal) => this.client.call(method, path, { ...options, actor: this.settings.name, signal }), within);
+    return this.retry((signal) => this.client.call(method, path, { ...options, actor: this.settings.name, signal, timeout: 0 }), within);
   }
 
   async retry(attempt, within = 30_000) {
@@ -140,6 +140,7 @@ class Agent {
         return await attempt(this.signal);
       } catch (error) {
         if (!(error instanceof Unavailable) || error.problem && within < Infinity || performance.now() > end) throw error;
+        if (error.renews === false) throw error;
         this.settings.onError(error);
         await sleep(Math.max(RETRY_PAUSE, error.after), undefined, { signal: this.signal });
       }

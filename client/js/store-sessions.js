@@ -197,7 +197,7 @@ export class Sessions {
    */
   async #message(path) {
     try {
-      return await this.#client.call("GET", path, /** @type {object} */ ({ nodes: [this.#client.node] }));
+      return await this.#client.call("GET", path, /** @type {object} */ ({ nodes: [this.#client.node], timeout: 0 }));
     } catch (first) {
       if (codeOf(first) === "message_not_found") return undefined;
       return this.#call("GET", path).catch((error) => allow(["message_not_found"], error));
@@ -220,7 +220,7 @@ export class Sessions {
   /** @type {(method: string, path: string, body?: object) => Promise<any>} */
   #call(method, path, body) {
     const options = body && { body, key: crypto.randomUUID() };
-    return this.#insist(() => this.#client.call(method, path, options));
+    return this.#insist(() => this.#client.call(method, path, { ...options, timeout: 0 }));
   }
 
   /**

@@ -68,14 +68,29 @@ func TestOutbox(t *testing.T) {
 	runNode(t, "testdata/outbox.mjs", "causeway.js", "node.js")
 }
 
-// runNode runs a program, which reads the files.
-func runNode(t *testing.T, program string, files ...string) {
-	node := need.Tool(t, "node")
-	for _, file := range append(files, program) {
-		if _, err := os.Stat(file); err != nil { // also tells go test that the result depends on it
+// TestFaults: queues, deadlines, versions and labels hold when nodes, tokens and other workers fail.
+func TestFaults(t *testing.T) {
+	t.Parallel()
+	runNode(t, "testdata/faults.mjs", "causeway.js", "node.js", "../testdata/actions.json")
+}
+
+// dependOn tells the cache of go test that the result depends on these files and directories.
+func dependOn(t *testing.T, paths ...string) {
+	for _, path := range paths {
+		file, err := os.Open(path)
+		if err == nil {
+			err = file.Close()
+		}
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
+}
+
+// runNode runs a program, which reads the files.
+func runNode(t *testing.T, program string, files ...string) {
+	node := need.Tool(t, "node")
+	dependOn(t, append(files, program)...)
 	if out, err := exec.CommandContext(t.Context(), node, program).CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}

@@ -14,6 +14,6 @@ assert.deepEqual(await client.search("北京", options), answer);
 const body = { query: "北京", label: "user=ann", from: "1970-01-01T00:00:00.000Z" };
 assert.deepEqual(calls, nodes.map((node) => ["POST", `${node}/v1/spaces/shop/search`, body]));
 
-await assert.rejects(client.search("kettle"), Unavailable);
+await assert.rejects(client.search("kettle", { timeout: 0 }), Unavailable);
 assert.deepEqual(client.waiting, []);
 client.close();

@@ -1,6 +1,6 @@
 // Compiled by TestTypes: what a user writes has types, and causeway.js is what causeway.d.ts says.
-import * as declared from "./causeway.js";
-import * as written from "./written.js"; // a copy of causeway.js without causeway.d.ts beside it
+import * as declared from "../causeway.js";
+import * as written from "../src/index.js";
 
 export const same: typeof declared = written;
 

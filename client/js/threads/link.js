@@ -81,7 +81,7 @@ export class Link {
   /** @param {string} method @param {string} path @param {object} [body] @returns {Promise<any>} */
   #call(method, path, body) {
     const { client } = this.#setup;
-    return client.call(method, `/v1/spaces/${encodeURIComponent(client.space)}/${path}`, { body });
+    return client.call(method, `/v1/spaces/${encodeURIComponent(client.space)}/${path}`, { body, timeout: 0 });
   }
 
   async #get(rest = "") { return this.#call("GET", `sessions/${encodeURIComponent((await this.#session()).id)}${rest}`); }

@@ -1,0 +1,62 @@
+import { Unavailable } from "./errors.js";
+import { retry, round, worthRetrying } from "./failover.js";
+import { RETURN } from "./nodes.js";
+import { Opener } from "./opener.js";
+import { subjectOf } from "./paths.js";
+import { Recent } from "./recent.js";
+
+/** Makes JSON calls so that the client reads its own writes at any node. */
+export class Calls {
+  nodes;
+  http;
+  #opener = new Opener();
+  #written = new Recent(); // by session: { node, version, waivedUntil } of the last write
+
+  /** @param {import("./nodes.js").Nodes} nodes @param {import("./http.js").Http} http */
+  constructor(nodes, http) {
+    this.nodes = nodes;
+    this.http = http;
+  }
+
+  /** Makes a call, and retries it if it is a read or has an idempotency key. @param {any} call */
+  make(call) {
+    const repeatable = call.method === "GET" || call.reads || call.key;
+    return retry(this, call, repeatable ? worthRetrying : () => false, (budget) => this.round(call, budget));
+  }
+
+  /**
+   * Asks each node once. If no node in reach has the session's last write, work goes on without that write for a while.
+   * @param {any} call
+   * @param {import("./failover.js").Budget} budget
+   */
+  async round(call, budget) {
+    const subject = subjectOf(call), last = this.#written.get(subject), reads = call.method === "GET";
+    // Any other write always names the version, so that a node without the session makes it wait and does not refuse it.
+    const waivable = reads || call.open || call.type === "open";
+    const needed = last && !(waivable && performance.now() < last.waivedUntil);
+    let lagging = false;
+    const ask = async (attempt, request) => {
+      const { node } = attempt, own = needed && !request.seen && node !== last.node;
+      try {
+        const { answer, version, behind } = await this.http.json(attempt, own ? { ...request, seen: last.version } : request);
+        if (own && behind && reads) throw Object.assign(new Error(`${node} lacks this client's last write`), { code: "session_away" });
+        if (subject && version && request.method !== "GET") this.#written.set(subject, { node, version, waivedUntil: 0 });
+        request.onAnswer?.({ node, behind });
+        return answer;
+      } catch (error) {
+        lagging ||= own && (error.code === "session_away" || error.code === "version_away");
+        throw error;
+      }
+    };
+    try {
+      return await round(this, call, budget, (attempt) => this.#opener.make(call, (request) => ask(attempt, request)));
+    } catch (error) {
+      if (!lagging || !waivable || !(error instanceof Unavailable)) throw error;
+      last.waivedUntil = performance.now() + RETURN;
+      return this.round(call, budget);
+    }
+  }
+
+  /** Notes that a session was erased, so that a new session of that name gets its labels. @param {string} subject */
+  erased(subject) { this.#opener.forget(subject); }
+}
