@@ -28,7 +28,9 @@ export async function round({ nodes, http }, call, budget, ask) {
   checkPath(call.path);
   const order = nodes.inOrder().filter((node) => call.nodes?.includes(node) ?? true);
   const { signal } = budget, waitsForCore = call.durability && call.durability !== "local";
-  let away, denied, clearest, after = 0;
+  /** @type {any} the 401 to report; an expired token comes first, because a new token may pass */
+  let denied;
+  let away, clearest, after = 0;
   for (const [index, node] of order.entries()) {
     const attempt = { node, signal, limit: Math.min(ANSWER, budget.left / (waitsForCore ? 1 : order.length - index)) };
     try {

@@ -50,8 +50,11 @@ export class Queue {
   /** Finds the writes that other clients have added. It reads only entries with new names. */
   refresh() {
     if (!this.kept) return;
-    for (const name of this.#entries.names()) {
-      if (this.#known.has(name)) continue;
+    const unknown = () => this.#entries.names().filter((name) => !this.#known.has(name));
+    const newest = unknown().at(-1);
+    if (!newest) return;
+    // A listing is not atomic, so it can show a write and miss the one before. A second listing has both.
+    for (const name of unknown().filter((one) => one <= newest)) {
       const write = { nodes: this.#nodes, ...this.#entries.read(name) }; // writes of earlier versions name no nodes
       delete write.signal; // earlier versions saved one as {}
       if (write.path && write.nodes.some((node) => this.#nodes.includes(node))) this.#insert(write);

@@ -1,8 +1,8 @@
 // What a page needs to drop an erased conversation. The chat example uses this module too.
 
 /**
- * Removes the unsent writes to a session from localStorage. A client drops its own writes when the node refuses them,
- * but not those that another tab has left there since the client was made.
+ * Removes the unsent writes to a session from localStorage. A client would drop them only at its next attempt,
+ * when the node refuses them.
  * @param {import("./causeway.js").Client} client
  * @param {import("./causeway.js").Session} session
  * @param {string} queue the client's option of that name
