@@ -487,7 +487,8 @@ async function round({ nodes, http }, call, budget, ask) {
   checkPath(call.path);
   const order = nodes.inOrder().filter((node) => call.nodes?.includes(node) ?? true);
   const { signal } = budget, waitsForCore = call.durability && call.durability !== "local";
-  let away, denied, clearest, after = 0;
+  let denied;
+  let away, clearest, after = 0;
   for (const [index, node] of order.entries()) {
     const attempt = { node, signal, limit: Math.min(ANSWER, budget.left / (waitsForCore ? 1 : order.length - index)) };
     try {
