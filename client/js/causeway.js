@@ -712,9 +712,9 @@ var Calls = class {
     this.nodes = nodes;
     this.http = http;
   }
-  /** Makes a call, and retries it if it is a read or has an idempotency key. @param {any} call */
+  /** Makes a call, and by default retries it if it is a GET or has an idempotency key. @param {any} call */
   make(call) {
-    const repeatable = call.method === "GET" || call.reads || call.key;
+    const repeatable = call.retries ?? (call.method === "GET" || call.key);
     return retry(this, call, repeatable ? worthRetrying : () => false, (budget) => this.round(call, budget));
   }
   /**
@@ -1786,7 +1786,7 @@ var Client = class extends EventTarget {
     return this.call("GET", "/v1/status");
   }
   search(query, { space = this.space, signal = void 0, timeout = void 0, ...fields } = {}) {
-    const request = { body: { ...fields, query }, signal, timeout, reads: true };
+    const request = { body: { ...fields, query }, signal, timeout, retries: true };
     return this.call("POST", `/v1/spaces/${encodeURIComponent(space)}/search`, request);
   }
   eraseLabel(label, { space = this.space, ...options } = {}) {

@@ -23,18 +23,18 @@ const keptBy = new WeakMap();
 export async function readHistory(client, { space, id }, { last = Infinity, tree = false, missing = "mark", signal = undefined } = {}) {
   if (!(last >= 1) || Math.floor(last) !== last) throw new RangeError(`last is ${last}, want a whole number of 1 or more`);
   const path = `/v1/spaces/${encodeURIComponent(space)}/sessions/${encodeURIComponent(id)}`, key = `${path} ${tree}`;
-  /** @type {Ask} */
-  const ask = async (what, query, seen) => {
+  /** @type {(retries: boolean) => Ask} */
+  const asker = (retries) => async (what, query, seen) => {
     const from = {}, view = what === "messages" ? `${tree ? "&view=tree" : ""}&missing=${missing}` : "&missing=mark";
-    const options = { signal, seen, onAnswer: (/** @type {object} */ source) => Object.assign(from, source) };
+    const options = { signal, seen, retries, onAnswer: (/** @type {object} */ source) => Object.assign(from, source) };
     return Object.assign(from, await client.call("GET", `${path}/${what}?${new URLSearchParams(query)}${view}`, options));
   };
   const kept = keptBy.get(client) ?? new Histories(client.historyBytes), old = kept.get(key);
   keptBy.set(client, kept);
-  let history = old && suffices(old, last) && await updated(ask, old, tree);
+  let history = old && suffices(old, last) && await updated(asker(false), old, tree); // reading anew is the retry
   if (!history) {
     kept.drop(key);
-    history = await readAnew(ask, last);
+    history = await readAnew(asker(true), last);
   }
   kept.put(key, history);
   return history.messages.slice(-last).map(({ json }) => JSON.parse(json));

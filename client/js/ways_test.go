@@ -71,7 +71,7 @@ func TestOutbox(t *testing.T) {
 // TestFaults: queues, deadlines, versions and labels hold when nodes, tokens and other workers fail.
 func TestFaults(t *testing.T) {
 	t.Parallel()
-	runNode(t, "testdata/faults.mjs", "causeway.js", "node.js", "../testdata/actions.json")
+	runNode(t, "testdata/faults.mjs", "causeway.js", "node.js", "history.js", "../testdata/actions.json")
 }
 
 // dependOn tells the cache of go test that the result depends on these files and directories.

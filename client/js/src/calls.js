@@ -18,9 +18,9 @@ export class Calls {
     this.http = http;
   }
 
-  /** Makes a call, and retries it if it is a read or has an idempotency key. @param {any} call */
+  /** Makes a call, and by default retries it if it is a GET or has an idempotency key. @param {any} call */
   make(call) {
-    const repeatable = call.method === "GET" || call.reads || call.key;
+    const repeatable = call.retries ?? (call.method === "GET" || call.key);
     return retry(this, call, repeatable ? worthRetrying : () => false, (budget) => this.round(call, budget));
   }
 

@@ -80,7 +80,7 @@ export class Client extends EventTarget {
   status() { return this.call("GET", "/v1/status"); }
 
   search(query, { space = this.space, signal = undefined, timeout = undefined, ...fields } = {}) {
-    const request = { body: { ...fields, query }, signal, timeout, reads: true };
+    const request = { body: { ...fields, query }, signal, timeout, retries: true };
     return this.call("POST", `/v1/spaces/${encodeURIComponent(space)}/search`, request);
   }
 

@@ -9,6 +9,7 @@ import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client, Unavailable } from "../causeway.js";
+import { readHistory } from "../history.js";
 import { outbox } from "../node.js";
 
 globalThis.WebSocket = undefined;
@@ -148,6 +149,14 @@ test("a read is retried, and a call without a key is not", async (t) => {
   const session = connect(t, [await node(t, (response) => answers.shift()(response))]).session("s");
   await assert.rejects(session.signal({ kind: "typing" }), Unavailable);
   assert.equal((await session.document()).version, "v1");
+});
+
+test("a cached history that a node cannot update is read anew at once", async (t) => {
+  const page = (response) => ok(response, { messages: [{ id: "m", version: "v1", ...says("one") }] });
+  const isUpdate = ({ url, headers }) => !url.includes("/messages") || headers["causeway-version"];
+  const a = await node(t, (response, asked) => (isUpdate(asked) ? fails(503, "history_away") : page)(response)), client = connect(t, [a]);
+  for (let i = 0; i < 2; i++) assert.equal((await readHistory(client, client.session("s"))).length, 1);
+  assert.equal(a.asked.filter(isUpdate).length, 1);
 });
 
 test("a 401 concerns one node, and a fixed token that all refuse is reported", async (t) => {
