@@ -4,7 +4,7 @@ BIN     := bin/causeway
 RELEASE := -trimpath -ldflags '-s -w'
 FUZZTIME ?= 10s
 
-.PHONY: help build dev docs assistant assistant-test quick test race releases-test adapters-test machines-test mistakes-test lint-ci test-packages stress python integrations langgraph-tests lint vuln patches check fuzz bench sim judge pairs backups links powercuts soak mistakes cover cross release release-check reproducible manifests kubernetes-test clean
+.PHONY: help build dev docs assistant assistant-test quick test race releases-test adapters-test machines-test mistakes-test lint-ci test-packages stress python integrations frameworks-test langgraph-tests lint vuln patches check fuzz bench sim judge pairs backups links powercuts soak mistakes cover cross release release-check reproducible manifests kubernetes-test clean
 
 help:
 	@echo "make build   static binary for this machine, in bin/"
@@ -21,6 +21,7 @@ help:
 	@echo "make stress  the cluster tests five times beside a busy core (ROUNDS=20 PACKAGES=./core FULL=1)"
 	@echo "make python  ruff and mypy on the Python client, its adapters, the assistant and the judge (needs Python 3.11)"
 	@echo "make integrations  tests with large programs of other projects: Kafka, Dapr, Redis clients, proxies (needs root, npm, Python and Java)"
+	@echo "make frameworks-test  agent frameworks against the OpenAI endpoint, at two sites (needs Python 3.11 and npm)"
 	@echo "make langgraph-tests  LangGraph's own tests, with causeway as their checkpointer and store"
 	@echo "make llama-test  a cut site answers with a real llama.cpp server (needs llama-server)"
 	@echo "make llama-templates  llama.cpp answers 100 merged conversations under three chat templates (needs llama-server)"
@@ -130,6 +131,9 @@ integrations: integrations/js/node_modules integrations/python/.venv integration
   integrations/openai/.venv integrations/openai/node_modules integrations/kafka/jars integrations/mcp/node_modules .ci/node_modules integrations/langgraph/.venv integrations/langgraph/.sources
 	CAUSEWAY_INTEGRATIONS=1 $(MAKE) test FULL=1 PACKAGES=./integrations/...
 	cd integrations/dapr && GOTOOLCHAIN=go1.27.3 $(GO) test -count=1 ./...
+
+frameworks-test: build integrations/openai/.venv integrations/openai/node_modules
+	@CAUSEWAY_INTEGRATIONS=1 $(RUNNER) -run 'TestClientsAsDocumented|TestFrameworks' ./integrations/openai
 
 langgraph-tests: integrations/langgraph/.venv integrations/langgraph/.sources
 	CAUSEWAY_INTEGRATIONS=1 $(GO) test -count=1 -timeout 30m -v ./integrations/langgraph

@@ -1,16 +1,26 @@
 // Ordinary programs, one for each JavaScript row of the table that clients_test.go makes. They are driven like those of clients.py.
+import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
-import { openai } from "@ai-sdk/openai";
 import { generateText, stepCountIs, streamText, tool } from "ai";
-import OpenAI from "openai";
 import { z } from "zod";
 
 const instructions = "Be brief";
 const parameters = { type: "object", properties: { article: { type: "string" } } };
 const stock = ({ article }) => `seven ${article}`;
 
-function responses(model, user) {
-  const client = new OpenAI(), input = [];
+const page = readFileSync("../../docs/integrate/openai-clients.md", "utf8");
+
+// Runs the example below a heading of the manual with the given variables, and returns its variable of that name.
+async function example(heading, name, variables) {
+  const [, code] = page.match(new RegExp(`# ${heading}\n\n\`{3}js\n(.*?)\`{3}`, "s"));
+  const source = `const { ${Object.keys(variables)} } = ${JSON.stringify(variables)};
+    ${code.replace(/(?<= from ")[^"]+/g, (library) => import.meta.resolve(library))}
+    export default ${name};`;
+  return (await import(`data:text/javascript,${encodeURIComponent(source)}`)).default;
+}
+
+async function responses(model, user, headers) {
+  const client = await example("OpenAI JavaScript", "client", { headers }), input = [];
   const request = { model, user, instructions, input, tools: [{ type: "function", name: "stock", parameters }] };
   return async (content, stream) => {
     input.push({ role: "user", content });
@@ -27,8 +37,8 @@ function responses(model, user) {
   };
 }
 
-function chat(model, user) {
-  const client = new OpenAI();
+async function chat(model, user, headers) {
+  const client = await example("OpenAI JavaScript", "client", { headers });
   const tools = [{ type: "function", function: { name: "stock", function: stock, parse: JSON.parse, parameters } }];
   let history = [{ role: "system", content: instructions }];
   return async (content, stream) => {
@@ -39,10 +49,11 @@ function chat(model, user) {
   };
 }
 
-function ai(model, user) {
+async function ai(model, user, headers) {
+  const llm = await example("AI SDK", "llm", { model, headers });
   const messages = [];
   const tools = { stock: tool({ inputSchema: z.object({ article: z.string() }), execute: stock }) };
-  const request = { model: openai(model), instructions, messages, tools, stopWhen: stepCountIs(2), providerOptions: { openai: { user } } };
+  const request = { model: llm, instructions, messages, tools, stopWhen: stepCountIs(2), providerOptions: { openai: { user } } };
   return async (content, stream) => {
     messages.push({ role: "user", content });
     const result = stream ? streamText(request) : await generateText(request);
@@ -54,7 +65,8 @@ function ai(model, user) {
 const programs = { responses, chat, ai }, chats = {};
 for await (const line of createInterface({ input: process.stdin })) {
   const turn = JSON.parse(line);
-  chats[turn.chat] ??= programs[turn.program](turn.model, turn.user || undefined);
+  const headers = turn.person ? await example("JavaScript", "headers", { chat: turn.chat, person: turn.person }) : {};
+  chats[turn.chat] ??= await programs[turn.program](turn.model, turn.user || undefined, headers);
   const answer = await chats[turn.chat](turn.question, turn.stream).then((text) => ({ text }), (error) => ({ error: error.stack }));
   process.stdout.write(`${JSON.stringify(answer)}\n`);
 }

@@ -2,6 +2,7 @@ package openai
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -23,6 +24,7 @@ import (
 
 const (
 	python, javaScript = "clients.py", "clients.mjs"
+	manual             = "../../docs/integrate/openai-clients.md"
 
 	reasoningModel, plainModel = "gpt-5.6-luna", "gpt-4o-mini" // clients choose their fields by the name
 	compactionModel            = "gpt-6-luna"                  // the default of the Agents SDK
@@ -33,8 +35,10 @@ const (
 // row is a program of clients.py or clients.mjs, with what is expected of it.
 type row struct {
 	title, library, file, program string
-	sessions                      int  // that hold text of one chat
-	compacts, hosted              bool // hosted: it uses a tool that a vendor hosts
+	sessions                      int    // that hold text of one chat
+	compacts, hosted              bool   // hosted: it uses a tool that a vendor hosts
+	copies                        bool   // each instance also writes its turns to a conversation of its own
+	instructions, result          string // as the model gets them, if the framework changes them
 }
 
 func rows() []row {
@@ -44,7 +48,7 @@ func rows() []row {
 		{title: "OpenAI JavaScript, Responses", library: "openai", file: javaScript, program: "responses", sessions: 1},
 		{title: "OpenAI JavaScript, Chat Completions", library: "openai", file: javaScript, program: "chat"},
 		{title: "Agents SDK", library: "openai-agents", file: python, program: "agents", sessions: 1},
-		{title: "Agents SDK, `OpenAIConversationsSession`", library: "openai-agents", file: python, program: "agents-conversation", sessions: 2},
+		{title: "Agents SDK, `OpenAIConversationsSession`", library: "openai-agents", file: python, program: "agents-conversation", sessions: 2, copies: true},
 		{title: "Agents SDK, compaction session", library: "openai-agents", file: python, program: "agents-compaction", sessions: 1, compacts: true},
 		{title: "Agents SDK, hosted web search", library: "openai-agents", file: python, program: "agents-search", hosted: true},
 		{title: "LangChain", library: "langchain", file: python, program: "langchain"},
@@ -52,6 +56,11 @@ func rows() []row {
 		{title: "Pydantic AI", library: "pydantic-ai-slim", file: python, program: "pydantic", sessions: 1},
 		{title: "LiteLLM", library: "litellm", file: python, program: "litellm"},
 		{title: "AI SDK", library: "ai", file: javaScript, program: "ai", sessions: 1},
+		{title: "Google ADK", library: "google-adk", file: python, program: "adk",
+			instructions: "Be brief\n\nYou are an agent. Your internal name is \"clerk\".", result: `{"result": "seven scripted"}`},
+		{title: "Microsoft Agent Framework", library: "agent-framework-core", file: python, program: "microsoft", sessions: 1},
+		{title: "LlamaIndex, `FunctionAgent`", library: "llama-index-core", file: python, program: "llamaindex"},
+		{title: "Pipecat, with text for speech", library: "pipecat-ai", file: python, program: "pipecat", result: `"seven scripted"`},
 	}
 }
 
@@ -112,8 +121,9 @@ type driver struct {
 func startDriver(t *testing.T, node, token, interpreter, file string) driver {
 	read(t, file) // tells go test what the result depends on
 	cmd := exec.CommandContext(t.Context(), interpreter, file)
-	cmd.Env = append(os.Environ(), "OPENAI_BASE_URL="+node+base, "OPENAI_API_KEY="+token,
-		"OPENAI_AGENTS_DISABLE_TRACING=1", "LANGSMITH_TRACING=false", "LITELLM_LOCAL_MODEL_COST_MAP=True") // no calls to other hosts
+	cmd.Env = append(os.Environ(), "OPENAI_BASE_URL="+node+base, "OPENAI_API_KEY="+token, "LOGURU_LEVEL=WARNING",
+		"OPENAI_AGENTS_DISABLE_TRACING=1", "LANGSMITH_TRACING=false", "LITELLM_LOCAL_MODEL_COST_MAP=True", // no calls to other hosts
+		"OTEL_SDK_DISABLED=true", "HF_HUB_OFFLINE=1", "ORT_DISABLE_TELEMETRY=1", "AGENT_FRAMEWORK_USER_AGENT_DISABLED=true")
 	cmd.Stderr = t.Output()
 	in, err := cmd.StdinPipe()
 	must(t, err)
@@ -131,7 +141,7 @@ type shop struct {
 	drivers      map[string]driver
 }
 
-func newShop(t *testing.T, c *e2etest.Cluster) *shop {
+func newShop(t *testing.T, c *e2etest.Cluster, name string) *shop {
 	s, text := &shop{}, []byte("models:")
 	cloud, local := serve(t, &s.cloud), serve(t, &s.local)
 	for _, model := range []string{reasoningModel, plainModel, compactionModel} {
@@ -140,7 +150,7 @@ func newShop(t *testing.T, c *e2etest.Cluster) *shop {
     - {url: %q, api: responses, model: %[1]s, spaces: ["*"]}
     - {url: %[3]q, api: chat, model: small, spaces: ["*"]}`, model, cloud, local)
 	}
-	s.Site = c.AddSiteWith("edge-1", func(cfg *edge.Config) { must(t, config.Parse("edge.yaml", text, cfg)) })
+	s.Site = c.AddSiteWith(name, func(cfg *edge.Config) { must(t, config.Parse("edge.yaml", text, cfg)) })
 	token := newToken(t, c, fmt.Sprintf("write:default ask:%s ask:%s ask:%s", reasoningModel, plainModel, compactionModel))
 	s.drivers = map[string]driver{
 		python:     startDriver(t, s.URL, token, ".venv/bin/python", python),
@@ -161,11 +171,13 @@ func (s *shop) connect(t *testing.T, online bool) {
 // chat is one conversation of a program. Its name is a word of each question.
 type chat struct {
 	row
-	name, model, user string
-	questions         []string
+	name, model string
+	user        string // is sent in the field user
+	person      string // is sent in Causeway-User, with the other two headers
+	questions   []string
 }
 
-func (c *chat) label() string { return fmt.Sprintf("%s/%s/%s/%s", c.file, c.program, c.model, c.user) }
+func (c *chat) label() string { return fmt.Sprintf("%s/%s/%s/%s", c.file, c.program, c.model, c.name) }
 
 // turn asks the next question, and checks who answered and what that model got. Every other turn is streamed.
 func (s *shop) turn(t *testing.T, c *chat, online bool) {
@@ -173,7 +185,7 @@ func (s *shop) turn(t *testing.T, c *chat, online bool) {
 	c.questions = append(c.questions, question)
 	var answer struct{ Text, Error string }
 	must(t, s.drivers[c.file].turns.Encode(map[string]any{"chat": c.name, "program": c.program, "model": c.model, "user": c.user,
-		"question": question, "stream": len(c.questions)%2 == 0}))
+		"person": c.person, "question": question, "stream": len(c.questions)%2 == 0}))
 	must(t, s.drivers[c.file].answers.Decode(&answer))
 	cloud, local := s.cloud.take(), s.local.take()
 	if c.hosted {
@@ -194,7 +206,7 @@ func (s *shop) turn(t *testing.T, c *chat, online bool) {
 // checkHistory checks a request to a model and the scripted answer, which quotes all but the assistant's messages.
 func (c *chat) checkHistory(t *testing.T, request, answer string) {
 	summarised := 0
-	if c.compacts {
+	if c.compacts && c.person == "" { // the stored history replaces the program's summary
 		summarised = (len(c.questions) - 1) / turnsOfAPhase * turnsOfAPhase
 	}
 	for _, question := range c.questions[:summarised] { // a scripted summary quotes them
@@ -203,8 +215,9 @@ func (c *chat) checkHistory(t *testing.T, request, answer string) {
 		}
 	}
 	recent := c.questions[summarised:]
-	want := fmt.Sprintf(`"%s". Instructions: "Be brief". Tool results: "%s".`,
-		strings.Join(recent, `", "`), strings.Join(slices.Repeat([]string{"seven scripted"}, len(recent)), `", "`))
+	want := fmt.Sprintf(`"%s". Instructions: "%s". Tool results: "%s".`,
+		strings.Join(recent, `", "`), cmp.Or(c.instructions, "Be brief"),
+		strings.Join(slices.Repeat([]string{cmp.Or(c.result, "seven scripted")}, len(recent)), `", "`))
 	if summarised == 0 {
 		want = fmt.Sprintf("Messages: %d. The user said: %s", 4*len(recent)-1, want) // question, call, result and answer
 	}
@@ -252,17 +265,57 @@ func (c *chat) checkStored(t *testing.T, node string) {
 	}
 }
 
+// checkStoredOnce checks that the named session has each turn once and in order, and that the node has made no copy.
+func (c *chat) checkStoredOnce(t *testing.T, node string, instances int) {
+	var items struct{ Data []struct{ Type, Role string } }
+	e2etest.Call(t, "GET", node+base+"/conversations/"+c.name+"/items?order=asc&limit=100", nil, 200, &items)
+	var kinds []string
+	for _, item := range items.Data {
+		kinds = append(kinds, cmp.Or(item.Role, item.Type))
+	}
+	turn := []string{"user", "function_call", "function_call_output", "assistant"}
+	if !slices.Equal(kinds, slices.Repeat(turn, len(c.questions))) {
+		t.Errorf("the session has %v, want %d times %v", kinds, len(c.questions), turn)
+	}
+	sessions := 1
+	if c.copies {
+		sessions += instances
+	}
+	if all := c.found(t, node); len(all) != sessions {
+		t.Errorf("the chat is in the sessions %v, want %d", all, sessions)
+	}
+}
+
+// checkMemory checks the table's columns for a chat with the three headers. The other shop's program has never seen the chat.
+func (c *chat) checkMemory(t *testing.T, cluster *e2etest.Cluster, home, other *shop) {
+	c.checkStoredOnce(t, home.URL, 1)
+	other.turn(t, c, true)
+	cluster.Converge("default", cluster.URLs()...)
+	c.checkStoredOnce(t, home.URL, 2)
+	e2etest.Call(t, "POST", other.URL+"/v1/spaces/default/erasures", map[string]any{"label": "user=" + c.person}, 200, nil)
+	cluster.Converge("default", cluster.URLs()...)
+	for _, s := range []*shop{home, other} {
+		if left := c.found(t, s.URL); len(left) > 0 {
+			t.Errorf("erasing the person left %v at %s", left, s.URL)
+		}
+	}
+}
+
 // TestClientsAsDocumented takes ordinary programs through an outage, and checks the manual's table. UPDATE=1 rewrites it.
 func TestClientsAsDocumented(t *testing.T) {
 	t.Parallel()
 	need.Integrations(t)
 	cluster := e2etest.NewFounded(t, 0)
-	s := newShop(t, cluster)
+	s, other := newShop(t, cluster, "edge-1"), newShop(t, cluster, "edge-2")
 	var chats []*chat
 	for i, r := range rows() {
 		for j, model := range []string{reasoningModel, plainModel} {
 			name := fmt.Sprintf("chat%02d%d", i, j)
-			chats = append(chats, &chat{row: r, model: model, name: name + "a"}, &chat{row: r, model: model, name: name + "b", user: "ann" + name})
+			chats = append(chats, &chat{row: r, model: model, name: name + "plain"},
+				&chat{row: r, model: model, name: name + "user", user: "ann" + name})
+			if !r.hosted {
+				chats = append(chats, &chat{row: r, model: model, name: name + "headers", person: "Zoë+" + name + "@example.com"})
+			}
 		}
 	}
 	for _, phase := range []string{"online", "offline", "back online"} {
@@ -280,7 +333,11 @@ func TestClientsAsDocumented(t *testing.T) {
 	checked := 0
 	for _, c := range chats {
 		t.Run("stored/"+c.label(), func(t *testing.T) {
-			c.checkStored(t, s.URL)
+			if c.person == "" {
+				c.checkStored(t, s.URL)
+			} else {
+				c.checkMemory(t, cluster, s, other)
+			}
 			checked++
 		})
 	}
@@ -290,20 +347,22 @@ func TestClientsAsDocumented(t *testing.T) {
 }
 
 func checkTable(t *testing.T) {
-	const path, head = "../../docs/integrate/openai-clients.md", "| client | version | online | offline | back online | sessions for one chat |\n"
-	lines := []string{head, "|---|---|---|---|---|---|\n"}
+	const head = "| client | version | online | offline | back online | sessions for one chat | stored once | remembered at another site | erased by person |\n"
+	lines := []string{head, "|---|---|---|---|---|---|---|---|---|\n"}
 	for _, r := range rows() {
-		results := "cloud model | site's model | cloud model"
+		results, memory := "cloud model | site's model | cloud model", "yes | yes | yes"
 		if r.hosted {
-			results = "400 | 400 | 400"
+			results, memory = "400 | 400 | 400", "- | - | -"
+		} else if r.copies {
+			memory = "no, twice | yes | yes"
 		}
-		lines = append(lines, fmt.Sprintf("| %s | %s | %s | %d |\n", r.title, r.version(t), results, r.sessions))
+		lines = append(lines, fmt.Sprintf("| %s | %s | %s | %d | %s |\n", r.title, r.version(t), results, r.sessions, memory))
 	}
-	page, table := read(t, path), strings.Join(lines, "")
+	page, table := read(t, manual), strings.Join(lines, "")
 	old := regexp.MustCompile(regexp.QuoteMeta(head) + `(\|.*\n)*`).FindString(page)
 	if old != "" && os.Getenv("UPDATE") != "" {
-		must(t, os.WriteFile(path, []byte(strings.Replace(page, old, table, 1)), 0o644))
+		must(t, os.WriteFile(manual, []byte(strings.Replace(page, old, table, 1)), 0o644))
 	} else if old != table {
-		t.Errorf("%s lacks this table; UPDATE=1 writes it:\n%s", path, table)
+		t.Errorf("%s lacks this table; UPDATE=1 writes it:\n%s", manual, table)
 	}
 }
