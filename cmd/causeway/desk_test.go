@@ -82,7 +82,9 @@ func TestDesk(t *testing.T) {
 		page.sees("This conversation was erased.")
 		page.is(`document.querySelector("main").outerHTML.includes("My number")`, "false")
 	}
-	ann.is(`Object.values(localStorage).map((text) => JSON.parse(text).session)`, "[other]")
+	// The page has sent what the tab left. The session "other" does not exist, so that message is kept as refused.
+	ann.Until(`Object.keys(localStorage).every((name) => name.startsWith("refused/"))`)
+	ann.is(`Object.values(localStorage).map((text) => JSON.parse(text).write.session)`, "[other]")
 	say(t, "POST", url(101)+e2etest.Sessions, "", `{"id": "hello"}`)
 	ann.is(fmt.Sprintf("fetch(%q).then((answer) => answer.status)", hello), "200") // the browser has not kept the 410
 	rendersMarkdown(ann)
