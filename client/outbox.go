@@ -39,11 +39,12 @@ var ErrOutboxFull = errors.New("client: the outbox is full")
 // Several workers may share a directory, if its file system has locks. Any of them may send any message, so they
 // need tokens with the same rights.
 type Outbox struct {
-	client  *Client
-	storage storage
-	queues  *queues
-	more    chan string // paths of sessions that got a letter
-	blocked sync.Map    // Sent, by the session's path
+	handover handover
+	client   *Client
+	storage  storage
+	queues   *queues
+	more     chan string // paths of sessions that got a letter
+	blocked  sync.Map    // Sent, by the session's path
 }
 
 // OpenOutbox opens an outbox with what is left in its directory, which is made if
@@ -60,6 +61,7 @@ func OpenOutbox(c *Client, dir string) (*Outbox, error) {
 	if err != nil {
 		return nil, fmt.Errorf("outbox %s: %w", dir, err)
 	}
+	o.handover = newHandover(o)
 	if c != nil { // without a client, the outbox can only take messages
 		c.outboxes.add(o)
 	}

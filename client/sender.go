@@ -114,7 +114,11 @@ func (s *sender) settle(ctx context.Context, courier *courier, number uint64) (s
 	if l == nil {
 		return sent, err
 	}
+	s.handover.adopt(l.path())
 	sent = Sent{l.Space, l.Session, l.id, courier.deliver(ctx, s.client, l)}
+	if sent.Err == nil {
+		s.handover.publish(l.path())
+	}
 	// deliver has opened the session, so a node that still lacks the session is behind.
 	if sent.Err != nil && (!blames(sent.Err) || IsCode(sent.Err, "session_not_found")) {
 		return sent, sent.Err

@@ -748,6 +748,15 @@ var Calls = class {
       return this.round(call, budget);
     }
   }
+  /** @param {string} subject */
+  lastWrite(subject) {
+    return this.#written.get(subject);
+  }
+  /** Takes another worker's write for the session's last one. @param {string} subject @param {{ node: string, version: string }} [last] */
+  adopt(subject, last) {
+    if (!last || last.version === this.lastWrite(subject)?.version) return;
+    this.#written.set(subject, { node: last.node, version: last.version, waivedUntil: 0 });
+  }
   /** Notes that a session was erased, so that a new session of that name gets its labels. @param {string} subject */
   erased(subject) {
     this.#opener.forget(subject);
@@ -1124,6 +1133,8 @@ var Queue = class {
   /** Counts the writes that came and went. */
   changes = 0;
   #entries;
+  #handover;
+  // of an outbox in Node, if the client has several nodes
   #marks;
   // of the last clearings and erasures
   #most;
@@ -1150,6 +1161,10 @@ var Queue = class {
     this.#entries = new Entries(storage, name);
     this.#marks = new Entries(storage, `cleared/${name}`);
     this.refused = new Refused(storage, name);
+    this.#handover = nodes.length > 1 ? (
+      /** @type {any} */
+      storage.handover
+    ) : void 0;
     this.#most = most;
     this.#nodes = nodes;
     this.refresh();
@@ -1214,6 +1229,16 @@ var Queue = class {
     tolerant(() => {
       this.#entries.remove(name);
       this.#known.delete(name);
+    });
+  }
+  /** The node and the version of the session's last write, if another worker has sent that write. @param {string} subject */
+  handedOver(subject) {
+    return tolerant(() => this.#handover?.read(subject));
+  }
+  /** Passes a write's version to the other workers, unless one of them has finished the write. @param {any} write @param {any} last */
+  handOver(write, last) {
+    tolerant(() => {
+      if (this.#handover && last && this.#entries.has(this.#entries.nameOf(write))) this.#handover.write(subjectOf(write), last);
     });
   }
   /** Tells the other clients that the session's writes before a time are void. @param {string} subject @param {number} at */
@@ -1388,7 +1413,9 @@ var Sender = class {
     else {
       try {
         const budget = { signal: this.#nodes.closed, left: this.#callers.get(write)?.timeout || Infinity };
+        this.#calls.adopt(subject, this.#queue.handedOver(subject));
         const answer = await this.#calls.round(write, budget);
+        this.#queue.handOver(write, this.#calls.lastWrite(subject));
         this.#callers.get(write)?.resolve(answer);
       } catch (error) {
         return error;

@@ -18,6 +18,7 @@ export const tokenFile = (path) => {
 export const outbox = (directory) => new Outbox(directory);
 
 const FOLDERS = ["refused", "cleared"]; // for the items whose names begin so; waiting writes are in the directory itself
+const HANDOVER_LIFE = 300_000; // ms for which a saved version counts
 const ABANDONED = 3_600_000; // ms after which no live process is still writing a temporary file
 
 /** A storage with a file for each item: a checksum, then JSON. A file appears whole or not at all, so processes can share the directory. */
@@ -31,6 +32,7 @@ class Outbox {
     if (!directory) throw new TypeError("an outbox needs a directory");
     this.#directory = resolve(directory);
     makeDirectory(this.#directory);
+    this.handover = new Handover(join(this.#directory, "versions"));
     for (const file of this.#files(/^[0-9a-f]{32}\.json\.(part|[0-9a-f-]{36}\.tmp)$/)) {
       const path = join(this.#directory, file), age = Date.now() - fs.statSync(path, { throwIfNoEntry: false })?.mtimeMs;
       if (file.endsWith(".part") || age > ABANDONED) remove(path); // .part is of 0.5.0, which had a directory to itself
@@ -112,6 +114,35 @@ class Outbox {
     const file = fileOf(name);
     fs.rmSync(join(this.#directory, file), { force: true });
     this.#items.delete(file);
+  }
+}
+
+/**
+ * Passes a session's last version to the other workers of a directory. Without that version, a worker at another node could store
+ * the next message before the last one has arrived there, and the session would branch. Sessions share 4,096 files, which are not synced.
+ */
+class Handover {
+  #folder;
+  #worker = crypto.randomUUID();
+
+  /** @param {string} folder */
+  constructor(folder) { this.#folder = folder; }
+
+  /** Returns the node and the version of the session's last write, if another worker has sent that write. @param {string} subject */
+  read(subject) {
+    const session = digest(subject), file = join(this.#folder, session.slice(0, 3));
+    if (!fs.existsSync(file)) return undefined;
+    const record = JSON.parse(fs.readFileSync(file, "utf8"));
+    const applies = record.session === session && record.worker !== this.#worker && Math.abs(Date.now() - record.at) < HANDOVER_LIFE;
+    return applies ? record : undefined;
+  }
+
+  /** @param {string} subject @param {{ node: string, version: string }} last */
+  write(subject, { node, version }) {
+    const session = digest(subject), part = join(this.#folder, `../${session}.json.${this.#worker}.tmp`);
+    fs.mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
+    fs.writeFileSync(part, JSON.stringify({ session, worker: this.#worker, at: Date.now(), node, version }), { mode: 0o600 });
+    fs.renameSync(part, join(this.#folder, session.slice(0, 3)));
   }
 }
 

@@ -57,6 +57,15 @@ export class Calls {
     }
   }
 
+  /** @param {string} subject */
+  lastWrite(subject) { return this.#written.get(subject); }
+
+  /** Takes another worker's write for the session's last one. @param {string} subject @param {{ node: string, version: string }} [last] */
+  adopt(subject, last) {
+    if (!last || last.version === this.lastWrite(subject)?.version) return;
+    this.#written.set(subject, { node: last.node, version: last.version, waivedUntil: 0 });
+  }
+
   /** Notes that a session was erased, so that a new session of that name gets its labels. @param {string} subject */
   erased(subject) { this.#opener.forget(subject); }
 }

@@ -12,6 +12,7 @@ export class Queue {
   /** Counts the writes that came and went. */
   changes = 0;
   #entries;
+  #handover; // of an outbox in Node, if the client has several nodes
   #marks; // of the last clearings and erasures
   #most;
   #nodes;
@@ -33,6 +34,7 @@ export class Queue {
     this.#entries = new Entries(storage, name);
     this.#marks = new Entries(storage, `cleared/${name}`);
     this.refused = new Refused(storage, name);
+    this.#handover = nodes.length > 1 ? /** @type {any} */ (storage).handover : undefined;
     this.#most = most;
     this.#nodes = nodes;
     this.refresh();
@@ -100,6 +102,16 @@ export class Queue {
     tolerant(() => {
       this.#entries.remove(name);
       this.#known.delete(name); // an entry that stays is not sent again
+    });
+  }
+
+  /** The node and the version of the session's last write, if another worker has sent that write. @param {string} subject */
+  handedOver(subject) { return tolerant(() => this.#handover?.read(subject)); }
+
+  /** Passes a write's version to the other workers, unless one of them has finished the write. @param {any} write @param {any} last */
+  handOver(write, last) {
+    tolerant(() => {
+      if (this.#handover && last && this.#entries.has(this.#entries.nameOf(write))) this.#handover.write(subjectOf(write), last);
     });
   }
 

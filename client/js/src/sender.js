@@ -114,7 +114,9 @@ export class Sender {
     else {
       try {
         const budget = { signal: this.#nodes.closed, left: this.#callers.get(write)?.timeout || Infinity };
+        this.#calls.adopt(subject, this.#queue.handedOver(subject));
         const answer = await this.#calls.round(write, budget);
+        this.#queue.handOver(write, this.#calls.lastWrite(subject));
         this.#callers.get(write)?.resolve(answer);
       } catch (error) {
         return error;

@@ -12,6 +12,7 @@ from typing import Any
 
 from ._core import Call, Core, Pause, Reply, Steps, blames_write, log
 from ._errors import CausewayError, Problem, Unreachable
+from ._handover import Handover
 from ._refusals import Refusals
 from ._schedule import Schedule
 from ._session import SessionCalls, keyed
@@ -48,6 +49,7 @@ class Delivery:
     def reset(self) -> None:
         """Sets up the state that belongs to one process."""
         self.schedule = Schedule(self.pause)
+        self.handover = Handover(self.core, self.spool.directory)
         self.blocked: dict[str, tuple[tuple[str, str], BaseException]] = {}  # by queue
         self.telling = threading.Lock()  # on_sent is called for one message at a time
         self.next_scan = 0.0
@@ -101,6 +103,7 @@ class Delivery:
 
     def settle(self, letter: Letter) -> Steps[Problem | None]:
         """Delivers a write or returns its refusal. It raises if the write has to wait."""
+        self.handover.adopt(letter.space, letter.session)
         try:
             yield from self.deliver(letter)
         except Problem as problem:
@@ -111,6 +114,7 @@ class Delivery:
             else:
                 self.refusals.keep(letter, problem)
             return problem
+        self.handover.publish(letter.space, letter.session)
         return None
 
     def deliver(self, letter: Letter) -> Steps[None]:
