@@ -4,7 +4,7 @@ BIN     := bin/causeway
 RELEASE := -trimpath -ldflags '-s -w'
 FUZZTIME ?= 10s
 
-.PHONY: help build dev docs assistant assistant-test quick test race releases-test adapters-test machines-test mistakes-test lint-ci test-packages stress python integrations frameworks-test langgraph-tests lint vuln patches check fuzz bench sim judge pairs backups links powercuts soak mistakes cover cross release release-check reproducible manifests kubernetes-test clean
+.PHONY: help build dev docs assistant assistant-test quick test race releases-test adapters-test machines-test mistakes-test lint-ci test-packages stress python integrations frameworks-test langgraph-tests lint vuln patches check fuzz bench sim judge pairs conformance workers backups links powercuts soak mistakes cover cross release release-check reproducible manifests kubernetes-test clean
 
 help:
 	@echo "make build   static binary for this machine, in bin/"
@@ -35,6 +35,8 @@ help:
 	@echo "make sim     2,000 clusters under random faults, in virtual time, from a fresh seed on (ARGS='--seeds 10000 --first-seed 1')"
 	@echo "make judge   six real nodes under faults for about two minutes, judged by the manual (needs root; ARGS='--seconds 300 --seed 7')"
 	@echo "make pairs   random writes of many kinds to the same sessions, with cuts and restarts (ARGS='--seed 7 --batches 20')"
+	@echo "make conformance  the same faults for the four client libraries, with tokens required (ARGS=--short)"
+	@echo "make workers  workers share an outbox while nodes restart, tokens expire and workers are killed (needs root; ARGS='--seed 7')"
 	@echo "make links   files, messages and streams over slow and lossy links, beside plain HTTP (needs root)"
 	@echo "make backups  backups and restores of real nodes, judged from outside (ARGS=--help)"
 	@echo "make powercuts  100 power cuts below the file system (needs root, FUSE and loop devices; ARGS='--seed 7 --scenario edge')"
@@ -269,6 +271,13 @@ judge: build
 PAIRS := python3 -m judge.pairs $(BIN)
 pairs: build
 	$(PAIRS) $(ARGS)
+
+CLIENTS := client/python/.venv/bin/python -m judge.clients $(BIN)
+conformance: build client/python/.venv
+	$(CLIENTS) table $(ARGS)
+
+workers: build client/python/.venv
+	$(CLIENTS) workers $(ARGS)
 
 backups: build
 	python3 -m judge.backups $(BIN) $(ARGS)

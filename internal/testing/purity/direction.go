@@ -28,7 +28,7 @@ var layers = []struct {
 		"internal/testing/need"}},
 	{"node and APIs", []string{"internal/node", "internal/api"}},
 	{"assembly", []string{"internal/front", "edge", "core", "sim"}},
-	{"programs", []string{"cmd", "examples", "integrations", "sim/live", "internal/tool", "internal/testing", "protocol/drive"}},
+	{"programs", []string{"cmd", "examples", "integrations", "judge", "sim/live", "internal/tool", "internal/testing", "protocol/drive"}},
 }
 
 // apart lists folders of one layer that must not import each other. The APIs reach the node only through the guard of

@@ -1,0 +1,1 @@
+"""Tests of the four client libraries at real nodes. README.md describes them."""
