@@ -89,6 +89,10 @@ func TestTabletInOfflineShop(t *testing.T) {
 		_, answer := core.call("GET", coreAPI+"/v1/spaces/shop/sessions/user-17/messages", "", nil)
 		return bytes.Count(answer, []byte(`"role":"user"`)) == 3
 	})
+	_, document := core.call("GET", coreAPI+"/v1/spaces/shop/sessions/user-17", "", nil)
+	if !bytes.Contains(document, []byte(`"user":"17"`)) {
+		t.Errorf("the customer's session lacks its label: %s", document)
+	}
 }
 
 // tabletFile returns a file that the manual's page shows.
