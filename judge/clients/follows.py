@@ -17,6 +17,14 @@ def survives(disturb: Callable[[Trial], None], t: Trial) -> None:
     t.say("two")
     eventually("the second message", lambda: "two" in program.do("heard") or follow.done())
     expect("followed messages", program.do("heard"), ["one", "two"])
+
+
+def close_ends_follow(t: Trial) -> None:
+    t.open_session()
+    t.say("one")
+    program = t.client()
+    follow = program.begin("follow")
+    eventually("the message", lambda: program.do("heard"))
     program.do("close")
     eventually("the end of follow after close", follow.done)
 
@@ -35,6 +43,7 @@ def renew_late(t: Trial) -> None:
 
 def situations() -> Iterator[Situation]:
     yield Situation("follow: a half-open connection", partial(survives, lambda t: t.first.freeze()), short=False)
+    yield Situation("follow: close ends it", close_ends_follow, short=False)
     yield Situation("follow: the token is renewed late", partial(survives, renew_late))
     for fault in (Answer(200), Answer(502), problem(429, "rate_limited")):
         yield Situation(f"follow: a cut, then {fault}", partial(survives, partial(cut, fault)))
