@@ -77,6 +77,9 @@ type Request struct {
 	History func(api modelapi.API, tokens int) ([]json.RawMessage, error)
 	// Began is told before the first event which model answers, and which hints it did not get. It may be nil.
 	Began func(model string, ignored []string)
+	// Anew is asked whether the next server may answer after a server broke off behind emitted events. visible is the next
+	// server's answer_anew. After true, Began is told again and the events start again at the first item. It may be nil.
+	Anew func(visible bool) bool
 	// Reserve is told how much more memory the buffers of a call take. Its error ends the call. It may be nil.
 	Reserve func(bytes int) error
 }
