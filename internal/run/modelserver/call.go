@@ -1,7 +1,6 @@
 package modelserver
 
 import (
-	"bufio"
 	"bytes"
 	"cmp"
 	"context"
@@ -9,11 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"iter"
 	"net/http"
 	"net/url"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/responses"
@@ -158,95 +154,4 @@ func (x *exchange) explain(ctx, calling context.Context, err error) error {
 			badStream: errors.Is(err, responses.ErrCutShort) || errors.Is(err, responses.ErrMalformed) || errors.Is(err, responses.ErrFailed)}
 	}
 	return err
-}
-
-// Read reads the body of the answer. Any byte is a sign of life, and counts against the caller's memory until an event
-// has passed it on.
-func (x *exchange) Read(b []byte) (int, error) {
-	n, err := x.body.Read(b)
-	x.heard.Ring()
-	if x.buffered += n; x.buffered > x.reserved && x.reserve != nil {
-		x.callerErr, x.reserved = x.reserve(bufferCopies*(x.buffered-x.reserved)), x.buffered
-	}
-	return n, cmp.Or(x.callerErr, err)
-}
-
-func (x *exchange) readAnswer(body io.Reader, stream responses.Stream) (none responses.Answer, err error) {
-	for data, err := range eventData(body) {
-		if err != nil {
-			return none, err
-		}
-		events, last, err := stream.Take(data)
-		if err == nil {
-			err = x.pass(events)
-		}
-		if err != nil {
-			return none, err
-		}
-		if last {
-			break
-		}
-	}
-	events, answer, err := stream.End()
-	if err == nil {
-		err = x.pass(events)
-	}
-	if err != nil {
-		return none, err
-	}
-	defer time.AfterFunc(drainTimeout, func() { x.cancel(nil) }).Stop()
-	_, _ = io.Copy(io.Discard, body) // only so that the connection is used again: the answer is whole
-	return answer, nil
-}
-
-// pass emits events. An empty first item is held back, so that another server can still answer if nothing follows.
-func (x *exchange) pass(events []Event) error {
-	if !x.flowing {
-		x.held = append(x.held, events...)
-		const beginning = 2 // events: the item, and its first part
-		if len(x.held) <= beginning && !slices.ContainsFunc(events, func(e Event) bool { return !strings.HasSuffix(e.Type, ".added") }) {
-			return nil
-		}
-		events, x.held, x.flowing = x.held, nil, true
-	}
-	for _, e := range events {
-		if err := x.emit(e); err != nil {
-			x.callerErr = err
-			return err
-		}
-		x.buffered = 0
-	}
-	return nil
-}
-
-// eventData yields the data of each server-sent event, which is valid until the next one.
-func eventData(body io.Reader) iter.Seq2[[]byte, error] {
-	return func(yield func([]byte, error) bool) {
-		bounded := &io.LimitedReader{R: body, N: MaxAnswerBytes + 1}
-		lines := bufio.NewScanner(bounded)
-		lines.Buffer(nil, maxEventBytes)
-		var data []byte
-		flush := func() bool {
-			whole := bytes.TrimSpace(data)
-			data = data[:0]
-			return len(whole) == 0 || yield(whole, nil)
-		}
-		for len(data) <= maxEventBytes && lines.Scan() && bounded.N > 0 {
-			if more, ok := bytes.CutPrefix(lines.Bytes(), []byte("data:")); ok {
-				data = append(append(data, more...), '\n')
-			} else if len(lines.Bytes()) == 0 && !flush() {
-				return
-			}
-		}
-		switch {
-		case bounded.N == 0:
-			yield(nil, fmt.Errorf("the answer has more than %d bytes", MaxAnswerBytes))
-		case len(data) > maxEventBytes, errors.Is(lines.Err(), bufio.ErrTooLong):
-			yield(nil, fmt.Errorf("an event has more than %d bytes", maxEventBytes))
-		case lines.Err() != nil:
-			yield(nil, lines.Err())
-		default:
-			flush()
-		}
-	}
 }
