@@ -112,6 +112,22 @@ func (h *Hold) grow(n int, stretch bool) error {
 	return nil
 }
 
+// Finish is [Hold.Grow] for work that was admitted and cannot be repeated, such as an answer that has begun. It may go
+// beyond the client's share, so that new requests are refused in its place. It fails only at twice the size of the budget.
+func (h *Hold) Finish(n int) error {
+	if h == nil || n <= 0 {
+		return nil
+	}
+	b := h.budget
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if int64(n) > 2*b.size-b.used {
+		return fmt.Errorf("%d more bytes are needed, and clients hold %d with a budget of %d: %w", n, b.used, b.size, refusal.ErrMemoryShare)
+	}
+	h.add(int64(n))
+	return nil
+}
+
 // Bytes returns what the hold has reserved.
 func (h *Hold) Bytes() int {
 	if h == nil {

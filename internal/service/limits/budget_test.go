@@ -76,3 +76,20 @@ func TestOneLargeAnswerAtATime(t *testing.T) {
 		t.Errorf("another client: %v", err)
 	}
 }
+
+func TestAdmittedWorkGoesBeforeNewRequests(t *testing.T) {
+	t.Parallel()
+	b := limits.NewBudget(256 << 20)
+	holds := fill(t, b, "ann", 1<<20)
+	for _, h := range holds {
+		if err := h.Finish(3 << 20); err != nil {
+			t.Fatalf("beyond the share: %v", err)
+		}
+	}
+	if b.Hold("ann").Grow(1) == nil || b.Hold("ann").Stretch(1) == nil {
+		t.Error("a new request was admitted")
+	}
+	if err := holds[0].Finish(1); !errors.Is(err, refusal.ErrMemoryShare) {
+		t.Errorf("beyond twice the budget: %v", err)
+	}
+}
