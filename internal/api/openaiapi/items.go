@@ -22,6 +22,7 @@ func (e *Endpoint) readItems(c *Call, raw json.RawMessage, param, key string) ([
 	if raw != nil && !ok || len(items) > MaxItems {
 		return nil, invalid(param, fmt.Sprintf("an array of at most %d items", MaxItems))
 	}
+	items = withoutFragments(items)
 	signed := bytes.Contains(raw, []byte(`"encrypted_content"`))
 	drafts := make([]session.Draft, len(items))
 	for i := range items {

@@ -147,7 +147,7 @@ func (e *Endpoint) dropIfRemoved(r *run) {
 
 // execute makes the response of a run.
 func (e *Endpoint) execute(r *run, t *turn) {
-	out := &emitter{e: e, r: r, t: t, ids: map[int]json.RawMessage{}, streams: map[string]bool{}}
+	out := &emitter{e: e, r: r, t: t, items: map[int]*outputItem{}}
 	rec, output, err := e.answer(r, t, out)
 	stored := t.store && err == nil
 	out.endStreams(err == nil)
@@ -201,6 +201,7 @@ func (e *Endpoint) answer(r *run, t *turn, out *emitter) (_ record, _ []fields, 
 			t.rec.Response["model"] = encode(model)
 		}
 	}
+	request.Anew = out.anew
 	request.History = func(api modelapi.API, tokens int) (history []json.RawMessage, err error) {
 		if !request.Pinned && e.o.Pinned(request.Space) {
 			return nil, fmt.Errorf("the space was pinned meanwhile; ask again: %w", refusal.ErrUnavailable)

@@ -32,43 +32,27 @@ func sendOutcome(c *Call, r *run) error {
 
 // sendEvents streams the events of a run from a number on.
 func (e *Endpoint) sendEvents(c *Call, r *run, from int) error {
-	p, err := r.await(c.ctx(), from, func(p *progress) bool { return p.response != nil })
-	if err != nil || p.response == nil {
+	s := newEventStream(c)
+	defer s.close()
+	p, err := s.await(r, from, func(p *progress) bool { return p.response != nil })
+	if err != nil || p.response == nil && !s.begun {
 		return cmp.Or(err, p.err)
 	}
 	c.ignore(p.ignored...)
-	for {
-		if err := c.sendEvents(p.events...); err != nil || p.ended {
+	for p.response != nil {
+		if err := s.send(p.events...); err != nil || p.ended {
 			return err
 		}
 		from += len(p.events)
-		if p, err = r.await(c.ctx(), from, func(p *progress) bool { return len(p.events) > 0 }); err != nil {
+		if p, err = s.await(r, from, func(p *progress) bool { return len(p.events) > 0 }); err != nil {
 			return err
 		}
-		if p.response == nil { // it was dropped. SDKs raise the member error.
-			why := e.Explain(p.err)
-			f := fields{"type": encode("server_error"), "code": encode(why.Code), "message": encode(why.Message), "param": encode(nil)}
-			f["error"] = encode(f)
-			return c.sendEvents(eventOf("error", from, f))
-		}
 	}
-}
-
-func (c *Call) sendEvents(events ...[]byte) error {
-	c.W.Header().Set("Content-Type", "text/event-stream")
-	c.W.Header().Set("X-Accel-Buffering", "no")
-	c.tellIgnored()
-	for _, event := range events {
-		if c.chunks != nil {
-			event = c.chunks.Of(event)
-		} else {
-			event = c.shownEvent(event)
-		}
-		if _, err := c.W.Write(event); err != nil {
-			return ErrClientGone
-		}
-	}
-	return c.flush()
+	// The run was dropped, or was refused after a keep-alive. SDKs raise the member error.
+	why := e.Explain(p.err)
+	f := fields{"type": encode("server_error"), "code": encode(why.Code), "message": encode(why.Message), "param": encode(orNull(why.Param))}
+	f["error"] = encode(f)
+	return s.send(eventOf("error", from, f))
 }
 
 // sendStored answers with a response from the store. Its stream has one delta for each text. A stream that resumes gets
@@ -96,7 +80,9 @@ func (e *Endpoint) sendStored(c *Call, at ref, rec *record, stream bool, from in
 		}
 	}
 	add(lastEvent(rec.status()), fields{"response": encode(response)})
-	return c.sendEvents(events...)
+	s := newEventStream(c)
+	defer s.close()
+	return s.send(events...)
 }
 
 // replayItem calls add with the events that make the item at an index of the output.
@@ -109,10 +95,7 @@ func replayItem(index int, item fields, add func(kind string, f fields)) {
 	}
 	add("response.output_item.added", fields{"output_index": encode(index), "item": encode(empty)})
 	for i, whole := range parts {
-		ofPart := func(kind string, f fields) {
-			f["output_index"], f["content_index"], f["item_id"] = encode(index), encode(i), item["id"]
-			add(kind, f)
-		}
+		ofPart := partEvents(index, i, item, add)
 		part := fieldsOf(whole)
 		text := part["text"]
 		if text != nil {
@@ -126,4 +109,12 @@ func replayItem(index int, item fields, add func(kind string, f fields)) {
 		ofPart("response.content_part.done", fields{"part": whole})
 	}
 	add("response.output_item.done", fields{"output_index": encode(index), "item": encode(item)})
+}
+
+// partEvents returns add for the events about one part of the item at an index.
+func partEvents(index, part int, item fields, add func(kind string, f fields)) func(kind string, f fields) {
+	return func(kind string, f fields) {
+		f["output_index"], f["content_index"], f["item_id"] = encode(index), encode(part), item["id"]
+		add(kind, f)
+	}
 }

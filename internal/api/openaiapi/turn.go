@@ -50,6 +50,8 @@ type turn struct {
 	labels  map[string]string // that the session is to get
 	prepare []session.Command // open or label the session; nil once they are stored
 
+	abandoned []string // the ids of the items that the stream has before an answer anew: fragments and breaks
+
 	store, background, stream bool
 }
 
@@ -206,13 +208,13 @@ func (e *Endpoint) modelRequest(t *turn) modelserver.Request {
 
 // outputID returns where the item at an index of the output is stored.
 func (t *turn) outputID(kind string, index int) ref {
-	return ref{session: t.at.session, message: itemID(kind, t.at.message, index)}
+	return ref{session: t.at.session, message: itemID(kind, t.at.message, len(t.abandoned)+index)}
 }
 
 // shownID returns the id that the client gets for an item of the output. An item that is not stored keeps the id of the
 // model's server, which wants it back with its reasoning.
 func (t *turn) shownID(item fields, index int) json.RawMessage {
-	if !t.store && item.text("id") != "" {
+	if id := item.text("id"); !t.store && id != "" && !slices.Contains(t.abandoned, id) {
 		return item["id"]
 	}
 	return encode(t.outputID(item.text("type"), index).String())

@@ -150,6 +150,7 @@ func (c *Chunks) Of(event []byte) []byte {
 	case "response.output_item.done":
 		return c.rest(at, item)
 	case "response.completed", "response.incomplete":
+		c.head["model"] = response["model"] // another one, after an answer anew
 		end := c.chunk(Fields{}, finishReason(response, len(c.calls) > 0))
 		if c.Usage {
 			c.head["choices"], c.head["usage"] = []any{}, chatUsage(response)
