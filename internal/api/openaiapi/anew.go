@@ -10,6 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
+	"github.com/causeway-sync/causeway/internal/format/responses"
 )
 
 // When a server breaks off, the next server can answer anew. A stream then has the fragment, a message with a break, and
@@ -78,7 +79,7 @@ func sentItems(events [][]byte, first int) (items []*sentItem) {
 			it.item = fieldsOf(f["item"])
 		case "response.content_part.added":
 			it.part, it.text, it.textDone = fieldsOf(f["part"]), nil, false
-		case "response.output_text.delta":
+		case responses.TextDelta:
 			it.text = append(it.text, f.text("delta")...)
 		case "response.output_text.done":
 			it.textDone = true

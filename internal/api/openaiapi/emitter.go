@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
@@ -67,7 +68,7 @@ func (m *emitter) emit(event modelserver.Event) error {
 	if len(m.t.abandoned) > 0 {
 		f["output_index"] = encode(len(m.t.abandoned) + index)
 	}
-	if event.Type == "response.output_text.delta" && m.t.store && m.t.exists && !out.muted {
+	if event.Type == responses.TextDelta && m.t.store && m.t.exists && !out.muted {
 		m.signalWords(out, index, f.text("delta"))
 	}
 	return m.add(event.Type, f)

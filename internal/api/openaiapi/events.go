@@ -1,9 +1,13 @@
 package openaiapi
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"slices"
+	"strconv"
+
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // progress is how far a run has come.
@@ -67,10 +71,28 @@ func (r *run) addEvent(kind string, f fields) int {
 	return cap(event) + eventBytes
 }
 
+// eventOf returns a server-sent event. It sets the members type and sequence_number of f, whose values must be valid JSON or nil.
 func eventOf(kind string, number int, f fields) []byte {
-	f["type"], f["sequence_number"] = encode(kind), encode(number)
-	name := f["type"][1 : len(f["type"])-1] // escaped, so it has no line break
-	return slices.Concat([]byte("event: "), name, []byte("\ndata: "), encode(f), []byte("\n\n"))
+	quoted := rawjson.AppendString(make([]byte, 0, len(kind)+2), kind) // escaped, so it has no line break
+	f["type"], f["sequence_number"] = quoted, strconv.AppendInt(nil, int64(number), 10)
+	names, size := make([]string, 0, 8), len("event: \ndata: {\n\n")+len(quoted)
+	for name, value := range f {
+		names = append(names, name)
+		size += len(`"":,`) + len(name) + len(value)
+	}
+	slices.Sort(names)
+	b := append(make([]byte, 0, size), "event: "...)
+	b = append(b, quoted[1:len(quoted)-1]...)
+	b = append(b, "\ndata: {"...)
+	for _, name := range names {
+		value := f[name]
+		if value == nil || bytes.IndexByte(value, '\n') >= 0 || bytes.IndexByte(value, '\r') >= 0 {
+			value = encode(value) // a server's value may have several lines
+		}
+		b = append(rawjson.AppendString(b, name), ':')
+		b = append(append(b, value...), ',')
+	}
+	return append(b[:len(b)-1], "}\n\n"...)
 }
 
 // lastEvent returns the type of the event that ends a response of a status.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // chunk is one event of Chat Completions.
@@ -77,6 +78,8 @@ type item struct {
 	content  []byte          // the text or the arguments
 	logprobs jsonList        // of the text
 	done     json.RawMessage // nil while the item is open
+
+	idJSON, indexJSON json.RawMessage // encoded once for all deltas
 }
 
 func (it *item) part() object {
@@ -135,6 +138,16 @@ func (s *chatStream) Take(data []byte) ([]Event, bool, error) {
 	if string(data) == "[DONE]" {
 		return nil, true, nil
 	}
+	if words := wordsOfChunk(data); words != nil && len(s.items) < MaxItems {
+		s.events = nil
+		s.say(kindText, text(words))
+		return s.events, false, nil
+	}
+	return s.decode(data)
+}
+
+// decode is Take for any chunk.
+func (s *chatStream) decode(data []byte) ([]Event, bool, error) {
 	if tooManyValues(data, math.MaxInt) {
 		return nil, false, ErrTooMany
 	}
@@ -202,6 +215,7 @@ func (s *chatStream) open(prefix string, it *item) *item {
 		s.message = nil
 	}
 	it.index, it.id = len(s.items), s.nextID(prefix)
+	it.indexJSON, it.idJSON = encode(it.index), encode(it.id)
 	s.items = append(s.items, it)
 	s.events = append(s.events, event("output_item.added", it.index, object{"item": it.whole("in_progress")}))
 	if it.kind != kindCall {
@@ -215,12 +229,15 @@ func (s *chatStream) extend(it *item, delta string) {
 	if it.tool.custom { // its input is known only when the arguments are whole
 		return
 	}
-	fields := object{"delta": delta}
-	if it.kind == kindText {
-		it.logprobs.add(s.logprobs.json())
-		fields["logprobs"], s.logprobs = s.logprobs.json(), nil
+	if it.kind != kindText {
+		s.tell(it, it.kind+".delta", object{"delta": delta})
+		return
 	}
-	s.tell(it, it.kind+".delta", fields)
+	logprobs := s.logprobs.json()
+	it.logprobs.add(logprobs)
+	s.logprobs = nil
+	s.events = append(s.events, Event{Type: TextDelta, Fields: Fields{"delta": rawjson.AppendString(make([]byte, 0, len(delta)+2), delta),
+		"logprobs": logprobs, "item_id": it.idJSON, "output_index": it.indexJSON, "content_index": json.RawMessage("0")}})
 }
 
 func (s *chatStream) close(it *item, status string) {

@@ -2,6 +2,7 @@ package responses
 
 import (
 	"errors"
+	"reflect"
 	"strings"
 	"testing"
 )
@@ -31,7 +32,7 @@ func TestPartsAndLogprobsReachAChatClient(t *testing.T) {
 	var last []byte
 	for _, e := range append([]Event{event("created", 0, nil)}, events...) {
 		e.Fields["type"] = encode(e.Type)
-		last = chunks.Of(append([]byte("\ndata: "), encode(e.Fields)...))
+		last = chunks.Of(append([]byte("event: "+e.Type+"\ndata: "), encode(e.Fields)...))
 	}
 	sameJSON(t, logprobs(last[len("data: "):]), `[{"token":"At "}]`)
 }
@@ -53,4 +54,28 @@ func TestEventWithTooManyValuesIsNotDecoded(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", c.event, err, c.want)
 		}
 	}
+}
+
+// FuzzWordsOfChunk checks that the short way for plain words gives what decoding the chunk gives.
+func FuzzWordsOfChunk(f *testing.F) {
+	const usual = `{"id":"c","choices":[{"index":0,"delta":{"role":"assistant","content":"a\n\ud83d"},"finish_reason":null}],"usage":null}`
+	if wordsOfChunk([]byte(usual)) == nil {
+		f.Fatal("the usual chunk is decoded")
+	}
+	for _, other := range []string{`"id"`, `"Error"`, `"\u0065rror"`, `"usage"`, `"choices"`, `"finish_reason"`, `"refusal"`, `"reasoning"`} {
+		for _, name := range []string{`"id"`, `"index"`, `"role"`} {
+			f.Add(strings.Replace(usual, name, other, 1))
+		}
+	}
+	f.Fuzz(func(t *testing.T, data string) {
+		if wordsOfChunk([]byte(data)) == nil {
+			return
+		}
+		short, long := FromChat("u", nil), FromChat("u", nil).(*chatStream)
+		_, _, shortErr := short.Take([]byte(data))
+		_, _, longErr := long.decode([]byte(data))
+		if shortErr != nil || longErr != nil || !reflect.DeepEqual(short, long) {
+			t.Errorf("got %+v, %v; want %+v, %v", short, shortErr, long, longErr)
+		}
+	})
 }

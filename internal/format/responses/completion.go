@@ -3,7 +3,9 @@ package responses
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
@@ -121,22 +123,24 @@ type Chunks struct {
 	Usage bool // the client wants a last chunk with the usage
 
 	head     object
+	opening  []byte          // of each chunk with text, up to that text
 	calls    map[string]int  // the index of each call, by its output_index
 	streamed map[string]bool // by output_index: the item has had a delta
 }
 
-// Of returns the server-sent events that stand for one of Responses. There may be none.
+// Of returns the server-sent events that stand for one of Responses. There may be none. The event's data must be valid JSON.
 func (c *Chunks) Of(event []byte) []byte {
-	_, data, _ := bytes.Cut(event, []byte("\ndata: "))
+	name, data, _ := bytes.Cut(event, []byte("\ndata: "))
+	if string(name) == "event: "+TextDelta {
+		return c.words(data)
+	}
 	e := members(data)
 	at, item, response := string(e["output_index"]), members(e["item"]), members(e["response"])
 	switch text(e["type"]) {
 	case "response.created":
 		c.head, c.calls, c.streamed = headOf(response, "chat.completion.chunk"), map[string]int{}, map[string]bool{}
+		c.opening = fmt.Appendf(nil, `data: %s,"choices":[{"index":0,"delta":{"content":`, bytes.TrimSuffix(encode(c.head), []byte("}")))
 		return c.chunk(Fields{"role": encode("assistant"), "content": encode("")}, nil)
-	case "response.output_text.delta":
-		c.streamed[at] = true
-		return c.chunk(Fields{"content": e["delta"]}, nil, e["logprobs"])
 	case "response.refusal.delta":
 		c.streamed[at] = true
 		return c.chunk(Fields{"refusal": e["delta"]}, nil)
@@ -163,6 +167,22 @@ func (c *Chunks) Of(event []byte) []byte {
 		return sent(object{"error": e["error"]})
 	}
 	return nil
+}
+
+// words returns the chunk for the data of a [TextDelta].
+func (c *Chunks) words(data []byte) []byte {
+	delta, logprobs := []byte("null"), []byte("null")
+	for name, value := range rawMembers(data) {
+		switch {
+		case string(name) == "delta":
+			delta = value
+		case string(name) == "logprobs" && string(value) != "[]":
+			logprobs = encode(chatLogprobs(value))
+		case string(name) == "output_index":
+			c.streamed[string(value)] = true
+		}
+	}
+	return slices.Concat(c.opening, delta, []byte(`},"finish_reason":null,"logprobs":`), logprobs, []byte("}]}\n\n"))
 }
 
 // rest returns what the client lacks of a finished item.

@@ -31,11 +31,14 @@ var (
 type Fields = map[string]json.RawMessage
 
 // Event is a streaming event about an output item. Fields has all members but type and sequence_number, and always
-// has output_index.
+// has output_index. Its receiver may change the map, but not the bytes of the values.
 type Event struct {
 	Type   string
 	Fields Fields
 }
+
+// TextDelta is the type of the [Event] that adds words to a message.
+const TextDelta = "response.output_text.delta"
 
 // Answer is what a whole stream amounts to.
 type Answer struct {

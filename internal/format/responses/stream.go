@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -57,7 +58,7 @@ func (s *passedStream) Take(data []byte) ([]Event, bool, error) {
 	}
 	delete(f, "type")
 	delete(f, "sequence_number")
-	f["output_index"] = encode(index)
+	f["output_index"] = strconv.AppendInt(nil, int64(index), 10)
 	if f["content_index"] == nil && (strings.Contains(kind, ".output_text.") || strings.Contains(kind, ".content_part.")) {
 		f["content_index"] = encode(0) // the SDKs need it
 	}
