@@ -184,7 +184,8 @@ audit: ""
 #  assistant:
 #    - {url: "https://models.example/v1", api: responses, model: large, key: "file:model.key", spaces: ["*"],
 #       fields: {max_output_tokens: 4000}}
-#    - {url: "http://127.0.0.1:8080/v1", api: chat, model: small, spaces: ["*"], pinned: true, tokens: 6000}
+#    - {url: "http://127.0.0.1:8080/v1", api: chat, model: small, spaces: ["*"], pinned: true, tokens: 6000,
+#       answer_anew: true}
 
 # Where clients of Redis are served, HOST:PORT, such as 127.0.0.1:6379; empty: nowhere. Their
 # SELECT 0, 1, … are these spaces. See docs/integrate/redis.md.

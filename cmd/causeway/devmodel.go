@@ -35,7 +35,7 @@ func (o devOptions) models(node string) modelserver.Config {
 	base := "http://" + o.addr(0) + "/scripted/"
 	return modelserver.Config{devModelName: {
 		{URL: base + "cloud/" + node, API: modelserver.Chat, Model: "scripted-cloud", Spaces: all, Media: "links"},
-		{URL: base + "site", API: modelserver.Chat, Model: "scripted-site", Spaces: all, Pinned: true},
+		{URL: base + "site", API: modelserver.Chat, Model: "scripted-site", Spaces: all, Pinned: true, AnswerAnew: true},
 	}}
 }
 

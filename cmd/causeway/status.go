@@ -384,5 +384,8 @@ func printModels(row func(name, format string, args ...any), servers []service.M
 		if s.Unfit > 0 {
 			row("model", "%s: %s is no fallback for %d requests, last because of %s", s.Model, s.Serves, s.Unfit, s.UnfitField)
 		}
+		if s.Reduced > 0 {
+			row("model", "%s: %s gave %d reduced answers, the last without the request's %s", s.Model, s.Serves, s.Reduced, s.ReducedField)
+		}
 	}
 }

@@ -16,4 +16,7 @@ type ModelServer struct {
 
 	Unfit      uint64 `json:"unfit,omitempty" doc:"requests since the start that it could not have taken, also if an earlier server has answered them"`
 	UnfitField string `json:"unfit_field,omitempty" doc:"the field of the last such request that was in the way"`
+
+	Reduced      uint64 `json:"reduced,omitempty" doc:"answers since the start that it gave only without tools, or with a lower output limit"`
+	ReducedField string `json:"reduced_field,omitempty" doc:"the field that the last such answer did not honour"`
 }

@@ -151,8 +151,18 @@ func withParallelCalls(list []Fields) (out []Fields) {
 }
 
 // alternating gives messages the order that the common chat templates take: one system message, then a user's, and no
-// role twice in a row.
+// role twice in a row. Instructions that close a conversation stay last, as a user's message. At the top they would leave
+// the model to continue its finished answer.
 func alternating(list []Fields) (out []Fields) {
+	closing := len(list)
+	for closing > 0 && text(list[closing-1]["role"]) == "system" {
+		closing--
+	}
+	if closing > 0 {
+		for _, f := range list[closing:] {
+			f["role"] = encode("user")
+		}
+	}
 	var system, rest []Fields
 	for _, f := range list {
 		if text(f["role"]) == "system" {

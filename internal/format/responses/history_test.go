@@ -76,3 +76,28 @@ func FuzzChatRequests(f *testing.F) {
 		}
 	})
 }
+
+func TestClosingInstructionStaysLast(t *testing.T) {
+	t.Parallel()
+	const (
+		rule   = `{"role":"system","content":"Rule"}`
+		turn   = `{"role":"user","content":"When?"},{"role":"assistant","content":"At six"},`
+		greets = `,{"role":"user","content":"` + opening + `"}`
+	)
+	for history, want := range map[string]string{
+		rule:                     rule + greets,
+		rule + "," + turn + rule: rule + "," + turn + `{"role":"user","content":"Rule"}`,
+		turn + rule + "," + rule: turn + `{"role":"user","content":"Rule\n\nRule"}`,
+		turn + `{"role":"user","content":"Why?"},` + rule: turn + `{"role":"user","content":"Why?\n\nRule"}`,
+	} {
+		r, err := ToChat(Fields{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		body, err := r.Body("m", elements([]byte("["+history+"]")))
+		if err != nil {
+			t.Fatal(err)
+		}
+		sameJSON(t, members(body)["messages"], "["+want+"]")
+	}
+}

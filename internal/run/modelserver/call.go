@@ -10,10 +10,10 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/responses"
-	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // failure is a fault of a server, not of the request or the caller. It holds no key and nothing of a body.
@@ -22,20 +22,30 @@ type failure struct {
 	status     int           // of the server's answer, or 0
 	retryAfter time.Duration // 0: not told
 	badStream  bool          // the status was 200, but the body had no answer
+	busy       bool          // the server is at work for other calls, so it is not down
 }
 
 func (f failure) Error() string { return f.reason }
 
+// patience says which signs end a call before the server's limit of silence.
+type patience struct {
+	hurried bool      // a failed ping ends the call
+	hasNext bool      // another server could answer, so a probe that hangs ends the call too
+	earlier []*server // are down; the call ends if one is back before the first output
+	probing bool      // the call is a probe, whose output says nothing about the turns that wait
+}
+
 // exchange is one call to a server.
 type exchange struct {
 	*server
-	hurried bool // see [candidate]
+	patience
 	emit    func(Event) error
 	reserve func(bytes int) error // may be nil
 
 	sentKey   string
 	body      io.Reader
-	heard     lifecycle.Bell // rings for each sign of life
+	heard     atomic.Int64 // bytes of the answer
+	settled   atomic.Bool  // the call has output, or gives way to an earlier server; never both
 	cancel    context.CancelCauseFunc
 	callerErr error // of emit or reserve
 
@@ -46,11 +56,20 @@ type exchange struct {
 
 // call asks one server for one answer. The errors are those of [Pool.post].
 func (p *Pool) call(ctx context.Context, r *Request, c *candidate, body []byte, emit func(Event) error) (a responses.Answer, err error) {
-	x := &exchange{server: c.server, hurried: c.hurried, emit: emit, reserve: r.Reserve}
+	x := &exchange{server: c.server, patience: c.patience, reserve: r.Reserve}
+	x.emit = func(e Event) error {
+		if !c.began && x.settled.Swap(true) {
+			return errEarlierIsBack
+		}
+		return emit(e)
+	}
 	err = p.post(ctx, x, c.route, body, func(from io.Reader) (err error) {
 		a, err = x.readAnswer(from, c.request.Stream(rand.Text()))
 		return err
 	})
+	if ctx.Err() != nil && x.heard.Load() == 0 && !x.probing {
+		x.abandoned.Add(1)
+	}
 	return a, err
 }
 
@@ -60,7 +79,7 @@ func (p *Pool) post(ctx context.Context, x *exchange, route string, body []byte,
 	defer cancel(nil)
 	x.calls.Add(1)
 	defer x.calls.Add(-1)
-	x.heard, x.cancel = lifecycle.NewBell(), cancel
+	x.cancel = cancel
 	go func() { cancel(p.awaitSilence(calling, x, len(body))) }()
 	resp, err := p.send(calling, x, http.MethodPost, route, body)
 	if err != nil {
@@ -68,35 +87,12 @@ func (p *Pool) post(ctx context.Context, x *exchange, route string, body []byte,
 	}
 	defer resp.Body.Close()
 	if x.body = resp.Body; resp.StatusCode != http.StatusOK {
-		return x.explain(ctx, calling, statusError(resp))
+		x.heard.Add(1)
+		return x.explain(ctx, calling, x.statusError(resp))
 	}
+	x.answering.Add(1)
+	defer x.answering.Add(-1)
 	return x.explain(ctx, calling, read(x))
-}
-
-// awaitSilence returns why a call is to end. A model may think for minutes without a byte, and a dead link looks the
-// same. A ping tells them apart, unless the operator has set a timeout of their own.
-func (p *Pool) awaitSilence(ctx context.Context, x *exchange, bodyBytes int) error {
-	limit, quiet := cmp.Or(time.Duration(x.Silence), DefaultSilence), p.pingPatience/4
-	silence := time.NewTimer(limit)
-	ping := time.NewTimer(quiet + time.Duration(bodyBytes/slowUpload)*time.Second) // a ping would wait behind the upload
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-x.heard:
-			silence.Reset(limit)
-		case <-silence.C:
-			return failure{reason: fmt.Sprintf("silent for %v", limit)}
-		case <-ping.C:
-			if !x.hurried || x.Silence != 0 {
-				continue
-			}
-			if err := p.reachable(x.server); err != nil && len(x.heard) == 0 {
-				return err
-			}
-		}
-		ping.Reset(quiet)
-	}
 }
 
 func (p *Pool) send(ctx context.Context, x *exchange, method, route string, body []byte) (*http.Response, error) {
@@ -120,7 +116,7 @@ func (p *Pool) send(ctx context.Context, x *exchange, method, route string, body
 	return p.client.Do(req)
 }
 
-func statusError(resp *http.Response) error {
+func (x *exchange) statusError(resp *http.Response) error {
 	text, err := io.ReadAll(io.LimitReader(resp.Body, maxRefusalBytes))
 	if refused := responses.Refusal(resp.StatusCode, text); err == nil && refused != nil {
 		return refused
@@ -130,6 +126,11 @@ func statusError(resp *http.Response) error {
 		why.retryAfter = wait
 	} else if until, err := http.ParseTime(resp.Header.Get("Retry-After")); err == nil {
 		why.retryAfter = time.Until(until)
+	}
+	full := why.status == http.StatusTooManyRequests || why.status == http.StatusServiceUnavailable
+	queued := x.position > 0 && x.calls.Load() > 1 // Ollama sends no status before the first token
+	if full && (queued || x.answering.Load() > 0) {
+		why.busy, why.retryAfter = true, cmp.Or(why.retryAfter, busyRetry)
 	}
 	return why
 }

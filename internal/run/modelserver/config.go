@@ -39,6 +39,9 @@ type Server struct {
 	Media   responses.Media `yaml:"media"`   // which pictures and files the server gets
 	Silence config.Duration `yaml:"silence"` // how long the server may send nothing; 0: DefaultSilence
 	Fields  map[string]any  `yaml:"fields"`  // of each request, in place of the client's; see [responses.Request.Fix]
+
+	// AnswerAnew lets the server answer in a stream in which the client has seen text of a server that broke off.
+	AnswerAnew bool `yaml:"answer_anew"`
 }
 
 var (

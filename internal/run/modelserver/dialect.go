@@ -36,6 +36,9 @@ func (c *candidate) prepare(d dialect, r *Request) {
 	c.dialect = d
 	if c.request, c.unfit = d.translate(r.Fields); c.unfit == nil {
 		c.request.Fix(c.fixed)
+		if slices.Contains(c.reduced, "tools") {
+			c.request.RetellCalls()
+		}
 	}
 }
 

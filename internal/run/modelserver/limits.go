@@ -15,7 +15,12 @@ const (
 	drainTimeout    = 50 * time.Millisecond // for the end of the body after the last event
 	firstProbe      = time.Second           // after a failure; the pause then doubles
 	maxProbePause   = 15 * time.Second
-	maxRetryPause   = time.Minute // between probes, whatever Retry-After says
+	maxPingPause    = 4 * time.Second // for a server that cannot be reached, whose checks cost nothing
+	busyRetry       = 2 * time.Second // for the client of a busy server that names no time
+	maxRetryPause   = time.Minute     // between probes, whatever Retry-After says
+
+	hangLimit    = 30 * time.Second // two thirds of silence, and one third for a probe
+	suspectAfter = 2                // calls in a row whose clients left before the first byte
 
 	pingPatience  = 7 * time.Second
 	pingOwnEvery  = 30 * time.Second // for a server without a key

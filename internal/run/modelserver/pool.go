@@ -97,6 +97,7 @@ type Options struct {
 	Log          *slog.Logger
 	FirstProbe   time.Duration // the pause before a check: after the start, a failure or [Pool.Recheck]
 	PingPatience time.Duration // how long a server may take to list its models
+	HangLimit    time.Duration // how long a turn waits for a server that answers no probe either
 }
 
 // Pool is the model servers of a node. A nil Pool has no model. Its methods may be called from any goroutine.
@@ -106,6 +107,7 @@ type Pool struct {
 	secrets                  *secret.Reader
 	log                      *slog.Logger
 	firstProbe, pingPatience time.Duration
+	hangLimit                time.Duration
 
 	life   context.Context // of the probes
 	stop   context.CancelFunc
@@ -119,7 +121,7 @@ func New(ctx context.Context, c Config, o Options) (*Pool, error) {
 	transport := outbound.Transport()
 	transport.MaxIdleConnsPerHost, transport.MaxResponseHeaderBytes = idleConnections, maxHeaderBytes
 	p := &Pool{secrets: o.Secrets, log: cmp.Or(o.Log, slog.New(slog.DiscardHandler)), firstProbe: cmp.Or(o.FirstProbe, firstProbe),
-		pingPatience: cmp.Or(o.PingPatience, pingPatience)}
+		pingPatience: cmp.Or(o.PingPatience, pingPatience), hangLimit: cmp.Or(o.HangLimit, hangLimit)}
 	p.client = &http.Client{Transport: transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	use, err := p.Prepare(ctx, c)
@@ -136,7 +138,8 @@ func (p *Pool) Prepare(ctx context.Context, c Config) (use func(), _ error) {
 	var servers []*server
 	for _, name := range c.names() {
 		for i, cfg := range c[name] {
-			s := &server{Server: cfg, name: name, path: pathOf(name, i), recheck: lifecycle.NewBell()}
+			s := &server{Server: cfg, name: name, path: pathOf(name, i), position: i, created: time.Now(), recheck: lifecycle.NewBell()}
+			s.probeDue.Store(s.freeFallback())
 			base, err := url.Parse(cfg.URL)
 			if err != nil {
 				return nil, CheckURL(s.path+".url", cfg.URL)

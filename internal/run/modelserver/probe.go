@@ -32,6 +32,7 @@ func (p *Pool) watch(ctx context.Context, s *server) {
 	if s.Key != "" {
 		every = pingPaidEvery
 	}
+	backoff := p.firstProbe
 	for pause := p.firstProbe; lifecycle.Sleep(ctx, pause) == nil; {
 		down := p.isDown(s)
 		err := p.check(ctx, s, down)
@@ -41,29 +42,46 @@ func (p *Pool) watch(ctx context.Context, s *server) {
 		if down || err != nil { // a good ping does not outweigh a call that has failed meanwhile
 			p.checked(s, err)
 		}
-		if why, _ := errors.AsType[failure](err); err != nil {
-			pause = max(min(2*pause, maxProbePause), min(why.retryAfter, maxRetryPause))
-		} else {
-			select {
-			case <-s.recheck:
-			case <-time.After(every):
-			case <-ctx.Done():
-			}
-			pause = p.firstProbe
+		why, _ := errors.AsType[failure](err)
+		pause = max(p.firstProbe, min(why.retryAfter, maxRetryPause)) // no recheck shortens this part of the wait
+		idle := every
+		switch {
+		case err == nil:
+			backoff = p.firstProbe
+		case why.status == 0 && !why.badStream:
+			backoff = min(2*backoff, maxPingPause)
+			idle = backoff - pause
+		default:
+			backoff = min(2*backoff, maxProbePause)
+			idle = backoff - pause
+		}
+		select {
+		case <-s.recheck:
+		case <-time.After(idle):
+		case <-ctx.Done():
 		}
 	}
 }
 
-// check returns nil if a server works. It probes only a server that is down, or whose ping has a new and doubtful
-// answer. The key is read again, because it may have been replaced.
+// check returns nil if a server works. It probes only a server that is down, whose probe is due, or whose ping has a new
+// and doubtful answer. The key is read again, because it may have been replaced.
 func (p *Pool) check(ctx context.Context, s *server, down bool) error {
 	keyErr := p.loadKey(ctx, s)
 	doubt, err := p.ping(ctx, s)
+	due := s.probeDue.Swap(false) && s.answering.Load() == 0
 	switch {
 	case err != nil && s.calls.Load() > 0 && !down: // some servers take one request at a time; the calls will tell
 		return nil
-	case err == nil && (down || doubt != "" && doubt != s.harmless):
-		err = p.probe(ctx, s)
+	case err == nil && (down || due || doubt != "" && doubt != s.harmless):
+		err = p.probeWithin(ctx, s, p.probeLimit(s, down))
+	}
+	if errors.Is(err, errHangs) {
+		s.hungProbes++
+	} else {
+		s.hungProbes = 0
+	}
+	if why, _ := errors.AsType[failure](err); why.busy && !down {
+		return nil
 	}
 	if refused, is := errors.AsType[*RefusedError](err); is {
 		if err = nil; s.refusesAll.Load() {
@@ -85,7 +103,7 @@ func refusesAll(e *RefusedError) failure {
 // ping returns an error if the server gives no answer at all. doubt describes an answer that suggests a fault. That is
 // no proof: some servers refuse the list to a good key, or list a model under another name.
 func (p *Pool) ping(ctx context.Context, s *server) (doubt string, err error) {
-	pinging, cancel := context.WithTimeoutCause(ctx, p.pingPatience, failure{reason: fmt.Sprintf("silent for %v", p.pingPatience)})
+	pinging, cancel := context.WithTimeoutCause(ctx, p.pingPatience, silentFor(p.pingPatience))
 	defer cancel()
 	x := &exchange{server: s}
 	resp, err := p.send(pinging, x, http.MethodGet, "models", nil)
@@ -105,19 +123,30 @@ func (p *Pool) ping(ctx context.Context, s *server) (doubt string, err error) {
 	return "", nil
 }
 
-// reachable is [Pool.ping] for the calls that wait for a server. They share one ping, and its answer counts for a while.
-func (p *Pool) reachable(s *server) error {
-	if last := s.pinged.Load(); last != nil && time.Since(*last) < p.pingPatience {
-		return nil
+// probeWithin is [Pool.probe], but returns [errHangs] after limit.
+func (p *Pool) probeWithin(ctx context.Context, s *server, limit time.Duration) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, errHangs)
+	defer cancel()
+	err := p.probe(ctx, s)
+	return cmp.Or(context.Cause(ctx), err)
+}
+
+// probeLimit returns how long a check waits for its probe. A probe that hangs hides the return of its server. But Ollama
+// stops loading a model when the caller leaves, so a server without a key gets more time after each probe that hung.
+func (p *Pool) probeLimit(s *server, down bool) time.Duration {
+	switch {
+	case s.Silence != 0 || !down || s.freeFallback():
+		return 2 * cmp.Or(time.Duration(s.Silence), DefaultSilence)
+	case s.Key != "":
+		return p.hangLimit
 	}
-	_, err, _ := s.pings.Do("", func() (any, error) { return p.ping(p.life, s) })
-	return err
+	return time.Duration(1+s.hungProbes) * p.hangLimit
 }
 
 // probe asks for a few tokens, with no text of any user. A model that has never answered may be one for embeddings.
 func (p *Pool) probe(ctx context.Context, s *server) error {
 	r := Request{Fields: responses.Fields{"max_output_tokens": json.RawMessage("16")}, History: probeHistory}
-	c := &candidate{server: s, hurried: true}
+	c := &candidate{server: s, patience: patience{hurried: !s.freeFallback(), probing: true}}
 	c.prepare(dialectOf(s.API), &r)
 	_, err := p.ask(ctx, &r, c, func(Event) error { return nil })
 	if why, _ := errors.AsType[failure](err); !s.talks.Load() && why.status != 0 && why.status != http.StatusTooManyRequests {

@@ -19,7 +19,7 @@ import (
 // has passed it on.
 func (x *exchange) Read(b []byte) (int, error) {
 	n, err := x.body.Read(b)
-	x.heard.Ring()
+	x.hear(n)
 	if x.buffered += n; x.buffered > x.reserved && x.reserve != nil {
 		x.callerErr, x.reserved = x.reserve(bufferCopies*(x.buffered-x.reserved)), x.buffered
 	}

@@ -19,14 +19,14 @@ import (
 type candidate struct {
 	*server
 	dialect
+	patience
 	request  *responses.Request
 	unfit    error // a [*FieldError] if the server cannot honour the request
-	down     bool
 	fallback bool
-	hurried  bool // another server could answer, so the call ends as soon as this one is unreachable
 
 	history []json.RawMessage // of the last call
 	began   bool              // it has emitted an event
+	reduced []string          // the binding fields that it has given up as a last resort
 }
 
 // candidates returns the servers to try, of which at least one fits. Those that are down come last.
@@ -37,12 +37,12 @@ func (p *Pool) candidates(r *Request) ([]*candidate, error) {
 		if s.name != r.Model {
 			continue
 		}
-		c := &candidate{server: s, down: p.isDown(s), fallback: whyNone == nil}
+		c := &candidate{server: s, fallback: whyNone == nil}
 		c.prepare(dialectOf(s.API), r)
 		if whyNone != nil {
 			whyNone = c.unfit
 		}
-		if c.down {
+		if p.isDown(s) {
 			down = append(down, c)
 		} else {
 			up = append(up, c)
@@ -57,18 +57,35 @@ func (p *Pool) Check(r Request) error {
 	return err
 }
 
-// Respond asks the model, and gives each event to emit. It tries the next server only while nothing has been emitted.
+// Respond asks the model, and gives each event to emit. After an event it tries the next server only if [Request.Anew] agrees.
 // Errors are those of [Pool.Check], an [*UnavailableError], [ErrBroken], a [*RefusedError], or those of ctx, emit and r.
 func (p *Pool) Respond(ctx context.Context, r Request, emit func(Event) error) (Result, error) {
-	list, err := p.candidates(&r)
+	result, err := p.askInOrder(ctx, &r, emit, true)
+	if errors.Is(err, errEarlierIsBack) { // only once, because this very request may be what makes that server fail
+		return p.askInOrder(ctx, &r, emit, false)
+	}
+	return result, err
+}
+
+// askInOrder tries each server once. With mayReturn, a wait for a fallback can end with [errEarlierIsBack].
+func (p *Pool) askInOrder(ctx context.Context, r *Request, emit func(Event) error, mayReturn bool) (Result, error) {
+	list, err := p.candidates(r)
 	if err != nil {
 		return Result{}, err
 	}
 	none := &UnavailableError{}
 	var whyNone error
+	var busy, unfinished bool
 	for i, c := range list {
-		c.hurried = c.down || slices.ContainsFunc(list[i+1:], func(next *candidate) bool { return !next.down })
-		a, err := p.askInClientsAPI(ctx, &r, c, emit)
+		if busy && p.isDown(c.server) { // a retry at the busy server is quicker than a wait for a dead one
+			continue
+		}
+		if unfinished && (c.unfit != nil || r.Anew == nil || !r.Anew(c.AnswerAnew)) {
+			continue
+		}
+		unfinished = false
+		c.patience = p.patienceWith(list, i, mayReturn)
+		a, err := p.askWithLastResort(ctx, r, c, emit)
 		if unfit, is := errors.AsType[*FieldError](err); is {
 			p.unfit(c.server, unfit.Field)
 			none.Unfit = unfit
@@ -79,19 +96,60 @@ func (p *Pool) Respond(ctx context.Context, r Request, emit func(Event) error) (
 		}
 		if err == nil {
 			p.answered(c)
-			p.countUnfit(&r, c.history, list[i+1:])
+			p.countUnfit(r, c.history, list[i+1:])
 		}
 		why, failed := errors.AsType[failure](err)
 		if !failed {
 			return Result{Model: c.Model, Fallback: c.fallback, Answer: a}, err
 		}
-		if p.failed(c.server, why); c.began {
-			return Result{}, ErrBroken
+		p.failed(c.server, why)
+		if c.began {
+			whyNone, unfinished = ErrBroken, true
 		}
+		busy = busy || why.busy
 		none.add(why)
 		whyNone = cmp.Or(whyNone, error(none))
 	}
 	return Result{}, cmp.Or(whyNone, error(none.Unfit))
+}
+
+// patienceWith returns the patience with list[i], which depends on the other servers that could answer.
+func (p *Pool) patienceWith(list []*candidate, i int, mayReturn bool) (with patience) {
+	for j, other := range list {
+		switch down := p.isDown(other.server); {
+		case j == i:
+			with.hurried = down
+		case j > i && !down:
+			with.hurried, with.hasNext = true, with.hasNext || other.unfit == nil
+		case mayReturn && down && other.unfit == nil && other.position < list[i].position:
+			with.earlier = append(with.earlier, other.server)
+		}
+	}
+	return with
+}
+
+// askWithLastResort asks a fallback that refuses every form of a request once more, without the optional tools.
+func (p *Pool) askWithLastResort(ctx context.Context, r *Request, c *candidate, emit func(Event) error) (responses.Answer, error) {
+	a, err := p.askInClientsAPI(ctx, r, c, emit)
+	if refused, is := errors.AsType[*RefusedError](err); !is || !c.fallback || c.began || refused.Filtered() {
+		return a, err
+	}
+	fields, optional := responses.WithoutTools(r.Fields)
+	if !optional {
+		return a, err
+	}
+	freed := modelapi.Tokens(responses.PromptBytes(r.Fields, nil)) - modelapi.Tokens(responses.PromptBytes(fields, nil))
+	lesser := *r
+	lesser.Fields = fields
+	lesser.History = func(api modelapi.API, tokens int) ([]json.RawMessage, error) {
+		if tokens > 0 { // History leaves room for the tools, but keeps a quarter of tokens in any case
+			tokens = min(tokens+max(freed, 0), 4*tokens)
+		}
+		return r.History(api, tokens)
+	}
+	c.reduced = []string{"tools"}
+	c.prepare(dialectOf(c.API), &lesser) // with the hints that were given up in vain
+	return p.askInClientsAPI(ctx, &lesser, c, emit)
 }
 
 // ask calls one server. After an overflow it calls again with less history, and after another refusal with a simpler request.
@@ -107,7 +165,7 @@ func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Even
 	c.request.Avoid(p.refusedFields(c.server, settings))
 	begin := func() {
 		if !c.began && r.Began != nil {
-			r.Began(c.Model, c.request.Ignored)
+			r.Began(c.Model, slices.Concat(c.reduced, c.request.Ignored))
 		}
 		c.began = true
 	}
@@ -130,6 +188,8 @@ func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Even
 			p.rememberRefused(c.server, settings, avoided) // only the last change is known to have helped
 		case !again || c.began || refused.Filtered():
 			again = false
+		case c.fallback && c.request.LowerOutputLimit(refused, modelapi.Tokens(len(body))):
+			c.reduced = slices.Compact(append(c.reduced, "max_output_tokens"))
 		case refused.Overflow():
 			tokens = min(cmp.Or(tokens, len(body)), modelapi.Tokens(len(body))) / 2
 			again = shortens && tokens >= leastTokens

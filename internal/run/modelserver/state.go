@@ -27,12 +27,20 @@ type server struct {
 	base  *url.URL
 	key   atomic.Pointer[string] // nil until it has been read
 
+	position int // in the list of its model
+	created  time.Time
+
 	unwatch    context.CancelFunc
 	recheck    lifecycle.Bell
-	harmless   string // the doubt of a ping that a probe has disproved; only [Pool.watch] uses it
-	pings      singleflight.Group
+	harmless   string                    // the doubt of a ping that a probe has disproved; only [Pool.watch] uses it
+	hungProbes int                       // in a row; likewise
+	shared     singleflight.Group        // the checks that waiting calls share
+	probeDue   atomic.Bool               // the next check is to ask the model, which also loads it
 	pinged     atomic.Pointer[time.Time] // when it last answered a ping
 	calls      atomic.Int32              // in progress
+	answering  atomic.Int32              // those of the calls that have the status 200
+	abandoned  atomic.Int32              // calls since the last output whose clients left before the first byte
+	lastOutput atomic.Int64              // when it last sent bytes to a turn, as the duration since created
 	talks      atomic.Bool               // it has answered a question, so its model is not one for embeddings
 	refusesAll atomic.Bool               // it has refused a turn and a probe in the same words
 	disproved  atomic.Pointer[time.Time] // when a probe last showed that it does not
@@ -41,6 +49,9 @@ type server struct {
 	refused      map[settings][]string // the fields, or the route, that it has refused in requests with some settings
 	refusedSince time.Time
 }
+
+// freeFallback reports whether the server is a fallback whose tokens cost nothing.
+func (s *server) freeFallback() bool { return s.position > 0 && s.Key == "" }
 
 // settings is a digest of [responses.Request.Settings].
 type settings = [sha256.Size]byte
@@ -76,12 +87,20 @@ func (p *Pool) isDown(s *server) bool {
 	return s.state.DownSince != nil
 }
 
+func (p *Pool) anyUp(servers []*server) bool {
+	return slices.ContainsFunc(servers, func(s *server) bool { return !p.isDown(s) })
+}
+
 func (p *Pool) answered(c *candidate) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	c.state.Answers++
 	if c.fallback {
 		c.state.Fallbacks++
+	}
+	if len(c.reduced) > 0 {
+		c.state.Reduced++
+		c.state.ReducedField = c.reduced[0]
 	}
 	p.markUp(c.server)
 }
@@ -95,12 +114,20 @@ func (p *Pool) markUp(s *server) {
 	}
 }
 
-// markDown needs p.mu.
+// markDown needs p.mu. It has the server's fallbacks probed, so that their models are loaded even if no client waits for that.
 func (p *Pool) markDown(s *server, why error) {
 	s.state.Reason = why.Error()
-	if s.state.DownSince == nil {
-		s.state.DownSince = new(time.Now().UTC())
-		p.log.Warn("model server is down", slog.String("server", s.path), slog.Any("error", why))
+	if s.state.DownSince != nil {
+		return
+	}
+	s.state.DownSince = new(time.Now().UTC())
+	p.log.Warn("model server is down", slog.String("server", s.path), slog.Any("error", why))
+	s.recheck.Ring()
+	for _, later := range p.servers {
+		if later.name == s.name && later.position > s.position && later.freeFallback() {
+			later.probeDue.Store(true)
+			later.recheck.Ring()
+		}
 	}
 }
 
@@ -109,8 +136,9 @@ func (p *Pool) failed(s *server, why failure) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	s.state.Failures++
-	p.markDown(s, why)
-	s.recheck.Ring()
+	if !why.busy {
+		p.markDown(s, why)
+	}
 }
 
 // checked records the result of a check.
