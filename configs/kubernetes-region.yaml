@@ -44,8 +44,8 @@ spec:
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "7501"}
     spec:
       # At SIGTERM a core node hands its streams and edges to the others, and
-      # ends within 10 s. It needs no preStop hook.
-      terminationGracePeriodSeconds: 30
+      # ends within 10 s, or 35 s if models are answering. It needs no preStop hook.
+      terminationGracePeriodSeconds: 55
       securityContext:
         runAsUser: 10001
         runAsGroup: 10001

@@ -48,8 +48,8 @@ spec:
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "7501"}
     spec:
       # At SIGTERM a core node hands its streams and edges to the others, and
-      # ends within 10 s. It needs no preStop hook.
-      terminationGracePeriodSeconds: 30
+      # ends within 10 s, or 35 s if models are answering. It needs no preStop hook.
+      terminationGracePeriodSeconds: 55
       securityContext:
         runAsUser: 10001
         runAsGroup: 10001
@@ -178,7 +178,7 @@ spec:
       labels: {app: desk, causeway: edge}
     spec:
       # The application stops first, and the edge gets the time that is left.
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 85
       securityContext:
         runAsUser: 10001
         runAsGroup: 10001

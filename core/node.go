@@ -289,10 +289,12 @@ func (c *Core) Listening() bool { return front.Listens(c.listener) }
 // NATS is the URL at which edges connect.
 func (c *Core) NATS() string { return c.bus.ClientURL() }
 
-// Run serves the API, ingests and delivers until ctx ends. Then it hands its
+// Run serves the API, ingests and delivers until ctx ends. Then it lets answers of models finish for up to 25 s, hands its
 // streams and edges over to the other core nodes, lets requests finish, commits
 // what they wrote, and closes bus and store.
 func (c *Core) Run(ctx context.Context) error {
+	ctx, end := c.access.AfterAnswers(ctx)
+	defer end()
 	running, stop := context.WithCancelCause(context.WithoutCancel(ctx))
 	defer stop(nil)
 	return c.run(running, func(inner context.Context) error {

@@ -273,7 +273,7 @@ func (e *Edge) Addr() string { return e.listener.Addr().String() }
 // Listening reports whether this machine has the address already at which the API is to listen.
 func (e *Edge) Listening() bool { return front.Listens(e.listener) }
 
-// Run serves the API and syncs until ctx ends; then it lets requests finish,
+// Run serves the API and syncs until ctx ends; then it lets answers of models (for up to 25 s) and requests finish,
 // commits what they wrote and closes the store. An edge that is revoked with the order
 // to erase its data ends too, destroys the data, and returns an error that says so.
 func (e *Edge) Run(ctx context.Context) error {
@@ -317,6 +317,8 @@ func (e *Edge) Run(ctx context.Context) error {
 	}
 	e.log.Info(state, slog.String("node", e.cfg.Node), slog.String("api", e.Addr()),
 		slog.String("origin", string(e.node.Origin())))
+	ctx, end := e.access.AfterAnswers(ctx)
+	defer end()
 	err := e.node.Around(ctx, parts...)
 	if e.order != nil {
 		return errors.Join(err, destroy(e.cfg.Data, e.order))

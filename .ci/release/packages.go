@@ -53,7 +53,7 @@ func (r *release) write(temp string) error {
 	}
 	// A core node is the same with another word, and has more to write down at its end.
 	core := strings.NewReplacer("an edge", "a core node", "causeway edge", "causeway core", "edge.yaml", "core.yaml",
-		"causeway/edge", "causeway/core", "TimeoutStopSec=15", "TimeoutStopSec=30").Replace(string(unit))
+		"causeway/edge", "causeway/core", "TimeoutStopSec=40", "TimeoutStopSec=55").Replace(string(unit))
 	changes, err := os.ReadFile(filepath.Join(r.from, "CHANGELOG.md"))
 	if err != nil {
 		return err

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
@@ -33,7 +34,8 @@ const (
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once
-	giveUp(ctx, os.Exit)
+	ctx, drained := front.WatchDrain(ctx)
+	giveUp(ctx, drained, os.Exit)
 	code := run(context.WithValue(ctx, processKey{}, true), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
 	stop()
 	os.Exit(code)
@@ -45,15 +47,18 @@ type processKey struct{}
 // node takes the collector's memory limit for its own, and tests run many commands and nodes in one process.
 func ownsProcess(ctx context.Context) bool { return ctx.Value(processKey{}) != nil }
 
-// stopMax is how long a command may take to end after the first signal.
+// stopMax is how long a command may take to end after the first signal. A node with running answers gets [front.DrainTime] more.
 const stopMax = 9500 * time.Millisecond
 
 // giveUp ends the process as a second signal would, when it has not ended in time: a log that
 // nobody reads, a full disk or a directory that is gone may hold it up. What a node has
 // acknowledged is on its disk.
-func giveUp(ctx context.Context, exit func(code int)) {
+func giveUp(ctx context.Context, drained func() bool, exit func(code int)) {
 	context.AfterFunc(ctx, func() {
 		time.Sleep(stopMax)
+		if drained() {
+			time.Sleep(front.DrainTime)
+		}
 		exit(exitFailed)
 	})
 }

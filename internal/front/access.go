@@ -247,6 +247,7 @@ func (a *Access) newServer() *httpapi.Server {
 		Verify: a.node.Inventory().Verify, Serving: a.node.Serving, Erasures: a.node.Erasures, Eraser: a.node, Compact: a.node.Compact,
 		Identity: admin.Identity{Cluster: a.node.Cluster(), Node: a.node.Name()}}
 	o.Audit, o.Models, o.ModelQuota = a.audit, a.models, a.node.Admission()
+	o.MaxModelCalls = a.node.Admission().ModelCalls()
 	o.Examine = a.cfg.Examine
 	if own := a.own; own != nil {
 		o.Tokens, o.Administer = a.tokens, a.cfg.Administer

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"log/slog"
 	"net/http"
 
@@ -42,7 +43,7 @@ func (a *api) ready(w http.ResponseWriter, r *http.Request) error {
 	if q.Err != nil {
 		return q.Err
 	}
-	err := a.svc.Ready(r.Context())
+	err := cmp.Or(a.openai.Ready(), a.svc.Ready(r.Context()))
 	if err == nil && !local && a.serves != nil {
 		err = a.serves()
 	}

@@ -37,7 +37,8 @@ func (a *api) mountOpenAI(svc service.Service, o *Options) {
 	}
 	a.openai = openaiapi.New(openaiapi.Options{
 		Node: a.svc, Name: name, Models: o.Models, Quota: o.ModelQuota, Budget: a.budget, Log: a.log, Pinned: pinned, Final: a.hub.Final, Explain: a.explain,
-		Say: func(ctx context.Context, s live.Signal) error { return a.hub.Say(ctx, s, nil) },
+		MaxCalls: o.MaxModelCalls,
+		Say:      func(ctx context.Context, s live.Signal) error { return a.hub.Say(ctx, s, nil) },
 		CutOff: func(ctx context.Context) bool {
 			st, err := svc.Status(ctx)
 			return err != nil || st.Link != nil && st.Link.State != "attached" || st.Core != nil && !st.Core.Quorum
@@ -58,6 +59,15 @@ func (a *api) mountOpenAI(svc service.Service, o *Options) {
 			a.refuseOpenAI(w, problem.New("not_found", "%.10s %.200q is not supported%s", r.Method, r.URL.Path, advice))
 		})
 	}
+}
+
+// DrainTime bounds [Server.Drain].
+const DrainTime = openaiapi.DrainTime
+
+// Drain fails the readiness probe and lets the answers of models finish; see [openaiapi.Endpoint.Drain].
+// All other requests are still served.
+func (s *Server) Drain(ctx context.Context, waits func()) error {
+	return s.api.openai.Drain(ctx, waits)
 }
 
 // openaiAliases has a second path for some routes: that of Azure's clients, or one for names with a slash.
@@ -126,12 +136,14 @@ func (a *api) serveOpenAI(rt *openaiapi.Route, c *openaiapi.Call) (err error) {
 	if text, ok := access.Bearer(r); ok {
 		c.Credential = fmt.Sprintf("%x", sha256.Sum256([]byte(text)))
 	}
-	if rt.Waits {
+	if rt.Waits && rt.Method == http.MethodGet { // a question needs no place among the followers, so they cannot block it
 		leave, err := stream.Enter(w, r, a.hub)
 		if err != nil {
 			return err
 		}
 		defer leave()
+	}
+	if rt.Waits {
 		if err := exchange.ExtendDeadlines(w, openaiapi.MaxRunTime); err != nil {
 			return err
 		}

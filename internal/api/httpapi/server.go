@@ -94,6 +94,8 @@ type Options struct {
 	Models *modelserver.Pool
 	// ModelQuota bounds the use of Models by customers; nil: no bound.
 	ModelQuota service.ModelQuota
+	// MaxModelCalls may be in progress at once; 0: only Budget bounds them.
+	MaxModelCalls int
 }
 
 // Server serves the API. Both of its parts run together: HTTP serves, and

@@ -41,6 +41,8 @@ type Options struct {
 	Quota  service.ModelQuota
 	Budget *limits.Budget
 	Log    *slog.Logger
+	// MaxCalls bounds the calls of models that are in progress; 0: only Budget does.
+	MaxCalls int
 	// Pinned reports whether a space is pinned to its regions.
 	Pinned func(space string) bool
 	// CutOff reports whether the node cannot learn what other nodes write.
@@ -57,6 +59,7 @@ type Endpoint struct {
 	o       Options
 	node    *service.Guard
 	runs    *runs
+	calls   calls
 	answers *lru.Cache // see [answerKey]
 }
 
@@ -120,14 +123,14 @@ func (e *Endpoint) Routes() []Route {
 		{"POST", conversation + "/items", "create-items", false, include, e.createItems},
 		{"GET", conversation + "/items/{item}", "get-item", false, include, e.getItem},
 		{"DELETE", conversation + "/items/{item}", "delete-item", false, nil, e.deleteItem},
-		{"POST", "/responses", "create-response", true, nil, e.createResponse},
-		{"GET", response, "get-response", true, []string{"stream", "starting_after", "include"}, e.getResponse},
+		{"POST", "/responses", "create-response", true, nil, e.counted(e.createResponse)},
+		{"GET", response, "get-response", true, []string{"stream", "starting_after", "include"}, e.counted(e.getResponse)},
 		{"DELETE", response, "delete-response", false, nil, e.deleteResponse},
 		{"GET", response + "/input_items", "list-input-items", false, page, e.listInputItems},
 		{"POST", response + "/cancel", "cancel-response", false, nil, e.cancelResponse},
-		{"POST", "/responses/compact", "compact-response", true, nil, e.compact},
-		{"POST", "/chat/completions", "create-chat-completion", true, nil, e.createCompletion},
-		{"POST", "/embeddings", "create-embeddings", true, nil, e.createEmbeddings},
+		{"POST", "/responses/compact", "compact-response", true, nil, e.counted(e.compact)},
+		{"POST", "/chat/completions", "create-chat-completion", true, nil, e.counted(e.createCompletion)},
+		{"POST", "/embeddings", "create-embeddings", true, nil, e.counted(e.createEmbeddings)},
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 
 // Limits of the endpoint.
 const (
-	MaxRuns      = 1024             // responses in progress for one token
+	MaxRuns      = 1024             // responses in progress for one customer's token
 	MaxRunTime   = 10 * time.Minute // of one response
 	MaxRunBytes  = 32 << 20         // of the events of one response
 	KeepEvents   = 5 * time.Minute  // after the end of a response, unless newer ones need the room
@@ -22,9 +22,16 @@ const (
 	RetryTime = 15 * time.Minute    // from the beginning of a turn, while a retry without a key gets that turn
 	Patience  = 5 * time.Second     // for an id that another node may have made
 
+	DrainTime   = 25 * time.Second // for running answers, when the node stops
+	drainPoll   = 20 * time.Millisecond
+	lingerTime  = time.Second            // after the last of those answers
+	restartTime = 5 * time.Second        // that clients are told to allow from the end of the drain until the node is back
+	prepareTime = 500 * time.Millisecond // for which a turn may count among the writes in progress
+
 	defaultPageItems = 20
 	keptShare        = 16              // finished runs together keep at most the memory budget divided by this
-	runBytes         = 32 << 10        // what a run takes beside its request and events: stacks and a connection
+	runBytes         = 160 << 10       // what a run reserves beside its request: stacks, a connection, and a margin for the growth of answers
+	callBytes        = 32 << 10        // what a request takes while it waits for a model
 	keptRunBytes     = 16 << 10        // likewise, when it has finished
 	recheckTime      = 5 * time.Second // after a change of its session, until a finished run looks for removed content
 	eventBytes       = 32              // what an event takes beside its text

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
@@ -24,7 +25,10 @@ func (e *Endpoint) createResponse(c *Call) error {
 
 // respond serves a request for a response.
 func (e *Endpoint) respond(c *Call, f fields) error {
-	service.Committed(c.ctx()) // it was admitted, and must not keep writes out while the model answers
+	// A turn counts among the writes until its history is read, so a node that lacks processor time refuses new turns.
+	// A turn that waits for another node must not keep writes out.
+	slow := time.AfterFunc(prepareTime, func() { service.Committed(c.ctx()) })
+	defer slow.Stop()
 	if c.headers.task {
 		f["store"] = encode(false)
 	}
@@ -57,7 +61,7 @@ func (e *Endpoint) serveTurn(c *Call, f fields, mayContinue bool) error {
 		err = sendOutcome(c, r)
 	}
 	resumable := r.store && (r.stream && c.answered || r.background)
-	if r.readers.Add(-1) == 0 && !resumable && (c.answered || !joinable) { // nobody can ask for it again
+	if e.runs.leave(r) && !resumable && (c.answered || !joinable) { // nobody can ask for it again
 		r.drop(errNotKept)
 	}
 	return err
@@ -111,7 +115,7 @@ func (e *Endpoint) getResponse(c *Call) error {
 	}
 	if r != nil {
 		r.readers.Add(1)
-		defer r.readers.Add(-1)
+		defer e.runs.leave(r)
 		if stream && r.stream {
 			return e.sendEvents(c, r, from)
 		}

@@ -29,6 +29,8 @@ var errNotKept = fmt.Errorf("the events of the response are no longer kept: %w",
 type run struct {
 	key                       runKey
 	retry                     retryKey
+	model                     string // as the request names it
+	customer                  bool   // see [Call.isCustomer]
 	store, background, stream bool
 	chat                      bool // its client speaks Chat Completions
 	alone                     bool // see [turn]
@@ -55,6 +57,7 @@ func (r *run) left() bool { return !r.background && r.readers.Load() == 0 }
 // start runs a turn, or finds the run that the request repeats. The caller is counted among the readers.
 func (e *Endpoint) start(c *Call, t *turn) (*run, error) {
 	if t.attempt != nil {
+		service.Committed(c.ctx())
 		t.attempt.run.readers.Add(1)
 		return t.attempt.run, nil
 	}
@@ -63,7 +66,9 @@ func (e *Endpoint) start(c *Call, t *turn) (*run, error) {
 	}
 	r := &run{key: runKey{c.space(), t.at}, retry: c.retryKey(), store: t.store, background: t.background, stream: t.stream,
 		chat: c.chunks != nil, alone: t.alone, overtakes: t.store && !t.aside && !t.mayFork, hold: e.o.Budget.Hold(c.Client)}
-	t.left = r.left
+	r.model, r.customer = t.request.text("model"), c.isCustomer()
+	admitted := c.ctx()
+	t.left, t.prepared = r.left, func() { service.Committed(admitted) }
 	r.state.changed = make(chan struct{})
 	r.readers.Add(1)
 	size := len(encode(t.request))
@@ -190,10 +195,12 @@ func (e *Endpoint) answer(r *run, t *turn, out *emitter) (_ record, _ []fields, 
 	ctx, cancel := context.WithTimeoutCause(r.work, MaxRunTime, errTimeout)
 	defer cancel()
 	request := e.modelRequest(t)
-	room := &session.Allowance{Bytes: e.o.Budget.Size() / 8, Reserve: func(n int) error { return r.hold.Stretch(inputCopies * n) }}
+	memory := &historyMemory{hold: r.hold}
+	room := &session.Allowance{Bytes: e.o.Budget.Size() / 8, Reserve: memory.reserve}
 	whole := true
-	request.Reserve, request.Chat = r.hold.Stretch, r.chat
+	request.Reserve, request.Chat = r.hold.Finish, r.chat
 	request.Began = func(model string, ignored []string) {
+		e.runs.began(r)
 		if !whole {
 			ignored = append(ignored, "history")
 		}
@@ -207,6 +214,8 @@ func (e *Endpoint) answer(r *run, t *turn, out *emitter) (_ record, _ []fields, 
 			return nil, fmt.Errorf("the space was pinned meanwhile; ask again: %w", refusal.ErrUnavailable)
 		}
 		history, whole, err = e.history(ctx, t, room, api, tokens)
+		memory.endRead()
+		t.prepared()
 		return history, err
 	}
 	written := 0 // an answer that is cancelled has no usage
@@ -222,6 +231,26 @@ func (e *Endpoint) answer(r *run, t *turn, out *emitter) (_ record, _ []fields, 
 	defer stored()
 	return e.finish(storing, t, &result)
 }
+
+// historyMemory reserves the memory for a turn's history, which is read again for each server that is asked.
+// The budget may refuse the first read. After that the turn is admitted, and only the largest read counts.
+type historyMemory struct {
+	hold           *limits.Hold
+	read, reserved int // bytes of the current read, and of the largest
+	admitted       bool
+}
+
+func (m *historyMemory) reserve(n int) error {
+	m.read += n
+	more := inputCopies * (m.read - m.reserved)
+	m.reserved = max(m.reserved, m.read)
+	if m.admitted {
+		return m.hold.Finish(more)
+	}
+	return m.hold.Stretch(more)
+}
+
+func (m *historyMemory) endRead() { m.read, m.admitted = 0, true }
 
 // abandon returns the record of a turn that has no answer, and the error for its client. Only a background response,
 // whose input is stored, gets a closing message.

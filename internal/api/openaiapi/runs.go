@@ -3,6 +3,7 @@ package openaiapi
 import (
 	"container/list"
 	"crypto/sha256"
+	"fmt"
 	"net/http"
 	"slices"
 	"sync"
@@ -10,6 +11,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 )
+
+// errGaveWay ends a turn whose client left before the first output, so that the model works for those who still wait.
+var errGaveWay = fmt.Errorf("the client had left, and others were waiting for the model; ask again: %w", refusal.ErrUnavailable)
 
 // runKey names the run of a response.
 type runKey struct {
@@ -37,15 +41,18 @@ type runs struct {
 
 	mu        sync.Mutex // guards what follows
 	byKey     map[runKey]*run
-	bySession map[sessionKey][]*run // those in progress that are to be stored
-	active    map[string]int        // by credential
-	finished  list.List             // of *run, oldest first
-	bytes     int                   // of finished
+	bySession map[sessionKey][]*run    // those in progress that are to be stored
+	active    map[string]int           // by credential
+	running   int                      // the sum of active
+	waiting   map[string]map[*run]bool // by model: those in progress that have no output yet
+	finished  list.List                // of *run, oldest first
+	bytes     int                      // of finished
 	closed    bool
 }
 
 func newRuns(room int) *runs {
-	return &runs{room: room, byKey: map[runKey]*run{}, bySession: map[sessionKey][]*run{}, active: map[string]int{}}
+	return &runs{room: room, byKey: map[runKey]*run{}, bySession: map[sessionKey][]*run{}, active: map[string]int{},
+		waiting: map[string]map[*run]bool{}}
 }
 
 func (s *runs) find(key runKey) *run {
@@ -79,8 +86,8 @@ func (s *runs) enter(r *run) (*run, error) {
 	if s.closed {
 		return nil, refusal.ErrStopping
 	}
-	if s.active[r.retry.credential] >= MaxRuns {
-		return nil, refuse(http.StatusTooManyRequests, "too_many_responses", "", "a token may have %d responses in progress", MaxRuns)
+	if r.customer && s.active[r.retry.credential] >= MaxRuns {
+		return nil, refuse(http.StatusTooManyRequests, "too_many_responses", "", "a customer's token may have %d responses in progress", MaxRuns)
 	}
 	others := s.bySession[r.key.session()]
 	if r.alone && slices.ContainsFunc(others, func(other *run) bool { return !other.left() && !other.ended() }) {
@@ -95,8 +102,55 @@ func (s *runs) enter(r *run) (*run, error) {
 		s.bySession[r.key.session()] = append(others, r)
 	}
 	s.active[r.retry.credential]++
+	s.running++
 	s.byKey[r.key] = r
+	s.addWaiting(r)
 	return r, nil
+}
+
+// addWaiting counts a new run among those that wait for its model. It needs mu.
+func (s *runs) addWaiting(r *run) {
+	if s.waiting[r.model] == nil {
+		s.waiting[r.model] = map[*run]bool{}
+	}
+	waiting := s.waiting[r.model]
+	waiting[r] = true
+	if len(waiting) == 2 { // only a run that waited alone can be without a client
+		for other := range waiting {
+			s.giveWay(other)
+		}
+	}
+}
+
+// giveWay drops a run that has neither output nor a client, if others wait for its model. A run that waits alone goes on,
+// so that a retry gets its answer. It needs mu.
+func (s *runs) giveWay(r *run) {
+	if waiting := s.waiting[r.model]; waiting[r] && len(waiting) > 1 && r.left() {
+		delete(waiting, r)
+		r.drop(errGaveWay)
+	}
+}
+
+// began notes that a run has its first output.
+func (s *runs) began(r *run) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.waiting[r.model], r)
+}
+
+// leave takes a reader from a run, and reports whether it was the last.
+func (s *runs) leave(r *run) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	last := r.readers.Add(-1) == 0
+	s.giveWay(r)
+	return last
+}
+
+func (s *runs) inProgress() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.running
 }
 
 // keep counts a run as finished, and drops the oldest finished runs that nobody reads if there is no room.
@@ -106,6 +160,8 @@ func (s *runs) keep(r *run, size int) {
 	if s.active[r.retry.credential]--; s.active[r.retry.credential] == 0 {
 		delete(s.active, r.retry.credential)
 	}
+	s.running--
+	delete(s.waiting[r.model], r)
 	in := r.key.session()
 	if s.bySession[in] = slices.DeleteFunc(s.bySession[in], func(other *run) bool { return other == r }); len(s.bySession[in]) == 0 {
 		delete(s.bySession, in)

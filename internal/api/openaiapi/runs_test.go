@@ -11,8 +11,9 @@ func TestRunsAreBounded(t *testing.T) {
 	s := newRuns(100)
 	var all []*run
 	enter := func(credential string) error {
-		r := &run{key: runKey{space: strconv.Itoa(len(all))}, retry: retryKey{credential: credential}}
+		r := &run{key: runKey{space: strconv.Itoa(len(all))}, retry: retryKey{credential: credential}, customer: credential != "backend"}
 		r.life, r.drop = context.WithCancelCause(t.Context())
+		r.background = true
 		all = append(all, r)
 		_, err := s.enter(r)
 		return err
@@ -25,6 +26,11 @@ func TestRunsAreBounded(t *testing.T) {
 	if err := enter("bob"); err != nil {
 		t.Errorf("another token: %v", err)
 	}
+	for i := range MaxRuns + 1 {
+		if err := enter("backend"); err != nil {
+			t.Fatalf("run %d of a backend: %v", i, err)
+		}
+	}
 	all[0].readers.Add(1)
 	for _, r := range all[:3] {
 		s.keep(r, 50)
@@ -36,5 +42,33 @@ func TestRunsAreBounded(t *testing.T) {
 	}
 	if err := enter("ann"); err != nil {
 		t.Errorf("after some runs have finished: %v", err)
+	}
+}
+
+func TestRunWithoutClientGivesWay(t *testing.T) {
+	t.Parallel()
+	s := newRuns(100)
+	all := map[string]*run{}
+	enter := func(name, model string) *run {
+		r := &run{key: runKey{space: name}, model: model, background: name == "background"}
+		r.life, r.drop = context.WithCancelCause(t.Context())
+		r.readers.Add(1)
+		if _, err := s.enter(r); err != nil {
+			t.Fatal(err)
+		}
+		all[name] = r
+		return r
+	}
+	s.leave(enter("alone", "other"))
+	s.began(enter("begun", "chat"))
+	s.leave(enter("left before", "chat"))
+	enter("waiting", "chat")
+	s.leave(all["begun"])
+	s.leave(enter("left after", "chat"))
+	s.leave(enter("background", "chat"))
+	for name, r := range all {
+		if dropped := r.life.Err() != nil; dropped != (name == "left before" || name == "left after") {
+			t.Errorf("the run %q is dropped: %v", name, dropped)
+		}
 	}
 }

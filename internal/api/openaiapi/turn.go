@@ -45,6 +45,8 @@ type turn struct {
 	alone   bool          // it must be the only turn in progress in its chain
 	left    func() bool   // reports whether the client has left a turn that is not in the background
 
+	prepared func() // gives up the place of the request among the writes in progress
+
 	users   []string          // the names that the request has for its person
 	names   []string          // those, and the names in the sessions from which its input comes
 	labels  map[string]string // that the session is to get

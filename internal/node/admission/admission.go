@@ -66,7 +66,7 @@ func New(c LimitsConfig, s Store, reserveBytes uint64, modes *degraded.Modes) *C
 	return &Controller{
 		store: s, reserveBytes: reserveBytes, modes: modes,
 		maxWait: time.Duration(c.MaxWait), memory: memory, buckets: intake.NewBuckets(c.quotas()),
-		budget: limits.NewBudget(memory), readCache: c.readCacheBytes(), modelUse: intake.NewBuckets(c.modelQuotas()),
+		budget: budgetIn(memory, process.MachineMemory()), readCache: c.readCacheBytes(), modelUse: intake.NewBuckets(c.modelQuotas()),
 		gate:    intake.NewGate(intake.GateConfig{Room: c.Writes, Waiting: c.Waiting, MaxWait: time.Duration(c.MaxWait)}),
 		waiting: make(map[intake.Ticket]chan bool), limited: make(map[intake.Scope]uint64),
 	}

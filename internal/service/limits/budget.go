@@ -32,6 +32,7 @@ type Budget struct {
 
 	mu      sync.Mutex // guards what follows, and the bytes of each Hold
 	used    int64
+	beyond  int64            // the part of used by which clients exceed the largest share; see [Hold.Finish]
 	clients map[string]int64 // only those that hold something
 }
 
@@ -70,6 +71,9 @@ func (b *Budget) Hold(client string) *Hold {
 	return &Hold{budget: b, client: client}
 }
 
+// free returns the bytes of which clients can get a share. The caller holds the lock.
+func (b *Budget) free() int64 { return max(0, b.size-b.used+b.beyond) }
+
 // withinShare reports whether a client may hold so many bytes, of which hold belong to the
 // request that asks, if free bytes of the budget then remain.
 func withinShare(client, hold, free int64) bool {
@@ -99,7 +103,7 @@ func (h *Hold) grow(n int, stretch bool) error {
 	b, more := h.budget, int64(n)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	held, free := b.clients[h.client], b.size-b.used
+	held, free := b.clients[h.client], b.free()
 	switch {
 	case more <= b.size && withinShare(held+more, h.bytes+more, free-more):
 		h.add(more)
@@ -113,7 +117,8 @@ func (h *Hold) grow(n int, stretch bool) error {
 }
 
 // Finish is [Hold.Grow] for work that was admitted and cannot be repeated, such as an answer that has begun. It may go
-// beyond the client's share, so that new requests are refused in its place. It fails only at twice the size of the budget.
+// beyond the client's share, so that the client's new requests are refused in its place. One client still leaves the others
+// a quarter of the budget. Finish fails only beyond the share, when all clients together hold twice the budget.
 func (h *Hold) Finish(n int) error {
 	if h == nil || n <= 0 {
 		return nil
@@ -121,7 +126,7 @@ func (h *Hold) Finish(n int) error {
 	b := h.budget
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if int64(n) > 2*b.size-b.used {
+	if int64(n) > 2*b.size-b.used && int64(n) > (b.free()-b.clients[h.client])/2 {
 		return fmt.Errorf("%d more bytes are needed, and clients hold %d with a budget of %d: %w", n, b.used, b.size, refusal.ErrMemoryShare)
 	}
 	h.add(int64(n))
@@ -163,7 +168,9 @@ func (h *Hold) add(n int64) {
 	b := h.budget
 	h.bytes += n
 	b.used += n
-	if held := b.clients[h.client] + n; held > 0 {
+	held, largestShare := b.clients[h.client]+n, b.size/4*3
+	b.beyond += max(0, held-largestShare) - max(0, held-n-largestShare)
+	if held > 0 {
 		b.clients[h.client] = held
 	} else {
 		delete(b.clients, h.client)

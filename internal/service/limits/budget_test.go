@@ -92,4 +92,14 @@ func TestAdmittedWorkGoesBeforeNewRequests(t *testing.T) {
 	if err := holds[0].Finish(1); !errors.Is(err, refusal.ErrMemoryShare) {
 		t.Errorf("beyond twice the budget: %v", err)
 	}
+	other := b.Hold("bob")
+	if err := errors.Join(other.Grow(1<<20), other.Finish(1<<20)); err != nil {
+		t.Errorf("another client: %v", err)
+	}
+	for _, h := range append(holds, other) {
+		h.Release()
+	}
+	if again := fill(t, b, "ann", 1<<20); len(again) != len(holds) {
+		t.Errorf("afterwards the share is %d MiB, want %d", len(again), len(holds))
+	}
 }
