@@ -40,8 +40,9 @@ func (s *Session) say(ctx context.Context, sig any) error {
 
 // Pace of an answer's words.
 const (
-	wordsPause = 25 * time.Millisecond // what is written meanwhile goes together
-	deafPause  = time.Second           // after words that were not taken
+	wordsPause = 100 * time.Millisecond // what is written meanwhile goes together
+	deafPause  = time.Second            // after words that were not taken
+	signalRate = 300                    // signals a second that the answers of one client share
 	sayTimeout = 5 * time.Second
 	maxWords   = 16 << 10 // bytes said at a time
 )
@@ -99,6 +100,7 @@ type words struct {
 
 // talk says what is written until ctx ends.
 func (a *Answer) talk(ctx context.Context) {
+	client := a.session.client
 	said, at := 0, 0 // bytes and code points that the node was told
 	for {
 		select {
@@ -113,6 +115,7 @@ func (a *Answer) talk(ctx context.Context) {
 		if next == "" {
 			continue
 		}
+		client.streaming.Add(1)
 		wait := wordsPause
 		switch err := a.session.say(ctx, words{a.draft.ID, next, at}); {
 		case err == nil:
@@ -122,7 +125,10 @@ func (a *Answer) talk(ctx context.Context) {
 		default:
 			wait = deafPause
 		}
-		if a.session.client.wait(ctx, wait) != nil {
+		share := time.Duration(client.streaming.Load()) * time.Second / signalRate
+		err := client.wait(ctx, max(wait, share))
+		client.streaming.Add(-1)
+		if err != nil {
 			return
 		}
 		if said < a.length() {

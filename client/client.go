@@ -60,7 +60,8 @@ type Client struct {
 	versions  *versions
 	outboxes  outboxes
 	tokens    tokenHistory
-	warned    atomic.Bool // that a node refuses the labels of the waiting list
+	warned    atomic.Bool  // that a node refuses the labels of the waiting list
+	streaming atomic.Int64 // answers that are sending words, or pausing after that
 
 	nodes  []string
 	at     atomic.Int32              // the node in use

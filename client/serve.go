@@ -22,7 +22,7 @@ const maxConversations = 1024
 type ServeOptions struct {
 	Name        string        // that no other running agent has; default: a random one
 	Label       string        // serves only the sessions with this label, such as "desk=parcels"
-	Concurrency int           // handlers that run at a time; default 16
+	Concurrency int           // handlers that run at a time; default 256
 	MaxAge      time.Duration // older questions are marked as unanswered; default 10 minutes
 	Grace       time.Duration // for which a question of another site is left to the agent there; default 2 s
 	Patience    time.Duration // an agent that has not renewed its claim for this long counts as dead; default 15 s
@@ -64,7 +64,7 @@ func (c *Client) Serve(ctx context.Context, space string, o ServeOptions, handle
 	}
 	o.Name, o.Log = cmp.Or(o.Name, "agent-"+strings.ToLower(rand.Text()[:12])), cmp.Or(o.Log, slog.Default())
 	o.MaxAge, o.Grace = cmp.Or(o.MaxAge, 10*time.Minute), cmp.Or(o.Grace, 2*time.Second)
-	o.Patience, o.Concurrency = cmp.Or(o.Patience, 15*time.Second), cmp.Or(o.Concurrency, 16)
+	o.Patience, o.Concurrency = cmp.Or(o.Patience, 15*time.Second), cmp.Or(o.Concurrency, 256)
 	ctx, fail := context.WithCancelCause(ctx)
 	a := &agent{
 		ServeOptions: o, client: c, space: cmp.Or(space, c.Space), handle: handle, fail: fail, active: map[string]*conversation{},

@@ -1479,6 +1479,10 @@ var voided = () => new Problem({ status: 410, code: "session_erased", title: "th
 
 // src/answer.js
 var MOST_WORDS = 4096;
+var WORDS_PAUSE = 100;
+var DEAF_PAUSE = 1e3;
+var SIGNAL_RATE = 300;
+var streamingAnswers = /* @__PURE__ */ new WeakMap();
 var Answer = class {
   #session;
   #message;
@@ -1487,46 +1491,64 @@ var Answer = class {
   // UTF-16 units of #text
   #at = 0;
   // the same in code points
-  #telling = false;
+  #streaming;
+  #endPause = () => {
+  };
   #quiet = Promise.resolve();
   // when no words are under way
   #done = false;
-  constructor(session, message) {
+  constructor(client, session, message) {
     [this.#session, this.#message] = [session, message];
+    if (!streamingAnswers.has(client)) streamingAnswers.set(client, /* @__PURE__ */ new Set());
+    this.#streaming = streamingAnswers.get(client);
   }
   get id() {
     return this.#message.id;
   }
   write(words) {
     this.#text += words;
-    if (!this.#telling) this.#quiet = this.#tell();
+    if (!this.#streaming.has(this)) this.#quiet = this.#tell();
   }
   stop() {
     this.#done = true;
+    this.#endPause();
     return this.#quiet;
   }
   done(options) {
-    this.#done = true;
+    this.stop();
     return this.#session.append({ ...this.#message, content: this.#text }, options);
   }
   /** Says what was not said yet; what comes meanwhile goes together. */
   async #tell() {
-    this.#telling = true;
+    this.#streaming.add(this);
     while (!this.#done) {
       const next = this.#text.slice(this.#told, this.#told + MOST_WORDS);
       const delta = next.replace(/[\uD800-\uDBFF]$/, "");
       if (!delta) break;
+      const written = this.#text.length;
+      let failed = false;
       try {
         await this.#session.signal({ stream: this.id, at: this.#at, delta });
         this.#told += delta.length;
         this.#at += length(delta);
       } catch (error) {
-        const moved = error.code === "stream_moved" && this.#at > 0;
+        failed = error.code !== "stream_moved" || this.#at === 0;
         this.#told = this.#at = 0;
-        if (!moved) break;
       }
+      await this.#pause(Math.max(failed ? DEAF_PAUSE : WORDS_PAUSE, 1e3 * this.#streaming.size / SIGNAL_RATE));
+      if (failed && this.#text.length === written) break;
     }
-    this.#telling = false;
+    this.#streaming.delete(this);
+  }
+  /** Waits for some ms, or until the answer ends. */
+  async #pause(ms) {
+    if (this.#done) return;
+    let timer;
+    await new Promise((resolve) => {
+      this.#endPause = () => resolve();
+      timer = setTimeout(resolve, ms);
+    });
+    clearTimeout(timer);
   }
 };
 
@@ -1665,7 +1687,7 @@ var Session = class {
     return this.#client.call("POST", this.#path("signals"), { body });
   }
   answer(message = {}) {
-    return new Answer(this, { id: "m-" + random(), role: "assistant", ...message });
+    return new Answer(this.#client, this, { id: "m-" + random(), role: "assistant", ...message });
   }
   follow(options) {
     return this.#client.follow({ ...options, space: this.space, session: this.id });

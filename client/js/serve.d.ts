@@ -23,7 +23,7 @@ export interface ServeOptions {
   name?: string;
   /** Serves only the sessions with this label, such as "desk=parcels". */
   label?: string;
-  /** Handlers that run at a time. Default: 16. */
+  /** Handlers that run at a time. Default: 256. */
   concurrency?: number;
   /** Older questions are marked as unanswered. Default: 10 minutes. */
   maxAge?: number;

@@ -14,7 +14,7 @@ const DUE_POLL = 1_000; // ms
 
 /** @type {typeof import("./serve.js").serve} */
 export const serve = async (client, handler, { space = client.space, name = `agent-${crypto.randomUUID().slice(-12)}`, label = "",
-  concurrency = 16, maxAge = 600_000, grace = 2_000, patience = 15_000, signal, onError = console.error } = {}) => {
+  concurrency = 256, maxAge = 600_000, grace = 2_000, patience = 15_000, signal, onError = console.error } = {}) => {
   if (typeof handler !== "function") throw new TypeError(`the handler is a function, not ${handler}`);
   for (const [option, value] of Object.entries({ concurrency, maxAge, grace, patience })) {
     if (typeof value !== "number" || !(value > 0)) throw new RangeError(`${option} is ${value}, want a number above 0`);

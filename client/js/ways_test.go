@@ -32,6 +32,12 @@ func TestServing(t *testing.T) {
 	runNode(t, "testdata/serving.mjs", "causeway.js", "questions.js", "agenda.js", "../testdata/serving.json")
 }
 
+// TestAnswers: answers join their words into few signals, and end without waiting for a pause.
+func TestAnswers(t *testing.T) {
+	t.Parallel()
+	runNode(t, "testdata/answers.mjs", "src/answer.js", "src/text.js")
+}
+
 // TestPaths: no name leads a call to another path.
 func TestPaths(t *testing.T) {
 	t.Parallel()

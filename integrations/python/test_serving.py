@@ -310,3 +310,19 @@ async def test_more_conversations_than_fit_in_memory(name: str, monkeypatch: pyt
             await ask(session, "q")
         for session in sessions:
             assert (await stored(session, "answer-to-q"))["content"] == "re q"
+
+
+async def test_many_async_handlers_run_at_once_by_default(name: str) -> None:
+    everyone = asyncio.Barrier(40)
+
+    async def handler(turn: AsyncTurn) -> None:
+        await echo(turn)
+        await everyone.wait()
+
+    async with AsyncClient(EDGES[0]) as client, agent(0, name, handler):
+        sessions = [client.session(f"{name} {i}") for i in range(everyone.parties)]
+        for session in sessions:
+            await session.open(labels={"test": name})
+            await ask(session, "q")
+        for session in sessions:
+            assert (await stored(session, "answer-to-q"))["content"] == "re q"

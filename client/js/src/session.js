@@ -103,7 +103,7 @@ export class Session {
   }
 
   signal(body) { return this.#client.call("POST", this.#path("signals"), { body }); }
-  answer(message = {}) { return new Answer(this, { id: "m-" + random(), role: "assistant", ...message }); }
+  answer(message = {}) { return new Answer(this.#client, this, { id: "m-" + random(), role: "assistant", ...message }); }
   follow(options) { return this.#client.follow({ ...options, space: this.space, session: this.id }); }
 
   // Both write twice. The first write gives the time by the node's clock, which also dates the answers.

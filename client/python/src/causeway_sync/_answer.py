@@ -6,15 +6,17 @@ import asyncio
 import logging
 import secrets
 import threading
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from typing import Any, Protocol, Self
 
-from ._core import Pause, Refused, Steps, T
+from ._core import Refused, Steps, T
 from ._errors import CausewayError, Problem, Unreachable
 from ._session import SessionCalls
 from ._types import Message
 
-WORDS_PAUSE = 0.025  # seconds; what is written meanwhile goes together
+WORDS_PAUSE = 0.1  # seconds; what is written meanwhile goes together
+SIGNAL_RATE = 300  # signals a second that the answers of one client share
 DEAF_PAUSE = 1.0  # after words that were not taken
 MOST_WORDS = 4096  # code points in one signal
 
@@ -66,7 +68,17 @@ class _Words:
     def _untold(self) -> bool:
         return not self._over and self._told < len(self.text)
 
-    def _tell(self) -> Steps[None]:
+    @contextmanager
+    def _streaming(self) -> Iterator[None]:
+        """Counts this answer among those that share the client's rate of signals."""
+        self._calls.core.streaming.add(self)
+        try:
+            yield
+        finally:
+            self._calls.core.streaming.discard(self)
+
+    def _tell(self) -> Steps[float]:
+        """Sends the next words, and returns the seconds to pause before further words."""
         delta = self.text[self._told : self._told + MOST_WORDS]
         error = yield from say(self._calls, {"stream": self.id, "at": self._told, "delta": delta})
         moved = isinstance(error, Problem) and error.code == "stream_moved"
@@ -74,7 +86,8 @@ class _Words:
             self._told = 0  # another node lacks the beginning
         elif not error:
             self._told += len(delta)
-        yield Pause(DEAF_PAUSE if error and not moved else WORDS_PAUSE)
+        least = DEAF_PAUSE if error and not moved else WORDS_PAUSE
+        return max(least, len(self._calls.core.streaming) / SIGNAL_RATE)
 
     def _store(self) -> Steps[Message]:
         return self._calls.append({**self._fields, "content": self.text})
@@ -91,6 +104,7 @@ class Answer(_Words):
         self._session = session
         self._lock = threading.Lock()  # guards the text and the thread
         self._thread: threading.Thread | None = None
+        self._hushed = threading.Event()  # ends a pause
 
     def write(self, words: str) -> None:
         """Adds words. It does not wait for a node."""
@@ -123,10 +137,12 @@ class Answer(_Words):
                 if not self._untold():
                     self._thread = None
                     return
-            self._session._run(self._tell())
+            with self._streaming():
+                self._hushed.wait(self._session._run(self._tell()))
 
     def _hush(self) -> None:
         self._over = True
+        self._hushed.set()
         if thread := self._thread:
             thread.join()
 
@@ -138,6 +154,7 @@ class AsyncAnswer(_Words):
         super().__init__(session._calls, fields)
         self._session = session
         self._task: asyncio.Task[None] | None = None
+        self._sending = False
 
     def write(self, words: str) -> None:
         self._add(words)
@@ -160,11 +177,17 @@ class AsyncAnswer(_Words):
             await (self.abandon() if failed else self.done())
 
     async def _talk(self) -> None:
-        while self._untold():
-            await self._session._run(self._tell())
+        with self._streaming():
+            while self._untold():
+                self._sending = True
+                pause = await self._session._run(self._tell())
+                self._sending = False
+                if not self._over:
+                    await asyncio.sleep(pause)
 
     async def _hush(self) -> None:
         self._over = True
         if self._task:
-            await asyncio.wait([self._task], timeout=DEAF_PAUSE)  # words under way must not arrive behind the end
+            if self._sending:  # words under way must not arrive behind the end
+                await asyncio.wait([self._task], timeout=DEAF_PAUSE)
             self._task.cancel()

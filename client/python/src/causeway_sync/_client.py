@@ -21,7 +21,7 @@ from ._kept import HISTORY_BYTES
 from ._search import SearchOptions, SearchPage, search_body
 from ._serve import Agent, check_space
 from ._session import SessionCalls, decoded, erase_by_label, path_of, sessions_call, with_query
-from ._turn import AsyncTurn, ServeOptions, Settings, Turn, run_handler
+from ._turn import THREADS, AsyncTurn, ServeOptions, Settings, Turn, run_handler
 from ._types import Change, Document, ErasedEverywhere, LabelErased
 from ._waiting import WaitingPage
 
@@ -133,6 +133,7 @@ class Client(BlockingTransport):
         twin = AsyncClient.__new__(AsyncClient)
         AsyncTransport.__init__(twin, self._setup)
         options.setdefault("space", self._core.space)
+        options.setdefault("concurrency", THREADS)
         asyncio.run(serve_threads(self, twin, handler, stop or threading.Event(), Settings(**options)))
 
     def call(

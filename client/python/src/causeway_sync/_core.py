@@ -244,6 +244,7 @@ class Core:
         self.space, self.actor = space, actor
         self.renews = renews  # the next try may have another token
         self.warned: set[str] = set()  # codes of the refusals that are logged only once
+        self.streaming: set[object] = set()  # the answers that are sending words, or pausing after that
 
     @property
     def at(self) -> int:

@@ -14,6 +14,8 @@ from ._blocking_session import Session
 from ._errors import Stopped
 from ._types import Document, Message
 
+THREADS = 16  # the default concurrency of handlers that block
+
 
 class ServeOptions(TypedDict, total=False):
     """docs/reference/clients.md describes the options. Times are in seconds."""
@@ -32,7 +34,7 @@ class Settings:
     space: str = "default"
     name: str = field(default_factory=lambda: "agent-" + secrets.token_hex(6))
     label: str | None = None
-    concurrency: int = 16
+    concurrency: int = 256
     max_age: float = 600
     grace: float = 2
     patience: float = 15
