@@ -24,6 +24,7 @@ help:
 	@echo "make frameworks-test  agent frameworks against the OpenAI endpoint, at two sites (needs Python 3.11 and npm)"
 	@echo "make langgraph-tests  LangGraph's own tests, with causeway as their checkpointer and store"
 	@echo "make llama-test  a cut site answers with a real llama.cpp server (needs llama-server)"
+	@echo "make ollama-test  the same with Ollama and the settings of the guide (needs ollama)"
 	@echo "make llama-templates  llama.cpp answers 100 merged conversations under three chat templates (needs llama-server)"
 	@echo "make lint    gofmt, go fix, vet and staticcheck; eslint and the TypeScript checker (needs npm)"
 	@echo "make lint-ci actionlint on the workflows, and ShellCheck on the scripts of CI"
@@ -151,6 +152,11 @@ LLAMA_SERVER ?= llama-server
 .PHONY: llama-test
 llama-test: build bin/smollm2.gguf integrations/llama/.venv
 	integrations/llama/.venv/bin/python integrations/llama/offline.py bin/causeway $(LLAMA_SERVER) bin/smollm2.gguf
+
+OLLAMA ?= ollama
+.PHONY: ollama-test
+ollama-test: build bin/smollm2.gguf integrations/llama/.venv
+	integrations/llama/.venv/bin/python integrations/llama/offline_ollama.py bin/causeway $(OLLAMA) bin/smollm2.gguf
 
 bin/smollm2.gguf: | build integrations/llama/.venv
 	integrations/llama/.venv/bin/python integrations/llama/convert.py $@

@@ -84,10 +84,12 @@ def running(port: int, health: str, *command: object) -> Iterator[None]:
             process.terminate()
 
 
+def client(port: int) -> OpenAI:
+    return OpenAI(base_url=f"http://{HOST}:{port}/v1/spaces/default/openai", api_key="none")
+
+
 def check(cut: threading.Event) -> None:
-    shop, office = (
-        OpenAI(base_url=f"http://{HOST}:{port}/v1/spaces/default/openai", api_key="none") for port in (SHOP, OFFICE)
-    )
+    shop, office = client(SHOP), client(OFFICE)
     # The history has no scripted answer, which a model this small would imitate.
     chat = office.conversations.create(
         items=[{"role": "user", "content": "My dog is called Biscuit."}, {"role": "assistant", "content": "Nice!"}]
@@ -122,19 +124,17 @@ def check(cut: threading.Event) -> None:
     assert "Say the name again." in ask("Thank you.", "cloud")
 
 
-def main(causeway: str, llama_server: str, model: str) -> None:
-    cut = threading.Event()
+@contextmanager
+def sites(causeway: str, cut: threading.Event, cloud: dict[str, Any], fallback: dict[str, Any]) -> Iterator[None]:
+    """Runs the nodes. cloud and fallback are further settings of the shop's two model servers."""
     with ExitStack() as stack:
         enter = stack.enter_context
         data = Path(enter(tempfile.TemporaryDirectory()))
-        enter(
-            running(LLAMA, "/health", llama_server, "-m", model, "--host", HOST, "--port", LLAMA, "-c", 2048, "-t", 1)
-        )
         enter(running(OFFICE, "/healthz", causeway, "dev", "--edges", 1, "--base-port", BASE, "--data", data / "dev"))
-        cloud = f"http://{enter(link(CLOUD, cut))}/scripted/cloud/shop"
+        url = f"http://{enter(link(CLOUD, cut))}/scripted/cloud/shop"
         servers = [
-            {"url": cloud, "api": "responses", "model": "cloud", "spaces": ["*"], "silence": "2s"},
-            {"url": f"http://{HOST}:{LLAMA}/v1", "api": "chat", "model": "smollm2", "spaces": ["*"], "silence": "2m"},
+            {"url": url, "api": "responses", "model": "cloud", "spaces": ["*"]} | cloud,
+            fallback | {"url": f"http://{HOST}:{LLAMA}/v1", "api": "chat", "model": "smollm2", "spaces": ["*"]},
         ]
         config = {
             "node": "shop",
@@ -145,6 +145,15 @@ def main(causeway: str, llama_server: str, model: str) -> None:
         }
         (data / "shop.yaml").write_text(json.dumps(config))
         enter(running(SHOP, "/healthz", causeway, "edge", "--config", data / "shop.yaml"))
+        yield
+
+
+def main(causeway: str, llama_server: str, model: str) -> None:
+    cut = threading.Event()
+    with (
+        running(LLAMA, "/health", llama_server, "-m", model, "--host", HOST, "--port", LLAMA, "-c", 2048, "-t", 1),
+        sites(causeway, cut, {"silence": "2s"}, {"silence": "2m"}),
+    ):
         check(cut)
 
 
