@@ -136,7 +136,7 @@ func (p *Pool) probeWithin(ctx context.Context, s *server, limit time.Duration) 
 func (p *Pool) probeLimit(s *server, down bool) time.Duration {
 	switch {
 	case s.Silence != 0 || !down || s.freeFallback():
-		return 2 * cmp.Or(time.Duration(s.Silence), DefaultSilence)
+		return 2 * cmp.Or(time.Duration(s.Silence), DefaultSilence) // the limit of silence comes first
 	case s.Key != "":
 		return p.hangLimit
 	}
