@@ -17,9 +17,7 @@ import (
 // the complete answer. Only that answer is stored, and only that answer is in the output of the finished response.
 
 const (
-	// breakMark is in no language, and is nothing that a model would write by itself.
-	breakMark = "[… ↻]"
-	breakText = " " + breakMark + "\n\n"
+	breakText = " " + responses.BreakMark + "\n\n"
 	// breakPrefix begins the id of a break. The number of the fragment's items follows, for programs that resend only ids.
 	breakPrefix = "msg_break_"
 )
@@ -122,7 +120,7 @@ func (it *sentItem) close(index int, add func(kind string, f fields)) {
 	add("response.output_item.done", fields{"output_index": encode(index), "item": encode(it.item)})
 }
 
-// withoutFragments removes the fragments and breaks from resent items or chat messages. It overwrites the list.
+// withoutFragments removes the fragments and breaks from resent items. It overwrites the list.
 func withoutFragments(items []json.RawMessage) []json.RawMessage {
 	kept := items[:0]
 	for _, raw := range items {
@@ -140,7 +138,7 @@ func withoutFragments(items []json.RawMessage) []json.RawMessage {
 		switch answer, found := afterBreak(item["content"]); {
 		case !found || item.text("role") != modelapi.Assistant:
 			kept = append(kept, raw)
-		case plainText(answer) != "" || kindOf(item["tool_calls"]) != "":
+		case plainText(answer) != "":
 			item["content"] = answer
 			kept = append(kept, encode(item))
 		}
@@ -148,7 +146,7 @@ func withoutFragments(items []json.RawMessage) []json.RawMessage {
 	return kept
 }
 
-// mayHaveBreak is a quick test of JSON for the id of a break, or for the arrow of [breakMark], which may be escaped.
+// mayHaveBreak is a quick test of JSON for the id of a break, or for the arrow of [responses.BreakMark], which may be escaped.
 func mayHaveBreak(raw []byte) bool {
 	return slices.ContainsFunc([]string{breakPrefix, "↻", `\u21bb`, `\u21BB`}, func(s string) bool { return bytes.Contains(raw, []byte(s)) })
 }
@@ -161,7 +159,7 @@ func fragmentItems(item fields) int {
 			return n
 		}
 	}
-	if item.text("role") == modelapi.Assistant && plainText(item["content"]) == breakMark && kindOf(item["tool_calls"]) == "" {
+	if item.text("role") == modelapi.Assistant && plainText(item["content"]) == responses.BreakMark {
 		return 1
 	}
 	return 0
@@ -175,11 +173,11 @@ func mayBeFragment(item fields) bool {
 // afterBreak returns what follows the last break in a content, which is a string or a list of parts.
 func afterBreak(content json.RawMessage) (_ json.RawMessage, found bool) {
 	if text, ok := rawjson.String(content); ok {
-		i := strings.LastIndex(text, breakMark)
+		i := strings.LastIndex(text, responses.BreakMark)
 		if i < 0 {
 			return nil, false
 		}
-		return encode(strings.TrimLeft(text[i+len(breakMark):], " \r\n")), true
+		return encode(strings.TrimLeft(text[i+len(responses.BreakMark):], " \r\n")), true
 	}
 	parts, _ := modelapi.Elements(content)
 	for i := range slices.Backward(parts) {

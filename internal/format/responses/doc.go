@@ -40,6 +40,10 @@ type Event struct {
 // TextDelta is the type of the [Event] that adds words to a message.
 const TextDelta = "response.output_text.delta"
 
+// BreakMark stands between the fragment of a server that broke off and the next server's answer. It is in no language,
+// and is nothing that a model would write by itself.
+const BreakMark = "[… ↻]"
+
 // Answer is what a whole stream amounts to.
 type Answer struct {
 	Status                   string            // completed or incomplete
