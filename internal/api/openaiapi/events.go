@@ -36,10 +36,10 @@ func (r *run) read(from int) progress {
 func (r *run) ended() bool { return r.read(0).ended }
 
 // await returns the progress as soon as it is enough, or the run has ended.
-func (r *run) await(ctx context.Context, from int, enough func(*progress) bool) (progress, error) {
+func (r *run) await(ctx context.Context, from int, enough func(progress) bool) (progress, error) {
 	for {
 		p := r.read(from)
-		if p.ended || enough(&p) {
+		if p.ended || enough(p) {
 			return p, nil
 		}
 		select {

@@ -33,7 +33,7 @@ func (s *eventStream) schedule() {
 func (s *eventStream) close() { s.cancel() }
 
 // await is [run.await] with keep-alives.
-func (s *eventStream) await(r *run, from int, enough func(*progress) bool) (progress, error) {
+func (s *eventStream) await(r *run, from int, enough func(progress) bool) (progress, error) {
 	for {
 		p, err := r.await(s.due, from, enough)
 		if err == nil || s.c.ctx().Err() != nil {

@@ -119,7 +119,7 @@ func (e *Endpoint) getResponse(c *Call) error {
 		if stream && r.stream {
 			return e.sendEvents(c, r, from)
 		}
-		p, err := r.await(c.ctx(), 0, func(p *progress) bool { return !stream && p.response != nil })
+		p, err := r.await(c.ctx(), 0, func(p progress) bool { return !stream && p.response != nil })
 		if err != nil {
 			return err
 		}
@@ -145,7 +145,7 @@ func stop(c *Call, r *run) (json.RawMessage, error) {
 	}
 	service.Committed(c.ctx())
 	r.cancel(errCancelled)
-	p, err := r.await(c.ctx(), 0, func(*progress) bool { return false })
+	p, err := r.await(c.ctx(), 0, func(progress) bool { return false })
 	return p.response, err
 }
 

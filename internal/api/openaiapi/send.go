@@ -19,7 +19,7 @@ func (c *Call) sendResponse(response json.RawMessage) error {
 
 // sendOutcome answers with the finished response, or with a background response as soon as its input is stored.
 func sendOutcome(c *Call, r *run) error {
-	p, err := r.await(c.ctx(), 0, func(p *progress) bool { return r.background && p.response != nil })
+	p, err := r.await(c.ctx(), 0, func(p progress) bool { return r.background && p.response != nil })
 	if err != nil {
 		return err
 	}
@@ -34,7 +34,7 @@ func sendOutcome(c *Call, r *run) error {
 func (e *Endpoint) sendEvents(c *Call, r *run, from int) error {
 	s := newEventStream(c)
 	defer s.close()
-	p, err := s.await(r, from, func(p *progress) bool { return p.response != nil })
+	p, err := s.await(r, from, func(p progress) bool { return p.response != nil })
 	if err != nil || p.response == nil && !s.begun {
 		return cmp.Or(err, p.err)
 	}
@@ -44,7 +44,7 @@ func (e *Endpoint) sendEvents(c *Call, r *run, from int) error {
 			return err
 		}
 		from += len(p.events)
-		if p, err = s.await(r, from, func(p *progress) bool { return len(p.events) > 0 }); err != nil {
+		if p, err = s.await(r, from, func(p progress) bool { return len(p.events) > 0 }); err != nil {
 			return err
 		}
 	}
