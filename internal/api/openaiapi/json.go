@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
+	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -85,7 +86,12 @@ func kindOf(raw []byte) string {
 }
 
 // encode writes a value whose raw parts are valid JSON, on one line.
-func encode(v any) json.RawMessage { return rawjson.MustMarshal(v) }
+func encode(v any) json.RawMessage {
+	if f, is := v.(fields); is {
+		v = responses.Fields(f)
+	}
+	return responses.Encode(v)
+}
 
 func orNull(s string) any {
 	if s == "" {
@@ -128,11 +134,13 @@ func readObject(body []byte) (fields, error) {
 	if body = bytes.TrimSpace(body); len(body) == 0 {
 		return fields{}, nil
 	}
-	if !json.Valid(body) || kindOf(body) != anObject || !utf8.Valid(body) || modelapi.Half(body) >= 0 {
-		return nil, refuse(http.StatusBadRequest, "malformed_json", "", "the body must be a JSON object in UTF-8")
+	const deepest = session.MaxJSONDepth - recordDepth
+	shape, valid := rawjson.Scan(body, deepest)
+	if shape.Depth > deepest {
+		return nil, refuse(http.StatusBadRequest, "too_deep", "", "JSON may have %d levels", deepest)
 	}
-	if most := session.MaxJSONDepth - recordDepth; rawjson.Depth(body) > most {
-		return nil, refuse(http.StatusBadRequest, "too_deep", "", "JSON may have %d levels", most)
+	if !valid || kindOf(body) != anObject || !utf8.Valid(body) || modelapi.Half(body) >= 0 {
+		return nil, refuse(http.StatusBadRequest, "malformed_json", "", "the body must be a JSON object in UTF-8")
 	}
 	f := fields{}
 	for name, value := range modelapi.Members(body) {
@@ -142,21 +150,18 @@ func readObject(body []byte) (fields, error) {
 		if len(f) == MaxValues {
 			return nil, errTooManyValues
 		}
-		f[name] = bytes.Clone(value) // a run keeps some members for longer than the body
+		f[name] = value
 	}
 	return f, nil
 }
 
 // countValues counts the commas between the values of valid JSON.
 func countValues(b []byte) (n int) {
-	quoted := false
 	for i := 0; i < len(b); i++ {
-		switch {
-		case b[i] == '\\':
-			i++
-		case b[i] == '"':
-			quoted = !quoted
-		case b[i] == ',' && !quoted:
+		switch b[i] {
+		case '"':
+			i = rawjson.StringEnd(b, i) - 1
+		case ',':
 			n++
 		}
 	}

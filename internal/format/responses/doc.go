@@ -67,13 +67,7 @@ func (e *FieldError) Error() string { return e.Field + ": " + e.Reason }
 type object = map[string]any
 
 // encode takes only plain values, and JSON that has been parsed before.
-func encode(v any) json.RawMessage {
-	b, err := json.Marshal(v)
-	if err != nil {
-		panic("responses: " + err.Error())
-	}
-	return b
-}
+func encode(v any) json.RawMessage { return Encode(v) }
 
 func absent(v json.RawMessage) bool { return len(v) == 0 || string(v) == "null" }
 

@@ -58,7 +58,7 @@ func (r *Request) Body(model string, history []json.RawMessage) ([]byte, error) 
 	} else {
 		body["input"] = r.history(history)
 	}
-	return json.Marshal(body)
+	return appendValue(nil, body)
 }
 
 // Stream returns the reader for the answer. unique goes into the ids that the server does not give.
