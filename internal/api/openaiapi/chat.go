@@ -1,10 +1,14 @@
 package openaiapi
 
 import (
+	"encoding/json"
 	"errors"
+	"slices"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/responses"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // createCompletion translates a request of Chat Completions, and serves it as a response.
@@ -21,7 +25,7 @@ func (e *Endpoint) createCompletion(c *Call) error {
 	if f["store"] = encode(stores); !stores {
 		delete(f, "metadata")
 	}
-	if f, err = responses.FromChatRequest(f); err == nil {
+	if f, c.past, err = responses.FromChatRequest(f); err == nil {
 		err = e.respond(c, f)
 	}
 	if err == nil || errors.Is(err, ErrClientGone) {
@@ -33,4 +37,39 @@ func (e *Endpoint) createCompletion(c *Call) error {
 		return &told
 	}
 	return err
+}
+
+// plainPast are the early messages of a long chat, which [responses.FromChatRequest] leaves out of the input. Usually they are
+// only passed on to the model, and so are never decoded.
+type plainPast []json.RawMessage
+
+func (p plainPast) bytes() (size int) {
+	for _, message := range p {
+		size += len(message)
+	}
+	return size
+}
+
+// passedOn returns a history of Chat Completions with the past in its place.
+func (p plainPast) passedOn(history []json.RawMessage) []json.RawMessage {
+	if len(p) == 0 {
+		return history
+	}
+	at := slices.IndexFunc(history, func(message json.RawMessage) bool { return fieldsOf(message).text("role") == modelapi.User })
+	return slices.Insert(history, at, p...)
+}
+
+// decoded returns an input with the past in its place. The ids of the new messages follow from key.
+func (p plainPast) decoded(input []session.Draft, key string) []session.Draft {
+	if len(p) == 0 {
+		return input
+	}
+	drafts := make([]session.Draft, len(p))
+	for i := range p {
+		item := fieldsOf(p[i])
+		completeMessage(item)
+		drafts[i] = draftOf(item, itemID("message", key, -1-i), "")
+	}
+	at := slices.IndexFunc(input, func(d session.Draft) bool { return d.Role == modelapi.User })
+	return slices.Concat(input[:at], drafts, input[at:])
 }

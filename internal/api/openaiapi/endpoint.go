@@ -92,6 +92,7 @@ type Call struct {
 	Session string
 
 	headers  headers
+	past     plainPast         // of a chat request
 	cited    []ref             // the stored items whose ids the request has
 	ignored  []string          // for TellIgnored
 	chunks   *responses.Chunks // nil unless the client speaks Chat Completions

@@ -22,7 +22,8 @@ type view struct {
 	branch  string // the message to which that part leads; "": all that is not replaced
 	before  string // the message before which that part ends; "": it has all
 	unsaved []session.Draft
-	fitted  bool // the earliest turns may be left out for every model, not only for a fallback
+	past    plainPast // belongs among unsaved
+	fitted  bool      // the earliest turns may be left out for every model, not only for a fallback
 }
 
 var errLongRules = refuse(http.StatusBadRequest, "context_length_exceeded", "input", "the system messages are too long")
@@ -48,6 +49,9 @@ func viewBehind(base string, msgs []session.Message, input []session.Draft) view
 // history returns what a model is told, and whether that is all. With tokens above 0 it leaves out the earliest turns
 // that do not fit. Unless the client forbids truncation, it also leaves out turns that cannot be fetched from the core.
 func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance, api modelapi.API, tokens int) (_ []json.RawMessage, whole bool, err error) {
+	if tokens > 0 || t.view.fitted || api != modelapi.OpenAI {
+		t.view.unsaved, t.view.past = t.view.past.decoded(t.view.unsaved, t.key), nil
+	}
 	q := session.Query{
 		Model: true, Repair: true, For: string(api), SystemInPlace: true, Before: t.view.before, Branch: t.view.branch,
 		Unsaved: &session.Append{Messages: t.view.unsaved}, KeepInstructions: true, Allowance: room,
@@ -77,7 +81,7 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 	case api == modelapi.Responses:
 		page.Wire = withoutOwnIDs(page.Wire)
 	}
-	return page.Wire, page.Next == "" && !t.away, t.meter.admit(page.Tokens)
+	return t.view.past.passedOn(page.Wire), page.Next == "" && !t.away, t.meter.admit(page.Tokens + modelapi.Tokens(t.view.past.bytes()))
 }
 
 // apart is the history of a response that is not simply the branch before it: the client has resent its own history, or

@@ -19,7 +19,7 @@ import (
 // readItems checks the items of a request and returns them as messages, whose ids follow from key. raw may be absent.
 func (e *Endpoint) readItems(c *Call, raw json.RawMessage, param, key string) ([]session.Draft, error) {
 	items, ok := modelapi.Elements(raw)
-	if raw != nil && !ok || len(items) > MaxItems {
+	if raw != nil && !ok || len(items)+len(c.past) > MaxItems {
 		return nil, invalid(param, fmt.Sprintf("an array of at most %d items", MaxItems))
 	}
 	items = withoutFragments(items)

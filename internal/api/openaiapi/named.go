@@ -34,11 +34,16 @@ func (e *Endpoint) useNamedSession(c *Call, t *turn) error {
 	if err != nil {
 		return err
 	}
-	gists := gistsOf(sent)
 	begun := doc.MessageCount > len(s.parents) || slices.ContainsFunc(s.items, storedItem.asks)
 	s.Removed = s.Removed || t.lostPast || s.LabelErased
+	whole := !begun && !s.Removed
+	if whole {
+		sent = c.past.decoded(sent, t.key)
+		t.input = sent
+	}
+	gists := gistsOf(sent)
 	p := s.newTurn(gists, s.lastAnswer(gists))
-	if !begun && !s.Removed { // the past is stored too, except for a greeting that the session has
+	if whole { // the past is stored too, except for a greeting that the session has
 		p.start = 1 + lastIndex(gists, func(g gist) bool { return g.answers() && s.find(g) >= 0 })
 	} else {
 		p.start += 1 + lastIndex(sent[p.start:], isSummary)

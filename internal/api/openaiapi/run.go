@@ -71,7 +71,7 @@ func (e *Endpoint) start(c *Call, t *turn) (*run, error) {
 	t.left, t.prepared = r.left, func() { service.Committed(admitted) }
 	r.state.changed = make(chan struct{})
 	r.readers.Add(1)
-	size := len(encode(t.request))
+	size := len(encode(t.request)) + t.view.past.bytes()
 	for _, d := range t.view.unsaved {
 		size += len(d.Content) + len(d.More) + len(d.Metadata)
 	}

@@ -76,11 +76,11 @@ func (e *Endpoint) newTurn(c *Call, f fields, mayContinue bool) (_ *turn, err er
 	if err := service.Check(c.ctx(), service.Ask{Model: f.text("model"), Instructs: slices.ContainsFunc(input, instructs)}); err != nil {
 		return nil, err
 	}
-	t.input, t.view.unsaved = input, slices.Clone(input)
+	t.input, t.view = input, view{unsaved: slices.Clone(input), past: c.past}
 	if c.Command.Key != "" {
 		t.digest, t.rec.Request = c.Command.Request, hex.EncodeToString(c.Command.Request[:])
 	}
-	t.rec.Asked = c.asked(t.request, len(input))
+	t.rec.Asked = c.asked(t.request, len(input)+len(c.past))
 	if err := e.readTurnLabels(c, t); err != nil {
 		return nil, err
 	}

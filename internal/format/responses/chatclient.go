@@ -25,7 +25,10 @@ func ChatName(field string) string {
 func unsupported(field string) error { return &FieldError{field, "is not supported"} }
 
 // FromChatRequest translates the fields that differ between the two APIs, and keeps all others. The error is a [*FieldError].
-func FromChatRequest(f Fields) (_ Fields, err error) {
+//
+// The input lacks the plain past: the early messages of a long chat that need no translation. They belong before the input's
+// first message of the user.
+func FromChatRequest(f Fields) (_ Fields, past []json.RawMessage, err error) {
 	f = maps.Clone(f)
 	take := func(name string) json.RawMessage {
 		defer delete(f, name)
@@ -33,17 +36,19 @@ func FromChatRequest(f Fields) (_ Fields, err error) {
 	}
 	for _, name := range []string{"audio", "functions", "function_call", "web_search_options", "conversation", "previous_response_id", "background"} {
 		if f[name] != nil {
-			return nil, unsupported(name)
+			return nil, nil, unsupported(name)
 		}
 	}
 	if n := take("n"); n != nil && string(n) != "1" {
-		return nil, &FieldError{"n", "must be 1"}
+		return nil, nil, &FieldError{"n", "must be 1"}
 	}
 	if slices.ContainsFunc(elements(take("modalities")), func(v json.RawMessage) bool { return text(v) != "text" }) {
-		return nil, &FieldError{"modalities", "may have only text"}
+		return nil, nil, &FieldError{"modalities", "may have only text"}
 	}
-	if f["input"], err = chatItems(take("messages")); err != nil {
-		return nil, err
+	messages := elements(take("messages"))
+	from, to := plainPast(messages)
+	if f["input"], err = chatItems(messages, from, to); err != nil {
+		return nil, nil, err
 	}
 	for _, name := range []string{"max_tokens", "max_completion_tokens"} {
 		if v := take(name); v != nil {
@@ -69,7 +74,7 @@ func FromChatRequest(f Fields) (_ Fields, err error) {
 		}
 		f["tools"] = encode(tools)
 	}
-	return f, nil
+	return f, messages[from:to], nil
 }
 
 // unnested turns {"type":T, T:{members}} into {"type":T, members}.
@@ -91,11 +96,14 @@ func unnested(v json.RawMessage) json.RawMessage {
 	return encode(inner)
 }
 
-// chatItems returns the items that say what some messages say.
-func chatItems(messages json.RawMessage) (json.RawMessage, error) {
+// chatItems returns the items that say what some messages say, except for a range of them.
+func chatItems(messages []json.RawMessage, from, to int) (json.RawMessage, error) {
 	var items []Fields
 	callTypes := map[string]string{}
-	for i, raw := range elements(messages) {
+	for i, raw := range messages {
+		if from <= i && i < to {
+			continue
+		}
 		m, path := members(raw), fmt.Sprintf("messages[%d].", i)
 		role := text(m["role"])
 		content, err := chatContent(m, path+"content")

@@ -51,7 +51,7 @@ func TestCallsKeepTheirKindAndSignature(t *testing.T) {
 	const attached = `"attached":{"message":{"details":[1,2],"reasoning_content":"I think"},"call":{"extra":{"k":1}}}`
 	sameJSON(t, a.Output[0], `{"type":"custom_tool_call","id":"fc_u0","status":"completed","call_id":"a","name":"run","namespace":"n","input":"ls",`+attached+`}`)
 	message := members(elements(members(Completion(encode(object{"output": a.Output})))["choices"])[0])["message"]
-	if items, err := chatItems(encode([]any{message})); err != nil || !strings.Contains(string(items), attached) {
+	if items, err := chatItems([]json.RawMessage{message}, 0, 0); err != nil || !strings.Contains(string(items), attached) {
 		t.Errorf("a client of Chat Completions sends back %s, %v", items, err)
 	}
 }
@@ -65,7 +65,7 @@ func FuzzChatRequests(f *testing.F) {
 		if fields == nil {
 			return
 		}
-		fields, err := FromChatRequest(fields)
+		fields, _, err := FromChatRequest(fields)
 		if err != nil {
 			return
 		}
