@@ -214,13 +214,13 @@ func (f *fixture) timeOut(body object) {
 }
 
 // giveUp is [fixture.timeOut] for a model that is paused.
-func (f *fixture) giveUp(body object) {
+func (f *fixture) giveUp(body object, headers ...string) {
 	ctx, giveUp := context.WithCancel(f.t.Context())
 	go func() {
 		<-f.asked
 		giveUp()
 	}()
-	f.send(ctx, "POST", "/responses", body).is(503)
+	f.send(ctx, "POST", "/responses", body, headers...).is(503)
 }
 
 // events follows a stream until it has caught up.

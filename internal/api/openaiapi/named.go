@@ -22,7 +22,7 @@ func (e *Endpoint) useNamedSession(c *Call, t *turn) error {
 	if err != nil || t.attempt != nil {
 		return err
 	}
-	sent := t.input
+	sent, stopped := t.input, e.runs.stoppedQuestion(c.space(), c.Session)
 	// The last turn may be long, as with many parallel tool calls.
 	steps := len(sent) - lastIndex(sent, func(d session.Draft) bool { return d.Role == modelapi.User })
 	s := &ending{}
@@ -42,7 +42,11 @@ func (e *Endpoint) useNamedSession(c *Call, t *turn) error {
 		t.input = sent
 	}
 	gists := gistsOf(sent)
-	p := s.newTurn(gists, s.lastAnswer(gists))
+	answer := s.lastAnswer(gists)
+	if at := lastIndex(gists, func(g gist) bool { return g == stopped }); at >= 0 && at < answer && !c.isCustomer() {
+		answer = s.lastAnswer(gists[:at+1]) // that turn was interrupted, so only the program has it
+	}
+	p := s.newTurn(gists, answer)
 	if whole { // the past is stored too, except for a greeting that the session has
 		p.start = 1 + lastIndex(gists, func(g gist) bool { return g.answers() && s.find(g) >= 0 })
 	} else {
@@ -50,6 +54,9 @@ func (e *Endpoint) useNamedSession(c *Call, t *turn) error {
 	}
 	t.keepNewTurn(s.withCalls(sent, gists, p.start), p)
 	t.input = slices.DeleteFunc(t.input, instructs)
+	if at := slices.IndexFunc(gists[p.start:], gist.asks); at >= 0 {
+		t.question = gists[p.start+at]
+	}
 	if !s.Removed { // a system message may have a summary of what was removed
 		t.noteInstructions(sent)
 	}

@@ -347,3 +347,17 @@ func TestCompactionItemIsThePast(t *testing.T) {
 	f.ask(append(short, says("user", "two")), nil, "Causeway-Session", "s").is(200)
 	f.shows("s", "one A two A")
 }
+
+func TestInterruptedTurnComesWithTheNextOne(t *testing.T) {
+	f := newFixture(t)
+	history := slices.Concat([]object{says("user", "one")}, f.ask("one", nil, "Causeway-Session", "s").said(), []object{says("user", "nuts")})
+	<-f.asked
+	resume := f.pause()
+	f.giveUp(object{"model": "chat", "input": history}, "Causeway-Session", "s")
+	go func() {
+		<-f.asked
+		resume()
+	}()
+	f.ask(append(history, says("assistant", "half"), says("user", "cake")), nil, "Causeway-Session", "s").is(200)
+	f.shows("s", "one A nuts half cake A")
+}

@@ -35,6 +35,7 @@ type run struct {
 	chat                      bool // its client speaks Chat Completions
 	alone                     bool // see [turn]
 	overtakes                 bool // it is the next turn of its session, and ends those that their clients have left
+	question                  gist // the first that a turn of a named session is to store
 	hold                      *limits.Hold
 
 	life   context.Context         // ends when the run is dropped
@@ -65,7 +66,7 @@ func (e *Endpoint) start(c *Call, t *turn) (*run, error) {
 		return nil, err
 	}
 	r := &run{key: runKey{c.space(), t.at}, retry: c.retryKey(), store: t.store, background: t.background, stream: t.stream,
-		chat: c.chunks != nil, alone: t.alone, overtakes: t.store && !t.aside && !t.mayFork, hold: e.o.Budget.Hold(c.Client)}
+		chat: c.chunks != nil, alone: t.alone, question: t.question, overtakes: t.store && !t.aside && !t.mayFork, hold: e.o.Budget.Hold(c.Client)}
 	r.model, r.customer = t.request.text("model"), c.isCustomer()
 	admitted := c.ctx()
 	t.left, t.prepared = r.left, func() { service.Committed(admitted) }

@@ -73,6 +73,19 @@ func (s *runs) working(space, id string, key retryKey) *run {
 	return nil
 }
 
+// stoppedQuestion returns the question of a session's turn whose client has left, or the zero value. The next turn ends that
+// turn before it is stored.
+func (s *runs) stoppedQuestion(space, id string) gist {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, r := range s.bySession[sessionKey{space, id}] {
+		if r.left() && r.work.Err() == nil {
+			return r.question
+		}
+	}
+	return gist{}
+}
+
 // enter adds a run and returns it, or returns the run that its request is to join.
 func (s *runs) enter(r *run) (*run, error) {
 	s.mu.Lock()
@@ -161,6 +174,7 @@ func (s *runs) keep(r *run, size int) {
 		delete(s.active, r.retry.credential)
 	}
 	s.running--
+	r.question = gist{} // a finished run is kept for a while, and must be small
 	delete(s.waiting[r.model], r)
 	in := r.key.session()
 	if s.bySession[in] = slices.DeleteFunc(s.bySession[in], func(other *run) bool { return other == r }); len(s.bySession[in]) == 0 {

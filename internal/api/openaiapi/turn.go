@@ -34,8 +34,9 @@ type turn struct {
 	storedHistory bool // the model gets the session in place of a history that the request resends
 	lostPast      bool // that history comes from a session which has lost messages, so it must not be copied
 
-	input   []session.Draft // what is to be stored of the input; nil once it is
-	attempt *attempt        // if it is set, the request is a retry and the rest does not count
+	input    []session.Draft // what is to be stored of the input; nil once it is
+	question gist            // see [run]
+	attempt  *attempt        // if it is set, the request is a retry and the rest does not count
 
 	exists  bool          // the session is open
 	seen    vclock.Vector // of the session, when the turn began
