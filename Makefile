@@ -285,6 +285,10 @@ conformance: build client/python/.venv
 workers: build client/python/.venv
 	$(CLIENTS) workers $(ARGS)
 
+.PHONY: crowd
+crowd: build integrations/python/.venv
+	for trial in $(or $(ARGS),outage overload); do integrations/python/.venv/bin/python -u -m judge.crowd $(BIN) $$trial || exit; done
+
 backups: build
 	python3 -m judge.backups $(BIN) $(ARGS)
 

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"time"
@@ -17,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/stream"
 	"github.com/causeway-sync/causeway/internal/api/openaiapi"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/protocol/live"
 )
 
@@ -124,6 +126,9 @@ func (a *api) serveOpenAI(rt *openaiapi.Route, c *openaiapi.Call) (err error) {
 	}
 	exchange.ReadAhead(w, r, a.largeBody())
 	if c.Body, err = exchange.ReadBody(w, r); err != nil {
+		if errors.Is(err, refusal.ErrMemoryShare) {
+			discardBody(w, r)
+		}
 		return err
 	}
 	if c.Command, _, err = a.command(r, c.Body); err != nil {
@@ -157,6 +162,14 @@ func (a *api) serveOpenAI(rt *openaiapi.Route, c *openaiapi.Call) (err error) {
 	}
 	c.R = reserving(w, r)
 	return rt.Serve(c)
+}
+
+// discardBody reads the rest of a refused request for up to a second. Closing a connection with unread data resets it,
+// and the client would not learn when to retry.
+func discardBody(w http.ResponseWriter, r *http.Request) {
+	if http.NewResponseController(w).SetReadDeadline(time.Now().Add(time.Second)) == nil {
+		_, _ = io.Copy(io.Discard, r.Body) // the refusal is sent in any case
+	}
 }
 
 // detacher returns [openaiapi.Call].Detach for a request. What is removed with its context goes into the audit log.

@@ -209,7 +209,13 @@ func (e *Endpoint) answer(r *run, t *turn, out *emitter) (_ record, _ []fields, 
 			t.rec.Response["model"] = encode(model)
 		}
 	}
-	request.Anew = out.anew
+	request.Anew = func(visible bool) bool {
+		again := out.anew(visible)
+		if again {
+			e.runs.waitAgain(r)
+		}
+		return again
+	}
 	request.History = func(api modelapi.API, tokens int) (history []json.RawMessage, err error) {
 		if !request.Pinned && e.o.Pinned(request.Space) {
 			return nil, fmt.Errorf("the space was pinned meanwhile; ask again: %w", refusal.ErrUnavailable)

@@ -121,7 +121,7 @@ func (s *runs) enter(r *run) (*run, error) {
 	return r, nil
 }
 
-// addWaiting counts a new run among those that wait for its model. It needs mu.
+// addWaiting counts a run among those that wait for its model. It needs mu.
 func (s *runs) addWaiting(r *run) {
 	if s.waiting[r.model] == nil {
 		s.waiting[r.model] = map[*run]bool{}
@@ -149,6 +149,14 @@ func (s *runs) began(r *run) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.waiting[r.model], r)
+}
+
+// waitAgain notes that the output of a run was abandoned, and that it waits for the next server.
+func (s *runs) waitAgain(r *run) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.addWaiting(r)
+	s.giveWay(r)
 }
 
 // leave takes a reader from a run, and reports whether it was the last.

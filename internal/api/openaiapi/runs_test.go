@@ -71,4 +71,7 @@ func TestRunWithoutClientGivesWay(t *testing.T) {
 			t.Errorf("the run %q is dropped: %v", name, dropped)
 		}
 	}
+	if s.waitAgain(all["begun"]); all["begun"].life.Err() == nil {
+		t.Error("a run without a client is answered anew while others wait")
+	}
 }

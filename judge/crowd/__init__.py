@@ -1,0 +1,1 @@
+"""Tests of the OpenAI endpoint under a crowd, at real nodes."""
