@@ -126,3 +126,7 @@ func (f *fixture) modelGotOnlyTheAnswer() {
 		f.t.Fatalf("the model got %s", got)
 	}
 }
+
+func TestSummaryIsMadeAnew(t *testing.T) {
+	cutFixture(t, halfText, false).do("POST", "/responses/compact", object{"model": "chat", "input": "When?"}).is(200, "compaction")
+}
