@@ -8,7 +8,7 @@ import (
 )
 
 // Encode returns the same as [rawjson.MustMarshal], but is quicker for maps and lists of raw values, such as a long history.
-func Encode(v any) json.RawMessage {
+func Encode[T any](v T) json.RawMessage {
 	b, err := appendValue(nil, v)
 	if err != nil {
 		panic("responses: " + err.Error())
