@@ -73,7 +73,7 @@ def peak_mib(node: Node) -> int:
 async def trial(cluster: Cluster) -> None:
     model = Model("cloud", cluster.ports.take(), bursts=20, words=50, pause=0.2)
     model.flowing.clear()
-    models = {"assistant": [model.config | {"silence": "2m"}]}  # the model holds its answers until all have asked
+    models = {"assistant": [model.config | {"silence": "9m"}]}  # the model holds its answers until all have asked
     cluster.edge.config |= {"models": models, "limits": {"memory": f"{LIMIT_MIB}MiB"}}
     async with await model.listen(), asyncio.timeout(600):
         cluster.edge.start()
