@@ -32,7 +32,7 @@ help:
 	@echo "make newest-langgraph  the adapters with the newest LangGraph (needs Python 3.11 and npm)"
 	@echo "make vuln    known vulnerabilities in what the binary is made of (asks vuln.go.dev)"
 	@echo "make check   before a commit: lint, tests, short fuzzing, all platforms"
-	@echo "make bench   an agent's turn beside Redis and PostgreSQL, in about 25 minutes (ARGS=-write updates docs/reference/benchmarks.md)"
+	@echo "make bench   answers and turns beside LiteLLM, Redis and PostgreSQL, in about 30 minutes (ARGS=-write updates docs/reference/benchmarks.md)"
 	@echo "make sim     2,000 clusters under random faults, in virtual time, from a fresh seed on (ARGS='--seeds 10000 --first-seed 1')"
 	@echo "make judge   six real nodes under faults for about two minutes, judged by the manual (needs root; ARGS='--seconds 300 --seed 7')"
 	@echo "make pairs   random writes of many kinds to the same sessions, with cuts and restarts (ARGS='--seed 7 --batches 20')"
@@ -75,7 +75,7 @@ integrations/assistant/.venv: examples/assistant/requirements.txt
 unexport PYTHONDONTWRITEBYTECODE
 
 # uv installs these packages in a tenth of the time that pip takes.
-integrations/assistant/.venv integrations/langgraph/.venv integrations/openai/.venv integrations/python/.venv: %/.venv: %/requirements.txt | client/python/.venv
+integrations/assistant/.venv integrations/langgraph/.venv integrations/openai/.venv integrations/python/.venv internal/tool/bench/.venv: %/.venv: %/requirements.txt | client/python/.venv
 	python3 -m venv --without-pip $@
 	UV_HTTP_TIMEOUT=180 client/python/.venv/bin/uv pip sync -q --python $@ $<
 	@touch $@
@@ -258,9 +258,9 @@ fuzz:
 	    echo "fuzz $$pkg $$f"; $(SHIPPED) $(GO) test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZTIME) $$pkg; \
 	  done; done
 
-bench: build integrations/python/.venv
+bench: build integrations/python/.venv internal/tool/bench/.venv
 	$(SHIPPED) $(GO) -C internal/tool/bench build -o '$(CURDIR)/bin/bench' .
-	bin/bench -binary $(BIN) $(ARGS)
+	bin/bench -binary $(BIN) -litellm internal/tool/bench/.venv/bin/litellm $(ARGS)
 
 SOAK ?= ./internal/cluster/gossip ./internal/store ./internal/testing/e2e/... ./sim/live ./cmd/causeway
 # Without RAPID_SEED, the first seed comes from the clock, so that each run explores seeds that no other had. It is printed first.

@@ -16,7 +16,7 @@ updates:
       npm:
         patterns: ["*"]
   - package-ecosystem: pip
-    directories: [/.ci/docs, /client/python, /examples/assistant, /integrations/*, /integrations/redis/python]
+    directories: [/.ci/docs, /client/python, /examples/assistant, /integrations/*, /integrations/redis/python, /internal/tool/bench]
     schedule: {interval: weekly}
     groups:
       python:

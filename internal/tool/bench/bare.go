@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"io"
-	"net"
 	"net/http"
 	"runtime"
 
@@ -109,15 +108,14 @@ func serveBare(ctx context.Context, dir, addr string) error {
 	}
 	g := &group{db: db, queue: make(chan bareWrite, 1024)}
 	go g.run()
-	l, err := net.Listen("tcp", addr)
-	if err != nil {
-		return err
-	}
-	mux := http.NewServeMux()
-	mux.HandleFunc("/", g.serve)
-	srv := &http.Server{Handler: mux}
+	return serveUntil(ctx, addr, g.serve)
+}
+
+// serveUntil serves HTTP until ctx ends.
+func serveUntil(ctx context.Context, addr string, handler http.HandlerFunc) error {
+	srv := &http.Server{Addr: addr, Handler: handler}
 	context.AfterFunc(ctx, func() { _ = srv.Close() })
-	if err := srv.Serve(l); ctx.Err() == nil {
+	if err := srv.ListenAndServe(); ctx.Err() == nil {
 		return err
 	}
 	return nil

@@ -23,7 +23,8 @@ type part struct {
 }
 
 func parts() []part {
-	return []part{{"lasting", lastingPart}, {"alone", alonePart}, {"reads", readPart}, {"writes", writePart}, {"python", pythonPart}, {"curve", curvePart}}
+	return []part{{"answers", answersPart}, {"lasting", lastingPart}, {"alone", alonePart}, {"reads", readPart},
+		{"writes", writePart}, {"python", pythonPart}, {"curve", curvePart}}
 }
 
 // runParts runs the chosen parts. If one fails, the others still run.
@@ -124,9 +125,9 @@ func (b *bench) arguments(p part) string {
 	if b.quick {
 		args += " -quick"
 	}
-	if p.name != "lasting" {
+	if p.name != "lasting" && p.name != "answers" {
 		args += fmt.Sprint(" -span ", b.span)
-	} else if b.earlier != "" {
+	} else if p.name == "lasting" && b.earlier != "" {
 		args += " -earlier BINARY"
 	}
 	return args

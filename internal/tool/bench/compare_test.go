@@ -117,8 +117,18 @@ func TestHeadlineReadsANewReport(t *testing.T) {
 			{name: productionEdge, writes: writes{p50: 105 * time.Millisecond}},
 		}},
 	}}
+	for i, title := range []string{crowdTitle, shortChatTitle, longChatTitle} {
+		sec := section{title: title}
+		for j, name := range []string{storingEdge, liteLLM, reverseProxy} {
+			n := time.Duration(10*i + j + 1)
+			sec.results = append(sec.results, result{name: name, cost: usage{server: n * time.Microsecond},
+				more: []cell{{firstColumn, roundMillis(n * time.Millisecond)}}})
+		}
+		r.sections = append(r.sections, sec)
+	}
 	text, err := headline(r.markdown())
-	for _, want := range []string{"1,001", "1,002", "1,003", "1,004", "2.00 times", "2.50 times", "104 ms", "105 ms"} {
+	for _, want := range []string{"| 1 µs | 2 µs | 3 µs |", "| 11 ms | 12 ms | 13 ms |", "| 21 µs | 22 µs | 23 µs |",
+		"1,001", "1,002", "1,003", "1,004", "2.00 times", "2.50 times", "104 ms", "105 ms"} {
 		if err != nil || !strings.Contains(text, want) {
 			t.Errorf("the headline lacks %q: %s, %v", want, text, err)
 		}

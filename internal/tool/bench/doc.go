@@ -1,7 +1,7 @@
 // Command bench measures causeway; docs/reference/benchmarks.md describes the method. It is a module of its own, so that
 // users of causeway do not require its database driver and its charts. Run it in the root of the repository:
 //
-//	make bench                           the comparison with Redis and PostgreSQL
+//	make bench                           the comparison with LiteLLM, Redis and PostgreSQL
 //	make bench ARGS=-write               the same, written into the manual
 //	make bench ARGS='-only alone'        one part of it
 //	make bench ARGS='-only fleet,idle'   some of the benchmarks for sizing
@@ -15,6 +15,8 @@
 // a step, such as a turn, through a talker (talks.go), of which each protocol has one. The results make a report
 // (report.go), which -write puts into the manual (pages.go).
 //
-// The part "lasting" (lasting.go) gives the headline. It takes no medians, which would drop the rare merges of tables: each
+// The part "answers" (answers.go) streams the answers of a scripted model through gateways to chat clients (chat.go).
+//
+// The part "lasting" (lasting.go) measures the turn. It takes no medians, which would drop the rare merges of tables: each
 // contender (contender.go) goes through all its sessions in whole cycles, and all that it has spent is divided by its turns.
 package main

@@ -84,6 +84,9 @@ func run(ctx context.Context, args []string) (err error) {
 	if len(args) == 3 && args[0] == bareRole {
 		return serveBare(ctx, args[1], args[2])
 	}
+	if len(args) == 3 && args[0] == proxyRole {
+		return serveProxy(ctx, args[1], args[2])
+	}
 	isolated := len(args) > 0 && args[0] == isolatedRole
 	if isolated {
 		if err := raiseLoopback(); err != nil {
@@ -132,7 +135,7 @@ func parseFlags(args []string) (*bench, error) {
 	fs.StringVar(&b.binary, "binary", "", "the causeway to measure; if empty, CAUSEWAY_BINARY or a new build")
 	fs.StringVar(&b.earlier, "earlier", "", "an earlier causeway, which the part lasting measures in the same run")
 	fs.StringVar(&b.python, "python", "integrations/python/.venv/bin/python", "a Python with the OpenAI Agents SDK")
-	fs.StringVar(&b.litellm, "litellm", "", "the litellm command, whose proxy the benchmark responses then measures too")
+	fs.StringVar(&b.litellm, "litellm", "", "the litellm command of a virtual environment, for the part answers and the benchmark responses")
 	if err := fs.Parse(args); err != nil {
 		return nil, err
 	}

@@ -49,7 +49,7 @@ func replaceBlock(file, name, block string) error {
 	return os.WriteFile(file, []byte(before+blockBegin(name)+block+blockEnd+after), 0o644)
 }
 
-// headline sums up the turn. It reads the table as a page has it, so that a test can hold the pages against each other.
+// headline sums up answers and turns. It reads the table as a page has it, so that a test can hold the pages against each other.
 func headline(table string) (string, error) {
 	const rate, p50 = rateColumn, p50Column
 	var err error
@@ -67,7 +67,14 @@ func headline(table string) (string, error) {
 		err = fmt.Errorf("the table has no turn of %q", name)
 		return ""
 	}
-	text := fmt.Sprintf("An agent's turn is one read of %d messages and two durable writes. With %s active conversations, TLS, a token for each user,\n"+
+	text := fmt.Sprintf("\n| streamed answers | an edge, which also stores them | LiteLLM's proxy | Go's %s |\n|---|--:|--:|--:|\n", reverseProxy)
+	addRow := func(what, title, column string) {
+		text += fmt.Sprintf("| %s | %s | %s | %s |\n", what, cell(title, storingEdge, column), cell(title, liteLLM, column), cell(title, reverseProxy, column))
+	}
+	addRow(fmt.Sprintf("processor time for a token, %d answers at once", crowdAnswers), crowdTitle, cpuColumn)
+	addRow("time to the first token, one client", shortChatTitle, firstColumn)
+	addRow("processor time for a turn with 500 messages", longChatTitle, cpuColumn)
+	text += fmt.Sprintf("\nAn agent's turn is one read of %d messages and two durable writes. With %s active conversations, TLS, a token for each user,\n"+
 		"idempotency keys, encryption and a core node on the same machine, one edge serves %s turns a second to %d clients.\n"+
 		"PostgreSQL with TLS, idempotency keys and a replica serves %s on that machine. Without those, PostgreSQL serves %s and Redis %s.\n"+
 		"Edge and core take %s times the processor time of PostgreSQL and its replica, or %s times with their search index.\n"+

@@ -60,6 +60,7 @@ type cell struct{ column, text string }
 // The columns that the headline quotes.
 const (
 	rateColumn = "per second"
+	cpuColumn  = "CPU"
 	p50Column  = "p50"
 )
 
@@ -110,7 +111,7 @@ func (r result) cells() []cell {
 		}
 		return ""
 	}
-	processor := cell{"CPU", figure(r.cost.server.Seconds()*1e6, "µs")}
+	processor := cell{cpuColumn, figure(r.cost.server.Seconds()*1e6, "µs")}
 	if r.client > 0 {
 		processor = cell{"Python's CPU", figure(r.client.Seconds()*1e6, "µs")}
 	}

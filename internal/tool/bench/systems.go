@@ -111,15 +111,24 @@ func (s *stage) startEdgeWith(ctx context.Context, flags ...string) (system, err
 }
 
 func (s *stage) startBare(ctx context.Context) (system, error) {
-	self, err := os.Executable()
+	p, err := s.startRole(ctx, bareRole, filepath.Join(s.dir, "bare"))
 	if err != nil {
 		return system{}, err
+	}
+	return system{server: p, dial: apiOf(p).dial}, nil
+}
+
+// startRole starts this program as one of its reference servers.
+func (s *stage) startRole(ctx context.Context, role, argument string) (*process, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return nil, err
 	}
 	addr, err := s.ports.Address(ports.Loopback)
 	if err != nil {
-		return system{}, err
+		return nil, err
 	}
-	p, err := s.serve(ctx, exec.Command(self, bareRole, filepath.Join(s.dir, "bare"), addr), nil, func() error {
+	p, err := s.serve(ctx, exec.Command(self, role, argument, addr), nil, func() error {
 		conn, err := net.Dial("tcp", addr)
 		if err != nil {
 			return err
@@ -127,10 +136,10 @@ func (s *stage) startBare(ctx context.Context) (system, error) {
 		return conn.Close()
 	})
 	if err != nil {
-		return system{}, err
+		return nil, err
 	}
 	p.url = "http://" + addr
-	return system{server: p, dial: apiOf(p).dial}, nil
+	return p, nil
 }
 
 // startProduction starts a core node and an edge with certificates and encrypted stores. Clients use HTTPS,
