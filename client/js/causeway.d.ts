@@ -63,7 +63,9 @@ export interface Write {
   /** Its idempotency key, the same in all attempts. */
   key: string;
   /** A "patch" changes the context or the labels. */
-  type: "open" | "append" | "edit" | "redact" | "move" | "patch" | "adjust" | "complete" | "clear";
+  type: "open" | "append" | "edit" | "redact" | "move" | "patch" | "adjust" | "complete";
+  /** With "redact": the write clears the whole session. */
+  clears?: boolean;
   space: string;
   session: string;
   /** When it was made, in ms since 1970. */

@@ -1354,7 +1354,7 @@ var Sender = class {
   take(write, { signal, timeout }) {
     this.#queue.add(write);
     const subject = subjectOf(write), closed = this.#queue.kept ? void 0 : this.#nodes.closed;
-    const plain = write.type === "clear" && this.#queue.of(subject).length === 1;
+    const plain = write.clears && this.#queue.of(subject).length === 1;
     const scope = new Scope([signal, closed], timeout || Infinity);
     const caller = { timeout, plain, promise: void 0 };
     caller.promise = scope.run(() => new Promise((resolve, reject) => Object.assign(caller, { resolve, reject })));
@@ -1420,7 +1420,7 @@ var Sender = class {
       } catch (error) {
         return error;
       }
-      if (write.type === "clear") {
+      if (write.clears) {
         tolerant(() => this.#queue.markCleared(subject, write.at));
         this.#discardCopies(subject);
       }
@@ -1641,7 +1641,7 @@ var Session = class {
     return this.#write("patch", "PATCH", this.#path("labels"), labels, options);
   }
   clear(options) {
-    return this.#write("clear", "POST", this.#path("clear"), void 0, { open: void 0, ...options });
+    return this.#write("redact", "POST", this.#path("clear"), void 0, { clears: true, open: void 0, ...options });
   }
   compact(replaces, messages, options) {
     return this.#write("append", "POST", this.#path("compact"), { replaces, messages }, options);
@@ -1655,10 +1655,8 @@ var Session = class {
   /** Stores a file, and gives the part of a message's content that names it. */
   async putFile(blob, { name = blob.name ?? "", ...options } = {}) {
     const file_id = await this.#client.upload(this.#path("files"), blob, options);
-    return { type: (
-      /** @type {const} */
-      "file"
-    ), file: { file_id, filename: name, media_type: blob.type, size: blob.size } };
+    const kind = Object.freeze({ type: "file" });
+    return { ...kind, file: { file_id, filename: name, media_type: blob.type, size: blob.size } };
   }
   file(id, options) {
     return this.#client.download(this.#path("files", id), options);

@@ -51,7 +51,7 @@ export class Sender {
     this.#queue.add(write);
     const subject = subjectOf(write), closed = this.#queue.kept ? undefined : this.#nodes.closed;
     // A clear with no write before it fails like a plain call. Sent much later, it would remove what others wrote meanwhile.
-    const plain = write.type === "clear" && this.#queue.of(subject).length === 1;
+    const plain = write.clears && this.#queue.of(subject).length === 1;
     const scope = new Scope([signal, closed], timeout || Infinity);
     const caller = { timeout, plain, promise: undefined };
     caller.promise = scope.run(() => new Promise((resolve, reject) => Object.assign(caller, { resolve, reject })));
@@ -121,7 +121,7 @@ export class Sender {
       } catch (error) {
         return error;
       }
-      if (write.type === "clear") {
+      if (write.clears) {
         tolerant(() => this.#queue.markCleared(subject, write.at));
         this.#discardCopies(subject);
       }

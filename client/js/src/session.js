@@ -65,7 +65,7 @@ export class Session {
   move(to, options) { return this.#write("move", "POST", this.#path("transitions"), { to }, options); }
   patch(context, options) { return this.#write("patch", "PATCH", this.#path("context"), context, options); }
   label(labels, options) { return this.#write("patch", "PATCH", this.#path("labels"), labels, options); }
-  clear(options) { return this.#write("clear", "POST", this.#path("clear"), undefined, { open: undefined, ...options }); }
+  clear(options) { return this.#write("redact", "POST", this.#path("clear"), undefined, { clears: true, open: undefined, ...options }); }
   compact(replaces, messages, options) { return this.#write("append", "POST", this.#path("compact"), { replaces, messages }, options); }
   erase() { return this.#client.call("DELETE", this.#path(), { key: random() }); }
   adjust(ops, options) { return this.#write("adjust", "POST", this.#path("context", "ops"), { ops }, options); }
@@ -73,7 +73,8 @@ export class Session {
   /** Stores a file, and gives the part of a message's content that names it. */
   async putFile(blob, { name = blob.name ?? "", ...options } = {}) {
     const file_id = await this.#client.upload(this.#path("files"), blob, options);
-    return { type: /** @type {const} */ ("file"), file: { file_id, filename: name, media_type: blob.type, size: blob.size } };
+    const kind = Object.freeze({ type: "file" }); // keeps the literal type in the bundle, which has no type comments
+    return { ...kind, file: { file_id, filename: name, media_type: blob.type, size: blob.size } };
   }
 
   file(id, options) { return this.#client.download(this.#path("files", id), options); }
