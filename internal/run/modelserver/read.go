@@ -20,7 +20,8 @@ import (
 func (x *exchange) Read(b []byte) (int, error) {
 	n, err := x.body.Read(b)
 	x.hear(n)
-	if x.buffered += n; x.buffered > x.reserved && x.reserve != nil {
+	x.buffered += n
+	if x.buffered > x.reserved && x.reserve != nil {
 		x.callerErr, x.reserved = x.reserve(bufferCopies*(x.buffered-x.reserved)), x.buffered
 	}
 	return n, cmp.Or(x.callerErr, err)
