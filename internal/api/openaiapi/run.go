@@ -53,7 +53,8 @@ type run struct {
 	bytes int // of the events
 }
 
-func (r *run) left() bool { return !r.background && r.readers.Load() == 0 }
+// left reports whether the client has gone before the end of the response.
+func (r *run) left() bool { return !r.background && r.readers.Load() == 0 && !r.ended() }
 
 // start runs a turn, or finds the run that the request repeats. The caller is counted among the readers.
 func (e *Endpoint) start(c *Call, t *turn) (*run, error) {

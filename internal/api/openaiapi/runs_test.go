@@ -75,3 +75,18 @@ func TestRunWithoutClientGivesWay(t *testing.T) {
 		t.Error("a run without a client is answered anew while others wait")
 	}
 }
+
+// A quick client sends its next turn before the finished run has left the list of its session.
+func TestFinishedRunIsNotStopped(t *testing.T) {
+	s, r := newRuns(0), &run{store: true, life: t.Context(), work: t.Context(), question: gist{words: "When?"}}
+	if _, err := s.enter(r); err != nil {
+		t.Fatal(err)
+	}
+	if got := s.stoppedQuestion("", ""); got != r.question {
+		t.Errorf("a run without a client has the stopped question %v", got)
+	}
+	r.state.ended = true
+	if got := s.stoppedQuestion("", ""); got != (gist{}) {
+		t.Errorf("a finished run has the stopped question %v", got)
+	}
+}
