@@ -85,7 +85,7 @@ func (h sweepHost) write(class store.Class, cmd session.Command, then func(error
 func (h sweepHost) Idle(r session.Reader) ([]session.Due, error) {
 	h.idle.mu.Lock()
 	defer h.idle.mu.Unlock()
-	return h.idle.decide.Due(r, h.running(), h.clock.Now(), h.cfg.SweepGrace)
+	return h.idle.decide.DueAt(r, h.running(), h.clock.Moment(), h.cfg.SweepGrace)
 }
 
 func (h sweepHost) Changed(since time.Duration) []sweep.Changed {

@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/node/rollouts"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
+	"github.com/causeway-sync/causeway/internal/sync/timesync"
 )
 
 // Files returns the keeper of the files of sessions.
@@ -45,3 +46,6 @@ func (n *Node) Degrade(name, detail string) { n.modes.Set(name, detail) }
 
 // Recover takes a degraded mode out of force.
 func (n *Node) Recover(name string) { n.modes.Clear(name) }
+
+// ClockDispute is [timesync.Dispute] for the present moment.
+func (n *Node) ClockDispute() time.Duration { return timesync.Dispute(n.clock.Moment()) }

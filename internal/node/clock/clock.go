@@ -135,7 +135,7 @@ func (c *Clock) advise(ctx context.Context) {
 		c.opts.Log.Warn("no source of time: stamps count as unsynced and nobody notices a wrong clock; " +
 			"set clock.servers, or clock.chrony: auto where chronyd runs")
 	case servers == 2:
-		c.opts.Log.Warn("two time servers: when they differ neither is believed; name one, or at least three")
+		c.opts.Log.Warn("two time servers: when they differ neither is believed; name at least three")
 	case len(cfg.Smeared) > 0 && len(cfg.Servers) > 0:
 		c.opts.Log.Warn("some time servers smear leap seconds and some do not: " +
 			"near a leap second the time is uncertain by 500 ms")
@@ -150,13 +150,14 @@ func (c *Clock) Run(ctx context.Context, reanchor func(context.Context) error) e
 	defer tick.Stop()
 	done := make(chan error, 1) // takes the one result of Run
 	go func() { done <- c.source.Run(ctx) }()
+	var agreed timesync.Agreed
 	for {
 		select {
 		case err := <-done:
 			return err
 		case <-tick.C:
 		}
-		if c.ahead.Load() && c.Now().Trust == clocksync.Synced {
+		if agreed.MayReanchor(c.Moment()) && c.ahead.Load() {
 			if err := reanchor(ctx); err != nil {
 				c.opts.Log.Warn("stamps stay ahead of the clock", slog.Any("error", err))
 			}
@@ -199,7 +200,8 @@ func (c *Clock) noteAlarm(r *clocksync.Report) {
 	detail := ""
 	switch r.Alarm {
 	case clocksync.AlarmOffset:
-		detail = fmt.Sprintf("the system clock is %v off; stamps use the corrected time; set the system clock right",
+		detail = fmt.Sprintf("the system clock is %v off; stamps use the corrected time; "+
+			"set the system clock right, or check the time sources",
 			-r.Offset.Round(time.Millisecond))
 	case clocksync.AlarmContested:
 		detail = "the time sources contradict each other and no majority agrees; see /v1/clock for who says what"

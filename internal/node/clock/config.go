@@ -21,7 +21,7 @@ import (
 type Config struct {
 	// Servers are NTP servers, HOST or HOST:PORT. One is believed, two only
 	// while they agree; with three or more a minority may lie.
-	Servers []string `yaml:"servers" arg:"HOST,..." help:"NTP servers, as HOST or HOST:PORT; best none, one, or at least three"`
+	Servers []string `yaml:"servers" arg:"HOST,..." help:"NTP servers, as HOST or HOST:PORT; name at least three, so that a wrong one is outvoted"`
 	// Smeared are NTP servers that spread leap seconds over a day. Beside others
 	// they widen the bound near a leap second.
 	Smeared []string `yaml:"smeared" arg:"HOST,..." help:"NTP servers that smear leap seconds; avoid mixing them with servers that do not"`

@@ -8,6 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
+	"github.com/causeway-sync/causeway/internal/sync/timesync"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -17,7 +18,8 @@ import (
 // clocks, the node itself must not have seen a change of the session for its idle time, by the
 // time for which it has been running. What it saw before its start, or what is too long ago to
 // be remembered, is left to the clocks if both are vouched for; else the node waits for that
-// long. A deadline is left to the clocks if both are vouched for.
+// long. A deadline is left to the clocks if both are vouched for. The time sources alone
+// cannot vouch for an expiry: the system clock must also say that it is due.
 //
 // The zero value is that of a node that has just started.
 type Idle struct {
@@ -69,10 +71,19 @@ func (i *Idle) Since(from protocol.Instant) []Changed {
 	return list
 }
 
-// Due lists sessions for which [Expiry] or [session.Postpone] is due now, with what
+// Due is [Idle.DueAt] for a node whose system clock agrees with now.
+func (i *Idle) Due(r session.Reader, at protocol.Instant, now replica.Now, grace time.Duration) ([]session.Due, error) {
+	return i.due(r, at, now, 0, grace)
+}
+
+// DueAt lists sessions for which [Expiry] or [session.Postpone] is due now, with what
 // [SweepCutoff] says about the node's grace. It looks at [SweepBatch] sessions, at others
 // each time.
-func (i *Idle) Due(r session.Reader, at protocol.Instant, now replica.Now, grace time.Duration) ([]session.Due, error) {
+func (i *Idle) DueAt(r session.Reader, at protocol.Instant, now clocksync.Moment, grace time.Duration) ([]session.Due, error) {
+	return i.due(r, at, replica.Now{Wall: now.Millis(), Trust: now.Trust}, timesync.Dispute(now), grace)
+}
+
+func (i *Idle) due(r session.Reader, at protocol.Instant, now replica.Now, dispute, grace time.Duration) ([]session.Due, error) {
 	cutoff := SweepCutoff(now.Wall, grace)
 	list, err := session.ExpiredAfter(r, i.after, cutoff, SweepBatch)
 	if err != nil {
@@ -81,11 +92,12 @@ func (i *Idle) Due(r session.Reader, at protocol.Instant, now replica.Now, grace
 	if i.after = (session.Due{}); i.Limits.Note(limits.SweepBatch, len(list) == SweepBatch) {
 		i.after = list[len(list)-1]
 	}
+	systemCutoff := SweepCutoff(cutoff, max(dispute, 0))
 	due := list[:0]
 	for _, d := range list {
 		over := !d.Idle
 		if !over {
-			if over, err = i.over(r, at, &d, now.Trust); err != nil {
+			if over, err = i.over(r, at, &d, now.Trust, d.Expires > systemCutoff); err != nil {
 				return nil, err
 			}
 		}
@@ -97,7 +109,13 @@ func (i *Idle) Due(r session.Reader, at protocol.Instant, now replica.Now, grace
 }
 
 // over reports whether a session has been idle for long enough, as far as the node saw.
-func (i *Idle) over(r session.Reader, at protocol.Instant, d *session.Due, trust clocksync.Trust) (bool, error) {
+func (i *Idle) over(r session.Reader, at protocol.Instant, d *session.Due, trust clocksync.Trust, disputed bool) (bool, error) {
+	if disputed {
+		if d.TTL == 0 { // a date that had passed by the disputed clock when it was set
+			return false, nil
+		}
+		trust = clocksync.Unsynced
+	}
 	if d.Deadline && trust == clocksync.Synced {
 		return true, nil
 	}

@@ -141,3 +141,38 @@ func TestIdleDeadline(t *testing.T) {
 		})
 	}
 }
+
+func TestIdleWhileTheClocksDisagree(t *testing.T) {
+	t.Parallel()
+	const year = 365 * 24 * time.Hour
+	for _, c := range []struct {
+		what        string
+		do          session.Action
+		system, ran time.Duration // since the write; the corrected time says a year
+		want        bool
+	}{
+		{"idle time", fixture.Say("hello"), time.Minute, time.Minute, false},
+		{"deadline", session.SetExpiry{In: time.Hour}, time.Minute, time.Minute, false},
+		{"a date that was set during the dispute", session.SetExpiry{}, -year, time.Hour, false},
+		{"due by both clocks", fixture.Say("hello"), 2 * time.Hour, time.Minute, true},
+		{"the node has seen the time pass", fixture.Say("hello"), -year, time.Hour, true},
+	} {
+		p := fixture.NewPeer(t, "edge-1")
+		for _, do := range []session.Action{session.OpenSession{TTL: time.Hour}, c.do} {
+			p.MustUpdate(func(tx session.Tx) error {
+				cmd := session.Command{Space: fixture.Space, Session: "talk", Do: do}
+				_, err := writes.WriteIn(tx, p.Rep, replica.Now{Wall: p.WallTime, Trust: clocksync.Synced}, cmd)
+				return err
+			})
+		}
+		corrected := time.UnixMilli(int64(p.WallTime)).Add(year)
+		now := clocksync.Moment{Time: clocksync.Nanos(corrected.UnixNano()), Trust: clocksync.Synced, Offset: year - c.system}
+		p.MustView(func(r session.Reader) error {
+			due, err := new(Idle).DueAt(r, protocol.Instant(c.ran), now, 0)
+			if expires := len(due) == 1; expires != c.want {
+				t.Errorf("%s: expires %v, want %v", c.what, expires, c.want)
+			}
+			return err
+		})
+	}
+}

@@ -23,6 +23,33 @@ func ClockDoubtful(f clocksync.Fact) bool {
 	return jumped
 }
 
+// disputeFrom is the largest difference at which the corrected time and the system clock count as agreeing about an expiry.
+const disputeFrom = time.Minute
+
+// Dispute returns how far the corrected time is ahead of the system clock, or 0 if the two roughly agree. During a dispute
+// either one may be wrong, so neither alone may end a session.
+func Dispute(m clocksync.Moment) time.Duration {
+	if m.Offset.Abs() <= disputeFrom {
+		return 0
+	}
+	return m.Offset
+}
+
+// Agreed is the last time that both the time sources and the system clock have confirmed.
+type Agreed struct{ at clocksync.Nanos }
+
+// MayReanchor notes a moment, and reports whether the hybrid clock may be put back to it. The time sources alone cannot put
+// it behind an agreed time: new sessions would get trusted stamps from the past, and expire at once.
+func (a *Agreed) MayReanchor(m clocksync.Moment) bool {
+	if m.Trust != clocksync.Synced {
+		return false
+	}
+	if Dispute(m) == 0 {
+		a.at = m.Time
+	}
+	return m.Time >= a.at
+}
+
 // RunsAhead reports whether the hybrid clock of rep is so far ahead that
 // [Reanchor] would put it back.
 func RunsAhead(rep *replica.Replica, now replica.Now) bool { return rep.Ahead(now) > reanchorFrom }
