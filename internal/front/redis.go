@@ -34,7 +34,7 @@ func (a *Access) RedisParts(cfg RedisConfig) []lifecycle.Part {
 		who := redisAccess{a.server(), a.cfg.Tokens.Require == authn.RequireAlways || beyond && !a.cfg.Insecure}
 		s := redisapi.Server{
 			Store: n.KeyStore(), Spaces: cfg.Spaces, Node: n.Name(), Log: n.Log(), Access: who,
-			Audit: a.audit, Budget: n.Admission().Budget(), Clients: a.redisConns, Guests: guests,
+			Audit: a.audit, Budget: n.Admission().Budget(), Clients: a.redisConns, Guests: guests, ClockDispute: n.ClockDispute,
 		}
 		return s.Serve(ctx, l)
 	}}}

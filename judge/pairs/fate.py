@@ -51,8 +51,6 @@ def outcome(mark: str, tries: list[Step], r: Step, how: str) -> str:
         return EITHER  # only one of the attempts counts
     if seen and ((clears and r.beside(keepers)) or (how == "expire" and r.beside(s.done))):
         return EITHER  # another site keeps the message, or may take the expiry back
-    if seen and s.box == "counter" and r.beside(e for e in steps if e.op == "kv_incr" and e.site == tries[0].site):
-        return EITHER  # INCR writes the sum of its site, as docs/reference/redis.md says
     if how == "redact" or (seen and not ((clears or how == "erase") and r.beside(tries))):
         return how
     if seen or how in ("erase", "last wins"):

@@ -264,14 +264,15 @@ func (c *conn) begin(r session.Reader, w writes.Writing) *txn { return c.beginIn
 // beginIn is begin for the space with a number.
 func (c *conn) beginIn(db int, r session.Reader, w writes.Writing) *txn {
 	s, who := c.server, c.present.Load().who
-	space, now := s.Spaces[db], s.now()
+	space := s.Spaces[db]
+	now, doubt := s.now()
 	files, _ := r.(large.Expander) // it reads only what the guarded store refers to
 	cache, _ := r.(memo.Source)    // it is asked only after the guard has allowed the head of the session
 	if r = service.GuardReader(who, space, r); w != nil {
 		w = service.GuardWriting(who, space, w, now)
 	}
 	return &txn{
-		Reader: r, w: w, space: space, now: now, origin: s.Store.Origin(),
+		Reader: r, w: w, space: space, now: now, doubt: doubt, origin: s.Store.Origin(),
 		db: db, files: files, cache: cache, who: who, cursors: &s.cursors, views: &s.views, memory: &c.replies,
 	}
 }

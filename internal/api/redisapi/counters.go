@@ -23,26 +23,35 @@ type counter struct {
 	older, newer tallies // newer replaces some of older, which later versions share
 	origins      int
 
-	stored json.RawMessage // the value that is added to, as the context has it
-	plain  json.RawMessage // that value without the mark [since]
-	seen   tallies         // the tallies when it was set
-	more   tally           // what was added since then
+	stored  json.RawMessage // the value that is added to, as the context has it
+	plain   json.RawMessage // that value without the mark [since]
+	seen    tallies         // the tallies when it was set
+	deleted tallies         // how much of each tally a deletion has taken; see [deletions]
+	more    tally           // what was added since then
 }
 
 // maxNewer bounds the tallies that an addition copies.
 const maxNewer = 64
 
 // newCounter returns the counter of a stored value. It keeps added.
-func newCounter(stored json.RawMessage, added tallies) *counter {
+func newCounter(stored json.RawMessage, added, deleted tallies) *counter {
 	if len(added) == 0 {
 		return nil
 	}
-	c := &counter{older: added, origins: len(added), stored: stored}
+	c := &counter{older: added, origins: len(added), stored: stored, deleted: deleted}
 	c.plain, c.seen = cutSince(stored)
-	for origin, n := range added {
-		c.more += n - c.seen[origin]
+	for name, n := range added {
+		c.more += n - c.spent(name)
 	}
 	return c
+}
+
+// spent returns how much of a tally no longer counts, because the counter was set or deleted.
+func (c *counter) spent(name tallyName) tally {
+	if n, set := c.seen[name]; set {
+		return n
+	}
+	return c.deleted[name]
 }
 
 // cutSince takes apart what [setAfter] has made.
@@ -70,13 +79,23 @@ func (c *counter) all() tallies {
 	return merged(c.older, c.newer)
 }
 
-// of returns the tally of an origin.
-func (c *counter) of(origin vclock.Origin) (n tally, there bool) {
-	if c == nil {
-		return 0, false
+// of returns the tally to which an origin adds. It is a new one if the origin has none.
+func (c *counter) of(origin vclock.Origin) (tallyName, tally) {
+	if c != nil {
+		for _, some := range []tallies{c.newer, c.older} {
+			for name, n := range some {
+				if name.origin() == origin {
+					return name, n
+				}
+			}
+		}
 	}
-	if n, there = c.newer[origin]; !there {
-		n, there = c.older[origin]
+	return newTallyName(origin), 0
+}
+
+func (c *counter) find(name tallyName) (n tally, there bool) {
+	if n, there = c.newer[name]; !there {
+		n, there = c.older[name]
 	}
 	return n, there
 }
@@ -86,21 +105,22 @@ func (c *counter) on(stored json.RawMessage) *counter {
 	if c == nil || bytes.Equal(c.stored, stored) {
 		return c
 	}
-	return newCounter(stored, c.all())
+	return newCounter(stored, c.all(), c.deleted)
 }
 
-// with returns the counter of a stored value in which an origin has the tally n.
-func (c *counter) with(stored json.RawMessage, origin vclock.Origin, n tally) *counter {
+// with returns the counter of a stored value in which the named tally is n.
+func (c *counter) with(stored json.RawMessage, name tallyName, n tally) *counter {
 	if c == nil {
-		return newCounter(stored, tallies{origin: n})
+		return newCounter(stored, tallies{name: n}, nil)
 	}
 	next := *c.on(stored)
-	before, there := next.of(origin)
+	before, there := next.find(name)
 	if !there {
-		before, next.origins = next.seen[origin], next.origins+1
+		before, next.origins = next.spent(name), next.origins+1
 	}
 	next.more += n - before
-	if next.newer = merged(next.newer, tallies{origin: n}); len(next.newer) > maxNewer {
+	next.newer = merged(next.newer, tallies{name: n})
+	if len(next.newer) > maxNewer {
 		next.older, next.newer = next.all(), nil
 	}
 	return &next
@@ -150,18 +170,27 @@ func (h *held) takeAddition(l contexts.WrittenLeaf) bool {
 	}
 	member, path := l.Members[1], l.Members[2:]
 	p := h.parts[member]
+	name := tallyName(path[len(path)-1])
+	// A deleted tally that comes back needs its note, which the counter may not have read.
+	fits := func(c *counter) bool {
+		if c == nil {
+			return false
+		}
+		_, there := c.find(name)
+		return there || h.deletions.taken()[name] == 0
+	}
 	var n tally
 	switch {
 	case len(path) == 1 && path[0] == "key":
 		return bytes.Equal(l.Value, encode(p.Key))
-	case path[len(path)-1] != string(l.By) || json.Unmarshal(l.Value, &n) != nil:
+	case name.origin() != l.By || json.Unmarshal(l.Value, &n) != nil:
 		return false
-	case len(path) == 2 && path[0] == "added" && p.Added != nil:
-		h.change(member, p.Key).Added = p.Added.with(p.String, l.By, n)
+	case len(path) == 2 && path[0] == "added" && fits(p.Added):
+		h.change(member, p.Key).Added = p.Added.with(p.String, name, n)
 		return true
 	case len(path) == 3 && path[0] == "sums" && storedField(place{part: member}, path[1]) == path[1]:
-		if r, _ := p.Hash.find(path[1]); r.added != nil {
-			r.added = r.added.with(r.value, l.By, n)
+		if r, _ := p.Hash.find(path[1]); fits(r.added) {
+			r.added = r.added.with(r.value, name, n)
 			h.change(member, p.Key).Hash = p.Hash.with([]row{r})
 			return true
 		}

@@ -91,13 +91,13 @@ func TestAdditionsOfOthersAreTakenFromOps(t *testing.T) {
 func TestCounterKeepsItsSum(t *testing.T) {
 	t.Parallel()
 	rng, want := rand.New(rand.NewPCG(1, 2)), tallies{}
-	stored := encode(setAfter([]byte("5"), newCounter(nil, tallies{"0": 3, "1": 4})))
+	stored := encode(setAfter([]byte("5"), newCounter(nil, tallies{"0": 3, "1": 4}, nil)))
 	var c *counter
 	for range 1000 {
-		origin := vclock.Origin(fmt.Sprint(rng.IntN(3 * maxNewer)))
+		origin := tallyName(fmt.Sprint(rng.IntN(3 * maxNewer)))
 		want[origin]++
 		c = c.with(stored, origin, want[origin])
-		if got, fresh := sum(stored, c), sum(stored, newCounter(stored, want)); !bytes.Equal(got, fresh) || c.len() != len(want) {
+		if got, fresh := sum(stored, c), sum(stored, newCounter(stored, want, nil)); !bytes.Equal(got, fresh) || c.len() != len(want) {
 			t.Fatalf("the sum of %d tallies is %s, want %s of %d", c.len(), got, fresh, len(want))
 		}
 		if len(c.newer) > maxNewer {
@@ -142,7 +142,7 @@ func TestCounterOfManyStartsIsDeleted(t *testing.T) {
 		for half := range 2 {
 			added := tallies{}
 			for i := range session.MaxLeaves / 2 {
-				added[vclock.Origin(fmt.Sprintf("till-%d~%08d", half, i))] = 1
+				added[tallyName(fmt.Sprintf("till-%d~%08d", half, i))] = 1
 			}
 			patch := fmt.Appendf(nil, `{"other":1,%q:{%q:`+c.stored+`}}`, root, own, encode(added))
 			n.within(func(run *txn) error { return run.write("k", session.PatchContext{Patch: patch}, nil) })

@@ -87,10 +87,14 @@ func (t *txn) expire(key []byte, until int64) error {
 		return err
 	}
 	holder := t.holder(h, at)
+	ofMessages := until != never && holder == conversation
+	if ofMessages {
+		until += min(t.doubt.Milliseconds(), never-1-until) // messages get their time by both clocks
+	}
 	if h.deadline(holder) == until {
 		return nil
 	}
-	if until != never && holder == conversation {
+	if ofMessages {
 		if err := t.mayExpire(h); err != nil {
 			t.noteRefusal(at.session, err)
 			return err
@@ -140,6 +144,7 @@ func (t *txn) settle(name, part string, until int64) error {
 			do = session.SetExpiry{At: time.UnixMilli(last)}
 		}
 		if last != never && !talks {
+			do.At = do.At.Add(t.doubt) // the keys then keep their own deadlines in their parts
 			if do.OfKeys, err = t.ofKeys(h); err != nil {
 				return err
 			}

@@ -138,7 +138,16 @@ func hdel(t *txn, args [][]byte) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return t.dropFields(args[0], all, args[1:])
+	count, err := t.dropFields(args[0], all, args[1:])
+	if err != nil {
+		return nil, err
+	}
+	at, notes := placeOf(string(args[0])), deletions{}
+	for _, field := range args[1:] {
+		r, _ := all.find(string(field))
+		t.noteDeletion(notes, at.part, r)
+	}
+	return count, t.storeDeletions(at.session, notes)
 }
 
 // dropFields removes fields from the hash of a key, and returns how many it had.
@@ -202,17 +211,17 @@ func hincrby(t *txn, args [][]byte) (any, error) {
 		return nil, err
 	}
 	stored := storedField(at, r.name)
+	name, mine := r.added.of(t.origin)
 	if pathBytes(at, stored)+pathBytes(place{}, string(t.origin)) > session.MaxPathBytes { // the path has no room for the origin
 		_, err := hset(t, [][]byte{key, args[1], strconv.AppendInt(nil, n, 10)})
 		return n, err
 	}
-	mine, _ := r.added.of(t.origin)
 	mine += tally(by)
-	change := map[string]any{"sums": map[string]tallies{stored: {t.origin: mine}}}
+	change := map[string]any{"sums": map[string]tallies{stored: {name: mine}}}
 	if stored != r.name {
 		change["names"] = map[string]any{stored: valueOf(args[1])}
 	}
-	r.added = r.added.with(r.value, t.origin, mine)
+	r.added = r.added.with(r.value, name, mine)
 	return n, t.patch(key, change, func(p *part) { p.Hash = p.Hash.with([]row{r}) })
 }
 

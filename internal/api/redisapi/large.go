@@ -51,7 +51,8 @@ func (t *txn) contextOf(h *held, stored []byte) ([]byte, error) {
 
 // markFiled gives the fields of a blank session that lie in files their references. stored is as for [txn.contextOf].
 func (h *held) markFiled(name string, stored []byte) {
-	for member, p := range partsOf(name, stored) {
+	parts, _ := partsOf(name, stored)
+	for member, p := range parts {
 		var filed []row
 		for r := range p.Hash.from(0) {
 			if large.Size(r.value) > 0 {

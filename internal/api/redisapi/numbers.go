@@ -1,6 +1,7 @@
 package redisapi
 
 import (
+	"crypto/rand"
 	"encoding/json"
 	"maps"
 	"math"
@@ -28,7 +29,20 @@ func (t *tally) UnmarshalText(b []byte) error {
 	return err
 }
 
-type tallies map[vclock.Origin]tally
+// tallyName is the origin that adds to a tally, and a random suffix. An origin that begins again at zero draws a new
+// suffix, so a note about its deleted tally does not apply to the new one. Releases before 0.6.0 write no suffix.
+type tallyName string
+
+func newTallyName(origin vclock.Origin) tallyName {
+	return tallyName(string(origin) + "+" + rand.Text()[:8])
+}
+
+func (n tallyName) origin() vclock.Origin {
+	origin, _, _ := strings.Cut(string(n), "+")
+	return vclock.Origin(origin)
+}
+
+type tallies map[tallyName]tally
 
 // since marks a string that was set when something had been added: ["since", VALUE, TALLIES].
 const since = "since"

@@ -39,15 +39,20 @@ type storedPart struct {
 	List   bool                       `json:"list"`
 	Apart  bool                       `json:"apart"`
 	Until  tally                      `json:"until"`
+
+	Notes deletions `json:"notes"` // only in the member [deleted]
 }
 
 // partsOf reads the member [root] of a session's context.
-func partsOf(name string, context json.RawMessage) map[string]*part {
+func partsOf(name string, context json.RawMessage) (map[string]*part, deletions) {
 	var stored map[string]storedPart
 	_ = json.Unmarshal(context, &stored) // what people wrote there by hand is none of ours
+	notes := stored[deleted].Notes
+	delete(stored, deleted)
+	taken := notes.taken()
 	all := make(map[string]*part, len(stored))
 	for member, s := range stored {
-		p := &part{Key: s.Key, String: s.String, Added: newCounter(s.String, s.Added), List: s.List, Apart: s.Apart, Until: int64(s.Until)}
+		p := &part{Key: s.Key, String: s.String, Added: newCounter(s.String, s.Added, taken), List: s.List, Apart: s.Apart, Until: int64(s.Until)}
 		if s.Bytes != nil {
 			p.Key = string(bytesOf(s.Bytes))
 		} else if member == own && p.Key == "" {
@@ -61,7 +66,7 @@ func partsOf(name string, context json.RawMessage) map[string]*part {
 					field = string(bytesOf(long))
 				}
 				value := s.Hash[stored]
-				fields = append(fields, row{order: orderOf(field), name: field, value: value, added: newCounter(value, s.Sums[stored])})
+				fields = append(fields, row{order: orderOf(field), name: field, value: value, added: newCounter(value, s.Sums[stored], taken)})
 			}
 		}
 		for _, v := range s.Set {
@@ -76,7 +81,7 @@ func partsOf(name string, context json.RawMessage) map[string]*part {
 		}
 		all[member] = p
 	}
-	return all
+	return all, notes
 }
 
 // kinds of keys, as TYPE names them.

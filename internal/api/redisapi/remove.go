@@ -64,6 +64,7 @@ func (t *txn) remove(name string, parts map[string]bool) error {
 		}
 		alone = !some && !h.awaited
 	}
+	notes := t.deletionsAfter(h, parts)
 	// A client that may overwrite a value may also delete it. Without the right to erase, the session stays.
 	if alone && (parts[conversation] || t.may(h, session.ClearSession{}) == nil) {
 		expiry := session.SetExpiry{In: kept, IfUnused: true}
@@ -74,6 +75,9 @@ func (t *txn) remove(name string, parts map[string]bool) error {
 			}
 		}
 		if err := t.write(name, session.ClearSession{}, nil); err != nil {
+			return err
+		}
+		if err := t.storeDeletions(name, notes); err != nil {
 			return err
 		}
 		return t.write(name, expiry, nil)
@@ -87,6 +91,9 @@ func (t *txn) remove(name string, parts map[string]bool) error {
 		if err != nil {
 			return err
 		}
+	}
+	if err := t.storeDeletions(name, notes); err != nil {
+		return err
 	}
 	if h, err = t.hold(name); err != nil {
 		return err

@@ -55,6 +55,9 @@ type Server struct {
 	Audit  *audit.Log     // may be nil
 	Budget *limits.Budget // of the memory that is kept for clients; nil: no limit
 
+	// ClockDispute is [timesync.Dispute] for the present moment. It may be nil.
+	ClockDispute func() time.Duration
+
 	Clients int // connections at a time; 0: [MaxClients]
 	Guests  int // of those, connections that have yet to show a token; 0: [MaxGuests]
 
@@ -78,11 +81,17 @@ type Server struct {
 	guests  list.List // of *conn, the oldest first
 }
 
-func (s *Server) now() time.Time {
+// now returns the time by which keys expire, which is usually the system's. If the time sources dispute it, nobody knows
+// which clock is right. Then now is the earlier time, and doubt says how much later the other is.
+func (s *Server) now() (now time.Time, doubt time.Duration) {
+	now = time.Now()
 	if s.clock != nil {
-		return s.clock()
+		now = s.clock()
 	}
-	return time.Now()
+	if s.ClockDispute != nil {
+		doubt = s.ClockDispute()
+	}
+	return now.Add(min(doubt, 0)), doubt.Abs()
 }
 
 // lastReplies is how long a server that stops waits for clients to take their replies.

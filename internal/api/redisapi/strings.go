@@ -402,9 +402,9 @@ func add(sign int64, by bool) command {
 		if err != nil {
 			return nil, err
 		}
-		mine, _ := p.Added.of(t.origin)
+		name, mine := p.Added.of(t.origin)
 		mine += tally(sign * n)
-		change := map[string]any{"added": tallies{t.origin: mine}}
-		return total, t.patch(args[0], change, func(p *part) { p.Added = p.Added.with(p.String, t.origin, mine) })
+		change := map[string]any{"added": tallies{name: mine}}
+		return total, t.patch(args[0], change, func(p *part) { p.Added = p.Added.with(p.String, name, mine) })
 	}
 }

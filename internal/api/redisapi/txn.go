@@ -25,6 +25,7 @@ type txn struct {
 	space  string
 	db     int // the number of the space, as SELECT has it
 	now    time.Time
+	doubt  time.Duration    // how much later it may be; see [Server.now]
 	origin vclock.Origin    // of what is written here
 	held   map[string]*held // by name of the session; forgotten with each write
 	missed []string         // sessions that the present command asked for, and of which the store has nothing
@@ -77,6 +78,8 @@ type held struct {
 	blank    bool             // its large values were not read; see [txn.blind]
 	size     int              // about
 	restated restated
+
+	deletions deletions // nobody changes them
 }
 
 // encode is for values that can always be encoded.
@@ -193,7 +196,8 @@ func (t *txn) look(name, id string, version vclock.Vector) (*held, error) {
 		if err != nil {
 			return nil, err
 		}
-		h.parts, h.size = partsOf(name, keys), h.size+len(keys)-len(stored)
+		h.parts, h.deletions = partsOf(name, keys)
+		h.size += len(keys) - len(stored)
 		if h.blank {
 			h.markFiled(name, stored)
 		}

@@ -1,0 +1,138 @@
+package redisapi
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/sync/writes"
+)
+
+// site is a node with a store of its own.
+type site struct {
+	*fixture.Peer
+	t     *testing.T
+	known viewCache
+	clock Server
+}
+
+func newSite(t *testing.T, name string) *site {
+	s := &site{Peer: fixture.NewPeer(t, name), t: t}
+	s.WallTime = uint64(time.Now().UnixMilli())
+	s.MustUpdate(func(tx session.Tx) error { return session.SetRemovesInPlace(tx, true) })
+	return s
+}
+
+type siteCommit struct {
+	session.Tx
+	s *site
+}
+
+func (c siteCommit) Write(cmd session.Command) (writes.Answer, error) {
+	return writes.WriteIn(c.Tx, c.s.Rep, c.s.Moment(), cmd)
+}
+
+// run runs commands that are separated by commas, and returns the last reply.
+func (s *site) run(lines string) string {
+	s.t.Helper()
+	var reply any
+	for line := range strings.SplitSeq(lines, ",") {
+		var args [][]byte
+		for word := range strings.FieldsSeq(line) {
+			args = append(args, []byte(word))
+		}
+		s.MustUpdate(func(tx session.Tx) (err error) {
+			run := &txn{Reader: tx, w: siteCommit{tx, s}, space: fixture.Space, views: &s.known, origin: s.Rep.Origin(), memory: &meter{}}
+			run.now, run.doubt = s.clock.now()
+			reply, err = commands[string(args[0])].do(run, args[1:])
+			return err
+		})
+	}
+	if b, is := reply.([]byte); is {
+		return string(b)
+	}
+	return fmt.Sprint(reply)
+}
+
+func (s *site) sync(other *site) {
+	s.TakeAll(other.Peer)
+	other.TakeAll(s.Peer)
+}
+
+func TestDeletionBesideAnIncrement(t *testing.T) {
+	t.Parallel()
+	const shared = "agents:session:s"
+	for _, c := range []struct{ before, here, there, after, want string }{
+		{"incrby k 1000", "del k", "incr k", "get k", "1"},
+		{"incrby k 1000", "getdel k", "incr k", "incr k", "2"},
+		{"incrby k 1000", "del k, incrby k 5", "incr k", "get k", "6"},
+		{"incrby k 1000", "del k, set k 5", "incr k", "get k", "6"},
+		{"incrby k 1000", "del k, incr k, del k", "incr k", "get k", "1"},
+		{"incrby k 1000", "del k", "del k, incr k", "get k", "1"},
+		{"incrby k 1000", "set k 0", "del k, incr k", "get k", "1"},
+		{"incrby k 1000", "del k", "set k 7, incr k", "get k", "8"},
+		{"incrby k 1000", "del k", "get k", "exists k", "0"},
+		{"incrby k 1000", "del k", "get k", "incr k", "1"},
+		{"hincrby k f 1000", "del k", "hincrby k f 1", "hget k f", "1"},
+		{"hincrby k f 1000, hincrby k g 9", "hdel k f, hdel k g", "hincrby k f 1", "hget k f", "1"},
+		{"hset S f v, incrby S:counter 1000", "del S:counter", "incr S:counter", "get S:counter", "1"},
+	} {
+		here, there := newSite(t, "edge-1"), newSite(t, "edge-2")
+		run := func(s *site, lines string) string { return s.run(strings.ReplaceAll(lines, "S", shared)) }
+		run(there, c.before)
+		here.sync(there)
+		run(here, c.here)
+		run(there, c.there)
+		here.sync(there)
+		if a, b := run(here, c.after), run(there, c.after); a != c.want || b != c.want {
+			t.Errorf("%+v: the sites have %s and %s", c, a, b)
+		}
+	}
+}
+
+func TestDeletionOfAnOlderNodesTally(t *testing.T) {
+	t.Parallel()
+	here, old := newSite(t, "edge-1"), newSite(t, "edge-2")
+	add := func(n int) {
+		old.Must("k", session.PatchContext{Patch: fmt.Appendf(nil, `{"redis":{"key":{"added":{%q:"%d"}}}}`, old.Rep.Origin(), n)})
+		here.sync(old)
+	}
+	old.Must("k", session.OpenSession{})
+	add(1000)
+	here.run("del k")
+	here.sync(old)
+	add(1)
+	if got := here.run("get k"); got != "1" {
+		t.Errorf("the counter began again at %s", got)
+	}
+}
+
+func TestNotesOfDeletionsAreBounded(t *testing.T) {
+	t.Parallel()
+	here, there := newSite(t, "edge-1"), newSite(t, "edge-2")
+	there.run("hincrby k back 1000")
+	here.sync(there)
+	here.run("hdel k back")
+	there.run("hincrby k back 1")
+	fields := make([]string, maxDeletions)
+	for i := range fields {
+		fields[i] = fmt.Sprint(i)
+		there.run("hincrby k " + fields[i] + " 1")
+	}
+	here.sync(there)
+	here.run("hdel k " + strings.Join(fields, " "))
+	here.sync(there)
+	there.MustView(func(r session.Reader) error {
+		h, err := (&txn{Reader: r, space: fixture.Space, views: &viewCache{}}).hold("k")
+		if err == nil && len(h.deletions) > maxDeletions {
+			t.Errorf("the session has %d notes", len(h.deletions))
+		}
+		return err
+	})
+	if got := there.run("hget k back"); got != "1" {
+		t.Errorf("the counter that came back is %s", got)
+	}
+}
