@@ -26,6 +26,7 @@ var all = list{
 	{number: filesNumber, name: "index the ops that name files", inBackground: indexFiles},
 	{number: 8, name: "apply the redacted messages that came emptied", inBackground: applyBlanked},
 	{number: 9, name: "index the further names of persons", atStart: indexFurtherNames},
+	{number: 10, name: "note the text of earlier redactions", inBackground: noteRedacted},
 }
 
 type list []migration
