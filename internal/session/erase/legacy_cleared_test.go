@@ -2,6 +2,7 @@ package erase_test
 
 import (
 	"errors"
+	"fmt"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -10,7 +11,7 @@ import (
 )
 
 // A cut-off shop clears a session twice while the office erases it. Only the core erases the sessions that the shop has begun,
-// so the name is in use again until then. docs/reference/known-issues.md describes that interval.
+// so the name is in use again until then. docs/operate/upgrade.md describes that interval.
 func TestCoreCarriesAnErasureOverClearings(t *testing.T) {
 	t.Parallel()
 	const clearings = 2
@@ -48,5 +49,45 @@ func TestCoreCarriesAnErasureOverClearings(t *testing.T) {
 			office.Do("ann", open)
 			wantLeft(office, session.SessionOf("ann", clearings+1))
 		})
+	}
+}
+
+// Clearing in place begins no session, so nothing of a cut-off site meets the conversation that follows an erasure.
+func TestClearingsInPlaceSpareTheChatAfterAnErasure(t *testing.T) {
+	t.Parallel()
+	say := func(text string) session.Action {
+		return session.Append{Messages: []session.Draft{enginetest.Say(text)}}
+	}
+	for by, erasure := range map[string]session.Command{
+		"name":  {Session: "ann", Do: session.EraseSession{Earlier: true}},
+		"label": {Session: session.ErasureSession, Do: eraseAnn},
+	} {
+		for clearings := 1; clearings <= 3; clearings++ {
+			t.Run(fmt.Sprint(by, clearings), func(t *testing.T) {
+				office, shop, core := enginetest.InPlace(t)
+				open, next := session.OpenSession{Labels: enginetest.User("ann"), Renew: true}, session.NextSession("ann")
+				office.Do("ann", open)
+				enginetest.SyncAll(office, shop, core)
+				office.Do(erasure.Session, erasure.Do)
+				office.Do("ann", open)
+				office.Do(next, say("new chat"))
+				for range clearings {
+					shop.Do("ann", session.ClearSession{})
+					shop.Do("ann", say("old chat"))
+				}
+				enginetest.SyncAll(office, shop, core)
+				core.Do(session.ErasureSession, session.EraseDue{Arrived: true})
+				if cmds, waits, err := erase.Continued(core.Tx, enginetest.Space, "ann"); len(cmds) > 0 || waits || err != nil {
+					t.Fatalf("the erasure goes on with %v; waits is %v, the error is %v", cmds, waits, err)
+				}
+				enginetest.SyncAll(office, shop, core)
+				for _, r := range []*enginetest.Replica{office, shop, core} {
+					wantLeft(r, next)
+					if got := r.Messages(next, session.Query{}); len(got) != 1 || string(got[0].Content) != `"new chat"` {
+						t.Errorf("%s shows %s", r.Origin, enginetest.Contents(got))
+					}
+				}
+			})
+		}
 	}
 }
