@@ -414,13 +414,17 @@ func (n *Node) ingest(ctx context.Context, frames []*protocol.Frame, extra func(
 	var done []replica.Ingested
 	var refused []error
 	begun, class := n.traces.Now(), n.admission.ClassOfFrames(frames)
-	err := n.store.Update(ctx, class, func(tx session.Tx) error {
+	apply := func(tx session.Tx) error {
 		var err error
 		if done, refused, err = ingest.InTx(tx, n.replica, n.clock.Now(), frames); err != nil || extra == nil {
 			return err
 		}
 		return extra(tx)
-	})
+	}
+	err := n.store.Update(ctx, class, apply)
+	if errors.Is(err, store.ErrTooBig) && len(frames) == 1 && len(frames[0].Entries) == 1 { // such as the clearing of very many values
+		err = n.store.Update(ctx, store.Bulk, apply)
+	}
 	if err != nil {
 		return nil, nil, n.seen(err)
 	}

@@ -89,7 +89,7 @@ func (n *Node) together(host *writeHost, level service.Durability, do func(write
 			w = guardedWriting{w, n.cfg.Name, space}
 		}
 		err := n.admission.WithRoom(observed{w, func(cmd *session.Command, a *writes.Answer) {
-			host.large.Note(cmd, a)
+			host.note(cmd, a)
 			wanted := n.level(cmd, level)
 			waits.core, waits.remote = waits.core || wanted != service.Local, waits.remote || wanted == service.Remote
 		}}, do)

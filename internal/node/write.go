@@ -93,9 +93,10 @@ type writeHost struct {
 	begun     int64       // see [telemetry.Tracer.Now]
 	large     *largevalue.Writer
 
-	early *ahead.Set     // the sessions that the transaction saw ahead of their space
-	out   writes.Outcome // set by finish
-	err   error          // likewise
+	clears bool           // a command has cleared a session
+	early  *ahead.Set     // the sessions that the transaction saw ahead of their space
+	out    writes.Outcome // set by finish
+	err    error          // likewise
 }
 
 func (n *Node) writing(ctx context.Context, class store.Class, space, id string) *writeHost {
@@ -105,14 +106,29 @@ func (n *Node) writing(ctx context.Context, class store.Class, space, id string)
 func (h *writeHost) finish(out writes.Outcome, err error) { h.out, h.err = out, err }
 
 func (h *writeHost) Update(do writes.Transaction, then func(error)) {
-	then(h.seen(h.commitWithFiles(do)))
+	err := h.commitWithFiles(do)
+	if h.clears && errors.Is(err, store.ErrTooBig) { // the size is that of the session, which the client cannot split
+		h.class = store.Bulk
+		err = h.commitWithFiles(do)
+	}
+	then(h.seen(err))
 }
 
 func (h *writeHost) Mend(c *session.CorruptError, then func()) { h.mend(h.ctx, c, then) }
 
 func (h *writeHost) Tried(_ session.Reader, cmd *session.Command, a *writes.Answer, err error) {
 	if err == nil {
-		h.large.Note(cmd, a)
+		h.note(cmd, a)
+	}
+}
+
+// note is called for each command that the transaction has written.
+func (h *writeHost) note(cmd *session.Command, a *writes.Answer) {
+	h.large.Note(cmd, a)
+	for i := range a.Ops {
+		if x, removes := a.Ops[i].Body.(session.Remove); removes && x.Scope != session.OnlyMessages {
+			h.clears = true
+		}
 	}
 }
 

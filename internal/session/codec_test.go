@@ -103,6 +103,7 @@ func sampleOps() []session.Op {
 		session.Open{After: session.AfterExpiry, Labels: map[string]string{"user": "ann"}, Knew: session.KnownErasures{Listed: true, Inherited: 7}},
 		session.Put{Role: "user", Content: []byte(`"a"`), Beside: true, Stays: true},
 		session.Deadline{Never: true, Lifts: true}, session.Deadline{After: time.Second, OfKeys: true},
+		session.Remove{Scope: session.AllCleared, Partial: true},
 	} {
 		op := ops[1]
 		op.Dot.Seq, op.Body = vclock.Seq(len(ops)+1), body

@@ -172,6 +172,7 @@ func (x *Remove) fields(c *wire.Codec) {
 	wire.List(c, 2, &x.Messages, maxListed, id)
 	wire.List(c, 3, &x.Keep, maxListed, id)
 	wire.List(c, 4, &x.Order, maxListed, id)
+	c.Bool(5, &x.Partial)
 }
 
 func (x *Set) fields(c *wire.Codec) { wire.List(c, 1, &x.Leaves, MaxLeaves, (*Leaf).fields) }

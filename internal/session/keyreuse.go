@@ -38,7 +38,7 @@ func (rd *Source) StoredKey(key string, request Digest) (string, error) {
 	}
 	cleared, err := rd.Cleared()
 	if slices.ContainsFunc(last, func(c KeyedCommand) bool {
-		return cleared.Reset.Covers(c.First) || cleared.Seen.Covers(c.First) && c.Request != request
+		return cleared.Reset.Covers(c.First) || cleared.Seen.Covers(c.First) && c.Count > 0 && c.Request != request
 	}) {
 		return keyOfUse(key, uses), err
 	}
@@ -58,7 +58,7 @@ func (rd *Source) ClearedSince(key string, request Digest) (bool, error) {
 // usesOf counts the uses of a key by a binary search, and returns the commands of the last one.
 func (rd *Source) usesOf(key string) (uses int, last []KeyedCommand, err error) {
 	unused := func(use int) bool {
-		known, unread := CommandsAt(rd.Reader, rd.Space, rd.Session, keyOfUse(key, use))
+		known, unread := rd.commandsOfUse(key, use)
 		if err = cmp.Or(err, unread); len(known) > 0 && use >= uses {
 			uses, last = use+1, known
 		}
@@ -70,6 +70,20 @@ func (rd *Source) usesOf(key string) (uses int, last []KeyedCommand, err error) 
 	}
 	sort.Search(bound, unused)
 	return uses, last, err
+}
+
+// commandsOfUse returns the commands of one use of a key. A command in a stub has no Request and a Count of 0, and its First
+// is some op of that stub.
+func (rd *Source) commandsOfUse(key string, use int) ([]KeyedCommand, error) {
+	known, err := CommandsAt(rd.Reader, rd.Space, rd.Session, keyOfUse(key, use))
+	if len(known) > 0 || err != nil || use > 0 || !rd.Head.HasStubs {
+		return known, err
+	}
+	s, _, err := stubNamed(rd.Reader, rd.Space, rd.Session, KeyHash(rd.Session, key))
+	if s == nil {
+		return nil, err
+	}
+	return []KeyedCommand{{First: s.Dot(0)}}, nil
 }
 
 // UseStoredKeys replaces the idempotency keys of a command by their [Source.StoredKey].

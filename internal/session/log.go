@@ -127,7 +127,7 @@ func LogEntryAt(r Reader, space, session string, slot uint64) (LogEntry, error) 
 	case err != nil:
 		return LogEntry{}, fmt.Errorf("read slot %d of session %s: %w", slot, session, err)
 	case b == nil:
-		return LogEntry{}, NoLogEntry(r, space, session, slot)
+		return entryInStub(r, space, session, slot)
 	}
 	return DecodeLogEntry(key, b)
 }
@@ -159,8 +159,13 @@ func LocateOther(r Reader, space, session string, m *Head, id string, applied vc
 	}
 	dot, own := OwnDot(id)
 	if m.HasStubs && (!own || dot != applied) {
-		if at, ok, err := locateInStubs(r, space, session, id); ok || err != nil {
-			return at, ok, err
+		s, row, err := stubNamed(r, space, session, NameHash(id))
+		if err != nil {
+			return Location{}, false, err
+		}
+		if s != nil && row < len(s.Rows) {
+			at, ok = s.locate(row)
+			return at, ok, nil
 		}
 	}
 	if !own || dot == applied || !m.Vector.Covers(dot) {

@@ -27,6 +27,8 @@ type Remove struct {
 	Keep []string
 	// Order lists messages that are shown first, each as the reply to the one before. See merge/arrange.go.
 	Order []string
+	// Partial says that the clearing also takes messages which none of its ops lists, because the author had them in a [Stub].
+	Partial bool
 }
 
 // Scope says what a [Remove] takes away. No scope covers labels, the state or the deadline.

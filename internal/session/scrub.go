@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/binary"
+	"errors"
 	"fmt"
 
 	"github.com/causeway-sync/causeway/vclock"
@@ -98,12 +99,15 @@ func (rd *Source) OnlyExpired(op *Op) (bool, error) {
 	return false, err
 }
 
-// OpInSlot reads an op of the session's log, or its outline. A message in a stub is empty.
+// OpInSlot reads an op of the session's log, or its outline. A message in a gap is empty.
 func (rd *Source) OpInSlot(slot uint64) (Op, error) {
 	e, row, err := EntryOrRow(rd.Reader, rd.Space, rd.Session, slot)
-	if err != nil || row != nil {
-		return Op{Dot: e.Dot, Body: Put{}}, err
+	if err != nil {
+		return Op{}, err
 	}
 	op, _, err := OutlineAt(rd.Reader, rd.Space, e.Dot)
+	if row != nil && errors.Is(err, ErrHistoryAway) {
+		return Op{Dot: e.Dot, Body: Put{}}, nil
+	}
 	return op, err
 }

@@ -22,10 +22,14 @@ import (
 //   - One origin wrote the messages, in the order of their ranks. Each replies to the one before it, or none has a parent.
 //   - A later message of that origin is in no stub. So a feed never ends in a gap, and the session's head is exact.
 //   - A tool call and its results are in the same stub. So are all ops under a key, if the first one is.
+//
+// A clearing removes the messages of a stub without the core. The stub then stays, to give their ops slots if they are fetched.
 type Stub struct {
 	Origin vclock.Origin
 	Rows   []StubRow
 	Names  []byte // a hash of each row's id; then hashes for the keys that no id is made of, see [KeyHash]
+
+	Removed bool // a clearing has taken the messages. This is stored, and not sent
 
 	// These are sent, and not stored.
 	Session   string
@@ -143,6 +147,7 @@ func DecodeStub(b []byte) (*Stub, error) {
 func ParseStub(e Entry) (*Stub, error) {
 	p := Unpacker{Rest: e.Value}
 	s := p.stub()
+	s.Removed = len(p.Rest) > 0 && p.Byte() == 1
 	if err := p.End(e.Key); err != nil {
 		return nil, err
 	}
@@ -195,13 +200,21 @@ func (s *Stub) lack(r Reader, space, session string) error {
 	return MissingError(LogKey(space, session, s.Rows[0].Slot))
 }
 
-// NoLogEntry is the error for a slot without a log entry.
-func NoLogEntry(r Reader, space, session string, slot uint64) error {
-	s, _, err := StubAt(r, space, session, slot)
-	if s != nil {
-		return s.lack(r, space, session)
+// Entry returns the log entry of a row, without data on edits and tool calls.
+func (s *Stub) Entry(row int) LogEntry {
+	return LogEntry{Message: !s.Removed, Dot: s.Dot(row), Shown: s.Dot(row)}
+}
+
+// entryInStub is [LogEntryAt] for a slot without a record. Only the entry of a removed message is known without its op.
+func entryInStub(r Reader, space, session string, slot uint64) (LogEntry, error) {
+	s, row, err := StubAt(r, space, session, slot)
+	switch {
+	case s == nil:
+		return LogEntry{}, cmp.Or(err, MissingError(LogKey(space, session, slot)))
+	case s.Removed:
+		return s.Entry(row), nil
 	}
-	return cmp.Or(err, MissingError(LogKey(space, session, slot)))
+	return LogEntry{}, s.lack(r, space, session)
 }
 
 // EntryOrRow is [LogEntryAt] that also accepts a slot in a stub. It then returns the row, and an entry without data on edits and tool calls.
@@ -219,16 +232,15 @@ func EntryOrRow(r Reader, space, session string, slot uint64) (LogEntry, *StubRo
 	if s == nil {
 		return LogEntry{}, nil, cmp.Or(err, MissingError(key))
 	}
-	return LogEntry{Message: true, Dot: s.Dot(row), Shown: s.Dot(row)}, &s.Rows[row], nil
+	return s.Entry(row), &s.Rows[row], nil
 }
 
-// locateInStubs finds a message that is in a stub.
-func locateInStubs(r Reader, space, session, id string) (at Location, ok bool, err error) {
-	s, row, err := stubNamed(r, space, session, NameHash(id))
-	if s == nil || row >= len(s.Rows) {
-		return Location{}, false, err
+// locate returns the location of the message in a row; ok is false if the message is removed.
+func (s *Stub) locate(row int) (at Location, ok bool) {
+	if s.Removed {
+		return Location{}, false
 	}
-	return Location{Slot: s.Rows[row].Slot, Puts: []vclock.Dot{s.Dot(row)}, Row: &s.Rows[row]}, true, nil
+	return Location{Slot: s.Rows[row].Slot, Puts: []vclock.Dot{s.Dot(row)}, Row: &s.Rows[row]}, true
 }
 
 // RankAt returns the rank of a put, which has a row if it is in a stub.
@@ -256,11 +268,27 @@ func (m *Head) CommandsAt(r Reader, space, session, key string) ([]KeyedCommand,
 // Put stores the stub, and the head of its session.
 func (s *Stub) Put(tx Tx, space, session string, m *Head) error {
 	m.HasStubs = true
-	if err := tx.Put(StubKey(space, session, s.Rows[0].Slot), s.appendRecord(nil)); err != nil {
-		return fmt.Errorf("store stub of session %s: %w", session, err)
+	if err := s.Store(tx, space, session); err != nil {
+		return err
 	}
 	return PutHead(tx, space, session, m)
 }
+
+// Store writes the record of the stub.
+func (s *Stub) Store(tx Tx, space, session string) error {
+	b := s.appendRecord(nil)
+	if s.Removed {
+		b = append(b, 1)
+	}
+	if err := tx.Put(StubKey(space, session, s.Rows[0].Slot), b); err != nil {
+		return fmt.Errorf("store stub of session %s: %w", session, err)
+	}
+	return nil
+}
+
+// HasLiveStubs reports whether some of the session's messages are in stubs. The first removal takes all of those messages,
+// or waits until they are fetched.
+func (m *Head) HasLiveStubs() bool { return m.HasStubs && !m.HasRemovals() }
 
 // TakesStubs reports whether a session can get stubs. The chat order and removals need a record for each message.
 func (m *Head) TakesStubs() bool {

@@ -16,10 +16,11 @@ const (
 	MaxTextInsert = 128 << 10 // bytes inserted by one op
 	MaxTextDelete = 1 << 20   // code points deleted by one edit of an op
 
-	MaxTexts         = 64      // texts of one session
-	MaxTextCallEdits = 1024    // edits in one call
-	MaxTextEvents    = 1 << 20 // code points ever inserted and deleted in one text
-	MaxTextBehind    = 1 << 16 // code points inserted and deleted since the base of a call
+	MaxTexts         = 64                 // texts of one session
+	MaxTextCallEdits = 1024               // edits in one call
+	MaxTextEvents    = 1 << 20            // code points inserted and deleted in one text since its session was cleared
+	MaxTextHistory   = text.MaxEvents / 2 // the same over all clearings; the other half is for concurrent edits
+	MaxTextBehind    = 1 << 16            // code points inserted and deleted since the base of a call
 )
 
 // TextEdit edits a named text. The edits apply in sequence to the text that results from the ops in Deps and their causes. So Deps

@@ -1,7 +1,6 @@
 package author
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/causeway-sync/causeway/clocksync"
@@ -200,8 +199,10 @@ func openAgain(tx session.Tx, env build.Env, cmd session.Command, m *session.Hea
 			return session.Written{}, err
 		}
 		if !known && !m.Gone() {
-			if written, err := reuseExpired(tx, env, cmd, m, do); !errors.Is(err, errNotInPlace) {
-				return written, err
+			if reuses, err := mayReuse(tx, &cmd, m, do); err != nil {
+				return session.Written{}, err
+			} else if reuses {
+				return reuseExpired(tx, env, cmd, m, do)
 			}
 		}
 		next := session.NextSession(cmd.Session)

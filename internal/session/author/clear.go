@@ -16,9 +16,6 @@ import (
 // listBytes bounds the ids that one op lists as removed.
 const listBytes = 64 << 10
 
-// errNotInPlace says that a session must be cleared by beginning the next session of its name. Nothing was written.
-var errNotInPlace = errors.New("the session cannot be cleared in place")
-
 // clearSession carries out a ClearSession.
 func clearSession(tx session.Tx, env build.Env, cmd session.Command, m *session.Head) (session.Written, error) {
 	c := clearing{Source: session.Source{Reader: tx, Space: cmd.Space, Session: cmd.Session, Head: m}, tx: tx, env: env, cmd: cmd}
@@ -42,6 +39,11 @@ func clearSession(tx session.Tx, env build.Env, cmd session.Command, m *session.
 	if err := build.Admit(m, &cmd); err != nil {
 		return session.Written{}, err
 	}
+	if on, err := session.RemovesInPlace(tx); err != nil {
+		return session.Written{}, err
+	} else if !on {
+		return clearByNextSession(tx, env, cmd, m)
+	}
 	scope := session.AllCleared
 	if cmd.Rewrite != nil {
 		scope = session.AllReplaced
@@ -50,21 +52,23 @@ func clearSession(tx session.Tx, env build.Env, cmd session.Command, m *session.
 	if err == nil {
 		err = c.clear(scope, open)
 	}
-	if errors.Is(err, errNotInPlace) {
-		return clearByNextSession(tx, env, cmd, m)
-	}
 	return c.written, err
 }
 
-// reuseExpired carries out an OpenSession for a session that has expired, or returns errNotInPlace. An opening that drops a
-// label may be another person's, and an erasure by that label must still find the earlier conversation.
-func reuseExpired(tx session.Tx, env build.Env, cmd session.Command, m *session.Head, do *session.OpenSession) (session.Written, error) {
+// mayReuse reports whether an opening uses an expired session again. An opening that drops a label may be another person's, and
+// an erasure by that label must still find the earlier conversation.
+func mayReuse(tx session.Tx, cmd *session.Command, m *session.Head, do *session.OpenSession) (bool, error) {
+	if on, err := session.RemovesInPlace(tx); !on {
+		return false, err
+	}
 	labels := session.LabelHashesOf(&session.Op{Body: session.Open{Labels: do.Labels}})
 	due, err := m.AnyErasureDue(tx, cmd.Space, cmd.Session)
 	dropped := func(h session.Digest) bool { return !slices.Contains(labels, h) && !waiting.IsHash(h) }
-	if err != nil || due != nil || slices.ContainsFunc(m.LabelHashes(), dropped) {
-		return session.Written{}, cmp.Or(err, errNotInPlace)
-	}
+	return due == nil && !slices.ContainsFunc(m.LabelHashes(), dropped), err
+}
+
+// reuseExpired carries out an OpenSession for a session that has expired.
+func reuseExpired(tx session.Tx, env build.Env, cmd session.Command, m *session.Head, do *session.OpenSession) (session.Written, error) {
 	c := clearing{Source: session.Source{Reader: tx, Space: cmd.Space, Session: cmd.Session, Head: m}, tx: tx, env: env, cmd: cmd}
 	x, err := opening(tx, cmd.Space, do)
 	if x.After = session.AfterExpiry; err == nil {
@@ -104,7 +108,7 @@ func (c *clearing) replay() (written session.Written, known bool, err error) {
 	}
 	if given.Rewrite != nil && c.Head.HasRemovals() { // the rest of the first try may not have arrived
 		var stored []storedMessage
-		if stored, err = c.messages(); err == nil {
+		if stored, err = c.messages(false); err == nil {
 			given.Rewrite.Plan, err = c.plan(stored)
 		}
 	}
@@ -133,9 +137,6 @@ func (c *clearing) over() (bool, error) {
 // clear removes all that the session has, and writes an opening under the command's key.
 func (c *clearing) clear(scope session.Scope, open session.Open) error {
 	steps, err := c.stepsToClear(scope)
-	if errors.Is(err, session.ErrHistoryAway) || errors.Is(err, session.ErrTextFull) {
-		return errNotInPlace
-	}
 	unkeyed := session.Command{Space: c.Space, Session: c.Session, Actor: c.cmd.Actor, Subject: c.cmd.Subject}
 	for i := 0; i < len(steps) && err == nil; i++ {
 		err = c.emit(&unkeyed, steps[i].follows, steps[i].body)
@@ -154,31 +155,21 @@ type step struct {
 
 func (c *clearing) stepsToClear(scope session.Scope) (steps []step, err error) {
 	m := c.Head
-	if err := c.checkInPlace(); err != nil {
-		return nil, err
-	}
 	if steps, err = c.deletionsOfTexts(); err != nil {
 		return nil, err
 	}
-	stored, err := c.messages()
+	bodies, err := c.removalsOfAll(scope)
 	if err != nil {
 		return nil, err
 	}
-	x := session.Remove{Scope: scope}
-	if rw := c.cmd.Rewrite; rw != nil {
-		if rw.Plan, err = c.plan(stored); err != nil {
-			return nil, err
-		}
-		x.Keep = keptIn(rw.Plan)
-	}
-	for _, body := range removals(x, stored, x.Takes()) {
+	for _, body := range bodies {
 		steps = append(steps, step{body: body})
 	}
 	if keys := waiting.Keys(m.AllLabels()); len(keys) > 0 { // the takeovers and the questions go too
 		steps = append(steps, step{body: session.Relabel{Remove: keys}})
 	}
 	// A transition also has the agents of released clients look at the session again, and stop answering a cleared question.
-	if state, epoch := m.Life.Shown(); state != session.Initialized || len(stored) > 0 && m.Owner.Epoch > 0 {
+	if state, epoch := m.Life.Shown(); state != session.Initialized || m.Messages > 0 && m.Owner.Epoch > 0 {
 		steps = append(steps, step{body: session.Transition{To: session.Initialized, Epoch: epoch}})
 	}
 	over, err := c.over()
@@ -189,24 +180,48 @@ func (c *clearing) stepsToClear(scope session.Scope) (steps []step, err error) {
 	return steps, err
 }
 
-// checkInPlace returns errNotInPlace if older nodes take part, or if the session has more than [session.MaxCleared] items.
-func (c *clearing) checkInPlace() error {
-	m := c.Head
-	if on, err := session.RemovesInPlace(c.tx); !on || m.Messages > session.MaxCleared {
-		return cmp.Or(err, errNotInPlace)
+// removalsOfAll returns the ops that remove the session's content. If the session has more than [session.MaxCleared] items,
+// the first ops remove its oldest messages by id, so that other nodes can spread the work over several commits.
+func (c *clearing) removalsOfAll(scope session.Scope) (bodies []session.Body, _ error) {
+	excess, err := c.excess()
+	if err != nil {
+		return nil, err
 	}
+	partial := c.Head.HasLiveStubs() && excess == 0
+	stored, err := c.messages(partial)
+	if err != nil {
+		return nil, err
+	}
+	x := session.Remove{Scope: scope, Partial: partial}
+	if rw := c.cmd.Rewrite; rw != nil {
+		if rw.Plan, err = c.plan(stored); err != nil {
+			return nil, err
+		}
+		x.Keep = keptIn(rw.Plan)
+	}
+	oldest := min(excess, uint64(len(stored)))
+	if oldest > 0 {
+		bodies = removals(session.Remove{}, stored[:oldest], x.Takes())
+	}
+	return append(bodies, removals(x, stored[oldest:], x.Takes())...), nil
+}
+
+// excess returns by how many items the session is larger than [session.MaxCleared].
+func (c *clearing) excess() (uint64, error) {
+	m := c.Head
 	items, has := m.Messages, [...]bool{m.HasRegisters, m.HasCounters, m.HasSets, m.HasTools}
 	for i, kind := range [...]byte{session.RecRegister, session.RecCounter, session.RecSet, session.RecTool} {
 		if !has[i] {
 			continue
 		}
 		for _, err := range c.tx.Scan(session.NamedKey(c.Space, c.Session, kind, ""), nil, false) {
-			if items++; err != nil || items > session.MaxCleared {
-				return cmp.Or(err, errNotInPlace)
+			if err != nil {
+				return 0, err
 			}
+			items++
 		}
 	}
-	return nil
+	return items - min(items, session.MaxCleared), nil
 }
 
 func (c *clearing) deletionsOfTexts() (steps []step, _ error) {
@@ -216,6 +231,9 @@ func (c *clearing) deletionsOfTexts() (steps []step, _ error) {
 	names, err := texts.Names(c.tx, c.Space, c.Session)
 	for _, name := range names {
 		x, follows, err := texts.Deletion(c.tx, c.Space, c.Session, name)
+		if errors.Is(err, session.ErrTextFull) { // no node can show or edit this text; the removal hides it and empties its ops
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -233,7 +251,7 @@ func removals(x session.Remove, stored []storedMessage, gone func(id string) boo
 		}
 		if size >= listBytes {
 			bodies = append(bodies, x)
-			x.Messages, size = nil, 0
+			x.Messages, x.Partial, size = nil, false, 0
 		}
 		x.Messages, size = append(x.Messages, msg.id), size+len(msg.id)+4
 	}

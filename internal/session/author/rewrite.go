@@ -3,6 +3,7 @@ package author
 import (
 	"cmp"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -22,15 +23,18 @@ type storedMessage struct {
 	entry      session.LogEntry
 }
 
-// messages lists the messages of the session in its order.
-func (c *clearing) messages() (list []storedMessage, _ error) {
+// messages lists the messages of the session in its order. It leaves out those in stubs if skipStubs is set.
+func (c *clearing) messages(skipStubs bool) (list []storedMessage, _ error) {
 	rd := views.Reading{Source: c.Source}
 	for at, err := range rd.From(0, false) {
 		var e session.LogEntry
-		if err == nil {
+		var row *session.StubRow
+		if err == nil && skipStubs {
+			e, row, err = session.EntryOrRow(c.tx, c.Space, c.Session, at.Slot)
+		} else if err == nil {
 			e, err = session.LogEntryAt(c.tx, c.Space, c.Session, at.Slot)
 		}
-		if err == nil && e.Message {
+		if err == nil && e.Message && row == nil {
 			var op session.Op
 			op, _, err = session.OutlineAt(c.tx, c.Space, e.Shown)
 			put, _ := op.Body.(session.Put)
@@ -55,7 +59,7 @@ func (c *clearing) compact() error {
 	if state, _ := c.Head.Life.Shown(); state == session.Ended && len(rw.Replaces) == 0 {
 		return session.ErrSessionEnded
 	}
-	stored, err := c.messages()
+	stored, err := c.messages(false)
 	if err == nil {
 		err = c.checkRead(stored)
 	}
@@ -161,6 +165,9 @@ func (c *clearing) planByContent(stored []storedMessage) ([]session.Planned, err
 	rd, equal := views.Reading{Source: c.Source, HidesOvertaken: true}, map[[sha256.Size]byte][]storedMessage{}
 	for _, s := range stored {
 		msg, err := rd.ReadMessage(views.Stop{Slot: s.slot, Entry: &s.entry})
+		if errors.Is(err, session.ErrHistoryAway) { // an equal draft becomes a new message
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -88,7 +88,7 @@ func listsAll(body session.Body) (part session.Body, all bool) {
 		return x, true
 	}
 	if x, removes := body.(session.Remove); removes {
-		x.Messages = nil
+		x.Messages, x.Partial = nil, false
 		return x, x.Scope != session.OnlyMessages
 	}
 	_, expires := body.(session.Expire)

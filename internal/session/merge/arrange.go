@@ -61,11 +61,6 @@ func (a *applier) opAt(dot vclock.Dot) (session.Op, error) {
 // loadMessages reads all messages of the session, by slot.
 func (a *applier) loadMessages() (list []*placed, _ error) {
 	space, id, m := a.Op.Space, a.Op.Session, a.Head
-	if m.HasStubs { // one error names all that must be fetched
-		if err := nothingLeftOut(a.Tx, space, id, nil); err != nil {
-			return nil, err
-		}
-	}
 	if err := m.LoadLine(a.Tx, space, id); err != nil {
 		return nil, err
 	}

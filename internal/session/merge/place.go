@@ -71,7 +71,8 @@ func (a *applier) listSystem(x *session.Put, slot uint64) error {
 func (a *applier) putAgain(id string, at session.Location, parent uint64, root bool) error {
 	m, space, sessionID := a.Head, a.Op.Space, a.Op.Session
 	if at.Row != nil {
-		return session.NoLogEntry(a.Tx, space, sessionID, at.Slot)
+		_, err := session.LogEntryAt(a.Tx, space, sessionID, at.Slot) // the error names the ops to fetch
+		return err
 	}
 	a.at.Again, m.PutAgain = true, true
 	if m.HasEdits { // the message may be redacted

@@ -32,24 +32,18 @@ func (a *applier) logged() *session.Head {
 
 func (a *applier) applyRemove(x *session.Remove) error {
 	m := a.Head
-	list, err := a.loadMessages()
+	err := a.removeStubs(x)
 	if err != nil {
 		return err
 	}
 	m.Removals.Slot = a.slot
 	note := session.Scrub{Space: a.Op.Space, Session: a.Op.Session, Cause: a.slot, From: a.slot, To: a.slot - 1}
-	if len(list) > 0 || m.HasTools {
+	if m.Messages > 0 || m.HasTools {
 		if err := session.DropSearch(a.Tx, a.Op.Space, a.Op.Session); err != nil {
 			return err
 		}
 	}
-	if list, err = a.removeMessages(x, list, &note); err != nil {
-		return err
-	}
-	if len(x.Order) > 0 {
-		m.Removals.Orders = append(without(m.Removals.Orders, a.Op.Deps.Covers), a.Op.Dot)
-	}
-	if err := a.arrange(list); err != nil {
+	if err := a.removeFromTree(x, &note); err != nil {
 		return err
 	}
 	if x.Scope != session.AllExpired {
@@ -71,6 +65,28 @@ func (a *applier) applyRemove(x *session.Remove) error {
 		return errors.Join(a.Tx.Put(note.ExpiredKey(), note.Value()), a.noteReplacement())
 	}
 	return a.Tx.Put(note.Key(), note.Value())
+}
+
+// removeFromTree removes the messages that x takes away, and gives the others their places.
+func (a *applier) removeFromTree(x *session.Remove, note *session.Scrub) error {
+	if done, err := a.cutOut(x, note); done || err != nil {
+		return err
+	}
+	m := a.Head
+	list, err := a.loadMessages()
+	if err != nil {
+		return err
+	}
+	if list, err = a.removeMessages(x, list, note); err != nil {
+		return err
+	}
+	if len(list) == 0 {
+		m.HasEdits, m.PutAgain = false, false
+	}
+	if len(x.Order) > 0 {
+		m.Removals.Orders = append(without(m.Removals.Orders, a.Op.Deps.Covers), a.Op.Dot)
+	}
+	return a.arrange(list)
 }
 
 // includeExpired widens a note to what a concurrent reuse after an expiry has hidden first: that is still on the disk.
@@ -121,9 +137,6 @@ func (a *applier) removeMessages(x *session.Remove, list []*placed, note *sessio
 		if err != nil {
 			return nil, fmt.Errorf("remove message %s: %w", p.id, err)
 		}
-	}
-	if len(left) == 0 {
-		a.Head.HasEdits, a.Head.PutAgain = false, false
 	}
 	return left, nil
 }

@@ -135,3 +135,39 @@ func namesFree(s *session.Stub, r session.Reader, space string) error {
 	}
 	return nil
 }
+
+// removeStubs marks the session's stubs as removed if x takes all their messages. Any other removal needs the ops of those
+// messages, and gets an error that wraps [session.ErrHistoryAway].
+func (a *applier) removeStubs(x *session.Remove) error {
+	if !a.Head.HasLiveStubs() {
+		return nil
+	}
+	space, id := a.Op.Space, a.Op.Session
+	stubs, err := stubsOf(a.Tx, space, id)
+	if err != nil || len(stubs) == 0 {
+		return err
+	}
+	seenAll, names := true, map[string]bool{}
+	for _, s := range stubs {
+		seenAll = seenAll && a.Op.Deps.Covers(s.Dot(len(s.Rows)-1))
+		for hash := range slices.Chunk(s.Names[:len(s.Rows)*session.NameHashBytes], session.NameHashBytes) {
+			names[string(hash)] = true
+		}
+	}
+	inStub := func(message string) bool { return names[string(session.NameHash(message))] }
+	if x.Scope == session.OnlyMessages || !seenAll || slices.ContainsFunc(x.Keep, inStub) {
+		_, lack := session.LogEntryAt(a.Tx, space, id, stubs[0].Rows[0].Slot)
+		return cmp.Or(nothingLeftOut(a.Tx, space, id, nil), lack) // the first error names all that must be fetched
+	}
+	edits, err := session.ScanNamed(a.Tx, space, id, session.RecEdits, session.EditsDecoder)
+	for _, message := range session.SortedKeys(edits) {
+		if err == nil && inStub(message) {
+			err = a.unlistMessage(&placed{id: message, entry: session.LogEntry{Edited: true}})
+		}
+	}
+	for i := 0; i < len(stubs) && err == nil; i++ {
+		stubs[i].Removed = true
+		err = stubs[i].Store(a.Tx, space, id)
+	}
+	return err
+}

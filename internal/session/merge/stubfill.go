@@ -73,11 +73,22 @@ func (f *filling) store(tx session.Tx, op *session.Op, rec session.Record) error
 		}
 	case session.ShowsErasure(op):
 		err = Emptied(tx, f.space, f.session)
+	case m != nil && op.Fate == session.Intact: // the core may not have emptied it yet
+		err = noteIfRemoved(tx, m, op, rec.Slot)
 	}
 	if err != nil {
 		return err
 	}
 	return session.PutRecord(tx, f.space, op.Dot, rec)
+}
+
+// noteIfRemoved has a fetched message emptied if it was cleared or redacted while it was in a stub.
+func noteIfRemoved(tx session.Tx, m *session.Head, op *session.Op, slot uint64) error {
+	fate, err := (&session.Source{Reader: tx, Space: op.Space, Session: op.Session, Head: m}).FateOf(op)
+	if err != nil || fate == session.Intact {
+		return unlessDamage(err) // a rebuild writes all notes again
+	}
+	return NoteRestored(tx, op, slot)
 }
 
 // slotAfterPurge gives a new slot to an emptied op whose stub was purged. Without a slot the op would seem to wait.
@@ -129,7 +140,7 @@ func expandStub(s *session.Stub, tx session.Tx, space, sessionID string, m *sess
 		return err
 	}
 	for i, row := range s.Rows {
-		a := applier{Tx: tx, Head: m, Op: &ops[i], slot: row.Slot, at: session.LogEntry{Message: true, Dot: s.Dot(i), Shown: s.Dot(i)}}
+		a := applier{Tx: tx, Head: m, Op: &ops[i], slot: row.Slot, at: s.Entry(i)}
 		if err := a.reindexMessage(ContinuesBatch(a.Op, i)); err != nil {
 			return err
 		}
@@ -140,7 +151,7 @@ func expandStub(s *session.Stub, tx session.Tx, space, sessionID string, m *sess
 // reindexMessage restores the records that package retention deleted for a stub. counted says that the record of the op's key still counts the op.
 func (a *applier) reindexMessage(counted bool) error {
 	space, sessionID, id, put := a.Op.Space, a.Op.Session, session.MessageID(a.Op), a.Op.Body.(session.Put)
-	if dot, own := session.OwnDot(id); !own || dot != a.Op.Dot {
+	if dot, own := session.OwnDot(id); a.at.Message && (!own || dot != a.Op.Dot) {
 		if err := a.putLocated(id, session.Location{Slot: a.slot, Puts: []vclock.Dot{a.Op.Dot}}); err != nil {
 			return err
 		}
@@ -153,6 +164,9 @@ func (a *applier) reindexMessage(counted bool) error {
 		if err != nil {
 			return err
 		}
+	}
+	if !a.at.Message { // only the key is left of a removed message
+		return putEntry(a.Tx, space, sessionID, a.slot, a.at)
 	}
 	for _, call := range session.CallsOf(&put) {
 		if err := a.insertCaller(call.ID, id); err != nil {

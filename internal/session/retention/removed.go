@@ -93,7 +93,7 @@ func (s *scrubbing) follow(n *session.Scrub, cause *session.Op) error {
 		if err != nil {
 			return err
 		}
-		if op.Session == "" { // it is in a stub
+		if op.Session == "" { // it is in a gap
 			continue
 		}
 		fate, err := s.fateBy(cause, takes, &op)

@@ -14,16 +14,13 @@ import (
 // while it has only cleared edits.
 
 // Deletion returns the edit that empties a text, and the ops which that edit must list. It returns [session.ErrTextFull] if
-// the text has used half of its history.
+// the edits of the text cannot be merged any more.
 func Deletion(r session.Reader, space, sessionID, name string) (x session.TextEdit, follows []vclock.Dot, err error) {
 	o, err := openText(r, nil, textKey{space, sessionID, name})
 	if err != nil {
 		return x, nil, err
 	}
 	length := utf8.RuneCountInString(o.Doc.String())
-	if o.events+length > session.MaxTextEvents/2 {
-		return x, nil, session.ErrTextFull
-	}
 	follows, err = o.needed()
 	return session.TextEdit{Name: name, Edits: effective([]text.Edit{{Del: length}})}, follows, err
 }

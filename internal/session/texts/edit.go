@@ -55,12 +55,8 @@ func (w *Editor) Edit(do *session.EditText) ([]session.Body, error) {
 	if err != nil {
 		return nil, err
 	}
-	events, err := o.Doc.Events()
-	if err != nil {
-		return nil, fmt.Errorf("text %s: %w", do.Name, err)
-	}
-	if events >= session.MaxTextEvents {
-		return nil, &session.LimitError{Err: session.ErrTextFull, What: "text " + do.Name, Got: events, Max: session.MaxTextEvents}
+	if err := w.checkRoom(o); err != nil {
+		return nil, err
 	}
 	base := w.m.Vector
 	if do.Base != nil {
@@ -127,6 +123,31 @@ func effective(edits []text.Edit) []text.Edit {
 		}
 	}
 	return kept
+}
+
+// checkRoom refuses the edit of a text that is full.
+func (w *Editor) checkRoom(o *openedText) error {
+	events, err := o.Doc.Events()
+	if err != nil {
+		return fmt.Errorf("text %s: %w", o.key.Name, err)
+	}
+	if events < session.MaxTextEvents {
+		return nil
+	}
+	if events >= session.MaxTextHistory {
+		return &session.LimitError{Err: session.ErrTextFull, What: "text " + o.key.Name + " with its cleared edits", Got: events, Max: session.MaxTextHistory}
+	}
+	cleared, err := (&session.Source{Reader: w.tx, Space: o.key.Space, Session: o.key.Session, Head: w.m}).Cleared()
+	if err != nil {
+		return err
+	}
+	for _, count := range o.at(cleared.Seen).All() {
+		events -= int(count)
+	}
+	if events >= session.MaxTextEvents {
+		return &session.LimitError{Err: session.ErrTextFull, What: "text " + o.key.Name, Got: events, Max: session.MaxTextEvents}
+	}
+	return nil
 }
 
 // Finish gives the document back to the cache with the op that was emitted.
