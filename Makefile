@@ -300,6 +300,10 @@ OLD ?= bin/released/5337c1f/causeway
 powercuts: build $(OLD)
 	python3 -m judge.powercut $(BIN) --old $(OLD) $(ARGS)
 
+.PHONY: pairs-setups
+pairs-setups: build $(OLD)
+	python3 -m judge.pairs.survey $(BIN) --old $(OLD) $(ARGS)
+
 # The binary of a commit, from the history.
 bin/released/%/causeway:
 	set -e; source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; \
@@ -316,7 +320,7 @@ soak: build
 	for options in none neighbours pack; do $(JUDGE) --seconds $$((60 * $(MINUTES))) --options $$options || exit 1; done
 	$(JUDGE) --seconds $$((180 * $(MINUTES))) --regions 2
 	python3 -m judge.disaster $(BIN)
-	$(PAIRS) --seed $(FIRST_SEED) --batches $$((3 * $(MINUTES)))
+	$(MAKE) pairs-setups ARGS="--seed $(FIRST_SEED) --operations $$((500 * $(MINUTES)))"
 	CAUSEWAY_SOAK_FOR=$(MINUTES)m $(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -run '^TestSoak' -v $(SOAK)
 
 mistakes-test:

@@ -12,12 +12,14 @@ import traceback
 from collections import Counter
 from pathlib import Path
 
-from judge.pairs.batch import COPIES, check, play
+from judge.pairs.batch import COPIES, check, play, start
 from judge.pairs.cluster import Cluster
 from judge.pairs.coverage import Coverage
 from judge.pairs.draw import LIFE, draw, families
+from judge.pairs.laws_storage import judge_storage
 from judge.pairs.network import PORTS
 from judge.pairs.script import Script
+from judge.pairs.setups import SETUPS, named
 from judge.pairs.shrinking import Finding
 from judge.system import NoVerdictError
 
@@ -27,6 +29,7 @@ def arguments() -> argparse.Namespace:
     p.add_argument("binary", type=Path)
     p.add_argument("--seed", type=int, default=int(time.time()) * 1000, help="of the first batch; default: a fresh one")
     p.add_argument("--batches", type=int, default=5)
+    p.add_argument("--operations", type=int, help="in place of --batches: go on until so many are judged")
     p.add_argument("--scripts", type=int, default=150, help="new scripts in each batch")
     p.add_argument("--shrink", type=int, default=300, help="variants of failing scripts in each batch")
     p.add_argument(
@@ -34,9 +37,12 @@ def arguments() -> argparse.Namespace:
     )
     p.add_argument("--out", type=Path, help="a file for the findings; a run continues it")
     p.add_argument("--replay", type=Path, help="run only the scripts of this file of findings, once")
+    p.add_argument("--keep", action="store_true", help="keep the data and logs of a batch with findings")
     p.add_argument("--first-port", type=int, default=16000, help=f"the first of {PORTS} ports on loopback")
     p.add_argument("--clearing", choices=("auto", "legacy"), default="auto", help="the core's way of clearing")
     p.add_argument("--copies", choices=("one", "all"), default="one", help="kinds of copy that each batch checks")
+    p.add_argument("--setup", default="", help=f"one or more of {', '.join(SETUPS)}, with commas")
+    p.add_argument("--old", default="", help="the binary of the last release, for the set-up upgrade")
     return p.parse_args()
 
 
@@ -47,6 +53,10 @@ class Run:
         old = json.loads(source.read_text()) if source else {}
         self.findings = [Finding.load(record) for record in old.get("findings", [])]
         self.count: Counter[str] = Counter({} if args.replay else old.get("count", {}))
+        self.setup: str = args.setup or old.get("setup", "")
+        self.setups = named(self.setup)
+        if SETUPS["upgrade"] in self.setups and not args.old:
+            raise NoVerdictError("the set-up upgrade needs --old")
 
     def no_verdict(self, why: str) -> None:
         self.complete = False
@@ -54,11 +64,15 @@ class Run:
 
     def batch(self, scripts: list[Script], rng: random.Random, copies: list[str]) -> bool:
         """Runs scripts on a new cluster, and says whether that came to its end."""
-        cluster = Cluster(str(self.args.binary.resolve()), tempfile.mkdtemp(prefix="pairs-"), self.args.first_port)
+        args, folder = self.args, tempfile.mkdtemp(prefix="pairs-")
+        cluster = Cluster(str(args.binary.resolve()), folder, args.first_port, args.old, args.clearing == "legacy")
+        setups = [setup(cluster, scripts, rng) for setup in self.setups]
         try:
-            cluster.start(legacy=self.args.clearing == "legacy")
-            play(cluster, scripts, rng)
+            start(cluster, setups)
+            play(cluster, setups, scripts, rng)
             check(cluster, scripts, rng, copies)
+            if setups:
+                judge_storage(cluster, scripts)
         except Exception as error:
             why = str(error) if isinstance(error, NoVerdictError) else traceback.format_exc()
             self.no_verdict(f"{why}; the logs are in {cluster.dir}")
@@ -68,7 +82,10 @@ class Run:
             for s in scripts:
                 if s.error:
                     self.no_verdict("\n    ".join([f"{s.name}: {s.error}", *s.log]))
-        shutil.rmtree(cluster.dir)
+        if args.keep and any(s.failures for s in scripts):
+            print(f"the nodes' data and logs are in {cluster.dir}")
+        else:
+            shutil.rmtree(cluster.dir)
         return True
 
     def note(self, scripts: list[Script]) -> None:
@@ -76,6 +93,7 @@ class Run:
             self.count.update({"ops": len(s.ran), "scripts": 1, "failing scripts": int(bool(s.failures))})
             for step in s.ran:
                 self.count[f"op {step.op} {'taken' if step in s.done else 'refused'}"] += 1
+                self.count["ops on dropped history"] += step.history_away
                 self.coverage.note(step)
             for law in s.failures:
                 self.count["law " + law] += 1
@@ -85,8 +103,10 @@ class Run:
     def search(self, seed: int) -> None:
         """One batch of new scripts, and of smaller variants of those that failed."""
         rng, began = random.Random(seed), time.monotonic()
-        banned = set(self.args.without.split(","))
+        banned = set(self.args.without.split(",")).union(*(setup.banned for setup in self.setups))
         fresh = [draw(rng, banned | LIFE if "life" in banned else banned) for _ in range(self.args.scripts)]
+        for setup in self.setups:
+            fresh = [setup.adapt(s, rng) for s in fresh]
         shrinking: list[Finding] = []
         variants: list[Script] = []
         for f in self.findings:
@@ -96,12 +116,16 @@ class Run:
         wanted = COPIES if self.args.copies == "all" else [COPIES[seed % len(COPIES)]]
         copies = [w for w in COPIES if w in wanted or any(f.law.startswith(w) for f in shrinking)]
         if self.batch(fresh + variants, rng, copies):
+            self.count["judged ops"] += sum(len(s.ran) for s in fresh if not s.error)
             for f in shrinking:
                 f.shrink()
         self.note(fresh)
         if self.args.out:
             self.args.out.write_text(
-                json.dumps({"count": self.count, "findings": [f.record() for f in self.findings]}, indent=1)
+                json.dumps(
+                    {"setup": self.setup, "count": self.count, "findings": [f.record() for f in self.findings]},
+                    indent=1,
+                )
             )
         print(f"seed {seed}: {self.summary()}, {time.monotonic() - began:.0f} s", flush=True)
 
@@ -127,9 +151,17 @@ def main() -> int:
         tester = Run(args)
         if args.replay:
             tester.replay()
+        elif args.operations:
+            seed = args.seed
+            while tester.complete and tester.count["judged ops"] < args.operations:
+                tester.search(seed)
+                seed += 1
         else:
             for seed in range(args.seed, args.seed + args.batches):
                 tester.search(seed)
+    except NoVerdictError as refusal:
+        print(refusal, file=sys.stderr)
+        return 2
     except Exception:  # Python's own status would be that of a finding
         traceback.print_exc()
         return 2

@@ -4,9 +4,6 @@ import json
 import random
 import signal
 import subprocess
-import traceback
-from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
@@ -16,10 +13,12 @@ from judge.pairs.cluster import Cluster, Node
 from judge.pairs.draw import OPS
 from judge.pairs.isolation import intrude
 from judge.pairs.laws import compare, judge, judge_step
+from judge.pairs.laws_chain import judge_chains
 from judge.pairs.laws_shop import judge_shop
-from judge.pairs.markers import MARK
+from judge.pairs.markers import FILLER, MARK
 from judge.pairs.reads import follow, read, replay, space_changes, state
-from judge.pairs.script import BACKEND, CUSTOMERS, CUT, ROUNDS, Script
+from judge.pairs.script import BACKEND, CUSTOMERS, CUT, LONG, ROUNDS, Script, each
+from judge.pairs.setup import Setup
 from judge.pairs.step import SkipError, Step
 from judge.system import PATIENCE, TIED, NoVerdictError
 
@@ -39,11 +38,16 @@ def give_tokens(s: Script, c: Cluster) -> None:
         s.logins[who] = {"Authorization": "Bearer " + token}
 
 
-def play_round(s: Script, round: int, sites: dict[str, Node]) -> None:
+def play_round(s: Script, round: int, sites: dict[str, Node], phase: int = 0, phases: int = 1) -> None:
     if round == 0 and s.box == "chat":
-        s.open(sites[next((p.site for p in s.steps if p.round == 0), "A")])
+        node = sites[next((p.site for p in s.steps if p.round == 0), "A")]
+        s.open(node)
+        if s.style & LONG:  # only a session of many messages is dropped as a whole
+            past = [{"role": role, "content": FILLER} for role in ("user", "assistant") * 5]
+            s.get("append", node.http("POST", s.path + "/messages", {"messages": past}))
     views: dict[str, Json] = {}
-    for n in (n for n, p in enumerate(s.steps) if p.round == round):
+    due = [n for n, p in enumerate(s.steps) if p.round == round]
+    for n in due[len(due) * phase // phases : len(due) * (phase + 1) // phases]:
         t = Step(s, n, sites[s.steps[n].site])
         t.before = views.pop(t.site, {}) or state(s, t.node)
         if "code" in t.before["session"]:
@@ -61,7 +65,7 @@ def play_round(s: Script, round: int, sites: dict[str, Node]) -> None:
         s.ran.append(t)
         if s.box == "shop":
             views.clear()  # the step may have opened a session that those views lack
-        views[t.site] = state(s, t.node)
+        t.after = views[t.site] = state(s, t.node)
         s.log.append(
             f"{round} {t.site} {t.op} {' '.join(t.wrote)} {t.removed or ''} "
             f"{f'keeps {sorted(t.kept)} ' if t.kept else ''}{f'of {t.first.op} {t.first.n}' if t.first else ''} "
@@ -72,19 +76,49 @@ def play_round(s: Script, round: int, sites: dict[str, Node]) -> None:
         judge_step(s, t, views[t.site])
 
 
-def each(work: Callable[[Script], None], scripts: list[Script]) -> None:
-    def guarded(s: Script) -> None:
-        try:
-            if not s.error:
-                work(s)
-        except Exception:  # one odd answer ends only its script; the run reports it
-            s.error = traceback.format_exc()
+def start(c: Cluster, setups: list[Setup]) -> None:
+    for setup in setups:
+        setup.prepare()
+    c.more_flags = lambda node: [flag for setup in setups for flag in setup.flags(node)]
+    core_flags = ["--clearing", "legacy"] if c.legacy else []
+    c.run("cluster", "found", "acme", "--data", c.core.data, "--name", c.core.name)
+    c.core.launch(*core_flags)
+    c.core.await_page("/v1/status")  # one of several core nodes does not get ready alone
+    for setup in setups:
+        setup.add_cores(core_flags)
+    for core in c.members():
+        core.await_page("/readyz")
+    for site in "AB":
+        c.sites[site] = c.linked_edge(site)
+    for setup in setups:
+        setup.add_edges()
+    c.heal()
+    c.await_clearing()
 
-    with ThreadPoolExecutor(32) as pool:
-        list(pool.map(guarded, scripts))
+
+def play_cut(c: Cluster, setups: list[Setup], scripts: list[Script], round: int, rng: random.Random) -> None:
+    c.cut()
+    for s in scripts:
+        s.excused = {code for setup in setups for code in setup.errors_in_cut}
+    phases = max((setup.phases for setup in setups), default=1)
+    for phase in range(phases):
+        if phase:
+            for setup in setups:
+                setup.between_phases()
+        each(partial(play_round, round=round, sites=c.sites, phase=phase, phases=phases), scripts)
+    for s in scripts:
+        s.excused = set()
+    if any(c.attached()):
+        raise NoVerdictError("the cut did not hold")
+    node = c.sites[rng.choice("ABC")]
+    node.stop(rng.choice([signal.SIGKILL, signal.SIGTERM]))
+    node.start(*node.flags)
+    for setup in setups:
+        setup.before_healing()
+    c.heal()
 
 
-def play(c: Cluster, scripts: list[Script], rng: random.Random) -> None:
+def play(c: Cluster, setups: list[Setup], scripts: list[Script], rng: random.Random) -> None:
     """Runs all scripts side by side on a new cluster."""
     for number, s in enumerate(scripts):
         s.begin(number)
@@ -92,27 +126,23 @@ def play(c: Cluster, scripts: list[Script], rng: random.Random) -> None:
     named, since = {s.name: s for s in scripts}, ""
     for round in range(ROUNDS):
         if round in CUT:
-            c.cut()
-        each(partial(play_round, round=round, sites=c.sites), scripts)
-        if round in CUT:
-            if any(c.attached()):
-                raise NoVerdictError("the cut did not hold")
-            node = c.sites[rng.choice("ABC")]
-            node.stop(rng.choice([signal.SIGKILL, signal.SIGTERM]))
-            node.start(*node.flags)
-            c.heal()
+            play_cut(c, setups, scripts, round, rng)
+        else:
+            each(partial(play_round, round=round, sites=c.sites), scripts)
         c.settle(quiet=3.5 if round in CUT else 1.5)
         each(partial(follow, node=c.sites["ABC"[round % 3]]), scripts)
         changes, since = space_changes(c.core, since)
         for change in changes:
             if change.get("session") in named:
                 replay(named[change["session"]].mirror, change)
+        for setup in setups:
+            setup.after_round(round)
 
 
 def check(c: Cluster, scripts: list[Script], rng: random.Random, copies: list[str]) -> None:
     """Checks the laws on the settled cluster, and on copies of it."""
-    first, *others = rng.sample(list(c.sites.values()), 3)
-    if len({n.http("GET", SPACE + "/digest")[1].get("digest") for n in c.sites.values()}) > 1:
+    first, *others = sorted(rng.sample(c.members(), len(c.members())), key=lambda n: n.drops_history)
+    if len({n.http("GET", SPACE + "/digest")[1].get("digest") for n in c.members() if not n.drops_history}) > 1:
         scripts[0].fail("the digests of the space differ", "")
     c.run("export", "--node", first.url, "--out", c.dir + "/all.jsonl")
     wide = {
@@ -124,9 +154,12 @@ def check(c: Cluster, scripts: list[Script], rng: random.Random, copies: list[st
         s.final = read(s, first, everything=True)
         if s.box == "shop":
             judge_shop(s, first)
+        elif s.box == "chain":
+            judge_chains(s, first, wide)
         else:
             judge(s, s.final | {door: [m for m in found if int(m[1:5]) == s.number] for door, found in wide.items()})
-        compare(s, others[s.number % 2], "another node")
+        other = others[s.number % len(others)]
+        compare(s, other, "another node")
 
     each(conclude, scripts)
     for what in copies:
@@ -137,7 +170,7 @@ def check(c: Cluster, scripts: list[Script], rng: random.Random, copies: list[st
     token = c.run("token", "create", "other", "--scope", "erase:default/other-* ask:echo", "--data", c.core.data)
     if c.core.http("POST", SPACE + "/sessions", {"id": "other-1"}, {"Authorization": "Bearer " + token})[0] != 201:
         raise NoVerdictError("the customer's token does not work")
-    each(lambda s: intrude(s, c.core, token), [s for s in scripts if s.box != "shop"][:12])
+    each(lambda s: intrude(s, c.core, token), [s for s in scripts if s.box not in ("shop", "chain")][:12])
 
 
 def copy_of(c: Cluster, what: str, scripts: list[Script]) -> Node:
@@ -154,8 +187,8 @@ def copy_of(c: Cluster, what: str, scripts: list[Script]) -> Node:
     elif what == "restore":
         c.run("backup", "--data", c.sites["A"].data, c.dir + "/a.backup")
         node = Node(c, "edge", "restored")
-        c.run("restore", c.dir + "/a.backup", node.data, "--new-node")
-        c.run("cluster", "join", c.run("cluster", "invite", node.name, "--data", c.core.data), "--data", node.data)
+        c.run("restore", c.dir + "/a.backup", node.data, "--new-node", *c.key_flags)
+        c.join(node, c.core)
         c.settle(node.start(), quiet=0.5)
     elif what == "restart":
         node = c.sites["B"]

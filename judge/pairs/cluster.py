@@ -3,6 +3,7 @@
 import signal
 import subprocess
 import time
+from collections.abc import Callable
 from pathlib import Path
 from typing import Self
 
@@ -22,23 +23,32 @@ class Node(Client):
         self.url = f"http://127.0.0.1:{self.api}"
         self.process: subprocess.Popen[bytes] | None = None
         self.flags: tuple[str, ...] = ()
+        self.drops_history = False
         cluster.all.append(self)
 
     def start(self, *flags: str) -> Self:
+        self.launch(*flags)
+        self.await_page("/readyz")
+        return self
+
+    def launch(self, *flags: str) -> None:
         """Call it from the main thread: the node ends with the thread that started it."""
         command = [*TIED, self.cluster.binary, self.role, "--config", self.cluster.dir + "/models.yaml"]
         command += ["--name", self.name, "--data", self.data, "--clock.chrony", "off", "--limits.max-wait", "10s"]
         command += ["--api", f"127.0.0.1:{self.api}", "--redis.listen", f"127.0.0.1:{self.resp}"]
         if self.role == "core":
             command += ["--nats", f"127.0.0.1:{self.nats}", "--cluster", f"127.0.0.1:{self.peers}"]
-        log = Path(self.data + ".log")
-        with log.open("ab") as out:
-            process = subprocess.Popen([*command, *flags], stdin=subprocess.DEVNULL, stdout=out, stderr=out)
-        self.process, self.flags, self.own = process, flags, PerThread()
-        in_time = until(lambda: process.poll() is not None or self.http("GET", "/readyz")[0] == 200)
-        if not in_time or process.poll() is not None:
-            raise NoVerdictError(f"{self.name} did not start: {log.read_text()[-300:]}")
-        return self
+        command += [*self.cluster.more_flags(self), *flags]
+        with open(self.data + ".log", "ab") as out:
+            self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=out, stderr=out)
+        self.flags, self.own, self.drops_history = flags, PerThread(), "--history" in command
+
+    def await_page(self, path: str) -> None:
+        def ended() -> bool:
+            return not self.process or self.process.poll() is not None
+
+        if not until(lambda: ended() or self.http("GET", path)[0] == 200) or ended():
+            raise NoVerdictError(f"{self.name} did not start: {Path(self.data + '.log').read_text()[-300:]}")
 
     def stop(self, how: signal.Signals = signal.SIGKILL) -> None:
         if self.process and self.process.poll() is None:
@@ -52,35 +62,47 @@ class Node(Client):
 class Cluster:
     """The core node C, and the edges A and B behind links."""
 
-    def __init__(self, binary: str, folder: str, first_port: int) -> None:
+    def __init__(self, binary: str, folder: str, first_port: int, old_binary: str = "", legacy: bool = False) -> None:
+        self.old_binary, self.legacy = old_binary, legacy
         self.binary, self.dir, self.ports = binary, folder, Ports(first_port)
         self.all: list[Node] = []
         self.links: dict[str, Link] = {}
         self.core = Node(self, "core", "core-1")
         self.sites = {"C": self.core}
+        self.others: list[Node] = []  # the nodes that sync, and are no site
+        self.homes: dict[str, Node] = {}  # the core node of a site, if it is not C
+        self.delay = 0.0  # of the edges' links, in seconds
+        self.key_flags: list[str] = []  # name the key of the stores, if those are encrypted
+        self.more_flags: Callable[[Node], list[str]] = lambda _: []
         self.model = serve(Echo, ("127.0.0.1", self.ports.take()), Path(folder, "models.yaml"))
 
-    def start(self, legacy: bool) -> None:
-        self.run("cluster", "found", "acme", "--data", self.core.data, "--name", "core-1")
-        self.core.start(*(["--clearing", "legacy"] if legacy else []))
-        for site in "AB":
-            self.links[site] = Link(self.ports.take(), self.core.nats)
-            self.sites[site] = self.edge("till-" + site.lower(), "--core", self.links[site].url)
-        self.heal()
+    def members(self) -> list[Node]:
+        return [*self.sites.values(), *self.others]
+
+    def await_clearing(self) -> None:
         # A release with only one way of clearing has no such status.
-        if not until(lambda: all(n.status().get("clearing", {}).get("in_place") != legacy for n in self.all)):
+        if not until(lambda: all(n.status().get("clearing", {}).get("in_place") != self.legacy for n in self.all)):
             raise NoVerdictError("the nodes do not take up the wanted way of clearing")
 
     def run(self, *args: str) -> str:
         return run(self.binary, *args)
 
-    def edge(self, name: str, *flags: str) -> Node:
+    def join(self, node: Node, inviter: Node, *flags: str) -> None:
+        invitation = self.run("cluster", "invite", node.name, "--data", inviter.data, *flags)
+        self.run("cluster", "join", invitation, "--data", node.data)
+
+    def edge(self, name: str, *flags: str, home: Node | None = None) -> Node:
         node = Node(self, "edge", name)
-        self.run("cluster", "join", self.run("cluster", "invite", name, "--data", self.core.data), "--data", node.data)
+        self.join(node, home or self.core)
         return node.start(*flags)
 
+    def linked_edge(self, site: str) -> Node:
+        home = self.homes.get(site, self.core)
+        link = self.links[site] = Link(self.ports.take(), home.nats, delay=self.delay)
+        return self.edge("till-" + site.lower(), "--core", link.url, home=home)
+
     def attached(self) -> list[bool]:
-        return [(self.sites[s].status().get("link") or {}).get("state") == "attached" for s in "AB"]
+        return [(n.status().get("link") or {}).get("state") == "attached" for n in self.members() if n.role == "edge"]
 
     def cut(self) -> None:
         for link in self.links.values():
@@ -95,13 +117,16 @@ class Cluster:
             raise NoVerdictError("an edge did not attach")
 
     def settle(self, *more: Node, quiet: float) -> None:
-        """Waits until all nodes have the same ops, and none has written by itself for a while."""
+        self.settle_among([*self.members(), *more], quiet)
+
+    def settle_among(self, nodes: list[Node], quiet: float) -> None:
+        """Waits until the nodes have the same ops, and none has written by itself for a while."""
         counts: set[int] = set()
         since = 0.0
 
         def same() -> bool:
             nonlocal counts, since
-            states = [n.status() for n in (*self.sites.values(), *more)]
+            states = [n.status() for n in nodes]
             now = {
                 next((s.get("ops") for s in state.get("spaces") or [] if s["space"] == "default"), 0)
                 for state in states

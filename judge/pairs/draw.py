@@ -2,14 +2,14 @@
 
 import random
 
-from judge.pairs import ops_chat, ops_life, ops_redis, ops_resend, ops_shop
+from judge.pairs import ops_chain, ops_chat, ops_life, ops_redis, ops_resend, ops_shop
 from judge.pairs.reads import REDIS_READ
 from judge.pairs.script import CUT, ROUNDS, Planned, Script
 from judge.pairs.step import Op
 
 OPS = {
     name: op
-    for module in (ops_chat, ops_life, ops_redis, ops_resend, ops_shop)
+    for module in (ops_chain, ops_chat, ops_life, ops_redis, ops_resend, ops_shop)
     for name, op in vars(module).items()
     if isinstance(op, Op)
 }
@@ -20,12 +20,12 @@ def families(script: Script) -> set[str]:
     return {OPS[step.op].family for step in script.steps}
 
 
-def draw(rng: random.Random, banned: set[str]) -> Script:
+def draw(rng: random.Random, banned: set[str], box: str = "") -> Script:
     """Each script uses a few families of operations, so that they meet often.
 
     Some have no life cycle, whose faults would hide others.
     """
-    box = rng.choice(["chat"] * 15 + ["shop"] * 3 + list(REDIS_READ))
+    box = box or rng.choice(["chat"] * 15 + ["shop"] * 3 + list(REDIS_READ))
     banned = banned | (LIFE if rng.random() < 0.25 else set())
     ops = [name for name, f in OPS.items() if f.box in (box, "key" * (box in REDIS_READ)) and f.family not in banned]
     if box == "chat":

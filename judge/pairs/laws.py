@@ -6,7 +6,7 @@ from collections import Counter
 from datetime import datetime
 
 from judge.api import Json
-from judge.pairs.clients import Client
+from judge.pairs.cluster import Node
 from judge.pairs.draw import OPS
 from judge.pairs.fate import EITHER, STAYS, fate, key_is_free
 from judge.pairs.markers import OF_CLUSTER, OF_NODE, difference, marks, without
@@ -135,7 +135,7 @@ def judge_doors(s: Script, view: Json, found: dict[str, list[str]]) -> None:
         s.fail("the list by label differs", str(listed))
 
 
-def compare(s: Script, node: Client, what: str) -> None:
+def compare(s: Script, node: Node, what: str) -> None:
     if what == "import" and "code" in s.final["session"]:
         return
     ignore = OF_CLUSTER if what == "import" else OF_NODE
@@ -143,11 +143,11 @@ def compare(s: Script, node: Client, what: str) -> None:
     if away(view) and not away({d: s.final[d] for d in view}):  # files and history may be on their way
         until(lambda: not away(read(s, node)), 40)
         view = read(s, node)
-    if what == "history" and "search" in view:
+    if node.drops_history and "search" in view:
         del view["search"]
     for door in view:
         if differs := difference(without({door: s.final[door]}, ignore), without({door: view[door]}, ignore)):
-            s.fail(f"{what} differs: {differs[0]}", differs[1])
+            s.fail(f"{what} differs: {differs[0]}", f"{node.name}: {differs[1]}")
             if door in ("session", "messages"):  # the other doors follow from these
                 break
 

@@ -6,6 +6,7 @@ from typing import Any
 
 MARK = re.compile(r"q\d{4}x\d\d[a-d]z")  # script, step, part
 PAD = " " + "." * 270_000  # makes a value large
+FILLER = " These words make a message long enough for an edge with history to leave it at the core."
 
 # The members of an answer that may differ between nodes, and between clusters.
 OF_NODE = {"version", "durability", "next", "at_core", "score", "detail", "instance", "hint", "caught_up"}

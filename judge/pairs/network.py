@@ -1,9 +1,12 @@
 """Ports on loopback, and links that can be cut."""
 
 import contextlib
+import queue
 import random
 import socket
 import threading
+import time
+from collections.abc import Iterator
 
 from judge.system import NoVerdictError
 
@@ -22,12 +25,34 @@ class Ports:
         raise NoVerdictError("no port is free; choose another --first-port")
 
 
+def received(source: socket.socket) -> Iterator[bytes]:
+    """Yields what arrives, until the connection ends or fails."""
+    with contextlib.suppress(OSError):
+        while data := source.recv(1 << 16):
+            yield data
+
+
+def delayed(chunks: Iterator[bytes], seconds: float) -> Iterator[bytes]:
+    """Yields each chunk some time after its arrival, without limiting the rate."""
+    held: queue.SimpleQueue[tuple[float, bytes] | None] = queue.SimpleQueue()
+
+    def hold() -> None:
+        for data in chunks:
+            held.put((time.monotonic() + seconds, data))
+        held.put(None)
+
+    threading.Thread(target=hold, daemon=True).start()
+    for due, data in iter(held.get, None):
+        time.sleep(max(0, due - time.monotonic()))
+        yield data
+
+
 class Link:
-    def __init__(self, port: int, to: int) -> None:
-        self.to, self.open = to, True
+    def __init__(self, port: int, to: int, host: str = "127.0.0.1", delay: float = 0) -> None:
+        self.to, self.open, self.delay = to, True, delay
         self.sockets: list[socket.socket] = []
-        self.server = socket.create_server(("127.0.0.1", port))
-        self.url = f"nats://127.0.0.1:{port}"
+        self.server = socket.create_server((host, port))
+        self.url = f"nats://{host}:{port}"
         threading.Thread(target=self.accept, daemon=True).start()
 
     def accept(self) -> None:
@@ -46,7 +71,7 @@ class Link:
 
     def pump(self, a: socket.socket, b: socket.socket) -> None:
         with contextlib.suppress(OSError):
-            while data := a.recv(1 << 16):
+            for data in delayed(received(a), self.delay) if self.delay else received(a):
                 b.sendall(data)
         self.end(a, b)
 

@@ -4,12 +4,14 @@ import json
 
 from judge.api import Json
 from judge.pairs.clients import SPACE
-from judge.pairs.markers import MARK, PAD
+from judge.pairs.markers import FILLER, MARK, PAD
+from judge.pairs.script import LONG
 from judge.pairs.step import SkipError, Step, op
 
 
 def message(t: Step, role: str = "", part: str = "a", **more: str) -> Json:
-    return {"role": role or t.rng.choice(["user", "assistant"]), "content": t.writes("message", part=part), **more}
+    content = t.writes("message", part=part) + (FILLER if t.script.style & LONG else "")
+    return {"role": role or t.rng.choice(["user", "assistant"]), "content": content, **more}
 
 
 def naming(t: Step, file: str) -> Json:
@@ -103,6 +105,8 @@ def response_delete(t: Step) -> None:
 
 @op("import")
 def import_one(t: Step) -> None:
+    if t.history_away:  # the parent is unknown
+        raise SkipError
     last = [m["id"] for m in t.before["messages"].get("messages", [])][-1:]
     t.http(
         "POST",

@@ -5,6 +5,7 @@ from typing import Any
 from judge.pairs.clients import Command
 from judge.pairs.markers import PAD
 from judge.pairs.step import Step, op
+from judge.system import until
 
 
 def store(t: Step, *command: object) -> Any:
@@ -17,7 +18,9 @@ def store(t: Step, *command: object) -> Any:
         [["MULTI"], plain, ["EXEC"]],
         [["EVAL", f"return redis.call('{name}', KEYS[1], unpack(ARGV))", 1, t.name, *rest]],
     ]
-    return t.redis(*t.rng.choice(ways))
+    commands = t.rng.choice(ways)
+    until(lambda: "script takes too long" not in str(t.redis(*commands)))  # as it can on a busy machine
+    return t.answer
 
 
 @op("SET", 4, "string")

@@ -7,6 +7,7 @@ from judge.pairs.markers import marks
 from judge.pairs.model import reported
 from judge.pairs.program import COMPLETIONS, RESPONSES, answer_of, body_for, question, resent
 from judge.pairs.reads import state
+from judge.pairs.script import LONG
 from judge.pairs.step import Step, op
 
 
@@ -35,7 +36,7 @@ def take_turn(t: Step, stored: bool) -> None:
     # A retry may go to any site, and may follow a removal. It must store the same messages there.
     t.keyed = t.keyed and len(new) == 1 and any(e.round < t.round for e in seen)
     if t.status != 200:
-        if t.status != 409:  # a takeover, or an ended session
+        if t.status != 409 and not t.script.is_excused(t.answer):  # 409: a takeover, or an ended session
             t.script.fail("a turn is refused", str(t.answer))
         return
     t.turn = [*new, answer_of(t)]
@@ -58,7 +59,7 @@ def before_question(t: Step, history: list[Json]) -> list[Json]:
         return []
     if history:
         return [{"role": "assistant", "content": t.writes("message", part="c")}]
-    if any(t.saw(e) for e in t.script.ran):
+    if t.script.style & LONG or any(t.saw(e) for e in t.script.ran):  # only a first request is stored whole
         return []
     return [
         {"role": "user", "content": t.writes("message", part="c")},
@@ -71,7 +72,8 @@ def judge_stored_history(t: Step, got: list[str], new: list[str]) -> None:
     shown = marks(messages) + new
     # The messages only refer to files and to the results of claims.
     indirect = {mark for mark, (kind, _) in s.slots.items() if kind in ("file", "result")}
-    if extra := [m for m in got if got.count(m) > shown.count(m) and m not in indirect]:
+    extra = [m for m in got if got.count(m) > shown.count(m) and m not in indirect]
+    if extra and not t.history_away:  # the model then gets the latest turns, which the tester could not read
         s.fail("the model gets more than the stored history", f"{t.mark()} came with {extra}")
     said = marks([m.get("content") for m in messages if m["role"] in ("user", "assistant")])
     if any(e.op == "branch" for e in s.done) or "PAD" in str(messages):

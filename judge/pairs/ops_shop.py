@@ -109,7 +109,7 @@ def cite_other(t: Step) -> None:
 
 def pick_chat(t: Step) -> tuple[str, list[Json]]:
     """Chooses the session of a removal, and returns its path and its messages."""
-    t.session = t.pick([name for name, shown in t.before["chats"].items() if shown])
+    t.session = t.pick([name for name, shown in t.before["chats"].items() if marks(shown)])
     path = f"{SPACE}/sessions/{t.session}"
     return path, t.node.http("GET", path + "/messages?view=tree&limit=200")[1]["messages"]
 

@@ -24,11 +24,14 @@ def fetch(s: Script, node: Client, door: str, rest: str) -> Any:
 
 
 def shown_in(s: Script, node: Client, name: str) -> list[str]:
-    """The markers in one session of a shop."""
-    return marks(s.get("messages", node.http("GET", f"{SPACE}/sessions/{name}/messages?view=tree&limit=200")))
+    """The markers in one session of a shop, or the error code if the node has yet to fetch the messages."""
+    page = s.get("messages", node.http("GET", f"{SPACE}/sessions/{name}/messages?view=tree&limit=200"))
+    return ["history_away"] if page.get("code") == "history_away" else marks(page)
 
 
 def state(s: Script, node: Client) -> Json:
+    if s.box == "chain":
+        return {"session": {}}
     if s.box == "shop":
         names = dict.fromkeys(e.session for e in s.ran if e.session)
         return {"session": {}, "chats": {name: shown_in(s, node, name) for name in names}}
@@ -49,6 +52,9 @@ def state(s: Script, node: Client) -> Json:
 
 def read(s: Script, node: Client, everything: bool = False) -> Json:
     view, get = state(s, node), partial(fetch, s, node)
+    if s.box == "chain":
+        paths = [f"{SPACE}/openai/responses/{e.answer['id']}" for e in s.done if e.line]
+        return view | {"responses": marks([s.get("response", node.http("GET", path)) for path in paths])}
     if s.box == "chat":
         named = json.dumps(view["messages"])
         view["files"] = [get("file", "/files/" + f) for f in s.files if f in named]

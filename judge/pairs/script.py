@@ -1,6 +1,8 @@
 """A script is the story of one conversation, shop or Redis key: its plan, and the record of its run."""
 
-from collections.abc import Iterable
+import traceback
+from collections.abc import Callable, Iterable
+from concurrent.futures import ThreadPoolExecutor
 from typing import TYPE_CHECKING, Any, NamedTuple
 from urllib.parse import quote
 
@@ -12,6 +14,7 @@ if TYPE_CHECKING:
 
 ROUNDS = 5
 CUT = (1, 3)  # the rounds in which all links are cut
+LONG = 4  # a style: the conversation is long enough for an edge with history to drop it
 CUSTOMERS, BACKEND = ("ann", "ben"), "backend"  # the speakers of a shop
 Slot = tuple[str, ...]  # where a marker lies: a kind and a name. A removal names the beginning of slots.
 
@@ -25,8 +28,8 @@ class Planned(NamedTuple):
 
 class Script:
     def __init__(self, box: str, style: int, steps: Iterable[Iterable[Any]]) -> None:
-        self.box = box  # "chat", "shop", or the type of a Redis key
-        self.style = style  # 1: a name that must be escaped; 2: the order "chat"
+        self.box = box  # "chat", "shop", "chain", or the type of a Redis key
+        self.style = style  # a sum of 1: a name that must be escaped; 2: the order "chat"; LONG
         self.steps = [Planned(*step) for step in steps]
         self.ran: list[Step] = []
         self.done: list[Step] = []  # the steps that succeeded
@@ -40,6 +43,7 @@ class Script:
         self.since = ""  # the position of the session's follower
         self.followed: dict[str, bool] = {}  # its message ids; False if redacted
         self.mirror: dict[str, bool] = {}  # the same for the space's follower
+        self.excused: set[str] = set()  # the error codes that the set-ups allow, while links are cut
         self.final: Json = {}
         self.failures: dict[str, str] = {}  # details by law
         self.error = ""  # the traceback of an exception
@@ -57,10 +61,15 @@ class Script:
     def fail(self, law: str, detail: str) -> None:
         self.failures.setdefault(law, detail)
 
+    def is_excused(self, content: object) -> bool:
+        return any(code in str(content) for code in self.excused)
+
     def get(self, door: str, answer: Reply) -> Any:
         """The content of an answer, which must not be a server's error."""
         status, content = answer
         if door == "response_delete" and "session_away" in str(content):  # a cut-off node does not know the response
+            return content
+        if self.is_excused(content):
             return content
         if status == 0 or (
             status >= 500
@@ -75,3 +84,15 @@ class Script:
             SPACE + "/sessions",
             {"id": self.name, "labels": {"user": self.name}, "order": "chat" if self.style & 2 else "turns"},
         )
+
+
+def each(work: Callable[[Script], None], scripts: list[Script]) -> None:
+    def guarded(s: Script) -> None:
+        try:
+            if not s.error:
+                work(s)
+        except Exception:  # one odd answer ends only its script; the run reports it
+            s.error = traceback.format_exc()
+
+    with ThreadPoolExecutor(32) as pool:
+        list(pool.map(guarded, scripts))

@@ -26,6 +26,7 @@ class Step:
         self.rng, self.key = random.Random(number), f"k{script.number}-{n}"
         self.name, self.path, self.openai = script.name, script.path, script.openai
         self.before: Json = {}  # what its site showed
+        self.after: Json = {}
         self.wrote: dict[str, tuple[str, Slot]] = {}
         self.removed: list[tuple[str, Slot]] = []  # how, and where
         self.kept: set[Slot] = set()  # the messages that its removal spares
@@ -38,6 +39,7 @@ class Step:
         self.first: Step | None = None  # the step that it retries
         self.renewed = False  # a retry that was a new write, because its key was free again
         self.turn: list[Json] = []  # the messages that it added to a program's own history
+        self.line: list[Step] = []  # in a chain: the turns that lead to its response, and itself
         self.speaker = ""  # in a shop: whose token it used
         self.session = ""  # in a shop: the session that it changed
 
@@ -48,6 +50,11 @@ class Step:
     @property
     def asks_model(self) -> bool:
         return self.op in ("respond", "resend", "resend_stored")
+
+    @property
+    def history_away(self) -> bool:
+        """Whether its site had dropped the session's messages, and could not fetch them."""
+        return bool(self.before.get("messages", {}).get("code") == "history_away")
 
     def does(self, how: str) -> bool:
         """Whether it removed something in this way."""
@@ -136,7 +143,7 @@ class Op:
     send: Callable[[Step], None]
     family: str
     weight: int
-    box: str  # "chat", "shop", a type of Redis key, or "key" for all those types
+    box: str  # "chat", "shop", "chain", a type of Redis key, or "key" for all those types
 
 
 def op(family: str, weight: int = 1, box: str = "chat") -> Callable[[Callable[[Step], None]], Op]:
