@@ -102,7 +102,9 @@ func (c *Call) request(ctx context.Context, node string) (*http.Request, error) 
 		"Idempotency-Key": c.Key, "Causeway-Actor": c.Actor, "Causeway-Durability": c.Durability,
 		"If-Match": c.IfMatch, "Causeway-Priority": c.Priority, headerVersion: c.version(node),
 	}
-	if c.Body != nil {
+	if aged := c.age.contentType(time.Now()); aged != "" {
+		headers["Content-Type"] = aged
+	} else if c.Body != nil {
 		headers["Content-Type"] = "application/json"
 	}
 	maps.Copy(headers, c.headers)

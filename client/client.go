@@ -142,6 +142,7 @@ type Call struct {
 	queued  bool              // an outbox makes the call, and repeats it by itself
 	headers map[string]string // replace the usual headers; an empty value removes one
 	brief   bool              // see withoutEcho
+	age     age               // of a write; by default it counts from the first attempt
 }
 
 // withoutEcho is a write whose answer is not wanted. Nodes of earlier versions send it all the same.
@@ -220,6 +221,10 @@ func (c *Client) do(ctx context.Context, call Call, tries int) (*reply, error) {
 	}
 	if err := c.outboxes.awaitEarlier(ctx, call.clearedSession()); err != nil {
 		return nil, err
+	}
+	if call.age.made.IsZero() && call.Method != http.MethodGet {
+		now := time.Now()
+		call.age = age{now, now}
 	}
 	var got *reply
 	t := c.newTour(tries)

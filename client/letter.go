@@ -23,6 +23,9 @@ type letter struct {
 	Draft      json.RawMessage   `json:"draft,omitempty"` // the body of the request
 	ClearKey   string            `json:"clear,omitempty"` // the idempotency key of a clearing, which has no draft
 	Refusal    *Problem          `json:"refusal,omitempty"`
+	Taken      postmark          `json:"taken,omitzero"`
+	// BehindClear says that the letter was queued behind a clearing. It is older than that clearing, but is no retry.
+	BehindClear bool `json:"behind_clear,omitempty"`
 
 	id string // of the message
 }

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"time"
 	"unicode"
 
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
@@ -39,6 +40,8 @@ var ErrOutboxFull = errors.New("client: the outbox is full")
 // Several workers may share a directory, if its file system has locks. Any of them may send any message, so they
 // need tokens with the same rights.
 type Outbox struct {
+	id       string // see postmark
+	opened   time.Time
 	handover handover
 	client   *Client
 	storage  storage
@@ -50,7 +53,7 @@ type Outbox struct {
 // OpenOutbox opens an outbox with what is left in its directory, which is made if
 // there is none; "" keeps messages in memory. [Outbox.Run] sends them.
 func OpenOutbox(c *Client, dir string) (*Outbox, error) {
-	o := &Outbox{client: c, storage: &memory{}, more: make(chan string, 256)}
+	o := &Outbox{id: rand.Text(), opened: time.Now(), client: c, storage: &memory{}, more: make(chan string, 256)}
 	var err error
 	if dir != "" {
 		o.storage, err = openSpool(dir)
@@ -106,7 +109,7 @@ func (o *Outbox) take(s *Session, l *letter) error {
 		}
 	}
 	l.Space, l.Session, l.Actor, l.Durability = s.Space, s.ID, s.Actor, s.Durability
-	if err := o.queues.add(l); errors.Is(err, ErrOutboxFull) {
+	if err := o.queues.add(l, func() postmark { return o.postmark(time.Now()) }); errors.Is(err, ErrOutboxFull) {
 		return ErrOutboxFull
 	} else if err != nil {
 		return fmt.Errorf("outbox: session %s: %w", s.ID, err)

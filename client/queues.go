@@ -25,6 +25,7 @@ type queues struct {
 type entry struct {
 	number uint64
 	size   int
+	clears bool
 }
 
 func openQueues(s storage) (*queues, error) {
@@ -68,7 +69,7 @@ func (q *queues) load(number uint64) error {
 
 func (q *queues) index(l *letter) {
 	path := l.path()
-	q.bySession[path] = append(q.bySession[path], entry{l.Number, l.size()})
+	q.bySession[path] = append(q.bySession[path], entry{l.Number, l.size(), l.ClearKey != ""})
 	q.bytes += l.size()
 	q.last = l.Number
 }
@@ -107,7 +108,7 @@ func (q *queues) trimAll() (waiting int) {
 }
 
 // add numbers a letter and stores it.
-func (q *queues) add(l *letter) error {
+func (q *queues) add(l *letter, now func() postmark) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return q.storage.exclusively(func(counter uint64) (uint64, error) {
@@ -122,6 +123,8 @@ func (q *queues) add(l *letter) error {
 			return 0, ErrOutboxFull
 		}
 		l.Number = last + 1
+		l.BehindClear = slices.ContainsFunc(q.trim(l.path()), func(e entry) bool { return e.clears })
+		l.Taken = now() // after any clearing that has just left the queue
 		if err := writeLetter(q.storage, "", l); err != nil {
 			return 0, err
 		}

@@ -115,7 +115,7 @@ func (s *sender) settle(ctx context.Context, courier *courier, number uint64) (s
 		return sent, err
 	}
 	s.handover.adopt(l.path())
-	sent = Sent{l.Space, l.Session, l.id, courier.deliver(ctx, s.client, l)}
+	sent = Sent{l.Space, l.Session, l.id, courier.deliver(ctx, s.client, l, s.ageOf(l, time.Now()))}
 	if sent.Err == nil {
 		s.handover.publish(l.path())
 	}
@@ -157,18 +157,19 @@ type courier struct {
 }
 
 // deliver writes before it opens, because opening would revive an erased session.
-func (c *courier) deliver(ctx context.Context, client *Client, l *letter) error {
+func (c *courier) deliver(ctx context.Context, client *Client, l *letter, waited age) error {
 	s := client.Session(l.Space, l.Session)
 	s.Actor, s.Durability, s.queued = l.Actor, l.Durability, true
 	call := s.call(http.MethodPost, "/messages")
 	call.Actor, call.Durability, call.Body, call.Key = l.Actor, l.Durability, l.Draft, messageKey(l.id)
+	call.age = waited
 	if l.ClearKey != "" {
 		call.Path, call.Key = s.path("/clear"), l.ClearKey
 		call = call.withoutEcho()
 	}
 	err := client.Do(ctx, call, nil)
 	if IsCode(err, "session_not_found") {
-		if err := c.open(ctx, s, l.Labels); err != nil {
+		if err := c.open(ctx, s, l.Labels, waited); err != nil {
 			return err
 		}
 		err = client.Do(ctx, call, nil)
@@ -186,9 +187,10 @@ func (c *courier) deliver(ctx context.Context, client *Client, l *letter) error 
 }
 
 // open opens the session unless it exists. Unlike [Session.Open], it needs no right to read.
-func (c *courier) open(ctx context.Context, s *Session, labels map[string]string) error {
+func (c *courier) open(ctx context.Context, s *Session, labels map[string]string, waited age) error {
 	call, err := s.opening(Opening{Labels: labels})
 	if err == nil {
+		call.age = waited
 		err = s.client.Do(ctx, call, nil)
 	}
 	if err == nil {

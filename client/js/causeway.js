@@ -238,6 +238,19 @@ async function guarded(callback) {
   }
 }
 
+// src/age.js
+var LEAST_AGE = 20;
+var EARLIEST_DATE = Date.UTC(2026, 0);
+function monotonicOf(date) {
+  const waited = date < EARLIEST_DATE ? 0 : Math.max(0, Date.now() - date);
+  return performance.now() - waited;
+}
+function typeWithAge(age) {
+  const now = performance.now();
+  if (!age || !(now - age.made >= LEAST_AGE)) return "";
+  return `application/json; age=${Math.floor(now - age.made)}; tried=${Math.floor(now - age.tried)}`;
+}
+
 // src/time.js
 var FIRST_PAUSE = 100;
 var LONGEST_PAUSE = 1e4;
@@ -390,9 +403,9 @@ var Http = class {
    * @param {any} call
    * @returns {Promise<{ answer: any, version: string | null, behind: boolean }>}
    */
-  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen }) {
+  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, age }) {
     const headers = {
-      "Content-Type": body && "application/json",
+      "Content-Type": typeWithAge(age) || body && "application/json",
       "Idempotency-Key": key,
       "Causeway-Actor": actor && bytes(actor),
       "Causeway-Durability": durability,
@@ -680,14 +693,14 @@ var Opener = class {
   }
 };
 async function addLabels(call, labels, ask) {
-  const path = subjectOf(call), { actor, durability } = call;
+  const path = subjectOf(call), { actor, durability, age } = call;
   for (let tries = 0; ; tries++) {
     const document = await ask({ method: "GET", path: `${path}?missing=mark` });
     const missing = Object.entries(labels ?? {}).filter(([name]) => !Object.hasOwn(document.labels ?? {}, name));
     if (!missing.length) return document;
     const body = JSON.stringify(Object.fromEntries(missing)), version = tries < CONDITIONAL && document.version;
     try {
-      return await ask({ method: "PATCH", path: `${path}/labels`, body, key: random(), actor, durability, version });
+      return await ask({ method: "PATCH", path: `${path}/labels`, body, key: random(), actor, durability, version, age });
     } catch (error) {
       if (version && error.code === "version_moved") continue;
       warn(call, error);
@@ -715,7 +728,8 @@ var Calls = class {
   /** Makes a call, and by default retries it if it is a GET or has an idempotency key. @param {any} call */
   make(call) {
     const repeatable = call.retries ?? (call.method === "GET" || call.key);
-    return retry(this, call, repeatable ? worthRetrying : () => false, (budget) => this.round(call, budget));
+    const now = performance.now(), dated = call.key ? { ...call, age: { made: now, tried: now } } : call;
+    return retry(this, call, repeatable ? worthRetrying : () => false, (budget) => this.round(dated, budget));
   }
   /**
    * Asks each node once. If no node in reach has the session's last write, work goes on without that write for a while.
@@ -1143,8 +1157,8 @@ var Queue = class {
   // by name: the write, or null if it is for other nodes
   #sessions = /* @__PURE__ */ new Map();
   // by subject: the writes, oldest first
-  #own = /* @__PURE__ */ new Set();
-  // writes that this client took
+  #own = /* @__PURE__ */ new Map();
+  // by write that this client took: when, by the monotonic clock
   #counted;
   // writes that count towards most: own ones, and those found at the start
   #latest = 0;
@@ -1204,10 +1218,23 @@ var Queue = class {
   add(write) {
     if (this.#counted.size >= this.#most) throw new RangeError(`${this.#most} writes wait already`);
     write.at = this.now();
+    write.behindClear = this.of(subjectOf(write)).some((other) => other.clears || other.type === "open");
     if (this.kept) this.#entries.write(this.#entries.nameOf(write), write);
-    this.#own.add(write);
+    this.#own.set(write, performance.now());
     this.#counted.add(write);
     this.#insert(write);
+  }
+  /**
+   * Dates a write. The wall clock can jump, so it serves only for the writes that another client took.
+   * @param {any} write
+   * @param {number} start of this client's attempts
+   * @returns {import("./age.js").Age}
+   */
+  ageOf(write, start) {
+    const bare = write.type === "open" && !JSON.parse(write.body).context;
+    const dated = bare ? this.of(subjectOf(write)).at(-1) : write;
+    const made = this.#own.get(dated) ?? monotonicOf(dated.at);
+    return { made, tried: write.behindClear === false ? made : start };
   }
   /** @param {any} write */
   #insert(write) {
@@ -1395,7 +1422,7 @@ var Sender = class {
     const start = performance.now(), due = () => this.#queue.of(subject)[0] === write && !this.#nodes.closed.aborted;
     for (let tries = 0, doubts = 0; due(); tries++) {
       await this.#gate.enter(tries);
-      const error = due() ? await this.#attempt(subject, write) : void 0;
+      const error = due() ? await this.#attempt(subject, write, start) : void 0;
       this.#gate.leave(subject, error instanceof Unavailable && !error.problem);
       if (!error || !due()) return;
       doubts = error.problem ? doubts + 1 : 0;
@@ -1407,14 +1434,19 @@ var Sender = class {
       await this.#nodes.pause(pause);
     }
   }
-  /** Asks each node once, and returns the error if none takes the write. @param {string} subject @param {any} write */
-  async #attempt(subject, write) {
+  /**
+   * Asks each node once, and returns the error if none takes the write.
+   * @param {string} subject
+   * @param {any} write
+   * @param {number} start of the first attempt
+   */
+  async #attempt(subject, write, start) {
     if (tolerant(() => this.#queue.finished(write))) this.#release(write, voided());
     else {
       try {
         const budget = { signal: this.#nodes.closed, left: this.#callers.get(write)?.timeout || Infinity };
         this.#calls.adopt(subject, this.#queue.handedOver(subject));
-        const answer = await this.#calls.round(write, budget);
+        const answer = await this.#calls.round({ ...write, age: this.#queue.ageOf(write, start) }, budget);
         this.#queue.handOver(write, this.#calls.lastWrite(subject));
         this.#callers.get(write)?.resolve(answer);
       } catch (error) {

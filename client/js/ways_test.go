@@ -74,6 +74,12 @@ func TestOutbox(t *testing.T) {
 	runNode(t, "testdata/outbox.mjs", "causeway.js", "node.js")
 }
 
+// TestAge: a queued write says how long it has waited.
+func TestAge(t *testing.T) {
+	t.Parallel()
+	runNode(t, "testdata/age.mjs", "causeway.js")
+}
+
 // TestFaults: queues, deadlines, versions and labels hold when nodes, tokens and other workers fail.
 func TestFaults(t *testing.T) {
 	t.Parallel()

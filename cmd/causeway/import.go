@@ -301,13 +301,7 @@ func (im *importer) document(ctx context.Context, j *job) error {
 	}
 	if err == nil {
 		im.missingFiles.Add(int64(c.MissingFiles + len(c.Lacks)))
-		err = putAttachments(ctx, im.client.Session(im.space, c.ID), c.Embedded, beside)
-	}
-	if err == nil {
-		var ids []string
-		if ids, _, err = filesIn(c); err == nil {
-			err = putFiles(ctx, im.client.Session(im.space, c.ID), filesBeside(j.name), ids)
-		}
+		err = im.upload(ctx, &c, beside, filesBeside(j.name))
 	}
 	if err == nil && grown {
 		err = im.checkBranch(ctx, &c)
@@ -334,10 +328,27 @@ func withoutOpening(part []byte) ([]byte, error) {
 	return rawjson.Marshal(members)
 }
 
+// upload stores the files that a conversation names. They are embedded in it, have a path in beside, or lie in dir.
+func (im *importer) upload(ctx context.Context, c *chatfile.Conversation, beside map[string]string, dir string) error {
+	ids, _, err := filesIn(*c)
+	if err != nil {
+		return err
+	}
+	named, s := session.Among(ids), im.client.Session(im.space, c.ID)
+	maps.DeleteFunc(c.Embedded, func(id string, _ []byte) bool { return !named(id) })
+	maps.DeleteFunc(beside, func(id, _ string) bool { return !named(id) })
+	if err := putAttachments(ctx, s, c.Embedded, beside); err != nil {
+		return err
+	}
+	return putFiles(ctx, s, dir, ids)
+}
+
 // conversation writes what the session lacks, and reports whether it added messages to a session that was there. With merge,
-// that session may be another one than the conversation's.
+// that session may be another one than the conversation's. The turns that were removed from the session are deleted from c,
+// so that their files are not uploaded again.
 func (im *importer) conversation(ctx context.Context, c *chatfile.Conversation, merge bool) (grown bool, err error) {
 	opened := false
+	var removed []string
 	for part, err := range c.Parts() {
 		if err == nil && merge {
 			part, err = withoutOpening(part)
@@ -350,8 +361,13 @@ func (im *importer) conversation(ctx context.Context, c *chatfile.Conversation, 
 			return false, err
 		}
 		opened, grown = opened || done.Opened, grown || done.Messages > 0
+		if done.Removed != nil {
+			removed = append(removed, *done.Removed...)
+		}
 	}
 	im.turns.Add(int64(len(c.Turns)))
+	isRemoved := session.Among(removed)
+	c.Turns = slices.DeleteFunc(c.Turns, func(t chatfile.Turn) bool { return isRemoved(t.ID) })
 	return grown && !opened, im.finish(ctx, c)
 }
 

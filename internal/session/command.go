@@ -31,6 +31,14 @@ type Command struct {
 	ByName bool
 	// Lasting is [Op].Lasting.
 	Lasting bool
+	// Waited is zero unless the client has stated it.
+	Waited Waited
+}
+
+// Waited says how long a write has waited at its client.
+type Waited struct {
+	Age   time.Duration // since the write was made
+	Tried time.Duration // since its first attempt; at most Age
 }
 
 // SubjectBeside returns the subject to store in an op: that of the command, or "" if it equals the actor.

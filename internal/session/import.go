@@ -45,6 +45,8 @@ type Imported struct {
 	Opened   bool `json:"opened"`
 	Messages int  `json:"messages"`
 	Changes  int  `json:"changes"`
+	// Removed is a pointer, so that the type stays comparable.
+	Removed *[]string `json:"removed,omitempty" doc:"ids of the messages that were skipped because they are redacted, compacted or cleared"`
 }
 
 func (do *Import) check() error {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sort"
 	"strconv"
+
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // A client may use an idempotency key again after a clearing. Each use is stored under a key of its own, so the merge never
@@ -92,4 +94,32 @@ func (rd *Source) UseStoredKeys(cmd *Command) (err error) {
 		cmd.KeyToo, err = rd.StoredKey(cmd.KeyToo, cmd.Request)
 	}
 	return err
+}
+
+// maxUsesSearched bounds how many uses of a key [Source.LastUseFor] reads.
+const maxUsesSearched = 64
+
+// LastUseFor finds the latest use of a command's key for the same request. It returns the stored key, or "" if there is no
+// such use, and the first op of each attempt in the order of arrival.
+func (rd *Source) LastUseFor(cmd *Command) (stored string, attempts []vclock.Dot, _ error) {
+	if cmd.Key == "" {
+		return "", nil, nil
+	}
+	uses, _, err := rd.usesOf(cmd.Key)
+	if err != nil {
+		return "", nil, err
+	}
+	for back := range min(uses, maxUsesSearched) {
+		stored = keyOfUse(cmd.Key, uses-1-back)
+		known, err := CommandsAt(rd.Reader, rd.Space, rd.Session, stored)
+		for _, c := range known {
+			if c.Request == cmd.Request {
+				attempts = append(attempts, c.First)
+			}
+		}
+		if err != nil || len(attempts) > 0 {
+			return stored, attempts, err
+		}
+	}
+	return "", nil, nil
 }

@@ -133,6 +133,7 @@ func (r *Replica) Write(tx session.Tx, now Now, cmd session.Command) (session.Wr
 		Stamp: func(after clocksync.Stamp) (clocksync.Stamp, error) {
 			return r.clock.After(after, now.Wall, now.Trust)
 		},
+		Wall:  now.Wall,
 		Emit:  a.append,
 		Texts: &r.texts, Contexts: &r.sizes,
 	}, cmd)

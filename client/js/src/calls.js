@@ -21,7 +21,8 @@ export class Calls {
   /** Makes a call, and by default retries it if it is a GET or has an idempotency key. @param {any} call */
   make(call) {
     const repeatable = call.retries ?? (call.method === "GET" || call.key);
-    return retry(this, call, repeatable ? worthRetrying : () => false, (budget) => this.round(call, budget));
+    const now = performance.now(), dated = call.key ? { ...call, age: { made: now, tried: now } } : call;
+    return retry(this, call, repeatable ? worthRetrying : () => false, (budget) => this.round(dated, budget));
   }
 
   /**

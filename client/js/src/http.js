@@ -1,5 +1,6 @@
 // One request to one node, under one deadline from the token to the last byte.
 
+import { typeWithAge } from "./age.js";
 import { Problem, refusal, tokenErrors } from "./errors.js";
 import { Scope, until } from "./time.js";
 
@@ -80,8 +81,8 @@ export class Http {
    * @param {any} call
    * @returns {Promise<{ answer: any, version: string | null, behind: boolean }>}
    */
-  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen }) {
-    const headers = { "Content-Type": body && "application/json", "Idempotency-Key": key,
+  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, age }) {
+    const headers = { "Content-Type": typeWithAge(age) || body && "application/json", "Idempotency-Key": key,
       "Causeway-Actor": actor && bytes(actor), "Causeway-Durability": durability, "If-Match": expected, "Causeway-Version": seen };
     for (const name in headers) if (!headers[name]) delete headers[name];
     const query = brief ? "?brief=true" + (view ? "&" + view : "") : "";

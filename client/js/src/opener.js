@@ -55,14 +55,14 @@ export class Opener {
 
 /** Returns the session's document. @type {(call: any, labels: Record<string, string> | undefined, ask: Ask) => Promise<any>} */
 async function addLabels(call, labels, ask) {
-  const path = subjectOf(call), { actor, durability } = call;
+  const path = subjectOf(call), { actor, durability, age } = call;
   for (let tries = 0; ; tries++) {
     const document = await ask({ method: "GET", path: `${path}?missing=mark` });
     const missing = Object.entries(labels ?? {}).filter(([name]) => !Object.hasOwn(document.labels ?? {}, name));
     if (!missing.length) return document;
     const body = JSON.stringify(Object.fromEntries(missing)), version = tries < CONDITIONAL && document.version;
     try {
-      return await ask({ method: "PATCH", path: `${path}/labels`, body, key: random(), actor, durability, version });
+      return await ask({ method: "PATCH", path: `${path}/labels`, body, key: random(), actor, durability, version, age });
     } catch (error) {
       if (version && error.code === "version_moved") continue;
       warn(call, error);

@@ -1,3 +1,4 @@
+import { monotonicOf } from "./age.js";
 import { random, subjectOf } from "./paths.js";
 import { Refused } from "./refused.js";
 import { Entries, MemoryStorage, tolerant } from "./storage.js";
@@ -18,7 +19,7 @@ export class Queue {
   #nodes;
   #known = new Map(); // by name: the write, or null if it is for other nodes
   #sessions = new Map(); // by subject: the writes, oldest first
-  #own = new Set(); // writes that this client took
+  #own = new Map(); // by write that this client took: when, by the monotonic clock
   #counted; // writes that count towards most: own ones, and those found at the start
   #latest = 0; // of the times of all writes seen
 
@@ -75,10 +76,26 @@ export class Queue {
   add(write) {
     if (this.#counted.size >= this.#most) throw new RangeError(`${this.#most} writes wait already`);
     write.at = this.now();
+    // An opening clears an expired session. A write behind a clearing is older than that clearing, but is no retry.
+    write.behindClear = this.of(subjectOf(write)).some((other) => other.clears || other.type === "open");
     if (this.kept) this.#entries.write(this.#entries.nameOf(write), write);
-    this.#own.add(write);
+    this.#own.set(write, performance.now());
     this.#counted.add(write);
     this.#insert(write);
+  }
+
+  /**
+   * Dates a write. The wall clock can jump, so it serves only for the writes that another client took.
+   * @param {any} write
+   * @param {number} start of this client's attempts
+   * @returns {import("./age.js").Age}
+   */
+  ageOf(write, start) {
+    // The writes behind an opening need their session, so an opening without content is as young as the last of them.
+    const bare = write.type === "open" && !JSON.parse(write.body).context;
+    const dated = bare ? this.of(subjectOf(write)).at(-1) : write;
+    const made = this.#own.get(dated) ?? monotonicOf(dated.at);
+    return { made, tried: write.behindClear === false ? made : start }; // writes of earlier versions do not say
   }
 
   /** @param {any} write */

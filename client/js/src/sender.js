@@ -94,7 +94,7 @@ export class Sender {
     const start = performance.now(), due = () => this.#queue.of(subject)[0] === write && !this.#nodes.closed.aborted;
     for (let tries = 0, doubts = 0; due(); tries++) {
       await this.#gate.enter(tries);
-      const error = due() ? await this.#attempt(subject, write) : undefined;
+      const error = due() ? await this.#attempt(subject, write, start) : undefined;
       this.#gate.leave(subject, error instanceof Unavailable && !error.problem);
       if (!error || !due()) return;
 
@@ -108,14 +108,19 @@ export class Sender {
     }
   }
 
-  /** Asks each node once, and returns the error if none takes the write. @param {string} subject @param {any} write */
-  async #attempt(subject, write) {
+  /**
+   * Asks each node once, and returns the error if none takes the write.
+   * @param {string} subject
+   * @param {any} write
+   * @param {number} start of the first attempt
+   */
+  async #attempt(subject, write, start) {
     if (tolerant(() => this.#queue.finished(write))) this.#release(write, voided());
     else {
       try {
         const budget = { signal: this.#nodes.closed, left: this.#callers.get(write)?.timeout || Infinity };
         this.#calls.adopt(subject, this.#queue.handedOver(subject));
-        const answer = await this.#calls.round(write, budget);
+        const answer = await this.#calls.round({ ...write, age: this.#queue.ageOf(write, start) }, budget);
         this.#queue.handOver(write, this.#calls.lastWrite(subject));
         this.#callers.get(write)?.resolve(answer);
       } catch (error) {

@@ -70,7 +70,7 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 			if err := a.readWrite(r.Context(), rd, v, at, &cmd); err != nil {
 				return fmt.Errorf("%s: %w", at, err)
 			}
-			cmds = append(cmds, cmd)
+			cmds = append(cmds, behind(cmds, cmd))
 			return nil
 		})
 	})
@@ -103,6 +103,24 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 	}
 	_, status := writeStatus(w, last, http.StatusOK)
 	return exchange.Reply(w, status, &answer)
+}
+
+// behind returns a write as it follows the earlier ones of its batch. The batch's own removals must not cover the write.
+func behind(earlier []session.Command, cmd session.Command) session.Command {
+	for i := range earlier {
+		if earlier[i].Session != cmd.Session {
+			continue
+		}
+		_, erases := earlier[i].Do.(session.EraseSession)
+		_, clears := earlier[i].Do.(session.ClearSession)
+		_, opens := earlier[i].Do.(session.OpenSession) // which clears an expired session
+		if erases {
+			cmd.Waited = session.Waited{}
+		} else if clears || opens {
+			cmd.Waited.Tried = 0
+		}
+	}
+	return cmd
 }
 
 // partOf returns the command for one write of a request, which has an idempotency key of its own.

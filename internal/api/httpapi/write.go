@@ -34,6 +34,9 @@ func (a *api) command(r *http.Request, body []byte) (session.Command, service.Du
 	if cmd.Key != "" {
 		cmd.Request = parse.RequestDigest(r, body)
 	}
+	if cmd.Waited, err = parse.Waited(r); err != nil {
+		return cmd, "", err
+	}
 	if err = ifMatch(r, &cmd, a.expander(r.Context(), space)); err != nil {
 		return cmd, "", err
 	}

@@ -35,6 +35,9 @@ func Run(tx session.Tx, env build.Env, cmd session.Command) (session.Written, er
 	if err == nil && cmd.ByName {
 		cmd.Session, m, err = session.Continuation(tx, cmd.Space, cmd.Session, m)
 	}
+	if err == nil {
+		err = checkStale(tx, env, &cmd, m)
+	}
 	if err != nil {
 		return session.Written{}, err
 	}
@@ -62,6 +65,13 @@ func Run(tx session.Tx, env build.Env, cmd session.Command) (session.Written, er
 	if do, ok := cmd.Do.(session.Import); ok {
 		return transfer.Import(tx, env, new(cmd), new(do), m)
 	}
+	if cleared, err := transfer.IsClearedText(tx, &cmd, m); err != nil {
+		return session.Written{}, err
+	} else if cleared {
+		written := session.Written{Version: m.Vector}
+		err := sealVersion(&written, tx, &cmd, m)
+		return written, err
+	}
 	return authorOnce(tx, env, cmd, m, patch)
 }
 
@@ -70,7 +80,7 @@ func authorOnce(tx session.Tx, env build.Env, cmd session.Command, m *session.He
 	if cmd.Said != nil && cmd.Said.Op != "" {
 		cmd.Key, cmd.Request = session.ImportedPrefix+cmd.Said.Op, session.Digest{}
 	}
-	if err := (&session.Source{Reader: tx, Space: cmd.Space, Session: cmd.Session, Head: m}).UseStoredKeys(&cmd); err != nil {
+	if err := useKeys(&session.Source{Reader: tx, Space: cmd.Space, Session: cmd.Session, Head: m}, env, &cmd); err != nil {
 		return session.Written{}, err
 	}
 	written, known, partly, err := build.Replay(tx, &cmd, m)

@@ -18,6 +18,8 @@ type Env struct {
 	Next func() vclock.Dot
 	// Stamp returns a stamp later than after and than all earlier ones.
 	Stamp func(after clocksync.Stamp) (clocksync.Stamp, error)
+	// Wall is the node's time in milliseconds since 1970. With 0, no command counts as made before a removal.
+	Wall uint64
 	// Emit appends the op to the feed and applies it to the session.
 	Emit func(session.Op) error
 	// Texts keeps texts between edits; it may be nil.

@@ -54,6 +54,7 @@ func Indexed(t *testing.T) (a, b, c *Replica) {
 func (r *Replica) Env() build.Env {
 	return build.Env{
 		Texts: r.Texts,
+		Wall:  r.Wall,
 		Next: func() vclock.Dot {
 			return vclock.Dot{Origin: r.Origin, Seq: vclock.Seq(len(r.Feeds[r.Origin]) + 1)}
 		},

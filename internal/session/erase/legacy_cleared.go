@@ -50,7 +50,7 @@ func Continued(r session.Reader, space, sessionID string) (cmds []session.Comman
 // unknowingClearings returns an erasure of a session, and the clearings that it covers.
 func unknowingClearings(r session.Reader, space, sessionID string, m *session.Head) (clearings []vclock.Dot, erasure session.Op, _ error) {
 	var requests []session.Op
-	for op, err := range erasuresOf(r, space, sessionID, m) {
+	for op, err := range ErasuresOf(r, space, sessionID, m) {
 		if err != nil {
 			return nil, erasure, err
 		}

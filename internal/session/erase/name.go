@@ -155,7 +155,7 @@ func erasureUnderKey(r session.Reader, cmd *session.Command, sessionID string) (
 	if err != nil || m == nil || !m.ErasedOnRequest() && !m.Cleared {
 		return nil, err
 	}
-	for op, err := range erasuresOf(r, cmd.Space, sessionID, m) {
+	for op, err := range ErasuresOf(r, cmd.Space, sessionID, m) {
 		if err != nil {
 			return nil, err
 		}
@@ -170,9 +170,9 @@ func erasureUnderKey(r session.Reader, cmd *session.Command, sessionID string) (
 	return nil, nil
 }
 
-// erasuresOf yields the [session.Erase] ops of a session. An origin writes nothing but erasures to a session that it has erased, so
+// ErasuresOf yields the [session.Erase] ops of a session. An origin writes nothing but erasures to a session that it has erased, so
 // these are its last ops there.
-func erasuresOf(r session.Reader, space, sessionID string, m *session.Head) iter.Seq2[*session.Op, error] {
+func ErasuresOf(r session.Reader, space, sessionID string, m *session.Head) iter.Seq2[*session.Op, error] {
 	return func(yield func(*session.Op, error) bool) {
 		for _, dot := range session.DotsOf(m.Vector) {
 			for dot.Seq > 0 {

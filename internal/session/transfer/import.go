@@ -26,6 +26,7 @@ type importer struct {
 	names   map[string]string          // stored message ids, by their id in the copy
 	stamps  map[string]clocksync.Stamp // of the new messages, by stored id
 	dots    map[string]vclock.Dot      // of the new claims, by their name in the copy
+	former  map[string][]formerPut     // read on first use; see [formerPuts]
 	done    session.Imported
 }
 
@@ -154,7 +155,7 @@ func (im *importer) open() error {
 	return im.say(x, &do.Said, im.before)
 }
 
-// known reports whether the named op is stored, as the original or as an import.
+// known reports whether the named op is stored as an import, or as the original, even a removed one.
 func (im *importer) known(name string) (bool, error) {
 	if name == "" {
 		return false, nil
@@ -166,8 +167,8 @@ func (im *importer) known(name string) (bool, error) {
 	if err != nil || len(list) > 0 {
 		return len(list) > 0, err
 	}
-	_, here, err := im.here(name)
-	return here, err
+	op, err := im.original(name)
+	return op != nil, err
 }
 
 func (im *importer) source() *session.Source {
@@ -188,25 +189,24 @@ func (im *importer) importedAs(name string) ([]session.KeyedCommand, error) {
 	return im.Head.CommandsAt(im.Tx, im.Cmd.Space, im.Cmd.Session, key)
 }
 
-// here finds the named op if this session has the original.
-func (im *importer) here(name string) (vclock.Dot, bool, error) {
+// original returns the named op if it was made in this session, or else nil.
+func (im *importer) original(name string) (*session.Op, error) {
 	dot, err := vclock.ParseDot(name)
 	if err != nil || !im.Head.Vector.Covers(dot) {
-		return dot, false, nil
+		return nil, nil
 	}
 	rec, ok, err := session.RecordAt(im.Tx, im.Cmd.Space, dot)
 	if rec.InGap() {
 		err = session.AwayError(im.Cmd.Space, dot)
 	}
 	if err != nil || !ok || rec.Fold != nil {
-		return dot, false, err
+		return nil, err
 	}
 	op, err := session.DecodeStoredOp(rec.Known())
 	if err != nil || op.Session != im.Cmd.Session {
-		return dot, false, err
+		return nil, err
 	}
-	fate, err := im.source().FateOf(&op)
-	return dot, fate != session.Removed, err
+	return &op, nil
 }
 
 // stored maps a message id of the copy to its id in the session.

@@ -77,6 +77,9 @@ func (im *importer) held(thing string) (at clocksync.Stamp, err error) {
 
 // change makes the ops of a change: all if it is fresh, otherwise only those for the targets in written.
 func (im *importer) change(c *session.CopiedChange, fresh bool, written map[string]bool, seen vclock.Vector) error {
+	if gone, err := im.isGone(messageOf(c)); gone || err != nil {
+		return err
+	}
 	leaves, err := session.CopiedLeaves(c)
 	if err != nil {
 		return err
@@ -141,6 +144,17 @@ func (im *importer) change(c *session.CopiedChange, fresh bool, written map[stri
 		return im.again(c)
 	}
 	return nil
+}
+
+// messageOf returns the id of the message that a change edits, redacts or puts again, or "".
+func messageOf(c *session.CopiedChange) string {
+	switch {
+	case c.Edit != nil:
+		return c.Edit.Message
+	case c.Again != nil:
+		return c.Again.Message.ID
+	}
+	return c.Redact
 }
 
 // again adds another put of an existing message, unless that put is stored.

@@ -24,6 +24,9 @@ func (im *importer) messages() error {
 			return fmt.Errorf("messages[%d]: %w", i, err)
 		}
 		if here {
+			if err := im.noteIfRemoved(msg.ID); err != nil {
+				return err
+			}
 			continue
 		}
 		if err := im.put(msg, &closing); err != nil {
@@ -34,7 +37,7 @@ func (im *importer) messages() error {
 	return nil
 }
 
-// message reports whether a message is stored. A different message with its id gives ErrMessageExists.
+// message reports whether a message is stored or was removed. A different message with its id gives ErrMessageExists.
 func (im *importer) message(msg *session.ImportedMessage) (here bool, err error) {
 	id, err := im.stored(msg.ID)
 	if err != nil {
@@ -44,7 +47,10 @@ func (im *importer) message(msg *session.ImportedMessage) (here bool, err error)
 		return false, fmt.Errorf("message %s stands twice: %w", msg.ID, session.ErrMessageExists)
 	}
 	at, ok, err := session.LocateMessage(im.Tx, im.Cmd.Space, im.Cmd.Session, im.Head, id)
-	if err != nil || !ok || msg.Edited {
+	if err == nil && !ok {
+		return im.isRemovedCopy(msg)
+	}
+	if err != nil || msg.Edited {
 		return ok, err
 	}
 	rd := views.Read(im.Tx, im.Cmd.Space, im.Cmd.Session, im.Head)
@@ -143,12 +149,21 @@ func (im *importer) wasRemoved(msg *session.ImportedMessage) (bool, error) {
 	return len(known) > 0 && !live, cmp.Or(err, unread)
 }
 
-// parent finds the message that another one follows, and its stamp.
+// parent finds the message that another one follows, and its stamp. The reply to a removed message follows the last message.
 func (im *importer) parent(name *string) (id string, stamp clocksync.Stamp, err error) {
 	if name == nil || *name == "" {
 		return "", stamp, nil
 	}
-	if id, err = im.stored(*name); err != nil {
+	gone, err := im.isGone(*name)
+	if err != nil {
+		return "", stamp, err
+	}
+	if gone {
+		id, err = views.LastMessage(im.Tx, im.Cmd.Space, im.Cmd.Session, im.Head)
+	} else {
+		id, err = im.stored(*name)
+	}
+	if err != nil || id == "" {
 		return "", stamp, err
 	}
 	if stamp, fresh := im.stamps[id]; fresh {
@@ -206,5 +221,10 @@ func (im *importer) dot(name string) (vclock.Dot, bool, error) {
 	if len(list) > 0 {
 		return list[0].First, true, nil
 	}
-	return im.here(name)
+	op, err := im.original(name)
+	if op == nil {
+		return vclock.Dot{}, false, err
+	}
+	fate, err := im.source().FateOf(op)
+	return op.Dot, fate != session.Removed, err
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
@@ -58,5 +59,72 @@ func TestCopyComesInParts(t *testing.T) {
 				t.Errorf("parts of %v with %v, want %v with %v", sizes, copied, test.want, written)
 			}
 		})
+	}
+}
+
+func TestImportSkipsRemovedMessages(t *testing.T) {
+	t.Parallel()
+	file := func(at time.Time, ids ...string) (do session.Import) {
+		parent := ""
+		for _, id := range ids {
+			msg := session.ImportedMessage{Draft: enginetest.Say(id)}
+			msg.ID, msg.Parent, msg.Record.At = id, new(parent), at
+			do.Messages = append(do.Messages, msg)
+			parent = id
+		}
+		do.Changes = []session.CopiedChange{{Redact: ids[0]}}
+		return do
+	}
+	var undated time.Time
+	date, summary := time.UnixMilli(1_700_000_000_000), enginetest.Say("summary")
+	summary.ID = "summary"
+	for name, test := range map[string]struct {
+		rewrite      *session.Rewrite
+		drafts       []session.Draft
+		first, again time.Time
+		want         string
+	}{
+		"compacted":      {&session.Rewrite{Compacts: true, Replaces: []string{"a", "b"}}, []session.Draft{summary}, undated, undated, "summary c"},
+		"replaced":       {nil, []session.Draft{summary}, undated, undated, "summary c"},
+		"cleared":        {nil, nil, date, date, "c"},
+		"ids used again": {nil, nil, date, date.Add(time.Hour), "a b c"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r, _, _ := enginetest.InPlace(t)
+			r.Do("s", session.OpenSession{})
+			r.Do("s", file(test.first, "a", "b"))
+			if err := r.Rewrite("s", "", test.rewrite, test.drafts...); err != nil {
+				t.Fatal(err)
+			}
+			r.Scrub("s")
+			removed := r.Do("s", file(test.again, "a", "b", "c")).Imported.Removed
+			if listed := removed != nil && slices.Equal(*removed, []string{"a", "b"}); listed != test.first.Equal(test.again) {
+				t.Errorf("the answer lists %v as removed", removed)
+			}
+			if got := strings.Join(enginetest.IDsOf(r.Messages("s", session.Query{})), " "); got != test.want {
+				t.Errorf("messages %q, want %q", got, test.want)
+			}
+		})
+	}
+}
+
+func TestImportSkipsClearedValuesAndTexts(t *testing.T) {
+	t.Parallel()
+	r, _, _ := enginetest.InPlace(t)
+	r.Do("s", session.OpenSession{})
+	r.Do("s", enginetest.Patch(`{"pin":"secret"}`))
+	copied, err := transfer.CopyOf(r.Tx, enginetest.Space, "s", "", 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	edit := enginetest.Insert("note", 0, "secret")
+	said := transfer.SaidBy(&r.Do("s", edit).Ops[0])
+	r.Do("s", session.ClearSession{})
+	for _, cmd := range []session.Command{{Do: session.Import{Changes: copied.Changes}}, {Do: edit, Said: &said}} {
+		cmd.Session = "s"
+		if w, err := r.Try(cmd); err != nil || len(w.Ops) > 0 {
+			t.Errorf("%T wrote %v, %v", cmd.Do, w.Ops, err)
+		}
 	}
 }

@@ -20,6 +20,7 @@ from urllib.parse import urlsplit
 from weakref import WeakSet
 
 from ._actions import ACTIONS, BLAMES_WRITE, BY_STATUS
+from ._age import Age
 from ._deadline import USUAL_TIMEOUT, Deadline, requested_wait, share
 from ._errors import CausewayError, Problem, Unreachable
 from ._kept import HISTORY_BYTES, Histories
@@ -69,6 +70,8 @@ class Call:
     """The caller opens the session if no node has it, also if it was seen at a node that is away now."""
     brief: bool = False
     """The write asks for no echo, so its version alone acknowledges it."""
+    age: Age | None = None
+    """Of a write. By default it counts from the first attempt."""
 
     def problem(self, reply: Reply) -> Problem:
         """Reads an error answer.
@@ -113,6 +116,8 @@ class Ask:
         found = {**call.headers, "Idempotency-Key": call.key}
         if call.body is not None:
             found["Content-Type"] = "application/octet-stream" if isinstance(call.body, bytes) else "application/json"
+        if call.age and not isinstance(call.body, bytes):
+            found.update(call.age.headers())
         if call.seen:
             found["Causeway-Version"] = call.seen.version_for(self.node)
         return {name: value for name, value in found.items() if value}
@@ -296,8 +301,8 @@ class Core:
         ``rounds`` takes the place of the timeout: all nodes are asked so often, or until a doubted refusal stands.
         """
         call.check()
-        if call.method != "GET" and not call.key:
-            call = replace(call, key=secrets.token_hex(16))
+        if call.method != "GET":
+            call = replace(call, key=call.key or secrets.token_hex(16), age=call.age or Age())
         tour = Tour(self, call.doubted, patient=forever)
         end = math.inf if forever or rounds or self.timeout is None else self.clock() + self.timeout
         tried = 0

@@ -10,6 +10,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ._age import Age, age_of
 from ._core import Call, Core, Pause, Reply, Steps, blames_write, log
 from ._errors import CausewayError, Problem, Unreachable
 from ._handover import Handover
@@ -119,26 +120,27 @@ class Delivery:
 
     def deliver(self, letter: Letter) -> Steps[None]:
         calls = SessionCalls(self.core, letter.space, letter.session, letter.actor, letter.durability)
+        age = age_of(letter.taken, letter.behind_clear)
         if letter.clears:
             write = calls.call("POST", "clear", key=letter.message["id"])
         else:
             write = calls.call("POST", "messages", body=letter.message, key=keyed(letter.message))
         try:
-            yield from self.ask(replace(write, opens=True))
+            yield from self.ask(replace(write, opens=True, age=age))
         except Problem as problem:
             if problem.code != "session_not_found":
                 raise
-            yield from self.open(calls, letter.labels)
-            yield from self.ask(write)
+            yield from self.open(calls, letter.labels, age)
+            yield from self.ask(replace(write, age=age))
         if letter.labels:
             yield from calls.add_labels(letter.labels, rounds=ROUNDS)
 
-    def open(self, calls: SessionCalls, labels: Mapping[str, str]) -> Steps[None]:
+    def open(self, calls: SessionCalls, labels: Mapping[str, str], age: Age) -> Steps[None]:
         try:
-            yield from self.ask(calls.opening({"labels": labels or None}))
+            yield from self.ask(replace(calls.opening({"labels": labels or None}), age=age))
         except Problem as problem:
             if labels and problem.status == 403 and blames_write(problem):  # add_labels warns of the missing labels
-                yield from self.open(calls, {})
+                yield from self.open(calls, {}, age)
             elif problem.code != "session_exists":
                 raise
 

@@ -18,6 +18,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ._age import postmark
 from ._errors import CausewayError, OutboxFull
 
 if sys.platform != "win32":
@@ -47,6 +48,10 @@ class Letter:
     message: dict[str, Any]
     labels: dict[str, str] = field(default_factory=dict)
     clears: bool = False
+    taken: dict[str, Any] = field(default_factory=dict)
+    """The `postmark`. Letters of earlier releases have none."""
+    behind_clear: bool = False
+    """The letter was queued behind a clear. It is older than that clear, but is no retry."""
 
 
 def queue_of(space: str, session: str) -> str:
@@ -91,7 +96,9 @@ class Spool:
     def add(self, message: dict[str, Any], **to: Any) -> str:
         """Takes a message and returns its name. If there is a directory, it outlasts a power cut when this returns."""
         queue = queue_of(to["space"], to["session"])
-        number = next_number(self.store.names(queue))
+        names = self.store.names(queue)
+        number = next_number(names)
+        to.update(behind_clear=bool(names) and self.follows_clear(queue, names[-1]), taken=postmark())
         name, saved = unique_name(number), encode({"number": number, "message": message, **to})
         size = max(LEAST_SIZE, len(saved))
         if self.bytes + size > MOST_BYTES:
@@ -99,6 +106,14 @@ class Spool:
         self.store.write(queue, name, saved)
         self.bytes += size
         return name
+
+    def follows_clear(self, queue: str, last: str) -> bool:
+        """Whether a letter behind the named one may be behind a clear."""
+        try:
+            record = self.store.read(queue, last) or {}
+        except (CausewayError, OSError):  # the sender reports an unreadable file
+            return True
+        return bool(record.get("clears") or record.get("behind_clear"))
 
     def waiting(self, queue: str) -> Iterator[tuple[str, Letter]]:
         """The letters that are in a queue now, with their names."""

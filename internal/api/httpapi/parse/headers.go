@@ -3,8 +3,11 @@ package parse
 import (
 	"crypto/sha256"
 	"io"
+	"math"
 	"net/http"
+	"strconv"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
@@ -41,11 +44,37 @@ func CheckMediaType(r *http.Request) error {
 		return problem.New("unsupported_media_type",
 			"Content-Type is %.60q, want application/json (curl --json sends it)", t).At("Content-Type")
 	}
-	if name, v, _ := strings.Cut(strings.ToLower(params), "="); strings.TrimSpace(name) == "charset" &&
-		strings.Trim(v, `" `) != "utf-8" {
+	first, _, _ := strings.Cut(strings.ToLower(params), ";")
+	if name, v, _ := strings.Cut(first, "="); strings.TrimSpace(name) == "charset" && strings.Trim(v, `" `) != "utf-8" {
 		return problem.New("unsupported_media_type", "charset is %.40q, want utf-8", v).At("Content-Type")
 	}
 	return nil
+}
+
+// waitedBits bounds the milliseconds of [Waited], so that they fit a [time.Duration].
+const waitedBits = 43
+
+// Waited reads the parameters age and tried of Content-Type. Earlier releases ignore those, whereas they refuse an unknown
+// header in a CORS preflight, and an unknown query parameter in a destructive call.
+func Waited(r *http.Request) (session.Waited, error) {
+	waited := session.Waited{Tried: math.MaxInt64}
+	for param := range strings.SplitSeq(strings.ToLower(r.Header.Get("Content-Type")), ";") {
+		name, value, _ := strings.Cut(strings.TrimSpace(param), "=")
+		if name != "age" && name != "tried" {
+			continue
+		}
+		millis, err := strconv.ParseUint(strings.Trim(value, `"`), 10, waitedBits)
+		if err != nil {
+			return session.Waited{}, problem.New("bad_header", "%s is %.40q, want a number of milliseconds", name, value).At("Content-Type")
+		}
+		if name == "age" {
+			waited.Age = time.Duration(millis) * time.Millisecond
+		} else {
+			waited.Tried = time.Duration(millis) * time.Millisecond
+		}
+	}
+	waited.Tried = min(waited.Tried, waited.Age)
+	return waited, nil
 }
 
 // RequestDigest is the first half of SHA-256 over method, decoded path and

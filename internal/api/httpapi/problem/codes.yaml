@@ -133,7 +133,7 @@ stream_moved: |
   The words do not continue what the node has of the streamed answer. Send the whole text so far with `"at": 0`.
 session_erased: |
   The session was [erased](../secure/erasure.md), or was [forgotten](../operate/sizing.md#forgetting-sessions) after it expired. Opening its
-  name again starts a new session.
+  name again starts a new session. A write that was [made before the erasure](http.md#writes-that-have-waited) gets this error even then.
 
   A node also answers 410 when you clear, compact or relabel a session that is due to be erased by label. An adapter's run gets this error
   if its conversation was erased while it ran.

@@ -1,0 +1,53 @@
+package client
+
+import (
+	"fmt"
+	"time"
+)
+
+// A write says how long it has waited, so that a node can tell whether it was made before a removal. Too high an age could
+// lose a new write, so each doubt gives a lower age.
+
+const (
+	leastAge     = 20 * time.Millisecond // a younger write states no age
+	earliestDate = 1_767_225_600_000     // 2026 in milliseconds; a clock that shows an earlier date was never set
+)
+
+// age dates a write by the monotonic clock.
+type age struct {
+	made  time.Time
+	tried time.Time // an attempt may have reached a node since then
+}
+
+// contentType returns the media type that states the age, or "" if there is nothing to state.
+func (a age) contentType(now time.Time) string {
+	if a.made.IsZero() || now.Sub(a.made) < leastAge {
+		return ""
+	}
+	return fmt.Sprintf("application/json; age=%d; tried=%d", now.Sub(a.made).Milliseconds(), now.Sub(a.tried).Milliseconds())
+}
+
+// postmark says when an outbox took a letter. It is zero in the letters of earlier releases.
+type postmark struct {
+	Date   int64         `json:"date"`   // milliseconds since 1970
+	Outbox string        `json:"outbox"` // random for each OpenOutbox
+	Uptime time.Duration `json:"uptime"` // of that outbox
+}
+
+func (o *Outbox) postmark(now time.Time) postmark {
+	return postmark{now.UnixMilli(), o.id, now.Sub(o.opened)}
+}
+
+// ageOf dates a letter. The wall clock can jump, so it serves only for the letters that another outbox took.
+func (o *Outbox) ageOf(l *letter, now time.Time) age {
+	made := now
+	if l.Taken.Outbox == o.id {
+		made = o.opened.Add(l.Taken.Uptime)
+	} else if l.Taken.Date >= earliestDate {
+		made = now.Add(-max(0, now.Sub(time.UnixMilli(l.Taken.Date))))
+	}
+	if l.BehindClear {
+		return age{made, now}
+	}
+	return age{made, made}
+}

@@ -1,0 +1,60 @@
+package client
+
+import (
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+)
+
+func TestAgeOfLetters(t *testing.T) {
+	t.Parallel()
+	o := openOutbox(t, nil, "")
+	o.opened = time.UnixMilli(earliestDate).Add(time.Hour)
+	now := o.opened.Add(time.Minute)
+	other := postmark{Date: now.UnixMilli() - 5000}
+	for name, test := range map[string]struct {
+		letter letter
+		want   string
+	}{
+		"clock jumped ahead": {letter{Taken: postmark{earliestDate, o.id, 59 * time.Second}}, "application/json; age=1000; tried=1000"},
+		"another worker":     {letter{Taken: other}, "application/json; age=5000; tried=5000"},
+		"behind a clearing":  {letter{Taken: other, BehindClear: true}, "application/json; age=5000; tried=0"},
+		"clock jumped back":  {letter{Taken: postmark{Date: now.UnixMilli() + 5000}}, ""},
+		"clock was not set":  {letter{Taken: postmark{Date: 5000}}, ""},
+		"earlier release":    {letter{}, ""},
+	} {
+		if got := o.ageOf(&test.letter, now).contentType(now); got != test.want {
+			t.Errorf("%s: %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+// The opening that an outbox makes is as old as its letter, and a letter behind a clearing is no retry.
+func TestOutboxStatesAge(t *testing.T) {
+	t.Parallel()
+	node := fake(&httpapitest.Service{})
+	c, _ := dial(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		waited, err := parse.Waited(r)
+		behind := r.Header.Get(parse.HeaderKey) == messageKey("behind")
+		if err != nil || waited.Age < time.Hour || (waited.Tried < time.Hour) != behind {
+			t.Errorf("%s has waited %+v, %v", r.URL, waited, err)
+		}
+		node.ServeHTTP(w, r)
+	}))
+	o, s := openOutbox(t, c, ""), c.Session("default", "new")
+	if err := o.Clear(s); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := o.Append(s, Draft{ID: "behind", Role: "user", Text: "hello"}); err != nil {
+		t.Fatal(err)
+	}
+	o.opened = o.opened.Add(-time.Hour)
+	for _, sent := range runOutbox(t, o, 2) {
+		if sent.Err != nil {
+			t.Error(sent.Err)
+		}
+	}
+}

@@ -1,0 +1,20 @@
+// A write says how long it has waited, so that a node can tell whether it was made before a removal. Too high an age could
+// lose a new write, so each doubt gives a lower age.
+
+const LEAST_AGE = 20; // ms; a younger write states no age
+const EARLIEST_DATE = Date.UTC(2026, 0); // a clock that shows an earlier date was never set
+
+/** @typedef {{ made: number, tried: number }} Age when a write was made, and since when it may have been sent, by performance.now() */
+
+/** Converts a past date to the monotonic clock. @type {(date: number) => number} */
+export function monotonicOf(date) {
+  const waited = date < EARLIEST_DATE ? 0 : Math.max(0, Date.now() - date);
+  return performance.now() - waited;
+}
+
+/** Returns the media type that states an age, or "" if there is nothing to state. @type {(age?: Age) => string} */
+export function typeWithAge(age) {
+  const now = performance.now();
+  if (!age || !(now - age.made >= LEAST_AGE)) return "";
+  return `application/json; age=${Math.floor(now - age.made)}; tried=${Math.floor(now - age.tried)}`;
+}

@@ -1,0 +1,43 @@
+"""A write says how long it has waited, and never says too much."""
+
+import time
+
+import pytest
+
+from causeway_sync import _age, _core, _delivery, _spool
+
+DATE = _age.EARLIEST_DATE + 10_000
+
+
+@pytest.mark.parametrize(
+    ("taken", "seconds"),
+    [
+        ({"date": DATE - 9000, "process": _age.PROCESS, "monotonic": 99}, 1),  # the clock has jumped ahead
+        ({"date": DATE - 5, "process": "other", "monotonic": 1}, 5),
+        ({"date": DATE + 5}, 0),
+        ({"date": 5}, 0),  # the clock was not set
+        ({}, 0),  # an earlier release
+    ],
+)
+def test_age_of_letters(monkeypatch, taken, seconds):
+    clock(monkeypatch, 100)
+    assert _age.age_of(taken, behind_clear=False) == _age.Age(100 - seconds, 100 - seconds)
+
+
+def clock(monkeypatch, now):
+    monkeypatch.setattr(_age, "time", type("Clock", (), {"time": lambda: DATE, "monotonic": lambda: now}))
+
+
+def test_outbox_dates_writes_and_openings(monkeypatch):
+    spool = _spool.Spool(None)
+    delivery = _delivery.Delivery(_core.Core(["http://127.0.0.1:1"], 1, time.monotonic), spool, print, 1)
+    clock(monkeypatch, 100)
+    for clears in (False, True, False, False):
+        spool.add({"id": "m"}, space="x", session="s", actor="", durability="", clears=clears)
+    clock(monkeypatch, 105)
+    for (_, letter), tried in zip(spool.waiting(_spool.queue_of("x", "s")), (5000, 5000, 0, 0), strict=True):
+        steps = delivery.deliver(letter)
+        write, opening = next(steps), steps.send(_core.Reply(404, {}, b'{"code": "session_not_found"}'))
+        assert opening.call.path.endswith("/sessions")
+        for ask in write, opening:
+            assert ask.headers()["Content-Type"] == f"application/json; age=5000; tried={tried}"

@@ -1,0 +1,100 @@
+package author_test
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
+)
+
+func TestWriteThatHasWaited(t *testing.T) {
+	t.Parallel()
+	draft := enginetest.Say("secret")
+	draft.ID = "m"
+	say := session.Append{Messages: []session.Draft{draft}}
+	var (
+		open      = session.OpenSession{Labels: enginetest.User("ann"), Renew: true}
+		openPlain = session.OpenSession{Renew: true}
+		wipe      = session.ClearSession{}
+		expire    = session.ExpireSession{}
+		byName    = session.EraseSession{Earlier: true}
+		byLabel   = session.EraseLabel{Label: "user=ann"}
+	)
+	type steps []session.Action
+	for name, test := range map[string]struct {
+		before, meanwhile steps // the making of the write
+		write             session.Action
+		want              error
+		replayed          bool
+	}{
+		"cleared":                  {steps{open}, steps{say, wipe}, say, nil, true},
+		"cleared twice":            {steps{open}, steps{say, wipe, wipe}, say, nil, true},
+		"never seen":               {steps{open}, steps{wipe}, say, nil, false},
+		"id used again":            {steps{open, say, wipe}, nil, say, nil, false},
+		"id used again, not seen":  {steps{open, say, wipe}, steps{wipe}, say, nil, false},
+		"id used again, cleared":   {steps{open, say, wipe}, steps{say, wipe}, say, nil, true},
+		"expired":                  {steps{open}, steps{say, expire, open}, say, nil, true},
+		"expired, other labels":    {steps{open}, steps{say, expire, openPlain}, say, session.ErrSessionExpired, false},
+		"expired, never seen":      {steps{open}, steps{expire, openPlain}, say, nil, false},
+		"name erased":              {steps{open}, steps{byName}, openPlain, session.ErrSessionErased, false},
+		"name erased and opened":   {steps{open}, steps{byName, open}, say, session.ErrSessionErased, false},
+		"after the name's erasure": {steps{open, byName}, steps{open}, say, nil, false},
+		"person erased":            {nil, steps{byLabel}, open, session.ErrSessionErased, false},
+		"person came back":         {nil, steps{byLabel, open}, say, session.ErrSessionErased, false},
+		"name taken by a guest":    {steps{open}, steps{byLabel, openPlain}, say, session.ErrSessionErased, false},
+		"after the person's":       {steps{open, byLabel}, nil, open, nil, false},
+		"earlier person erased":    {steps{open, expire, openPlain}, steps{byLabel}, say, nil, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a, b, _ := enginetest.InPlace(t)
+			try := func(r *enginetest.Replica, do session.Action, age time.Duration) (session.Written, error) {
+				id, err := session.Locate(r.Tx, enginetest.Space, "s")
+				if err != nil {
+					t.Fatal(err)
+				}
+				cmd := session.Command{Session: id, Do: do, Waited: session.Waited{Age: age, Tried: age}}
+				switch any(do).(type) {
+				case session.Append:
+					cmd.Key = "k"
+				case session.EraseLabel:
+					cmd.Session = session.ErasureSession
+				}
+				return r.Try(cmd)
+			}
+			run := func(list steps) {
+				for _, do := range list {
+					a.Wall += 1000
+					if _, err := try(a, do, 0); err != nil {
+						t.Fatalf("%T: %v", do, err)
+					}
+				}
+			}
+			run(test.before)
+			made := a.Wall + 1
+			run(test.meanwhile)
+			b.PullAll(a)
+			a.Wall += 1000
+			age := time.Duration(a.Wall-made) * time.Millisecond
+			b.Wall = a.Wall - 400 // its clock is behind
+			for _, r := range []*enginetest.Replica{a, b} {
+				if w, err := try(r, test.write, age); !errors.Is(err, test.want) || w.Replayed != test.replayed {
+					t.Errorf("%s: %v, replayed %t; want %v, %t", r.Origin, err, w.Replayed, test.want, test.replayed)
+				}
+			}
+		})
+	}
+}
+
+func TestErasureFromTheFutureCoversNoWrite(t *testing.T) {
+	t.Parallel()
+	r, _, _ := enginetest.InPlace(t)
+	r.Do(session.ErasureSession, session.EraseLabel{Label: "user=ann"})
+	r.Wall -= 3_600_000
+	open := session.OpenSession{Labels: enginetest.User("ann")}
+	if _, err := r.Try(session.Command{Session: "s", Do: open, Waited: session.Waited{Age: time.Minute}}); err != nil {
+		t.Fatal(err)
+	}
+}
