@@ -125,6 +125,7 @@ func (n *node) keepSweeping() {
 		n.checkWoken()
 		n.checkVersions()
 		n.noteOtherRegions()
+		n.report()
 		n.sweep.Do()
 		if n.half.loop != nil {
 			n.half.loop.Tick()
@@ -153,7 +154,12 @@ func (h sweepHost) Forget(cmd session.Command, then func(error)) {
 	if do, erases := cmd.Do.(session.EraseDue); erases && do.Arrived {
 		h.n.checkKnowledge()
 	}
-	h.n.writeAs(forSync, cmd, func(string) {}, func(_ writes.Answer, err error) { then(err) })
+	h.n.writeAs(forSync, cmd, func(*writes.Answer) {}, func(a writes.Answer, err error) {
+		if err == nil && h.n.w.carriesCalls(&cmd, &a) {
+			h.n.carried(a.Ops)
+		}
+		then(err)
+	})
 }
 
 func (h sweepHost) Idle(r session.Reader) ([]session.Due, error) {
@@ -211,12 +217,12 @@ func (h sweepHost) PutOff(error) {} // a damaged record is being repaired
 
 // write carries out a command and tells when it is durable.
 func (n *node) write(cmd session.Command, done func(writes.Answer, error)) {
-	n.writeAs(intake, cmd, func(string) {}, done)
+	n.writeAs(intake, cmd, func(*writes.Answer) {}, done)
 }
 
-// writeAs is write for a class of writes. It tells which session is written to before
+// writeAs is write for a class of writes. It tells what is written before
 // anybody knows whether the commit will last.
-func (n *node) writeAs(c class, cmd session.Command, told func(id string), done func(writes.Answer, error)) {
+func (n *node) writeAs(c class, cmd session.Command, told func(*writes.Answer), done func(writes.Answer, error)) {
 	host := writeHost{node: n, class: c, to: topic{cmd.Space, cmd.Session}, told: told}
 	writes.Write{Cmd: cmd}.Do(host, func(out writes.Outcome, err error) { done(out.Answer, err) })
 }
@@ -229,7 +235,7 @@ type writeHost struct {
 	*node
 	class  class
 	to     topic
-	told   func(id string)
+	told   func(*writes.Answer)
 	values []protocol.File // the files that a level has to wait for
 }
 
@@ -251,8 +257,8 @@ func (h writeHost) Update(do writes.Transaction, then func(error)) {
 
 func (h writeHost) Mend(c *session.CorruptError, then func()) { h.mend(c, then) }
 
-func (h writeHost) Tried(tx session.Reader, _ *session.Command, a *writes.Answer, err error) {
-	h.told(a.Session)
+func (h writeHost) Tried(tx session.Reader, cmd *session.Command, a *writes.Answer, err error) {
+	h.told(a)
 	h.lookAtStamp(*a)
 	if err == nil && !a.Replayed {
 		h.checkOwnOrder(tx, a.Grown, a.Session)
@@ -261,6 +267,11 @@ func (h writeHost) Tried(tx session.Reader, _ *session.Command, a *writes.Answer
 	}
 	if err == nil {
 		h.storeValues(a.Ops)
+	}
+	if err == nil && h.w.carriesCalls(cmd, a) {
+		if err := h.noteCarried(tx, h.to, a.Ops); err != nil {
+			h.w.problem("what is written can be read", h.lane, "the session after %s/%s: %v", h.to.space, h.to.id, err)
+		}
 	}
 	h.time.wrote()
 }

@@ -129,7 +129,11 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 		copy(cmd.Request[:], sum[:])
 	}
 	gaps := n.gaps(&w.history.Calls[id], stale)
-	n.writeAs(forClient, cmd, func(at string) { w.addressed(in, id, at) }, func(a writes.Answer, err error) {
+	tried := func(a *writes.Answer) {
+		w.addressed(in, id, a.Session)
+		w.noteReuse(id, a)
+	}
+	n.writeAs(forClient, cmd, tried, func(a writes.Answer, err error) {
 		n.judgeAbsence(id, gaps, err)
 		if stale && w.history.Calls[id].Away {
 			err = refusal.ErrSessionAway
@@ -138,12 +142,7 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 			w.refused(in, n, id, err)
 			return
 		}
-		w.ledger.NoteCall(id, a.Ops)
-		for i := 0; i < len(a.Ops) && (w.plan.Retention > 0 || w.plan.Mixed > 0); i++ {
-			if name := stampedName(&a.Ops[i]); a.Ops[i].Fate == session.Intact { // a retry may be answered with the emptied op
-				w.callOf[name], w.said[name] = id, ledger.ValuesOf(&a.Ops[i])
-			}
-		}
+		w.noteOpsOf(id, a.Ops)
 		if !in.Call.Core && !in.Call.Remote || len(a.Ops) == 0 {
 			w.answered(in, n, id, a, false)
 			return
@@ -160,6 +159,16 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 			w.answered(in, n, id, a, out.Core)
 		})
 	})
+}
+
+// noteOpsOf ties a call to the ops that it is answered with.
+func (w *world) noteOpsOf(id int, ops []session.Op) {
+	w.ledger.NoteCall(id, ops)
+	for i := 0; i < len(ops) && (w.plan.Retention > 0 || w.clearsInPlace()); i++ {
+		if name := stampedName(&ops[i]); ops[i].Fate == session.Intact { // a retry may be answered with the emptied op
+			w.callOf[name], w.said[name] = id, ledger.ValuesOf(&ops[i])
+		}
+	}
 }
 
 func (w *world) answered(in *intent, n *node, id int, a writes.Answer, core bool) {

@@ -80,7 +80,7 @@ func (n *node) writeLabelled() {
 		later := sweepHost{n}.Wholeness(cmd.Space).HoldsUp(labelPatience) != ""
 		cmd.Session, cmd.Do = session.ErasureSession, session.EraseLabel{Label: labelKey + "=" + user, Later: later}
 	}
-	host := writeHost{node: n, class: forClient, to: topic{cmd.Space, cmd.Session}, told: func(string) {}}
+	host := writeHost{node: n, class: forClient, to: topic{cmd.Space, cmd.Session}, told: func(*writes.Answer) {}}
 	writes.Write{Cmd: cmd, Core: l.rng.IntN(2) == 0}.Do(host, func(out writes.Outcome, err error) {
 		if err != nil { // the session is erased or has not arrived, or the disk is in trouble
 			w.mustBeCoded(n, codeOf(err), err)

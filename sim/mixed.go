@@ -97,7 +97,7 @@ func (w *world) writeMixed(n *node, rng *rand.Rand) {
 		q.draw(rng, fmt.Sprintf("mark%dz", len(w.mixing)), &v, shown.IsEmpty())
 		w.mixing = append(w.mixing, q)
 	}
-	host := writeHost{node: n, class: intake, to: topic{"default", mixedName}, told: func(string) {}}
+	host := writeHost{node: n, class: intake, to: topic{"default", mixedName}, told: func(*writes.Answer) {}}
 	writes.Commit(host, false, func(tx session.Tx, rep *replica.Replica, now replica.Now) ([]writes.Answer, error) {
 		all, err := q.try(tx, rep, now)
 		host.Tried(tx, nil, &all, err)
@@ -221,14 +221,16 @@ func (w *world) scrubbing() string {
 // judgeMixed is an oracle: a marker that no request has removed is shown, and one that was removed is neither shown nor in an op.
 // It goes by the requests whose ops a node has, since other checks judge which ops may be lost.
 func (w *world) judgeMixed() {
-	const law = "a removal takes what it saw, and nothing else"
 	for _, n := range w.healthy() {
 		if w.plan.Mixed == 0 || !n.configured("default") {
 			continue
 		}
 		v, err := storeread.Value(n.shownWhole, readMixed)
 		if err != nil && !errors.Is(err, session.ErrNoSession) {
-			w.problem(law, n.lane, "%v", err)
+			w.problem(removesWhatItSaw, n.lane, "%v", err)
+		}
+		if errors.Is(err, session.ErrNoSession) && w.erases["default/"+mixedName] {
+			continue // retention has forgotten the session after its expiry
 		}
 		var stored []string
 		applied, again, losses := map[string]bool{}, map[string]bool{}, len(v.Document.MissingOps) > 0
@@ -249,25 +251,14 @@ func (w *world) judgeMixed() {
 					continue
 				}
 				if slices.Contains(shown, marker) || !q.staysPut && slices.Contains(stored, marker) {
-					w.problem(law, n.lane, "%s has removed %s, which %s still has (shown: %v)", q.key, marker, n.lane, slices.Contains(shown, marker))
+					w.problem(removesWhatItSaw, n.lane, "%s has removed %s, which %s still has (shown: %v)", q.key, marker, n.lane, slices.Contains(shown, marker))
 				}
 			}
 		}
 		for _, q := range w.mixing {
 			if q.marker != "" && done(q) && !touched[q.marker] && !slices.Contains(shown, q.marker) {
-				w.problem(law, n.lane, "nobody has removed %s, and %s does not show it", q.marker, n.lane)
+				w.problem(removesWhatItSaw, n.lane, "nobody has removed %s, and %s does not show it", q.marker, n.lane)
 			}
 		}
-	}
-}
-
-// clearInPlace stores what the core says of the way to clear sessions.
-func (n *node) clearInPlace(on bool) {
-	if on {
-		sweepHost{n}.Update(func(tx session.Tx) error { return session.SetRemovesInPlace(tx, on) }, func(err error) {
-			if err != nil {
-				n.later(time.Second, func() { n.clearInPlace(on) })
-			}
-		})
 	}
 }

@@ -38,6 +38,9 @@ const clusterName = "sim"
 // node is a simulated process with its machine, disk and clocks. What belongs
 // to the process is made anew by start.
 type node struct {
+	reports  map[string]health.Heard // at a core node: the last report of each edge, by lane
+	carrying []carriedOp             // the copies whose commit is under way
+
 	w       *world
 	plan    NodePlan
 	name    string // by which the protocol knows it
@@ -118,7 +121,7 @@ func newNode(w *world, p NodePlan, lane string) *node {
 	n.consumed, n.wroteAhead = map[streams.StreamID]uint64{}, map[topic]vclock.Vector{}
 	n.waitsSince, n.deleted = map[string]time.Duration{}, map[protocol.Feed]bool{}
 	if p.Core {
-		n.core = &coreHalf{n: n}
+		n.core, n.reports = &coreHalf{n: n}, map[string]health.Heard{}
 	}
 	return n
 }
@@ -160,7 +163,7 @@ func (n *node) start() {
 	n.rng = plan.Rand(n.w.seed, "node", n.lane, fmt.Sprint(n.boots))
 	n.acks, n.mover = backlog.Acks{}, liveness.Mover{}
 	n.repairs = repair.Repairer{Host: repairHost{n}, Node: n.name, OnlyCore: n.core != nil && len(n.area.cores) == 1, Limits: n.w.limits}
-	n.sweep = sweep.Sweep{Host: sweepHost{n}, Node: n.name, Settings: n.settings()}
+	n.sweep = sweep.Sweep{Host: sweepHost{n}, Node: n.name, Settings: n.settings(), Rule: freeingRule{n}}
 	if n.core != nil {
 		n.sweep.Wide = n.w.plan.Wide
 		n.eraseArrived()
@@ -180,7 +183,7 @@ func (n *node) start() {
 		n.broken("start", err)
 		return
 	}
-	n.clearInPlace(n.core != nil && n.w.plan.Mixed > 0)
+	n.clearInPlace(n.core != nil && n.w.clearsInPlace())
 	n.link.dialing, n.link.watched, n.link.tries = false, false, 0
 	if n.core != nil {
 		n.link.server, n.link.up = n, true

@@ -38,14 +38,14 @@ func (n *node) wasInSync() bool { return n.files.inSync == n.syncPoint() && n.ha
 
 // reportsInSync reports whether the edge's status says that it is in sync, and has left no file at the core.
 func (n *node) reportsInSync() bool {
-	behind, waiting := n.half.loop.Availability.ShowsAhead(), uint64(0)
+	behind, waiting := n.half.loop.Availability.StoreLacksOps(), uint64(0)
 	err := n.inspect(func(r session.Reader) error {
 		for _, space := range n.w.spaces() {
 			totals, err := replica.Count(r, space)
 			if err != nil {
 				return err
 			}
-			behind, waiting = behind || n.carries(space) && n.half.loop.Availability.Behind(space), waiting+totals.Waiting
+			waiting += totals.Waiting
 		}
 		return nil
 	})

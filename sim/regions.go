@@ -37,6 +37,9 @@ func (w *world) areaOf(name string) *area {
 // foundRegions makes the regions, and the map with which all nodes start.
 func (w *world) foundRegions() (err error) {
 	names := w.plan.Regions()
+	if w.plan.LegacyClearing && w.plan.Mixed > 0 {
+		return fmt.Errorf("%w: mixed does not go with legacy_clearing", errPlan)
+	}
 	if len(names) == 0 {
 		return fmt.Errorf("%w: no core node", errPlan)
 	}
@@ -46,8 +49,8 @@ func (w *world) foundRegions() (err error) {
 	if len(names) == 1 && len(w.plan.Place) == 0 {
 		return nil
 	}
-	if p := w.plan; p.Files+p.Rollouts+p.Clears+p.Mixed > 0 || slices.ContainsFunc(p.Nodes, func(n NodePlan) bool { return n.Core && n.Join > 0 }) {
-		return fmt.Errorf("%w: files, rollouts, clears, mixed and a core that grows are simulated with one region only", errPlan)
+	if p := w.plan; p.Files+p.Rollouts+p.Clears > 0 || slices.ContainsFunc(p.Nodes, func(n NodePlan) bool { return n.Core && n.Join > 0 }) {
+		return fmt.Errorf("%w: files, rollouts, clears and a core that grows are simulated with one region only", errPlan)
 	}
 	w.placed = region.Single(names[0])
 	for _, name := range names {

@@ -42,6 +42,7 @@ func (n *node) showThrough(view func(func(session.Reader) error) error, space, i
 	})
 	if err == nil {
 		oracle.CheckRedacted(n.problem, space, id, s)
+		err = n.noteRemoved(topic{space, id}, s)
 	}
 	return s, err
 }
@@ -142,6 +143,9 @@ func opOf(op *session.Op) check.Op {
 	o.Kind = strings.ToLower(strings.TrimPrefix(reflect.TypeOf(op.Body).String(), "session."))
 	if o.Kind == "textedit" {
 		o.Kind = check.Text.String()
+	}
+	if o.Kind == "remove" { // to the checkers, that is the name of a change to a set
+		o.Kind = "clear"
 	}
 	if op.Freed() {
 		o.Kind = session.ChangeReplaced

@@ -76,7 +76,7 @@ func (w *world) execute(c *toolCall, after time.Duration, over *vclock.Dot) {
 }
 
 func (n *node) writeTools(do session.Action, then func(writes.Outcome, error)) {
-	host := writeHost{node: n, class: intake, to: topic{"default", toolsName}, told: func(string) {}}
+	host := writeHost{node: n, class: intake, to: topic{"default", toolsName}, told: func(*writes.Answer) {}}
 	writes.Write{Cmd: session.Command{Space: "default", Session: toolsName, Do: do}}.Do(host, then)
 }
 

@@ -19,6 +19,8 @@ import (
 
 // world is a cluster in virtual time. One goroutine owns it.
 type world struct {
+	reused []topic // the expired sessions that clients have opened again in place
+
 	plan *Plan
 	seed uint64
 	keep bool // the trace keeps its events, so they need their details

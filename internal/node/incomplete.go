@@ -19,7 +19,7 @@ const maxIncomplete = 10 * service.MaxIncomplete
 func (n *Node) reportIncomplete(st *service.Status) error {
 	behind, waiting := false, uint64(0)
 	if n.uplink != nil { // under the loop's lock, because the link is reported as attached before that step of the loop has ended
-		n.uplink.call(func(u *uplink.Uplink) { behind = u.Availability.BehindAnywhere() || u.Availability.ShowsAhead() })
+		n.uplink.call(func(u *uplink.Uplink) { behind = u.Availability.StoreLacksOps() })
 	}
 	for _, s := range st.Spaces {
 		waiting += s.Waiting

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -38,7 +39,7 @@ func (h partHost) CoreHolds(space string, d vclock.Dot) bool {
 
 func (h partHost) Knows(space string, ago time.Duration) bool {
 	core, ok := h.role.(CoreRole)
-	return h.wholeness(space).Knows(ago, false) && (!ok || core.EdgesHeard(space, time.Now().Add(-ago)))
+	return freeing.Knows(h.wholeness(space), ago, ok, func() bool { return core.EdgesHeard(space, time.Now().Add(-ago)) })
 }
 
 func (h partHost) FileLinks() filekeeper.Links { return h.role.FileLinks() }

@@ -35,6 +35,7 @@ func (s *session) judgeCauses(j *judge, v *view) {
 	}
 	l := s.look(v)
 	s.judgeOrphans(j, v)
+	s.judgeRemoved(j, v)
 	v.known.each(func(w int32) {
 		j.Examined++
 		value, ok := l.covers(w)

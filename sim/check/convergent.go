@@ -89,7 +89,7 @@ func (s *session) judgeRegisters(j *judge, v *view, g *conflictGraph) {
 		}
 		for _, x := range reg.writes {
 			if x != reg.top && v.known.has(x) && !s.removal(x) && s.writes[x].req.sole && !s.lostFrom(&reg, x) && !s.cameFreed(v, x) &&
-				!s.replacedByRetry(v, &reg, x) {
+				!v.removed.has(x) && !s.replacedByRetry(v, &reg, x) {
 				g.loses(v, x, reg.top)
 			}
 		}
@@ -154,7 +154,7 @@ func (s *session) judgeStale(j *judge, v *view, reg *register, x int32) {
 		return
 	}
 	for _, y := range reg.writes {
-		if y == x || !v.known.has(y) || s.lostFrom(reg, y) || r.do == Append && (reg.top != x || !s.means(y, x)) {
+		if y == x || !v.known.has(y) || v.removed.has(y) || s.lostFrom(reg, y) || r.do == Append && (reg.top != x || !s.means(y, x)) {
 			continue
 		}
 		j.Examined++
@@ -169,7 +169,7 @@ func (s *session) judgeStale(j *judge, v *view, reg *register, x int32) {
 // judgeInit looks for writes of a leaf of which the view shows nothing.
 func (s *session) judgeInit(j *judge, v *view, path string) {
 	for _, w := range s.leaves[path] {
-		if !v.known.has(w) || s.excused(w) {
+		if !v.known.has(w) || v.removed.has(w) || s.excused(w) {
 			continue
 		}
 		j.Examined++

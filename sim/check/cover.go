@@ -65,7 +65,7 @@ func (l *look) has(set, value string) bool {
 // covers reports whether the view has w in it: it shows it, or something that
 // can have taken its place. If not it names the value that is missing.
 func (l *look) covers(w int32) (missing string, ok bool) {
-	if l.whole.has(w) {
+	if l.whole.has(w) || l.v.removed.has(w) {
 		return "", true
 	}
 	s, r := l.s, l.s.writes[w].req

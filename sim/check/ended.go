@@ -42,7 +42,8 @@ func (s *session) endBefore(c *Call) int32 {
 	}
 	at := s.placeAt(process, c.Begin)
 	for _, w := range s.moves {
-		if s.writes[w].req.to == "ended" && !s.excused(w) && s.heldAt(w, at) && s.isLast(w, c) {
+		if s.writes[w].req.to == "ended" && !s.excused(w) && s.heldAt(w, at) && s.isLast(w, c) &&
+			!s.mayBeCleared([]int32{w}, c.End) {
 			return w
 		}
 	}

@@ -135,6 +135,8 @@ type Call struct {
 	TTL        time.Duration // for Open: the idle time asked for; zero: it never expires
 	Drops      []string      // for Text: values that the edit took away, each as a whole
 	WantCore   bool          // level "core" was asked for
+	// Carried says that no client has asked: the node has copied a late write from an earlier session of the name.
+	Carried bool
 
 	Outcome  Outcome
 	Code     string   // of a refusal, as the API has it
@@ -144,6 +146,8 @@ type Call struct {
 	Queued   bool     // level "local" because of a backlog that moved, in frames which the plan made smaller than the product's
 	Version  string   // that the answer named
 	Replayed bool     // the answer said that the key was known, so nothing was written
+	Clears   bool     // an Open that found the session expired, and removed its content
+	Again    bool     // it was written as a new request, because such an Open had removed the earlier use of its key
 	IDs      []string // of the messages in the answer to an append, in the order of Values; may be nil
 	Seen     *Seen    // for Read and ReadAll that were answered
 }
@@ -161,6 +165,8 @@ type Seen struct {
 	Texts     map[string]string
 	Conflicts []string // paths and ids under "conflicts", sorted
 	Ops       []Op     // for ReadAll, in the order of the changes
+	// Removed are the ops that the node has applied and must not show, because the author of a clearing had seen them.
+	Removed []Op
 }
 
 // Message is a message as a reader sees it.

@@ -45,6 +45,7 @@ type session struct {
 	space, id string
 	requests  []*request
 	writes    []write
+	carried   map[string]written // the values of calls with [Call.Carried]
 	keyed     map[string][]*request
 	reads     []int32 // calls
 	views     []*view // by end; finals last
@@ -92,6 +93,8 @@ type request struct {
 	core        bool
 	possible    bool   // not every call was refused
 	sole        bool   // at most one op can have come of each of its writes
+	again       int    // calls with [Call.Again]
+	clears      bool   // see [Call.Clears]
 	keyLost     bool   // see [History.KeyLost]
 	maker       string // the node that made it, if it is sole
 	clashing    bool   // another request has its key
@@ -101,7 +104,7 @@ type request struct {
 }
 
 // single reports whether all ops of the request count as one write: whoever has seen one of them has seen all.
-func (r *request) single() bool { return r.sole || r.key != "" }
+func (r *request) single() bool { return r.sole || r.key != "" && r.again == 0 }
 
 // write is the part of a request that becomes one op.
 type write struct {
@@ -167,8 +170,8 @@ func (ix *index) session(space, id string) *session {
 	s := ix.named[name]
 	if s == nil {
 		s = &session{ix: ix, name: name, space: space, id: id, byPlace: map[placeName]int32{}, keyed: map[string][]*request{},
-			puts: map[string][]int32{},
-			ids:  map[int32][]string{}, numbers: map[string]int32{}, edits: map[string][]int32{}, redacts: map[string][]int32{},
+			puts: map[string][]int32{}, carried: map[string]written{},
+			ids: map[int32][]string{}, numbers: map[string]int32{}, edits: map[string][]int32{}, redacts: map[string][]int32{},
 			leaves: map[string][]int32{}, adds: map[string][]int32{}, inserts: map[string][]int32{},
 			removes: map[string][]int32{}, texts: map[string][]int32{}, together: map[[2]int32]bool{},
 			over: map[int32]int32{}, mixture: map[string]bool{}, epochs: map[int32]int{}, bounds: map[int32]int{},
@@ -277,12 +280,27 @@ func (s *session) file(w int32, r *request, call int) {
 		if v.Value == "" {
 			continue
 		}
+		if s.ix.h.Calls[call].Carried {
+			if _, ok := s.ix.values[v.Value]; ok { // else the node has invented it
+				s.carried[v.Value] = written{s, w, int32(part)}
+			}
+			continue
+		}
 		if old, ok := s.ix.values[v.Value]; ok {
 			s.ix.twice = append(s.ix.twice, clash{v.Value, int(old.s.writes[old.write].req.calls[0]), call})
 			continue
 		}
 		s.ix.values[v.Value] = written{s, w, int32(part)}
 	}
+}
+
+// writerOf returns the write of a value that is shown in a session: its copy in that session, or else the original.
+func (ix *index) writerOf(value string, in *session) (written, bool) {
+	if in != nil && in.carried[value].s != nil {
+		return in.carried[value], true
+	}
+	at, ok := ix.values[value]
+	return at, ok
 }
 
 // element names a member of a set.
@@ -339,6 +357,10 @@ func (s *session) judge(r *request) {
 			continue
 		}
 		r.possible = true
+		r.clears = r.clears || c.Clears
+		if c.Again {
+			r.again++
+		}
 		r.keyLost = r.keyLost || slices.Contains(s.ix.h.KeyLost, int(i))
 		if !begun {
 			r.begin, begun = c.Begin, true
@@ -368,7 +390,7 @@ func (s *session) judge(r *request) {
 		} else if m.calls > 1 {
 			m.again = true // after the reset the key may have been unknown
 		}
-		m.again = m.again || r.keyLost && m.calls > 1
+		m.again = m.again || (r.keyLost || r.again > 0) && m.calls > 1
 		r.places = append(r.places, p)
 	}
 	if len(nodes) == 1 && !makers[nodes[0]].again {

@@ -114,7 +114,7 @@ func (ix *index) judgeChanges(j *judge) {
 }
 
 func (ix *index) judgeChange(j *judge, l *list, op *Op, value string) {
-	at, ok := ix.values[value]
+	at, ok := ix.writerOf(value, ix.named[l.space+"/"+op.Session])
 	switch {
 	case !ok:
 		j.violate("op "+value, l.violation(op.Session),

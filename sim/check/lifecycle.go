@@ -85,12 +85,17 @@ func (s *session) judgeState(j *judge, v *view) {
 		if !r.possible || r.begin > v.end {
 			continue
 		}
+		if v.removed.has(w) {
+			asked = asked || !r.sole && stateAfter(r.to) == state // another try may be concurrent with the clearing
+			continue
+		}
 		asked = asked || stateAfter(r.to) == state
 		if v.known.has(w) && !s.excused(w) || v.isFinal() && r.acked && !s.excused(w) {
 			surely = append(surely, w)
 		}
 	}
 	switch {
+	case state == "initialized" && s.clearedInLaterEpoch(v, surely):
 	case state == "initialized" && len(surely) > 0:
 		j.violate(fmt.Sprint("initialized ", v.node, s.name), s.at(v, s.callsOf(surely)...),
 			"%s shows the session as initialized in spite of %s", v.where(), s.describe(surely[0]))
@@ -265,7 +270,7 @@ func (s *session) mayShow(w int32, c *Call) []string {
 		return all
 	}
 	last := s.views[at.view]
-	for _, x := range s.moves {
+	for _, x := range slices.Concat(s.moves, s.clearings()) {
 		r := s.writes[x].req
 		if x == w || !r.possible || r.begin > c.End || last.includes(s, x) {
 			continue

@@ -115,7 +115,7 @@ func (ix *index) opsAtMost(r *request) int {
 	}
 	most := 0
 	for node, n := range calls {
-		resets := 0
+		resets := r.again
 		if r.keyLost { // as after a reset
 			resets++
 		}

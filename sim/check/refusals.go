@@ -51,7 +51,7 @@ func (ix *index) reason(call int, c *Call) (known bool, against string) {
 		by, shown := s.shownBefore(c, func(seen *Seen) bool {
 			return slices.ContainsFunc(seen.Messages, func(m Message) bool { return m.ID == c.Target })
 		}, func(w *Call) bool { return slices.Contains(w.IDs, c.Target) })
-		return true, unless(!shown, fmt.Sprintf("it knew message %s by call %d", c.Target, by))
+		return true, unless(!shown || s.mayBeCleared(s.puts[c.Target], c.End), fmt.Sprintf("it knew message %s by call %d", c.Target, by))
 	case "session_exists":
 		return true, unless(s.asked(call, c.End, func(o *Call) bool { return o.Do == Open }), "nobody else opened it")
 	case "session_erased":

@@ -25,6 +25,7 @@ type view struct {
 	counters, sets, texts []string // names, in order
 
 	process int32   // -1 if the node was reset meanwhile
+	removed bitset  // the writes of [Seen.Removed]
 	known   bitset  // what must have had its effect here, as far as what is shown tells
 	all     bitset  // known, and what the node had shown or acknowledged before the view ended
 	gained  []int32 // all, without that of the view before at this node
@@ -84,6 +85,7 @@ func (s *session) watch() {
 	}
 	for _, v := range s.views {
 		s.resolve(v)
+		s.resolveRemoved(v)
 		s.descend(v)
 	}
 	s.edited = newBitset(len(s.numbers))
@@ -163,7 +165,7 @@ func (s *session) movable(w int32) bool {
 // find gives the write of this session, and the part of it, that wrote a value;
 // -1 if there is none.
 func (s *session) find(value string) (w, part int32) {
-	if at, ok := s.ix.values[value]; ok && at.s == s {
+	if at, ok := s.ix.writerOf(value, s); ok && at.s == s {
 		return at.write, at.part
 	}
 	return -1, 0

@@ -9,3 +9,4 @@ expect:
   acked: 100
   counts:
     - {of: value_freed, at_least: 50}
+    - {of: freeing_put_off, at_least: 1}

@@ -2,9 +2,9 @@ package reports
 
 import (
 	"log/slog"
-	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -44,10 +44,11 @@ func (r *Reports) lagging(space string, since, now time.Time) (lagging, ask []st
 	defer r.mu.Unlock()
 	var pause time.Duration
 	for name, h := range r.heard {
-		if !writes(h, space) {
+		if !freeing.WritesTo(h, space) {
 			continue
 		}
-		if pause += askEach; sentThrough(h) <= uint64(max(since.UnixMilli(), 0)) {
+		pause += askEach
+		if freeing.Lags(h, since) {
 			lagging = append(lagging, name)
 		}
 	}
@@ -61,25 +62,6 @@ func (r *Reports) lagging(space string, since, now time.Time) (lagging, ask []st
 		}
 	}
 	return lagging, ask
-}
-
-// writes reports whether an edge can write to a space while it is cut off.
-func writes(h health.Heard, space string) bool {
-	return h.Spaces == "" || strings.Contains(","+h.Spaces+",", ","+space+",")
-}
-
-// sentThrough returns the time before which the core has all writes of an edge, in milliseconds since 1970; 0: not known.
-func sentThrough(h health.Heard) uint64 {
-	switch {
-	case h.Behind:
-		return 0
-	case h.Core == "": // At is when the core noticed that the edge had gone
-		h.At -= min(h.At, uint64(2*protocol.MaxQuiet.Milliseconds()))
-	}
-	if h.Backlog > 0 {
-		return min(h.BacklogSince, h.At)
-	}
-	return h.At
 }
 
 // SilentSince reports whether any known edge has not been heard since a moment.

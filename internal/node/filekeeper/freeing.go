@@ -15,20 +15,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
+	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// One rule frees replaced values, pruned checkpoints, and the files that nothing names any more:
-//
-//  1. The replacement is whole at the core: its ops, and the files that the session shows.
-//  2. No edge can make the old value count again. An edge that was cut off may bring the first try of the request that has
-//     replaced the value, or the message for an upload. The core waits for its edges. An edge relies on the core's copy,
-//     and asks the core before it frees what the core never got.
-//  3. No running backup needs it. The snapshot of the store sees to that for small values, and backup.go for files.
-//
-// Only erasing, clearing and redacting override the rule. Files that wait for it are called spare, and are bounded.
+// Package freeing has the rule for freeing values and files. Files that wait for the rule are called spare, and are bounded.
 
 const (
 	// MaxSpare bounds the bytes of a node's spare files. Beyond it, the sessions with the most lose their oldest ones.
@@ -47,14 +40,17 @@ func (k *Keeper) MayFree(space, id string, ago time.Duration) bool {
 
 // mayFree is MayFree, also for an attachment. Only that waits for the attachments of its session, which can be lost for good.
 func (k *Keeper) mayFree(space, id string, ago time.Duration, attachment bool) bool {
-	if !k.node.Knows(space, ago) || slices.ContainsFunc(k.queued(space, id), k.Owed) {
-		return false
-	}
-	lacking, err := storeread.Value(k.node.View, func(r session.Reader) ([]protocol.File, error) { return k.lacking(r, space, id, attachment) })
+	may, err := freeing.Session{
+		Known: k.node.Knows(space, ago),
+		Owes:  func() bool { return slices.ContainsFunc(k.queued(space, id), k.Owed) },
+		Lacking: func() ([]protocol.File, error) {
+			return storeread.Value(k.node.View, func(r session.Reader) ([]protocol.File, error) { return k.lacking(r, space, id, attachment) })
+		},
+	}.MayFree()
 	if err != nil {
 		k.prefetch.Failed(err)
 	}
-	return err == nil && len(lacking) == 0
+	return may
 }
 
 // CoreFrees reports whether the other regions of the space, and at an edge its core node, say the same as [Keeper.MayFree].

@@ -28,7 +28,7 @@ const (
 	leastWithFiles = time.Minute
 )
 
-// FreeingRule is the node's one rule for freeing values and files; see package filekeeper. Both methods are about what was
+// FreeingRule is the node's one rule for freeing values and files; see package freeing. Both methods are about what was
 // replaced in a session so long ago.
 type FreeingRule interface {
 	MayFree(space, id string, ago time.Duration) bool

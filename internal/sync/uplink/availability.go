@@ -84,9 +84,12 @@ func (a *Availability) Behind(space string) bool {
 // BehindAnywhere reports whether [Availability.Behind] is true for any space, also for one of which no op has arrived yet.
 func (a *Availability) BehindAnywhere() bool { return a.Behind("") || len(a.lack.spaces) > 0 }
 
-// ShowsAhead reports whether clients see ops that the store does not have yet. That can outlast [Availability.Behind],
-// because a session that came ahead of its space also gets later ops early. Nothing fetches their files until they are stored.
-func (a *Availability) ShowsAhead() bool { return a.fetcher != nil && a.fetcher.set != nil }
+// StoreLacksOps reports whether ops are on their way to the store, which keeps an edge from being in sync. That can outlast
+// [Availability.Behind], because a session that came ahead of its space also gets later ops early. Nothing fetches their files
+// until they are stored.
+func (a *Availability) StoreLacksOps() bool {
+	return a.BehindAnywhere() || a.fetcher != nil && a.fetcher.set != nil
+}
 
 // MayHide reports whether a session of a space may be away; see [ahead.Set.Away].
 func (a *Availability) MayHide(space string) bool { return a.fetcher != nil && a.fetcher.hides(space) }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/conflict/text"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
@@ -106,7 +107,8 @@ func (c *Clients) Decide(w *Want, seen *check.Seen) bool {
 		w.Values = []check.Value{{ID: w.Target, Value: c.fresh() + strings.Repeat(".", call.Bytes)}}
 	case plan.CallAdd:
 		w.Target = fmt.Sprintf("/n%d", call.Target)
-		at := w.place() + w.Target
+		name, _ := session.NameOf(call.Session) // an addition can be carried to the next session of its name
+		at := call.Space + "/" + name + w.Target
 		if c.adds[at] >= maxAdds {
 			return false
 		}

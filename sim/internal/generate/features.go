@@ -228,12 +228,13 @@ func (d *generator) toolCalls() {
 	}
 }
 
-// mixed adds a session with every kind of write. The checkers expect an expired name to get a new session, so plans in which
-// their sessions expire keep the legacy way.
+// clearing has one plan in ten clear sessions in the legacy way.
+func (d *generator) clearing() { d.plan.LegacyClearing = d.oneIn(10) }
+
+// mixed adds a session with every kind of write.
 func (d *generator) mixed() {
 	p := &d.plan
-	expires := p.Workload.TTL > 0 || p.Retention > 0 || slices.ContainsFunc(p.Calls, func(c plan.Call) bool { return c.TTL > 0 })
-	if !expires && p.Budget == 0 && !d.oneIn(4) {
+	if !p.LegacyClearing && p.Budget == 0 && !d.oneIn(4) {
 		p.Mixed = 20 + d.rng.IntN(100)
 	}
 }

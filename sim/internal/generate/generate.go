@@ -83,6 +83,7 @@ func Draw(seed uint64, shape Shape) *plan.Plan {
 		p.Window = 1
 	}
 	d.hardwareClocks()
+	d.using("clearing").clearing()
 	if seed > lastPlainSeed {
 		d.using("mixed").mixed()
 	}

@@ -34,7 +34,7 @@ func drawRegions(seed uint64, shape Shape) *plan.Plan {
 	d.retention()
 	d.toolCalls()
 	d.memorySnapshots()
-	p.PackFrames, p.SpreadLeaders, p.SmallLimits, p.Clears, p.Mixed = d.oneIn(4), d.oneIn(2), d.oneIn(4), 0, 0
+	p.PackFrames, p.SpreadLeaders, p.SmallLimits = d.oneIn(4), d.oneIn(2), d.oneIn(4)
 	if d.oneIn(3) {
 		p.Wide = 2
 	}
@@ -50,6 +50,10 @@ func drawRegions(seed uint64, shape Shape) *plan.Plan {
 		d.departures()
 	}
 	d.hardwareClocks()
+	d.using("clearing").clearing()
+	if seed > lastPlainRegionSeed {
+		d.using("mixed").mixed()
+	}
 	slices.SortStableFunc(p.Faults, func(a, b plan.Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.SortStableFunc(p.Place, func(a, b plan.Placement) int { return cmp.Compare(a.At, b.At) })
 	return p

@@ -1,0 +1,79 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/filesync"
+	"github.com/causeway-sync/causeway/internal/sync/freeing"
+	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// freeingRule implements [sweep.FreeingRule]. It gathers the facts for package freeing.
+type freeingRule struct{ n *node }
+
+func (f freeingRule) MayFree(space, id string, ago time.Duration) bool {
+	n := f.n
+	search := n.files.prefetch
+	if search == nil {
+		search = &filesync.Prefetch{Host: &prefetchHost{n: n}}
+	}
+	may, err := freeing.Session{
+		Known: freeing.Knows(sweepHost{n}.Wholeness(space), ago, n.core != nil, func() bool { return n.edgesHeard(space, ago) }),
+		Owes: func() bool {
+			return slices.ContainsFunc(n.files.disk, func(s *storedFile) bool { return s.Space == space && s.Session == id && n.unsentFile(s.File) })
+		},
+		Lacking: func() ([]protocol.File, error) {
+			return storeread.Value(n.view, func(r session.Reader) ([]protocol.File, error) { return filesync.Lacking(search, r, space, id, false) })
+		},
+	}.MayFree()
+	if err != nil {
+		search.Host.Failed(err)
+	}
+	if !may {
+		n.w.facts["freeing_put_off"]++
+	}
+	return may
+}
+
+// CoreFrees is an oracle. The sweep asks it only about pruned checkpoints, and no simulated client prunes.
+func (f freeingRule) CoreFrees(space, id string, _ time.Duration) bool {
+	f.n.w.problem("no step fails", f.n.lane, "it wants to free checkpoints of %s/%s, which nobody has pruned", space, id)
+	return false
+}
+
+// edgesHeard reports whether the edges of a space have told a core node that they have sent their writes until some time ago.
+// An operator has removed the edges that are gone.
+func (n *node) edgesHeard(space string, ago time.Duration) bool {
+	moment := time.UnixMilli((n.w.now - ago).Milliseconds())
+	return !slices.ContainsFunc(n.w.nodes, func(edge *node) bool {
+		h, known := n.reports[edge.lane]
+		return known && !edge.gone && freeing.WritesTo(h, space) && freeing.Lags(h, moment)
+	})
+}
+
+// report gives the report of an attached edge to the core nodes that it can reach. It takes no time, and has the true time.
+func (n *node) report() {
+	w, server := n.w, n.link.server
+	if w.plan.Retention == 0 || n.core != nil || n.half.loop == nil || n.half.loop.AttachedTo() == "" || !n.link.up || !w.net.open(n, server) {
+		return
+	}
+	h := health.Heard{At: uint64(w.now.Milliseconds())}
+	h.Core, h.Behind, h.BacklogSince = server.name, n.half.loop.Availability.BehindAnywhere(), h.At
+	for _, head := range w.ownHeads(n) {
+		sent := min(n.outOfBacklog(head.Feed), head.Seq)
+		h.Backlog += uint64(head.Seq - sent)
+		if oldest := w.ledger.OpsAt(head.Space, vclock.Dot{Origin: head.Origin, Seq: sent + 1}); sent < head.Seq && len(oldest) > 0 {
+			h.BacklogSince = min(h.BacklogSince, uint64(oldest[0].Write.At.Milliseconds()))
+		}
+	}
+	for _, c := range server.area.cores {
+		if c.listens() && w.net.open(server, c) {
+			c.reports[n.lane] = h
+		}
+	}
+}
