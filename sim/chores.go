@@ -163,7 +163,7 @@ func (h sweepHost) Forget(cmd session.Command, then func(error)) {
 }
 
 func (h sweepHost) Idle(r session.Reader) ([]session.Due, error) {
-	return h.n.idle.Due(r, h.n.instant(), h.n.now(), h.grace())
+	return h.n.idle.DueAt(r, h.n.instant(), h.n.time.moment(), h.grace())
 }
 
 func (h sweepHost) grace() time.Duration {

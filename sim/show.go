@@ -139,7 +139,7 @@ func (e erasures) hides(shown func(*session.Op) (session.Change, error), op *ses
 func opOf(op *session.Op) check.Op {
 	o := check.Op{Origin: string(op.Dot.Origin), Seq: uint64(op.Dot.Seq), Session: op.Session,
 		Wall: op.Made().Wall, Logical: op.Made().Logical, Trust: uint8(op.Stamp.Trust), Key: op.ClientKey(), Values: ledger.ValuesOf(op),
-		ID: session.MessageID(op)}
+		ID: session.MessageID(op), Carried: op.Imported}
 	o.Kind = strings.ToLower(strings.TrimPrefix(reflect.TypeOf(op.Body).String(), "session."))
 	if o.Kind == "textedit" {
 		o.Kind = check.Text.String()

@@ -33,6 +33,7 @@ type timekeeper struct {
 	core     int           // number of the source that is the core; -1: none
 	doubtful bool          // the hybrid clock may run ahead
 	putting  bool          // it is being put back
+	agreed   timesync.Agreed
 	limit    time.Duration
 	judge    oracle.ClockJudge
 }
@@ -71,7 +72,7 @@ func (k *timekeeper) keep() {
 func (k *timekeeper) tick() {
 	k.n.resumes.Poll(k.n.machine)
 	k.step(clocksync.Tick{})
-	if k.doubtful && !k.putting && k.moment().Trust == clocksync.Synced {
+	if k.agreed.MayReanchor(k.moment()) && k.doubtful && !k.putting {
 		k.reanchor()
 	}
 	k.n.later(k.n.w.scale(tickEvery), k.tick)

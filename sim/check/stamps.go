@@ -44,7 +44,7 @@ func (t *stampTable) judgeFeeds(j *judge, l *list) {
 			t.borrowed(l.space, op.Session, op.stamp()) || op.Seq <= t.ix.h.Again[l.space+"/"+op.Origin] {
 			continue
 		}
-		if t.ix.standsIn(l, op) {
+		if t.ix.standsIn(l, op) || op.Carried {
 			continue
 		}
 		j.Examined++
@@ -154,7 +154,7 @@ func (ix *index) stampTable() *stampTable {
 
 func (t *stampTable) take(space string, op *Op) {
 	s := t.ix.named[space+"/"+op.Session]
-	if s == nil {
+	if s == nil || op.Carried {
 		return
 	}
 	last := int32(-1)

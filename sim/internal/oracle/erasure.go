@@ -44,14 +44,19 @@ func CheckRedacted(report Report, space, id string, seen *check.Seen) {
 // evidence of forks. eachRecord visits the node's records with a key prefix.
 func CheckErased(report Report, f *check.Final, calls []check.Call, eachRecord func(prefix string, visit func(key, value []byte))) {
 	gone := map[string]string{} // sessions by value
+	var copied []string         // to a session that goes on
 	for _, c := range calls {
 		name := c.Space + "/" + c.Session
-		if f.Sessions[name].Gone != "erased" {
-			continue
-		}
 		for _, v := range c.Values {
-			gone[`"`+v.Value+`"`] = name
+			if quoted := `"` + v.Value + `"`; f.Sessions[name].Gone == "erased" {
+				gone[quoted] = name
+			} else if c.Carried {
+				copied = append(copied, quoted)
+			}
 		}
+	}
+	for _, v := range copied {
+		delete(gone, v)
 	}
 	if len(gone) == 0 {
 		return
