@@ -120,7 +120,7 @@ var facts = [...]struct{ names, noticed string }{
 		"a node took a large value from a client; the write got level `core`; a cut-off edge that was in sync showed one"},
 	{"label_erased node_retired", "an erasure by label was acknowledged; a retired edge had sent everything, and left"},
 	{"version_started version_used version_back", "versions that are rolled out"},
-	{"session_cleared mixed_removal session_forgotten write_came_late name_used_again value_freed",
+	{"session_cleared mixed_removal session_forgotten write_came_late write_carried name_used_again session_reused value_freed freeing_put_off",
 		"lives of sessions"},
 	{"node_revoked node_cut node_turned_away node_invited_again neighbour_gave unknown_op_kept",
 		"nodes"},
