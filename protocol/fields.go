@@ -257,6 +257,7 @@ func (m *FilePart) fields(c *wire.Codec) {
 	wire.Uint(c, 4, &m.Size, MaxFileBytes)
 	wire.Uint(c, 5, &m.At, MaxFileBytes)
 	c.Bytes(6, &m.Data, MaxFilePart)
+	c.Bytes(7, &m.Uploaded, MaxFileVersion)
 }
 
 func (m *FileHeld) fields(c *wire.Codec) {

@@ -19,6 +19,9 @@ type FilePart struct {
 	Size uint64 // of the whole file
 	At   uint64 // where the part begins
 	Data []byte // at most MaxFilePart
+	// Uploaded is set if a client has uploaded the file again: the session's version at that time, as a binary vector.
+	// The receiver keeps the file when ops of that version are removed.
+	Uploaded []byte
 }
 
 // FileHeld says how much of a file a core node holds from its beginning on. A core node also sends it
@@ -78,7 +81,8 @@ func checkFile(f *File) error {
 
 func checkFilePart(m FilePart) error {
 	return cmp.Or(checkFile(&m.File), need(m.Size <= MaxFileBytes, "size of the file"), most(len(m.Data), MaxFilePart, "bytes of a file"),
-		need(m.At <= m.Size && uint64(len(m.Data)) <= m.Size-m.At, "place in the file"))
+		need(m.At <= m.Size && uint64(len(m.Data)) <= m.Size-m.At, "place in the file"),
+		most(len(m.Uploaded), MaxFileVersion, "bytes of an upload's version"))
 }
 
 func checkFileAsk(m FileAsk) error {

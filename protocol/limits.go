@@ -35,6 +35,7 @@ const (
 	MaxSeqsPerAsk     = 64                   // numbers in one ChainsAsk
 	MaxSessionOps     = 2048                 // ops in one SessionOps
 	MaxFilePart       = 256 << 10            // bytes of a file in one message
+	MaxFileVersion    = 16 << 10             // bytes of [FilePart.Uploaded]
 	MaxFileBytes      = 1 << 40              // a file
 	MaxFilesListed    = 1024                 // files in one FileList
 	MaxModes          = 64                   // degraded modes in one NodeReport

@@ -28,6 +28,7 @@ const (
 	RecTombstone   = 'D' // + id: the compaction that removed the message
 	RecWithdrawn   = 'R' // + id, see Source.Redactions
 	RecExpired     = 'X' // + slot, see Scrub
+	RecFile        = 'A' // + digest of a file's id, see FileRecord
 	RecUnknown     = 'u'
 	recAlone       = 'a' // never in a store: see PutAlone
 	recSettled     = 'O' // origins that have not written lately, see settled.go

@@ -100,7 +100,7 @@ func (h *filesHost) Read(f protocol.File, at int64, most int) ([]byte, error) {
 }
 
 func (h *filesHost) Say(core string, part protocol.FilePart, then func(*protocol.FileHeld)) {
-	data, err := protocol.AppendMessage(nil, part)
+	data, err := protocol.AppendMessage(nil, h.k.withUpload(part))
 	answered := func(answer []byte, err error) {
 		var held *protocol.FileHeld
 		if err == nil {
@@ -145,7 +145,7 @@ func (k *Keeper) Answer(data []byte, reply string, publish func(subject string, 
 	}
 	switch m := m.(type) {
 	case protocol.FilePart:
-		if len(m.Data) > 0 && m.At+uint64(len(m.Data)) < m.Size {
+		if inMiddle(m) {
 			answer(k.take(m))
 			return
 		}
@@ -174,6 +174,10 @@ func (k *Keeper) Answer(data []byte, reply string, publish func(subject string, 
 
 // take stores a part of a file of another node.
 func (k *Keeper) take(part protocol.FilePart) protocol.FileHeld {
+	if err := k.takeUpload(part); err != nil {
+		k.cfg.Log.Warn("repeated upload not recorded", fileAttrs(part.File), slog.Any("error", err))
+		return protocol.FileHeld{File: part.File, Full: true}
+	}
 	_, before, _ := k.disk.Held(part.File) // a fault is met again below
 	held, whole, err := k.add(part, k.peers() > 0)
 	told := protocol.FileHeld{File: part.File, Held: uint64(held)}

@@ -66,9 +66,6 @@ func (k *Keeper) PutFile(ctx context.Context, space, id string, from io.Reader, 
 		return service.File{}, k.told(err)
 	}
 	k.stored(f, size)
-	if err := k.noteAgain(f); err != nil {
-		return service.File{}, k.told(err)
-	}
 	return k.show(f, files.Entry{ID: f.ID, Size: size, Since: k.node.Wall(), Waits: true})
 }
 
@@ -88,7 +85,7 @@ func (k *Keeper) Files(ctx context.Context, space, id string) ([]service.File, e
 		return nil, err
 	}
 	entries, err := k.disk.List(space, id)
-	removed, unread := k.removedFiles(space, id)
+	removed, _, unread := k.removedFiles(space, id, idsOf(entries)...)
 	if err = cmp.Or(err, unread); err != nil {
 		return nil, k.told(err)
 	}
@@ -125,12 +122,13 @@ func (k *Keeper) OpenFile(ctx context.Context, space, id, name string) (service.
 	if err := k.node.Readable(ctx, space, id); err != nil {
 		return nil, err
 	}
-	if removed, err := k.removedFiles(space, id, name); err != nil {
-		return nil, k.told(err)
-	} else if len(removed) > 0 || !protocol.ValidFileID(name) {
+	if !protocol.ValidFileID(name) {
 		return nil, fmt.Errorf("%.80q: %w", name, refusal.ErrNoFile)
 	}
 	f := protocol.File{Space: space, Session: id, ID: name}
+	if err := k.refuseRemoved(ctx, f); err != nil {
+		return nil, err
+	}
 	defer k.Pin(f)()
 	c, err := k.disk.Open(f)
 	if errors.Is(err, files.ErrUnknown) || errors.Is(err, files.ErrDamaged) {
@@ -168,9 +166,8 @@ func (k *Keeper) Upload(ctx context.Context, space, id, upload string, at int64,
 	}
 	if f.ID != "" {
 		k.stored(f, held)
-		err = k.told(k.noteAgain(f))
 	}
-	return held, f.ID, err
+	return held, f.ID, nil
 }
 
 // DescribeUpload implements [service.FileStore].

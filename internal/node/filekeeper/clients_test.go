@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -30,9 +31,10 @@ import (
 // fileNode is a node that runs, and its API.
 type fileNode struct {
 	*node.Node
-	dir string // of the store
-	t   testing.TB
-	h   http.Handler
+	dir  string // of the store
+	t    testing.TB
+	h    http.Handler
+	stop func()
 }
 
 func openFiles(t testing.TB) *fileNode {
@@ -42,9 +44,13 @@ func openFiles(t testing.TB) *fileNode {
 
 func openFilesAs(t testing.TB, role node.Role) *fileNode {
 	t.Helper()
+	return openFilesIn(t, role, t.TempDir())
+}
+
+func openFilesIn(t testing.TB, role node.Role, dir string) *fileNode {
+	t.Helper()
 	limits := admission.DefaultLimitsConfig()
 	limits.FileBytes = 100_000
-	dir := t.TempDir()
 	n, err := node.Open(node.Config{Name: "edge-1", Role: role, Cluster: "test", Store: store.DefaultOptions(dir), Sweep: time.Hour,
 		CoreTimeout: time.Second, Clock: clock.DefaultConfig(), Limits: limits, Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
@@ -55,8 +61,9 @@ func openFilesAs(t testing.TB, role node.Role) *fileNode {
 	go func() {
 		done <- n.Around(ctx, lifecycle.Part{Name: "test", Run: func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }})
 	}()
-	t.Cleanup(func() { stop(); <-done })
-	f := &fileNode{n, dir, t, httpapi.NewServer(n, httpapi.Options{Files: n.Files()}).HTTP.Handler}
+	end := sync.OnceFunc(func() { stop(); <-done })
+	t.Cleanup(end)
+	f := &fileNode{n, dir, t, httpapi.NewServer(n, httpapi.Options{Files: n.Files()}).HTTP.Handler, end}
 	f.call("POST", "/v1/spaces/default/sessions", `{"id":"s"}`)
 	return f
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// askEdgesEvery is the pause between two calls to the edges for a damaged file that no core node has.
+// askEdgesEvery is the pause between two calls to the edges for a file that no core node has.
 const askEdgesEvery = time.Minute
 
 // foundDamaged is told of a file that was taken out of use.
@@ -62,7 +62,9 @@ func (k *Keeper) mendFiles(ctx context.Context) error {
 		for _, f := range k.stillDamaged() {
 			if err := k.fetchWhole(ctx, f); err != nil {
 				k.cfg.Log.Debug("damaged file not fetched", fileAttrs(f), slog.Any("error", err))
-				k.askEdges(f)
+				if k.dueToAsk(f) {
+					k.askEdges(f)
+				}
 			}
 		}
 		k.stillDamaged()
@@ -94,19 +96,21 @@ func (k *Keeper) mendNow(ctx context.Context, f protocol.File) bool {
 	return true
 }
 
-// askEdges tells the nodes that wrote in a file's session that this core node has lost the file. An edge that has only
-// read the file offers it within a day.
-func (k *Keeper) askEdges(f protocol.File) {
+// dueToAsk reports whether the edges are to be asked for a damaged file now, and if so notes the time.
+func (k *Keeper) dueToAsk(f protocol.File) bool {
 	k.mu.Lock()
+	defer k.mu.Unlock()
 	asked, damaged := k.damaged[f]
 	due := !k.cfg.Edge && damaged && time.Since(asked) >= askEdgesEvery
 	if due {
 		k.damaged[f] = time.Now()
 	}
-	k.mu.Unlock()
-	if !due {
-		return
-	}
+	return due
+}
+
+// askEdges tells the nodes that wrote in a file's session that this core node has lost the file. An edge that has only
+// read the file offers it within a day.
+func (k *Keeper) askEdges(f protocol.File) {
 	data, err := protocol.AppendMessage(nil, protocol.FileHeld{File: f})
 	writers, unread := k.node.Held(f.Space, f.Session)
 	if err = errors.Join(err, unread); err == nil {
@@ -119,7 +123,7 @@ func (k *Keeper) askEdges(f protocol.File) {
 		}
 	}
 	if err != nil {
-		k.cfg.Log.Warn("edges not asked for a damaged file", fileAttrs(f), slog.Any("error", err))
+		k.cfg.Log.Warn("edges not asked for a lost file", fileAttrs(f), slog.Any("error", err))
 	}
 }
 

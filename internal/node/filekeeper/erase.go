@@ -30,11 +30,6 @@ func (k *Keeper) dropAllBut(space, id string, keep map[string]bool) error {
 	k.handOver(at, slices.DeleteFunc(entries, func(e files.Entry) bool { return keep[e.ID] })...)
 	err = errors.Join(err, k.disk.DropAllBut(space, id, keep))
 	k.spares.set(at, nil)
-	for key := range k.again.Range {
-		if f := key.(protocol.File); f.Space == space && f.Session == id {
-			k.again.Delete(f)
-		}
-	}
 	k.mu.Lock()
 	k.waiting = slices.DeleteFunc(k.waiting, func(w fileWaiting) bool { return w.Space == space && w.Session == id && !keep[w.ID] })
 	k.mu.Unlock()
@@ -95,9 +90,6 @@ func (k *Keeper) add(part protocol.FilePart, waits bool) (held int64, whole bool
 	held, whole, err = k.disk.Add(part, waits)
 	switch {
 	case !k.erased(part.Space, part.Session):
-		if whole && slices.Contains(k.releasedOf(part.Space, part.Session), part.ID) {
-			k.Changed(part.Space, part.Session)
-		}
 	case k.takesNothing(part.Space, part.Session):
 		return 0, false, k.unlessErased(part.Space, part.Session, err)
 	default:

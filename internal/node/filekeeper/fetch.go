@@ -90,12 +90,17 @@ func (k *Keeper) fetchWanted(ctx context.Context) error {
 	}
 }
 
-func (k *Keeper) fetchAll(ctx context.Context, space, id string) error {
-	var named map[string]bool
-	err := k.node.Show(ctx, func(r session.Reader) (err error) {
+// filesShown is [views.FilesNamed] for what clients see. An edge fetches the messages that it has left at the core.
+func (k *Keeper) filesShown(ctx context.Context, space, id string) (named map[string]bool, err error) {
+	err = k.node.Show(ctx, func(r session.Reader) (err error) {
 		named, _, err = views.FilesNamed(r, space, id)
 		return err
 	})
+	return named, err
+}
+
+func (k *Keeper) fetchAll(ctx context.Context, space, id string) error {
+	named, err := k.filesShown(ctx, space, id)
 	if err != nil {
 		return err
 	}

@@ -101,7 +101,6 @@ type Keeper struct {
 	grown   atomic.Int64 // bytes stored since the last look
 
 	storing  atomic.Int64   // requests of clients that are storing a file now
-	again    sync.Map       // by protocol.File, a slot; see [Keeper.cameAfter]
 	scanned  atomic.Bool    // the disk was looked through since the start, so waiting is whole
 	compare  lifecycle.Bell // has a value when the files are to be compared with other nodes
 	mending  lifecycle.Bell // has a value when a file was found damaged
@@ -110,13 +109,12 @@ type Keeper struct {
 	prefetch *prefetcher
 	abroad   atomic.Pointer[abroad] // nil unless this is a core node of a cluster with regions
 
-	mu       sync.Mutex // guards what follows
-	waiting  []fileWaiting
-	enough   int                     // core nodes that are to have a file
-	come     map[lifecycle.Bell]bool // are told when there is a new one
-	released map[[2]string][]string  // by space and session; see [Keeper.Release]
-	touched  map[[2]string]bool      // sessions that changed
-	wanted   chan [2]string          // sessions whose files somebody is about to want
+	mu      sync.Mutex // guards what follows
+	waiting []fileWaiting
+	enough  int                     // core nodes that are to have a file
+	come    map[lifecycle.Bell]bool // are told when there is a new one
+	touched map[[2]string]bool      // sessions that changed
+	wanted  chan [2]string          // sessions whose files somebody is about to want
 	// fetching has a file that is fetched now; its channel is closed afterwards.
 	fetching map[protocol.File]chan struct{}
 	sought   map[protocol.File]bool      // files that another node asked for in vain lately
@@ -133,10 +131,8 @@ func New(cfg Config, n Node) *Keeper {
 		come: make(map[lifecycle.Bell]bool), touched: make(map[[2]string]bool), wanted: make(chan [2]string, 64),
 		fetching: make(map[protocol.File]chan struct{}), sought: make(map[protocol.File]bool),
 		pinned: make(map[protocol.File]int), damaged: make(map[protocol.File]time.Time)}
-	k.disk = &files.Store{Dir: cfg.Dir, Keys: cfg.Keys, Room: k.roomFor, Damaged: k.foundDamaged, Again: func(f protocol.File) {
-		k.again.LoadOrStore(f, uint64(0))
-		k.backups.storedAgain(f)
-	}}
+	k.disk = &files.Store{Dir: cfg.Dir, Keys: cfg.Keys, Room: k.roomFor, Damaged: k.foundDamaged,
+		Again: k.backups.storedAgain, Uploading: k.noteUpload}
 	if !cfg.Edge {
 		k.enough = allCores
 	}
@@ -156,6 +152,7 @@ func (k *Keeper) Parts() []lifecycle.Part {
 		{Name: "files for readers", Run: k.fetchDemanded},
 		{Name: "missing files", Run: k.prefetch.run},
 		{Name: "damaged files", Run: k.mendFiles},
+		{Name: "files named again", Run: k.regainFiles},
 		{Name: "room for files", Run: k.keepRoom},
 	}
 }

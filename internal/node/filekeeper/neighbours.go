@@ -30,7 +30,7 @@ func (k *Keeper) GiveNear(ask protocol.FileAsk) (protocol.FilePart, error) {
 	if k.node.Carried(ask.Space) != nil || !k.disk.Holds(ask.File) || k.erased(ask.Space, ask.Session) {
 		return protocol.FilePart{}, refusal.ErrNoFile
 	}
-	if removed, err := k.removedFiles(ask.Space, ask.Session, ask.ID); err != nil || len(removed) > 0 {
+	if removed, _, err := k.removedFiles(ask.Space, ask.Session, ask.ID); err != nil || len(removed) > 0 {
 		return protocol.FilePart{}, cmp.Or(err, refusal.ErrNoFile)
 	}
 	data, size, err := k.disk.ReadPart(ask.File, int64(ask.At), ask.Most)

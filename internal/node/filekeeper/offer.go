@@ -92,7 +92,8 @@ func (k *Keeper) sendIfNeeded(f files.Stored, tidied *files.Session) (needed boo
 		*tidied = f.Session
 		k.Tidy(f.Space, f.Session.ID)
 	}
-	if removed, err := k.removedFiles(f.Space, f.Session.ID, f.File().ID); len(removed) > 0 || err != nil || k.spares.has(f.File()) {
+	removed, unsure, err := k.removedFiles(f.Space, f.Session.ID, f.File().ID)
+	if len(removed) > 0 && !unsure || err != nil || k.spares.has(f.File()) {
 		return false, err
 	}
 	return k.sendAgain(f.File())

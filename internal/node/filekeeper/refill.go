@@ -160,6 +160,11 @@ func (k *Keeper) withoutList(ctx context.Context, peer string) error {
 
 // missingOf returns those files of another core node that this node should have, and lacks.
 func (k *Keeper) missingOf(listed []protocol.FileListed, filling bool) (missing []protocol.File, err error) {
+	names := map[files.Session][]string{}
+	for _, f := range listed {
+		of := files.Session{Space: f.Space, ID: f.Session}
+		names[of] = append(names[of], f.ID)
+	}
 	var at files.Session
 	var need fileNeed
 	for _, f := range listed {
@@ -170,7 +175,7 @@ func (k *Keeper) missingOf(listed []protocol.FileListed, filling bool) (missing 
 		}
 		if of := (files.Session{Space: f.Space, ID: f.Session}); of != at {
 			at = of
-			if need, err = k.needOf(f.Space, f.Session); err != nil {
+			if need, err = k.needOf(f.Space, f.Session, names[of]...); err != nil {
 				return nil, err
 			}
 		}

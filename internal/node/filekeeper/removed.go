@@ -1,98 +1,130 @@
 package filekeeper
 
 import (
-	"cmp"
+	"context"
 	"errors"
+	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
+	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/internal/store/files"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
 // A file goes with the last message or value that names it, when that is removed or redacted. Clients no longer get the file, and
-// it leaves the disk when the op is emptied. A file that was uploaded again since is a new upload, which waits for its message.
+// it leaves the disk when the op is emptied. The store decides this, see [views.FileUses], so a copy that comes later goes too.
 
-// removedFiles returns the files that only removed ops of a session name. If some names are given, it may leave out the others.
-func (k *Keeper) removedFiles(space, id string, names ...string) (removed map[string]views.RemovedFile, _ error) {
-	err := k.node.View(func(r session.Reader) (err error) {
-		removed, err = views.FilesRemoved(r, space, id)
-		for _, name := range k.releasedOf(space, id) {
-			session.Assign(&removed, name, removed[name])
-		}
-		maps.DeleteFunc(removed, func(name string, f views.RemovedFile) bool {
-			return len(names) > 0 && !slices.Contains(names, name) || k.cameAfter(protocol.File{Space: space, Session: id, ID: name}, f.Slot)
-		})
-		if len(removed) == 0 || err != nil {
-			return err
-		}
-		named, _, err := views.FilesNamed(r, space, id)
-		maps.DeleteFunc(removed, func(name string, _ views.RemovedFile) bool { return named[name] })
+// removedIn returns those of some files that only removed ops name. unsure says that an edge has left messages at the core,
+// and may never have seen which files they name.
+func (k *Keeper) removedIn(r session.Reader, space, id string, names ...string) (removed map[string]views.FileUse, unsure bool, err error) {
+	removed, err = views.FileUses(r, space, id, names, k.graceBegan())
+	maps.DeleteFunc(removed, func(_ string, use views.FileUse) bool { return !use.Removed() })
+	if len(removed) == 0 || err != nil {
+		return nil, false, err
+	}
+	named, _, err := views.FilesNamed(r, space, id)
+	switch {
+	case errors.Is(err, session.ErrSessionExpired), errors.Is(err, session.ErrNoSession): // any file may be named
+		return nil, false, nil
+	case errors.Is(err, session.ErrHistoryAway):
+		maps.DeleteFunc(removed, func(_ string, use views.FileUse) bool { return use.Intact })
+		return removed, true, nil
+	}
+	maps.DeleteFunc(removed, func(name string, _ views.FileUse) bool { return named[name] })
+	return removed, false, err
+}
+
+// removedFiles is removedIn for the node's store.
+func (k *Keeper) removedFiles(space, id string, names ...string) (removed map[string]views.FileUse, unsure bool, err error) {
+	err = k.node.View(func(r session.Reader) (err error) {
+		removed, unsure, err = k.removedIn(r, space, id, names...)
 		return err
 	})
-	if errors.Is(err, session.ErrHistoryAway) || errors.Is(err, session.ErrSessionExpired) { // any file may be named
-		return nil, nil
-	}
-	return removed, err
+	return removed, unsure, err
 }
 
-// noteAgain remembers how far the session was at an upload, if the file was here already or removed ops name it.
-func (k *Keeper) noteAgain(f protocol.File) error {
-	k.unrelease(f)
-	return k.node.View(func(r session.Reader) error {
-		removed, err := views.FilesRemoved(r, f.Space, f.Session)
-		m, unread := session.HeadAt(r, f.Space, f.Session)
-		_, named := removed[f.ID]
-		if _, held := k.again.Load(f); m != nil && (held || named) {
-			k.again.Store(f, m.Slots)
+// refuseRemoved returns an error for a file that clients may no longer read. An edge fetches its old messages if it must.
+func (k *Keeper) refuseRemoved(ctx context.Context, f protocol.File) error {
+	removed, unsure, err := k.removedFiles(f.Space, f.Session, f.ID)
+	if len(removed) == 0 || err != nil {
+		return k.told(err)
+	}
+	if unsure {
+		if named, err := k.filesShown(ctx, f.Space, f.Session); named[f.ID] || err != nil {
+			return err
 		}
-		return cmp.Or(err, unread)
+	}
+	return fmt.Errorf("%q: %w", f.ID, refusal.ErrNoFile)
+}
+
+// recallRemoved has a session looked at if an earlier run may have stopped between emptying an op and deleting its file.
+func (k *Keeper) recallRemoved(space, id string, entries []files.Entry) {
+	due, err := storeread.Value(k.node.View, func(r session.Reader) (bool, error) {
+		m, err := session.HeadAt(r, space, id)
+		if m == nil {
+			return false, err
+		}
+		for _, e := range entries {
+			rec, err := session.FileRecordAt(r, space, id, e.ID)
+			if err != nil || !rec.UploadedSince(k.graceBegan()).Includes(rec.Emptied) || len(rec.LeftOut) > 0 && (m.HasEdits || m.HasRemovals()) {
+				return true, err
+			}
+		}
+		return false, nil
+	})
+	if due || err != nil { // the look reports the error
+		k.Changed(space, id)
+		k.TidySoon()
+	}
+}
+
+// regainFiles gets the files back that a core node has removed and that a live op names again, until ctx ends.
+// The op's writer does not send such a file by itself, because the core has confirmed the file before.
+func (k *Keeper) regainFiles(ctx context.Context) error {
+	asked := map[protocol.File]time.Time{}
+	return lifecycle.Every(ctx, filesLook/2, func() {
+		maps.DeleteFunc(asked, func(_ protocol.File, at time.Time) bool { return time.Since(at) >= askEdgesEvery })
+		if k.cfg.Edge || k.cfg.Alone {
+			return
+		}
+		for _, s := range k.ToCome().Sessions {
+			file := func(name string) protocol.File { return protocol.File{Space: s.Space, Session: s.Session, ID: name} }
+			due := slices.DeleteFunc(s.Files, func(name string) bool { return !asked[file(name)].IsZero() })
+			uses, err := k.usesOf(s.Space, s.Session, due...)
+			if err != nil {
+				k.prefetch.Failed(err)
+			}
+			for _, name := range due {
+				asked[file(name)] = time.Now()
+				if !uses[name].WasRemoved() {
+					continue
+				}
+				if err := k.fetchWhole(ctx, file(name)); err != nil && ctx.Err() == nil {
+					k.cfg.Log.Debug("file that is named again not fetched", fileAttrs(file(name)), slog.Any("error", err))
+					k.askEdges(file(name))
+				}
+			}
+		}
 	})
 }
 
-// cameAfter reports whether a file was uploaded again after the op at a slot.
-func (k *Keeper) cameAfter(f protocol.File, slot uint64) bool {
-	removed, ok := k.again.Load(f)
-	return ok && removed.(uint64) >= slot
+func (k *Keeper) usesOf(space, id string, names ...string) (map[string]views.FileUse, error) {
+	return storeread.Value(k.node.View, func(r session.Reader) (map[string]views.FileUse, error) {
+		return views.FileUses(r, space, id, names, k.graceBegan())
+	})
 }
 
-// maxReleased bounds the sessions in [Keeper.released], and the files of each. Further files count as unused uploads.
-const maxReleased = 4096
-
-// Release deletes the files of emptied ops, unless the session still needs them. files has the last slot that named each. A file
-// that is still on its way is deleted when it has come.
-func (k *Keeper) Release(space, id string, files map[string]uint64) {
-	at := [2]string{space, id}
-	k.mu.Lock()
-	if k.released == nil || len(k.released) >= maxReleased {
-		k.released = map[[2]string][]string{}
+func idsOf(entries []files.Entry) []string {
+	ids := make([]string, len(entries))
+	for i, e := range entries {
+		ids[i] = e.ID
 	}
-	for name, slot := range files {
-		if f := (protocol.File{Space: space, Session: id, ID: name}); !k.cameAfter(f, slot) {
-			k.released[at] = append(k.released[at], name)
-		}
-	}
-	k.released[at] = k.released[at][max(len(k.released[at])-maxReleased, 0):]
-	k.mu.Unlock()
-	k.Tidy(space, id)
-}
-
-func (k *Keeper) releasedOf(space, id string) []string {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return slices.Clone(k.released[[2]string{space, id}])
-}
-
-// unrelease takes a file off the list of released ones, and reports whether it was on it.
-func (k *Keeper) unrelease(f protocol.File) bool {
-	at := [2]string{f.Space, f.Session}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	before := len(k.released[at])
-	rest := slices.DeleteFunc(k.released[at], func(name string) bool { return name == f.ID })
-	if delete(k.released, at); len(rest) > 0 {
-		k.released[at] = rest
-	}
-	return len(rest) < before
+	return ids
 }

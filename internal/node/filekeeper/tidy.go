@@ -93,6 +93,7 @@ func (k *Keeper) recall(space, id string) error {
 		}
 	}
 	damaged, other := k.disk.ListDamaged(space, id)
+	k.recallRemoved(space, id, slices.Concat(entries, damaged))
 	for _, e := range damaged {
 		k.noteDamaged(protocol.File{Space: space, Session: id, ID: e.ID})
 	}
@@ -138,7 +139,7 @@ func (k *Keeper) dropUnneeded(space, id string, free []spare) error {
 	k.mu.Lock()
 	inUse := maps.Clone(k.pinned) // before the session is read: a write pins its files until its op is committed
 	k.mu.Unlock()
-	need, err := k.needOf(space, id)
+	need, err := k.needOf(space, id, idsOf(slices.Concat(entries, damaged, parts))...)
 	if err != nil {
 		return err
 	}
@@ -148,39 +149,35 @@ func (k *Keeper) dropUnneeded(space, id string, free []spare) error {
 	if len(damaged) > 0 {
 		defer k.mending.Ring()
 	}
-	parts = slices.DeleteFunc(parts, func(e files.Entry) bool { return !need.referred[e.ID] })
+	parts = slices.DeleteFunc(parts, func(e files.Entry) bool { return !need.referred[e.ID] && !need.emptied(e.ID) })
 	before, now, last := k.spares.of(at), time.Now(), need.lastWhole(entries)
 	after := map[string]spare{}
 	for _, e := range slices.Concat(entries, damaged, parts) {
 		f, age := protocol.File{Space: space, Session: id, ID: e.ID}, now.Sub(e.Since)
 		s, was := before[e.ID]
 		known := was && s.Since.Equal(e.Since)
-		released := need.known && inUse[f] == 0 && k.unrelease(f)
-		if released || known {
+		// An edge that cannot read all messages deletes only a copy that it could fetch again.
+		emptied := need.emptied(e.ID) && inUse[f] == 0 && (need.known || need.away && !e.Waits)
+		if known {
 			age = math.MaxInt64
-		}
-		if age > filesGrace || !need.keeps(e.ID, age) {
-			k.again.Delete(f)
-		}
-		if !known {
+		} else {
 			s = spare{noticed: now, version: need.version, value: need.referred[e.ID]}
 		}
 		s.Entry, s.last = e, last[e.ID] || s.last && !need.referred[e.ID]
-		switch _, removed := need.removed[e.ID]; {
+		switch {
+		case emptied:
+			err = errors.Join(err, k.drop(at, e))
 		case known && !need.known && !need.named[e.ID]:
 			after[e.ID] = s
 		case need.keeps(e.ID, age) || inUse[f] > 0:
 			if was && e.Waits { // it counts again, or a write waits for it
 				k.stored(f, e.Size)
 			}
-			if inUse[f] > 0 && !need.named[e.ID] {
+			if inUse[f] > 0 && !need.named[e.ID] || need.emptied(e.ID) {
 				k.Changed(space, id)
 			}
-		case released || removed || known && slices.ContainsFunc(free, func(o spare) bool { return o.ID == e.ID }):
-			k.handOver(at, e)
-			if err = errors.Join(err, k.disk.DropListed(f, e.Since)); !k.disk.Holds(f) {
-				k.forget(f)
-			}
+		case need.uses[e.ID].Pending || known && slices.ContainsFunc(free, func(o spare) bool { return o.ID == e.ID }):
+			err = errors.Join(err, k.drop(at, e))
 		default:
 			if after[e.ID] = s; k.cfg.Edge { // the link has better things to carry
 				k.forget(f)
@@ -191,21 +188,40 @@ func (k *Keeper) dropUnneeded(space, id string, free []spare) error {
 	return err
 }
 
+// drop deletes a listed file, unless it was stored again since.
+func (k *Keeper) drop(at files.Session, e files.Entry) error {
+	f := files.Stored{Session: at, Entry: e}.File()
+	k.handOver(at, e)
+	err := k.disk.DropListed(f, e.Since)
+	if !k.disk.Holds(f) {
+		k.forget(f)
+		k.prefetch.fileMoved(f) // an op that names the file may have come meanwhile
+	}
+	return err
+}
+
 // fileNeed says which files a session needs.
 type fileNeed struct {
 	gone  bool            // the session was erased or forgotten
 	known bool            // named is all that the session names
+	away  bool            // an edge has left messages at the core, so named is empty
 	named map[string]bool // by id
 	// referred are files of large values whose ops are here. If such a file is not named, its values were replaced.
 	referred map[string]bool
-	removed  map[string]views.RemovedFile
+	uses     map[string]views.FileUse
 	values   views.FileVersions
 	version  vclock.Vector // of the session
 }
 
 // keeps reports whether a file that was stored so long ago is needed. A young one may still be named by a message.
 func (n fileNeed) keeps(id string, age time.Duration) bool {
-	return n.named[id] || n.removed[id].Expired || !n.gone && (!n.known || age <= filesGrace && !n.referred[id])
+	return n.named[id] || n.uses[id].Expired || !n.gone && (!n.known || age <= filesGrace && !n.referred[id] && !n.emptied(id))
+}
+
+// emptied reports whether a file is removed, and the ops that named it are emptied. A replaced value keeps its file as a spare.
+func (n fileNeed) emptied(id string) bool {
+	use := n.uses[id]
+	return use.Removed() && !use.Pending && !n.named[id] && !n.referred[id] && (!n.away || !use.Intact)
 }
 
 // lastWhole returns the newest version that is here of each value whose current version is not.
@@ -223,10 +239,14 @@ func (n fileNeed) lastWhole(here []files.Entry) map[string]bool {
 	return last
 }
 
-func (k *Keeper) needOf(space, id string) (need fileNeed, err error) {
+// needOf reads which files a session needs. It finds out about removals only for the files in names.
+func (k *Keeper) needOf(space, id string, names ...string) (need fileNeed, err error) {
 	err = k.node.View(func(r session.Reader) (err error) {
+		if need.uses, err = views.FileUses(r, space, id, names, k.graceBegan()); err != nil {
+			return err
+		}
 		need.named, need.gone, err = views.FilesNamed(r, space, id)
-		if errors.Is(err, session.ErrHistoryAway) { // any file may be named there; that is not worth a fetch
+		if need.away = errors.Is(err, session.ErrHistoryAway); need.away { // any file may be named there; that is not worth a fetch
 			return nil
 		}
 		if err == nil && !need.gone {
@@ -235,9 +255,6 @@ func (k *Keeper) needOf(space, id string) (need fileNeed, err error) {
 		}
 		if err == nil {
 			need.version, err = session.Vector(r, space, id)
-		}
-		if err == nil {
-			need.removed, err = views.FilesRemoved(r, space, id)
 		}
 		own := func(o vclock.Origin) bool { return o.Node() == k.cfg.Node }
 		waits, bad := replica.Waiting(r, space, id, own) // what waits may name further ones

@@ -57,10 +57,7 @@ func (k *Keeper) Store(f protocol.File, from io.Reader, size int64) error {
 	if err := k.roomFor(0); err != nil { // before the session gets a directory
 		return k.told(err)
 	}
-	if _, _, err := k.disk.Put(f.Space, f.Session, from, size, f.ID); err != nil {
-		return k.told(err)
-	}
-	return nil
+	return k.told(k.disk.PutValue(f, from, size))
 }
 
 // Copy is [Keeper.Store] with the content of a file that another session of the space has here.

@@ -345,6 +345,11 @@ func (w *Writer) store(ctx context.Context, from string, mayWait bool) error {
 		for i, part := range content {
 			size, readers[i] = size+len(part), bytes.NewReader(part)
 		}
+		if mayWait {
+			if err := w.files.NoteValue(ctx, f); err != nil {
+				return err
+			}
+		}
 		if err := w.files.Store(f, io.MultiReader(readers...), int64(size)); err != nil {
 			return err
 		}

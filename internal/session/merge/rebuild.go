@@ -211,7 +211,13 @@ func forget(tx session.Tx, space, sessionID string) error {
 			return err
 		}
 	}
-	_, err = session.ClearPrefix(tx, session.Prefix(space, sessionID), -1)
+	kept, err := session.SoundFileRecords(tx, space, sessionID) // the ops cannot give these again
+	if err == nil {
+		_, err = session.ClearPrefix(tx, session.Prefix(space, sessionID), -1)
+	}
+	for i := 0; i < len(kept) && err == nil; i++ {
+		err = tx.Put(kept[i].Key, kept[i].Value)
+	}
 	return err
 }
 

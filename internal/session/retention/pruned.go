@@ -13,8 +13,8 @@ import (
 
 // Pruning is the progress of freeing the checkpoints that an op has pruned; see [session.PrunesFor].
 type Pruning struct {
-	Slot  uint64            // the last one that was examined
-	Files map[string]uint64 // of the ops that the last step has freed, as in [Scrubbed]
+	Slot  uint64 // the last one that was examined
+	Files bool   // the last step has freed ops that named files
 	More  bool
 }
 
@@ -85,9 +85,12 @@ func (f *freeing) prune(n session.Replacement, p *Pruning, seen vclock.Vector, k
 	if counts, err := f.counts(&op); counts || err != nil {
 		return err
 	}
-	for _, file := range session.FilesOfOp(&op) {
-		session.Assign(&p.Files, file, rec.Slot)
+	files, err := noteEmptied(f.tx, &op)
+	if err != nil {
+		return err
 	}
+	f.left -= files
+	p.Files = p.Files || files > 0
 	return free(f.tx, op, rec)
 }
 

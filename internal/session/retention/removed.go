@@ -13,10 +13,10 @@ import (
 // Scrubbed tells what [Scrub] has emptied.
 type Scrubbed struct {
 	Ops    int
-	Since  uint64            // when the first of them was removed, in milliseconds since 1970
-	Values bool              // some of them may have been shown in the session's context or conflicts
-	Files  map[string]uint64 // the files that they named, each with the last slot that did
-	More   bool              // the limit has ended the work
+	Since  uint64 // when the first of them was removed, in milliseconds since 1970
+	Values bool   // some of them may have been shown in the session's context or conflicts
+	Files  bool   // some of them may have named files
+	More   bool   // the limit has ended the work
 }
 
 // ScrubCauses returns the ops that have caused the first notes of a session, up to limit. It ends before the first op that
@@ -168,10 +168,12 @@ func (s *scrubbing) empty(op session.Op, fate session.Fate) error {
 	if err != nil {
 		return err
 	}
-	s.left -= len(rec.Bytes) / freeBytesEach
-	for _, file := range session.FilesOfOp(&op) {
-		session.Assign(&s.done.Files, file, max(s.done.Files[file], rec.Slot))
+	files, err := noteEmptied(s.tx, &op)
+	if err != nil {
+		return err
 	}
+	s.left -= files + len(rec.Bytes)/freeBytesEach
+	s.done.Files = s.done.Files || files > 0 || rec.Outline != nil
 	if x, edits := op.Body.(session.TextEdit); edits {
 		if err := texts.DropSaved(s.tx, s.Space, s.Session, x.Name); err != nil {
 			return err

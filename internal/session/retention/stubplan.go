@@ -245,6 +245,9 @@ func shed(tx session.Tx, space, sessionID string, m *session.Head, first, last u
 			continue
 		}
 		op, _, err := session.OutlineAt(tx, space, e.Dot)
+		if err == nil {
+			err = noteLeftOut(tx, &op)
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -83,11 +83,12 @@ func keptFiles(src *session.Source, context []byte, named map[string]bool) error
 	if !bytes.Contains(context, []byte(`"`+session.GraphMember+`"`)) {
 		return nil
 	}
-	return eachWithFiles(src, func(op *session.Op, _ uint64, fate session.Fate) error {
-		for _, id := range new(session.Reduced(*op, fate)).KeptFiles() {
+	return eachWithFiles(src, func(op *session.Op) error {
+		left, err := src.Remains(*op)
+		for _, id := range left.KeptFiles() {
 			named[id] = true
 		}
-		return nil
+		return err
 	})
 }
 
@@ -165,34 +166,8 @@ func FilesUnsent(r session.Reader, space, sessionID string, holds func(string, v
 	return named, nil
 }
 
-// RemovedFile is a file that an op named before the op was removed or redacted.
-type RemovedFile struct {
-	Slot    uint64 // of the last such op
-	Expired bool   // the changes of the space still show one of these ops
-}
-
-// FilesRemoved returns the files of removed and redacted ops that are not emptied yet. Other ops may name them too.
-func FilesRemoved(r session.Reader, space, sessionID string) (removed map[string]RemovedFile, _ error) {
-	m, err := session.HeadAt(r, space, sessionID)
-	if m == nil || m.Gone() || !m.HasEdits && !m.HasRemovals() {
-		return nil, err
-	}
-	src := session.Source{Reader: r, Space: space, Session: sessionID, Head: m}
-	err = eachWithFiles(&src, func(op *session.Op, slot uint64, fate session.Fate) error {
-		if fate == session.Intact {
-			return nil
-		}
-		expired, err := src.OnlyExpired(op)
-		for _, id := range session.FilesOfOp(op) {
-			session.Assign(&removed, id, RemovedFile{max(slot, removed[id].Slot), expired || removed[id].Expired})
-		}
-		return err
-	})
-	return removed, err
-}
-
 // eachWithFiles visits the ops of a session that may name files.
-func eachWithFiles(src *session.Source, visit func(op *session.Op, slot uint64, fate session.Fate) error) error {
+func eachWithFiles(src *session.Source, visit func(op *session.Op) error) error {
 	var dots []vclock.Dot
 	for e, err := range src.Reader.Scan(fileindex.EntriesOf(src.Space, src.Session), nil, false) {
 		if err != nil {
@@ -213,11 +188,7 @@ func eachWithFiles(src *session.Source, visit func(op *session.Op, slot uint64, 
 		if err != nil {
 			return err
 		}
-		fate, err := src.FateOf(&op)
-		if err == nil {
-			err = visit(&op, rec.Slot, fate)
-		}
-		if err != nil {
+		if err := visit(&op); err != nil {
 			return err
 		}
 	}

@@ -40,6 +40,8 @@ type Store struct {
 	Damaged func(f protocol.File, why error)
 	// Again is told of each upload of a file that was here already. It must not call the store, and may be nil.
 	Again func(protocol.File)
+	// Uploading is called before a client's upload gets its name. Its error fails the upload. It may be nil.
+	Uploading func(protocol.File) error
 
 	naming      sync.Mutex // is held while a whole file comes or goes; it guards what follows
 	tally       tally
@@ -139,16 +141,32 @@ func (s *Store) unlock(path string) {
 	delete(s.busy, path)
 }
 
-// Put stores a content of at most so many bytes; want is its name, if that is known.
+// source says where a file comes from.
+type source struct {
+	waits  bool // core nodes may lack the file
+	client bool // see [Store.Uploading]
+}
+
+// Put stores a client's upload of at most so many bytes; want is its name, if that is known.
 func (s *Store) Put(space, session string, from io.Reader, most int64, want string) (f protocol.File, size int64, err error) {
-	dir, err := s.enter(space, session)
+	return s.put(protocol.File{Space: space, Session: session, ID: want}, from, most, source{waits: true, client: true})
+}
+
+// PutValue stores a file that the node has made for a write.
+func (s *Store) PutValue(f protocol.File, from io.Reader, size int64) error {
+	_, _, err := s.put(f, from, size, source{waits: true})
+	return err
+}
+
+func (s *Store) put(want protocol.File, from io.Reader, most int64, src source) (f protocol.File, size int64, err error) {
+	dir, err := s.enter(want.Space, want.Session)
 	if err == nil {
 		err = takesMore(dir)
 	}
 	if err != nil {
 		return f, 0, err
 	}
-	return s.write(protocol.File{Space: space, Session: session, ID: want}, most, true, func(to io.Writer) error {
+	return s.write(want, most, src, func(to io.Writer) error {
 		return s.copy(to, io.LimitReader(from, most+1))
 	})
 }
@@ -158,12 +176,12 @@ func (s *Store) Restore(f protocol.File, from io.Reader) error {
 	if _, err := s.enter(f.Space, f.Session); err != nil {
 		return err
 	}
-	_, _, err := s.write(f, math.MaxInt64, true, func(to io.Writer) error { return s.copy(to, from) })
+	_, _, err := s.write(f, math.MaxInt64, source{waits: true}, func(to io.Writer) error { return s.copy(to, from) })
 	return err
 }
 
 // write stores the content that fill writes as a whole file.
-func (s *Store) write(want protocol.File, most int64, waits bool, fill func(io.Writer) error) (f protocol.File, size int64, err error) {
+func (s *Store) write(want protocol.File, most int64, src source, fill func(io.Writer) error) (f protocol.File, size int64, err error) {
 	file, err := s.createTemp(s.place(want.Space, want.Session))
 	if err != nil {
 		return f, 0, err
@@ -185,7 +203,7 @@ func (s *Store) write(want protocol.File, most int64, waits bool, fill func(io.W
 	if made.size > most {
 		return f, 0, ErrTooBig
 	}
-	f, err = s.finish(file, made, sealed, want, waits)
+	f, err = s.finish(file, made, sealed, want, src)
 	return f, made.size, err
 }
 
@@ -223,7 +241,7 @@ type onlyWriter struct{ io.Writer }
 
 // finish gives a file its name once it is on disk, and closes it. One that waits is marked. sealed has written
 // the file, or is nil for a plain one.
-func (s *Store) finish(file *os.File, made *sums, sealed *sealer, f protocol.File, waits bool) (protocol.File, error) {
+func (s *Store) finish(file *os.File, made *sums, sealed *sealer, f protocol.File, src source) (protocol.File, error) {
 	id := made.id()
 	if f.ID != "" && f.ID != id {
 		return f, fmt.Errorf("%w: %s", ErrOtherSum, id)
@@ -241,7 +259,12 @@ func (s *Store) finish(file *os.File, made *sums, sealed *sealer, f protocol.Fil
 	if err := file.Sync(); err != nil {
 		return f, err
 	}
-	if err := s.install(file.Name(), f, made.size, waits); err != nil {
+	if src.client && s.Uploading != nil {
+		if err := s.Uploading(f); err != nil {
+			return f, err
+		}
+	}
+	if err := s.install(file.Name(), f, made.size, src.waits); err != nil {
 		return f, err
 	}
 	return f, errors.Join(disk.SyncDir(filepath.Dir(file.Name())), file.Close())
@@ -350,7 +373,7 @@ func (s *Store) Add(part protocol.FilePart, waits bool) (held int64, whole bool,
 	if err != nil || p.held < size {
 		return p.held, false, errors.Join(err, p.file.Close())
 	}
-	if _, err = s.name(p, size, part.File, waits); err != nil {
+	if _, err = s.name(p, size, part.File, source{waits: waits}); err != nil {
 		return 0, false, errors.Join(err, p.file.Close(), os.Remove(path))
 	}
 	return p.held, true, disk.RemoveIfThere(path)
@@ -366,13 +389,13 @@ func (s *Store) roomToName(size int64) error {
 
 // name makes a whole file of p, and closes p if that succeeds. A plain p is renamed. An encrypted p is copied, and the
 // caller removes it.
-func (s *Store) name(p *partial, size int64, f protocol.File, waits bool) (protocol.File, error) {
+func (s *Store) name(p *partial, size int64, f protocol.File, src source) (protocol.File, error) {
 	fill := func(to io.Writer) error {
 		_, err := io.Copy(to, p.content(size))
 		return err
 	}
 	if p.keys != nil {
-		f, _, err := s.write(f, size, waits, fill)
+		f, _, err := s.write(f, size, src, fill)
 		if err != nil {
 			return f, err
 		}
@@ -382,5 +405,5 @@ func (s *Store) name(p *partial, size int64, f protocol.File, waits bool) (proto
 	if err := fill(made); err != nil {
 		return f, err
 	}
-	return s.finish(p.file, made, nil, f, waits)
+	return s.finish(p.file, made, nil, f, src)
 }

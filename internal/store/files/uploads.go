@@ -239,7 +239,7 @@ func (s *Store) Upload(space, session, upload string, at int64, from io.Reader) 
 	if err != nil || held != size {
 		return held, f, errors.Join(err, p.file.Close())
 	}
-	f, err = s.name(p, size, protocol.File{Space: space, Session: session}, true)
+	f, err = s.name(p, size, protocol.File{Space: space, Session: session}, source{waits: true, client: true})
 	if errors.Is(err, ErrDamaged) { // the client sends again what follows the damage
 		var sound extent
 		if sound, err = p.sound(); err == nil {

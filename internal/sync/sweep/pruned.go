@@ -75,8 +75,8 @@ func (s *Sweep) prune(n session.Replacement, then func()) {
 			done, err = retention.FreePruned(tx, n, after, purge.PurgeBatch)
 			return err
 		}, func(ok bool) {
-			if ok && len(done.Files) > 0 && s.ReleaseFiles != nil {
-				s.ReleaseFiles(n.Space, n.Session, done.Files)
+			if ok && done.Files && s.TidyFiles != nil {
+				s.TidyFiles(n.Space, n.Session)
 			}
 			again(ok && done.More)
 		})

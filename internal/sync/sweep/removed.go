@@ -27,8 +27,8 @@ func (s *Sweep) scrub(then func()) {
 			done, err = purge.Scrub(tx, g.Gone, g.held)
 			return err
 		}, func(ok bool) {
-			if s.more = s.more || done.More; ok && len(done.Files) > 0 && s.ReleaseFiles != nil {
-				s.ReleaseFiles(g.Space, g.Session, done.Files)
+			if s.more = s.more || done.More; ok && done.Files && s.TidyFiles != nil {
+				s.TidyFiles(g.Space, g.Session)
 			}
 			next()
 		})

@@ -75,8 +75,8 @@ type Sweep struct {
 	// that to its core.
 	Erases   bool
 	Backlogs Backlogs
-	// ReleaseFiles gets [retention.Scrubbed.Files] after the commit. It may be nil.
-	ReleaseFiles func(space, id string, files map[string]uint64)
+	// TidyFiles is called after a commit has emptied ops that named files. It may be nil.
+	TidyFiles func(space, id string)
 
 	rounds map[string]*erasureRound // by space
 
