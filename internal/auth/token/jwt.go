@@ -319,6 +319,9 @@ const clockError = time.Hour
 // dated compares the dates of a token with the time. The token holds from leeway before its nbf on.
 func (m members) dated(c *Claims, now Clock, leeway time.Duration) error {
 	from, err := m.date("nbf")
+	// Most makers set nbf to the time of issue, and a node whose clock is behind must accept such a token. A token that was
+	// made for later holds only once its time has certainly come.
+	postdated := from.After(c.Issued.Add(ProviderLeeway))
 	switch {
 	case err != nil:
 		return err
@@ -326,7 +329,7 @@ func (m members) dated(c *Claims, now Clock, leeway time.Duration) error {
 		return fmt.Errorf("at %s: %w", c.Expires.Format(time.RFC3339), ErrExpired)
 	case now.Before(c.Expires.Add(-MaxLife - clockError)):
 		return invalid("it lives until %s, more than %v from now", c.Expires.Format(time.RFC3339), MaxLife)
-	case !from.IsZero() && now.Before(from.Add(-leeway)):
+	case !from.IsZero() && now.Before(from.Add(-leeway)), postdated && !now.Passed(from.Add(-leeway)):
 		return invalid("it holds from %s on (nbf), and this node's time is %s", from.Format(time.RFC3339), now.Earliest().UTC().Format(time.RFC3339))
 	}
 	return nil

@@ -21,6 +21,7 @@ import (
 	"github.com/go-jose/go-jose/v4"
 	"github.com/golang-jwt/jwt/v5"
 
+	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 )
 
@@ -251,6 +252,28 @@ func TestProviderRights(t *testing.T) {
 		if c.refusal == "" && (err != nil || got.Scope.String() != c.want) ||
 			c.refusal != "" && (!errors.Is(err, token.ErrInvalid) || !strings.Contains(err.Error(), c.refusal)) {
 			t.Errorf("%s: scope %q, %v; want %q", name, got.Scope, err, c.want+c.refusal)
+		}
+	}
+}
+
+// A clock without a time source may be behind. That excuses a token that was issued later, but none that was made for later.
+func TestNotBeforeWithoutATimeSource(t *testing.T) {
+	t.Parallel()
+	key := issuerKey(t)
+	p := providerWith(t, jose.JSONWebKey{Key: key.Public()})
+	for _, c := range []struct {
+		nbf, clock time.Duration // after the token's issue
+		want       error
+	}{
+		{0, -24 * time.Hour, nil},
+		{time.Second, -24 * time.Hour, nil},
+		{30 * time.Minute, 0, token.ErrInvalid},
+		{30 * time.Minute, 29 * time.Minute, nil},
+	} {
+		now := new(token.Vouched).See(clocksync.Moment{Time: clocksync.NanosOf(noon.Add(c.clock))}, 0)
+		_, err := p.Check(login(t, "ES256", "", key, jwt.MapClaims{"nbf": noon.Add(c.nbf).Unix()}), "acme", now)
+		if !errors.Is(err, c.want) {
+			t.Errorf("nbf after %v, clock after %v: %v, want %v", c.nbf, c.clock, err, c.want)
 		}
 	}
 }
