@@ -24,13 +24,14 @@ func LabelHash(label string) Digest {
 	return Digest(sum[:LabelBytes])
 }
 
-// hashes returns the hashes by which the label is found. A further name of a person is also found as [UserLabel].
+// hashes returns the hashes by which the label is found. A further value is also found under its [MainKey].
 func (l Label) hashes() []Digest {
 	own := LabelHash(l.Key + "=" + l.Value)
-	if l.Key == UserLabel || !NamesPerson(l.Key) {
+	main := MainKey(l.Key)
+	if main == l.Key {
 		return []Digest{own}
 	}
-	return []Digest{own, LabelHash(UserLabel + "=" + l.Value)}
+	return []Digest{own, LabelHash(main + "=" + l.Value)}
 }
 
 func hashesOf(labels map[string]string) (hashes []Digest) {

@@ -2,6 +2,7 @@ package session
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -12,8 +13,25 @@ import (
 const (
 	UserLabel   = "user"
 	SafetyLabel = "safety_identifier"
-	AliasPrefix = "user.alias." // a number follows
+	AliasPrefix = UserLabel + aliasInfix // a number follows
 )
+
+// aliasInfix stands between the key of any label and the number of a further value.
+const aliasInfix = ".alias."
+
+// AliasKey returns the key for the nth further value of a label.
+func AliasKey(key string, n int) string { return key + aliasInfix + strconv.Itoa(n) }
+
+// MainKey returns the key of the label for which this key holds a further value, or else the key itself.
+func MainKey(key string) string {
+	if NamesPerson(key) {
+		return UserLabel
+	}
+	if main, number, _ := strings.Cut(key, aliasInfix); number != "" && strings.Trim(number, "0123456789") == "" {
+		return main
+	}
+	return key
+}
 
 // NamesPerson reports whether the value of a label with this key is a name of the session's person.
 func NamesPerson(key string) bool {
@@ -36,7 +54,7 @@ func HasLabel(labels map[string]string, label string) bool {
 	if have, has := labels[key]; has && have == value {
 		return true
 	}
-	return key == UserLabel && slices.Contains(NamesIn(labels), value)
+	return slices.ContainsFunc(SortedKeys(labels), func(other string) bool { return labels[other] == value && MainKey(other) == key })
 }
 
 // onlyBySafetyLabel reports whether labels match an erasure of a person only through [SafetyLabel].

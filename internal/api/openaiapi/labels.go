@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
@@ -75,14 +74,40 @@ func metadataOf(labels map[string]string) map[string]string {
 func withNames(labels map[string]string, names []string) map[string]string {
 	labels = maps.Clone(labels)
 	for _, name := range names {
-		for n := 1; n <= MaxAliases && name != labels[session.UserLabel] && len(labels) < session.MaxLabels; n++ {
-			if key := session.AliasPrefix + strconv.Itoa(n); cmp.Or(labels[key], name) == name {
-				labels[key] = name
-				break
-			}
-		}
+		addAlias(labels, session.UserLabel, name, session.MaxLabels)
 	}
 	return labels
+}
+
+// addAlias gives a label a further value, if that makes at most limit labels. It reports whether the label has the value then.
+func addAlias(labels map[string]string, key, value string, limit int) bool {
+	if labels[key] == value {
+		return true
+	}
+	for n := 1; n <= MaxAliases; n++ {
+		alias := session.AliasKey(key, n)
+		if labels[alias] == "" && len(labels) < limit && len(alias)+len(value) <= session.MaxLabelBytes {
+			labels[alias] = value
+		}
+		if labels[alias] == value {
+			return true
+		}
+	}
+	return false
+}
+
+// addLaterValues adds the values in which a turn's metadata differs from the labels of its chain, so that an erasure by
+// either value finds the chain. It leaves room for the person's names.
+func (c *Call) addLaterValues(labels, metadata map[string]string) {
+	for _, key := range session.SortedKeys(metadata) {
+		value := metadata[key]
+		if value == "" || value == labels[key] || session.NamesPerson(key) {
+			continue
+		}
+		if !addAlias(labels, session.MainKey(key), value, session.MaxLabels-MaxAliases) {
+			c.ignore("labels")
+		}
+	}
 }
 
 // citedSessions returns the sessions of the items that the call has sent with their ids, the latest first.
@@ -147,6 +172,7 @@ func (e *Endpoint) label(c *Call, t *turn) error {
 	case known != "" || doc.Labels[sharedLabel] == "":
 		wanted := maps.Clone(t.labels)
 		maps.Copy(wanted, doc.Labels)
+		c.addLaterValues(wanted, t.labels)
 		for _, patch := range c.addLabels(&doc, withNames(wanted, t.names)) {
 			t.prepare = append(t.prepare, t.inferring(patch))
 		}

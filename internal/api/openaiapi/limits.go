@@ -13,7 +13,7 @@ const (
 	MaxItems     = 4096             // in the input of one request, and in the output of one response
 	MaxValues    = 100_000          // in the JSON of one request
 	MaxPageItems = 100
-	MaxAliases   = 16 // further names of the person in one session
+	MaxAliases   = 16 // further values of one label, such as the names of a person
 
 	LeastCharge       = 5000   // tokens that one request counts at least against a customer's quota
 	MaxCustomerOutput = 32_768 // tokens to which a customer can raise the output limit

@@ -188,6 +188,25 @@ func TestOtherLabelsKeepChatsOfOneUserApart(t *testing.T) {
 	f.chains("?label=customer=f", 1)
 }
 
+func TestErasureFindsAChainByEachTurnsMetadata(t *testing.T) {
+	f := newFixture(t)
+	for key, erased := range map[string]int{"first": 0, "second": 1, "last": 16} {
+		var history []object
+		for ticket := range 18 {
+			history = append(history, says("user", fmt.Sprint("question ", ticket)))
+			answer := f.ask(history, object{"user": key, "metadata": object{key: fmt.Sprint(ticket)}}).is(200)
+			if ignored := answer.Header().Get("Causeway-Ignored"); strings.Contains(ignored, "labels") != (ticket > 16) {
+				t.Errorf("the turn of ticket %d ignores %q", ticket, ignored)
+			}
+			history = append(history, answer.said()...)
+		}
+		f.chains("", 1)
+		f.chains(fmt.Sprint("?label=", key, "=", erased), 1)
+		f.do("POST", "erasures", object{"label": fmt.Sprint(key, "=", erased)}).is(200)
+		f.chains("", 0)
+	}
+}
+
 func TestRepeatedQuestionBehindAnExampleIsNew(t *testing.T) {
 	f := newFixture(t)
 	for _, text := range []string{"yes", "no", "yes"} {
