@@ -33,6 +33,8 @@ import (
 //		Tool    *ToolChange     `json:"tool,omitempty"` // claim, complete
 //		// Removed has the ids of the messages that a change of the type "clear" takes away.
 //		Removed []string `json:"removed,omitempty"`
+//		// Cleared marks an "erase" or a "redact" that only announces the "clear" with the same Dot. The session goes on.
+//		Cleared bool `json:"cleared,omitempty"`
 //		// Order has the ids of the messages with which the session begins after a change of the type "order".
 //		Order []string `json:"order,omitempty"`
 //		// Labels is the merge patch of a change of the type "labels".

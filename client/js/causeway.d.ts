@@ -196,6 +196,8 @@ export interface Change {
   actor?: string;
   origin: string;
   message?: Message;
+  /** Marks an "erase" or a "redact" that only announces a "clear". The session goes on. */
+  cleared?: boolean;
   /** For the type "clear": the ids of the messages that are gone. */
   removed?: string[];
   /** For the type "order": the ids of the messages with which the session now begins. */

@@ -1923,7 +1923,7 @@ var Client = class extends EventTarget {
     const scope = new Scope([this.#closed.signal, signal]);
     try {
       for await (const event of follow(this.#nodes, this.#http, { space, session, since, signals }, scope.signal)) {
-        if (event.change?.type === "erase") this.#sender.erased(sessionPath(space, event.change.session));
+        if (event.change?.type === "erase" && !event.change.cleared) this.#sender.erased(sessionPath(space, event.change.session));
         yield event;
       }
     } catch (error) {

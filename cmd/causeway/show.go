@@ -183,7 +183,7 @@ func (t *tail) more(ctx context.Context, since string) error {
 		if err != nil {
 			return err
 		}
-		if c.Message == nil || (c.Type == "message" && t.shown[c.Message.ID]) {
+		if c.Message == nil || c.Cleared || (c.Type == "message" && t.shown[c.Message.ID]) {
 			continue
 		}
 		if err := t.show(c.Message); err != nil {

@@ -195,6 +195,7 @@ func (n *Node) changes(ctx context.Context, space, id string, since vclock.Vecto
 	if id == "" && err == nil && !service.Brief(ctx) {
 		err = n.look(func(r session.Reader) error { return views.NumberChanges(r, space, changes, since) })
 	}
+	changelog.NumberNotices(changes, since)
 	if id != "" && len(changes) > 0 && changes[0].Type == "open" {
 		err = n.look(func(r session.Reader) error {
 			present, err := continuation(r, space, id)
@@ -206,7 +207,7 @@ func (n *Node) changes(ctx context.Context, space, id string, since vclock.Vecto
 	return changes, next, err
 }
 
-// behind is changes without the versions of those of a space.
+// behind is changes without the versions of notices and of the changes of a space.
 func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector, b session.Bounds) (
 	changes []session.Change, next vclock.Vector, more bool, err error,
 ) {
@@ -228,12 +229,18 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 		if err != nil {
 			return err
 		}
+		shown, listed := r, len(changes)
 		if id != "" {
-			r = set.Over(r)
+			shown = set.Over(r)
 		}
-		kept, err := x.Changes(r, id, changes, b.Bytes)
-		if err == nil && kept < len(changes) {
-			changes, more = changes[:kept], true
+		kept, err := x.Changes(shown, id, changes, b.Bytes)
+		if err != nil {
+			return err
+		}
+		covered := func() (bool, error) { return set.Covers(r, space, id, since) }
+		changes, kept, err = changelog.WithNotices(shown, space, changes[:kept], b.Count, covered)
+		if err == nil && kept < listed {
+			more = true
 			next, err = cursorBehind(since, changes)
 		}
 		return err

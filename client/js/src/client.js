@@ -143,7 +143,7 @@ export class Client extends EventTarget {
     const scope = new Scope([this.#closed.signal, signal]);
     try {
       for await (const event of follow(this.#nodes, this.#http, { space, session, since, signals }, scope.signal)) {
-        if (event.change?.type === "erase") this.#sender.erased(sessionPath(space, event.change.session));
+        if (event.change?.type === "erase" && !event.change.cleared) this.#sender.erased(sessionPath(space, event.change.session));
         yield event;
       }
     } catch (error) {

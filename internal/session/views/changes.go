@@ -139,7 +139,7 @@ func shownChange(r session.Reader, m *session.Head, op *session.Op, withExpired 
 	}
 	c := session.ChangeOf(&wide)
 	if len(c.Removed) > 0 && m.Vector.Covers(op.Dot) && !m.Unnamed {
-		c.Removed, err = withoutSurvivors(&src, op, c.Removed)
+		c.Removed, err = WithoutSurvivors(&src, op, c.Removed)
 		return c, err
 	}
 	if c.Message == nil || c.Type == "redact" || !m.HasEdits {
@@ -155,8 +155,8 @@ func shownChange(r session.Reader, m *session.Head, op *session.Op, withExpired 
 	return c, nil
 }
 
-// withoutSurvivors leaves those ids out of a removal's list under which another site has concurrently written a message.
-func withoutSurvivors(src *session.Source, removal *session.Op, ids []string) (gone []string, _ error) {
+// WithoutSurvivors leaves those ids out of a removal's list under which another site has concurrently written a message.
+func WithoutSurvivors(src *session.Source, removal *session.Op, ids []string) (gone []string, _ error) {
 	for _, id := range ids {
 		at, live, err := session.LocateMessage(src.Reader, src.Space, src.Session, src.Head, id)
 		var seen vclock.Vector

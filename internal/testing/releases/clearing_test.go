@@ -66,3 +66,17 @@ func TestClearingBesideACutOffRelease(t *testing.T) {
 	allShow("ann", "[{shorter} {offline}]")
 	allShow("bob", "session_erased")
 }
+
+// Followers with a released client lose what is compacted or cleared, and get another site's message under a reused id.
+func TestReleasedFollowersOfRemovals(t *testing.T) {
+	t.Parallel()
+	need.Full(t)
+	Each(t, Since("0.4.0"), func(t *testing.T, r Release) {
+		c := e2etest.NewCluster(t, 2)
+		e2etest.AwaitClearing(t, true, c.URLs()...)
+		open(t, c.Sites[0].URL+e2etest.Sessions, "chat", "ann")
+		c.Converge("default", c.URLs()...)
+		library := r.source(t, "client/js") + "/client/js/causeway.js"
+		run(t, "testdata", need.Tool(t, "node"), "follower.mjs", library, fmt.Sprint(r.atLeast(inPlaceSince)), "chat", c.Sites[0].URL, c.Sites[1].URL)
+	})
+}

@@ -236,7 +236,12 @@ func (f *Feed) page(ctx context.Context, since string) (list []Change, next stri
 		if err != nil {
 			return nil, "", err
 		}
-		if !of && c.kind != views.ChangeRepeat {
+		// A "clear" has the id of the "erase" that announces it. So a receiver that has either one drops the other when the
+		// feed is sent again, and keeps the messages that came later.
+		announced := len(list) > 0 && list[len(list)-1].ID == c.ID
+		if announced {
+			list[len(list)-1].version = c.version
+		} else if !of && c.kind != views.ChangeRepeat {
 			list = append(list, c)
 		}
 	}

@@ -70,6 +70,7 @@ class Change(TypedDict):
     text: NotRequired[dict[str, Any]]
     key: NotRequired[str]
     labels: NotRequired[dict[str, str | None]]  # for the type "labels"; None removes one
+    cleared: NotRequired[bool]  # an "erase" or a "redact" that only announces a "clear"
     removed: NotRequired[list[str]]  # for the type "clear": ids of the messages that are gone
     order: NotRequired[list[str]]  # for the type "order": ids of the messages with which the session now begins
     repeats: NotRequired[str]  # for the type "repeat": the op as which this write was told before

@@ -112,14 +112,32 @@ func (t *topic) page(since vclock.Vector, traces *telemetry.Tracer) ([]live.Item
 	if err != nil {
 		return nil, false, err
 	}
-	items := make([]live.Item[*Event], len(changes))
+	items := make([]live.Item[*Event], 0, len(changes))
+	var notices []*Event
 	for i := range changes {
-		if items[i], err = newItem(changes[i], t.env); err != nil {
+		item, err := newItem(changes[i], t.env)
+		if err != nil {
 			return nil, false, err
 		}
-		items[i].Event.got = traces.Delivery(t.name.space, &changes[i])
+		if changes[i].Cleared { // the topic keeps one item for each op
+			notices = append(notices, item.Event)
+			continue
+		}
+		for _, notice := range notices {
+			item.Bytes += len(notice.json)
+		}
+		item.Event.notices, notices = notices, nil
+		item.Event.got = traces.Delivery(t.name.space, &changes[i])
+		items = append(items, item)
 	}
 	return items, more, nil
+}
+
+// load reads a page for one client.
+func (t *topic) load(since vclock.Vector) ([]live.Item[*Event], bool, error) {
+	t.hub.loads <- struct{}{}
+	defer func() { <-t.hub.loads }()
+	return t.page(since, nil)
 }
 
 // Sub is one client's part in a topic. One goroutine at a time calls Next.
@@ -151,7 +169,9 @@ type Batch struct {
 	Tell     bool // Standing is to be told, behind the changes
 	Version  vclock.Vector
 
-	tokens []string // of each change, then of Version if Tell is set
+	since    vclock.Vector // the client's version before Changes
+	fromTail bool          // Changes were read for the topic, and not for this client
+	tokens   []string      // of each change, then of Version if Tell is set
 }
 
 // Delivered says that the client has the changes.
@@ -169,6 +189,9 @@ func (b *Batch) Empty() bool { return len(b.Changes) == 0 && !b.Tell }
 // Next gives what comes next. An error is final for the subscription.
 func (s *Sub) Next() (Batch, error) {
 	b, err := s.next()
+	if err == nil {
+		err = s.addNotices(&b)
+	}
 	if s.customer {
 		b.Changes = slices.Clone(b.Changes)
 		for i, d := range b.Changes {
@@ -213,7 +236,8 @@ func (s *Sub) take() (b Batch, load bool, err error) {
 	if !t.has(s) {
 		return b, false, errEnded
 	}
-	b.Changes = t.tail.Take(s.reader)
+	b.since = s.reader.Since()
+	b.Changes, b.fromTail = t.tail.Take(s.reader), true
 	b.Version = s.reader.Since()
 	if len(b.Changes) == 0 {
 		load, err = t.tail.MustLoad(s.reader), t.err
@@ -231,9 +255,8 @@ func (t *topic) has(s *Sub) bool {
 // if the store holds changes back that the topic began behind: then the client waits until it is woken.
 func (s *Sub) load() (b Batch, again bool, err error) {
 	t := s.topic
-	t.hub.loads <- struct{}{}
-	items, more, err := t.page(s.since(), nil)
-	<-t.hub.loads
+	b.since = s.since()
+	items, more, err := t.load(b.since)
 	if err != nil {
 		return b, false, err
 	}

@@ -193,6 +193,7 @@ type change struct {
 	ExpiresAt                     string `json:"expires_at"`
 	Message                       struct{ ID, Role string }
 	Tool                          struct{ By string }
+	Cleared                       bool
 	space, text                   string
 }
 
@@ -209,6 +210,9 @@ func (c client) changes() (list []change) {
 		for _, text := range page.Changes {
 			one := change{space: space, text: string(text)}
 			c.check(json.Unmarshal(text, &one))
+			if one.Cleared { // a notice is part of the clearing that follows it
+				one.Type = "clear"
+			}
 			if one.Actor != nodeName || reserved(one.Session) != "rollout:" { // the node itself notes how rollouts go
 				list = append(list, one)
 			}
