@@ -52,13 +52,13 @@ func (e *Endpoint) useNamedSession(c *Call, t *turn) error {
 	} else {
 		p.start += 1 + lastIndex(sent[p.start:], isSummary)
 	}
+	if !s.Removed { // a system message may have a summary of what was removed
+		t.noteInstructions(sent)
+	}
 	t.keepNewTurn(s.withCalls(sent, gists, p.start), p)
 	t.input = slices.DeleteFunc(t.input, instructs)
 	if at := slices.IndexFunc(gists[p.start:], gist.asks); at >= 0 {
 		t.question = gists[p.start+at]
-	}
-	if !s.Removed { // a system message may have a summary of what was removed
-		t.noteInstructions(sent)
 	}
 	return nil
 }

@@ -140,6 +140,13 @@ func TestNewInstanceGetsTheStoredHistory(t *testing.T) {
 	})
 }
 
+func TestSystemMessageIsNotedOnce(t *testing.T) {
+	eachProgram(t, func(p *program) {
+		p.post([]object{says("system", "Be kind."), says("user", "cake")}).is(200)
+		p.do("GET", "sessions/s/messages", nil).is(200, `"instructions":"Be kind."`)
+	})
+}
+
 func TestStoredHistoryIsFitted(t *testing.T) {
 	f := newFixture(t)
 	headers := []string{"Causeway-Session", "s", "Causeway-History", "stored"}
