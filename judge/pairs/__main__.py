@@ -16,6 +16,7 @@ from judge.pairs.batch import COPIES, check, play, start
 from judge.pairs.cluster import Cluster
 from judge.pairs.coverage import Coverage
 from judge.pairs.draw import LIFE, draw, families
+from judge.pairs.fate import is_late_copy
 from judge.pairs.laws_storage import judge_storage
 from judge.pairs.network import PORTS
 from judge.pairs.script import Script
@@ -94,6 +95,7 @@ class Run:
             for step in s.ran:
                 self.count[f"op {step.op} {'taken' if step in s.done else 'refused'}"] += 1
                 self.count["ops on dropped history"] += step.history_away
+                self.count["late copies"] += is_late_copy(step)
                 self.coverage.note(step)
             for law in s.failures:
                 self.count["law " + law] += 1

@@ -125,6 +125,8 @@ def play(c: Cluster, setups: list[Setup], scripts: list[Script], rng: random.Ran
     each(partial(give_tokens, c=c), [s for s in scripts if s.box == "shop"])
     named, since = {s.name: s for s in scripts}, ""
     for round in range(ROUNDS):
+        for s in scripts:
+            s.says_age = bool(setups) and not c.legacy and c.binary != c.old_binary
         if round in CUT:
             play_cut(c, setups, scripts, round, rng)
         else:

@@ -4,6 +4,7 @@ from judge.pairs.script import Script
 from judge.pairs.step import Step
 
 STAYS, EITHER = "stays", "either"
+CLOCK_MARGIN = 1.0  # seconds; twice what a node allows for the clock of another node
 # Of the outcomes that several removals demand, the first of these counts.
 OUTCOMES = ("erase", "redact", "clear", "compact", "expire", "overwrite", "last wins", EITHER, STAYS)
 
@@ -69,6 +70,13 @@ def outcome(mark: str, tries: list[Step], r: Step, how: str) -> str:
 def erasure_covers(erasure: Step, write: Step) -> bool:
     """Whether the write went to the erased conversation, and not to one that its site opened after an erasure."""
     return not any(e.does("erase") and write.saw(e) and not erasure.saw(e) for e in write.script.done)
+
+
+def is_late_copy(retry: Step) -> bool:
+    """Whether the age of a retry proves that it was made before each removal that could have freed its key."""
+    since = [e for e in retry.script.done if retry.saw(e) and not retry.original.saw(e)]
+    times = [e.began for e in since if e.does("clear") or e.does("erase") or e.does("expire")]
+    return retry.made_by is not None and bool(times) and retry.made_by + CLOCK_MARGIN < min(times)
 
 
 def key_is_free(retry: Step) -> bool:

@@ -8,7 +8,7 @@ from datetime import datetime
 from judge.api import Json
 from judge.pairs.cluster import Node
 from judge.pairs.draw import OPS
-from judge.pairs.fate import EITHER, STAYS, fate, key_is_free
+from judge.pairs.fate import EITHER, STAYS, fate, is_late_copy, key_is_free
 from judge.pairs.markers import OF_CLUSTER, OF_NODE, difference, marks, without
 from judge.pairs.reads import read
 from judge.pairs.script import Script
@@ -30,7 +30,7 @@ def judge_step(s: Script, t: Step, after: Json) -> None:
         s.refused |= {m for m, (kind, _) in t.wrote.items() if kind != "file"}
         return
     wrote = changed or t.before["session"].get("version") != after["session"].get("version")
-    if t.first and wrote and key_is_free(t):
+    if t.first and wrote and key_is_free(t) and not is_late_copy(t):
         t.idle, t.renewed = False, True
         s.files = [f for f in s.files if f not in str(t.request)]  # a retry does not upload the removed file again
     if t.first and t.first.op == "replace" and not t.idle:

@@ -44,6 +44,7 @@ class Script:
         self.followed: dict[str, bool] = {}  # its message ids; False if redacted
         self.mirror: dict[str, bool] = {}  # the same for the space's follower
         self.excused: set[str] = set()  # the error codes that the set-ups allow, while links are cut
+        self.says_age = False  # most retries say how long they have waited, as those of the client libraries do
         self.final: Json = {}
         self.failures: dict[str, str] = {}  # details by law
         self.error = ""  # the traceback of an exception

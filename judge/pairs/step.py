@@ -37,6 +37,10 @@ class Step:
         self.keyed = False  # it has an idempotency key
         self.idle = False  # it must change nothing
         self.first: Step | None = None  # the step that it retries
+        self.began = self.answered = time.monotonic()
+        self.made_by: float | None = (
+            None  # of a retry with an age: the latest time that the node can take for its making
+        )
         self.renewed = False  # a retry that was a new write, because its key was free again
         self.turn: list[Json] = []  # the messages that it added to a program's own history
         self.line: list[Step] = []  # in a chain: the turns that lead to its response, and itself
@@ -55,6 +59,13 @@ class Step:
     def history_away(self) -> bool:
         """Whether its site had dropped the session's messages, and could not fetch them."""
         return bool(self.before.get("messages", {}).get("code") == "history_away")
+
+    @property
+    def can_say_age(self) -> bool:
+        """Whether it adds content by a route of the client libraries."""
+        if self.request[0] != "http" or not self.wrote or self.op in ("replace", "label", "edit"):
+            return False
+        return bool(self.request[2].endswith(("/messages", "/context", "/context/ops", "/edits", "/batch")))
 
     def does(self, how: str) -> bool:
         """Whether it removed something in this way."""
@@ -99,6 +110,7 @@ class Step:
     def send(self, *request: Any, keyed: bool = False) -> Any:
         self.request, self.keyed = request, keyed
         self.status, self.answer = getattr(self.node, request[0])(*request[1:])
+        self.answered = time.monotonic()
         return self.answer
 
     def http(self, method: str, path: str, body: Json | None = None, headers: Json | None = None) -> None:
@@ -126,7 +138,13 @@ class Step:
 
     def repeat(self, first: "Step") -> None:
         self.first, self.idle = first, any(self.saw(e) for e in self.script.done if first in (e, e.first))
-        self.send(*first.request)
+        if not (self.script.says_age and first.can_say_age and self.rng.random() < 0.8):
+            self.send(*first.request)
+            return
+        *request, headers = first.request
+        age = time.monotonic() - first.answered
+        self.send(*request, headers | {"Content-Type": f"application/json; age={int(age * 1000)}"})
+        self.made_by = self.answered - age
 
     def await_expiry(self) -> None:
         time.sleep(0.05)
