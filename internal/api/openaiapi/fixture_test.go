@@ -53,13 +53,17 @@ func (k *tokens) Check(text string) (*token.Claims, error) {
 type node struct {
 	httpapitest.Service
 	behind, panics atomic.Bool
-	wrote          func() // called after each commit of several commands; may be nil
-	read           func() // called after each read of messages; may be nil
+	away           atomic.Bool // the messages are only at the core
+	wrote          func()      // called after each commit of several commands; may be nil
+	read           func()      // called after each read of messages; may be nil
 }
 
 func (n *node) Messages(ctx context.Context, space, id string, q service.MessageQuery) ([]session.Message, string, error) {
 	if n.read != nil {
 		defer n.read()
+	}
+	if n.away.Load() {
+		return nil, "", session.ErrHistoryAway
 	}
 	return n.Service.Messages(ctx, space, id, q)
 }

@@ -25,15 +25,16 @@ func (e *Endpoint) useNamedSession(c *Call, t *turn) error {
 	sent, stopped := t.input, e.runs.stoppedQuestion(c.space(), c.Session)
 	// The last turn may be long, as with many parallel tool calls.
 	steps := len(sent) - lastIndex(sent, func(d session.Draft) bool { return d.Role == modelapi.User })
-	s := &ending{}
+	s, most := &ending{}, latestMessages+2*steps
 	if t.exists {
-		s, err = e.readEnding(c, t, c.Session, latestMessages+2*steps)
+		s, err = e.readEnding(c, t, c.Session, most)
 	} else {
 		s.Provenance, err = e.node.Provenance(c.ctx(), c.space(), views.ProvenanceQuery{Session: c.Session, Labels: withNames(t.labels, t.names)})
 	}
 	if err != nil {
 		return err
 	}
+	s.away = len(s.parents) < min(most, doc.MessageCount)
 	begun := doc.MessageCount > len(s.parents) || slices.ContainsFunc(s.items, storedItem.asks)
 	s.Removed = s.Removed || t.lostPast || s.LabelErased
 	whole := !begun && !s.Removed

@@ -147,6 +147,17 @@ func TestSystemMessageIsNotedOnce(t *testing.T) {
 	})
 }
 
+func TestDroppedAnswerIsNoGreeting(t *testing.T) {
+	eachProgram(t, func(p *program) {
+		p.say("one")
+		p.history = p.history[len(p.history)-1:]
+		p.node.away.Store(true)
+		p.say("two")
+		p.node.away.Store(false)
+		p.shows("s", "one A two A")
+	})
+}
+
 func TestStoredHistoryIsFitted(t *testing.T) {
 	f := newFixture(t)
 	headers := []string{"Causeway-Session", "s", "Causeway-History", "stored"}

@@ -68,6 +68,7 @@ type ending struct {
 	items    []storedItem
 	parents  map[string]string // of the messages that were read
 	finished int               // the index behind the last finished turn. Replies of staff and unanswered questions may follow.
+	away     bool              // some of the messages could not be read, because they are only at the core
 }
 
 // readEnding reads up to a number of messages at the end of a session.
@@ -152,7 +153,7 @@ func (s *ending) newTurn(input []gist, answer int) position {
 	}
 	if s.isAnswer(p.stored) {
 		since = s.items[p.stored+1:]
-	} else if answer >= 0 && p.stored < 0 && !slices.ContainsFunc(input[:answer], gist.asks) {
+	} else if answer >= 0 && p.stored < 0 && !s.away && !slices.ContainsFunc(input[:answer], gist.asks) {
 		p.start = answer // a greeting, which answers nothing
 	}
 	// The program may have sent a question before without keeping an answer, as during a takeover. If a removal may have
