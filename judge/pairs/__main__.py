@@ -15,7 +15,7 @@ from pathlib import Path
 from judge.pairs.batch import COPIES, check, play, start
 from judge.pairs.cluster import Cluster
 from judge.pairs.coverage import Coverage
-from judge.pairs.draw import LIFE, draw, families
+from judge.pairs.draw import LIFE, draw, families, with_late_retry
 from judge.pairs.fate import is_late_copy
 from judge.pairs.laws_storage import judge_storage
 from judge.pairs.network import PORTS
@@ -109,6 +109,8 @@ class Run:
         fresh = [draw(rng, banned | LIFE if "life" in banned else banned) for _ in range(self.args.scripts)]
         for setup in self.setups:
             fresh = [setup.adapt(s, rng) for s in fresh]
+        if self.setups and "retry" not in banned:
+            fresh = [with_late_retry(s, rng) for s in fresh]
         shrinking: list[Finding] = []
         variants: list[Script] = []
         for f in self.findings:

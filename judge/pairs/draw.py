@@ -59,3 +59,11 @@ def draw(rng: random.Random, banned: set[str], box: str = "") -> Script:
             at = rng.randint(sum(s.round < CUT[1] for s in steps), sum(s.round <= CUT[1] for s in steps))
             steps.insert(at, Planned(CUT[1], rng.choice("ABC"), name, rng.randrange(1000)))
     return Script(box, rng.choice([0, 0, 0, 1, 2]), steps)
+
+
+def with_late_retry(s: Script, rng: random.Random) -> Script:
+    """Ends a conversation that has a removal with a retry. By chance, few retries would come that late."""
+    if s.box != "chat" or not families(s) & LIFE:
+        return s
+    site = s.steps[-1].site  # a round without a cut has a single site
+    return Script(s.box, s.style, [*s.steps, Planned(ROUNDS - 1, site, "late_retry", rng.randrange(1000))])

@@ -393,3 +393,9 @@ def open_existing(t: Step) -> None:
 @op("retry", 4)
 def retry(t: Step) -> None:
     t.repeat(t.pick([e for e in t.script.done if e.keyed and not e.first]))
+
+
+@op("retry", box="appended")
+def late_retry(t: Step) -> None:
+    """Retries one of the first writes, as an outbox does. It is not drawn; see with_late_retry."""
+    t.repeat(t.pick([e for e in reversed(t.script.done) if e.keyed and not e.first and e.can_say_age]))

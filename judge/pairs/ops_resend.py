@@ -50,6 +50,8 @@ def take_turn(t: Step, stored: bool) -> None:
 
 
 def follows_removal(t: Step) -> bool:
+    if t.script.style & LONG and any(e.op in ("redis_pop", "compact") and t.saw(e) for e in t.script.done):
+        return True  # the first messages have no markers
     return any(slot[:1] in ((), ("message",)) for e in t.script.done if t.saw(e) for _, slot in e.original.removed)
 
 
