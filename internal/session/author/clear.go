@@ -129,9 +129,12 @@ func (c *clearing) reopening() (session.Open, error) {
 
 // over reports whether the session has expired, or is about to be found so.
 func (c *clearing) over() (bool, error) {
-	present, err := build.StampAfter(c.env, c.Head.Latest)
 	at := c.Head.ExpiresAt()
-	return c.Head.Expired() || at != 0 && at <= present.Wall, err
+	if c.Head.Expired() || at == 0 { // a needless stamp would make the time of the removal less certain; see [within]
+		return c.Head.Expired(), nil
+	}
+	present, err := build.StampAfter(c.env, c.Head.Latest)
+	return at <= present.Wall, err
 }
 
 // clear removes all that the session has, and writes an opening under the command's key.

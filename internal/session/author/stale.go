@@ -27,7 +27,8 @@ var errMadeBeforeErasure = fmt.Errorf("the write was made before an erasure: %w"
 // node's future shows a wrong clock, and proves nothing.
 func within(env build.Env, span time.Duration, dot vclock.Dot, stamp clocksync.Stamp) bool {
 	span -= rounding + span/driftDivisor
-	if dot.Origin != env.Next().Origin {
+	// A stamp with a counter may have its time from another node's clock, even if this node made the stamp.
+	if dot.Origin != env.Next().Origin || stamp.Logical > 0 {
 		span -= clocksync.MaxAhead
 	}
 	return span > 0 && stamp.Wall <= env.Wall && env.Wall-stamp.Wall < uint64(span.Milliseconds())

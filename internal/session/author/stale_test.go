@@ -98,3 +98,33 @@ func TestErasureFromTheFutureCoversNoWrite(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// A node stamps its removal after the writes of a node whose clock is ahead. The removal then seems later than it was.
+func TestFastClockElsewhereLosesNoNewWrite(t *testing.T) {
+	t.Parallel()
+	say := session.Append{Messages: []session.Draft{enginetest.Say("hello")}}
+	for name, test := range map[string]struct {
+		removal, write session.Action
+		key            string
+	}{
+		"cleared": {session.ClearSession{}, say, "k"},
+		"erased":  {session.EraseSession{Earlier: true}, session.OpenSession{Renew: true}, "new"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r, fast, _ := enginetest.InPlace(t)
+			fast.Wall += 400
+			fast.Do("s", session.OpenSession{})
+			r.PullAll(fast)
+			if _, err := r.Try(session.Command{Session: "s", Key: "k", Do: say}); err != nil {
+				t.Fatal(err)
+			}
+			r.Do("s", test.removal)
+			r.Wall += 1100
+			w, err := r.Try(session.Command{Session: "s", Key: test.key, Do: test.write, Waited: session.Waited{Age: time.Second, Tried: time.Second}})
+			if err != nil || w.Replayed {
+				t.Errorf("a write that was made after the removal: %v, replayed %t", err, w.Replayed)
+			}
+		})
+	}
+}
