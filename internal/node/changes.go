@@ -238,7 +238,7 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 			return err
 		}
 		covered := func() (bool, error) { return set.Covers(r, space, id, since) }
-		changes, kept, err = changelog.WithNotices(shown, space, changes[:kept], b.Count, covered)
+		changes, kept, err = changelog.WithNotices(shown, space, since, changes[:kept], b.Count, covered)
 		if err == nil && kept < listed {
 			more = true
 			next, err = cursorBehind(since, changes)

@@ -19,8 +19,9 @@ import (
 // move the follower's version, so a follower that resumes after a notice gets all notices of the removal again.
 
 // WithNotices returns a page of changes with their notices, which have no versions yet. kept is how many of the changes fit
-// into limit (0: no limit) then; the first change always fits. covered reports whether this node has all that the follower has.
-func WithNotices(r session.Reader, space string, changes []session.Change, limit int, covered func() (bool, error)) (
+// into limit (0: no limit) then; the first change always fits. since is the follower's version, and covered reports whether this
+// node has all of it.
+func WithNotices(r session.Reader, space string, since vclock.Vector, changes []session.Change, limit int, covered func() (bool, error)) (
 	page []session.Change, kept int, err error,
 ) {
 	if !slices.ContainsFunc(changes, isClear) {
@@ -33,7 +34,7 @@ func WithNotices(r session.Reader, space string, changes []session.Change, limit
 	for i, c := range changes {
 		var notices []session.Change
 		if isClear(c) {
-			if notices, err = noticesOf(r, space, &c, mayErase); err != nil {
+			if notices, err = noticesOf(r, space, since, &c, mayErase); err != nil {
 				return nil, 0, fmt.Errorf("change %s: %w", c.Dot, err)
 			}
 		}
@@ -69,7 +70,7 @@ type removal struct {
 
 // noticesOf returns one "erase" if the removal of c leaves nothing in its session, and otherwise a "redact" for each message.
 // It also completes the list of c, if the author of the removal lacked ids.
-func noticesOf(r session.Reader, space string, c *session.Change, mayErase bool) ([]session.Change, error) {
+func noticesOf(r session.Reader, space string, since vclock.Vector, c *session.Change, mayErase bool) ([]session.Change, error) {
 	dot, err := vclock.ParseDot(c.Dot)
 	if err != nil {
 		return nil, err
@@ -98,7 +99,7 @@ func noticesOf(r session.Reader, space string, c *session.Change, mayErase bool)
 		Type: "erase", Cleared: true, Session: c.Session, Dot: c.Dot, At: c.At, Actor: c.Actor, Subject: c.Subject, Origin: c.Origin, Early: c.Early,
 	}
 	if mayErase && body.Scope != session.OnlyMessages && len(body.Keep) == 0 {
-		spares, err := x.sparesContent()
+		spares, err := x.sparesContent(since)
 		if err != nil || !spares {
 			return []session.Change{notice}, err
 		}
@@ -163,7 +164,8 @@ func (x *removal) redactions(notice session.Change) (list []session.Change, _ er
 
 // sparesContent reports whether the session has content that was written concurrently with the removal. It does not matter
 // whether the follower's version covers that write: a receiver may have got the write before, and then drops it as a duplicate.
-func (x *removal) sparesContent() (bool, error) {
+// A later write counts only if the follower has got it before the removal, as a change that is [session.Change.Early].
+func (x *removal) sparesContent(since vclock.Vector) (bool, error) {
 	cleared, err := x.Cleared()
 	if err != nil {
 		return false, err
@@ -180,7 +182,7 @@ func (x *removal) sparesContent() (bool, error) {
 			return true, nil
 		case err != nil:
 			return false, err
-		case op.Deps.Covers(x.op.Dot):
+		case op.Deps.Covers(x.op.Dot) && !since.Covers(dot):
 			settled = settled.With(vclock.Dot{Origin: dot.Origin, Seq: protocol.MaxSeq})
 			return false, nil
 		}
