@@ -55,6 +55,7 @@ type importSummary struct {
 	New           *news   `json:"new,omitempty"` // of an import: what was not there before
 	Faults        int     `json:"faults,omitempty"`
 	MissingFiles  int64   `json:"missing_files,omitempty"` // attachments and large values of which an export has only the name
+	Removed       int64   `json:"removed,omitempty"`       // messages that an import skipped because they were removed from their sessions
 }
 
 type news struct {
@@ -90,7 +91,7 @@ func runImport(ctx context.Context, args []string, std streams) error {
 	s := importSummary{
 		Conversations: im.conversations.Load(), Turns: im.turns.Load(), Seconds: time.Since(begun).Seconds(),
 		New: &news{im.opened.Load(), im.messages.Load(), im.changes.Load()}, Faults: im.faults.count,
-		MissingFiles: im.missingFiles.Load(),
+		MissingFiles: im.missingFiles.Load(), Removed: im.removed.Load(),
 	}
 	s.TurnsPerS = float64(s.Turns) / max(s.Seconds, 1e-9)
 	return errors.Join(im.show(std.out, &s), im.faults.err(), err)
@@ -106,6 +107,9 @@ func (im *importer) show(w io.Writer, s *importSummary) error {
 	if err == nil && s.MissingFiles > 0 {
 		_, err = fmt.Fprintf(w, "%d attachments are not in the export; their messages name them\n", s.MissingFiles)
 	}
+	if err == nil && s.Removed > 0 {
+		_, err = fmt.Fprintf(w, "%d messages were skipped because they are redacted, compacted or cleared\n", s.Removed)
+	}
 	return err
 }
 
@@ -117,7 +121,7 @@ type importer struct {
 	client                    *client.Client
 	conversations, turns      atomic.Int64
 	opened, messages, changes atomic.Int64
-	missingFiles              atomic.Int64
+	missingFiles, removed     atomic.Int64
 	faults                    faults
 }
 
@@ -366,6 +370,7 @@ func (im *importer) conversation(ctx context.Context, c *chatfile.Conversation, 
 		}
 	}
 	im.turns.Add(int64(len(c.Turns)))
+	im.removed.Add(int64(len(removed)))
 	isRemoved := session.Among(removed)
 	c.Turns = slices.DeleteFunc(c.Turns, func(t chatfile.Turn) bool { return isRemoved(t.ID) })
 	return grown && !opened, im.finish(ctx, c)

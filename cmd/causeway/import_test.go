@@ -197,6 +197,21 @@ func TestImportResumes(t *testing.T) {
 	compare(t, name, out)
 }
 
+func TestImportCountsRemovedMessages(t *testing.T) {
+	t.Parallel()
+	_, url := storedNode(t)
+	name := filepath.Join(t.TempDir(), "in.jsonl")
+	line := `{"id":"a","turns":[{"id":"pin","role":"user","content":"1234"},{"id":"bye","role":"user","content":"bye"}]}`
+	if err := os.WriteFile(name, []byte(line+"\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	ok(t, "import", "--node", url, name)
+	e2etest.Call(t, "DELETE", url+e2etest.Sessions+"/a/messages/pin", nil, 200, nil)
+	if code, out, errs := cli(t, "", "import", "--node", url, name); code != 0 || !strings.Contains(out, "1 messages were skipped") {
+		t.Errorf("exit %d %s%s", code, out, errs)
+	}
+}
+
 func TestImportRefusals(t *testing.T) {
 	t.Parallel()
 	_, url := storedNode(t)
