@@ -70,7 +70,8 @@ var queryParams = map[string]struct{ kind, doc string }{
 }
 
 var writeHeaders = []struct{ name, doc string }{
-	{parse.HeaderKey, "1 to 256 printable ASCII characters; the same request under the same key gives the first answer again"},
+	{parse.HeaderKey, "1 to 256 printable ASCII characters; the same request under the same key gives the first answer again. " +
+		"A retry may add age=MILLISECONDS to its Content-Type, so that it does not undo a clearing or an erasure"},
 	{parse.HeaderDurability, "local (default), core, or remote: also held by a second region"},
 	{parse.HeaderActor, "who asks; at most 256 bytes"},
 	{parse.HeaderIfMatch, "a version; 412 if the session moved on"},
