@@ -49,9 +49,14 @@ func openFilesAs(t testing.TB, role node.Role) *fileNode {
 
 func openFilesIn(t testing.TB, role node.Role, dir string) *fileNode {
 	t.Helper()
+	return openFilesNamed(t, "edge-1", role, dir)
+}
+
+func openFilesNamed(t testing.TB, name string, role node.Role, dir string) *fileNode {
+	t.Helper()
 	limits := admission.DefaultLimitsConfig()
 	limits.FileBytes = 100_000
-	n, err := node.Open(node.Config{Name: "edge-1", Role: role, Cluster: "test", Store: store.DefaultOptions(dir), Sweep: time.Hour,
+	n, err := node.Open(node.Config{Name: name, Role: role, Cluster: "test", Store: store.DefaultOptions(dir), Sweep: time.Hour,
 		CoreTimeout: time.Second, Clock: clock.DefaultConfig(), Limits: limits, Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)

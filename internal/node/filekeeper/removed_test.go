@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -161,6 +162,27 @@ func TestRepeatedUploadWaitsForItsMessage(t *testing.T) {
 		})
 	})
 	f.wantFile("before", false)
+}
+
+// The first upload was at another node, and this node has never fetched the file.
+func TestUploadThatRepeatsAnotherNodesWaitsForItsMessage(t *testing.T) {
+	t.Parallel()
+	f, other := openFiles(t), openFilesNamed(t, "edge-2", node.Standalone{}, t.TempDir())
+	other.attach("m1", "scan")
+	other.commit(func(tx session.Tx, _ vclock.Vector) error {
+		frames, _, _, err := replica.Missing(tx, "default", vclock.Vector{}, replica.Budget{Ops: 100, Bytes: 1 << 20})
+		if err != nil {
+			return err
+		}
+		_, refused, err := f.Ingest(t.Context(), frames, nil)
+		return errors.Join(append(refused, err)...)
+	})
+	f.write("POST", "/files", "scan")
+	f.redact("m1")
+	f.wantFile("scan", true)
+	f.name("m2", "scan")
+	f.redact("m2")
+	f.wantFile("scan", false)
 }
 
 func TestFileGoesWithAMessageThatWasLeftAtTheCore(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
@@ -20,15 +21,25 @@ func (k *Keeper) graceBegan() uint64 {
 
 // noteUpload records a client's upload if it may repeat an earlier one. It runs before the file gets its name on the disk.
 func (k *Keeper) noteUpload(f protocol.File) error {
-	if !k.disk.Holds(f) && !k.disk.Evicted(f) {
-		uses, err := k.usesOf(f.Space, f.Session, f.ID)
-		// After any removal the file may be an old one, because an op that arrived emptied has left no record.
-		// But a file that follows its own message must go with that message.
-		if err != nil || len(uses) == 0 || uses[f.ID].Intact {
-			return err
-		}
+	if repeats, err := k.mayRepeat(f); !repeats || err != nil {
+		return err
 	}
 	return k.uploadedNow(context.Background(), f)
+}
+
+// mayRepeat reports whether a file may have been uploaded before, here or at another node.
+func (k *Keeper) mayRepeat(f protocol.File) (bool, error) {
+	if k.disk.Holds(f) || k.disk.Evicted(f) {
+		return true, nil
+	}
+	return storeread.Value(k.node.View, func(r session.Reader) (bool, error) {
+		uses, err := views.FileUses(r, f.Space, f.Session, []string{f.ID}, k.graceBegan())
+		if err != nil || len(uses) > 0 && !uses[f.ID].Intact { // after any removal: an op that arrived emptied has left no record
+			return err == nil, err
+		}
+		// A file that follows its own message at this node must go with that message.
+		return views.NamedElsewhere(r, f.Space, f.Session, f.ID, k.cfg.Node)
+	})
 }
 
 // NoteValue records that a write is about to store the file of an earlier large value again. Call it outside a transaction.

@@ -166,15 +166,23 @@ func FilesUnsent(r session.Reader, space, sessionID string, holds func(string, v
 	return named, nil
 }
 
-// eachWithFiles visits the ops of a session that may name files.
-func eachWithFiles(src *session.Source, visit func(op *session.Op) error) error {
-	var dots []vclock.Dot
-	for e, err := range src.Reader.Scan(fileindex.EntriesOf(src.Space, src.Session), nil, false) {
+// dotsWithFiles lists the ops of a session that may name files.
+func dotsWithFiles(r session.Reader, space, sessionID string) (dots []vclock.Dot, _ error) {
+	for e, err := range r.Scan(fileindex.EntriesOf(space, sessionID), nil, false) {
 		if err != nil {
-			return err
+			return nil, err
 		}
 		_, _, dot := fileindex.Parse(e.Key)
 		dots = append(dots, dot)
+	}
+	return dots, nil
+}
+
+// eachWithFiles visits the ops of [dotsWithFiles].
+func eachWithFiles(src *session.Source, visit func(op *session.Op) error) error {
+	dots, err := dotsWithFiles(src.Reader, src.Space, src.Session)
+	if err != nil {
+		return err
 	}
 	for _, dot := range dots {
 		rec, held, err := session.RecordAt(src.Reader, src.Space, dot)

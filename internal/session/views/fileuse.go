@@ -1,7 +1,9 @@
 package views
 
 import (
+	"bytes"
 	"errors"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -57,6 +59,24 @@ func FileUses(r session.Reader, space, sessionID string, files []string, since u
 		}
 		return nil
 	})
+}
+
+// NamedElsewhere reports whether a stored op of another node than the given one names a file.
+func NamedElsewhere(r session.Reader, space, sessionID, file, node string) (bool, error) {
+	dots, err := dotsWithFiles(r, space, sessionID)
+	if err != nil {
+		return false, err
+	}
+	for _, dot := range slices.Backward(dots) {
+		if dot.Origin.Node() == node {
+			continue
+		}
+		rec, _, err := session.RecordAt(r, space, dot)
+		if err != nil || bytes.Contains(rec.Bytes, []byte(file)) {
+			return err == nil, err
+		}
+	}
+	return false, nil
 }
 
 // add counts an op that names the file, or did so. An op whose fate only the core can tell counts as intact.
