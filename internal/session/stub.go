@@ -286,9 +286,9 @@ func (s *Stub) Store(tx Tx, space, session string) error {
 	return nil
 }
 
-// HasLiveStubs reports whether some of the session's messages are in stubs. The first removal takes all of those messages,
-// or waits until they are fetched.
-func (m *Head) HasLiveStubs() bool { return m.HasStubs && !m.HasRemovals() }
+// HasLiveStubs reports whether some of the session's messages are in stubs. The first clearing takes all of those messages,
+// or waits until they are fetched, as a compaction does. An op that arrives emptied before its removal changes nothing here.
+func (m *Head) HasLiveStubs() bool { return m.HasStubs && !m.WasCleared() }
 
 // TakesStubs reports whether a session can get stubs. The chat order and removals need a record for each message.
 func (m *Head) TakesStubs() bool {

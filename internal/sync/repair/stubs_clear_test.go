@@ -82,6 +82,25 @@ func TestClearingBesideStubs(t *testing.T) {
 	}
 }
 
+// An edge that was offline gets a cleared message emptied, before the clearing. It still fetches nothing.
+func TestClearingAfterAnEmptiedMessage(t *testing.T) {
+	t.Parallel()
+	core := longTalk(t, 200)
+	thin := downloaded(core, future)
+	clearsInPlace(thin, core)
+	core.Must("s", fixture.Say("missed"))
+	core.Must("s", session.ClearSession{})
+	scrub(core, "s")
+	download(thin, core, 0)
+	if got := messageIDs(thin); len(got) > 0 {
+		t.Errorf("the messages are %v", got)
+	}
+	withCore(thin, core, readFeeds)
+	if thin.Digest().Sum != core.Digest().Sum {
+		t.Error("the digests differ")
+	}
+}
+
 func TestReplacementBesideStubs(t *testing.T) {
 	t.Parallel()
 	core := longTalk(t, 20)
