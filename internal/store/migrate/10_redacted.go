@@ -55,7 +55,8 @@ func notesFor(r session.Reader, op *session.Op) (notes []session.Scrub, _ error)
 		return nil, err
 	}
 	src := session.Source{Reader: r, Space: op.Space, Session: op.Session, Head: m}
-	if fate, err := src.FateOf(op); err != nil || fate == session.Intact {
+	fate, err := src.FateOf(op)
+	if err != nil || fate == session.Intact {
 		return nil, err
 	}
 	id, err := src.MessageOf(op)
@@ -68,6 +69,9 @@ func notesFor(r session.Reader, op *session.Op) (notes []session.Scrub, _ error)
 		return nil, err
 	}
 	for _, dot := range session.DotsOf(redactions) {
+		if fate == session.Removed && op.Deps.Covers(dot) { // a later message with that id, which may only have expired
+			continue
+		}
 		cause, _, err := session.RecordAt(r, op.Space, dot)
 		if err != nil || cause.Slot == 0 { // a repair has restored the op, and the rebuild will write the notes
 			return nil, err

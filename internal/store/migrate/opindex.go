@@ -9,7 +9,10 @@ import (
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
-const indexBatch = 1024 // op records in one read
+const (
+	indexBatch = 1024    // op records in one read
+	foundBytes = 4 << 20 // a read ends when the ops that it keeps in memory have this size
+)
 
 // opIndex is an index of some ops, which a migration builds for the ops that earlier releases stored.
 type opIndex struct {
@@ -53,17 +56,18 @@ func (x opIndex) buildFrom(h Host, space string, from []byte) (next []byte, err 
 
 // find skips damaged records: their repair puts them into the index.
 func (x opIndex) find(r session.Reader, space string, from []byte) (found []session.Op, next []byte, _ error) {
-	count := 0
+	count, size := 0, 0
 	for e, err := range r.Scan(session.OpsPrefix(space), from, false) {
 		if bad, ok := errors.AsType[*session.CorruptError](err); ok && len(bad.Key) > 0 {
 			return found, append(slices.Clone(bad.Key), 0), nil
 		}
-		if count++; err != nil || count > indexBatch {
+		if count++; err != nil || count > indexBatch || size >= foundBytes {
 			return found, slices.Clone(e.Key), err
 		}
 		if rec, err := session.ParseRecord(e.Key, e.Value); err == nil {
 			if op, err := session.DecodeOp(rec.Known()); err == nil && x.lists(&op) {
 				found = append(found, op)
+				size += len(e.Value)
 			}
 		}
 	}
