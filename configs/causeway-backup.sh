@@ -19,5 +19,5 @@ rm -f "$file".part-* # left by a power cut
 # df counts blocks of 1024 bytes, and ulimit blocks of 512.
 ulimit -f "$(df -Pk "$into" | awk 'NR == 2 { print $4 }')"
 
-causeway backup "$file" --strict "$@"
+causeway backup "$file" --strict --keep "${BACKUP_KEEP:-3}" "$@"
 rm -f "$file.incomplete"

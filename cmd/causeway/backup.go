@@ -26,6 +26,7 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 	partial := fs.Bool("partial", false, "back up a core node even if its data is incomplete, such as the only survivor of a cluster")
 	strict := fs.Bool("strict", false, "fail if the backup is PARTIAL or has something LEFT OUT; such a backup is written to FILE"+incompleteSuffix)
 	since := fs.String("since", "", "`FILE` earlier backup, full or incremental, or - for standard input; copy only what it lacks")
+	keep := fs.Uint("keep", 0, "`N` keep this many replaced backups as FILE"+earlierSuffix+"NUMBER; also keep any with writes that the new one lacks, and then fail")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
 	rest, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
@@ -37,6 +38,12 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 	target := backupTarget{name: rest[0], strict: *strict, std: std}
 	if target.name == standardStream && isTerminal(std.out) {
 		return usagef("backup: standard output is a terminal; redirect it, or name a file")
+	}
+	if given(fs, "keep") {
+		if !*strict || *since != "" || target.name == standardStream {
+			return usagef("backup: --keep needs --strict and a file, and does not go with --since")
+		}
+		target.earlier = &earlierBackups{name: target.name, keep: *keep}
 	}
 	earlier, err := target.follow(*since)
 	if err != nil {
@@ -56,6 +63,11 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 		return fmt.Errorf("backup: %w", err)
 	}
 	if backup.Whole(look.Head, look.End) {
+		if target.earlier != nil {
+			if err := target.earlier.prune(look.Head); err != nil { // unconfirmed, so that the alert for missing backups fires
+				return errors.Join(target.report(look, *asJSON), err)
+			}
+		}
 		if err := confirmBackup(ctx, &node, api, look.At); err != nil {
 			fmt.Fprintln(std.err, "causeway: warning: the backup is whole, but the node has not recorded it:", plain(err.Error()))
 		}

@@ -18,9 +18,10 @@ const incompleteSuffix = ".incomplete"
 
 // backupTarget is where the command puts a backup: a file, or standard output.
 type backupTarget struct {
-	name   string
-	strict bool
-	std    streams
+	name    string
+	strict  bool
+	earlier *earlierBackups // nil without --keep
+	std     streams
 }
 
 // path returns the name that the file gets.
@@ -72,6 +73,9 @@ func (t backupTarget) write(stream io.Reader) (*looking, error) {
 	}
 	return look, disk.Write(partName(t.name), 0o600, func(w io.Writer) (string, error) {
 		err := writePacked(t.name, w, copyTo)
+		if err == nil && t.earlier != nil {
+			err = t.earlier.makeWay(look)
+		}
 		return t.path(backup.Whole(look.Head, look.End)), err
 	})
 }

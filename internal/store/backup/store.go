@@ -38,6 +38,7 @@ func (w *writer) Store(r session.Reader) error {
 		return err
 	}
 	at.Began = w.began
+	w.head.Lost = len(at.StandIns)
 	if w.head.Position, err = at.encode(w.head.ID, w.keys); err != nil {
 		return err
 	}

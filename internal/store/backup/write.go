@@ -32,6 +32,8 @@ type Head struct {
 	Key     string            `json:"key,omitempty"`     // id of the key that encrypts the backup; empty: none
 	// NotCovered describes what the cluster has and this node is not meant to have.
 	NotCovered []string `json:"not_covered,omitempty"`
+	// Lost counts the ops of Spaces for which the node has only a stand-in. Earlier releases did not count them.
+	Lost int `json:"lost_ops,omitempty"`
 
 	ID       string `json:"id,omitempty"`       // random; earlier releases wrote none
 	Since    *Link  `json:"since,omitempty"`    // the backup that an increment follows; nil: a full backup
