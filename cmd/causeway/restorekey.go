@@ -9,7 +9,6 @@ import (
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
-	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 )
 
@@ -32,7 +31,7 @@ func (f *storeKeyFlags) read(ctx context.Context, fs *flag.FlagSet, std streams)
 	}
 	cfg := core.DefaultConfig()
 	if f.config != "" {
-		if err := config.Load(f.config, &cfg); err != nil {
+		if err := loadConfig(f.config, &cfg); err != nil {
 			return nil, usageError{err}
 		}
 	}
