@@ -35,6 +35,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/process"
+	"github.com/causeway-sync/causeway/internal/run/systemd"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
@@ -56,6 +57,7 @@ type Core struct {
 	shared   membership.SharedNames
 	listener net.Listener
 	monitor  *front.Monitor // nil: none is configured
+	redis    net.Listener   // nil: none
 	sockets  net.Listener   // for edges that come by WebSocket; nil: none
 	access   *front.Access
 	own      *credentials.Set // nil: the cluster has no identities
@@ -126,6 +128,10 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 			return err
 		}
 	}
+	if c.redis, err = front.ListenRedis(ctx, cfg.Redis, log); err != nil {
+		return err
+	}
+	defer systemd.ExtendStart(log)()
 	opts := store.CoreOptions(filepath.Join(cfg.Data, inventory.CoreStore))
 	opts.Log, opts.Keys = log, keys
 	c.bus.UseKeys(keys)
@@ -271,6 +277,9 @@ func (c *Core) close() error {
 	if c.sockets != nil {
 		errs = append(errs, c.sockets.Close())
 	}
+	if c.redis != nil {
+		errs = append(errs, c.redis.Close())
+	}
 	if c.listener != nil {
 		errs = append(errs, c.listener.Close())
 	}
@@ -329,7 +338,7 @@ func (c *Core) run(ctx context.Context, handOver func(context.Context) error) er
 		{Name: "files of edges", Run: c.carryFiles},
 		{Name: "rollouts", Run: func(ctx context.Context) error { return c.node.Rollouts().Spread(ctx, c.leads) }},
 	}
-	parts = append(parts, c.access.RedisParts(c.cfg.Redis)...)
+	parts = append(parts, c.access.RedisParts(c.cfg.Redis, c.redis)...)
 	if c.own != nil {
 		parts = append(parts, lifecycle.Part{Name: "edges", Run: c.relay.Run},
 			lifecycle.Part{Name: "identities", Run: c.admin.Run}, lifecycle.Part{Name: "records", Run: c.ledger.Run},

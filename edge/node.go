@@ -25,6 +25,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/recentlog"
+	"github.com/causeway-sync/causeway/internal/run/systemd"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
@@ -46,6 +47,7 @@ type Edge struct {
 	statements  *statements      // nil likewise
 	near        *near            // nil unless neighbours are synced with
 	listener    net.Listener
+	redis       net.Listener   // nil: none
 	monitor     *front.Monitor // nil: none is configured
 	access      *front.Access
 	own         *credentials.Set             // nil: the cluster has no identities
@@ -101,9 +103,20 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 	if err != nil {
 		return nil, err
 	}
+	redis, err := front.ListenRedis(ctx, cfg.Redis, log)
+	if err != nil {
+		return nil, err
+	}
+	e.redis = redis
+	defer func() {
+		if err != nil && redis != nil {
+			err = errors.Join(err, redis.Close())
+		}
+	}()
 	if e.listener, err = front.ListenLater(ctx, "api", cfg.API, log); err != nil {
 		return nil, err
 	}
+	defer systemd.ExtendStart(log)()
 	opts := store.DefaultOptions(cfg.Data)
 	opts.Log, opts.Keys = log, keys
 	opts.ReserveBytes = uint64(cfg.Reserve)
@@ -284,7 +297,7 @@ func (e *Edge) Run(ctx context.Context) error {
 	parts := []lifecycle.Part{
 		{Name: "api", Run: func(ctx context.Context) error { return e.access.Serve(ctx, around) }},
 	}
-	parts = append(parts, e.access.RedisParts(e.cfg.Redis)...)
+	parts = append(parts, e.access.RedisParts(e.cfg.Redis, e.redis)...)
 	if e.link != nil {
 		parts = append(parts,
 			lifecycle.Part{Name: "link", Run: e.runLink},

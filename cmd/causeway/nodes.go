@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/process"
+	"github.com/causeway-sync/causeway/internal/run/systemd"
 )
 
 func runEdge(ctx context.Context, args []string, std streams) error {
@@ -121,6 +122,7 @@ func runNode[T interface{ Validate() error }](
 		}
 		return err
 	})
+	systemd.Ready(log) // without waiting for a core or a quorum: the other nodes may start later
 	return n.Run(ctx)
 }
 
@@ -153,7 +155,7 @@ func loadNode[T any](role string, args []string, cfg *T) (checkOnly bool, err er
 		return false, err
 	}
 	if *file != "" {
-		if err := config.Load(*file, cfg); err != nil {
+		if err := loadConfig(*file, cfg); err != nil {
 			return false, usageError{err}
 		}
 	}

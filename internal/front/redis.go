@@ -3,6 +3,8 @@ package front
 import (
 	"context"
 	"crypto/tls"
+	"log/slog"
+	"net"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/redisapi"
@@ -13,20 +15,24 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
-// RedisParts serves clients of Redis, if they are to be served. They get at most a quarter of the file
-// descriptors for clients, and the API the rest. Call it before [Access.Serve].
-func (a *Access) RedisParts(cfg RedisConfig) []lifecycle.Part {
+// ListenRedis opens the listener for [Access.RedisParts]. It returns nil if clients of Redis are not to be served.
+func ListenRedis(ctx context.Context, cfg RedisConfig, log *slog.Logger) (net.Listener, error) {
 	if cfg.Listen == "" {
+		return nil, nil
+	}
+	return ListenLater(ctx, "redis.listen", cfg.Listen, log)
+}
+
+// RedisParts serves clients of Redis at l, unless l is nil. They get at most a quarter of the file
+// descriptors for clients, and the API the rest. Call it before [Access.Serve].
+func (a *Access) RedisParts(cfg RedisConfig, l net.Listener) []lifecycle.Part {
+	if l == nil {
 		return nil
 	}
 	n := a.node
 	a.redisConns = min(redisapi.MaxClients, max(int(process.ClientDescriptors()/4), 2))
 	guests := min(redisapi.MaxGuests, a.redisConns/2, max(n.Admission().Clients()/4, 1))
 	return []lifecycle.Part{{Name: "redis", Run: func(ctx context.Context) error {
-		l, err := ListenLater(ctx, "redis.listen", cfg.Listen, n.Log())
-		if err != nil {
-			return err
-		}
 		beyond := config.CheckListen("redis.listen", cfg.Listen, false) != nil
 		if beyond && a.web != nil {
 			l = tls.NewListener(l, a.web.config())

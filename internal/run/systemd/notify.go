@@ -1,0 +1,74 @@
+// Package systemd tells the service manager how a node's start is going, by the protocol of sd_notify(3).
+// Outside a unit of Type=notify it does nothing.
+package systemd
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"strings"
+	"sync"
+	"time"
+)
+
+const (
+	extendBy    = 90 * time.Second // systemd's default for a whole start
+	extendEvery = time.Second
+	sendTimeout = 30 * time.Second
+	maxStatus   = 500 // characters; systemd drops a message above 4096 bytes
+)
+
+// Ready lets "systemctl start" succeed.
+func Ready(log *slog.Logger) { notify(log, "READY=1") }
+
+// Status sets the line that "systemctl status" shows. An empty text removes the line.
+func Status(log *slog.Logger, text string) {
+	notify(log, fmt.Sprintf("STATUS=%.*s", maxStatus, strings.ReplaceAll(text, "\n", "; ")))
+}
+
+// ExtendStart keeps the start from timing out until done is called. It is for work whose length depends on the
+// stored data, such as a migration.
+//
+// HAZARD: do not wait for another machine meanwhile, or "systemctl start" may never return.
+func ExtendStart(log *slog.Logger) (done func()) {
+	stop := make(chan struct{})
+	var extending sync.WaitGroup
+	extending.Go(func() {
+		for {
+			notify(log, fmt.Sprint("EXTEND_TIMEOUT_USEC=", extendBy.Microseconds()))
+			select {
+			case <-stop:
+				return
+			case <-time.After(extendEvery):
+			}
+		}
+	})
+	return func() {
+		close(stop)
+		extending.Wait()
+	}
+}
+
+// notify only logs a failure, because a node may have inherited the socket's name from another service.
+func notify(log *slog.Logger, message string) {
+	socket := os.Getenv("NOTIFY_SOCKET")
+	if socket == "" {
+		return
+	}
+	if err := send(socket, message); err != nil {
+		log.Warn("systemd cannot be notified", slog.Any("error", err))
+	}
+}
+
+func send(socket, message string) error {
+	conn, err := net.DialUnix("unixgram", nil, &net.UnixAddr{Name: socket})
+	if err != nil {
+		return err
+	}
+	if err = conn.SetWriteDeadline(time.Now().Add(sendTimeout)); err == nil {
+		_, err = conn.Write([]byte(message))
+	}
+	return errors.Join(err, conn.Close())
+}
