@@ -44,7 +44,10 @@ func (r *release) image() (err error) {
 	if err != nil {
 		return err
 	}
-	name := map[string]string{"org.opencontainers.image.ref.name": r.version}
+	name := map[string]string{
+		"org.opencontainers.image.ref.name": r.version,
+		"io.containerd.image.name":          "localhost/causeway:" + r.version, // for podman load
+	}
 	if err := path.AppendIndex(index, layout.WithAnnotations(name)); err != nil {
 		return err
 	}

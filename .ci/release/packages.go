@@ -105,8 +105,7 @@ func (r *release) packageOf(t target, format, arch, temp string) error {
 				file(source("configs/causeway-backup@.timer"), units+"causeway-backup@.timer", "", 0o644),
 				file(source("configs/causeway-backup.sh"), "/usr/libexec/causeway/backup", "", 0o755),
 				file(source(".ci/release/sysusers.conf"), "/usr/lib/sysusers.d/causeway.conf", "", 0o644),
-				file(source("configs/edge.yaml"), "/etc/causeway/edge.yaml", "config|noreplace", 0o644),
-				file(source("configs/core.yaml"), "/etc/causeway/core.yaml", "config|noreplace", 0o644),
+				file("", "/etc/causeway", files.TypeDir, 0o755),
 				file(filepath.Join(temp, "changelog.gz"), "/usr/share/doc/causeway/changelog.gz", "", 0o644),
 				file(filepath.Join(temp, "causeway.1.gz"), "/usr/share/man/man1/causeway.1.gz", "", 0o644),
 			},
@@ -114,6 +113,14 @@ func (r *release) packageOf(t target, format, arch, temp string) error {
 				PreRemove: source(".ci/release/scripts/removing.sh"), PostRemove: source(".ci/release/scripts/removed.sh")},
 			RPM: nfpm.RPM{BuildHost: "localhost", Summary: strings.SplitN(description, "\n", 2)[0]},
 		},
+	}
+	// installed.sh creates the files in /etc, because dpkg asks about an edited file that the package changes.
+	// RPM must still own them, or an upgrade from 0.5.0 would rename them.
+	for _, name := range []string{"core.yaml", "edge.yaml"} {
+		info.Contents = append(info.Contents,
+			file(source(".ci/release/"+name), "/usr/share/causeway/"+name, "", 0o644),
+			file(source("configs/"+name), "/usr/share/doc/causeway/examples/"+name, "", 0o644),
+			file("", "/etc/causeway/"+name, files.TypeRPMGhost, 0o644))
 	}
 	if format == "deb" {
 		info.Depends = []string{"systemd | systemd-standalone-sysusers | passwd"}

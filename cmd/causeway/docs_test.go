@@ -130,6 +130,7 @@ func TestDocs(t *testing.T) {
 			case e.language == "console" && e.page == "docs/operate/cluster.md": // integrations/network and docstwo_test.go run it
 			case e.page == "docs/operate/install.md" && strings.Contains(e.text, "found acme"): // TestKubernetesOfDocs runs it
 			case e.page == "docs/operate/install.md" && strings.HasSuffix(e.notRun, "make kubernetes-test runs it"):
+			case strings.HasSuffix(e.notRun, "the systemd stage runs it"):
 			case e.notRun != "":
 				left++
 				t.Logf("%s is not run: %s", &e, e.notRun)

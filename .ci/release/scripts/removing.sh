@@ -9,3 +9,13 @@ remove | 0)
   fi
   ;;
 esac
+# RPM removes the files that installed.sh created, even edited ones.
+if [ "$1" = 0 ]; then
+  for name in core.yaml edge.yaml; do
+    file=/etc/causeway/$name
+    if [ -f "$file" ] && [ "$(cat "$file")" != "$(cat "/usr/share/causeway/$name")" ]; then
+      cp -p "$file" "$file.rpmsave"
+      echo "causeway: $file is saved as $file.rpmsave"
+    fi
+  done
+fi
