@@ -145,7 +145,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 		Data: cfg.Data, Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: sweep.SweepEvery, SweepGrace: sweep.CoreSweepGrace, Log: log,
 		Clock: cfg.Clock, Limits: cfg.Limits, Policy: policy, Sync: cfg.syncSettings(),
 		SessionTTL: time.Duration(cfg.SessionTTL), Versions: cfg.Versions, Search: cfg.Search,
-		EraseWithin: cfg.Privacy.Within(),
+		EraseWithin: cfg.Privacy.Within(), TakesTrial: c.foundedAlone(),
 	})
 	if err != nil {
 		return err

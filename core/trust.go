@@ -5,15 +5,18 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"path/filepath"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/admin"
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/gate"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
 	"github.com/causeway-sync/causeway/internal/cluster/relay"
+	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/protocol"
@@ -36,9 +39,17 @@ func (c *Core) identify() error {
 	case own.Who.Name != c.cfg.Node:
 		return &origins.OtherNodeError{Kept: own.Who.Name, Wanted: c.cfg.Node}
 	}
+	if config.CheckListen("nats", c.cfg.NATS, c.cfg.Insecure) != nil {
+		own.Settings.Plain = false // beyond loopback, only insecure admits nodes without a certificate
+	}
 	c.own = own
 	c.cfg.ClusterName = own.ClusterName(c.cfg.ClusterName, DefaultConfig().ClusterName)
 	return nil
+}
+
+// foundedAlone reports whether this node has founded the cluster, and has never run with other core nodes.
+func (c *Core) foundedAlone() bool {
+	return c.own != nil && c.own.Settings.Invitation == "" && !bus.RanInCluster(filepath.Join(c.cfg.Data, "streams"))
 }
 
 // openGate reads the trust records, and makes the gate that judges connections by them. It writes nothing.

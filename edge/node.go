@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -129,7 +128,7 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 		Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: sweep.SweepEvery, Log: log,
 		Clock: cfg.Clock, Limits: cfg.Limits, Policy: policy,
 		SessionTTL: time.Duration(cfg.SessionTTL), Sync: cfg.syncSettings(), Rights: e.rights(), Versions: cfg.Versions, Search: cfg.Search,
-		EraseWithin: cfg.Privacy.Within(),
+		EraseWithin: cfg.Privacy.Within(), TakesTrial: e.own != nil,
 	})
 	if err != nil {
 		return nil, errors.Join(err, e.listener.Close())
@@ -234,7 +233,7 @@ func (e *Edge) fileWay() filekeeper.Way {
 
 // reaches reports whether the region that the edge uses now takes a space from it.
 func (e *Edge) reaches(space string) bool {
-	return e.regions == nil || e.regions.Reaches(space) && !slices.Contains(e.givenUp(), space)
+	return e.regions == nil || e.regions.Reaches(space) && e.own.Rights().Reads(space)
 }
 
 func (e *Edge) openLink() error {

@@ -37,7 +37,7 @@ type regions struct {
 	surveyed time.Time
 	chooser  region.Chooser // owned by Run, as is the rest
 	told     *region.Map    // to the sync
-	givenUp  []string       // likewise
+	grants   []trust.Grant  // likewise
 }
 
 type regionInUse struct {
@@ -135,8 +135,9 @@ func (r *regions) changed() {
 
 // follow tells the link and the sync what the edge may use in its region.
 func (r *regions) follow(ctx context.Context) {
-	placed, givenUp := r.e.own.Map(), r.e.givenUp()
-	changed := !slices.Equal(givenUp, r.givenUp)
+	placed, rights := r.e.own.Map(), r.e.own.Rights()
+	changed := !slices.Equal(rights.Spaces, r.grants)
+	r.grants = rights.Spaces
 	in := protocol.InRegion{Admits: func(string) bool { return true }}
 	if placed != nil {
 		r.e.link.Confine(r.e.own.Rights().In(placed, r.chooser.At))
@@ -144,8 +145,8 @@ func (r *regions) follow(ctx context.Context) {
 		r.told, r.chooser.Issuer = placed, r.issuer()
 		in = uplink.InRegion(placed, r.chooser.At, r.issuer())
 	}
-	if r.givenUp = givenUp; changed {
-		admits := func(space string) bool { return in.Admits(space) && !slices.Contains(givenUp, space) }
+	if changed { // the store may have other spaces: withdrawn ones, and those of a trial
+		admits := func(space string) bool { return in.Admits(space) && rights.Reads(space) }
 		r.e.sync.Input(ctx, protocol.InRegion{Name: in.Name, Admits: admits})
 	}
 }

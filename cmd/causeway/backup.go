@@ -22,7 +22,7 @@ import (
 func runBackup(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	fs := newFlags("backup")
-	node.bind(fs)
+	node.bindOperator(fs)
 	partial := fs.Bool("partial", false, "back up a core node even if its data is incomplete, such as the only survivor of a cluster")
 	strict := fs.Bool("strict", false, "fail if the backup is PARTIAL or has something LEFT OUT; such a backup is written to FILE"+incompleteSuffix)
 	since := fs.String("since", "", "`FILE` earlier backup, full or incremental, or - for standard input; copy only what it lacks")
@@ -191,7 +191,7 @@ func runRestore(ctx context.Context, args []string, std streams) error {
 	}
 	var look *looking
 	done := "restored"
-	files, err := increments.chainOf(&backupSource{std.in}, rest[0], ring)
+	files, err := increments.chainOf(&backupSource{stdin: std.in}, rest[0], ring)
 	switch {
 	case err != nil:
 	case len(rest) == 1:
@@ -200,7 +200,10 @@ func runRestore(ctx context.Context, args []string, std streams) error {
 	case *keys != "":
 		look, err = restoreWithKeys(ctx, files, rest[1], *keys, ring, *newNode)
 	default:
-		look, err = files.restore(ctx, rest[1], ring, *newNode, nil)
+		err = files.source.asOwner(rest[1], files.names, func() (err error) {
+			look, err = files.restore(ctx, rest[1], ring, *newNode, nil)
+			return err
+		})
 	}
 	if err != nil {
 		return fmt.Errorf("restore %s: %w", rest[0], err)
@@ -230,18 +233,22 @@ func restoreWithKeys(ctx context.Context, files backupChain, dir, keysFile strin
 		return nil, err
 	}
 	defer func() { _ = file.Close() }() // it was only read
-	keys, err := credentials.UnpackKeys(dir, archive)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", keysFile, err)
-	}
-	defer func() { err = errors.Join(err, keys.Close()) }()
-	if root := trust.RootID(keys.Root); head.Root != "" && head.Root != root { // earlier versions do not name the root
-		return nil, fmt.Errorf("the backup is of the cluster with root %s, and the keys are of the one with root %s", plain(head.Root), root)
-	}
-	if head.Role != keys.Who.Role {
-		return nil, fmt.Errorf("the backup is of %s %s, and the keys are of %s %s", plain(head.Role), plain(head.Node), keys.Who.Role, keys.Who.Name)
-	}
-	return files.restore(ctx, dir, ring, newNode || head.Node != keys.Who.Name, keys)
+	err = files.source.asOwner(dir, files.names, func() (err error) {
+		keys, err := credentials.UnpackKeys(dir, archive)
+		if err != nil {
+			return fmt.Errorf("%s: %w", keysFile, err)
+		}
+		defer func() { err = errors.Join(err, keys.Close()) }()
+		if root := trust.RootID(keys.Root); head.Root != "" && head.Root != root { // earlier versions do not name the root
+			return fmt.Errorf("the backup is of the cluster with root %s, and the keys are of the one with root %s", plain(head.Root), root)
+		}
+		if head.Role != keys.Who.Role {
+			return fmt.Errorf("the backup is of %s %s, and the keys are of %s %s", plain(head.Role), plain(head.Node), keys.Who.Role, keys.Who.Name)
+		}
+		look, err = files.restore(ctx, dir, ring, newNode || head.Node != keys.Who.Name, keys)
+		return err
+	})
+	return look, err
 }
 
 // beyond is how a node and a backup stand to each other in a space.

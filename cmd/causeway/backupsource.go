@@ -23,10 +23,37 @@ func isTerminal(stream any) bool {
 }
 
 // backupSource reads backups from files, and one from standard input.
-type backupSource struct{ stdin io.Reader }
+type backupSource struct {
+	stdin io.Reader
+	held  map[string]*os.File // opened already; each is used once
+}
+
+// asOwner is [asOwner] for a restore. It opens the backups first, because often only root may read them.
+func (s *backupSource) asOwner(data string, names []string, restore func() error) error {
+	if _, owner := otherOwner(data); owner == nil {
+		return restore()
+	}
+	s.held = map[string]*os.File{}
+	for _, name := range names {
+		if name == standardStream {
+			continue
+		}
+		file, err := os.Open(name)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = file.Close() }() // it was only read
+		s.held[name] = file
+	}
+	return asOwner(data, restore)
+}
 
 // open is [openPacked], also for standard input.
 func (s *backupSource) open(name string) (io.Reader, io.Closer, error) {
+	if file := s.held[name]; file != nil {
+		delete(s.held, name)
+		return unpack(file)
+	}
 	if name != standardStream {
 		return openPacked(name)
 	}

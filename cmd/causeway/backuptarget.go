@@ -38,7 +38,7 @@ func (t backupTarget) follow(since string) ([]byte, error) {
 	if since == "" {
 		return nil, nil
 	}
-	source := &backupSource{t.std.in}
+	source := &backupSource{stdin: t.std.in}
 	last, err := source.head(since, nil)
 	if err == nil {
 		err = source.drain(since)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -9,35 +10,22 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
-	"os"
-	"path/filepath"
 	"strings"
 	"text/tabwriter"
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/core"
-	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	wire "github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/run/config"
-	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
-// bindData adds the flag that names a node's data directory.
-func bindData(fs *flag.FlagSet, usual string) *string {
-	return fs.String("data", usual, "`DIR` data directory of the node on this machine")
-}
-
 // administerTimeout bounds a question to a core node.
 const administerTimeout = 15 * time.Second
-
-// joinTimeout bounds joining, which takes five round trips and may cross a slow link.
-const joinTimeout = 40 * time.Second
 
 func administer(ctx context.Context, data string, ask trust.AdminAsk) (trust.AdminTold, error) {
 	ctx, cancel := context.WithTimeout(ctx, administerTimeout)
@@ -48,7 +36,7 @@ func administer(ctx context.Context, data string, ask trust.AdminAsk) (trust.Adm
 
 func clusterFound(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster found")
-	data := bindData(fs, core.DefaultConfig().Data)
+	data := bindData(fs, peers.Core)
 	name := fs.String("name", "", "`NAME` name of the core node (default: from the host name)")
 	in := fs.String("region", "", "`NAME` name of the first region (default: main)")
 	file := fs.String("config", "", "`FILE` configuration file with the core node's directory, name and root key; flags override it")
@@ -56,7 +44,12 @@ func clusterFound(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return err
 	}
-	cfg, err := founderConfig(fs, *file, data, name)
+	if !given(fs, "data") && *file == "" {
+		if *data, err = newData(localData(peers.Core), peers.Core, std); err != nil {
+			return err
+		}
+	}
+	cfg, err := founderConfig(fs, cmp.Or(*file, configOf(peers.Core, *data)), data, name)
 	if err != nil {
 		return err
 	}
@@ -66,27 +59,37 @@ func clusterFound(ctx context.Context, args []string, std streams) error {
 	if err := errors.Join(config.CheckNode("cluster", names[0]), config.CheckNode("name", *name)); err != nil {
 		return usageError{err}
 	}
+	if err := checkRole(peers.Core, *data); err != nil {
+		return err
+	}
 	cfg.Data, cfg.Node = *data, *name
 	settings := credentials.Settings{ClusterName: names[0], Begins: *in}
-	if _, err := os.Stat(filepath.Join(*data, "store")); err == nil { // a cluster that runs goes on under its name
+	if hasStore(peers.Core, *data) { // a cluster that runs goes on under its name
 		if *in != "" {
 			return usageError{errors.New("--region is for a new cluster; the core of one that has run is the region main")}
 		}
 		settings = credentials.Settings{Plain: true}
 	}
-	own, err := found(ctx, cfg, names[0], settings, std)
+	var own *credentials.Set
+	err = asOwner(*data, func() (err error) {
+		own, err = found(ctx, cfg, names[0], settings, std)
+		return err
+	})
 	if err != nil {
 		return belongs(*data, err)
 	}
-	key := "Take its key away once all core nodes have joined: causeway cluster root move FILE --data " + *data
+	key := "Take its key away once all core nodes have joined: " + commandAt(*data, "cluster root move FILE")
 	if cfg.RootKey != "" {
 		key = "Its key stays at " + cfg.RootKey
 	}
 	fmt.Fprintf(std.out, "founded %s, root %s. %s. You need the key to add core nodes, change regions and place spaces\n",
 		names[0], trust.RootID(own.Root), key)
 	if settings.Plain {
-		_, err = fmt.Fprintln(std.out, "Nodes without a certificate are still let in, until causeway cluster secure")
+		fmt.Fprintln(std.out, "Nodes without a certificate are still let in, until causeway cluster secure, if nats is on loopback or insecure is set")
 	}
+	warnOfInsecure(cfg.Insecure, std)
+	_, err = fmt.Fprintf(std.out, "This is core node %s. %s\nThen invite each other node: %s\n",
+		*name, startAdvice(peers.Core, *data), commandAt(*data, "cluster invite NAME [--core]"))
 	return err
 }
 
@@ -94,8 +97,8 @@ func clusterFound(ctx context.Context, args []string, std streams) error {
 // have been killed when it had done its work.
 func belongs(data string, err error) error {
 	if own, failed := credentials.Load(data); errors.Is(err, credentials.ErrHas) && failed == nil {
-		return fmt.Errorf("%w: %s, root %s, as %s. Start it: causeway %s --data %s",
-			err, own.Who.Cluster, trust.RootID(own.Root), own.Who.Name, own.Who.Role, data)
+		return fmt.Errorf("%w: %s, root %s, as %s. %s",
+			err, own.Who.Cluster, trust.RootID(own.Root), own.Who.Name, startAdvice(own.Who.Role, data))
 	}
 	return err
 }
@@ -114,8 +117,8 @@ func founderConfig(fs *flag.FlagSet, file string, data, name *string) (core.Conf
 	if err := errors.Join(cfg.Vault.Validate(), secret.CheckKey(cfg.Vault.Address != "", cfg.RootKeyRef())); err != nil {
 		return cfg, usageError{err}
 	}
-	if !given(fs, "data") {
-		*data = cfg.Data
+	if !given(fs, "data") && given(fs, "config") {
+		*data = dataOf(peers.Core, file, cfg.Data)
 	}
 	if !given(fs, "name") {
 		*name = cfg.Node
@@ -144,7 +147,7 @@ func found(ctx context.Context, cfg core.Config, cluster string, settings creden
 
 func clusterInvite(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster invite")
-	data := bindData(fs, core.DefaultConfig().Data)
+	data := bindData(fs, peers.Core)
 	spaces := fs.String("spaces", "default",
 		"`SPACE,...` spaces that the node may write; SPACE:read allows only reading, * means all spaces")
 	isCore := fs.Bool("core", false, "invite a core node, not an edge")
@@ -183,101 +186,15 @@ func clusterInvite(ctx context.Context, args []string, std streams) error {
 			fmt.Fprintln(std.out, line)
 		}
 	}
-	_, err = fmt.Fprintf(std.err, "for %s, until %s. Whoever has the line can join: hand it over in private\n",
+	_, err = fmt.Fprintf(std.err, "for %s, until %s. Whoever has the line can join: hand it over in private\n"+
+		"On the new machine, run causeway cluster join INVITATION (with the package, after sudo)\n",
 		strings.Join(names, ", "), i.Until.Local().Format("2006-01-02 15:04"))
-	return err
-}
-
-func clusterJoin(ctx context.Context, args []string, std streams) error {
-	fs := newFlags("cluster join")
-	data := bindData(fs, edge.DefaultConfig().Data)
-	name := fs.String("name", "", "`NAME` name of this node, if the invitation is for several nodes")
-	lines, err := parseArgs(fs, args, 1, -1) // a line that was broken in two comes as several
-	if err != nil {
-		return err
-	}
-	own, err := join(ctx, *data, strings.Join(lines, ""), *name, std.err)
-	if err != nil {
-		return belongs(*data, err)
-	}
-	key, more := own.Chain[0], ""
-	if own.Who.Role == peers.Core { // what was let in is its issuer
-		key, more = own.Chain[1], ", with --nodes and --peers (or --join) like the others"
-	}
-	if own.Settings.Begins != "" {
-		more = ". It begins region " + own.Who.Region + "; add --nodes and --peers if that is to have more nodes"
-	}
-	_, err = fmt.Fprintf(std.out, "joined %s as %s, key %s. %sStart it: causeway %s --data %s%s\n",
-		own.Who.Cluster, own.Who.Name, trust.KeyID(key), uses(own.Who), own.Who.Role, *data, more)
-	return err
-}
-
-// uses says in a sentence which spaces a node may use.
-func uses(who trust.Identity) string {
-	var reads, writes []string
-	for _, g := range who.Spaces {
-		if g.Write {
-			writes = append(writes, g.Space)
-		} else {
-			reads = append(reads, g.Space)
-		}
-	}
-	switch {
-	case len(reads) > 0 && len(writes) > 0:
-		return fmt.Sprintf("It writes %s and reads %s. ", strings.Join(writes, ", "), strings.Join(reads, ", "))
-	case len(reads) > 0:
-		return fmt.Sprintf("It reads %s. ", strings.Join(reads, ", "))
-	case len(writes) > 0:
-		return fmt.Sprintf("It writes %s. ", strings.Join(writes, ", "))
-	}
-	return ""
-}
-
-// approvalEvery is the pause between questions whether the node was approved.
-const approvalEvery = 2 * time.Second
-
-// join makes the node a member; if that needs an approval, it says so to out and waits.
-func join(ctx context.Context, data, invitation, name string, out io.Writer) (*credentials.Set, error) {
-	for told := false; ; told = true {
-		limited, cancel := context.WithTimeout(ctx, joinTimeout)
-		own, err := wire.Join(limited, data, invitation, name)
-		cancel()
-		w, waits := errors.AsType[*credentials.WaitingError](err)
-		if !waits {
-			return own, err
-		}
-		if !told {
-			fmt.Fprintf(out, "key %s is to be approved. At a core node: causeway cluster approve %s %s\n", w.Key, w.Node, w.Key)
-		}
-		if lifecycle.Sleep(ctx, approvalEvery) != nil {
-			return nil, err
-		}
-	}
-}
-
-// envInvitation holds an invitation with which a node joins when it starts without credentials.
-const envInvitation = "CAUSEWAY_INVITATION"
-
-// joinAtStart joins if that is due. The node's name is needed only for an invitation for several.
-func joinAtStart(ctx context.Context, data, name string, std io.Writer) error {
-	line := os.Getenv(envInvitation)
-	if line == "" || credentials.Exist(data) || inventory.Ordered(data) { // a stolen edge must not come back with an invitation for several
-		return nil
-	}
-	own, err := join(ctx, data, line, "", std)
-	if errors.Is(err, trust.ErrName) {
-		own, err = join(ctx, data, line, name, std)
-	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", envInvitation, err)
-	}
-	_, err = fmt.Fprintf(std, "joined %s as %s\n", own.Who.Cluster, own.Who.Name)
 	return err
 }
 
 func clusterNodes(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster nodes")
-	data := bindData(fs, core.DefaultConfig().Data)
+	data := bindData(fs, peers.Core)
 	var unseen config.Duration
 	fs.TextVar(&unseen, "unseen", unseen, "`DURATION` list only nodes that have not connected for this long, such as 90d")
 	asJSON := fs.Bool("json", false, "print the result as JSON")
@@ -330,7 +247,7 @@ func printEarlierDevices(w io.Writer, nodes []trust.AdminNode) {
 
 func clusterApprove(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster approve")
-	data := bindData(fs, core.DefaultConfig().Data)
+	data := bindData(fs, peers.Core)
 	rest, err := parseArgs(fs, args, 2, 2)
 	if err != nil {
 		return err
@@ -344,7 +261,7 @@ func clusterApprove(ctx context.Context, args []string, std streams) error {
 
 func clusterGrant(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster grant")
-	data := bindData(fs, core.DefaultConfig().Data)
+	data := bindData(fs, peers.Core)
 	rest, err := parseArgs(fs, args, 2, 2)
 	if err != nil {
 		return err
@@ -368,7 +285,7 @@ func clusterGrant(ctx context.Context, args []string, std streams) error {
 
 func clusterRevoke(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster revoke")
-	data := bindData(fs, core.DefaultConfig().Data)
+	data := bindData(fs, peers.Core)
 	erase := fs.Bool("erase", false, "order the edge to destroy its data, including unsent writes, when it next connects")
 	key := fs.String("key", "", "`KEY` of the one device to revoke; without it, a replacement of the same name is revoked too")
 	unknown := fs.Bool("unknown", false, "revoke an edge that is not listed, because it joined after the backup from which the core was restored")
@@ -416,7 +333,7 @@ func clusterRevoke(ctx context.Context, args []string, std streams) error {
 
 func clusterRetire(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster retire")
-	data := bindData(fs, core.DefaultConfig().Data)
+	data := bindData(fs, peers.Core)
 	var care careFlags
 	care.bind(fs)
 	names, err := parseArgs(fs, args, 1, 1)
@@ -438,7 +355,7 @@ func clusterRetire(ctx context.Context, args []string, std streams) error {
 
 func clusterSecure(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster secure")
-	data := bindData(fs, core.DefaultConfig().Data)
+	data := bindData(fs, peers.Core)
 	if err := parseFlags(fs, args); err != nil {
 		return err
 	}
@@ -453,7 +370,7 @@ func clusterSecure(ctx context.Context, args []string, std streams) error {
 func clusterRemove(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	fs := newFlags("cluster remove")
-	node.bind(fs)
+	node.bindOperator(fs)
 	c, names, err := node.parse(fs, args, 1, 1)
 	if err != nil {
 		return err

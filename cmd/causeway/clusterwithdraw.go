@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
 // errEarlierCore is for a core node that does not know an act. It takes the question for one after the list of nodes.
@@ -14,7 +14,7 @@ var errEarlierCore = errors.New("nothing was changed, because this core node run
 
 func clusterWithdraw(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster withdraw")
-	data := bindData(fs, core.DefaultConfig().Data)
+	data := bindData(fs, peers.Core)
 	rest, err := parseArgs(fs, args, 2, 2)
 	if err != nil {
 		return err

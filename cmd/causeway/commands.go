@@ -305,7 +305,7 @@ func clusterSetupCommands() commandGroup {
 		},
 	}, {
 		name: "join", args: "INVITATION", run: clusterJoin, summary: "Join a cluster with an invitation",
-		details:  "Run it on the new node. It stores the node's key and certificate in the data directory.",
+		details:  "Run it on the new node. It stores the node's key and certificate in the data directory. An edge keeps the conversations that it has.",
 		examples: []string{`causeway cluster join "$INVITATION" --data till-7`},
 	}, {
 		name: "approve", args: "NAME KEY", run: clusterApprove, summary: "Admit a node that is waiting for approval",

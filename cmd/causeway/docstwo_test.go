@@ -30,7 +30,7 @@ func TestSecurityOfDocs(t *testing.T) {
 	t.Parallel()
 	setUp, nodes := stepsOf(t, "operate/cluster", "cluster found", 6), stepsOf(t, "operate/cluster", "cluster retire", 5)
 	for i := range nodes { // the page shows them at the core of three
-		nodes[i] = strings.NewReplacer("core-1$", "core$", "--data data", "--data core-1").Replace(nodes[i])
+		nodes[i] = strings.Replace(nodes[i], "core-1$ sudo", "core$", 1) + " --data core-1"
 	}
 	m := newMachines(t)
 	setUp[2] = nodes[0]

@@ -100,7 +100,7 @@ func exitCode(ctx context.Context, err error, stderr io.Writer) int {
 		return exitFailed
 	}
 	if !errors.Is(err, errShown) {
-		for line := range strings.Lines(explainHTTPS(err).Error()) {
+		for line := range strings.Lines(explainDenied(explainHTTPS(err)).Error()) {
 			fmt.Fprintln(stderr, "causeway:", plain(strings.TrimSpace(line)))
 		}
 		if p, ok := errors.AsType[*client.Problem](err); ok && p.Docs != "" {

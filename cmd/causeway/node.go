@@ -12,6 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
+	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
 const defaultNode = "http://127.0.0.1:7101"
@@ -24,6 +25,7 @@ type nodeFlags struct {
 	node, space string
 	usual       string // node, if nobody says it
 	credentialFlags
+	operator *flag.FlagSet // see bindOperator
 }
 
 func (n *nodeFlags) bind(fs *flag.FlagSet) {
@@ -43,6 +45,7 @@ const tries = 8
 
 // client dials nothing yet.
 func (n *nodeFlags) client() (*client.Client, error) {
+	n.useService(peers.Edge, peers.Core)
 	node := n.node
 	if node == n.usual && n.data != "" {
 		node = "" // that of the directory

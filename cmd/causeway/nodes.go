@@ -68,10 +68,16 @@ func runNode[T interface{ Validate() error }](
 	cfg := defaults()
 	key := keys(&cfg)
 	unnamed := *key.node
-	*key.node = ""
+	data := nodeData(role)
+	*key.node, *key.data = "", data
 	checkOnly, err := loadNode(role, args, &cfg)
 	if err != nil {
 		return err
+	}
+	if inPackage(*key.data) {
+		if _, err := actAsOwner(*key.data); err != nil { // until the process ends
+			return err
+		}
 	}
 	named := *key.node != ""
 	if !named {
@@ -85,7 +91,7 @@ func runNode[T interface{ Validate() error }](
 			return openNamed(key.node, named, func() (string, error) { return *key.node, check(ctx, cfg, log) })
 		})
 	}
-	if err := joinAtStart(ctx, *key.data, *key.node, std.out); err != nil {
+	if err := joinAtStart(ctx, role, joiner{data: *key.data, name: *key.node, needs: needsOf(cfg)}, named, std.out); err != nil {
 		return err
 	}
 	outlast()
@@ -108,7 +114,7 @@ func runNode[T interface{ Validate() error }](
 	}
 	read := func() (T, error) {
 		again := defaults()
-		*keys(&again).node = *key.node
+		*keys(&again).node, *keys(&again).data = *key.node, data
 		_, err := loadNode(role, args, &again)
 		return again, err
 	}

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
@@ -18,7 +17,7 @@ import (
 // clusterKeys saves what a node needs beside a backup.
 func clusterKeys(_ context.Context, args []string, std streams) error {
 	fs := newFlags("cluster keys")
-	data := bindData(fs, core.DefaultConfig().Data)
+	data := bindData(fs, peers.Core, peers.Edge)
 	files, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
 		return err
@@ -48,28 +47,32 @@ func clusterKeys(_ context.Context, args []string, std streams) error {
 
 // clusterRecover prepares a stopped core node for a new core. The node's streams belong to a core that cannot get a quorum
 // again, so they are moved aside. Its store has what they held.
-func clusterRecover(_ context.Context, args []string, std streams) (err error) {
+func clusterRecover(_ context.Context, args []string, std streams) error {
 	fs := newFlags("cluster recover")
-	data := bindData(fs, core.DefaultConfig().Data)
+	data := bindData(fs, peers.Core)
 	if err := parseFlags(fs, args); err != nil {
 		return err
 	}
-	if _, err := os.Stat(filepath.Join(*data, inventory.CoreStore, "db")); err != nil {
-		return fmt.Errorf("%s has no store of a core node: %w", *data, err)
+	return asOwner(*data, func() error { return recoverCore(*data, std) })
+}
+
+func recoverCore(data string, std streams) (err error) {
+	if _, err := os.Stat(filepath.Join(data, inventory.CoreStore, "db")); err != nil {
+		return fmt.Errorf("%s has no store of a core node: %w", data, err)
 	}
-	unlock, err := store.Lock(filepath.Join(*data, inventory.CoreStore))
+	unlock, err := store.Lock(filepath.Join(data, inventory.CoreStore))
 	if err != nil {
 		return fmt.Errorf("stop the core node first: %w", err)
 	}
 	defer func() { err = errors.Join(err, unlock()) }()
-	own, err := credentials.Load(*data)
+	own, err := credentials.Load(data)
 	if err == nil {
-		err = own.MakeFirst(*data)
+		err = own.MakeFirst(data)
 	}
 	if err != nil && !errors.Is(err, credentials.ErrNone) {
 		return err
 	}
-	aside, err := moveStreamsAside(*data)
+	aside, err := moveStreamsAside(data)
 	if err != nil {
 		return err
 	}

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
 const (
@@ -21,7 +21,7 @@ const (
 
 func clusterPlace(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster place")
-	data := bindData(fs, core.DefaultConfig().Data)
+	data := bindData(fs, peers.Core)
 	var p region.Placing
 	fs.BoolVar(&p.Pin, "pin", false, "allow only edges and tokens of the given regions to use the spaces")
 	fs.BoolVar(&p.Unpin, "unpin", false, "allow pinned spaces to move to another region; they stay pinned only with --pin")
@@ -109,7 +109,7 @@ func showUnserved(out io.Writer, told trust.AdminTold) {
 
 func clusterRegions(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster regions")
-	data := bindData(fs, core.DefaultConfig().Data)
+	data := bindData(fs, peers.Core)
 	asJSON := fs.Bool("json", false, "print the result as JSON")
 	var care careFlags
 	care.bind(fs)

@@ -4,13 +4,13 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
 func rootShow(_ context.Context, args []string, std streams) error {
 	fs := newFlags("cluster root show")
-	data := bindData(fs, core.DefaultConfig().Data)
+	data := bindData(fs, peers.Core, peers.Edge)
 	if err := parseFlags(fs, args); err != nil {
 		return err
 	}
@@ -23,7 +23,7 @@ func rootShow(_ context.Context, args []string, std streams) error {
 
 func rootMove(_ context.Context, args []string, std streams) error {
 	fs := newFlags("cluster root move")
-	data := bindData(fs, core.DefaultConfig().Data)
+	data := bindData(fs, peers.Core)
 	files, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
 		return err

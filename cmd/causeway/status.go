@@ -16,12 +16,13 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
 func runStatus(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	fs := newFlags("status")
-	node.bind(fs)
+	node.bindOperator(fs)
 	asJSON := fs.Bool("json", false, "print the result as JSON")
 	ready := fs.Bool("ready", false, "readiness probe: exit with 1 unless the node accepts writes and, if it is a core node, edges")
 	alive := fs.Bool("alive", false, "liveness probe: exit with 1 unless the node's process answers")
@@ -33,6 +34,11 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 	probing := *ready || *alive
 	if given(fs, "edge") && (probing || *edge == "") {
 		return usagef("status: --edge needs a name, and does not go with --ready or --alive")
+	}
+	if *edge != "" {
+		node.useService(peers.Core)
+	} else {
+		node.useService(peers.Edge, peers.Core)
 	}
 	switch named := given(fs, "node") || node.data != ""; {
 	case *file != "" && named:

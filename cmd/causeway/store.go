@@ -13,7 +13,7 @@ import (
 func storeCompact(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	fs := newFlags("store compact")
-	node.bind(fs)
+	node.bindOperator(fs)
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
 	api, _, err := node.parse(fs, args, 0, 0)
 	if err != nil {

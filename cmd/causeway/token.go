@@ -24,7 +24,7 @@ func tokenCreate(ctx context.Context, args []string, std streams) error {
 		For     string   `json:"for,omitempty"`
 	}{}
 	fs := newFlags("token create")
-	node.bind(fs)
+	node.bindOperator(fs)
 	fs.StringVar(&body.Scope, "scope", "",
 		"`RIGHT,...` what the token allows: read:, write: or erase: followed by SPACE or SPACE/SESSION; ask:MODEL; status; admin")
 	say := fs.String("say", "", "`ROLE,...` message roles that the token may write (default: all)")
@@ -71,7 +71,7 @@ func listed(s string) []string {
 func tokenRevoke(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	fs := newFlags("token revoke")
-	node.bind(fs)
+	node.bindOperator(fs)
 	subject := fs.String("subject", "", "`NAME` revoke all tokens that have been created for this subject so far")
 	rest, err := parseArgs(fs, args, 0, 1)
 	if err != nil {
@@ -105,7 +105,7 @@ func tokenRevoke(ctx context.Context, args []string, std streams) error {
 func tokenShow(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	fs := newFlags("token show")
-	node.bind(fs)
+	node.bindOperator(fs)
 	asJSON := fs.Bool("json", false, "print the node's answer as JSON")
 	c, _, err := node.parse(fs, args, 0, 0)
 	if err != nil {

@@ -44,7 +44,7 @@ func runUnerase(ctx context.Context, args []string, std streams) (err error) {
 	if u.importer.client, err = u.importOptions.client(); err != nil {
 		return err
 	}
-	source := &backupSource{std.in}
+	source := &backupSource{stdin: std.in}
 	if err := u.checkCluster(ctx, source, rest[1], ring); err != nil {
 		return fmt.Errorf("%s: %w", rest[1], err)
 	}

@@ -28,7 +28,7 @@ type verified struct {
 func runVerify(ctx context.Context, args []string, std streams) error {
 	var node, with nodeFlags
 	fs := newFlags("verify")
-	node.bind(fs)
+	node.bindOperator(fs)
 	fs.StringVar(&with.node, "with", "", "`URL` API address of the node to compare with (default: the core, over the node's link)")
 	fs.StringVar(&node.space, "space", "", "`NAME` compare only this space (default: all spaces, and check everything that the node stores)")
 	wait := fs.Duration("wait", 10*time.Second, "how long to wait for writes that one side has not received yet")

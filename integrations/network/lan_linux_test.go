@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -16,11 +17,11 @@ import (
 // lan is a switch with machines that know each other by name. Each machine runs one node.
 type lan struct {
 	*testing.T
-	causeway   string
-	hosts      map[string]*host
-	names      string // the lines of /etc/hosts
-	invitation string // the latest one
-	written    int    // messages
+	causeway    string
+	hosts       map[string]*host
+	names       string   // the lines of /etc/hosts
+	invitations []string // of the latest invite; each is used once, and the last one stays
+	written     int      // messages
 }
 
 type host struct {
@@ -62,16 +63,35 @@ func (l *lan) enter(lines ...string) {
 	l.Helper()
 	for _, line := range lines {
 		line, _, _ = strings.Cut(line, "#")
-		name, command, _ := strings.Cut(line, "$ causeway ")
+		name, command, _ := strings.Cut(withoutPackage(line), "$ causeway ")
 		h := l.hosts[name]
-		args := append([]string{l.causeway}, strings.Fields(strings.ReplaceAll(command, "cwi_…", l.invitation))...)
+		if strings.Contains(command, "cwi_…") {
+			command = strings.ReplaceAll(command, "cwi_…", l.invitations[0])
+			if len(l.invitations) > 1 {
+				l.invitations = l.invitations[1:]
+			}
+		}
+		args := append([]string{l.causeway}, strings.Fields(command)...)
 		if args[1] == "core" || args[1] == "edge" {
 			h.args = args
 			h.startNode()
 		} else if out := h.must(nil, args...); strings.HasPrefix(out, "cwi_") {
-			l.invitation = out
+			l.invitations = regexp.MustCompile(`cwi_\S+`).FindAllString(out, -1)
 		}
 	}
+}
+
+// withoutPackage rewrites a line of the manual for a machine that has core.yaml and data in place of the package's paths.
+func withoutPackage(line string) string {
+	if !strings.Contains(line, "$ sudo ") {
+		return line
+	}
+	return strings.NewReplacer(
+		"sudo systemctl enable --now causeway-core", "causeway core --config core.yaml",
+		"sudo systemctl enable --now causeway-edge", "causeway edge",
+		"sudo causeway cluster found", "causeway cluster found --config core.yaml",
+		"sudo ", "",
+	).Replace(line) + " --data data"
 }
 
 func (h *host) startNode() {

@@ -19,7 +19,7 @@ func TestManualShopsAndRestore(t *testing.T) {
 	l := newLAN(t, "example.net", "core-1", "core-2", "core-3", "shop-1", "shop-2")
 	safe := t.TempDir()
 	for _, name := range threeCores {
-		l.hosts[name].write("core.yaml", strings.ReplaceAll(excerpt(t, cluster, "```yaml\n", "```"), ": core-1", ": "+name))
+		l.hosts[name].write("core.yaml", "data: data\n"+strings.ReplaceAll(excerpt(t, cluster, "```yaml\n", "```"), ": core-1", ": "+name))
 		if err := os.Symlink(safe, filepath.Join(l.hosts[name].dir, "safe")); err != nil {
 			t.Fatal(err)
 		}

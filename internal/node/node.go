@@ -77,6 +77,8 @@ type Config struct {
 	Sources    []source.Source          // of time, beside those that Clock names
 	Limits     admission.LimitsConfig   // of what clients may ask; the zero value counts as [admission.DefaultLimitsConfig]
 	Policy     intake.Policy            // how firmly writes are acknowledged that do not say it
+	// TakesTrial is [startup.Start.TakesTrial].
+	TakesTrial bool
 	// Rights gives those of the node's certificate, which may change; nil: it may use every space.
 	Rights func() trust.Identity
 	// EraseWithin is the deadline for removing erased bytes from the disk; zero: the default.
@@ -212,7 +214,7 @@ func (n *Node) settle() error {
 	found := n.found()
 	doubt, why := found.Doubt()
 	run, err := startup.Start{
-		Identity: n.identity, Found: found, Settings: n.cfg.Sync, Update: n.store.Prepare, Mended: n.mended,
+		Identity: n.identity, TakesTrial: n.cfg.TakesTrial, Found: found, Settings: n.cfg.Sync, Update: n.store.Prepare, Mended: n.mended,
 		Migrate: func() error { return migrate.AtStart(n.store.Prepare, found.Foreign) },
 	}.Do()
 	if err != nil {

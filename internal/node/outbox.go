@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
@@ -11,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -42,6 +44,35 @@ func (n *Node) backlog(r session.Reader, heads []protocol.FeedHead, s *service.S
 	for _, d := range oldest {
 		if err := n.unlessDamage(dateBacklog(r, s, d)); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+// reportUngranted adds a degraded mode for unsent writes in a space that the node's certificate lacks, since the status
+// does not list such a space.
+func (n *Node) reportUngranted(st *service.Status) error {
+	const mode = "writes_held_back"
+	if n.cfg.Rights == nil || slices.ContainsFunc(st.Degraded, func(d service.Degradation) bool { return d.Name == mode }) {
+		return nil
+	}
+	var spaces []string
+	err := n.View(func(r session.Reader) (err error) {
+		spaces, err = replica.Spaces(r)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	for _, space := range slices.DeleteFunc(spaces, n.mayRead) {
+		s, _, err := n.spaceStatus(space)
+		if err != nil {
+			return err
+		}
+		if s.Backlog > 0 {
+			st.Degraded = append(st.Degraded, service.Degradation{Name: mode, Since: st.Started,
+				Detail: fmt.Sprintf("space %s was not granted to this edge; its writes are kept here", space)})
+			break
 		}
 	}
 	return nil

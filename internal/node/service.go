@@ -244,7 +244,7 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 	}
 	st.Degraded, st.Receipt = n.modes.All(), n.acks.lastReceipt()
 	n.role.Report(&st)
-	err := cmp.Or(n.reportIncomplete(&st), n.reportBackup(&st))
+	err := cmp.Or(n.reportIncomplete(&st), n.reportBackup(&st), n.reportUngranted(&st))
 	return st, err
 }
 

@@ -106,10 +106,11 @@ func (s *Set) Issuers() []*x509.Certificate {
 	return list
 }
 
-// Exist reports whether a node's data directory has credentials.
+// Exist reports whether a node's data directory has credentials. If this user may not look there, it reports true, and
+// [Load] gives the error.
 func Exist(data string) bool {
 	_, err := os.Stat(filepath.Join(data, Dir, rootFile))
-	return err == nil
+	return err == nil || errors.Is(err, fs.ErrPermission)
 }
 
 // ClusterName is the name that the nodes of the cluster share: that of a configuration,

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"io"
 	"path"
+	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
@@ -26,6 +27,8 @@ var (
 	ErrExpired = errors.New("the invitation has expired")
 	// ErrName says that the invitation is for a node of another name.
 	ErrName = errors.New("the invitation is for another node")
+	// ErrUnfit says that the node could not work with the invitation, which stays valid.
+	ErrUnfit = errors.New("the invitation does not fit the node's configuration")
 	// ErrRevoked says that the node is out of the cluster.
 	ErrRevoked = errors.New("the node was revoked")
 )
@@ -70,6 +73,27 @@ type JoinAsk struct {
 	Node  string `json:"node,omitempty"` // empty: as in the invitation
 	Key   []byte `json:"key"`            // see [RequestKey]: an edge's own, or that of a core node's issuer
 	Proof []byte `json:"proof"`          // that it has the invitation's secret
+	Needs Needs  `json:"needs,omitzero"` // core nodes before 0.6.0 ignore it
+}
+
+// Needs is what the configuration of a joining node demands. Empty fields demand nothing.
+type Needs struct {
+	ClusterName string   `json:"cluster_name,omitempty"`
+	Spaces      []string `json:"spaces,omitempty"`
+}
+
+// Check returns [ErrUnfit] unless a node with this identity, in a cluster of this name, has what it needs.
+func (n Needs) Check(who Identity, clusterName string) error {
+	if n.ClusterName != "" && n.ClusterName != clusterName {
+		return fmt.Errorf("%w: cluster_name is %.80q, and the cluster's is %q. Remove that setting", ErrUnfit, n.ClusterName, clusterName)
+	}
+	for _, space := range n.Spaces {
+		if !who.Reads(space) {
+			return fmt.Errorf("%w: spaces has %.80q, and the invitation is for %s. Invite the node with that space too, or remove the setting",
+				ErrUnfit, space, FormatGrants(who.Spaces))
+		}
+	}
+	return nil
 }
 
 // Prove makes the proof that goes with a question.
@@ -103,7 +127,7 @@ var joinCodes = []struct {
 	code string
 }{
 	{ErrUnknownInvitation, "invitation_unknown"}, {ErrUsed, "invitation_used"}, {ErrExpired, "invitation_expired"},
-	{ErrName, "invitation_name"}, {ErrRevoked, "node_revoked"}, {ErrWaiting, "approval_needed"},
+	{ErrName, "invitation_name"}, {ErrRevoked, "node_revoked"}, {ErrWaiting, "approval_needed"}, {ErrUnfit, "invitation_unfit"},
 }
 
 // JoinCode gives the code of an error, and empty text for one that has none.
@@ -118,6 +142,9 @@ func JoinCode(err error) string {
 
 // Err is why the node may not join; nil if it may.
 func (t JoinTold) Err() error {
+	if t.Code == JoinCode(ErrUnfit) {
+		return fmt.Errorf("%s: %w%s", t.Code, ErrUnfit, strings.TrimPrefix(t.Detail, ErrUnfit.Error()))
+	}
 	for _, c := range joinCodes {
 		if c.code == t.Code {
 			return fmt.Errorf("%s: %w", c.code, c.err)

@@ -56,6 +56,9 @@ func (s *Service) join(ctx context.Context, id string, data []byte) (*trust.Join
 			who, record, have, err = b.Join(now, id, ask)
 			turn = b.Turn(who.Name)
 		})
+		if err == nil || errors.Is(err, trust.ErrWaiting) {
+			err = cmp.Or(ask.Needs.Check(who, s.cfg.ClusterName), err)
+		}
 		if errors.Is(err, trust.ErrWaiting) {
 			return &trust.JoinTold{Name: who.Name}, errors.Join(err, s.waits(ctx, who, record, ask))
 		}

@@ -19,6 +19,11 @@ import (
 // invitation; name may be empty. It asks the core node that answers first, and the next one if
 // that node cannot decide. It uses the proxy that the environment names.
 func Join(ctx context.Context, data, invitation, name string) (*credentials.Set, error) {
+	return JoinWith(ctx, data, invitation, name, trust.Needs{})
+}
+
+// JoinWith is [Join] for a node that needs something of the invitation. After [trust.ErrUnfit] the invitation is unspent.
+func JoinWith(ctx context.Context, data, invitation, name string, needs trust.Needs) (*credentials.Set, error) {
 	i, err := trust.DecodeInvitation(invitation)
 	if err != nil {
 		return nil, err
@@ -34,6 +39,7 @@ func Join(ctx context.Context, data, invitation, name string) (*credentials.Set,
 	if err != nil {
 		return nil, err
 	}
+	ask.Needs = needs
 	question, err := json.Marshal(ask)
 	if err != nil {
 		return nil, err

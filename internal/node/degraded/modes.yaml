@@ -120,9 +120,9 @@ failed_over:
     Check its usual region. The edge returns by itself.
 writes_held_back:
   means: >-
-    The edge has writes in a space that its current region does not take.
+    The edge has writes in a space that it was not granted, or that its current region does not take.
   do: >-
-    Bring a region of that space back, or [place the space](../operate/regions.md#place-spaces).
+    Grant the space, bring a region of that space back, or [place the space](../operate/regions.md#place-spaces).
 
 # Disk, memory and load
 disk_low:

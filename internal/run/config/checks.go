@@ -51,9 +51,16 @@ func CheckListen(path, addr string, insecure bool) error {
 	if ip := net.ParseIP(host); ip != nil && ip.IsLoopback() {
 		return nil
 	}
+	remedy := "First run causeway cluster join, or causeway cluster found at the first core node"
+	switch path {
+	case "gossip":
+		remedy = "Set gossip_key"
+	case "redis.listen":
+		remedy += ", and let api listen beyond loopback too"
+	}
 	return &FieldError{Path: path, Got: strconv.Quote(addr), Rule: "a loopback address such as 127.0.0.1:" + port +
-		": other addresses would be open to everybody who can reach them, as there are no credentials yet;" +
-		" set insecure: true if that is what you want"}
+		", because nothing protects this listener yet. " + remedy +
+		". Only on a network where everybody may read and write everything, set insecure: true"}
 }
 
 // CheckListenOrNone is [CheckListen] for a listener that may be left out.

@@ -17,6 +17,8 @@ type Start struct {
 	Identity origins.Identity
 	Found    Opening // by the store, when it was opened
 	Settings syncconfig.Settings
+	// TakesTrial says that Identity is that of a certificate, and replaces the names in the store of a trial.
+	TakesTrial bool
 	// Update runs a transaction at once. Mended is told of each record that was made anew.
 	Update func(do func(session.Tx) error) error
 	Mended func(key []byte)
@@ -50,6 +52,11 @@ func (s Start) Do() (run Started, err error) {
 			}
 		}
 		run.Near = s.Settings.Neighbours && run.Crowded == health.Problem{}
+		if s.TakesTrial {
+			if err := releaseTrial(tx, s.Identity); err != nil {
+				return err
+			}
+		}
 		origin, err := origins.Adopt(tx, s.Identity, true)
 		if err != nil {
 			return err

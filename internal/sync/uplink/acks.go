@@ -24,6 +24,11 @@ type keptAcks struct {
 
 func ackKey(f protocol.Feed) []byte { return []byte("n/core/" + f.Space + "\x00" + string(f.Origin)) }
 
+// MarkUnconfirmed records that the core has confirmed nothing of another node's feed. It is called before an uplink starts.
+func MarkUnconfirmed(tx session.Tx, f protocol.Feed) error {
+	return tx.Put(ackKey(f), binary.AppendUvarint(nil, 0))
+}
+
 // loadAcks sets Released for the feeds of other nodes that the store holds at the start.
 func (u *Uplink) loadAcks(r session.Reader, held []protocol.Persisted) error {
 	records, err := storeread.EntriesAt(r, []byte("n/core/"))

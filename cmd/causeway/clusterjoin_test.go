@@ -1,0 +1,189 @@
+package main
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/testing/need"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
+)
+
+// inviter is a running core node of a founded cluster.
+type inviter struct{ data, url string }
+
+func newInviter(t *testing.T) inviter {
+	t.Helper()
+	data := filepath.Join(t.TempDir(), "core")
+	ok(t, "cluster", "found", "acme", "--data", data, "--name", "core-1")
+	url, _ := startAt(t, "core", data, "--nats", "127.0.0.1:0")
+	return inviter{data, url}
+}
+
+func startAt(t *testing.T, role, data string, flags ...string) (url string, stop func()) {
+	t.Helper()
+	said, stop := startNode(t, append([]string{role, "--data", data, "--api", "127.0.0.1:0"}, flags...)...)
+	url = apiURL.FindString(said)
+	awaitPrints(t, "", "status", "--ready", "--node", url)
+	return url, stop
+}
+
+func awaitPrints(t *testing.T, want string, args ...string) (out string) {
+	t.Helper()
+	within(t, strings.Join(args, " "), func() bool {
+		var code int
+		code, out, _ = cli(t, "", args...)
+		return code == exitOK && strings.Contains(out, want)
+	})
+	return out
+}
+
+func (c inviter) invite(t *testing.T, args ...string) string {
+	t.Helper()
+	return awaitPrints(t, "cwi_", append([]string{"cluster", "invite", "--data", c.data}, args...)...)
+}
+
+func fileWith(t *testing.T, text string) string {
+	t.Helper()
+	name := filepath.Join(t.TempDir(), "file")
+	if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return name
+}
+
+// An encrypted trial joins while it runs. Its invitation lacks one of its spaces, and only reads another.
+func TestTrialJoins(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"till-1", "laptop"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c, data := newInviter(t), filepath.Join(t.TempDir(), "edge")
+			key := "file:" + fileWith(t, base64.StdEncoding.EncodeToString([]byte("a key for the store, of 32 bytes")))
+			url, stop := startAt(t, "edge", data, "--name", name, "--core", "", "--spaces", "default,archive,catalog", "--store-key", key)
+			large := strings.Repeat("kept in a file ", 100_000) + "."
+			say := func(space, text string) {
+				ok(t, "session", "append", "talk", "user", text, "--space", space, "--node", url)
+			}
+			arrives := func(space, text string) {
+				awaitPrints(t, text, "session", "get", "talk", "--json", "--space", space, "--node", c.url)
+			}
+			for _, space := range []string{"default", "archive", "catalog"} {
+				ok(t, "session", "create", "talk", "--space", space, "--node", url)
+				say(space, large)
+			}
+			ok(t, "cluster", "join", c.invite(t, "till-1", "--spaces", "default,catalog:read"), "--data", data)
+			say("default", "before the restart")
+			stop()
+
+			url, stop = startAt(t, "edge", data, "--store-key", key, "--core", "nats://"+porttest.Address(t))
+			if totalBacklog(t, url) < 3 {
+				t.Error("the trial's writes count as sent before the edge has reached the core")
+			}
+			stop()
+			url, _ = startAt(t, "edge", data, "--store-key", key)
+			say("default", "as a shop")
+			for _, text := range []string{large, "before the restart", "as a shop"} {
+				arrives("default", text)
+			}
+			awaitPrints(t, "space archive was not granted", "status", "--node", url)
+			ok(t, "cluster", "grant", "till-1", "archive,catalog", "--data", c.data)
+			arrives("archive", large)
+			arrives("catalog", large)
+			within(t, "the core has confirmed everything", func() bool { return totalBacklog(t, url) == 0 })
+		})
+	}
+}
+
+func totalBacklog(t *testing.T, url string) (ops uint64) {
+	t.Helper()
+	var status service.Status
+	if err := json.Unmarshal([]byte(ok(t, "status", "--json", "--node", url)), &status); err != nil {
+		t.Fatal(err)
+	}
+	for _, space := range status.Spaces {
+		ops += space.Backlog
+	}
+	return ops
+}
+
+func TestRefusedJoinKeepsInvitation(t *testing.T) {
+	t.Parallel()
+	c, data, single := newInviter(t), t.TempDir(), t.TempDir()
+	_, stop := startAt(t, "core", single, "--nats", "127.0.0.1:0")
+	stop()
+	forEdge, forCore := c.invite(t, "till-1"), c.invite(t, "us-1", "--core", "--region", "us")
+	for _, refusal := range []struct{ line, data, config, want string }{
+		{forEdge, data, "node: laptop", "says node: laptop"},
+		{forEdge, data, "spaces: [archive]", `spaces has "archive"`},
+		{forEdge, data, "cluster_name: other", `cluster_name is "other"`},
+		{forEdge, data, "core: []", "never sync"},
+		{forEdge, single, "log: info", "directory for causeway core"},
+		{forCore, single, "log: info", "core of its own"},
+	} {
+		code, _, errs := cli(t, "", "cluster", "join", refusal.line, "--data", refusal.data, "--config", fileWith(t, refusal.config))
+		if code == exitOK || !strings.Contains(errs, refusal.want) {
+			t.Errorf("exit %d, %s; want %q", code, errs, refusal.want)
+		}
+	}
+	for _, line := range []string{forEdge, forCore} {
+		ok(t, "cluster", "join", line, "--data", t.TempDir())
+	}
+}
+
+func TestFoundAfterFirstStart(t *testing.T) {
+	t.Parallel()
+	c, data := inviter{data: t.TempDir()}, t.TempDir()
+	url, stop := startAt(t, "core", c.data, "--name", "laptop-core", "--nats", "127.0.0.1:0")
+	ok(t, "session", "create", "talk", "--node", url)
+	stop()
+	ok(t, "cluster", "found", "acme", "--data", c.data, "--name", "core-1")
+	c.url, _ = startAt(t, "core", c.data, "--nats", "127.0.0.1:0")
+	ok(t, "cluster", "join", c.invite(t, "till-1"), "--data", data)
+	url, _ = startAt(t, "edge", data)
+	awaitPrints(t, "", "session", "append", "talk", "user", "Hello", "--node", url)
+	awaitPrints(t, "Hello", "session", "get", "talk", "--node", c.url)
+	within(t, "the core has confirmed everything", func() bool { return totalBacklog(t, url)+totalBacklog(t, c.url) == 0 })
+}
+
+// The commands run as processes, because they change their user.
+func TestRootWritesAsOwner(t *testing.T) {
+	t.Parallel()
+	need.Root(t)
+	const owner = 12345
+	c, m := newInviter(t), newMachines(t)
+	home := filepath.Join(m.root, "shop")
+	if err := errors.Join(os.Mkdir(home, 0o700), os.Chown(home, owner, owner), os.Chmod(filepath.Dir(m.root), 0o755)); err != nil {
+		t.Fatal(err)
+	}
+	backup, keys := filepath.Join(m.root, "backup.gz"), filepath.Join(m.root, "keys") // only root can read them
+	awaitPrints(t, "", "backup", backup, "--data", c.data)
+	ok(t, "cluster", "keys", keys, "--data", c.data)
+	for _, args := range [][]string{
+		{"cluster", "found", "other", "--data", "founded"},
+		{"cluster", "join", c.invite(t, "till-1"), "--data", "edge"},
+		{"restore", backup, "seeded", "--new-node"},
+		{"restore", backup, "restored", "--keys", keys},
+		{"cluster", "recover", "--data", "restored"},
+	} {
+		if out, err := m.command(t.Context(), "shop", args).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %v, %s", args, err, out)
+		}
+	}
+	err := filepath.Walk(home, func(path string, info fs.FileInfo, err error) error {
+		if err == nil && info.Sys().(*syscall.Stat_t).Uid != owner {
+			t.Errorf("%s does not belong to the directory's owner", path)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
