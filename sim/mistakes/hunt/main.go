@@ -4,12 +4,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -36,14 +38,14 @@ func run(ctx context.Context, args []string) error {
 	var o options
 	flags := flag.NewFlagSet("hunt", flag.ContinueOnError)
 	flags.StringVar(&o.root, "root", ".", "directory of the module")
-	flags.StringVar(&o.only, "only", "", "mistakes to hunt, separated by commas; empty: all, and write down what was found")
+	flags.StringVar(&o.only, "only", "", "mistakes to hunt, separated by commas; NAME:N skips the first N seeds; empty: all")
 	flags.StringVar(&o.out, "out", mistakes.CaughtFile, "file for what was found, below root")
 	flags.StringVar(&o.docs, "docs", mistakes.TableFile, "file for the table for people, below root")
 	flags.Uint64Var(&o.seeds, "seeds", mistakes.MaxSeeds, "seeds to try for each mistake")
 	flags.Uint64Var(&o.harmless, "harmless", 100, "seeds to try for each harmless change")
 	flags.IntVar(&o.more, "more", 2, "further seeds to find that catch a mistake")
 	flags.DurationVar(&o.limit, "limit", 30*time.Minute, "time for each mistake")
-	flags.BoolVar(&o.afresh, "afresh", false, "forget the seeds that are written down")
+	flags.BoolVar(&o.afresh, "afresh", false, "do not try the seeds that are written down")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -59,14 +61,43 @@ func run(ctx context.Context, args []string) error {
 	return errors.Join(err, os.RemoveAll(dir))
 }
 
+// chosen returns the names of the mistakes to hunt, each with the number of seeds to skip.
+func chosen(only string, list []mistakes.Mistake) (map[string]uint64, error) {
+	skips := map[string]uint64{}
+	if only == "" {
+		for _, m := range list {
+			if !m.Missed {
+				skips[m.Name] = 0
+			}
+		}
+		return skips, nil
+	}
+	for item := range strings.SplitSeq(only, ",") {
+		name, number, _ := strings.Cut(item, ":")
+		if !slices.ContainsFunc(list, func(m mistakes.Mistake) bool { return m.Name == name }) {
+			return nil, fmt.Errorf("-only: there is no mistake %q", name)
+		}
+		skip, err := strconv.ParseUint(cmp.Or(number, "0"), 10, 32)
+		if err != nil {
+			return nil, fmt.Errorf("-only %s: %w", item, err)
+		}
+		skips[name] = skip
+	}
+	return skips, nil
+}
+
 func hunt(ctx context.Context, o *options, dir string, list []mistakes.Mistake) error {
+	skips, err := chosen(o.only, list)
+	if err != nil {
+		return err
+	}
 	r, err := mistakes.Build(ctx, o.root, dir, list)
 	if err != nil {
 		return err
 	}
-	h := mistakes.Hunt{First: 1, More: o.more, MoreWithin: 40}
+	h := mistakes.Hunt{More: o.more, MoreWithin: 40}
 	known := map[string]mistakes.Catch{}
-	if !o.afresh {
+	if !o.afresh || o.only != "" {
 		before, err := mistakes.ReadCaught(o.root, o.out)
 		if err != nil {
 			return err
@@ -78,10 +109,18 @@ func hunt(ctx context.Context, o *options, dir string, list []mistakes.Mistake) 
 	var caught []mistakes.Catch
 	var wrong []error
 	for _, m := range list {
-		if o.only != "" && !slices.Contains(strings.Split(o.only, ","), m.Name) || o.only == "" && m.Missed {
+		skip, wanted := skips[m.Name]
+		if !wanted {
+			if c, ok := known[m.Name]; ok && !m.Missed {
+				caught = append(caught, c)
+			}
 			continue
 		}
-		if h.Last = o.seeds; m.Harmless {
+		if o.afresh {
+			delete(known, m.Name)
+		}
+		h.First, h.Last = skip+1, o.seeds
+		if m.Harmless {
 			h.Last = o.harmless
 		}
 		c, took, err := one(ctx, o, r, &h, m.Name, known[m.Name])
@@ -94,13 +133,11 @@ func hunt(ctx context.Context, o *options, dir string, list []mistakes.Mistake) 
 			wrong = append(wrong, fmt.Errorf("%s is harmless, yet seed %d says %s: %s", m.Name, c.Seeds[0], c.Check, c.Text))
 		case !m.Harmless && c.Needed == 0:
 			wrong = append(wrong, fmt.Errorf("%s was not caught within %d seeds", m.Name, o.seeds))
-		case !m.Harmless:
+		case !m.Harmless && !m.Missed:
 			caught = append(caught, c)
 		}
 	}
-	if o.only == "" {
-		wrong = append(wrong, mistakes.WriteCaught(o.root, o.out, caught), mistakes.WriteTable(o.root, o.docs, list, caught))
-	}
+	wrong = append(wrong, mistakes.WriteCaught(o.root, o.out, caught), mistakes.WriteTable(o.root, o.docs, list, caught))
 	return errors.Join(wrong...)
 }
 
@@ -112,6 +149,9 @@ func one(ctx context.Context, o *options, r *mistakes.Runner, h *mistakes.Hunt, 
 	c, err := h.Again(ctx, r, known)
 	if err == nil && len(c.Seeds) == 0 {
 		c, err = h.For(ctx, r, name)
+		if c.Needed != 0 {
+			c.Needed += h.First - 1 // skipped seeds count
+		}
 	}
 	return c, time.Since(start).Round(time.Millisecond), err
 }
