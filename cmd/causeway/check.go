@@ -1,11 +1,18 @@
 package main
 
 import (
+	"cmp"
+	"errors"
+	"flag"
 	"fmt"
 	"log/slog"
 	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 )
 
@@ -30,4 +37,39 @@ func checkNode(role, data string, std streams, check func(*slog.Logger) (string,
 	}
 	_, err = fmt.Fprintf(std.out, "the configuration of %s %s is valid\n", role, name)
 	return err
+}
+
+// checkAsService prepares root's --check of a file in the package's configuration directory. The process takes the
+// service's user and working directory for good, and the parsed flags become those of the unit. data is that of --data.
+func checkAsService(role, file, data string, fs *flag.FlagSet) error {
+	data = cmp.Or(data, packageData(role))
+	if absent(packageHome) || filepath.Clean(data) != packageData(role) {
+		return nil
+	}
+	file, err := filepath.Abs(file)
+	if err != nil {
+		return err
+	}
+	_, owner := otherOwner(data)
+	if owner == nil || filepath.Dir(file) != filepath.Dir(packageConfig(role)) {
+		return nil
+	}
+	if _, err := actAsOwner(data); err != nil {
+		return err
+	}
+	uid, gid := os.Geteuid(), os.Getegid() // the check calls access(2), which looks at the real ids
+	return errors.Join(syscall.Setregid(gid, gid), syscall.Setreuid(uid, uid), os.Chdir("/"),
+		fs.Set("config", file), fs.Set("data", data))
+}
+
+// warnOfSandbox names the files of a configuration that ProtectHome= and PrivateTmp= hide from the package's services.
+func warnOfSandbox(cfg any, log *slog.Logger) {
+	for _, setting := range inputSettings(cfg) {
+		path, isFile := secret.Ref{From: *setting}.File()
+		for _, hidden := range []string{"/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/"} {
+			if isFile && strings.HasPrefix(path, hidden) {
+				log.Warn("the service cannot see a file, unless you changed its unit; move the file to /etc/causeway", slog.String("path", path))
+			}
+		}
+	}
 }

@@ -111,7 +111,7 @@ func founderConfig(fs *flag.FlagSet, file string, data, name *string) (core.Conf
 	if file == "" {
 		return cfg, nil
 	}
-	if err := config.Load(file, &cfg); err != nil {
+	if err := loadConfig(file, &cfg); err != nil {
 		return cfg, usageError{err}
 	}
 	if err := errors.Join(cfg.Vault.Validate(), secret.CheckKey(cfg.Vault.Address != "", cfg.RootKeyRef())); err != nil {

@@ -19,8 +19,7 @@ import (
 )
 
 func runEdge(ctx context.Context, args []string, std streams) error {
-	keys := func(c *edge.Config) nodeKeys { return nodeKeys{&c.Node, &c.Data, &c.Log, &c.Limits} }
-	return runNode(ctx, "edge", "", args, std, edge.DefaultConfig, keys, edge.Check,
+	return runNode(ctx, "edge", "", args, std, edge.DefaultConfig, edge.Check,
 		func(cfg *edge.Config, named bool, log *slog.Logger) (openNode[edge.Config], error) {
 			e, err := openNamed(&cfg.Node, named, func() (*edge.Edge, error) { return edge.Open(ctx, *cfg, version(), log) })
 			if err != nil {
@@ -32,8 +31,7 @@ func runEdge(ctx context.Context, args []string, std streams) error {
 }
 
 func runCore(ctx context.Context, args []string, std streams) error {
-	keys := func(c *core.Config) nodeKeys { return nodeKeys{&c.Node, &c.Data, &c.Log, &c.Limits} }
-	return runNode(ctx, "core", "-core", args, std, core.DefaultConfig, keys, core.Check,
+	return runNode(ctx, "core", "-core", args, std, core.DefaultConfig, core.Check,
 		func(cfg *core.Config, named bool, log *slog.Logger) (openNode[core.Config], error) {
 			c, err := openNamed(&cfg.Node, named, func() (*core.Core, error) { return core.Open(ctx, *cfg, version(), log) })
 			if err != nil {
@@ -58,15 +56,24 @@ type nodeKeys struct {
 	limits          *admission.LimitsConfig
 }
 
+// keysOf takes an *edge.Config or a *core.Config.
+func keysOf(cfg any) nodeKeys {
+	if c, ok := cfg.(*edge.Config); ok {
+		return nodeKeys{&c.Node, &c.Data, &c.Log, &c.Limits}
+	}
+	c := cfg.(*core.Config)
+	return nodeKeys{&c.Node, &c.Data, &c.Log, &c.Limits}
+}
+
 // runNode reads the configuration of a node, names the node after the machine and suffix if
 // nothing else does, and runs it. With --check it calls check instead.
 func runNode[T interface{ Validate() error }](
 	ctx context.Context, role, suffix string, args []string, std streams,
-	defaults func() T, keys func(*T) nodeKeys, check func(context.Context, T, *slog.Logger) error,
+	defaults func() T, check func(context.Context, T, *slog.Logger) error,
 	open func(cfg *T, named bool, log *slog.Logger) (openNode[T], error),
 ) error {
 	cfg := defaults()
-	key := keys(&cfg)
+	key := keysOf(&cfg)
 	unnamed := *key.node
 	data := nodeData(role)
 	*key.node, *key.data = "", data
@@ -88,6 +95,9 @@ func runNode[T interface{ Validate() error }](
 	}
 	if checkOnly {
 		return checkNode(role, *key.data, std, func(log *slog.Logger) (string, error) {
+			if inPackage(*key.data) {
+				warnOfSandbox(&cfg, log)
+			}
 			return openNamed(key.node, named, func() (string, error) { return *key.node, check(ctx, cfg, log) })
 		})
 	}
@@ -114,12 +124,12 @@ func runNode[T interface{ Validate() error }](
 	}
 	read := func() (T, error) {
 		again := defaults()
-		*keys(&again).node, *keys(&again).data = *key.node, data
+		*keysOf(&again).node, *keysOf(&again).data = *key.node, data
 		_, err := loadNode(role, args, &again)
 		return again, err
 	}
 	go reloadOnHangup(ctx, hangups, n.Log(), cfg, read, func(again T) error {
-		_, next, err := newLog(io.Discard, *keys(&again).log)
+		_, next, err := newLog(io.Discard, *keysOf(&again).log)
 		if err == nil {
 			err = n.Reload(ctx, again)
 		}
@@ -159,6 +169,15 @@ func loadNode[T any](role string, args []string, cfg *T) (checkOnly bool, err er
 	name.Usage = "`NAME` same as --name"
 	if err := parseFlags(fs, args); err != nil {
 		return false, err
+	}
+	if checkOnly && *file != "" {
+		var flagged T
+		if err := flags.Apply(&flagged); err != nil {
+			return false, usageError{err}
+		}
+		if err := checkAsService(role, *file, *keysOf(&flagged).data, fs); err != nil {
+			return false, fmt.Errorf("check as the service: %w", err)
+		}
 	}
 	if *file != "" {
 		if err := loadConfig(*file, cfg); err != nil {
