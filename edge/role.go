@@ -79,6 +79,11 @@ func (e linkedRole) Report(st *service.Status) {
 	paused := slices.ContainsFunc(st.Degraded, func(d service.Degradation) bool { return d.Name == uplink.IngestPaused })
 	if state.State != "attached" && !paused {
 		detail := "the core is not reachable; writes are kept here and sent when it is"
+		if e.ring != nil {
+			if why := e.ring.Failure(); why != "" {
+				detail += "; gossip fails: " + why
+			}
+		}
 		if why := e.link.Failure(); why != "" {
 			detail += "; tried last " + why
 		}

@@ -2,10 +2,14 @@ package gossip
 
 import (
 	"context"
+	"fmt"
 	"log"
 	"log/slog"
 	"maps"
 	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -62,6 +66,7 @@ type Ring struct {
 	book      *peers.Book
 	trips     map[string]time.Duration // by node of the ring
 	calling   bool                     // calls of this node are under way
+	failure   string                   // see Failure
 	announce  bool                     // the own card changed
 	told      time.Time                // when the others were told last
 }
@@ -173,23 +178,50 @@ func (r *Ring) readKeys(ctx context.Context) {
 
 // callAll calls all at once: those that are away take their time.
 func (r *Ring) callAll(ctx context.Context, addrs []string) {
-	r.setCalling(len(addrs) > 0)
-	defer r.setCalling(false)
+	if len(addrs) == 0 {
+		return
+	}
+	r.mu.Lock()
+	r.calling = true
+	r.mu.Unlock()
+	errs := make([]error, len(addrs))
 	var calling sync.WaitGroup
-	for _, addr := range addrs {
-		calling.Go(func() { r.call(ctx, addr) })
+	for i, addr := range addrs {
+		calling.Go(func() { errs[i] = r.call(ctx, addr) })
 	}
 	calling.Wait()
-}
-
-func (r *Ring) setCalling(calling bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.calling = calling
+	r.calling, r.failure = false, ""
+	if !slices.Contains(errs, nil) {
+		r.failure = describeFailure(errs)
+	}
+}
+
+// describeFailure tells one of the errors of calls in one line. It prefers a mismatch of keys, which waiting does not mend.
+// memberlist gives its errors only as text.
+func describeFailure(errs []error) string {
+	hint, chosen := "", errs[0]
+	if i := slices.IndexFunc(errs, func(err error) bool { return keyMismatch.MatchString(err.Error()) }); i >= 0 {
+		hint, chosen = "gossip_key is not that of the other node: ", errs[i]
+	}
+	if list, ok := chosen.(interface{ WrappedErrors() []error }); ok && len(list.WrappedErrors()) > 0 {
+		chosen = list.WrappedErrors()[0]
+	}
+	return fmt.Sprintf("%s%.200s", hint, strings.Join(strings.Fields(chosen.Error()), " "))
+}
+
+var keyMismatch = regexp.MustCompile(`could decrypt|state is (not )?encrypted`)
+
+// Failure says why the latest calls reached nobody. It is empty if one of them succeeded.
+func (r *Ring) Failure() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.failure
 }
 
 // call asks others what they know, and tells them the same.
-func (r *Ring) call(ctx context.Context, addr string) {
+func (r *Ring) call(ctx context.Context, addr string) error {
 	targets, err := lookUp(ctx, addr)
 	if err == nil {
 		_, err = r.list.Join(targets)
@@ -197,6 +229,7 @@ func (r *Ring) call(ctx context.Context, addr string) {
 	if err != nil && ctx.Err() == nil {
 		r.log.Debug("gossip: not reached", slog.String("address", addr), slog.Any("error", err))
 	}
+	return err
 }
 
 // tell spreads the own card if it has changed, but not each change by itself.

@@ -272,10 +272,18 @@ func TestKeys(t *testing.T) {
 	}
 	write('a')
 	one := run(t, keyed("core-1"))
-	run(t, settings(t, "core-8", peers.Core, one.Addr())) // no key
+	keyless := run(t, settings(t, "core-8", peers.Core, one.Addr())) // no key
 	write('b', 'a')
-	run(t, keyed("core-2", one.Addr()))
-	<-time.After(200 * time.Millisecond)
+	two := run(t, keyed("core-2", one.Addr()))
+	write('c')
+	wrong := run(t, keyed("core-9", one.Addr()))
+	write('b', 'a')
+	for _, r := range []*testRing{keyless, two, wrong} {
+		until(t, "the failure names the key and the address", func() bool {
+			why := r.Failure()
+			return strings.HasPrefix(why, "gossip_key") && strings.Contains(why, one.Addr())
+		})
+	}
 	if s := one.states(); len(s) != 1 {
 		t.Errorf("core-1 knows %v, want nobody: it cannot read the new key yet", s)
 	}
@@ -283,6 +291,7 @@ func TestKeys(t *testing.T) {
 		t.Fatal(err)
 	}
 	one.wants(t, map[string]peers.State{"core-1": peers.Self, "core-2": peers.Alive})
+	until(t, "the failure ends", func() bool { return two.Failure() == "" })
 	write('b')
 	if err := one.keys.reload(t.Context()); err != nil || len(one.keys.ring.GetKeys()) != 1 {
 		t.Errorf("reload = %v, %d keys, want one", err, len(one.keys.ring.GetKeys()))
