@@ -58,7 +58,7 @@ func (s *session) mayFollow(y, x int32) bool {
 		return false
 	}
 	l := s.lists[ry.maker]
-	if l == nil || len(l.ops[y]) != 1 || len(l.ops[x]) == 0 {
+	if l == nil || len(l.ops[y]) != 1 || !rx.includesFirstTry(len(l.ops[x])) {
 		return true
 	}
 	return slices.ContainsFunc(l.ops[x], func(op listedOp) bool { return s.saw(y, l.ops[y][0].origin, x, op.origin) })

@@ -106,6 +106,10 @@ type request struct {
 // single reports whether all ops of the request count as one write: whoever has seen one of them has seen all.
 func (r *request) single() bool { return r.sole || r.key != "" && r.again == 0 }
 
+// includesFirstTry reports whether a number of listed ops of a write must include an op from before a clearing. A list does not
+// show an op whose value was freed, so it may have only the retries that the clearing has made new writes.
+func (r *request) includesFirstTry(listed int) bool { return listed > r.again }
+
 // write is the part of a request that becomes one op.
 type write struct {
 	req    *request

@@ -291,7 +291,7 @@ func (t *stampTable) judgeProcess(j *judge, s *session, p int32, list []int32) {
 		if r := s.writes[x].req; !r.sole && t.lost[s] && stamps[x].ops < len(r.places) {
 			return // the try that the node had seen may be lost, and another try has another stamp
 		}
-		if stamps[x].ops > 0 && (latest < 0 || stamps[x].least.compare(stamps[latest].least) > 0) {
+		if s.writes[x].req.includesFirstTry(stamps[x].ops) && (latest < 0 || stamps[x].least.compare(stamps[latest].least) > 0) {
 			latest = x
 		}
 	}
