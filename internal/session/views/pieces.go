@@ -39,6 +39,7 @@ type basis struct {
 	epoch                             uint64 // of the owner; 0 if the read does not show [session.Message.Overtaken]
 	order                             session.Order
 	tools, unnamed, clocked, removals bool
+	stubs                             bool
 }
 
 // head returns a head that has only what b says. It has the vector too, for [Reading.Find].
@@ -46,6 +47,7 @@ func (b *basis) head(m *session.Head) *session.Head {
 	return &session.Head{
 		Owner: session.OwnerState{Epoch: b.epoch}, Opens: []session.Opening{{Order: b.order}}, HasTools: b.tools, Unnamed: b.unnamed,
 		LastClock: session.BoolNumber(b.clocked), Vector: m.Vector, Removals: session.Removals{Slot: session.BoolNumber(b.removals)},
+		HasStubs: b.stubs,
 	}
 }
 
@@ -64,7 +66,7 @@ type pieces struct {
 // usePieces has the reading keep its pieces, if its reader can. form tells this kind of read from others.
 func (rd *Reading) usePieces(form any) {
 	b := basis{form: form, order: rd.Head.Order(), tools: rd.Head.HasTools, unnamed: rd.Head.Unnamed, clocked: rd.Head.LastClock != 0}
-	b.removals = rd.Head.HasRemovals()
+	b.removals, b.stubs = rd.Head.HasRemovals(), rd.Head.HasStubs
 	if !rd.HidesOvertaken {
 		b.epoch = rd.Head.Owner.Epoch
 	}
