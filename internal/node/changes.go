@@ -213,6 +213,7 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 ) {
 	next = since
 	var set *ahead.Set
+	follower := changelog.Follower{Since: since}
 	list := func(r session.Reader, x *largevalue.Reader) error {
 		if id == "" { // in the order in which ops came to the store
 			var p changelog.Page
@@ -237,18 +238,23 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 		if err != nil {
 			return err
 		}
-		covered := func() (bool, error) { return set.Covers(r, space, id, since) }
-		changes, kept, err = changelog.WithNotices(shown, space, since, changes[:kept], b.Count, covered)
+		follower.Covered = func() (bool, error) { return set.Covers(r, space, id, since) }
+		changes, kept, err = changelog.WithNotices(shown, space, follower, changes[:kept], b.Count)
 		if err == nil && kept < listed {
 			more = true
 			next, err = cursorBehind(since, changes)
 		}
 		return err
 	}
-	err = largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
+	read := func(x *largevalue.Reader) error {
 		set = n.ahead.Load() // first, as in show
 		return n.read(ctx, func(r session.Reader) error { return list(r, x) })
-	})
+	}
+	err = largevalue.Read(ctx, n.files, space, read)
+	if errors.Is(err, changelog.ErrIDsAway) && errors.Is(err, session.ErrHistoryAway) { // a cut link must not stop the followers
+		follower.SkipAway = true
+		err = largevalue.Read(ctx, n.files, space, read)
+	}
 	if err != nil {
 		return nil, since, false, err
 	}

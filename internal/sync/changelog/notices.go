@@ -18,23 +18,32 @@ import (
 // the same with the types "erase" and "redact". A notice has [session.Change.Cleared] and the op of its removal. It does not
 // move the follower's version, so a follower that resumes after a notice gets all notices of the removal again.
 
+// ErrIDsAway says that notices need the ids of messages that this edge has left at the core. It comes with a
+// [session.ErrHistoryAway] for those messages.
+var ErrIDsAway = errors.New("list the cleared messages")
+
+// Follower describes the reader of a page of changes.
+type Follower struct {
+	Since   vclock.Vector        // its version
+	Covered func() (bool, error) // reports whether this node has all of Since
+	// SkipAway leaves messages without a notice in place of failing with [ErrIDsAway].
+	SkipAway bool
+}
+
 // WithNotices returns a page of changes with their notices, which have no versions yet. kept is how many of the changes fit
-// into limit (0: no limit) then; the first change always fits. since is the follower's version, and covered reports whether this
-// node has all of it.
-func WithNotices(r session.Reader, space string, since vclock.Vector, changes []session.Change, limit int, covered func() (bool, error)) (
-	page []session.Change, kept int, err error,
-) {
+// into limit (0: no limit) then; the first change always fits.
+func WithNotices(r session.Reader, space string, f Follower, changes []session.Change, limit int) (page []session.Change, kept int, err error) {
 	if !slices.ContainsFunc(changes, isClear) {
 		return changes, len(changes), nil
 	}
-	mayErase, err := covered() // otherwise the follower may have a concurrent write from another node
+	mayErase, err := f.Covered() // otherwise the follower may have a concurrent write from another node
 	if err != nil {
 		return nil, 0, err
 	}
 	for i, c := range changes {
 		var notices []session.Change
 		if isClear(c) {
-			if notices, err = noticesOf(r, space, since, &c, mayErase); err != nil {
+			if notices, err = noticesOf(r, space, f, &c, mayErase); err != nil {
 				return nil, 0, fmt.Errorf("change %s: %w", c.Dot, err)
 			}
 		}
@@ -70,7 +79,7 @@ type removal struct {
 
 // noticesOf returns one "erase" if the removal of c leaves nothing in its session, and otherwise a "redact" for each message.
 // It also completes the list of c, if the author of the removal lacked ids.
-func noticesOf(r session.Reader, space string, since vclock.Vector, c *session.Change, mayErase bool) ([]session.Change, error) {
+func noticesOf(r session.Reader, space string, f Follower, c *session.Change, mayErase bool) ([]session.Change, error) {
 	dot, err := vclock.ParseDot(c.Dot)
 	if err != nil {
 		return nil, err
@@ -85,9 +94,10 @@ func noticesOf(r session.Reader, space string, since vclock.Vector, c *session.C
 		return nil, err
 	}
 	x := removal{session.Source{Reader: r, Space: space, Session: op.Session, Head: m}, op, body}
+	var inStubs []vclock.Dot
 	if body.Partial {
-		more, err := x.unlisted()
-		if err != nil {
+		var more []string
+		if more, inStubs, err = x.unlisted(); err != nil {
 			return nil, err
 		}
 		x.body.Messages = slices.Concat(body.Messages, more)
@@ -99,9 +109,14 @@ func noticesOf(r session.Reader, space string, since vclock.Vector, c *session.C
 		Type: "erase", Cleared: true, Session: c.Session, Dot: c.Dot, At: c.At, Actor: c.Actor, Subject: c.Subject, Origin: c.Origin, Early: c.Early,
 	}
 	if mayErase && body.Scope != session.OnlyMessages && len(body.Keep) == 0 {
-		spares, err := x.sparesContent(since)
+		spares, err := x.sparesContent(f.Since)
 		if err != nil || !spares {
 			return []session.Change{notice}, err
+		}
+	}
+	if !f.SkipAway {
+		if err := session.NotInGaps(r, space, inStubs); err != nil {
+			return nil, fmt.Errorf("%w: %w", ErrIDsAway, err)
 		}
 	}
 	return x.redactions(notice)
@@ -111,15 +126,19 @@ func noticesOf(r session.Reader, space string, since vclock.Vector, c *session.C
 const maxUnlistedBytes = 256 << 10
 
 // unlisted returns the sorted ids of the messages that a partial removal takes without listing them. It reads the session's
-// whole log, and misses the messages that this node has only in stubs.
-func (x *removal) unlisted() (ids []string, _ error) {
+// whole log. Of the messages that this node has only in stubs, it returns the ops.
+func (x *removal) unlisted() (ids []string, inStubs []vclock.Dot, _ error) {
 	live, takes, listed := map[string]bool{}, x.body.Takes(), session.Among(x.body.Messages)
 	for slot := uint64(1); slot <= x.Head.Slots; slot++ {
 		op, err := x.OpInSlot(slot)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		if inStub := op.Session == ""; inStub || !x.op.Deps.Covers(op.Dot) {
+		if !x.op.Deps.Covers(op.Dot) {
+			continue
+		}
+		if op.Session == "" {
+			inStubs = append(inStubs, op.Dot)
 			continue
 		}
 		if _, puts := op.Body.(session.Put); puts {
@@ -137,7 +156,7 @@ func (x *removal) unlisted() (ids []string, _ error) {
 			size += len(id)
 		}
 	}
-	return ids, nil
+	return ids, inStubs, nil
 }
 
 // redactions returns a copy of notice for each removed message. It leaves out the ids that are in use again, because a

@@ -24,7 +24,8 @@ func TestNoticeSparesAMessageThatCameEarly(t *testing.T) {
 	}
 	covered := func() (bool, error) { return true, nil }
 	for want, since := range map[string]vclock.Vector{"erase": before, "redact": early} {
-		page, _, err := changelog.WithNotices(b.Tx, enginetest.Space, since, []session.Change{session.ChangeOf(&removal)}, 0, covered)
+		follower := changelog.Follower{Since: since, Covered: covered}
+		page, _, err := changelog.WithNotices(b.Tx, enginetest.Space, follower, []session.Change{session.ChangeOf(&removal)}, 0)
 		if err != nil || len(page) != 2 || page[0].Type != want {
 			t.Errorf("got %+v, %v; want %s and clear", page, err, want)
 		}

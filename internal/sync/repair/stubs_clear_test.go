@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
 	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/internal/sync/changelog"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 )
 
@@ -122,6 +123,40 @@ func TestReplacementBesideStubs(t *testing.T) {
 	op, err := session.DecodeOp(thin.Frame(thin.Feed(), 1, 1).Entries[0].Bytes)
 	if x, _ := op.Body.(session.Remove); err != nil || !x.Partial {
 		t.Errorf("the first op is %+v, %v; want a partial removal", op.Body, err)
+	}
+}
+
+// Beside a concurrent write, a follower needs the id of each cleared message. Without the core it gets those that are here.
+func TestNoticesNameClearedStubs(t *testing.T) {
+	t.Parallel()
+	const messages = 200
+	core := longTalk(t, messages)
+	thin := downloaded(core, future)
+	clearsInPlace(thin, core)
+	thin.Must("s", session.ClearSession{})
+	removal, err := session.DecodeOp(thin.Frame(thin.Feed(), 1, 1).Entries[0].Bytes)
+	if err != nil {
+		t.Fatal(err)
+	}
+	core.Must("s", fixture.Say("beside"))
+	download(thin, core, 0)
+	download(core, thin, 0)
+	scrub(core, "s")
+
+	var page []session.Change
+	follower := changelog.Follower{Covered: func() (bool, error) { return true, nil }, SkipAway: true}
+	follow := func(tx session.Tx) (err error) {
+		page, _, err = changelog.WithNotices(tx, fixture.Space, follower, []session.Change{session.ChangeOf(&removal)}, 0)
+		return err
+	}
+	thin.MustUpdate(follow)
+	if len(page) == 0 || len(page) > messages {
+		t.Fatalf("got %d changes without the core; want the clearing, and no notices for stubs", len(page))
+	}
+	follower.SkipAway = false
+	withCore(thin, core, follow)
+	if notices, listed := len(page)-1, len(page[len(page)-1].Removed); notices != messages || listed != messages {
+		t.Errorf("got %d notices and %d listed ids; want %d of each", notices, listed, messages)
 	}
 }
 
