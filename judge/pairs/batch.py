@@ -20,7 +20,7 @@ from judge.pairs.reads import follow, read, replay, space_changes, state
 from judge.pairs.script import BACKEND, CUSTOMERS, CUT, LONG, ROUNDS, Script, each
 from judge.pairs.setup import Setup
 from judge.pairs.step import SkipError, Step
-from judge.system import PATIENCE, TIED, NoVerdictError
+from judge.system import PATIENCE, TIED, NoVerdictError, until
 
 COPIES = ("import", "restore", "restart", "new edge", "history")
 
@@ -38,6 +38,20 @@ def give_tokens(s: Script, c: Cluster) -> None:
         s.logins[who] = {"Authorization": "Bearer " + token}
 
 
+def state_for(t: Step) -> Json:
+    """What the step's site shows. A connected node gets time to fetch dropped messages and large values."""
+    view: Json = {}
+
+    def has_arrived() -> bool:
+        nonlocal view
+        view = state(t.script, t.node)
+        return t.round in CUT or not any(words in json.dumps(view) for words in ("history_away", "has not arrived yet"))
+
+    if not until(has_arrived):
+        t.script.fail("content does not reach a connected node", t.site)
+    return view
+
+
 def play_round(s: Script, round: int, sites: dict[str, Node], phase: int = 0, phases: int = 1) -> None:
     if round == 0 and s.box == "chat":
         node = sites[next((p.site for p in s.steps if p.round == 0), "A")]
@@ -49,12 +63,12 @@ def play_round(s: Script, round: int, sites: dict[str, Node], phase: int = 0, ph
     due = [n for n, p in enumerate(s.steps) if p.round == round]
     for n in due[len(due) * phase // phases : len(due) * (phase + 1) // phases]:
         t = Step(s, n, sites[s.steps[n].site])
-        t.before = views.pop(t.site, {}) or state(s, t.node)
+        t.before = views.pop(t.site, {}) or state_for(t)
         if "code" in t.before["session"]:
             s.found_gone.append(t)
         if s.box == "chat" and "code" in t.before["session"] and not finds_name_closed(t):
             s.open(t.node)
-            t.before = state(s, t.node)
+            t.before = state_for(t)
             s.log.append(f"{round} {t.site} (opens the name again)")
         t.sent = t.node.own.sent = set()
         try:
@@ -65,7 +79,7 @@ def play_round(s: Script, round: int, sites: dict[str, Node], phase: int = 0, ph
         s.ran.append(t)
         if s.box == "shop":
             views.clear()  # the step may have opened a session that those views lack
-        t.after = views[t.site] = state(s, t.node)
+        t.after = views[t.site] = state_for(t)
         s.log.append(
             f"{round} {t.site} {t.op} {' '.join(t.wrote)} {t.removed or ''} "
             f"{f'keeps {sorted(t.kept)} ' if t.kept else ''}{f'of {t.first.op} {t.first.n}' if t.first else ''} "

@@ -75,7 +75,11 @@ def erasure_covers(erasure: Step, write: Step) -> bool:
 def is_late_copy(retry: Step) -> bool:
     """Whether the age of a retry proves that it was made before each removal that could have freed its key."""
     since = [e for e in retry.script.done if retry.saw(e) and not retry.original.saw(e)]
-    times = [e.began for e in since if e.does("clear") or e.does("erase") or e.does("expire")]
+    removals = [e for e in since if e.does("clear") or e.does("erase") or e.does("expire")]
+    # A clearing or an expiry beside all attempts frees no key at its own time.
+    attempts = [e for e in retry.script.ran if e.original is retry.original]
+    covering = [e for e in removals if e.does("erase") or any(e.saw(a) for a in attempts)]
+    times = [e.began for e in covering or removals]
     return retry.made_by is not None and bool(times) and retry.made_by + CLOCK_MARGIN < min(times)
 
 

@@ -48,7 +48,10 @@ def judge_step(s: Script, t: Step, after: Json) -> None:
 
 
 def judge_expiry(t: Step, old: Json, new: Json) -> None:
-    """Only a deadline changes the expiry. A conversation that DEL emptied has one of a day, until the next write."""
+    """Only a deadline changes the expiry.
+
+    A conversation that DEL emptied has one of a day, or that of a lock with its name, until the next write.
+    """
     if "code" in old or "code" in new or OPS[t.original.op].family in ("deadline", "expire"):
         return
     if t.op in ("redis_clear", "redis_pop") or bool(old["expires_at"]) == bool(new["expires_at"]):
@@ -57,7 +60,9 @@ def judge_expiry(t: Step, old: Json, new: Json) -> None:
         t.script.fail("the expiry appears", t.op)
         return
     hours = (datetime.fromisoformat(old["expires_at"]).timestamp() - time.time()) / 3600
-    if round(hours) != 24 or not any(e.op == "redis_clear" and t.saw(e) for e in t.script.done):
+    seen = {e.op for e in t.script.done if t.saw(e)}
+    of_lock = hours < 1 and "redis_lock" in seen
+    if "redis_clear" not in seen or not (round(hours) == 24 or of_lock):
         t.script.fail("the expiry is lost", t.op)
 
 

@@ -9,7 +9,7 @@ from typing import Any
 from judge.api import Json
 from judge.pairs.clients import SPACE, Client, Command
 from judge.pairs.markers import marks
-from judge.pairs.script import Script, Slot
+from judge.pairs.script import CUT, Script, Slot
 from judge.system import until
 
 
@@ -138,7 +138,17 @@ class Step:
 
     def repeat(self, first: "Step") -> None:
         self.first, self.idle = first, any(self.saw(e) for e in self.script.done if first in (e, e.first))
-        if not (self.script.says_age and first.can_say_age and self.rng.random() < 0.8):
+        says_age = self.script.says_age and first.can_say_age and self.rng.random() < 0.8
+
+        def is_answered() -> bool:
+            """A connected node that is still fetching tells its client to ask again."""
+            self.send_again(first, says_age)
+            return self.round in CUT or self.status != 503 or "_away" not in str(self.answer)
+
+        until(is_answered)
+
+    def send_again(self, first: "Step", says_age: bool) -> None:
+        if not says_age:
             self.send(*first.request)
             return
         *request, headers = first.request
