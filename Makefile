@@ -48,6 +48,7 @@ help:
 	@echo "make release  binaries, packages for Linux, pip and npm, container image, manual, contents and checksums, in dist/ (docs/internals/releasing.md)"
 	@echo "make release-check  what is in dist/, against pip, npm, lintian, rpm, skopeo, systemd and the schema of CycloneDX"
 	@echo "make reproducible  the release again, from another directory: every byte must be the same"
+	@echo "make systemd-test  the package and the image on machines with systemd, by the commands of the guides (needs root, mmdebstrap and systemd-nspawn)"
 	@echo "make manifests  the files for Kubernetes, against its schemas"
 	@echo "make kubernetes-test  rollouts and evictions against a real control plane (needs etcd, kube-apiserver, kube-controller-manager and kubectl)"
 
@@ -309,6 +310,28 @@ bin/released/%/causeway:
 	set -e; source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; \
 	git archive -o "$$source/source.tar" $*; tar -xf "$$source/source.tar" -C "$$source"; \
 	CGO_ENABLED=0 $(GO) -C "$$source" build -buildvcs=false $(RELEASE) -o '$(CURDIR)/$@' ./cmd/causeway
+
+# The package of the last commit, and upgrades from those of 0.5.0 and 0.4.0.
+COMMIT ?= HEAD
+OLD_PACKAGES := bin/packages/5337c1f bin/packages/6ea0268
+NEW_PACKAGES = bin/packages/$(shell git rev-parse --short=7 $(COMMIT))
+.PHONY: systemd-test
+systemd-test: bin/debian $(OLD_PACKAGES:=/SHA256SUMS)
+	@git diff --quiet HEAD || echo "The package is built from a commit, so it lacks your uncommitted changes."
+	$(MAKE) $(NEW_PACKAGES)/SHA256SUMS
+	python3 -u -m judge.systemd $(NEW_PACKAGES) --debian bin/debian --old $(OLD_PACKAGES) $(ARGS)
+
+bin/debian:
+	rm -rf $@.new && mkdir -p $(@D)
+	mmdebstrap --variant=apt --include=systemd-sysv,dbus,sudo,curl,openssl,podman,crun --dpkgopt=force-unsafe-io bookworm $@.new
+	mv $@.new $@
+
+# The release of a commit, for amd64 and with an empty manual.
+bin/packages/%/SHA256SUMS:
+	set -e; source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; \
+	git clone -q --shared --no-checkout --no-tags . "$$source"; git -C "$$source" checkout -q $*; \
+	$(SHIPPED) GOARCH=amd64 $(GO) -C "$$source" build -buildvcs=true $(RELEASE) -o '$(CURDIR)/$(@D)/causeway-linux-amd64' ./cmd/causeway; \
+	mkdir -p "$$source/bin/docs"; $(SHIPPED) $(GO) -C "$$source/.ci/release" run . '$(CURDIR)/$(@D)'
 
 # Property tests with new cases, new seeds, the big scenarios, a live run, the judge, and the tests with the tag soak.
 MINUTES ?= 10

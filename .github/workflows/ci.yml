@@ -39,7 +39,7 @@ jobs:
         stage: ${{ fromJSON(needs.list.outputs.stages) }}
     container:
       image: golang:1.26-bookworm
-      options: --privileged --init --shm-size=1g # tests make network namespaces, and mount loop devices
+      options: --privileged --init --shm-size=1g # tests make network namespaces, mount loop devices, and boot containers
     steps:
       - uses: actions/checkout@v5
         with:

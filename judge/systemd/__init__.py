@@ -1,0 +1,1 @@
+"""Follows the guides on machines with systemd. See judge/README.md."""
