@@ -10,6 +10,20 @@ groups:
         annotations:
           summary: No core node is scraped
           description: Edges go on by themselves, but nobody sees what others write. Start the core nodes, or mend the scraping.
+      - alert: CausewayNoQuorum
+        expr: max by (instance) (causeway_degraded{mode="no_quorum"}) == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no quorum"
+          description: Edges cannot sync through this node. Start the other core nodes, or repair the network between them.
+      - alert: CausewayEdgeNeverAttached
+        expr: max by (node) (causeway_edge_unheard) unless on (node) causeway_edge_last_heard_seconds
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} has joined, but no core node has a report from it"
+          description: Start the edge, and run causeway status there. Revoke the edge if it is not needed.
       - alert: CausewayEdgeNotHeard
         expr: min by (node) (causeway_edge_last_heard_seconds) > 600
         labels: {severity: warning}
@@ -17,7 +31,11 @@ groups:
           summary: "{{ $labels.node }} has not been heard for {{ $value | humanizeDuration }}"
           description: It keeps what is written there. See to its link and its power; retire it if it is gone for good.
       - alert: CausewayEdgeLags
-        expr: max by (node) (causeway_edge_lag_seconds and causeway_edge_last_heard_seconds < 120) > 300
+        # A quiet edge reports only every five minutes, but has contact more often.
+        expr: |
+          max by (node) (
+            causeway_edge_lag_seconds and (causeway_edge_last_contact_seconds < 120 or causeway_edge_last_heard_seconds < 120)
+          ) > 300
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -31,7 +49,7 @@ groups:
           summary: "{{ $labels.node }} says {{ $labels.mode }}"
           description: Look the mode up in docs/reference/errors.md, which says what to do.
       - alert: CausewayDegraded
-        expr: max by (instance, mode) (causeway_degraded{mode!~"link_down|failed_over|region_away|region_behind"}) == 1
+        expr: max by (instance, mode) (causeway_degraded{mode!~"link_down|failed_over|no_quorum|region_away|region_behind"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -140,8 +158,12 @@ groups:
           summary: Region {{ $labels.peer }} answers, but is {{ $value | humanizeDuration }} behind
           description: These writes are at risk if this region is lost. See to the link's bandwidth and to the other region's disks.
       - alert: CausewayEdgeFailedOver
-        # A region keeps the last report of an edge that has left it, so only recent reports count.
-        expr: max by (node) (causeway_edge_degraded{mode="failed_over"} and ignoring (mode) causeway_edge_last_heard_seconds < 120) == 1
+        # A region keeps the last report of an edge that has left it, so only regions in contact with the edge count.
+        expr: |
+          max by (node) (
+            causeway_edge_degraded{mode="failed_over"}
+            and ignoring (mode) (causeway_edge_last_contact_seconds < 120 or causeway_edge_last_heard_seconds < 120)
+          ) == 1
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -9,10 +9,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/membership"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
 // tellReady tells the log once when edges may attach, and then of each loss of the quorum.
@@ -118,6 +120,7 @@ func (c role) Report(st *service.Status) {
 	}
 	cs.Ready = c.node.Serving() == nil
 	cs.Erasures = c.erasers.counts()
+	cs.Unheard = c.unheard(st.Edges)
 	st.Core = cs
 	c.shared.Report(st, time.Now())
 	if c.ring != nil {
@@ -135,4 +138,23 @@ func (c role) Report(st *service.Status) {
 	}
 	c.reportVault(st)
 	c.reportQuorum(st, since)
+}
+
+// unheard names the edges that have joined this region, may attach, and are not among those that have reported.
+func (c *Core) unheard(reported []service.EdgeStatus) (names []string) {
+	if c.own == nil {
+		return nil
+	}
+	heard := make(map[string]bool, len(reported))
+	for i := range reported {
+		heard[reported[i].Node] = true
+	}
+	var nodes []trust.Node
+	c.ledger.Read(func(l *trust.Ledger) { nodes = l.Nodes() })
+	for _, n := range nodes {
+		if n.Role == peers.Edge && !heard[n.Name] && !n.Revoked && !n.Retired && c.own.Map().Owner(n.Region) == c.own.Who.Region {
+			names = append(names, n.Name)
+		}
+	}
+	return names
 }

@@ -110,7 +110,8 @@ func cluster(t *testing.T) []string {
 	}
 }
 
-// withSecondRegion gives the address of a core node in whose cluster a node of another region has joined.
+// withSecondRegion gives the address of a core node in whose cluster a node of another region and an edge have joined.
+// Neither of the two runs.
 func withSecondRegion(t *testing.T) string {
 	t.Helper()
 	c := e2etest.NewFounded(t, 0)
@@ -118,13 +119,19 @@ func withSecondRegion(t *testing.T) string {
 	if _, err := link.Administer(t.Context(), c.CoreConfig.Data, trust.AdminAsk{Secure: true}); err != nil {
 		t.Fatal(err)
 	}
-	invited := trust.Invited{Role: peers.Core, Node: "us-1", Region: "us", Uses: 1, Until: time.Now().Add(time.Hour)}
-	told, err := link.Administer(t.Context(), c.CoreConfig.Data, trust.AdminAsk{Invite: &invited})
+	grants, err := trust.ParseGrants("default")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := link.Join(t.Context(), t.TempDir(), told.Invitations[0], ""); err != nil {
-		t.Fatal(err)
+	for _, invited := range []trust.Invited{{Role: peers.Core, Node: "us-1", Region: "us"}, {Role: peers.Edge, Node: "till-9", Spaces: grants}} {
+		invited.Uses, invited.Until = 1, time.Now().Add(time.Hour)
+		told, err := link.Administer(t.Context(), c.CoreConfig.Data, trust.AdminAsk{Invite: &invited})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := link.Join(t.Context(), t.TempDir(), told.Invitations[0], ""); err != nil {
+			t.Fatal(err)
+		}
 	}
 	return c.CoreURL
 }
@@ -206,7 +213,7 @@ func unreal(t *testing.T, expr string, have map[string]map[string]bool) (wrong [
 // TestPromtool has Prometheus's own tool check the rules, their cases, and what nodes tell.
 func TestPromtool(t *testing.T) {
 	promtool := need.Tool(t, "promtool")
-	for _, args := range [][]string{{"check", "rules", rules}, {"test", "rules", "testdata/alerts.yaml"}} {
+	for _, args := range [][]string{{"check", "rules", rules}, {"test", "rules", "testdata/alerts.yaml", "testdata/recorded.yaml"}} {
 		out, err := exec.CommandContext(t.Context(), promtool, args...).CombinedOutput()
 		t.Logf("promtool %s\n%s", strings.Join(args, " "), out)
 		if err != nil {

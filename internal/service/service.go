@@ -495,6 +495,8 @@ type CoreStatus struct {
 	Streams        []StreamInfo `json:"streams"`
 	// Erasures counts, for the metrics, the sessions that each other node has erased since this node started.
 	Erasures map[string]uint64 `json:"-"`
+	// Unheard names, for the metrics, the edges that have joined this region and of which this node has no report.
+	Unheard []string `json:"-"`
 }
 
 // StreamInfo is one partition stream as this node sees it.

@@ -73,6 +73,7 @@ func (b busy) Status(ctx context.Context) (service.Status, error) {
 	st, err := b.Service.Status(ctx)
 	moment := time.Now()
 	st.Core, st.Retention, st.Guard = &service.CoreStatus{Erasures: map[string]uint64{"till-7": 1}}, &service.RetentionStatus{}, &service.GuardStatus{}
+	st.Core.Unheard = []string{"till-8"}
 	st.Store.ReadCache = &service.ReadCacheStatus{}
 	st.Store.Compaction = &service.CompactionStatus{}
 	st.Trust = &service.TrustStatus{WebCertificate: &service.WebValidity{Until: moment}}

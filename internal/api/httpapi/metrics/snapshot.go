@@ -145,6 +145,10 @@ func (out sink) cluster(s *service.Status) {
 	if s.Core != nil {
 		out.gauge("causeway_core_attached", "Nodes attached to this core node.")(float64(len(s.Core.Attached)))
 		out.counter("causeway_erasures_total", "Sessions that another node has erased on request, by name or by label.", "node").each(s.Core.Erasures)
+		unheard := out.gauge("causeway_edge_unheard", "Edges that have joined this region, and of which this core node has no report; always 1.", "node")
+		for _, name := range s.Core.Unheard {
+			unheard(1, name)
+		}
 	}
 	if s.Trust != nil {
 		out.counter("causeway_impostors_total", "Connections whose other end could not prove which node it is.")(float64(s.Trust.Impostors))
