@@ -316,12 +316,13 @@ COMMIT ?= HEAD
 OLD_PACKAGES := bin/packages/5337c1f bin/packages/6ea0268
 NEW_PACKAGES = bin/packages/$(shell git rev-parse --short=7 $(COMMIT))
 .PHONY: systemd-test
-systemd-test: bin/debian $(OLD_PACKAGES:=/SHA256SUMS)
+systemd-test: bin/_systemd/debian $(OLD_PACKAGES:=/SHA256SUMS)
 	@git diff --quiet HEAD || echo "The package is built from a commit, so it lacks your uncommitted changes."
 	$(MAKE) $(NEW_PACKAGES)/SHA256SUMS
-	python3 -u -m judge.systemd $(NEW_PACKAGES) --debian bin/debian --old $(OLD_PACKAGES) $(ARGS)
+	python3 -u -m judge.systemd $(NEW_PACKAGES) --debian bin/_systemd/debian --old $(OLD_PACKAGES) $(ARGS)
 
-bin/debian:
+# The underscore keeps the pattern ./... of Go out of these file systems.
+bin/_systemd/debian:
 	rm -rf $@.new && mkdir -p $(@D)
 	mmdebstrap --variant=apt --include=systemd-sysv,dbus,sudo,curl,openssl,podman,crun --dpkgopt=force-unsafe-io bookworm $@.new
 	mv $@.new $@

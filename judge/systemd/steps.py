@@ -160,6 +160,7 @@ def backup(fleet: Fleet) -> None:
     core.run(f"sudo systemctl stop {timer}; sudo systemctl daemon-reload; sudo systemctl start {timer}")
     core.repeat("sudo ls /mnt/safe/nightly", shows="core.backup.gz.earlier-")
     core.repeat("systemctl show --property ActiveState causeway-backup@core", shows="=inactive")
+    core.run(f"sudo rm -r /run/systemd/system/{timer}.d; sudo systemctl daemon-reload")
 
 
 def restore(fleet: Fleet) -> None:
