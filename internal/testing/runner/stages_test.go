@@ -30,7 +30,7 @@ func wordsAfter(t *testing.T, file, pattern string) (words []string) {
 func TestEveryCheckBelongsToAStage(t *testing.T) {
 	t.Parallel()
 	noChecks := []string{"help", "build", "dev", "assistant", "test-packages", "bench", "mistakes", "cover", "clean"}
-	partsOfOthers := []string{"quick", "check", "assistant-test", "langgraph-tests", "sim", "release"}
+	partsOfOthers := []string{"quick", "check", "assistant-test", "langgraph-tests", "sim", "release", "pairs-setups"}
 	var staged []string
 	for _, stage := range wordsAfter(t, ".ci/run", `(?:landing|long)=\(`) {
 		staged = append(staged, wordsAfter(t, ".ci/run", "stage_"+stage+`\(\) \{ make `)...)
