@@ -219,10 +219,27 @@ func (j joiner) join(ctx context.Context, invitation string, out io.Writer) (*cr
 // envInvitation holds an invitation with which a node joins when it starts without credentials.
 const envInvitation = "CAUSEWAY_INVITATION"
 
+// joinsAtStart reports whether a node has an invitation to use. A stolen edge must not come back with one for several nodes.
+func joinsAtStart(data string) bool {
+	return os.Getenv(envInvitation) != "" && !credentials.Exist(data) && !inventory.Ordered(data)
+}
+
+// asJoined returns a configuration for checks only. If the node joins at its start, the copy allows the listeners that
+// its certificate will protect. Opening the node validates the real configuration.
+func asJoined[T any](cfg T) T {
+	switch c := any(&cfg).(type) {
+	case *edge.Config:
+		c.Insecure = c.Insecure || joinsAtStart(c.Data)
+	case *core.Config:
+		c.Insecure = c.Insecure || joinsAtStart(c.Data)
+	}
+	return cfg
+}
+
 // joinAtStart joins if that is due. A name that the node was not given counts only with an invitation for several.
 func joinAtStart(ctx context.Context, role string, j joiner, named bool, std io.Writer) error {
 	line := os.Getenv(envInvitation)
-	if line == "" || credentials.Exist(j.data) || inventory.Ordered(j.data) { // a stolen edge must not come back with an invitation for several
+	if !joinsAtStart(j.data) {
 		return nil
 	}
 	if invited, err := invitedRole(line); err == nil && invited != role {

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
@@ -136,6 +137,19 @@ func TestRefusedJoinKeepsInvitation(t *testing.T) {
 	for _, line := range []string{forEdge, forCore} {
 		ok(t, "cluster", "join", line, "--data", t.TempDir())
 	}
+}
+
+func TestJoinAtStartNeedsNoInsecure(t *testing.T) {
+	line, err := trust.Invitation{Core: true, Cores: []string{porttest.Address(t)}}.Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	args := []string{"core", "--data", t.TempDir(), "--nats", "0.0.0.0:7201", "--check"}
+	if code, _, errs := cli(t, "", args...); code != exitUsage || !strings.Contains(errs, "First run causeway cluster join") {
+		t.Errorf("without an invitation: exit %d, %s", code, errs)
+	}
+	t.Setenv(envInvitation, line)
+	ok(t, args...)
 }
 
 func TestFoundAfterFirstStart(t *testing.T) {

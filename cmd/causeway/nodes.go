@@ -90,7 +90,7 @@ func runNode[T interface{ Validate() error }](
 	if !named {
 		*key.node = hostNode(thisHost(), suffix, unnamed)
 	}
-	if err := cfg.Validate(); err != nil {
+	if err := asJoined(cfg).Validate(); err != nil {
 		return usageError{err}
 	}
 	if checkOnly {
@@ -98,7 +98,7 @@ func runNode[T interface{ Validate() error }](
 			if inPackage(*key.data) {
 				warnOfSandbox(&cfg, log)
 			}
-			return openNamed(key.node, named, func() (string, error) { return *key.node, check(ctx, cfg, log) })
+			return openNamed(key.node, named, func() (string, error) { return *key.node, check(ctx, asJoined(cfg), log) })
 		})
 	}
 	if err := joinAtStart(ctx, role, joiner{data: *key.data, name: *key.node, needs: needsOf(cfg)}, named, std.out); err != nil {
