@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
@@ -95,6 +96,9 @@ func TestTrialJoins(t *testing.T) {
 				arrives("default", text)
 			}
 			awaitPrints(t, "space archive was not granted", "status", "--node", url)
+			if unlistedBacklog(t, url) == 0 {
+				t.Error("the inventory lacks the writes of archive, so a retired edge would leave without sending them")
+			}
 			ok(t, "cluster", "grant", "till-1", "archive,catalog", "--data", c.data)
 			arrives("archive", large)
 			arrives("catalog", large)
@@ -103,13 +107,32 @@ func TestTrialJoins(t *testing.T) {
 	}
 }
 
-func totalBacklog(t *testing.T, url string) (ops uint64) {
+func printedStatus(t *testing.T, url string) (status service.Status) {
 	t.Helper()
-	var status service.Status
 	if err := json.Unmarshal([]byte(ok(t, "status", "--json", "--node", url)), &status); err != nil {
 		t.Fatal(err)
 	}
+	return status
+}
+
+// unlistedBacklog counts the unsent ops of the inventory that are in no listed space.
+func unlistedBacklog(t *testing.T, url string) (ops uint64) {
+	t.Helper()
+	status := printedStatus(t, url)
+	for _, stock := range status.Inventory {
+		if stock.Kind == inventory.Ops {
+			ops = stock.Unsent
+		}
+	}
 	for _, space := range status.Spaces {
+		ops -= space.Backlog
+	}
+	return ops
+}
+
+func totalBacklog(t *testing.T, url string) (ops uint64) {
+	t.Helper()
+	for _, space := range printedStatus(t, url).Spaces {
 		ops += space.Backlog
 	}
 	return ops

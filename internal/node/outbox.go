@@ -49,11 +49,11 @@ func (n *Node) backlog(r session.Reader, heads []protocol.FeedHead, s *service.S
 	return nil
 }
 
-// reportUngranted adds a degraded mode for unsent writes in a space that the node's certificate lacks, since the status
-// does not list such a space.
+// reportUngranted reports unsent writes in spaces that the node's certificate lacks, since the status does not list such
+// spaces. They count in the inventory, so a retired edge waits for them.
 func (n *Node) reportUngranted(st *service.Status) error {
 	const mode = "writes_held_back"
-	if n.cfg.Rights == nil || slices.ContainsFunc(st.Degraded, func(d service.Degradation) bool { return d.Name == mode }) {
+	if n.cfg.Rights == nil {
 		return nil
 	}
 	var spaces []string
@@ -69,10 +69,10 @@ func (n *Node) reportUngranted(st *service.Status) error {
 		if err != nil {
 			return err
 		}
-		if s.Backlog > 0 {
+		opsStock(st).Unsent += s.Backlog
+		if s.Backlog > 0 && !slices.ContainsFunc(st.Degraded, func(d service.Degradation) bool { return d.Name == mode }) {
 			st.Degraded = append(st.Degraded, service.Degradation{Name: mode, Since: st.Started,
 				Detail: fmt.Sprintf("space %s was not granted to this edge; its writes are kept here", space)})
-			break
 		}
 	}
 	return nil

@@ -63,7 +63,7 @@ func (n *Node) AllSent(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	// In a busy space the latest ops of other nodes are nearly always unconfirmed, so the node waits for those that it has now.
-	ops := &st.Inventory[slices.IndexFunc(st.Inventory, func(s service.Stock) bool { return s.Kind == inventory.Ops })]
+	ops := opsStock(&st)
 	for _, s := range st.Spaces {
 		if s.Carried == 0 {
 			continue
@@ -75,4 +75,9 @@ func (n *Node) AllSent(ctx context.Context) (bool, error) {
 		ops.Unsent -= s.Carried
 	}
 	return inventory.AllSent(st.Inventory), nil
+}
+
+// opsStock returns the entry for the ops in a status's inventory.
+func opsStock(st *service.Status) *service.Stock {
+	return &st.Inventory[slices.IndexFunc(st.Inventory, func(s service.Stock) bool { return s.Kind == inventory.Ops })]
 }
