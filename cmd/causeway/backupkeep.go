@@ -84,7 +84,8 @@ func (e earlierBackups) prune(newest backup.Head) error {
 		}
 	}
 	if len(needed) > 0 {
-		errs = append(errs, fmt.Errorf("the new backup %s lacks writes that these earlier ones have: %s. If the node has lost data, restore the first of them. "+
+		errs = append(errs, fmt.Errorf("the new backup %s lacks writes that these earlier ones have: %s. "+
+			"If the node has lost data, restore the newest one from before the loss; causeway restore FILE shows what a file holds. "+
 			"If the writes are meant to be gone, as after a space has moved, delete those files", e.name, strings.Join(needed, " ")))
 	}
 	return errors.Join(errs...)

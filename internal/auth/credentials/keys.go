@@ -23,9 +23,14 @@ const maxKeyFile = 1 << 20
 
 // SaveKeys writes the keys, certificates and settings of a node as a tar archive. Its names are relative to the data directory.
 func SaveKeys(data string, to io.Writer) error {
+	dir, err := os.OpenRoot(filepath.Join(data, Dir)) // root must not follow a link that the service's user has made
+	if err != nil {
+		return fmt.Errorf("save keys: %w", err)
+	}
+	defer dir.Close()
 	archive := tar.NewWriter(to)
 	for _, name := range keyFiles {
-		text, err := os.ReadFile(filepath.Join(data, Dir, name))
+		text, err := dir.ReadFile(name)
 		if errors.Is(err, fs.ErrNotExist) { // only some nodes have an issuer, or the root key
 			continue
 		}

@@ -17,7 +17,8 @@ import (
 const unnamedCluster = "causeway"
 
 // releaseTrial removes the names of node and cluster from the store of a trial, so that [origins.Adopt] takes it for id.
-// A store is a trial's if its cluster has no name of its own, or if it has never synced. Any other store stays as it is.
+// A store is a trial's if it has never synced. A store that has synced never changes its cluster's name. It changes its node's
+// name only in a cluster without a name of its own, which has begun without certificates.
 //
 // The ops keep their origins. Under a new name the node passes them on as it does a neighbour's ops, and counts them as
 // unsent until the core confirms them.
@@ -39,7 +40,7 @@ func releaseTrial(tx session.Tx, id origins.Identity) error {
 		return err
 	}
 	synced := slices.ContainsFunc(feeds, func(f protocol.Persisted) bool { return f.Released > 0 || f.Origin.Node() != name })
-	if synced && string(cluster) != unnamedCluster {
+	if synced && (string(cluster) != unnamedCluster || id.Cluster != unnamedCluster) {
 		return nil
 	}
 	for _, f := range feeds {

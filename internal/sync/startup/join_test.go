@@ -15,7 +15,8 @@ func TestOnlyATrialChangesItsCluster(t *testing.T) {
 		cluster string
 		synced  bool
 		want    error
-	}{{"other", false, nil}, {unnamedCluster, true, nil}, {"other", true, origins.ErrWrongNode}, {"acme", true, origins.ErrWrongNode}} {
+	}{{"other", false, nil}, {unnamedCluster, false, nil}, {unnamedCluster, true, origins.ErrWrongNode},
+		{"other", true, origins.ErrWrongNode}, {"acme", true, origins.ErrWrongNode}} {
 		p := fixture.NewPeer(t, "laptop")
 		p.Talk("own", 1)
 		if c.synced {
