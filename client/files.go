@@ -37,7 +37,7 @@ func (f *File) Part(name string) json.RawMessage {
 const partBytes = 4 << 20
 
 // PutFile stores a file. It is sent in parts: after a lost connection it goes on where it was, or at
-// the next node. A node that has the file already is not sent it again.
+// the next node. A file that the node has is sent too, so that removing an earlier message with that file spares the new upload.
 func (s *Session) PutFile(ctx context.Context, content io.ReadSeeker) (File, error) {
 	sum := sha256.New()
 	size, err := io.Copy(sum, content)
@@ -78,10 +78,6 @@ type upload struct {
 func (u *upload) files() string { return u.s.path("/files") }
 
 func (u *upload) send(ctx context.Context, node string) (File, error) {
-	f, there, err := u.known(ctx, node)
-	if err != nil || there {
-		return f, err
-	}
 	if u.size <= partBytes {
 		body, err := u.part()
 		if err != nil {
@@ -97,7 +93,7 @@ func (u *upload) send(ctx context.Context, node string) (File, error) {
 			return File{}, err
 		}
 	}
-	f, there, err = u.known(ctx, node)
+	f, there, err := u.known(ctx, node)
 	if err == nil && !there {
 		err = fmt.Errorf("%w: the file was not stored as %s", ErrUnreachable, u.id)
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -94,6 +95,24 @@ func (ex *exporter) saveFile(ctx context.Context, session, id string, mayWait bo
 		return err
 	})
 	return errors.Join(err, content.Close())
+}
+
+// filesToUpload returns the files that a conversation names and the node lacks. A repeated upload would outlast the removal
+// of its message.
+func (im *importer) filesToUpload(ctx context.Context, c *chatfile.Conversation) ([]string, error) {
+	ids, _, err := filesIn(*c)
+	if len(ids) == 0 || err != nil {
+		return nil, err
+	}
+	var stored struct{ Files []client.File }
+	if err := im.client.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(im.space, c.ID, "/files")}, &stored); err != nil {
+		return nil, fmt.Errorf("list files: %w", err)
+	}
+	has := map[string]bool{}
+	for _, f := range stored.Files {
+		has[f.ID] = true
+	}
+	return slices.DeleteFunc(ids, func(id string) bool { return has[id] }), nil
 }
 
 // putFiles stores the files of a conversation. One that is not in the directory was not exported.

@@ -334,7 +334,7 @@ func withoutOpening(part []byte) ([]byte, error) {
 
 // upload stores the files that a conversation names. They are embedded in it, have a path in beside, or lie in dir.
 func (im *importer) upload(ctx context.Context, c *chatfile.Conversation, beside map[string]string, dir string) error {
-	ids, _, err := filesIn(*c)
+	ids, err := im.filesToUpload(ctx, c)
 	if err != nil {
 		return err
 	}

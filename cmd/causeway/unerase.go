@@ -216,7 +216,7 @@ func (u *unerasing) restore(ctx context.Context, exact string, erasedLabels map[
 	if err != nil {
 		return err
 	}
-	ids, _, err := filesIn(c)
+	ids, err := u.filesToUpload(ctx, c)
 	if err == nil {
 		err = putFiles(ctx, u.importer.client.Session(u.space, c.ID), u.old.files, ids)
 	}
