@@ -41,3 +41,11 @@ def test_outbox_dates_writes_and_openings(monkeypatch):
         assert opening.call.path.endswith("/sessions")
         for ask in write, opening:
             assert ask.headers()["Content-Type"] == f"application/json; age=5000; tried={tried}"
+
+
+def test_only_the_retry_of_a_plain_call_has_an_age():
+    steps = _core.Core(["http://127.0.0.1:1"], 3600, time.monotonic).call(_core.Call("POST", "/v1/x", body={}))
+    assert next(steps).call.age is None
+    first_attempt = time.monotonic()
+    assert isinstance(steps.send(_core.Unreachable("cut")), _core.Pause)
+    assert next(steps).call.age.made <= first_attempt

@@ -71,7 +71,7 @@ class Call:
     brief: bool = False
     """The write asks for no echo, so its version alone acknowledges it."""
     age: Age | None = None
-    """Of a write. By default it counts from the first attempt."""
+    """Of a write. By default only a retry states an age, which counts from the first attempt."""
 
     def problem(self, reply: Reply) -> Problem:
         """Reads an error answer.
@@ -301,8 +301,10 @@ class Core:
         ``rounds`` takes the place of the timeout: all nodes are asked so often, or until a doubted refusal stands.
         """
         call.check()
+        age = None
         if call.method != "GET":
-            call = replace(call, key=call.key or secrets.token_hex(16), age=call.age or Age())
+            call = replace(call, key=call.key or secrets.token_hex(16))
+            age = call.age or Age()
         tour = Tour(self, call.doubted, patient=forever)
         end = math.inf if forever or rounds or self.timeout is None else self.clock() + self.timeout
         tried = 0
@@ -328,6 +330,7 @@ class Core:
             late = self.clock() + pause > end and (tour.rounds or not self.timeout)  # each node gets one attempt
             if late or tried == tries or (rounds and tour.rounds >= rounds and not tour.doubts):
                 raise error
+            call = replace(call, age=age)
             yield Pause(pause)
 
 
