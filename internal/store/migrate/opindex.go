@@ -61,7 +61,8 @@ func (x opIndex) find(r session.Reader, space string, from []byte) (found []sess
 		if bad, ok := errors.AsType[*session.CorruptError](err); ok && len(bad.Key) > 0 {
 			return found, append(slices.Clone(bad.Key), 0), nil
 		}
-		if count++; err != nil || count > indexBatch || size >= foundBytes {
+		count++
+		if err != nil || count > indexBatch || size >= foundBytes {
 			return found, slices.Clone(e.Key), err
 		}
 		if rec, err := session.ParseRecord(e.Key, e.Value); err == nil {
