@@ -35,9 +35,14 @@ func nodeFlagGroups() []flagGroup {
 func nodeCommands() commandGroup {
 	return commandGroup{"Run nodes", []command{{
 		name: "dev", run: runDev, summary: "Run a whole cluster in one process, to try things out",
-		details:    "It listens on loopback and prints the addresses of its nodes.",
-		examples:   []string{"causeway dev", "causeway dev --cores 3 --edges 4 --secure"},
-		flagGroups: []flagGroup{{"Cluster", "cores edges regions secure"}, {"Model", "model-url model model-key"}},
+		details: `It listens on loopback and prints the addresses of its nodes.
+
+			The tests of your application can start it and cut its links; see docs/develop/testing.md.`,
+		examples: []string{"causeway dev", "causeway dev --cores 3 --edges 4 --secure", "causeway dev --base-port 0 --json --data test-1"},
+		flagGroups: []flagGroup{
+			{"Cluster", "cores edges regions secure redis"},
+			{"Model", "model-url model model-key cloud-model-url cloud-model cloud-model-key"},
+		},
 	}, {
 		name: "edge", run: runEdge, summary: "Run an edge node",
 		details: `An edge stores the sessions of its site, and accepts writes even while the core is unreachable.

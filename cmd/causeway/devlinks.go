@@ -23,7 +23,7 @@ type devNetwork struct {
 	ways  []devWay
 }
 
-// devWay is the part of a link that leads to one core node.
+// devWay is the part of a link that leads to one core node, or to the cloud model.
 type devWay struct {
 	link  string
 	needs []string // the way is down while one of these regions is away
@@ -31,24 +31,45 @@ type devWay struct {
 }
 
 // link is the state of a link as people set and read it. Members that
-// are absent from a request stay as they are.
+// are absent from a request stay as they are, except that Silent is set together with Up.
 type link struct {
-	Up      *bool            `json:"up,omitempty"`
-	Latency *config.Duration `json:"latency,omitempty"`
-	Jitter  *config.Duration `json:"jitter,omitempty"`
+	Up        *bool            `json:"up,omitempty"`
+	Silent    bool             `json:"silent,omitempty"` // the cut leaves connections open, and passes no bytes
+	Latency   *config.Duration `json:"latency,omitempty"`
+	Jitter    *config.Duration `json:"jitter,omitempty"`
+	Bandwidth *config.Bytes    `json:"bandwidth,omitempty"` // a second, for each connection and direction; 0: no limit
+}
+
+// applyTo returns s with the settings of a request.
+func (l link) applyTo(s linkproxy.State) linkproxy.State {
+	if l.Silent {
+		s.Up, s.Hold = true, linkproxy.Both
+	} else if l.Up != nil {
+		s.Up, s.Hold = *l.Up, linkproxy.Neither
+	}
+	if l.Latency != nil {
+		s.Latency = time.Duration(*l.Latency)
+	}
+	if l.Jitter != nil {
+		s.Jitter = time.Duration(*l.Jitter)
+	}
+	if l.Bandwidth != nil {
+		s.BytesPerSecond = int64(*l.Bandwidth)
+	}
+	return s
 }
 
 func newDevNetwork() *devNetwork {
 	return &devNetwork{links: make(map[string]linkproxy.State), away: make(map[string]bool)}
 }
 
-// openWay extends a link to a core node, and returns the address to dial.
-func (d *devCluster) openWay(ctx context.Context, name string, to devCore, needs ...string) (string, error) {
-	p := linkproxy.New(net.JoinHostPort(devHost, "0"), to.nats, uint64(len(d.parts)))
+// openWay extends a link to an address, and returns the address to dial in its place.
+func (d *devCluster) openWay(ctx context.Context, name, to string, needs ...string) (string, error) {
+	p := linkproxy.New(net.JoinHostPort(devHost, "0"), to, uint64(len(d.parts)))
 	if err := p.Listen(ctx); err != nil {
 		return "", err
 	}
-	d.parts = append(d.parts, lifecycle.Part{Name: fmt.Sprintf("link %s to %s", name, to.name), Run: p.Run})
+	d.parts = append(d.parts, lifecycle.Part{Name: fmt.Sprintf("link %s to %s", name, to), Run: p.Run})
 	n := d.network
 	n.change(func() { n.links[name], n.ways = p.State(), append(n.ways, devWay{name, needs, p}) })
 	return p.Addr(), nil
@@ -74,7 +95,22 @@ func (n *devNetwork) link(name string) *link {
 	if !ok {
 		return nil
 	}
-	return &link{Up: &s.Up, Latency: new(config.Duration(s.Latency)), Jitter: new(config.Duration(s.Jitter))}
+	silent := s.Hold != linkproxy.Neither
+	l := &link{Up: new(s.Up && !silent), Silent: silent, Latency: new(config.Duration(s.Latency)), Jitter: new(config.Duration(s.Jitter))}
+	if s.BytesPerSecond > 0 {
+		l.Bandwidth = new(config.Bytes(s.BytesPerSecond))
+	}
+	return l
+}
+
+// restore ends all cuts, delays and limits.
+func (n *devNetwork) restore() {
+	n.change(func() {
+		clear(n.away)
+		for name := range n.links {
+			n.links[name] = linkproxy.State{Up: true}
+		}
+	})
 }
 
 func (n *devNetwork) setLink(w http.ResponseWriter, r *http.Request) {
@@ -84,22 +120,14 @@ func (n *devNetwork) setLink(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	var want link
-	if !readSetting(w, r, &want, `{"up":false} or {"latency":"80ms","jitter":"20ms"}`) {
+	if !readSetting(w, r, &want, `{"up":false} or {"latency":"80ms","jitter":"20ms","bandwidth":"64KB"}`) {
 		return
 	}
-	n.change(func() {
-		s := n.links[name]
-		if want.Up != nil {
-			s.Up = *want.Up
-		}
-		if want.Latency != nil {
-			s.Latency = time.Duration(*want.Latency)
-		}
-		if want.Jitter != nil {
-			s.Jitter = time.Duration(*want.Jitter)
-		}
-		n.links[name] = s
-	})
+	if want.Silent && (want.Up == nil || *want.Up) {
+		writeProblem(w, http.StatusBadRequest, "malformed_json", `only a cut can be silent: want {"up":false,"silent":true}`)
+		return
+	}
+	n.change(func() { n.links[name] = want.applyTo(n.links[name]) })
 	answerJSON(w, http.StatusOK, n.link(name))
 }
 

@@ -41,7 +41,8 @@ func (o devOptions) allCores() (list []devCore) {
 	for i := range o.regions * o.cores {
 		in := o.regionOf(i / o.cores)
 		list = append(list, devCore{name: fmt.Sprintf("%s-%d", cmp.Or(in, "core"), i%o.cores+1), region: in,
-			api: o.addr(1 + i), nats: o.addr(201 + i), cluster: o.addr(301 + i), gossip: o.addr(401 + i)})
+			api: o.addr(devCoreAPI + i + 1), nats: o.addr(devCoreNATS + i + 1),
+			cluster: o.addr(devCoreCluster + i + 1), gossip: o.addr(devCoreGossip + i + 1)})
 	}
 	return list
 }
@@ -102,7 +103,7 @@ func (o devOptions) placeEverywhere(founder devCore) error {
 func (d *devCluster) linkRegions(ctx context.Context) (err error) {
 	through := make(map[string]string)
 	for i, c := range d.opts.allCores() {
-		if through[c.nats], err = d.openWay(ctx, devRegionLink, c, devRegions...); err != nil {
+		if through[c.nats], err = d.openWay(ctx, devRegionLink, c.nats, devRegions...); err != nil {
 			return err
 		}
 		d.cores[i].Through(d.opts.route(c.region, through))

@@ -126,6 +126,7 @@ func TestDocs(t *testing.T) {
 			case e.language == "console" && e.page == "docs/"+networkPage+".md": // TestNetworkOfDocs runs it
 			case e.language == "console" && e.page == "docs/secure/erasure.md": // TestMistakesOfDocs runs it
 			case e.language == "console" && e.page == "docs/operate/regions.md": // TestRegionsOfDocs runs it
+			case e.file != "" && e.page == "docs/develop/testing.md": // integrations/openai runs it
 			case e.file != "" && e.page == "docs/secure/tablet.md": // integrations/network runs it
 			case e.language == "console" && e.page == "docs/operate/cluster.md": // integrations/network and docstwo_test.go run it
 			case e.page == "docs/operate/install.md" && strings.Contains(e.text, "found acme"): // TestKubernetesOfDocs runs it

@@ -14,13 +14,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
-var ports = regexp.MustCompile(`127\.0\.0\.1:7(\d\d)(?:(\d)\b|\$(\d))`)
+var devAddress = regexp.MustCompile(`127\.0\.0\.1:7(\d\d)(?:(\d)\b|\$(\d))`)
 
 // moved has an example use ports from base on, also where a script counts nodes: 127.0.0.1:700$1.
 func moved(t *testing.T, text string, base int) string {
 	t.Helper()
-	return ports.ReplaceAllStringFunc(text, func(address string) string {
-		m := ports.FindStringSubmatch(address)
+	return devAddress.ReplaceAllStringFunc(text, func(address string) string {
+		m := devAddress.FindStringSubmatch(address)
 		tens, err := strconv.Atoi(m[1])
 		if err != nil {
 			t.Fatal(err)
