@@ -130,6 +130,7 @@ type Config struct {
 	// Redis says where clients of Redis are served.
 	Redis front.RedisConfig `yaml:"redis"`
 	// Models has the servers of each model that clients of the OpenAI endpoint may ask for. Empty: the node calls no model.
+	// Assign a map[string][]ModelServer.
 	Models modelserver.Config `yaml:"models"`
 	// Limits bounds what clients may ask of the node.
 	Limits admission.LimitsConfig `yaml:"limits"`
@@ -138,6 +139,13 @@ type Config struct {
 	// Log is "debug", "info", "warn" or "error".
 	Log string `yaml:"log" arg:"LEVEL" help:"log level: debug, info, warn or error"`
 }
+
+// ModelServer is a server in [Config.Models]. It needs URL, API ("chat" or "responses"), Model and Spaces.
+// The fields are the settings of a model server in docs/reference/openai.md.
+type ModelServer = modelserver.Server
+
+// Duration is the type of the lengths of time in [Config], as in edge.Duration(time.Hour).
+type Duration = config.Duration
 
 // DefaultConfig works on a developer's machine without a file.
 func DefaultConfig() Config {
