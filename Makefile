@@ -192,11 +192,11 @@ lint: .ci/node_modules integrations/js/node_modules
 	  echo "go fix, vet and staticcheck in $$module"; cd '$(CURDIR)'/$$module; \
 	  out=$$($(SHIPPED) $(GO) fix -diff ./... 2>&1 | sed '/^go: downloading/d'); \
 	  if [ -n "$$out" ]; then echo "go fix would change:"; echo "$$out"; exit 1; fi; \
-	  $(SHIPPED) $(GO) vet ./...; \
+	  $(SHIPPED) $(GO) vet -tags soak,kubernetes ./...; \
 	  $(SHIPPED) "$$staticcheck" ./...; \
 	done
 	$(SHIPPED) $(GO) -C internal/testing/kinds test -count=1 .
-	$(SHIPPED) GOOS=windows $(GO) build ./client
+	$(SHIPPED) GOOS=windows $(GO) vet ./client
 	@out=$$($(APIDIFF) -incompatible -allow-internal $(RELEASED) $$($(GO) list -m)) || exit 1; \
 	out=$$(echo "$$out" | grep -vxFf .ci/moved.txt | grep -v '^- [^ ]*: value changed from '); \
 	if [ -n "$$out" ]; then echo "programs written for the release would not compile:"; echo "$$out"; exit 1; fi
@@ -252,12 +252,13 @@ check: lint
 	$(MAKE) fuzz
 	$(MAKE) cross
 
-# Every fuzz target, one after the other; a finding fails the target and is kept in testdata/fuzz.
+# Every fuzz target, one after the other. A finding is kept in testdata/fuzz, and the other targets still run.
 fuzz:
-	@set -e; for pkg in $$($(GO) list ./...); do \
-	  for f in $$($(SHIPPED) $(GO) test -list '^Fuzz' $$pkg | grep '^Fuzz' || true); do \
-	    echo "fuzz $$pkg $$f"; $(SHIPPED) $(GO) test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZTIME) $$pkg; \
-	  done; done
+	@failed=; for pkg in $$($(GO) list -f '{{.Dir}}' ./...); do \
+	  for f in $$(grep -Eho '^func Fuzz[A-Za-z0-9_]*' "$$pkg"/*.go | cut -d' ' -f2); do \
+	    echo "fuzz $$pkg $$f"; $(SHIPPED) $(GO) test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZTIME) "$$pkg" || failed="$$failed $$f"; \
+	  done; done; \
+	if [ -n "$$failed" ]; then echo "FAILED:$$failed"; exit 1; fi
 
 bench: build integrations/python/.venv internal/tool/bench/.venv
 	$(SHIPPED) $(GO) -C internal/tool/bench build -o '$(CURDIR)/bin/bench' .
@@ -335,16 +336,38 @@ bin/packages/%/SHA256SUMS:
 	mkdir -p "$$source/bin/docs"; $(SHIPPED) $(GO) -C "$$source/.ci/release" run . '$(CURDIR)/$(@D)'
 
 # Property tests with new cases, new seeds, the big scenarios, a live run, the judge, and the tests with the tag soak.
+# A part that fails does not stop the others, and can be repeated by its name.
 MINUTES ?= 10
-soak: build
+SOAK_PARTS := soak-properties soak-seeds soak-sim-thousand-edges-reconnect soak-sim-thousand-edges-thirty-days soak-live \
+  soak-judge-none soak-judge-neighbours soak-judge-pack soak-regions soak-disaster soak-pairs soak-tests
+soak:
+	$(MAKE) -k $(SOAK_PARTS)
+
+soak-properties:
 	RAPID_SEED=$(FIRST_SEED) RAPID_CHECKS=1000 $(SHIPPED) $(GO) test -count=1 -timeout 0 $$($(GO) list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory|seedtest|datatest/ {print $$1}')
+
+soak-seeds: build
 	./$(BIN) sim explore --minutes $(MINUTES) --seeds 0 --first-seed $(FIRST_SEED)
-	for s in thousand-edges-reconnect thousand-edges-thirty-days; do ./$(BIN) sim run $$s || exit 1; done
+
+soak-sim-%: build
+	./$(BIN) sim run $*
+
+soak-live: build
 	./$(BIN) sim live split-core --speed 12
-	for options in none neighbours pack; do $(JUDGE) --seconds $$((60 * $(MINUTES))) --options $$options || exit 1; done
+
+soak-judge-%: build
+	$(JUDGE) --seconds $$((60 * $(MINUTES))) --options $*
+
+soak-regions: build
 	$(JUDGE) --seconds $$((180 * $(MINUTES))) --regions 2
+
+soak-disaster: build
 	python3 -m judge.disaster $(BIN)
+
+soak-pairs:
 	$(MAKE) pairs-setups ARGS="--seed $(FIRST_SEED) --operations $$((500 * $(MINUTES)))"
+
+soak-tests:
 	CAUSEWAY_SOAK_FOR=$(MINUTES)m $(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -run '^TestSoak' -v $(SOAK)
 
 mistakes-test:

@@ -62,3 +62,26 @@ jobs:
       - run: .ci/run "$STAGE"
         env:
           STAGE: ${{ matrix.stage }}
+
+  # Nobody watches a run at night, so a failure opens an issue, or adds to the one that is open.
+  report:
+    needs: stage
+    if: failure() && github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    permissions:
+      actions: read
+      issues: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+      TITLE: A long stage of CI failed
+    steps:
+      - run: |
+          stages=$(gh run view "$GITHUB_RUN_ID" --json jobs --jq '[.jobs[] | select(.conclusion == "failure").name] | join(", ")')
+          body="Failed at $GITHUB_SHA: $stages. See $GITHUB_SERVER_URL/$GH_REPO/actions/runs/$GITHUB_RUN_ID"
+          issue=$(gh issue list --search "\"$TITLE\" in:title" --json number --jq '.[0].number // empty')
+          if [ -n "$issue" ]; then
+            gh issue comment "$issue" --body "$body"
+          else
+            gh issue create --title "$TITLE" --body "$body"
+          fi
