@@ -75,11 +75,11 @@ func headline(table string) (string, error) {
 	addRow("time to the first token, one client", shortChatTitle, firstColumn)
 	addRow("processor time for a turn with 500 messages", longChatTitle, cpuColumn)
 	text += fmt.Sprintf("\nAn agent's turn is one read of %d messages and two durable writes. With %s active conversations, TLS, a token for each user,\n"+
-		"idempotency keys, encryption and a core node on the same machine, one edge serves %s turns a second to %d clients.\n"+
+		"idempotency keys, encryption and a core node on the same machine, one edge serves %s turns a second to %d clients (rounds differ by %s).\n"+
 		"PostgreSQL with TLS, idempotency keys and a replica serves %s on that machine. Without those, PostgreSQL serves %s and Redis %s.\n"+
 		"Edge and core take %s times the processor time of PostgreSQL and its replica, or %s times with their search index.\n"+
 		"For one client alone, a turn takes %s at an edge. At a PostgreSQL %d ms away it takes %s.\n",
-		pageMessages, grouped(manySessions), cell(speedTitle, productionEdge, rate), clients,
+		pageMessages, grouped(manySessions), cell(speedTitle, productionEdge, rate), clients, cell(speedTitle, productionEdge, "spread"),
 		cell(speedTitle, equalPostgres, rate), cell(speedTitle, localPostgres, rate), cell(speedTitle, localRedis, rate),
 		cell(costTitle, productionEdge, bothColumn), cell(costTitle, productionEdge+withRecords, bothColumn),
 		cell(aloneTitle, productionEdge, p50), farTrip.Milliseconds(), cell(aloneTitle, farName(localPostgres), p50))
