@@ -1,6 +1,7 @@
 from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -84,4 +85,7 @@ def test_file_of_another_site(name: str) -> None:
     with cut("links/edge-1"):
         part = here.put_file(content, "voice.ogg")
         here.append({"role": "user", "content": [part]})
+    # Until the message has come, the other site cannot know that the file exists.
+    with closing(there.follow()) as changes:
+        assert any(change["type"] == "message" for change in changes)
     assert there.file(part["file"]["file_id"]) == content

@@ -164,6 +164,9 @@ func (n *Node) fetchOp(ctx context.Context, subject string, ask protocol.OpAsk) 
 	ctx, cancel := context.WithTimeout(ctx, repair.FetchTimeout)
 	defer cancel()
 	answer, err := n.role.Request(ctx, subject, data)
+	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		n.cfg.Log.Info("question for an op timed out", slog.String("subject", subject))
+	}
 	if err != nil {
 		return nil, fmt.Errorf("fetch op %d of %s of %s: %w", ask.Seq, ask.Origin, ask.Space, err)
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
-// pageTimeout is how long a browser may run.
-const pageTimeout = 3 * time.Minute
+// stepTimeout is how long a browser may take to start, or for one action.
+const stepTimeout = 3 * time.Minute
 
 // commonFlags are those of every browser of a test.
 var commonFlags = []string{"--headless", "--no-sandbox", "--disable-gpu", "--disable-quic",
@@ -34,7 +34,7 @@ func Path(t testing.TB) string {
 // Print opens a page and gives what the browser prints, as flags tell it.
 func Print(t testing.TB, url string, flags ...string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), pageTimeout)
+	ctx, cancel := context.WithTimeout(t.Context(), stepTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, Path(t), slices.Concat(commonFlags, flags, []string{"--user-data-dir=" + newProfile(t), url})...)
 	var out, errs bytes.Buffer

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
@@ -16,8 +17,9 @@ import (
 // Page is an open page. Its calls fail the test when they fail; one goroutine
 // makes them.
 type Page struct {
-	t   testing.TB
-	tab context.Context
+	t    testing.TB
+	tab  context.Context
+	kill func() // ends the browser
 }
 
 // Open opens a page of the given size in a browser of its own. flags are those of Chromium, as --name or --name=value.
@@ -29,7 +31,7 @@ func Open(t testing.TB, url string, width, height int, flags ...string) *Page {
 // OpenWith is [Open] with a program that starts Chromium, for example in another network namespace.
 func OpenWith(t testing.TB, program, url string, width, height int, flags ...string) *Page {
 	t.Helper()
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program))
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program), chromedp.WSURLReadTimeout(stepTimeout))
 	for _, flag := range slices.Concat(commonFlags, flags) {
 		if name, value, ok := strings.Cut(strings.TrimPrefix(flag, "--"), "="); ok {
 			options = append(options, chromedp.Flag(name, value))
@@ -37,22 +39,33 @@ func OpenWith(t testing.TB, program, url string, width, height int, flags ...str
 			options = append(options, chromedp.Flag(name, true))
 		}
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), pageTimeout)
+	ctx, cancel := context.WithCancel(context.Background())
 	t.Cleanup(cancel)
 	browser, quit := chromedp.NewExecAllocator(ctx, options...)
 	t.Cleanup(quit)
 	tab, closeTab := chromedp.NewContext(browser)
 	t.Cleanup(closeTab)
-	p := &Page{t: t, tab: tab}
+	p := &Page{t: t, tab: tab, kill: cancel}
 	p.Size(width, height)
 	p.Go(url)
 	return p
 }
 
+// try carries out an action in the page. Only each action has a time limit, so a long test also passes on a slow machine.
+func try[T any](p *Page, action chromedp.Action[T]) (T, error) {
+	p.t.Helper()
+	limit := time.AfterFunc(stepTimeout, p.kill)
+	result, err := chromedp.Run(p.tab, action)
+	if !limit.Stop() {
+		p.t.Errorf("the browser did not answer within %v", stepTimeout)
+	}
+	return result, err
+}
+
 // run carries out an action in the page; what names the action in the failure.
 func run[T any](p *Page, what string, action chromedp.Action[T]) T {
 	p.t.Helper()
-	result, err := chromedp.Run(p.tab, action)
+	result, err := try(p, action)
 	if err != nil {
 		p.t.Fatalf("%s: %v", what, err)
 	}
@@ -78,7 +91,7 @@ func (p *Page) Go(url string) {
 
 // Refusal is [Page.Go] for an address that the browser may refuse. It returns the browser's error, or "" if the page loads.
 func (p *Page) Refusal(url string) string {
-	if _, err := chromedp.Run(p.tab, chromedp.Navigate(url)); err != nil {
+	if _, err := try(p, chromedp.Navigate(url)); err != nil {
 		return err.Error()
 	}
 	return ""
@@ -92,13 +105,13 @@ func (p *Page) Eval(expression string) string {
 }
 
 // Until waits until an expression is true, and fails with the page's text if
-// that takes 30 s.
+// that takes a minute.
 func (p *Page) Until(expression string) {
 	p.t.Helper()
 	if text := p.Eval(`new Promise((done) => {
 		const since = Date.now(), look = () => {
 			if (document.readyState === "complete" && (` + expression + `)) done("");
-			else if (Date.now() - since > 30000) done("have " + document.body?.innerText);
+			else if (Date.now() - since > 60000) done("have " + document.body?.innerText);
 			else setTimeout(look, 20);
 		};
 		look();

@@ -2,14 +2,14 @@ package e2e
 
 import (
 	"net/http"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/causeway-sync/causeway/edge"
-	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/releases"
 )
 
@@ -78,23 +78,30 @@ func repairs(t *testing.T, core, dir string, start func(dir string) (url string,
 
 	node, _ = start(dir)
 	e2etest.Call(t, http.MethodPost, core+e2etest.Sessions, map[string]any{"id": "later"}, http.StatusCreated, nil)
-	awaitOK(t, node+e2etest.Sessions+"/later", e2etest.Timeout) // the link is up
-	awaitOK(t, node+e2etest.Sessions+"/s/messages", repair.FetchTimeout-time.Second)
+	awaitOK(t, node+e2etest.Sessions+"/later") // the link is up
+	awaitOK(t, node+e2etest.Sessions+"/s/messages")
 	e2etest.Converge(t, "default", core, node)
+
+	logs, err := filepath.Glob(filepath.Join(nodetest.LogDir(t), "*.log"))
+	if err != nil || len(logs) == 0 {
+		t.Fatalf("found %d logs: %v", len(logs), err)
+	}
+	for _, log := range logs {
+		if strings.Contains(nodetest.LogFile(log).Text(t), "question for an op timed out") {
+			t.Errorf("%s: the repair waited for a question that nobody answered", filepath.Base(log))
+		}
+	}
 }
 
 // awaitOK reads until the answer is 200.
-func awaitOK(t *testing.T, url string, limit time.Duration) {
+func awaitOK(t *testing.T, url string) {
 	t.Helper()
-	for deadline := time.Now().Add(limit); time.Now().Before(deadline); <-time.After(20 * time.Millisecond) {
+	e2etest.Await(t, url+" to be readable", func() bool {
 		res, err := http.Get(url)
 		if err != nil {
 			t.Fatal(err)
 		}
 		_ = res.Body.Close() // nothing is read
-		if res.StatusCode == http.StatusOK {
-			return
-		}
-	}
-	t.Fatalf("%s is not read within %v", url, limit)
+		return res.StatusCode == http.StatusOK
+	})
 }

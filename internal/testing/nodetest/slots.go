@@ -16,6 +16,8 @@ import (
 const (
 	// clustersPerCore is above one because a cluster spends most of its time waiting for timers.
 	clustersPerCore = 3
+	// maxClusters applies on machines with many cores, whose clusters still share one disk.
+	maxClusters = 12
 	// slotLease is how long a test counts as a running cluster at most. Without it, tests that wait for their parallel
 	// subtests could have all slots, while tests that wait for a slot use up `go test -parallel`.
 	slotLease = 3 * time.Minute
@@ -23,7 +25,7 @@ const (
 
 var machineSlots = slots{
 	dir:   filepath.Join(os.TempDir(), fmt.Sprint("causeway-clusters-", os.Getuid())),
-	count: clustersPerCore * runtime.NumCPU(),
+	count: min(clustersPerCore*runtime.GOMAXPROCS(0), maxClusters), // GOMAXPROCS follows a container's quota
 }
 
 // AwaitSlot waits until the machine has room for the test's cluster, and keeps that room until the test ends. The limit

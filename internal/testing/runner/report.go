@@ -15,7 +15,10 @@ import (
 	"time"
 )
 
-const slowestShown = 20
+const (
+	slowestShown = 20
+	causeLines   = 25 // of each failed test, in the summary
+)
 
 // event is a line of `go test -json`.
 type event struct {
@@ -35,6 +38,7 @@ type report struct {
 	seconds map[string]float64  // by test or subtest
 	skipped map[string][]string // the tests, by reason
 	failed  []string
+	causes  []string // of the failed tests
 }
 
 func newReport(out io.Writer) *report {
@@ -94,6 +98,7 @@ func (r *report) endTest(e event, output []string) {
 		r.skipped[reason] = append(r.skipped[reason], e.name())
 	case e.Action == "fail":
 		r.failed = append(r.failed, e.name())
+		r.causes = append(r.causes, "=== "+e.name()+"\n"+cause(output))
 		fmt.Fprintf(r.out, "=== %s\n%s", e.name(), strings.Join(output, ""))
 	case !strings.Contains(e.Test, "/"):
 		r.passed++
@@ -113,6 +118,15 @@ func (r *report) endPackage(pass string, e event, tests running) {
 			r.failed = append(r.failed, e.name())
 		}
 	}
+}
+
+// cause returns the last lines that a failed test printed before the logs of its nodes.
+func cause(output []string) string {
+	logs := slices.IndexFunc(output, func(line string) bool { return strings.Contains(line, "the nodes' logs are kept in") })
+	if logs >= 0 {
+		output = output[:logs]
+	}
+	return strings.Join(output[max(0, len(output)-causeLines):], "")
 }
 
 var logLine = regexp.MustCompile(`^\s+\S+\.go:\d+: (.+)`)
@@ -145,6 +159,9 @@ func (r *report) summarize(took time.Duration) {
 	for _, reason := range slices.Sorted(maps.Keys(r.skipped)) {
 		skipped += len(r.skipped[reason])
 		r.printList("NOT RUN, "+reason, slices.Compact(slices.Sorted(slices.Values(r.skipped[reason]))))
+	}
+	for _, cause := range r.causes {
+		fmt.Fprint(r.out, "\n", cause)
 	}
 	r.printList("FAILED", r.failed)
 	fmt.Fprintf(r.out, "\nThe tests took %v.\n%d passed, %d failed, %d skipped\n", took.Round(time.Second), r.passed, len(r.failed), skipped)

@@ -105,6 +105,7 @@ func TestReportShowsFailuresAndSkips(t *testing.T) {
 {"Action":"output","Package":"a","Test":"TestRedis","Output":"--- SKIP: TestRedis (0.00s)\n"}
 {"Action":"skip","Package":"a","Test":"TestRedis"}
 {"Action":"output","Package":"a","Test":"TestBad","Output":"got 1, want 2\n"}
+{"Action":"output","Package":"a","Test":"TestBad","Output":"the nodes' logs are kept in /logs\n"}
 {"Action":"fail","Package":"a","Test":"TestBad"}
 {"Action":"fail","Package":"a"}
 {"Action":"output","Package":"b","Test":"TestHangs","Output":"panic: test timed out\n"}
@@ -119,7 +120,7 @@ not an event
 	}
 	r.summarize(0)
 	for _, want := range []string{"got 1, want 2", "panic: test timed out", "undefined: x", "not an event", "tests:\n    7.0s  a TestGood",
-		"NOT RUN, needs redis-server: install it\n    a TestRedis\n", "FAILED\n    a TestBad\n    b\n", "\n1 passed, 2 failed, 1 skipped\n"} {
+		"NOT RUN, needs redis-server: install it\n    a TestRedis\n", "got 1, want 2\n\nFAILED\n    a TestBad\n    b\n", "\n1 passed, 2 failed, 1 skipped\n"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("the report lacks %q:\n%s", want, &out)
 		}

@@ -23,10 +23,14 @@ const Loopback = "127.0.0.1"
 
 // Ports and guards lie below the range from which systems serve ":0" and outgoing connections.
 const (
-	first     = 10000
+	first     = 12300 // so no guard takes port 22201, which the stored clusters of earlier releases need
+	end       = 20000
 	guardStep = 10000 // from a port to its guard
 	maxTries  = 1000
 )
+
+// ErrReserved says that another set holds the port.
+var ErrReserved = errors.New("the port is reserved")
 
 // Set holds reservations. The zero value is empty and ready for concurrent use.
 type Set struct {
@@ -47,7 +51,7 @@ func (s *Set) Address(host string) (string, error) {
 func (s *Set) Base(host string, offsets ...int) (base int, err error) {
 	offsets = slices.Compact(slices.Sorted(slices.Values(append([]int{0}, offsets...))))
 	for range maxTries {
-		base = first + rand.N(guardStep-slices.Max(offsets))
+		base = first + rand.N(end-first-slices.Max(offsets))
 		if err = s.Reserve(host, base, offsets); err == nil {
 			return base, nil
 		}
@@ -60,11 +64,11 @@ func (s *Set) Reserve(host string, base int, offsets []int) error {
 	var taken Set
 	for _, offset := range offsets {
 		guard, err := net.Listen("tcp", address(Loopback, base+offset+guardStep))
-		if err == nil {
-			taken.guards = append(taken.guards, guard)
-			err = portcheck.Free(context.Background(), address(host, base+offset))
-		}
 		if err != nil {
+			return errors.Join(ErrReserved, err, taken.Release())
+		}
+		taken.guards = append(taken.guards, guard)
+		if err := portcheck.Free(context.Background(), address(host, base+offset)); err != nil {
 			return errors.Join(err, taken.Release())
 		}
 	}
