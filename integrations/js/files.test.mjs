@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { Readable } from "node:stream";
 import { test } from "node:test";
 import { Upload } from "tus-js-client";
-import { clientOf, door, edges, link } from "./cluster.mjs";
+import { clientOf, door, edges, link, until } from "./cluster.mjs";
 
 const photo = (size, seed) => Buffer.from(Uint8Array.from({ length: size }, (_, i) => i * seed));
 const bytesOf = async (blob) => Buffer.from(await blob.arrayBuffer());
@@ -11,6 +11,7 @@ const bytesOf = async (blob) => Buffer.from(await blob.arrayBuffer());
 test("a photo stored while the link is cut comes to the other site afterwards", async () => {
   const [here, there] = edges.map((node) => clientOf(node).session("photo", { open: {} }));
   await here.open();
+  await until(async () => (await fetch(`${edges[1]}/v1/spaces/default/sessions/photo`)).ok);
   await link(1, false);
   const content = photo(2_500_000, 7), part = await here.putFile(new Blob([content], { type: "image/jpeg" }), { name: "parcel.jpg" });
   await here.append({ role: "user", content: [part] });

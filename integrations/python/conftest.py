@@ -17,13 +17,13 @@ EDGES = os.environ["CAUSEWAY_EDGES"].split()
 
 @contextmanager
 def cut(way: str) -> Iterator[None]:
-    """Cuts a way, such as links/edge-1, for a while. A cut first waits until the site has sent its writes."""
+    """Cuts a way, such as links/edge-1, for a while."""
     put = f"{os.environ['CAUSEWAY_CONTROL']}/{way}"
-    httpx2.put(put, content=json.dumps({"up": False}), timeout=None).raise_for_status()
+    httpx2.put(put, content=json.dumps({"up": False})).raise_for_status()
     try:
         yield
     finally:
-        httpx2.put(put, content=json.dumps({"up": True}), timeout=None).raise_for_status()
+        httpx2.put(put, content=json.dumps({"up": True})).raise_for_status()
 
 
 @pytest.fixture

@@ -85,7 +85,7 @@ def test_file_of_another_site(name: str) -> None:
     with cut("links/edge-1"):
         part = here.put_file(content, "voice.ogg")
         here.append({"role": "user", "content": [part]})
-    # Until the message has come, the other site cannot know that the file exists.
+    # The other site denies a session of which it has not heard yet.
     with closing(there.follow()) as changes:
         assert any(change["type"] == "message" for change in changes)
     assert there.file(part["file"]["file_id"]) == content

@@ -113,6 +113,7 @@ def test_a_changed_message_needs_a_new_approval(name, method, body, amount):
 def test_another_branch_is_merged_after_the_resume(name):
     here, there = till(saver()), till(saver(CLIENTS[1]), interrupt_before=[])
     there.invoke({"messages": ["1"]}, thread(name))
+    until(lambda: texts(here.get_state(thread(name)).values) == ["1", "paid 1"])
     with apart(name):
         there.invoke({"messages": ["2000"]}, thread(name))
         here.invoke({"messages": ["20"]}, thread(name))

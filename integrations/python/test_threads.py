@@ -24,7 +24,7 @@ from langgraph.types import Command, Overwrite, Send, interrupt
 from conftest import EDGES, cut
 from test_langgraph import until
 
-HTTP = httpx2.Client(timeout=60)
+HTTP = httpx2.Client()
 CLIENTS = [Client(edge) for edge in EDGES]
 
 

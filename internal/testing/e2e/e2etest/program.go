@@ -78,7 +78,19 @@ func waysEnv(t *testing.T, c *Cluster, login ...string) []string {
 		ways["/doors/"+strconv.Itoa(i)] = door
 		edges = append(edges, "http://"+door.Addr())
 	}
-	control := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	statusOf := func(s *Site) *Status {
+		var status Status
+		Call(t, http.MethodGet, s.URL+"/v1/status", nil, http.StatusOK, &status, login...)
+		return &status
+	}
+	routes := http.NewServeMux()
+	// After a long cut, an edge pauses for up to ten seconds before it dials again. This route waits for that.
+	routes.HandleFunc("GET /attached", func(http.ResponseWriter, *http.Request) {
+		for _, s := range c.Sites {
+			Await(t, s.Name+" to attach", func() bool { return !s.Proxy.State().Up || statusOf(s).Link.State == "attached" })
+		}
+	})
+	routes.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		var want struct{ Up bool }
 		way := ways[r.URL.Path]
 		if way == nil || json.NewDecoder(r.Body).Decode(&want) != nil {
@@ -87,15 +99,12 @@ func waysEnv(t *testing.T, c *Cluster, login ...string) []string {
 		}
 		for _, s := range c.Sites {
 			if s.Proxy == way && !want.Up && way.State().Up { // tests count on other sites to get what was written before the cut
-				Await(t, s.Name+" to send its writes", func() bool {
-					var status Status
-					Call(t, http.MethodGet, s.URL+"/v1/status", nil, http.StatusOK, &status, login...)
-					return status.backlog() == 0
-				})
+				Await(t, s.Name+" to send its writes", func() bool { return statusOf(s).backlog() == 0 })
 			}
 		}
 		way.Set(linkproxy.State{Up: want.Up})
-	}))
+	})
+	control := httptest.NewServer(routes)
 	t.Cleanup(control.Close)
 	return []string{"CAUSEWAY_EDGES=" + strings.Join(edges, " "), "CAUSEWAY_CONTROL=" + control.URL, "NO_COLOR=1"}
 }
