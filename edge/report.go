@@ -122,6 +122,10 @@ func reportOf(st *service.Status, site string) protocol.NodeReport {
 	for _, d := range st.Degraded[:min(len(st.Degraded), protocol.MaxModes)] {
 		r.Degraded = append(r.Degraded, protocol.Mode{Name: d.Name, Since: millis(d.Since), Detail: d.Detail})
 	}
+	for _, s := range st.Models[:min(len(st.Models), protocol.MaxModels)] {
+		r.Models = append(r.Models, protocol.ModelUse{Model: s.Model, Position: uint64(s.Position), Serves: short(s.Serves), State: s.State,
+			InputTokens: s.InputTokens, OutputTokens: s.OutputTokens})
+	}
 	return r
 }
 

@@ -78,7 +78,7 @@ func samples() []Message {
 			Text: "schöne ", Ended: true},
 		SignalAsk{"s1", "s-1"},
 		NodeReport{"edge-1", "v1.2.3", "shop 42", 7, 1_767_366_245_678, 12, math.MaxUint64, []Mode{{"disk_low", 1_767_366_245_000, ""}}, "core-1",
-			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0, nil, false, "", false, nil, 0, nil},
+			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0, nil, false, "", false, nil, 0, nil, nil},
 		FilePart{File{"default", "s", fileID}, 7, 2, []byte("hello"), nil},
 		FileHeld{File{"default", "s", fileID}, 7, 2, true, false},
 		FileAsk{File{"default", "s", fileID}, 5, MaxFilePart, 0, 0},
@@ -117,6 +117,7 @@ func moreSamples() []Message {
 		Attached{Request: 1, Attachment: 2, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4, InPlace: true},
 		Heartbeat{Attachment: 3, N: 1, InPlace: true}, NodeReport{Node: "edge-1", Removes: true},
 		NodeReport{Node: "edge-1", Degraded: []Mode{{"disk_low", 5, "7 bytes are free"}}, Absence: []byte("{}"), Examine: 9, Findings: []byte{1}},
+		NodeReport{Node: "edge-1", Models: []ModelUse{{"assistant", 1, "small", "fallback", 180, 40}}},
 	}
 }
 

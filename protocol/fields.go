@@ -243,6 +243,16 @@ func (m *NodeReport) fields(c *wire.Codec) {
 	c.Bytes(16, &m.Absence, maxAbsenceBytes)
 	wire.Uint(c, 17, &m.Examine, math.MaxUint64)
 	c.Bytes(18, &m.Findings, maxFindingsBytes)
+	wire.List(c, 19, &m.Models, MaxModels, (*ModelUse).fields)
+}
+
+func (u *ModelUse) fields(c *wire.Codec) {
+	wire.Text(c, 1, &u.Model, MaxNameBytes)
+	wire.Uint(c, 2, &u.Position, math.MaxUint64)
+	wire.Text(c, 3, &u.Serves, MaxNameBytes)
+	wire.Text(c, 4, &u.State, MaxNameBytes)
+	wire.Uint(c, 5, &u.InputTokens, math.MaxUint64)
+	wire.Uint(c, 6, &u.OutputTokens, math.MaxUint64)
 }
 
 // fileFields are the first three of a message about a file.

@@ -30,6 +30,21 @@ type NodeReport struct {
 	Examine uint64
 	// Findings is that answer, in JSON compressed with gzip.
 	Findings []byte
+	// Models has at most MaxModels model servers of the edge; empty: it has none, or is of an earlier version.
+	Models []ModelUse
+}
+
+// MaxModels bounds [NodeReport.Models].
+const MaxModels = 64
+
+// ModelUse says whether a model server of an edge gets the turns, and how much it was used since the edge's start.
+type ModelUse struct {
+	Model        string // the name that clients ask for
+	Position     uint64 // in that model's list of servers
+	Serves       string // the name of the model at the server
+	State        string // answering, fallback, standby or down
+	InputTokens  uint64
+	OutputTokens uint64
 }
 
 // Bounds of [Mode.Detail], [NodeReport.Absence] and [NodeReport.Findings].
@@ -69,7 +84,10 @@ func checkNodeReport(m NodeReport) error {
 	}
 	err = cmp.Or(err, most(len(m.Rollouts), MaxRollouts, "rollouts"), most(len(m.Erasures), maxErasuresBytes, "bytes about erasures"),
 		most(len(m.Spaces), maxSpacesBytes, "bytes of spaces"), most(len(m.Absence), maxAbsenceBytes, "bytes about an absence"),
-		most(len(m.Findings), maxFindingsBytes, "bytes of findings"))
+		most(len(m.Findings), maxFindingsBytes, "bytes of findings"), most(len(m.Models), MaxModels, "model servers"))
+	for _, u := range m.Models {
+		err = cmp.Or(err, most(max(len(u.Model), len(u.Serves), len(u.State)), MaxNameBytes, "bytes of a text about a model server"))
+	}
 	for _, u := range m.Rollouts {
 		err = cmp.Or(err, name(u.Space, "space"), name(u.Session, "session"), need(len(u.Version) <= MaxNameBytes, "version of a rollout"),
 			need(len(u.Refused) <= MaxNameBytes, "refused version"), need(len(u.Why) <= MaxNameBytes, "why a version was refused"))

@@ -387,6 +387,9 @@ func printModels(row func(name, format string, args ...any), servers []service.M
 		}
 		row("model", "%s: %s at %s%s; answers: %d, as a fallback: %d, failures: %d",
 			s.Model, s.Serves, s.Host, down, s.Answers, s.Fallbacks, s.Failures)
+		if s.InputTokens+s.OutputTokens+s.Uncounted > 0 {
+			row("model", "%s: %s %s", s.Model, s.Serves, describeUsage(&s))
+		}
 		if s.Unfit > 0 {
 			row("model", "%s: %s is no fallback for %d requests, last because of %s", s.Model, s.Serves, s.Unfit, s.UnfitField)
 		}
@@ -394,4 +397,15 @@ func printModels(row func(name, format string, args ...any), servers []service.M
 			row("model", "%s: %s gave %d reduced answers, the last without the request's %s", s.Model, s.Serves, s.Reduced, s.ReducedField)
 		}
 	}
+}
+
+func describeUsage(s *service.ModelServer) string {
+	text := fmt.Sprintf("has used %d input and %d output tokens", s.InputTokens, s.OutputTokens)
+	if s.Uncounted > 0 {
+		text += fmt.Sprintf("; answers without a count: %d", s.Uncounted)
+	}
+	if w := &s.FirstToken; w.Count > 0 {
+		text += fmt.Sprintf("; mean time to the first token: %.2f s", w.Seconds/float64(w.Count))
+	}
+	return text
 }

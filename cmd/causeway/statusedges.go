@@ -1,10 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,7 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
-// printEdges lists what a core node knows of edges, and then the reasons for their degraded modes.
+// printEdges lists what a core node knows of edges, then the reasons for their degraded modes, and their models.
 func printEdges(out io.Writer, edges []service.EdgeStatus) error {
 	if len(edges) == 0 {
 		return nil
@@ -38,11 +41,41 @@ func printEdges(out io.Writer, edges []service.EdgeStatus) error {
 			reported(fmt.Sprint(e.Files), e.Stale), fmt.Sprint(e.Sessions), fmt.Sprintf("%.1f GB", float64(e.BytesFree)/1e9),
 			orDash(e.State), reported(orDash(strings.Join(modes, ", ")), e.Stale))
 	}
-	if err := t.flush(); err != nil || reasons.Len() == 0 {
+	if err := t.flush(); err != nil {
 		return err
 	}
-	_, err := fmt.Fprint(out, "\n", reasons.String())
-	return err
+	if reasons.Len() > 0 {
+		if _, err := fmt.Fprint(out, "\n", reasons.String()); err != nil {
+			return err
+		}
+	}
+	return printEdgeModels(out, edges)
+}
+
+// printEdgeModels says for each model of each edge which servers get new turns.
+func printEdgeModels(out io.Writer, edges []service.EdgeStatus) error {
+	if !slices.ContainsFunc(edges, func(e service.EdgeStatus) bool { return len(e.Models) > 0 }) {
+		return nil
+	}
+	fmt.Fprintln(out)
+	t := newTable(out, "EDGE", "MODEL", "ANSWERS NOW")
+	for _, e := range edges {
+		answering := map[string][]string{}
+		for _, s := range e.Models {
+			servers := answering[s.Model]
+			switch s.State {
+			case service.ModelAnswering:
+				servers = append(servers, s.Serves)
+			case service.ModelFallback:
+				servers = append(servers, s.Serves+" as a fallback")
+			}
+			answering[s.Model] = servers
+		}
+		for _, model := range slices.Sorted(maps.Keys(answering)) {
+			t.row(e.Node, model, reported(cmp.Or(strings.Join(answering[model], " and "), "none"), e.Stale))
+		}
+	}
+	return t.flush()
 }
 
 // reported shows a value of an edge's last report.

@@ -76,7 +76,7 @@ func OpenAccess(ctx context.Context, n *node.Node, c AccessConfig) (*Access, err
 	a := &Access{cfg: c, node: n, own: c.Own}
 	a.audit = audit.New(audit.Options{File: c.Audit, Node: n.Name(), Now: n.Wall, Written: a.audited})
 	var err error
-	if a.models, err = modelserver.New(ctx, c.Models, modelserver.Options{Secrets: c.Secrets, Log: n.Log()}); err != nil {
+	if a.models, err = modelserver.New(ctx, c.Models, modelserver.Options{Secrets: c.Secrets, Log: n.Log(), Traces: n.Traces()}); err != nil {
 		return nil, err
 	}
 	if a.own == nil {

@@ -407,6 +407,8 @@ type EdgeStatus struct {
 	Contact time.Time `json:"last_contact_at" doc:"when a core node last heard from it"`
 	Stale   bool      `json:"stale" doc:"the counts and modes are those of an old report; the present ones are not known"`
 	Absence *Absence  `json:"last_absence,omitempty" doc:"when and why it was last without the core"`
+
+	Models []EdgeModel `json:"models,omitempty" doc:"its first 64 model servers; edges before release 0.6.0 report none"`
 }
 
 // EdgePast is how an edge was, by minute, the last one at the end; of at most an hour.

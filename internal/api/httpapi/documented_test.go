@@ -83,6 +83,7 @@ func (b busy) Status(ctx context.Context) (service.Status, error) {
 	st.Inventory, st.Disk = []service.Stock{{Kind: "ops"}}, map[string]uint64{"ops": 1}
 	st.Region, st.Regions, st.Crossed = "eu", []region.Status{{Name: "us", Nodes: 1}}, &service.CrossedStatus{}
 	st.InSync, st.Incomplete.List = new(false), []service.IncompleteSession{{Space: "default", Session: "s"}}
+	st.Edges[0].Models = []service.EdgeModel{{Model: "assistant", Serves: "small", State: service.ModelAnswering}}
 	st.Models = []service.ModelServer{{Model: "assistant", Serves: "small"}}
 	live := map[string]uint64{"live": 1}
 	st.Intake = service.IntakeStatus{Entered: live, Shed: live, Limited: map[string]uint64{"node": 1}}

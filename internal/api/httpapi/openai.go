@@ -175,7 +175,7 @@ func discardBody(w http.ResponseWriter, r *http.Request) {
 // detacher returns [openaiapi.Call].Detach for a request. What is removed with its context goes into the audit log.
 func (a *api) detacher(r *http.Request, call string) func() (context.Context, func()) {
 	return func() (context.Context, func()) {
-		ctx := service.WithClient(context.Background(), access.ClaimsOf(r))
+		ctx := service.WithClient(a.traces.Continue(context.Background(), r), access.ClaimsOf(r))
 		client := (&http.Request{RemoteAddr: r.RemoteAddr}).WithContext(ctx)
 		ctx, stop, _ := a.auth.Watch(service.WithRemovals(ctx, func(removal service.Removal) {
 			noted := a.audit.Begin(client)

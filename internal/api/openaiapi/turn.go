@@ -205,8 +205,12 @@ func (t *turn) writes(input []session.Draft) (actions []service.Action) {
 }
 
 func (e *Endpoint) modelRequest(t *turn) modelserver.Request {
-	return modelserver.Request{Model: t.request.text("model"), Space: t.cmd.Space, Pinned: e.o.Pinned(t.cmd.Space), Fields: t.request,
+	r := modelserver.Request{Model: t.request.text("model"), Space: t.cmd.Space, Pinned: e.o.Pinned(t.cmd.Space), Fields: t.request,
 		Shorten: t.view.fitted}
+	if t.store || t.exists {
+		r.Session = t.cmd.Session
+	}
+	return r
 }
 
 // outputID returns where the item at an index of the output is stored.

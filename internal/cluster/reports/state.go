@@ -111,6 +111,9 @@ func (r *Reports) edge(name string, attachedHere bool, now time.Time) service.Ed
 	for _, d := range h.Degraded {
 		e.Degraded = append(e.Degraded, service.EdgeMode{Name: d.Name, Since: moment(d.Since), Detail: d.Detail})
 	}
+	for _, m := range h.Models {
+		e.Models = append(e.Models, service.EdgeModel(m))
+	}
 	if a := new(service.Absence); len(h.Absence) > 0 && json.Unmarshal(h.Absence, a) == nil && a.Why != "" { // else the edge told none
 		a.Since, a.Until = plausible(a.Since), plausible(a.Until)
 		e.Absence = a

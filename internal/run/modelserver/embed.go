@@ -8,6 +8,10 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/format/responses"
+	"github.com/causeway-sync/causeway/internal/run/telemetry"
 )
 
 // Embed passes a request for embeddings on, and returns the server's answer. Vectors of two models cannot be compared, so
@@ -32,13 +36,16 @@ func (p *Pool) Embed(ctx context.Context, r Request) (json.RawMessage, error) {
 	}
 	none := &UnavailableError{}
 	for _, s := range slices.Concat(up, down) {
+		now := time.Now()
+		c := &candidate{server: s, timing: timing{begun: now, sent: now}}
 		answer, err := p.embed(ctx, s, &r)
+		p.measure(ctx, telemetry.Embeddings, &r, c, &responses.Answer{Usage: answer.usage}, err)
 		why, failed := errors.AsType[failure](err)
 		if err == nil {
-			p.answered(&candidate{server: s})
+			p.answered(c)
 		}
 		if !failed {
-			return answer, err
+			return answer.body, err
 		}
 		if none.add(why); why.status == 0 { // a status may mean only that this is no model for embeddings
 			p.failed(s, why)
@@ -47,7 +54,10 @@ func (p *Pool) Embed(ctx context.Context, r Request) (json.RawMessage, error) {
 	return nil, none
 }
 
-func (p *Pool) embed(ctx context.Context, s *server, r *Request) (answer json.RawMessage, err error) {
+// embeddings is the answer of a server, and its member usage.
+type embeddings struct{ body, usage json.RawMessage }
+
+func (p *Pool) embed(ctx context.Context, s *server, r *Request) (answer embeddings, err error) {
 	fields := map[string]any{"model": s.Model}
 	for name, value := range r.Fields {
 		fields[name] = value
@@ -61,16 +71,20 @@ func (p *Pool) embed(ctx context.Context, s *server, r *Request) (answer json.Ra
 	}
 	body, err := json.Marshal(fields)
 	if err != nil {
-		return nil, fmt.Errorf("encode the request to the model server: %w", err)
+		return answer, fmt.Errorf("encode the request to the model server: %w", err)
 	}
 	err = p.post(ctx, &exchange{server: s, reserve: r.Reserve}, "embeddings", body, func(from io.Reader) (err error) {
-		if answer, err = io.ReadAll(io.LimitReader(from, MaxAnswerBytes)); err != nil {
+		if answer.body, err = io.ReadAll(io.LimitReader(from, MaxAnswerBytes)); err != nil {
 			return err
 		}
-		var list struct{ Data []struct{} }
-		if json.Unmarshal(answer, &list) != nil || list.Data == nil {
+		var list struct {
+			Data  []struct{}
+			Usage json.RawMessage
+		}
+		if json.Unmarshal(answer.body, &list) != nil || list.Data == nil {
 			return fmt.Errorf("the answer is no list of embeddings of at most %d bytes", MaxAnswerBytes)
 		}
+		answer.usage = list.Usage
 		return nil
 	})
 	return answer, err

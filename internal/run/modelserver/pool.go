@@ -23,6 +23,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/outbound"
+	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
@@ -68,6 +69,7 @@ type (
 // Request asks a model for one turn.
 type Request struct {
 	Model, Space string
+	Session      string                     // for traces; may be empty
 	Pinned       bool                       // the space is pinned
 	Fields       map[string]json.RawMessage // of the Responses request
 	Chat         bool                       // the client speaks Chat Completions
@@ -95,6 +97,7 @@ type Result struct {
 type Options struct {
 	Secrets      *secret.Reader
 	Log          *slog.Logger
+	Traces       *telemetry.Tracer
 	FirstProbe   time.Duration // the pause before a check: after the start, a failure or [Pool.Recheck]
 	PingPatience time.Duration // how long a server may take to list its models
 	HangLimit    time.Duration // how long a turn waits for a server that answers no probe either
@@ -106,6 +109,7 @@ type Pool struct {
 	client                   *http.Client
 	secrets                  *secret.Reader
 	log                      *slog.Logger
+	traces                   *telemetry.Tracer // may be nil
 	firstProbe, pingPatience time.Duration
 	hangLimit                time.Duration
 
@@ -121,7 +125,7 @@ func New(ctx context.Context, c Config, o Options) (*Pool, error) {
 	transport := outbound.Transport()
 	transport.MaxIdleConnsPerHost, transport.MaxResponseHeaderBytes = idleConnections, maxHeaderBytes
 	p := &Pool{secrets: o.Secrets, log: cmp.Or(o.Log, slog.New(slog.DiscardHandler)), firstProbe: cmp.Or(o.FirstProbe, firstProbe),
-		pingPatience: cmp.Or(o.PingPatience, pingPatience), hangLimit: cmp.Or(o.HangLimit, hangLimit)}
+		pingPatience: cmp.Or(o.PingPatience, pingPatience), hangLimit: cmp.Or(o.HangLimit, hangLimit), traces: o.Traces}
 	p.client = &http.Client{Transport: transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	use, err := p.Prepare(ctx, c)

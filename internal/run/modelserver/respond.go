@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/responses"
+	"github.com/causeway-sync/causeway/internal/run/telemetry"
 )
 
 // candidate is a server of the model that a request asks for.
@@ -20,6 +21,7 @@ type candidate struct {
 	*server
 	dialect
 	patience
+	timing
 	request  *responses.Request
 	unfit    error // a [*FieldError] if the server cannot honour the request
 	fallback bool
@@ -85,7 +87,9 @@ func (p *Pool) askInOrder(ctx context.Context, r *Request, emit func(Event) erro
 		}
 		unfinished = false
 		c.patience = p.patienceWith(list, i, mayReturn)
+		c.begun = time.Now()
 		a, err := p.askWithLastResort(ctx, r, c, emit)
+		p.measure(ctx, telemetry.Chat, r, c, &a, err)
 		if unfit, is := errors.AsType[*FieldError](err); is {
 			p.unfit(c.server, unfit.Field)
 			none.Unfit = unfit
@@ -164,10 +168,13 @@ func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Even
 	settings := sha256.Sum256(c.request.Settings())
 	c.request.Avoid(p.refusedFields(c.server, settings))
 	begin := func() {
-		if !c.began && r.Began != nil {
+		if c.began {
+			return
+		}
+		c.began, c.firstOutput = true, time.Now()
+		if r.Began != nil {
 			r.Began(c.Model, slices.Concat(c.reduced, c.request.Ignored))
 		}
-		c.began = true
 	}
 	var sent []byte
 	var avoided []string
@@ -177,6 +184,7 @@ func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Even
 			return a, unready
 		}
 		if !bytes.Equal(body, sent) { // else the last refusal stands
+			c.sent = time.Now()
 			a, err = p.call(ctx, r, c, body, func(e Event) error { begin(); return emit(e) })
 		}
 		sent = body

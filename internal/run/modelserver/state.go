@@ -162,8 +162,33 @@ func (p *Pool) Status() []service.ModelServer {
 	list := make([]service.ModelServer, len(p.servers))
 	for i, s := range p.servers {
 		list[i] = s.state
+		list[i].State = s.stateBehind(p.servers[i-s.position : i])
 	}
 	return list
+}
+
+// stateBehind returns [service.ModelServer].State, given the earlier servers of the model. It needs Pool.mu.
+func (s *server) stateBehind(earlier []*server) string {
+	if s.state.DownSince != nil {
+		return service.ModelDown
+	}
+	patterns := slices.Clone(s.Spaces) // each is taken as the name of a space, which stands for all that it matches
+	for _, other := range earlier {
+		patterns = append(patterns, other.Spaces...)
+	}
+	state := service.ModelStandby
+	for _, space := range patterns {
+		serves := func(other *server) bool { return other.serves(space, false) }
+		answers := func(other *server) bool { return serves(other) && other.state.DownSince == nil }
+		if !serves(s) || slices.ContainsFunc(earlier, answers) {
+			continue
+		}
+		if slices.ContainsFunc(earlier, serves) {
+			return service.ModelFallback
+		}
+		state = service.ModelAnswering
+	}
+	return state
 }
 
 // Report adds the servers to a node's status, and a degraded mode while one of them is down.

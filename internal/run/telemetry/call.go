@@ -36,6 +36,17 @@ func (t *Tracer) Call(r *http.Request) (*http.Request, *Call) {
 	return r.WithContext(context.WithValue(r.Context(), callKey{}, c)), c
 }
 
+// Continue puts ctx into the trace of a request from [Tracer.Call], for work that may outlive the request.
+func (t *Tracer) Continue(ctx context.Context, r *http.Request) context.Context {
+	if t == nil {
+		return ctx
+	}
+	if c := CallOf(r.Context()); c != nil {
+		return trace.ContextWithSpan(context.WithValue(ctx, callKey{}, c), c.span)
+	}
+	return propagation.TraceContext{}.Extract(ctx, propagation.HeaderCarrier(r.Header)) // the client may have decided against a trace
+}
+
 // CallOf gives the call that ctx belongs to; nil if there is none.
 func CallOf(ctx context.Context) *Call {
 	c, _ := ctx.Value(callKey{}).(*Call)

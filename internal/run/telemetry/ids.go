@@ -23,10 +23,15 @@ type rootKey struct{}
 // ids is the SDK's generator of ids.
 type ids struct{}
 
-// NewIDs returns the derived ids of an op's first span. No other span starts a trace.
-func (ids) NewIDs(ctx context.Context) (trace.TraceID, trace.SpanID) {
-	root, _ := ctx.Value(rootKey{}).(trace.SpanContext)
-	return root.TraceID(), root.SpanID()
+// NewIDs returns the derived ids of an op's first span, and random ids for any other span that starts a trace.
+func (g ids) NewIDs(ctx context.Context) (trace.TraceID, trace.SpanID) {
+	if root, ok := ctx.Value(rootKey{}).(trace.SpanContext); ok {
+		return root.TraceID(), root.SpanID()
+	}
+	var id trace.TraceID
+	binary.BigEndian.PutUint64(id[:8], rand.Uint64()|1)
+	binary.BigEndian.PutUint64(id[8:], rand.Uint64())
+	return id, g.NewSpanID(ctx, id)
 }
 
 // NewSpanID returns a random id for a span that has a parent.

@@ -1,5 +1,5 @@
 // Package telemetry tells a collector of OpenTelemetry what happens to ops: when they were written, published to the
-// core, applied at other nodes, and delivered to readers.
+// core, applied at other nodes, and delivered to readers. It also traces the calls of model servers.
 //
 // The spans of an op are made at several nodes, which tell each other nothing of it. They are one trace all the same:
 // its id, that of its first span, and whether it is recorded follow from the op's own name.

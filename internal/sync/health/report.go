@@ -35,7 +35,14 @@ func (r *Reports) Due(at protocol.Instant, core string, now protocol.NodeReport)
 func alike(a, b protocol.NodeReport) bool {
 	return a.Version == b.Version && a.Site == b.Site && a.Backlog == b.Backlog && a.BacklogSince == b.BacklogSince &&
 		a.Spaces == b.Spaces && a.Behind == b.Behind && a.Sessions == b.Sessions && a.Files == b.Files && slices.EqualFunc(a.Degraded, b.Degraded, sameMode) &&
-		bytes.Equal(a.Absence, b.Absence) && slices.Equal(a.Rollouts, b.Rollouts) && coarse(a.BytesFree) == coarse(b.BytesFree)
+		bytes.Equal(a.Absence, b.Absence) && slices.Equal(a.Rollouts, b.Rollouts) && coarse(a.BytesFree) == coarse(b.BytesFree) &&
+		slices.EqualFunc(a.Models, b.Models, sameModel)
+}
+
+// sameModel ignores the counts of tokens, which can wait for the next report.
+func sameModel(a, b protocol.ModelUse) bool {
+	a.InputTokens, a.OutputTokens = b.InputTokens, b.OutputTokens
+	return a == b
 }
 
 // sameMode ignores the numbers in a reason, such as free bytes, because they change all the time.

@@ -41,6 +41,16 @@ func TestReportsDue(t *testing.T) {
 	}
 }
 
+func TestTokensCauseNoReport(t *testing.T) {
+	t.Parallel()
+	report := func(state string, tokens uint64) protocol.NodeReport {
+		return protocol.NodeReport{Models: []protocol.ModelUse{{State: state, InputTokens: tokens, OutputTokens: tokens}}}
+	}
+	if !health.Alike(report("fallback", 1), report("fallback", 2)) || health.Alike(report("fallback", 1), report("standby", 1)) {
+		t.Error("want the state of a model server to count as a change, and its tokens not to")
+	}
+}
+
 func TestReportsKept(t *testing.T) {
 	t.Parallel()
 	p := fixture.NewPeer(t, "core-1")

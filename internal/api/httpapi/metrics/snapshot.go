@@ -39,6 +39,7 @@ func (s *Snapshot) Collect(ch chan<- prometheus.Metric) {
 	out.waiting(s.Waiting)
 	out.live(s.Live)
 	out.models(s.Status.Models)
+	out.edgeModels(s.Status.Edges)
 	out.counter("causeway_refused_total", "Calls that the client had no right to make, by code.", "code").each(s.Refused)
 	if sent, dropped, on := s.Traces.Counts(); on {
 		out.counter("causeway_spans_sent_total", "Spans that the collector of traces took.")(float64(sent))
@@ -64,6 +65,17 @@ func (out sink) family(desc *prometheus.Desc, kind prometheus.ValueType) family 
 	return func(value float64, labels ...string) {
 		m, err := prometheus.NewConstMetric(desc, kind, value, labels...)
 		if err != nil { // some labels come from other nodes, and may not be UTF-8
+			m = prometheus.NewInvalidMetric(desc, err)
+		}
+		out <- m
+	}
+}
+
+func (out sink) histogram(name, help string, labels ...string) func(w *service.Waits, labels ...string) {
+	desc := prometheus.NewDesc(name, help, labels, nil)
+	return func(w *service.Waits, labels ...string) {
+		m, err := prometheus.NewConstHistogram(desc, w.Count, w.Seconds, w.Buckets(), labels...)
+		if err != nil {
 			m = prometheus.NewInvalidMetric(desc, err)
 		}
 		out <- m
