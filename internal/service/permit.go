@@ -201,13 +201,18 @@ func mayWrite(who *token.Claims, cmd *session.Command) error {
 	if err := cmp.Or(maySpeak(who, cmd), mayWriteGraphState(who, cmd.Do)); err != nil {
 		return err
 	}
-	if mayRemove(who, cmd.Space, name) || waiting.IsPatch(cmd.Do) && who.MaySay(modelapi.Assistant) {
+	if mayRemove(who, cmd.Space, name) || assistantsLabels(cmd.Do) && who.MaySay(modelapi.Assistant) {
 		return nil
 	}
 	if what := removal(cmd.Do); what != "" {
 		return fmt.Errorf("%s: %w", what, lacks(who, place(token.Erase, cmd.Space, name)))
 	}
 	return nil
+}
+
+// assistantsLabels reports whether a command changes only labels that tell of the assistant's work, and name no person.
+func assistantsLabels(do session.Action) bool {
+	return waiting.IsPatch(do) || session.IsFallbackPatch(do)
 }
 
 // unrestricted reports whether the token may write the whole space with every role.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
 // Removal describes a command that removes or hides content, for the audit log.
@@ -30,7 +29,7 @@ func RemovalOf(who *token.Claims, cmd *session.Command) (r Removal, ok bool) {
 	case session.EraseLabel:
 		r.Effect, r.Session, ok = "erase-label", "", true
 	case session.PatchLabels:
-		r.Effect, ok = "labels", relies && !waiting.IsPatch(do)
+		r.Effect, ok = "labels", relies && !assistantsLabels(do)
 	case session.ClearSession:
 		if r.Effect, ok = "clear", true; cmd.Rewrite != nil && cmd.Rewrite.Compacts {
 			r.Effect = "compact"

@@ -87,6 +87,7 @@ func (m *Head) AllLabels() map[string]string {
 func (m *Head) ShownLabels() map[string]string {
 	labels := m.AllLabels()
 	if len(labels) > MaxLabels {
+		labels = WithoutKeys(labels, SurplusFallbackKeys(labels, MaxLabels))
 		return WithoutKeys(labels, SortedKeys(labels)[MaxLabels:])
 	}
 	return labels

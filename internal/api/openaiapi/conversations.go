@@ -107,7 +107,7 @@ func (e *Endpoint) getConversation(c *Call) error {
 }
 
 // updateConversation replaces the labels. The label user stays unless it is set anew, since erasing a person relies on it.
-// The waiting labels are no metadata, and stay too.
+// The waiting labels and the fallback labels are no metadata, and stay too.
 func (e *Endpoint) updateConversation(c *Call) error {
 	body, err := c.readBody("metadata")
 	if err != nil {
@@ -127,7 +127,7 @@ func (e *Endpoint) updateConversation(c *Call) error {
 	user := cmp.Or(patch.Set[session.UserLabel], doc.Labels[session.UserLabel])
 	replaced := metadataOf(doc.Labels)
 	if user != doc.Labels[session.UserLabel] { // the aliases were another person's
-		replaced = waiting.Without(doc.Labels)
+		replaced = session.WithoutFallback(waiting.Without(doc.Labels))
 	}
 	for _, name := range slices.Sorted(maps.Keys(replaced)) {
 		if _, stays := patch.Set[name]; !stays && name != session.UserLabel {
@@ -201,7 +201,7 @@ func (e *Endpoint) addItems(c *Call, doc *session.Document, drafts []session.Dra
 	for i := range drafts {
 		msgs = append(msgs, *messageOf(&drafts[i]))
 	}
-	return msgs, e.appendItems(c.ctx(), c.keyed(c.Session, nil), drafts, false, c.addLabels(doc, user)...)
+	return msgs, e.appendItems(c.ctx(), c.keyed(c.Session, nil), drafts, false, c.addLabels(doc, user), nil)
 }
 
 // checkNew refuses items that c.Session has already.

@@ -2,7 +2,9 @@ package openaiapi
 
 import (
 	"cmp"
+	"context"
 	"crypto/rand"
+	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -65,7 +67,7 @@ func (e *Endpoint) readTurnLabels(c *Call, t *turn) (err error) {
 
 // metadataOf returns the labels of a session without those that the node keeps for itself.
 func metadataOf(labels map[string]string) map[string]string {
-	shown := maps.Clone(waiting.Without(labels))
+	shown := session.WithoutFallback(waiting.Without(labels))
 	maps.DeleteFunc(shown, func(key, _ string) bool { return key == sharedLabel || strings.HasPrefix(key, session.AliasPrefix) })
 	return shown
 }
@@ -171,13 +173,39 @@ func (e *Endpoint) label(c *Call, t *turn) error {
 		return e.withdrawUser(c, t, &doc)
 	case known != "" || doc.Labels[sharedLabel] == "":
 		wanted := maps.Clone(t.labels)
-		maps.Copy(wanted, doc.Labels)
+		maps.Copy(wanted, session.WithoutFallback(doc.Labels))
 		c.addLaterValues(wanted, t.labels)
 		for _, patch := range c.addLabels(&doc, withNames(wanted, t.names)) {
 			t.prepare = append(t.prepare, t.inferring(patch))
 		}
 	}
 	return nil
+}
+
+// labelFallback returns the command that gives a turn's session the fallback labels, if rec is that of a fallback's answer and
+// the session lacks them. rec may be nil.
+func (e *Endpoint) labelFallback(ctx context.Context, t *turn, rec *record) ([]session.Command, error) {
+	if rec == nil || !rec.Fallback {
+		return nil, nil
+	}
+	labels := session.FallbackLabels(e.o.Name)
+	if t.exists {
+		doc, err := e.node.Session(service.WithBrief(ctx), t.cmd.Space, t.cmd.Session)
+		if err != nil {
+			return nil, err
+		}
+		labels = session.WithoutKeys(labels, session.FallbackKeys(doc.Labels))
+	}
+	if len(labels) == 0 {
+		return nil, nil
+	}
+	patch := t.cmd
+	patch.Do = session.PatchLabels{Set: labels}
+	if err := service.Check(service.WithAnswers(ctx), service.Write{Command: &patch}); err != nil { // the name is reserved for feeds
+		e.o.Log.Warn("answer of a fallback stored without its labels", slog.String("space", t.cmd.Space), slog.Any("error", err))
+		return nil, nil
+	}
+	return []session.Command{patch}, nil
 }
 
 // labelWriter labels the conversation c.Session with the person of [HeaderUser], as a turn would.

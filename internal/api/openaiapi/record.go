@@ -25,11 +25,12 @@ const (
 
 // record is what is stored of a response beside its items. It has none of their text, so redacting an item leaves no copy.
 type record struct {
-	Response fields   `json:"response"`          // without the id, the output and defaults
-	Input    []string `json:"input,omitempty"`   // ids of messages
-	Output   []string `json:"output,omitempty"`  // likewise
-	Request  string   `json:"request,omitempty"` // digest, if the request had an idempotency key
-	Node     string   `json:"node,omitempty"`    // that runs a background response
+	Response fields   `json:"response"`           // without the id, the output and defaults
+	Input    []string `json:"input,omitempty"`    // ids of messages
+	Output   []string `json:"output,omitempty"`   // likewise
+	Request  string   `json:"request,omitempty"`  // digest, if the request had an idempotency key
+	Node     string   `json:"node,omitempty"`     // that has answered, or runs a background response
+	Fallback bool     `json:"fallback,omitempty"` // see [modelserver.Result]
 
 	Asked string            `json:"asked,omitempty"` // see [Call.asked]
 	Same  map[string]string `json:"same,omitempty"`  // for each field that Response leaves out, the closing message that has it
@@ -121,9 +122,9 @@ func (e *Endpoint) storedItems(c *Call, ids []string) (items []fields, err error
 	return items, nil
 }
 
-// appendItems appends messages to the session of cmd in one commit, after the commands of before. A session takes only
+// appendItems appends messages to the session of cmd in one commit, between before and after. A session takes only
 // one result for a call, so a call that gets another result is stored again. aside marks the messages as a side question.
-func (e *Endpoint) appendItems(ctx context.Context, cmd session.Command, drafts []session.Draft, aside bool, before ...session.Command) error {
+func (e *Endpoint) appendItems(ctx context.Context, cmd session.Command, drafts []session.Draft, aside bool, before, after []session.Command) error {
 	write := func(drafts []session.Draft) error {
 		for i := range drafts {
 			if d := &drafts[i]; aside && !closing.Is(d.ID) && !modelapi.Aside(d.Metadata) {
@@ -131,7 +132,7 @@ func (e *Endpoint) appendItems(ctx context.Context, cmd session.Command, drafts 
 			}
 		}
 		cmd.Do = session.Append{Messages: drafts}
-		_, err := e.node.WriteAll(ctx, append(slices.Clip(before), cmd), "")
+		_, err := e.node.WriteAll(ctx, slices.Concat(before, []session.Command{cmd}, after), "")
 		return err
 	}
 	err := write(drafts)

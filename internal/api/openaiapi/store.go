@@ -24,6 +24,10 @@ func (e *Endpoint) commit(ctx context.Context, t *turn, output []session.Draft, 
 	if !t.store || len(t.input) == 0 && rec == nil {
 		return nil
 	}
+	labels, err := e.labelFallback(ctx, t, rec)
+	if err != nil {
+		return err
+	}
 	for try := 1; ; try++ {
 		cmd, err := e.place(ctx, t)
 		if err != nil {
@@ -46,7 +50,7 @@ func (e *Endpoint) commit(ctx context.Context, t *turn, output []session.Draft, 
 		if try == placeTries { // an answer must not be lost because its session never rests
 			cmd.IfMatch = nil
 		}
-		err = e.appendItems(service.WithAnswers(ctx), cmd, drafts, t.aside, t.prepare...)
+		err = e.appendItems(service.WithAnswers(ctx), cmd, drafts, t.aside, t.prepare, labels)
 		if errors.Is(err, session.ErrVersionMoved) {
 			continue
 		}
@@ -151,7 +155,7 @@ func (e *Endpoint) finish(ctx context.Context, t *turn, result *modelserver.Resu
 		return rec, nil, modelserver.ErrBroken
 	}
 	rec = t.rec
-	rec.Response = maps.Clone(rec.Response)
+	rec.Response, rec.Node, rec.Fallback = maps.Clone(rec.Response), e.o.Name, result.Fallback
 	maps.Copy(rec.Response, fields{"model": encode(result.Model), "status": encode(result.Status),
 		"usage": encode(result.Usage), "incomplete_details": encode(result.IncompleteDetails)}.withoutNulls())
 	if result.Status == completed {

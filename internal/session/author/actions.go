@@ -47,14 +47,24 @@ func (w *author) patchLabels(do session.PatchLabels) ([]session.Body, error) {
 		return nil, cmp.Or(err, session.ErrSessionErased)
 	}
 	x := session.Relabel{Set: do.Set, Remove: slices.Sorted(slices.Values(do.Remove))}
-	if len(session.RelabelledKeys(x)) == 0 && w.Cmd.Key == "" {
-		return nil, nil
-	}
 	before := w.Head.AllLabels()
 	after := session.WithoutKeys(before, x.Remove)
 	maps.Copy(after, x.Set)
-	if len(after) > max(session.MaxLabels, len(before)) && !session.IsCarried(do) {
-		return nil, &session.LimitError{Err: session.ErrTooBig, What: "labels", Got: len(after), Max: session.MaxLabels}
+	if limit := max(session.MaxLabels, len(before)); len(after) > limit && !session.IsCarried(do) {
+		surplus := session.SurplusFallbackKeys(after, limit)
+		if n := len(after) - len(surplus); n > limit {
+			return nil, &session.LimitError{Err: session.ErrTooBig, What: "labels", Got: n, Max: session.MaxLabels}
+		}
+		x.Set = session.WithoutKeys(x.Set, surplus)
+		for _, key := range surplus {
+			if _, stored := before[key]; stored {
+				x.Remove = append(x.Remove, key)
+			}
+		}
+		slices.Sort(x.Remove)
+	}
+	if len(session.RelabelledKeys(x)) == 0 && w.Cmd.Key == "" {
+		return nil, nil
 	}
 	var err error
 	x.Knew, err = session.ErasuresKnownFor(w.Tx, w.Cmd.Space, x.Set)

@@ -63,8 +63,23 @@ func mayReuse(tx session.Tx, cmd *session.Command, m *session.Head, do *session.
 	}
 	labels := session.LabelHashesOf(&session.Op{Body: session.Open{Labels: do.Labels}})
 	due, err := m.AnyErasureDue(tx, cmd.Space, cmd.Session)
-	dropped := func(h session.Digest) bool { return !slices.Contains(labels, h) && !waiting.IsHash(h) }
-	return due == nil && !slices.ContainsFunc(m.LabelHashes(), dropped), err
+	dropped := func(h session.Digest) bool { return !slices.Contains(labels, h) }
+	return due == nil && !slices.ContainsFunc(lastingHashes(m), dropped), err
+}
+
+// lastingLabels returns the labels that outlast the messages of a session: all but the waiting labels and the fallback labels.
+func lastingLabels(m *session.Head) map[string]string {
+	return session.WithoutFallback(waiting.Without(m.ShownLabels()))
+}
+
+// lastingHashes returns the hashes of those labels, including values that lose against a concurrent one.
+func lastingHashes(m *session.Head) []session.Digest {
+	hashes, labels := slices.DeleteFunc(m.LabelHashes(), waiting.IsHash), m.AllLabels()
+	for _, key := range session.FallbackKeys(labels) {
+		fallback := session.LabelHash(key + "=" + labels[key])
+		hashes = slices.DeleteFunc(hashes, func(h session.Digest) bool { return h == fallback })
+	}
+	return hashes
 }
 
 // reuseExpired carries out an OpenSession for a session that has expired.
@@ -122,7 +137,7 @@ func (c *clearing) reopening() (session.Open, error) {
 		return session.Open{After: session.AfterClear}, err
 	}
 	first := &c.Head.Opens[0]
-	x, err := opening(c.tx, c.Space, &session.OpenSession{Order: first.Order, TTL: first.TTL, Labels: waiting.Without(c.Head.ShownLabels())})
+	x, err := opening(c.tx, c.Space, &session.OpenSession{Order: first.Order, TTL: first.TTL, Labels: lastingLabels(c.Head)})
 	x.After = session.AfterExpiry
 	return x, err
 }
@@ -170,6 +185,11 @@ func (c *clearing) stepsToClear(scope session.Scope) (steps []step, err error) {
 	}
 	if keys := waiting.Keys(m.AllLabels()); len(keys) > 0 { // the takeovers and the questions go too
 		steps = append(steps, step{body: session.Relabel{Remove: keys}})
+	}
+	if scope != session.AllReplaced { // a rewritten history may still have the fallback's answers
+		for keys := range slices.Chunk(session.FallbackKeys(m.AllLabels()), session.MaxLabels) {
+			steps = append(steps, step{body: session.Relabel{Remove: keys}})
+		}
 	}
 	// A transition also has the agents of released clients look at the session again, and stop answering a cleared question.
 	if state, epoch := m.Life.Shown(); state != session.Initialized || m.Messages > 0 && m.Owner.Epoch > 0 {

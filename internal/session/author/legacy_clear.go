@@ -3,12 +3,10 @@ package author
 import (
 	"cmp"
 	"errors"
-	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/build"
 	"github.com/causeway-sync/causeway/internal/session/erase"
-	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
 // Releases before 0.5.0 do not apply a [session.Remove]. While such nodes take part, a clearing forgets the session and opens
@@ -40,8 +38,8 @@ func clearByNextSession(tx session.Tx, env build.Env, cmd session.Command, m *se
 // inheritedOpening returns the opening of the session that continues a cleared one. Its labels keep their age, so that an erasure by
 // label does not take the clearing for the person's return.
 func inheritedOpening(r session.Reader, cmd *session.Command, m *session.Head) (session.Open, error) {
-	x, err := opening(r, cmd.Space, &session.OpenSession{Order: m.Order(), TTL: m.Opens[0].TTL, Labels: waiting.Without(m.ShownLabels())})
-	for _, label := range slices.DeleteFunc(m.LabelHashes(), waiting.IsHash) {
+	x, err := opening(r, cmd.Space, &session.OpenSession{Order: m.Order(), TTL: m.Opens[0].TTL, Labels: lastingLabels(m)})
+	for _, label := range lastingHashes(m) {
 		writes, unread := session.LabelWrites(r, cmd.Space, cmd.Session, label)
 		err = cmp.Or(err, unread)
 		for i := range writes {
