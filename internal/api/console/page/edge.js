@@ -54,6 +54,11 @@ function examination({ edge, findings, unanswered, clock_ahead_ms: ahead = 0 }, 
   ];
 }
 
+function modelFact({ server_model: serves, host, reason, input_tokens: input, output_tokens: output }) {
+  const used = input || output ? `; ${input} input and ${output} output tokens` : "";
+  return `Model ${serves} at ${host}: ${reason || "up"}${used}`;
+}
+
 function details({ status, log }) {
   const { version, started_at: started, link, spaces, files, models = [] } = status,
     backlog = (spaces ?? []).reduce((n, space) => n + space.backlog, 0);
@@ -61,7 +66,7 @@ function details({ status, log }) {
     [`Version ${version}, started `, moment(started)],
     link && `Link: ${[link.state, link.core, link.rtt].filter(Boolean).join(", ")}`,
     spaces && `Not at the core yet: ${plural(backlog, "change")}, ${plural(files.waiting, "file")}`,
-    ...models.map(({ server_model: serves, host, reason }) => `Model ${serves} at ${host}: ${reason || "up"}`),
+    ...models.map(modelFact),
   ];
   return [
     h(

@@ -47,8 +47,8 @@ export class Search {
   /**
    * @param {{ client: import("./causeway.js").Client, ask: (path: string) => Promise<any> }} app
    * @param {string[]} spaces
-   * @param {Record<string, string>} asked words, and the switches names, prompts and loose
-   * @param {Record<string, string>} filters state, conflicts, pending, from and until
+   * @param {Record<string, string>} asked words, and the switches names, prompts and loose; without words, the label alone selects
+   * @param {Record<string, string>} filters state, conflicts, pending, label, from and until
    * @param {(space: string, query: object) => Promise<any>} list reads a page of the list with these filters
    */
   constructor(app, spaces, asked, filters, list) {
@@ -63,6 +63,10 @@ export class Search {
 
   async *#steps() {
     const { words, names, loose } = this.#asked;
+    if (!words) {
+      yield* this.#listed({ label: this.#filters.label, preview: true });
+      return { sessions: [] };
+    }
     let found = 0;
     if (/^[\w.:/-]+=/.test(words)) found += yield* this.#listed({ label: words, preview: true });
     if (names) found += yield* this.#listed({ words });
@@ -103,7 +107,7 @@ export class Search {
     const after = new Map([...this.#spaces].map((space) => [space, ""]));
     let found = 0;
     while (after.size) {
-      let exact = Boolean(query.label);
+      let exact = Boolean(query.label && this.#asked.words);
       const sessions = await this.#each(async (space) => {
         const from = after.get(space);
         if (!after.delete(space)) return [];
@@ -176,10 +180,11 @@ export class Search {
 
   /** @param {import("./causeway.js").SearchOptions} options */
   async #search(options) {
-    const [{ from, until }, { words, loose, prompts }] = [this.#filters, this.#asked];
+    const [{ label, from, until }, { words, loose, prompts }] = [this.#filters, this.#asked];
     const page = await this.#app.client.search(loose ? loosened(words) : words, {
       match: loose ? "any" : "all",
       except_roles: prompts ? undefined : PROMPTS,
+      label,
       from,
       until,
       ...options,

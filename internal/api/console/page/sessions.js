@@ -5,7 +5,7 @@ import { Eraser } from "./labels.js";
 import { unformatted } from "./markdown.js";
 import { rightsOf } from "./rights.js";
 import { drawHit, drawOmitted, GONE, Search } from "./search.js";
-import { disputes, h, labels, linkTo, moment, plural, titleOf } from "./ui.js";
+import { disputes, fallbackKey, h, labels, linkTo, moment, plural, titleOf } from "./ui.js";
 import { drawReasons, reasonsOf } from "./waiting.js";
 
 const PAGE = 30; // conversations that are fetched at a time
@@ -33,7 +33,7 @@ export class Sessions {
   #spaces = [];
   #list; // undefined until something was read
   #next; // where the list goes on
-  /** @type {Search} */ #search; // undefined without words
+  /** @type {Search} */ #search; // undefined for a plain list
   #failure = ""; // of a search by words, which only a person starts again
   #searching = false;
   #refreshing = false;
@@ -53,16 +53,26 @@ export class Sessions {
     if (!this.#asked.space && !this.#spaces.includes(this.#space)) this.#space = this.#spaces[0] ?? this.#space;
     this.#app.list = this.#address;
     this.#eraser ??= new Eraser(this.#app, this.#space, () => {
-      if (this.#asked.words) return this.#recheck().then(() => this.#app.draw());
+      if (this.#isSearch) return this.#recheck().then(() => this.#app.draw());
       this.#list = undefined; // if this read fails, the next look reads all again
       return this.#more([], "");
     });
     if (!this.#list && !this.#searching) await this.#more([], ""); // another look may have been faster
   }
 
+  /** The key of the label that the filter for answers of a fallback wants, or undefined. */
+  get #fallback() {
+    return this.#asked.fallback ? fallbackKey(this.#asked.node?.trim()) : undefined;
+  }
+
+  /** Whether this is a search, which can cover all spaces, and is not repeated by itself. */
+  get #isSearch() {
+    return Boolean(this.#asked.words || this.#fallback);
+  }
+
   /** Whether this is a search through several spaces. */
   get #everywhere() {
-    return Boolean(this.#asked.words) && !this.#asked.space && this.#spaces.length > 1;
+    return this.#isSearch && !this.#asked.space && this.#spaces.length > 1;
   }
 
   /** Whether the token reads only single conversations of a space. It can search them, but not list them. */
@@ -77,6 +87,7 @@ export class Sessions {
       state,
       conflicts,
       pending,
+      label: this.#fallback && `${this.#fallback}=yes`,
       from: days ? day(Date.now() - days * DAY) : undefined,
       until: until ? day(Date.parse(until) + DAY) : undefined, // the day itself counts
     };
@@ -90,13 +101,15 @@ export class Sessions {
   }
 
   async #page(after) {
-    const { words, memories } = this.#asked;
-    if (words && !after) {
+    if (this.#isSearch && !after) {
       const spaces = this.#everywhere ? this.#spaces : [this.#space];
       this.#search = new Search(this.#app, spaces, this.#asked, this.#filters(), (space, query) => this.#listed(space, query));
     }
     const { sessions, next, exact } = await (this.#search?.page() ?? this.#listed(this.#space, { after, preview: true }));
-    return { sessions: sessions.filter((one) => memories || !MEMORY.includes(one.labels.kind)), next, exact };
+    const wanted = sessions
+      .filter((one) => this.#asked.memories || !MEMORY.includes(one.labels.kind))
+      .filter((one) => !this.#fallback || one.labels[this.#fallback] === "yes"); // the words may be another label, or a name
+    return { sessions: wanted, next, exact };
   }
 
   /** Adds what follows to a list, until a page is full, a name or label has matched exactly, or the end is reached. */
@@ -119,7 +132,7 @@ export class Sessions {
         this.#app.draw();
       }
     } catch (error) {
-      if (!this.#asked.words) throw error;
+      if (!this.#isSearch) throw error;
       [this.#list, this.#next, this.#failure] = [list, undefined, error.message];
     } finally {
       this.#searching = false;
@@ -130,9 +143,9 @@ export class Sessions {
   async look() {
     if (this.#searching || this.#refreshing) return;
     if (!this.#list) return this.#open();
-    if ((this.#calls > 2 || this.#asked.words) && Date.now() - this.#readAt < COSTLY_EVERY) return;
+    if ((this.#calls > 2 || this.#isSearch) && Date.now() - this.#readAt < COSTLY_EVERY) return;
     this.#refreshing = true;
-    await (this.#asked.words ? this.#recheck() : this.#refresh()).finally(() => (this.#refreshing = false));
+    await (this.#isSearch ? this.#recheck() : this.#refresh()).finally(() => (this.#refreshing = false));
   }
 
   /**
@@ -173,10 +186,12 @@ export class Sessions {
     const submit = (event) => {
       event.preventDefault();
       const form = new FormData(event.target.form ?? event.target);
-      if (form.get("words") && !asked.words && event.target.name !== "space") form.delete("space"); // a new search covers all
+      const begins = (form.get("words") || form.get("fallback")) && !this.#isSearch;
+      if (begins && event.target.name !== "space") form.delete("space"); // a new search covers all
+      if (!form.get("fallback")) form.delete("node");
       const given = [...form].map(([name, value]) => [name, String(value)]).filter(([, value]) => value);
       location.hash = `sessions?${new URLSearchParams(given)}`;
-      if (location.hash === this.#address && asked.words && !this.#searching) this.#more([], "");
+      if (location.hash === this.#address && this.#isSearch && !this.#searching) this.#more([], "");
     };
     const choice = (name, options, label) =>
       h(
@@ -202,13 +217,13 @@ export class Sessions {
         type: "search",
         placeholder: "Name, label, or words of a message",
         ariaLabel: "Words",
-        defaultValue: asked.words ?? "",
+        value: asked.words ?? "",
       }),
       h("button", {}, "Find"),
       this.#spaces.length > 1 &&
         choice(
           "space",
-          { ...(asked.words && { "": "all spaces" }), ...Object.fromEntries(this.#spaces.map((name) => [name, name])) },
+          { ...(this.#isSearch && { "": "all spaces" }), ...Object.fromEntries(this.#spaces.map((name) => [name, name])) },
           "Space",
         ),
       choice("state", states, "State"),
@@ -217,12 +232,15 @@ export class Sessions {
         "label",
         {},
         "not after ",
-        h("input", { name: "until", type: "date", defaultValue: asked.until ?? "", onchange: submit }),
+        h("input", { name: "until", type: "date", value: asked.until ?? "", onchange: submit }),
       ),
       box("conflicts", "in conflict"),
       box("pending", "not at the core yet"),
       box("memories", "also memories of agents"),
       box("prompts", "also system prompts"),
+      box("fallback", "a fallback answered"),
+      asked.fallback &&
+        h("label", {}, "at node ", h("input", { name: "node", placeholder: "any", value: asked.node ?? "", onchange: submit })),
     );
   }
 

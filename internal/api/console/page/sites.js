@@ -1,6 +1,7 @@
 // How the cluster is: which edge is attached to which core node, what waits where, clocks, and what is to be done.
 import { diskSection } from "./disk.js";
 import { incompleteSection } from "./incomplete.js";
+import { modelCell } from "./models.js";
 import { regionsAway, regionsSection } from "./regions.js";
 import { h, moment, plural, prose, since, span } from "./ui.js";
 
@@ -139,7 +140,7 @@ function summary(status, { members, edges = [], link, core, role, node }, clock)
 }
 
 /** An edge as it says of itself. */
-function itself({ node, spaces, files, version, degraded }, link) {
+function itself({ node, spaces, files, version, degraded, models }, link) {
   const backlog = spaces.reduce((n, space) => n + space.backlog, 0);
   const [oldest] = spaces
     .map((space) => space.backlog_since)
@@ -155,6 +156,7 @@ function itself({ node, spaces, files, version, degraded }, link) {
     unsent_files: files.waiting,
     version,
     degraded,
+    models,
   };
 }
 
@@ -256,6 +258,9 @@ function coreBox(core, edges, role) {
 }
 
 function table(edges, pasts, self) {
+  const withModels = edges.some(({ models }) => models);
+  const head = withModels ? [...HEAD, "model"] : HEAD;
+  const usual = (column) => (["link", "model"].includes(column) ? "" : "dull");
   const row = (edge) => {
     const { node, site, up, backlog, lag, clock, version } = edge;
     const cells = [
@@ -264,14 +269,16 @@ function table(edges, pasts, self) {
       [line(pasts.get(`${node} lag`), 60, span), " ", lag >= 1 && span(lag)],
       clockOf(clock),
       version,
+      ...(withModels ? [modelCell(edge)] : []),
     ];
     const name = node === self ? node : h("a", { href: `#edge/${encodeURIComponent(node)}` }, node);
-    const bad = [up === false, backlog > 0 || edge.unsent_files > 0, lag >= 1, clock?.alarm];
+    const modelDown = edge.models?.some(({ state }) => state === "down");
+    const bad = [up === false, backlog > 0 || edge.unsent_files > 0, lag >= 1, clock?.alarm, false, modelDown];
     return h(
       "tr",
       { key: node },
       h("th", { scope: "row" }, name, " ", h("small", {}, site)),
-      cells.map((cell, i) => h("td", { "data-name": HEAD[i + 1], className: bad[i] ? "cut" : i ? "dull" : "" }, cell)),
+      cells.map((cell, i) => h("td", { "data-name": head[i + 1], className: bad[i] ? "cut" : usual(head[i + 1]) }, cell)),
     );
   };
   return h(
@@ -286,7 +293,7 @@ function table(edges, pasts, self) {
         h(
           "tr",
           {},
-          HEAD.map((name) => h("th", { scope: "col" }, name)),
+          head.map((name) => h("th", { scope: "col" }, name)),
         ),
       ),
       h("tbody", {}, edges.map(row)),

@@ -124,7 +124,18 @@ export const nodeOf = (origin) => origin?.split("~")[0];
 export const labels = (all) =>
   Object.entries(all)
     .filter((pair) => !/^waiting\.(handoff|approval|failed)=yes$/.test(pair.join("=")))
-    .map(([name, value]) => h("span", { className: "label" }, `${name} ${value}`));
+    .map(([name, value]) => fallbackLabel(all, name) ?? h("span", { className: "label" }, `${name} ${value}`));
+
+/** The key of the label of conversations in which a fallback model has answered, at one node or at any. */
+export const fallbackKey = (node = "") => (node ? `model.fallback.${node}` : "model.fallback");
+
+/** Puts such a label into words, or returns undefined for another label. Those of nodes make the general one needless. */
+function fallbackLabel(all, name) {
+  const nodeOf = (key) => all[key] === "yes" && /^model\.fallback\.(.+)/.exec(key)?.[1];
+  if (nodeOf(name)) return h("span", { className: "label warn" }, `fallback at ${nodeOf(name)}`);
+  if (name !== fallbackKey() || all[name] !== "yes") return undefined;
+  return !Object.keys(all).some(nodeOf) && h("span", { className: "label warn" }, "fallback");
+}
 
 export const linkTo = ({ space, id }) => `#session/${encodeURIComponent(space)}/${encodeURIComponent(id)}`;
 
