@@ -24,7 +24,13 @@ func ChangeOf(op *Op) Change {
 	return c
 }
 
-func (x Open) describe(_ *Op, c *Change)       { c.Type, c.Context = "open", patchOf(x.Context) }
+func (x Open) describe(_ *Op, c *Change) {
+	c.Type, c.Context = "open", patchOf(x.Context)
+	if len(x.Labels) > 0 {
+		c.Labels = MustEncode(x.Labels)
+	}
+}
+
 func (x Transition) describe(_ *Op, c *Change) { c.Type, c.State = "transition", x.To.String() }
 func (x Put) describe(op *Op, c *Change) {
 	c.Type, c.Message = "message", new(MessageAt(op, c.Version))

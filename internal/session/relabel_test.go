@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/listing"
 	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/session/transfer"
+	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // Labels and their index follow from the set of ops, with concurrent openings, retries and rebuilds.
@@ -71,6 +72,25 @@ func TestRemovedLabelStaysAwayAfterARetry(t *testing.T) {
 		enginetest.SyncAll(a, b)
 		a.WantLabels("s", nil)
 		b.WantLabels("s", nil)
+	}
+}
+
+func TestOpeningTellsItsCurrentLabels(t *testing.T) {
+	t.Parallel()
+	a, _, _ := enginetest.Indexed(t)
+	opening := a.Do("s", session.OpenSession{Labels: map[string]string{"guest": "7", "shop": "3", "user": "ann"}}).Ops[0]
+	for _, step := range []struct {
+		do   session.Action
+		want string
+	}{
+		{session.PatchLabels{Set: map[string]string{"later": "yes"}}, `{"guest":"7","shop":"3","user":"ann"}`},
+		{session.PatchLabels{Set: enginetest.User("bob"), Remove: []string{"guest"}}, `{"shop":"3"}`},
+		{session.EraseSession{}, ""},
+	} {
+		a.Do("s", step.do)
+		if c, err := views.ChangeIn(a.Tx, &opening); err != nil || string(c.Labels) != step.want {
+			t.Errorf("after %+v followers get %s, %v; want %s", step.do, c.Labels, err, step.want)
+		}
 	}
 }
 

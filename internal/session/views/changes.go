@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"iter"
+	"maps"
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -137,6 +138,10 @@ func shownChange(r session.Reader, m *session.Head, op *session.Op, withExpired 
 	if err = cmp.Or(err, session.Widen(r, &wide)); err != nil {
 		return session.Change{}, err
 	}
+	if x, opens := wide.Body.(session.Open); opens && m.Opened() && m.Vector.Covers(op.Dot) {
+		x.Labels = stillShown(x.Labels, m)
+		wide.Body = x
+	}
 	c := session.ChangeOf(&wide)
 	if len(c.Removed) > 0 && m.Vector.Covers(op.Dot) && !m.Unnamed {
 		c.Removed, err = WithoutSurvivors(&src, op, c.Removed)
@@ -153,6 +158,17 @@ func shownChange(r session.Reader, m *session.Head, op *session.Op, withExpired 
 		done.Onto(c.Message)
 	}
 	return c, nil
+}
+
+// stillShown returns those labels of an opening that its session still has. An erasure by label does not find a name
+// that was replaced, and a concurrent opening that has lost must not overwrite the labels that a follower has.
+func stillShown(opened map[string]string, m *session.Head) map[string]string {
+	labels := m.AllLabels()
+	maps.DeleteFunc(labels, func(key, value string) bool {
+		first, had := opened[key]
+		return !had || first != value
+	})
+	return labels
 }
 
 // WithoutSurvivors leaves those ids out of a removal's list under which another site has concurrently written a message.

@@ -69,7 +69,7 @@ class Change(TypedDict):
     message: NotRequired[Message]
     text: NotRequired[dict[str, Any]]
     key: NotRequired[str]
-    labels: NotRequired[dict[str, str | None]]  # for the type "labels"; None removes one
+    labels: NotRequired[dict[str, str | None]]  # for the types "labels" and "open"; None removes one
     cleared: NotRequired[bool]  # an "erase" or a "redact" that only announces a "clear"
     removed: NotRequired[list[str]]  # for the type "clear": ids of the messages that are gone
     order: NotRequired[list[str]]  # for the type "order": ids of the messages with which the session now begins
