@@ -260,6 +260,7 @@ func (s *Session) Turns(ctx context.Context, tokens int) ([]session.Message, err
 type SessionFilter struct {
 	State, Label string
 	ByName       bool // in the order of names: each once, whoever writes meanwhile
+	CountClosing bool // sets the ClosingCount of each session
 }
 
 // Sessions yields all sessions, newest activity first. One that is written to
@@ -270,6 +271,9 @@ func (c *Client) Sessions(ctx context.Context, space string, f SessionFilter) it
 		if v != "" {
 			q.Set(name, v)
 		}
+	}
+	if f.CountClosing {
+		q.Set("readable", "true")
 	}
 	if f.ByName {
 		q.Set("sort", "name")

@@ -78,6 +78,7 @@ func TestConsoleWaiting(t *testing.T) {
 	o.tabsTo("Waiting")
 	o.Enter()
 	o.sees("the longest wait first", "needs a reply", "needs an approval", "got no answer")
+	o.is(`document.querySelector(".preview").textContent`, "Mrs Okafor: My kettle leaks. Can I talk to somebody?")
 	o.Keys("\t")
 	o.is(focusedText, "Chat with Mrs Okafor")
 	o.looksRight("list")

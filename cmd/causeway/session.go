@@ -12,6 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -261,14 +262,18 @@ func sessionList(ctx context.Context, args []string, std streams) error {
 	}
 	table := newTable(std.out, "SESSION", "STATE", "MESSAGES", "UPDATED", "CONFLICTS")
 	count := 0
+	filter.CountClosing = !*asJSON
 	for d, err := range c.Sessions(ctx, node.space, filter) {
 		if err != nil {
 			return err
 		}
-		if *asJSON {
+		switch {
+		case *asJSON:
 			err = printJSON(std.out, d)
-		} else {
-			table.row(d.ID, d.State, fmt.Sprint(d.MessageCount), printTime(d.UpdatedAt), fmt.Sprint(len(d.Conflicts)))
+		case filter.Label == "" && service.HoldsOwnState(d.ID, d.Labels):
+			continue
+		default:
+			table.row(d.ID, d.State, fmt.Sprint(d.MessageCount-d.ClosingCount), printTime(d.UpdatedAt), fmt.Sprint(len(d.Conflicts)))
 		}
 		if err != nil {
 			return err

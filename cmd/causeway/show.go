@@ -1,17 +1,22 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"maps"
+	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"text/tabwriter"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/format/closing"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // table prints rows in columns.
@@ -34,10 +39,10 @@ func (t table) flush() error { return t.w.Flush() }
 
 // print shows a session for people.
 func (s *shownSession) print(out io.Writer) error {
-	d := &s.Session
+	d, messages, answers := &s.Session, visible(s.Messages), said.Answers(s.Messages)
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(w, "session\t%s in %s\n", plain(d.ID), plain(d.Space))
-	fmt.Fprintf(w, "state\t%s, order %s, %s\n", d.State, d.Order, plural(d.MessageCount, "message"))
+	fmt.Fprintf(w, "state\t%s, order %s, %s\n", d.State, d.Order, plural(len(messages), "message"))
 	fmt.Fprintf(w, "created\t%s, updated %s\n", printTime(d.CreatedAt), printTime(d.UpdatedAt))
 	if d.ExpiresAt != nil {
 		fmt.Fprintf(w, "expires\t%s\n", printTime(*d.ExpiresAt))
@@ -61,11 +66,11 @@ func (s *shownSession) print(out io.Writer) error {
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	if len(s.Messages) > 0 {
+	if len(messages) > 0 {
 		fmt.Fprintln(out)
 	}
-	for i := range s.Messages {
-		if err := printMessage(out, &s.Messages[i]); err != nil {
+	for i := range messages {
+		if err := printMessage(out, &messages[i], answers[messages[i].ID]); err != nil {
 			return err
 		}
 	}
@@ -89,16 +94,15 @@ func describeVariant(v *session.Variant) string {
 	return value + " by " + v.Origin
 }
 
-// printMessage shows a message in a line or more: time, author, content.
-func printMessage(out io.Writer, m *session.Message) error {
-	who := m.Role
-	if m.Name != "" {
-		who += " " + m.Name
-	}
+// visible returns the messages that a person sees.
+func visible(list []session.Message) []session.Message {
+	return slices.DeleteFunc(slices.Clone(list), func(m session.Message) bool { return said.Hidden(m.ID) })
+}
+
+// printMessage shows a message in a line or more: time, author, content. answer may be nil.
+func printMessage(out io.Writer, m *session.Message, answer *said.Answer) error {
+	s := said.Of(m)
 	var marks []string
-	if closing.Is(m.ID) {
-		marks = append(marks, "status of a response")
-	}
 	if m.EditedAt != nil {
 		marks = append(marks, "edited")
 	}
@@ -108,15 +112,25 @@ func printMessage(out io.Writer, m *session.Message) error {
 	if m.Overtaken {
 		marks = append(marks, "overtaken: its author did not know that the person had moved on")
 	}
-	if len(m.ToolCalls) > 0 {
-		marks = append(marks, "calls "+string(m.ToolCalls))
-	}
-	text := client.TextOf(m.Content)
+	text := s.Text()
 	if len(marks) > 0 {
 		text = strings.TrimSpace(text + " [" + strings.Join(marks, "; ") + "]")
 	}
-	_, err := fmt.Fprintf(out, "%s  %s  %s\n", printTime(m.At), plain(who+":"), paragraphs(text))
+	_, err := fmt.Fprintf(out, "%s  %s  %s\n", printTime(m.At), plain(byline(m, s, answer)+":"), paragraphs(text))
 	return err
+}
+
+// byline says who wrote a message. It stands before the content, so that no text can imitate it.
+func byline(m *session.Message, s said.Message, answer *said.Answer) string {
+	switch {
+	case s.Human:
+		return fmt.Sprintf("%s (human at %s)", strings.TrimSpace(m.Role+" "+s.Author), vclock.Origin(m.Origin).Node())
+	case answer != nil && answer.Fallback:
+		return fmt.Sprintf("%s (%s at %s, fallback)", m.Role, cmp.Or(answer.Model, "a model"), answer.Node)
+	case answer != nil:
+		return fmt.Sprintf("%s (%s at %s)", m.Role, cmp.Or(answer.Model, "a model"), answer.Node)
+	}
+	return strings.TrimSpace(m.Role + " " + m.Name)
 }
 
 func sessionTail(ctx context.Context, args []string, std streams) error {
@@ -138,7 +152,7 @@ func sessionTail(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return err
 	}
-	t := tail{Session: c.Session(node.space, rest[0]), out: std.out, asJSON: *asJSON, shown: map[string]bool{}}
+	t := tail{Session: c.Session(node.space, rest[0]), client: c, out: std.out, asJSON: *asJSON, shown: map[string]bool{}}
 	since, err := t.last(ctx, *n)
 	if err != nil || !*follow {
 		return err
@@ -152,6 +166,7 @@ func sessionTail(ctx context.Context, args []string, std streams) error {
 // tail follows one session.
 type tail struct {
 	*client.Session
+	client *client.Client
 	out    io.Writer
 	asJSON bool
 	shown  map[string]bool // messages of the first page, which changes may repeat
@@ -164,17 +179,63 @@ func (t *tail) last(ctx context.Context, n int) (since string, err error) {
 	if err != nil {
 		return "", err
 	}
-	msgs, err := t.Tail(ctx, n)
+	msgs, err := t.lastMessages(ctx, n)
 	if err != nil {
 		return "", err
 	}
+	answers := said.Answers(msgs)
 	for i := range msgs {
 		t.shown[msgs[i].ID] = true
-		if err := t.show(&msgs[i]); err != nil {
+		if err := t.show(&msgs[i], answers[msgs[i].ID]); err != nil {
 			return "", err
 		}
 	}
 	return doc.Version, nil
+}
+
+// lastMessages reads back until it has n messages that will be printed.
+func (t *tail) lastMessages(ctx context.Context, n int) (list []session.Message, _ error) {
+	if t.asJSON {
+		return t.Tail(ctx, n)
+	}
+	for query := (url.Values{"tail": {"true"}, "missing": {"mark"}}); n > 0; {
+		query.Set("limit", strconv.Itoa(n))
+		page, err := readMessages(ctx, t.client, t.Space, t.ID, query)
+		if err != nil {
+			return nil, err
+		}
+		list = append(page.Messages, list...)
+		if page.Next == "" {
+			break
+		}
+		n -= len(visible(page.Messages))
+		query.Set("before", page.Next)
+	}
+	return list, nil
+}
+
+// messagePage is a page of a session's messages.
+type messagePage struct {
+	Messages []session.Message `json:"messages"`
+	Next     string            `json:"next"`
+}
+
+func readMessages(ctx context.Context, c *client.Client, space, id string, query url.Values) (page messagePage, err error) {
+	err = apiGet(ctx, c, client.Path(space, id, "/messages?"+query.Encode()), &page)
+	return page, err
+}
+
+// answerOf looks up where a new message of the OpenAI endpoint came from. Its closing message was stored with it, but
+// is a later change.
+func (t *tail) answerOf(ctx context.Context, m *session.Message) (*said.Answer, error) {
+	if t.asJSON || m.Role != modelapi.Assistant || said.Hidden(m.ID) || !modelapi.ViaEndpoint(m.Metadata) {
+		return nil, nil
+	}
+	page, err := readMessages(ctx, t.client, t.Space, t.ID, url.Values{"after": {m.ID}, "missing": {"mark"}})
+	if isGone(err) { // a later change tells of the removal
+		return nil, nil
+	}
+	return said.Answers(page.Messages)[m.ID], err
 }
 
 // more shows the messages that come.
@@ -186,16 +247,23 @@ func (t *tail) more(ctx context.Context, since string) error {
 		if c.Message == nil || c.Cleared || (c.Type == "message" && t.shown[c.Message.ID]) {
 			continue
 		}
-		if err := t.show(c.Message); err != nil {
+		answer, err := t.answerOf(ctx, c.Message)
+		if err != nil {
+			return err
+		}
+		if err := t.show(c.Message, answer); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (t *tail) show(m *session.Message) error {
+func (t *tail) show(m *session.Message, answer *said.Answer) error {
 	if t.asJSON {
 		return printJSON(t.out, m)
 	}
-	return printMessage(t.out, m)
+	if said.Hidden(m.ID) {
+		return nil
+	}
+	return printMessage(t.out, m, answer)
 }

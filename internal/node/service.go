@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/modelview"
+	"github.com/causeway-sync/causeway/internal/session/said"
 	"github.com/causeway-sync/causeway/internal/session/transfer"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -76,6 +77,9 @@ func (n *Node) Session(ctx context.Context, space, id string) (doc session.Docum
 		if doc, err = views.View(r, space, id); err != nil {
 			return err
 		}
+		if err := countClosing(ctx, r, &doc); err != nil {
+			return err
+		}
 		if doc.ID, err = session.ShownName(r, space, id); err != nil {
 			return err
 		}
@@ -85,6 +89,14 @@ func (n *Node) Session(ctx context.Context, space, id string) (doc session.Docum
 		return x.Document(id, &doc)
 	})
 	return doc, err
+}
+
+// countClosing implements [service.WithClosingCount] for a document that still has its stored id.
+func countClosing(ctx context.Context, r session.Reader, doc *session.Document) (err error) {
+	if service.WantsClosingCount(ctx) && doc.MessageCount > 0 {
+		doc.ClosingCount, err = said.CountClosing(r, doc.Space, doc.ID)
+	}
+	return err
 }
 
 // Sessions implements [service.Service].
@@ -126,6 +138,9 @@ func (n *Node) sessions(ctx context.Context, space string, q service.ListQuery, 
 			n.store.Want(space)
 		}
 		for i := range docs {
+			if err := countClosing(ctx, set.Over(r), &docs[i]); err != nil {
+				return err
+			}
 			if err := x.Document(docs[i].ID, &docs[i]); err != nil {
 				return err
 			}

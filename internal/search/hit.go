@@ -4,12 +4,15 @@ import (
 	"bytes"
 	"errors"
 	"math"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
 
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/listing"
+	"github.com/causeway-sync/causeway/internal/session/said"
 	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
@@ -66,16 +69,16 @@ func (r *running) confirm(c *candidate) (*Hit, error) {
 	if t == nil {
 		return nil, err
 	}
-	said, _, err := t.At(c.slot)
-	if said == nil || err != nil {
+	m, _, err := t.At(c.slot)
+	if m == nil || err != nil {
 		return nil, err
 	}
-	if withdrawn, err := t.Withdrawn(said); withdrawn || err != nil {
+	if withdrawn, err := t.Withdrawn(m); withdrawn || err != nil {
 		return nil, err
 	}
-	text, omitted, err := r.textOf(c.session, said)
+	text, omitted, err := r.textOf(c.session, m)
 	r.omitted |= omitted
-	hit := &Hit{Message: said.ID, Role: said.Role, At: said.At, Score: math.Round(r.score(c)*1e4) / 1e4}
+	hit := &Hit{Message: m.ID, Role: m.Role, At: m.At, Score: math.Round(r.score(c)*1e4) / 1e4}
 	if hit.Snippet, hit.Ranges = snippet(text, r.terms, r.weights()); hit.Ranges == nil || err != nil {
 		return nil, err
 	}
@@ -87,23 +90,52 @@ func (r *running) addNeighbours(hit *Hit, id string) (err error) {
 	if r.q.Around == 0 || hit.Message == "" {
 		return nil
 	}
-	if hit.Before, err = r.neighbours(id, session.Query{Before: hit.Message, Limit: r.q.Around}); err == nil {
-		hit.After, err = r.neighbours(id, session.Query{After: hit.Message, Limit: r.q.Around})
+	if hit.Before, err = r.neighbours(id, session.Query{Before: hit.Message}); err == nil {
+		hit.After, err = r.neighbours(id, session.Query{After: hit.Message})
 	}
 	return err
 }
 
+// neighbourPages bounds the reads for one side of a hit, where messages that say nothing are passed over.
+const neighbourPages = 8
+
+// neighbours returns the messages before or behind a hit. It reads no further than it must, since older messages may be at the core.
 func (r *running) neighbours(id string, q session.Query) (list []Neighbour, _ error) {
-	page, _, err := views.Messages(r, r.Source.Space, id, q)
-	if errors.Is(err, session.ErrNoMessage) { // the key of a claim only looked like a call
-		return nil, nil
+	for range neighbourPages {
+		q.Limit = r.q.Around - len(list)
+		page, next, err := views.Messages(r, r.Source.Space, id, q)
+		if errors.Is(err, session.ErrNoMessage) { // the key of a claim only looked like a call
+			return nil, nil
+		}
+		var found []Neighbour
+		for i := 0; i < len(page) && err == nil; i++ {
+			found, err = r.appendNeighbour(found, id, &page[i])
+		}
+		if q.Before != "" {
+			list, q.Before = slices.Concat(found, list), next
+		} else {
+			list, q.After = slices.Concat(list, found), next
+		}
+		if err != nil || next == "" || len(list) == r.q.Around {
+			return list, r.omit(err)
+		}
 	}
-	for i := 0; i < len(page) && err == nil; i++ {
-		var text string
-		text, _, err = r.textOf(id, &page[i])
-		list = append(list, Neighbour{page[i].ID, page[i].Role, page[i].At, excerpt(text, span{0, forward(text, 0, neighbourRunes)})})
+	return list, nil
+}
+
+// appendNeighbour passes over closing messages and bare reasoning. A message whose content is withheld keeps its place.
+func (r *running) appendNeighbour(list []Neighbour, id string, m *session.Message) ([]Neighbour, error) {
+	if said.Hidden(m.ID) {
+		return list, nil
 	}
-	return list, r.omit(err)
+	whole, omitted, err := r.expanded(id, *m)
+	var text string
+	if whole != nil {
+		if text = said.Of(whole).Without(modelapi.PieceReasoning).Text(); text == "" && omitted == 0 {
+			return list, nil
+		}
+	}
+	return append(list, Neighbour{m.ID, m.Role, m.At, excerpt(text, span{0, forward(text, 0, neighbourRunes)})}), err
 }
 
 // snippet cuts out what stands around the best cluster of terms, and finds all terms in that.

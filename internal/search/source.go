@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/listing"
+	"github.com/causeway-sync/causeway/internal/session/said"
 )
 
 // What is searched of one message.
@@ -53,34 +54,38 @@ func (s *Source) entryAt(t *listing.Transcript, slot uint64) (e entry, changed u
 		return entry{slot: slot}, 0, nil
 	}
 	s.work += slotWork
-	said, changed, err := t.At(slot)
+	m, changed, err := t.At(slot)
 	if errors.Is(err, session.ErrHistoryAway) {
 		return entry{slot: slot, omitted: omitHistory}, 0, nil
 	}
-	if said == nil || err != nil {
+	if m == nil || err != nil {
 		return entry{slot: slot}, changed, err
 	}
-	text, omitted, err := s.textOf(t.Session(), said)
+	text, omitted, err := s.textOf(t.Session(), m)
 	folded := Fold(text)
 	if len(folded) > 2*MaxTextBytes { // a few characters are folded to many
 		folded, omitted = folded[:2*MaxTextBytes], omitted|omitLarge
 	}
-	return entry{slot: slot, at: said.At.UnixMilli(), omitted: omitted, role: []byte(said.Role), text: folded}, 0, err
+	return entry{slot: slot, at: m.At.UnixMilli(), omitted: omitted, role: []byte(m.Role), text: folded}, 0, err
 }
 
-// isState reports whether the adapters keep state under a role: checkpoints of release 0.2.0, and items of the memory
-// store. Those may hold copies of redacted messages, or have an expiry that only the adapter knows.
-func isState(role string) bool {
-	return role == "checkpoint" || role == "writes" || role == "part" || role == "memory"
-}
-
-// textOf returns the text of a message as it was written.
+// textOf returns the text of a message that is searched.
 func (s *Source) textOf(id string, m *session.Message) (text string, omitted omission, err error) {
-	if m.Redacted || isState(m.Role) {
-		return "", 0, nil
+	whole, omitted, err := s.expanded(id, *m)
+	if whole == nil {
+		return "", omitted, err
 	}
-	stored := modelapi.Stored{ID: m.ID, Role: m.Role, Name: m.Name, ToolCallID: m.ToolCallID, Content: m.Content, ToolCalls: m.ToolCalls,
-		More: m.More, Metadata: m.Metadata, Edited: m.EditedAt != nil && len(m.Content) > 0}
+	if text = modelapi.SearchText(session.StoredMessage(whole)); len(text) > MaxTextBytes {
+		return strings.ToValidUTF8(text[:MaxTextBytes], ""), omitted | omitLarge, nil
+	}
+	return text, omitted, nil
+}
+
+// expanded returns a message with the large values that are at hand, or nil if a search must not show its content.
+func (s *Source) expanded(id string, m session.Message) (_ *session.Message, omitted omission, err error) {
+	if m.Redacted || said.IsState(m.Role) {
+		return nil, 0, nil
+	}
 	room := maxValueBytes
 	value := func(ref large.Ref) (value []byte, err error) {
 		if ref.Size > room || s.work > 4*Budget {
@@ -96,18 +101,15 @@ func (s *Source) textOf(id string, m *session.Message) (text string, omitted omi
 		}
 		return value, err
 	}
-	for _, raw := range [...]*json.RawMessage{&stored.Content, &stored.ToolCalls, &stored.More, &stored.Metadata} {
+	for _, raw := range [...]*json.RawMessage{&m.Content, &m.ToolCalls, &m.More, &m.Metadata} {
 		if *raw, err = large.Expand(*raw, value); errors.Is(err, large.ErrMismatch) {
-			return "", omitFile, nil
+			return nil, omitFile, nil
 		} else if err != nil {
-			return "", 0, err
+			return nil, 0, err
 		}
 		s.work += textWork * int64(len(*raw))
 	}
-	if text = modelapi.SearchText(stored); len(text) > MaxTextBytes {
-		return strings.ToValidUTF8(text[:MaxTextBytes], ""), omitted | omitLarge, nil
-	}
-	return text, omitted, nil
+	return &m, omitted, nil
 }
 
 // chunkFrom reads the chunk that begins at a slot into c, and reports whether there is one.

@@ -94,6 +94,17 @@ func WithAsStored(ctx context.Context) context.Context {
 // AsStored reports whether a context comes from [WithAsStored].
 func AsStored(ctx context.Context) bool { return ctx.Value(asStoredKey{}) != nil }
 
+type closingCountKey struct{}
+
+// WithClosingCount returns a context for which [Service.Session] and [Service.Sessions] count closing messages. That
+// takes a scan for each session, so other reads do without it.
+func WithClosingCount(ctx context.Context) context.Context {
+	return context.WithValue(ctx, closingCountKey{}, true)
+}
+
+// WantsClosingCount reports whether a context comes from [WithClosingCount].
+func WantsClosingCount(ctx context.Context) bool { return ctx.Value(closingCountKey{}) != nil }
+
 type reserverKey struct{}
 
 // WithReserver returns a context for which the node calls reserve before it reads a large value into memory. An error of

@@ -15,6 +15,11 @@ import (
 // feedPrefix begins the names of the sessions in which feeds keep their positions. Other sessions may begin so too.
 const feedPrefix = "feed "
 
+// HoldsOwnState reports whether a listed session belongs to a rollout or has the position of a feed, and so is no conversation.
+func HoldsOwnState(name string, labels map[string]string) bool {
+	return rolloutPrefix(name) != "" || strings.HasPrefix(name, feedPrefix) && labels["kind"] == "feed"
+}
+
 // mayOwn refuses a token that has no right to the node's own state under a prefix. The token must have no say, and its
 // scope must give the right in the whole space or spell out the prefix.
 func mayOwn(who *token.Claims, right token.Right, space, name, prefix string) error {

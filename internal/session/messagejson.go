@@ -110,3 +110,9 @@ func ExtraMembers(more []byte) json.RawMessage {
 	}
 	return o.JSON()
 }
+
+// StoredMessage returns a message in the form that package modelapi reads.
+func StoredMessage(m *Message) modelapi.Stored {
+	return modelapi.Stored{ID: m.ID, Role: m.Role, Name: m.Name, ToolCallID: m.ToolCallID, Content: m.Content, ToolCalls: m.ToolCalls,
+		More: m.More, Metadata: m.Metadata, Edited: m.EditedAt != nil && len(m.Content) > 0, Incomplete: len(m.MissingFiles) > 0}
+}

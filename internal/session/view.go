@@ -29,6 +29,8 @@ type Document struct {
 	MissingOps []string `json:"missing_ops,omitempty"`
 	// MissingFiles hold large values of the context or the conflicts that this node lacks. A placeholder stands for each value.
 	MissingFiles []string `json:"missing_files,omitempty"`
+	// ClosingCount is how many of the messages are closing messages of the OpenAI endpoint. Only a read with readable=true sets it.
+	ClosingCount int `json:"closing_count,omitempty"`
 }
 
 // Conflict lists what concurrent writes left beside the value that is shown.
@@ -112,7 +114,7 @@ type Change struct {
 	Cleared bool `json:"cleared,omitempty"`
 	// Order has the ids of the messages with which the session begins after a change of the type "order".
 	Order []string `json:"order,omitempty"`
-	// Labels is the merge patch of a change of the type "labels".
+	// Labels is the merge patch of a change of the type "labels". An "open" has those of its labels that the session still has.
 	Labels json.RawMessage `json:"labels,omitempty"`
 	// ExpiresAt is the deadline of an expiry; absent for never.
 	ExpiresAt *time.Time `json:"expires_at,omitempty"`

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -71,6 +72,8 @@ type (
 		LeftOut int                `json:"system_left_out,omitempty" doc:"view=model: instructions that did not fit"`
 
 		MissingFiles []string `json:"missing_files,omitempty" doc:"view=model: the files of the large values that the page lacks"`
+
+		Said []said.Message `json:"said,omitempty" doc:"readable=true: each of the messages as a person reads it, in the same order"`
 	}
 	changesPage struct {
 		Changes []session.Change `json:"changes"`

@@ -25,11 +25,11 @@ func (a *api) sessionRoutes() []route.Route {
 		{Method: http.MethodPost, Path: route.SpacePath + "/batch", Name: "write-together", Summary: "Write to several sessions in one commit, all or nothing",
 			Body: togetherSchema{}, Answer: togetherAnswer{}, Status: 200, Scope: access.ToOpen, Write: true, Serve: a.writeTogether},
 		{Method: http.MethodGet, Path: route.SpacePath + "/sessions", Name: "list-sessions", Summary: "List sessions, newest activity first",
-			Query: []string{"state", "label", "sort", "limit", "after", "words", "from", "until", "conflicts", "pending", "preview", "missing"}, Answer: sessionsPage{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listSessions)},
+			Query: []string{"state", "label", "sort", "limit", "after", "words", "from", "until", "conflicts", "pending", "preview", "readable", "missing"}, Answer: sessionsPage{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listSessions)},
 		{Method: http.MethodPost, Path: route.SpacePath + "/search", Name: "search-messages", Summary: "Find text in the messages that this node has",
 			Body: searchSchema{}, Answer: searchAnswer{}, Status: 200, Scope: access.ToSearch, Serve: withTarget(a.searchMessages)},
 		{Method: http.MethodGet, Path: route.SessionPath, Name: "get-session", Summary: "Show a session; the entity tag is its version",
-			Query: missingQuery, Answer: session.Document{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.getSession)},
+			Query: []string{"readable", "missing"}, Answer: session.Document{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.getSession)},
 		{Method: http.MethodDelete, Path: route.SessionPath, Name: "erase-session", Summary: "Erase a session for good, with the earlier sessions of its name",
 			Query: route.PreviewQuery, Answer: eraseAnswer{}, Status: 200, Scope: access.ToErase, Write: true, Serve: a.eraseSession, Preview: a.erasing(a.previewSession)},
 		{Method: http.MethodPost, Path: route.SpacePath + "/erasures", Name: "erase-by-label",
@@ -71,7 +71,7 @@ func (a *api) messageRoutes() []route.Route {
 			Body:    messageSchema{}, Answer: messageAnswer{}, Status: 201, Scope: access.ToWrite, Write: true, Query: appendQuery, Serve: a.appendMessages,
 			BatchBody: batchSchema{}, BatchAnswer: batchAnswer{}},
 		{Method: http.MethodGet, Path: route.SessionPath + "/messages", Name: "list-messages", Summary: "List messages in the session's order",
-			Query:  []string{"limit", "before", "after", "tail", "view", "repair", "last", "tokens", "step", "explain", "for", "system", "files", "branch", "brief", "missing"},
+			Query:  []string{"limit", "before", "after", "tail", "view", "repair", "last", "tokens", "step", "explain", "for", "system", "files", "branch", "brief", "readable", "missing"},
 			Answer: messagesPage{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listMessages)},
 		{Method: http.MethodGet, Path: route.SessionPath + "/messages/{id}", Name: "get-message", Summary: "Show one message",
 			Query: missingQuery, Answer: messageAnswer{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.getMessage)},
@@ -182,7 +182,7 @@ func (a *api) spaceRoutes() []route.Route {
 		{Method: http.MethodGet, Path: "/v1/spaces", Name: "list-spaces", Summary: "List the spaces that this node carries",
 			Answer: spacesPage{}, Status: 200, Scope: access.ToEnter, Serve: a.spaces},
 		{Method: http.MethodGet, Path: "/v1/waiting", Name: "list-waiting", Summary: "List the sessions that wait for a person, in all spaces, the oldest first",
-			Query: []string{"limit"}, Answer: waitingPage{}, Status: 200, Scope: access.ToEnter, Serve: a.listWaiting},
+			Query: []string{"limit", "preview"}, Answer: waitingPage{}, Status: 200, Scope: access.ToEnter, Serve: a.listWaiting},
 	}
 }
 

@@ -97,8 +97,10 @@ func (a *api) listMessages(w http.ResponseWriter, r *http.Request, space, id str
 		Explain: q.Flag("explain"),
 	}
 	q.View(&mq)
-	brief := q.Brief()
+	brief, withSaid := q.Brief(), q.Flag("readable")
 	switch {
+	case withSaid && mq.Model:
+		q.Fail("readable", "another view than model")
 	case mq.After != "" && mq.Before != "":
 		q.Fail("before", "either before or after")
 	case mq.After != "" && mq.Tail:
@@ -115,15 +117,22 @@ func (a *api) listMessages(w http.ResponseWriter, r *http.Request, space, id str
 	if mq.Model {
 		return a.listForModel(w, r, space, id, mq, brief)
 	}
-	mq.Allowance = a.allowance(w, pageCopies)
+	copies := pageCopies
+	if withSaid {
+		copies = viewCopies
+	}
+	mq.Allowance = a.allowance(w, copies)
 	msgs, next, err := a.svc.Messages(r.Context(), space, id, mq)
 	if err != nil {
 		return badPage(err)
 	}
-	if wantsWholeTail(w, &mq, brief, len(msgs), next) {
+	if !withSaid && wantsWholeTail(w, &mq, brief, len(msgs), next) {
 		return a.sendWholeTail(w, r, mq, msgs, next)
 	}
 	page := messagesPage{Next: next}
+	if withSaid {
+		page.Said = saidIn(msgs)
+	}
 	if page.Version, err = a.pageVersions(space, id, msgs, brief); err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 )
 
 const (
@@ -21,6 +23,7 @@ const (
 
 // preview is the last message of a user or an assistant in a session, shortened for a list.
 type preview struct {
+	Space   string    `json:"space,omitempty" doc:"in the waiting list"`
 	Session string    `json:"session"`
 	Message string    `json:"message,omitempty"`
 	Role    string    `json:"role,omitempty"`
@@ -31,31 +34,41 @@ type preview struct {
 	Omitted string    `json:"omitted,omitempty" doc:"why there is no text: redacted, large, attachment, history_away or record_damaged"`
 }
 
-// previews returns the previews of the sessions that have one. A list must stay quick at a cut-off edge, so
-// nothing is fetched, and a message that cannot be read does not fail the list.
-func (a *api) previews(ctx context.Context, docs []session.Document) (list []preview, err error) {
-	audited, stored := access.DetailsOf(ctx), service.WithAsStored(ctx)
+// previews returns the previews of the sessions that have one.
+func (a *api) previews(ctx context.Context, docs []session.Document) (list []preview, _ error) {
 	for i := range docs {
-		p, err := a.lastMessage(stored, docs[i].Space, docs[i].ID)
-		if gone(err) != nil {
-			if p.Omitted = problem.From(err).Code; p.Omitted != "history_away" && p.Omitted != "record_damaged" {
-				return nil, err
-			}
+		p, err := a.previewOf(ctx, docs[i].Space, docs[i].ID, modelapi.User, modelapi.Assistant)
+		if err != nil {
+			return nil, err
 		}
-		if p.Message != "" {
-			audited.Read = append(audited.Read, docs[i].ID)
-		}
-		if p.Message != "" || p.Omitted != "" {
-			p.Session = docs[i].ID
-			list = append(list, p)
+		if p != nil {
+			list = append(list, *p)
 		}
 	}
 	return list, nil
 }
 
+// previewOf returns the last message of a session that has one of the roles, or nil. A list must stay quick at a cut-off
+// edge, so nothing is fetched, and a message that cannot be read does not fail the list.
+func (a *api) previewOf(ctx context.Context, space, name string, roles ...string) (*preview, error) {
+	p, err := a.lastMessage(service.WithAsStored(ctx), space, name, roles)
+	if gone(err) != nil {
+		if p.Omitted = problem.From(err).Code; p.Omitted != "history_away" && p.Omitted != "record_damaged" {
+			return nil, err
+		}
+	}
+	if p.Message != "" {
+		access.DetailsOf(ctx).NoteRead(space, name)
+	} else if p.Omitted == "" {
+		return nil, nil
+	}
+	p.Session = name
+	return &p, nil
+}
+
 // lastMessage returns the preview of a session, or the zero value. It reads one message at a time, because an earlier
 // message may have been left at the core.
-func (a *api) lastMessage(ctx context.Context, space, name string) (preview, error) {
+func (a *api) lastMessage(ctx context.Context, space, name string, roles []string) (preview, error) {
 	id, err := a.svc.Locate(ctx, space, name)
 	if err != nil {
 		return preview{}, err
@@ -66,10 +79,9 @@ func (a *api) lastMessage(ctx context.Context, space, name string) (preview, err
 		if err != nil || len(list) == 0 {
 			return preview{}, err
 		}
-		if m := &list[0]; m.Role == "user" || m.Role == "assistant" {
-			text, omitted, err := previewText(m)
-			if err != nil || text != "" || omitted != "" {
-				return preview{Message: m.ID, Role: m.Role, Actor: m.Actor, Human: byHuman(m), At: m.At, Text: text, Omitted: omitted}, err
+		if m := list[0]; slices.Contains(roles, m.Role) && !modelapi.Aside(m.Metadata) {
+			if p, err := previewFrom(m); err != nil || p.Text != "" || p.Omitted != "" {
+				return p, err
 			}
 		}
 		if q.Before = next; next == "" {
@@ -79,33 +91,31 @@ func (a *api) lastMessage(ctx context.Context, space, name string) (preview, err
 	return preview{}, nil
 }
 
-// byHuman reports whether a message is a person's reply, which pages do not read as Markdown.
-func byHuman(m *session.Message) bool {
-	var metadata map[string]json.RawMessage
-	return json.Unmarshal(m.Metadata, &metadata) == nil && string(metadata["human"]) == "true"
-}
-
-// previewText returns the beginning of a stored message, or why there is none. Both are empty if the message says
-// nothing to a person, such as a call of a tool.
-func previewText(m *session.Message) (text, omitted string, err error) {
-	if m.Redacted {
-		return "", "redacted", nil
+// previewFrom shortens a stored message. Text and Omitted are both empty if the message says nothing to a person, such as
+// a call of a tool.
+func previewFrom(m session.Message) (p preview, err error) {
+	isLarge := false
+	for _, raw := range []*json.RawMessage{&m.Content, &m.ToolCalls, &m.More, &m.Metadata} {
+		*raw, err = large.Expand(*raw, func(large.Ref) ([]byte, error) {
+			isLarge = isLarge || raw == &m.Content
+			return nil, nil
+		})
+		if err != nil {
+			return p, err
+		}
 	}
-	raw, err := large.Expand(m.Content, func(large.Ref) ([]byte, error) {
-		omitted = "large"
-		return nil, nil
-	})
-	if err != nil {
-		return "", "", err
+	s := said.Of(&m)
+	p = preview{Message: m.ID, Role: m.Role, Actor: m.Actor, Human: s.Human, At: m.At, Text: shortened(strings.TrimSpace(s.Words()))}
+	switch {
+	case s.Hidden || p.Text != "":
+	case m.Redacted:
+		p.Omitted = "redacted"
+	case s.Has(modelapi.PieceFile):
+		p.Omitted = "attachment"
+	case isLarge:
+		p.Omitted = "large"
 	}
-	text, files := modelapi.Spoken(modelapi.Stored{Role: m.Role, Content: raw})
-	if files {
-		omitted = "attachment"
-	}
-	if text = strings.TrimSpace(text); text == "" {
-		return "", omitted, nil
-	}
-	return shortened(text), "", nil
+	return p, nil
 }
 
 // shortened returns a copy of the beginning of a text, so that a page does not keep whole messages in memory.

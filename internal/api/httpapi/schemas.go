@@ -8,9 +8,11 @@ import (
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
@@ -118,6 +120,9 @@ var schemaNames = map[reflect.Type]string{
 	reflect.TypeFor[openTools]():        "OpenToolCalls",
 	reflect.TypeFor[sessionsPage]():     "SessionsPage",
 	reflect.TypeFor[messagesPage]():     "MessagesPage",
+	reflect.TypeFor[said.Message]():     "SaidMessage",
+	reflect.TypeFor[said.Answer]():      "SaidAnswer",
+	reflect.TypeFor[modelapi.Piece]():   "SaidPiece",
 	reflect.TypeFor[changesPage]():      "ChangesPage",
 	reflect.TypeFor[spacesPage]():       "Spaces",
 	reflect.TypeFor[healthAnswer]():     "Health",

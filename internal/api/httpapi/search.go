@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
-	"slices"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
@@ -35,9 +34,7 @@ func (a *api) searchMessages(w http.ResponseWriter, r *http.Request, space, _ st
 	}
 	audited := access.DetailsOf(r.Context())
 	for i := range answer.Hits {
-		if name := answer.Hits[i].Session; !slices.Contains(audited.Read, name) {
-			audited.Read = append(audited.Read, name)
-		}
+		audited.NoteRead(space, answer.Hits[i].Session)
 	}
 	return exchange.Reply(w, http.StatusOK, &answer)
 }

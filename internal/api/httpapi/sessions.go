@@ -75,7 +75,12 @@ func readClear(body []byte, _ *session.Command) (session.Action, error) {
 }
 
 func (a *api) getSession(w http.ResponseWriter, r *http.Request, space, id string) error {
-	doc, err := a.svc.Session(r.Context(), space, id)
+	q := parse.NewQuery(r)
+	ctx := countingClosings(r.Context(), q)
+	if q.Err != nil {
+		return q.Err
+	}
+	doc, err := a.svc.Session(ctx, space, id)
 	if err != nil {
 		return err
 	}
@@ -98,10 +103,11 @@ func (a *api) listSessions(w http.ResponseWriter, r *http.Request, space, _ stri
 	}
 	lq.Allowance = a.allowance(w, pageCopies)
 	wanted, previewed := readListSearch(q), q.Flag("preview")
+	ctx := countingClosings(r.Context(), q)
 	if q.Err != nil {
 		return q.Err
 	}
-	page, err := a.sessionsOf(r.Context(), space, lq, wanted)
+	page, err := a.sessionsOf(ctx, space, lq, wanted)
 	if err == nil && previewed {
 		page.Previews, err = a.previews(r.Context(), page.Sessions)
 	}

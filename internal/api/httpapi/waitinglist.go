@@ -1,21 +1,25 @@
 package httpapi
 
 import (
+	"context"
 	"net/http"
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
-// waitingPage names the schema in the API description.
-type waitingPage waiting.Page
+type waitingPage struct {
+	waiting.Page
+	Previews []preview `json:"previews,omitempty" doc:"preview=true: the last words of each customer"`
+}
 
 func (a *api) listWaiting(w http.ResponseWriter, r *http.Request) error {
 	q := parse.NewQuery(r)
-	limit := q.Limit()
+	limit, previewed := q.Limit(), q.Flag("preview")
 	if q.Err != nil {
 		return q.Err
 	}
@@ -23,7 +27,11 @@ func (a *api) listWaiting(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	page, err := a.svc.Waiting(r.Context(), waiting.Query{Spaces: spaces, Limit: limit, Allowance: a.allowance(w, pageCopies)})
+	var page waitingPage
+	page.Page, err = a.svc.Waiting(r.Context(), waiting.Query{Spaces: spaces, Limit: limit, Allowance: a.allowance(w, pageCopies)})
+	if err == nil && previewed {
+		page.Previews, err = a.lastWords(r.Context(), page.Waiting)
+	}
 	if err != nil {
 		return err
 	}
@@ -35,4 +43,19 @@ func (a *api) listWaiting(w http.ResponseWriter, r *http.Request) error {
 	}
 	w.Header().Set("Cache-Control", "no-store") // labels often name a person
 	return exchange.Reply(w, http.StatusOK, &page)
+}
+
+// lastWords returns the last message of the user in each session that has one.
+func (a *api) lastWords(ctx context.Context, waiters []waiting.Waiter) (list []preview, _ error) {
+	for _, w := range waiters {
+		p, err := a.previewOf(ctx, w.Space, w.ID, modelapi.User)
+		if err != nil {
+			return nil, err
+		}
+		if p != nil {
+			p.Space = w.Space
+			list = append(list, *p)
+		}
+	}
+	return list, nil
 }

@@ -44,6 +44,29 @@ func TestWaitingHasWhatTheTokenMayRead(t *testing.T) {
 	}
 }
 
+func TestWaitingShowsLastWords(t *testing.T) {
+	t.Parallel()
+	f, k := newFixture(t), newTokens()
+	for _, space := range []string{"north", "south"} {
+		sessions := "/v1/spaces/" + space + "/sessions"
+		f.must(t, "POST", sessions, `{"id":"ann","labels":{"waiting.handoff":"yes"}}`)
+		f.must(t, "POST", sessions+"/ann/messages", `{"messages":[{"role":"user","content":"Hello"},{"role":"user","content":"Help in the `+space+`"},
+			{"role":"assistant","content":"Wait"},{"role":"user","content":"Make a title","metadata":{"via":"openai","aside":true}}]}`)
+	}
+	log, lines := auditLog(t)
+	defer log.Flush()
+	f.h = httpapi.NewServer(f.svc, httpapi.Options{Tokens: k, Entry: access.Holders, Audit: log}).HTTP.Handler
+	for query, want := range map[string]string{"": "[]", "?preview=true": "[{ann user Help in the south }]"} {
+		w := f.must(t, "GET", "/v1/waiting"+query, "", "Authorization", "Bearer "+k.of("read:south/a*"))
+		if got := fmt.Sprint(decode[previewPage](t, w).Previews); got != want {
+			t.Errorf("%q: the previews are %s, want %s", query, got, want)
+		}
+	}
+	if got := lines(); len(got) != 2 || got[1].Space != "south" || got[1].Session != "ann" {
+		t.Errorf("the audit log has %+v, want a read of the space and of the session", got)
+	}
+}
+
 func TestRightToTheWaitingLabels(t *testing.T) {
 	t.Parallel()
 	f, k := newFixture(t), newTokens()

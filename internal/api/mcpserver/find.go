@@ -13,6 +13,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -89,6 +90,9 @@ func (n *node) find(ctx context.Context, _ *mcp.CallToolRequest, in findIn) (*mc
 			return nil, out, err
 		}
 		for _, d := range page {
+			if label == "" && service.HoldsOwnState(d.ID, d.Labels) {
+				continue
+			}
 			if in.admits(d) && hasWords(strings.ToLower(d.ID), words) && !slices.ContainsFunc(exact, func(e listed) bool { return e.ID == d.ID }) {
 				take(d)
 			}

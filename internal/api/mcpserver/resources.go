@@ -6,12 +6,15 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/format/closing"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/said"
 )
 
 const scheme = "causeway://"
@@ -74,7 +77,7 @@ func (n *node) readResource(ctx context.Context, r *mcp.ReadResourceRequest) (*m
 func isClosing(message any) bool {
 	fields, _ := message.(map[string]any)
 	id, _ := fields["id"].(string)
-	return closing.Is(id)
+	return said.Hidden(id)
 }
 
 // absent says in the words of the protocol that there is no such thing.
@@ -91,27 +94,25 @@ func isAbsent(err error) bool {
 }
 
 func (n *node) prompt(ctx context.Context, r *mcp.GetPromptRequest) (*mcp.GetPromptResult, error) {
-	in := readIn{where: where{Session: r.Params.Arguments["session"], Space: r.Params.Arguments["space"]}}
-	_, page, err := n.read(ctx, nil, in)
-	if err != nil {
+	at := where{Session: r.Params.Arguments["session"], Space: r.Params.Arguments["space"]}
+	var page struct {
+		Messages []session.Message `json:"messages"`
+	}
+	if err := n.call(ctx, http.MethodGet, at.path("/messages"), lastTurns(defaultTokens), "", nil, &page); err != nil {
 		return nil, err
 	}
-	out := &mcp.GetPromptResult{Description: "The last turns of " + in.Session}
-	for _, m := range page.Messages {
-		o, _ := m.(map[string]any)
-		role, _ := o["role"].(string)
-		text, ok := o["content"].(string)
-		if !ok {
-			b, err := json.Marshal(o["content"])
-			if err != nil {
-				return nil, err
-			}
-			text = string(b)
+	out := &mcp.GetPromptResult{Description: "The last turns of " + at.Session}
+	for i := range page.Messages {
+		m, role := &page.Messages[i], mcp.Role(modelapi.User)
+		if m.Role == modelapi.Assistant { // the protocol knows these two
+			role = modelapi.Assistant
 		}
-		if role != "assistant" { // the protocol knows these two
-			role = "user"
-		}
-		out.Messages = append(out.Messages, &mcp.PromptMessage{Role: mcp.Role(role), Content: &mcp.TextContent{Text: text}})
+		out.Messages = append(out.Messages, &mcp.PromptMessage{Role: role, Content: &mcp.TextContent{Text: said.Of(m).Text()}})
 	}
 	return out, nil
+}
+
+// lastTurns is the query for the end of a conversation, as a model is told it.
+func lastTurns(tokens int) url.Values {
+	return url.Values{"view": {"model"}, "for": {"openai"}, "files": {"named"}, "tokens": {strconv.Itoa(tokens)}}
 }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 
@@ -133,7 +132,7 @@ func (n *node) addTools(s *mcp.Server) {
 }
 
 func (n *node) read(ctx context.Context, _ *mcp.CallToolRequest, in readIn) (*mcp.CallToolResult, readOut, error) {
-	query := url.Values{"view": {"model"}, "for": {"openai"}, "files": {"named"}, "tokens": {strconv.Itoa(cmp.Or(in.Tokens, defaultTokens))}}
+	query := lastTurns(cmp.Or(in.Tokens, defaultTokens))
 	var page struct {
 		Messages []any  `json:"messages"`
 		Tokens   int    `json:"tokens"`

@@ -10,3 +10,6 @@ func Is(id string) bool {
 	return (kind == "resp" || kind == "run") && len(random) == 16 &&
 		strings.Trim(random, "abcdefghijklmnopqrstuvwxyz0123456789") == ""
 }
+
+// Prefixes returns the beginnings of the ids for which [Is] can be true.
+func Prefixes() []string { return []string{"resp_cw", "run_cw"} }

@@ -66,6 +66,8 @@ func Aside(metadata json.RawMessage) bool {
 	if !bytes.Contains(metadata, []byte(AsideMember)) {
 		return false
 	}
-	members := object(metadata)
-	return str(members["via"]) == "openai" && string(members[AsideMember]) == "true"
+	return ViaEndpoint(metadata) && string(object(metadata)[AsideMember]) == "true"
 }
+
+// ViaEndpoint reports whether the OpenAI endpoint has stored a message.
+func ViaEndpoint(metadata json.RawMessage) bool { return str(object(metadata)["via"]) == "openai" }

@@ -41,30 +41,6 @@ func SearchText(s Stored) string {
 	return strings.Join(l, "\n")
 }
 
-// Spoken returns what a message says to a person, and whether it has files. Tools and structured data do not count.
-func Spoken(s Stored) (words string, files bool) {
-	var texts []string
-	for _, t := range Tell(s) {
-		for _, p := range t.Parts {
-			if files = files || p.Kind == Media; p.Kind == Text && !p.isData() {
-				texts = append(texts, p.Text)
-				continue
-			}
-			for _, raw := range oneOrMany(p.stored()) { // a person can read some parts that no API takes
-				switch o := object(raw); {
-				case isString(raw):
-					texts = append(texts, str(raw))
-				case p.Kind == Text && (o["type"] == nil || isTextPart(str(o["type"]))) && isString(o["text"]):
-					texts = append(texts, str(o["text"]))
-				default:
-					files = files || isFilePart(str(o["type"]))
-				}
-			}
-		}
-	}
-	return strings.Join(texts, "\n"), files
-}
-
 // stored returns the JSON of a part, or nil if the part is a whole string or item.
 func (p *Part) stored() json.RawMessage {
 	if p.unread != nil {

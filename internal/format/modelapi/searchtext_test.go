@@ -106,25 +106,6 @@ func TestSearchTextIsThatOfTheEdit(t *testing.T) {
 	}
 }
 
-func TestSpoken(t *testing.T) {
-	t.Parallel()
-	for content, want := range map[string]string{
-		`["a",{"text":"b"}]`: "a\nb", `{"type":"text","text":"a"}`: "a", `{"order":1}`: "", `"{\"order\":1}"`: `{"order":1}`,
-		`[{"type":"tool_result","content":"3"}]`: "", `[{"type":"image_url","image_url":{"url":null}}]`: "+files",
-		`[{"type":"text","text":"a"},{"type":"input_file","file_id":"f"}]`: "a+files",
-	} {
-		for _, role := range []string{User, Assistant} {
-			got, files := Spoken(Stored{Role: role, Content: []byte(content)})
-			if files {
-				got += "+files"
-			}
-			if got != want {
-				t.Errorf("%s of the %s: got %q, want %q", content, role, got, want)
-			}
-		}
-	}
-}
-
 func FuzzSearchText(f *testing.F) {
 	for _, c := range searchCases() {
 		f.Add(c[0])
@@ -132,6 +113,11 @@ func FuzzSearchText(f *testing.F) {
 	f.Fuzz(func(t *testing.T, message string) {
 		if got := SearchText(storedFrom(message)); utf8.ValidString(message) && !utf8.ValidString(got) {
 			t.Errorf("%q is not UTF-8", got)
+		}
+		for _, p := range Pieces(storedFrom(message)) {
+			if utf8.ValidString(message) && !utf8.ValidString(p.Text) {
+				t.Errorf("the piece %q is not UTF-8", p.Text)
+			}
 		}
 	})
 }

@@ -69,7 +69,7 @@ func (v *modelView) modelMessages(g views.Group, api modelapi.API) ([]modelMessa
 	if err != nil || x.Head.Redacted || modelapi.Aside(x.Head.Metadata) {
 		return nil, err
 	}
-	steps := modelapi.Tell(storedMessage(&x.Head))
+	steps := modelapi.Tell(session.StoredMessage(&x.Head))
 	if x.Head.EditedAt != nil && steps[0].Opened != len(x.Calls) { // the calls stood in the former content
 		if err := v.formerCalls(&x.Head, &steps[0]); err != nil {
 			return nil, err
@@ -169,12 +169,6 @@ func strayResult(x *views.Exchange, calls int) (list []modelMessage) {
 	return list
 }
 
-// storedMessage returns a message for [modelapi.Read].
-func storedMessage(m *session.Message) modelapi.Stored {
-	return modelapi.Stored{ID: m.ID, Role: m.Role, Name: m.Name, ToolCallID: m.ToolCallID, Content: m.Content, ToolCalls: m.ToolCalls,
-		More: m.More, Metadata: m.Metadata, Edited: m.EditedAt != nil && len(m.Content) > 0, Incomplete: len(m.MissingFiles) > 0}
-}
-
 // formerCalls gives an edited message the calls that it has opened, in place of those of its new content.
 func (v *modelView) formerCalls(head *session.Message, t *modelapi.Told) error {
 	op, _, err := session.OpAt(v.Reader, v.Space, head.Dot)
@@ -215,7 +209,7 @@ func answered(x *views.Exchange, i int) (modelapi.Result, session.Message) {
 }
 
 func resultOfMessage(m *session.Message, failed bool) modelapi.Result {
-	stored := storedMessage(m)
+	stored := session.StoredMessage(m)
 	stored.Role, stored.ToolCalls = session.RoleTool, nil
 	read := modelapi.Read(stored)
 	if len(read.Results) == 0 {

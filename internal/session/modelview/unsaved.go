@@ -71,7 +71,7 @@ func unsavedMessages(drafts []session.Draft) (list []modelMessage, results []uns
 			Dot: vclock.Dot{Origin: "unsaved", Seq: vclock.Seq(i + 1)}, ID: d.ID, Parent: parent, Role: d.Role, Name: d.Name,
 			ToolCallID: d.ToolCallID, Content: d.Content, ToolCalls: d.ToolCalls, Metadata: d.Metadata, More: d.More,
 		}}
-		parent, t.Message = d.ID, modelapi.Read(storedMessage(&t.head))
+		parent, t.Message = d.ID, modelapi.Read(session.StoredMessage(&t.head))
 		if t.Role == modelapi.Tool {
 			if r := (unsavedResult{t.Results[0], t.head}); !r.answer(list, nil) {
 				results = append(results, r)

@@ -19,19 +19,6 @@ const clocks = {
   unsynced: "Nobody vouched for the clock.",
 };
 
-const opaque = new Set(["checkpoint", "writes", "part"]); // roles in threads that the first LangGraph checkpointer stored
-
-/** Whether this is an empty message in which the OpenAI endpoint keeps the status of a response. */
-export const isClosing = ({ id }) => /^(resp|run)_cw[a-z0-9]{16}$/.test(id);
-
-/** Gives a call, a result or reasoning of the Responses API the form of a chat message. */
-export function asChat(message) {
-  const { type, call_id: id, name, arguments: given, output, summary } = message;
-  if (type === "function_call") return { ...message, name: undefined, tool_calls: [{ id, name, arguments: given }] };
-  if (type === "function_call_output") return { ...message, tool_call_id: id, content: output };
-  return type === "reasoning" ? { ...message, content: message.content ?? summary } : message;
-}
-
 export const fold = (title, text, load) =>
   h(
     "details",
@@ -51,13 +38,13 @@ export function drawFork({ columns, apart }, bubble) {
   );
 }
 
-/** One message; talk has what is known beside it. */
+/** One message, with what the node says that it said. results has the result of each call; talk has what else is known. */
 export function drawMessage(message, results, talk) {
-  const { id, role, content, tool_calls: calls, explain } = message,
+  const { id, role, pieces, explain } = message,
     open = talk.why.has(id);
   const missed = missedTakeover(message, talk.about);
   const failure = unanswered(talk.about).find(({ question }) => question === id);
-  const shown = [message, ...(Array.isArray(calls) ? calls : []).map((call) => results.get(call?.id))];
+  const shown = [message, ...pieces.map((piece) => results.get(piece)?.message)];
   const kinds = { says: true, user: role === "user", missed, found: shown.some((one) => one && one.id === talk.start) };
   return h(
     "article",
@@ -86,69 +73,81 @@ export function drawMessage(message, results, talk) {
         clocks[explain.trust],
         h("details", {}, h("summary", {}, "exactly"), explain.detail),
       ),
-    message.redacted ? h("p", { className: "soft" }, "removed") : parts(content, message, talk),
-    Array.isArray(calls) && calls.map((call) => drawCall(call ?? {}, id, results.get(call?.id), talk)),
-    incomplete(message) && h("p", { className: "warn note" }, "A part of this message has not come to this node yet."),
+    message.redacted ? h("p", { className: "soft" }, "removed") : pieces.map((piece) => drawPiece(piece, message, results, talk)),
+    shown.some((one) => one && incomplete(one)) && h("p", { className: "warn note" }, "A part of this message has not come to this node yet."),
     failure && h("p", { className: "warn note" }, "Not answered. ", failures.get(failure.reason)),
     missed && h("p", { className: "warn note" }, "The agent wrote this without knowing that a person had taken over."),
     message.overtaken && h("p", { className: "warn note" }, "its author did not know that the person had moved on"),
   );
 }
 
-function author({ role, actor, name, origin, at, edited_at: edited, durability, metadata }) {
-  const who = actor || name || role;
+function author({ role, said, answer, origin, at, edited_at: edited, durability }) {
+  const who = answer?.model || said.author || role;
   const waits = durability === "local" && [" · ", h("span", { className: "warn" }, "not at the core yet")];
   return [
     h("b", {}, who),
-    role === "assistant" && metadata?.human === true ? " (human)" : who !== role && ` (${role})`,
-    ` · at ${nodeOf(origin)} · `,
+    said.human ? " (human)" : who !== role && ` (${role})`,
+    answer?.fallback && [" · ", h("span", { className: "warn" }, "fallback")],
+    ` · at ${answer?.node ?? nodeOf(origin)} · `,
     moment(at),
     edited && " · edited",
     waits,
   ];
 }
 
-function parts(content, message, talk) {
-  if (opaque.has(message.role)) return fold("data", plain(content));
-  const list = Array.isArray(content) ? content : [content ?? ""];
-  if (message.type === "reasoning") return fold("reasoning", list.map((part) => plain(part?.text ?? part)).join("\n"));
-  return list
-    .filter((part) => part !== "")
-    .map((part) => {
-      if (typeof part?.file?.file_id === "string") return drawFile(part.file, message, talk);
-      if (part?.type === "input_image") return h("div", {}, fold("picture", plain(part)));
-      return words(part?.text ?? part, message);
-    });
+/** JSON in lines. A text stays as it is if it is no JSON, or has a number that JavaScript may round. */
+function indented(text) {
+  try {
+    return /\d{16}/.test(text) ? text : plain(JSON.parse(text));
+  } catch {
+    return text;
+  }
+}
+
+function drawPiece(piece, message, results, talk) {
+  const { kind, name, text = "" } = piece;
+  switch (kind) {
+    case "text":
+      return words(text, message.role === "assistant" && !message.said.human);
+    case "data":
+      return words(indented(text), false);
+    case "result":
+      return [name && h("small", {}, ` · ⚙ ${name}`), words(text, false)];
+    case "file":
+      return drawFile(piece, message, talk);
+    case "call":
+      return drawCall(piece, message.id, results.get(piece), talk);
+    case "state":
+      return fold("data", indented(text));
+    default:
+      return h("div", {}, fold(name ?? kind, text));
+  }
 }
 
 /** An agent's text is Markdown. What a person has typed stays as it is. */
-export function words(value, { role, metadata = undefined }) {
-  if (typeof value === "string" && role === "assistant" && metadata?.human !== true) {
-    return h("div", { className: "words markdown", markdown: value });
-  }
-  return h("p", { className: "words" }, plain(value));
-}
+export const words = (text, byAgent) =>
+  byAgent ? h("div", { className: "words markdown", markdown: text }) : h("p", { className: "words" }, plain(text));
 
-function drawFile({ file_id: id, filename, media_type: media }, { missing_files: missing }, talk) {
-  const name = plain(filename ?? "file");
+function drawFile({ id, name = "file", media_type: media, text: url }, { missing_files: missing }, talk) {
+  if (!id?.startsWith("sha256-")) return h("p", { className: "soft" }, [name, media, url].filter(Boolean).join(" · "));
   if (missing?.includes(id)) return h("p", { className: "soft" }, `${name}: has not come to this node yet`);
   if (!talk.files.has(id)) talk.fetch(id);
   const address = talk.files.get(id);
   if (!address) return h("p", { className: "soft" }, `${name} …`);
-  if (typeof media === "string" && media.startsWith("image/")) return h("img", { src: address, alt: name });
+  if (media?.startsWith("image/")) return h("img", { src: address, alt: name });
   return h("p", {}, h("a", { href: address, download: name }, name));
 }
 
-function drawCall({ id, name, arguments: given, function: made }, message, result, { calls, start }) {
+function drawCall({ id, name, text = "{}" }, message, result, { calls, start }) {
   const open = calls.find((one) => one.id === id && one.message === message);
-  let state = "done";
+  let state = result?.failed ? "failed" : "done";
   if (open && !result) state = open.status === "claimed" ? `${open.by} runs it` : "waits for somebody to run it";
   return h(
     "details",
-    { open: Boolean(start) && [message, result?.id].includes(start) },
-    h("summary", {}, "⚙ ", name ?? made?.name, " ", h("small", {}, state)),
-    h("pre", {}, plain(given ?? made?.arguments ?? {})),
-    result && ["gave", h("pre", {}, plain(result.content))],
+    { open: Boolean(start) && [message, result?.message.id].includes(start) },
+    h("summary", {}, "⚙ ", name, " ", h("small", {}, state)),
+    h("pre", {}, text),
+    result && ["gave", h("pre", {}, result.message.redacted ? "removed" : result.text)],
   );
 }
 

@@ -117,7 +117,7 @@ function drawHeader() {
 /** Reads who waits for a person, and shows their number. A failure shows as "?", and only the list says more. */
 function count(limit = 1) {
   const { client } = app,
-    counted = client.waitingSessions({ limit });
+    counted = app.ask("waiting", { limit, preview: view instanceof Waiting });
   const show = (number) => {
     if (client === app.client) waiting = number; // else the token has changed
     drawHeader();

@@ -203,7 +203,7 @@ export class Search {
     const { state, conflicts, pending } = this.#filters,
       path = `spaces/${encodeURIComponent(space)}/sessions/${encodeURIComponent(id)}`;
     try {
-      const about = await this.#app.ask(`${path}?missing=mark`);
+      const about = await this.#app.ask(`${path}?missing=mark&readable=true`);
       if ((state && about.state !== state) || (conflicts && !about.conflicts.length)) return undefined;
       return !pending || (await this.#app.ask(`${path}/status`)).backlog ? about : undefined;
     } catch (error) {

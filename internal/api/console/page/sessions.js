@@ -2,10 +2,10 @@
 import { takenOver } from "./causeway.js";
 import { whoHas } from "./desk.js";
 import { Eraser } from "./labels.js";
-import { unformatted } from "./markdown.js";
+import { lastMessage } from "./preview.js";
 import { rightsOf } from "./rights.js";
 import { drawHit, drawOmitted, GONE, Search } from "./search.js";
-import { disputes, fallbackKey, h, labels, linkTo, moment, plural, titleOf } from "./ui.js";
+import { disputes, fallbackKey, h, labels, linkTo, messageCount, moment, plural, titleOf } from "./ui.js";
 import { drawReasons, reasonsOf } from "./waiting.js";
 
 const PAGE = 30; // conversations that are fetched at a time
@@ -15,13 +15,6 @@ const DAY = 86400000;
 const MEMORY = ["langgraph-memory", "langgraph-store"]; // the label "kind" of the namespaces of a LangGraph store
 const states = { "": "any state", initialized: "new", active: "active", paused: "paused", ended: "ended" };
 const periods = { "": "any time", 1: "last 24 hours", 7: "last 7 days", 30: "last 30 days" };
-const omissions = {
-  redacted: "removed",
-  attachment: "a file",
-  large: "a long message",
-  history_away: "The last message is at the core.",
-  record_damaged: "The last message is damaged at this node.",
-};
 
 export class Sessions {
   title = "Conversations";
@@ -95,7 +88,7 @@ export class Sessions {
 
   async #listed(space, query) {
     if (this.#isNarrow(space)) return { sessions: [] };
-    const page = await this.#app.ask(`spaces/${encodeURIComponent(space)}/sessions`, { limit: PAGE, ...this.#filters(), ...query });
+    const page = await this.#app.ask(`spaces/${encodeURIComponent(space)}/sessions`, { limit: PAGE, readable: true, ...this.#filters(), ...query });
     const sessions = page.sessions.map((one) => ({ ...one, preview: page.previews?.find(({ session }) => session === one.id) }));
     return { sessions, next: page.next, exact: page.exact };
   }
@@ -157,7 +150,7 @@ export class Sessions {
     for (const one of list ?? []) {
       const path = `spaces/${encodeURIComponent(one.space)}/sessions/${encodeURIComponent(one.id)}`;
       try {
-        const now = await this.#app.ask(path, { missing: "mark" });
+        const now = await this.#app.ask(path, { missing: "mark", readable: true });
         fresh.push(now.version === one.version ? one : { ...now, found: one.found && { message: one.found.message } });
       } catch (error) {
         if (!GONE.includes(error.code)) throw error;
@@ -291,18 +284,8 @@ export class Sessions {
   }
 }
 
-function lastMessage({ actor, role, human, text, omitted }) {
-  const words = text && role === "assistant" && !human ? unformatted(text) : text;
-  return h(
-    "p",
-    { className: "preview" },
-    role && h("span", {}, `${actor || role}: `),
-    words ?? h("i", {}, omissions[omitted]),
-  );
-}
-
 function row(about, withSpace) {
-  const { id, space, state, labels: marks, message_count: count, updated_at: at, owner, found, preview } = about;
+  const { id, space, state, labels: marks, updated_at: at, owner, found, preview } = about;
   const [conflicts, human] = [disputes(about), takenOver(about)];
   const to = linkTo(about);
   return h(
@@ -321,7 +304,7 @@ function row(about, withSpace) {
       { className: "soft" },
       moment(at),
       withSpace && ` · in ${space}`,
-      ` · ${plural(count, "message")}`,
+      ` · ${messageCount(about)}`,
       state !== "initialized" && ` · ${state}`,
       owner && ` · at ${owner.node}`,
       titleOf(about) !== id && ` · ${id}`,

@@ -1,12 +1,13 @@
 // One conversation as people read it, live. What was written at sites that were apart stands side by side.
-import { asChat, drawConflict, drawFork, drawMessage, fold, isClosing, words } from "./bubbles.js";
+import { drawConflict, drawFork, drawMessage, fold, words } from "./bubbles.js";
 import { takenOver } from "./causeway.js";
 import { Desk } from "./desk.js";
 import { dropUnsent, isErased } from "./erased.js";
 import { fork } from "./forks.js";
 import { labelEditor } from "./labels.js";
+import { arrange, withSaid } from "./lines.js";
 import { rightsOf } from "./rights.js";
-import { disputes, h, labels, moment, plain, plural, since, span, titleOf } from "./ui.js";
+import { disputes, h, labels, messageCount, moment, plain, plural, since, span, titleOf } from "./ui.js";
 import { drawReasons, reasonsOf } from "./waiting.js";
 
 const PAGE = 60; // messages that are fetched at a time
@@ -116,10 +117,9 @@ export class Talk {
   }
 
   async #load() {
-    const session = this.#session,
-      look = ++this.#begun;
+    const look = ++this.#begun;
     const [about, messages, unsent, { tools }] = await Promise.all([
-      session.document({ missing: "mark" }),
+      this.#app.ask(this.#path, { missing: "mark", readable: true }),
       this.#read(),
       this.#app.ask(`${this.#path}/status`),
       this.#app.ask(`${this.#path}/tools`),
@@ -137,17 +137,17 @@ export class Talk {
 
   /** Reads the end of the conversation, or what stands around the message that was found. */
   async #read() {
-    const query = { limit: Math.min(Math.max(PAGE, this.#messages.length), MOST), explain: true };
+    const query = { limit: Math.min(Math.max(PAGE, this.#messages.length), MOST), explain: true, readable: true };
     if (!this.start) {
       const page = await this.#session.messages({ ...query, tail: true });
       this.#earlier = page.next;
-      return page.messages;
+      return withSaid(page);
     }
     const before = await this.#session.messages({ before: this.start, limit: PAGE / 3 });
     const after = before.next ? { after: before.messages[0].id } : {};
     const page = await this.#session.messages({ ...query, ...after });
     [this.#earlier, this.#later] = [before.next && page.messages[0]?.id, page.next];
-    return page.messages;
+    return withSaid(page);
   }
 
   async #readText(name) {
@@ -155,8 +155,8 @@ export class Talk {
   }
 
   async #back() {
-    const page = await this.#session.messages({ before: this.#earlier, limit: PAGE, explain: true });
-    this.#messages = [...page.messages, ...this.#messages];
+    const page = await this.#session.messages({ before: this.#earlier, limit: PAGE, explain: true, readable: true });
+    this.#messages = [...withSaid(page), ...this.#messages];
     this.#earlier = page.next;
     this.#app.draw();
   }
@@ -281,7 +281,7 @@ export class Talk {
       h(
         "p",
         { className: "soft" },
-        `${plural(about.message_count, "message")} · ${state} · since `,
+        `${messageCount(about)} · ${state} · since `,
         moment(about.created_at),
         about.owner && ` · the person is at ${about.owner.node}`,
         titleOf(about) !== about.id && ` · ${about.id}`,
@@ -303,21 +303,7 @@ export class Talk {
 
   /** The messages, results of tools with their calls. */
   #lines() {
-    const messages = this.#messages.map(asChat);
-    const calls = new Set(
-      messages.flatMap(({ tool_calls: list }) => (Array.isArray(list) ? list : []).map((call) => call?.id)),
-    );
-    const results = new Map(),
-      lines = [],
-      hidden = new Map();
-    for (const message of messages) {
-      const { id, role, tool_call_id: call, parent } = message;
-      if (isClosing(message)) hidden.set(id, parent);
-      else if (role === "tool" && calls.has(call) && !results.has(call)) {
-        results.set(call, message);
-        hidden.set(id, parent);
-      } else lines.push(message);
-    }
+    const { lines, results, hidden } = arrange(this.#messages);
     const bubble = (message) => drawMessage(message, results, this);
     if (this.about.order === "chat") return lines.map(bubble);
     return fork(lines, hidden).map((one) => (one.columns ? drawFork(one, bubble) : bubble(one)));
@@ -330,7 +316,7 @@ export class Talk {
       .filter((write) => write.type === "append" && write.space === space && write.session === id)
       .filter(({ body }) => !this.#messages.some((message) => message.id === body.id))
       .map(({ body }) =>
-        h("article", { key: body.id, className: "says waiting" }, h("small", {}, "you · not sent yet"), words(body.content, body)),
+        h("article", { key: body.id, className: "says waiting" }, h("small", {}, "you · not sent yet"), words(body.content, false)),
       );
   }
 
@@ -341,7 +327,7 @@ export class Talk {
         "article",
         { key: stream, className: "says" },
         h("small", {}, `${actor || "assistant"} · is writing`),
-        words(text, { role: "assistant" }),
+        words(text, true),
       ),
     );
   }

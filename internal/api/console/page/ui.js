@@ -20,6 +20,9 @@ export const h = (tag, props, ...children) => new Description(tag, props, childr
 /** Any value as text. String(value) would throw on JSON such as {"toString": 1}. */
 export const plain = (value) => (typeof value === "string" ? value : JSON.stringify(value, null, 1));
 
+/** The messages that a person sees, of a session that was read with readable=true. */
+export const messageCount = ({ message_count: all, closing_count: closing = 0 }) => plural(all - closing, "message");
+
 const drawn = new Set(["svg", "path", "title"]);
 const made = new WeakMap(); // descriptions of the elements that stand on the page
 

@@ -1,4 +1,5 @@
 // The conversations of all spaces that wait for a person, oldest first, and their number.
+import { lastMessage } from "./preview.js";
 import { h, labels, linkTo, moment, plural, since, span, titleOf } from "./ui.js";
 
 const PAGE = 50; // rows that are added at a time
@@ -41,13 +42,13 @@ export class Waiting {
 
   draw() {
     this.#focused = links().findIndex((link) => link === document.activeElement);
-    const { waiting = [], count, incomplete } = this.#page ?? {};
+    const { waiting = [], previews = [], count, incomplete } = this.#page ?? {};
     const summary = count ? `${plural(count, "conversation")}, the longest wait first.` : "Nobody is waiting.";
     return [
       h("h1", {}, this.title),
       h("p", { className: "soft", role: "status" }, this.#page ? summary : "Asking the node …"),
       incomplete && h("p", { className: "card warn" }, "This list may be incomplete: the node is still fetching or repairing conversations."),
-      waiting.length > 0 && h("ol", { key: "waiting", className: "list inbox" }, waiting.map(row)),
+      waiting.length > 0 && h("ol", { key: "waiting", className: "list inbox" }, waiting.map((one) => row(one, previews))),
       waiting.length < Math.min(count, MOST) && h("button", { key: "more", onclick: () => this.#more() }, "Show more"),
     ];
   }
@@ -59,7 +60,8 @@ export class Waiting {
   }
 }
 
-function row(one) {
+function row(one, previews) {
+  const preview = previews.find(({ space, session }) => space === one.space && session === one.id);
   return h(
     "li",
     { key: linkTo(one) },
@@ -67,6 +69,7 @@ function row(one) {
     " ",
     drawReasons(one.reasons),
     labels(one.labels),
+    preview && lastMessage(preview),
     h("p", { className: "soft" }, h("b", {}, `for ${span(since(one.since))}`), " · since ", moment(one.since), ` · in ${one.space}`),
   );
 }

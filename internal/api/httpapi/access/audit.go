@@ -3,6 +3,7 @@ package access
 import (
 	"context"
 	"net/http"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
@@ -30,9 +31,20 @@ type Details struct {
 	Target   *audit.Target
 	Erasure  string // id of a request to erase by label
 	Removals []service.Removal
-	Read     []string // sessions of which a list has shown a message
 	Spaces   []string // of which a list over all spaces has shown sessions
 	Viewed   bool     // an append has returned the model view
+
+	read map[string][]string // by space, see [Details.NoteRead]
+}
+
+// NoteRead records that a list has shown a message of a session.
+func (d *Details) NoteRead(space, name string) {
+	if d.read == nil {
+		d.read = map[string][]string{}
+	}
+	if !slices.Contains(d.read[space], name) {
+		d.read[space] = append(d.read[space], name)
+	}
 }
 
 // Begin returns the request with a place for the details of its call.
@@ -87,13 +99,18 @@ func (a Auditor) Note(r *http.Request, call string, want Scope, space, id string
 		a.Log.Token(line)
 	case err == nil && len(d.Spaces) > 0:
 		for _, line.Space = range d.Spaces {
-			a.Log.Read(line)
+			a.noteReads(line, d)
 		}
 	case err == nil && (want.Reads() || d.Viewed) && space != "":
+		a.noteReads(line, d)
+	}
+}
+
+// noteReads records a read, and the sessions of its space whose messages it has shown.
+func (a Auditor) noteReads(line audit.Line, d *Details) {
+	a.Log.Read(line)
+	for _, name := range d.read[line.Space] {
+		line.Session, _ = session.NameOf(name)
 		a.Log.Read(line)
-		for _, name := range d.Read {
-			line.Session, _ = session.NameOf(name)
-			a.Log.Read(line)
-		}
 	}
 }

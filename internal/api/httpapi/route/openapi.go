@@ -65,7 +65,8 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"pending":    {"boolean", "only sessions of which something written here is not known to be at the core"},
 
 	"conflicts": {"boolean", "only sessions that have conflicts"},
-	"preview":   {"boolean", "add the beginning of each session's last message of a user or an assistant"},
+	"preview":   {"boolean", "add the beginning of each session's last message of a user or an assistant; in the waiting list, of a user"},
+	"readable":  {"boolean", "add what a view for people needs: said to a page of messages, closing_count to a session"},
 	"each":      {"boolean", "name each session of the run with its digest"},
 }
 
