@@ -84,7 +84,10 @@ func conversationCommands() commandGroup {
 		examples: []string{"causeway import --space shop day.jsonl"},
 	}, {
 		name: "export", run: runExport, summary: "Export the conversations of a space as JSON lines",
-		examples: []string{"causeway export --space shop --label user=ann --out ann.jsonl"},
+		examples: []string{
+			"causeway export --space shop --label user=ann --out ann.jsonl",
+			"causeway export --format openai --label model.fallback=yes --out review.jsonl",
+		},
 	}, {
 		name: "feed", args: "URL", run: runFeed, summary: "Send the changes of a space to a webhook, NATS or Kafka",
 		details: `The command runs until you stop it, and resumes from its position at the next start.

@@ -38,8 +38,12 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
 	label := fs.String("label", "", "`KEY=VALUE` export only the sessions with this label")
 	name := fs.String("session", "", "`ID` export only this session")
+	format := fs.String("format", formatCauseway, "`causeway|openai` whole sessions, or only what was said, in OpenAI's chat format")
 	if err := parseFlags(fs, args); err != nil {
 		return err
+	}
+	if *format != formatCauseway && *format != formatOpenAI {
+		return usagef("export: --format: got %q, want %s or %s", *format, formatCauseway, formatOpenAI)
 	}
 	if given(fs, "label") && (given(fs, "session") || labels{}.set(*label) != nil) || given(fs, "session") && *name == "" {
 		return usagef("export: want either --label KEY=VALUE or --session NAME, or neither")
@@ -48,7 +52,7 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return err
 	}
-	ex := &exporter{client: client, space: node.space, partial: *partial, label: *label, name: *name}
+	ex := &exporter{client: client, space: node.space, partial: *partial, label: *label, name: *name, format: *format}
 	if ex.once, err = node.client(); err != nil {
 		return err
 	}
@@ -83,7 +87,7 @@ func runExport(ctx context.Context, args []string, std streams) error {
 // report names what was left out, and prints the summary.
 func (ex *exporter) report(summary, warnings io.Writer, begun time.Time, asJSON bool) error {
 	for _, id := range ex.away {
-		fmt.Fprintf(warnings, "session %s is not in the output: the node could not fetch its older messages from the core\n", id)
+		fmt.Fprintf(warnings, "session %s is not in the output: the node could not fetch its older messages or large values from the core\n", id)
 	}
 	for _, f := range ex.missing {
 		fmt.Fprintf(warnings, "session %s is in the output without file %s: the node could not get the file\n", f.Session, f.ID)
@@ -109,7 +113,7 @@ type exporter struct {
 	partial              bool            // sessions whose history is away are left out
 	away                 []string        // sessions that were
 	missing              []protocol.File // attachments and large values that the node could not get
-	space                string
+	space, format        string
 	label, name          string // select sessions; empty: all
 	files                string // directory for files; empty: they are left out
 	left                 int    // files that were
@@ -119,9 +123,18 @@ type exporter struct {
 // fetched is one session read, or why not.
 type fetched struct {
 	chatfile.Conversation
-	gone bool // erased or expired since it was listed
-	away bool // left out, since its history is
+	chat *chatfile.Chat // in OpenAI's format; Conversation then has only the id
+	gone bool           // erased or expired since it was listed, or nothing for the format
+	away bool           // left out, since its history is
 	err  error
+}
+
+// line returns what is written of the session, and its number of messages.
+func (f *fetched) line() (line any, turns int) {
+	if f.chat != nil {
+		return f.chat, len(f.chat.Messages)
+	}
+	return &f.Conversation, len(f.Turns)
 }
 
 // awaitWhole waits until the node has all that the core has of the space.
@@ -164,14 +177,15 @@ func (ex *exporter) write(ctx context.Context, w io.Writer) error {
 		if c.gone || c.away {
 			continue
 		}
-		if err := ex.addFiles(ctx, &c.Conversation); err != nil {
+		line, turns := c.line()
+		if err := ex.addFiles(ctx, &c.Conversation, line); err != nil {
 			return err
 		}
-		if err := printJSON(buffered, c.Conversation); err != nil {
+		if err := printJSON(buffered, line); err != nil {
 			return err
 		}
 		ex.conversations++
-		ex.turns += int64(len(c.Turns))
+		ex.turns += int64(turns)
 	}
 	if ctx.Err() != nil { // the list of sessions may have been cut off
 		return context.Cause(ctx)
@@ -210,7 +224,7 @@ func (ex *exporter) readAhead(ctx context.Context) (results <-chan chan fetched,
 				slot <- fetched{err: err}
 				return
 			}
-			go func() { slot <- ex.fetch(ctx, d.ID) }()
+			go func() { slot <- ex.fetch(ctx, &d) }()
 		}
 	}()
 	return queue, func() {
@@ -221,20 +235,33 @@ func (ex *exporter) readAhead(ctx context.Context) (results <-chan chan fetched,
 	}
 }
 
-// fetch reads a session part by part.
-func (ex *exporter) fetch(ctx context.Context, id string) fetched {
+func (ex *exporter) fetch(ctx context.Context, d *session.Document) fetched {
+	if ex.format == formatOpenAI {
+		return ex.fetchChat(ctx, d)
+	}
+	return ex.fetchCopy(ctx, d.ID)
+}
+
+// failed decides what becomes of a session whose messages could not be read.
+func (ex *exporter) failed(id string, err error) fetched {
+	switch away := isAway(err); {
+	case isGone(err):
+		return fetched{gone: true}
+	case away && ex.partial:
+		return fetched{Conversation: chatfile.Conversation{ID: id}, away: true}
+	case away:
+		return fetched{err: fmt.Errorf("session %s: %w; --partial leaves such sessions out", id, err)}
+	}
+	return fetched{err: fmt.Errorf("session %s: %w", id, err)}
+}
+
+// fetchCopy reads a session part by part.
+func (ex *exporter) fetchCopy(ctx context.Context, id string) fetched {
 	var whole session.Copy
 	for after := "?missing=mark"; after != ""; {
 		part, err := ex.part(ctx, id, after)
-		switch away := isAway(err); {
-		case isGone(err):
-			return fetched{gone: true}
-		case away && ex.partial:
-			return fetched{Conversation: chatfile.Conversation{ID: id}, away: true}
-		case away:
-			return fetched{err: fmt.Errorf("session %s: %w; --partial leaves such sessions out", id, err)}
-		case err != nil:
-			return fetched{err: fmt.Errorf("session %s: %w", id, err)}
+		if err != nil {
+			return ex.failed(id, err)
 		}
 		if whole.Session == nil {
 			whole = part
@@ -286,7 +313,7 @@ func (ex *exporter) worthWaiting(asked time.Time) bool {
 	return !ex.partial && time.Since(asked) > 3*time.Second
 }
 
-func isAway(err error) bool { return client.IsCode(err, "history_away") }
+func isAway(err error) bool { return client.IsCode(err, "history_away", "file_away") }
 
 func isGone(err error) bool {
 	p, ok := errors.AsType[*client.Problem](err)

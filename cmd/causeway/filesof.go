@@ -37,9 +37,9 @@ func filesIn(v any) (ids, parts []string, _ error) {
 	return slices.Compact(ids), modelapi.FilesIn(text), nil
 }
 
-// addFiles saves the attachments of a conversation, and notes in the conversation which files are missing.
-func (ex *exporter) addFiles(ctx context.Context, c *chatfile.Conversation) error {
-	ids, parts, err := filesIn(c)
+// addFiles saves the attachments that the line of a conversation names, and notes in the conversation which files are missing.
+func (ex *exporter) addFiles(ctx context.Context, c *chatfile.Conversation, line any) error {
+	ids, parts, err := filesIn(line)
 	if err != nil {
 		return err
 	}

@@ -187,14 +187,14 @@ func (u *unerasing) restore(ctx context.Context, exact string, erasedLabels map[
 			return errOtherRequest
 		}
 	}
-	read := u.old.fetch(ctx, exact)
+	read := u.old.fetchCopy(ctx, exact)
 	if read.err != nil {
 		return read.err
 	}
 	c := &read.Conversation
 	name, generation := session.NameOf(exact)
 	c.ID = exact
-	if err := u.old.addFiles(ctx, c); err != nil {
+	if err := u.old.addFiles(ctx, c, c); err != nil {
 		return err
 	}
 	for u.erasedAgain[session.SessionOf(name, generation+1)] {

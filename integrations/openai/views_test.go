@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -40,7 +41,7 @@ func TestOrdinarySession(t *testing.T) {
 		t.Errorf("after the cut, the model lacks a turn: %s", text)
 	}
 	for name, check := range map[string]func(t *testing.T, node, id string){
-		"console": inConsole, "MCP": overMCP, "search": inSearch, "export": inExport,
+		"console": inConsole, "MCP": overMCP, "search": inSearch, "export": inExport, "command line": inCommandLine,
 	} {
 		t.Run(name, func(t *testing.T) { check(t, there, conversation.ID) })
 	}
@@ -49,13 +50,15 @@ func TestOrdinarySession(t *testing.T) {
 func inConsole(t *testing.T, node, id string) {
 	page := browsertest.Open(t, node+"/console/#sessions", 1280, 1100)
 	page.Until(`document.querySelector(".inbox a[href*='` + id + `']")`)
+	page.Until(`document.querySelector(".inbox").textContent.includes("10 messages")`) // without the five closing messages
 	page.Eval(`document.querySelector(".inbox a").click()`)
 	page.Until(`document.querySelector(".talk")?.textContent.includes("Both.")`)
 	browsertest.Keep(t, "", page.Picture())
 	for expression, want := range map[string]string{
-		`document.querySelectorAll(".says").length`:           "9", // four questions, four answers and a call
-		`document.querySelectorAll(".fork").length`:           "1",
-		`document.querySelector(".says details").textContent`: "⚙ stock done{}gaveseven",
+		`document.querySelectorAll(".says").length`:                       "9", // four questions, four answers and a call
+		`document.querySelectorAll(".fork").length`:                       "1",
+		`document.querySelector(".says details").textContent`:             "⚙ stock done{}gaveseven",
+		`document.querySelector(".thread p").textContent.split(" · ")[0]`: "10 messages",
 	} {
 		if got := page.Eval(expression); got != want {
 			t.Errorf("%s is %q, want %q", expression, got, want)
@@ -84,6 +87,15 @@ func overMCP(t *testing.T, node, id string) {
 		}
 		texts[tool] = result.Content[0].(*mcp.TextContent).Text
 	}
+	prompt, err := agent.GetPrompt(t.Context(), &mcp.GetPromptParams{Name: "continue_session", Arguments: map[string]string{"session": id}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []string{"Any kettles?", "[call stock] {}", "[result] seven"} {
+		if got := prompt.Messages[i].Content.(*mcp.TextContent).Text; got != want {
+			t.Errorf("message %d of the prompt is %q, want %q", i, got, want)
+		}
+	}
 	for name, text := range texts {
 		if !strings.Contains(text, "In red?") || strings.Contains(text, `"content":""`) {
 			t.Errorf("%s lacks a turn, or has an empty message: %s", name, text)
@@ -97,6 +109,27 @@ func inSearch(t *testing.T, node, id string) {
 		e2etest.Call(t, "POST", node+"/v1/spaces/default/search", map[string]string{"query": query}, 200, &found)
 		if got := len(found.Hits) > 0 && found.Hits[0].Session == id; got != want {
 			t.Errorf("%q finds %v", query, found.Hits)
+		}
+	}
+	var found struct {
+		Hits []struct{ After []struct{ Text string } }
+	}
+	query := map[string]any{"query": "kettles", "roles": []string{"user"}, "around": 4}
+	e2etest.Call(t, "POST", node+"/v1/spaces/default/search", query, 200, &found)
+	if after := found.Hits[0].After; len(after) != 4 || after[1].Text != "[result] seven" || !strings.HasPrefix(after[3].Text, "In ") {
+		t.Errorf("behind the question stand %q, want a call, its result, the answer and the next question", after)
+	}
+}
+
+func inCommandLine(t *testing.T, node, id string) {
+	for command, want := range map[string]string{
+		"session list":           id + ` +\w+ +10 `,
+		"session get " + id:      `(?s), 10 messages.*assistant \(\S+ at edge-1\):  \[call stock\] {}.*assistant \(\S+ at edge-2\):`,
+		"export --format openai": `"messages":\[{"role":"user","content":"Any kettles\?"},{"role":"assistant","content":null,"tool_calls":`,
+	} {
+		out, err := exec.CommandContext(t.Context(), binary(t), append(strings.Fields(command), "--node", node)...).CombinedOutput()
+		if err != nil || !regexp.MustCompile(want).Match(out) {
+			t.Errorf("%s: %v, want %s in\n%s", command, err, want, out)
 		}
 	}
 }

@@ -138,7 +138,7 @@ func idOf(b json.RawMessage) string {
 	return n.String()
 }
 
-// rest keeps the members that were not read as meta.
+// rest keeps the members that were not read as meta, or in the context if they are too long for a label.
 func (c *Conversation) rest(list []member, read ...string) {
 	var rest []member
 	for _, m := range list {
@@ -148,6 +148,9 @@ func (c *Conversation) rest(list []member, read ...string) {
 	}
 	if len(rest) > 0 {
 		c.Meta = objectFrom(rest)
+	}
+	if len(labelMeta)+len(c.Meta) > session.MaxLabelBytes { // as a list of tools usually is
+		c.Context, c.Meta = objectFrom([]member{{labelMeta, c.Meta}}), nil
 	}
 }
 

@@ -98,3 +98,18 @@ func (r *Request) functions(tools json.RawMessage, field, namespace string) (lis
 	}
 	return list, nil
 }
+
+// ChatTools returns the tools of a response in the form of Chat Completions, without those that have no such form.
+func ChatTools(tools json.RawMessage) (list []json.RawMessage) {
+	r := Request{tools: map[string]toolKind{}}
+	for _, tool := range elements(tools) {
+		functions, err := r.functions(encode([]json.RawMessage{tool}), "tools", "")
+		if err != nil { // a tool that is built into the model's server
+			continue
+		}
+		for _, function := range functions {
+			list = append(list, encode(object{"type": "function", "function": function}))
+		}
+	}
+	return list
+}
