@@ -67,12 +67,34 @@ func (n *node) checkChainsKept(l origins.Loss) {
 // keepSeeking has the node ask for the ops of which it has stand-ins.
 func (n *node) keepSeeking() {
 	seeker := repair.Seeker{Host: repairHost{n}, Node: n.name, Core: n.core != nil}
+	var standIns standInWatch
 	var tick func()
 	tick = func() {
-		seeker.Tick()
+		if standIns.possible(n) {
+			seeker.Tick()
+		}
 		n.later(n.w.scale(repair.SeekEvery), tick)
 	}
 	n.later(n.w.scale(repair.SeekEvery), tick)
+}
+
+// standInWatch saves the ticks of a seeker that can have no effect, which would take a fifth of a long run.
+type standInWatch struct {
+	seen bool   // a stand-in or a failure, in this run of the process
+	from uint64 // the store is known to have no stand-in while it has fewer commits
+}
+
+func (s *standInWatch) possible(n *node) bool {
+	s.seen = s.seen || n.rotten || n.disk.failed
+	if commits := n.disk.mem.Commits(); !s.seen && commits >= s.from {
+		var space string
+		err := n.disk.mem.View(func(r session.Reader) (err error) {
+			space, _, err = session.NextStandIn(r, "", vclock.Dot{})
+			return err
+		})
+		s.seen, s.from = err != nil || space != "", commits+1
+	}
+	return s.seen
 }
 
 // Recovered implements [repair.SeekHost].
