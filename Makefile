@@ -338,7 +338,7 @@ bin/packages/%/SHA256SUMS:
 # Property tests with new cases, new seeds, the big scenarios, a live run, the judge, and the tests with the tag soak.
 # A part that fails does not stop the others, and can be repeated by its name.
 MINUTES ?= 10
-SOAK_PARTS := soak-properties soak-seeds soak-sim-thousand-edges-reconnect soak-sim-thousand-edges-thirty-days soak-live \
+SOAK_PARTS := soak-properties soak-seeds soak-sim-weekend-outage soak-sim-thousand-edges-reconnect soak-sim-thousand-edges-thirty-days soak-live \
   soak-judge-none soak-judge-neighbours soak-judge-pack soak-regions soak-disaster soak-pairs soak-tests
 soak:
 	$(MAKE) -k $(SOAK_PARTS)

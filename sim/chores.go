@@ -282,6 +282,7 @@ func (h writeHost) Written(a *writes.Answer) {
 	h.noteStamp(*a)
 	h.noteAhead(a)
 	h.w.measureAnswer(a)
+	h.measureBacklog()
 	h.w.noteTimes(a.Ops)
 	h.committed("write", []protocol.FeedHead{a.Grown})
 	h.moved(a.Grown)

@@ -226,6 +226,7 @@ func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error
 			}
 		}
 		if len(grown) > 0 {
+			n.w.ingested = n.w.now
 			n.committed("ingest", grown)
 			n.moved(grown...)
 		}

@@ -38,6 +38,7 @@ type path struct {
 	clogged  bool
 	quality  Quality
 	since    time.Duration // blocked or clogged since
+	carried  uint64        // bytes in the whole run
 
 	free                             time.Duration // when the line is free, with a limit of bandwidth
 	last                             time.Duration // arrival of the message before: TCP keeps the order
@@ -337,10 +338,11 @@ func (p *path) delay() time.Duration {
 // line gives when a message of so many bytes has left, and false if there is no
 // room for it to wait.
 func (p *path) line(now time.Duration, size int) (time.Duration, bool) {
+	size += 60 // headers
+	p.carried += uint64(size)
 	if p.quality.Bandwidth <= 0 {
 		return now, true
 	}
-	size += 60 // headers
 	perByte := time.Second / time.Duration(p.quality.Bandwidth)
 	if p.quality.Buffer > 0 && p.free > now && int((p.free-now)/max(perByte, 1)) > p.quality.Buffer {
 		return 0, false

@@ -103,9 +103,10 @@ type node struct {
 	remade   time.Duration // when it made ops again after a fork last; zero: never
 	stamped  stamped       // by this storage
 
-	deleted    map[protocol.Feed]bool   // see handedOver
-	wroteAhead map[topic]vclock.Vector  // see checkOwnShown
-	waitsSince map[string]time.Duration // see noteWaits
+	lastHeads  map[protocol.Feed]vclock.Seq // see heads
+	deleted    map[protocol.Feed]bool       // see handedOver
+	wroteAhead map[topic]vclock.Vector      // see checkOwnShown
+	waitsSince map[string]time.Duration     // see noteWaits
 }
 
 func newNode(w *world, p NodePlan, lane string) *node {

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -33,7 +34,7 @@ func (n *node) publish(p protocol.Publish) {
 		return
 	}
 	up := protocol.Upload{Frame: *frame}
-	if n.plan.Compress {
+	if n.compresses() {
 		up.Compression = protocol.Zstd
 	}
 	data, err := protocol.AppendMessage(nil, up)
@@ -74,6 +75,19 @@ func (n *node) publish(p protocol.Publish) {
 			})
 		})
 	})
+}
+
+// compressFrom is the round trip above which an edge that ships compresses by default.
+const compressFrom = 5 * time.Millisecond
+
+// compresses reports whether the node compresses its frames. The product's default applies only where messages have
+// words: padding would shrink to nothing.
+func (n *node) compresses() bool {
+	if n.plan.Compress || n.core != nil || !n.w.prose {
+		return n.plan.Compress
+	}
+	net, server := &n.w.net, n.link.server
+	return net.path(n, server).quality.Delay+net.path(server, n).quality.Delay > compressFrom
 }
 
 // reachesStreams reports whether a node can publish and ask. An edge that ships learns the number of streams from its

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"runtime/debug"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -20,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/sim/internal/clients"
 	"github.com/causeway-sync/causeway/sim/internal/ledger"
 	"github.com/causeway-sync/causeway/sim/internal/oracle"
+	"github.com/causeway-sync/causeway/sim/internal/outage"
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 	"github.com/causeway-sync/causeway/sim/internal/trace"
 	"github.com/causeway-sync/causeway/vclock"
@@ -35,6 +35,12 @@ type Options struct {
 	Stop func() bool
 	// First ends the run at the first thing that the world itself sees go wrong.
 	First bool
+	// Impact has the run measure [Result.Impact], which changes no event. A plan with faults and [Expect].Within implies it.
+	Impact bool
+	// Thin saves memory: a long trace then has the messages between nodes only where faults begin and end.
+	Thin bool
+	// Progress is called now and then. Nil: never.
+	Progress func(simulated time.Duration)
 }
 
 // ErrStopped says that a run was ended by [Options.Stop].
@@ -50,9 +56,10 @@ type Result struct {
 	Hash      [32]byte // of the whole trace: equal for the same plan, seed and build
 	Events    uint64   // steps of the event queue
 	Simulated time.Duration
-	Real      time.Duration // that the run took; for people, not part of Hash
-	Command   string        // that repeats the run; for people
-	Trace     []Event       // with Options.Trace
+	Real      time.Duration  // that the run took; for people, not part of Hash
+	Command   string         // that repeats the run; for people
+	Trace     []Event        // with Options.Trace
+	Impact    *outage.Impact // what the faults have cost each site; nil if that was not measured
 	History   check.History
 	Verdicts  []check.Verdict   // of the checkers, and of the world's own invariants
 	Facts     map[string]int    // how often each was noticed
@@ -113,6 +120,11 @@ func newWorld(p *Plan, seed uint64, opt Options) (*world, error) {
 	if err := p.Config.Validate(); err != nil {
 		return nil, fmt.Errorf("%w: %w", errPlan, err)
 	}
+	// A run looks for agreement twice: before its last calls, and after them.
+	least := 2 * plan.Stretch(p.Timing, plan.AgreementDelay)
+	if p.Timing.Heartbeat > MinHeartbeat && p.Expect.Converge && opt.Until == 0 && p.Settle < least {
+		return nil, fmt.Errorf("%w: settle: got %v, want at least %v with this timing.heartbeat; the default grows with the heartbeat", errPlan, p.Settle, least)
+	}
 	w := &world{plan: p, seed: seed, keep: opt.Trace, stop: opt.Stop, first: opt.First, byLane: map[string]*node{},
 		byName: map[string][]*node{}, talks: map[string]string{},
 		log: trace.NewLog(opt.Trace), facts: map[string]int{}, seen: map[string]bool{},
@@ -149,8 +161,17 @@ func newWorld(p *Plan, seed uint64, opt Options) (*world, error) {
 	w.clients = clients.New(&w.serial) // events and keys are numbered together: recorded seeds depend on it
 	w.calls = p.AllCalls(seed)
 	w.values = largeValues{used: slices.ContainsFunc(w.calls, func(c Call) bool { return c.Large }), contents: map[string][]byte{}}
+	w.prose = slices.ContainsFunc(w.calls, func(c Call) bool { return c.Words > 0 }) &&
+		!slices.ContainsFunc(w.calls, func(c Call) bool { return c.Bytes > 0 })
 	w.entitle()
 	w.noteDuplicates()
+	w.progress = opt.Progress
+	if opt.Thin {
+		w.log.Thin()
+	}
+	if opt.Impact || p.Expect.Within > 0 && len(p.Faults) > 0 {
+		w.meter = outage.New(p, metered{w})
+	}
 	return w, nil
 }
 
@@ -190,8 +211,11 @@ func (w *world) callNext() {
 // sampleEvery is how often the sizes of queues are looked at.
 const sampleEvery = 500 * time.Millisecond
 
-// sample keeps the largest size of each queue.
+// sample keeps the largest size of each queue, and lets the meter look.
 func (w *world) sample() {
+	if w.meter != nil {
+		w.meter.Look(w.now)
+	}
 	for _, n := range w.nodes {
 		inputs, deliveries, requests := 0, 0, 0
 		if n.half.loop != nil {
@@ -464,7 +488,7 @@ func (w *world) disagreement() func() string {
 // lastReason tells what was in the way when it was looked last.
 func (w *world) lastReason() string {
 	if w.reason == nil {
-		return ""
+		return "settle ended before the final checks; raise it"
 	}
 	return w.reason()
 }
@@ -511,57 +535,4 @@ func (w *world) spaces() []string {
 		w.known = slices.Sorted(maps.Keys(names))
 	}
 	return w.known
-}
-
-// finish reads everything for the last time and has it judged.
-func (w *world) finish() *Result {
-	w.first = false // the checkers tell more
-	w.checkForkFacts()
-	if w.phase != agreed {
-		w.excuse()
-	}
-	if w.phase != agreed && w.plan.Expect.Converge {
-		w.problem("all healed nodes agree (I8)", "", "not within %v of the healing: %s", w.plan.Settle, w.lastReason())
-		for _, n := range w.healthy() { // what can be read shows where they differ
-			if f, err := n.final(w.spaces()); err == nil {
-				w.history.Finals = append(w.history.Finals, f)
-			}
-		}
-	}
-	for _, n := range w.nodes {
-		largest := n.largest
-		// Each clone of a node gets the messages for all of them. Flow control bounds only its own share, and what
-		// exceeds [uplink.MaxUplinkInputs] waits in the buffer of the NATS client.
-		largest[queueInputs].Max *= len(w.byName[n.name])
-		w.history.Samples = append(w.history.Samples, largest[:]...)
-		if n.most.Max > 0 {
-			w.history.Samples = append(w.history.Samples, n.most)
-		}
-	}
-	w.history.Ended = w.now
-	r := w.result()
-	r.Verdicts = check.All(&r.History)
-	if !w.plan.Expect.Converge {
-		r.Verdicts = withoutAgreement(r.Verdicts)
-	}
-	for _, v := range r.Verdicts {
-		r.Problems = append(r.Problems, v.Violations...)
-	}
-	r.Problems = append(r.Problems, w.plan.Expect.Missed(&w.history, w.facts, w.now)...)
-	slices.SortStableFunc(r.Problems, func(a, b check.Violation) int { return int(a.At - b.At) })
-	return r
-}
-
-// withoutAgreement drops the verdicts that demand it.
-func withoutAgreement(list []check.Verdict) []check.Verdict {
-	return slices.DeleteFunc(list, func(v check.Verdict) bool {
-		return strings.Contains(v.Promise, "I8") || strings.Contains(v.Promise, "I13")
-	})
-}
-
-// result is what there is to tell so far.
-func (w *world) result() *Result {
-	return &Result{Plan: w.plan, Seed: w.seed, Hash: w.log.Hash(), Events: w.steps, Simulated: w.now,
-		Trace: w.log.Events(), History: w.history, Facts: w.facts, Rates: w.net.measured(),
-		Problems: w.problems, Notes: w.notes, Excused: w.excused, Limits: w.reached()}
 }

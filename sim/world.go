@@ -12,6 +12,8 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/sim/internal/outage"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 	"github.com/causeway-sync/causeway/sim/internal/queue"
 	"github.com/causeway-sync/causeway/sim/internal/trace"
 	"github.com/causeway-sync/causeway/vclock"
@@ -33,6 +35,10 @@ type world struct {
 	stop    func() bool
 	first   bool   // the run ends with the first problem
 	cause   uint64 // the event of the trace that the present step follows from; 0: none. For people
+
+	progress func(simulated time.Duration)
+	meter    *outage.Meter // nil: the impact is not measured
+	ingested time.Duration // when a node last stored ops of another node
 
 	nodes   []*node // by lane, cores first; clones are added at the end
 	byLane  map[string]*node
@@ -65,6 +71,7 @@ type world struct {
 	seen       map[string]bool // problems reported already
 	phase      phase
 	calls      []Call
+	prose      bool // messages have words, and no padding
 	nextCall   int
 	clearing   clearing
 	mixing     []*mixedRequest
@@ -160,6 +167,9 @@ func (w *world) watch() {
 	if w.steps%askedEvery == 0 && w.stop != nil && w.stop() {
 		panic(ErrStopped)
 	}
+	if w.steps%askedEvery == 0 && w.progress != nil {
+		w.progress(w.now)
+	}
 	if w.steps-w.instant > instantMax {
 		panic(fmt.Sprintf("%d steps and no time has passed", instantMax))
 	}
@@ -205,16 +215,8 @@ func (w *world) say(e Event) uint64 {
 	return serial
 }
 
-// scale stretches a duration of a few hours at most by as much as the plan stretches the heartbeat. The heartbeat counts
-// to the millisecond.
-func (w *world) scale(d time.Duration) time.Duration {
-	heartbeat := w.plan.Timing.Heartbeat
-	if heartbeat <= protocol.HeartbeatEvery {
-		return d
-	}
-	whole, rest := heartbeat/protocol.HeartbeatEvery, heartbeat%protocol.HeartbeatEvery
-	return d*whole + d*(rest/time.Millisecond)/(protocol.HeartbeatEvery/time.Millisecond)
-}
+// scale stretches a duration by as much as the plan stretches the heartbeat.
+func (w *world) scale(d time.Duration) time.Duration { return plan.Stretch(w.plan.Timing, d) }
 
 func (w *world) fsyncTime() time.Duration { return cmp.Or(w.plan.Timing.Fsync, 300*time.Microsecond) }
 

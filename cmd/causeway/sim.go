@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -31,12 +32,14 @@ import (
 const (
 	simGCPercent = 800
 	simMemory    = 3 << 30
+	// scenarioGCPercent is for a scenario, which may be long, and keeps all that its nodes store.
+	scenarioGCPercent = 150
 )
 
 // tuneForSimulation sets the garbage collector up for simulations.
-func tuneForSimulation(ctx context.Context) {
+func tuneForSimulation(ctx context.Context, gcPercent int) {
 	if ownsProcess(ctx) {
-		debug.SetGCPercent(simGCPercent)
+		debug.SetGCPercent(gcPercent)
 		debug.SetMemoryLimit(min(simMemory, debug.SetMemoryLimit(-1))) // GOMEMLIMIT may be lower
 	}
 }
@@ -51,6 +54,8 @@ type simTotals struct {
 	SimulatedS  float64  `json:"simulated_s"`
 	RealS       float64  `json:"real_s"`
 	TraceSHA256 string   `json:"trace_sha256,omitempty"` // of a single run
+
+	Sites json.Marshaler `json:"sites,omitempty"` // of a single run
 
 	Checks map[string]simExamined `json:"checks"`
 	Facts  map[string]int         `json:"facts"` // how often the machines noticed what
@@ -106,7 +111,7 @@ func (t *simTotals) end(began time.Time) {
 var errViolated = errors.New("a promise was broken")
 
 func runSimRun(ctx context.Context, args []string, std streams) error {
-	tuneForSimulation(ctx)
+	tuneForSimulation(ctx, scenarioGCPercent)
 	fs := newFlags("sim run")
 	seed := fs.Uint64("seed", 1, "random seed; the same seed repeats the same run")
 	until := fs.Duration("until", 0, "stop at this simulated time, and skip the final checks")
@@ -126,7 +131,11 @@ func runSimRun(ctx context.Context, args []string, std streams) error {
 	}
 	fmt.Fprintf(std.out, "seed %d scenario %s\n", *seed, files[0])
 	began := time.Now()
-	r, err := sim.Run(plan, *seed, sim.Options{Trace: *trace || *page != "", Until: *until, Stop: over(ctx)})
+	progress := simProgress{out: std.err, plan: plan, length: cmp.Or(*until, plan.Length)}
+	r, err := sim.Run(plan, *seed, sim.Options{
+		Trace: *trace || *page != "", Thin: !*trace, Impact: true, Until: *until, Stop: over(ctx),
+		Progress: func(simulated time.Duration) { progress.show(simulated, time.Since(began)) },
+	})
 	if errors.Is(err, sim.ErrStopped) {
 		return ctx.Err()
 	}
@@ -166,10 +175,14 @@ func withReport(found error, page string, r *sim.Result) error {
 func showRun(std streams, r *sim.Result, totals *simTotals, asJSON bool) error {
 	w := std.out
 	if !asJSON {
+		if err := printSites(w, r); err != nil {
+			return err
+		}
 		printVerdicts(w, r)
 		fmt.Fprintf(w, "%d events, %v simulated in %.2f s (%.0f times real time, %.0f events/s), trace %x\n", r.Events,
 			r.Simulated.Round(time.Millisecond), totals.RealS, totals.SimulatedS/max(totals.RealS, 1e-9), totals.EventsPerS, r.Hash[:8])
 	} else {
+		totals.Sites = r.Impact
 		if err := printJSON(w, totals); err != nil {
 			return err
 		}
@@ -205,7 +218,7 @@ func printVerdicts(w io.Writer, r *sim.Result) {
 	}
 	printExcused(w, r.Excused)
 	if r.History.Settled > 0 {
-		fmt.Fprintf(w, "all nodes agreed %v after the healing\n", (r.History.Settled - r.History.Healed).Round(time.Millisecond))
+		fmt.Fprintln(w, "all nodes agreed in the end")
 	}
 }
 
@@ -316,7 +329,7 @@ type exploring struct {
 }
 
 func runSimExplore(ctx context.Context, args []string, std streams) error {
-	tuneForSimulation(ctx)
+	tuneForSimulation(ctx, simGCPercent)
 	fs := newFlags("sim explore")
 	e := exploring{}
 	e.draw = func(seed uint64) *sim.Plan { return sim.Draw(seed, e.shape) }
@@ -482,7 +495,7 @@ func (e *exploring) explain(ctx context.Context, std streams, failed *sim.Result
 }
 
 func runSimLive(ctx context.Context, args []string, std streams) error {
-	tuneForSimulation(ctx)
+	tuneForSimulation(ctx, simGCPercent)
 	fs := newFlags("sim live")
 	seed := fs.Uint64("seed", 1, "random seed of the workload")
 	opt := live.Options{}

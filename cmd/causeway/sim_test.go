@@ -248,3 +248,32 @@ func TestSimExploreKeepsGoing(t *testing.T) {
 		}
 	}
 }
+
+//test:norace runs the simulator
+func TestSimRunBeginsWithTheSites(t *testing.T) {
+	t.Parallel()
+	page := filepath.Join(t.TempDir(), "page.html")
+	lines := strings.Split(ok(t, "sim", "run", write(t, smallScenario), "--report", page), "\n")
+	for i, want := range []string{"seed 1 ", "SITE ", "edge-1 ", "edge-2 ", "the slowest catch-up took "} {
+		if !strings.HasPrefix(lines[i], want) {
+			t.Errorf("line %d is %q, want it to begin with %q", i+1, lines[i], want)
+		}
+	}
+	if html, err := os.ReadFile(page); err != nil || !bytes.Contains(html, []byte(lines[4])) || !bytes.Contains(html, []byte("largest backlog")) {
+		t.Errorf("the report lacks the sites or %q (%v)", lines[4], err)
+	}
+}
+
+func TestSimProgress(t *testing.T) {
+	t.Parallel()
+	var out strings.Builder
+	p := simProgress{out: &out, plan: &sim.Plan{}, length: 100 * time.Hour}
+	for second := range time.Duration(15) {
+		p.show(second*20*time.Minute, second*time.Second)
+	}
+	got := out.String()
+	if !strings.HasPrefix(got, "simulated 1h0m0s of 100h0m0s (1%), about 4m57s left\n") ||
+		strings.Count(got, " left\n") != 2 || strings.Count(got, "{sweep: 1m}") != 1 {
+		t.Errorf("want two lines of progress and the advice once, got:\n%s", got)
+	}
+}

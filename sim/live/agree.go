@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 )
@@ -104,11 +105,15 @@ func (r *run) spaces() []string {
 
 // carries reports whether a node carries a space at the end of the plan.
 func (r *run) carries(m *member, space string) bool {
-	own, named := regionOf(r.plan, &m.plan), namedSpaces(&m.plan)
-	if m.plan.Core {
-		return r.lastMap().Serves(own, space)
+	return r.carriesUnder(r.lastMap(), &m.plan, space)
+}
+
+func (r *run) carriesUnder(placed *region.Map, n *sim.NodePlan, space string) bool {
+	own, named := regionOf(r.plan, n), namedSpaces(n)
+	if n.Core {
+		return placed.Serves(own, space)
 	}
-	return slices.Contains(named, space) || slices.Contains(m.plan.Spaces, "*") && r.lastMap().ServedByEdge(own, named, space)
+	return slices.Contains(named, space) || slices.Contains(n.Spaces, "*") && placed.ServedByEdge(own, named, space)
 }
 
 // agree waits until all healthy nodes agree. It gives why they did not before

@@ -18,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/outage"
 )
 
 // run is one run of a scenario.
@@ -33,6 +34,7 @@ type run struct {
 	web     *web
 	rec     *recorder
 	people  *people
+	metered *metered
 	cores   []string
 	places  map[string]addresses
 	maps    []*region.Map          // see mapsOf; none without regions
@@ -95,6 +97,7 @@ func newRun(ctx context.Context, f *fitting, seed uint64, opt Options) (*run, er
 	}
 	r.dir = dir
 	r.net = &network{plan: f.plan, seed: seed, filter: r.ns}
+	r.metered = newMetered(r)
 	r.people = newPeople(r, seed)
 	return r, nil
 }
@@ -123,7 +126,7 @@ func (r *run) all(ctx context.Context) (*sim.Result, error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
-	return r.finish()
+	return r.finish(r.metered.end(ctx))
 }
 
 // setOut starts the cluster and waits until it is of use.
@@ -193,6 +196,7 @@ func (r *run) live(ctx context.Context) {
 		r.chore(ctx, func() error { r.watch(ctx, m); return nil })
 	}
 	r.chore(ctx, func() error { r.placeLater(ctx); return nil })
+	r.chore(ctx, func() error { r.metered.keepLooking(ctx); return nil })
 	var faults, calls sync.WaitGroup
 	for i := range r.plan.Faults {
 		faults.Go(func() {
@@ -268,7 +272,7 @@ func (r *run) judgeAgreement(ctx context.Context) {
 }
 
 // finish has everything judged. The nodes still run.
-func (r *run) finish() (*sim.Result, error) {
+func (r *run) finish(impact *outage.Impact) (*sim.Result, error) {
 	if err := r.stopAll(); err != nil {
 		return nil, err
 	}
@@ -295,7 +299,10 @@ func (r *run) finish() (*sim.Result, error) {
 	}
 	result := &sim.Result{Plan: r.plan, Seed: r.seed, Events: uint64(len(r.rec.trace)), Simulated: r.rec.now(),
 		Trace: r.rec.trace, History: h, Facts: r.rec.facts, Rates: r.net.rates(), Notes: r.notes.notes,
-		Hash: hashOf(r.rec.trace), Excused: excusedIn(&h)}
+		Hash: hashOf(r.rec.trace), Excused: excusedIn(&h), Impact: impact}
+	if r.opt.Speed != 1 {
+		result.Notes = append(result.Notes, "the sites' figures are those of the accelerated run")
+	}
 	r.judge(result)
 	return result, nil
 }
@@ -334,8 +341,8 @@ func (r *run) judge(result *sim.Result) {
 	if r.opt.Speed != 1 || r.notes.partial {
 		firm, soft = sim.Expect{}, result.Plan.Expect
 	}
-	result.Problems = append(result.Problems, firm.Missed(&result.History, result.Facts, result.Simulated)...)
-	for _, miss := range soft.Missed(&result.History, result.Facts, result.Simulated) {
+	result.Problems = append(result.Problems, outage.Missed(result.Impact, firm, &result.History, result.Facts, result.Simulated)...)
+	for _, miss := range outage.Missed(result.Impact, soft, &result.History, result.Facts, result.Simulated) {
 		result.Notes = append(result.Notes, "the scenario expects more: "+miss.Text)
 	}
 	slices.SortStableFunc(result.Problems, func(a, b check.Violation) int { return int(a.At - b.At) })

@@ -38,6 +38,18 @@ func (r *run) status(ctx context.Context, m *member) (s status, err error) {
 	return s, err
 }
 
+// statusIfUp returns nil if the node is down or busy; others judge that.
+func (r *run) statusIfUp(ctx context.Context, m *member) *status {
+	if c, paused := m.process(); c == nil || paused {
+		return nil
+	}
+	s, err := r.status(ctx, m)
+	if err != nil {
+		return nil
+	}
+	return &s
+}
+
 const (
 	watchEvery  = 250 * time.Millisecond
 	lookTimeout = 2 * time.Second
@@ -58,18 +70,17 @@ type watched struct {
 // watch looks at a node again and again until ctx ends.
 func (r *run) watch(ctx context.Context, m *member) {
 	seen := &watched{degraded: map[string]bool{}, versions: map[string]string{}}
+	defer r.metered.saw(m.lane, nil)
 	for !m.isGone() && pause(ctx, watchEvery) {
-		c, paused := m.process()
-		if c == nil || paused {
+		c, _ := m.process()
+		before := r.rec.now()
+		s := r.statusIfUp(ctx, m)
+		r.metered.saw(m.lane, s)
+		if c == nil || s == nil {
 			continue
 		}
-		before := r.rec.now()
-		s, err := r.status(ctx, m)
-		if err != nil {
-			continue // it is down, or busy; others judge that
-		}
-		r.compare(m, seen, &s, before)
-		r.checkResidency(m, &s)
+		r.compare(m, seen, s, before)
+		r.checkResidency(m, s)
 		if mib, ok := memoryOf(c.PID()); ok {
 			r.rec.sample(check.Sample{Node: m.lane, What: "anonymous memory in MiB", Value: mib, Max: maxMemory})
 		}

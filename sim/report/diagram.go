@@ -76,6 +76,7 @@ func diagramOf(r *sim.Result, problems []problem) *diagram {
 	}
 	if n := len(r.Trace); n > 0 {
 		d.End = max(d.End, micros(r.Trace[n-1].At))
+		d.Total = max(n, int(r.Trace[n-1].Serial)) // the trace may be thinned
 	}
 	for k := sim.EvCall; k <= sim.EvCheck; k++ {
 		d.Kinds = append(d.Kinds, k.String())
@@ -104,7 +105,7 @@ func (d *diagram) drawn() string {
 		near = "violations, then " + near
 	}
 	return number(d.Picked) + " of " + number(d.Total) + " events are drawn: those nearest to " + near +
-		", and an even sample of the rest. Counts and sums below speak of these only."
+		", and a sample of the rest. Counts and sums below speak of these only."
 }
 
 // encoder turns events into columns.

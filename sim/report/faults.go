@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/internal/outage"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
 // faults is the table of what went wrong.
@@ -24,6 +26,7 @@ type faultRow struct {
 	From, To, Lasts string
 	Left, Width     int64 // of the bar, in thousandths of the run
 	At              int64 // µs
+	CatchUp         string
 	Kind            string
 	Line            int
 }
@@ -43,7 +46,7 @@ func faultsOf(r *sim.Result) faults {
 			break
 		}
 		row := faultRow{What: faultName(x.Kind), Words: faultWords(x), From: moment(x.At), At: micros(x.At),
-			Kind: faultClass(x.Kind), Left: permille(x.At, end), Line: x.Line}
+			Kind: faultClass(x.Kind), Left: permille(x.At, end), Line: x.Line, CatchUp: outage.After(r.Impact, r.Plan, &x)}
 		until, lasts := faultEnd(r, x)
 		switch {
 		case !lasts:
@@ -64,21 +67,10 @@ func permille(d, of time.Duration) int64 {
 	return int64(float64(min(max(d, 0), of)) / float64(of) * 1000)
 }
 
-// momentary reports whether a kind of fault has no duration.
-func momentary(k sim.FaultKind) bool {
-	switch k {
-	case sim.BitFlip, sim.LoseSynced, sim.ClockStep, sim.ClockDrift, sim.StreamLoss, sim.StreamAway, sim.Leave,
-		sim.MoveLink, sim.Upgrade, sim.Trespass, sim.Retire, sim.NoFault:
-		return true
-	default:
-		return false
-	}
-}
-
 // faultEnd gives when a fault ends, and whether it lasts at all.
 func faultEnd(r *sim.Result, f sim.Fault) (end time.Duration, lasts bool) {
 	switch {
-	case momentary(f.Kind) && f.For == 0:
+	case plan.Momentary(f.Kind) && f.For == 0:
 		return f.At, false
 	case f.Permanent:
 		return r.Simulated, true

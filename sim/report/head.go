@@ -101,6 +101,10 @@ func keptLine(r *sim.Result) (line, more string) {
 	}
 	h := &r.History
 	switch {
+	case h.Settled != 0 && r.Impact != nil && r.Impact.Summary() != "":
+		line += "; " + whoAgreed(r) + " agreed; " + r.Impact.Summary() + "."
+	case h.Settled != 0 && (r.Impact != nil || r.Plan.Timing.Heartbeat > sim.MinHeartbeat):
+		line += "; " + whoAgreed(r) + " agreed."
 	case h.Settled != 0 && h.Healed != 0:
 		line += "; " + whoAgreed(r) + " agreed " + span(h.Settled-h.Healed) + " after healing."
 	case h.Settled != 0:
@@ -183,7 +187,7 @@ func healNote(r *sim.Result) string {
 	if r.History.Healed == 0 {
 		return "not healed"
 	}
-	return "healed at " + moment(r.History.Healed)
+	return "over by " + moment(r.History.Healed)
 }
 
 // reads reports whether a call changes nothing.

@@ -6,6 +6,8 @@ import (
 
 	g "maragu.dev/gomponents"
 	h "maragu.dev/gomponents/html"
+
+	"github.com/causeway-sync/causeway/sim/internal/outage"
 )
 
 // page is what the report shows.
@@ -17,6 +19,7 @@ type page struct {
 	ScriptHash string
 
 	Head     head
+	Impact   *outage.Impact // may be nil
 	Problems []problem
 	Left     int // problems that are not listed
 	Promises []promise
@@ -46,9 +49,8 @@ func (p *page) html() g.Node {
 			p.Head.html(),
 			h.Main(
 				h.P(h.ID("error"), h.Role("alert"), g.Attr("hidden")),
-				p.violations(), p.promises(), p.diagram(),
+				p.violations(), p.sites(), p.Faults.html(), p.promises(), p.diagram(),
 				section("session", "One session", h.Div(h.ID("stories"), g.Attr("hidden"))),
-				p.Faults.html(),
 				section("numbers", "Numbers", h.Div(h.Class("columns"), p.calls(), p.rates(), p.facts(), p.bounds()))),
 			h.Footer(h.P(g.Text("Made by "), h.Code(g.Text("causeway sim")),
 				g.Text(". One file, nothing is loaded from elsewhere."))),
@@ -60,8 +62,8 @@ func (x *head) html() g.Node {
 	return h.Header(
 		h.Nav(h.Aria("label", "Sections"),
 			h.Span(h.Class("brand"), g.Text("causeway "), h.Span(g.Text("simulation report"))),
-			link("#promises", "Promises"), link("#diagram", "Diagram"), link("#session", "Sessions"),
-			link("#faults", "Faults"), link("#numbers", "Numbers")),
+			link("#sites", "Sites"), link("#faults", "Faults"), link("#promises", "Promises"),
+			link("#diagram", "Diagram"), link("#session", "Sessions"), link("#numbers", "Numbers")),
 		h.H1(bdi(x.Name)),
 		g.If(x.Shows != "", h.P(h.Class("shows"), bdi(x.Shows))),
 		h.Div(h.Class("verdict "+x.State),
@@ -88,6 +90,26 @@ func (p *page) violations() g.Node {
 			return h.Li(h.B(bdi(x.Check)), g.Text(": "), x.html())
 		})),
 		note(p.Left > 0, fmt.Sprintf("And %d more.", p.Left)))
+}
+
+// maxSites bounds the rows in the table of sites.
+const maxSites = 1000
+
+func (p *page) sites() g.Node {
+	if p.Impact == nil {
+		return section("sites", "Sites", note(true, "This run did not measure its sites."))
+	}
+	head, rows := p.Impact.Table()
+	return section("sites", "Sites",
+		note(true, "The backlog counts changes that waited for the core. Traffic is that of the whole run. "+
+			"The catch-up is the longest time from the end of a fault until the site and the core had each other's changes."),
+		note(p.Impact.Stretched != "", "In this run, "+p.Impact.Summary()+"."),
+		h.Div(h.Class("scroll"), h.Table(
+			h.THead(h.Tr(col(head[0]), g.Map(head[1:], amount))),
+			h.TBody(g.Map(rows[:min(len(rows), maxSites)], func(row []string) g.Node {
+				return h.Tr(rowHead(bdi(row[0])), g.Map(row[1:], numeric))
+			})))),
+		note(len(rows) > maxSites, fmt.Sprintf("And %d more sites.", len(rows)-maxSites)))
 }
 
 func (p *page) promises() g.Node {
@@ -131,7 +153,7 @@ func (x *problem) html() g.Node {
 
 func (p *page) diagram() g.Node {
 	return section("diagram", "Space and time",
-		h.NoScript(note(true, "The diagram and the sessions need JavaScript. The faults are listed below.")),
+		h.NoScript(note(true, "The diagram and the sessions need JavaScript. The faults are listed above.")),
 		note(!p.Trace, "This run kept no trace of events; only faults are drawn."),
 		h.Div(h.ID("board"), g.Attr("hidden"), g.Raw(boardHTML),
 			h.P(h.Class("note"), g.Text(p.Drawn+" "), h.Span(h.ID("summed")))))
@@ -143,11 +165,11 @@ func (f *faults) html() g.Node {
 	}
 	last := "in the run"
 	if f.Healed >= 0 {
-		last += ", healed at " + f.Heal
+		last += ", all over by " + f.Heal
 	}
 	return section("faults", "Faults",
 		h.Div(h.Class("scroll"), h.Table(h.Class("faults"),
-			h.THead(h.Tr(col("from"), col("to"), col("lasts"), col("what"), col(last, h.Class("bar")))),
+			h.THead(h.Tr(col("from"), col("to"), col("lasts"), col("what"), col("catch-up"), col(last, h.Class("bar")))),
 			h.TBody(g.Map(f.Rows, func(x faultRow) g.Node { return x.html(f.Healed) })))),
 		note(f.Left > 0, fmt.Sprintf("And %d more faults.", f.Left)))
 }
@@ -158,6 +180,7 @@ func (x *faultRow) html(healed int64) g.Node {
 		numeric(x.To), numeric(x.Lasts),
 		h.Td(h.B(g.Text(x.What)), g.Text(" "), bdi(x.Words),
 			g.If(x.Line > 0, g.Group{g.Text(" "), h.Small(g.Textf("line %d", x.Line))})),
+		numeric(x.CatchUp),
 		h.Td(h.Class("bar"), bar(bit("run", 0, 1000), bit(x.Kind, x.Left, x.Width),
 			g.If(healed >= 0, bit("healed", healed, 2)))))
 }

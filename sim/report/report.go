@@ -92,6 +92,7 @@ func build(r *sim.Result) (*page, error) {
 		StyleHash:  hashSource(style),
 		ScriptHash: hashSource(script),
 		Head:       headOf(r, problems),
+		Impact:     r.Impact,
 		Problems:   problems[:min(len(problems), MaxProblems)],
 		Left:       max(len(problems)-MaxProblems, 0),
 		Promises:   promisesOf(r),

@@ -78,7 +78,7 @@ func TestPageReadsWithoutScript(t *testing.T) {
 		"shop-offline", r.Plan.Shows, "2 promises were broken: acknowledged writes survive and equal states after healing.",
 		"causeway sim run shop-offline --seed 7", "seed 7", "8 nodes", "3 core nodes, 5 edges", "1 min 4 s",
 		"in 812 ms of real time",
-		"healed at 1m 00s",
+		"over by 1m 00s",
 		"edge-1 and edge-2 ↔ everybody else: nothing gets through", "from to lasts what", "12s 39s 27 s partition",
 		"core-2 killed", "clock step edge-2 has its clock set forward by 1 h", "24s at once",
 		"edge-3 ↔ everybody else: delay 2 s ± 300 ms, loss 30 % (correlation 25 %), 8 kB/s",

@@ -18,7 +18,7 @@ var callWords = []string{
 }
 
 var callKeys = []string{
-	"at", "client", "node", "space", "target", "batch", "bytes", "core", "remote", "keyed", "reuse", "if_match", "to", "order", "ttl",
+	"at", "client", "node", "space", "target", "batch", "bytes", "words", "core", "remote", "keyed", "reuse", "if_match", "to", "order", "ttl",
 	"retries", "large",
 }
 
@@ -28,6 +28,7 @@ var fitting = map[string][]sim.CallKind{
 	"order":    {sim.CallOpen},
 	"ttl":      {sim.CallOpen},
 	"batch":    {sim.CallAppend},
+	"words":    {sim.CallAppend},
 	"bytes":    {sim.CallAppend, sim.CallPatch},
 	"large":    {sim.CallAppend, sim.CallEdit, sim.CallPatch},
 	"core":     writes,
@@ -71,6 +72,7 @@ func (b *builder) call(v *value) (sim.Call, bool) {
 	b.text(o.at("space"), &c.Space)
 	b.count(o.at("target"), 0, &c.Target)
 	b.count(o.at("batch"), 0, &c.Batch)
+	b.wordCount(o.at("words"), &c.Words)
 	if b.count(o.at("bytes"), 0, &c.Bytes); c.Bytes > maxPadding && !b.drawn {
 		b.fail(o.at("bytes"), strconv.Itoa(c.Bytes), "at most "+strconv.Itoa(maxPadding))
 	}

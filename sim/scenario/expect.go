@@ -17,7 +17,7 @@ var (
 )
 
 // expectations reads what must come out.
-func (b *builder) expectations(v *value) {
+func (b *builder) expectations(v *value, hasSettle bool) {
 	e := &b.plan.Expect
 	e.Converge = true
 	o := b.object(v, expectKeys...)
@@ -34,6 +34,9 @@ func (b *builder) expectations(v *value) {
 	}
 	if b.drawn {
 		return
+	}
+	if !hasSettle {
+		b.plan.Settle = max(b.plan.Settle, e.Within+time.Minute) // with time for the last calls
 	}
 	if e.Within > b.plan.Settle {
 		b.fail(o.at("within"), show(e.Within), "at most settle, which is "+show(b.plan.Settle))

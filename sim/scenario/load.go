@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 	"github.com/causeway-sync/causeway/sim/scenarios"
 )
 
@@ -21,7 +22,8 @@ const maxFileBytes = 16 << 20
 // What a file that does not say otherwise gets.
 const (
 	defaultLength = 10 * time.Minute // of a file with Chaos Mesh documents only
-	defaultSettle = 5 * time.Minute
+	defaultSettle = 5 * time.Minute  // grows with a stretched heartbeat
+	settleSweeps  = 5                // fit into the default settle, because erasures end only in sweeps
 )
 
 func defaultNet() sim.Quality {
@@ -107,6 +109,7 @@ type builder struct {
 	beside     fs.FS
 	drawn      bool // by the simulator: what people would not write is let through
 	keepMean   bool // chances preserve the mean unless they say otherwise
+	work       workloadKeys
 	index      map[string]int
 	nodeValues []*value // where each node is written
 	faultsAt   []placed
@@ -160,6 +163,9 @@ func (b *builder) scenario(o object, bare bool) {
 	b.checkNodes()
 	b.required(o.at("required"))
 	b.timing(o.at("timing"))
+	if !o.has("settle") && !b.drawn {
+		p.Settle = max(plan.Stretch(p.Timing, defaultSettle), settleSweeps*p.Timing.Sweep)
+	}
 	b.config(o.at("config"))
 	b.boolean(o.at("messages"), &p.Messages)
 	b.window(o.at("window"))
@@ -191,7 +197,8 @@ func (b *builder) scenario(o object, bare bool) {
 	b.chaosFiles(o.at("chaos"))
 	b.faultList(o.at("faults"))
 	b.chaosFaults()
-	b.expectations(o.at("expect"))
+	b.expectations(o.at("expect"), o.has("settle"))
+	b.chooseWorkload()
 	b.finish()
 }
 

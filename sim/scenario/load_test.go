@@ -259,7 +259,7 @@ func TestDefaults(t *testing.T) {
 		t.Errorf("Load of a length = %+v, want %+v", *p, want)
 	}
 	p = load(t, "length: 5m\nworkload: {clients: 2}\n")
-	wl := &sim.Workload{Clients: 2, Sessions: 3, Every: 10 * time.Second, Batch: 1}
+	wl := &sim.Workload{Clients: 2, Sessions: 3, Every: 10 * time.Second, Batch: 1, Words: 50}
 	if !reflect.DeepEqual(p.Workload, wl) {
 		t.Errorf("workload = %+v, want %+v", p.Workload, wl)
 	}

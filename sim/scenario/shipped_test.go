@@ -17,7 +17,7 @@ import (
 
 // big are the shipped scenarios that take more than a few seconds; make soak
 // runs them.
-var big = map[string]bool{"thousand-edges-reconnect": true, "thousand-edges-thirty-days": true}
+var big = map[string]bool{"thousand-edges-reconnect": true, "thousand-edges-thirty-days": true, "weekend-outage": true}
 
 // TestShippedScenariosHold runs every shipped scenario, twice: every promise
 // holds, its own expectations are met, and both runs are the same.

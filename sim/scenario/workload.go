@@ -7,11 +7,57 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
 // What a workload that does not say otherwise gets.
 func defaultWorkload() *sim.Workload {
 	return &sim.Workload{Clients: 5, Sessions: 3, Every: 10 * time.Second, Batch: 1}
+}
+
+// The length of a message, in words.
+const (
+	defaultWords = 50
+	maxWords     = 10_000
+)
+
+var (
+	sharedKeys = []string{"sessions", "turnover", "roam", "same", "mix"} // apply only to sessions that all clients share
+	optionKeys = []string{"keyed", "reuse", "late", "if_match", "core", "remote", "large", "batch", "ttl"}
+)
+
+// workloadKeys tells which keys a file's workload has.
+type workloadKeys struct{ tuned, clients bool }
+
+func (b *builder) wordCount(v *value, into *int) {
+	b.count(v, 1, into)
+	if *into > maxWords && !b.drawn {
+		b.expect(v, "at most "+strconv.Itoa(maxWords))
+	}
+}
+
+// chooseWorkload makes conversations the default, with a client at each edge. A file that may rely on the shared
+// sessions and their mix of calls keeps those, unless it sets words.
+func (b *builder) chooseWorkload() {
+	p := b.plan
+	w, e := p.Workload, &p.Expect
+	if w == nil || b.drawn {
+		return
+	}
+	detailed := len(p.Calls)+len(e.Facts)+len(e.Without)+len(e.Refused)+len(e.Counts)+e.Stored > 0
+	if w.Words == 0 && !b.work.tuned && !detailed {
+		w.Words = defaultWords
+	}
+	if w.Words == 0 || b.work.clients {
+		return
+	}
+	spaces := w.Spaces
+	if len(spaces) == 0 {
+		spaces = []string{"default"}
+	}
+	for _, space := range spaces { // clients take the spaces in turn
+		w.Clients = max(w.Clients, len(spaces)*len(plan.ClientNodes(p, w, space)))
+	}
 }
 
 // workload reads what clients do by chance.
@@ -22,7 +68,12 @@ func (b *builder) workload(v *value) {
 	w := defaultWorkload()
 	b.plan.Workload = w
 	o := b.object(v, "clients", "sessions", "spaces", "every", "until", "turnover", "roam", "same", "keyed", "reuse", "late",
-		"if_match", "core", "remote", "large", "batch", "mix", "ttl", "at_cores", "nodes")
+		"if_match", "core", "remote", "large", "batch", "mix", "ttl", "at_cores", "nodes", "words")
+	b.wordCount(o.at("words"), &w.Words)
+	if i := slices.IndexFunc(sharedKeys, o.has); i >= 0 && w.Words > 0 && !b.drawn {
+		b.fail(o.at(sharedKeys[i]), "a key of shared sessions beside words", "one of the two: with words, each client has its own conversations")
+	}
+	b.work = workloadKeys{tuned: slices.ContainsFunc(slices.Concat(sharedKeys, optionKeys), o.has), clients: o.has("clients")}
 	b.count(o.at("clients"), 1, &w.Clients)
 	b.count(o.at("sessions"), 1, &w.Sessions)
 	b.texts(o.at("spaces"), &w.Spaces)

@@ -385,13 +385,14 @@ func workloadText(wl *sim.Workload) flow {
 		}
 		f = f.raw("mix", mix.String())
 	}
-	return f.span("ttl", wl.TTL).flag("at_cores", wl.AtCores).names("nodes", wl.Nodes)
+	return f.count("words", wl.Words).span("ttl", wl.TTL).flag("at_cores", wl.AtCores).names("nodes", wl.Nodes)
 }
 
 func callText(c *sim.Call) flow {
 	f := flow{}.raw("at", show(c.At)).raw("client", quote(c.Client)).raw("node", quote(c.Node)).
 		raw(word(callWords, int(c.Kind)), quote(c.Session)).raw("space", quote(c.Space)).count("target", c.Target).
-		count("batch", c.Batch).count("bytes", c.Bytes).flag("large", c.Large).flag("core", c.Core).flag("remote", c.Remote).
+		count("batch", c.Batch).count("bytes", c.Bytes).count("words", c.Words).
+		flag("large", c.Large).flag("core", c.Core).flag("remote", c.Remote).
 		flag("keyed", c.Keyed).flag("reuse", c.Reuse).
 		flag("if_match", c.IfMatch).text("to", c.To).text("order", c.Order).span("ttl", c.TTL)
 	if len(c.Retries) == 0 {

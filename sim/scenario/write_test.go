@@ -195,7 +195,7 @@ func (d *draw) call() sim.Call {
 		At: d.span("at"), Client: d.text("client"), Node: d.node("node"), Space: d.text("space"), Session: d.text("session"),
 		Kind: sim.CallKind(d.times("kind", int(sim.CallText))), Target: d.count("target"), Batch: d.count("batch"), Bytes: d.count("bytes"),
 		Core: d.flag("core"), Remote: d.flag("remote"), Large: d.flag("large"), Keyed: d.flag("keyed"), Reuse: d.flag("reuse"),
-		IfMatch: d.flag("if match"), To: d.text("to"), Order: d.text("order"), TTL: d.span("ttl"),
+		IfMatch: d.flag("if match"), To: d.text("to"), Order: d.text("order"), TTL: d.span("ttl"), Words: d.count("words"),
 	}
 	for range d.times("retries", 2) {
 		r := sim.Retry{After: d.span("after"), Always: d.flag("always")}
@@ -213,7 +213,7 @@ func (d *draw) workload() *sim.Workload {
 		Every: 1 + d.span("every"), Until: d.span("until"), Turnover: d.span("turnover"), Roam: d.part("roam"),
 		Same: d.part("same"), Keyed: d.part("keyed"), Reuse: d.part("reuse"),
 		Late: d.part("late"), Match: d.part("match"), Core: d.part("core"), Remote: d.part("remote"), Large: d.part("large"),
-		Batch: d.count("batch"), TTL: d.span("ttl"), AtCores: d.flag("at cores"), Nodes: d.some("nodes"),
+		Batch: d.count("batch"), TTL: d.span("ttl"), AtCores: d.flag("at cores"), Nodes: d.some("nodes"), Words: d.count("words"),
 	}
 	if d.flag("mix") {
 		w.Mix = map[sim.CallKind]int{sim.CallKind(d.times("kind", int(sim.CallText))): d.count("weight"), sim.CallRead: 1}

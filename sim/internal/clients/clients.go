@@ -92,7 +92,8 @@ func (c *Clients) Decide(w *Want, seen *check.Seen) bool {
 	switch call := &w.Call; call.Kind {
 	case plan.CallAppend:
 		for range max(call.Batch, 1) {
-			w.Values = append(w.Values, check.Value{Value: c.fresh()})
+			value := c.fresh()
+			w.Values = append(w.Values, check.Value{Value: value + prose(value, call.Words)})
 		}
 	case plan.CallEdit, plan.CallRedact:
 		if seen == nil || len(seen.Messages) == 0 {

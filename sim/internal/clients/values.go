@@ -3,6 +3,7 @@ package clients
 import (
 	"encoding/json"
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"unicode/utf8"
 
@@ -57,4 +58,23 @@ func Typed(seen, value string, n int) (edits []text.Edit, word string, drops []s
 		edits = append([]text.Edit{gone}, text.Transform(edits[0], gone, text.BFirst)...)
 	}
 	return edits, word, drops
+}
+
+// prose returns made-up words for the message with a value. A word takes six bytes on average, with its space. As in a
+// language, a few words are frequent and most are rare, so the text does not shrink to nothing on a link that compresses.
+func prose(value string, words int) string {
+	if words == 0 {
+		return ""
+	}
+	const vocabulary = 20_000
+	ranks := rand.NewZipf(plan.Rand(0, "prose", value), 1.1, 3, vocabulary)
+	var text []byte
+	for range words {
+		letters := rand.NewPCG(ranks.Uint64(), 0)
+		text = append(text, ' ')
+		for range 2 + letters.Uint64()%7 {
+			text = append(text, byte('a'+letters.Uint64()%26))
+		}
+	}
+	return string(text)
 }

@@ -12,7 +12,7 @@ import (
 // Expect is what must come out besides the checkers' verdicts.
 type Expect struct {
 	Converge bool          // default true in scenario files
-	Within   time.Duration // all nodes agree, and so soon after the healing; zero: within Settle, if Converge
+	Within   time.Duration // the nodes catch up so soon after each fault, and agree in the end; zero: within Settle, if Converge
 	Facts    []string      // names of facts that must have been noticed, e.g. "forked", "regressed", "equivocation"
 	Without  []string      // names of facts that must not have been noticed
 	Refused  []string      // codes that clients must have seen
@@ -33,6 +33,9 @@ type Count struct {
 	Most     int // NoLimit for none
 }
 
+// Expectation names the check that reports what a run misses of [Expect].
+const Expectation = "expectation of the scenario"
+
 // NoLimit as [Count.Most] lets anything happen as often as it will.
 const NoLimit = -1
 
@@ -43,11 +46,11 @@ func Countable() []string {
 }
 
 // Missed holds a history against what a plan expects of it. facts are how often
-// each was noticed; at is when the run was over.
+// each was noticed; at is when the run was over. A history does not show catch-ups, so Within counts from the healing here.
 func (e *Expect) Missed(h *check.History, facts map[string]int, at time.Duration) []check.Violation {
 	var list []check.Violation
 	miss := func(format string, args ...any) {
-		list = append(list, check.Violation{Check: "expectation of the scenario", At: at, Text: fmt.Sprintf(format, args...)})
+		list = append(list, check.Violation{Check: Expectation, At: at, Text: fmt.Sprintf(format, args...)})
 	}
 	for _, name := range e.Facts {
 		if facts[name] == 0 {

@@ -144,6 +144,16 @@ type Timing struct {
 	Sweep     time.Duration // between looks for idle sessions
 }
 
+// Stretch lengthens a duration of a few hours at most by as much as t lengthens the heartbeat. The heartbeat counts
+// to the millisecond.
+func Stretch(t Timing, d time.Duration) time.Duration {
+	if t.Heartbeat <= MinHeartbeat {
+		return d
+	}
+	whole, rest := t.Heartbeat/MinHeartbeat, t.Heartbeat%MinHeartbeat
+	return d*whole + d*(rest/time.Millisecond)/(MinHeartbeat/time.Millisecond)
+}
+
 // LinkPlan is the quality of the links between Nodes and Peers, instead of Net.
 type LinkPlan struct {
 	Nodes     []string
@@ -210,6 +220,19 @@ const (
 	Retire                // an edge takes no more calls, and leaves for good when it says that it has sent everything
 )
 
+// Momentary reports whether a kind of fault has no duration.
+func Momentary(k FaultKind) bool {
+	switch k {
+	case BitFlip, ClockStep, ClockDrift, StreamLoss, StreamAway, Leave, MoveLink, Upgrade, Trespass, Retire, NoFault:
+		return true
+	default:
+		return false
+	}
+}
+
+// OfNetwork reports whether a kind of fault affects links, and not nodes.
+func OfNetwork(k FaultKind) bool { return k == Partition || k == Degrade || k == Clog || k == Flap }
+
 // Fault is one thing that goes wrong.
 type Fault struct {
 	Kind      FaultKind
@@ -275,6 +298,7 @@ type Call struct {
 	Target  int    // which message, path, counter, set or text, as far as there are so many
 	Batch   int    // messages of an append; zero means one
 	Bytes   int    // of padding in each message of an append, or in the value of a patch
+	Words   int    // of made-up text in each message of an append
 	Large   bool   // the first value of an append, an edit or a patch is too large for an op, and goes into a file
 	Core    bool   // level "core"
 	Remote  bool   // level "remote"
@@ -312,10 +336,13 @@ type Workload struct {
 	Remote   float64       // chance that such a call asks for "remote"
 	Large    float64       // chance that an append, an edit or a patch writes a large value
 	Batch    int           // largest batch
-	Mix      map[CallKind]int
-	TTL      time.Duration // of the sessions; zero: none
-	AtCores  bool          // clients call core nodes too
-	Nodes    []string      // where clients are; empty: all edges that carry the space
+	// Words is the length of a message. If it is set, each client holds its own conversations at one node, and Sessions,
+	// Turnover, Roam, Same and Mix have no effect.
+	Words   int
+	Mix     map[CallKind]int
+	TTL     time.Duration // of the sessions; zero: none
+	AtCores bool          // clients call core nodes too
+	Nodes   []string      // where clients are; empty: all edges that carry the space
 }
 
 // MaxWindow bounds [Plan.Window].

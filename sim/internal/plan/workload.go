@@ -36,6 +36,12 @@ func (p *Plan) expand(rng, details *rand.Rand) []Call {
 		l.Mix = DefaultMix
 	}
 	var calls []Call
+	if l.Words > 0 {
+		for i := range l.Clients {
+			calls = append(calls, p.conversations(&l, i, rng)...)
+		}
+		return calls
+	}
 	for _, space := range l.Spaces {
 		calls = append(calls, p.openings(&l, space)...)
 	}

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"hash"
+	"time"
 )
 
 // Log hashes every event of a run, and can also keep the events.
@@ -13,6 +14,9 @@ type Log struct {
 	buf    []byte
 	serial uint64
 	events []Event
+
+	thin    bool
+	notable time.Duration // when the latest fault began or ended, or a problem was found
 }
 
 // NewLog returns an empty log, which keeps its events if keep is set.
@@ -34,11 +38,30 @@ func (l *Log) Add(e Event) uint64 {
 	if l.buf = b; len(b) > 1<<13 {
 		l.flush()
 	}
-	if l.keep {
+	if l.keep && !l.skips(&e) {
 		e.Serial = l.serial
 		l.events = append(l.events, e)
 	}
 	return l.serial
+}
+
+// A thinned log keeps all of its first wholeEvents events, and those within aftermath of a fault's beginning or end.
+const (
+	wholeEvents = 100_000
+	aftermath   = 2 * time.Minute
+)
+
+// Thin has a long log leave out the messages between nodes while nothing notable happens. The hash stays the same.
+func (l *Log) Thin() { l.thin = true }
+
+func (l *Log) skips(e *Event) bool {
+	switch e.Kind {
+	case EvFault, EvHeal, EvProblem:
+		l.notable = e.At
+	case EvSend, EvArrive, EvDrop, EvPublish, EvStored, EvConsume, EvReleased:
+		return l.thin && l.serial > wholeEvents && e.At > l.notable+aftermath
+	}
+	return false
 }
 
 // Note hashes bytes that no event shows, such as message contents.
