@@ -129,6 +129,7 @@ func TestDocs(t *testing.T) {
 			case e.file != "" && e.page == "docs/develop/testing.md": // integrations/openai runs it
 			case e.file != "" && e.page == "docs/secure/tablet.md": // integrations/network runs it
 			case e.language == "console" && e.page == "docs/operate/cluster.md": // integrations/network and docstwo_test.go run it
+			case e.language == "console" && e.page == "README.md": // repeats commands of that page and of the simulator's guide
 			case e.page == "docs/operate/install.md" && strings.Contains(e.text, "found acme"): // TestKubernetesOfDocs runs it
 			case e.page == "docs/operate/install.md" && strings.HasSuffix(e.notRun, "make kubernetes-test runs it"):
 			case strings.HasSuffix(e.notRun, "the systemd stage runs it"):

@@ -22,11 +22,11 @@ func TestPagesQuoteTheTable(t *testing.T) {
 	for _, p := range parts() {
 		tables.WriteString(blockOf(tablePage, p.name))
 	}
-	want, err := headline(tables.String())
+	summary, err := headline(tables.String())
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, page := range headlinePages() {
+	for page, want := range headlinePages(summary) {
 		if got := blockOf(page, ""); got != want {
 			t.Errorf("%s says\n%s\nbut the table of %s gives\n%s", page, got, tablePage, want)
 		}

@@ -16,8 +16,11 @@ const (
 	blockEnd = "<!-- end of what make bench writes -->\n"
 )
 
-// headlinePages quote the table.
-func headlinePages() []string { return []string{"README.md", "docs/start/comparison.md"} }
+// headlinePages returns the part of the headline that each page quotes. The README has only its table.
+func headlinePages(headline string) map[string]string {
+	table, _, _ := strings.Cut(headline, "|\n\n")
+	return map[string]string{"README.md": table + "|\n\n", "docs/start/comparison.md": headline}
+}
 
 // blockBegin is the line before a block. The blocks of tablePage have names; a headline has none.
 func blockBegin(name string) string {
@@ -96,8 +99,8 @@ func writePages(part, tables string) error {
 	if err := errors.Join(err, failed); err != nil {
 		return err
 	}
-	for _, page := range headlinePages() {
-		err = errors.Join(err, replaceBlock(page, "", summary))
+	for page, quoted := range headlinePages(summary) {
+		err = errors.Join(err, replaceBlock(page, "", quoted))
 	}
 	return err
 }
