@@ -33,7 +33,7 @@ func Example() {
 	}
 
 	ctx, stop := context.WithCancel(context.Background())
-	node, err := edge.Open(ctx, cfg, "0.6.0", slog.Default()) // the version that the node reports
+	node, err := edge.Open(ctx, cfg, "1.0.0", slog.Default()) // the version of your program, which the status shows
 	if err != nil {
 		log.Fatal(err)
 	}
