@@ -77,6 +77,6 @@ func TestConsoleOutage(t *testing.T) {
 	lists("kettle parcel sale traveller")
 	o.tabsTo("kettle")
 	o.Enter()
-	o.sees("Take over", "Can I get a refund?", "fallback at edge-1")
+	o.sees("scripted-cloud (assistant) · at edge-1", "scripted-site (assistant) · fallback · at edge-1")
 	o.looksRight("conversation")
 }
