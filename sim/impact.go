@@ -84,8 +84,10 @@ func (n *node) measureBacklog() {
 	n.w.meter.Backlog(slices.Index(n.w.nodes, n), int(ops))
 }
 
-// stillCatchingUp reports whether a catch-up is unfinished, and has recently made progress. Writes that some node lacks
+// stillCatchingUp reports whether ops have arrived recently, or are queued at a thin link. Writes that some node lacks
 // are then on their way, and must not be reported as lost.
 func (w *world) stillCatchingUp() bool {
-	return w.meter != nil && w.meter.CatchingUp() && w.ingested > max(w.history.Healed, w.now-w.scale(time.Minute))
+	arriving := w.ingested > max(w.history.Healed, w.now-w.scale(time.Minute))
+	queued := slices.ContainsFunc(w.net.order, func(p *path) bool { return p.free > w.now+time.Second })
+	return w.meter != nil && (arriving || queued)
 }

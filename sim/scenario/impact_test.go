@@ -87,6 +87,15 @@ func TestWritesOnTheirWayAreNotLost(t *testing.T) {
 	}
 }
 
+func TestBacklogWithoutAFault(t *testing.T) {
+	t.Parallel()
+	thin := strings.Replace(backlog, "64kbit", "16kbit", 1)
+	wantProblem(t, measure(t, "length: 30s\nsettle: 30s"+thin), "still catching up")
+
+	const earlyFault = "faults: [{at: 1s, for: 1s, partition: shop}]"
+	wantProblem(t, measure(t, "length: 22s\nexpect: {within: 15s}"+backlog+earlyFault), "after the calls ended at 22s")
+}
+
 func TestStretchedTimesAreNoPredictions(t *testing.T) {
 	t.Parallel()
 	const text = `length: 2h

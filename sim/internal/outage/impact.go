@@ -46,6 +46,16 @@ type Recovery struct {
 	CatchUp
 	From    time.Duration
 	Slowest string // a node
+
+	afterCalls bool // From is the end of the plan's length, at which no fault ends
+}
+
+// occasion says what the nodes caught up after.
+func (r Recovery) occasion() string {
+	if r.afterCalls {
+		return fmt.Sprintf("after the calls ended at %v", r.From)
+	}
+	return fmt.Sprintf("after the fault that ended at %v", r.From)
 }
 
 func (c CatchUp) String() string {
@@ -83,7 +93,7 @@ func Missed(x *Impact, e plan.Expect, h *check.History, facts map[string]int, at
 	for _, r := range x.Recoveries {
 		if r.Took > within {
 			late = append(late, check.Violation{Check: plan.Expectation, Node: r.Slowest, At: r.From + r.Took,
-				Text: fmt.Sprintf("catching up took %v after the fault that ended at %v, want at most %v", r.CatchUp, r.From, within)})
+				Text: fmt.Sprintf("catching up took %v %s, want at most %v", r.CatchUp, r.occasion(), within)})
 		}
 	}
 	if x.Stretched != "" && (len(late) > 0 || len(x.Recoveries) == 0 && h.Settled > h.Healed+within) {
@@ -121,7 +131,7 @@ func (x *Impact) Summary() string {
 		return ""
 	}
 	r := slices.MaxFunc(x.Recoveries, func(a, b Recovery) int { return cmp.Compare(a.Took, b.Took) })
-	return fmt.Sprintf("the slowest catch-up took %v (%s, after the fault that ended at %v)", r.CatchUp, r.Slowest, r.From)
+	return fmt.Sprintf("the slowest catch-up took %v (%s, %s)", r.CatchUp, r.Slowest, r.occasion())
 }
 
 // Table returns the names of the columns, and a row for each site. The sites that were offline longest come first.

@@ -41,7 +41,7 @@ type Meter struct {
 	changes []time.Duration // the coming moments at which groups may change, ascending
 	groups  []int
 
-	catchUps []*catchUp // one for each moment at which faults end, ascending
+	catchUps []*catchUp // one for each moment at which faults or the calls end, ascending
 	begun    int        // of catchUps
 	open     []*catchUp
 }
@@ -80,6 +80,10 @@ func New(p *plan.Plan, cluster Cluster) *Meter {
 	slices.Sort(ends)
 	for _, end := range slices.Compact(ends) {
 		m.catchUps = append(m.catchUps, &catchUp{Recovery: Recovery{From: end}})
+	}
+	if len(m.catchUps) > 0 && !slices.Contains(ends, p.Length) { // a link can also fall behind without a fault
+		m.catchUps = append(m.catchUps, &catchUp{Recovery: Recovery{From: p.Length, afterCalls: true}})
+		slices.SortFunc(m.catchUps, func(a, b *catchUp) int { return cmp.Compare(a.From, b.From) })
 	}
 	m.groups = groupsAt(p, 0)
 	return m
@@ -222,9 +226,6 @@ func (m *Meter) close(c *catchUp) {
 	}
 	c.members = nil
 }
-
-// CatchingUp reports whether a catch-up was under way at the last look.
-func (m *Meter) CatchingUp() bool { return len(m.open) > 0 }
 
 // End ends the measurement, and returns its result.
 func (m *Meter) End() *Impact {
