@@ -120,7 +120,7 @@ func printMessage(out io.Writer, m *session.Message, answer *said.Answer) error 
 	return err
 }
 
-// byline says who wrote a message. It stands before the content, so that no text can imitate it.
+// byline says who wrote a message. It stands before the content, so that the content cannot imitate it.
 func byline(m *session.Message, s said.Message, answer *said.Answer) string {
 	switch {
 	case s.Human:

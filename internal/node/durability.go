@@ -19,7 +19,7 @@ func (n *Node) level(cmd *session.Command, asked service.Durability) service.Dur
 	if asked != "" {
 		return asked
 	}
-	if policy := n.live.Load().policy; len(policy) > 0 {
+	if policy := n.live.Load().policy; len(policy) > 0 && !session.IsFallbackPatch(cmd.Do) { // those labels follow their answer
 		return service.Durability(policy.Level(nil, cmd.Space, rolesOf(cmd)...).String())
 	}
 	return service.Local

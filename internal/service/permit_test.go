@@ -72,6 +72,8 @@ func TestPermit(t *testing.T) {
 		"message":                      {page, write("ann", says("user")), nil},
 		"message of a reader":          {reader, write("ann", says("user")), token.ErrMore},
 		"message of another role":      {page, write("ann", says("system")), token.ErrRole},
+		"closing message of a page": {page, write("ann", session.Append{Messages: []session.Draft{
+			{ID: "resp_cw0123456789abcdef", Role: "user"}}}), token.ErrRole},
 		"item that stands for any role": {claims(t, "write:shop", "assistant"), write("ann", session.Append{Messages: []session.Draft{
 			{ID: "msg_1", Role: "assistant", More: []byte(`{"type":"item_reference"}`)}}}), token.ErrRole},
 		"scope before role":             {page, write("bob", says("system")), token.ErrMore},

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -76,6 +77,11 @@ func mayBe(who *token.Claims, name, where string) error {
 }
 
 func maySayDraft(who *token.Claims, d *session.Draft, where string) error {
+	if closing.Is(d.ID) { // readers hide such a message, and believe what it says about an answer
+		if err := maySay(who, modelapi.Assistant, where+", which has the id of a closing message"); err != nil {
+			return err
+		}
+	}
 	return maySayStored(who, modelapi.Stored{Role: d.Role, Name: d.Name, ToolCallID: d.ToolCallID, Content: d.Content,
 		ToolCalls: d.ToolCalls, More: d.More}, d.Metadata, where)
 }

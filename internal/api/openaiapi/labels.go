@@ -184,28 +184,28 @@ func (e *Endpoint) label(c *Call, t *turn) error {
 
 // labelFallback returns the command that gives a turn's session the fallback labels, if rec is that of a fallback's answer and
 // the session lacks them. rec may be nil.
-func (e *Endpoint) labelFallback(ctx context.Context, t *turn, rec *record) ([]session.Command, error) {
+func (e *Endpoint) labelFallback(ctx context.Context, t *turn, rec *record) []session.Command {
 	if rec == nil || !rec.Fallback {
-		return nil, nil
+		return nil
 	}
 	labels := session.FallbackLabels(e.o.Name)
 	if t.exists {
 		doc, err := e.node.Session(service.WithBrief(ctx), t.cmd.Space, t.cmd.Session)
-		if err != nil {
-			return nil, err
+		if err != nil { // setting a label again does no harm, and the answer must be stored
+			e.o.Log.Warn("labels not read before the answer of a fallback", slog.String("space", t.cmd.Space), slog.Any("error", err))
 		}
 		labels = session.WithoutKeys(labels, session.FallbackKeys(doc.Labels))
 	}
 	if len(labels) == 0 {
-		return nil, nil
+		return nil
 	}
 	patch := t.cmd
 	patch.Do = session.PatchLabels{Set: labels}
 	if err := service.Check(service.WithAnswers(ctx), service.Write{Command: &patch}); err != nil { // the name is reserved for feeds
 		e.o.Log.Warn("answer of a fallback stored without its labels", slog.String("space", t.cmd.Space), slog.Any("error", err))
-		return nil, nil
+		return nil
 	}
-	return []session.Command{patch}, nil
+	return []session.Command{patch}
 }
 
 // labelWriter labels the conversation c.Session with the person of [HeaderUser], as a turn would.

@@ -24,10 +24,7 @@ func (e *Endpoint) commit(ctx context.Context, t *turn, output []session.Draft, 
 	if !t.store || len(t.input) == 0 && rec == nil {
 		return nil
 	}
-	labels, err := e.labelFallback(ctx, t, rec)
-	if err != nil {
-		return err
-	}
+	labels := e.labelFallback(ctx, t, rec)
 	for try := 1; ; try++ {
 		cmd, err := e.place(ctx, t)
 		if err != nil {
