@@ -15,7 +15,8 @@ func TestOpenAtNewEdge(t *testing.T) {
 	t.Parallel()
 	c := e2etest.NewCluster(t, 0)
 	long := strings.Repeat("the history of the shop ", 40)
-	for i := range 40 {
+	const old = 120 // sessions, which keep the link busy for much longer than the calls take
+	for i := range old {
 		id := fmt.Sprintf("old-%d", i)
 		e2etest.Call(t, "POST", c.CoreURL+e2etest.Sessions, map[string]any{"id": id}, 201, nil)
 		var batch []map[string]any
@@ -25,8 +26,7 @@ func TestOpenAtNewEdge(t *testing.T) {
 		e2etest.Call(t, "POST", c.CoreURL+e2etest.Sessions+"/"+id+"/messages", map[string]any{"messages": batch}, 201, nil)
 	}
 	e2etest.Call(t, "POST", c.CoreURL+e2etest.Sessions, map[string]any{"id": "trip", "context": map[string]any{"paid": true}}, 201, nil)
-	s := c.AddSite("edge-1")
-	s.Proxy.Set(linkproxy.State{Up: true, BytesPerSecond: 20_000})
+	s := c.AddSiteBehind("edge-1", linkproxy.State{Up: true, BytesPerSecond: 20_000})
 	e2etest.Await(t, "the edge to be attached", func() bool { return e2etest.StatusOf(t, s.URL).Link.State == "attached" })
 	open := map[string]any{"id": "trip", "context": map[string]any{"paid": false}}
 	if status, code := e2etest.Try(t, s.URL+e2etest.Sessions, open, nil); status != 409 || code != "session_exists" {
@@ -37,7 +37,7 @@ func TestOpenAtNewEdge(t *testing.T) {
 		t.Errorf("a batch that writes to it: %d %s, want 200", status, code)
 	}
 	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "new"}, 201, nil)
-	if here := e2etest.SessionIDs(t, s.URL); len(here) > 40 {
+	if here := e2etest.SessionIDs(t, s.URL); len(here) > old {
 		t.Errorf("%d sessions are here already: this shows nothing", len(here))
 	}
 	s.Proxy.Set(linkproxy.State{Up: true})

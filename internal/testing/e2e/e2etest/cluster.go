@@ -111,8 +111,20 @@ func (c *Cluster) AddSite(name string) *Site {
 // AddSiteWith is AddSite with another configuration.
 func (c *Cluster) AddSiteWith(name string, change func(*edge.Config)) *Site {
 	c.t.Helper()
+	return c.addSite(name, linkproxy.State{Up: true}, change)
+}
+
+// AddSiteBehind starts an edge whose link has a state from the first byte on.
+func (c *Cluster) AddSiteBehind(name string, state linkproxy.State) *Site {
+	c.t.Helper()
+	return c.addSite(name, state, func(*edge.Config) {})
+}
+
+func (c *Cluster) addSite(name string, state linkproxy.State, change func(*edge.Config)) *Site {
+	c.t.Helper()
 	s := &Site{Name: name, Dir: filepath.Join(c.Dir, name)}
 	s.Proxy = linkproxy.New("127.0.0.1:0", c.NATS, 1)
+	s.Proxy.Set(state)
 	if err := s.Proxy.Listen(context.Background()); err != nil {
 		c.t.Fatalf("link of %s: %v", name, err)
 	}
