@@ -110,6 +110,7 @@ type erasureWatch struct {
 	finished            map[string]erasure.Marks
 	commits, attachment uint64 // at the last look
 	nextRead, nextSend  time.Time
+	pace                health.Pace
 }
 
 func (w *erasureWatch) look(ctx context.Context) (err error) {
@@ -118,7 +119,7 @@ func (w *erasureWatch) look(ctx context.Context) (err error) {
 		if w.finished, err = w.node.FinishedErasures(ctx); err != nil {
 			return err
 		}
-		w.commits, w.nextRead = commits, begun.Add(min(shareOfStatus*time.Since(begun), health.ReportAnyway))
+		w.commits, w.nextRead = commits, begun.Add(min(w.pace.Pause(time.Since(begun)), health.ReportAnyway))
 	} else if attachment == w.attachment && !w.statements.wanted.Load() {
 		return nil
 	}

@@ -14,12 +14,10 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// shareOfStatus bounds what it costs to look how the node is: one part in so many of the time.
-const shareOfStatus = 100
-
 // tellCore tells the core nodes how this node is, until ctx ends.
 func (e *Edge) tellCore(ctx context.Context) error {
 	var reports health.Reports
+	var pace health.Pace
 	timer := time.NewTimer(time.Second)
 	defer timer.Stop()
 	for {
@@ -41,7 +39,7 @@ func (e *Edge) tellCore(ctx context.Context) error {
 			e.log.Warn("the core is not told how this node is", slog.Any("error", err))
 		}
 		if !extra {
-			timer.Reset(max(health.ReportEvery, shareOfStatus*time.Since(begun)))
+			timer.Reset(max(health.ReportEvery, pace.Pause(time.Since(begun))))
 		}
 	}
 }
