@@ -103,7 +103,7 @@ func TestHeadlineReadsANewReport(t *testing.T) {
 	t.Parallel()
 	r := report{sections: []section{
 		{speedTitle, []result{
-			{name: productionEdge, writes: writes{rate: 1001}},
+			{name: productionEdge, writes: writes{rate: 1001}, fastest: 1100, slowest: 900},
 			{name: localRedis, writes: writes{rate: 1002}},
 			{name: localPostgres, writes: writes{rate: 1003}},
 			{name: equalPostgres, writes: writes{rate: 1004}},
@@ -128,7 +128,7 @@ func TestHeadlineReadsANewReport(t *testing.T) {
 	}
 	text, err := headline(r.markdown())
 	for _, want := range []string{"| 1 µs | 2 µs | 3 µs |", "| 11 ms | 12 ms | 13 ms |", "| 21 µs | 22 µs | 23 µs |",
-		"1,001", "1,002", "1,003", "1,004", "2.00 times", "2.50 times", "104 ms", "105 ms"} {
+		"1,001", "differ by 20 %", "1,002", "1,003", "1,004", "2.00 times", "2.50 times", "104 ms", "105 ms"} {
 		if err != nil || !strings.Contains(text, want) {
 			t.Errorf("the headline lacks %q: %s, %v", want, text, err)
 		}
