@@ -131,7 +131,8 @@ func (r *running) appendNeighbour(list []Neighbour, id string, m *session.Messag
 	whole, omitted, err := r.expanded(id, *m)
 	var text string
 	if whole != nil {
-		if text = said.Of(whole).Without(modelapi.PieceReasoning).Text(); text == "" && omitted == 0 {
+		text = said.Of(whole).Without(modelapi.PieceReasoning).Text()
+		if text == "" && omitted == 0 {
 			return list, nil
 		}
 	}

@@ -75,7 +75,8 @@ func (s *Source) textOf(id string, m *session.Message) (text string, omitted omi
 	if whole == nil {
 		return "", omitted, err
 	}
-	if text = modelapi.SearchText(session.StoredMessage(whole)); len(text) > MaxTextBytes {
+	text = modelapi.SearchText(session.StoredMessage(whole))
+	if len(text) > MaxTextBytes {
 		return strings.ToValidUTF8(text[:MaxTextBytes], ""), omitted | omitLarge, nil
 	}
 	return text, omitted, nil

@@ -53,7 +53,8 @@ func (a *api) previews(ctx context.Context, docs []session.Document) (list []pre
 func (a *api) previewOf(ctx context.Context, space, name string, roles ...string) (*preview, error) {
 	p, err := a.lastMessage(service.WithAsStored(ctx), space, name, roles)
 	if gone(err) != nil {
-		if p.Omitted = problem.From(err).Code; p.Omitted != "history_away" && p.Omitted != "record_damaged" {
+		p.Omitted = problem.From(err).Code
+		if p.Omitted != "history_away" && p.Omitted != "record_damaged" {
 			return nil, err
 		}
 	}
