@@ -144,10 +144,15 @@ def compare(s: Script, node: Node, what: str) -> None:
     if what == "import" and "code" in s.final["session"]:
         return
     ignore = OF_CLUSTER if what == "import" else OF_NODE
-    view = read(s, node)
-    if away(view) and not away({d: s.final[d] for d in view}):  # files and history may be on their way
-        until(lambda: not away(read(s, node)), 40)
+    view: Json = {}
+
+    def has_arrived() -> bool:
+        nonlocal view
         view = read(s, node)
+        return not away(view) or away({d: s.final[d] for d in view})
+
+    # Files and history may be on their way. The complete read is judged, because an edge may evict a file right after it.
+    until(has_arrived, 40)
     if node.drops_history and "search" in view:
         del view["search"]
     for door in view:
