@@ -87,7 +87,7 @@ RUNNER   = $(SHIPPED) CAUSEWAY_FULL=$(filter-out 0,$(FULL)) CAUSEWAY_BINARY='$(C
 ROUNDS  ?= 5
 
 # Tests draw the same cases, in the same order, each time. The long stages of CI set a fresh seed.
-quick test race stress releases-test adapters-test machines-test: export RAPID_SEED ?= 1
+quick test race stress releases-test adapters-test machines-test integrations: export RAPID_SEED ?= 1
 
 quick:
 	$(SHIPPED) $(GO) test ./vclock ./clocksync ./conflict/... ./session/... ./internal/session/... ./protocol/... ./internal/format/... ./internal/sync/... ./internal/region \
@@ -131,16 +131,17 @@ python: client/python/.venv integrations/assistant/.venv
 	integrations/assistant/.venv/bin/mypy --config-file integrations/assistant/mypy.ini client/python/src integrations/python/bench_sessions.py $(ASSISTANT)
 	client/python/.venv/bin/mypy --config-file judge/pyproject.toml judge
 
-integrations: integrations/js/node_modules integrations/python/.venv integrations/redis/node/node_modules integrations/redis/python/.venv integrations/learning/.venv integrations/models/.venv \
+integrations: FULL := 1
+integrations: build integrations/js/node_modules integrations/python/.venv integrations/redis/node/node_modules integrations/redis/python/.venv integrations/learning/.venv integrations/models/.venv \
   integrations/openai/.venv integrations/openai/node_modules integrations/kafka/jars integrations/mcp/node_modules .ci/node_modules integrations/langgraph/.venv integrations/langgraph/.sources
-	CAUSEWAY_INTEGRATIONS=1 $(MAKE) test FULL=1 PACKAGES=./integrations/...
+	@$(RUNNER) -integrations $(PACKAGES)
 	cd integrations/dapr && GOTOOLCHAIN=go1.27.3 $(GO) test -count=1 ./...
 
 frameworks-test: build integrations/openai/.venv integrations/openai/node_modules
 	@CAUSEWAY_INTEGRATIONS=1 $(RUNNER) -run 'TestClientsAsDocumented|TestFrameworks' ./integrations/openai
 
 langgraph-tests: integrations/langgraph/.venv integrations/langgraph/.sources
-	CAUSEWAY_INTEGRATIONS=1 $(GO) test -count=1 -timeout 30m -v ./integrations/langgraph
+	CAUSEWAY_INTEGRATIONS=1 $(GO) test -count=1 -parallel 1 -timeout 30m -v ./integrations/langgraph
 
 # The tests of LangGraph's source packages, at the versions that are installed.
 integrations/langgraph/.sources: integrations/langgraph/requirements.txt | client/python/.venv

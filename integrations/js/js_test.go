@@ -81,6 +81,13 @@ func TestAdapters(t *testing.T) {
 	program(t, append([]string{"--test", "--test-concurrency=1"}, tests...)...)
 }
 
+// TestLongHistories runs the random histories of TestAdapters with fifteen times as many steps.
+func TestLongHistories(t *testing.T) {
+	t.Parallel()
+	need.Integrations(t)
+	program(t, "--test", "history.test.mjs")
+}
+
 // TestPackage: the package can be installed in an empty directory, and a program in TypeScript uses it.
 func TestPackage(t *testing.T) {
 	t.Parallel()

@@ -20,6 +20,8 @@ type testPackage struct {
 	raced  []string // the names of its tests without the marker //test:norace
 	norace []string // the names of its tests with that marker
 	slow   int      // how many of all these begin with need.Full or need.Integrations
+
+	integrations []string // the names of the tests that begin with need.Integrations
 }
 
 func (p testPackage) allSlow() bool { return p.slow > 0 && p.slow == len(p.raced)+len(p.norace) }
@@ -45,12 +47,17 @@ func list(patterns []string) ([]testPackage, error) {
 			return nil, fmt.Errorf("go list: %w", err)
 		}
 		p, files := testPackage{path: strings.TrimPrefix(found.ImportPath, module)}, slices.Concat(found.TestGoFiles, found.XTestGoFiles)
+		calls := 0
 		for _, file := range files {
 			source, err := os.ReadFile(filepath.Join(found.Dir, file))
 			if err != nil {
 				return nil, err
 			}
 			p.addTests(string(source))
+			calls += bytes.Count(source, []byte("\tneed.Integrations("))
+		}
+		if calls != len(p.integrations) {
+			return nil, fmt.Errorf("%s: call need.Integrations at the start of the test, or `make integrations` does not find that test", p.path)
 		}
 		if len(files) > 0 {
 			packages = append(packages, p)
@@ -63,10 +70,15 @@ func list(patterns []string) ([]testPackage, error) {
 var testFunc = regexp.MustCompile(`(?m)^(//test:norace\b.*\n)?func ((?:Test|Fuzz|Example)\w*)\(`)
 
 // slowStart matches the start of a test that a plain run skips at once.
-var slowStart = regexp.MustCompile(`(?m)^func Test.*\n(?:\tt\.Parallel\(\)\n)?\tneed\.(?:Full|Integrations)\(t\)`)
+var slowStart = regexp.MustCompile(`(?m)^func (Test\w*).*\n(?:\tt\.Parallel\(\)\n)?\tneed\.(Full|Integrations)\(t\)`)
 
 func (p *testPackage) addTests(source string) {
-	p.slow += len(slowStart.FindAllString(source, -1))
+	for _, match := range slowStart.FindAllStringSubmatch(source, -1) {
+		p.slow++
+		if match[2] == "Integrations" {
+			p.integrations = append(p.integrations, match[1])
+		}
+	}
 	for _, match := range testFunc.FindAllStringSubmatch(source, -1) {
 		if marker, name := match[1], match[2]; marker != "" {
 			p.norace = append(p.norace, name)

@@ -1,7 +1,7 @@
-// Runner is the program behind `make test`, `make race` and `make stress`. It divides the tests among a few calls of `go test`,
-// so that each test runs once, and ends with a summary: the slowest tests, the tests that did not run, and the failures.
+// Runner is the program behind `make test`, `make race`, `make stress` and `make integrations`. It divides the tests among a few
+// calls of `go test`, so that each test runs once, and ends with a summary: the slowest tests, the tests that did not run, and the failures.
 //
-//	[CAUSEWAY_FULL=1] runner [-stress ROUNDS | -race | -run REGEXP] [PACKAGE...]
+//	[CAUSEWAY_FULL=1] runner [-stress ROUNDS | -race | -integrations | -run REGEXP] [PACKAGE...]
 package main
 
 import (
@@ -21,6 +21,7 @@ func main() {
 	o := options{full: need.IsFull()}
 	flag.IntVar(&o.stress, "stress", 0, "run the packages that start clusters this many times, beside a busy core")
 	flag.BoolVar(&o.race, "race", false, "run only the race detector, for the packages without clusters and for one cluster")
+	flag.BoolVar(&o.integrations, "integrations", false, "run only the tests with large programs of other projects")
 	flag.StringVar(&o.run, "run", "", "run only the tests that match this regular expression, without the race detector")
 	flag.Parse()
 	o.patterns = flag.Args()

@@ -33,6 +33,8 @@ var (
 	programs = group{"integrations/...", "client/js", "sim/report", "internal/testing/releases/..."}
 	// These packages start clusters. `make stress` repeats them, and `make race` leaves them out.
 	clusters = group{"cmd/causeway", "internal/testing/e2e/...", "core", "internal/cluster/bus", "internal/cluster/gossip", "sim/live", "examples/agent"}
+	// These packages run test suites of other projects that rely on pauses of a few milliseconds. No other test runs beside them.
+	timed = group{"integrations/langgraph"}
 	// These packages have code for 32-bit processes, so their tests also run in one.
 	narrow = group{"internal/store", "internal/store/badgerdb", "internal/store/disk"}
 	// These modules have a go.mod of their own, to keep their dependencies out of the product's. Their tests are a slow suite.
@@ -48,11 +50,12 @@ var slowUnderRace = []string{"TestTextThatTakesLongToMerge", "TestListCostIgnore
 const oneClusterPackage, oneClusterTest = "internal/testing/e2e", "TestCutLinkConverges"
 
 type options struct {
-	full     bool
-	race     bool     // only the race detector, for the packages without clusters and for one cluster
-	run      string   // as for `go test -run`; only without the race detector
-	stress   int      // rounds
-	patterns []string // empty: everything
+	full         bool
+	race         bool     // only the race detector, for the packages without clusters and for one cluster
+	integrations bool     // only the tests that begin with need.Integrations
+	run          string   // as for `go test -run`; only without the race detector
+	stress       int      // rounds
+	patterns     []string // empty: everything
 }
 
 // pass is one call of `go test`.
@@ -66,6 +69,8 @@ type pass struct {
 }
 
 func (p *pass) add(path string) { p.packages = append(p.packages, "./"+path) }
+
+func (p pass) isEmpty() bool { return len(p.packages) == 0 }
 
 func (p pass) command() []string {
 	// `make lint` runs vet. Results are never cached, because Go does not see what the programs that tests start depend on.
@@ -83,6 +88,9 @@ func racePass(name string) pass {
 
 // plan divides the tests of the packages among passes.
 func plan(o options, packages []testPackage) ([]pass, error) {
+	if o.integrations {
+		return planIntegrations(packages), nil
+	}
 	compute := pass{name: "computing", background: true, env: []string{"GOGC=400"}}
 	// Clusters spend much of their time waiting for elections and timers, so more tests than cores run at once, within the
 	// limit of nodetest.AwaitSlot. Under the race detector they compute instead, and would only delay each other's nodes.
@@ -140,7 +148,26 @@ func plan(o options, packages []testPackage) ([]pass, error) {
 			passes = append(passes, pass{name: dir, dir: dir, packages: []string{"./..."}, omitted: o.whyNotSlow()})
 		}
 	}
-	return slices.DeleteFunc(passes, func(p pass) bool { return len(p.packages) == 0 }), nil
+	return slices.DeleteFunc(passes, pass.isEmpty), nil
+}
+
+// planIntegrations selects the tests that `make test FULL=1` skips. Their programs compute more than they wait, so the passes
+// keep to Go's default of one package for each core.
+func planIntegrations(packages []testPackage) []pass {
+	env := []string{"CAUSEWAY_INTEGRATIONS=1"}
+	together := pass{name: "integrations", env: env}
+	alone := pass{name: "alone", env: env, flags: []string{"-p=1", "-parallel=1"}}
+	var names []string
+	for _, p := range packages {
+		if timed.has(p.path) {
+			alone.add(p.path)
+		} else if len(p.integrations) > 0 {
+			together.add(p.path)
+			names = append(names, p.integrations...)
+		}
+	}
+	together.flags = []string{"-run=^(" + strings.Join(names, "|") + ")$"}
+	return slices.DeleteFunc([]pass{alone, together}, pass.isEmpty)
 }
 
 func (o options) whyNotSlow() string {

@@ -43,9 +43,29 @@ func TestEveryTestOfTheRepositoryRunsOnce(t *testing.T) {
 			}
 		}
 	}
-	for _, pattern := range slices.Concat(computing, programs, clusters, narrow) {
+	for _, pattern := range slices.Concat(computing, programs, clusters, timed, narrow) {
 		if !slices.ContainsFunc(packages, func(p testPackage) bool { return group{pattern}.has(p.path) }) {
 			t.Errorf("%s names no package with tests", pattern)
+		}
+	}
+}
+
+func TestIntegrationsRepeatNoTestOfTheFullRun(t *testing.T) {
+	t.Parallel()
+	packages, err := list([]string{module + "integrations/..."})
+	if err != nil {
+		t.Fatal(err)
+	}
+	passes := planIntegrations(packages)
+	if len(passes) != 2 || !passes[0].runs("integrations/langgraph", "TestOwnTests") || !passes[1].runs("integrations/kafka", "TestLogin") {
+		t.Fatalf("the passes are %+v", passes)
+	}
+	for _, p := range packages {
+		for _, test := range slices.Concat(p.raced, p.norace) {
+			runs := slices.ContainsFunc(passes, func(in pass) bool { return in.runs(p.path, test) })
+			if want := slices.Contains(p.integrations, test); runs != want {
+				t.Errorf("%s %s: runs is %v, want %v", p.path, test, runs, want)
+			}
 		}
 	}
 }
