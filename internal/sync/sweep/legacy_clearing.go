@@ -26,11 +26,12 @@ func (s *Sweep) carry(then func()) {
 const continuedPatience = time.Minute
 
 // eraseContinued carries an erasure on over concurrent clearings; see [erase.Continued]. done says that the purge may begin.
-func (s *Sweep) eraseContinued(g replica.Gone, then func(done bool)) {
+// watch says that each commit of the purge must ask [isContinued] first.
+func (s *Sweep) eraseContinued(g replica.Gone, then func(done, watch bool)) {
 	var cmds []session.Command
 	var waits bool
 	if !s.Erases {
-		then(true)
+		then(true, false)
 		return
 	}
 	err := s.Host.View(func(r session.Reader) (err error) {
@@ -43,11 +44,18 @@ func (s *Sweep) eraseContinued(g replica.Gone, then func(done bool)) {
 	name := g.Space + "/" + g.Session
 	if began := cmp.Or(s.continuing[name], s.Host.Ran()); (waits || err != nil) && s.Host.Ran() < began+continuedPatience {
 		session.Assign(&s.continuing, name, began)
-		then(false)
+		then(false, false)
 		return
 	}
 	delete(s.continuing, name)
 	callback.Each(cmds, func(cmd session.Command, next func()) {
 		s.try(func(then func(error)) { s.Host.Forget(cmd, then) }, next)
-	}, func() { then(len(cmds) == 0) })
+	}, func() { then(len(cmds) == 0, !waits && err == nil) })
+}
+
+// isContinued reports whether an erasure has yet to be carried on. A clearing can arrive at any moment of a purge, and the end of
+// the purge deletes the note that brings the sweep back to the session.
+func isContinued(r session.Reader, g replica.Gone) (bool, error) {
+	cmds, waits, err := erase.Continued(r, g.Space, g.Session)
+	return len(cmds) > 0 || waits, err
 }

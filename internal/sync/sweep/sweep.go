@@ -207,12 +207,17 @@ func (s *Sweep) purge(then func()) {
 	})
 	s.took(len(gone))
 	callback.Each(gone, func(g replica.Gone, next func()) {
-		s.eraseContinued(g, func(ready bool) {
+		s.eraseContinued(g, func(ready, watch bool) {
 			if !ready {
 				next()
 				return
 			}
 			s.inSteps(func(tx session.Tx) (bool, error) {
+				if watch {
+					if continued, err := isContinued(tx, g); continued || err != nil {
+						return false, err
+					}
+				}
 				done, err := purge.Step(tx, g)
 				s.Settings.Limits.Note(limits.PurgeBatch, !done && err == nil)
 				return done, err
