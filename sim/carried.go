@@ -47,11 +47,36 @@ func (n *node) noteCarried(tx session.Reader, from topic, ops []session.Op) erro
 	add(open)
 	w.reused, n.carrying = append(w.reused, topic{from.space, id}), nil
 	for i := range ops {
-		if c, ok := callFor(&ops[i]); ok {
-			n.carrying = append(n.carrying, carriedOp{add(c), ops[i]})
+		c, ok := callFor(&ops[i])
+		if !ok {
+			continue
 		}
+		if c.Do == check.Append && c.Values[0].Value == "" {
+			c.Values[0].Value = w.redactedValue(from, c.Values[0].ID, ops[i:])
+		}
+		n.carrying = append(n.carrying, carriedOp{add(c), ops[i]})
 	}
 	return nil
+}
+
+// redactedValue returns the original value of a message that was copied without its content. It returns "", which the checkers
+// refuse, unless one of the later copies redacts that message.
+func (w *world) redactedValue(from topic, id string, later []session.Op) string {
+	redacted := slices.ContainsFunc(later, func(op session.Op) bool {
+		redact, _ := op.Body.(session.Redact)
+		return redact.Message == id
+	})
+	if !redacted {
+		return ""
+	}
+	for _, write := range w.ledger.Writes() {
+		for _, op := range write.Ops {
+			if op.Space == from.space && session.MessageID(&op.Op) == id {
+				return ledger.ValuesOf(&op.Op)[0]
+			}
+		}
+	}
+	return ""
 }
 
 // carriedOp is the copy of a write, with its call in the history.

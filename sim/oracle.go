@@ -287,7 +287,8 @@ func (n *node) checkTrueIdle(space, id string, ttl uint64, before func(*session.
 	var last time.Duration
 	n.eachOp(space, func(op *session.Op, rec *session.Record) {
 		at, known := n.w.wroteAt[stampedName(op)]
-		if _, expiry := op.Body.(session.Expire); known && !expiry && op.Session == id && before(rec) {
+		// A carried copy keeps the time of its original, so copying is no use of the session.
+		if _, expiry := op.Body.(session.Expire); known && !expiry && !op.Imported && op.Session == id && before(rec) {
 			last = max(last, at)
 		}
 	})

@@ -285,7 +285,9 @@ func (s *session) file(w int32, r *request, call int) {
 			continue
 		}
 		if s.ix.h.Calls[call].Carried {
-			if _, ok := s.ix.values[v.Value]; ok { // else the node has invented it
+			_, original := s.ix.values[v.Value] // without one, the node has invented the value
+			_, copied := s.carried[v.Value]     // a clone of an edge copies the same writes again
+			if original && !copied {
 				s.carried[v.Value] = written{s, w, int32(part)}
 			}
 			continue
