@@ -151,7 +151,7 @@ def compare(s: Script, node: Node, what: str) -> None:
         view = read(s, node)
         return not away(view) or away({d: s.final[d] for d in view})
 
-    # Files and history may be on their way. The complete read is judged, because an edge may evict a file right after it.
+    # Files and history may be on their way. Judge the complete read, because an edge may evict a file right after it.
     until(has_arrived, 40)
     if node.drops_history and "search" in view:
         del view["search"]
