@@ -120,6 +120,12 @@ func aliveRegister(r conflict.Register) bool {
 	return slices.ContainsFunc(r.Values, func(v conflict.Value) bool { return !v.Deleted })
 }
 
+// showsValue reports whether a register's winning write is a value, and not a deletion.
+func showsValue(r conflict.Register) bool {
+	v, ok := r.Shown()
+	return ok && !v.Deleted
+}
+
 func aliveCounter(c conflict.Counter) bool { return len(c.Additions) > 0 }
 
 func aliveSet(s conflict.Set) bool { return len(s.Elements) > 0 }
@@ -174,7 +180,7 @@ func (t *toucher) findOther(o *patched) error {
 	found := false
 	var err error
 	if t.m.HasRegisters {
-		found, err = findAlive(t, session.RecRegister, o, t.Registers, conflict.DecodeRegister, aliveRegister)
+		found, err = findAlive(t, session.RecRegister, o, t.Registers, conflict.DecodeRegister, showsValue)
 	}
 	if t.m.HasCounters && !found && err == nil {
 		found, err = findAlive(t, session.RecCounter, o, t.Counters, conflict.DecodeCounter, aliveCounter)

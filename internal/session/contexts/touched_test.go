@@ -55,6 +55,32 @@ func TestTouchedLeavesAreEnough(t *testing.T) {
 	})
 }
 
+// A value that lost to a concurrent deletion is stored but not shown, so it must not end the search for a remaining member.
+func TestTouchedSkipsValuesThatLostToADeletion(t *testing.T) {
+	t.Parallel()
+	a, b := enginetest.NewReplica(t, "a"), enginetest.NewReplica(t, "b")
+	a.Do("s", session.OpenSession{Context: []byte(`{"cart":{"apples":1,"pears":1,"plums":1}}`)})
+	enginetest.SyncAll(a, b)
+	a.Do("s", session.PatchContext{Patch: []byte(`{"cart":{"apples":2}}`)})
+	b.Wall += 1000
+	b.Do("s", session.PatchContext{Patch: []byte(`{"cart":{"apples":null}}`)})
+	enginetest.SyncAll(a, b)
+
+	head, err := session.HeadAt(a.Tx, enginetest.Space, "s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	patch := map[string]any{"cart": map[string]any{"plums": nil}}
+	touched, err := contexts.Touched(a.Tx, enginetest.Space, "s", head, patch)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []session.Leaf{{Path: "/cart/plums", Deleted: true}}
+	if got, err := contexts.Patch(&touched, session.NewParsedPatch(patch)); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("the patch writes %+v, %v, want %+v", got, err, want)
+	}
+}
+
 // drawChange draws a change of the context of session s that is not refused.
 func drawChange(r *enginetest.Replica, t *rapid.T) session.Action {
 	m, err := session.HeadAt(r.Tx, enginetest.Space, "s")
