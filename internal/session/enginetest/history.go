@@ -94,12 +94,24 @@ func (h *History) Step() {
 	cmd := session.Command{Session: sessionID, Do: h.action(r, sessionID)}
 	if rapid.IntRange(0, 3).Draw(t, "keyed") == 0 {
 		cmd.Key, cmd.Request = fmt.Sprintf("key%d", rapid.IntRange(0, 3).Draw(t, "key")), session.Digest{1}
-		if do, ok := cmd.Do.(session.PatchContext); ok { // equal digests would make different patches one retried write
-			sum := sha256.Sum256(do.Patch)
+		if values := contextValues(cmd.Do); values != nil { // equal digests would make different values one retried write
+			sum := sha256.Sum256(values)
 			cmd.Request = session.Digest(sum[:])
 		}
 	}
 	_, _ = r.Try(cmd) // a refusal is fine; Try checks that it wrote nothing
+}
+
+// contextValues returns the JSON object that an action writes to the context, or nil.
+func contextValues(action session.Action) []byte {
+	switch do := action.(type) {
+	case session.PatchContext:
+		return do.Patch
+	case session.OpenSession:
+		return do.Context
+	default:
+		return nil
+	}
 }
 
 // Equal checks that all replicas have the same sessions and digests.
