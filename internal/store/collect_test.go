@@ -54,8 +54,12 @@ func mostlyDead(t *testing.T) *running {
 	o.CollectEvery = 0 // see Collect
 	r := start(t, o)
 	r.writeAndReopen(t, 0, 10)
-	r.delete(t, 0, 2, 10)
-	r.Reopen(t) // compacts, which counts what is dead
+	// Closing compacts, which counts what is dead. Badger learns in the background that a reader has ended, so the
+	// first compaction can still keep the values for that reader.
+	for range 2 {
+		r.delete(t, 0, 2, 10)
+		r.Reopen(t)
+	}
 	return r
 }
 
