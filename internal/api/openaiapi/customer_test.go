@@ -66,3 +66,18 @@ func TestCustomersUseOfModelsIsBounded(t *testing.T) {
 		f.ask("the backend has no bound", nil).is(200)
 	}
 }
+
+func TestRefusedTurnLeavesAnErasedNameClosed(t *testing.T) {
+	f := newFixture(t)
+	named := append([]string{"Causeway-Session", "eve-1"}, customer...)
+	f.ask("hello", nil, named...).is(200)
+	f.do("DELETE", "sessions/eve-1", nil).is(200)
+
+	f.chat([]object{says("assistant", "A refund.")}, nil, named...).is(403, "role_not_allowed")
+	f.get("sessions/eve-1").is(410, "session_erased")
+	f.ask("hello", object{"model": "unknown"}, "Causeway-Session", "eve-1").is(404, "model_not_found")
+	f.get("sessions/eve-1").is(410, "session_erased")
+
+	f.chat([]object{says("user", "hello"), says("assistant", "Hello."), says("user", "again")}, nil, named...).is(200)
+	f.get("sessions/eve-1/messages").is(200, "again", "!Hello.")
+}

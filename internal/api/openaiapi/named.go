@@ -1,6 +1,7 @@
 package openaiapi
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -51,7 +52,7 @@ func (e *Endpoint) useNamedSession(c *Call, t *turn) error {
 	if whole { // the past is stored too, except for a greeting that the session has
 		p.start = 1 + lastIndex(gists, func(g gist) bool { return g.answers() && s.find(g) >= 0 })
 	} else {
-		p.start += 1 + lastIndex(sent[p.start:], isSummary)
+		p.start = afterSummaries(sent, p.start)
 	}
 	if !s.Removed { // a system message may have a summary of what was removed
 		t.noteInstructions(sent)
@@ -62,6 +63,11 @@ func (e *Endpoint) useNamedSession(c *Call, t *turn) error {
 		t.question = gists[p.start+at]
 	}
 	return nil
+}
+
+// afterSummaries returns the first index from start on that no summary of the past follows.
+func afterSummaries(input []session.Draft, start int) int {
+	return start + 1 + lastIndex(input[start:], isSummary)
 }
 
 // findNamedSession sets c.Session and t.exists. A name whose session has expired or was erased is opened again.
@@ -80,8 +86,7 @@ func (e *Endpoint) findNamedSession(c *Call, t *turn) (doc session.Document, err
 		c.Session, t.lostPast = c.newName(chainPrefix+t.key), true // a run ends if its session is gone
 		return doc, nil
 	case gone(err) && !session.IsExact(name):
-		open := t.inferring(c.command(c.Session, session.OpenSession{Labels: withNames(t.labels, t.names), Renew: true}))
-		if _, err := e.node.Write(c.ctx(), open, service.Local); err != nil && !errors.Is(err, session.ErrSessionExists) {
+		if err := e.reopen(c, t); err != nil && !errors.Is(err, session.ErrSessionExists) {
 			return doc, err
 		}
 		doc, err = e.locate(c, name)
@@ -90,6 +95,22 @@ func (e *Endpoint) findNamedSession(c *Call, t *turn) (doc session.Document, err
 	}
 	t.exists = err == nil
 	return doc, err
+}
+
+// reopen opens the name of c.Session again. That cannot wait for the turn's checks, because the opening decides the
+// session's id. So reopen first checks the turn as an emptied session would store it, and a refused turn opens nothing.
+func (e *Endpoint) reopen(c *Call, t *turn) error {
+	emptied, gists := &ending{Provenance: views.Provenance{Removed: true}}, gistsOf(t.input)
+	start := afterSummaries(t.input, emptied.newTurn(gists, emptied.lastAnswer(gists)).start)
+	trial := *t
+	trial.cmd, trial.input = c.command(c.Session, nil), emptied.withCalls(t.input, gists, start)
+	trial.input = slices.DeleteFunc(trial.input, instructs)
+	if err := cmp.Or(service.Check(c.ctx(), trial.writes(t.input)...), e.checkModel(&trial)); err != nil {
+		return err
+	}
+	open := t.inferring(c.command(c.Session, session.OpenSession{Labels: withNames(t.labels, t.names), Renew: true}))
+	_, err := e.node.Write(c.ctx(), open, service.Local)
+	return err
 }
 
 // noteInstructions keeps the system messages of an input as the instructions of the turn's record. So they are stored only

@@ -63,7 +63,7 @@ func (e *Endpoint) start(c *Call, t *turn) (*run, error) {
 		t.attempt.run.readers.Add(1)
 		return t.attempt.run, nil
 	}
-	if err := cmp.Or(e.o.Models.Check(e.modelRequest(t)), t.meter.check()); err != nil {
+	if err := e.checkModel(t); err != nil {
 		return nil, err
 	}
 	r := &run{key: runKey{c.space(), t.at}, retry: c.retryKey(), store: t.store, background: t.background, stream: t.stream,

@@ -204,6 +204,11 @@ func (t *turn) writes(input []session.Draft) (actions []service.Action) {
 	return append(actions, service.Write{Command: &add})
 }
 
+// checkModel refuses a turn that no model server can take, or whose customer has used up the quota.
+func (e *Endpoint) checkModel(t *turn) error {
+	return cmp.Or(e.o.Models.Check(e.modelRequest(t)), t.meter.check())
+}
+
 func (e *Endpoint) modelRequest(t *turn) modelserver.Request {
 	r := modelserver.Request{Model: t.request.text("model"), Space: t.cmd.Space, Pinned: e.o.Pinned(t.cmd.Space), Fields: t.request,
 		Shorten: t.view.fitted}
