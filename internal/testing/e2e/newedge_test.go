@@ -11,6 +11,8 @@ import (
 
 // TestOpenAtNewEdge: a session that exists is not opened again at an edge that its space has yet to
 // reach; one that does not exist is.
+//
+//test:norace writes and hashes 12,000 messages
 func TestOpenAtNewEdge(t *testing.T) {
 	t.Parallel()
 	c := e2etest.NewCluster(t, 0)
