@@ -9,7 +9,7 @@ from judge.api import Json
 from judge.pairs.cluster import Node
 from judge.pairs.draw import OPS
 from judge.pairs.fate import EITHER, STAYS, fate, is_late_copy, key_is_free
-from judge.pairs.markers import OF_CLUSTER, OF_NODE, difference, marks, without
+from judge.pairs.markers import OF_CLUSTER, OF_NODE, as_absent, difference, marks, without
 from judge.pairs.reads import read
 from judge.pairs.script import Script
 from judge.pairs.step import Step
@@ -20,7 +20,10 @@ INCIDENTAL = OF_NODE | {"updated_at", "missing_files"}
 
 
 def judge_step(s: Script, t: Step, after: Json) -> None:
-    changed = difference(without(t.before, INCIDENTAL), without(after, INCIDENTAL))
+    old, new = without(t.before, INCIDENTAL), without(after, INCIDENTAL)
+    if "history_away" in s.excused:  # the cut-off edge evicts large values, and a retry brings such a value back
+        old, new = as_absent(old, new), as_absent(new, old)
+    changed = difference(old, new)
     if t.status // 100 != 2:
         if t.asks_model or t.status == 0:  # during a takeover the question is stored
             s.unsure |= set(t.original.wrote)
@@ -32,7 +35,8 @@ def judge_step(s: Script, t: Step, after: Json) -> None:
     wrote = changed or t.before["session"].get("version") != after["session"].get("version")
     if t.first and wrote and key_is_free(t) and not is_late_copy(t):
         t.idle, t.renewed = False, True
-        s.files = [f for f in s.files if f not in str(t.request)]  # a retry does not upload the removed file again
+        s.removed_files |= {f for f in s.files if f in str(t.request)}
+        s.files = [f for f in s.files if f not in s.removed_files]
     if t.first and t.first.op == "replace" and not t.idle:
         # The request has texts and no ids. To a site that does not show such a message, the text is a new one.
         here = set(marks(t.before["messages"]))

@@ -6,6 +6,7 @@ from typing import Any
 
 MARK = re.compile(r"q\d{4}x\d\d[a-d]z")  # script, step, part
 PAD = " " + "." * 270_000  # makes a value large
+PLACEHOLDER = "[causeway: this content has not arrived yet]"
 FILLER = " These words make a message long enough for an edge with history to leave it at the core."
 
 # The members of an answer that may differ between nodes, and between clusters.
@@ -40,6 +41,15 @@ def without(value: Any, names: set[str]) -> Any:
     if isinstance(value, dict):
         return {k: without(v, names) for k, v in value.items() if k not in names}
     return [without(v, names) for v in value] if isinstance(value, list) else value
+
+
+def as_absent(value: Any, other: Any) -> Any:
+    """Replaces each large value for which the other view has the placeholder."""
+    if isinstance(value, dict) and isinstance(other, dict):
+        return {k: as_absent(v, other.get(k)) for k, v in value.items()}
+    if isinstance(value, list) and isinstance(other, list) and len(value) == len(other):
+        return [as_absent(v, o) for v, o in zip(value, other, strict=True)]
+    return PLACEHOLDER if other == PLACEHOLDER and " PAD" in str(value) else value
 
 
 def difference(a: object, b: object, at: str = "") -> tuple[str, str] | None:

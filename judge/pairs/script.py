@@ -38,6 +38,7 @@ class Script:
         self.unsure: set[str] = set()  # markers that may or may not be written
         self.refused: set[str] = set()
         self.files: list[str] = []
+        self.removed_files: set[str] = set()  # that a retry has named again, without uploading them
         self.calls: list[str] = []
         self.logins: dict[str, Json] = {}  # in a shop: the header with the token of each speaker
         self.since = ""  # the position of the session's follower

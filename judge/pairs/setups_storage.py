@@ -84,8 +84,19 @@ class RestoredCore(Setup):
         if round == self.lost_after:
             self.restore(node)
 
+    def has_files(self, node: Node) -> bool:
+        """Whether a node is in sync, or waits only for removed files, which no node can send."""
+        status = node.status()
+        if status.get("in_sync") is not False:
+            return True
+        removed = {s.name: len(s.removed_files) for s in self.scripts}
+        incomplete = status["incomplete"]
+        if status["files_to_come"]["checking"] or incomplete["waiting_ops"] or not incomplete["missing_files"]:
+            return False
+        return all(entry["missing_files"] <= removed.get(entry["session"], 0) for entry in incomplete["list"])
+
     def await_files(self) -> None:
-        if not until(lambda: all(n.status().get("in_sync") is not False for n in self.cluster.members())):
+        if not until(lambda: all(self.has_files(n) for n in self.cluster.members())):
             raise NoVerdictError("a node does not get in sync")
 
     def back_up(self, node: Node, file: str) -> None:
@@ -93,7 +104,8 @@ class RestoredCore(Setup):
             self.backups.clear()
         since = ["--since", self.backups[-1]] if self.backups else []
         self.await_files()
-        self.cluster.run("backup", "--strict", "--data", node.data, file, *since)
+        strict = [] if any(s.removed_files for s in self.scripts) else ["--strict"]  # it fails for such a file
+        self.cluster.run("backup", *strict, "--data", node.data, file, *since)
         self.backups.append(file)
 
     def restore(self, node: Node) -> None:
