@@ -4,16 +4,18 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
 )
 
-// JetStream places a consumer at a replica of its own choice. So many tries miss one of five replicas once in a
-// million times. They end after replicaSearch, since a server that is in trouble does not answer.
+// JetStream places a consumer at a replica of its own choice. It avoids a server that is catching up, as after a
+// restart, so the tries are spread over time. They end after replicaSearch, since a server in trouble does not answer.
 const (
-	replicaTries  = 64
+	replicaPause  = 20 * time.Millisecond
 	replicaSearch = 3 * APITimeout
 )
 
@@ -49,7 +51,7 @@ func (r *reader) openFollowers(ctx context.Context, from uint64) (consumers []je
 	ctx, cancel := context.WithTimeout(ctx, replicaSearch)
 	defer cancel()
 	var failed error
-	for try := 0; try < replicaTries && len(wanted) > 0 && ctx.Err() == nil; try++ {
+	for len(wanted) > 0 && lifecycle.Sleep(ctx, replicaPause) == nil {
 		consumer, err := r.create(ctx, from)
 		if err != nil {
 			failed = err
