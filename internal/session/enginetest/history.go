@@ -104,14 +104,11 @@ func (h *History) Step() {
 
 // contextValues returns the JSON object that an action writes to the context, or nil.
 func contextValues(action session.Action) []byte {
-	switch do := action.(type) {
-	case session.PatchContext:
-		return do.Patch
-	case session.OpenSession:
-		return do.Context
-	default:
-		return nil
+	if patch, ok := action.(session.PatchContext); ok {
+		return patch.Patch
 	}
+	open, _ := action.(session.OpenSession)
+	return open.Context
 }
 
 // Equal checks that all replicas have the same sessions and digests.
