@@ -37,6 +37,7 @@ func TestPermit(t *testing.T) {
 		single   = claims(t, "write:shop/ann")
 		many     = claims(t, "erase:shop/*")
 		agent    = claims(t, "write:shop")
+		mixed    = claims(t, "write:shop erase:shop/*")
 		reader   = claims(t, "read:shop")
 		pipeline = claims(t, "write:shop/rollout:prompt")
 		admin    = claims(t, "admin")
@@ -129,6 +130,7 @@ func TestPermit(t *testing.T) {
 		"position kept":                {agent, write("feed kafka", session.SetExpiry{Never: true}), nil},
 		"position moved by a page":     {widePage, write("feed kafka", patch), token.ErrRole},
 		"position moved as a session":  {many, write("feed kafka", patch), token.ErrMore},
+		"position cleared by a writer": {mixed, write("feed kafka", session.ClearSession{}), token.ErrMore},
 		"position ended by a page":     {widePage, write("feed kafka", session.Move{To: "ended"}), token.ErrRole},
 		"label of a feed":              {widePage, write("feed x", session.OpenSession{Labels: map[string]string{"kind": "feed"}}), token.ErrRole},
 		"session called feed":          {widePage, write("feed the cat", says("user")), nil},

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// This file is the model. It follows docs/secure/tokens.md and must not use code of the product.
+// This file is the model. It follows docs/secure/tokens.md and docs/reference/security.md, and must not use code of the product.
 
 // A right includes the rights before it.
 type right int
@@ -117,10 +117,12 @@ func (t token) allows(e effect) bool {
 		return has(mayErase) && t.say == nil
 	case prefix == "" || e.act == publish:
 		return true
+	case e.act == erase:
+		return operates(mayErase)
 	case prefix == "feed ":
 		return e.act == store && !e.removes || e.act == talk || operates(mayWrite)
 	case e.act == steer, e.act == store && !e.removes:
 		return operates(mayWrite)
 	}
-	return (e.act == erase || e.act == expire || e.act == load) && operates(mayErase)
+	return (e.act == expire || e.act == load) && operates(mayErase)
 }
