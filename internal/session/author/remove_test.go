@@ -170,6 +170,10 @@ func TestRemovalsMergeInAnyOrder(t *testing.T) {
 func checkRemovals(t *testing.T, a, b, c *enginetest.Replica) {
 	enginetest.Expect(t, []*enginetest.Replica{a, b, c}, "s")
 	a.Scrub("s")
+	expired := len(a.KeysBelow(string(session.NamedKey(enginetest.Space, "s", session.RecExpired, "")))) > 0
+	if !expired { // what an expiry hides stays until retention frees it
+		checkEmptied(t, a)
+	}
 	late, imported := enginetest.NewReplica(t, "late"), enginetest.NewReplica(t, "imported")
 	late.PullAll(a)
 	if err := merge.Rebuild(b.Tx, enginetest.Space, "s"); err != nil {
@@ -201,7 +205,6 @@ func checkRemovals(t *testing.T, a, b, c *enginetest.Replica) {
 		}
 	}
 
-	expired := len(a.KeysBelow(string(session.NamedKey(enginetest.Space, "s", session.RecExpired, "")))) > 0
 	a.Do("s", session.ClearSession{})
 	a.Scrub("s")
 	for _, feed := range a.Feeds {
@@ -209,6 +212,72 @@ func checkRemovals(t *testing.T, a, b, c *enginetest.Replica) {
 			if !expired && bytes.Contains(op, []byte("word")) {
 				t.Fatalf("a cleared op still has its text: %q", op)
 			}
+		}
+	}
+}
+
+// checkEmptied fails if a stored op still has content that a removal has hidden.
+func checkEmptied(t *testing.T, r *enginetest.Replica) {
+	head, err := session.HeadAt(r.Tx, enginetest.Space, "s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	source := session.Source{Reader: r.Tx, Space: enginetest.Space, Session: "s", Head: head}
+	for _, feed := range r.Feeds {
+		for _, stored := range feed {
+			op, err := session.DecodeStoredOp(stored)
+			if err != nil {
+				t.Fatal(err)
+			}
+			fate, err := source.FateOf(&op)
+			message, unread := source.MessageOf(&op)
+			if err = errors.Join(err, unread); err != nil {
+				t.Fatal(err)
+			}
+			mayReturn := fate == session.Blanked && message != "" && head.PutAgain // a redaction hides concurrent messages of its id
+			if fate > op.Fate && !mayReturn {
+				t.Fatalf("op %v has the fate %d, but is stored as %q", op.Dot, fate, stored)
+			}
+		}
+	}
+}
+
+// A retry at a cut-off site may reach a node before the first try, between that and the clearing, or last.
+func TestClearingEmptiesARetryThatItHadNotSeen(t *testing.T) {
+	t.Parallel()
+	for kind, do := range map[string]session.Action{
+		"message": session.Append{Messages: []session.Draft{enginetest.Say("secret")}},
+		"context": enginetest.Patch(`{"note": "secret"}`),
+		"set":     enginetest.Adjustment(session.SetInsert, "/set", `"secret"`),
+		"text":    enginetest.Insert("notes", 0, "secret"),
+	} {
+		for arrival, earlierOps := range map[string]int{"first": 0, "between": 2, "last": -1} {
+			t.Run(kind+"/"+arrival, func(t *testing.T) {
+				t.Parallel()
+				a, b, c := enginetest.InPlace(t)
+				c.Do("s", session.OpenSession{Context: []byte(`{"step": 1}`)})
+				enginetest.SyncAll(a, b, c)
+				a.Do("s", session.ClearSession{}) // so the next clearing does not search the log from its beginning
+				a.Retry("s", "key", do)
+				b.Retry("s", "key", do)
+				a.Do("s", session.ClearSession{})
+				b.Do("s", enginetest.Insert("other", 0, "stays"))
+
+				c.Pull(a, a.Origin, earlierOps)
+				c.PullAll(b)
+				enginetest.SyncAll(a, b, c)
+				for _, r := range []*enginetest.Replica{a, b, c} {
+					r.Scrub("s")
+					for _, feed := range r.Feeds {
+						if ops := bytes.Join(feed, nil); bytes.Contains(ops, []byte("secret")) {
+							t.Errorf("%s still has the cleared text: %q", r.Origin, ops)
+						}
+					}
+					if got := r.Text("s", "other"); got != "stays" {
+						t.Errorf("%s shows the concurrent text as %q", r.Origin, got)
+					}
+				}
+			})
 		}
 	}
 }

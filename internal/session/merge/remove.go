@@ -261,17 +261,20 @@ func (a *applier) clear(x *session.Remove, note *session.Scrub) error {
 	if err := errors.Join(a.clearLedgers(x), texts.Clear(a.Tx, a.source(), cleared.Seen)); err != nil {
 		return err
 	}
+	// A concurrent retry of a removed write goes too. HasRepeats does not tell of the retries of text edits.
+	if m.HasRepeats || m.HasTexts {
+		if first, err = a.firstSlotOf(a.before, cleared.Seen); err != nil {
+			return err
+		}
+		note.From = min(note.From, first)
+	}
 	if !m.HasRepeats {
 		return a.clearContext(deps.Covers)
 	}
-	// A concurrent retry of a removed write goes too, and what that retry had replaced counts again.
-	if first, err = a.firstSlotOf(a.before, cleared.Seen); err == nil {
-		err = a.clearContext(func(vclock.Dot) bool { return true })
-	}
-	if err != nil {
+	// What a removed retry had replaced counts again.
+	if err := a.clearContext(func(vclock.Dot) bool { return true }); err != nil {
 		return err
 	}
-	note.From = min(note.From, first)
 	return a.replay(first, func(op *session.Op) session.Body {
 		if leaves, sets := session.LeavesOf(op.Body); sets {
 			return session.Set{Leaves: leaves}
