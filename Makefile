@@ -254,10 +254,12 @@ check: lint
 	$(MAKE) cross
 
 # Every fuzz target, one after the other. A finding is kept in testdata/fuzz, and the other targets still run.
+# An interrupt ends each target, because before Go 1.27 the flag -fuzztime can fail a healthy target with "context deadline exceeded".
+FUZZ_TIMER = timeout --foreground --preserve-status --signal INT $(FUZZTIME)
 fuzz:
 	@failed=; for pkg in $$($(GO) list -f '{{.Dir}}' ./...); do \
 	  for f in $$(grep -Eho '^func Fuzz[A-Za-z0-9_]*' "$$pkg"/*.go | cut -d' ' -f2); do \
-	    echo "fuzz $$pkg $$f"; $(SHIPPED) $(GO) test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZTIME) "$$pkg" || failed="$$failed $$f"; \
+	    echo "fuzz $$pkg $$f"; $(SHIPPED) $(GO) test -run '^$$' -fuzz "^$$f$$" -exec '$(FUZZ_TIMER)' "$$pkg" || failed="$$failed $$f"; \
 	  done; done; \
 	if [ -n "$$failed" ]; then echo "FAILED:$$failed"; exit 1; fi
 
