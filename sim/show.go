@@ -147,6 +147,9 @@ func opOf(op *session.Op) check.Op {
 	if o.Kind == "remove" { // to the checkers, that is the name of a change to a set
 		o.Kind = "clear"
 	}
+	if o.Key != "" && o.Key != op.Key {
+		o.KeyUse = op.Key
+	}
 	if op.Freed() {
 		o.Kind = session.ChangeReplaced
 	}

@@ -19,23 +19,28 @@ type listed struct {
 	keys      bool         // the list shows idempotency keys
 }
 
-// listedOp is an op in a list of changes. There is one for each origin at most
-// that made an op of the same write.
+// listedOp is an op in a list of changes. An origin makes at most one op of a write for each use of its key.
 type listedOp struct {
 	origin string
 	at     int32
 	ahead  bool
 	wall   uint64
+	keyUse string // see [Op.KeyUse]
 }
 
-// by gives the op that an origin made of a write; not ok if there is none.
-func (l *listed) by(origin string, w int32) (_ listedOp, ok bool) {
-	for _, op := range l.ops[w] {
+// opBy returns the first op that an origin made, and false if there is none.
+func opBy(origin string, ops []listedOp) (listedOp, bool) {
+	for _, op := range ops {
 		if op.origin == origin {
 			return op, true
 		}
 	}
 	return listedOp{}, false
+}
+
+// triesOf returns the ops of a write under one use of its key. They repeat each other.
+func (l *listed) triesOf(w int32, keyUse string) []listedOp {
+	return slices.DeleteFunc(slices.Clone(l.ops[w]), func(op listedOp) bool { return op.keyUse != keyUse })
 }
 
 // mayFollow reports whether the author of y can have seen x. It cannot if
@@ -44,11 +49,13 @@ func (l *listed) by(origin string, w int32) (_ listedOp, ok bool) {
 //   - the node that wrote y lists it before x: it did not hold x then.
 //
 // If several ops may have come of y, a retry may have seen x and the first try not:
-// x can be replaced at first, and come back when the first try arrives.
+// x can be replaced at first, and come back when the first try arrives. A retry
+// after a clearing is a new write, and may follow what the first try has caused.
 func (s *session) mayFollow(y, x int32) bool {
 	ry, rx := s.writes[y].req, s.writes[x].req
+	writtenAgain := ry.again > 0 && !ry.sole
 	switch {
-	case y == x || !ry.possible || ry.end < rx.begin || s.precedes(y, x):
+	case y == x || !ry.possible || ry.end < rx.begin || s.precedes(y, x) && !writtenAgain:
 		return false
 	case s.precedes(x, y):
 		return true
@@ -61,24 +68,25 @@ func (s *session) mayFollow(y, x int32) bool {
 	if l == nil || len(l.ops[y]) != 1 || !rx.includesFirstTry(len(l.ops[x])) {
 		return true
 	}
-	return slices.ContainsFunc(l.ops[x], func(op listedOp) bool { return s.saw(y, l.ops[y][0].origin, x, op.origin) })
+	return slices.ContainsFunc(l.ops[x], func(op listedOp) bool { return s.saw(y, l.ops[y][0], x, op.origin) })
 }
 
-// saw reports whether the op that an origin made of y may have come after the op
-// that another one made of x, as far as the list of its author tells.
-func (s *session) saw(y int32, by string, x int32, of string) bool {
-	l := s.lists[s.ix.authors[by]]
+// saw reports whether an op of y may have come after the op that an origin made of x,
+// as far as the list of its author tells.
+func (s *session) saw(y int32, op listedOp, x int32, of string) bool {
+	l := s.lists[s.ix.authors[op.origin]]
 	if l == nil || l.unordered || s.ix.resetAfter(l.node, s.writes[y].req.begin) {
 		return true
 	}
-	mine, ok := l.by(by, y)
-	other, held := l.by(of, x)
+	mine, ok := opBy(op.origin, l.triesOf(y, op.keyUse))
+	other, held := opBy(of, l.ops[x])
 	return !ok || !held || mine.ahead || other.at < mine.at
 }
 
 // mayReplace reports whether y can have taken the place of x, by having seen the op
 // of x that comes of an origin; an empty one stands for any. A retry of y does not
-// replace what was written after the first try.
+// replace what was written after the first try. After a clearing has released the
+// key, the next try is a first try again.
 func (s *session) mayReplace(v *view, y, x int32, of string) bool {
 	if !s.mayFollow(y, x) {
 		return false
@@ -87,9 +95,9 @@ func (s *session) mayReplace(v *view, y, x int32, of string) bool {
 	if of == "" || l == nil || len(l.ops[y]) == 0 {
 		return true
 	}
-	first := earliest(l.ops[y])
 	return slices.ContainsFunc(l.ops[y], func(op listedOp) bool {
-		return s.saw(y, op.origin, x, of) && (op.wall == first || earliest(l.ops[x]) <= first)
+		first := earliest(l.triesOf(y, op.keyUse))
+		return s.saw(y, op, x, of) && (op.wall == first || earliest(l.ops[x]) <= first)
 	})
 }
 
@@ -151,7 +159,11 @@ func (s *session) listOp(f *Final, op *Op, at int32) {
 				none: newBitset(len(s.writes))}
 			s.lists[f.Node] = l
 		}
-		l.ops[w] = append(l.ops[w], listedOp{op.Origin, at, op.Ahead, op.Wall})
+		entry := listedOp{origin: op.Origin, at: at, ahead: op.Ahead, wall: op.Wall}
+		if s.writes[w].req.again > 0 { // without a clearing, a key has only one use
+			entry.keyUse = op.KeyUse
+		}
+		l.ops[w] = append(l.ops[w], entry)
 		l.keys = l.keys || op.Key != ""
 		s.ix.attribute(op.Origin, s.writes[w].req)
 	})

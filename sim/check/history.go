@@ -209,6 +209,8 @@ type Op struct {
 	// Ahead says that the node wrote it while it showed the session ahead of its space: it had seen ops that stand
 	// behind it in the list.
 	Ahead bool
+	// KeyUse tells apart the uses of a key that clearings have released. It is empty for the first use.
+	KeyUse string
 	// Carried says that the op comes of a call with [Call.Carried]. It has the stamp of the write that it copies.
 	Carried bool
 }

@@ -43,7 +43,7 @@ func (ix *index) matchNameless(f *Final) {
 				found[s] = map[nameless][]listedOp{}
 			}
 			name := nameless{ix.authors[ops[i].Origin], kind}
-			found[s][name] = append(found[s][name], listedOp{ops[i].Origin, int32(i), ops[i].Ahead, ops[i].Wall})
+			found[s][name] = append(found[s][name], listedOp{origin: ops[i].Origin, at: int32(i), ahead: ops[i].Ahead, wall: ops[i].Wall})
 		}
 	}
 	for s, lists := range wanted {
