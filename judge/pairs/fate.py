@@ -31,7 +31,18 @@ def fate(s: Script, mark: str) -> str:
     for r in (r for r in steps if r.original.op == "erase_label" and tries[-1].saw(r)):
         if not any(e.saw(r) and (e is tries[-1] or tries[-1].saw(e)) for e in s.found_gone):
             outcomes.append(EITHER)  # the site has the request, and has not erased the session yet
-    return min(outcomes, key=OUTCOMES.index)
+    due = min(outcomes, key=OUTCOMES.index)
+    if kind == "element" and due in ("erase", "clear") and is_removed_again(s, mark):
+        return "overwrite"  # the client has sent the element again, so the history has it
+    return due
+
+
+def is_removed_again(s: Script, mark: str) -> bool:
+    """Whether a retry has written the removal of a set's element as a new write, after all erasures and clearings."""
+    _, slot = s.slots[mark]
+    removals = [e for e in s.done if e.does("erase") or e.does("clear")]
+    retries = [e for e in s.done if e.renewed and ("overwrite", slot) in e.original.removed]
+    return any(all(retry.saw(removal) for removal in removals) for retry in retries)
 
 
 def outcome(mark: str, tries: list[Step], r: Step, how: str) -> str:
