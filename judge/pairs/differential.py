@@ -32,6 +32,7 @@ OPAQUE = {"version", "next", "base", "instance", "score", "detail", "hint"}
 GENERATED = re.compile(
     r"\d{4}-\d\d-\d\dT[\d:.]+Z|\b(\d+h)?\d+m[\d.]+s|\b\d{10}\b|(?<=until\": \")\d+"
     r"|lone~\w+(\.\d+)?([-+]\w+)?|k~[\w-]+|[_-]cw[\w-]+|item_x[\w-]+|msg_[A-Z2-7]{26}|[0-9a-f]{16,}"
+    r"|(?<=asker-)[A-Z2-7]{26}"
 )
 Difference = tuple[str, str]  # a place, and what the two builds have there
 
