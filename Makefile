@@ -300,8 +300,8 @@ backups: build
 links: build
 	for trial in $(or $(ARGS),small-packets far streams mobile satellite thin); do python3 -m judge.links $(BIN) $$trial || exit; done
 
-# The upgrades start from release 0.5.0.
-OLD ?= bin/released/5337c1f/causeway
+# The upgrades start from release 0.6.0.
+OLD ?= bin/released/fe4bc08/causeway
 powercuts: build $(OLD)
 	python3 -m judge.powercut $(BIN) --old $(OLD) $(ARGS)
 
@@ -315,9 +315,9 @@ bin/released/%/causeway:
 	git archive -o "$$source/source.tar" $*; tar -xf "$$source/source.tar" -C "$$source"; \
 	CGO_ENABLED=0 $(GO) -C "$$source" build -buildvcs=false $(RELEASE) -o '$(CURDIR)/$@' ./cmd/causeway
 
-# The package of the last commit, and upgrades from those of 0.5.0 and 0.4.0.
+# The package of the last commit, and upgrades from those of 0.6.0 and 0.5.0.
 COMMIT ?= HEAD
-OLD_PACKAGES := bin/packages/5337c1f bin/packages/6ea0268
+OLD_PACKAGES := bin/packages/fe4bc08 bin/packages/5337c1f
 NEW_PACKAGES = bin/packages/$(shell git rev-parse --short=7 $(COMMIT))
 .PHONY: systemd-test
 systemd-test: bin/_systemd/debian $(OLD_PACKAGES:=/SHA256SUMS)

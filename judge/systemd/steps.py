@@ -211,12 +211,13 @@ def purge(fleet: Fleet) -> None:
     fleet["shop-2"].run(f"sudo ls {TOKENS}", shows="shop.local.authority.pem")
 
 
-# A core node with the shipped configuration and an edge with an edited one, in the commands of 0.4.0 and 0.5.0.
+# A core node with the shipped configuration and an edge with an edited one, in commands that 0.5.0 and 0.6.0 both take.
 OLD_CORE = f"""sudo -u causeway causeway cluster found acme --name core-1 {AT_CORE}
 sudo systemctl enable --now causeway-core"""
 OLD_EDGE = f"""invitation=$(sudo -u causeway causeway cluster invite till-1 --at 127.0.0.1:7201 {AT_CORE})
 sudo -u causeway causeway cluster join "$invitation" --data /var/lib/causeway/edge
-sudo sed -i 's/^api: .*/api: 127.0.0.1:7105/' {EDGE_YAML}
+sudo sed -i '/^api: /d' {EDGE_YAML}
+echo 'api: 127.0.0.1:7105' | sudo tee -a {EDGE_YAML}
 sudo systemctl enable --now causeway-edge"""
 
 

@@ -63,6 +63,11 @@ func recordClusters(t *testing.T, r Release) []byte {
 		shown["answered"] = writeAnswered(t, r, dir)
 		pack(t, dir, r.path(t, "answered.tar.gz"))
 	}
+	if r.atLeast(rememberedSince) {
+		dir := t.TempDir()
+		shown["remembered"] = writeRemembered(t, r, dir)
+		pack(t, dir, r.path(t, "remembered.tar.gz"))
+	}
 	return marshal(t, shown)
 }
 

@@ -18,6 +18,7 @@ var All = []Release{
 	{"0.3.0", "dbc0990"},
 	{"0.4.0", "6ea0268"},
 	{"0.5.0", "5337c1f"},
+	{"0.6.0", "fe4bc08"},
 }
 
 // Release is a version number and the commit that was released under it.

@@ -13,8 +13,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
-// Unpack returns a temporary copy of a cluster that the release wrote: "dev", "founded", "federated" or "answered".
-// The copy has one data directory for each node.
+// Unpack returns a temporary copy of a cluster that the release wrote: "dev", "founded", "federated", "answered" or
+// "remembered". The copy has one data directory for each node.
 func (r Release) Unpack(t testing.TB, cluster string) string {
 	t.Helper()
 	archive, err := gzip.NewReader(bytes.NewReader(readFile(t, r.path(t, cluster+".tar.gz"))))
@@ -41,14 +41,20 @@ func (r Release) CheckSessions(t *testing.T, node string, atCore bool) {
 	t.Helper()
 	for id, was := range r.shown(t, "sessions") {
 		if !atCore {
-			for _, list := range []string{"messages", "model"} {
-				for _, message := range was.(object)[list].([]any) {
-					delete(message.(object), "durability")
-				}
-			}
+			dropDurability(was.(object))
 		}
 		for _, fault := range lost(id, was, view(t, node, id)) {
 			t.Error(fault)
+		}
+	}
+}
+
+// dropDurability removes the durability of each message from a result of [view].
+func dropDurability(session object) {
+	for _, list := range []string{"messages", "model"} {
+		messages, _ := session[list].([]any) // null for an empty session
+		for _, message := range messages {
+			delete(message.(object), "durability")
 		}
 	}
 }
