@@ -130,17 +130,6 @@ class Upgrade(Setup):
 
     LAST_OLD_ROUND = 2
 
-    @staticmethod
-    def adapt(script: Script, rng: random.Random) -> Script:
-        """The last release does not keep the laws for resent histories and chains, so those begin after the upgrade."""
-        all_late = script.box in ("shop", "chain")
-        steps = [
-            p
-            for p in script.steps
-            if p.round > Upgrade.LAST_OLD_ROUND or not (all_late or OPS[p.op].family == "resend")
-        ]
-        return Script(script.box, script.style, steps)
-
     def prepare(self) -> None:
         self.new_binary, self.cluster.binary = self.cluster.binary, self.cluster.old_binary
 
