@@ -3,7 +3,7 @@ module github.com/causeway-sync/causeway/integrations/dapr
 go 1.26.10
 
 require (
-	github.com/causeway-sync/causeway v0.0.0-20270102031032-5337c1f6cf39
+	github.com/causeway-sync/causeway v0.0.0-20270104025815-fe4bc08a5554
 	github.com/dapr/components-contrib v1.18.0
 	github.com/dapr/dapr v1.18.1
 	github.com/dapr/kit v0.19.0
