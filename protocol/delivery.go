@@ -166,7 +166,7 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 		if short, ok := in.Short[s.Space]; ok {
 			s = short
 		}
-		if size := stateBytes(s); size <= room && len(s.Feeds) <= feeds && len(answer.Spaces) < MaxSpacesPerNode {
+		if size := stateBytes(s); size <= room && len(s.Feeds) <= feeds && !c.cfg.Limits.Full(limits.SpacesPerNode, len(answer.Spaces), MaxSpacesPerNode) {
 			room, feeds = room-size, feeds-len(s.Feeds)
 			answer.Spaces = append(answer.Spaces, s)
 		}

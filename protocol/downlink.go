@@ -199,7 +199,7 @@ func (e *Edge) attachment(out *EdgeOutput) Attach {
 		if !e.compares(name) {
 			continue
 		}
-		if e.cfg.Limits.Note(limits.SpacesPerNode, len(a.Spaces) == MaxSpacesPerNode) {
+		if e.cfg.Limits.Full(limits.SpacesPerNode, len(a.Spaces), MaxSpacesPerNode) {
 			left = append(left, name)
 			continue
 		}

@@ -39,7 +39,7 @@ func Limits() []string {
 	for _, name := range slices.AppendSeq([]limits.Name{
 		attachments, answerBytes, answerRecords, compressAbove, coreIngestOps, deliverFrames, deliverOps, edgeIngestOps, firstFrameBytes,
 		frameBytesBudget, frameOps, giveUpAfter, moveAfter,
-		limits.SpacesPerNode, limits.CreditWindow, limits.FirstWindow, limits.PurgeBatch, limits.SweepBatch,
+		limits.CreditWindow, limits.FirstWindow, limits.PurgeBatch, limits.SweepBatch,
 	}, maps.Keys(plan.SmallLimits)) {
 		list = append(list, string(name))
 	}

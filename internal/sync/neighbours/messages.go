@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/feedheads"
 	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/protocol"
@@ -30,6 +31,7 @@ type Messages struct {
 
 	readOnly    func(space string) bool // see [uplink.Config.ReadOnly]
 	leaves      func(space string) bool // see [Config.Leaves]
+	limits      *limits.Set
 	left        map[protocol.Feed]bool
 	contests    contests
 	held        replica.HeadCache
@@ -117,10 +119,11 @@ func (n *Messages) AskOf(r session.Reader, neighbour string, origin vclock.Origi
 	if n.leaves != nil && !n.Everything {
 		spaces = slices.DeleteFunc(slices.Clone(spaces), n.leaves)
 	}
+	most := n.limits.Of(limits.SpacesPerNode, protocol.MaxSpacesPerNode)
 	ask = protocol.Attach{Request: request, Node: n.Node, Instance: n.Instance, Cluster: n.Cluster, Origin: origin,
-		Everything: n.Everything && len(spaces) <= protocol.MaxSpacesPerNode}
+		Everything: n.Everything && len(spaces) <= most}
 	room := protocol.MaxFeedsPerAttach
-	for _, space := range spaces[:min(len(spaces), protocol.MaxSpacesPerNode)] {
+	for _, space := range spaces[:min(len(spaces), most)] {
 		s, bad, err := n.shortHeads(r, space, n.known[neighbour][space], room)
 		if err != nil {
 			return ask, nil, fmt.Errorf("heads of %s: %w", space, err)

@@ -94,6 +94,7 @@ func New(node Node, loop Loop, cfg Config, rng *rand.Rand) *Sync {
 		messages: Messages{
 			Node: m.Node, Instance: m.Instance, Cluster: m.Cluster, Everything: m.Everything,
 			Spaces: slices.Compact(slices.Sorted(slices.Values(m.Spaces))), readOnly: cfg.ReadOnly, leaves: cfg.Leaves,
+			limits: m.Limits,
 		},
 	}
 }

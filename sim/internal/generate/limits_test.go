@@ -12,11 +12,11 @@ import (
 	"github.com/causeway-sync/causeway/sim/internal/plan"
 )
 
-// Drawn plans reach every limit that [sim.Limits] names. TestSwarmDrawsManySpaces has the plans for the one that costs most.
+// Drawn plans reach every limit that [sim.Limits] names.
 func TestDrawnPlansReachTheLimits(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
-	missing := slices.DeleteFunc(sim.Limits(), func(name string) bool { return name == string(limits.SpacesPerNode) })
+	missing := sim.Limits()
 	run := func(p *sim.Plan, seed uint64) {
 		r, err := sim.Run(p, seed, sim.Options{})
 		if err != nil {
