@@ -131,12 +131,14 @@ func (c *coreHalf) Admits(node string) bool { return c.caughtUp() && c.n.half.lo
 
 func (c *coreHalf) Send(m protocol.Send) {
 	c.checkReceipts(m.Message)
+	c.checkDelivered(m)
 	c.n.w.bus.emit(c.n, m)
 }
 
 func (c *coreHalf) BeforeStep(in protocol.CoreInput) {
 	if got, ok := in.(protocol.Received); ok {
 		c.hearCredit(got.Message)
+		c.hearAttach(got.Message)
 	}
 }
 

@@ -20,6 +20,8 @@ var errDown = errors.New("sim: node is down")
 // are made durable together, and only then their callers are told. What is
 // read is durable.
 type disk struct {
+	unanswered int // writes that are durable, and whose callers are told next
+
 	n            *node
 	mem          *memstore.Mem
 	identity     string // of this storage; a core half names it in receipts
@@ -136,7 +138,9 @@ func (d *disk) commit(group []write) {
 			return
 		}
 		d.n.w.cause = g.cause
+		d.unanswered = len(group) - 1 - i
 		g.done(errs[i])
+		d.unanswered = 0
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/sim/internal/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -109,6 +110,7 @@ func (w *world) beginFault(f *fault, images map[*node]*image) {
 	}
 	w.say(Event{Kind: EvFault, What: f.Kind.String(), Detail: fmt.Sprintf("%v %v for %v", f.Nodes, f.Peers, f.For)})
 	w.running = append(w.running, f)
+	w.calm.since = w.now
 	switch f.Kind {
 	case Partition, Degrade, Clog:
 		w.active = append(w.active, f)
@@ -259,6 +261,9 @@ func (w *world) end(f *fault) {
 		return
 	}
 	f.ended = true
+	if !plan.Momentary(f.Kind) {
+		w.calm.since = w.now
+	}
 	w.say(Event{Kind: EvHeal, What: f.Kind.String(), Detail: fmt.Sprint(f.Nodes)})
 	switch f.Kind {
 	case Partition, Degrade, Clog, Flap:

@@ -271,7 +271,7 @@ func (w *world) noteTimes(ops []session.Op) {
 	for i := range ops {
 		name := stampedName(&ops[i])
 		if _, known := w.wroteAt[name]; !known {
-			w.wroteAt[name] = w.now
+			w.wroteAt[name], w.calm.wrote = w.now, w.now
 		}
 	}
 }

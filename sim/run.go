@@ -211,8 +211,9 @@ func (w *world) callNext() {
 // sampleEvery is how often the sizes of queues are looked at.
 const sampleEvery = 500 * time.Millisecond
 
-// sample keeps the largest size of each queue, and lets the meter look.
+// sample keeps the largest size of each queue, and lets the meter and the oracle of readiness look.
 func (w *world) sample() {
+	w.checkReady()
 	if w.meter != nil {
 		w.meter.Look(w.now)
 	}

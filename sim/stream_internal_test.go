@@ -59,6 +59,7 @@ func (w *world) others(c *node) []*node {
 func stream3(t *testing.T) (*world, *stream) {
 	t.Helper()
 	w := running(t, 3, 0, nil)
+	w.calm.since = time.Hour // the tests make their faults by hand, so the world cannot tell when it is calm
 	s := w.bus.streams[0]
 	if s.leader == nil {
 		t.Fatal("after 10 s the stream has no leader")

@@ -35,6 +35,7 @@ type uplinkHost struct {
 	met      bool // the other core nodes
 	granted  bool // an attach, in this run
 	ahead    *ahead.Set
+	attach   *attachSeen // the latest one; nil: none yet
 
 	again  map[protocol.Feed]resent
 	kept   map[protocol.Feed]bool // that forked and stay as they are
@@ -169,6 +170,7 @@ func (h *uplinkHost) Stepped(in protocol.EdgeInput, out *protocol.EdgeOutput, er
 		delete(h.again, cut.Feed) // it goes on with other content
 	}
 	h.noteResent(h.n.w.now, out.Facts)
+	h.checkResent(out.Facts)
 	_, deliveries := h.loop.Waiting()
 	h.n.grew(queueDeliveries, deliveries+len(out.Ingest))
 }
@@ -335,6 +337,7 @@ func (h *uplinkHost) Ask(a protocol.AskSubject) { h.n.askSubject(a) }
 
 func (h *uplinkHost) Send(m protocol.Send) {
 	h.n.noteShort(m.Message)
+	h.noteAttach(m.Message)
 	h.n.w.bus.emit(h.n, m)
 }
 

@@ -70,6 +70,7 @@ type world struct {
 	notes      []string        // what of the plan has no effect, for people
 	seen       map[string]bool // problems reported already
 	phase      phase
+	calm       calm
 	calls      []Call
 	prose      bool // messages have words, and no padding
 	nextCall   int

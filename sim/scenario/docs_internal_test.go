@@ -141,6 +141,10 @@ var facts = [...]struct{ names, noticed string }{
 	{"placements_merged removal_learned", "a node merged two concurrent placements; a core node learned that its region was removed"},
 	{"space_elsewhere space_deleted space_not_deleted",
 		"a client asked in the wrong region; a core node deleted a space that has moved, or will try again"},
+	{"readiness_judged readiness_judged_beside_writes", "a core node had to be ready, a minute after the last fault; clients were writing then"},
+	{"attach_judged held_op_moved", "both sides of an attach held ops of one feed; an op moved that both held, which is a violation"},
+	{"delivered_for_lack_of_checkpoint moved_while_placed_elsewhere attach_within_commit attach_unreadable",
+		"such ops were allowed to move, or a part of an attach was not judged"},
 	{"read_in_fork read_of_remains excuse_unreadable books_unreadable",
 		"what checkers are not shown"},
 }

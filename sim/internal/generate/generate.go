@@ -87,6 +87,9 @@ func Draw(seed uint64, shape Shape) *plan.Plan {
 	if seed > lastPlainSeed {
 		d.using("mixed").mixed()
 	}
+	if seed > lastChainlessSeed {
+		d.using("chain").chain()
+	}
 	slices.SortStableFunc(p.Faults, func(a, b plan.Fault) int { return int(a.At - b.At) })
 	return p
 }

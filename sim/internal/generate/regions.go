@@ -54,6 +54,9 @@ func drawRegions(seed uint64, shape Shape) *plan.Plan {
 	if seed > lastPlainRegionSeed {
 		d.using("mixed").mixed()
 	}
+	if seed > lastChainlessRegionSeed {
+		d.using("chain").chain()
+	}
 	slices.SortStableFunc(p.Faults, func(a, b plan.Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.SortStableFunc(p.Place, func(a, b plan.Placement) int { return cmp.Compare(a.At, b.At) })
 	return p

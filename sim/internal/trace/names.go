@@ -47,6 +47,8 @@ func Facts() []string {
 		"stream_replaced",
 		"subject_head_unreadable", "time_contested", "time_false", "time_falseticker", "time_refused", "time_set", "told_away", "unknown_op_kept", "unreachable", "version_back", "version_expanded",
 		"attach_shortened", "checkpoint_lacking", "version_started", "version_used",
+		"attach_judged", "attach_unreadable", "attach_within_commit", "delivered_for_lack_of_checkpoint", "held_op_moved", "moved_while_placed_elsewhere",
+		"readiness_judged", "readiness_judged_beside_writes",
 		"failed_over", "fork_overruled", "op_crossed", "op_crossed_twice", "region_changed", "region_removed", "region_step_failed",
 		"placements_merged", "removal_learned",
 		"space_deleted", "space_elsewhere", "space_not_deleted", "write_at_remote",
