@@ -27,6 +27,7 @@ const firstConfirmPause = 2 * time.Millisecond
 // confirmations is what an edge knows about the core's copies of feeds.
 type confirmations struct {
 	through   map[Feed]vclock.Seq            // of other nodes' feeds: how far the core has confirmed them
+	unheld    map[Feed]bool                  // of which the core has confirmed more than the edge holds
 	witnesses map[Feed]map[string]vclock.Seq // of core nodes' feeds: what the other core stores have shown
 	open      map[Feed]vclock.Seq            // the stores are asked about these feeds until they confirm this number
 	next      Instant                        // of that question
@@ -37,8 +38,16 @@ type confirmations struct {
 }
 
 func newConfirmations() confirmations {
-	return confirmations{through: map[Feed]vclock.Seq{}, witnesses: map[Feed]map[string]vclock.Seq{},
+	return confirmations{through: map[Feed]vclock.Seq{}, unheld: map[Feed]bool{}, witnesses: map[Feed]map[string]vclock.Seq{},
 		open: map[Feed]vclock.Seq{}, awaited: map[Feed]bool{}}
+}
+
+// stored notes that the edge holds another node's feed up to a number, of which the core had confirmed some.
+func (c *confirmations) stored(held FeedSeq, confirmed vclock.Seq) {
+	c.through[held.Feed] = max(c.through[held.Feed], confirmed)
+	if held.Seq >= c.through[held.Feed] {
+		delete(c.unheld, held.Feed)
+	}
 }
 
 func (e *Edge) confirms() bool { return e.cfg.Confirms || e.cfg.Near }
@@ -63,7 +72,7 @@ func (e *Edge) Unconfirmed() (list []FeedSeq) {
 
 // Owes reports whether the core may still lack ops of a space that the edge has got from elsewhere.
 func (e *Edge) Owes(space string) bool {
-	return e.region.fresh || slices.ContainsFunc(e.busy, func(f *upFeed) bool { return f.Space == space && f.carry != 0 })
+	return e.region.fresh || slices.ContainsFunc(e.feedsOf(space), func(f *upFeed) bool { return f.carry != 0 && e.work.busy.has(f) })
 }
 
 // needConfirmed has the stores asked about a feed until they confirm it up to a number.
@@ -104,6 +113,9 @@ func (e *Edge) storeShows(store string, f Feed, seq vclock.Seq, out *EdgeOutput)
 	out.Acked = append(out.Acked, FeedSeq{f, seq})
 	if !own {
 		c.through[f] = seq
+	}
+	if !own && seq > e.held(f) {
+		c.unheld[f] = true
 	}
 	if seq >= c.open[f] {
 		delete(c.open, f)
@@ -163,11 +175,12 @@ func (e *Edge) confirmAnew(out *EdgeOutput) {
 	c := &e.confirm
 	clear(c.witnesses)
 	clear(c.awaited)
-	for f, seq := range c.through {
-		if held := e.held(f); held < seq {
+	for f := range c.unheld {
+		if held := e.held(f); held < c.through[f] {
 			c.through[f], out.Unacked = held, append(out.Unacked, FeedSeq{f, held})
 		}
 	}
+	clear(c.unheld)
 	slices.SortFunc(out.Unacked, func(a, b FeedSeq) int { return a.Compare(b.Feed) })
 	for f, seq := range c.open { // in any order: each for itself
 		if c.open[f] = min(seq, e.held(f)); c.open[f] <= c.through[f] {

@@ -215,7 +215,7 @@ type Core struct {
 	feeds      map[Feed]*coreFeed
 	spaces     map[string][]*attachment // who takes a space, ascending by node, but for:
 	everything []*attachment            // who takes all spaces, ascending by node
-	wants      []*coreFeed              // feeds with a gap, by feed
+	wants      agenda[*coreFeed]        // feeds with a gap, by when to ask next
 	fenced     map[vclock.Origin]bool
 
 	attachments map[uint64]*attachment
@@ -223,7 +223,8 @@ type Core struct {
 	retired     map[string][]string    // former instances by node name
 	ring        []*attachment          // all, ascending by node
 	queue       []*attachment          // those to read for, in turns
-	nextCheck   Instant                // when to look for silence
+	checks      agenda[*attachment]    // by when to look for silence, or to send a heartbeat
+	checked     Instant                // when that was done last
 	reading     int                    // reads under way
 	cutOff      bool                   // see [CutOff]
 	union       union
@@ -328,10 +329,8 @@ func (c *Core) received(at Instant, in Received, out *CoreOutput) error {
 // nextWake is the earliest deadline of all attachments and wants.
 func (c *Core) nextWake(at Instant) Instant {
 	w := earliest{}
-	w.add(c.nextCheck)
-	for _, f := range c.wants {
-		w.add(f.wantAt)
-	}
+	w.add(c.nextCheck())
+	w.add(c.wants.next())
 	return w.after(at)
 }
 

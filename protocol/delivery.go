@@ -12,26 +12,22 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// checkEvery bounds how often all attachments are looked at.
-const checkEvery = 50 * time.Millisecond
-
 // attachment is a node that takes deliveries.
 //
-// Invariant: at most CoreConfig.Window deliveries are in flight; lines ascend by space; at
-// most one read is under way.
+// Invariant: at most CoreConfig.Window deliveries are in flight; at most one read is under way.
 type attachment struct {
 	id         uint64
 	node       string
 	instance   string
 	origin     vclock.Origin // under which the node writes: never sent back to it
 	everything bool
-	issuer     string        // see Attach
-	quiet      time.Duration // between its messages when nothing happens; zero: the usual time
-	history    time.Duration // see Attach
-	manyFrames bool          // see Attach
-	sparseFrom uint64        // see Attach
-	lines      []*line
-	turn       int              // which line is next
+	issuer     string           // see Attach
+	quiet      time.Duration    // between its messages when nothing happens; zero: the usual time
+	history    time.Duration    // see Attach
+	manyFrames bool             // see Attach
+	sparseFrom uint64           // see Attach
+	lines      map[string]*line // by space
+	due        []*line          // those to read for, in turns
 	deliveries progress.Tracker // counts bytes of ops; a Credit confirms them
 	window     int              // deliveries sent and not yet credited, at most, unless they are small
 	budget     int              // bytes of ops for the next delivery
@@ -48,40 +44,29 @@ type attachment struct {
 type line struct {
 	space   string
 	reached vclock.Vector // what the node holds when it has all that was sent
-	missing bool          // there may be more behind reached
-	grew    bool          // missing was set while a read was under way
-}
-
-func (a *attachment) line(space string) *line {
-	i, ok := slices.BinarySearchFunc(a.lines, space, func(l *line, s string) int { return strings.Compare(l.space, s) })
-	if !ok {
-		return nil
-	}
-	return a.lines[i]
+	missing bool          // there may be more behind reached than the read under way finds
+	due     bool          // in attachment.due
 }
 
 func (a *attachment) feedGrew(f *coreFeed) {
-	l := a.line(f.Space)
+	l := a.lines[f.Space]
 	switch {
 	case l == nil || f.head.Seq <= l.reached.At(f.Origin):
 	case f.Origin == a.origin:
 		a.written += uint64(f.head.Seq - l.reached.At(f.Origin))
 		l.reached = l.reached.With(vclock.Dot{Origin: f.Origin, Seq: f.head.Seq})
 	default:
-		l.missing, l.grew = true, true
+		l.missing = true
+		a.schedule(l)
 	}
 }
 
-// next gives the line whose turn it is among those with something to read.
-func (a *attachment) next() *line {
-	for i := range a.lines {
-		l := a.lines[(a.turn+i)%len(a.lines)]
-		if l.missing {
-			a.turn = (a.turn + i + 1) % len(a.lines)
-			return l
-		}
+// schedule gives a line a turn, if there is something to read for it.
+func (a *attachment) schedule(l *line) {
+	if l.missing && !l.due && l != a.reading {
+		l.due = true
+		a.due = append(a.due, l)
 	}
-	return nil
 }
 
 // hasCredit reports whether one more delivery may be sent, of at most so many. Small ones exceed
@@ -140,7 +125,7 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 	}
 	a := &attachment{
 		id: c.rng.Uint64() | 1, node: m.Node, instance: m.Instance, origin: m.Origin,
-		everything: m.Everything, issuer: m.Issuer, history: m.History, manyFrames: m.ManyFrames, lastHeard: at, lastSent: at,
+		lines: map[string]*line{}, everything: m.Everything, issuer: m.Issuer, history: m.History, manyFrames: m.ManyFrames, lastHeard: at, lastSent: at,
 		window: min(FirstWindow, c.cfg.Window), budget: FirstFrameBytes, quiet: min(m.Quiet, MaxQuiet), sparseFrom: m.SparseFrom,
 	}
 	c.enrol(a)
@@ -178,7 +163,7 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 		out.send(ToNode, a.node, c.heartbeat(a))
 	}
 	out.fact(NodeAttached{Node: a.node, Attachment: a.id})
-	c.checkBy(at.Later(c.cfg.HeartbeatEvery))
+	c.checks.setBy(a, at.Later(c.cfg.HeartbeatEvery))
 	c.offer(a)
 	c.touched = a
 	return nil
@@ -247,14 +232,16 @@ func (c *Core) openLine(a *attachment, m Attach, s SpaceState) {
 	for _, t := range theirs {
 		dots = append(dots, vclock.Dot{Origin: t.Origin, Seq: t.Seq})
 	}
-	c.addLine(a, s.Space, c.shared(s.Space, vclock.Of(dots...))).missing = missing
+	l := c.addLine(a, s.Space, c.shared(s.Space, vclock.Of(dots...)))
+	l.missing = missing
+	a.schedule(l)
 }
 
 // shared gives what a node holds of a space in the memory of another one that holds the same:
 // mostly all do.
 func (c *Core) shared(space string, reached vclock.Vector) vclock.Vector {
 	if others := c.spaces[space]; len(others) > 0 {
-		if same := others[0].line(space).reached; same.Compare(reached) == vclock.Equal {
+		if same := others[0].lines[space].reached; same.Compare(reached) == vclock.Equal {
 			return same
 		}
 	}
@@ -263,23 +250,43 @@ func (c *Core) shared(space string, reached vclock.Vector) vclock.Vector {
 
 func (c *Core) addLine(a *attachment, space string, reached vclock.Vector) *line {
 	l := &line{space: space, reached: reached}
-	i, _ := slices.BinarySearchFunc(a.lines, space, func(l *line, s string) int { return strings.Compare(l.space, s) })
-	a.lines = slices.Insert(a.lines, i, l)
+	a.lines[space] = l
 	if !a.everything {
-		list := c.spaces[space]
-		i, _ := slices.BinarySearchFunc(list, a.node, compareNode)
-		c.spaces[space] = slices.Insert(list, i, a)
+		c.spaces[space] = with(c.spaces[space], a)
 	}
 	return l
 }
 
+// with adds an attachment to a list that ascends by node.
+func with(list []*attachment, a *attachment) []*attachment {
+	i, _ := slices.BinarySearchFunc(list, a.node, compareNode)
+	return slices.Insert(list, i, a)
+}
+
+// without takes it out of such a list.
+func without(list []*attachment, a *attachment) []*attachment {
+	if i, found := slices.BinarySearchFunc(list, a.node, compareNode); found {
+		return slices.Delete(list, i, i+1)
+	}
+	return list
+}
+
+// takers returns the attachments to which a space is delivered.
+func (c *Core) takers(space string) []*attachment {
+	list := slices.Clone(c.spaces[space])
+	for _, a := range c.everything {
+		if a.lines[space] != nil {
+			list = append(list, a)
+		}
+	}
+	return list
+}
+
 func (c *Core) enrol(a *attachment) {
 	c.attachments[a.id], c.nodes[a.node] = a, a
-	i, _ := slices.BinarySearchFunc(c.ring, a.node, compareNode)
-	c.ring = slices.Insert(c.ring, i, a)
+	c.ring = with(c.ring, a)
 	if a.everything {
-		i, _ := slices.BinarySearchFunc(c.everything, a.node, compareNode)
-		c.everything = slices.Insert(c.everything, i, a)
+		c.everything = with(c.everything, a)
 	}
 }
 
@@ -306,54 +313,25 @@ func (c *Core) drop(a *attachment, reason string, out *CoreOutput) {
 	out.fact(NodeGone{Node: a.node, Attachment: a.id, Reason: reason})
 	delete(c.attachments, a.id)
 	delete(c.nodes, a.node)
-	c.ring = slices.DeleteFunc(c.ring, func(b *attachment) bool { return b == a })
-	c.everything = slices.DeleteFunc(c.everything, func(b *attachment) bool { return b == a })
-	for _, l := range a.lines {
-		if list := slices.DeleteFunc(c.spaces[l.space], func(b *attachment) bool { return b == a }); len(list) > 0 {
-			c.spaces[l.space] = list
-		} else {
-			delete(c.spaces, l.space)
-		}
+	c.checks.remove(a)
+	c.ring = without(c.ring, a)
+	if a.everything {
+		c.everything = without(c.everything, a)
+	} else {
+		c.closeLines(a)
 	}
 	if a.reading != nil {
 		c.reading--
 	}
 }
 
-// expire drops nodes that were silent for too long, and sends heartbeats to
-// those that got nothing for a while. It looks at all attachments, but at most
-// every checkEvery.
-func (c *Core) expire(at Instant, out *CoreOutput) {
-	if c.nextCheck == 0 || at < c.nextCheck {
-		return
-	}
-	var silent []*attachment
-	w := earliest{}
-	for _, a := range c.ring {
-		gone := a.lastHeard.Later(a.silence(c.cfg))
-		if at >= gone {
-			silent = append(silent, a)
-			continue
+// closeLines takes an attachment out of the lists of the spaces that it has named.
+func (c *Core) closeLines(a *attachment) {
+	for space := range a.lines { // in any order: each for itself
+		c.spaces[space] = without(c.spaces[space], a)
+		if len(c.spaces[space]) == 0 {
+			delete(c.spaces, space)
 		}
-		w.add(gone)
-		if !a.greets() {
-			continue
-		}
-		if at >= a.lastSent.Later(c.cfg.HeartbeatEvery) {
-			a.lastSent = at
-			out.send(ToNode, a.node, c.heartbeat(a))
-		}
-		w.add(a.lastSent.Later(c.cfg.HeartbeatEvery))
-	}
-	for _, a := range silent {
-		if a.quiet > 0 { // it would notice late
-			out.send(ToNode, a.node, Detach{Attachment: a.id})
-		}
-		c.drop(a, "idle", out)
-	}
-	c.nextCheck = 0
-	if w.at != 0 {
-		c.nextCheck = max(w.at, at.Later(checkEvery))
 	}
 }
 
@@ -376,10 +354,10 @@ func (c *Core) pumpReads(out *CoreOutput) {
 		if c.attachments[a.id] != a {
 			continue
 		}
-		if l := a.next(); l != nil {
-			a.reading = l
+		if len(a.due) > 0 {
+			a.reading, a.due = a.due[0], a.due[1:]
 			c.reading++
-			out.read(a, l)
+			out.read(a, a.reading)
 		}
 	}
 	if len(c.queue) == 0 {
@@ -388,7 +366,7 @@ func (c *Core) pumpReads(out *CoreOutput) {
 }
 
 func (o *CoreOutput) read(a *attachment, l *line) {
-	l.grew = false
+	l.missing, l.due = false, false
 	o.Missing = append(o.Missing, ReadMissing{Attachment: a.id, Space: l.space, After: l.reached,
 		MaxOps: MaxDeliverOps, MaxBytes: a.budget, MaxFrames: a.frames(), History: a.history,
 		Sparse: a.sparseFrom > 0 && a.deliveries.Sent()+1 >= a.sparseFrom})
@@ -427,7 +405,8 @@ func (c *Core) read(at Instant, in Read, out *CoreOutput) error {
 	l := a.reading
 	a.reading = nil
 	l.reached = c.union.of(l.reached, in.Reached)
-	l.missing = in.More || l.grew
+	l.missing = l.missing || in.More
+	a.schedule(l)
 	if in.Frames > 0 {
 		c.deliver(at, a, in.Bytes, out)
 	}
@@ -449,7 +428,7 @@ func (u *union) of(v, w vclock.Vector) vclock.Vector {
 func (c *Core) deliver(at Instant, a *attachment, bytes int, out *CoreOutput) {
 	n := a.deliveries.Send(bytes)
 	a.lastSent = at
-	c.checkBy(at.Later(c.cfg.HeartbeatEvery))
+	c.checks.setBy(a, at.Later(c.cfg.HeartbeatEvery))
 	if a.timed == 0 {
 		a.timed, a.timedFrom = n, at
 	}

@@ -50,8 +50,8 @@ func TestForeignUpload(t *testing.T) {
 		t.Fatalf("somebody was quicker: %+v", out)
 	}
 	stepE(t, e, Instant(5200*time.Millisecond), Received{Message: Receipts{[]Receipt{{foreign, f.Head(), "core-1", "i"}}}})
-	if len(e.busy) != 0 {
-		t.Fatalf("the core holds it, and the feed is busy: %+v", e.busy[0])
+	if len(e.work.busy) != 0 {
+		t.Fatalf("the core holds it, and the feed is busy: %+v", e.work.busy.sorted()[0])
 	}
 }
 

@@ -82,10 +82,7 @@ func (e *Edge) linkUp(at Instant, core string, out *EdgeOutput) {
 	if !e.link {
 		e.link, e.frame = true, FirstFrameBytes
 		e.nextAsk = at
-		for _, f := range e.order {
-			f.forget()
-			e.list(f)
-		}
+		e.forgetConnection()
 	}
 	e.core = core
 	e.down.reset(0)
@@ -97,9 +94,7 @@ func (e *Edge) linkDown(out *EdgeOutput) {
 	}
 	e.link = false
 	e.required, e.all = e.cfg.StoresRequired, 0 // the core may grow meanwhile
-	for _, f := range e.order {
-		f.forget()
-	}
+	e.forgetConnection()
 	e.down.reset(0)
 }
 
@@ -110,16 +105,17 @@ func (e *Edge) newOrigin(at Instant, o vclock.Origin, out *EdgeOutput) {
 	before := e.cfg.Origin
 	e.cfg.Origin = o
 	e.renewals++
-	for _, f := range e.order {
-		if f.Origin == before {
-			f.former = e.renewals
-			e.watchFormer(at, f)
-		}
+	for _, f := range e.own[before] {
+		e.touch(f)
+		f.former = e.renewals
+		e.watchFormer(at, f)
 		if f.halted && f.search == nil {
 			f.halted = false
 			f.next = f.head.Seq + 1 // a core has these numbers; what differs there is made again first
-			e.list(f)
 		}
+	}
+	for _, f := range e.own[o] { // these were taken for formers
+		e.touch(f)
 	}
 	e.rejoin(at, out)
 }
@@ -188,7 +184,7 @@ func (e *Edge) attachment(out *EdgeOutput) Attach {
 		SparseFrom: e.sparseFrom(),
 	}
 	var others []string
-	for _, f := range e.order {
+	for _, f := range e.allFeeds() {
 		if _, named := slices.BinarySearch(e.cfg.Spaces, f.Space); !named && (f.own || e.cfg.Everything) {
 			others = append(others, f.Space)
 		}
@@ -255,9 +251,8 @@ func (e *Edge) carries(space string) bool {
 // headsOf gives the heads of all feeds of a space, or of our own.
 func (e *Edge) headsOf(space string, own bool) []OriginHead {
 	var heads []OriginHead
-	i, _ := slices.BinarySearchFunc(e.order, Feed{Space: space}, (*upFeed).compare)
-	for ; i < len(e.order) && e.order[i].Space == space; i++ {
-		if f := e.order[i]; f.head.Seq > 0 && (f.own || !own) {
+	for _, f := range e.feedsOf(space) {
+		if f.head.Seq > 0 && (f.own || !own) {
 			heads = append(heads, OriginHead{Origin: f.Origin, Head: f.head})
 		}
 	}
@@ -310,9 +305,10 @@ func (e *Edge) attached(at Instant, m Attached, out *EdgeOutput) error {
 // of released spaces, whose erased sessions would else never be purged.
 func (e *Edge) untold(at Instant, m Attached, out *EdgeOutput) {
 	crowded := e.down.untold || m.Unlisted > 0
-	for _, f := range e.order {
+	for _, f := range e.allFeeds() {
 		_, told := slices.BinarySearchFunc(m.Spaces, f.Space, SpaceState.compare)
 		if !told && (f.own || e.carries(f.Space) || crowded && e.unconfirmed(f)) {
+			e.touch(f)
 			if e.region.fresh && e.compares(f.Space) {
 				e.storeLacks(at, f, 0, out)
 			}
@@ -373,9 +369,8 @@ func (e *Edge) unshown(m Attached) []string {
 // compareSpace takes a core's heads of a space: as receipts for our feeds, as a
 // test for forks, and as a list of what the core lacks.
 func (e *Edge) compareSpace(at Instant, s SpaceState, m Attached, known bool, out *EdgeOutput) {
-	i, _ := slices.BinarySearchFunc(e.order, Feed{Space: s.Space}, (*upFeed).compare)
-	for ; i < len(e.order) && e.order[i].Space == s.Space; i++ {
-		f := e.order[i]
+	for _, f := range e.feedsOf(s.Space) {
+		e.touch(f)
 		var theirs FeedState
 		if j, ok := slices.BinarySearchFunc(s.Feeds, f.Origin, func(t FeedState, o vclock.Origin) int {
 			return Feed{Origin: t.Origin}.Compare(Feed{Origin: o})
@@ -464,7 +459,7 @@ func (e *Edge) delivered(at Instant, attachment, n uint64, in Ingest, out *EdgeO
 // which are those of our ops here. Whoever wrote on top of that would edit a text
 // that nobody else has. When the feed is put right, deliveries begin anew.
 func (e *Edge) handOver(out *EdgeOutput) {
-	if d := &e.down; len(d.held) > 0 && !slices.ContainsFunc(e.busy, (*upFeed).differs) {
+	if d := &e.down; len(d.held) > 0 && len(e.work.differing) == 0 {
 		for _, in := range d.held {
 			for i := range in.Frames {
 				if f := &in.Frames[i]; f.Origin.Node() != e.cfg.Node {

@@ -32,11 +32,11 @@ func (e *Edge) unsettledBeside(f *upFeed) *[]Unsettled {
 	}
 	var list []Unsettled
 	add := func(g *upFeed) {
-		if g != nil && g != f && g.Space == f.Space && !g.passed && !g.settled() {
+		if g != nil && g != f && !g.passed && !g.settled() {
 			list = append(list, Unsettled{Feed: g.Feed, After: g.settledThrough(), Through: g.head.Seq})
 		}
 	}
-	for _, g := range e.formers {
+	for _, g := range f.space.formers {
 		add(g)
 	}
 	add(e.feeds[Feed{Space: f.Space, Origin: e.cfg.Origin}])
@@ -62,7 +62,7 @@ func (e *Edge) early(in Early, out *EdgeOutput) {
 		out.fact(Ignored{"early", "old attempt"})
 		return
 	}
-	e.touched = f
+	e.touch(f)
 	f.phase, f.behind = idle, in.Behind
 }
 
@@ -72,13 +72,11 @@ func (e *Edge) isEarly(f *upFeed) bool {
 	return g != nil && !g.passed && f.behind.Seq <= g.head.Seq && g.settledThrough() < f.behind.Seq
 }
 
-// awaited lists the feeds of ours of which another feed of ours waits for an op. Only what the
+// isAwaited reports whether another feed of ours waits for an op of f. Only what the
 // ops of such a feed depend on holds it up, or both could wait for each other.
-func (e *Edge) awaited() (feeds []Feed) {
-	for _, g := range e.busy {
-		if g.own && g.pending() && g.behind.Seq > 0 && e.isEarly(g) && (g.Origin == e.cfg.Origin || slices.Contains(e.formers, g)) {
-			feeds = append(feeds, g.behind.Feed)
-		}
+func (e *Edge) isAwaited(f *upFeed) bool {
+	awaits := func(g *upFeed) bool {
+		return g != nil && g.behind.Seq > 0 && g.behind.Feed == f.Feed && g.pending() && e.isEarly(g)
 	}
-	return feeds
+	return awaits(e.feeds[Feed{Space: f.Space, Origin: e.cfg.Origin}]) || slices.ContainsFunc(f.space.formers, awaits)
 }

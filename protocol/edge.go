@@ -294,19 +294,18 @@ type Edge struct {
 	core string // to attach to; empty: none
 
 	feeds    map[Feed]*upFeed
-	order    []*upFeed           // all of them, by feed
-	formers  []*upFeed           // of our own, of earlier origins and not settled
+	spaces   map[string]*upSpace
+	names    []string                    // of the spaces, sorted
+	own      map[vclock.Origin][]*upFeed // of each origin of ours
+	work     work
 	ahead    map[Feed]vclock.Seq // of our own that cores hold and we do not
 	renewals int                 // new origins since the start
-	busy     []*upFeed           // those with something to send or to be released, by feed
-	turn     int                 // which of them begins
-	touched  *upFeed             // the last one stepped, for mustHold
 	attempt  uint64
 	required int
 	all      int // core stores that there are, zero until a core node has said it
 	stores   map[string]*storeSeen
+	eras     uint64 // see storeSeen
 	nextAsk  Instant
-	wake     Instant       // the earliest deadline after the last step
 	trip     time.Duration // that the stream takes to answer, smoothed; zero: unknown
 	frame    int           // bytes of ops for the next frame
 	packs    bool          // a core node has said that it packs frames: see [Pack]
@@ -329,6 +328,9 @@ func NewEdge(cfg EdgeConfig, rng *rand.Rand) (*Edge, error) {
 		cfg:      cfg,
 		rng:      rng,
 		feeds:    map[Feed]*upFeed{},
+		spaces:   map[string]*upSpace{},
+		own:      map[vclock.Origin][]*upFeed{},
+		work:     newWork(),
 		ahead:    map[Feed]vclock.Seq{},
 		confirm:  newConfirmations(),
 		required: cfg.StoresRequired,
@@ -343,28 +345,17 @@ func NewEdge(cfg EdgeConfig, rng *rand.Rand) (*Edge, error) {
 // contradicts an earlier one ([ErrDisorder]).
 func (e *Edge) Step(at Instant, in EdgeInput) (EdgeOutput, error) {
 	var out EdgeOutput
-	e.touched = nil
 	if err := e.apply(at, in, &out); err != nil {
 		return EdgeOutput{}, err
 	}
-	if !e.nothingDue(at, in) {
-		e.pumpFeeds(at, &out)
-		e.pumpDown(at, &out)
-		e.handOver(&out)
-		e.askConfirmations(at, &out)
-		e.settleBusy()
-		e.wake = e.nextWake(at)
-	}
-	out.WakeAt = e.wake
-	e.mustHold()
+	e.review(at)
+	e.pumpFeeds(at, &out)
+	e.pumpDown(at, &out)
+	e.handOver(&out)
+	e.askConfirmations(at, &out)
+	out.WakeAt = e.nextWake(at)
+	e.down.mustHold()
 	return out, nil
-}
-
-// nothingDue reports whether an input only moved the head of another node's feed that has nothing to send, before the
-// next deadline. A node that catches up has such an input for each feed, and cannot afford a pass over the busy ones for each.
-func (e *Edge) nothingDue(at Instant, in EdgeInput) bool {
-	_, moved := in.(Persisted)
-	return moved && !e.touched.own && !e.touched.listed && at < e.wake
 }
 
 func (e *Edge) apply(at Instant, in EdgeInput, out *EdgeOutput) error {
@@ -394,6 +385,7 @@ func (e *Edge) apply(at Instant, in EdgeInput, out *EdgeOutput) error {
 	case NotRemade:
 		if f := e.feeds[in.Feed]; f != nil {
 			f.passed = true
+			e.touch(f)
 		}
 	case Published:
 		return e.published(at, in, out)
@@ -445,33 +437,30 @@ func (e *Edge) received(at Instant, in Received, out *EdgeOutput) error {
 	return nil
 }
 
-// nextWake is the earliest deadline of the attachment and of all busy feeds.
+// nextWake is the earliest deadline of the attachment and of the feeds.
 func (e *Edge) nextWake(at Instant) Instant {
+	if !e.link {
+		return 0
+	}
 	w := earliest{}
-	if e.link {
-		e.down.deadlines(&w, e)
-		for _, f := range e.busy {
-			f.deadlines(at, &w)
-			if e.down.state == joined && f.search.open() && e.admitted(f.Space) {
-				w.add(f.search.next)
-			}
-		}
-		if e.down.state == joined {
-			e.confirm.deadlines(&w)
-		}
-		if e.needsReceipts() {
-			w.add(e.nextAsk)
-		}
+	e.down.deadlines(&w, e)
+	if e.down.state == joined {
+		e.confirm.deadlines(&w)
+	}
+	if e.region.fresh { // the feeds wait for the answer to the attach
+		return w.after(at)
+	}
+	w.add(e.work.attempts.next())
+	if !e.work.queue.due(at) { // else the feeds wait for the end of an attempt, and not for a time
+		w.add(e.work.queue.next())
+	}
+	if e.down.state == joined {
+		w.add(e.work.searches.next())
+	}
+	if len(e.work.unreceipted) > 0 {
+		w.add(e.nextAsk)
 	}
 	return w.after(at)
-}
-
-// mustHold checks the invariants of what the last step touched.
-func (e *Edge) mustHold() {
-	e.down.mustHold()
-	if f := e.touched; f != nil {
-		f.mustHold()
-	}
 }
 
 // backoff gives a full-jitter pause after a number of failures in a row.

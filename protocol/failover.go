@@ -55,7 +55,7 @@ func (e *Edge) noteCutOff(out *EdgeOutput) {
 // elected ends the attempts of a partition's feeds, and their pauses after failures. As after a
 // timeout, the subject is asked before anything is published, and a late answer still counts.
 func (e *Edge) elected(at Instant, in Elected) {
-	for _, f := range e.busy {
+	for _, f := range e.work.busy.sorted() {
 		if f.phase == idle && f.failures == 0 || in.Partitions < 1 || Partition(f.Space, in.Partitions) != in.Partition {
 			continue
 		}
@@ -63,5 +63,6 @@ func (e *Edge) elected(at Instant, in Elected) {
 			f.overdue = f.attempt
 		}
 		f.phase, f.expected, f.failures, f.hold = idle, false, 0, at
+		e.touch(f)
 	}
 }

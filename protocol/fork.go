@@ -63,7 +63,6 @@ func (e *Edge) fork(at Instant, f *upFeed, n vclock.Seq, out *EdgeOutput) {
 	}
 	e.watchFormer(at, f)
 	out.fact(Forked{Feed: f.Feed, Own: f.own, After: f.search.after, At: n})
-	e.list(f)
 }
 
 // unseen handles a feed of our own of which a core holds more than we do, and has folded the
@@ -78,7 +77,6 @@ func (e *Edge) unseen(at Instant, f *upFeed, before vclock.Seq, out *EdgeOutput)
 	f.halted, f.search, f.claims = true, &forkSearch{after: after, at: after + 1}, nil
 	e.watchFormer(at, f)
 	out.fact(Forked{Feed: f.Feed, Own: true, After: after, At: after + 1})
-	e.list(f)
 }
 
 // enclosed ends a fork search whose whole range the store has folded. Nobody can tell
@@ -172,7 +170,6 @@ func (e *Edge) uphold(f *upFeed, out *EdgeOutput) {
 	f.upheld = f.search.at
 	f.halted, f.passed, f.search = false, false, nil
 	out.fact(Upheld{Feed: f.Feed, At: f.upheld})
-	e.list(f)
 }
 
 // unfounded counts an answer of a core node that holds none of the ops in question. If that lasts, the store that
@@ -194,11 +191,10 @@ func (e *Edge) askChains(at Instant, out *EdgeOutput) {
 	if e.down.state != joined {
 		return
 	}
-	for _, f := range e.busy {
+	for e.work.searches.due(at) {
+		f := e.work.searches.take()
+		e.touch(f)
 		s := f.search
-		if !s.open() || at < s.next || !e.admitted(f.Space) {
-			continue
-		}
 		s.next = at.Later(e.cfg.AttachTimeout)
 		if len(f.claims) > 0 {
 			continue
@@ -275,14 +271,14 @@ func (e *Edge) forkSeen(at Instant, in ForkSeen, out *EdgeOutput) {
 		out.fact(Ignored{"fork_seen", "old attachment"})
 		return
 	}
-	e.touched = f
+	e.touch(f)
 	e.fork(at, f, in.At, out)
 }
 
 func (e *Edge) chains(at Instant, m Chains, out *EdgeOutput) {
 	f := e.feeds[m.Feed]
 	if f != nil && !f.halted && f.ended != 0 && f.ended == f.head.Seq {
-		e.touched = f
+		e.touch(f)
 		e.endTold(at, f, m, out)
 		return
 	}
@@ -290,7 +286,7 @@ func (e *Edge) chains(at Instant, m Chains, out *EdgeOutput) {
 		out.fact(Ignored{"chains", "not asked for"})
 		return
 	}
-	e.touched = f
+	e.touch(f)
 	if !f.search.polled && len(m.Heads)+len(m.Folds) == 0 {
 		e.unfounded(f, out)
 		return

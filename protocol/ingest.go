@@ -14,7 +14,6 @@ type coreFeed struct {
 	Feed
 	head    Head
 	gap     vclock.Seq // a frame from here on was seen; zero: nothing is missing
-	wantAt  Instant    // when to ask next
 	tries   int        // wants sent for this gap
 	claimed bool       // the gap was told by an attached node, not seen in the stream
 }
@@ -74,8 +73,8 @@ func (c *Core) replaced(in Replaced, out *CoreOutput) {
 		return
 	}
 	f.head = in.Head
-	for _, a := range slices.Clone(c.ring) {
-		if l := a.line(in.Space); l != nil && l.reached.At(in.Origin) > in.Seq {
+	for _, a := range c.takers(in.Space) {
+		if a.lines[in.Space].reached.At(in.Origin) > in.Seq {
 			out.send(ToNode, a.node, Detach{Attachment: a.id})
 			c.drop(a, "feed cut", out)
 		}
@@ -97,7 +96,7 @@ func (c *Core) markMissing(f *coreFeed) {
 		if c.withholds(a, f.Space) {
 			continue
 		}
-		if a.line(f.Space) == nil {
+		if a.lines[f.Space] == nil {
 			c.addLine(a, f.Space, vclock.Vector{})
 		}
 		a.feedGrew(f)
@@ -142,11 +141,11 @@ func (c *Core) openGap(at Instant, in FrameSeen, held vclock.Seq, out *CoreOutpu
 		return
 	}
 	out.fact(GapFound{Feed: in.Feed, Held: held, From: in.From})
-	if c.cfg.Limits.Full(limits.Wants, len(c.wants), MaxWants) {
+	if c.cfg.Limits.Full(limits.Wants, c.wants.len(), MaxWants) {
 		return // a later frame of the feed shows the gap again
 	}
-	f.gap, f.tries, f.wantAt, f.claimed = in.From, 0, at, false
-	c.want(f)
+	f.gap, f.tries, f.claimed = in.From, 0, false
+	c.wants.set(f, at)
 }
 
 // claimed notes that an attached node holds more of a feed than this store,
@@ -155,33 +154,26 @@ func (c *Core) openGap(at Instant, in FrameSeen, held vclock.Seq, out *CoreOutpu
 // nodes are asked to send it again; after some tries the claim is forgotten.
 func (c *Core) claimed(at Instant, feed Feed, through vclock.Seq) {
 	f := c.feed(feed)
-	if f.gap != 0 || through <= f.head.Seq || c.cfg.Limits.Full(limits.Wants, len(c.wants), MaxWants) {
+	if f.gap != 0 || through <= f.head.Seq || c.cfg.Limits.Full(limits.Wants, c.wants.len(), MaxWants) {
 		return
 	}
-	f.gap, f.tries, f.wantAt, f.claimed = through+1, c.cfg.WantSpread, at.Later(2*c.cfg.WantEvery), true
-	c.want(f)
+	f.gap, f.tries, f.claimed = through+1, c.cfg.WantSpread, true
+	c.wants.set(f, at.Later(2*c.cfg.WantEvery))
 }
 
 // maxClaimWants is how often what a node claims to hold is asked for.
 const maxClaimWants = 8
 
-func (c *Core) want(f *coreFeed) {
-	i, _ := slices.BinarySearchFunc(c.wants, f.Feed, func(g *coreFeed, h Feed) int { return g.Compare(h) })
-	c.wants = slices.Insert(c.wants, i, f)
-}
-
 func (c *Core) closeGap(f *coreFeed) {
 	f.gap = 0
-	c.wants = slices.DeleteFunc(c.wants, func(g *coreFeed) bool { return g == f })
+	c.wants.remove(f)
 }
 
 // pumpWants asks for what is missing: first who wrote it, later everybody
 // attached who takes the space, and the other core nodes.
 func (c *Core) pumpWants(at Instant, out *CoreOutput) {
-	for _, f := range slices.Clone(c.wants) {
-		if at < f.wantAt {
-			continue
-		}
+	for c.wants.due(at) {
+		f := c.wants.take()
 		if f.claimed && f.tries >= c.cfg.WantSpread+maxClaimWants {
 			c.closeGap(f)
 			continue
@@ -193,15 +185,15 @@ func (c *Core) pumpWants(at Instant, out *CoreOutput) {
 			if c.cfg.Stores > 1 {
 				out.send(ToAllCores, "", m)
 			}
-			for _, a := range c.ring {
-				if a.node != author && a.line(f.Space) != nil {
+			for _, a := range c.takers(f.Space) {
+				if a.node != author {
 					out.send(ToReceiving, a.node, m)
 				}
 			}
 		}
 		pause := min(c.cfg.WantEvery<<min(f.tries, 10), c.cfg.WantMax)
 		f.tries++
-		f.wantAt = at.Later(pause)
+		c.wants.set(f, at.Later(pause))
 	}
 }
 

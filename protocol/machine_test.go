@@ -42,6 +42,9 @@ func stepE(t testing.TB, e *Edge, at Instant, in EdgeInput) EdgeOutput {
 	if err != nil {
 		t.Fatalf("Step(%v, %+v) = %v", at, in, err)
 	}
+	if err := misfiled(e); err != nil {
+		t.Fatalf("after Step(%v, %+v): %v", at, in, err)
+	}
 	return out
 }
 
@@ -331,10 +334,10 @@ func TestRefusedInputs(t *testing.T) {
 
 func dumpEdge(e *Edge) string {
 	var b strings.Builder
-	for _, f := range e.order {
+	for _, f := range e.allFeeds() {
 		fmt.Fprintf(&b, "%+v\n", *f)
 	}
-	fmt.Fprintf(&b, "%+v %v %v %v %v %v", e.down, e.required, e.link, e.nextAsk, len(e.busy), len(e.stores))
+	fmt.Fprintf(&b, "%+v %v %v %v %v %v", e.down, e.required, e.link, e.nextAsk, len(e.work.busy), len(e.stores))
 	return b.String()
 }
 
@@ -343,7 +346,7 @@ func dumpCore(c *Core) string {
 	for _, a := range c.ring {
 		fmt.Fprintf(&b, "%+v\n", *a)
 	}
-	fmt.Fprintf(&b, "%v %v %v %v %v", c.reading, len(c.feeds), len(c.wants), len(c.queue), c.feeds[feedA])
+	fmt.Fprintf(&b, "%v %v %v %v %v", c.reading, len(c.feeds), c.wants.len(), len(c.queue), c.feeds[feedA])
 	return b.String()
 }
 

@@ -23,7 +23,7 @@ func (e *Edge) brought(at Instant, in Brought) {
 	if f == nil || f.own || f.halted || in.From == 0 || in.From > f.head.Seq {
 		return
 	}
-	e.touched = f
+	e.touch(f)
 	f.next, f.goal = min(f.next, in.From), f.head.Seq
 	f.carried(at)
 	if f.phase == idle {
@@ -32,7 +32,6 @@ func (e *Edge) brought(at Instant, in Brought) {
 			f.hold = at.Later(e.spread())
 		}
 	}
-	e.list(f)
 }
 
 // carried has the core stores asked for a feed of another node until one of them holds
@@ -70,7 +69,7 @@ func (e *Edge) arrived(at Instant, f *upFeed, seq vclock.Seq, out *EdgeOutput) {
 // sessions only when it knows that the core has them. written are the released spaces that it wrote in, sorted.
 func (e *Edge) withUnconfirmed(spaces []SpaceHeads, written []string) []SpaceHeads {
 	last := ""
-	for _, f := range e.order {
+	for _, f := range e.allFeeds() {
 		if len(spaces) == MaxSpacesPerNode {
 			break
 		}

@@ -65,11 +65,11 @@ func TestBrought(t *testing.T) {
 	if !slices.Equal(out.Acked, []FeedSeq{{foreign, 3}}) {
 		t.Errorf("after a store has shown all: %+v", out)
 	}
-	if len(e.busy) != 0 {
-		t.Errorf("a core store holds it, and the feed is busy: %+v", e.busy[0])
+	if len(e.work.busy) != 0 {
+		t.Errorf("a core store holds it, and the feed is busy: %+v", e.work.busy.sorted()[0])
 	}
 	for _, in := range []Brought{{Feed: foreign, From: 4}, {Feed: foreign}, {Feed: Feed{"s1", "edge-3~a"}, From: 1}} {
-		if out = stepE(t, e, Instant(76*time.Second), in); len(e.busy) != 0 {
+		if out = stepE(t, e, Instant(76*time.Second), in); len(e.work.busy) != 0 {
 			t.Errorf("%+v, which is not held: %+v", in, out)
 		}
 	}

@@ -61,5 +61,6 @@ func (e *Edge) Hurry(at Instant, space string) bool {
 	}
 	held := at < f.pace.next()
 	f.pace = pace{}
+	e.touch(f)
 	return held
 }

@@ -31,10 +31,43 @@ func (c *Core) heartbeat(a *attachment) Heartbeat {
 	return Heartbeat{Attachment: a.id, N: a.deliveries.Sent(), Written: a.written, CutOff: c.cutOff, InPlace: c.cfg.InPlace, Fill: c.fill}
 }
 
-// checkBy has attachments be looked at no later than at t.
-func (c *Core) checkBy(t Instant) {
-	if c.nextCheck == 0 || t < c.nextCheck {
-		c.nextCheck = t
+// checkEvery is the least pause between two looks at the attachments that are due, so that many share one wake-up.
+const checkEvery = 50 * time.Millisecond
+
+// nextCheck returns when [Core.expire] has something to do; zero: never.
+func (c *Core) nextCheck() Instant {
+	if c.checks.len() == 0 {
+		return 0
+	}
+	return max(c.checks.next(), c.checked.Later(checkEvery))
+}
+
+// expire drops nodes that were silent for too long, and sends heartbeats to
+// those that got nothing for a while.
+func (c *Core) expire(at Instant, out *CoreOutput) {
+	if next := c.nextCheck(); next == 0 || at < next {
+		return
+	}
+	c.checked = at
+	for c.checks.due(at) {
+		a := c.checks.take()
+		gone := a.lastHeard.Later(a.silence(c.cfg))
+		if at >= gone {
+			if a.quiet > 0 { // it would notice late
+				out.send(ToNode, a.node, Detach{Attachment: a.id})
+			}
+			c.drop(a, "idle", out)
+			continue
+		}
+		c.checks.set(a, gone)
+		if !a.greets() {
+			continue
+		}
+		if at >= a.lastSent.Later(c.cfg.HeartbeatEvery) {
+			a.lastSent = at
+			out.send(ToNode, a.node, c.heartbeat(a))
+		}
+		c.checks.setBy(a, a.lastSent.Later(c.cfg.HeartbeatEvery))
 	}
 }
 

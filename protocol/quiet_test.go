@@ -61,7 +61,7 @@ func TestQuiet(t *testing.T) {
 	}
 	a := c.nodes["edge-1"]
 	a.deliveries.Send(1) // a delivery that got lost
-	c.checkBy(at.Later(HeartbeatEvery))
+	c.checks.setBy(a, at.Later(HeartbeatEvery))
 	if facts := run(3 * time.Second); !isLost(facts, "gap") {
 		t.Errorf("a lost delivery was not noticed within 3 s: %v", facts)
 	}

@@ -37,6 +37,7 @@ type claim struct {
 // storeCount is how far one store has receipted a feed.
 type storeCount struct {
 	store string
+	era   uint64 // of the store when it gave the receipt
 	seq   vclock.Seq
 	fresh bool // confirmed since the last resend began: the store may have lost ops before that
 }
@@ -44,6 +45,7 @@ type storeCount struct {
 // storeSeen is the present incarnation of a store, and former ones.
 type storeSeen struct {
 	incarnation string
+	era         uint64 // differs from that of every other store and incarnation, also in other regions
 	retired     []string
 }
 
@@ -62,12 +64,13 @@ func (e *Edge) receipts(at Instant, m Receipts, out *EdgeOutput) {
 			e.showsMore(r, out)
 		}
 		if f != nil && f.own && f.carry != 0 && r.Store != e.cfg.Node && e.present(r.Store, r.Incarnation, out) {
-			e.touched = f
+			e.touch(f)
 			e.arrived(at, f, r.Seq, out)
 		}
 		if f != nil && !f.own && f.resending() && e.present(r.Store, r.Incarnation, out) {
-			*f.countOf(r.Store) = storeCount{r.Store, r.Seq, true}
-			e.touched = f
+			n := e.countOf(f, r.Store)
+			n.seq, n.fresh = r.Seq, true
+			e.touch(f)
 			e.spare(f)
 			if f.carry == 0 && !open {
 				continue
@@ -81,15 +84,15 @@ func (e *Edge) receipts(at Instant, m Receipts, out *EdgeOutput) {
 		case !e.present(r.Store, r.Incarnation, out):
 			out.fact(Ignored{"receipt", "former store"})
 		case r.Seq > f.head.Seq && !f.own:
-			e.touched = f
+			e.touch(f)
 			e.arrived(at, f, r.Seq, out)
 		case r.Seq > f.head.Seq:
-			e.touched = f
+			e.touch(f)
 			if !e.regressed(f, r.Seq, out) {
 				e.askEnd(f, r.Store, out)
 			}
 		default:
-			e.touched = f
+			e.touch(f)
 			e.claim(at, f, claim{Head: r.Head, kind: held, store: r.Store, incarnation: r.Incarnation}, out)
 		}
 	}
@@ -104,7 +107,8 @@ func (e *Edge) present(store, incarnation string, out *EdgeOutput) bool {
 		if len(e.stores) >= MaxStores {
 			return false
 		}
-		e.stores[store] = &storeSeen{incarnation: incarnation}
+		e.eras++
+		e.stores[store] = &storeSeen{incarnation: incarnation, era: e.eras}
 		return true
 	case s.incarnation == incarnation:
 		return true
@@ -116,10 +120,8 @@ func (e *Edge) present(store, incarnation string, out *EdgeOutput) bool {
 		s.retired = slices.Delete(s.retired, 0, 1)
 	}
 	s.retired = append(s.retired, s.incarnation)
-	s.incarnation = incarnation
-	for _, f := range e.order {
-		f.counts = slices.DeleteFunc(f.counts, func(c storeCount) bool { return c.store == store })
-	}
+	e.eras++
+	s.incarnation, s.era = incarnation, e.eras
 	return true
 }
 
@@ -136,7 +138,6 @@ func (e *Edge) claim(at Instant, f *upFeed, c claim, out *EdgeOutput) {
 		f.claims = slices.Delete(f.claims, 0, 1)
 	}
 	f.claims = append(f.claims, c)
-	e.list(f)
 }
 
 func (e *Edge) chainAt(at Instant, in ChainAt, out *EdgeOutput) {
@@ -144,7 +145,7 @@ func (e *Edge) chainAt(at Instant, in ChainAt, out *EdgeOutput) {
 	if f == nil {
 		return
 	}
-	e.touched = f
+	e.touch(f)
 	var due []claim
 	f.claims = slices.DeleteFunc(f.claims, func(c claim) bool {
 		if c.Seq == in.Seq {
@@ -210,20 +211,23 @@ func (e *Edge) settle(at Instant, f *upFeed, c claim, ours Chain, out *EdgeOutpu
 	}
 }
 
-// countOf gives the count of a store, which begins at zero.
-func (f *upFeed) countOf(store string) *storeCount {
+// countOf gives the count of a present store, which begins at zero. It drops the counts of stores that are gone.
+func (e *Edge) countOf(f *upFeed, store string) *storeCount {
+	f.counts = slices.DeleteFunc(f.counts, func(c storeCount) bool {
+		return e.stores[c.store] == nil || e.stores[c.store].era != c.era
+	})
 	i, ok := slices.BinarySearchFunc(f.counts, store, func(s storeCount, store string) int {
 		return strings.Compare(s.store, store)
 	})
 	if !ok {
-		f.counts = slices.Insert(f.counts, i, storeCount{store: store})
+		f.counts = slices.Insert(f.counts, i, storeCount{store: store, era: e.stores[store].era})
 	}
 	return &f.counts[i]
 }
 
 // count takes a store's receipt into account and releases what it may.
 func (e *Edge) count(at Instant, f *upFeed, c claim, out *EdgeOutput) {
-	n := f.countOf(c.store)
+	n := e.countOf(f, c.store)
 	if f.phase == publishing && c.Seq >= f.flight && c.store != e.cfg.Node {
 		// The frame arrived; if its acknowledgement got lost, do not wait long.
 		f.deadline = min(f.deadline, at.Later(max(lateAck, 2*time.Duration(at-f.sent))))
@@ -297,30 +301,24 @@ func (f *upFeed) counted(store string) bool {
 // Unstored lists the feeds of our own of which a core store has said that it lacks what the stream took, with no
 // progress since. Each has the number up to which it is released. Silence does not count: the link may be thin.
 func (e *Edge) Unstored() (list []FeedSeq) {
-	for _, f := range e.busy {
+	for f := range e.work.busy {
 		if f.own && !f.halted && f.released < f.head.Seq && f.stall > 0 {
 			list = append(list, FeedSeq{f.Feed, f.released})
 		}
 	}
+	slices.SortFunc(list, func(a, b FeedSeq) int { return a.Compare(b.Feed) })
 	return list
-}
-
-func (e *Edge) needsReceipts() bool {
-	return !e.region.fresh && slices.ContainsFunc(e.busy, func(f *upFeed) bool { return (f.waiting() || f.resending()) && e.admitted(f.Space) })
 }
 
 // askHeads asks all core nodes for their heads of feeds whose receipts are late, or whose resend takes long.
 func (e *Edge) askHeads(at Instant, out *EdgeOutput) {
-	if at < e.nextAsk || !e.needsReceipts() {
+	if at < e.nextAsk || len(e.work.unreceipted) == 0 {
 		return
 	}
 	e.nextAsk = at.Later(e.cfg.AskEvery)
 	var late []Feed
-	for _, f := range e.busy {
-		if !e.admitted(f.Space) {
-			continue
-		}
-		if f.waiting() && (at >= f.moved.Later(e.cfg.AskEvery) || slices.Contains(e.formers, f)) ||
+	for _, f := range e.work.unreceipted.sorted() {
+		if f.waiting() && (at >= f.moved.Later(e.cfg.AskEvery) || f.watched) ||
 			f.resending() && at >= f.rewound.Later(e.cfg.AskEvery) {
 			late = append(late, f.Feed)
 		}
@@ -341,7 +339,6 @@ func (e *Edge) regressed(f *upFeed, theirs vclock.Seq, out *EdgeOutput) bool {
 		f.halted = true
 		out.fact(Regressed{Feed: f.Feed, Ours: f.head.Seq, Theirs: theirs})
 	}
-	e.list(f)
 	return true
 }
 

@@ -36,10 +36,13 @@ func (e *Edge) inRegion(at Instant, in InRegion, out *EdgeOutput) {
 	if in.Name != e.region.Name { // one store of each region is no majority
 		e.region = regional{fresh: true}
 		clear(e.stores)
-		for _, f := range e.order {
-			f.counts, f.claims = nil, nil
-			f.forget()
+		for f := range e.work.used { // in any order: each for itself
+			f.claims = nil
 		}
+		e.forgetConnection()
+	}
+	for _, f := range e.work.busy.sorted() { // other spaces may be admitted now
+		e.touch(f)
 	}
 	e.region.InRegion = in
 	e.rejoin(at, out)
@@ -52,7 +55,7 @@ func (e *Edge) Working() bool { return e.down.state == joined && !e.down.cutOff 
 
 // Unsent lists the spaces in which the outbox is not empty.
 func (e *Edge) Unsent() (spaces []string) {
-	for _, f := range e.busy {
+	for f := range e.work.busy {
 		if f.own && f.released < f.head.Seq {
 			spaces = append(spaces, f.Space)
 		}

@@ -24,6 +24,7 @@ const (
 // frame in flight began at or below head.Seq.
 type upFeed struct {
 	Feed
+	space    *upSpace
 	own      bool
 	head     Head
 	released vclock.Seq // own feeds: enough stores hold it up to here
@@ -73,12 +74,12 @@ type upFeed struct {
 	shown  vclock.Seq  // highest number that another store or the stream said it holds, whatever its chain
 	search *forkSearch // where histories part
 	upheld vclock.Seq  // up to here the core holds what we hold, whatever a single store says
-	listed bool        // in Edge.busy
 	ended  vclock.Seq  // own feeds: where ours ended when stores that hold more were asked for their chain there
-}
 
-func (f *upFeed) compare(g Feed) int {
-	return f.Feed.Compare(g)
+	touched bool      // in work.touched
+	watched bool      // among the formers of its space
+	turn    Instant   // when it became busy, or last sent a frame: its place in the queue
+	holdsUp []*upFeed // out of the queue until this feed changes
 }
 
 // target is the last op that has to go up.
@@ -110,17 +111,18 @@ func (f *upFeed) isBusy() bool {
 	return f.pending() || f.waiting() || f.phase != idle || f.search.open() || f.differs()
 }
 
-// deadlines adds when something is due. What is due already waits for a turn,
-// not for time.
-func (f *upFeed) deadlines(at Instant, w *earliest) {
-	switch {
-	case f.phase != idle:
-		w.add(f.deadline)
-		if f.phase == asking && f.pending() {
-			w.add(f.again)
-		}
-	case f.pending() && f.due() > at:
-		w.add(f.due())
+// late returns when the answer to the present attempt is late.
+func (f *upFeed) late() Instant {
+	if f.phase == asking && f.pending() {
+		return min(f.deadline, f.again)
+	}
+	return f.deadline
+}
+
+// holdUp has another feed looked at again when f changes.
+func (f *upFeed) holdUp(waiting *upFeed) {
+	if !slices.Contains(f.holdsUp, waiting) {
+		f.holdsUp = append(f.holdsUp, waiting)
 	}
 }
 

@@ -2,42 +2,11 @@ package protocol
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/vclock"
 )
-
-func (e *Edge) feed(feed Feed) *upFeed {
-	f := e.feeds[feed]
-	if f == nil {
-		f = &upFeed{Feed: feed, own: feed.Origin.Node() == e.cfg.Node, next: 1, shown: e.ahead[feed]}
-		delete(e.ahead, feed)
-		e.feeds[feed] = f
-		i, _ := slices.BinarySearchFunc(e.order, feed, (*upFeed).compare)
-		e.order = slices.Insert(e.order, i, f)
-	}
-	e.touched = f
-	return f
-}
-
-// list puts f among the busy feeds.
-func (e *Edge) list(f *upFeed) {
-	if f.listed || !f.isBusy() {
-		return
-	}
-	i, _ := slices.BinarySearchFunc(e.busy, f.Feed, (*upFeed).compare)
-	e.busy = slices.Insert(e.busy, i, f)
-	f.listed = true
-}
-
-func (e *Edge) settleBusy() {
-	e.busy = slices.DeleteFunc(e.busy, func(f *upFeed) bool {
-		f.listed = f.isBusy()
-		return !f.listed
-	})
-}
 
 func (e *Edge) persisted(at Instant, in Persisted) error {
 	old := e.feeds[in.Feed]
@@ -71,11 +40,10 @@ func (e *Edge) persisted(at Instant, in Persisted) error {
 	}
 	f.head = in.Head
 	if !f.own && e.confirms() {
-		e.confirm.through[f.Feed] = max(e.confirm.through[f.Feed], in.Released)
+		e.confirm.stored(FeedSeq{f.Feed, in.Seq}, in.Released)
 		e.needConfirmed(at, f.Feed, in.Seq)
 	}
 	e.watchFormer(at, f)
-	e.list(f)
 	return nil
 }
 
@@ -98,8 +66,6 @@ func (e *Edge) replaced(at Instant, in Replaced, out *EdgeOutput) error {
 	f.marks, f.claims, f.counts = nil, nil, nil
 	f.halted, f.search, f.moved, f.passed = false, nil, at, false
 	e.watchFormer(at, f)
-	e.touched = f
-	e.list(f)
 	e.rejoin(at, out) // the core left the feed out, or counts on what is gone
 	return nil
 }
@@ -109,81 +75,41 @@ func (e *Edge) pumpFeeds(at Instant, out *EdgeOutput) {
 	if !e.link || e.region.fresh {
 		return
 	}
-	inFlight := 0
-	for _, f := range e.busy {
-		switch {
-		case f.phase != idle && at >= f.deadline:
-			late := f.phase == publishing
-			e.unsettled(at, f, Unknown, out)
-			if late {
-				f.overdue = f.attempt
-			}
-		case f.phase == asking && f.pending() && at >= f.again:
-			waited := e.cfg.PublishTimeout - time.Duration(f.deadline-at)
-			f.again = at.Later(e.askPatience() + waited/2)
-			out.Ask = append(out.Ask, AskSubject{Feed: f.Feed, Attempt: f.attempt})
-		}
-		if f.phase != idle {
-			inFlight++
-		}
+	w := &e.work
+	for w.attempts.due(at) {
+		e.unanswered(at, w.attempts.take(), out)
 	}
-	e.formers = slices.DeleteFunc(e.formers, func(f *upFeed) bool { return f.settled() || f.Origin == e.cfg.Origin })
+	e.review(at)
 	// A link that has not shown that it is quick takes few at a time: an answer about
 	// the stream's last message is as big as a frame, so both ways would be full.
 	most := max(1, e.cfg.Limits.Of(limits.InFlight, MaxInFlight)*e.frame/FrameBytesBudget)
-	awaited := e.awaited()
-	for i := range e.busy {
-		if e.cfg.Limits.Note(limits.InFlight, inFlight >= most) {
-			break
+	for w.queue.due(at) && !e.cfg.Limits.Note(limits.InFlight, w.attempts.len() >= most) {
+		f := w.queue.take()
+		if g := e.waitsFor(f); g != nil {
+			g.holdUp(f)
+			continue
 		}
-		f := e.busy[(e.turn+i)%len(e.busy)]
-		if f.phase == idle && f.pending() && at >= f.due() && e.admitted(f.Space) && !e.waitsForFormer(f, awaited) {
-			e.begin(at, f, out)
-			inFlight++
-		}
+		e.begin(at, f, out)
+		e.review(at)
 	}
-	e.turn++
 	e.askHeads(at, out)
 	e.askChains(at, out)
+	e.review(at)
 }
 
-// settled reports whether a core store is known to have a feed as we have it:
-// then it cannot fork below its head any more.
-func (f *upFeed) settled() bool {
-	return !f.halted && f.settledThrough() >= f.head.Seq
-}
-
-// waitsForFormer reports whether a feed of our own has to wait for one of an
-// earlier origin of ours in its space. What we write depends on what we wrote
-// before; if that forks, both are made again, which is possible only as long as
-// neither has left the node.
-func (e *Edge) waitsForFormer(f *upFeed, awaited []Feed) bool {
-	return f.own && (e.isEarly(f) || e.hasFormer(f) && !slices.Contains(awaited, f.Feed))
-}
-
-// hasFormer reports whether a feed of an earlier origin of ours in the space of f is not
-// settled, as far as it is known which was earlier.
-func (e *Edge) hasFormer(f *upFeed) bool {
-	return slices.ContainsFunc(e.formers, func(g *upFeed) bool {
-		return g.Space == f.Space && !g.passed && (f.Origin == e.cfg.Origin || g.earlier(f))
-	})
-}
-
-// earlier reports whether the node wrote under the origin of f before that of g,
-// both of which it has left.
-func (f *upFeed) earlier(g *upFeed) bool {
-	if f.former == 0 && g.former == 0 {
-		return f.began != 0 && f.began < g.began
+// unanswered handles an attempt whose answer is late: the question is put again, or the attempt ends.
+func (e *Edge) unanswered(at Instant, f *upFeed, out *EdgeOutput) {
+	e.touch(f)
+	if at < f.deadline {
+		waited := e.cfg.PublishTimeout - time.Duration(f.deadline-at)
+		f.again = at.Later(e.askPatience() + waited/2)
+		out.Ask = append(out.Ask, AskSubject{Feed: f.Feed, Attempt: f.attempt})
+		return
 	}
-	return f.former < g.former
-}
-
-// watchFormer notes a feed of an earlier origin of ours that is not settled, and
-// has the stores asked for it.
-func (e *Edge) watchFormer(at Instant, f *upFeed) {
-	if f.own && f.Origin != e.cfg.Origin && !e.cfg.UploadOnly && !f.settled() && !slices.Contains(e.formers, f) {
-		e.formers = append(e.formers, f)
-		e.nextAsk = min(e.nextAsk, at)
+	late := f.phase == publishing
+	e.unsettled(at, f, Unknown, out)
+	if late {
+		f.overdue = f.attempt
 	}
 }
 
@@ -240,6 +166,7 @@ const (
 )
 
 func (e *Edge) begin(at Instant, f *upFeed, out *EdgeOutput) {
+	e.touch(f)
 	e.attempt++
 	f.attempt, f.deadline = e.attempt, at.Later(e.cfg.PublishTimeout)
 	if !f.expected {
@@ -248,6 +175,7 @@ func (e *Edge) begin(at Instant, f *upFeed, out *EdgeOutput) {
 		return
 	}
 	f.phase, f.flight, f.through, f.sent, f.overdue = publishing, f.next, f.head.Seq, at, 0
+	f.turn = at
 	if e.cfg.Paces && f.Origin == e.cfg.Origin {
 		f.pace.sent(at, f.head.Seq-f.next+1)
 	}
@@ -273,7 +201,7 @@ func (e *Edge) published(at Instant, in Published, out *EdgeOutput) error {
 	if in.Head.Seq < f.flight || in.Head.Seq > f.head.Seq {
 		return fmt.Errorf("published %s %s to %d: %w", in.Space, in.Origin, in.Head.Seq, ErrDisorder)
 	}
-	e.touched = f
+	e.touch(f)
 	took := time.Duration(at - f.sent)
 	e.measure(took)
 	e.frame = nextBudget(e.frame, took) // on a thin link a big one would hold up all behind it
@@ -306,7 +234,6 @@ func (e *Edge) published(at Instant, in Published, out *EdgeOutput) error {
 	if !f.own { // receipts can come from now on
 		f.moved = at
 	}
-	e.list(f)
 	return nil
 }
 
@@ -316,7 +243,7 @@ func (e *Edge) publishFailed(at Instant, in PublishFailed, out *EdgeOutput) {
 		out.fact(Ignored{"publish_failed", "old attempt"})
 		return
 	}
-	e.touched = f
+	e.touch(f)
 	e.unsettled(at, f, in.Kind, out)
 	if in.Kind == LeftOut {
 		f.hold = min(f.hold, at.Later(e.cfg.AskEvery))
@@ -370,7 +297,7 @@ func (e *Edge) subjectHead(at Instant, in SubjectHead, out *EdgeOutput) {
 		out.fact(Ignored{"subject_head", "old attempt"})
 		return
 	}
-	e.touched = f
+	e.touch(f)
 	if took := e.cfg.PublishTimeout - time.Duration(f.deadline-at); e.trip > 0 && took > e.trip {
 		e.measure(took) // a quick answer says little: it may be a small one
 	}
@@ -387,7 +314,6 @@ func (e *Edge) subjectHead(at Instant, in SubjectHead, out *EdgeOutput) {
 	default: // nothing is published before our chain there was compared
 		e.claim(at, f, claim{Head: in.Head, kind: acked, attempt: f.attempt}, out)
 	}
-	e.list(f)
 }
 
 // Known is how far core nodes are known to hold a feed of our own, or may hold it
@@ -450,7 +376,7 @@ func (e *Edge) wanted(at Instant, m Want, out *EdgeOutput) error {
 		out.fact(Ignored{"want", "under way"})
 		return nil
 	}
-	e.touched = f
+	e.touch(f)
 	f.asked, f.wanted = at, m.From
 	f.rest()
 	e.resend(at, f, m.From, "want", out)
@@ -467,7 +393,6 @@ func (e *Edge) resend(at Instant, f *upFeed, from vclock.Seq, why string, out *E
 		f.expected = false
 		f.hold = at.Later(e.spread())
 	}
-	e.list(f)
 }
 
 // beginResend has the ops up to the head go up under a new nonce, until the stores say that they hold them.
@@ -501,5 +426,4 @@ func (e *Edge) lacking(at Instant, f *upFeed, theirs vclock.Seq, out *EdgeOutput
 		f.hold = at.Later(e.spread())
 		f.carried(at)
 	}
-	e.list(f)
 }

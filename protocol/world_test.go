@@ -210,6 +210,9 @@ func (w *world) stepEdge(n *node, in EdgeInput) {
 		}
 		return
 	}
+	if err := misfiled(n.edge); err != nil {
+		w.problem("%s: after %T: %v", n.name, in, err)
+	}
 	for _, r := range out.Released {
 		w.say("%s: released %s %d", n.name, r.Origin, r.Seq)
 		n.released[r.Feed] = r.Seq
