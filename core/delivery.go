@@ -27,15 +27,16 @@ type deliverer struct {
 	progress    *notify.Progress
 	inputs      chan protocol.CoreInput // closed by nobody
 	ready       func(node string) bool  // a node's attach may be granted
+	askingPeers func() bool             // see [delivery.Host]
 	onFact      func(protocol.Fact)
-	onAttach    func(protocol.Attach)                // a node asks to attach
-	onWord      func(node string)                    // an attached node has spoken
-	onWant      func(context.Context, protocol.Want) // another core node lacks something
-	onDoubt     func()                               // the streams hid frames, or were made again
-	doubt       lifecycle.Bell                       // has a value when the stream hid frames; closed by nobody
-	onOverruled func(protocol.FeedSeq)               // see [streams.StreamHost]
-	dropping    sync.Map                             // names of the nodes whose attachments are to end
-	drops       lifecycle.Bell                       // has a value when there are some; closed by nobody
+	onAttach    func(ask protocol.Attach, ready bool) // a node has sent a part of its attach
+	onWord      func(node string)                     // an attached node has spoken
+	onWant      func(context.Context, protocol.Want)  // another core node lacks something
+	onDoubt     func()                                // the streams hid frames, or were made again
+	doubt       lifecycle.Bell                        // has a value when the stream hid frames; closed by nobody
+	onOverruled func(protocol.FeedSeq)                // see [streams.StreamHost]
+	dropping    sync.Map                              // names of the nodes whose attachments are to end
+	drops       lifecycle.Bell                        // has a value when there are some; closed by nobody
 	encoder     protocol.Encoder
 	started     time.Time
 	timer       *time.Timer
@@ -50,7 +51,8 @@ func newDelivery(n *node.Node, b *bus.Bus, cfg protocol.CoreConfig, log *slog.Lo
 		node: n, bus: b, log: log, progress: n.Watch(), ready: ready,
 		inputs: make(chan protocol.CoreInput, delivery.MaxDeliveryInputs), onFact: func(protocol.Fact) {}, started: time.Now(),
 		onWant: func(context.Context, protocol.Want) {}, onDoubt: func() {}, doubt: lifecycle.NewBell(),
-		timer: time.NewTimer(time.Hour), drops: lifecycle.NewBell(), onAttach: func(protocol.Attach) {}, onWord: func(string) {},
+		timer: time.NewTimer(time.Hour), drops: lifecycle.NewBell(), onAttach: func(protocol.Attach, bool) {}, onWord: func(string) {},
+		askingPeers: func() bool { return false },
 	}
 	var err error
 	d.loop, err = delivery.New(deliveryHost{d}, cfg, 0, rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())))
@@ -198,6 +200,8 @@ func (h deliveryHost) Wake(at protocol.Instant) {
 
 func (h deliveryHost) Admits(node string) bool { return h.d.ready(node) }
 
+func (h deliveryHost) AskingPeers() bool { return h.d.askingPeers() }
+
 func (h deliveryHost) Send(s protocol.Send) {
 	data, err := h.d.encoder.Append(nil, s.Message)
 	if err != nil {
@@ -217,7 +221,7 @@ func (h deliveryHost) BeforeStep(protocol.CoreInput) {
 
 func (h deliveryHost) Stepped(in protocol.CoreInput, _ *protocol.CoreOutput, err error) {
 	if asked, ok := in.(protocol.AttachAsked); ok && err == nil {
-		h.d.onAttach(asked.Attach)
+		h.d.onAttach(asked.Attach, asked.Ready)
 	}
 	if err == nil {
 		return

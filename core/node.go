@@ -257,7 +257,7 @@ func (c *Core) openSync() error {
 		Refill:      c.hasPeers(),
 	})
 	if err == nil && c.hasPeers() {
-		c.delivery.onDoubt = c.sync.Doubt
+		c.delivery.onDoubt, c.delivery.askingPeers = c.sync.Doubt, c.sync.AskingPeers
 	}
 	c.delivery.onOverruled = c.sync.Overruled
 	c.delivery.onWant = func(ctx context.Context, w protocol.Want) { c.sync.Input(ctx, protocol.Received{Message: w}) }
@@ -431,8 +431,8 @@ func (c *Core) caughtUp() bool {
 	return !slices.ContainsFunc(c.ingests, func(g *ingest) bool { return !g.caughtUp() })
 }
 
-func (c *Core) onAttach(a protocol.Attach) {
-	c.noteHeads(a)
+func (c *Core) onAttach(a protocol.Attach, ready bool) {
+	c.noteHeads(a, ready)
 	if a.Cluster == c.cfg.ClusterName {
 		c.reports.NoteMute(a.Node, !a.ManyFrames) // that field came with the reports
 	}
@@ -459,7 +459,8 @@ func (c *Core) onFact(f protocol.Fact) {
 		if f.Code == protocol.CodeNotReady { // it is asked again in a moment
 			level = slog.LevelDebug
 		}
-		c.log.Log(context.Background(), level, "attach refused", slog.String("node", f.Node), slog.String("code", f.Code.String()))
+		c.log.Log(context.Background(), level, "attach refused", slog.String("node", f.Node), slog.String("code", f.Code.String()),
+			slog.String("detail", f.Detail))
 	case protocol.CloneSuspected:
 		c.shared.Note(f.Node, time.Now(), c.log)
 	case protocol.Equivocation:

@@ -3,6 +3,7 @@ package core
 import (
 	"context"
 	"log/slog"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -27,17 +28,25 @@ const edgesWait = 15 * time.Second
 // returning is what the edges have that attach to a restored core node. If the whole core was restored, only the edges have
 // the later erasures.
 type returning struct {
-	mu     sync.Mutex      // guards what follows
-	opened time.Time       // when edges could first attach
-	edges  map[string]bool // that have asked to
-	goals  map[protocol.Feed]vclock.Seq
+	mu      sync.Mutex           // guards what follows
+	opened  time.Time            // when edges could first attach
+	edges   map[string]bool      // that have listed all that they hold
+	listing map[string]time.Time // edges that have begun to, and when their last part came
+	goals   map[protocol.Feed]vclock.Seq
 }
 
 // over reports whether the time for edges to attach has passed.
 func (r *returning) over() bool { return !r.opened.IsZero() && time.Since(r.opened) > edgesWait }
 
-// noteHeads takes note of what a node can give back.
-func (c *Core) noteHeads(a protocol.Attach) {
+// expects reports whether an edge is in the middle of its list. One that has sent nothing for edgesWait counts as absent.
+func (r *returning) expects() bool {
+	maps.DeleteFunc(r.listing, func(_ string, last time.Time) bool { return time.Since(last) > edgesWait })
+	return len(r.listing) > 0
+}
+
+// noteHeads takes note of what a node can give back, by one part of its attach. Unless the core node is ready, the part
+// was not read in full, and comes again.
+func (c *Core) noteHeads(a protocol.Attach, ready bool) {
 	if !c.node.Restored() {
 		return
 	}
@@ -51,12 +60,17 @@ func (c *Core) noteHeads(a protocol.Attach) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.goals == nil {
-		r.edges, r.goals = map[string]bool{}, map[protocol.Feed]vclock.Seq{}
+		r.edges, r.listing, r.goals = map[string]bool{}, map[string]time.Time{}, map[protocol.Feed]vclock.Seq{}
 	}
-	if r.over() { // or a busy fleet would keep the gate closed
+	_, begun := r.listing[a.Node]
+	if r.over() && (!begun || a.Part.N <= 1) { // or a busy fleet would keep the gate closed
 		return
 	}
-	r.edges[a.Node] = true
+	r.listing[a.Node] = time.Now()
+	if ready && a.Part.Last() {
+		r.edges[a.Node] = true
+		delete(r.listing, a.Node)
+	}
 	for _, s := range a.Spaces {
 		if s.Left || !writes(s.Space) || !c.placed().Holds(c.region(), s.Space) {
 			continue
@@ -108,7 +122,7 @@ func (c *Core) lacksOfEdges() (lacks uint64, expected bool) {
 		c.log.Warn("not known what the edges have yet to give back", slog.Any("error", err))
 		return lacks, true
 	}
-	return lacks, !r.over() && slices.ContainsFunc(known, func(name string) bool { return !r.edges[name] })
+	return lacks, r.expects() || !r.over() && slices.ContainsFunc(known, func(name string) bool { return !r.edges[name] })
 }
 
 // knownEdges names the edges that have reported to this region, or whose certificates lead them here.

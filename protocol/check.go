@@ -114,7 +114,8 @@ func checkAttach(m Attach) error {
 	err := cmp.Or(need(m.Request != 0, "request"), name(m.Node, "node"), name(m.Instance, "instance"),
 		name(m.Cluster, "cluster"), need(m.Origin == "" || validOrigin(m.Origin), "origin"),
 		most(len(m.Spaces), MaxSpacesPerNode, "spaces"), need(m.Quiet >= 0 && m.Quiet <= 24*time.Hour, "quiet"),
-		need(m.History >= 0 && m.History <= MaxHistory, "history"))
+		need(m.History >= 0 && m.History <= MaxHistory, "history"), checkPart(m.Part),
+		need((m.Part.N > 1) == (m.Attachment != 0), "attachment"))
 	if err != nil {
 		return err
 	}
@@ -122,7 +123,7 @@ func checkAttach(m Attach) error {
 	for _, s := range m.Spaces {
 		feeds += bounded(s.Checkpoint, len(s.Feeds))
 		err := cmp.Or(name(s.Space, "space"), need(s.Space > last, "order of spaces"), most(feeds, MaxFeedsPerAttach, "feeds"),
-			checkOriginHeads(s.Feeds), most(len(s.Known), MaxKnownCheckpoints, "checkpoints"))
+			checkOriginHeads(s.Feeds), most(len(s.Known), MaxKnownCheckpoints, "checkpoints"), checkInPart(m.Part, s.Space, s.Feeds))
 		if err != nil {
 			return err
 		}
@@ -145,7 +146,7 @@ func checkAttached(m Attached) error {
 		name(m.Incarnation, "incarnation"), need(m.StoresRequired >= 1 && m.StoresRequired <= m.Stores, "stores"),
 		most(m.Stores, MaxStores, "stores"), need(m.Partitions >= 1, "partitions"),
 		most(m.Partitions, MaxCount, "partitions"), most(len(m.Spaces), MaxSpacesPerNode, "spaces"),
-		need(m.Quiet >= 0 && m.Quiet <= 24*time.Hour, "quiet"))
+		need(m.Quiet >= 0 && m.Quiet <= 24*time.Hour, "quiet"), checkPart(m.Part))
 	if err != nil {
 		return err
 	}
@@ -153,7 +154,7 @@ func checkAttached(m Attached) error {
 	for _, s := range m.Spaces {
 		feeds += bounded(s.Checkpoint, len(s.Feeds))
 		err := cmp.Or(name(s.Space, "space"), need(s.Space > last, "order of spaces"),
-			most(feeds, 2*MaxFeedsPerAttach, "feeds"))
+			most(feeds, 2*MaxFeedsPerAttach, "feeds"), checkInPart(m.Part, s.Space, s.Feeds))
 		if err != nil {
 			return err
 		}

@@ -64,6 +64,7 @@ func agreed(h OriginHead) FeedState { return FeedState{OriginHead: h, Common: h.
 type listed interface {
 	comparable
 	originHead() OriginHead
+	origin() vclock.Origin
 }
 
 func (h OriginHead) originHead() OriginHead { return h }
@@ -72,7 +73,7 @@ func (h OriginHead) originHead() OriginHead { return h }
 func shorten[T listed](c Checkpoint, list []T, entryOf func(OriginHead) T) (short []T) {
 	rest := c.Heads
 	for _, entry := range list {
-		origin := entry.originHead().Origin
+		origin := entry.origin()
 		for ; len(rest) > 0 && rest[0].Origin < origin; rest = rest[1:] {
 			short = append(short, entryOf(OriginHead{Origin: rest[0].Origin}))
 		}

@@ -62,8 +62,8 @@ func overTheWire[M Message](rt *rapid.T, m M) M {
 	return got.(M)
 }
 
-// An edge with more feeds than an attach has room for shows what differs from its checkpoint. Without one it shows its
-// own feeds and the longest others, and says that the space does not fit.
+// An edge with more feeds than an attach has room for shows what differs from its checkpoint. Without one it shows as
+// many as fit, and says where the part ends.
 func TestAttachWithManyOrigins(t *testing.T) {
 	t.Parallel()
 	var held []OriginHead
@@ -76,7 +76,8 @@ func TestAttachWithManyOrigins(t *testing.T) {
 	for _, c := range []struct {
 		checkpoint Checkpoint
 		want       []OriginHead
-	}{{ended, []OriginHead{own}}, {Checkpoint{}, held[11:]}} {
+		end        Feed
+	}{{ended, []OriginHead{own}, Feed{}}, {Checkpoint{}, held[:MaxFeedsPerAttach], Feed{"s", held[MaxFeedsPerAttach].Origin}}} {
 		e := testEdge(t)
 		e.cfg.Checkpoint = func(string, uint64) Checkpoint { return c.checkpoint }
 		for _, h := range held {
@@ -87,9 +88,8 @@ func TestAttachWithManyOrigins(t *testing.T) {
 		if _, err := AppendMessage(nil, ask); err != nil || !slices.Equal(ask.Spaces[0].Feeds, c.want) || ask.Spaces[0].Checkpoint != c.checkpoint.ID {
 			t.Errorf("attach with %d feeds and checkpoint %x, %v; want %d", len(ask.Spaces[0].Feeds), ask.Spaces[0].Checkpoint, err, len(c.want))
 		}
-		said := slices.ContainsFunc(out.Facts, func(f Fact) bool { _, is := f.(SpacesLeftOut); return is })
-		if said != (c.checkpoint.Heads == nil) {
-			t.Errorf("with a checkpoint of %d feeds the facts are %v", len(c.checkpoint.Heads), out.Facts)
+		if ask.Part != (Part{N: 1, To: c.end}) {
+			t.Errorf("with a checkpoint of %d feeds the part is %+v, want it to end at %v", len(c.checkpoint.Heads), ask.Part, c.end)
 		}
 	}
 }

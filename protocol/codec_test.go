@@ -50,10 +50,10 @@ func samples() []Message {
 		Upload{Frame: hollow, Compression: Zstd},
 		Receipts{[]Receipt{{feedA, Head{7, c}, "core-1", "i1"}, {Feed{"s2", "edge-1~a"}, Head{}, "core-1", "i1"}}},
 		Attach{9, "edge-1", "p1", "main", "edge-1~a", true, []SpaceHeads{{Space: "s1", Feeds: []OriginHead{head}, Left: false}, {Space: "s2", Feeds: nil, Left: false},
-			{Space: "s3", Feeds: []OriginHead{head}, Left: true}}, 30 * time.Second, 0, true, 0, ""},
+			{Space: "s3", Feeds: []OriginHead{head}, Left: true}}, 30 * time.Second, 0, true, 0, "", Part{}, 0},
 		Attached{9, math.MaxUint64, "core-1", "i1", 3, 2, 4, []SpaceState{
 			{Space: "s1", Feeds: []FeedState{{head, Head{5, Chain{9}}, true},
-				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {Space: "s2", Feeds: nil}}, 0, 30 * time.Second, false, 0, false, 0},
+				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {Space: "s2", Feeds: nil}}, 0, 30 * time.Second, false, 0, false, 0, Part{}, false},
 		Refused{9, CodeOverloaded, "come back", 1500 * time.Millisecond},
 		Deliver{3, 1, []Frame{sampleFrame("x"), hollow}, Plain},
 		Credit{3, 4},
@@ -118,6 +118,9 @@ func moreSamples() []Message {
 		Heartbeat{Attachment: 3, N: 1, InPlace: true}, NodeReport{Node: "edge-1", Removes: true},
 		NodeReport{Node: "edge-1", Degraded: []Mode{{"disk_low", 5, "7 bytes are free"}}, Absence: []byte("{}"), Examine: 9, Findings: []byte{1}},
 		NodeReport{Node: "edge-1", Models: []ModelUse{{"assistant", 1, "small", "fallback", 180, 40}}},
+		Attach{Request: 1, Node: "edge-1", Instance: "p1", Cluster: "main", Attachment: 2, Part: Part{2, Feed{Space: "s1"}, Feed{"s2", "edge-2~b"}}},
+		Attached{Request: 1, Attachment: 2, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4,
+			Part: Part{N: 1}, AskingPeers: true},
 	}
 }
 
@@ -409,8 +412,8 @@ func TestMessagesRefused(t *testing.T) {
 		Credit{}, Detach{}, Want{feedA, 0}, Want{Feed{"s1", ""}, 1}, Want{feedA, MaxSeq + 1}, HeadsAsk{"n", nil},
 		HeadsAsk{long, []Feed{feedA}}, ChainsAsk{"n", feedA, make([]vclock.Seq, MaxSeqsPerAsk+1)}, Refused{Request: 1},
 		Deliver{1, 1, nil, Plain}, Attach{Request: 1, Node: "n", Instance: "i", Cluster: "bad name"},
-		Attach{1, "n", "i", "c", "", false, []SpaceHeads{{Space: "b"}, {Space: "a"}}, 0, 0, false, 0, ""},
-		Attached{1, 1, "s", "i", 1, 2, 4, nil, 0, 0, false, 0, false, 0}, Receipts{make([]Receipt, MaxReceipts+1)},
+		Attach{1, "n", "i", "c", "", false, []SpaceHeads{{Space: "b"}, {Space: "a"}}, 0, 0, false, 0, "", Part{}, 0},
+		Attached{1, 1, "s", "i", 1, 2, 4, nil, 0, 0, false, 0, false, 0, Part{}, false}, Receipts{make([]Receipt, MaxReceipts+1)},
 		Chains{Feed: feedA, Heads: []Head{{0, Chain{1}}}}, Chains{Feed: feedA, Folds: []Stretch{{Head{3, Chain{1}}, Head{3, Chain{1}}}}}, Upload{},
 	} {
 		if b, err := AppendMessage(nil, m); err == nil || b != nil {

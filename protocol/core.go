@@ -82,7 +82,7 @@ func (c CoreConfig) Validate() error {
 
 // CoreInput is the closed set of what can happen to a [Core]: [Advanced],
 // [Replaced], [FrameSeen], [AttachAsked], [Read], [ChainsFound],
-// [Fence], [Elected], [CutOff], [InPlace], [Fill], [Received] and [Wake]. Attach never comes as
+// [Fence], [Elected], [CutOff], [AskingPeers], [InPlace], [Fill], [Received] and [Wake]. Attach never comes as
 // Received: the driver looks the store up and gives AttachAsked.
 type CoreInput interface{ isCoreInput() }
 
@@ -106,14 +106,15 @@ type (
 	// AttachAsked is an Attach off the wire with what the store holds of the
 	// spaces that it names; of all spaces, when it asks for everything. Common
 	// heads are taken at the smaller of both numbers. The lists of the Attach are
-	// expanded: see [Checkpoint].
+	// expanded: see [Checkpoint]. The driver may end the part earlier than the node did,
+	// so that it need not read so much.
 	AttachAsked struct {
 		Attach Attach
 		Held   []SpaceState // ascending by space, feeds by origin
 		Ready  bool         // the store can be read and is not being refilled
 		Fenced bool         // the store holds evidence that the node's origin forked
 		// Short is what the answer says of spaces in place of Held. In Partial of them it leaves out feeds that the
-		// node lacks.
+		// node lacks, which happens only for a node of a release before 0.7.0.
 		Short   map[string]SpaceState
 		Partial int
 	}
@@ -227,6 +228,7 @@ type Core struct {
 	checked     Instant                // when that was done last
 	reading     int                    // reads under way
 	cutOff      bool                   // see [CutOff]
+	askingPeers bool                   // see [AskingPeers]
 	union       union
 	touched     *attachment
 }
@@ -292,6 +294,8 @@ func (c *Core) apply(at Instant, in CoreInput, out *CoreOutput) error {
 		c.setFill(at, in, out)
 	case InPlace:
 		c.setInPlace(at, in.Is, out)
+	case AskingPeers:
+		c.askingPeers = in.Is
 	case CutOff:
 		c.setCutOff(at, in.Is, out)
 	case Received:
@@ -330,7 +334,9 @@ func (c *Core) received(at Instant, in Received, out *CoreOutput) error {
 func (c *Core) nextWake(at Instant) Instant {
 	w := earliest{}
 	w.add(c.nextCheck())
-	w.add(c.wants.next())
+	if !c.askingPeers {
+		w.add(c.wants.next())
+	}
 	return w.after(at)
 }
 

@@ -1,7 +1,6 @@
 package protocol
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 // Invariant: at most CoreConfig.Window deliveries are in flight; at most one read is under way.
 type attachment struct {
 	id         uint64
+	request    uint64 // of its Attach
 	node       string
 	instance   string
 	origin     vclock.Origin // under which the node writes: never sent back to it
@@ -26,6 +26,9 @@ type attachment struct {
 	history    time.Duration    // see Attach
 	manyFrames bool             // see Attach
 	sparseFrom uint64           // see Attach
+	listed     Part             // the range of all parts that were answered so far
+	parts      int              // that have made it longer
+	advanced   Instant          // when the last of these came
 	lines      map[string]*line // by space
 	due        []*line          // those to read for, in turns
 	deliveries progress.Tracker // counts bytes of ops; a Credit confirms them
@@ -51,7 +54,7 @@ type line struct {
 func (a *attachment) feedGrew(f *coreFeed) {
 	l := a.lines[f.Space]
 	switch {
-	case l == nil || f.head.Seq <= l.reached.At(f.Origin):
+	case l == nil || !a.listed.has(f.Feed) || f.head.Seq <= l.reached.At(f.Origin):
 	case f.Origin == a.origin:
 		a.written += uint64(f.head.Seq - l.reached.At(f.Origin))
 		l.reached = l.reached.With(vclock.Dot{Origin: f.Origin, Seq: f.head.Seq})
@@ -61,9 +64,10 @@ func (a *attachment) feedGrew(f *coreFeed) {
 	}
 }
 
-// schedule gives a line a turn, if there is something to read for it.
+// schedule gives a line a turn, if the list of its space has ended and there is something to read for it.
 func (a *attachment) schedule(l *line) {
-	if l.missing && !l.due && l != a.reading {
+	ended := a.listed.Last() || l.space < a.listed.To.Space
+	if ended && l.missing && !l.due && l != a.reading {
 		l.due = true
 		a.due = append(a.due, l)
 	}
@@ -89,164 +93,18 @@ func (a *attachment) hasCredit(most int, l *limits.Set) bool {
 // deliveryBytes is about what a delivery takes on the wire beside its ops.
 const deliveryBytes = 512
 
+// stalled returns when a list that has not ended is refused; zero if it has ended.
+func (a *attachment) stalled() Instant {
+	if a.listed.Last() {
+		return 0
+	}
+	return a.advanced.Later(PartPatience)
+}
+
 func compareNode(a *attachment, node string) int { return strings.Compare(a.node, node) }
 
 func (s SpaceState) compare(space string) int { return strings.Compare(s.Space, space) }
 func (s SpaceHeads) compare(space string) int { return strings.Compare(s.Space, space) }
-
-// deny gives the reason to refuse an Attach, zero for none.
-func (c *Core) deny(in AttachAsked) (code Code, detail string) {
-	a := in.Attach
-	switch {
-	case a.Cluster != c.cfg.Cluster:
-		return CodeWrongCluster, "this is cluster " + c.cfg.Cluster
-	case !in.Ready:
-		return CodeNotReady, "the store is starting or refilling"
-	case c.fenced[a.Origin] || in.Fenced:
-		return CodeFencedOrigin, "origin " + string(a.Origin) + " wrote one number twice"
-	case c.nodes[a.Node] == nil && len(c.attachments) >= cmp.Or(c.cfg.Attachments, MaxAttachments):
-		return CodeOverloaded, "too many attachments"
-	}
-	return 0, ""
-}
-
-func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
-	if err := check(in.Attach); err != nil {
-		return fmt.Errorf("attach: %w", err)
-	}
-	m := in.Attach
-	if code, detail := c.deny(in); code != 0 {
-		out.send(ToNode, m.Node, Refused{Request: m.Request, Code: code, Detail: detail})
-		out.fact(AttachDenied{Node: m.Node, Code: code})
-		return nil
-	}
-	if old := c.nodes[m.Node]; old != nil {
-		c.replace(old, m.Instance, out)
-	}
-	a := &attachment{
-		id: c.rng.Uint64() | 1, node: m.Node, instance: m.Instance, origin: m.Origin,
-		lines: map[string]*line{}, everything: m.Everything, issuer: m.Issuer, history: m.History, manyFrames: m.ManyFrames, lastHeard: at, lastSent: at,
-		window: min(FirstWindow, c.cfg.Window), budget: FirstFrameBytes, quiet: min(m.Quiet, MaxQuiet), sparseFrom: m.SparseFrom,
-	}
-	c.enrol(a)
-	answer := Attached{
-		Request: m.Request, Attachment: a.id, Store: c.cfg.Node, Incarnation: c.cfg.Incarnation,
-		Stores: c.cfg.Stores, StoresRequired: c.cfg.StoresRequired, Partitions: c.cfg.Partitions,
-		Quiet: a.quiet, Packs: c.cfg.Packs, Retention: min(c.cfg.Retention, MaxHistory), InPlace: c.cfg.InPlace, Fill: c.fill,
-	}
-	room, feeds := MaxMessageBytes-4<<10, 2*c.cfg.Limits.Of(limits.FeedsPerAttach, MaxFeedsPerAttach)
-	for _, s := range m.Spaces {
-		for _, f := range s.Feeds {
-			if feed := (Feed{s.Space, f.Origin}); f.Origin.Node() != m.Node {
-				c.claimed(at, feed, f.Seq)
-			}
-		}
-	}
-	states := slices.DeleteFunc(c.spacesOf(in), func(s SpaceState) bool { return c.withholds(a, s.Space) })
-	for _, s := range states {
-		c.openLine(a, m, s)
-	}
-	slices.SortStableFunc(states, func(s, t SpaceState) int { return m.urgency(s) - m.urgency(t) })
-	for _, s := range states {
-		if short, ok := in.Short[s.Space]; ok {
-			s = short
-		}
-		if size := stateBytes(s); size <= room && len(s.Feeds) <= feeds && !c.cfg.Limits.Full(limits.SpacesPerNode, len(answer.Spaces), MaxSpacesPerNode) {
-			room, feeds = room-size, feeds-len(s.Feeds)
-			answer.Spaces = append(answer.Spaces, s)
-		}
-	}
-	answer.Unlisted = min(len(states)-len(answer.Spaces)+in.Partial, MaxCount)
-	slices.SortFunc(answer.Spaces, func(s, t SpaceState) int { return strings.Compare(s.Space, t.Space) })
-	out.send(ToNode, a.node, answer)
-	if c.cutOff {
-		out.send(ToNode, a.node, c.heartbeat(a))
-	}
-	out.fact(NodeAttached{Node: a.node, Attachment: a.id})
-	c.checks.setBy(a, at.Later(c.cfg.HeartbeatEvery))
-	c.offer(a)
-	c.touched = a
-	return nil
-}
-
-// urgency orders spaces where an answer has no room for all. First come those that the
-// attach did not show though the node writes there: its storage may have lost what it
-// wrote, and what it writes under its present origin is not delivered to it. Last come
-// those that it only compares.
-func (m *Attach) urgency(s SpaceState) int {
-	i, ok := slices.BinarySearchFunc(m.Spaces, s.Space, SpaceHeads.compare)
-	switch {
-	case ok && m.Spaces[i].Left:
-		return 2
-	case ok || !slices.ContainsFunc(s.Feeds, func(f FeedState) bool { return f.Origin == m.Origin }):
-		return 1
-	}
-	return 0
-}
-
-// spacesOf gives what is held of each space that the node takes; a space that
-// the store does not hold counts as empty.
-func (c *Core) spacesOf(in AttachAsked) []SpaceState {
-	states := slices.Clone(in.Held)
-	for _, s := range in.Attach.Spaces {
-		i, ok := slices.BinarySearchFunc(states, s.Space, SpaceState.compare)
-		if !ok {
-			states = slices.Insert(states, i, SpaceState{Space: s.Space})
-		}
-	}
-	return states
-}
-
-// openLine begins to serve a space to a node that carries it, from what it said it
-// holds. Feeds in which it holds other content than we do are left out.
-func (c *Core) openLine(a *attachment, m Attach, s SpaceState) {
-	var theirs []OriginHead
-	if i, ok := slices.BinarySearchFunc(m.Spaces, s.Space, SpaceHeads.compare); ok {
-		if m.Spaces[i].Left {
-			return
-		}
-		theirs = m.Spaces[i].Feeds
-	} else if !m.Everything {
-		return
-	}
-	dots := make([]vclock.Dot, 0, max(len(theirs), len(s.Feeds))) // in order: both lists are
-	missing := false
-	for _, f := range s.Feeds {
-		for len(theirs) > 0 && theirs[0].Origin < f.Origin { // we have nothing of it
-			dots, theirs = append(dots, vclock.Dot{Origin: theirs[0].Origin, Seq: theirs[0].Seq}), theirs[1:]
-		}
-		var t Head
-		if len(theirs) > 0 && theirs[0].Origin == f.Origin {
-			t, theirs = theirs[0].Head, theirs[1:]
-		}
-		reached := t.Seq
-		switch {
-		case t.Seq > 0 && t.Seq == f.Common.Seq && t.Chain != f.Common.Chain:
-			reached = MaxSeq
-		case f.Origin == m.Origin:
-			reached = max(t.Seq, f.Seq)
-		}
-		missing = missing || f.Seq > reached
-		dots = append(dots, vclock.Dot{Origin: f.Origin, Seq: reached})
-	}
-	for _, t := range theirs {
-		dots = append(dots, vclock.Dot{Origin: t.Origin, Seq: t.Seq})
-	}
-	l := c.addLine(a, s.Space, c.shared(s.Space, vclock.Of(dots...)))
-	l.missing = missing
-	a.schedule(l)
-}
-
-// shared gives what a node holds of a space in the memory of another one that holds the same:
-// mostly all do.
-func (c *Core) shared(space string, reached vclock.Vector) vclock.Vector {
-	if others := c.spaces[space]; len(others) > 0 {
-		if same := others[0].lines[space].reached; same.Compare(reached) == vclock.Equal {
-			return same
-		}
-	}
-	return reached
-}
 
 func (c *Core) addLine(a *attachment, space string, reached vclock.Vector) *line {
 	l := &line{space: space, reached: reached}
@@ -473,13 +331,4 @@ func (c *Core) stranger(from string, attachment uint64, out *CoreOutput) {
 	if from != "" {
 		out.send(ToNode, from, Detach{Attachment: attachment})
 	}
-}
-
-// stateBytes is at least the encoded size of s.
-func stateBytes(s SpaceState) int {
-	size := len(s.Space) + 16 + 10
-	for _, f := range s.Feeds {
-		size += len(f.Origin) + 2*(2+11+34) + 11 + 8
-	}
-	return size
 }

@@ -22,7 +22,7 @@ func TestForeignUpload(t *testing.T) {
 		t.Fatalf("before the core said what it lacks: %+v", out)
 	}
 	req := sent[Attach](t, out.Send).Request
-	out = stepE(t, e, 3, Received{Message: Attached{req, 9, "core-1", "i", 1, 1, 4, []SpaceState{{Space: "s1", Feeds: nil}}, 0, 0, false, 0, false, 0}})
+	out = stepE(t, e, 3, Received{Message: Attached{req, 9, "core-1", "i", 1, 1, 4, []SpaceState{{Space: "s1", Feeds: nil}}, 0, 0, false, 0, false, 0, Part{}, false}})
 	if len(out.Ask)+len(out.Publish) != 0 {
 		t.Fatalf("without a pause: %+v", out)
 	}
@@ -228,7 +228,7 @@ func TestReceiptsOfACoreThatGrew(t *testing.T) {
 	}
 }
 
-// TestManySpacesShowLostOps: an edge that carries more spaces than fit into an attach was put
+// TestManySpacesShowLostOps: an edge before 0.7.0 that carries more spaces than fit into an attach was put
 // back to an older copy, and what it wrote since lies in a space for which there was no room.
 func TestManySpacesShowLostOps(t *testing.T) {
 	t.Parallel()
@@ -245,10 +245,16 @@ func TestManySpacesShowLostOps(t *testing.T) {
 	if last := answer.Spaces[len(answer.Spaces)-1]; last.Space != "u" || len(last.Feeds) != 1 || answer.Unlisted != 2 {
 		t.Fatalf("the answer ends with %+v and leaves out %d spaces, want u with what the edge wrote there, and 2", last, answer.Unlisted)
 	}
-	e := testEdge(t)
-	req := sent[Attach](t, stepE(t, e, 1, LinkUp{Core: "core-1"}).Send).Request
-	answer.Request = req
-	if out := stepE(t, e, 2, Received{Message: answer}); !slices.Contains(out.Facts, Fact(Regressed{Feed: Feed{"u", "edge-1~a"}, Theirs: 5})) {
-		t.Errorf("the edge does not notice what it lost: %+v", out.Facts)
+}
+
+// An edge notices in a later part that the core holds ops of its present origin which it has lost.
+func TestLaterPartShowsLostOps(t *testing.T) {
+	t.Parallel()
+	lost, theirs := Feed{"u", "edge-1~a"}, wide("s1", 12)
+	theirs.fill(lost, 5)
+	p := newPair(t, wide("s1", 12), theirs)
+	p.stepEdge(LinkUp{Core: "core-1"})
+	if !p.run(time.Second, func() bool { return slices.Contains(p.facts, Fact(Regressed{Feed: lost, Theirs: 5})) }) {
+		t.Errorf("the edge does not notice what it lost: %+v", p.facts)
 	}
 }

@@ -25,6 +25,8 @@ type EdgeConfig struct {
 	StoresRequired int
 	// UploadOnly makes no attachment: LinkUp only opens the way up.
 	UploadOnly bool
+	// Peer says that the node is a core node, which attaches to the other ones.
+	Peer bool
 	// Near says that ops of others may come from neighbours: that the node has them
 	// does not mean that the core does, so Acked tells of their feeds too.
 	Near bool
@@ -310,11 +312,13 @@ type Edge struct {
 	frame    int           // bytes of ops for the next frame
 	packs    bool          // a core node has said that it packs frames: see [Pack]
 
-	down    downlink
-	doubles doubles
-	misfits int // see noteSparse
-	region  regional
-	confirm confirmations
+	down     downlink
+	requests uint64     // attaches that were begun
+	older    *olderCore // nil unless the core node needs that
+	doubles  doubles
+	misfits  int // see noteSparse
+	region   regional
+	confirm  confirmations
 }
 
 // NewEdge gives an edge half with nothing persisted and the link down. Each

@@ -78,5 +78,5 @@ func (c Code) String() string {
 
 // lasting reports whether coming back soon cannot help.
 func (c Code) lasting() bool {
-	return c == CodeWrongCluster || c == CodeVersion || c == CodeUnknownSpace || c == CodeForbidden
+	return c == CodeWrongCluster || c == CodeVersion || c == CodeUnknownSpace || c == CodeMalformed || c == CodeForbidden
 }

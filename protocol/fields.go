@@ -88,6 +88,22 @@ func (m *Attach) fields(c *wire.Codec) {
 	c.Bool(10, &m.ManyFrames)
 	wire.Text(c, 11, &m.Issuer, session.MaxActorBytes)
 	wire.Uint(c, 12, &m.SparseFrom, math.MaxUint64)
+	unlessZero(c, 13, &m.Part, (*Part).fields)
+	c.Fixed64(14, &m.Attachment)
+}
+
+func (p *Part) fields(c *wire.Codec) {
+	wire.Uint(c, 1, &p.N, math.MaxUint64)
+	unlessZero(c, 2, &p.From, (*Feed).fields)
+	unlessZero(c, 3, &p.To, (*Feed).fields)
+}
+
+// unlessZero is a message within this one, which is not written if it is zero.
+func unlessZero[T comparable](c *wire.Codec, num protowire.Number, m *T, fields func(*T, *wire.Codec)) {
+	var zero T
+	if !c.Writing() || *m != zero {
+		wire.Message(c, num, m, fields)
+	}
 }
 
 func (s *SpaceHeads) fields(c *wire.Codec) {
@@ -113,6 +129,8 @@ func (m *Attached) fields(c *wire.Codec) {
 	c.Millis(12, &m.Retention, MaxHistory)
 	c.Bool(13, &m.InPlace)
 	wire.Uint(c, 14, &m.Fill, math.MaxUint8)
+	unlessZero(c, 15, &m.Part, (*Part).fields)
+	c.Bool(16, &m.AskingPeers)
 }
 
 func (s *SpaceState) fields(c *wire.Codec) {

@@ -93,7 +93,7 @@ func (c *Core) markMissing(f *coreFeed) {
 		c.offer(a)
 	}
 	for _, a := range c.everything {
-		if c.withholds(a, f.Space) {
+		if c.withholds(a, f.Space) || !a.listed.has(f.Feed) { // a later part finds what the node lacks
 			continue
 		}
 		if a.lines[f.Space] == nil {
@@ -169,10 +169,16 @@ func (c *Core) closeGap(f *coreFeed) {
 	c.wants.remove(f)
 }
 
+// AskingPeers says whether the core node is fetching from the other core nodes what it may lack. Meanwhile it asks no
+// other node for ops, because the line of an edge is the dearest source.
+type AskingPeers struct{ Is bool }
+
+func (AskingPeers) isCoreInput() {}
+
 // pumpWants asks for what is missing: first who wrote it, later everybody
 // attached who takes the space, and the other core nodes.
 func (c *Core) pumpWants(at Instant, out *CoreOutput) {
-	for c.wants.due(at) {
+	for !c.askingPeers && c.wants.due(at) {
 		f := c.wants.take()
 		if f.claimed && f.tries >= c.cfg.WantSpread+maxClaimWants {
 			c.closeGap(f)

@@ -17,34 +17,36 @@ const LeastVersion = 1
 
 // Bounds on bytes and counts. Encoders and decoders refuse what exceeds them.
 const (
-	MaxFrameOps       = 256                  // ops in one frame
-	MaxFrameBytes     = 512 << 10            // encoded frame, compressed or not
-	MaxFrameRawBytes  = 1 << 20              // a frame's entries after decompression
-	MaxOpBytes        = session.MaxOpBytes   // one op
-	MaxMessageBytes   = 1<<20 - 8<<10        // encoded message; leaves NATS room for headers
-	FrameBytesBudget  = 448 << 10            // op bytes to put into one frame: fits MaxFrameBytes uncompressed
-	FirstFrameBytes   = 64 << 10             // the same as long as a link has not shown that it is quick
-	MaxDeliverFrames  = 64                   // frames in one delivery, unless the Attach has ManyFrames
-	MaxDeliverOps     = 512                  // ops to put into one delivery
-	MaxReceipts       = 512                  // receipts in one message
-	MaxSpacesPerNode  = 1024                 // spaces in one attach
-	MaxFeedsPerSpace  = vclock.MaxWidth      // origins that an attach lists of one space
-	MaxFeedsPerAttach = vclock.MaxWidth      // feeds of all spaces in one attach
-	MaxFeedsPerAsk    = 256                  // feeds in one HeadsAsk
-	MaxOpsPerAsk      = 32                   // ops that one OpAsk is for
-	MaxSeqsPerAsk     = 64                   // numbers in one ChainsAsk
-	MaxSessionOps     = 2048                 // ops in one SessionOps
-	MaxFilePart       = 256 << 10            // bytes of a file in one message
-	MaxFileVersion    = 16 << 10             // bytes of [FilePart.Uploaded]
-	MaxFileBytes      = 1 << 40              // a file
-	MaxFilesListed    = 1024                 // files in one FileList
-	MaxModes          = 64                   // degraded modes in one NodeReport
-	MaxRollouts       = 64                   // rollouts in one NodeReport
-	MaxDigests        = 256                  // sessions in one Digest
-	MaxDetailBytes    = 512                  // text for people in a refusal
-	MaxNameBytes      = session.MaxNameBytes // node, cluster, space, instance
-	MaxSeq            = 1 << 62              // no feed gets there; keeps sums from wrapping
-	MaxCount          = 1 << 16              // stores, partitions
+	MaxFrameOps       = 256                   // ops in one frame
+	MaxFrameBytes     = 512 << 10             // encoded frame, compressed or not
+	MaxFrameRawBytes  = 1 << 20               // a frame's entries after decompression
+	MaxOpBytes        = session.MaxOpBytes    // one op
+	MaxMessageBytes   = 1<<20 - 8<<10         // encoded message; leaves NATS room for headers
+	FrameBytesBudget  = 448 << 10             // op bytes to put into one frame: fits MaxFrameBytes uncompressed
+	FirstFrameBytes   = 64 << 10              // the same as long as a link has not shown that it is quick
+	MaxDeliverFrames  = 64                    // frames in one delivery, unless the Attach has ManyFrames
+	MaxDeliverOps     = 512                   // ops to put into one delivery
+	MaxReceipts       = 512                   // receipts in one message
+	MaxSpacesPerNode  = 1024                  // spaces in one part of an attach, and spaces that a node carries by name
+	MaxFeedsPerSpace  = vclock.MaxWidth       // origins that one part lists of a space
+	MaxFeedsPerAttach = vclock.MaxWidth       // feeds of all spaces in one part; its answer may have twice as many
+	MaxFeedsPerStep   = 8 * MaxFeedsPerAttach // with those that checkpoints stand for: a part ends before the next space
+	MaxParts          = 2048                  // of one list of heads
+	MaxFeedsPerAsk    = 256                   // feeds in one HeadsAsk
+	MaxOpsPerAsk      = 32                    // ops that one OpAsk is for
+	MaxSeqsPerAsk     = 64                    // numbers in one ChainsAsk
+	MaxSessionOps     = 2048                  // ops in one SessionOps
+	MaxFilePart       = 256 << 10             // bytes of a file in one message
+	MaxFileVersion    = 16 << 10              // bytes of [FilePart.Uploaded]
+	MaxFileBytes      = 1 << 40               // a file
+	MaxFilesListed    = 1024                  // files in one FileList
+	MaxModes          = 64                    // degraded modes in one NodeReport
+	MaxRollouts       = 64                    // rollouts in one NodeReport
+	MaxDigests        = 256                   // sessions in one Digest
+	MaxDetailBytes    = 512                   // text for people in a refusal
+	MaxNameBytes      = session.MaxNameBytes  // node, cluster, space, instance
+	MaxSeq            = 1 << 62               // no feed gets there; keeps sums from wrapping
+	MaxCount          = 1 << 16               // stores, partitions
 )
 
 // Bounds on what the machines keep.
@@ -68,4 +70,5 @@ const (
 	KeepaliveEvery = 3 * time.Second  // edge to core, when nothing else was sent
 	QuietFor       = 30 * time.Second // edge to core, once nothing happens at all; see quiet.go
 	IdleDrop       = 10 * time.Second // silence after which a core node drops an attachment
+	PartPatience   = 2 * time.Minute  // without a further part or its answer, until a list of heads is given up
 )

@@ -51,6 +51,8 @@ type Attach struct {
 	ManyFrames bool          // the node reads deliveries of up to MaxDeliverOps frames
 	SparseFrom uint64        // with History: number of the first delivery that may have sparse frames; zero: none may
 	Issuer     string        // with Everything: the region that invited the edge, filled in by the core node that passes the attach on
+	Part       Part          // which feeds Spaces is about
+	Attachment uint64        // from the second part on: the one that the first part was granted
 }
 
 // SpaceHeads is what a node holds of a space.
@@ -72,7 +74,7 @@ type OriginHead struct {
 	Head
 }
 
-// Attached grants an Attach.
+// Attached grants an Attach, and answers one of its parts.
 type Attached struct {
 	Request        uint64
 	Attachment     uint64 // never zero, never used twice
@@ -82,12 +84,14 @@ type Attached struct {
 	StoresRequired int    // receipts of distinct stores that release the outbox
 	Partitions     int    // op streams of the cluster
 	Spaces         []SpaceState
-	Unlisted       int           // spaces that are delivered too, for which or for all feeds of which there was no room; earlier versions do not count them
+	Unlisted       int           // without parts: spaces that are delivered too, for which or for all feeds of which there was no room
 	Quiet          time.Duration // that of the Attach, if the core node knows what that is
 	Packs          bool          // the core node packs the frames of edges: see [Pack]
 	Retention      time.Duration // after which replaced values are freed; zero: never
 	InPlace        bool          // see [InPlace]
 	Fill           Fill
+	Part           Part // which feeds Spaces is about; it may end before that of the Attach
+	AskingPeers    bool // see [AskingPeers]
 }
 
 // SpaceState is what a core store holds of a space.

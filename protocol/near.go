@@ -1,10 +1,6 @@
 package protocol
 
-import (
-	"slices"
-
-	"github.com/causeway-sync/causeway/vclock"
-)
+import "github.com/causeway-sync/causeway/vclock"
 
 // Brought says that a neighbour, and not the core, gave us ops of another node's
 // feed, from From on: the core may lack them. The Persisted that tells of them
@@ -62,21 +58,4 @@ func (e *Edge) arrived(at Instant, f *upFeed, seq vclock.Seq, out *EdgeOutput) {
 		f.moved, f.stall = at, f.stall+1
 		e.resend(at, f, seq+1, "stalled", out)
 	}
-}
-
-// withUnconfirmed adds spaces to an attach, as far as there is room, that an edge has released
-// without writing in them, and of which the core has not shown everything in this run. The edge purges erased
-// sessions only when it knows that the core has them. written are the released spaces that it wrote in, sorted.
-func (e *Edge) withUnconfirmed(spaces []SpaceHeads, written []string) []SpaceHeads {
-	last := ""
-	for _, f := range e.allFeeds() {
-		if len(spaces) == MaxSpacesPerNode {
-			break
-		}
-		_, wrote := slices.BinarySearch(written, f.Space)
-		if !wrote && f.Space != last && e.admitted(f.Space) && !e.carries(f.Space) && (e.cfg.Near && f.shown < f.head.Seq || e.unconfirmed(f)) {
-			spaces, last = append(spaces, SpaceHeads{Space: f.Space, Left: true}), f.Space
-		}
-	}
-	return spaces
 }

@@ -1,6 +1,8 @@
 package protocol
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"time"
 )
@@ -42,7 +44,7 @@ func (c *Core) nextCheck() Instant {
 	return max(c.checks.next(), c.checked.Later(checkEvery))
 }
 
-// expire drops nodes that were silent for too long, and sends heartbeats to
+// expire drops nodes that were silent for too long, or whose list has stopped. It sends heartbeats to
 // those that got nothing for a while.
 func (c *Core) expire(at Instant, out *CoreOutput) {
 	if next := c.nextCheck(); next == 0 || at < next {
@@ -59,7 +61,12 @@ func (c *Core) expire(at Instant, out *CoreOutput) {
 			c.drop(a, "idle", out)
 			continue
 		}
-		c.checks.set(a, gone)
+		stalled := a.stalled()
+		if stalled != 0 && at >= stalled {
+			c.refuseList(a, CodeOverloaded, fmt.Sprintf("no further part of the list of heads has come for %v", PartPatience), out)
+			continue
+		}
+		c.checks.set(a, min(gone, cmp.Or(stalled, gone)))
 		if !a.greets() {
 			continue
 		}

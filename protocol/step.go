@@ -75,19 +75,27 @@ type Fact interface{ isFact() }
 // Facts of the edge half.
 type (
 	// AttachGranted says that deliveries flow. Behind are the feeds of which the
-	// core node has shown more than we hold, up to where, by space and origin.
-	// Unshown are the spaces carried by name of which it did not say what it holds:
-	// there were too many. Unlisted are so many of which more comes than it has said.
+	// core node has shown more than we hold, up to where, by space and origin. That
+	// says nothing of the spaces that are Unanswered.
 	AttachGranted struct {
 		Core                         string
 		Attachment                   uint64
 		Stores, Required, Partitions int
 		Behind                       []FeedSeq
-		Unshown                      []string
-		Unlisted                     int
+		Unanswered                   Unanswered
+		Unshown                      []string // the same as Unanswered.TooLong
+		Unlisted                     int      // see [Attached]
 		Retention                    time.Duration
 		InPlace                      bool
 		Fill                         Fill
+	}
+	// PartAnswered follows AttachGranted for each later [Part] of the list. Behind adds
+	// to that of the earlier parts, and Unanswered replaces theirs.
+	PartAnswered struct {
+		Core       string
+		N          uint64
+		Behind     []FeedSeq
+		Unanswered Unanswered
 	}
 	// AttachFailed says that a core node did not answer or refused. The driver
 	// may try another one with LinkUp.
@@ -103,7 +111,7 @@ type (
 	// AttachmentLost says that deliveries stopped, and why.
 	AttachmentLost struct {
 		Core   string
-		Reason string // "silence", "gap", "ingest", "detached"
+		Reason string // "silence", "gap", "ingest", "detached", "list"
 	}
 	// Ignored says that a message was of no use, and why; it changed nothing.
 	Ignored struct {
@@ -149,8 +157,6 @@ type (
 	Fenced struct{ Origin vclock.Origin }
 	// StoreReplaced says that a core store came back with other storage.
 	StoreReplaced struct{ Store, Was, Is string }
-	// SpacesLeftOut says that spaces, or feeds of them, did not fit into an attach.
-	SpacesLeftOut struct{ Spaces []string }
 )
 
 // Facts of the core half.
@@ -164,12 +170,13 @@ type (
 	NodeGone struct {
 		Node       string
 		Attachment uint64
-		Reason     string // "idle", "detached", "replaced", "feed cut"
+		Reason     string // "idle", "detached", "replaced", "feed cut", "refused"
 	}
 	// AttachDenied says that an Attach was refused.
 	AttachDenied struct {
-		Node string
-		Code Code
+		Node   string
+		Code   Code
+		Detail string
 	}
 	// CloneSuspected says that two running instances use one node's name.
 	CloneSuspected struct {
@@ -202,7 +209,7 @@ func (Upheld) isFact()           {}
 func (Regressed) isFact()        {}
 func (Fenced) isFact()           {}
 func (StoreReplaced) isFact()    {}
-func (SpacesLeftOut) isFact()    {}
+func (PartAnswered) isFact()     {}
 func (NodeAttached) isFact()     {}
 func (NodeGone) isFact()         {}
 func (AttachDenied) isFact()     {}

@@ -16,7 +16,9 @@ func (e *Edge) persisted(at Instant, in Persisted) error {
 	case old != nil && in.Seq < old.head.Seq:
 		return fmt.Errorf("persisted %s %s up to %d after %d: %w", in.Space, in.Origin, in.Seq, old.head.Seq, ErrDisorder)
 	}
+	e.older.stored(at, FeedHead{in.Feed, in.Head}, e.spaces[in.Space] == nil)
 	f := e.feed(in.Feed)
+	f.grew = e.requests
 	if f.Origin == e.cfg.Origin {
 		e.down.written += uint64(in.Seq - f.head.Seq)
 		f.pace.wrote(at, f.pending())
@@ -320,7 +322,7 @@ func (e *Edge) subjectHead(at Instant, in SubjectHead, out *EdgeOutput) {
 // as far as we were told; told is false as long as nobody could tell. Where a core
 // holds other content, it holds ours up to the fork at most.
 func (e *Edge) Known(feed Feed) (through vclock.Seq, told bool) {
-	told = e.link && (e.cfg.UploadOnly || e.down.state == joined)
+	told = e.link && (e.cfg.UploadOnly || e.down.state == joined && !e.down.list.unanswered.Has(feed.Space))
 	f := e.feeds[feed]
 	switch {
 	case f == nil:

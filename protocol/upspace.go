@@ -21,6 +21,9 @@ func (e *Edge) space(name string) *upSpace {
 		e.spaces[name] = s
 		i, _ := slices.BinarySearch(e.names, name)
 		e.names = slices.Insert(e.names, i, name)
+		if d := &e.down; d.state == joining || d.list.again != 0 {
+			d.list.came = append(d.list.came, name)
+		}
 	}
 	return s
 }
@@ -51,12 +54,4 @@ func (e *Edge) feedsOf(space string) []*upFeed {
 		return s.feeds
 	}
 	return nil
-}
-
-// allFeeds returns every feed, by space and origin.
-func (e *Edge) allFeeds() (feeds []*upFeed) {
-	for _, name := range e.names {
-		feeds = append(feeds, e.spaces[name].feeds...)
-	}
-	return feeds
 }

@@ -10,27 +10,30 @@ import (
 )
 
 // misfiled is the slow twin of [Edge.review]: it looks at all feeds, and reports one that a step has changed without
-// filing it anew.
+// filing it anew. It leaves out machines with many feeds, where that would take minutes.
 func misfiled(e *Edge) error {
+	if len(e.feeds) > 200 {
+		return nil
+	}
 	w := &e.work
 	for _, f := range e.feeds {
 		admitted := e.admitted(f.Space)
 		sends := f.phase == idle && f.pending() && admitted
 		queued, attempt := w.queue.entries[f], w.attempts.entries[f]
 		blocker := e.waitsFor(f)
-		for what, wrong := range map[string]bool{
-			"busy":        w.busy.has(f) != f.isBusy(),
-			"used":        f.isBusy() && !w.used.has(f),
-			"differing":   w.differing.has(f) != f.differs(),
-			"unreceipted": w.unreceipted.has(f) != (admitted && (f.waiting() || f.resending())),
-			"queued":      queued != nil && (!sends || queued.at < f.due()),
-			"forgotten":   queued == nil && sends && blocker == nil,
-			"attempt":     (attempt != nil) != (f.phase != idle) || attempt != nil && attempt.at != f.late(),
-			"search":      (w.searches.entries[f] != nil) != (admitted && f.search.open()),
-			"former":      f.watched != slices.Contains(f.space.formers, f) || f.watched && f.settled(),
+		for what, wrong := range [...]bool{
+			w.busy.has(f) != f.isBusy(),
+			f.isBusy() && !w.used.has(f),
+			w.differing.has(f) != f.differs(),
+			w.unreceipted.has(f) != (admitted && (f.waiting() || f.resending())),
+			queued != nil && (!sends || queued.at < f.due()),
+			queued == nil && sends && blocker == nil,
+			(attempt != nil) != (f.phase != idle) || attempt != nil && attempt.at != f.late(),
+			(w.searches.entries[f] != nil) != (admitted && f.search.open()),
+			f.watched != slices.Contains(f.space.formers, f) || f.watched && f.settled(),
 		} {
 			if wrong {
-				return fmt.Errorf("feed %s %s is filed wrongly (%s): %+v", f.Space, f.Origin, what, *f)
+				return fmt.Errorf("feed %s %s is filed wrongly (rule %d): %+v", f.Space, f.Origin, what, *f)
 			}
 		}
 	}
@@ -69,4 +72,12 @@ func TestAgendaAgainstASortedList(t *testing.T) {
 			}
 		}
 	})
+}
+
+// allFeeds returns every feed, by space and origin.
+func (e *Edge) allFeeds() (feeds []*upFeed) {
+	for _, name := range e.names {
+		feeds = append(feeds, e.spaces[name].feeds...)
+	}
+	return feeds
 }

@@ -186,23 +186,10 @@ func (a *attachSeen) moved(how string, f protocol.Feed, from, to vclock.Seq) {
 	if to < from || !weHold || !theyHold || ours.Differs(theirs) {
 		return
 	}
-	if !a.asker.compares(f.Space) || !a.core.compares(f.Space) {
-		w.facts["moved_while_placed_elsewhere"]++
-		return
-	}
 	w.facts["held_op_moved"] += int(to - from + 1)
 	if !a.failed[how] {
 		a.failed[how] = true
 		a.asker.problem(attachMovesNothing, "%s of %s %s from op %d, and both this node and %s held it up to %d",
 			f.Origin, f.Space, how, from, a.core.lane, to)
 	}
-}
-
-// compares is false if the node's map places a space elsewhere. The node says nothing of that space, and a node with
-// another map takes it for lacking.
-func (n *node) compares(space string) bool {
-	if n.core == nil {
-		return n.serves(space)
-	}
-	return n.placement().Shares("", space)
 }

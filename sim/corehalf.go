@@ -129,6 +129,8 @@ func (c *coreHalf) Wake(at protocol.Instant) {
 // Admits reports whether a node's attach may be granted.
 func (c *coreHalf) Admits(node string) bool { return c.caughtUp() && c.n.half.loop.Peers.Admits(node) }
 
+func (c *coreHalf) AskingPeers() bool { return c.n.half.loop.Peers.Asking() }
+
 func (c *coreHalf) Send(m protocol.Send) {
 	c.checkReceipts(m.Message)
 	c.checkDelivered(m)

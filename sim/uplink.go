@@ -198,9 +198,9 @@ func (h *uplinkHost) Noticed(f protocol.Fact) {
 func (h *uplinkHost) Fail(doing string, err error) { h.n.broken(doing, err) }
 
 // Problem and Solved are for operators.
-func (h *uplinkHost) Problem(health.Problem)   {}
-func (h *uplinkHost) Solved(string)            {}
-func (h *uplinkHost) Filling(string, int, int) {}
+func (h *uplinkHost) Problem(health.Problem)    {}
+func (h *uplinkHost) Solved(string)             {}
+func (h *uplinkHost) Filling(string, int, bool) {}
 
 func (h *uplinkHost) After(d time.Duration, then func()) { h.n.later(d, then) }
 

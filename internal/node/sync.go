@@ -69,6 +69,7 @@ type Sync struct {
 	progress *notify.Progress
 	tasks    sync.WaitGroup
 	parts    atomic.Int64 // partitions of the cluster; zero: not known yet
+	asking   atomic.Bool  // see [refill.Refill.Asking]
 	complete atomic.Bool  // see [uplink.Availability.Complete]
 
 	mu     sync.Mutex // guards what follows; held by callers of the loop
@@ -102,6 +103,7 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 		return nil, err
 	}
 	n.refilling.Store(s.loop.Peers.Refilling())
+	s.asking.Store(s.loop.Peers.Asking())
 	n.sync.Store(s)
 	if s.loop.Guests != nil {
 		n.guests = s
@@ -120,6 +122,7 @@ func (s *Sync) call(do func(*uplink.Uplink)) {
 	}
 	s.complete.Store(s.loop.Availability.Complete())
 	s.node.refilling.Store(s.loop.Peers.Refilling())
+	s.asking.Store(s.loop.Peers.Asking())
 }
 
 // Input hands an input to the loop; it waits while the loop is behind, and
@@ -260,6 +263,9 @@ func (s *Sync) CaughtUp() { s.call(func(u *uplink.Uplink) { u.Peers.CaughtUp() }
 
 // Doubt says that this node may lack what its peers hold.
 func (s *Sync) Doubt() { s.call(func(u *uplink.Uplink) { u.Peers.Doubt() }) }
+
+// AskingPeers is [refill.Refill.Asking]. It does not wait for the loop.
+func (s *Sync) AskingPeers() bool { return s.asking.Load() }
 
 // Refilled reports whether a peer has filled this node since its last doubt; see [refill.Refill.Refilled].
 func (s *Sync) Refilled() (yes bool) {

@@ -74,23 +74,23 @@ func (h uplinkHost) Problem(p health.Problem) { h.s.node.Degrade(p.Name, p.Detai
 func (h uplinkHost) Solved(name string) { h.s.node.Recover(name) }
 
 // Filling keeps the degraded mode of a core node that is being filled.
-func (h uplinkHost) Filling(from string, feeds, spaces int) {
+func (h uplinkHost) Filling(from string, feeds int, more bool) {
 	const mode = "store_incomplete"
 	if from == "" {
 		h.s.node.Recover(mode)
 		return
 	}
-	h.s.node.Degrade(mode, filling(from, feeds, spaces))
+	h.s.node.Degrade(mode, filling(from, feeds, more))
 }
 
-func filling(from string, feeds, spaces int) string {
+func filling(from string, feeds int, more bool) string {
 	switch {
-	case spaces == 0:
+	case !more:
 		return fmt.Sprintf("%d feeds are still to come from %s", feeds, from)
 	case feeds == 0:
-		return fmt.Sprintf("feeds of %d spaces may still be to come from %s", spaces, from)
+		return fmt.Sprintf("%s has yet to say what it holds of some spaces", from)
 	}
-	return fmt.Sprintf("%d feeds are still to come from %s, and maybe more of %d further spaces", feeds, from, spaces)
+	return fmt.Sprintf("%d feeds are still to come from %s, which has yet to say what it holds of further spaces", feeds, from)
 }
 
 func (h uplinkHost) View(read func(session.Reader) error) error { return h.s.node.View(read) }

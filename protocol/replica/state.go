@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"iter"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
@@ -218,13 +219,29 @@ func Vector(r session.Reader, space string) (vclock.Vector, error) {
 // Spaces lists the spaces of which anything is held, sorted.
 func Spaces(r session.Reader) ([]string, error) {
 	var spaces []string
-	for e, err := range r.Scan([]byte("p/"), nil, false) {
+	for space, err := range SpacesFrom(r, "") {
 		if err != nil {
-			return nil, fmt.Errorf("spaces: %w", err)
+			return nil, err
 		}
-		spaces = append(spaces, string(e.Key[2:]))
+		spaces = append(spaces, space)
 	}
 	return spaces, nil
+}
+
+// SpacesFrom is [Spaces] from a name on, and reads only as far as the caller goes. It stops after an error.
+func SpacesFrom(r session.Reader, from string) iter.Seq2[string, error] {
+	return func(yield func(string, error) bool) {
+		prefix := spaceKey("")
+		for e, err := range r.Scan(prefix, spaceKey(from), false) {
+			if err != nil {
+				yield("", fmt.Errorf("spaces: %w", err))
+				return
+			}
+			if !yield(string(e.Key[len(prefix):]), nil) {
+				return
+			}
+		}
+	}
 }
 
 // Totals counts what is held of a space.

@@ -3,11 +3,9 @@ package delivery
 import (
 	"cmp"
 	"errors"
-	"maps"
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/feedheads"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
@@ -23,72 +21,110 @@ func AttachAsked(r session.Reader, ask protocol.Attach, ready bool) (in protocol
 	return new(Reads).AttachAsked(r, ask, ready)
 }
 
-// AttachAsked is [AttachAsked]. It reads the heads and the checkpoint of a space once for all who attach.
+// AttachAsked is [AttachAsked]. It reads the heads and the checkpoint of a space once for all who attach. It ends the
+// part where it has read as much as one answer lists, or as one step may look at.
 func (k *Reads) AttachAsked(r session.Reader, ask protocol.Attach, ready bool) (in protocol.AttachAsked, damage, err error) {
-	in = protocol.AttachAsked{Attach: ask, Ready: ready}
+	in = protocol.AttachAsked{Attach: ask, Ready: ready, Short: map[string]protocol.SpaceState{}}
+	if !ready {
+		return in, nil, nil
+	}
 	fenced, damage := replica.Fenced(r)
 	if damage != nil && !errors.Is(damage, session.ErrCorrupt) {
 		return in, nil, damage
 	}
 	in.Fenced = slices.Contains(fenced, ask.Origin)
-	asked := make(map[string][]protocol.OriginHead, len(ask.Spaces))
-	named := make(map[string]protocol.Checkpoint)
+	spaces, err := k.spacesOf(r, ask)
+	if err != nil {
+		return in, nil, err
+	}
 	in.Attach.Spaces = slices.Clone(ask.Spaces)
-	for i := range in.Attach.Spaces {
-		s := &in.Attach.Spaces[i]
-		c, bad, err := expandAsked(&k.checkpoints, r, s)
+	looked, listed := 0, 0
+	for i, space := range spaces {
+		full := i >= k.maxSpaces() || looked >= protocol.MaxFeedsPerStep || listed >= 2*k.limits.Of(limits.FeedsPerAttach, protocol.MaxFeedsPerAttach)
+		if full && ask.Part.N > 0 {
+			in.Attach.Part.To = protocol.Feed{Space: space}
+			in.Attach.Spaces = slices.DeleteFunc(in.Attach.Spaces, func(s protocol.SpaceHeads) bool { return s.Space >= space })
+			break
+		}
+		bad, err := k.addSpace(r, &in, space)
 		if err != nil {
 			return in, nil, err
 		}
-		asked[s.Space], named[s.Space], damage = s.Feeds, c, cmp.Or(damage, bad)
-	}
-	spaces := slices.Sorted(maps.Keys(asked))
-	if ask.Everything {
-		held, err := replica.Spaces(r)
-		if err != nil {
-			return in, nil, err
+		damage = cmp.Or(damage, bad)
+		answer, shortened := in.Short[space]
+		if !shortened {
+			answer = in.Held[i]
 		}
-		spaces = append(spaces, held...)
-		slices.Sort(spaces)
-		spaces = slices.Compact(spaces)
-	}
-	for _, space := range spaces {
-		state, bad, err := k.stateOf(r, space, asked[space])
-		if err != nil {
-			return in, nil, err
-		}
-		in.Held = append(in.Held, state)
-		also, err := k.addShort(r, &in, state, named[space])
-		if err != nil {
-			return in, nil, err
-		}
-		damage = cmp.Or(damage, bad, also)
+		looked += len(in.Held[i].Feeds)
+		listed += len(answer.Feeds)
 	}
 	return in, damage, nil
 }
 
-// addShort adds the short form of a state to an attach, if it has one.
-func (k *Reads) addShort(r session.Reader, in *protocol.AttachAsked, state protocol.SpaceState, c protocol.Checkpoint) (damage, err error) {
-	room := k.limits.Of(limits.FeedsPerAttach, protocol.MaxFeedsPerAttach)
-	if len(c.Heads) == 0 && len(state.Feeds) <= room {
-		return nil, nil
+func (k *Reads) maxSpaces() int { return k.limits.Of(limits.SpacesPerNode, protocol.MaxSpacesPerNode) }
+
+// spacesOf returns the spaces that an attach is about, sorted. Of the store's spaces it returns at most one more than
+// a part has room for.
+func (k *Reads) spacesOf(r session.Reader, ask protocol.Attach) ([]string, error) {
+	var spaces []string
+	for _, s := range ask.Spaces {
+		spaces = append(spaces, s.Space)
 	}
-	if _, carried := feedheads.AsksFor(&in.Attach, state.Space); !carried { // the node has not shown what it has of others
-		return nil, nil
+	if !ask.Everything {
+		return spaces, nil
 	}
-	short, partial, damage, err := shortState(&k.checkpoints, r, in.Attach.Node, state, c, room)
-	if in.Short == nil {
-		in.Short = make(map[string]protocol.SpaceState)
+	found := 0
+	for space, err := range replica.SpacesFrom(r, ask.Part.From.Space) {
+		if err != nil {
+			return nil, err
+		}
+		if !ask.Part.Touches(space) || ask.Part.N > 0 && found > k.maxSpaces() {
+			break
+		}
+		if k.shares(ask, space) {
+			spaces = append(spaces, space)
+			found++
+		}
 	}
-	if in.Short[state.Space] = short; partial {
-		in.Partial++
-	}
-	return damage, err
+	slices.Sort(spaces)
+	return slices.Compact(spaces), nil
 }
 
-// stateOf tells what this store holds of a space in view of what the other
+// shares reports whether a space goes to a node that takes everything. The name of another space must not even end a part.
+func (k *Reads) shares(ask protocol.Attach, space string) bool {
+	return k.placement == nil || k.placement.Shares(ask.Issuer, space)
+}
+
+// addSpace expands what an attach shows of a space, and adds what the store holds of that space within the part.
+func (k *Reads) addSpace(r session.Reader, in *protocol.AttachAsked, space string) (damage, err error) {
+	part := in.Attach.Part
+	shown := &protocol.SpaceHeads{Space: space}
+	if i, named := slices.BinarySearchFunc(in.Attach.Spaces, space, compareSpace); named {
+		shown = &in.Attach.Spaces[i]
+	}
+	c, damage, err := expandAsked(&k.checkpoints, r, part, shown)
+	if err != nil {
+		return nil, err
+	}
+	state, bad, err := k.stateOf(r, part, space, shown.Feeds)
+	if err != nil {
+		return nil, err
+	}
+	in.Held, damage = append(in.Held, state), cmp.Or(damage, bad)
+	if len(c.Heads) > 0 && !shown.Left { // else the node has not shown what it has of others
+		in.Short[space] = protocol.SpaceState{Space: space, Feeds: c.ShortenStates(state.Feeds), Checkpoint: c.ID}
+	}
+	if part.N == 0 {
+		bad, err = k.trim(r, in, state, c)
+	}
+	return cmp.Or(damage, bad), err
+}
+
+func compareSpace(s protocol.SpaceHeads, name string) int { return cmp.Compare(s.Space, name) }
+
+// stateOf tells what this store holds of a space within a part, in view of what the other
 // side holds.
-func (k *Reads) stateOf(r session.Reader, space string, theirs []protocol.OriginHead) (
+func (k *Reads) stateOf(r session.Reader, part protocol.Part, space string, theirs []protocol.OriginHead) (
 	state protocol.SpaceState, damage, err error,
 ) {
 	state.Space = space
@@ -96,6 +132,7 @@ func (k *Reads) stateOf(r session.Reader, space string, theirs []protocol.Origin
 	if err != nil {
 		return state, nil, err
 	}
+	heads = part.Heads(space, heads)
 	state.Feeds = slices.Grow(state.Feeds, len(heads))
 	for _, h := range heads {
 		for len(theirs) > 0 && theirs[0].Origin < h.Origin { // both ascend

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
@@ -29,6 +30,8 @@ type Host interface {
 	Wake(at protocol.Instant)
 	// Admits reports whether a node may be attached now.
 	Admits(node string) bool
+	// AskingPeers is [refill.Refill.Asking].
+	AskingPeers() bool
 	Send(m protocol.Send)
 
 	// BeforeStep is called before the machine gets an input, and Stepped after it, with the
@@ -60,6 +63,8 @@ type Delivery struct {
 	looping  bool
 	ended    bool
 	wake     protocol.Instant
+	asking   bool // what the machine was told of [Host.AskingPeers]
+	greet    bool // see [Delivery.GreetAgain]
 	attached Attached
 	reads    Reads
 }
@@ -68,7 +73,7 @@ type Delivery struct {
 // are read in one go; zero: as many as the machine says.
 func New(host Host, cfg protocol.CoreConfig, most int, rng *rand.Rand) (*Delivery, error) {
 	m, err := protocol.NewCore(cfg, rng)
-	return &Delivery{host: host, machine: m, store: cfg, most: most, reads: Reads{limits: cfg.Limits}}, err
+	return &Delivery{host: host, machine: m, store: cfg, most: most, reads: Reads{limits: cfg.Limits, placement: cfg.Placement}}, err
 }
 
 // Start takes in what the store holds. Nothing else is done before the first call after it.
@@ -101,7 +106,7 @@ func (d *Delivery) Input(ins ...protocol.CoreInput) {
 	d.run()
 }
 
-// earlier finds an attach that waits, of the process whose attach in is; -1 if there is none.
+// earlier finds the same part of an attach that waits, of the process whose attach in is; -1 if there is none.
 func (d *Delivery) earlier(in protocol.CoreInput) int {
 	later, ok := received[protocol.Attach](in)
 	if !ok {
@@ -109,7 +114,7 @@ func (d *Delivery) earlier(in protocol.CoreInput) int {
 	}
 	return slices.IndexFunc(d.inputs, func(waits protocol.CoreInput) bool {
 		a, ok := received[protocol.Attach](waits)
-		return ok && a.Node == later.Node && a.Instance == later.Instance
+		return ok && a.Node == later.Node && a.Instance == later.Instance && a.Part.N == later.Part.N
 	})
 }
 
@@ -123,10 +128,26 @@ func (d *Delivery) Waiting() int { return len(d.inputs) }
 func (d *Delivery) End() { d.ended = true }
 
 // GreetAgain has attached nodes say again what they hold: messages are gone from a
-// stream.
+// stream. They then send what this store lacks, so that waits until the other core nodes were asked.
 func (d *Delivery) GreetAgain() {
-	for _, s := range d.attached.Again() {
-		d.host.Send(s)
+	d.greet = true
+	d.Wake()
+}
+
+// askingEvery is how often the loop looks whether the other core nodes were asked.
+const askingEvery = 250 * time.Millisecond
+
+// watchPeers tells the machine whether the node is asking the other core nodes, and does what has waited for that.
+func (d *Delivery) watchPeers() {
+	if asking := d.host.AskingPeers(); asking != d.asking {
+		d.asking = asking
+		d.step(protocol.AskingPeers{Is: asking})
+	}
+	if d.greet && !d.asking {
+		d.greet = false
+		for _, s := range d.attached.Again() {
+			d.host.Send(s)
+		}
 	}
 }
 
@@ -136,18 +157,26 @@ func (d *Delivery) run() {
 	}
 	d.looping = true
 	for !d.ended && len(d.inputs) > 0 {
-		// The feeds that an input refers to moved before it: the machine hears of that first.
-		if moved := d.host.ChangedFeeds(); len(moved) > 0 {
-			d.inputs = append(moved, d.inputs...)
+		for _, moved := range d.host.ChangedFeeds() { // the feeds that an input refers to moved before it
+			d.step(moved)
 		}
+		d.watchPeers()
 		in := d.inputs[0]
 		d.inputs = d.inputs[1:]
 		d.step(in)
 	}
 	d.looping = false
 	if !d.ended {
-		d.host.Wake(d.wake)
+		d.host.Wake(d.due())
 	}
+}
+
+// due returns when the loop wants to be woken; zero: not before something happens.
+func (d *Delivery) due() protocol.Instant {
+	if look := d.host.Now().Later(askingEvery); d.asking && (d.wake == 0 || look < d.wake) {
+		return look
+	}
+	return d.wake
 }
 
 func (d *Delivery) step(in protocol.CoreInput) {

@@ -14,6 +14,7 @@ import (
 
 // deliveries is the host of a [Delivery] over a store in memory.
 type deliveries struct {
+	asking bool
 	Host
 	stub  *fixture.Host
 	heads []protocol.FeedHead // that the machine was told
@@ -41,6 +42,8 @@ func (d *deliveries) ViewAround(read func(session.Reader) (damage, err error)) e
 }
 
 func (d *deliveries) Admits(string) bool { return true }
+
+func (d *deliveries) AskingPeers() bool { return d.asking }
 
 func (d *deliveries) Noticed(protocol.Fact) {}
 

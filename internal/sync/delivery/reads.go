@@ -72,6 +72,7 @@ type Reads struct {
 	arrivals    replica.Arrivals
 	checkpoints feedheads.CheckpointCache
 	limits      *limits.Set
+	placement   protocol.Placement // may be nil
 }
 
 // readsKept bounds the answers that [Reads] keeps.

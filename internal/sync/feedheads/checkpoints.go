@@ -104,7 +104,7 @@ func ExpandAttached(r session.Reader, m protocol.Attached) (_ protocol.Attached,
 		if c.ID != s.Checkpoint {
 			return m, false, damage, err
 		}
-		m.Spaces[i].Feeds = c.ExpandStates(s.Feeds)
+		m.Spaces[i].Feeds = m.Part.Checkpoint(s.Space, c).ExpandStates(s.Feeds)
 	}
 	return m, true, nil, nil
 }

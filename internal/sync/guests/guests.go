@@ -280,6 +280,8 @@ func (g *Guests) Note(at protocol.Instant, f protocol.Fact) bool {
 	switch f := f.(type) {
 	case protocol.AttachGranted:
 		g.granted(f)
+	case protocol.PartAnswered:
+		g.answered(f.Behind, f.Unanswered)
 	case protocol.AttachFailed, protocol.AttachmentLost:
 		g.part(at)
 	default:
@@ -297,11 +299,18 @@ func (g *Guests) part(at protocol.Instant) {
 
 func (g *Guests) granted(f protocol.AttachGranted) {
 	g.attached, g.next = true, 0
-	for name, t := range g.list { // in any order: each for itself
-		t.shown = t.told && !slices.Contains(f.Unshown, name)
+	for _, t := range g.list { // in any order: each for itself
 		t.lacks = make(map[protocol.Feed]vclock.Seq)
 	}
-	for _, b := range f.Behind {
+	g.answered(f.Behind, f.Unanswered)
+}
+
+// answered takes what the core node has shown in one part of its answer.
+func (g *Guests) answered(behind []protocol.FeedSeq, unanswered protocol.Unanswered) {
+	for name, t := range g.list { // in any order: each for itself
+		t.shown = t.told && !unanswered.Has(name)
+	}
+	for _, b := range behind {
 		if t := g.list[b.Space]; t != nil {
 			t.lacks[b.Feed], t.known = b.Seq, true
 		}

@@ -133,7 +133,7 @@ func TestGuestIsNotJudgedUnseen(t *testing.T) {
 	i.g.Note(i.at, protocol.AttachGranted{}) // of the spaces before
 	i.want("granted before", "mall", guests.Standing{Until: i.at.Later(guests.GuestPatience)})
 	i.turn()
-	i.note(protocol.AttachGranted{Unshown: []string{"mall"}})
+	i.note(protocol.AttachGranted{Unanswered: protocol.Unanswered{From: "mall"}})
 	i.want("left out", "mall", guests.Standing{Until: i.at.Later(guests.GuestPatience)})
 	i.grant()
 	i.want("shown", "mall", guests.Standing{Current: true, Seen: i.wall()})

@@ -1,6 +1,7 @@
 package refill
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -19,10 +20,11 @@ import (
 // While in doubt it visits every peer: after the start, and after [Refill.Doubt]. It does so
 // again after RefillAgain, because a peer can have been about to store what it had been sent.
 // Besides, it visits one of them now and then. A visit is an attachment of the
-// node's edge half. It ends when the node holds what the peer showed at its
-// beginning, or when nothing of that has come for RefillPatience, so that what
-// is written meanwhile does not come twice for long. Where the peer has more spaces than an
-// answer can list, nothing having come is the only end.
+// node's edge half. It ends when the peer has answered the last part of the list, and the
+// node holds all that the answers showed. What is written meanwhile is not waited for.
+// A visit without progress for RefillPatience has failed, and is made again.
+//
+// While the node asks its peers in doubt, it asks no edge for ops: see [Refill.Asking].
 //
 // Invariant: at most one visit at a time, and none before the streams were read.
 type Refill struct {
@@ -36,15 +38,20 @@ type Refill struct {
 	begun  protocol.Instant
 	next   protocol.Instant // when to visit anybody without doubt
 
-	at       *peerState // whom it visits; nil: nobody
-	told     string
-	granted  bool
-	lacks    map[protocol.Feed]vclock.Seq // what is to come in this visit
-	unlisted int                          // spaces of which the peer could not say what is to come
-	since    protocol.Instant             // when the peer said what is to come
-	patience protocol.Instant             // when the visit ends for want of progress
-	forks    map[protocol.Feed]bool       // feeds whose fork is not repaired
-	answered bool                         // a visit was made to its end
+	at         *peerState // whom it visits; nil: nobody
+	told       string
+	granted    bool
+	lacks      map[protocol.Feed]vclock.Seq // what is to come in this visit
+	unanswered protocol.Unanswered          // spaces of which the peer has yet to say what is to come
+	since      protocol.Instant             // from when the node has lacked something in this visit
+	patience   protocol.Instant             // when the visit fails for want of progress
+	forks      map[protocol.Feed]bool       // feeds whose fork is not repaired
+
+	asking    bool             // see [Refill.Asking]
+	askedFrom protocol.Instant // when that began
+	askUntil  protocol.Instant // when that ends although no peer has answered
+	answered  bool             // a visit was made to its end since then
+
 	settled  bool
 	doubted  bool // since the last visit began
 	refilled bool // see [Refill.Refilled]
@@ -58,13 +65,13 @@ type peerState struct {
 	again    bool             // a second visit follows the next one
 	visited  protocol.Instant // end of the last visit that was made to its end
 	failures int              // in a row
-	asked    bool
+	asked    bool             // since the node began to ask its peers
 }
 
 // New begins with the link down and no peer known, and visits each
 // RefillEvery.
 func New(rng *rand.Rand) *Refill {
-	return &Refill{Every: RefillEvery, rng: rng, lacks: make(map[protocol.Feed]vclock.Seq), forks: make(map[protocol.Feed]bool)}
+	return &Refill{Every: RefillEvery, rng: rng, asking: true, lacks: make(map[protocol.Feed]vclock.Seq), forks: make(map[protocol.Feed]bool)}
 }
 
 // Meet says who the other core nodes are; those that are new are in doubt.
@@ -90,6 +97,7 @@ func (r *Refill) CaughtUp(at protocol.Instant) {
 func (r *Refill) start(at protocol.Instant) {
 	if r.begun == 0 && r.caught && r.met {
 		r.begun = max(at, 1)
+		r.askedFrom, r.askUntil = at, at.Later(RefillWait)
 		r.next = at.Later(r.about(r.Every))
 	}
 }
@@ -101,17 +109,29 @@ func (r *Refill) knows(name string) bool {
 // Doubt has all peers visited: a stream was made again, or messages are missing.
 func (r *Refill) Doubt(at protocol.Instant) {
 	r.doubted, r.refilled = true, false
-	soon := at.Later(r.about(RefillSpread))
-	for _, h := range r.peers {
-		if h.due != 0 && (h.again || h.failures > 0) {
-			continue
-		}
-		h.again = true
-		if h.due = soon; h.visited != 0 {
-			h.due = max(soon, h.visited.Later(RefillGap))
+	if !r.asking {
+		r.asking, r.answered = true, false
+		r.askedFrom, r.askUntil = at, at.Later(RefillWait)
+		for _, h := range r.peers {
+			h.asked = h.failures > 0
 		}
 	}
+	soon := at.Later(r.about(RefillSpread))
+	for _, h := range r.peers {
+		if h.due != 0 && h.failures > 0 {
+			continue
+		}
+		due := soon
+		if h.visited != 0 {
+			due = max(soon, h.visited.Later(RefillGap))
+		}
+		h.again, h.due = true, min(due, cmp.Or(h.due, due))
+	}
 }
+
+// Asking reports whether the peers have yet to be asked, after the start or after a doubt. That ends when each was
+// visited once, and one of these visits was made to its end or there was time enough for that.
+func (r *Refill) Asking() bool { return r.asking }
 
 // Admits reports whether this node may grant an attach: an edge is told the
 // truth about what the core lacks only when the peers were asked; a peer is not
@@ -135,14 +155,15 @@ func (r *Refill) Told(at protocol.Instant, in protocol.EdgeInput) {
 	case protocol.Persisted:
 		goal, ok := r.lacks[in.Feed]
 		if !ok {
-			if r.at != nil && r.unlisted > 0 {
-				r.patience = at.Later(RefillPatience)
-			}
 			return
 		}
 		r.patience = at.Later(RefillPatience)
 		if in.Seq >= goal {
 			delete(r.lacks, in.Feed)
+		}
+	case protocol.Ingested:
+		if r.unanswered.Any && namesSpaces(in) {
+			r.patience = at.Later(RefillPatience)
 		}
 	case protocol.Replaced: // the edge half attaches anew
 		delete(r.forks, in.Feed)
@@ -156,14 +177,18 @@ func (r *Refill) Note(at protocol.Instant, f protocol.Fact) {
 		if r.at == nil || r.at.name != f.Core {
 			return
 		}
-		r.granted, r.patience, r.unlisted, r.since = true, at.Later(RefillPatience), f.Unlisted, at
+		if !r.granted {
+			r.granted, r.since = true, at
+		}
 		clear(r.lacks)
-		for _, b := range f.Behind {
-			r.lacks[b.Feed] = b.Seq
+		r.expect(at, f.Behind, f.Unanswered)
+	case protocol.PartAnswered:
+		if r.at != nil && r.at.name == f.Core {
+			r.expect(at, f.Behind, f.Unanswered)
 		}
 	case protocol.AttachFailed:
 		if r.at != nil && r.at.name == f.Core {
-			r.fail(at)
+			r.attachFailed(at, f)
 		}
 	case protocol.Forked: // the place is found only when attached
 		if f.Own && !r.forks[f.Feed] {
@@ -175,6 +200,33 @@ func (r *Refill) Note(at protocol.Instant, f protocol.Fact) {
 	}
 }
 
+// expect takes the answer to a part of the list.
+func (r *Refill) expect(at protocol.Instant, behind []protocol.FeedSeq, unanswered protocol.Unanswered) {
+	if !r.lacking() {
+		r.since = at
+	}
+	r.patience, r.unanswered = at.Later(RefillPatience), unanswered
+	for _, b := range behind {
+		r.lacks[b.Feed] = b.Seq
+	}
+}
+
+// attachFailed ends a visit, unless the peer may only be slow. The edge half waits longer for each answer in a row. So a
+// peer gets one try more for each visit that has failed, and one that has answered in this visit has RefillPatience.
+func (r *Refill) attachFailed(at protocol.Instant, f protocol.AttachFailed) {
+	if f.Code == protocol.CodeNotReady {
+		r.waitLonger(at)
+	}
+	if f.Code != 0 || !r.granted && f.Failures > min(r.at.failures, RefillRetries) {
+		r.fail(at)
+	}
+}
+
+// waitLonger puts the end of [Refill.Asking] off, because a peer is not down: it is starting, or has begun to answer.
+func (r *Refill) waitLonger(at protocol.Instant) {
+	r.askUntil = min(at.Later(RefillWait), r.askedFrom.Later(RefillWaitMax))
+}
+
 // Turn gives the LinkUp with which the edge half is told to go elsewhere, nil
 // if it stays, and when to call again; zero: not before something happens.
 func (r *Refill) Turn(at protocol.Instant) (*protocol.LinkUp, protocol.Instant) {
@@ -184,11 +236,13 @@ func (r *Refill) Turn(at protocol.Instant) (*protocol.LinkUp, protocol.Instant) 
 	if r.at != nil {
 		r.look(at)
 	}
-	if r.begun != 0 && r.at == nil {
+	if r.begun != 0 && (r.at == nil || !r.granted) {
 		r.settle(at)
+	}
+	if r.begun != 0 && r.at == nil {
 		r.begin(at)
 	}
-	wake := r.wake()
+	wake := r.wake(at)
 	name := ""
 	if r.at != nil {
 		name = r.at.name
@@ -202,7 +256,7 @@ func (r *Refill) Turn(at protocol.Instant) (*protocol.LinkUp, protocol.Instant) 
 // look ends a visit that is over.
 func (r *Refill) look(at protocol.Instant) {
 	switch {
-	case r.granted && len(r.lacks) == 0 && len(r.forks) == 0 && (r.unlisted == 0 || at >= r.patience):
+	case r.granted && len(r.lacks) == 0 && len(r.forks) == 0 && r.unanswered.None():
 		r.answered, r.broken = true, false
 		r.refilled = !r.doubted
 		r.at.failures, r.at.asked, r.at.visited = 0, true, at
@@ -211,7 +265,6 @@ func (r *Refill) look(at protocol.Instant) {
 		}
 		r.at = nil
 	case at >= r.patience:
-		r.answered = r.answered || r.granted
 		r.fail(at)
 	}
 }
@@ -220,14 +273,20 @@ func (r *Refill) look(at protocol.Instant) {
 // was written in the last moments comes sooner.
 const incompleteAfter = 5 * time.Second
 
+// lacking reports whether a visit has shown something that has not come yet. After the start and in doubt, a space without
+// an answer counts too. Otherwise the node has read all that the streams had, and has no reason to lack anything.
+func (r *Refill) lacking() bool {
+	return r.granted && (len(r.lacks) > 0 || !r.refilled && !r.unanswered.None())
+}
+
 // Incomplete tells what the node still fetches from another core node, so that it has less
-// than its store should: so many feeds, and those of so many spaces that the other one had no
-// room to list. All zero: nothing, or only for a moment yet.
-func (r *Refill) Incomplete(at protocol.Instant) (from string, feeds, spaces int) {
-	if r.at == nil || !r.granted || len(r.lacks)+r.unlisted == 0 || at < r.since.Later(incompleteAfter) {
-		return "", 0, 0
+// than its store should: so many feeds, and more if some spaces are without an answer. An empty
+// name: nothing, or only for a moment yet.
+func (r *Refill) Incomplete(at protocol.Instant) (from string, feeds int, more bool) {
+	if r.at == nil || !r.lacking() || at < r.since.Later(incompleteAfter) {
+		return "", 0, false
 	}
-	return r.at.name, len(r.lacks), r.unlisted
+	return r.at.name, len(r.lacks), !r.unanswered.None()
 }
 
 // Filling reports whether the node may lack much of what its peers hold: they were not all asked since the start, it
@@ -242,7 +301,10 @@ func (r *Refill) fail(at protocol.Instant) {
 	if r.at == nil {
 		return
 	}
-	r.broken = r.broken || r.granted && len(r.lacks)+r.unlisted > 0 && r.Filling(at)
+	r.broken = r.broken || r.lacking() && r.Filling(at)
+	if r.granted {
+		r.waitLonger(at)
+	}
 	h := r.at
 	h.asked = true
 	again := at.Later(r.about(min(RefillRetry<<min(h.failures, 16), RefillRetryMax)))
@@ -254,12 +316,11 @@ func (r *Refill) fail(at protocol.Instant) {
 	clear(r.lacks)
 }
 
-// settle notes that edges may attach: every peer was asked once, and one of
-// them answered or there was time enough to.
+// settle ends [Refill.Asking] when that is due. From the first time on, edges may attach.
 func (r *Refill) settle(at protocol.Instant) {
 	all := !slices.ContainsFunc(r.peers, func(h *peerState) bool { return !h.asked })
-	if all && (r.answered || len(r.peers) == 0 || at >= r.begun.Later(RefillWait)) {
-		r.settled = true
+	if all && (r.answered || len(r.peers) == 0 || at >= r.askUntil) {
+		r.asking, r.settled = false, true
 	}
 }
 
@@ -282,25 +343,23 @@ func (r *Refill) begin(at protocol.Instant) {
 	}
 	r.at = due[r.rng.IntN(len(due))]
 	r.doubted = false
-	r.at.due, r.granted, r.unlisted, r.patience = 0, false, 0, at.Later(RefillPatience)
+	r.at.due, r.granted, r.unanswered, r.patience = 0, false, protocol.Unanswered{}, at.Later(RefillPatience)
 	clear(r.lacks)
 }
 
-func (r *Refill) wake() protocol.Instant {
+func (r *Refill) wake(at protocol.Instant) protocol.Instant {
 	if r.begun == 0 {
 		return 0
 	}
-	if r.at != nil {
-		return r.patience
-	}
-	w := r.next
-	if !r.settled {
-		w = min(w, r.begun.Later(RefillWait))
-	}
-	for _, h := range r.peers {
-		if h.due != 0 {
-			w = min(w, h.due)
+	w := r.patience
+	if r.at == nil {
+		w = r.next
+		for _, h := range r.peers {
+			w = min(w, cmp.Or(h.due, w))
 		}
+	}
+	if r.asking && r.askUntil > at {
+		w = min(w, r.askUntil)
 	}
 	return w
 }

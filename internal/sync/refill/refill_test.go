@@ -133,7 +133,7 @@ func TestRefillWithSilentPeers(t *testing.T) {
 			t.Fatalf("edges admitted at %v although no peer has answered", time.Duration(v.at))
 		}
 		if v.pass(500 * time.Millisecond); v.where() != "" {
-			v.note(protocol.AttachFailed{Core: v.where()})
+			v.note(protocol.AttachFailed{Core: v.where(), Failures: RefillRetries + 1})
 		}
 	}
 	if v.pass(2 * time.Second); !v.r.Admits("edge-1") {
@@ -142,7 +142,7 @@ func TestRefillWithSilentPeers(t *testing.T) {
 	v.take()
 	for range 400 {
 		if v.pass(time.Second); len(v.visits) > 0 && v.where() != "" {
-			v.note(protocol.AttachFailed{Core: v.where()})
+			v.note(protocol.AttachFailed{Core: v.where(), Failures: RefillRetries + 1})
 		}
 	}
 	asked := 0
@@ -299,7 +299,7 @@ func TestRefillLinkAndPeers(t *testing.T) {
 		t.Fatal("nobody is visited with the link back")
 	}
 	v.r.Meet(v.at, []string{"core-9"})
-	v.note(protocol.AttachFailed{Core: v.where()})
+	v.note(protocol.AttachFailed{Core: v.where(), Failures: RefillRetries + 1})
 	if v.where() != "core-9" {
 		t.Errorf("visits %q, want core-9 alone", v.where())
 	}
@@ -313,18 +313,113 @@ func TestRefillIncomplete(t *testing.T) {
 	v.r.CaughtUp(v.at)
 	v.turn()
 	feed := protocol.Feed{Space: "default", Origin: "edge-1~a"}
-	v.note(protocol.AttachGranted{Core: v.where(), Behind: []protocol.FeedSeq{{Feed: feed, Seq: 9}}, Unlisted: 3})
+	v.note(protocol.AttachGranted{Core: v.where(), Behind: []protocol.FeedSeq{{Feed: feed, Seq: 9}}, Unanswered: protocol.Unanswered{From: "s"}})
 	if from, _, _ := v.r.Incomplete(v.at.Later(time.Second)); from != "" {
 		t.Errorf("after a second something is still to come from %s, want that said later", from)
 	}
 	v.pass(6 * time.Second)
-	if from, feeds, spaces := v.r.Incomplete(v.at); from != v.where() || feeds != 1 || spaces != 3 {
-		t.Errorf("%d feeds and %d spaces to come from %q, want 1 and 3 from %s", feeds, spaces, from, v.where())
+	if from, feeds, more := v.r.Incomplete(v.at); from != v.where() || feeds != 1 || !more {
+		t.Errorf("%d feeds to come from %q, and more: %v; want 1 and more from %s", feeds, from, more, v.where())
 	}
 	v.told(protocol.Persisted{Feed: feed, Head: protocol.Head{Seq: 9}})
-	v.pass(RefillPatience)
-	if from, feeds, spaces := v.r.Incomplete(v.at); feeds > 0 || spaces > 0 {
-		t.Errorf("%d feeds and %d spaces to come from %s when all are there", feeds, spaces, from)
+	if from, _, more := v.r.Incomplete(v.at); from == "" || !more {
+		t.Error("complete although spaces are without an answer")
+	}
+	v.note(protocol.PartAnswered{Core: v.where(), N: 2})
+	if from, feeds, _ := v.r.Incomplete(v.at); from != "" {
+		t.Errorf("%d feeds to come from %s when all are there", feeds, from)
+	}
+}
+
+// A visit ends with the last part of the list, however much is written. Without that part it fails.
+func TestVisitNeedsTheLastPart(t *testing.T) {
+	t.Parallel()
+	for _, ends := range []bool{true, false} {
+		v := newVisitor(t, 1)
+		v.r.CaughtUp(v.at)
+		v.turn()
+		first := v.where()
+		v.note(protocol.AttachGranted{Core: first, Unanswered: protocol.Unanswered{From: "s"}})
+		for seq := range vclock.Seq(RefillPatience / time.Second) {
+			if v.where() != first || v.r.Refilled() {
+				t.Fatal("the visit has ended before the last part")
+			}
+			v.told(protocol.Persisted{Feed: feedOf("edge-1~a"), Head: protocol.Head{Seq: seq + 1}})
+			if ends && seq == 5 {
+				v.note(protocol.PartAnswered{Core: first, N: 2})
+				break
+			}
+			v.pass(time.Second)
+		}
+		if v.where() == first || v.r.Refilled() != ends {
+			t.Errorf("last part %v: at %s, refilled %v", ends, v.where(), v.r.Refilled())
+		}
+	}
+}
+
+// A long list does not take a node out of service that has no reason to lack anything.
+func TestSlowRoutineVisitKeepsANodeReady(t *testing.T) {
+	t.Parallel()
+	v := started(t, 1)
+	for len(v.visits) == 0 {
+		v.pass(time.Second)
+	}
+	v.note(protocol.AttachGranted{Core: v.where(), Unanswered: protocol.Unanswered{From: "s"}})
+	v.pass(incompleteAfter + time.Second)
+	if v.r.Filling(v.at) || v.r.Asking() {
+		t.Errorf("filling %v, asking %v, want neither", v.r.Filling(v.at), v.r.Asking())
+	}
+}
+
+// In doubt, edges are asked after the peers, and also if the peers stay down.
+func TestAskingEnds(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name        string
+		answer      func(core string) protocol.Fact
+		least, most time.Duration
+	}{
+		{"level", func(core string) protocol.Fact { return protocol.AttachGranted{Core: core} }, 0, 3 * RefillSpread},
+		{"down", func(core string) protocol.Fact { return protocol.AttachFailed{Core: core, Failures: 1} }, RefillWait, RefillWait + time.Second},
+		{"starting", func(core string) protocol.Fact { return protocol.AttachFailed{Core: core, Code: protocol.CodeNotReady} },
+			2 * RefillWait, RefillWaitMax + time.Second},
+	} {
+		v := started(t, 1)
+		v.pass(RefillGap)
+		began := v.at
+		v.r.Doubt(v.at)
+		v.turn()
+		for v.r.Asking() && v.at < began.Later(time.Hour) {
+			v.pass(100 * time.Millisecond)
+			if len(v.visits) > 0 && v.where() != "" {
+				v.note(c.answer(v.where()))
+			}
+		}
+		if took := time.Duration(v.at - began); took <= c.least-time.Second || took == 0 || took > c.most {
+			t.Errorf("peers are %s: asked for %v, want %v to %v", c.name, took, c.least, c.most)
+		}
+	}
+}
+
+// A peer that does not answer in time gets a longer wait in the next visit.
+func TestSlowPeerGetsMoreTries(t *testing.T) {
+	t.Parallel()
+	v := newVisitor(t, 1)
+	v.r.Meet(v.at, []string{"core-2"})
+	v.r.CaughtUp(v.at)
+	v.turn()
+	for visit, want := range []int{1, 2, 3, 3} {
+		for v.where() == "" {
+			v.pass(100 * time.Millisecond)
+		}
+		tries := 0
+		for v.where() != "" {
+			tries++
+			v.note(protocol.AttachFailed{Core: "core-2", Failures: tries})
+		}
+		if tries != want {
+			t.Errorf("visit %d has %d tries, want %d", visit+1, tries, want)
+		}
 	}
 }
 
@@ -341,6 +436,10 @@ func TestRefillFilling(t *testing.T) {
 		}
 		v.pass(RefillPatience)
 	}
+	if v.r.Settled() {
+		t.Error("edges are admitted at once although both peers are up")
+	}
+	v.pass(RefillWaitMax)
 	if !v.r.Settled() || !v.r.Filling(v.at) {
 		t.Errorf("after visits that broke off: settled %v, filling %v, want both", v.r.Settled(), v.r.Filling(v.at))
 	}

@@ -6,7 +6,7 @@ import "github.com/causeway-sync/causeway/protocol"
 type Host interface {
 	Now() protocol.Instant
 	// Filling says what the node still fetches from another core node; see [Refill.Incomplete].
-	Filling(from string, feeds, spaces int)
+	Filling(from string, feeds int, more bool)
 }
 
 // Runner connects a [Refill] to the clock and the uplink of a core node. A nil value stands for a node without peers.
@@ -63,6 +63,9 @@ func (r *Runner) Admits(node string) bool { return r == nil || r.refill.Admits(n
 
 // Settled reports whether other core nodes were asked since the start.
 func (r *Runner) Settled() bool { return r != nil && r.refill.Settled() }
+
+// Asking is [Refill.Asking].
+func (r *Runner) Asking() bool { return r != nil && r.refill.Asking() }
 
 // Refilled is [Refill.Refilled].
 func (r *Runner) Refilled() bool { return r != nil && r.refill.Refilled() }

@@ -101,11 +101,11 @@ func (s *Stream) commit(stream StreamID, msgs []Message, n int, frames []*protoc
 		for i := range msgs[:n] {
 			gone += msgs[i].Missing
 		}
+		if gone > 0 || dropped { // first, so that the other core nodes are asked before the edges
+			s.Host.Doubt()
+		}
 		if gone > 0 {
 			s.Host.Gone(gone)
-		}
-		if gone > 0 || dropped {
-			s.Host.Doubt()
 		}
 		s.refuse(frames, refused, func() { s.Take(stream, msgs[n:], done) })
 	})

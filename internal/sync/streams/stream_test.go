@@ -99,7 +99,7 @@ func TestRefusedFrames(t *testing.T) {
 	msgs[2].Missing = 5
 	stream := Stream{Host: s, Partitions: 1}
 	stream.Take("ops", msgs, func() { s.events = append(s.events, "done") })
-	if want := []string{"gone 5", "doubt", "evidence", "seen 1", "seen 3", "seen 4", "done"}; !slices.Equal(s.events, want) {
+	if want := []string{"doubt", "gone 5", "evidence", "seen 1", "seen 3", "seen 4", "done"}; !slices.Equal(s.events, want) {
 		t.Errorf("got %q, want %q", s.events, want)
 	}
 }

@@ -77,7 +77,7 @@ func (u *Uplink) noteAcks(in protocol.EdgeInput, out *protocol.EdgeOutput) {
 			u.unproven.Note(a)
 		}
 	}
-	if held := u.unproven; held != nil && slices.ContainsFunc(out.Facts, isGrant) {
+	if held := u.unproven; held != nil && slices.ContainsFunc(out.Facts, endsList) {
 		u.unproven = nil
 		for _, a := range held.Take() {
 			u.acked(a)
@@ -91,6 +91,17 @@ func (u *Uplink) noteAcks(in protocol.EdgeInput, out *protocol.EdgeOutput) {
 	for _, a := range out.Acked {
 		u.acked(a)
 	}
+}
+
+// endsList reports whether a fact tells of the answer to the last part of an attach.
+func endsList(f protocol.Fact) bool {
+	switch f := f.(type) {
+	case protocol.AttachGranted:
+		return f.Unanswered.From == ""
+	case protocol.PartAnswered:
+		return f.Unanswered.From == ""
+	}
+	return false
 }
 
 func isGrant(f protocol.Fact) bool {

@@ -19,6 +19,7 @@ type alerts struct {
 	stall   stall
 	paused  bool // see notePaused
 	leftOut bool // spaces did not fit into the attach that is under way
+	long    bool // attach_long is in force
 }
 
 // stall is what an edge knows of writes that the core does not store.
@@ -130,11 +131,11 @@ func (a *alerts) noteStuck(in protocol.EdgeInput, out *protocol.EdgeOutput) {
 	}
 }
 
-// leftOut says what it means that there was no room for spaces in an attach.
+// leftOut says what it means that there was no room for spaces in the attach to an older core node.
 func leftOut(spaces []string) health.Problem {
 	return health.Problem{Name: "spaces_left_out", Detail: fmt.Sprintf(
-		"%d spaces do not fit into an attach, the first is %s: there is room for %d spaces, and for %d origins beyond their checkpoints; "+
-			"the rest is fetched again each time", len(spaces), spaces[0], protocol.MaxSpacesPerNode, protocol.MaxFeedsPerAttach)}
+		"%d spaces do not fit into an attach to a core node before 0.7.0, the first is %s: there is room for %d spaces, and for %d origins "+
+			"beyond their checkpoints; the rest is fetched again each time", len(spaces), spaces[0], protocol.MaxSpacesPerNode, protocol.MaxFeedsPerAttach)}
 }
 
 // spacesLeftOut turns the mode spaces_left_out on.
@@ -143,10 +144,39 @@ func (a *alerts) spacesLeftOut(spaces []string) {
 	a.host.Problem(leftOut(spaces))
 }
 
-// attachGranted turns the mode spaces_left_out off, if all spaces fitted into this attach.
-func (a *alerts) attachGranted() {
-	if !a.leftOut {
+// attachGranted turns the mode spaces_left_out off, if all spaces fitted into this attach and its answer.
+func (a *alerts) attachGranted(f protocol.AttachGranted) {
+	if len(f.Unanswered.TooLong) > 0 {
+		a.host.Problem(leftOut(f.Unanswered.TooLong))
+	} else if !a.leftOut {
 		a.host.Solved("spaces_left_out")
 	}
 	a.leftOut = false
+	if f.Unanswered.None() {
+		a.noteParts(1)
+	}
+}
+
+// partAnswered notes how many parts the list of heads has, or has so far.
+func (a *alerts) partAnswered(f protocol.PartAnswered) {
+	if f.Unanswered.None() || f.N >= manyParts {
+		a.noteParts(f.N)
+	}
+}
+
+// manyParts is the length of a list of heads from which on the operator is told.
+const manyParts = protocol.MaxParts * 3 / 4
+
+// noteParts keeps the mode attach_long in force while the list of heads is near its limit.
+func (a *alerts) noteParts(parts uint64) {
+	const mode = "attach_long"
+	before := a.long
+	a.long = parts >= manyParts
+	switch {
+	case a.long:
+		a.host.Problem(health.Problem{Name: mode, Detail: fmt.Sprintf(
+			"the list of this node's feeds takes %d messages; the core refuses a list of more than %d", parts, protocol.MaxParts)})
+	case before:
+		a.host.Solved(mode)
+	}
 }

@@ -1,7 +1,6 @@
 package uplink
 
 import (
-	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -82,7 +81,7 @@ func (a *Availability) Behind(space string) bool {
 }
 
 // BehindAnywhere reports whether [Availability.Behind] is true for any space, also for one of which no op has arrived yet.
-func (a *Availability) BehindAnywhere() bool { return a.Behind("") || len(a.lack.spaces) > 0 }
+func (a *Availability) BehindAnywhere() bool { return a.Behind("") || a.lack.anything() }
 
 // StoreLacksOps reports whether ops are on their way to the store, which keeps an edge from being in sync. That can outlast
 // [Availability.Behind], because a session that came ahead of its space also gets later ops early. Nothing fetches their files
@@ -147,6 +146,9 @@ func (a *Availability) observe(in protocol.EdgeInput, facts []protocol.Fact, gue
 			clear(f.level)
 			a.lack.granted(a.host.Now(), fact, a.told.Through, a.lacksMuch)
 			a.changed = true
+		case protocol.PartAnswered:
+			a.lack.answered(fact.Behind, fact.Unanswered, a.told.Through, a.lacksMuch)
+			a.changed = true
 		case protocol.AttachFailed, protocol.AttachmentLost:
 			a.lack.core = ""
 			f.forget()
@@ -174,6 +176,9 @@ func (a *Availability) MayLack(space, id string) bool {
 	return l.filling || l.of(space) && !f.level[topic{space, id}]
 }
 
+// turnWithin is how long after the last progress in any space the other spaces count as waiting for their turn.
+const turnWithin = time.Second
+
 // CatchUp says how far an edge is from having what a core node has shown of a space.
 func (a *Availability) CatchUp(space string) completeness.CatchUp {
 	l := &a.lack
@@ -181,13 +186,14 @@ func (a *Availability) CatchUp(space string) completeness.CatchUp {
 	if l.core == "" || !a.takes(space) {
 		return c
 	}
+	c.Busy = l.unanswered.Coming() || l.moved != 0 && a.host.Now() < l.moved.Later(turnWithin)
 	for origin, goal := range l.spaces[space] { // in any order: a sum
 		c.Lacks += uint64(goal - min(goal, a.told.Through(protocol.Feed{Space: space, Origin: origin})))
 	}
 	if a.guests.Carries(space) {
 		c.Level = a.guests.Standing(space).Current
 	} else {
-		c.Level = !l.of(space) && !slices.Contains(l.unshown, space)
+		c.Level = !l.of(space)
 	}
 	return c
 }

@@ -3,7 +3,6 @@ package uplink
 import (
 	"errors"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -33,11 +32,12 @@ type lack struct {
 	spaces map[string]map[vclock.Origin]vclock.Seq // how far the core has the feeds
 	ops    map[string]int                          // of spaces that were lacking at the attach
 	since  protocol.Instant                        // of the attach
+	moved  protocol.Instant                        // when the last op came that was lacking; zero: none has
 	came   map[string]protocol.Instant             // when spaces were complete that were not at the attach
 
-	linked  bool     // the link is up
-	filling bool     // the core node has said that its region is being refilled
-	unshown []string // spaces of which the core node has said nothing
+	linked     bool                // the link is up
+	filling    bool                // the core node has said that its region is being refilled
+	unanswered protocol.Unanswered // spaces that count as lacking until the core node has said what it has
 
 	bare bool // the store had no op of another node at the start, and no core node was heard since
 	// refilled is set by an attach at which the edge is bare or lacks much of a space, until nothing is lacking.
@@ -56,38 +56,54 @@ func (l *lack) start(at protocol.Instant, r session.Reader) error {
 }
 
 func (l *lack) granted(at protocol.Instant, g protocol.AttachGranted, held func(protocol.Feed) vclock.Seq, much func(space string) bool) {
-	l.core, l.heard, l.since, l.unshown = g.Core, true, at, g.Unshown
+	l.core, l.heard, l.since = g.Core, true, at
 	l.spaces, l.came = map[string]map[vclock.Origin]vclock.Seq{}, map[string]protocol.Instant{}
 	l.ops = map[string]int{}
-	for _, b := range g.Behind {
-		l.ops[b.Space] += int(min(b.Seq-min(b.Seq, held(b.Feed)), math.MaxInt16))
+	l.filling = g.Fill == protocol.Filling
+	l.refilled, l.bare = l.refilled || l.bare, false
+	l.answered(g.Behind, g.Unanswered, held, much)
+}
+
+// answered takes what the core node has shown in one part of its answer.
+func (l *lack) answered(behind []protocol.FeedSeq, unanswered protocol.Unanswered,
+	held func(protocol.Feed) vclock.Seq, much func(space string) bool,
+) {
+	l.unanswered = unanswered
+	for _, b := range behind {
+		ops := b.Seq - min(b.Seq, held(b.Feed))
+		l.ops[b.Space] += int(min(ops, math.MaxInt16))
 		if l.spaces[b.Space] == nil {
 			l.spaces[b.Space] = map[vclock.Origin]vclock.Seq{}
 		}
 		l.spaces[b.Space][b.Origin] = b.Seq
+		l.refilled = l.refilled || much(b.Space)
 	}
-	l.filling = g.Fill == protocol.Filling
-	l.refilled = (len(g.Behind) > 0 || l.filling) &&
-		(l.refilled || l.bare || slices.ContainsFunc(g.Behind, func(b protocol.FeedSeq) bool { return much(b.Space) }))
-	l.bare = false
+	l.refilled = l.refilled && l.anything()
 }
+
+// anything reports whether any space is lacking.
+func (l *lack) anything() bool { return len(l.spaces) > 0 || l.filling || !l.unanswered.None() }
 
 func (l *lack) persisted(at protocol.Instant, p protocol.Persisted) {
 	feeds := l.spaces[p.Space]
-	if want, lacks := feeds[p.Origin]; !lacks || p.Seq < want {
+	want, lacks := feeds[p.Origin]
+	if lacks {
+		l.moved = at
+	}
+	if !lacks || p.Seq < want {
 		return
 	}
 	if delete(feeds, p.Origin); len(feeds) == 0 {
 		delete(l.spaces, p.Space)
 		l.came[p.Space] = at
-		l.refilled = l.refilled && (len(l.spaces) > 0 || l.filling)
+		l.refilled = l.refilled && l.anything()
 	}
 }
 
 // starts reports whether the edge has just started, and may be about to attach.
 func (l *lack) starts(at protocol.Instant) bool { return !l.heard && at < l.first }
 
-func (l *lack) of(space string) bool { return l.spaces[space] != nil }
+func (l *lack) of(space string) bool { return l.spaces[space] != nil || l.unanswered.Has(space) }
 
 // overdue reports whether the edge has been attached for [aheadAfter] with all that the core showed of a space.
 func (l *lack) overdue(at protocol.Instant, space string) bool {
@@ -99,7 +115,7 @@ func (l *lack) keep(host keeper) {
 	var part byte
 	if l.refilled {
 		part = partRefilled
-	} else if len(l.spaces) > 0 || l.filling {
+	} else if l.anything() {
 		part = partLacking
 	}
 	if !l.heard || part == l.part {

@@ -26,7 +26,11 @@ func (u *Uplink) react() {
 				u.alerts.spacesLeftOut(f.Spaces)
 			}
 		case protocol.AttachGranted:
-			u.alerts.attachGranted()
+			u.alerts.attachGranted(f)
+		case protocol.PartAnswered:
+			u.alerts.partAnswered(f)
+		}
+		if endsList(f) {
 			u.toldUntil = u.host.Now().Later(grantCounts)
 		}
 		what := origins.OnFact(f, u.host.Origin(), u.cfg.Machine.UploadOnly)

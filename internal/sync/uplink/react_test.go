@@ -43,7 +43,7 @@ func TestSpacesLeftOut(t *testing.T) {
 		cfg  Config
 		want string
 	}{
-		{Config{}, "2 spaces do not fit into an attach, the first is shop-1"},
+		{Config{}, "2 spaces do not fit into an attach to a core node before 0.7.0, the first is shop-1"},
 		{Config{Machine: protocol.EdgeConfig{Everything: true}, Refill: new(refill.Refill)}, ""},
 	} {
 		o := &operator{}

@@ -87,7 +87,7 @@ func New(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
 	u := &Uplink{host: host, cfg: cfg, origin: cfg.Machine.Origin}
 	u.alerts = alerts{host: host, atEdge: u.atEdge(), stallAfter: cfg.Machine.StallAfter}
 	cfg.Machine.Checkpoint, cfg.Machine.Confirms = u.latestCheckpoint, u.atEdge()
-	cfg.Machine.Paces = u.atEdge()
+	cfg.Machine.Paces, cfg.Machine.Peer = u.atEdge(), cfg.Refill != nil
 	var err error
 	if u.machine, err = protocol.NewEdge(cfg.Machine, rng); err != nil {
 		return nil, err

@@ -1,0 +1,167 @@
+package protocol
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/limits"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Part says which feeds an [Attach] or its answer is about: those from From on and before To, by space and origin. The
+// message lists all of these that its sender holds, and says nothing about any other feed.
+//
+// A list of heads that is too long for one message goes in several parts, one round trip each. The answer may end
+// before the question does, and the next question begins where the answer has ended. The last part is the one whose
+// range has no end. A list that fits is a single part.
+//
+// The zero value is that of releases before 0.7.0, which know no parts, and of the questions to a neighbour.
+type Part struct {
+	N    uint64 // 1, 2, 3 …
+	From Feed   // zero in the first part. Without an origin, it is the beginning of the space
+	To   Feed   // zero in the last part. Without an origin, it is the beginning of the space
+}
+
+// Last reports whether the part reaches to the end of the list.
+func (p Part) Last() bool { return p.To == Feed{} }
+
+// endsAfter reports whether a feed comes before the end of the part.
+func (p Part) endsAfter(f Feed) bool { return p.Last() || f.Compare(p.To) < 0 }
+
+// Touches reports whether any feed of a space is in the part.
+func (p Part) Touches(space string) bool {
+	return space >= p.From.Space && p.endsAfter(Feed{Space: space})
+}
+
+// has reports whether a feed is in the part.
+func (p Part) has(f Feed) bool { return f.Compare(p.From) >= 0 && p.endsAfter(f) }
+
+// Heads returns those heads of a space that are in the part. They ascend by origin.
+func (p Part) Heads(space string, heads []OriginHead) []OriginHead { return inPart(p, space, heads) }
+
+// Checkpoint returns a checkpoint of a space without the feeds that are outside the part.
+func (p Part) Checkpoint(space string, c Checkpoint) Checkpoint {
+	c.Heads = inPart(p, space, c.Heads)
+	return c
+}
+
+// inPart returns those entries of a space's list that are in the part. The list ascends by origin.
+func inPart[T interface{ origin() vclock.Origin }](p Part, space string, list []T) []T {
+	if !p.Touches(space) {
+		return nil
+	}
+	place := func(o vclock.Origin) int {
+		i, _ := slices.BinarySearchFunc(list, o, func(entry T, o vclock.Origin) int { return cmp.Compare(entry.origin(), o) })
+		return i
+	}
+	if space == p.To.Space {
+		list = list[:place(p.To.Origin)]
+	}
+	if space == p.From.Space {
+		list = list[place(p.From.Origin):]
+	}
+	return list
+}
+
+func (h OriginHead) origin() vclock.Origin { return h.Origin }
+func (f *upFeed) origin() vclock.Origin    { return f.Origin }
+
+func checkPart(p Part) error {
+	bound := func(f Feed) bool {
+		return f == Feed{} || validName(f.Space) && (f.Origin == "" || validOrigin(f.Origin))
+	}
+	return cmp.Or(need(bound(p.From) && bound(p.To), "bounds of the part"), need(p.N > 0 || p.Last(), "number of the part"),
+		need((p.N > 1) == (p.From != Feed{}), "beginning of the part"), need(p.endsAfter(p.From), "end of the part"))
+}
+
+// checkInPart checks that the list of a space has only feeds of the part.
+func checkInPart[T listed](p Part, space string, list []T) error {
+	return need(p.Touches(space) && len(inPart(p, space, list)) == len(list), "feed outside the part")
+}
+
+// room is what is left of a message for lists of feeds.
+type room struct {
+	spaces, feeds, bytes int
+	entryBytes           int // at most, that a feed takes beside its origin
+	spaceBytes           int // at most, that a space takes beside its name and its feeds
+	used                 bool
+	limits               *limits.Set
+}
+
+// headBytes is the most that a [Head] takes in a message.
+const headBytes = 2 + 11 + 34
+
+func questionRoom(l *limits.Set) room {
+	r := room{limits: l, spaces: l.Of(limits.SpacesPerNode, MaxSpacesPerNode), feeds: l.Of(limits.FeedsPerAttach, MaxFeedsPerAttach)}
+	r.bytes, r.entryBytes, r.spaceBytes = MaxMessageBytes-4<<10, headBytes+8, 32+MaxKnownCheckpoints*len(session.CheckpointID{})
+	return r
+}
+
+// answerRoom has twice the feeds of a question, because the core may hold feeds that the question lacks.
+func answerRoom(l *limits.Set) room {
+	r := questionRoom(l)
+	r.feeds, r.entryBytes, r.spaceBytes = 2*r.feeds, 2*headBytes+19, 26
+	return r
+}
+
+// fitting returns how many entries of a space's list fit into a room, and whether that is the whole space.
+func fitting[T listed](r *room, space string, list []T) (count int, whole bool) {
+	if r.limits.Note(limits.SpacesPerNode, r.spaces == 0) {
+		return 0, false
+	}
+	bytes := r.bytes - len(space) - r.spaceBytes
+	for _, entry := range list {
+		bytes -= len(entry.origin()) + r.entryBytes
+		if r.limits.Note(limits.FeedsPerAttach, count == r.feeds || bytes < 0) {
+			return count, false
+		}
+		count++
+	}
+	return count, bytes >= 0
+}
+
+// use takes the room that a list needs.
+func use[T listed](r *room, space string, list []T) {
+	r.used = true
+	r.spaces--
+	r.feeds -= len(list)
+	r.bytes -= len(space) + r.spaceBytes
+	for _, entry := range list {
+		r.bytes -= len(entry.origin()) + r.entryBytes
+	}
+}
+
+// fill puts the list of a space into a part, and returns what goes in. If the part ends here, end is where. A space is
+// divided only if it does not fit into an empty part.
+func fill[T listed](r *room, space string, list []T) (taken []T, end Feed) {
+	count, whole := fitting(r, space, list)
+	switch {
+	case whole:
+		use(r, space, list)
+		return list, Feed{}
+	case r.used:
+		return nil, Feed{Space: space}
+	}
+	return list[:count], Feed{Space: space, Origin: list[count].origin()}
+}
+
+// Unanswered names the spaces of which the attached core node has not yet said what it holds. A node counts as behind
+// in these. The zero value names none.
+type Unanswered struct {
+	From string // this space and all that follow it by name, for which later parts answer; empty: none
+	// Beside a core node of a release before 0.7.0:
+	Any     bool     // the node is still finding out what the core holds
+	TooLong []string // spaces with more feeds than an answer of that release can list
+}
+
+// Has reports whether a space is without an answer.
+func (u Unanswered) Has(space string) bool {
+	return u.From != "" && space >= u.From || u.Any || slices.Contains(u.TooLong, space)
+}
+
+// None reports whether all spaces have an answer.
+func (u Unanswered) None() bool { return !u.Coming() && len(u.TooLong) == 0 }
+
+// Coming reports whether further answers are on their way.
+func (u Unanswered) Coming() bool { return u.From != "" || u.Any }
