@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -30,9 +31,10 @@ var mixedMarker = regexp.MustCompile(`mark[0-9]+z`)
 
 // mixedRequest is one request to the mixed session, with what its tries have done.
 type mixedRequest struct {
-	key    string
-	cmds   []session.Command
-	marker string // must be shown unless a request has removed it; empty if a concurrent write may hide it
+	key     string
+	cmds    []session.Command
+	marker  string     // must be shown unless a request has removed it; empty if a concurrent write may hide it
+	carrier vclock.Dot // the message op that has the marker, of the last try that wrote one
 
 	// removes picks what the request takes away of what a node shows. It is nil for other writes.
 	removes  func(*mixedView) any
@@ -126,6 +128,11 @@ func (q *mixedRequest) try(tx session.Tx, rep *replica.Replica, now replica.Now)
 		if !a.Replayed {
 			a.Ops = append(all.Ops, a.Ops...)
 			all = a
+		}
+	}
+	for i := range all.Ops {
+		if put, is := all.Ops[i].Body.(session.Put); is && q.marker != "" && bytes.Contains(put.Content, []byte(q.marker)) {
+			q.carrier = all.Ops[i].Dot
 		}
 	}
 	if all.Replayed = len(all.Ops) == 0; !all.Replayed {
@@ -234,8 +241,11 @@ func (w *world) judgeMixed() {
 		}
 		var stored []string
 		applied, again, losses := map[string]bool{}, map[string]bool{}, len(v.Document.MissingOps) > 0
+		givenUp := map[vclock.Dot]bool{} // a compaction has several ops with one key, and damage can take a single one
 		n.eachOp("default", func(op *session.Op, rec *session.Record) {
-			if losses = losses || op.StandsIn(); op.Session == mixedName && rec.Slot != 0 {
+			givenUp[op.Dot] = op.StandsIn()
+			losses = losses || op.StandsIn()
+			if op.Session == mixedName && rec.Slot != 0 {
 				key, _, _ := strings.Cut(op.ClientKey(), "/")
 				applied[op.ClientKey()], again[key] = true, again[key] || op.Key != op.ClientKey()
 				stored = append(stored, mixedMarker.FindAllString(string(rec.Bytes), -1)...)
@@ -256,7 +266,7 @@ func (w *world) judgeMixed() {
 			}
 		}
 		for _, q := range w.mixing {
-			if q.marker != "" && done(q) && !touched[q.marker] && !slices.Contains(shown, q.marker) {
+			if q.marker != "" && done(q) && !givenUp[q.carrier] && !touched[q.marker] && !slices.Contains(shown, q.marker) {
 				w.problem(removesWhatItSaw, n.lane, "nobody has removed %s, and %s does not show it", q.marker, n.lane)
 			}
 		}
