@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
 // ingest reads one partition's stream into the store; it is the host of a [streams.Stream].
@@ -246,7 +247,11 @@ func (g *ingest) Dropped(m *streams.Message, why error) {
 }
 
 func (g *ingest) Refused(f *protocol.Frame, why error) {
-	g.log.Warn("frame refused", slog.String("space", f.Space), slog.String("origin", string(f.Origin)),
+	level := slog.LevelWarn
+	if errors.Is(why, replica.ErrGap) && g.delivery.askingPeers() { // a store that is being filled has one in each feed
+		level = slog.LevelDebug
+	}
+	g.log.Log(g.ctx, level, "frame refused", slog.String("space", f.Space), slog.String("origin", string(f.Origin)),
 		slog.Uint64("from", uint64(f.From)), slog.Any("error", why))
 }
 

@@ -14,11 +14,12 @@ import (
 
 // deliveries is the host of a [Delivery] over a store in memory.
 type deliveries struct {
-	asking bool
 	Host
 	stub  *fixture.Host
 	heads []protocol.FeedHead // that the machine was told
 
+	asking   bool     // the peers
+	detached int      // attachments that were ended
 	answered []uint64 // attaches that were granted
 }
 
@@ -31,6 +32,9 @@ func (d *deliveries) Wake(protocol.Instant) {}
 func (d *deliveries) Send(s protocol.Send) {
 	if m, ok := s.Message.(protocol.Attached); ok {
 		d.answered = append(d.answered, m.Request)
+	}
+	if _, ok := s.Message.(protocol.Detach); ok {
+		d.detached++
 	}
 }
 

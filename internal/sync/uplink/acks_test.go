@@ -89,4 +89,10 @@ func TestNoLevelCoreBeforeTheAttach(t *testing.T) {
 	step(protocol.Wake{}, protocol.EdgeOutput{Released: through(write, 1)}, false)
 	step(protocol.Wake{}, protocol.EdgeOutput{Unacked: through(cause, 2), Facts: []protocol.Fact{protocol.AttachGranted{}}}, false)
 	step(protocol.Wake{}, protocol.EdgeOutput{Acked: through(cause, 9)}, true)
+
+	// In a list of several parts, the last one may be that which tells.
+	write.Seq++
+	step(protocol.LinkUp{}, protocol.EdgeOutput{Released: through(write, 2)}, false)
+	step(protocol.Wake{}, protocol.EdgeOutput{Facts: []protocol.Fact{protocol.AttachGranted{Unanswered: protocol.Unanswered{From: "a"}}}}, false)
+	step(protocol.Wake{}, protocol.EdgeOutput{Facts: []protocol.Fact{protocol.PartAnswered{N: 2}}}, true)
 }

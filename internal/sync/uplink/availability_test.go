@@ -82,6 +82,32 @@ func TestEdgeOfARefillingRegionLacksSessions(t *testing.T) {
 	}
 }
 
+// A space without an answer is behind, also after a cut between two parts. One that has its answer is not.
+func TestSpaceWithoutAnAnswerIsBehind(t *testing.T) {
+	t.Parallel()
+	a := Availability{host: stoppedClock{}, fetcher: &sessionFetcher{}, lack: lack{bare: true}, cfg: &Config{Machine: protocol.EdgeConfig{Everything: true}}}
+	check := func(when, space string, want bool) {
+		t.Helper()
+		if a.Behind(space) != want || a.MayLack(space, "s") != want || a.lack.core != "" && a.CatchUp(space).Level == want {
+			t.Errorf("%s, %s: behind %v, may lack %v, %+v; want behind: %v", when, space, a.Behind(space), a.MayLack(space, "s"), a.CatchUp(space), want)
+		}
+	}
+	a.lack.granted(1, protocol.AttachGranted{Core: "core-1", Unanswered: protocol.Unanswered{From: "m"}}, nil, nil)
+	for _, a.lack.core = range []string{"", "core-1"} {
+		check("after the first part", "a", false)
+		check("after the first part", "m", true)
+		check("after the first part", "z", true)
+	}
+	if !a.StoreLacksOps() || !a.CatchUp("z").Busy {
+		t.Error("the edge counts as in sync, or its gate would not wait for the next part")
+	}
+	a.lack.answered(nil, protocol.Unanswered{}, nil, nil)
+	check("after the last part", "z", false)
+	if a.StoreLacksOps() {
+		t.Error("the edge is not in sync after the last part")
+	}
+}
+
 type stoppedClock struct{ availabilityHost }
 
 func (stoppedClock) Now() protocol.Instant { return 1 }
