@@ -31,6 +31,7 @@ func (c *Core) tellReady(ctx context.Context) error {
 	for had := true; ; {
 		streams := c.bus.Streams()
 		c.tellAway(streams)
+		c.tellLimits()
 		since := c.noQuorumSince(streams, time.Now())
 		if has := since.IsZero(); has != had {
 			had = has

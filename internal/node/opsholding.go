@@ -26,16 +26,21 @@ func (n opsHolding) Report(_ context.Context, st *service.Status) (stock service
 	}
 	st.Spaces = []service.SpaceStatus{}
 	due := make([]int, len(spaces))
+	widest, origins := "", 0
 	for i, space := range spaces {
 		s, held, err := n.spaceStatus(space)
 		if err != nil {
 			return stock, err
 		}
 		s.Version, due[i] = n.spaceVersion(space, held)
+		if held.Len() > origins {
+			widest, origins = space, held.Len()
+		}
 		st.Spaces = append(st.Spaces, s)
 		stock.Items += s.Ops
 		stock.Unsent += uint64(s.Backlog)
 	}
+	n.noteWidest(widest, origins)
 	return stock, n.noteOrigins(st.Spaces, due)
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -16,8 +17,10 @@ const (
 	// crowdedSpace is the number of origins in one space at which its version has about 4 KB, half of what
 	// many proxies take in a header.
 	crowdedSpace = 256
-	// crowdedNode is the number in all spaces together that fills a quarter of an attach.
+	// crowdedNode is the number in all spaces together that fills a quarter of one message of an attach.
 	crowdedNode = protocol.MaxFeedsPerAttach / 4
+	// mostOrigins is about how many origins the checkpoints of a space can cover: 256 parts, which are at least half full.
+	mostOrigins = 600_000
 )
 
 // lookAtAllSpaces has the sweep look for checkpoints also in spaces that do not change: checkpoints may just have been
@@ -48,6 +51,12 @@ func (n *Node) spaceVersion(space string, held vclock.Vector) (version string, d
 		return short.String(), due
 	}
 	return held.String(), due
+}
+
+// noteWidest keeps the degraded mode of a node that has a space with nearly too many origins for a checkpoint.
+func (n *Node) noteWidest(space string, origins int) {
+	n.modes.Note("origins_near_limit", health.Near(origins, mostOrigins),
+		"the space %s has %d origins, and checkpoints may cover no more than %d", space, origins, mostOrigins)
 }
 
 // noteOrigins keeps the degraded mode of a node whose spaces need checkpoints. due has the counts of spaceVersion.

@@ -79,3 +79,13 @@ func (b *Bus) TrustRecord(ctx context.Context, name string) ([]byte, error) {
 	}
 	return m.Data, nil
 }
+
+// TrustBytes returns how much of its limit this server's copy of the trust stream uses. Both are zero without a copy.
+func (b *Bus) TrustBytes() (used, limit int64, err error) {
+	details, err := b.localStreams()
+	d, ok := details[TrustStreamName]
+	if err != nil || !ok || d.Config == nil {
+		return 0, 0, err
+	}
+	return int64(d.State.Bytes), d.Config.MaxBytes, nil
+}

@@ -99,7 +99,7 @@ func (r *Reports) takeDiagnosis(_, _ string, data []byte) {
 		case r.pending[examination{report.Node, report.Examine}] <- report.Findings:
 		default: // another core node has asked, or the answer is late
 		}
-	} else if _, known := r.stalled[report.Node]; known || len(r.stalled) < maxReports {
+	} else if _, known := r.stalled[report.Node]; known || len(r.stalled) < MaxEdges {
 		report.Erasures, report.Findings = nil, nil
 		r.stalled[report.Node] = health.Heard{NodeReport: report, At: uint64(time.Now().UnixMilli())}
 	}

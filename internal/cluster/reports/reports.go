@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	maxReports      = 16384       // edges that are listed
+	MaxEdges        = 16384       // edges that are listed
 	maxPast         = 60          // of each edge, one for each keepReportEvery
 	keepReportEvery = time.Minute // between looks at what is to be written down
 )
@@ -103,7 +103,7 @@ func (r *Reports) take(subject, _ string, data []byte) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.mute, report.Node)
-	if _, known := r.heard[report.Node]; !known && len(r.heard) >= maxReports {
+	if _, known := r.heard[report.Node]; !known && len(r.heard) >= MaxEdges {
 		return
 	}
 	r.heard[report.Node], r.news[report.Node] = health.Heard{NodeReport: report, At: uint64(time.Now().UnixMilli())}, true
@@ -257,9 +257,16 @@ func (r *Reports) TellLeft(name string) {
 func (r *Reports) NoteMute(node string, mute bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if delete(r.mute, node); mute && len(r.mute) < maxReports {
+	if delete(r.mute, node); mute && len(r.mute) < MaxEdges {
 		r.mute[node] = true
 	}
+}
+
+// Count returns how many edges are listed, also those that are away.
+func (r *Reports) Count() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.heard)
 }
 
 // Older returns the first edge, by name, that last had a release that applies no removals, or "".

@@ -88,7 +88,7 @@ func (r *Reports) learn(told roster, now time.Time) (ask []string) {
 	for _, e := range told.Edges {
 		h, known := r.heard[e.Node]
 		c, at := r.contacts[e.Node], ago(e.SilentMS)
-		if c.core != told.Core && c.at.After(at) || !known && len(r.heard) >= maxReports { // it has moved on, or there is no room
+		if c.core != told.Core && c.at.After(at) || !known && len(r.heard) >= MaxEdges { // it has moved on, or there is no room
 			continue
 		}
 		current := h.Core == told.Core && ago(e.ReportMS).Sub(moment(h.At)) < rosterEvery

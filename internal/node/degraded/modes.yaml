@@ -52,7 +52,33 @@ checkpoints_needed:
     When all nodes are upgraded, set `versions: short` at the core nodes. If that is set, check this edge's link.
 spaces_left_out:
   means: >-
-    The edge has more than 1,024 spaces, or 4,096 origins without a checkpoint. It fetches the excess again whenever it attaches.
+    The edge's core node is older than 0.7.0, and the edge has more than 1,024 spaces, or 4,096 origins without a checkpoint.
+    It fetches the excess again whenever it attaches.
+  do: >-
+    Upgrade the core nodes.
+edges_near_limit:
+  means: >-
+    The region has three quarters of the [edges that it can serve](limits.md#the-size-of-a-fleet).
+  do: >-
+    Revoke edges that will not return. Grow a core of one to three nodes, or put further sites into another region.
+trust_near_limit:
+  means: >-
+    The stream of trust records is three quarters full. When it is full, no edge can be invited or revoked.
+  do: >-
+    Raise `stream_bytes` at all core nodes. The stream takes a thirty-second of it, and at most 512 MiB.
+feeds_near_limit:
+  means: >-
+    The list of this node's spaces and origins takes three quarters of the 2,048 messages that an attach may have. The core refuses a longer list.
+  do: >-
+    Set `versions: short` at the core nodes. If that is set, give this edge fewer spaces, or move spaces to another region.
+origins_near_limit:
+  means: >-
+    A space has 450,000 origins. From about 600,000 on it may get no further [checkpoints](sessions.md#versions), and its versions grow with each restart.
+  do: >-
+    Have the edges write to a new space, or to spaces of their own.
+neighbours_partial:
+  means: >-
+    The edge has more spaces or origins than it can list to its [neighbours](../operate/edges.md#neighbours). The excess syncs only through the core.
   do: >-
     Use fewer spaces, or set `versions: short` at the core nodes.
 neighbours_off:

@@ -32,6 +32,7 @@ type Messages struct {
 	readOnly    func(space string) bool // see [uplink.Config.ReadOnly]
 	leaves      func(space string) bool // see [Config.Leaves]
 	limits      *limits.Set
+	leftOut     int // spaces for which the last question had no room
 	left        map[protocol.Feed]bool
 	contests    contests
 	held        replica.HeadCache
@@ -123,10 +124,14 @@ func (n *Messages) AskOf(r session.Reader, neighbour string, origin vclock.Origi
 	ask = protocol.Attach{Request: request, Node: n.Node, Instance: n.Instance, Cluster: n.Cluster, Origin: origin,
 		Everything: n.Everything && len(spaces) <= most}
 	room := protocol.MaxFeedsPerAttach
+	n.leftOut = max(len(spaces)-most, 0)
 	for _, space := range spaces[:min(len(spaces), most)] {
 		s, bad, err := n.shortHeads(r, space, n.known[neighbour][space], room)
 		if err != nil {
 			return ask, nil, fmt.Errorf("heads of %s: %w", space, err)
+		}
+		if s.Left && bad == nil {
+			n.leftOut++
 		}
 		room, damage = room-len(s.Feeds), cmp.Or(damage, bad)
 		ask.Spaces = append(ask.Spaces, s)

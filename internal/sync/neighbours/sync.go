@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/internal/sync/ingest"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
@@ -35,6 +36,8 @@ type Node interface {
 	ViewAround(read func(session.Reader) (damage, err error)) error
 	Keep(what string, do func(session.Tx) error)
 	Fail(doing string, err error)
+	Problem(p health.Problem)
+	Solved(name string)
 }
 
 // Loop is the uplink, which runs a [Sync] and sends the neighbours' ops on to the core.
@@ -220,10 +223,12 @@ func (n *Sync) pull(name string) {
 		n.loop.Run()
 	}
 	var ask protocol.Attach
+	before := n.messages.leftOut
 	err := n.node.ViewAround(func(r session.Reader) (damage, err error) {
 		ask, damage, err = n.messages.AskOf(r, name, n.node.Origin(), n.rng.Uint64()|1)
 		return damage, err
 	})
+	n.noteLeftOut(before)
 	var data []byte
 	if err == nil {
 		data, err = protocol.AppendMessage(nil, ask)
@@ -244,6 +249,20 @@ func (n *Sync) pull(name string) {
 		}
 		n.take(ingest.NewDeliveries([]protocol.Ingest{{Frames: frames}}).Chunks(), 0, done)
 	})
+}
+
+// noteLeftOut keeps the degraded mode of an edge whose questions have no room for all its spaces.
+func (n *Sync) noteLeftOut(before int) {
+	const mode = "neighbours_partial"
+	switch count := n.messages.leftOut; count {
+	case before:
+	case 0:
+		n.node.Solved(mode)
+	default:
+		n.node.Problem(health.Problem{Name: mode, Detail: fmt.Sprintf(
+			"%d spaces sync only through the core: a question to a neighbour has room for %d spaces, and for %d origins beyond their checkpoints",
+			count, protocol.MaxSpacesPerNode, protocol.MaxFeedsPerAttach)})
+	}
 }
 
 // take commits what a neighbour gave, and has it go up to the core.

@@ -19,7 +19,7 @@ type alerts struct {
 	stall   stall
 	paused  bool // see notePaused
 	leftOut bool // spaces did not fit into the attach that is under way
-	long    bool // attach_long is in force
+	long    bool // feeds_near_limit is in force
 }
 
 // stall is what an edge knows of writes that the core does not store.
@@ -159,19 +159,16 @@ func (a *alerts) attachGranted(f protocol.AttachGranted) {
 
 // partAnswered notes how many parts the list of heads has, or has so far.
 func (a *alerts) partAnswered(f protocol.PartAnswered) {
-	if f.Unanswered.None() || f.N >= manyParts {
+	if f.Unanswered.None() || health.Near(f.N, protocol.MaxParts) {
 		a.noteParts(f.N)
 	}
 }
 
-// manyParts is the length of a list of heads from which on the operator is told.
-const manyParts = protocol.MaxParts * 3 / 4
-
-// noteParts keeps the mode attach_long in force while the list of heads is near its limit.
+// noteParts keeps the mode feeds_near_limit in force while the list of heads is near its limit.
 func (a *alerts) noteParts(parts uint64) {
-	const mode = "attach_long"
+	const mode = "feeds_near_limit"
 	before := a.long
-	a.long = parts >= manyParts
+	a.long = health.Near(parts, protocol.MaxParts)
 	switch {
 	case a.long:
 		a.host.Problem(health.Problem{Name: mode, Detail: fmt.Sprintf(

@@ -130,3 +130,24 @@ func TestHistoryNeeded(t *testing.T) {
 		}
 	}
 }
+
+// The mode feeds_near_limit comes before the core refuses a list, and lasts until a whole list was shorter.
+func TestLongListIsTold(t *testing.T) {
+	t.Parallel()
+	s := fixture.NewHost(t, "edge-1")
+	a, open := alerts{host: s}, protocol.Unanswered{From: "m"}
+	for _, c := range []struct {
+		part protocol.PartAnswered
+		told bool
+	}{
+		{protocol.PartAnswered{N: 1535, Unanswered: open}, false},
+		{protocol.PartAnswered{N: 1536, Unanswered: open}, true},
+		{protocol.PartAnswered{N: 2, Unanswered: open}, true},
+		{protocol.PartAnswered{N: 3}, false},
+	} {
+		a.partAnswered(c.part)
+		if _, told := s.Modes["feeds_near_limit"]; told != c.told {
+			t.Errorf("after %+v the modes are %v", c.part, s.Modes)
+		}
+	}
+}

@@ -2,8 +2,10 @@ package uplink
 
 import (
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -178,4 +180,26 @@ func TestReissueKnowsOfNeighbours(t *testing.T) {
 	}
 	hear()
 	check(1)
+}
+
+// An edge says when it has more spaces than a question to a neighbour can list.
+func TestSpacesBeyondAQuestionAreTold(t *testing.T) {
+	t.Parallel()
+	s, h := fixture.NewHost(t, "edge-1"), &site{}
+	u := startUplink(s, Config{Near: h, Neighbours: peers.NewNeighbours("edge-1", rand.New(rand.NewPCG(1, 2))),
+		Machine: protocol.EdgeConfig{Everything: true}})
+	for _, c := range []struct {
+		spaces int
+		want   string
+	}{{protocol.MaxSpacesPerNode - 1, ""}, {3, "3 spaces sync only through the core"}} {
+		for i := range c.spaces {
+			s.Open(fmt.Sprint("shop-", c.spaces, "-", i), "s")
+		}
+		s.Time = s.Time.Later(peers.PullWait)
+		u.Wake()
+		h.answer(nil, nil)
+		if got, _, _ := strings.Cut(s.Modes["neighbours_partial"], ":"); got != c.want {
+			t.Errorf("the mode says %q, want %q", got, c.want)
+		}
+	}
 }

@@ -250,6 +250,7 @@ func startUplink(s *fixture.Host, cfg Config) *Uplink {
 	m := protocol.DefaultEdgeConfig()
 	m.Node, m.Instance, m.Cluster, m.Origin = s.Rep.Origin().Node(), "i1", "main", s.Rep.Origin()
 	m.Spaces, m.Near = []string{fixture.Space}, cfg.Near != nil
+	m.Everything = cfg.Machine.Everything
 	cfg.Machine = m
 	u, err := New(s, cfg, rand.New(rand.NewPCG(1, 2)))
 	if err == nil {
