@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -192,4 +193,37 @@ func leaderOf(t *testing.T, b *Bus, configs []Config) int {
 	}
 	t.Fatalf("Streams = %+v, want a leader", st)
 	return 0
+}
+
+// TestSlotHasOneTaker lets many take a slot at once. A replicated stream refuses the losers with another code than a
+// single server does, and that is no error either.
+func TestSlotHasOneTaker(t *testing.T) {
+	_, buses, _ := clusterOfThree(t)
+	await(t, "the trust stream takes records", func() bool {
+		if _, err := buses[0].EnsureTrustStream(t.Context()); err != nil {
+			return false
+		}
+		_, err := buses[0].PutTrustRecord(t.Context(), "first", nil)
+		return err == nil
+	})
+	for round := range 5 {
+		subject := fmt.Sprintf("%sslot-%d", TrustSubject, round)
+		var winners atomic.Int64
+		var takers sync.WaitGroup
+		for range 16 {
+			takers.Go(func() {
+				took, err := buses[0].TakeSlot(t.Context(), subject, []byte("mine"), 0)
+				if err != nil {
+					t.Errorf("TakeSlot(%s): %v, want no error", subject, err)
+				}
+				if took {
+					winners.Add(1)
+				}
+			})
+		}
+		takers.Wait()
+		if got := winners.Load(); got != 1 {
+			t.Errorf("%d took %s, want 1", got, subject)
+		}
+	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/jscode"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -24,18 +25,17 @@ func (e *apiError) Error() string { return fmt.Sprintf("jetstream: %s (%d)", e.D
 
 // JetStream's error codes that have a meaning of their own to us.
 const (
-	codeMessageTooLarge    = 10054
-	codeNoMessage          = 10037
-	codeStoreFailed        = 10077 // the stream is full, mostly
-	codeWrongSequence      = 10071
-	codeWrongSequenceConst = 10164
-	codeBadExpectation     = 10193
+	codeMessageTooLarge = 10054
+	codeNoMessage       = 10037
+	codeStoreFailed     = 10077 // the stream is full, mostly
+	codeBadExpectation  = 10193
 )
 
 func (e *apiError) class() error {
-	switch e.ErrCode {
-	case codeWrongSequence, codeWrongSequenceConst:
+	if jscode.WrongSequence(e.ErrCode) {
 		return ErrWrongSequence
+	}
+	switch e.ErrCode {
 	case codeMessageTooLarge, codeStoreFailed, codeBadExpectation, trust.CodeForbidden:
 		return ErrRefused
 	}
