@@ -222,9 +222,14 @@ func (r Record) Contested() bool {
 }
 
 // Records gives all records by name.
-func (l *Ledger) Records() []Record {
+func (l *Ledger) Records() []Record { return l.RecordsBut(nil) }
+
+// RecordsBut is [Ledger.Records] without the records whose names are in a set.
+func (l *Ledger) RecordsBut(names map[string]bool) []Record {
+	wanted := slices.DeleteFunc(slices.Clone(l.order), func(name string) bool { return names[name] })
+	slices.Sort(wanted)
 	var list []Record
-	for _, name := range slices.Sorted(maps.Keys(l.records)) {
+	for _, name := range wanted {
 		list = append(list, l.records[name])
 	}
 	return list
@@ -281,12 +286,17 @@ func (j joined) before(other joined) bool {
 // those who make certificates may be wrong.
 func (l *Ledger) Turn(name string) int { return l.last[name].turn + 1 }
 
-// Nodes lists the nodes of the cluster by name, revoked ones too: of each name the last.
+// Nodes lists the nodes of the cluster by name, revoked ones too: of each name the last. It hashes every certificate.
 func (l *Ledger) Nodes() []Node {
-	var list []Node
 	names := slices.AppendSeq(slices.Collect(maps.Keys(l.last)), maps.Keys(l.shownBy))
 	slices.Sort(names)
-	for _, name := range slices.Compact(names) {
+	return l.NodesNamed(slices.Compact(names)...)
+}
+
+// NodesNamed is [Ledger.Nodes] for some names. It leaves out those that no node has.
+func (l *Ledger) NodesNamed(names ...string) []Node {
+	var list []Node
+	for _, name := range names {
 		last, ok := l.current(name)
 		if !ok {
 			continue
@@ -341,7 +351,7 @@ func (l *Ledger) Introduced(name string, me Coring) bool {
 
 // Cores gives the addresses of the core nodes in the region main, and the issuers' certificates of all regions.
 func (l *Ledger) Cores() (addrs []string, issuers [][]byte) {
-	for _, n := range l.Nodes() {
+	for _, n := range l.NodesNamed(l.coreNames...) {
 		if c := l.Core(n.Name); n.Role == peers.Core && !n.Revoked && c.Turn > 0 {
 			addrs, issuers = append(addrs, c.Cores...), append(issuers, c.Issuer)
 		}

@@ -14,9 +14,9 @@ func TokenRecord(hash string) string { return tokenRecord + hash }
 // RevokedTokens gives the bodies of those records.
 func (l *Ledger) RevokedTokens() []json.RawMessage {
 	var list []json.RawMessage
-	for name, r := range l.records {
+	for _, name := range l.news {
 		if strings.HasPrefix(name, tokenRecord) {
-			list = append(list, r.Body)
+			list = append(list, l.records[name].Body)
 		}
 	}
 	return list

@@ -127,8 +127,8 @@ func (s *Service) checkUnused(ctx context.Context, i trust.Invited) (err error) 
 	name, owner := i.Node, ""
 	s.cfg.Ledger.Read(func(b *trust.Ledger) {
 		err = b.CheckDrained(i)
-		for _, n := range b.Nodes() {
-			if n.Name == name && !n.Revoked {
+		for _, n := range b.NodesNamed(name) {
+			if !n.Revoked {
 				owner = b.Map().Owner(n.Region)
 			}
 		}

@@ -73,7 +73,7 @@ type Ledger struct {
 
 	recording sync.Mutex // held by RecordStrangers
 
-	mu     sync.Mutex      // guards what follows
+	mu     sync.Mutex      // guards what follows; is taken within [Ledger.Read], never around it
 	stored map[string]bool // records that the stream has
 	// strangers are the chains of edges that have connected and have no record, by the name of the record to write.
 	strangers map[string][]*x509.Certificate
@@ -119,7 +119,7 @@ func (l *Ledger) InForce(who trust.Identity, chain []*x509.Certificate) (err err
 // revokedCores counts the core nodes of this region that were revoked.
 func (l *Ledger) revokedCores() (n int) {
 	l.Read(func(b *trust.Ledger) {
-		for _, node := range b.Nodes() {
+		for _, node := range b.NodesNamed(b.CoreNames()...) {
 			if node.Role == peers.Core && node.Revoked && node.Region == l.cfg.Own.Who.Region {
 				n++
 			}
@@ -252,10 +252,12 @@ func (l *Ledger) tell(ctx context.Context) error {
 
 // unstored lists the records that the stream is not known to have.
 func (l *Ledger) unstored() (missing []trust.Record) {
-	l.Read(func(b *trust.Ledger) { missing = b.Records() })
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return slices.DeleteFunc(missing, func(r trust.Record) bool { return l.stored[r.Name] })
+	l.Read(func(b *trust.Ledger) {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		missing = b.RecordsBut(l.stored)
+	})
+	return missing
 }
 
 // Unsent returns how many records the stream is not known to have, and whether the stream has yet to be read.
