@@ -149,6 +149,7 @@ type Node struct {
 	repairs   atomic.Uint64 // records repaired since the start
 	dropped   atomic.Uint64 // messages dropped since the start
 	clashes   atomic.Uint64 // see [service.Status.Conflicts]
+	delivered atomic.Uint64 // see [service.Status.Delivered]
 }
 
 // Open opens the store and settles under which origin the node writes. A

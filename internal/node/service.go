@@ -242,7 +242,7 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 	st := service.Status{
 		Node: n.cfg.Name, Role: roleName(n.role), Cluster: n.cfg.Cluster, Version: n.cfg.Version,
 		Origin: string(n.Origin()), Started: n.started.UTC(),
-		Dropped: n.dropped.Load(), Conflicts: n.clashes.Load(),
+		Dropped: n.dropped.Load(), Conflicts: n.clashes.Load(), Delivered: n.delivered.Load(),
 		Clock: n.clock.Status(),
 		Store: service.StoreStatus{Commits: stats.Commits, BytesFree: stats.BytesFree, Repairs: n.repairs.Load(),
 			Problems: []string{}, Compaction: new(n.compactor.Status())},

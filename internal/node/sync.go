@@ -148,6 +148,10 @@ func (s *Sync) Receive(ctx context.Context, data []byte) {
 		return
 	}
 	switch m := m.(type) {
+	case protocol.Deliver:
+		for i := range m.Frames {
+			s.node.delivered.Add(uint64(len(m.Frames[i].Entries)))
+		}
 	case protocol.Receipts:
 		s.node.acks.noteReceipt(s.node.Wall())
 	case protocol.NodeReport:

@@ -320,6 +320,7 @@ type Status struct {
 	LastBackup *time.Time `json:"last_backup_at,omitempty" doc:"when the last whole backup of this node began; absent if none is recorded"`
 
 	Conflicts uint64 `json:"-"` // values that came and were written elsewhere at the same time, since the start
+	Delivered uint64 `json:"-"` // ops that core nodes have delivered to this node since the start, repeats included
 
 	Files     FilesStatus      `json:"files" doc:"that too few core nodes are known to have"`
 	Retention *RetentionStatus `json:"retention,omitempty"`

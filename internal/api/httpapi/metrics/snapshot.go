@@ -110,6 +110,8 @@ func (out sink) node(s *service.Status) {
 		degraded(1, d.Name)
 	}
 	out.counter("causeway_conflicts_total", "Values from elsewhere that met others written at the same time; all are kept.")(float64(s.Conflicts))
+	out.counter("causeway_delivered_ops_total",
+		"Ops that core nodes delivered to this node, repeats included. Reading a stream does not count.")(float64(s.Delivered))
 	if s.Trust != nil && s.Trust.WebCertificate != nil {
 		left := time.Until(s.Trust.WebCertificate.Until).Truncate(time.Second)
 		out.gauge("causeway_web_certificate_seconds", "Time until the certificate of the API ends.")(left.Seconds())
