@@ -1,0 +1,230 @@
+package light
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/base64"
+	"fmt"
+	"log/slog"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/causeway-sync/causeway/edge"
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/liveness"
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Config describes a shop.
+type Config struct {
+	Own    *credentials.Set // of a node that has joined
+	Space  string
+	Cores  []string // URLs
+	Starts int      // how often the shop has started and written before it first reaches the core
+	Counts *Counts  // may be shared by many shops
+}
+
+// Counts adds up the ops that shops have moved.
+type Counts struct {
+	Uploaded atomic.Int64
+	// Again and AgainBytes are the part of the uploads for which enough core nodes had given a receipt before.
+	Again, AgainBytes atomic.Int64
+	// Delivered are ops that the core has sent to a shop. The shop has written them itself, so it needed none.
+	Delivered atomic.Int64
+}
+
+// Edge is a shop. [Edge.Run] keeps it in sync; the other methods may be called from any goroutine.
+type Edge struct {
+	History
+
+	name      string
+	counts    *Counts
+	link      *link.Link
+	pilot     *link.Pilot
+	driver    driver
+	inputs    chan protocol.EdgeInput // closed by nobody
+	ended     chan struct{}           // closed when the machine takes no more inputs
+	reportDue lifecycle.Bell
+	writing   sync.Mutex             // keeps the heads in order on their way to the machine
+	core      atomic.Pointer[string] // nil: not attached
+	released  atomic.Uint64          // ops
+}
+
+// New makes a shop that has written a message after each of its starts.
+func New(cfg Config) (*Edge, error) {
+	e := &Edge{History: History{space: cfg.Space}, name: cfg.Own.Who.Name, counts: cfg.Counts,
+		inputs: make(chan protocol.EdgeInput, 64), ended: make(chan struct{}), reportDue: lifecycle.NewBell()}
+	timeout := time.Duration(edge.DefaultConfig().LinkTimeout)
+	mc := syncconfig.Settings{LinkTimeout: timeout}.EdgeMachine()
+	mc.Node, mc.Instance, mc.Cluster = e.name, randomName(16), cfg.Own.Settings.ClusterName
+	mc.Spaces, mc.Packs = []string{cfg.Space}, true
+	var held []protocol.EdgeInput
+	for range cfg.Starts {
+		mc.Origin = vclock.Origin(e.name + "~" + randomName(8))
+		e.begin(mc.Origin)
+		head, err := e.say(Text())
+		if err != nil {
+			return nil, err
+		}
+		held = append(held, head)
+	}
+	err := e.driver.open(e, mc, held)
+	if err != nil {
+		return nil, err
+	}
+	lc := link.DefaultConfig()
+	lc.Node, lc.Notice, lc.TLS = e.name, timeout, cfg.Own.ToCore()
+	lc.OnUp, lc.OnDown = e.linkUp, e.linkDown
+	e.link, err = link.New(lc)
+	if err != nil {
+		return nil, err
+	}
+	e.pilot = link.NewPilot(e.link, nil, cfg.Cores, e.AttachedTo, slog.New(slog.DiscardHandler))
+	return e, nil
+}
+
+// Run syncs until ctx ends, or until something happens that must not happen to this shop.
+func (e *Edge) Run(ctx context.Context) error {
+	err := lifecycle.Run(ctx,
+		lifecycle.Part{Name: "sync", Run: e.driver.run},
+		lifecycle.Part{Name: "link", Run: e.runLink},
+		lifecycle.Part{Name: "pilot", Run: e.pilot.Run},
+		lifecycle.Part{Name: "incoming", Run: e.watchIncoming},
+		lifecycle.Part{Name: "report", Run: e.report})
+	if err != nil {
+		return fmt.Errorf("%s: %w", e.name, err)
+	}
+	return nil
+}
+
+// Write appends a message, and acknowledges it at level local by returning.
+func (e *Edge) Write() error {
+	e.writing.Lock()
+	defer e.writing.Unlock()
+	head, err := e.say(Text())
+	if err != nil {
+		return err
+	}
+	e.input(head)
+	return nil
+}
+
+// Space returns the name of the shop's space.
+func (e *Edge) Space() string { return e.space }
+
+// AttachedTo names the core node that the shop is attached to; it is empty if there is none.
+func (e *Edge) AttachedTo() string {
+	if core := e.core.Load(); core != nil {
+		return *core
+	}
+	return ""
+}
+
+// Released returns for how many ops enough core nodes have given a receipt.
+func (e *Edge) Released() uint64 { return e.released.Load() }
+
+func (e *Edge) input(in protocol.EdgeInput) {
+	select {
+	case e.inputs <- in:
+	case <-e.ended:
+	}
+}
+
+func (e *Edge) linkUp(server string) { e.input(protocol.LinkUp{Core: server}) }
+
+func (e *Edge) linkDown(error) {
+	e.core.Store(nil)
+	e.pilot.LinkLost()
+	e.input(protocol.LinkDown{})
+}
+
+func (e *Edge) runLink(ctx context.Context) error {
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	receive := func(subject, _ string, data []byte) {
+		m, err := protocol.DecodeMessage(data)
+		if err != nil {
+			fail(fmt.Errorf("message on %s: %w", subject, err))
+			return
+		}
+		if _, wanted := m.(protocol.NodeReport); wanted {
+			e.reportDue.Ring()
+			return
+		}
+		e.input(protocol.Received{Message: m})
+	}
+	for _, subject := range []string{protocol.DeliverSubject(e.name), protocol.ReceiptSubject(e.name)} {
+		cancel, err := e.link.Subscribe(subject, receive)
+		if err != nil {
+			return fmt.Errorf("listen on %s: %w", subject, err)
+		}
+		defer cancel()
+	}
+	err := e.link.Run(ctx)
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	return err
+}
+
+// watchIncoming tells the machine when a big message is on its way here.
+func (e *Edge) watchIncoming(ctx context.Context) error {
+	var coming liveness.Incoming
+	return lifecycle.Every(ctx, time.Second, func() {
+		if coming.Look(e.link.Came()) {
+			e.input(protocol.Incoming{})
+		}
+	})
+}
+
+// report tells the core how the shop is, as often as an edge does.
+func (e *Edge) report(ctx context.Context) error {
+	var reports health.Reports
+	began := time.Now()
+	timer := time.NewTimer(time.Second)
+	defer timer.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-timer.C:
+		case <-e.reportDue:
+			reports = health.Reports{}
+		}
+		core := e.AttachedTo()
+		if core == "" {
+			timer.Reset(time.Second)
+			continue
+		}
+		timer.Reset(health.ReportEvery)
+		released := e.Released()
+		r := protocol.NodeReport{Node: e.name, Version: "light", Core: core, Spaces: e.space, Removes: true,
+			BytesFree: 20 << 30, Backlog: e.Ops() - released, Sessions: uint64(len(e.Talks()))}
+		if !reports.Due(protocol.Instant(time.Since(began)), core, r) {
+			continue
+		}
+		data, err := protocol.AppendMessage(nil, r)
+		if err != nil {
+			return err
+		}
+		if e.link.Publish(protocol.ReportSubject(e.name), data) != nil { // the link is down: report after the next attach
+			reports = health.Reports{}
+		}
+	}
+}
+
+// Text returns a message of 200 characters that no other message has, and that compression does not shrink much.
+func Text() string {
+	var random [150]byte
+	rand.Read(random[:]) // never fails
+	return base64.StdEncoding.EncodeToString(random[:])
+}
+
+func randomName(length int) string { return strings.ToLower(rand.Text()[:length]) }
