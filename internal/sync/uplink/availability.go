@@ -77,7 +77,11 @@ func (a *Availability) feedsWillBeCut() {
 
 // Behind reports whether a part of a space is still on its way from the core.
 func (a *Availability) Behind(space string) bool {
-	return a.fetcher != nil && (a.lack.starts(a.host.Now()) || a.lack.of(space) || a.lack.filling || !a.lack.heard && a.lack.part != 0)
+	if a.fetcher == nil {
+		return false
+	}
+	l, at := &a.lack, a.host.Now()
+	return l.starts(at) || l.awaits(at) || l.of(space) || l.filling || !l.heard && l.part != 0
 }
 
 // BehindAnywhere reports whether [Availability.Behind] is true for any space, also for one of which no op has arrived yet.
@@ -130,9 +134,9 @@ func (a *Availability) observe(in protocol.EdgeInput, facts []protocol.Fact, gue
 		a.lack.persisted(a.host.Now(), in)
 		f.moved(in.Space)
 	case protocol.LinkUp:
-		a.lack.linked = true
+		a.lack.linked, a.lack.asked = true, max(a.host.Now(), 1)
 	case protocol.LinkDown:
-		a.lack.core, a.lack.linked = "", false
+		a.lack.core, a.lack.linked, a.lack.asked = "", false, 0
 		f.forget()
 	}
 	for _, fact := range facts {
@@ -149,7 +153,13 @@ func (a *Availability) observe(in protocol.EdgeInput, facts []protocol.Fact, gue
 		case protocol.PartAnswered:
 			a.lack.answered(fact.Behind, fact.Unanswered, a.told.Through, a.lacksMuch)
 			a.changed = true
-		case protocol.AttachFailed, protocol.AttachmentLost:
+		case protocol.AttachFailed:
+			if fact.Code != 0 {
+				a.lack.asked = 0
+			}
+			a.lack.core = ""
+			f.forget()
+		case protocol.AttachmentLost:
 			a.lack.core = ""
 			f.forget()
 		}
@@ -161,6 +171,7 @@ func (a *Availability) observe(in protocol.EdgeInput, facts []protocol.Fact, gue
 //   - A core node: while it is [refill.Runner.Refilling].
 //   - An attached edge: while its region is being refilled. Also while the core has more of the space, unless the core has
 //     just told what it has of the session.
+//   - An edge that has nothing from the core yet: while it waits for the first answer to its attach.
 //   - An edge that is cut off: only if the link broke while the edge was being refilled. Any such edge may lack a few
 //     writes, and clients must be able to begin conversations there.
 func (a *Availability) MayLack(space, id string) bool {
@@ -171,7 +182,7 @@ func (a *Availability) MayLack(space, id string) bool {
 	case f.set.Of(space, id) != nil:
 		return false
 	case l.core == "":
-		return l.refilled && (l.of(space) || l.filling || !l.heard)
+		return l.refilled && (l.of(space) || l.filling || !l.heard) || l.bare && l.awaits(a.host.Now())
 	}
 	return l.filling || l.of(space) && !f.level[topic{space, id}]
 }

@@ -108,6 +108,36 @@ func TestSpaceWithoutAnAnswerIsBehind(t *testing.T) {
 	}
 }
 
+// The first answer can take long on a thin link. A new edge does not deny sessions meanwhile. It does so, like any edge
+// that is cut off, once the core has refused it, the link is down, or no answer comes at all.
+func TestNewEdgeWaitsForTheFirstAnswer(t *testing.T) {
+	t.Parallel()
+	for name, end := range map[string]func(*fixture.Host, *Uplink){
+		"answered": func(s *fixture.Host, u *Uplink) { grant(s, u, protocol.SpaceState{Space: fixture.Space}) },
+		"refused": func(s *fixture.Host, u *Uplink) {
+			u.Input(protocol.Received{Message: protocol.Refused{Request: s.Attach.Request, Code: protocol.CodeNotReady}})
+		},
+		"cut":    func(_ *fixture.Host, u *Uplink) { u.Input(protocol.LinkDown{}) },
+		"silent": func(s *fixture.Host, _ *Uplink) { s.Time = s.Time.Later(firstAnswer) },
+	} {
+		s := fixture.NewHost(t, "edge-1")
+		u := startUplink(s, Config{Ahead: noSessions{}})
+		a := u.Availability
+		u.Input(protocol.LinkUp{Core: "core-1"})
+		s.Time = s.Time.Later(2 * firstAttach)
+		if !a.Behind(fixture.Space) || !a.MayLack(fixture.Space, "s") {
+			t.Errorf("%s: the edge counts as whole before any answer", name)
+		}
+		end(s, u)
+		if a.Behind(fixture.Space) || a.MayLack(fixture.Space, "s") {
+			t.Errorf("%s: the edge still counts as behind", name)
+		}
+	}
+}
+
+// noSessions is for an edge that is asked for no session.
+type noSessions struct{ AheadHost }
+
 type stoppedClock struct{ availabilityHost }
 
 func (stoppedClock) Now() protocol.Instant { return 1 }

@@ -13,6 +13,9 @@ import (
 // firstAttach is how long after its start an edge may be about to hear what the core has.
 const firstAttach = 2 * time.Second
 
+// firstAnswer is how long after the link has come up the first answer of a run may be on its way. It can have a megabyte.
+const firstAnswer = 30 * time.Second
+
 // partKey is in the store as long as something that the core showed is lacking. An edge that starts without a core
 // goes by it.
 var partKey = []byte("n/part")
@@ -28,6 +31,7 @@ type lack struct {
 	core   string                                  // that the edge is attached to; empty: none
 	heard  bool                                    // a core node has told what it has
 	first  protocol.Instant                        // until when that is waited for
+	asked  protocol.Instant                        // when the link came up; zero: it is down, or the core has refused the edge
 	part   byte                                    // the value of partKey in the store; zero: there is none
 	spaces map[string]map[vclock.Origin]vclock.Seq // how far the core has the feeds
 	ops    map[string]int                          // of spaces that were lacking at the attach
@@ -102,6 +106,11 @@ func (l *lack) persisted(at protocol.Instant, p protocol.Persisted) {
 
 // starts reports whether the edge has just started, and may be about to attach.
 func (l *lack) starts(at protocol.Instant) bool { return !l.heard && at < l.first }
+
+// awaits reports whether the edge has reached the core for the first time in this run, and has no answer yet.
+func (l *lack) awaits(at protocol.Instant) bool {
+	return !l.heard && l.asked != 0 && at < l.asked.Later(firstAnswer)
+}
 
 func (l *lack) of(space string) bool { return l.spaces[space] != nil || l.unanswered.Has(space) }
 

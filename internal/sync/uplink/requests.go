@@ -102,6 +102,9 @@ func (a *Availability) wait(v *waitingRequest) protocol.Instant {
 		if !v.Guest && a.lack.starts(at) && a.unknown(t) {
 			return a.lack.first
 		}
+		if until := a.lack.asked.Later(aheadWait); !v.Guest && a.lack.bare && a.lack.awaits(at) && at < until && a.unknown(t) {
+			return until // on a good link the answer is about to come
+		}
 		lacks := a.lack.of(t.space)
 		little := lacks && !a.lacksMuch(t.space)
 		if v.slow == 0 && little {
