@@ -5,6 +5,8 @@ import (
 	"iter"
 	"slices"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 )
 
 // The edge half's side of an attach: it lists its heads, part by part (see [Part]), and takes the answers.
@@ -35,7 +37,7 @@ func (e *Edge) askPart(out *EdgeOutput) {
 	r, looked := questionRoom(e.cfg.Limits), 0
 	divided := a.Part.N > 1 || e.cfg.Everything && len(e.names) > MaxSpacesPerNode // else the list may fit into one message
 	for space := range e.listedSpaces(a.Part.From.Space) {
-		if divided && looked >= MaxFeedsPerStep {
+		if divided && e.cfg.Limits.Full(limits.FeedsPerStep, looked, MaxFeedsPerStep) {
 			a.Part.To = Feed{Space: space}
 			break
 		}

@@ -40,8 +40,7 @@ func (k *Reads) AttachAsked(r session.Reader, ask protocol.Attach, ready bool) (
 	in.Attach.Spaces = slices.Clone(ask.Spaces)
 	looked, listed := 0, 0
 	for i, space := range spaces {
-		full := i >= k.maxSpaces() || looked >= protocol.MaxFeedsPerStep || listed >= 2*k.limits.Of(limits.FeedsPerAttach, protocol.MaxFeedsPerAttach)
-		if full && ask.Part.N > 0 {
+		if ask.Part.N > 0 && k.enough(i, looked, listed) {
 			in.Attach.Part.To = protocol.Feed{Space: space}
 			in.Attach.Spaces = slices.DeleteFunc(in.Attach.Spaces, func(s protocol.SpaceHeads) bool { return s.Space >= space })
 			break
@@ -59,6 +58,13 @@ func (k *Reads) AttachAsked(r session.Reader, ask protocol.Attach, ready bool) (
 		listed += len(answer.Feeds)
 	}
 	return in, damage, nil
+}
+
+// enough reports whether a part ends after so many spaces, feeds that were looked at, and feeds that its answer lists.
+func (k *Reads) enough(spaces, looked, listed int) bool {
+	return k.limits.Full(limits.SpacesPerNode, spaces, protocol.MaxSpacesPerNode) ||
+		k.limits.Full(limits.FeedsPerStep, looked, protocol.MaxFeedsPerStep) ||
+		listed >= 2*k.limits.Of(limits.FeedsPerAttach, protocol.MaxFeedsPerAttach)
 }
 
 func (k *Reads) maxSpaces() int { return k.limits.Of(limits.SpacesPerNode, protocol.MaxSpacesPerNode) }

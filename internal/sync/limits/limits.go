@@ -14,6 +14,7 @@ const (
 	Claims         Name = "MaxClaims"
 	FeedsPerAsk    Name = "MaxFeedsPerAsk"
 	FeedsPerAttach Name = "MaxFeedsPerAttach"
+	FeedsPerStep   Name = "MaxFeedsPerStep"
 	FetchTries     Name = "FetchTries"
 	FirstWindow    Name = "FirstWindow"
 	GuestBurst     Name = "GuestBurst"

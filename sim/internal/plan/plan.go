@@ -363,7 +363,7 @@ const (
 var SmallLimits = map[limits.Name]int{
 	limits.CreditBytes: 256, limits.Claims: 1, limits.FeedsPerAsk: 1, limits.IdleNotes: 2, limits.InFlight: 2,
 	limits.Marks: 4, limits.ReadsInFlight: 1, limits.Receipts: 1, limits.Retired: 2, limits.Wants: 1,
-	limits.FeedsPerAttach: 6, limits.FetchTries: 1, limits.GuestBurst: 1, limits.Guests: 2, limits.OpsPerAsk: 2, limits.SessionOps: 2,
+	limits.FeedsPerAttach: 6, limits.FeedsPerStep: 14, limits.FetchTries: 1, limits.GuestBurst: 1, limits.Guests: 2, limits.OpsPerAsk: 2, limits.SessionOps: 2,
 	limits.SpacesPerNode: 2,
 }
 
