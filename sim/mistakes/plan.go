@@ -9,8 +9,8 @@ import (
 // regionSeeds is added to the seeds that are tried for a mistake whose name begins with "region-". Their plans have regions.
 const regionSeeds = 1_000_000
 
-// shopSeeds is added for a mistake whose name begins with "shop-" or "removal-". Those plans have large values, labels,
-// retirement, and a session with every kind of removal.
+// shopSeeds is added for a mistake whose name begins with "shop-", "removal-" or "chain-". Those plans have large values, labels,
+// retirement, a session with every kind of removal, and long lists of heads.
 const shopSeeds = 10_000
 
 // rivalSeeds is added for a mistake whose name begins with "rival-". Those plans have regions, labels and concurrent placements.
@@ -26,7 +26,7 @@ func seedsBefore(mistake string) uint64 {
 		return regionSeeds
 	case strings.HasPrefix(mistake, "rival-"):
 		return rivalSeeds
-	case strings.HasPrefix(mistake, "shop-"), strings.HasPrefix(mistake, "removal-"):
+	case strings.HasPrefix(mistake, "shop-"), strings.HasPrefix(mistake, "chain-"), strings.HasPrefix(mistake, "removal-"):
 		return shopSeeds
 	}
 	return 0

@@ -80,9 +80,11 @@ var facts = [...]struct{ names, noticed string }{
 		"a client asked a node that was down; nobody served the stream"},
 	{"attach_granted attach_denied attach_failed attachment_lost node_attached node_gone core_cut_off in_place",
 		"attachments of nodes to a core node; that core node reaches no majority, or changes its way of clearing"},
-	{"publish_unsettled resending ignored gap_found upheld store_replaced spaces_left_out",
+	{"publish_unsettled resending ignored gap_found upheld store_replaced",
 		"outcome of a frame unknown; sent again; a message of no use; a missing frame; most core stores agree " +
-			"with the node where a fork seemed to be; a core store began anew; too many spaces"},
+			"with the node where a fork seemed to be; a core store began anew"},
+	{"part_answered spaces_left_out",
+		"a list of heads had a further part; never noticed, because no list is cut, and accepted so that older scenario files load"},
 	{"forked equivocation fork_refused fenced regressed clone_suspected",
 		"one number with two contents, and what follows; storage fell back; two nodes of one name"},
 	{"origin_renewed origin_not_renewed ops_reissued ops_not_reissued gave_way not_given_way",

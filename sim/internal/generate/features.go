@@ -18,8 +18,6 @@ func (d *generator) manySpaces() {
 	if !d.oneIn(400) || p.Budget > 0 {
 		return
 	}
-	// Core nodes visit each other also where nothing goes wrong.
-	p.Expect.Without = slices.DeleteFunc(slices.Clone(p.Expect.Without), func(fact string) bool { return fact == "spaces_left_out" })
 	p.Window = 0 // each space is a delivery of its own: one at a time would take longer than Settle
 	for i := range protocol.MaxSpacesPerNode + 1 + d.rng.IntN(50) {
 		p.Calls = append(p.Calls, plan.Call{At: time.Duration(i) * 5 * time.Millisecond, Client: "opener",
