@@ -21,6 +21,8 @@
 //     distinct stores have given a receipt whose chain equals ours.
 //   - Deliveries of an attachment are handed over in order without a gap, or
 //     the attachment is given up and made anew from what the store then holds.
+//   - A step looks at the feeds that its input names, or that are due, and at one part of a list. It never looks at
+//     all feeds or all spaces, except beside a node of a release before 0.7.0.
 //   - Bytes and messages of a peer never panic a machine; one that is refused
 //     leaves the machine as it was.
 //
@@ -56,7 +58,8 @@
 //
 //  1. An Attach shows what the node holds, the answer what the core holds. Without an answer the node tries again,
 //     perhaps elsewhere; a late answer to an earlier try extends the wait. Spaces that the node wrote in and carries no
-//     longer are compared, not delivered. Another set of spaces is a new attach.
+//     longer are compared, not delivered. Another set of spaces is a new attach. A long list goes in several parts,
+//     and nothing is concluded about a feed before its part is answered: see [Part].
 //  2. Deliveries are numbered without a gap. A gap, a heartbeat with a higher number, silence or an error ends the
 //     attachment; a new one begins from what the store then holds.
 //  3. The core sends a few small deliveries ahead of credit, more and bigger ones on a quick link. Attachments take
@@ -77,7 +80,7 @@
 //   - gap: dropped; Want goes to the author, from the third time on to all who carry the space;
 //   - fork: kept as evidence; the origin is fenced and refused with code 5.
 //
-// A missing or senseless message has the node visit its peers.
+// A missing or senseless message has the node visit its peers. No Want goes out before that: see [AskingPeers].
 //
 // # Origins
 //
