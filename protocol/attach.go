@@ -175,9 +175,11 @@ func (e *Edge) join(at Instant, m Attached) AttachGranted {
 	d.inPlace, d.fill = m.InPlace, m.Fill
 	e.doubles.note(m.Attachment)
 	e.required, e.all = m.StoresRequired, m.Stores
-	return AttachGranted{Core: d.peer, Attachment: m.Attachment, Stores: m.Stores, Required: m.StoresRequired,
+	granted := AttachGranted{Core: d.peer, Attachment: m.Attachment, Stores: m.Stores, Required: m.StoresRequired,
 		Partitions: m.Partitions, Behind: e.behind(m), Unanswered: d.list.unanswered,
 		Retention: m.Retention, InPlace: m.InPlace, Fill: m.Fill}
+	granted.Unshown, granted.Unlisted = e.asReleased(d.list.unanswered)
+	return granted
 }
 
 // withNewSpaces returns the spaces of an answer, and an empty state for each space of its part that has come to us since

@@ -148,9 +148,7 @@ func (e *Edge) attachedCut(at Instant, m Attached, out *EdgeOutput) {
 		e.notePage(at, m)
 	}
 	d.list.unanswered = Unanswered{Any: pending, TooLong: slices.Clone(o.tooLong)}
-	granted := e.join(at, m)
-	granted.Unshown, granted.Unlisted = d.list.unanswered.TooLong, m.Unlisted
-	out.fact(granted)
+	out.fact(e.join(at, m))
 	e.compare(at, m, m.Spaces, out)
 	e.region.fresh = false
 }
@@ -243,4 +241,13 @@ func (e *Edge) moveOn(at Instant, out *EdgeOutput) {
 		out.send(ToCore, e.down.peer, Detach{Attachment: e.down.attachment})
 		e.down.reset(e.down.failures)
 	}
+}
+
+// asReleased returns the fields of [AttachGranted] by which programs for releases before 0.7.0 know of spaces without an answer.
+func (e *Edge) asReleased(u Unanswered) (unshown []string, unlisted int) {
+	if u.None() {
+		return nil, 0
+	}
+	unshown = slices.DeleteFunc(slices.Clone(e.cfg.Spaces), func(space string) bool { return !u.Has(space) })
+	return unshown, max(len(unshown), 1)
 }

@@ -83,8 +83,8 @@ type (
 		Stores, Required, Partitions int
 		Behind                       []FeedSeq
 		Unanswered                   Unanswered
-		Unshown                      []string // the same as Unanswered.TooLong
-		Unlisted                     int      // see [Attached]
+		Unshown                      []string // those of them that are carried by name
+		Unlisted                     int      // at least so many are Unanswered
 		Retention                    time.Duration
 		InPlace                      bool
 		Fill                         Fill

@@ -280,13 +280,16 @@ func (r *Refill) lacking() bool {
 }
 
 // Incomplete tells what the node still fetches from another core node, so that it has less
-// than its store should: so many feeds, and more if some spaces are without an answer. An empty
-// name: nothing, or only for a moment yet.
-func (r *Refill) Incomplete(at protocol.Instant) (from string, feeds int, more bool) {
+// than its store should: so many feeds, and those of at least so many spaces that are without
+// an answer. All zero: nothing, or only for a moment yet.
+func (r *Refill) Incomplete(at protocol.Instant) (from string, feeds, spaces int) {
 	if r.at == nil || !r.lacking() || at < r.since.Later(incompleteAfter) {
-		return "", 0, false
+		return "", 0, 0
 	}
-	return r.at.name, len(r.lacks), !r.unanswered.None()
+	if !r.unanswered.None() {
+		spaces = 1
+	}
+	return r.at.name, len(r.lacks), spaces
 }
 
 // Filling reports whether the node may lack much of what its peers hold: they were not all asked since the start, it

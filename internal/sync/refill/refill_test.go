@@ -318,11 +318,11 @@ func TestRefillIncomplete(t *testing.T) {
 		t.Errorf("after a second something is still to come from %s, want that said later", from)
 	}
 	v.pass(6 * time.Second)
-	if from, feeds, more := v.r.Incomplete(v.at); from != v.where() || feeds != 1 || !more {
-		t.Errorf("%d feeds to come from %q, and more: %v; want 1 and more from %s", feeds, from, more, v.where())
+	if from, feeds, more := v.r.Incomplete(v.at); from != v.where() || feeds != 1 || more == 0 {
+		t.Errorf("%d feeds to come from %q, and %d spaces; want 1 and more from %s", feeds, from, more, v.where())
 	}
 	v.told(protocol.Persisted{Feed: feed, Head: protocol.Head{Seq: 9}})
-	if from, _, more := v.r.Incomplete(v.at); from == "" || !more {
+	if from, _, more := v.r.Incomplete(v.at); from == "" || more == 0 {
 		t.Error("complete although spaces are without an answer")
 	}
 	v.note(protocol.PartAnswered{Core: v.where(), N: 2})

@@ -30,7 +30,8 @@ func (r *Runner) Turn(at protocol.Instant) (*protocol.LinkUp, protocol.Instant) 
 		return nil, 0
 	}
 	move, wake := r.refill.Turn(at)
-	r.host.Filling(r.refill.Incomplete(at))
+	from, feeds, spaces := r.refill.Incomplete(at)
+	r.host.Filling(from, feeds, spaces > 0)
 	return move, wake
 }
 

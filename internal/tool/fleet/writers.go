@@ -23,21 +23,32 @@ type realShop struct {
 	*node
 	session *client.Session
 
-	written sync.Mutex // guards texts
-	texts   []string   // acknowledged, in order
+	written sync.Mutex    // guards what follows
+	texts   []string      // acknowledged, in order
+	slowest time.Duration // of the writes since the last takeSlowest
 }
 
 // write appends a message. An edge must take it whatever happens to the core.
 func (r *realShop) write(ctx context.Context, text string) error {
 	ctx, cancel := context.WithTimeout(ctx, callLimit)
 	defer cancel()
+	began := time.Now()
 	if _, err := r.session.Append(ctx, client.Draft{Role: "user", Text: text}); err != nil {
 		return fmt.Errorf("write at %s: %w", r.name(), err)
 	}
 	r.written.Lock()
 	defer r.written.Unlock()
-	r.texts = append(r.texts, text)
+	r.texts, r.slowest = append(r.texts, text), max(r.slowest, time.Since(began))
 	return nil
+}
+
+// takeSlowest returns how long the slowest write since the last call took.
+func (r *realShop) takeSlowest() time.Duration {
+	r.written.Lock()
+	defer r.written.Unlock()
+	slowest := r.slowest
+	r.slowest = 0
+	return slowest
 }
 
 func (r *realShop) talk() light.Talk {
