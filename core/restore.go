@@ -3,7 +3,6 @@ package core
 import (
 	"context"
 	"log/slog"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -21,28 +20,14 @@ import (
 // quorumWait is how long a restored core node expects the other core nodes after its start, before [completeness.RestoreWait] begins.
 const quorumWait = 10 * time.Second
 
-// edgesWait is how long it expects the edges that it knows: their longest pause between two tries to connect (10 s), and
-// the time that a try may take (5 s). An edge that has failed over asks its usual region more often than that.
-const edgesWait = 15 * time.Second
-
-// returning is what the edges have that attach to a restored core node. If the whole core was restored, only the edges have
-// the later erasures.
+// returning is what the edges have that attach to a restored core node.
 type returning struct {
-	mu      sync.Mutex           // guards what follows
-	opened  time.Time            // when edges could first attach
-	edges   map[string]bool      // that have listed all that they hold
-	listing map[string]time.Time // edges that have begun to, and when their last part came
-	goals   map[protocol.Feed]vclock.Seq
+	mu    sync.Mutex // guards what follows
+	edges completeness.Returning
+	goals map[protocol.Feed]vclock.Seq
 }
 
-// over reports whether the time for edges to attach has passed.
-func (r *returning) over() bool { return !r.opened.IsZero() && time.Since(r.opened) > edgesWait }
-
-// expects reports whether an edge is in the middle of its list. One that has sent nothing for edgesWait counts as absent.
-func (r *returning) expects() bool {
-	maps.DeleteFunc(r.listing, func(_ string, last time.Time) bool { return time.Since(last) > edgesWait })
-	return len(r.listing) > 0
-}
+func (c *Core) running() protocol.Instant { return protocol.Instant(time.Since(c.started)) }
 
 // noteHeads takes note of what a node can give back, by one part of its attach. Unless the core node is ready, the part
 // was not read in full, and comes again.
@@ -59,17 +44,11 @@ func (c *Core) noteHeads(a protocol.Attach, ready bool) {
 	r := &c.returning
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.goals == nil {
-		r.edges, r.listing, r.goals = map[string]bool{}, map[string]time.Time{}, map[protocol.Feed]vclock.Seq{}
-	}
-	_, begun := r.listing[a.Node]
-	if r.over() && (!begun || a.Part.N <= 1) { // or a busy fleet would keep the gate closed
+	if !r.edges.Hear(c.running(), a.Node, a.Part.N, ready && a.Part.Last()) {
 		return
 	}
-	r.listing[a.Node] = time.Now()
-	if ready && a.Part.Last() {
-		r.edges[a.Node] = true
-		delete(r.listing, a.Node)
+	if r.goals == nil {
+		r.goals = map[protocol.Feed]vclock.Seq{}
 	}
 	for _, s := range a.Spaces {
 		if s.Left || !writes(s.Space) || !c.placed().Holds(c.region(), s.Space) {
@@ -92,20 +71,22 @@ func (c role) RestoreProgress() completeness.CatchUp {
 	if c.regions != nil {
 		all = c.regions.CatchUp()
 	}
-	if lacks, expected := c.lacksOfEdges(); lacks > 0 || expected {
-		return completeness.CatchUp{Reached: true, Lacks: all.Lacks + lacks}
+	if edges := c.lacksOfEdges(); !edges.Level {
+		edges.Lacks += all.Lacks
+		return edges
 	}
 	return all
 }
 
-// lacksOfEdges counts the ops that edges have yet to give back, and reports whether further edges are waited for.
-func (c *Core) lacksOfEdges() (lacks uint64, expected bool) {
-	known, r := c.knownEdges(), &c.returning
+// lacksOfEdges counts the ops that edges have yet to give back. It is level if there are none, and no further edge is
+// expected.
+func (c *Core) lacksOfEdges() completeness.CatchUp {
+	r := &c.returning
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.opened.IsZero() && (c.placed() == nil || c.regions.TakesEdges()) { // edges that have failed over return no sooner
-		r.opened = time.Now()
-	}
+	open := c.placed() == nil || c.regions.TakesEdges() // edges that have failed over return no sooner
+	r.edges.Look(c.running(), open, c.knownEdges)
+	var lacks uint64
 	err := c.node.View(func(v session.Reader) error {
 		for f, goal := range r.goals {
 			head, err := replica.HeadOf(v, f)
@@ -120,9 +101,10 @@ func (c *Core) lacksOfEdges() (lacks uint64, expected bool) {
 	})
 	if err != nil {
 		c.log.Warn("not known what the edges have yet to give back", slog.Any("error", err))
-		return lacks, true
 	}
-	return lacks, r.expects() || !r.over() && slices.ContainsFunc(known, func(name string) bool { return !r.edges[name] })
+	expected := r.edges.Expects(c.running())
+	level := err == nil && lacks == 0 && !expected
+	return completeness.CatchUp{Level: level, Reached: true, Busy: expected && r.edges.Opened(), Lacks: lacks}
 }
 
 // knownEdges names the edges that have reported to this region, or whose certificates lead them here.
