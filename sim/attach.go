@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"maps"
+
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/feedheads"
 	"github.com/causeway-sync/causeway/protocol"
@@ -68,6 +70,7 @@ func (h *uplinkHost) noteAttach(m protocol.Message) {
 		return
 	}
 	h.attach.ours = h.n.holdings()
+	maps.DeleteFunc(h.attach.ours, func(f protocol.Feed, _ vclock.Seq) bool { return !h.mayList(f.Space) })
 }
 
 // attachOf finds the latest attach of a node or of one of its clones; nil if none fits.
@@ -192,4 +195,13 @@ func (a *attachSeen) moved(how string, f protocol.Feed, from, to vclock.Seq) {
 		a.asker.problem(attachMovesNothing, "%s of %s %s from op %d, and both this node and %s held it up to %d",
 			f.Origin, f.Space, how, from, a.core.lane, to)
 	}
+}
+
+// mayList is false if the map that the node's sync goes by places a space elsewhere. Its attach must not list that space,
+// so a core node that still serves the space delivers all of it.
+func (h *uplinkHost) mayList(space string) bool {
+	if h.n.core != nil {
+		return h.n.placement().Shares("", space)
+	}
+	return h.admits == nil || h.admits(space)
 }

@@ -35,7 +35,8 @@ type uplinkHost struct {
 	met      bool // the other core nodes
 	granted  bool // an attach, in this run
 	ahead    *ahead.Set
-	attach   *attachSeen // the latest one; nil: none yet
+	admits   func(space string) bool // of the last [protocol.InRegion]; nil: there was none
+	attach   *attachSeen             // the latest one; nil: none yet
 
 	again  map[protocol.Feed]resent
 	kept   map[protocol.Feed]bool // that forked and stay as they are
@@ -164,7 +165,7 @@ func (h *uplinkHost) Stepped(in protocol.EdgeInput, out *protocol.EdgeOutput, er
 		return
 	}
 	if at, ok := in.(protocol.InRegion); ok {
-		h.n.heldIn = h.n.w.areaOf(at.Name)
+		h.n.heldIn, h.admits = h.n.w.areaOf(at.Name), at.Admits
 	}
 	if cut, ok := in.(protocol.Replaced); ok {
 		delete(h.again, cut.Feed) // it goes on with other content
