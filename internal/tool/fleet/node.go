@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -139,18 +140,42 @@ func (n *node) status(ctx context.Context) (status service.Status, err error) {
 
 // delivered returns how many ops core nodes have delivered to the node since its start.
 func (n *node) delivered(ctx context.Context) (int64, error) {
-	const metric = "causeway_delivered_ops_total"
+	return n.metric(ctx, "causeway_delivered_ops_total")
+}
+
+// writes returns how many writes the node has answered since its start, and how many of them within a second.
+func (n *node) writes(ctx context.Context) (all, quick int64, err error) {
+	all, err = n.metric(ctx, "causeway_http_request_seconds_count", `method="POST"`)
+	if err != nil {
+		return 0, 0, err
+	}
+	quick, err = n.metric(ctx, "causeway_http_request_seconds_bucket", `method="POST"`, `le="1"`)
+	return all, quick, err
+}
+
+// metric adds up the series of a name that have all the given labels. It is an error if there is none.
+func (n *node) metric(ctx context.Context, name string, labels ...string) (sum int64, err error) {
 	body, err := n.get(ctx, "/metrics")
 	if err != nil {
 		return 0, err
 	}
+	found := false
 	for line := range strings.Lines(body) {
-		if text, found := strings.CutPrefix(line, metric+" "); found {
-			value, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
-			return int64(value), err
+		lacks := func(label string) bool { return !strings.Contains(line, label) }
+		if !strings.HasPrefix(line, name+" ") && !strings.HasPrefix(line, name+"{") || slices.ContainsFunc(labels, lacks) {
+			continue
 		}
+		value, err := strconv.ParseFloat(strings.TrimSpace(line[strings.LastIndexByte(line, ' '):]), 64)
+		if err != nil {
+			return 0, fmt.Errorf("metric %s of %s: %w", name, n.name(), err)
+		}
+		sum += int64(value)
+		found = true
 	}
-	return 0, fmt.Errorf("%s has no metric %s", n.name(), metric)
+	if !found {
+		return 0, fmt.Errorf("%s has no metric %s", n.name(), name)
+	}
+	return sum, nil
 }
 
 func (n *node) name() string { return n.Node.Node }

@@ -43,13 +43,6 @@ func (s *stage) measure(ctx context.Context, step step) error {
 		s.note("%d fresh messages arrived at another shop: median %d ms, slowest %d ms",
 			len(fresh), fresh[len(fresh)/2].Milliseconds(), fresh[len(fresh)-1].Milliseconds())
 	}
-	var slowest time.Duration
-	for _, shop := range s.reals {
-		slowest = max(slowest, shop.takeSlowest())
-	}
-	if slowest > 0 {
-		s.note("the slowest write at a real shop took %d ms", slowest.Milliseconds())
-	}
 	if err != nil {
 		s.note("FAILED: the step did not end")
 	}

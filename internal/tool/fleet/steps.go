@@ -218,5 +218,20 @@ func (s *stage) restore(ctx context.Context) error {
 		return err
 	}
 	s.note("light shops gave back %d ops", s.counts.Again.Load()-again)
+	return s.paused(func() error { return s.noteSlowWrites(ctx) })
+}
+
+// noteSlowWrites asks the real shops how long their writes took. This process cannot tell: while thousands of light shops
+// connect, its own calls wait seconds for the processor.
+func (s *stage) noteSlowWrites(ctx context.Context) error {
+	var all, quick int64
+	for _, shop := range s.reals {
+		its, itsQuick, err := shop.writes(ctx)
+		if err != nil {
+			return err
+		}
+		all, quick = all+its, quick+itsQuick
+	}
+	s.note("in all steps together, the real shops took more than a second for %d of %d writes", all-quick, all)
 	return nil
 }

@@ -16,6 +16,7 @@ import (
 const (
 	freshEvery = 250 * time.Millisecond // between messages from one real shop to another
 	otherEvery = time.Second            // between messages of each other real shop
+	writeLimit = 5 * time.Minute        // with the client's retries; see [stage.noteSlowWrites]
 )
 
 // realShop is a shop that is a process. It writes to one session.
@@ -23,32 +24,21 @@ type realShop struct {
 	*node
 	session *client.Session
 
-	written sync.Mutex    // guards what follows
-	texts   []string      // acknowledged, in order
-	slowest time.Duration // of the writes since the last takeSlowest
+	written sync.Mutex // guards texts
+	texts   []string   // acknowledged, in order
 }
 
 // write appends a message. An edge must take it whatever happens to the core.
 func (r *realShop) write(ctx context.Context, text string) error {
-	ctx, cancel := context.WithTimeout(ctx, callLimit)
+	ctx, cancel := context.WithTimeout(ctx, writeLimit)
 	defer cancel()
-	began := time.Now()
 	if _, err := r.session.Append(ctx, client.Draft{Role: "user", Text: text}); err != nil {
 		return fmt.Errorf("write at %s: %w", r.name(), err)
 	}
 	r.written.Lock()
 	defer r.written.Unlock()
-	r.texts, r.slowest = append(r.texts, text), max(r.slowest, time.Since(began))
+	r.texts = append(r.texts, text)
 	return nil
-}
-
-// takeSlowest returns how long the slowest write since the last call took.
-func (r *realShop) takeSlowest() time.Duration {
-	r.written.Lock()
-	defer r.written.Unlock()
-	slowest := r.slowest
-	r.slowest = 0
-	return slowest
 }
 
 func (r *realShop) talk() light.Talk {
