@@ -83,7 +83,7 @@ func (c *Core) answer(at Instant, a *attachment, in AttachAsked, out *CoreOutput
 		c.answerPart(at, a, in, &answer)
 	}
 	switch {
-	case a.parts >= MaxParts && !a.listed.Last():
+	case m.Part.N >= MaxParts && !answer.Part.Last(), a.parts > 2*MaxParts:
 		c.refuseList(a, CodeMalformed, tooManyParts, out)
 		return
 	case !a.everything && len(a.lines) > MaxSpacesPerNode:
@@ -124,8 +124,8 @@ func (c *Core) answerPart(at Instant, a *attachment, in AttachAsked, answer *Att
 	answer.Part = part
 	if part.N == 1 || !a.listed.Last() && part.endsAfter(a.listed.To) {
 		a.listed.To, a.advanced = part.To, at
-		a.parts++
 	}
+	a.parts++
 	for _, s := range states[:len(answer.Spaces)] {
 		s.Feeds = inPart(part, s.Space, s.Feeds)
 		c.openLine(a, in.Attach, part, s)

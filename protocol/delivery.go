@@ -27,8 +27,8 @@ type attachment struct {
 	manyFrames bool             // see Attach
 	sparseFrom uint64           // see Attach
 	listed     Part             // the range of all parts that were answered so far
-	parts      int              // that have made it longer
-	advanced   Instant          // when the last of these came
+	parts      int              // that were answered, with their repeats
+	advanced   Instant          // when the last one came that has made the range longer
 	lines      map[string]*line // by space
 	due        []*line          // those to read for, in turns
 	deliveries progress.Tracker // counts bytes of ops; a Credit confirms them

@@ -21,8 +21,9 @@
 //     distinct stores have given a receipt whose chain equals ours.
 //   - Deliveries of an attachment are handed over in order without a gap, or
 //     the attachment is given up and made anew from what the store then holds.
-//   - A step looks at the feeds that its input names, or that are due, and at one part of a list. It never looks at
-//     all feeds or all spaces, except beside a node of a release before 0.7.0.
+//   - A step looks at the feeds that its input names, or that are due, and at one part of a list. The exceptions
+//     serve releases before 0.7.0: the steps in the legacy files, and the first attach of a node with at most
+//     MaxSpacesPerNode spaces, which looks whether all feeds fit into one message.
 //   - Bytes and messages of a peer never panic a machine; one that is refused
 //     leaves the machine as it was.
 //

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -17,12 +18,13 @@ import (
 //  2. It then makes the standing attach for all that it carries, with a list that is cut.
 //  3. If the core counts more spaces than are known here, the deliveries of that attach name them. Step 1 follows for these.
 //
-// Until the count agrees, every space is without an answer.
+// Until the count agrees, every space is without an answer. The count is exact only for some spaces if the standing
+// attach names them; see [Edge.namesFirst].
 
 // olderCore is the state of these steps. It lasts until an attachment is lost, or its terms change.
 type olderCore struct {
 	compared map[string]bool // spaces that an answer has dealt with; true if the core has ops there
-	tooLong  []string
+	stuck    []string
 
 	named    []string            // by the present attach
 	standing bool                // the present attach is not a page
@@ -78,11 +80,11 @@ func (e *Edge) page() (list []SpaceHeads) {
 	return list
 }
 
-// cutList lists as much as fits: first the spaces that are carried by name, then the others.
+// cutList lists as much as fits: first the spaces of [Edge.namesFirst], then the others.
 func (e *Edge) cutList(out *EdgeOutput) (list []SpaceHeads) {
 	var named, others, left []string
 	for space := range e.listedSpaces("") {
-		if _, is := slices.BinarySearch(e.cfg.Spaces, space); is {
+		if e.namesFirst(space) {
 			named = append(named, space)
 		} else {
 			others = append(others, space)
@@ -107,6 +109,15 @@ func (e *Edge) cutList(out *EdgeOutput) (list []SpaceHeads) {
 	}
 	slices.SortFunc(list, func(s, t SpaceHeads) int { return strings.Compare(s.Space, t.Space) })
 	return list
+}
+
+// namesFirst reports whether the standing attach must name a space. A space that is carried by name is not delivered
+// otherwise. The core would count a space with very many feeds twice. And it counts a space that it lacked only if we
+// name it, or have sent it since.
+func (e *Edge) namesFirst(space string) bool {
+	_, carried := slices.BinarySearch(e.cfg.Spaces, space)
+	wide := len(e.feedsOf(space)) > e.cfg.Limits.Of(limits.FeedsPerAttach, MaxFeedsPerAttach)
+	return carried || wide || !e.older.compared[space]
 }
 
 // showCut is [Edge.show] for as many feeds as there is room for. The core delivers the others again, so our own come
@@ -147,10 +158,20 @@ func (e *Edge) attachedCut(at Instant, m Attached, out *EdgeOutput) {
 	} else {
 		e.notePage(at, m)
 	}
-	d.list.unanswered = Unanswered{Any: pending, TooLong: slices.Clone(o.tooLong)}
+	d.list.unanswered = Unanswered{From: e.firstUncompared(), Any: pending, Stuck: slices.Clone(o.stuck)}
 	out.fact(e.join(at, m))
 	e.compare(at, m, m.Spaces, out)
-	e.region.fresh = false
+	e.region.fresh = e.region.fresh && d.list.unanswered.From != ""
+}
+
+// firstUncompared names the space with which the next page begins; empty if there is none.
+func (e *Edge) firstUncompared() string {
+	for space := range e.listedSpaces("") {
+		if _, done := e.older.compared[space]; !done {
+			return space
+		}
+	}
+	return ""
 }
 
 // noteHeld makes the spaces known of which an answer shows ops, so that a page names them.
@@ -174,15 +195,21 @@ func (e *Edge) notePage(at Instant, m Attached) {
 			o.compared[space] = false
 		case len(m.Spaces) == 0:
 			o.compared[space] = true
-			o.tooLong = append(o.tooLong, space)
+			o.stuck = append(o.stuck, space)
 		}
 	}
 	o.lacks = map[Feed]vclock.Seq{}
 	for _, b := range e.behind(m) {
 		o.lacks[b.Feed] = b.Seq
 	}
-	if len(o.lacks) == 0 {
-		o.moveOn = max(at, 1)
+	o.progress(at)
+}
+
+// progress sets when a page gives way: at once if all has come, and else when nothing of it has for PartPatience.
+func (o *olderCore) progress(at Instant) {
+	o.moveOn = max(at, 1)
+	if len(o.lacks) > 0 {
+		o.moveOn = at.Later(PartPatience)
 	}
 }
 
@@ -191,7 +218,7 @@ func (e *Edge) notePage(at Instant, m Attached) {
 func (e *Edge) countSpaces(at Instant, m Attached) (pending bool) {
 	o := e.older
 	e.noteHeld(m)
-	if len(e.page()) > 0 {
+	if e.firstUncompared() != "" {
 		o.moveOn = max(at, 1)
 		return true
 	}
@@ -199,12 +226,22 @@ func (e *Edge) countSpaces(at Instant, m Attached) (pending bool) {
 		return false
 	}
 	o.unknown = len(m.Spaces) + m.Unlisted
-	for space, held := range o.compared { // in any order: a count
+	var lacked []string                   // by the core at their page, and not named now: it may have got them since
+	for space, held := range o.compared { // in any order: each for itself
 		if _, named := slices.BinarySearch(o.named, space); held || named {
 			o.unknown--
+		} else {
+			lacked = append(lacked, space)
 		}
 	}
-	return o.unknown > 0
+	if o.unknown <= 0 {
+		return false
+	}
+	for _, space := range lacked {
+		delete(o.compared, space)
+		o.moveOn = at.Later(discoveryPause)
+	}
+	return true
 }
 
 // stored takes note of a new head. isNew says that nothing of its space was known before.
@@ -212,11 +249,11 @@ func (o *olderCore) stored(at Instant, h FeedHead, isNew bool) {
 	if o == nil {
 		return
 	}
-	if goal, lacks := o.lacks[h.Feed]; lacks && h.Seq >= goal {
-		delete(o.lacks, h.Feed)
-		if len(o.lacks) == 0 {
-			o.moveOn = max(at, 1)
+	if goal, lacks := o.lacks[h.Feed]; lacks {
+		if h.Seq >= goal {
+			delete(o.lacks, h.Feed)
 		}
+		o.progress(at)
 	}
 	if isNew && o.unknown > 0 {
 		o.unknown--
@@ -235,12 +272,19 @@ func (o *olderCore) due() Instant {
 	return o.moveOn
 }
 
-// moveOn ends the present attachment when the next page, or the standing attach, is due.
+// moveOn ends the present attachment when the next page, or the standing attach, is due. A space of which something is
+// still lacking then stays without an answer.
 func (e *Edge) moveOn(at Instant, out *EdgeOutput) {
-	if due := e.older.due(); due != 0 && at >= due && e.down.state == joined {
-		out.send(ToCore, e.down.peer, Detach{Attachment: e.down.attachment})
-		e.down.reset(e.down.failures)
+	o := e.older
+	if due := o.due(); due == 0 || at < due || e.down.state != joined {
+		return
 	}
+	for f := range o.lacks { // in any order: they are sorted below
+		o.stuck = append(o.stuck, f.Space)
+	}
+	o.stuck = sortedNames(o.stuck)
+	out.send(ToCore, e.down.peer, Detach{Attachment: e.down.attachment})
+	e.down.reset(e.down.failures)
 }
 
 // asReleased returns the fields of [AttachGranted] by which programs for releases before 0.7.0 know of spaces without an answer.

@@ -151,17 +151,14 @@ func fill[T listed](r *room, space string, list []T) (taken []T, end Feed) {
 type Unanswered struct {
 	From string // this space and all that follow it by name, for which later parts answer; empty: none
 	// Beside a core node of a release before 0.7.0:
-	Any     bool     // the node is still finding out what the core holds
-	TooLong []string // spaces with more feeds than an answer of that release can list
+	Any   bool     // the node is still finding out what the core holds
+	Stuck []string // spaces with more feeds than an answer of that release can list, or whose ops did not come
 }
 
 // Has reports whether a space is without an answer.
 func (u Unanswered) Has(space string) bool {
-	return u.From != "" && space >= u.From || u.Any || slices.Contains(u.TooLong, space)
+	return u.From != "" && space >= u.From || u.Any || slices.Contains(u.Stuck, space)
 }
 
 // None reports whether all spaces have an answer.
-func (u Unanswered) None() bool { return !u.Coming() && len(u.TooLong) == 0 }
-
-// Coming reports whether further answers are on their way.
-func (u Unanswered) Coming() bool { return u.From != "" || u.Any }
+func (u Unanswered) None() bool { return u.From == "" && !u.Any && len(u.Stuck) == 0 }

@@ -119,7 +119,7 @@ func (p *pair) expect(behind []FeedSeq, unanswered Unanswered) {
 
 func (p *pair) ingest(in Ingest) {
 	for _, f := range in.Frames {
-		if from := p.unanswered.From; from != "" && f.Space >= from {
+		if from := p.unanswered.From; !p.oldCore && from != "" && f.Space >= from {
 			p.t.Fatalf("%s is stored before its answer", f.Space)
 		}
 		p.repeated += int(min(p.ours.head(f.Feed).Seq, f.To()) + 1 - min(f.From, p.ours.head(f.Feed).Seq+1))
@@ -320,6 +320,77 @@ func TestSpaceTooLongForAnOlderCore(t *testing.T) {
 	}
 }
 
+// spaced has an op in each of so many spaces.
+func spaced(spaces int) *memStore {
+	s := newMemStore()
+	for i := range spaces {
+		s.fill(Feed{fmt.Sprint("s", i), "w~a"}, 1)
+	}
+	return s
+}
+
+// An older core node gets spaces back that it had lost, between their page and its count. That count still comes out.
+func TestOlderCoreGetsSpacesMeanwhile(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, spaced(7), spaced(3))
+	p.oldCore = true
+	p.stepEdge(LinkUp{Core: "core-1"})
+	p.run(time.Minute, func() bool { return p.edge.older != nil && p.edge.older.standing })
+	p.theirs = spaced(7)
+	if !p.run(time.Minute, p.level) {
+		t.Errorf("not level: %+v, %+v", p.unanswered, p.edge.older)
+	}
+}
+
+// Beside an older core node, the list has not ended before every space that the edge holds was compared.
+func TestPagesEndTheList(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, spaced(5), spaced(5))
+	p.oldCore = true
+	p.stepEdge(LinkUp{Core: "core-1"})
+	p.run(time.Minute, p.level)
+	var open []string
+	for _, f := range p.facts {
+		if granted, is := f.(AttachGranted); is {
+			open = append(open, granted.Unanswered.From)
+		}
+	}
+	if want := []string{"s2", "s4", "", ""}; !slices.Equal(open, want) {
+		t.Errorf("the grants leave the spaces from %q on open, want %q", open, want)
+	}
+}
+
+// An op that an older core node cannot deliver holds up only its own space.
+func TestPageThatStalls(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, newMemStore(), spaced(5))
+	p.oldCore = true
+	p.theirs.in[0] = "damaged" // the op of s0 is listed, and cannot be read
+	p.stepEdge(LinkUp{Core: "core-1"})
+	settled := func() bool { return p.ours.head(Feed{"s4", "w~a"}).Seq == 1 && !p.unanswered.Has("s4") }
+	if !p.run(2*PartPatience, settled) || !p.unanswered.Has("s0") {
+		t.Errorf("without an answer: %+v, want only s0; the edge holds\n%s", p.unanswered, p.ours.dump())
+	}
+}
+
+// The standing attach names a space with very many feeds, which an older core node would else count twice.
+func TestWideSpaceIsNamed(t *testing.T) {
+	t.Parallel()
+	stores := func() *memStore {
+		s := wide("z", 5)
+		for _, f := range spaced(4).feedsSorted() {
+			s.fill(f, 1)
+		}
+		return s
+	}
+	p := newPair(t, stores(), stores())
+	p.oldCore = true
+	p.stepEdge(LinkUp{Core: "core-1"})
+	if !p.run(time.Minute, p.level) || !slices.Contains(p.edge.older.named, "z") {
+		t.Errorf("level %v, and the standing attach names %v; want z among them", p.level(), p.edge.older.named)
+	}
+}
+
 // A list that fits takes one message each way, also beside an older core node.
 func TestListThatFitsIsOneMessage(t *testing.T) {
 	t.Parallel()
@@ -389,11 +460,17 @@ func TestBadListsAreRefused(t *testing.T) {
 				m.Part.From.Origin = "w~a"
 			}
 		},
+		"list of heads has more than": func(m *Attach) { // one part again and again, after the last one
+			m.Part = Part{N: min(m.Part.N, 2), From: start(1)}
+			if m.Part.N == 1 {
+				m.Part.From = Feed{}
+			}
+		},
 		"more than 1024 spaces by name": func(m *Attach) { m.Everything, m.Spaces = false, []SpaceHeads{{Space: start(m.Part.N).Space}} },
 	} {
 		c, m := testCore(t), attachOf("edge-1", true)
 		var refusal Refused
-		for n := uint64(1); refusal.Code == 0 && n <= MaxParts; n++ {
+		for n := uint64(1); refusal.Code == 0 && n <= 3*MaxParts; n++ {
 			m.Part = Part{N: n, From: m.Part.To, To: start(n + 1)}
 			change(&m)
 			switch answer := stepC(t, c, 1, AttachAsked{Attach: m, Ready: true}).Send[0].Message.(type) {

@@ -146,8 +146,8 @@ func (a *alerts) spacesLeftOut(spaces []string) {
 
 // attachGranted turns the mode spaces_left_out off, if all spaces fitted into this attach and its answer.
 func (a *alerts) attachGranted(f protocol.AttachGranted) {
-	if len(f.Unanswered.TooLong) > 0 {
-		a.host.Problem(leftOut(f.Unanswered.TooLong))
+	if len(f.Unanswered.Stuck) > 0 {
+		a.host.Problem(leftOut(f.Unanswered.Stuck))
 	} else if !a.leftOut {
 		a.host.Solved("spaces_left_out")
 	}

@@ -197,7 +197,7 @@ func (a *Availability) CatchUp(space string) completeness.CatchUp {
 	if l.core == "" || !a.takes(space) {
 		return c
 	}
-	c.Busy = l.unanswered.Coming() || l.moved != 0 && a.host.Now() < l.moved.Later(turnWithin)
+	c.Busy = l.unanswered.From != "" || l.moved != 0 && a.host.Now() < l.moved.Later(turnWithin)
 	for origin, goal := range l.spaces[space] { // in any order: a sum
 		c.Lacks += uint64(goal - min(goal, a.told.Through(protocol.Feed{Space: space, Origin: origin})))
 	}
