@@ -48,10 +48,11 @@ type Refill struct {
 	forks      map[protocol.Feed]bool       // feeds whose fork is not repaired
 
 	asking    bool             // see [Refill.Asking]
-	askedFrom protocol.Instant // when that began
+	askedFrom protocol.Instant // when that began, or ops last came
 	askUntil  protocol.Instant // when that ends although no peer has answered
 	answered  bool             // a visit was made to its end since then
 
+	stale    bool // the present visit began before the node began to ask
 	settled  bool
 	doubted  bool // since the last visit began
 	refilled bool // see [Refill.Refilled]
@@ -110,7 +111,7 @@ func (r *Refill) knows(name string) bool {
 func (r *Refill) Doubt(at protocol.Instant) {
 	r.doubted, r.refilled = true, false
 	if !r.asking {
-		r.asking, r.answered = true, false
+		r.asking, r.answered, r.stale = true, false, true
 		r.askedFrom, r.askUntil = at, at.Later(RefillWait)
 		for _, h := range r.peers {
 			h.asked = h.failures > 0
@@ -158,6 +159,7 @@ func (r *Refill) Told(at protocol.Instant, in protocol.EdgeInput) {
 			return
 		}
 		r.patience = at.Later(RefillPatience)
+		r.askedFrom, r.at.failures = at, 0 // a long fill that breaks off goes on soon, and before edges are asked
 		if in.Seq >= goal {
 			delete(r.lacks, in.Feed)
 		}
@@ -257,9 +259,9 @@ func (r *Refill) Turn(at protocol.Instant) (*protocol.LinkUp, protocol.Instant) 
 func (r *Refill) look(at protocol.Instant) {
 	switch {
 	case r.granted && len(r.lacks) == 0 && len(r.forks) == 0 && r.unanswered.None():
-		r.answered, r.broken = true, false
+		r.answered, r.broken = !r.stale, false
 		r.refilled = !r.doubted
-		r.at.failures, r.at.asked, r.at.visited = 0, true, at
+		r.at.failures, r.at.asked, r.at.visited = 0, !r.stale, at
 		if r.at.again && r.at.due == 0 {
 			r.at.again, r.at.due = false, at.Later(r.about(RefillAgain))
 		}
@@ -345,7 +347,7 @@ func (r *Refill) begin(at protocol.Instant) {
 		return
 	}
 	r.at = due[r.rng.IntN(len(due))]
-	r.doubted = false
+	r.doubted, r.stale = false, false
 	r.at.due, r.granted, r.unanswered, r.patience = 0, false, protocol.Unanswered{}, at.Later(RefillPatience)
 	clear(r.lacks)
 }

@@ -401,6 +401,46 @@ func TestAskingEnds(t *testing.T) {
 	}
 }
 
+// A visit that began before a doubt has not asked the peer for what was lost.
+func TestVisitBeforeTheDoubtDoesNotCount(t *testing.T) {
+	t.Parallel()
+	v := started(t, 1)
+	v.r.Meet(v.at, []string{"core-2"})
+	for len(v.visits) == 0 {
+		v.pass(time.Second)
+	}
+	v.r.Doubt(v.at)
+	v.grant()
+	if !v.r.Asking() {
+		t.Fatal("the node has asked its peer by a visit that began before the doubt")
+	}
+	for v.where() == "" {
+		v.pass(100 * time.Millisecond)
+	}
+	v.grant()
+	if v.r.Asking() {
+		t.Error("the node still asks after the next visit")
+	}
+}
+
+// A fill that has gone on for long and then stalls once is taken up again before edges are admitted.
+func TestLongFillOutlastsAStall(t *testing.T) {
+	t.Parallel()
+	v := newVisitor(t, 1)
+	v.r.Meet(v.at, []string{"core-2"})
+	v.r.CaughtUp(v.at)
+	v.turn()
+	v.grant(protocol.FeedSeq{Feed: feedOf("edge-1~a"), Seq: 1000})
+	for seq := range vclock.Seq(2 * RefillWaitMax / time.Second) {
+		v.pass(time.Second)
+		v.told(protocol.Persisted{Feed: feedOf("edge-1~a"), Head: protocol.Head{Seq: seq + 1}})
+	}
+	v.pass(RefillPatience + 2*RefillRetry)
+	if v.r.Settled() || v.where() != "core-2" {
+		t.Errorf("after the stall: settled %v, at %q; want another visit first", v.r.Settled(), v.where())
+	}
+}
+
 // A peer that does not answer in time gets a longer wait in the next visit.
 func TestSlowPeerGetsMoreTries(t *testing.T) {
 	t.Parallel()
