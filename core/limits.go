@@ -17,7 +17,9 @@ func mostEdges(nodes int) int {
 // tellLimits keeps the degraded modes of a fleet that is near a limit.
 func (c *Core) tellLimits() {
 	edges, most := c.reports.Count(), mostEdges(c.cfg.Nodes())
-	c.noteMode("edges_near_limit", health.Near(edges, most), fmt.Sprintf("this region has %d edges, and serves at most %d", edges, most))
+	here := c.attachedCount()
+	c.noteMode("edges_near_limit", health.Near(edges, most) || health.Near(here, protocol.MaxAttachments), fmt.Sprintf(
+		"this region has %d edges, and serves at most %d; this node has %d of at most %d", edges, most, here, protocol.MaxAttachments))
 
 	used, limit, err := c.bus.TrustBytes()
 	if err != nil {
@@ -33,4 +35,10 @@ func (c *Core) noteMode(mode string, on bool, detail string) {
 	} else {
 		c.node.Recover(mode)
 	}
+}
+
+func (c *Core) attachedCount() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.attached)
 }

@@ -44,7 +44,7 @@ func (c *Core) noteHeads(a protocol.Attach, ready bool) {
 	r := &c.returning
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.edges.Hear(c.running(), a.Node, a.Part.N, ready && a.Part.Last()) {
+	if !r.edges.Hear(c.running(), a.Node, a.Part, ready) {
 		return
 	}
 	if r.goals == nil {

@@ -58,7 +58,7 @@ spaces_left_out:
     Upgrade the core nodes.
 edges_near_limit:
   means: >-
-    The region has three quarters of the [edges that it can serve](limits.md#the-size-of-a-fleet).
+    The region, or this core node, has three quarters of the [edges that it can serve](limits.md#the-size-of-a-fleet).
   do: >-
     Revoke edges that will not return. Grow a core of one to three nodes, or put further sites into another region.
 trust_near_limit:

@@ -25,7 +25,7 @@ type Returning struct {
 	last    protocol.Instant            // the same, or when an edge last came for the first time
 	absent  map[string]bool             // known edges that have not listed all that they hold
 	came    map[string]bool             // edges that have
-	listing map[string]protocol.Instant // edges that have begun to, and when their last part came
+	listing map[string]protocol.Instant // edges that have begun to, and until when their next part is expected
 }
 
 // Opened reports whether edges can attach.
@@ -53,32 +53,39 @@ func (r *Returning) over(at protocol.Instant) bool {
 	return r.opened && at >= min(r.last.Later(EdgesWait), r.from.Later(EdgesWaitMax))
 }
 
-// Hear takes a part of an edge's list. whole says that the part is the last one, and was read in full. Hear reports whether
-// the node has to wait for the ops that the part shows. After the wait it has not, or a busy fleet would keep it waiting.
-func (r *Returning) Hear(at protocol.Instant, edge string, part uint64, whole bool) (counts bool) {
+// Hear takes a part of an edge's list. ready says that the node has read the part, and did not refuse it. Hear reports
+// whether the node has to wait for the ops that the part shows. After the wait only a list that was begun counts, or a
+// busy fleet would keep the node waiting.
+func (r *Returning) Hear(at protocol.Instant, edge string, part protocol.Part, ready bool) (counts bool) {
 	_, begun := r.listing[edge]
-	if r.over(at) && (!begun || part <= 1) {
+	if r.over(at) && (!begun || part.N <= 1 && at >= r.from.Later(EdgesWaitMax)) {
 		return false
 	}
 	if r.listing == nil {
 		r.listing, r.came = map[string]protocol.Instant{}, map[string]bool{}
 	}
-	r.listing[edge] = at
-	if !whole {
-		return true
+	switch {
+	case !ready: // the edge asks again, perhaps another core node
+		r.listing[edge] = at.Later(EdgesWait)
+	case !part.Last():
+		r.listing[edge] = at.Later(protocol.PartPatience)
+	default:
+		r.arrive(at, edge)
 	}
+	return true
+}
+
+func (r *Returning) arrive(at protocol.Instant, edge string) {
 	if !r.came[edge] && !r.over(at) {
 		r.last = at
 	}
 	r.came[edge] = true
 	delete(r.absent, edge)
 	delete(r.listing, edge)
-	return true
 }
 
-// Expects reports whether a known edge may still come, or an edge is in the middle of its list. One that has sent nothing
-// for EdgesWait counts as absent.
+// Expects reports whether a known edge may still come, or an edge is in the middle of its list.
 func (r *Returning) Expects(at protocol.Instant) bool {
-	maps.DeleteFunc(r.listing, func(_ string, last protocol.Instant) bool { return at >= last.Later(EdgesWait) })
+	maps.DeleteFunc(r.listing, func(_ string, until protocol.Instant) bool { return at >= until })
 	return len(r.listing) > 0 || len(r.absent) > 0 && !r.over(at)
 }

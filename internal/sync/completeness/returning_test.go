@@ -48,7 +48,7 @@ func TestWaitLastsWhileEdgesCome(t *testing.T) {
 		at := 0
 		for r.Expects(second(at)) {
 			at++
-			r.Hear(second(at), c.edge(at), 1, true)
+			r.Hear(second(at), c.edge(at), protocol.Part{N: 1}, true)
 		}
 		if at != c.end {
 			t.Errorf("%s: the wait ends after %d s, want %d", c.name, at, c.end)
@@ -62,19 +62,20 @@ func TestWaitForTheLastPart(t *testing.T) {
 	for _, ends := range []bool{true, false} {
 		var r Returning
 		r.Look(0, true, only("office"))
-		for part := range 4 {
-			if at := second(10 * part); !r.Hear(at, "office", uint64(part+1), false) || !r.Expects(at) {
-				t.Fatalf("part %d does not count", part+1)
+		for i, n := range []uint64{1, 2, 1, 2} { // over a thin link, and with a new attach in between
+			part := protocol.Part{N: n, To: protocol.Feed{Space: "m"}}
+			if at := second(60 * i); !r.Expects(at) || !r.Hear(at, "office", part, true) {
+				t.Fatalf("message %d does not count", i+1)
 			}
 		}
-		if r.Hear(second(31), "late", 1, true) {
+		if r.Hear(second(181), "late", protocol.Part{N: 1}, true) {
 			t.Error("an edge counts that begins after the wait")
 		}
-		if ends && (!r.Hear(second(40), "office", 5, true) || r.Expects(second(40))) {
+		if ends && (!r.Hear(second(200), "office", protocol.Part{N: 3}, true) || r.Expects(second(200))) {
 			t.Error("the last part does not end the wait")
 		}
-		if !ends && (!r.Expects(second(44)) || r.Expects(second(45))) {
-			t.Error("a list that has stopped is not given up after EdgesWait")
+		if !ends && (!r.Expects(second(299)) || r.Expects(second(300))) {
+			t.Error("a list that has stopped is not given up when the core half gives it up")
 		}
 	}
 }
