@@ -180,6 +180,11 @@ func (e *Edge) join(at Instant, m Attached) AttachGranted {
 	granted := AttachGranted{Core: d.peer, Attachment: m.Attachment, Stores: m.Stores, Required: m.StoresRequired,
 		Partitions: m.Partitions, Behind: e.behind(m), Unanswered: d.list.unanswered,
 		Retention: m.Retention, InPlace: m.InPlace, Fill: m.Fill}
+	for _, space := range e.cfg.Spaces {
+		if !e.compares(space) {
+			granted.Unasked = append(granted.Unasked, space)
+		}
+	}
 	granted.Unshown, granted.Unlisted = e.asReleased(d.list.unanswered)
 	return granted
 }

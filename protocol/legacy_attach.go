@@ -289,9 +289,16 @@ func (e *Edge) moveOn(at Instant, out *EdgeOutput) {
 
 // asReleased returns the fields of [AttachGranted] by which programs for releases before 0.7.0 know of spaces without an answer.
 func (e *Edge) asReleased(u Unanswered) (unshown []string, unlisted int) {
-	if u.None() {
-		return nil, 0
+	for _, space := range e.cfg.Spaces {
+		if u.Has(space) {
+			unlisted++
+		}
+		if u.Has(space) || !e.compares(space) {
+			unshown = append(unshown, space)
+		}
 	}
-	unshown = slices.DeleteFunc(slices.Clone(e.cfg.Spaces), func(space string) bool { return !u.Has(space) })
-	return unshown, max(len(unshown), 1)
+	if !u.None() {
+		unlisted = max(unlisted, 1)
+	}
+	return unshown, unlisted
 }

@@ -76,14 +76,15 @@ type Fact interface{ isFact() }
 type (
 	// AttachGranted says that deliveries flow. Behind are the feeds of which the
 	// core node has shown more than we hold, up to where, by space and origin. That
-	// says nothing of the spaces that are Unanswered.
+	// says nothing of the spaces that are Unanswered or Unasked.
 	AttachGranted struct {
 		Core                         string
 		Attachment                   uint64
 		Stores, Required, Partitions int
 		Behind                       []FeedSeq
 		Unanswered                   Unanswered
-		Unshown                      []string // those of them that are carried by name
+		Unasked                      []string // carried by name, and left out of the list because the region does not admit them
+		Unshown                      []string // the spaces of both kinds that are carried by name
 		Unlisted                     int      // at least so many are Unanswered
 		Retention                    time.Duration
 		InPlace                      bool

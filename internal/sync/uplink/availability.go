@@ -1,6 +1,7 @@
 package uplink
 
 import (
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -204,7 +205,8 @@ func (a *Availability) CatchUp(space string) completeness.CatchUp {
 	if a.guests.Carries(space) {
 		c.Level = a.guests.Standing(space).Current
 	} else {
-		c.Level = !l.of(space)
+		_, unasked := slices.BinarySearch(l.unasked, space)
+		c.Level = !l.of(space) && !unasked
 	}
 	return c
 }

@@ -135,6 +135,21 @@ func TestNewEdgeWaitsForTheFirstAnswer(t *testing.T) {
 	}
 }
 
+// A region that does not serve a space says nothing of it. The edge has to visit the space's own region to be level.
+func TestSpaceOfAnotherRegionIsNotLevel(t *testing.T) {
+	t.Parallel()
+	s := fixture.NewHost(t, "edge-1")
+	u := startUplink(s, Config{Ahead: noSessions{}})
+	u.Input(protocol.LinkUp{Core: "core-1"})
+	for _, served := range []bool{false, true} {
+		u.Input(protocol.InRegion{Name: "eu", Admits: func(string) bool { return served }})
+		grant(s, u)
+		if level := u.Availability.CatchUp(fixture.Space).Level; level != served {
+			t.Errorf("served: %v, level: %v", served, level)
+		}
+	}
+}
+
 // noSessions is for an edge that is asked for no session.
 type noSessions struct{ AheadHost }
 

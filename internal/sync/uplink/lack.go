@@ -42,6 +42,7 @@ type lack struct {
 	linked     bool                // the link is up
 	filling    bool                // the core node has said that its region is being refilled
 	unanswered protocol.Unanswered // spaces that count as lacking until the core node has said what it has
+	unasked    []string            // spaces of which the core node says nothing, because its region does not serve them; sorted
 
 	bare bool // the store had no op of another node at the start, and no core node was heard since
 	// refilled is set by an attach at which the edge is bare or lacks much of a space, until nothing is lacking.
@@ -60,7 +61,7 @@ func (l *lack) start(at protocol.Instant, r session.Reader) error {
 }
 
 func (l *lack) granted(at protocol.Instant, g protocol.AttachGranted, held func(protocol.Feed) vclock.Seq, much func(space string) bool) {
-	l.core, l.heard, l.since = g.Core, true, at
+	l.core, l.heard, l.since, l.unasked = g.Core, true, at, g.Unasked
 	l.spaces, l.came = map[string]map[vclock.Origin]vclock.Seq{}, map[string]protocol.Instant{}
 	l.ops = map[string]int{}
 	l.filling = g.Fill == protocol.Filling
