@@ -109,7 +109,7 @@ func TestDocumentedModesOfConsole(t *testing.T) {
 func TestEveryModeIsDescribed(t *testing.T) {
 	t.Parallel()
 	found := search(t, []string{"core", "edge", "internal"},
-		`Degraded?\("(\w+)"`, `degrade\(st, "(\w+)"`, `odes\.(?:Set|Note)\("(\w+)"`, `Degradation\{Name: "(\w+)"`,
+		`Degraded?\("(\w+)"`, `degrade\(st, "(\w+)"`, `odes\.(?:Set|Note)\("(\w+)"`, `noteMode\("(\w+)"`, `Degradation\{Name: "(\w+)"`,
 		`health\.Problem\{Name: "(\w+)"`, `const mode = "(\w+)"`, `delayedMode += "(\w+)"`, `webCondition += "(\w+)"`)
 	found[writes.CoreUnreachable], found[uplink.IngestPaused] = true, true
 	for a := clocksync.AlarmUnsure; a <= clocksync.AlarmOffset; a++ {
