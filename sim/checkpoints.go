@@ -106,11 +106,13 @@ type shortAttach struct {
 	held    map[string]vclock.Vector // by space
 }
 
-// noteShort notes what the node holds, if it sends such an attach.
+// noteShort notes what the node holds, if it sends such an attach. A later part of the same space is noted too, also
+// without a checkpoint, because it shows the heads of a later moment.
 func (n *node) noteShort(m protocol.Message) {
 	ask, _ := m.(protocol.Attach)
 	for _, s := range ask.Spaces {
-		if s.Checkpoint == (session.CheckpointID{}) {
+		_, begun := n.short.held[s.Space]
+		if s.Checkpoint == (session.CheckpointID{}) && (!begun || n.short.request != ask.Request) {
 			continue
 		}
 		if n.short.request != ask.Request {
