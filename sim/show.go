@@ -72,8 +72,8 @@ func (n *node) ops(space string) ([]check.Op, error) {
 						return fmt.Errorf("op of %s of %s: %w", f.Origin, space, err)
 					}
 					o := l.shown
-					if whole := n.w.said[stampedName(l.op)]; l.op.Fate != session.Intact { // the checkers know a redacted op by its values
-						o.Values = whole
+					if l.op.Fate != session.Intact { // the checkers know a redacted op by its values
+						o.Values = n.w.saidBy(l.op)
 					}
 					if n.w.facts["session_ahead"] > 0 && own(n.name, f.Origin) {
 						o.Ahead = !before.Includes(l.op.Deps.Without(f.Origin))
@@ -94,6 +94,15 @@ func (n *node) ops(space string) ([]check.Op, error) {
 		return nil
 	})
 	return list, err
+}
+
+// saidBy returns the values that a client wrote in an op. After a fork, the op has another dot than the client was told.
+func (w *world) saidBy(op *session.Op) []string {
+	values, told := w.said[stampedName(op)]
+	if write := w.ledger.WriteOf(op); !told && write != nil {
+		return w.said[stampedName(&write.Ops[0].Op)]
+	}
+	return values
 }
 
 // listed is an op as lists of changes show it.
