@@ -14,13 +14,20 @@ import (
 // maxIncomplete bounds the incomplete sessions that the node names. The guard picks those that a client may read.
 const maxIncomplete = 10 * service.MaxIncomplete
 
-// reportIncomplete adds to a status what the node has yet to get. It runs after the spaces and the link were reported,
-// so the files of all ops that the status counts are covered.
-func (n *Node) reportIncomplete(st *service.Status) error {
-	behind, waiting := false, uint64(0)
-	if n.uplink != nil { // under the loop's lock, because the link is reported as attached before that step of the loop has ended
-		n.uplink.call(func(u *uplink.Uplink) { behind = u.Availability.StoreLacksOps() })
+// lacksOps reports whether ops are on their way to the store. It asks under the loop's lock, because the link is
+// reported as attached before that step of the loop has ended.
+func (n *Node) lacksOps() (lacks bool) {
+	if n.uplink != nil {
+		n.uplink.call(func(u *uplink.Uplink) { lacks = u.Availability.StoreLacksOps() })
 	}
+	return lacks
+}
+
+// reportIncomplete adds to a status what the node has yet to get. It runs after the spaces and the link were reported,
+// so the files of all ops that the status counts are covered. lacked is [Node.lacksOps] from before the spaces were
+// counted: the last ops may have come since, and a status that lacks them must not say in_sync.
+func (n *Node) reportIncomplete(st *service.Status, lacked bool) error {
+	behind, waiting := lacked || n.lacksOps(), uint64(0)
 	for _, s := range st.Spaces {
 		waiting += s.Waiting
 	}

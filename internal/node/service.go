@@ -254,12 +254,13 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 	st.Intake, st.Guard, st.Retention = n.admission.Status(), n.breakerStatus(), n.retention.status()
 	st.Store.ReadCache = new(service.ReadCacheStatus(n.store.ReadCache().Stats()))
 	st.Disk, st.Clearing = n.diskBytes(), n.clearing.Load()
+	lacked := n.lacksOps()
 	if err := n.inventory.Report(ctx, &st); err != nil {
 		return st, err
 	}
 	st.Degraded, st.Receipt = n.modes.All(), n.acks.lastReceipt()
 	n.role.Report(&st)
-	err := cmp.Or(n.reportIncomplete(&st), n.reportBackup(&st), n.reportUngranted(&st))
+	err := cmp.Or(n.reportIncomplete(&st, lacked), n.reportBackup(&st), n.reportUngranted(&st))
 	return st, err
 }
 
