@@ -47,6 +47,10 @@ func TestGrownCluster(t *testing.T) {
 		p.Start()
 	}
 	f.Within("a quorum of the grown cluster", func() bool { return e2etest.StatusOf(t, first.URL()).Core.Quorum })
+	f.Within("the restored node to be ready", func() bool { // it waits for the edge, which may attach to another node
+		status, _ := e2etest.Do(t, "GET", f.Cores[1].URL()+"/readyz", nil, nil)
+		return status == http.StatusOK
+	})
 	f.Converge()
 	for _, p := range f.Cores {
 		if got := len(e2etest.Messages(t, p.URL(), "default", "s")); got != 21 {
