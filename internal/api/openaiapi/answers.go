@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/resent"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -17,8 +18,8 @@ type origin struct {
 }
 
 // answerKey is the digest under which [Endpoint].answers has the [origin] of an answer.
-func answerKey(cmd *session.Command, g gist) string {
-	return keyOf(cmd.Space, cmd.Subject, g.role, g.call, g.words)
+func answerKey(cmd *session.Command, g resent.Item) string {
+	return keyOf(cmd.Space, cmd.Subject, g.Role, g.Call, g.Words)
 }
 
 // rememberAnswer notes the output of a turn in a chain.
@@ -29,7 +30,7 @@ func (e *Endpoint) rememberAnswer(t *turn, output []fields) {
 	o := origin{chain: t.at.session}
 	for i, d := range slices.Backward(t.view.unsaved) {
 		if d.Role == modelapi.User {
-			o.question = keyOf(gistsOf(t.view.unsaved[i : i+1])[0].words)
+			o.question = keyOf(gistsOf(t.view.unsaved[i : i+1])[0].Words)
 			break
 		}
 	}
@@ -53,7 +54,7 @@ func (e *Endpoint) recognise(c *Call, items []session.Draft, withQuestion bool) 
 	for _, g := range slices.Backward(gists) {
 		found, _ := e.answers.Get(answerKey(&c.Command, g))
 		o, _ := found.(origin)
-		if o.chain != "" && (!withQuestion || slices.ContainsFunc(gists, func(g gist) bool { return keyOf(g.words) == o.question })) {
+		if o.chain != "" && (!withQuestion || slices.ContainsFunc(gists, func(g resent.Item) bool { return keyOf(g.Words) == o.question })) {
 			c.cited = append(c.cited, ref{session: o.chain})
 			return
 		}

@@ -13,7 +13,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // A vendor's compaction item can be read only by that vendor. So the node asks the model for a summary, and puts that
@@ -112,7 +111,5 @@ func unpacked(item fields) fields {
 	return fields{"id": item["id"], "role": encode(modelapi.Assistant), "content": item["encrypted_content"]}
 }
 
-// isSummary reports whether a message of an input stands for a compaction item, and so for earlier turns.
-func isSummary(d session.Draft) bool {
-	return d.Role == modelapi.Assistant && strings.HasPrefix(plainText(d.Content), summaryMark)
-}
+// isSummary reports whether the text of an answer stands for a compaction item, and so for earlier turns.
+func isSummary(text string) bool { return strings.HasPrefix(text, summaryMark) }

@@ -44,7 +44,7 @@ var pure = []string{
 	"protocol", "protocol/live", "protocol/peers", "protocol/replica", "protocol/drive",
 	"internal/format/chatfile", "internal/format/large", "internal/format/modelapi", "internal/format/rawjson",
 	"internal/format/memo", "internal/format/redislist", "internal/format/wire", "internal/format/erasureindex", "internal/format/fileindex",
-	"internal/format/closing", "internal/sync/erasure", "internal/search", "internal/format/responses",
+	"internal/format/closing", "internal/sync/erasure", "internal/search", "internal/format/responses", "internal/format/resent",
 	"internal/rollout", "internal/rollout/fedavg", "internal/sync/ahead", "internal/sync/regionlink", "internal/region",
 	"internal/service/intake", "internal/service/refusal", "internal/auth/token", "internal/auth/trust",
 	"internal/store/kv", "internal/store/journal", "internal/store/migrate", "internal/store/migrate/resurrected",

@@ -1,0 +1,114 @@
+package resent
+
+import "slices"
+
+// searchedItems at the end of a session may be the border behind a program's own turns. The limit keeps the cost of the
+// search linear in the length of the request.
+const searchedItems = 128
+
+// Ending is the end of a session, and what the node knows of the session's past. The zero value is a new session.
+type Ending struct {
+	Items []Stored
+	// Finished is the index behind the last finished turn. Replies of staff and unanswered questions may follow.
+	Finished int
+
+	Earlier bool // the session has messages before Items
+	Away    bool // some messages could not be read, because only the core has them
+
+	Removed      bool // a message of this chat, or of its person, may have been removed
+	ClearedSince bool // the session was cleared or compacted after its last finished turn
+
+	Customer bool // the client may not add answers of its own
+	Stopped  Item // the question of a turn whose client has left, and which will not be stored
+}
+
+// Find returns the index of the latest stored item that a resent item is, or -1.
+func (s *Ending) Find(sent Item) int {
+	return lastIndex(s.Items, func(item Stored) bool { return item.is(sent) })
+}
+
+// Has reports whether a resent item is among the stored ones.
+func (s *Ending) Has(sent Item) bool { return s.Find(sent) >= 0 }
+
+// Blank reports whether nobody has asked in the session and nothing was removed. A blank session gets a whole history.
+func (s *Ending) Blank() bool {
+	return !s.Earlier && !s.Removed && !slices.ContainsFunc(s.Items, Stored.Asks)
+}
+
+// isStep reports whether the assistant's item at an index, or -1, is a step of the dialogue. A program may repeat its other
+// words, such as an example, in every turn.
+func (s *Ending) isStep(i int) bool {
+	return i >= 0 && (i >= s.Finished || s.Items[i].ByModel || s.Items[i].Call != "")
+}
+
+// LastAnswer returns the index of the input's last answer, or -1. Further messages of the assistant in the same row are the
+// program's own. So is a row that ends the input or calls a tool, if the session does not have it.
+func (s *Ending) LastAnswer(input []Item) int {
+	answer, own := -1, true
+	for i, sent := range slices.Backward(input) {
+		switch at := s.Find(sent); {
+		case sent.Role == Reasoning:
+		case !sent.Answers() && answer >= 0:
+			return answer
+		case !sent.Answers():
+			own = false
+		case s.isStep(at) && (!own || s.Items[at].Equals(sent)):
+			return i
+		case sent.Call != "":
+			own = true
+		case !own:
+			answer = i
+		}
+	}
+	return answer
+}
+
+// SharedAnswer returns the index of the input's last answer that the session has too, or -1.
+func (s *Ending) SharedAnswer(input []Item) int {
+	last := s.LastAnswer(input)
+	if last < 0 || s.isStep(s.Find(input[last])) {
+		return last
+	}
+	skipped := max(len(s.Items)-searchedItems, 0)
+	recent := Ending{Items: s.Items[skipped:], Finished: s.Finished - skipped}
+	return lastIndex(input[:last], func(sent Item) bool { return sent.Answers() && recent.isStep(recent.Find(sent)) })
+}
+
+// NeedsAll reports whether the plan for a long input may depend on its early items. The caller may leave those out otherwise.
+func (s *Ending) NeedsAll(late []Item) bool {
+	return s.Blank() || !s.Customer && s.SharedAnswer(late) < 0
+}
+
+// border returns the index of the answer behind which an input is new, or -1 if all is new.
+func (s *Ending) border(input []Item) int {
+	last := s.LastAnswer(input)
+	if s.Customer {
+		return last
+	}
+	if shared := s.SharedAnswer(input); shared != last && s.stopsAt(input, shared) {
+		return shared // law 5
+	}
+	if at := lastIndex(input, s.Stopped.Equals); at >= 0 && at < last { // only the program has the interrupted turn
+		return s.LastAnswer(input[:at+1])
+	}
+	return last // laws 1 and 6
+}
+
+// stopsAt reports whether the input's items behind the shared answer are certainly new. They are not if the session has
+// later answers that they could reword, or has lost messages that they could repeat. shared may be -1.
+func (s *Ending) stopsAt(input []Item, shared int) bool {
+	if shared < 0 {
+		return !s.Earlier && !s.Removed && !slices.ContainsFunc(s.Items, Stored.Answers)
+	}
+	at := s.Find(input[shared])
+	later := s.Items[at+1:]
+	wentOn := slices.ContainsFunc(later, func(item Stored) bool {
+		return item.Answers() && item.ByModel && !slices.ContainsFunc(input, item.is)
+	})
+	call := s.Items[at].Call
+	openCall := call != "" && !slices.ContainsFunc(later, func(item Stored) bool { return item.Call == call })
+	if s.Removed {
+		return openCall && !wentOn
+	}
+	return openCall || !wentOn
+}
