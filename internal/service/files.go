@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/format/large"
 )
 
 // FileStore keeps the files of sessions. Refusals are those of package refusal, wrapped.
@@ -41,6 +43,7 @@ type File struct {
 	Type   string    `json:"media_type,omitempty" doc:"as its content looks"`
 	Since  time.Time `json:"stored_at" doc:"at this node"`
 	AtCore bool      `json:"at_core" doc:"enough core nodes are known to have it"`
+	Values bool      `json:"-"` // see [HoldsValues]
 }
 
 // FileContent reads a file. Damaged content is never given: it is an error.
@@ -51,19 +54,32 @@ type FileContent interface {
 
 // MediaType tells by its beginning what a file is. Nothing that a browser would run is among it.
 func MediaType(c io.ReadSeeker) (string, error) {
-	begin := make([]byte, 512)
-	n, err := io.ReadFull(c, begin)
-	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
+	begin, err := beginning(c)
+	if err != nil {
 		return "", err
 	}
-	if _, err := c.Seek(0, io.SeekStart); err != nil {
-		return "", err
-	}
-	media := http.DetectContentType(begin[:n])
+	media := http.DetectContentType(begin)
 	// These types are told by a few letters, with which a text can begin too: BM, ID3 and OTTO. Their real headers have zeros.
-	lookalike := (media == "image/bmp" || media == "audio/mpeg" || media == "font/otf") && !slices.Contains(begin[:n], 0)
+	lookalike := (media == "image/bmp" || media == "audio/mpeg" || media == "font/otf") && !slices.Contains(begin, 0)
 	if lookalike || strings.HasPrefix(media, "text/") {
 		media = "text/plain; charset=utf-8"
 	}
 	return media, nil
+}
+
+// HoldsValues tells by its beginning whether a file holds large values, and so is no attachment.
+func HoldsValues(c io.ReadSeeker) (bool, error) {
+	begin, err := beginning(c)
+	return large.IsFile(begin), err
+}
+
+// beginning returns the first 512 bytes of a file, and goes back to its start.
+func beginning(c io.ReadSeeker) ([]byte, error) {
+	begin := make([]byte, 512)
+	n, err := io.ReadFull(c, begin)
+	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
+		return nil, err
+	}
+	_, err = c.Seek(0, io.SeekStart)
+	return begin[:n], err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -44,7 +45,8 @@ func (m ModelFiles) Refetch(ctx context.Context, again func()) {
 	}
 }
 
-// Find implements [modelapi.Files].
+// Find implements [modelapi.Files]. A file of large values counts as absent, whoever asks: it can hold a prompt, and a
+// customer can name any id in her message.
 func (m ModelFiles) Find(name string) *modelapi.Kept {
 	if !protocol.ValidFileID(name) {
 		return nil
@@ -55,6 +57,9 @@ func (m ModelFiles) Find(name string) *modelapi.Kept {
 		if m.keeper.disk.Wanted(f) {
 			m.wanted[f] = true
 		}
+		return nil
+	}
+	if large.IsFile(head) {
 		return nil
 	}
 	return &modelapi.Kept{Size: size, Head: head, Read: func() []byte {

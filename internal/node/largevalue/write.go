@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -124,7 +123,7 @@ func (p *packing) admits(what string, size int) bool {
 	if p.key != "" {
 		seed = p.key + string(p.request[:])
 	}
-	p.packer.Salt = fmt.Appendf(nil, "causeway values %x\n", sha256.Sum256([]byte(seed)))
+	p.packer.Salt = large.Salt(seed)
 	return p.err == nil
 }
 
