@@ -1,4 +1,5 @@
-// Ordinary programs, one for each JavaScript row of the table that clients_test.go makes. They are driven like those of clients.py.
+// Ordinary programs, for the JavaScript rows of the table that clients_test.go makes, and for results_test.go.
+// They are driven like those of clients.py.
 import { readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { generateText, stepCountIs, streamText, tool } from "ai";
@@ -7,6 +8,7 @@ import { z } from "zod";
 const instructions = "Be brief";
 const parameters = { type: "object", properties: { article: { type: "string" } } };
 const stock = ({ article }) => `seven ${article}`;
+const aiTools = { stock: tool({ inputSchema: z.object({ article: z.string() }), execute: stock }) };
 
 const page = readFileSync("../../docs/integrate/openai-clients.md", "utf8");
 
@@ -52,8 +54,7 @@ async function chat(model, user, headers) {
 async function ai(model, user, headers) {
   const llm = await example("AI SDK", "llm", { model, headers });
   const messages = [];
-  const tools = { stock: tool({ inputSchema: z.object({ article: z.string() }), execute: stock }) };
-  const request = { model: llm, instructions, messages, tools, stopWhen: stepCountIs(2), providerOptions: { openai: { user } } };
+  const request = { model: llm, instructions, messages, tools: aiTools, stopWhen: stepCountIs(2), providerOptions: { openai: { user } } };
   return async (content, stream) => {
     messages.push({ role: "user", content });
     const result = stream ? streamText(request) : await generateText(request);
@@ -62,7 +63,12 @@ async function ai(model, user, headers) {
   };
 }
 
-const programs = { responses, chat, ai }, chats = {};
+async function aiPrompt(model, _user, headers) {
+  const ask = await example("AI SDK", "ask", { model, headers });
+  return async (question) => (await ask(question, aiTools)).text;
+}
+
+const programs = { responses, chat, ai, "ai-prompt": aiPrompt }, chats = {};
 for await (const line of createInterface({ input: process.stdin })) {
   const turn = JSON.parse(line);
   const headers = turn.person ? await example("JavaScript", "headers", { chat: turn.chat, person: turn.person }) : {};

@@ -1,4 +1,4 @@
-"""Ordinary programs, one for each Python row of the table that clients_test.go makes.
+"""Ordinary programs, for the Python rows of the table that clients_test.go makes, and for results_test.go.
 
 Each input line asks for a turn, and each output line has its text or its error. The programs find the node in
 OPENAI_BASE_URL. They make their clients with the examples of the manual. Their only settings are the field `user`
@@ -19,6 +19,7 @@ from typing import Any
 
 import agent_framework
 import agents
+import dspy
 import litellm
 from google import adk
 from google.adk.agents.run_config import RunConfig, StreamingMode
@@ -130,9 +131,14 @@ def agents_sdk(
     model: str, user: Settings, headers: Settings, session: agents.Session | None = None, hosted: bool = False
 ) -> Ask:
     tools = [agents.WebSearchTool() if hosted else agents.function_tool(stock)]
-    agent = agents.Agent(name="clerk", instructions=RULES, tools=tools, model=model)
-    config = example("Agents SDK", "config", headers=headers)
-    config.model_settings.extra_args = user
+    agent = example("Agents SDK", "agent", model=model, headers=headers).clone(instructions=RULES, tools=tools)
+    agent.model_settings.extra_args = user
+    return agents_runner(agent, session=session)
+
+
+def agents_runner(
+    agent: agents.Agent, session: agents.Session | None = None, config: agents.RunConfig | None = None
+) -> Ask:
     history = []
 
     async def ask(question: str, stream: bool) -> str:
@@ -148,6 +154,14 @@ def agents_sdk(
         return text
 
     return ask
+
+
+def agents_inner(model: str, _user: Settings, headers: Settings, inherit: bool = False) -> Ask:
+    """An agent that calls another. With inherit the headers are in RunConfig, so the inner agent sends them too."""
+    agent = example("Agents SDK", "agent", model=model, headers=headers)
+    inner = example("Agents as tools", "inner", model=model, agent=agent)
+    inner.tools.append(agents.function_tool(stock))
+    return agents_runner(agent, config=agents.RunConfig(model_settings=agent.model_settings) if inherit else None)
 
 
 def agents_conversation(model: str, user: Settings, headers: Settings) -> Ask:
@@ -283,12 +297,27 @@ def pipecat(model: str, user: Settings, headers: Settings) -> Ask:
     return ask
 
 
+def dspy_react(model: str, _user: Settings, headers: Settings, resend: bool = False) -> Ask:
+    agent = example("DSPy", "agent", model=model, headers=headers, tools=[stock])
+    history = dspy.History(messages=[])
+
+    async def ask(question: str, _stream: bool) -> str:
+        nonlocal history
+        prediction = await agent.acall(question=question, history=history if resend else None)
+        history = prediction.history
+        return prediction.answer
+
+    return ask
+
+
 PROGRAMS = {
     "responses": sdk_responses,
     "chat": partial(chat_loop, sdk_completion),
     "agents": agents_sdk,
     "agents-conversation": agents_conversation,
     "agents-compaction": agents_compaction,
+    "agents-inner": agents_inner,
+    "agents-inherit": partial(agents_inner, inherit=True),
     "agents-search": partial(agents_sdk, hosted=True),
     "langchain": langchain,
     "langchain-responses": partial(langchain, use_responses_api=True),
@@ -298,6 +327,8 @@ PROGRAMS = {
     "microsoft": microsoft,
     "llamaindex": llama_index,
     "pipecat": pipecat,
+    "dspy": dspy_react,
+    "dspy-history": partial(dspy_react, resend=True),
 }
 
 

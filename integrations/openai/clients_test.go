@@ -28,6 +28,7 @@ const (
 
 	reasoningModel, plainModel = "gpt-5.6-luna", "gpt-4o-mini" // clients choose their fields by the name
 	compactionModel            = "gpt-6-luna"                  // the default of the Agents SDK
+	unknownModel               = "assistant"                   // DSPy asks a model that it does not know for calls in text
 
 	turnsOfAPhase = 4 // the Agents SDK then compacts at the end of each phase, and the other server goes on from that
 )
@@ -90,8 +91,9 @@ func must(t *testing.T, err error) {
 
 // standIn is a scripted model server that can be cut off.
 type standIn struct {
-	cut  atomic.Bool
-	last atomic.Value // the body of the last request with tools, which probes and summaries lack
+	model http.Handler
+	cut   atomic.Bool
+	last  atomic.Value // the body of the last request with tools, which probes and summaries lack
 }
 
 func (s *standIn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -103,7 +105,7 @@ func (s *standIn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.last.Store(string(body))
 	}
 	r.Body = io.NopCloser(bytes.NewReader(body))
-	scripted.Model{}.ServeHTTP(w, r)
+	s.model.ServeHTTP(w, r)
 }
 
 // take returns the last request with tools since the previous call, or "".
@@ -121,7 +123,7 @@ type driver struct {
 func startDriver(t *testing.T, node, token, interpreter, file string) driver {
 	read(t, file) // tells go test what the result depends on
 	cmd := exec.CommandContext(t.Context(), interpreter, file)
-	cmd.Env = append(os.Environ(), "OPENAI_BASE_URL="+node+base, "OPENAI_API_KEY="+token, "LOGURU_LEVEL=WARNING",
+	cmd.Env = append(os.Environ(), "OPENAI_BASE_URL="+node+base, "OPENAI_API_KEY="+token, "LOGURU_LEVEL=WARNING", "DSPY_CACHEDIR="+t.TempDir(),
 		"OPENAI_AGENTS_DISABLE_TRACING=1", "LANGSMITH_TRACING=false", "LITELLM_LOCAL_MODEL_COST_MAP=True", // no calls to other hosts
 		"OTEL_SDK_DISABLED=true", "HF_HUB_OFFLINE=1", "ORT_DISABLE_TELEMETRY=1", "AGENT_FRAMEWORK_USER_AGENT_DISABLED=true")
 	cmd.Stderr = t.Output()
@@ -141,17 +143,17 @@ type shop struct {
 	drivers      map[string]driver
 }
 
-func newShop(t *testing.T, c *e2etest.Cluster, name string) *shop {
-	s, text := &shop{}, []byte("models:")
+func newShop(t *testing.T, c *e2etest.Cluster, name string, script http.Handler) *shop {
+	s, text := &shop{cloud: standIn{model: script}, local: standIn{model: script}}, []byte("models:")
 	cloud, local := serve(t, &s.cloud), serve(t, &s.local)
-	for _, model := range []string{reasoningModel, plainModel, compactionModel} {
+	for _, model := range []string{reasoningModel, plainModel, compactionModel, unknownModel} {
 		text = fmt.Appendf(text, `
   %s:
     - {url: %q, api: responses, model: %[1]s, spaces: ["*"]}
     - {url: %[3]q, api: chat, model: small, spaces: ["*"]}`, model, cloud, local)
 	}
 	s.Site = c.AddSiteWith(name, func(cfg *edge.Config) { must(t, config.Parse("edge.yaml", text, cfg)) })
-	token := newToken(t, c, fmt.Sprintf("write:default ask:%s ask:%s ask:%s", reasoningModel, plainModel, compactionModel))
+	token := newToken(t, c, "write:default ask:*")
 	s.drivers = map[string]driver{
 		python:     startDriver(t, s.URL, token, ".venv/bin/python", python),
 		javaScript: startDriver(t, s.URL, token, "node", javaScript),
@@ -306,7 +308,7 @@ func TestClientsAsDocumented(t *testing.T) {
 	t.Parallel()
 	need.Integrations(t)
 	cluster := e2etest.NewFounded(t, 0)
-	s, other := newShop(t, cluster, "edge-1"), newShop(t, cluster, "edge-2")
+	s, other := newShop(t, cluster, "edge-1", scripted.Model{}), newShop(t, cluster, "edge-2", scripted.Model{})
 	var chats []*chat
 	for i, r := range rows() {
 		for j, model := range []string{reasoningModel, plainModel} {
