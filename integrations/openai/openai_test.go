@@ -80,7 +80,7 @@ func TestPython(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
 	need.Made(t, "integrations/python/.venv")
-	program(t, "../python/.venv/bin/python", "-m", "pytest", "-q", "--tb=short", "test_sdk.py", "test_chat.py", "test_agents_sdk.py", "test_graph.py")
+	program(t, "../python/.venv/bin/python", "-m", "pytest", "-q", "--tb=short", "test_sdk.py", "test_chat.py", "test_guide.py", "test_agents_sdk.py", "test_graph.py")
 }
 
 func TestFrameworks(t *testing.T) {
