@@ -46,6 +46,18 @@ type Query struct {
 	KeepInstructions bool
 	// SkipAway, with Model, begins the page behind the messages that are only at the core, instead of fetching them.
 	SkipAway bool
+	// Media, with Model, bounds the pictures, sounds and files of the stored turns before the last one. It may be nil.
+	Media *MediaBudget
+	// Fingerprints, without Model, puts [large.Fingerprint] in place of the data of pictures and files.
+	// Such messages can be compared, and their files are neither read nor fetched.
+	Fingerprints bool
+}
+
+// MediaBudget says how many bytes of base64 a page may have. The newest files that fit stay, and a note stands for each older one.
+type MediaBudget struct {
+	Bytes   int
+	LastTwo int      // the bound for the two newest files; at least Bytes
+	Exempt  []string // ids of messages whose files stay, and do not count
 }
 
 // EstimateTokens returns a high estimate of a message's tokens: one for three bytes of text, the providers' price of each file, and
@@ -68,6 +80,10 @@ type ModelPage struct {
 	Last   string // role of the last message other than a system message, or empty
 	Open   []OpenCall
 	Left   int // instructions that did not fit
+	// LacksMedia says that [Query].Media has left something out.
+	LacksMedia bool
+	// CutsInput says that texts of the last turn were shortened, or that messages of [Query].Unsaved were left out.
+	CutsInput bool
 	// MissingFiles hold large values of the page that the node lacks. A text that says so stands for each value.
 	MissingFiles []string
 	// Prompt is a hash of the page, or 0 if the API needs none. A node stores it with the answer, as [Put].Prompt. Signed thinking of that

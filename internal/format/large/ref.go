@@ -203,6 +203,21 @@ func Unplaced(json []byte) []byte {
 	})
 }
 
+// Fingerprint returns a URL that stands for a JSON value, and is equal only for equal values.
+func Fingerprint(value []byte) string { return fingerprintScheme + sumOf(value) }
+
+const fingerprintScheme = "causeway://"
+
+// Fingerprinted returns JSON with the [Fingerprint] of each large value in place of its reference. It needs no file.
+func Fingerprinted(json []byte) []byte {
+	return rewrite(json, func(token []byte) []byte {
+		if ref, ok := parse(token); ok {
+			return []byte(`"` + fingerprintScheme + ref.sum + `"`)
+		}
+		return nil
+	})
+}
+
 // Expander is a reader of the store that can also read the files of sessions.
 type Expander interface {
 	// Expand is [Expand] for JSON that is stored in a session.

@@ -66,6 +66,15 @@ func (s *Shown) find(id string) *keptFile {
 	return file
 }
 
+// EncodedSize returns the bytes of a kept file in base64, or 0 if the model would get only a note. It reads only the file's head.
+func (s *Shown) EncodedSize(id string) int {
+	k := s.find(id)
+	if k == nil || k.read == nil || k.size > MaxFileBytes {
+		return 0
+	}
+	return base64.StdEncoding.EncodedLen(k.size)
+}
+
 // take counts n more bytes of kept files, and reports whether they fit.
 func (s *Shown) take(n int) bool {
 	if s.err != nil || s.bytes+n > MaxFilesBytes {

@@ -18,6 +18,7 @@ func (v *modelView) page(toEnd bool) (p session.ModelPage, err error) {
 	units := slices.Insert(v.kept, 0, v.system...)
 	slices.SortStableFunc(units, func(a, b unit) int { return a.place.Compare(b.place) })
 	p = session.ModelPage{Tokens: sum(units).tokens, Next: cmp.Or(v.next, v.gap), Left: v.left, MissingFiles: missingIn(units)}
+	p.LacksMedia, p.CutsInput = v.media.leftOut, v.shortened || v.lacksUnsaved(units)
 	running := map[*readyMessage]bool{}
 	for _, t := range v.lastSaid(units) {
 		if p.Last = cmp.Or(p.Last, t.role); t.calls == nil {

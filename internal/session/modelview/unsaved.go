@@ -172,6 +172,25 @@ func (v *modelView) backwards(before uint64) iter.Seq2[views.Stop, error] {
 	}
 }
 
+// lacksUnsaved reports whether the units of a page lack an unsaved message.
+func (v *modelView) lacksUnsaved(units []unit) bool {
+	if v.next == "" && v.gap == "" {
+		return false
+	}
+	var shown shownMessages
+	for _, u := range units {
+		for i := range u.list {
+			shown.list = append(shown.list, &u.list[i])
+		}
+	}
+	for _, g := range v.unsaved {
+		if !shown.has(g.body.list[0].id) {
+			return true
+		}
+	}
+	return false
+}
+
 // placeOf is [views.Reading.SpotOf] for a slot that may be of an unsaved message.
 func (v *modelView) placeOf(slot uint64) (views.Spot, error) {
 	if slot >= firstUnsavedSlot {

@@ -48,8 +48,11 @@ func viewForModel(r session.Reader, space, sessionID string, q session.Query, us
 func viewOfHead(r session.Reader, space, sessionID string, m *session.Head, q session.Query, usePieces bool) (_ session.ModelPage, err error) {
 	v := modelView{q: q, Reading: views.Read(r, space, sessionID, m)}
 	v.Allowance, v.HidesOvertaken = q.Allowance.Begin(), q.For != ""
+	if q.Media != nil {
+		v.media.MediaBudget, v.Filter = q.Media, v.withinBudget
+	}
 	if usePieces {
-		v.UsePiecesFor(modelapi.API(strings.Clone(q.For)))
+		v.UsePiecesFor(formOf(q))
 		v.packer = packerFor(v.Pieces.Table)
 	}
 	v.files = modelapi.Show(modelapi.API(q.For), q.Files, q.Allowance.Take)
@@ -82,6 +85,15 @@ func viewOfHead(r session.Reader, space, sessionID string, m *session.Head, q se
 	return p, err
 }
 
+// formOf returns what the cached pieces of a view depend on.
+func formOf(q session.Query) any {
+	api := modelapi.API(strings.Clone(q.For))
+	if q.Media != nil {
+		return budgetedForm{api}
+	}
+	return api
+}
+
 // extent is how much of a page some messages take.
 type extent struct{ count, tokens int }
 
@@ -92,6 +104,7 @@ type modelView struct {
 	views.Reading
 	q      session.Query
 	files  *modelapi.Shown
+	media  mediaBudget
 	packer *groupPacker
 	line   shownBranches
 	system []unit // instructions
@@ -102,6 +115,8 @@ type modelView struct {
 	left   int
 	moved  []conflict.Segment // answers that stand before those to later questions; see orderAnswers
 	gap    string             // the message before which steps of the last turn were left out for the allowance
+
+	shortened bool // texts of the last turn were cut
 
 	unsaved      map[uint64]*modelGroup // by slot: the groups that [session.Query].Unsaved adds or changes
 	unsavedSlots []uint64               // of those that it adds
@@ -131,6 +146,7 @@ func (v *modelView) walk(before, after uint64) (err error) {
 	var place views.Spot
 	spoke := false
 	for at, err := range v.backwards(before) {
+		v.media.asked, v.media.earlier, v.media.spent = spoke, len(v.kept) > 0, v.media.full
 		var g *modelGroup
 		if err == nil {
 			g, err = v.modelGroupAt(at.Slot)
@@ -439,6 +455,7 @@ func (v *modelView) shorten() (err error) {
 		if v.Pieces.Table != nil {
 			return errNeedsSource
 		}
+		v.shortened = true
 		for i := range v.kept {
 			list := slices.Clone(v.kept[i].source)
 			for j := range list {

@@ -71,7 +71,7 @@ func (rd *Reading) Exchange(g Group) (x Exchange, err error) {
 		if x.Tools[i], err = rd.recorded(x.Head.ID, uint32(i), c); err != nil {
 			return x, err
 		}
-		if x.missing[i], err = rd.expandTool(&x.Tools[i]); err != nil {
+		if x.missing[i], err = rd.expandTool(session.CallName(x.Head.ID, uint32(i)), &x.Tools[i]); err != nil {
 			return x, err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -37,8 +38,30 @@ func (rd *Reading) ExpandCalls(put *session.Put) (err error) {
 	return err
 }
 
-// expandTool is [Reading.expand] for the result of a tool call.
-func (rd *Reading) expandTool(t *Tool) (missing []string, err error) {
+// TextOfMessage names one JSON text of a message for [Reading].Filter.
+type TextOfMessage struct{ Message, Member string }
+
+// filter applies [Reading].Filter to a message.
+func (rd *Reading) filter(m *session.Message) {
+	if rd.Filter != nil {
+		m.Content = rd.Filter(TextOfMessage{m.ID, "content"}, m.Role, m.Content)
+		m.More = rd.Filter(TextOfMessage{m.ID, "more"}, m.Role, m.More)
+	}
+}
+
+// fingerprints is the filter for [session.Query].Fingerprints.
+func (rd *Reading) fingerprints(_ TextOfMessage, role string, text json.RawMessage) json.RawMessage {
+	return modelapi.ReplaceFiles(text, role, func(p modelapi.FilePart) json.RawMessage {
+		rd.Pieces.Volatile = true // other reads want the data
+		return p.Fingerprinted()
+	})
+}
+
+// expandTool is [Reading.expand] for the result of a tool call. name tells the call from all others.
+func (rd *Reading) expandTool(name string, t *Tool) (missing []string, err error) {
+	if rd.Filter != nil {
+		t.Result = rd.Filter(TextOfMessage{name, "result"}, session.RoleTool, t.Result)
+	}
 	if err := rd.Take(large.Size(t.Result)); err != nil {
 		return nil, err
 	}

@@ -30,6 +30,9 @@ func Messages(r session.Reader, space, sessionID string, q session.Query) (page 
 	}
 	rd := Read(r, space, sessionID, m)
 	rd.tree, rd.Allowance = q.Tree, q.Allowance.Begin()
+	if q.Fingerprints {
+		rd.Filter = rd.fingerprints
+	}
 	if !q.Tree { // each reply changes its parent there
 		rd.usePieces(nil)
 	}
@@ -169,6 +172,7 @@ func (rd *Reading) show(at Stop, op *session.Op) (msg session.Message, err error
 			return session.Message{}, err
 		}
 	}
+	rd.filter(&msg)
 	if err := rd.Take(messageWeight(&msg)); err != nil {
 		return msg, err
 	}

@@ -8,7 +8,6 @@ import (
 	"reflect"
 
 	"github.com/causeway-sync/causeway/internal/format/memo"
-	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -30,6 +29,9 @@ const (
 	PieceModelGroup
 	PieceUnit
 	pieceMapped
+
+	// PieceWithoutFiles is added to a kind if notes stand for all files of the piece.
+	PieceWithoutFiles = 1 << 8
 )
 
 // basis is all that a piece may know beside the records that are read for it. It stands in for the head of the session,
@@ -76,8 +78,9 @@ func (rd *Reading) usePieces(form any) {
 	}
 }
 
-// UsePiecesFor has the reading keep the pieces that it computes for a model API.
-func (rd *Reading) UsePiecesFor(api modelapi.API) { rd.usePieces(api) }
+// UsePiecesFor has the reading keep the pieces that it computes for a model. form is comparable, and names the API and
+// all else that the pieces depend on.
+func (rd *Reading) UsePiecesFor(form any) { rd.usePieces(form) }
 
 // keptPiece is a piece as a [memo.Table] has it.
 type keptPiece[T any] struct {

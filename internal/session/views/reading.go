@@ -2,6 +2,7 @@ package views
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"iter"
 	"slices"
@@ -20,6 +21,10 @@ type Reading struct {
 	Allowance      *session.Allowance // counts the messages that are shown; may be nil
 	Pieces         pieces
 	HidesOvertaken bool // the answer has no [session.Message.Overtaken], so nothing is read for it
+
+	// Filter may change the stored JSON of a message, before that is counted and its large values are read. It sets
+	// Pieces.Volatile if its result depends on more than the message. It may be nil.
+	Filter func(of TextOfMessage, role string, text json.RawMessage) json.RawMessage
 
 	epoch uint64 // of the owner, whose beginning was read last
 	began conflict.Rank
