@@ -229,7 +229,7 @@ func joinContent(contents ...json.RawMessage) json.RawMessage {
 func Transcript(history []json.RawMessage) string {
 	var b strings.Builder
 	for _, raw := range history {
-		if changed := NoMedia.replace(raw, object{"type": "text", "text": leftOut}); changed != nil {
+		if changed := NoMedia.replace(raw, noteFor(true)); changed != nil {
 			raw = changed
 		}
 		f := members(raw)

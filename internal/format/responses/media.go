@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
+
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
 // Media says which pictures, sounds and files a server gets. The zero value means [InlineMedia].
@@ -17,7 +19,13 @@ const (
 	LinkedMedia Media = "links"  // also links, which the server would fetch
 )
 
-const leftOut = "[A picture or file was left out.]"
+// noteFor returns the part that stands for a picture or file, in Chat Completions or else in Responses.
+func noteFor(chat bool) object {
+	if chat {
+		return object{"type": "text", "text": modelapi.LeftOut}
+	}
+	return object{"type": "input_text", "text": modelapi.LeftOut}
+}
 
 // Filter returns a history of either API with a note in place of each part that the server must not get. If such a part
 // comes after the model's last output, the model would answer a question that it has not seen: that is a [*FieldError].
@@ -25,10 +33,7 @@ func (m Media) Filter(history []json.RawMessage, chat bool) ([]json.RawMessage, 
 	if m == LinkedMedia {
 		return history, nil
 	}
-	note := object{"type": "input_text", "text": leftOut}
-	if chat {
-		note["type"] = "text"
-	}
+	note := noteFor(chat)
 	history, last := slices.Clone(history), -1
 	for i, message := range history {
 		if changed := m.replace(message, note); changed != nil {
@@ -46,12 +51,17 @@ func (m Media) Filter(history []json.RawMessage, chat bool) ([]json.RawMessage, 
 
 // Check returns the error of [Media.Filter]. It reads only what follows the model's last output.
 func (m Media) Check(history []json.RawMessage) error {
+	_, err := m.Filter(history[lastQuestion(history):], true)
+	return err
+}
+
+// lastQuestion returns the index behind the model's last output.
+func lastQuestion(history []json.RawMessage) int {
 	first := len(history)
 	for first > 0 && !byModel(history[first-1]) {
 		first--
 	}
-	_, err := m.Filter(history[first:], true)
-	return err
+	return first
 }
 
 func byModel(message json.RawMessage) bool {
@@ -65,17 +75,22 @@ func (m Media) replace(message json.RawMessage, note object) json.RawMessage {
 	if !links && (m != NoMedia || !bytes.Contains(message, []byte("["))) {
 		return nil
 	}
+	return replaceParts(message, note, m.forbids)
+}
+
+// replaceParts returns the message with a note in place of each part that is chosen, or nil if none is.
+func replaceParts(message json.RawMessage, note object, chosen func(part json.RawMessage) bool) json.RawMessage {
 	f, changed := members(message), false
 	for _, field := range []string{"content", "output"} {
-		if screenshot := members(f[field]); screenshot != nil && m.forbids(f[field]) {
+		if screenshot := members(f[field]); screenshot != nil && chosen(f[field]) {
 			f[field], changed = encode(note), true
 		}
 		var parts []json.RawMessage
-		if json.Unmarshal(f[field], &parts) != nil || !slices.ContainsFunc(parts, m.forbids) {
+		if json.Unmarshal(f[field], &parts) != nil || !slices.ContainsFunc(parts, chosen) {
 			continue
 		}
 		for i, part := range parts {
-			if m.forbids(part) {
+			if chosen(part) {
 				parts[i] = encode(note)
 			}
 		}

@@ -24,12 +24,16 @@ const (
 	statusForbidden     = 403
 	statusTooLarge      = 413
 	statusUnprocessable = 422
+	statusRateLimit     = 429
 	statusInternal      = 500
 )
 
 // Servers have no common codes for these refusals, but they use the same few words.
 var (
 	overflowWords = regexp.MustCompile(`(?i)context[ _](length|size|window)|maximum (model|prompt) length|prompt is too long|input token count|length of the messages`)
+	tooLargeWords = regexp.MustCompile(`(?i)request too large`)
+	linkWords     = regexp.MustCompile(`(?i)download|fetch|retriev|image|url|link|media`)
+	deadLinkWords = regexp.MustCompile(`(?i)(failed|unable) to (download|fetch) (the )?(image|file)`)
 	filterWords   = regexp.MustCompile(`(?i)content[ _]?(filter|policy|management)|policy[ _]?violation|invalid_prompt|moderation|flagged`)
 	templateWords = regexp.MustCompile(`(?i)jinja|chat template`)
 	apiWords      = regexp.MustCompile(`(?i)/responses|responses (api|endpoint)|chat[ /]?completions?\b|not a chat model`)
@@ -37,7 +41,16 @@ var (
 
 // Overflow reports whether the request was too long for the model.
 func (e *RefusedError) Overflow() bool {
-	return e.Status == statusTooLarge || overflowWords.MatchString(e.Code+" "+e.Message)
+	return e.Status == statusTooLarge || overflowWords.MatchString(e.Code+" "+e.Message) || tooLargeWords.MatchString(e.Message)
+}
+
+// ExceedsRate reports whether the request alone has more tokens than the account may use in a minute. That is an overflow,
+// since no wait helps. The server's other rate limits are no refusals.
+func (e *RefusedError) ExceedsRate() bool { return e.Status == statusRateLimit }
+
+// MayBeAboutLink reports whether the server may have been unable to fetch a picture or file.
+func (e *RefusedError) MayBeAboutLink() bool {
+	return linkWords.MatchString(e.Code + " " + e.Param + " " + e.Message)
 }
 
 // Filtered reports whether a content filter has refused the request.
@@ -57,7 +70,8 @@ func Refusal(status int, body []byte) *RefusedError {
 	switch {
 	case status == statusBadRequest, status == statusTooLarge, status == statusUnprocessable:
 	case status == statusForbidden && e.Filtered():
-	case status == statusInternal && templateWords.MatchString(e.Message):
+	case status == statusRateLimit && tooLargeWords.MatchString(e.Message):
+	case status == statusInternal && (templateWords.MatchString(e.Message) || deadLinkWords.MatchString(e.Message)):
 	default:
 		return nil
 	}
@@ -78,6 +92,9 @@ func errorDetails(body []byte) Fields {
 
 // streamError tells a fault of the request from a fault of the server. OpenAI reports both inside the stream.
 func streamError(body []byte) error {
+	if e := Refusal(statusRateLimit, body); e != nil {
+		return e
+	}
 	e := Refusal(statusBadRequest, body)
 	if text(errorDetails(body)["type"]) == "invalid_request_error" || e.Overflow() || e.Filtered() || strings.HasPrefix(e.Code, "invalid_image") {
 		return e

@@ -32,4 +32,7 @@ const (
 	maxRefusals      = 256 // different settings for each server
 	leastTokens      = 64  // of a history that is shortened after an overflow
 	bufferCopies     = 2   // of what was read and is not passed on yet
+
+	rememberLessons = time.Hour // what a server has refused of one chat
+	maxLessons      = 4096      // chats for each server
 )

@@ -77,6 +77,8 @@ type Request struct {
 	// History returns the stored history and the new input in the form of api. It is called for each attempt. With tokens
 	// above 0 it is to leave out the earliest turns that do not fit.
 	History func(api modelapi.API, tokens int) ([]json.RawMessage, error)
+	// Added is nil if the whole history is the client's own input.
+	Added *Added
 	// Began is told before the first event which model answers, and which hints it did not get. It may be nil.
 	Began func(model string, ignored []string)
 	// Anew is asked whether the next server may answer after a server broke off behind emitted events. visible is the next

@@ -95,7 +95,12 @@ func (p *Pool) askInOrder(ctx context.Context, r *Request, emit func(Event) erro
 			none.Unfit = unfit
 			continue
 		}
-		if refused, is := errors.AsType[*RefusedError](err); is && !c.began && p.refusesProbeToo(ctx, c.server, refused) {
+		refused, is := errors.AsType[*RefusedError](err)
+		if is && !c.began && refused.ExceedsRate() { // the server stays up for other requests, and the next one has other limits
+			whyNone = cmp.Or(whyNone, error(refused))
+			continue
+		}
+		if is && !c.began && p.refusesProbeToo(ctx, c.server, refused) {
 			whyNone, err = refused, refusesAll(refused)
 		}
 		if err == nil {
@@ -156,15 +161,13 @@ func (p *Pool) askWithLastResort(ctx context.Context, r *Request, c *candidate, 
 	return p.askInClientsAPI(ctx, &lesser, c, emit)
 }
 
-// ask calls one server. After an overflow it calls again with less history, and after another refusal with a simpler request.
+// ask calls one server. After an overflow it calls again with less history, after a failed download with fewer links,
+// and after another refusal with a simpler request.
 func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Event) error) (a responses.Answer, err error) {
 	if c.unfit != nil {
 		return a, c.unfit
 	}
-	shortens, tokens := c.fallback || r.Shorten, 0
-	if shortens {
-		tokens = c.Tokens
-	}
+	fit := p.fitFor(r, c)
 	settings := sha256.Sum256(c.request.Settings())
 	c.request.Avoid(p.refusedFields(c.server, settings))
 	begin := func() {
@@ -179,7 +182,7 @@ func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Even
 	var sent []byte
 	var avoided []string
 	for {
-		body, unready := c.body(r, tokens)
+		body, unready := c.body(fit)
 		if unready != nil {
 			return a, unready
 		}
@@ -194,13 +197,14 @@ func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Even
 			begin()
 			c.talks.Store(true)
 			p.rememberRefused(c.server, settings, avoided) // only the last change is known to have helped
+			p.rememberFit(c.server, fit)
 		case !again || c.began || refused.Filtered():
 			again = false
 		case c.fallback && c.request.LowerOutputLimit(refused, modelapi.Tokens(len(body))):
 			c.reduced = slices.Compact(append(c.reduced, "max_output_tokens"))
 		case refused.Overflow():
-			tokens = min(cmp.Or(tokens, len(body)), modelapi.Tokens(len(body))) / 2
-			again = shortens && tokens >= leastTokens
+			again = fit.halve(len(body))
+		case fit.dropLinks(refused):
 		case r.Chat && c.request.RaiseOutputLimit():
 		default:
 			avoided, again = c.request.Simplify(refused, c.history)
@@ -211,12 +215,9 @@ func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Even
 	}
 }
 
-// body returns the request with as much of the history as fits into tokens, or with all of it for 0.
-func (c *candidate) body(r *Request, tokens int) (body []byte, err error) {
-	if c.history, err = c.fittingHistory(r, tokens); err != nil {
-		return nil, err
-	}
-	if c.history, err = c.Media.Filter(c.history, c.route == chatRoute); err != nil {
+// body returns the request with as much of the history as the server is to get.
+func (c *candidate) body(f *fit) (body []byte, err error) {
+	if c.history, err = f.history(c); err != nil {
 		return nil, err
 	}
 	if body, err = c.request.Body(c.Model, c.history); err != nil {

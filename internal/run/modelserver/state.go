@@ -48,6 +48,7 @@ type server struct {
 	state        service.ModelServer   // guarded by Pool.mu, like what follows
 	refused      map[settings][]string // the fields, or the route, that it has refused in requests with some settings
 	refusedSince time.Time
+	lessons      map[digest]lesson // by chat
 }
 
 // freeFallback reports whether the server is a fallback whose tokens cost nothing.
