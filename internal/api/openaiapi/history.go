@@ -11,6 +11,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/responses"
+	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/modelview"
@@ -24,6 +26,29 @@ type view struct {
 	unsaved []session.Draft
 	past    plainPast // belongs among unsaved
 	fitted  bool      // the earliest turns may be left out for every model, not only for a fallback
+
+	cutsInput bool // of the last read; see [session.ModelPage]
+}
+
+// added tells the model's servers what they need to know about a view with stored messages. For other views it is nil.
+func (v *view) added() *modelserver.Added {
+	if !v.stored {
+		return nil
+	}
+	inputLinks := func() (links []string) {
+		for _, d := range v.unsaved {
+			links = slices.Concat(links, responses.StoredLinks(d.Content), responses.StoredLinks(d.More))
+		}
+		return links
+	}
+	return &modelserver.Added{CutsInput: func() bool { return v.cutsInput }, InputLinks: inputLinks}
+}
+
+// mediaBudget bounds the earlier pictures and files of a turn. The input of a background response is stored before the
+// model gets it, and stays whole like any other input.
+func (e *Endpoint) mediaBudget(t *turn) *session.MediaBudget {
+	most := e.o.Budget.Size() / mediaShare
+	return &session.MediaBudget{Bytes: min(MediaBytes, most), LastTwo: min(LastTwoMediaBytes, most), Exempt: t.rec.Input}
 }
 
 var errLongRules = refuse(http.StatusBadRequest, "context_length_exceeded", "input", "the system messages are too long")
@@ -60,6 +85,9 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 		q.Tokens = max(tokens-modelapi.Tokens(len(t.request["instructions"])+len(t.request["tools"])), tokens/4, 1)
 		q.Step = q.Tokens / 4
 	}
+	if t.view.stored && (tokens > 0 || t.view.fitted) {
+		q.Media = e.mediaBudget(t)
+	}
 	read := func() (session.ModelPage, error) {
 		if q.SkipAway = t.away; !t.view.stored {
 			return modelview.UnsavedPage(q)
@@ -81,7 +109,9 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 	case api == modelapi.Responses:
 		page.Wire = withoutOwnIDs(page.Wire)
 	}
-	return t.view.past.passedOn(page.Wire), page.Next == "" && !t.away, t.meter.admit(page.Tokens + modelapi.Tokens(t.view.past.bytes()))
+	t.view.cutsInput = page.CutsInput
+	whole = page.Next == "" && !t.away && !page.LacksMedia
+	return t.view.past.passedOn(page.Wire), whole, t.meter.admit(page.Tokens + modelapi.Tokens(t.view.past.bytes()))
 }
 
 // apart is the history of a response that is not simply the branch before it: the client has resent its own history, or
@@ -158,10 +188,16 @@ func (e *Endpoint) continueApart(c *Call, t *turn, previous *record, between []s
 }
 
 // backwards yields the last messages of a session in the order of its tree, the latest first. It ends early at messages
-// that are only at the core.
+// that are only at the core. The messages are for comparing: fingerprints stand for their pictures and files.
 func (e *Endpoint) backwards(ctx context.Context, space, id string, most int, room *session.Allowance) iter.Seq2[*session.Message, error] {
+	return e.readBackwards(ctx, space, id, most, session.Query{Allowance: room, Fingerprints: true})
+}
+
+// readBackwards is [Endpoint.backwards] with the allowance of a query, and with fingerprints only if that asks for them.
+func (e *Endpoint) readBackwards(ctx context.Context, space, id string, most int, q session.Query) iter.Seq2[*session.Message, error] {
 	return func(yield func(*session.Message, error) bool) {
-		for q := (session.Query{Tail: true, Tree: true, Limit: min(most, scanPage), Allowance: room}); most > 0 && q.Limit > 0; {
+		q.Tail, q.Tree, q.Limit = true, true, min(most, scanPage)
+		for most > 0 && q.Limit > 0 {
 			msgs, next, err := e.node.Messages(ctx, space, id, q)
 			if errors.Is(err, session.ErrHistoryAway) {
 				ctx, q.Limit = service.WithAsStored(ctx), q.Limit/2

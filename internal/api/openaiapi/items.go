@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/closing"
+	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -304,14 +305,23 @@ func listOf(items []fields, limit int, more bool) object {
 	return page
 }
 
-// plainText joins the texts of a content, and the data of its pictures and files.
+// plainText joins the texts of a content, and the names of its pictures and files.
 func plainText(content json.RawMessage) string {
 	text, _ := rawjson.String(content)
 	texts := []string{text}
 	parts, _ := modelapi.Elements(content)
 	for i := range parts {
 		part := fieldsOf(parts[i])
-		texts = append(texts, cmp.Or(part.text("text"), part.text("refusal"), part.text("image_url"), part.text("file_data")))
+		texts = append(texts, cmp.Or(part.text("text"), part.text("refusal"), fileName(part["image_url"]), fileName(part["file_data"])))
 	}
 	return strings.TrimSpace(strings.Join(texts, ""))
+}
+
+// fileName returns a link as it is, and the fingerprint of data. So a picture equals a stored one whose file was not read.
+func fileName(value json.RawMessage) string {
+	text, _ := rawjson.String(value)
+	if text == "" || !strings.HasPrefix(text, "data:") && strings.Contains(text, "://") {
+		return text
+	}
+	return large.Fingerprint(value)
 }

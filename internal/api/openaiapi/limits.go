@@ -15,6 +15,9 @@ const (
 	MaxPageItems = 100
 	MaxAliases   = 16 // further values of one label, such as the names of a person
 
+	MediaBytes        = 4 << 20 // of the pictures and files of earlier turns in a fitted history, in base64
+	LastTwoMediaBytes = 8 << 20 // likewise, for the two newest of them
+
 	LeastCharge       = 5000   // tokens that one request counts at least against a customer's quota
 	MaxCustomerOutput = 32_768 // tokens to which a customer can raise the output limit
 
@@ -30,6 +33,7 @@ const (
 
 	defaultPageItems = 20
 	keptShare        = 16              // finished runs together keep at most the memory budget divided by this
+	mediaShare       = 16              // the same for earlier pictures and files, which may so take half of a history
 	runBytes         = 160 << 10       // what a run reserves beside its request: stacks, a connection, and a margin for the growth of answers
 	callBytes        = 32 << 10        // what a request takes while it waits for a model
 	keptRunBytes     = 16 << 10        // likewise, when it has finished
