@@ -205,7 +205,7 @@ audit: ""
 #models:
 #  assistant:
 #    - {url: "https://models.example/v1", api: responses, model: large, key: "file:model.key", spaces: ["*"],
-#       fields: {max_output_tokens: 4000}}
+#       tokens: 20000, fields: {max_output_tokens: 4000}}
 #    - {url: "http://127.0.0.1:8080/v1", api: chat, model: small, spaces: ["*"], pinned: true, tokens: 6000,
 #       answer_anew: true}
 

@@ -46,6 +46,7 @@ rate_limit_exceeded:
   status: 429
   text: |
     A model server has reported its rate limit, and no other server has answered. Try again after `Retry-After`.
+    If the message says "Request too large", no wait helps: send less, or let the node [shorten the history](openai.md#what-a-model-server-gets).
 model_broken:
   status: 502
   text: |

@@ -71,7 +71,7 @@ func (e *Endpoint) summarise(c *Call, t *turn, rest string) (summary string, usa
 	for first := true; first || rest != ""; first, rest = false, rest[taken:] {
 		request := e.modelRequest(t)
 		request.Fields, request.Reserve = fields{"instructions": encode(summaryTask)}, c.Allowance.Reserve
-		request.Shorten = true
+		request.Shorten, request.Added = true, nil // the model gets a transcript, not the chat
 		request.History = func(_ modelapi.API, tokens int) ([]json.RawMessage, error) {
 			taken = fitting(rest, len(summaryTask)+len(summary), tokens)
 			return []json.RawMessage{encode(object{"role": modelapi.User, "content": summary + "\n\n" + rest[:taken]})}, nil

@@ -64,6 +64,9 @@ func (e *Endpoint) Explain(err error) *Error {
 	if refused, ok := errors.AsType[*modelserver.RefusedError](err); ok {
 		told := refuse(http.StatusBadRequest, cmp.Or(refused.Code, "model_refused"), refused.Param, "%s", refused.Message)
 		told.describedAs = "model_refused"
+		if refused.ExceedsRate() {
+			told.Status, told.Code, told.describedAs = http.StatusTooManyRequests, "rate_limit_exceeded", ""
+		}
 		return told
 	}
 	if none, ok := errors.AsType[*modelserver.UnavailableError](err); ok {
