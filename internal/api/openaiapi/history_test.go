@@ -147,12 +147,12 @@ func (c *cloud) say(id, text string, urls ...string) answer {
 func (c *cloud) got(texts []string, want string) {
 	c.t.Helper()
 	request, _ := c.seen()
-	got := ""
+	var got strings.Builder
 	for _, text := range texts {
-		got += map[bool]string{true: "+", false: "-"}[strings.Contains(request, text)]
+		got.WriteString(map[bool]string{true: "+", false: "-"}[strings.Contains(request, text)])
 	}
-	if got != want {
-		c.t.Errorf("the model got %s, want %s", got, want)
+	if got.String() != want {
+		c.t.Errorf("the model got %s, want %s", got.String(), want)
 	}
 }
 
