@@ -124,6 +124,7 @@ func (e *erasing) count(ctx context.Context, out io.Writer, space string, what u
 	if p.Copies > 0 {
 		fmt.Fprintf(out, ", at %s", plural(p.Copies, "node"))
 	}
+	fmt.Fprint(out, onlyTurns(p.Shared))
 	if p.Waits != "" {
 		fmt.Fprintf(out, ". The count may be wrong: %s", plain(p.Waits))
 	}
@@ -147,9 +148,17 @@ func (e *erasing) previewEverywhere(ctx context.Context) preview {
 		if len(count.NotCovered) == 0 {
 			e.seen(count.Left)
 		}
-		fmt.Fprintf(out, "this erases %s for good, in all spaces\n", plural(count.Left, "session"))
+		fmt.Fprintf(out, "this erases %s for good, in all spaces%s\n", plural(count.Left, "session"), onlyTurns(count.LeftShared))
 		return true, printNotes(out, "NOT COUNTED", count.NotCovered)
 	}
+}
+
+// onlyTurns follows a count of erased sessions, and says how many of them other askers keep.
+func onlyTurns(shared int) string {
+	if shared == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; in %s only the person's turns", plural(shared, "shared session"))
 }
 
 // notForAllSpaces reports whether the node is of an earlier release, or the token is for some spaces only.
@@ -206,11 +215,12 @@ func (e *erasing) show(done *service.ErasedInSpace) error {
 		how += "; the core could not be reached in time"
 	}
 	if done.Waits != "" {
-		_, err := fmt.Fprintf(e.std.out, "%s: request %s, sessions to erase: %d (%s). They are erased later, because %s\n",
-			done.Space, done.ID, done.Sessions, how, plain(done.Waits))
+		_, err := fmt.Fprintf(e.std.out, "%s: request %s, sessions to erase: %d (%s)%s. They are erased later, because %s\n",
+			done.Space, done.ID, done.Sessions, how, onlyTurns(int(done.Shared)), plain(done.Waits))
 		return err
 	}
-	_, err := fmt.Fprintf(e.std.out, "%s: request %s, sessions erased: %d (%s)\n", done.Space, done.ID, done.Sessions, how)
+	_, err := fmt.Fprintf(e.std.out, "%s: request %s, sessions erased: %d (%s)%s\n", done.Space, done.ID, done.Sessions, how,
+		onlyTurns(int(done.Shared)))
 	return err
 }
 

@@ -110,8 +110,9 @@ func reportLabel(ctx context.Context, api *client.Client, query url.Values, asJS
 	if q := r.Request; q != nil {
 		fmt.Fprintf(out, "Request %s for all spaces, label %s, by %s at %s\n", q.ID, plain(q.LabelKey), orDash(plain(q.Actor)), timeOrNothing(q.At))
 	}
-	fmt.Fprintf(out, "%s erased in %s; %d with the label now; %s still to be gone through\nFinished: %s, as of %s\n\n",
-		plural(r.Sessions, "session"), plural(r.Spaces, "space"), r.Left, plural(r.Open, "space"), yesOrNo(r.Finished), timeOrNothing(r.Checked))
+	fmt.Fprintf(out, "%s erased in %s%s; %d with the label now; %s still to be gone through\nFinished: %s, as of %s\n\n",
+		plural(r.Sessions, "session"), plural(r.Spaces, "space"), onlyTurns(r.Shared), r.Left, plural(r.Open, "space"),
+		yesOrNo(r.Finished), timeOrNothing(r.Checked))
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	printNodes(w, r.Regions, r.Nodes)
 	fmt.Fprintln(w)
@@ -168,7 +169,9 @@ func printErasures(out io.Writer, reports []service.ErasureReport, nodes bool) e
 			by += " (token of " + r.Subject + ")"
 		}
 		if r.Session == "" {
-			what = "label " + r.LabelKey + ", " + plural(r.Sessions, "session")
+			what = "label " + r.LabelKey + ", " + plural(r.Sessions, "session") + onlyTurns(r.Shared)
+		} else if r.Shared > 0 {
+			what = "one asker's turns in " + what
 		}
 		var states []string
 		for _, state := range slices.Sorted(maps.Keys(r.States)) {

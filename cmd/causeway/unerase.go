@@ -156,6 +156,10 @@ func (u *unerasing) inSpace(ctx context.Context, space string, undoing *service.
 	for _, name := range undoing.Kept {
 		fmt.Fprintf(u.std.out, "%s/%s: %v\n", space, plain(name), errOtherRequest)
 	}
+	for _, name := range undoing.Shared {
+		u.failed++
+		fmt.Fprintf(u.std.err, "%s/%s: the session goes on, and the turns that were redacted in it cannot be restored\n", space, plain(name))
+	}
 	for _, exact := range undoing.Sessions {
 		name, _ := session.NameOf(exact)
 		switch err := u.restore(ctx, exact, undoing.Labels); {
@@ -181,8 +185,7 @@ func (u *unerasing) restore(ctx context.Context, exact string, erasedLabels map[
 	} else if err != nil {
 		return err
 	}
-	for key, value := range doc.Labels {
-		hash := session.LabelHash(key + "=" + value)
+	for _, hash := range session.LabelHashesOf(&session.Op{Body: session.Open{Labels: doc.Labels}}) {
 		if erasedLabels[hex.EncodeToString(hash[:])].After(doc.CreatedAt.Add(-time.Minute)) { // clocks differ
 			return errOtherRequest
 		}

@@ -35,6 +35,11 @@ func (n *Node) PreviewErasure(ctx context.Context, q service.ErasureQuery) (p se
 			name, _ := session.NameOf(id)
 			p.Names = append(p.Names, name)
 		}
+		if q.Session == "" {
+			if p.Shared, err = erase.Shared(r, q.Space, session.LabelHash(q.Label), ids); err != nil {
+				return err
+			}
+		}
 		held, err := replica.Count(r, q.Space)
 		p.Sessions, p.Empty = len(ids), held.Ops == 0
 		return err
@@ -114,7 +119,7 @@ func (n *Node) Undoing(ctx context.Context, q service.ErasureQuery) (u service.U
 		for _, later := range found.Again {
 			u.Again = append(u.Again, later.Dot.String())
 		}
-		u.Kept = append(u.Kept, found.Kept...)
+		u.Kept, u.Shared = append(u.Kept, found.Kept...), found.Shared
 		return nil
 	})
 	return u, err

@@ -71,8 +71,9 @@ func listErasures(r session.Reader, q service.ErasureQuery) (page service.Erasur
 	}
 	page.Erasures, ask.Space = make([]service.ErasureReport, len(list)), q.Space
 	for i, e := range list {
-		report := service.ErasureReport{ID: e.Dot.String(), Space: q.Space, Sessions: log.Sessions(e), Actor: e.Actor, Subject: e.Subject,
-			Node: e.Dot.Origin.Node(), At: e.At.Time().UTC()}
+		count := log.Sessions(e)
+		report := service.ErasureReport{ID: e.Dot.String(), Space: q.Space, Sessions: count.Sessions, Shared: count.Shared,
+			Actor: e.Actor, Subject: e.Subject, Node: e.Dot.Origin.Node(), At: e.At.Time().UTC()}
 		if report.Session = e.Name(); e.Session == "" {
 			report.LabelKey, report.LabelHash = e.Key, hex.EncodeToString(e.Label[:])
 		} else if e.Cause != (vclock.Dot{}) {

@@ -49,7 +49,7 @@ func (n *Node) EraseEverywhere(ctx context.Context, cmd session.Command, level s
 		if failed != nil {
 			err = errors.Join(err, fmt.Errorf("space %s: %w", space, failed))
 		}
-		done.Spaces = append(done.Spaces, service.ErasedInSpace{ID: a.Request.String(), Space: space, Sessions: a.Erased,
+		done.Spaces = append(done.Spaces, service.ErasedInSpace{ID: a.Request.String(), Space: space, Sessions: a.Erased, Shared: a.Shared,
 			Version: a.Version.String(), Durability: a.Durability, Degraded: a.Degraded, Fallback: a.Fallback, Waits: a.Waits})
 	}
 	if core, ok := n.role.(CoreRole); ok { // last, or a sweep would write the request into a space before this node does
@@ -187,15 +187,21 @@ func (n *Node) tallySpace(ctx context.Context, space string, ask service.TallyAs
 	latest := erasure.Ask{Space: space}
 	err = n.read(ctx, func(r session.Reader) error {
 		ids, due, err := erase.Labelled(r, space, ask.Label)
-		if one.Left = len(ids); err != nil || ask.Count {
+		if err != nil {
+			return err
+		}
+		one.Left = len(ids)
+		one.LeftShared, err = erase.Shared(r, space, ask.Label, ids)
+		if err != nil || ask.Count {
 			return err
 		}
 		log, err := readErasures(r, space)
 		if err != nil {
 			return err
 		}
-		if e, sessions := log.OfLabel(ask.Label); e != nil {
-			one.Spaces, one.Sessions, latest.Erasures = 1, sessions, []erasure.Ref{log.Ref(e)}
+		if e, count := log.OfLabel(ask.Label); e != nil {
+			one.Spaces, one.Sessions, one.Shared = 1, count.Sessions, count.Shared
+			latest.Erasures = []erasure.Ref{log.Ref(e)}
 		}
 		if due || one.Spaces == 0 && one.Left > 0 && !everywhere {
 			one.Open = 1
@@ -215,6 +221,7 @@ func (n *Node) tallySpace(ctx context.Context, space string, ask service.TallyAs
 // addTally adds a report on other spaces to a sum. Of each node and region, the least advanced state stays.
 func addTally(sum, more *service.LabelReport) {
 	sum.Spaces, sum.Sessions, sum.Left, sum.Open = sum.Spaces+more.Spaces, sum.Sessions+more.Sessions, sum.Left+more.Left, sum.Open+more.Open
+	sum.Shared, sum.LeftShared = sum.Shared+more.Shared, sum.LeftShared+more.LeftShared
 	sum.Finished, sum.NotCovered = sum.Finished && more.Finished, append(sum.NotCovered, more.NotCovered...)
 	sum.Regions = append(sum.Regions, more.Regions...)
 	slices.SortStableFunc(sum.Regions, func(a, b service.ErasureRegion) int {

@@ -24,6 +24,7 @@ type Eraser interface {
 type ErasurePreview struct {
 	Space    string   `json:"space"`
 	Sessions int      `json:"sessions" doc:"that this node would erase"`
+	Shared   int      `json:"shared_sessions,omitempty" doc:"how many of these other askers keep; they lose only the person's turns"`
 	Names    []string `json:"names" doc:"of the first ten"`
 	Copies   int      `json:"copies,omitempty" doc:"nodes that may have the space; only a core node knows that"`
 	Waits    string   `json:"waits,omitempty" doc:"why the node may lack sessions or changes of labels"`
@@ -42,6 +43,7 @@ type ErasedInSpace struct {
 	ID         string     `json:"id"`
 	Space      string     `json:"space"`
 	Sessions   uint64     `json:"sessions"`
+	Shared     uint64     `json:"shared_sessions,omitempty" doc:"how many of these other askers keep; they lose only the person's turns"`
 	Version    string     `json:"version"`
 	Durability Durability `json:"durability"`
 	Degraded   bool       `json:"degraded,omitempty"`
@@ -52,17 +54,19 @@ type ErasedInSpace struct {
 // TallyAsk asks about a label in all spaces.
 type TallyAsk struct {
 	Label session.Digest `json:"label"`
-	Count bool           `json:"count,omitempty"` // only [LabelReport.Left] is wanted
+	Count bool           `json:"count,omitempty"` // only [LabelReport.Left] and [LabelReport.LeftShared] are wanted
 }
 
 // LabelReport says how far the erasure of a label is in the whole cluster. It names no space, so it may cross regions.
 type LabelReport struct {
-	LabelHash string          `json:"label_hash"`
-	Request   *ClusterRequest `json:"request,omitempty" doc:"the latest request for the whole cluster"`
-	Spaces    int             `json:"spaces" doc:"that have a request for the label"`
-	Sessions  int             `json:"sessions" doc:"erased so far"`
-	Left      int             `json:"left" doc:"sessions that have the label now, also those opened after the request"`
-	Open      int             `json:"open_spaces" doc:"spaces in which sessions have yet to be erased"`
+	LabelHash  string          `json:"label_hash"`
+	Request    *ClusterRequest `json:"request,omitempty" doc:"the latest request for the whole cluster"`
+	Spaces     int             `json:"spaces" doc:"that have a request for the label"`
+	Sessions   int             `json:"sessions" doc:"erased so far"`
+	Shared     int             `json:"shared_sessions,omitempty" doc:"how many of these other askers keep; they lose only the person's turns"`
+	Left       int             `json:"left" doc:"sessions that have the label now, also those opened after the request"`
+	LeftShared int             `json:"left_shared,omitempty" doc:"how many of these other askers would keep"`
+	Open       int             `json:"open_spaces" doc:"spaces in which sessions have yet to be erased"`
 
 	Checked    time.Time       `json:"checked"`
 	Finished   bool            `json:"finished" doc:"no node of the cluster has the erased bytes any more"`
@@ -85,6 +89,7 @@ type ClusterRequest struct {
 type Undoing struct {
 	Sessions []string `json:"sessions" doc:"exact names of the sessions that only this request has erased"`
 	Kept     []string `json:"stay_erased" doc:"names of those that another request has erased too"`
+	Shared   []string `json:"shared,omitempty" doc:"names of the sessions that have lost only one asker's turns, which cannot be restored"`
 	Again    []string `json:"asked_again" doc:"later requests for the same label; they want all these sessions erased too"`
 	// Labels is needed because a later request does not meet a session that is erased already.
 	Labels map[string]time.Time `json:"other_labels" doc:"when each other label, by its hash, was last to be erased in the space"`

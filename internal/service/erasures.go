@@ -32,6 +32,7 @@ type ErasureReport struct {
 	LabelHash string    `json:"label_hash,omitempty" doc:"the first 16 bytes of the SHA-256 of key=value"`
 	Cause     string    `json:"cause,omitempty" doc:"id of the erasure of a label for which the session was erased"`
 	Sessions  int       `json:"sessions" doc:"erased so far"`
+	Shared    int       `json:"shared_sessions,omitempty" doc:"how many of these other askers keep; they lose only the person's turns"`
 	Actor     string    `json:"actor,omitempty"`
 	Subject   string    `json:"subject,omitempty" doc:"of the token, if it is not the actor"`
 	Node      string    `json:"node" doc:"that took the request"`

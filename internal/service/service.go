@@ -137,6 +137,7 @@ type Answer struct {
 	Imported   *session.Imported // for Import
 	Request    vclock.Dot        // for EraseLabel: the op of the request
 	Erased     uint64            // for EraseLabel: how many sessions had the label
+	Shared     uint64            // for EraseLabel: how many of those other askers keep
 	Waits      string            // for EraseLabel: why the node has left these sessions for later; empty: they are erased
 	// Fallback says why the answer is Degraded; see [writes.Outcome].
 	Fallback string
@@ -186,7 +187,7 @@ func outcomeOf(w *writes.Answer, level Durability, fallback string) Answer {
 	if len(w.Ops) > 0 {
 		a.Last = w.Ops[len(w.Ops)-1].Dot
 		if x, is := w.Ops[0].Body.(session.LabelErasure); is {
-			a.Request, a.Erased = w.Ops[0].Dot, x.Sessions
+			a.Request, a.Erased, a.Shared = w.Ops[0].Dot, x.Sessions, x.Shared
 		}
 	}
 	if a.Document != nil {

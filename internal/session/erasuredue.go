@@ -40,7 +40,9 @@ type DueNote struct {
 	Kind    byte
 	Label   Digest
 	Session string // the one to check; empty: all with the label
-	after   string // with all: the last one that was checked; the value of the record
+	// After is the value of the record. With all sessions, it is the last one that was checked. With one session, it is empty
+	// or says how far an asker's turns are erased.
+	After string
 }
 
 func DuePrefix(space string) []byte { return append([]byte(DuePrefixAll+space), 0) }
@@ -73,7 +75,7 @@ func (n DueNote) Read(r Reader, space string, limit int) (requests []ErasureRequ
 	if requests, err = ErasureRequestsFor(r, space, n.Label); n.Session != "" || err != nil {
 		return requests, []string{n.Session}, err
 	}
-	ids, err = SessionsToCheck(r, space, n.Label, n.after, limit)
+	ids, err = SessionsToCheck(r, space, n.Label, n.After, limit)
 	return requests, ids, err
 }
 

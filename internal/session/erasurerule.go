@@ -16,7 +16,8 @@ import (
 type KnownErasures struct {
 	Listed bool        // false in ops without labels, and in ops of releases that know no such requests
 	IDs    []ErasureID // the requests that were in force for the labels of the op
-	// Inherited is, in an opening that continues a cleared session, when that session got the labels; see [LabelledAt].
+	// Inherited is when the labels were first given, if the op only writes them again; see [LabelledAt]. That holds for an
+	// opening that continues a cleared session, and for [Departure.Kept].
 	Inherited uint64
 }
 
@@ -163,15 +164,20 @@ func (m *Head) AnyErasureDue(r Reader, space, session string) (*ErasureRequest, 
 		}
 	}
 	for _, label := range labels {
-		requests, err := ErasureRequestsFor(r, space, label)
-		if err != nil {
-			return nil, err
-		}
-		if due, err := ErasureDue(r, space, session, requests); due != nil || err != nil {
+		if due, err := dueFor(r, space, session, label); due != nil || err != nil {
 			return due, err
 		}
 	}
 	return nil, nil
+}
+
+// dueFor is [ErasureDue] for the requests in force for a label.
+func dueFor(r Reader, space, session string, label Digest) (*ErasureRequest, error) {
+	requests, err := ErasureRequestsFor(r, space, label)
+	if err != nil {
+		return nil, err
+	}
+	return ErasureDue(r, space, session, requests)
 }
 
 // LabelWrites reads the ops by which a session has a label. Of a forgotten session only late ops are left.

@@ -77,6 +77,7 @@ func (x *Relabel) fields(c *wire.Codec) {
 	labelFields(c, 1, &x.Set)
 	wire.List(c, 2, &x.Remove, MaxLabels, func(key *string, c *wire.Codec) { wire.Text(c, 1, key, MaxLabelBytes) })
 	x.Knew.fields(c, 3)
+	wire.Uint(c, 5, &x.Knew.Inherited, clocksync.MaxWall)
 }
 
 // fields reads or writes the fields num and num+1.
@@ -96,6 +97,11 @@ func (x *LabelErasure) fields(c *wire.Codec) {
 	wire.Hashes(c, 8, &x.Follows, maxErasureIDs, func(id *ErasureID) []byte { return id[:] })
 	if !c.Writing() || !x.Held.IsEmpty() {
 		c.WideVector(9, &x.Held)
+	}
+	wire.Uint(c, 10, &x.Shared, math.MaxUint64)
+	wire.Text(c, 11, &x.Departed, MaxNameBytes)
+	if !c.Writing() || x.Departed != "" {
+		c.Hash(12, x.Cause[:])
 	}
 }
 

@@ -19,6 +19,7 @@ type (
 		ID         string             `json:"id" doc:"names the request in its report"`
 		Space      string             `json:"space"`
 		Sessions   uint64             `json:"sessions" doc:"how many sessions had the label at this node"`
+		Shared     uint64             `json:"shared_sessions,omitempty" doc:"how many of these other askers keep; they lose only the person's turns"`
 		Version    string             `json:"version"`
 		Durability service.Durability `json:"durability" doc:"of the request"`
 		Degraded   bool               `json:"degraded,omitempty"`
@@ -37,6 +38,6 @@ func (a *api) eraseLabel(w http.ResponseWriter, r *http.Request) error {
 	}
 	access.DetailsOf(r.Context()).Erasure = ans.Request.String()
 	version, status := writeStatus(w, &ans, http.StatusOK)
-	return exchange.Reply(w, status, &eraseLabelAnswer{ans.Request.String(), r.PathValue("space"), ans.Erased, version, ans.Durability, ans.Degraded, ans.Fallback,
-		ans.Waits})
+	return exchange.Reply(w, status, &eraseLabelAnswer{ID: ans.Request.String(), Space: r.PathValue("space"), Sessions: ans.Erased,
+		Shared: ans.Shared, Version: version, Durability: ans.Durability, Degraded: ans.Degraded, Fallback: ans.Fallback, Waits: ans.Waits})
 }

@@ -102,10 +102,16 @@ type fixture struct {
 func newFixture(t *testing.T) *fixture {
 	t.Parallel()
 	f := &fixture{t: t, asked: make(chan string, 100)}
-	model := httptest.NewServer(http.HandlerFunc(f.model))
+	return f.open(http.HandlerFunc(f.model), 300)
+}
+
+// open starts the node, with a server for its models. tokens is the input limit of the model "chat".
+func (f *fixture) open(models http.Handler, tokens int) *fixture {
+	t := f.t
+	model := httptest.NewServer(models)
 	t.Cleanup(model.Close)
 	pool, err := modelserver.New(t.Context(), modelserver.Config{
-		"chat":      {{URL: model.URL, API: "chat", Model: "small", Spaces: []string{"*"}, Pinned: true, Tokens: 300}},
+		"chat":      {{URL: model.URL, API: "chat", Model: "small", Spaces: []string{"*"}, Pinned: true, Tokens: tokens}},
 		"responses": {{URL: model.URL, API: "responses", Model: "large", Spaces: []string{"*"}}},
 	}, modelserver.Options{FirstProbe: time.Hour})
 	f.check(err)

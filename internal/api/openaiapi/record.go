@@ -122,16 +122,32 @@ func (e *Endpoint) storedItems(c *Call, ids []string) (items []fields, err error
 	return items, nil
 }
 
+// marks are what the endpoint notes in the metadata of the messages of one commit.
+type marks struct {
+	asker string // see [session.AskerTag]; may be empty
+	aside bool   // see [turn]
+}
+
+// on returns copies of drafts that have the marks.
+func (m marks) on(drafts []session.Draft) []session.Draft {
+	drafts = slices.Clone(drafts)
+	for i := range drafts {
+		d := &drafts[i]
+		if m.aside && !closing.Is(d.ID) && !modelapi.Aside(d.Metadata) {
+			d.Metadata = modelapi.Joined(d.Metadata, encode(object{modelapi.AsideMember: true}))
+		}
+		if m.asker != "" {
+			d.Metadata = modelapi.Joined(d.Metadata, encode(object{session.AskerMember: m.asker}))
+		}
+	}
+	return drafts
+}
+
 // appendItems appends messages to the session of cmd in one commit, between before and after. A session takes only
 // one result for a call, so a call that gets another result is stored again. aside marks the messages as a side question.
-func (e *Endpoint) appendItems(ctx context.Context, cmd session.Command, drafts []session.Draft, aside bool, before, after []session.Command) error {
+func (e *Endpoint) appendItems(ctx context.Context, cmd session.Command, drafts []session.Draft, m marks, before, after []session.Command) error {
 	write := func(drafts []session.Draft) error {
-		for i := range drafts {
-			if d := &drafts[i]; aside && !closing.Is(d.ID) && !modelapi.Aside(d.Metadata) {
-				d.Metadata = modelapi.Joined(d.Metadata, encode(object{modelapi.AsideMember: true}))
-			}
-		}
-		cmd.Do = session.Append{Messages: drafts}
+		cmd.Do = session.Append{Messages: m.on(drafts)}
 		_, err := e.node.WriteAll(ctx, slices.Concat(before, []session.Command{cmd}, after), "")
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 )
 
 // mayAnswer refuses a turn in a session that has ended, or that a person has taken over. That person gets the question.
+// It also prepares the next commit for the conversation's present labels.
 func (e *Endpoint) mayAnswer(ctx context.Context, t *turn) error {
 	if !t.exists {
 		return nil
@@ -25,8 +26,8 @@ func (e *Endpoint) mayAnswer(ctx context.Context, t *turn) error {
 	if doc.State == session.Ended.String() {
 		return session.ErrSessionEnded
 	}
-	if !takenOver(&doc) {
-		return nil
+	if err := e.findAsker(ctx, t, doc.Labels); err != nil || !takenOver(&doc) {
+		return err
 	}
 	if err := e.commit(ctx, t, nil, nil, ""); err != nil && !errors.Is(err, session.ErrMessageExists) { // a retry has the same ids
 		return err

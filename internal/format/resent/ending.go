@@ -18,6 +18,7 @@ type Ending struct {
 	Removed      bool // a message of this chat, or of its person, may have been removed
 	ClearedSince bool // the session was cleared or compacted after its last finished turn
 
+	Chain    bool // a reply to a response gets its history from this session, which must therefore store summaries too
 	Customer bool // the client may not add answers of its own
 	Stopped  Item // the question of a turn whose client has left, and which will not be stored
 }

@@ -32,7 +32,9 @@ func (s *Ending) Plan(input []Item) Plan {
 	}
 	border := s.border(input)
 	p.Start = s.firstNew(input, border)
-	p.Start += 1 + lastIndex(input[p.Start:], func(sent Item) bool { return sent.Summary })
+	if !s.Chain {
+		p.Start += 1 + lastIndex(input[p.Start:], func(sent Item) bool { return sent.Summary })
+	}
 	p.Unmatched = slices.ContainsFunc(input[max(border, 0):p.Start], func(sent Item) bool {
 		return sent.Spoken() && !sent.Summary && !s.Has(sent)
 	})

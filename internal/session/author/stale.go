@@ -52,10 +52,16 @@ func checkStale(r session.Reader, env build.Env, cmd *session.Command, m *sessio
 		if err != nil {
 			return err
 		}
-		for i := range requests {
-			if within(env, cmd.Waited.Age, requests[i].Op.Dot, requests[i].Body.At) {
-				return errMadeBeforeErasure
-			}
+		since := func(q session.ErasureRequest) bool { return within(env, cmd.Waited.Age, q.Op.Dot, q.Body.At) }
+		if !slices.ContainsFunc(requests, since) {
+			continue
+		}
+		departure, err := m.Departure(r, cmd.Space, label) // the write may be another asker's
+		if err != nil {
+			return err
+		}
+		if departure == nil {
+			return errMadeBeforeErasure
 		}
 	}
 	return checkEarlierSessions(r, env, cmd)

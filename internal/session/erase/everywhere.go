@@ -75,21 +75,9 @@ func (e *erasing) adopt(note session.DueNote) error {
 	if needed, err := q.neededFor(e.tx, e.space, note); !needed || err != nil {
 		return err
 	}
-	m, err := session.HeadAt(e.tx, e.space, session.ErasureSession)
-	if err != nil {
-		return err
-	}
-	if m == nil {
-		m = &session.Head{}
-	}
-	op, err := newRequest(e.tx, e.env, new(q.Command(e.space)), m, session.LabelErasure{Key: q.Key, Label: q.Label, At: q.At})
-	if err == nil {
-		err = e.env.Emit(op)
-	}
-	if err != nil {
+	if err := e.request(new(q.Command(e.space)), session.LabelErasure{Key: q.Key, Label: q.Label, At: q.At}); err != nil {
 		return fmt.Errorf("write the cluster's request %s into %s: %w", q.ID, e.space, err)
 	}
-	e.ops = append(e.ops, op)
 	return nil
 }
 

@@ -55,6 +55,20 @@ func Label(tx session.Tx, env build.Env, cmd *session.Command, m *session.Head, 
 	return session.Written{Ops: e.ops, Version: op.Deps.With(op.Dot)}, nil
 }
 
+// request writes a request or a receipt that the node makes by itself.
+func (e *erasing) request(cmd *session.Command, x session.LabelErasure) error {
+	m, err := session.HeadAt(e.tx, e.space, session.ErasureSession)
+	if err != nil {
+		return err
+	}
+	op, err := newRequest(e.tx, e.env, cmd, cmp.Or(m, &session.Head{}), x)
+	if err != nil {
+		return err
+	}
+	e.ops = append(e.ops, op)
+	return e.env.Emit(op)
+}
+
 // newRequest makes the op of a request, of which x has the label and the time. The op depends only on the requests that it
 // replaces and on the last one of its origin, so its size does not grow with the number of requests.
 func newRequest(r session.Reader, env build.Env, cmd *session.Command, m *session.Head, x session.LabelErasure) (op session.Op, err error) {
@@ -85,6 +99,11 @@ func coverHeld(x *session.LabelErasure, r session.Reader, space string) error {
 	if err != nil {
 		return err
 	}
+	shared, err := Shared(r, space, x.Label, ids)
+	if err != nil {
+		return err
+	}
+	x.Shared = uint64(shared)
 	for _, id := range ids {
 		writes, err := session.LabelWrites(r, space, id, x.Label)
 		if err != nil {
@@ -104,7 +123,7 @@ func coverHeld(x *session.LabelErasure, r session.Reader, space string) error {
 	return nil
 }
 
-// LabelErasures yields the applied ops of a space whose body is a [session.LabelErasure], the last to arrive first.
+// LabelErasures yields the applied requests of a space to erase by label, the last to arrive first.
 func LabelErasures(r session.Reader, space string) iter.Seq2[session.Op, error] {
 	return func(yield func(session.Op, error) bool) {
 		m, err := session.HeadAt(r, space, session.ErasureSession)
@@ -123,7 +142,7 @@ func LabelErasures(r session.Reader, space string) iter.Seq2[session.Op, error] 
 				yield(session.Op{}, err)
 				return
 			}
-			if _, is := op.Body.(session.LabelErasure); is && !yield(op, nil) {
+			if x, is := op.Body.(session.LabelErasure); is && x.Departed == "" && !yield(op, nil) {
 				return
 			}
 		}

@@ -49,7 +49,7 @@ func Name(tx session.Tx, env build.Env, cmd *session.Command, m *session.Head) (
 	for _, id := range earlier {
 		before, err := session.HeadAt(tx, cmd.Space, id)
 		if before = cmp.Or(before, &session.Head{}); err == nil && (!before.Erased || before.Forgotten) {
-			_, err = e.erase(&session.Command{Space: cmd.Space, Session: id, Actor: cmd.Actor, Subject: cmd.Subject}, before, session.Erase{Implied: true})
+			_, err = e.write(&session.Command{Space: cmd.Space, Session: id, Actor: cmd.Actor, Subject: cmd.Subject}, before, session.Erase{Implied: true})
 		}
 		if err != nil {
 			return session.Written{}, err
@@ -58,7 +58,7 @@ func Name(tx session.Tx, env build.Env, cmd *session.Command, m *session.Head) (
 	if erased && len(e.ops) == 0 {
 		return session.Written{}, session.ErrSessionErased
 	}
-	written, err := e.erase(cmd, m, session.Erase{Earlier: true}) // last, so that a node which has this op has all
+	written, err := e.write(cmd, m, session.Erase{Earlier: true}) // last, so that a node which has this op has all
 	written.Ops = e.ops
 	return written, err
 }

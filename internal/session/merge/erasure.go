@@ -63,6 +63,17 @@ func noteLabelled(tx session.Tx, space, sessionID string, labels []session.Diges
 	return nil
 }
 
+// IndexAskers lists a session under the names of its askers, and has it checked if one of them is to be erased. It returns
+// the number of those names.
+func IndexAskers(tx session.Tx, space, sessionID string) (int, error) {
+	m, err := session.HeadAt(tx, space, sessionID)
+	if err != nil || m == nil {
+		return 0, err
+	}
+	names := m.AskerHashes()
+	return len(names), errors.Join(session.ListLabels(tx, space, sessionID, names), noteLabelled(tx, space, sessionID, names))
+}
+
 // noteEmptied applies an op whose content another node has removed.
 func (a *applier) noteEmptied() error {
 	if a.Op.Freed() {

@@ -27,6 +27,7 @@ var all = list{
 	{number: 8, name: "apply the redacted messages that came emptied", inBackground: applyBlanked},
 	{number: 9, name: "index the further names of persons", atStart: indexFurtherNames},
 	{number: 10, name: "note the text of earlier redactions", inBackground: noteRedacted},
+	{number: 11, name: "index the names of later askers", atStart: indexAskers},
 }
 
 type list []migration

@@ -14,7 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Entry is an op that erases a session, or that asks for the erasure of a label.
+// Entry is an op that erases a session, that asks for the erasure of a label, or that is the receipt for an asker's turns.
 type Entry struct {
 	Dot            vclock.Dot
 	At             clocksync.Stamp // when it was asked for
@@ -23,10 +23,12 @@ type Entry struct {
 	Cause          vclock.Dot     // the erasure of a label for which the session was erased; zero: none
 	Key            string         // of the label
 	Label          session.Digest // see [session.LabelHash]
+	Shared         bool           // the session has lost only the turns of one asker; see [session.DepartureReceipt]
 
-	chain   uint64 // of its feed, after the op
-	retry   string // the idempotency key
-	earlier bool   // see [session.Erase.Earlier]
+	request session.ErasureID // of a request, or of the one that a receipt is for
+	chain   uint64            // of its feed, after the op
+	retry   string            // the idempotency key
+	earlier bool              // see [session.Erase.Earlier]
 	waits   bool
 }
 
@@ -64,7 +66,16 @@ func Read(r session.Reader, space string) (*Log, error) {
 			l.entries, l.byDot[dot] = append(l.entries, e), e
 		}
 	}
+	requests := map[session.ErasureID]vclock.Dot{}
 	for _, e := range l.entries {
+		if e.Session == "" {
+			requests[e.request] = e.Dot
+		}
+	}
+	for _, e := range l.entries {
+		if e.Shared {
+			e.Cause = requests[e.request]
+		}
 		if cause := l.byDot[e.Cause]; cause != nil {
 			l.caused[cause.Label] = append(l.caused[cause.Label], e)
 		}
@@ -83,10 +94,15 @@ func entryAt(r session.Reader, space string, dot vclock.Dot) (*Entry, error) {
 		return nil, err
 	}
 	e := &Entry{Dot: dot, At: op.Made(), Actor: op.Actor, Subject: op.Subject, retry: op.Key, chain: short(rec.Chain), waits: rec.Slot == 0}
-	if x, ok := op.Body.(session.Erase); ok {
-		e.Session, e.Cause, e.earlier = op.Session, x.Cause, x.Earlier
-	} else if x, ok := op.Body.(session.LabelErasure); ok {
-		e.At, e.Key, e.Label = x.At, x.Key, x.Label
+	x, byLabel := op.Body.(session.LabelErasure)
+	switch {
+	case !byLabel:
+		erase := op.Body.(session.Erase)
+		e.Session, e.Cause, e.earlier = op.Session, erase.Cause, erase.Earlier
+	case x.Departed != "":
+		e.Session, e.Shared, e.request = x.Departed, true, x.Cause
+	default:
+		e.At, e.Key, e.Label, e.request = x.At, x.Key, x.Label, x.ID
 	}
 	return e, nil
 }
@@ -126,19 +142,35 @@ func (l *Log) Select(name, label string) []*Entry {
 	return list
 }
 
-// OfLabel returns the latest request for a label, or nil, and how many names were erased for all such requests.
-func (l *Log) OfLabel(label session.Digest) (latest *Entry, sessions int) {
+// Count is how many names an erasure has reached.
+type Count struct {
+	Sessions int
+	Shared   int // of those, the names that have lost only the turns of one asker
+}
+
+func countOf(parts []*Entry) Count {
+	whole := map[string]bool{} // by name
+	for _, p := range parts {
+		name, _ := session.NameOf(p.Session)
+		whole[name] = whole[name] || !p.Shared
+	}
+	count := Count{Sessions: len(whole)}
+	for _, erased := range whole {
+		if !erased {
+			count.Shared++
+		}
+	}
+	return count
+}
+
+// OfLabel returns the latest request for a label, or nil, and the names that were erased for all such requests.
+func (l *Log) OfLabel(label session.Digest) (latest *Entry, _ Count) {
 	for _, e := range l.entries {
 		if e.Session == "" && e.Label == label && (latest == nil || e.At.Compare(latest.At) > 0) {
 			latest = e
 		}
 	}
-	names := map[string]bool{}
-	for _, e := range l.caused[label] {
-		name, _ := session.NameOf(e.Session)
-		names[name] = true
-	}
-	return latest, len(names)
+	return latest, countOf(l.caused[label])
 }
 
 // parts returns an erasure and what it has caused. All requests for one label share their parts, because a session that
@@ -151,14 +183,9 @@ func (l *Log) parts(e *Entry) []*Entry {
 }
 
 // Sessions counts the names of the sessions that were erased for an erasure.
-func (l *Log) Sessions(e *Entry) int {
-	names := map[string]bool{}
-	for _, p := range l.parts(e) {
-		if name, _ := session.NameOf(p.Session); p == e && name != "" || p.Cause == e.Dot {
-			names[name] = true
-		}
-	}
-	return len(names)
+func (l *Log) Sessions(e *Entry) Count {
+	other := func(p *Entry) bool { return p.Session == "" || p != e && p.Cause != e.Dot }
+	return countOf(slices.DeleteFunc(l.parts(e), other))
 }
 
 // Finished reports whether this node has applied an erasure, and has no bytes of what it erases.
@@ -172,9 +199,12 @@ func (l *Log) Finished(e *Entry) (bool, error) {
 }
 
 func (l *Log) open(e *Entry) (bool, error) {
-	if e.Session == "" {
+	if e.Session == "" || e.Shared {
 		if left, err := purge.HasRequestRemains(l.r, l.space, e.Dot); left || e.waits || err != nil {
 			return true, err
+		}
+		if e.Shared { // its note has waited until the turns were emptied
+			return false, nil
 		}
 		return session.Unerased(l.r, l.space, e.Label)
 	}

@@ -13,6 +13,7 @@ import (
 type Undoing struct {
 	Sessions []string // as they are stored; of each name the latest one that the erasure has reached
 	Kept     []string // names that another request has erased too
+	Shared   []string // names that have lost only the turns of one asker; a redaction cannot be undone
 	Again    []*Entry // later requests for the same label
 	// Labels says when each other label was last to be erased. Such a request does not meet a session that is erased already.
 	Labels map[session.Digest]clocksync.Stamp
@@ -30,6 +31,10 @@ func (l *Log) Undo(e *Entry) Undoing {
 		case p.Session == "" && p.Label == l.request(e).Label && !p.repeats(l.request(e)) && p.At.Compare(l.request(e).At) >= 0:
 			u.Again = append(u.Again, p)
 		case p.Session == "":
+		case p.Shared:
+			if (p == e || e.Session == "" && l.request(p).repeats(e)) && !slices.Contains(u.Shared, name) {
+				u.Shared = append(u.Shared, name)
+			}
 		case p == e || e.Session == "" && l.request(p).repeats(e):
 			latest[name] = max(latest[name], generation)
 		default:

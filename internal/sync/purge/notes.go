@@ -130,7 +130,8 @@ func withContent(e protocol.Entry) (op session.Op, ok bool) {
 }
 
 // ListNotes returns up to limit notes, in the order of their keys. It leaves out the note of a request while a session
-// that was forgotten before still has its records, since a compaction would leave those.
+// that was forgotten before still has its records, since a compaction would leave those. Likewise it leaves out the note of a
+// [session.DepartureReceipt] until the redacted turns are emptied.
 func ListNotes(r session.Reader, limit int) (notes []Note, err error) {
 	unpurged, err := oldestForgotten(r)
 	if err != nil {
@@ -146,11 +147,41 @@ func ListNotes(r session.Reader, limit int) (notes []Note, err error) {
 		if at, waits := unpurged[askedIn]; request && waits && at <= note.Since {
 			continue
 		}
+		if full, err := turnsNotEmptied(r, note); err != nil {
+			return nil, err
+		} else if full {
+			continue
+		}
 		if notes = append(notes, note); len(notes) == limit {
 			break
 		}
 	}
 	return notes, nil
+}
+
+// turnsNotEmptied reports whether a note is that of a receipt whose session has redactions that wait or are not carried out.
+func turnsNotEmptied(r session.Reader, n Note) (bool, error) {
+	space, request := n.Request()
+	dot, err := vclock.ParseDot(strings.TrimPrefix(n.Session, space+" "))
+	if !request || err != nil {
+		return false, nil
+	}
+	rec, held, err := session.RecordAt(r, space, dot)
+	if damage, err := storeread.SplitDamage(err); damage != nil || err != nil || !held || rec.Fold != nil {
+		return damage != nil, err
+	}
+	op, err := session.DecodeOp(rec.Known())
+	receipt, _ := op.Body.(session.LabelErasure)
+	if err != nil || receipt.Departed == "" {
+		return false, err
+	}
+	for _, prefix := range [][]byte{session.WaitPrefix(space, receipt.Departed), session.ScrubPrefix(space, receipt.Departed)} {
+		for _, err := range r.Scan(prefix, nil, false) {
+			_, err = storeread.SplitDamage(err)
+			return true, err
+		}
+	}
+	return false, nil
 }
 
 // oldestForgotten returns by space the time of the oldest session that is forgotten and not purged yet.

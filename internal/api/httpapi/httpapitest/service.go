@@ -18,11 +18,12 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Origin is the one origin that a [Service] writes under.
+// Origin is the origin that a [Service] writes under, unless it has one of its own.
 const Origin vclock.Origin = "fake~00000000"
 
 // Service is an [service.Service] over a replica in memory. The zero value is ready.
@@ -33,6 +34,8 @@ type Service struct {
 	NoCore bool
 	// Name is the node's; "fake" if empty.
 	Name string
+	// Origin is for a service that takes the ops of another one; see [Service.Pull].
+	Origin vclock.Origin
 	// Signals is the way to other nodes; nil: there are none.
 	Signals service.Wire
 
@@ -67,7 +70,7 @@ func (s *Service) open() {
 	}
 	s.mem, s.watch = memstore.New(), map[*watcher]bool{}
 	err := s.mem.View(func(r session.Reader) (err error) {
-		s.rep, err = replica.Open(r, Origin)
+		s.rep, err = replica.Open(r, cmp.Or(s.Origin, Origin))
 		return err
 	})
 	if err != nil {
@@ -88,6 +91,44 @@ func (s *Service) Expire(space, id string) {
 	if _, err := s.write(session.Command{Space: space, Session: id, Do: session.ExpireSession{}}); err != nil {
 		panic(fmt.Sprintf("httpapitest: want session %s to expire, have %v", id, err))
 	}
+}
+
+// Pull takes the ops of a space that another service has and this one lacks. The two need different origins.
+func (s *Service) Pull(from *Service, space string) error {
+	for {
+		held, err := read(s, func(r session.Reader) (vclock.Vector, error) { return replica.Vector(r, space) })
+		if err != nil {
+			return err
+		}
+		var sent uint64
+		frames, err := read(from, func(r session.Reader) ([]*protocol.Frame, error) {
+			sent = from.writes
+			frames, _, _, err := replica.Missing(r, space, held, replica.Budget{Ops: 1000, Bytes: 1 << 20})
+			return frames, err
+		})
+		if err != nil || len(frames) == 0 {
+			return err
+		}
+		if err := s.ingest(frames, sent); err != nil {
+			return err
+		}
+	}
+}
+
+// ingest applies frames, and moves the service's time on to that of their sender.
+func (s *Service) ingest(frames []*protocol.Frame, sent uint64) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.writes = max(s.writes, sent)
+	now := replica.Now{Wall: uint64(began.UnixMilli()) + s.writes}
+	return s.mem.Update(func(tx session.Tx) error {
+		for _, frame := range frames {
+			if _, err := s.rep.Ingest(tx, now, frame); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }
 
 // Write implements [service.Service].

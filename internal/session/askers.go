@@ -1,0 +1,184 @@
+package session
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"slices"
+	"strings"
+)
+
+// Several people may ask in one session, such as a team in its conversation. The OpenAI endpoint marks each turn with
+// its asker, and keeps each asker's names in the labels. An erasure of one name then takes only that person's turns, as
+// long as another asker is left. This file decides that, and package erase carries it out.
+//
+//	user=ann                              the first asker, whose further names are aliases
+//	user.asker.81b637d8fcd2=bob           a later asker; her messages have the metadata {"asker": "81b637d8fcd2"}
+//	user.asker.81b637d8fcd2.4f2a9c01=b17  a further name of hers
+
+const (
+	// AskerPrefix begins the keys of the names in a session where several people ask. A search by "user=NAME" finds them.
+	AskerPrefix = UserLabel + ".asker."
+	// SharedLabel says that a session also belongs to people whom no label names.
+	SharedLabel = UserLabel + ".shared"
+	// AskerMember is the member of a message's metadata that has the [AskerTag] of its turn.
+	AskerMember = "asker"
+	// InferredKey begins the idempotency key of a write that gives a session the label "user" because that person has
+	// asked. If any other write sets that label, the application has named the owner of the whole session.
+	InferredKey = "asker-"
+)
+
+// AskerTag stands for the person with this first name.
+func AskerTag(name string) string {
+	hash := LabelHash(name)
+	return hex.EncodeToString(hash[:6])
+}
+
+// AskerKey returns the key for one name of an asker. The key follows from the name, so two sites never replace each
+// other's names.
+func AskerKey(tag, name string) string {
+	own := AskerTag(name)
+	if own == tag {
+		return AskerPrefix + tag
+	}
+	return AskerPrefix + tag + "." + own[:8]
+}
+
+// NamesAsker reports whether a key begins with [AskerPrefix].
+func NamesAsker(key string) bool { return strings.HasPrefix(key, AskerPrefix) }
+
+// IsShared reports whether labels say that several people have asked in a session.
+func IsShared(labels map[string]string) bool {
+	return labels[SharedLabel] != "" || slices.ContainsFunc(SortedKeys(labels), NamesAsker)
+}
+
+// AskerHashes returns the hashes by which a search for "user=NAME" finds the labels under [AskerPrefix].
+func (m *Head) AskerHashes() (hashes []Digest) {
+	for _, v := range m.labelValues() {
+		if NamesAsker(v.Key) {
+			hashes = append(hashes, LabelHash(UserLabel+"="+v.Value))
+		}
+	}
+	return hashes
+}
+
+// AskerOf returns the tag in the metadata of a message, or "" if the message has none.
+func AskerOf(metadata []byte) string {
+	var members map[string]json.RawMessage
+	var tag string
+	if json.Unmarshal(metadata, &members) != nil || json.Unmarshal(members[AskerMember], &tag) != nil {
+		return ""
+	}
+	return tag
+}
+
+// Departure is what an erasure by label takes from a session that other askers keep.
+type Departure struct {
+	Leaving []string // the tags of the askers whom the label names
+	// First says that one of them is the first asker. The messages without a tag before anybody else's turn are hers too.
+	First bool
+	Keys  []string // of the labels to remove
+	// Kept gives other keys to the names of those who stay, where these lie under the same Keys. That happens if two
+	// sites had different first askers.
+	Kept []Relabel
+}
+
+// Departure returns what an erasure by a label takes from the session, or nil if the erasure takes the whole session. It does
+// so if no other asker is left, if the label is no asker's name, or if the application has named that person the owner.
+func (m *Head) Departure(r Reader, space string, label Digest) (*Departure, error) {
+	if m == nil || !m.Visible() {
+		return nil, nil
+	}
+	d, values := &Departure{}, m.labelValues()
+	tags := make([]string, len(values))
+	for i, v := range values {
+		tags[i] = tagOf(v, values)
+		if slices.Contains(v.hashes(), label) && !slices.Contains(d.Leaving, tags[i]) {
+			d.Leaving = append(d.Leaving, tags[i])
+		}
+	}
+	stays := func(tag string) bool { return tag != "" && !slices.Contains(d.Leaving, tag) }
+	othersStay := slices.ContainsFunc(tags, stays) || m.AllLabels()[SharedLabel] != ""
+	if len(d.Leaving) == 0 || slices.Contains(d.Leaving, "") || !othersStay {
+		return nil, nil
+	}
+	for i, v := range values {
+		if v.Key != UserLabel || stays(tags[i]) {
+			continue
+		}
+		write, _, err := OutlineAt(r, space, v.Dot)
+		if err != nil || !strings.HasPrefix(write.Key, InferredKey) {
+			return nil, err
+		}
+		d.First = true
+	}
+	for i, v := range values {
+		if !slices.Contains(d.Leaving, tags[i]) && (!d.First || !NamesPerson(v.Key)) {
+			continue
+		}
+		d.Keys = append(d.Keys, v.Key)
+		if stays(tags[i]) {
+			kept, err := underAskerKey(r, space, v, tags[i])
+			if err != nil {
+				return nil, err
+			}
+			d.Kept = append(d.Kept, kept)
+		}
+	}
+	slices.Sort(d.Keys)
+	d.Keys = slices.Compact(d.Keys)
+	return d, nil
+}
+
+// tagOf returns the tag of the person whom one of a session's values names, or "" if the value names nobody.
+func tagOf(v LabelValue, values []LabelValue) string {
+	if rest, is := strings.CutPrefix(v.Key, AskerPrefix); is {
+		tag, _, _ := strings.Cut(rest, ".")
+		return tag
+	}
+	if !NamesPerson(v.Key) {
+		return ""
+	}
+	users := slices.DeleteFunc(slices.Clone(values), func(other LabelValue) bool { return other.Key != UserLabel })
+	if len(users) == 0 {
+		return ""
+	}
+	user := slices.MaxFunc(users, LabelValue.Compare)
+	if at := slices.IndexFunc(users, func(u LabelValue) bool { return u.Dot.Origin == v.Dot.Origin }); at >= 0 {
+		user = users[at] // each site may have had its own first asker
+	}
+	return AskerTag(user.Value)
+}
+
+// underAskerKey returns the change that writes a name again. The same erasures cover that write as the one that it repeats.
+func underAskerKey(r Reader, space string, v LabelValue, tag string) (Relabel, error) {
+	write, _, err := OutlineAt(r, space, v.Dot)
+	if err != nil {
+		return Relabel{}, err
+	}
+	_, knew, _ := LabelsOf(write.Body)
+	knew.Listed, knew.Inherited = true, LabelledAt(&write)
+	return Relabel{Set: map[string]string{AskerKey(tag, v.Value): v.Value}, Knew: knew}, nil
+}
+
+// EscapesErasure reports whether a change of labels would take the session, or an asker's turns, away from an erasure that
+// the node knows of and has not carried out yet.
+func (m *Head) EscapesErasure(r Reader, space, session string, change Relabel) (bool, error) {
+	for _, label := range m.LabelHashes() {
+		due, err := dueFor(r, space, session, label)
+		if err != nil {
+			return false, err
+		}
+		if due == nil {
+			continue
+		}
+		d, err := m.Departure(r, space, label)
+		if err != nil || d == nil {
+			return err == nil, err
+		}
+		hers := func(key string) bool { return slices.Contains(d.Keys, key) }
+		if slices.ContainsFunc(RelabelledKeys(change), hers) || slices.Contains(hashesOf(change.Set), label) {
+			return true, nil
+		}
+	}
+	return false, nil
+}
