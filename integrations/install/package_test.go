@@ -31,6 +31,24 @@ func TestChangelogBeginsWithTheVersion(t *testing.T) {
 	}
 }
 
+// npm enforces the range of an optional peer for the whole package, also in a project that uses only the plain client.
+func TestNoPeerStopsAnInstall(t *testing.T) {
+	t.Parallel()
+	var pkg struct {
+		PeerDependencies     map[string]string
+		PeerDependenciesMeta map[string]struct{ Optional bool }
+	}
+	text, err := os.ReadFile("../../client/js/package.json")
+	if err := errors.Join(err, json.Unmarshal(text, &pkg)); err != nil {
+		t.Fatal(err)
+	}
+	for name, versions := range pkg.PeerDependencies {
+		if versions != "*" || !pkg.PeerDependenciesMeta[name].Optional {
+			t.Errorf(`the peer %s has the range %q, want "*" and optional`, name, versions)
+		}
+	}
+}
+
 // npm installs a git URL from the package.json at the root of the repository. That file is made from the client's own.
 // UPDATE=1 writes it again.
 func TestRootPackage(t *testing.T) {

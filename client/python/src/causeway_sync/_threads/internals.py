@@ -14,7 +14,7 @@ from .run import STRICT
 def unsupported(part: str) -> CausewayError:
     return CausewayError(
         f"LangGraph {version('langgraph')} lacks {part}, which CausewaySaver needs: "
-        "install causeway-sync[langgraph] to get a tested version"
+        "install a tested version, such as langgraph~=1.3.5"
     )
 
 
