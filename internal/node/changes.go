@@ -137,6 +137,18 @@ func (n *Node) HasMessage(space, id, message string) (has bool, err error) {
 	return has, err
 }
 
+// NewLabels implements [service.Service].
+func (n *Node) NewLabels(space, id string, labels map[string]string) (fresh map[string]string, err error) {
+	if err := n.carried(space); err != nil {
+		return nil, err
+	}
+	err = n.look(func(r session.Reader) error {
+		fresh, err = session.NewLabels(r, space, id, labels)
+		return err
+	})
+	return fresh, err
+}
+
 // Provenance implements [service.Service].
 func (n *Node) Provenance(space string, q views.ProvenanceQuery) (p views.Provenance, err error) {
 	if err := n.carried(space); err != nil {

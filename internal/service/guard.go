@@ -217,6 +217,14 @@ func (g *Guard) HasMessage(ctx context.Context, space, id, message string) (bool
 	return g.node.HasMessage(space, id, message)
 }
 
+// NewLabels is [Service.NewLabels].
+func (g *Guard) NewLabels(ctx context.Context, space, id string, labels map[string]string) (map[string]string, error) {
+	if err := Check(ctx, Read{space, id}); err != nil {
+		return nil, err
+	}
+	return g.node.NewLabels(space, id, labels)
+}
+
 // Provenance is [Service.Provenance].
 func (g *Guard) Provenance(ctx context.Context, space string, q views.ProvenanceQuery) (views.Provenance, error) {
 	if err := Check(ctx, Read{space, q.Session}); err != nil {

@@ -77,6 +77,8 @@ type Service interface {
 	// HasMessage reports whether a session has a message here; one that is not
 	// here has none.
 	HasMessage(space, id, message string) (bool, error)
+	// NewLabels returns those of the labels that a session has never had; see [session.NewLabels].
+	NewLabels(space, id string, labels map[string]string) (map[string]string, error)
 	// Provenance says who opened a session, and whether anything was removed from it.
 	Provenance(space string, q views.ProvenanceQuery) (views.Provenance, error)
 	// MessageByID gives one message.

@@ -21,6 +21,7 @@ type PatchLabels struct {
 	Remove []string // keys
 
 	carried bool // by [CarryLate]: the write was acknowledged, so the number of labels must not refuse it
+	adds    bool // see [AddingLabels]
 }
 
 func (PatchLabels) isAction() {}

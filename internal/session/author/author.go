@@ -192,10 +192,22 @@ func (w *author) bodies() ([]session.Body, error) {
 	case session.Checkpoint:
 		return w.takeCheckpoint(do)
 	case session.PatchLabels:
+		if session.IsAdding(do) {
+			return w.addLabels(do.Set)
+		}
 		return w.patchLabels(do)
 	case session.Import, session.ClearSession, session.CarryLate, session.EraseLabel, session.EraseDue: // Run and authorOnce handle these
 	}
 	panic("session: action of no known type")
+}
+
+// addLabels sets those of the labels that the session has never had.
+func (w *author) addLabels(labels map[string]string) ([]session.Body, error) {
+	fresh, err := session.NewLabels(w.Tx, w.Cmd.Space, w.Cmd.Session, labels)
+	if err != nil {
+		return nil, err
+	}
+	return w.patchLabels(session.PatchLabels{Set: fresh})
 }
 
 func one(body session.Body) []session.Body { return []session.Body{body} }

@@ -196,6 +196,11 @@ func (s *Service) Provenance(space string, q views.ProvenanceQuery) (views.Prove
 	return read(s, func(r session.Reader) (views.Provenance, error) { return views.ProvenanceOf(r, space, q) })
 }
 
+// NewLabels returns those of the labels that a session has never had.
+func (s *Service) NewLabels(space, id string, labels map[string]string) (map[string]string, error) {
+	return read(s, func(r session.Reader) (map[string]string, error) { return session.NewLabels(r, space, id, labels) })
+}
+
 // MessageByID gives one message.
 func (s *Service) MessageByID(_ context.Context, space, id, message string) (session.Message, error) {
 	return read(s, func(r session.Reader) (session.Message, error) { return views.MessageByID(r, space, id, message) })
