@@ -8,6 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 type (
@@ -27,6 +28,48 @@ type (
 		Waits      string             `json:"waits,omitempty" doc:"why these sessions are erased later; absent: they are erased"`
 	}
 )
+
+// addLabels gives a session the labels that it has never had. Clients call it at each opening, and mostly nothing is new.
+// The call is then a read: it takes no right to change labels and no quota, and the session stays as it is.
+func (a *api) addLabels(w http.ResponseWriter, r *http.Request) error {
+	body, err := exchange.ReadBody(w, r)
+	if err != nil {
+		return err
+	}
+	cmd, level, err := a.command(r, body)
+	if err != nil {
+		return err
+	}
+	labels, err := parse.LabelsToAdd(body)
+	if err != nil {
+		return err
+	}
+	r = r.WithContext(service.WithMarks(r.Context(), service.PagePatience)) // a missing large value must not fail an opening
+	fresh, err := a.svc.NewLabels(r.Context(), cmd.Space, cmd.Session, labels)
+	if err != nil {
+		return err
+	}
+	if len(fresh) == 0 && cmd.IfMatch == nil {
+		doc, err := a.svc.Session(r.Context(), cmd.Space, cmd.Session)
+		if err != nil {
+			return err
+		}
+		a.shorten(cmd.Space, cmd.Session, &doc.Version)
+		setETag(w, documentTag(&doc, doc.Version))
+		return exchange.Reply(w, http.StatusOK, documentAnswer{Document: doc, Durability: service.Local})
+	}
+	r, leave, err := a.admitted(w, r)
+	defer leave()
+	if err != nil {
+		return err
+	}
+	cmd.Do = session.AddingLabels(fresh) // the write checks again, because a removal may come in between
+	ans, err := a.carryOut(r, cmd, level)
+	if err != nil {
+		return err
+	}
+	return replyDocument(w, &ans, http.StatusOK)
+}
 
 func (a *api) eraseLabel(w http.ResponseWriter, r *http.Request) error {
 	ans, err := a.write(w, r, parse.EraseLabel)

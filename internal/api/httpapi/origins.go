@@ -16,7 +16,7 @@ const (
 	sharedMethods = "GET, HEAD, POST, PUT, PATCH, DELETE"
 	takenHeaders  = "Authorization, Content-Type, If-None-Match, Last-Event-ID, Traceparent, Tracestate, " +
 		parse.HeaderIfMatch + ", " + parse.HeaderKey + ", " + parse.HeaderDurability + ", " + headerPriority + ", " + parse.HeaderActor + ", " + parse.HeaderVersion + ", " +
-		tusTakenHeaders + ", Repr-Digest, Content-Digest, Range, " + openaiHeaders
+		parse.HeaderAge + ", " + tusTakenHeaders + ", Repr-Digest, Content-Digest, Range, " + openaiHeaders
 	shownHeaders = "ETag, Location, Retry-After, X-Should-Retry, " + parse.HeaderVersion + ", " + parse.HeaderReplayed + ", " + parse.HeaderSeen + ", " + headerBehind + ", " +
 		headerLimit + ", " + headerPolicy + ", " + parse.HeaderIgnored + ", " + tusShownHeaders
 )

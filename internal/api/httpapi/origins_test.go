@@ -37,6 +37,9 @@ func TestAllowedOrigins(t *testing.T) {
 	open := httpapi.NewServer(svc, httpapi.Options{AllowOrigins: []string{friend}}).HTTP.Handler
 
 	w := fromPage(open, friend, "OPTIONS", "", "Access-Control-Request-Method", "POST")
+	if got := w.Header().Get("Access-Control-Allow-Headers"); !strings.Contains(got, "Causeway-Age") {
+		t.Errorf("a page may send %s, want Causeway-Age too", got)
+	}
 	for name, want := range map[string]string{
 		"Access-Control-Allow-Origin": friend, "Access-Control-Allow-Methods": "PATCH",
 		"Access-Control-Allow-Headers": "Idempotency-Key", "Vary": "Origin",

@@ -95,7 +95,7 @@ func (a *api) serving(rt route.Route, count *metrics.Route) http.HandlerFunc {
 		if err == nil && rt.Write {
 			err = a.ifNoneMatch(r)
 		}
-		if err == nil && rt.Write {
+		if err == nil && rt.Write && !rt.AdmitsItself {
 			var leave func()
 			r, leave, err = a.admitted(w, r)
 			defer leave()

@@ -63,8 +63,7 @@ func plain[T session.Action](read func([]byte) (T, error)) reading {
 	return func(body []byte, _ *session.Command) (session.Action, error) { return read(body) }
 }
 
-// write has the service write what the client may write. Every write of a session goes
-// through here, however it came.
+// write reads the command of a request, and carries it out.
 func (a *api) write(w http.ResponseWriter, r *http.Request, read reading) (service.Answer, error) {
 	body, err := exchange.ReadBody(w, r)
 	if err != nil {
@@ -77,6 +76,12 @@ func (a *api) write(w http.ResponseWriter, r *http.Request, read reading) (servi
 	if cmd.Do, err = read(body, &cmd); err != nil {
 		return service.Answer{}, err
 	}
+	return a.carryOut(r, cmd, level)
+}
+
+// carryOut has the service write what the client may write. Every write of a session goes
+// through here, however it came.
+func (a *api) carryOut(r *http.Request, cmd session.Command, level service.Durability) (service.Answer, error) {
 	if err := a.checkSizes(cmd.Do); err != nil {
 		return service.Answer{}, err
 	}

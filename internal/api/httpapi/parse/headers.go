@@ -22,6 +22,7 @@ const (
 	HeaderActor      = "Causeway-Actor"
 	HeaderVersion    = "Causeway-Version"
 	HeaderReplayed   = "Causeway-Replayed"
+	HeaderAge        = "Causeway-Age"
 	HeaderIfMatch    = "If-Match"
 )
 
@@ -54,18 +55,22 @@ func CheckMediaType(r *http.Request) error {
 // waitedBits bounds the milliseconds of [Waited], so that they fit a [time.Duration].
 const waitedBits = 43
 
-// Waited reads the parameters age and tried of Content-Type. Earlier releases ignore those, whereas they refuse an unknown
-// header in a CORS preflight, and an unknown query parameter in a destructive call.
+// Waited reads how long a write has waited: "Causeway-Age: 5000; tried=200". Without that header it reads
+// "Content-Type: application/json; age=5000; tried=200", which clients of 0.6.0 send.
 func Waited(r *http.Request) (session.Waited, error) {
+	header, params := "Content-Type", r.Header.Get("Content-Type")
+	if values := r.Header[HeaderAge]; len(values) > 0 {
+		header, params = HeaderAge, "age="+strings.Join(values, ",")
+	}
 	waited := session.Waited{Tried: math.MaxInt64}
-	for param := range strings.SplitSeq(strings.ToLower(r.Header.Get("Content-Type")), ";") {
+	for param := range strings.SplitSeq(strings.ToLower(params), ";") {
 		name, value, _ := strings.Cut(strings.TrimSpace(param), "=")
 		if name != "age" && name != "tried" {
 			continue
 		}
 		millis, err := strconv.ParseUint(strings.Trim(value, `"`), 10, waitedBits)
 		if err != nil {
-			return session.Waited{}, problem.New("bad_header", "%s is %.40q, want a number of milliseconds", name, value).At("Content-Type")
+			return session.Waited{}, problem.New("bad_header", "%s is %.40q, want a number of milliseconds", name, value).At(header)
 		}
 		if name == "age" {
 			waited.Age = time.Duration(millis) * time.Millisecond

@@ -271,6 +271,15 @@ func Labels(b []byte) (session.PatchLabels, error) {
 	return do, err
 }
 
+// LabelsToAdd reads labels as an opening has them.
+func LabelsToAdd(b []byte) (map[string]string, error) {
+	do, err := Labels(b)
+	if err == nil && len(do.Remove) > 0 {
+		return nil, WrongType(do.Remove[0], "a string")
+	}
+	return do.Set, err
+}
+
 func checkLabel(key, value, field string) error {
 	if key == "" {
 		return problem.New("invalid_body", "a label has no name").At(field)

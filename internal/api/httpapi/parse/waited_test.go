@@ -26,3 +26,22 @@ func TestWaited(t *testing.T) {
 		}
 	}
 }
+
+func TestAgeHeaderComesBeforeContentType(t *testing.T) {
+	t.Parallel()
+	for value, want := range map[string]*session.Waited{
+		"1000":                   {Age: time.Second, Tried: time.Second},
+		"1000; tried=0":          {Age: time.Second},
+		"1000;tried=2000;more=x": {Age: time.Second, Tried: time.Second},
+		"0":                      {},
+		"":                       nil,
+		"1000,2000":              nil,
+		"tried=5":                nil,
+		"1000; tried=soon":       nil,
+	} {
+		got, err := Waited(&http.Request{Header: http.Header{HeaderAge: {value}, "Content-Type": {"application/json; age=7"}}})
+		if (err != nil) != (want == nil) || want != nil && got != *want {
+			t.Errorf("%q gives %v, %v; want %v", value, got, err, want)
+		}
+	}
+}

@@ -14,6 +14,7 @@ list-sessions ?state=active&label=shop=42&limit=10
 search-messages {"query": "parcel", "label": "shop=42", "around": 1}
 import-session {"messages": []}
 move-session {"to": "active"}
+add-labels {"shop": "42", "desk": "parcels"}
 patch-labels {"user": "ann", "guest": null}
 erase-by-label {"label": "user=bob"}
 erase-everywhere {"label": "user=bob"}

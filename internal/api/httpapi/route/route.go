@@ -41,6 +41,7 @@ type Route struct {
 	Status                 int
 	Scope                  access.Scope
 	Write                  bool // takes the headers of a write
+	AdmitsItself           bool // with Write: the call is often only a read, so Serve asks for admission when it writes
 	Plain                  bool // answers something else than JSON
 	File                   bool // takes bytes of a file
 	Serve                  func(http.ResponseWriter, *http.Request) error
