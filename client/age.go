@@ -19,12 +19,15 @@ type age struct {
 	tried time.Time // an attempt may have reached a node since then
 }
 
-// contentType returns the media type that states the age, or "" if there is nothing to state.
-func (a age) contentType(now time.Time) string {
-	if a.made.IsZero() || now.Sub(a.made) < leastAge {
+// due reports whether the write is old enough to state its age.
+func (a age) due(now time.Time) bool { return !a.made.IsZero() && now.Sub(a.made) >= leastAge }
+
+// header returns the value of Causeway-Age, or "" if there is nothing to state.
+func (a age) header(now time.Time) string {
+	if !a.due(now) {
 		return ""
 	}
-	return fmt.Sprintf("application/json; age=%d; tried=%d", now.Sub(a.made).Milliseconds(), now.Sub(a.tried).Milliseconds())
+	return fmt.Sprintf("%d; tried=%d", now.Sub(a.made).Milliseconds(), now.Sub(a.tried).Milliseconds())
 }
 
 // postmark says when an outbox took a letter. It is zero in the letters of earlier releases.

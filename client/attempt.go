@@ -73,6 +73,9 @@ func (c *Client) send(ctx context.Context, node string, call *Call, patience tim
 	ctx, dog := newWatchdog(ctx, patience)
 	r, err := call.request(ctx, node)
 	if err == nil {
+		err = c.stateAge(r, node, call.age)
+	}
+	if err == nil {
 		err = c.authorize(ctx, r)
 	}
 	if err != nil {
@@ -102,9 +105,7 @@ func (c *Call) request(ctx context.Context, node string) (*http.Request, error) 
 		"Idempotency-Key": c.Key, "Causeway-Actor": c.Actor, "Causeway-Durability": c.Durability,
 		"If-Match": c.IfMatch, "Causeway-Priority": c.Priority, headerVersion: c.version(node),
 	}
-	if aged := c.age.contentType(time.Now()); aged != "" {
-		headers["Content-Type"] = aged
-	} else if c.Body != nil {
+	if c.Body != nil {
 		headers["Content-Type"] = "application/json"
 	}
 	maps.Copy(headers, c.headers)

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -60,6 +61,7 @@ type Client struct {
 	versions  *versions
 	outboxes  outboxes
 	tokens    tokenHistory
+	ageForms  sync.Map     // an ageForm by node
 	warned    atomic.Bool  // that a node refuses the labels of the waiting list
 	streaming atomic.Int64 // answers that are sending words, or pausing after that
 

@@ -3,9 +3,9 @@ package client
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"net/http"
 
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
@@ -33,25 +33,35 @@ func (s *Session) Label(ctx context.Context, set map[string]string, remove ...st
 	return d, err
 }
 
-// addLabels reads the session, and gives it those of the labels whose keys it lacks.
-func (s *Session) addLabels(ctx context.Context, labels map[string]string) (session.Document, error) {
-	d, err := s.MarkedDocument(ctx)
-	missing := maps.Clone(labels)
-	for key := range d.Labels {
-		delete(missing, key)
-	}
-	if err != nil || len(missing) == 0 {
+// addLabels gives the session those of the labels that it has never had, and returns its document. Only the node can tell
+// such a label from a removed one, so a node before 0.7.0, which lacks the call, gets none.
+func (s *Session) addLabels(ctx context.Context, labels map[string]string, waited age) (d session.Document, err error) {
+	call, err := s.post("/labels", labels)
+	if err != nil {
 		return d, err
 	}
-	labelled, err := s.Label(ctx, missing)
-	if blames(err) && !IsCode(err, "session_erased") || refusedWith(err, http.StatusForbidden) && !s.queued {
-		s.warnOfLabels(err)
-		return d, nil
+	call.age = waited
+	refusal := s.client.Do(ctx, call, &d)
+	refused := blames(refusal) && !IsCode(refusal, "session_erased") || refusedWith(refusal, http.StatusForbidden) && !s.queued
+	if !refused {
+		return d, refusal
 	}
-	return labelled, err
+	if d, err = s.MarkedDocument(ctx); err != nil {
+		return d, err
+	}
+	for key := range labels {
+		if _, has := d.Labels[key]; !has {
+			s.warnOfLabels(refusal)
+			break
+		}
+	}
+	return d, nil
 }
 
 func (s *Session) warnOfLabels(err error) {
+	if IsCode(err, "method_not_allowed", "not_found") {
+		err = errors.New("the node is older than 0.7.0")
+	}
 	slog.Warn("labels were not added, so an erasure by label may miss the session", slog.String("session", s.ID), slog.Any("error", err))
 }
 

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // TestAppendForModel: an append gives the model view at new and old nodes, and is never made twice.
@@ -46,6 +47,7 @@ func TestAppendForModel(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		c.ageForms.Store(node.URL, ageForm{asked: time.Now().Add(time.Hour)}) // as in dial
 		page, err := c.Session("default", "s").AppendForModel(t.Context(), Draft{Role: "user", Text: "a"}, ModelQuery{API: "openai", Tokens: 9})
 		node.Close()
 		failed := errors.Is(err, ErrViewFailed) && IsCode(err, "session_erased")

@@ -177,7 +177,7 @@ func (c *courier) deliver(ctx context.Context, client *Client, l *letter, waited
 	if err != nil || len(l.Labels) == 0 || maps.Equal(l.Labels, c.labels) {
 		return err
 	}
-	if _, err := s.addLabels(ctx, l.Labels); blames(err) {
+	if _, err := s.addLabels(ctx, l.Labels, waited); blames(err) {
 		s.warnOfLabels(err) // the message itself is stored
 	} else if err != nil {
 		return err

@@ -231,3 +231,26 @@ func TestMissingLabelsAreAdded(t *testing.T) {
 		t.Errorf("labels %v, %v; want %v", d.Labels, err, want)
 	}
 }
+
+// A node before 0.7.0 lacks the call that adds labels. There the labels stay as they are, and nothing fails.
+func TestRemovedLabelStaysRemoved(t *testing.T) {
+	t.Parallel()
+	type labels = map[string]string
+	for fault, want := range map[string]labels{
+		"": {"user": "ann", "shop": "1"}, "405 method_not_allowed": {"user": "ann"}, "404 not_found": {"user": "ann"},
+	} {
+		node := newFaulty(fake(&httpapitest.Service{}), "")
+		node.only = "/labels"
+		c, _ := dial(t, node)
+		o, s := openOutbox(t, c, ""), c.Session("default", "s")
+		must(t, errorOf(s.Open(t.Context(), Opening{Labels: labels{"guest": "yes"}})))
+		must(t, errorOf(s.Label(t.Context(), labels{"user": "ann"}, "guest")))
+		node.fault.Store(fault)
+		must(t, errorOf(s.Open(t.Context(), Opening{Labels: labels{"guest": "yes", "shop": "1"}})))
+		enqueue(t, o, s, "1")
+		must(t, runOutbox(t, o, 1)[0].Err)
+		if d, err := s.Document(t.Context()); err != nil || !maps.Equal(d.Labels, want) {
+			t.Errorf("%q: labels %v, %v; want %v", fault, d.Labels, err, want)
+		}
+	}
+}

@@ -83,8 +83,9 @@ type Opening struct {
 	Context json.RawMessage   `json:"context,omitempty"` // a JSON object
 }
 
-// Open opens the session, or reads it if there is one. An existing session gets the labels that it lacks, and keeps
-// the values that it has. If the node refuses to add the labels, Open logs a warning and succeeds.
+// Open opens the session, or reads it if there is one. An existing session gets the labels that it has never had: it
+// keeps its values, and a removed label stays removed. If the node refuses to add labels, or is older than 0.7.0, Open logs
+// a warning and succeeds.
 func (s *Session) Open(ctx context.Context, o Opening) (session.Document, error) {
 	if len(o.Labels) > 0 {
 		s.labels.Store(new(maps.Clone(o.Labels)))
@@ -94,10 +95,13 @@ func (s *Session) Open(ctx context.Context, o Opening) (session.Document, error)
 		return session.Document{}, err
 	}
 	var d session.Document
-	if err = s.client.Do(ctx, call, &d); IsCode(err, "session_exists") {
-		return s.addLabels(ctx, o.Labels)
+	if err = s.client.Do(ctx, call, &d); !IsCode(err, "session_exists") {
+		return d, err
 	}
-	return d, err
+	if len(o.Labels) == 0 {
+		return s.MarkedDocument(ctx)
+	}
+	return s.addLabels(ctx, o.Labels, age{})
 }
 
 func (s *Session) opening(o Opening) (Call, error) {

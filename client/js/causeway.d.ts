@@ -329,7 +329,7 @@ export class Client extends EventTarget {
   removeEventListener(type: "refused" | "held", listener: (event: Event & { detail: Refusal }) => void,
     options?: Parameters<EventTarget["removeEventListener"]>[2]): void;
   removeEventListener(...args: Parameters<EventTarget["removeEventListener"]>): void;
-  /** With open, the first write opens the session at a node that lacks it, or adds the labels that the session lacks. */
+  /** With open, the first write opens the session at a node that lacks it, or adds the labels that the session has never had. */
   session(id: string, options?: { space?: string; open?: Opening }): Session;
   /** Follows a session, or a whole space. */
   follow(options?: FollowOptions & { space?: string; session?: string }): AsyncGenerator<Followed, void, void>;
@@ -452,7 +452,7 @@ export class Session {
     missing_files?: string[];
   }>;
 
-  /** Opens the session. If it exists, adds the labels that it lacks, and warns if the token may not. */
+  /** Opens the session. If it exists, adds the labels that it has never had, and warns if the token may not. */
   open(body?: Opening, options?: WriteOptions): Promise<SessionDocument>;
   /** Waits for a second region. The answer has the level that was reached. */
   append(message: NewMessage, options: WriteOptions & { durability: "remote" }): Promise<Message<"local" | "core" | "remote">>;

@@ -241,14 +241,49 @@ async function guarded(callback) {
 // src/age.js
 var LEAST_AGE = 20;
 var EARLIEST_DATE = Date.UTC(2026, 0);
+var FORM_LIFE = 6e4;
+var NO_AGE = "0; tried=0";
 function monotonicOf(date) {
   const waited = date < EARLIEST_DATE ? 0 : Math.max(0, Date.now() - date);
   return performance.now() - waited;
 }
-function typeWithAge(age) {
-  const now = performance.now();
-  if (!age || !(now - age.made >= LEAST_AGE)) return "";
-  return `application/json; age=${Math.floor(now - age.made)}; tried=${Math.floor(now - age.tried)}`;
+var isDue = (age) => Boolean(age && performance.now() - age.made >= LEAST_AGE);
+var inHeader = (stated) => ({ "Causeway-Age": stated });
+var inType = (stated) => ({ "Content-Type": `application/json; age=${stated}` });
+var inBoth = (stated) => ({ ...inHeader(stated), ...inType(stated) });
+var nowhere = () => ({});
+var AgeForms = class {
+  #known = /* @__PURE__ */ new Map();
+  // by node: { form, until }
+  /** Returns the headers that state an age. @param {string} node @param {Age} age @param {Identify} identify */
+  async headers(node, age, identify2) {
+    const form = await this.#formFor(node, identify2), now = performance.now();
+    return form(`${Math.floor(now - age.made)}; tried=${Math.floor(now - age.tried)}`);
+  }
+  /** @param {string} node @param {Identify} identify @returns {Promise<Form>} */
+  async #formFor(node, identify2) {
+    const known = this.#known.get(node);
+    if (performance.now() < known?.until) return known.form;
+    const identity = await identify2(), page = ofAnotherOrigin(node);
+    if (!identity) return page ? nowhere : inHeader;
+    let form = inHeader;
+    if (page) {
+      if (!identity.age_header || !await passes(inHeader, identify2)) form = await passes(inType, identify2) ? inType : nowhere;
+    } else if (!identity.age_header && await identify2(inType(NO_AGE))) form = inBoth;
+    this.#known.set(node, { form, until: performance.now() + FORM_LIFE });
+    return form;
+  }
+};
+var ofAnotherOrigin = (node) => Boolean(globalThis.location) && new URL(node, location.href).origin !== location.origin;
+async function passes(form, identify2) {
+  for (let tries = 0; tries < 2; tries++) {
+    try {
+      return Boolean(await identify2(form(NO_AGE)));
+    } catch {
+      await identify2();
+    }
+  }
+  return false;
 }
 
 // src/time.js
@@ -335,6 +370,7 @@ var Http = class {
   #token;
   #clusters = /* @__PURE__ */ new Map();
   // by node
+  #ageForms = new AgeForms();
   /** @param {import("../causeway.js").ClientOptions["token"]} token */
   constructor(token) {
     this.#token = token;
@@ -379,13 +415,14 @@ var Http = class {
   /**
    * Makes a request and reads the whole answer. Each byte that arrives extends the deadline by 1 ms.
    * @param {Attempt} attempt
-   * @param {{ method: string, path: string, headers?: Record<string, string>, body?: any }} request
+   * @param {{ method: string, path: string, headers?: Record<string, string>, body?: any, age?: import("./age.js").Age }} request
    * @returns {Promise<{ response: Response, parts: Uint8Array<ArrayBuffer>[] }>}
    */
-  #request({ node, signal, limit }, { method, path, headers, body }) {
+  #request({ node, signal, limit }, { method, path, headers, body, age }) {
     const granted = limit + pollTime(path) + (body?.size ?? body?.length ?? 0) / SLOWEST;
     return new Scope([signal], granted).run(async (scope) => {
       const all = checked({ ...headers, ...bearer(await this.tokenFor(node, scope.signal)) });
+      if (age && isDue(age)) Object.assign(all, await this.#ageForms.headers(node, age, (more) => identityOf(node, more, scope.signal)));
       const response = await fetch(node + path, { method, headers: all, body, signal: scope.signal });
       const reader = response.body?.getReader(), parts = [];
       while (reader) {
@@ -405,7 +442,7 @@ var Http = class {
    */
   async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, age }) {
     const headers = {
-      "Content-Type": typeWithAge(age) || body && "application/json",
+      "Content-Type": body && "application/json",
       "Idempotency-Key": key,
       "Causeway-Actor": actor && bytes(actor),
       "Causeway-Durability": durability,
@@ -414,7 +451,7 @@ var Http = class {
     };
     for (const name in headers) if (!headers[name]) delete headers[name];
     const query = brief ? "?brief=true" + (view ? "&" + view : "") : "";
-    const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body });
+    const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body, age });
     const version = response.headers.get("Causeway-Version"), behind = response.headers.has("Causeway-Behind");
     const answer = parse(parts);
     if (brief && response.ok && version) {
@@ -440,6 +477,11 @@ async function identify(node, signal) {
   const answer = parse([new Uint8Array(await response.arrayBuffer())]);
   if (response.ok && (answer?.cluster || answer?.node)) return answer.cluster;
   throw refusal(answer, response.status, retryAfter(response));
+}
+async function identityOf(node, headers, signal) {
+  const response = await fetch(node + "/v1/identity", { headers, signal });
+  const answer = parse([new Uint8Array(await response.arrayBuffer())]);
+  return response.ok && answer?.node ? answer : void 0;
 }
 var acknowledges = (answer) => Boolean(answer?.version || answer?.writes?.[0]?.version || answer?.claim) || answer?.not_covered !== void 0;
 function parse(parts) {
@@ -647,7 +689,6 @@ var Recent = class extends Map {
 };
 
 // src/opener.js
-var CONDITIONAL = 3;
 var Opener = class {
   #labelled = new Recent();
   // by session: the labels that need no check, as JSON
@@ -693,24 +734,23 @@ var Opener = class {
   }
 };
 async function addLabels(call, labels, ask) {
-  const path = subjectOf(call), { actor, durability, age } = call;
-  for (let tries = 0; ; tries++) {
-    const document = await ask({ method: "GET", path: `${path}?missing=mark` });
-    const missing = Object.entries(labels ?? {}).filter(([name]) => !Object.hasOwn(document.labels ?? {}, name));
-    if (!missing.length) return document;
-    const body = JSON.stringify(Object.fromEntries(missing)), version = tries < CONDITIONAL && document.version;
-    try {
-      return await ask({ method: "PATCH", path: `${path}/labels`, body, key: random(), actor, durability, version, age });
-    } catch (error) {
-      if (version && error.code === "version_moved") continue;
-      warn(call, error);
-      return document;
-    }
+  const path = subjectOf(call), { actor, durability, age } = call, names = Object.keys(labels ?? {});
+  const read = () => ask({ method: "GET", path: `${path}?missing=mark` });
+  if (!names.length) return read();
+  try {
+    return await ask({ method: "POST", path: `${path}/labels`, body: JSON.stringify(labels), key: random(), actor, durability, age });
+  } catch (error) {
+    if (!refusesLabels(error)) throw error;
+    const document = await read();
+    if (!names.every((name) => Object.hasOwn(document.labels ?? {}, name))) warn(call, error);
+    return document;
   }
 }
+var refusesLabels = (error) => blamesWrite(error) && error.code !== "session_not_found" && error.status !== 410;
 function warn({ session }, error) {
-  if (!blamesWrite(error) || error.code === "session_not_found" || error.status === 410) throw error;
-  console.warn(`causeway: labels were not added to session ${session}, so an erasure by label may miss it: ${error.message}`);
+  if (!refusesLabels(error)) throw error;
+  const why = error.code === "method_not_allowed" || error.code === "not_found" ? "the node is older than 0.7.0" : error.message;
+  console.warn(`causeway: labels were not added to session ${session}, so an erasure by label may miss it: ${why}`);
 }
 
 // src/calls.js
@@ -809,12 +849,12 @@ function download(link, path, options) {
   });
 }
 async function transfer(link, path, { signal, timeout = Infinity }, ask) {
-  const passes = (error) => error.status >= 500 || error.code === "session_not_found" || error.code === "upload_not_found";
+  const passes2 = (error) => error.status >= 500 || error.code === "session_not_found" || error.code === "upload_not_found";
   const again = (error, rounds, elapsed) => {
     if (elapsed >= timeout) return false;
-    if (!(error instanceof Unavailable)) return passes(error);
+    if (!(error instanceof Unavailable)) return passes2(error);
     if (error.code) return link.http.renews;
-    return !error.problem || passes(error.problem) || rounds < DOUBTED;
+    return !error.problem || passes2(error.problem) || rounds < DOUBTED;
   };
   const call = { path, signal };
   try {

@@ -1,6 +1,6 @@
 // One request to one node, under one deadline from the token to the last byte.
 
-import { typeWithAge } from "./age.js";
+import { AgeForms, isDue } from "./age.js";
 import { Problem, refusal, tokenErrors } from "./errors.js";
 import { Scope, until } from "./time.js";
 
@@ -12,6 +12,7 @@ const SLOWEST = 16; // bytes of a request's body for each ms that is granted bes
 export class Http {
   #token;
   #clusters = new Map(); // by node
+  #ageForms = new AgeForms();
 
   /** @param {import("../causeway.js").ClientOptions["token"]} token */
   constructor(token) { this.#token = token; }
@@ -56,13 +57,14 @@ export class Http {
   /**
    * Makes a request and reads the whole answer. Each byte that arrives extends the deadline by 1 ms.
    * @param {Attempt} attempt
-   * @param {{ method: string, path: string, headers?: Record<string, string>, body?: any }} request
+   * @param {{ method: string, path: string, headers?: Record<string, string>, body?: any, age?: import("./age.js").Age }} request
    * @returns {Promise<{ response: Response, parts: Uint8Array<ArrayBuffer>[] }>}
    */
-  #request({ node, signal, limit }, { method, path, headers, body }) {
+  #request({ node, signal, limit }, { method, path, headers, body, age }) {
     const granted = limit + pollTime(path) + (body?.size ?? body?.length ?? 0) / SLOWEST;
     return new Scope([signal], granted).run(async (scope) => {
       const all = checked({ ...headers, ...bearer(await this.tokenFor(node, scope.signal)) });
+      if (age && isDue(age)) Object.assign(all, await this.#ageForms.headers(node, age, (more) => identityOf(node, more, scope.signal)));
       const response = await fetch(node + path, { method, headers: all, body, signal: scope.signal });
       const reader = response.body?.getReader(), parts = [];
       while (reader) {
@@ -82,11 +84,11 @@ export class Http {
    * @returns {Promise<{ answer: any, version: string | null, behind: boolean }>}
    */
   async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, age }) {
-    const headers = { "Content-Type": typeWithAge(age) || body && "application/json", "Idempotency-Key": key,
+    const headers = { "Content-Type": body && "application/json", "Idempotency-Key": key,
       "Causeway-Actor": actor && bytes(actor), "Causeway-Durability": durability, "If-Match": expected, "Causeway-Version": seen };
     for (const name in headers) if (!headers[name]) delete headers[name];
     const query = brief ? "?brief=true" + (view ? "&" + view : "") : "";
-    const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body });
+    const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body, age });
     const version = response.headers.get("Causeway-Version"), behind = response.headers.has("Causeway-Behind");
     const answer = parse(parts);
     if (brief && response.ok && version) {
@@ -117,6 +119,16 @@ export async function identify(node, signal) {
   const answer = parse([new Uint8Array(await response.arrayBuffer())]);
   if (response.ok && (answer?.cluster || answer?.node)) return answer.cluster;
   throw refusal(answer, response.status, retryAfter(response));
+}
+
+/**
+ * Returns a node's identity, or undefined if something else answers.
+ * @type {(node: string, headers: Record<string, string> | undefined, signal: AbortSignal) => Promise<any>}
+ */
+async function identityOf(node, headers, signal) {
+  const response = await fetch(node + "/v1/identity", { headers, signal });
+  const answer = parse([new Uint8Array(await response.arrayBuffer())]);
+  return response.ok && answer?.node ? answer : undefined;
 }
 
 /** Each write that a node has made has a version, except for a repeated claim and an erasure in all spaces. @type {(answer: any) => boolean} */

@@ -2,11 +2,9 @@ import { blamesWrite } from "./errors.js";
 import { random, sessionsPath, subjectOf } from "./paths.js";
 import { Recent } from "./recent.js";
 
-const CONDITIONAL = 3; // tries to add labels only if the session is unchanged; a busy session must get its labels too
-
 /** @typedef {(request: any) => Promise<any>} Ask makes a request at one node */
 
-/** Opens the sessions of writes, and adds the labels that an existing session lacks. */
+/** Opens the sessions of writes, and adds the labels that an existing session has never had. */
 export class Opener {
   #labelled = new Recent(); // by session: the labels that need no check, as JSON
 
@@ -53,26 +51,31 @@ export class Opener {
   }
 }
 
-/** Returns the session's document. @type {(call: any, labels: Record<string, string> | undefined, ask: Ask) => Promise<any>} */
+/**
+ * Adds the labels that the session has never had, and returns its document. Only the node can tell such a label from a
+ * removed one, so a node before 0.7.0, which lacks the call, gets none.
+ * @type {(call: any, labels: Record<string, string> | undefined, ask: Ask) => Promise<any>}
+ */
 async function addLabels(call, labels, ask) {
-  const path = subjectOf(call), { actor, durability, age } = call;
-  for (let tries = 0; ; tries++) {
-    const document = await ask({ method: "GET", path: `${path}?missing=mark` });
-    const missing = Object.entries(labels ?? {}).filter(([name]) => !Object.hasOwn(document.labels ?? {}, name));
-    if (!missing.length) return document;
-    const body = JSON.stringify(Object.fromEntries(missing)), version = tries < CONDITIONAL && document.version;
-    try {
-      return await ask({ method: "PATCH", path: `${path}/labels`, body, key: random(), actor, durability, version, age });
-    } catch (error) {
-      if (version && error.code === "version_moved") continue;
-      warn(call, error);
-      return document;
-    }
+  const path = subjectOf(call), { actor, durability, age } = call, names = Object.keys(labels ?? {});
+  const read = () => ask({ method: "GET", path: `${path}?missing=mark` });
+  if (!names.length) return read();
+  try {
+    return await ask({ method: "POST", path: `${path}/labels`, body: JSON.stringify(labels), key: random(), actor, durability, age });
+  } catch (error) {
+    if (!refusesLabels(error)) throw error;
+    const document = await read();
+    if (!names.every((name) => Object.hasOwn(document.labels ?? {}, name))) warn(call, error);
+    return document;
   }
 }
 
+/** Whether labels cannot be added, although the session may go on. @type {(error: any) => boolean} */
+const refusesLabels = (error) => blamesWrite(error) && error.code !== "session_not_found" && error.status !== 410;
+
 /** Warns if a node refuses the labels, and throws any other error. @type {(call: any, error: any) => void} */
 function warn({ session }, error) {
-  if (!blamesWrite(error) || error.code === "session_not_found" || error.status === 410) throw error;
-  console.warn(`causeway: labels were not added to session ${session}, so an erasure by label may miss it: ${error.message}`);
+  if (!refusesLabels(error)) throw error;
+  const why = error.code === "method_not_allowed" || error.code === "not_found" ? "the node is older than 0.7.0" : error.message;
+  console.warn(`causeway: labels were not added to session ${session}, so an erasure by label may miss it: ${why}`);
 }

@@ -193,18 +193,21 @@ test("a new session object names the last version, and works on if no node in re
   assert.deepEqual(b.asked.map(({ headers }) => headers["causeway-version"]), ["v1", undefined, undefined]);
 });
 
-test("missing labels are added, none is overwritten, and a refusal is a warning", async (t) => {
+test("the node adds the labels, and its refusal is a warning if a label is missing", async (t) => {
   const warned = t.mock.method(console, "warn", () => {}), open = { labels: { user: "ann", shop: "new" } };
-  for (const patched of [healthy, fails(403, "scope_missing")]) {
-    const a = await node(t, (response, { method, url }) => {
+  for (const adds of [healthy, fails(403, "scope_missing"), fails(405, "method_not_allowed"), fails(404, "not_found")]) {
+    warned.mock.resetCalls();
+    const a = await node(t, (response, { url }) => {
       if (url.endsWith("/sessions")) fails(409, "session_exists")(response);
-      else if (method === "PATCH") patched(response);
+      else if (url.endsWith("/labels")) adds(response);
       else ok(response, { labels: { shop: "old" } });
     });
-    const client = connect(t, [a]);
+    const client = connect(t, [a]), has = { shop: "new" };
     await client.session("a").open(open);
     for (const content of ["one", "two"]) await client.session("b", { open }).append(says(content));
-    assert.deepEqual(a.asked.filter(({ method }) => method === "PATCH").map(({ body }) => body), [{ user: "ann" }, { user: "ann" }]);
-    assert.equal(warned.mock.callCount(), patched === healthy ? 0 : 2);
+    await client.session("c").open({ labels: has });
+    const asked = a.asked.filter(({ url }) => url.endsWith("/labels")).map(({ method, body }) => [method, body]);
+    assert.deepEqual(asked, [["POST", open.labels], ["POST", open.labels], ["POST", has]]);
+    assert.equal(warned.mock.callCount(), adds === healthy ? 0 : 2);
   }
 });

@@ -29,7 +29,7 @@ class Node:
         if last in ("messages", "clear"):
             self.stored.append(what)
         if last == "labels":
-            self.labels.update(body)
+            self.labels = body | self.labels
         handler.reply(200, json.dumps({"labels": self.labels}).encode())
 
 
@@ -137,16 +137,26 @@ async def test_copies_are_bounded_and_erased(node, make, how, monkeypatch):
     assert outbox.refused() == []
 
 
-async def test_missing_labels_are_added(node, make, caplog):
+async def test_missing_labels_are_added(node, make):
     node.labels, node.faults = {"user": "ann"}, {"sessions": "409 session_exists"}
     outbox = make()
     await say(outbox, "1", labels={"user": "bob", "shop": "1"})
     await until(lambda: not len(outbox))
     session, want = outbox._client.session("s"), {"user": "ann", "shop": "1", "till": "4"}
     assert (await call(session.open, labels={"user": "bob", "till": "4"}))["labels"] == want
-    node.faults["labels"] = "403 scope_missing"
-    assert (await call(session.open, labels={"more": "x"}))["labels"] == want
-    assert "labels were not added" in caplog.text
+
+
+@pytest.mark.parametrize("refusal", ["403 scope_missing", "405 method_not_allowed", "404 not_found"])
+async def test_labels_that_a_node_cannot_add_are_a_warning(node, make, caplog, refusal):
+    node.labels, node.faults = {"user": "ann"}, {"sessions": "409 session_exists", "labels": refusal}
+    outbox = make()
+    session = outbox._client.session("s")
+    await call(session.open, labels={"user": "ann"})
+    assert "labels were not added" not in caplog.text
+    assert (await call(session.open, labels={"guest": "yes"}))["labels"] == {"user": "ann"}
+    await say(outbox, "1", labels={"guest": "yes"})
+    await until(lambda: not len(outbox))
+    assert (node.stored, outbox.refused(), caplog.text.count("labels were not added")) == (["1"], [], 2)
 
 
 async def test_order_across_releases_workers_and_clock_steps(node, make, tmp_path, monkeypatch):

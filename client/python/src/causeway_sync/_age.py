@@ -11,6 +11,8 @@ from dataclasses import dataclass, field
 from typing import Any
 
 LEAST = 0.02  # seconds; a younger write states no age
+AGED_TYPE = "application/json; age="  # the value of Causeway-Age follows
+FORM_LIFE = 60.0  # seconds after which a node is asked again how it reads an age, since it may have been replaced
 EARLIEST_DATE = 1_767_225_600  # 2026; a clock that shows an earlier date was never set
 PROCESS = secrets.token_hex(8)  # forks share it, as they share the monotonic clock
 
@@ -22,12 +24,14 @@ class Age:
     made: float = field(default_factory=time.monotonic)
     tried: float = field(default_factory=time.monotonic)
 
-    def headers(self) -> dict[str, str]:
+    def due(self) -> bool:
+        """Whether the write is old enough to state its age."""
+        return time.monotonic() - self.made >= LEAST
+
+    def headers(self, in_type: bool) -> dict[str, str]:
         now = time.monotonic()
-        if now - self.made < LEAST:
-            return {}
-        age, tried = int((now - self.made) * 1000), int((now - self.tried) * 1000)
-        return {"Content-Type": f"application/json; age={age}; tried={tried}"}
+        stated = f"{int((now - self.made) * 1000)}; tried={int((now - self.tried) * 1000)}"
+        return {"Causeway-Age": stated, **({"Content-Type": AGED_TYPE + stated} if in_type else {})}
 
 
 def postmark() -> dict[str, Any]:

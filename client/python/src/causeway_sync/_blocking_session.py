@@ -44,7 +44,7 @@ class Session:
         labels: Mapping[str, str] | None = None,
         context: Mapping[str, Any] | None = None,
     ) -> Document:
-        """Opens the session, or reads it and adds the labels that it lacks.
+        """Opens the session, or reads it and adds the labels that it has never had.
 
         After ``ttl``, such as "30m", without a write the session expires.
         """

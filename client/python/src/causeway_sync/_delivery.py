@@ -16,7 +16,7 @@ from ._errors import CausewayError, Problem, Unreachable
 from ._handover import Handover
 from ._refusals import Refusals
 from ._schedule import Schedule
-from ._session import SessionCalls, keyed
+from ._session import SessionCalls, keyed, refuses_labels
 from ._spool import Letter, Spool, queue_of
 
 ROUNDS = 2  # of all nodes, after which a session makes room for others
@@ -132,8 +132,13 @@ class Delivery:
                 raise
             yield from self.open(calls, letter.labels, age)
             yield from self.ask(replace(write, age=age))
-        if letter.labels:
-            yield from calls.add_labels(letter.labels, rounds=ROUNDS)
+        try:
+            if letter.labels:
+                yield from calls.add_labels(letter.labels, age, ROUNDS)
+        except Problem as problem:  # the token may lack the right to read
+            if not refuses_labels(problem):
+                raise
+            calls.warn_of_labels(problem)
 
     def open(self, calls: SessionCalls, labels: Mapping[str, str], age: Age) -> Steps[None]:
         try:

@@ -113,7 +113,7 @@ class Outbox(_Base):
     def append(self, session: Session, message: NewMessage, *, labels: Mapping[str, str] | None = None) -> str:
         """Takes a message for a session, which is opened if there is none, and gives its id.
 
-        The session gets the labels that it lacks: the given ones, and those of the session object's last ``open``.
+        The session gets the labels that it has never had: the given ones, and those of the object's last ``open``.
         """
         try:
             return self._add(session._calls, message, labels, clears=False)

@@ -11,6 +11,7 @@ from dataclasses import replace
 from typing import Any, TypeAlias, cast
 from urllib.parse import quote, urlencode
 
+from ._age import Age
 from ._core import DOUBTED, Call, Core, Reply, Steps, T, action, log
 from ._errors import CausewayError, Problem, ViewFailed
 from ._missing import MARK
@@ -47,6 +48,11 @@ def keyed(message: NewMessage) -> str:
     return f"message:{message['id']}" if message.get("id") else ""
 
 
+def refuses_labels(problem: Problem) -> bool:
+    """Whether labels cannot be added, although the session may go on."""
+    return action(problem) == "give_up" and problem.code != "session_erased"
+
+
 class SessionCalls:
     """What can be asked about one session."""
 
@@ -77,34 +83,46 @@ class SessionCalls:
         return replace(self.call("POST", body=body), path=path_of(self.space, "", "sessions"))
 
     def open(self, options: Mapping[str, Any]) -> Steps[Document]:
+        return (yield from self.open_new(options)) or (yield from self.marked_document())
+
+    def open_new(self, options: Mapping[str, Any]) -> Steps[Document | None]:
+        """Opens the session, or returns None if it exists."""
         try:
             return cast(Document, decoded((yield from self.core.call(self.opening(options)))))
         except Problem as problem:
             if problem.code != "session_exists":
                 raise
-        return (yield from self.marked_document())
+        return None
 
     def open_labelled(self, options: Mapping[str, Any]) -> Steps[Document]:
-        """`open`, which also adds the labels that an existing session lacks."""
-        self.labels = dict(options["labels"] or {})
-        document = yield from self.open(options)
-        return (yield from self.add_labels(self.labels, document)) or document
+        """`open`, which also adds the labels that an existing session has never had."""
+        labels = self.labels = dict(options["labels"] or {})
+        if not labels:
+            return (yield from self.open(options))
+        return (yield from self.open_new(options)) or (yield from self.add_labels(labels))
 
     def add_labels(
-        self, labels: Mapping[str, str], document: Document | None = None, rounds: int | None = None
-    ) -> Steps[Document | None]:
-        """Adds the labels that the session lacks, and returns its document if it has changed. A refusal is logged."""
+        self, labels: Mapping[str, str], age: Age | None = None, rounds: int | None = None
+    ) -> Steps[Document]:
+        """Adds the labels that the session has never had, and returns its document. A refusal is logged.
+
+        Only the node can tell such a label from a removed one, so a node before 0.7.0, which lacks the call, gets none.
+        """
+        call = replace(self.call("POST", "labels", body=labels), age=age)
         try:
-            if document is None:
-                document = decoded((yield from self.core.call(self.call("GET", query=MARK), rounds=rounds)))
-            if missing := {name: value for name, value in labels.items() if name not in document.get("labels", {})}:
-                reply = yield from self.core.call(self.call("PATCH", "labels", body=missing), rounds=rounds)
-                return cast(Document, decoded(reply))
+            return cast(Document, decoded((yield from self.core.call(call, rounds=rounds))))
         except Problem as problem:
-            if action(problem) != "give_up" or problem.code == "session_erased":
+            if not refuses_labels(problem):
                 raise
-            log.warning("labels were not added to session %s, so an erasure by label may miss it: %s", self.id, problem)
-        return None
+            refusal = problem
+        document: Document = decoded((yield from self.core.call(self.call("GET", query=MARK), rounds=rounds)))
+        if not labels.keys() <= document.get("labels", {}).keys():
+            self.warn_of_labels(refusal)
+        return document
+
+    def warn_of_labels(self, refusal: Problem) -> None:
+        why = "the node is older than 0.7.0" if refusal.code in ("method_not_allowed", "not_found") else refusal
+        log.warning("labels were not added to session %s, so an erasure by label may miss it: %s", self.id, why)
 
     def clear(self) -> Steps[Document]:
         for outbox in list(self.core.outboxes):
