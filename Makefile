@@ -4,7 +4,7 @@ BIN     := bin/causeway
 RELEASE := -trimpath -ldflags '-s -w'
 FUZZTIME ?= 10s
 
-.PHONY: help build dev docs assistant assistant-test quick test race releases-test adapters-test machines-test mistakes-test lint-ci test-packages stress python integrations frameworks-test langgraph-tests lint vuln patches check fuzz bench sim judge pairs conformance workers backups links powercuts soak mistakes cover cross release release-check reproducible manifests kubernetes-test clean
+.PHONY: help build dev docs assistant assistant-test quick test race releases-test adapters-test machines-test mistakes-test lint-ci test-packages stress python integrations frameworks-test langgraph-tests lint vuln patches check fuzz bench sim judge pairs conformance firewall workers backups links powercuts soak mistakes cover cross release release-check reproducible manifests kubernetes-test clean
 
 help:
 	@echo "make build   static binary for this machine, in bin/"
@@ -287,6 +287,9 @@ pairs: build
 CLIENTS := client/python/.venv/bin/python -m judge.clients $(BIN)
 conformance: build client/python/.venv
 	$(CLIENTS) table $(ARGS)
+
+firewall: build client/python/.venv
+	$(CLIENTS) firewall $(ARGS)
 
 workers: build client/python/.venv
 	$(CLIENTS) workers $(ARGS)

@@ -9,7 +9,7 @@ import time
 from contextlib import closing
 from pathlib import Path
 
-from judge.clients import table, workers
+from judge.clients import firewall, table, workers
 from judge.clients.nodes import Cluster
 from judge.clients.program import KINDS, Drivers, ViolationError
 from judge.system import NoVerdictError
@@ -26,6 +26,7 @@ def arguments() -> argparse.Namespace:
     situations = tests.add_parser("table", parents=[common], help="the same situations for each client")
     situations.add_argument("--short", action="store_true", help="only the situations that run at each landing")
     situations.add_argument("--only", default="", metavar="TEXT", help="only situations with this text in their name")
+    tests.add_parser("firewall", parents=[common], help="outboxes behind nginx with ModSecurity")
     seeded = tests.add_parser("workers", parents=[common], help="the seeded run of workers that share an outbox")
     seeded.add_argument("--seed", type=int, default=os.environ.get("RAPID_SEED") or int(time.time()))
     return parser.parse_args()
@@ -37,7 +38,13 @@ def holds(args: argparse.Namespace, directory: Path) -> bool:
         cluster.start()
         if args.test == "workers":
             return workers.holds(cluster, drivers, args.seed)
-        return table.holds(cluster, drivers, args.short, args.only)
+        if args.test == "table":
+            return table.holds(cluster, drivers, table.chosen(args.short, args.only))
+        with firewall.before_edge(cluster) as access_log:
+            held = table.holds(cluster, drivers, firewall.situations())
+        if refused := firewall.refused_calls(access_log):
+            raise ViolationError(f"the firewall has refused {len(refused)} calls, first {refused[0]}")
+        return held
 
 
 def main() -> int:

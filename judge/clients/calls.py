@@ -106,6 +106,14 @@ def open_adds_labels(t: Trial) -> None:
     expect("labels", t.edge.must("GET", t.path).get("labels"), {"desk": "parcels", "user": "u-17"})
 
 
+def open_leaves_removed_labels(t: Trial) -> None:
+    t.client().do("open", labels={"guest": "yes"})
+    t.edge.must("PATCH", t.path + "/labels", {"desk": "parcels"})
+    t.edge.must("PATCH", t.path + "/labels", {"user": "u-17", "guest": None, "desk": None})
+    t.client().do("open", labels={"guest": "yes", "desk": "parcels"})
+    expect("labels", t.edge.must("GET", t.path).get("labels"), {"user": "u-17"})
+
+
 def situations() -> Iterator[Situation]:
     for silence in (Break.SILENT, Break.STALLED):
         yield Situation(f"failover: append after {silence}", partial(append_fails_over, silence), short=False)
@@ -125,3 +133,4 @@ def situations() -> Iterator[Situation]:
         yield Situation(f"{op}: the timeout ends it", partial(timeout_ends_call, op))
     yield Situation("append: close during the call", close_during_append)
     yield Situation("open: adds labels, and overwrites none", open_adds_labels)
+    yield Situation("open: a removed label stays removed", open_leaves_removed_labels)

@@ -91,6 +91,7 @@ class Cluster:
         self.binary, self.directory, self.ports = binary, directory, Ports(first_port)
         self.certificate = directory / "root.crt" if https else None
         self.core, self.edge = Node(self, "core"), Node(self, "edge")
+        self.entrance = self.edge.port  # where the proxies of the clients lead
         self.admin = self.valid_token = self.expired_token = ""
         self.edge_token_file = directory / "edge.token"  # valid only at the edge
         entry = {"path": str(self.edge_token_file), "subject": "backend", "scope": "write:default"}

@@ -1,5 +1,6 @@
 """Situations of outboxes."""
 
+import re
 import time
 from collections.abc import Iterator
 from functools import partial
@@ -11,6 +12,7 @@ from judge.clients.trial import Situation, Trial, eventually, expect
 
 TEXTS = ("one", "two", "three")
 MARKED = "a-marked-message"
+OLD_ENOUGH = re.compile(rb"\d{4}; tried=")
 GATEWAY_JSON = Answer(404, "in a gateway's JSON", "application/json", '{"code": 404}')
 
 
@@ -134,6 +136,35 @@ def carries_labels(exists: bool, t: Trial) -> None:
     expect("labels", t.edge.must("GET", t.path).get("labels"), {"user": "u-17"})
 
 
+def leaves_removed_label(t: Trial) -> None:
+    program = t.outbox()
+    program.do("queue", "one", labels={"guest": "yes"})
+    t.expect_delivered(program, "one")
+    program.do("close")
+    t.edge.must("PATCH", t.path + "/labels", {"user": "u-17", "guest": None})
+    program = t.outbox()
+    program.do("queue", "two", labels={"guest": "yes"})
+    t.expect_delivered(program, "one", "two")
+    expect("labels", t.edge.must("GET", t.path).get("labels"), {"user": "u-17"})
+
+
+def drops_late_copy(t: Trial) -> None:
+    t.open_session()
+    t.first.fail(Break.CLOSED)
+    program = t.outbox()
+    program.do("queue", MARKED)
+    # A write that was made just before an erasure counts as new.
+    eventually("an attempt that is a second old", lambda: any(map(OLD_ENOUGH.search, t.first.requests)))
+    t.edge.must("DELETE", t.path)
+    t.open_session()
+    t.first.heal()
+    eventually("an empty outbox", lambda: program.do("waiting") == 0)
+    t.expect_stored()
+    program.do("queue", "new")
+    eventually("an empty outbox", lambda: program.do("waiting") == 0)
+    t.expect_stored("new")
+
+
 def situations() -> Iterator[Situation]:
     for fault in (Break.LOST, Answer(200), Answer(403), GATEWAY_JSON, problem(400, "code_of_a_later_release")):
         yield Situation(f"outbox: waits after {fault}", partial(keeps, fault))
@@ -151,3 +182,5 @@ def situations() -> Iterator[Situation]:
     yield Situation("outbox: foreign names in the directory", ignores_foreign_names)
     yield Situation("outbox: labels for a new session", partial(carries_labels, False))
     yield Situation("outbox: labels for an existing session", partial(carries_labels, True))
+    yield Situation("outbox: a removed label stays removed", leaves_removed_label)
+    yield Situation("outbox: a late copy of erased text is dropped", drops_late_copy)

@@ -14,11 +14,15 @@ from judge.system import NoVerdictError
 CELLS_AT_ONCE = 48  # a cell spends most of its time in a client's pauses
 
 
-def holds(cluster: Cluster, drivers: Drivers, short: bool, only: str) -> bool:
+def chosen(short: bool, only: str) -> list[Situation]:
     situations = [*follows.situations(), *outboxes.situations(), *calls.situations(), *codes.situations()]
     situations = [s for s in situations if only in s.name and (s.short or not short)]
     if not situations:
         raise NoVerdictError(f"no situation has {only!r} in its name")
+    return situations
+
+
+def holds(cluster: Cluster, drivers: Drivers, situations: list[Situation]) -> bool:
     processes = {kind: SharedProcesses(Process(drivers, kind), Process(drivers, kind)) for kind in drivers.kinds}
     durations: list[tuple[float, str]] = []
 

@@ -38,7 +38,7 @@ class Trial(ExitStack):
         self.directory = cluster.directory / self.session
         self.token_file = self.directory.with_suffix(".token")
         self.renew_token()
-        self.first, self.spare = Proxy(self.edge.port), Proxy(self.edge.port)
+        self.first, self.spare = Proxy(cluster.entrance), Proxy(cluster.entrance)
         self.callback(self.first.close)
         self.callback(self.spare.close)
 
