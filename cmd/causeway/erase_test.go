@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"net/http"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
@@ -124,4 +126,34 @@ func TestConsoleLabelsAndErases(t *testing.T) {
 	if left := e2etest.SessionIDs(t, node); !slices.Equal(left, []string{"other"}) {
 		t.Errorf("%v are left", left)
 	}
+}
+
+// The commands tell a session that other askers keep from one that is gone.
+func TestCommandsNameSharedSessions(t *testing.T) {
+	t.Parallel()
+	c, backup := newRegionCore(t, "core-1", nil), filepath.Join(t.TempDir(), "backup")
+	c.admin("cluster", "found", "acme", "--name", "core-1")
+	c.start()
+	c.labelled("default", "own", "ann")
+	team := c.labelled("default", "team", "bob")
+	c.ask("PATCH", team+"/labels", fmt.Sprintf(`{%q: "ann"}`, session.AskerKey(session.AskerTag("ann"), "ann"))).is(200)
+	c.admin("backup", backup)
+	const shared = "; in 1 shared session only the person's turns"
+	run := func(command func(context.Context, []string, streams) error, want string, args ...string) string {
+		var out bytes.Buffer
+		if err := command(t.Context(), append(args, "--node", c.url, "--data", c.cfg.Data), streams{out: &out, err: &out}); err != nil {
+			fmt.Fprint(&out, err)
+		}
+		if !regexp.MustCompile(want).Match(out.Bytes()) {
+			t.Errorf("%v says %q, want %s", args, &out, want)
+		}
+		return out.String()
+	}
+	run(runErase, "erases 2 sessions for good.*"+shared, "--label", "user=ann", "--dry-run")
+	run(runErase, "erases 2 sessions for good.*"+shared, "--label", "user=ann", "--dry-run", "--all-spaces")
+	id := strings.TrimSuffix(strings.Fields(run(runErase, "sessions erased: 2 .*"+shared, "--label", "user=ann"))[2], ",")
+	run(runErasures, "2 sessions erased in 1 space"+shared+"; 0 with the label now", "--label", "user=ann", "--all-spaces")
+	run(runErasures, "label user, 2 sessions"+shared)
+	run(runErasures, "one asker's turns in session team", "--session", "team")
+	run(runUnerase, "(?s)team: .* cannot be restored.*restored 1 session.*not restored", id, backup)
 }

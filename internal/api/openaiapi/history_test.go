@@ -290,7 +290,7 @@ func TestExpiredLinkDoesNotEndTheChat(t *testing.T) {
 		c.got(links, "++-")
 
 		c.refuse(400, noDownload, func(body string) bool { return strings.Contains(body, links[0]) })
-		c.say("s", "Are you sure?").is(200)
+		c.say("s", "Are you sure?").ignored("history")
 		c.got(append(links[:3:3], modelapi.LeftOut), "-+-+")
 		c.say("s", "And this?", links[2]).is(200)
 		if _, refused := c.seen(); refused != 0 {

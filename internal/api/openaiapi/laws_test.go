@@ -128,9 +128,11 @@ func callIn(message object) (id, arguments string) {
 	return call["id"].(string), call["function"].(object)["arguments"].(string)
 }
 
-func resultOf(call object, text string) object {
-	id, _ := callIn(call)
-	return object{"role": "tool", "tool_call_id": id, "content": text}
+func (w *world) resultOf(call object) object {
+	id, arguments := callIn(call)
+	mark := w.mark("r")
+	w.callOf[mark] = marksIn(arguments)[0]
+	return object{"role": "tool", "tool_call_id": id, "content": mark}
 }
 
 // person is a program that keeps a chat in the form of Chat Completions.
@@ -157,6 +159,7 @@ type world struct {
 	removed [2]map[string]bool // the marks whose removal a site knows
 	copied  map[string]bool    // sent to a site that could not know them; such a turn may be stored twice
 	again   map[string]bool    // questions that were asked twice; the current question always counts as new
+	callOf  map[string]string  // the mark of each result's call
 	askers  map[*person]bool   // who has asked since her erasure
 	lossy   bool               // something was removed, so a program's own turns may stay out
 }
@@ -165,6 +168,7 @@ func newWorld(rt *rapid.T, nodes [2]*fixture, model *markingModel, judged map[st
 	name := strings.Trim(model.mark("s"), "<>")
 	w := &world{T: rt, markingModel: model, nodes: nodes, judged: judged, name: name, owner: map[string]*person{},
 		had: [2]map[string]bool{{}, {}}, removed: [2]map[string]bool{{}, {}}, copied: map[string]bool{}, again: map[string]bool{},
+		callOf: map[string]string{},
 		askers: map[*person]bool{}}
 	for i, who := range []string{"ann", "bob"} {
 		w.people[i] = &person{name: who + "-" + name, responses: rapid.Bool().Draw(rt, "responses"), stored: rapid.Bool().Draw(rt, "stored")}
@@ -183,14 +187,14 @@ func (w *world) step(p *person, step string) {
 		p.chat = append(p.chat, says("assistant", w.mark("o")))
 	case "own call": // with the same id in each turn
 		call := calling("call_0", w.mark("o"))
-		p.chat = append(p.chat, says("user", w.mark("q")), call, resultOf(call, w.mark("r")))
+		p.chat = append(p.chat, says("user", w.mark("q")), call, w.resultOf(call))
 		p.chat = append(p.chat, w.send(p, p.chat, true))
 	case "tool", "tool and own reply", "inner request":
 		call := w.turn(p, lookUp+w.mark("q"))
 		if step == "inner request" {
 			w.send(p, []object{says("user", w.mark("q"))}, false)
 		}
-		p.chat = append(p.chat, resultOf(call, w.mark("r")))
+		p.chat = append(p.chat, w.resultOf(call))
 		if step == "tool and own reply" {
 			p.chat = append(p.chat, says("assistant", w.mark("o")))
 		} else {
@@ -464,7 +468,8 @@ func (w *world) send(p *person, sent []object, looksBack bool) (answer object) {
 		w.Fatalf("law 4: the model gets %v", got)
 	}
 	if p.stored && !looksBack {
-		isNew = append(isNew, marksIn(before)...)
+		callGone := func(mark string) bool { return w.removed[p.site][w.callOf[mark]] } // a model gets no result without its call
+		isNew = append(isNew, slices.DeleteFunc(marksIn(before), callGone)...)
 	}
 	for _, mark := range isNew {
 		w.judged["kept"]++

@@ -42,6 +42,7 @@ type fit struct {
 	tokens     int      // of the next history; 0: no limit
 	configured int      // likewise, before any refusal
 	links      []string // that the node has added to the last history, and that it did not leave out; the oldest first
+	lacksLinks bool     // the last history has notes in place of links
 	linksTried bool     // leaving out all links has not helped
 }
 
@@ -75,7 +76,7 @@ func (f *fit) history(c *candidate) ([]json.RawMessage, error) {
 	links := slices.DeleteFunc(responses.EarlierLinks(history), func(link string) bool { return slices.Contains(own, link) })
 	newestDead := cmp.Or(f.learned.deadLink, f.known.deadLink)
 	dead := 1 + slices.IndexFunc(links, func(link string) bool { return sha256.Sum256([]byte(link)) == newestDead })
-	f.links = links[dead:]
+	f.links, f.lacksLinks = links[dead:], dead > 0
 	return responses.WithoutLinks(history, links[:dead], c.route == chatRoute), nil
 }
 

@@ -175,8 +175,12 @@ func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Even
 			return
 		}
 		c.began, c.firstOutput = true, time.Now()
+		ignored := slices.Concat(c.reduced, c.request.Ignored)
+		if fit.lacksLinks {
+			ignored = append(ignored, "history")
+		}
 		if r.Began != nil {
-			r.Began(c.Model, slices.Concat(c.reduced, c.request.Ignored))
+			r.Began(c.Model, ignored)
 		}
 	}
 	var sent []byte
