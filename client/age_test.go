@@ -1,10 +1,8 @@
 package client
 
 import (
-	"io"
 	"net/http"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -62,45 +60,46 @@ func TestOutboxStatesAge(t *testing.T) {
 	}
 }
 
-// Only a node that needs the age in Content-Type gets it there, and only if no firewall refuses that.
+// Only a node that needs the age in Content-Type gets it there, and a firewall that refuses it there stops no write.
 func TestAgeReachesEachKindOfNode(t *testing.T) {
 	t.Parallel()
-	const older, present = `{"node": "n"}`, `{"node": "n", "age_header": true}`
-	for name, test := range map[string]struct {
-		identity         string
-		firewall, inType bool
-		asked            int32
+	for _, test := range []struct {
+		older, firewall bool
+		want            string // the forms of the requests for two writes
 	}{
-		"present node":          {identity: present, asked: 1},
-		"older node":            {identity: older, inType: true, asked: 2},
-		"older node, firewall":  {identity: older, firewall: true, asked: 2},
-		"a proxy hides the way": {identity: "<h1>Welcome</h1>", asked: 2},
+		{false, true, "header header"},
+		{true, false, "header type type"},
+		{true, true, "header type none none"},
 	} {
-		var asked atomic.Int32
+		forms := make(chan string, 8)
 		node := fake(&httpapitest.Service{})
 		c, _ := dial(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			inType := strings.Contains(r.Header.Get("Content-Type"), "age=")
-			if r.URL.Path != "/v1/identity" {
-				if inType != test.inType || r.Header.Get(parse.HeaderAge) == "" {
-					t.Errorf("%s: a write has the headers %v", name, r.Header)
-				}
-				node.ServeHTTP(w, r)
-				return
+			form := "none"
+			if strings.Contains(r.Header.Get("Content-Type"), "age=") {
+				form = "type"
+			} else if r.Header.Get(parse.HeaderAge) != "" {
+				form = "header"
 			}
-			asked.Add(1)
-			if inType && test.firewall {
-				w.WriteHeader(http.StatusForbidden)
-			} else if _, err := io.WriteString(w, test.identity); err != nil {
-				t.Error(err)
+			forms <- form
+			switch {
+			case test.firewall && form == "type":
+				answerAs(w, "403")
+			case test.older && r.Header.Get("Accept") != "":
+				answerAs(w, "406 not_acceptable")
+			default:
+				node.ServeHTTP(w, r)
 			}
 		}))
-		c.ageForms.Clear()
 		for range 2 {
 			made := time.Now().Add(-time.Second)
 			must(t, c.Do(t.Context(), Call{Method: http.MethodPost, Path: Path("default", "", "/sessions"), Body: []byte("{}"), age: age{made, made}}, nil))
 		}
-		if got := asked.Load(); got != test.asked {
-			t.Errorf("%s: two writes ask for the identity %d times, want %d", name, got, test.asked)
+		var got []string
+		for range len(forms) {
+			got = append(got, <-forms)
+		}
+		if strings.Join(got, " ") != test.want {
+			t.Errorf("%+v: the requests have the forms %v", test, got)
 		}
 	}
 }

@@ -2,88 +2,73 @@ package client
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
-	"io"
+	"errors"
 	"net/http"
 	"time"
 )
 
-// A write states its age in Causeway-Age. A node of 0.6.0 reads the age only from parameters of Content-Type, and web
-// application firewalls refuse those. So a write has the parameters too only if its node is older than 0.7.0, and a
-// request with them has got through to that node.
+// ageForm is a way to state the age of a write. A write goes on to the next form when one is refused.
+type ageForm int
 
 const (
-	agedType    = "application/json; age=" // the value of Causeway-Age follows
-	ageFormLife = time.Minute              // after which a node is asked again, since it may have been replaced
+	// inHeader is Causeway-Age. An older node would ignore that header and store a late copy, so the write also accepts
+	// only agedAnswer, which such a node refuses with 406.
+	inHeader ageForm = iota
+	// inType is parameters of Content-Type. Nodes of 0.6.0 read only those, and web application firewalls refuse them.
+	inType
+	nowhere
 )
 
-// ageForm says whether the writes to a node repeat their age in Content-Type.
-type ageForm struct {
-	inType bool
-	asked  time.Time
+const (
+	agedAnswer  = "application/vnd.causeway.aged+json"
+	ageFormLife = time.Minute // after which a node gets the first form again, since it may have been upgraded
+)
+
+// knownForm is the form in which a node has taken a write, after it had refused the first one.
+type knownForm struct {
+	form  ageForm
+	since time.Time
 }
 
-// stateAge adds the age of a write to its request.
-func (c *Client) stateAge(r *http.Request, node string, waited age) error {
-	if !waited.due(time.Now()) {
-		return nil
-	}
-	inType, err := c.wantsAgeInType(r.Context(), node)
-	if err != nil {
-		return fmt.Errorf("%w: %w", ErrUnreachable, err)
-	}
-	stated := waited.header(time.Now())
-	r.Header.Set("Causeway-Age", stated)
-	if kind := r.Header.Get("Content-Type"); inType && (kind == "" || kind == "application/json") {
-		r.Header.Set("Content-Type", agedType+stated)
+func (f ageForm) headers(stated string) map[string]string {
+	switch f {
+	case inHeader:
+		return map[string]string{"Causeway-Age": stated, "Accept": agedAnswer}
+	case inType:
+		return map[string]string{"Content-Type": "application/json; age=" + stated}
+	case nowhere:
 	}
 	return nil
 }
 
-func (c *Client) wantsAgeInType(ctx context.Context, node string) (bool, error) {
-	if known, ok := c.ageForms.Load(node); ok && time.Since(known.(ageForm).asked) < ageFormLife {
-		return known.(ageForm).inType, nil
+// refusedBy reports whether the error of an attempt may be about the form.
+func (f ageForm) refusedBy(err error) bool {
+	if f == inHeader {
+		return refusedWith(err, http.StatusNotAcceptable)
 	}
-	who, err := c.identify(ctx, node, "")
-	if err != nil || who.Node == "" { // an answer that is not the node's is not remembered
-		return false, err
+	p, answered := errors.AsType[*Problem](err)
+	return f == inType && answered && p.onTheWay()
+}
+
+// once makes one attempt, in the first form that is not refused. patience is as for [Client.send].
+func (c *Client) once(ctx context.Context, node string, call *Call, patience time.Duration) (*reply, error) {
+	if !call.age.due(time.Now()) || call.headers["Content-Type"] != "" {
+		return c.exchange(ctx, node, call, patience)
 	}
-	form := ageForm{asked: time.Now()}
-	if !who.AgeHeader {
-		if who, err = c.identify(ctx, node, agedType+"0; tried=0"); err != nil {
-			return false, err
+	first := inHeader
+	if known, ok := c.ageForms.Load(node); ok && time.Since(known.(knownForm).since) < ageFormLife {
+		first = known.(knownForm).form
+	}
+	for form := first; ; form++ {
+		aged := *call
+		aged.ageHeaders = form.headers(call.age.header(time.Now()))
+		got, err := c.exchange(ctx, node, &aged, patience)
+		if form.refusedBy(err) {
+			continue
 		}
-		form.inType = who.Node != ""
+		if err == nil && form != first {
+			c.ageForms.Store(node, knownForm{form, time.Now()})
+		}
+		return got, err
 	}
-	c.ageForms.Store(node, form)
-	return form.inType, nil
-}
-
-// identity is a part of the answer to GET /v1/identity. It is zero if something else has answered.
-type identity struct {
-	Node      string `json:"node"`
-	AgeHeader bool   `json:"age_header"`
-}
-
-// identify asks a node who it is, in a request with this Content-Type. It fails only if there is no answer.
-func (c *Client) identify(ctx context.Context, node, contentType string) (identity, error) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, node+"/v1/identity", nil)
-	if err != nil {
-		return identity{}, err
-	}
-	if contentType != "" {
-		r.Header.Set("Content-Type", contentType)
-	}
-	resp, err := c.request(r)
-	if err != nil {
-		return identity{}, err
-	}
-	defer func() { _ = resp.Body.Close() }() // everything wanted is read by then
-	b, err := io.ReadAll(io.LimitReader(resp.Body, problemBytes))
-	var who identity
-	if resp.StatusCode != http.StatusOK || json.Unmarshal(b, &who) != nil {
-		return identity{}, err
-	}
-	return who, err
 }

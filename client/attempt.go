@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// once makes one attempt, and reads the whole answer. patience is as for [Client.send].
-func (c *Client) once(ctx context.Context, node string, call *Call, patience time.Duration) (*reply, error) {
+// exchange makes one request, and reads the whole answer. patience is as for [Client.send].
+func (c *Client) exchange(ctx context.Context, node string, call *Call, patience time.Duration) (*reply, error) {
 	before := call.seen.latest()
 	resp, err := c.send(ctx, node, call, patience)
 	if err != nil {
@@ -73,9 +73,6 @@ func (c *Client) send(ctx context.Context, node string, call *Call, patience tim
 	ctx, dog := newWatchdog(ctx, patience)
 	r, err := call.request(ctx, node)
 	if err == nil {
-		err = c.stateAge(r, node, call.age)
-	}
-	if err == nil {
 		err = c.authorize(ctx, r)
 	}
 	if err != nil {
@@ -108,6 +105,7 @@ func (c *Call) request(ctx context.Context, node string) (*http.Request, error) 
 	if c.Body != nil {
 		headers["Content-Type"] = "application/json"
 	}
+	maps.Copy(headers, c.ageHeaders)
 	maps.Copy(headers, c.headers)
 	for name, v := range headers {
 		if v != "" {

@@ -61,7 +61,7 @@ type Client struct {
 	versions  *versions
 	outboxes  outboxes
 	tokens    tokenHistory
-	ageForms  sync.Map     // an ageForm by node
+	ageForms  sync.Map     // a knownForm by node
 	warned    atomic.Bool  // that a node refuses the labels of the waiting list
 	streaming atomic.Int64 // answers that are sending words, or pausing after that
 
@@ -145,6 +145,8 @@ type Call struct {
 	headers map[string]string // replace the usual headers; an empty value removes one
 	brief   bool              // see withoutEcho
 	age     age               // of a write; by default it counts from the first attempt
+
+	ageHeaders map[string]string // state the age in one request; see [ageForm]
 }
 
 // withoutEcho is a write whose answer is not wanted. Nodes of earlier versions send it all the same.

@@ -46,9 +46,6 @@ func dial(t testing.TB, nodes ...http.Handler) (*Client, *pauses) {
 		t.Fatal(err)
 	}
 	t.Cleanup(c.http.CloseIdleConnections)
-	for _, url := range urls { // so that a handler gets the same requests, however long a write takes
-		c.ageForms.Store(url, ageForm{asked: time.Now().Add(time.Hour)})
-	}
 	p := &pauses{}
 	c.wait = p.wait
 	return c, p

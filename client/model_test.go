@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 )
 
 // TestAppendForModel: an append gives the model view at new and old nodes, and is never made twice.
@@ -47,7 +46,6 @@ func TestAppendForModel(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c.ageForms.Store(node.URL, ageForm{asked: time.Now().Add(time.Hour)}) // as in dial
 		page, err := c.Session("default", "s").AppendForModel(t.Context(), Draft{Role: "user", Text: "a"}, ModelQuery{API: "openai", Tokens: 9})
 		node.Close()
 		failed := errors.Is(err, ErrViewFailed) && IsCode(err, "session_erased")

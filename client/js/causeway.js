@@ -242,48 +242,56 @@ async function guarded(callback) {
 var LEAST_AGE = 20;
 var EARLIEST_DATE = Date.UTC(2026, 0);
 var FORM_LIFE = 6e4;
-var NO_AGE = "0; tried=0";
 function monotonicOf(date) {
   const waited = date < EARLIEST_DATE ? 0 : Math.max(0, Date.now() - date);
   return performance.now() - waited;
 }
-var isDue = (age) => Boolean(age && performance.now() - age.made >= LEAST_AGE);
-var inHeader = (stated) => ({ "Causeway-Age": stated });
-var inType = (stated) => ({ "Content-Type": `application/json; age=${stated}` });
-var inBoth = (stated) => ({ ...inHeader(stated), ...inType(stated) });
-var nowhere = () => ({});
+var FORMS = [
+  {
+    // An older node would ignore the header and store a late copy, so Accept makes such a node answer 406.
+    headers: (stated) => ({ "Causeway-Age": stated, Accept: "application/vnd.causeway.aged+json" }),
+    refusedBy: (error) => error.status === 406
+  },
+  {
+    // Nodes of 0.6.0 read only these parameters, and web application firewalls refuse them.
+    headers: (stated) => ({ "Content-Type": `application/json; age=${stated}` }),
+    refusedBy: (error) => !(error instanceof Problem) && error.status >= 400 && error.status < 500 && ![408, 429].includes(error.status)
+  }
+];
 var AgeForms = class {
   #known = /* @__PURE__ */ new Map();
-  // by node: { form, until }
-  /** Returns the headers that state an age. @param {string} node @param {Age} age @param {Identify} identify */
-  async headers(node, age, identify2) {
-    const form = await this.#formFor(node, identify2), now = performance.now();
-    return form(`${Math.floor(now - age.made)}; tried=${Math.floor(now - age.tried)}`);
-  }
-  /** @param {string} node @param {Identify} identify @returns {Promise<Form>} */
-  async #formFor(node, identify2) {
-    const known = this.#known.get(node);
-    if (performance.now() < known?.until) return known.form;
-    const identity = await identify2(), page = ofAnotherOrigin(node);
-    if (!identity) return page ? nowhere : inHeader;
-    let form = inHeader;
-    if (page) {
-      if (!identity.age_header || !await passes(inHeader, identify2)) form = await passes(inType, identify2) ? inType : nowhere;
-    } else if (!identity.age_header && await identify2(inType(NO_AGE))) form = inBoth;
-    this.#known.set(node, { form, until: performance.now() + FORM_LIFE });
-    return form;
+  // by node: { form, since } of a write that was taken after the first form was refused
+  /**
+   * @template T
+   * @param {string} node
+   * @param {Age | undefined} age
+   * @param {(headers: Record<string, string>) => Promise<T>} write makes the write with further headers
+   * @param {(headers: Record<string, string>) => Promise<unknown>} probe makes a harmless request, and fails if there is no answer
+   */
+  async send(node, age, write, probe) {
+    if (!age || !(performance.now() - age.made >= LEAST_AGE)) return write({});
+    const known = this.#known.get(node), first = performance.now() - known?.since < FORM_LIFE ? known.form : 0;
+    for (let form = first; ; form++) {
+      const now = performance.now();
+      const headers = FORMS[form]?.headers(`${Math.floor(now - age.made)}; tried=${Math.floor(now - age.tried)}`) ?? {};
+      try {
+        const answer = await write(headers);
+        if (form !== first) this.#known.set(node, { form, since: performance.now() });
+        return answer;
+      } catch (error) {
+        const hidden = error instanceof TypeError && !tokenErrors.has(error) && ofAnotherOrigin(node);
+        if (form === FORMS.length || !(hidden ? await barred(headers, probe) : FORMS[form].refusedBy(error))) throw error;
+      }
+    }
   }
 };
 var ofAnotherOrigin = (node) => Boolean(globalThis.location) && new URL(node, location.href).origin !== location.origin;
-async function passes(form, identify2) {
+async function barred(headers, probe) {
   for (let tries = 0; tries < 2; tries++) {
-    try {
-      return Boolean(await identify2(form(NO_AGE)));
-    } catch {
-      await identify2();
-    }
+    await probe({});
+    if (await probe(headers).then(() => true, () => false)) return false;
   }
-  return false;
+  return true;
 }
 
 // src/time.js
@@ -415,14 +423,13 @@ var Http = class {
   /**
    * Makes a request and reads the whole answer. Each byte that arrives extends the deadline by 1 ms.
    * @param {Attempt} attempt
-   * @param {{ method: string, path: string, headers?: Record<string, string>, body?: any, age?: import("./age.js").Age }} request
+   * @param {{ method: string, path: string, headers?: Record<string, string>, body?: any }} request
    * @returns {Promise<{ response: Response, parts: Uint8Array<ArrayBuffer>[] }>}
    */
-  #request({ node, signal, limit }, { method, path, headers, body, age }) {
+  #request({ node, signal, limit }, { method, path, headers, body }) {
     const granted = limit + pollTime(path) + (body?.size ?? body?.length ?? 0) / SLOWEST;
     return new Scope([signal], granted).run(async (scope) => {
       const all = checked({ ...headers, ...bearer(await this.tokenFor(node, scope.signal)) });
-      if (age && isDue(age)) Object.assign(all, await this.#ageForms.headers(node, age, (more) => identityOf(node, more, scope.signal)));
       const response = await fetch(node + path, { method, headers: all, body, signal: scope.signal });
       const reader = response.body?.getReader(), parts = [];
       while (reader) {
@@ -440,9 +447,18 @@ var Http = class {
    * @param {any} call
    * @returns {Promise<{ answer: any, version: string | null, behind: boolean }>}
    */
-  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, age }) {
+  json(attempt, call) {
+    const probe = (headers) => new Scope([attempt.signal], attempt.limit).run(async ({ signal }) => {
+      const response = await fetch(attempt.node + "/v1/identity", { headers, signal, cache: "no-store" });
+      return response.arrayBuffer();
+    });
+    return this.#ageForms.send(attempt.node, call.age, (aged) => this.#json(attempt, call, aged), probe);
+  }
+  /** @param {Attempt} attempt @param {any} call @param {Record<string, string>} aged the headers that state the call's age */
+  async #json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen }, aged) {
     const headers = {
       "Content-Type": body && "application/json",
+      ...aged,
       "Idempotency-Key": key,
       "Causeway-Actor": actor && bytes(actor),
       "Causeway-Durability": durability,
@@ -451,7 +467,7 @@ var Http = class {
     };
     for (const name in headers) if (!headers[name]) delete headers[name];
     const query = brief ? "?brief=true" + (view ? "&" + view : "") : "";
-    const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body, age });
+    const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body });
     const version = response.headers.get("Causeway-Version"), behind = response.headers.has("Causeway-Behind");
     const answer = parse(parts);
     if (brief && response.ok && version) {
@@ -477,11 +493,6 @@ async function identify(node, signal) {
   const answer = parse([new Uint8Array(await response.arrayBuffer())]);
   if (response.ok && (answer?.cluster || answer?.node)) return answer.cluster;
   throw refusal(answer, response.status, retryAfter(response));
-}
-async function identityOf(node, headers, signal) {
-  const response = await fetch(node + "/v1/identity", { headers, signal });
-  const answer = parse([new Uint8Array(await response.arrayBuffer())]);
-  return response.ok && answer?.node ? answer : void 0;
 }
 var acknowledges = (answer) => Boolean(answer?.version || answer?.writes?.[0]?.version || answer?.claim) || answer?.not_covered !== void 0;
 function parse(parts) {
@@ -849,12 +860,12 @@ function download(link, path, options) {
   });
 }
 async function transfer(link, path, { signal, timeout = Infinity }, ask) {
-  const passes2 = (error) => error.status >= 500 || error.code === "session_not_found" || error.code === "upload_not_found";
+  const passes = (error) => error.status >= 500 || error.code === "session_not_found" || error.code === "upload_not_found";
   const again = (error, rounds, elapsed) => {
     if (elapsed >= timeout) return false;
-    if (!(error instanceof Unavailable)) return passes2(error);
+    if (!(error instanceof Unavailable)) return passes(error);
     if (error.code) return link.http.renews;
-    return !error.problem || passes2(error.problem) || rounds < DOUBTED;
+    return !error.problem || passes(error.problem) || rounds < DOUBTED;
   };
   const call = { path, signal };
   try {
@@ -978,7 +989,7 @@ var ROUNDS = 9;
 async function* follow(nodes, http, { since, ...what }, stop) {
   const repeats = new Repeats();
   const asked = /* @__PURE__ */ new Map();
-  for (let tries = 0, barred = 0; !stop.aborted; ) {
+  for (let tries = 0, barred2 = 0; !stop.aborted; ) {
     const node = nodes.inOrder().find((one) => !asked.has(one));
     const said = new Said(), connection = new Scope([stop, nodes.returned]);
     let lost = true, after = 0;
@@ -987,7 +998,7 @@ async function* follow(nodes, http, { since, ...what }, stop) {
       for await (const event of listen(node, { ...what, since }, connection.signal, token)) {
         if (event.type === "problem") throw event.problem;
         if (event.type === "open") nodes.heard();
-        barred = 0;
+        barred2 = 0;
         if (event.type === "caught_up") {
           asked.clear();
           tries = 0;
@@ -1001,8 +1012,8 @@ async function* follow(nodes, http, { since, ...what }, stop) {
     } catch (error) {
       if (!connection.signal.aborted) {
         const action = nodes.failed(node, error);
-        barred = onTheWay(error) ? barred + 1 : 0;
-        if (action === "give_up" || barred && AT_FAULT.includes(error.status) || barred >= ROUNDS * nodes.all.length) throw error;
+        barred2 = onTheWay(error) ? barred2 + 1 : 0;
+        if (action === "give_up" || barred2 && AT_FAULT.includes(error.status) || barred2 >= ROUNDS * nodes.all.length) throw error;
         if (action === "retry") after = error.after;
         else asked.set(node, action === "token" ? !http.renews : forbids(error));
         if (nodes.all.every((one) => asked.get(one))) throw error;

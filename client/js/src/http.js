@@ -1,6 +1,6 @@
 // One request to one node, under one deadline from the token to the last byte.
 
-import { AgeForms, isDue } from "./age.js";
+import { AgeForms } from "./age.js";
 import { Problem, refusal, tokenErrors } from "./errors.js";
 import { Scope, until } from "./time.js";
 
@@ -57,14 +57,13 @@ export class Http {
   /**
    * Makes a request and reads the whole answer. Each byte that arrives extends the deadline by 1 ms.
    * @param {Attempt} attempt
-   * @param {{ method: string, path: string, headers?: Record<string, string>, body?: any, age?: import("./age.js").Age }} request
+   * @param {{ method: string, path: string, headers?: Record<string, string>, body?: any }} request
    * @returns {Promise<{ response: Response, parts: Uint8Array<ArrayBuffer>[] }>}
    */
-  #request({ node, signal, limit }, { method, path, headers, body, age }) {
+  #request({ node, signal, limit }, { method, path, headers, body }) {
     const granted = limit + pollTime(path) + (body?.size ?? body?.length ?? 0) / SLOWEST;
     return new Scope([signal], granted).run(async (scope) => {
       const all = checked({ ...headers, ...bearer(await this.tokenFor(node, scope.signal)) });
-      if (age && isDue(age)) Object.assign(all, await this.#ageForms.headers(node, age, (more) => identityOf(node, more, scope.signal)));
       const response = await fetch(node + path, { method, headers: all, body, signal: scope.signal });
       const reader = response.body?.getReader(), parts = [];
       while (reader) {
@@ -83,12 +82,21 @@ export class Http {
    * @param {any} call
    * @returns {Promise<{ answer: any, version: string | null, behind: boolean }>}
    */
-  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, age }) {
-    const headers = { "Content-Type": body && "application/json", "Idempotency-Key": key,
+  json(attempt, call) {
+    const probe = (headers) => new Scope([attempt.signal], attempt.limit).run(async ({ signal }) => {
+      const response = await fetch(attempt.node + "/v1/identity", { headers, signal, cache: "no-store" });
+      return response.arrayBuffer();
+    });
+    return this.#ageForms.send(attempt.node, call.age, (aged) => this.#json(attempt, call, aged), probe);
+  }
+
+  /** @param {Attempt} attempt @param {any} call @param {Record<string, string>} aged the headers that state the call's age */
+  async #json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen }, aged) {
+    const headers = { "Content-Type": body && "application/json", ...aged, "Idempotency-Key": key,
       "Causeway-Actor": actor && bytes(actor), "Causeway-Durability": durability, "If-Match": expected, "Causeway-Version": seen };
     for (const name in headers) if (!headers[name]) delete headers[name];
     const query = brief ? "?brief=true" + (view ? "&" + view : "") : "";
-    const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body, age });
+    const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body });
     const version = response.headers.get("Causeway-Version"), behind = response.headers.has("Causeway-Behind");
     const answer = parse(parts);
     if (brief && response.ok && version) {
@@ -119,16 +127,6 @@ export async function identify(node, signal) {
   const answer = parse([new Uint8Array(await response.arrayBuffer())]);
   if (response.ok && (answer?.cluster || answer?.node)) return answer.cluster;
   throw refusal(answer, response.status, retryAfter(response));
-}
-
-/**
- * Returns a node's identity, or undefined if something else answers.
- * @type {(node: string, headers: Record<string, string> | undefined, signal: AbortSignal) => Promise<any>}
- */
-async function identityOf(node, headers, signal) {
-  const response = await fetch(node + "/v1/identity", { headers, signal });
-  const answer = parse([new Uint8Array(await response.arrayBuffer())]);
-  return response.ok && answer?.node ? answer : undefined;
 }
 
 /** Each write that a node has made has a version, except for a repeated claim and an erasure in all spaces. @type {(answer: any) => boolean} */

@@ -7,9 +7,8 @@ let date = Date.UTC(2030, 0), monotonic = 0, online = false;
 Date.now = () => date;
 performance.now = () => monotonic;
 const stated = [], items = new Map();
-globalThis.fetch = async (url, { headers }) => {
+globalThis.fetch = async (_, { headers }) => {
   if (!online) throw new TypeError("offline");
-  if (url.endsWith("/v1/identity")) return Response.json({ node: "n", age_header: true });
   stated.push(headers["Causeway-Age"]);
   return Response.json({ version: "v" });
 };
@@ -42,13 +41,14 @@ second.close();
 const TYPE = "application/json", AGED = TYPE + "; age=50; tried=50", HEADER = "50; tried=50";
 for (const [way, want] of [
   [{ present: true, firewall: true }, [HEADER, TYPE]],
-  [{}, [HEADER, AGED]],
-  [{ firewall: true }, [HEADER, TYPE]],
-  [{ origin: "http://127.0.0.1:1" }, [HEADER, AGED]],
+  [{}, [undefined, AGED]],
+  [{ firewall: true }, [undefined, TYPE]],
+  [{ origin: "http://127.0.0.1:1" }, [undefined, AGED]],
   [{ origin: "http://page.test", present: true, allows: true, firewall: true }, [HEADER, TYPE]],
   [{ origin: "http://page.test", present: true }, [undefined, AGED]], // a proxy answers the preflight
   [{ origin: "http://page.test" }, [undefined, AGED]],
-  [{ origin: "http://page.test", loses: 1 }, [undefined, AGED]],
+  [{ origin: "http://page.test", allows: true }, [undefined, AGED]],
+  [{ origin: "http://page.test", loses: 2 }, [undefined, AGED]],
   [{ origin: "http://page.test", firewall: true }, [undefined, TYPE]],
 ]) {
   globalThis.location = way.origin && new URL(way.origin);
@@ -58,7 +58,8 @@ for (const [way, want] of [
     const age = headers["Causeway-Age"], type = headers["Content-Type"], inType = type?.includes("age=");
     if (foreign && (age && !way.allows || inType && (way.firewall || losses-- > 0))) throw new TypeError("Failed to fetch");
     if (inType && way.firewall) return new Response("<h1>403 Forbidden</h1>", { status: 403 });
-    if (url.endsWith("/v1/identity")) return Response.json({ node: "n", age_header: way.present });
+    if (headers.Accept && !way.present) return Response.json({ code: "not_acceptable" }, { status: 406 });
+    if (url.endsWith("/v1/identity")) return Response.json({ node: "n" });
     written.push([age, type]);
     return Response.json({ version: "v" });
   };

@@ -22,7 +22,6 @@ function answerAs(response, answer) {
 async function run({ nodes, calls = 1, code }) {
   const asked = [];
   const servers = nodes.map((answers, number) => createServer(async (request, response) => {
-    if (request.url === "/v1/identity") return response.end('{"node": "n", "age_header": true}');
     let body = "";
     for await (const part of request) body += part;
     asked.push(number);

@@ -17,7 +17,6 @@ process.on("exit", () => fs.rmSync(root, { recursive: true }));
 const stored = new Map();
 let writer, requests = 0;
 const node = createServer(async (request, response) => {
-  if (request.url === "/v1/identity") return response.end('{"node": "n", "age_header": true}');
   stored.set(request.headers["idempotency-key"], (await json(request)).content);
   if (++requests === 3) writer.kill("SIGKILL");
   else response.end('{"version":"v"}');

@@ -7,7 +7,6 @@ import { readHistory } from "../history.js";
 
 const asked = [];
 const server = createServer((request, response) => {
-  if (request.url === "/v1/identity") return response.end('{"node": "n", "age_header": true}');
   asked.push(request.url);
   response.writeHead(403).end('{"code": "scope_missing"}');
 });

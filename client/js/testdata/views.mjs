@@ -5,7 +5,6 @@ import { Client, ViewFailed } from "../causeway.js";
 for (const want of JSON.parse(readFileSync(new URL("../../testdata/views.json", import.meta.url), "utf8"))) {
   const calls = [];
   globalThis.fetch = async (url, { method }) => {
-    if (String(url).endsWith("/v1/identity")) return Response.json({ node: "n", age_header: true });
     calls.push(String(url).endsWith("view=model&for=openai&tokens=9") ? method : url);
     if (method === "POST") return new Response(want.append, { status: 201, headers: { "Causeway-Version": "AA" } });
     return Response.json(want.read === 200 ? { tokens: 2 } : { code: "session_erased" }, { status: want.read });

@@ -16,11 +16,10 @@ class Storage {
   removeItem(name) { this.#items.delete(name); }
 }
 
-/** A server that notes the requests, with their bodies. It passes over those for its identity, unless told otherwise. */
-async function serve(answer, identifies = false) {
+/** A server that notes the requests, with their bodies. */
+async function serve(answer) {
   const asked = [];
   const server = createServer(async (request, response) => {
-    if (request.url === "/v1/identity" && !identifies) return response.end('{"node": "n", "age_header": true}');
     let body = "";
     for await (const part of request) body += part;
     const { "content-type": type, authorization: pass } = request.headers;
@@ -43,7 +42,7 @@ const nodeOf = (cluster, taken) => serve((response, { url, pass }) => {
   if (pass === "Bearer " + taken) return takes(response);
   response.statusCode = 401;
   return response.end('{"code": "token_expired", "status": 401, "title": "token has expired"}');
-}, true);
+});
 
 /** Answers as a node that stops, and asks to wait for longer than any test runs. */
 const stops = (response) => response.writeHead(503, { "Retry-After": "86400" }).end('{"code": "unavailable", "title": "stops"}');

@@ -25,8 +25,6 @@ class Handler(BaseHTTPRequestHandler):
     def handle_one(self) -> None:
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         headers = {name.lower(): value for name, value in self.headers.items()}
-        if self.path == "/v1/identity":
-            return self.reply(200, b'{"node": "fake", "age_header": true}')
         type(self).take(self, Request(self.command, self.path, headers, body))
 
     do_GET = do_POST = do_PATCH = do_DELETE = handle_one

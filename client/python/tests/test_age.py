@@ -7,9 +7,6 @@ import pytest
 from causeway_sync import _age, _core, _delivery, _spool
 
 DATE = _age.EARLIEST_DATE + 10_000
-PRESENT = _core.Reply(200, {}, b'{"node": "n", "age_header": true}')
-OLDER = _core.Reply(200, {}, b'{"node": "n"}')
-FIREWALL = _core.Reply(403, {}, b"<h1>403 Forbidden</h1>")
 
 
 @pytest.mark.parametrize(
@@ -40,45 +37,39 @@ def test_outbox_dates_writes_and_openings(monkeypatch):
     clock(monkeypatch, 105)
     for (_, letter), tried in zip(spool.waiting(_spool.queue_of("x", "s")), (5000, 5000, 0, 0), strict=True):
         steps = delivery.deliver(letter)
-        write = next(steps)
-        if write.call.path == "/v1/identity":
-            write = steps.send(PRESENT)
-        opening = steps.send(_core.Reply(404, {}, b'{"code": "session_not_found"}'))
+        write, opening = next(steps), steps.send(_core.Reply(404, {}, b'{"code": "session_not_found"}'))
         assert opening.call.path.endswith("/sessions")
         for ask in write, opening:
             assert ask.headers()["Causeway-Age"] == f"5000; tried={tried}"
 
 
-@pytest.mark.parametrize(
-    ("answers", "content_type", "remembered"),
-    [
-        ([PRESENT], "application/json", True),
-        ([OLDER, OLDER], "application/json; age=5000; tried=5000", True),
-        ([OLDER, FIREWALL], "application/json", True),
-        ([FIREWALL], "application/json", False),
-    ],
-)
-def test_only_an_older_node_gets_the_age_in_content_type(monkeypatch, answers, content_type, remembered):
+def form_of(ask):
+    headers = ask.headers()
+    return headers.get("Causeway-Age"), headers["Content-Type"]
+
+
+@pytest.mark.parametrize("refusals", [0, 1, 2])
+def test_a_refused_form_of_the_age_gives_way_to_the_next(monkeypatch, refusals):
+    plain = "application/json"
+    forms = [("5000; tried=5000", plain), (None, plain + "; age=5000; tried=5000"), (None, plain)]
+    older, firewall = _core.Reply(406, {}, b'{"code": "not_acceptable"}'), _core.Reply(403, {}, b"<h1>Forbidden</h1>")
     clock(monkeypatch, 105)
     now = 0
     core = _core.Core(["http://127.0.0.1:1"], 1, lambda: now)
     call = _core.Call("POST", "/v1/x", body={}, age=_age.Age(100, 100))
     steps = core.call(call)
-    ask = next(steps)
-    for answer, types in zip(answers, ({}, {"Content-Type": "application/json; age=0; tried=0"}), strict=False):
-        assert (ask.call.path, ask.headers()) == ("/v1/identity", types)
-        ask = steps.send(answer)
-    assert (ask.headers()["Content-Type"], ask.headers()["Causeway-Age"]) == (content_type, "5000; tried=5000")
-    assert (next(core.call(call)).call.path == "/v1/x") == remembered
+    asked = [next(steps), *(steps.send(refusal) for refusal in [older, firewall][:refusals])]
+    assert [form_of(ask) for ask in asked] == forms[: refusals + 1]
+    with pytest.raises(StopIteration):
+        steps.send(_core.Reply(200, {"content-type": plain}, b"{}"))
+    assert form_of(next(core.call(call))) == forms[refusals]
     now += _age.FORM_LIFE
-    assert next(core.call(call)).call.path == "/v1/identity"
+    assert form_of(next(core.call(call))) == forms[0]
 
 
-def test_only_the_retry_of_a_plain_call_has_an_age(monkeypatch):
+def test_only_the_retry_of_a_plain_call_has_an_age():
     steps = _core.Core(["http://127.0.0.1:1"], 3600, time.monotonic).call(_core.Call("POST", "/v1/x", body={}))
     assert next(steps).call.age is None
     first_attempt = time.monotonic()
     assert isinstance(steps.send(_core.Unreachable("cut")), _core.Pause)
-    monkeypatch.setattr(_age, "LEAST", 0)
-    next(steps)
-    assert steps.send(PRESENT).call.age.made <= first_attempt
+    assert next(steps).call.age.made <= first_attempt

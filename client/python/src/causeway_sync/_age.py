@@ -8,13 +8,23 @@ from __future__ import annotations
 import secrets
 import time
 from dataclasses import dataclass, field
+from enum import IntEnum
 from typing import Any
 
 LEAST = 0.02  # seconds; a younger write states no age
-AGED_TYPE = "application/json; age="  # the value of Causeway-Age follows
-FORM_LIFE = 60.0  # seconds after which a node is asked again how it reads an age, since it may have been replaced
+FORM_LIFE = 60.0  # seconds after which a node gets the first form again, since it may have been upgraded
 EARLIEST_DATE = 1_767_225_600  # 2026; a clock that shows an earlier date was never set
 PROCESS = secrets.token_hex(8)  # forks share it, as they share the monotonic clock
+
+
+class Form(IntEnum):
+    """A way to state an age. A write goes on to the next form when one is refused."""
+
+    HEADER = 0
+    """Causeway-Age. An older node would ignore that and store a late copy, so Accept makes such a node answer 406."""
+    TYPE = 1
+    """Parameters of Content-Type. Nodes of 0.6.0 read only those, and web application firewalls refuse them."""
+    NOWHERE = 2
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,10 +38,14 @@ class Age:
         """Whether the write is old enough to state its age."""
         return time.monotonic() - self.made >= LEAST
 
-    def headers(self, in_type: bool) -> dict[str, str]:
+    def headers(self, form: Form) -> dict[str, str]:
+        if form == Form.NOWHERE:
+            return {}
         now = time.monotonic()
         stated = f"{int((now - self.made) * 1000)}; tried={int((now - self.tried) * 1000)}"
-        return {"Causeway-Age": stated, **({"Content-Type": AGED_TYPE + stated} if in_type else {})}
+        if form == Form.TYPE:
+            return {"Content-Type": f"application/json; age={stated}"}
+        return {"Causeway-Age": stated, "Accept": "application/vnd.causeway.aged+json"}
 
 
 def postmark() -> dict[str, Any]:

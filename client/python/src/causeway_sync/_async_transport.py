@@ -76,7 +76,7 @@ class AsyncTransport:
             return None
         try:
             deadline, content = step.deadline(), step.call.content()
-            token = "" if step.call.anonymous else await self._token(deadline.left())
+            token = await self._token(deadline.left())
             deadline.allow(content)
             lanes = self._http  # after the wait for the token, during which the client may have been closed
             if (

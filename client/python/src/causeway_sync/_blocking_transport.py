@@ -50,9 +50,7 @@ class BlockingTransport:
             return None
         try:
             deadline, content = step.deadline(), step.call.content()
-            token = None
-            if not step.call.anonymous:
-                token = self._token_within(deadline.left()) if own_thread and self._core.renews else self._token()
+            token = self._token_within(deadline.left()) if own_thread and self._core.renews else self._token()
             deadline.allow(content)
             request = self._http.build_request(**_http.request(step, token, deadline), content=content)
             return self._send(request, deadline)

@@ -20,7 +20,7 @@ from urllib.parse import urlsplit
 from weakref import WeakSet
 
 from ._actions import ACTIONS, BLAMES_WRITE, BY_STATUS
-from ._age import AGED_TYPE, FORM_LIFE, Age
+from ._age import FORM_LIFE, Age, Form
 from ._deadline import USUAL_TIMEOUT, Deadline, requested_wait, share
 from ._errors import CausewayError, Problem, Unreachable
 from ._kept import HISTORY_BYTES, Histories
@@ -72,10 +72,8 @@ class Call:
     """The write asks for no echo, so its version alone acknowledges it."""
     age: Age | None = None
     """Of a write. By default only a retry states an age, which counts from the first attempt."""
-    age_in_type: bool = False
-    """See `Core.wants_age_in_type`."""
-    anonymous: bool = False
-    """The request has no token."""
+    age_form: Form = Form.NOWHERE
+    """`Core.send` sets it for each request."""
 
     def problem(self, reply: Reply) -> Problem:
         """Reads an error answer.
@@ -121,7 +119,7 @@ class Ask:
         if call.body is not None:
             found["Content-Type"] = "application/octet-stream" if isinstance(call.body, bytes) else "application/json"
         if call.age:
-            found.update(call.age.headers(call.age_in_type))
+            found.update(call.age.headers(call.age_form))
         if call.seen:
             found["Causeway-Version"] = call.seen.version_for(self.node)
         return {name: value for name, value in found.items() if value}
@@ -209,6 +207,13 @@ def on_the_way(error: CausewayError) -> bool:
     )
 
 
+def refuses(reply: Reply, form: Form) -> bool:
+    """Whether an answer may be a refusal of the form in which the write has stated its age."""
+    if form == Form.HEADER:
+        return reply.status == 406
+    return form == Form.TYPE and reply.status >= 400 and on_the_way(reply.problem())
+
+
 def passes(error: CausewayError) -> bool:
     """Whether who has time goes on: a node has a fault of its own, or one that is away may know more."""
     if isinstance(error, Problem):
@@ -253,7 +258,7 @@ class Core:
         self.space, self.actor = space, actor
         self.renews = renews  # the next try may have another token
         self.warned: set[str] = set()  # codes of the refusals that are logged only once
-        self._age_forms: dict[int, tuple[bool, float]] = {}  # by node: `wants_age_in_type`, and until when that holds
+        self._age_forms: dict[int, tuple[Form, float]] = {}  # by node: the form that it has taken, and when
         self.streaming: set[object] = set()  # the answers that are sending words, or pausing after that
 
     @property
@@ -273,51 +278,30 @@ class Core:
     def after(self, node: int) -> int:
         return (node + 1) % len(self.nodes)
 
-    def wants_age_in_type(self, node: int, end: float) -> Steps[bool]:
-        """Whether a write to the node repeats its age in Content-Type.
-
-        A node of 0.6.0 reads the age only from parameters of that header, and web application firewalls refuse those.
-        So a write has them only if its node is older than 0.7.0, and a request with them has got through to that node.
-        """
-        in_type, until = self._age_forms.get(node, (False, -math.inf))
-        if self.clock() < until:
-            return in_type
-        identity = yield from self.identify(node, "", end)
-        if not identity:  # an answer that is not the node's is not remembered
-            return False
-        in_type = False
-        if not identity.get("age_header"):
-            in_type = bool((yield from self.identify(node, AGED_TYPE + "0; tried=0", end)))
-        self._age_forms[node] = in_type, self.clock() + FORM_LIFE
-        return in_type
-
-    def identify(self, node: int, content_type: str, end: float) -> Steps[dict[str, Any]]:
-        """Asks a node who it is. The result is empty if something else answers."""
-        call = Call("GET", "/v1/identity", headers={"Content-Type": content_type}, anonymous=True)
-        got = yield Ask(self.nodes[node], call, end - self.clock())
-        if isinstance(got, CausewayError):
-            raise got
-        assert got is not None
-        try:
-            identity = json.loads(got.content)
-        except ValueError:
-            return {}
-        return identity if got.status == 200 and isinstance(identity, dict) and identity.get("node") else {}
+    def send(self, node: int, call: Call, seconds: float) -> Steps[Reply]:
+        """Makes a request. A write that has waited states its age in the first form that is not refused."""
+        first, since = self._age_forms.get(node, (Form.HEADER, -math.inf))
+        if not call.age or not call.age.due() or isinstance(call.body, bytes):
+            first = Form.NOWHERE
+        elif self.clock() - since >= FORM_LIFE:
+            first = Form.HEADER
+        form = first
+        while True:
+            got = yield Ask(self.nodes[node], call if form == call.age_form else replace(call, age_form=form), seconds)
+            if isinstance(got, CausewayError):
+                raise got
+            assert got is not None
+            if not refuses(got, form):
+                break
+            form = Form(form + 1)
+        if form != first and got.status < 300:
+            self._age_forms[node] = form, self.clock()
+        return got
 
     def once(self, node: int, call: Call, within: float = math.inf) -> Steps[Reply]:
         """One try."""
         check_path(call.path)
-        seconds = min(within, share(self.timeout, len(self.nodes)))
-        if call.age and call.age.due() and not isinstance(call.body, bytes):
-            end = self.clock() + seconds
-            call = replace(call, age_in_type=(yield from self.wants_age_in_type(node, end)))
-            seconds = end - self.clock()
-        elif call.age:
-            call = replace(call, age=None)
-        got = yield Ask(self.nodes[node], call, seconds)
-        if isinstance(got, CausewayError):
-            raise got
-        assert got is not None
+        got = yield from self.send(node, call, min(within, share(self.timeout, len(self.nodes))))
         if got.status >= 400:
             raise Refused(got)
         kind = got.headers.get("content-type", "")

@@ -36,8 +36,6 @@ type (
 		Say     []string   `json:"say,omitempty" doc:"roles of messages that it allows; absent: all"`
 		Actors  []string   `json:"actors,omitempty" doc:"other names that it allows"`
 		Expires *time.Time `json:"expires_at,omitempty"`
-
-		AgeHeader bool `json:"age_header,omitempty" doc:"the node reads Causeway-Age; absent before 0.7.0"`
 	}
 	tokenAnswer struct {
 		Token   string    `json:"token"`
@@ -67,7 +65,7 @@ type exchangeSchema struct {
 }
 
 func (a *Handlers) showIdentity(w http.ResponseWriter, r *http.Request) error {
-	answer := identityAnswer{Identity: a.identity, Time: time.Now().UTC(), AgeHeader: true}
+	answer := identityAnswer{Identity: a.identity, Time: time.Now().UTC()}
 	if a.auth.Tokens != nil {
 		answer.Time = a.auth.Tokens.Now().UTC()
 	}

@@ -33,6 +33,10 @@ func weightless(params string) bool {
 	return false
 }
 
+// agedAnswer stands for JSON from a node that reads [HeaderAge]. A client accepts only this type to learn of an older
+// node, which would ignore that header, before the node has stored anything.
+const agedAnswer = "application/vnd.causeway.aged+json"
+
 // CheckAccept refuses clients that would not take JSON.
 func CheckAccept(r *http.Request) error {
 	accept := r.Header.Get("Accept")
@@ -41,7 +45,7 @@ func CheckAccept(r *http.Request) error {
 	}
 	for media := range Accepted(r, "Accept") {
 		switch media {
-		case "*/*", "application/*", "application/json", "application/problem+json":
+		case "*/*", "application/*", "application/json", "application/problem+json", agedAnswer:
 			return nil
 		}
 	}
