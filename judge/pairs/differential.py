@@ -1,4 +1,4 @@
-"""Sends the same scripts to a lone edge of two builds. Each difference in the answers needs a reason.
+"""Sends the same scripts to a lone edge of a new build and of releases. Each difference in the answers needs a reason.
 
 Exit status: 0 all differences have one, 1 some have none, 2 no verdict.
 """
@@ -10,62 +10,66 @@ import re
 import sys
 import tempfile
 import traceback
-from collections.abc import Iterator
-from fnmatch import fnmatchcase
+from collections import Counter
 from pathlib import Path
 from typing import Any
 
 from judge.pairs.batch import play_round
 from judge.pairs.cluster import Cluster, Node
-from judge.pairs.draw import draw
+from judge.pairs.comparison import Difference, differences
+from judge.pairs.draw import OPS, draw, draw_visit, families
 from judge.pairs.markers import without
 from judge.pairs.network import PORTS
 from judge.pairs.reads import REDIS_READ, read
+from judge.pairs.reasons import Entry, intended
 from judge.pairs.script import ROUNDS, Script
+from judge.pairs.step import Step
 from judge.system import NoVerdictError
 
 BOXES = ["chat"] * 16 + ["chain"] * 3 + list(REDIS_READ)
 BANNED = {"large"}  # the changes show a replaced large value until the node frees it in the background
-# Positions in a log that all scripts share, ranks, and words for people. Only their presence is compared.
-OPAQUE = {"version", "next", "base", "instance", "score", "detail", "hint"}
 # Times, and the ids that a node makes up.
 GENERATED = re.compile(
     r"\d{4}-\d\d-\d\dT[\d:.]+Z|\b(\d+h)?\d+m[\d.]+s|\b\d{10}\b|(?<=until\": \")\d+"
     r"|lone~\w+(\.\d+)?([-+]\w+)?|k~[\w-]+|[_-]cw[\w-]+|item_x[\w-]+|msg_[A-Z2-7]{26}|[0-9a-f]{16,}"
     r"|(?<=asker-)[A-Z2-7]{26}"
 )
-Difference = tuple[str, str]  # a place, and what the two builds have there
+PARTS = {"a": "question", "b": "answer", "c": "own words", "d": "own words"}  # of a turn, by a marker's letter
+Found = tuple[str, str, str]  # a place, a change, and a detail
 
 
 def arguments() -> argparse.Namespace:
     p = argparse.ArgumentParser(prog="python3 -m judge.pairs.differential", description=__doc__)
-    p.add_argument("old", help="the binary of the last release")
-    p.add_argument("new")
+    p.add_argument("new", help="the binary to judge")
     p.add_argument("reasons", type=Path, help="the file with the intended differences")
+    p.add_argument("releases", nargs="+", type=release_of, metavar="VERSION=BINARY")
     p.add_argument("--seed", type=int, default=1)
     p.add_argument("--scripts", type=int, default=96)
+    p.add_argument("--visits", type=int, default=40, help="further scripts, with own turns and several users")
     p.add_argument("--exact", action="store_true", help="also fail for a listed difference that does not occur")
     p.add_argument("--first-port", type=int, default=16000, help=f"the first of {PORTS} ports on loopback")
     return p.parse_args()
 
 
-def intended_places(file: Path) -> list[str]:
-    """Reads paragraphs that each have a reason in comment lines, and then patterns of places."""
-    patterns = []
-    for paragraph in file.read_text().split("\n\n"):
-        lines = paragraph.strip().splitlines()
-        if lines and not lines[0].startswith("#"):
-            raise NoVerdictError(f"{file}: {lines[0]} has no reason")
-        patterns += [line for line in lines if not line.startswith("#")]
-    return patterns
+def release_of(argument: str) -> tuple[str, str]:
+    if not (parts := re.fullmatch(r"(\d+\.\d+\.\d+)=(.+)", argument)):
+        raise argparse.ArgumentTypeError(f"got {argument}, want a version and its binary, as in 0.6.0=bin/old")
+    return parts[1], parts[2]
 
 
-def record(binary: str, args: argparse.Namespace) -> list[Script]:
+def suits(s: Script, release: str) -> bool:
+    """The resends of a conversation use Causeway-History, and Causeway-Session with Responses. Both came with 0.6.0."""
+    return release != "0.5.0" or s.box != "chat" or "resend" not in families(s)
+
+
+def record(binary: str, args: argparse.Namespace, release: str = "") -> list[Script]:
     rng = random.Random(args.seed)
     scripts = [draw(rng, BANNED, BOXES[number % len(BOXES)]) for number in range(args.scripts)]
+    scripts += [draw_visit(rng) for _ in range(args.visits)]
     for number, s in enumerate(scripts):
         s.begin(number)
         s.steps = [p._replace(site="A") for p in s.steps]
+    scripts = [s for s in scripts if suits(s, release)]
     with tempfile.TemporaryDirectory(prefix="pairs-") as folder:
         cluster = Cluster(binary, folder, args.first_port)
         try:
@@ -93,61 +97,104 @@ def comparable(value: object) -> Any:
     return json.loads(GENERATED.sub("0", json.dumps(without(value, {"logical"}))))
 
 
-def differences(old: object, new: object, place: str) -> Iterator[Difference]:
-    if isinstance(old, dict) and isinstance(new, dict) and ("code" in old) == ("code" in new):
-        for key in old | new:
-            if not (key in OPAQUE and key in old and key in new):
-                yield from differences(old.get(key, "(absent)"), new.get(key, "(absent)"), f"{place}/{key}")
-    elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
-        for a, b in zip(old, new, strict=True):
-            yield from differences(a, b, place)
-    elif old != new:
-        yield place, f"was {json.dumps(old)[:400]}\n    now {json.dumps(new)[:400]}"
+def writer_of(mark: str, steps: list[Step]) -> Step | None:
+    """The tester forgets own words that a node may leave out, so the steps' lists of markers would not do."""
+    return next((e for e in steps if e.mark()[:-2] == mark[:-2]), None)
 
 
-def compare_runs(old: Script, new: Script) -> tuple[int, list[Difference]]:
-    """Returns the number of compared steps, and the differences. Stops when the two sessions have parted."""
-    found: list[Difference] = []
-    for count, (a, b) in enumerate(zip(old.ran, new.ran, strict=False), 1):
-        name = f"retry of {a.first.op}" if a.first else a.op
-        if (a.n, a.status) != (b.n, b.status):
-            return count, [
-                *found,
-                (f"{name}: status {a.status} to {b.status}", f"step {a.n}: was {a.answer}, now {b.answer}"),
-            ]
-        found += differences(comparable(a.answer), comparable(b.answer), f"{name}: answer")
-        if parted := list(differences(comparable(a.after), comparable(b.after), f"{name}: state")):
-            return count, found + parted
-    found += differences(len(old.ran), len(new.ran), f"{old.box}: steps")
-    found += differences(comparable(old.final), comparable(new.final), f"{old.box}: end")
-    return len(new.ran), found
+def asker_is_erased(mark: str, steps: list[Step]) -> bool:
+    writer = writer_of(mark, steps)
+    return bool(writer and writer.speaker and any(e.does("erase") and e.speaker == writer.speaker for e in steps))
+
+
+def name_of(mark: str, steps: list[Step]) -> str:
+    """Says what a marker stands for, as the last of the steps sees it."""
+    writer = writer_of(mark, steps)
+    if not writer:
+        return "a marker of another script"
+    whose = "this step's" if writer is steps[-1] else "an earlier step's"
+    if asker_is_erased(mark, steps):
+        whose = "an erased asker's"
+    if OPS[writer.op].family in ("resend", "respond"):
+        return f"{whose} {PARTS[mark[-2]]}"
+    return f"{whose} {writer.op}"
+
+
+class Comparison:
+    """Compares two runs of a script. A difference of the sessions counts for the step that has caused it."""
+
+    def __init__(self, old: Script, new: Script) -> None:
+        self.found: list[Found] = []
+        self.steps: list[Step] = []  # the compared steps of the new build
+        # The differences after the last step. An erasure of the asker makes a new one of each.
+        self.standing: Counter[tuple[Difference, bool]] = Counter()
+        if all(self.step(a, b) for a, b in zip(old.ran, new.ran, strict=False)):
+            self.note(f"{old.box}: steps", list(differences(len(old.ran), len(new.ran))))
+            self.note(f"{old.box}: end", self.arisen(old.final, new.final))
+
+    def step(self, old: Step, new: Step) -> bool:
+        """Compares a step, and says whether the next ones can be compared."""
+        self.steps.append(new)
+        name = f"retry of {old.first.op}" if old.first else old.op
+        if (old.n, old.status) != (new.n, new.status):
+            detail = f"step {old.n}: was {old.answer}, now {new.answer}"
+            self.found.append((f"{name}: status", f"changes from {old.status} to {new.status}", detail))
+            return False
+        self.note(f"{name}: answer", list(differences(comparable(old.answer), comparable(new.answer))))
+        arisen = self.arisen(old.after, new.after)
+        self.note(f"{name}: state", arisen)
+        # Other scripts choose the targets of their steps from what the session shows.
+        return new.script.box == "visit" or not any(d.mark for d in arisen)
+
+    def arisen(self, old: object, new: object) -> list[Difference]:
+        before = self.standing
+        found = differences(comparable(old), comparable(new))
+        self.standing = Counter((d, asker_is_erased(d.mark, self.steps)) for d in found)
+        return [d for d, _ in self.standing - before]
+
+    def note(self, where: str, found: list[Difference]) -> None:
+        for d in found:
+            change = f"{d.change} {name_of(d.mark, self.steps)}" if d.mark else d.change
+            self.found.append((where + d.path, change, d.mark or d.detail))
+
+
+def compare(release: str, old_runs: list[Script], new_runs: list[Script]) -> dict[Entry, str]:
+    """Returns the differences from a release, each with the shortest script that shows it."""
+    examples: dict[Entry, str] = {}
+    compared = 0
+    for old in sorted(old_runs, key=lambda s: len(s.log)):
+        new = new_runs[old.number]
+        comparison = Comparison(old, new)
+        compared += len(comparison.steps)
+        story = [line for line in new.log if not line.startswith(" ")]
+        for place, change, detail in comparison.found:
+            examples.setdefault(Entry(release, place, change), "\n        ".join([detail, *story]))
+    print(f"{release}: {compared} of {sum(len(s.ran) for s in old_runs)} operations compared")
+    return examples
 
 
 def judge(args: argparse.Namespace) -> bool:
-    patterns = intended_places(args.reasons)
-    examples: dict[str, str] = {}
-    compared = 0
-    runs = zip(record(args.old, args), record(args.new, args), strict=True)
-    for old, new in sorted(runs, key=lambda pair: len(pair[1].log)):
-        count, found = compare_runs(old, new)
-        compared += count
-        for place, how in found:
-            examples.setdefault(
-                place, "\n        ".join([how, *(line for line in new.log if not line.startswith(" "))])
-            )
-    unexplained = [place for place in sorted(examples) if not any(fnmatchcase(place, p) for p in patterns)]
-    unused = [p for p in patterns if args.exact and not any(fnmatchcase(place, p) for place in examples)]
-    for place in unexplained:
-        print(f"{place}\n    {examples[place]}")
-    for pattern in unused:
-        print(f"{pattern} is listed, and does not differ")
-    print(f"{compared} operations compared, {len(examples)} places differ, {len(unexplained)} without a reason")
+    entries = intended(args.reasons)
+    new_runs = record(args.new, args)
+    examples: dict[Entry, str] = {}
+    for release, binary in args.releases:
+        examples |= compare(release, record(binary, args, release), new_runs)
+    unexplained = [found for found in sorted(examples) if not any(e.excuses(found) for e in entries)]
+    unused = [e for e in entries if args.exact and not any(e.excuses(found) for found in examples)]
+    for found in unexplained:
+        print(f"{found}\n    {examples[found]}")
+    for entry in unused:
+        print(f"listed, and does not occur: {entry}")
+    print(f"{len(examples)} differences, {len(unexplained)} without a reason")
     return not unexplained and not unused
 
 
 def main() -> int:
     try:
         return 0 if judge(arguments()) else 1
+    except NoVerdictError as refusal:
+        print(refusal, file=sys.stderr)
+        return 2
     except Exception:  # Python's own status would be that of a difference
         traceback.print_exc()
         return 2

@@ -2,14 +2,14 @@
 
 import random
 
-from judge.pairs import ops_chain, ops_chat, ops_life, ops_redis, ops_resend, ops_shop
+from judge.pairs import ops_chain, ops_chat, ops_life, ops_redis, ops_resend, ops_shop, ops_visit
 from judge.pairs.reads import REDIS_READ
-from judge.pairs.script import CUT, ROUNDS, Planned, Script
+from judge.pairs.script import CHAINED, CUT, ROUNDS, VISITORS, Planned, Script
 from judge.pairs.step import Op
 
 OPS = {
     name: op
-    for module in (ops_chain, ops_chat, ops_life, ops_redis, ops_resend, ops_shop)
+    for module in (ops_chain, ops_chat, ops_life, ops_redis, ops_resend, ops_shop, ops_visit)
     for name, op in vars(module).items()
     if isinstance(op, Op)
 }
@@ -59,6 +59,13 @@ def draw(rng: random.Random, banned: set[str], box: str = "") -> Script:
             at = rng.randint(sum(s.round < CUT[1] for s in steps), sum(s.round <= CUT[1] for s in steps))
             steps.insert(at, Planned(CUT[1], rng.choice("ABC"), name, rng.randrange(1000)))
     return Script(box, rng.choice([0, 0, 0, 1, 2]), steps)
+
+
+def draw_visit(rng: random.Random) -> Script:
+    """A visit has a few turns, and ends with an erasure by each name."""
+    turns = draw(rng, set(), "visit").steps[: rng.randint(2, 7)]
+    erasures = [Planned(ROUNDS - 1, "A", "visit_erase", rng.randrange(1000)) for _ in VISITORS]
+    return Script("visit", rng.choice([0, 0, 1, CHAINED, CHAINED | 1]), turns + erasures)
 
 
 def with_late_retry(s: Script, rng: random.Random) -> Script:

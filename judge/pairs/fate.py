@@ -1,5 +1,6 @@
 """What must have become of a marker, given what each step had seen."""
 
+from judge.pairs.doubling import doublers
 from judge.pairs.script import Script
 from judge.pairs.step import Step
 
@@ -10,7 +11,33 @@ OUTCOMES = ("erase", "redact", "clear", "compact", "expire", "overwrite", "last 
 
 
 def fate(s: Script, mark: str) -> str:
-    """STAYS, EITHER, or how the marker was removed."""
+    """STAYS, EITHER, or how the marker was removed. A removal of one copy of a doubled message leaves the others."""
+    due = fate_of_one(s, mark)
+    _, (_, message) = s.slots[mark]
+    if due != STAYS and not all(is_wiped(mark, copier) for copier in doublers(s, message)):
+        return EITHER
+    return due
+
+
+def is_wiped(mark: str, copier: Step) -> bool:
+    """Whether a removal of the whole conversation has taken the copy that a step stored."""
+    return any(
+        outcome(mark, [copier], r, how) == how
+        for r in copier.script.done
+        for how in ("erase", "clear", "expire")
+        if r.does(how) and not copier.saw(r)
+    )
+
+
+def most_shown(s: Script, mark: str) -> int:
+    """How often a conversation may show a marker: once for each site that stored it, less one after a removal."""
+    copies = len(doublers(s, mark))
+    removed = copies and mark in s.slots and fate_of_one(s, mark) not in (STAYS, EITHER)
+    return copies if removed else copies + 1
+
+
+def fate_of_one(s: Script, mark: str) -> str:
+    """The fate of a marker, if no site has doubled its message."""
     kind, slot = s.slots[mark]
     steps = [e for e in s.done if not e.idle]
     tries = [e for e in steps if mark in e.original.wrote and not (e.renewed and kind == "file")]

@@ -7,8 +7,9 @@ from datetime import datetime
 
 from judge.api import Json
 from judge.pairs.cluster import Node
+from judge.pairs.doubling import doubled_by, doublers
 from judge.pairs.draw import OPS
-from judge.pairs.fate import EITHER, STAYS, fate, is_late_copy, key_is_free
+from judge.pairs.fate import EITHER, STAYS, fate, is_late_copy, key_is_free, most_shown
 from judge.pairs.markers import OF_CLUSTER, OF_NODE, as_absent, difference, marks, without
 from judge.pairs.reads import read
 from judge.pairs.script import Script
@@ -46,6 +47,7 @@ def judge_step(s: Script, t: Step, after: Json) -> None:
         s.fail("a retry has an effect" if t.first else f"{t.op} changes {changed[0]}", changed[1])
         s.unsure |= set(s.slots)
     s.slots |= t.wrote
+    t.doubled = doubled_by(t)
     s.done.append(t)
     if s.box == "chat":
         judge_expiry(t, t.before["session"], after["session"])
@@ -103,8 +105,9 @@ def judge(s: Script, view: Json) -> None:
     for mark in s.refused - s.unsure & {m for some in found.values() for m in some}:
         s.fail("a refused write is shown", mark)
     for door in (main, "text", "counter"):
-        for mark in (m for m, n in Counter(found.get(door, [])).items() if n > 1 and m not in s.unsure):
-            s.fail(f"twice in {door}", mark)
+        for mark, count in Counter(found.get(door, [])).items():
+            if count > 1 and mark not in s.unsure and count > most_shown(s, mark):
+                s.fail(f"twice in {door}", mark)
     for door in (d for d in found if any(not m.startswith(f"q{s.number:04}") for m in found[d])):
         s.fail(f"another session's marker in {door}", "")
     if s.box == "chat":
@@ -122,7 +125,8 @@ def judge_doors(s: Script, view: Json, found: dict[str, list[str]]) -> None:
         if (lacks := said - set(found[door])) and "PAD" not in json.dumps(messages):
             s.fail(f"{door} lacks a message", str(lacks))
             break
-    order = [e for k in found["linear"] for e in s.done if k in e.wrote and e.wrote[k][0] == "message"]
+    single = [mark for mark in found["linear"] if not doublers(s, mark)]
+    order = [e for k in single for e in s.done if k in e.wrote and e.wrote[k][0] == "message"]
     order = [e for e in order if e.op != "compact"]  # a summary stands before the messages that stay
     if (
         not branched

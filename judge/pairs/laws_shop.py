@@ -19,9 +19,11 @@ def judge_chat(s: Script, name: str, shown: list[str]) -> None:
         s.fail("the turns of two tokens share a session", name)
     removed = {mark: how for e in steps for how, some in e.removed for mark in some}
     for mark in shown:
-        if mark in removed:
+        stored = max(1, sum(mark in e.wrote or mark in e.doubled for e in steps))
+        taken = max((some.count(mark) for e in steps for _, some in e.removed), default=0)
+        if taken and shown.count(mark) > stored - taken:
             s.fail(f"shown after {removed[mark]}: turn", f"{mark} is in {name}")
-        if shown.count(mark) > 1:
+        if shown.count(mark) > stored:
             s.fail("a turn is stored twice", f"{mark} in {name}")
     for e in steps:
         erased = any(r.does("erase") and not e.saw(r) for r in steps)

@@ -3,6 +3,7 @@
 from urllib.parse import quote
 
 from judge.api import Json
+from judge.pairs.doubling import may_double, unsynced
 from judge.pairs.markers import marks
 from judge.pairs.model import reported
 from judge.pairs.program import COMPLETIONS, RESPONSES, answer_of, body_for, question, resent
@@ -25,7 +26,7 @@ def take_turn(t: Step, stored: bool) -> None:
     # A site that has never seen a question of this chat stores the whole past, so it gets no turns of other sites.
     turns = [e for e in t.script.done if e.turn]
     seen = [e for e in turns if t.saw(e)]
-    history = resent(t, turns, 0.4) if seen else []
+    history = t.history = resent(t, turns, 0.4) if seen else []
     new = [*before_question(t, history), question(t)]
     instructions = [{"role": "system", "content": "Be brief."}] * t.rng.randrange(2)
     headers = {"Causeway-Session": quote(t.name), "Causeway-User": quote(t.name)}
@@ -34,19 +35,44 @@ def take_turn(t: Step, stored: bool) -> None:
     path = t.rng.choice([RESPONSES, COMPLETIONS])
     t.http("POST", path, body_for(path, instructions + history + new, ids=t.rng.random() < 0.5), headers)
     # A retry may go to any site, and may follow a removal. It must store the same messages there.
-    t.keyed = t.keyed and len(new) == 1 and any(e.round < t.round for e in seen)
+    t.keyed = t.keyed and len(new) == 1 and not may_double(t) and any(e.round < t.round for e in seen)
     if t.status != 200:
         if t.status != 409 and not t.script.is_excused(t.answer):  # 409: a takeover, or an ended session
             t.script.fail("a turn is refused", str(t.answer))
         return
     t.turn = [*new, answer_of(t)]
-    if len(new) > 1 and follows_removal(t) and t.mark("c") not in marks(state(t.script, t.node)):
-        del t.wrote[t.mark("c")]  # the node cannot always tell the program's own words from a removed message
+    added = judge_added(t, new)
     got = reported(t.turn[-1]["content"])
     if stored:
-        judge_stored_history(t, got, [mark for mark in marks(new) if mark in t.wrote])
+        judge_stored_history(t, got, added)
     elif got != marks(history + new):
         t.script.fail("the model does not get the request's history", f"{t.mark()} came with {got}")
+
+
+def judge_added(t: Step, new: list[Json]) -> list[str]:
+    """Judges what the node has stored before the question. Returns the markers that the model must get as new."""
+    behind = may_double(t)
+    if not behind and len(new) == 1:
+        return marks(new)
+    shown = marks(state(t.script, t.node))
+    certain = has_every_answer(t) and not follows_removal(t)
+    if certain and (lost := [mark for mark in unsynced(t) if mark not in shown]):
+        t.script.fail("an unsynced turn is not stored", f"{t.mark()} came with {lost}")
+    # The node cannot always tell the program's own words from a removed message, or its own turn from a reworded one.
+    if follows_removal(t) or (t.history and len(new) > 2 and not certain):
+        for mark in marks(new[:-1]):
+            if mark not in shown:
+                del t.wrote[mark]
+    doubled = [mark for mark in behind if shown.count(mark) > marks(t.before).count(mark)]
+    return doubled + [mark for mark in marks(new) if mark in t.wrote]
+
+
+def has_every_answer(t: Step) -> bool:
+    """Whether the history has each answer of the model that the site knows, word for word, in a single branch."""
+    seen = [e.original for e in t.script.done if t.saw(e)]
+    if t.history_away or any(e.op == "branch" for e in seen):
+        return False
+    return all(e.turn and e.turn[-1] in t.history for e in seen if e.asks_model)
 
 
 def follows_removal(t: Step) -> bool:
@@ -56,13 +82,13 @@ def follows_removal(t: Step) -> bool:
 
 
 def before_question(t: Step, history: list[Json]) -> list[Json]:
-    """Now and then a chat arrives with a past, or the program says words of its own."""
+    """Now and then a chat arrives with a past, or the program adds words or a whole turn of its own."""
     if t.rng.random() < 0.6:
         return []
-    if history:
+    if history and t.rng.random() < 0.5:
         return [{"role": "assistant", "content": t.writes("message", part="c")}]
-    if t.script.style & LONG or any(t.saw(e) for e in t.script.ran):  # only a first request is stored whole
-        return []
+    if not history and (t.script.style & LONG or any(t.saw(e) for e in t.script.ran)):
+        return []  # only a first request is stored whole
     return [
         {"role": "user", "content": t.writes("message", part="c")},
         {"role": "assistant", "content": t.writes("message", part="d")},

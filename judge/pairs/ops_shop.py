@@ -33,7 +33,7 @@ def chain_turn(t: Step) -> None:
     """All speakers give the same user. The backend begins its chat with a fixed greeting."""
     t.speaker = t.rng.choice([BACKEND, BACKEND, *CUSTOMERS])
     turns = earlier_turns(t)
-    history = resent(t, turns, 0.25)
+    history = t.history = resent(t, turns, 0.25)
     new = [question(t)]
     if t.speaker == BACKEND and not turns:
         new.insert(0, {"role": "assistant", "content": GREETING})
@@ -67,8 +67,10 @@ def judge_copy(t: Step, ids: bool) -> None:
 
 def is_intact(t: Step, turns: list[Step]) -> bool:
     """Whether the turns are in one chain, which the site shows just as the program remembers it."""
-    chain = turns[0].session
-    return all(e.session == chain for e in turns) and t.before["chats"][chain] == marks([e.turn for e in turns])
+    chain, remembered = turns[0].session, [m for e in turns for m in e.turn]
+    if any(m not in remembered for e in turns for m in e.history if set(marks(m)) & set(e.doubled)):
+        return False  # the chain has stored a turn of another site in other words
+    return all(e.session == chain for e in turns) and t.before["chats"][chain] == marks(remembered)
 
 
 @op("resend", 4, "shop")

@@ -8,6 +8,7 @@ from judge.pairs.model import REPORT
 from judge.pairs.step import Step
 
 RESPONSES, COMPLETIONS = SPACE + "/openai/responses", SPACE + "/openai/chat/completions"
+WRAPPED = "Earlier: "  # begins a reworded text that no node recognises
 
 
 def question(t: Step) -> Json:
@@ -32,7 +33,7 @@ def reworded(history: list[Json], rng: random.Random) -> list[Json]:
     def reword(message: Json) -> Json:
         text = message["content"]
         shortened = text.split()[0 if message["role"] == "assistant" else -1]
-        return message | {"content": rng.choice([text, text.replace(" ", " \n"), shortened, "Earlier: " + text])}
+        return message | {"content": rng.choice([text, text.replace(" ", " \n"), shortened, WRAPPED + text])}
 
     return [reword(message) for message in history]
 

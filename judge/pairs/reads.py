@@ -8,7 +8,7 @@ from urllib.parse import quote
 from judge.api import Json
 from judge.pairs.clients import SPACE, Client, Command
 from judge.pairs.markers import marks
-from judge.pairs.script import Script
+from judge.pairs.script import CHAINED, VISITORS, Script
 
 REDIS_READ: dict[str, Command] = {
     "string": ["GET"],
@@ -29,7 +29,33 @@ def shown_in(s: Script, node: Client, name: str) -> list[str]:
     return ["history_away"] if page.get("code") == "history_away" else marks(page)
 
 
+def visit_state(s: Script, node: Client) -> Json:
+    """What the sessions of a visit say, who is listed with them, and what its last response has."""
+    listed = {}
+    for who in VISITORS:
+        page = s.get("list", node.http("GET", f"{SPACE}/sessions?label=user={s.subject(who)}"))
+        listed[who] = [session["id"] for session in page["sessions"]]
+    names = sorted({name for some in listed.values() for name in some}) if s.style & CHAINED else [quote(s.name)]
+    erased = {e.speaker for e in s.ran if e.does("erase")}
+    said = [mark for shown in sorted(shown_in(s, node, name) for name in names) for mark in shown]
+    view: Json = {
+        "session": {},
+        "chains" if s.style & CHAINED else "chat": said,
+        "listed": [f"erased {who}" if who in erased else who for who in VISITORS if listed[who]],
+    }
+    responses = [e.answer["id"] for e in s.ran if e.turn and s.style & CHAINED]
+    if responses:
+        path = SPACE + "/openai/responses"
+        body = {"model": "echo", "store": False, "input": "echo", "previous_response_id": responses[-1]}
+        items = node.http("GET", f"{path}/{responses[-1]}/input_items?order=asc&limit=100")
+        view["input items"] = marks(s.get("input items", items))
+        view["continued"] = marks(s.get("respond", node.http("POST", path, body)))
+    return view
+
+
 def state(s: Script, node: Client) -> Json:
+    if s.box == "visit":
+        return visit_state(s, node)
     if s.box == "chain":
         return {"session": {}}
     if s.box == "shop":
@@ -52,6 +78,8 @@ def state(s: Script, node: Client) -> Json:
 
 def read(s: Script, node: Client, everything: bool = False) -> Json:
     view, get = state(s, node), partial(fetch, s, node)
+    if s.box == "visit":
+        return view
     if s.box == "chain":
         paths = [f"{SPACE}/openai/responses/{e.answer['id']}" for e in s.done if e.line]
         return view | {"responses": marks([s.get("response", node.http("GET", path)) for path in paths])}

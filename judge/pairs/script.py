@@ -15,6 +15,8 @@ if TYPE_CHECKING:
 ROUNDS = 5
 CUT = (1, 3)  # the rounds in which all links are cut
 LONG = 4  # a style: the conversation is long enough for an edge with history to drop it
+CHAINED = 8  # a style: a visit uses Responses, and names no session
+VISITORS = ("guest", "ann", "ben")  # the askers of a visit
 CUSTOMERS, BACKEND = ("ann", "ben"), "backend"  # the speakers of a shop
 Slot = tuple[str, ...]  # where a marker lies: a kind and a name. A removal names the beginning of slots.
 
@@ -28,8 +30,8 @@ class Planned(NamedTuple):
 
 class Script:
     def __init__(self, box: str, style: int, steps: Iterable[Iterable[Any]]) -> None:
-        self.box = box  # "chat", "shop", "chain", or the type of a Redis key
-        self.style = style  # a sum of 1: a name that must be escaped; 2: the order "chat"; LONG
+        self.box = box  # "chat", "shop", "chain", "visit", or the type of a Redis key
+        self.style = style  # a sum of 1: a name that must be escaped; 2: the order "chat"; LONG; CHAINED
         self.steps = [Planned(*step) for step in steps]
         self.ran: list[Step] = []
         self.done: list[Step] = []  # the steps that succeeded

@@ -42,9 +42,11 @@ class Step:
             None  # of a retry with an age: the latest time that the node can take for its making
         )
         self.renewed = False  # a retry that was a new write, because its key was free again
+        self.history: list[Json] = []  # the earlier messages that it resent
+        self.doubled: list[str] = []  # their markers that it stored again, because its site or its chain lacked them
         self.turn: list[Json] = []  # the messages that it added to a program's own history
         self.line: list[Step] = []  # in a chain: the turns that lead to its response, and itself
-        self.speaker = ""  # in a shop: whose token it used
+        self.speaker = ""  # in a shop: whose token it used; in a visit: who asks, or is erased
         self.session = ""  # in a shop: the session that it changed
 
     @property
@@ -171,7 +173,7 @@ class Op:
     send: Callable[[Step], None]
     family: str
     weight: int
-    box: str  # "chat", "shop", "chain", a type of Redis key, or "key" for all those types
+    box: str  # "chat", "shop", "chain", "visit", a type of Redis key, or "key" for all those types
 
 
 def op(family: str, weight: int = 1, box: str = "chat") -> Callable[[Callable[[Step], None]], Op]:

@@ -2,24 +2,89 @@ package releases
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
-// testerPorts is the number of ports that the random tester chooses from: PORTS in judge/pairs/network.py.
-const testerPorts = 100
+const (
+	// testerPorts is the number of ports that the random tester chooses from: PORTS in judge/pairs/network.py.
+	testerPorts = 100
+	reasonsFile = "testdata/differences.txt"
+)
 
-// The latest release and today's build answer the same random requests alike, except where differences.txt gives a reason.
+// Today's build answers random requests as the last two releases do, except where differences.txt gives a reason.
+// The older release shows a break that the latest one has too.
 func TestSameAnswers(t *testing.T) {
 	t.Parallel()
-	released, root := All[len(All)-1].Binary(t), need.Repository(t)
-	python := need.Tool(t, "python3")
+	var args []string
+	for _, r := range All[len(All)-2:] {
+		args = append(args, r.Version+"="+r.build(t))
+	}
+	out, status := differential(t, today(t), reasonsFile, append(args, "--exact")...)
+	if status != 0 {
+		t.Fatalf("the comparison ends with status %d:\n%s", status, out)
+	}
+	t.Log(out)
+}
+
+// Release 0.6.0 drops a program's own turns, and keeps the words of an erased person whose chat had a second user.
+// No entry of differences.txt may hide that.
+func TestComparisonSeesKnownBreaks(t *testing.T) {
+	t.Parallel()
+	old, broken := Numbered("0.5.0").Binary(t), Numbered("0.6.0").Binary(t)
+	out, status := differential(t, broken, reasonsFile, "0.5.0="+old, "--scripts", "0")
+	if status != 1 {
+		t.Errorf("the comparison ends with status %d, want 1", status)
+	}
+	for _, want := range []string{
+		"visit_erase: state/chat: adds an erased asker's question",
+		`visit_other_user: state/listed: lacks the item "guest"`,
+		"visit_own_turn: state/chat: lacks this step's own words",
+		"visit_own_turn: state/input items: lacks this step's own words",
+		"visit_own_turn: state/continued: lacks this step's own words",
+	} {
+		if !strings.Contains(out, "\n[0.5.0] "+want+"\n") {
+			t.Errorf("the comparison does not report %q", want)
+		}
+	}
+	if t.Failed() {
+		t.Log(out)
+	}
+}
+
+func TestWideAndUnusedReasonsAreRefused(t *testing.T) {
+	t.Parallel()
+	const wide = "names no single difference"
+	binary := Numbered("0.6.0").Binary(t)
+	for entry, want := range map[string]string{
+		"resend: state/messages/messages":                              wide,
+		"resend: state/messages/messages: *":                           wide,
+		"resend: state/messages/messages: lacks *":                     wide,
+		"resend*: state/messages/messages: lacks this step's question": wide,
+		"*: */metadata: adds the field *":                              wide,
+		"*: */metadata: adds the field colour":                         "listed, and does not occur",
+	} {
+		reasons := filepath.Join(t.TempDir(), "differences.txt")
+		writeFile(t, reasons, []byte("# A reason.\n[0.6.0]\n"+entry+"\n"))
+		out, status := differential(t, binary, reasons, "0.6.0="+binary, "--exact", "--scripts", "0", "--visits", "1")
+		if status == 0 || !strings.Contains(out, want) {
+			t.Errorf("the entry %q gives status %d and %q, want a failure with %q", entry, status, out, want)
+		}
+	}
+}
+
+// differential runs judge/pairs/differential.py, and returns its output and its exit status.
+func differential(t *testing.T, binary, reasons string, args ...string) (out string, status int) {
+	t.Helper()
+	root, python := need.Repository(t), need.Tool(t, "python3")
 	need.Tool(t, "setpriv")
-	reasons, err := filepath.Abs("testdata/differences.txt")
+	reasons, err := filepath.Abs(reasons)
 	must(t, err)
 
 	// Go caches a test's result until a file that the test itself has read changes.
@@ -32,5 +97,11 @@ func TestSameAnswers(t *testing.T) {
 		offsets[i] = i
 	}
 	port := strconv.Itoa(porttest.Base(t, offsets...))
-	t.Logf("%s", run(t, root, python, "-m", "judge.pairs.differential", released, today(t), reasons, "--exact", "--first-port", port))
+	cmd := exec.CommandContext(t.Context(), python, "-m", "judge.pairs.differential", "--first-port", port, binary, reasons)
+	cmd.Args, cmd.Dir = append(cmd.Args, args...), root
+	printed, err := cmd.CombinedOutput()
+	if cmd.ProcessState == nil { // it did not start
+		t.Fatal(err)
+	}
+	return string(printed), cmd.ProcessState.ExitCode()
 }

@@ -38,6 +38,13 @@ func (r Release) Binary(t testing.TB) string {
 	t.Helper()
 	need.Full(t)
 	r.skipUnlessWanted(t)
+	return r.build(t)
+}
+
+// build is [Release.Binary] for a test that needs an older release in `make releases-test` too.
+func (r Release) build(t testing.TB) string {
+	t.Helper()
+	need.Full(t)
 	cache, err := os.UserCacheDir()
 	must(t, err)
 	binary := filepath.Join(cache, "causeway", r.Commit+"-"+runtime.GOARCH, "causeway")
