@@ -21,6 +21,8 @@ import (
 // TestLawsOfResentHistories draws two people's programs in one session, at two sites. It checks the six laws of
 // docs/reference/openai.md after each request, by what the HTTP API shows and what the model gets. Each text has a mark such
 // as <q7>, so the test knows where each text is without reading the node's rules.
+//
+//test:norace makes a thousand requests, one at a time
 func TestLawsOfResentHistories(t *testing.T) {
 	t.Parallel()
 	model := &markingModel{}
