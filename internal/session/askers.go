@@ -51,6 +51,16 @@ func IsShared(labels map[string]string) bool {
 	return labels[SharedLabel] != "" || slices.ContainsFunc(SortedKeys(labels), NamesAsker)
 }
 
+// AskersIn returns the names under [AskerPrefix].
+func AskersIn(labels map[string]string) (names []string) {
+	for _, key := range SortedKeys(labels) {
+		if NamesAsker(key) {
+			names = append(names, labels[key])
+		}
+	}
+	return names
+}
+
 // AskerHashes returns the hashes by which a search for "user=NAME" finds the labels under [AskerPrefix].
 func (m *Head) AskerHashes() (hashes []Digest) {
 	for _, v := range m.labelValues() {
@@ -129,11 +139,21 @@ func (m *Head) Departure(r Reader, space string, label Digest) (*Departure, erro
 	return d, nil
 }
 
+// NamesOther reports whether labels name an asker who is not leaving.
+func (d *Departure) NamesOther(labels map[string]string) bool {
+	other := func(key string) bool { return NamesAsker(key) && !slices.Contains(d.Leaving, tagInKey(key)) }
+	return slices.ContainsFunc(SortedKeys(labels), other)
+}
+
+func tagInKey(key string) string {
+	tag, _, _ := strings.Cut(strings.TrimPrefix(key, AskerPrefix), ".")
+	return tag
+}
+
 // tagOf returns the tag of the person whom one of a session's values names, or "" if the value names nobody.
 func tagOf(v LabelValue, values []LabelValue) string {
-	if rest, is := strings.CutPrefix(v.Key, AskerPrefix); is {
-		tag, _, _ := strings.Cut(rest, ".")
-		return tag
+	if NamesAsker(v.Key) {
+		return tagInKey(v.Key)
 	}
 	if !NamesPerson(v.Key) {
 		return ""

@@ -64,7 +64,7 @@ func (c *Call) checkNaming(t *turn, doc *session.Document) {
 		c.ignore("labels")
 		return
 	}
-	_ = c.addLabels(doc, named) // the commit writes them; this call only notes a refusal
+	_ = c.addLabels(c.Session, doc.Labels, named) // the commit writes them; this call only notes a refusal
 }
 
 // erasuresOfAsker returns the requests to erase the person of a turn that the node knows of.
@@ -113,6 +113,9 @@ func (e *Endpoint) labelWriter(c *Call, labels map[string]string) (asker, error)
 	}
 	if err == nil {
 		err = e.findAsker(c.ctx(), t, labels)
+	}
+	if c.Command.Key != "" && len(t.asker.naming) > 0 { // a retry must not bring back a name that was erased since
+		t.asker.naming[0].Key, t.asker.naming[0].Request = "names-"+c.newKey(), c.Command.Request
 	}
 	return t.asker, err
 }

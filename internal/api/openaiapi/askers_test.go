@@ -1,6 +1,7 @@
 package openaiapi_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -112,4 +113,40 @@ func TestAskerWithoutRoomForHerNameIsTold(t *testing.T) {
 		}
 	}
 	f.asks("user7", "hi", nil).ignored("")
+}
+
+func TestFirstAskerOwnsOnlyTheBeginning(t *testing.T) {
+	f := newFixture(t)
+	f.asks("ann", "a1", nil).is(200)
+	f.asks("bob", "b1", nil).is(200)
+	f.do("POST", "sessions/s/clear", nil).is(200)
+	f.staffSays("s", "later")
+	f.do("POST", "/conversations/s/items", object{"items": []object{says("system", "rules")}}, "Causeway-User", "ann").is(200)
+	f.do("POST", "/conversations/s", object{"metadata": object{"user": "ann", "title": "Cakes"}}).is(200, `"user":"ann"`)
+	f.erase("ann").is(200, `"shared_sessions":1`)
+	f.shows("s", "later rules")
+}
+
+func TestRetryBringsNoErasedNameBack(t *testing.T) {
+	f := newFixture(t)
+	f.asks("ann", "a1", nil).is(200)
+	add := func() {
+		f.do("POST", "/conversations/s/items", object{"items": []object{says("user", "b1")}}, "Causeway-User", "bob", "Idempotency-Key", "k").is(200)
+	}
+	add()
+	f.erase("bob").is(200, `"shared_sessions":1`)
+	add()
+	f.get("sessions/s").is(200, "!bob")
+}
+
+func TestNamelessCopyGoesWithAnyAsker(t *testing.T) {
+	f := newFixture(t)
+	f.asks("ann", "a1", nil).is(200)
+	f.asks("bob", "b1", nil).is(200)
+	var page struct{ Data []object }
+	f.check(json.Unmarshal(f.get("/conversations/s/items?order=asc").is(200).Body.Bytes(), &page))
+	f.ask(append(page.Data, says("user", "sum up")), nil).is(200)
+	f.do("POST", "/conversations", object{"items": page.Data}).is(200)
+	f.erase("bob").is(200, `"sessions":3`, `"shared_sessions":1`)
+	f.get("sessions").is(200, "!chain_", "!conv_")
 }

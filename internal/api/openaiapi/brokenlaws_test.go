@@ -18,7 +18,7 @@ var brokenLaws = []struct{ law, name, file, right, wrong string }{
 	{"law 2", "a shared session is spared", "internal/session/erase/turns.go",
 		"hers := slices.Contains(d.Leaving, tag)", "hers := d.First && slices.Contains(d.Leaving, tag)"},
 	{"law 2", "other askers lose their turns", "internal/session/erase/turns.go",
-		"t.others = true\n", "t.others = false\n"},
+		"if !hers && (!d.First || t.others ||", "if !hers && (!d.First ||"},
 	{"law 3", "a second asker gets no name", "internal/api/openaiapi/askers.go",
 		`(first == "" || first == name)`, "true"},
 	{"law 3", "a new answer hides the one before", "internal/api/openaiapi/resent.go",

@@ -126,6 +126,8 @@ func (e *Endpoint) storedItems(c *Call, ids []string) (items []fields, err error
 type marks struct {
 	asker string // see [session.AskerTag]; may be empty
 	aside bool   // see [turn]
+	// sparesRules leaves system messages without the asker. Outside a turn they belong to the conversation.
+	sparesRules bool
 }
 
 // on returns copies of drafts that have the marks.
@@ -136,7 +138,7 @@ func (m marks) on(drafts []session.Draft) []session.Draft {
 		if m.aside && !closing.Is(d.ID) && !modelapi.Aside(d.Metadata) {
 			d.Metadata = modelapi.Joined(d.Metadata, encode(object{modelapi.AsideMember: true}))
 		}
-		if m.asker != "" {
+		if m.asker != "" && !(m.sparesRules && instructs(*d)) {
 			d.Metadata = modelapi.Joined(d.Metadata, encode(object{session.AskerMember: m.asker}))
 		}
 	}

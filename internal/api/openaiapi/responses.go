@@ -238,15 +238,39 @@ func (e *Endpoint) deleteStored(c *Call, at ref) error {
 	if rec.status() == inProgress {
 		return runsElsewhere(rec)
 	}
-	ids, err := e.messagesOf(c, at, rec)
+	from := 0
+	if isCompletionID(c.R.PathValue("response")) {
+		if from, err = e.lastQuestion(c, at, rec); err != nil {
+			return err
+		}
+	}
+	ids, err := e.messagesOf(c, at, rec, from)
 	if err != nil {
 		return err
 	}
 	return e.redact(c, ids)
 }
 
-// messagesOf lists the messages that were stored for a response and are not redacted.
-func (e *Endpoint) messagesOf(c *Call, at ref, rec *record) (ids []string, err error) {
+// lastQuestion returns the index at which the question begins among the stored input of a chat completion. Earlier turns that
+// came with the same request are not that completion's, and could not be sent again after a removal.
+func (e *Endpoint) lastQuestion(c *Call, at ref, rec *record) (int, error) {
+	asked := false
+	for i, id := range slices.Backward(rec.Input) {
+		msg, err := e.node.MessageByID(service.WithBrief(c.ctx()), c.space(), at.session, id)
+		if err != nil && !errors.Is(err, session.ErrNoMessage) {
+			return 0, err
+		}
+		answers := modelapi.RoleFor(msg.Role) == modelapi.Assistant
+		if answers && asked {
+			return i + 1, nil
+		}
+		asked = asked || !answers
+	}
+	return 0, nil
+}
+
+// messagesOf lists the messages that were stored for a response and are not redacted, without the input before an index.
+func (e *Endpoint) messagesOf(c *Call, at ref, rec *record, from int) (ids []string, err error) {
 	add := func(id string) error {
 		msg, err := e.node.MessageByID(service.WithBrief(c.ctx()), c.space(), at.session, id)
 		if err == nil && !msg.Redacted {
@@ -254,7 +278,7 @@ func (e *Endpoint) messagesOf(c *Call, at ref, rec *record) (ids []string, err e
 		}
 		return err
 	}
-	for _, id := range slices.Concat(rec.Input, rec.Output, []string{at.start(), at.message}) {
+	for _, id := range slices.Concat(rec.Input[from:], rec.Output, []string{at.start(), at.message}) {
 		if err := add(id); err != nil && !errors.Is(err, session.ErrNoMessage) {
 			return nil, err
 		}

@@ -66,13 +66,33 @@ func (s *Ending) LastAnswer(input []Item) int {
 
 // SharedAnswer returns the index of the input's last answer that the session has too, or -1.
 func (s *Ending) SharedAnswer(input []Item) int {
-	last := s.LastAnswer(input)
-	if last < 0 || s.isStep(s.Find(input[last])) {
-		return last
-	}
 	skipped := max(len(s.Items)-searchedItems, 0)
 	recent := Ending{Items: s.Items[skipped:], Finished: s.Finished - skipped}
-	return lastIndex(input[:last], func(sent Item) bool { return sent.Answers() && recent.isStep(recent.Find(sent)) })
+	stored := func(sent Item) bool { return sent.Answers() && recent.isStep(recent.Find(sent)) }
+	shared := s.LastAnswer(input)
+	if shared >= 0 && !s.isStep(s.Find(input[shared])) {
+		shared = lastIndex(input[:shared], stored)
+	}
+	if shared < 0 || s.hasQuestionOf(input, shared) {
+		return shared
+	}
+	// The program may have answered a question itself, with words that the model has used before.
+	at := s.Find(input[shared]) - skipped
+	for i, sent := range slices.Backward(input[:shared]) {
+		if !stored(sent) {
+			continue
+		}
+		if earlier := recent.Find(sent); earlier > at || earlier == at && recent.hasQuestionOf(input, i) {
+			return i
+		}
+	}
+	return shared
+}
+
+// hasQuestionOf reports whether the session has the question of the answer at an index, or the input has none.
+func (s *Ending) hasQuestionOf(input []Item, answer int) bool {
+	question := lastIndex(input[:answer], Item.Asks)
+	return question < 0 || s.Has(input[question])
 }
 
 // NeedsAll reports whether the plan for a long input may depend on its early items. The caller may leave those out otherwise.

@@ -90,7 +90,13 @@ func (t *turnsDone) next(src *session.Source, d *session.Departure) (id string, 
 	t.slot++
 	entry, _, err := session.EntryOrRow(src.Reader, src.Space, src.Session, t.slot)
 	t.dot = entry.Dot
-	if err != nil || !entry.Message {
+	if err != nil {
+		return "", err
+	}
+	if !entry.Message { // a name shows that somebody else has asked, also if her messages are gone
+		op, err := src.OpInSlot(t.slot)
+		labels, _, _ := session.LabelsOf(op.Body)
+		t.others = t.others || d.NamesOther(labels)
 		return "", err
 	}
 	op, _, err := session.OpAt(src.Reader, src.Space, entry.Shown)
