@@ -67,9 +67,10 @@ func (s *Session) warnOfLabels(err error) {
 
 // LabelErased is the answer to [Client.EraseLabel].
 type LabelErased struct {
-	ID         string `json:"id"`         // names the request in its report
-	Sessions   int    `json:"sessions"`   // how many had the label at the node that answered
-	Durability string `json:"durability"` // of the request
+	ID         string `json:"id"`                        // names the request in its report
+	Sessions   int    `json:"sessions"`                  // how many had the label at the node that answered
+	Shared     int    `json:"shared_sessions,omitempty"` // how many of those other askers keep; they lose only the person's turns
+	Durability string `json:"durability"`                // of the request
 }
 
 // EraseLabel erases all sessions of a space that have a label, such as "user=ann". That includes the sessions that a

@@ -339,7 +339,7 @@ export class Client extends EventTarget {
   /** Erases one space's sessions with a label, such as "user=ann", also those that a cut-off site sends later.
    * The id names the request in its report; sessions counts those that the node had. */
   eraseLabel(label: string, options?: WriteOptions & { space?: string; key?: string }):
-    Promise<{ id: string; space: string; sessions: number; durability: "local" | "core" | "remote" }>;
+    Promise<{ id: string; space: string; sessions: number; shared_sessions?: number; durability: "local" | "core" | "remote" }>;
   /** eraseLabel in all spaces and regions. Ask a core node: an edge covers only its own spaces, and says so in not_covered. */
   eraseLabelEverywhere(label: string, options?: WriteOptions & { key?: string }):
     Promise<{ id: string; spaces: Awaited<ReturnType<Client["eraseLabel"]>>[]; not_covered: string[] }>;

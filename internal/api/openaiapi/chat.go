@@ -50,6 +50,15 @@ func (p plainPast) bytes() (size int) {
 	return size
 }
 
+// answers yields the texts of the assistant's messages.
+func (p plainPast) answers(yield func(string) bool) {
+	for _, message := range p {
+		if item := fieldsOf(message); item.text("role") == modelapi.Assistant && !yield(item.text("content")) {
+			return
+		}
+	}
+}
+
 // passedOn returns a history of Chat Completions with the past in its place.
 func (p plainPast) passedOn(history []json.RawMessage) []json.RawMessage {
 	if len(p) == 0 {

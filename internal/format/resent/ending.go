@@ -1,6 +1,9 @@
 package resent
 
-import "slices"
+import (
+	"iter"
+	"slices"
+)
 
 // searchedItems at the end of a session may be the border behind a program's own turns. The limit keeps the cost of the
 // search linear in the length of the request.
@@ -95,9 +98,22 @@ func (s *Ending) hasQuestionOf(input []Item, answer int) bool {
 	return question < 0 || s.Has(input[question])
 }
 
-// NeedsAll reports whether the plan for a long input may depend on its early items. The caller may leave those out otherwise.
-func (s *Ending) NeedsAll(late []Item) bool {
-	return s.Blank() || !s.Customer && s.SharedAnswer(late) < 0
+// NeedsAll reports whether the plan for a long input depends on its early items, which the caller may otherwise leave out.
+// Those are plain messages, and earlyAnswers yields the texts of the assistant's.
+func (s *Ending) NeedsAll(late []Item, earlyAnswers iter.Seq[string]) bool {
+	if s.Blank() || s.stopsAt(late, -1) {
+		return true
+	}
+	last := lastIndex(s.Items, func(item Stored) bool { return item.Answers() && item.ByModel })
+	if s.Customer || s.Removed || last < 0 || s.SharedAnswer(late) >= 0 {
+		return false
+	}
+	for text := range earlyAnswers {
+		if s.Items[last].beginsWith(text) {
+			return true
+		}
+	}
+	return false
 }
 
 // border returns the index of the answer behind which an input is new, or -1 if all is new.

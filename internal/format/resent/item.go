@@ -61,6 +61,12 @@ func (s Stored) is(sent Item) bool {
 	return s.Words == sent.Words || sent.Answers() && strings.HasPrefix(s.Words, sent.Words)
 }
 
+// beginsWith is [Stored.is] for the text of an answer. It looks at the first words first, because most texts differ there.
+func (s Stored) beginsWith(text string) bool {
+	const firstBytes = 32
+	return strings.HasPrefix(s.Words, Bare(text[:min(len(text), firstBytes)])) && strings.HasPrefix(s.Words, Bare(text))
+}
+
 // lastIndex returns the index of the last element that satisfies a test, or -1.
 func lastIndex[T any](list []T, test func(T) bool) int {
 	for i := range slices.Backward(list) {

@@ -116,6 +116,7 @@ class LabelErased(TypedDict):
     id: str  # names the request in its report
     space: str
     sessions: int  # how many had the label at the node that answered
+    shared_sessions: NotRequired[int]  # how many of those other askers keep; they lose only the person's turns
     durability: str
 
 
