@@ -1,0 +1,77 @@
+// Package aged makes the store of a core node look as it does after years, for benchmarks and tests. Each start of a
+// shop's edge leaves a feed behind. The package stores the heads of such feeds, and the counters of their spaces.
+//
+// HAZARD: the ops themselves are left out, because writing them takes hours. Whatever reads only heads and counters
+// works as on a real store. Whatever reads an op of these feeds finds damage.
+package aged
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/base32"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
+)
+
+// OpsPerFeed is the number of the last op of each feed.
+const OpsPerFeed = 200
+
+// feedsPerCommit bounds the memory of a commit. A commit has at least one shop.
+const feedsPerCommit = 10_000
+
+// Space returns the name of a shop's space. Shops are numbered from 0.
+func Space(shop int) string { return fmt.Sprintf("store-%04d", shop) }
+
+// Fill gives each of the shops a space with one ended feed for each start. The data directory is that of a stopped core
+// node without encryption. The node must have run once, and must not hold these spaces.
+func Fill(dataDir string, shops, starts int) error {
+	s, err := store.Open(store.CoreOptions(filepath.Join(dataDir, inventory.CoreStore)))
+	if err != nil {
+		return fmt.Errorf("age %s: %w", dataDir, err)
+	}
+	step := max(1, feedsPerCommit/max(1, starts))
+	for first := 0; first < shops && err == nil; first += step {
+		err = s.Prepare(func(tx session.Tx) error {
+			for shop := first; shop < min(first+step, shops); shop++ {
+				if err := PutShop(tx, shop, starts); err != nil {
+					return err
+				}
+			}
+			return nil
+		})
+	}
+	if err := errors.Join(err, s.Close()); err != nil {
+		return fmt.Errorf("age %s: %w", dataDir, err)
+	}
+	return nil
+}
+
+// PutShop writes the records of one shop, in the layout of protocol/replica.
+func PutShop(tx session.Tx, shop, starts int) error {
+	space := Space(shop)
+	keys := make([][]byte, starts)
+	for start := range keys {
+		sum := sha256.Sum256(fmt.Appendf(nil, "%d %d", shop, start))
+		suffix := strings.ToLower(base32.StdEncoding.EncodeToString(sum[:5]))
+		keys[start] = fmt.Appendf(nil, "f/%s\x00till-%04d~%s", space, shop, suffix)
+	}
+	slices.SortFunc(keys, bytes.Compare)
+	for _, key := range keys {
+		chain := sha256.Sum256(key)
+		head := append(binary.BigEndian.AppendUint64(nil, OpsPerFeed), chain[:]...)
+		if err := tx.Put(key, head); err != nil {
+			return err
+		}
+	}
+	counters := make([]byte, 24) // ops, waiting ops, sessions
+	binary.BigEndian.PutUint64(counters, uint64(OpsPerFeed*starts))
+	return tx.Put([]byte("p/"+space), counters)
+}

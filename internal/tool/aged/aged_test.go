@@ -1,0 +1,49 @@
+package aged_test
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/tool/aged"
+	"github.com/causeway-sync/causeway/protocol/replica"
+)
+
+// The package writes the records by itself, so the replica has to judge their layout.
+func TestReplicaReadsWhatFillWrote(t *testing.T) {
+	const shops, starts = 5, 4000
+	dir := t.TempDir()
+	if err := aged.Fill(dir, shops, starts); err != nil {
+		t.Fatal(err)
+	}
+	s, err := store.Open(store.CoreOptions(filepath.Join(dir, inventory.CoreStore)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := s.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	err = s.Prepare(func(tx session.Tx) error {
+		spaces, err := replica.Spaces(tx)
+		if err != nil || len(spaces) != shops {
+			t.Errorf("Spaces = %v, %v, want %d spaces", spaces, err, shops)
+		}
+		last := aged.Space(shops - 1)
+		heads, err := replica.Heads(tx, last)
+		if err != nil || len(heads) != starts || heads[0].Head.Seq != aged.OpsPerFeed {
+			t.Errorf("Heads(%s) = %d heads, %v, want %d at op %d", last, len(heads), err, starts, aged.OpsPerFeed)
+		}
+		totals, err := replica.Count(tx, last)
+		if want := (replica.Totals{Ops: starts * aged.OpsPerFeed}); totals != want {
+			t.Errorf("Count(%s) = %+v, want %+v", last, totals, want)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
