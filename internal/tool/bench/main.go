@@ -67,6 +67,8 @@ func benchmarks() []benchmark {
 		{"idle", measureIdle},
 		{"regions", measureRegions},
 		{"trust", measureTrust},
+		{"aged-start", measureAgedStart},
+		{"aged-status", measureAgedStatus},
 	}
 }
 
@@ -127,7 +129,7 @@ func parseFlags(args []string) (*bench, error) {
 	}
 	b, whole := &bench{}, strings.Join(partNames, ",")
 	fs := flag.NewFlagSet("bench", flag.ContinueOnError)
-	only := fs.String("only", whole, "parts of the comparison, or benchmarks for sizing, with commas; sizing: all of those")
+	only := fs.String("only", whole, "parts of the comparison, or benchmarks for sizing, with commas; sizing: all of those; aged: those of the aged fleet")
 	fs.BoolVar(&b.quick, "quick", false, "one short round, in place of -rounds and -span; for lasting and sizing also a tenth of the size")
 	fs.IntVar(&b.rounds, "rounds", 3, "times that each figure is measured; in the part lasting, cycles through all sessions")
 	fs.DurationVar(&b.span, "span", 1500*time.Millisecond, "length of one measurement of throughput")
@@ -142,8 +144,13 @@ func parseFlags(args []string) (*bench, error) {
 	if b.quick {
 		b.rounds, b.span = 1, 450*time.Millisecond
 	}
-	if b.only = strings.Split(*only, ","); *only == "sizing" {
+	switch *only {
+	case "sizing":
 		b.only = sizingNames
+	case "aged":
+		b.only = slices.DeleteFunc(slices.Clone(sizingNames), func(name string) bool { return !strings.HasPrefix(name, agedPrefix) })
+	default:
+		b.only = strings.Split(*only, ",")
 	}
 	allIn := func(names []string) bool {
 		return !slices.ContainsFunc(b.only, func(name string) bool { return !slices.Contains(names, name) })
