@@ -9,6 +9,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -25,6 +26,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/gate"
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/cluster/replies"
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/regionlink"
@@ -87,11 +89,7 @@ func (s *Service) Run(ctx context.Context) error {
 				s.cfg.Log.Debug("question without an inbox dropped", slog.String("subject", subject))
 				return
 			}
-			out, err := json.Marshal(answer(ctx, subject, data))
-			if err == nil {
-				err = s.cfg.Bus.Publish(reply, out)
-			}
-			if err != nil {
+			if err := s.respond(reply, answer(ctx, subject, data)); err != nil {
 				s.cfg.Log.Warn("question not answered", slog.String("subject", subject), slog.Any("error", err))
 			}
 		})
@@ -113,6 +111,27 @@ func (s *Service) Run(ctx context.Context) error {
 	}
 	<-ctx.Done()
 	return ctx.Err()
+}
+
+// respond sends an answer. In the place of one that cannot be sent it sends an error, in the form that the commands of all
+// releases print.
+func (s *Service) respond(reply string, answer any) error {
+	data, failed := json.Marshal(answer)
+	if failed == nil {
+		failed = replies.Check(s.cfg.Bus.Conn(), reply, len(data))
+	}
+	if failed == nil {
+		return s.cfg.Bus.Publish(reply, data)
+	}
+	why := fmt.Sprintf("the core node has carried out the command, but cannot answer: %v", failed)
+	if errors.Is(failed, replies.ErrTooLarge) && len(data) <= replies.MaxBytes {
+		why += "; use the command of the core node's release"
+	}
+	data, err := json.Marshal(trust.AdminTold{Error: why})
+	if err == nil {
+		err = s.cfg.Bus.Publish(reply, data)
+	}
+	return errors.Join(failed, err)
 }
 
 // answerAdmin answers an administrator: whoever can read this node's keys.

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/causeway-sync/causeway/internal/cluster/replies"
 	"github.com/causeway-sync/causeway/internal/cluster/streamfiles"
 	"github.com/causeway-sync/causeway/internal/run/portcheck"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
@@ -362,17 +364,23 @@ func (b *Bus) Partitions() int { return b.cfg.Partitions }
 func (b *Bus) InProcessConn() (net.Conn, error) { return b.srv.InProcessConn() }
 
 // Publish sends data to whoever listens on subject now, without storing it. It
-// is an error if the server is stopping.
-func (b *Bus) Publish(subject string, data []byte) error {
-	if err := b.nc.Publish(subject, data); err != nil {
+// is an error if the server is stopping. A message to an inbox is an answer, which
+// may be larger than [MaxPayloadBytes]; see package replies.
+func (b *Bus) Publish(subject string, data []byte) (err error) {
+	if strings.HasPrefix(subject, nats.InboxPrefix) {
+		err = replies.Send(b.nc, subject, data)
+	} else {
+		err = b.nc.Publish(subject, data)
+	}
+	if err != nil {
 		return fmt.Errorf("publish to %s: %w", subject, err)
 	}
 	return nil
 }
 
-// Request sends data and waits for one answer, until ctx ends.
+// Request sends data and waits for one answer, which may come in parts, until ctx ends.
 func (b *Bus) Request(ctx context.Context, subject string, data []byte) ([]byte, error) {
-	m, err := b.nc.RequestWithContext(ctx, subject, data)
+	m, err := replies.Request(ctx, b.nc, &nats.Msg{Subject: subject, Data: data})
 	if err != nil {
 		return nil, fmt.Errorf("request to %s: %w", subject, err)
 	}

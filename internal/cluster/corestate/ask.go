@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+
+	"github.com/causeway-sync/causeway/internal/cluster/replies"
 )
 
 // backlog is how many answers may wait while [Wait.Until] runs.
@@ -35,6 +37,7 @@ func Ask(ctx context.Context, nc *nats.Conn, q Question, wait Wait) (states []St
 		return nil, fmt.Errorf("ask the core nodes: %w", err)
 	}
 	defer func() { err = errors.Join(err, sub.Unsubscribe()) }()
+	var parts replies.Joiner
 	timeout, repeat := time.After(wait.Timeout), time.Tick(wait.Repeat)
 	for err = q.send(nc, inbox); err == nil && !wait.Until(states); {
 		select {
@@ -45,10 +48,10 @@ func Ask(ctx context.Context, nc *nats.Conn, q Question, wait Wait) (states []St
 		case <-repeat:
 			err = q.send(nc, inbox)
 		case m := <-answers:
-			states, err = q.collect(states, m)
+			states, err = q.collect(states, &parts, m)
 		}
 		for err == nil && len(answers) > 0 { // Until may be slow, so it gets all that has arrived
-			states, err = q.collect(states, <-answers)
+			states, err = q.collect(states, &parts, <-answers)
 		}
 	}
 	return states, err
@@ -57,7 +60,7 @@ func Ask(ctx context.Context, nc *nats.Conn, q Question, wait Wait) (states []St
 func (q Question) send(nc *nats.Conn, inbox string) error {
 	data, err := json.Marshal(q)
 	if err == nil {
-		err = errors.Join(nc.PublishRequest(q.Section.subject(), inbox+".state", data), q.sendLegacy(nc, inbox, data))
+		err = errors.Join(nc.PublishRequest(q.Section.subject(), inbox+replies.Suffix, data), q.sendLegacy(nc, inbox, data))
 	}
 	if err != nil {
 		return fmt.Errorf("ask the core nodes: %w", err)
@@ -65,17 +68,18 @@ func (q Question) send(nc *nats.Conn, inbox string) error {
 	return nil
 }
 
-// collect adds an answer to states, in place of an earlier answer of the same node.
-func (q Question) collect(states []State, m *nats.Msg) ([]State, error) {
+// collect takes a message. If that ends an answer, the answer replaces any earlier one of the same node in states.
+func (q Question) collect(states []State, parts *replies.Joiner, m *nats.Msg) ([]State, error) {
 	var s State
-	var err error
+	data, whole, err := parts.Add(m)
 	switch {
-	case len(m.Data) == 0: // the server says that nobody listens
+	case err != nil:
+	case !whole, len(data) == 0: // an empty message is the server's, and says that nobody listens
 		return states, nil
 	case isLegacyInbox(m.Subject):
-		s, err = q.Section.decodeLegacy(m.Data)
+		s, err = q.Section.decodeLegacy(data)
 	default:
-		err = json.Unmarshal(m.Data, &s)
+		err = json.Unmarshal(data, &s)
 	}
 	if err != nil {
 		return states, fmt.Errorf("answer of a core node: %w", err)

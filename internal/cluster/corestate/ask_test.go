@@ -3,6 +3,7 @@ package corestate
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"reflect"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	natsserver "github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
+	"github.com/causeway-sync/causeway/internal/cluster/replies"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
 )
 
@@ -46,6 +48,10 @@ func newBus(t *testing.T) testBus {
 func (b testBus) Subscribe(subject string, handle func(subject, reply string, data []byte)) (func(), error) {
 	sub, err := b.Conn.Subscribe(subject, func(m *nats.Msg) { handle(m.Subject, m.Reply, m.Data) })
 	return func() { must(b.t, sub.Unsubscribe()) }, err
+}
+
+func (b testBus) Publish(subject string, data []byte) error {
+	return replies.Send(b.Conn, subject, data)
 }
 
 func (b testBus) serve(section Section, source Source) {
@@ -102,6 +108,26 @@ func TestMixedReleases(t *testing.T) {
 		if want := strings.Replace(c.answer, "old", "new", 1); string(m.Data) != want || asked.Load() != 2 {
 			t.Errorf("an old node gets %s, want %s; two questions had %d answers", m.Data, want, asked.Load())
 		}
+	}
+}
+
+// The answers of two nodes come in parts at the same time.
+func TestListsLargerThanAMessage(t *testing.T) {
+	t.Parallel()
+	b := newBus(t)
+	var want []State
+	for _, core := range []string{"core-1", "core-2"} {
+		state := State{Node: core, Connected: map[string]bool{}}
+		for i := range 20000 {
+			state.Connected[fmt.Sprintf("%s-%060d", core, i)] = true
+		}
+		want = append(want, state)
+		b.serve(Members, func(Question) (State, error) { return state, nil })
+	}
+	got, err := Ask(t.Context(), b.Conn, Question{Section: Members}, All(2, patience))
+	slices.SortFunc(got, func(a, b State) int { return strings.Compare(a.Node, b.Node) })
+	if err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("Ask = %d answers, %v; want both, with all their nodes", len(got), err)
 	}
 }
 

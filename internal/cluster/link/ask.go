@@ -9,6 +9,8 @@ import (
 	"net"
 
 	"github.com/nats-io/nats.go"
+
+	"github.com/causeway-sync/causeway/internal/cluster/replies"
 )
 
 // Question is one request to a core node by somebody who has no link to it: a node that
@@ -23,7 +25,7 @@ type Question struct {
 	Data    []byte
 }
 
-// Ask connects, asks and waits for the answer until ctx ends.
+// Ask connects, asks and waits for the answer, which may come in parts, until ctx ends.
 func Ask(ctx context.Context, q Question) ([]byte, error) {
 	c, err := newDialer(ctx, q.TLS, q.Proxy).dial(ctx, q.Addr)
 	if err != nil {
@@ -46,7 +48,7 @@ func (q Question) askOver(ctx context.Context, c *dialled) ([]byte, error) {
 		return nil, connectError(q.Addr, err)
 	}
 	defer nc.Close()
-	m, err := nc.RequestWithContext(ctx, q.Subject(nc.ConnectedServerName()), q.Data)
+	m, err := replies.Request(ctx, nc, &nats.Msg{Subject: q.Subject(nc.ConnectedServerName()), Data: q.Data})
 	if errors.Is(err, nats.ErrNoResponders) {
 		err = ErrNoResponder
 	}

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+
+	"github.com/causeway-sync/causeway/internal/cluster/replies"
 )
 
 // Ask sends a question and returns at once: questions arrive in the order of the calls. then is
@@ -36,7 +38,7 @@ func (l *Link) Ask(subject string, data []byte, wait time.Duration, then func(an
 				then(nil, fmt.Errorf("%w on %s", ErrNoResponder, subject))
 				return
 			}
-			then(m.Data, nil)
+			then(m.Data, replies.Failure(m))
 		})
 	})
 	if err == nil {

@@ -62,7 +62,7 @@ func (l *Link) PublishFrame(ctx context.Context, subject string, data []byte, ms
 	if msgID != "" {
 		m.Header = nats.Header{nats.MsgIdHdr: {msgID}, nats.ExpectedLastSubjSeqHdr: {strconv.FormatUint(expect, 10)}}
 	}
-	answer, err := l.call(ctx, m)
+	answer, err := l.call(ctx, m, inOneMessage)
 	if errors.Is(err, ErrNoResponder) {
 		err = fmt.Errorf("%w: no response from stream", ErrUnknownOutcome)
 	}
@@ -109,7 +109,7 @@ func (l *Link) SubjectHead(ctx context.Context, stream, subject string,
 			return fail(err)
 		}
 	}
-	m, err := l.call(ctx, question)
+	m, err := l.call(ctx, question, inOneMessage)
 	if err != nil {
 		return fail(err)
 	}

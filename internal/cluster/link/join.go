@@ -12,6 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/replies"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
@@ -141,7 +142,7 @@ func Administer(ctx context.Context, data string, ask trust.AdminAsk) (told trus
 	for try := 1; ; try++ {
 		told, err = administer(ctx, own, data, ask)
 		_, refused := errors.AsType[*refusedError](err)
-		if err == nil || refused || try == administerTries {
+		if err == nil || refused || errors.Is(err, replies.ErrFailed) || try == administerTries {
 			return told, err
 		}
 		if lifecycle.Sleep(ctx, administerPause) != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/replies"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/sync/liveness"
 )
@@ -401,8 +402,20 @@ func (l *Link) Stats() Stats {
 	return Stats{Reconnects: l.reconnects.Load(), SlowConsumers: l.dropped.Load()}
 }
 
+// requester sends a question on a connection, and waits for the answer.
+type requester func(context.Context, *nats.Conn, *nats.Msg) (*nats.Msg, error)
+
+// inOneMessage is the requester for an answer that fits one message. It needs no subscription of its own.
+func inOneMessage(ctx context.Context, nc *nats.Conn, question *nats.Msg) (*nats.Msg, error) {
+	answer, err := nc.RequestMsgWithContext(ctx, question)
+	if err != nil {
+		return nil, err
+	}
+	return answer, replies.Failure(answer)
+}
+
 // call is one request on the link, ended by its context or by the link's loss.
-func (l *Link) call(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
+func (l *Link) call(ctx context.Context, m *nats.Msg, request requester) (*nats.Msg, error) {
 	if _, ok := ctx.Deadline(); !ok {
 		return nil, errors.New("link: a request needs a deadline")
 	}
@@ -428,7 +441,7 @@ func (l *Link) call(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
 		return nil, err
 	}
 	m.Subject = l.via(nc, m.Subject)
-	answer, err := nc.RequestMsgWithContext(ctx, m)
+	answer, err := request(ctx, nc, m)
 	switch {
 	case err == nil:
 		return answer, nil
@@ -447,7 +460,16 @@ func (l *Link) call(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
 // Request sends data and waits for one answer; ctx needs a deadline. Errors are
 // [ErrDown], [ErrNoResponder], [ErrUnknownOutcome] and [ErrRefused].
 func (l *Link) Request(ctx context.Context, subject string, data []byte) ([]byte, error) {
-	m, err := l.call(ctx, &nats.Msg{Subject: subject, Data: data})
+	return l.request(ctx, subject, data, inOneMessage)
+}
+
+// RequestLong is [Link.Request] for an answer that may come in parts; see package replies.
+func (l *Link) RequestLong(ctx context.Context, subject string, data []byte) ([]byte, error) {
+	return l.request(ctx, subject, data, replies.Request)
+}
+
+func (l *Link) request(ctx context.Context, subject string, data []byte, by requester) ([]byte, error) {
+	m, err := l.call(ctx, &nats.Msg{Subject: subject, Data: data}, by)
 	if err != nil {
 		return nil, fmt.Errorf("request to %s: %w", subject, err)
 	}

@@ -9,10 +9,13 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/replies"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 	"github.com/causeway-sync/causeway/protocol"
 )
+
+var errBusy = errors.New("too many questions of other regions at once")
 
 // Hear takes a message of a core node of another region. It does not wait. No such message reaches this region's JetStream,
 // and each answer has only what the placement allows that region.
@@ -29,11 +32,13 @@ func (s *Service) Hear(from trust.Identity, m trust.Message) error {
 	select {
 	case s.slots <- struct{}{}:
 	default:
-		return errors.New("too many questions of other regions at once")
+		return errors.Join(errBusy, replies.Fail(s.cfg.Bus.Conn(), m.Reply, errBusy.Error()))
 	}
 	go func() {
 		defer func() { <-s.slots }()
 		if err := s.answer(from.Region, m); err != nil {
+			// The reason stays here, because it may name a space that the other region must not hear of.
+			err = errors.Join(err, replies.Fail(s.cfg.Bus.Conn(), m.Reply, "the log of "+s.name+" says why"))
 			s.cfg.Log.Warn("question of another region not answered", slog.String("node", from.Name), slog.Any("error", err))
 		}
 	}()

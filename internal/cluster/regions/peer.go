@@ -180,7 +180,7 @@ func requestWithin[T any](ctx context.Context, p *peer, wait time.Duration, subj
 	}
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	if data, err = p.link.Request(ctx, subject, data); err == nil {
+	if data, err = p.link.RequestLong(ctx, subject, data); err == nil {
 		err = json.Unmarshal(data, &told)
 	}
 	return told, err
