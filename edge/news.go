@@ -25,6 +25,7 @@ type news struct {
 	// certified takes a new certificate of this node, and that of its issuer.
 	certified func(certificate, issuer []byte)
 	log       *slog.Logger
+	exchange  trust.Fetch    // owned by Run
 	due       lifecycle.Bell // has a value when there may be something new; closed by nobody
 	// heard counts the reasons to ask, and settled is its value when the last exchange that succeeded began.
 	heard, settled atomic.Uint64
@@ -87,43 +88,39 @@ func (n *news) Run(ctx context.Context) error {
 	}
 }
 
-// fetch takes the records of the core, and sends back those that the core lacks.
+// fetch takes the records that this edge lacks, and sends back those that the core lacks.
 func (n *news) fetch(ctx context.Context) error {
 	var ask trust.NewsAsk
-	n.records.Read(func(b *trust.Ledger) { ask = b.Ask() })
-	listed := make(map[string]bool)
-	for {
-		told, err := n.question(ctx, ask)
-		if err != nil {
-			return err
+	var told trust.NewsTold
+	var unkept error // the exchange goes on when this edge's disk is full
+	n.records.Read(func(b *trust.Ledger) { ask = n.exchange.Begin(b) })
+	for more := true; more; {
+		var err error
+		if told, err = n.question(ctx, ask); err != nil {
+			return errors.Join(unkept, err)
 		}
 		added, err := n.records.Add(told.All()...)
 		if added > 0 {
 			n.moved()
 		}
-		for _, r := range told.All() {
-			listed[r.Name] = true
+		unkept = errors.Join(unkept, err)
+		n.records.Read(func(b *trust.Ledger) { ask, more, err = n.exchange.Next(b, told) })
+		if err != nil {
+			return errors.Join(unkept, err)
 		}
-		if err == nil && told.More && len(told.Records) > 0 {
-			ask.After = told.Records[len(told.Records)-1].Name
-			continue
-		}
-		if err == nil && len(told.Certificate) > 0 {
-			n.certified(told.Certificate, told.Issuer)
-		} else if err == nil && len(told.Narrower) > 0 {
-			n.certified(told.Narrower, told.Issuer)
-		}
-		if told.Wants && !told.More { // also when this edge's disk is full
-			err = errors.Join(err, n.sendBack(ctx, listed))
-		}
-		return err
 	}
+	if unkept == nil && len(told.Certificate) > 0 {
+		n.certified(told.Certificate, told.Issuer)
+	} else if unkept == nil && len(told.Narrower) > 0 {
+		n.certified(told.Narrower, told.Issuer)
+	}
+	return errors.Join(unkept, n.sendBack(ctx))
 }
 
-// sendBack gives the core the records that it has not listed.
-func (n *news) sendBack(ctx context.Context, listed map[string]bool) error {
+// sendBack gives the core the records that it lacks.
+func (n *news) sendBack(ctx context.Context) error {
 	var asks []trust.NewsAsk
-	n.records.Read(func(b *trust.Ledger) { asks = b.Lacking(listed) })
+	n.records.Read(func(b *trust.Ledger) { asks = n.exchange.Returns(b) })
 	for _, ask := range asks {
 		if _, err := n.question(ctx, ask); err != nil {
 			return err

@@ -248,7 +248,7 @@ func (w *world) tell(c *node) {
 				}
 			}
 		} else if o.link.up && o.link.server == c {
-			lacks = c.member.ledger.News(trust.NewsAsk{Sum: o.member.ledger.Sum()}).Records
+			lacks = c.member.ledger.News(1, trust.NewsAsk{Sum: o.member.ledger.Sum()}).Records
 		}
 		heard := func([]byte) { o.run(func() { o.learn(lacks) }) }
 		switch {

@@ -14,8 +14,8 @@
 // counted; an Attach is answered with code 8, a frame with 403.
 //
 // cw.join.CORE.ID is for who has an invitation, cw.admin.CORE for who has the core node's certificate, both with JSON.
-// The stream CW_TRUST keeps signed records that never change. Edges hold some of them, and send back those that a restored
-// core lacks ([Ledger.Returned]).
+// The stream CW_TRUST keeps signed records that never change. Edges fetch some of them ([Fetch]), and send back those that a
+// restored core lacks ([Ledger.Returned]).
 //
 // The package is pure: keys, randomness and time are arguments.
 package trust

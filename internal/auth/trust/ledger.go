@@ -68,7 +68,7 @@ type Node struct {
 }
 
 // Ledger is the state that the records of a cluster add up to. The order in which they
-// are added does not matter.
+// are added does not matter. One goroutine at a time may use it, even to read.
 type Ledger struct {
 	root    *x509.Certificate
 	records map[string]Record
@@ -92,6 +92,8 @@ type Ledger struct {
 
 	order      []string // names of the records, as they were added
 	news       []string // names of those that edges may have, sorted
+	newsOrder  []string // the same, as they were added
+	sum        []byte   // of news; nil until [Ledger.Sum] is called
 	maps       region.History
 	everywhere []Everywhere        // as they were added
 	coreNames  []string            // of all nodes that were ever core nodes, sorted
@@ -171,6 +173,7 @@ func (l *Ledger) Add(r Record) (bool, error) {
 	if forEdges(r.Name) {
 		i, _ := slices.BinarySearch(l.news, r.Name)
 		l.news = slices.Insert(l.news, i, r.Name)
+		l.newsOrder, l.sum = append(l.newsOrder, r.Name), nil
 	}
 	return true, nil
 }

@@ -98,7 +98,7 @@ func TestLedgerRefuses(t *testing.T) {
 	}
 }
 
-// TestNews has an edge catch up with a thousand records, and then ask again.
+// TestNews has an edge of release 0.6.0 catch up with a thousand records, and then ask again.
 func TestNews(t *testing.T) {
 	t.Parallel()
 	acme := found(t, "acme")
@@ -117,7 +117,7 @@ func TestNews(t *testing.T) {
 	}
 	ask, answers := trust.NewsAsk{Sum: edge.Sum()}, 0
 	for more := true; more; answers++ {
-		told := all.News(ask)
+		told := all.News(1, ask)
 		for _, r := range told.Records {
 			add(edge, r)
 		}
@@ -128,7 +128,7 @@ func TestNews(t *testing.T) {
 	if len(edge.Records()) != revoked || answers < 2 {
 		t.Errorf("%d records after %d answers", len(edge.Records()), answers)
 	}
-	if told := all.News(trust.NewsAsk{Sum: edge.Sum()}); len(told.Records) != 0 || told.More {
+	if told := all.News(1, trust.NewsAsk{Sum: edge.Sum()}); len(told.Records) != 0 || told.More {
 		t.Errorf("who knows everything is told %d records", len(told.Records))
 	}
 }

@@ -15,19 +15,22 @@ const NewsSubject = "cw.news"
 // maxNews bounds the records in an answer, in bytes.
 const maxNews = 256 << 10
 
-// NewsAsk asks for the records that edges may have: those of core nodes, of revoked
-// nodes, and of revoked tokens.
+// NewsAsk asks for the records that edges may have: those of core nodes, of revoked nodes, and of revoked tokens. [Fetch] makes
+// these questions. Each has one of Seen, List, Names and Records.
 type NewsAsk struct {
-	Sum   []byte `json:"sum"`             // of those that the edge has, see [Ledger.News]
-	After string `json:"after,omitempty"` // only those with later names
+	Sum   []byte `json:"sum"`             // of those that the edge has, see [Ledger.Sum]
+	After string `json:"after,omitempty"` // see legacy_news.go
 	Sent  bool   `json:"sent,omitempty"`  // the edge was retired, and the core has all that it wrote
 	// Secured says that the edge has the [SecuredRecord]. That record is not part of Sum, which earlier versions calculate without it.
 	Secured bool `json:"secured,omitempty"`
 	// Map and Concurrent name the records of the maps that are in force at the edge. Maps are not part of Sum either.
 	Map        string   `json:"map,omitempty"`
 	Concurrent []string `json:"concurrent_maps,omitempty"`
-	// Records are those that the edge has and the core lacks; see [NewsTold.Wants]. The answer to them is empty.
+	// Records are those that the edge has and the core lacks; see [Fetch.Returns]. The answer to them is empty.
 	Records []Record `json:"records,omitempty"`
+	Seen    *int     `json:"seen,omitempty"`  // asks for the records that the core node got after its first so many
+	List    *Cursor  `json:"list,omitempty"`  // asks for the names after this place
+	Names   []string `json:"names,omitempty"` // asks for these records
 }
 
 func (ask NewsAsk) maps() []string {
@@ -40,18 +43,19 @@ func (ask NewsAsk) maps() []string {
 // NewsTold answers a [NewsAsk]: no record if both sides have the same.
 type NewsTold struct {
 	Records []Record `json:"records,omitempty"`
-	More    bool     `json:"more,omitempty"`    // there are some with later names
+	More    bool     `json:"more,omitempty"`    // there is a further page of Records or List
 	Secured *Record  `json:"secured,omitempty"` // the [SecuredRecord], if there is one
 	Placed
-	// Wants says that the two sides differ, and that the answers list all that the core has. The edge then sends what the core
-	// lacks: the core may have been restored from a backup.
+	// Wants says that the core lacks the edge's [SecuredRecord] or one of its maps. In a legacy answer it also says that the sums differ.
 	Wants bool `json:"wants,omitempty"`
 	// Certificate is for the edge itself, if it has another one than it showed, with more
 	// rights. Issuer is the certificate of its issuer.
 	Certificate []byte `json:"certificate,omitempty"`
 	Issuer      []byte `json:"issuer,omitempty"`
 	// Narrower stands in the place of Certificate if it lacks a right. Earlier versions would take that at once.
-	Narrower []byte `json:"narrower,omitempty"`
+	Narrower []byte     `json:"narrower,omitempty"`
+	Sum      []byte     `json:"sum,omitempty"`  // of the core node's records; only a legacy answer has none
+	List     *NamesTold `json:"list,omitempty"` // answers [NewsAsk.List]
 }
 
 // forEdges reports whether edges may have a record. Invitations hold secrets, and which other
@@ -61,56 +65,53 @@ func forEdges(name string) bool {
 		strings.HasPrefix(name, tokenRecord)
 }
 
-// Sum is the hash of the names of what edges may have.
+// Sum is the hash of the names of what edges may have. The caller must not change it.
 func (l *Ledger) Sum() []byte {
-	sum := sha256.New()
-	for _, name := range l.news {
-		sum.Write([]byte(name + "\n")) // a hash never returns an error
+	if l.sum == nil {
+		sum := sha256.New()
+		for _, name := range l.news {
+			sum.Write([]byte(name + "\n")) // a hash never returns an error
+		}
+		l.sum = sum.Sum(nil)
 	}
-	return sum.Sum(nil)
+	return l.sum
 }
 
 // Ask returns the question with which an edge begins.
 func (l *Ledger) Ask() NewsAsk {
-	ask := NewsAsk{Sum: l.Sum(), Secured: l.Has(SecuredRecord)}
+	ask := NewsAsk{Sum: l.Sum(), Seen: new(len(l.newsOrder)), Secured: l.Has(SecuredRecord)}
 	if names := l.maps.Latest(); len(names) > 0 {
 		ask.Map, ask.Concurrent = names[0], names[1:]
 	}
 	return ask
 }
 
-// News answers an edge.
-func (l *Ledger) News(ask NewsAsk) (told NewsTold) {
+// News answers an edge. run names this process, as in [Ledger.Names]. The work is that of the answer's size, apart from the first
+// [Ledger.Sum] after a new record.
+func (l *Ledger) News(run uint64, ask NewsAsk) (told NewsTold) {
 	secured, isSecured := l.records[SecuredRecord]
 	told.Placed = l.Placed(ask)
-	told.Wants = ask.After != "" || string(ask.Sum) != string(l.Sum()) || ask.Secured && !isSecured ||
-		slices.ContainsFunc(ask.maps(), func(name string) bool { return !l.Has(name) })
-	if isSecured && (told.Wants || !ask.Secured) {
+	told.Wants = ask.Secured && !isSecured || slices.ContainsFunc(ask.maps(), func(name string) bool { return !l.Has(name) })
+	if isSecured && !ask.Secured {
 		told.Secured = &secured
 	}
-	if told.Wants {
-		var later []Record
-		for _, name := range l.news {
-			if name > ask.After {
-				later = append(later, l.records[name])
-			}
-		}
-		told.Records = firstPage(later)
+	if ask.isLegacy() {
+		return l.legacyNews(ask, told)
+	}
+	told.Sum = l.Sum()
+	switch {
+	case string(ask.Sum) == string(told.Sum):
+	case ask.Seen != nil:
+		later := rest(l.newsOrder, *ask.Seen)
+		told.Records = l.pick(later, forEdges)
 		told.More = len(told.Records) < len(later)
+	case ask.List != nil:
+		told.List = new(pageOf(l.newsOrder, run, *ask.List))
+		told.More = told.List.Next.Seen < len(l.newsOrder)
+	default:
+		told.Records = l.pick(ask.Names, forEdges)
 	}
 	return told
-}
-
-// firstPage returns as many of the records as fit into one message.
-func firstPage(records []Record) []Record {
-	size := 0
-	for i, r := range records {
-		if size > maxNews {
-			return records[:i]
-		}
-		size += len(r.Name) + len(r.Body) + len(r.Issuer) + len(r.Signature)
-	}
-	return records
 }
 
 // All returns the records in an answer.
@@ -120,20 +121,6 @@ func (t NewsTold) All() []Record {
 		all = append(all, *t.Secured)
 	}
 	return all
-}
-
-// Lacking returns the messages with which an edge sends back its records, apart from those that the core has listed.
-func (l *Ledger) Lacking(listed map[string]bool) (asks []NewsAsk) {
-	latest := l.maps.Latest()
-	rest := slices.DeleteFunc(l.Records(), func(r Record) bool {
-		return listed[r.Name] || !fromEdges(r.Name) && !slices.Contains(latest, r.Name)
-	})
-	for len(rest) > 0 {
-		ask := l.Ask()
-		ask.Records = firstPage(rest)
-		asks, rest = append(asks, ask), rest[len(ask.Records):]
-	}
-	return asks
 }
 
 // fromEdges reports whether a core node takes a record from an edge. No such record lets an edge in or gives it a right.

@@ -62,7 +62,10 @@ func ViaSubject(core, node, subject string) string {
 }
 
 // ViaSubjects takes what all nodes give to a core node.
-func ViaSubjects(core string) string { return viaPrefix + protocol.Token(core) + ".*.>" }
+func ViaSubjects(core string) string { return ViaAny(core, ">") }
+
+// ViaAny takes what all nodes give to a core node for one subject.
+func ViaAny(core, subject string) string { return viaPrefix + protocol.Token(core) + ".*." + subject }
 
 // ParseVia gives the node and the subject of what [ViaSubject] wrote.
 func ParseVia(subject string) (node, rest string, err error) {

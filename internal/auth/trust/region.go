@@ -202,24 +202,6 @@ func (l *Ledger) Introduction(core string) []Record {
 	return l.Pick([]string{coreRecord + l.lastOfCore(core)})
 }
 
-// NamesAfter lists the records that other regions may have, in the order in which this process got them, after the first so many.
-// next is where to go on.
-func (l *Ledger) NamesAfter(seen, most int) (names []string, next int) {
-	rest := l.order[min(max(seen, 0), len(l.order)):]
-	rest = rest[:min(len(rest), most)]
-	return slices.DeleteFunc(slices.Clone(rest), staysInRegion), seen + len(rest)
-}
-
-// Pick returns the named records for another region, as many as fit into one message.
-func (l *Ledger) Pick(names []string) (list []Record) {
-	for _, name := range names {
-		if r, ok := l.records[name]; ok && !staysInRegion(name) {
-			list = append(list, r)
-		}
-	}
-	return firstPage(list)
-}
-
 // Crosses reports whether a record may come from another region. An invitation from there would let a stranger in here.
 func (r Record) Crosses() bool { return !staysInRegion(r.Name) }
 

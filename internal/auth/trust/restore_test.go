@@ -48,35 +48,6 @@ func (f founded) revoke(t testing.TB, l *trust.Ledger, name string, now time.Tim
 	}
 }
 
-// exchange does what an edge does when it asks for news, and returns how many records it sent.
-func exchange(t testing.TB, edge, core *trust.Ledger) (sent int) {
-	t.Helper()
-	ask, listed := edge.Ask(), map[string]bool{}
-	told := trust.NewsTold{More: true}
-	for told.More {
-		told = core.News(ask)
-		addAll(t, edge, told.All()...)
-		for _, r := range told.All() {
-			listed[r.Name] = true
-		}
-		if told.More {
-			ask.After = told.Records[len(told.Records)-1].Name
-		}
-	}
-	if !told.Wants {
-		return 0
-	}
-	for _, back := range edge.Lacking(listed) {
-		good, err := core.Returned(back.Records)
-		if err != nil {
-			t.Fatal(err)
-		}
-		addAll(t, core, good...)
-		sent += len(back.Records)
-	}
-	return sent
-}
-
 // TestEdgeReturnsRecords: both sides have more records than fit into a message, and each lacks some of the other's.
 func TestEdgeReturnsRecords(t *testing.T) {
 	t.Parallel()
@@ -87,18 +58,18 @@ func TestEdgeReturnsRecords(t *testing.T) {
 		addAll(t, edge, acme.record(t, fmt.Sprintf("revoked.%de", i), trust.Revoked{}))
 		addAll(t, core, acme.record(t, fmt.Sprintf("revoked.%dc", i), trust.Revoked{}))
 	}
-	if sent := exchange(t, edge, core); sent != each || edge.Revoked() != 2*each || core.Revoked() != 2*each {
+	if sent := exchange(t, edge, core).returned; sent != each || edge.Revoked() != 2*each || core.Revoked() != 2*each {
 		t.Errorf("the edge sent %d records and has %d, the core has %d", sent, edge.Revoked(), core.Revoked())
 	}
 	sum := core.Sum()
 	addAll(t, edge, acme.record(t, trust.SecuredRecord, struct{}{}))
-	if sent := exchange(t, edge, core); sent != 1 || !core.Has(trust.SecuredRecord) {
+	if sent := exchange(t, edge, core).returned; sent != 1 || !core.Has(trust.SecuredRecord) {
 		t.Errorf("the edge sent %d records, want that the cluster is secured", sent)
 	}
-	if told := core.News(trust.NewsAsk{Sum: sum}); len(told.Records) > 0 || told.Secured == nil {
+	if told := core.News(1, trust.NewsAsk{Sum: sum}); len(told.Records) > 0 || told.Secured == nil {
 		t.Errorf("an edge of an earlier version that has everything gets %d records", len(told.Records))
 	}
-	if told := core.News(edge.Ask()); told.Wants || len(told.All()) > 0 {
+	if told := core.News(1, edge.Ask()); told.Wants || len(told.All()) > 0 {
 		t.Errorf("both have the same, and the core says %+v", told)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	mathrand "math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -60,6 +61,7 @@ type Config struct {
 type Ledger struct {
 	cfg            Config
 	records        *credentials.Records
+	run            uint64          // names this process in the cursors of edges
 	revokedAtStart int             // core nodes; those never get a connection
 	there          chan struct{}   // closed when the stream is there
 	once           sync.Once       // closes there
@@ -87,7 +89,7 @@ func Open(cfg Config) (*Ledger, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &Ledger{cfg: cfg, records: records, stored: make(map[string]bool), there: make(chan struct{}),
+	l := &Ledger{cfg: cfg, records: records, run: mathrand.Uint64() | 1, stored: make(map[string]bool), there: make(chan struct{}),
 		due: lifecycle.NewBell(), warned: make(map[string]bool), strangers: make(map[string][]*x509.Certificate)}
 	l.revokedAtStart = l.revokedCores()
 	return l, nil
@@ -95,6 +97,12 @@ func Open(cfg Config) (*Ledger, error) {
 
 // Read calls read with the records that this node has. The function must not keep its argument.
 func (l *Ledger) Read(read func(*trust.Ledger)) { l.records.Read(read) }
+
+// News answers an edge that asks for records.
+func (l *Ledger) News(ask trust.NewsAsk) (told trust.NewsTold) {
+	l.Read(func(b *trust.Ledger) { told = b.News(l.run, ask) })
+	return told
+}
 
 // take adds a record to what this node knows.
 func (l *Ledger) take(r trust.Record, stored bool) error {

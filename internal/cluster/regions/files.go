@@ -66,9 +66,9 @@ func (r *recentFiles) after(seen int) (page []protocol.File, next int, ok bool) 
 
 // filesAsk is where the asker stands. The zero value begins with the whole list.
 type filesAsk struct {
-	Recent cursor `json:"recent"`
-	Map    int    `json:"map"`            // the number under which the list was filtered
-	Page   string `json:"page,omitempty"` // of the whole list; empty: that is done
+	Recent trust.Cursor `json:"recent"`
+	Map    int          `json:"map"`            // the number under which the list was filtered
+	Page   string       `json:"page,omitempty"` // of the whole list; empty: that is done
 }
 
 type filesTold struct {
@@ -82,7 +82,7 @@ func (s *Service) tellFiles(to string, ask filesAsk) (told filesTold, _ error) {
 	anew := !known || ask.Recent.Run != s.run || ask.Map != placed.Number
 	if anew {
 		_, end, _ := s.recent.after(-1)
-		ask = filesAsk{Recent: cursor{s.run, end}, Map: placed.Number}
+		ask = filesAsk{Recent: trust.Cursor{Run: s.run, Seen: end}, Map: placed.Number}
 	}
 	if told.Next = ask; anew || ask.Page != "" {
 		page, err := s.cfg.Files.Page(ask.Page)

@@ -13,7 +13,7 @@ func TestGoldenMessages(t *testing.T) {
 	t.Parallel()
 	golden.JSON(t, map[string]any{
 		"namesAsk":    namesAsk{},
-		"namesTold":   namesTold{},
+		"namesTold":   trust.NamesTold{},
 		"recordsAsk":  []string{},
 		"recordsTold": []trust.Record{},
 		"filesAsk":    filesAsk{},

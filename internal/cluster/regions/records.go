@@ -4,40 +4,23 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"math"
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 )
 
-// Trust records are signed, and their order does not matter. So a node lists the names that another region has, and asks for
-// the records that it lacks. A node also sends each record that it signs at once: if its region is lost a moment later, the
-// other regions need the record to let a new edge in, or to keep a revoked edge out.
-
-const pageNames = 4096
-
-// cursor is a place in a list that one process keeps. Another process begins its list anew.
-type cursor struct {
-	Run  uint64 `json:"run"`
-	Seen int    `json:"seen"`
-}
+// A node lists the names of another region's trust records, and asks for the records that it lacks; see [trust.Ledger.Names].
+// A node also sends each record that it signs at once: if its region is lost a moment later, the other regions need the record to
+// let a new edge in, or to keep a revoked edge out.
 
 type namesAsk struct {
-	After cursor `json:"after"`
+	After trust.Cursor `json:"after"`
 	// Own has the asker's address, since a new region is known by nothing else, and the records that the asker has just signed.
 	Own []trust.Record `json:"own,omitempty"`
 }
 
-type namesTold struct {
-	Names []string `json:"names,omitempty"`
-	Next  cursor   `json:"next"`
-}
-
-func (s *Service) tellNames(ask namesAsk) (told namesTold, _ error) {
-	if told.Next.Run = s.run; ask.After.Run != s.run {
-		ask.After.Seen = 0
-	}
-	s.cfg.Ledger.Read(func(b *trust.Ledger) { told.Names, told.Next.Seen = b.NamesAfter(ask.After.Seen, pageNames) })
+func (s *Service) tellNames(ask namesAsk) (told trust.NamesTold, _ error) {
+	s.cfg.Ledger.Read(func(b *trust.Ledger) { told = b.Names(s.run, ask.After) })
 	return told, s.cfg.Ledger.TakeAbroad(ask.Own)
 }
 
@@ -48,14 +31,14 @@ func (s *Service) tellRecords(names []string) (records []trust.Record, _ error) 
 
 type recordsPoll struct {
 	*peer
-	at         cursor
+	at         trust.Cursor
 	introduced string // the record of this node that the other node is known to have
 	offered    int    // how many records of the ledger [recordsPoll.unsent] has passed
 }
 
 func newRecordsPoll(p *peer) *recordsPoll {
 	poll := &recordsPoll{peer: p}
-	p.s.cfg.Ledger.Read(func(b *trust.Ledger) { _, poll.offered = b.NamesAfter(0, math.MaxInt) })
+	p.s.cfg.Ledger.Read(func(b *trust.Ledger) { _, poll.offered = b.NamesAfter(0) })
 	return poll
 }
 
@@ -64,7 +47,7 @@ func newRecordsPoll(p *peer) *recordsPoll {
 func (p *recordsPoll) unsent() (records []trust.Record) {
 	p.s.cfg.Ledger.Read(func(b *trust.Ledger) {
 		var names []string
-		names, p.offered = b.NamesAfter(p.offered, math.MaxInt)
+		names, p.offered = b.NamesAfter(p.offered)
 		records = b.Pick(names)
 	})
 	return slices.DeleteFunc(records, func(r trust.Record) bool { return !bytes.Equal(r.Issuer, p.s.cfg.Own.Issuer.Certificate.Raw) })
@@ -76,7 +59,7 @@ func (p *recordsPoll) do(ctx context.Context) error {
 		p.s.cfg.Ledger.Read(func(b *trust.Ledger) {
 			address = slices.DeleteFunc(b.Introduction(p.s.name), func(r trust.Record) bool { return r.Name == p.introduced })
 		})
-		told, err := request[namesTold](ctx, p.peer, namesSubject, namesAsk{After: p.at, Own: slices.Concat(address, p.unsent())})
+		told, err := request[trust.NamesTold](ctx, p.peer, namesSubject, namesAsk{After: p.at, Own: slices.Concat(address, p.unsent())})
 		if err != nil {
 			return err
 		}

@@ -106,9 +106,8 @@ func (r *Relay) tellNews(to gate.Visitor, m *nats.Msg) error {
 	if err := r.endWithdrawal(to); err != nil {
 		return err // the edge asks again
 	}
-	var told trust.NewsTold
+	told := r.Ledger.News(ask)
 	r.Ledger.Read(func(b *trust.Ledger) {
-		told = b.News(ask)
 		if told.Certificate, told.Issuer = b.Newest(to.Who, to.Certificate); told.Certificate == nil {
 			told.Narrower, told.Issuer = b.Narrower(to.Who, to.Certificate)
 		}

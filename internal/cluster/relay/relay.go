@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -51,35 +52,52 @@ type Relay struct {
 	Log        *slog.Logger
 }
 
+// slowQuestions are the subjects whose answers wait for the trust records, the disk or a signature. Each has a subscription of its
+// own, and so a goroutine and a queue, so that no frame waits for such an answer.
+var slowQuestions = []string{trust.NewsSubject, trust.WebSubject, trust.RevokeSubject, trust.ReadySubject}
+
 // Run publishes for the edges that are connected here what [trust.Identity.Pass] lets
 // through, until ctx ends.
 func (r *Relay) Run(ctx context.Context) error {
-	sub, err := r.Bus.Conn().Subscribe(trust.ViaSubjects(r.Own.Who.Name), func(m *nats.Msg) {
-		if err := r.pass(m); errors.Is(err, trust.ErrQuota) || errors.Is(err, trust.ErrMoved) {
+	for _, subject := range slowQuestions {
+		if err := r.listen(trust.ViaAny(r.Own.Who.Name, subject), nil); err != nil {
+			return err
+		}
+	}
+	if err := r.listen(trust.ViaSubjects(r.Own.Who.Name), slowQuestions); err != nil {
+		return err
+	}
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+// listen handles the messages at via one after the other, apart from those for some subjects.
+func (r *Relay) listen(via string, except []string) error {
+	sub, err := r.Bus.Conn().Subscribe(via, func(m *nats.Msg) {
+		name, subject, err := trust.ParseVia(m.Subject)
+		if err == nil && !slices.Contains(except, subject) {
+			err = r.pass(name, subject, m)
+		}
+		if errors.Is(err, trust.ErrQuota) || errors.Is(err, trust.ErrMoved) {
 			r.Log.Debug("message of an edge has to wait", slog.Any("error", err))
 		} else if err != nil {
 			r.Dropped()
 			r.Log.Warn("message of an edge refused", slog.String("subject", m.Subject), slog.Any("error", err))
 		}
 	})
+	if err == nil {
+		err = sub.SetPendingLimits(-1, viaBytes)
+	}
 	if err != nil {
 		return fmt.Errorf("listen to edges: %w", err)
 	}
-	if err := sub.SetPendingLimits(-1, viaBytes); err != nil {
-		return fmt.Errorf("listen to edges: %w", err)
-	}
-	<-ctx.Done()
-	return ctx.Err()
+	return nil
 }
 
-// viaBytes is how much of what edges said may wait. More is lost, and sent again.
+// viaBytes is how much of what edges said may wait in one queue. More is lost, and sent again.
 const viaBytes = 64 << 20
 
-func (r *Relay) pass(m *nats.Msg) error {
-	name, subject, err := trust.ParseVia(m.Subject)
-	if err != nil {
-		return err
-	}
+func (r *Relay) pass(name, subject string, m *nats.Msg) error {
 	from, ok := r.Edge(name)
 	if !ok {
 		return fmt.Errorf("%s is not connected here: %w", name, trust.ErrForbidden)

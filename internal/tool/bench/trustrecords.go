@@ -70,7 +70,7 @@ func ledgerFigures(book *trust.Ledger, lines [][]byte) ([]sample, error) {
 	ask, answers := book.Ask(), make([]time.Duration, 21)
 	for i := range answers {
 		began := time.Now()
-		if book.News(ask).Wants {
+		if len(book.News(1, ask).All()) > 0 {
 			return nil, errors.New("the ledger has news for an edge that knows everything")
 		}
 		answers[i] = time.Since(began)
