@@ -80,6 +80,9 @@ func (c *Client) send(ctx context.Context, node string, call *Call, patience tim
 		return nil, err
 	}
 	dog.watchRequest(r, call.Body)
+	if call.streamed != nil {
+		r.Body, r.ContentLength = io.NopCloser(call.streamed), -1
+	}
 	resp, err := c.request(r)
 	if err != nil {
 		dog.stop()

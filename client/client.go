@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/url"
@@ -147,6 +148,7 @@ type Call struct {
 	age     age               // of a write; by default it counts from the first attempt
 
 	ageHeaders map[string]string // state the age in one request; see [ageForm]
+	streamed   io.Reader         // is sent in place of Body, by a call that is not repeated
 }
 
 // withoutEcho is a write whose answer is not wanted. Nodes of earlier versions send it all the same.

@@ -220,6 +220,14 @@ func (c *Client) UnconfirmedBackup(ctx context.Context, earlier []byte, partial 
 	return c.backup(ctx, http.MethodPost, "/v1/backup/increment"+query, earlier)
 }
 
+// StreamedIncrement is [Client.UnconfirmedBackup] for an earlier backup whose spaces do not fit into its head. earlier has
+// the head and the spaces, as the command causeway backup --since sends them. It can be read only once, so the call is
+// not repeated. A node of a release before 0.7.0 refuses the call.
+func (c *Client) StreamedIncrement(ctx context.Context, earlier io.Reader, partial bool) (io.ReadCloser, error) {
+	path := "/v1/backup/increment?streamed=true&unconfirmed=true&partial=" + strconv.FormatBool(partial)
+	return c.openStream(ctx, c.nodes[c.at.Load()], &Call{Method: http.MethodPost, Path: path, streamed: earlier}, unwatched)
+}
+
 // isFile reports whether an answer can be a file from a node: that has a media type, and never HTML.
 func isFile(h http.Header) bool {
 	media := h.Get("Content-Type")
@@ -238,17 +246,22 @@ func (c *Client) stream(ctx context.Context, call Call) (body io.ReadCloser, err
 		if call.seen != nil {
 			patience = t.patience(ctx, c, &call)
 		}
-		resp, err := c.send(ctx, node, &call, patience)
-		switch {
-		case err != nil:
-			return err
-		case resp.StatusCode != http.StatusOK:
-			return errors.Join(call.problem(node, resp), resp.Body.Close())
-		case !isFile(resp.Header):
-			return errors.Join(noAnswer(resp), resp.Body.Close())
-		}
-		body = resp.Body
-		return nil
+		body, err = c.openStream(ctx, node, &call, patience)
+		return err
 	})
 	return body, err
+}
+
+// openStream is one attempt of [Client.stream].
+func (c *Client) openStream(ctx context.Context, node string, call *Call, patience time.Duration) (io.ReadCloser, error) {
+	resp, err := c.send(ctx, node, call, patience)
+	switch {
+	case err != nil:
+		return nil, err
+	case resp.StatusCode != http.StatusOK:
+		return nil, errors.Join(call.problem(node, resp), resp.Body.Close())
+	case !isFile(resp.Header):
+		return nil, errors.Join(noAnswer(resp), resp.Body.Close())
+	}
+	return resp.Body, nil
 }

@@ -45,9 +45,15 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 		}
 		target.earlier = &earlierBackups{name: target.name, keep: *keep}
 	}
-	earlier, err := target.follow(*since)
-	if err != nil {
-		return err
+	var earlier *baseBackup
+	if *since != "" {
+		if earlier, err = openBase(*since, std.in); err != nil {
+			return err
+		}
+		defer earlier.close()
+		if err := target.mayFollow(earlier.index.Head); err != nil {
+			return err
+		}
 	}
 	api, err := node.client()
 	if err != nil {
@@ -58,13 +64,18 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	defer func() { _ = stream.Close() }() // everything wanted is read by then
-	look, err := target.write(stream)
+	look, err := target.write(stream, *asJSON)
 	if err != nil {
 		return fmt.Errorf("backup: %w", err)
 	}
+	if earlier != nil {
+		if err := earlier.drain(); err != nil {
+			return err
+		}
+	}
 	if backup.Whole(look.Head, look.End) {
 		if target.earlier != nil {
-			if err := target.earlier.prune(look.Head); err != nil { // unconfirmed, so that the alert for missing backups fires
+			if err := target.earlier.prune(); err != nil { // unconfirmed, so that the alert for missing backups fires
 				return errors.Join(target.report(look, *asJSON), err)
 			}
 		}
@@ -89,10 +100,13 @@ func confirmBackup(ctx context.Context, node *nodeFlags, api *client.Client, at 
 	return err
 }
 
-// openBackup asks a node for a full backup, or for an increment if earlier is the head of a backup.
-func openBackup(ctx context.Context, api *client.Client, earlier []byte, partial bool) (io.ReadCloser, error) {
-	stream, err := api.UnconfirmedBackup(ctx, earlier, partial)
-	if earlier != nil && isUnknownCall(err) {
+// openBackup asks a node for an increment, or for a full backup if earlier is nil.
+func openBackup(ctx context.Context, api *client.Client, earlier *baseBackup, partial bool) (io.ReadCloser, error) {
+	if earlier == nil {
+		return api.UnconfirmedBackup(ctx, nil, partial)
+	}
+	stream, err := earlier.openIncrement(ctx, api, partial)
+	if isUnknownCall(err) {
 		return nil, fmt.Errorf("the node's release makes no increments; upgrade the node, or leave out --since: %w", err)
 	}
 	return stream, err
@@ -113,10 +127,28 @@ type looking struct {
 	Increments int `json:"increments,omitempty"`
 
 	withKey bool // the command was given a store_key
+	// versions collects the version of each space. It is nil unless they are shown or compared, because they grow with the feeds.
+	versions map[string]string
+}
+
+// newLooking returns a [looking] that collects the versions of the spaces if withVersions is set.
+func newLooking(withVersions bool) *looking {
+	if !withVersions {
+		return &looking{}
+	}
+	return &looking{versions: make(map[string]string)}
 }
 
 // Begin implements [backup.Target].
 func (l *looking) Begin(h backup.Head) error { l.Head = h; return nil }
+
+// Space implements [backup.SpaceTarget].
+func (l *looking) Space(s backup.Space) error {
+	if l.versions != nil {
+		l.versions[s.Name] = s.Version
+	}
+	return nil
+}
 
 // Entry implements [backup.Target].
 func (l *looking) Entry(_, _ []byte) error { return nil }
@@ -127,10 +159,11 @@ func (l *looking) File(protocol.File, io.Reader) error { return nil }
 func (l *looking) print(out io.Writer, done string, asJSON bool) error {
 	if asJSON {
 		l.Position = nil // it means something only to a node
+		l.Spaces, l.SpaceRecords = l.versions, 0
 		return printJSON(out, l)
 	}
 	_, err := fmt.Fprintf(out, "%s %s %s of %s as of %s: %s, %s, %s\n", done, l.Role, plain(l.Node), plain(l.Cluster),
-		printTime(l.At), plural(len(l.Spaces), "space"), plural(int(l.Entries), "record"), plural(int(l.Files), "file"))
+		printTime(l.At), plural(l.SpaceCount(), "space"), plural(int(l.Entries), "record"), plural(int(l.Files), "file"))
 	var notes []string
 	if l.Since != nil {
 		notes = append(notes, "an increment since the backup of "+printTime(l.Since.At))
@@ -192,6 +225,8 @@ func runRestore(ctx context.Context, args []string, std streams) error {
 	var look *looking
 	done := "restored"
 	files, err := increments.chainOf(&backupSource{stdin: std.in}, rest[0], ring)
+	compares := with.node != "" || with.data != ""
+	files.withVersions = *asJSON || compares
 	switch {
 	case err != nil:
 	case len(rest) == 1:
@@ -208,7 +243,7 @@ func runRestore(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return fmt.Errorf("restore %s: %w", rest[0], err)
 	}
-	if with.node == "" && with.data == "" {
+	if !compares {
 		return look.print(std.out, done, *asJSON)
 	}
 	api, err := with.client()
@@ -261,8 +296,8 @@ type beyond struct {
 
 // compare asks a node what it has beyond the backup.
 func (l *looking) compare(ctx context.Context, s *side) error {
-	for _, space := range slices.Sorted(maps.Keys(l.Spaces)) {
-		held, err := vclock.ParseRecord(l.Spaces[space])
+	for _, space := range slices.Sorted(maps.Keys(l.versions)) {
+		held, err := vclock.ParseRecord(l.versions[space])
 		if err == nil {
 			err = s.look(ctx, space)
 		}

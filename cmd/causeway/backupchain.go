@@ -24,13 +24,14 @@ func (f *incrementFlags) bind(fs *flag.FlagSet) {
 
 // backupChain names the files of a full backup and of its increments, in order.
 type backupChain struct {
-	source *backupSource
-	names  []string
+	source       *backupSource
+	names        []string
+	withVersions bool // the summary needs the version of each space
 }
 
 // chainOf orders the increments of a full backup by their heads. It fails unless they form one chain without a gap.
 func (f incrementFlags) chainOf(source *backupSource, full string, ring *keyring.Ring) (backupChain, error) {
-	chain := backupChain{source, []string{full}}
+	chain := backupChain{source: source, names: []string{full}}
 	if len(f) == 0 { // the file is read only once then, so it may be a pipe
 		return chain, nil
 	}
@@ -61,10 +62,9 @@ func (f incrementFlags) chainOf(source *backupSource, full string, ring *keyring
 
 // check reads all files to their ends, and writes nothing. It also takes a single increment.
 func (c backupChain) check(ctx context.Context, ring *keyring.Ring) (*looking, error) {
-	return c.read(ctx, ring, func(from io.Reader) (backup.Head, backup.End, error) {
-		var look looking
-		end, err := backup.ReadWith(ring, from, &look)
-		return look.Head, end, err
+	return c.read(ctx, ring, func(from io.Reader, one *looking) (err error) {
+		one.End, err = backup.ReadWith(ring, from, one)
+		return err
 	})
 }
 
@@ -72,7 +72,11 @@ func (c backupChain) check(ctx context.Context, ring *keyring.Ring) (*looking, e
 // interrupted restore can be repeated.
 func (c backupChain) restore(ctx context.Context, dir string, ring *keyring.Ring, newNode bool, keys *credentials.SavedKeys) (*looking, error) {
 	r := backup.NewRestorer(ring, dir, newNode)
-	look, err := c.read(ctx, ring, r.Add)
+	look, err := c.read(ctx, ring, func(from io.Reader, one *looking) (err error) {
+		r.Watch(one.Space)
+		one.Head, one.End, err = r.Add(from)
+		return err
+	})
 	if err == nil && keys != nil {
 		err = keys.Install()
 	}
@@ -82,15 +86,16 @@ func (c backupChain) restore(ctx context.Context, dir string, ring *keyring.Ring
 	return look, errors.Join(err, r.Close())
 }
 
-// read gives each file to take, and sums them up: the node is that of the full backup, and the state that of the last file.
-func (c backupChain) read(ctx context.Context, ring *keyring.Ring, take func(io.Reader) (backup.Head, backup.End, error)) (*looking, error) {
+// read has take describe each file, and sums them up: the node is that of the full backup, and the state that of the last file.
+func (c backupChain) read(ctx context.Context, ring *keyring.Ring, take func(io.Reader, *looking) error) (*looking, error) {
 	look := &looking{withKey: ring != nil, Increments: len(c.names) - 1}
 	for i, name := range c.names {
 		from, file, err := c.source.open(name)
 		if err != nil {
 			return nil, err
 		}
-		h, end, err := take(untilDone{ctx, from})
+		one := newLooking(c.withVersions && i == len(c.names)-1)
+		err = take(untilDone{ctx, from}, one)
 		if err = errors.Join(err, file.Close()); err != nil {
 			if i > 0 { // the caller names the full backup
 				err = fmt.Errorf("%s: %w", name, err)
@@ -98,10 +103,10 @@ func (c backupChain) read(ctx context.Context, ring *keyring.Ring, take func(io.
 			return nil, err
 		}
 		if i > 0 {
-			h.Node, h.Since = look.Node, nil
+			one.Node, one.Since = look.Node, nil
 		}
-		look.Head = h
-		look.End.Add(end)
+		look.Head, look.versions = one.Head, one.versions
+		look.End.Add(one.End)
 	}
 	return look, c.source.drain(c.names[0])
 }

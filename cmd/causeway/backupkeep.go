@@ -38,8 +38,8 @@ func (e earlierBackups) numbers() ([]int, error) {
 	return numbers, err
 }
 
-// makeWay saves the files that a new backup is about to replace.
-func (e earlierBackups) makeWay(next *looking) error {
+// makeWay saves the files that a new backup is about to replace. That backup is in the file part.
+func (e earlierBackups) makeWay(next *looking, part string) error {
 	numbers, err := e.numbers()
 	if err != nil {
 		return err
@@ -56,14 +56,14 @@ func (e earlierBackups) makeWay(next *looking) error {
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	if more, err := hasMore(e.name+incompleteSuffix, next.Head); !more { // prune reports an unreadable file
+	if more, err := hasMore(e.name+incompleteSuffix, part); !more { // prune reports an unreadable file
 		return err
 	}
 	return os.Rename(e.name+incompleteSuffix, e.path(last+1))
 }
 
-// prune deletes the oldest files that a whole backup has made needless. It fails if a file has writes that this backup lacks.
-func (e earlierBackups) prune(newest backup.Head) error {
+// prune deletes the oldest files that the newest backup has made needless. It fails if a file has writes that this backup lacks.
+func (e earlierBackups) prune() error {
 	numbers, err := e.numbers()
 	if err != nil {
 		return err
@@ -72,7 +72,7 @@ func (e earlierBackups) prune(newest backup.Head) error {
 	var kept uint
 	var errs []error
 	for _, number := range slices.Backward(numbers) {
-		switch more, err := hasMore(e.path(number), newest); {
+		switch more, err := hasMore(e.path(number), e.name); {
 		case err != nil:
 			errs = append(errs, err)
 		case more:
@@ -92,13 +92,29 @@ func (e earlierBackups) prune(newest backup.Head) error {
 }
 
 // hasMore reports whether a file has writes that another backup lacks. An unreadable file may have some.
-func hasMore(path string, other backup.Head) (bool, error) {
+func hasMore(path, other string) (bool, error) {
 	if info, err := os.Stat(path); errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0 {
 		return false, nil
 	}
-	head, err := new(backupSource).head(path, nil)
+	included, err := includes(other, path)
 	if err != nil {
 		return true, fmt.Errorf("cannot compare the new backup with %s; move that file away: %w", path, err)
 	}
-	return !other.Includes(head), nil
+	return !included, nil
+}
+
+// includes reports whether the backup in one file has all writes of that in another.
+func includes(path, other string) (bool, error) {
+	var indexes [2]*backup.Index
+	for i, name := range []string{path, other} {
+		from, file, err := openPacked(name)
+		if err != nil {
+			return false, err
+		}
+		defer func() { _ = file.Close() }() // it was only read
+		if indexes[i], err = backup.OpenIndex(from); err != nil {
+			return false, err
+		}
+	}
+	return indexes[0].Includes(indexes[1])
 }

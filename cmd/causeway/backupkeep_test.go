@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -60,14 +59,6 @@ func TestBackupsOfAnEmptiedNodeKeepTheLastGoodOne(t *testing.T) {
 	showLostPhoto(t, good, "ann")
 	nights(good, 2, 1, "not whole")
 	nights(emptied, 1, 1, "have: "+files.path(1), 1)
-}
-
-func TestBackupWithMoreLostOpsReplacesNone(t *testing.T) {
-	t.Parallel()
-	before, after := backup.Head{Lost: 1}, backup.Head{Lost: 2}
-	if after.Includes(before) || !before.Includes(after) {
-		t.Error("a stand-in counts as the op that was lost")
-	}
 }
 
 func TestBackupKeepNeedsAFullStrictFile(t *testing.T) {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bufio"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -32,35 +31,23 @@ func (t backupTarget) path(whole bool) string {
 	return t.name
 }
 
-// follow returns the head of the backup in since as JSON, or nil if since is empty. It refuses a target that a restore of that
-// backup may need.
-func (t backupTarget) follow(since string) ([]byte, error) {
-	if since == "" {
-		return nil, nil
-	}
-	source := &backupSource{stdin: t.std.in}
-	last, err := source.head(since, nil)
-	if err == nil {
-		err = source.drain(since)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("backup --since %s: %w", since, err)
-	}
+// mayFollow refuses a target that a restore of the backup last may need.
+func (t backupTarget) mayFollow(last backup.Head) error {
 	for _, path := range []string{t.path(true), t.path(false)} {
 		if info, err := os.Stat(path); t.name == standardStream || err != nil || !info.Mode().IsRegular() {
 			continue
 		}
-		replaced, err := source.head(path, nil) // a file that is no backup is not needed
+		replaced, err := new(backupSource).head(path, nil) // a file that is no backup is not needed
 		if err == nil && (replaced.ID == last.ID && replaced.At.Equal(last.At) || last.MayNeed(replaced)) {
-			return nil, usagef("backup: the increment would replace %s, which a restore needs; name another file", path)
+			return usagef("backup: the increment would replace %s, which a restore needs; name another file", path)
 		}
 	}
-	return json.Marshal(last)
+	return nil
 }
 
 // write checks a backup while it stores it.
-func (t backupTarget) write(stream io.Reader) (*looking, error) {
-	look := &looking{}
+func (t backupTarget) write(stream io.Reader, withVersions bool) (*looking, error) {
+	look := newLooking(withVersions)
 	copyTo := func(w io.Writer) (err error) {
 		buffered := bufio.NewWriterSize(w, 64<<10)
 		if look.End, err = backup.Read(io.TeeReader(bufio.NewReaderSize(stream, 1<<20), buffered), look); err != nil {
@@ -71,10 +58,11 @@ func (t backupTarget) write(stream io.Reader) (*looking, error) {
 	if t.name == standardStream {
 		return look, errors.Join(copyTo(t.std.out), syncIfFile(t.std.out))
 	}
-	return look, disk.Write(partName(t.name), 0o600, func(w io.Writer) (string, error) {
+	part := partName(t.name)
+	return look, disk.Write(part, 0o600, func(w io.Writer) (string, error) {
 		err := writePacked(t.name, w, copyTo)
 		if err == nil && t.earlier != nil {
-			err = t.earlier.makeWay(look)
+			err = t.earlier.makeWay(look, part)
 		}
 		return t.path(backup.Whole(look.Head, look.End)), err
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // verified is what verify --json prints.
@@ -51,7 +52,9 @@ func runVerify(ctx context.Context, args []string, std streams) error {
 		if *asJSON {
 			return nil
 		}
-		return c.print(std.out, one)
+		err := c.print(std.out, one)
+		one.Version, one.Lacks = "", nil // they grow with the feeds, and only JSON shows them later
+		return err
 	})
 	if err != nil {
 		return err
@@ -130,6 +133,7 @@ func (c *comparison) spaces(ctx context.Context, only string, tell func(*compare
 		if err := tell(one); err != nil {
 			return nil, err
 		}
+		one.goal = vclock.Vector{}
 	}
 	out.Node, out.With = c.node.name, c.with.name
 	return out, nil

@@ -33,7 +33,7 @@ func (n *Node) Backup(ctx context.Context, to io.Writer, partial bool) error {
 }
 
 // Increment implements [service.Increment].
-func (n *Node) Increment(ctx context.Context, to io.Writer, earlier []byte, partial bool) error {
+func (n *Node) Increment(ctx context.Context, to io.Writer, earlier io.Reader, partial bool) error {
 	head, err := n.beginBackup(partial)
 	if err != nil {
 		return err

@@ -79,7 +79,7 @@ func TestActsOfAdministrators(t *testing.T) {
 	errReached := errors.New("reached")
 	act := ForAdministrators(func(context.Context, int) (int, error) { return 0, errReached })
 	backup := GuardBackup(func(context.Context, io.Writer, bool) error { return errReached })
-	increment := GuardIncrement(func(context.Context, io.Writer, []byte, bool) error { return errReached })
+	increment := GuardIncrement(func(context.Context, io.Writer, io.Reader, bool) error { return errReached })
 	for want, ctx := range map[error]context.Context{
 		token.ErrNeeded: t.Context(),
 		token.ErrMore:   WithClient(t.Context(), claims(t, "erase:* status")),

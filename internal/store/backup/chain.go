@@ -6,8 +6,6 @@ import (
 	"maps"
 	"slices"
 	"time"
-
-	"github.com/causeway-sync/causeway/vclock"
 )
 
 // ErrChain says that backups are not a full backup and its increments without a gap.
@@ -63,19 +61,4 @@ func (h Head) full() string {
 // MayNeed reports whether a restore of this backup may need another one: that one begins its chain, or is an earlier increment of it.
 func (h Head) MayNeed(other Head) bool {
 	return h.full() != "" && other.full() == h.full() && (other.Since == nil || other.At.Before(h.At))
-}
-
-// Includes reports whether this backup has every op of another one. An erased op counts as held, and a lost one does not.
-func (h Head) Includes(other Head) bool {
-	for space, version := range other.Spaces {
-		wanted, err := vclock.ParseRecord(version)
-		var held vclock.Vector
-		if own, ok := h.Spaces[space]; ok && err == nil {
-			held, err = vclock.ParseRecord(own)
-		}
-		if err != nil || !held.Includes(wanted) {
-			return false
-		}
-	}
-	return h.Lost <= other.Lost
 }

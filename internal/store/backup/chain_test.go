@@ -104,20 +104,15 @@ func (s *source) takes(from *source) {
 	}))
 }
 
-func headIn(t *testing.T, file []byte) Head {
-	var h heads
-	if _, err := Read(bytes.NewReader(file), &h); err != nil {
-		t.Fatal(err)
-	}
-	return h.Head
+func (s *source) index(file []byte) *Index {
+	s.t.Helper()
+	x, err := OpenIndex(bytes.NewReader(file))
+	s.must(err)
+	return x
 }
 
-type heads struct {
-	values
-	Head
-}
-
-func (h *heads) Begin(head Head) error { h.Head = head; return nil }
+// forms are the values of [Head.MaxBytes] for both forms of a backup.
+var forms = map[string]int{"narrow": 0, "wide": 1}
 
 // try makes a backup: an increment of since, unless that is nil.
 func (s *source) try(since []byte) ([]byte, error) {
@@ -128,10 +123,21 @@ func (s *source) try(since []byte) ([]byte, error) {
 		err := Write(s.t.Context(), &b, s.head, s.keys, save)
 		return b.Bytes(), err
 	}
-	earlier, err := json.Marshal(headIn(s.t, since))
-	s.must(err)
-	err = WriteIncrement(s.t.Context(), &b, s.head, s.keys, earlier, save)
+	err := WriteIncrement(s.t.Context(), &b, s.head, s.keys, s.request(since), save)
 	return b.Bytes(), err
+}
+
+// request returns what the command sends for an increment of a backup.
+func (s *source) request(since []byte) io.Reader {
+	x := s.index(since)
+	if x.Head.Wide() {
+		stream, err := x.Stream()
+		s.must(err)
+		return stream
+	}
+	head, err := json.Marshal(x.Head)
+	s.must(err)
+	return bytes.NewReader(head)
 }
 
 func (s *source) backUp(since []byte) []byte {
@@ -155,10 +161,12 @@ func restoreChain(keys *keyring.Ring, dir string, chain ...[]byte) (err error) {
 // state returns the version and the digest of each space, and all values of the store.
 func (s *source) state() (digests string, all []byte) {
 	s.must(s.db.View(func(r session.Reader) error {
-		versions, _, err := positionOf(r)
-		for space, version := range versions {
+		spaces, err := replica.Spaces(r)
+		versions := make(map[string]string)
+		for _, space := range spaces {
+			version, unread := replica.Vector(r, space)
 			sum, sessions, failed := views.SpaceDigest(r, space)
-			versions[space], err = fmt.Sprintf("%s %x %d", version, sum, sessions), errors.Join(err, failed)
+			versions[space], err = fmt.Sprintf("%s %x %d", version, sum, sessions), errors.Join(err, unread, failed)
 		}
 		for e, failed := range r.Scan(nil, nil, false) {
 			all, err = append(all, e.Value...), errors.Join(err, failed)
@@ -187,10 +195,20 @@ func (s *source) comesBack(chain ...[]byte) *source {
 // core node takes over.
 func TestChain(t *testing.T) {
 	t.Parallel()
-	for name, keys := range map[string]*keyring.Ring{"plain": nil, "encrypted": ring(t, "a", "")} {
+	key := ring(t, "a", "")
+	for name, c := range map[string]struct {
+		keys     *keyring.Ring
+		one, two string // the forms in which the nodes write
+	}{
+		"plain": {nil, "narrow", "narrow"}, "encrypted": {key, "narrow", "narrow"},
+		"becomes wide": {nil, "narrow", "wide"}, "encrypted, becomes wide": {key, "narrow", "wide"},
+		"was wide": {nil, "wide", "narrow"}, "encrypted, was wide": {key, "wide", "narrow"},
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+			keys := c.keys
 			one, two := newSource(t, "core-1", keys), newSource(t, "core-2", keys)
+			one.head.MaxBytes, two.head.MaxBytes = forms[c.one], forms[c.two]
 			one.write("stays", session.OpenSession{}, say("from before"))
 			one.write("erased", session.OpenSession{}, say("secret"))
 			one.write("forgotten", session.OpenSession{}, say("secret"))
@@ -246,9 +264,22 @@ func TestChain(t *testing.T) {
 }
 
 // TestFoundOp: the full backup has a stand-in for an op that was lost. The node has found the op since.
-func TestFoundOp(t *testing.T) {
+func TestFoundOp(t *testing.T) { eachForm(t, testFoundOp) }
+
+// eachForm runs a test with a node that writes narrow backups, and with one that writes wide ones.
+func eachForm(t *testing.T, test func(*testing.T, *source)) {
 	t.Parallel()
-	s := newSource(t, "core-1", nil)
+	for name, maxBytes := range forms {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newSource(t, "core-1", nil)
+			s.head.MaxBytes = maxBytes
+			test(t, s)
+		})
+	}
+}
+
+func testFoundOp(t *testing.T, s *source) {
 	s.write("s", session.OpenSession{}, say("a"), say("was lost"), say("c"))
 	lost := protocol.FeedSeq{Feed: protocol.Feed{Space: "shop", Origin: s.rep.Origin()}, Seq: 3}
 	var op *protocol.Frame
@@ -264,16 +295,21 @@ func TestFoundOp(t *testing.T) {
 	first := s.backUp(full)
 	s.comesBack(full, first)
 	s.do(func(tx session.Tx) error { _, err := replica.Recover(tx, op); return err })
-	_, all := s.comesBack(full, first, s.backUp(first)).state()
+	second := s.backUp(first)
+	if s.includes(first, second) || !s.includes(second, first) {
+		t.Error("a stand-in counts as the op that was lost")
+	}
+	_, all := s.comesBack(full, first, second).state()
 	if bytes.Contains(full, []byte("was lost")) || !bytes.Contains(all, []byte("was lost")) {
 		t.Error("the op was not lost, or has not come back")
 	}
 }
 
 // TestFullBackupNeeded: a node writes nothing if its increment would not add up with the earlier backup.
-func TestFullBackupNeeded(t *testing.T) {
-	t.Parallel()
-	s, forked, empty := newSource(t, "core-1", nil), newSource(t, "core-1", nil), newSource(t, "core-2", nil)
+func TestFullBackupNeeded(t *testing.T) { eachForm(t, testFullBackupNeeded) }
+
+func testFullBackupNeeded(t *testing.T, s *source) {
+	forked, empty := newSource(t, "core-1", nil), newSource(t, "core-2", nil)
 	s.write("s", session.OpenSession{}, say("a"))
 	forked.write("s", session.OpenSession{}, say("b"), say("c"))
 	full := s.backUp(nil)
@@ -288,8 +324,9 @@ func TestFullBackupNeeded(t *testing.T) {
 			t.Errorf("%s: %d bytes, %v", why, len(file), err)
 		}
 	}
-	for _, earlier := range []string{"", "null", `{"node":"core-1","role":"core","cluster":"acme"}`, `{"id":"x","role":"core","cluster":"acme"}`} {
-		if err := WriteIncrement(t.Context(), io.Discard, s.head, nil, []byte(earlier), nil); !errors.Is(err, refusal.ErrFullBackupNeeded) {
+	for _, earlier := range []string{"", "null", `{"node":"core-1","role":"core","cluster":"acme"}`, `{"id":"x","role":"core","cluster":"acme"}`,
+		`{"id":"x","role":"core","cluster":"acme","space_records":1}`, "h"} {
+		if err := WriteIncrement(t.Context(), io.Discard, s.head, nil, strings.NewReader(earlier), nil); !errors.Is(err, refusal.ErrFullBackupNeeded) {
 			t.Errorf("head %q: %v", earlier, err)
 		}
 	}

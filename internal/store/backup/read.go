@@ -1,11 +1,9 @@
 package backup
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/store/keyring"
@@ -19,40 +17,31 @@ type Target interface {
 	File(f protocol.File, content io.Reader) error
 }
 
+// SpaceTarget is a [Target] that also takes the spaces, in ascending order. They come between the head and the entries.
+type SpaceTarget interface {
+	Target
+	Space(s Space) error
+}
+
 // Read gives all that a backup holds to the target, checked. Only when it returns
 // without an error was the backup whole. It returns [ErrDamaged].
 //
-// Of an encrypted backup the target gets only the head, and only the checksums are compared.
+// Of an encrypted backup the target gets only the head and the spaces, and only the checksums are compared.
 func Read(from io.Reader, to Target) (End, error) { return ReadWith(nil, from, to) }
 
 // ReadWith is [Read], but decrypts an encrypted backup unless keys is nil. It also returns [ErrKey].
 func ReadWith(keys *keyring.Ring, from io.Reader, to Target) (c End, err error) {
-	_, inside := from.(*opener)
-	r := &reader{from: from}
-	k, key, value, err := r.next()
-	if err != nil && inside {
+	x, err := OpenIndex(from)
+	if err != nil {
 		return c, err
 	}
-	if err != nil || k != aHead || !slices.Contains([]string{magic, incrementMagic, sealedMagic}, string(key)) {
-		return c, fmt.Errorf("this is no backup that this version can read: %w", cmp.Or(err, ErrDamaged))
+	if x.sealed {
+		return x.readEnvelope(keys, to)
 	}
-	var h Head
-	if err := json.Unmarshal(value, &h); err != nil {
-		return c, fmt.Errorf("%w: its head: %w", ErrDamaged, err)
-	}
-	sealed := string(key) == sealedMagic
-	if (h.Key != "") != (sealed || inside) {
-		return c, fmt.Errorf("%w: its head is wrong about its encryption", ErrDamaged)
-	}
-	if sealed {
-		return r.readEnvelope(value, h, keys, to)
-	}
-	if string(key) != h.magic() {
-		return c, fmt.Errorf("%w: its head is wrong about being an increment", ErrDamaged)
-	}
-	if err := to.Begin(h); err != nil {
+	if err := x.giveTo(to); err != nil {
 		return c, err
 	}
+	r := x.from
 	for {
 		k, key, value, err := r.next()
 		if err != nil {
@@ -69,7 +58,7 @@ func ReadWith(keys *keyring.Ring, from io.Reader, to Target) (c End, err error) 
 		case anEnd:
 			return ended(value, c.Counts)
 		case anErr:
-			err = fmt.Errorf("the node could not finish the backup: %s", value)
+			err = unfinishedError(value)
 		default:
 			err = fmt.Errorf("%w: it has a record of kind %q", ErrDamaged, k)
 		}
@@ -77,6 +66,17 @@ func ReadWith(keys *keyring.Ring, from io.Reader, to Target) (c End, err error) 
 			return c, err
 		}
 	}
+}
+
+// giveTo reads the spaces, and gives the head and the spaces to a target.
+func (x *Index) giveTo(to Target) error {
+	if err := to.Begin(x.Head); err != nil {
+		return err
+	}
+	if to, ok := to.(SpaceTarget); ok {
+		return x.each(to.Space)
+	}
+	return x.each(func(Space) error { return nil })
 }
 
 // ended reads the last record, and compares it with what was read.
@@ -100,7 +100,7 @@ func (r *reader) file(name string, to Target, c *Counts) error {
 	return err
 }
 
-// content reads the parts of a file.
+// content reads the parts of a file, or of the record of a space.
 type content struct {
 	r      *reader
 	counts *Counts
@@ -118,9 +118,9 @@ func (p *content) Read(b []byte) (int, error) {
 		case err != nil:
 			return 0, err
 		case k == anErr:
-			return 0, fmt.Errorf("the node could not finish the backup: %s", value)
+			return 0, unfinishedError(value)
 		case k != aPart:
-			return 0, fmt.Errorf("%w: a file does not end", ErrDamaged)
+			return 0, fmt.Errorf("%w: a file or a space does not end", ErrDamaged)
 		}
 		p.left, p.ended = value, len(value) == 0
 		p.counts.Bytes += int64(len(value))

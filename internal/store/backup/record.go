@@ -17,9 +17,10 @@ type kind byte
 
 const (
 	aHead  kind = 'h' // key: magic; value: [Head] as JSON
+	aSpace kind = 'v' // in a wide backup; key: name; parts follow, with the [Space] as JSON
 	anItem kind = 's' // an entry of the store
 	aFile  kind = 'f' // key: space, session and id, divided by zero bytes; parts follow
-	aPart  kind = 'p' // bytes of the file; an empty one ends it
+	aPart  kind = 'p' // bytes of the file or space; an empty one ends it
 	anEnd  kind = 'e' // value: [Counts] as JSON
 	anErr  kind = 'x' // value: why the rest is missing
 	aPiece kind = 'c' // in an envelope: sealed bytes of the backup inside
@@ -29,12 +30,17 @@ const (
 	magic = "causeway backup 1"
 	// incrementMagic has earlier releases refuse an increment, which they would take for a whole store.
 	incrementMagic = "causeway increment 1"
+	// The magics of wide backups.
+	wideMagic          = "causeway backup 2"
+	wideIncrementMagic = "causeway increment 2"
 
 	maxKey   = 64 << 10
 	maxValue = 64 << 20
 	partSize = 256 << 10
 	headSize = 9 // kind and the lengths of key and value
 )
+
+var magics = []string{magic, incrementMagic, sealedMagic, wideMagic, wideIncrementMagic, wideSealedMagic}
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
@@ -82,6 +88,11 @@ func (r *reader) next() (k kind, key, value []byte, err error) {
 		return 0, nil, nil, fmt.Errorf("%w: a checksum does not match", ErrDamaged)
 	}
 	return kind(head[0]), body[:keys:keys], body[keys:], nil
+}
+
+// unfinishedError is for a record of the kind anErr.
+func unfinishedError(why []byte) error {
+	return fmt.Errorf("the node could not finish the backup: %s", why)
 }
 
 // cut names a stream that ends too early.

@@ -2,6 +2,7 @@ package backup
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -22,7 +23,8 @@ import (
 type replay struct {
 	db       *store.Store
 	head     Head
-	personal bool // the records about the node are taken too
+	versions map[string][sha256.Size]byte // a hash of the version of each space of the increment
+	personal bool                         // the records about the node are taken too
 	batch    []session.Entry
 	bytes    int // in batch
 }
@@ -92,7 +94,7 @@ func (p *replay) apply(tx session.Tx, rep *replica.Replica, e session.Entry) err
 		if err := json.Unmarshal(e.Value, &request); err != nil {
 			return fmt.Errorf("%w: a request to erase: %w", ErrDamaged, err)
 		}
-		return request.Store(tx, slices.Sorted(maps.Keys(p.head.Spaces)), false)
+		return request.Store(tx, slices.Sorted(maps.Keys(p.versions)), false)
 	case strings.HasPrefix(key, forksPrefix):
 		return tx.Put(e.Key, e.Value)
 	case !slices.ContainsFunc(personalPrefixes, func(prefix string) bool { return strings.HasPrefix(key, prefix) }):
@@ -109,12 +111,12 @@ func (p *replay) end() error {
 		return err
 	}
 	return p.db.View(func(r session.Reader) error {
-		for space, want := range p.head.Spaces {
+		for space, want := range p.versions {
 			held, err := replica.Vector(r, space)
 			if err != nil {
 				return err
 			}
-			if held.String() != want {
+			if sha256.Sum256([]byte(held.String())) != want {
 				return fmt.Errorf("%w: its ops do not add up to the version of the space %s", ErrChain, space)
 			}
 		}

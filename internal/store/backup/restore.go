@@ -2,6 +2,7 @@ package backup
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -42,6 +43,9 @@ func NewRestorer(keys *keyring.Ring, dir string, newNode bool) *Restorer {
 	return &Restorer{restoring{keys: keys, dir: dir, newNode: newNode, trust: make(map[string]map[string]int)}}
 }
 
+// Watch has each space of the backups that are added from now on given to see.
+func (r *Restorer) Watch(see func(Space) error) { r.t.see = see }
+
 // Add takes the next backup of the chain. It returns [ErrChain] for any other one.
 func (r *Restorer) Add(from io.Reader) (Head, End, error) {
 	t := &r.t
@@ -78,6 +82,7 @@ type restoring struct {
 	replay     *replay // nil while the full backup is read
 	dir, place string  // data directory; directory of the store
 	newNode    bool
+	see        func(Space) error // may be nil
 	temp       string
 	db         *store.Store
 	records    *store.Filler
@@ -96,6 +101,17 @@ func (t *restoring) Begin(h Head) error {
 	return t.beginStore(h)
 }
 
+// Space implements [SpaceTarget].
+func (t *restoring) Space(s Space) error {
+	if t.replay != nil {
+		t.replay.versions[s.Name] = sha256.Sum256([]byte(s.Version))
+	}
+	if t.see == nil {
+		return nil
+	}
+	return t.see(s)
+}
+
 // beginIncrement opens the store again after the full backup, as a node would, and has the entries that follow applied.
 func (t *restoring) beginIncrement(h Head) (err error) {
 	if t.replay == nil {
@@ -110,7 +126,7 @@ func (t *restoring) beginIncrement(h Head) (err error) {
 			return err
 		}
 	}
-	t.replay = &replay{db: t.db, head: h, personal: !t.newNode && h.Node == t.node}
+	t.replay = &replay{db: t.db, head: h, versions: make(map[string][sha256.Size]byte), personal: !t.newNode && h.Node == t.node}
 	return t.replay.begin()
 }
 

@@ -18,7 +18,12 @@ import (
 // An encrypted backup is an envelope around a whole plain backup. The envelope is a row of records too: a copy of the
 // head, the sealed pieces of the plain backup, and a copy of the end. So its checksums show a cut or damaged stream to
 // a reader without the key. A reader with the key believes only what is inside.
-const sealedMagic = "causeway backup 1, encrypted"
+//
+// The envelope of a wide backup also has copies of the spaces, between its first pieces.
+const (
+	sealedMagic     = "causeway backup 1, encrypted"
+	wideSealedMagic = "causeway backup 2, encrypted"
+)
 
 // ErrKey says that the key of an encrypted backup is missing.
 var ErrKey = errors.New("the backup is encrypted")
@@ -34,13 +39,24 @@ func (h Head) CheckKey(keys *keyring.Ring) error {
 	return fmt.Errorf("%w with the key %.40s, but --store-key has only %s", ErrKey, h.Key, strings.Join(keys.IDs(), " and "))
 }
 
+// keyID returns [Head.Key] for a node with these keys, which may be nil.
+func keyID(keys *keyring.Ring) string {
+	if keys == nil {
+		return ""
+	}
+	return keys.IDs()[0]
+}
+
+// serialBytes is enough for what an [envelopeHead] adds to a head.
+const serialBytes = 64
+
 // envelopeHead is the first record of an envelope.
 type envelopeHead struct {
 	Head
 	Serial string `json:"serial"` // random, so that no two backups have the same head
 }
 
-// places binds each piece to the head of its envelope, and to its position.
+// places binds each piece to the readable records before it, and to its position.
 type places struct {
 	head  [sha256.Size]byte
 	count uint64
@@ -49,6 +65,12 @@ type places struct {
 func (p *places) next() []byte {
 	p.count++
 	return binary.BigEndian.AppendUint64(append([]byte("backup\x00"), p.head[:]...), p.count)
+}
+
+// bind makes the later pieces depend on a readable record.
+func (p *places) bind(k kind, key, value []byte) {
+	keyHash, valueHash := sha256.Sum256(key), sha256.Sum256(value)
+	p.head = sha256.Sum256(slices.Concat(p.head[:], []byte{byte(k)}, keyHash[:], valueHash[:]))
 }
 
 // sealer writes the pieces of an envelope.
@@ -60,15 +82,20 @@ type sealer struct {
 }
 
 // beginEnvelope writes the head of an envelope, and has all further records of w go into it.
-func (w *writer) beginEnvelope() error {
-	w.head.Key = w.keys.IDs()[0]
-	head, err := json.Marshal(envelopeHead{w.head, rand.Text()})
+func (w *writer) beginEnvelope(h Head) error {
+	head, err := json.Marshal(envelopeHead{h, rand.Text()})
 	if err != nil {
 		return err
 	}
 	w.sealer = &sealer{envelope: w.recorder, keys: w.keys, places: places{head: sha256.Sum256(head)}}
 	w.recorder = recorder{to: bufio.NewWriterSize(w.sealer, partSize)}
-	return w.sealer.envelope.put(aHead, []byte(sealedMagic), head)
+	return w.sealer.envelope.put(aHead, []byte(h.magic(true)), head)
+}
+
+// putOpen writes a record that can be read without the key.
+func (s *sealer) putOpen(k kind, key, value []byte) error {
+	s.places.bind(k, key, value)
+	return s.envelope.put(k, key, value)
 }
 
 func (s *sealer) Write(b []byte) (n int, err error) {
@@ -82,17 +109,17 @@ func (s *sealer) Write(b []byte) (n int, err error) {
 	return n, nil
 }
 
-// readEnvelope reads the rest of an envelope. head is its first record, which says h.
-func (r *reader) readEnvelope(head []byte, h Head, keys *keyring.Ring, to Target) (End, error) {
-	o := &opener{envelope: r, keys: keys, places: places{head: sha256.Sum256(head)}}
+// readEnvelope reads what follows the head of an envelope.
+func (x *Index) readEnvelope(keys *keyring.Ring, to Target) (End, error) {
+	o := &opener{envelope: x.from, keys: keys, places: places{head: x.hash}}
 	if keys == nil {
-		err := to.Begin(h)
+		err := x.giveTo(to)
 		if err == nil {
 			_, err = io.Copy(io.Discard, o)
 		}
 		return o.end, err
 	}
-	if err := h.CheckKey(keys); err != nil {
+	if err := x.Head.CheckKey(keys); err != nil {
 		return End{}, err
 	}
 	end, err := Read(o, to)
@@ -123,17 +150,20 @@ func (o *opener) Read(b []byte) (int, error) {
 }
 
 func (o *opener) next() error {
-	k, _, value, err := o.envelope.next()
+	k, key, value, err := o.envelope.next()
 	switch {
 	case err != nil:
 		return err
 	case k == anErr:
-		return fmt.Errorf("the node could not finish the backup: %s", value)
+		return unfinishedError(value)
 	case k == anEnd:
 		if err := json.Unmarshal(value, &o.end); err != nil {
 			return fmt.Errorf("%w: its end: %w", ErrDamaged, err)
 		}
 		return io.EOF
+	case o.keys != nil && (k == aSpace || k == aPart):
+		o.places.bind(k, key, value)
+		return nil
 	case k != aPiece:
 		return fmt.Errorf("%w: it has a record of kind %q", ErrDamaged, k)
 	case o.keys == nil:

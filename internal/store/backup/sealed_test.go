@@ -1,7 +1,6 @@
 package backup
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"errors"
@@ -37,8 +36,10 @@ const private = "passport-of-ann-"
 // sealed writes a backup with several pieces, which ends with this failure.
 func sealed(t *testing.T, failure error) []byte {
 	var b bytes.Buffer
+	s := &source{t: t}
+	s.open(t.TempDir())
 	err := Write(t.Context(), &b, Head{Node: "till-7", Role: "edge"}, ring(t, "a", ""), func(_ context.Context, to inventory.Backup) error {
-		return errors.Join(to.(*writer).begin(nil), to.Entry([]byte("x/"+private), bytes.Repeat([]byte(private), partSize/4)), failure)
+		return errors.Join(s.db.View(to.Store), to.Entry([]byte("x/"+private), bytes.Repeat([]byte(private), partSize/4)), failure)
 	})
 	if !errors.Is(err, failure) {
 		t.Fatal(err)
@@ -82,21 +83,8 @@ func TestEncrypted(t *testing.T) {
 // A change is noticed even if the checksums are right.
 func TestEncryptedIsAuthenticated(t *testing.T) {
 	t.Parallel()
-	type record struct {
-		kind       kind
-		key, value []byte
-	}
-	split := func() (list []record) {
-		for r := (reader{from: bytes.NewReader(sealed(t, nil))}); len(list) == 0 || list[len(list)-1].kind != anEnd; {
-			k, key, value, err := r.next()
-			if err != nil {
-				t.Fatal(err)
-			}
-			list = append(list, record{k, key, value})
-		}
-		return list
-	}
-	own, other := split(), split()
+	s := &source{t: t}
+	own, other := s.split(sealed(t, nil)), s.split(sealed(t, nil))
 	renamed := record{aHead, own[0].key, bytes.ReplaceAll(own[0].value, []byte("till-7"), []byte("till-8"))}
 	for what, records := range map[string][]record{
 		"unchanged":               own,
@@ -105,14 +93,7 @@ func TestEncryptedIsAuthenticated(t *testing.T) {
 		"piece of another backup": slices.Concat(own[:2], other[2:3], own[3:]),
 		"last piece left out":     slices.Concat(own[:len(own)-2], own[len(own)-1:]),
 	} {
-		var b bytes.Buffer
-		w := recorder{to: bufio.NewWriter(&b)}
-		for _, r := range records {
-			if err := errors.Join(w.put(r.kind, r.key, r.value), w.to.Flush()); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if _, err := ReadWith(ring(t, "a", ""), &b, new(values)); errors.Is(err, ErrDamaged) == (what == "unchanged") {
+		if _, err := ReadWith(ring(t, "a", ""), bytes.NewReader(s.join(records)), new(values)); errors.Is(err, ErrDamaged) == (what == "unchanged") {
 			t.Errorf("%s: %v", what, err)
 		}
 	}

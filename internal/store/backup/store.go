@@ -3,7 +3,6 @@ package backup
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"time"
@@ -30,25 +29,20 @@ var personalPrefixes = []string{"n/guest/", "n/rollout/"}
 
 // Store begins the backup, and writes what r shows: all records, or for an increment the ops that its base lacks.
 func (w *writer) Store(r session.Reader) error {
-	versions, at, err := positionOf(r)
+	spaces, err := replica.Spaces(r)
 	if err == nil && w.base != nil {
-		err = w.base.heldBy(r)
+		err = w.base.compare(r)
+	}
+	if err == nil {
+		err = w.begin(r, spaces)
 	}
 	if err != nil {
-		return err
-	}
-	at.Began = w.began
-	w.head.Lost = len(at.StandIns)
-	if w.head.Position, err = at.encode(w.head.ID, w.keys); err != nil {
-		return err
-	}
-	if err := w.begin(versions); err != nil {
 		return err
 	}
 	if w.base == nil {
 		return w.records(r, nil)
 	}
-	for _, space := range slices.Sorted(maps.Keys(versions)) {
+	for _, space := range spaces {
 		if err := w.newOps(r, space); err != nil {
 			return err
 		}
@@ -106,9 +100,16 @@ const batchBytes = 1 << 20
 
 // newOps writes the ops of a space that the base lacks, in the order in which they arrived. They are what an edge gets
 // after a cut, so ops that were emptied or folded meanwhile need no rule of their own.
-func (w *writer) newOps(r session.Reader, space string) (err error) {
+func (w *writer) newOps(r session.Reader, space string) error {
+	if !w.base.lacks(space) {
+		return nil
+	}
 	var arrivals replica.Arrivals
-	for at, more := w.base.versions[space], true; more; {
+	heads, _, err := arrivals.Heads(r, space)
+	if err != nil {
+		return err
+	}
+	for at, more := w.base.version(space, heads), true; more; {
 		var frames []*protocol.Frame
 		frames, at, more, err = arrivals.Missing(r, space, at, replica.Budget{Ops: 4096, Bytes: batchBytes})
 		if errors.Is(err, session.ErrHistoryAway) {

@@ -27,7 +27,7 @@ type Head struct {
 	Root    string            `json:"root,omitempty"` // names the cluster's root; empty without certificates
 	Program string            `json:"program"`        // version that wrote it
 	At      time.Time         `json:"at"`
-	Spaces  map[string]string `json:"spaces"`            // the version of each: what the backup holds of it
+	Spaces  map[string]string `json:"spaces"`            // the version of each: what the backup holds of it; nil in a wide backup
 	Partial string            `json:"partial,omitempty"` // what the node lacked, if it was incomplete
 	Key     string            `json:"key,omitempty"`     // id of the key that encrypts the backup; empty: none
 	// NotCovered describes what the cluster has and this node is not meant to have.
@@ -38,7 +38,18 @@ type Head struct {
 	ID       string `json:"id,omitempty"`       // random; earlier releases wrote none
 	Since    *Link  `json:"since,omitempty"`    // the backup that an increment follows; nil: a full backup
 	Position []byte `json:"position,omitempty"` // for the node that makes the next increment
+
+	// SpaceRecords counts the spaces of a wide backup, whose records follow the head. It is 0 in any other backup.
+	SpaceRecords int `json:"space_records,omitempty"`
+	// MaxBytes is the size of a head above which a backup is written wide. 0 means the most that one record holds.
+	MaxBytes int `json:"-"`
 }
+
+// Wide reports whether the spaces are in records of their own, and not in the head.
+func (h Head) Wide() bool { return h.SpaceRecords > 0 }
+
+// SpaceCount returns how many spaces the backup has.
+func (h Head) SpaceCount() int { return len(h.Spaces) + h.SpaceRecords }
 
 // Link names a backup.
 type Link struct {
@@ -47,11 +58,19 @@ type Link struct {
 	Full string    `json:"full,omitempty"` // id of the full backup that begins its chain
 }
 
-func (h Head) magic() string {
-	if h.Since != nil {
-		return incrementMagic
+// magic returns the key of the first record of the backup, or of its envelope.
+func (h Head) magic(envelope bool) string {
+	narrow, wide := magic, wideMagic
+	switch {
+	case envelope:
+		narrow, wide = sealedMagic, wideSealedMagic
+	case h.Since != nil:
+		narrow, wide = incrementMagic, wideIncrementMagic
 	}
-	return magic
+	if h.Wide() {
+		return wide
+	}
+	return narrow
 }
 
 // Counts are of what came after the head.
@@ -88,25 +107,23 @@ func Write(ctx context.Context, to io.Writer, h Head, keys *keyring.Ring, save f
 	return write(ctx, to, h, keys, nil, save)
 }
 
-// WriteIncrement is [Write] for what an earlier backup lacks. earlier is the head of that backup as JSON. If no increment
-// can follow that backup, WriteIncrement returns [refusal.ErrFullBackupNeeded] and writes nothing.
-func WriteIncrement(ctx context.Context, to io.Writer, h Head, keys *keyring.Ring, earlier []byte,
+// WriteIncrement is [Write] for what an earlier backup lacks. earlier has the head of that backup as JSON, or its
+// [Index.Stream]. If no increment can follow that backup, WriteIncrement returns [refusal.ErrFullBackupNeeded] and writes
+// nothing. Otherwise it reads earlier to its end before it writes.
+func WriteIncrement(ctx context.Context, to io.Writer, h Head, keys *keyring.Ring, earlier io.Reader,
 	save func(context.Context, inventory.Backup) error,
 ) error {
-	var before Head
-	if err := json.Unmarshal(earlier, &before); err != nil {
-		return needsFull("the request does not have the head of a backup: %v", err)
-	}
-	b, err := baseOf(before, h, keys)
+	b, err := baseOf(earlier, h, keys)
 	if err != nil {
 		return err
 	}
+	before := b.index.Head
 	h.Since = &Link{ID: before.ID, At: before.At, Full: before.full()}
 	return write(ctx, to, h, keys, b, save)
 }
 
 func write(ctx context.Context, to io.Writer, h Head, keys *keyring.Ring, b *base, save func(context.Context, inventory.Backup) error) error {
-	h.ID = rand.Text()
+	h.ID, h.Key = rand.Text(), keyID(keys)
 	w := &writer{recorder: recorder{to: bufio.NewWriterSize(to, partSize)}, ctx: ctx, head: h, keys: keys, base: b, began: time.Now()}
 	err := save(ctx, w)
 	if errors.Is(err, refusal.ErrFullBackupNeeded) {
@@ -159,16 +176,6 @@ func (w *writer) json(k kind, key string, v any) error {
 		return err
 	}
 	return w.put(k, []byte(key), text)
-}
-
-func (w *writer) begin(spaces map[string]string) error {
-	w.head.Spaces, w.begun = spaces, true
-	if w.keys != nil {
-		if err := w.beginEnvelope(); err != nil {
-			return err
-		}
-	}
-	return w.json(aHead, w.head.magic(), w.head)
 }
 
 func (w *writer) Entry(key, value []byte) error {

@@ -97,7 +97,7 @@ func (a *Handlers) Routes() []route.Route {
 			Query: []string{"partial", "unconfirmed"}, Status: 200, Scope: access.ToAdmin, Plain: true, Serve: a.backup},
 		{Method: http.MethodPost, Path: "/v1/backup/increment", Name: "backup-increment",
 			Summary: "Copy what an earlier backup lacks; the body is the head of that backup, as causeway backup --since sends it",
-			Query:   []string{"partial", "unconfirmed"}, Status: 200, Scope: access.ToAdmin, Plain: true, File: true, Serve: a.increment},
+			Query:   []string{"partial", "unconfirmed", "streamed"}, Status: 200, Scope: access.ToAdmin, Plain: true, File: true, Serve: a.increment},
 		{Method: http.MethodPost, Path: "/v1/backup/confirm", Name: "confirm-backup",
 			Summary: "Record that a whole backup is stored; causeway backup calls it",
 			Query:   []string{"backup_at"}, Answer: service.StoredBackup{}, Status: 200, Scope: access.ToAdmin, Serve: a.confirmBackup},

@@ -1,6 +1,8 @@
 package admin
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,20 +20,60 @@ func (a *Handlers) backup(w http.ResponseWriter, r *http.Request) error {
 	return a.streamCopy(w, r, a.copies)
 }
 
-// maxBackupHead bounds the head of a backup, which grows with the number of feeds.
+// maxBackupHead bounds the head of a backup. The spaces that do not fit into it need a streamed request.
 const maxBackupHead = 64 << 20
 
 func (a *Handlers) increment(w http.ResponseWriter, r *http.Request) error {
 	if a.increments == nil {
 		return a.streamCopy(w, r, nil)
 	}
-	earlier, err := exchange.Receive(w, r, maxBackupHead, exchange.AccountOf(w).Hold)
+	earlier, err := earlierBackup(w, r)
 	if err != nil {
 		return err
 	}
 	return a.streamCopy(w, r, func(ctx context.Context, to io.Writer, partial bool) error {
-		return a.increments(ctx, to, earlier, partial)
+		err := a.increments(ctx, to, earlier, partial)
+		if errors.Is(err, refusal.ErrFullBackupNeeded) || errors.Is(err, refusal.ErrIncomplete) {
+			_, _ = io.Copy(io.Discard, earlier) // a client that is still sending could miss the refusal; a broken body leaves it true
+		}
+		return err
 	})
+}
+
+// earlierBackup returns the body of a request for an increment.
+func earlierBackup(w http.ResponseWriter, r *http.Request) (io.Reader, error) {
+	q := parse.NewQuery(r)
+	if q.Flag("streamed") {
+		return &streamedBody{from: exchange.Upload(w, r), w: w}, q.Err
+	}
+	head, err := exchange.Receive(w, r, maxBackupHead, exchange.AccountOf(w).Hold)
+	return bytes.NewReader(head), cmp.Or(err, q.Err)
+}
+
+// streamedBody is a long body that a long answer follows.
+type streamedBody struct {
+	from  io.Reader
+	w     http.ResponseWriter
+	ended error
+}
+
+func (b *streamedBody) Read(p []byte) (n int, err error) {
+	if b.ended != nil {
+		return 0, b.ended
+	}
+	n, b.ended = b.from.Read(p)
+	if errors.Is(b.ended, io.EOF) {
+		b.ended = cmp.Or(clearReadDeadline(b.w), io.EOF)
+	}
+	return n, b.ended
+}
+
+// clearReadDeadline removes the bound of a request's body, which would end the request's context, and the copy with that.
+func clearReadDeadline(w http.ResponseWriter) error {
+	if err := http.NewResponseController(w).SetReadDeadline(time.Time{}); !errors.Is(err, http.ErrNotSupported) {
+		return err
+	}
+	return nil
 }
 
 // streamCopy sends a backup for as long as the client reads it. An error after the first byte breaks the connection.
@@ -47,8 +89,7 @@ func (a *Handlers) streamCopy(w http.ResponseWriter, r *http.Request, write serv
 	w.Header().Set("Content-Type", "application/octet-stream")
 	w.Header().Set("Cache-Control", "no-store")
 	out := &backupReceiver{Writer: exchange.Download(w)}
-	// The bound of a request's body would end its context, and the copy with that.
-	if err := http.NewResponseController(w).SetReadDeadline(time.Time{}); err != nil && !errors.Is(err, http.ErrNotSupported) {
+	if err := clearReadDeadline(w); err != nil {
 		return err
 	}
 	err := write(r.Context(), out, partial)

@@ -25,6 +25,7 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"backup_at":  {"string", "the time in the summary of the backup, as in RFC 3339; required"},
 
 	"unconfirmed": {"boolean", "do not record this backup as the last whole one; the caller confirms it once it is stored"},
+	"streamed":    {"boolean", "the body may have any size, and is read as it comes; for a backup whose spaces do not fit into its head"},
 
 	"compaction": {"string", "id of a compaction that is still running, to wait for it"},
 	"dry_run":    {"boolean", "change nothing, and only report what is wrong or what the call would affect"},
