@@ -31,6 +31,41 @@ func TestHoldsSeesALoss(t *testing.T) {
 	}
 }
 
+func TestReportIsJudged(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name, off, core, shop string // the node that is off, and the states of two nodes; an empty one is not listed
+		sessions              int
+		finished              bool
+		early, complete       bool
+	}{
+		{"the shop is named", "shop", "finished", "not_heard", 2, false, false, true},
+		{"the shop seems connected", "shop", "finished", "pending", 2, false, false, false},
+		{"the shop is left out", "shop", "finished", "", 2, false, true, false},
+		{"the shop counts as finished", "shop", "finished", "finished", 2, false, true, false},
+		{"the shop counts as without a copy", "shop", "finished", "no_copy", 2, false, true, false},
+		{"finished without the shop", "shop", "finished", "not_heard", 2, true, true, true},
+		{"the core is pending", "shop", "pending", "not_heard", 2, false, false, false},
+		{"all have finished", "", "finished", "finished", 2, true, false, true},
+		{"a node is missing", "", "", "finished", 2, true, false, false},
+		{"a session is missing", "", "finished", "finished", 1, true, false, false},
+		{"only the nodes have finished", "", "finished", "finished", 2, false, false, false},
+	} {
+		report := &service.LabelReport{Sessions: c.sessions, Finished: c.finished}
+		for name, state := range map[string]string{"core": c.core, "shop": c.shop} {
+			if state != "" {
+				report.Nodes = append(report.Nodes, service.ErasureNode{Node: name, State: state})
+			}
+		}
+		if err := tooEarly(report, c.off); (err != nil) != c.early {
+			t.Errorf("%s: tooEarly = %v, want an error: %v", c.name, err, c.early)
+		}
+		if err := incomplete(report, []string{"core", "shop"}, c.off, 2); (err == nil) != c.complete {
+			t.Errorf("%s: incomplete = %v, want a success: %v", c.name, err, c.complete)
+		}
+	}
+}
+
 func TestParseSockets(t *testing.T) {
 	t.Parallel()
 	const out = "0 0 127.0.0.1:7201 127.0.0.1:40000 cubic rto:204 bytes_sent:95 bytes_acked:90 bytes_received:70 send 1Gbps\n" +

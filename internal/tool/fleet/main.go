@@ -25,7 +25,8 @@ type options struct {
 }
 
 // maxFeeds stays below the number of feeds at which a space gets a checkpoint, which a light edge cannot take.
-const maxFeeds = 30
+// The steps add up to three feeds to a space.
+const maxFeeds = 28
 
 func main() {
 	var o options

@@ -27,6 +27,7 @@ const (
 // node is a process of the binary under test, which keeps its directory and its ports when it is started again.
 type node struct {
 	launch.Node
+	space   string // of a shop; empty: the node has all spaces
 	api     *client.Client
 	process atomic.Pointer[launch.Process] // of the last start; nil before the first
 	meter   processMeter
@@ -79,7 +80,7 @@ func (n *node) kill() error {
 	return p.Kill()
 }
 
-// command runs the binary, and returns what it has printed.
+// command runs the binary, and returns what it has printed, also after an error.
 func (s *stage) command(ctx context.Context, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.patience)
 	defer cancel()
@@ -88,9 +89,9 @@ func (s *stage) command(ctx context.Context, args ...string) (string, error) {
 	cmd.Stderr = &complaint
 	out, err := cmd.Output()
 	if err != nil {
-		return "", fmt.Errorf("causeway %s %s: %w: %s", args[0], args[1], err, launch.LastLines(complaint.String(), 2000))
+		err = fmt.Errorf("causeway %s %s: %w: %s", args[0], args[1], err, launch.LastLines(complaint.String(), 2000))
 	}
-	return strings.TrimSpace(string(out)), nil
+	return strings.TrimSpace(string(out)), err
 }
 
 // administer runs a command as the administrator of a node.
@@ -101,11 +102,24 @@ func (s *stage) administer(ctx context.Context, n *node, args ...string) error {
 
 // get returns the body at a path. Any other status than 200 is an error.
 func (n *node) get(ctx context.Context, path string) (string, error) {
+	return n.getAs(ctx, path, "", http.StatusOK)
+}
+
+// answers returns an error unless a path has a status for the holder of a token, which may be empty.
+func (n *node) answers(ctx context.Context, path, token string, status int) error {
+	_, err := n.getAs(ctx, path, token, status)
+	return err
+}
+
+func (n *node) getAs(ctx context.Context, path, token string, status int) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, callLimit)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, n.URL()+path, nil)
 	if err != nil {
 		return "", err
+	}
+	if token != "" {
+		req.Header.Set("Authorization", "Bearer "+token)
 	}
 	res, err := http.DefaultClient.Do(req)
 	if err != nil {
@@ -116,8 +130,8 @@ func (n *node) get(ctx context.Context, path string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("%s of %s: %w", path, n.name(), err)
 	}
-	if res.StatusCode != http.StatusOK {
-		return "", fmt.Errorf("%s of %s: %s: %.300s", path, n.name(), res.Status, bytes.TrimSpace(body))
+	if res.StatusCode != status {
+		return "", fmt.Errorf("%s of %s: %s, want %d: %.300s", path, n.name(), res.Status, status, bytes.TrimSpace(body))
 	}
 	return string(body), nil
 }

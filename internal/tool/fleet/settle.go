@@ -27,7 +27,7 @@ func (s *stage) settle(ctx context.Context) error {
 
 // catchUp waits until all shops are attached, and the core and head office have what was written before the call.
 func (s *stage) catchUp(ctx context.Context) error {
-	written, err := s.written(ctx)
+	written, err := s.count(ctx, (*light.Edge).Ops)
 	if err != nil {
 		return err
 	}
@@ -48,19 +48,23 @@ func (s *stage) catchUp(ctx context.Context) error {
 	return nil
 }
 
-// compare checks that the core and head office hold exactly what the shops wrote. No shop may write meanwhile.
+// compare checks that the core and head office hold exactly what the shops hold. No shop may write meanwhile.
 func (s *stage) compare(ctx context.Context) error {
 	if err := s.await(ctx, "all fresh messages have arrived", s.fresh.allArrived); err != nil {
 		return err
 	}
-	written, err := s.written(ctx)
+	written, err := s.count(ctx, (*light.Edge).Ops)
 	if err != nil {
 		return err
 	}
 	if err := s.await(ctx, "the light shops are in sync", func(context.Context) error { return s.lightsSent(written) }); err != nil {
 		return err
 	}
-	if err := s.awaitOps(ctx, written, true); err != nil {
+	held, err := s.count(ctx, (*light.Edge).Held)
+	if err != nil {
+		return err
+	}
+	if err := s.awaitOps(ctx, held, true); err != nil {
 		return err
 	}
 	talks := make(map[string][]light.Talk)
@@ -76,7 +80,7 @@ func (s *stage) compare(ctx context.Context) error {
 		}
 	}
 	s.note("ok: no write is lost: each core node and head office hold the %d ops of all %d spaces, and show the messages of %d",
-		sum(written), len(written), len(talks))
+		sum(held), len(held), len(talks))
 	return nil
 }
 
@@ -90,11 +94,11 @@ func sum(counts opCounts) (ops uint64) {
 	return ops
 }
 
-// written returns how many ops the shops hold.
-func (s *stage) written(ctx context.Context) (opCounts, error) {
+// count returns how many ops the real shops hold, and what ops says for each light shop.
+func (s *stage) count(ctx context.Context, ops func(*light.Edge) uint64) (opCounts, error) {
 	counts := make(opCounts)
 	for _, shop := range s.lights {
-		counts[shop.Space()] = shop.Ops()
+		counts[shop.Space()] = ops(shop)
 	}
 	for _, shop := range s.reals {
 		status, err := shop.status(ctx)
@@ -162,7 +166,7 @@ func holds(spaces []service.SpaceStatus, written opCounts, exactly bool) error {
 		return nil
 	}
 	first := slices.Min(wrong)
-	return fmt.Errorf("%d spaces differ; %s has %d ops, of which %d wait, and its shop wrote %d",
+	return fmt.Errorf("%d spaces differ; %s has %d ops, of which %d wait, and its shop has %d",
 		len(wrong), first, held[first].Ops, held[first].Waiting, written[first])
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -48,6 +49,7 @@ func (s *stage) layOut() error {
 		if i >= 2 {
 			space = "store-" + n.name()
 		}
+		n.space = space
 		s.reals = append(s.reals, &realShop{node: n, session: n.api.Session(space, "talk-"+n.name())})
 	}
 	s.wires.listenAt(s.cores)
@@ -108,7 +110,7 @@ func (s *stage) enrol(ctx context.Context) error {
 	s.say("the core is ready")
 	s.lights = make([]*light.Edge, s.shops-realShops)
 	done := s.progress("have joined")
-	return inParallel(ctx, len(s.lights), joinAtOnce, func(ctx context.Context, i int) error {
+	err := inParallel(ctx, len(s.lights), joinAtOnce, func(ctx context.Context, i int) error {
 		name, space := fmt.Sprintf("shop-%04d", i+1), fmt.Sprintf("store-%04d", i+1)
 		own, err := s.joinLight(ctx, name, space)
 		if err != nil {
@@ -118,6 +120,21 @@ func (s *stage) enrol(ctx context.Context) error {
 		done()
 		return err
 	})
+	if err != nil {
+		return err
+	}
+	return s.listNodes(ctx)
+}
+
+// listNodes checks that the list of nodes has them all.
+func (s *stage) listNodes(ctx context.Context) error {
+	out, err := s.command(ctx, "cluster", "nodes", "--data", s.cores[0].Data)
+	if err != nil {
+		return err
+	}
+	listed, want := strings.Count(out, "\n"), len(s.nodes())+len(s.lights) // the first line is the table's head
+	s.check(listed == want, "`cluster nodes` lists %d nodes; want %d", listed, want)
+	return nil
 }
 
 // joinLight is join without two processes for each shop.
@@ -167,6 +184,9 @@ func (s *stage) fill(ctx context.Context) error {
 		})
 	})
 	if err != nil {
+		return err
+	}
+	if err := s.serveCustomers(ctx); err != nil {
 		return err
 	}
 	if err := s.startWriters(ctx); err != nil {

@@ -19,15 +19,17 @@ type stage struct {
 	dir   string
 	began time.Time
 
-	reserved ports.Set
-	cores    []*node
-	office   *node
-	reals    []*realShop
-	lights   []*light.Edge
-	counts   light.Counts
-	wires    wires
-	own      processMeter // of this process, which runs the light shops
-	fresh    freshMessages
+	reserved       ports.Set
+	cores          []*node
+	office         *node
+	reals          []*realShop
+	lights         []*light.Edge
+	counts         light.Counts
+	wires          wires
+	own            processMeter // of this process, which runs the light shops
+	fresh          freshMessages
+	visits         []visit
+	leaver, stayer string // tokens; the first is revoked
 	// writing is held for reading during each write. So its writer pauses all shops.
 	writing sync.RWMutex
 
@@ -81,6 +83,9 @@ func (s *stage) nodes() []*node {
 	}
 	return all
 }
+
+// remote returns the real shop that has a space of its own.
+func (s *stage) remote() *realShop { return s.reals[realShops-1] }
 
 // holders returns the nodes that must hold every write.
 func (s *stage) holders() []*node {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -23,6 +24,8 @@ func (s *stage) steps() []step {
 		{"fill", s.fill},
 		{"rolling restart", s.rollingRestart},
 		{"backup", s.backUp},
+		{"erasure", s.eraseCustomer},
+		{"revocation", s.revokeTokens},
 		{"idle restart", s.idleRestart},
 		{"kill all", s.killAll},
 		{"new disk", s.newDisk},
@@ -193,7 +196,8 @@ func (s *stage) newDisk(ctx context.Context) error {
 	return s.paused(func() error { return s.compare(ctx) })
 }
 
-// restore loses the whole core, and restores the backup on each machine. The edges must give back all later writes.
+// restore loses the whole core, and restores the backup on each machine. The edges must give back all later writes,
+// the erasure and the revocations.
 func (s *stage) restore(ctx context.Context) error {
 	if err := s.killCores(ctx, s.cores...); err != nil {
 		return err
@@ -218,6 +222,13 @@ func (s *stage) restore(ctx context.Context) error {
 		return err
 	}
 	s.note("light shops gave back %d ops", s.counts.Again.Load()-again)
+	if err := s.awaitVisits(ctx, s.nodes(), true); err != nil {
+		return err
+	}
+	if err := s.awaitTokens(ctx, http.StatusUnauthorized); err != nil {
+		return err
+	}
+	s.note("ok: the erasure and the revocation, which the backup lacks, hold at all real nodes")
 	return s.paused(func() error { return s.noteSlowWrites(ctx) })
 }
 
@@ -230,7 +241,8 @@ func (s *stage) noteSlowWrites(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		all, quick = all+its, quick+itsQuick
+		all += shop.earlier + its
+		quick += shop.earlierQuick + itsQuick
 	}
 	s.note("in all steps together, the real shops took more than a second for %d of %d writes", all-quick, all)
 	return nil

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -23,6 +24,10 @@ const (
 type realShop struct {
 	*node
 	session *client.Session
+	// off is held while the shop is switched off, and during each of its regular writes.
+	off sync.Mutex
+	// earlier and earlierQuick are what [node.writes] has returned before the shop was switched off.
+	earlier, earlierQuick int64
 
 	written sync.Mutex // guards texts
 	texts   []string   // acknowledged, in order
@@ -38,6 +43,37 @@ func (r *realShop) write(ctx context.Context, text string) error {
 	r.written.Lock()
 	defer r.written.Unlock()
 	r.texts = append(r.texts, text)
+	return nil
+}
+
+// writeIfOn is write, unless the shop is switched off.
+func (r *realShop) writeIfOn(ctx context.Context, text string) error {
+	if !r.off.TryLock() {
+		return nil
+	}
+	defer r.off.Unlock()
+	return r.write(ctx, text)
+}
+
+// whileOff stops a real shop, calls do, and starts the shop again. The other shops go on writing.
+func (s *stage) whileOff(ctx context.Context, shop *realShop, do func() error) error {
+	shop.off.Lock()
+	all, quick, err := shop.writes(ctx)
+	if err != nil {
+		return err
+	}
+	shop.earlier += all
+	shop.earlierQuick += quick
+	if err := errors.Join(s.wires.sample(ctx), shop.stop()); err != nil {
+		return err
+	}
+	if err := do(); err != nil {
+		return err
+	}
+	if err := s.start(ctx, shop.node); err != nil {
+		return err
+	}
+	shop.off.Unlock() // after an error the shop stays off, and the stage ends
 	return nil
 }
 
@@ -71,7 +107,7 @@ func (s *stage) startWriters(ctx context.Context) error {
 	s.background(func(ctx context.Context) error { return s.fresh.follow(ctx, followed, since) })
 	s.keepWriting(freshEvery, func(ctx context.Context) error { return sender.write(ctx, s.fresh.next()) })
 	for _, shop := range s.reals[1:] {
-		s.keepWriting(otherEvery, func(ctx context.Context) error { return shop.write(ctx, light.Text()) })
+		s.keepWriting(otherEvery, func(ctx context.Context) error { return shop.writeIfOn(ctx, light.Text()) })
 	}
 	s.keepWriting(time.Second/time.Duration(s.rate), func(context.Context) error { return s.lights[rand.N(len(s.lights))].Write() })
 	return nil

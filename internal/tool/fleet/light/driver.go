@@ -75,7 +75,7 @@ func (d *driver) run(ctx context.Context) error {
 
 func (d *driver) carryOut(ctx context.Context, fail func(error), out *protocol.EdgeOutput) error {
 	for _, r := range out.Released {
-		if before := d.released[r.Feed]; r.Seq > before {
+		if before := d.released[r.Feed]; r.Seq > before && r.Origin.Node() == d.edge.name {
 			d.released[r.Feed] = r.Seq
 			d.edge.released.Add(uint64(r.Seq - before))
 		}
@@ -111,15 +111,27 @@ func (d *driver) carryOut(ctx context.Context, fail func(error), out *protocol.E
 	return nil
 }
 
-// ingest takes a delivery, which can only repeat what the shop has written.
+// ingest takes a delivery, which has requests to erase a label, or repeats what the shop holds.
 func (d *driver) ingest(in *protocol.Ingest) error {
 	for i := range in.Frames {
 		f := &in.Frames[i]
+		repeated := len(f.Entries)
+		if f.Origin.Node() != d.edge.name {
+			head, added, err := d.edge.takeRequests(f)
+			if err != nil {
+				return err
+			}
+			repeated -= added
+			if added > 0 {
+				d.waiting = append(d.waiting, head)
+				d.edge.reportDue.Ring()
+			}
+		}
 		held := d.edge.chainAt(f.Feed, f.To())
 		if !held.OK || held.Head != f.Head() {
-			return fmt.Errorf("the core delivers op %d of %s in %s, which the shop did not write", f.To(), f.Origin, f.Space)
+			return fmt.Errorf("the core delivers op %d of %s in %s, which does not fit what the shop holds", f.To(), f.Origin, f.Space)
 		}
-		d.edge.counts.Delivered.Add(int64(len(f.Entries)))
+		d.edge.counts.Delivered.Add(int64(repeated))
 	}
 	d.waiting = append(d.waiting, protocol.Ingested{Attachment: in.Attachment, N: in.N, Of: in})
 	return nil
@@ -129,7 +141,9 @@ func (d *driver) notice(f protocol.Fact) error {
 	switch f := f.(type) {
 	case protocol.AttachGranted:
 		d.partitions = f.Partitions
+		d.edge.attachment.Store(f.Attachment)
 		d.edge.core.Store(&f.Core)
+		d.edge.reportDue.Ring()
 	case protocol.AttachmentLost:
 		d.edge.core.Store(nil)
 	case protocol.AttachFailed:

@@ -4,6 +4,8 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/base64"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -13,8 +15,10 @@ import (
 
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/sync/erasure"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/internal/sync/liveness"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
@@ -31,30 +35,34 @@ type Config struct {
 	Counts *Counts  // may be shared by many shops
 }
 
-// Counts adds up the ops that shops have moved.
+// Counts adds up what shops have moved.
 type Counts struct {
 	Uploaded atomic.Int64
 	// Again and AgainBytes are the part of the uploads for which enough core nodes had given a receipt before.
 	Again, AgainBytes atomic.Int64
-	// Delivered are ops that the core has sent to a shop. The shop has written them itself, so it needed none.
+	// Delivered are ops that the core has sent to a shop which held them already.
 	Delivered atomic.Int64
+	// RecordBytes is the size of the answers to questions for trust records.
+	RecordBytes atomic.Int64
 }
 
 // Edge is a shop. [Edge.Run] keeps it in sync; the other methods may be called from any goroutine.
 type Edge struct {
 	History
 
-	name      string
-	counts    *Counts
-	link      *link.Link
-	pilot     *link.Pilot
-	driver    driver
-	inputs    chan protocol.EdgeInput // closed by nobody
-	ended     chan struct{}           // closed when the machine takes no more inputs
-	reportDue lifecycle.Bell
-	writing   sync.Mutex             // keeps the heads in order on their way to the machine
-	core      atomic.Pointer[string] // nil: not attached
-	released  atomic.Uint64          // ops
+	name       string
+	counts     *Counts
+	link       *link.Link
+	pilot      *link.Pilot
+	driver     driver
+	records    records
+	inputs     chan protocol.EdgeInput // closed by nobody
+	ended      chan struct{}           // closed when the machine takes no more inputs
+	reportDue  lifecycle.Bell
+	writing    sync.Mutex             // keeps the heads in order on their way to the machine
+	core       atomic.Pointer[string] // nil: not attached
+	attachment atomic.Uint64          // the last one that was granted
+	released   atomic.Uint64          // ops
 }
 
 // New makes a shop that has written a message after each of its starts.
@@ -86,6 +94,7 @@ func New(cfg Config) (*Edge, error) {
 	if err != nil {
 		return nil, err
 	}
+	e.records = records{link: e.link, counts: cfg.Counts, due: lifecycle.NewBell(), ledger: trust.NewLedger(cfg.Own.Root)}
 	e.pilot = link.NewPilot(e.link, nil, cfg.Cores, e.AttachedTo, slog.New(slog.DiscardHandler))
 	return e, nil
 }
@@ -97,6 +106,7 @@ func (e *Edge) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "link", Run: e.runLink},
 		lifecycle.Part{Name: "pilot", Run: e.pilot.Run},
 		lifecycle.Part{Name: "incoming", Run: e.watchIncoming},
+		lifecycle.Part{Name: "trust records", Run: e.records.run},
 		lifecycle.Part{Name: "report", Run: e.report})
 	if err != nil {
 		return fmt.Errorf("%s: %w", e.name, err)
@@ -115,6 +125,9 @@ func (e *Edge) Write() error {
 	e.input(head)
 	return nil
 }
+
+// Name returns the name of the node.
+func (e *Edge) Name() string { return e.name }
 
 // Space returns the name of the shop's space.
 func (e *Edge) Space() string { return e.space }
@@ -137,7 +150,10 @@ func (e *Edge) input(in protocol.EdgeInput) {
 	}
 }
 
-func (e *Edge) linkUp(server string) { e.input(protocol.LinkUp{Core: server}) }
+func (e *Edge) linkUp(server string) {
+	e.records.hear()
+	e.input(protocol.LinkUp{Core: server})
+}
 
 func (e *Edge) linkDown(error) {
 	e.core.Store(nil)
@@ -167,7 +183,12 @@ func (e *Edge) runLink(ctx context.Context) error {
 		}
 		defer cancel()
 	}
-	err := e.link.Run(ctx)
+	cancel, err := e.link.Subscribe(trust.NewsSubject, func(string, string, []byte) { e.records.hear() })
+	if err != nil {
+		return fmt.Errorf("listen on %s: %w", trust.NewsSubject, err)
+	}
+	defer cancel()
+	err = e.link.Run(ctx)
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
@@ -187,6 +208,8 @@ func (e *Edge) watchIncoming(ctx context.Context) error {
 // report tells the core how the shop is, as often as an edge does.
 func (e *Edge) report(ctx context.Context) error {
 	var reports health.Reports
+	last := erasure.Note{Run: randomName(8)}
+	wanted := false // a core node may lack the statement
 	began := time.Now()
 	timer := time.NewTimer(time.Second)
 	defer timer.Stop()
@@ -196,7 +219,7 @@ func (e *Edge) report(ctx context.Context) error {
 			return ctx.Err()
 		case <-timer.C:
 		case <-e.reportDue:
-			reports = health.Reports{}
+			reports, wanted = health.Reports{}, true
 		}
 		core := e.AttachedTo()
 		if core == "" {
@@ -210,14 +233,34 @@ func (e *Edge) report(ctx context.Context) error {
 		if !reports.Due(protocol.Instant(time.Since(began)), core, r) {
 			continue
 		}
+		notes, err := e.notes(&last, wanted)
+		if err != nil {
+			return err
+		}
+		wanted = false
+		if err := e.tell(r, notes); err != nil {
+			return err
+		}
+	}
+}
+
+// tell sends a report once for each note.
+func (e *Edge) tell(r protocol.NodeReport, notes []erasure.Note) (err error) {
+	for _, note := range notes {
+		r.Erasures, err = json.Marshal(note)
+		if err != nil {
+			return err
+		}
 		data, err := protocol.AppendMessage(nil, r)
 		if err != nil {
 			return err
 		}
-		if e.link.Publish(protocol.ReportSubject(e.name), data) != nil { // the link is down: report after the next attach
-			reports = health.Reports{}
+		err = e.link.Publish(protocol.ReportSubject(e.name), data)
+		if err != nil && !errors.Is(err, link.ErrDown) { // another report follows the next attach
+			return err
 		}
 	}
+	return nil
 }
 
 // Text returns a message of 200 characters that no other message has, and that compression does not shrink much.

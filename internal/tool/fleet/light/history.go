@@ -23,17 +23,18 @@ type Talk struct {
 	Texts   []string
 }
 
-// History is all that a shop has written, in place of its store. Its methods may be called concurrently.
+// History is all that a shop holds, in place of its store. Its methods may be called concurrently.
 type History struct {
 	space string
 
-	mu      sync.Mutex // guards what follows
-	feeds   []*feed    // one for each start; the shop writes to the last
-	talks   []Talk     // the shop writes to the last
-	version vclock.Vector
-	parent  string // id of the last message of that talk
-	stamp   clocksync.Stamp
-	ops     uint64
+	mu       sync.Mutex // guards what follows
+	feeds    []*feed    // one for each start; the shop writes to the last
+	requests []*feed    // of core nodes, with their requests to erase a label
+	talks    []Talk     // the shop writes to the last
+	version  vclock.Vector
+	parent   string // id of the last message of that talk
+	stamp    clocksync.Stamp
+	ops      uint64
 }
 
 // feed is the ops of one origin. The op with number n has the index n-1.
@@ -55,6 +56,13 @@ func (f *feed) headAt(n vclock.Seq) protocol.Head {
 
 func (f *feed) last() vclock.Seq { return vclock.Seq(len(f.ops)) }
 
+func (f *feed) add(op []byte, deps vclock.Vector) {
+	frame := protocol.NewFrame(f.id, f.headAt(f.last()), [][]byte{op})
+	f.ops = append(f.ops, op)
+	f.deps = append(f.deps, deps)
+	f.chains = append(f.chains, frame.Last)
+}
+
 func (f *feed) persisted() protocol.Persisted {
 	return protocol.Persisted{Feed: f.id, Head: f.headAt(f.last()), Began: f.began}
 }
@@ -64,6 +72,17 @@ func (h *History) Ops() uint64 {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.ops
+}
+
+// Held returns how many ops the shop holds, with those of other nodes.
+func (h *History) Held() uint64 {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	ops := h.ops
+	for _, f := range h.requests {
+		ops += uint64(f.last())
+	}
+	return ops
 }
 
 // Talks returns all sessions that the shop has written.
@@ -115,10 +134,7 @@ func (h *History) append(body session.Body) (vclock.Dot, error) {
 	if err != nil {
 		return vclock.Dot{}, fmt.Errorf("encode op %s: %w", op.Dot, err)
 	}
-	frame := protocol.NewFrame(f.id, f.headAt(f.last()), [][]byte{encoded})
-	f.ops = append(f.ops, encoded)
-	f.deps = append(f.deps, op.Deps)
-	f.chains = append(f.chains, frame.Last)
+	f.add(encoded, op.Deps)
 	h.version = h.version.With(op.Dot)
 	h.ops++
 	return op.Dot, nil
@@ -126,7 +142,7 @@ func (h *History) append(body session.Body) (vclock.Dot, error) {
 
 // find returns a feed if it has the op with number n, and else nil.
 func (h *History) find(id protocol.Feed, n vclock.Seq) *feed {
-	for _, f := range h.feeds {
+	for _, f := range slices.Concat(h.feeds, h.requests) {
 		if f.id == id && n <= f.last() {
 			return f
 		}
