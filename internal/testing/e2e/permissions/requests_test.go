@@ -119,7 +119,7 @@ func (s *scene) writes() []write {
 		{marks("adjust", s.does(set)), "adjust", "POST", "/context/ops", "",
 			object{"ops": []object{{"op": "insert", "path": "/seen", "value": s.mark}}}},
 		{marks("labels", s.does(set).removing(true)), "labels", "PATCH", "/labels", "", object{"user": s.mark}},
-		{marks("add labels", s.does(read), s.does(set).removing(true)), "", "POST", "/labels", "", object{"added": s.mark}},
+		{marks("add labels", s.does(set).removing(true), s.does(read)), "", "POST", "/labels", "", object{"added": s.mark}},
 		{one("expiry", s.does(expire).removing(true)), "expiry", "POST", "/expiry", "", object{"in": "1h"}},
 		{one("stream words", effect{act: publish, space: shop, name: s.name, role: "assistant"}), "signal",
 			"POST", "/signals", "",
