@@ -52,7 +52,7 @@ func viewOfHead(r session.Reader, space, sessionID string, m *session.Head, q se
 		v.media.MediaBudget, v.Filter = q.Media, v.withinBudget
 	}
 	if usePieces {
-		v.UsePiecesFor(formOf(q))
+		views.UsePiecesFor(&v.Reading, formOf(q))
 		v.packer = packerFor(v.Pieces.Table)
 	}
 	v.files = modelapi.Show(modelapi.API(q.For), q.Files, q.Allowance.Take)

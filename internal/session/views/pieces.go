@@ -78,9 +78,9 @@ func (rd *Reading) usePieces(form any) {
 	}
 }
 
-// UsePiecesFor has the reading keep the pieces that it computes for a model. form is comparable, and names the API and
-// all else that the pieces depend on.
-func (rd *Reading) UsePiecesFor(form any) { rd.usePieces(form) }
+// UsePiecesFor has a reading keep the pieces that it computes for a model. form names the API, and all else that the
+// pieces depend on.
+func UsePiecesFor[Form comparable](rd *Reading, form Form) { rd.usePieces(form) }
 
 // keptPiece is a piece as a [memo.Table] has it.
 type keptPiece[T any] struct {
