@@ -47,3 +47,11 @@ func (c role) Survey(ctx context.Context, ask erasure.Ask) ([]erasure.Region, er
 	}
 	return all, err
 }
+
+// Concerned lists the regions that have or had a space.
+func (c role) Concerned(space string) []string {
+	if c.regions == nil {
+		return nil
+	}
+	return c.regions.Concerned(space)
+}

@@ -19,7 +19,7 @@ const everywhereEvery = time.Second
 
 func (c role) Announce(ctx context.Context, request erase.Everywhere) error {
 	if c.own == nil { // without certificates there is one region, and each core node gets every space
-		return c.node.StoreEverywhere(ctx, request, nil, false)
+		return c.node.StoreEverywhere(ctx, request, nil, true)
 	}
 	q := trust.Everywhere{Everywhere: request, Regions: append(c.placed().Others(c.region()), c.region())}
 	if err := c.ledger.Announce(ctx, q.Record(), q); err != nil {
@@ -79,7 +79,7 @@ func (c *Core) tally(ctx context.Context, asker string, ask service.TallyAsk) (s
 func (c *Core) takeEverywhere(ctx context.Context) error {
 	tick := time.NewTicker(everywhereEvery)
 	defer tick.Stop()
-	for seen, failing := 0, false; ; {
+	for seen, aged, failing := 0, 0, false; ; {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -87,6 +87,8 @@ func (c *Core) takeEverywhere(ctx context.Context) error {
 		}
 		var list []trust.Everywhere
 		c.ledger.Read(func(b *trust.Ledger) { list = b.EverywhereAfter(seen) })
+		// A request waits for one pause. The node that was asked takes it up meanwhile, and so no second node writes it into all spaces.
+		list, aged = list[:aged-seen], seen+len(list)
 		// A node that is filled knows neither all spaces, nor whether its region has taken a request up.
 		for i := 0; i < len(list) && c.admits("") && !c.node.CatchesUp(); i, seen = i+1, seen+1 {
 			err := c.takeUp(ctx, &list[i])

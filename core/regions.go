@@ -27,7 +27,7 @@ func (c *Core) openRegions() error {
 		},
 		Legacy: func() string { return *c.legacy.Load() }, Tally: c.tally, Unfilled: unfilled, Dismissed: c.noteOut,
 		Connected: func(ctx context.Context) (map[string]bool, error) { return c.admin.Connected(ctx) },
-		Erasures:  c.erasures.Region, Through: func(addr string) string { return c.through(addr) }, Log: c.log})
+		Erasures:  c.erasures.RegionPage, Through: func(addr string) string { return c.through(addr) }, Log: c.log})
 	c.claims.Abroad = c.regions.Claim
 	return nil
 }

@@ -43,10 +43,15 @@ func (n *Node) Erasures(ctx context.Context, q service.ErasureQuery) (page servi
 }
 
 func readErasures(r session.Reader, space string) (*erasure.Log, error) {
+	return readErasuresFor(r, space, session.Digest{})
+}
+
+// readErasuresFor is [erasure.ReadFor], once the node has the index of erasures.
+func readErasuresFor(r session.Reader, space string, label session.Digest) (*erasure.Log, error) {
 	if indexed, err := migrate.ErasuresIndexed(r); err != nil || !indexed {
 		return nil, cmp.Or(err, fmt.Errorf("the node is still looking for the erasures of earlier releases: %w", refusal.ErrUnavailable))
 	}
-	return erasure.Read(r, space)
+	return erasure.ReadFor(r, space, label)
 }
 
 // listErasures says what was asked for in the erasures that a query selects.
@@ -97,7 +102,7 @@ func (n *Node) whoFinished(ctx context.Context, ask erasure.Ask) (regions []eras
 	err = n.read(ctx, func(r session.Reader) error {
 		j, err := erasure.NewJudge(r, ask)
 		if err == nil {
-			own.Finished, err = j.Own()
+			own, err = j.Own(own, func(string) (bool, error) { return false, nil })
 		}
 		return err
 	})

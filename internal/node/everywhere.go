@@ -27,7 +27,12 @@ import (
 // notAtAnEdge is what a request or a report lacks that is made at an edge with a core.
 const notAtAnEdge = "the spaces that this edge does not carry; ask a core node"
 
-// EraseEverywhere implements [service.Eraser]. It goes on after a space that fails, and returns the errors of all.
+// spacesAtOnce is how many spaces get a request at a time. Their writes share commits, and wait for the core together.
+const spacesAtOnce = 128
+
+// EraseEverywhere implements [service.Eraser]. A core node stores the request first, so that its sweep goes on after a crash or
+// when the client has left. Then the node writes the request into each space, beginning with those that have the label. It goes on
+// after a space that fails, and returns the errors of all.
 func (n *Node) EraseEverywhere(ctx context.Context, cmd session.Command, level service.Durability) (done service.ErasedEverywhere, err error) {
 	do := cmd.Do.(session.EraseLabel)
 	spaces, err := n.Spaces(ctx)
@@ -40,24 +45,58 @@ func (n *Node) EraseEverywhere(ctx context.Context, cmd session.Command, level s
 		return done, err
 	}
 	done = service.ErasedEverywhere{ID: q.ID, Spaces: []service.ErasedInSpace{}, NotCovered: []string{}}
+	var labelled, others []string
 	for _, space := range spaces {
 		if refused := n.writable(space); refused != nil {
 			done.NotCovered = append(done.NotCovered, refused.Error())
 			continue
 		}
-		a, failed := n.eraseLabel(ctx, q.Command(space), session.EraseLabel{Label: do.Label}, level)
-		if failed != nil {
-			err = errors.Join(err, fmt.Errorf("space %s: %w", space, failed))
+		has, err := storeread.Value(n.View, func(r session.Reader) (bool, error) { return session.MayHaveLabel(r, space, q.Label) })
+		if err != nil {
+			return done, err
 		}
-		done.Spaces = append(done.Spaces, service.ErasedInSpace{ID: a.Request.String(), Space: space, Sessions: a.Erased, Shared: a.Shared,
-			Version: a.Version.String(), Durability: a.Durability, Degraded: a.Degraded, Fallback: a.Fallback, Waits: a.Waits})
+		if has {
+			labelled = append(labelled, space)
+		} else {
+			others = append(others, space)
+		}
 	}
-	if core, ok := n.role.(CoreRole); ok { // last, or a sweep would write the request into a space before this node does
-		err = errors.Join(err, core.Announce(ctx, q))
+	// The sweep would write the request without erasing at once, so it must not get to the labelled spaces first.
+	n.asking.Lock()
+	if core, ok := n.role.(CoreRole); ok {
+		err = core.Announce(ctx, q)
 	} else if !n.role.Alone() {
 		done.NotCovered = append(done.NotCovered, notAtAnEdge)
 	}
+	err = errors.Join(err, n.eraseIn(ctx, labelled, &q, do.Label, level, &done))
+	n.asking.Unlock()
+	err = errors.Join(err, n.eraseIn(ctx, others, &q, do.Label, level, &done))
+	slices.SortFunc(done.Spaces, func(a, b service.ErasedInSpace) int { return cmp.Compare(a.Space, b.Space) })
 	return done, err
+}
+
+// eraseIn writes a request into some spaces, and adds their answers to done.
+func (n *Node) eraseIn(ctx context.Context, spaces []string, q *erase.Everywhere, label string, level service.Durability, done *service.ErasedEverywhere) error {
+	answers, failed := make([]service.ErasedInSpace, len(spaces)), make([]error, len(spaces))
+	var writing errgroup.Group
+	writing.SetLimit(spacesAtOnce)
+	for i, space := range spaces {
+		if ctx.Err() != nil {
+			break
+		}
+		writing.Go(func() error {
+			a, err := n.eraseLabel(ctx, q.Command(space), session.EraseLabel{Label: label}, level)
+			if err != nil {
+				failed[i] = fmt.Errorf("space %s: %w", space, err)
+			}
+			answers[i] = service.ErasedInSpace{ID: a.Request.String(), Space: space, Sessions: a.Erased, Shared: a.Shared,
+				Version: a.Version.String(), Durability: a.Durability, Degraded: a.Degraded, Fallback: a.Fallback, Waits: a.Waits}
+			return nil
+		})
+	}
+	err := cmp.Or(writing.Wait(), ctx.Err(), errors.Join(failed...))
+	done.Spaces = append(done.Spaces, answers...)
+	return err
 }
 
 // everywhere makes the request of a command. A retry under the same key gets the same id.
@@ -105,132 +144,4 @@ func (n *Node) StoreEverywhere(ctx context.Context, q erase.Everywhere, named []
 // served returns those of the spaces that the node serves.
 func (n *Node) served(spaces []string) []string {
 	return slices.DeleteFunc(slices.Clone(spaces), func(space string) bool { return n.role.Regions().Serves(space) != nil })
-}
-
-// ReportLabel implements [service.Eraser].
-func (n *Node) ReportLabel(ctx context.Context, ask service.TallyAsk) (service.LabelReport, error) {
-	report, err := n.Tally(ctx, ask, func(string) bool { return true })
-	if err != nil {
-		return report, err
-	}
-	if core, ok := n.role.(CoreRole); ok {
-		for _, other := range core.Tallies(ctx, ask) {
-			addTally(&report, &other)
-		}
-	}
-	switch report.OnlyHere = isLinkedEdge(n.role); {
-	case ask.Count:
-		return report, nil
-	case report.OnlyHere:
-		report.Finished, report.NotCovered = false, append(report.NotCovered, notAtAnEdge)
-	case report.Request == nil && !n.role.Alone():
-		report.NotCovered = append(report.NotCovered, "spaces whose first data arrives later, because nobody has asked for all spaces")
-	}
-	report.Finished = report.Finished && (report.Spaces > 0 || report.Request != nil)
-	if slices.ContainsFunc(report.Nodes, func(n service.ErasureNode) bool { return n.State == erasure.Revoked }) {
-		report.NotCovered = append(report.NotCovered, "the disks of revoked devices")
-	}
-	report.NotCovered = append(report.NotCovered, "backups, exports, old data directories, and what change feeds have passed on")
-	return report, nil
-}
-
-// Tally reports on a label in some of the spaces that the node serves.
-func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(space string) bool) (service.LabelReport, error) {
-	sum := service.LabelReport{LabelHash: hex.EncodeToString(ask.Label[:]), Checked: n.Wall().UTC(), Finished: true,
-		Regions: []service.ErasureRegion{}, Nodes: []service.ErasureNode{}, NotCovered: []string{}}
-	if w := n.wholeness(""); w.Lacks() {
-		sum.Finished, sum.NotCovered = false, append(sum.NotCovered, fmt.Sprintf("what %s lacks: %s", n.cfg.Name, w.Why))
-	}
-	var due []erase.DueErasure
-	err := n.View(func(r session.Reader) (err error) {
-		if due, err = erase.DueErasures(r); err != nil {
-			return err
-		}
-		q, err := erase.EverywhereFor(r, ask.Label)
-		if q != nil {
-			sum.Request = &service.ClusterRequest{ID: q.ID, LabelKey: q.Key, Actor: q.Actor, Subject: q.Subject, At: q.At.Time().UTC()}
-		}
-		return err
-	})
-	spaces, failed := n.Spaces(ctx)
-	if err = errors.Join(err, failed); err != nil {
-		return sum, err
-	}
-	for _, d := range due { // a space that only certificates name so far has no ops
-		spaces = append(spaces, d.Space)
-	}
-	slices.Sort(spaces)
-	spaces = slices.DeleteFunc(n.served(slices.Compact(spaces)), func(space string) bool { return !counts(space) })
-	each := make([]service.LabelReport, len(spaces))
-	tallies, ctx := errgroup.WithContext(ctx)
-	tallies.SetLimit(talliesAtOnce)
-	for i, space := range spaces {
-		tallies.Go(func() (err error) {
-			each[i], err = n.tallySpace(ctx, space, ask, sum.Request != nil)
-			return err
-		})
-	}
-	if err := tallies.Wait(); err != nil {
-		return sum, err
-	}
-	for i := range each {
-		addTally(&sum, &each[i])
-	}
-	return sum, nil
-}
-
-// talliesAtOnce is how many spaces are asked about at a time. Each question waits for the nodes of all regions.
-const talliesAtOnce = 16
-
-// tallySpace reports on the latest request for a label in one space. everywhere says that the cluster has a request too.
-func (n *Node) tallySpace(ctx context.Context, space string, ask service.TallyAsk, everywhere bool) (one service.LabelReport, err error) {
-	latest := erasure.Ask{Space: space}
-	err = n.read(ctx, func(r session.Reader) error {
-		ids, due, err := erase.Labelled(r, space, ask.Label)
-		if err != nil {
-			return err
-		}
-		one.Left = len(ids)
-		one.LeftShared, err = erase.Shared(r, space, ask.Label, ids)
-		if err != nil || ask.Count {
-			return err
-		}
-		log, err := readErasures(r, space)
-		if err != nil {
-			return err
-		}
-		if e, count := log.OfLabel(ask.Label); e != nil {
-			one.Spaces, one.Sessions, one.Shared = 1, count.Sessions, count.Shared
-			latest.Erasures = []erasure.Ref{log.Ref(e)}
-		}
-		if due || one.Spaces == 0 && one.Left > 0 && !everywhere {
-			one.Open = 1
-		}
-		return nil
-	})
-	if one.Finished = one.Open == 0; err != nil || one.Spaces == 0 {
-		return one, err
-	}
-	regions, nodes, err := n.whoFinished(ctx, latest)
-	var report service.ErasureReport
-	noteStates(&report, 0, regions, nodes, true)
-	one.Finished, one.Regions, one.Nodes = one.Finished && report.Finished, report.Regions, report.Nodes
-	return one, err
-}
-
-// addTally adds a report on other spaces to a sum. Of each node and region, the least advanced state stays.
-func addTally(sum, more *service.LabelReport) {
-	sum.Spaces, sum.Sessions, sum.Left, sum.Open = sum.Spaces+more.Spaces, sum.Sessions+more.Sessions, sum.Left+more.Left, sum.Open+more.Open
-	sum.Shared, sum.LeftShared = sum.Shared+more.Shared, sum.LeftShared+more.LeftShared
-	sum.Finished, sum.NotCovered = sum.Finished && more.Finished, append(sum.NotCovered, more.NotCovered...)
-	sum.Regions = append(sum.Regions, more.Regions...)
-	slices.SortStableFunc(sum.Regions, func(a, b service.ErasureRegion) int {
-		return cmp.Or(cmp.Compare(a.Region, b.Region), erasure.CompareStates(a.State, b.State))
-	})
-	sum.Regions = slices.CompactFunc(sum.Regions, func(a, b service.ErasureRegion) bool { return a.Region == b.Region })
-	sum.Nodes = append(sum.Nodes, more.Nodes...)
-	slices.SortStableFunc(sum.Nodes, func(a, b service.ErasureNode) int {
-		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Key, b.Key), erasure.CompareStates(a.State, b.State))
-	})
-	sum.Nodes = slices.CompactFunc(sum.Nodes, func(a, b service.ErasureNode) bool { return a.Node == b.Node && a.Key == b.Key })
 }

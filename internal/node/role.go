@@ -58,7 +58,9 @@ type CoreRole interface {
 	// BacklogSince is [sweep.Backlogs.Since].
 	BacklogSince(node string) uint64
 
-	// Survey asks all regions which nodes have finished some erasures.
+	// Concerned lists the regions that have or had a space.
+	Concerned(space string) []string
+	// Survey asks those regions which nodes have finished some erasures. They must be the same for all spaces of the question.
 	Survey(context.Context, erasure.Ask) ([]erasure.Region, error)
 	// Announce has the core take up a request to erase in all spaces; see [Node.StoreEverywhere].
 	Announce(context.Context, erase.Everywhere) error

@@ -61,6 +61,9 @@ type ErasureID [16]byte
 
 func (id ErasureID) isFor(label Digest) bool { return bytes.HasPrefix(label[:], id[:len(id)/2]) }
 
+// RequestIsFor reports whether a request is one for a label.
+func RequestIsFor(id ErasureID, label Digest) bool { return id.isFor(label) }
+
 // maxErasureIDs bounds the requests that one op names. A label has several only if they were concurrent.
 const maxErasureIDs = 4096
 

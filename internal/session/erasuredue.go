@@ -1,6 +1,7 @@
 package session
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -107,6 +108,15 @@ func SessionsToCheck(r Reader, space string, label Digest, after string, limit i
 		ids = ids[:min(len(ids), limit)]
 	}
 	return ids, err
+}
+
+// MayHaveLabel reports whether a session of a space may have a label. In doubt, as with a damaged index, it says yes.
+func MayHaveLabel(r Reader, space string, label Digest) (bool, error) {
+	ids, err := SessionsToCheck(r, space, label, "", 1)
+	if errors.Is(err, ErrCorrupt) {
+		return true, nil
+	}
+	return len(ids) > 0, err
 }
 
 // Writes is [erase.DueWrites] for one note.

@@ -17,30 +17,39 @@ import (
 func (s *Service) judge(ask erasure.Ask) (told erasure.Told, err error) {
 	s.mu.Lock()
 	edges := maps.Clone(s.edges)
-	told.Partial = s.crowded
+	told.Partial, told.Also = s.crowded, len(ask.Also)
 	s.mu.Unlock()
-	now := time.Now().UnixMilli()
-	others := s.candidates(ask.Space, edges, now)
-	placed := s.cfg.Map()
-	for _, old := range s.cfg.Replaced() {
-		if old.Reads(ask.Space) && placed.Entitles(old.Region, ask.Space) {
-			told.Nodes = append(told.Nodes, erasure.Replaced(old.Name, trust.KeyID(old.Certificate), placed.Owner(old.Region)))
-		}
-	}
+	now, placed := time.Now().UnixMilli(), s.cfg.Map()
+	others, replaced := s.candidates(edges, now), s.cfg.Replaced()
 	err = s.cfg.Store.View(func(r session.Reader) error {
 		j, err := erasure.NewJudge(r, ask)
 		if err != nil {
 			return err
 		}
+		for _, old := range replaced {
+			entitled := func(space string) erasure.Access {
+				return erasure.Access{Granted: old.Reads(space) && placed.Entitles(old.Region, space)}
+			}
+			if j.Grants(rightsOf(&old, entitled)) {
+				told.Nodes = append(told.Nodes, erasure.Replaced(old.Name, trust.KeyID(old.Certificate), placed.Owner(old.Region)))
+			}
+		}
 		for name, c := range others {
-			if j.Edge(&c.Node, new(edges[name]), c.Access) {
-				told.Nodes = append(told.Nodes, c.Node)
+			n, concerned, err := j.Edge(c.Node, new(edges[name]), c.Rights)
+			if err != nil {
+				return err
+			}
+			if concerned {
+				told.Nodes = append(told.Nodes, n)
 			}
 		}
 		own := erasure.Node{Name: s.cfg.Node, Core: true, Region: s.cfg.Region, Connected: true, Heard: now, Stated: now}
-		if own.Finished, err = j.Own(); err == nil && !s.cfg.Map().Holds(s.cfg.Region, ask.Space) {
-			own.NoCopy, err = deleted(r, ask.Space)
-		}
+		own, err = j.Own(own, func(space string) (bool, error) {
+			if placed.Holds(s.cfg.Region, space) {
+				return false, nil
+			}
+			return deleted(r, space)
+		})
 		told.Nodes = erasure.Merge(append(told.Nodes, own))
 		return err
 	})
@@ -60,16 +69,22 @@ func deleted(r session.Reader, space string) (bool, error) {
 // candidate is a node that may have a copy of a space.
 type candidate struct {
 	erasure.Node
-	erasure.Access
+	erasure.Rights
+}
+
+func rightsOf(m *trust.Node, to func(space string) erasure.Access) erasure.Rights {
+	named := m.Named()
+	return erasure.Rights{To: to, Named: named, Limited: m.Role != peers.Core && len(named) == len(m.Spaces)}
 }
 
 // candidates lists the nodes that this region has heard, and those whose certificates lead them here. It leaves out the core
 // nodes that are asked.
-func (s *Service) candidates(space string, edges map[string]erasure.Edge, now int64) map[string]*candidate {
+func (s *Service) candidates(edges map[string]erasure.Edge, now int64) map[string]*candidate {
 	placed, here, all := s.cfg.Map(), s.cfg.Region, map[string]*candidate{}
+	anywhere := erasure.Rights{To: func(string) erasure.Access { return erasure.Access{Granted: true} }}
 	heard := func(name string, at int64) *candidate {
 		if all[name] == nil {
-			all[name] = &candidate{erasure.Node{Name: name, Region: here}, erasure.Access{Granted: true}}
+			all[name] = &candidate{erasure.Node{Name: name, Region: here}, anywhere}
 		}
 		all[name].Heard = max(all[name].Heard, at)
 		return all[name]
@@ -84,11 +99,15 @@ func (s *Service) candidates(space string, edges map[string]erasure.Edge, now in
 		heard(name, now).Connected = true
 	}
 	for _, m := range s.cfg.Members() {
-		if all[m.Name] != nil || Expects(placed, here, &m) && placed.Entitles(m.Region, space) {
-			c := heard(m.Name, 0)
-			c.Core, c.Revoked = m.Role == peers.Core, m.Revoked
-			c.Access = erasure.Access{Granted: m.Reads(space), Barred: !placed.Admits(here, m.Region, space)}
+		unheard := all[m.Name] == nil
+		if unheard && !Expects(placed, here, &m) {
+			continue
 		}
+		c := heard(m.Name, 0)
+		c.Core, c.Revoked = m.Role == peers.Core, m.Revoked
+		c.Rights = rightsOf(&m, func(space string) erasure.Access {
+			return erasure.Access{Stranger: unheard && !placed.Entitles(m.Region, space), Granted: m.Reads(space), Barred: !placed.Admits(here, m.Region, space)}
+		})
 	}
 	for _, name := range append(s.peers(), s.cfg.Node) {
 		delete(all, name)

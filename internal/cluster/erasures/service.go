@@ -24,8 +24,10 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// answerWait is how long another core node may take to answer.
-const answerWait = 4 * time.Second
+// answerWait is how long another core node may take for a page of its answer.
+func answerWait(ask *erasure.Ask) time.Duration {
+	return 4*time.Second + time.Duration(len(ask.Also))*2*time.Millisecond
+}
 
 // subject is where a core node answers an [erasure.Ask], in JSON.
 func subject(core string) string { return "cw.erasures." + protocol.Token(core) }
@@ -49,6 +51,8 @@ type Config struct {
 type Service struct {
 	cfg     Config
 	changed lifecycle.Bell // has a value when records are to be stored; closed by nobody
+
+	forCores, forRegions pager
 
 	mu      sync.Mutex // guards what follows
 	edges   map[string]erasure.Edge
@@ -84,9 +88,9 @@ func (s *Service) answer(reply string, data []byte) error {
 	if err := json.Unmarshal(data, &ask); err != nil {
 		return err
 	}
-	told, err := s.judge(ask)
+	told, err := s.forCores.page(ask, s.judge)
 	if err == nil {
-		data, err = json.Marshal(told.Page(ask.After))
+		data, err = json.Marshal(told)
 	}
 	if err != nil {
 		return err
@@ -123,11 +127,16 @@ func (s *Service) Region(ctx context.Context, ask erasure.Ask) (erasure.Told, er
 	return all, err
 }
 
+// RegionPage returns one page of [Service.Region], for another region.
+func (s *Service) RegionPage(ctx context.Context, ask erasure.Ask) (erasure.Told, error) {
+	return s.forRegions.page(ask, func(ask erasure.Ask) (erasure.Told, error) { return s.Region(ctx, ask) })
+}
+
 // askCore returns what a core node says, or only an entry for that node if it does not answer.
 func (s *Service) askCore(ctx context.Context, name string, ask erasure.Ask) erasure.Told {
-	ctx, cancel := context.WithTimeout(ctx, answerWait)
-	defer cancel()
 	page := func(ask erasure.Ask) (told erasure.Told, _ error) {
+		ctx, cancel := context.WithTimeout(ctx, answerWait(&ask))
+		defer cancel()
 		data, err := json.Marshal(ask)
 		if err == nil {
 			data, err = s.cfg.Bus.Request(ctx, subject(name), data)

@@ -13,8 +13,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 )
 
-// concerned lists the regions that have or had a space. No other region may hear its name.
-func (s *Service) concerned(space string) []string {
+// Concerned lists the regions that have or had a space. No other region may hear its name.
+func (s *Service) Concerned(space string) []string {
 	placed := s.cfg.Own.Map()
 	if placed == nil {
 		return nil
@@ -25,8 +25,9 @@ func (s *Service) concerned(space string) []string {
 }
 
 // Erasures asks the other regions that have or had a space which of their nodes have finished some erasures.
+// The same regions must be concerned with all spaces of the question.
 func (s *Service) Erasures(ctx context.Context, ask erasure.Ask) []erasure.Region {
-	names := slices.DeleteFunc(s.concerned(ask.Space), func(name string) bool { return name == s.region })
+	names := slices.DeleteFunc(s.Concerned(ask.Space), func(name string) bool { return name == s.region })
 	answers := make([]erasure.Region, len(names))
 	var asking sync.WaitGroup
 	for i, name := range names {
@@ -39,7 +40,7 @@ func (s *Service) Erasures(ctx context.Context, ask erasure.Ask) []erasure.Regio
 func (s *Service) askErasures(ctx context.Context, name string, ask erasure.Ask) erasure.Region {
 	if p := s.peer(name); p != nil && p.link.Up() {
 		told, err := erasure.Pages(ask, func(ask erasure.Ask) (erasure.Told, error) {
-			return request[erasure.Told](ctx, p, erasuresSubject, ask)
+			return requestWithin[erasure.Told](ctx, p, pollWait+time.Duration(len(ask.Also))*spaceWait, erasuresSubject, ask)
 		})
 		if err == nil {
 			return erasure.Region{Name: name, Told: told, Heard: time.Now().UnixMilli()}
@@ -54,12 +55,16 @@ func (s *Service) askErasures(ctx context.Context, name string, ask erasure.Ask)
 }
 
 func (s *Service) tellErasures(to string, ask erasure.Ask) (erasure.Told, error) {
-	if !slices.Contains(s.concerned(ask.Space), to) {
-		return erasure.Told{}, fmt.Errorf("erasures of a space that region %s does not hold: %w", to, trust.ErrForbidden)
+	for _, space := range ask.Spaces() {
+		if !slices.Contains(s.Concerned(space), to) {
+			return erasure.Told{}, fmt.Errorf("erasures of a space that region %s does not hold: %w", to, trust.ErrForbidden)
+		}
 	}
-	told, err := s.cfg.Erasures(context.Background(), ask) // it has a timeout of its own
-	return told.Page(ask.After), err
+	return s.cfg.Erasures(context.Background(), ask) // it has a timeout of its own
 }
+
+// spaceWait is how much longer a region may take for each further space of a question.
+const spaceWait = 3 * time.Millisecond
 
 // tallyWait is how long a region may take for a report on all its spaces.
 const tallyWait = 40 * time.Second

@@ -3,18 +3,25 @@
 //
 // An entry is an empty record t/<space>\0<origin>\0<seq>. It is written with the op's record, also if the op has to
 // wait. An entry stays when its feed is cut back, so readers check the op.
+//
+// Most entries are requests to erase by label, since a request for all spaces is an op in each space. The few ops that such
+// requests have caused are therefore listed under T/ too, in the same form.
 package erasureindex
 
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-const prefix = "t/"
+const (
+	prefix      = "t/"
+	partsPrefix = "T/"
+)
 
 // Lists reports whether an op belongs into the index. Retention and clearing are not requests to erase. The erasure of an
 // earlier session of a name is a part of the erasure of that name.
@@ -31,14 +38,32 @@ func Note(tx session.Tx, op *session.Op) error {
 	if !Lists(op) {
 		return nil
 	}
-	key := []byte(prefix + op.Space + "\x00" + string(op.Dot.Origin) + "\x00")
-	if err := tx.Put(binary.BigEndian.AppendUint64(key, uint64(op.Dot.Seq)), nil); err != nil {
+	if err := errors.Join(tx.Put(keyOf(prefix, op), nil), NotePart(tx, op)); err != nil {
 		return fmt.Errorf("list erasure %v: %w", op.Dot, err)
 	}
 	if _, byLabel := op.Body.(session.LabelErasure); !byLabel {
 		return nil
 	}
 	return tx.Put(RemainsKey(op.Space, op.Dot), RemainsValue(op.Stamp.Wall, 1))
+}
+
+// IsPart reports whether a request to erase by label has caused an op of the index.
+func IsPart(op *session.Op) bool {
+	erase, _ := op.Body.(session.Erase)
+	receipt, _ := op.Body.(session.LabelErasure)
+	return Lists(op) && (!erase.Cause.IsZero() || receipt.Departed != "")
+}
+
+// NotePart puts an op among the [Parts] if it belongs there.
+func NotePart(tx session.Tx, op *session.Op) error {
+	if !IsPart(op) {
+		return nil
+	}
+	return tx.Put(keyOf(partsPrefix, op), nil)
+}
+
+func keyOf(prefix string, op *session.Op) []byte {
+	return binary.BigEndian.AppendUint64([]byte(prefix+op.Space+"\x00"+string(op.Dot.Origin)+"\x00"), uint64(op.Dot.Seq))
 }
 
 // RemainsPrefix begins the keys of the notes that make a compaction due.
@@ -56,7 +81,14 @@ func RemainsValue(since, times uint64) []byte {
 }
 
 // Dots returns the entries of a space, by origin and number.
-func Dots(r session.Reader, space string) (dots []vclock.Dot, _ error) {
+func Dots(r session.Reader, space string) ([]vclock.Dot, error) { return dotsBelow(r, prefix, space) }
+
+// Parts returns those entries of a space for which [IsPart] holds.
+func Parts(r session.Reader, space string) ([]vclock.Dot, error) {
+	return dotsBelow(r, partsPrefix, space)
+}
+
+func dotsBelow(r session.Reader, prefix, space string) (dots []vclock.Dot, _ error) {
 	begin := []byte(prefix + space + "\x00")
 	for e, err := range r.Scan(begin, nil, false) {
 		if err != nil {

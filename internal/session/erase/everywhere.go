@@ -81,6 +81,15 @@ func (e *erasing) adopt(note session.DueNote) error {
 	return nil
 }
 
+// dropEverywhereNote deletes the note that the space is to get the cluster's request, if that request has this id.
+func (e *erasing) dropEverywhereNote(id string, label session.Digest) error {
+	q, err := EverywhereFor(e.tx, label)
+	if q == nil || q.ID != id || err != nil {
+		return err
+	}
+	return e.tx.Delete(session.DueKey(e.space, session.DueEverywhere, label, ""))
+}
+
 func (q *Everywhere) neededFor(r session.Reader, space string, note session.DueNote) (bool, error) {
 	requests, err := session.ErasureRequestsFor(r, space, q.Label)
 	if err != nil {

@@ -47,7 +47,10 @@ func Label(tx session.Tx, env build.Env, cmd *session.Command, m *session.Head, 
 		return session.Written{}, fmt.Errorf("write op %v: %w", op.Dot, err)
 	}
 	e := erasing{tx: tx, env: env, space: cmd.Space, left: erasureBatch, ops: []session.Op{op}}
-	if !do.Later {
+	if err := e.dropEverywhereNote(cmd.Key, x.Label); err != nil {
+		return session.Written{}, err
+	}
+	if !do.Later && x.Sessions > 0 {
 		if err := e.settle(session.DueNote{Kind: session.DueAsked, Label: x.Label}); err != nil {
 			return session.Written{}, err
 		}

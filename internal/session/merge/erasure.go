@@ -32,7 +32,14 @@ func (a *applier) storeErasure(x session.LabelErasure) error {
 			return fmt.Errorf("store erasure by label: %w", err)
 		}
 	}
-	return errors.Join(a.Tx.Put(session.InForceKey(space, x.Label), b), a.Tx.Put(session.DueKey(space, session.DueArrived, x.Label, ""), nil))
+	if err := a.Tx.Put(session.InForceKey(space, x.Label), b); err != nil {
+		return err
+	}
+	// Most spaces have no session with the label, and a session that gets it later leaves a note of its own.
+	if labelled, err := session.MayHaveLabel(a.Tx, space, x.Label); !labelled || err != nil {
+		return err
+	}
+	return a.Tx.Put(session.DueKey(space, session.DueArrived, x.Label, ""), nil)
 }
 
 // ofNode returns what a vector covers of one node.

@@ -58,7 +58,9 @@ func TestMarksCoverOnlyWhatIsFinished(t *testing.T) {
 			must(t, err)
 			var covered []string
 			for _, e := range log.entries {
-				if log.covered(e, marks) {
+				is, err := log.covered(e, marks)
+				must(t, err)
+				if is {
 					covered = append(covered, e.Session)
 				}
 			}
@@ -82,8 +84,8 @@ func TestEdgeCountsOnlyItsPresentStatement(t *testing.T) {
 			ask, err = e.Hear(data, true)
 			must(t, err)
 		}
-		var n Node
-		(&Judge{log: &Log{space: "shop"}}).Edge(&n, &e, Access{Granted: true})
+		n, _, err := shopJudge().Edge(Node{}, &e, always(Access{Granted: true}))
+		must(t, err)
 		if n.State(0) != want || ask != wantAsk {
 			t.Errorf("%s: %s, ask %v; want %s, %v", what, n.State(0), ask, want, wantAsk)
 		}
@@ -176,10 +178,15 @@ func TestOneSessionIsNotReportedAsItsName(t *testing.T) {
 
 func TestEdgeWithoutTheGrantMayHaveACopy(t *testing.T) {
 	t.Parallel()
-	j := Judge{log: &Log{space: "shop"}}
 	for statement, want := range map[string]bool{"": true, `{"all":true}`: true, `{"unnamed":true}`: true, `{"spaces":{"shop":null}}`: true, "{}": false} {
-		if got := j.Edge(&Node{Heard: 1}, &Edge{Statement: []byte(statement)}, Access{Barred: true}); got != want {
+		if _, got, err := shopJudge().Edge(Node{Heard: 1}, &Edge{Statement: []byte(statement)}, always(Access{Barred: true})); got != want || err != nil {
 			t.Errorf("with the statement %q the edge is listed: %v", statement, got)
 		}
 	}
 }
+
+func shopJudge() *Judge {
+	return &Judge{spaces: []string{"shop"}, bySpace: map[string]*asked{"shop": {}}}
+}
+
+func always(access Access) Rights { return Rights{To: func(string) Access { return access }} }

@@ -7,64 +7,74 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// MaxAsked is how many erasures one [Ask] names: one for each bit of [Node.Finished].
-const MaxAsked = 64
-
-// Ask asks a core node or a region which nodes have finished some erasures.
-type Ask struct {
-	Space    string `json:"space"`
-	Erasures []Ref  `json:"erasures"`
-	After    string `json:"after,omitempty"` // the last node of the page before
-}
-
-// Ref names an erasure, and its parts as the asking node has them. A node that has other parts confirms nothing.
-type Ref struct {
-	ID    string `json:"id"`
-	Parts uint64 `json:"parts"`
-}
-
-// Ref returns the name of an erasure for other nodes.
-func (l *Log) Ref(e *Entry) Ref {
-	ref := Ref{ID: e.Dot.String()}
-	for _, p := range l.parts(e) {
-		ref.Parts += p.chain
-	}
-	return ref
-}
-
-// Judge answers an [Ask] from one store.
+// Judge answers an [Ask] from one store. It judges each edge by that edge's own spaces, so its cost is the number of spaces
+// plus the number of edges, and not their product.
 type Judge struct {
+	spaces  []string
+	bySpace map[string]*asked
+}
+
+// asked are the erasures of one space that a question names.
+type asked struct {
 	log     *Log
 	entries []*Entry // nil for an erasure that is not the same here
 }
 
 // NewJudge reads what is needed for an answer. The judge is valid as long as the reader.
 func NewJudge(r session.Reader, ask Ask) (*Judge, error) {
-	if len(ask.Erasures) > MaxAsked || !session.ValidName(ask.Space) {
-		return nil, fmt.Errorf("question for %d erasures of %.130q: %w", len(ask.Erasures), ask.Space, session.ErrInvalid)
+	j := &Judge{bySpace: map[string]*asked{}}
+	if len(ask.Also) > 0 && len(ask.Erasures) != 1 {
+		return nil, fmt.Errorf("question for %d erasures in many spaces: %w", len(ask.Erasures), session.ErrInvalid)
 	}
-	log, err := Read(r, ask.Space)
-	if err != nil {
-		return nil, err
-	}
-	j := &Judge{log: log, entries: make([]*Entry, len(ask.Erasures))}
-	for i, ref := range ask.Erasures {
-		if e := log.Find(ref.ID); e != nil && log.Ref(e) == ref {
-			j.entries[i] = e
+	for _, one := range ask.split(0) {
+		if len(one.Erasures) > MaxAsked || !session.ValidName(one.Space) || j.bySpace[one.Space] != nil {
+			return nil, fmt.Errorf("question for %d erasures of %.130q: %w", len(one.Erasures), one.Space, session.ErrInvalid)
 		}
+		log, err := ReadFor(r, one.Space, ask.Label)
+		if err != nil {
+			return nil, err
+		}
+		a := &asked{log: log, entries: make([]*Entry, len(one.Erasures))}
+		for i, ref := range one.Erasures {
+			if e := log.Find(ref.ID); e != nil && log.Ref(e) == ref {
+				a.entries[i] = e
+			}
+		}
+		j.spaces, j.bySpace[one.Space] = append(j.spaces, one.Space), a
 	}
 	return j, nil
 }
 
-// Own returns [Node.Finished] for the node of the store.
-func (j *Judge) Own() (bits uint64, _ error) {
-	for i, e := range j.entries {
+// Own returns n with what the node of the store has finished. deleted reports whether that node has nothing left of a
+// space that it does not serve.
+func (j *Judge) Own(n Node, deleted func(space string) (bool, error)) (all Node, err error) {
+	for i, space := range j.spaces {
+		one, a := n, j.bySpace[space]
+		if one.Finished, err = a.bits(a.log.Finished); err != nil {
+			return all, err
+		}
+		if one.NoCopy, err = deleted(space); err != nil {
+			return all, err
+		}
+		if i > 0 {
+			one = all.least(one)
+		}
+		all = one
+	}
+	return all, nil
+}
+
+// bits returns [Node.Finished].
+func (a *asked) bits(finished func(*Entry) (bool, error)) (bits uint64, _ error) {
+	for i, e := range a.entries {
 		if e == nil {
 			continue
 		}
-		if finished, err := j.log.Finished(e); err != nil {
+		is, err := finished(e)
+		if err != nil {
 			return 0, err
-		} else if finished {
+		}
+		if is {
 			bits |= 1 << i
 		}
 	}
@@ -73,27 +83,85 @@ func (j *Judge) Own() (bits uint64, _ error) {
 
 // Access says how an edge could have got a space.
 type Access struct {
-	Granted bool // its certificate names the space, or it has none
-	Barred  bool // the placement keeps the space from it now
+	Stranger bool // the region has not heard the edge, and does not expect it to come for this space
+	Granted  bool // its certificate names the space, or it has none
+	Barred   bool // the placement keeps the space from it now
 }
 
-// Edge fills in what the record of an edge says. It reports false if the erasures do not concern the edge. An edge
+// Rights say which spaces an edge could have got.
+type Rights struct {
+	To func(space string) Access
+	// Limited says that no space outside Named is granted.
+	Limited bool
+	Named   []string
+}
+
+// granted returns a list that has all granted spaces of the question, and may have others.
+func (j *Judge) granted(rights Rights) []string {
+	if rights.Limited {
+		return rights.Named
+	}
+	return j.spaces
+}
+
+// Grants reports whether an edge with these rights may use any space of the question.
+func (j *Judge) Grants(rights Rights) bool {
+	for _, space := range j.granted(rights) {
+		if j.bySpace[space] == nil {
+			continue
+		}
+		if access := rights.To(space); access.Granted && !access.Stranger {
+			return true
+		}
+	}
+	return false
+}
+
+// Edge returns n with what the record of an edge says. It reports false if the erasures do not concern the edge. An edge
 // without the grant may have had it earlier, so only its statement rules out a copy. A core node makes no statements.
-func (j *Judge) Edge(n *Node, e *Edge, access Access) (concerned bool) {
+func (j *Judge) Edge(n Node, e *Edge, rights Rights) (all Node, concerned bool, _ error) {
 	n.Old, n.Run, n.Number, n.Stated = e.Old && !n.Core, e.Run, e.Number, e.Heard
 	var s Statement
 	if json.Unmarshal(e.Statement, &s) != nil { // there is none
-		return access.Granted || n.Heard != 0
+		return n, n.Heard != 0 || j.Grants(rights), nil
 	}
-	marks, holds := s.Spaces[j.log.space]
-	if !holds {
-		n.NoCopy = e.Attachment == 0 && !s.Unnamed && (!s.All || access.Barred && n.Connected)
-		return access.Granted || s.All || s.Unnamed && access.Barred
+	add := func(one Node) {
+		if concerned {
+			one = all.least(one)
+		}
+		all, concerned = one, true
 	}
-	for i, entry := range j.entries {
-		if entry != nil && j.log.covered(entry, marks) {
-			n.Finished |= 1 << i
+	for _, space := range session.SortedKeys(s.Spaces) {
+		a := j.bySpace[space]
+		if a == nil || rights.To(space).Stranger {
+			continue
+		}
+		finished, err := a.bits(func(e *Entry) (bool, error) { return a.log.covered(e, s.Spaces[space]) })
+		if err != nil {
+			return n, false, err
+		}
+		one := n
+		one.Finished = finished
+		add(one)
+	}
+	others := j.granted(rights)
+	if s.All || s.Unnamed {
+		others = j.spaces
+	}
+	for _, space := range others {
+		if _, holds := s.Spaces[space]; holds || j.bySpace[space] == nil {
+			continue
+		}
+		access := rights.To(space)
+		if access.Stranger || !access.Granted && !s.All && !(s.Unnamed && access.Barred) {
+			continue
+		}
+		one := n
+		one.NoCopy = e.Attachment == 0 && !s.Unnamed && (!s.All || access.Barred && n.Connected)
+		add(one)
+		if !one.NoCopy || !s.All { // no further space can change the result
+			break
 		}
 	}
-	return true
+	return all, concerned, nil
 }

@@ -3,7 +3,6 @@ package erasure
 import (
 	"cmp"
 	"encoding/binary"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -45,9 +44,13 @@ func (e *Entry) Name() string {
 type Log struct {
 	r       session.Reader
 	space   string
-	entries []*Entry // by origin and number
+	entries []*Entry // after [Read]: by origin and number
 	byDot   map[vclock.Dot]*Entry
 	caused  map[session.Digest][]*Entry
+}
+
+func newLog(r session.Reader, space string) *Log {
+	return &Log{r: r, space: space, byDot: map[vclock.Dot]*Entry{}, caused: map[session.Digest][]*Entry{}}
 }
 
 // Read reads the erasures of a space.
@@ -56,14 +59,10 @@ func Read(r session.Reader, space string) (*Log, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &Log{r: r, space: space, byDot: map[vclock.Dot]*Entry{}, caused: map[session.Digest][]*Entry{}}
+	l := newLog(r, space)
 	for _, dot := range dots {
-		e, err := entryAt(r, space, dot)
-		if err != nil {
-			return nil, fmt.Errorf("erasure %v of %s: %w", dot, space, err)
-		}
-		if e != nil {
-			l.entries, l.byDot[dot] = append(l.entries, e), e
+		if _, err := l.add(dot); err != nil {
+			return nil, err
 		}
 	}
 	requests := map[session.ErasureID]vclock.Dot{}

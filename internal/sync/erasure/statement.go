@@ -65,17 +65,18 @@ func (l *Log) Marks() (Marks, error) {
 }
 
 // covered reports whether the marks of another node say that it has finished an erasure, with all parts that are known here.
-func (l *Log) covered(e *Entry, marks Marks) bool {
+func (l *Log) covered(e *Entry, marks Marks) (bool, error) {
 	for _, p := range l.parts(e) {
 		m := marks[p.Dot.Origin]
 		if _, excepted := slices.BinarySearch(m.Except, p.Dot.Seq); excepted || m.Through < p.Dot.Seq {
-			return false
+			return false, nil
 		}
-		if at := l.byDot[vclock.Dot{Origin: p.Dot.Origin, Seq: m.Through}]; at == nil || at.chain != m.Chain {
-			return false
+		at, err := l.add(vclock.Dot{Origin: p.Dot.Origin, Seq: m.Through})
+		if err != nil || at == nil || at.chain != m.Chain {
+			return false, err
 		}
 	}
-	return true
+	return true, nil
 }
 
 const (

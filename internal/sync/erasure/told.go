@@ -2,11 +2,8 @@ package erasure
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/causeway-sync/causeway/protocol"
 )
 
 // The states of a node or a region in a report.
@@ -89,17 +86,32 @@ func (n Node) merge(o Node) Node {
 	return n
 }
 
-// Merge returns one entry for each node, by name.
-func Merge(nodes []Node) (merged []Node) {
+// least joins what is known about one node in two spaces. The node has finished what it has finished in both.
+func (n Node) least(o Node) Node {
+	switch {
+	case n.NoCopy && o.NoCopy:
+		n.Finished |= o.Finished
+	case n.NoCopy:
+		n.Finished, n.NoCopy = o.Finished, false
+	case !o.NoCopy:
+		n.Finished &= o.Finished
+	}
+	return n
+}
+
+// Merge returns one entry for each node, by name, from what several core nodes know about the same spaces.
+func Merge(nodes []Node) []Node { return joined(nodes, Node.merge) }
+
+func joined(nodes []Node, join func(Node, Node) Node) (all []Node) {
 	slices.SortStableFunc(nodes, func(a, b Node) int { return cmp.Compare(a.Name, b.Name) })
 	for _, n := range nodes {
-		if last := len(merged) - 1; last >= 0 && merged[last].Name == n.Name {
-			merged[last] = merged[last].merge(n)
+		if last := len(all) - 1; last >= 0 && all[last].Name == n.Name {
+			all[last] = join(all[last], n)
 		} else {
-			merged = append(merged, n)
+			all = append(all, n)
 		}
 	}
-	return merged
+	return all
 }
 
 // pageNodes is how many nodes one answer lists.
@@ -111,6 +123,8 @@ type Told struct {
 	More  bool   `json:"more,omitempty"`
 	// Partial says that the region has nodes whose names are not known.
 	Partial bool `json:"partial,omitempty"`
+	// Also is how many spaces of [Ask.Also] the answer covers: all, or none.
+	Also int `json:"also,omitempty"`
 }
 
 // Page returns the part of an answer that follows a node.
@@ -122,24 +136,6 @@ func (t Told) Page(after string) Told {
 		t.Nodes = t.Nodes[:pageNodes]
 	}
 	return t
-}
-
-// Pages asks for all pages of an answer.
-func Pages(ask Ask, page func(Ask) (Told, error)) (all Told, _ error) {
-	for ask.After = ""; ; {
-		told, err := page(ask)
-		if err != nil {
-			return Told{}, err
-		}
-		all.Nodes, all.Partial = append(all.Nodes, told.Nodes...), all.Partial || told.Partial
-		if !told.More {
-			return all, nil
-		}
-		if len(told.Nodes) == 0 || told.Nodes[len(told.Nodes)-1].Name <= ask.After {
-			return Told{}, fmt.Errorf("the list of nodes does not go on after %q: %w", ask.After, protocol.ErrUnexpected)
-		}
-		ask.After = told.Nodes[len(told.Nodes)-1].Name
-	}
 }
 
 // Region is the answer of a region that has or had a space.

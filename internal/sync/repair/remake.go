@@ -56,6 +56,7 @@ var remakes = []struct {
 	{"k/", 2, emptyAgain}, // that a space is deleted
 	{"m/", 3, emptyAgain}, // that a stand-in was applied
 	{"t/", 3, emptyAgain}, // that an op is an erasure
+	{"T/", 3, emptyAgain}, // that a request to erase by label has caused it
 	{"j/", 4, emptyAgain}, // that an op names files
 	{"r/", 2, emptyAgain}, // that a session has new ops of that kind
 	{"c/", 3, dropIt},     // second copies of hashes: the ops' records have them too

@@ -47,6 +47,7 @@ func everyKind(t *testing.T) *fixture.Peer {
 	})
 	p.MustIngest(loser.Frame(loser.Feed(), 1, 9))
 	p.Must("idle", session.OpenSession{TTL: time.Hour, Labels: map[string]string{"customer": "42"}})
+	p.Must("labelled", session.OpenSession{Labels: map[string]string{"customer": "7"}})
 	p.Must(session.ErasureSession, session.EraseLabel{Label: "customer=7"})
 	p.Talk("gone", 3)
 	p.Talk("emptied", 1)

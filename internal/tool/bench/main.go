@@ -67,6 +67,7 @@ func benchmarks() []benchmark {
 		{"idle", measureIdle},
 		{"regions", measureRegions},
 		{"trust", measureTrust},
+		{"aged-erasure", measureAgedErasure},
 		{"aged-start", measureAgedStart},
 		{"aged-status", measureAgedStatus},
 	}

@@ -1,0 +1,167 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/erase"
+	"github.com/causeway-sync/causeway/internal/sync/erasure"
+)
+
+// ReportLabel implements [service.Eraser].
+func (n *Node) ReportLabel(ctx context.Context, ask service.TallyAsk) (service.LabelReport, error) {
+	report, err := n.Tally(ctx, ask, func(string) bool { return true })
+	if err != nil {
+		return report, err
+	}
+	if core, ok := n.role.(CoreRole); ok {
+		for _, other := range core.Tallies(ctx, ask) {
+			addTally(&report, &other)
+		}
+	}
+	switch report.OnlyHere = isLinkedEdge(n.role); {
+	case ask.Count:
+		return report, nil
+	case report.OnlyHere:
+		report.Finished, report.NotCovered = false, append(report.NotCovered, notAtAnEdge)
+	case report.Request == nil && !n.role.Alone():
+		report.NotCovered = append(report.NotCovered, "spaces whose first data arrives later, because nobody has asked for all spaces")
+	}
+	report.Finished = report.Finished && (report.Spaces > 0 || report.Request != nil)
+	if slices.ContainsFunc(report.Nodes, func(n service.ErasureNode) bool { return n.State == erasure.Revoked }) {
+		report.NotCovered = append(report.NotCovered, "the disks of revoked devices")
+	}
+	report.NotCovered = append(report.NotCovered, "backups, exports, old data directories, and what change feeds have passed on")
+	return report, nil
+}
+
+// Tally reports on a label in some of the spaces that the node serves.
+func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(space string) bool) (service.LabelReport, error) {
+	sum := service.LabelReport{LabelHash: hex.EncodeToString(ask.Label[:]), Checked: n.Wall().UTC(), Finished: true,
+		Regions: []service.ErasureRegion{}, Nodes: []service.ErasureNode{}, NotCovered: []string{}}
+	if w := n.wholeness(""); w.Lacks() {
+		sum.Finished, sum.NotCovered = false, append(sum.NotCovered, fmt.Sprintf("what %s lacks: %s", n.cfg.Name, w.Why))
+	}
+	var due []erase.DueErasure
+	err := n.View(func(r session.Reader) (err error) {
+		if due, err = erase.DueErasures(r); err != nil {
+			return err
+		}
+		q, err := erase.EverywhereFor(r, ask.Label)
+		if q != nil {
+			sum.Request = &service.ClusterRequest{ID: q.ID, LabelKey: q.Key, Actor: q.Actor, Subject: q.Subject, At: q.At.Time().UTC()}
+		}
+		return err
+	})
+	spaces, failed := n.Spaces(ctx)
+	if err = errors.Join(err, failed); err != nil {
+		return sum, err
+	}
+	for _, d := range due { // a space that only certificates name so far has no ops
+		spaces = append(spaces, d.Space)
+	}
+	slices.Sort(spaces)
+	spaces = slices.DeleteFunc(n.served(slices.Compact(spaces)), func(space string) bool { return !counts(space) })
+	requests := map[string][]erasure.SpaceRef{} // by the regions that are to be asked
+	for _, space := range spaces {
+		var one service.LabelReport
+		var latest erasure.Ref
+		err := n.read(ctx, func(r session.Reader) (err error) {
+			one, latest, err = tallySpace(r, space, ask, sum.Request != nil)
+			return err
+		})
+		if err != nil {
+			return sum, err
+		}
+		addTally(&sum, &one)
+		if latest.ID != "" {
+			regions := n.concerned(space)
+			requests[regions] = append(requests[regions], erasure.SpaceRef{Space: space, Ref: latest})
+		}
+	}
+	return sum, n.survey(ctx, &sum, ask.Label, requests)
+}
+
+// concerned names the regions that have or had a space.
+func (n *Node) concerned(space string) string {
+	if core, ok := n.role.(CoreRole); ok {
+		return strings.Join(core.Concerned(space), " ")
+	}
+	return ""
+}
+
+// survey adds the states of the regions and nodes to a report. It asks once for all spaces that the same regions have.
+func (n *Node) survey(ctx context.Context, sum *service.LabelReport, label session.Digest, requests map[string][]erasure.SpaceRef) error {
+	keys := session.SortedKeys(requests)
+	each := make([]service.ErasureReport, len(keys))
+	surveys, ctx := errgroup.WithContext(ctx)
+	surveys.SetLimit(surveysAtOnce)
+	for i, key := range keys {
+		surveys.Go(func() error {
+			regions, nodes, err := n.whoFinished(ctx, erasure.AskAbout(label, requests[key]))
+			noteStates(&each[i], 0, regions, nodes, true)
+			return err
+		})
+	}
+	if err := surveys.Wait(); err != nil {
+		return err
+	}
+	for _, states := range each {
+		addTally(sum, &service.LabelReport{Finished: states.Finished, Regions: states.Regions, Nodes: states.Nodes})
+	}
+	return nil
+}
+
+// surveysAtOnce is how many sets of regions are asked at a time.
+const surveysAtOnce = 16
+
+// tallySpace counts the sessions with a label in one space, and names the latest request for that label there. everywhere
+// says that the cluster has a request too.
+func tallySpace(r session.Reader, space string, ask service.TallyAsk, everywhere bool) (one service.LabelReport, latest erasure.Ref, _ error) {
+	ids, due, err := erase.Labelled(r, space, ask.Label)
+	if err != nil {
+		return one, latest, err
+	}
+	one.Left, one.Finished = len(ids), true
+	one.LeftShared, err = erase.Shared(r, space, ask.Label, ids)
+	if err != nil || ask.Count {
+		return one, latest, err
+	}
+	log, err := readErasuresFor(r, space, ask.Label)
+	if err != nil {
+		return one, latest, err
+	}
+	if e, count := log.OfLabel(ask.Label); e != nil {
+		one.Spaces, one.Sessions, one.Shared, latest = 1, count.Sessions, count.Shared, log.Ref(e)
+	}
+	if due || one.Spaces == 0 && one.Left > 0 && !everywhere {
+		one.Open, one.Finished = 1, false
+	}
+	return one, latest, nil
+}
+
+// addTally adds a report on other spaces to a sum. Of each node and region, the least advanced state stays.
+func addTally(sum, more *service.LabelReport) {
+	sum.Spaces, sum.Sessions, sum.Left, sum.Open = sum.Spaces+more.Spaces, sum.Sessions+more.Sessions, sum.Left+more.Left, sum.Open+more.Open
+	sum.Shared, sum.LeftShared = sum.Shared+more.Shared, sum.LeftShared+more.LeftShared
+	sum.Finished, sum.NotCovered = sum.Finished && more.Finished, append(sum.NotCovered, more.NotCovered...)
+	sum.Regions = append(sum.Regions, more.Regions...)
+	slices.SortStableFunc(sum.Regions, func(a, b service.ErasureRegion) int {
+		return cmp.Or(cmp.Compare(a.Region, b.Region), erasure.CompareStates(a.State, b.State))
+	})
+	sum.Regions = slices.CompactFunc(sum.Regions, func(a, b service.ErasureRegion) bool { return a.Region == b.Region })
+	sum.Nodes = append(sum.Nodes, more.Nodes...)
+	slices.SortStableFunc(sum.Nodes, func(a, b service.ErasureNode) int {
+		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Key, b.Key), erasure.CompareStates(a.State, b.State))
+	})
+	sum.Nodes = slices.CompactFunc(sum.Nodes, func(a, b service.ErasureNode) bool { return a.Node == b.Node && a.Key == b.Key })
+}

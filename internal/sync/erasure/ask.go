@@ -1,0 +1,122 @@
+package erasure
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/protocol"
+)
+
+const (
+	// MaxAsked is how many erasures one [Ask] names in a space: one for each bit of [Node.Finished].
+	MaxAsked = 64
+	// askBytes bounds the further spaces of an Ask that goes to another node, so that it fits into a message.
+	askBytes = 600 << 10
+)
+
+// Ask asks a core node or a region which nodes have finished some erasures of one space, or the erasure of one label in
+// many spaces. In the second form, a node counts as finished only if it has finished in each of its spaces.
+type Ask struct {
+	Space    string `json:"space"`
+	Erasures []Ref  `json:"erasures"`
+	After    string `json:"after,omitempty"` // the last node of the page before
+
+	Label session.Digest `json:"label,omitzero"` // of all the erasures, if they are requests for one label
+	Also  []SpaceRef     `json:"also,omitempty"` // the request for that label in further spaces
+}
+
+// Ref names an erasure, and its parts as the asking node has them. A node that has other parts confirms nothing.
+type Ref struct {
+	ID    string `json:"id"`
+	Parts uint64 `json:"parts"`
+}
+
+// SpaceRef names an erasure and its space.
+type SpaceRef struct {
+	Space string `json:"space"`
+	Ref
+}
+
+// Ref returns the name of an erasure for other nodes.
+func (l *Log) Ref(e *Entry) Ref {
+	ref := Ref{ID: e.Dot.String()}
+	for _, p := range l.parts(e) {
+		ref.Parts += p.chain
+	}
+	return ref
+}
+
+// AskAbout asks about the requests for a label in at least one space.
+func AskAbout(label session.Digest, requests []SpaceRef) Ask {
+	return Ask{Space: requests[0].Space, Erasures: []Ref{requests[0].Ref}, Label: label, Also: requests[1:]}
+}
+
+// Spaces lists the spaces that the question is about.
+func (a *Ask) Spaces() []string {
+	spaces := []string{a.Space}
+	for _, r := range a.Also {
+		spaces = append(spaces, r.Space)
+	}
+	return spaces
+}
+
+// split returns questions about the same spaces, each of which has further spaces of at most about so many bytes.
+func (a Ask) split(bytes int) (asks []Ask) {
+	const framing = len(`{"space":"","id":"","parts":18446744073709551615},`)
+	for rest := a.Also; ; {
+		n := 0
+		for size := 0; n < len(rest) && size < bytes; n++ {
+			size += framing + len(rest[n].Space) + len(rest[n].ID)
+		}
+		a.Also = rest[:n]
+		asks = append(asks, a)
+		if n == len(rest) {
+			return asks
+		}
+		a, rest = AskAbout(a.Label, rest[n:]), rest[n+1:]
+	}
+}
+
+// Pages gets the whole answer to a question from another node, in as many messages as that takes.
+func Pages(ask Ask, page func(Ask) (Told, error)) (all Told, _ error) {
+	for asks := ask.split(askBytes); len(asks) > 0; {
+		part := asks[0]
+		told, err := pagesOf(part, page)
+		if err != nil {
+			return Told{}, err
+		}
+		asks = asks[1:]
+		if told.Also != len(part.Also) { // a node before release 0.7.0 answers about one space at a time
+			asks = append(asks, part.split(0)[1:]...)
+		}
+		all.Nodes, all.Partial = append(all.Nodes, told.Nodes...), all.Partial || told.Partial
+	}
+	all.Nodes = joined(all.Nodes, Node.least)
+	return all, nil
+}
+
+func pagesOf(ask Ask, page func(Ask) (Told, error)) (all Told, _ error) {
+	for ask.After = ""; ; {
+		told, err := page(ask)
+		if err != nil {
+			return Told{}, err
+		}
+		if ask.After == "" || told.Also < all.Also { // each page may come from another node of a region
+			all.Also = told.Also
+		}
+		all.Nodes, all.Partial = append(all.Nodes, told.Nodes...), all.Partial || told.Partial
+		if !told.More {
+			return all, nil
+		}
+		if len(told.Nodes) == 0 || told.Nodes[len(told.Nodes)-1].Name <= ask.After {
+			return Told{}, fmt.Errorf("the list of nodes does not go on after %q: %w", ask.After, protocol.ErrUnexpected)
+		}
+		ask.After = told.Nodes[len(told.Nodes)-1].Name
+	}
+}
+
+// SameBut reports whether two questions differ at most in their page.
+func (a *Ask) SameBut(b *Ask) bool {
+	return a.Space == b.Space && a.Label == b.Label && slices.Equal(a.Erasures, b.Erasures) && slices.Equal(a.Also, b.Also)
+}
