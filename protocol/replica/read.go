@@ -530,6 +530,20 @@ func ReleasedOf(r session.Reader, f protocol.Feed) (vclock.Seq, error) {
 	return h.Seq, err
 }
 
+// ReleasedOrigins returns the origins of a space for which [ReleasedOf] has a record. One scan costs far less than a
+// lookup for each feed.
+func ReleasedOrigins(r session.Reader, space string) (map[vclock.Origin]bool, error) {
+	prefix := releasedKey(protocol.Feed{Space: space})
+	origins := map[vclock.Origin]bool{}
+	for e, err := range r.Scan(prefix, nil, false) {
+		if err != nil {
+			return nil, fmt.Errorf("outbox cursors of %s: %w", space, err)
+		}
+		origins[vclock.Origin(e.Key[len(prefix):])] = true
+	}
+	return origins, nil
+}
+
 // releasedHead is [ReleasedOf] with our chain there, zero if that was not kept.
 func releasedHead(r session.Reader, f protocol.Feed) (h protocol.Head, err error) {
 	key := releasedKey(f)

@@ -31,8 +31,12 @@ func (m *Changes) Head(f protocol.Feed) protocol.Head { return m.heads[f] }
 // was read then and is noted later is no news, and must be none: a head never
 // goes back.
 func (m *Changes) Seed(heads []protocol.FeedHead) {
+	m.ready()
+	if len(m.heads) == 0 { // a core node has millions of feeds
+		m.heads = make(map[protocol.Feed]protocol.Head, len(heads))
+	}
 	for _, h := range heads {
-		if m.ready(); m.heads[h.Feed].Seq <= h.Seq {
+		if m.heads[h.Feed].Seq <= h.Seq {
 			m.heads[h.Feed] = h.Head
 			delete(m.moved, h.Feed)
 		}

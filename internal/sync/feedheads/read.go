@@ -2,6 +2,7 @@ package feedheads
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
@@ -25,21 +26,59 @@ func EdgeStartOf(r session.Reader, node string) ([]protocol.Persisted, error) {
 
 // Load is [EdgeStart]. It reads when a feed began only for the origins that own selects.
 func Load(r session.Reader, own func(vclock.Origin) bool) ([]protocol.Persisted, error) {
-	var ins []protocol.Persisted
-	err := storeread.EachHead(r, func(h protocol.FeedHead) error {
-		released, err := replica.ReleasedOf(r, h.Feed)
-		if err != nil {
-			return err
-		}
-		in := protocol.Persisted{Feed: h.Feed, Head: h.Head, Released: min(released, h.Seq)}
-		if in.Released < h.Seq && own(h.Origin) {
-			in.Began, err = replica.Began(r, h.Feed)
-		}
-		ins = append(ins, in)
-		return err
-	})
+	var spaces [][]protocol.Persisted
+	if err := eachSpace(r, own, func(ins []protocol.Persisted) { spaces = append(spaces, ins) }); err != nil {
+		return nil, err
+	}
+	return slices.Concat(spaces...), nil
+}
+
+// Check reads what [Load] reads, except for ops, and keeps nothing.
+func Check(r session.Reader) error {
+	return eachSpace(r, func(vclock.Origin) bool { return false }, func([]protocol.Persisted) {})
+}
+
+// eachSpace is [Load] for one space after the other.
+func eachSpace(r session.Reader, own func(vclock.Origin) bool, visit func([]protocol.Persisted)) error {
+	spaces, err := replica.Spaces(r)
 	if err != nil {
-		return nil, fmt.Errorf("read heads: %w", err)
+		return fmt.Errorf("read heads: %w", err)
+	}
+	for _, space := range spaces {
+		ins, err := loadSpace(r, space, own)
+		if err != nil {
+			return fmt.Errorf("read heads: %w", err)
+		}
+		visit(ins)
+	}
+	return nil
+}
+
+func loadSpace(r session.Reader, space string, own func(vclock.Origin) bool) ([]protocol.Persisted, error) {
+	heads, err := replica.Heads(r, space)
+	if err != nil {
+		return nil, err
+	}
+	// Few feeds have an outbox cursor. After damage each is looked up, so that only damage to a feed's own cursor counts.
+	kept, err := replica.ReleasedOrigins(r, space)
+	damage, err := storeread.SplitDamage(err)
+	if err != nil {
+		return nil, err
+	}
+	ins := make([]protocol.Persisted, len(heads))
+	for i, h := range heads {
+		var released vclock.Seq
+		if damage != nil || kept[h.Origin] {
+			if released, err = replica.ReleasedOf(r, h.Feed); err != nil {
+				return nil, err
+			}
+		}
+		ins[i] = protocol.Persisted{Feed: h.Feed, Head: h.Head, Released: min(released, h.Seq)}
+		if released < h.Seq && own(h.Origin) {
+			if ins[i].Began, err = replica.Began(r, h.Feed); err != nil {
+				return nil, err
+			}
+		}
 	}
 	return ins, nil
 }

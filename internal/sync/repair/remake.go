@@ -193,7 +193,7 @@ func remakeOwn(tx session.Tx, rep *replica.Replica, id origins.Identity, key []b
 // again. An error that wraps [session.ErrCorrupt] is damage that cannot be
 // repaired without other nodes: the node cannot start.
 func MendStart(tx session.Tx) (key []byte, err error) {
-	_, err = feedheads.Load(tx, func(vclock.Origin) bool { return false }) // a damaged op does not stop a start
+	err = feedheads.Check(tx) // a damaged op does not stop a start
 	if err == nil {
 		_, err = replica.Fenced(tx)
 	}

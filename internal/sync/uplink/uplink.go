@@ -133,13 +133,14 @@ func (u *Uplink) Start() error {
 	if err != nil {
 		return err
 	}
-	u.host.Seed(feedheads.HeadsOf(held))
+	u.inputs = slices.Grow(u.inputs, len(held))
 	for _, p := range held {
 		r := protocol.FeedSeq{Feed: p.Feed, Seq: p.Released}
 		u.host.Released(r)
 		u.host.Acked(r)
 		u.inputs = append(u.inputs, p)
 	}
+	u.host.Seed(feedheads.HeadsOf(held))
 	u.Availability.start(held)
 	u.change(stateNew, stateRunning)
 	return nil
@@ -181,6 +182,7 @@ func (u *Uplink) run() {
 		}
 		u.noteMoved()
 		in := u.inputs[0]
+		u.inputs[0] = nil // the array outlives it, and a start queues one for each feed
 		u.inputs = u.inputs[1:]
 		if !u.told.Stale(in) {
 			u.step(in)

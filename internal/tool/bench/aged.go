@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/tool/aged"
 	"github.com/causeway-sync/causeway/internal/tool/launch"
 )
@@ -28,8 +29,9 @@ const agedLimit = 10 * time.Minute
 // agedCore is a single core node whose store was filled by [aged.Fill].
 type agedCore struct {
 	*process
-	node    launch.Node
-	toReady time.Duration // processor time from its start until it was ready
+	node launch.Node
+	// Processor time from its start until it was ready, and until it was idle.
+	toReady, toIdle time.Duration
 }
 
 // withAgedCore calls do with a core node that is ready and idle, and has an ended feed for each start of each shop.
@@ -70,10 +72,22 @@ func (b *bench) runAged(ctx context.Context, c *agedCore, do func(*agedCore) err
 	if c.toReady, err = c.processor(); err != nil {
 		return err
 	}
-	if _, err := (system{server: c.process}).rest(ctx); err != nil {
+	if err := c.awaitIdle(ctx); err != nil {
+		return err
+	}
+	if c.toIdle, err = c.processor(); err != nil {
 		return err
 	}
 	return do(c)
+}
+
+// awaitIdle waits until the node has used less than a fiftieth of a processor for a second. A shorter look would take a
+// node that waits for a busy machine for an idle one.
+func (c *agedCore) awaitIdle(ctx context.Context) error {
+	return until(ctx, agedLimit, func() (bool, error) {
+		used, err := c.spent(func() error { return lifecycle.Sleep(ctx, time.Second) })
+		return used < time.Second/50, err
+	})
 }
 
 // onAgedCore returns what measure finds at a new aged core node.

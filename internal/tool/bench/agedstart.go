@@ -7,7 +7,8 @@ func measureAgedStart(ctx context.Context, b *bench) error {
 	return b.agedTenfold(func(shops int) ([]sample, error) {
 		return b.onAgedCore(ctx, shops, agedStarts, func(c *agedCore) ([]sample, error) {
 			memory, err := c.anon()
-			return []sample{duration("processor time until ready", c.toReady), megabytes("memory", memory)}, err
+			return []sample{duration("processor time until ready", c.toReady), duration("processor time until idle", c.toIdle),
+				megabytes("memory", memory)}, err
 		})
 	})
 }
