@@ -406,3 +406,33 @@ func TestPageTokenIsShort(t *testing.T) {
 		t.Errorf("listed are %s", got)
 	}
 }
+
+// Without a checkpoint, the token of a page still fits into an address and is taken back, and no session is missed.
+func TestPageTokenOfAWideSpace(t *testing.T) {
+	t.Parallel()
+	for _, n := range []int{1000, vclock.MaxWidth + 1, 5 * vclock.MaxWidth} {
+		r := enginetest.NewReplica(t, "core")
+		held := origins(n, 0)
+		for _, id := range []string{"a", "b", "c"} {
+			held = held.With(r.Do(id, session.OpenSession{}).Ops[0].Dot)
+		}
+		q := listing.ListQuery{Limit: 1, Held: &held}
+		var listed []string
+		for more := true; more; more = q.After != "" {
+			docs, next, err := listing.List(r.Tx, enginetest.Space, q)
+			if err != nil || len(next) > 80<<10 {
+				t.Fatalf("%d origins: token of %d bytes, %v", n, len(next), err)
+			}
+			q.After = next
+			for _, d := range docs {
+				listed = append(listed, d.ID)
+			}
+			if len(listed) == 1 { // it moves to the front, and is listed at the end
+				held = held.With(r.Do("a", session.Move{To: "active"}).Ops[0].Dot)
+			}
+		}
+		if got := strings.Join(listed, " "); got != "c b a" {
+			t.Errorf("%d origins: listed are %s", n, got)
+		}
+	}
+}

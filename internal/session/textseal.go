@@ -127,12 +127,12 @@ func SealedVersion(at vclock.Vector, s Seal) string {
 	return at.String() + sealMark + string(s)
 }
 
-// ParseSealed reads what SealedVersion wrote. Errors are as for [vclock.Parse].
+// ParseSealed reads what SealedVersion wrote. Errors are as for [ParseVersion].
 func ParseSealed(token string) (vclock.Vector, Seal, error) {
 	token, seal, sealed := strings.Cut(token, sealMark)
 	if b, err := base64.RawURLEncoding.Strict().DecodeString(seal); sealed && (err != nil || len(b) != sealBytes) {
 		return vclock.Vector{}, "", fmt.Errorf("seal of a version: %w", vclock.ErrMalformed)
 	}
-	at, err := vclock.Parse(token)
+	at, err := parseOrigins(token)
 	return at, Seal(seal), err
 }

@@ -2,6 +2,7 @@ package session
 
 import (
 	"encoding/base64"
+	"encoding/binary"
 	"fmt"
 	"strings"
 
@@ -34,7 +35,24 @@ func (v Version) String() string {
 	return shortMark + base64.RawURLEncoding.EncodeToString(v.Checkpoint[:]) + token
 }
 
-// ParseVersion reads a token of either form. Errors are as for [vclock.Parse].
+// MaxVersionOrigins bounds the origins that a token lists, and so the memory that reading it takes. A token with that many
+// usual origins is larger than any request.
+const MaxVersionOrigins = 1 << 17
+
+// parseOrigins reads the vector of a token. That begins with the number of its origins, which is checked first.
+func parseOrigins(token string) (vclock.Vector, error) {
+	const countChars = 16 // have room for any varint
+	if len(token) >= countChars {
+		head, err := base64.RawURLEncoding.AppendDecode(make([]byte, 0, countChars), []byte(token[:countChars]))
+		if count, _ := binary.Uvarint(head); err == nil && count > MaxVersionOrigins {
+			return vclock.Vector{}, fmt.Errorf("version token: %d origins, at most %d: %w", count, MaxVersionOrigins, vclock.ErrTooWide)
+		}
+	}
+	return vclock.ParseRecord(token)
+}
+
+// ParseVersion reads a token of either form. It returns an error that wraps [vclock.ErrMalformed], or [vclock.ErrTooWide] for
+// more than [MaxVersionOrigins].
 func ParseVersion(token string) (v Version, err error) {
 	if rest, short := strings.CutPrefix(token, shortMark); short {
 		n := min(base64.RawURLEncoding.EncodedLen(len(v.Checkpoint)), len(rest))

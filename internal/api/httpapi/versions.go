@@ -135,7 +135,7 @@ func (a *api) expander(ctx context.Context, space string) parse.Expander {
 }
 
 func (a *api) expand(space string, v session.Version) (vclock.Vector, error) {
-	if !v.Short() {
+	if !v.Short() && v.Beyond.Len() <= vclock.MaxWidth {
 		return v.Beyond, nil
 	}
 	return a.svc.Expand(space, v)

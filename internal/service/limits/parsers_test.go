@@ -248,7 +248,7 @@ func TestParsersOfTokensAndOps(t *testing.T) {
 		return append(b, make([]byte, max(0, n-200))...)
 	}
 	limitstest.Check(t,
-		parser("version", 100, 5000, version, func(b []byte) error { _, err := session.ParseVersion(string(b)); return err }),
+		parser("version", 100, session.MaxVersionOrigins+1, version, func(b []byte) error { _, err := session.ParseVersion(string(b)); return err }),
 		parser("scope", 6, 100_000, listOf("", "read:s#", " ", ""), func(b []byte) error { _, err := token.ParseScope(string(b)); return err }),
 		parser("token", 6, 100_000, signed, func(b []byte) error {
 			_, err := token.Check(string(b), []crypto.PublicKey{key.Public()}, "acme", token.At(time.Unix(1798805000, 0)))

@@ -35,7 +35,7 @@ func requestLimits() []limit {
 		{"members of one object", count(parse.MaxMembers), tooLarge},
 		{"writes in one batch", count(httpapi.MaxTogether), tooLarge},
 		{"an idempotency key; an actor", size(session.MaxKeyBytes) + "; " + size(session.MaxActorBytes), "`bad_header`"},
-		{"origins that a version lists beyond its checkpoint", count(vclock.MaxWidth), "`bad_version`"},
+		{"origins that a version lists; those of which the node has no op", count(session.MaxVersionOrigins) + "; " + count(vclock.MaxWidth), "`bad_version`"},
 		{"words of a search", count(httpapi.MaxSearchWords), "`bad_query`"},
 		{"writes at a time; writes that wait (`limits.writes`, `limits.waiting`)",
 			count(defaults.Writes) + "; " + count(defaults.Waiting), "`overloaded`"},

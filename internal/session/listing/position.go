@@ -61,7 +61,20 @@ func (p *place) hold(r session.Reader, space string, held vclock.Vector) (err er
 	if p.held, p.short = held, (session.Version{Beyond: held}); held.Len() >= session.WideVersion {
 		p.short, err = session.CheckpointsOf(r, space).Shorten("", held)
 	}
+	for !fitsToken(p.short.Beyond) {
+		dots := session.DotsOf(p.short.Beyond)
+		p.short.Beyond = vclock.Of(dots[:min(len(dots)*7/8, vclock.MaxWidth)]...)
+	}
 	return err
+}
+
+// maxTokenVector bounds the encoded origins in a token, so that the token fits into an address of 80 KiB.
+const maxTokenVector = 59 << 10
+
+// fitsToken reports whether a token with these origins can be sent back to a node of any release. If not, the token leaves
+// some out. Their sessions then count as moved, and are listed again at the end, so none is missed.
+func fitsToken(v vclock.Vector) bool {
+	return v.Len() < session.WideVersion || v.Len() <= vclock.MaxWidth && len(v.AppendBinary(nil)) <= maxTokenVector
 }
 
 // ParsePlace decodes the token of a page.

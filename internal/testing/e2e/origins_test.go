@@ -150,6 +150,26 @@ func awaitMessage(t *testing.T, node, id string) {
 	})
 }
 
+// takesItsOwnVersions sends the version of the session s, which lists all origins, back to the node that gave it out.
+func takesItsOwnVersions(t *testing.T, node string) {
+	t.Helper()
+	s := node + e2etest.Sessions + "/s"
+	var doc struct{ Version string }
+	e2etest.Call(t, "GET", s, nil, http.StatusOK, &doc)
+	if v, err := vclock.ParseRecord(doc.Version); err != nil || v.Len() <= vclock.MaxWidth {
+		t.Fatalf("the version has %d origins, %v, want more than %d", v.Len(), err, vclock.MaxWidth)
+	}
+	for _, changes := range []string{s + "/changes", node + "/v1/spaces/default/changes"} {
+		var page struct{ Changes []json.RawMessage }
+		e2etest.Call(t, "POST", changes, map[string]string{"since": doc.Version}, http.StatusOK, &page)
+		if len(page.Changes) > 1 { // the edge's message may have come since
+			t.Errorf("%s lists %d changes behind the version", changes, len(page.Changes))
+		}
+	}
+	e2etest.Call(t, "GET", s+"/changes?since="+doc.Version, nil, http.StatusOK, nil)
+	e2etest.Call(t, "GET", s+"/messages?tail=true&limit=2&brief=true", nil, http.StatusOK, nil)
+}
+
 // A cluster without checkpoints, as one is after an upgrade from the first release, asks for them in good time. If nobody
 // listens, it goes on when the origins no longer fit into an attach, an op or a header.
 func TestOriginsWithoutCheckpoints(t *testing.T) {
@@ -197,6 +217,7 @@ func TestOriginsWithoutCheckpoints(t *testing.T) {
 	if !e2etest.StatusOf(t, site.URL).InMode(mode) {
 		t.Errorf("the edge does not ask for checkpoints")
 	}
+	takesItsOwnVersions(t, c.CoreURL)
 
 	restartCore("short")
 	e2etest.Await(t, "checkpoints end the mode, though nobody writes", func() bool {
