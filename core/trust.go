@@ -78,7 +78,7 @@ func (c *Core) openAdministration() {
 }
 
 func (c *Core) spaces(ctx context.Context) ([]service.SpaceStatus, error) {
-	st, err := c.node.Status(ctx)
+	st, err := c.node.Status(service.WithBrief(ctx))
 	return st.Spaces, err
 }
 

@@ -46,7 +46,7 @@ func (e *Edge) tellCore(ctx context.Context) error {
 
 // currentReport says how the edge is, as far as the region in use may know.
 func (e *Edge) currentReport(ctx context.Context) (protocol.NodeReport, error) {
-	st, err := e.node.Status(ctx)
+	st, err := e.node.Status(service.WithBrief(ctx))
 	if err != nil {
 		return protocol.NodeReport{}, err
 	}

@@ -39,7 +39,7 @@ func describeInventory(s *service.Status) string {
 // checkInventory has the node check each kind of data that it holds. That takes an administrator.
 func (v *verified) checkInventory(ctx context.Context, api *client.Client, dry bool) error {
 	var s service.Status
-	err := apiGet(ctx, api, "/v1/status", &s)
+	err := apiGet(ctx, api, briefStatus, &s)
 	if err == nil && len(s.Inventory) == 0 {
 		v.Unchecked = "the node runs a release before 0.3.0"
 	}

@@ -19,11 +19,16 @@ import (
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
+// briefStatus is the status without the versions of spaces, for which a node reads every feed. Nodes before 0.7.0 ignore
+// the parameter.
+const briefStatus = "/v1/status?brief=true"
+
 func runStatus(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	fs := newFlags("status")
 	node.bindOperator(fs)
 	asJSON := fs.Bool("json", false, "print the result as JSON")
+	brief := fs.Bool("brief", false, "with --json: leave the version of each space empty, which is much faster at a large node")
 	ready := fs.Bool("ready", false, "readiness probe: exit with 1 unless the node accepts writes and, if it is a core node, edges")
 	alive := fs.Bool("alive", false, "liveness probe: exit with 1 unless the node's process answers")
 	edge := fs.String("edge", "", "`NAME` ask this edge, through a core node, for its status and its recent log; needs an administrator")
@@ -34,6 +39,9 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 	probing := *ready || *alive
 	if given(fs, "edge") && (probing || *edge == "") {
 		return usagef("status: --edge needs a name, and does not go with --ready or --alive")
+	}
+	if *brief && *edge != "" {
+		return usagef("status: --brief does not go with --edge")
 	}
 	if *edge != "" {
 		node.useService(peers.Core)
@@ -66,12 +74,16 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 	if *alive {
 		return probe(ctx, c, "/healthz")
 	}
-	return showStatus(ctx, c, *asJSON, std)
+	return showStatus(ctx, c, *asJSON, *brief, std)
 }
 
-func showStatus(ctx context.Context, c *client.Client, asJSON bool, std streams) error {
+func showStatus(ctx context.Context, c *client.Client, asJSON, brief bool, std streams) error {
+	path := briefStatus
+	if asJSON && !brief {
+		path = "/v1/status"
+	}
 	var raw json.RawMessage
-	if err := apiGet(ctx, c, "/v1/status", &raw); err != nil {
+	if err := apiGet(ctx, c, path, &raw); err != nil {
 		return err
 	}
 	if asJSON {
@@ -109,7 +121,7 @@ func checkReady(ctx context.Context, c *client.Client) error {
 		return err
 	}
 	var s service.Status
-	err := apiGet(ctx, c, "/v1/status", &s)
+	err := apiGet(ctx, c, briefStatus, &s)
 	if p, ok := errors.AsType[*client.Problem](err); ok && (p.Code == "token_needed" || p.Status == http.StatusNotFound) {
 		return nil // the caller has no token, or asks the address of monitor
 	}
@@ -260,6 +272,9 @@ func printSpaces(out io.Writer, list []service.SpaceStatus) error {
 		name := sp.Space
 		if sp.Guest {
 			name += " (guest)"
+		}
+		if sp.CheckpointsExhausted {
+			name += " (checkpoints exhausted)"
 		}
 		spaces.row(name, fmt.Sprint(sp.Sessions), fmt.Sprint(sp.Ops),
 			fmt.Sprint(sp.Backlog), since, fmt.Sprint(sp.Waiting))

@@ -47,6 +47,27 @@ func TestStatusReady(t *testing.T) {
 	}
 }
 
+// Only --json asks the node for versions, for which it reads every feed.
+func TestStatusAsksForVersionsOnlyToPrintThem(t *testing.T) {
+	t.Parallel()
+	for flags, want := range map[string]string{"": "brief=true", "--ready": "brief=true", "--json": "", "--json --brief": "brief=true"} {
+		asked := make(chan string, 1)
+		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/v1/status" {
+				asked <- r.URL.RawQuery
+			}
+			w.Header().Set("Content-Type", "application/json")
+			_, _ = w.Write([]byte(`{"role":"edge"}`))
+		}))
+		code, _, errs := cli(t, "", append([]string{"status", "--node", s.URL}, strings.Fields(flags)...)...)
+		s.Close()
+		close(asked)
+		if got, ok := <-asked; code != 0 || !ok || got != want {
+			t.Errorf("status %s: exit %d, %q, and the query is %q, want %q", flags, code, errs, got, want)
+		}
+	}
+}
+
 func TestCommandsLeadToTheManual(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

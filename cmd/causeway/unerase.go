@@ -96,7 +96,7 @@ func (u *unerasing) checkCluster(ctx context.Context, source *backupSource, back
 		return err
 	}
 	var st service.Status
-	if err := apiGet(ctx, u.importer.client, "/v1/status", &st); err != nil {
+	if err := apiGet(ctx, u.importer.client, briefStatus, &st); err != nil {
 		return err
 	}
 	if head.Cluster != st.Cluster || head.Root != "" && st.Trust != nil && head.Root != st.Trust.Root {

@@ -92,7 +92,7 @@ func (c *comparison) connect(ctx context.Context, node, with nodeFlags) error {
 	}
 	for until := time.Now().Add(c.wait); ; {
 		var s service.Status
-		if err := apiGet(ctx, api, "/v1/status", &s); err != nil {
+		if err := apiGet(ctx, api, briefStatus, &s); err != nil {
 			return err
 		}
 		switch {

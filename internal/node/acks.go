@@ -18,8 +18,10 @@ type coreAcks struct {
 	mu       sync.Mutex                   // guards what follows
 	held     backlog.Acks                 // by the core's quorum
 	moved    chan struct{}                // closed and replaced when held grows
-	released map[protocol.Feed]vclock.Seq // from the outbox
-	receipt  time.Time                    // when the last one came
+	released map[protocol.Feed]vclock.Seq // from the outbox; only of this node's feeds
+	open     backlog.Unconfirmed
+	seeded   bool      // open has the feeds that were stored at the start
+	receipt  time.Time // when the last one came
 }
 
 // newCoreAcks takes [backlog.Acks.Near] as near.
@@ -33,6 +35,7 @@ func (a *coreAcks) raise(f protocol.Feed, seq vclock.Seq) bool {
 	defer a.mu.Unlock()
 	more := a.held.Note(f, seq)
 	if more {
+		a.review(f, 0)
 		close(a.moved)
 		a.moved = make(chan struct{})
 	}
@@ -41,15 +44,50 @@ func (a *coreAcks) raise(f protocol.Feed, seq vclock.Seq) bool {
 
 // release notes how far enough core stores hold a feed.
 func (a *coreAcks) release(r protocol.FeedSeq) {
+	if r.Origin.Node() != a.node { // see [backlog.Acks.Stored]
+		return
+	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	before := a.storedLocked(r.Feed)
 	a.released[r.Feed] = r.Seq
+	a.review(r.Feed, before)
 }
 
 func (a *coreAcks) lower(to protocol.FeedSeq) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	before := a.storedLocked(to.Feed)
 	a.held.Lower(to.Feed, to.Seq)
+	a.review(to.Feed, before)
+}
+
+// grown notes that a commit has moved a feed.
+func (a *coreAcks) grown(h protocol.FeedHead) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.review(h.Feed, h.Seq)
+}
+
+// seed notes the feeds that were stored at the start.
+func (a *coreAcks) seed(heads []protocol.FeedHead) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, h := range heads {
+		a.review(h.Feed, h.Seq)
+	}
+	a.seeded = true
+}
+
+// review lists a feed as open, or takes it off that list. Its head may be as far as head. The caller holds a.mu.
+func (a *coreAcks) review(f protocol.Feed, head vclock.Seq) { a.open.Note(f, head, a.storedLocked(f)) }
+
+// unconfirmed returns the origins that may have a backlog in a space. They are not known until sync has started, and
+// never at a node without a core.
+func (a *coreAcks) unconfirmed(space string) (origins []vclock.Origin, known bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.open.Origins(space), a.seeded
 }
 
 // lacking is [backlog.Acks.Lacking].
@@ -63,6 +101,10 @@ func (a *coreAcks) lacking(space string, version vclock.Vector) vclock.Vector {
 func (a *coreAcks) stored(f protocol.Feed) vclock.Seq {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	return a.storedLocked(f)
+}
+
+func (a *coreAcks) storedLocked(f protocol.Feed) vclock.Seq {
 	return a.held.Stored(a.node, f, a.released[f])
 }
 

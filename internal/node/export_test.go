@@ -17,6 +17,12 @@ import (
 // Released has enough core stores hold a feed up to a number.
 func (n *Node) Released(r protocol.FeedSeq) { n.acks.release(r) }
 
+// Unacked says that the core has lost a feed behind a number.
+func (n *Node) Unacked(to protocol.FeedSeq) { n.acks.lower(to) }
+
+// Seed says that sync has started with these heads.
+func (n *Node) Seed(heads []protocol.FeedHead) { n.acks.seed(heads) }
+
 // FillSlots has long reads wait until free is called.
 func (n *Node) FillSlots() (free func()) {
 	for range cap(n.slots) {

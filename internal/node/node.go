@@ -122,6 +122,7 @@ type Node struct {
 	// What follows commits, and what serves reads.
 	hub     notify.Hub
 	feeds   notify.Feeds
+	census  census
 	idle    idle
 	prompts prompts.Shown
 	texts   textReader
@@ -182,6 +183,7 @@ func Open(cfg Config) (*Node, error) {
 		cfg: cfg, role: cfg.Role, store: recent.Watch(shown), hasDefault: cfg.Rights == nil || cfg.Rights().Reads("default"), slots: newReadSlots(),
 		damage: make(chan func(*repair.Repairer), damageQueue), acks: newCoreAcks(cfg.Name, cfg.Sync.Neighbours || isLinkedEdge(cfg.Role)),
 	}
+	n.feeds.Grown = n.acks.grown
 	n.modes, n.searcher = degraded.New(n.Wall, cfg.Log), n.openSearcher()
 	if n.clock, err = n.openClock(); err != nil {
 		return nil, errors.Join(err, s.Close())

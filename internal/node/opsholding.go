@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -19,29 +20,32 @@ import (
 type opsHolding struct{ *Node }
 
 // Report implements [inventory.Holding].
-func (n opsHolding) Report(_ context.Context, st *service.Status) (stock service.Stock, err error) {
+func (n opsHolding) Report(ctx context.Context, st *service.Status) (stock service.Stock, err error) {
 	spaces, err := n.storedSpaces()
 	if err != nil {
 		return stock, err
 	}
-	st.Spaces = []service.SpaceStatus{}
-	due := make([]int, len(spaces))
-	widest, origins := "", 0
-	for i, space := range spaces {
-		s, held, err := n.spaceStatus(space)
+	wide, err := n.wide()
+	if err != nil {
+		return stock, err
+	}
+	st.Spaces = make([]service.SpaceStatus, 0, len(spaces))
+	for _, space := range spaces {
+		s, held, err := n.spaceStatus(ctx, space)
 		if err != nil {
 			return stock, err
 		}
-		s.Version, due[i] = n.spaceVersion(space, held)
-		if held.Len() > origins {
-			widest, origins = space, held.Len()
+		if !service.Brief(ctx) {
+			s.Version = n.spaceVersion(space, held)
+			if err := cmp.Or(n.countOrigins(&s, held, wide), ctx.Err()); err != nil {
+				return stock, err
+			}
 		}
 		st.Spaces = append(st.Spaces, s)
 		stock.Items += s.Ops
-		stock.Unsent += uint64(s.Backlog)
+		stock.Unsent += s.Backlog
 	}
-	n.noteWidest(widest, origins)
-	return stock, n.noteOrigins(st.Spaces, due)
+	return stock, n.reportOrigins(st.Spaces, wide)
 }
 
 // Lacks implements [inventory.Holding].

@@ -2,10 +2,14 @@ package node
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"sync"
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/health"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -37,20 +41,119 @@ func (n *Node) lookAtAllSpaces(ctx context.Context) {
 	}
 }
 
-// spaceVersion gives the version of a space as the status shows it, and counts the origins that a checkpoint is due for.
-// The version is short only if it names more origins than a long one of a client may.
-func (n *Node) spaceVersion(space string, held vclock.Vector) (version string, due int) {
-	if held.Len() < session.WideVersion {
-		return held.String(), 0
-	}
-	short := n.Shorten(space, "", []vclock.Vector{held})[0]
-	if due = short.Beyond.Len(); due < session.WideVersion || n.Behind(space) { // checkpoints may be on their way
-		due = 0
-	}
+// spaceVersion gives the version of a space as the status shows it. It is short only if it names more origins than every
+// release takes in a long one.
+func (n *Node) spaceVersion(space string, held vclock.Vector) string {
 	if held.Len() > vclock.MaxWidth {
-		return short.String(), due
+		return n.Shorten(space, "", []vclock.Vector{held})[0].String()
 	}
-	return held.String(), due
+	return held.String()
+}
+
+// census has what the status knows of the origins of each space.
+type census struct {
+	mu     sync.Mutex // guards decide; held while a status counts
+	decide health.Census
+}
+
+// countOrigins renews the count of a space whose vector the status has read anyway. wide is [Node.wide].
+func (n *Node) countOrigins(s *service.SpaceStatus, held vclock.Vector, wide int) error {
+	n.census.mu.Lock()
+	defer n.census.mu.Unlock()
+	space := health.SpaceOps{Space: s.Space, Ops: s.Ops}
+	if !n.census.decide.Outdated(space) {
+		return nil
+	}
+	return n.noteCount(space, held, wide)
+}
+
+// noteCount keeps what a vector tells of the origins of its space. The caller holds n.census.mu.
+func (n *Node) noteCount(s health.SpaceOps, held vclock.Vector, wide int) error {
+	count := health.Origins{All: held.Len()}
+	if count.All >= session.WideVersion {
+		count.Unsure = n.Behind(s.Space) // checkpoints may be on their way
+	}
+	if count.All < session.WideVersion || count.Unsure {
+		n.census.decide.Note(s, count)
+		return nil
+	}
+	err := n.ViewAround(func(r session.Reader) (damage, err error) {
+		known := session.CheckpointsOf(r, s.Space)
+		count.Exhausted, err = session.CheckpointsExhausted(known, held, n.clock.Now().Wall)
+		if err == nil && wide == 0 {
+			var short session.Version
+			short, err = known.Shorten("", held)
+			if short.Beyond.Len() >= session.WideVersion {
+				count.Uncovered = short.Beyond.Len()
+			}
+		}
+		count.Unsure = err != nil
+		return storeread.SplitDamage(err)
+	})
+	n.census.decide.Note(s, count)
+	return err
+}
+
+// recount counts the origins of some of the spaces that have changed. The caller holds n.census.mu.
+func (n *Node) recount(spaces []service.SpaceStatus, wide int) error {
+	var large []health.SpaceOps
+	for i := range spaces {
+		if s := &spaces[i]; s.Ops >= session.WideVersion { // each origin has an op
+			large = append(large, health.SpaceOps{Space: s.Space, Ops: s.Ops})
+		}
+	}
+	for _, s := range n.census.decide.Begin(large) {
+		if !n.census.decide.MayRead() {
+			break
+		}
+		held, err := n.heldOf(s.Space)
+		n.census.decide.Read(held.Len())
+		if errors.Is(err, session.ErrCorrupt) { // the read has it repaired
+			last := n.census.decide.Of(s.Space)
+			last.Unsure = true
+			n.census.decide.Note(s, last)
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		if err := n.noteCount(s, held, wide); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// reportOrigins marks the spaces that can get no further checkpoint, and keeps the degraded modes about origins.
+func (n *Node) reportOrigins(spaces []service.SpaceStatus, wide int) error {
+	n.census.mu.Lock()
+	defer n.census.mu.Unlock()
+	if err := n.recount(spaces, wide); err != nil {
+		return err
+	}
+	var widest, neediest string
+	var exhausted []string
+	origins, uncovered, allUncovered := 0, 0, 0
+	for i := range spaces {
+		s := &spaces[i]
+		count := n.census.decide.Of(s.Space)
+		if count.All > origins {
+			widest, origins = s.Space, count.All
+		}
+		if count.Exhausted { // the advice of checkpoints_needed would not help
+			s.CheckpointsExhausted = true
+			exhausted = append(exhausted, s.Space)
+			continue
+		}
+		allUncovered += count.Uncovered
+		if count.Uncovered > uncovered {
+			neediest, uncovered = s.Space, count.Uncovered
+		}
+	}
+	n.noteWidest(widest, origins)
+	n.noteUncovered(neediest, uncovered, allUncovered)
+	n.noteExhausted(exhausted)
+	return nil
 }
 
 // noteWidest keeps the degraded mode of a node that has a space with nearly too many origins for a checkpoint.
@@ -59,24 +162,26 @@ func (n *Node) noteWidest(space string, origins int) {
 		"the space %s has %d origins, and checkpoints may cover no more than %d", space, origins, mostOrigins)
 }
 
-// noteOrigins keeps the degraded mode of a node whose spaces need checkpoints. due has the counts of spaceVersion.
-func (n *Node) noteOrigins(spaces []service.SpaceStatus, due []int) error {
-	wide, err := n.wide()
-	if err != nil {
-		return err
-	}
-	all, most, name := 0, 0, ""
-	for i, count := range due {
-		if all += count; count > most {
-			most, name = count, spaces[i].Space
-		}
-	}
+// noteUncovered keeps the degraded mode of a node whose spaces need checkpoints. space has the most origins without one.
+func (n *Node) noteUncovered(space string, most, all int) {
 	where := "the core nodes"
 	if n.role.Alone() {
 		where = "this node"
 	}
-	n.modes.Note("checkpoints_needed", wide == 0 && (most >= crowdedSpace || all >= crowdedNode),
+	n.modes.Note("checkpoints_needed", most >= crowdedSpace || all >= crowdedNode,
 		"no checkpoint covers %d origins, %d of them in the space %s, so versions and attaches grow with each start of a node; "+
-			"when all nodes are upgraded, set `versions: short` at %s", all, most, name, where)
-	return nil
+			"when all nodes are upgraded, set `versions: short` at %s", all, most, space, where)
+}
+
+// noteExhausted keeps the degraded mode of a node with spaces that can get no further checkpoint.
+func (n *Node) noteExhausted(spaces []string) {
+	var which string
+	if len(spaces) > 0 {
+		which = "the space " + spaces[0]
+	}
+	if len(spaces) > 1 {
+		which += fmt.Sprintf(" and %d more", len(spaces)-1)
+	}
+	n.modes.Note("checkpoints_exhausted", len(spaces) > 0,
+		"%s can get no further checkpoint, so versions and attaches grow with each origin that writes there", which)
 }

@@ -19,15 +19,35 @@ import (
 // own reports whether this node wrote what is in a feed.
 func (n *Node) own(o vclock.Origin) bool { return o.Node() == n.cfg.Name }
 
+// unconfirmedHeads returns the heads of the feeds of a space that may have a backlog, and perhaps of others.
+func (n *Node) unconfirmedHeads(r session.Reader, space string) (vclock.Vector, error) {
+	origins, known := n.acks.unconfirmed(space)
+	if !known {
+		return replica.Vector(r, space)
+	}
+	dots := make([]vclock.Dot, len(origins))
+	for i, origin := range origins {
+		head, err := replica.HeadOf(r, protocol.Feed{Space: space, Origin: origin})
+		if err != nil {
+			return vclock.Vector{}, err
+		}
+		dots[i] = vclock.Dot{Origin: origin, Seq: head.Seq}
+	}
+	return vclock.Of(dots...), nil
+}
+
 // backlog counts the ops of a space that the core still needs from this node, or whose large values it needs.
-func (n *Node) backlog(r session.Reader, heads []protocol.FeedHead, s *service.SpaceStatus) error {
+func (n *Node) backlog(r session.Reader, heads vclock.Vector, s *service.SpaceStatus) error {
 	var oldest []vclock.Dot
-	for _, h := range heads {
-		if held := n.acks.stored(h.Feed); held < h.Seq {
-			oldest = append(oldest, vclock.Dot{Origin: h.Origin, Seq: held + 1})
-			if s.Backlog += uint64(h.Seq - held); !n.own(h.Origin) {
-				s.Carried += uint64(h.Seq - held)
-			}
+	for origin, seq := range heads.All() {
+		held := n.acks.stored(protocol.Feed{Space: s.Space, Origin: origin})
+		if held >= seq {
+			continue
+		}
+		oldest = append(oldest, vclock.Dot{Origin: origin, Seq: held + 1})
+		s.Backlog += uint64(seq - held)
+		if !n.own(origin) {
+			s.Carried += uint64(seq - held)
 		}
 	}
 	for _, id := range n.files.SessionsWaiting(s.Space) {
@@ -51,7 +71,7 @@ func (n *Node) backlog(r session.Reader, heads []protocol.FeedHead, s *service.S
 
 // reportUngranted reports unsent writes in spaces that the node's certificate lacks, since the status does not list such
 // spaces. They count in the inventory, so a retired edge waits for them.
-func (n *Node) reportUngranted(st *service.Status) error {
+func (n *Node) reportUngranted(ctx context.Context, st *service.Status) error {
 	const mode = "writes_held_back"
 	if n.cfg.Rights == nil {
 		return nil
@@ -65,7 +85,7 @@ func (n *Node) reportUngranted(st *service.Status) error {
 		return err
 	}
 	for _, space := range slices.DeleteFunc(spaces, n.mayRead) {
-		s, _, err := n.spaceStatus(space)
+		s, _, err := n.spaceStatus(ctx, space)
 		if err != nil {
 			return err
 		}

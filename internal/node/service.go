@@ -260,12 +260,13 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 	}
 	st.Degraded, st.Receipt = n.modes.All(), n.acks.lastReceipt()
 	n.role.Report(&st)
-	err := cmp.Or(n.reportIncomplete(&st, lacked), n.reportBackup(&st), n.reportUngranted(&st))
+	err := cmp.Or(n.reportIncomplete(&st, lacked), n.reportBackup(&st), n.reportUngranted(ctx, &st))
 	return st, err
 }
 
-// spaceStatus gives the status of a space but for its version, and the vector of that.
-func (n *Node) spaceStatus(space string) (s service.SpaceStatus, held vclock.Vector, err error) {
+// spaceStatus gives the status of a space but for its version, and the vector of that. For a brief status it reads only
+// the feeds that may have a backlog, and the vector is empty. That backlog lacks a commit that is only just ending.
+func (n *Node) spaceStatus(ctx context.Context, space string) (s service.SpaceStatus, held vclock.Vector, err error) {
 	s = service.SpaceStatus{Space: space, Guest: n.guests.carries(space)}
 	err = n.View(func(r session.Reader) error {
 		totals, err := replica.Count(r, space)
@@ -273,15 +274,16 @@ func (n *Node) spaceStatus(space string) (s service.SpaceStatus, held vclock.Vec
 			return err
 		}
 		s.Ops, s.Waiting, s.Sessions = totals.Ops, totals.Waiting, totals.Sessions
-		heads, err := replica.Heads(r, space)
+		var heads vclock.Vector
+		if service.Brief(ctx) {
+			heads, err = n.unconfirmedHeads(r, space)
+		} else {
+			heads, err = replica.Vector(r, space)
+			held = heads
+		}
 		if err != nil {
 			return err
 		}
-		dots := make([]vclock.Dot, len(heads))
-		for i := range heads {
-			dots[i] = vclock.Dot{Origin: heads[i].Origin, Seq: heads[i].Seq}
-		}
-		held = vclock.Of(dots...)
 		return n.backlog(r, heads, &s)
 	})
 	return s, held, err

@@ -101,7 +101,10 @@ func (h uplinkHost) ViewAround(read func(session.Reader) (damage, err error)) er
 
 func (h uplinkHost) ChangedFeeds() []protocol.FeedHead { return h.s.progress.Take() }
 
-func (h uplinkHost) Seed(heads []protocol.FeedHead) { h.s.progress.Seed(heads) }
+func (h uplinkHost) Seed(heads []protocol.FeedHead) {
+	h.s.progress.Seed(heads)
+	h.s.node.acks.seed(heads)
+}
 
 func (h uplinkHost) Touch(feeds []protocol.Feed) {
 	for _, f := range feeds {

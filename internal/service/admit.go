@@ -61,7 +61,7 @@ type briefKey struct{}
 
 // Brief reports whether the answer to a write needs no [Answer.Document] and only the ids of messages, and changes need no
 // versions. A session or a message that is read alone then comes without its context or content, so no file has to be
-// fetched for it.
+// fetched for it. A status has no versions.
 func Brief(ctx context.Context) bool { return ctx.Value(briefKey{}) != nil }
 
 // Host is a [Service] that also carries spaces for visiting clients: it fetches a

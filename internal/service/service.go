@@ -101,6 +101,7 @@ type Service interface {
 	// writes behind the one named after.
 	Late(ctx context.Context, space, id string, after vclock.Dot, limit int) (Late, error)
 	Spaces(ctx context.Context) ([]string, error)
+	// Status reads every feed for the versions of the spaces, unless ctx is [Brief].
 	Status(ctx context.Context) (Status, error)
 	// Ready is nil when the node can take writes.
 	Ready(ctx context.Context) error
@@ -517,7 +518,7 @@ type StreamInfo struct {
 type SpaceStatus struct {
 	Space    string `json:"space"`
 	Guest    bool   `json:"guest,omitempty"` // carried for visiting clients, as long as it is used
-	Version  string `json:"version"`
+	Version  string `json:"version" doc:"empty with brief=true"`
 	Ops      uint64 `json:"ops"`
 	Sessions uint64 `json:"sessions"`
 	Backlog  uint64 `json:"backlog"` // ops that the core does not yet hold on enough stores, or whose large values are still to be sent
@@ -525,6 +526,8 @@ type SpaceStatus struct {
 	Waiting  uint64 `json:"waiting"`
 	// BacklogSince is when the oldest op of the backlog was written.
 	BacklogSince *time.Time `json:"backlog_since,omitempty"`
+
+	CheckpointsExhausted bool `json:"checkpoints_exhausted,omitempty" doc:"the space needs a further checkpoint and cannot get one"`
 }
 
 // StoreStatus is the state of the node's store.

@@ -307,25 +307,38 @@ const checkpointAge = 24 * time.Hour
 // A checkpoint from the future has no age: that of the one before it counts, and without one the day is over. So core
 // nodes whose clocks are far apart do not answer each other's checkpoints without end: each finds its own.
 func (c *Checkpoints) Due(id string, v vclock.Vector, wide int, now uint64) (Checkpoint, bool, error) {
+	x, parts, err := c.next(id, v, wide, now)
+	return x, parts > 0 && parts <= maxCheckpointParts, err
+}
+
+// CheckpointsExhausted reports whether a space at version v needs a checkpoint and cannot get it, because it would have too
+// many parts. now is as for [Checkpoints.Due].
+func CheckpointsExhausted(c *Checkpoints, v vclock.Vector, now uint64) (bool, error) {
+	_, parts, err := c.next("", v, WideVersion, now)
+	return parts > maxCheckpointParts, err
+}
+
+// next is [Checkpoints.Due] without a limit on parts. It returns their number, which is zero if no checkpoint is due.
+func (c *Checkpoints) next(id string, v vclock.Vector, wide int, now uint64) (x Checkpoint, parts int, err error) {
 	now = max(now, 1) // zero is no time in a checkpoint
-	x := Checkpoint{Of: CheckpointOf(id), Held: v, At: now}
+	x = Checkpoint{Of: CheckpointOf(id), Held: v, At: now}
 	if v.Len() < wide {
-		return x, false, nil
+		return x, 0, nil
 	}
 	last, err := c.last(x.Of, v, math.MaxUint64)
 	if err != nil {
-		return x, false, err
+		return x, 0, err
 	}
 	dated, err := c.last(x.Of, v, now)
 	if err != nil {
-		return x, false, err
+		return x, 0, err
 	}
 	old := dated.Held.IsEmpty() || now-dated.Parts[0].At >= uint64(checkpointAge.Milliseconds())
 	if x.Held = v.Beyond(last.Held); v.Len() < last.Held.Len()+wide && (!old || x.Held.Len() < wide) {
-		return x, false, nil
+		return x, 0, nil
 	}
-	x, parts := x.withBase(last)
-	return x, parts <= maxCheckpointParts, nil
+	x, parts = x.withBase(last)
+	return x, parts, nil
 }
 
 // withBase chooses the base of x, which holds what goes beyond last, and returns the resulting number of parts. x absorbs the parts of

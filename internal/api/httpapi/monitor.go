@@ -55,7 +55,7 @@ func (a *api) ready(w http.ResponseWriter, r *http.Request) error {
 
 // serveMetrics answers a scrape of Prometheus.
 func (a *api) serveMetrics(w http.ResponseWriter, r *http.Request) error {
-	status, err := a.svc.Status(r.Context())
+	status, err := a.svc.Status(service.WithBrief(r.Context()))
 	if err != nil {
 		return err
 	}

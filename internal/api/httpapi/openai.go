@@ -42,7 +42,7 @@ func (a *api) mountOpenAI(svc service.Service, o *Options) {
 		MaxCalls: o.MaxModelCalls,
 		Say:      func(ctx context.Context, s live.Signal) error { return a.hub.Say(ctx, s, nil) },
 		CutOff: func(ctx context.Context) bool {
-			st, err := svc.Status(ctx)
+			st, err := svc.Status(service.WithBrief(ctx))
 			return err != nil || st.Link != nil && st.Link.State != "attached" || st.Core != nil && !st.Core.Quorum
 		},
 	})

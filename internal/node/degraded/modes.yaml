@@ -71,6 +71,12 @@ feeds_near_limit:
     The list of this node's spaces and origins takes three quarters of the 2,048 messages that an attach may have. The core refuses a longer list.
   do: >-
     Set `versions: short` at the core nodes. If that is set, give this edge fewer spaces, or move spaces to another region.
+checkpoints_exhausted:
+  means: >-
+    A space can get no further [checkpoint](sessions.md#versions), because its last one has 256 parts. Its versions grow with each origin
+    that writes. Nothing is lost. The status marks each such space with `checkpoints_exhausted`.
+  do: >-
+    Have the edges write to a new space, or to spaces of their own.
 origins_near_limit:
   means: >-
     A space has 450,000 origins. From about 600,000 on it may get no further [checkpoints](sessions.md#versions), and its versions grow with each restart.

@@ -10,6 +10,9 @@ import (
 
 // Feeds tells each of its readers which feeds have moved. The zero value has no readers.
 type Feeds struct {
+	// Grown is called with each head that the readers are told, before they are. It may be nil. Set it before any other use.
+	Grown func(protocol.FeedHead)
+
 	mu      sync.Mutex // guards readers; the slice is replaced, never changed
 	readers []*Progress
 }
@@ -29,8 +32,15 @@ func (f *Feeds) all() []*Progress {
 	return f.readers
 }
 
+func (f *Feeds) grown(h protocol.FeedHead) {
+	if f.Grown != nil {
+		f.Grown(h)
+	}
+}
+
 // Moved says that a feed has grown to a head.
 func (f *Feeds) Moved(h protocol.FeedHead) {
+	f.grown(h)
 	for _, p := range f.all() {
 		p.note(h)
 	}
@@ -38,6 +48,7 @@ func (f *Feeds) Moved(h protocol.FeedHead) {
 
 // Touch has a feed read again by all readers; see [feedheads.Changes.Touch].
 func (f *Feeds) Touch(h protocol.FeedHead) {
+	f.grown(h)
 	for _, p := range f.all() {
 		p.Touch(h)
 	}

@@ -29,7 +29,7 @@ export class Sites {
     const ask = (path, query) => this.#app.ask(path, query);
     this.#texts ??= await (await fetch("modes.json")).json();
     const [status, cluster, clock] = await Promise.all([
-      ask("status"),
+      ask("status", { brief: true }),
       ask("cluster", { past: !this.#now }),
       ask("clock"),
     ]);

@@ -54,7 +54,7 @@ func New(svc *service.Guard, o Options) *Handlers {
 func (a *Handlers) Routes() []route.Route {
 	return []route.Route{
 		{Method: http.MethodGet, Path: "/v1/status", Name: "status", Summary: "Show the node's state",
-			Answer: service.Status{}, Status: 200, Scope: access.ToStatus, Serve: a.status},
+			Query: []string{"brief"}, Answer: service.Status{}, Status: 200, Scope: access.ToStatus, Serve: a.status},
 		{Method: http.MethodGet, Path: "/v1/cluster", Name: "cluster", Summary: "Show the cluster as this node sees it",
 			Query: []string{"past"}, Answer: clusterAnswer{}, Status: 200, Scope: access.ToStatus, Serve: a.cluster},
 		{Method: http.MethodGet, Path: "/v1/cluster/nodes", Name: "list-nodes", Summary: "List the nodes of a founded cluster; only at a core node",

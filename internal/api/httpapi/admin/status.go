@@ -14,7 +14,14 @@ import (
 )
 
 func (a *Handlers) status(w http.ResponseWriter, r *http.Request) error {
-	s, err := a.svc.Status(r.Context())
+	ctx, q := r.Context(), parse.NewQuery(r)
+	if q.Brief() {
+		ctx = service.WithBrief(ctx)
+	}
+	if q.Err != nil && q.Values.Has("brief") { // the call without it takes any query
+		return q.Err
+	}
+	s, err := a.svc.Status(ctx)
 	if err != nil {
 		return err
 	}
@@ -23,7 +30,7 @@ func (a *Handlers) status(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *Handlers) cluster(w http.ResponseWriter, r *http.Request) error {
-	s, err := a.svc.Status(r.Context())
+	s, err := a.svc.Status(service.WithBrief(r.Context()))
 	if err != nil {
 		return err
 	}
@@ -59,7 +66,7 @@ func (a *Handlers) examine(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *Handlers) clock(w http.ResponseWriter, r *http.Request) error {
-	s, err := a.svc.Status(r.Context())
+	s, err := a.svc.Status(service.WithBrief(r.Context()))
 	if err != nil {
 		return err
 	}

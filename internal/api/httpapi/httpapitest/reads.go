@@ -298,8 +298,11 @@ func (s *Service) Status(ctx context.Context) (service.Status, error) {
 			if err != nil {
 				return err
 			}
-			st.Spaces = append(st.Spaces, service.SpaceStatus{
-				Space: space, Ops: totals.Ops, Sessions: totals.Sessions, Version: at.String()})
+			status := service.SpaceStatus{Space: space, Ops: totals.Ops, Sessions: totals.Sessions}
+			if !service.Brief(ctx) {
+				status.Version = at.String()
+			}
+			st.Spaces = append(st.Spaces, status)
 		}
 		return nil
 	})
