@@ -68,6 +68,7 @@ func benchmarks() []benchmark {
 		{"regions", measureRegions},
 		{"trust", measureTrust},
 		{"aged-erasure", measureAgedErasure},
+		{"aged-backup", measureAgedBackup},
 		{"aged-start", measureAgedStart},
 		{"aged-status", measureAgedStatus},
 	}
