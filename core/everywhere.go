@@ -17,6 +17,10 @@ import (
 // everywhereEvery is the pause between two looks for new requests.
 const everywhereEvery = time.Second
 
+// askedNodeTime is for how long a region leaves a request to the core node that was asked. That node writes the request
+// into all spaces, and a second node would write it twice.
+const askedNodeTime = 30 * time.Second
+
 func (c role) Announce(ctx context.Context, request erase.Everywhere) error {
 	if c.own == nil { // without certificates there is one region, and each core node gets every space
 		return c.node.StoreEverywhere(ctx, request, nil, true)
@@ -25,7 +29,16 @@ func (c role) Announce(ctx context.Context, request erase.Everywhere) error {
 	if err := c.ledger.Announce(ctx, q.Record(), q); err != nil {
 		return err
 	}
-	return c.takeUp(ctx, &q)
+	_, err := c.storeEverywhere(ctx, &q)
+	return err
+}
+
+func (c role) Written(ctx context.Context, request erase.Everywhere) error {
+	if c.own == nil {
+		return nil
+	}
+	q := trust.Everywhere{Everywhere: request}
+	return c.ledger.Announce(ctx, q.TakenRecord(c.region()), struct{}{})
 }
 
 func (c role) Tallies(ctx context.Context, ask service.TallyAsk) (reports []service.LabelReport) {
@@ -79,7 +92,8 @@ func (c *Core) tally(ctx context.Context, asker string, ask service.TallyAsk) (s
 func (c *Core) takeEverywhere(ctx context.Context) error {
 	tick := time.NewTicker(everywhereEvery)
 	defer tick.Stop()
-	for seen, aged, failing := 0, 0, false; ; {
+	met := map[string]time.Time{} // when this process first saw each request that it has not taken up
+	for seen, failing := 0, false; ; {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -87,10 +101,16 @@ func (c *Core) takeEverywhere(ctx context.Context) error {
 		}
 		var list []trust.Everywhere
 		c.ledger.Read(func(b *trust.Ledger) { list = b.EverywhereAfter(seen) })
-		// A request waits for one pause. The node that was asked takes it up meanwhile, and so no second node writes it into all spaces.
-		list, aged = list[:aged-seen], seen+len(list)
+		for i := range list {
+			if met[list[i].ID].IsZero() {
+				met[list[i].ID] = time.Now()
+			}
+		}
 		// A node that is filled knows neither all spaces, nor whether its region has taken a request up.
 		for i := 0; i < len(list) && c.admits("") && !c.node.CatchesUp(); i, seen = i+1, seen+1 {
+			if time.Since(met[list[i].ID]) < askedNodeTime && c.isBeingWritten(&list[i]) {
+				break
+			}
 			err := c.takeUp(ctx, &list[i])
 			if err != nil && !failing && ctx.Err() == nil {
 				c.log.Warn("a request to erase in all spaces is taken up later", slog.String("id", list[i].ID), slog.Any("error", err))
@@ -98,14 +118,29 @@ func (c *Core) takeEverywhere(ctx context.Context) error {
 			if failing = err != nil; failing {
 				break
 			}
+			delete(met, list[i].ID)
 		}
 	}
+}
+
+// isBeingWritten reports whether a core node of this region was asked for a request, and has not written it into all spaces yet.
+func (c *Core) isBeingWritten(q *trust.Everywhere) (is bool) {
+	c.ledger.Read(func(b *trust.Ledger) { is = q.AskedIn(c.region()) && b.Untaken(q, c.region()) })
+	return is
 }
 
 // takeUp stores a request. The first node of a region that does so has it written into all spaces, also into those that only
 // certificates name so far. Their edges then learn of the request.
 func (c *Core) takeUp(ctx context.Context, q *trust.Everywhere) error {
-	var all bool
+	all, err := c.storeEverywhere(ctx, q)
+	if err != nil || !all {
+		return err
+	}
+	return c.ledger.Announce(ctx, q.TakenRecord(c.region()), struct{}{})
+}
+
+// storeEverywhere stores a request, and reports whether this node has noted it for all spaces.
+func (c *Core) storeEverywhere(ctx context.Context, q *trust.Everywhere) (all bool, _ error) {
 	var named []string
 	c.ledger.Read(func(b *trust.Ledger) {
 		if all = b.Untaken(q, c.region()); all {
@@ -114,9 +149,5 @@ func (c *Core) takeUp(ctx context.Context, q *trust.Everywhere) error {
 			}
 		}
 	})
-	err := c.node.StoreEverywhere(ctx, q.Everywhere, named, all)
-	if err != nil || !all {
-		return err
-	}
-	return c.ledger.Announce(ctx, q.TakenRecord(c.region()), struct{}{})
+	return all, c.node.StoreEverywhere(ctx, q.Everywhere, named, all)
 }

@@ -21,6 +21,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/migrate"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -296,6 +298,12 @@ func TestVerifyLagging(t *testing.T) {
 			sum += s.Store.Commits
 		}
 		return sum
+	}
+	for _, n := range []*replicaNode{edge, other} { // a new node writes by itself until its last migration has finished
+		within(t, "the migrations have finished", func() bool {
+			done, err := storeread.Value(n.View, migrate.PartsIndexed)
+			return done && err == nil
+		})
 	}
 	was := commits()
 	got := verify(t, 1, "--node", edge.url, "--with", other.url)

@@ -61,16 +61,17 @@ func (n *Node) EraseEverywhere(ctx context.Context, cmd session.Command, level s
 			others = append(others, space)
 		}
 	}
-	// The sweep would write the request without erasing at once, so it must not get to the labelled spaces first.
-	n.asking.Lock()
-	if core, ok := n.role.(CoreRole); ok {
+	core, atCore := n.role.(CoreRole)
+	if atCore {
 		err = core.Announce(ctx, q)
 	} else if !n.role.Alone() {
 		done.NotCovered = append(done.NotCovered, notAtAnEdge)
 	}
-	err = errors.Join(err, n.eraseIn(ctx, labelled, &q, do.Label, level, &done))
-	n.asking.Unlock()
-	err = errors.Join(err, n.eraseIn(ctx, others, &q, do.Label, level, &done))
+	// The sweep begins after a pause of seconds. It would not erase at once, so the spaces with the label go first.
+	err = errors.Join(err, n.eraseIn(ctx, append(labelled, others...), &q, do.Label, level, &done))
+	if atCore && err == nil {
+		err = core.Written(ctx, q)
+	}
 	slices.SortFunc(done.Spaces, func(a, b service.ErasedInSpace) int { return cmp.Compare(a.Space, b.Space) })
 	return done, err
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -107,9 +106,6 @@ type Node struct {
 	resumes   resumes
 	inventory inventory.Inventory
 	clearing  atomic.Pointer[service.ClearingStatus]
-
-	// asking keeps the sweep from erasing by label while [Node.EraseEverywhere] writes into the spaces that have the label.
-	asking sync.Mutex
 
 	// What lets clients in.
 	admission *admission.Controller

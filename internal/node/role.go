@@ -62,8 +62,11 @@ type CoreRole interface {
 	Concerned(space string) []string
 	// Survey asks those regions which nodes have finished some erasures. They must be the same for all spaces of the question.
 	Survey(context.Context, erasure.Ask) ([]erasure.Region, error)
-	// Announce has the core take up a request to erase in all spaces; see [Node.StoreEverywhere].
+	// Announce stores a request to erase in all spaces, at the core and at this node; see [Node.StoreEverywhere].
 	Announce(context.Context, erase.Everywhere) error
+	// Written says that this node has written that request into all its spaces. Until then no report is finished, and
+	// another core node takes the request up after a while.
+	Written(context.Context, erase.Everywhere) error
 	// Tallies returns a report of each other region on the spaces that this region does not serve.
 	Tallies(context.Context, service.TallyAsk) []service.LabelReport
 }

@@ -17,11 +17,16 @@ const (
 // Everywhere is the record of such a request.
 type Everywhere struct {
 	erase.Everywhere
-	Regions []string `json:"regions"` // that the cluster had then
+	Regions []string `json:"regions"` // that the cluster had then; the last one was asked
 }
 
 // Record names the record.
 func (q *Everywhere) Record() string { return everywhereRecord + q.ID }
+
+// AskedIn reports whether a core node of this region has taken the request from its client.
+func (q *Everywhere) AskedIn(region string) bool {
+	return len(q.Regions) > 0 && q.Regions[len(q.Regions)-1] == region
+}
 
 // TakenRecord names the record in which a region says that it has taken the request up.
 func (q *Everywhere) TakenRecord(region string) string { return takenRecord + q.ID + "." + region }

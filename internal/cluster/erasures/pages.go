@@ -2,9 +2,36 @@ package erasures
 
 import (
 	"sync"
+	"sync/atomic"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 )
+
+// questionsAtOnce is how many questions wait for one other node or region at a time.
+const questionsAtOnce = 16
+
+// Pages is [erasure.Pages] with several questions at a time.
+func Pages(ask erasure.Ask, page func(erasure.Ask) (erasure.Told, error)) (erasure.Told, error) {
+	return erasure.Pages(ask, together, page)
+}
+
+func together(count int, do func(int) error) error {
+	var asking errgroup.Group
+	var failed atomic.Bool
+	asking.SetLimit(questionsAtOnce)
+	for i := 0; i < count && !failed.Load(); i++ {
+		asking.Go(func() error {
+			err := do(i)
+			if err != nil {
+				failed.Store(true)
+			}
+			return err
+		})
+	}
+	return asking.Wait()
+}
 
 // pager keeps an answer until its last page was asked for, so that the fleet is surveyed once for all pages.
 type pager struct {

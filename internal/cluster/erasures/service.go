@@ -146,10 +146,10 @@ func (s *Service) askCore(ctx context.Context, name string, ask erasure.Ask) era
 		}
 		return told, err
 	}
-	told, err := erasure.Pages(ask, page)
+	told, err := Pages(ask, page)
 	runs := errors.Is(err, nats.ErrNoResponders) && s.runs(ctx, name, ask.Space)
 	if runs { // it may have been starting
-		told, err = erasure.Pages(ask, page)
+		told, err = Pages(ask, page)
 	}
 	if err == nil {
 		return told

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/erasures"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 )
@@ -39,7 +40,7 @@ func (s *Service) Erasures(ctx context.Context, ask erasure.Ask) []erasure.Regio
 
 func (s *Service) askErasures(ctx context.Context, name string, ask erasure.Ask) erasure.Region {
 	if p := s.peer(name); p != nil && p.link.Up() {
-		told, err := erasure.Pages(ask, func(ask erasure.Ask) (erasure.Told, error) {
+		told, err := erasures.Pages(ask, func(ask erasure.Ask) (erasure.Told, error) {
 			return requestWithin[erasure.Told](ctx, p, pollWait+time.Duration(len(ask.Also))*spaceWait, erasuresSubject, ask)
 		})
 		if err == nil {

@@ -78,19 +78,28 @@ func (a Ask) split(bytes int) (asks []Ask) {
 	}
 }
 
+// Each calls do for each number below count, perhaps for several at a time, and returns the first error.
+type Each func(count int, do func(int) error) error
+
 // Pages gets the whole answer to a question from another node, in as many messages as that takes.
-func Pages(ask Ask, page func(Ask) (Told, error)) (all Told, _ error) {
+func Pages(ask Ask, each Each, page func(Ask) (Told, error)) (all Told, _ error) {
 	for asks := ask.split(askBytes); len(asks) > 0; {
-		part := asks[0]
-		told, err := pagesOf(part, page)
+		answers := make([]Told, len(asks))
+		err := each(len(asks), func(i int) (err error) {
+			answers[i], err = pagesOf(asks[i], page)
+			return err
+		})
 		if err != nil {
 			return Told{}, err
 		}
-		asks = asks[1:]
-		if told.Also != len(part.Also) { // a node before release 0.7.0 answers about one space at a time
-			asks = append(asks, part.split(0)[1:]...)
+		var again []Ask
+		for i, told := range answers {
+			if told.Also != len(asks[i].Also) { // a node before release 0.7.0 answers about one space at a time
+				again = append(again, asks[i].split(0)[1:]...)
+			}
+			all.Nodes, all.Partial = append(all.Nodes, told.Nodes...), all.Partial || told.Partial
 		}
-		all.Nodes, all.Partial = append(all.Nodes, told.Nodes...), all.Partial || told.Partial
+		asks = again
 	}
 	all.Nodes = joined(all.Nodes, Node.least)
 	return all, nil

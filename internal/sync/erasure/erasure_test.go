@@ -123,7 +123,7 @@ func TestPagesHaveAllNodes(t *testing.T) {
 	for i := range 2*pageNodes + 1 {
 		all.Nodes = append(all.Nodes, Node{Name: fmt.Sprintf("edge-%05d", i)})
 	}
-	got, err := Pages(Ask{}, func(ask Ask) (Told, error) { return all.Page(ask.After), nil })
+	got, err := Pages(Ask{}, inTurn, func(ask Ask) (Told, error) { return all.Page(ask.After), nil })
 	if err != nil || !slices.Equal(got.Nodes, all.Nodes) {
 		t.Errorf("%d nodes, %v; want %d", len(got.Nodes), err, len(all.Nodes))
 	}
@@ -190,3 +190,10 @@ func shopJudge() *Judge {
 }
 
 func always(access Access) Rights { return Rights{To: func(string) Access { return access }} }
+
+func inTurn(count int, do func(int) error) (err error) {
+	for i := 0; i < count && err == nil; i++ {
+		err = do(i)
+	}
+	return err
+}

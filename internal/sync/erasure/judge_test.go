@@ -183,7 +183,7 @@ func TestEachSpaceIsAskedAbout(t *testing.T) {
 	}
 	for name, knowsAlso := range map[string]bool{"today": true, "0.6.0": false} {
 		asked, messages := map[string]int{}, 0
-		told, err := Pages(AskAbout(annsLabel, requests), func(ask Ask) (Told, error) {
+		told, err := Pages(AskAbout(annsLabel, requests), inTurn, func(ask Ask) (Told, error) {
 			messages++
 			if !knowsAlso {
 				ask.Also = nil
