@@ -116,9 +116,9 @@ func (m *Map) Serves(region, space string) bool {
 // Holds reports whether a region is to store a space.
 func (m *Map) Holds(region, space string) bool { return m == nil || m.Rule(space).holds(region) }
 
-// HoldsAny reports whether any rule places spaces in a region, or has done so.
+// HoldsAny reports whether any rule places spaces in a region, or has done so. Without a map, the one region has all spaces.
 func (m *Map) HoldsAny(region string) bool {
-	return slices.ContainsFunc(m.Rules, func(r Rule) bool { return r.holds(region) || slices.Contains(r.Past(), region) })
+	return m == nil || slices.ContainsFunc(m.Rules, func(r Rule) bool { return r.holds(region) || slices.Contains(r.Past(), region) })
 }
 
 // OutOfReach returns the rules with copies that get no ops: those of a removed region's pin, and contested ones.

@@ -141,3 +141,10 @@ func TestPinOutlivesItsRegion(t *testing.T) {
 		t.Error("want new certificates only from the heir, and not for a pinned space")
 	}
 }
+
+func TestOnlyRegionHoldsSpacesWithoutAMap(t *testing.T) {
+	t.Parallel()
+	if !(*Map)(nil).HoldsAny("main") {
+		t.Error("the only region holds no space, so a report would not wait for it")
+	}
+}
