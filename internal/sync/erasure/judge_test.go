@@ -132,26 +132,27 @@ type drawnEdge struct {
 
 func drawEdge(rt *rapid.T, spaces []string, finished map[string]Marks) (d drawnEdge) {
 	is := func(what string) bool { return rapid.Bool().Draw(rt, what) }
+	seldom := func(what string) bool { return is(what) && is("really "+what) }
 	heard, access := is("heard"), map[string]Access{}
-	s := Statement{Spaces: map[string]Marks{}, All: is("all") && is("all"), Unnamed: is("unnamed") && is("unnamed")}
+	s := Statement{Spaces: map[string]Marks{}, All: seldom("all"), Unnamed: seldom("unnamed")}
 	for _, space := range append([]string{"other"}, spaces...) {
 		access[space] = Access{Stranger: !heard && is("stranger"), Granted: is("granted"), Barred: is("barred")}
 		if access[space].Granted {
 			d.rights.Named = append(d.rights.Named, space)
 		}
-		if is("holds") && is("holds") {
+		if seldom("holds") {
 			s.Spaces[space] = nil
-			if is("finished") || is("finished") {
+			if !seldom("not finished") {
 				s.Spaces[space] = finished[space]
 			}
 		}
 	}
 	d.rights.To, d.rights.Limited = func(space string) Access { return access[space] }, is("limited")
-	d.node.Revoked = is("revoked") && is("revoked")
+	d.node.Revoked = seldom("revoked")
 	if heard {
-		d.node.Heard, d.node.Connected, d.edge.Attachment = 1, is("connected"), session.BoolNumber(is("attached") && is("attached"))
+		d.node.Heard, d.node.Connected, d.edge.Attachment = 1, is("connected"), session.BoolNumber(seldom("attached"))
 	}
-	if heard && (is("stated") || is("stated")) {
+	if heard && !seldom("not stated") {
 		d.stated = &s
 		d.edge.Statement, _ = json.Marshal(s)
 	}
