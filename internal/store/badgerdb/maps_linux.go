@@ -43,7 +43,7 @@ func (r *room) watch() error {
 	rooms.Lock()
 	defer rooms.Unlock()
 	rooms.list = append(rooms.list, r)
-	return watchMaps()
+	return errHook
 }
 
 // unwatch ends watch.
@@ -53,7 +53,9 @@ func (r *room) unwatch() {
 	rooms.list = slices.DeleteFunc(rooms.list, func(other *room) bool { return other == r })
 }
 
-var watchMaps = sync.OnceValue(func() error { return hook(mapper) })
+// errHook is why the hook is not in place, or nil. The hook is set while the program starts, because unix.Mmap reads the
+// mapper without a lock: later, any goroutine may be mapping a file.
+var errHook = hook(mapper)
 
 // recognised reports whether m has the layout of sysMapper. If x/sys has no such variable, m is nil.
 func recognised(m *sysMapper) (ok bool) {
