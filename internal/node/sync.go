@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
@@ -203,13 +204,25 @@ func (s *Sync) Work(do func(ctx context.Context) (then func())) {
 	})
 }
 
+// lastWritesWithin is how long a stop waits for the commits of [uplink.Uplink.KeepProgress].
+const lastWritesWithin = 2 * time.Second
+
 // Run runs the loop until ctx ends.
 func (s *Sync) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
+	lastWrites, end := lifecycle.Outlast(ctx, lastWritesWithin, errors.New("sync has stopped"))
+	defer end()
 	defer s.tasks.Wait()
 	defer cancel()
 	defer close(s.ended)
-	defer s.call((*uplink.Uplink).End)
+	defer s.call(func(u *uplink.Uplink) {
+		s.ctx = lastWrites
+		if s.failed == nil {
+			u.KeepProgress()
+		}
+		s.ctx = ctx
+		u.End()
+	})
 	var err error
 	s.call(func(u *uplink.Uplink) {
 		s.ctx = ctx

@@ -370,12 +370,18 @@ func (u *Uplink) carryOut(out *protocol.EdgeOutput) {
 	u.react()
 }
 
-// Tick does what is due from time to time, each [KeepEvery].
-func (u *Uplink) Tick() {
-	if list := u.cursors.Take(); len(list) > 0 { // losing the last ones only costs a question
+// KeepProgress stores what the core has confirmed since the last call. A host calls it before it stops, so that an edge
+// that restarts without its link shows no false backlog. After a crash, the next attach makes up for it.
+func (u *Uplink) KeepProgress() {
+	if list := u.cursors.Take(); len(list) > 0 {
 		u.host.Keep("outbox cursors", func(tx session.Tx) error { return KeepCursors(tx, list) })
 	}
 	u.keepAcks()
+}
+
+// Tick does what is due from time to time, each [KeepEvery].
+func (u *Uplink) Tick() {
+	u.KeepProgress()
 	u.Guests.Tick()
 	u.Availability.tick()
 	var unstored []protocol.FeedSeq

@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -87,4 +88,30 @@ func TestCoreLevelFallsBackAndReturns(t *testing.T) {
 	if len(here) != len(there) || len(there) < 19 {
 		t.Errorf("%d messages at the edge, %d at the core", len(here), len(there))
 	}
+}
+
+// What the core has confirmed stays confirmed when the edge stops at once and starts without its link. A later write
+// stays local.
+func TestConfirmationsOutlastAStop(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 1)
+	s := c.Sites[0]
+	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
+	levels := func() (list []string) {
+		var page struct{ Messages []leveled }
+		e2etest.Call(t, "GET", s.URL+e2etest.Sessions+"/s/messages", nil, 200, &page)
+		for _, m := range page.Messages {
+			list = append(list, m.Durability)
+		}
+		return list
+	}
+	e2etest.Say(t, s.URL, "s", "user", "with the link")
+	c.Converge("default", c.URLs()...)
+	e2etest.Await(t, "the core's confirmation", func() bool { return slices.Equal(levels(), []string{"core"}) })
+	s.Cut(false)
+	e2etest.Say(t, s.URL, "s", "user", "without the link")
+	s.Run.End(t)
+	c.StartSite(s)
+	want := []string{"core", "local"}
+	e2etest.Await(t, "the levels from before the stop", func() bool { return slices.Equal(levels(), want) })
 }
