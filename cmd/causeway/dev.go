@@ -264,8 +264,37 @@ func (d *devCluster) openEdge(ctx context.Context, i int, log *slog.Logger) erro
 	}
 	e.Through(d.opts.route(in, through))
 	d.edges = append(d.edges, e)
-	d.parts = append(d.parts, lifecycle.Part{Name: name, Run: e.Run})
+	d.parts = append(d.parts, lifecycle.Part{Name: name, Run: func(ctx context.Context) error {
+		awaitCore(ctx, d.opts.coresIn(in)[0])
+		return e.Run(ctx)
+	}})
 	return nil
+}
+
+// An edge that comes before its core tries again after a second. So the edges give the core a head start.
+const (
+	devCoreHeadStart = 500 * time.Millisecond
+	devCorePoll      = 10 * time.Millisecond
+)
+
+// awaitCore returns when the core node is ready, or its head start is over.
+func awaitCore(ctx context.Context, c devCore) {
+	ctx, cancel := context.WithTimeout(ctx, devCoreHeadStart)
+	defer cancel()
+	for !answersReady(ctx, "http://"+c.api) {
+		if lifecycle.Sleep(ctx, devCorePoll) != nil {
+			return
+		}
+	}
+}
+
+func answersReady(ctx context.Context, node string) bool {
+	c, err := client.New(node)
+	if err != nil {
+		return false
+	}
+	c.Tries = 1
+	return c.Do(ctx, client.Call{Method: http.MethodGet, Path: "/readyz"}, nil) == nil
 }
 
 // shut runs what was opened for the length of an ended context, so that it
