@@ -229,7 +229,8 @@ func TestLongChatStaysInTheCloud(t *testing.T) {
 		for i := range turns {
 			c.say("long", fmt.Sprint(words, i)).is(200, `"model":"cloud"`)
 			request, refused := c.seen()
-			if refusals += refused; refusals == 0 || strings.HasPrefix(request, before[:1000]) {
+			refusals += refused
+			if refusals == 0 || strings.HasPrefix(request, before[:1000]) {
 				stable++
 			}
 			before = request
