@@ -40,7 +40,7 @@ func (rd *Source) StoredKey(key string, request Digest) (string, error) {
 	}
 	cleared, err := rd.Cleared()
 	if slices.ContainsFunc(last, func(c KeyedCommand) bool {
-		return cleared.Reset.Covers(c.First) || cleared.Seen.Covers(c.First) && c.Count > 0 && c.Request != request
+		return cleared.Reset.Covers(c.First) || cleared.Seen.Covers(c.First) && !c.InStub() && c.Request != request
 	}) {
 		return keyOfUse(key, uses), err
 	}
@@ -74,16 +74,11 @@ func (rd *Source) usesOf(key string) (uses int, last []KeyedCommand, err error) 
 	return uses, last, err
 }
 
-// commandsOfUse returns the commands of one use of a key. A command in a stub has no Request and a Count of 0, and its First
-// is some op of that stub.
+// commandsOfUse returns the commands of one use of a key, without the ops of a stub; see [KeyedCommand.InStub].
 func (rd *Source) commandsOfUse(key string, use int) ([]KeyedCommand, error) {
-	known, err := CommandsAt(rd.Reader, rd.Space, rd.Session, keyOfUse(key, use))
-	if len(known) > 0 || err != nil || use > 0 || !rd.Head.HasStubs {
-		return known, err
-	}
-	s, _, err := stubNamed(rd.Reader, rd.Space, rd.Session, KeyHash(rd.Session, key))
+	known, s, err := rd.Head.findKey(rd.Reader, rd.Space, rd.Session, keyOfUse(key, use))
 	if s == nil {
-		return nil, err
+		return known, err
 	}
 	return []KeyedCommand{{First: s.Dot(0)}}, nil
 }
@@ -100,7 +95,8 @@ func (rd *Source) UseStoredKeys(cmd *Command) (err error) {
 const maxUsesSearched = 64
 
 // LastUseFor finds the latest use of a command's key for the same request. It returns the stored key, or "" if there is no
-// such use, and the first op of each attempt in the order of arrival.
+// such use, and the first op of each attempt in the order of arrival. A use in a stub may be for any request, so it counts.
+// [Head.CommandsAt] settles that.
 func (rd *Source) LastUseFor(cmd *Command) (stored string, attempts []vclock.Dot, _ error) {
 	if cmd.Key == "" {
 		return "", nil, nil
@@ -111,9 +107,9 @@ func (rd *Source) LastUseFor(cmd *Command) (stored string, attempts []vclock.Dot
 	}
 	for back := range min(uses, maxUsesSearched) {
 		stored = keyOfUse(cmd.Key, uses-1-back)
-		known, err := CommandsAt(rd.Reader, rd.Space, rd.Session, stored)
+		known, err := rd.commandsOfUse(cmd.Key, uses-1-back)
 		for _, c := range known {
-			if c.Request == cmd.Request {
+			if c.InStub() || c.Request == cmd.Request {
 				attempts = append(attempts, c.First)
 			}
 		}

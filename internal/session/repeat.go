@@ -87,7 +87,7 @@ func RepeatsOf(r Reader, op *Op) ([]Op, error) {
 	if op.Key == "" {
 		return nil, nil
 	}
-	known, err := CommandsAt(r, op.Space, op.Session, op.Key)
+	known, err := KeyRecordAt(r, op.Space, op.Session, op.Key)
 	if err != nil {
 		return nil, err
 	}

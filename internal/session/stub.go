@@ -252,19 +252,6 @@ func RankAt(r Reader, space string, dot vclock.Dot, row *StubRow) (conflict.Rank
 	return RankOf(&op), err
 }
 
-// CommandsAt is the function [CommandsAt] for a key that may be in a stub. m may be nil.
-func (m *Head) CommandsAt(r Reader, space, session, key string) ([]KeyedCommand, error) {
-	known, err := CommandsAt(r, space, session, key)
-	if len(known) > 0 || err != nil || m == nil || !m.HasStubs {
-		return known, err
-	}
-	s, _, err := stubNamed(r, space, session, KeyHash(session, key))
-	if s != nil {
-		return nil, s.lack(r, space, session)
-	}
-	return nil, err
-}
-
 // Put stores the stub, and the head of its session.
 func (s *Stub) Put(tx Tx, space, session string, m *Head) error {
 	m.HasStubs = true

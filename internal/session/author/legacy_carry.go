@@ -251,8 +251,8 @@ func (c *carrying) take(op *session.Op, last string) (string, error) {
 
 // add adds the change that an op made, unless the target has it.
 func (c *carrying) add(op *session.Op, change session.CopiedChange) error {
-	known, err := session.CommandsAt(c.tx, c.space, c.to, session.ImportedPrefix+change.Op)
-	if err != nil || len(known) > 0 {
+	known, err := c.m.HasKey(c.tx, c.space, c.to, session.ImportedPrefix+change.Op)
+	if err != nil || known {
 		return err
 	}
 	c.do.Changes = append(c.do.Changes, change)

@@ -85,10 +85,8 @@ func checkEarlierSessions(r session.Reader, env build.Env, cmd *session.Command)
 		}
 		if retried && m.Expired() && addsContent(cmd) {
 			earlier := session.Source{Reader: r, Space: cmd.Space, Session: id, Head: m}
-			if key, _, err := earlier.LastUseFor(cmd); err != nil {
+			if err := checkNotIn(&earlier, cmd); err != nil {
 				return err
-			} else if key != "" {
-				return fmt.Errorf("the write is in an earlier session of the name: %w", session.ErrSessionExpired)
 			}
 		}
 		opened := m.Opens[0].Rank
@@ -98,6 +96,19 @@ func checkEarlierSessions(r session.Reader, env build.Env, cmd *session.Command)
 		retried = within(env, cmd.Waited.Tried, opened.Dot, opened.Stamp)
 	}
 	return nil
+}
+
+// checkNotIn refuses a command of which an expired session has an attempt.
+func checkNotIn(expired *session.Source, cmd *session.Command) error {
+	key, _, err := expired.LastUseFor(cmd)
+	if key == "" || err != nil {
+		return err
+	}
+	// A stub does not tell whether the use was for this request. In that case the node fetches it, and asks again.
+	if _, err := expired.Head.CommandsAt(expired.Reader, expired.Space, expired.Session, key); err != nil {
+		return err
+	}
+	return fmt.Errorf("the write is in an earlier session of the name: %w", session.ErrSessionExpired)
 }
 
 // checkErasures refuses a command that was made before all requests that have erased a session.

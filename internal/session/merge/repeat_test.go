@@ -121,7 +121,7 @@ func upgraded(h *enginetest.History) {
 		// With its key hidden, an op repeats none. The key is noted afterwards.
 		op := h.Op(from, dot)
 		key := string(session.NamedKey(enginetest.Space, "s", session.RecKey, op.Key))
-		known, err := session.CommandsAt(old.Tx, enginetest.Space, "s", op.Key)
+		known, err := session.KeyRecordAt(old.Tx, enginetest.Space, "s", op.Key)
 		if err == nil && len(known) > 0 {
 			err = old.Tx.Delete([]byte(key))
 		}

@@ -98,7 +98,7 @@ func takeNames(s *session.Stub, tx session.Tx, space string, m *session.Head) er
 	if s.Continued == 0 {
 		return nil
 	}
-	known, err := session.CommandsAt(tx, space, s.Session, s.Key)
+	known, err := session.KeyRecordAt(tx, space, s.Session, s.Key)
 	if err != nil || len(known) != 1 || known[0].DotAt(known[0].Count) != s.Dot(0) {
 		return cmp.Or(err, session.ErrStubMisfit)
 	}

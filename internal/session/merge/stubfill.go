@@ -157,7 +157,7 @@ func (a *applier) reindexMessage(counted bool) error {
 		}
 	}
 	if a.Op.Key != "" && !counted {
-		known, err := session.CommandsAt(a.Tx, space, sessionID, a.Op.Key)
+		known, err := session.KeyRecordAt(a.Tx, space, sessionID, a.Op.Key)
 		if err == nil {
 			err = a.Remember(known)
 		}

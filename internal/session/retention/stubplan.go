@@ -136,7 +136,7 @@ func (msg *runMessage) mustStay(r session.Reader, m *session.Head, e session.Log
 		}
 	}
 	if op.Key != "" {
-		known, err := session.CommandsAt(r, op.Space, op.Session, op.Key)
+		known, err := session.KeyRecordAt(r, op.Space, op.Session, op.Key)
 		if err != nil || len(known) != 1 || known[0].DotAt(uint64(op.KeyIndex)) != op.Dot {
 			return true, err
 		}

@@ -58,7 +58,7 @@ func (a *applier) noteRepeat(k textKey, h *textHead) error {
 	if a.op.Key == "" {
 		return nil
 	}
-	known, err := session.CommandsAt(a.tx, k.Space, k.Session, a.op.Key)
+	known, err := session.KeyRecordAt(a.tx, k.Space, k.Session, a.op.Key)
 	if err != nil || len(known) == 0 {
 		return err
 	}

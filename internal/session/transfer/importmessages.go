@@ -144,9 +144,9 @@ func (im *importer) wasRemoved(msg *session.ImportedMessage) (bool, error) {
 	if !im.Head.HasRemovals() {
 		return false, nil
 	}
-	known, err := session.CommandsAt(im.Tx, im.Cmd.Space, im.Cmd.Session, msg.Record.Key)
+	known, err := im.Head.HasKey(im.Tx, im.Cmd.Space, im.Cmd.Session, msg.Record.Key)
 	_, live, unread := session.LocateMessage(im.Tx, im.Cmd.Space, im.Cmd.Session, im.Head, msg.ID)
-	return len(known) > 0 && !live, cmp.Or(err, unread)
+	return known && !live, cmp.Or(err, unread)
 }
 
 // parent finds the message that another one follows, and its stamp. The reply to a removed message follows the last message.

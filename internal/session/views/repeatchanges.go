@@ -116,8 +116,8 @@ func KnownKey(r session.Reader, cmd session.Command) (bool, error) {
 		return false, err
 	}
 	for _, key := range session.IdempotencyKeys(&cmd) {
-		if list, err := session.CommandsAt(r, cmd.Space, cmd.Session, key); err != nil || len(list) > 0 {
-			return len(list) > 0, err
+		if known, err := m.HasKey(r, cmd.Space, cmd.Session, key); err != nil || known {
+			return known, err
 		}
 	}
 	return false, nil
