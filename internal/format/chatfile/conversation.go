@@ -171,6 +171,9 @@ func (t *Turn) UnmarshalJSON(b []byte) error {
 	if !slices.ContainsFunc(rest, func(m member) bool { return m.name == "role" }) {
 		return errors.New("turn: role is missing")
 	}
+	if t.Record == nil { // a message that a node has exported comes back as it was stored
+		lowerRole(rest)
+	}
 	t.Message = objectFrom(rest)
 	return nil
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -162,6 +161,7 @@ func fromItems(id string, items []json.RawMessage) (Conversation, error) {
 		if err != nil {
 			return c, fmt.Errorf("message %d: %w", i+1, err)
 		}
+		lowerRole(list)
 		switch {
 		case isLangChain(list):
 			err = c.langChain(list)
@@ -225,21 +225,6 @@ func content(b json.RawMessage) json.RawMessage {
 		return json.RawMessage("null")
 	}
 	return b
-}
-
-// roles are the names that others have for the roles of chat completions.
-var roles = map[string]string{
-	"human": "user", "prompter": "user", "gpt": "assistant", "chatgpt": "assistant", "bing": "assistant", "bard": "assistant",
-	"ai": "assistant", "model": "assistant", "bot": "assistant", "function_call": "assistant", "observation": "tool",
-	"function": "tool",
-}
-
-func roleOf(name string) string {
-	name = strings.ToLower(name)
-	if role, ok := roles[name]; ok {
-		return role
-	}
-	return name
 }
 
 func isItem(one json.RawMessage) bool {

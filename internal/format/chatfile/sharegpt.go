@@ -3,6 +3,7 @@ package chatfile
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -27,6 +28,7 @@ func fromShareGPT(list []member) (Conversation, error) {
 			return c, fmt.Errorf("conversations[%d]: %w", i, err)
 		}
 		if find(said, "from") == nil && find(said, "role") != nil {
+			lowerRole(said)
 			c.Turns = append(c.Turns, plainTurn(said))
 			if err := c.checkLastTurn(i+1, one); err != nil {
 				return c, err
@@ -38,7 +40,7 @@ func fromShareGPT(list []member) (Conversation, error) {
 			return c, fmt.Errorf("conversations[%d]: from is missing", i)
 		}
 		role := member{"role", str(roleOf(from))}
-		if call := callIn(value); from == "function_call" && call != nil {
+		if call := callIn(value); strings.EqualFold(from, "function_call") && call != nil {
 			called = text(find(call, "name"))
 			c.Turns = append(c.Turns, turnOf("", role, member{"content", json.RawMessage("null")},
 				member{"tool_calls", json.RawMessage("[" + string(objectFrom(call)) + "]")}))
