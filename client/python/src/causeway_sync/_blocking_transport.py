@@ -16,6 +16,7 @@ from ._core import Ask, Outcome, Pause, Reply, Steps, T, log
 from ._deadline import Deadline
 from ._errors import CausewayError, Unreachable
 from ._follow import Event, Following, Found, Hear, Listen
+from ._sockets import Sockets
 from ._types import Change, Heard
 
 
@@ -25,13 +26,26 @@ class BlockingTransport:
     def __init__(self, setup: _http.Setup) -> None:
         self._setup, self._core = setup, setup.core
         self._pool, self._process = httpx2.Client(**setup.options), os.getpid()
+        self._sockets = Sockets()
 
     @property
     def _http(self) -> httpx2.Client:
         """The connections of this process. After a fork, a child must not read the answers to its parent."""
         if self._process != os.getpid() and not self._pool.is_closed:
+            self._sockets = Sockets()
             self._pool, self._process = httpx2.Client(**self._setup.options), os.getpid()
         return self._pool
+
+    def _close(self) -> None:
+        pool = self._http  # first, because a child must not shut down the sockets of its parent
+        self._sockets.shut_down()
+        pool.close()
+
+    def _open(self, request: httpx2.Request) -> httpx2.Response:
+        """Sends a request, and returns when the headers of the answer have come."""
+        pool = self._http
+        request.extensions["trace"] = self._sockets.trace
+        return pool.send(request, stream=True)
 
     def _run(self, steps: Steps[T]) -> T:
         got: Outcome = None
@@ -58,7 +72,7 @@ class BlockingTransport:
             return _http.failure(step.node, error)
 
     def _send(self, request: httpx2.Request, deadline: Deadline) -> Reply:
-        with closing(self._http.send(request, stream=True)) as response:
+        with closing(self._open(request)) as response:
             return _http.reply(response, b"".join(map(deadline.received, response.iter_bytes())))
 
     def _token_within(self, seconds: float) -> str:
@@ -96,6 +110,8 @@ class BlockingTransport:
         stream = _Stream(self)
         try:
             while True:
+                if self._sockets.closed.is_set():
+                    raise RuntimeError("the client was closed")  # httpx2 raises this kind for other calls
                 step = steps.send(got)
                 got = None
                 if isinstance(step, Found):
@@ -104,6 +120,9 @@ class BlockingTransport:
                     got = stream.open(step)
                 elif isinstance(step, Hear):
                     got = stream.next()
+                elif isinstance(step, Pause):
+                    stream.close()
+                    self._sockets.closed.wait(step.seconds)
                 else:
                     stream.close()
                     got = self._do(step)
@@ -123,7 +142,7 @@ class _Stream:
     def open(self, step: Listen) -> Outcome:
         self.close()
         try:
-            self.response = self.client._http.send(self.client._request(step), stream=True)
+            self.response = self.client._open(self.client._request(step))
             self.opened = True
             good = self.response.status_code == 200
             self.events = iter(httpx2.EventSource(self.response, _http.MOST_EVENT))

@@ -62,8 +62,11 @@ class Client(BlockingTransport):
         self.close()
 
     def close(self) -> None:
-        """Closes the connections, also those that adapters made with this client."""
-        self._http.close()
+        """Closes the connections, also those that adapters made with this client.
+
+        A `follow` in another thread ends at once, with a `RuntimeError`.
+        """
+        self._close()
 
     @property
     def node(self) -> str:
