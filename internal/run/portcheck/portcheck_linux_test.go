@@ -1,7 +1,10 @@
 package portcheck_test
 
 import (
+	"errors"
+	"net"
 	"os/exec"
+	"syscall"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/run/portcheck"
@@ -10,10 +13,6 @@ import (
 
 func TestChildProcessesDoNotKeepThePort(t *testing.T) {
 	t.Parallel()
-	// Before its first child, Go tries out pidfds with a fork that takes no lock.
-	if err := exec.Command("true").Run(); err != nil {
-		t.Fatal(err)
-	}
 	addr, started := porttest.Address(t), make(chan error, 1)
 	go func() {
 		var err error
@@ -29,5 +28,18 @@ func TestChildProcessesDoNotKeepThePort(t *testing.T) {
 	}
 	if err := <-started; err != nil {
 		t.Fatal(err)
+	}
+}
+
+func TestPortInUseIsReported(t *testing.T) {
+	t.Parallel()
+	var lc net.ListenConfig
+	l, err := lc.Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	if err := portcheck.Free(t.Context(), l.Addr().String()); !errors.Is(err, syscall.EADDRINUSE) {
+		t.Errorf("Free of a port in use = %v, want EADDRINUSE", err)
 	}
 }
