@@ -22,6 +22,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
+	"github.com/causeway-sync/causeway/internal/run/panics"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
@@ -120,7 +121,7 @@ func NewServer(svc service.Service, o Options) *Server {
 		WriteTimeout:      exchange.AnswerTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    MaxHeaderBytes + MaxAddressBytes,
-		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+		ErrorLog:          panics.ServerLog(log),
 		ConnState:         newIdleConns(clients / 2).note,
 		ConnContext:       countStreams,
 		HTTP2:             http2Config(),

@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/run/panics"
 )
 
 // Waiting answers for a node that cannot open yet: it lives, and is not ready. why is asked
@@ -22,5 +23,5 @@ func Waiting(log *slog.Logger, why func() error) *http.Server {
 	})
 	return &http.Server{Handler: h, ReadHeaderTimeout: exchange.HeaderTimeout, ReadTimeout: exchange.BodyTimeout, WriteTimeout: exchange.AnswerTimeout,
 		IdleTimeout: idleTimeout, MaxHeaderBytes: MaxHeaderBytes, HTTP2: http2Config(),
-		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug)}
+		ErrorLog: panics.ServerLog(log)}
 }

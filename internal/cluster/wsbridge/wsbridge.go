@@ -18,6 +18,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/run/panics"
 )
 
 // bridge has the settings of [Serve].
@@ -52,7 +53,7 @@ func (b bridge) serve(ctx context.Context, l net.Listener) error {
 	acceptor := link.NewWebSocketAcceptor(b.patience)
 	srv := &http.Server{
 		ReadTimeout: b.patience, WriteTimeout: b.patience, MaxHeaderBytes: socketHeaderBytes,
-		ErrorLog: slog.NewLogLogger(b.log.Handler(), slog.LevelDebug),
+		ErrorLog: panics.ServerLog(b.log),
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 			edge, err := acceptor.Accept(w, req)
 			if err == nil {

@@ -1,0 +1,40 @@
+// Package panics logs the panics that a node survives, such as that of an HTTP handler.
+//
+// The value of a panic may quote a session. So the log has only the stack, and the message of a runtime error.
+package panics
+
+import (
+	"context"
+	"log"
+	"log/slog"
+	"strings"
+)
+
+// Log writes an error for a panic. value is the text of what recover returned.
+func Log(to *slog.Logger, value, stack string) {
+	if !strings.HasPrefix(value, "runtime error: ") {
+		value = "[withheld]"
+	}
+	to.LogAttrs(context.Background(), slog.LevelError, "panic in a request; please report this fault",
+		slog.String("error", value), slog.String("stack", stack))
+}
+
+// ServerLog returns the ErrorLog for an HTTP server. It passes the panics of handlers to [Log]. The server's other
+// messages get the level debug, because any client can cause them.
+func ServerLog(to *slog.Logger) *log.Logger { return log.New(serverLog{to}, "", 0) }
+
+type serverLog struct{ to *slog.Logger }
+
+// Write takes one message. That of a panic is "http: panic serving ADDRESS: VALUE", and then the stack on new lines.
+func (l serverLog) Write(p []byte) (int, error) {
+	message := strings.TrimSpace(string(p))
+	_, rest, _ := strings.Cut(message, ": ") // after http or http2
+	stackAt := strings.LastIndex(rest, "\ngoroutine ")
+	if !strings.HasPrefix(rest, "panic serving ") || stackAt < 0 {
+		l.to.Debug(message)
+		return len(p), nil
+	}
+	_, value, _ := strings.Cut(rest[:stackAt], ": ")
+	Log(l.to, value, rest[stackAt+1:])
+	return len(p), nil
+}
