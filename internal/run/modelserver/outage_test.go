@@ -18,7 +18,7 @@ import (
 func listing(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodGet {
-			fmt.Fprint(w, "large small:1b")
+			fmt.Fprint(w, `["large", "small:1b"]`)
 			return
 		}
 		h(w, r)
@@ -111,7 +111,7 @@ func TestFallbackIsProbedAtTheStartAndInAnOutage(t *testing.T) {
 	t.Parallel()
 	for key, want := range map[string]int32{"": 2, writeKey(t, t.TempDir(), "key"): 0} {
 		var probes atomic.Int32
-		site := serve(t, "small", listing(after(func() { probes.Add(1) }, works)))
+		site := serve(t, "small:1b", listing(after(func() { probes.Add(1) }, works)))
 		site.Key = key
 		p := open(t, noProbes, forbidden(t), site)
 		for range 3 {
@@ -125,6 +125,39 @@ func TestFallbackIsProbedAtTheStartAndInAnOutage(t *testing.T) {
 		}
 	}
 	await(t, open(t, Options{FirstProbe: time.Millisecond}, serve(t, "large", works), serve(t, "small", listing(says(404, "")))), 1, false)
+}
+
+func TestFallbackWithAKeyIsProbedIfItsModelIsNotListed(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		what, model  string
+		list, answer http.HandlerFunc
+		probes       int32
+		works        bool
+	}{
+		{"a listed model", "large", listing(nil), works, 0, true},
+		{"another name of a model", "alias", listing(nil), works, 1, true},
+		{"a server without a list", "large", says(404, ""), works, 1, true},
+		{"a part of a listed name", "small", listing(nil), says(404, ""), 2, false},
+	} {
+		var probes atomic.Int32
+		fallback := serve(t, c.model, func(w http.ResponseWriter, r *http.Request) {
+			if r.Method == http.MethodGet {
+				c.list(w, r)
+				return
+			}
+			if r.URL.Path != "/v1/embeddings" {
+				probes.Add(1)
+			}
+			c.answer(w, r)
+		})
+		fallback.Key = writeKey(t, t.TempDir(), "key")
+		p := open(t, noProbes, forbidden(t), fallback)
+		err := errors.Join(p.check(t.Context(), p.all()[1], false), p.check(t.Context(), p.all()[1], false))
+		if (err == nil) != c.works || probes.Load() != c.probes {
+			t.Errorf("%s: two checks give %v with %d probes, want %d", c.what, err, probes.Load(), c.probes)
+		}
+	}
 }
 
 func TestProbeTellsThinkingFromHanging(t *testing.T) {

@@ -116,6 +116,8 @@ func (p *Pool) ping(ctx context.Context, s *server) (doubt string, err error) {
 	switch status, free := resp.StatusCode, s.Key == ""; {
 	case status == http.StatusOK && free && unread == nil && !strings.Contains(string(list), s.Model):
 		return "the model is not listed", nil
+	case !free && s.position > 0 && (status != http.StatusOK || !strings.Contains(string(list), `"`+s.Model+`"`)):
+		return "the model is not listed: " + resp.Status, nil // no turn would show a wrong name before an outage
 	case status == http.StatusNotFound && free, status == http.StatusUnauthorized, status/100 == 3,
 		status/100 == 5 && status != http.StatusNotImplemented:
 		return resp.Status, nil
