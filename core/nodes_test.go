@@ -1,13 +1,17 @@
 package core
 
 import (
+	"io"
+	"net/http"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
@@ -59,5 +63,41 @@ func TestNodesSeen(t *testing.T) {
 	}
 	if n := f.nodeNamed(t, "till-7", trust.AdminAsk{Unseen: time.Hour}); n != nil {
 		t.Errorf("not seen for an hour: %+v", n)
+	}
+}
+
+// The alert CausewayEdgeNeverAttached fires for an unheard edge without a time at which it was heard.
+func TestEdgesWithoutAReport(t *testing.T) {
+	t.Parallel()
+	data := filepath.Join(t.TempDir(), "core")
+	if _, err := credentials.Found(data, "acme", "core-1", credentials.Settings{ClusterName: "acme"}); err != nil {
+		t.Fatal(err)
+	}
+	f, _ := startCore(t, data, porttest.Address(t))
+	heard := map[string]bool{"unstarted": false, "refused": false, "old": true, "silent": true}
+	for name := range heard {
+		f.join(t, name)
+	}
+	f.seen.Note(time.Now(), "refused", "old")
+	f.reports.NoteMute("old", true)
+	f.seen.Note(time.Now().Add(-health.ReportKept-time.Hour), "silent")
+	ask, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+f.Addr()+"/metrics", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	res, err := http.DefaultClient.Do(ask)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer res.Body.Close()
+	page, err := io.ReadAll(res.Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range heard {
+		has := func(metric string) bool { return strings.Contains(string(page), metric+`{node="`+name+`"}`) }
+		if unheard, got := has("causeway_edge_unheard"), has("causeway_edge_last_heard_seconds"); !unheard || got != want {
+			t.Errorf("%s: unheard %v, with a time %v; want true, %v", name, unheard, got, want)
+		}
 	}
 }

@@ -122,6 +122,7 @@ func (c role) Report(st *service.Status) {
 	cs.Ready = c.node.Serving() == nil
 	cs.Erasures = c.erasers.counts()
 	cs.Unheard = c.unheard(st.Edges)
+	cs.LastSeen = c.lastSeen(cs.Unheard)
 	st.Core = cs
 	c.shared.Report(st, time.Now())
 	if c.ring != nil {
@@ -158,4 +159,19 @@ func (c *Core) unheard(reported []service.EdgeStatus) (names []string) {
 		}
 	}
 	return names
+}
+
+// awayAfter is the age from which a sighting shows that an edge is away. Core nodes share their sightings every 10 minutes.
+const awayAfter = 30 * time.Minute
+
+// lastSeen returns the last connection of the unheard edges that have a reason to lack a report. Release 0.1.0 sends
+// none, and that of an edge which is away is dropped in the end. An edge that connects and cannot attach is left out.
+func (c *Core) lastSeen(unheard []string) map[string]time.Time {
+	seen := make(map[string]time.Time)
+	for _, name := range unheard {
+		if at := c.seen.Last(name); !at.IsZero() && (time.Since(at) > awayAfter || c.reports.Mute(name)) {
+			seen[name] = at
+		}
+	}
+	return seen
 }

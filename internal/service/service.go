@@ -504,6 +504,8 @@ type CoreStatus struct {
 	Erasures map[string]uint64 `json:"-"`
 	// Unheard names, for the metrics, the edges that have joined this region and of which this node has no report.
 	Unheard []string `json:"-"`
+	// LastSeen has, for the metrics, the last connection of the unheard edges that are not waiting to attach.
+	LastSeen map[string]time.Time `json:"-"`
 }
 
 // StreamInfo is one partition stream as this node sees it.

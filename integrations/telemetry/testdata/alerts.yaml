@@ -21,6 +21,21 @@ tests:
               description: It keeps what is written there. See to its link and its power; retire it if it is gone for good.
       - {eval_time: 30m, alertname: CausewayEdgeLags, exp_alerts: []}
       - {eval_time: 30m, alertname: CausewayCoreMissing, exp_alerts: []}
+  - name: an edge of 0.1.0 and one whose report was dropped have attached; one that has no time of a connection has not
+    interval: 1m
+    input_series:
+      - {series: 'causeway_edge_unheard{node="unstarted",instance="core-1"}', values: 1x15}
+      - {series: 'causeway_edge_unheard{node="old",instance="core-1"}', values: 1x15}
+      - {series: 'causeway_edge_unheard{node="old",instance="core-2"}', values: 1x15}
+      - {series: 'causeway_edge_last_heard_seconds{node="old",instance="core-2"}', values: 30x15}
+      - {series: 'causeway_edge_unheard{node="silent",instance="core-1"}', values: 1x15}
+      - {series: 'causeway_edge_last_heard_seconds{node="silent",instance="core-1"}', values: 7800000+60x15}
+    promql_expr_test:
+      - eval_time: 11m
+        expr: count by (alertname, node) (ALERTS{alertstate="firing",node!=""})
+        exp_samples:
+          - {labels: '{alertname="CausewayEdgeNeverAttached",node="unstarted"}', value: 1}
+          - {labels: '{alertname="CausewayEdgeNotHeard",node="silent"}', value: 1}
   - name: a file that stays away gives an alert, a steady flow of files does not
     interval: 1m
     input_series:

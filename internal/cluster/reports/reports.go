@@ -262,6 +262,13 @@ func (r *Reports) NoteMute(node string, mute bool) {
 	}
 }
 
+// Mute reports whether [Reports.NoteMute] has noted that a node has release 0.1.0.
+func (r *Reports) Mute(node string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.mute[node]
+}
+
 // Count returns how many edges are listed, also those that are away.
 func (r *Reports) Count() int {
 	r.mu.Lock()

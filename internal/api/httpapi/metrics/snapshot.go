@@ -31,7 +31,7 @@ func (s *Snapshot) Collect(ch chan<- prometheus.Metric) {
 	out.spaces(s.Status.Spaces)
 	out.incomplete(&s.Status)
 	out.cluster(&s.Status)
-	out.edges(s.Status.Edges)
+	out.edges(s.Status.Edges, s.Status.Core)
 	out.regions(&s.Status)
 	out.storage(&s.Status)
 	out.intake(&s.Status)
@@ -178,8 +178,13 @@ func (out sink) cluster(s *service.Status) {
 }
 
 // edges sends what the edges have reported to a core node.
-func (out sink) edges(edges []service.EdgeStatus) {
-	heard := out.gauge("causeway_edge_last_heard_seconds", "Time since an edge told how it is.", "node")
+func (out sink) edges(edges []service.EdgeStatus, core *service.CoreStatus) {
+	heard := out.gauge("causeway_edge_last_heard_seconds", "Time since an edge told how it is. Without a report, the time since an edge that is away or of 0.1.0 was connected.", "node")
+	if core != nil {
+		for name, at := range core.LastSeen {
+			heard(age(&at), name)
+		}
+	}
 	state := out.gauge("causeway_edge_state", "State of an edge: connected, stalled, away or unknown; always 1.", "node", "state")
 	contact := out.gauge("causeway_edge_last_contact_seconds", "Time since any core node of the region heard from an edge.", "node")
 	backlog := out.gauge("causeway_edge_backlog_ops", "Ops that the core still needs from an edge, whoever wrote them. Absent if not known.", "node")
