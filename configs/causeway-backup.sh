@@ -19,5 +19,6 @@ rm -f "$file".part-* # left by a power cut
 # df counts blocks of 1024 bytes, and ulimit blocks of 512.
 ulimit -f "$(df -Pk "$into" | awk 'NR == 2 { print $4 }')"
 
-causeway backup "$file" --strict --keep "${BACKUP_KEEP:-3}" "$@"
+# A timer that was missed fires at boot, while a core node is still catching up.
+causeway backup "$file" --strict --keep "${BACKUP_KEEP:-3}" --wait "${BACKUP_WAIT:-30m}" "$@"
 rm -f "$file.incomplete"

@@ -13,6 +13,8 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/protocol"
@@ -27,6 +29,8 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 	strict := fs.Bool("strict", false, "fail if the backup is PARTIAL or has something LEFT OUT; such a backup is written to FILE"+incompleteSuffix)
 	since := fs.String("since", "", "`FILE` earlier backup, full or incremental, or - for standard input; copy only what it lacks")
 	keep := fs.Uint("keep", 0, "`N` keep this many replaced backups as FILE"+earlierSuffix+"NUMBER; also keep any with writes that the new one lacks, and then fail")
+	var wait config.Duration
+	fs.TextVar(&wait, "wait", wait, "`DURATION` how long to wait for a node that is not ready, such as one that starts")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
 	rest, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
@@ -34,6 +38,9 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 	}
 	if given(fs, "since") && *since == "" {
 		return usagef("backup: --since must name a file")
+	}
+	if wait > 0 && *since != "" { // the earlier backup can be sent only once
+		return usagef("backup: --wait does not go with --since")
 	}
 	target := backupTarget{name: rest[0], strict: *strict, std: std}
 	if target.name == standardStream && isTerminal(std.out) {
@@ -55,11 +62,14 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 			return err
 		}
 	}
-	api, err := node.client()
-	if err != nil {
+	var api *client.Client
+	var stream io.ReadCloser
+	err = whileNotReady(ctx, time.Duration(wait), std.err, func() (err error) {
+		if api, err = node.client(); err == nil { // each time, because a token made from the directory expires
+			stream, err = openBackup(ctx, api, earlier, *partial)
+		}
 		return err
-	}
-	stream, err := openBackup(ctx, api, earlier, *partial)
+	})
 	if err != nil {
 		return err
 	}
@@ -84,6 +94,23 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 		}
 	}
 	return target.report(look, *asJSON)
+}
+
+// whileNotReady repeats a call for as long as the node answers not_ready, but not beyond wait.
+func whileNotReady(ctx context.Context, wait time.Duration, out io.Writer, call func() error) error {
+	end := time.Now().Add(wait)
+	for told := false; ; told = true {
+		err := call()
+		if !client.IsCode(err, "not_ready") || !time.Now().Before(end) {
+			return err
+		}
+		if !told {
+			fmt.Fprintf(out, "causeway: waiting up to %v: %s\n", wait, plain(err.Error()))
+		}
+		if lifecycle.Sleep(ctx, time.Second) != nil {
+			return err
+		}
+	}
 }
 
 // confirmBackup tells the node that a whole backup is stored. Nodes of earlier releases keep no record of that.

@@ -1,13 +1,22 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
@@ -140,5 +149,57 @@ func TestBackupOfTheTimer(t *testing.T) {
 	ok(t, "restore", filepath.Join(dir, "core.backup.gz"))
 	if left, err := os.ReadDir(dir); err != nil || len(left) != 1 {
 		t.Errorf("the directory has %v, %v; want only the backup", left, err)
+	}
+}
+
+// startingNode returns the address of a node that answers so many calls with not_ready, and then passes them on.
+func startingNode(t *testing.T, node string, refusals int32) string {
+	t.Helper()
+	to, err := url.Parse(node)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var calls atomic.Int32
+	proxy := httputil.NewSingleHostReverseProxy(to)
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if calls.Add(1) > refusals {
+			proxy.ServeHTTP(w, r)
+			return
+		}
+		w.Header().Set("Content-Type", "application/problem+json")
+		w.WriteHeader(http.StatusServiceUnavailable)
+		fmt.Fprint(w, `{"status":503,"code":"not_ready","title":"node is not ready"}`)
+	}))
+	t.Cleanup(srv.Close)
+	return srv.URL
+}
+
+func TestTimerWaitsForANodeThatStarts(t *testing.T) {
+	t.Parallel()
+	c, dir, bin := e2etest.NewCluster(t, 0), t.TempDir(), filepath.Join(t.TempDir(), "bin")
+	e2etest.AwaitReady(t, c.CoreURL)
+	commandHere(t, bin)
+	script, err := filepath.Abs("../../configs/causeway-backup.sh")
+	if err != nil {
+		t.Fatal(err)
+	}
+	runScript(t, dir, bin, startingNode(t, c.CoreURL, tries), fmt.Sprintf("sh %q core %q .", script, t.TempDir()))
+	ok(t, "restore", filepath.Join(dir, "core.backup.gz"))
+}
+
+func TestBackupWaitsOnlyForNotReady(t *testing.T) {
+	t.Parallel()
+	notReady := &client.Problem{Status: http.StatusServiceUnavailable, Code: "not_ready"}
+	for _, c := range []struct {
+		err        error
+		wait, want time.Duration
+	}{{notReady, time.Minute, time.Minute}, {notReady, 0, 0}, {io.ErrUnexpectedEOF, time.Minute, 0}, {nil, time.Minute, 0}} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			err := whileNotReady(t.Context(), c.wait, io.Discard, func() error { return c.err })
+			if took := time.Since(began); !errors.Is(err, c.err) || took != c.want {
+				t.Errorf("%v with --wait %v: got %v after %v, want it after %v", c.err, c.wait, err, took, c.want)
+			}
+		})
 	}
 }
