@@ -9,7 +9,9 @@ import (
 	"path/filepath"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -85,7 +87,10 @@ func recoverCore(data string, std streams) (err error) {
 
 // moveStreamsAside returns where the streams are afterwards; empty if the node has none.
 func moveStreamsAside(data string) (string, error) {
-	streams := filepath.Join(data, "streams") // it stays, because it may be a disk of its own
+	streams := filepath.Join(data, "streams")                                              // it stays, because it may be a disk of its own
+	if err := disk.RemoveIfThere(filepath.Join(streams, bus.KnownNodesFile)); err != nil { // they are of the old core
+		return "", err
+	}
 	old := filepath.Join(streams, "jetstream")
 	if _, err := os.Lstat(old); errors.Is(err, os.ErrNotExist) {
 		return "", nil

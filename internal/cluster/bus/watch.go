@@ -53,8 +53,9 @@ type watch struct {
 	watcher Watcher
 	reach   *liveness.Reach
 	mesh    liveness.Mesh
-	elected map[int]bool     // partitions whose new leader was not told of yet
-	look    <-chan time.Time // fires when it is time to look at those; nil: there are none
+	known   map[string]string // as in [KnownNodesFile]
+	elected map[int]bool      // partitions whose new leader was not told of yet
+	look    <-chan time.Time  // fires when it is time to look at those; nil: there are none
 }
 
 // Watch follows elections and which core nodes are reached, until ctx ends. It tells those who would
@@ -70,6 +71,11 @@ func (b *Bus) Watch(ctx context.Context, watcher Watcher) error {
 	}
 	defer nc.Close()
 	w := &watch{bus: b, watcher: watcher, reach: liveness.NewReach(b.cfg.Replicas), elected: make(map[int]bool)}
+	if b.cfg.lacksPeers() {
+		if w.known, err = b.dialKnownNodes(); err != nil {
+			b.log.Warn("only the configured peers are dialled", slog.Any("error", err))
+		}
+	}
 	ping := time.NewTicker(liveness.ReachEvery)
 	defer ping.Stop()
 	survey := time.NewTicker(liveness.SurveyEvery)
@@ -84,7 +90,11 @@ func (b *Bus) Watch(ctx context.Context, watcher Watcher) error {
 			w.tellElected(ctx)
 		case <-survey.C:
 			watcher.Split(w.mesh.EndSurvey())
-			if err := nc.PublishRequest(surveySubject, surveyInbox(inbox), nil); err != nil {
+			err := nc.PublishRequest(surveySubject, surveyInbox(inbox), nil)
+			if err == nil && b.cfg.lacksPeers() {
+				err = nc.PublishRequest(settingsSubject, settingsInbox(inbox), nil)
+			}
+			if err != nil {
 				b.log.Debug("core nodes not asked for their connections", slog.Any("error", err))
 			}
 		case <-ping.C:
@@ -102,6 +112,9 @@ func (b *Bus) Watch(ctx context.Context, watcher Watcher) error {
 // surveyInbox returns the subject on which the core nodes list their connections.
 func surveyInbox(inbox string) string { return inbox + ".routes" }
 
+// settingsInbox returns the subject on which the core nodes list their settings.
+func settingsInbox(inbox string) string { return inbox + ".settings" }
+
 // hearSystem puts the events that a [watch] needs into a channel, with the answers to inbox.
 func (b *Bus) hearSystem(events chan *nats.Msg) (nc *nats.Conn, inbox string, err error) {
 	nc, err = b.ConnectSystem("watches", nats.MaxReconnects(-1), nats.ReconnectWait(50*time.Millisecond),
@@ -113,7 +126,7 @@ func (b *Bus) hearSystem(events chan *nats.Msg) (nc *nats.Conn, inbox string, er
 		return nil, "", err
 	}
 	inbox = nats.NewInbox()
-	for _, subject := range []string{inbox, surveyInbox(inbox), electedSubjects, server.JSAdvisoryDomainLeaderElected, shutdownSubjects} {
+	for _, subject := range []string{inbox, surveyInbox(inbox), settingsInbox(inbox), electedSubjects, server.JSAdvisoryDomainLeaderElected, shutdownSubjects} {
 		if _, err := nc.ChanSubscribe(subject, events); err != nil {
 			nc.Close()
 			return nil, "", fmt.Errorf("listen on %s: %w", subject, err)
@@ -145,6 +158,8 @@ func (w *watch) hear(m *nats.Msg, inbox string) {
 		}
 	case surveyInbox(inbox):
 		w.noteRoutes(m)
+	case settingsInbox(inbox):
+		w.noteAddress(m.Data)
 	}
 }
 
