@@ -150,6 +150,9 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := credentials.KeepMembership(cfg.Data, cfg.Node, cfg.ClusterName, c.own); err != nil {
+		log.Warn("the cluster of the data directory is not noted", slog.Any("error", err))
+	}
 	if c.access, err = front.OpenAccess(ctx, c.node, c.accessConfig()); err != nil {
 		return err
 	}

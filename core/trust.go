@@ -39,6 +39,9 @@ func (c *Core) identify() error {
 	case own.Who.Name != c.cfg.Node:
 		return &origins.OtherNodeError{Kept: own.Who.Name, Wanted: c.cfg.Node}
 	}
+	if err := own.CheckStore(c.cfg.Data); err != nil {
+		return err
+	}
 	if config.CheckListen("nats", c.cfg.NATS, c.cfg.Insecure) != nil {
 		own.Settings.Plain = false // beyond loopback, only insecure admits nodes without a certificate
 	}

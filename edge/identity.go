@@ -39,6 +39,9 @@ func (e *Edge) identify() error {
 	case own.Who.Name != e.cfg.Node:
 		return &origins.OtherNodeError{Kept: own.Who.Name, Wanted: e.cfg.Node}
 	}
+	if err := own.CheckStore(e.cfg.Data); err != nil {
+		return err
+	}
 	records, err := own.OpenRecords(e.cfg.Data, func(err error) { e.log.Warn("record of a node not read", slog.Any("error", err)) })
 	if err != nil {
 		return err
@@ -62,6 +65,13 @@ func (e *Edge) identify() error {
 		return err
 	}
 	return within(own.Who, e.cfg.Spaces, e.givenUp())
+}
+
+// keepMembership notes the cluster of the store, for a later join. Until then the store counts as that of a trial.
+func (e *Edge) keepMembership() {
+	if err := credentials.KeepMembership(e.cfg.Data, e.cfg.Node, e.cfg.ClusterName, e.own); err != nil {
+		e.log.Warn("the cluster of the data directory is not noted", slog.Any("error", err))
+	}
 }
 
 // knownCores gives the URLs of the invitation and of the core nodes of its region. The

@@ -134,6 +134,7 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 		return nil, errors.Join(err, e.listener.Close())
 	}
 	if e.own != nil {
+		e.keepMembership()
 		e.loadDismissal() // first: a revoked node must not write token files
 	}
 	e.access, err = front.OpenAccess(ctx, e.node, e.accessConfig())

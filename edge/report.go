@@ -18,6 +18,7 @@ import (
 func (e *Edge) tellCore(ctx context.Context) error {
 	var reports health.Reports
 	var pace health.Pace
+	noted := e.own != nil // with a certificate, the start has noted the cluster
 	timer := time.NewTimer(time.Second)
 	defer timer.Stop()
 	for {
@@ -34,6 +35,10 @@ func (e *Edge) tellCore(ctx context.Context) error {
 		if core == "" {
 			timer.Reset(time.Second)
 			continue
+		}
+		if !noted {
+			e.keepMembership()
+			noted = true
 		}
 		if err := e.tellReport(ctx, core, &reports); err != nil && ctx.Err() == nil {
 			e.log.Warn("the core is not told how this node is", slog.Any("error", err))

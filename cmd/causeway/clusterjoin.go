@@ -142,6 +142,36 @@ func checkJoinable(role, data string) error {
 	return nil
 }
 
+// fitStore returns the joiner with what its store demands of an invitation, if the store has synced before. The node
+// would refuse other names at its start, and the invitation would be spent by then. demands says them in a sentence.
+func (j joiner) fitStore(role, invitation string) (_ joiner, demands string, err error) {
+	if credentials.Exist(j.data) || !hasStore(role, j.data) { // credentials demand the same
+		return j, "", nil
+	}
+	was, err := credentials.ReadMembership(j.data)
+	if err != nil || was.Node == "" {
+		return j, "", err
+	}
+	i, err := trust.DecodeInvitation(invitation)
+	if err == nil {
+		err = was.CheckRoot(j.data, i.By)
+	}
+	if err != nil {
+		return j, "", err
+	}
+	demands = fmt.Sprintf("%s has synced as %s with cluster_name %s, and may have unsent writes. To begin empty, move that directory away",
+		j.data, was.Node, was.ClusterName)
+	j.needs.ClusterName = cmp.Or(j.needs.ClusterName, was.ClusterName)
+	mayRename := role == peers.Edge && was.ClusterName == edge.DefaultConfig().ClusterName // as the start allows
+	if !mayRename {
+		j.name = cmp.Or(j.name, was.Node)
+	}
+	if j.needs.ClusterName != was.ClusterName || !mayRename && j.name != was.Node {
+		return j, "", errors.New(demands)
+	}
+	return j, demands, nil
+}
+
 // report says what the node has joined, and what comes next.
 func (j joiner) report(own *credentials.Set, trial bool, std streams) error {
 	key, more := own.Chain[0], ""
@@ -199,10 +229,17 @@ func (j joiner) join(ctx context.Context, invitation string, out io.Writer) (*cr
 	if err != nil {
 		return nil, err
 	}
+	j, demands, err := j.fitStore(role, invitation)
+	if err != nil {
+		return nil, err
+	}
 	for told := false; ; told = true {
 		limited, cancel := context.WithTimeout(ctx, joinTimeout)
 		own, err := wire.JoinWith(limited, j.data, invitation, j.name, j.needs)
 		cancel()
+		if demands != "" && (errors.Is(err, trust.ErrUnfit) || errors.Is(err, trust.ErrName)) {
+			return nil, fmt.Errorf("%w. %s", err, demands)
+		}
 		w, waits := errors.AsType[*credentials.WaitingError](err)
 		if !waits {
 			return own, err

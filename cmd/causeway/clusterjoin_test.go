@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
@@ -159,6 +160,88 @@ func TestRefusedJoinKeepsInvitation(t *testing.T) {
 	}
 	for _, line := range []string{forEdge, forCore} {
 		ok(t, "cluster", "join", line, "--data", t.TempDir())
+	}
+}
+
+// newUnnamedInviter founds a cluster on a core node that has run, so it keeps the default cluster_name.
+func newUnnamedInviter(t *testing.T) inviter {
+	t.Helper()
+	c := inviter{data: t.TempDir()}
+	_, stop := startAt(t, "core", c.data, "--name", "core-1", "--nats", "127.0.0.1:0")
+	stop()
+	ok(t, "cluster", "found", "acme", "--data", c.data, "--name", "core-1")
+	c.url, _ = startAt(t, "core", c.data, "--nats", "127.0.0.1:0")
+	return c
+}
+
+func wantRefusal(t *testing.T, want string, args ...string) {
+	t.Helper()
+	if code, _, errs := cli(t, "", args...); code == exitOK || !strings.Contains(errs, want) {
+		t.Fatalf("%v: exit %d, %s; want %q", args, code, errs, want)
+	}
+}
+
+func TestStoreOfAnotherClusterDoesNotJoin(t *testing.T) {
+	t.Parallel()
+	first, second, data, spare := newUnnamedInviter(t), newUnnamedInviter(t), t.TempDir(), t.TempDir()
+	remove := func(name string) {
+		if err := os.RemoveAll(filepath.Join(data, name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	ok(t, "cluster", "join", first.invite(t, "till-1"), "--data", data)
+	url, stop := startAt(t, "edge", data)
+	ok(t, "session", "create", "talk", "--node", url)
+	awaitPrints(t, "", "session", "get", "talk", "--node", first.url)
+	stop()
+	remove(credentials.Dir)
+	line := second.invite(t, "till-1")
+	wantRefusal(t, "belongs to another cluster", "cluster", "join", line, "--data", data)
+
+	// The invitation is unspent. Credentials that were fetched with it do not start that store either.
+	ok(t, "cluster", "join", line, "--data", spare)
+	if err := os.Rename(filepath.Join(spare, credentials.Dir), filepath.Join(data, credentials.Dir)); err != nil {
+		t.Fatal(err)
+	}
+	wantRefusal(t, "belongs to another cluster", "edge", "--data", data, "--check")
+
+	// Its own cluster takes it back, and the other one takes it once the operator has said so.
+	remove(credentials.Dir)
+	ok(t, "cluster", "join", first.invite(t, "till-2"), "--data", data)
+	_, stop = startAt(t, "edge", data)
+	stop()
+	remove(credentials.Dir)
+	remove(credentials.MembershipFile)
+	ok(t, "cluster", "join", second.invite(t, "till-3"), "--data", data)
+	startAt(t, "edge", data)
+	awaitPrints(t, "", "session", "get", "talk", "--node", second.url)
+}
+
+func TestStoreWithoutCertificatesJoinsOnlyUnderItsNames(t *testing.T) {
+	t.Parallel()
+	for _, cluster := range []string{"causeway", "shops"} {
+		t.Run(cluster, func(t *testing.T) {
+			t.Parallel()
+			own, other, data, nats := inviter{data: t.TempDir()}, newInviter(t), t.TempDir(), porttest.Address(t)
+			flags := []string{"--name", "core-1", "--nats", nats, "--cluster-name", cluster}
+			_, stop := startAt(t, "core", own.data, flags...)
+			_, stopEdge := startAt(t, "edge", data, "--name", "till-1", "--core", "nats://"+nats, "--cluster-name", cluster)
+			within(t, "the edge has attached", func() bool { return !absent(filepath.Join(data, credentials.MembershipFile)) })
+			stopEdge()
+			stop()
+			line := other.invite(t, "till-1")
+			wantRefusal(t, "has synced as till-1 with cluster_name "+cluster, "cluster", "join", line, "--data", data)
+			ok(t, "cluster", "join", line, "--data", t.TempDir())
+
+			ok(t, "cluster", "found", "acme", "--data", own.data, "--name", "core-1")
+			startAt(t, "core", own.data, flags...)
+			if cluster != "causeway" {
+				wantRefusal(t, "has synced as till-1", "cluster", "join", own.invite(t, "till-2"), "--data", data)
+			}
+			ok(t, "cluster", "join", own.invite(t, "till-1"), "--data", data)
+			url, _ := startAt(t, "edge", data, "--cluster-name", cluster)
+			awaitPrints(t, "attached", "status", "--node", url)
+		})
 	}
 }
 

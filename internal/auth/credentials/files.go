@@ -264,7 +264,10 @@ func (s *Set) write(data string, rootKey crypto.Signer) error {
 	if err != nil {
 		return err
 	}
-	if err := os.Rename(temp, place); err != nil {
+	if err = disk.RemoveIfThere(filepath.Join(data, MembershipFile)); err == nil {
+		err = os.Rename(temp, place)
+	}
+	if err != nil {
 		return errors.Join(fmt.Errorf("credentials: %w", err), os.RemoveAll(temp))
 	}
 	return disk.SyncDir(data)
