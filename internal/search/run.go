@@ -211,6 +211,9 @@ func (r *running) answer() (Answer, error) {
 		}
 		a.Next = base64.RawURLEncoding.EncodeToString(b)
 	}
+	if err := r.orderTies(); err != nil {
+		return a, err
+	}
 	var sessions []string // of the hits
 	for _, c := range r.found {
 		hit, err := r.confirm(&c)

@@ -112,6 +112,20 @@ func (t *Transcript) At(slot uint64) (said *session.Message, changed uint64, err
 	return nil, at.Slot, err
 }
 
+// Writer returns the outline of the op that is shown at a slot. All nodes show the same op there, under other slots.
+func (t *Transcript) Writer(slot uint64) (session.Op, error) {
+	e, _, err := session.EntryOrRow(t.rd.Reader, t.rd.Space, t.rd.Session, slot)
+	if err != nil {
+		return session.Op{}, err
+	}
+	dot := e.Dot
+	if e.Message {
+		dot = e.Shown
+	}
+	op, _, err := session.OutlineAt(t.rd.Reader, t.rd.Space, dot)
+	return op, err
+}
+
 // Withdrawn reports whether said is a result in the ledger that must not be shown, because the message with the call was
 // redacted, or a message with the result was redacted or edited.
 func (t *Transcript) Withdrawn(said *session.Message) (bool, error) {
