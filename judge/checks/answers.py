@@ -46,7 +46,8 @@ def check(facts: Facts, verdict: Verdict) -> None:
         verdict.fail("alarm", f"{node} says {mode}")
     for event in facts.of["empty"]:
         text = f"{event.node} answered {event.value} with {event.status}, without body or version, at {event.end:.2f}"
-        verdict.fail_unless(event.old, Excuse.OLD_EMPTY, "empty-200", text)
+        may_stop = event.old and facts.near_fault(event.start, event.end)
+        verdict.fail_unless(may_stop, Excuse.OLD_EMPTY, "empty-200", text)
     for event in facts.of["no-retry-after"]:
         text = f"{event.node} answered {event.value} with 503, without Retry-After, at {event.end:.2f}"
         verdict.fail("no-retry-after", text)
@@ -76,7 +77,8 @@ def check_denial(facts: Facts, verdict: Verdict, event: Event) -> None:
     at_core = min((opened.end for opened in facts.tries(session) if opened.at_core), default=float("inf"))
     refilled = any(loss.value == "wipe" and at_core < loss.end < event.end for loss in facts.losses[event.node])
     text = f"{event.node} denies {session} at {event.start:.2f}, opened by {facts.story(session)}"
-    if event.old:
+    may_be_behind = refilled or event.start < at_core + MOMENT or facts.near_fault(event.start, event.end)
+    if event.old and may_be_behind:
         verdict.excuse(Excuse.OLD_DENIAL)
     elif event.info.get("versioned"):
         text += "; the client sent its version"

@@ -30,7 +30,7 @@ def check(facts: Facts, verdict: Verdict, final: Event) -> None:
 def check_order(facts: Facts, verdict: Verdict, final: Event) -> None:
     where = f"{final.session} at {final.node}"
     place = {message["word"]: number for number, message in enumerate(final.info["messages"])}
-    movable = sent_twice_with_replies(facts, final)
+    moving = sent_twice_with_replies(facts, final)
     for value, first in facts.writes("append", final.session).items():
         seen = first.info.get("after", []) if first.ok and not first.behind else []
         for before, word in [*((cause, value) for cause in seen), *pairwise(first.info["words"])]:
@@ -40,7 +40,8 @@ def check_order(facts: Facts, verdict: Verdict, final: Event) -> None:
             if before in place:
                 if place[before] > place[word]:
                     text = f"{word} stands before {before} in {where}"
-                    verdict.fail_unless(word in movable, Excuse.EARLIER_PLACE, "order", text)
+                    parted = any((word in words) != (before in words) for words in moving)
+                    verdict.fail_unless(parted, Excuse.EARLIER_PLACE, "order", text)
             elif facts.near_snapshot(before):
                 verdict.excuse(Excuse.OLD_SNAPSHOT)
             else:
@@ -48,12 +49,16 @@ def check_order(facts: Facts, verdict: Verdict, final: Event) -> None:
                 verdict.fail_unless(retried, Excuse.RETRY_OUTLIVED_CAUSE, "order", f"{word} lacks {before} in {where}")
 
 
-def sent_twice_with_replies(facts: Facts, final: Event) -> set[str]:
-    """The words of the messages that two sites may have taken, and of all that descend from these."""
-    words: set[str] = set()
-    identifiers: set[str] = set()
+def sent_twice_with_replies(facts: Facts, final: Event) -> list[set[str]]:
+    """For each message that two sites may have taken, its word and those of its descendants. These move together."""
+    groups: list[set[str]] = []
+    groups_of: dict[str, list[set[str]]] = {}
     for message in final.info["messages"]:
-        if facts.sites(message["word"]) > 1 or message["parent"] in identifiers:
+        own = list(groups_of.get(message["parent"], []))
+        if facts.sites(message["word"]) > 1:
+            groups.append(set())
+            own.append(groups[-1])
+        for words in own:
             words.add(message["word"])
-            identifiers.add(message["id"])
-    return words
+        groups_of[message["id"]] = own
+    return groups

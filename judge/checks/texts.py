@@ -17,11 +17,12 @@ def check(facts: Facts, verdict: Verdict, final: Event) -> None:
         words = Counter(texts.get(name, "").split())
         expected = {event.value for event in typed[name]}
         pieces = [word for word in words if word not in expected]
-        if pieces:
-            # The pieces may be of any word, so the words of this text cannot be told one by one.
-            restored = any(facts.restored_at(value) or facts.restored_at("-" + value) for value in expected)
-            verdict.fail_unless(restored, Excuse.EDIT_ELSEWHERE, "torn", f"{where} has the pieces {pieces}")
+        restored = any(facts.restored_at(value) or facts.restored_at("-" + value) for value in expected)
+        if pieces and not restored:
+            verdict.fail("torn", f"{where} has the pieces {pieces}")
             continue
+        for _ in pieces:
+            verdict.excuse(Excuse.EDIT_ELSEWHERE)
         for word in sorted(expected):
             if words[word] and not facts.possible(word):
                 verdict.fail("phantom", f"{word} in {where}")
@@ -29,5 +30,7 @@ def check(facts: Facts, verdict: Verdict, final: Event) -> None:
                 verdict.second_effect(word, "retry-doubled", f"a word is {words[word]} times in {where}")
             elif words[word] > 1:
                 verdict.fail("doubled", f"{word} is {words[word]} times in {where}: {facts.story(word)}")
+            elif pieces and (word in words) == facts.possible("-" + word):
+                verdict.excuse(Excuse.EDIT_ELSEWHERE)  # a misplaced edit may have broken the word, or missed it
             else:
                 check_removable(facts, verdict, word, word in words, f"word {word} in {where}")
