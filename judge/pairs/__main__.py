@@ -12,12 +12,13 @@ import traceback
 from collections import Counter
 from pathlib import Path
 
-from judge.pairs.batch import COPIES, check, play, start
+from judge.pairs.aimed import written
+from judge.pairs.batch import COPIES, run_batch
 from judge.pairs.cluster import Cluster
 from judge.pairs.coverage import Coverage
 from judge.pairs.draw import LIFE, draw, families, with_late_retry
+from judge.pairs.excuses import laws_and_excuses
 from judge.pairs.fate import is_late_copy
-from judge.pairs.laws_storage import judge_storage
 from judge.pairs.network import PORTS
 from judge.pairs.script import Script
 from judge.pairs.setups import SETUPS, named
@@ -67,13 +68,8 @@ class Run:
         """Runs scripts on a new cluster, and says whether that came to its end."""
         args, folder = self.args, tempfile.mkdtemp(prefix="pairs-")
         cluster = Cluster(str(args.binary.resolve()), folder, args.first_port, args.old, args.clearing == "legacy")
-        setups = [setup(cluster, scripts, rng) for setup in self.setups]
         try:
-            start(cluster, setups)
-            play(cluster, setups, scripts, rng)
-            check(cluster, scripts, rng, copies)
-            if setups:
-                judge_storage(cluster, scripts)
+            run_batch(cluster, self.setups, scripts, rng, copies)
         except Exception as error:
             why = str(error) if isinstance(error, NoVerdictError) else traceback.format_exc()
             self.no_verdict(f"{why}; the logs are in {cluster.dir}")
@@ -97,6 +93,8 @@ class Run:
                 self.count["ops on dropped history"] += step.history_away
                 self.count["late copies"] += is_late_copy(step)
                 self.coverage.note(step)
+            self.count.update({"judged: " + law: times for law, times in s.judged.items()})
+            self.count.update(f"excused: {excuse.value.reason} ({excuse.value.page})" for excuse, _ in s.excused)
             for law in s.failures:
                 self.count["law " + law] += 1
                 if not any(f.explains(law, s) for f in self.findings):
@@ -171,8 +169,9 @@ def main() -> int:
         return 2
     for error in tester.coverage.errors():
         tester.no_verdict(error)
+    print(*laws_and_excuses(tester.count), sep="\n")
     for f in tester.findings:
-        print(f"\n{f.law}: {f.detail}", *f.log, sep="\n    ")
+        print(f"\n{f.law}: {f.detail}", *f.log, f"script: {written(f.script)}", sep="\n    ")
     print(tester.summary() + ("" if tester.complete else "; a part of the run has no verdict"))
     return 1 if tester.findings else 0 if tester.complete else 2
 

@@ -15,6 +15,7 @@ from judge.pairs.isolation import intrude
 from judge.pairs.laws import compare, judge, judge_step
 from judge.pairs.laws_chain import judge_chains
 from judge.pairs.laws_shop import judge_shop
+from judge.pairs.laws_storage import judge_storage
 from judge.pairs.markers import FILLER, MARK
 from judge.pairs.reads import follow, read, replay, space_changes, state
 from judge.pairs.script import BACKEND, CUSTOMERS, CUT, LONG, ROUNDS, Script, each
@@ -90,6 +91,18 @@ def play_round(s: Script, round: int, sites: dict[str, Node], phase: int = 0, ph
         judge_step(s, t, views[t.site])
 
 
+def run_batch(
+    c: Cluster, kinds: list[type[Setup]], scripts: list[Script], rng: random.Random, copies: list[str]
+) -> None:
+    """Starts the cluster, runs the scripts, and notes in each script which laws it breaks. The caller closes c."""
+    setups = [kind(c, scripts, rng) for kind in kinds]
+    start(c, setups)
+    play(c, setups, scripts, rng)
+    check(c, scripts, rng, copies)
+    if setups:
+        judge_storage(c, scripts)
+
+
 def start(c: Cluster, setups: list[Setup]) -> None:
     for setup in setups:
         setup.prepare()
@@ -113,7 +126,7 @@ def start(c: Cluster, setups: list[Setup]) -> None:
 def play_cut(c: Cluster, setups: list[Setup], scripts: list[Script], round: int, rng: random.Random) -> None:
     c.cut()
     for s in scripts:
-        s.excused = {code for setup in setups for code in setup.errors_in_cut}
+        s.errors_in_cut = {code for setup in setups for code in setup.errors_in_cut}
     phases = max((setup.phases for setup in setups), default=1)
     for phase in range(phases):
         if phase:
@@ -121,7 +134,7 @@ def play_cut(c: Cluster, setups: list[Setup], scripts: list[Script], round: int,
                 setup.between_phases()
         each(partial(play_round, round=round, sites=c.sites, phase=phase, phases=phases), scripts)
     for s in scripts:
-        s.excused = set()
+        s.errors_in_cut = set()
     if any(c.attached()):
         raise NoVerdictError("the cut did not hold")
     node = c.sites[rng.choice("ABC")]
@@ -168,12 +181,13 @@ def check(c: Cluster, scripts: list[Script], rng: random.Random, copies: list[st
 
     def conclude(s: Script) -> None:
         s.final = read(s, first, everything=True)
+        own = {door: s.get(door, (200, [m for m in found if int(m[1:5]) == s.number])) for door, found in wide.items()}
         if s.box == "shop":
             judge_shop(s, first)
         elif s.box == "chain":
-            judge_chains(s, first, wide)
+            judge_chains(s, first, own)
         else:
-            judge(s, s.final | {door: [m for m in found if int(m[1:5]) == s.number] for door, found in wide.items()})
+            judge(s, s.final | own)
         other = others[s.number % len(others)]
         compare(s, other, "another node")
 

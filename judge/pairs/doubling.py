@@ -14,7 +14,7 @@ def unsynced(t: Step) -> list[str]:
     """The markers at the end of the step's resent history that its session has never had at its site."""
     if t.speaker in CUSTOMERS:  # her token may not store answers
         return []
-    seen = [e for e in t.script.done if t.saw(e) and e.session == t.session]
+    seen = [e for e in t.script.ran if (e in t.script.done or e.doubled) and t.saw(e) and e.session == t.session]
     known = {mark for e in seen for mark in marks(e.original.turn) + e.doubled}
     return list(takewhile(lambda mark: mark not in known, reversed(marks(t.original.history))))[::-1]
 
@@ -55,5 +55,15 @@ def doubled_by(t: Step) -> list[str]:
     return [mark for mark in may_double(t) if mark in added]
 
 
+def copied_by_replacement(t: Step) -> list[str]:
+    """The markers that a retried replacement stores as new: it has texts and no ids, and its site lacks those texts."""
+    if not t.first or t.first.op != "replace" or t.idle:
+        return []
+    slots, here = t.script.slots, set(marks(t.before["messages"]))
+    sent = [m for m in marks(t.first.before["messages"]) if m in slots and slots[m][1] in t.first.kept]
+    lacking = {slots[m][1] for m in sent if m not in here}
+    return sorted({mark for m in sent if slots[m][1] in lacking for mark in (m, slots[m][1][1])})
+
+
 def doublers(s: Script, mark: str) -> list[Step]:
-    return [e for e in s.done if mark in e.doubled]
+    return [e for e in s.ran if mark in e.doubled]

@@ -1,22 +1,29 @@
 """What must have become of a marker, given what each step had seen."""
 
 from judge.pairs.doubling import doublers
+from judge.pairs.excuses import Excuse
+from judge.pairs.markers import marks
 from judge.pairs.script import Script
 from judge.pairs.step import Step
 
-STAYS, EITHER = "stays", "either"
+STAYS = "stays"
 CLOCK_MARGIN = 1.0  # seconds; twice what a node allows for the clock of another node
 # Of the outcomes that several removals demand, the first of these counts.
-OUTCOMES = ("erase", "redact", "clear", "compact", "expire", "overwrite", "last wins", EITHER, STAYS)
+OUTCOMES = ("erase", "redact", "clear", "compact", "expire", "overwrite", "last wins", *Excuse, STAYS)
+KEEP_DEADLINE = ("kv_hset", "kv_sadd", "kv_push", "kv_lset", "kv_incr")  # these neither replace nor empty a key
+Fate = str | Excuse  # STAYS, how the marker was removed, or why it may stay or go
 
 
-def fate(s: Script, mark: str) -> str:
-    """STAYS, EITHER, or how the marker was removed. A removal of one copy of a doubled message leaves the others."""
+def fate(s: Script, mark: str) -> Fate:
+    """A removal of one copy of a doubled message leaves the others."""
     due = fate_of_one(s, mark)
     _, (_, message) = s.slots[mark]
-    if due != STAYS and not all(is_wiped(mark, copier) for copier in doublers(s, message)):
-        return EITHER
-    return due
+    copiers = [copier for copier in doublers(s, message) if not is_wiped(mark, copier)]
+    return excuse_of_copy(copiers[0]) if due != STAYS and copiers else due
+
+
+def excuse_of_copy(copier: Step) -> Excuse:
+    return Excuse.KEPT_AS_NEW if copier.original.op == "replace" else Excuse.DOUBLED
 
 
 def is_wiped(mark: str, copier: Step) -> bool:
@@ -32,36 +39,52 @@ def is_wiped(mark: str, copier: Step) -> bool:
 def most_shown(s: Script, mark: str) -> int:
     """How often a conversation may show a marker: once for each site that stored it, less one after a removal."""
     copies = len(doublers(s, mark))
-    removed = copies and mark in s.slots and fate_of_one(s, mark) not in (STAYS, EITHER)
+    removed = copies and mark in s.slots and fate_of_one(s, mark) not in (STAYS, *Excuse)
     return copies if removed else copies + 1
 
 
-def fate_of_one(s: Script, mark: str) -> str:
+def tries_of(s: Script, mark: str) -> list[Step]:
+    """The attempts that wrote a marker. A retry that was a new write stands for the attempts that it had seen."""
+    kind, _ = s.slots[mark]
+    tries = [e for e in s.ran if e.stored(mark) and not (e.renewed and kind == "file")]
+    return [w for w in tries if not any(e.renewed and e.saw(w) for e in tries)]
+
+
+def fate_of_one(s: Script, mark: str) -> Fate:
     """The fate of a marker, if no site has doubled its message."""
     kind, slot = s.slots[mark]
-    steps = [e for e in s.done if not e.idle]
-    tries = [e for e in steps if mark in e.original.wrote and not (e.renewed and kind == "file")]
-    tries = [w for w in tries if not any(e.renewed and e.saw(w) for e in tries)]
-    if mark in s.unsure or not tries:
-        return EITHER
-    outcomes = [STAYS]
-    for r in steps:
-        for how, where in r.original.removed:
-            if r not in tries and slot[: len(where)] == where and not all(w.saw(r) for w in tries):
-                outcomes.append(outcome(mark, tries, r, how))
-    if kind in ("edit", "result") and any(("redact", slot) in e.removed for e in s.done):
-        outcomes.append(EITHER)
-    if kind == "task" and any(e.op == "redis_clear" and e.saw(tries[0]) for e in steps):
-        outcomes.append(EITHER)  # DEL clears the whole session if that has no context and no text
-    if all(w.renewed and w.original.op == "import_one" for w in tries) and any(e.does("expire") for e in steps):
-        outcomes.append(EITHER)  # an import leaves a deadline that has passed
-    for r in (r for r in steps if r.original.op == "erase_label" and tries[-1].saw(r)):
-        if not any(e.saw(r) and (e is tries[-1] or tries[-1].saw(e)) for e in s.found_gone):
-            outcomes.append(EITHER)  # the site has the request, and has not erased the session yet
+    tries = tries_of(s, mark)
+    outcomes: list[Fate] = [STAYS]
+    for r in (e for e in s.done if not e.idle and e not in tries):
+        if not all(w.saw(r) for w in tries):
+            ways = [how for how, where in r.original.removed if slot[: len(where)] == where]
+            outcomes += [outcome(mark, tries, r, how) for how in ways]
+            if kind == "task" and r.op == "redis_clear" and r.does("clear") and r.saw(tries[0]) and is_only_list(r):
+                outcomes.append(Excuse.LIST_ALONE)
+        elif r.does("expire") and all(went_into_expired(w) for w in tries):
+            outcomes.append(Excuse.DEADLINE_HOLDS)
+        elif r.original.op == "erase_label" and is_pending(r, tries[-1]):
+            outcomes.append("erase")
     due = min(outcomes, key=OUTCOMES.index)
     if kind == "element" and due in ("erase", "clear") and is_removed_again(s, mark):
         return "overwrite"  # the client has sent the element again, so the history has it
     return due
+
+
+def is_only_list(t: Step) -> bool:
+    """Whether the step's site showed no context and no text beside the messages."""
+    return not marks([t.before["session"].get("context"), t.before["text"], t.before["counter"]])
+
+
+def went_into_expired(write: Step) -> bool:
+    """An import writes into an expired session without opening it."""
+    return write.original.op == "import_one" and write.after["session"].get("code") == "session_expired"
+
+
+def is_pending(erasure: Step, write: Step) -> bool:
+    """Whether the write went to a session that an erasure by label had yet to take, because its node was behind."""
+    reopenings = [e for e in write.script.found_gone if e.saw(erasure) and (e is write or write.saw(e))]
+    return bool(erasure.answer.get("waits")) and not reopenings
 
 
 def is_removed_again(s: Script, mark: str) -> bool:
@@ -72,37 +95,84 @@ def is_removed_again(s: Script, mark: str) -> bool:
     return any(all(retry.saw(removal) for removal in removals) for retry in retries)
 
 
-def outcome(mark: str, tries: list[Step], r: Step, how: str) -> str:
+def outcome(mark: str, tries: list[Step], r: Step, how: str) -> Fate:
     """What the removal r does to a marker, which the tries wrote before it or beside it."""
     s = r.script
     kind, slot = s.slots[mark]
-    steps = [e for e in s.done if not e.idle]
-    keepers = [e for e in steps if slot in e.original.kept]
-    if r in keepers or (how, kind) in (("clear", "label"), ("overwrite", "result"), ("compact", "result")):
+    if slot in r.original.kept or (how, kind) in (("clear", "label"), ("overwrite", "result"), ("compact", "result")):
         return STAYS
-    if r.op in ("erase", "conversation_delete") and all(erasure_covers(r, w) for w in tries):
+    same_session = all(erasure_covers(r, w) for w in tries)
+    if how == "redact":
+        return how if same_session else Excuse.WRITTEN_AGAIN
+    if how == "erase" and same_session and not r.first:
         return how
-    if how == "redact" and not all(erasure_covers(r, w) for w in tries):
-        return EITHER  # a retry went to a later conversation
-    seen, clears = any(r.saw(w) for w in tries), how in ("clear", "compact")
-    twice = r.beside(e for e in steps if e.original is r.original)
-    if twice and not (seen and not r.first and r.site == tries[0].site):
-        return EITHER  # only one of the attempts counts
-    if seen and ((clears and r.beside(keepers)) or (how == "expire" and r.beside(s.done))):
-        return EITHER  # another site keeps the message, or may take the expiry back
-    if how == "redact" or (seen and not ((clears or how == "erase") and r.beside(tries))):
-        return how
-    if seen or how in ("erase", "last wins"):
-        return EITHER
+    seen = any(r.saw(w) for w in tries)
+    earlier = [e for e in s.done if e.original is r.original and e.n < r.n and not e.idle and not r.saw(e)]
+    if seen and not all(any(e.saw(w) for w in tries) for e in earlier):
+        return Excuse.ONLY_RETRY_SAW
+    if how == "erase":
+        return how if seen and not r.beside(tries) else outcome_in_other_session(tries, r)
+    if seen and how == "clear" and r.beside(tries):
+        return Excuse.WRITTEN_AGAIN
+    if kind == "edit" and not seen and how != "overwrite":  # a concurrent edit is removed with its message
+        message = tries_of(s, slot[1])
+        if any(r.saw(w) for w in message):
+            return outcome(slot[1], message, r, how)
     if how == "expire":
-        # A site that has the write and finds the session expired removes the write when it reuses the name.
-        reused = any(e.saw(r) and e.saw(w) for e in s.found_gone for w in tries)
-        if reused or "code" in s.final["session"]:
-            return EITHER
-    saw_message = any(r.saw(e) for e in s.done if slot[1] in e.original.wrote)
-    if (clears or how == "expire") and kind in ("edit", "result") and saw_message and slot not in r.original.kept:
-        return EITHER  # its message has gone
-    return STAYS
+        return outcome_of_expiry(tries, r, seen)
+    if how == "last wins" and not seen:
+        rivals = [rival for _, rival in r.original.wrote.values()]
+        has_value = slot[1] in s.final["session"].get("labels", {})  # setting wins over removing
+        return Excuse.LATER_LABEL if slot in rivals and has_value else STAYS
+    return how if seen else STAYS
+
+
+def outcome_in_other_session(tries: list[Step], r: Step) -> Fate:
+    """An erasure by name spares a later session of the name, unless its own site has reached that session too."""
+    erasures = [e for e in r.script.done if e.does("erase")]
+    is_ahead = any(r.saw(e) and not w.saw(e) for e in erasures for w in tries)
+    by_name = r.op in ("erase", "conversation_delete")
+    return STAYS if by_name and not is_ahead and len(tries) == 1 else Excuse.NAME_USED_AGAIN
+
+
+def outcome_of_expiry(tries: list[Step], r: Step, seen: bool) -> Fate:
+    """A concurrent write or deadline can take an expiry back, until a site uses the expired name again."""
+    s = r.script
+    if seen and not r.beside(e for e in s.ran if not e.idle):
+        return "expire"
+    reopenings = [e for e in s.found_gone if e.saw(r) and "code" not in (e.after or e.before)["session"]]
+    if s.box != "chat":
+        rivals = [e for e in s.done if e.op not in KEEP_DEADLINE]
+        if r.beside(rivals) and (seen or any(e.saw(w) for e in reopenings for w in tries)):
+            return Excuse.KEY_DEADLINE
+        if seen:
+            return "expire"
+    if any(e.saw(w) for e in reopenings for w in tries):
+        return "expire" if any(all(e.saw(w) for w in tries) for e in reopenings) else Excuse.WRITTEN_AGAIN
+    return Excuse.DEADLINE_HOLDS if "code" in s.final["session"] else STAYS
+
+
+def expired_before_clearing(s: Script, mark: str) -> bool:
+    """Whether an expiry may have covered a marker before a clearing did. Such text stays until retention frees it."""
+    _, slot = s.slots[mark]
+    tries = tries_of(s, mark)
+    clearings = [
+        r
+        for r in s.done
+        if any(how == "clear" and slot[: len(where)] == where for how, where in r.original.removed)
+        and r.does("clear")
+        and outcome(mark, tries, r, "clear") == "clear"
+    ]
+    expiries = [e for e in s.done if e.does("expire") and not any(e.saw(r) for r in clearings)]
+    return any(not w.saw(e) or went_into_expired(w) for e in expiries for w in tries)
+
+
+def named_by_concurrent_removal(s: Script, mark: str) -> bool:
+    """Whether a site has removed an element from its set, and no clearing has seen that write."""
+    kind, slot = s.slots[mark]
+    clearings = [e for e in s.done if e.does("clear") and e.original.op != "redis_clear"]
+    removals = [e for e in s.done if ("overwrite", slot) in e.original.removed and not e.idle]
+    return kind in ("member", "element") and any(not any(r.saw(e) for r in clearings) for e in removals)
 
 
 def erasure_covers(erasure: Step, write: Step) -> bool:

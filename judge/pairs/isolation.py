@@ -48,6 +48,7 @@ def intrude(s: Script, node: Client, token: str) -> None:
         ["EVAL", "return redis.call('DUMP', ARGV[1])", "0", s.name],
     ):
         answers.append((command[0], node.redis(["AUTH", token], command, link="other")))
+    s.judged["another customer's token gets no marker"] += len(answers)
     for door, answer in answers:
         if marks(answer):
             s.fail("another customer's token reads it", door)

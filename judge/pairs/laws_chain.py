@@ -1,9 +1,10 @@
 """The laws for a person's chains of responses."""
 
 from judge.pairs.clients import Client
+from judge.pairs.excuses import Excuse
 from judge.pairs.markers import marks
 from judge.pairs.ops_chain import by_previous_id, removals_of
-from judge.pairs.program import RESPONSES
+from judge.pairs.program import RESPONSES, session_of
 from judge.pairs.script import Script
 from judge.pairs.step import Step
 
@@ -13,20 +14,25 @@ def removed_from_chains(s: Script) -> dict[str, str]:
     removed: dict[str, str] = {}
     for turn in (e for e in s.done if e.line):
         # A resent history may be stored as a copy, which stays when the original response is deleted.
-        holders = [e for e in s.done if turn in e.line and e is not turn and not by_previous_id(s)]
+        later = [e for e in s.done if turn in e.line and not by_previous_id(s)]
+        is_copied = any(session_of(e) != session_of(turn) for e in later)
         for removal in removals_of(turn):
-            if removal.does("erase") or not holders:
+            if is_copied and not removal.does("erase"):
+                s.excuse(Excuse.COPIED_CHAIN, *turn.wrote)
+            else:
                 removed |= dict.fromkeys(turn.wrote, removal.removed[0][0])
     return removed
 
 
 def judge_chains(s: Script, node: Client, wide: dict[str, list[str]]) -> None:
-    """wide has the markers of the whole space, by door."""
+    """wide has the script's markers in the whole space, by door."""
     for mark, how in removed_from_chains(s).items():
+        s.judged["a removed marker is in no read"] += 1
         if doors := [door for door, found in wide.items() if mark in found]:
             s.fail(f"shown after {how}: response in {doors[0]}", mark)
     for turn in (e for e in s.done if e.line):
         shown = turn.mark("b") in s.final["responses"]
+        s.judged["a response stays until it is removed"] += 1
         if removals_of(turn):
             if shown:
                 s.fail("a removed response is shown", turn.mark())

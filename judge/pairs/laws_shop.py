@@ -1,6 +1,7 @@
 """The laws for a shop, whose script has several sessions and several tokens."""
 
 from judge.pairs.clients import SPACE, Client
+from judge.pairs.excuses import Excuse
 from judge.pairs.markers import marks
 from judge.pairs.model import reported
 from judge.pairs.script import CUSTOMERS, Script
@@ -18,7 +19,10 @@ def judge_chat(s: Script, name: str, shown: list[str]) -> None:
     if len({e.speaker for e in steps if e.turn}) > 1:
         s.fail("the turns of two tokens share a session", name)
     removed = {mark: how for e in steps for how, some in e.removed for mark in some}
+    s.judged["a shop's turn is stored once, until it is removed"] += len({*shown, *removed})
     for mark in shown:
+        if shown.count(mark) > 1:
+            s.excuse(Excuse.DOUBLED, mark)
         stored = max(1, sum(mark in e.wrote or mark in e.doubled for e in steps))
         taken = max((some.count(mark) for e in steps for _, some in e.removed), default=0)
         if taken and shown.count(mark) > stored - taken:
@@ -44,6 +48,7 @@ def judge_customer(s: Script, node: Client, customer: str) -> None:
         found[name] = marks(node.http("GET", f"{SPACE}/sessions/{name}/messages?view=tree&limit=200", None, login))
         if name.startswith(s.subject(customer)) and found[name] != shown:
             s.fail("a customer cannot read her own chat", name)
+    s.judged["a customer gets only her own words"] += len(found)
     own = {mark for e in steps for mark in e.wrote}
     for door, some in found.items():
         if foreign := sorted(set(some) - own):

@@ -4,8 +4,7 @@ import time
 from pathlib import Path
 
 from judge.pairs.cluster import Cluster, Node
-from judge.pairs.fate import fate
-from judge.pairs.laws import named_by_concurrent_removal
+from judge.pairs.fate import expired_before_clearing, fate, named_by_concurrent_removal
 from judge.pairs.laws_chain import removed_from_chains
 from judge.pairs.markers import MARK, marks
 from judge.pairs.script import Script
@@ -19,11 +18,14 @@ def removed_markers(s: Script) -> dict[str, str]:
     if s.box == "shop":  # another chain may have a copy
         shown = marks(s.final)
         return {mark: how for e in s.done for how, some in e.removed for mark in some if mark not in shown}
-    ways = {"erase", "redact", "compact"}
-    if not any(e.does("expire") for e in s.done):  # expired data stays until retention
-        ways.add("clear")
-    fates = {mark: fate(s, mark) for mark in s.slots if not named_by_concurrent_removal(s, mark)}
-    return {mark: how for mark, how in fates.items() if how in ways}
+    removed: dict[str, str] = {}
+    for mark in s.slots.keys() - s.unsure:
+        how = fate(s, mark)
+        if how in ("clear", "compact") and expired_before_clearing(s, mark):
+            continue  # the space's changes may have it too, which judge_removed counts
+        if how in ("erase", "redact", "compact") or (how == "clear" and not named_by_concurrent_removal(s, mark)):
+            removed[mark] = str(how)
+    return removed
 
 
 def in_new_backup(node: Node) -> set[str]:
@@ -39,6 +41,7 @@ def judge_backups(c: Cluster, scripts: list[Script]) -> None:
     for node in c.members():
         found = in_new_backup(node)
         if c.key_flags:
+            scripts[0].judged["an encrypted backup shows no marker"] += 1
             if found:
                 scripts[0].fail("an encrypted backup is readable", node.name)
             continue
@@ -47,6 +50,8 @@ def judge_backups(c: Cluster, scripts: list[Script]) -> None:
         while found & removed.keys() and time.monotonic() < deadline:  # nodes remove text in the background
             time.sleep(5)
             found = in_new_backup(node)
+        for s, _ in removed.values():
+            s.judged["a removed marker is in no new backup"] += 1
         for mark in sorted(found & removed.keys()):
             s, how = removed[mark]
             s.fail(f"stored after {how}: {s.slots[mark][0]}", f"{mark} at {node.name}")
@@ -55,6 +60,7 @@ def judge_backups(c: Cluster, scripts: list[Script]) -> None:
 def judge_storage(c: Cluster, scripts: list[Script]) -> None:
     judge_backups(c, scripts)
     for node in (n for n in c.members() if n.role == "edge"):
+        scripts[0].judged["verify passes"] += 1
         try:
             c.run("verify", "--data", node.data)
         except CommandError as error:

@@ -81,7 +81,9 @@ def append_large(t: Step) -> None:
 
 @op("branch")
 def branch(t: Step) -> None:
-    t.write("append", "POST", "/messages", message(t, parent=t.pick(t.messages())[0]["id"]))
+    reply = message(t, parent=t.pick(t.messages())[0]["id"])
+    t.fork = reply["parent"], reply["role"]
+    t.write("append", "POST", "/messages", reply)
 
 
 @op("respond", 3)

@@ -3,7 +3,9 @@
 from urllib.parse import quote
 
 from judge.api import Json
-from judge.pairs.doubling import may_double, unsynced
+from judge.pairs.branches import on_replaced_branches
+from judge.pairs.doubling import doublers, may_double, unsynced
+from judge.pairs.excuses import Excuse
 from judge.pairs.markers import marks
 from judge.pairs.model import reported
 from judge.pairs.program import COMPLETIONS, RESPONSES, answer_of, body_for, question, resent
@@ -35,14 +37,15 @@ def take_turn(t: Step, stored: bool) -> None:
     path = t.rng.choice([RESPONSES, COMPLETIONS])
     t.http("POST", path, body_for(path, instructions + history + new, ids=t.rng.random() < 0.5), headers)
     # A retry may go to any site, and may follow a removal. It must store the same messages there.
-    t.keyed = t.keyed and len(new) == 1 and not may_double(t) and any(e.round < t.round for e in seen)
+    t.keyed = t.keyed and len(new) == 1 and any(e.round < t.round for e in seen)
     if t.status != 200:
-        if t.status != 409 and not t.script.is_excused(t.answer):  # 409: a takeover, or an ended session
+        if t.status != 409 and not t.script.is_away(t.answer):  # 409: a takeover, or an ended session
             t.script.fail("a turn is refused", str(t.answer))
         return
     t.turn = [*new, answer_of(t)]
     added = judge_added(t, new)
     got = reported(t.turn[-1]["content"])
+    t.script.judged["the model gets the stored history" if stored else "the model gets the request's history"] += 1
     if stored:
         judge_stored_history(t, got, added)
     elif got != marks(history + new):
@@ -62,6 +65,7 @@ def judge_added(t: Step, new: list[Json]) -> list[str]:
     if follows_removal(t) or (t.history and len(new) > 2 and not certain):
         for mark in marks(new[:-1]):
             if mark not in shown:
+                t.script.excuse(Excuse.OWN_WORDS, mark)
                 del t.wrote[mark]
     doubled = [mark for mark in behind if shown.count(mark) > marks(t.before).count(mark)]
     return doubled + [mark for mark in marks(new) if mark in t.wrote]
@@ -101,10 +105,15 @@ def judge_stored_history(t: Step, got: list[str], new: list[str]) -> None:
     # The messages only refer to files and to the results of claims.
     indirect = {mark for mark, (kind, _) in s.slots.items() if kind in ("file", "result")}
     extra = [m for m in got if got.count(m) > shown.count(m) and m not in indirect]
-    if extra and not t.history_away:  # the model then gets the latest turns, which the tester could not read
+    if t.history_away:  # the model then gets the latest turns, which the tester could not read
+        redacted = {slot[1] for e in s.done if t.saw(e) for how, slot in e.removed if how == "redact"}
+        again = {mark for e in s.ran if e.first for mark in e.first.wrote}
+        extra = [m for m in extra if m in redacted - again and not doublers(s, m)]
+    if extra:
         s.fail("the model gets more than the stored history", f"{t.mark()} came with {extra}")
     said = marks([m.get("content") for m in messages if m["role"] in ("user", "assistant")])
-    if any(e.op == "branch" for e in s.done) or "PAD" in str(messages):
-        said = []  # the model gets one branch, and only what fits
-    if lacking := [m for m in said + new if m not in got]:
-        s.fail("the model lacks stored history", f"{t.mark()} came without {lacking}")
+    lacking = {m for m in said + new if m not in got}
+    replaced = on_replaced_branches(s, messages)
+    s.excuse(Excuse.REPLACED_BRANCH, *lacking & replaced)
+    if lacking - replaced:
+        s.fail("the model lacks stored history", f"{t.mark()} came without {sorted(lacking - replaced)}")

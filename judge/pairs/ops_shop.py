@@ -1,12 +1,11 @@
 """The operations of a shop: two customers and a backend chat with their own tokens, mostly in chains without a name."""
 
-import base64
-
 from judge.api import Json
 from judge.pairs.clients import SPACE
+from judge.pairs.excuses import Excuse
 from judge.pairs.markers import marks
 from judge.pairs.model import GREET, GREETING
-from judge.pairs.program import COMPLETIONS, RESPONSES, answer_of, body_for, question, resent
+from judge.pairs.program import COMPLETIONS, RESPONSES, answer_of, body_for, question, resent, session_of
 from judge.pairs.reads import shown_in
 from judge.pairs.script import BACKEND, CUSTOMERS
 from judge.pairs.step import Step, op
@@ -17,10 +16,7 @@ def ask(t: Step, path: str, body: Json, new: list[Json], headers: Json | None = 
     t.send("http", "POST", path, body, t.script.logins[t.speaker] | (headers or {}))
     if t.status == 200:
         t.turn = [*new, answer_of(t)]
-        if headers:
-            t.session = headers["Causeway-Session"]
-        else:  # the id of a response ends with its session
-            t.session = base64.urlsafe_b64decode(t.answer["id"].split("_", 2)[2] + "==").decode()
+        t.session = headers["Causeway-Session"] if headers else session_of(t)
 
 
 def earlier_turns(t: Step) -> list[Step]:
@@ -56,13 +52,18 @@ def chain_turn(t: Step) -> None:
 
 def judge_copy(t: Step, ids: bool) -> None:
     """A new chain gets no text that the site has removed from all chats. Only ids lead to a chain that was erased."""
-    added = set(shown_in(t.script, t.node, t.session)) - set(marks(t.before))
-    removals = [removal for e in t.script.done if t.saw(e) for removal in e.removed]
-    if not ids and any(how == "erase" for how, _ in removals):
-        return
-    for how, removed in removals:
-        if back := sorted(added.intersection(removed)):
-            t.script.fail(f"copied after {how}", f"{t.mark()} stores {back}")
+    s = t.script
+    added = set(shown_in(s, t.node, t.session)) - set(marks(t.before))
+    seen = [e for e in s.done if t.saw(e)]
+    erased = {e.session for e in seen if e.does("erase")}
+    s.judged["a copy of a chain has no removed text"] += 1
+    for e in seen:
+        for how, removed in e.removed:
+            back = sorted(added.intersection(removed))
+            if not ids and e.session in erased:
+                s.excuse(Excuse.COPIED_CHAIN, *back)
+            elif back:
+                s.fail(f"copied after {how}", f"{t.mark()} stores {back}")
 
 
 def is_intact(t: Step, turns: list[Step]) -> bool:

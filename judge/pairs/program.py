@@ -1,5 +1,6 @@
 """A chat program that keeps its own history, and sends it to the OpenAI endpoint with each question."""
 
+import base64
 import random
 
 from judge.api import Json
@@ -61,3 +62,8 @@ def answer_of(t: Step) -> Json:
         return {"role": "assistant", "content": t.answer["choices"][0]["message"]["content"]}
     item = t.answer["output"][0]
     return {"type": "message", "id": item["id"], "role": "assistant", "content": item["content"][0]["text"]}
+
+
+def session_of(t: Step) -> str:
+    """The session that has the step's response. The id of a response ends with its session."""
+    return base64.urlsafe_b64decode(t.answer["id"].split("_", 2)[2] + "==").decode()

@@ -71,7 +71,7 @@ def state(s: Script, node: Client) -> Json:
         command, *rest = REDIS_READ[s.box]
         value = s.get("redis", node.redis([command, s.name, *rest]))
         view["redis"] = sorted(value) if s.box in ("set", "hash") else value
-        count = value if s.box == "counter" and not s.is_excused(value) else 0
+        count = value if s.box == "counter" and not s.is_away(value) else 0
     view["counter"] = [f"q{s.number:04}x{n:02}az" for n in range(26) for _ in range(int(count or 0) >> 2 * n & 3)]
     return view
 

@@ -1,6 +1,7 @@
 """A script is the story of one conversation, shop or Redis key: its plan, and the record of its run."""
 
 import traceback
+from collections import Counter
 from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -8,6 +9,7 @@ from urllib.parse import quote
 
 from judge.api import Json
 from judge.pairs.clients import SPACE, Client, Reply
+from judge.pairs.excuses import Excuse
 
 if TYPE_CHECKING:
     from judge.pairs.step import Step
@@ -37,7 +39,7 @@ class Script:
         self.done: list[Step] = []  # the steps that succeeded
         self.found_gone: list[Step] = []  # the steps whose site had no readable session
         self.slots: dict[str, tuple[str, Slot]] = {}  # the kind and the slot of each marker
-        self.unsure: set[str] = set()  # markers that may or may not be written
+        self.unsure: set[str] = set()  # markers that are not judged, because a failure has left their fate open
         self.refused: set[str] = set()
         self.files: list[str] = []
         self.removed_files: set[str] = set()  # that a retry has named again, without uploading them
@@ -46,10 +48,12 @@ class Script:
         self.since = ""  # the position of the session's follower
         self.followed: dict[str, bool] = {}  # its message ids; False if redacted
         self.mirror: dict[str, bool] = {}  # the same for the space's follower
-        self.excused: set[str] = set()  # the error codes that the set-ups allow, while links are cut
+        self.errors_in_cut: set[str] = set()  # the error codes that the set-ups allow, while links are cut
         self.says_age = False  # most retries say how long they have waited, as those of the client libraries do
         self.final: Json = {}
         self.failures: dict[str, str] = {}  # details by law
+        self.judged: Counter[str] = Counter()  # how often each law was judged
+        self.excused: set[tuple[Excuse, str]] = set()  # each with the write that it covers
         self.error = ""  # the traceback of an exception
         self.log: list[str] = []
 
@@ -65,15 +69,19 @@ class Script:
     def fail(self, law: str, detail: str) -> None:
         self.failures.setdefault(law, detail)
 
-    def is_excused(self, content: object) -> bool:
-        return any(code in str(content) for code in self.excused)
+    def excuse(self, excuse: Excuse, *writes: str) -> None:
+        self.excused.update((excuse, write) for write in writes)
+
+    def is_away(self, content: object) -> bool:
+        return any(code in str(content) for code in self.errors_in_cut)
 
     def get(self, door: str, answer: Reply) -> Any:
         """The content of an answer, which must not be a server's error."""
         status, content = answer
+        self.judged["an answer is no server's error"] += 1
         if door == "response_delete" and "session_away" in str(content):  # a cut-off node does not know the response
             return content
-        if self.is_excused(content):
+        if self.is_away(content):
             return content
         if status == 0 or (
             status >= 500

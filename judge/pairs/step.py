@@ -42,6 +42,8 @@ class Step:
             None  # of a retry with an age: the latest time that the node can take for its making
         )
         self.renewed = False  # a retry that was a new write, because its key was free again
+        self.kept_question: set[str] = set()  # of a turn that a takeover refused: the markers that it stored
+        self.fork: tuple[str, str] | None = None  # the parent and the role of a reply that names its parent
         self.history: list[Json] = []  # the earlier messages that it resent
         self.doubled: list[str] = []  # their markers that it stored again, because its site or its chain lacked them
         self.turn: list[Json] = []  # the messages that it added to a program's own history
@@ -68,6 +70,10 @@ class Step:
         if self.request[0] != "http" or not self.wrote or self.op in ("replace", "label", "edit"):
             return False
         return bool(self.request[2].endswith(("/messages", "/context", "/context/ops", "/edits", "/batch")))
+
+    def stored(self, mark: str) -> bool:
+        """Whether it was an attempt that wrote this marker."""
+        return mark in self.kept_question or (self.status // 100 == 2 and not self.idle and mark in self.original.wrote)
 
     def does(self, how: str) -> bool:
         """Whether it removed something in this way."""

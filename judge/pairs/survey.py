@@ -6,10 +6,12 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
+from judge.pairs.excuses import laws_and_excuses
 from judge.pairs.network import PORTS
 from judge.pairs.setups import COMBINATIONS, SETUPS
 from judge.system import TIED
@@ -53,6 +55,10 @@ def main() -> int:
     print(ROW.format("set-up", "first seed", "operations", "findings", "seconds", "verdict"), flush=True)
     with ThreadPoolExecutor(args.jobs) as pool:
         statuses = list(pool.map(partial(run_setup, args, folder), range(len(args.setups))))
+    total: Counter[str] = Counter()
+    for out in folder.glob("*.json"):
+        total.update(json.loads(out.read_text())["count"])
+    print(*laws_and_excuses(total), sep="\n")
     for name, status in zip(args.setups, statuses, strict=True):
         if status:
             print(f"\n=== {name}\n{(folder / f'{name}.log').read_text()}")

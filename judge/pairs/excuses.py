@@ -1,0 +1,117 @@
+"""Every exception that the laws make, with the words of the manual that state it.
+
+An excuse covers single writes, and the run's summary counts them. Each excuse has a seeded mistake in mistakes.py.
+"""
+
+from collections import Counter
+from enum import Enum, unique
+
+from judge.checks.excuses import Ground
+
+SESSIONS, ERASURE, OPENAI = "reference/sessions.md", "secure/erasure.md", "reference/openai.md"
+
+
+@unique
+class Excuse(Enum):
+    TAKEN_OVER = Ground(
+        "a refused turn stored its question",
+        "integrate/openai.md",
+        "During a takeover, the node stores each question and answers 409 taken_over.",
+    )
+    WRITTEN_AGAIN = Ground(
+        "a removal did not reach the retry of a write",
+        SESSIONS,
+        "A clearing, an expiry and an erasure release the keys of all other writes. "
+        "A message that you retry afterwards is written again.",
+    )
+    ONLY_RETRY_SAW = Ground(
+        "only the retry of a removal had seen a write",
+        SESSIONS,
+        "After the sync, both attempts count as one write, made at the time of the first.",
+    )
+    NAME_USED_AGAIN = Ground(
+        "an erasure met a write to another session of the name",
+        ERASURE,
+        "The session answers 410 until you open its name again, which starts a new session.",
+    )
+    LATER_LABEL = Ground("two sites set one label", SESSIONS, "If two sites set the same label, the later value wins")
+    DEADLINE_HOLDS = Ground(
+        "a session expired although another site wrote",
+        "reference/http.md",
+        "Say when a session expires, whatever is written to it",
+    )
+    KEY_DEADLINE = Ground(
+        "the deadline of a Redis key met another site's change of that deadline",
+        "reference/redis.md",
+        "The longer deadline wins, and PERSIST wins over both.",
+    )
+    LIST_ALONE = Ground(
+        "DEL of a conversation took the result of a claim along",
+        "reference/redis.md",
+        "if the list is alone in its session, because the session is cleared.",
+    )
+    EMPTIED = Ground(
+        "a conversation that Redis emptied changed its expiry",
+        "reference/redis.md",
+        "A list, hash or set that becomes empty loses its deadline.",
+    )
+    OVERWRITTEN = Ground(
+        "the changes still had an overwritten value",
+        "reference/limits.md",
+        "The earlier text stays on disk, and readable in the session's changes.",
+    )
+    EXPIRED = Ground(
+        "the space's changes still had an expired value",
+        ERASURE,
+        "Until its bytes are removed, expired or edited content can still be read in the space's changes.",
+    )
+    REMOVAL_STAYS = Ground(
+        "the removal of a set's element named that element after a clearing",
+        ERASURE,
+        "Writes that had not reached the node stay.",
+    )
+    DOUBLED = Ground(
+        "a resent turn was stored twice",
+        OPENAI,
+        "So a chat that moves to another site during a cut stores such turns twice, "
+        "and a redaction of the original misses the copy.",
+    )
+    KEPT_AS_NEW = Ground(
+        "a retried batch of clear and append stored a kept message as a new one",
+        SESSIONS,
+        "Any other message is stored as a new one, which a redaction of the original does not reach.",
+    )
+    OWN_WORDS = Ground(
+        "a program's own words in a resent history were left out",
+        OPENAI,
+        "Sometimes the node cannot tell which items are new. It then stores what follows the request's last answer",
+    )
+    COPIED_CHAIN = Ground(
+        "a copy of a chain kept a removed turn", OPENAI, "if the labels agree. Otherwise the node stores a copy."
+    )
+    REPLACED_BRANCH = Ground(
+        "a model did not get a message of a replaced branch",
+        "reference/model-formats.md",
+        "To regenerate an answer, append a new one with the same role and parent. "
+        "It replaces the earlier answer if its author had seen that one.",
+    )
+    SUMMARY_FIRST = Ground(
+        "a summary stood before a message that stayed",
+        SESSIONS,
+        "The new history of a compaction takes the place of the first message that you name.",
+    )
+    EARLIER_PLACE = Ground(
+        "a message that was sent to two sites, or a reply to it, took the earlier place",
+        "start/guarantees.md",
+        "a message sent to two sites under one id may take the earlier place, with its replies.",
+    )
+    HISTORY_AWAY = Ground(
+        "a cut-off edge could not show what it had left at the core",
+        "operate/edges.md",
+        "When a client reads an old session, the edge fetches it from the core. Offline, that read fails",
+    )
+
+
+def laws_and_excuses(count: Counter[str]) -> list[str]:
+    """The lines of a summary that say how often each law was judged, and how many writes each excuse has covered."""
+    return [f"{n}: {count[n]}" for kind in ("judged: ", "excused: ") for n in sorted(count) if n.startswith(kind)]

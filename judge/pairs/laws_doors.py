@@ -1,0 +1,105 @@
+"""The laws for a conversation's messages: all APIs and followers have them, and in causal order."""
+
+from judge.api import Json
+from judge.pairs.branches import on_replaced_branches
+from judge.pairs.doubling import doublers
+from judge.pairs.excuses import Excuse
+from judge.pairs.fate import STAYS, excuse_of_copy, fate_of_one, tries_of
+from judge.pairs.markers import marks
+from judge.pairs.script import Script
+from judge.pairs.step import Step
+
+DOORS = ("linear", "search", "redis", "items", "copy", "export", "changes")
+MODEL_DOORS = ("model", "anthropic", "gemini", "responses", "interactions", "mcp", "model server")
+
+
+def judge_doors(s: Script, view: Json, found: dict[str, list[str]]) -> None:
+    tree = view["messages"].get("messages", [])
+    messages = [m for m in tree if not m.get("redacted")]
+    said = {k for m in messages if m["role"] in ("user", "assistant") for k in marks(m.get("content"))}
+    replaced = on_replaced_branches(s, tree)
+    for door in DOORS + MODEL_DOORS:
+        if door == "model server" and "output" not in view[door]:  # a takeover, or an ended session
+            continue
+        s.judged["an API shows a message"] += len(said)
+        lacks = said - set(found[door])
+        if door in MODEL_DOORS:
+            s.excuse(Excuse.REPLACED_BRANCH, *lacks & replaced)
+            lacks -= replaced
+        if lacks:
+            s.fail(f"{door} lacks a message", str(sorted(lacks)))
+            break
+    judge_order(s, found["linear"])
+    judge_followers(s, view, {m["id"] for m in messages})
+    listed = [entry["id"] for entry in view["list"].get("sessions", [])]
+    s.judged["the list by label has the chat"] += 1
+    if listed != [s.name] * ("user" in view["session"].get("labels", {})):
+        s.fail("the list by label differs", str(listed))
+
+
+def judge_followers(s: Script, view: Json, ids: set[str]) -> None:
+    for who, follower in (("session", s.followed), ("space", s.mirror)):
+        has = {i for i, live in follower.items() if live}
+        if who == "space" and view["session"].get("code") == "session_expired":
+            s.excuse(Excuse.EXPIRED, *has)
+            continue
+        s.judged["a follower ends with the chat's messages"] += 1
+        if has != ids:
+            s.fail(
+                f"a follower of the {who} has too {'few' if ids - has else 'many'} messages",
+                f"{len(has)} against {len(ids)}",
+            )
+
+
+def judge_order(s: Script, linear: list[str]) -> None:
+    """Judges each pair of messages of which one had seen the other. Results of tools stand beside their calls."""
+    slots = [s.slots[mark] for mark in linear if mark in s.slots and mark not in s.unsure]
+    order = [slot[1] for kind, slot in slots if kind in ("message", "edit", "call")]
+    tries = {mark: tries_of(s, mark) for mark in order}
+    pairs = [(a, b) for a in tries for b in tries if a != b and follows(a, b, tries)]
+    judged = 0
+    for later, earlier in pairs:
+        if excuse := excuse_for_order(s, later, earlier, tries):
+            s.excuse(excuse, earlier if only_copies(s, earlier) else later)
+            continue
+        judged += 1
+        if later not in order[order.index(earlier) :]:  # of a doubled message, one copy must be in its place
+            s.fail("a message stands before one that its author had seen", f"{later} before {earlier} in {order}")
+    s.judged["order: pairs of messages"] += judged
+    s.judged["order: pairs that are excused"] += len(pairs) - judged
+    s.judged["order: chats that have such a pair"] += bool(pairs)
+    s.judged["order: chats in which it was judged"] += bool(judged)
+
+
+def follows(later: str, earlier: str, tries: dict[str, list[Step]]) -> bool:
+    """Whether an attempt of one message had seen the other, or a single call has written its parts a and b."""
+    if later[:-2] == earlier[:-2]:
+        return (earlier[-2], later[-2]) == ("a", "b") and tries[later] == tries[earlier]
+    return any(a.saw(b) for a in tries[later] for b in tries[earlier])
+
+
+def only_copies(s: Script, mark: str) -> list[Step]:
+    """The steps that have doubled a message, if its original may have been removed or edited."""
+    return doublers(s, mark) if fate_of_one(s, mark) != STAYS else []
+
+
+def excuse_for_order(s: Script, later: str, earlier: str, tries: dict[str, list[Step]]) -> Excuse | None:
+    if copiers := only_copies(s, later) + only_copies(s, earlier):
+        return excuse_of_copy(copiers[0])
+    if tries[later][0].original.op in ("compact", "replace"):
+        return Excuse.SUMMARY_FIRST
+    for attempts in (tries_of(s, mark) for mark, (_, slot) in s.slots.items() if slot == ("message", mark)):
+        if len(attempts) > 1 and any(may_part(attempts, a, b) for a in tries[later] for b in tries[earlier]):
+            return Excuse.EARLIER_PLACE
+    return None
+
+
+def may_part(attempts: list[Step], later: Step, earlier: Step) -> bool:
+    """Whether a message that moves from one of its attempts to another can take only one of two messages along."""
+    if all(later.saw(w) for w in attempts):
+        return False
+    if later in attempts and earlier in attempts:
+        return False
+    known = [w for w in attempts if w is later or later.saw(w)]
+    is_left = any(w.saw(earlier) for w in known) and not all(w.saw(earlier) for w in attempts)
+    return is_left or (earlier in known and later.original.op == "branch")
