@@ -22,15 +22,43 @@ type SetExpiry struct {
 
 func (SetExpiry) isAction() {}
 
-// ExpiryOf returns when a session expires, or nil for never, without reading its context. idle
-// reports that the time comes from the session's idle time, so that each write moves it.
-func ExpiryOf(r Reader, space, session string) (at *time.Time, idle bool, err error) {
+// Expiry says when a session expires.
+type Expiry struct {
+	At   *time.Time // nil: never
+	Idle bool       // At comes from the session's idle time, so each write moves it
+	// Unsure is the span that ends at At, if the clock at its beginning may have been behind; otherwise 0. At may then be too
+	// early, and only the sweep can tell when the span has passed.
+	Unsure time.Duration
+}
+
+// ReadExpiry returns the expiry of a session without reading its context.
+func ReadExpiry(r Reader, space, session string) (Expiry, error) {
 	m, err := ShownHead(r, space, session)
 	if err != nil || m.ExpiresAt() == 0 {
-		return nil, false, err
+		return Expiry{}, err
 	}
-	_, fixed := m.deadline()
-	return new(time.UnixMilli(int64(m.ExpiresAt())).UTC()), !fixed, nil
+	d, fixed := m.deadline()
+	x := Expiry{At: new(time.UnixMilli(int64(m.ExpiresAt())).UTC()), Idle: !fixed}
+	if !fixed {
+		if m.LastClock == m.Updated.Wall { // the last write has an [Op.Clock] that it did not need for its rank
+			x.Unsure = m.Opens[0].TTL
+		}
+		return x, nil
+	}
+	if d.Trusted {
+		return x, nil
+	}
+	clock, err := m.ClockOf(r, space, d.Dot) // a deadline has no rank, so it has a clock only if that is in doubt
+	if !clock.IsZero() {
+		x.Unsure = time.Duration(d.After) * time.Millisecond
+	}
+	return x, err
+}
+
+// ExpiryOf returns [Expiry.At] and [Expiry.Idle] of a session.
+func ExpiryOf(r Reader, space, session string) (at *time.Time, idle bool, err error) {
+	x, err := ReadExpiry(r, space, session)
+	return x.At, x.Idle, err
 }
 
 // NeverExpires is the [CopiedChange.Expiry] of a session that never expires.

@@ -98,11 +98,14 @@ func ExpiredAfter(r Reader, after Due, now uint64, limit int) ([]Due, error) {
 }
 
 // LastTrusted reports whether the time of the last write to a session is from a synchronised clock. The op that arrived last need not
-// be that write: any op that it had not seen may be later.
+// be that write: any op that it had not seen may be later. A deadline counts from its own op, so no later write vouches for it.
 func LastTrusted(r Reader, space, session string) (bool, error) {
 	m, err := HeadAt(r, space, session)
 	if err != nil || m == nil || m.Slots == 0 {
 		return false, err
+	}
+	if d, fixed := m.deadline(); fixed && !d.Never && !d.Trusted {
+		return false, nil
 	}
 	e, err := LogEntryAt(r, space, session, m.Slots)
 	if err != nil {

@@ -20,7 +20,7 @@ type Op struct {
 	Deps     vclock.Vector   // the session's vector at the author before this op; with a Base or a Checkpoint only a part of it, see [Widen]
 	Base     vclock.Seq      // an earlier op of this origin and session, whose Deps this one has too; 0: none
 	Stamp    clocksync.Stamp // the op's rank
-	Clock    clocksync.Stamp // the author's time, if Stamp differs from it; see [Op.Made]
+	Clock    clocksync.Stamp // the author's time, if Stamp differs from it or that time is in doubt; see [Op.Made]
 	Actor    string          // who asked for it; may be empty
 	Subject  string          // of the token that let the client write as Actor; empty if that is the same name
 	Key      string          // idempotency key; empty if the client gave none

@@ -13,7 +13,7 @@ import (
 // its author had seen. So an op outranks those ops even if their clock was trusted and its own was not.
 
 // Made returns when the op was written, by its author's clock. That is later than all ops that the author had seen. It equals Stamp
-// unless the op needed another rank.
+// unless the op needed another rank, or an expiry counts from a time that may be behind. Then it is not trusted.
 func (op *Op) Made() clocksync.Stamp {
 	if op.Clock.IsZero() {
 		return op.Stamp

@@ -45,6 +45,8 @@ type former struct {
 type Now struct {
 	Wall  uint64
 	Trust clocksync.Trust
+	// Behind says that the system clock is much later than Wall, so that Wall may be behind the true time.
+	Behind bool
 }
 
 var clockKey = []byte("n/clock")
@@ -133,7 +135,7 @@ func (r *Replica) Write(tx session.Tx, now Now, cmd session.Command) (session.Wr
 		Stamp: func(after clocksync.Stamp) (clocksync.Stamp, error) {
 			return r.clock.After(after, now.Wall, now.Trust)
 		},
-		Wall:  now.Wall,
+		Wall: now.Wall, Behind: now.Behind,
 		Emit:  a.append,
 		Texts: &r.texts, Contexts: &r.sizes,
 	}, cmd)

@@ -152,7 +152,7 @@ func (t *txn) withAdditions(id string, at vclock.Vector) (*held, error) {
 		return nil, err
 	}
 	h.version = at
-	if h.expires, h.idle, err = session.ExpiryOf(t, t.space, id); err != nil {
+	if err := t.readExpiry(h, id); err != nil {
 		return nil, err
 	}
 	return h, nil

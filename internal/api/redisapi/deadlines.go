@@ -7,11 +7,14 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/timesync"
 )
 
 // Most keys are alone in their session, and the session's deadline is theirs. Where keys share a session, the
 // session lasts as long as its longest key, and a key that ends earlier has its own deadline in its part. Such a
 // key is hidden from its deadline on. Its data is removed when the key is written again, or with the session.
+//
+// While the clocks disagree, a string, hash or set always has its own deadline, which [timesync.Deadline] judges.
 //
 // Deadlines are milliseconds since 1970.
 
@@ -24,19 +27,32 @@ const conversation = service.RedisMessages
 // farthest is the longest time to a session's deadline. A time.Duration holds little more.
 const farthest = 200 * 365 * 24 * time.Hour
 
+// ownEnd returns when the part's own deadline comes, or 0 if it has none. p may be nil.
+func (t *txn) ownEnd(p *part) int64 { return p.deadline().End(t.now, t.doubt) }
+
 // lapsed reports whether the part's own deadline has come.
-func (t *txn) lapsed(p *part) bool { return p != nil && p.Until != 0 && p.Until <= t.now.UnixMilli() }
+func (t *txn) lapsed(p *part) bool {
+	return p != nil && p.Until != 0 && t.ownEnd(p) <= t.now.UnixMilli()
+}
+
+// end returns the deadline of the session.
+func (h *held) end() int64 {
+	if h.expires == nil {
+		return never
+	}
+	return h.expires.UnixMilli()
+}
 
 // deadline returns the deadline of a part.
-func (h *held) deadline(name string) int64 {
-	at := never
-	if h.expires != nil {
-		at = h.expires.UnixMilli()
+func (t *txn) deadline(h *held, name string) int64 {
+	switch own := t.ownEnd(h.parts[name]); {
+	case own == 0:
+		return h.end()
+	case h.unsure > 0 && !h.idle:
+		return own
+	default:
+		return min(own, h.end())
 	}
-	if p := h.parts[name]; p != nil && p.Until != 0 {
-		return min(at, p.Until)
-	}
-	return at
 }
 
 // holder returns the part that has the deadline of a key which exists.
@@ -48,7 +64,7 @@ func (t *txn) holder(h *held, at place) string {
 }
 
 // deadlineOf returns the deadline of a key that exists.
-func (t *txn) deadlineOf(h *held, at place) int64 { return h.deadline(t.holder(h, at)) }
+func (t *txn) deadlineOf(h *held, at place) int64 { return t.deadline(h, t.holder(h, at)) }
 
 // deadlines returns the deadlines of all that is alive in a session, by part. What other clients
 // wrote to the session belongs to its conversation.
@@ -56,12 +72,12 @@ func (t *txn) deadlines(h *held) (map[string]int64, error) {
 	all := map[string]int64{}
 	for name, p := range h.parts {
 		if t.valueKind(p) != kindNone {
-			all[name] = h.deadline(name)
+			all[name] = t.deadline(h, name)
 		}
 	}
 	some, err := t.hasList(h)
 	if some || (h.others || h.awaited) && !t.lapsed(h.parts[conversation]) {
-		all[conversation] = h.deadline(conversation)
+		all[conversation] = t.deadline(h, conversation)
 	}
 	return all, err
 }
@@ -89,9 +105,9 @@ func (t *txn) expire(key []byte, until int64) error {
 	holder := t.holder(h, at)
 	ofMessages := until != never && holder == conversation
 	if ofMessages {
-		until += min(t.doubt.Milliseconds(), never-1-until) // messages get their time by both clocks
+		until = t.byLaterClock(until) // messages get their time by both clocks
 	}
-	if h.deadline(holder) == until {
+	if t.deadline(h, holder) == until {
 		return nil
 	}
 	if ofMessages {
@@ -101,6 +117,11 @@ func (t *txn) expire(key []byte, until int64) error {
 		}
 	}
 	return t.settle(at.session, holder, until)
+}
+
+// byLaterClock returns a deadline as the later of the node's clocks counts it.
+func (t *txn) byLaterClock(until int64) int64 {
+	return until + min(t.doubt.Milliseconds(), max(never-1-until, 0))
 }
 
 // settle gives one part a deadline, if a part is named, and leaves all other parts of the session theirs.
@@ -116,17 +137,22 @@ func (t *txn) settle(name, part string, until int64) error {
 	if part != "" {
 		want[part] = until
 	}
+	_, talks := want[conversation]
 	first, last := never, int64(0)
-	for _, at := range want {
+	for member, at := range want {
+		if talks && member != conversation {
+			at = t.byLaterClock(at) // the session outlasts the key by both clocks
+		}
 		first, last = min(first, at), max(last, at)
 	}
 	if last > t.now.Add(farthest).UnixMilli() {
 		last = never
 	}
-	_, talks := want[conversation]
+	// With doubt, a session of keys gets a span instead of a date. The sweep sees that span pass, whichever clock is right.
+	asSpan := t.doubt > 0 && !talks && last != never
 	inParts := first != never && (h.lasting() || t.mayExpire(h) != nil) // the deadlines cannot become the session's
 	switch {
-	case inParts && !talks && !h.idle && last > h.deadline(""): // the session must not end before its keys
+	case inParts && !talks && !h.idle && last > h.end(): // the session must not end before its keys
 		if err := t.write(name, session.SetExpiry{Never: true}, func(*held) {}); err != nil {
 			return err
 		}
@@ -138,13 +164,15 @@ func (t *txn) settle(name, part string, until int64) error {
 		if want = (map[string]int64{}); part != "" {
 			want[part] = until
 		}
-	case last != h.deadline(""):
+	case last != h.end() || asSpan:
 		do := session.SetExpiry{Never: true}
 		if last != never {
 			do = session.SetExpiry{At: time.UnixMilli(last)}
 		}
+		if asSpan {
+			do = session.SetExpiry{In: time.Duration(last-t.now.UnixMilli()) * time.Millisecond}
+		}
 		if last != never && !talks {
-			do.At = do.At.Add(t.doubt) // the keys then keep their own deadlines in their parts
 			if do.OfKeys, err = t.ofKeys(h); err != nil {
 				return err
 			}
@@ -156,42 +184,72 @@ func (t *txn) settle(name, part string, until int64) error {
 			return err
 		}
 	}
-	return t.writeUntils(name, h, want)
+	return t.writeUntils(name, h, want, part)
 }
 
-// writeUntils stores those of the deadlines that come before the session's, and removes the others from their parts.
-func (t *txn) writeUntils(name string, h *held, want map[string]int64) error {
-	patch, changed := map[string]any{}, map[string]int64{}
+// newDeadline returns what is stored of a deadline that a command gives to a part. A date is the same by both clocks, and
+// messages have got their time by both already.
+func (t *txn) newDeadline(member string, until int64) timesync.Deadline {
+	if t.doubt == 0 || until == t.dated || member == conversation {
+		return timesync.Deadline{At: until}
+	}
+	return timesync.Deadline{At: until, Set: t.now.UnixMilli(), Doubt: t.doubt.Milliseconds()}
+}
+
+// writeUntils stores those of the deadlines that may come before the session's, and removes the others from their parts. The
+// deadline of the part named given is a new one.
+func (t *txn) writeUntils(name string, h *held, want map[string]int64, given string) error {
+	patch, changed := map[string]any{}, map[string]timesync.Deadline{}
 	for member, until := range want {
-		if until == never || until >= h.deadline("") && !h.idle {
+		if until == never || until >= h.end() && !h.idle && h.unsure == 0 {
 			until = 0
 		}
-		if p := h.parts[member]; p == nil && until == 0 || p != nil && p.Until == until {
+		p, d := h.parts[member], timesync.Deadline{At: until}
+		if t.ownEnd(p) == until {
 			continue
 		}
-		switch changed[member] = until; {
-		case until != 0:
-			patch[member] = map[string]any{"until": tally(until)}
-		case member == conversation:
+		if member == given && until != 0 {
+			d = t.newDeadline(member, until)
+		}
+		changed[member] = d
+		patch[member] = deadlinePatch(p, d)
+		if member == conversation && until == 0 {
 			patch[member] = nil
-		default:
-			patch[member] = map[string]any{"until": nil}
 		}
 	}
 	if len(patch) == 0 {
 		return nil
 	}
 	return t.write(name, session.PatchContext{Patch: encode(map[string]any{root: patch})}, func(h *held) {
-		for member, until := range changed {
+		for member, d := range changed {
 			key := ""
 			if p := h.parts[member]; p != nil {
 				key = p.Key
 			}
-			if h.change(member, key).Until = until; member == conversation && until == 0 {
+			p := h.change(member, key)
+			p.Until, p.Doubted = d.At, timesync.Deadline{}
+			if d.Doubt > 0 {
+				p.Doubted = d
+			}
+			if member == conversation && d.At == 0 {
 				delete(h.parts, member)
 			}
 		}
 	})
+}
+
+// deadlinePatch returns the patch that gives a part its own deadline, or none if d is zero. p may be nil.
+func deadlinePatch(p *part, d timesync.Deadline) map[string]any {
+	patch := map[string]any{"until": nil}
+	if d.At != 0 {
+		patch["until"] = tally(d.At)
+	}
+	if d.Doubt > 0 {
+		patch["doubt"] = []any{tally(d.At), tally(d.Set), tally(d.Doubt)}
+	} else if p != nil && p.Doubted.Doubt > 0 {
+		patch["doubt"] = nil
+	}
+	return patch
 }
 
 // ready prepares a key for a push that may create its list: the list begins without the messages and the
@@ -273,9 +331,10 @@ func (t *txn) moment(n int64, word string) (int64, error) {
 		if n > math.MaxInt64-t.now.UnixMilli() {
 			return 0, errExpire
 		}
-		n += t.now.UnixMilli()
+		return min(n+t.now.UnixMilli(), never-1), nil
 	}
-	return min(n, never-1), nil
+	t.dated = min(n, never-1)
+	return t.dated, nil
 }
 
 // keyDeadline returns the deadline of a key, and whether the key exists.

@@ -6,8 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/sync/timesync"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 )
 
@@ -32,7 +34,11 @@ type siteCommit struct {
 }
 
 func (c siteCommit) Write(cmd session.Command) (writes.Answer, error) {
-	return writes.WriteIn(c.Tx, c.s.Rep, c.s.Moment(), cmd)
+	now := c.s.Moment()
+	if dispute := c.s.clock.ClockDispute; dispute != nil { // the site has a time source
+		now = timesync.NowAt(clocksync.Moment{Time: clocksync.Nanos(now.Wall * 1e6), Trust: clocksync.Synced, Offset: dispute()})
+	}
+	return writes.WriteIn(c.Tx, c.s.Rep, now, cmd)
 }
 
 // run runs commands that are separated by commas, and returns the last reply.

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/timesync"
 )
 
 // root is the member of a session's context that holds the parts.
@@ -24,6 +25,21 @@ type part struct {
 	List      bool  // elements were pushed through this key
 	Apart     bool  // the key has held a value beside the session's messages, so it does not stand for them
 	Until     int64 // the key's own deadline in milliseconds; 0: that of the session
+
+	// Doubted is the last deadline that the key got while the clocks disagreed. It counts only if it is for Until, because a
+	// concurrent write or an earlier release may change Until alone.
+	Doubted timesync.Deadline
+}
+
+// deadline returns the key's own deadline. p may be nil.
+func (p *part) deadline() timesync.Deadline {
+	switch {
+	case p == nil:
+		return timesync.Deadline{}
+	case p.Doubted.At == p.Until:
+		return p.Doubted
+	}
+	return timesync.Deadline{At: p.Until}
 }
 
 // storedPart is a part as the context has it.
@@ -39,6 +55,7 @@ type storedPart struct {
 	List   bool                       `json:"list"`
 	Apart  bool                       `json:"apart"`
 	Until  tally                      `json:"until"`
+	Doubt  [3]tally                   `json:"doubt"` // the fields of [part.Doubted], as one leaf
 
 	Notes deletions `json:"notes"` // only in the member [deleted]
 }
@@ -53,6 +70,7 @@ func partsOf(name string, context json.RawMessage) (map[string]*part, deletions)
 	all := make(map[string]*part, len(stored))
 	for member, s := range stored {
 		p := &part{Key: s.Key, String: s.String, Added: newCounter(s.String, s.Added, taken), List: s.List, Apart: s.Apart, Until: int64(s.Until)}
+		p.Doubted = timesync.Deadline{At: int64(s.Doubt[0]), Set: int64(s.Doubt[1]), Doubt: int64(s.Doubt[2])}
 		if s.Bytes != nil {
 			p.Key = string(bytesOf(s.Bytes))
 		} else if member == own && p.Key == "" {

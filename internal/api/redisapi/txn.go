@@ -26,6 +26,7 @@ type txn struct {
 	db     int // the number of the space, as SELECT has it
 	now    time.Time
 	doubt  time.Duration    // how much later it may be; see [Server.now]
+	dated  int64            // the last deadline that a command gave as a date, which no doubt moves
 	origin vclock.Origin    // of what is written here
 	held   map[string]*held // by name of the session; forgotten with each write
 	missed []string         // sessions that the present command asked for, and of which the store has nothing
@@ -70,6 +71,7 @@ type held struct {
 	unknown  bool       // the store has no such session, not even one that is over
 	expires  *time.Time
 	idle     bool             // the deadline comes from the idle time that the session was opened with
+	unsure   time.Duration    // see [session.Expiry]
 	messages int              // those that were taken away included
 	parts    map[string]*part // nobody changes them
 	others   bool             // there is more than what clients of Redis wrote, beside messages
@@ -121,11 +123,29 @@ func (t *txn) hold(name string) (*held, error) {
 		return nil, err
 	}
 	if h.there && h.expires != nil && !h.expires.After(t.now) { // the node has not written the expiry yet
-		h = &held{id: h.id, version: h.version, expires: h.expires, parts: map[string]*part{}}
+		h = h.overdue(t.now)
 	}
 	t.keep(name, h)
 	t.noteMissed(h)
 	return h, nil
+}
+
+// overdue returns what is left of a session whose deadline has come. If that is not certain, the session stays until the sweep
+// ends it, and may have all its time left.
+func (h *held) overdue(now time.Time) *held {
+	if h.unsure == 0 {
+		return &held{id: h.id, version: h.version, expires: h.expires, parts: map[string]*part{}}
+	}
+	stays := *h
+	stays.expires = new(now.Add(h.unsure))
+	return &stays
+}
+
+// readExpiry gives h the expiry of the session with an id.
+func (t *txn) readExpiry(h *held, id string) error {
+	x, err := session.ReadExpiry(t, t.space, id)
+	h.expires, h.idle, h.unsure = x.At, x.Idle, x.Unsure
+	return err
 }
 
 // mayRead refuses a session that the client may not read, and notes the outcome for the audit log.
@@ -175,7 +195,7 @@ func (t *txn) look(name, id string, version vclock.Vector) (*held, error) {
 	h.there, h.expires, h.messages, h.size = true, doc.ExpiresAt, doc.MessageCount, len(doc.Context)
 	h.feed = doc.Labels["kind"] == "feed"
 	if h.expires != nil {
-		if _, h.idle, err = session.ExpiryOf(t, t.space, id); err != nil {
+		if err := t.readExpiry(h, id); err != nil {
 			return nil, err
 		}
 	}
@@ -306,7 +326,7 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 	next := *h
 	next.restated = restated{}
 	if _, sets := do.(session.SetExpiry); sets || h.expires != nil { // a write moves an idle time, and cancels the expiry after a DEL
-		if next.expires, next.idle, err = session.ExpiryOf(t, t.space, done.Session); err != nil {
+		if err := t.readExpiry(&next, done.Session); err != nil {
 			return err
 		}
 		if next.expires != nil && !next.expires.After(t.now) {

@@ -96,10 +96,7 @@ func Open(opts Options) (*Clock, error) {
 func (c *Clock) Moment() clocksync.Moment { return c.source.Now() }
 
 // Now returns the corrected time for the stamp of an op, and how far it is to be trusted.
-func (c *Clock) Now() replica.Now {
-	m := c.source.Now()
-	return replica.Now{Wall: m.Millis(), Trust: m.Trust}
-}
+func (c *Clock) Now() replica.Now { return timesync.NowAt(c.source.Now()) }
 
 // Wall returns the corrected time.
 func (c *Clock) Wall() time.Time { return c.source.Now().Time.Time() }

@@ -3,6 +3,7 @@ package build
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/causeway-sync/causeway/clocksync"
@@ -20,6 +21,8 @@ type Env struct {
 	Stamp func(after clocksync.Stamp) (clocksync.Stamp, error)
 	// Wall is the node's time in milliseconds since 1970. With 0, no command counts as made before a removal.
 	Wall uint64
+	// Behind says that the node's time may be behind, although its sources vouch for it.
+	Behind bool
 	// Emit appends the op to the feed and applies it to the session.
 	Emit func(session.Op) error
 	// Texts keeps texts between edits; it may be nil.
@@ -81,6 +84,9 @@ func (w *Builder) Ops(env Env, bodies []session.Body) ([]session.Op, error) {
 		}
 		if w.Cmd.Said != nil {
 			attribute(&op, w.Cmd.Said, w.Cmd)
+		} else if env.Behind && w.timesExpiry(body) {
+			op.Clock = op.Made()
+			op.Clock.Trust = clocksync.Unsynced // the op keeps its rank, and no node trusts its time for an expiry
 		}
 		if err := w.Narrow(&op); err != nil {
 			return nil, err
@@ -163,6 +169,19 @@ func named(id string, ops []session.Op) string {
 		panic("session: want the number of a message, have " + id)
 	}
 	return session.MessageID(&ops[i])
+}
+
+// timesExpiry reports whether the session's expiry rests on the time of an op with this body.
+func (w *Builder) timesExpiry(body session.Body) bool {
+	if do, dates := w.Cmd.Do.(session.SetExpiry); dates {
+		return do.At.IsZero()
+	}
+	if x, opens := body.(session.Open); opens && x.TTL > 0 {
+		return true
+	}
+	// Releases before 0.7.0 trust any deadline of a session whose last write is trusted.
+	untrusted := func(d session.StoredDeadline) bool { return !d.Never && !d.Trusted }
+	return w.Head.Opened() && w.Head.Opens[0].TTL > 0 || slices.ContainsFunc(w.Head.Deadlines, untrusted)
 }
 
 // attribute gives an op the author of an imported item, and also its date unless that is in the future.

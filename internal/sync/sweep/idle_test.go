@@ -7,6 +7,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/internal/sync/timesync"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -171,6 +172,76 @@ func TestIdleWhileTheClocksDisagree(t *testing.T) {
 			due, err := new(Idle).DueAt(r, protocol.Instant(c.ran), now, 0)
 			if expires := len(due) == 1; expires != c.want {
 				t.Errorf("%s: expires %v, want %v", c.what, expires, c.want)
+			}
+			return err
+		})
+	}
+}
+
+// TestIdleAfterSourcesWereBehind: a span that began by sources that the system clock disputed must be seen to pass, also after a
+// restart with right clocks. A date, and a span that began by agreeing clocks, are left to the clocks.
+func TestIdleAfterSourcesWereBehind(t *testing.T) {
+	t.Parallel()
+	const off = 2 * time.Hour
+	began := time.UnixMilli(1 << 40)
+	idle, plain := session.OpenSession{TTL: time.Hour}, session.OpenSession{}
+	for _, c := range []struct {
+		what   string
+		steps  []session.Action
+		offset time.Duration // of the sources from the system clock
+		waits  bool
+	}{
+		{"opened", []session.Action{idle}, -off, true},
+		{"a message", []session.Action{idle, fixture.Say("hello")}, -off, true},
+		{"a value", []session.Action{idle, session.PatchContext{Patch: []byte(`{"a":1}`)}}, -off, true},
+		{"a deadline", []session.Action{plain, session.SetExpiry{In: time.Hour}}, -off, true},
+		{"a date", []session.Action{idle, session.SetExpiry{At: began.Add(time.Hour)}}, -off, false},
+		{"the clocks agree", []session.Action{idle}, -time.Second, false},
+		{"the system clock is behind", []session.Action{idle}, off, false},
+	} {
+		p := fixture.NewPeer(t, "edge-1")
+		now := timesync.NowAt(clocksync.Moment{Time: clocksync.Nanos(began.UnixNano()), Trust: clocksync.Synced, Offset: c.offset})
+		for _, do := range c.steps {
+			p.MustUpdate(func(tx session.Tx) error {
+				a, err := writes.WriteIn(tx, p.Rep, now, session.Command{Space: fixture.Space, Session: "talk", Do: do})
+				if err == nil && a.Ops[0].Stamp.Trust != clocksync.Synced {
+					t.Errorf("%s: %T has lost its rank: %v", c.what, do, a.Ops[0].Stamp)
+				}
+				return err
+			})
+		}
+		for ran, want := range map[time.Duration]bool{time.Minute: !c.waits, time.Hour: true} {
+			p.MustView(func(r session.Reader) error {
+				right := replica.Now{Wall: uint64(began.Add(off + ran).UnixMilli()), Trust: clocksync.Synced}
+				due, err := new(Idle).Due(r, protocol.Instant(ran), right, 0)
+				if expires := len(due) == 1; expires != want {
+					t.Errorf("%s: after %v the session expires: %v, want %v", c.what, ran, expires, want)
+				}
+				return err
+			})
+		}
+	}
+}
+
+// TestIdleDeadlineBeforeTrustedWrite: after a start, a deadline is left to the clocks only if its own clock was vouched for.
+func TestIdleDeadlineBeforeTrustedWrite(t *testing.T) {
+	t.Parallel()
+	for set, want := range map[clocksync.Trust]bool{clocksync.Unsynced: false, clocksync.Synced: true} {
+		p := fixture.NewPeer(t, "edge-1")
+		p.Must("talk", session.OpenSession{})
+		write := func(now replica.Now, do session.Action) {
+			p.MustUpdate(func(tx session.Tx) error {
+				_, err := writes.WriteIn(tx, p.Rep, now, session.Command{Space: fixture.Space, Session: "talk", Do: do})
+				return err
+			})
+		}
+		later := replica.Now{Wall: p.WallTime + uint64((2 * time.Hour).Milliseconds()), Trust: clocksync.Synced}
+		write(replica.Now{Wall: p.WallTime, Trust: set}, session.SetExpiry{In: time.Hour})
+		write(later, fixture.Say("by a clock that is right"))
+		p.MustView(func(r session.Reader) error {
+			due, err := new(Idle).Due(r, 1, later, 0)
+			if expires := len(due) == 1; expires != want {
+				t.Errorf("set by a clock that is %v: expires %v, want %v", set, expires, want)
 			}
 			return err
 		})
