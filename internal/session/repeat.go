@@ -18,8 +18,11 @@ import (
 // IsRepeat reports whether two ops were made for the same request.
 func IsRepeat(op *Op, other *Op) bool {
 	if op.Key != other.Key || op.KeyIndex != other.KeyIndex || op.Request != other.Request ||
-		op.Session != other.Session || reflect.TypeOf(AsWritten(op)) != reflect.TypeOf(AsWritten(other)) {
+		op.Session != other.Session {
 		return false
+	}
+	if reflect.TypeOf(AsWritten(op)) != reflect.TypeOf(AsWritten(other)) {
+		return op.Key != "" && (claimAndRemains(op, other) || claimAndRemains(other, op))
 	}
 	if x, erases := op.Body.(Erase); erases { // the key of a request to clear is on the op that opens the next session
 		y := other.Body.(Erase)
@@ -31,6 +34,13 @@ func IsRepeat(op *Op, other *Op) bool {
 		return op.Key != ""
 	}
 	return op.Key != "" && sameTarget(op.Body, other.Body)
+}
+
+// claimAndRemains reports whether one op is a claim, and the other one is what [Reduced] leaves of a removed claim.
+func claimAndRemains(claim, remains *Op) bool {
+	_, claims := claim.Body.(Claim)
+	_, sets := remains.Body.(Set)
+	return claims && sets && remains.Fate == Removed
 }
 
 // sameTarget reports whether two bodies of one kind are about the same thing. The ops of one request always are.
