@@ -86,7 +86,8 @@ func noticesOf(r session.Reader, space string, f Follower, c *session.Change, ma
 	}
 	op, err := session.WideAt(r, space, dot)
 	body, removes := op.Body.(session.Remove)
-	if err != nil || !removes || body.Scope == session.AllExpired { // an expiry asks nobody to delete a copy
+	expired := body.Scope == session.AllExpired // an expiry asks nobody to delete a copy, so it has no notices
+	if err != nil || !removes || expired && !body.Partial {
 		return nil, err
 	}
 	m, err := session.HeadAt(r, space, op.Session)
@@ -108,7 +109,7 @@ func noticesOf(r session.Reader, space string, f Follower, c *session.Change, ma
 	notice := session.Change{
 		Type: "erase", Cleared: true, Session: c.Session, Dot: c.Dot, At: c.At, Actor: c.Actor, Subject: c.Subject, Origin: c.Origin, Early: c.Early,
 	}
-	if mayErase && body.Scope != session.OnlyMessages && len(body.Keep) == 0 {
+	if mayErase && !expired && body.Scope != session.OnlyMessages && len(body.Keep) == 0 {
 		spares, err := x.sparesContent(f.Since)
 		if err != nil || !spares {
 			return []session.Change{notice}, err
@@ -118,6 +119,9 @@ func noticesOf(r session.Reader, space string, f Follower, c *session.Change, ma
 		if err := session.NotInGaps(r, space, inStubs); err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrIDsAway, err)
 		}
+	}
+	if expired {
+		return nil, nil
 	}
 	return x.redactions(notice)
 }

@@ -160,6 +160,33 @@ func TestNoticesNameClearedStubs(t *testing.T) {
 	}
 }
 
+// The reuse of an expired name gives no notices, but its change lists the messages that its edge had only in stubs.
+func TestReuseListsExpiredStubs(t *testing.T) {
+	t.Parallel()
+	const messages = 200
+	core := longTalk(t, messages)
+	thin := downloaded(core, future)
+	clearsInPlace(thin, core)
+	thin.Must("s", session.ExpireSession{})
+	thin.Must("s", session.OpenSession{Renew: true})
+	removal, err := session.DecodeOp(thin.Frame(thin.Feed(), 2, 1).Entries[0].Bytes)
+	if x, _ := removal.Body.(session.Remove); err != nil || !x.Partial {
+		t.Fatalf("the second op is %+v, %v; want a partial removal", removal.Body, err)
+	}
+	download(core, thin, 0)
+
+	follower := changelog.Follower{Covered: func() (bool, error) { return true, nil }}
+	follow := func(tx session.Tx) error {
+		page, _, err := changelog.WithNotices(tx, fixture.Space, follower, []session.Change{session.ChangeOf(&removal)}, 0)
+		if err == nil && (len(page) != 1 || len(page[0].Removed) != messages) {
+			t.Errorf("got %d changes, the first with %d ids; want one with %d", len(page), len(page[0].Removed), messages)
+		}
+		return err
+	}
+	core.MustUpdate(follow)
+	withCore(thin, core, follow)
+}
+
 // Cleared messages can arrive with those of another session, before the core has emptied them.
 func TestClearedStubsAreEmptiedWhenFetched(t *testing.T) {
 	t.Parallel()
