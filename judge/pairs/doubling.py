@@ -5,6 +5,7 @@ from itertools import takewhile
 
 from judge.api import Json
 from judge.pairs.markers import marks
+from judge.pairs.model import REPORT
 from judge.pairs.program import WRAPPED
 from judge.pairs.script import CUSTOMERS, Script
 from judge.pairs.step import Step
@@ -22,7 +23,8 @@ def unsynced(t: Step) -> list[str]:
 def overtaken(t: Step) -> list[str]:
     """The markers that follow the session's last answer in the history, if the node can recognise no later answer.
 
-    After a cut, a session can end with a turn that the program has before those of another site.
+    After a cut, a session can end with a turn that the program has before those of another site. The node recognises
+    a later answer only together with its question.
     """
     if t.script.box != "chat":
         return []
@@ -32,7 +34,10 @@ def overtaken(t: Step) -> list[str]:
     history = t.original.history
     for at, message in reversed(list(enumerate(history))):
         if known.intersection(marks(message)) and not message["content"].startswith(WRAPPED):
-            return marks(history[at + 1 :]) if marks(message) == last or t.history_away else []
+            if marks(message) == last or t.history_away:
+                return marks(history[at + 1 :])
+            if at == 0 or history[at - 1]["content"].startswith(REPORT.split()[0]):
+                return []
     return []
 
 

@@ -15,14 +15,15 @@ from judge.pairs.script import Script
 from judge.pairs.setups import named
 from judge.system import TIED, NoVerdictError
 
-SCRIPTS = 80  # in the batch of a seed
-SEED = re.compile(r"(\S+) (\d+)")
+SCRIPTS = 80  # in the batch of a seed that names no number
+SEED = re.compile(r"(\S+) (\d+)(?: (\d+))?")
 KNOWN = re.compile(r"(\S+) known-issue ([a-z0-9-]+) \| ([^|]+) \| ([^|]+)")
 
 
 class Seed(NamedTuple):
     setup: str
     seed: str
+    scripts: int
 
 
 class KnownIssue(NamedTuple):
@@ -48,7 +49,7 @@ def read_list(file: Path) -> tuple[list[Seed], list[KnownIssue]]:
         if not line or line.startswith("#"):
             continue
         if seed := SEED.fullmatch(line):
-            seeds.append(Seed(seed[1], seed[2]))
+            seeds.append(Seed(seed[1], seed[2], int(seed[3] or SCRIPTS)))
         elif known := KNOWN.fullmatch(line):
             issues.append(KnownIssue(known[1], known[2], set(known[3].split("; ")), parse(known[4])))
         else:
@@ -61,7 +62,7 @@ def read_list(file: Path) -> tuple[list[Seed], list[KnownIssue]]:
 
 def run_seed(args: argparse.Namespace, seed: Seed, port: int) -> int:
     command = [sys.executable, "-m", "judge.pairs", str(args.binary), f"--old={args.old}", f"--setup={seed.setup}"]
-    command += [f"--seed={seed.seed}", "--batches=1", f"--scripts={SCRIPTS}", f"--first-port={port}"]
+    command += [f"--seed={seed.seed}", "--batches=1", f"--scripts={seed.scripts}", f"--first-port={port}"]
     began = time.monotonic()
     done = subprocess.run([*TIED, *command], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     if done.returncode:
