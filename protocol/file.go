@@ -19,7 +19,7 @@ type FilePart struct {
 	Size uint64 // of the whole file
 	At   uint64 // where the part begins
 	Data []byte // at most MaxFilePart
-	// Uploaded is set if a client has uploaded the file again: the session's version at that time, as a binary vector.
+	// Uploaded is set for a day after a client has uploaded the file: a version of the session, as a binary vector.
 	// The receiver keeps the file when ops of that version are removed.
 	Uploaded []byte
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/vclock"
@@ -142,6 +143,33 @@ func TestFileOfSessionAhead(t *testing.T) {
 	}
 	if left, err := edge.TidyFiles("default", "s"); left != 1 || err != nil {
 		t.Errorf("%d files are left, %v, want one", left, err)
+	}
+}
+
+// The upload has seen the redaction, although the store of the edge has not.
+func TestUploadToSessionAheadWaitsForItsMessage(t *testing.T) {
+	t.Parallel()
+	core := withSession(t)
+	write(t, core, "s", session.Append{Messages: []session.Draft{{ID: "pin", Role: "user", Content: []byte(`"1234"`)}}})
+	write(t, core, "s", session.RedactMessage{ID: "pin"})
+	err := core.Update(t.Context(), func(tx session.Tx) error {
+		version, err := session.Vector(tx, "default", "s")
+		if err == nil {
+			_, err = retention.Scrub(tx, "default", "s", version, 100)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	edge, link, _ := newEdge(t, core, 2*uplink.AheadOps, t.TempDir())
+	bringAhead(t, edge, link)
+	if _, err := edge.Files().PutFile(t.Context(), "default", "s", strings.NewReader("a photo"), ""); err != nil {
+		t.Fatal(err)
+	}
+	exchange(t, edge, core)
+	if list, err := edge.Files().Files(t.Context(), "default", "s"); len(list) != 1 || err != nil {
+		t.Errorf("the edge lists %v, %v, want the upload", list, err)
 	}
 }
 

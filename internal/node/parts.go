@@ -85,7 +85,8 @@ func (n *Node) openFiles() *filekeeper.Keeper {
 	return filekeeper.New(filekeeper.Config{
 		Node: c.Name, Dir: filepath.Join(c.Store.Dir, "files"), Edge: !isCore(n.role), Alone: n.role.Alone(), Cores: coreCount(n.role),
 		Largest: int64(c.Limits.FileBytes), Cache: uint64(c.Sync.FileCache), Reserve: c.Store.ReserveBytes,
-		ReadOnly: n.readOnly, History: c.Sync.History, Keys: c.Store.Keys, Volume: n.store, Modes: n.modes, Log: c.Log,
+		ReadOnly: n.readOnly, History: c.Sync.History, EraseWithin: c.EraseWithin,
+		Keys: c.Store.Keys, Volume: n.store, Modes: n.modes, Log: c.Log,
 	}, partHost{n})
 }
 

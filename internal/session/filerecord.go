@@ -8,12 +8,12 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// FileRecord has the facts about a file of a session that the stored ops do not show. Most files have no record.
+// FileRecord has the facts about a file of a session that the stored ops do not show. None of them is needed to remove the file.
 // A rebuild keeps these records, and an erasure deletes them with the session's other records.
 type FileRecord struct {
-	Emptied    vclock.Vector    // covers the ops that named the file, and were emptied by a removal, a redaction or a pruning
-	Uploaded   vclock.Vector    // the session's version when a client uploaded the file again; removing those ops spares the file
-	UploadedAt uint64           // when this node learnt of that upload, in milliseconds since 1970
+	// Uploaded covers the ops whose removal spares the file: those that its upload had seen, and later ones that did not name it.
+	Uploaded   vclock.Vector
+	UploadedAt uint64           // when this node learnt of the upload, in milliseconds since 1970
 	LeftOut    []LeftOutMessage // messages that name the file, and whose content this edge has left at the core
 }
 
@@ -49,7 +49,8 @@ func FileRecordAt(r Reader, space, session, file string) (FileRecord, error) {
 
 func decodeFileRecord(key, value []byte) (FileRecord, error) {
 	p := Unpacker{Rest: value}
-	rec := FileRecord{Emptied: p.Vector(), Uploaded: p.Vector(), UploadedAt: p.Uint()}
+	p.Vector() // release 0.6.0 keeps the emptied ops that named the file here
+	rec := FileRecord{Uploaded: p.Vector(), UploadedAt: p.Uint()}
 	for range p.Count() {
 		rec.LeftOut = append(rec.LeftOut, LeftOutMessage{Dot: p.Dot(), ID: p.Text()})
 	}
@@ -64,7 +65,7 @@ func ChangeFileRecords(tx Tx, space, session string, files []string, change func
 			return err
 		}
 		change(&rec)
-		b := rec.Uploaded.AppendBinary(rec.Emptied.AppendBinary(nil))
+		b := rec.Uploaded.AppendBinary(vclock.Vector{}.AppendBinary(nil))
 		b = binary.AppendUvarint(b, rec.UploadedAt)
 		b = binary.AppendUvarint(b, uint64(len(rec.LeftOut)))
 		for _, msg := range rec.LeftOut {

@@ -85,6 +85,9 @@ type Removals struct {
 // HasRemovals reports whether anything was removed from the session.
 func (m *Head) HasRemovals() bool { return m.Removals.Slot != 0 }
 
+// MayHaveRemoved is false if no op of the session is removed or redacted.
+func (m *Head) MayHaveRemoved() bool { return m.HasEdits || m.HasRemovals() }
+
 // WasCleared reports whether the session has a removal of all that its author had seen.
 func (m *Head) WasCleared() bool { return !m.Removals.LastClear.Dot.IsZero() }
 

@@ -19,8 +19,8 @@ import (
 )
 
 // A backup copies the files after the store, but must have those of the store's snapshot. So while it runs, the files that
-// were there at its beginning are neither freed nor evicted. An erasure, a clearing or a redaction does not wait. It hands
-// the open file to the backup, and then deletes the file.
+// were there at its beginning are neither freed nor evicted. An erased or removed file does not wait. The node hands
+// the open file to the backup, and then deletes the file. A file that was removed before the beginning is left out.
 
 const (
 	checkWait = 10 * time.Second // for a node that is still finding out which files it lacks
@@ -34,6 +34,7 @@ type backups struct {
 }
 
 type runningBackup struct {
+	began   time.Time                        // before the snapshot
 	listed  time.Time                        // when missing was complete; zero until then
 	changed map[files.Session]bool           // until then
 	missing map[protocol.File]bool           // files that the snapshot shows, and the disk lacked
@@ -109,7 +110,8 @@ func closeRead(content *files.Content) {
 // BeginBackup keeps the files for a backup until end is called. Call it before the backup takes its snapshot.
 func (k *Keeper) BeginBackup(to inventory.Backup) (end func()) {
 	bs := &k.backups
-	b := &runningBackup{changed: map[files.Session]bool{}, again: map[protocol.File]bool{}, handed: map[protocol.File]*files.Content{}}
+	b := &runningBackup{began: time.Now(), changed: map[files.Session]bool{},
+		again: map[protocol.File]bool{}, handed: map[protocol.File]*files.Content{}}
 	bs.mu.Lock()
 	defer bs.mu.Unlock()
 	if bs.running == nil {
@@ -245,6 +247,11 @@ type saving struct {
 // save reads a file twice, since a part that is in the backup cannot be taken back.
 func (s *saving) save(ctx context.Context, f protocol.File) error {
 	k := s.k
+	if at := k.spares.of(files.Session{Space: f.Space, ID: f.Session})[f.ID].removed; !at.IsZero() && at.Before(s.b.began) {
+		if removed, unsure, err := k.removedFiles(f.Space, f.Session, f.ID); len(removed) > 0 && !unsure || err != nil {
+			return err
+		}
+	}
 	err := k.disk.Check(f)
 	if errors.Is(err, files.ErrDamaged) && k.mendNow(ctx, f) {
 		err = k.disk.Check(f)

@@ -64,6 +64,7 @@ func TestBackupHasTheFilesOfItsMoment(t *testing.T) {
 			}
 			w := &duringBackup{do: func() {
 				f.must(c.method, c.path, c.body)
+				f.Files().EndStay("default", "s")
 				if f.Files().Look(t.Context(), "default", "s"); f.Files().Holds(photo) != c.waits {
 					t.Errorf("the file is on the disk during the backup: %v, want %v", !c.waits, c.waits)
 				}

@@ -174,8 +174,8 @@ func (k *Keeper) Answer(data []byte, reply string, publish func(subject string, 
 
 // take stores a part of a file of another node.
 func (k *Keeper) take(part protocol.FilePart) protocol.FileHeld {
-	if err := k.takeUpload(part); err != nil {
-		k.cfg.Log.Warn("repeated upload not recorded", fileAttrs(part.File), slog.Any("error", err))
+	if _, err := k.takeUpload(part); err != nil {
+		k.cfg.Log.Warn("upload not recorded", fileAttrs(part.File), slog.Any("error", err))
 		return protocol.FileHeld{File: part.File, Full: true}
 	}
 	_, before, _ := k.disk.Held(part.File) // a fault is met again below
@@ -203,7 +203,11 @@ func (k *Keeper) take(part protocol.FilePart) protocol.FileHeld {
 func (k *Keeper) give(ask protocol.FileAsk) protocol.Message {
 	part, size, err := k.disk.ReadPart(ask.File, int64(ask.At), ask.Most)
 	if err == nil {
-		return protocol.FilePart{File: ask.File, Size: uint64(size), At: min(ask.At, uint64(size)), Data: part}
+		given := protocol.FilePart{File: ask.File, Size: uint64(size), At: min(ask.At, uint64(size)), Data: part}
+		if ask.Most == 1 { // see learnUpload
+			given.Uploaded = k.uploadOf(ask.File)
+		}
+		return given
 	}
 	if k.seeks(ask.File) {
 		go func() { // other core nodes may have it

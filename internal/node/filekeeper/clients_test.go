@@ -212,6 +212,7 @@ func TestFilesGoWithTheirSession(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	f.Files().EndStay("default", "s")
 	if got := count(); got != 1 {
 		t.Errorf("%d files after a day, want the one that is named", got)
 	}

@@ -2,8 +2,11 @@ package filekeeper
 
 import (
 	"context"
+	"maps"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/files"
+	"github.com/causeway-sync/causeway/protocol"
 )
 
 // Grace is how long a file is kept that no message names.
@@ -16,4 +19,32 @@ func (k *Keeper) Disk() *files.Store { return k.disk }
 func (k *Keeper) Look(ctx context.Context, space, id string) {
 	k.Tidy(space, id)
 	k.FreeSpares(ctx)
+}
+
+// EndStay looks at a session as if its removed files had stayed for long enough.
+func (k *Keeper) EndStay(space, id string) {
+	k.Tidy(space, id)
+	at := files.Session{Space: space, ID: id}
+	k.tidying.Lock()
+	list := maps.Clone(k.spares.of(at))
+	for name, s := range list {
+		if !s.removed.IsZero() {
+			s.removed = s.removed.Add(-k.longestStay())
+			list[name] = s
+		}
+	}
+	k.spares.set(at, list)
+	k.tidying.Unlock()
+	k.Tidy(space, id)
+}
+
+// IsRemoved decides what a read of a file does, and reads the store through r.
+func (k *Keeper) IsRemoved(r session.Reader, f protocol.File) (bool, error) {
+	m, err := session.HeadAt(r, f.Space, f.Session)
+	if err != nil {
+		return false, err
+	}
+	src := &session.Source{Reader: r, Space: f.Space, Session: f.Session, Head: m}
+	removed, _, err := k.verdicts.removed(src, []string{f.ID}, k.graceBegan(), k.removedIn)
+	return len(removed) > 0, err
 }

@@ -106,6 +106,7 @@ type spare struct {
 	noticed time.Time
 	version vclock.Vector // of the session at that time
 	value   bool          // it holds large values
+	removed time.Time     // when the file was found removed, or zero; see [Keeper.stayOver]
 	last    bool          // see [fileNeed.lastWhole]; the bound spares it
 }
 
@@ -140,7 +141,8 @@ func (s *spares) set(at files.Session, list map[string]spare) {
 	}
 }
 
-// freeable returns the spare files that no backup needs, those of each session with the oldest first.
+// freeable returns the spare files that no backup needs, those of each session with the oldest first. A removed attachment
+// waits only for its time, after which its session is looked at.
 func (k *Keeper) freeable() map[files.Session][]spare {
 	k.spares.mu.Lock()
 	all := maps.Clone(k.spares.bySession)
@@ -148,7 +150,10 @@ func (k *Keeper) freeable() map[files.Session][]spare {
 	lists := map[files.Session][]spare{}
 	for at, list := range all {
 		for _, s := range list {
-			if !k.backups.need(files.Stored{Session: at, Entry: s.Entry}) {
+			if k.stayOver(s) {
+				k.Changed(at.Space, at.ID)
+			}
+			if (s.removed.IsZero() || s.value) && !k.backups.need(files.Stored{Session: at, Entry: s.Entry}) {
 				lists[at] = append(lists[at], s)
 			}
 		}
@@ -191,6 +196,13 @@ func (k *Keeper) FreeSpares(ctx context.Context) {
 			slog.String("session", at.ID), slog.Int("files", len(list)))
 		k.tidy(at.Space, at.ID, list)
 	}
+}
+
+// FreePruned removes those of some files that have become spare with pruned checkpoints. The caller has waited for the rule.
+func (k *Keeper) FreePruned(space, id string, names []string) {
+	k.Tidy(space, id)
+	list := slices.Collect(maps.Values(k.spares.of(files.Session{Space: space, ID: id})))
+	k.tidy(space, id, slices.DeleteFunc(list, func(s spare) bool { return !s.value || !slices.Contains(names, s.ID) }))
 }
 
 func (s spare) attachment() bool { return !s.value }

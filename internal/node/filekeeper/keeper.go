@@ -39,6 +39,8 @@ type Config struct {
 	Log     *slog.Logger
 	// ReadOnly reports whether the node may not write a space. It may be nil.
 	ReadOnly func(space string) bool
+	// EraseWithin is the time within which a removed file leaves the disk. It must be positive.
+	EraseWithin time.Duration
 }
 
 // Volume tells how much room the disk has. The node's store implements it.
@@ -94,11 +96,12 @@ type Keeper struct {
 	disk *files.Store
 	born time.Time
 
-	demands *demands
-	spares  spares
-	backups backups
-	tidying sync.Mutex   // one look at a session at a time
-	grown   atomic.Int64 // bytes stored since the last look
+	demands  *demands
+	spares   spares
+	backups  backups
+	verdicts verdicts
+	tidying  sync.Mutex   // one look at a session at a time
+	grown    atomic.Int64 // bytes stored since the last look
 
 	storing  atomic.Int64   // requests of clients that are storing a file now
 	scanned  atomic.Bool    // the disk was looked through since the start, so waiting is whole
@@ -117,11 +120,12 @@ type Keeper struct {
 	wanted  chan [2]string          // sessions whose files somebody is about to want
 	// fetching has a file that is fetched now; its channel is closed afterwards.
 	fetching map[protocol.File]chan struct{}
-	sought   map[protocol.File]bool      // files that another node asked for in vain lately
-	pinned   map[protocol.File]int       // files that clients are waiting for, which are not evicted
-	damaged  map[protocol.File]time.Time // with when edges were last asked for the file
-	offers   int                         // at an edge: offers of all files that were asked for and are not finished
-	lacks    string                      // at a core node: see [inventory.Holding.Lacks]
+	sought   map[protocol.File]bool          // files that another node asked for in vain lately
+	pinned   map[protocol.File]int           // files that clients are waiting for, which are not evicted
+	damaged  map[protocol.File]time.Time     // with when edges were last asked for the file
+	early    map[protocol.File]vclock.Vector // see [Keeper.recordEarly]
+	offers   int                             // at an edge: offers of all files that were asked for and are not finished
+	lacks    string                          // at a core node: see [inventory.Holding.Lacks]
 }
 
 // New returns the keeper of a node whose store has its final identity for this start. Run its [Keeper.Parts].
@@ -133,6 +137,7 @@ func New(cfg Config, n Node) *Keeper {
 		pinned: make(map[protocol.File]int), damaged: make(map[protocol.File]time.Time)}
 	k.disk = &files.Store{Dir: cfg.Dir, Keys: cfg.Keys, Room: k.roomFor, Damaged: k.foundDamaged,
 		Again: k.backups.storedAgain, Uploading: k.noteUpload}
+	k.verdicts.byFile, k.early = map[protocol.File]verdict{}, map[protocol.File]vclock.Vector{}
 	if !cfg.Edge {
 		k.enough = allCores
 	}

@@ -93,7 +93,8 @@ func (k *Keeper) sendIfNeeded(f files.Stored, tidied *files.Session) (needed boo
 		k.Tidy(f.Space, f.Session.ID)
 	}
 	removed, unsure, err := k.removedFiles(f.Space, f.Session.ID, f.File().ID)
-	if len(removed) > 0 && !unsure || err != nil || k.spares.has(f.File()) {
+	mayBeNamed := len(removed) > 0 && unsure
+	if err != nil || !mayBeNamed && (len(removed) > 0 || k.spares.has(f.File())) {
 		return false, err
 	}
 	return k.sendAgain(f.File())

@@ -14,43 +14,69 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/files"
-	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// A file goes with the last message or value that names it, when that is removed or redacted. Clients no longer get the file, and
-// it leaves the disk when the op is emptied. The store decides this, see [views.FileUses], so a copy that comes later goes too.
+// A file is removed if no intact op names it, and an op that may have named it is removed or redacted; see [views.FileUse].
+// That follows from the ops, so it also holds for a copy that comes later. Clients no longer get such a file. It stays on the
+// disk for a part of [Config.EraseWithin], because a message that names it may be on its way.
 
-// removedIn returns those of some files that only removed ops name. unsure says that an edge has left messages at the core,
-// and may never have seen which files they name.
-func (k *Keeper) removedIn(r session.Reader, space, id string, names ...string) (removed map[string]views.FileUse, unsure bool, err error) {
-	removed, err = views.FileUses(r, space, id, names, k.graceBegan())
-	maps.DeleteFunc(removed, func(_ string, use views.FileUse) bool { return !use.Removed() })
+// longestStay is how long a removed file stays on the disk, if there is room.
+func (k *Keeper) longestStay() time.Duration { return min(k.cfg.EraseWithin/4, filesGrace) }
+
+// stayOver reports whether a removed file is to leave the disk now. It never takes the room that writes need.
+func (k *Keeper) stayOver(s spare) bool {
+	return !s.removed.IsZero() && (time.Since(s.removed) >= k.longestStay() || k.spareRoom(0) < 0)
+}
+
+// inSession calls read with a session, whose head is nil if the session is absent.
+func (k *Keeper) inSession(space, id string, read func(*session.Source) error) error {
+	return k.node.View(func(r session.Reader) error {
+		m, err := session.HeadAt(r, space, id)
+		if err != nil {
+			return err
+		}
+		return read(&session.Source{Reader: r, Space: space, Session: id, Head: m})
+	})
+}
+
+// removedIn returns those of some files that are removed. unsure says that an edge has left messages at the core, and may
+// never have seen which files they name.
+func (k *Keeper) removedIn(src *session.Source, names []string) (removed []string, unsure bool, _ error) {
+	uses, err := views.FileUses(src, names, k.graceBegan())
+	removed = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !isRemoved(uses, name) })
 	if len(removed) == 0 || err != nil {
 		return nil, false, err
 	}
-	named, _, err := views.FilesNamed(r, space, id)
+	named, _, err := views.FilesNamed(src.Reader, src.Space, src.Session)
 	switch {
 	case errors.Is(err, session.ErrSessionExpired), errors.Is(err, session.ErrNoSession): // any file may be named
-		return nil, false, nil
+		return nil, true, nil
 	case errors.Is(err, session.ErrHistoryAway):
-		maps.DeleteFunc(removed, func(_ string, use views.FileUse) bool { return use.Intact })
 		return removed, true, nil
 	}
-	maps.DeleteFunc(removed, func(name string, _ views.FileUse) bool { return named[name] })
-	return removed, false, err
+	return slices.DeleteFunc(removed, func(name string) bool { return named[name] }), false, err
 }
 
-// removedFiles is removedIn for the node's store.
-func (k *Keeper) removedFiles(space, id string, names ...string) (removed map[string]views.FileUse, unsure bool, err error) {
-	err = k.node.View(func(r session.Reader) (err error) {
-		removed, unsure, err = k.removedIn(r, space, id, names...)
+func isRemoved(uses map[string]views.FileUse, name string) bool {
+	use, judged := uses[name]
+	return judged && use.Removed()
+}
+
+// removedFiles is removedIn for the node's store. It reads a whole session only after a change that concerns the files.
+func (k *Keeper) removedFiles(space, id string, names ...string) (removed []string, unsure bool, err error) {
+	if err := k.recordEarly(space, id); err != nil {
+		return nil, false, err
+	}
+	err = k.inSession(space, id, func(src *session.Source) (err error) {
+		removed, unsure, err = k.verdicts.removed(src, names, k.graceBegan(), k.removedIn)
 		return err
 	})
 	return removed, unsure, err
 }
 
-// refuseRemoved returns an error for a file that clients may no longer read. An edge fetches its old messages if it must.
+// refuseRemoved returns an error for a file that clients may no longer read. An edge first asks the core for what it may lack:
+// its old messages, or the upload of a file that it has never had.
 func (k *Keeper) refuseRemoved(ctx context.Context, f protocol.File) error {
 	removed, unsure, err := k.removedFiles(f.Space, f.Session, f.ID)
 	if len(removed) == 0 || err != nil {
@@ -61,31 +87,15 @@ func (k *Keeper) refuseRemoved(ctx context.Context, f protocol.File) error {
 			return err
 		}
 	}
+	if k.learnUpload(ctx, f) || unsure {
+		if removed, _, err = k.removedFiles(f.Space, f.Session, f.ID); len(removed) == 0 || err != nil {
+			return k.told(err)
+		}
+	}
 	return fmt.Errorf("%q: %w", f.ID, refusal.ErrNoFile)
 }
 
-// recallRemoved has a session looked at if an earlier run may have stopped between emptying an op and deleting its file.
-func (k *Keeper) recallRemoved(space, id string, entries []files.Entry) {
-	due, err := storeread.Value(k.node.View, func(r session.Reader) (bool, error) {
-		m, err := session.HeadAt(r, space, id)
-		if m == nil {
-			return false, err
-		}
-		for _, e := range entries {
-			rec, err := session.FileRecordAt(r, space, id, e.ID)
-			if err != nil || !rec.UploadedSince(k.graceBegan()).Includes(rec.Emptied) || len(rec.LeftOut) > 0 && (m.HasEdits || m.HasRemovals()) {
-				return true, err
-			}
-		}
-		return false, nil
-	})
-	if due || err != nil { // the look reports the error
-		k.Changed(space, id)
-		k.TidySoon()
-	}
-}
-
-// regainFiles gets the files back that a core node has removed and that a live op names again, until ctx ends.
+// regainFiles gets the files back that a core node may have deleted and that a live op names again, until ctx ends.
 // The op's writer does not send such a file by itself, because the core has confirmed the file before.
 func (k *Keeper) regainFiles(ctx context.Context) error {
 	asked := map[protocol.File]time.Time{}
@@ -97,27 +107,25 @@ func (k *Keeper) regainFiles(ctx context.Context) error {
 		for _, s := range k.ToCome().Sessions {
 			file := func(name string) protocol.File { return protocol.File{Space: s.Space, Session: s.Session, ID: name} }
 			due := slices.DeleteFunc(s.Files, func(name string) bool { return !asked[file(name)].IsZero() })
-			uses, err := k.usesOf(s.Space, s.Session, due...)
+			removals := false
+			err := k.inSession(s.Space, s.Session, func(src *session.Source) error {
+				removals = src.Head != nil && src.Head.MayHaveRemoved()
+				return nil
+			})
 			if err != nil {
 				k.prefetch.Failed(err)
 			}
+			if !removals {
+				continue
+			}
 			for _, name := range due {
 				asked[file(name)] = time.Now()
-				if !uses[name].WasRemoved() {
-					continue
-				}
 				if err := k.fetchWhole(ctx, file(name)); err != nil && ctx.Err() == nil {
 					k.cfg.Log.Debug("file that is named again not fetched", fileAttrs(file(name)), slog.Any("error", err))
 					k.askEdges(file(name))
 				}
 			}
 		}
-	})
-}
-
-func (k *Keeper) usesOf(space, id string, names ...string) (map[string]views.FileUse, error) {
-	return storeread.Value(k.node.View, func(r session.Reader) (map[string]views.FileUse, error) {
-		return views.FileUses(r, space, id, names, k.graceBegan())
 	})
 }
 

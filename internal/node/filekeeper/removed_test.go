@@ -1,8 +1,10 @@
 package filekeeper_test
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"iter"
 	"math"
 	"strings"
 	"testing"
@@ -52,14 +54,61 @@ func (f *fileNode) commit(do func(tx session.Tx, version vclock.Vector) error) {
 	}
 }
 
-// redact redacts a message and empties its op, without telling the keeper of the second step.
+// redact redacts a message and empties its op, as the sweep does.
 func (f *fileNode) redact(message string) {
 	f.t.Helper()
 	f.write("DELETE", "/messages/"+message, "")
+	f.empty()
+}
+
+func (f *fileNode) empty() {
+	f.t.Helper()
+	f.Files().BeforeEmptying("default", "s")
 	f.commit(func(tx session.Tx, version vclock.Vector) error {
 		_, err := retention.Scrub(tx, "default", "s", version, 100)
 		return err
 	})
+}
+
+func (f *fileNode) say(message string) {
+	f.t.Helper()
+	f.write("POST", "/messages", fmt.Sprintf(`{"id":%q,"role":"user","content":"hello"}`, message))
+}
+
+// takeFrom applies the ops of another node, as they are there now.
+func (f *fileNode) takeFrom(other *fileNode) {
+	f.t.Helper()
+	held, err := f.Held("default", "")
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	other.commit(func(tx session.Tx, _ vclock.Vector) error {
+		frames, _, _, err := replica.Missing(tx, "default", held, replica.Budget{Ops: 100, Bytes: 1 << 20})
+		if err != nil {
+			return err
+		}
+		_, refused, err := f.Ingest(f.t.Context(), frames, nil)
+		return errors.Join(append(refused, err)...)
+	})
+}
+
+// endDay dates the upload of a file back.
+func (f *fileNode) endDay(content string) {
+	f.t.Helper()
+	f.commit(func(tx session.Tx, _ vclock.Vector) error {
+		return session.ChangeFileRecords(tx, "default", "s", []string{idOf(content)}, func(rec *session.FileRecord) {
+			rec.UploadedAt -= 2 * uint64(filekeeper.Grace.Milliseconds())
+		})
+	})
+}
+
+func (f *fileNode) serves(content string) bool {
+	return f.call("GET", filesPath+"/"+idOf(content), "").Code == 200
+}
+
+func (f *fileNode) otherSite() *fileNode {
+	f.t.Helper()
+	return openFilesNamed(f.t, "edge-2", node.Standalone{}, f.t.TempDir())
 }
 
 // push brings a file as an edge does.
@@ -74,12 +123,12 @@ func (f *fileNode) push(content string, uploaded []byte) {
 	<-answered
 }
 
-// wantFile checks whether clients see a file, and whether the file is on the disk after a look.
+// wantFile checks whether clients see a file, and whether the file is on the disk when a removed one would be gone.
 func (f *fileNode) wantFile(content string, want bool) {
 	f.t.Helper()
 	listed := strings.Contains(f.call("GET", filesPath, "").Body.String(), idOf(content))
-	served := f.call("GET", filesPath+"/"+idOf(content), "").Code == 200
-	f.Files().Tidy("default", "s")
+	served := f.serves(content)
+	f.Files().EndStay("default", "s")
 	if held := f.Files().Holds(fileOf(content)); listed != want || served != want || held != want {
 		f.t.Errorf("%q: listed %v, served %v, on the disk %v; want %v", content, listed, served, held, want)
 	}
@@ -100,11 +149,7 @@ func TestCopiesOfARemovedFileStayAway(t *testing.T) {
 	f.redact("m3")
 	f.commit(func(tx session.Tx, _ vclock.Vector) error { return merge.Rebuild(tx, "default", "s") })
 	f = f.restart()
-	for deadline := time.Now().Add(time.Minute); f.Files().Holds(fileOf("scan")); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("the start has not deleted the file")
-		}
-	}
+	f.wantFile("scan", false)
 	f.wantFile("shared", true)
 
 	f.push("scan", nil) // from a restored edge
@@ -117,6 +162,7 @@ func TestCopiesOfARemovedFileStayAway(t *testing.T) {
 		t.Errorf("another region lists the file: %v", err)
 	}
 
+	f.endDay("scan")
 	f.name("m4", "scan")
 	f.push("scan", nil)
 	f.wantFile("scan", true)
@@ -156,12 +202,189 @@ func TestRepeatedUploadWaitsForItsMessage(t *testing.T) {
 	f.redact("m4")
 	f.wantFile("behind its message", false)
 
-	f.commit(func(tx session.Tx, _ vclock.Vector) error {
-		return session.ChangeFileRecords(tx, "default", "s", []string{idOf("before")}, func(rec *session.FileRecord) {
-			rec.UploadedAt -= 2 * uint64(filekeeper.Grace.Milliseconds())
+	f.attach("m5", "long ago")
+	f.write("POST", "/files", "long ago")
+	f.endDay("long ago")
+	f.redact("m5")
+	f.wantFile("long ago", false)
+}
+
+func TestUploadKeepsItsDayWhenOtherWritesAreRemoved(t *testing.T) {
+	t.Parallel()
+	for name, remove := range map[string]func(*fileNode){
+		"redacted":  func(f *fileNode) { f.write("DELETE", "/messages/later", "") },
+		"compacted": func(f *fileNode) { f.write("POST", "/compact", `{"replaces":["later"],"messages":[]}`) },
+		"cleared":   func(f *fileNode) { f.write("POST", "/clear", "") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := openFiles(t)
+			f.commit(func(tx session.Tx, _ vclock.Vector) error { return session.SetRemovesInPlace(tx, true) })
+			f.push("from an old release", nil)
+			f.say("earlier")
+			f.redact("earlier")
+			f.write("POST", "/files", "waiting")
+			f.attach("later", "another")
+			remove(f)
+			f.wantFile("waiting", true)
+			f.empty()
+			f = f.restart()
+			f.wantFile("waiting", true)
+			f.wantFile("from an old release", true)
+			f.wantFile("another", false)
+
+			f.endDay("waiting") // an offline edge may still name it
+			f.wantFile("waiting", true)
+			f.name("own", "waiting")
+			f.redact("own")
+			f.wantFile("waiting", false)
 		})
-	})
-	f.wantFile("before", false)
+	}
+}
+
+// The other site's message arrives emptied, so the node cannot tell which files it named.
+func TestUploadThatMayBeRemovedIsKeptOrRefused(t *testing.T) {
+	t.Parallel()
+	f := openFiles(t)
+	f.write("POST", "/files", "soon")
+	f.write("POST", "/files", "late")
+	other := f.otherSite()
+	other.attach("m1", "soon")
+	other.redact("m1")
+	f.takeFrom(other)
+	if f.Files().Look(t.Context(), "default", "s"); f.serves("soon") || f.serves("late") {
+		t.Error("a file is served that a redacted message may have named")
+	}
+	f.name("m2", "soon")
+	f.wantFile("soon", true)
+	f.wantFile("late", false)
+
+	content := fmt.Sprintf(`[{"type":"file","file":{"file_id":%q}}]`, idOf("late"))
+	for _, r := range [][3]string{{"POST", "", `{"id":"m3","role":"user","content":` + content + `}`}, {"PATCH", "/m2", `{"content":` + content + `}`}} {
+		w := f.call(r[0], "/v1/spaces/default/sessions/s/messages"+r[1], r[2])
+		if w.Code != 422 || !strings.Contains(w.Body.String(), "upload it again") {
+			t.Errorf("%s that names the deleted file: %d %s", r[0], w.Code, w.Body)
+		}
+	}
+	if page := f.call("GET", "/v1/spaces/default/sessions/s/messages", "").Body.String(); strings.Contains(page, idOf("late")) {
+		t.Errorf("a refused message is stored: %s", page)
+	}
+	f.attach("m3", "late")
+	f.wantFile("late", true)
+	f.name("m4", "of another node")
+}
+
+func TestCopyStaysAwayFromANodeThatNeverSawItsMessage(t *testing.T) {
+	t.Parallel()
+	f := openFiles(t)
+	other := f.otherSite()
+	other.attach("m1", "scan")
+	other.redact("m1")
+	f.takeFrom(other)
+	f.push("scan", nil)
+	f.wantFile("scan", false)
+
+	version, err := f.Held("default", "s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.push("scan", nil)
+	f.Files().Tidy("default", "s")
+	f.push("scan", version.AppendBinary(nil)) // a client has uploaded it again
+	f.Files().Look(t.Context(), "default", "s")
+	f.Files().Look(t.Context(), "default", "s")
+	f.wantFile("scan", true)
+}
+
+// The node has lost what it knew of the file in a restart, and no op names the file.
+func TestValueWithoutAnOpWaitsForNoMessage(t *testing.T) {
+	t.Parallel()
+	f := openFiles(t)
+	value := "causeway values " + strings.Repeat("0", 64) + "\n"
+	f.push(value+"1", nil)
+	f.write("POST", "/files", value+"2")
+	f.Files().Look(t.Context(), "default", "s")
+	if stray, uploaded := f.Files().Holds(fileOf(value+"1")), f.Files().Holds(fileOf(value+"2")); stray || !uploaded {
+		t.Errorf("on the disk: the value %v, the upload %v; want only the upload", stray, uploaded)
+	}
+
+	f.push(value+"3", nil)
+	f.say("m1")
+	f.redact("m1")
+	f.wantFile(value+"3", false) // also while the rule for spare files waits for an edge
+}
+
+func TestBackupLeavesOutARemovedFile(t *testing.T) {
+	t.Parallel()
+	f := openFiles(t)
+	f.attach("m1", "redacted scan")
+	f.attach("m2", "scan that is named again")
+	f.redact("m1")
+	f.redact("m2")
+	f.name("m3", "scan that is named again")
+	var saved bytes.Buffer
+	if err := f.Backup(t.Context(), &saved, false); err != nil {
+		t.Fatal(err)
+	}
+	if has := saved.String(); strings.Contains(has, "redacted scan") || !strings.Contains(has, "scan that is named again") {
+		t.Error("want only the named file in the backup")
+	}
+}
+
+// countingReader counts the records that are read.
+type countingReader struct {
+	session.Reader
+	records *int
+}
+
+func (r countingReader) Get(key []byte) ([]byte, error) {
+	*r.records++
+	return r.Reader.Get(key)
+}
+
+func (r countingReader) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
+	return func(yield func(session.Entry, error) bool) {
+		for e, err := range r.Reader.Scan(prefix, from, reverse) {
+			*r.records++
+			if !yield(e, err) {
+				return
+			}
+		}
+	}
+}
+
+func TestReadOfAFileDoesNotScanTheSession(t *testing.T) {
+	t.Parallel()
+	f := openFiles(t)
+	f.write("POST", "/files", "waiting")
+	f.attach("m1", "named")
+	f.attach("m2", "redacted")
+	message := fmt.Sprintf(`{"role":"user","content":%q}`, idOf("mentioned"))
+	for range 10 {
+		f.write("POST", "/messages", `{"messages":[`+strings.Repeat(message+",", 99)+message+`]}`)
+	}
+	f.redact("m2")
+	for content, want := range map[string]bool{"waiting": false, "named": false, "redacted": true, "unknown": true} {
+		f.serves(content)
+		f.say("after-" + content)
+		records := 0
+		err := f.View(func(r session.Reader) error {
+			removed, err := f.Files().IsRemoved(countingReader{r, &records}, fileOf(content))
+			if removed != want {
+				t.Errorf("%s: removed %v, want %v", content, removed, want)
+			}
+			return err
+		})
+		t.Logf("%s: %d records", content, records)
+		if err != nil || records > 12 {
+			t.Errorf("%s: the second read took %d records of a session with 1,000 messages, %v", content, records, err)
+		}
+	}
+	f.write("DELETE", "/messages/m1", "")
+	f.name("m3", "redacted")
+	if f.serves("named") || !f.serves("redacted") {
+		t.Error("a read has missed a redaction or a new message")
+	}
 }
 
 // The first upload was at another node, and this node has never fetched the file.
@@ -169,14 +392,7 @@ func TestUploadThatRepeatsAnotherNodesWaitsForItsMessage(t *testing.T) {
 	t.Parallel()
 	f, other := openFiles(t), openFilesNamed(t, "edge-2", node.Standalone{}, t.TempDir())
 	other.attach("m1", "scan")
-	other.commit(func(tx session.Tx, _ vclock.Vector) error {
-		frames, _, _, err := replica.Missing(tx, "default", vclock.Vector{}, replica.Budget{Ops: 100, Bytes: 1 << 20})
-		if err != nil {
-			return err
-		}
-		_, refused, err := f.Ingest(t.Context(), frames, nil)
-		return errors.Join(append(refused, err)...)
-	})
+	f.takeFrom(other)
 	f.write("POST", "/files", "scan")
 	f.redact("m1")
 	f.wantFile("scan", true)

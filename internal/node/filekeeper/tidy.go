@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/files"
@@ -21,13 +22,15 @@ const (
 	filesLook  = 10 * time.Second // between looks at sessions that have changed
 	filesGrace = 24 * time.Hour   // for a file that no message names, and for an upload that stopped
 	filesFirst = time.Hour        // after the start until all sessions with files are read, which a start should not do
+
+	valueHeadBytes = 512 // are enough for [large.IsFile]
 )
 
 // keepFiles removes files that are not needed, until ctx ends. It looks at all sessions each day, and at those that
 // have changed in between.
 func (k *Keeper) keepFiles(ctx context.Context) error {
 	all := time.Now().Add(filesFirst)
-	tick := time.NewTicker(filesLook)
+	tick := time.NewTicker(min(filesLook, k.longestStay()/2))
 	defer tick.Stop()
 	for {
 		var err error
@@ -93,7 +96,17 @@ func (k *Keeper) recall(space, id string) error {
 		}
 	}
 	damaged, other := k.disk.ListDamaged(space, id)
-	k.recallRemoved(space, id, slices.Concat(entries, damaged))
+	unread := k.inSession(space, id, func(src *session.Source) error {
+		uses, err := views.FileUses(src, idsOf(slices.Concat(entries, damaged)), k.graceBegan())
+		if slices.ContainsFunc(slices.Collect(maps.Values(uses)), views.FileUse.Removed) {
+			k.Changed(space, id)
+			k.TidySoon()
+		}
+		return err
+	})
+	if unread != nil { // the look reports the error
+		k.Changed(space, id)
+	}
 	for _, e := range damaged {
 		k.noteDamaged(protocol.File{Space: space, Session: id, ID: e.ID})
 	}
@@ -111,13 +124,13 @@ func (k *Keeper) Changed(space string, sessions ...string) {
 	}
 }
 
-// Tidy removes the files of a session that were erased, cleared or redacted, and notes those that have become spare.
+// Tidy removes the files of a session that were erased or have stayed long enough, and notes those that have become spare.
 func (k *Keeper) Tidy(space, id string) { k.tidy(space, id, nil) }
 
 // tidy is Tidy, and also removes the listed files if they are still spare.
 func (k *Keeper) tidy(space, id string, free []spare) {
 	// Stale also without a finished file: abandoned uploads count against the session's limit.
-	if err := errors.Join(k.dropUnneeded(space, id, free), k.disk.Stale(space, id, filesGrace)); err != nil {
+	if err := errors.Join(k.recordEarly(space, id), k.dropUnneeded(space, id, free), k.disk.Stale(space, id, filesGrace)); err != nil {
 		k.cfg.Log.Warn("files of a session not looked through", slog.String("space", space), slog.String("session", id), slog.Any("error", err))
 	}
 }
@@ -149,34 +162,44 @@ func (k *Keeper) dropUnneeded(space, id string, free []spare) error {
 	if len(damaged) > 0 {
 		defer k.mending.Ring()
 	}
-	parts = slices.DeleteFunc(parts, func(e files.Entry) bool { return !need.referred[e.ID] && !need.emptied(e.ID) })
+	parts = slices.DeleteFunc(parts, func(e files.Entry) bool { return !need.referred[e.ID] && !need.removed(e.ID) })
 	before, now, last := k.spares.of(at), time.Now(), need.lastWhole(entries)
 	after := map[string]spare{}
 	for _, e := range slices.Concat(entries, damaged, parts) {
 		f, age := protocol.File{Space: space, Session: id, ID: e.ID}, now.Sub(e.Since)
 		s, was := before[e.ID]
-		known := was && s.Since.Equal(e.Since)
-		// An edge that cannot read all messages deletes only a copy that it could fetch again.
-		emptied := need.emptied(e.ID) && inUse[f] == 0 && (need.known || need.away && !e.Waits)
-		if known {
+		known := was && s.Since.Equal(e.Since) && (s.removed.IsZero() || need.removed(e.ID))
+		if !known {
+			stray := !need.referred[e.ID] && !need.named[e.ID] && k.strayValue(f) // its op may be on its way, so the bound spares it
+			s = spare{noticed: now, version: need.version, value: need.referred[e.ID] || stray, last: stray}
+		}
+		if known || s.value {
 			age = math.MaxInt64
-		} else {
-			s = spare{noticed: now, version: need.version, value: need.referred[e.ID]}
 		}
 		s.Entry, s.last = e, last[e.ID] || s.last && !need.referred[e.ID]
+		// An edge that cannot read all messages deletes only a copy that it could fetch again.
+		removed := need.removed(e.ID) && (need.known || need.away && !e.Waits)
+		if removed && s.removed.IsZero() {
+			s.removed = now
+		}
+		// No message can take up the file of a removed value, so that file need not stay.
+		due := removed && (need.referred[e.ID] || known && k.stayOver(s))
 		switch {
-		case emptied:
+		case due && inUse[f] == 0:
 			err = errors.Join(err, k.drop(at, e))
-		case known && !need.known && !need.named[e.ID]:
+		case known && !need.known && !need.named[e.ID] || removed && (!s.value || !need.known || inUse[f] > 0):
 			after[e.ID] = s
+			if removed && k.cfg.Edge { // removed content need not travel
+				k.forget(f)
+			}
 		case need.keeps(e.ID, age) || inUse[f] > 0:
 			if was && e.Waits { // it counts again, or a write waits for it
 				k.stored(f, e.Size)
 			}
-			if inUse[f] > 0 && !need.named[e.ID] || need.emptied(e.ID) {
+			if inUse[f] > 0 && !need.named[e.ID] || need.removed(e.ID) {
 				k.Changed(space, id)
 			}
-		case need.uses[e.ID].Pending || known && slices.ContainsFunc(free, func(o spare) bool { return o.ID == e.ID }):
+		case known && slices.ContainsFunc(free, func(o spare) bool { return o.ID == e.ID }):
 			err = errors.Join(err, k.drop(at, e))
 		default:
 			if after[e.ID] = s; k.cfg.Edge { // the link has better things to carry
@@ -186,6 +209,16 @@ func (k *Keeper) dropUnneeded(space, id string, free []spare) error {
 	}
 	k.spares.set(at, after)
 	return err
+}
+
+// strayValue reports whether a file holds large values, and no client has uploaded it. Such a file waits for no message, also
+// if its ops are freed. A file that cannot be read counts as an attachment.
+func (k *Keeper) strayValue(f protocol.File) bool {
+	if rec, err := k.recordOf(f); err != nil || rec.UploadedAt != 0 {
+		return false
+	}
+	head, _, err := k.disk.ReadPart(f, 0, valueHeadBytes)
+	return err == nil && large.IsFile(head)
 }
 
 // drop deletes a listed file, unless it was stored again since.
@@ -215,13 +248,13 @@ type fileNeed struct {
 
 // keeps reports whether a file that was stored so long ago is needed. A young one may still be named by a message.
 func (n fileNeed) keeps(id string, age time.Duration) bool {
-	return n.named[id] || n.uses[id].Expired || !n.gone && (!n.known || age <= filesGrace && !n.referred[id] && !n.emptied(id))
+	return n.named[id] || n.uses[id].Expired || !n.gone && (!n.known || age <= filesGrace && !n.referred[id] && !n.removed(id))
 }
 
-// emptied reports whether a file is removed, and the ops that named it are emptied. A replaced value keeps its file as a spare.
-func (n fileNeed) emptied(id string) bool {
-	use := n.uses[id]
-	return use.Removed() && !use.Pending && !n.named[id] && !n.referred[id] && (!n.away || !use.Intact)
+// removed reports whether a file has gone with the ops that named it. A replaced value is not removed, but spare.
+func (n fileNeed) removed(id string) bool {
+	unindexed := n.referred[id] && n.uses[id].Named.IsEmpty() // its op is here, and may be intact
+	return isRemoved(n.uses, id) && !n.uses[id].Expired && !n.named[id] && !unindexed
 }
 
 // lastWhole returns the newest version that is here of each value whose current version is not.
@@ -241,8 +274,9 @@ func (n fileNeed) lastWhole(here []files.Entry) map[string]bool {
 
 // needOf reads which files a session needs. It finds out about removals only for the files in names.
 func (k *Keeper) needOf(space, id string, names ...string) (need fileNeed, err error) {
-	err = k.node.View(func(r session.Reader) (err error) {
-		if need.uses, err = views.FileUses(r, space, id, names, k.graceBegan()); err != nil {
+	err = k.inSession(space, id, func(src *session.Source) (err error) {
+		r := src.Reader
+		if need.uses, err = views.FileUses(src, names, k.graceBegan()); err != nil {
 			return err
 		}
 		need.named, need.gone, err = views.FilesNamed(r, space, id)

@@ -13,7 +13,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -27,12 +29,13 @@ import (
 // once to find the files that it needs, is taken back, and runs again when these are on the disk. A refused write
 // leaves no file, and no op is committed before its file is durable.
 type Writer struct {
-	files   *filekeeper.Keeper
-	packer  large.Packer
-	nonce   string                 // salts the files of commands without an idempotency key
-	needed  map[protocol.File]bool // by the present run of the commit; true: its op is new
-	written map[protocol.File]bool
-	storing func() // set between StoreFiles and SendFiles; ends [filekeeper.Keeper.Storing]
+	files     *filekeeper.Keeper
+	packer    large.Packer
+	nonce     string                 // salts the files of commands without an idempotency key
+	needed    map[protocol.File]bool // by the present run of the commit; true: its op is new
+	written   map[protocol.File]bool
+	unsettled map[protocol.File]bool // attachments of new messages that may be deleted; see [filekeeper.Keeper.Claim]
+	storing   func()                 // set between StoreFiles and SendFiles; ends [filekeeper.Keeper.Storing]
 
 	kept keptFiles
 }
@@ -271,12 +274,14 @@ func filesOf(op *session.Op) iter.Seq[protocol.File] {
 // Reset forgets what [Writer.Note] was told. Each run of the commit begins with it.
 func (w *Writer) Reset() {
 	clear(w.needed)
+	clear(w.unsettled)
 	clear(w.kept.cleared)
 }
 
 // Note takes the files of a command that was carried out in the commit.
 func (w *Writer) Note(cmd *session.Command, a *writes.Answer) {
 	w.noteKept(cmd, a)
+	w.noteAttachments(cmd, a)
 	for i := range a.Ops {
 		if put, ok := a.Ops[i].Body.(session.Put); ok && !anyMarked(put.Content, put.ToolCalls, put.Metadata, put.More) {
 			continue
@@ -285,6 +290,29 @@ func (w *Writer) Note(cmd *session.Command, a *writes.Answer) {
 			// The first try may have gone to another node, whose file has not reached the core. A retry has the same bytes.
 			_, packed := w.packer.Files[f.ID]
 			put(&w.needed, f, w.needed[f] || !a.Replayed || packed && a.Ops[i].Dot.Origin != a.Grown.Origin)
+		}
+	}
+}
+
+// noteAttachments finds the attachments of new messages that the node lacks, or is about to delete.
+func (w *Writer) noteAttachments(cmd *session.Command, a *writes.Answer) {
+	if _, late := cmd.Do.(session.CarryLate); late || a.Replayed { // those are stored already
+		return
+	}
+	for i := range a.Ops {
+		op := &a.Ops[i]
+		message, _ := op.Body.(session.Put)
+		content := message.Content
+		if edit, edits := op.Body.(session.Edit); edits {
+			content = edit.Content
+		}
+		if !fileindex.MayName(content) {
+			continue
+		}
+		for _, id := range modelapi.FilesIn(content) {
+			if f := (protocol.File{Space: op.Space, Session: op.Session, ID: id}); protocol.ValidFileID(id) && !w.files.Settled(f) {
+				put(&w.unsettled, f, true)
+			}
 		}
 	}
 }
@@ -311,7 +339,7 @@ func (w *Writer) lacking() (list []protocol.File) {
 // not on the disk: the caller then calls [Writer.StoreFiles] and runs the transaction again. from is the session that
 // the write was addressed to.
 func (w *Writer) Ready(ctx context.Context, from string) error {
-	if w.storing == nil && len(w.lacking()) > 0 {
+	if w.storing == nil && len(w.lacking())+len(w.unsettled) > 0 {
 		return ErrFilesFirst
 	}
 	// Other values than in the first run are rare: they come from a Redis command that builds on what another client has
@@ -319,17 +347,32 @@ func (w *Writer) Ready(ctx context.Context, from string) error {
 	return w.store(ctx, from, false)
 }
 
-// StoreFiles writes the files that the first run needed. [Writer.SendFiles] must follow, also after an error.
+// StoreFiles writes the files that the first run needed, and checks its attachments.
+// [Writer.SendFiles] must follow, also after an error.
 func (w *Writer) StoreFiles(ctx context.Context, from string) error {
 	w.storing = w.files.Storing()
+	for f := range w.unsettled {
+		w.pin(f)
+		if err := w.files.Claim(ctx, f); err != nil {
+			return err
+		}
+	}
 	return w.store(ctx, from, true)
+}
+
+// pin keeps a file on the disk until [Writer.SendFiles].
+func (w *Writer) pin(f protocol.File) {
+	done, unpin := w.storing, w.files.Pin(f)
+	w.storing = func() {
+		unpin()
+		done()
+	}
 }
 
 // store writes the lacking files to the disk.
 func (w *Writer) store(ctx context.Context, from string, mayWait bool) error {
 	for _, f := range w.lacking() {
-		done, unpin := w.storing, w.files.Pin(f) // the file may be that of a replaced value, which is about to be freed
-		w.storing = func() { unpin(); done() }
+		w.pin(f) // the file may be that of a replaced value, which is about to be freed
 		if _, kept := w.kept.sources[f]; kept {
 			if err := w.copyKept(ctx, f, mayWait); err != nil {
 				return err
@@ -343,11 +386,6 @@ func (w *Writer) store(ctx context.Context, from string, mayWait bool) error {
 		size, readers := 0, make([]io.Reader, len(content))
 		for i, part := range content {
 			size, readers[i] = size+len(part), bytes.NewReader(part)
-		}
-		if mayWait {
-			if err := w.files.NoteValue(ctx, f); err != nil {
-				return err
-			}
 		}
 		if err := w.files.Store(f, io.MultiReader(readers...), int64(size)); err != nil {
 			return err

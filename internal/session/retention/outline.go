@@ -3,6 +3,7 @@ package retention
 import (
 	"crypto/sha256"
 	"fmt"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
@@ -32,6 +33,19 @@ func Outline(r session.Reader, op session.Op) ([]byte, error) {
 func outlinable(op *session.Op) bool {
 	put, ok := op.Body.(session.Put)
 	return ok && len(put.Content) >= MinOutlined && modelapi.RoleFor(put.Role) != modelapi.System
+}
+
+// noteLeftOut records the files of an op, if an edge can leave the op's content at the core.
+func noteLeftOut(tx session.Tx, op *session.Op) error {
+	if !outlinable(op) {
+		return nil
+	}
+	return session.ChangeFileRecords(tx, op.Space, op.Session, session.FilesOfOp(op), func(rec *session.FileRecord) {
+		msg := session.LeftOutMessage{Dot: op.Dot, ID: session.MessageID(op)}
+		if !slices.Contains(rec.LeftOut, msg) {
+			rec.LeftOut = append(rec.LeftOut, msg)
+		}
+	})
 }
 
 // IdleSince reports whether a session was last written to before a time, in milliseconds since 1970.

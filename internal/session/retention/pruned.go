@@ -13,8 +13,8 @@ import (
 
 // Pruning is the progress of freeing the checkpoints that an op has pruned; see [session.PrunesFor].
 type Pruning struct {
-	Slot  uint64 // the last one that was examined
-	Files bool   // the last step has freed ops that named files
+	Slot  uint64   // the last one that was examined
+	Files []string // that the ops of the last step named
 	More  bool
 }
 
@@ -85,12 +85,7 @@ func (f *freeing) prune(n session.Replacement, p *Pruning, seen vclock.Vector, k
 	if counts, err := f.counts(&op); counts || err != nil {
 		return err
 	}
-	files, err := noteEmptied(f.tx, &op)
-	if err != nil {
-		return err
-	}
-	f.left -= files
-	p.Files = p.Files || files > 0
+	p.Files = append(p.Files, session.FilesOfOp(&op)...)
 	return free(f.tx, op, rec)
 }
 

@@ -15,7 +15,6 @@ type Scrubbed struct {
 	Ops    int
 	Since  uint64 // when the first of them was removed, in milliseconds since 1970
 	Values bool   // some of them may have been shown in the session's context or conflicts
-	Files  bool   // some of them may have named files
 	More   bool   // the limit has ended the work
 }
 
@@ -168,12 +167,7 @@ func (s *scrubbing) empty(op session.Op, fate session.Fate) error {
 	if err != nil {
 		return err
 	}
-	files, err := noteEmptied(s.tx, &op)
-	if err != nil {
-		return err
-	}
-	s.left -= files + len(rec.Bytes)/freeBytesEach
-	s.done.Files = s.done.Files || files > 0 || rec.Outline != nil
+	s.left -= len(rec.Bytes) / freeBytesEach
 	if x, edits := op.Body.(session.TextEdit); edits {
 		if err := texts.DropSaved(s.tx, s.Space, s.Session, x.Name); err != nil {
 			return err

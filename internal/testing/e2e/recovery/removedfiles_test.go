@@ -1,18 +1,56 @@
 package recovery
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
+// hastyCluster has a core node that deletes a removed file within seconds.
+func hastyCluster(t *testing.T, edges int) *e2etest.Cluster {
+	t.Helper()
+	c := e2etest.NewCluster(t, 0)
+	c.Core.End(t)
+	c.CoreConfig.Privacy.EraseWithin = config.Duration(10 * time.Second)
+	c.StartCore()
+	for i := range edges {
+		c.AddSite(fmt.Sprint("edge-", i+1))
+	}
+	return c
+}
+
+// The core has the upload's version, and no message names the file.
+func TestUploadIsReadAtAnotherEdgeAfterARemoval(t *testing.T) {
+	t.Parallel()
+	c := hastyCluster(t, 2)
+	e2etest.AwaitClearing(t, true, c.URLs()...)
+	first, second := c.Sites[0], c.Sites[1]
+	removed := e2etest.Attach(t, first.URL, "s", "removed")
+	awaitSent(t, first)
+	e2etest.Call(t, "POST", first.URL+e2etest.Sessions+"/s/clear", nil, 200, nil)
+	e2etest.Await(t, "the core to delete the file", func() bool { return e2etest.Stocks(t, c.CoreURL)[inventory.Files].Items == 0 })
+	upload, err := e2etest.Admin(t, first.URL, t.TempDir()).Session("default", "s").PutFile(t.Context(), strings.NewReader("waiting"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	awaitSent(t, first)
+	c.Converge("default", c.URLs()...)
+	if got := e2etest.Page(t, second.URL+e2etest.Sessions+"/s/files/"+upload.ID); got != "waiting" {
+		t.Errorf("the other edge serves %q", got)
+	}
+	e2etest.Call(t, "GET", second.URL+e2etest.Sessions+"/s/files/"+removed, nil, 404, nil)
+}
+
 // The core removes two files during a cut. The edge names one of them again, and uploads the other again.
 func TestRemovedFilesReachTheCoreAgain(t *testing.T) {
 	t.Parallel()
-	c := e2etest.NewCluster(t, 1)
+	c := hastyCluster(t, 1)
 	s := c.Sites[0]
 	e2etest.AwaitClearing(t, true, c.URLs()...)
 	named, uploaded := e2etest.Attach(t, s.URL, "s", "named"), e2etest.Attach(t, s.URL, "s", "uploaded")
