@@ -48,6 +48,9 @@ func TestWithinCountsFromEachFault(t *testing.T) {
 		"that hides nothing":       {"{at: 10s, permanent: true, partition: branch}", "20s", "ended at 1m0s"},
 		"the core stays down":      {"{at: 10s, for: 170s, stop: core-1}", "20s", "ended at 3m0s"},
 		"cut again at once":        {"{at: 62s, for: 118s, partition: shop}", "20s", "ended at 3m0s"},
+		"cut short for good":       {"{at: 62s, permanent: true, partition: shop}", "1m", "cannot be confirmed"},
+		"cut short for a while":    {"{at: 62s, for: 10s, partition: shop}", "1m", ""},
+		"cut for good afterwards":  {"{at: 3m, permanent: true, partition: shop}", "1m", ""},
 		"the backlog is destroyed": {"{at: 30s, for: 5s, wipe: shop}", "20s", ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -23,7 +23,8 @@ type Impact struct {
 	// are then no predictions.
 	Stretched string
 
-	length time.Duration // of the plan as it ran
+	length   time.Duration // of the plan as it ran
+	cutShort []Recovery    // of the edges that a fault has cut off for good while they were catching up
 }
 
 // Site is what one edge went through.
@@ -94,6 +95,13 @@ func Missed(x *Impact, e plan.Expect, h *check.History, facts map[string]int, at
 		if r.Took > within {
 			late = append(late, check.Violation{Check: plan.Expectation, Node: r.Slowest, At: r.From + r.Took,
 				Text: fmt.Sprintf("catching up took %v %s, want at most %v", r.CatchUp, r.occasion(), within)})
+		}
+	}
+	for _, r := range x.cutShort {
+		if r.Took <= within { // else it is reported above
+			late = append(late, check.Violation{Check: plan.Expectation, Node: r.Slowest, At: r.From + r.Took,
+				Text: fmt.Sprintf("within: %v cannot be confirmed, because a fault that never ends cut the site off while it was catching up %s",
+					within, r.occasion())})
 		}
 	}
 	if x.Stretched != "" && (len(late) > 0 || len(x.Recoveries) == 0 && h.Settled > h.Healed+within) {

@@ -44,6 +44,7 @@ type Meter struct {
 	catchUps []*catchUp // one for each moment at which faults or the calls end, ascending
 	begun    int        // of catchUps
 	open     []*catchUp
+	cutShort map[int]Recovery // by edge: the catch-up that a fault has interrupted, until the edge begins another
 }
 
 // catchUp is the measurement that follows the end of faults.
@@ -63,7 +64,7 @@ type member struct {
 // New returns a meter for a run that is about to begin.
 func New(p *plan.Plan, cluster Cluster) *Meter {
 	m := &Meter{plan: p, cluster: cluster, sites: make([]Site, len(p.Nodes)), joined: make([]bool, len(p.Nodes)),
-		changes: []time.Duration{p.Length}}
+		changes: []time.Duration{p.Length}, cutShort: map[int]Recovery{}}
 	for i, n := range p.Nodes {
 		m.sites[i].Name = n.Name
 		m.changes = append(m.changes, n.Join)
@@ -103,6 +104,7 @@ func (m *Meter) Look(now time.Duration) {
 		for node, group := range m.groups {
 			if group != alone {
 				c.members = append(c.members, &member{node: node})
+				delete(m.cutShort, node)
 			}
 		}
 		m.open = append(m.open, c)
@@ -144,6 +146,9 @@ func (m *Meter) advance(c *catchUp, holds []*Holdings, now time.Duration) (over 
 	}
 	for _, x := range byGroup[alone] {
 		m.record(c, x)
+		if n := &m.plan.Nodes[x.node]; !x.done && !n.Core {
+			m.cutShort[x.node] = Recovery{CatchUp: x.time, From: c.From, Slowest: n.Name, afterCalls: c.afterCalls}
+		}
 	}
 	c.members = slices.DeleteFunc(c.members, func(x *member) bool { return m.groups[x.node] == alone })
 	owed := map[int]map[protocol.Feed]vclock.Seq{}
@@ -237,6 +242,9 @@ func (m *Meter) End() *Impact {
 		if !m.plan.Nodes[i].Core {
 			site.Sent, site.Received = m.cluster.Traffic(i)
 			impact.Sites = append(impact.Sites, site)
+		}
+		if r, ok := m.cutShort[i]; ok && m.groups[i] == alone {
+			impact.cutShort = append(impact.cutShort, r)
 		}
 	}
 	for _, c := range m.catchUps[:m.begun] {
