@@ -71,8 +71,9 @@ func (n *node) checkOwnShown(c *check.Call) {
 	if wrote.IsEmpty() || c.Do != check.Read || n.fell > 0 || n.clone != nil || n.remade > 0 || n.rotten {
 		return
 	}
+	n.w.judged["a node shows what it has acknowledged (I6)"]++
 	shown, _ := versionOf(c.Seen.Version)
-	if (c.Seen.Gone == "unknown" || c.Seen.Gone == "" && !shown.Includes(wrote)) && !n.w.anyDestroyed() {
+	if (c.Seen.Gone == "unknown" || c.Seen.Gone == "" && !shown.Includes(wrote)) && len(n.w.lostIn(topic{c.Space, c.Session})) == 0 {
 		n.w.problem("a node shows what it has acknowledged (I6)", n.lane, "%s of %s is shown at %q, without %s",
 			c.Session, c.Space, c.Seen.Version, wrote)
 	}

@@ -27,6 +27,7 @@ func (w *world) checkReadable(n *node, ops []session.Op) {
 	if write == nil {
 		return
 	}
+	w.judged[readableAtCore]++
 	for _, f := range valueFiles(ops...) {
 		w.facts["value_at_core"]++
 		w.values.atCore = append(w.values.atCore, promisedFile{f, write.At})
@@ -65,6 +66,7 @@ func (w *world) checkValuesRemote(n *node, files []protocol.File) {
 				regions++
 			}
 		}
+		w.judged["level remote means that two regions have it"]++
 		if regions < 2 {
 			w.problem("level remote means that two regions have it", n.lane, "%d regions have the large value %.16s", regions, f.ID)
 		}

@@ -160,6 +160,7 @@ func (h *uplinkHost) checkResent(facts []protocol.Fact) {
 		switch f := f.(type) {
 		case protocol.AttachGranted:
 			if a.shareOps() {
+				h.n.w.judged[attachMovesNothing]++
 				h.n.w.facts["attach_judged"]++
 			}
 		case protocol.Resending:

@@ -52,7 +52,7 @@ func (n *node) noteCarried(tx session.Reader, from topic, ops []session.Op) erro
 			continue
 		}
 		if c.Do == check.Append && c.Values[0].Value == "" {
-			c.Values[0].Value = w.redactedValue(from, c.Values[0].ID, ops[i:])
+			c.Values[0].Value = w.redactedValue(from, &ops[i], ops[i:])
 		}
 		n.carrying = append(n.carrying, carriedOp{add(c), ops[i]})
 	}
@@ -61,7 +61,8 @@ func (n *node) noteCarried(tx session.Reader, from topic, ops []session.Op) erro
 
 // redactedValue returns the original value of a message that was copied without its content. It returns "", which the checkers
 // refuse, unless one of the later copies redacts that message.
-func (w *world) redactedValue(from topic, id string, later []session.Op) string {
+func (w *world) redactedValue(from topic, copied *session.Op, later []session.Op) string {
+	id := session.MessageID(copied)
 	redacted := slices.ContainsFunc(later, func(op session.Op) bool {
 		redact, _ := op.Body.(session.Redact)
 		return redact.Message == id
@@ -71,7 +72,9 @@ func (w *world) redactedValue(from topic, id string, later []session.Op) string 
 	}
 	for _, write := range w.ledger.Writes() {
 		for _, op := range write.Ops {
-			if op.Space == from.space && session.MessageID(&op.Op) == id {
+			// The id of a message with a key depends on the session, so the copy has another one.
+			sameKey := op.Session == from.id && op.Key != "" && op.Key == copied.Key && op.KeyIndex == copied.KeyIndex
+			if original := session.MessageID(&op.Op); op.Space == from.space && (original == id || original != "" && sameKey) {
 				return ledger.ValuesOf(&op.Op)[0]
 			}
 		}
@@ -139,6 +142,7 @@ func (n *node) checkAllCarried(end *session.Op) {
 		if id == "" || op.Space != end.Space || op.Session != end.Session || !end.Deps.Covers(op.Dot) || op.Write.Excuse != nil {
 			continue
 		}
+		n.w.judged["what came too late is kept"]++
 		explained := slices.ContainsFunc(n.w.ledger.Writes(), func(write *ledger.Write) bool {
 			by := &write.Ops[0].Op
 			if by.Space != op.Space || by.Session != op.Session {

@@ -35,6 +35,7 @@ func (n *node) checkVersions() {
 	}
 	n.look(func(r session.Reader) error {
 		for _, is := range w.issued {
+			w.judged["a short version means the same everywhere"]++
 			v, err := session.ParseVersion(is.token)
 			if err != nil {
 				w.problem("a short version means the same everywhere", n.lane, "%s: %v", is.token, err)
@@ -93,6 +94,7 @@ func (n *node) checkDeps(r session.Reader, written []session.Op) {
 		if err != nil || op.Base == 0 {
 			continue
 		}
+		n.w.judged["short dependencies stand for all"]++
 		n.w.facts["deps_shortened"]++
 		if err := session.Widen(r, &op); err == nil && op.Deps.Compare(want.Deps) != vclock.Equal {
 			n.w.problem("short dependencies stand for all", n.lane, "%v follows %s, want %s", op.Dot, op.Deps, want.Deps)
@@ -141,6 +143,7 @@ func (n *node) checkShort(in protocol.CoreInput) {
 				n.w.facts["checkpoint_lacking"]++
 			}
 			for _, h := range s.Feeds {
+				n.w.judged["a short attach stands for what is held"]++
 				if h.Seq > held.At(h.Origin) {
 					n.w.problem("a short attach stands for what is held", n.lane, "%s holds %s of %s up to %d, and is taken to hold %d",
 						sender.lane, h.Origin, s.Space, held.At(h.Origin), h.Seq)

@@ -166,6 +166,7 @@ func (w *world) judgeClears() {
 					stays = stays && !c.mayHaveSeen(s.dot)
 				}
 			}
+			w.judged["a cleared session goes on"]++
 			if count > 1 || count == 1 && gone || count == 0 && stays {
 				w.problem("a cleared session goes on", n.lane, "%s has %q %d times", n.lane, s.text, count)
 			}

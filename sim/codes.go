@@ -35,6 +35,7 @@ func codeOf(err error) string {
 
 // mustBeCoded is an oracle: every refusal has a code (I17), and one that clients may see.
 func (w *world) mustBeCoded(n *node, code string, err error) {
+	w.judged["every refusal has a code (I17)"]++
 	if code == refusal.Internal || !slices.Contains(codes, code) {
 		w.problem("every refusal has a code (I17)", n.lane, "%s: %v", code, err)
 	}

@@ -201,6 +201,7 @@ func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error
 		for i := range frames {
 			n.noteWaits(tx, frames[i].Space)
 			if err == nil && refused[i] == nil {
+				n.w.judged["frames are taken with their history (I5)"]++
 				oracle.CheckTaken(n.problem, tx, frames[i])
 			}
 		}

@@ -123,6 +123,9 @@ func (d *disk) commit(group []write) {
 	for i, g := range group {
 		before := d.mem.Commits()
 		errs[i] = d.run(g)
+		if errs[i] != nil {
+			d.n.w.judged["what fails leaves nothing behind"]++
+		}
 		if errors.Is(errs[i], memstore.ErrFailed) {
 			d.failed = true
 		} else if errs[i] != nil && d.mem.Commits() != before {
@@ -169,6 +172,7 @@ func (d *disk) crash() {
 			}
 		}
 	}
+	d.n.w.judged["a start recovers every commit that was answered"]++
 	if err := d.mem.Crash(rng); err != nil {
 		d.n.w.problem("a start recovers every commit that was answered", d.n.lane, "%v", err)
 	}

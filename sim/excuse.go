@@ -27,10 +27,21 @@ func (w *world) anyDestroyed() bool {
 	return slices.ContainsFunc(w.ledger.Writes(), func(l *ledger.Write) bool { return l.Latest(left) == nil })
 }
 
+// lostIn returns the first ops of the writes to a session that were given up, or of which faults have left no copy.
+func (w *world) lostIn(at topic) (lost []*session.Op) {
+	left := w.remaining(w.ledger.Disputed())
+	for _, write := range w.ledger.Writes() {
+		if op := &write.Ops[0].Op; (topic{op.Space, op.Session}) == at && (write.Excuse != nil || write.Latest(left) == nil) {
+			lost = append(lost, op)
+		}
+	}
+	return lost
+}
+
 // excuseLost is called when a node gives up the op under a key. The op is excused only if the plan has damaged it.
-func (w *world) excuseLost(n *node, key string) {
+func (w *world) excuseLost(key string) {
 	if lost := w.damagedOps[key]; lost != nil {
-		w.ledger.GiveUp(&w.history, lost, n.disk.holds)
+		w.ledger.GiveUp(&w.history, lost)
 	}
 }
 
@@ -47,7 +58,7 @@ func (w *world) excuseRetry(space string, first vclock.Dot) bool {
 // excuseBehind reports whether a node may give a follower the retry of an op as a new change, and counts that. The
 // network must not have brought the op to the node's disk, unless a memory snapshot may have taken the op's place.
 func (w *world) excuseBehind(n *node, space string, first vclock.Dot) bool {
-	if len(w.thawed) == 0 && slices.ContainsFunc(w.ledger.OpsAt(space, first), n.disk.holds.Has) {
+	if !w.thawed[first.Origin] && slices.ContainsFunc(w.ledger.OpsAt(space, first), n.disk.holds.Has) {
 		return false
 	}
 	w.excusedInRun[ledger.RetryBehind.Name]++
@@ -83,30 +94,27 @@ func (n *node) noteUnknown(ask protocol.ClaimAsk) {
 
 // excuseRead withholds the answer to a read from the checkers, if the read has an excuse.
 func (w *world) excuseRead(n *node, c *check.Call) {
-	var why Excuse
-	switch {
-	case w.mixed(n):
-		why = ledger.ReadInFork
-	case w.remains(n, c):
-		why = ledger.ReadOfRemains
-	default:
-		return
+	if w.excuseFork(n, c) {
+		w.facts[ledger.ReadInFork.Name]++
+		c.Outcome, c.Seen = check.NoAnswer, nil
+	} else if n.showsRemains(c) {
+		w.facts["read_of_remains"]++
 	}
-	w.facts[why.Name]++
-	w.excusedInRun[why.Name]++
-	c.Outcome, c.Seen = check.NoAnswer, nil
 }
 
-// mixed reports whether a memory snapshot has left a node with other content in a feed of its own than some other node
-// has. Until the fork is found, the node may show what others wrote after one branch on top of the other branch. What
-// it shows is not judged, nor what its clients had seen when they wrote. Their writes must survive all the same.
-func (w *world) mixed(n *node) bool {
-	if len(w.thawed) == 0 {
-		return false
-	}
-	for _, h := range w.ownHeads(n) {
-		for _, o := range w.nodes {
-			if w.thawed[h.Origin] && o != n && !o.gone && w.agreed(n, o, h.Feed) < min(h.Seq, w.headSeq(o, h.Feed)) {
+// excuseFork reports whether a call is about a session with an op behind a fork that the node has not found, and counts that.
+// The node may show what others wrote after one branch on top of the other branch. What it shows of that session is not
+// judged, nor what its clients had seen when they wrote there. Their writes must survive all the same.
+func (w *world) excuseFork(n *node, c *check.Call) bool {
+	inSession := func(op *ledger.Op) bool { return c.Do == check.ReadAll || op.Session == c.Session }
+	for _, fork := range w.forksAt(n) {
+		for dot := (vclock.Dot{Origin: fork.Origin, Seq: fork.Seq}); fork.Space == c.Space; dot.Seq++ {
+			ops := w.ledger.OpsAt(fork.Space, dot)
+			if len(ops) == 0 {
+				break
+			}
+			if slices.ContainsFunc(ops, inSession) {
+				w.excusedInRun[ledger.ReadInFork.Name]++
 				return true
 			}
 		}
@@ -114,27 +122,45 @@ func (w *world) mixed(n *node) bool {
 	return false
 }
 
-// mayReuse reports whether a memory snapshot may have given numbers of a version to other ops; see [check.Call].Reused.
-func (w *world) mayReuse(v vclock.Vector) bool {
-	for origin := range v.All() {
-		if w.thawed[origin] {
+// forksAt returns the first numbers under which a memory snapshot has left a node with other ops of its own than some
+// other node has.
+func (w *world) forksAt(n *node) (forks []protocol.FeedSeq) {
+	if len(w.thawed) == 0 {
+		return nil
+	}
+	for _, h := range w.ownHeads(n) {
+		for _, o := range w.nodes {
+			if !w.thawed[h.Origin] || o == n || o.gone {
+				continue
+			}
+			if same := w.agreed(n, o, h.Feed); same < min(h.Seq, w.headSeq(o, h.Feed)) {
+				forks = append(forks, protocol.FeedSeq{Feed: h.Feed, Seq: same + 1})
+			}
+		}
+	}
+	return forks
+}
+
+// mixed reports whether a node has a fork that it has not found yet.
+func (w *world) mixed(n *node) bool { return len(w.forksAt(n)) > 0 }
+
+// reusesNumber reports whether a memory snapshot has given a number of a version to two ops; see [check.Call].Reused.
+func (w *world) reusesNumber(space string, v vclock.Vector) bool {
+	for origin, seq := range v.All() {
+		if w.thawed[origin] && len(w.ledger.OpsAt(space, vclock.Dot{Origin: origin, Seq: seq})) > 1 {
 			return true
 		}
 	}
 	return false
 }
 
-// remains reports whether a read shows an erased session of which the node holds emptied ops, but not yet the erasure.
-// A node that lost everything gets the session back op by op, from nodes that know of the erasure and from nodes that
-// do not. And a node whose ops reach the stream late may have emptied them before that.
-func (w *world) remains(n *node, c *check.Call) bool {
-	if c.Seen.Gone != "" || !w.erases[c.Space+"/"+c.Session] {
-		return false
+// showsRemains reports whether a read shows a session of which the node holds ops that an erasure has emptied. That is
+// right only while those ops wait for their causes, so the checkers judge such a read like any other.
+func (n *node) showsRemains(c *check.Call) (found bool) {
+	if c.Seen.Gone == "" && n.w.erases[c.Space+"/"+c.Session] {
+		n.eachOp(c.Space, func(op *session.Op, _ *session.Record) {
+			found = found || op.Session == c.Session && session.ShowsErasure(op)
+		})
 	}
-	found := false
-	n.eachOp(c.Space, func(op *session.Op, _ *session.Record) {
-		_, hollow := op.Body.(session.Erased)
-		found = found || hollow && op.Session == c.Session
-	})
 	return found
 }

@@ -424,6 +424,7 @@ func (w *world) upgrade(n *node) {
 	frame := &protocol.Frame{Feed: f, From: 1, Entries: []protocol.Entry{e}}
 	frame.Last = protocol.Chain{}.Next(e.Hash)
 	n.ingest([]*protocol.Frame{frame}, nil, func(refused []error, err error) {
+		w.judged["an op of a later kind is kept"]++
 		if err == nil && refused[0] != nil {
 			w.problem("an op of a later kind is kept", n.lane, "%v", refused[0])
 		}

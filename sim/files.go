@@ -393,6 +393,8 @@ func (h fetchHost) Add(part protocol.FilePart) (int64, bool, error) {
 // judgeFiles is an oracle: what was acknowledged is whole wherever it is.
 func (w *world) judgeFiles() {
 	for _, k := range w.kept {
+		w.judged["a file is what was stored"]++
+		w.judged["a stored file stays"]++
 		for _, n := range w.nodes {
 			if s := n.fileAt(k.File); s != nil && s.whole && !slices.Equal(s.data, k.data) {
 				w.problem("a file is what was stored", n.lane, "%s has %d other bytes", k.ID[:16], len(s.data))

@@ -69,6 +69,6 @@ func (w *world) result() *Result {
 		impact = w.meter.End()
 	}
 	return &Result{Plan: w.plan, Impact: impact, Seed: w.seed, Hash: w.log.Hash(), Events: w.steps, Simulated: w.now,
-		Trace: w.log.Events(), History: w.history, Facts: w.facts, Rates: w.net.measured(),
+		Trace: w.log.Events(), History: w.history, Facts: w.facts, Judged: w.judged, Rates: w.net.measured(),
 		Problems: w.problems, Notes: w.notes, Excused: w.excused, Limits: w.reached()}
 }

@@ -162,6 +162,7 @@ func (f *follower) judgeOnce(r session.Reader, n *node, c *session.Change, op *s
 	if x, removes := op.Body.(session.Remove); removes {
 		name.removal = fmt.Sprint(x.Messages, x.Order)
 	}
+	n.w.judged[followedOnce]++
 	first, got := f.writes[name]
 	switch repeat := c.Type == views.ChangeRepeat; {
 	case repeat && !got:
@@ -209,6 +210,7 @@ func (f *follower) lacking(r session.Reader, n *node, op *session.Op) (vclock.Ve
 
 // judgeOrder looks for a change that comes before one of its causes. Such a change must be marked, and have a reason.
 func (f *follower) judgeOrder(n *node, c *session.Change, op *session.Op, lacking vclock.Vector, applied bool) {
+	n.w.judged[followedInOrder]++
 	if lacking.IsEmpty() || c.Type == "erase" || c.Type == views.ChangeRepeat {
 		return
 	}

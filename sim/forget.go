@@ -67,6 +67,7 @@ func (w *world) checkLateIn(space string, kept map[string]bool) {
 			return
 		}
 		for _, v := range w.said[stampedName(op)] {
+			w.judged["what came too late is kept"]++
 			if !kept[v] && !w.history.Excused[v] {
 				w.problem("what came too late is kept", n.lane,
 					"%s of %v came to %s/%s after that had been forgotten, and no core node keeps it", v, op.Dot, space, op.Session)

@@ -95,6 +95,7 @@ func (w *world) headSeq(n *node, f protocol.Feed) (seq vclock.Seq) {
 // node had written in the space.
 func (w *world) checkAgain(n *node, tx session.Reader, before []session.Op, done origins.Reissued) {
 	const promise = "what forked is made again as it was"
+	w.judged[promise]++
 	for _, cut := range done.Cut[min(1, len(done.Cut)):] { // the first forked, the others depend on it
 		if others := max(n.let[cut.Feed], n.half.loop.Known(cut.Feed)); others > cut.Seq {
 			w.problem(promise, n.lane, "%s of %s is taken out behind %d, and others have it up to %d", cut.Origin, cut.Space, cut.Seq, others)
@@ -217,6 +218,7 @@ func (n *node) checkLeft(tx session.Reader) {
 
 // checkOrigin is an oracle: a node writes under the origin that it has stored and told its machine of.
 func (n *node) checkOrigin(written vclock.Origin) {
+	n.w.judged["a node writes under its stored origin"]++
 	if written != "" && written != n.origin {
 		n.w.problem("a node writes under its stored origin", n.lane, "it writes as %s, and its origin is %s", written, n.origin)
 	}
@@ -225,6 +227,7 @@ func (n *node) checkOrigin(written vclock.Origin) {
 // checkOwnOrder is an oracle: nobody writes behind ops of its own feed that wait.
 // Of one origin a session takes no earlier op after a later one.
 func (n *node) checkOwnOrder(tx session.Reader, grown protocol.FeedHead, id string) {
+	n.w.judged["nobody writes behind what waits"]++
 	of, prefix := []byte(string(grown.Origin)+"\x00"), session.WaitsPrefix(grown.Space)
 	if n.half.loop.Availability.MayHide(grown.Space) { // ops of other sessions may wait for the space
 		prefix = session.WaitPrefix(grown.Space, id)

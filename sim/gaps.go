@@ -7,6 +7,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/ledger"
 	"github.com/causeway-sync/causeway/sim/observe"
 )
 
@@ -29,7 +30,7 @@ func (n *node) gaps(c *check.Call, stale bool) completeness.Gaps {
 			return err
 		})
 		g.Behind = !whole || err != nil // what is damaged cannot be shown to be there
-		c.Reused = !g.Behind && n.w.mayReuse(last)
+		c.Reused = !g.Behind && n.w.reusesNumber(c.Space, last)
 	}
 	return g
 }
@@ -44,6 +45,9 @@ func (n *node) judgeAbsence(id int, g completeness.Gaps, err error) {
 	if _, c.Away = errors.AsType[*completeness.AwayError](g.Judge(err)); c.Away {
 		n.w.facts["told_away"]++
 	} else if errors.Is(err, session.ErrNoSession) {
+		if c.Reused {
+			n.w.excusedInRun[ledger.ReadInFork.Name]++
+		}
 		n.checkRefilled(c)
 	}
 }
@@ -59,6 +63,7 @@ func (n *node) checkRefilled(c *check.Call) {
 			return
 		}
 	}
+	n.w.judged["a node that is refilled denies no session"]++
 	for i := range n.w.history.Calls {
 		if o := &n.w.history.Calls[i]; o.Core && o.End < n.fell && o.Space == c.Space && o.Session == c.Session {
 			n.w.problem("a node that is refilled denies no session", n.lane, "%s of %s is denied; call %d had it at level core at %v",

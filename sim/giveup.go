@@ -26,7 +26,7 @@ func (h *uplinkHost) Lost(l origins.Loss) {
 	for _, op := range l.Ops {
 		n.w.facts["op_lost"]++
 		n.w.history.GivenUp = append(n.w.history.GivenUp, check.GivenUp{Space: op.Space, Origin: string(op.Origin), Seq: uint64(op.Seq)})
-		n.w.excuseLost(n, string(session.OpKey(op.Space, op.Origin, op.Seq)))
+		n.w.excuseLost(string(session.OpKey(op.Space, op.Origin, op.Seq)))
 	}
 	n.w.limits.Note(giveUpAfter, true)
 	n.checkChainsKept(l)
@@ -46,6 +46,7 @@ func (w *world) gaveUp(space string, dot vclock.Dot) bool {
 // the node's store had no sound copy of that op's hash.
 func (n *node) checkChainsKept(l origins.Loss) {
 	for _, op := range l.Ops {
+		n.w.judged[keepsChains]++
 		was, known := n.w.rotted[rottedOp{n, op.FeedSeq}]
 		got, held := n.w.chain(n, op.Feed, op.Seq)
 		switch {
@@ -58,7 +59,7 @@ func (n *node) checkChainsKept(l origins.Loss) {
 	}
 	if at := l.Broken; at != nil {
 		n.w.facts["hash_lost"]++
-		if !n.w.hashesRotted && n.let[at.Feed] < at.Seq {
+		if !n.w.hashesRotted[n.name] && n.let[at.Feed] < at.Seq {
 			n.w.problem(keepsChains, n.lane, "%s of %s ends before op %d, and no hash was damaged", at.Origin, at.Space, at.Seq)
 		}
 	}
@@ -76,6 +77,47 @@ func (n *node) keepSeeking() {
 		n.later(n.w.scale(repair.SeekEvery), tick)
 	}
 	n.later(n.w.scale(repair.SeekEvery), tick)
+}
+
+// recovering names a node that seeks an op which a core node has: one that was given up and found again, or a freed one
+// that has become current. The heads of the nodes agree meanwhile, so the run must wait for the node's next question.
+func (w *world) recovering() string {
+	for _, n := range w.healthy() {
+		for _, op := range n.sought() {
+			if n.carries(op.Space) && slices.ContainsFunc(w.cores, func(c *node) bool { return c.up && !c.gone && c.hasContent(op) }) {
+				return fmt.Sprintf("%s seeks op %d of %s of %s, which a core node has", n.lane, op.Seq, op.Origin, op.Space)
+			}
+		}
+	}
+	return ""
+}
+
+// sought lists the ops whose content the node wants back.
+func (n *node) sought() (ops []protocol.FeedSeq) {
+	n.look(func(r session.Reader) error {
+		space, dot, err := session.NextStandIn(r, "", vclock.Dot{})
+		for ; err == nil && space != ""; space, dot, err = session.NextStandIn(r, space, dot) {
+			wanted, err := replica.Sought(r, space, dot)
+			if err != nil {
+				return err
+			}
+			if wanted {
+				ops = append(ops, protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: dot.Origin}, Seq: dot.Seq})
+			}
+		}
+		return err
+	})
+	return ops
+}
+
+// hasContent reports whether the node has an op as its author wrote it.
+func (n *node) hasContent(op protocol.FeedSeq) (has bool) {
+	n.look(func(r session.Reader) error {
+		rec, held, err := session.RecordAt(r, op.Space, vclock.Dot{Origin: op.Origin, Seq: op.Seq})
+		has = held && err == nil && rec.Fold == nil && !rec.Hollow
+		return err
+	})
+	return has
 }
 
 // standInWatch saves the ticks of a seeker that can have no effect, which would take a fifth of a long run.
@@ -138,7 +180,7 @@ type rottedOp struct {
 
 // rememberDamaged remembers an op before its record is damaged: nobody else may have it.
 func (w *world) rememberDamaged(n *node, key []byte) {
-	w.hashesRotted = w.hashesRotted || bytes.HasPrefix(key, []byte("c/"))
+	w.hashesRotted[n.name] = w.hashesRotted[n.name] || bytes.HasPrefix(key, []byte("c/"))
 	what, err := repair.PlanFor(key)
 	if err != nil || what.Op == nil {
 		return

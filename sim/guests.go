@@ -53,6 +53,7 @@ func (n *node) visit(c *Call, serve func(stale bool, err error)) {
 
 // checkNoRoom is an oracle: a guest is refused for lack of room only by an edge that carries as many as it may.
 func (n *node) checkNoRoom(refused error) {
+	n.w.judged["there is room for guests"]++
 	carried := 0
 	for _, space := range n.w.spaces() {
 		if n.half.loop.Guests.Carries(space) {
@@ -71,6 +72,7 @@ func (n *node) checkWhole(c *Call, begun time.Duration) {
 		return
 	}
 	n.look(func(r session.Reader) error {
+		n.w.judged["what is fetched is whole"]++
 		v, err := session.Vector(n.half.ahead.Over(r), c.Space, c.Session)
 		if err == nil && v.IsEmpty() {
 			n.w.problem("what is fetched is whole", n.lane, "%s of %s is not there, and every core node showed it at %v",

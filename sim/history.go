@@ -117,6 +117,7 @@ func (n *node) inspect(read func(session.Reader) error) error {
 func (n *node) filled(r session.Reader) session.Reader {
 	over := kv.NewBatch(r, 0)
 	for _, f := range n.gapFrames(r) {
+		n.w.judged["only what the core has is left out"]++
 		mark, err := over.Mark(), f.Verify()
 		if err == nil {
 			err = replica.FillGap(over, f, 0)
@@ -193,6 +194,7 @@ func (f filledIn) whole(key, value []byte) []byte {
 	}
 	w := f.n.w
 	op, err := session.DecodeOp(w.published[rec.Hash])
+	f.n.w.judged["only what the core has is left out"]++
 	var outline []byte
 	if put, ok := op.Body.(session.Put); ok {
 		put.Content = nil

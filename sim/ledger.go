@@ -36,6 +36,7 @@ func (d *disk) noteWritten() {
 		op = w.ledger.Commit(op, w.now)
 		op.AtCore = op.AtCore || d.n.core != nil
 		d.holds.Wrote = append(d.holds.Wrote, op)
+		w.judged["no fork without a memory snapshot (I15)"]++
 		if len(w.ledger.OpsAt(op.Space, op.Dot)) > 1 {
 			w.checkMayFork(d.n.lane, fmt.Sprintf("%v of %s is written a second time", op.Dot, op.Space))
 		}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // This file models how signed maps travel as trust records, and judges what each node makes of those that it has.
@@ -109,6 +110,8 @@ func (n *node) checkMaps() {
 	}
 	for _, i := range n.maps.has {
 		m := w.signed[i]
+		w.judged[removalIsFinal] += int(session.BoolNumber(m.by.Remove != ""))
+		w.judged[pinIsKept] += int(session.BoolNumber(m.by.Pin))
 		if m.by.Remove != "" && n.placed.Has(m.by.Remove) {
 			w.problem(removalIsFinal, n.lane, "%s is a region again under the placement %d", m.by.Remove, n.placed.Number)
 		}

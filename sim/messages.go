@@ -19,6 +19,7 @@ func (c *coreHalf) checkReceipts(m protocol.Message) {
 	}
 	n := c.n
 	for _, r := range list.Receipts {
+		n.w.judged["receipts tell what is held (I16)"]++
 		held, ok := n.w.chain(n, r.Feed, r.Seq)
 		if ok && held == r.Chain || r.Seq == 0 || !ok && n.w.damaged(n, r.Feed, r.Seq) {
 			continue
@@ -37,6 +38,7 @@ type lineOf struct {
 // checkRead is an oracle: a node is sent no op twice over one attachment. Read is
 // where the machine reads on, reached where it will have come then.
 func (c *coreHalf) checkRead(m protocol.ReadMissing, reached vclock.Vector) {
+	c.n.w.judged["nothing is delivered twice"]++
 	line := lineOf{m.Attachment, m.Space}
 	for o, seq := range c.reached[line].All() {
 		if m.After.At(o) < seq {
@@ -65,6 +67,7 @@ func (h *uplinkHost) noteResent(now time.Duration, facts []protocol.Fact) {
 // checkNew is an oracle: the stream does not take for a duplicate what goes up
 // again because somebody lacks it.
 func (n *node) checkNew(p protocol.Publish, id string) {
+	n.w.judged["what is sent again is no duplicate"]++
 	again := n.half.again[p.Feed]
 	held, ok := n.area.streams[protocol.Partition(p.Space, partitions)].ids[id]
 	if ok && again.from == p.From && held.at < again.at {
@@ -78,6 +81,7 @@ func (n *node) checkNew(p protocol.Publish, id string) {
 // Ops of a later version are the world's own. What neighbours wrote after an op of ours
 // may go up before it: their node, or any other, carries it when it can.
 func (n *node) checkFormer(f *protocol.Frame) {
+	n.w.judged["what a node wrote goes up in order"]++
 	if n.hasSite() && !own(n.name, f.Origin) {
 		return
 	}

@@ -67,6 +67,7 @@ func (h nearHalf) Pull(name string, question []byte, alone bool, then func(answe
 		if other.half.loop == nil {
 			return
 		}
+		n.w.judged["a question is answered once"]++
 		answered := false
 		_, err := other.half.loop.Neighbours.Hear(data, alone, func(answer []byte) {
 			if answered {

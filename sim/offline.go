@@ -84,6 +84,7 @@ func (n *node) checkOfflineRead(c *Call, err error) {
 
 // mustAnswer reports a failed read, unless the plan has damaged the edge's disk or has it leave history at the core.
 func (n *node) mustAnswer(t topic, err error) {
+	n.w.judged[answersOffline]++
 	switch {
 	case err == nil, observe.Gone(err) != "":
 	case n.w.plan.History > 0 && errors.Is(err, session.ErrHistoryAway):

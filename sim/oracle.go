@@ -48,6 +48,7 @@ func (w *world) checkRelease(n *node, r protocol.FeedSeq) {
 	if r.Seq <= w.small[r.Feed] {
 		need = w.smaller
 	}
+	w.judged["released ops are in enough core stores (I16)"]++
 	if held < need {
 		w.problem("released ops are in enough core stores (I16)", n.lane,
 			"%s of %s is released up to %d, which %d stores hold, want %d", r.Origin, r.Space, r.Seq, held, need)
@@ -102,7 +103,12 @@ func (n *node) refusedMessage(in any, err error) {
 // was let in again (I15).
 func (n *node) checkFence(in protocol.CoreInput, out protocol.CoreOutput) {
 	for _, f := range out.Facts {
-		if e, ok := f.(protocol.Equivocation); ok && !n.fenced(e.Origin, true) && !n.disk.full && !n.disk.failed {
+		e, ok := f.(protocol.Equivocation)
+		if !ok {
+			continue
+		}
+		n.w.judged["forks are kept as evidence (I15)"]++
+		if !n.fenced(e.Origin, true) && !n.disk.full && !n.disk.failed {
 			n.w.problem("forks are kept as evidence (I15)", n.lane, "%s of %s forked at %d, and its origin is not fenced",
 				e.Origin, e.Space, e.Seq)
 		}
@@ -141,6 +147,7 @@ func (c *coreHalf) hearCredit(m protocol.Message) {
 // checkCredit is an oracle: a core node does not send more than a node has asked
 // for.
 func (c *coreHalf) checkCredit(d protocol.Delivery) {
+	c.n.w.judged["deliveries wait for credit"]++
 	window := uint64(cmp.Or(c.n.w.plan.Window, protocol.CreditWindow))
 	if d.N > c.credit[d.Attachment]+window {
 		c.n.w.problem("deliveries wait for credit", c.n.lane, "delivery %d goes to %s, which took %d, with a window of %d",
@@ -151,6 +158,7 @@ func (c *coreHalf) checkCredit(d protocol.Delivery) {
 // checkPosition is an oracle: a core node starts to read a stream at the latest
 // where it stopped.
 func (n *node) checkPosition(p streams.Position) {
+	n.w.judged["positions do not run ahead"]++
 	if p.Seq > n.consumed[p.Stream] {
 		n.w.problem("positions do not run ahead", n.lane, "position %d in %s, of which it was given no more than %d",
 			p.Seq, p.Stream, n.consumed[p.Stream])
@@ -197,6 +205,7 @@ func (n *node) checkFirstStamp(a writes.Answer) {
 	if request, ok := a.Ops[0].Body.(session.LabelErasure); ok {
 		at = request.At.Wall // the op's stamp follows those of all requests, also of those that it does not depend on
 	}
+	n.w.judged["clocks are not led astray (I10)"]++
 	if at > most {
 		n.w.problem("clocks are not led astray (I10)", n.lane,
 			"%v has a stamp %d ms ahead of any time that the node's clock ever showed", a.Ops[0].Dot, at-n.latestTime)
@@ -226,6 +235,7 @@ func (n *node) noteStamp(a writes.Answer) {
 // checkClock is an oracle: the hybrid clock of a process that starts goes on behind
 // the stamps of those before it (I10).
 func (n *node) checkClock(before vclock.Origin) {
+	n.w.judged["stamps rise (I10)"]++
 	if at := n.reached(); n.stamped.origin == before && at < n.stamped.wall && !n.rotten {
 		n.w.problem("stamps rise (I10)", n.lane, "%s goes on from %d, and gave %d before", n.origin, at, n.stamped.wall)
 	}
@@ -258,6 +268,7 @@ func (n *node) checkExpiry(space, id string, dot vclock.Dot) {
 			last = op.Made()
 		}
 	})
+	n.w.judged["sessions expire when they are idle"]++
 	n.checkTrueIdle(space, id, ttl, func(rec *session.Record) bool { return rec.Slot > 0 && rec.Slot < before })
 	if now := n.latestTime; !n.rotten && before > 0 && (ttl == 0 || now < last.Wall+ttl) {
 		n.w.problem("sessions expire when they are idle", n.lane,
@@ -403,6 +414,7 @@ func (w *world) checkCoreAck(n *node, space string, dot vclock.Dot) {
 	if !taken {
 		w.problem("level core means that the quorum has it (I1)", n.lane, "%v of %s was acknowledged at level core, and no store took it", dot, space)
 	}
+	w.judged["level core means that the quorum has it (I1)"]++
 	if !majority && !w.growing() {
 		w.problem("level core means that the quorum has it (I1)", n.lane,
 			"%v of %s was acknowledged at level core, and %d core nodes have it", dot, space, has)
@@ -466,6 +478,7 @@ func (n *node) checkRecords(space string) {
 		n.w.facts["books_unreadable"]++
 		return
 	}
+	n.w.judged[recordsFit]++
 	for _, wrong := range found {
 		n.w.problem(recordsFit, n.lane, "%s: %s", space, wrong)
 	}

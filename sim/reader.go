@@ -248,6 +248,7 @@ func (r *reader) Followers(from uint64) (cursors []streams.Cursor, done func(), 
 // Put is also an oracle: a reader steps only over messages that no server within its reach has, and says how many these are.
 func (r *reader) Put(_ streams.StreamID, m *streams.Message, _ bool) error {
 	const promise = "a stream is read whole"
+	r.s.w.judged[promise]++
 	var skipped uint64
 	for seq := r.loop.Pos.Seq + 1; seq < m.Seq || seq == m.Seq && m.Subject == ""; seq++ {
 		skipped++

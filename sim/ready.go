@@ -31,6 +31,7 @@ func (w *world) checkReady() {
 		if c.gone || !c.area.keepsMajority() {
 			continue
 		}
+		w.judged[coreReady]++
 		w.facts["readiness_judged"]++
 		if w.calm.wrote > 0 && w.now < w.calm.wrote+writesWithin {
 			w.facts["readiness_judged_beside_writes"]++

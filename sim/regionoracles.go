@@ -16,6 +16,9 @@ import (
 
 // checkResidency is an oracle: no message names a pinned space to a node of a region in which the plan never places it.
 func (w *world) checkResidency(from, to *node, data []byte) {
+	if slices.ContainsFunc(w.plan.Place, func(p Placement) bool { return p.Pin }) {
+		w.judged["a pinned space stays in its regions"]++
+	}
 	for _, p := range w.plan.Place {
 		name := strings.TrimSuffix(p.Pattern, "*")
 		if !p.Pin || p.At > 0 || name == "" || !bytes.Contains(data, []byte(name)) {
@@ -39,6 +42,7 @@ func (w *world) checkRemote(n *node, id int, op *session.Op) {
 			regions++
 		}
 	}
+	w.judged["level remote means that two regions have it"]++
 	if regions < 2 {
 		w.problem("level remote means that two regions have it", n.lane, "%v of %s was acknowledged, and %d regions have it", op.Dot, op.Space, regions)
 	}
@@ -101,6 +105,7 @@ func (n *node) checkLag(shared []byte) {
 				}
 			}
 		}
+		n.w.judged["the lag is never too small"]++
 		if lacks > lag.Ops {
 			n.w.problem("the lag is never too small", n.lane, "%s lacks %d ops, and %d are reported", a.name, lacks, lag.Ops)
 		}
@@ -138,6 +143,7 @@ func (w *world) versionsElsewhere(n *node, due []session.Over) (alive []topic) {
 // checkForgettable is an oracle: no session is forgotten that had gone on in another region.
 func (n *node) checkForgettable(picked []session.Over, alive []topic) {
 	for _, o := range picked {
+		n.w.judged["no live session is forgotten"]++
 		if slices.Contains(alive, topic{o.Space, o.Session}) {
 			n.w.problem("no live session is forgotten", n.lane, "%s of %s has gone on in another region", o.Session, o.Space)
 		}

@@ -63,6 +63,7 @@ func (n *node) allSent() bool {
 
 // checkNothingLeft is an oracle: the core has each write on the disk of an edge whose retirement ends, whoever wrote it.
 func (n *node) checkNothingLeft() {
+	n.w.judged[nothingLeftBehind]++
 	w := n.w
 	for _, op := range slices.Concat(n.disk.holds.Wrote, n.disk.holds.Received) {
 		if op.Write.Excuse == nil && !w.thawed[op.Dot.Origin] && len(op.Write.Ops) == 1 && w.needsEdge(n, op) && !n.lostInCrash(op) {

@@ -170,6 +170,9 @@ func (n *node) admits(e *node) bool {
 // mustKnow is an oracle: nothing is taken from an edge, or given to it, at a core node that has
 // heard that it is out.
 func (n *node) mustKnow(e *node) {
+	if len(n.member.ended) > 0 {
+		n.w.judged["who is revoked is not served"]++
+	}
 	if n.member.ended != nil && n.member.ended[e.name] >= e.member.number && e.member.number > 0 {
 		n.w.problem("who is revoked is not served", n.lane, "%s has a connection", e.lane)
 	}

@@ -90,6 +90,7 @@ func (b *bus) pass(n, server *node, m trust.Message, what string) (trust.Message
 func (n *node) mustBeEntitled(m protocol.Message) {
 	if d, ok := m.(protocol.Deliver); ok {
 		for i := range d.Frames {
+			n.w.judged["an edge gets nothing of other spaces"]++
 			if space := d.Frames[i].Space; !n.entitled(space) {
 				n.w.problem("an edge gets nothing of other spaces", n.lane, "%s is not among its own", space)
 			}
@@ -112,6 +113,7 @@ func (w *world) trespass(n *node) {
 			if !bytes.Equal(got, data) { // damaged on the way
 				return
 			}
+			w.judged["an edge gets only what it may have"]++
 			if _, ok := w.bus.pass(n, server, m, trespassing); ok {
 				w.problem("an edge gets only what it may have", n.lane, "%s passes on its message on %s", server.lane, m.Subject)
 			}

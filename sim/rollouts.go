@@ -105,6 +105,7 @@ func (n *node) useVersion() {
 	v := rollout.Using(placing, n.name, list, own.Has)
 	moved := own.Give(v)
 	if v != nil {
+		n.w.judged["only the share of a rollout has its newest version"]++
 		if v.ID == list[len(list)-1].ID && rollout.Place(placing, n.name) >= n.w.rolling.most[v.ID] {
 			n.w.problem("only the share of a rollout has its newest version", n.lane, "%s uses %s", n.lane, v.ID)
 		}
@@ -169,6 +170,7 @@ func (w *world) judgeRollout() {
 		if err != nil {
 			continue
 		}
+		w.judged["nobody uses what was taken back"]++
 		if v := rollout.Using(placing, n.name, list, own.Has); v != nil && v.Back != "" {
 			w.problem("nobody uses what was taken back", n.lane, "%s uses %s", n.lane, v.ID)
 		}

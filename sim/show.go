@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -41,6 +42,9 @@ func (n *node) showThrough(view func(func(session.Reader) error) error, space, i
 		return n.showTexts(r, &doc, s)
 	})
 	if err == nil {
+		for i := range s.Messages {
+			n.w.judged["redacted messages show nothing"] += int(session.BoolNumber(s.Messages[i].Redacted))
+		}
 		oracle.CheckRedacted(n.problem, space, id, s)
 		err = n.noteRemoved(topic{space, id}, s)
 	}
@@ -74,6 +78,9 @@ func (n *node) ops(space string) ([]check.Op, error) {
 					o := l.shown
 					if l.op.Fate != session.Intact { // the checkers know a redacted op by its values
 						o.Values = n.w.saidBy(l.op)
+					}
+					if o.Carried && slices.Equal(o.Values, []string{""}) { // the copy of a redacted message; see redactedValue
+						o.Values = nil
 					}
 					if n.w.facts["session_ahead"] > 0 && own(n.name, f.Origin) {
 						o.Ahead = !before.Includes(l.op.Deps.Without(f.Origin))

@@ -64,6 +64,7 @@ func (n *node) thaw() {
 		n.resumes.Poll(n.machine)
 		return
 	}
+	n.w.judged["a memory snapshot keeps its origin"]++
 	if n.origin != saved.origin { // the run would test less than its plan says
 		n.w.problem("a memory snapshot keeps its origin", n.lane, "it goes on as %s, and was taken as %s", n.origin, saved.origin)
 	}

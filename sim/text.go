@@ -33,6 +33,7 @@ func (w *world) typed(in *intent, n *node, a writes.Answer) {
 		return
 	}
 	version, place := session.SealedVersion(a.Version, a.Seal), in.Call.Space+"/"+in.Call.Session+"/"+in.Target
+	w.judged[answersBring]++
 	now, err := w.clients.Typed(in.Want, version, a.Others)
 	if err != nil {
 		w.problem(answersBring, n.lane, "the answer to an edit of %s does not fit the client's text: %v", place, err)

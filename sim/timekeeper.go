@@ -57,7 +57,7 @@ func (k *timekeeper) start(n *node) error {
 	}
 	k.limit = cfg.Limit
 	k.judge = oracle.NewClockJudge(oracle.ClockSetup{Now: func() time.Duration { return w.now }, Hardware: &n.clock,
-		Sources: cfg.Sources, Core: k.core, Poll: poll, Report: n.problem})
+		Sources: cfg.Sources, Core: k.core, Poll: poll, Report: n.problem, Judged: w.judged})
 	var err error
 	k.keeper, err = clocksync.NewKeeper(cfg, plan.Rand(n.w.seed, "clock", n.lane, fmt.Sprint(n.boots)))
 	return err

@@ -21,6 +21,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/live"
 	"github.com/causeway-sync/causeway/sim/report"
 	"github.com/causeway-sync/causeway/sim/scenario"
@@ -46,14 +47,15 @@ func tuneForSimulation(ctx context.Context, gcPercent int) {
 
 // simTotals is the last line with --json.
 type simTotals struct {
-	Seeds       int      `json:"seeds"`
-	Violations  int      `json:"violations"` // seeds with at least one
-	Failed      []uint64 `json:"failed_seeds,omitempty"`
-	Events      uint64   `json:"events"`
-	EventsPerS  float64  `json:"events_per_s"`
-	SimulatedS  float64  `json:"simulated_s"`
-	RealS       float64  `json:"real_s"`
-	TraceSHA256 string   `json:"trace_sha256,omitempty"` // of a single run
+	Seeds       int                 `json:"seeds"`
+	Violations  int                 `json:"violations"` // seeds with at least one
+	Failed      []uint64            `json:"failed_seeds,omitempty"`
+	Broken      map[uint64][]string `json:"broken,omitempty"` // the laws that each of those seeds broke
+	Events      uint64              `json:"events"`
+	EventsPerS  float64             `json:"events_per_s"`
+	SimulatedS  float64             `json:"simulated_s"`
+	RealS       float64             `json:"real_s"`
+	TraceSHA256 string              `json:"trace_sha256,omitempty"` // of a single run
 
 	Sites json.Marshaler `json:"sites,omitempty"` // of a single run
 
@@ -74,22 +76,25 @@ func (t *simTotals) add(r *sim.Result) {
 	t.Seeds++
 	t.Events += r.Events
 	t.SimulatedS += r.Simulated.Seconds()
+	if t.Checks == nil {
+		t.Checks, t.Facts, t.Excused = map[string]simExamined{}, map[string]int{}, map[string]int{}
+		t.Limits, t.Broken = map[string]int{}, map[uint64][]string{}
+	}
 	if r.Failed() {
 		t.Violations++
 		t.Failed = append(t.Failed, r.Seed)
 		slices.Sort(t.Failed)
 	}
-	if t.Checks == nil {
-		t.Checks, t.Facts, t.Excused = map[string]simExamined{}, map[string]int{}, map[string]int{}
-		t.Limits = map[string]int{}
+	for _, p := range r.Problems {
+		if !slices.Contains(t.Broken[r.Seed], p.Check) {
+			t.Broken[r.Seed] = append(t.Broken[r.Seed], p.Check)
+		}
 	}
 	for _, v := range r.Verdicts {
-		c := t.Checks[v.Check]
-		if v.Examined > 0 {
-			c.Seeds++
-		}
-		c.Examined += v.Examined
-		t.Checks[v.Check] = c
+		t.examined(v.Check, v.Examined)
+	}
+	for law, n := range r.Judged {
+		t.examined(law, n)
 	}
 	for name, n := range r.Facts {
 		t.Facts[name] += n
@@ -100,6 +105,16 @@ func (t *simTotals) add(r *sim.Result) {
 	for name, n := range r.Excused {
 		t.Excused[name] += n
 	}
+}
+
+// examined adds how often one run has judged a law.
+func (t *simTotals) examined(law string, n int) {
+	c := t.Checks[law]
+	if n > 0 {
+		c.Seeds++
+	}
+	c.Examined += n
+	t.Checks[law] = c
 }
 
 func (t *simTotals) end(began time.Time) {
@@ -216,9 +231,28 @@ func printVerdicts(w io.Writer, r *sim.Result) {
 		}
 		fmt.Fprintf(w, "%-18s %-45s %d examined\n", state, v.Check, v.Examined)
 	}
+	printLaws(w, r)
 	printExcused(w, r.Excused)
 	if r.History.Settled > 0 {
 		fmt.Fprintln(w, "all nodes agreed in the end")
+	}
+}
+
+// printLaws prints how often the simulated world has judged its own laws. Those that never came up share one line.
+func printLaws(w io.Writer, r *sim.Result) {
+	var unjudged []string
+	for _, law := range slices.Sorted(maps.Keys(r.Judged)) {
+		switch {
+		case slices.ContainsFunc(r.Problems, func(p check.Violation) bool { return p.Check == law }):
+			fmt.Fprintf(w, "%-18s %-45s %d examined\n", "BROKEN", law, r.Judged[law])
+		case r.Judged[law] > 0:
+			fmt.Fprintf(w, "%-18s %-45s %d examined\n", "ok", law, r.Judged[law])
+		default:
+			unjudged = append(unjudged, law)
+		}
+	}
+	if len(unjudged) > 0 {
+		fmt.Fprintln(w, "nothing to examine:", strings.Join(unjudged, "; "))
 	}
 }
 
@@ -411,6 +445,9 @@ func showTotals(w io.Writer, t *simTotals, asJSON bool) error {
 	printExcused(w, t.Excused)
 	if len(t.Failed) > 0 {
 		fmt.Fprintln(w, "failed seeds:", t.Failed)
+	}
+	for _, seed := range t.Failed {
+		fmt.Fprintf(w, "seed %d broke: %s\n", seed, strings.Join(t.Broken[seed], "; "))
 	}
 	fmt.Fprintf(w, "%d seeds, %d with violations, %d events (%.0f/s), %.0f s simulated in %.1f s (%.0f times real time)\n",
 		t.Seeds, t.Violations, t.Events, t.EventsPerS, t.SimulatedS, t.RealS, t.SimulatedS/max(t.RealS, 1e-9))

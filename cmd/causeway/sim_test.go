@@ -228,8 +228,13 @@ faults:
   - {at: 5s, for: 5s, partition: edge-1}
   - {at: 7s, for: 1s, wipe: edge-1}
 `)
-	if out := ok(t, "sim", "run", name); !strings.Contains(out, "excused:      2 disk_lost ") {
+	out := ok(t, "sim", "run", name)
+	if !strings.Contains(out, "excused:      2 disk_lost ") {
 		t.Errorf("the run does not count the two lost messages:\n%s", out)
+	}
+	_, unjudged, _ := strings.Cut(out, "\nnothing to examine: ")
+	if !strings.Contains(out, "each start takes a new origin (I15)           3 examined") || !strings.Contains(unjudged, "a pin is never lost") {
+		t.Errorf("the run does not count three starts, or does not say that it had no pin:\n%s", out)
 	}
 }
 

@@ -12,13 +12,16 @@ type History struct {
 	// ExcusedCalls are the calls, by ID, whose effect may be gone for the same
 	// reason. A request that was retried is excused when one of its calls is.
 	ExcusedCalls map[int]bool
+	// MustStay are the values of messages of which an acknowledged copy is left. They must be there in the end, even if
+	// another try of their request is excused.
+	MustStay []string
 	// CoreDestroyed is the last moment from which on faults destroyed data on a majority of the core nodes; zero: never.
 	// A write that began later and was acknowledged at level core must survive, even if it is excused.
 	CoreDestroyed time.Duration
 	// GivenUp are the ops whose records were damaged, and which their authors gave up. A node may list a stand-in
 	// without content in the place of such an op.
 	GivenUp []GivenUp
-	// Uprooted are the values of the messages that reply to a message that was given up. Where such a reply is shown
+	// Uprooted are the values of the messages that reply to a lost message. Where such a reply is shown
 	// without a parent, it has moved to the root of the conversation with all that is below it.
 	Uprooted []string
 	// KeyLost are the calls, by ID, of which an op was given up. A retry may find no key, and make its ops again.

@@ -22,7 +22,10 @@ func survive(ix *index) Verdict {
 // mayBeLost reports whether an acknowledged write may be missing in the end. At level core an excuse is not enough.
 func (s *session) mayBeLost(w int32) bool {
 	r, h := s.writes[w].req, s.ix.h
-	return s.excused(w) && (!r.core || h.CoreDestroyed > 0 && h.Calls[r.calls[0]].Begin <= h.CoreDestroyed)
+	if !s.excused(w) || r.do == Append && !h.Calls[r.calls[0]].Carried && slices.Contains(h.MustStay, s.writes[w].values[0].Value) {
+		return false
+	}
+	return !r.core || h.CoreDestroyed > 0 && h.Calls[r.calls[0]].Begin <= h.CoreDestroyed
 }
 
 func (s *session) judgeSurvival(j *judge, v *view) {

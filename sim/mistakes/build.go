@@ -93,11 +93,17 @@ func (f Found) Caught() bool { return f.Check != "" }
 // Run makes one mistake, or [None], and runs the seeds first to last one after
 // the other until one is caught. It gives what came of each.
 func (r *Runner) Run(ctx context.Context, mistake string, first, last uint64) ([]Found, error) {
+	return r.run(ctx, mistake, first, last)
+}
+
+// run is [Runner.Run], with the plan of a scenario file if one is given.
+func (r *Runner) run(ctx context.Context, mistake string, first, last uint64, scenario ...string) ([]Found, error) {
 	number, ok := r.number[mistake]
 	if !ok {
 		return nil, fmt.Errorf("mistakes: %q is not built in", mistake)
 	}
-	cmd := exec.CommandContext(ctx, r.bin, strconv.FormatUint(first, 10), strconv.FormatUint(last, 10))
+	args := append([]string{strconv.FormatUint(first, 10), strconv.FormatUint(last, 10)}, scenario...)
+	cmd := exec.CommandContext(ctx, r.bin, args...)
 	cmd.Env = append(os.Environ(), chosenEnv+"="+strconv.Itoa(number), "GOMAXPROCS=1")
 	cmd.WaitDelay = time.Second
 	var stderr strings.Builder

@@ -30,7 +30,7 @@ func TestCaughtFitsTheList(t *testing.T) {
 		switch {
 		case (m.Harmless || m.Missed) && ok:
 			t.Errorf("%s is listed as harmless or missed, yet %s has it as caught", m.Name, mistakes.CaughtFile)
-		case m.Harmless || m.Missed:
+		case m.Harmless || m.Missed || m.Area == aimedArea:
 		case !ok: // the tests with the tag soak demand each
 			t.Logf("it is not written down how %s is caught: run make mistakes", m.Name)
 		case c.Needed == 0 || c.Needed > mistakes.MaxSeeds || len(c.Seeds) == 0 || c.Check == "":

@@ -3,10 +3,14 @@
 package mistakes_test
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 
+	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/mistakes"
+	"github.com/causeway-sync/causeway/sim/scenario"
 )
 
 // fallbackSeeds are tried when the seeds written down do not catch a mistake any
@@ -19,9 +23,15 @@ func TestMistakesAreCaught(t *testing.T) {
 	t.Parallel()
 	list, r := build(t)
 	known := catches(t)
+	for _, a := range aimedRuns {
+		t.Run("aimed/"+a.mistake, func(t *testing.T) {
+			t.Parallel()
+			a.mustCatch(t, r)
+		})
+	}
 	good := passing(t, r, known)
 	for _, m := range list {
-		if m.Harmless || m.Missed {
+		if m.Harmless || m.Missed || m.Area == aimedArea {
 			continue
 		}
 		t.Run(m.Name, func(t *testing.T) {
@@ -45,6 +55,34 @@ func TestMistakesAreCaught(t *testing.T) {
 			}
 			t.Logf("%s is caught at seed %d, no more at %v: run make mistakes", m.Name, again.Seeds[0], c.Seeds)
 		})
+	}
+}
+
+// mustCatch runs the scenario without the mistake, where it must pass and use the excuse, and with it, where it must fail.
+func (a aimed) mustCatch(t *testing.T, r *mistakes.Runner) {
+	t.Helper()
+	file := filepath.Join(rootOf(t), "sim", a.scenario)
+	data, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := scenario.Load(file, data, a.seed, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	sound, err := sim.Run(p, a.seed, sim.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if sound.Failed() || a.excuse != "" && sound.Excused[a.excuse] == 0 {
+		t.Errorf("%s, seed %d: got the problems %v and the excuses %v, want no problem and %q", a.scenario, a.seed, sound.Problems, sound.Excused, a.excuse)
+	}
+	found, err := r.RunScenario(t.Context(), a.mistake, file, a.seed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !found[0].Caught() {
+		t.Errorf("%s, seed %d: %s is not caught; the excuses are %v", a.scenario, a.seed, a.mistake, sound.Excused)
 	}
 }
 

@@ -147,7 +147,8 @@ var facts = [...]struct{ names, noticed string }{
 	{"attach_judged held_op_moved", "both sides of an attach held ops of one feed; an op moved that both held, which is a violation"},
 	{"delivered_for_lack_of_checkpoint moved_while_placed_elsewhere attach_within_commit attach_unreadable",
 		"such ops were allowed to move, or a part of an attach was not judged"},
-	{"read_in_fork read_of_remains excuse_unreadable books_unreadable",
+	{"read_of_remains", "a node showed a session of which it holds changes that an erasure has emptied"},
+	{"read_in_fork excuse_unreadable books_unreadable",
 		"what checkers are not shown"},
 }
 

@@ -17,25 +17,27 @@ type Excuse struct {
 	Says string // the reason in a sentence
 }
 
-// The excuses. Only coreDestroyed applies to a write that was acknowledged at level core.
+// The excuses. Only coreDestroyed applies to a write that was acknowledged at level core. Each has a row in the table of
+// sim/mistakes/excuses_test.go, with its sentence of the manual and a seeded mistake that it does not hide.
 var (
-	diskLost       = Excuse{"disk_lost", "The disk that took the write was wiped or restored, and no other copy was left."}
+	DiskLost       = Excuse{"disk_lost", "The disk that took the write was wiped or restored, and no other copy was left."}
 	nodeGone       = Excuse{"node_gone", "The node that took the write left the cluster for good, and no other copy was left."}
 	forkLost       = Excuse{"fork_lost", "After a memory snapshot the core took another write in its place, and its author's disk was lost."}
-	givenUp        = Excuse{"given_up", "A bit of the write flipped before the core had it, and its author gave it up."}
-	followsGivenUp = Excuse{"follows_given_up", "The write answers or changes a message that was given up, or changes a message or text of which a write was lost."}
+	GivenUp        = Excuse{"given_up", "A bit of the write flipped before the core had it, and its author gave it up."}
+	FollowsGivenUp = Excuse{"follows_given_up", "The write changes a message that was lost, or a text of which an earlier edit was lost."}
 	coreDestroyed  = Excuse{"core_destroyed", "A write at level core has one of the reasons above, and a majority of the core lost data after it."}
-	ReadInFork     = Excuse{"read_in_fork", "The read came from an edge that had forked after a memory snapshot and did not know it yet."}
-	ReadOfRemains  = Excuse{"read_of_remains", "The read came from a node that had emptied changes of an erased session, but not yet the erasure."}
+	uprooted       = Excuse{"uprooted", "The message replies to a lost message. It must be shown, but may stand anywhere."}
+	ReadInFork     = Excuse{"read_in_fork", "After a memory snapshot, an edge served a session in which it had used a number twice, and did not know that yet."}
 	RetryOfGivenUp = Excuse{"retry_given_up", "A follower got the retry of a write as a new change, because the write was given up with its key."}
 	RetryBehind    = Excuse{"retry_behind", "A follower got the retry of a write as a new change, from a node that the first try had not reached."}
 	SlotLapsed     = Excuse{"slot_lapsed", "The core granted a tool call again, because its slot was gone and the first claim had not reached a core node."}
+	WrittenAgain   = Excuse{"written_again", "A removed write was retried after a clearing had released its key. The write may be back."}
 )
 
 // Excuses returns all reasons for which something is not judged.
 func Excuses() []Excuse {
-	return []Excuse{diskLost, nodeGone, forkLost, givenUp, followsGivenUp, coreDestroyed, ReadInFork, ReadOfRemains,
-		RetryOfGivenUp, RetryBehind, SlotLapsed}
+	return []Excuse{DiskLost, nodeGone, forkLost, GivenUp, FollowsGivenUp, coreDestroyed, uprooted, ReadInFork,
+		RetryOfGivenUp, RetryBehind, SlotLapsed, WrittenAgain}
 }
 
 // ExcuseWrites works out which writes may be missing, enters them in the history, and adds the acknowledged ones to counts.
@@ -43,15 +45,24 @@ func Excuses() []Excuse {
 func (l *Ledger) ExcuseWrites(p *plan.Plan, h *check.History, left, disputed map[*Op]bool, counts map[string]int) {
 	clear(h.Excused)
 	clear(h.ExcusedCalls)
-	h.CoreDestroyed = p.CoreDestroyed()
-	lost := slices.DeleteFunc(slices.Clone(l.writes), func(write *Write) bool { return write.Latest(left) != nil })
+	h.CoreDestroyed, h.Uprooted, h.MustStay = p.CoreDestroyed(), nil, nil
+	lost := slices.DeleteFunc(slices.Clone(l.writes), func(write *Write) bool { return write.Excuse == nil && write.Latest(left) != nil })
+	var kept []*Write
 	for _, write := range l.writes {
-		why := cmp.Or(write.Excuse, write.destroyed(left, disputed), buildsOn(h, write, lost))
+		op := &write.Ops[0].Op
+		why := cmp.Or(write.Excuse, write.destroyed(left, disputed))
 		acknowledged, atCore := write.answers(h)
-		if why == nil || atCore && (h.CoreDestroyed == 0 || write.At > h.CoreDestroyed) {
-			continue
+		if why == nil && slices.ContainsFunc(lost, func(cause *Write) bool { return cause.undermines(op, left) }) {
+			if _, replies := op.Body.(session.Put); replies {
+				h.Uprooted = append(h.Uprooted, ValuesOf(op)...)
+				counts[uprooted.Name]++
+			} else {
+				why = &FollowsGivenUp
+			}
 		}
-		if slices.ContainsFunc(write.Calls, func(id int) bool { return l.remote[id] }) && write.At > plan.RegionsDestroyed(p, 2) {
+		remote := slices.ContainsFunc(write.Calls, func(id int) bool { return l.remote[id] })
+		if why == nil || atCore && (h.CoreDestroyed == 0 || write.At > h.CoreDestroyed) || remote && write.At > plan.RegionsDestroyed(p, 2) {
+			kept = append(kept, write)
 			continue
 		}
 		if atCore {
@@ -60,13 +71,29 @@ func (l *Ledger) ExcuseWrites(p *plan.Plan, h *check.History, left, disputed map
 		if acknowledged {
 			counts[why.Name]++
 		}
-		for _, v := range ValuesOf(&write.Ops[0].Op) {
+		for _, v := range ValuesOf(op) {
 			h.Excused[v] = true
 		}
 		for _, id := range write.Calls {
 			h.ExcusedCalls[id] = true
 		}
 	}
+	for _, write := range kept {
+		write.demand(h)
+	}
+}
+
+// demand keeps the excuses of other writes from covering a message that is left. Those are the other messages of its batch,
+// and other tries of its request.
+func (l *Write) demand(h *check.History) {
+	op := &l.Ops[0].Op
+	if acknowledged, _ := l.answers(h); !acknowledged || op.Imported || session.MessageID(op) == "" {
+		return
+	}
+	for _, id := range l.Calls {
+		delete(h.ExcusedCalls, id) // the lost messages of the batch are excused by their values
+	}
+	h.MustStay = append(h.MustStay, ValuesOf(op)...)
 }
 
 // answers reports whether a client was told that the write is stored, and whether at level core.
@@ -87,57 +114,29 @@ func (l *Write) destroyed(left, disputed map[*Op]bool) *Excuse {
 	case l.author != nil && l.author.Departed():
 		return &nodeGone
 	}
-	return &diskLost
+	return &DiskLost
 }
 
-// buildsOn returns the excuse of a write that changes what a lost write had made, and so has nothing to change. A reply to
-// a lost message has no excuse: it must be shown, at the root.
-func buildsOn(h *check.History, write *Write, lost []*Write) *Excuse {
-	op := &write.Ops[0].Op
-	for _, l := range lost {
-		cause := &l.Ops[0].Op
-		if cause.Space != op.Space || cause.Session != op.Session {
-			continue
-		}
-		edit, edits := op.Body.(session.TextEdit)
-		if before, ok := cause.Body.(session.TextEdit); edits && ok && before.Name == edit.Name && op.Deps.Covers(cause.Dot) {
-			return &followsGivenUp
-		}
-		if id := session.MessageID(cause); id == "" || TargetMessage(op) != id || !op.Deps.Covers(cause.Dot) {
-			continue
-		}
-		if _, replies := op.Body.(session.Put); !replies {
-			return &followsGivenUp
-		}
-		h.Uprooted = append(h.Uprooted, ValuesOf(op)...)
+// undermines reports whether op answers or changes the message of a lost write, or edits the text of a destroyed one.
+func (l *Write) undermines(op *session.Op, left map[*Op]bool) bool {
+	cause := &l.Ops[0].Op
+	seen := func(o *Op) bool { return op.Deps.Covers(o.Dot) }
+	if cause.Space != op.Space || cause.Session != op.Session || !slices.ContainsFunc(l.Ops, seen) {
+		return false
 	}
-	return nil
+	if edit, edits := op.Body.(session.TextEdit); edits {
+		before, ok := cause.Body.(session.TextEdit)
+		return ok && before.Name == edit.Name && l.Latest(left) == nil
+	}
+	id := session.MessageID(cause)
+	return id != "" && TargetMessage(op) == id
 }
 
-// GiveUp excuses an op that the plan has damaged and that a node has given up. It also excuses the writes on the node's
-// disk that changed the op's message, and the replies below that message: they move to the root, where messages that
-// had seen them may come before them.
-func (l *Ledger) GiveUp(h *check.History, lost *session.Op, disk Disk) {
+// GiveUp excuses an op that the plan has damaged and that a node has given up.
+func (l *Ledger) GiveUp(h *check.History, lost *session.Op) {
 	if write := l.WriteOf(lost); write != nil {
-		write.Excuse = &givenUp
+		write.Excuse = &GivenUp
 		h.KeyLost = append(h.KeyLost, write.Calls...)
-	}
-	below := map[string]bool{session.MessageID(lost): true}
-	delete(below, "")
-	for before := 0; before < len(below); {
-		before = len(below)
-		for _, op := range slices.Concat(disk.Wrote, disk.Received) {
-			if op.Space != lost.Space || op.Session != lost.Session || !below[TargetMessage(&op.Op)] {
-				continue
-			}
-			op.Write.Excuse = cmp.Or(op.Write.Excuse, &followsGivenUp)
-			if id := session.MessageID(&op.Op); id != "" && !below[id] {
-				below[id] = true
-				if TargetMessage(&op.Op) == session.MessageID(lost) {
-					h.Uprooted = append(h.Uprooted, ValuesOf(&op.Op)...)
-				}
-			}
-		}
 	}
 }
 

@@ -42,6 +42,7 @@ type ClockSetup struct {
 	Core     int           // index of the source that is the core; -1 for none
 	Poll     time.Duration // between requests to a time server
 	Report   Report
+	Judged   map[string]int // counts how often each law was judged
 }
 
 // NewClockJudge returns the judge for a keeper that has just started.
@@ -138,6 +139,7 @@ func (j *ClockJudge) reliable() bool {
 // Check checks that the true time is within the bound of a trusted clock, and that the time goes back only when it is
 // set.
 func (j *ClockJudge) Check(m clocksync.Moment) {
+	j.setup.Judged["corrected time goes back only when it is set"]++
 	if m.Known && j.shown.Known && !j.set && m.Time < j.shown.Time {
 		j.setup.Report("corrected time goes back only when it is set", "by %v", time.Duration(j.shown.Time-m.Time))
 	}
@@ -150,6 +152,7 @@ func (j *ClockJudge) Check(m clocksync.Moment) {
 	if j.halved { // half of the sources can shift the time within what the true ones leave open
 		most += 2 * j.widest
 	}
+	j.setup.Judged["true time is within the bound (I10)"]++
 	if off > most {
 		j.setup.Report("true time is within the bound (I10)",
 			"%s, %v off, with a bound of %v", m.Trust, off, m.Bound)
@@ -170,14 +173,18 @@ func (j *ClockJudge) CheckStep(at clocksync.Reading, facts []clocksync.Fact) {
 	passed := at.Elapsed - j.last
 	j.last = at.Elapsed
 	by := j.steps
-	if j.steps = 0; noticed || by.Abs() < 2*clocksync.StepAt+passed/100 {
+	if j.steps = 0; by.Abs() < 2*clocksync.StepAt+passed/100 {
 		return
 	}
-	j.setup.Report("a set clock is noticed (I10)", "it was set by %v, and nobody noticed", by)
+	j.setup.Judged["a set clock is noticed (I10)"]++
+	if !noticed {
+		j.setup.Report("a set clock is noticed (I10)", "it was set by %v, and nobody noticed", by)
+	}
 }
 
 // CheckRequest checks that the keeper does not query a source that has denied service.
 func (j *ClockJudge) CheckRequest(i int) {
+	j.setup.Judged["who refuses is not asked"]++
 	if j.denies[i] {
 		j.setup.Report("who refuses is not asked", "%s was asked again", j.setup.Sources[i].Name)
 	}

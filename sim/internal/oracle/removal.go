@@ -59,14 +59,15 @@ func editsOneOf(op *session.Op, ops []*session.Op) bool {
 	})
 }
 
-// Unexpired returns an op with content that a clearing has seen and no expiry has, or nil.
-func Unexpired(log []*session.Op) *session.Op {
+// Unexpired returns an op with content that a clearing has seen and no expiry has, or nil. An expiry among the lost ops counts too.
+func Unexpired(log, lost []*session.Op) *session.Op {
+	written := slices.Concat(log, lost)
 	for _, op := range log {
-		cleared, expired := false, false
-		for _, by := range log {
+		cleared := slices.ContainsFunc(log, func(by *session.Op) bool { return Clears(by, op) })
+		expired := slices.ContainsFunc(written, func(by *session.Op) bool {
 			_, expires := by.Body.(session.Expire)
-			cleared, expired = cleared || Clears(by, op), expired || expires && by.Deps.Covers(op.Dot)
-		}
+			return expires && by.Deps.Covers(op.Dot)
+		})
 		if cleared && !expired && len(ledger.ValuesOf(op)) > 0 {
 			return op
 		}

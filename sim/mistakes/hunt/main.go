@@ -66,7 +66,7 @@ func chosen(only string, list []mistakes.Mistake) (map[string]uint64, error) {
 	skips := map[string]uint64{}
 	if only == "" {
 		for _, m := range list {
-			if !m.Missed {
+			if !m.Missed && m.Area != "excuse" { // those are caught by scenarios of their own
 				skips[m.Name] = 0
 			}
 		}

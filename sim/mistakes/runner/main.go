@@ -1,4 +1,4 @@
-// Command runner runs seeds of drawn plans, one after the other, until one is
+// Command runner runs seeds of drawn plans or of one scenario, one after the other, until one is
 // violated, and prints what came of each as a line of JSON. It is built with
 // mistakes woven into the packages below it; see package mistakes.
 package main
@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/mistakes"
+	"github.com/causeway-sync/causeway/sim/scenario"
 )
 
 // patience is how much processor time one seed may take: many times more than any
@@ -31,8 +32,8 @@ func main() {
 }
 
 func run(args []string) error {
-	if len(args) != 2 {
-		return errors.New("usage: runner FIRST LAST")
+	if len(args) != 2 && len(args) != 3 {
+		return errors.New("usage: runner FIRST LAST [SCENARIO]")
 	}
 	first, err := strconv.ParseUint(args[0], 10, 64)
 	if err != nil {
@@ -43,7 +44,11 @@ func run(args []string) error {
 		return fmt.Errorf("last seed: %w", err)
 	}
 	for seed := first; seed <= last; seed++ {
-		f, err := watched(seed)
+		p, err := planOf(seed, args[2:])
+		if err != nil {
+			return err
+		}
+		f, err := watched(p, seed)
 		if err != nil {
 			return err
 		}
@@ -57,15 +62,27 @@ func run(args []string) error {
 	return nil
 }
 
+// planOf loads the scenario file, or draws a plan if there is none.
+func planOf(seed uint64, files []string) (*sim.Plan, error) {
+	if len(files) == 0 {
+		return mistakes.PlanOf(seed), nil
+	}
+	data, err := os.ReadFile(files[0])
+	if err != nil {
+		return nil, err
+	}
+	return scenario.Load(files[0], data, seed, nil)
+}
+
 // watched runs a seed, whether it ends or not.
-func watched(seed uint64) (mistakes.Found, error) {
+func watched(p *sim.Plan, seed uint64) (mistakes.Found, error) {
 	type outcome struct {
 		found mistakes.Found
 		err   error
 	}
 	done := make(chan outcome, 1) // never closed
 	go func() {
-		f, err := one(seed)
+		f, err := one(p, seed)
 		done <- outcome{f, err}
 	}()
 	look := time.NewTicker(time.Second)
@@ -90,13 +107,13 @@ func used() time.Duration {
 }
 
 // one runs a seed. A panic is a broken invariant of the product.
-func one(seed uint64) (f mistakes.Found, err error) {
+func one(plan *sim.Plan, seed uint64) (f mistakes.Found, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			f, err = mistakes.Found{Seed: seed, Check: "no step panics", Text: fmt.Sprint(p)}, nil
 		}
 	}()
-	r, err := sim.Run(mistakes.PlanOf(seed), seed, sim.Options{First: true})
+	r, err := sim.Run(plan, seed, sim.Options{First: true})
 	if err != nil {
 		return f, err
 	}

@@ -1,0 +1,8 @@
+# Two edges are cut off between the grant of a tool call and the upload of the claim, for longer than a slot lasts.
+length: 45s
+tool_calls: 150
+nodes: {cores: 1, edges: 2}
+links: {default: {delay: 40ms}}
+faults:
+  - {at: 1s, slow_disk: {nodes: edges, by: 1s}}
+  - {at: 11s, partition: edges}

@@ -1,0 +1,152 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// mixedLog is what a node's ops say of the mixed session.
+type mixedLog struct {
+	applied  map[string]bool     // the ops, by [writtenAs]
+	keys     map[string]bool     // of those ops
+	again    map[string]bool     // the requests, by key, that were written again after a clearing
+	standIns map[vclock.Dot]bool // the ops that were given up
+	stored   []string            // the markers in the ops
+}
+
+// writtenAs names an op by what stays when the op is emptied, or stored again after a fork.
+func writtenAs(op *session.Op) string {
+	return fmt.Sprintf("%s %v %q", op.Dot.Origin.Node(), op.Stamp, op.ClientKey())
+}
+
+func (n *node) mixedLog() *mixedLog {
+	l := &mixedLog{applied: map[string]bool{}, keys: map[string]bool{}, again: map[string]bool{}, standIns: map[vclock.Dot]bool{}}
+	n.eachOp("default", func(op *session.Op, rec *session.Record) {
+		if op.StandsIn() {
+			l.standIns[op.Dot] = true
+		} else if op.Session == mixedName && rec.Slot != 0 {
+			key, _, _ := strings.Cut(op.ClientKey(), "/")
+			l.applied[writtenAs(op)], l.keys[op.ClientKey()] = true, true
+			l.again[key] = l.again[key] || op.Key != op.ClientKey()
+			l.stored = append(l.stored, mixedMarker.FindAllString(string(rec.Bytes), -1)...)
+		}
+	})
+	return l
+}
+
+func (l *mixedLog) has(op session.Op) bool { return l.applied[writtenAs(&op)] }
+
+// judgeMixed is an oracle: a marker that no request has removed is shown, and one that was removed is neither shown nor in an op.
+// It goes by the requests whose ops a node has, since other checks judge which ops may be lost.
+func (w *world) judgeMixed() {
+	excused := map[string]*Excuse{} // by request and marker, so that each counts once however many nodes there are
+	for _, n := range w.healthy() {
+		if w.plan.Mixed == 0 || !n.configured("default") {
+			continue
+		}
+		v, err := storeread.Value(n.shownWhole, readMixed)
+		if err != nil && !errors.Is(err, session.ErrNoSession) {
+			w.problem(removesWhatItSaw, n.lane, "%v", err)
+		}
+		if errors.Is(err, session.ErrNoSession) && w.erases["default/"+mixedName] {
+			continue // retention has forgotten the session after its expiry
+		}
+		log, shown, touched := n.mixedLog(), markersIn(&v), map[string]bool{}
+		for _, q := range w.mixing {
+			for _, try := range q.tries {
+				for _, marker := range try.removed {
+					touched[marker] = true
+					if !slices.ContainsFunc(try.ops, log.has) {
+						continue
+					}
+					w.judged[removesWhatItSaw]++
+					if !slices.Contains(shown, marker) && (q.staysPut || !slices.Contains(log.stored, marker)) {
+						continue
+					}
+					if why := w.mayOutlive(marker, try, log); why != nil {
+						excused[q.key+marker] = why
+						continue
+					}
+					w.problem(removesWhatItSaw, n.lane, "%s has removed %s, which %s still has (shown: %v)", q.key, marker, n.lane, slices.Contains(shown, marker))
+				}
+			}
+		}
+		for _, q := range w.mixing {
+			if q.marker == "" || touched[q.marker] || !log.keys[fmt.Sprint(q.key, "/", len(q.cmds)-1)] {
+				continue
+			}
+			w.judged[removesWhatItSaw]++
+			switch {
+			case slices.Contains(shown, q.marker):
+			case log.standIns[q.carrier]: // a request has several ops with one key, and damage can take a single one
+				excused[q.marker] = &ledger.GivenUp
+			default:
+				w.problem(removesWhatItSaw, n.lane, "nobody has removed %s, and %s does not show it", q.marker, n.lane)
+			}
+		}
+	}
+	for _, why := range excused {
+		w.excusedInRun[why.Name]++
+		w.excused[why.Name]++
+	}
+}
+
+// mayOutlive returns the reason for which a node may still have a marker that a try has removed, or nil.
+func (w *world) mayOutlive(marker string, removal mixedTry, log *mixedLog) *Excuse {
+	for _, op := range removal.ops {
+		if why := w.lossOf(op, log); why != nil { // a part of the removal is lost
+			return why
+		}
+	}
+	key := "mix" + strings.Trim(marker, "markz")
+	if log.again[key] {
+		return &ledger.WrittenAgain
+	}
+	for _, try := range w.mixing[slices.IndexFunc(w.mixing, func(q *mixedRequest) bool { return q.key == key })].tries {
+		if slices.ContainsFunc(try.ops, func(op session.Op) bool { return w.changesLost(&op, removal, log) }) {
+			return &ledger.FollowsGivenUp
+		}
+	}
+	return nil
+}
+
+// lossOf returns the reason for which a node lacks an op of the mixed session. It returns nil if the node has the op, or
+// if the plan does not explain the loss.
+func (w *world) lossOf(op session.Op, log *mixedLog) *Excuse {
+	write := w.ledger.WriteOf(&op)
+	switch {
+	case log.has(op) || write == nil:
+		return nil
+	case write.Excuse != nil:
+		return write.Excuse
+	case write.Latest(w.remaining(w.ledger.Disputed())) == nil:
+		return &ledger.DiskLost
+	}
+	return nil
+}
+
+// changesLost reports whether op belongs to something that the removal cannot find any more: a message or a claim that is
+// lost, or a text of which the removal had seen a lost edit.
+func (w *world) changesLost(op *session.Op, removal mixedTry, log *mixedLog) bool {
+	edit, _ := op.Body.(session.Edit)
+	complete, completes := op.Body.(session.Complete)
+	_, types := op.Body.(session.TextEdit)
+	message := edit.Message
+	for _, claimed := range w.ledger.OpsAt(op.Space, complete.Claim) {
+		if claim, ok := claimed.Body.(session.Claim); ok {
+			message = session.CallerOf(claim.Key)
+		}
+	}
+	return slices.ContainsFunc(w.lostIn(topic{op.Space, op.Session}), func(lost *session.Op) bool {
+		_, typed := lost.Body.(session.TextEdit)
+		return !log.has(*lost) && (message != "" && session.MessageID(lost) == message || completes && lost.Dot == complete.Claim ||
+			types && typed && removal.ops[0].Deps.Covers(lost.Dot))
+	})
+}
