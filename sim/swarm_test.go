@@ -1,7 +1,6 @@
 package sim_test
 
 import (
-	"bufio"
 	"cmp"
 	"fmt"
 	"os"
@@ -63,30 +62,8 @@ var noticed = [...]string{
 // TestFoundSeeds runs the seeds that once showed a bug.
 func TestFoundSeeds(t *testing.T) {
 	t.Parallel()
-	f, err := os.Open(filepath.Join("testdata", "seeds.txt"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = f.Close() }() // it was only read
-	lines, found := bufio.NewScanner(f), 0
-	for lines.Scan() {
-		line, _, _ := strings.Cut(lines.Text(), "#")
-		if strings.TrimSpace(line) == "" {
-			continue
-		}
-		var seed uint64
-		var shape sim.Shape
-		if _, err := fmt.Sscan(line, &seed, &shape.Cores, &shape.Edges); err != nil {
-			t.Fatalf("seeds.txt: %q: %v", line, err)
-		}
-		found++
-		runSeed(t, seed, shape)
-	}
-	if err := lines.Err(); err != nil {
-		t.Fatal(err)
-	}
-	if found == 0 {
-		t.Error("seeds.txt has no seed")
+	for _, s := range readSeeds(t, "seeds.txt") {
+		s.run(t)
 	}
 }
 
