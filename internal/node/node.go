@@ -426,7 +426,7 @@ func (n *Node) ingest(ctx context.Context, frames []*protocol.Frame, extra func(
 		}
 		return extra(tx)
 	}
-	err := n.store.Update(ctx, class, apply)
+	err := n.withContents(ctx, func() error { return n.store.Update(ctx, class, apply) })
 	if errors.Is(err, store.ErrTooBig) && len(frames) == 1 && len(frames[0].Entries) == 1 { // such as the clearing of very many values
 		err = n.store.Update(ctx, store.Bulk, apply)
 	}

@@ -37,6 +37,20 @@ func (n *Node) withRepair(ctx context.Context, do func() error) (err error) {
 	return n.seen(err)
 }
 
+// withContents runs do again after fetching each old message that it lacks. A delivery cannot leave that fetch to
+// [Node.seen], because its failure ends the attachment that the fetch needs.
+func (n *Node) withContents(ctx context.Context, do func() error) error {
+	var met storeread.Damage
+	for {
+		err := do()
+		c := met.Next(err)
+		if c == nil || !storeread.IsAway(c) {
+			return err
+		}
+		n.mend(ctx, c, func() {})
+	}
+}
+
 // mend has a damaged record repaired for a client that waits.
 func (n *Node) mend(ctx context.Context, c *session.CorruptError, then func()) {
 	defer then()

@@ -181,3 +181,33 @@ func TestWritesToOldMessages(t *testing.T) {
 		return got.Digest == want.Digest
 	})
 }
+
+// A compaction needs the messages that an edge has left at the core. The edge fetches them without losing its attachment.
+func TestDeliveryFetchesOldMessages(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewFounded(t, 0)
+	e2etest.Call(t, "POST", c.CoreURL+e2etest.Sessions, map[string]any{"id": "s"}, http.StatusCreated, nil)
+	var talk []map[string]any
+	for i := range 40 {
+		talk = append(talk, map[string]any{"id": fmt.Sprint("m", i), "role": "user", "content": strings.Repeat("old", 40)})
+	}
+	e2etest.Call(t, "POST", c.CoreURL+e2etest.Sessions+"/s/messages", map[string]any{"messages": talk}, http.StatusCreated, nil)
+	s := c.AddSiteWith("edge-1", shortHistory)
+	e2etest.AwaitClearing(t, true, c.URLs()...)
+	awaitHistoryAway(t, s.URL)
+	attachedSince := func() time.Time {
+		var status struct{ Link struct{ Since time.Time } }
+		e2etest.Call(t, "GET", s.URL+"/v1/status", nil, http.StatusOK, &status)
+		return status.Link.Since
+	}
+	before := attachedSince()
+
+	compaction := map[string]any{"replaces": []string{"m0", "m1"}, "messages": []any{map[string]any{"role": "user", "content": "summary"}}}
+	if status, code := e2etest.Do(t, "POST", c.CoreURL+e2etest.Sessions+"/s/compact", compaction, nil); status/100 != 2 {
+		t.Fatalf("the compaction: %d %s", status, code)
+	}
+	e2etest.Await(t, "the edge to have the compaction", func() bool { return e2etest.VersionOf(t, s.URL) == e2etest.VersionOf(t, c.CoreURL) })
+	if after := attachedSince(); !after.Equal(before) {
+		t.Errorf("the edge is attached since %v, want %v", after, before)
+	}
+}
