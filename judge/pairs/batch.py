@@ -153,7 +153,8 @@ def play(c: Cluster, setups: list[Setup], scripts: list[Script], rng: random.Ran
     named, since = {s.name: s for s in scripts}, ""
     for round in range(ROUNDS):
         for s in scripts:
-            s.says_age = bool(setups) and not c.legacy and c.binary != c.old_binary
+            s.on_old_release = c.binary == c.old_binary
+            s.says_age = bool(setups) and not c.legacy and not s.on_old_release
         if round in CUT:
             play_cut(c, setups, scripts, round, rng)
         else:

@@ -18,22 +18,23 @@ def fate(s: Script, mark: str) -> Fate:
     """A removal of one copy of a doubled message leaves the others."""
     due = fate_of_one(s, mark)
     _, (_, message) = s.slots[mark]
-    copiers = [copier for copier in doublers(s, message) if not is_wiped(mark, copier)]
-    return excuse_of_copy(copiers[0]) if due != STAYS and copiers else due
+    if due == STAYS:
+        return due
+    fates = [due, *(fate_of_copy(mark, copier) for copier in doublers(s, message))]
+    return max(fates, key=OUTCOMES.index)
 
 
 def excuse_of_copy(copier: Step) -> Excuse:
     return Excuse.KEPT_AS_NEW if copier.original.op == "replace" else Excuse.DOUBLED
 
 
-def is_wiped(mark: str, copier: Step) -> bool:
-    """Whether a removal of the whole conversation has taken the copy that a step stored."""
-    return any(
-        outcome(mark, [copier], r, how) == how
-        for r in copier.script.done
-        for how in ("erase", "clear", "expire")
-        if r.does(how) and not copier.saw(r)
-    )
+def fate_of_copy(mark: str, copier: Step) -> Fate:
+    """How a removal of the whole conversation has taken the copy that a step stored, or why that copy may stay."""
+    for how in ("erase", "expire", "clear"):  # expired text stays in the space's changes, even if a clearing follows
+        removals = [r for r in copier.script.done if r.does(how) and not copier.saw(r)]
+        if any(outcome(mark, [copier], r, how) == how for r in removals):
+            return how
+    return excuse_of_copy(copier)
 
 
 def most_shown(s: Script, mark: str) -> int:
@@ -63,7 +64,7 @@ def fate_of_one(s: Script, mark: str) -> Fate:
                 outcomes.append(Excuse.LIST_ALONE)
         elif r.does("expire") and all(went_into_expired(w) for w in tries):
             outcomes.append(Excuse.DEADLINE_HOLDS)
-        elif r.original.op == "erase_label" and is_pending(r, tries[-1]):
+        elif is_pending(r, tries[-1]):
             outcomes.append("erase")
     due = min(outcomes, key=OUTCOMES.index)
     if kind == "element" and due in ("erase", "clear") and is_removed_again(s, mark):
@@ -77,12 +78,14 @@ def is_only_list(t: Step) -> bool:
 
 
 def went_into_expired(write: Step) -> bool:
-    """An import writes into an expired session without opening it."""
-    return write.original.op == "import_one" and write.after["session"].get("code") == "session_expired"
+    """An import writes into an expired session, and leaves the deadline that has passed."""
+    return write.original.op == "import_one" and write.before["session"].get("code") == "session_expired"
 
 
 def is_pending(erasure: Step, write: Step) -> bool:
     """Whether the write went to a session that an erasure by label had yet to take, because its node was behind."""
+    if erasure.original.op != "erase_label":
+        return False
     reopenings = [e for e in write.script.found_gone if e.saw(erasure) and (e is write or write.saw(e))]
     return bool(erasure.answer.get("waits")) and not reopenings
 
@@ -197,7 +200,7 @@ def key_is_free(retry: Step) -> bool:
 
     def frees(r: Step, attempt: Step) -> bool:
         if r.does("erase") or r.does("expire"):
-            return r is not attempt and not attempt.saw(r)
+            return r is not attempt and (not attempt.saw(r) or is_pending(r, attempt))
         return r.does("clear") and (r.original.op != "replace" or attempt.original.asks_model) and r.saw(attempt)
 
     attempts = [e for e in known if e.original is retry.first]

@@ -119,6 +119,10 @@ def judge(s: Script, view: Json) -> None:
     found = {door: marks(value) for door, value in view.items()}
     main = "messages" if s.box == "chat" else "redis"
     home = {m for door in ("session", main, "text", "counter", "files", "tools") for m in found.get(door, [])}
+    for mark in found.get("copy", []):  # without the message that made a call, no id leads to the call's result
+        kind, slot = s.slots.get(mark, ("", ()))
+        if kind == "result" and slot[1] not in home:
+            home.add(mark)
     for mark in (mark for mark in s.slots if mark not in s.unsure):
         kind, _ = s.slots[mark]
         due, doors = fate(s, mark), [d for d in found if mark in found[d]]

@@ -64,7 +64,8 @@ def judge_order(s: Script, linear: list[str]) -> None:
             continue
         judged += 1
         if later not in order[order.index(earlier) :]:  # of a doubled message, one copy must be in its place
-            s.fail("a message stands before one that its author had seen", f"{later} before {earlier} in {order}")
+            what = "a reply to a named parent" if tries[later][0].original.fork else "a message"
+            s.fail(f"{what} stands before one that its author had seen", f"{later} before {earlier} in {order}")
     s.judged["order: pairs of messages"] += judged
     s.judged["order: pairs that are excused"] += len(pairs) - judged
     s.judged["order: chats that have such a pair"] += bool(pairs)
@@ -88,6 +89,8 @@ def excuse_for_order(s: Script, later: str, earlier: str, tries: dict[str, list[
         return excuse_of_copy(copiers[0])
     if tries[later][0].original.op in ("compact", "replace"):
         return Excuse.SUMMARY_FIRST
+    if any(b.renewed and not a.saw(b) for a in tries[later] for b in tries[earlier]):
+        return Excuse.WRITTEN_AGAIN
     for attempts in (tries_of(s, mark) for mark, (_, slot) in s.slots.items() if slot == ("message", mark)):
         if len(attempts) > 1 and any(may_part(attempts, a, b) for a in tries[later] for b in tries[earlier]):
             return Excuse.EARLIER_PLACE

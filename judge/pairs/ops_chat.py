@@ -110,11 +110,9 @@ def import_one(t: Step) -> None:
     if t.history_away:  # the parent is unknown
         raise SkipError
     last = [m["id"] for m in t.before["messages"].get("messages", [])][-1:]
-    t.http(
-        "POST",
-        t.path + "/import",
-        {"messages": [{"message": message(t, id=f"i{t.n}", parent="".join(last)), "record": {}}]},
-    )
+    reply = message(t, id=f"i{t.n}", parent="".join(last))
+    t.fork = reply["parent"], reply["role"]
+    t.http("POST", t.path + "/import", {"messages": [{"message": reply, "record": {}}]})
 
 
 @op("import")
