@@ -2,7 +2,7 @@ package filekeeper
 
 import (
 	"context"
-	"maps"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/files"
@@ -21,22 +21,18 @@ func (k *Keeper) Look(ctx context.Context, space, id string) {
 	k.FreeSpares(ctx)
 }
 
-// EndStay looks at a session as if its removed files had stayed for long enough.
-func (k *Keeper) EndStay(space, id string) {
+// Scanned reports whether the node has looked through its files since its start.
+func (k *Keeper) Scanned() bool { return k.scanned.Load() }
+
+// LookAfter looks at a session, and looks again as if its removed files had stayed for some more time.
+func (k *Keeper) LookAfter(space, id string, passed time.Duration) {
 	k.Tidy(space, id)
-	at := files.Session{Space: space, ID: id}
-	k.tidying.Lock()
-	list := maps.Clone(k.spares.of(at))
-	for name, s := range list {
-		if !s.removed.IsZero() {
-			s.removed = s.removed.Add(-k.longestStay())
-			list[name] = s
-		}
-	}
-	k.spares.set(at, list)
-	k.tidying.Unlock()
+	k.shortenStay(space, id, passed)
 	k.Tidy(space, id)
 }
+
+// EndStay looks at a session as if its removed files had stayed for long enough.
+func (k *Keeper) EndStay(space, id string) { k.LookAfter(space, id, k.longestStay()) }
 
 // IsRemoved decides what a read of a file does, and reads the store through r.
 func (k *Keeper) IsRemoved(r session.Reader, f protocol.File) (bool, error) {

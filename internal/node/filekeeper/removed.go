@@ -24,6 +24,25 @@ import (
 // longestStay is how long a removed file stays on the disk, if there is room.
 func (k *Keeper) longestStay() time.Duration { return min(k.cfg.EraseWithin/4, filesGrace) }
 
+// stayAfterStart is how long a removed file stays that a start finds. The node does not know how long the file has waited, and
+// restarts must not keep it for ever. The rest is for a message that has waited for this node.
+func (k *Keeper) stayAfterStart() time.Duration { return k.longestStay() / 15 }
+
+// shortenStay counts some more time as passed for the removed files that the last look at a session has found.
+func (k *Keeper) shortenStay(space, id string, by time.Duration) {
+	k.tidying.Lock()
+	defer k.tidying.Unlock()
+	at := files.Session{Space: space, ID: id}
+	list := maps.Clone(k.spares.of(at))
+	for name, s := range list {
+		if !s.removed.IsZero() {
+			s.removed = s.removed.Add(-by)
+			list[name] = s
+		}
+	}
+	k.spares.set(at, list)
+}
+
 // stayOver reports whether a removed file is to leave the disk now. It never takes the room that writes need.
 func (k *Keeper) stayOver(s spare) bool {
 	return !s.removed.IsZero() && (time.Since(s.removed) >= k.longestStay() || k.spareRoom(0) < 0)

@@ -96,14 +96,16 @@ func (k *Keeper) recall(space, id string) error {
 		}
 	}
 	damaged, other := k.disk.ListDamaged(space, id)
+	removed := false
 	unread := k.inSession(space, id, func(src *session.Source) error {
 		uses, err := views.FileUses(src, idsOf(slices.Concat(entries, damaged)), k.graceBegan())
-		if slices.ContainsFunc(slices.Collect(maps.Values(uses)), views.FileUse.Removed) {
-			k.Changed(space, id)
-			k.TidySoon()
-		}
+		removed = slices.ContainsFunc(slices.Collect(maps.Values(uses)), views.FileUse.Removed)
 		return err
 	})
+	if removed {
+		k.Tidy(space, id)
+		k.shortenStay(space, id, k.longestStay()-k.stayAfterStart())
+	}
 	if unread != nil { // the look reports the error
 		k.Changed(space, id)
 	}
