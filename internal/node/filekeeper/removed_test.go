@@ -187,8 +187,7 @@ func TestCopiesOfARemovedFileStayAway(t *testing.T) {
 		t.Errorf("another region lists the file: %v", err)
 	}
 
-	f.endDay("scan")
-	f.name("m4", "scan")
+	f.name("m4", "scan") // the upload has had its message, so a new message may come before its file
 	f.push("scan", nil)
 	f.wantFile("scan", true)
 

@@ -100,28 +100,44 @@ func (k *Keeper) BeforeEmptying(space, id string) {
 	parts, other := k.disk.ListParts(space, id)
 	var unclaimed, removed []string
 	var version vclock.Vector
+	used := map[string]vclock.Vector{} // the ops of this node that name a removed file
 	unread := k.inSession(space, id, func(src *session.Source) error {
 		uses, err := views.FileUses(src, idsOf(slices.Concat(entries, parts)), k.graceBegan())
 		for name, use := range uses {
 			if use.Unclaimed {
 				unclaimed, version = append(unclaimed, name), src.Head.Vector
 			} else if use.Removed() && !use.Named.IsEmpty() {
-				removed = append(removed, name)
+				removed, used[name] = append(removed, name), k.ownOps(use.Named)
 			}
 		}
 		return err
 	})
 	unclaimed = slices.DeleteFunc(unclaimed, func(name string) bool { return k.strayValue(protocol.File{Space: space, Session: id, ID: name}) })
 	err = errors.Join(early, err, other, unread,
-		k.changeRecords(space, id, unclaimed, func(rec *session.FileRecord) { rec.Uploaded = rec.Uploaded.Merge(version) }),
-		// An upload whose day is over may have seen the op that names it, and must not outlive that op.
-		k.changeRecords(space, id, removed, func(rec *session.FileRecord) { rec.Uploaded = rec.UploadedSince(k.graceBegan()) }))
+		k.changeRecords(space, id, unclaimed, func(_ string, rec *session.FileRecord) { rec.Uploaded = rec.Uploaded.Merge(version) }),
+		k.changeRecords(space, id, removed, func(name string, rec *session.FileRecord) {
+			if !rec.Uploaded.Includes(used[name]) { // the upload has had its message, so it waits no longer
+				rec.UploadedAt = 0
+			}
+			// An upload whose day is over may have seen the op that names it, and must not outlive that op.
+			rec.Uploaded = rec.UploadedSince(k.graceBegan())
+		}))
 	if err != nil { // emptying must not wait for this
 		k.cfg.Log.Warn("files of a session not looked through", slog.String("space", space), slog.String("session", id), slog.Any("error", err))
 	}
 	if len(removed) > 0 {
 		k.Tidy(space, id)
 	}
+}
+
+// ownOps returns the part of a version that this node has written.
+func (k *Keeper) ownOps(version vclock.Vector) (own vclock.Vector) {
+	for origin, seq := range version.All() {
+		if origin.Node() == k.cfg.Node {
+			own = own.With(vclock.Dot{Origin: origin, Seq: seq})
+		}
+	}
+	return own
 }
 
 // Settled reports whether a file is here, and is not about to be deleted. A message may then name it without [Keeper.Claim].
@@ -227,20 +243,25 @@ func (k *Keeper) recordOf(f protocol.File) (session.FileRecord, error) {
 // recordUpload commits that a file was uploaded at a version of its session. It stores nothing if the session is absent or erased.
 func (k *Keeper) recordUpload(f protocol.File, version vclock.Vector) (stored bool, _ error) {
 	now := k.prefetch.Wall()
-	err := k.changeRecords(f.Space, f.Session, []string{f.ID}, func(rec *session.FileRecord) {
+	err := k.changeRecords(f.Space, f.Session, []string{f.ID}, func(_ string, rec *session.FileRecord) {
 		rec.Uploaded, rec.UploadedAt, stored = rec.Uploaded.Merge(version), now, true
 	})
 	return stored && err == nil, err
 }
 
 // changeRecords commits a change to the records of some files, unless their session is absent or erased.
-func (k *Keeper) changeRecords(space, id string, names []string, change func(*session.FileRecord)) error {
+func (k *Keeper) changeRecords(space, id string, names []string, change func(name string, rec *session.FileRecord)) error {
 	for some := range slices.Chunk(names, recordsTogether) {
 		err := k.node.Update(context.Background(), func(tx session.Tx) error {
 			if m, err := session.HeadAt(tx, space, id); m == nil || m.Gone() {
 				return err
 			}
-			return session.ChangeFileRecords(tx, space, id, some, change)
+			for _, name := range some {
+				if err := session.ChangeFileRecords(tx, space, id, []string{name}, func(rec *session.FileRecord) { change(name, rec) }); err != nil {
+					return err
+				}
+			}
+			return nil
 		})
 		if err != nil {
 			return err
