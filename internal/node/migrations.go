@@ -16,6 +16,7 @@ func (n *Node) runMigrations(ctx context.Context) error {
 		View:            func(do func(session.Reader) error) error { return cmp.Or(n.read(ctx, do), ctx.Err()) },
 		Update:          func(do func(session.Tx) error) error { return cmp.Or(n.Update(ctx, do), ctx.Err()) },
 		RenewTombstones: func() error { return n.store.RenewTombstones(ctx) },
+		RecordUploads:   func() error { return n.files.RecordEarlierUploads(ctx) },
 		Report:          func(p health.Problem) { n.modes.Note(p.Name, true, "%s", p.Detail) },
 	})
 	if err != nil && ctx.Err() == nil {

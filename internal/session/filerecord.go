@@ -15,6 +15,9 @@ type FileRecord struct {
 	Uploaded   vclock.Vector
 	UploadedAt uint64           // when this node learnt of the upload, in milliseconds since 1970
 	LeftOut    []LeftOutMessage // messages that name the file, and whose content this edge has left at the core
+
+	// OldEmptied covers the emptied ops that named the file, as release 0.6.0 has noted them. It is read, and never written.
+	OldEmptied vclock.Vector
 }
 
 // LeftOutMessage identifies a message without its op.
@@ -49,8 +52,7 @@ func FileRecordAt(r Reader, space, session, file string) (FileRecord, error) {
 
 func decodeFileRecord(key, value []byte) (FileRecord, error) {
 	p := Unpacker{Rest: value}
-	p.Vector() // release 0.6.0 keeps the emptied ops that named the file here
-	rec := FileRecord{Uploaded: p.Vector(), UploadedAt: p.Uint()}
+	rec := FileRecord{OldEmptied: p.Vector(), Uploaded: p.Vector(), UploadedAt: p.Uint()}
 	for range p.Count() {
 		rec.LeftOut = append(rec.LeftOut, LeftOutMessage{Dot: p.Dot(), ID: p.Text()})
 	}

@@ -45,7 +45,7 @@ func (k *Keeper) shortenStay(space, id string, by time.Duration) {
 
 // stayOver reports whether a removed file is to leave the disk now. It never takes the room that writes need.
 func (k *Keeper) stayOver(s spare) bool {
-	return !s.removed.IsZero() && (time.Since(s.removed) >= k.longestStay() || k.spareRoom(0) < 0)
+	return !s.removed.IsZero() && (time.Since(s.removed) >= k.longestStay() || k.spareRoom(0) < 0) && k.uploadsRecorded()
 }
 
 // inSession calls read with a session, whose head is nil if the session is absent.

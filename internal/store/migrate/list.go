@@ -28,6 +28,7 @@ var all = list{
 	{number: 9, name: "index the further names of persons", atStart: indexFurtherNames},
 	{number: 10, name: "note the text of earlier redactions", inBackground: noteRedacted},
 	{number: 11, name: "index the names of later askers", atStart: indexAskers},
+	{number: uploadsNumber, name: "record the uploads that wait", inBackground: recordUploads},
 	{number: partsNumber, name: "index what erasures by label have caused", inBackground: indexParts},
 }
 

@@ -20,6 +20,8 @@ type Host struct {
 	Update Update
 	// RenewTombstones keeps the records that an earlier release deleted from coming back.
 	RenewTombstones func() error
+	// RecordUploads does the work of migration 12, which needs the node's files.
+	RecordUploads func() error
 	// Report shows a finding to the operator, as a degraded mode.
 	Report func(health.Problem)
 }

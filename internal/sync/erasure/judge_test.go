@@ -22,7 +22,7 @@ var annsLabel = session.LabelHash("user=ann")
 func erasedIn(t *testing.T, spaces []string, others int) *memstore.Mem {
 	mem := memstore.New()
 	must(t, migrate.AtStart(mem.Update, false))
-	must(t, migrate.InBackground(migrate.Host{View: mem.View, Update: mem.Update}))
+	must(t, migrate.InBackground(migrate.Host{View: mem.View, Update: mem.Update, RecordUploads: func() error { return nil }}))
 	must(t, mem.Update(func(tx session.Tx) error {
 		rep, err := replica.Open(tx, "core-1~a")
 		must(t, err)

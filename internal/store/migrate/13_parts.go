@@ -5,7 +5,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-const partsNumber = 12
+const partsNumber = 13
 
 // PartsIndexed reports whether [erasureindex.Parts] has those too that earlier releases stored.
 func PartsIndexed(r session.Reader) (bool, error) {
