@@ -53,6 +53,14 @@ def state_for(t: Step) -> Json:
     return view
 
 
+def await_late_erasure(s: Script, round: int, sites: dict[str, Node]) -> None:
+    """A core node erases in the background what a cut-off site has opened beside a request to erase by label."""
+    requests = [e for e in s.done if e.round == round - 1 and e.op == "erase_label"]
+    if any(request.beside(s.found_gone) for request in requests):
+        # The wait may end without an erasure: a label that was set a minute after the request is spared.
+        until(lambda: all(node.http("GET", s.path)[0] == 410 for node in sites.values()), 30)
+
+
 def play_round(s: Script, round: int, sites: dict[str, Node], phase: int = 0, phases: int = 1) -> None:
     if round == 0 and s.box == "chat":
         node = sites[next((p.site for p in s.steps if p.round == 0), "A")]
@@ -60,6 +68,8 @@ def play_round(s: Script, round: int, sites: dict[str, Node], phase: int = 0, ph
         if s.style & LONG:  # only a session of many messages is dropped as a whole
             past = [{"role": role, "content": FILLER} for role in ("user", "assistant") * 5]
             s.get("append", node.http("POST", s.path + "/messages", {"messages": past}))
+    if s.box == "chat":
+        await_late_erasure(s, round, sites)
     views: dict[str, Json] = {}
     due = [n for n, p in enumerate(s.steps) if p.round == round]
     for n in due[len(due) * phase // phases : len(due) * (phase + 1) // phases]:
