@@ -182,6 +182,8 @@ def compare(s: Script, node: Node, what: str) -> None:
             s.fail("import differs: it has an erased or expired session", str(shown))
         return
     ignore = OF_CLUSTER if what == "import" else OF_NODE
+    if node.drops_history:  # its search says that it has left messages at the core, but must give the same hits
+        ignore = ignore | {"complete", "omitted"}
     view: Json = {}
 
     def differences() -> dict[str, tuple[str, str]]:
