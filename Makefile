@@ -4,7 +4,7 @@ BIN     := bin/causeway
 RELEASE := -trimpath -ldflags '-s -w'
 FUZZTIME ?= 10s
 
-.PHONY: help build dev docs assistant assistant-test quick test race releases-test adapters-test machines-test mistakes-test lint-ci test-packages stress python integrations frameworks-test langgraph-tests lint vuln patches check fuzz bench sim judge pairs conformance firewall workers backups links powercuts soak mistakes cover cross release release-check reproducible manifests kubernetes-test clean
+.PHONY: help build dev docs assistant assistant-test quick test race releases-test adapters-test machines-test mistakes-test lint-ci test-packages stress python integrations frameworks-test langgraph-tests lint vuln patches check fuzz bench sim judge pairs conformance firewall workers backups links powercuts soak endurance explore mistakes cover cross release release-check reproducible manifests kubernetes-test clean
 
 help:
 	@echo "make build   static binary for this machine, in bin/"
@@ -42,8 +42,10 @@ help:
 	@echo "make links   files, messages and streams over slow and lossy links, beside plain HTTP (needs root)"
 	@echo "make backups  backups and restores of real nodes, judged from outside (ARGS=--help)"
 	@echo "make powercuts  100 power cuts below the file system (needs root, FUSE and loop devices; ARGS='--seed 7 --scenario edge')"
-	@echo "make soak    the simulator, the judge (needs root), clients that change nodes while links flap, kill -9 under load, and random faults on live clusters (MINUTES=10 for each part)"
-	@echo "make mistakes-test  the simulator still catches every seeded mistake"
+	@echo "make soak    the simulator, the random tester and the judge with their fixed lists of seeds (needs root)"
+	@echo "make endurance  slow links, the loss of a region, kill -9 under load, and clients that change nodes while links flap (needs root; MINUTES=10 for each part)"
+	@echo "make explore  the same tools with fresh seeds, which can meet known issues (needs root; MINUTES=10 for each part)"
+	@echo "make mistakes-test  the simulator and the random tester still catch every seeded mistake"
 	@echo "make mistakes  makes each seeded mistake, looks for the seeds that catch it, and writes them down (an hour)"
 	@echo "make cross   binaries for linux amd64 and arm64, a darwin compile, and the Go client for Windows"
 	@echo "make release  binaries, packages for Linux, pip and npm, container image, manual, contents and checksums, in dist/ (docs/internals/releasing.md)"
@@ -347,42 +349,62 @@ bin/packages/%/SHA256SUMS:
 	$(SHIPPED) GOARCH=amd64 $(GO) -C "$$source" build -buildvcs=true $(RELEASE) -o '$(CURDIR)/$(@D)/causeway-linux-amd64' ./cmd/causeway; \
 	mkdir -p "$$source/bin/docs"; $(SHIPPED) $(GO) -C "$$source/.ci/release" run . '$(CURDIR)/$(@D)'
 
-# Property tests with new cases, new seeds, the big scenarios, a live run, the judge, and the tests with the tag soak.
-# A part that fails does not stop the others, and can be repeated by its name.
-MINUTES ?= 10
-SOAK_PARTS := soak-properties soak-seeds soak-sim-weekend-outage soak-sim-thousand-edges-reconnect soak-sim-thousand-edges-thirty-days soak-live \
-  soak-judge-none soak-judge-neighbours soak-judge-pack soak-regions soak-disaster soak-pairs soak-tests
+# In each of the next three targets, a part that fails does not stop the others, and can be repeated by its name.
+# soak runs the fixed lists of seeds. docs/internals/testing.md says how a seed gets onto a list.
 soak:
-	$(MAKE) -k $(SOAK_PARTS)
+	$(MAKE) -k soak-seeds soak-sim-weekend-outage soak-sim-thousand-edges-reconnect soak-pairs soak-judge soak-backups
 
-soak-properties:
-	RAPID_SEED=$(FIRST_SEED) RAPID_CHECKS=1000 $(SHIPPED) $(GO) test -count=1 -timeout 0 $$($(GO) list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory|seedtest|datatest/ {print $$1}')
+# endurance runs what takes long without a search for seeds.
+MINUTES ?= 10
+endurance:
+	$(MAKE) -k links soak-sim-thousand-edges-thirty-days soak-live soak-disaster soak-tests
 
-soak-seeds: build
-	./$(BIN) sim explore --minutes $(MINUTES) --seeds 0 --first-seed $(FIRST_SEED)
+# explore tries seeds that no other run had.
+explore:
+	$(MAKE) -k explore-properties explore-seeds explore-judge-none explore-judge-neighbours explore-judge-pack explore-regions explore-pairs \
+	  judge backups powercuts soak-tests
+
+soak-seeds:
+	$(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -v -run '^TestGate$$' ./sim
 
 soak-sim-%: build
 	./$(BIN) sim run $*
 
+soak-pairs: build $(OLD)
+	python3 -m judge.pairs.gate $(BIN) --old $(OLD)
+
+soak-judge: build
+	failed=; while read -r run; do case $$run in --*) $(JUDGE) $$run </dev/null || failed=1;; esac; done <judge/seeds.txt; [ -z "$$failed" ]
+
+soak-backups: build
+	python3 -m judge.backups $(BIN) --seed 1
+
 soak-live: build
 	./$(BIN) sim live split-core --speed 12
-
-soak-judge-%: build
-	$(JUDGE) --seconds $$((60 * $(MINUTES))) --options $*
-
-soak-regions: build
-	$(JUDGE) --seconds $$((180 * $(MINUTES))) --regions 2
 
 soak-disaster: build
 	python3 -m judge.disaster $(BIN)
 
-soak-pairs:
-	$(MAKE) pairs-setups ARGS="--seed $(FIRST_SEED) --operations $$((500 * $(MINUTES)))"
-
 soak-tests:
 	CAUSEWAY_SOAK_FOR=$(MINUTES)m $(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -run '^TestSoak' -v $(SOAK)
 
-mistakes-test:
+explore-properties:
+	RAPID_SEED=$(FIRST_SEED) RAPID_CHECKS=1000 $(SHIPPED) $(GO) test -count=1 -timeout 0 $$($(GO) list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory|seedtest|datatest/ {print $$1}')
+
+explore-seeds: build
+	./$(BIN) sim explore --minutes $(MINUTES) --seeds 0 --first-seed $(FIRST_SEED)
+
+explore-judge-%: build
+	$(JUDGE) --seconds $$((60 * $(MINUTES))) --options $*
+
+explore-regions: build
+	$(JUDGE) --seconds $$((180 * $(MINUTES))) --regions 2
+
+explore-pairs:
+	$(MAKE) pairs-setups ARGS="--seed $(FIRST_SEED) --operations $$((500 * $(MINUTES)))"
+
+mistakes-test: build
+	python3 -m judge.pairs.mistakes $(BIN)
 	$(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -run '^Test(MistakesAreCaught|HarmlessChangesPass)$$' ./sim/mistakes
 
 # Remakes sim/mistakes/testdata/caught.txt and sim/mistakes/README.md.

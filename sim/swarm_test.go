@@ -17,7 +17,7 @@ import (
 
 // swarmSeeds is how many drawn clusters are run by the tests: make test stays
 // within minutes. CAUSEWAY_SEEDS sets another number; causeway sim explore and
-// make soak run as many as there is time for.
+// make explore run as many as there is time for.
 const swarmSeeds = 60
 
 func TestSwarm(t *testing.T) {

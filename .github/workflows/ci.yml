@@ -1,4 +1,5 @@
 # Runs each stage of .ci/run as a job: the landing stages for a change, and the long stages every night.
+# The stage explore tries fresh seeds. It runs only at night, where a failure opens an issue and holds nothing up.
 name: CI
 
 on:
@@ -26,7 +27,8 @@ jobs:
       - id: list
         env:
           LONG: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'long' || '' }}
-        run: echo "stages=$(.ci/run list ${LONG:+long} | jq -cR 'split(" ")')" >>"$GITHUB_OUTPUT"
+          NIGHT: ${{ github.event_name == 'schedule' && 'night' || '' }}
+        run: echo "stages=$(jq -cR 'split(" ")' <<<"$(.ci/run list ${LONG:+long})${NIGHT:+ explore}")" >>"$GITHUB_OUTPUT"
 
   stage:
     needs: list

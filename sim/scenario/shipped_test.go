@@ -16,7 +16,7 @@ import (
 )
 
 // big are the shipped scenarios that take more than a few seconds; make soak
-// runs them.
+// and make endurance run them.
 var big = map[string]bool{"thousand-edges-reconnect": true, "thousand-edges-thirty-days": true, "weekend-outage": true}
 
 // TestShippedScenariosHold runs every shipped scenario, twice: every promise
@@ -28,7 +28,7 @@ func TestShippedScenariosHold(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if big[name] {
-				t.Skip("takes minutes; run by make soak")
+				t.Skip("takes minutes; run by make soak or make endurance")
 			}
 			var first [32]byte
 			for i := range 2 {

@@ -184,7 +184,7 @@ func roam(t *testing.T, turns int, seed uint64) {
 		p.took[len(p.took)*99/100].Round(time.Millisecond))
 }
 
-// TestRoam is a short walk; make soak has a long one.
+// TestRoam is a short walk; make endurance has a long one.
 func TestRoam(t *testing.T) {
 	t.Parallel()
 	roam(t, 20, 1)
