@@ -19,6 +19,7 @@ from judge.pairs.fate import (
     key_is_free,
     most_shown,
     named_by_concurrent_removal,
+    tries_of,
 )
 from judge.pairs.laws_doors import judge_doors
 from judge.pairs.markers import OF_CLUSTER, OF_NODE, as_absent, difference, marks, without
@@ -119,9 +120,10 @@ def judge(s: Script, view: Json) -> None:
     found = {door: marks(value) for door, value in view.items()}
     main = "messages" if s.box == "chat" else "redis"
     home = {m for door in ("session", main, "text", "counter", "files", "tools") for m in found.get(door, [])}
-    for mark in found.get("copy", []):  # without the message that made a call, no id leads to the call's result
+    for mark in found.get("copy", []):  # a call that is written again is a new one, and its id leads to no old result
         kind, slot = s.slots.get(mark, ("", ()))
-        if kind == "result" and slot[1] not in home:
+        calls = tries_of(s, slot[1]) if kind == "result" else []
+        if any(call.renewed and not w.saw(call) for call in calls for w in tries_of(s, mark)):
             home.add(mark)
     for mark in (mark for mark in s.slots if mark not in s.unsure):
         kind, _ = s.slots[mark]
