@@ -32,6 +32,9 @@ func CheckFixed(name string, value json.RawMessage) (want string, ok bool) {
 	return "", true
 }
 
+// IsOutputLimit reports whether a field is the output limit, under one of its names.
+func IsOutputLimit(name string) bool { return slices.Contains(outputLimitNames, name) }
+
 // wholeNumber returns 0 if v is no whole number.
 func wholeNumber(v json.RawMessage) int {
 	n, err := strconv.Atoi(string(v))

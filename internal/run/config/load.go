@@ -129,6 +129,9 @@ func (d *decoder) decode(n ast.Node, path string, v reflect.Value) {
 		d.mapping(n, path, v)
 	case reflect.Interface:
 		d.untyped(n, path, v)
+	case reflect.Pointer: // nil tells a key that is absent from one that is zero
+		v.Set(reflect.New(v.Type().Elem()))
+		d.decode(n, path, v.Elem())
 	default:
 		d.scalar(n, path, v)
 	}

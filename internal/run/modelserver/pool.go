@@ -141,6 +141,15 @@ func New(ctx context.Context, c Config, o Options) (*Pool, error) {
 
 // Prepare reads the keys of a valid configuration, and returns the function that puts it in force.
 func (p *Pool) Prepare(ctx context.Context, c Config) (use func(), _ error) {
+	servers, err := p.build(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	return func() { p.replace(servers) }, nil
+}
+
+// build returns the servers of a valid configuration, with their keys.
+func (p *Pool) build(ctx context.Context, c Config) ([]*server, error) {
 	var servers []*server
 	for _, name := range c.names() {
 		for i, cfg := range c[name] {
@@ -163,7 +172,7 @@ func (p *Pool) Prepare(ctx context.Context, c Config) (use func(), _ error) {
 			servers = append(servers, s)
 		}
 	}
-	return func() { p.replace(servers) }, nil
+	return servers, nil
 }
 
 // replace changes the servers. One with unchanged settings keeps its state, and only gets its new key. Turns in progress finish.

@@ -152,7 +152,7 @@ func (p *Pool) probe(ctx context.Context, s *server) error {
 	c.prepare(dialectOf(s.API), &r)
 	_, err := p.ask(ctx, &r, c, func(Event) error { return nil })
 	if why, _ := errors.AsType[failure](err); !s.talks.Load() && why.status != 0 && why.status != http.StatusTooManyRequests {
-		if _, unembedded := p.embed(ctx, s, &Request{Fields: responses.Fields{"input": json.RawMessage(`"Say OK."`)}}); unembedded == nil {
+		if p.embeds(ctx, s) == nil {
 			return nil
 		}
 	}
