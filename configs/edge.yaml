@@ -63,6 +63,11 @@ spaces:
 # the rollout settings. Whoever may write there decides. None: nowhere. See docs/develop/rollouts.md.
 settings: ""
 
+# The space from which the edge takes model, tokens, media and fields for the servers under models, as
+# versions of the rollout settings.models. Whoever may write there decides, but cannot set a URL or
+# a key. None: nowhere. See docs/develop/rollouts.md.
+model_settings: ""
+
 # How long other spaces are carried after somebody used them here last. They are
 # fetched when a client first asks for them. 0s: they are refused; then a space
 # that you take out of the list above may keep a backlog.

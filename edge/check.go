@@ -37,7 +37,7 @@ func Check(ctx context.Context, cfg Config, log *slog.Logger) error {
 }
 
 // Reload applies the model servers, allowed origins and identity providers of a configuration to the running node. All
-// other keys keep their values. After an error nothing has changed.
+// other keys keep their values, and so does what a rollout has set for the model servers. After an error nothing has changed.
 func (e *Edge) Reload(ctx context.Context, cfg Config) error {
 	if err := cfg.Validate(); err != nil {
 		return err

@@ -82,6 +82,9 @@ type Config struct {
 	// Settings is the space from which the edge takes durability, session_ttl and limits, as versions of
 	// the rollout settings: whoever may write there decides. Empty: nowhere.
 	Settings string `yaml:"settings" arg:"SPACE" help:"space whose rollout named settings overrides durability, session TTL and rate limits"`
+	// ModelSettings is the space from which the edge takes model, tokens, media and fields for the servers in Models, as
+	// versions of the rollout settings.models: whoever may write there decides. Empty: nowhere.
+	ModelSettings string `yaml:"model_settings" arg:"SPACE" help:"space whose rollout named settings.models overrides model, tokens, media and fields of the model servers"`
 	// SessionTTL is the idle time after which sessions expire that are opened here
 	// without a ttl of their own. 0: they never do.
 	SessionTTL config.Duration `yaml:"session_ttl" help:"idle time after which a session without its own TTL expires; 0 means never"`
@@ -204,6 +207,9 @@ func (c Config) Validate() error {
 	}
 	if c.Settings != "" {
 		errs = append(errs, CheckSpaces([]string{c.Settings}))
+	}
+	if c.ModelSettings != "" && !session.ValidName(c.ModelSettings) {
+		errs = append(errs, &config.FieldError{Path: "model_settings", Got: fmt.Sprintf("%q", c.ModelSettings), Rule: "the name of a space"})
 	}
 	switch c.Compress {
 	case "auto", "on", "off":

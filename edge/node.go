@@ -49,6 +49,7 @@ type Edge struct {
 	redis       net.Listener   // nil: none
 	monitor     *front.Monitor // nil: none is configured
 	access      *front.Access
+	models      *node.ModelSettings          // nil: no rollout sets values of the model servers
 	own         *credentials.Set             // nil: the cluster has no identities
 	news        *news                        // nil likewise
 	regions     *regions                     // nil likewise
@@ -138,6 +139,9 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 		e.loadDismissal() // first: a revoked node must not write token files
 	}
 	e.access, err = front.OpenAccess(ctx, e.node, e.accessConfig())
+	if err == nil && cfg.ModelSettings != "" {
+		e.models, err = e.node.OpenModelSettings(ctx, cfg.ModelSettings, e.access)
+	}
 	if err != nil {
 		return nil, errors.Join(err, e.node.Close(), e.listener.Close())
 	}
@@ -317,6 +321,9 @@ func (e *Edge) Run(ctx context.Context) error {
 	}
 	if e.cfg.Settings != "" {
 		parts = append(parts, lifecycle.Part{Name: "settings", Run: func(ctx context.Context) error { return e.node.FollowSettings(ctx, e.cfg.Settings) }})
+	}
+	if e.models != nil {
+		parts = append(parts, lifecycle.Part{Name: "model settings", Run: e.models.Run})
 	}
 	if e.pilot != nil {
 		parts = append(parts, lifecycle.Part{Name: "pilot", Run: e.pilot.Run})

@@ -21,7 +21,7 @@ func nodeFlagGroups() []flagGroup {
 		{"Link to the core", "core bandwidth compress link-timeout"},
 		{"Core cluster", "nats websocket cluster nodes peers partitions stream-bytes stream-age pack-frames"},
 		{"Discovery", "gossip join gossip-key advertise neighbours"},
-		{"Spaces and sessions", "spaces guest-idle durability core-timeout session-ttl versions clearing settings"},
+		{"Spaces and sessions", "spaces guest-idle durability core-timeout session-ttl versions clearing settings model-settings"},
 		{"Storage", "reserve history file-cache retention free-replaced erase-within search"},
 		{"Security", "tls. tokens. store-key root-key audit insecure"},
 		{"Vault", "vault."},
@@ -281,7 +281,8 @@ func rolloutCommands() commandGroup {
 	}, {
 		name: "status", args: "[ROLLOUT]", run: rolloutStatus,
 		summary:  "Show the progress of rollouts, and which version each edge uses",
-		examples: []string{"causeway rollout status prompt --wait 2h"},
+		details:  "Above 20 edges, it counts the edges of each version, and lists only those in trouble.",
+		examples: []string{"causeway rollout status prompt --wait 2h", "causeway rollout status settings.models --space fleet --using none"},
 	}, {
 		name: "back", args: "ROLLOUT REASON", run: rolloutBack, summary: "Roll back the newest version at all edges",
 		examples: []string{`causeway rollout back prompt "customers complain"`},

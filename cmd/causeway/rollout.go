@@ -20,6 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/run/modelserver"
 )
 
 // wanted is a rollout as people write it down.
@@ -101,11 +102,14 @@ const maxText = 64 << 10
 // content gives the new version: text, JSON, or a part that names a file, which is stored first.
 func (w *wanted) content(ctx context.Context, c *client.Client) (any, error) {
 	if w.File == "" {
-		return w.Content, nil
+		return w.Content, w.check(w.Content)
 	}
 	b, err := os.ReadFile(w.File)
 	if err != nil {
 		return nil, fmt.Errorf("read the new version: %w", err)
+	}
+	if err := w.check(string(b)); err != nil {
+		return nil, err
 	}
 	if len(b) <= maxText && utf8.Valid(b) && !bytes.ContainsRune(b, 0) {
 		if strings.HasSuffix(w.File, ".json") && json.Valid(b) {
@@ -124,6 +128,17 @@ func (w *wanted) content(ctx context.Context, c *client.Client) (any, error) {
 		return nil, fmt.Errorf("store %s: %w", w.File, err)
 	}
 	return []json.RawMessage{f.Part(filepath.Base(w.File))}, nil
+}
+
+// check refuses model settings that no edge would take. A node of an earlier release would store them, with any key in them.
+func (w *wanted) check(text string) error {
+	if w.Rollout != rollout.Models {
+		return nil
+	}
+	if _, err := modelserver.ParseValues(text); err != nil {
+		return usageError{err}
+	}
+	return nil
 }
 
 func rolloutStart(ctx context.Context, args []string, std streams) error {

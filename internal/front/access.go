@@ -60,6 +60,8 @@ type Access struct {
 	audit  *audit.Log
 	models *modelserver.Pool
 
+	modelsFrom modelSources
+
 	redisConns int // file descriptors that the API leaves to clients of Redis
 
 	apiOnce sync.Once // sets api
@@ -73,7 +75,7 @@ type Access struct {
 //	beyond    no       HTTP    everybody; only with Insecure
 //	beyond    yes      HTTPS   who has a token; with Insecure as above
 func OpenAccess(ctx context.Context, n *node.Node, c AccessConfig) (*Access, error) {
-	a := &Access{cfg: c, node: n, own: c.Own}
+	a := &Access{cfg: c, node: n, own: c.Own, modelsFrom: modelSources{configured: c.Models}}
 	a.audit = audit.New(audit.Options{File: c.Audit, Node: n.Name(), Now: n.Wall, Written: a.audited})
 	var err error
 	if a.models, err = modelserver.New(ctx, c.Models, modelserver.Options{Secrets: c.Secrets, Log: n.Log(), Traces: n.Traces()}); err != nil {

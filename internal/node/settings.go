@@ -34,44 +34,64 @@ func configured(cfg *Config) *settings {
 func (n *Node) sessionTTL() time.Duration { return time.Duration(n.live.Load().SessionTTL) }
 
 const (
-	settingsSession = rollout.Prefix + "settings"
-	settingsLook    = 10 * time.Second
-	settingsTrial   = 2 * time.Second // after it the node says whether it turns away more writes than before
+	settingsLook  = 10 * time.Second
+	settingsTrial = 2 * time.Second // after it the node says whether it turns away more writes than before
 )
 
-// FollowSettings has the node take its settings from the rollout settings of a space, until ctx ends. What it was configured
-// with holds where a version says nothing, and without one.
-func (n *Node) FollowSettings(ctx context.Context, space string) error {
+// followRollout gives take the version that the node is to use, until ctx ends. id names the rollout's session. m is nil if
+// all versions were taken back, or the rollout was erased. take is called after each change, and after the time that it
+// returns. It is not called while the rollout is not here, so the node keeps what it has.
+func (n *Node) followRollout(ctx context.Context, space, name string, take func(id string, m *session.Message) time.Duration) error {
 	moved := lifecycle.NewBell()
-	defer n.Follow(space, settingsSession, moved.Ring)()
-	last := ""
+	defer n.Follow(space, rollout.Prefix+name, moved.Ring)()
 	for {
-		m, err := n.rollouts.UseVersion(ctx, space, settingsSession)
-		if errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrSessionErased) || errors.Is(err, session.ErrSessionExpired) {
-			err = nil
+		var m *session.Message
+		id, err := n.Locate(space, rollout.Prefix+name)
+		if err == nil {
+			m, err = n.rollouts.UseVersion(ctx, space, id)
 		}
+		again := settingsLook
 		switch {
-		case err == nil && m != nil && m.ID != last:
-			last = m.ID
-			n.trySettings(ctx, space, m)
-		case err == nil && m == nil && last != "": // the last version was taken back, or the rollout is gone
-			last = ""
-			n.takeOver(configured(&n.cfg))
-			n.cfg.Log.Info("settings are those of the configuration again")
-		case err != nil && !errors.Is(err, refusal.ErrNoSpace) && ctx.Err() == nil:
-			n.cfg.Log.Warn("settings not read", slog.Any("error", err))
+		case err == nil:
+			again = take(id, m)
+		case errors.Is(err, session.ErrSessionErased), errors.Is(err, session.ErrSessionExpired):
+			again = take(id, nil)
+		case errors.Is(err, session.ErrNoSession):
+			n.rollouts.Expect(space, id)
+		case !errors.Is(err, refusal.ErrNoSpace) && ctx.Err() == nil:
+			n.cfg.Log.Warn("settings not read", slog.String("rollout", name), slog.Any("error", err))
 		}
 		select {
 		case <-moved:
-		case <-time.After(settingsLook):
+		case <-time.After(again):
 		case <-ctx.Done():
+		}
+		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 	}
 }
 
+// FollowSettings has the node take its settings from the rollout settings of a space, until ctx ends. What it was configured
+// with holds where a version says nothing, and without one.
+func (n *Node) FollowSettings(ctx context.Context, space string) error {
+	var lastSession, last string
+	return n.followRollout(ctx, space, rollout.Settings, func(id string, m *session.Message) time.Duration {
+		switch {
+		case m != nil && (m.ID != last || id != lastSession):
+			lastSession, last = id, m.ID
+			n.trySettings(ctx, space, id, m)
+		case m == nil && last != "":
+			last = ""
+			n.takeOver(configured(&n.cfg))
+			n.cfg.Log.Info("settings are those of the configuration again")
+		}
+		return settingsLook
+	})
+}
+
 // trySettings takes a version over, and says whether it is good.
-func (n *Node) trySettings(ctx context.Context, space string, m *session.Message) {
+func (n *Node) trySettings(ctx context.Context, space, id string, m *session.Message) {
 	s, err := n.parseSettings(m.Content)
 	if err == nil {
 		before, limited := n.admission.Passed()
@@ -88,7 +108,7 @@ func (n *Node) trySettings(ctx context.Context, space string, m *session.Message
 	if err != nil {
 		j.Why = err.Error()
 	}
-	if _, err := n.rollouts.JudgeVersion(ctx, space, settingsSession, j); err != nil && ctx.Err() == nil {
+	if _, err := n.rollouts.JudgeVersion(ctx, space, id, j); err != nil && ctx.Err() == nil {
 		n.cfg.Log.Warn("the core is not told how the settings are", slog.Any("error", err))
 	}
 }

@@ -19,6 +19,8 @@ type Own struct {
 	// Approved lists the versions that an application called good, the latest at the end. The node can return to them
 	// without a new approval. It is nil in what earlier releases stored: see [Own.Review].
 	Approved []string `json:"approved,omitzero"`
+	// Worked is only for the rollout [Models].
+	Worked Worked `json:"worked,omitempty"`
 }
 
 // Review brings the approvals in line with the versions of the rollout. It is called before [Own.Give], and reports

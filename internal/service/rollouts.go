@@ -40,6 +40,7 @@ type Rollout struct {
 	Name     string           `json:"name"`
 	Versions []RolloutVersion `json:"versions" doc:"the newest first, back to the last complete one"`
 	Edges    []RolloutEdge    `json:"edges,omitempty" doc:"that use the rollout; an edge tells only of itself"`
+	Others   int              `json:"other_edges,omitempty" doc:"for settings.models at a core node: how many edges do not follow the rollout"`
 }
 
 // RolloutVersion is a version and how far it went.
@@ -64,7 +65,7 @@ type RolloutEdge struct {
 	Version string `json:"version,omitempty" doc:"that it uses; absent: none"`
 	OK      bool   `json:"ok" doc:"its application said so of that version"`
 	Refused string `json:"refused,omitempty" doc:"version that it refused last"`
-	Why     string `json:"why,omitempty"`
+	Why     string `json:"why,omitempty" doc:"it refused that version; without refused: why a version is not in use yet"`
 }
 
 // RolloutOf describes a rollout; count says that all edges are known. place is by which the rollout places nodes.

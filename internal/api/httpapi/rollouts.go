@@ -20,6 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/rollout/fedavg"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -251,6 +252,11 @@ func (a *api) startRollout(w http.ResponseWriter, r *http.Request, space, id str
 		plan, content, again, err := readStart(b)
 		if err != nil {
 			return nil, err
+		}
+		if called(r) == rollout.Prefix+rollout.Models {
+			if _, err := modelserver.ParseValues(modelserver.ValuesText(content)); err != nil {
+				return nil, problem.New("invalid_body", "%v", err).At("content")
+			}
 		}
 		if missing {
 			open := session.Command{Space: space, Session: id, Actor: cmd.Actor, Subject: cmd.Subject, Do: session.OpenSession{Order: session.Chat, Renew: true}}

@@ -66,6 +66,9 @@ type Manager struct {
 	used  map[topic]*rolloutUse
 	known map[topic]time.Time // all that are here, and when they are to be looked at; at a core node
 
+	modelSpace string // in which the node follows the rollout [rollout.Models]; empty: none
+	modelWait  string // see [Manager.TellWait]
+
 	learning sync.WaitGroup
 	busy     atomic.Bool      // a round of learning is averaged
 	tidied   map[topic]string // version up to which old updates are gone; of the round under way
@@ -132,11 +135,7 @@ func (r *Manager) use(ctx context.Context, at topic) (*rolloutUse, error) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	use := r.used[at]
-	if use == nil {
-		use = new(rolloutUse)
-		r.used[at] = use
-	}
+	use := r.entry(at)
 	use.asked, use.list = time.Now(), list
 	return use, nil
 }
@@ -258,6 +257,9 @@ func (r *Manager) overdue(waited time.Duration) map[topic]string {
 	defer r.mu.Unlock()
 	over := make(map[topic]string)
 	for at, use := range r.used {
+		if at.rollout() == rollout.Models { // the node itself judges it, and an absent model server is no fault of a version
+			continue
+		}
 		use.own.Waited += waited
 		i := slices.IndexFunc(use.list, func(v rollout.Version) bool { return v.ID == use.own.Version })
 		if i >= 0 && use.own.Overdue(&use.list[i]) {
@@ -276,15 +278,21 @@ func (r *Manager) InUse() []protocol.RolloutUse {
 	defer r.mu.Unlock()
 	var list []protocol.RolloutUse
 	for at, use := range r.used {
-		if time.Since(use.asked) > usedFor {
+		models := at.rollout() == rollout.Models
+		if time.Since(use.asked) > usedFor || models && at.space != r.modelSpace {
 			continue
 		}
 		told := protocol.RolloutUse{Space: at.space, Session: at.session, Version: use.own.Version, Good: use.own.Good, Why: use.own.Why}
 		if n := len(use.own.Refused); n > 0 {
 			told.Refused = use.own.Refused[n-1]
 		}
-		if n := len(use.list); n > 0 && use.list[n-1].Back == "" && use.own.Has(use.list[n-1].ID) { // the core decides about the newest
+		n := len(use.list)
+		newestRefused := n > 0 && use.list[n-1].Back == "" && use.own.Has(use.list[n-1].ID)
+		if newestRefused { // the core decides about the newest
 			told.Refused = use.list[n-1].ID
+		}
+		if models {
+			told = r.inForce(told, newestRefused)
 		}
 		list = append(list, told)
 	}
@@ -319,13 +327,16 @@ func (r *Manager) Rollout(ctx context.Context, space, id string) (service.Rollou
 	if err != nil {
 		return service.Rollout{}, err
 	}
-	var edges []rollout.Edge
-	if r.node.IsCore() {
-		edges = r.edgesOf(at, r.node.Edges())
-	} else {
-		edges = r.edgesOf(at, []service.EdgeStatus{{Node: r.name, Heard: r.node.Wall(), Rollouts: r.InUse()}})
+	all := r.node.Edges()
+	if !r.node.IsCore() {
+		all = []service.EdgeStatus{{Node: r.name, Heard: r.node.Wall(), Rollouts: r.InUse()}}
 	}
-	return service.RolloutOf(at.name(), at.rollout(), list, edges, r.node.IsCore()), nil
+	edges := r.edgesOf(at, all)
+	shown := service.RolloutOf(at.name(), at.rollout(), list, edges, r.node.IsCore())
+	if r.node.IsCore() && at.rollout() == rollout.Models {
+		shown.Others = len(all) - len(edges)
+	}
+	return shown, nil
 }
 
 const namesPage = 64

@@ -29,7 +29,7 @@ func TestValuesCannotSendTextElsewhere(t *testing.T) {
 			refused[key+": SECRET"] = key + notAllowed
 		}
 	}
-	for _, name := range strings.Fields("api_base base_url api_key extra_headers extra_body mcp_servers tools fallbacks models " +
+	for name := range strings.FieldsSeq("api_base base_url api_key extra_headers extra_body mcp_servers tools fallbacks models " +
 		"plugins callbacks success_callback metadata store web_search_options chat_template_kwargs prompt_cache_retention") {
 		refused["fields: {"+name+": SECRET}"] = "fields." + name + notAllowed
 	}

@@ -125,6 +125,8 @@ func TestSettingsAreRolledOut(t *testing.T) {
 	steer(map[string]any{"back": "not this one"})
 	e2etest.Call(t, "DELETE", c.CoreURL+e2etest.Sessions+"/rollout:settings", nil, 200, nil)
 	e2etest.Await(t, "the configuration to hold again", func() bool { return durability() == "local" })
+	start("durability: [default/assistant=core]\n")
+	e2etest.Await(t, "the edge to follow the rollout that was started anew", func() bool { return durability() == "core" })
 }
 
 // However many versions are started and never come to all edges, the others use the last one that did. A version may have
