@@ -61,6 +61,7 @@ func (e *Edge) currentReport(ctx context.Context) (protocol.NodeReport, error) {
 	}
 	report := reportOf(&st, e.cfg.Site)
 	report.Spaces, report.Behind = e.offlineSpaces(&st), e.node.Behind("")
+	report.LacksFiles = lacksFiles(&st.FilesToCome, e.node.Wall())
 	report.Absence, err = json.Marshal(e.absences.latest())
 	return report, err
 }
@@ -91,6 +92,11 @@ func (e *Edge) tellReport(ctx context.Context, core string, reports *health.Repo
 		}
 	}
 	return nil
+}
+
+// lacksFiles is [protocol.NodeReport.LacksFiles].
+func lacksFiles(files *service.FilesToCome, now time.Time) bool {
+	return files.Since != nil && now.Sub(*files.Since) >= health.BehindAfter
 }
 
 // maxReportedSpaces keeps reports small. An edge with more spaces counts as an edge of all spaces.

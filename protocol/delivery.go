@@ -41,6 +41,8 @@ type attachment struct {
 	lastSent   Instant
 	queued     bool   // in Core.queue
 	written    uint64 // see Heartbeat
+
+	unconfirmed []Instant // for each delivery in flight, since when its ops have waited; see [Core.Owed]
 }
 
 // line is one space of an attachment.
@@ -49,6 +51,7 @@ type line struct {
 	reached vclock.Vector // what the node holds when it has all that was sent
 	missing bool          // there may be more behind reached than the read under way finds
 	due     bool          // in attachment.due
+	since   Instant       // when it was first found to have something to read; zero: it was read to its end
 }
 
 func (a *attachment) feedGrew(f *coreFeed) {
@@ -262,6 +265,7 @@ func (c *Core) read(at Instant, in Read, out *CoreOutput) error {
 	}
 	l := a.reading
 	a.reading = nil
+	a.noteRead(at, l, in)
 	l.reached = c.union.of(l.reached, in.Reached)
 	l.missing = l.missing || in.More
 	a.schedule(l)
@@ -305,6 +309,7 @@ func (c *Core) credit(at Instant, from string, m Credit, out *CoreOutput) error 
 	c.touched = a
 	a.lastHeard = at
 	a.deliveries.Confirm(m.N)
+	a.noteCredit()
 	if a.timed != 0 && a.deliveries.Confirmed() >= a.timed {
 		c.pace(a, time.Duration(at-a.timedFrom))
 	}

@@ -262,6 +262,7 @@ func (m *NodeReport) fields(c *wire.Codec) {
 	wire.Uint(c, 17, &m.Examine, math.MaxUint64)
 	c.Bytes(18, &m.Findings, maxFindingsBytes)
 	wire.List(c, 19, &m.Models, MaxModels, (*ModelUse).fields)
+	c.Bool(20, &m.LacksFiles)
 }
 
 func (u *ModelUse) fields(c *wire.Codec) {

@@ -32,6 +32,8 @@ type NodeReport struct {
 	Findings []byte
 	// Models has at most MaxModels model servers of the edge; empty: it has none, or is of an earlier version.
 	Models []ModelUse
+	// LacksFiles says that the edge has waited for a file for more than an ordinary delay; false: also of an earlier version.
+	LacksFiles bool
 }
 
 // MaxModels bounds [NodeReport.Models].

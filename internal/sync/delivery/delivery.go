@@ -124,6 +124,9 @@ func (d *Delivery) Wake() { d.Input(protocol.Wake{}) }
 // Waiting is how many inputs wait.
 func (d *Delivery) Waiting() int { return len(d.inputs) }
 
+// Owed is [protocol.Core.Owed].
+func (d *Delivery) Owed() map[string]time.Duration { return d.machine.Owed(d.host.Now()) }
+
 // End says that the process ends: nothing is done any more.
 func (d *Delivery) End() { d.ended = true }
 
