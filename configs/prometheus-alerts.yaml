@@ -41,6 +41,13 @@ groups:
         annotations:
           summary: "{{ $labels.node }} is attached, but its oldest unsent op is {{ $value | humanizeDuration }} old"
           description: See whether its link is too slow for what is written there, and whether enough core nodes run.
+      - alert: CausewayEdgeBehind
+        # The series is absent while an edge is silent. CausewayEdgeNotHeard covers that.
+        expr: max by (node) (causeway_edge_behind_seconds) > 300
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} is attached, but has been behind the core for {{ $value | humanizeDuration }}"
+          description: It may answer from old data. See whether its link is too slow for its spaces, and run causeway status --edge with its name.
       - alert: CausewayEdgeDegraded
         expr: max by (node, mode) (causeway_edge_degraded{mode!~"link_down|failed_over"}) == 1
         for: 5m

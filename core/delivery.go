@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
@@ -42,7 +43,12 @@ type deliverer struct {
 	timer       *time.Timer
 	ending      func() bool // the node is to stop
 	failed      error       // why the node cannot go on
+
+	owed atomic.Pointer[map[string]time.Duration] // of the last look; the map is never changed
 }
+
+// owedEvery is the pause between two looks at what the attached nodes have not confirmed.
+const owedEvery = time.Second
 
 func newDelivery(n *node.Node, b *bus.Bus, cfg protocol.CoreConfig, log *slog.Logger, ready func(node string) bool) (
 	*deliverer, error,
@@ -133,6 +139,7 @@ func (d *deliverer) Run(ctx context.Context) error {
 	defer stop()
 	defer d.timer.Stop()
 	d.ending = func() bool { return ctx.Err() != nil }
+	looks := time.Tick(owedEvery)
 	for d.loop.Wake(); d.failed == nil; {
 		select {
 		case <-ctx.Done():
@@ -141,6 +148,8 @@ func (d *deliverer) Run(ctx context.Context) error {
 			d.loop.Input(d.waiting(in)...)
 		case <-d.timer.C:
 			d.loop.Wake()
+		case <-looks:
+			d.owed.Store(new(d.loop.Owed()))
 		case <-d.drops:
 			for name := range d.dropping.Range {
 				d.dropping.Delete(name)
@@ -162,6 +171,14 @@ func (d *deliverer) waiting(in protocol.CoreInput) []protocol.CoreInput {
 		ins = append(ins, <-d.inputs)
 	}
 	return ins
+}
+
+// lastOwed returns [delivery.Delivery.Owed] as of the last look.
+func (d *deliverer) lastOwed() map[string]time.Duration {
+	if owed := d.owed.Load(); owed != nil {
+		return *owed
+	}
+	return nil
 }
 
 // drop calls [delivery.Delivery.Drop] soon.

@@ -125,7 +125,7 @@ func TestStatusTellsTrouble(t *testing.T) {
 		Spaces: []service.SpaceStatus{{Space: "shop", Backlog: 3, BacklogSince: &then}, {Space: "bar", Backlog: 1}},
 	}
 	var out strings.Builder
-	if err := printStatus(&out, &s); err != nil {
+	if err := printStatus(&out, &s, brevity{}); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{

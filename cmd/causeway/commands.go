@@ -116,7 +116,9 @@ func conversationCommands() commandGroup {
 func operatorCommands() commandGroup {
 	return commandGroup{"Operate a cluster", []command{{
 		name: "status", run: runStatus, summary: "Show the health and the sync state of a node",
-		examples: []string{"causeway status", "causeway status --config /etc/causeway/core.yaml --edge till-7", "causeway status --ready --node http://127.0.0.1:7001"},
+		flagGroups: []flagGroup{{"Select edges, at a core node", "condition release model mode search"}},
+		examples: []string{"causeway status", "causeway status --condition behind",
+			"causeway status --config /etc/causeway/core.yaml --edge till-7", "causeway status --ready --node http://127.0.0.1:7001"},
 	}, {
 		name: "cluster", groups: []commandGroup{clusterSetupCommands(), clusterMemberCommands(), clusterRegionCommands(), clusterRecoveryCommands()},
 		summary:  "Manage the nodes, regions and keys of a cluster",

@@ -35,7 +35,7 @@ func TestIncompleteSessionsAreNamed(t *testing.T) {
 	for _, node := range c.URLs() {
 		var out strings.Builder
 		st := statusOf(node)
-		if err := printStatus(&out, &st); err != nil || !regexp.MustCompile(`(?s)to come +2 files.*default +ann +1 +0\n`).MatchString(out.String()) {
+		if err := printStatus(&out, &st, brevity{}); err != nil || !regexp.MustCompile(`(?s)to come +2 files.*default +ann +1 +0\n`).MatchString(out.String()) {
 			t.Errorf("the status is %s, %v", &out, err)
 		}
 		if st.InSync != nil && *st.InSync {

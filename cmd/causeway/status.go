@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/fleetview"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -33,17 +35,26 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 	alive := fs.Bool("alive", false, "liveness probe: exit with 1 unless the node's process answers")
 	edge := fs.String("edge", "", "`NAME` ask this edge, through a core node, for its status and its recent log; needs an administrator")
 	file := fs.String("config", "", "`FILE` configuration file of a node on this machine; connect to that node")
+	all := fs.Bool("all", false, "list all edges, spaces and nodes, however many there are")
+	var selection fleetview.Query
+	bindSelection(fs, &selection)
 	if err := parseFlags(fs, args); err != nil {
 		return err
 	}
-	probing := *ready || *alive
+	probing, selecting := *ready || *alive, selection != fleetview.Query{}
+	if selecting && (probing || *brief || *edge != "") {
+		return usagef("status: a selection of edges does not go with --edge, --brief, --ready or --alive")
+	}
+	if err := checkSelection(selection); err != nil {
+		return err
+	}
 	if given(fs, "edge") && (probing || *edge == "") {
 		return usagef("status: --edge needs a name, and does not go with --ready or --alive")
 	}
 	if *brief && *edge != "" {
 		return usagef("status: --brief does not go with --edge")
 	}
-	if *edge != "" {
+	if *edge != "" || selecting {
 		node.useService(peers.Core)
 	} else {
 		node.useService(peers.Edge, peers.Core)
@@ -56,7 +67,7 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 			return err
 		}
 	case named || probing || os.Getenv(envNode) != "": // another node must not answer a probe
-	case *edge != "":
+	case *edge != "" || selecting:
 		node.node = defaultCore
 	default:
 		node.node = firstListening(ctx, defaultNode, defaultCore)
@@ -66,7 +77,10 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	if *edge != "" {
-		return examineEdge(ctx, c, *edge, *asJSON, std.out)
+		return examineEdge(ctx, c, *edge, *asJSON, brevity{all: *all}, std.out)
+	}
+	if selecting {
+		return showSelection(ctx, c, selection, *asJSON, std.out)
 	}
 	if *ready {
 		return checkReady(ctx, c)
@@ -74,10 +88,10 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 	if *alive {
 		return probe(ctx, c, "/healthz")
 	}
-	return showStatus(ctx, c, *asJSON, *brief, std)
+	return showStatus(ctx, c, *asJSON, *brief, *all, std)
 }
 
-func showStatus(ctx context.Context, c *client.Client, asJSON, brief bool, std streams) error {
+func showStatus(ctx context.Context, c *client.Client, asJSON, brief, all bool, std streams) error {
 	path := briefStatus
 	if asJSON && !brief {
 		path = "/v1/status"
@@ -93,20 +107,30 @@ func showStatus(ctx context.Context, c *client.Client, asJSON, brief bool, std s
 	if err := json.Unmarshal(raw, &s); err != nil {
 		return fmt.Errorf("status: %w", err)
 	}
-	if err := printStatus(std.out, &s); err != nil {
+	cluster, err := askCluster(ctx, c)
+	if err != nil { // the node's own state is still worth reading
+		return errors.Join(printStatus(std.out, &s, brevity{all: all}), err)
+	}
+	return printCluster(std.out, &s, &cluster, all)
+}
+
+// printCluster prints a status with the edges and the other nodes. all asks for whole lists also in a large fleet.
+func printCluster(out io.Writer, s *service.Status, cluster *clusterView, all bool) error {
+	fleet := fleetview.FirstScreen(cluster.Edges)
+	b := brevity{all: all, large: fleet.Large}
+	err := printStatus(out, s, b)
+	if err != nil {
 		return err
 	}
-	var cluster struct {
-		Members []service.Member     `json:"members"`
-		Edges   []service.EdgeStatus `json:"edges"`
+	if fleet.Large && !all {
+		err = printFleet(out, &fleet, cluster.Unheard)
+	} else {
+		err = printEdges(out, cluster.Edges)
 	}
-	if err := apiGet(ctx, c, "/v1/cluster", &cluster); err != nil {
+	if err != nil {
 		return err
 	}
-	if err := printEdges(std.out, cluster.Edges); err != nil {
-		return err
-	}
-	return printMembers(std.out, cluster.Members)
+	return printMembers(out, cluster.Members, b)
 }
 
 // probe asks once: an orchestrator repeats the command.
@@ -134,9 +158,14 @@ func checkReady(ctx context.Context, c *client.Client) error {
 	return nil
 }
 
-func printMembers(out io.Writer, members []service.Member) error {
-	if len(members) == 0 {
+// printMembers lists the nodes that gossip tells of. A shortened list has only this node and the core nodes.
+func printMembers(out io.Writer, all []service.Member, b brevity) error {
+	if len(all) == 0 {
 		return nil
+	}
+	members := all
+	if b.shortens(len(all)) {
+		members = slices.DeleteFunc(slices.Clone(all), func(m service.Member) bool { return m.Role != "core" && m.State != string(peers.Self) })
 	}
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "\nNODE\tROLE\tSITE\tSTATE\tSINCE\tROUND TRIP\tAPI\tNATS")
@@ -148,10 +177,13 @@ func printMembers(out io.Writer, members []service.Member) error {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", plain(m.Node), plain(m.Role), orDash(plain(m.Site)), plain(state),
 			printTime(m.Since), orDash(plain(m.RTT)), orDash(plain(m.API)), orDash(plain(m.NATS)))
 	}
-	return w.Flush()
+	if err := w.Flush(); err != nil {
+		return err
+	}
+	return printOmitted(out, len(all)-len(members), "node")
 }
 
-func printStatus(out io.Writer, s *service.Status) error {
+func printStatus(out io.Writer, s *service.Status, b brevity) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	row := func(name, format string, args ...any) {
 		fmt.Fprintf(w, "%s\t%s\n", name, plain(fmt.Sprintf(format, args...)))
@@ -187,7 +219,11 @@ func printStatus(out io.Writer, s *service.Status) error {
 	}
 	if c := s.Core; c != nil {
 		row("core", "an op must be in %d of %d stores, %s", c.StoresRequired, c.Stores, describeStreams(c.Streams))
-		row("attached", "%s", orDash(strings.Join(c.Attached, ", ")))
+		if b.shortens(len(c.Attached)) {
+			row("attached", "%d nodes", len(c.Attached))
+		} else {
+			row("attached", "%s", orDash(strings.Join(c.Attached, ", ")))
+		}
 	}
 	if c := s.Crossed; c != nil {
 		row("crossed", "%d ops pulled from other regions, %d were here already, %d forks overruled", c.Received, c.Twice, c.Overruled)
@@ -216,10 +252,10 @@ func printStatus(out io.Writer, s *service.Status) error {
 			return err
 		}
 	}
-	if err := printSpaces(out, s.Spaces); err != nil {
+	if err := printSpaces(out, s.Spaces, b); err != nil {
 		return err
 	}
-	return printIncomplete(out, &s.Incomplete)
+	return printIncomplete(out, &s.Incomplete, b)
 }
 
 // printToCome prints whether an edge is in sync, and how many files the node lacks.
@@ -241,28 +277,55 @@ func printToCome(row func(name, format string, args ...any), s *service.Status) 
 	}
 }
 
-func printIncomplete(out io.Writer, all *service.Incomplete) error {
+func printIncomplete(out io.Writer, all *service.Incomplete, b brevity) error {
 	if all.Sessions == 0 {
 		return nil
 	}
 	fmt.Fprintln(out)
 	t := newTable(out, "SPACE", "INCOMPLETE SESSION", "MISSING FILES", "WAITING OPS")
 	files, ops := all.MissingFiles, all.WaitingOps
-	for _, s := range all.List {
+	list := all.List
+	if b.shortens(len(list)) {
+		list = list[:shownOfList]
+	}
+	for _, s := range list {
 		t.row(s.Space, s.Session, fmt.Sprint(s.MissingFiles), fmt.Sprint(s.WaitingOps))
 		files, ops = files-s.MissingFiles, ops-s.WaitingOps
 	}
-	if unnamed := all.Sessions - len(all.List); unnamed > 0 {
+	if unnamed := all.Sessions - len(list); unnamed > 0 {
 		t.row("-", fmt.Sprintf("(%d not listed)", unnamed), fmt.Sprint(files), fmt.Sprint(ops))
 	}
-	return t.flush()
+	if err := t.flush(); err != nil {
+		return err
+	}
+	if len(list) == len(all.List) {
+		return nil
+	}
+	_, err := fmt.Fprintf(out, "--all lists %d of these sessions\n", len(all.List))
+	return err
 }
 
-func printSpaces(out io.Writer, list []service.SpaceStatus) error {
-	if len(list) == 0 {
+// spacesInTrouble returns the few spaces that a shortened list has: those in which the most ops wait or are unsent.
+func spacesInTrouble(all []service.SpaceStatus) []service.SpaceStatus {
+	stuck := func(sp service.SpaceStatus) uint64 { return sp.Backlog + sp.Waiting }
+	list := slices.DeleteFunc(slices.Clone(all), func(sp service.SpaceStatus) bool { return stuck(sp) == 0 && !sp.CheckpointsExhausted })
+	slices.SortStableFunc(list, func(a, b service.SpaceStatus) int { return cmp.Compare(stuck(b), stuck(a)) })
+	return list[:min(len(list), shownOfList)]
+}
+
+func printSpaces(out io.Writer, all []service.SpaceStatus, b brevity) error {
+	if len(all) == 0 {
 		return nil
 	}
 	fmt.Fprintln(out)
+	list := all
+	if b.shortens(len(all)) {
+		list = spacesInTrouble(all)
+	}
+	if len(list) == 0 {
+		_, err := fmt.Fprintf(out, "%d spaces, none with a backlog or waiting ops; --all lists them\n", len(all))
+		return err
+	}
 	spaces := newTable(out, "SPACE", "SESSIONS", "OPS", "BACKLOG", "SINCE", "WAITING")
 	for _, sp := range list {
 		since := "-"
@@ -279,7 +342,10 @@ func printSpaces(out io.Writer, list []service.SpaceStatus) error {
 		spaces.row(name, fmt.Sprint(sp.Sessions), fmt.Sprint(sp.Ops),
 			fmt.Sprint(sp.Backlog), since, fmt.Sprint(sp.Waiting))
 	}
-	return spaces.flush()
+	if err := spaces.flush(); err != nil {
+		return err
+	}
+	return printOmitted(out, len(all)-len(list), "space")
 }
 
 // describeBacklog sums up what the core lacks of the ops that this node holds.

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -13,36 +12,21 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/fleetview"
 )
 
 // printEdges lists what a core node knows of edges, then the reasons for their degraded modes, and their models.
 func printEdges(out io.Writer, edges []service.EdgeStatus) error {
-	if len(edges) == 0 {
-		return nil
+	if err := printEdgeTable(out, edges); err != nil {
+		return err
 	}
-	fmt.Fprintln(out)
-	t := newTable(out, "EDGE", "SITE", "VERSION", "HEARD", "BACKLOG", "SINCE", "UNSENT FILES", "SESSIONS", "FREE", "STATE", "DEGRADED")
 	var reasons strings.Builder
 	for _, e := range edges {
-		if e.State == "" { // of a core node before release 0.5.0
-			e.Contact, e.Stale = e.Heard, e.Core == ""
-		}
-		since := "-"
-		if e.BacklogSince != nil {
-			since = printSince(*e.BacklogSince)
-		}
-		var modes []string
 		for _, d := range e.Degraded {
-			if modes = append(modes, d.Name); d.Detail != "" {
+			if d.Detail != "" {
 				fmt.Fprintf(&reasons, "%s at %s: %s\n", plain(d.Name), plain(e.Node), plain(d.Detail))
 			}
 		}
-		t.row(e.Node, orDash(e.Site), orDash(e.Version), howLong(time.Since(e.Contact)), reported(fmt.Sprint(e.Backlog), e.Stale), since,
-			reported(fmt.Sprint(e.Files), e.Stale), fmt.Sprint(e.Sessions), fmt.Sprintf("%.1f GB", float64(e.BytesFree)/1e9),
-			orDash(e.State), reported(orDash(strings.Join(modes, ", ")), e.Stale))
-	}
-	if err := t.flush(); err != nil {
-		return err
 	}
 	if reasons.Len() > 0 {
 		if _, err := fmt.Fprint(out, "\n", reasons.String()); err != nil {
@@ -50,6 +34,40 @@ func printEdges(out io.Writer, edges []service.EdgeStatus) error {
 		}
 	}
 	return printEdgeModels(out, edges)
+}
+
+// printEdgeTable prints one line for each edge.
+func printEdgeTable(out io.Writer, edges []service.EdgeStatus) error {
+	if len(edges) == 0 {
+		return nil
+	}
+	fmt.Fprintln(out)
+	t := newTable(out, "EDGE", "SITE", "VERSION", "HEARD", "BACKLOG", "SINCE", "UNSENT FILES", "SESSIONS", "FREE", "STATE", "DEGRADED", "SYNC")
+	for _, e := range edges {
+		since := "-"
+		if e.BacklogSince != nil {
+			since = printSince(*e.BacklogSince)
+		}
+		var modes []string
+		for _, d := range e.Degraded {
+			modes = append(modes, d.Name)
+		}
+		t.row(e.Node, orDash(e.Site), orDash(e.Version), howLong(time.Since(e.Contact)), reported(fmt.Sprint(e.Backlog), e.Stale), since,
+			reported(fmt.Sprint(e.Files), e.Stale), fmt.Sprint(e.Sessions), fmt.Sprintf("%.1f GB", float64(e.BytesFree)/1e9),
+			e.State, reported(orDash(strings.Join(modes, ", ")), e.Stale), describeSync(&e))
+	}
+	return t.flush()
+}
+
+// describeSync says whether an edge has what the core has for it.
+func describeSync(e *service.EdgeStatus) string {
+	switch {
+	case e.BehindSince != nil:
+		return "behind since " + printSince(*e.BehindSince)
+	case e.Sync == service.SyncLevel:
+		return "in sync"
+	}
+	return "unknown"
 }
 
 // printEdgeModels says for each model of each edge which servers get new turns.
@@ -60,19 +78,9 @@ func printEdgeModels(out io.Writer, edges []service.EdgeStatus) error {
 	fmt.Fprintln(out)
 	t := newTable(out, "EDGE", "MODEL", "ANSWERS NOW")
 	for _, e := range edges {
-		answering := map[string][]string{}
-		for _, s := range e.Models {
-			servers := answering[s.Model]
-			switch s.State {
-			case service.ModelAnswering:
-				servers = append(servers, s.Serves)
-			case service.ModelFallback:
-				servers = append(servers, s.Serves+" as a fallback")
-			}
-			answering[s.Model] = servers
-		}
+		answering := fleetview.Answering(&e)
 		for _, model := range slices.Sorted(maps.Keys(answering)) {
-			t.row(e.Node, model, reported(cmp.Or(strings.Join(answering[model], " and "), "none"), e.Stale))
+			t.row(e.Node, model, reported(strings.Join(answering[model], " and "), e.Stale))
 		}
 	}
 	return t.flush()
@@ -90,7 +98,7 @@ func reported(value string, stale bool) string {
 }
 
 // examineEdge prints an edge's status and log. If the edge does not answer, it prints what the core knows, and fails.
-func examineEdge(ctx context.Context, c *client.Client, name string, asJSON bool, out io.Writer) error {
+func examineEdge(ctx context.Context, c *client.Client, name string, asJSON bool, b brevity, out io.Writer) error {
 	var x service.Examination
 	err := apiGet(ctx, c, "/v1/cluster/nodes/"+url.PathEscape(name)+"/status", &x)
 	switch {
@@ -101,7 +109,7 @@ func examineEdge(ctx context.Context, c *client.Client, name string, asJSON bool
 	case asJSON:
 		err = printJSON(out, &x)
 	default:
-		err = printExamination(out, &x)
+		err = printExamination(out, &x, b)
 	}
 	if err == nil && x.Findings == nil {
 		return fmt.Errorf("%s was not examined: %s", name, x.Unanswered)
@@ -109,7 +117,7 @@ func examineEdge(ctx context.Context, c *client.Client, name string, asJSON bool
 	return err
 }
 
-func printExamination(out io.Writer, x *service.Examination) error {
+func printExamination(out io.Writer, x *service.Examination, b brevity) error {
 	fmt.Fprintf(out, "%s: %s, last contact %s\n", plain(x.Edge.Node), plain(x.Edge.State), printSince(x.Edge.Contact))
 	if a := x.Edge.Absence; a != nil {
 		fmt.Fprintf(out, "last absence, %s to %s: %s\n", printTime(a.Since), printTime(a.Until), plain(a.Why))
@@ -117,6 +125,9 @@ func printExamination(out io.Writer, x *service.Examination) error {
 	f := x.Findings
 	if f == nil {
 		return printEdges(out, []service.EdgeStatus{x.Edge})
+	}
+	if x.Edge.BehindSince != nil {
+		fmt.Fprintln(out, "the core finds it", describeSync(&x.Edge))
 	}
 	if ahead := (time.Duration(x.ClockAheadMS) * time.Millisecond).Round(time.Second); ahead != 0 {
 		way := "ahead of"
@@ -129,10 +140,10 @@ func printExamination(out io.Writer, x *service.Examination) error {
 		fmt.Fprintln(out, "left out:", plain(what))
 	}
 	fmt.Fprintln(out)
-	if err := printStatus(out, &f.Status); err != nil {
+	if err := printStatus(out, &f.Status, b); err != nil {
 		return err
 	}
-	if err := printMembers(out, f.Members); err != nil {
+	if err := printMembers(out, f.Members, b); err != nil {
 		return err
 	}
 	fmt.Fprintln(out, "\nRECENT LOG")

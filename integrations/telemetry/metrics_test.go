@@ -100,6 +100,7 @@ func cluster(t *testing.T) []string {
 	for until := time.Now().Add(e2etest.Timeout); ; <-time.After(50 * time.Millisecond) {
 		text := e2etest.Page(t, c.CoreURL+"/metrics")
 		if strings.Contains(text, `causeway_edge_degraded{mode="store_moved",node="edge-2"} 1`) &&
+			strings.Contains(text, `causeway_edge_behind_seconds{node="edge-1"}`) &&
 			strings.Contains(text, `causeway_erasures_total{node="edge-1"} 1`) &&
 			strings.Contains(text, `causeway_edge_clock_offset_seconds{node="edge-1"}`) {
 			return c.URLs()

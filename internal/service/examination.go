@@ -14,6 +14,13 @@ const (
 	EdgeUnknown   = "unknown"
 )
 
+// The values of [EdgeStatus.Sync].
+const (
+	SyncLevel   = "in_sync"
+	SyncBehind  = "behind"
+	SyncUnknown = "unknown"
+)
+
 // Absence is a time that an edge spent without the core, by the edge's clock.
 type Absence struct {
 	Since time.Time `json:"since" doc:"when the edge noticed the loss, or was started"`

@@ -413,6 +413,10 @@ type EdgeStatus struct {
 	Stale   bool      `json:"stale" doc:"the counts and modes are those of an old report; the present ones are not known"`
 	Absence *Absence  `json:"last_absence,omitempty" doc:"when and why it was last without the core"`
 
+	Sync        string     `json:"sync" doc:"whether it has what the core has for it: in_sync; behind: it has lacked something for 10 s or more; unknown: it is silent, or too old to tell"`
+	BehindSince *time.Time `json:"behind_since,omitempty" doc:"of an edge that is behind"`
+	Condition   string     `json:"condition" doc:"the worst that is true of it: stalled, away, behind, lagging (its backlog is a minute old), degraded, unknown or well"`
+
 	Models []EdgeModel `json:"models,omitempty" doc:"its first 64 model servers; edges before release 0.6.0 report none"`
 }
 

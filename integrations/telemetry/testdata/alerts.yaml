@@ -21,6 +21,24 @@ tests:
               description: It keeps what is written there. See to its link and its power; retire it if it is gone for good.
       - {eval_time: 30m, alertname: CausewayEdgeLags, exp_alerts: []}
       - {eval_time: 30m, alertname: CausewayCoreMissing, exp_alerts: []}
+  - name: an edge that stays behind is told of once; one that catches up, is in sync or is not known is not
+    interval: 1m
+    input_series:
+      - {series: 'causeway_edge_behind_seconds{node="thin",instance="core-1"}', values: 0+60x8 0x3}
+      - {series: 'causeway_edge_behind_seconds{node="thin",instance="core-2"}', values: 0+60x8 0x3}
+      - {series: 'causeway_edge_behind_seconds{node="bursts",instance="core-1"}', values: 0 60 120 0 60 120 180 0x5}
+      - {series: 'causeway_edge_behind_seconds{node="quick",instance="core-1"}', values: 0x12}
+      - {series: 'causeway_edge_behind_seconds{node="silent",instance="core-1"}', values: 0+60x4 stale}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: CausewayEdgeBehind, exp_alerts: []}
+      - eval_time: 6m
+        alertname: CausewayEdgeBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, node: thin}
+            exp_annotations:
+              summary: thin is attached, but has been behind the core for 6m 0s
+              description: It may answer from old data. See whether its link is too slow for its spaces, and run causeway status --edge with its name.
+      - {eval_time: 9m, alertname: CausewayEdgeBehind, exp_alerts: []}
   - name: an edge of 0.1.0 and one whose report was dropped have attached; one that has no time of a connection has not
     interval: 1m
     input_series:

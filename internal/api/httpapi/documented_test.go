@@ -78,7 +78,7 @@ func (b busy) Status(ctx context.Context) (service.Status, error) {
 	st.Store.Compaction = &service.CompactionStatus{}
 	st.Trust = &service.TrustStatus{WebCertificate: &service.WebValidity{Until: moment}}
 	st.Gossip = &service.GossipStatus{Members: []service.Member{{State: "alive"}}, Refused: map[string]uint64{"forged": 1}}
-	st.Edges = []service.EdgeStatus{{Node: "edge-1", Degraded: []service.EdgeMode{{Name: "link_down"}}}}
+	st.Edges = []service.EdgeStatus{{Node: "edge-1", Sync: service.SyncLevel, Condition: "degraded", Degraded: []service.EdgeMode{{Name: "link_down"}}}}
 	st.Degraded, st.Spaces = []service.Degradation{{Name: "link_down"}}, []service.SpaceStatus{{Space: "default"}}
 	st.Inventory, st.Disk = []service.Stock{{Kind: "ops"}}, map[string]uint64{"ops": 1}
 	st.Region, st.Regions, st.Crossed = "eu", []region.Status{{Name: "us", Nodes: 1}}, &service.CrossedStatus{}

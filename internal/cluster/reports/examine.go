@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/cluster/findings"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/fleetview"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -44,6 +45,8 @@ func (r *Reports) Examine(ctx context.Context, name string) (service.Examination
 		found, err := r.askForFindings(ctx, name)
 		if err != nil {
 			x.Unanswered, x.Edge.Stale = err.Error(), true
+			x.Edge.Sync, x.Edge.BehindSince = service.SyncUnknown, nil
+			x.Edge.Condition = fleetview.Condition(&x.Edge, time.Now())
 			break
 		}
 		r.Contact(name)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/fleetview"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/protocol"
@@ -50,6 +51,8 @@ type Config struct {
 	Dropped   func()                    // counts a message that is no report
 	Erasures  func(protocol.NodeReport) // takes what a report says about erasures; may be nil
 	Log       *slog.Logger
+
+	Owed func() map[string]time.Duration // see [protocol.Core.Owed]; the caller does not change the map
 }
 
 // Reports has what each edge told of itself last.
@@ -70,6 +73,9 @@ type Reports struct {
 	rosters  map[string]time.Time        // when each other core node last sent its roster
 	stalled  map[string]health.Heard     // last reports of edges that are not attached; only people rely on them
 	pending  map[examination]chan []byte // each has room for the answer; closed by nobody
+
+	delays    map[string]fleetview.Delay // of the edges in heard
+	measuring map[string]time.Time       // when each other core node last said what it owes its edges
 }
 
 // Open reads the reports that were written down.
@@ -77,7 +83,8 @@ func Open(cfg Config) (*Reports, error) {
 	r := &Reports{cfg: cfg, heard: make(map[string]health.Heard), past: make(map[string]service.EdgePast),
 		news: make(map[string]bool), asked: make(map[string]time.Time), warned: make(map[string]time.Time), started: time.Now(),
 		contacts: make(map[string]contact), rosters: make(map[string]time.Time), stalled: make(map[string]health.Heard),
-		pending: make(map[examination]chan []byte), mute: make(map[string]bool)}
+		pending: make(map[examination]chan []byte), mute: make(map[string]bool), delays: make(map[string]fleetview.Delay),
+		measuring: make(map[string]time.Time)}
 	return r, cfg.Store.View(func(v session.Reader) error {
 		list, err := health.ReportsKept(v)
 		for _, h := range list {
@@ -176,6 +183,7 @@ func (r *Reports) keep(ctx context.Context, gone func(node string) bool) error {
 			delete(r.asked, name)
 			delete(r.warned, name)
 			delete(r.contacts, name)
+			delete(r.delays, name)
 		}
 	}
 	r.mu.Unlock()

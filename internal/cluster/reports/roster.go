@@ -22,6 +22,8 @@ const (
 type roster struct {
 	Core  string        `json:"core"`
 	Edges []rosterEntry `json:"edges"`
+	// Measures says that the entries have OwedMS. A core node before release 0.7.0 does not tell that.
+	Measures bool `json:"measures,omitempty"`
 }
 
 type rosterEntry struct {
@@ -29,11 +31,12 @@ type rosterEntry struct {
 	SilentMS int64  `json:"silent"` // since its last word
 	ReportMS int64  `json:"report"` // since its last report
 	Closed   bool   `json:"closed,omitempty"`
+	OwedMS   int64  `json:"owed,omitempty"` // the age of the oldest op that it has not confirmed
 }
 
-// ownEdges lists the edges that are attached here, and notes whose connections have ended.
+// ownEdges lists the edges that are attached here, and notes their delays and whose connections have ended.
 func (r *Reports) ownEdges(now time.Time) (edges []rosterEntry) {
-	attached := r.cfg.Attached()
+	attached, owed := r.cfg.Attached(), r.cfg.Owed()
 	connected := attached
 	if r.cfg.Connected != nil {
 		connected = r.cfg.Connected()
@@ -45,7 +48,9 @@ func (r *Reports) ownEdges(now time.Time) (edges []rosterEntry) {
 			_, open := connected[name]
 			c.closed = !open && c.at.Before(now)
 			r.contacts[name] = c
-			edges = append(edges, rosterEntry{name, now.Sub(c.at).Milliseconds(), now.Sub(moment(r.heard[name].At)).Milliseconds(), c.closed})
+			r.noteOwed(name, owed[name], now)
+			edges = append(edges, rosterEntry{Node: name, SilentMS: now.Sub(c.at).Milliseconds(),
+				ReportMS: now.Sub(moment(r.heard[name].At)).Milliseconds(), Closed: c.closed, OwedMS: owed[name].Milliseconds()})
 		}
 	}
 	return edges
@@ -60,7 +65,7 @@ func (r *Reports) tellRoster() {
 		pages = append(pages, nil)
 	}
 	for _, page := range pages {
-		data, err := json.Marshal(roster{r.cfg.Node, page})
+		data, err := json.Marshal(roster{Core: r.cfg.Node, Edges: page, Measures: true})
 		if err == nil {
 			err = r.cfg.Bus.Publish(rosterSubject, data)
 		}
@@ -85,6 +90,9 @@ func (r *Reports) learn(told roster, now time.Time) (ask []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.rosters[told.Core] = now
+	if told.Measures {
+		r.measuring[told.Core] = now
+	}
 	for _, e := range told.Edges {
 		h, known := r.heard[e.Node]
 		c, at := r.contacts[e.Node], ago(e.SilentMS)
@@ -94,6 +102,7 @@ func (r *Reports) learn(told roster, now time.Time) (ask []string) {
 		current := h.Core == told.Core && ago(e.ReportMS).Sub(moment(h.At)) < rosterEvery
 		if known {
 			r.contacts[e.Node] = contact{core: told.Core, at: later(c.at, at), confirmed: now, closed: e.Closed, current: current}
+			r.noteOwed(e.Node, time.Duration(e.OwedMS)*time.Millisecond, now)
 		}
 		if !current && !e.Closed && len(ask) < maxAsked && now.Sub(r.asked[e.Node]) > health.ReportEvery {
 			r.asked[e.Node], ask = now, append(ask, e.Node)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/fleetview"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
@@ -118,6 +119,8 @@ func (r *Reports) edge(name string, attachedHere bool, now time.Time) service.Ed
 		a.Since, a.Until = plausible(a.Since), plausible(a.Until)
 		e.Absence = a
 	}
+	e.Sync, e.BehindSince = r.delays[name].Sync(&e, r.measured(&e, now))
+	e.Condition = fleetview.Condition(&e, now)
 	return e
 }
 

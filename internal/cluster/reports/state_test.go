@@ -2,6 +2,7 @@ package reports
 
 import (
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -50,13 +51,13 @@ func TestStateOfAnEdge(t *testing.T) {
 		t.Errorf("stored are the reasons %+v, want only that of the disk", d)
 	}
 	now = now.Add(time.Minute)
-	if ask := r.learn(roster{"core-2", []rosterEntry{{Node: "till"}}}, now); len(ask) != 1 {
+	if ask := r.learn(roster{Core: "core-2", Edges: []rosterEntry{{Node: "till"}}}, now); len(ask) != 1 {
 		t.Errorf("after a missed report, %v are asked", ask)
 	}
 	want("missed a report", now, "connected", true)
 	r.take("", "", report)
 	now = r.contacts["till"].at.Add(time.Minute)
-	r.learn(roster{"core-2", []rosterEntry{{Node: "till", ReportMS: 60_000}}}, now)
+	r.learn(roster{Core: "core-2", Edges: []rosterEntry{{Node: "till", ReportMS: 60_000}}}, now)
 	want("idle", now, "connected", false)
 	want("its core node is silent", now.Add(rosterLost), "unknown", true)
 	r.learn(roster{Core: "core-2"}, now.Add(rosterLost))
@@ -69,6 +70,58 @@ func TestStateOfAnEdge(t *testing.T) {
 	want("left with a full disk", now, "stalled", false)
 	r.takeDiagnosis("", "", report)
 	want("connected, but not attached", moment(r.stalled["till"].At), "stalled", false)
+}
+
+// Each core node shows an edge as behind, wherever that edge is attached. What it cannot know is never in sync.
+func TestEdgeIsBehind(t *testing.T) {
+	t.Parallel()
+	owed := map[string]time.Duration{"near": time.Second}
+	r, err := Open(Config{Node: "core-1", Cores: 3, Store: runStore(t), Owed: func() map[string]time.Duration { return owed },
+		Attached: func() map[string]bool { return map[string]bool{"near": true, "old": true} }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, report := range []protocol.NodeReport{{Node: "old", Core: "core-1"}, {Node: "near", Core: "core-1", Absence: []byte("{}")},
+		{Node: "far", Core: "core-2", Absence: []byte("{}")}, {Node: "files", Core: "core-2", Absence: []byte("{}"), LacksFiles: true},
+		{Node: "at-old-core", Core: "core-3", Absence: []byte("{}")}} {
+		data, err := protocol.AppendMessage(nil, report)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.take("", "", data)
+	}
+	start := time.Now()
+	look := func(after, farOwed time.Duration, want map[string]string) {
+		t.Helper()
+		now := start.Add(after)
+		own := r.ownEdges(now)
+		if i := slices.IndexFunc(own, func(e rosterEntry) bool { return e.Node == "near" }); own[i].OwedMS != owed["near"].Milliseconds() {
+			t.Errorf("after %v the roster says %+v, want %v", after, own[i], owed["near"])
+		}
+		age := after.Milliseconds()
+		r.learn(roster{Core: "core-2", Measures: true, Edges: []rosterEntry{{Node: "far", ReportMS: age, OwedMS: farOwed.Milliseconds()},
+			{Node: "files", ReportMS: age}}}, now)
+		r.learn(roster{Core: "core-3", Edges: []rosterEntry{{Node: "at-old-core", ReportMS: age}}}, now)
+		r.contacts["near"], r.contacts["old"] = contact{core: "core-1", at: now, current: true}, contact{core: "core-1", at: now, current: true}
+		for name, sync := range want {
+			e := r.edge(name, r.cfg.Attached()[name], now)
+			if e.Sync != sync || e.Stale || (e.BehindSince != nil) != (sync == "behind") || e.BehindSince != nil && !e.BehindSince.Equal(start) {
+				t.Errorf("after %v, %s is %s since %v, stale %t; want %s", after, name, e.Sync, e.BehindSince, e.Stale, sync)
+			}
+		}
+	}
+	for name, h := range r.heard { // however long the lines above have taken
+		h.At = uint64(start.UnixMilli())
+		r.heard[name] = h
+	}
+	look(0, time.Second, map[string]string{"near": "in_sync", "far": "in_sync", "files": "in_sync", "old": "unknown", "at-old-core": "unknown"})
+	owed["near"] = 30 * time.Second
+	look(30*time.Second, 30*time.Second, map[string]string{"near": "behind", "far": "behind", "files": "behind"})
+	clear(owed)
+	look(35*time.Second, 0, map[string]string{"near": "in_sync", "far": "in_sync", "files": "behind"})
+	if e := r.edge("near", true, start.Add(35*time.Second+freshFor)); e.Sync != "unknown" {
+		t.Errorf("a silent edge is %s, want unknown", e.Sync)
+	}
 }
 
 func TestGoldenMessages(t *testing.T) {

@@ -2,7 +2,7 @@
 import { Client, Unavailable } from "./causeway.js";
 import { fill, h } from "./ui.js";
 import { Edge } from "./edge.js";
-import { Sites } from "./sites.js";
+import { EdgeList, Sites } from "./sites.js";
 import { Sessions } from "./sessions.js";
 import { Talk } from "./talk.js";
 import { Rollouts } from "./rollouts.js";
@@ -10,7 +10,7 @@ import { Waiting } from "./waiting.js";
 
 const EVERY = 5000; // ms between looks at what has no events
 const $ = (id) => document.getElementById(id);
-const views = { "": Sites, edge: Edge, sessions: Sessions, session: Talk, rollouts: Rollouts, waiting: Waiting };
+const views = { "": Sites, edge: Edge, edges: EdgeList, sessions: Sessions, session: Talk, rollouts: Rollouts, waiting: Waiting };
 const refusals = {
   token_needed: "This node wants to know who asks.",
   token_invalid: "This token is not valid here.",
@@ -92,7 +92,7 @@ async function go() {
     trouble = undefined;
     view?.close?.();
     view = new (views[name] ?? Sites)(app, names.map(decodeURIComponent), new URLSearchParams(query));
-    tab = { session: app.list === "#waiting" ? "waiting" : "sessions", edge: "" }[name] ?? name;
+    tab = { session: app.list === "#waiting" ? "waiting" : "sessions", edge: "", edges: "" }[name] ?? name;
     drawHeader();
     scrollTo(0, 0);
     app.draw();

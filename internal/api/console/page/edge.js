@@ -1,7 +1,7 @@
 // One edge, examined through a core node: its status and its recent log.
 import { diskSection } from "./disk.js";
 import { modeCard } from "./sites.js";
-import { h, moment, plural, span } from "./ui.js";
+import { h, moment, plural, since, span } from "./ui.js";
 
 export class Edge {
   #app;
@@ -35,16 +35,19 @@ export class Edge {
 }
 
 function examination({ edge, findings, unanswered, clock_ahead_ms: ahead = 0 }, texts) {
-  const { node, state, last_contact_at: contact, last_absence: absence } = edge,
+  const { node, state, last_contact_at: contact, last_absence: absence, site, behind_since: behind } = edge,
     modes = (findings?.status ?? edge).degraded ?? [],
     warn = (text) => h("p", { className: "card warn" }, text);
   return [
     h(
       "div",
       { className: "card" },
+      site && h("p", {}, `Site: ${site}`),
       h("p", {}, `State: ${state}. Last contact: `, moment(contact), "."),
       absence && h("p", {}, "Last absence, ", moment(absence.since), " to ", moment(absence.until), `: ${absence.why}.`),
     ),
+    behind &&
+      h("p", { className: "card warn" }, `Behind for ${span(since(behind))}: since `, moment(behind), " it lacks something that the core has."),
     unanswered && warn(`Not examined: ${unanswered}. This page shows only its last report.`),
     Math.abs(ahead) >= 1000 &&
       warn(`Its system clock is ${span(Math.ceil(Math.abs(ahead) / 1000))} ${ahead > 0 ? "ahead of" : "behind"} the core.`),

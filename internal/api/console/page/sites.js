@@ -1,5 +1,6 @@
 // How the cluster is: which edge is attached to which core node, what waits where, clocks, and what is to be done.
 import { diskSection } from "./disk.js";
+import { behindFor, conditionOf, countsSection, listHead, listOf, moreEdges, PAGE, pages, searchForm, selectionOf, verdict } from "./fleet.js";
 import { incompleteSection } from "./incomplete.js";
 import { modelCell } from "./models.js";
 import { regionsAway, regionsSection } from "./regions.js";
@@ -8,9 +9,12 @@ import { h, moment, plural, prose, since, span } from "./ui.js";
 const KEPT = 60; // minutes that are drawn
 const [WIDTH, HEIGHT] = [72, 20]; // of such a line, in pixels
 const MANY = 8; // edges from which on they can be filtered
+const MOST_CHIPS = 20; // in one box, before a click
 const HEAD = ["edge", "link", "not at the core yet", "lag", "clock", "version"];
 const TROUBLES = { away: "cut off", stalled: "not syncing", unknown: "not known" }; // by the state that the core gives
 const troubleOf = ({ up, state }) => up === false && (TROUBLES[state] ?? TROUBLES.away);
+const NO_QUORUM = "The core has no quorum. Edges go on, and keep what is written there.";
+const byName = (a, b) => a.node.localeCompare(b.node, "en", { numeric: true });
 const thisMinute = () => Math.floor(Date.now() / 60000);
 
 export class Sites {
@@ -25,15 +29,16 @@ export class Sites {
     this.#app = app;
   }
 
+  /** Which edges are listed; undefined on the first page. */
+  selection;
+
   async look() {
-    const ask = (path, query) => this.#app.ask(path, query);
     this.#texts ??= await (await fetch("modes.json")).json();
-    const [status, cluster, clock] = await Promise.all([
-      ask("status", { brief: true }),
-      ask("cluster", { past: !this.#now }),
-      ask("clock"),
-    ]);
-    this.#now = { ...summary(status, cluster, clock), status, region: status.region, regions: status.regions ?? [] };
+    const page = this.selection && { ...this.selection, limit: PAGE };
+    const past = !this.#now || this.#now.fleet.large; // the rows of a large fleet come and go
+    const overview = await this.#app.ask("cluster/overview", { ...page, past }),
+      { status } = overview;
+    this.#now = { ...overview, ...summary(overview), region: status.region, regions: status.regions ?? [] };
     for (const { node, lag, backlog = 0, past } of this.#now.edges) {
       this.#note(`${node} lag`, lag, past?.lag_s);
       this.#note(`${node} backlog`, backlog, past?.backlog);
@@ -51,6 +56,56 @@ export class Sites {
 
   draw() {
     if (!this.#now) return [h("p", {}, "Asking the node …")];
+    if (this.selection) return this.#list();
+    return this.#now.fleet.large ? this.#largeFleet() : this.#smallFleet();
+  }
+
+  /** One page of the edges that the address selects. */
+  #list() {
+    const { fleet, edges, node } = this.#now,
+      { degraded: mode } = this.selection;
+    return [
+      listHead(fleet, this.selection),
+      mode && modeCard({ name: mode, nodes: [] }, this.#texts),
+      fleet.edges.length > 0 && table(edges.slice(0, fleet.edges.length), this.#pasts, node, ["condition", "model"]),
+      pages(fleet, this.selection),
+    ];
+  }
+
+  #largeFleet() {
+    const { fleet, unheard, edges, cores, core, node, regions, status } = this.#now;
+    const attachedTo = (name) => {
+      const count = fleet.cores.find((one) => one.name === name)?.edges;
+      return count && h("p", {}, h("a", { href: listOf({ attached_to: name }) }, plural(count, "edge")));
+    };
+    return [
+      h("h1", {}, regionsAway(regions), core.quorum ? verdict(fleet) : NO_QUORUM),
+      searchForm(),
+      countsSection(fleet, unheard),
+      modesSection(modesOf(status, [], "core"), this.#texts),
+      h(
+        "section",
+        { key: "edges" },
+        fleet.edges.length > 0 && [h("h2", {}, "The worst edges"), table(edges.slice(0, fleet.edges.length), this.#pasts, node, ["condition"])],
+        moreEdges(fleet),
+      ),
+      incompleteSection(status, true),
+      regionsSection(regions),
+      h(
+        "section",
+        { key: "cores" },
+        h("h2", {}, "Core nodes"),
+        h(
+          "div",
+          { className: "cores" },
+          cores.map((one) => coreBox(one, attachedTo(one.node), "core")),
+        ),
+      ),
+      diskSection(status),
+    ];
+  }
+
+  #smallFleet() {
     const { edges, cores, modes, role, node, regions } = this.#now,
       known = edges.filter(({ up }) => up !== undefined);
     const shown = known.filter(({ node, site, core }) => `${node} ${site ?? ""} ${core ?? ""}`.includes(this.#filter));
@@ -59,13 +114,8 @@ export class Sites {
       this.#app.draw();
     };
     return [
-      h("h1", {}, regionsAway(regions), sentence(this.#now)),
-      modes.length > 0 &&
-        h(
-          "section",
-          { ariaLabel: "What is not as it should be" },
-          modes.map((mode) => modeCard(mode, this.#texts)),
-        ),
+      h("h1", {}, regionsAway(regions), sentence(this.#now), behindSentence(edges)),
+      modesSection(modes, this.#texts),
       incompleteSection(this.#now.status),
       regionsSection(regions),
       h(
@@ -75,7 +125,7 @@ export class Sites {
         h(
           "div",
           { className: "cores" },
-          cores.map((core) => coreBox(core, edges, role)),
+          cores.map((core) => coreBox(core, chips(edges.filter((edge) => edge.up && edge.core === core.node)), role)),
           Object.values(TROUBLES).map((title) =>
             box(
               title,
@@ -111,14 +161,32 @@ export class Sites {
   }
 }
 
-/** Puts together what the node says of itself and of the others. */
-function summary(status, { members, edges = [], link, core, role, node }, clock) {
+/** The page Sites as a list of edges. */
+export class EdgeList extends Sites {
+  constructor(app, _, query) {
+    super(app);
+    this.selection = selectionOf(query);
+  }
+}
+
+const modesSection = (modes, texts) =>
+  modes.length > 0 &&
+  h(
+    "section",
+    { key: "modes", ariaLabel: "What is not as it should be" },
+    modes.map((mode) => modeCard(mode, texts)),
+  );
+
+/** Puts together what the node says of itself and of the others. The edges of the fleet come first, in the node's order. */
+function summary({ status, members, fleet }) {
+  const { link, core, role, node, clock } = status;
   const known = new Map(
-    edges.map((edge) => [edge.node, { ...edge, up: edge.state === "connected", away: edge.last_contact_at }]),
+    fleet.edges.map((edge) => [edge.node, { ...edge, up: edge.state === "connected", away: edge.last_contact_at }]),
   );
   if (role === "edge") known.set(node, itself(status, link));
   const cores = new Map(core && [[node, { node, state: "self", ...core }]]);
-  for (const { node: name, role: what, site, state, rtt, api } of members) {
+  for (const { name } of fleet.cores) if (!cores.has(name)) cores.set(name, { node: name });
+  for (const { node: name, role: what, site, state, rtt, api } of members.toSorted(byName)) {
     const all = what === "core" ? cores : known;
     all.set(name, { node: name, site, state, rtt, api, degraded: [], ...all.get(name) });
   }
@@ -132,10 +200,6 @@ function summary(status, { members, edges = [], link, core, role, node }, clock)
     const from = edge.up === false && role === "core" ? edge.away : edge.backlog_since;
     edge.lag = from ? since(from) : 0;
   }
-  const byName = (a, b) => a.node.localeCompare(b.node, "en", { numeric: true });
-  const trouble = ({ up, clock, degraded }) =>
-    (up === false ? 4 : 0) + (clock?.alarm ? 2 : 0) + (degraded.length ? 1 : 0);
-  list.sort((a, b) => trouble(b) - trouble(a) || b.lag - a.lag || byName(a, b));
   return { role, node, core, edges: list, cores: [...cores.values()].sort(byName), modes: modesOf(status, list, role) };
 }
 
@@ -186,7 +250,7 @@ function sentence({ role, node, core, edges, region, regions }) {
     if (cut) return `${node} is cut off. It goes on, and sends later what is written here.`;
     return `${node} is attached to ${all[0].core}${region ? ` in region ${region}` : ""}.`;
   }
-  if (!core.quorum) return "The core has no quorum. Edges go on, and keep what is written there.";
+  if (!core.quorum) return NO_QUORUM;
   if (!all.length) return "No edge has been here yet.";
   const attached = all.filter(({ up }) => up).length;
   if (!cut && attached < all.length) return `Known to be attached: ${attached} of ${plural(all.length, "edge")}.`;
@@ -194,6 +258,12 @@ function sentence({ role, node, core, edges, region, regions }) {
   const some = `${cut} of ${plural(all.length, "edge")} ${cut === 1 ? "is" : "are"} cut off`;
   if (regions.length > 1) return `${some}, or in another region.`;
   return `${some}. What is written there is kept, and sent later.`;
+}
+
+function behindSentence(edges) {
+  const behind = edges.filter(behindFor);
+  if (behind.length === 1) return ` ${behind[0].node} is behind.`;
+  return behind.length > 1 && ` ${behind.length} edges are behind.`;
 }
 
 export function modeCard({ name, nodes }, texts) {
@@ -227,9 +297,15 @@ function named({ node, api }) {
 function chip(edge) {
   const { node, up, clock, degraded, state } = edge;
   let kind = up ? "" : "seen";
-  if (clock?.alarm || degraded.length) kind = "odd";
+  if (clock?.alarm || degraded.length || behindFor(edge)) kind = "odd";
   if (up === false || state === "away") kind = "cut";
   return h("li", { key: node, className: kind }, named(edge));
+}
+
+/** The names of edges. An edge of a large fleet knows hundreds of others by gossip. */
+function chips(edges) {
+  const list = edges.length > 0 && h("ul", { className: "chips" }, edges.map(chip));
+  return edges.length > MOST_CHIPS ? h("details", {}, h("summary", {}, plural(edges.length, "edge")), list) : list;
 }
 
 const box = (title, note, edges, className) =>
@@ -238,12 +314,12 @@ const box = (title, note, edges, className) =>
     "article",
     { key: title, className },
     h("h3", {}, title, " ", h("small", {}, note)),
-    h("ul", { className: "chips" }, edges.map(chip)),
+    chips(edges),
   );
 
-function coreBox(core, edges, role) {
-  const { node, state, quorum, rtt, clock } = core,
-    here = edges.filter((edge) => edge.up && edge.core === node);
+/** A core node. attached shows its edges, if it has any. */
+function coreBox(core, attached, role) {
+  const { node, state, quorum, rtt, clock } = core;
   let how = rtt ? `${rtt} from here` : "";
   if (state === "self") how = quorum ? "this node" : "no quorum";
   if (state === "away") how = "away";
@@ -252,19 +328,21 @@ function coreBox(core, edges, role) {
     { key: node, className: state === "away" ? "card bad" : "card" },
     h("h3", {}, named(core), " ", h("small", {}, how)),
     clock?.alarm && h("p", {}, "clock ", clockOf(clock)),
-    here.length > 0 && h("ul", { className: "chips" }, here.map(chip)),
-    !here.length && role === "core" && h("p", { className: "soft" }, "no edge"),
+    attached || (role === "core" && h("p", { className: "soft" }, "no edge")),
   );
 }
 
-function table(edges, pasts, self) {
+/** A row for each edge. A phone shows the columns that tell of trouble, and those in always. The first of them begins the row. */
+function table(edges, pasts, self, always = ["link", "model"]) {
+  const large = always[0] === "condition";
   const withModels = edges.some(({ models }) => models);
-  const head = withModels ? [...HEAD, "model"] : HEAD;
-  const usual = (column) => (["link", "model"].includes(column) ? "" : "dull");
+  const head = withModels ? [...HEAD, "model"] : [...HEAD];
+  head[1] = always[0];
+  const usual = (column) => (always.includes(column) ? "" : "dull");
   const row = (edge) => {
     const { node, site, up, backlog, lag, clock, version } = edge;
     const cells = [
-      linkOf(edge),
+      large ? conditionOf(edge) : linkOf(edge),
       [line(pasts.get(`${node} backlog`), 10, (n) => plural(n, "change")), " ", waiting(edge, self)],
       [line(pasts.get(`${node} lag`), 60, span), " ", lag >= 1 && span(lag)],
       clockOf(clock),
@@ -273,7 +351,9 @@ function table(edges, pasts, self) {
     ];
     const name = node === self ? node : h("a", { href: `#edge/${encodeURIComponent(node)}` }, node);
     const modelDown = edge.models?.some(({ state }) => state === "down");
-    const bad = [up === false, backlog > 0 || edge.unsent_files > 0, lag >= 1, clock?.alarm, false, modelDown];
+    const ill = large ? edge.condition !== "well" : up === false || behindFor(edge);
+    const late = large ? edge.condition === "lagging" : lag >= 1;
+    const bad = [ill, backlog > 0 || edge.unsent_files > 0, late, clock?.alarm, false, modelDown];
     return h(
       "tr",
       { key: node },
@@ -283,7 +363,7 @@ function table(edges, pasts, self) {
   };
   return h(
     "div",
-    { className: "wide", tabIndex: 0, role: "region", ariaLabel: "Edges" },
+    { className: large ? "wide fleet" : "wide", tabIndex: 0, role: "region", ariaLabel: "Edges" },
     h(
       "table",
       {},
@@ -305,7 +385,8 @@ function linkOf(edge) {
   const trouble = troubleOf(edge),
     silent = span(since(edge.away));
   if (trouble === TROUBLES.away) return `cut off for ${silent}`;
-  return [trouble || edge.core, edge.stale && `, last contact ${silent} ago`];
+  const sync = behindFor(edge) || (edge.up && edge.sync === "unknown" && "sync not known");
+  return [trouble || edge.core, edge.stale && `, last contact ${silent} ago`, sync && `, ${sync}`];
 }
 
 function waiting({ node, backlog, unsent_files: files, stale, backlog_since: oldest }, self) {

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/fleetview"
 )
 
 // Options are the parts of a node that the handlers use. A function is nil if the node does not offer it.
@@ -57,6 +58,9 @@ func (a *Handlers) Routes() []route.Route {
 			Query: []string{"brief"}, Answer: service.Status{}, Status: 200, Scope: access.ToStatus, Serve: a.status},
 		{Method: http.MethodGet, Path: "/v1/cluster", Name: "cluster", Summary: "Show the cluster as this node sees it",
 			Query: []string{"past"}, Answer: clusterAnswer{}, Status: 200, Scope: access.ToStatus, Serve: a.cluster},
+		{Method: http.MethodGet, Path: "/v1/cluster/overview", Name: "cluster-overview",
+			Summary: "Count the edges by condition, release and model, and list the worst or a selection",
+			Query:   append([]string{"past"}, overviewQuery...), Answer: overviewAnswer{}, Status: 200, Scope: access.ToStatus, Serve: a.overview},
 		{Method: http.MethodGet, Path: "/v1/cluster/nodes", Name: "list-nodes", Summary: "List the nodes of a founded cluster; only at a core node",
 			Query: []string{"unseen"}, Answer: nodesAnswer{}, Status: 200, Scope: access.ToAdmin, Serve: a.listNodes},
 		{Method: http.MethodGet, Path: "/v1/cluster/nodes/{name}/status", Name: "examine-edge",
@@ -113,6 +117,9 @@ func (a *Handlers) Routes() []route.Route {
 // SchemaNames are the names of this package's types in the API description.
 var SchemaNames = map[reflect.Type]string{
 	reflect.TypeFor[clusterAnswer]():    "Cluster",
+	reflect.TypeFor[overviewAnswer]():   "ClusterOverview",
+	reflect.TypeFor[fleetview.View]():   "Fleet",
+	reflect.TypeFor[fleetview.Count]():  "EdgeCount",
 	reflect.TypeFor[removedAnswer]():    "Removed",
 	reflect.TypeFor[nodesAnswer]():      "ClusterNodes",
 	reflect.TypeFor[nodeAnswer]():       "ChangedNode",

@@ -37,11 +37,12 @@ func (a *Handlers) cluster(w http.ResponseWriter, r *http.Request) error {
 	answer := clusterAnswer{Cluster: s.Cluster, Node: s.Node, Role: s.Role, Link: s.Link, Core: s.Core, Members: []service.Member{},
 		Edges: s.Edges}
 	if q := parse.NewQuery(r); q.OneOf("past", "false", "true") == "false" {
-		for i := range answer.Edges {
-			answer.Edges[i].Past = nil
-		}
+		dropPasts(answer.Edges)
 	} else if q.Err != nil {
 		return q.Err
+	}
+	if s.Core != nil {
+		answer.Unheard = len(s.Core.Unheard)
 	}
 	if s.Gossip != nil {
 		answer.Members, answer.Refused = s.Gossip.Members, s.Gossip.Refused
@@ -81,6 +82,7 @@ type clusterAnswer struct {
 	Core    *service.CoreStatus  `json:"core,omitempty"`
 	Members []service.Member     `json:"members" doc:"all nodes that gossip tells of, this one among them; empty without gossip"`
 	Edges   []service.EdgeStatus `json:"edges,omitempty" doc:"at a core node: how each edge is, those that are away included"`
+	Unheard int                  `json:"unheard,omitempty" doc:"edges that have joined this region, and of which this core node has no report"`
 	// Refused are messages of gossip that were not believed.
 	Refused map[string]uint64 `json:"gossip_refused,omitempty" doc:"what gossip told and was not believed, by reason"`
 }

@@ -2,8 +2,10 @@ package metrics
 
 import (
 	"bytes"
+	"fmt"
 	"log/slog"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -59,6 +61,59 @@ func TestBadSeries(t *testing.T) {
 	}
 	if !strings.Contains(log.String(), "not valid UTF-8") {
 		t.Errorf("the log does not name the bad label: %s", &log)
+	}
+}
+
+// TestEdgesBehind: an edge of which nothing is known has no series that would say that it is in sync.
+func TestEdgesBehind(t *testing.T) {
+	t.Parallel()
+	edges := []service.EdgeStatus{
+		{Node: "quick", Version: "0.7.0", Sync: service.SyncLevel, Condition: "well"},
+		{Node: "slow", Version: "0.6.0", Sync: service.SyncBehind, BehindSince: new(time.Now().Add(-10_000 * time.Second)), Condition: "behind"},
+		{Node: "old", Version: "0.4.0", Sync: service.SyncUnknown, Condition: "unknown"},
+	}
+	text := scrape(t, NewRegistry(quiet), &Snapshot{Status: service.Status{Edges: edges}},
+		`causeway_edge_behind_seconds{node="quick"} 0`+"\n", `causeway_edge_behind_seconds{node="slow"} 10`,
+		`causeway_edge_info{node="old",version="0.4.0"} 1`, `causeway_edges{condition="behind"} 1`)
+	if strings.Contains(text, `causeway_edge_behind_seconds{node="old"}`) {
+		t.Errorf("an edge that is not known has a delay:\n%s", text)
+	}
+}
+
+// TestSeriesOfAShop counts the figures of the monitoring guide.
+func TestSeriesOfAShop(t *testing.T) {
+	t.Parallel()
+	guide, err := os.ReadFile("../../../../docs/operate/monitoring.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var st service.Status
+	series := func() int { return strings.Count(scrape(t, NewRegistry(quiet), &Snapshot{Status: st}), "\ncauseway_") }
+	costs := func(what string, add func()) int {
+		t.Helper()
+		before := series()
+		add()
+		n := series() - before
+		if row := fmt.Sprintf("| %s | %d |", what, n); !bytes.Contains(guide, []byte(row)) {
+			t.Errorf("the guide lacks the row %s", row)
+		}
+		return n
+	}
+	st.Core = &service.CoreStatus{}
+	st.Edges = []service.EdgeStatus{{Node: "first", Sync: service.SyncLevel, Condition: "well"}}
+	edge := costs("an edge", func() {
+		st.Edges = append(st.Edges, service.EdgeStatus{Node: "till", Sync: service.SyncLevel, Condition: "well"})
+		st.Clock.Edges = []service.EdgeClock{{Node: "till", OffsetMS: new(1.0)}}
+	})
+	space := costs("each space", func() { st.Spaces = []service.SpaceStatus{{Space: "shop"}} })
+	server := costs("each model server of an edge", func() { st.Edges[1].Models = []service.EdgeModel{{Model: "assistant"}} })
+	costs("each degraded mode of an edge", func() { st.Edges[1].Degraded = []service.EdgeMode{{Name: "disk_low"}} })
+	costs("an edge that has erased sessions", func() { st.Core.Erasures = map[string]uint64{"till": 1} })
+	shop := edge + space + 2*server
+	for _, want := range []string{fmt.Sprintf("costs %d series", shop), fmt.Sprintf("%d,000 series", shop*2*3)} {
+		if !bytes.Contains(guide, []byte(want)) {
+			t.Errorf("the guide does not say %q", want)
+		}
 	}
 }
 

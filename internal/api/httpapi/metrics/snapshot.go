@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/fleetview"
 	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
@@ -192,8 +193,18 @@ func (out sink) edges(edges []service.EdgeStatus, core *service.CoreStatus) {
 	lag := out.gauge("causeway_edge_lag_seconds", "Age of the oldest op of an edge that too few core stores hold. Absent if not known.", "node")
 	free := out.gauge("causeway_edge_free_bytes", "Free space under the data directory of an edge.", "node")
 	degraded := out.gauge("causeway_edge_degraded", "Degraded modes in force at edges.", "node", "mode")
+	info := out.gauge("causeway_edge_info", "Release that an edge ran at its last report; always 1.", "node", "version")
+	behind := out.gauge("causeway_edge_behind_seconds", "How long an edge has lacked something that the core has for it; 0 if it is in sync. Absent if not known.", "node")
+	conditions := out.gauge("causeway_edges", "Edges by the worst that is true of them. Absent for a condition that no edge is in.", "condition")
+	for _, c := range fleetview.CountConditions(edges) {
+		conditions(float64(c.Edges), c.Name)
+	}
 	for i := range edges {
 		e := &edges[i]
+		info(1, e.Node, e.Version)
+		if e.Sync == service.SyncLevel || e.Sync == service.SyncBehind {
+			behind(age(e.BehindSince), e.Node)
+		}
 		heard(age(&e.Heard), e.Node)
 		state(1, e.Node, e.State)
 		contact(age(&e.Contact), e.Node)

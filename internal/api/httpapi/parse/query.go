@@ -104,6 +104,19 @@ func (q *Query) Limit() int {
 	return int(min(n, service.MaxPage))
 }
 
+// Offset returns how many items come before the page.
+func (q *Query) Offset() int {
+	s := q.Values.Get("offset")
+	if s == "" {
+		return 0
+	}
+	n, err := strconv.ParseUint(s, 10, 31)
+	if err != nil {
+		q.Fail("offset", "a number from 0")
+	}
+	return int(n)
+}
+
 // OneOf returns a parameter with few values; the empty one stands for the first.
 func (q *Query) OneOf(name string, values ...string) string {
 	s := q.Values.Get(name)

@@ -65,6 +65,14 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"until":      {"string", "only sessions that did not change after this time"},
 	"pending":    {"boolean", "only sessions of which something written here is not known to be at the core"},
 
+	"condition":   {"string", "only edges in this condition: stalled, away, behind, lagging, degraded, unknown or well"},
+	"release":     {"string", "only edges that run this version"},
+	"model":       {"string", "only edges at which this model answers, as the counts name it"},
+	"degraded":    {"string", "only edges in this degraded mode"},
+	"attached_to": {"string", "only edges that are attached to this core node"},
+	"search":      {"string", "only edges whose name or site contains this text, in any case"},
+	"offset":      {"integer", "how many items come before the page"},
+
 	"conflicts": {"boolean", "only sessions that have conflicts"},
 	"preview":   {"boolean", "add the beginning of each session's last message of a user or an assistant; in the waiting list, of a user"},
 	"readable":  {"boolean", "add what a view for people needs: said to a page of messages, closing_count to a session"},
