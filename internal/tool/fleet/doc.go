@@ -3,7 +3,7 @@
 //
 // The core nodes, head office and three shops are processes of the binary under test. The other shops are light edges in
 // this process; see package light. The stage judges the processes only by their commands, their API and their metrics.
-// It needs Linux, and the programs ss and tar.
+// It needs Linux, and the programs ss, tar and chromium.
 //
 // A check that fails is noted, and the stage goes on. A condition that is not reached in time ends it. In both cases
 // it prints the report, keeps its directory and exits with status 1.

@@ -64,7 +64,7 @@ func (o options) check() error {
 	if o.rate < 1 || o.rate > 10000 {
 		errs = append(errs, fmt.Errorf("-rate: got %d, want 1 to 10000", o.rate))
 	}
-	for _, program := range []string{o.binary, "ss", "tar"} {
+	for _, program := range []string{o.binary, "ss", "tar", browserProgram()} {
 		_, err := exec.LookPath(program)
 		errs = append(errs, err)
 	}

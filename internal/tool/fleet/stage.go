@@ -31,7 +31,9 @@ type stage struct {
 	visits         []visit
 	leaver, stayer string // tokens; the first is revoked
 	// writing is held for reading during each write. So its writer pauses all shops.
-	writing sync.RWMutex
+	writing      sync.RWMutex
+	written      bool   // the shops write no more; guarded by writing
+	endFollowing func() // ends the follower of fresh messages
 
 	// background runs do until the stage ends. An error of do ends the stage.
 	background func(do func(context.Context) error)

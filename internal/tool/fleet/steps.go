@@ -30,6 +30,7 @@ func (s *stage) steps() []step {
 		{"kill all", s.killAll},
 		{"new disk", s.newDisk},
 		{"restore", s.restore},
+		{"overview", s.overview},
 	}
 }
 

@@ -104,7 +104,17 @@ func (s *stage) startWriters(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.background(func(ctx context.Context) error { return s.fresh.follow(ctx, followed, since) })
+	ended, end := context.WithCancel(context.WithoutCancel(ctx))
+	s.endFollowing = end
+	s.background(func(ctx context.Context) error {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		defer context.AfterFunc(ended, cancel)()
+		if err := s.fresh.follow(ctx, followed, since); ended.Err() == nil {
+			return err
+		}
+		return nil
+	})
 	s.keepWriting(freshEvery, func(ctx context.Context) error { return sender.write(ctx, s.fresh.next()) })
 	for _, shop := range s.reals[1:] {
 		s.keepWriting(otherEvery, func(ctx context.Context) error { return shop.writeIfOn(ctx, light.Text()) })
@@ -124,13 +134,24 @@ func (s *stage) keepWriting(every time.Duration, write func(context.Context) err
 			case <-tick.C:
 			}
 			s.writing.RLock()
-			err := write(ctx)
+			var err error
+			if !s.written {
+				err = write(ctx)
+			}
 			s.writing.RUnlock()
 			if err != nil {
 				return err
 			}
 		}
 	})
+}
+
+// endWrites ends the writes of all shops for good, and the follower too. Then the shops may be switched off.
+func (s *stage) endWrites() {
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	s.written = true
+	s.endFollowing()
 }
 
 // paused calls do while no shop writes.

@@ -56,6 +56,7 @@ type Edge struct {
 	pilot      *link.Pilot
 	driver     driver
 	records    records
+	trouble    trouble
 	inputs     chan protocol.EdgeInput // closed by nobody
 	ended      chan struct{}           // closed when the machine takes no more inputs
 	reportDue  lifecycle.Bell
@@ -68,7 +69,8 @@ type Edge struct {
 // New makes a shop that has written a message after each of its starts.
 func New(cfg Config) (*Edge, error) {
 	e := &Edge{History: History{space: cfg.Space}, name: cfg.Own.Who.Name, counts: cfg.Counts,
-		inputs: make(chan protocol.EdgeInput, 64), ended: make(chan struct{}), reportDue: lifecycle.NewBell()}
+		inputs: make(chan protocol.EdgeInput, 64), ended: make(chan struct{}), reportDue: lifecycle.NewBell(),
+		trouble: trouble{off: make(chan struct{})}}
 	timeout := time.Duration(edge.DefaultConfig().LinkTimeout)
 	mc := syncconfig.Settings{LinkTimeout: timeout}.EdgeMachine()
 	mc.Node, mc.Instance, mc.Cluster = e.name, randomName(16), cfg.Own.Settings.ClusterName
@@ -99,7 +101,7 @@ func New(cfg Config) (*Edge, error) {
 	return e, nil
 }
 
-// Run syncs until ctx ends, or until something happens that must not happen to this shop.
+// Run syncs until ctx ends, until the shop is switched off, or until something happens that must not happen to this shop.
 func (e *Edge) Run(ctx context.Context) error {
 	err := lifecycle.Run(ctx,
 		lifecycle.Part{Name: "sync", Run: e.driver.run},
@@ -107,8 +109,9 @@ func (e *Edge) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "pilot", Run: e.pilot.Run},
 		lifecycle.Part{Name: "incoming", Run: e.watchIncoming},
 		lifecycle.Part{Name: "trust records", Run: e.records.run},
-		lifecycle.Part{Name: "report", Run: e.report})
-	if err != nil {
+		lifecycle.Part{Name: "report", Run: e.report},
+		lifecycle.Part{Name: "switch", Run: e.trouble.awaitOff})
+	if err != nil && !e.trouble.isOff() {
 		return fmt.Errorf("%s: %w", e.name, err)
 	}
 	return nil
@@ -229,7 +232,8 @@ func (e *Edge) report(ctx context.Context) error {
 		timer.Reset(health.ReportEvery)
 		released := e.Released()
 		r := protocol.NodeReport{Node: e.name, Version: "light", Core: core, Spaces: e.space, Removes: true,
-			BytesFree: 20 << 30, Backlog: e.Ops() - released, Sessions: uint64(len(e.Talks()))}
+			BytesFree: 20 << 30, Backlog: e.Ops() - released, Sessions: uint64(len(e.Talks())), Absence: []byte("{}")}
+		e.trouble.addTo(&r)
 		if !reports.Due(protocol.Instant(time.Since(began)), core, r) {
 			continue
 		}
