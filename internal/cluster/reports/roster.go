@@ -56,7 +56,23 @@ func (r *Reports) ownEdges(now time.Time) (edges []rosterEntry) {
 	return edges
 }
 
+// misplaced returns the edges to ask for a report because they are attached here, but noted as attached nowhere. If an edge
+// attaches again at once, its report can overtake the news that it has left. Its next report may be minutes away.
+func (r *Reports) misplaced(now time.Time) (ask []string) {
+	attached := r.cfg.Attached()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for name := range attached {
+		_, known := r.heard[name]
+		if known && r.contacts[name].core == "" && len(ask) < maxAsked && now.Sub(r.asked[name]) > health.ReportEvery {
+			r.asked[name], ask = now, append(ask, name)
+		}
+	}
+	return ask
+}
+
 func (r *Reports) tellRoster() {
+	r.askForReports(r.misplaced(time.Now()))
 	pages := slices.Collect(slices.Chunk(r.ownEdges(time.Now()), rosterPage))
 	if r.cfg.Cores <= 1 {
 		return

@@ -124,6 +124,37 @@ func TestEdgeIsBehind(t *testing.T) {
 	}
 }
 
+// The report after a quick second attach overtakes the news that the edge has left. The edge must not stay away for minutes.
+func TestReportOvertakesLeaving(t *testing.T) {
+	t.Parallel()
+	attached := map[string]bool{"till": true, "never-reported": true}
+	r, err := Open(Config{Node: "core-1", Store: runStore(t), Attached: func() map[string]bool { return attached }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	report, err := protocol.AppendMessage(nil, protocol.NodeReport{Node: "till", Core: "core-1"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	now := time.Now()
+	asks := func(when string, after time.Duration, want ...string) {
+		t.Helper()
+		if got := r.misplaced(now.Add(after)); !slices.Equal(got, want) {
+			t.Errorf("%s: %v are asked for a report, want %v", when, got, want)
+		}
+	}
+	r.take("", "", report)
+	asks("reported", 0)
+	r.left("", "", report)
+	asks("overtaken", 0, "till")
+	asks("just asked", rosterEvery)
+	r.take("", "", report)
+	asks("answered", time.Minute)
+	r.left("", "", report)
+	delete(attached, "till")
+	asks("really gone", 2*time.Minute)
+}
+
 func TestGoldenMessages(t *testing.T) {
 	t.Parallel()
 	golden.JSON(t, map[string]any{"roster": roster{}, "Absence": service.Absence{}})
