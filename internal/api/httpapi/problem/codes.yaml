@@ -225,8 +225,8 @@ history_away: |
   The edge has [dropped old messages](../operate/edges.md#less-history-at-an-edge) of this session, and cannot reach the core. Try again
   when the link is back.
 
-  Reading, exporting, verifying and repairing the session need those messages. So does a write that refers to them: a retried append, the
-  result of an old tool call, a text edit at an old version, or a branch that hides them, if the token may not erase.
+  Reading, exporting, verifying and repairing the session need those messages. So does a write that refers to them: a retried append (also one
+  that was first tried before a clearing), the result of an old tool call, a text edit at an old version, or a branch that hides them, if the token may not erase.
 
   The session is also hidden until the core is back if another edge reuses an old message's id or key, answers an old tool call again, or
   opens the session with another order.
