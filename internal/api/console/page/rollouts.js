@@ -3,6 +3,7 @@ import { h, moment, plural } from "./ui.js";
 
 const [WIDTH, HEIGHT] = [640, 90]; // of a timeline, in pixels
 const SHOWN = 6; // versions in it
+const CHIPS = 20; // edges that a rollout's card names
 const states = {
   waiting: () => "waits for a core node to begin.",
   running: ({ share }) => `goes to ${share} % of the edges.`,
@@ -81,9 +82,29 @@ export class Rollouts {
       going && h("p", {}, button(paused ? "Go on" : "Pause", { paused: !paused }), button("Take back", { back: "an operator said so" })),
       timeline(one.changes),
       one.versions.slice(1).map(({ id, state, ...rest }) => h("p", { key: id, className: "soft" }, `${id} ${states[state](rest)}`)),
-      one.edges && h("ul", { className: "chips" }, one.edges.map((edge) => chip(edge, newest.id))),
+      one.edges && chips(one, newest.id),
     );
   }
+}
+
+/** The edges of a rollout. Of a large fleet it gives the counts by version, and names the first edges that refused the newest. */
+function chips({ edges, name, space }, newest) {
+  const list = (some) => h("ul", { className: "chips" }, some.map((edge) => chip(edge, newest)));
+  if (edges.length <= CHIPS) return list(edges);
+  const using = new Map();
+  for (const { version = "none" } of edges) using.set(version, (using.get(version) ?? 0) + 1);
+  const refusing = edges.filter(({ refused }) => refused === newest);
+  return [
+    h("p", {}, [...using].map(([version, n]) => `${plural(n, "edge uses", "edges use")} ${version}. `)),
+    list(refusing.slice(0, CHIPS)),
+    h(
+      "p",
+      { className: "soft" },
+      refusing.length > CHIPS && `${plural(refusing.length - CHIPS, "more edge")} refused it. `,
+      "To list all edges, run ",
+      h("code", {}, `causeway rollout status ${name} --space ${space} --all`),
+    ),
+  ];
 }
 
 function chip({ node, here, version, ok, refused, why }, newest) {
