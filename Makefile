@@ -38,7 +38,7 @@ help:
 	@echo "make pairs   random writes of many kinds to the same sessions, with cuts and restarts (ARGS='--seed 7 --batches 20')"
 	@echo "make conformance  the same faults for the four client libraries, with tokens required (ARGS=--short)"
 	@echo "make workers  workers share an outbox while nodes restart, tokens expire and workers are killed (needs root; ARGS='--seed 7')"
-	@echo "make fleet   a core of three and 2,000 shops through restarts, a crash, a new disk and a restore (needs ss; ARGS='-shops 5000')"
+	@echo "make fleet   a core of three and 2,000 shops through restarts, a crash, a new disk and a restore (needs ss and Chromium; ARGS='-shops 5000')"
 	@echo "make links   files, messages and streams over slow and lossy links, beside plain HTTP (needs root)"
 	@echo "make backups  backups and restores of real nodes, judged from outside (ARGS=--help)"
 	@echo "make powercuts  100 power cuts below the file system (needs root, FUSE and loop devices; ARGS='--seed 7 --scenario edge')"
