@@ -242,9 +242,9 @@ func TestReplacedValuesLoseTheirFiles(t *testing.T) {
 		e2etest.Await(t, "one file to be left", func() bool { return len(e2etest.FilesAt(t, node, "s")) == 1 })
 		shows(t, node+e2etest.Sessions+"/s", long("first"))
 		shows(t, node+e2etest.Sessions+"/s/copy", long("first"))
-		if page := e2etest.Page(t, node+"/v1/spaces/default/changes"); strings.Count(page, "missing_files") != 3 {
-			t.Errorf("%d changes say that their value was replaced, want 3", strings.Count(page, "missing_files"))
-		}
+		e2etest.Await(t, "three changes to say that their value was replaced", func() bool { // the list can hide a file before it leaves the disk
+			return strings.Count(e2etest.Page(t, node+"/v1/spaces/default/changes"), "missing_files") == 3
+		})
 	}
 }
 
