@@ -17,7 +17,8 @@ import (
 const (
 	freshEvery = 250 * time.Millisecond // between messages from one real shop to another
 	otherEvery = time.Second            // between messages of each other real shop
-	writeLimit = 5 * time.Minute        // with the client's retries; see [stage.noteSlowWrites]
+	writeLimit = 5 * time.Minute        // with all its tries; see [stage.noteSlowWrites]
+	writeTries = 3
 )
 
 // realShop is a shop that is a process. It writes to one session.
@@ -33,11 +34,17 @@ type realShop struct {
 	texts   []string   // acknowledged, in order
 }
 
-// write appends a message. An edge must take it whatever happens to the core.
+// write appends a message. An edge must take it whatever happens to the core, so any refusal is an error. A broken
+// connection is tried again: this process can wait so long for the processor that the edge hangs up before the headers come.
 func (r *realShop) write(ctx context.Context, text string) error {
 	ctx, cancel := context.WithTimeout(ctx, writeLimit)
 	defer cancel()
-	if _, err := r.session.Append(ctx, client.Draft{Role: "user", Text: text}); err != nil {
+	draft := client.Draft{ID: fmt.Sprintf("m%016x", rand.Uint64()), Role: "user", Text: text}
+	_, err := r.session.Append(ctx, draft)
+	for try := 1; try < writeTries && errors.Is(err, client.ErrUnreachable); try++ {
+		_, err = r.session.Append(ctx, draft)
+	}
+	if err != nil {
 		return fmt.Errorf("write at %s: %w", r.name(), err)
 	}
 	r.written.Lock()
