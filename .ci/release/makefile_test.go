@@ -46,6 +46,7 @@ func TestMakeRelease(t *testing.T) {
 			defer database.Close()
 			dir := t.TempDir()
 			writeFile(t, dir, "Makefile", string(readFile(t, checkout, "Makefile")))
+			writeFile(t, dir, ".ci/stages.mk", string(readFile(t, checkout, ".ci/stages.mk")))
 			writeFile(t, dir, "go", fmt.Sprintf(fakeGo, c.checker))
 			writeFile(t, dir, ".ci/docs/requirements.txt", "")
 			writeFile(t, dir, ".ci/docs/.venv/installed", "")

@@ -27,15 +27,34 @@ func wordsAfter(t *testing.T, file, pattern string) (words []string) {
 	return words
 }
 
+// targetsOf returns the arguments that a stage of .ci/run gives to make, itself or through its parts.
+func targetsOf(t *testing.T, stage string) (targets []string) {
+	t.Helper()
+	command := wordsAfter(t, ".ci/run", "stage_"+stage+`\(\) \{ `)
+	switch command[0] {
+	case "make":
+		targets = command[1:]
+	case "run_parts":
+		for _, part := range command[1:] {
+			targets = append(targets, targetsOf(t, part)...)
+		}
+	default:
+		t.Fatalf("the stage %s runs %s, want make or run_parts", stage, command[0])
+	}
+	return targets
+}
+
 func TestEveryCheckBelongsToAStage(t *testing.T) {
 	t.Parallel()
-	noChecks := []string{"help", "build", "dev", "assistant", "test-packages", "bench", "mistakes", "cover", "clean"}
-	partsOfOthers := []string{"quick", "check", "assistant-test", "langgraph-tests", "sim", "release", "pairs-setups", "backups", "links"}
+	noChecks := []string{"help", "build", "dev", "assistant", "generate", "test-packages", "bench", "mistakes", "cover", "clean"}
+	partsOfOthers := []string{"quick", "check", "assistant-test", "frameworks-test", "langgraph-tests", "sim", "release",
+		"pairs-setups", "backups", "links"}
 	var staged []string
 	for _, stage := range append(wordsAfter(t, ".ci/run", `(?:landing|long)=\(`), "explore") {
-		staged = append(staged, wordsAfter(t, ".ci/run", "stage_"+stage+`\(\) \{ make `)...)
+		staged = append(staged, targetsOf(t, stage)...)
 	}
-	for _, target := range wordsAfter(t, "Makefile", `\.PHONY:`) {
+	targets := slices.Concat(wordsAfter(t, "Makefile", `\.PHONY:`), wordsAfter(t, ".ci/stages.mk", `\.PHONY:`))
+	for _, target := range targets {
 		if !slices.Contains(slices.Concat(staged, noChecks, partsOfOthers), target) {
 			t.Errorf("no stage of .ci/run calls make %s", target)
 		}
