@@ -13,10 +13,11 @@ validation:
   anchors: warn
 
 exclude_docs: |
-  # Pointers for the page names that released binaries print.
+  # Pointers for the page names that earlier releases print or link to.
   /*.md
   !/README.md
   /operate/troubleshooting.md
+  /reference/figures.md
   # Parts of the theme that the site does not use.
   *.map
   /sitemap.xml

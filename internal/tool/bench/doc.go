@@ -1,4 +1,4 @@
-// Command bench measures causeway; docs/reference/benchmarks.md describes the method. It is a module of its own, so that
+// Command bench measures causeway; docs/reference/benchmarks.md has the results. It is a module of its own, so that
 // users of causeway do not require its database driver and its charts. Run it in the root of the repository:
 //
 //	make bench                           the comparison with LiteLLM, Redis and PostgreSQL

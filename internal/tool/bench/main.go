@@ -45,7 +45,7 @@ func (b *bench) size(n int) int {
 	return n
 }
 
-// benchmark measures figures for sizing. docs/reference/figures.md has the method and the results of each.
+// benchmark measures figures for sizing. docs/reference/benchmarks.md has the results of each.
 type benchmark struct {
 	name string
 	run  func(context.Context, *bench) error
