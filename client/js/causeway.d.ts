@@ -112,6 +112,18 @@ export interface Message<Level = "local" | "core"> extends NewMessage {
   overtaken?: boolean;
   /** Files that the node lacks; see incomplete(). */
   missing_files?: string[];
+  /** With view=tree: the number of branch points above the message. */
+  depth?: number;
+  /** With view=tree: the ids of the direct replies. */
+  children?: string[];
+  /** With explain=true: why the message follows the previous one. */
+  explain?: { [name: string]: Json };
+  /** With repair=true: why the node made up this tool call or result. */
+  synthetic?: string;
+  /** With repair=true: further results of the same tool call. */
+  others?: string[];
+  /** With view=model: the message stands for the result of an unfinished tool call. */
+  open?: boolean;
   [more: string]: unknown;
 }
 
@@ -157,6 +169,10 @@ export interface SessionDocument {
   texts?: string[];
   /** Files that the node lacks; see incomplete(). */
   missing_files?: string[];
+  /** If earlier writes never arrived: the last missing op of each origin. */
+  missing_ops?: string[];
+  /** With readable=true: how many messages only close a response of the OpenAI endpoint. */
+  closing_count?: number;
   /** Where the person is: the node of the latest message of role user. */
   owner?: { node: string; epoch: number; at: string };
 }
@@ -195,7 +211,25 @@ export interface Change {
   at: string;
   actor?: string;
   origin: string;
+  /** The subject of the token that let the client write as the actor. */
+  subject?: string;
+  /** The idempotency key of the write. */
+  key?: string;
   message?: Message;
+  /** For the type "transition". */
+  state?: string;
+  /** For the types "open" and "context": a merge patch. For "adjust": a list of ops. */
+  context?: Json;
+  /** For the types "labels" and "open". null removes a label. */
+  labels?: Record<string, string | null>;
+  /** For the type "text". */
+  text?: { name: string; edits: TextEdit[] };
+  /** For the types "claim" and "complete". */
+  tool?: { [name: string]: Json };
+  /** For the type "expiry". Absent for never. */
+  expires_at?: string;
+  /** For the type "forgotten": the number of ops. */
+  ops?: number;
   /** Marks an "erase" or a "redact" that only announces a "clear". The session goes on. */
   cleared?: boolean;
   /** For the type "clear": the ids of the messages that are gone. */

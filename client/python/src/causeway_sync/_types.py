@@ -34,6 +34,12 @@ class Message(TypedDict):
     redacted: NotRequired[bool]
     overtaken: NotRequired[bool]
     missing_files: NotRequired[list[str]]
+    depth: NotRequired[int]  # with view=tree: the number of branch points above the message
+    children: NotRequired[list[str]]  # with view=tree: ids of the direct replies
+    explain: NotRequired[dict[str, Any]]  # with explain=true: why the message follows the previous one
+    synthetic: NotRequired[str]  # with repair=true: why the node made up this tool call or result
+    others: NotRequired[list[str]]  # with repair=true: further results of the same tool call
+    open: NotRequired[bool]  # with view=model: the message stands for the result of an unfinished tool call
 
 
 class Document(TypedDict):
@@ -54,6 +60,8 @@ class Document(TypedDict):
     texts: NotRequired[list[str]]
     owner: NotRequired[dict[str, Any]]
     missing_files: NotRequired[list[str]]
+    missing_ops: NotRequired[list[str]]  # if earlier writes never arrived: the last missing op of each origin
+    closing_count: NotRequired[int]  # with readable=true: how many messages only close a response
 
 
 class Change(TypedDict):
@@ -66,7 +74,13 @@ class Change(TypedDict):
     at: str
     origin: str
     actor: NotRequired[str]
+    subject: NotRequired[str]  # of the token that let the client write as the actor
     message: NotRequired[Message]
+    state: NotRequired[str]  # for the type "transition"
+    context: NotRequired[Any]  # for the types "open" and "context": a merge patch; for "adjust": a list of ops
+    tool: NotRequired[dict[str, Any]]  # for the types "claim" and "complete"
+    expires_at: NotRequired[str]  # for the type "expiry"; absent for never
+    ops: NotRequired[int]  # for the type "forgotten": the number of ops
     text: NotRequired[dict[str, Any]]
     key: NotRequired[str]
     labels: NotRequired[dict[str, str | None]]  # for the types "labels" and "open"; None removes one
@@ -118,6 +132,10 @@ class LabelErased(TypedDict):
     sessions: int  # how many had the label at the node that answered
     shared_sessions: NotRequired[int]  # how many of those other askers keep; they lose only the person's turns
     durability: str
+    version: NotRequired[str]
+    degraded: NotRequired[bool]  # the requested durability was not reached
+    fallback: NotRequired[str]  # why it was not reached
+    waits: NotRequired[str]  # what the node waits for before it erases
 
 
 class ErasedEverywhere(TypedDict):
@@ -157,6 +175,7 @@ class Tool(TypedDict):
     others: NotRequired[list[dict[str, Any]]]
     result: NotRequired[Any]
     failed: NotRequired[bool]
+    message: NotRequired[str]  # id of the message that has the result, if the call was not completed in the ledger
     again: NotRequired[bool]
     """You had claimed it before and not completed it: look whether the side effect took place."""
 
@@ -166,6 +185,7 @@ class ModelPage(TypedDict):
 
     messages: list[Any]
     system: NotRequired[Any]
+    system_left_out: NotRequired[int]  # how many system messages the page lacks
     open: NotRequired[list[dict[str, Any]]]
     last_role: NotRequired[str]
     missing_files: NotRequired[list[str]]
