@@ -1,6 +1,7 @@
 """Splits what two builds show into single differences. None of them covers more than one message or one field."""
 
 import json
+import re
 from collections import Counter
 from collections.abc import Iterator
 from difflib import SequenceMatcher
@@ -13,6 +14,11 @@ from judge.pairs.model import reported
 # Positions in a log that all scripts share, ranks, and words for people. Only their presence is compared.
 OPAQUE = {"version", "next", "base", "instance", "score", "detail", "hint"}
 NEW_FIELD = "adds the field"
+# Places whose keys come from a client's data or from a model's API. A new key there is no new member of an answer.
+DATA = re.compile(
+    r"/(context|labels|metadata|content|value|result|arguments|tool_calls)(/|$)"
+    r"|/(model|anthropic|gemini|responses|interactions)/(messages|system)(/|$)"
+)
 
 
 class Difference(NamedTuple):
@@ -20,6 +26,22 @@ class Difference(NamedTuple):
     change: str  # what the new build does, such as "lacks"
     mark: str = ""  # of the message or value to which it does that
     detail: str = ""
+    member: str = ""  # the member of an answer that only the new build shows, if that causes the difference
+
+
+def known_members(old: Json, new: Json) -> set[str]:
+    """The members in a release's OpenAPI document, without the names that the new build has added to a schema."""
+    was, now = (
+        {name: set(schema.get("properties", {})) for name, schema in document["components"]["schemas"].items()}
+        for document in (old, new)
+    )
+    added = {member for name in was.keys() & now.keys() for member in now[name] - was[name]}
+    return {member for members in was.values() for member in members} - added
+
+
+def breaks(old: Any, new: Any, known: set[str]) -> list[Difference]:
+    """The differences without new members. A known member that appears, such as `redacted`, is a difference."""
+    return [d for d in differences(old, new) if not d.member or d.member in known]
 
 
 def differences(old: Any, new: Any, path: str = "") -> Iterator[Difference]:
@@ -40,12 +62,16 @@ def of_fields(old: Json, new: Json, path: str) -> Iterator[Difference]:
                 yield from differences(old[key], new[key], f"{path}/{key}")
             continue
         value = (old | new)[key]
+        # A field with the words of a message needs a reason, because it could show what was erased.
+        is_member = key in new and not DATA.search(path) and not has_messages(value)
+        member = key if is_member else ""
         if value and (isinstance(value, dict) or has_messages(value)):
             empty = type(value)()
-            yield from differences(old.get(key, empty), new.get(key, empty), f"{path}/{key}")
+            for d in differences(old.get(key, empty), new.get(key, empty), f"{path}/{key}"):
+                yield d._replace(member=member)
         else:
             change = NEW_FIELD if key in new else "lacks the field"
-            yield Difference(path, f"{change} {key}", detail=shortened(value))
+            yield Difference(path, f"{change} {key}", detail=shortened(value), member=member)
 
 
 def of_lists(old: list[Any], new: list[Any], path: str) -> Iterator[Difference]:

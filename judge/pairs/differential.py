@@ -1,5 +1,6 @@
 """Sends the same scripts to a lone edge of a new build and of releases. Each difference in the answers needs a reason.
 
+A new member of an answer needs none.
 Exit status: 0 all differences have one, 1 some have none, 2 no verdict.
 """
 
@@ -12,11 +13,12 @@ import tempfile
 import traceback
 from collections import Counter
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
+from judge.api import Json
 from judge.pairs.batch import play_round
 from judge.pairs.cluster import Cluster, Node
-from judge.pairs.comparison import Difference, differences
+from judge.pairs.comparison import Difference, breaks, differences, known_members
 from judge.pairs.draw import OPS, draw, draw_visit, families
 from judge.pairs.markers import without
 from judge.pairs.network import PORTS
@@ -36,6 +38,13 @@ GENERATED = re.compile(
 )
 PARTS = {"a": "question", "b": "answer", "c": "own words", "d": "own words"}  # of a turn, by a marker's letter
 Found = tuple[str, str, str]  # a place, a change, and a detail
+
+
+class Recording(NamedTuple):
+    """What one build has answered."""
+
+    scripts: list[Script]
+    openapi: Json
 
 
 def arguments() -> argparse.Namespace:
@@ -62,7 +71,7 @@ def suits(s: Script, release: str) -> bool:
     return release != "0.5.0" or s.box != "chat" or "resend" not in families(s)
 
 
-def record(binary: str, args: argparse.Namespace, release: str = "") -> list[Script]:
+def record(binary: str, args: argparse.Namespace, release: str = "") -> Recording:
     rng = random.Random(args.seed)
     scripts = [draw(rng, BANNED, BOXES[number % len(BOXES)]) for number in range(args.scripts)]
     scripts += [draw_visit(rng) for _ in range(args.visits)]
@@ -74,11 +83,14 @@ def record(binary: str, args: argparse.Namespace, release: str = "") -> list[Scr
         cluster = Cluster(binary, folder, args.first_port)
         try:
             node = Node(cluster, "edge", "lone").start("--core", "")
+            status, openapi = node.http("GET", "/openapi.json")
+            if status != 200:
+                raise NoVerdictError(f"{binary} answers GET /openapi.json with {status}")
             for s in scripts:  # in turn, so that no request waits for another one
                 play_alone(s, node)
         finally:
             cluster.close()
-    return scripts
+    return Recording(scripts, openapi)
 
 
 def play_alone(s: Script, node: Node) -> None:
@@ -123,7 +135,8 @@ def name_of(mark: str, steps: list[Step]) -> str:
 class Comparison:
     """Compares two runs of a script. A difference of the sessions counts for the step that has caused it."""
 
-    def __init__(self, old: Script, new: Script) -> None:
+    def __init__(self, old: Script, new: Script, known: set[str]) -> None:
+        self.known = known  # the members that the release has
         self.found: list[Found] = []
         self.steps: list[Step] = []  # the compared steps of the new build
         # The differences after the last step. An erasure of the asker makes a new one of each.
@@ -140,7 +153,7 @@ class Comparison:
             detail = f"step {old.n}: was {old.answer}, now {new.answer}"
             self.found.append((f"{name}: status", f"changes from {old.status} to {new.status}", detail))
             return False
-        self.note(f"{name}: answer", list(differences(comparable(old.answer), comparable(new.answer))))
+        self.note(f"{name}: answer", breaks(comparable(old.answer), comparable(new.answer), self.known))
         arisen = self.arisen(old.after, new.after)
         self.note(f"{name}: state", arisen)
         # Other scripts choose the targets of their steps from what the session shows.
@@ -148,7 +161,7 @@ class Comparison:
 
     def arisen(self, old: object, new: object) -> list[Difference]:
         before = self.standing
-        found = differences(comparable(old), comparable(new))
+        found = breaks(comparable(old), comparable(new), self.known)
         self.standing = Counter((d, asker_is_erased(d.mark, self.steps)) for d in found)
         return [d for d, _ in self.standing - before]
 
@@ -158,18 +171,19 @@ class Comparison:
             self.found.append((where + d.path, change, d.mark or d.detail))
 
 
-def compare(release: str, old_runs: list[Script], new_runs: list[Script]) -> dict[Entry, str]:
+def compare(release: str, old_runs: Recording, new_runs: Recording) -> dict[Entry, str]:
     """Returns the differences from a release, each with the shortest script that shows it."""
     examples: dict[Entry, str] = {}
     compared = 0
-    for old in sorted(old_runs, key=lambda s: len(s.log)):
-        new = new_runs[old.number]
-        comparison = Comparison(old, new)
+    known = known_members(old_runs.openapi, new_runs.openapi)
+    for old in sorted(old_runs.scripts, key=lambda s: len(s.log)):
+        new = new_runs.scripts[old.number]
+        comparison = Comparison(old, new, known)
         compared += len(comparison.steps)
         story = [line for line in new.log if not line.startswith(" ")]
         for place, change, detail in comparison.found:
             examples.setdefault(Entry(release, place, change), "\n        ".join([detail, *story]))
-    print(f"{release}: {compared} of {sum(len(s.ran) for s in old_runs)} operations compared")
+    print(f"{release}: {compared} of {sum(len(s.ran) for s in old_runs.scripts)} operations compared")
     return examples
 
 

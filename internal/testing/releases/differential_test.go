@@ -19,7 +19,7 @@ const (
 )
 
 // Today's build answers random requests as the last two releases do, except where differences.txt gives a reason.
-// The older release shows a break that the latest one has too.
+// A new member of an answer needs no reason. The older release shows a break that the latest one has too.
 func TestSameAnswers(t *testing.T) {
 	t.Parallel()
 	var args []string
@@ -75,6 +75,51 @@ func TestWideAndUnusedReasonsAreRefused(t *testing.T) {
 		out, status := differential(t, binary, reasons, "0.6.0="+binary, "--exact", "--scripts", "0", "--visits", "1")
 		if status == 0 || !strings.Contains(out, want) {
 			t.Errorf("the entry %q gives status %d and %q, want a failure with %q", entry, status, out, want)
+		}
+	}
+}
+
+// printBreaks prints the differences between two answers, which are its arguments. The release describes the members
+// redacted and node, and the new build adds node to the session too.
+const printBreaks = `
+import json, sys
+from judge.pairs.comparison import breaks, known_members
+
+def openapi(**schemas):
+    described = {name: {"properties": dict.fromkeys(members)} for name, members in schemas.items()}
+    return {"components": {"schemas": described}}
+
+old = openapi(Session=["id"], Message=["redacted"], Owner=["node"])
+new = openapi(Session=["id", "node"], Message=["redacted"], Owner=["node"], Other=["redacted"])
+for d in breaks(json.loads(sys.argv[1]), json.loads(sys.argv[2]), known_members(old, new)):
+    print(f"{d.path}: {d.change}")
+`
+
+func TestComparisonAcceptsOnlyNewMembers(t *testing.T) {
+	t.Parallel()
+	root := need.Repository(t)
+	python := need.Tool(t, "python3")
+	readFile(t, filepath.Join(root, "judge", "pairs", "comparison.py")) // so that a change ends Go's cached result
+	for _, c := range []struct{ name, old, now, want string }{
+		{"new member", `{"id": 1}`, `{"id": 1, "colour": 2}`, ""},
+		{"new member in a list", `[{"id": 1}]`, `[{"id": 1, "colour": 2}]`, ""},
+		{"new object", `{"id": 1}`, `{"id": 1, "paint": {"id": 2}}`, ""},
+		{"new member with the name of another", `{"id": 1}`, `{"id": 1, "node": 2}`, ""},
+		{"missing member", `{"id": 1, "colour": 2}`, `{"id": 1}`, ": lacks the field colour"},
+		{"missing object", `{"id": 1, "paint": {"id": 2}}`, `{"id": 1}`, "/paint: lacks the field id"},
+		{"renamed member", `{"color": 2}`, `{"colour": 2}`, ": lacks the field color"},
+		{"changed value", `{"id": 1}`, `{"id": 2, "colour": 2}`, "/id: rises"},
+		{"changed type", `{"id": 1}`, `{"id": "1"}`, "/id: changes"},
+		{"known member", `{"id": 1}`, `{"id": 1, "redacted": true}`, ": adds the field redacted"},
+		{"new error", `{"id": 1}`, `{"id": 1, "code": "gone"}`, ": becomes the error gone"},
+		{"key of a context", `{"context": {}}`, `{"context": {"colour": 2}}`, "/context: adds the field colour"},
+		{"member for a model", `{"model": {"messages": [{}]}}`, `{"model": {"messages": [{"colour": 2}]}}`,
+			"/model/messages: adds the field colour"},
+		{"words of a message", `{"id": 1}`, `{"id": 1, "title": "q0001x01az"}`, "/title: adds"},
+	} {
+		out := run(t, root, python, "-c", printBreaks, c.old, c.now)
+		if got := strings.TrimSpace(string(out)); got != c.want {
+			t.Errorf("%s: from %s to %s the comparison reports %q, want %q", c.name, c.old, c.now, got, c.want)
 		}
 	}
 }

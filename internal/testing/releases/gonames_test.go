@@ -9,6 +9,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -28,6 +29,28 @@ func TestGoNames(t *testing.T) {
 		dependOn(t, program)
 		run(t, need.Repository(t), "go", "build", program)
 	})
+}
+
+// The program of TestGoNames does not compile if today's code lacks a member of an answer, or has changed its type.
+func TestGoNamesSeeAMissingOrChangedMember(t *testing.T) {
+	t.Parallel()
+	dependOn(t, "./session")
+	released := All[len(All)-1].program(t)
+	use := regexp.MustCompile(`(?m)^var _ int = (\w+\.Document)\{MessageCount: .*$`)
+	for changed, want := range map[string]string{
+		"var _ int = $1{Colour: v.Colour}.Colour":                      "v.Colour undefined",
+		"var _ string = $1{MessageCount: v.MessageCount}.MessageCount": "as string value",
+	} {
+		program := filepath.Join(t.TempDir(), "uses.go")
+		writeFile(t, program, []byte(use.ReplaceAllString(released, changed)))
+		build := exec.CommandContext(t.Context(), "go", "build", program)
+		build.Dir = need.Repository(t)
+		build.Env = buildEnv()
+		out, err := build.CombinedOutput()
+		if err == nil || !strings.Contains(string(out), want) {
+			t.Errorf("go build with %q gives %q (error: %v), want a failure with %q", changed, out, err, want)
+		}
+	}
 }
 
 // useProperties adds declarations that compile only while a constant keeps its value, a comparable type stays comparable, and an
