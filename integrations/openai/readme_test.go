@@ -11,12 +11,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
-// TestReadme runs the README's program against causeway dev, and compares the output with the README.
+// TestReadme runs the README's shell lines and its program against causeway dev, and compares their output with the README.
 func TestReadme(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
@@ -41,10 +42,43 @@ func TestReadme(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	moved := strings.NewReplacer(":7000", ":"+strconv.Itoa(port), ":7101", ":"+strconv.Itoa(port+101))
+	moved := strings.NewReplacer(":7000", ":"+strconv.Itoa(port), ":7101", ":"+strconv.Itoa(port+101),
+		":7102", ":"+strconv.Itoa(port+102))
+	checkOutage(t, causeway, moved.Replace(string(page)))
+
 	cmd := exec.CommandContext(ctx, python, "-c", moved.Replace(program))
 	cmd.Stderr = t.Output()
 	if got, err := cmd.Output(); err != nil || string(got) != want {
 		t.Errorf("the program printed %q (error: %v), want %q", got, err, want)
+	}
+}
+
+// checkOutage runs the README's lines that write at two sites. Both sites must then show what the README shows.
+func checkOutage(t *testing.T, causeway, page string) {
+	t.Helper()
+	need.Tool(t, "curl")
+	blocks := regexp.MustCompile("(?s)```sh\n(PATH=.*?)```.*?```text\n(.*?)```").FindStringSubmatch(page)
+	if blocks == nil {
+		t.Fatal("the README has no shell lines with their output")
+	}
+	lines := strings.Split(strings.TrimSpace(blocks[1]), "\n")
+	times := regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d:\d\d`)
+	want := times.ReplaceAllString(blocks[2], "")
+	shell := func(lines ...string) string {
+		script := `causeway() { "$0" "$@"; }` + "\n" + strings.Join(lines, "\n")
+		cmd := exec.CommandContext(t.Context(), "bash", "-e", "-c", script, causeway)
+		cmd.Stderr = t.Output()
+		out, err := cmd.Output()
+		if err != nil {
+			t.Fatalf("%v in\n%s", err, script)
+		}
+		return times.ReplaceAllString(string(out), "")
+	}
+	shell(lines...)
+
+	// The README pauses before its last line. On a busy machine the sync can take longer than that pause.
+	last := lines[len(lines)-1]
+	for _, read := range []string{last, strings.Replace(last, "$office", "$shop", 1)} {
+		e2etest.Await(t, read+" to print\n"+want, func() bool { return shell(lines[0], read) == want })
 	}
 }

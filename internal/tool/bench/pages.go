@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -72,7 +73,11 @@ func headline(table string) (string, error) {
 	}
 	text := fmt.Sprintf("\n| streamed answers | an edge, which also stores them | LiteLLM's proxy | Go's %s |\n|---|--:|--:|--:|\n", reverseProxy)
 	addRow := func(what, title, column string) {
-		text += fmt.Sprintf("| %s | %s | %s | %s |\n", what, cell(title, storingEdge, column), cell(title, liteLLM, column), cell(title, reverseProxy, column))
+		text += "| " + what
+		for _, name := range []string{storingEdge, liteLLM, reverseProxy} {
+			text += " | " + readableTime(cell(title, name, column))
+		}
+		text += " |\n"
 	}
 	addRow(fmt.Sprintf("processor time for a token, %d answers at once", crowdAnswers), crowdTitle, cpuColumn)
 	addRow("time to the first token, one client", shortChatTitle, firstColumn)
@@ -87,6 +92,20 @@ func headline(table string) (string, error) {
 		cell(costTitle, productionEdge, bothColumn), cell(costTitle, productionEdge+withRecords, bothColumn),
 		cell(aloneTitle, productionEdge, p50), farTrip.Milliseconds(), cell(aloneTitle, farName(localPostgres), p50))
 	return text, err
+}
+
+// readableTime turns a cell of 1,000 µs or more into milliseconds: "15,516 µs" becomes "15.5 ms". Other cells stay.
+func readableTime(cell string) string {
+	number, isMicros := strings.CutSuffix(cell, " µs")
+	micros, err := strconv.ParseFloat(strings.ReplaceAll(number, ",", ""), 64)
+	switch {
+	case !isMicros || err != nil || micros < 1000:
+		return cell
+	case micros < 100_000:
+		return fmt.Sprintf("%.1f ms", micros/1000)
+	default:
+		return grouped(micros/1000) + " ms"
+	}
 }
 
 // writePages puts the tables of a part into the manual, and brings the headline up to date.
