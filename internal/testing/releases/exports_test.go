@@ -81,6 +81,9 @@ func addMembers(members map[string]bool, typ types.Type) {
 		}
 		for i := range fields.NumFields() {
 			field := fields.Field(i)
+			if field.Embedded() {
+				addMembers(members, field.Type())
+			}
 			name := folder + "." + typ.Obj().Name() + "." + field.Name()
 			tag := reflect.StructTag(fields.Tag(i)).Get("json")
 			if field.Exported() && tag != "" && tag != "-" && !members[name] {
@@ -100,6 +103,7 @@ func TestOnlyMembersOfAnswersNeedNoReason(t *testing.T) {
 		"session.Variant.Reason":        true, // inside a document
 		"session.Message.Role":          true,
 		"session.Change.Early":          true,
+		"session.Tool.Status":           true, // embedded in client.Tool
 		"session.Document":              false, // a type
 		"session.Message.FilesIn":       false, // a method
 		"session.Message.Prompt":        false, // not in the JSON
