@@ -72,10 +72,63 @@ func TestPathsOfArchitecture(t *testing.T) {
 		}
 		if _, err := fs.Stat(module, name); err != nil {
 			t.Error(err)
-		} else if function != "" {
+		} else if function != "" && !strings.HasPrefix(function, "Test") { // see TestTestsOfArchitecture
 			source, err := fs.ReadFile(module, name)
 			if err != nil || !regexp.MustCompile(`(?m)^func (\(.*\) )?`+function+`\(`).Match(source) {
 				t.Errorf("%s has no function %s (%v)", name, function, err)
+			}
+		}
+	}
+}
+
+// Each test that the page names as FOLDER.TestName exists in that folder.
+func TestTestsOfArchitecture(t *testing.T) {
+	t.Parallel()
+	module, page := architecture(t)
+	named := namedTest.FindAllStringSubmatch(page, -1)
+	if len(named) == 0 {
+		t.Fatal("the page names no test")
+	}
+	for _, m := range named {
+		folder, name := m[1], m[2]
+		files, err := fs.Glob(module, folder+"/*_test.go")
+		if err != nil {
+			t.Fatal(err)
+		}
+		declares := func(file string) bool {
+			source, err := fs.ReadFile(module, file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return strings.Contains(string(source), "\nfunc "+name+"(")
+		}
+		if !slices.ContainsFunc(files, declares) {
+			t.Errorf("%s has no test %s", folder, name)
+		}
+	}
+}
+
+var namedTest = regexp.MustCompile("`([a-z0-9/]+)\\.(Test\\w+)`")
+
+// Each row of the table of features names pure packages as its rule, and a test.
+func TestFeaturesOfArchitecture(t *testing.T) {
+	t.Parallel()
+	_, page := architecture(t)
+	_, table, _ := strings.Cut(page, "\n| feature | rule |")
+	table, _, _ = strings.Cut(table, "\n\n")
+	rows := strings.Split(table, "\n")
+	if len(rows) < 3 {
+		t.Fatal("the page has no table of features")
+	}
+	for _, row := range rows[2:] {
+		cells := strings.Split(strings.Trim(row, "| "), " | ")
+		if len(cells) != 5 || !namedTest.MatchString(cells[4]) {
+			t.Errorf("the row %q lacks a rule, a host, an API or a test", row)
+			continue
+		}
+		for rule := range strings.SplitSeq(cells[1], ", ") {
+			if !slices.Contains(pure, strings.Trim(rule, "`")) {
+				t.Errorf("%s: the rule %s is no pure package", cells[0], rule)
 			}
 		}
 	}
