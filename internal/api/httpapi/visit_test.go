@@ -2,6 +2,7 @@ package httpapi_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -106,14 +107,24 @@ func TestVisit(t *testing.T) {
 // A stream of events that has begun says no more than other answers do.
 func TestVisitOfEvents(t *testing.T) {
 	t.Parallel()
-	h := &host{seen: time.Now()}
-	times := live.DefaultTimes()
-	times.Heartbeat = time.Millisecond // so that the stream begins before it ends
-	f := &fixture{svc: &h.Service, h: httpapi.NewServer(h, httpapi.Options{Times: times}).HTTP.Handler}
-	w := f.do(request("GET", at("t", "events?wait=100ms"), "", "Accept", "text/event-stream"))
-	if got := w.Body.String(); w.Code != 200 || !strings.Contains(got, "session_away") || strings.Contains(got, "session_not_found") {
-		t.Errorf("events of a session that an old copy does not have: %d\n%s\nwant session_away", w.Code, got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		h := &host{seen: time.Now()}
+		times := live.DefaultTimes()
+		times.Heartbeat = time.Millisecond // so that the stream begins before it ends
+		server := httpapi.NewServer(h, httpapi.Options{Times: times})
+		ended := make(chan error, 1)
+		go func() { ended <- server.Clients.Run(t.Context()) }()
+		t.Cleanup(func() {
+			if err := <-ended; err != nil && !errors.Is(err, context.Canceled) {
+				t.Error(err)
+			}
+		})
+		f := &fixture{svc: &h.Service, h: server.HTTP.Handler}
+		w := f.do(request("GET", at("t", "events?wait=100ms"), "", "Accept", "text/event-stream"))
+		if got := w.Body.String(); w.Code != 200 || !strings.Contains(got, "session_away") || strings.Contains(got, "session_not_found") {
+			t.Errorf("events of a session that an old copy does not have: %d\n%s\nwant session_away", w.Code, got)
+		}
+	})
 }
 
 // Who sends back the last version waits until the node has as much, and not for ever.

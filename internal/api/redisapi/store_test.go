@@ -83,6 +83,9 @@ func start(tb testing.TB, s *Server) (address string, stop func()) {
 	if err != nil {
 		tb.Fatal(err)
 	}
+	if s.scriptTime == 0 { // a busy machine can hold up a short script for longer than ScriptTime
+		s.scriptTime = time.Hour
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	s.Spaces, s.Node, s.Log = []string{"default", "other"}, "edge-1", slog.New(slog.DiscardHandler)
 	ended := make(chan struct{})

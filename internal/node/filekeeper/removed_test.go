@@ -8,6 +8,7 @@ import (
 	"math"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node"
@@ -142,26 +143,27 @@ func (f *fileNode) restart() *fileNode {
 // A node that restarts every few minutes must still delete a removed file.
 func TestRestartDoesNotProlongTheStay(t *testing.T) {
 	t.Parallel()
-	f := openFiles(t)
-	f.attach("m1", "redacted")
-	f.attach("m2", "named again")
-	f.redact("m1")
-	f.redact("m2")
-	f = f.restart()
-	for deadline := time.Now().Add(time.Minute); !f.Files().Scanned(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
+	synctest.Test(t, func(t *testing.T) {
+		f := openFiles(t)
+		f.attach("m1", "redacted")
+		f.attach("m2", "named again")
+		f.redact("m1")
+		f.redact("m2")
+		f = f.restart()
+		synctest.Wait()
+		if !f.Files().Scanned() {
 			t.Fatal("the start has not looked through the files")
 		}
-	}
-	f.name("m3", "named again")
-	f.attach("m4", "redacted after the start")
-	f.redact("m4")
-	f.Files().LookAfter("default", "s", time.Minute)
-	for content, want := range map[string]bool{"redacted": false, "named again": true, "redacted after the start": true} {
-		if held := f.Files().Holds(fileOf(content)); held != want {
-			t.Errorf("%q is on the disk a minute after the start: %v, want %v", content, held, want)
+		f.name("m3", "named again")
+		f.attach("m4", "redacted after the start")
+		f.redact("m4")
+		f.Files().LookAfter("default", "s", time.Minute)
+		for content, want := range map[string]bool{"redacted": false, "named again": true, "redacted after the start": true} {
+			if held := f.Files().Holds(fileOf(content)); held != want {
+				t.Errorf("%q is on the disk a minute after the start: %v, want %v", content, held, want)
+			}
 		}
-	}
+	})
 }
 
 func TestCopiesOfARemovedFileStayAway(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"sync"
 	"time"
@@ -20,6 +21,8 @@ type Node struct {
 	Host  string      // HOST:PORT
 	TLS   *tls.Config // nil: without
 	Token string      // empty: none
+
+	dial func() net.Conn // tests connect through it, and not to Host; nil otherwise
 }
 
 // Config says what is to be done.

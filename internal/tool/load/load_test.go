@@ -3,12 +3,14 @@ package load
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"net"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -56,12 +58,51 @@ func (k *keeper) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(text) // the client tells
 }
 
+// pipes is a listener whose connections are in memory, so that the time of testing/synctest passes while they wait.
+type pipes chan net.Conn
+
+func (p pipes) Accept() (net.Conn, error) {
+	conn, open := <-p
+	if !open {
+		return nil, net.ErrClosed
+	}
+	return conn, nil
+}
+
+func (p pipes) Close() error {
+	close(p)
+	return nil
+}
+
+func (p pipes) Addr() net.Addr { return &net.UnixAddr{Name: "pipe"} }
+
+func (p pipes) dial() net.Conn {
+	client, server := net.Pipe()
+	p <- server
+	return client
+}
+
+// serve returns a node at which the keeper answers until the test ends.
+func serve(t *testing.T, k *keeper) []Node {
+	k.kept = make(map[string][]string)
+	p := make(pipes)
+	s := &http.Server{Handler: k}
+	ended := make(chan error, 1)
+	go func() { ended <- s.Serve(p) }()
+	t.Cleanup(func() {
+		if err := s.Close(); err != nil {
+			t.Error(err)
+		}
+		if err := <-ended; !errors.Is(err, http.ErrServerClosed) {
+			t.Errorf("the keeper ended with %v", err)
+		}
+	})
+	return []Node{{Over: HTTP, Host: "keeper", dial: p.dial}}
+}
+
 func run(t *testing.T, k *keeper, cfg Config) *Report {
 	t.Helper()
-	k.kept = make(map[string][]string)
-	s := httptest.NewServer(k)
-	t.Cleanup(s.Close)
-	cfg.Nodes = []Node{{Over: HTTP, Host: s.Listener.Addr().String()}}
+	cfg.Nodes = serve(t, k)
 	cfg.Space, cfg.Appends, cfg.Progress = "default", true, func(string) {}
 	r, err := Run(t.Context(), cfg)
 	if err != nil {
@@ -72,11 +113,13 @@ func run(t *testing.T, k *keeper, cfg Config) *Report {
 
 func TestTwiceIsNoticed(t *testing.T) {
 	t.Parallel()
-	k := &keeper{tenth: func(kept []string, text string) []string { return append(kept, text, text) }}
-	r := run(t, k, Config{Clients: 3, Rates: []float64{300}, Span: time.Second})
-	if r.Twice != 3 || r.Lost != 0 || r.Messages < 30 {
-		t.Errorf("%d messages, %d lost, %d twice; want 1 twice of each of 3 clients", r.Messages, r.Lost, r.Twice)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		k := &keeper{tenth: func(kept []string, text string) []string { return append(kept, text, text) }}
+		r := run(t, k, Config{Clients: 3, Rates: []float64{300}, Span: time.Second})
+		if r.Twice != 3 || r.Lost != 0 || r.Messages < 30 {
+			t.Errorf("%d messages, %d lost, %d twice; want 1 twice of each of 3 clients", r.Messages, r.Lost, r.Twice)
+		}
+	})
 }
 
 func TestLostIsNoticed(t *testing.T) {
@@ -95,18 +138,22 @@ func TestLostIsNoticed(t *testing.T) {
 // A server that takes its time keeps people waiting who have not even spoken yet: that counts.
 func TestWaitingCounts(t *testing.T) {
 	t.Parallel()
-	r := run(t, &keeper{slow: 20 * time.Millisecond}, Config{Clients: 1, Rates: []float64{200}, Span: time.Second})
-	if s := r.Steps[0]; s.Turn.P50 < 300 || s.Done > 60 {
-		t.Errorf("%.0f turns/s of 200 with p50 %.0f ms; want at most 50, and about 500 ms of waiting", s.Done, s.Turn.P50)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		r := run(t, &keeper{slow: 20 * time.Millisecond}, Config{Clients: 1, Rates: []float64{200}, Span: time.Second})
+		if s := r.Steps[0]; s.Turn.P50 < 300 || s.Done > 60 {
+			t.Errorf("%.0f turns/s of 200 with p50 %.0f ms; want at most 50, and about 500 ms of waiting", s.Done, s.Turn.P50)
+		}
+	})
 }
 
 func TestTurnLongerThanTheMeasurement(t *testing.T) {
 	t.Parallel()
-	r := run(t, &keeper{slow: 1300 * time.Millisecond}, Config{Clients: 1, Rates: []float64{0}, Span: time.Second})
-	if s := r.Steps[0]; s.Turn.P50 < 1300 {
-		t.Errorf("p50 %.0f ms, want the 1,300 ms of the only turn", s.Turn.P50)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		r := run(t, &keeper{slow: 1300 * time.Millisecond}, Config{Clients: 1, Rates: []float64{0}, Span: time.Second})
+		if s := r.Steps[0]; s.Turn.P50 < 1300 {
+			t.Errorf("p50 %.0f ms, want the 1,300 ms of the only turn", s.Turn.P50)
+		}
+	})
 }
 
 func TestBend(t *testing.T) {
@@ -167,15 +214,15 @@ func TestFollowerJudges(t *testing.T) {
 // A follower goes on hearing between two steps. The race detector judges.
 func TestFollowerHearsBetweenSteps(t *testing.T) {
 	t.Parallel()
-	s := httptest.NewServer(&keeper{kept: make(map[string][]string)})
-	t.Cleanup(s.Close)
-	cfg := &Config{Nodes: []Node{{Over: HTTP, Host: s.Listener.Addr().String()}}, Appends: true, Span: time.Second, Progress: func(string) {}}
-	w := &worker{cfg: cfg}
-	t.Cleanup(w.hangUp)
-	var follower sync.WaitGroup
-	follower.Go(func() { w.hears(time.Hour) })
-	defer follower.Wait()
-	if step, err := measure(t.Context(), cfg, []*worker{w}, 20); err != nil || step.Failed != 0 {
-		t.Errorf("measure = %+v, %v", step, err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		cfg := &Config{Nodes: serve(t, &keeper{}), Appends: true, Span: time.Second, Progress: func(string) {}}
+		w := &worker{cfg: cfg}
+		t.Cleanup(w.hangUp)
+		var follower sync.WaitGroup
+		follower.Go(func() { w.hears(time.Hour) })
+		defer follower.Wait()
+		if step, err := measure(t.Context(), cfg, []*worker{w}, 20); err != nil || step.Failed != 0 {
+			t.Errorf("measure = %+v, %v", step, err)
+		}
+	})
 }

@@ -43,6 +43,9 @@ type refusal struct{ text string }
 func (r *refusal) Error() string { return r.text }
 
 func (n *Node) connect() (net.Conn, error) {
+	if n.dial != nil {
+		return n.dial(), nil
+	}
 	if n.TLS != nil {
 		return tls.Dial("tcp", n.Host, n.TLS)
 	}
