@@ -8,7 +8,7 @@
 .PHONY: patches powercuts python race release-check releases-test reproducible sim soak stress systemd-test
 .PHONY: test-packages vuln workers
 
-# assistant-test: the example assistant in a browser, and the Python of the Quickstart (needs Chromium).
+# assistant-test: the example assistant in a browser, and the Python of the Quickstart (fails without Chromium).
 assistant-test:
 	$(MAKE) test FULL=1 PACKAGES=./integrations/assistant
 
@@ -159,7 +159,8 @@ newest-langgraph: client/python/.venv
 
 FUZZTIME ?= 10s
 
-# Every fuzz target, one after the other. A finding is kept in testdata/fuzz, and the other targets still run.
+# fuzz: every fuzz target for FUZZTIME, one after the other (needs the timeout command of GNU coreutils).
+# A finding is kept in testdata/fuzz, and the other targets still run.
 # An interrupt ends each target, because before Go 1.27 the flag -fuzztime can fail a healthy target with "context deadline exceeded".
 FUZZ_TIMER = timeout --foreground --preserve-status --signal INT $(FUZZTIME)
 fuzz:
@@ -305,7 +306,7 @@ soak-disaster: build
 	python3 -m judge.disaster $(BIN)
 
 soak-tests:
-	CAUSEWAY_SOAK_FOR=$(MINUTES)m $(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -run '^TestSoak' -v $(SOAK)
+	CAUSEWAY_SOAK_FOR=$(MINUTES)m $(SHIPPED) $(GO) test -count=1 -parallel $$(nproc) -tags soak -timeout 0 -run '^TestSoak' -v $(SOAK)
 
 explore-properties:
 	RAPID_SEED=$(FIRST_SEED) RAPID_CHECKS=1000 $(SHIPPED) $(GO) test -count=1 -timeout 0 $$($(GO) list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory|seedtest|datatest/ {print $$1}')

@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/testing/need"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
 // beCommand has the test binary be causeway, for the scripts of pages.
@@ -29,7 +30,7 @@ func TestMain(m *testing.M) {
 		main()
 		return
 	}
-	os.Exit(m.Run())
+	nodetest.Main(m)
 }
 
 // example is a block of code in a page.

@@ -2,6 +2,7 @@ package nodetest
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"path"
@@ -35,6 +36,18 @@ var machineSlots = slots{
 func AwaitSlot(t testing.TB) {
 	t.Helper()
 	machineSlots.await(t)
+}
+
+// Main runs the tests of a package whose tests start nodes, and exits. The package calls it from TestMain.
+//
+// Such tests mostly wait for elections and timers. With Go's default of one test for each core, a package would take
+// several times as long. So Main runs as many tests at once as there are slots, unless `go test -parallel` is given.
+func Main(m *testing.M) {
+	if err := flag.Set("test.parallel", fmt.Sprint(machineSlots.count)); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	os.Exit(m.Run()) // it parses the command line, whose flags win
 }
 
 // slots are lock files. The system frees the slots of a process that is killed.

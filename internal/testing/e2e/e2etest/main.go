@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
 const nodeVariable = "CAUSEWAY_E2E_NODE"
@@ -24,7 +25,7 @@ const BeNode = nodeVariable + "=1"
 // Main runs the tests of a package, or with [BeNode] a node. Each package whose tests start processes calls it from TestMain.
 func Main(m *testing.M) {
 	if os.Getenv(nodeVariable) == "" {
-		os.Exit(m.Run())
+		nodetest.Main(m)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := fmt.Errorf("a test binary has no command %q", os.Args[1])

@@ -1,0 +1,9 @@
+package permissions
+
+import (
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
+)
+
+func TestMain(m *testing.M) { nodetest.Main(m) }
