@@ -22,6 +22,7 @@ type testPackage struct {
 	slow   int      // how many of all these begin with need.Full or need.Integrations
 
 	integrations []string // the names of the tests that begin with need.Integrations
+	runsPrograms bool     // the package or its tests import os/exec
 }
 
 func (p testPackage) allSlow() bool { return p.slow > 0 && p.slow == len(p.raced)+len(p.norace) }
@@ -31,7 +32,8 @@ func list(patterns []string) ([]testPackage, error) {
 	if len(patterns) == 0 {
 		patterns = []string{"./..."}
 	}
-	cmd := exec.Command("go", append([]string{"list", "-json=ImportPath,Dir,TestGoFiles,XTestGoFiles"}, patterns...)...)
+	const fields = "-json=ImportPath,Dir,TestGoFiles,XTestGoFiles,Imports,TestImports,XTestImports"
+	cmd := exec.Command("go", append([]string{"list", fields}, patterns...)...)
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	if err != nil {
@@ -40,13 +42,15 @@ func list(patterns []string) ([]testPackage, error) {
 	var packages []testPackage
 	for listed := json.NewDecoder(bytes.NewReader(out)); listed.More(); {
 		var found struct {
-			ImportPath, Dir           string
-			TestGoFiles, XTestGoFiles []string
+			ImportPath, Dir                    string
+			TestGoFiles, XTestGoFiles          []string
+			Imports, TestImports, XTestImports []string
 		}
 		if err := listed.Decode(&found); err != nil {
 			return nil, fmt.Errorf("go list: %w", err)
 		}
 		p, files := testPackage{path: strings.TrimPrefix(found.ImportPath, module)}, slices.Concat(found.TestGoFiles, found.XTestGoFiles)
+		p.runsPrograms = slices.Contains(slices.Concat(found.Imports, found.TestImports, found.XTestImports), "os/exec")
 		calls := 0
 		for _, file := range files {
 			source, err := os.ReadFile(filepath.Join(found.Dir, file))

@@ -25,6 +25,7 @@ func main() {
 	flag.StringVar(&o.run, "run", "", "run only the tests that match this regular expression, without the race detector")
 	flag.Parse()
 	o.patterns = flag.Args()
+	o.cache = o.stress == 0 && mayCache(os.Environ())
 	began, r := time.Now(), newReport(os.Stdout)
 	err := run(o, r)
 	r.summarize(time.Since(began))

@@ -55,6 +55,7 @@ type options struct {
 	integrations bool     // only the tests that begin with need.Integrations
 	run          string   // as for `go test -run`; only without the race detector
 	stress       int      // rounds
+	cache        bool     // Go may reuse the results of the packages that only compute
 	patterns     []string // empty: everything
 }
 
@@ -65,6 +66,8 @@ type pass struct {
 	env, flags []string
 	packages   []string
 	background bool   // runs at a low priority, beside the other passes
+	cached     bool   // Go may reuse results, so the tests run in the order of their files
+	parallel   int    // the tests of a package that run at once; 0: one for each core
 	omitted    string // the reason why the pass does not run; empty if it runs
 }
 
@@ -73,8 +76,11 @@ func (p *pass) add(path string) { p.packages = append(p.packages, "./"+path) }
 func (p pass) isEmpty() bool { return len(p.packages) == 0 }
 
 func (p pass) command() []string {
-	// `make lint` runs vet. Results are never cached, because Go does not see what the programs that tests start depend on.
-	command := []string{"go", "test", "-json", "-vet=off", "-count=1", "-shuffle=" + cmp.Or(os.Getenv("RAPID_SEED"), "on")}
+	// `make lint` runs vet. -parallel is always given, because nodetest.Main changes its default.
+	command := []string{"go", "test", "-json", "-vet=off", fmt.Sprint("-parallel=", cmp.Or(p.parallel, runtime.GOMAXPROCS(0)))}
+	if !p.cached { // either flag turns Go's test cache off
+		command = append(command, "-count=1", "-shuffle="+cmp.Or(os.Getenv("RAPID_SEED"), "on"))
+	}
 	if p.background {
 		return slices.Concat([]string{"nice", "-n", "19"}, command, []string{"-timeout=80m"}, p.flags, p.packages)
 	}
@@ -92,10 +98,12 @@ func plan(o options, packages []testPackage) ([]pass, error) {
 		return planIntegrations(packages), nil
 	}
 	compute := pass{name: "computing", background: true, env: []string{"GOGC=400"}}
+	cached := compute
+	cached.name, cached.cached = "computing, cacheable", true
 	// Clusters spend much of their time waiting for elections and timers, so more tests than cores run at once, within the
 	// limit of nodetest.AwaitSlot. Under the race detector they compute instead, and would only delay each other's nodes.
 	cores := runtime.GOMAXPROCS(0)
-	plain := pass{name: "plain", flags: []string{fmt.Sprint("-p=", cores+2), fmt.Sprint("-parallel=", 3*cores)}}
+	plain := pass{name: "plain", parallel: 3 * cores, flags: []string{fmt.Sprint("-p=", cores+2)}}
 	race, norace, slow := racePass("race"), pass{name: "norace"}, []pass{}
 	bits32 := pass{name: "32-bit store", env: []string{"GOARCH=386"}, omitted: o.whyNot32Bit()}
 	var raced, marked []string
@@ -106,7 +114,11 @@ func plan(o options, packages []testPackage) ([]pass, error) {
 		case o.run != "":
 			plain.add(p.path)
 		case computing.has(p.path) && !concurrent.has(p.path):
-			compute.add(p.path)
+			if o.cache && !p.runsPrograms { // Go does not see what a program depends on
+				cached.add(p.path)
+			} else {
+				compute.add(p.path)
+			}
 		case !o.full && p.allSlow(): // linking it would take longer than most tests do
 			slow = append(slow, pass{name: p.path, packages: []string{"./" + p.path}, omitted: need.SlowSuite})
 		case programs.has(p.path) || !o.full && !o.race:
@@ -133,7 +145,7 @@ func plan(o options, packages []testPackage) ([]pass, error) {
 	names := "^(" + strings.Join(marked, "|") + ")$"
 	race.flags, norace.flags = append(race.flags, "-skip="+names), []string{"-run=" + names}
 
-	passes := append([]pass{compute, race, plain, norace, bits32}, slow...)
+	passes := append([]pass{compute, cached, race, plain, norace, bits32}, slow...)
 	switch {
 	case o.run != "":
 		plain.flags = append(plain.flags, "-run="+o.run)
@@ -156,7 +168,7 @@ func plan(o options, packages []testPackage) ([]pass, error) {
 func planIntegrations(packages []testPackage) []pass {
 	env := []string{"CAUSEWAY_INTEGRATIONS=1"}
 	together := pass{name: "integrations", env: env}
-	alone := pass{name: "alone", env: env, flags: []string{"-p=1", "-parallel=1"}}
+	alone := pass{name: "alone", env: env, parallel: 1, flags: []string{"-p=1"}}
 	var names []string
 	for _, p := range packages {
 		if timed.has(p.path) {
@@ -168,6 +180,20 @@ func planIntegrations(packages []testPackage) []pass {
 	}
 	together.flags = []string{"-run=^(" + strings.Join(names, "|") + ")$"}
 	return slices.DeleteFunc([]pass{alone, together}, pass.isEmpty)
+}
+
+// mayCache reports whether a run with this environment may reuse results. Go's test cache does not see a variable that
+// a package reads as it starts, such as those of rapid, nor a file outside the module. So only a run with the usual
+// seed and none of the tests' other variables uses the cache.
+func mayCache(environment []string) bool {
+	for _, entry := range environment {
+		name, value, _ := strings.Cut(entry, "=")
+		ofTests := name == "UPDATE" || strings.HasPrefix(name, "RAPID_") || strings.HasPrefix(name, "CAUSEWAY_")
+		if ofTests && value != "" && name != "RAPID_SEED" && name != "CAUSEWAY_BINARY" {
+			return false
+		}
+	}
+	return slices.Contains(environment, "RAPID_SEED=1")
 }
 
 func (o options) whyNotSlow() string {

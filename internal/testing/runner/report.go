@@ -108,7 +108,12 @@ func (r *report) endTest(e event, output []string) {
 func (r *report) endPackage(pass string, e event, tests running) {
 	switch e.Action {
 	case "pass":
-		fmt.Fprintf(r.out, "ok  \t%s\t%.1fs\t(%s)\n", e.name(), e.Elapsed, pass)
+		took := fmt.Sprintf("%.1fs", e.Elapsed)
+		if slices.ContainsFunc(tests[""], func(line string) bool { return strings.Contains(line, "\t(cached)") }) {
+			took = "cached"
+			r.forgetTimes(e.name())
+		}
+		fmt.Fprintf(r.out, "ok  \t%s\t%s\t(%s)\n", e.name(), took, pass)
 	case "fail":
 		// After a panic or a timeout, the cause is in the output of a test that never ended.
 		for _, test := range slices.Backward(slices.Sorted(maps.Keys(tests))) {
@@ -118,6 +123,11 @@ func (r *report) endPackage(pass string, e event, tests running) {
 			r.failed = append(r.failed, e.name())
 		}
 	}
+}
+
+// forgetTimes takes the tests of a package out of the list of the slowest tests.
+func (r *report) forgetTimes(path string) {
+	maps.DeleteFunc(r.seconds, func(test string, _ float64) bool { return strings.HasPrefix(test, path+" ") })
 }
 
 // cause returns the last lines that a failed test printed before the logs of its nodes.

@@ -25,7 +25,7 @@ func TestEveryTestOfTheRepositoryRunsOnce(t *testing.T) {
 		t.Fatalf("%d packages, %v", len(packages), err)
 	}
 	for _, full := range []bool{false, true} {
-		passes, err := plan(options{full: full}, packages)
+		passes, err := plan(options{full: full, cache: !full}, packages)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -46,6 +46,46 @@ func TestEveryTestOfTheRepositoryRunsOnce(t *testing.T) {
 	for _, pattern := range slices.Concat(computing, programs, clusters, timed, narrow) {
 		if !slices.ContainsFunc(packages, func(p testPackage) bool { return group{pattern}.has(p.path) }) {
 			t.Errorf("%s names no package with tests", pattern)
+		}
+	}
+}
+
+func TestOnlyComputingPackagesAreCached(t *testing.T) {
+	t.Parallel()
+	packages, err := list([]string{module + "vclock", module + "sim/mistakes", module + "internal/sync/ahead", module + "core"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for cache, want := range map[bool][]string{true: {"./vclock"}, false: nil} {
+		passes, err := plan(options{cache: cache}, packages)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, p := range passes {
+			if !slices.Contains(p.command(), "-count=1") {
+				got = append(got, p.packages...)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("cache=%v: Go may cache %v, want %v", cache, got, want)
+		}
+	}
+}
+
+func TestVariablesTurnTheCacheOff(t *testing.T) {
+	t.Parallel()
+	for environment, want := range map[string]bool{
+		"HOME=/ RAPID_SEED=1 CAUSEWAY_FULL= CAUSEWAY_BINARY=bin/causeway": true,
+		"HOME=/":                                false,
+		"RAPID_SEED=7":                          false,
+		"RAPID_SEED=1 RAPID_CHECKS=1000":        false,
+		"RAPID_SEED=1 UPDATE=1":                 false,
+		"RAPID_SEED=1 CAUSEWAY_DATA=/data":      false,
+		"RAPID_SEED=1 CAUSEWAY_REQUIRE_TOOLS=1": false, // as in CI
+	} {
+		if got := mayCache(strings.Fields(environment)); got != want {
+			t.Errorf("mayCache(%s) = %v, want %v", environment, got, want)
 		}
 	}
 }
@@ -132,6 +172,9 @@ func TestReportShowsFailuresAndSkips(t *testing.T) {
 {"Action":"fail","Package":"b"}
 {"Action":"build-output","Output":"c.go:1: undefined: x\n"}
 not an event
+{"Action":"pass","Package":"d","Test":"TestOfYesterday","Elapsed":9}
+{"Action":"output","Package":"d","Output":"ok  \td\t(cached)\n"}
+{"Action":"pass","Package":"d"}
 `
 	var out strings.Builder
 	r := newReport(&out)
@@ -140,7 +183,8 @@ not an event
 	}
 	r.summarize(0)
 	for _, want := range []string{"got 1, want 2", "panic: test timed out", "undefined: x", "not an event", "tests:\n    7.0s  a TestGood",
-		"NOT RUN, needs redis-server: install it\n    a TestRedis\n", "got 1, want 2\n\nFAILED\n    a TestBad\n    b\n", "\n1 passed, 2 failed, 1 skipped\n"} {
+		"NOT RUN, needs redis-server: install it\n    a TestRedis\n", "got 1, want 2\n\nFAILED\n    a TestBad\n    b\n",
+		"ok  \td\tcached", "\n2 passed, 2 failed, 1 skipped\n"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("the report lacks %q:\n%s", want, &out)
 		}
