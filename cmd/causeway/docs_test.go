@@ -159,7 +159,7 @@ func TestDocs(t *testing.T) {
 			runScript(t, dir, bin, here("http://127.0.0.1:7101"), script.String())
 		}
 		for _, e := range endless {
-			runUntil(t, bin, &e, here(nodesOfAgent))
+			t.Run(filepath.Base(e.String()), func(t *testing.T) { runUntil(t, bin, &e, here(nodesOfAgent)) })
 		}
 	}
 	if run < 16 || left > 9 {

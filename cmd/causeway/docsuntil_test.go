@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
@@ -49,7 +50,12 @@ func compile(t *testing.T, source string, e *example) {
 	if program, ok := strings.CutPrefix(strings.TrimSpace(e.text), "go run "); ok {
 		cmd = exec.CommandContext(t.Context(), "go", "build", "-o", binary, strings.Fields(program)[0])
 	} else if strings.Contains(e.text, "make dev") {
-		cmd = exec.CommandContext(t.Context(), "make", "build", "BIN="+binary)
+		need.Tool(t, "git")
+		// make has other build settings than a plain `go test`. Its first build takes minutes on two cores.
+		if _, err := os.Stat(filepath.Join(source, "bin", "causeway")); err != nil {
+			need.Missing(t, "an earlier build by make", "run `make build`")
+		}
+		cmd = exec.CommandContext(t.Context(), need.Tool(t, "make"), "build", "BIN="+binary)
 	} else {
 		return
 	}
