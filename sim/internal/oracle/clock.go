@@ -173,7 +173,8 @@ func (j *ClockJudge) CheckStep(at clocksync.Reading, facts []clocksync.Fact) {
 	passed := at.Elapsed - j.last
 	j.last = at.Elapsed
 	by := j.steps
-	if j.steps = 0; by.Abs() < 2*clocksync.StepAt+passed/100 {
+	j.steps = 0
+	if by.Abs() < 2*clocksync.StepAt+passed/100 {
 		return
 	}
 	j.setup.Judged["a set clock is noticed (I10)"]++
