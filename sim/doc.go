@@ -3,8 +3,9 @@
 // This package and those below it are not meant for applications; see docs/reference/go-packages.md.
 //
 // It drives the very machines, session code and store logic that edge and core
-// ship, over a simulated network, JetStream, disks and clocks. One goroutine,
-// no wall clock: the same plan and seed give the same trace, byte for byte.
+// ship, over a simulated network, JetStream, disks and clocks. One event runs at
+// a time, and there is no wall clock: the same plan and seed give the same trace,
+// byte for byte. Blocking code, such as a write, runs as a coroutine; see task.go.
 //
 // A run has two phases. In the first, faults come and go while clients write
 // and read. Then everything but a chosen set is healed, and all healed nodes

@@ -30,6 +30,7 @@ func TestRolloutsAreJudged(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(w.endTasks)
 	w.beginAll()
 	for range 80 {
 		w.pass(rolloutEvery)

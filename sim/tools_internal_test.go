@@ -42,6 +42,7 @@ func TestSecondExecutorIsNoticed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(w.endTasks)
 	w.beginAll()
 	w.runUntil(w.plan.Length, func() bool {
 		clear(w.slots.bySubject)

@@ -26,6 +26,7 @@ func testWorld(t *testing.T, cores, edges int, change func(*Plan)) *world {
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(w.endTasks)
 	return w
 }
 

@@ -86,7 +86,7 @@ func (n opsHolding) Verify(ctx context.Context, after string, repair bool) (chec
 	}
 	finding := service.Finding{What: fmt.Sprintf("record %q was damaged", damage.Key)}
 	if repair {
-		n.mend(ctx, damage, func() {})
+		n.mend(ctx, damage)
 		finding.Repaired = n.store.View(func(r session.Reader) error {
 			for _, err := range r.Scan(damage.Key, nil, false) {
 				return err

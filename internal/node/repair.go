@@ -30,11 +30,21 @@ func (n *Node) seen(err error) error {
 	return admission.Refusal(err)
 }
 
-// withRepair does what a client asked for, see [storeread.Retry], and passes its error on as seen does.
-func (n *Node) withRepair(ctx context.Context, do func() error) (err error) {
-	mend := func(c *session.CorruptError, then func()) { n.mend(ctx, c, then) }
-	storeread.Retry(func(then func(error)) { then(do()) }, mend, func(e error) { err = e })
-	return n.seen(err)
+// withRepair does what a client asked for. If a damaged record is in the way, withRepair has the record repaired and
+// runs do again. It passes the last error on as seen does.
+func (n *Node) withRepair(ctx context.Context, do func() error) error {
+	var met storeread.Damage
+	for {
+		err := do()
+		if err == nil {
+			return nil
+		}
+		c := met.Next(err)
+		if c == nil {
+			return n.seen(err)
+		}
+		n.mend(ctx, c)
+	}
 }
 
 // withContents runs do again after fetching each old message that it lacks. A delivery cannot leave that fetch to
@@ -47,13 +57,12 @@ func (n *Node) withContents(ctx context.Context, do func() error) error {
 		if c == nil || !storeread.IsAway(c) {
 			return err
 		}
-		n.mend(ctx, c, func() {})
+		n.mend(ctx, c)
 	}
 }
 
-// mend has a damaged record repaired for a client that waits.
-func (n *Node) mend(ctx context.Context, c *session.CorruptError, then func()) {
-	defer then()
+// mend has a damaged record repaired for a client that waits. It returns after the repair, or when the time is up.
+func (n *Node) mend(ctx context.Context, c *session.CorruptError) {
 	done := make(chan struct{})
 	wait, cancel := context.WithTimeout(ctx, storeread.WaitFor(c))
 	defer cancel()
