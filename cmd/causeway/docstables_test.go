@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"regexp"
 	"slices"
@@ -64,33 +65,105 @@ func TestDocumentedCommands(t *testing.T) {
 	connection := groupFlags(fs, nil)[0]
 	checkGeneratedPart(t, "../../docs/reference/cli.md", "connection flags", flagTable(connection))
 
+	commands := commandTree(rootCommand())[1:]
+	shared := sharedFlags(t, commands)
+	checkGeneratedPart(t, "../../docs/reference/cli.md", "shared flags", flagTable(shared))
+
 	var b strings.Builder
 	b.WriteString(commandTables(rootCommand()))
-	for _, c := range commandTree(rootCommand())[1:] {
+	for _, c := range commands {
 		fs := c.syntax(t.Context()).flags
 		fmt.Fprintf(&b, "\n%s %s\n", strings.Repeat("#", len(strings.Fields(c.path))), c.path)
 		for _, paragraph := range c.description() {
 			fmt.Fprintf(&b, "\n%s\n", wrap(helpMarkdown(paragraph), 0))
 		}
 		if fs == nil {
-			b.WriteString(commandTables(c))
+			b.WriteString(commandLinks(c))
 			continue
 		}
-		fmt.Fprintf(&b, "\n```text\nUsage: %s\n\nExamples:\n  %s\n```\n", c.usage(fs), strings.Join(c.examples, "\n  "))
+		usage := []string{c.usage(fs)}
+		if c.name == "completion" { // its description refers to the examples
+			usage = c.examples
+		}
+		fmt.Fprintf(&b, "\n```text\n%s\n```\n", strings.Join(usage, "\n"))
 		sections := groupFlags(fs, c.flagGroups)
 		if c.name == "edge" || c.name == "core" {
 			fmt.Fprintf(&b, "%s\nEach [configuration key](configuration.md#keys) is a flag too.\n", flagTable(sections[0]))
 			continue
 		}
-		for _, section := range sections {
-			if slices.Equal(section.flags, connection.flags) {
-				b.WriteString("\nThe command takes the [connection flags](#connection-flags).\n")
-			} else {
-				b.WriteString(flagTable(section))
+		b.WriteString(commandFlags(sections, shared, connection))
+	}
+	checkGeneratedPart(t, "../../docs/reference/cli.md", "commands", b.String())
+}
+
+// sharedFlags returns the flags that at least four commands describe in the same words, without the connection flags.
+// If a name has several such descriptions, the most frequent one counts.
+func sharedFlags(t *testing.T, commands []command) flagSection {
+	t.Helper()
+	uses := map[flagHelp]int{}
+	usual := map[string]flagHelp{}
+	for _, c := range commands {
+		fs := c.syntax(t.Context()).flags
+		if fs == nil {
+			continue
+		}
+		for _, section := range groupFlags(fs, c.flagGroups) {
+			if section.title == "Connection" {
+				continue
+			}
+			for _, f := range section.flags {
+				uses[f]++
+				if uses[f] >= 4 && uses[f] > uses[usual[f.name]] {
+					usual[f.name] = f
+				}
 			}
 		}
 	}
-	checkGeneratedPart(t, "../../docs/reference/cli.md", "commands", b.String())
+	shared := flagSection{title: "Flags"}
+	for _, name := range slices.Sorted(maps.Keys(usual)) {
+		shared.flags = append(shared.flags, usual[name])
+	}
+	return shared
+}
+
+// commandFlags returns a table of a command's own flags, and a line that names the flags which the page describes once.
+func commandFlags(sections []flagSection, shared, connection flagSection) string {
+	own := flagSection{title: "Flags"}
+	var others []string
+	for _, section := range sections {
+		if slices.Equal(section.flags, connection.flags) {
+			others = append(others, "[connection flags](#connection-flags)")
+			continue
+		}
+		for _, f := range section.flags {
+			if slices.Contains(shared.flags, f) {
+				others = append(others, "`"+dashed(f.name)+"`")
+			} else {
+				own.flags = append(own.flags, f)
+			}
+		}
+	}
+	text := ""
+	if len(own.flags) > 0 {
+		text = flagTable(own)
+	}
+	if len(others) > 0 {
+		text += "\n[Shared flags](#shared-flags): " + strings.Join(others, ", ") + ".\n"
+	}
+	return text
+}
+
+// commandLinks lists the subcommands of a command. Their own sections follow it, and say what each does.
+func commandLinks(c command) string {
+	text := "\n"
+	for _, group := range c.groups {
+		var names []string
+		for _, sub := range group.commands {
+			names = append(names, fmt.Sprintf("[`%s`](#%s-%[1]s)", sub.name, strings.ReplaceAll(c.path, " ", "-")))
+		}
+		text += fmt.Sprintf("- %s: %s\n", group.title, strings.Join(names, ", "))
+	}
+	return text
 }
 
 func commandTables(c command) string {
