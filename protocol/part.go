@@ -16,6 +16,14 @@ import (
 // before the question does, and the next question begins where the answer has ended. The last part is the one whose
 // range has no end. A list that fits is a single part.
 //
+// The first answer grants the attachment, and the core node delivers a space as soon as the list of that space has
+// ended. A space without an answer counts as behind: the edge is not in sync, and does not say that a session there
+// does not exist. After a cut, only an edge that was being refilled keeps to the latter, because clients of an edge
+// that is cut off must be able to begin conversations.
+//
+// A later part whose answer does not come is sent again. After a cut, the list begins anew. Both sides give up a list
+// that has not gone on for two minutes, or that has too many parts.
+//
 // The zero value is that of releases before 0.7.0, which know no parts, and of the questions to a neighbour.
 type Part struct {
 	N    uint64 // 1, 2, 3 …

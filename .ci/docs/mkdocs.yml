@@ -23,6 +23,10 @@ exclude_docs: |
   /sitemap.xml
   /assets/javascripts/lunr/
 
+# Old upgrade notes, which only the page Upgrade lists.
+not_in_nav: |
+  /releases/0.[234].0.md
+
 theme:
   name: material
   custom_dir: theme

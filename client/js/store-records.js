@@ -1,5 +1,5 @@
 // How the items of a LangGraph store lie in a session. _store_records.py of the Python client does the same, and
-// docs/reference/memory-format.md describes the format. It is no part of what the package offers.
+// _store_records.py of the Python client describes the format. It is no part of what the package offers.
 
 import { isDeepStrictEqual } from "node:util";
 import { hashed } from "./names.js";

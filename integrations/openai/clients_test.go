@@ -349,16 +349,16 @@ func TestClientsAsDocumented(t *testing.T) {
 }
 
 func checkTable(t *testing.T) {
-	const head = "| client | version | online | offline | back online | sessions for one chat | stored once | remembered at another site | erased by person |\n"
-	lines := []string{head, "|---|---|---|---|---|---|---|---|---|\n"}
+	const head = "| client | version | sessions for one chat | stored once | remembered at another site | erased by person |\n"
+	lines := []string{head, "|---|---|---|---|---|---|\n"}
 	for _, r := range rows() {
-		results, memory := "cloud model | site's model | cloud model", "yes | yes | yes"
+		memory := "yes | yes | yes"
 		if r.hosted {
-			results, memory = "400 | 400 | 400", "- | - | -"
+			memory = "- | - | -"
 		} else if r.copies {
 			memory = "no, twice | yes | yes"
 		}
-		lines = append(lines, fmt.Sprintf("| %s | %s | %s | %d | %s |\n", r.title, r.version(t), results, r.sessions, memory))
+		lines = append(lines, fmt.Sprintf("| %s | %s | %d | %s |\n", r.title, r.version(t), r.sessions, memory))
 	}
 	page, table := read(t, manual), strings.Join(lines, "")
 	old := regexp.MustCompile(regexp.QuoteMeta(head) + `(\|.*\n)*`).FindString(page)

@@ -32,18 +32,18 @@ class Excuse(Enum):
     )
     NODE_WENT_BACK = Ground(
         "a node that was put back no longer knew of a write or an erasure",
-        "start/guarantees.md",
+        "reference/guarantees.md",
         "Until it has fetched what the others have, such a node may take a second write on one version, "
         "grant a tool call again, or show an erased session.",
     )
     EARLIER_PLACE = Ground(
         "a message that was sent to two sites, or a reply to it, took the earlier place",
-        "start/guarantees.md",
+        "reference/guarantees.md",
         "a message sent to two sites under one id may take the earlier place, with its replies.",
     )
     EDIT_ELSEWHERE = Ground(
         "an edit of a text landed at another place after a directory was lost",
-        "start/guarantees.md",
+        "reference/guarantees.md",
         "If an earlier edit was lost with a disk, an edit may land at another place, the same at all nodes.",
     )
     CLAIM_DECIDED_ALONE = Ground(
@@ -58,7 +58,7 @@ class Excuse(Enum):
     )
     OPENED_A_MOMENT_AGO = Ground(
         "a node denied a new session to a client that sent no version",
-        "start/guarantees.md",
+        "reference/guarantees.md",
         "To find one that was opened elsewhere a moment ago, send your last version.",
     )
     EDGE_CUT_OFF = Ground(
@@ -69,7 +69,7 @@ class Excuse(Enum):
     )
     CORE_NODE_CUT_OFF = Ground(
         "near a fault, a core node denied a session that it never had to a client that sent no version",
-        "start/guarantees.md",
+        "reference/guarantees.md",
         "Without a version, a node that is cut off says 404 for a session that it has never heard of.",
     )
     FILE_CAME_LATE = Ground(

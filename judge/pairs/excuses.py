@@ -57,7 +57,7 @@ class Excuse(Enum):
     )
     OVERWRITTEN = Ground(
         "the changes still had an overwritten value",
-        "reference/limits.md",
+        "develop/sessions.md",
         "The earlier text stays on disk, and readable in the session's changes.",
     )
     EXPIRED = Ground(
@@ -102,7 +102,7 @@ class Excuse(Enum):
     )
     EARLIER_PLACE = Ground(
         "a message that was sent to two sites, or a reply to it, took the earlier place",
-        "start/guarantees.md",
+        "reference/guarantees.md",
         "a message sent to two sites under one id may take the earlier place, with its replies.",
     )
     HISTORY_AWAY = Ground(

@@ -26,6 +26,7 @@ type aimed struct {
 
 const (
 	guarantees  = "start/guarantees.md"
+	exceptions  = "reference/guarantees.md"
 	onlyCopy    = "**Until the core has a write, the edge has the only copy.** If its disk dies before, the write is lost."
 	lostMessage = "mistakes/testdata/excuses/lost-message.yaml"
 )
@@ -33,9 +34,9 @@ const (
 var aimedRuns = []aimed{
 	{"disk_lost", guarantees, onlyCopy, "lacking-ignored", "mistakes/testdata/excuses/core-wiped.yaml", 1},
 	{"node_gone", guarantees, onlyCopy, "missing-ends-early", "testdata/found/seed-4515.yaml", 4515},
-	{"fork_lost", guarantees, "Restart such a node, or it can lose writes of any level.",
+	{"fork_lost", exceptions, "Restart such a node, or it can lose writes of any level.",
 		"reissue-loses-last-op", "testdata/found/seed-1798450001100.yaml", 1798450001100},
-	{"given_up", guarantees, "**A write of the edge that is damaged before anybody has it is given up**",
+	{"given_up", exceptions, "**A write of the edge that is damaged before anybody has it is given up**",
 		"excuse-replies-to-lost-dropped", lostMessage, 4},
 	{"follows_given_up", "reference/recovery.md", "An edit or redaction of a missing message has no effect.",
 		"excuse-edit-of-reply-dropped", lostMessage, 8},
@@ -53,10 +54,10 @@ var aimedRuns = []aimed{
 		"slot-race-won-by-both", "mistakes/testdata/excuses/claims.yaml", 1},
 	{"written_again", "reference/sessions.md", "A message that you retry afterwards is written again.",
 		"removal-leaves-values", "mistakes/testdata/excuses/mixed-retries.yaml", 4},
-	{"", guarantees, "**Erased sessions stay erased,**", "excuse-erased-read-from-cache", "scenarios/erase-during-a-cut.yaml", 1},
-	{"", guarantees, "Redacted and cleared content [then leaves the disks]",
+	{"", exceptions, "**Erased sessions stay erased,**", "excuse-erased-read-from-cache", "scenarios/erase-during-a-cut.yaml", 1},
+	{"", exceptions, "Redacted and cleared content [then leaves the disks]",
 		"excuse-retried-removal-ignored", "mistakes/testdata/excuses/mixed-retries.yaml", 3},
-	{"", guarantees, "Redacted and cleared content [then leaves the disks]",
+	{"", exceptions, "Redacted and cleared content [then leaves the disks]",
 		"excuse-removal-stops-at-stand-in", "mistakes/testdata/excuses/mixed-give-up.yaml", 1},
 }
 

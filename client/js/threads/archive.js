@@ -1,5 +1,5 @@
 // The checkpoint data of a thread, as entries in the context of its session. It does no IO.
-// docs/reference/langgraph-threads.md describes the format, and _threads of the Python client has the same design.
+// _threads of the Python client has the same design, and its __init__.py describes the format.
 //
 // An entry never changes, and is named by its hash. It is a checkpoint, the writes of a task, or a long value. The
 // context holds the entries of the latest state. Earlier ones are in the session's changes.

@@ -7,4 +7,31 @@
 //
 // Commands between MULTI and EXEC are carried out in one commit, and so are those of a short pipeline.
 // Package service decides what a client may do. limits.go has what a client may make the node keep.
+//
+// # Costs
+//
+// The node keeps up to 32 MiB of list indexes in memory. It rebuilds a list's index after a restart, an eviction, or
+// concurrent pushes from another site.
+//
+// It reads all records of a hash after a restart, after a write by another node or over HTTP, and for DEL without the
+// right to erase. It reads all records of a counter after a restart, after another node wrote anything but additions
+// and deadlines to the session, and once a minute while other nodes add.
+//
+// The deletion of a counter notes in the session's context how much each other node had added. A session keeps at
+// least its latest 512 notes. Without its note, a concurrent increment brings back all that its node had added.
+//
+// SCAN uses an index in a space of up to 65,536 live sessions. In a larger space, a call skips at most 1,024 erased or
+// expired sessions. The empty session that DEL leaves stays for good if two sites delete the key at once.
+//
+// # Deadlines while the clocks disagree
+//
+// If the system clock and the time sources differ by more than a minute, a new deadline allows for both:
+//
+//   - A span for a string, hash or set ends after that span. If the later clock was the wrong one, and by less than
+//     the span and a minute, the key can last longer by the difference.
+//   - A date for a string, hash or set ends at that date.
+//   - The deadline of a list comes later by the difference of the clocks.
+//
+// A session can get its idle time or deadline over HTTP while the time sources are behind. Once that time is up by the
+// clock, TTL shows the whole span until the node expires the session.
 package redisapi

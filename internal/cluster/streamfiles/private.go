@@ -13,7 +13,20 @@ import (
 )
 
 // This file has all private functions and fields of the NATS server that causeway uses. They serve compaction, which
-// the public API cannot do; docs/internals/dependencies.md says why.
+// must take messages off the disk while the stream takes writes, also during a rolling upgrade. The public API cannot
+// do that safely:
+//
+//   - Purge the stream: existing streams deny purges, and the server never lifts that setting. A node that is not
+//     upgraded yet would also set it on a new stream.
+//   - Lower the limit of age or size: the server drops whatever is over the limit, also acknowledged messages that no
+//     store has yet.
+//   - With either of these, the bytes stay in the last block of the stream and of its Raft log. No public call ends a
+//     block.
+//   - Seal the stream, delete it and make a new one: a node that is not upgraded yet stops when it finds a sealed
+//     stream. Without the seal, a write that is acknowledged just before the deletion is lost.
+//
+// For encryption, the server's own conversion overwrites blocks in place, so a crash loses them. [Convert] therefore
+// converts the files itself.
 //
 // HAZARD: the compiler checks neither these signatures nor the names of the fields. The trial in trial.go must use each.
 

@@ -2,6 +2,17 @@
 //
 // An erasure deletes records, and leaves a note ([purge.Note]). A compaction reads the notes, rewrites the files in which
 // their content lies, and then removes the notes. The same work gives disk space back, and converts the data to a new key.
+//
+// A file of the value log has 4 MiB. At a core node with a disk above 128 GiB it has a 32,768th of the disk, up to 64
+// MiB. That bounds the number of open files, and makes an erasure cost more.
+//
+// Two other designs were rejected:
+//
+//   - With all values in Badger's tables, the value log would need no cleaning. But a damaged table stops the node,
+//     while a damaged value is fetched from other nodes. Badger's merges would also write each message about eight
+//     times.
+//   - An encryption key for each session would change the format for users without encryption, give no space back, and
+//     leave the names within a session on the disk.
 package compaction
 
 import (

@@ -2,6 +2,37 @@
 //
 // A model has a list of servers, and a turn goes to the first one that is up. A server that fails is down until it
 // answers again. Checks in the background find out both, so that no turn waits for a dead server while another one works.
+//
+// # Checks
+//
+// Unless silence is configured, a server that has been quiet for 2 s in a turn gets a ping, if another server could
+// answer that turn. A server has 7 s to answer a ping. These servers get a probe:
+//
+//   - One that is down: after 1 s, and when the node's link changes. The pauses double up to 15 s, or 4 s for an
+//     unreachable server. Retry-After is honoured up to a minute.
+//   - A fallback without a key: at the start, and when a server before it goes down.
+//   - A fallback with a key: once after the start, if the answer to a ping does not list its model.
+//   - One that may hang: once after 20 s without a byte for any turn, or after two turns in a row were given up before
+//     their first byte. The server is down if the probe takes over 10 s. This needs another server that could answer,
+//     and no configured silence.
+//   - One that raises a doubt: once for a ping with a status such as 401, and at most once a minute after a refusal
+//     that names neither a field, a content filter nor an overflow.
+//
+// A turn that meets a busy server skips the servers that are down. A turn that has no output, and whose fallback has
+// been quiet for 2 s, moves once to an earlier server that is back.
+//
+// # Refusals
+//
+// After a refusal the same server is asked again, and the request gives up one more thing each time:
+//
+//  1. the hint that the refusal's param names;
+//  2. the reasoning and signatures in the history, which another account may have made;
+//  3. the form of earlier tool calls and results, which become text;
+//  4. hints that the refusal mentions, then those on reasoning, then all.
+//
+// A server of Responses that refuses a chat request is asked in Responses, except after a rate limit, a timeout, a
+// lost connection, a content filter or an overflow. Requests with custom tools always go there. The pool remembers for
+// up to ten minutes which hints and routes a server has refused.
 package modelserver
 
 import (

@@ -9,6 +9,21 @@
 // holds. So a reader gets only what it would read or compute from its own snapshot.
 //
 // The cache is not built on a library, because a commit changes states in place.
+//
+// A full cache takes a new session only in place of one that has been idle for much longer, so the sessions in the
+// cache stay fast. A read from the cache does not notice damage on the disk: it returns what was written.
+//
+// These are always read from the store:
+//
+//   - the reasons that explain=true adds to a page;
+//   - a message that takes more than a sixteenth of the cache, in a model view together with its tool results;
+//   - the part of a session that exceeds half of the cache;
+//   - messages with large values, and messages that name files in a view for a model's API;
+//   - tool calls whose id is used by several messages of the session;
+//   - view=tree, and a view whose last turn is so long that texts are shortened or instructions left out;
+//   - LRANGE in a script that may write, in a transaction or pipeline that also writes, and at an edge that is still
+//     fetching the space;
+//   - a space in which sessions have arrived ahead of the rest, until the edge has caught up.
 package readcache
 
 import (

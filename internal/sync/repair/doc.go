@@ -19,4 +19,30 @@
 //
 // If the record of the origin or the cluster is damaged, the node takes a new origin, and the cluster's name from its
 // configuration.
+//
+// # Damaged ops at a core node
+//
+// A core node asks the core nodes of its region, then the other regions that hold the space, and then the edges. A
+// region gives ops only to a region that holds the space. The answer can be a fold that ends beyond the node's copy of
+// the feed, so that no stored chain proves it. For another node's feed, only a core node of the same region may send
+// such a fold, and the chain before the fold must match.
+//
+// # Lost ops
+//
+// docs/internals/protocol.md has the usual case, in which an edge gives up its own damaged op 7. These are the others:
+//
+//   - If op 6 is damaged too and the core has it, the edge first fetches op 6. The copies of the hashes prove the
+//     core's answer, also if the core has forgotten the session of op 6.
+//   - An edge with history also gives up dropped messages that the core has lost. It publishes a stand-in for each
+//     outline, and a fold for each gap, which has no hashes. Sessions go on without the folded ops after a minute.
+//   - If the copy of the hash is damaged too, no stand-in fits the chain. The edge ends the feed at op 6, and stores
+//     ops 8 and later again under a new origin, as after a fork. If another node has the original ops, writes without
+//     an idempotency key then appear twice.
+//   - If two of an edge's feeds in one space lack such a hash at the same time, the edge gives up neither op, and goes
+//     on reporting record_damaged.
+//
+// A feed with a stand-in has the same chains as one with the op, so sync never brings the op. Instead, each node with
+// a stand-in asks for the op until the session is erased: one op at a time, with pauses that grow to 30 s. The core
+// nodes and the author ask all nodes, and other edges ask the core nodes. Core nodes also ask the other regions that
+// hold the space. The op's hash proves the answer.
 package repair

@@ -9,7 +9,8 @@ import (
 	"testing"
 )
 
-// TestPromisesHaveTests: each promise of docs/start/guarantees.md stands in promises.txt, with tests that are there.
+// TestPromisesHaveTests: each promise of docs/start/guarantees.md and docs/reference/guarantees.md stands in
+// promises.txt, with tests that are there.
 // Which scenarios are there is held by package scenario.
 func TestPromisesHaveTests(t *testing.T) {
 	t.Parallel()
@@ -21,8 +22,10 @@ func TestPromisesHaveTests(t *testing.T) {
 		}
 		return string(text)
 	}
+	pages := read(filepath.Join(root, "docs", "start", "guarantees.md"))
+	pages += read(filepath.Join(root, "docs", "reference", "guarantees.md"))
 	var promised, listed []string
-	for _, m := range regexp.MustCompile(`(?m)^- \*\*(.+?)\*\*`).FindAllStringSubmatch(read(filepath.Join(root, "docs", "start", "guarantees.md")), -1) {
+	for _, m := range regexp.MustCompile(`(?m)^- \*\*(.+?)\*\*`).FindAllStringSubmatch(pages, -1) {
 		promised = append(promised, strings.TrimRight(strings.ReplaceAll(m[1], "`", ""), ".,:;"))
 	}
 	tests := map[string]int{}
@@ -43,7 +46,7 @@ func TestPromisesHaveTests(t *testing.T) {
 		}
 	}
 	if !slices.Equal(promised, listed) || len(listed) == 0 {
-		t.Errorf("docs/start/guarantees.md promises\n%s\npromises.txt has\n%s", strings.Join(promised, "\n"), strings.Join(listed, "\n"))
+		t.Errorf("the guarantees promise\n%s\npromises.txt has\n%s", strings.Join(promised, "\n"), strings.Join(listed, "\n"))
 	}
 	for _, promise := range listed {
 		if tests[promise] == 0 {

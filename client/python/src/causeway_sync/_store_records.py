@@ -1,6 +1,36 @@
 """How the items of a LangGraph store lie in a session. It does no IO.
 
-store-records.js of the JavaScript client does the same, and docs/reference/memory-format.md describes the format.
+store-records.js of the JavaScript client writes the same format. HASH(text) is the first 120 bits of the text's
+SHA-256, as 24 characters of lower-case base32.
+
+The namespace ("memories", "ann") is the session lgs:memories.ann. A long namespace gets a hashed name, and its text is
+in the context as id_json. The session has the labels kind, prefix-1 = HASH("memories"), prefix-2 =
+HASH("memories.ann"), and so on up to prefix-8. A search lists the sessions that have the label of its prefix.
+
+An item is the message k-HASH(key)-0. The store appends the message with the content {}, and edits it in the same
+commit. If somebody redacts the message, the next put uses k-HASH(key)-1. The content is a Record:
+
+- A key that is not valid Unicode is in key_json, as JSON text.
+- updated_at is by the writer's clock, and later than that of the item that the writer read.
+- index has the fields that were given to put, or false. ttl is in minutes.
+- Each vector of embedding has the length 1, and is base64 of little-endian 32-bit floats.
+
+After concurrent edits, a reader compares the message's content with those in the session's conflicts. The latest
+updated_at wins, then the latest expires_at, then the content that the node shows.
+
+A second form serves tokens without the role memory, and namespaces that are shared with release 0.2.0. An item is then
+a leaf: the array [value, created_at, updated_at] at /items/KEY in the context. A leaf under /hashed_items has its key
+as JSON text in a fourth element, and counts only if the key has none under /items. A store without the role writes
+only leaves, with an updated_at that ends in +00:00. To delete an item whose message has no copy, it puts a leaf with
+the value null at /hashed_items/HASH(key). If a key has both a leaf and a message without a copy, the later updated_at
+wins, also among the leaves in conflicts. Writing such a message removes the key's leaves.
+
+A copy is a leaf that mirrors an item's message. A store writes copies in a namespace that has the label
+kind=langgraph-store or any leaf, and keeps existing copies up to date. A put or delete then changes the leaf and the
+message, in that order and in one commit. The leaf's updated_at ends in Z, and the message's content has both key and
+key_json. If all concurrent contents have both members, the leaf decides: see _by_leaf. Such a leaf counts as deleted
+if the key has only redacted messages. Refreshing changes only the message. Migrating and sweeping write the message
+without a copy.
 """
 
 from __future__ import annotations
