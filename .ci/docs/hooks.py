@@ -33,7 +33,8 @@ def contents() -> dict[str, dict[str, Path]]:
 def site_path(source: Path) -> str:
     if source.is_relative_to(DOCS):
         return source.relative_to(DOCS).as_posix()
-    return "repository/" + source.relative_to(ROOT).as_posix()
+    # MkDocs leaves out a folder whose name begins with a dot, such as .ci.
+    return "repository/" + source.relative_to(ROOT).as_posix().removeprefix(".")
 
 
 def on_config(config: MkDocsConfig) -> None:
