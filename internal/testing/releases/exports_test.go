@@ -103,7 +103,7 @@ func TestOnlyMembersOfAnswersNeedNoReason(t *testing.T) {
 		"session.Variant.Reason":        true, // inside a document
 		"session.Message.Role":          true,
 		"session.Change.Early":          true,
-		"session.Tool.Status":           true, // embedded in client.Tool
+		"session.Tool.Status":           true,  // embedded in client.Tool
 		"session.Document":              false, // a type
 		"session.Message.FilesIn":       false, // a method
 		"session.Message.Prompt":        false, // not in the JSON
