@@ -45,7 +45,6 @@ func TestGoNamesSeeAMissingOrChangedMember(t *testing.T) {
 		writeFile(t, program, []byte(use.ReplaceAllString(released, changed)))
 		build := exec.CommandContext(t.Context(), "go", "build", program)
 		build.Dir = need.Repository(t)
-		build.Env = buildEnv()
 		out, err := build.CombinedOutput()
 		if err == nil || !strings.Contains(string(out), want) {
 			t.Errorf("go build with %q gives %q (error: %v), want a failure with %q", changed, out, err, want)

@@ -37,7 +37,7 @@ func TestMain(m *testing.M) {
 func today(t *testing.T) string {
 	t.Helper()
 	built.once.Do(func() {
-		built.path, built.err = launch.Binary(t.Context(), need.Repository(t), built.dir)
+		built.path, built.err = launch.BinaryForTests(t.Context(), need.Repository(t), built.dir)
 		dependOn(t, "./cmd/causeway")
 	})
 	must(t, built.err)

@@ -64,15 +64,13 @@ func (r Release) build(t testing.TB) string {
 	return binary
 }
 
-// buildEnv returns the environment with the settings of `make build`, so that Go's build cache has the dependencies.
-func buildEnv() []string { return append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-trimpath") }
-
 // run runs a program in dir and returns its standard output. The program must succeed.
+// It gets the build settings of the test, so that Go's build cache has the dependencies.
 func run(t testing.TB, dir, program string, args ...string) []byte {
 	t.Helper()
 	var stderr bytes.Buffer
 	cmd := exec.CommandContext(t.Context(), program, args...)
-	cmd.Dir, cmd.Env, cmd.Stderr = dir, buildEnv(), &stderr
+	cmd.Dir, cmd.Stderr = dir, &stderr
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatalf("%s %s: %v\n%s%s", program, strings.Join(args, " "), err, out, &stderr)
