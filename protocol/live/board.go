@@ -335,7 +335,9 @@ func (b *Board) sayWords(at protocol.Instant, where Room, r *room, st *stream, s
 		b.once(where, r, end)
 		return []Signal{end}, fmt.Errorf("stream %s: %w", s.Stream, ErrTooLong)
 	}
-	b.mark(where, r)
+	if r.unsaid(b.node) { // else no other node has asked for the words
+		b.mark(where, r)
+	}
 	return told, nil
 }
 

@@ -552,3 +552,26 @@ func TestWordsLeaveOnlyWhileAnotherNodeWantsThem(t *testing.T) {
 		t.Errorf("%d messages after the follower has left, want two offers", sent)
 	}
 }
+
+// Words that no other node has asked for leave nothing to tell, and a follower who joins later gets all of them.
+func TestWordsWithoutFollowers(t *testing.T) {
+	t.Parallel()
+	w := newTown(t, 2, 1)
+	here := w.sites[0]
+	for i, word := range []string{"one", " two", " three"} {
+		if err := w.say(here, words("m1", word, live.AtEnd)); err != nil {
+			t.Fatal(err)
+		}
+		if offers := i == 0; here.board.Pending() != offers {
+			t.Errorf("after %q: Pending() = %v, want %v", word, !offers, offers)
+		}
+		w.pump(1 << 20)
+	}
+	late := w.join(w.sites[1])
+	for range 3 {
+		w.pump(1 << 20)
+	}
+	if got := late.texts["m1"]; got != "one two three" {
+		t.Errorf("the follower has %q, want all words", got)
+	}
+}

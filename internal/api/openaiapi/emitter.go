@@ -1,6 +1,7 @@
 package openaiapi
 
 import (
+	"context"
 	"encoding/json"
 	"log/slog"
 	"net/http"
@@ -9,19 +10,19 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
-	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/live"
 )
 
 // emitter passes the events of a model's server on to the readers of a run and the followers of its session.
 type emitter struct {
-	e      *Endpoint
-	r      *run
-	t      *turn
-	opened bool
-	items  map[int]*outputItem // of the server that answers now, by its index
-	stale  []string            // the streams of signals in which followers still see a fragment
+	e       *Endpoint
+	r       *run
+	t       *turn
+	speaker context.Context // of the run, with the right to signal the words of an answer
+	opened  bool
+	items   map[int]*outputItem // of the server that answers now, by its index
+	stale   []string            // the streams of signals in which followers still see a fragment
 }
 
 // outputItem is an item that a server has begun.
@@ -106,7 +107,7 @@ func (m *emitter) signalWords(out *outputItem, index int, words string) {
 func (m *emitter) say(s live.Signal) bool {
 	cmd := &m.t.cmd
 	s.Space, s.Session, s.Actor, s.From, s.Kind = cmd.Space, cmd.Session, cmd.Actor, cmd.Actor, protocol.SignalStream
-	err := m.e.o.Say(service.WithAnswers(m.r.life), s)
+	err := m.e.o.Say(m.speaker, s)
 	if err != nil {
 		m.e.o.Log.Debug("words of a response not signalled", slog.Any("error", err))
 	}

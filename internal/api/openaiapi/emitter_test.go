@@ -21,7 +21,7 @@ func TestFollowersSeeAnAnswerAnewInPlaceOfTheFragment(t *testing.T) {
 			return nil
 		}}}
 		r := &run{stream: stream, life: t.Context(), state: progress{changed: make(chan struct{})}}
-		m := &emitter{e: e, r: r, t: &turn{store: true, exists: true}, opened: true, items: map[int]*outputItem{}}
+		m := &emitter{e: e, r: r, speaker: r.life, t: &turn{store: true, exists: true}, opened: true, items: map[int]*outputItem{}}
 		for i, words := range []string{"We clo", "We shu", "At six."} {
 			if i > 0 && !m.anew(true) {
 				t.Fatal("no answer anew")

@@ -158,9 +158,12 @@ func (h *Hub) Say(ctx context.Context, sig live.Signal, from *Conn) error {
 	s.mu.Lock()
 	told, err := s.board.Say(h.now(), sig)
 	s.spread(told, from)
+	pending := s.board.Pending()
 	s.mu.Unlock()
 	s.tune()
-	s.kick()
+	if pending {
+		s.kick()
+	}
 	return err
 }
 
