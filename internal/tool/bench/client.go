@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -156,4 +157,29 @@ func fetch(url string, into any) error {
 		return fmt.Errorf("GET %s: %s", url, res.Status)
 	}
 	return json.NewDecoder(res.Body).Decode(into)
+}
+
+// attachFiles makes n sessions, each with a message that names a small file.
+func attachFiles(host string, n int) error {
+	if err := open(host, "photo", n); err != nil {
+		return err
+	}
+	for i := range n {
+		session := fmt.Sprintf("/photo%d", i)
+		res, err := http.Post("http://"+host+sessionsPath+session+"/files", "application/octet-stream", strings.NewReader(session+words(300)))
+		if err != nil {
+			return err
+		}
+		var file struct {
+			ID string `json:"id"`
+		}
+		if err := errors.Join(json.NewDecoder(res.Body).Decode(&file), res.Body.Close()); err != nil || file.ID == "" {
+			return errors.Join(err, fmt.Errorf("upload to %s: %s", session, res.Status))
+		}
+		body := fmt.Sprintf(`{"role":"user","content":[{"type":"file","file":{"file_id":%q}}]}`, file.ID)
+		if err := callOver(1, host, 0, 1, func(int) call { return call{"POST", session + "/messages", body} }); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -65,6 +65,7 @@ func benchmarks() []benchmark {
 		{"frames", measureFrames},
 		{"fleet", measureFleet},
 		{"idle", measureIdle},
+		{"light", measureLight},
 		{"regions", measureRegions},
 		{"trust", measureTrust},
 		{"aged-erasure", measureAgedErasure},
