@@ -139,7 +139,7 @@ func (d *deliverer) Run(ctx context.Context) error {
 	defer stop()
 	defer d.timer.Stop()
 	d.ending = func() bool { return ctx.Err() != nil }
-	looks := time.Tick(owedEvery)
+	looks := lifecycle.Ticks(ctx, owedEvery)
 	for d.loop.Wake(); d.failed == nil; {
 		select {
 		case <-ctx.Done():

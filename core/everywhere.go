@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/erase"
@@ -90,14 +91,10 @@ func (c *Core) tally(ctx context.Context, asker string, ask service.TallyAsk) (s
 
 // takeEverywhere puts the requests of the trust records into the store, until ctx ends.
 func (c *Core) takeEverywhere(ctx context.Context) error {
-	tick := time.NewTicker(everywhereEvery)
-	defer tick.Stop()
 	met := map[string]time.Time{} // when this process first saw each request that it has not taken up
 	for seen, failing := 0, false; ; {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
+		if err := lifecycle.Pause(ctx, everywhereEvery); err != nil {
+			return err
 		}
 		var list []trust.Everywhere
 		c.ledger.Read(func(b *trust.Ledger) { list = b.EverywhereAfter(seen) })

@@ -50,7 +50,7 @@ func (c *Core) carryFiles(ctx context.Context) error {
 				carrying.Go(func() { _ = c.node.Files().Bring(ctx, c.fileWay(name)) }) // it ends with ctx
 			}
 		}
-		if err := lifecycle.Sleep(ctx, pause); err != nil {
+		if err := lifecycle.Pause(ctx, pause); err != nil {
 			return err
 		}
 	}

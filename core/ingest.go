@@ -67,14 +67,7 @@ func (g *ingest) caughtUp() bool {
 
 // watchEnd asks where the stream ends until it was read so far: it may lose its end before.
 func (g *ingest) watchEnd(ctx context.Context) {
-	tick := time.NewTicker(endEvery)
-	defer tick.Stop()
-	for !g.caughtUp() {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	for !g.caughtUp() && lifecycle.Pause(ctx, endEvery) == nil {
 		end, err := g.bus.End(ctx, g.partition)
 		if err != nil {
 			g.log.Debug("end of stream not known", slog.Int("partition", g.partition), slog.Any("error", err))

@@ -37,7 +37,7 @@ func (c *Core) meetPeers(ctx context.Context) error {
 			c.sync.CaughtUp()
 			pause = meetEvery
 		}
-		if err := lifecycle.Sleep(ctx, pause); err != nil {
+		if err := lifecycle.Pause(ctx, pause); err != nil {
 			return err
 		}
 	}

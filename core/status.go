@@ -41,7 +41,7 @@ func (c *Core) tellReady(ctx context.Context) error {
 				c.log.Warn("no quorum: " + noQuorum)
 			}
 		}
-		if err := lifecycle.Sleep(ctx, quorumEvery); err != nil {
+		if err := lifecycle.Pause(ctx, quorumEvery); err != nil {
 			return err
 		}
 	}

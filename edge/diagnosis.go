@@ -8,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/findings"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/recentlog"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/health"
@@ -30,8 +31,7 @@ func (e *Edge) examine(request uint64) {
 // diagnose answers examinations, and reports while the edge is connected but not attached, until ctx ends.
 // Neither needs the disk to take a write.
 func (e *Edge) diagnose(ctx context.Context) error {
-	tick := time.NewTicker(diagnoseEvery)
-	defer tick.Stop()
+	tick := lifecycle.Ticks(ctx, diagnoseEvery)
 	requests, calm := e.examinations, time.Now()
 	for {
 		var err error
@@ -40,7 +40,7 @@ func (e *Edge) diagnose(ctx context.Context) error {
 			return ctx.Err()
 		case request := <-requests:
 			requests, err = nil, e.tellFindings(ctx, request)
-		case <-tick.C:
+		case <-tick:
 			requests = e.examinations
 			e.absences.hindered(e.link.Failure())
 			if urgent := e.absences.unstored.Swap(false); !e.link.Up() || e.attachedTo() != "" {

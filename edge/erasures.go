@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	statementEvery = time.Second // between looks at the erasures, at least
+	statementEvery = time.Second // between looks at the erasures
 	statementRate  = 2 << 10     // bytes of statements in a second, in the long run
 )
 
@@ -91,7 +91,7 @@ func (e *Edge) watchErasures(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-e.statements.attached:
-		case <-time.After(statementEvery):
+		case <-lifecycle.After(ctx, statementEvery):
 		}
 		if e.attachedTo() == "" || time.Now().Before(w.nextSend) {
 			continue

@@ -47,6 +47,7 @@ func (e *Edge) identify() error {
 		return err
 	}
 	e.own, e.news = own, &news{records: records, log: e.log, due: lifecycle.NewBell()}
+	e.retired, e.withdrawal.offered = make(chan struct{}), lifecycle.NewBell()
 	usual := DefaultConfig()
 	e.cfg.ClusterName = own.ClusterName(e.cfg.ClusterName, usual.ClusterName)
 	if e.learnsCores = slices.Equal(e.cfg.Core, usual.Core); e.learnsCores {

@@ -55,6 +55,7 @@ type Edge struct {
 	regions     *regions                     // nil likewise
 	dismissal   atomic.Pointer[trust.Record] // says that the edge was revoked; nil: there is none
 	order       *trust.Record                // to erase the data; nil: none. Owned by runDismissal until all parts have ended
+	retired     chan struct{}                // closed when the edge learns that it was retired
 	follows     bool                         // the edge carries what its certificate names
 	learnsCores bool                         // the edge dials the core nodes that it hears of, since its configuration names none
 	proxy       *link.Proxy                  // nil: the environment names none
@@ -511,17 +512,25 @@ func (e *Edge) setState(st service.LinkStatus) {
 	if e.ring != nil {
 		e.ring.SetCut(st.State != "attached")
 	}
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if st.State != e.state.State || st.Core != e.state.Core {
-		st.Since = time.Now().UTC()
-		if st.LastSeen == nil {
-			st.LastSeen = e.state.LastSeen
-		}
-		e.state = st
+	if e.changeState(st) {
 		e.node.Files().LinkChanged()
 		e.access.LinkChanged()
 	}
+}
+
+// changeState reports whether st differs from the state before.
+func (e *Edge) changeState(st service.LinkStatus) bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if st.State == e.state.State && st.Core == e.state.Core {
+		return false
+	}
+	st.Since = time.Now().UTC()
+	if st.LastSeen == nil {
+		st.LastSeen = e.state.LastSeen
+	}
+	e.state = st
+	return true
 }
 
 func (e *Edge) setRefusal(f protocol.AttachFailed) {

@@ -16,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
@@ -156,7 +157,7 @@ func (r *regions) Run(ctx context.Context) error {
 	for {
 		var tick <-chan time.Time
 		if r.told != nil || r.strayed.Load() {
-			tick = time.After(region.ChooseEvery)
+			tick = lifecycle.After(ctx, region.ChooseEvery)
 		}
 		select {
 		case <-ctx.Done():

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/cluster/findings"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/protocol"
@@ -19,21 +20,20 @@ func (e *Edge) tellCore(ctx context.Context) error {
 	var reports health.Reports
 	var pace health.Pace
 	noted := e.own != nil // with a certificate, the start has noted the cluster
-	timer := time.NewTimer(time.Second)
-	defer timer.Stop()
+	next := lifecycle.After(ctx, time.Second)
 	for {
 		extra := false // beside those of the timer
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-timer.C:
+		case <-next:
 		case <-e.node.Rollouts().Moved():
 		case <-e.statements.due:
 			reports, extra = health.Reports{}, true
 		}
 		core, begun := e.attachedTo(), time.Now()
 		if core == "" {
-			timer.Reset(time.Second)
+			next = lifecycle.After(ctx, time.Second)
 			continue
 		}
 		if !noted {
@@ -44,7 +44,7 @@ func (e *Edge) tellCore(ctx context.Context) error {
 			e.log.Warn("the core is not told how this node is", slog.Any("error", err))
 		}
 		if !extra {
-			timer.Reset(max(health.ReportEvery, pace.Pause(time.Since(begun))))
+			next = time.After(max(health.ReportEvery, pace.Pause(time.Since(begun))))
 		}
 	}
 }

@@ -21,13 +21,18 @@ func (e *Edge) recordsMoved() {
 	e.news.records.Read(func(b *trust.Ledger) { retired = b.Retired(e.own.Certificate()) })
 	if retired && e.node.Retire() {
 		e.log.Warn("the node was retired: it takes no more writes, and sends what it has")
+		close(e.retired)
 	}
 }
 
 // runRetired tells the core when a retired edge has sent everything, until ctx ends.
 func (e *Edge) runRetired(ctx context.Context) error {
+	select {
+	case <-ctx.Done():
+	case <-e.retired:
+	}
 	return lifecycle.Every(ctx, retireEvery, func() {
-		if !e.node.Retired() || e.attachedTo() == "" {
+		if e.attachedTo() == "" {
 			return
 		}
 		sent, err := e.node.AllSent(ctx)

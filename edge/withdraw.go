@@ -40,8 +40,9 @@ type offer struct {
 
 // withdrawal is the edge's part in [trust.Ledger.Withdraw].
 type withdrawal struct {
-	kept  atomic.Pointer[withdrawn] // nil: no space was given up
-	offer atomic.Pointer[offer]     // nil: none. The core repeats it after a restart
+	kept    atomic.Pointer[withdrawn] // nil: no space was given up
+	offer   atomic.Pointer[offer]     // nil: none. The core repeats it after a restart
+	offered lifecycle.Bell            // wakes runWithdrawal
 
 	mu      sync.Mutex // held while the offer or the certificate changes, and while a copy is deleted
 	deleted bool       // nothing is left of the spaces that were given up; owned by runWithdrawal
@@ -91,6 +92,7 @@ func (e *Edge) offered(certificate, issuer []byte) {
 		if was := w.offer.Load(); was == nil || !slices.Equal(was.certificate, certificate) {
 			e.node.CloseSpaces(loses)
 			w.offer.Store(&offer{certificate, issuer, loses})
+			w.offered.Ring()
 			e.log.Info("spaces were withdrawn: the node takes no more writes there, and sends what it has", slog.Any("spaces", loses))
 		}
 		return
@@ -105,14 +107,22 @@ func (e *Edge) offered(certificate, issuer []byte) {
 
 // runWithdrawal gives up spaces until ctx ends.
 func (e *Edge) runWithdrawal(ctx context.Context) error {
+	w := &e.withdrawal
 	told := ""
-	return lifecycle.Every(ctx, withdrawEvery, func() {
+	for lifecycle.Pause(ctx, withdrawEvery) == nil {
 		err := errors.Join(e.deleteGivenUp(ctx), e.acceptOffer(ctx))
 		if err != nil && ctx.Err() == nil && err.Error() != told {
 			told = err.Error()
 			e.log.Warn("giving up a space is tried again", slog.Any("error", err))
 		}
-	})
+		if w.deleted && w.offer.Load() == nil {
+			select {
+			case <-ctx.Done():
+			case <-w.offered:
+			}
+		}
+	}
+	return ctx.Err()
 }
 
 // acceptOffer takes the offered certificate if the core has all that the edge could no longer send.

@@ -227,6 +227,9 @@ func (h *uplinkHost) Keep(_ string, do func(session.Tx) error) {
 	h.n.update(forSync, do, func(error) {})
 }
 
+// KeepLater takes its place in the order of commits at once. A crash can lose that commit, as at a real node.
+func (h *uplinkHost) KeepLater(what string, do func(session.Tx) error) { h.Keep(what, do) }
+
 func (h *uplinkHost) Ingest(frames []*protocol.Frame, then func(done []replica.Ingested, refused []error, err error)) {
 	h.n.ingestAll(frames, nil, func(done []replica.Ingested, refused []error, err error) {
 		for _, r := range refused {

@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/run/systemd"
 )
@@ -107,9 +108,8 @@ func runNode[T interface{ Validate() error }](
 	outlast()
 	if ownsProcess(ctx) {
 		process.RaiseMaxProcs()
-		defer node.LimitCollector(key.limits)()
-		defer node.RelaxWhenBusy()()
-		defer node.ReleaseWhenIdle()()
+		ctx = lifecycle.WithBeat(ctx)
+		defer node.TuneCollector(ctx, key.limits)()
 	}
 	lines := newLogQueue(std.err)
 	defer lines.Close()

@@ -24,6 +24,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/format/textfile"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 const (
@@ -236,16 +237,8 @@ func (w *webCertificate) Run(ctx context.Context) error {
 	if w.files.Certificate == "" {
 		every = lookAtAddresses
 	}
-	tick := time.NewTicker(every)
-	defer tick.Stop()
-	for {
-		w.check(ctx)
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-		}
-	}
+	w.check(ctx)
+	return lifecycle.Every(ctx, every, func() { w.check(ctx) })
 }
 
 // check renews the certificate if there is reason to, and names what is wrong with it.

@@ -12,64 +12,94 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/run/config"
-	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/store"
 )
 
-// LimitCollector tells the garbage collector the memory limit until stop is called, for a process that runs one
-// node. Without it the heap grows to twice what is in use, and garbage alone has writes refused or the process
-// killed. GOMEMLIMIT stays as it is.
-func LimitCollector(c *admission.LimitsConfig) (stop func()) {
+// TuneCollector adapts the garbage collector to the node's memory limit and load, until stop is called. It is for a
+// process that runs one node. GOMEMLIMIT and GOGC, if set, stay as they are.
+func TuneCollector(ctx context.Context, c *admission.LimitsConfig) (stop func()) {
 	c.Memory = cmp.Or(c.Memory, config.Bytes(process.MemoryLimit())) // or the node would take the collector's aim for its limit
-	limit := uint64(c.Memory)
-	if limit == 0 || debug.SetMemoryLimit(-1) < math.MaxInt64 {
-		return func() {}
+	t := &tuner{percent: usualGrowth, relaxes: os.Getenv("GOGC") == "", looked: time.Now(), second: time.Now()}
+	if debug.SetMemoryLimit(-1) == math.MaxInt64 {
+		t.limit = uint64(c.Memory)
 	}
-	aim := func() {
-		live, overhead := runtimeMemory()
-		debug.SetMemoryLimit(int64(collectorAim(limit, live, overhead)))
-	}
-	aim()
-	stopAiming := every(admission.Every, aim)
+	t.aim()
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx)) // a node that stops still needs its limit
+	var running sync.WaitGroup
+	running.Go(func() { _ = admission.Watch(ctx, nil, t.look) }) // it ends only by the cancel below
 	return func() {
-		stopAiming()
+		cancel()
+		running.Wait()
+		t.undo()
+	}
+}
+
+// tuner is the state of [TuneCollector]. One goroutine calls look.
+type tuner struct {
+	limit   uint64 // the node's memory; 0 if the collector's limit is left alone
+	relaxes bool   // the collector's percentage may be changed
+	percent int
+
+	allocated uint64    // by the process, at the last look
+	looked    time.Time // when that was
+	burst     burst
+	second    time.Time // when burst was last given a total
+}
+
+func (t *tuner) look() {
+	total := admission.Allocated()
+	t.aim()
+	t.relax(total)
+	t.release(total)
+}
+
+// aim tells the collector the memory limit. Without it the heap grows to twice what is in use, and garbage alone has
+// writes refused or the process killed.
+func (t *tuner) aim() {
+	if t.limit != 0 {
+		live, overhead := runtimeMemory()
+		debug.SetMemoryLimit(int64(collectorAim(t.limit, live, overhead)))
+	}
+}
+
+// relax lets the heap grow further between two collections while the process allocates fast. A node's live heap is
+// small, so a load of writes would start dozens of collections a second. The memory limit holds all the same.
+func (t *tuner) relax(total uint64) {
+	looks := max(1, uint64(time.Since(t.looked)/admission.Every)) // more than one after a rest
+	allocated := (total - t.allocated) / looks
+	t.allocated = total
+	t.looked = time.Now()
+	if !t.relaxes {
+		return
+	}
+	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(live)
+	percent := growth(allocated, live[0].Value.Uint64(), admission.CachedBytes()+store.BuilderBytes)
+	if percent != t.percent {
+		t.percent = percent
+		debug.SetGCPercent(percent)
+	}
+}
+
+// release returns the garbage of a burst of work to the system when the process has become idle. The runtime would
+// keep it for minutes, since an idle process does not collect.
+func (t *tuner) release(total uint64) {
+	if time.Since(t.second) < time.Second-admission.Every/2 {
+		return
+	}
+	t.second = time.Now()
+	if t.burst.ended(total) {
+		debug.FreeOSMemory()
+	}
+}
+
+// undo gives the collector its usual settings back.
+func (t *tuner) undo() {
+	if t.limit != 0 {
 		debug.SetMemoryLimit(math.MaxInt64)
 	}
-}
-
-// ReleaseWhenIdle returns the garbage of a burst of work to the system when the process has become idle, until stop is
-// called. The runtime would keep it for minutes, since an idle process does not collect.
-func ReleaseWhenIdle() (stop func()) {
-	var b burst
-	allocated := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
-	return every(time.Second, func() {
-		if metrics.Read(allocated); b.ended(allocated[0].Value.Uint64()) {
-			debug.FreeOSMemory()
-		}
-	})
-}
-
-// RelaxWhenBusy lets the heap grow further between two collections while the process allocates fast, until stop is
-// called. A node's live heap is small, so a load of writes would start dozens of collections a second. The memory
-// limit holds all the same. GOGC, if set, stays as it is.
-func RelaxWhenBusy() (stop func()) {
-	if os.Getenv("GOGC") != "" {
-		return func() {}
-	}
-	samples := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/gc/heap/live:bytes"}}
-	last, percent := uint64(0), usualGrowth
-	stopWatching := every(admission.Every, func() {
-		metrics.Read(samples)
-		total, live := samples[0].Value.Uint64(), samples[1].Value.Uint64()
-		if next := growth(total-last, live, admission.CachedBytes()+store.BuilderBytes); next != percent {
-			percent = next
-			debug.SetGCPercent(percent)
-		}
-		last = total
-	})
-	return func() {
-		stopWatching()
+	if t.relaxes {
 		debug.SetGCPercent(usualGrowth)
 	}
 }
@@ -102,28 +132,18 @@ const (
 )
 
 // burst finds the end of a burst of work in the total of allocated bytes.
+// The start of the process counts as a burst.
 type burst struct{ began, last uint64 }
 
 // ended is given the total once a second.
 func (b *burst) ended(total uint64) bool {
 	idle := total-b.last <= idleBytes
 	b.last = total
-	if !idle || total-b.began < burstBytes {
+	if !idle || b.began != 0 && total-b.began < burstBytes {
 		return false
 	}
 	b.began = total
 	return true
-}
-
-// every calls do periodically, until stop is called.
-func every(period time.Duration, do func()) (stop func()) {
-	ctx, cancel := context.WithCancel(context.Background())
-	var running sync.WaitGroup
-	running.Go(func() { _ = lifecycle.Every(ctx, period, do) }) // it ends only by the cancel below
-	return func() {
-		cancel()
-		running.Wait()
-	}
 }
 
 // collectorAim lies below the level at which imports are refused. It leaves the live heap a quarter to grow in any

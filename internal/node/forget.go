@@ -100,7 +100,7 @@ func (rr *retentionReport) status() *service.RetentionStatus {
 func (rr *retentionReport) estimateFreeable(ctx context.Context) error {
 	var commit uint64 // that the last estimate saw
 	for pause := rr.cfg.Sweep; ; {
-		if err := lifecycle.Sleep(ctx, pause); err != nil {
+		if err := lifecycle.Pause(ctx, pause); err != nil {
 			return err
 		}
 		now := rr.commit()

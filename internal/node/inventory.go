@@ -5,9 +5,6 @@ import (
 	"context"
 	"io"
 	"log/slog"
-	"maps"
-	"sync"
-	"time"
 
 	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
@@ -74,31 +71,4 @@ func (n *Node) Syncing() error {
 		}
 	}
 	return n.inventory.Complete()
-}
-
-// measureEvery is how long the measured sizes of directories are used.
-const measureEvery = 10 * time.Second
-
-// diskUse remembers what the kinds of data took on the disk.
-type diskUse struct {
-	mu    sync.Mutex // guards what follows
-	at    time.Time
-	bytes map[string]uint64
-}
-
-// diskBytes says what each kind of data takes on the disk. A status does not fail for lack of that.
-func (n *Node) diskBytes() map[string]uint64 {
-	u := &n.diskUse
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if time.Since(u.at) > measureEvery {
-		var err error
-		if u.bytes, err = inventory.Measure(cmp.Or(n.cfg.Data, n.cfg.Store.Dir)); err != nil {
-			n.cfg.Log.Warn("size of the data directory not known", slog.Any("error", err))
-		}
-		u.at = time.Now()
-	}
-	bytes := make(map[string]uint64, len(u.bytes)+1)
-	maps.Copy(bytes, u.bytes)
-	return bytes
 }

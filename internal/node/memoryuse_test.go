@@ -9,7 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
-// Memory is released once after a burst, and neither during it nor for the little that an idle node allocates.
+// Memory is released once after the start and once after a burst, and neither during it nor for the little that an idle node allocates.
 func TestBurstEnds(t *testing.T) {
 	t.Parallel()
 	const mb = 1 << 20
@@ -18,7 +18,8 @@ func TestBurstEnds(t *testing.T) {
 	for second, step := range []struct {
 		allocated uint64
 		want      bool
-	}{{10 * mb, false}, {0, false}, {100 * mb, false}, {5 * mb, false}, {mb / 2, true}, {mb / 2, false}, {64 * mb, false}, {0, true}} {
+	}{{10 * mb, false}, {0, true}, {10 * mb, false}, {0, false},
+		{100 * mb, false}, {5 * mb, false}, {mb / 2, true}, {mb / 2, false}, {64 * mb, false}, {0, true}} {
 		total += step.allocated
 		if got := b.ended(total); got != step.want {
 			t.Errorf("second %d: ended = %v, want %v", second, got, step.want)
@@ -47,7 +48,7 @@ func TestLimitCollector(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
 	for _, memory := range []config.Bytes{10 << 30, 20 << 30} { // the second call finds a limit, as with GOMEMLIMIT
 		c := admission.LimitsConfig{Memory: memory}
-		defer LimitCollector(&c)()
+		defer TuneCollector(t.Context(), &c)()
 		if got := debug.SetMemoryLimit(-1); got != 7<<30 || c.Memory != memory {
 			t.Errorf("with %v: the collector aims at %d and the node has %v, want 7 GiB and no change", memory, got, c.Memory)
 		}

@@ -146,11 +146,11 @@ type Node struct {
 	modes     *degraded.Modes
 	traces    *telemetry.Tracer // nil: nobody asked for traces
 	retention *retentionReport
-	diskUse   diskUse
-	repairs   atomic.Uint64 // records repaired since the start
-	dropped   atomic.Uint64 // messages dropped since the start
-	clashes   atomic.Uint64 // see [service.Status.Conflicts]
-	delivered atomic.Uint64 // see [service.Status.Delivered]
+	diskUse   atomic.Pointer[map[string]uint64] // by kind of data; see [Node.measureDisk]
+	repairs   atomic.Uint64                     // records repaired since the start
+	dropped   atomic.Uint64                     // messages dropped since the start
+	clashes   atomic.Uint64                     // see [service.Status.Conflicts]
+	delivered atomic.Uint64                     // see [service.Status.Delivered]
 }
 
 // Open opens the store and settles under which origin the node writes. A
@@ -255,6 +255,7 @@ func (n *Node) Run(ctx context.Context) error {
 	return lifecycle.Run(ctx, append(n.files.Parts(),
 		lifecycle.Part{Name: "store", Run: n.store.Run},
 		lifecycle.Part{Name: "disk", Run: n.watchStore},
+		lifecycle.Part{Name: "disk use", Run: n.measureDisk},
 		lifecycle.Part{Name: "clock", Run: func(ctx context.Context) error { return n.clock.Run(ctx, n.reanchor) }},
 		lifecycle.Part{Name: "resumes", Run: n.resumes.run},
 		lifecycle.Part{Name: "sweep", Run: n.sweep},
@@ -277,6 +278,7 @@ func (n *Node) Run(ctx context.Context) error {
 // so that what they still write is committed, then the node; then the store is
 // closed.
 func (n *Node) Around(ctx context.Context, parts ...lifecycle.Part) error {
+	ctx = lifecycle.WithBeat(ctx) // for the parts and the node
 	inner, stopParts := context.WithCancelCause(ctx)
 	defer stopParts(nil)
 	outer, stopNode := context.WithCancel(context.WithoutCancel(ctx))

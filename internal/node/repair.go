@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"time"
 
 	"github.com/causeway-sync/causeway/internal/node/admission"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
@@ -82,15 +82,14 @@ const damageQueue = 64 // calls waiting for the loop that repairs
 // repairLoop runs [repair.Repairer].
 func (n *Node) repairLoop(ctx context.Context) error {
 	repairs := repair.Repairer{Host: repairHost{n, ctx}, Node: n.cfg.Name, OnlyCore: coreCount(n.role) == 1}
-	again := time.NewTicker(repair.RepairEvery)
-	defer again.Stop()
+	again := lifecycle.Ticks(ctx, repair.RepairEvery)
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case call := <-n.damage:
 			call(&repairs)
-		case <-again.C:
+		case <-again:
 			repairs.Tick()
 		}
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 // Commits counts the commits of the store.
-func (n *Node) Commits() uint64 { return n.store.Stats().Commits }
+func (n *Node) Commits() uint64 { return n.store.Commit() }
 
 // FinishedErasures returns the marks of the spaces that have some. A space with a damaged record has none until its repair.
 func (n *Node) FinishedErasures(ctx context.Context) (map[string]erasure.Marks, error) {

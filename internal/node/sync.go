@@ -73,11 +73,12 @@ type Sync struct {
 	asking   atomic.Bool  // see [refill.Refill.Asking]
 	complete atomic.Bool  // see [uplink.Availability.Complete]
 
-	mu     sync.Mutex // guards what follows; held by callers of the loop
-	loop   *uplink.Uplink
-	ctx    context.Context // of Run, for the work that the loop asks for
-	failed error           // why the node cannot go on
-	full   bool            // the disk had no room for deliveries at the last tick
+	mu         sync.Mutex // guards what follows; held by callers of the loop
+	loop       *uplink.Uplink
+	ctx        context.Context // of Run, for the work that the loop asks for
+	lastWrites context.Context // ends lastWritesWithin after ctx
+	failed     error           // why the node cannot go on
+	full       bool            // the disk had no room for deliveries at the last tick
 }
 
 // NewSync makes the loop. Nothing runs before Run.
@@ -216,16 +217,15 @@ func (s *Sync) Run(ctx context.Context) error {
 	defer cancel()
 	defer close(s.ended)
 	defer s.call(func(u *uplink.Uplink) {
-		s.ctx = lastWrites
 		if s.failed == nil {
 			u.KeepProgress()
 		}
-		s.ctx = ctx
 		u.End()
 	})
 	var err error
 	s.call(func(u *uplink.Uplink) {
 		s.ctx = ctx
+		s.lastWrites = lastWrites
 		if err = u.Start(); err == nil {
 			u.Wake()
 		}
@@ -234,8 +234,7 @@ func (s *Sync) Run(ctx context.Context) error {
 		return fmt.Errorf("sync: %w", err)
 	}
 	defer s.timer.Stop()
-	keep := time.NewTicker(uplink.KeepEvery)
-	defer keep.Stop()
+	keep := lifecycle.Ticks(ctx, uplink.KeepEvery)
 	for {
 		s.mu.Lock()
 		busy, failed := s.loop.Busy(), s.failed
@@ -257,7 +256,7 @@ func (s *Sync) Run(ctx context.Context) error {
 			s.call((*uplink.Uplink).Wake)
 		case <-s.progress.Changed():
 			s.call((*uplink.Uplink).Wake)
-		case <-keep.C:
+		case <-keep:
 			s.call(s.tick)
 		}
 	}

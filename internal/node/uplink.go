@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/internal/sync/ingest"
@@ -115,12 +116,29 @@ func (h uplinkHost) Touch(feeds []protocol.Feed) {
 func (h uplinkHost) Origin() vclock.Origin { return h.s.node.Origin() }
 
 func (h uplinkHost) Keep(what string, do func(session.Tx) error) {
-	n, ctx := h.s.node, h.s.ctx
+	ctx := h.s.ctx
+	h.s.tasks.Go(func() { h.keep(ctx, what, do) })
+}
+
+// keepWithin is how long an edge's cursors wait for another commit. A commit of their own would double the syncs of a quiet edge.
+const keepWithin = 30 * time.Second
+
+func (h uplinkHost) KeepLater(what string, do func(session.Tx) error) {
+	running, ctx := h.s.ctx, h.s.lastWrites
 	h.s.tasks.Go(func() {
-		if err := n.Update(ctx, do); err != nil && ctx.Err() == nil {
-			n.cfg.Log.Warn("not written down", slog.String("what", what), slog.Any("error", err))
+		if isLinkedEdge(h.s.node.role) { // a core node delivers by its stored cursors, so those do not wait
+			waiting, stop := context.WithTimeout(running, keepWithin)
+			defer stop()
+			ctx = store.WithNextCommit(ctx, waiting.Done())
 		}
+		h.keep(ctx, what, do)
 	})
+}
+
+func (h uplinkHost) keep(ctx context.Context, what string, do func(session.Tx) error) {
+	if err := h.s.node.Update(ctx, do); err != nil && ctx.Err() == nil {
+		h.s.node.cfg.Log.Warn("not written down", slog.String("what", what), slog.Any("error", err))
+	}
 }
 
 // Ingest reports what was added by the node's progress, ahead of the outcome.

@@ -42,6 +42,9 @@ func (s *Store) awaitFlush() {
 // Queued gives the number of requests that wait, for tests that need a group.
 func (s *Store) Queued() int { return len(s.queue) }
 
+// Riding gives the number of requests that wait for the next commit.
+func (s *Store) Riding() int { return len(s.riders) }
+
 // BreakNextCommit does what Badger does when the value log cannot be synced: it
 // logs the error.
 func (s *Store) BreakNextCommit() {

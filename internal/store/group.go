@@ -9,11 +9,12 @@ import (
 // group is a transaction that several requests share. While one is committed the next one runs,
 // and reads what the one before it wrote. If that is not written after all, it runs again.
 type group struct {
-	batch *kv.Batch
-	snap  *snapshot // that the batch reads
-	ran   []*request
-	full  bool
-	stale bool // it read what was not written
+	batch  *kv.Batch
+	snap   *snapshot // that the batch reads
+	ran    []*request
+	riders int // requests that only waited for a commit; see [WithNextCommit]
+	full   bool
+	stale  bool // it read what was not written
 
 	patience *time.Timer // for further requests; nil until it has waited
 	late     bool        // its patience has ended
@@ -23,6 +24,9 @@ type group struct {
 	err  error         // nothing of it was written, or the store has failed
 	took time.Duration // the commit
 }
+
+// writers counts the requests whose callers wait for this commit, and may write again at once.
+func (g *group) writers() int { return max(0, len(g.ran)-g.riders) }
 
 // pace is what the last group was like.
 type pace struct {
@@ -87,7 +91,7 @@ func (s *Store) land(g *group) bool {
 	f := s.flight
 	s.flight = nil
 	s.drop(f.snap)
-	s.pace.expected = len(f.ran) + len(g.ran) + len(s.waiting) + len(s.queue)
+	s.pace.expected = f.writers() + g.writers() + len(s.waiting) + len(s.queue)
 	if s.pace.entries = f.batch.Size().Entries; s.pace.entries > 0 {
 		s.pace.took = f.took
 	}
@@ -109,12 +113,16 @@ func (s *Store) land(g *group) bool {
 // ever smaller ones, and each commit costs a sync and processor time. A lone writer never waits.
 func (s *Store) next(g *group) *request {
 	for !g.full && !g.stale && len(g.ran) < s.opt.MaxGroupOps {
+		if r := s.nextRider(); r != nil {
+			g.riders++
+			return r
+		}
 		free := s.land(g)
 		if g.gathered > 0 {
 			g.gathered--
 			return <-s.queue
 		}
-		if g.late || free && len(g.ran) > 0 && s.pace.took > 0 && !time.Now().Before(s.pace.until) {
+		if g.late || free && g.writers() > 0 && s.pace.took > 0 && !time.Now().Before(s.pace.until) {
 			return nil
 		}
 		if len(s.waiting) > 0 {
@@ -127,7 +135,7 @@ func (s *Store) next(g *group) *request {
 			return r
 		default:
 		}
-		missing := min(s.pace.expected, s.opt.MaxGroupOps) - len(g.ran)
+		missing := min(s.pace.expected, s.opt.MaxGroupOps) - g.writers()
 		if free && missing <= 0 {
 			return nil
 		}

@@ -66,6 +66,7 @@ type Store struct {
 	turns   chan func()              // for the committer to call between two commits; closed by nobody
 
 	queue    chan *request  // closed by nobody; readers are Run alone
+	riders   chan *request  // wait for the next commit; see [WithNextCommit]
 	wanted   atomic.Int64   // the length of the queue at which to wake the committer; 0 unless it is in gather
 	gathered lifecycle.Bell // wakes the committer then; holds one, closed by nobody
 
@@ -170,7 +171,8 @@ func open(o Options) (*Store, error) {
 	}
 	s := &Store{
 		opt: o, log: log, lock: lock, space: newGauge(o),
-		queue: make(chan *request, kv.MaxWaiting), gathered: lifecycle.NewBell(), stopped: make(chan struct{}),
+		queue: make(chan *request, kv.MaxWaiting), riders: make(chan *request, ridersMax),
+		gathered: lifecycle.NewBell(), stopped: make(chan struct{}),
 		ended: make(chan struct{}), closing: make(chan struct{}), broken: make(chan struct{}),
 		upkeep: make(turnstile, 1), writing: make(turnstile, 1), turns: make(chan func()), cache: readcache.New(o.Profile.writeCacheBytes()),
 		released: make(chan struct{}), bases: map[*base]bool{},

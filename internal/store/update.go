@@ -60,7 +60,19 @@ func (s *Store) submit(ctx context.Context, bulk bool, fn func(tx session.Tx) er
 		return context.Cause(ctx)
 	}
 	r := &request{fn: fn, bulk: bulk, done: make(chan error, 1)}
-	if err := s.enqueue(ctx, r); err != nil {
+	queued := r
+	if until, rides := s.board(ctx, r); rides {
+		select {
+		case err := <-r.done:
+			return err
+		case <-until:
+		case <-ctx.Done():
+		case <-s.stopped:
+		}
+		// No commit has come by, so an empty request begins one.
+		queued = &request{fn: func(session.Tx) error { return nil }, done: make(chan error, 1)}
+	}
+	if err := s.enqueue(ctx, queued); err != nil && r.taken.CompareAndSwap(false, true) {
 		return err
 	}
 	s.wake()

@@ -31,6 +31,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
@@ -188,21 +189,14 @@ func (t *Tokens) PassRevocations(ask func(context.Context, []byte) ([]byte, erro
 
 // Run keeps the trusted time on the disk until ctx ends.
 func (t *Tokens) Run(ctx context.Context) error {
-	tick := time.NewTicker(lookAtTokens)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			t.keepTime(0)
-			return ctx.Err()
-		case <-tick.C:
-		}
+	defer t.keepTime(0)
+	return lifecycle.Every(ctx, lookAtTokens, func() {
 		t.mu.Lock()
 		t.lookUpKeys()
 		t.forgetExpired()
 		t.mu.Unlock()
 		t.keepTime(timeKeptFor)
-	}
+	})
 }
 
 // keep writes what outlives a restart. The caller holds the lock.

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/corestate"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -29,8 +30,7 @@ func (s *Service) Retired(name string) {
 
 // WatchNodes notes who is connected, and revokes retired nodes that have sent all, until ctx ends.
 func (s *Service) WatchNodes(ctx context.Context) error {
-	tick := time.NewTicker(seeEvery)
-	defer tick.Stop()
+	tick := lifecycle.Ticks(ctx, seeEvery)
 	for looks := 1; ; {
 		select {
 		case <-ctx.Done():
@@ -44,7 +44,7 @@ func (s *Service) WatchNodes(ctx context.Context) error {
 				s.cfg.Log.Warn("retired node not revoked yet", slog.String("node", name), slog.Any("error", err))
 			}
 			continue
-		case <-tick.C:
+		case <-tick:
 		}
 		s.noteSeen(corestate.State{Node: s.name, Connected: s.cfg.Connected()})
 		if looks++; looks%tellsSeen == 0 {

@@ -19,6 +19,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/cluster/replies"
 	"github.com/causeway-sync/causeway/internal/cluster/streamfiles"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/portcheck"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
@@ -250,10 +251,8 @@ func (b *Bus) Run(ctx context.Context) (err error) {
 	b.readyOnce.Do(func() { close(b.ready) })
 	b.log.LogAttrs(ctx, slog.LevelDebug, "bus ready",
 		slog.String("nats", b.ClientURL()), slog.Int("partitions", b.cfg.Partitions), slog.Int("replicas", b.cfg.Replicas))
-	t := time.NewTicker(inspectEvery)
-	defer t.Stop()
-	again := time.NewTicker(reviveEvery)
-	defer again.Stop()
+	t := lifecycle.Ticks(ctx, inspectEvery)
+	again := lifecycle.Ticks(ctx, reviveEvery)
 	var offFor time.Duration // how long JetStream has been off
 	for {
 		select {
@@ -261,7 +260,7 @@ func (b *Bus) Run(ctx context.Context) (err error) {
 			return nil
 		case <-b.lg.failed:
 			return b.lg.fatalError()
-		case <-again.C:
+		case <-again:
 			if offFor += reviveEvery; b.srv.JetStreamEnabled() {
 				offFor = 0
 			}
@@ -272,7 +271,7 @@ func (b *Bus) Run(ctx context.Context) (err error) {
 				}
 			}
 			b.noteGivenUp() // last, so that a server that is stopping a stream has until the next tick
-		case <-t.C:
+		case <-t:
 			if err := b.inspect(ctx); err != nil {
 				return err
 			}

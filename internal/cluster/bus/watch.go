@@ -12,6 +12,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/sync/liveness"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -76,10 +77,8 @@ func (b *Bus) Watch(ctx context.Context, watcher Watcher) error {
 			b.log.Warn("only the configured peers are dialled", slog.Any("error", err))
 		}
 	}
-	ping := time.NewTicker(liveness.ReachEvery)
-	defer ping.Stop()
-	survey := time.NewTicker(liveness.SurveyEvery)
-	defer survey.Stop()
+	ping := lifecycle.Ticks(ctx, liveness.ReachEvery)
+	survey := lifecycle.Ticks(ctx, liveness.SurveyEvery)
 	for {
 		select {
 		case <-ctx.Done():
@@ -88,7 +87,7 @@ func (b *Bus) Watch(ctx context.Context, watcher Watcher) error {
 			w.hear(m, inbox)
 		case <-w.look:
 			w.tellElected(ctx)
-		case <-survey.C:
+		case <-survey:
 			watcher.Split(w.mesh.EndSurvey())
 			err := nc.PublishRequest(surveySubject, surveyInbox(inbox), nil)
 			if err == nil && b.cfg.lacksPeers() {
@@ -97,7 +96,7 @@ func (b *Bus) Watch(ctx context.Context, watcher Watcher) error {
 			if err != nil {
 				b.log.Debug("core nodes not asked for their connections", slog.Any("error", err))
 			}
-		case <-ping.C:
+		case <-ping:
 			for _, node := range w.reach.Ping() {
 				b.changes.nodeGone(node)
 			}

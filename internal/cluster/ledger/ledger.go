@@ -155,8 +155,7 @@ func (l *Ledger) Run(ctx context.Context) error {
 	if err := l.cfg.Bus.WaitReady(ctx); err != nil {
 		return err
 	}
-	tick := time.NewTicker(tellEvery)
-	defer tick.Stop()
+	tick := lifecycle.Ticks(ctx, tellEvery)
 	for {
 		if err := l.exchange(ctx); err != nil && ctx.Err() == nil {
 			l.cfg.Log.Debug("records of nodes not read", slog.Any("error", err)) // until there is a quorum
@@ -173,7 +172,7 @@ func (l *Ledger) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-soon:
-		case <-tick.C:
+		case <-tick:
 		case <-l.due: // and the stream has it in a moment
 			select {
 			case <-ctx.Done():

@@ -131,14 +131,13 @@ func (l *Link) Run(ctx context.Context) error {
 	ask := func() { asking.Go(func() { l.ping(ctx, nc) }) }
 	var keepalive liveness.Keepalive
 	var watched *linkConn // the connection that keepalive is about
-	tick := time.NewTicker(l.cfg.PingInterval)
-	defer tick.Stop()
+	tick := lifecycle.Ticks(ctx, l.cfg.PingInterval)
 	for {
 		select {
 		case <-ctx.Done():
 			l.hangUp(context.Cause(ctx))
 			return nil
-		case <-tick.C:
+		case <-tick:
 			c := l.conn.Load()
 			if c == nil || !l.Up() {
 				continue

@@ -174,7 +174,7 @@ func every(ctx context.Context, pause time.Duration, sooner lifecycle.Bell, do f
 		select {
 		case <-ctx.Done():
 		case <-sooner:
-		case <-time.After(pause):
+		case <-lifecycle.After(ctx, pause):
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/fleetview"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -226,9 +227,8 @@ func (r *Reports) Run(ctx context.Context) error {
 		}
 		defer cancel()
 	}
-	rosters := time.Tick(rosterEvery)
-	tick := time.NewTicker(keepReportEvery)
-	defer tick.Stop()
+	rosters := lifecycle.Ticks(ctx, rosterEvery)
+	tick := lifecycle.Ticks(ctx, keepReportEvery)
 	for {
 		last := false
 		select {
@@ -237,7 +237,7 @@ func (r *Reports) Run(ctx context.Context) error {
 		case <-rosters:
 			r.tellRoster()
 			continue
-		case <-tick.C:
+		case <-tick:
 		}
 		r.note(r.Edges(), time.Now())
 		revoked := r.cfg.Revoked()

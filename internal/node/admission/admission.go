@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node/degraded"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
@@ -40,7 +41,8 @@ type Controller struct {
 	maxWait      time.Duration
 	memory       uint64 // that the process may take; 0: not known
 	budget       *limits.Budget
-	readCache    int // bytes that the read cache may take while memory is not short
+	readCache    int            // bytes that the read cache may take while memory is not short
+	working      lifecycle.Bell // tells Run of a write
 
 	mu         sync.Mutex // guards what follows
 	buckets    *intake.Buckets
@@ -64,7 +66,7 @@ func New(c LimitsConfig, s Store, reserveBytes uint64, modes *degraded.Modes) *C
 	}
 	s.ReadCache().Resize(c.readCacheBytes())
 	return &Controller{
-		store: s, reserveBytes: reserveBytes, modes: modes,
+		store: s, reserveBytes: reserveBytes, modes: modes, working: lifecycle.NewBell(),
 		maxWait: time.Duration(c.MaxWait), memory: memory, buckets: intake.NewBuckets(c.quotas()),
 		budget: budgetIn(memory, process.MachineMemory()), readCache: c.readCacheBytes(), modelUse: intake.NewBuckets(c.modelQuotas()),
 		gate:    intake.NewGate(intake.GateConfig{Room: c.Writes, Waiting: c.Waiting, MaxWait: time.Duration(c.MaxWait)}),
@@ -76,6 +78,7 @@ func New(c LimitsConfig, s Store, reserveBytes uint64, modes *degraded.Modes) *C
 func (a *Controller) Admit(ctx context.Context, space, client string, class intake.Class) (
 	leave func(), standings []intake.Standing, err error,
 ) {
+	a.working.Ring()
 	at := time.Now()
 	a.mu.Lock()
 	took := a.buckets.Take(at, space, client)
@@ -187,19 +190,15 @@ const shedFor = 10 * time.Second
 
 // Run looks at memory and disk, and names what is short.
 func (a *Controller) Run(ctx context.Context) error {
-	tick := time.NewTicker(Every)
-	defer tick.Stop()
-	for idle := time.Tick(cacheIdle); ; {
+	dropped := time.Now()
+	return Watch(ctx, a.working, func() {
 		a.noteIntake(process.MemoryUsed(), time.Now())
-		cachedBytes.Store(uint64(a.store.ReadCache().Stats().Bytes))
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-idle:
+		if time.Since(dropped) >= cacheIdle {
+			dropped = time.Now()
 			a.store.ReadCache().DropIdle()
-		case <-tick.C:
 		}
-	}
+		cachedBytes.Store(uint64(a.store.ReadCache().Stats().Bytes))
+	})
 }
 
 var cachedBytes atomic.Uint64
@@ -209,9 +208,6 @@ func CachedBytes() uint64 { return cachedBytes.Load() }
 
 // cacheIdle is how long the read cache keeps a session that nobody reads, at least. It may keep it twice as long.
 const cacheIdle = 15 * time.Minute
-
-// Every is the pause between two looks at memory and disk.
-const Every = 250 * time.Millisecond
 
 func (a *Controller) noteIntake(used uint64, at time.Time) {
 	reserve := a.reserveBytes

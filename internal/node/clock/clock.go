@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/clocksync/source"
 	"github.com/causeway-sync/causeway/internal/node/degraded"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/sync/timesync"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -143,8 +144,7 @@ func (c *Clock) advise(ctx context.Context) {
 // once a second. reanchor puts the hybrid clock back, and says so by [Clock.SetAhead].
 func (c *Clock) Run(ctx context.Context, reanchor func(context.Context) error) error {
 	c.advise(ctx)
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
+	tick := lifecycle.Ticks(ctx, time.Second)
 	done := make(chan error, 1) // takes the one result of Run
 	go func() { done <- c.source.Run(ctx) }()
 	var agreed timesync.Agreed
@@ -152,7 +152,7 @@ func (c *Clock) Run(ctx context.Context, reanchor func(context.Context) error) e
 		select {
 		case err := <-done:
 			return err
-		case <-tick.C:
+		case <-tick:
 		}
 		if agreed.MayReanchor(c.Moment()) && c.ahead.Load() {
 			if err := reanchor(ctx); err != nil {

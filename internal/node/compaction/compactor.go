@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node/degraded"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
@@ -99,7 +100,7 @@ func (c *Compactor) Run(ctx context.Context) error {
 			return ctx.Err()
 		case r := <-c.asked:
 			c.serve(ctx, r)
-		case <-time.After(pause):
+		case <-lifecycle.After(ctx, pause):
 			began := c.now()
 			notes, err := c.notes(lookAtNotes)
 			pause = max(lookEvery, min(lookShare*(c.now()-began), c.opt.Within/8))

@@ -18,7 +18,7 @@ import (
 type Way struct {
 	// Ask sends a question, in the order of the calls, and calls then with the answer.
 	Ask func(subject string, data []byte, wait time.Duration, then func(answer []byte, err error))
-	// Core names the core node at the other end; empty: there is none now.
+	// Core names the core node at the other end; empty: there is none now. [Keeper.LinkChanged] tells of a change.
 	Core func() string
 	// Absent reports whether an error of Ask says that nobody listens on the subject; at core nodes.
 	Absent func(error) bool
@@ -28,10 +28,8 @@ type Way struct {
 
 func (w *Way) takes(space string) bool { return w == nil || w.Takes == nil || w.Takes(space) }
 
-const (
-	fileAnswer = 10 * time.Second // for an answer about a file
-	reachEvery = time.Second      // between looks at which core node there is
-)
+// fileAnswer is how long a node waits for an answer about a file.
+const fileAnswer = 10 * time.Second
 
 // EnoughCores says how many core nodes are to have a file.
 func (k *Keeper) EnoughCores(required int) {
@@ -53,9 +51,11 @@ func (k *Keeper) Bring(ctx context.Context, way Way) error {
 		delete(k.come, come)
 	}()
 	f := filesync.Uploader{Host: h}
-	tick := time.NewTicker(reachEvery)
-	defer tick.Stop()
 	for core := ""; ; {
+		if now := way.Core(); now != core {
+			core = now
+			f.Reach(core)
+		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -65,11 +65,6 @@ func (k *Keeper) Bring(ctx context.Context, way Way) error {
 			f.Wake()
 		case <-come:
 			f.Wake()
-		case <-tick.C:
-			if now := way.Core(); now != core {
-				core = now
-				f.Reach(core)
-			}
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -50,13 +51,12 @@ func (k *Keeper) stillDamaged() []protocol.File {
 
 // mendFiles replaces damaged files with good copies from other nodes, until ctx ends.
 func (k *Keeper) mendFiles(ctx context.Context) error {
-	tick := time.NewTicker(filesLook)
-	defer tick.Stop()
+	tick := lifecycle.Ticks(ctx, filesLook)
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-tick.C:
+		case <-tick:
 		case <-k.mending:
 		}
 		for _, f := range k.stillDamaged() {

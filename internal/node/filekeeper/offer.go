@@ -18,14 +18,13 @@ const offerRetry = 2 * time.Second
 // RunOffers makes sure, until ctx ends, that the core still has the files that it once confirmed to this edge. The
 // edge asks at its start, each day, and at [inventory.Holding.Refill]. What the core lacks is sent again.
 func (k *Keeper) RunOffers(ctx context.Context) error {
-	daily := time.NewTicker(filesGrace)
-	defer daily.Stop()
+	daily := lifecycle.Ticks(ctx, filesGrace)
 	k.Refill()
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-daily.C:
+		case <-daily:
 			k.Refill()
 		case <-k.compare:
 			k.offerAll(ctx)

@@ -56,7 +56,14 @@ func (k *Keeper) lacking(r session.Reader, space, id string, attachments bool) (
 }
 
 // LinkChanged says that the edge has attached to a core node, or has lost it.
-func (k *Keeper) LinkChanged() { k.prefetch.news.Ring() }
+func (k *Keeper) LinkChanged() {
+	k.prefetch.news.Ring()
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for come := range k.come {
+		come.Ring()
+	}
+}
 
 func (p *prefetcher) sessionsChanged(space string, sessions []string) {
 	p.newsMu.Lock()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/files"
@@ -30,8 +31,7 @@ const (
 // have changed in between.
 func (k *Keeper) keepFiles(ctx context.Context) error {
 	all := time.Now().Add(filesFirst)
-	tick := time.NewTicker(min(filesLook, k.longestStay()/2))
-	defer tick.Stop()
+	tick := lifecycle.Ticks(ctx, min(filesLook, k.longestStay()/2))
 	for {
 		var err error
 		switch {
@@ -49,7 +49,7 @@ func (k *Keeper) keepFiles(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-tick.C:
+		case <-tick:
 		case <-k.soon:
 		}
 		k.mu.Lock()

@@ -206,16 +206,8 @@ func shorten(s string) string { return strings.ToValidUTF8(s[:min(len(s), protoc
 
 // Run refuses versions of which applications say nothing in time, until ctx ends.
 func (r *Manager) Run(ctx context.Context) error {
-	const every = time.Second
-	tick := time.NewTicker(every)
-	defer tick.Stop()
 	last, saved := time.Now(), time.Now()
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-		}
+	return lifecycle.Every(ctx, time.Second, func() {
 		waited := time.Since(last)
 		last = last.Add(waited)
 		if last.Sub(saved) > waitsSaved {
@@ -228,7 +220,7 @@ func (r *Manager) Run(ctx context.Context) error {
 				r.log.Warn("refusal of a version not kept", slog.Any("error", err))
 			}
 		}
-	}
+	})
 }
 
 // waitsSaved is how often it is written down for how long nothing was said of a version: one that has the machine

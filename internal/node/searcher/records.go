@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -24,7 +25,7 @@ var passKey = []byte("n/search")
 // Run keeps the records up to date until ctx ends. A failure only leaves searches slower, so the work is put off.
 func (s *Searcher) Run(ctx context.Context) error {
 	nextPass, passed, again := time.Now().Add(quiet), false, false
-	for pause(ctx, lookEvery) == nil {
+	for lifecycle.Pause(ctx, lookEvery) == nil {
 		due, overflowed := s.queue.take(time.Now())
 		var failed error
 		for space, stale := range due {
@@ -39,18 +40,10 @@ func (s *Searcher) Run(ctx context.Context) error {
 		}
 		if failed != nil && ctx.Err() == nil {
 			s.host.Log.Warn("search records put off", slog.Any("error", failed))
-			if err := pause(ctx, quiet); err != nil {
+			if err := lifecycle.Sleep(ctx, quiet); err != nil {
 				return err
 			}
 		}
-	}
-	return ctx.Err()
-}
-
-func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
 	}
 	return ctx.Err()
 }
@@ -64,7 +57,7 @@ func (s *Searcher) update(ctx context.Context, space string, stale []search.Stal
 			if batch, err = s.step(ctx, space, batch); err != nil {
 				return err
 			}
-			if err := pause(ctx, time.Since(begun)); err != nil {
+			if err := lifecycle.Sleep(ctx, time.Since(begun)); err != nil {
 				return err
 			}
 		}

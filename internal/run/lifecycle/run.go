@@ -19,9 +19,9 @@ type Part struct {
 // others is cancelled; its cause names the part that ended first. The result
 // joins the errors of all parts, each with its part's name. A part that gives
 // back the end of its context after that end has done as it was told: this is
-// no error.
+// no error. The chores of all parts share one beat.
 func Run(ctx context.Context, parts ...Part) error {
-	ctx, cancel := context.WithCancelCause(ctx)
+	ctx, cancel := context.WithCancelCause(WithBeat(ctx))
 	defer cancel(nil)
 	errs := make([]error, len(parts))
 	var running sync.WaitGroup

@@ -19,21 +19,8 @@ func (b Bell) Ring() {
 	}
 }
 
-// Every calls do after each period, until ctx ends. It returns the error of ctx.
-func Every(ctx context.Context, period time.Duration, do func()) error {
-	tick := time.NewTicker(period)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-			do()
-		}
-	}
-}
-
-// Sleep waits for d. If ctx ends first, it returns ctx.Err().
+// Sleep waits for exactly d, as a retry or a delay with jitter does. If ctx ends first, it returns ctx.Err().
+// A chore uses [Pause].
 func Sleep(ctx context.Context, d time.Duration) error {
 	select {
 	case <-ctx.Done():

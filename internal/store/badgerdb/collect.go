@@ -81,6 +81,7 @@ const missesMax = 3
 // Badger looks up the latest version without a lock here. An old one does no harm, but the race detector objects if a
 // memtable is flushed at the same time.
 func (db *DB) Rewrite(file ValueFile) error {
+	db.written.Ring()
 	moves := min(file.size-file.dead+db.room.step, file.size) // Badger counts what is dead, but not to the byte
 	return db.room.collect(moves, func() (err error) {
 		defer func() {

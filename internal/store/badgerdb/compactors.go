@@ -1,12 +1,18 @@
 package badgerdb
 
 import (
+	"context"
 	"fmt"
 	"reflect"
+	"slices"
+	"sync"
+	"time"
 	ptr "unsafe" // the package has a function of that name
 
 	badger "github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/ristretto/v2/z"
+
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // compactors is how many goroutines compact tables; Badger wants at least two.
@@ -33,17 +39,50 @@ func tryCompactor(db *badger.DB) error {
 	return nil
 }
 
-// startCompactors starts the compactors of a Badger that was opened without any. stop must be called before Badger is closed.
+// calmAfter is how long the compactors go on after the last write. It is longer than their random delay at a start.
+const calmAfter = 3 * time.Second
+
+// startCompactors sees to the compactors of a Badger that was opened without any. Each compactor polls twenty times a
+// second. So they rest when no level is too full, and the next write wakes them. stop must be called before Badger is closed.
+func (db *DB) startCompactors() (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() {
+		for ctx.Err() == nil {
+			db.compactUntilCalm(ctx)
+			select {
+			case <-ctx.Done():
+			case <-db.written:
+			}
+		}
+	})
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+// compactUntilCalm runs the compactors until nothing was written for calmAfter and no level is too full, or until ctx ends.
 //
 // Compactor 0 is left out. It alone merges level 0 into itself, after which Badger sorts that level by key instead of by age.
 // A value that the collector has moved keeps its version, so the pointer into the deleted file could then win.
-func startCompactors(db *badger.DB) (stop func()) {
-	levels := levelsOf(db).UnsafePointer()
+func (db *DB) compactUntilCalm(ctx context.Context) {
+	levels := levelsOf(db.DB).UnsafePointer()
 	closer := z.NewCloser(compactors)
+	defer closer.SignalAndWait()
 	for id := range compactors {
 		go runCompactor(levels, 1+id, closer)
 	}
-	return closer.SignalAndWait
+	tooFull := func(l badger.LevelInfo) bool { return l.Score >= 1 }
+	for lifecycle.Sleep(ctx, calmAfter) == nil {
+		select {
+		case <-db.written:
+		default:
+			if !slices.ContainsFunc(db.Levels(), tooFull) {
+				return
+			}
+		}
+	}
 }
 
 // withoutCompactors calls do while no compactor runs. It needs the end of [TableCheck.Await], and has one caller at a time.
@@ -52,6 +91,6 @@ func (db *DB) withoutCompactors(do func() error) error {
 		return err
 	}
 	db.check.stopCompactors()
-	defer func() { db.check.stopCompactors = startCompactors(db.DB) }()
+	defer func() { db.check.stopCompactors = db.startCompactors() }()
 	return do()
 }

@@ -12,6 +12,7 @@ import (
 	badger "github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/ristretto/v2/z"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
@@ -44,9 +45,10 @@ func (c Config) path() string { return filepath.Join(c.Dir, cmp.Or(c.generation,
 // and passes reads through [DB.Check].
 type DB struct {
 	*badger.DB
-	cfg   Config
-	room  *room
-	check *TableCheck // starts the compactors; nil during a fill
+	cfg     Config
+	room    *room
+	check   *TableCheck    // starts the compactors; nil during a fill
+	written lifecycle.Bell // wakes the compactors; rung before anything that can add a table
 
 	diskBytes uint64 // the size of the file system
 	examined  atomic.Uint64
@@ -62,7 +64,7 @@ func Open(cfg Config) (_ *DB, err error) {
 	if err := CheckBuild(cfg.Dir); err != nil {
 		return nil, err
 	}
-	db := &DB{cfg: cfg}
+	db := &DB{cfg: cfg, written: lifecycle.NewBell()}
 	if db.room, err = newRoom(cfg.path(), cfg.Log); err != nil {
 		return nil, fmt.Errorf("examine store files: %w", err)
 	}
@@ -110,6 +112,8 @@ func (db *DB) start(unverified map[uint64]bool) (err error) {
 	}
 	o.NumCompactors, o.CompactL0OnClose = 0, len(unverified) == 0 // see TableCheck
 	db.room.size(o)
+	release := spaceHeap(o.MemTableSize)
+	defer release()
 	if db.DB, err = openBadger(o); err != nil {
 		return err
 	}
@@ -123,7 +127,11 @@ func (db *DB) start(unverified map[uint64]bool) (err error) {
 
 // MakeRoom allocates the blocks for a transaction that puts so many bytes into the value log. An error wraps
 // [disk.ErrReserve] or [disk.ErrShort]: nothing was written, and a later call may succeed.
-func (db *DB) MakeRoom(bytes int) error { return db.room.prepare(bytes) }
+// It also wakes the compactors.
+func (db *DB) MakeRoom(bytes int) error {
+	db.written.Ring()
+	return db.room.prepare(bytes)
+}
 
 // Ready returns such an error while Badger waits for room on the disk.
 func (db *DB) Ready() error { return db.room.ready() }

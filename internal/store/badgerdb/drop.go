@@ -144,6 +144,7 @@ const (
 
 // AwaitCalm gives the compactors some time to shrink the levels that a [Drop] rewrites as a whole.
 func (db *DB) AwaitCalm(ctx context.Context) error {
+	db.written.Ring()
 	crowded := func(l badger.LevelInfo) bool { return (l.Level == 0 || l.IsBaseLevel) && l.Score >= 1 }
 	for end := time.Now().Add(calmPatience); slices.ContainsFunc(db.Levels(), crowded) && time.Now().Before(end); {
 		if err := lifecycle.Sleep(ctx, look); err != nil {

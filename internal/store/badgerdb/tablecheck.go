@@ -107,7 +107,7 @@ func (c *TableCheck) run(ctx context.Context) {
 		}
 	}
 	c.passed.Store(true)
-	c.stopCompactors = startCompactors(c.db.DB)
+	c.stopCompactors = c.db.startCompactors()
 	c.db.cfg.Log.Debug("tables are verified")
 }
 

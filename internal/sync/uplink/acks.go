@@ -124,7 +124,7 @@ func (u *Uplink) keepAcks() {
 		}
 	}
 	for part := range slices.Chunk(changed, ingest.MaxEdgeIngestOps) {
-		u.host.Keep("what the core has confirmed", func(tx session.Tx) error {
+		u.host.KeepLater("what the core has confirmed", func(tx session.Tx) error {
 			for _, a := range part {
 				if err := tx.Put(ackKey(a.Feed), binary.AppendUvarint(nil, uint64(a.Seq))); err != nil {
 					return err

@@ -95,4 +95,6 @@ type Core interface {
 type keeper interface {
 	// Keep commits records whose loss is harmless. what names them for the log.
 	Keep(what string, do func(session.Tx) error)
+	// KeepLater is Keep for records that can wait. They are committed before any later commit, and when the node stops.
+	KeepLater(what string, do func(session.Tx) error)
 }

@@ -374,7 +374,7 @@ func (u *Uplink) carryOut(out *protocol.EdgeOutput) {
 // that restarts without its link shows no false backlog. After a crash, the next attach makes up for it.
 func (u *Uplink) KeepProgress() {
 	if list := u.cursors.Take(); len(list) > 0 {
-		u.host.Keep("outbox cursors", func(tx session.Tx) error { return KeepCursors(tx, list) })
+		u.host.KeepLater("outbox cursors", func(tx session.Tx) error { return KeepCursors(tx, list) })
 	}
 	u.keepAcks()
 }

@@ -143,20 +143,13 @@ func (h *Hub) Requests() context.Context { return h.requests }
 // Run looks after the connections until ctx ends. Then it ends them with the
 // code for a node that goes away, and waits until all is quiet.
 func (h *Hub) Run(ctx context.Context) error {
-	tick := time.NewTicker(min(time.Second, h.times.Heartbeat/4, h.times.Stall/4))
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			h.close()
-			return ctx.Err()
-		case <-tick.C:
-			for _, c := range h.all() {
-				c.check(h.now())
-			}
-			h.signals.tick()
+	defer h.close()
+	return lifecycle.Every(ctx, min(time.Second, h.times.Heartbeat/4, h.times.Stall/4), func() {
+		for _, c := range h.all() {
+			c.check(h.now())
 		}
-	}
+		h.signals.tick()
+	})
 }
 
 func (h *Hub) all() []*Conn {
