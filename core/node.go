@@ -16,16 +16,12 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
-	"github.com/causeway-sync/causeway/internal/cluster/admin"
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/claims"
 	"github.com/causeway-sync/causeway/internal/cluster/erasures"
-	"github.com/causeway-sync/causeway/internal/cluster/gate"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
-	"github.com/causeway-sync/causeway/internal/cluster/ledger"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/cluster/membership"
-	"github.com/causeway-sync/causeway/internal/cluster/regions"
 	"github.com/causeway-sync/causeway/internal/cluster/relay"
 	"github.com/causeway-sync/causeway/internal/cluster/reports"
 	"github.com/causeway-sync/causeway/internal/cluster/wsbridge"
@@ -44,6 +40,8 @@ import (
 
 // Core is a core node. Open it, then Run it.
 type Core struct {
+	identity // empty in a cluster without certificates
+
 	cfg      Config
 	log      *slog.Logger
 	node     *node.Node
@@ -60,19 +58,12 @@ type Core struct {
 	redis    net.Listener   // nil: none
 	sockets  net.Listener   // for edges that come by WebSocket; nil: none
 	access   *front.Access
-	own      *credentials.Set // nil: the cluster has no identities
-	ledger   *ledger.Ledger   // nil likewise, as are the next five
-	seen     *gate.Sightings
-	gate     *gate.Gate
-	admin    *admin.Service
-	relay    *relay.Relay
-	regions  *regions.Service
 	through  func(addr string) string // see [Core.Through]
 	claims   *claims.Judge
 	quotas   *relay.Quotas // of edges
 	erasers  erasers
 	legacy   atomic.Pointer[string] // why this region must not clear sessions in place; see clearing.go
-	reports  *reports.Reports       // likewise
+	reports  *reports.Reports
 	erasures *erasures.Service
 	secrets  *secret.Reader
 	started  time.Time
@@ -342,12 +333,7 @@ func (c *Core) run(ctx context.Context, handOver func(context.Context) error) er
 		{Name: "rollouts", Run: func(ctx context.Context) error { return c.node.Rollouts().Spread(ctx, c.leads) }},
 	}
 	parts = append(parts, c.access.RedisParts(c.cfg.Redis, c.redis)...)
-	if c.own != nil {
-		parts = append(parts, lifecycle.Part{Name: "edges", Run: c.relay.Run},
-			lifecycle.Part{Name: "identities", Run: c.admin.Run}, lifecycle.Part{Name: "records", Run: c.ledger.Run},
-			lifecycle.Part{Name: "nodes", Run: c.admin.WatchNodes}, lifecycle.Part{Name: "regions", Run: c.regions.Run},
-			lifecycle.Part{Name: "erasures everywhere", Run: c.takeEverywhere})
-	}
+	parts = append(parts, c.identityParts()...)
 	if c.sockets != nil {
 		parts = append(parts, lifecycle.Part{Name: "websocket", Run: c.serveWebSocket})
 	}

@@ -15,15 +15,43 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/gate"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
+	"github.com/causeway-sync/causeway/internal/cluster/regions"
 	"github.com/causeway-sync/causeway/internal/cluster/relay"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
-// This file puts together the parts that a core node has only in a cluster with certificates.
+// identity has the parts that a core node has only in a cluster with certificates. Once [Open] has returned, all of
+// them are set, or none is. [Core.identify] and [Core.openGate] set the first four before anything is opened. The others
+// need the open node.
+type identity struct {
+	own     *credentials.Set
+	ledger  *ledger.Ledger // the trust records
+	seen    *gate.Sightings
+	gate    *gate.Gate     // judges connections
+	admin   *admin.Service // answers administrators
+	relay   *relay.Relay   // passes on what edges send
+	regions *regions.Service
+}
+
+// identityParts lists what runs for the [identity].
+func (c *Core) identityParts() []lifecycle.Part {
+	if c.own == nil {
+		return nil
+	}
+	return []lifecycle.Part{
+		{Name: "edges", Run: c.relay.Run},
+		{Name: "identities", Run: c.admin.Run},
+		{Name: "records", Run: c.ledger.Run},
+		{Name: "nodes", Run: c.admin.WatchNodes},
+		{Name: "regions", Run: c.regions.Run},
+		{Name: "erasures everywhere", Run: c.takeEverywhere},
+	}
+}
 
 // identify reads who the node is, if the cluster has identities.
 func (c *Core) identify() error {

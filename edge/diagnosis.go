@@ -21,89 +21,93 @@ const (
 )
 
 // examine takes a core node's request for the status and the log.
-func (e *Edge) examine(request uint64) {
+func (l *coreLink) examine(request uint64) {
 	select {
-	case e.examinations <- request:
+	case l.examinations <- request:
 	default: // the core node tells its caller that no answer came
 	}
 }
 
 // diagnose answers examinations, and reports while the edge is connected but not attached, until ctx ends.
 // Neither needs the disk to take a write.
-func (e *Edge) diagnose(ctx context.Context) error {
+func (l *coreLink) diagnose(ctx context.Context) error {
 	tick := lifecycle.Ticks(ctx, diagnoseEvery)
-	requests, calm := e.examinations, time.Now()
+	requests := l.examinations
+	calm := time.Now()
 	for {
 		var err error
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case request := <-requests:
-			requests, err = nil, e.tellFindings(ctx, request)
+			requests = nil // until the next tick
+			err = l.tellFindings(ctx, request)
 		case <-tick:
-			requests = e.examinations
-			e.absences.hindered(e.link.Failure())
-			if urgent := e.absences.unstored.Swap(false); !e.link.Up() || e.attachedTo() != "" {
+			requests = l.examinations
+			l.absences.hindered(l.conn.Failure())
+			urgent := l.absences.unstored.Swap(false)
+			if !l.conn.Up() || l.attachedTo() != "" {
 				calm = time.Now()
 			} else if urgent || time.Since(calm) >= health.ReportEvery {
-				calm, err = time.Now(), e.tellStalled(ctx)
+				calm = time.Now()
+				err = l.tellStalled(ctx)
 			}
 		}
 		if err != nil && ctx.Err() == nil {
-			e.log.Warn("the core is not told how this node is", slog.Any("error", err))
+			l.log.Warn("the core is not told how this node is", slog.Any("error", err))
 		}
 	}
 }
 
-func (e *Edge) tellStalled(ctx context.Context) error {
-	region := e.regionInUse()
-	report, err := e.currentReport(ctx)
+func (l *coreLink) tellStalled(ctx context.Context) error {
+	region := l.regionInUse()
+	report, err := l.currentReport(ctx)
 	if err != nil {
 		return err
 	}
-	return e.tellDiagnosis(region, report)
+	return l.tellDiagnosis(region, report)
 }
 
-func (e *Edge) tellFindings(ctx context.Context, request uint64) error {
-	region := e.regionInUse()
-	st, err := e.node.Status(ctx)
+func (l *coreLink) tellFindings(ctx context.Context, request uint64) error {
+	region := l.regionInUse()
+	st, err := l.node.Status(ctx)
 	st.Clock.History = nil
 	findings.Scrub(&st)
-	f := service.Findings{Status: st, Log: e.recent.Lines(), SystemTime: time.Now().UTC()}
+	f := service.Findings{Status: st, Log: l.recent.Lines(), SystemTime: time.Now().UTC()}
 	if st.Gossip != nil {
 		f.Members = st.Gossip.Members
 	}
 	if err != nil { // the log matters most when the store cannot be read
 		f.Omitted = []string{"parts of the status, the backlog among them, which cannot be read"}
 	}
-	answer := protocol.NodeReport{Node: e.cfg.Node, Examine: request, Spaces: e.offlineSpaces(&st)}
-	if e.confined(&st) {
-		findings.Confine(&f, e.reaches)
+	answer := protocol.NodeReport{Node: l.cfg.Node, Examine: request, Spaces: l.offlineSpaces(&st)}
+	if l.confined(&st) {
+		findings.Confine(&f, l.reaches)
 	} else if err != nil {
 		f.Omitted[0] += ": " + recentlog.Scrub(err.Error())
 	}
 	if answer.Findings, err = findings.Encode(f); err != nil {
 		return err
 	}
-	return e.tellDiagnosis(region, answer)
+	return l.tellDiagnosis(region, answer)
 }
 
 // tellDiagnosis sends a report, unless the edge has left the region for which it was made.
-func (e *Edge) tellDiagnosis(region string, report protocol.NodeReport) error {
+func (l *coreLink) tellDiagnosis(region string, report protocol.NodeReport) error {
 	data, err := protocol.AppendMessage(nil, report)
-	if err != nil || region != e.regionInUse() {
+	if err != nil || region != l.regionInUse() {
 		return err
 	}
-	return e.link.Publish(trust.DiagnosisSubject(e.cfg.Node), data)
+	return l.conn.Publish(trust.DiagnosisSubject(l.cfg.Node), data)
 }
 
 // confined reports whether the edge may know of a space that the region in use must not hear of.
-func (e *Edge) confined(st *service.Status) bool {
-	r := e.regions
-	if r == nil {
+func (l *coreLink) confined(st *service.Status) bool {
+	if l.identity == nil {
 		return false
 	}
-	return r.at() != r.issuer() && e.own.Rights().Everything() && e.own.Map().Guards(r.at(), r.issuer()) ||
-		slices.ContainsFunc(e.own.Rights().Named(), func(space string) bool { return !e.reaches(space) }) ||
-		slices.ContainsFunc(st.Spaces, func(s service.SpaceStatus) bool { return !e.reaches(s.Space) })
+	r, own := l.identity.regions, l.identity.own
+	return r.at() != r.issuer() && own.Rights().Everything() && own.Map().Guards(r.at(), r.issuer()) ||
+		slices.ContainsFunc(own.Rights().Named(), func(space string) bool { return !l.reaches(space) }) ||
+		slices.ContainsFunc(st.Spaces, func(s service.SpaceStatus) bool { return !l.reaches(s.Space) })
 }

@@ -26,9 +26,9 @@ const (
 )
 
 // loadDismissal reads the statement that an earlier run received. Without it the edge asks again when it is refused.
-func (e *Edge) loadDismissal() {
+func (id *identity) loadDismissal() {
 	var r trust.Record
-	text, err := os.ReadFile(filepath.Join(e.cfg.Data, credentials.Dir, dismissalFile))
+	text, err := os.ReadFile(filepath.Join(id.cfg.Data, credentials.Dir, dismissalFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return
 	}
@@ -36,40 +36,40 @@ func (e *Edge) loadDismissal() {
 		err = json.Unmarshal(text, &r)
 	}
 	if err != nil {
-		e.log.Warn("the statement that this node was revoked cannot be read", slog.Any("error", err))
+		id.log.Warn("the statement that this node was revoked cannot be read", slog.Any("error", err))
 		return
 	}
-	e.dismissal.Store(&r)
-	e.applyDismissal()
+	id.dismissal.Store(&r)
+	id.applyDismissal()
 }
 
 // applyDismissal has the node refuse writes while the statement is valid. It ceases to be valid if its signer turns out
 // to be a revoked core node.
-func (e *Edge) applyDismissal() {
-	if r := e.dismissal.Load(); r != nil {
-		e.news.records.Read(func(b *trust.Ledger) { e.node.SetRevoked(b.CheckDismissal(*r, e.own.Certificate()) == nil) })
+func (id *identity) applyDismissal() {
+	if r := id.dismissal.Load(); r != nil {
+		id.news.records.Read(func(b *trust.Ledger) { id.node.SetRevoked(b.CheckDismissal(*r, id.own.Certificate()) == nil) })
 	}
 }
 
 // runDismissal asks core nodes that refuse the edge whether it is out for good, until ctx ends or the edge is
 // ordered to erase its data. A refusal alone proves nothing: the core node may be starting, or lack records.
-func (e *Edge) runDismissal(ctx context.Context) error {
+func (id *identity) runDismissal(ctx context.Context) error {
 	for pause := dismissalPause; ; pause = min(2*pause, dismissalLongest) {
 		var addr string
 		waited := time.Now()
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case addr = <-e.link.Refusals():
+		case addr = <-id.link.conn.Refusals():
 		}
 		if time.Since(waited) > dismissalLongest { // the earlier refusals have ended
 			pause = dismissalPause
 		}
 		// Also an edge that knows of its revocation asks: an order to erase may follow.
-		if err := e.askDismissal(ctx, addr); err != nil && ctx.Err() == nil {
-			e.log.Debug("not heard whether this node was revoked", slog.Any("error", err)) // earlier versions do not answer
+		if err := id.askDismissal(ctx, addr); err != nil && ctx.Err() == nil {
+			id.log.Debug("not heard whether this node was revoked", slog.Any("error", err)) // earlier versions do not answer
 		}
-		if e.order != nil {
+		if id.order != nil {
 			return nil // Run destroys the data when all parts have ended
 		}
 		if err := lifecycle.Sleep(ctx, pause); err != nil {
@@ -78,33 +78,33 @@ func (e *Edge) runDismissal(ctx context.Context) error {
 	}
 }
 
-func (e *Edge) askDismissal(ctx context.Context, addr string) error {
-	told, err := link.AskDismissal(ctx, addr, e.own, e.proxy, trust.DismissalAsk)
+func (id *identity) askDismissal(ctx context.Context, addr string) error {
+	told, err := link.AskDismissal(ctx, addr, id.own, id.link.proxy, trust.DismissalAsk)
 	if err != nil || told.Dismissal == nil {
 		return err
 	}
-	e.news.records.Read(func(b *trust.Ledger) { err = b.CheckDismissal(*told.Dismissal, e.own.Certificate()) })
+	id.news.records.Read(func(b *trust.Ledger) { err = b.CheckDismissal(*told.Dismissal, id.own.Certificate()) })
 	if err != nil {
 		return err
 	}
 	if told.Dismissal.OrdersErasure() {
-		e.order = told.Dismissal
-		e.log.Warn("the node was revoked with the order to erase its data: it stops, and destroys the data")
-		if err := keepOrder(e.cfg.Data, e.order); err != nil {
-			e.log.Warn("a crash would interrupt the destruction of the data", slog.Any("error", err))
+		id.order = told.Dismissal
+		id.log.Warn("the node was revoked with the order to erase its data: it stops, and destroys the data")
+		if err := keepOrder(id.cfg.Data, id.order); err != nil {
+			id.log.Warn("a crash would interrupt the destruction of the data", slog.Any("error", err))
 		}
 	}
-	if e.order != nil || e.node.Revoked() {
+	if id.order != nil || id.node.Revoked() {
 		return nil
 	}
 	text, err := json.Marshal(told.Dismissal)
 	if err == nil {
-		err = credentials.WriteFile(filepath.Join(e.cfg.Data, credentials.Dir), dismissalFile, text)
+		err = credentials.WriteFile(filepath.Join(id.cfg.Data, credentials.Dir), dismissalFile, text)
 	}
 	if err != nil {
-		e.log.Warn("after a restart this revoked node takes writes until it reaches a core node", slog.Any("error", err))
+		id.log.Warn("after a restart this revoked node takes writes until it reaches a core node", slog.Any("error", err))
 	}
-	e.dismissal.Store(told.Dismissal)
-	e.applyDismissal()
+	id.dismissal.Store(told.Dismissal)
+	id.applyDismissal()
 	return nil
 }

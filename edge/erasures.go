@@ -68,45 +68,38 @@ func (s *statements) take(region string) []erasure.Note {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	statement := s.unsent
-	if s.unsent = nil; region != s.region {
+	s.unsent = nil
+	if region != s.region {
 		statement = nil
 	}
 	s.note.Number++
 	return s.note.With(statement)
 }
 
-// regionInUse is empty in a cluster without certificates.
-func (e *Edge) regionInUse() string {
-	if e.regions == nil {
-		return ""
-	}
-	return e.regions.at()
-}
-
 // watchErasures keeps the statement up to date until ctx ends.
-func (e *Edge) watchErasures(ctx context.Context) error {
-	w := erasureWatch{Edge: e}
+func (l *coreLink) watchErasures(ctx context.Context) error {
+	w := erasureWatch{coreLink: l}
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-e.statements.attached:
+		case <-l.statements.attached:
 		case <-lifecycle.After(ctx, statementEvery):
 		}
-		if e.attachedTo() == "" || time.Now().Before(w.nextSend) {
+		if l.attachedTo() == "" || time.Now().Before(w.nextSend) {
 			continue
 		}
 		if err := w.look(ctx); err != nil && ctx.Err() == nil {
-			e.log.Warn("the core is not told which erasures this node has finished", slog.Any("error", err))
-			w = erasureWatch{Edge: e, nextSend: time.Now().Add(health.ReportEvery)}
-			e.statements.set(nil, 0, "") // what it was told may no longer be true
+			l.log.Warn("the core is not told which erasures this node has finished", slog.Any("error", err))
+			w = erasureWatch{coreLink: l, nextSend: time.Now().Add(health.ReportEvery)}
+			l.statements.set(nil, 0, "") // what it was told may no longer be true
 		}
 	}
 }
 
-// erasureWatch is the state of [Edge.watchErasures].
+// erasureWatch is the state of [coreLink.watchErasures].
 type erasureWatch struct {
-	*Edge
+	*coreLink
 	finished            map[string]erasure.Marks
 	commits, attachment uint64 // at the last look
 	nextRead, nextSend  time.Time

@@ -1,87 +1,144 @@
 package edge
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
-	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
-	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
-// identify reads who the edge is, if it has joined a cluster with identities. What came with
-// the invitation takes the place of what the configuration leaves as it is by default.
-func (e *Edge) identify() error {
-	own, err := credentials.Load(e.cfg.Data)
-	if errors.Is(err, credentials.ErrNone) {
-		if i := slices.IndexFunc(e.cfg.Core, link.IsWebSocket); i >= 0 {
-			return &config.FieldError{Path: fmt.Sprintf("core[%d]", i), Got: fmt.Sprintf("%q", e.cfg.Core[i]),
-				Rule: "nats://HOST:PORT until the edge has joined a cluster: WebSocket needs the cluster's certificates"}
-		}
-		return nil
-	}
-	switch {
-	case err != nil:
-		return err
-	case own.Who.Role != peers.Edge:
-		return fmt.Errorf("%s is the directory of a core node", e.cfg.Data)
-	case own.Who.Name != e.cfg.Node:
-		return &origins.OtherNodeError{Kept: own.Who.Name, Wanted: e.cfg.Node}
-	}
-	if err := own.CheckStore(e.cfg.Data); err != nil {
-		return err
-	}
-	records, err := own.OpenRecords(e.cfg.Data, func(err error) { e.log.Warn("record of a node not read", slog.Any("error", err)) })
-	if err != nil {
-		return err
-	}
-	e.own, e.news = own, &news{records: records, log: e.log, due: lifecycle.NewBell()}
-	e.retired, e.withdrawal.offered = make(chan struct{}), lifecycle.NewBell()
-	usual := DefaultConfig()
-	e.cfg.ClusterName = own.ClusterName(e.cfg.ClusterName, usual.ClusterName)
-	if e.learnsCores = slices.Equal(e.cfg.Core, usual.Core); e.learnsCores {
-		if cores := e.knownCores(); len(cores) > 0 {
-			e.cfg.Core = cores
-		}
-	}
-	if slices.Equal(e.cfg.Spaces, usual.Spaces) {
-		e.cfg.Spaces, e.follows = nil, true
-		for _, g := range own.Who.Spaces {
-			e.cfg.Spaces = append(e.cfg.Spaces, g.Space)
-		}
-	}
-	e.regions = newRegions(e)
-	if err := e.loadWithdrawn(); err != nil {
-		return err
-	}
-	return within(own.Who, e.cfg.Spaces, e.givenUp())
+// identity is who an edge is in a cluster with certificates, and what follows from that: its rights, what it knows of
+// the other nodes, its region, and how it leaves the cluster. An edge that has not joined such a cluster has none.
+//
+// [loadIdentity] makes it. If the edge has a core, [coreLink.open] calls [identity.useLink]. [Edge.Run] runs its parts.
+type identity struct {
+	*basics
+	link *coreLink // nil at an edge without a core, which only serves its clients
+
+	own        *credentials.Set
+	news       *news
+	regions    *regions
+	withdrawal withdrawal
+
+	follows     bool // the edge carries the spaces that its certificate names, since its configuration names none
+	learnsCores bool // the edge dials the core nodes that it hears of, since its configuration names none
+
+	retired   chan struct{}                // closed when the edge learns that it was retired
+	dismissal atomic.Pointer[trust.Record] // says that the edge was revoked, or nil
+	order     *trust.Record                // to erase the data, or nil. Owned by runDismissal until all parts have ended
 }
 
-// keepMembership notes the cluster of the store, for a later join. Until then the store counts as that of a trial.
-func (e *Edge) keepMembership() {
-	if err := credentials.KeepMembership(e.cfg.Data, e.cfg.Node, e.cfg.ClusterName, e.own); err != nil {
-		e.log.Warn("the cluster of the data directory is not noted", slog.Any("error", err))
+// loadIdentity reads who the edge is. It returns nil if the edge has not joined a cluster with certificates.
+// What came with the invitation replaces the defaults of the configuration.
+func loadIdentity(b *basics) (*identity, error) {
+	own, err := credentials.Load(b.cfg.Data)
+	switch {
+	case errors.Is(err, credentials.ErrNone):
+		return nil, refuseWebSocket(b.cfg.Core)
+	case err != nil:
+		return nil, err
+	case own.Who.Role != peers.Edge:
+		return nil, fmt.Errorf("%s is the directory of a core node", b.cfg.Data)
+	case own.Who.Name != b.cfg.Node:
+		return nil, &origins.OtherNodeError{Kept: own.Who.Name, Wanted: b.cfg.Node}
+	}
+	if err := own.CheckStore(b.cfg.Data); err != nil {
+		return nil, err
+	}
+	unread := func(err error) { b.log.Warn("record of a node not read", slog.Any("error", err)) }
+	records, err := own.OpenRecords(b.cfg.Data, unread)
+	if err != nil {
+		return nil, err
+	}
+	id := &identity{
+		basics:     b,
+		own:        own,
+		news:       &news{records: records, log: b.log, due: lifecycle.NewBell()},
+		withdrawal: withdrawal{offered: lifecycle.NewBell()},
+		retired:    make(chan struct{}),
+	}
+	id.replaceDefaults()
+	id.regions = newRegions(id)
+	if err := id.loadWithdrawn(); err != nil {
+		return nil, err
+	}
+	return id, within(own.Who, b.cfg.Spaces, id.givenUp())
+}
+
+// refuseWebSocket returns an error if an edge without a certificate is to reach a core node by WebSocket.
+func refuseWebSocket(cores []string) error {
+	i := slices.IndexFunc(cores, link.IsWebSocket)
+	if i < 0 {
+		return nil
+	}
+	return &config.FieldError{Path: fmt.Sprintf("core[%d]", i), Got: fmt.Sprintf("%q", cores[i]),
+		Rule: "nats://HOST:PORT until the edge has joined a cluster: WebSocket needs the cluster's certificates"}
+}
+
+// replaceDefaults takes the cluster's name, the core nodes and the spaces from the invitation, where the configuration
+// has its defaults.
+func (id *identity) replaceDefaults() {
+	usual := DefaultConfig()
+	id.cfg.ClusterName = id.own.ClusterName(id.cfg.ClusterName, usual.ClusterName)
+	id.learnsCores = slices.Equal(id.cfg.Core, usual.Core)
+	if cores := id.knownCores(); id.learnsCores && len(cores) > 0 {
+		id.cfg.Core = cores
+	}
+	id.follows = slices.Equal(id.cfg.Spaces, usual.Spaces)
+	if id.follows {
+		id.cfg.Spaces = nil
+		for _, g := range id.own.Who.Spaces {
+			id.cfg.Spaces = append(id.cfg.Spaces, g.Space)
+		}
+	}
+}
+
+// useLink has the trust records and revocations exchanged over a link.
+func (id *identity) useLink(l *coreLink) {
+	id.link = l
+	id.news.ask = l.conn.Request
+	id.news.moved = id.recordsMoved
+	id.news.certified = id.offered
+	id.access.ExchangeTrust(id.news)
+	id.access.PassRevocations(func(ctx context.Context, ask []byte) ([]byte, error) {
+		return l.conn.Request(ctx, trust.RevokeSubject, ask)
+	})
+	id.recordsMoved() // since the last run
+}
+
+// parts lists what runs for the identity. All of it talks to the core.
+func (id *identity) parts() []lifecycle.Part {
+	if id.link == nil {
+		return nil
+	}
+	return []lifecycle.Part{
+		{Name: "news", Run: id.news.Run},
+		{Name: "web certificate", Run: id.runWeb},
+		{Name: "retirement", Run: id.runRetired},
+		{Name: "dismissal", Run: id.runDismissal},
+		{Name: "regions", Run: id.regions.Run},
+		{Name: "withdrawal", Run: id.runWithdrawal},
 	}
 }
 
 // knownCores gives the URLs of the invitation and of the core nodes of its region. The
 // invitation's stay, because they may be the only way to the core: a public address, or a server in
 // front of it.
-func (e *Edge) knownCores() []string {
+func (id *identity) knownCores() []string {
 	var told, urls []string
-	e.news.records.Read(func(b *trust.Ledger) { told = b.Addresses(e.own.Who.Region) })
-	for _, addr := range slices.Concat(e.own.Settings.Cores, told) {
+	id.news.records.Read(func(b *trust.Ledger) { told = b.Addresses(id.own.Who.Region) })
+	for _, addr := range slices.Concat(id.own.Settings.Cores, told) {
 		if url := link.URL(addr); !slices.Contains(urls, url) {
 			urls = append(urls, url)
 		}
@@ -90,22 +147,22 @@ func (e *Edge) knownCores() []string {
 }
 
 // coresOf gives the URLs of a region. In the region that invited it, an edge whose configuration names core nodes dials only these.
-func (e *Edge) coresOf(name string) (urls []string) {
+func (id *identity) coresOf(name string) (urls []string) {
 	switch {
-	case name == e.own.Who.Region && e.learnsCores:
-		return e.knownCores()
-	case name == e.own.Who.Region:
-		return e.cfg.Core
+	case name == id.own.Who.Region && id.learnsCores:
+		return id.knownCores()
+	case name == id.own.Who.Region:
+		return id.cfg.Core
 	}
-	e.news.records.Read(func(b *trust.Ledger) { urls = b.Addresses(name) })
+	id.news.records.Read(func(b *trust.Ledger) { urls = b.Addresses(name) })
 	for i, addr := range urls {
-		if e.pilot.Through != nil {
-			addr = e.pilot.Through(addr)
+		if id.link.pilot.Through != nil {
+			addr = id.link.pilot.Through(addr)
 		}
 		urls[i] = link.URL(addr)
 	}
-	for _, url := range e.cfg.Core {
-		if is, _ := e.regions.found.Load(url); is == name && !slices.Contains(urls, url) {
+	for _, url := range id.cfg.Core {
+		if is, _ := id.regions.found.Load(url); is == name && !slices.Contains(urls, url) {
 			urls = append(urls, url)
 		}
 	}
@@ -113,11 +170,11 @@ func (e *Edge) coresOf(name string) (urls []string) {
 }
 
 // followCores gives the link the core nodes that the region in use has by now.
-func (e *Edge) followCores() {
-	if e.pilot != nil {
-		e.pilot.SetFixed(e.coresOf(e.regions.at()))
+func (id *identity) followCores() {
+	if id.link.pilot != nil { // else the link is still being opened
+		id.link.pilot.SetFixed(id.coresOf(id.regions.at()))
 	}
-	e.regions.changed()
+	id.regions.changed()
 }
 
 // within checks that the certificate names all spaces that are to be carried, apart from those that were withdrawn.
@@ -132,99 +189,40 @@ func within(who trust.Identity, spaces, givenUp []string) error {
 	return errors.Join(errs...)
 }
 
-// rights gives those of the edge's certificate; nil: everything.
-func (e *Edge) rights() func() trust.Identity {
-	if e.own == nil {
-		return nil
-	}
-	return e.own.Rights
-}
-
-// carried gives the spaces that the configuration has the edge carry, sorted, and whether it
-// carries all. Default is among them, unless the edge has a certificate that does not name it.
-func (e *Edge) carried() (names []string, everything bool) {
-	names = slices.DeleteFunc(slices.Clone(e.cfg.Spaces), func(s string) bool { return s == node.AllSpaces })
-	if e.own == nil || e.own.Who.Reads("default") {
-		names = append(names, "default")
-	}
-	slices.Sort(names)
-	return slices.Compact(names), slices.Contains(e.cfg.Spaces, node.AllSpaces)
-}
-
-// opListeners has the subscriptions at which other nodes ask for ops whose records are damaged there.
-type opListeners struct {
-	mu     sync.Mutex
-	cancel map[string]func() // by subject
-}
-
-// asked lists the subjects for [opListeners] that the edge's rights allow.
-func (e *Edge) asked() (subjects []string) {
-	if e.own == nil {
-		return []string{protocol.OpAskSubject}
-	}
-	for _, g := range e.own.Rights().Spaces {
-		subjects = append(subjects, trust.OpAskSubject(g.Space))
-	}
-	return subjects
-}
-
-// listenForOps subscribes to these subjects, and to no others.
-func (e *Edge) listenForOps(subjects []string) error {
-	l := &e.opListeners
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for subject, cancel := range l.cancel {
-		if !slices.Contains(subjects, subject) {
-			cancel()
-			delete(l.cancel, subject)
-		}
-	}
-	for _, subject := range subjects {
-		if l.cancel[subject] == nil {
-			cancel, err := e.link.Subscribe(subject, e.answerOp)
-			if err != nil {
-				return fmt.Errorf("listen on %s: %w", subject, err)
-			}
-			session.Assign(&l.cancel, subject, cancel)
-		}
-	}
-	return nil
-}
-
 // certified takes a certificate with other rights, by which the edge lives from now on. The lock of [withdrawal] is held.
-func (e *Edge) certified(certificate, issuer []byte) error {
-	before := e.own.Rights()
-	if err := e.own.Renew(e.cfg.Data, certificate, issuer); err != nil {
+func (id *identity) certified(certificate, issuer []byte) error {
+	before := id.own.Rights()
+	if err := id.own.Renew(id.cfg.Data, certificate, issuer); err != nil {
 		return err
 	}
-	e.withdrawal.offer.Store(nil)
-	e.node.CloseSpaces(nil)
-	if e.near != nil {
-		e.near.renewed.Store(new(time.Now()))
+	id.withdrawal.offer.Store(nil)
+	id.node.CloseSpaces(nil)
+	if id.link.near != nil {
+		id.link.near.renewed.Store(new(time.Now()))
 	}
-	who := e.own.Rights()
-	e.regions.changed()
-	e.log.Info("the node's spaces have changed", slog.String("spaces", trust.FormatGrants(who.Spaces)))
-	e.link.Renew() // first: on the connection of before it may not listen to what is new
-	if err := e.listenForOps(e.asked()); err != nil {
-		e.log.Warn("other nodes cannot ask for ops", slog.Any("error", err))
+	who := id.own.Rights()
+	id.regions.changed()
+	id.log.Info("the node's spaces have changed", slog.String("spaces", trust.FormatGrants(who.Spaces)))
+	id.link.conn.Renew() // first: on the connection of before it may not listen to what is new
+	if err := id.link.listenForOps(id.link.opSubjects()); err != nil {
+		id.log.Warn("other nodes cannot ask for ops", slog.Any("error", err))
 	}
 	for _, g := range who.Spaces {
-		if e.follows && !before.Reads(g.Space) && !slices.Contains(e.cfg.Spaces, g.Space) {
-			e.carry(g.Space)
+		if id.follows && !before.Reads(g.Space) && !slices.Contains(id.cfg.Spaces, g.Space) {
+			id.carry(g.Space)
 		}
 	}
 	return nil
 }
 
 // carry has the edge carry a space that its certificate did not name at the start.
-func (e *Edge) carry(space string) {
+func (id *identity) carry(space string) {
 	here := false
 	var err error
 	if space != trust.Every {
-		here, err = e.node.Carry(space)
+		here, err = id.node.Carry(space)
 	}
 	if !here {
-		e.log.Warn("space is carried for who uses it, and for good after a restart", slog.String("space", space), slog.Any("error", err))
+		id.log.Warn("space is carried for who uses it, and for good after a restart", slog.String("space", space), slog.Any("error", err))
 	}
 }

@@ -35,7 +35,7 @@ func TestOutageIsTold(t *testing.T) {
 	t.Parallel()
 	var lines strings.Builder
 	log := slog.New(slog.NewTextHandler(&lines, nil))
-	e := &Edge{}
+	e := &coreLink{}
 	night := time.Date(2026, 12, 20, 2, 0, 0, 0, time.UTC)
 	tellAttached(log, protocol.AttachGranted{Core: "core-1"}, e.lostAt(time.Time{}), night)
 	if strings.Contains(lines.String(), "without=") {

@@ -35,7 +35,7 @@ type near struct {
 	access *front.Access
 	log    *slog.Logger
 
-	attachedTo func() string             // see [Edge.attachedTo]; set before Run
+	attachedTo func() string             // see [coreLink.attachedTo]; set before Run
 	heardAlone atomic.Pointer[time.Time] // when a neighbour last said that it has no core
 	renewed    atomic.Pointer[time.Time] // when this edge last got another certificate
 

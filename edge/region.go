@@ -27,7 +27,7 @@ import (
 
 // regions keeps the link of an edge with a certificate in the region that a [region.Chooser] picks. It implements [node.Regions].
 type regions struct {
-	e     *Edge
+	id    *identity
 	use   atomic.Pointer[regionInUse]
 	moved chan struct{} // has a value when the records or the edge's rights have changed; closed by nobody
 
@@ -50,9 +50,9 @@ type regionInUse struct {
 // refreshEvery is the longest pause between two visits to the region of a space that the usual region does not serve.
 const refreshEvery = time.Minute
 
-func newRegions(e *Edge) *regions {
-	r := &regions{e: e, moved: make(chan struct{}, 1)}
-	r.chooser.At, r.chooser.Refresh = r.usual(), min(e.cfg.Privacy.Within()/4, refreshEvery)
+func newRegions(id *identity) *regions {
+	r := &regions{id: id, moved: make(chan struct{}, 1)}
+	r.chooser.At, r.chooser.Refresh = r.usual(), min(id.cfg.Privacy.Within()/4, refreshEvery)
 	r.use.Store(&regionInUse{name: r.chooser.At})
 	return r
 }
@@ -69,31 +69,31 @@ func (r *regions) takes(is string) error {
 	return credentials.InRegion(wanted)(is)
 }
 
-func (r *regions) issuer() string { return r.e.own.Rights().Region }
+func (r *regions) issuer() string { return r.id.own.Rights().Region }
 
 // named lists the spaces that the edge has by name, and that it serves wherever they are placed.
 func (r *regions) named() []string {
-	who := r.e.own.Rights()
+	who := r.id.own.Rights()
 	if !who.Everything() {
 		return who.Named()
 	}
-	return slices.DeleteFunc(slices.Concat(who.Named(), r.e.cfg.Spaces), func(s string) bool { return s == trust.Every })
+	return slices.DeleteFunc(slices.Concat(who.Named(), r.id.cfg.Spaces), func(s string) bool { return s == trust.Every })
 }
 
 func (r *regions) usual() string {
-	usual, _ := r.e.own.Map().Usual(r.issuer(), r.named())
+	usual, _ := r.id.own.Map().Usual(r.issuer(), r.named())
 	return usual
 }
 
 func (r *regions) Serves(space string) error {
-	placed := r.e.own.Map()
+	placed := r.id.own.Map()
 	if placed == nil || placed.ServedByEdge(r.issuer(), r.named(), space) {
 		return nil
 	}
-	return r.e.own.Elsewhere(r.usual(), space)
+	return r.id.own.Elsewhere(r.usual(), space)
 }
 
-func (r *regions) Reaches(space string) bool { return r.e.own.Map().Admits(r.at(), r.issuer(), space) }
+func (r *regions) Reaches(space string) bool { return r.id.own.Map().Admits(r.at(), r.issuer(), space) }
 
 // Partners is for core nodes.
 func (r *regions) Partners(string) completeness.Partners { return completeness.Partners{} }
@@ -102,19 +102,19 @@ func (r *regions) Partners(string) completeness.Partners { return completeness.P
 func (r *regions) Unserved() []string { return nil }
 
 func (r *regions) Remote(ctx context.Context, ask writes.RemoteAsk) (fallback string) {
-	if len(r.e.own.Map().Partners("", ask.Space)) < 2 {
+	if len(r.id.own.Map().Partners("", ask.Space)) < 2 {
 		return writes.OneRegion
 	}
 	var told writes.RemoteTold
 	data, err := json.Marshal(ask)
 	if err == nil {
-		data, err = r.e.link.Request(ctx, trust.RemoteSubject, data)
+		data, err = r.id.link.conn.Request(ctx, trust.RemoteSubject, data)
 	}
 	if err == nil {
 		err = json.Unmarshal(data, &told)
 	}
 	if err != nil || !told.Held {
-		r.e.log.Debug("no second region has confirmed a write", slog.Any("error", err))
+		r.id.log.Debug("no second region has confirmed a write", slog.Any("error", err))
 		return cmp.Or(told.Fallback, writes.RemoteTimeout)
 	}
 	return ""
@@ -136,19 +136,19 @@ func (r *regions) changed() {
 
 // follow tells the link and the sync what the edge may use in its region.
 func (r *regions) follow(ctx context.Context) {
-	placed, rights := r.e.own.Map(), r.e.own.Rights()
+	placed, rights := r.id.own.Map(), r.id.own.Rights()
 	changed := !slices.Equal(rights.Spaces, r.grants)
 	r.grants = rights.Spaces
 	in := protocol.InRegion{Admits: func(string) bool { return true }}
 	if placed != nil {
-		r.e.link.Confine(r.e.own.Rights().In(placed, r.chooser.At))
+		r.id.link.conn.Confine(r.id.own.Rights().In(placed, r.chooser.At))
 		changed = changed || placed != r.told || r.chooser.Issuer != r.issuer()
 		r.told, r.chooser.Issuer = placed, r.issuer()
 		in = uplink.InRegion(placed, r.chooser.At, r.issuer())
 	}
 	if changed { // the store may have other spaces: withdrawn ones, and those of a trial
 		admits := func(space string) bool { return in.Admits(space) && rights.Reads(space) }
-		r.e.sync.Input(ctx, protocol.InRegion{Name: in.Name, Admits: admits})
+		r.id.link.sync.Input(ctx, protocol.InRegion{Name: in.Name, Admits: admits})
 	}
 }
 
@@ -166,7 +166,8 @@ func (r *regions) Run(ctx context.Context) error {
 			r.follow(ctx)
 		case <-tick:
 		}
-		if r.survey(ctx); r.told == nil {
+		r.survey(ctx)
+		if r.told == nil {
 			continue
 		}
 		if asked := r.chooser.Probes(r.situation()); len(asked) > 0 {
@@ -186,7 +187,7 @@ func (r *regions) Run(ctx context.Context) error {
 // survey asks the addresses that the edge was given for the placement, while the edge has no core. An operator may have given it
 // the address of a region that it has never heard of.
 func (r *regions) survey(ctx context.Context) {
-	if r.e.attachedTo() != "" {
+	if r.id.link.attachedTo() != "" {
 		r.strayed.Store(false)
 		return
 	}
@@ -196,41 +197,41 @@ func (r *regions) survey(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, region.ProbeWait)
 	defer cancel()
 	var asking sync.WaitGroup
-	for _, url := range r.e.cfg.Core {
+	for _, url := range r.id.cfg.Core {
 		asking.Go(func() {
 			note := func(is string) error { r.found.Store(url, is); return nil }
 			if _, err := r.askReady(ctx, note, url); err != nil {
-				r.e.log.Debug("a core node does not tell the placement", slog.String("address", url), slog.Any("error", err))
+				r.id.log.Debug("a core node does not tell the placement", slog.String("address", url), slog.Any("error", err))
 			}
 		})
 	}
 	asking.Wait()
 	r.surveyed = time.Now()
-	r.e.followCores()
+	r.id.followCores()
 }
 
 func (r *regions) situation() region.Situation {
-	s := region.Situation{Map: r.e.own.Map(), Now: time.Since(r.e.started), Spaces: r.named(), Roams: r.e.own.Rights().Everything()}
-	r.e.sync.Situation(&s)
-	s.Unsent = append(s.Unsent, r.e.node.Files().SpacesWaiting()...)
+	s := region.Situation{Map: r.id.own.Map(), Now: time.Since(r.id.started), Spaces: r.named(), Roams: r.id.own.Rights().Everything()}
+	r.id.link.sync.Situation(&s)
+	s.Unsent = append(s.Unsent, r.id.node.Files().SpacesWaiting()...)
 	return s
 }
 
 // change moves the link to the chosen region. No connection exists while the spaces that the link may name are changed.
 func (r *regions) change(ctx context.Context) error {
-	r.e.log.Warn("the edge changes its region", slog.String("from", r.at()), slog.String("to", r.chooser.At),
+	r.id.log.Warn("the edge changes its region", slog.String("from", r.at()), slog.String("to", r.chooser.At),
 		slog.Bool("failover", r.chooser.FailedOver()))
 	r.use.Store(&regionInUse{})
-	if err := r.e.link.Reconnect(r.e.own.Rights().In(r.e.own.Map(), r.chooser.At)); err != nil {
+	if err := r.id.link.conn.Reconnect(r.id.own.Rights().In(r.id.own.Map(), r.chooser.At)); err != nil {
 		return err
 	}
 	r.told = nil
 	r.follow(ctx)
 	r.use.Store(&regionInUse{r.chooser.At, r.chooser.FailedOver(), time.Now().UTC()})
-	r.e.link.SetServers(r.e.coresOf(r.chooser.At))
-	r.e.followCores()
-	r.e.link.Hurry()
-	r.e.node.Inventory().Refill() // the region may lack files and trust records that the edge has
+	r.id.link.conn.SetServers(r.id.coresOf(r.chooser.At))
+	r.id.followCores()
+	r.id.link.conn.Hurry()
+	r.id.node.Inventory().Refill() // the region may lack files and trust records that the edge has
 	return nil
 }
 
@@ -241,11 +242,11 @@ func (r *regions) probe(ctx context.Context, names []string) (ready, restored []
 	for _, name := range names {
 		ctx, enough := context.WithTimeout(ctx, region.ProbeWait)
 		defer enough()
-		for _, url := range r.e.coresOf(name) {
+		for _, url := range r.id.coresOf(name) {
 			asking.Go(func() {
 				told, err := r.askReady(ctx, credentials.InRegion(name), url)
 				if err != nil || !told.Ready {
-					r.e.log.Debug("a core node is not ready", slog.String("region", name), slog.Any("error", err))
+					r.id.log.Debug("a core node is not ready", slog.String("region", name), slog.Any("error", err))
 					return
 				}
 				enough()
@@ -263,39 +264,40 @@ func (r *regions) probe(ctx context.Context, names []string) (ready, restored []
 }
 
 func (r *regions) askReady(ctx context.Context, takes func(region string) error, url string) (told trust.ReadyTold, err error) {
-	e := r.e
+	id := r.id
 	var ask trust.NewsAsk
-	e.news.records.Read(func(b *trust.Ledger) { ask = b.Ask() })
+	id.news.records.Read(func(b *trust.Ledger) { ask = b.Ask() })
 	data, err := json.Marshal(ask)
 	if err != nil {
 		return told, err
 	}
-	data, err = link.Ask(ctx, link.Question{Addr: url, TLS: e.own.ToRegion(takes), Proxy: e.proxy,
-		Token: trust.RegionsToken, Inbox: trust.Inbox(e.cfg.Node), Data: data,
-		Subject: func(core string) string { return trust.ViaSubject(core, e.cfg.Node, trust.ReadySubject) }})
-	e.link.Asked(url, err) // a revoked edge may reach no other region than this one
+	data, err = link.Ask(ctx, link.Question{Addr: url, TLS: id.own.ToRegion(takes), Proxy: id.link.proxy,
+		Token: trust.RegionsToken, Inbox: trust.Inbox(id.cfg.Node), Data: data,
+		Subject: func(core string) string { return trust.ViaSubject(core, id.cfg.Node, trust.ReadySubject) }})
+	id.link.conn.Asked(url, err) // a revoked edge may reach no other region than this one
 	if err == nil {
 		err = json.Unmarshal(data, &told)
 	}
 	if err == nil && told.Map != nil {
-		_, err = e.news.records.Add(told.Maps()...)
-		e.recordsMoved()
+		_, err = id.news.records.Add(told.Maps()...)
+		id.recordsMoved()
 	}
 	return told, err
 }
 
 // report adds the region to the edge's status.
 func (r *regions) report(st *service.Status) {
-	placed, use := r.e.own.Map(), r.use.Load()
+	placed, use := r.id.own.Map(), r.use.Load()
 	if placed == nil {
 		return
 	}
-	if st.Region = use.name; use.failedOver {
+	st.Region = use.name
+	if use.failedOver {
 		st.Degraded = append(st.Degraded, service.Degradation{Name: "failed_over", Since: use.since,
 			Detail: fmt.Sprintf("the edge uses region %s until %s has been ready for a minute", use.name, r.usual())})
 	}
 	if moved := slices.DeleteFunc(r.named(), func(space string) bool { return placed.Admits(r.usual(), r.issuer(), space) }); len(moved) > 0 {
-		st.Degraded = append(st.Degraded, service.Degradation{Name: "space_moved", Since: r.e.started.UTC(),
+		st.Degraded = append(st.Degraded, service.Degradation{Name: "space_moved", Since: r.id.started.UTC(),
 			Detail: fmt.Sprintf("region %s does not serve %s to this edge; such a space syncs only during visits to its region, if there is one",
 				r.usual(), strings.Join(moved, ", "))})
 	}

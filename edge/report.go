@@ -16,10 +16,10 @@ import (
 )
 
 // tellCore tells the core nodes how this node is, until ctx ends.
-func (e *Edge) tellCore(ctx context.Context) error {
+func (l *coreLink) tellCore(ctx context.Context) error {
 	var reports health.Reports
 	var pace health.Pace
-	noted := e.own != nil // with a certificate, the start has noted the cluster
+	noted := l.identity != nil // with a certificate, the start has noted the cluster
 	next := lifecycle.After(ctx, time.Second)
 	for {
 		extra := false // beside those of the timer
@@ -27,21 +27,21 @@ func (e *Edge) tellCore(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-next:
-		case <-e.node.Rollouts().Moved():
-		case <-e.statements.due:
+		case <-l.node.Rollouts().Moved():
+		case <-l.statements.due:
 			reports, extra = health.Reports{}, true
 		}
-		core, begun := e.attachedTo(), time.Now()
+		core, begun := l.attachedTo(), time.Now()
 		if core == "" {
 			next = lifecycle.After(ctx, time.Second)
 			continue
 		}
 		if !noted {
-			e.keepMembership()
+			l.keepMembership(nil)
 			noted = true
 		}
-		if err := e.tellReport(ctx, core, &reports); err != nil && ctx.Err() == nil {
-			e.log.Warn("the core is not told how this node is", slog.Any("error", err))
+		if err := l.tellReport(ctx, core, &reports); err != nil && ctx.Err() == nil {
+			l.log.Warn("the core is not told how this node is", slog.Any("error", err))
 		}
 		if !extra {
 			next = time.After(max(health.ReportEvery, pace.Pause(time.Since(begun))))
@@ -50,34 +50,34 @@ func (e *Edge) tellCore(ctx context.Context) error {
 }
 
 // currentReport says how the edge is, as far as the region in use may know.
-func (e *Edge) currentReport(ctx context.Context) (protocol.NodeReport, error) {
-	st, err := e.node.Status(service.WithBrief(ctx))
+func (l *coreLink) currentReport(ctx context.Context) (protocol.NodeReport, error) {
+	st, err := l.node.Status(service.WithBrief(ctx))
 	if err != nil {
 		return protocol.NodeReport{}, err
 	}
 	findings.Scrub(&st)
-	if e.confined(&st) {
+	if l.confined(&st) {
 		findings.ConfineModes(st.Degraded)
 	}
-	report := reportOf(&st, e.cfg.Site)
-	report.Spaces, report.Behind = e.offlineSpaces(&st), e.node.Behind("")
-	report.LacksFiles = lacksFiles(&st.FilesToCome, e.node.Wall())
-	report.Absence, err = json.Marshal(e.absences.latest())
+	report := reportOf(&st, l.cfg.Site)
+	report.Spaces, report.Behind = l.offlineSpaces(&st), l.node.Behind("")
+	report.LacksFiles = lacksFiles(&st.FilesToCome, l.node.Wall())
+	report.Absence, err = json.Marshal(l.absences.latest())
 	return report, err
 }
 
-func (e *Edge) tellReport(ctx context.Context, core string, reports *health.Reports) error {
-	region := e.regionInUse()
-	report, err := e.currentReport(ctx)
-	if err != nil || region != e.regionInUse() { // another report follows the next attach
+func (l *coreLink) tellReport(ctx context.Context, core string, reports *health.Reports) error {
+	region := l.regionInUse()
+	report, err := l.currentReport(ctx)
+	if err != nil || region != l.regionInUse() { // another report follows the next attach
 		return err
 	}
 	report.Core = core
-	report.Rollouts = slices.DeleteFunc(e.node.Rollouts().InUse(), func(u protocol.RolloutUse) bool { return !e.reaches(u.Space) })
-	if !reports.Due(protocol.Instant(time.Since(e.started)), core, report) {
+	report.Rollouts = slices.DeleteFunc(l.node.Rollouts().InUse(), func(u protocol.RolloutUse) bool { return !l.reaches(u.Space) })
+	if !reports.Due(protocol.Instant(time.Since(l.started)), core, report) {
 		return nil
 	}
-	for _, note := range e.statements.take(e.regionInUse()) {
+	for _, note := range l.statements.take(l.regionInUse()) {
 		if report.Erasures, err = json.Marshal(note); err != nil {
 			return err
 		}
@@ -85,8 +85,8 @@ func (e *Edge) tellReport(ctx context.Context, core string, reports *health.Repo
 		if err != nil {
 			return err
 		}
-		if err := e.link.Publish(protocol.ReportSubject(e.cfg.Node), data); err != nil {
-			e.log.Debug("report not sent", slog.Any("error", err)) // the link is down: another one follows the next attach
+		if err := l.conn.Publish(protocol.ReportSubject(l.cfg.Node), data); err != nil {
+			l.log.Debug("report not sent", slog.Any("error", err)) // the link is down: another one follows the next attach
 			*reports = health.Reports{}
 			break
 		}
@@ -103,14 +103,14 @@ func lacksFiles(files *service.FilesToCome, now time.Time) bool {
 const maxReportedSpaces = 100
 
 // offlineSpaces is [protocol.NodeReport.Spaces].
-func (e *Edge) offlineSpaces(st *service.Status) string {
-	names, everything := e.carried()
+func (l *coreLink) offlineSpaces(st *service.Status) string {
+	names, everything := l.carried()
 	for i := range st.Spaces {
 		names = append(names, st.Spaces[i].Space)
 	}
 	slices.Sort(names)
-	names = slices.DeleteFunc(slices.Compact(names), func(space string) bool { return !e.reaches(space) })
-	if len(names) > maxReportedSpaces || everything && (e.own == nil || e.own.Rights().Everything()) {
+	names = slices.DeleteFunc(slices.Compact(names), func(space string) bool { return !l.reaches(space) })
+	if len(names) > maxReportedSpaces || everything && (l.identity == nil || l.identity.own.Rights().Everything()) {
 		return ""
 	}
 	return strings.Join(names, ",")

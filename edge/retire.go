@@ -13,34 +13,34 @@ import (
 const retireEvery = 2 * time.Second
 
 // recordsMoved acts on what the edge has learned of the cluster's nodes.
-func (e *Edge) recordsMoved() {
-	e.access.RecordsMoved()
-	e.applyDismissal()
-	e.followCores()
+func (id *identity) recordsMoved() {
+	id.access.RecordsMoved()
+	id.applyDismissal()
+	id.followCores()
 	retired := false
-	e.news.records.Read(func(b *trust.Ledger) { retired = b.Retired(e.own.Certificate()) })
-	if retired && e.node.Retire() {
-		e.log.Warn("the node was retired: it takes no more writes, and sends what it has")
-		close(e.retired)
+	id.news.records.Read(func(b *trust.Ledger) { retired = b.Retired(id.own.Certificate()) })
+	if retired && id.node.Retire() {
+		id.log.Warn("the node was retired: it takes no more writes, and sends what it has")
+		close(id.retired)
 	}
 }
 
 // runRetired tells the core when a retired edge has sent everything, until ctx ends.
-func (e *Edge) runRetired(ctx context.Context) error {
+func (id *identity) runRetired(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
-	case <-e.retired:
+	case <-id.retired:
 	}
 	return lifecycle.Every(ctx, retireEvery, func() {
-		if e.attachedTo() == "" {
+		if id.link.attachedTo() == "" {
 			return
 		}
-		sent, err := e.node.AllSent(ctx)
+		sent, err := id.node.AllSent(ctx)
 		if err == nil && sent {
-			err = e.news.tellSent(ctx)
+			err = id.news.tellSent(ctx)
 		}
 		if err != nil && ctx.Err() == nil {
-			e.log.Debug("the core is not told that everything was sent", slog.Any("error", err)) // tried again
+			id.log.Debug("the core is not told that everything was sent", slog.Any("error", err)) // tried again
 		}
 	})
 }

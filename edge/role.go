@@ -12,86 +12,76 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 )
 
-func (e *Edge) role() node.Role {
-	if e.cfg.hasCore() {
-		return linkedRole{e}
-	}
-	return standaloneRole{e: e}
-}
-
 // standaloneRole is the [node.Role] of an edge without a core.
 type standaloneRole struct {
 	node.Standalone
-	e *Edge
+	*basics
 }
 
-func (r standaloneRole) Report(st *service.Status) { r.e.access.Report(st) }
+func (r standaloneRole) Report(st *service.Status) { r.access.Report(st) }
 
-// linkedRole is the [node.Role] of an edge with a core.
-type linkedRole struct{ *Edge }
+// The following methods make [coreLink] the [node.Role] of an edge with a core.
 
-func (linkedRole) Alone() bool { return false }
+func (*coreLink) Alone() bool { return false }
 
-func (e linkedRole) Regions() node.Regions {
-	if e.regions == nil {
+func (l *coreLink) Regions() node.Regions {
+	if l.identity == nil {
 		return node.OneRegion{}
 	}
-	return e.regions
+	return l.identity.regions
 }
 
-func (e linkedRole) Request(ctx context.Context, subject string, data []byte) ([]byte, error) {
-	return e.link.Request(ctx, subject, data)
+func (l *coreLink) Request(ctx context.Context, subject string, data []byte) ([]byte, error) {
+	return l.conn.Request(ctx, subject, data)
 }
 
-func (e linkedRole) Signals() service.Wire { return e.signals }
+func (l *coreLink) Signals() service.Wire { return l.signals }
 
-func (e linkedRole) FileLinks() filekeeper.Links {
-	links := filekeeper.Links{Way: new(e.fileWay()), Cores: e.attachedCores}
-	if e.near != nil {
-		links.Near = e.near
+func (l *coreLink) FileLinks() filekeeper.Links {
+	links := filekeeper.Links{Way: new(l.fileWay()), Cores: l.attachedCores}
+	if l.near != nil {
+		links.Near = l.near
 	}
 	return links
 }
 
 // Report adds the link to the node's status.
-func (e linkedRole) Report(st *service.Status) {
-	e.access.Report(st)
-	e.mu.Lock()
-	state := e.state
-	e.mu.Unlock()
-	if rtt := e.link.Trip(); rtt > 0 && state.State != "down" {
+func (l *coreLink) Report(st *service.Status) {
+	l.access.Report(st)
+	state := l.currentState()
+	if rtt := l.conn.Trip(); rtt > 0 && state.State != "down" {
 		state.RTT = rtt.Round(10 * time.Microsecond).String()
 	}
 	if state.State == "down" {
-		state.Failure = e.link.Failure()
+		state.Failure = l.conn.Failure()
 	}
 	st.Link = &state
-	if e.regions != nil {
-		e.regions.report(st)
+	if l.identity != nil {
+		l.identity.regions.report(st)
 	}
-	e.shared.Report(st, time.Now())
-	if e.ring != nil {
-		membership.ReportMembers(st, e.ring, e.pilot.Trips())
+	l.shared.Report(st, time.Now())
+	if l.ring != nil {
+		membership.ReportMembers(st, l.ring, l.pilot.Trips())
 	}
-	if e.near != nil {
-		e.near.report(st)
+	if l.near != nil {
+		l.near.report(st)
 	}
 	paused := slices.ContainsFunc(st.Degraded, func(d service.Degradation) bool { return d.Name == uplink.IngestPaused })
 	if state.State != "attached" && !paused {
 		detail := "the core is not reachable; writes are kept here and sent when it is"
-		if e.ring != nil {
-			if why := e.ring.Failure(); why != "" {
+		if l.ring != nil {
+			if why := l.ring.Failure(); why != "" {
 				detail += "; gossip fails: " + why
 			}
 		}
-		if why := e.link.Failure(); why != "" {
+		if why := l.conn.Failure(); why != "" {
 			detail += "; tried last " + why
 		}
 		if state.Refused != "" {
 			detail = "the core refuses this node: " + state.Refused
 		}
 		st.Degraded = append(st.Degraded, service.Degradation{Name: "link_down", Since: state.Since, Detail: detail})
-		if e.own != nil && e.link.NotLetIn() && !e.node.Revoked() { // the node itself reports a revocation that is proven
+		if l.identity != nil && l.conn.NotLetIn() && !l.node.Revoked() { // the node itself reports a revocation that is proven
 			st.Degraded = append(st.Degraded, service.Degradation{Name: "revoked", Since: state.Since,
 				Detail: "the core does not let this node in: it was revoked, or joined again elsewhere. What it has not sent stays here; export it"})
 		}

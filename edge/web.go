@@ -18,27 +18,25 @@ const (
 )
 
 // runWeb has the core make the web certificate, when the edge needs one and is attached.
-func (e *Edge) runWeb(ctx context.Context) error {
+func (id *identity) runWeb(ctx context.Context) error {
 	var failed time.Time // when the last question without an answer was put
 	return lifecycle.Every(ctx, lookAtWeb, func() {
-		e.mu.Lock()
-		state := e.state
-		e.mu.Unlock()
+		state := id.link.currentState()
 		// A new address often ends the connection, and the question with it. The next connection need not wait.
 		paused := time.Since(failed) < webPause && state.Since.Before(failed)
-		if state.State != "attached" || paused || !e.access.WantsWeb() {
+		if state.State != "attached" || paused || !id.access.WantsWeb() {
 			return
 		}
 		asked := time.Now()
-		if err := e.askWeb(ctx); err != nil {
+		if err := id.askWeb(ctx); err != nil {
 			failed = asked
-			e.log.Warn("no web certificate from the core", slog.Any("error", err))
+			id.log.Warn("no web certificate from the core", slog.Any("error", err))
 		}
 	})
 }
 
-func (e *Edge) askWeb(ctx context.Context) error {
-	ask, take, err := e.access.AskWeb()
+func (id *identity) askWeb(ctx context.Context) error {
+	ask, take, err := id.access.AskWeb()
 	if err != nil {
 		return err
 	}
@@ -48,7 +46,7 @@ func (e *Edge) askWeb(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, webTimeout)
 	defer cancel()
-	answer, err := e.link.Request(ctx, trust.WebSubject, question)
+	answer, err := id.link.conn.Request(ctx, trust.WebSubject, question)
 	if err != nil {
 		return err
 	}

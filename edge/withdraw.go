@@ -48,9 +48,9 @@ type withdrawal struct {
 	deleted bool       // nothing is left of the spaces that were given up; owned by runWithdrawal
 }
 
-func (e *Edge) loadWithdrawn() error {
+func (id *identity) loadWithdrawn() error {
 	var kept withdrawn
-	path := filepath.Join(e.cfg.Data, credentials.Dir, withdrawnFile)
+	path := filepath.Join(id.cfg.Data, credentials.Dir, withdrawnFile)
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -61,59 +61,59 @@ func (e *Edge) loadWithdrawn() error {
 	if err != nil {
 		return fmt.Errorf("read %s: %w", path, err)
 	}
-	if kept.Key == trust.KeyID(e.own.Certificate()) {
-		e.withdrawal.kept.Store(&kept)
+	if kept.Key == trust.KeyID(id.own.Certificate()) {
+		id.withdrawal.kept.Store(&kept)
 	}
 	return nil
 }
 
 // givenUp lists the spaces that were withdrawn, and not granted again.
-func (e *Edge) givenUp() []string {
-	if kept := e.withdrawal.kept.Load(); kept != nil {
-		return slices.DeleteFunc(slices.Clone(kept.Spaces), e.own.Rights().Reads)
+func (id *identity) givenUp() []string {
+	if kept := id.withdrawal.kept.Load(); kept != nil {
+		return slices.DeleteFunc(slices.Clone(kept.Spaces), id.own.Rights().Reads)
 	}
 	return nil
 }
 
 // offered takes a new certificate at once, unless it lacks a right.
-func (e *Edge) offered(certificate, issuer []byte) {
-	w := &e.withdrawal
+func (id *identity) offered(certificate, issuer []byte) {
+	w := &id.withdrawal
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	var who trust.Identity
 	chain, err := x509.ParseCertificates(slices.Concat(certificate, issuer))
 	if err == nil {
-		who, err = trust.Verify(e.own.Root, chain)
+		who, err = trust.Verify(id.own.Root, chain)
 	}
 	if err == nil { // a restored core may offer a certificate that was given up
-		e.news.records.Read(func(b *trust.Ledger) { err = b.InForce(who, chain[0]) })
+		id.news.records.Read(func(b *trust.Ledger) { err = b.InForce(who, chain[0]) })
 	}
-	if loses := e.own.Rights().Loses(who); err == nil && len(loses) > 0 {
+	if loses := id.own.Rights().Loses(who); err == nil && len(loses) > 0 {
 		if was := w.offer.Load(); was == nil || !slices.Equal(was.certificate, certificate) {
-			e.node.CloseSpaces(loses)
+			id.node.CloseSpaces(loses)
 			w.offer.Store(&offer{certificate, issuer, loses})
 			w.offered.Ring()
-			e.log.Info("spaces were withdrawn: the node takes no more writes there, and sends what it has", slog.Any("spaces", loses))
+			id.log.Info("spaces were withdrawn: the node takes no more writes there, and sends what it has", slog.Any("spaces", loses))
 		}
 		return
 	}
 	if err == nil {
-		err = e.certified(certificate, issuer)
+		err = id.certified(certificate, issuer)
 	}
 	if err != nil {
-		e.log.Warn("the node goes on with its old certificate", slog.Any("error", err))
+		id.log.Warn("the node goes on with its old certificate", slog.Any("error", err))
 	}
 }
 
 // runWithdrawal gives up spaces until ctx ends.
-func (e *Edge) runWithdrawal(ctx context.Context) error {
-	w := &e.withdrawal
+func (id *identity) runWithdrawal(ctx context.Context) error {
+	w := &id.withdrawal
 	told := ""
 	for lifecycle.Pause(ctx, withdrawEvery) == nil {
-		err := errors.Join(e.deleteGivenUp(ctx), e.acceptOffer(ctx))
+		err := errors.Join(id.deleteGivenUp(ctx), id.acceptOffer(ctx))
 		if err != nil && ctx.Err() == nil && err.Error() != told {
 			told = err.Error()
-			e.log.Warn("giving up a space is tried again", slog.Any("error", err))
+			id.log.Warn("giving up a space is tried again", slog.Any("error", err))
 		}
 		if w.deleted && w.offer.Load() == nil {
 			select {
@@ -126,14 +126,14 @@ func (e *Edge) runWithdrawal(ctx context.Context) error {
 }
 
 // acceptOffer takes the offered certificate if the core has all that the edge could no longer send.
-func (e *Edge) acceptOffer(ctx context.Context) error {
-	w := &e.withdrawal
+func (id *identity) acceptOffer(ctx context.Context) error {
+	w := &id.withdrawal
 	o := w.offer.Load()
-	if o == nil || e.attachedTo() == "" {
+	if o == nil || id.link.attachedTo() == "" {
 		return nil
 	}
 	for _, space := range o.loses {
-		if sent, err := e.node.SpaceSent(ctx, space); err != nil || !sent {
+		if sent, err := id.node.SpaceSent(ctx, space); err != nil || !sent {
 			return err
 		}
 	}
@@ -142,33 +142,33 @@ func (e *Edge) acceptOffer(ctx context.Context) error {
 	if w.offer.Load() != o { // the spaces may have been open meanwhile
 		return nil
 	}
-	kept := withdrawn{Key: trust.KeyID(e.own.Certificate()), Spaces: append(e.givenUp(), o.loses...)}
+	kept := withdrawn{Key: trust.KeyID(id.own.Certificate()), Spaces: append(id.givenUp(), o.loses...)}
 	text, err := json.Marshal(kept)
 	if err == nil { // first: without the new certificate the file has no effect
-		err = credentials.WriteFile(filepath.Join(e.cfg.Data, credentials.Dir), withdrawnFile, text)
+		err = credentials.WriteFile(filepath.Join(id.cfg.Data, credentials.Dir), withdrawnFile, text)
 	}
 	if err != nil {
 		return err
 	}
 	w.kept.Store(&kept)
 	w.deleted = false
-	return e.certified(o.certificate, o.issuer)
+	return id.certified(o.certificate, o.issuer)
 }
 
 // deleteGivenUp removes the copies, which no erasure would reach any more. It looks again after a deletion, since
 // ops may have been on their way.
-func (e *Edge) deleteGivenUp(ctx context.Context) error {
-	w := &e.withdrawal
+func (id *identity) deleteGivenUp(ctx context.Context) error {
+	w := &id.withdrawal
 	if w.deleted {
 		return nil
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, space := range e.givenUp() {
-		if found, err := e.node.DeleteCopy(ctx, space); err != nil {
+	for _, space := range id.givenUp() {
+		if found, err := id.node.DeleteCopy(ctx, space); err != nil {
 			return err
 		} else if found {
-			e.log.Info("the copy of a withdrawn space was deleted", slog.String("space", space))
+			id.log.Info("the copy of a withdrawn space was deleted", slog.String("space", space))
 			return nil
 		}
 	}
