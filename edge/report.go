@@ -43,7 +43,7 @@ func (l *coreLink) tellCore(ctx context.Context) error {
 		if err := l.tellReport(ctx, core, &reports); err != nil && ctx.Err() == nil {
 			l.log.Warn("the core is not told how this node is", slog.Any("error", err))
 		}
-		if !extra {
+		if !extra { // not on the beat, which would shorten the pause that protects the core
 			next = time.After(max(health.ReportEvery, pace.Pause(time.Since(begun))))
 		}
 	}

@@ -44,7 +44,7 @@ func TestGrowth(t *testing.T) {
 }
 
 // This test is not parallel: the collector's limit belongs to the process.
-func TestLimitCollector(t *testing.T) {
+func TestCollectorAimsBelowTheLimit(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
 	for _, memory := range []config.Bytes{10 << 30, 20 << 30} { // the second call finds a limit, as with GOMEMLIMIT
 		c := admission.LimitsConfig{Memory: memory}

@@ -420,6 +420,7 @@ func (n *Node) ingest(ctx context.Context, frames []*protocol.Frame, extra func(
 ) {
 	var done []replica.Ingested
 	var refused []error
+	n.admission.Working()
 	begun, class := n.traces.Now(), n.admission.ClassOfFrames(frames)
 	apply := func(tx session.Tx) error {
 		var err error

@@ -73,7 +73,8 @@ func (n opsHolding) Verify(ctx context.Context, after string, repair bool) (chec
 			if err = errors.Join(err, ctx.Err()); err != nil {
 				return err
 			}
-			if checked.Items++; checked.Items%1024 == 0 && time.Now().After(until) {
+			checked.Items++
+			if checked.Items%1024 == 0 && time.Now().After(until) {
 				checked.Next = behind(e.Key)
 				break
 			}

@@ -22,7 +22,7 @@ func (n *Node) refreshGuests(ctx context.Context) error {
 	}
 	var due []guests.GuestRecord
 	for pause := guests.GuestEvery; ; {
-		if err := lifecycle.Sleep(ctx, pause); err != nil {
+		if err := lifecycle.Pause(ctx, pause); err != nil {
 			return err
 		}
 		if len(due) == 0 {

@@ -63,7 +63,7 @@ func (n *Node) followRollout(ctx context.Context, space, name string, take func(
 		}
 		select {
 		case <-moved:
-		case <-time.After(again):
+		case <-lifecycle.After(ctx, again):
 		case <-ctx.Done():
 		}
 		if ctx.Err() != nil {

@@ -121,7 +121,7 @@ func (h uplinkHost) Keep(what string, do func(session.Tx) error) {
 }
 
 // keepWithin is how long an edge's cursors wait for another commit. A commit of their own would double the syncs of a quiet edge.
-const keepWithin = 30 * time.Second
+const keepWithin = 5 * time.Minute
 
 func (h uplinkHost) KeepLater(what string, do func(session.Tx) error) {
 	running, ctx := h.s.ctx, h.s.lastWrites

@@ -29,6 +29,7 @@ type request struct {
 // before fn was begun, fn never runs and the cause is returned; afterwards
 // Update waits for the outcome. It needs [Store.Run]. Updates whose contexts
 // stand in one line (package inorder) are carried out in the order of the line.
+// A context of [WithNextCommit] has the Update wait for another commit.
 //
 // Errors: [ErrReserve], [ErrShort], [ErrTooBig], [ErrClosed] say that nothing was written;
 // [ErrFailed] that the outcome is unknown.
@@ -72,8 +73,11 @@ func (s *Store) submit(ctx context.Context, bulk bool, fn func(tx session.Tx) er
 		// No commit has come by, so an empty request begins one.
 		queued = &request{fn: func(session.Tx) error { return nil }, done: make(chan error, 1)}
 	}
-	if err := s.enqueue(ctx, queued); err != nil && r.taken.CompareAndSwap(false, true) {
-		return err
+	if err := s.enqueue(ctx, queued); err != nil {
+		withdrawn := r.taken.CompareAndSwap(false, true) // else another commit has taken r along, and its outcome counts
+		if withdrawn {
+			return err
+		}
 	}
 	s.wake()
 	select {

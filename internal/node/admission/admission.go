@@ -42,7 +42,7 @@ type Controller struct {
 	memory       uint64 // that the process may take; 0: not known
 	budget       *limits.Budget
 	readCache    int            // bytes that the read cache may take while memory is not short
-	working      lifecycle.Bell // tells Run of a write
+	working      lifecycle.Bell // see [Controller.Working]
 
 	mu         sync.Mutex // guards what follows
 	buckets    *intake.Buckets
@@ -78,7 +78,7 @@ func New(c LimitsConfig, s Store, reserveBytes uint64, modes *degraded.Modes) *C
 func (a *Controller) Admit(ctx context.Context, space, client string, class intake.Class) (
 	leave func(), standings []intake.Standing, err error,
 ) {
-	a.working.Ring()
+	a.Working()
 	at := time.Now()
 	a.mu.Lock()
 	took := a.buckets.Take(at, space, client)

@@ -44,6 +44,9 @@ func watch(ctx context.Context, working lifecycle.Bell, allocated func() uint64,
 	return ctx.Err()
 }
 
+// Working says that the node has work that takes memory. It ends a rest of [Controller.Run].
+func (a *Controller) Working() { a.working.Ring() }
+
 // Allocated returns how many bytes the process has allocated since its start.
 func Allocated() uint64 {
 	sample := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}

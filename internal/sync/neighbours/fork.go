@@ -40,7 +40,7 @@ func (n *Messages) standingOf(r session.Reader, space string, theirs protocol.Or
 		return nothingLacking, ours, err
 	}
 	if theirs.Seq > ours.Seq {
-		released, err := replica.ReleasedOf(r, feed)
+		released, err := replica.ReleasedOf(r, feed) // as of the last commit; a lower cursor errs on the safe side
 		if err != nil || released >= ours.Seq {
 			return nothingLacking, ours, err
 		}

@@ -118,13 +118,20 @@ func (u *Uplink) keepAcks() {
 		u.kept.due.Note(a)
 	}
 	var changed []protocol.FeedSeq
+	keep := u.host.KeepLater
 	for _, a := range u.kept.due.Take() {
-		if seq, kept := u.kept.stored[a.Feed]; !kept || seq != a.Seq {
-			u.kept.stored[a.Feed], changed = a.Seq, append(changed, a)
+		seq, kept := u.kept.stored[a.Feed]
+		if kept && seq == a.Seq {
+			continue
 		}
+		if !kept || a.Seq < seq { // the core lacks ops, and a start after a crash must not take them for confirmed
+			keep = u.host.Keep
+		}
+		u.kept.stored[a.Feed] = a.Seq
+		changed = append(changed, a)
 	}
 	for part := range slices.Chunk(changed, ingest.MaxEdgeIngestOps) {
-		u.host.KeepLater("what the core has confirmed", func(tx session.Tx) error {
+		keep("what the core has confirmed", func(tx session.Tx) error {
 			for _, a := range part {
 				if err := tx.Put(ackKey(a.Feed), binary.AppendUvarint(nil, uint64(a.Seq))); err != nil {
 					return err

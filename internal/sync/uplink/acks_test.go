@@ -1,7 +1,9 @@
 package uplink
 
 import (
+	"math/rand/v2"
 	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -95,4 +97,33 @@ func TestNoLevelCoreBeforeTheAttach(t *testing.T) {
 	step(protocol.LinkUp{}, protocol.EdgeOutput{Released: through(write, 2)}, false)
 	step(protocol.Wake{}, protocol.EdgeOutput{Facts: []protocol.Fact{protocol.AttachGranted{Unanswered: protocol.Unanswered{From: "a"}}}}, false)
 	step(protocol.Wake{}, protocol.EdgeOutput{Facts: []protocol.Fact{protocol.PartAnswered{N: 2}}}, true)
+}
+
+// keeps notes how an uplink has its records committed.
+type keeps struct {
+	Host
+	calls []string
+}
+
+func (k *keeps) Keep(string, func(session.Tx) error)      { k.calls = append(k.calls, "now") }
+func (k *keeps) KeepLater(string, func(session.Tx) error) { k.calls = append(k.calls, "later") }
+
+// A higher confirmation can wait for another commit. That the core lacks ops cannot: after a crash the edge would take them for safe.
+func TestLoweredConfirmationIsKeptAtOnce(t *testing.T) {
+	t.Parallel()
+	cfg := protocol.DefaultEdgeConfig()
+	cfg.Node, cfg.Instance, cfg.Cluster, cfg.Origin, cfg.Everything = "edge-1", "i", "c", "edge-1~a", true
+	machine, err := protocol.NewEdge(cfg, rand.New(rand.NewPCG(1, 1)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	host := &keeps{}
+	u := Uplink{host: host, machine: machine, kept: keptAcks{stored: map[protocol.Feed]vclock.Seq{}}}
+	for _, seq := range []vclock.Seq{3, 5, 5, 4} {
+		u.kept.due.Note(protocol.FeedSeq{Feed: protocol.Feed{Space: fixture.Space, Origin: "edge-2~a"}, Seq: seq})
+		u.KeepProgress()
+	}
+	if want := []string{"now", "later", "now"}; !slices.Equal(host.calls, want) {
+		t.Errorf("confirmations 3, 5, 5, 4 were kept %v, want %v", host.calls, want)
+	}
 }
