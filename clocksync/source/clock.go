@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
-	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // Errors that tell how to treat a source.
@@ -92,7 +91,8 @@ func (c *Clock) Report() clocksync.Report {
 func (c *Clock) Run(ctx context.Context) error {
 	var asking sync.WaitGroup
 	defer asking.Wait()
-	tick := lifecycle.Ticks(ctx, c.cfg.Tick)
+	tick := time.NewTicker(c.cfg.Tick)
+	defer tick.Stop()
 	var in clocksync.Input = clocksync.Tick{}
 	for {
 		for _, i := range c.step(in) {
@@ -101,7 +101,7 @@ func (c *Clock) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-tick:
+		case <-tick.C:
 			in = clocksync.Tick{}
 		case in = <-c.answers:
 		case <-c.back:
