@@ -155,15 +155,16 @@ func commandFlags(sections []flagSection, shared, connection flagSection) string
 
 // commandLinks lists the subcommands of a command. Their own sections follow it, and say what each does.
 func commandLinks(c command) string {
-	text := "\n"
+	var text strings.Builder
+	text.WriteString("\n")
 	for _, group := range c.groups {
 		var names []string
 		for _, sub := range group.commands {
 			names = append(names, fmt.Sprintf("[`%s`](#%s-%[1]s)", sub.name, strings.ReplaceAll(c.path, " ", "-")))
 		}
-		text += fmt.Sprintf("- %s: %s\n", group.title, strings.Join(names, ", "))
+		fmt.Fprintf(&text, "- %s: %s\n", group.title, strings.Join(names, ", "))
 	}
-	return text
+	return text.String()
 }
 
 func commandTables(c command) string {
