@@ -357,7 +357,7 @@ def deadline(t: Step) -> None:
 
 @op("deadline")
 def redis_deadline(t: Step) -> None:
-    t.redis(["EXPIRE", "message_store:" + t.name, 200_000])
+    t.redis(["EXPIRE", "message_store:" + t.name, t.far_seconds()])
 
 
 @op("lock")

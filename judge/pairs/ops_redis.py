@@ -23,19 +23,12 @@ def store(t: Step, *command: object) -> Any:
     return t.answer
 
 
-def far_seconds(t: Step) -> str:
-    """A time to live that outlasts the run, and differs for each step.
-
-    A node writes nothing for a deadline that a key has already. With one time to live, the changes of a key would
-    depend on whether two steps fall into the same millisecond.
-    """
-    return str(200_000 + t.n)
-
-
 @op("SET", 4, "string")
 def kv_set(t: Step) -> None:
     t.removes("overwrite")
-    store(t, "SET", t.writes("string") + PAD * (t.rng.random() < 0.05), *t.rng.choice([[], [], ["EX", far_seconds(t)]]))
+    store(
+        t, "SET", t.writes("string") + PAD * (t.rng.random() < 0.05), *t.rng.choice([[], [], ["EX", t.far_seconds()]])
+    )
 
 
 @op("HSET", 4, "hash")
@@ -91,7 +84,7 @@ def kv_incr(t: Step) -> None:
 
 @op("EXPIRE", 1, "key")
 def kv_deadline(t: Step) -> None:
-    store(t, *t.rng.choice([["EXPIRE", far_seconds(t)], ["PERSIST"]]))
+    store(t, *t.rng.choice([["EXPIRE", t.far_seconds()], ["PERSIST"]]))
 
 
 @op("DEL", 2, "key")

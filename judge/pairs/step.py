@@ -164,6 +164,14 @@ class Step:
         self.send(*request, headers | {"Content-Type": f"application/json; age={int(age * 1000)}"})
         self.made_by = self.answered - age
 
+    def far_seconds(self) -> str:
+        """A time to live that outlasts the run, and differs for each step.
+
+        A node writes nothing for a deadline that a key has already. With one time to live, the changes of a key would
+        depend on whether two steps fall into the same millisecond.
+        """
+        return str(200_000 + self.n)
+
     def await_expiry(self) -> None:
         time.sleep(0.05)
         if (
