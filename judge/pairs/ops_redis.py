@@ -26,9 +26,8 @@ def store(t: Step, *command: object) -> Any:
 @op("SET", 4, "string")
 def kv_set(t: Step) -> None:
     t.removes("overwrite")
-    store(
-        t, "SET", t.writes("string") + PAD * (t.rng.random() < 0.05), *t.rng.choice([[], [], ["EX", t.far_seconds()]])
-    )
+    value = t.writes("string") + PAD * (t.rng.random() < 0.05)
+    store(t, "SET", value, *t.rng.choice([[], [], ["EX", t.far_seconds()]]))
 
 
 @op("HSET", 4, "hash")
