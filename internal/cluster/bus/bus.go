@@ -351,8 +351,9 @@ func (b *Bus) Conn() *nats.Conn { return b.nc }
 func (b *Bus) Server() *server.Server { return b.srv }
 
 // Unavailable reports whether an error says that the bus is not ready yet, or is closed already.
+// Closing also ends the subscriptions, whose methods then return an error of their own.
 func Unavailable(err error) bool {
-	return errors.Is(err, ErrNotReady) || errors.Is(err, nats.ErrConnectionClosed)
+	return errors.Is(err, ErrNotReady) || errors.Is(err, nats.ErrConnectionClosed) || errors.Is(err, nats.ErrBadSubscription)
 }
 
 // Partitions is the number of streams.

@@ -486,3 +486,16 @@ func TestValidateReportsAll(t *testing.T) {
 		t.Errorf("Validate of a good config = %v", err)
 	}
 }
+
+// A node that is stopped during its start can close the bus between a subscription and the setting of its limits.
+func TestSubscriptionOfAClosedBusIsUnavailable(t *testing.T) {
+	t.Parallel()
+	b, stop := runBus(t, testConfig(t.TempDir()))
+	sub, err := b.Conn().Subscribe("subject", func(*nats.Msg) {})
+	if err := errors.Join(err, stop()); err != nil {
+		t.Fatal(err)
+	}
+	if err := sub.SetPendingLimits(1, 1); !Unavailable(err) {
+		t.Errorf("Unavailable(%v) = false, want true", err)
+	}
+}
