@@ -71,18 +71,19 @@ func headline(table string) (string, error) {
 		err = fmt.Errorf("the table has no turn of %q", name)
 		return ""
 	}
-	text := fmt.Sprintf("\n| streamed answers | an edge, which also stores them | LiteLLM's proxy | Go's %s |\n|---|--:|--:|--:|\n", reverseProxy)
+	var text strings.Builder
+	fmt.Fprintf(&text, "\n| streamed answers | an edge, which also stores them | LiteLLM's proxy | Go's %s |\n|---|--:|--:|--:|\n", reverseProxy)
 	addRow := func(what, title, column string) {
-		text += "| " + what
+		fmt.Fprint(&text, "| ", what)
 		for _, name := range []string{storingEdge, liteLLM, reverseProxy} {
-			text += " | " + readableTime(cell(title, name, column))
+			fmt.Fprint(&text, " | ", readableTime(cell(title, name, column)))
 		}
-		text += " |\n"
+		text.WriteString(" |\n")
 	}
 	addRow(fmt.Sprintf("processor time for a token, %d answers at once", crowdAnswers), crowdTitle, cpuColumn)
 	addRow("time to the first token, one client", shortChatTitle, firstColumn)
 	addRow("processor time for a turn with 500 messages", longChatTitle, cpuColumn)
-	text += fmt.Sprintf("\nAn agent's turn is one read of %d messages and two durable writes. With %s active conversations, TLS, a token for each user,\n"+
+	fmt.Fprintf(&text, "\nAn agent's turn is one read of %d messages and two durable writes. With %s active conversations, TLS, a token for each user,\n"+
 		"idempotency keys, encryption and a core node on the same machine, one edge serves %s turns a second to %d clients (rounds differ by %s).\n"+
 		"PostgreSQL with TLS, idempotency keys and a replica serves %s on that machine. Without those, PostgreSQL serves %s and Redis %s.\n"+
 		"Edge and core take %s times the processor time of PostgreSQL and its replica, or %s times with their search index.\n"+
@@ -91,7 +92,7 @@ func headline(table string) (string, error) {
 		cell(speedTitle, equalPostgres, rate), cell(speedTitle, localPostgres, rate), cell(speedTitle, localRedis, rate),
 		cell(costTitle, productionEdge, bothColumn), cell(costTitle, productionEdge+withRecords, bothColumn),
 		cell(aloneTitle, productionEdge, p50), farTrip.Milliseconds(), cell(aloneTitle, farName(localPostgres), p50))
-	return text, err
+	return text.String(), err
 }
 
 // readableTime turns a cell of 1,000 µs or more into milliseconds: "15,516 µs" becomes "15.5 ms". Other cells stay.
