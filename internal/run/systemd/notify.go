@@ -3,25 +3,23 @@
 package systemd
 
 import (
-	"errors"
 	"fmt"
 	"log/slog"
-	"net"
-	"os"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/coreos/go-systemd/v22/daemon"
 )
 
 const (
 	extendBy    = 90 * time.Second // systemd's default for a whole start
 	extendEvery = time.Second
-	sendTimeout = 30 * time.Second
 	maxStatus   = 500 // characters; systemd drops a message above 4096 bytes
 )
 
 // Ready lets "systemctl start" succeed.
-func Ready(log *slog.Logger) { notify(log, "READY=1") }
+func Ready(log *slog.Logger) { notify(log, daemon.SdNotifyReady) }
 
 // Status sets the line that "systemctl status" shows. An empty text removes the line.
 func Status(log *slog.Logger, text string) {
@@ -53,22 +51,7 @@ func ExtendStart(log *slog.Logger) (done func()) {
 
 // notify only logs a failure, because a node may have inherited the socket's name from another service.
 func notify(log *slog.Logger, message string) {
-	socket := os.Getenv("NOTIFY_SOCKET")
-	if socket == "" {
-		return
-	}
-	if err := send(socket, message); err != nil {
+	if _, err := daemon.SdNotify(false, message); err != nil {
 		log.Warn("systemd cannot be notified", slog.Any("error", err))
 	}
-}
-
-func send(socket, message string) error {
-	conn, err := net.DialUnix("unixgram", nil, &net.UnixAddr{Name: socket})
-	if err != nil {
-		return err
-	}
-	if err = conn.SetWriteDeadline(time.Now().Add(sendTimeout)); err == nil {
-		_, err = conn.Write([]byte(message))
-	}
-	return errors.Join(err, conn.Close())
 }
