@@ -47,7 +47,6 @@ def on_config(config: MkDocsConfig) -> None:
 
 def on_files(files: Files, config: MkDocsConfig) -> None:
     pages = [DOCS / "README.md", *(page for section in contents().values() for page in section.values())]
-    pages += [page for page in sorted(DOCS.glob("releases/*.md")) if page not in pages]  # old upgrade notes
 
     def put(path: str, content: str | bytes) -> None:
         if existing := files.get_file_from_path(path):

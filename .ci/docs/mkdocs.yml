@@ -13,19 +13,10 @@ validation:
   anchors: warn
 
 exclude_docs: |
-  # Pointers for the page names that earlier releases print or link to.
-  /*.md
-  !/README.md
-  /operate/troubleshooting.md
-  /reference/figures.md
   # Parts of the theme that the site does not use.
   *.map
   /sitemap.xml
   /assets/javascripts/lunr/
-
-# Old upgrade notes, which only the page Upgrade lists.
-not_in_nav: |
-  /releases/0.[234].0.md
 
 theme:
   name: material

@@ -34,9 +34,6 @@ func TestSearchWorksOffline(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, output)
 	}
-	if _, err := os.Stat(filepath.Join(site, "API.html")); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("the site has a pointer page: %v", err)
-	}
 	index := url.URL{Scheme: "file", Path: filepath.Join(site, "index.html")}
 	page := browsertest.Open(t, index.String(), 1400, 900, "--host-resolver-rules=MAP * ~NOTFOUND")
 	check := func(name string) {

@@ -137,7 +137,7 @@ region_removed:
     only if an edge has fetched them.
 placement_conflict:
   means: >-
-    Two placements were signed without knowledge of each other, and their [merge](placement.md#concurrent-placements) is in force.
+    Two placements were signed without knowledge of each other, and their [merge](../operate/regions.md#concurrent-placements) is in force.
   do: >-
     Check `causeway cluster regions`; placing any rule confirms the result.
 space_moved:

@@ -84,7 +84,7 @@ func fileLimits() []limit {
 	return []limit{
 		{"a file (`limits.file_bytes`)", size(int(admission.DefaultLimitsConfig().FileBytes)), "`file_too_large`"},
 		{"files of a session; its open uploads", count(files.MaxFiles) + "; " + count(files.MaxUploads), "`too_many_files`"},
-		{"replaced files that [wait to be freed](retention.md#offline-edges), at one node", size(filekeeper.MaxSpare), "the oldest are freed early"},
+		{"replaced files that [wait to be freed](../operate/sizing.md#offline-edges), at one node", size(filekeeper.MaxSpare), "the oldest are freed early"},
 		{"slowest upload", size(exchange.SlowestBytes) + " in " + span(exchange.Patience), "`upload_broken`"},
 		{"an update of a model", size(fedavg.MaxBytes), "`file_too_large`"},
 	}

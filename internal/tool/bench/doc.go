@@ -1,5 +1,6 @@
-// Command bench measures causeway; docs/reference/benchmarks.md has the results. It is a module of its own, so that
-// users of causeway do not require its database driver and its charts. Run it in the root of the repository:
+// Command bench measures causeway; docs/reference/benchmarks.md has the results, and README.md the methods.
+// It is a module of its own, so that users of causeway do not require its database driver and its charts. Run it in the
+// root of the repository:
 //
 //	make bench                           the comparison with LiteLLM, Redis and PostgreSQL
 //	make bench ARGS=-write               the same, written into the manual
