@@ -16,7 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // pauses notes pauses instead of making them.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // runOutbox sends until want messages were told of.

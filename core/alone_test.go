@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/run/config"
@@ -56,7 +57,7 @@ func TestTellAway(t *testing.T) {
 	}()
 	c := &Core{node: n}
 	for _, away := range []bool{true, false} {
-		c.tellAway([]StreamStatus{{Peers: []PeerStatus{{Node: "core-2"}, {Node: "core-3", Offline: away}}}})
+		c.tellAway([]bus.StreamStatus{{Peers: []bus.PeerStatus{{Node: "core-2"}, {Node: "core-3", Offline: away}}}})
 		st, err := n.Status(t.Context())
 		told := slices.ContainsFunc(st.Degraded, func(d service.Degradation) bool {
 			return d.Name == "core_node_away" && d.Detail == "core-3 cannot be reached"

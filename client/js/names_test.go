@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // TestNames: the adapters name sessions as those for Python do.

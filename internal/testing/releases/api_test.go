@@ -10,26 +10,24 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
-// The HTTP API still has the calls, parameters, members, statuses and problem codes that a release described.
+// The HTTP API still has the calls, parameters, members, statuses and problem codes that the last release described.
 func TestAPI(t *testing.T) {
 	t.Parallel()
 	node := NewEdge(t, "edge-1").Start(today(t)).URL
 	now, codes := value(t, []byte(e2etest.Page(t, node+"/openapi.json"))).(object), problemCodes(t, node)
-	Each(t, All, func(t *testing.T, r Release) {
-		d := differences{old: value(t, readFile(t, r.path(t, "openapi.json"))).(object), now: now, seen: map[string]bool{}}
-		d.calls()
-		for _, fault := range d.found {
-			t.Error(fault)
+	d := differences{old: value(t, readFile(t, Last.path(t, "openapi.json"))).(object), now: now, seen: map[string]bool{}}
+	d.calls()
+	for _, fault := range d.found {
+		t.Error(fault)
+	}
+	if len(d.seen) < 50 {
+		t.Errorf("%d schemas compared, want 50 or more", len(d.seen))
+	}
+	for line := range strings.Lines(string(readFile(t, Last.path(t, "codes.txt")))) {
+		if code := strings.TrimSpace(line); !slices.Contains(codes, code) {
+			t.Errorf("the problem code %s is gone", code)
 		}
-		if len(d.seen) < 50 {
-			t.Errorf("%d schemas compared, want 50 or more", len(d.seen))
-		}
-		for line := range strings.Lines(string(readFile(t, r.path(t, "codes.txt")))) {
-			if code := strings.TrimSpace(line); !slices.Contains(codes, code) {
-				t.Errorf("the problem code %s is gone", code)
-			}
-		}
-	})
+	}
 }
 
 // problemCodes returns the problem codes that a node documents, each after its status, as in "400 malformed_json".

@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"fmt"
 	"go/format"
+	"go/importer"
+	"go/token"
 	"go/types"
+	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -131,4 +134,31 @@ func (r reachedTypes) addNamed(typ *types.Named) {
 			r.add(m.Type())
 		}
 	}
+}
+
+const modulePrefix = "github.com/causeway-sync/causeway/"
+
+func isInternal(path string) bool { return strings.Contains(path+"/", "/internal/") }
+
+// exportedBy compiles packages of the module in dir, and returns their exported names.
+func exportedBy(t *testing.T, dir string, paths ...string) (exported []types.Object) {
+	t.Helper()
+	compiled := map[string]string{}
+	listed := run(t, dir, "go", append([]string{"list", "-export", "-f", "{{.ImportPath}} {{.Export}}"}, paths...)...)
+	for line := range strings.Lines(string(listed)) {
+		path, file, _ := strings.Cut(strings.TrimSpace(line), " ")
+		compiled[path] = file
+	}
+	lookup := func(path string) (io.ReadCloser, error) { return os.Open(compiled[path]) }
+	loader := importer.ForCompiler(token.NewFileSet(), "gc", lookup)
+	for _, path := range paths {
+		pkg, err := loader.Import(path)
+		must(t, err)
+		for _, name := range pkg.Scope().Names() {
+			if o := pkg.Scope().Lookup(name); o.Exported() {
+				exported = append(exported, o)
+			}
+		}
+	}
+	return exported
 }

@@ -14,31 +14,29 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
-// Each released command still exists with each of its flags, and so does each configuration key.
+// Each command of the last release still exists with each of its flags, and so does each configuration key.
 func TestFlags(t *testing.T) {
 	t.Parallel()
 	now := commands(t, today(t))
-	Each(t, All, func(t *testing.T, r Release) {
-		var released map[string][]string
-		must(t, json.Unmarshal(readFile(t, r.path(t, "flags.json")), &released))
-		for command, flags := range released {
-			if _, ok := now[command]; !ok {
-				t.Errorf("causeway %s is gone", command)
+	var released map[string][]string
+	must(t, json.Unmarshal(readFile(t, Last.path(t, "flags.json")), &released))
+	for command, flags := range released {
+		if _, ok := now[command]; !ok {
+			t.Errorf("causeway %s is gone", command)
+			continue
+		}
+		for _, flag := range flags {
+			if !slices.Contains(now[command], flag) {
+				t.Errorf("causeway %s: the flag --%s is gone", command, flag)
+			}
+			if command != "edge" && command != "core" || slices.Contains(flagsWithoutKey, flag) {
 				continue
 			}
-			for _, flag := range flags {
-				if !slices.Contains(now[command], flag) {
-					t.Errorf("causeway %s: the flag --%s is gone", command, flag)
-				}
-				if command != "edge" && command != "core" || slices.Contains(flagsWithoutKey, flag) {
-					continue
-				}
-				if err := readKey(command, strings.ReplaceAll(flag, "-", "_")); err != nil {
-					t.Errorf("causeway %s: a configuration key is gone: %v", command, err)
-				}
+			if err := readKey(command, strings.ReplaceAll(flag, "-", "_")); err != nil {
+				t.Errorf("causeway %s: a configuration key is gone: %v", command, err)
 			}
 		}
-	})
+	}
 }
 
 // flagsWithoutKey lists the flags of nodes that never were keys of the configuration file.

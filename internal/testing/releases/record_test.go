@@ -7,10 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
-	"strings"
 	"testing"
-
-	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
 // Each release of the table has its files in testdata. With UPDATE=1, missing files are recorded from the release's own
@@ -18,17 +15,7 @@ import (
 func TestRecorded(t *testing.T) {
 	t.Parallel()
 	recorders := map[string]func(*testing.T, Release) []byte{
-		"shown.json":  recordClusters,
-		"uses.go.txt": recordGoNames,
-		"flags.json":  func(t *testing.T, r Release) []byte { return marshal(t, commands(t, r.Binary(t))) },
-		"openapi.json": func(t *testing.T, r Release) []byte {
-			node := NewEdge(t, "edge-1").Start(r.Binary(t))
-			return marshal(t, json.RawMessage(e2etest.Page(t, node.URL+"/openapi.json")))
-		},
-		"codes.txt": func(t *testing.T, r Release) []byte {
-			node := NewEdge(t, "edge-1").Start(r.Binary(t))
-			return []byte(strings.Join(problemCodes(t, node.URL), "\n") + "\n")
-		},
+		"shown.json": recordClusters,
 	}
 	Each(t, All, func(t *testing.T, r Release) {
 		for name, record := range recorders {

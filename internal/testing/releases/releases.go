@@ -21,6 +21,9 @@ var All = []Release{
 	{"0.6.0", "fe4bc08"},
 }
 
+// Last is the latest release. Today's nodes sync with its nodes, and programs that follow its manual keep working.
+var Last = Release{"0.7.0", "d9b1fa8"}
+
 // Release is a version number and the commit that was released under it.
 type Release struct{ Version, Commit string }
 
