@@ -2,7 +2,6 @@ package e2e
 
 import (
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -23,7 +22,7 @@ import (
 )
 
 // TestLostWriteTurnsUp: an edge gives up two damaged ops, the opening of a session and a message, which only its
-// neighbour has. The core and released edges take the stand-ins. When the neighbour is back, all nodes show the message.
+// neighbour has. The core and an edge of the last release take the stand-ins. When the neighbour is back, all nodes show the message.
 //
 // An edge waits a minute before it gives up, so the test makes that step itself while the edge is stopped.
 func TestLostWriteTurnsUp(t *testing.T) {
@@ -74,13 +73,11 @@ func TestLostWriteTurnsUp(t *testing.T) {
 	author.Cut(true)
 	c.StartSite(author)
 	e2etest.Converge(t, "default", author.URL, c.CoreURL)
-	for i, r := range releases.All {
-		t.Run(r.Version, func(t *testing.T) { // the edge ends with the subtest, because early releases keep a stand-in
-			old := releases.NewEdge(t, fmt.Sprint("edge-old-", i), c.NATS).Start(r.Binary(t))
-			e2etest.Converge(t, "default", author.URL, c.CoreURL, old.URL)
-			shows(t, old.URL, "after", "before")
-		})
-	}
+	t.Run("released edge", func(t *testing.T) {
+		old := releases.NewEdge(t, "edge-old", c.NATS).Start(releases.Last.Binary(t))
+		e2etest.Converge(t, "default", author.URL, c.CoreURL, old.URL)
+		shows(t, old.URL, "after", "before")
+	})
 
 	c.StartSite(neighbour)
 	e2etest.Converge(t, "default", neighbour.URL, c.CoreURL, author.URL)

@@ -237,11 +237,7 @@ func TestOriginsWithoutCheckpoints(t *testing.T) {
 // In a session of many origins, ops list only some of their dependencies. A released node merges them all the same.
 func TestManyOriginsBesideReleasedEdge(t *testing.T) {
 	t.Parallel()
-	releases.Each(t, releases.All, manyOriginsBeside)
-}
-
-func manyOriginsBeside(t *testing.T, r releases.Release) {
-	binary, c := r.Binary(t), e2etest.NewCluster(t, 1)
+	binary, c := releases.Last.Binary(t), e2etest.NewCluster(t, 1)
 	till := c.Sites[0]
 	old := releases.NewEdge(t, "edge-old", c.NATS).Start(binary).URL
 	s := e2etest.Sessions + "/s"

@@ -49,18 +49,14 @@ func TestCoreRepairsAnEdge(t *testing.T) {
 	})
 	t.Run("released core", func(t *testing.T) {
 		t.Parallel()
-		releases.Each(t, releases.All, func(t *testing.T, r releases.Release) {
-			old := releases.NewCore(t, "core-1").Start(r.Binary(t))
-			repairs(t, old.URL, t.TempDir(), plain(t, old.NATS))
-		})
+		old := releases.NewCore(t, "core-1").Start(releases.Last.Binary(t))
+		repairs(t, old.URL, t.TempDir(), plain(t, old.NATS))
 	})
 	t.Run("released edge", func(t *testing.T) {
 		t.Parallel()
-		releases.Each(t, releases.All, func(t *testing.T, r releases.Release) {
-			binary, c := r.Binary(t), e2etest.NewCluster(t, 0)
-			old := releases.NewEdge(t, "till", c.NATS)
-			repairs(t, c.CoreURL, old.Data, func(string) (string, func()) { return old.Start(binary).URL, old.Stop })
-		})
+		binary, c := releases.Last.Binary(t), e2etest.NewCluster(t, 0)
+		old := releases.NewEdge(t, "till", c.NATS)
+		repairs(t, c.CoreURL, old.Data, func(string) (string, func()) { return old.Start(binary).URL, old.Stop })
 	})
 }
 

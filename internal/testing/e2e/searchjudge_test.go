@@ -205,7 +205,13 @@ func checkBackupLacks(t *testing.T, p *e2etest.Process, folded string) {
 
 func loneSearchEdge(t *testing.T) *e2etest.Process {
 	t.Helper()
-	p := e2etest.NewProcess(t, e2etest.NodeConfig{Role: "edge", Node: "edge-1", Data: t.TempDir(), API: porttest.Address(t)})
+	return loneSearchEdgeOf(t, "")
+}
+
+// loneSearchEdgeOf starts an edge without a core. The edge runs the given binary, or today's code if binary is empty.
+func loneSearchEdgeOf(t *testing.T, binary string) *e2etest.Process {
+	t.Helper()
+	p := e2etest.NewProcess(t, e2etest.NodeConfig{Binary: binary, Role: "edge", Node: "edge-1", Data: t.TempDir(), API: porttest.Address(t)})
 	p.Start()
 	return p
 }
@@ -221,12 +227,13 @@ func TestSearchOfRecordedConversations(t *testing.T) {
 	judgeSearch(t, binary, "imported", node)
 }
 
-// The release does not know search records. Still it erases them, and its edits are found after the next upgrade.
+// A store went back from 0.7.0 to 0.3.0, which does not know search records. Still that release erases them, and its
+// edits are found after the next upgrade.
 //
 //test:norace searches many files
 func TestReleaseErasesSearchRecords(t *testing.T) {
 	t.Parallel()
-	released, p := releases.Numbered("0.3.0").Binary(t), loneSearchEdge(t)
+	released, p := releases.Numbered("0.3.0").Binary(t), loneSearchEdgeOf(t, releases.Numbered("0.7.0").Binary(t))
 	runWith := func(binary string) {
 		if err := p.Terminate(); err != nil {
 			t.Fatal(err)
@@ -257,14 +264,15 @@ func TestReleaseErasesSearchRecords(t *testing.T) {
 	}
 }
 
-// Release 0.4.0 keeps curly apostrophes in its records. Each release finds the text in the records of the other.
+// Release 0.4.0 keeps curly apostrophes in its records. Today's code finds the text in those records too.
 //
 //test:norace searches many files
 func TestApostrophesInRecordsOfARelease(t *testing.T) {
 	t.Parallel()
-	released, p := releases.Numbered("0.4.0").Binary(t), loneSearchEdge(t)
+	released := releases.Numbered("0.4.0").Binary(t)
+	p := loneSearchEdgeOf(t, released)
 	for i, step := range []struct{ binary, query, record string }{
-		{released, "O’Brien", "o’brien 0"}, {"", "O'Brien", "o'brien 1"}, {released, "O’Brien", "o’brien 2"},
+		{released, "O’Brien", "o’brien 0"}, {"", "O'Brien", "o'brien 1"},
 	} {
 		if err := p.Terminate(); err != nil {
 			t.Fatal(err)

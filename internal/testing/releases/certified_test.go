@@ -35,20 +35,14 @@ var certifiedClusters = []certified{
 // Today's nodes open each stored cluster with certificates, show what the release showed, and exchange new writes.
 func TestStoredClustersWithCertificates(t *testing.T) {
 	t.Parallel()
-	eachCertified(t, func(t *testing.T, r Release, c certified) {
-		binary := today(t)
-		nodes := c.nodes(t, r.Unpack(t, c.name))
-		startAll(binary, nodes...)
-		c.check(t, r, nodes)
-		exchange(t, "ann", nodes...)
-	})
-}
-
-// eachCertified runs a subtest for each stored cluster of each release. They run in turn, because they share ports.
-func eachCertified(t *testing.T, test func(*testing.T, Release, certified)) {
 	for _, c := range certifiedClusters {
 		for _, r := range Since(c.since) {
-			t.Run(r.Version+"/"+c.name, func(t *testing.T) { test(t, r, c) })
+			t.Run(r.Version+"/"+c.name, func(t *testing.T) { // in turn, because the clusters share ports
+				nodes := c.nodes(t, r.Unpack(t, c.name))
+				startAll(today(t), nodes...)
+				c.check(t, r, nodes)
+				exchange(t, "ann", nodes...)
+			})
 		}
 	}
 }
@@ -56,7 +50,7 @@ func eachCertified(t *testing.T, test func(*testing.T, Release, certified)) {
 // check compares what today's running nodes show with what the release showed.
 func (c certified) check(t *testing.T, r Release, nodes []*Node) {
 	t.Helper()
-	awaitAttached(t, nodes[len(nodes)-1])
+	awaitAttached(t, nodes[len(nodes)-1].URL)
 	was := r.shown(t, c.name)
 	is := c.show(t, today(t), nodes, was["photo"].(string))
 	for _, fault := range lost(c.name, was["shown"], value(t, marshal(t, is))) {
@@ -64,9 +58,9 @@ func (c certified) check(t *testing.T, r Release, nodes []*Node) {
 	}
 }
 
-func awaitAttached(t *testing.T, n *Node) {
+func awaitAttached(t *testing.T, edge string) {
 	t.Helper()
-	e2etest.Await(t, "the edge to attach", func() bool { return e2etest.StatusOf(t, n.URL).Link.State == "attached" })
+	e2etest.Await(t, "the edge to attach", func() bool { return e2etest.StatusOf(t, edge).Link.State == "attached" })
 }
 
 // certifiedNode prepares a node whose data directory is in dir. A core node listens at nats, and an edge connects to it.
@@ -81,11 +75,13 @@ func administer(t *testing.T, binary, data string, args ...string) string {
 	return string(run(t, "", binary, append(args, "--data", data)...))
 }
 
+var invitationText = regexp.MustCompile(`cwi_\S+`)
+
 // admit invites a node that is named as its data directory, and has it join.
 func admit(t *testing.T, binary string, by *Node, data string, flags ...string) {
 	t.Helper()
 	invitation := administer(t, binary, by.Data, append([]string{"cluster", "invite", filepath.Base(data)}, flags...)...)
-	administer(t, binary, data, "cluster", "join", regexp.MustCompile(`cwi_\S+`).FindString(invitation))
+	administer(t, binary, data, "cluster", "join", invitationText.FindString(invitation))
 }
 
 // attachPhoto stores a file in the session ann at the last node, and waits until all nodes serve it.

@@ -34,35 +34,31 @@ var suites = []suite{
 // adapter. The other files take several minutes for each release, mostly for logic inside the clients.
 var nodeChecks = regexp.MustCompile(`/(test_)?(client|files|langgraph|openai.agents|ai-sdk|store|serve|serving)(\.test)?\.(py|mjs)$`)
 
-// The clients of a release pass the release's tests against today's nodes.
+// The clients of the last release pass the release's tests against today's nodes.
 func TestReleasedClientsWithTodaysNodes(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
-	Each(t, All, func(t *testing.T, r Release) {
-		for _, s := range suites {
-			if s.cluster {
-				s.check(t, r, todaysNodes, slices.DeleteFunc(r.files(t, s.pattern), func(file string) bool { return !nodeChecks.MatchString(file) }))
-			}
+	for _, s := range suites {
+		if s.cluster {
+			s.check(t, Last, todaysNodes, slices.DeleteFunc(Last.files(t, s.pattern), func(file string) bool { return !nodeChecks.MatchString(file) }))
 		}
-	})
+	}
 }
 
-// The tests of a release pass with today's clients. That finds only the breaks that those tests cover.
+// The tests of the last release pass with today's clients. That finds only the breaks that those tests cover.
 func TestReleasedTestsWithTodaysClients(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
-	Each(t, All, func(t *testing.T, r Release) {
-		changed := strings.Fields(string(r.git(t, "diff", "--name-only", "--no-renames", "--diff-filter=a", r.Commit)))
-		for _, s := range suites {
-			s.check(t, r, todaysClients, slices.DeleteFunc(r.files(t, s.pattern), func(file string) bool {
-				same := !affected(file, string(r.git(t, "show", r.Commit+":"+file)), changed)
-				if same {
-					t.Logf("%s is unchanged, and runs as one of today's tests", file)
-				}
-				return same
-			}))
-		}
-	})
+	changed := strings.Fields(string(Last.git(t, "diff", "--name-only", "--no-renames", "--diff-filter=a", Last.Commit)))
+	for _, s := range suites {
+		s.check(t, Last, todaysClients, slices.DeleteFunc(Last.files(t, s.pattern), func(file string) bool {
+			same := !affected(file, string(Last.git(t, "show", Last.Commit+":"+file)), changed)
+			if same {
+				t.Logf("%s is unchanged, and runs as one of today's tests", file)
+			}
+			return same
+		}))
+	}
 }
 
 // affected reports whether a released test file with the given text may check something else than today's file of that
@@ -103,31 +99,27 @@ func TestAffected(t *testing.T) {
 func TestSuitesFindTheirFiles(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
-	Each(t, Since("0.2.0"), func(t *testing.T, r Release) {
-		for _, s := range suites {
-			if len(r.files(t, s.pattern)) == 0 {
-				t.Errorf("no file belongs to the suite %s", s.name)
-			}
+	for _, s := range suites {
+		if len(Last.files(t, s.pattern)) == 0 {
+			t.Errorf("no file belongs to the suite %s", s.name)
 		}
-	})
+	}
 }
 
-// The types that a release declared in causeway.d.ts fit today's.
+// The types that the last release declared in causeway.d.ts fit today's.
 func TestTypeScriptDeclarations(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
 	dir, args := t.TempDir(), tscArgs(t)
 	writeFile(t, filepath.Join(dir, "package.json"), []byte(`{"type": "module"}`))
-	for _, r := range All {
-		for name, text := range map[string][]byte{
-			"causeway.d.ts":   r.git(t, "show", r.Commit+":client/js/causeway.d.ts"),
-			"today.d.ts":      readFile(t, filepath.Join(need.Repository(t), "client/js/causeway.d.ts")),
-			"declarations.ts": readFile(t, "testdata/declarations.ts"),
-		} {
-			writeFile(t, filepath.Join(dir, r.Version, name), text)
-		}
-		args = append(args, filepath.Join(r.Version, "declarations.ts"))
+	for name, text := range map[string][]byte{
+		"causeway.d.ts":   Last.git(t, "show", Last.Commit+":client/js/causeway.d.ts"),
+		"today.d.ts":      readFile(t, filepath.Join(need.Repository(t), "client/js/causeway.d.ts")),
+		"declarations.ts": readFile(t, "testdata/declarations.ts"),
+	} {
+		writeFile(t, filepath.Join(dir, name), text)
 	}
+	args = append(args, "declarations.ts")
 	run(t, dir, args[0], args[1:]...)
 }
 

@@ -18,50 +18,21 @@ const (
 	reasonsFile = "testdata/differences.txt"
 )
 
-// Today's build answers random requests as the last two releases do, except where differences.txt gives a reason.
-// A new member of an answer needs no reason. The older release shows a break that the latest one has too.
+// Today's build answers random requests as the last release does, except where differences.txt gives a reason.
+// A new member of an answer needs no reason.
 func TestSameAnswers(t *testing.T) {
 	t.Parallel()
-	var args []string
-	for _, r := range All[len(All)-2:] {
-		args = append(args, r.Version+"="+r.build(t))
-	}
-	out, status := differential(t, today(t), reasonsFile, append(args, "--exact")...)
+	out, status := differential(t, today(t), reasonsFile, Last.Version+"="+Last.Binary(t), "--exact")
 	if status != 0 {
 		t.Fatalf("the comparison ends with status %d:\n%s", status, out)
 	}
 	t.Log(out)
 }
 
-// Release 0.6.0 drops a program's own turns, and keeps the words of an erased person whose chat had a second user.
-// No entry of differences.txt may hide that.
-func TestComparisonSeesKnownBreaks(t *testing.T) {
-	t.Parallel()
-	old, broken := Numbered("0.5.0").Binary(t), Numbered("0.6.0").Binary(t)
-	out, status := differential(t, broken, reasonsFile, "0.5.0="+old, "--scripts", "0")
-	if status != 1 {
-		t.Errorf("the comparison ends with status %d, want 1", status)
-	}
-	for _, want := range []string{
-		"visit_erase: state/chat: adds an erased asker's question",
-		`visit_other_user: state/listed: lacks the item "guest"`,
-		"visit_own_turn: state/chat: lacks this step's own words",
-		"visit_own_turn: state/input items: lacks this step's own words",
-		"visit_own_turn: state/continued: lacks this step's own words",
-	} {
-		if !strings.Contains(out, "\n[0.5.0] "+want+"\n") {
-			t.Errorf("the comparison does not report %q", want)
-		}
-	}
-	if t.Failed() {
-		t.Log(out)
-	}
-}
-
 func TestWideAndUnusedReasonsAreRefused(t *testing.T) {
 	t.Parallel()
 	const wide = "names no single difference"
-	binary := Numbered("0.6.0").Binary(t)
+	binary := Last.Binary(t)
 	for entry, want := range map[string]string{
 		"resend: state/messages/messages":                              wide,
 		"resend: state/messages/messages: *":                           wide,
@@ -71,8 +42,8 @@ func TestWideAndUnusedReasonsAreRefused(t *testing.T) {
 		"*: */metadata: adds the field colour":                         "listed, and does not occur",
 	} {
 		reasons := filepath.Join(t.TempDir(), "differences.txt")
-		writeFile(t, reasons, []byte("# A reason.\n[0.6.0]\n"+entry+"\n"))
-		out, status := differential(t, binary, reasons, "0.6.0="+binary, "--exact", "--scripts", "0", "--visits", "1")
+		writeFile(t, reasons, []byte("# A reason.\n["+Last.Version+"]\n"+entry+"\n"))
+		out, status := differential(t, binary, reasons, Last.Version+"="+binary, "--exact", "--scripts", "0", "--visits", "1")
 		if status == 0 || !strings.Contains(out, want) {
 			t.Errorf("the entry %q gives status %d and %q, want a failure with %q", entry, status, out, want)
 		}

@@ -48,7 +48,7 @@ func writeFederated(t *testing.T, binary string, nodes []*Node) (photo string) {
 	administer(t, binary, eu.Data, "cluster", "place", "patients", "eu", "--pin")
 	administer(t, binary, eu.Data, "cluster", "place", "*", "eu,us")
 	admit(t, binary, eu, till.Data, "--spaces", "default,patients")
-	awaitAttached(t, till.Start(binary))
+	awaitAttached(t, till.Start(binary).URL)
 	for name, sessions := range map[string]string{
 		"ann": till.URL + e2etest.Sessions, "gone": till.URL + e2etest.Sessions, "bo": us.URL + e2etest.Sessions, "cy": till.URL + pinnedSessions,
 	} {

@@ -33,7 +33,7 @@ func writeFounded(t *testing.T, binary string, nodes []*Node) (photo string) {
 	admit(t, binary, hub, till.Data, "--spaces", "default")
 	admit(t, binary, hub, filepath.Join(t.TempDir(), "till-2"), "--spaces", "default")
 	administer(t, binary, hub.Data, "cluster", "revoke", "till-2")
-	awaitAttached(t, till.Start(binary))
+	awaitAttached(t, till.Start(binary).URL)
 	open(t, till.URL+e2etest.Sessions, "ann", "ann")
 	e2etest.Say(t, till.URL, "ann", "assistant", strings.Repeat("long ", 40000))
 	redis(t, binary, nodes, "write", "SET city Oslo", "SET blob \x00\xff", "INCRBY visits 7", "HSET cart apples 3", "SADD tags a",

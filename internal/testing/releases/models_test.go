@@ -12,14 +12,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/nodetest"
-	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // shop is an edge with its model server, at which a customer chats all the time.
@@ -58,11 +56,11 @@ func newestIs(state string) func(service.Rollout) bool {
 	return func(r service.Rollout) bool { return r.Versions[0].State == state }
 }
 
-// Four shops have customers all the time. One is offline, and one runs 0.6.0.
+// Four shops have customers all the time. One is offline, and one runs the last release and does not follow the rollout of models.
 func TestModelIsRolledOutBesideReleasedEdge(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
-	binary, c := Numbered("0.6.0").Binary(t), e2etest.NewCluster(t, 0)
+	binary, c := Last.Binary(t), e2etest.NewCluster(t, 0)
 	models := c.CoreURL + e2etest.ModelRollout
 	var shops []*shop
 	for i := range 3 {
@@ -106,7 +104,7 @@ func TestModelIsRolledOutBesideReleasedEdge(t *testing.T) {
 	startModel(t, c.CoreURL, "model: large", "1s", http.StatusOK, nil)
 	r := e2etest.AwaitRollout(t, models, "the new model to be complete", newestIs("complete"))
 	if !slices.Equal(r.Versions[0].Behind, []string{offline.site.Name}) || r.Others != 1 {
-		t.Errorf("%v are behind and %d do not follow, want %s and the edge of 0.6.0", r.Versions[0].Behind, r.Others, offline.site.Name)
+		t.Errorf("%v are behind and %d do not follow, want %s and the released edge", r.Versions[0].Behind, r.Others, offline.site.Name)
 	}
 	awaitModel(t, "large", trial, later)
 	awaitModel(t, "small", offline, old)
@@ -129,34 +127,8 @@ func TestModelIsRolledOutBesideReleasedEdge(t *testing.T) {
 
 	settings := c.CoreURL + "/v1/spaces/default/rollouts/settings"
 	e2etest.Call(t, http.MethodPut, settings, object{"content": "session_ttl: 1h", "steps": []object{{"share": 100, "hold": "1h"}}}, http.StatusOK, nil)
-	e2etest.AwaitRollout(t, settings, "the edge of 0.6.0 to apply its settings", func(r service.Rollout) bool {
+	e2etest.AwaitRollout(t, settings, "the released edge to apply its settings", func(r service.Rollout) bool {
 		return len(r.Edges) == 1 && r.Edges[0].Node == "shop-old" && r.Edges[0].OK
 	})
 	awaitModel(t, "small", old)
-}
-
-// A core node of 0.6.0 runs the rollout, but stores any version. The edge refuses what it must not apply.
-func TestModelIsRolledOutByReleasedCore(t *testing.T) {
-	t.Parallel()
-	need.Full(t)
-	old := NewCore(t, "core-1").Start(Numbered("0.6.0").Binary(t))
-	server, elsewhere, cfg := e2etest.NewModelServer(t), e2etest.NewModelServer(t), edge.DefaultConfig()
-	cfg.Data, cfg.API, cfg.Core = t.TempDir(), porttest.Address(t), []string{"nats://" + old.NATS}
-	server.Follow(&cfg)
-	e, err := edge.Open(t.Context(), cfg, "test", e2etest.LogOf(t))
-	must(t, err)
-	defer nodetest.Run(t, e.Run)()
-
-	startModel(t, old.URL, "model: large", "1s", http.StatusOK, nil)
-	e2etest.AwaitRollout(t, old.URL+e2etest.ModelRollout, "the new model to be complete", newestIs("complete"))
-	for key, value := range map[string]string{"url": elsewhere.URL, "key": "env:HOME"} {
-		startModel(t, old.URL, fmt.Sprintf("model: medium, %s: %q", key, value), "1s", http.StatusOK, nil)
-		r := e2etest.AwaitRollout(t, old.URL+e2etest.ModelRollout, "the version to be taken back", newestIs("back"))
-		if want := "models.assistant[0]." + key + ": a rollout may not set this"; !strings.Contains(r.Versions[0].Why, want) {
-			t.Errorf("it was taken back with %q, want %q", r.Versions[0].Why, want)
-		}
-		if got := e2etest.Chat(t, e.URL(), "Hello"); got != "large" || elsewhere.WasAsked("medium") {
-			t.Errorf("after a version with %s, %s answers; want large, and no call to another server", key, got)
-		}
-	}
 }

@@ -1,5 +1,6 @@
 // Package releases has the table of causeway's releases, and gives tests the source, the binary and the recorded data of
-// each. Its own tests check today's code against every release. README.md says how to add a release.
+// each. Its own tests check that today's code opens the data of every release, and works with the nodes and programs of the
+// last one. README.md says how to add a release.
 package releases
 
 import (
@@ -19,10 +20,11 @@ var All = []Release{
 	{"0.4.0", "6ea0268"},
 	{"0.5.0", "5337c1f"},
 	{"0.6.0", "fe4bc08"},
+	{"0.7.0", "d9b1fa8"},
 }
 
 // Last is the latest release. Today's nodes sync with its nodes, and programs that follow its manual keep working.
-var Last = Release{"0.7.0", "d9b1fa8"}
+var Last = All[len(All)-1]
 
 // Release is a version number and the commit that was released under it.
 type Release struct{ Version, Commit string }
@@ -46,7 +48,7 @@ func index(version string) int {
 // skipUnlessWanted skips a test of an older release if CAUSEWAY_RELEASES is "latest", as in `make releases-test`.
 func (r Release) skipUnlessWanted(t testing.TB) {
 	t.Helper()
-	if os.Getenv("CAUSEWAY_RELEASES") == "latest" && r != All[len(All)-1] {
+	if os.Getenv("CAUSEWAY_RELEASES") == "latest" && r != Last {
 		t.Skip("older release: run `make test FULL=1`")
 	}
 }

@@ -35,17 +35,16 @@ const (
 // chain is a core whose spaces are named by [shop]. Each has the session "visit".
 type chain struct {
 	t      *testing.T
-	binary string // today's program, which runs the commands
+	binary string // today's program, which runs the nodes and the commands
 	cores  []*e2etest.Process
 	shops  int
 }
 
-// newChain starts a core without spaces. Its nodes run the given program, or today's if that is empty.
-func newChain(t *testing.T, cores int, binary string) *chain {
+// newChain starts a core without spaces.
+func newChain(t *testing.T, cores int) *chain {
 	t.Helper()
 	c := &chain{t: t, binary: nodetest.Binary(t)}
 	for _, cfg := range layout(t, cores) {
-		cfg.Binary = binary
 		c.cores = append(c.cores, c.prepare(cfg))
 	}
 	for _, p := range c.cores {
@@ -65,15 +64,13 @@ func layout(t *testing.T, cores int) []e2etest.NodeConfig {
 }
 
 func (c *chain) prepare(cfg e2etest.NodeConfig) *e2etest.Process {
-	if cfg.Binary == "" {
-		cfg.Binary = c.binary
-	}
+	cfg.Binary = c.binary
 	return e2etest.NewProcess(c.t, cfg)
 }
 
 // edge prepares an edge that carries one space, or all with "*", and knows all core nodes.
-func (c *chain) edge(name, spaces, binary string) *e2etest.Process {
-	cfg := e2etest.NodeConfig{Binary: binary, Role: "edge", Node: name, Site: name, Spaces: []string{spaces}}
+func (c *chain) edge(name, spaces string) *e2etest.Process {
+	cfg := e2etest.NodeConfig{Role: "edge", Node: name, Site: name, Spaces: []string{spaces}}
 	cfg.Data, cfg.API = c.t.TempDir(), porttest.Address(c.t)
 	for _, p := range c.cores {
 		cfg.Core = append(cfg.Core, "nats://"+p.Config.NATS)
@@ -82,9 +79,9 @@ func (c *chain) edge(name, spaces, binary string) *e2etest.Process {
 }
 
 // till starts an edge of the first shop, and waits until it is in sync.
-func (c *chain) till(name, binary string) *e2etest.Process {
+func (c *chain) till(name string) *e2etest.Process {
 	c.t.Helper()
-	p := c.edge(name, shop(0), binary)
+	p := c.edge(name, shop(0))
 	p.Start()
 	awaitInSync(c.t, p)
 	return p

@@ -15,12 +15,12 @@ import (
 //test:norace runs the shipped program
 func TestCoreOfThreeServesAChain(t *testing.T) {
 	t.Parallel()
-	c := newChain(t, 3, "")
+	c := newChain(t, 3)
 	c.open(manyShops)
 	c.weighDown()
 	c.awaitHistory(c.cores...)
 	c.emptyStreams() // or they would refuse what is published again as a duplicate
-	till, other := c.till("till-1", ""), c.till("till-2", "")
+	till, other := c.till("till-1"), c.till("till-2")
 	w := startWriter(t, till)
 	w.awaitAt(other)
 
@@ -77,10 +77,10 @@ func deliveredTo(t *testing.T, p *e2etest.Process) int64 {
 func TestRestoredCoreServesAChain(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
-	c := newChain(t, 3, "")
+	c := newChain(t, 3)
 	c.open(manyShops)
 	c.awaitHistory(c.cores...)
-	till := c.till("till-1", "")
+	till := c.till("till-1")
 	w := startWriter(t, till)
 	w.awaitAt(c.cores[0])
 	backup := filepath.Join(t.TempDir(), "core.backup")
@@ -103,6 +103,6 @@ func TestRestoredCoreServesAChain(t *testing.T) {
 	awaitInSync(t, till)
 	w.awaitAt(c.cores...)
 	c.awaitHistory(c.cores...)
-	w.awaitAt(c.till("till-2", ""))
+	w.awaitAt(c.till("till-2"))
 	endWatch()
 }

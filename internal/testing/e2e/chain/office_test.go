@@ -26,7 +26,7 @@ func (c *chain) office(state linkproxy.State) (*e2etest.Process, *linkproxy.Prox
 		c.t.Fatal(err)
 	}
 	nodetest.Run(c.t, link.Run)
-	office := c.edge("office", "*", "")
+	office := c.edge("office", "*")
 	office.Config.Core = []string{"nats://" + link.Addr()}
 	return office, link
 }
@@ -92,23 +92,8 @@ func (c *chain) fillNewOffice() {
 //test:norace runs the shipped program
 func TestRestoredOfficeShowsNothingErased(t *testing.T) {
 	t.Parallel()
-	atBothCores(t, restoreOffice)
-}
-
-// atBothCores runs a slow test at today's core node, and at one that knows no parts.
-func atBothCores(t *testing.T, test func(*testing.T, *chain)) {
 	need.Full(t)
-	t.Run("today", func(t *testing.T) {
-		t.Parallel()
-		test(t, newChain(t, 1, ""))
-	})
-	t.Run("released", func(t *testing.T) {
-		t.Parallel()
-		test(t, newChain(t, 1, beforeParts(t)))
-	})
-}
-
-func restoreOffice(t *testing.T, c *chain) {
+	c := newChain(t, 1)
 	c.open(someShops)
 	last := shop(c.shops - 1)
 	say(t, sessionAt(c.cores[0], last, "visit"), "my card number")

@@ -39,7 +39,7 @@ func TestTwoRegionsServeAChain(t *testing.T) {
 	}
 	awaitReady(t, us...)
 	c.must("cluster", "place", "*", "eu,us", "--data", root)
-	till := c.edge("till-1", shop(0), "")
+	till := c.edge("till-1", shop(0))
 	join(till, "--spaces", shop(0))
 	awaitInSync(t, till)
 	w := startWriter(t, till)

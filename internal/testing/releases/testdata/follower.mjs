@@ -1,8 +1,8 @@
-// A follower keeps a copy of a session, with the client and by the manual of one release.
+// A follower keeps a copy of a session, with the client and by the manual of the last release.
 import assert from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
 
-const [library, knowsClear, id, here, there] = process.argv.slice(2);
+const [library, id, here, there] = process.argv.slice(2);
 const { Client } = await import(library);
 const client = new Client({ nodes: [here] });
 const events = client.session(id).follow();
@@ -22,7 +22,7 @@ async function say(node, message, content) {
     const { change } = (await events.next()).value;
     assert.notEqual(change?.type, "repeat");
     if (change?.type === "erase") copy.clear();
-    if (change?.type === "clear" && knowsClear === "true") change.removed.forEach((gone) => copy.delete(gone));
+    if (change?.type === "clear") change.removed.forEach((gone) => copy.delete(gone));
     if (change?.message) copy.set(change.message.id, change.message.content);
     if (change?.type === "message") return [...copy.values()].filter(Boolean);
   }
