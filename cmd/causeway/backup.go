@@ -113,18 +113,14 @@ func whileNotReady(ctx context.Context, wait time.Duration, out io.Writer, call 
 	}
 }
 
-// confirmBackup tells the node that a whole backup is stored. Nodes of earlier releases keep no record of that.
+// confirmBackup tells the node that a whole backup is stored.
 func confirmBackup(ctx context.Context, node *nodeFlags, api *client.Client, at time.Time) (err error) {
 	if node.data != "" { // the token made from the directory may have expired during a long backup
 		if api, err = node.client(); err != nil {
 			return err
 		}
 	}
-	err = api.Do(ctx, client.Call{Method: http.MethodPost, Path: "/v1/backup/confirm?backup_at=" + at.UTC().Format(time.RFC3339Nano)}, nil)
-	if isUnknownCall(err) {
-		return nil
-	}
-	return err
+	return api.Do(ctx, client.Call{Method: http.MethodPost, Path: "/v1/backup/confirm?backup_at=" + at.UTC().Format(time.RFC3339Nano)}, nil)
 }
 
 // openBackup asks a node for an increment, or for a full backup if earlier is nil.
@@ -132,17 +128,7 @@ func openBackup(ctx context.Context, api *client.Client, earlier *baseBackup, pa
 	if earlier == nil {
 		return api.UnconfirmedBackup(ctx, nil, partial)
 	}
-	stream, err := earlier.openIncrement(ctx, api, partial)
-	if isUnknownCall(err) {
-		return nil, fmt.Errorf("the node's release makes no increments; upgrade the node, or leave out --since: %w", err)
-	}
-	return stream, err
-}
-
-// isUnknownCall reports whether a node's release lacks a call whose path names nothing else that could be missing.
-func isUnknownCall(err error) bool {
-	p, ok := errors.AsType[*client.Problem](err)
-	return ok && p.Status == http.StatusNotFound
+	return earlier.openIncrement(ctx, api, partial)
 }
 
 // looking reads a backup for what it says of itself; its checksums are compared on the way.

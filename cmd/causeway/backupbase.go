@@ -37,7 +37,7 @@ func openBase(name string, stdin io.Reader) (*baseBackup, error) {
 	return b, nil
 }
 
-// openIncrement asks a node for what the backup lacks. Every release with increments takes a head that has the spaces.
+// openIncrement asks a node for what the backup lacks.
 func (b *baseBackup) openIncrement(ctx context.Context, api *client.Client, partial bool) (io.ReadCloser, error) {
 	if !b.index.Head.Wide() {
 		head, err := json.Marshal(b.index.Head)
@@ -51,11 +51,8 @@ func (b *baseBackup) openIncrement(ctx context.Context, api *client.Client, part
 		return nil, err
 	}
 	stream, err := api.StreamedIncrement(ctx, request, partial)
-	switch {
-	case errors.Is(err, backup.ErrDamaged): // the client takes that for a failure of the connection
+	if errors.Is(err, backup.ErrDamaged) { // the client takes that for a failure of the connection
 		return nil, b.failed(backup.ErrDamaged)
-	case client.IsCode(err, "bad_query", "body_too_large"):
-		return nil, fmt.Errorf("the node's release cannot continue a backup with so many feeds; upgrade the node: %w", err)
 	}
 	return stream, err
 }

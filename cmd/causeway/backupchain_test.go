@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"io/fs"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -63,8 +61,6 @@ func TestRestoreOfIncrements(t *testing.T) {
 	ok(t, "backup", "--node", s.URL, "--since", first, second)
 	want := e2etest.Converge(t, "default", s.URL)
 
-	oldNode := httptest.NewServer(http.NotFoundHandler())
-	defer oldNode.Close()
 	for says, args := range map[string][]string{
 		"which is missing":     {"restore", full, "--increment", second},
 		"this is an increment": {"restore", first, filepath.Join(safe, "data")},
@@ -73,7 +69,6 @@ func TestRestoreOfIncrements(t *testing.T) {
 		"replace " + full:      {"backup", "--node", s.URL, "--since", second, full},
 		"replace " + first:     {"backup", "--node", s.URL, "--since", second, first},
 		"full_backup_needed":   {"backup", "--node", c.CoreURL, "--since", full, filepath.Join(safe, "none")},
-		"makes no increments":  {"backup", "--node", oldNode.URL, "--since", full, filepath.Join(safe, "none")},
 	} {
 		if code, _, errs := cli(t, "", args...); code == 0 || !strings.Contains(errs, says) {
 			t.Errorf("%v: exit %d, %s; want %q", args, code, errs, says)

@@ -81,14 +81,9 @@ func administering(ctx context.Context, data string, ask trust.AdminAsk) preview
 		if err != nil {
 			return false, err
 		}
-		if told.Effect == nil {
-			return false, errNoPreview
-		}
 		return printEffect(out, told.Effect), nil
 	}
 }
-
-var errNoPreview = errors.New("the node runs a release without previews; upgrade it, or go on without one by --yes")
 
 // printEffect reports whether anything is affected.
 func printEffect(out io.Writer, e *trust.Effect) bool {

@@ -113,8 +113,6 @@ func (e *erasing) previewIn(ctx context.Context, space string, what url.Values) 
 func (e *erasing) count(ctx context.Context, out io.Writer, space string, what url.Values) (p service.ErasurePreview, _ error) {
 	err := apiGet(ctx, e.api, client.Path(space, "", "/erasures/preview?"+what.Encode()), &p)
 	switch {
-	case client.IsCode(err, "not_found"):
-		return p, errNoPreview
 	case err != nil:
 		return p, err
 	case e.asJSON:
@@ -161,9 +159,9 @@ func onlyTurns(shared int) string {
 	return fmt.Sprintf("; in %s only the person's turns", plural(shared, "shared session"))
 }
 
-// notForAllSpaces reports whether the node is of an earlier release, or the token is for some spaces only.
+// notForAllSpaces reports whether the token is for some spaces only.
 func notForAllSpaces(err error) bool {
-	return client.IsCode(err, "not_found", "scope_missing")
+	return client.IsCode(err, "scope_missing")
 }
 
 // orPrint returns the error, or else prints the value as JSON.
@@ -230,7 +228,7 @@ func (e *erasing) everywhere(ctx context.Context) error {
 	if notForAllSpaces(err) && e.what.Most == nil {
 		err = e.eachSpace(ctx, func(space string) error { return e.inSpace(ctx, space) })
 		return errors.Join(err, printNotes(e.std.err, "NOT COVERED", []string{"other regions, later spaces, and spaces that the token may not read. " +
-			"They need a token with erase:*, and a core node of release 0.4.0 or later"}))
+			"They need a token with erase:*"}))
 	}
 	for i := 0; i < len(done.Spaces) && err == nil; i++ {
 		err = e.show(&done.Spaces[i])

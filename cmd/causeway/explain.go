@@ -40,7 +40,7 @@ func printPlacings(out io.Writer, msgs []session.Message) error {
 	for _, m := range msgs {
 		p := m.Placing
 		if p == nil {
-			return fmt.Errorf("message %s: the node is too old to explain", plain(m.ID))
+			return fmt.Errorf("message %s: the answer has no explanation", plain(m.ID))
 		}
 		clock := p.Trust
 		if p.BoundMS != nil {

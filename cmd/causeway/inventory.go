@@ -40,9 +40,6 @@ func describeInventory(s *service.Status) string {
 func (v *verified) checkInventory(ctx context.Context, api *client.Client, dry bool) error {
 	var s service.Status
 	err := apiGet(ctx, api, briefStatus, &s)
-	if err == nil && len(s.Inventory) == 0 {
-		v.Unchecked = "the node runs a release before 0.3.0"
-	}
 	for i := 0; i < len(s.Inventory) && err == nil; i++ {
 		var checked service.Checked
 		if checked, err = checkKind(ctx, api, s.Inventory[i].Kind, dry); err == nil {

@@ -42,8 +42,6 @@ func clusterPlace(ctx context.Context, args []string, std streams) error {
 		switch {
 		case err != nil:
 			return err
-		case told.Map == nil:
-			return errNoRegions
 		case told.Waits != "":
 			if placedAt = time.Now(); told.Waits != said {
 				said = told.Waits
@@ -58,20 +56,6 @@ func clusterPlace(ctx context.Context, args []string, std streams) error {
 			return fmt.Errorf("the placing is not finished; run the same command again: %w", err)
 		}
 	}
-}
-
-var errNoRegions = errors.New("the core node runs a version without regions; restart it with this one")
-
-// checkKnowsRegions refuses an invitation with a region at an older core node, which would invite into its own region.
-func checkKnowsRegions(ctx context.Context, data string, i trust.Invited) error {
-	if i.Region == "" {
-		return nil
-	}
-	told, err := administer(ctx, data, trust.AdminAsk{Regions: true})
-	if err == nil && told.Map == nil {
-		return errNoRegions
-	}
-	return err
 }
 
 // unconfirmed names the regions that are not known to have the newest placement.
@@ -130,8 +114,6 @@ func clusterRegions(ctx context.Context, args []string, std streams) error {
 	switch {
 	case err != nil:
 		return err
-	case told.Map == nil:
-		return errNoRegions
 	case *asJSON:
 		return printJSON(std.out, map[string]any{"regions": told.Regions, "placement": told.Map})
 	case ask.RemoveRegion != "":

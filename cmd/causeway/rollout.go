@@ -130,7 +130,7 @@ func (w *wanted) content(ctx context.Context, c *client.Client) (any, error) {
 	return []json.RawMessage{f.Part(filepath.Base(w.File))}, nil
 }
 
-// check refuses model settings that no edge would take. A node of an earlier release would store them, with any key in them.
+// check refuses model settings that no edge would take. So a key in them never leaves this machine.
 func (w *wanted) check(text string) error {
 	if w.Rollout != rollout.Models {
 		return nil

@@ -191,7 +191,7 @@ func (r *rolloutState) edgeLines(all bool, using string) (lines []string) {
 		lines = append(lines, "no edge uses "+using)
 	}
 	if r.Others > 0 {
-		lines = append(lines, fmt.Sprintf("edges that do not follow this rollout: %d; each needs release 0.7.0, the space and model_settings", r.Others))
+		lines = append(lines, fmt.Sprintf("edges that do not follow this rollout: %d; each needs the space and model_settings", r.Others))
 	}
 	return lines
 }

@@ -63,7 +63,7 @@ func TestRolloutStatusOfALargeFleet(t *testing.T) {
 	}
 }
 
-// A node of an earlier release would store the version, so the command must not send it.
+// A key in a version must not leave the operator's machine.
 func TestRolloutStartSendsNoKey(t *testing.T) {
 	t.Parallel()
 	node := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("the version was sent") }))

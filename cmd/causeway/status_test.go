@@ -14,13 +14,11 @@ import (
 func TestStatusReady(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		readyz       int
-		status, want string // want is part of the error; empty: the node is ready
+		readyz int
+		want   string // part of the error; empty: the node is ready
 	}{
-		{200, `{"role":"edge","degraded":[{"name":"link_down"}]}`, ""},
-		{503, `{"role":"edge"}`, "disk is full"},
-		{200, `{"role":"core","core":{"quorum":true,"ready":true}}`, ""},
-		{200, `{"role":"core","core":{"quorum":true,"ready":false}}`, "edges may not attach yet"},
+		{200, ""},
+		{503, "disk is full"},
 	} {
 		answer := func(w http.ResponseWriter, media, text string, status int) {
 			w.Header().Set("Content-Type", media)
@@ -35,13 +33,10 @@ func TestStatusReady(t *testing.T) {
 			}
 			answer(w, "application/problem+json", `{"code":"not_ready","status":503,"detail":"disk is full"}`, c.readyz)
 		})
-		mux.HandleFunc("/v1/status", func(w http.ResponseWriter, _ *http.Request) {
-			answer(w, "application/json", c.status, http.StatusOK)
-		})
 		s := httptest.NewServer(mux)
 		code, out, errs := cli(t, "", "status", "--ready", "--node", s.URL)
 		if (code == 0) != (c.want == "") || out != "" || !strings.Contains(errs, c.want) {
-			t.Errorf("%d %s: exit %d, %q, %q, want %q", c.readyz, c.status, code, out, errs, c.want)
+			t.Errorf("%d: exit %d, %q, %q, want %q", c.readyz, code, out, errs, c.want)
 		}
 		s.Close()
 	}
@@ -50,7 +45,7 @@ func TestStatusReady(t *testing.T) {
 // Only --json asks the node for versions, for which it reads every feed.
 func TestStatusAsksForVersionsOnlyToPrintThem(t *testing.T) {
 	t.Parallel()
-	for flags, want := range map[string]string{"": "brief=true", "--ready": "brief=true", "--json": "", "--json --brief": "brief=true"} {
+	for flags, want := range map[string]string{"": "brief=true", "--json": "", "--json --brief": "brief=true"} {
 		asked := make(chan string, 1)
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/v1/status" {

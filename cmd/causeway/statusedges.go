@@ -102,8 +102,6 @@ func examineEdge(ctx context.Context, c *client.Client, name string, asJSON bool
 	var x service.Examination
 	err := apiGet(ctx, c, "/v1/cluster/nodes/"+url.PathEscape(name)+"/status", &x)
 	switch {
-	case client.IsCode(err, "not_found"):
-		return fmt.Errorf("--edge needs a core node of release 0.5.0 or later: %w", err)
 	case err != nil:
 		return err
 	case asJSON:

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
-	"time"
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -30,12 +29,9 @@ type clusterView struct {
 	Unheard int                  `json:"unheard"`
 }
 
-// askCluster gets all edges, so the command can count and select them also at a core node of an earlier release.
+// askCluster gets all edges.
 func askCluster(ctx context.Context, c *client.Client) (cluster clusterView, err error) {
 	err = apiGet(ctx, c, "/v1/cluster", &cluster)
-	for i := range cluster.Edges {
-		fleetview.Complete(&cluster.Edges[i], time.Now())
-	}
 	return cluster, err
 }
 

@@ -47,20 +47,6 @@ func Condition(e *service.EdgeStatus, now time.Time) string {
 	return Well
 }
 
-// Complete fills in what a core node before release 0.7.0 does not say of an edge.
-func Complete(e *service.EdgeStatus, now time.Time) {
-	if e.State == "" { // before release 0.5.0
-		e.State, e.Contact, e.Stale = service.EdgeConnected, e.Heard, e.Core == ""
-		if e.Stale {
-			e.State = service.EdgeAway
-		}
-	}
-	if e.Condition == "" {
-		e.Sync = service.SyncUnknown
-		e.Condition = Condition(e, now)
-	}
-}
-
 // worstFirst orders edges by their condition, then by how long that has lasted, then by name.
 func worstFirst(a, b *service.EdgeStatus) int {
 	if a.Condition != b.Condition {

@@ -68,12 +68,6 @@ func TestUnknownIsNeverInSync(t *testing.T) {
 			t.Errorf("%+v: got %s and %s, want unknown and %s", c, e.Sync, got, c.condition)
 		}
 	}
-	for core, want := range map[string]string{"core-1": Unknown, "": Away} {
-		old := service.EdgeStatus{Core: core}
-		if Complete(&old, noon); old.Sync != service.SyncUnknown || old.Condition != want {
-			t.Errorf("an old core node's edge at %q is %s and %s, want unknown and %s", core, old.Sync, old.Condition, want)
-		}
-	}
 }
 
 // chain returns so many shops, of which the last seven are in trouble.
