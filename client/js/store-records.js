@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import { hashed } from "./names.js";
 
 export const PREFIX = "lgs:"; // of the names of sessions
-export const EARLIER_KIND = "langgraph-store"; // the label "kind" of a session that release 0.2.0 finds
+export const EARLIER_KIND = "langgraph-store"; // the label "kind" of a session that may lack labels for its prefixes; releases up to 0.7.0 gave it
 const KIND = "langgraph-memory"; // the same of a session that has labels for its prefixes
 const ROLE = "memory";
 const LABELLED = 8; // parts of the longest prefix that gets a label
@@ -20,7 +20,7 @@ const LABELLED = 8; // parts of the longest prefix that gets a label
  * @property {{ model: string, dims: number, fields: string[], vectors: string[] }} [embedding]
  * @property {string} [expires_at]
  *
- * @typedef {"message" | "leaf" | "both"} Form Where a write puts a record. Release 0.2.0 knows only leaves of the context.
+ * @typedef {"message" | "leaf"} Form Where a write puts a record.
  *
  * @typedef {object} Head What the store needs of a session's document.
  * @property {string} id
@@ -88,7 +88,7 @@ const ofLeaf = (name, [value, created_at, updated, long]) =>
   ({ key: long ? JSON.parse(long) : name, value, created_at, updated_at: new Date(updated).toISOString() });
 
 /**
- * The item of a message that has a copy. Release 0.2.0 changes only the leaf, so the leaf decides.
+ * The item of a message that has a copy. A store without the role changes only the leaf, so the leaf decides.
  * @type {(leaf: ItemRecord | undefined, written: ItemRecord[]) => ItemRecord}
  */
 function byLeaf(leaf, written) {
@@ -116,10 +116,9 @@ export class Contents {
   /** @type {Map<string, boolean>} by id, for each message that was read */
   #redacted = new Map();
   #rivals;
-  #shared;
 
   /** @param {Partial<Head>} head Nothing if there is no session. */
-  constructor({ version = "", labels = {}, context = {}, conflicts = [] } = {}) {
+  constructor({ version = "", context = {}, conflicts = [] } = {}) {
     this.version = version;
     this.#rivals = new Map(conflicts.filter(({ kind }) => kind === "message").map(({ path, others }) => [path, others]));
     for (const part of ["hashed_items", "items"]) {
@@ -136,7 +135,6 @@ export class Contents {
       this.#displaced.set(key, others.flatMap(({ value }) => (value ? ofLeaf(key, value) : [])));
     }
     this.records = new Map(this.#leaves);
-    this.#shared = this.#leaves.size > 0 || labels.kind === EARLIER_KIND;
   }
 
   /** @param {{ id: string, role: string, content?: any, redacted?: boolean }} message */
@@ -169,12 +167,6 @@ export class Contents {
   }
 
   /**
-   * Whether a store of release 0.2.0 may use the keys.
-   * @param {string[]} keys
-   */
-  shares(keys) { return this.#shared || keys.some((key) => this.copied.has(key)); }
-
-  /**
    * Whether the context has more of the key than a copy of its message.
    * @param {string} key
    */
@@ -202,25 +194,24 @@ export class Contents {
     /** @type {(part: string, name: string, leaf: unknown) => void} */
     const set = (part, name, leaf) => { body[part] = { ...body[part], [name]: leaf }; };
     for (const record of records) {
-      const { key, value, created_at, updated_at } = record, copied = form === "both" && key.isWellFormed();
-      if (form !== "leaf") writes.push(...this.#edits(record, copied));
+      const { key, value, created_at, updated_at } = record;
       for (const [part, name] of this.#places.get(key) ?? []) set(part, name, null);
-      if (!copied && form !== "leaf") continue;
-      // The form of the time tells a copy from a leaf that stands alone.
-      const times = [created_at, copied ? updated_at : updated_at.replace("Z", "+00:00")];
+      if (form === "message") {
+        writes.push(...this.#edits(record));
+        continue;
+      }
+      // The form of the time tells a leaf that stands alone from a copy.
+      const times = [created_at, updated_at.replace("Z", "+00:00")];
       set("items", key, value && [value, ...times]);
-      if (form === "leaf" && !value && this.#uncopied.has(key)) set("hashed_items", hash(key), [null, ...times, JSON.stringify(key)]);
+      if (!value && this.#uncopied.has(key)) set("hashed_items", hash(key), [null, ...times, JSON.stringify(key)]);
     }
-    const patches = Object.keys(body).length ? [{ type: "patch", body }] : [];
-    // Other nodes may get the writes one by one. A message that says it has a copy must not be there without it.
-    return form === "both" ? [...patches, ...writes] : [...writes, ...patches];
+    return Object.keys(body).length ? [...writes, { type: "patch", body }] : writes;
   }
 
-  /** @type {(record: ItemRecord, copied: boolean) => object[]} */
-  #edits({ key, ...rest }, copied) {
-    const id = this.messageOf(key), whole = key.isWellFormed(); // a node refuses half a character
-    // Both members together say that there is a copy. Release 0.3.0 drops key_json when it removes the leaf.
-    const named = { ...whole && { key }, ...(copied || !whole) && { key_json: JSON.stringify(key) } };
+  /** @type {(record: ItemRecord) => object[]} */
+  #edits({ key, ...rest }) {
+    const id = this.messageOf(key);
+    const named = key.isWellFormed() ? { key } : { key_json: JSON.stringify(key) }; // a node refuses half a character
     const edit = { type: "edit", message: id, body: { content: { ...named, ...rest } } };
     // Two sites that append different contents under one id leave a conflict that no later write removes.
     return this.#redacted.has(id) ? [edit] : [{ type: "append", body: { id, role: ROLE, content: {} } }, edit];

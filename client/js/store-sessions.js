@@ -15,7 +15,6 @@ const PAGE = "500";
 const LOT = { records: 31, bytes: 900_000 }; // in one commit, unless one record is larger; a batch takes 64 writes
 const READ_SHARE = 20; // reading one message by its id costs about as much as this many in a list
 const TRIES = 12; // of a write that other writers get ahead of
-const UNFIT = ["too_large", "body_too_large", "file_too_large", "too_many_files", "invalid_body"]; // for a context
 const OVERTAKEN = ["session_exists", "message_exists", "message_redacted", "message_not_found", "version_moved", ...GONE];
 
 /** The namespaces of a client's space. */
@@ -118,21 +117,21 @@ export class Sessions {
    * @param {boolean} upkeep Writes again what it has read, so it is only taken while nobody else has written to the session.
    */
   async write(namespace, wanted, change, upkeep = false) {
-    const left = new Set(wanted.map(({ key }) => key)), unfit = new Set();
-    for (let tries = 0, most = LOT.records; left.size; await sleep(25 + 25 * Math.random())) {
+    const left = new Set(wanted.map(({ key }) => key));
+    for (let tries = 0; left.size; await sleep(25 + 25 * Math.random())) {
       const { id, contents } = await this.read(namespace, left);
       const records = wanted.filter(({ key }) => left.has(key)).flatMap((one) => change(one, contents.records.get(one.key)) ?? []);
-      let { version } = contents, form = /** @type {Form} */ ("message"), keys = /** @type {string[]} */ ([]);
+      /** @type {Form} */
+      const form = this.#lacksRole && !upkeep ? "leaf" : "message";
+      let { version } = contents;
       try {
-        for (const lot of lots(records, most)) {
-          keys = lot.map(({ key }) => key);
-          if (!upkeep) form = this.#form(namespace, contents, keys, unfit);
+        for (const lot of lots(records)) {
           const guard = upkeep ? { if_match: version } : {};
-          // In one commit with the first items, so that a refused token leaves no namespace of the wrong kind.
-          const opening = version ? [] : [this.#opening(namespace, id, form)];
+          // In one commit with the first items, so that a refused token leaves no empty namespace.
+          const opening = version ? [] : [this.#opening(namespace, id)];
           const writes = [...opening, ...contents.writes(lot, form)].map((write, at) => ({ session: id, ...write, ...(at === 0 && guard) }));
           ({ version } = (await this.#call("POST", this.#path("batch"), { writes })).writes.at(-1));
-          for (const key of keys) left.delete(key);
+          for (const { key } of lot) left.delete(key);
           tries = 0;
         }
         break;
@@ -140,25 +139,13 @@ export class Sessions {
         const code = codeOf(error);
         if (code === "role_not_allowed" && !upkeep && form !== "leaf") {
           this.#lacksRole = true;
-          console.warn('causeway: the token lacks the role "memory": items are stored without vectors, as release 0.2.0 does');
-        } else if (UNFIT.includes(code) && form === "both") {
-          most = 1;
-          if (keys.length > 1) continue;
-          unfit.add(keys[0]);
-          console.warn(`causeway: stores of release 0.2.0 will not see an item: ${error}`);
+          console.warn('causeway: the token lacks the role "memory": items are stored without vectors');
         } else if (code === "session_erased" && !upkeep) {
           throw error; // another try would open the namespace again, with what was put before the erasure
         } else if (!OVERTAKEN.includes(code) || ++tries === TRIES) throw error;
       }
     }
     return wanted.length - left.size;
-  }
-
-  /** @type {(namespace: string[], contents: Contents, keys: string[], unfit: Set<string>) => Form} */
-  #form(namespace, contents, keys, unfit) {
-    if (this.#lacksRole) return "leaf";
-    const shared = contents.version ? contents.shares(keys) : this.#given(namespace).kind === EARLIER_KIND;
-    return shared && !keys.some((key) => unfit.has(key)) ? "both" : "message";
   }
 
   /**
@@ -171,19 +158,15 @@ export class Sessions {
     await this.#call("PATCH", this.#path("sessions", id, "labels"), Object.fromEntries(patch)).catch((error) => allow(GONE, error));
   }
 
-  /** @type {(namespace: string[], id: string, form: Form) => object} */
-  #opening(namespace, id, form) {
+  /** @type {(namespace: string[], id: string) => object} */
+  #opening(namespace, id) {
     const text = namespace.join("."), body = { ...this.#open, labels: this.#wanted(namespace) };
-    if (form === "leaf" || this.#given(namespace).kind === EARLIER_KIND) body.labels.kind = EARLIER_KIND;
     if (id !== PREFIX + text) body.context = { ...body.context, id_json: JSON.stringify(text) };
     return { type: "open", body };
   }
 
   /** @type {(namespace: string[]) => Record<string, string>} */
-  #given(namespace) { return { ...this.#open.labels, ...this.#labels(namespace) }; }
-
-  /** @type {(namespace: string[]) => Record<string, string>} */
-  #wanted(namespace) { return { ...this.#given(namespace), ...Object.fromEntries(labelsOf(namespace)) }; }
+  #wanted(namespace) { return { ...this.#open.labels, ...this.#labels(namespace), ...Object.fromEntries(labelsOf(namespace)) }; }
 
   /** @param {Head} head */
   #known({ id, version }) {
@@ -248,12 +231,12 @@ function allow(codes, error) {
   if (!codes.includes(codeOf(error))) throw error;
 }
 
-/** @type {(records: ItemRecord[], most: number) => Generator<ItemRecord[]>} */
-function* lots(records, most) {
+/** @type {(records: ItemRecord[]) => Generator<ItemRecord[]>} */
+function* lots(records) {
   let start = 0, size = 0;
   for (const [at, record] of records.entries()) {
     const bytes = Buffer.byteLength(JSON.stringify(record));
-    if (at - start === most || at > start && size + bytes > LOT.bytes) {
+    if (at - start === LOT.records || at > start && size + bytes > LOT.bytes) {
       yield records.slice(start, at);
       [start, size] = [at, 0];
     }

@@ -1,4 +1,4 @@
-// Agents of LangChain's createAgent, and threads that are large, carried or shared with workers of release 0.2.0.
+// Agents of LangChain's createAgent, and threads that are large, carried or written by earlier releases.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomBytes, randomUUID } from "node:crypto";
@@ -284,16 +284,23 @@ test("a worker carries a message that a node has named", async (t) => {
   await until(async () => String(texts((await chat(saverAt()).getState(thread(id))).values)) === String(want));
 });
 
-test("workers of 0.2.0 and of today take turns", async (t) => {
+// 0.7.0 repeated its checkpoints for workers of 0.2.0, whose later checkpoints take values from those mirrors.
+test("a thread with mirrors is continued", async (t) => {
   const dir = mkdtempSync(resolve(".released-")); // here, where the packages are found
   t.after(() => rmSync(dir, { recursive: true }));
-  execFileSync("tar", ["-x", "-C", dir], { input: execFileSync("git", ["archive", "0d759e8:client/js"], { cwd: "../.." }) });
-  const [{ Client }, old] = await Promise.all(["causeway", "langgraph"].map((file) => import(`${dir}/${file}.js`)));
-  const workers = [chat(new old.CausewaySaver(new Client({ nodes: [edges[0]] }))), chat(new CausewaySaver(client))];
-  const id = randomUUID(), items = ["tea", "milk", "bread", "jam", "salt"], note = randomBytes(200_000).toString("hex");
+  const [oldest, mirroring] = await Promise.all(["0d759e8", "d9b1fa8"].map(async (commit) => {
+    const input = execFileSync("git", ["archive", `--prefix=${commit}/`, `${commit}:client/js`], { cwd: "../..", maxBuffer: 1 << 24 });
+    execFileSync("tar", ["-x", "-C", dir], { input });
+    const [{ Client }, old] = await Promise.all(["causeway", "langgraph"].map((file) => import(`${dir}/${commit}/${file}.js`)));
+    return chat(new old.CausewaySaver(new Client({ nodes: [edges[0]] })));
+  }));
+  const today = chat(new CausewaySaver(client)), workers = [oldest, today, oldest, mirroring, oldest, today, mirroring, today];
+  const id = randomUUID(), items = ["tea", "milk", "bread", "jam", "salt", "oil", "rice", "figs"], note = randomBytes(200_000).toString("hex");
+  const mirrors = async () => (await stored(`lg:${id}`)).filter((one) => one.id.startsWith("mirror-")).length;
   for (const [n, item] of items.entries()) {
-    const state = await say(workers[n % 2], id, item, { cart: [item], ...(n === 3 && { note }) });
-    const so = n === 2 ? ["tea", "bread"] : items.slice(0, n + 1); // the new worker does not know yet that the old one still runs
+    const before = n && await mirrors(), state = await say(workers[n], id, item, { cart: [item], ...(n === 3 && { note }) });
+    const so = n === 2 ? ["tea", "bread"] : items.slice(0, n + 1); // a worker of 0.2.0 sees only its own form
     assert.deepEqual([texts(state), state.cart, state.note], [so.flatMap((one) => [one, `re ${one}`]), so, n > 2 ? note : undefined]);
+    assert.equal(await mirrors() > before, workers[n] === mirroring);
   }
 });

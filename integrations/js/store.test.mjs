@@ -1,8 +1,11 @@
 // LangGraph's memory that threads share: CausewayStore beside LangGraph's own store.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
+import { resolve } from "node:path";
 import { test } from "node:test";
 import { Client } from "@causeway-sync/client";
 import { CausewayStore } from "@causeway-sync/client/langgraph";
@@ -125,14 +128,22 @@ test("bad input is refused, and stores nothing", async () => {
 const ANN = ["memories", "ann"];
 const valuesOf = async (store) => Object.fromEntries((await store.search(ANN)).map(({ key, value }) => [key, value.n]));
 
-/** Reads and writes the namespace as the Python store of release 0.2.0 does. Its clock is behind. */
-function released(client) {
+/** Writes the namespace as the Python store of release 0.2.0 did. Its clock is behind. */
+function oldestStore(client) {
   const path = `/v1/spaces/${client.space}/sessions/lgs:memories.ann`, at = "2020-01-02T03:04:05.678901+00:00";
   return {
     open: () => client.session("lgs:memories.ann").open({ labels: { kind: "langgraph-store" } }),
     put: (namespace, key, value) => client.call("PATCH", `${path}/context`, { body: { items: { [key]: value && [value, at, at] } } }),
-    search: async () => Object.entries((await client.call("GET", path)).context.items ?? {}).map(([key, [value]]) => ({ key, value })),
   };
+}
+
+/** The store of release 0.7.0, which writes copies while a namespace has a leaf, or the label of 0.2.0. */
+async function copyingStore(t, { space }) {
+  const dir = mkdtempSync(resolve(".released-")); // here, where the packages are found
+  t.after(() => rmSync(dir, { recursive: true }));
+  execFileSync("tar", ["-x", "-C", dir], { input: execFileSync("git", ["archive", "d9b1fa8:client/js"], { cwd: "../..", maxBuffer: 1 << 24 }) });
+  const [causeway, langgraph] = await Promise.all(["causeway", "langgraph"].map((file) => import(`${dir}/${file}.js`)));
+  return new langgraph.CausewayStore(new causeway.Client({ nodes: [edges[0]], space }));
 }
 
 /** A client of the same space that runs a function before each batch. */
@@ -150,26 +161,24 @@ const withoutTheRole = (client) => new CausewayStore(watched(client, (writes) =>
   if (writes.some(({ type }) => type === "edit")) throw Object.assign(new Error("refused"), { code: "role_not_allowed" });
 }));
 
-test("takes turns with release 0.2.0 until migrate", async (t) => {
+test("takes turns with release 0.7.0 and with a token without the role", async (t) => {
   t.mock.method(console, "warn", () => {});
-  for (const opener of ["release", "narrow token", "label"]) {
-    const client = fresh(), old = released(client), store = new CausewayStore(client), narrow = withoutTheRole(client);
-    if (opener === "release") await old.open();
-    await { release: old, "narrow token": narrow, label: new CausewayStore(client, { open: { labels: { kind: "langgraph-store" } } }) }[opener]
-      .put(ANN, "k", { n: -1 });
-    const head = () => client.session("lgs:memories.ann").document(), want = new Map([["k", -1]]);
-    assert.equal((await head()).labels.kind, "langgraph-store");
+  for (const opener of ["0.2.0", "narrow token"]) {
+    const client = fresh(), copying = await copyingStore(t, client), store = new CausewayStore(client), narrow = withoutTheRole(client);
+    if (opener === "0.2.0") await oldestStore(client).open();
+    await (opener === "0.2.0" ? oldestStore(client) : narrow).put(ANN, "k", { n: -1 });
+    const want = new Map([["k", -1]]);
     for (let n = 0; n < 30; n++) {
       const [who, which, what] = sha(`${process.env.RAPID_SEED ?? 1} ${opener} ${n}`), key = ["k", "__proto__"][which % 2];
-      await [old, store, narrow][who % 3].put(ANN, key, what % 2 ? { n } : null);
+      await [copying, store, narrow][who % 3].put(ANN, key, what % 2 ? { n } : null);
       if (what % 2) want.set(key, n);
       else want.delete(key);
-      for (const one of [old, store]) assert.deepEqual(await valuesOf(one), Object.fromEntries(want));
+      for (const one of [copying, store]) assert.deepEqual(await valuesOf(one), Object.fromEntries(want));
       assert.equal((await store.get(ANN, key))?.value.n, want.get(key));
     }
     await new CausewayStore(operator(client)).migrate(); // it changes labels, which needs the right erase
-    await store.put(ANN, "k", { n: 30 });
-    assert.deepEqual([await valuesOf(store), await valuesOf(old)], [{ ...Object.fromEntries(want), k: 30 }, {}]);
+    const { context } = await client.session("lgs:memories.ann").document();
+    assert.deepEqual([await valuesOf(store), Object.keys({ ...context.items })], [Object.fromEntries(want), []]);
   }
 });
 
@@ -181,15 +190,14 @@ test("a token without the role changes and deletes the items of others", async (
   assert.deepEqual([await valuesOf(store), warn.mock.callCount()], [{ a: 1 }, 1]);
 });
 
-test("what no context takes is stored, and a redacted item does not return from its copy", async (t) => {
-  const warn = t.mock.method(console, "warn", () => {}), client = fresh(), old = released(client), store = new CausewayStore(client);
-  const long = "long".repeat(500);
-  await old.open();
+test("a put removes a copy, and a redacted item does not return from its copy", async (t) => {
+  const client = fresh(), session = client.session("lgs:memories.ann"), store = new CausewayStore(client), long = "long".repeat(500);
+  await oldestStore(client).open();
+  await (await copyingStore(t, client)).batch(["redacted", "k"].map((key) => ({ namespace: ANN, key, value: { n: 0 } })));
   await store.batch(["k", long, "\ud800"].map((key) => ({ namespace: ANN, key, value: { n: 1 } })));
-  assert.deepEqual([await valuesOf(old), warn.mock.callCount()], [{ k: 1 }, 1]);
-  const session = client.session("lgs:memories.ann");
+  assert.deepEqual(Object.keys((await session.document()).context.items), ["redacted"]);
   await session.redact((await session.messages()).messages[0].id);
-  assert.deepEqual(await valuesOf(store), { [long]: 1, "\ud800": 1 });
+  assert.deepEqual(await valuesOf(store), { k: 1, [long]: 1, "\ud800": 1 });
 });
 
 test("a migration during a cut undoes no put of release 0.2.0", () => {

@@ -1,4 +1,4 @@
-"""Today's stores take turns with those of the releases 0.2.0 and 0.3.0, and work with a token without "memory"."""
+"""Today's stores read what 0.2.0 wrote, take turns with 0.7.0, and work with a token without "memory"."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ Released = Callable[..., Any]
 def released(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Released]:
     """Makes a store of a release."""
     folder = tmp_path_factory.mktemp("releases")
-    for version, commit in (("0_2_0", "0d759e8"), ("0_3_0", "dbc0990")):
+    for version, commit in (("0_2_0", "0d759e8"), ("0_7_0", "d9b1fa8")):
         command = ["git", "archive", f"--prefix=causeway_{version}/", f"{commit}:client/python/src/causeway_sync"]
         subprocess.run(["tar", "-x"], input=subprocess.check_output(command, cwd=ROOT), cwd=folder, check=True)
 
@@ -50,9 +50,9 @@ def today(space: str, **options: Any) -> CausewayStore:
     return CausewayStore(Client(EDGES[0]), space=space, **options)
 
 
-def without_the_role(space: str) -> CausewayStore:
+def without_the_role(space: str, **options: Any) -> CausewayStore:
     """A store whose writes of messages are refused, as for a token whose say lacks "memory"."""
-    store = today(space)
+    store = today(space, **options)
     sessions: Any = store._operations._sessions
     commit = sessions._commit
 
@@ -86,52 +86,39 @@ def take_turns(stores: list[Any]) -> None:
             assert (item and item.value, values(store, ("memories",))) == (value, want), round
 
 
-@pytest.mark.parametrize("opener", ["release", "narrow token", "label"])
-def test_turns_with_0_2_0(released: Released, name: str, opener: str) -> None:
-    old, narrow, new = released("0.2.0", name), without_the_role(name), today(name, labels={"kind": "langgraph-store"})
-    {"release": old, "narrow token": narrow, "label": new}[opener].put(ANN, "k", {"n": -1})
-    take_turns([old, narrow, today(name)])
+@pytest.mark.parametrize("opener", ["0.2.0", "0.7.0", "narrow token"])
+def test_turns_with_0_7_0(released: Released, name: str, opener: str) -> None:
+    """A store of 0.7.0 writes copies while a namespace has a leaf, or the label of 0.2.0."""
+    narrow = without_the_role(name)
+    (narrow if opener == "narrow token" else released(opener, name)).put(ANN, "k", {"n": -1})
+    take_turns([released("0.7.0", name), narrow, today(name)])
 
 
-@pytest.mark.parametrize("opener", ["0.2.0", "0.3.0"])
-def test_turns_with_0_3_0(released: Released, name: str, opener: str) -> None:
-    released(opener, name).put(ANN, "k", {"n": -1})
-    take_turns([released("0.3.0", name), today(name)])
-
-
-def test_upkeep_of_0_3_0_deletes_nothing(released: Released, name: str) -> None:
-    released("0.2.0", name).put(ANN, "old", {"n": 0})
-    today(name).put(ANN, "new", {"n": 1})
-    assert released("0.3.0", name).migrate() == 2
-    assert values(today(name)) == {"old": {"n": 0}, "new": {"n": 1}}
-
-
-def test_a_namespace_is_shared_from_a_write_of_0_2_0_until_migrate(released: Released, name: str) -> None:
+def test_a_write_or_migrate_removes_a_copy(released: Released, name: str) -> None:
     old, new = released("0.2.0", name), today(name)
-    new.put(ANN, "k", {"n": 0})
-    assert not document(name)["context"]
-    old.put(ANN, "k", {"n": 1})
-    for n in (2, 3):
-        new.put(ANN, "k", {"n": n})
-        assert old.get(ANN, "k").value == {"n": n}
-        old.delete(ANN, "k")
-        assert new.get(ANN, "k") is None
+    old.put(ANN, "leaf", {"n": 0})
+    released("0.7.0", name).batch([PutOp(ANN, key, {"n": 1}) for key in ("put", "deleted", "left", "gone")])
+    old.delete(ANN, "gone")
+    new.batch([PutOp(ANN, "put", {"n": 2}), PutOp(ANN, "deleted", None), PutOp(ANN, "new", {"n": 2})])
+    want = {"leaf": {"n": 0}, "left": {"n": 1}, "put": {"n": 2}, "new": {"n": 2}}
+    assert (values(new), document(name)["context"]["items"].keys()) == (want, {"leaf", "left"})
     new.migrate()
-    assert values(released("0.3.0", name)) == {}
-    new.put(ANN, "k", {"n": 4})
+    assert values(new) == values(released("0.7.0", name)) == want
     assert not document(name)["context"].get("items")
 
 
 def test_clocks_and_refreshes_undo_nothing(released: Released, name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     old, new, keys = released("0.2.0", name), today(name), ("changed", "back", "read")
     old.put(ANN, "back", {"n": 0})
+    copying = released("0.7.0", name)
 
     def minute(at: int) -> None:
-        monkeypatch.setattr("causeway_sync._store_ops.clock", lambda: datetime.now(UTC) + timedelta(minutes=at))
+        for package in ("causeway_sync", "causeway_0_7_0"):
+            monkeypatch.setattr(f"{package}._store_ops.clock", lambda: datetime.now(UTC) + timedelta(minutes=at))
 
     minute(60)
-    new.batch([PutOp(ANN, key, {"n": 1}, ttl=10) for key in keys])
-    new.delete(ANN, "back")
+    copying.batch([PutOp(ANN, key, {"n": 1}, ttl=10) for key in keys])
+    copying.delete(ANN, "back")
     old.batch([PutOp(ANN, key, {"n": 2}) for key in ("changed", "back")])
     want = {"changed": {"n": 2}, "back": {"n": 2}}
     for at in (69, 78):
@@ -141,25 +128,36 @@ def test_clocks_and_refreshes_undo_nothing(released: Released, name: str, monkey
     assert (values(new), new.sweep_ttl(), values(old)) == (want, 1, want)
 
 
+def until(where: tuple[str, ...], want: dict[str, Any], *stores: Any) -> None:
+    end = time.monotonic() + 60
+    while (got := [values(store, where) for store in stores]) != [want] * len(stores):
+        assert time.monotonic() < end, got
+        time.sleep(0.05)
+
+
 def test_writes_of_0_2_0_during_a_cut(released: Released, name: str) -> None:
     where, old, new = (name,), released("0.2.0", "default", edge=1), today("default")
     old.batch([PutOp(where, key, {"n": 0}) for key in ("a/b", "c")])
-
-    def until(want: dict[str, Any], *stores: Any) -> None:
-        end = time.monotonic() + 60
-        while (got := [values(store, where) for store in stores]) != [want] * len(stores):
-            assert time.monotonic() < end, got
-            time.sleep(0.05)
-
-    until({"a/b": {"n": 0}, "c": {"n": 0}}, new)
+    until(where, {"a/b": {"n": 0}, "c": {"n": 0}}, new)
     with cut("links/edge-1"):
-        new.batch([PutOp(where, key, {"n": 1}) for key in ("a/b", "c")])
+        released("0.7.0", "default").batch([PutOp(where, key, {"n": 1}) for key in ("a/b", "c")])
         old.delete(where, "c")
-    until({"a/b": {"n": 1}}, old, new)
+    until(where, {"a/b": {"n": 1}}, old, new)
     with cut("links/edge-1"):
         old.put(where, "a/b", {"n": 2})
         new.migrate(where)
-    until({"a/b": {"n": 2}}, new)
+    until(where, {"a/b": {"n": 2}}, new)
+
+
+def test_the_later_write_wins_beside_0_7_0_during_a_cut(released: Released, name: str) -> None:
+    where, copying, new = (name,), released("0.7.0", "default", edge=1), today("default")
+    released("0.2.0", "default", edge=1).batch([PutOp(where, key, {"n": 0}) for key in "abcd"])
+    copying.batch([PutOp(where, key, {"n": 1}) for key in "abcd"])
+    until(where, {key: {"n": 1} for key in "abcd"}, new)
+    with cut("links/edge-1"):
+        for store, keys, deleted, n in ((copying, "a", "b", 2), (new, "abc", "d", 3), (copying, "d", "c", 4)):
+            store.batch([PutOp(where, deleted, None), *(PutOp(where, key, {"n": n}) for key in keys)])
+    until(where, {"a": {"n": 3}, "b": {"n": 3}, "d": {"n": 4}}, new, copying)
 
 
 def test_a_token_without_the_role(released: Released, name: str, caplog: pytest.LogCaptureFixture) -> None:
@@ -168,7 +166,7 @@ def test_a_token_without_the_role(released: Released, name: str, caplog: pytest.
     narrow.batch([PutOp(ANN, key, {"n": 1}) for key in "ab"])
     narrow.batch([PutOp(ANN, key, None) for key in "bc"])
     narrow.put(ANN, "c", {"n": 2})
-    for store in (new, narrow, released("0.3.0", name)):
+    for store in (new, narrow, released("0.7.0", name)):
         assert values(store) == {"a": {"n": 1}, "c": {"n": 2}}
     assert caplog.text.count("lacks the role") == 1
     for refused in (lambda: narrow.put(ANN, "d", {}, ttl=1), narrow.migrate):
@@ -178,18 +176,17 @@ def test_a_token_without_the_role(released: Released, name: str, caplog: pytest.
     assert (values(new), any(document(name)["context"].values())) == ({"a": {"n": 1}, "c": {"n": 2}}, False)
 
 
-def test_what_no_context_takes_is_stored(released: Released, name: str, caplog: pytest.LogCaptureFixture) -> None:
-    old, new, keys = released("0.2.0", name), today(name), {"k", "long" * 500, "\ud800", "after"}
-    old.put(ANN, "k", {})
-    new.batch([PutOp(ANN, key, {"n": 1}) for key in sorted(keys)])
-    assert (values(new).keys(), values(old)) == (keys, {"k": {"n": 1}, "after": {"n": 1}})
-    assert caplog.text.count("will not see") == 1
+def test_what_no_context_takes_is_stored(released: Released, name: str) -> None:
+    new, keys = today(name), {"k", "long" * 500, "\ud800"}
+    released("0.2.0", name).put(ANN, "k", {})
+    new.batch([PutOp(ANN, key, {"n": 1}) for key in keys])
+    assert values(new) == {key: {"n": 1} for key in keys}
 
 
 def test_a_redacted_item_does_not_return_from_its_copy(released: Released, name: str) -> None:
     old, new = released("0.2.0", name), today(name)
     old.put(ANN, "k", {"n": 0})
-    new.put(ANN, "k", {"n": 1})
+    released("0.7.0", name).put(ANN, "k", {"n": 1})
     id = Client(EDGES[0]).session("lgs:memories.ann", space=name).tail(1)[0]["id"]
     httpx2.delete(f"{EDGES[0]}/v1/spaces/{name}/sessions/lgs:memories.ann/messages/{id}").raise_for_status()
     assert (new.get(ANN, "k"), values(new)) == (None, {})
@@ -200,8 +197,8 @@ def test_a_redacted_item_does_not_return_from_its_copy(released: Released, name:
 
 @pytest.mark.parametrize("late", ["put", "migrate"])
 def test_a_late_write_undoes_no_erasure(name: str, late: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    store, commit = today(name, labels={"user": "ann", "kind": "langgraph-store"}), Sessions._commit
-    store.put(ANN, "k", {"n": 0})
+    store, commit = today(name, labels={"user": "ann"}), Sessions._commit
+    without_the_role(name, labels={"user": "ann"}).put(ANN, "k", {"n": 0})  # a leaf, which migrate moves
 
     def overtaken(*arguments: Any) -> Any:
         monkeypatch.undo()
@@ -217,12 +214,12 @@ def test_a_late_write_undoes_no_erasure(name: str, late: str, monkeypatch: pytes
     assert not list(Client(EDGES[0]).sessions(name))
 
 
-def test_javascript_reads_and_writes_copies(released: Released, name: str) -> None:
-    old, new = released("0.2.0", name), today(name)
+def test_javascript_reads_copies(released: Released, name: str) -> None:
+    old, copying = released("0.2.0", name), released("0.7.0", name)
     old.put(ANN, "old", {"text": "old"})
-    new.batch([PutOp(ANN, key, {"text": "new"}) for key in ("kept", "changed", "deleted")])
+    copying.batch([PutOp(ANN, key, {"text": "new"}) for key in ("kept", "changed", "deleted")])
     old.batch([PutOp(ANN, "changed", {"text": "old"}), PutOp(ANN, "deleted", None)])
     command = ["node", "store-across.mjs", name, json.dumps([{"namespacePrefix": ANN}])]
     (found,) = json.loads(subprocess.check_output(command, cwd=ROOT / "integrations/js", timeout=600))["results"]
     want = {"old": {"text": "old"}, "kept": {"text": "new"}, "changed": {"text": "old"}}
-    assert {item["key"]: item["value"] for item in found} == values(released("0.3.0", name)) == want
+    assert {item["key"]: item["value"] for item in found} == values(today(name)) == want

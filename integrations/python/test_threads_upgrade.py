@@ -1,4 +1,4 @@
-"""Threads and tokens of the release 0d759e8."""
+"""Threads that the releases 0.2.0 and 0.7.0 wrote, and tokens that lack roles."""
 
 from __future__ import annotations
 
@@ -16,16 +16,18 @@ from langgraph.types import Command
 
 from test_threads import agent, builder, call, say, shown, state, texts, thread
 
+RELEASE_0_2_0, RELEASE_0_7_0 = "0d759e8", "d9b1fa8"
 
-def released(name: str, tmp_path: Path, program: str) -> str:
-    """Runs a program that has a graph with the adapter of 0d759e8, and gives what it prints."""
+
+def released(name: str, tmp_path: Path, program: str, commit: str = RELEASE_0_2_0) -> str:
+    """Runs a program that has a graph with the adapter of a release, and gives what it prints."""
     here = Path(__file__).parent
-    archive = subprocess.check_output(["git", "archive", "0d759e8:client/python/src"], cwd=here.parents[1])
-    subprocess.run(["tar", "-x"], input=archive, cwd=tmp_path, check=True)
+    command = ["git", "archive", f"--prefix={commit}/", f"{commit}:client/python/src"]
+    subprocess.run(["tar", "-x"], input=subprocess.check_output(command, cwd=here.parents[1]), cwd=tmp_path, check=True)
     start = f"""from test_threads import *
 name, graph = {name!r}, builder().compile(checkpointer=CausewaySaver(CLIENTS[0]))
 """
-    env = {**os.environ, "PYTHONPATH": str(tmp_path)}
+    env = {**os.environ, "PYTHONPATH": str(tmp_path / commit)}
     return subprocess.check_output([sys.executable, "-c", start + program], env=env, cwd=here, text=True)
 
 
@@ -35,18 +37,26 @@ def as_released(name: str, tmp_path: Path) -> None:
     assert call("GET", f"lg:{name}/messages?limit=1")["messages"][0]["role"] in ("part", "checkpoint", "writes")
 
 
-def test_old_and_new_workers_take_turns(name: str, tmp_path: Path) -> None:
-    graph, large = agent(prefix="lg:"), os.urandom(200_000).hex()
+def test_a_thread_with_mirrors_is_continued(name: str, tmp_path: Path) -> None:
+    """0.7.0 repeated its checkpoints for workers of 0.2.0, whose later checkpoints take values from those mirrors."""
     released(name, tmp_path, 'say(graph, name, "tea", cart=["tea"], visits=1)')
+    graph = agent(prefix="lg:")
     say(graph, name, "salt", cart=["salt"], visits=1)
     released(name, tmp_path, 'say(graph, name, "oil", cart=["oil"], visits=1)')
-    want = [*say(graph, name, "buy1", cart=["milk"], mood=large), "yes", "re yes"]
-    assert want[:7:2] == ["tea", "salt", "oil", "buy1"]
-    program = 'got = graph.invoke(Command(resume="yes"), thread(name)); print(texts(got), len(got["mood"]))'
-    assert released(name, tmp_path, program) == f"{want} {len(large)}\n"
-    assert say(graph, name, "jam", cart=["jam"]) == [*want, "jam", "re jam"]
+    released(name, tmp_path, 'say(graph, name, "buy1", cart=["milk"], mood=os.urandom(200_000).hex())', RELEASE_0_7_0)
+    released(name, tmp_path, 'graph.invoke(Command(resume="yes"), thread(name))')
+    mirrors = mirrors_in(name)
+    assert say(graph, name, "jam", cart=["jam"])[::2] == ["tea", "salt", "oil", "buy1", "yes", "jam"]
     found = graph.get_state(thread(name)).values
-    assert (found["cart"], found["visits"]) == (["tea", "salt", "oil", "milk", "jam"], 3)
+    assert (found["cart"], found["visits"], len(found["mood"])) == (["tea", "salt", "oil", "milk", "jam"], 3, 400_000)
+    assert mirrors_in(name) == mirrors > 0
+    program = 'print(say(graph, name, "on")[-4:])'
+    assert released(name, tmp_path, program, RELEASE_0_7_0) == "['jam', 're jam', 'on', 're on']\n"
+    assert state(f"lg:{name}")[-4:] == ["jam", "re jam", "on", "re on"]
+
+
+def mirrors_in(name: str) -> int:
+    return sum(one["id"].startswith("mirror-") for one in call("GET", f"lg:{name}/messages?limit=1000")["messages"])
 
 
 def test_a_turn_of_an_old_worker_undoes_no_removal_or_redaction(name: str, tmp_path: Path) -> None:
@@ -66,7 +76,7 @@ def test_an_old_worker_in_a_new_thread_loses_no_turn(name: str, tmp_path: Path) 
     say(graph, name, "tea", cart=["tea"])
     released(name, tmp_path, 'say(graph, name, "milk", cart=["milk"])')
     assert say(graph, name, "jam") == ["tea", "re tea", "milk", "re milk", "jam", "re jam"]
-    assert released(name, tmp_path, "print(graph.get_state(thread(name)).values['cart'])") == "['tea', 'milk']\n"
+    assert graph.get_state(thread(name)).values["cart"] == ["tea", "milk"]
 
 
 def test_threads_of_the_release(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -1,30 +1,12 @@
-// Reads and writes checkpoints in the form of release 0.2.0, which kept them as messages. It does no IO.
+// Reads checkpoints in the form of release 0.2.0, which kept them as messages. It does no IO.
 
-import { randomUUID } from "node:crypto";
 import { WRITES_IDX_MAP } from "@langchain/langgraph-checkpoint";
 import { Foreign } from "./archive.js";
 
 /** @param {import("./messages.js").Stored} message */
 export const isLegacy = ({ role }) => ["checkpoint", "writes", "part"].includes(role);
 
-export const EXPECTED = 30 * 86_400_000; // ms after their last write to a thread for which workers of 0.2.0 get mirrors
-const MIRROR = "mirror-"; // begins the id of a message that repeats a checkpoint of today's form for those workers
-const PART = /.{1,180000}/g; // fits into a message
-
-/**
- * The messages that hold a checkpoint or the writes of a task.
- * @param {string} role
- * @param {import("./values.js").Serde} serde
- * @param {(keep: (value: unknown) => Promise<object>) => Promise<object>} make gives the content
- */
-export async function mirror(role, serde, make) {
-  const messages = [], add = (kind, content) => messages[messages.push({ id: MIRROR + randomUUID(), role: kind, content }) - 1].id;
-  add(role, await make(async (value) => {
-    const [type, data] = await serde.dumpsTyped(value), text = Buffer.from(data).toString("base64"), long = text.length > 4_096;
-    return { type, base64: true, parts: long ? text.match(PART).map((part) => add("part", part)) : [], end: long ? "" : text };
-  }));
-  return messages;
-}
+const MIRROR = "mirror-"; // begins the id of a message in which a release up to 0.7.0 repeated a checkpoint in this form
 
 /**
  * The checkpoints and writes in some messages, by the id of the message. Mirrors only lend their values.

@@ -7,7 +7,7 @@ import { Problem, Unavailable } from "../causeway.js";
 import { locate } from "../names.js";
 import { KEY, Lacking } from "./archive.js";
 import { Line } from "./conversation.js";
-import { EXPECTED, isLegacy, legacyEntries } from "./legacy.js";
+import { isLegacy, legacyEntries } from "./legacy.js";
 import { asFirstNamed, isObject } from "./messages.js";
 import { Draft, Thread, lots } from "./thread.js";
 import { Values } from "./values.js";
@@ -49,7 +49,6 @@ export class Link {
   fits = new WeakMap();
   #setup;
   #inline = false; // see Manner
-  #mirrors = true; // the token may write them
   #calls = 0;
   /** @type {Promise<unknown>} */
   #last = Promise.resolve();
@@ -216,8 +215,6 @@ export class Link {
     if (old.length && this.#setup.secret) throw new Error("the thread has unsigned checkpoints of release 0.2.0, which a secret forbids");
     thread.unsentMessages = thread.conversation.relist(messages.filter((one) => !isLegacy(one)));
     thread.legacy = await legacyEntries(old, (one) => values.decode(one));
-    const written = old.filter(({ id }) => thread.legacy.has(id)).reduce((last, { at }) => Math.max(last, Date.parse(at)), 0);
-    [thread.legacyUntil, thread.legacyValues] = [written + EXPECTED, new Set()];
     for (const [name, entry] of thread.legacy) thread.archive.index(name, entry);
   }
 
@@ -271,19 +268,15 @@ export class Link {
    */
   async persist(write) {
     const end = Date.now() + this.#setup.timeout;
-    for (let tries = 0, cautious = false, inline = this.#inline, bulk = false, mirrors = false; ; tries++) {
+    for (let tries = 0, cautious = false, inline = this.#inline, bulk = false; ; tries++) {
       try {
         if (tries || !this.thread.version) await this.refresh();
-        mirrors = this.#mirrors && this.thread.hasOldWorkers();
-        return await this.reading(() => write({ cautious, inline, bulk, mirrors }));
+        return await this.reading(() => write({ cautious, inline, bulk }));
       } catch (error) {
         const away = error instanceof Unavailable;
         if (REFUSED.includes(error.code) && !cautious) cautious = true;
         else if (error.code === "role_not_allowed" && !inline) inline = true;
-        else if (error.code === "role_not_allowed" && mirrors) {
-          [this.#mirrors, cautious, inline] = [false, false, this.#inline];
-          console.warn(`causeway: workers of 0.2.0 do not see this worker's checkpoints in ${this.id}: ${error.message}`);
-        } else if (error.code === "too_large" && !bulk) bulk = true;
+        else if (error.code === "too_large" && !bulk) bulk = true;
         else if (error instanceof Erased || !away && !MOVED.includes(error.code) || Date.now() > end) throw error;
         if (tries > 1) await sleep(away ? Math.min(5 * 2 ** tries, 2_000) : 50 * Math.random());
       }
@@ -312,7 +305,6 @@ export class Link {
       Object.assign(thread, { version, slots, live, unsentEntries: new Set(), unsentMessages: new Set() });
     } catch (error) {
       thread.undo(draft); // the next read finds what the node has taken
-      thread.legacyValues = new Set();
       throw error;
     }
     for (const name of draft.entries) thread.archive.index(name, thread.archive.entry(name));

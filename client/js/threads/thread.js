@@ -13,7 +13,6 @@ import { idOfCopy } from "./messages.js";
  * @property {boolean} cautious write them so that they close no call, and replace or edit nothing
  * @property {boolean} inline the token may not append them: keep new ones inside the entries
  * @property {boolean} bulk the context is full: write the whole state in large patches, which a node keeps in files
- * @property {boolean} mirrors write the same checkpoints for workers of release 0.2.0 too
  */
 
 const MOST_VALUES = 256; // in one patch
@@ -30,11 +29,9 @@ export class Draft {
   edited = new Map();
 
   /** @param {Manner} manner */
-  constructor({ cautious, inline, mirrors }) {
+  constructor({ cautious, inline }) {
     this.cautious = cautious;
     this.inline = inline;
-    /** @type {import("./messages.js").Stored[] | undefined} */
-    this.mirrors = mirrors ? [] : undefined;
   }
 }
 
@@ -50,9 +47,6 @@ export class Thread {
   live = [];
   /** @type {Map<string, import("./archive.js").Entry>} */
   legacy = new Map();
-  /** @type {Set<string>} the values that this copy has mirrored, by namespace, channel and version */
-  legacyValues = new Set();
-  legacyUntil = 0; // until when workers of release 0.2.0 are expected, in ms since 1970
   /** @type {Set<string>} known from another node */
   unsentMessages = new Set();
   /** @type {Set<string>} */
@@ -82,13 +76,6 @@ export class Thread {
     const latest = [...live, ...this.legacy.values()].filter(own).sort(latestFirst).slice(0, 1);
     return [...new Set([...live, ...latest].map(placeOf))].filter((at) => !archive.continued.has(at))
       .map((at) => archive.checkpoints.get(at)).sort(latestFirst);
-  }
-
-  /** Whether a worker of release 0.2.0 has lately written to the thread, and after a newer worker. */
-  hasOldWorkers() {
-    if (Date.now() > this.legacyUntil) return false;
-    const [last] = [...this.legacy.values()].sort(latestFirst);
-    return [...this.archive.checkpoints.values()].some(({ id, legacy }) => id < last.id && !legacy);
   }
 
   /** The subgraphs with a memory of their own that have several branches. Those are not merged. */
@@ -144,7 +131,7 @@ export class Thread {
       const metadata = one.metadata ?? (one.held && { langchain: {} }); // the mark keeps a copy from being a new question
       return { ...item, id, role, content, name, tool_calls, tool_call_id, metadata, ...(conversation.lines.has(parent) && { parent: held(parent) }) };
     });
-    for (const messages of batches([...bodies, ...draft.mirrors ?? []])) yield { type: "append", body: { messages } };
+    for (const messages of batches(bodies)) yield { type: "append", body: { messages } };
     for (const { id, content, metadata } of [...draft.edited.keys()].map(stored)) yield { type: "edit", message: held(id), body: { content, metadata } };
     for (const name of names) if (stored(name).redacted) yield { type: "redact", message: held(name) };
   }

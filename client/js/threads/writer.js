@@ -7,7 +7,6 @@ import { place } from "./archive.js";
 import { isStandIn, openCaller, withStandIns } from "./calls.js";
 import { editsIn } from "./edits.js";
 import { asChat, isCall } from "./items.js";
-import { mirror } from "./legacy.js";
 import { CONTROL } from "./merge.js";
 import { equal, fromStored, isChunk, isMessage, isObject, nameOf, toStored, withId } from "./messages.js";
 import { START, atRest, isAnswer, upcoming } from "./publishing.js";
@@ -29,8 +28,6 @@ export class Writer {
   #left = new Set();
   /** @type {Set<string>} the messages of the state that stay out of the session */
   #aside = new Set();
-  /** @type {Record<string, any> | undefined} the channel of the conversation, if its last message got the turn's id */
-  #renamed;
 
   /**
    * @param {import("./link.js").Link} link
@@ -82,8 +79,6 @@ export class Writer {
       entry.values[channel] = stays && !read.merged && !parent.legacy ? former : values.shorten(await values.encode(given[channel]), former);
     }
     this.draft.entries.push(thread.archive.pack(entry));
-    if (!this.draft.mirrors) return;
-    await this.#mirror(entry, { ...rest, channel_versions: versions }, metadata, { ...given, ...this.#renamed }, read.of || this.#renamed ? given : changed);
   }
 
   /**
@@ -135,17 +130,6 @@ export class Writer {
     return Object.entries(listed).filter(([name]) => !settled.includes(name));
   }
 
-  /** @param {Entry} entry @param {object} rest @param {object} metadata @param {Record<string, any>} given @param {object} renewed */
-  async #mirror({ ns, id, parent, at, versions }, rest, metadata, given, renewed) {
-    const known = this.thread.legacyValues, keyOf = (channel) => JSON.stringify([ns, channel, versions[channel]]);
-    const fresh = Object.keys(versions).filter((channel) => given[channel] !== undefined && (channel in renewed || !known.has(keyOf(channel))));
-    this.draft.mirrors.push(...await mirror("checkpoint", this.values.serde, async (keep) => ({
-      ns, id, parent, at, checkpoint: await keep(rest), metadata: await keep(metadata),
-      values: await Promise.all(fresh.map(async (channel) => [channel, versions[channel], await keep(given[channel])])),
-    })));
-    for (const channel of fresh) known.add(keyOf(channel));
-  }
-
   /**
    * Stores the messages of the state, and notes which of the session's messages the state has dropped.
    * @param {Entry} entry
@@ -160,7 +144,6 @@ export class Writer {
     if (parent && isList) known.push(former, given[START] ? [] : this.#written(parent));
     const list = isList ? given[channel].filter((one) => !isStandIn(one)).map((one) => this.#apart(one)) : [];
     if (list.length && atRest(given)) list.push(this.#asAnswer(list.pop()));
-    if (this.run.turn && list.at(-1)?.id === this.run.turn) this.#renamed = { [channel]: given[channel].with(-1, list.at(-1)) };
     const messages = list.filter(isMessage);
     this.#state = messages.flatMap((one) => values.name(one) ?? []);
     this.#left = new Set(values.names(known));
@@ -270,9 +253,6 @@ export class Writer {
       writes.push([WRITES_IDX_MAP[channel] ?? i, channel, this.values.shorten(await this.values.encode(value))]);
     }
     this.draft.entries.push(this.thread.archive.pack({ kind: "writes", ns, id, at, task, path, writes }));
-    this.draft.mirrors?.push(...await mirror("writes", this.values.serde, async (keep) => ({
-      ns, checkpoint: id, task, path, at, writes: await Promise.all(given.map(async ([channel, value]) => [channel, await keep(value)])),
-    })));
   }
 
   /**

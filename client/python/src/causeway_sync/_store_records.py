@@ -18,19 +18,18 @@ commit. If somebody redacts the message, the next put uses k-HASH(key)-1. The co
 After concurrent edits, a reader compares the message's content with those in the session's conflicts. The latest
 updated_at wins, then the latest expires_at, then the content that the node shows.
 
-A second form serves tokens without the role memory, and namespaces that are shared with release 0.2.0. An item is then
+A second form serves tokens without the role memory. Release 0.2.0 stored all items in that form. An item is then
 a leaf: the array [value, created_at, updated_at] at /items/KEY in the context. A leaf under /hashed_items has its key
 as JSON text in a fourth element, and counts only if the key has none under /items. A store without the role writes
 only leaves, with an updated_at that ends in +00:00. To delete an item whose message has no copy, it puts a leaf with
 the value null at /hashed_items/HASH(key). If a key has both a leaf and a message without a copy, the later updated_at
 wins, also among the leaves in conflicts. Writing such a message removes the key's leaves.
 
-A copy is a leaf that mirrors an item's message. A store writes copies in a namespace that has the label
-kind=langgraph-store or any leaf, and keeps existing copies up to date. A put or delete then changes the leaf and the
-message, in that order and in one commit. The leaf's updated_at ends in Z, and the message's content has both key and
-key_json. If all concurrent contents have both members, the leaf decides: see _by_leaf. Such a leaf counts as deleted
-if the key has only redacted messages. Refreshing changes only the message. Migrating and sweeping write the message
-without a copy.
+A copy is a leaf that mirrors an item's message. Releases up to 0.7.0 wrote copies in a namespace that has the label
+kind=langgraph-store or any leaf. The leaf's updated_at ends in Z, and the message's content has both key and key_json.
+If all concurrent contents have both members, the leaf decides: see _by_leaf. Such a leaf counts as deleted if the key
+has only redacted messages. Refreshing leaves a copy alone, so it undoes no concurrent removal of the leaf. Each other
+write of the message removes the copy.
 """
 
 from __future__ import annotations
@@ -47,14 +46,14 @@ from ._store_vectors import Embedding
 
 PREFIX = "lgs:"  # of the names of sessions
 KIND = "langgraph-memory"  # the label "kind" of a session that has labels for its prefixes
-EARLIER_KIND = "langgraph-store"  # the same of a session that release 0.2.0 finds
+EARLIER_KIND = "langgraph-store"  # the same of a session that may lack those labels; releases up to 0.7.0 gave it
 ROLE = "memory"
 LABELLED = 8  # parts of the longest prefix that gets a label
 
 Namespace = tuple[str, ...]
 Json = dict[str, Any]
-Form = Literal["message", "leaf", "both", "refresh"]
-"""Where a write puts a record. Release 0.2.0 knows only leaves of the context. A refresh leaves a copy there alone."""
+Form = Literal["message", "leaf", "refresh"]
+"""Where a write puts a record. A refresh changes the message, and leaves its copy alone."""
 
 
 class Record(TypedDict):
@@ -146,7 +145,7 @@ def _of_leaf(name: str, leaf: list[Any]) -> Record:
 
 
 def _by_leaf(leaf: Record | None, written: list[Record]) -> Record:
-    """The item of a message that has a copy. Release 0.2.0 changes only the leaf, so the leaf decides."""
+    """The item of a message that has a copy. A store without the role changes only the leaf, so the leaf decides."""
     if leaf is None:
         return _deleted(_latest(written))
     same = [one for one in written if (one["updated_at"], one["value"]) == (leaf["updated_at"], leaf["value"])]
@@ -178,7 +177,6 @@ class Contents:
                 key = one["path"].removeprefix("/items/").replace("~1", "/").replace("~0", "~")
                 self._displaced[key] = [_of_leaf(key, other["value"]) for other in one["others"] if other.get("value")]
         self.records = dict(self._leaves)  # by key
-        self._shared = bool(self._leaves) or document["labels"].get("kind") == EARLIER_KIND
 
     def add(self, message: Mapping[str, Any]) -> None:
         self._redacted[message["id"]] = message.get("redacted", False)
@@ -207,10 +205,6 @@ class Contents:
             known = [self.records[key]] if key in self.records else []
             self.records[key] = _latest([*self._displaced.get(key, ()), *known, *written])
 
-    def shares(self, keys: Iterable[str]) -> bool:
-        """Whether a store of release 0.2.0 may use the keys."""
-        return self._shared or not self.copied.isdisjoint(keys)
-
     def unmoved(self, key: str) -> bool:
         """Whether the context has more of the key than a copy of its message."""
         if key in self.copied:
@@ -228,25 +222,22 @@ class Contents:
         for record in records:
             key = record["key"]
             kept = form == "refresh" and key in self.copied
-            copied = form == "both" and not _broken(key)
             if form != "leaf":
-                writes += self._edits(record, kept or copied)
+                writes += self._edits(record, kept)
             if not kept:
                 for part, name in self._places.get(key, ()):
                     patch.setdefault(part, {})[name] = None
-            if copied or form == "leaf":
+            if form == "leaf":
                 # The form of the time tells a copy from a leaf that stands alone.
-                times = [record["created_at"], record["updated_at"].replace("Z", "Z" if copied else "+00:00")]
+                times = [record["created_at"], record["updated_at"].replace("Z", "+00:00")]
                 patch.setdefault("items", {})[key] = None if record["value"] is None else [record["value"], *times]
-                if form == "leaf" and record["value"] is None and key in self._uncopied:
+                if record["value"] is None and key in self._uncopied:
                     patch.setdefault("hashed_items", {})[_hash(key)] = [None, *times, json.dumps(key)]
-        patches = [{"type": "patch", "body": patch}] if patch else []
-        # Other nodes may get the writes one by one. A message that says it has a copy must not be there without it.
-        return [*patches, *writes] if form == "both" else [*writes, *patches]
+        return [*writes, {"type": "patch", "body": patch}] if patch else writes
 
     def _edits(self, record: Record, copied: bool) -> list[Json]:
         key, content = record["key"], dict(record)
-        # Both members together say that there is a copy. Release 0.3.0 drops key_json when it removes the leaf.
+        # Both members together say that there is a copy.
         if copied or _broken(key):
             content["key_json"] = json.dumps(key)
         if _broken(key):

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import json
-import logging
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
-from ._core import Core, Pause, Refused, Steps, backoff
+from ._core import Core, Pause, Refused, Steps, backoff, log
 from ._errors import Problem, Unreachable
 from ._homes import ID, MISSING, Home, Homes
 from ._session import PAGE, Query, SessionCalls, path_of, sessions_call
@@ -30,7 +29,6 @@ LOT_BYTES = 900_000  # in one commit, unless one record is larger
 READ_SHARE = 20  # reading one message by its id costs about as much as this many in a list
 TRIES = 12  # of a write that other writers get ahead of
 OVERTAKEN = ("session_exists", "message_exists", "message_redacted", "message_not_found", "version_moved", *MISSING)
-UNFIT = ("too_large", "body_too_large", "file_too_large", "too_many_files", "invalid_body")  # for a context
 UNOPENED: Json = {"version": "", "labels": {}, "context": {}, "conflicts": []}
 
 Change = Callable[[str, Record | None], Record | None]
@@ -116,16 +114,15 @@ class Sessions:
         Upkeep writes again what it has read, so upkeep is only taken while nobody else has written to the session.
         """
         left, written, tries = dict.fromkeys(keys), 0, 0
-        most, unfit = LOT_RECORDS, set[str]()
         while left:
             calls, contents = yield from self.read(namespace, left)
             records = [record for key in left if (record := change(key, contents.records.get(key)))]
             version = contents.version
             try:
-                for lot in _lots(records, most):
-                    form = upkeep or self._form(namespace, contents, lot, unfit)
-                    # In one commit with the first items, so that a refused token leaves no namespace of the wrong kind.
-                    opening = [] if version else [self._opening(namespace, calls, form)]
+                for lot in _lots(records):
+                    form = upkeep or ("leaf" if self._lacks_role and _lasting(lot) else "message")
+                    # In one commit with the first items, so that a refused token leaves no empty namespace.
+                    opening = [] if version else [self._opening(namespace, calls)]
                     writes = [*opening, *contents.writes(lot, form)]
                     version = yield from self._commit(calls, writes, version if upkeep else "")
                     written, tries = written + len(lot), 0
@@ -135,12 +132,7 @@ class Sessions:
             except Problem as problem:
                 if problem.code == "role_not_allowed" and not upkeep and form != "leaf" and _lasting(lot):
                     self._lacks_role = True
-                    _warn('the token lacks the role "memory": items are stored without vectors, as release 0.2.0 does')
-                elif problem.code in UNFIT and form == "both" and len(lot) > 1:
-                    most = 1
-                elif problem.code in UNFIT and form == "both":
-                    most, unfit = 1, unfit | {lot[0]["key"]}
-                    _warn(f"stores of release 0.2.0 will not see an item: {problem}")
+                    log.warning('the token lacks the role "memory": items are stored without vectors')
                 elif problem.code == "session_erased" and not upkeep:
                     raise  # another try would open the namespace again, with what was put before the erasure
                 elif problem.code not in OVERTAKEN or (tries := tries + 1) == TRIES:
@@ -148,17 +140,8 @@ class Sessions:
             yield Pause(backoff(0))
         return written
 
-    def _form(self, namespace: Namespace, contents: Contents, lot: list[Record], unfit: set[str]) -> Form:
-        keys = [record["key"] for record in lot]
-        if self._lacks_role and _lasting(lot):
-            return "leaf"
-        shared = contents.shares(keys) if contents.version else self._labels(namespace).get("kind") == EARLIER_KIND
-        return "both" if shared and unfit.isdisjoint(keys) else "message"
-
-    def _opening(self, namespace: Namespace, calls: SessionCalls, form: Form) -> Json:
+    def _opening(self, namespace: Namespace, calls: SessionCalls) -> Json:
         labels = self._wanted(namespace)
-        if form == "leaf" or self._labels(namespace).get("kind") == EARLIER_KIND:
-            labels["kind"] = EARLIER_KIND
         return {"type": "open", "body": Home(replace(self._homes, labels=labels), id_of(namespace)).opening(calls)}
 
     def relabel(self, namespace: Namespace, document: Json) -> Steps[None]:
@@ -213,16 +196,12 @@ def _lasting(records: list[Record]) -> bool:
     return not any("expires_at" in record for record in records)
 
 
-def _warn(text: str) -> None:
-    logging.getLogger(__package__).warning(text)
-
-
-def _lots(records: list[Record], most: int) -> Iterator[list[Record]]:
+def _lots(records: list[Record]) -> Iterator[list[Record]]:
     lot: list[Record] = []
     size = 0
     for record in records:
         more = len(json.dumps(record))
-        if len(lot) == most or (lot and size + more > LOT_BYTES):
+        if len(lot) == LOT_RECORDS or (lot and size + more > LOT_BYTES):
             yield lot
             lot, size = [], 0
         lot.append(record)

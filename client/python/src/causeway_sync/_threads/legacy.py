@@ -1,36 +1,17 @@
-"""Reads and writes checkpoints in the form of release 0.2.0, which kept them as messages. It does no IO."""
+"""Reads checkpoints in the form of release 0.2.0, which kept them as messages. It does no IO."""
 
 from __future__ import annotations
 
 import base64
 import json
-import secrets
 import zlib
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from .archive import PIECE, Entry, Foreign
-from .messages import Stored
+from .archive import Entry, Foreign
 
 ROLES = ("checkpoint", "writes", "part")
-MIRROR = "mirror-"  # begins the id of a message that repeats a checkpoint of today's form for workers of 0.2.0
-EXPECTED = 30 * 86400  # seconds after their last write to a thread for which such workers get mirrors
-
-
-def pack(typed: tuple[str, bytes]) -> dict[str, str]:
-    return {"type": typed[0], "zlib": base64.b64encode(zlib.compress(typed[1])).decode()}
-
-
-def mirror(role: str, content: Entry) -> list[Stored]:
-    """The messages that hold a checkpoint or the writes of a task."""
-    id, text = MIRROR + secrets.token_hex(12), json.dumps(content)
-    if len(text) <= PIECE:
-        return [{"id": id, "role": role, "content": content}]
-    parts = [
-        {"id": f"{id}-{n}", "role": "part", "content": {"of": id, "at": n, "text": text[at : at + PIECE]}}
-        for n, at in enumerate(range(0, len(text), PIECE))
-    ]
-    return [*parts, {"id": id, "role": role, "content": {"ns": content["ns"], "id": content["id"], "parts": id}}]
+MIRROR = "mirror-"  # begins the id of a message in which a release up to 0.7.0 repeated a checkpoint in this form
 
 
 def unpack(blob: Mapping[str, str]) -> tuple[str, bytes]:

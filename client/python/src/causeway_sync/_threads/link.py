@@ -14,7 +14,6 @@ from .._core import Pause, Steps, T, backoff
 from .._errors import CausewayError, Problem
 from .._homes import MISSING, Home
 from .._session import SessionCalls, path_of
-from .._takeover import moment
 from .._waiting import set_waiting
 from . import legacy
 from .archive import KEY, Lacking, Place, text_of
@@ -52,7 +51,6 @@ class Link:
         self.handed: set[str] = set()  # the checkpoints from which runs may be going on
         self.erased: set[str] = set()  # those of them that belong to an erased session
         self.inline = False  # see `Draft`
-        self.mirrors = True  # the token may write them
 
     def forget(self) -> None:
         """The session is gone. Runs that are under way must not bring it back."""
@@ -167,8 +165,6 @@ class Link:
             raise CausewayError("the thread has unsigned checkpoints of release 0.2.0, which a secret forbids")
         thread.unsent_messages = thread.conversation.relist(one for one in messages if one["role"] not in legacy.ROLES)
         thread.legacy, thread.legacy_messages = legacy.entries(old), [one["id"] for one in old]
-        written = (moment(one["at"]) for one in old if one["id"] in thread.legacy)
-        thread.legacy_until, thread.legacy_values = max(written, default=0) + legacy.EXPECTED, set()
         thread.conversation.size += sum(len(str(one["content"])) for one in old)
         for name, entry in thread.legacy.items():
             thread.archive.index(name, entry)
@@ -220,9 +216,8 @@ class Link:
             if not self.thread.version:
                 yield from self._open()
                 continue
-            mirrors = self.mirrors and self.thread.has_old_workers()
             try:
-                return (yield from self._try(plan, Draft(cautious, inline, bulk, [] if mirrors else None)))
+                return (yield from self._try(plan, Draft(cautious, inline, bulk)))
             except Lacking:
                 if self.thread.whole:
                     raise
@@ -232,11 +227,6 @@ class Link:
                     cautious = True
                 elif problem.code == "role_not_allowed" and not inline:
                     inline = True
-                elif problem.code == "role_not_allowed" and mirrors:
-                    self.mirrors, cautious, inline = False, False, self.inline
-                    log.warning(
-                        "workers of 0.2.0 do not see this worker's checkpoints in %s: %s", self.home.id, problem
-                    )
                 elif problem.code == "too_large" and not bulk:
                     bulk = True
                 elif problem.code not in MOVED or time.monotonic() > end:
@@ -289,13 +279,11 @@ class Link:
                 version = yield from self._batch(lot, version)
         except BaseException:
             thread.undo(draft)  # the next read finds what the node has taken
-            thread.legacy_values = set()
             raise
         thread.version, thread.slots, thread.live = version, slots, set(live)
         thread.unsent_entries, thread.unsent_messages = set(), set()
         for name in draft.entries:
             thread.archive.index(name, thread.archive.entries[name])
-        thread.legacy_messages += [one["id"] for one in draft.mirrors or ()]
         if draft.inline:
             self.inline = True
             _warn_once()

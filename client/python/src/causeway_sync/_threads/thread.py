@@ -33,8 +33,6 @@ class Draft:
     """The token may not append the messages: keep new ones inside the entries."""
     bulk: bool = False
     """The context is full: write the whole state in large patches, which a node keeps in files."""
-    mirrors: list[Stored] | None = None
-    """The same checkpoints for workers of release 0.2.0; None if the thread has no such workers."""
     pruned: list[str] | None = None
     """The keys of earlier patches, if nodes are to free those. `entries` then has all that the history still needs."""
     entries: list[str] = field(default_factory=list)
@@ -63,8 +61,6 @@ class Thread:
         self.whole = False  # the history was read
         self.legacy: dict[str, Entry] = {}
         self.legacy_messages: list[str] = []
-        self.legacy_values: set[tuple[str, str, Any]] = set()  # by namespace, channel and version
-        self.legacy_until = 0.0  # until when workers of release 0.2.0 are expected, in seconds since 1970
         self.unsent_messages: set[str] = set()  # known from another node
         self.unsent_entries: set[str] = set()
         self.visited: dict[str, Visit] = {}  # by the id of an earlier checkpoint that was asked for
@@ -95,13 +91,6 @@ class Thread:
         if old := old - archive.deleted:  # earlier releases did not tell a cut from time travel: the latest counts
             places.add(max(old | places))
         return [archive.checkpoints[one] for one in sorted(places - archive.continued - archive.deleted, reverse=True)]
-
-    def has_old_workers(self) -> bool:
-        """Whether a worker of release 0.2.0 has lately written to the thread, and after a newer worker."""
-        if time.time() > self.legacy_until:
-            return False
-        last = max(one["id"] for one in self.legacy.values())
-        return any(one["id"] < last and not one.get("legacy") for one in self.archive.checkpoints.values())
 
     def split_subgraphs(self) -> set[str]:
         """The subgraphs with a memory of their own that have several branches. Those are not merged."""
@@ -165,7 +154,7 @@ class Thread:
                 stored["held"], body["metadata"] = body["id"], body.get("metadata") or {"langchain": {}}
             parent = body.pop("parent", None)
             bodies.append({**body, "parent": held(parent)} if parent in lines else body)
-        for lot in lots([*bodies, *(draft.mirrors or ())], MOST_ITEMS, 4 * PIECE):
+        for lot in lots(bodies, MOST_ITEMS, 4 * PIECE):
             yield {"type": "append", "body": {"messages": lot}}
         for name in draft.edited:
             body = {key: lines[name].stored[key] for key in ("content", "metadata")}

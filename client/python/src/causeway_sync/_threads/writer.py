@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import secrets
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -13,13 +13,12 @@ from langgraph.checkpoint.base import WRITES_IDX_MAP, ChannelVersions, Checkpoin
 
 from .._errors import CausewayError, Stopped
 from .._questions import by_saver
-from . import legacy
 from .archive import INTERRUPT, Entry, Place, place_of
 from .calls import is_stand_in, open_caller, with_stand_ins
 from .edits import edits_in
 from .items import as_chat, is_call
 from .merge import CONTROL, Rules
-from .messages import Stored, equal, from_stored, name_of, to_stored
+from .messages import equal, from_stored, name_of, to_stored
 from .publishing import START, at_rest, is_answer, upcoming
 from .reader import BEGINNING, NOTE
 from .run import Run
@@ -48,7 +47,6 @@ class Writer:
         self.state: list[str] = []  # the messages that a new one follows
         self.left: set[str] = set()  # the messages that the state has dropped
         self.aside: set[str] = set()  # the messages of the state that stay out of the session
-        self.renamed: dict[Any, Any] = {}  # the channel of the conversation, if its last message got the turn's id
 
     def checkpoint(
         self,
@@ -102,9 +100,6 @@ class Writer:
             else:
                 entry["values"][channel] = values.shorten(values.encode(value), former)
         self.draft.entries.append(self.thread.archive.pack(entry))
-        if self.draft.mirrors is not None:
-            given = checkpoint["channel_values"] | self.renamed
-            self.draft.mirrors += self._mirror(entry, rest, metadata, given, given if read or self.renamed else changed)
 
     def _check_input(self, given: Any) -> None:
         """Refuses a run that was taken for a resume, and so has no new message to answer."""
@@ -139,21 +134,6 @@ class Writer:
         settled = {"input": [INTERRUPT], "update": changed}.get(metadata.get("source", ""), ())
         return {name: sides for name, sides in listed.items() if name not in settled and name != self.run.resolved}
 
-    def _mirror(
-        self, entry: Entry, rest: Entry, metadata: Mapping[str, Any], given: Entry, renewed: Collection[str]
-    ) -> list[Stored]:
-        content = {key: entry[key] for key in ("ns", "id", "parent", "versions")}
-        content.update(checkpoint=self._packed(rest), metadata=self._packed(metadata), values={})
-        for channel, version in entry["versions"].items():
-            key = entry["ns"], channel, version
-            if channel in given and (channel in renewed or key not in self.thread.legacy_values):
-                content["values"][channel] = [version, self._packed(given[channel])]
-                self.thread.legacy_values.add(key)
-        return legacy.mirror("checkpoint", content)
-
-    def _packed(self, value: Any) -> dict[str, str]:
-        return legacy.pack(self.values.serde.dumps_typed(value))
-
     def _conversation(self, entry: Entry, given: Mapping[Any, Any], parent: Entry, seen: list[Any]) -> None:
         """Stores the messages of the state, and notes which of the session's messages the state has dropped."""
         values, messages = self.values, given.get(self.channel)
@@ -162,7 +142,7 @@ class Writer:
             closed = {*parent.get("closed", ()), *with_stand_ins(messages)}
             messages = [self._apart(message) for message in messages if not is_stand_in(message)]
             if at_rest(given) and messages and (answer := self._as_answer(messages[-1])):
-                messages[-1], self.renamed = answer, {self.channel: [*given[self.channel][:-1], answer]}
+                messages[-1] = answer
             known = values.names([former, *(one for one in seen if one["span"][1] in self.conversation.lines)])
             names = self._names(messages, known)
             self.left = {*known, *values.names(own.get("left", []))}
@@ -297,9 +277,6 @@ class Writer:
         about = {"ns": place[0], "id": place[1], "task": task.id, "path": task.path}
         entry = {"kind": "writes", **about, "at": self.thread.tick(), "writes": writes}
         self.draft.entries.append(self.thread.archive.pack(entry))
-        if self.draft.mirrors is not None:
-            packed = [[*write[:2], self._packed(value)] for write, (_, value) in zip(writes, task.writes, strict=True)]
-            self.draft.mirrors += legacy.mirror("writes", {**about, "writes": packed})
 
     def _show_before_interrupt(self, checkpoint: Entry | None) -> None:
         """A run that stops to wait for a person holds back no longer what it has said last."""
