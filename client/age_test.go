@@ -2,7 +2,6 @@ package client
 
 import (
 	"net/http"
-	"strings"
 	"testing"
 	"time"
 
@@ -60,46 +59,25 @@ func TestOutboxStatesAge(t *testing.T) {
 	}
 }
 
-// Only a node that needs the age in Content-Type gets it there, and a firewall that refuses it there stops no write.
-func TestAgeReachesEachKindOfNode(t *testing.T) {
+// A write states its age in a header, which firewalls let through. If a node would ignore the age, the write fails.
+func TestAgeIsNeverIgnored(t *testing.T) {
 	t.Parallel()
-	for _, test := range []struct {
-		older, firewall bool
-		want            string // the forms of the requests for two writes
-	}{
-		{false, true, "header header"},
-		{true, false, "header type type"},
-		{true, true, "header type none none"},
-	} {
-		forms := make(chan string, 8)
+	for _, readsAge := range []bool{true, false} {
 		node := fake(&httpapitest.Service{})
 		c, _ := dial(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			form := "none"
-			if strings.Contains(r.Header.Get("Content-Type"), "age=") {
-				form = "type"
-			} else if r.Header.Get(parse.HeaderAge) != "" {
-				form = "header"
+			if r.Header.Get(parse.HeaderAge) == "" || r.Header.Get("Content-Type") != "application/json" {
+				t.Errorf("the write has the headers %v", r.Header)
 			}
-			forms <- form
-			switch {
-			case test.firewall && form == "type":
-				answerAs(w, "403")
-			case test.older && r.Header.Get("Accept") != "":
+			if !readsAge && r.Header.Get("Accept") == agedAnswer {
 				answerAs(w, "406 not_acceptable")
-			default:
-				node.ServeHTTP(w, r)
+				return
 			}
+			node.ServeHTTP(w, r)
 		}))
-		for range 2 {
-			made := time.Now().Add(-time.Second)
-			must(t, c.Do(t.Context(), Call{Method: http.MethodPost, Path: Path("default", "", "/sessions"), Body: []byte("{}"), age: age{made, made}}, nil))
-		}
-		var got []string
-		for range len(forms) {
-			got = append(got, <-forms)
-		}
-		if strings.Join(got, " ") != test.want {
-			t.Errorf("%+v: the requests have the forms %v", test, got)
+		made := time.Now().Add(-time.Second)
+		err := c.Do(t.Context(), Call{Method: http.MethodPost, Path: Path("default", "", "/sessions"), Body: []byte("{}"), age: age{made, made}}, nil)
+		if readsAge && err != nil || !readsAge && !IsCode(err, "not_acceptable") {
+			t.Errorf("the node reads ages: %v; the write gives %v", readsAge, err)
 		}
 	}
 }

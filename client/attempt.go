@@ -45,8 +45,7 @@ func (c *Client) exchange(ctx context.Context, node string, call *Call, patience
 	return &reply{call, node, resp.Header.Get("Causeway-Replayed") == "true", b}, nil
 }
 
-// noAnswer is the error for a success that lacks what a node answers. It comes from a guest
-// network, or from a node of an earlier version that is stopping.
+// noAnswer is the error for a success that lacks what a node answers. It may come from a guest network.
 func noAnswer(resp *http.Response) error {
 	return fmt.Errorf("%w: %s with %q, which is none of causeway's", ErrUnreachable, resp.Status,
 		resp.Header.Get("Content-Type"))

@@ -205,7 +205,7 @@ func (c *Client) PartialBackup(ctx context.Context) (io.ReadCloser, error) {
 
 // IncrementalBackup reads what an earlier backup lacks; earlier is the head of that backup, as the command causeway backup
 // --since sends it. partial is as for [Client.PartialBackup]. A node that cannot continue that backup answers with the
-// code full_backup_needed, and a node of an earlier release with not_found.
+// code full_backup_needed.
 func (c *Client) IncrementalBackup(ctx context.Context, earlier []byte, partial bool) (io.ReadCloser, error) {
 	return c.backup(ctx, http.MethodPost, "/v1/backup/increment?partial="+strconv.FormatBool(partial), earlier)
 }
@@ -222,7 +222,7 @@ func (c *Client) UnconfirmedBackup(ctx context.Context, earlier []byte, partial 
 
 // StreamedIncrement is [Client.UnconfirmedBackup] for an earlier backup whose spaces do not fit into its head. earlier has
 // the head and the spaces, as the command causeway backup --since sends them. It can be read only once, so the call is
-// not repeated. A node of a release before 0.7.0 refuses the call.
+// not repeated.
 func (c *Client) StreamedIncrement(ctx context.Context, earlier io.Reader, partial bool) (io.ReadCloser, error) {
 	path := "/v1/backup/increment?streamed=true&unconfirmed=true&partial=" + strconv.FormatBool(partial)
 	return c.openStream(ctx, c.nodes[c.at.Load()], &Call{Method: http.MethodPost, Path: path, streamed: earlier}, unwatched)

@@ -244,8 +244,7 @@ func TestWhole(t *testing.T) {
 	}
 }
 
-// A version of a space with many nodes is longer than a proxy takes as an address. Nodes of earlier
-// versions take it nowhere else.
+// A version of a space with many nodes is longer than a proxy takes as an address.
 func TestFollowWithLongVersion(t *testing.T) {
 	t.Parallel()
 	var since vclock.Vector
@@ -253,38 +252,22 @@ func TestFollowWithLongVersion(t *testing.T) {
 		since = since.With(vclock.Dot{Origin: vclock.Origin(fmt.Sprintf("store-%d~abcdefgh", i)), Seq: 5})
 	}
 	node := fake(&httpapitest.Service{})
-	var asked [2]atomic.Int32
 	proxy := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if len(r.RequestURI) > 8000 {
 			http.Error(w, "too long", http.StatusRequestURITooLong)
 			return
 		}
-		asked[0].Add(1)
 		node.ServeHTTP(w, r)
 	})
-	old := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Method == http.MethodPost && r.URL.Query().Has("wait") {
-			w.WriteHeader(http.StatusMethodNotAllowed)
-			_, _ = io.WriteString(w, `{"status":405,"code":"method_not_allowed"}`)
-			return
-		}
-		asked[1].Add(1)
-		node.ServeHTTP(w, r)
-	})
-	for i, h := range []http.Handler{proxy, old} {
-		c, _ := dial(t, h)
-		s := opened(t, c)
-		numbers(t, s, 3*i, 3*i+3)
-		expect(t, s.Follow(t.Context(), since.String()), 0, 3*i+3)
-		expect(t, c.Follow(t.Context(), "default", since.String()), 0, 3*i+3)
-		f := follower{client: c, path: Path("default", "s", ""), since: since.String(), polls: true, patience: silence}
-		f.yield = func(session.Change, error) bool { return false }
-		if err := f.run(t.Context()); !errors.Is(err, errEnough) {
-			t.Errorf("asking for changes: %v", err)
-		}
-		if asked[i].Load() == 0 {
-			t.Error("the node was not asked")
-		}
+	c, _ := dial(t, proxy)
+	s := opened(t, c)
+	numbers(t, s, 0, 3)
+	expect(t, s.Follow(t.Context(), since.String()), 0, 3)
+	expect(t, c.Follow(t.Context(), "default", since.String()), 0, 3)
+	f := follower{client: c, path: Path("default", "s", ""), since: since.String(), polls: true, patience: silence}
+	f.yield = func(session.Change, error) bool { return false }
+	if err := f.run(t.Context()); !errors.Is(err, errEnough) {
+		t.Errorf("asking for changes: %v", err)
 	}
 }
 

@@ -29,7 +29,7 @@ type ModelQuery struct {
 	Tokens int    // the page has at most about so many
 
 	// Step lets a full page be up to so many tokens shorter. The page then begins with the same turn for a long time,
-	// which keeps the prompt cache of the model's server. Half of Tokens is a good value. It needs a node of 0.4.0.
+	// which keeps the prompt cache of the model's server. Half of Tokens is a good value.
 	Step int
 	// SystemInPlace keeps later system messages in the conversation, for Anthropic's and Gemini's models that take that.
 	SystemInPlace bool
@@ -79,8 +79,8 @@ func (s *Session) appendingAnswer(answer json.RawMessage) (Call, error) {
 // the cause. Call [Session.ModelView] later, and do not append again.
 var ErrViewFailed = errors.New("the messages are stored, but the conversation could not be read")
 
-// AppendForModel is [Session.Append] and then [Session.ModelView], in one request. If the node is older than 0.4.0 or
-// its read fails, a second request reads the page. If that fails too, the error is [ErrViewFailed].
+// AppendForModel is [Session.Append] and then [Session.ModelView], in one request. If the node's read fails,
+// a second request reads the page. If that fails too, the error is [ErrViewFailed].
 func (s *Session) AppendForModel(ctx context.Context, d Draft, query ModelQuery) (ModelPage, error) {
 	call, err := s.appending(d)
 	if err != nil {
@@ -105,12 +105,8 @@ func (s *Session) appendAndView(ctx context.Context, call Call, query ModelQuery
 	if err != nil {
 		return ModelPage{}, err
 	}
-	// An older node sends no body, or echoes the message, which has an id and may have a member "view" of its own.
-	var answer struct {
-		ID   string
-		View *ModelPage
-	}
-	if got.decode(&answer) == nil && answer.ID == "" && answer.View != nil {
+	var answer struct{ View *ModelPage }
+	if got.decode(&answer) == nil && answer.View != nil {
 		return *answer.View, nil
 	}
 	page, err := s.ModelView(ctx, query)

@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-// TestAppendForModel: an append gives the model view at new and old nodes, and is never made twice.
+// TestAppendForModel: an append gives the model view, and is never made twice.
 func TestAppendForModel(t *testing.T) {
 	t.Parallel()
 	var cases []struct {

@@ -30,7 +30,7 @@ type Problem struct {
 	Tool *session.Tool `json:"tool"`
 	// Regions serve the space, if the code is space_elsewhere. The client does not go there by itself.
 	Regions []Region `json:"regions"`
-	// Docs is the place in the manual that explains the code. It is empty if the node is older than 0.5.0.
+	// Docs is the place in the manual that explains the code.
 	Docs string `json:"docs"`
 
 	wait time.Duration // from Retry-After

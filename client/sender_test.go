@@ -232,12 +232,12 @@ func TestMissingLabelsAreAdded(t *testing.T) {
 	}
 }
 
-// A node before 0.7.0 lacks the call that adds labels. There the labels stay as they are, and nothing fails.
+// If the call that adds labels is refused, the labels stay as they are, and nothing fails.
 func TestRemovedLabelStaysRemoved(t *testing.T) {
 	t.Parallel()
 	type labels = map[string]string
 	for fault, want := range map[string]labels{
-		"": {"user": "ann", "shop": "1"}, "405 method_not_allowed": {"user": "ann"}, "404 not_found": {"user": "ann"},
+		"": {"user": "ann", "shop": "1"}, "413 too_large": {"user": "ann"},
 	} {
 		node := newFaulty(fake(&httpapitest.Service{}), "")
 		node.only = "/labels"

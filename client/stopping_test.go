@@ -49,7 +49,7 @@ func TestRetryAfterHoldsForOneNode(t *testing.T) {
 	}
 }
 
-// TestEmptySuccessIsNoFile: a node of an earlier version that is stopping answers 200 and nothing else.
+// TestEmptySuccessIsNoFile: a proxy may answer 200 and nothing else.
 func TestEmptySuccessIsNoFile(t *testing.T) {
 	t.Parallel()
 	empty := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})

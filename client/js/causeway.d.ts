@@ -494,7 +494,7 @@ export class Session {
   append(message: NewMessage, options?: WriteOptions): Promise<Message>;
   append(messages: NewMessage[], options?: WriteOptions): Promise<{ messages: Message[]; version: Version }>;
   /**
-   * append and then forModel, in one request. If the node is older than 0.4.0 or its read fails, a second request reads
+   * append and then forModel, in one request. If the node's read fails, a second request reads
    * the page. If that fails too, the error is a ViewFailed.
    */
   appendForModel(message: NewMessage | NewMessage[], api: Parameters<Session["forModel"]>[0],

@@ -241,57 +241,14 @@ async function guarded(callback) {
 // src/age.js
 var LEAST_AGE = 20;
 var EARLIEST_DATE = Date.UTC(2026, 0);
-var FORM_LIFE = 6e4;
 function monotonicOf(date) {
   const waited = date < EARLIEST_DATE ? 0 : Math.max(0, Date.now() - date);
   return performance.now() - waited;
 }
-var FORMS = [
-  {
-    // An older node would ignore the header and store a late copy, so Accept makes such a node answer 406.
-    headers: (stated) => ({ "Causeway-Age": stated, Accept: "application/vnd.causeway.aged+json" }),
-    refusedBy: (error) => error.status === 406
-  },
-  {
-    // Nodes of 0.6.0 read only these parameters, and web application firewalls refuse them.
-    headers: (stated) => ({ "Content-Type": `application/json; age=${stated}` }),
-    refusedBy: (error) => !(error instanceof Problem) && error.status >= 400 && error.status < 500 && ![408, 429].includes(error.status)
-  }
-];
-var AgeForms = class {
-  #known = /* @__PURE__ */ new Map();
-  // by node: { form, since } of a write that was taken after the first form was refused
-  /**
-   * @template T
-   * @param {string} node
-   * @param {Age | undefined} age
-   * @param {(headers: Record<string, string>) => Promise<T>} write makes the write with further headers
-   * @param {(headers: Record<string, string>) => Promise<unknown>} probe makes a harmless request, and fails if there is no answer
-   */
-  async send(node, age, write, probe) {
-    if (!age || !(performance.now() - age.made >= LEAST_AGE)) return write({});
-    const known = this.#known.get(node), first = performance.now() - known?.since < FORM_LIFE ? known.form : 0;
-    for (let form = first; ; form++) {
-      const now = performance.now();
-      const headers = FORMS[form]?.headers(`${Math.floor(now - age.made)}; tried=${Math.floor(now - age.tried)}`) ?? {};
-      try {
-        const answer = await write(headers);
-        if (form !== first) this.#known.set(node, { form, since: performance.now() });
-        return answer;
-      } catch (error) {
-        const hidden = error instanceof TypeError && !tokenErrors.has(error) && ofAnotherOrigin(node);
-        if (form === FORMS.length || !(hidden ? await barred(headers, probe) : FORMS[form].refusedBy(error))) throw error;
-      }
-    }
-  }
-};
-var ofAnotherOrigin = (node) => Boolean(globalThis.location) && new URL(node, location.href).origin !== location.origin;
-async function barred(headers, probe) {
-  for (let tries = 0; tries < 2; tries++) {
-    await probe({});
-    if (await probe(headers).then(() => true, () => false)) return false;
-  }
-  return true;
+function ageHeaders(age) {
+  const now = performance.now();
+  if (!age || !(now - age.made >= LEAST_AGE)) return {};
+  return { "Causeway-Age": `${Math.floor(now - age.made)}; tried=${Math.floor(now - age.tried)}`, Accept: "application/vnd.causeway.aged+json" };
 }
 
 // src/time.js
@@ -378,7 +335,6 @@ var Http = class {
   #token;
   #clusters = /* @__PURE__ */ new Map();
   // by node
-  #ageForms = new AgeForms();
   /** @param {import("../causeway.js").ClientOptions["token"]} token */
   constructor(token) {
     this.#token = token;
@@ -447,18 +403,10 @@ var Http = class {
    * @param {any} call
    * @returns {Promise<{ answer: any, version: string | null, behind: boolean }>}
    */
-  json(attempt, call) {
-    const probe = (headers) => new Scope([attempt.signal], attempt.limit).run(async ({ signal }) => {
-      const response = await fetch(attempt.node + "/v1/identity", { headers, signal, cache: "no-store" });
-      return response.arrayBuffer();
-    });
-    return this.#ageForms.send(attempt.node, call.age, (aged) => this.#json(attempt, call, aged), probe);
-  }
-  /** @param {Attempt} attempt @param {any} call @param {Record<string, string>} aged the headers that state the call's age */
-  async #json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen }, aged) {
+  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, age }) {
     const headers = {
       "Content-Type": body && "application/json",
-      ...aged,
+      ...ageHeaders(age),
       "Idempotency-Key": key,
       "Causeway-Actor": actor && bytes(actor),
       "Causeway-Durability": durability,
@@ -470,9 +418,7 @@ var Http = class {
     const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body });
     const version = response.headers.get("Causeway-Version"), behind = response.headers.has("Causeway-Behind");
     const answer = parse(parts);
-    if (brief && response.ok && version) {
-      return { answer: { version, ...view && answer?.view && !answer.id && { view: answer.view } }, version, behind };
-    }
+    if (brief && response.ok && version) return { answer: { version, ...view && answer?.view && { view: answer.view } }, version, behind };
     if (response.ok && answer !== void 0 && (!key || acknowledges(answer))) return { answer, version, behind };
     throw refusal(answer, response.status, retryAfter(response));
   }
@@ -760,8 +706,7 @@ async function addLabels(call, labels, ask) {
 var refusesLabels = (error) => blamesWrite(error) && error.code !== "session_not_found" && error.status !== 410;
 function warn({ session }, error) {
   if (!refusesLabels(error)) throw error;
-  const why = error.code === "method_not_allowed" || error.code === "not_found" ? "the node is older than 0.7.0" : error.message;
-  console.warn(`causeway: labels were not added to session ${session}, so an erasure by label may miss it: ${why}`);
+  console.warn(`causeway: labels were not added to session ${session}, so an erasure by label may miss it: ${error.message}`);
 }
 
 // src/calls.js
@@ -950,8 +895,7 @@ async function* eventStream(node, { space, session, since, signals }, stop, toke
     heard();
     const long = since.length > LONG_SINCE;
     const headers = { "Content-Type": "application/json" };
-    let response = await (long ? ask({ method: "POST", headers, body: JSON.stringify({ since }) }) : ask({}, { since }));
-    if (long && response.status === 405) response = await ask({}, { since });
+    const response = await (long ? ask({ method: "POST", headers, body: JSON.stringify({ since }) }) : ask({}, { since }));
     if (!response.ok) throw refusal(await response.json().catch(() => ({})), response.status, retryAfter(response));
     yield { type: "open" };
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
@@ -989,7 +933,7 @@ var ROUNDS = 9;
 async function* follow(nodes, http, { since, ...what }, stop) {
   const repeats = new Repeats();
   const asked = /* @__PURE__ */ new Map();
-  for (let tries = 0, barred2 = 0; !stop.aborted; ) {
+  for (let tries = 0, barred = 0; !stop.aborted; ) {
     const node = nodes.inOrder().find((one) => !asked.has(one));
     const said = new Said(), connection = new Scope([stop, nodes.returned]);
     let lost = true, after = 0;
@@ -998,7 +942,7 @@ async function* follow(nodes, http, { since, ...what }, stop) {
       for await (const event of listen(node, { ...what, since }, connection.signal, token)) {
         if (event.type === "problem") throw event.problem;
         if (event.type === "open") nodes.heard();
-        barred2 = 0;
+        barred = 0;
         if (event.type === "caught_up") {
           asked.clear();
           tries = 0;
@@ -1012,8 +956,8 @@ async function* follow(nodes, http, { since, ...what }, stop) {
     } catch (error) {
       if (!connection.signal.aborted) {
         const action = nodes.failed(node, error);
-        barred2 = onTheWay(error) ? barred2 + 1 : 0;
-        if (action === "give_up" || barred2 && AT_FAULT.includes(error.status) || barred2 >= ROUNDS * nodes.all.length) throw error;
+        barred = onTheWay(error) ? barred + 1 : 0;
+        if (action === "give_up" || barred && AT_FAULT.includes(error.status) || barred >= ROUNDS * nodes.all.length) throw error;
         if (action === "retry") after = error.after;
         else asked.set(node, action === "token" ? !http.renews : forbids(error));
         if (nodes.all.every((one) => asked.get(one))) throw error;

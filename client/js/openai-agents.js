@@ -9,13 +9,14 @@ import { Problem } from "./causeway.js";
 import { Known, keptOf, replacedOf } from "./compaction.js";
 import { readHistory } from "./history.js";
 import { locate, textOfId } from "./names.js";
-import { Erased, MOST_MESSAGES, appendInBatch, ofEarlierVersion, reopen, replaceMessages } from "./replace.js";
+import { Erased, MOST_MESSAGES, appendInBatch, reopen, replaceMessages } from "./replace.js";
 
 const LEAST_READ = 20; // messages
 const PART = /(^|_)(text|image|file|audio)(_url)?$/; // types of the parts of a content
 const UNPAIRED = ["tool_call_unknown", "tool_call_answered"];
 
-const NO_COMPACTION = ["not_found", "upgrade_pending", "batch_too_large"]; // refusals by a cluster that can only clear and append
+// Refusals of a compaction after which the history is cleared and appended. Only nodes of 0.7.0 say upgrade_pending.
+const NO_COMPACTION = ["upgrade_pending", "batch_too_large"];
 
 export class CausewaySession {
   #client;
@@ -86,20 +87,9 @@ export class CausewaySession {
     this.#known = this.#knownBefore = undefined;
     const opener = (session) => reopen(session, this.#open, items.every(isQuestion));
     const replace = (messages) => replaceMessages(this.#client, this.#id, opener, messages);
-    try {
-      return await replace(items.map(messageOf)).catch((error) => {
-        if (!UNPAIRED.includes(error.code)) throw error;
-        return replace(items.map(messageOf).map(asNote));
-      });
-    } catch (error) {
-      if (!ofEarlierVersion(error)) throw error;
-    }
-    const before = await this.getItems();
-    await this.clearSession();
-    return this.addItems(items).catch(async (error) => {
-      await this.clearSession();
-      await this.addItems(before);
-      throw error;
+    return replace(items.map(messageOf)).catch((error) => {
+      if (!UNPAIRED.includes(error.code)) throw error;
+      return replace(items.map(messageOf).map(asNote));
     });
   }
 

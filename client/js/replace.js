@@ -5,7 +5,6 @@ import { Problem } from "./causeway.js";
 import { locate, namesOf } from "./names.js";
 
 export const MOST_MESSAGES = 10_000; // in one write of a batch
-const EARLIER_LIMITS = [256, 1 << 20, 2 << 20]; // messages and bytes that nodes of earlier versions take in one call
 
 /** Refuses a write that would bring back what was erased. */
 export class Erased extends Problem {
@@ -54,7 +53,3 @@ export async function appendInBatch(client, session, opener, messages, first = [
     await batch();
   }
 }
-
-/** Whether replaceMessages was refused by a node that cannot clear and append in one commit. */
-export const ofEarlierVersion = (error) => error.code === "session_erased" && !(error instanceof Erased) ||
-  ["batch_too_large", "body_too_large"].includes(error.code) && EARLIER_LIMITS.includes(error.limit);

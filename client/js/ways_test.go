@@ -56,7 +56,7 @@ func TestBlocked(t *testing.T) {
 	runNode(t, "testdata/blocked.mjs", "causeway.js")
 }
 
-// TestViews: an append gives the model view at new and old nodes, as in the other languages.
+// TestViews: an append gives the model view, as in the other languages.
 func TestViews(t *testing.T) {
 	t.Parallel()
 	runNode(t, "testdata/views.mjs", "causeway.js", "../testdata/views.json")

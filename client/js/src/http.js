@@ -1,6 +1,6 @@
 // One request to one node, under one deadline from the token to the last byte.
 
-import { AgeForms } from "./age.js";
+import { ageHeaders } from "./age.js";
 import { Problem, refusal, tokenErrors } from "./errors.js";
 import { Scope, until } from "./time.js";
 
@@ -12,7 +12,6 @@ const SLOWEST = 16; // bytes of a request's body for each ms that is granted bes
 export class Http {
   #token;
   #clusters = new Map(); // by node
-  #ageForms = new AgeForms();
 
   /** @param {import("../causeway.js").ClientOptions["token"]} token */
   constructor(token) { this.#token = token; }
@@ -82,27 +81,15 @@ export class Http {
    * @param {any} call
    * @returns {Promise<{ answer: any, version: string | null, behind: boolean }>}
    */
-  json(attempt, call) {
-    const probe = (headers) => new Scope([attempt.signal], attempt.limit).run(async ({ signal }) => {
-      const response = await fetch(attempt.node + "/v1/identity", { headers, signal, cache: "no-store" });
-      return response.arrayBuffer();
-    });
-    return this.#ageForms.send(attempt.node, call.age, (aged) => this.#json(attempt, call, aged), probe);
-  }
-
-  /** @param {Attempt} attempt @param {any} call @param {Record<string, string>} aged the headers that state the call's age */
-  async #json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen }, aged) {
-    const headers = { "Content-Type": body && "application/json", ...aged, "Idempotency-Key": key,
+  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, age }) {
+    const headers = { "Content-Type": body && "application/json", ...ageHeaders(age), "Idempotency-Key": key,
       "Causeway-Actor": actor && bytes(actor), "Causeway-Durability": durability, "If-Match": expected, "Causeway-Version": seen };
     for (const name in headers) if (!headers[name]) delete headers[name];
     const query = brief ? "?brief=true" + (view ? "&" + view : "") : "";
     const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body });
     const version = response.headers.get("Causeway-Version"), behind = response.headers.has("Causeway-Behind");
     const answer = parse(parts);
-    if (brief && response.ok && version) {
-      // Nodes of earlier versions send the echo all the same. An echo has an id, and may have a member "view" of its own.
-      return { answer: { version, ...(view && answer?.view && !answer.id && { view: answer.view }) }, version, behind };
-    }
+    if (brief && response.ok && version) return { answer: { version, ...(view && answer?.view && { view: answer.view }) }, version, behind };
     if (response.ok && answer !== undefined && (!key || acknowledges(answer))) return { answer, version, behind };
     throw refusal(answer, response.status, retryAfter(response));
   }
@@ -114,7 +101,7 @@ export class Http {
    */
   async file(attempt, request) {
     const { response, parts } = await this.#request(attempt, request);
-    // A node of an earlier version that is stopping answers 200 and nothing else; a guest network answers with a page.
+    // A proxy may answer 200 and nothing else, and a guest network answers with a page.
     const proof = response.headers.get({ GET: "Content-Type", POST: "Location" }[request.method] ?? "Upload-Offset");
     if (response.ok && proof && !proof.startsWith("text/html")) return { headers: response.headers, parts };
     throw refusal(parse(parts), response.status, retryAfter(response));

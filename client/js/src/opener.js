@@ -53,7 +53,7 @@ export class Opener {
 
 /**
  * Adds the labels that the session has never had, and returns its document. Only the node can tell such a label from a
- * removed one, so a node before 0.7.0, which lacks the call, gets none.
+ * removed one.
  * @type {(call: any, labels: Record<string, string> | undefined, ask: Ask) => Promise<any>}
  */
 async function addLabels(call, labels, ask) {
@@ -76,6 +76,5 @@ const refusesLabels = (error) => blamesWrite(error) && error.code !== "session_n
 /** Warns if a node refuses the labels, and throws any other error. @type {(call: any, error: any) => void} */
 function warn({ session }, error) {
   if (!refusesLabels(error)) throw error;
-  const why = error.code === "method_not_allowed" || error.code === "not_found" ? "the node is older than 0.7.0" : error.message;
-  console.warn(`causeway: labels were not added to session ${session}, so an erasure by label may miss it: ${why}`);
+  console.warn(`causeway: labels were not added to session ${session}, so an erasure by label may miss it: ${error.message}`);
 }

@@ -73,8 +73,7 @@ async function* eventStream(node, { space, session, since, signals }, stop, toke
     heard();
     const long = since.length > LONG_SINCE;
     const headers = { "Content-Type": "application/json" };
-    let response = await (long ? ask({ method: "POST", headers, body: JSON.stringify({ since }) }) : ask({}, { since }));
-    if (long && response.status === 405) response = await ask({}, { since }); // a node of an earlier version
+    const response = await (long ? ask({ method: "POST", headers, body: JSON.stringify({ since }) }) : ask({}, { since }));
     if (!response.ok) throw refusal(await response.json().catch(() => ({})), response.status, retryAfter(response));
     yield { type: "open" };
     // Not by for await: leaving that would throw if the connection has just failed.

@@ -37,35 +37,17 @@ await sent;
 assert.deepEqual(stated, ["50; tried=50"]);
 second.close();
 
-// Each kind of node gets the age in a form that it reads, if that form gets through.
-const TYPE = "application/json", AGED = TYPE + "; age=50; tried=50", HEADER = "50; tried=50";
-for (const [way, want] of [
-  [{ present: true, firewall: true }, [HEADER, TYPE]],
-  [{}, [undefined, AGED]],
-  [{ firewall: true }, [undefined, TYPE]],
-  [{ origin: "http://127.0.0.1:1" }, [undefined, AGED]],
-  [{ origin: "http://page.test", present: true, allows: true, firewall: true }, [HEADER, TYPE]],
-  [{ origin: "http://page.test", present: true }, [undefined, AGED]], // a proxy answers the preflight
-  [{ origin: "http://page.test" }, [undefined, AGED]],
-  [{ origin: "http://page.test", allows: true }, [undefined, AGED]],
-  [{ origin: "http://page.test", loses: 2 }, [undefined, AGED]],
-  [{ origin: "http://page.test", firewall: true }, [undefined, TYPE]],
-]) {
-  globalThis.location = way.origin && new URL(way.origin);
-  const foreign = way.origin === "http://page.test", written = [];
-  let losses = way.loses ?? 0;
-  globalThis.fetch = async (url, { headers = {} }) => {
-    const age = headers["Causeway-Age"], type = headers["Content-Type"], inType = type?.includes("age=");
-    if (foreign && (age && !way.allows || inType && (way.firewall || losses-- > 0))) throw new TypeError("Failed to fetch");
-    if (inType && way.firewall) return new Response("<h1>403 Forbidden</h1>", { status: 403 });
-    if (headers.Accept && !way.present) return Response.json({ code: "not_acceptable" }, { status: 406 });
-    if (url.endsWith("/v1/identity")) return Response.json({ node: "n" });
-    written.push([age, type]);
-    return Response.json({ version: "v" });
+// A write states its age in a header, which firewalls let through. If a node would ignore the age, the write fails.
+for (const readsAge of [true, false]) {
+  const asked = [];
+  globalThis.fetch = async (_, { headers }) => {
+    asked.push([headers["Causeway-Age"], headers["Content-Type"]]);
+    const refuses = !readsAge && headers.Accept === "application/vnd.causeway.aged+json";
+    return refuses ? Response.json({ code: "not_acceptable", status: 406 }, { status: 406 }) : Response.json({ version: "v" });
   };
   const client = load(), appended = client.session("s").append(message);
   monotonic += 50;
-  await appended;
-  assert.deepEqual(written, [want], JSON.stringify(way));
+  await (readsAge ? appended : assert.rejects(appended, { code: "not_acceptable" }));
+  assert.deepEqual(asked, [["50; tried=50", "application/json"]]);
   client.close();
 }

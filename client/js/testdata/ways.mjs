@@ -225,25 +225,19 @@ const tests = {
     node.close();
   },
 
-  async "a long version goes into a body, but to nodes of earlier versions"() {
-    for (const old of [false, true]) {
-      const node = await serve((response, { method }) => {
-        if (old && method === "POST") response.writeHead(405).end('{"code": "method_not_allowed", "status": 405}');
-        else response.end('event: caught_up\ndata: {"version": "AA"}\n\n');
-      });
-      const client = new Client({ nodes: [node.url] });
-      const since = "A".repeat(9000);
-      for await (const { type } of client.follow({ since })) {
-        assert.equal(type, "caught_up");
-        break;
-      }
-      const [first, second] = node.asked;
-      assert.deepEqual([first.method, first.type, JSON.parse(first.body).since], ["POST", "application/json", since]);
-      assert.ok(first.url.length < 200);
-      assert.equal(second?.url.includes(since), old || undefined);
-      client.close();
-      node.close();
+  async "a long version goes into a body"() {
+    const node = await serve((response) => response.end('event: caught_up\ndata: {"version": "AA"}\n\n'));
+    const client = new Client({ nodes: [node.url] });
+    const since = "A".repeat(9000);
+    for await (const { type } of client.follow({ since })) {
+      assert.equal(type, "caught_up");
+      break;
     }
+    const [first, ...more] = node.asked;
+    assert.deepEqual([first.method, first.type, JSON.parse(first.body).since, more], ["POST", "application/json", since, []]);
+    assert.ok(first.url.length < 200);
+    client.close();
+    node.close();
   },
 
   async "a write that can never be sent does not block later ones"() {

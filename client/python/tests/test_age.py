@@ -43,28 +43,20 @@ def test_outbox_dates_writes_and_openings(monkeypatch):
             assert ask.headers()["Causeway-Age"] == f"5000; tried={tried}"
 
 
-def form_of(ask):
-    headers = ask.headers()
-    return headers.get("Causeway-Age"), headers["Content-Type"]
-
-
-@pytest.mark.parametrize("refusals", [0, 1, 2])
-def test_a_refused_form_of_the_age_gives_way_to_the_next(monkeypatch, refusals):
-    plain = "application/json"
-    forms = [("5000; tried=5000", plain), (None, plain + "; age=5000; tried=5000"), (None, plain)]
-    older, firewall = _core.Reply(406, {}, b'{"code": "not_acceptable"}'), _core.Reply(403, {}, b"<h1>Forbidden</h1>")
+def test_a_write_fails_at_a_node_that_would_ignore_its_age(monkeypatch):
     clock(monkeypatch, 105)
-    now = 0
-    core = _core.Core(["http://127.0.0.1:1"], 1, lambda: now)
-    call = _core.Call("POST", "/v1/x", body={}, age=_age.Age(100, 100))
-    steps = core.call(call)
-    asked = [next(steps), *(steps.send(refusal) for refusal in [older, firewall][:refusals])]
-    assert [form_of(ask) for ask in asked] == forms[: refusals + 1]
-    with pytest.raises(StopIteration):
-        steps.send(_core.Reply(200, {"content-type": plain}, b"{}"))
-    assert form_of(next(core.call(call))) == forms[refusals]
-    now += _age.FORM_LIFE
-    assert form_of(next(core.call(call))) == forms[0]
+    core = _core.Core(["http://127.0.0.1:1"], 1, time.monotonic)
+    steps = core.call(_core.Call("POST", "/v1/x", body={}, age=_age.Age(100, 100)))
+    headers = next(steps).headers()
+    assert (headers["Causeway-Age"], headers["Content-Type"]) == ("5000; tried=5000", "application/json")
+    assert headers["Accept"] == "application/vnd.causeway.aged+json"
+    with pytest.raises(_core.Problem, match="not_acceptable"):
+        steps.send(_core.Reply(406, {}, b'{"code": "not_acceptable"}'))
+
+
+def test_a_young_write_states_no_age(monkeypatch):
+    clock(monkeypatch, 100.01)
+    assert not _age.Age(100, 100).headers()
 
 
 def test_only_the_retry_of_a_plain_call_has_an_age():

@@ -146,7 +146,7 @@ async def test_missing_labels_are_added(node, make):
     assert (await call(session.open, labels={"user": "bob", "till": "4"}))["labels"] == want
 
 
-@pytest.mark.parametrize("refusal", ["403 scope_missing", "405 method_not_allowed", "404 not_found"])
+@pytest.mark.parametrize("refusal", ["403 scope_missing", "413 too_large"])
 async def test_labels_that_a_node_cannot_add_are_a_warning(node, make, caplog, refusal):
     node.labels, node.faults = {"user": "ann"}, {"sessions": "409 session_exists", "labels": refusal}
     outbox = make()

@@ -79,22 +79,18 @@ def test_polls_where_no_events_get_through(monkeypatch: pytest.MonkeyPatch) -> N
         assert versions(client.session("s").follow(), 2) == ["v1", "v2"]
 
 
-@pytest.mark.parametrize("old", [False, True])
-def test_a_long_version_goes_into_a_body(old: bool) -> None:
-    """But to nodes of earlier versions."""
+def test_a_long_version_goes_into_a_body() -> None:
     asked: list[Request] = []
 
     def take(handler: Handler, request: Request) -> None:
         asked.append(request)
-        if old and request.method == "POST":
-            return handler.scripted("405 method_not_allowed")
         return events(handler, ("change", change("v1")))
 
     since = "A" * 9000
     with serve(take) as url, Client(url) as client:
         assert versions(client.session("s").follow(since), 1) == ["v1"]
     assert json.loads(asked[0].body) == {"since": since}
-    assert [since in request.path for request in asked] == ([False, True] if old else [False])
+    assert [since in request.path for request in asked] == [False]
 
 
 def test_refusals_on_the_way_are_told() -> None:

@@ -40,7 +40,7 @@ def second_read(*answers: dict[str, Any] | str) -> list[str]:
 
 def test_changes_are_read_until_the_node_has_no_more() -> None:
     assert second_read(change(2), change(3, caught_up=True)) == ["m1", "m2", "m3"]
-    assert second_read(change(2), {"changes": [], "next": "v2"}) == ["m1", "m2"]  # an earlier release
+    assert second_read(change(2), {"changes": [], "next": "v2"}) == ["m1", "m2"]
 
 
 @pytest.mark.parametrize("answer", ["503 file_away", "503 version_away", change(2, behind=True, caught_up=True)])

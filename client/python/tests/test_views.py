@@ -1,4 +1,4 @@
-"""An append gives the model view at new and old nodes, as in the other languages."""
+"""An append gives the model view, as in the other languages."""
 
 from __future__ import annotations
 

@@ -103,8 +103,7 @@ class Session:
     ) -> ModelPage:
         """Appends a message, or a list of them, and returns `for_model`, in one request.
 
-        If the node is older than 0.4.0 or its read fails, a second request reads the page. If that fails too, the
-        error is `ViewFailed`.
+        If the node's read fails, a second request reads the page. If that fails too, the error is `ViewFailed`.
         """
         return self._run(self._calls.append_for_model(messages, view_query(api, tokens, step, system_in_place)))
 

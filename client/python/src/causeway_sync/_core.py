@@ -20,7 +20,7 @@ from urllib.parse import urlsplit
 from weakref import WeakSet
 
 from ._actions import ACTIONS, BLAMES_WRITE, BY_STATUS
-from ._age import FORM_LIFE, Age, Form
+from ._age import Age
 from ._deadline import USUAL_TIMEOUT, Deadline, requested_wait, share
 from ._errors import CausewayError, Problem, Unreachable
 from ._kept import HISTORY_BYTES, Histories
@@ -72,8 +72,6 @@ class Call:
     """The write asks for no echo, so its version alone acknowledges it."""
     age: Age | None = None
     """Of a write. By default only a retry states an age, which counts from the first attempt."""
-    age_form: Form = Form.NOWHERE
-    """`Core.send` sets it for each request."""
 
     def problem(self, reply: Reply) -> Problem:
         """Reads an error answer.
@@ -118,8 +116,8 @@ class Ask:
         found = {**call.headers, "Idempotency-Key": call.key}
         if call.body is not None:
             found["Content-Type"] = "application/octet-stream" if isinstance(call.body, bytes) else "application/json"
-        if call.age:
-            found.update(call.age.headers(call.age_form))
+        if call.age and not isinstance(call.body, bytes):
+            found.update(call.age.headers())
         if call.seen:
             found["Causeway-Version"] = call.seen.version_for(self.node)
         return {name: value for name, value in found.items() if value}
@@ -207,13 +205,6 @@ def on_the_way(error: CausewayError) -> bool:
     )
 
 
-def refuses(reply: Reply, form: Form) -> bool:
-    """Whether an answer may be a refusal of the form in which the write has stated its age."""
-    if form == Form.HEADER:
-        return reply.status == 406
-    return form == Form.TYPE and reply.status >= 400 and on_the_way(reply.problem())
-
-
 def passes(error: CausewayError) -> bool:
     """Whether who has time goes on: a node has a fault of its own, or one that is away may know more."""
     if isinstance(error, Problem):
@@ -258,7 +249,6 @@ class Core:
         self.space, self.actor = space, actor
         self.renews = renews  # the next try may have another token
         self.warned: set[str] = set()  # codes of the refusals that are logged only once
-        self._age_forms: dict[int, tuple[Form, float]] = {}  # by node: the form that it has taken, and when
         self.streaming: set[object] = set()  # the answers that are sending words, or pausing after that
 
     @property
@@ -278,35 +268,18 @@ class Core:
     def after(self, node: int) -> int:
         return (node + 1) % len(self.nodes)
 
-    def send(self, node: int, call: Call, seconds: float) -> Steps[Reply]:
-        """Makes a request. A write that has waited states its age in the first form that is not refused."""
-        first, since = self._age_forms.get(node, (Form.HEADER, -math.inf))
-        if not call.age or not call.age.due() or isinstance(call.body, bytes):
-            first = Form.NOWHERE
-        elif self.clock() - since >= FORM_LIFE:
-            first = Form.HEADER
-        form = first
-        while True:
-            got = yield Ask(self.nodes[node], call if form == call.age_form else replace(call, age_form=form), seconds)
-            if isinstance(got, CausewayError):
-                raise got
-            assert got is not None
-            if not refuses(got, form):
-                break
-            form = Form(form + 1)
-        if form != first and got.status < 300:
-            self._age_forms[node] = form, self.clock()
-        return got
-
     def once(self, node: int, call: Call, within: float = math.inf) -> Steps[Reply]:
         """One try."""
         check_path(call.path)
-        got = yield from self.send(node, call, min(within, share(self.timeout, len(self.nodes))))
+        got = yield Ask(self.nodes[node], call, min(within, share(self.timeout, len(self.nodes))))
+        if isinstance(got, CausewayError):
+            raise got
+        assert got is not None
         if got.status >= 400:
             raise Refused(got)
         kind = got.headers.get("content-type", "")
-        # Neither the login page of a guest network nor the empty answer of an earlier version that is stopping must
-        # pass for a node that took a write, or for a file. A node gives each file a media type, and never HTML.
+        # Neither the login page of a guest network nor an empty answer must pass for a node that took a write, or for
+        # a file. A node gives each file a media type, and never HTML.
         expected = kind and not kind.startswith("text/html") if call.file else kind.startswith("application/json")
         acknowledged = call.brief and "causeway-version" in got.headers
         if got.status >= 300 or not (expected or acknowledged):

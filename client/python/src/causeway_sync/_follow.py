@@ -79,7 +79,6 @@ class Follower:
         self.tour = Tour(core, patient=True)
         self.heard = False  # an event came of the present stream
         self.polls = False  # events do not get through from the present node, so it is asked for changes
-        self.terse = False  # the present node takes no versions in bodies
         self.barred = 0  # refusals by something before the nodes since one of these was heard
         self.repeats = Repeats()
         self.signals, self.said = signals, Said()
@@ -91,7 +90,6 @@ class Follower:
             self.heard = False
             try:
                 yield from self.poll() if self.polls else self.events()
-                continue  # the node is to be asked in another way
             except Silent:
                 self.polls = True
                 continue
@@ -101,7 +99,7 @@ class Follower:
                 error = failed
             for signal in self.said.over():
                 yield Found({"type": "signal", "signal": signal})
-            self.polls = self.terse = False
+            self.polls = False
             lasted = self.core.clock() - begun
             if action(error) == "failover" and (self.since != before or (self.heard and lasted > LONGEST_PAUSE)):
                 self.tour, self.barred = Tour(self.core, patient=True), 0  # begins again at the node in use
@@ -129,14 +127,9 @@ class Follower:
 
     def call(self, rest: str, query: dict[str, str]) -> Call:
         """Asks for what is behind since. A long version goes into the body."""
-        if len(self.since) <= LONG_SINCE or self.terse:
+        if len(self.since) <= LONG_SINCE:
             return Call("GET", f"{self.path}/{rest}?{urlencode({**query, 'since': self.since})}")
         return Call("POST", f"{self.path}/{rest}?{urlencode(query)}", {"since": self.since})
-
-    def older(self, call: Call, reply: Reply) -> bool:
-        """Whether a node of an earlier version takes no body: it is asked once more, without."""
-        self.terse = call.method == "POST" and reply.status == 405 and reply.problem().code == "method_not_allowed"
-        return self.terse
 
     def events(self) -> Following:
         call = self.call("events", {"wait": AWAITED, "signals": str(self.signals).lower()})
@@ -145,8 +138,6 @@ class Follower:
             raise got
         assert isinstance(got, Reply)
         if got.status != 200:
-            if self.older(call, got):
-                return
             raise Refused(got)
         while True:
             event = yield Hear()
@@ -177,12 +168,7 @@ class Follower:
         """Asks for changes, and waits for them, until something fails."""
         while True:
             call = self.call("changes", {"wait": "20s", "limit": "500"})
-            try:
-                got = yield from self.core.once(self.tour.node, call)
-            except Refused as refused:
-                if self.older(call, refused.reply):
-                    return
-                raise
+            got = yield from self.core.once(self.tour.node, call)
             self.tour.admitted()
             for change in got.value["changes"]:
                 yield from self.take(change)

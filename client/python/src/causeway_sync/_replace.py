@@ -13,7 +13,6 @@ from ._session import SessionCalls, path_of
 from ._types import NewMessage
 
 MOST_MESSAGES = 10_000  # in one write of a batch
-EARLIER_LIMITS = (256, 1 << 20, 2 << 20)  # messages and bytes that nodes of earlier versions take in one call
 
 
 class Erased(Problem):
@@ -52,7 +51,7 @@ def append_messages(home: Home, messages: Sequence[NewMessage], anew: bool) -> S
 
 
 def _reopen(home: Home, calls: SessionCalls, refusal: str, anew: bool) -> Steps[None]:
-    # A node of an earlier version also gives this refusal to a batch that clears a live session.
+    # The refusal may be that of a long name whose conversation goes on under its hashed name.
     if not anew and refusal == "session_erased" and (yield from lack_of(calls)) == refusal:
         title, detail = "the conversation was erased", "a new one begins with a question"
         raise Erased(410, {"code": refusal, "title": title, "detail": detail})
@@ -85,9 +84,3 @@ def _batch(calls: SessionCalls, writes: list[dict[str, Any]]) -> Steps[None]:
     reply = yield from calls.core.call(call)
     # The answer to a batch has the session's version in its body. Another node waits for that version.
     calls.seen.note(reply.node, {"causeway-version": reply.value["writes"][-1]["version"]})
-
-
-def of_earlier_version(problem: Problem) -> bool:
-    """Whether `replace_messages` was refused by a node that cannot clear and append in one commit."""
-    too_much = problem.code in ("batch_too_large", "body_too_large") and problem.body.get("limit") in EARLIER_LIMITS
-    return too_much or (problem.code == "session_erased" and not isinstance(problem, Erased))

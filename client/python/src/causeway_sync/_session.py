@@ -106,7 +106,7 @@ class SessionCalls:
     ) -> Steps[Document]:
         """Adds the labels that the session has never had, and returns its document. A refusal is logged.
 
-        Only the node can tell such a label from a removed one, so a node before 0.7.0, which lacks the call, gets none.
+        Only the node can tell such a label from a removed one.
         """
         call = replace(self.call("POST", "labels", body=labels), age=age)
         try:
@@ -121,8 +121,7 @@ class SessionCalls:
         return document
 
     def warn_of_labels(self, refusal: Problem) -> None:
-        why = "the node is older than 0.7.0" if refusal.code in ("method_not_allowed", "not_found") else refusal
-        log.warning("labels were not added to session %s, so an erasure by label may miss it: %s", self.id, why)
+        log.warning("labels were not added to session %s, so an erasure by label may miss it: %s", self.id, refusal)
 
     def clear(self) -> Steps[Document]:
         for outbox in list(self.core.outboxes):
@@ -150,7 +149,7 @@ class SessionCalls:
         return answer["messages"]  # type: ignore[no-any-return]
 
     def append_briefly(self, body: Mapping[str, Any], key: str = "", opens: bool = False) -> Steps[None]:
-        """Appends a message, or ``{"messages": […]}``, without the echo. Earlier nodes send it all the same."""
+        """Appends a message, or ``{"messages": […]}``, without the echo."""
         path = self._path + "/messages?brief=true"
         call = Call("POST", path, body, self.headers, key, self.seen, self.doubted, opens=opens, brief=True)
         yield from self.core.call(call)
@@ -184,10 +183,9 @@ class SessionCalls:
             body, key = messages, keyed(messages)
         call = self.call("POST", "messages", body=body, key=key, query={"brief": "true", **query})
         reply = yield from self.core.call(replace(call, brief=True))
-        # An older node sends no body, or echoes the message, which has an id and may have a member "view" of its own.
         with suppress(ValueError):
             answer = json.loads(reply.content)
-            if "view" in answer and "id" not in answer:
+            if "view" in answer:
                 return cast(ModelPage, answer["view"])
         try:
             return (yield from self.ask("GET", "messages", query=query))

@@ -18,15 +18,15 @@ from ._errors import Problem
 from ._history import View, forget, read
 from ._homes import MISSING, Home, Homes
 from ._items import Form, is_further, is_question, to_item, to_message
-from ._replace import MOST_MESSAGES, append_messages, of_earlier_version, replace_messages
+from ._replace import MOST_MESSAGES, append_messages, replace_messages
 
 LABELS = {"kind": "openai-agents"}
 ITEMS_WITH_IDS = View(True, lambda message: [(message["id"], item) for item in to_item(message)])
 MESSAGES = View(True, lambda message: [(message["id"], to_item(message), bool(message.get("redacted")))])
-# Refusals of a compaction by a cluster that can only clear and append.
-NO_COMPACTION = ("not_found", "upgrade_pending", "batch_too_large")
-# Refusals of an item of a further type: by a node of an earlier version, for a member that has another meaning there,
-# for a role that the token lacks, or for an output whose call the node does not know.
+# Refusals of a compaction after which the history is cleared and appended. Only nodes of 0.7.0 say upgrade_pending.
+NO_COMPACTION = ("upgrade_pending", "batch_too_large")
+# Refusals of an item of a further type: for a member that has another meaning in a message, for a role that the token
+# lacks, or for an output whose call the node does not know.
 NOT_AS_IT_IS = ("invalid_body", "unknown_field", "role_not_allowed", "tool_call_unknown", "tool_call_answered")
 
 Write = Callable[[list[dict[str, Any]]], Steps[Any]]
@@ -141,8 +141,8 @@ class CausewaySession:
             except Problem as problem:
                 if problem.code in MISSING:
                     return
-                # Nodes of earlier versions do not know clear, and no node clears a session whose name is too long.
-                if call == ("DELETE",) or problem.code not in ("not_found", "too_large"):
+                # No node clears a session whose name is too long.
+                if call == ("DELETE",) or problem.code != "too_large":
                     raise
 
     def _add(self, items: list[dict[str, Any]]) -> Steps[None]:
@@ -201,23 +201,9 @@ class CausewaySession:
         if not items:
             return (yield from self._clear())
         anew = self._erased_here or all(map(is_question, items))
-        try:
-            yield from _in_best_form(items, lambda messages: replace_messages(self._home, messages, anew))
-            self._known = self._known_before = None
-            self._found_erased, self._erased_here, self._used = False, False, True
-            return
-        except Problem as problem:
-            if not of_earlier_version(problem):
-                raise
-        before = [dict(item) for item in (yield from self._get(None))]
-        yield from self._clear()
-        try:
-            yield from self._add(items)
-        except Problem:
-            yield from self._clear()
-            if before:
-                yield from self._add(before)
-            raise
+        yield from _in_best_form(items, lambda messages: replace_messages(self._home, messages, anew))
+        self._known = self._known_before = None
+        self._found_erased, self._erased_here, self._used = False, False, True
 
 
 def _in_best_form(items: list[dict[str, Any]], write: Write) -> Steps[None]:
