@@ -6,7 +6,7 @@
 .PHONY: fleet frameworks-test fuzz integrations judge kubernetes-test langgraph-tests links lint-ci llama-templates
 .PHONY: llama-test machines-test manifests mistakes mistakes-test newest-langgraph ollama-test pairs pairs-setups
 .PHONY: patches powercuts python race release-check releases-test reproducible sim soak stress systemd-test
-.PHONY: test-packages vuln workers
+.PHONY: recordings-test test-packages vuln workers
 
 # assistant-test: the example assistant in a browser, and the Python of the Quickstart (fails without Chromium).
 assistant-test:
@@ -37,7 +37,22 @@ race: build
 releases-test adapters-test machines-test: FULL := 1
 releases-test adapters-test: build integrations/python/.venv integrations/js/node_modules .ci/node_modules
 
-# releases-test: the nodes and the client tests of the latest release beside today's (needs Python 3.11 and npm).
+# The commits of all releases, oldest first, as in internal/testing/releases/releases.go.
+RELEASES     := aff21b2 0d759e8 dbc0990 6ea0268 5337c1f fe4bc08 d9b1fa8
+LAST_RELEASE := $(lastword $(RELEASES))
+# What the releases stored and offered, recorded outside this repository: release.py, and a folder for each commit.
+RECORDINGS ?= ../shared/released
+
+# recordings-test: today's binary opens the recorded data of every release (needs Python; RECORDINGS=FOLDER).
+recordings-test: build
+	@test -f '$(RECORDINGS)/release.py' || { echo "$(RECORDINGS) lacks release.py. Set RECORDINGS to the folder with the recorded releases." >&2; exit 1; }
+	@set -e; source=$$(mktemp -d); trap 'rm -rf "$$source"' EXIT; \
+	cp '$(RECORDINGS)/$(LAST_RELEASE)/uses.go.txt' "$$source/uses.go"; $(SHIPPED) $(GO) build -o /dev/null "$$source/uses.go"
+	@failed=; for commit in $(RELEASES); do python3 -B '$(RECORDINGS)/release.py' check $(BIN) $$commit || failed="$$failed $$commit"; done; \
+	if [ -n "$$failed" ]; then echo "FAILED:$$failed"; exit 1; fi
+
+# releases-test: upgrades of running clusters, and the nodes and clients of the last release beside today's (needs
+# Python 3.11 and npm).
 releases-test:
 	@CAUSEWAY_RELEASES=latest $(RUNNER) ./internal/testing/releases
 	@CAUSEWAY_RELEASES=latest $(RUNNER) -run 'Released|TestLostWriteTurnsUp|TestCoreRepairsAnEdge' ./internal/testing/e2e
@@ -228,8 +243,8 @@ backups: build
 links: build
 	for trial in $(or $(ARGS),small-packets far streams mobile satellite thin); do python3 -m judge.links $(BIN) $$trial || exit; done
 
-# The upgrades start from release 0.6.0.
-OLD ?= bin/released/fe4bc08/causeway
+# The upgrades start from the last release.
+OLD ?= bin/released/$(LAST_RELEASE)/causeway
 # powercuts: 100 power cuts below the file system (needs root, FUSE and loop devices; ARGS='--seed 7 --scenario edge').
 powercuts: build $(OLD)
 	python3 -m judge.powercut $(BIN) --old $(OLD) $(ARGS)
@@ -243,9 +258,9 @@ bin/released/%/causeway:
 	git archive -o "$$source/source.tar" $*; tar -xf "$$source/source.tar" -C "$$source"; \
 	CGO_ENABLED=0 $(GO) -C "$$source" build -buildvcs=false $(RELEASE) -o '$(CURDIR)/$@' ./cmd/causeway
 
-# The package of the last commit, and upgrades from those of 0.6.0 and 0.5.0.
+# The package of the last commit, and an upgrade from that of the last release.
 COMMIT ?= HEAD
-OLD_PACKAGES := bin/packages/fe4bc08 bin/packages/5337c1f
+OLD_PACKAGES := bin/packages/$(LAST_RELEASE)
 NEW_PACKAGES = bin/packages/$(shell git rev-parse --short=7 $(COMMIT))
 # systemd-test: the package and the image on machines with systemd, by the commands of the guides (needs root,
 # mmdebstrap and systemd-nspawn).

@@ -53,7 +53,7 @@ def arguments() -> argparse.Namespace:
     add("--seconds", type=positive, default=30, help="of load and faults (30)")
     add("--faults", type=some_of(faults), help=f"none, or some of {', '.join(faults)} (all)")
     add("--regions", type=int, choices=(1, 2), default=1, help="of three core nodes each (1)")
-    add("--old", type=Path, help="binary of an earlier release: all nodes begin with it, and are upgraded")
+    add("--old", type=Path, help="binary of the last release: all nodes begin with it, and are upgraded")
     add("--keep", type=Path, help="a new directory for history, logs and data, also if all is well")
     add("--options", type=some_of(OPTIONS), default=[], help=f"some of {', '.join(OPTIONS)}")
     add("--known", type=some_of(CHECKS), default=[], help="checks that may fail")

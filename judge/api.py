@@ -91,7 +91,6 @@ class Caller:
     def ask(
         self, node: Node, method: str, url: str, body: Json | bytes | None = None, headers: dict[str, str] | None = None
     ) -> Answer:
-        old = node.old
         try:
             connection = self.kept.pop(node.name, None) or self.connect(node)
         except OSError:
@@ -105,12 +104,12 @@ class Caller:
             connection.close()
             return Answer(NO_ANSWER)
         self.kept[node.name] = connection
-        return self.inspect(node, old, method, url, answer)
+        return self.inspect(node, method, url, answer)
 
-    def inspect(self, node: Node, old: bool, method: str, url: str, answer: Answer) -> Answer:
+    def inspect(self, node: Node, method: str, url: str, answer: Answer) -> Answer:
         """Records a flaw of an answer. An empty success is a violation of its own, and no answer to other checks."""
         kind = flaw(method, url, answer)
         if kind:
             request = f"{method} {url.partition('?')[0]}"
-            self.cluster.history.append(Event(kind, node=node.name, value=request, status=answer.status, old=old))
+            self.cluster.history.append(Event(kind, node=node.name, value=request, status=answer.status))
         return Answer(NO_ANSWER) if kind == "empty" else answer

@@ -85,7 +85,7 @@ class Client:
     def send(self, request: Request, node: Node, version: str = "") -> tuple[Event, Answer]:
         """Sends a request once, and records it."""
         headers = request.headers | ({"Causeway-Version": version} if version else {})
-        event = Event(request.kind, self.name, node.name, request.session, request.value, old=node.old)
+        event = Event(request.kind, self.name, node.name, request.session, request.value)
         answer = self.caller.ask(node, request.method, request.url(), request.body, headers)
         event.end = now()
         event.status = answer.status

@@ -151,7 +151,7 @@ class Faults:
 
     def lose(self, node: Node, since: float, how: str, entries: list[Path]) -> None:
         """Deletes parts of a directory, and records that the node no longer has what came to it after `since`."""
-        self.world.history.append(Event("loss", node=node.name, value=how, start=since, old=node.old))
+        self.world.history.append(Event("loss", node=node.name, value=how, start=since))
         run("rm", "-rf", *(entry for entry in entries if entry.name != "trust"))
 
     @contextmanager

@@ -48,20 +48,20 @@ class Follower:
 
     def poll(self, node: Node) -> int | None:
         """Gives how many changes the node told; None if it did not answer with changes."""
-        start, old = now(), node.old
+        start = now()
         limit = self.rng.choice([3, 100, 1000])
         answer = self.caller.get(node, f"{path(self.topic)}/changes?since={self.since}&limit={limit}&wait=1s")
         if answer.status != 200:
-            self.refused(node, old, start, answer)
+            self.refused(node, start, answer)
             return None
         changes = answer.json["changes"] or []
         for change in changes:
-            self.got(node, old, change, streamed=False, behind=answer.json.get("behind", False))
+            self.got(node, change, streamed=False, behind=answer.json.get("behind", False))
         self.since = answer.json["next"]
         return len(changes)
 
     def listen(self, node: Node, leave: float) -> None:
-        start, old = now(), node.old
+        start = now()
         url = f"{path(self.topic)}/events?since={self.since}"
         try:
             connection = self.caller.connect(node)
@@ -73,17 +73,17 @@ class Follower:
             connection.request("GET", url, headers=self.world.cluster.login)
             with connection.getresponse() as reply:
                 answer = Answer(reply.status, headers_of(reply), b"" if reply.status == 200 else reply.read())
-                answer = self.caller.inspect(node, old, "GET", url, answer)
+                answer = self.caller.inspect(node, "GET", url, answer)
                 if answer.status == 200:
-                    self.read_events(node, old, reply, leave)
+                    self.read_events(node, reply, leave)
                 else:
-                    self.refused(node, old, start, answer)
+                    self.refused(node, start, answer)
         except BROKEN:  # silence or a fault: the follower goes on from the last whole event
             time.sleep(0.2)
         finally:
             connection.close()
 
-    def read_events(self, node: Node, old: bool, reply: HTTPResponse, leave: float) -> None:
+    def read_events(self, node: Node, reply: HTTPResponse, leave: float) -> None:
         fields: dict[str, str] = {}
         while now() < leave and (line := reply.readline()).endswith(b"\n"):
             if line != b"\n":
@@ -91,24 +91,24 @@ class Follower:
                 fields[name] = text
                 continue
             if fields.get("event") == "change":
-                self.got(node, old, json.loads(fields["data"]), streamed=True)
+                self.got(node, json.loads(fields["data"]), streamed=True)
             self.since = fields.get("id", self.since)
             fields = {}
 
-    def refused(self, node: Node, old: bool, start: float, answer: Answer) -> None:
+    def refused(self, node: Node, start: float, answer: Answer) -> None:
         if answer.status >= 400:
-            event = Event("unfollowed", self.name, node.name, self.topic, start=start, status=answer.status, old=old)
+            event = Event("unfollowed", self.name, node.name, self.topic, start=start, status=answer.status)
             event.code = answer.json.get("code", "")
             event.info = {"detail": answer.json.get("detail"), "versioned": bool(self.since)}
             self.world.history.append(event)
         time.sleep(0.2)
 
-    def got(self, node: Node, old: bool, change: Json, streamed: bool, behind: bool = False) -> None:
+    def got(self, node: Node, change: Json, streamed: bool, behind: bool = False) -> None:
         """Records a change. Its value is the word of a message, or else names the write that made the change."""
         if change["type"] == "arrived":  # no write: the content of an earlier change has come
             return
         session = f"{self.topic.split('/')[0]}/{change.get('session')}"
-        event = Event("got", self.name, node.name, session, behind=behind, old=old)
+        event = Event("got", self.name, node.name, session, behind=behind)
         event.info = {name: change.get(name) for name in ("op", "type", "key", "early")}
         event.info |= {"streamed": streamed, "id": None, "parent": None}
         message = change.get("message", {})

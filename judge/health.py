@@ -20,11 +20,10 @@ def watch(world: World, node: Node) -> None:
         info = {
             "ops": sum(space["backlog"] for space in status["spaces"] or []),
             "files": status.get("files", {}).get("waiting"),
-            "origin": status["origin"],
             "region": status.get("region", ""),
             "modes": [mode["name"] for mode in status["degraded"] or []],
         }
-        world.history.append(Event("status", node=node.name, start=start, old=node.old, info=info))
+        world.history.append(Event("status", node=node.name, start=start, info=info))
 
 
 def unlinked(caller: Caller) -> str:

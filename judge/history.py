@@ -75,7 +75,6 @@ class Event:
     level: str = ""  # the durability that the answer names
     behind: bool = False
     replayed: bool = False
-    old: bool = False  # the node ran the binary of --old
     info: dict[str, Any] = field(default_factory=dict)
 
     @property

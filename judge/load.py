@@ -37,9 +37,6 @@ OTHERS: list[tuple[Workload, float]] = [
     (retries.deleted_word, 1),
     (retries.state, 1.5),
     (workloads.again, 4),
-]
-# Workloads that an earlier release may refuse. They are left out while a node runs the binary of --old.
-NEWER: list[tuple[Workload, float]] = [
     (workloads.share_document, 0.7),
     (customers.stay, 0.4),
     (customers.leave, 0.5),
@@ -61,8 +58,7 @@ def work(client: Client, pause: float) -> None:
     while not client.world.over.wait(client.rng.expovariate(1 / pause)):
         if client.chance(0.04):
             client.move()
-        usable = mix if client.world.cluster.has_old_nodes() else mix + NEWER
-        client.rng.choices([load for load, _ in usable], [weight for _, weight in usable])[0](client)
+        client.rng.choices([load for load, _ in mix], [weight for _, weight in mix])[0](client)
 
 
 def exists(client: Client, session: str) -> bool:
@@ -100,9 +96,3 @@ def rehearse(client: Client) -> None:
         succeed(client, edge, workload.__name__, partial(workload, client))
     succeed(client, edge, "claim", lambda: workloads.call_tool(client) and workloads.claim(client))
     succeed(client, edge, "erase", lambda: workloads.open_brief(client) and workloads.erase(client))
-
-
-def rehearse_newer(client: Client) -> None:
-    """The same for the workloads that need all nodes upgraded."""
-    for workload, _ in NEWER:
-        succeed(client, client.world.cluster.edges[0], workload.__name__, partial(workload, client))

@@ -12,7 +12,6 @@ from judge.spoilers import (
     Spoiler,
     answering,
     change_file,
-    deliver_answer_first,
     deliver_twice,
     deliver_twice_elsewhere,
     delivery,
@@ -22,7 +21,6 @@ from judge.spoilers import (
     first,
     grant_twice,
     match_twice,
-    miss_own,
     reorder,
     retry,
     retype,
@@ -31,12 +29,9 @@ from judge.spoilers import (
 )
 from judge.world import TEXTS
 
-LONG_AFTER = 10**9  # seconds
 
-
-def lose(history: History, node: str, start: float, end: float, old_snapshot: bool = False) -> None:
-    how = "snapshot" if old_snapshot else "restore"
-    history.append(Event("loss", node=node, value=how, start=start, end=end, old=old_snapshot))
+def lose(history: History, node: str, start: float, end: float) -> None:
+    history.append(Event("loss", node=node, value="restore", start=start, end=end))
 
 
 def drop_after_loss(history: History, node: str) -> None:
@@ -125,42 +120,6 @@ def mark_early(history: History, node: str, made_there: bool) -> None:
         event.node = node
 
 
-def answer_nothing_at_old_node(history: History) -> None:
-    """No fault has stopped the node."""
-    history.append(Event("empty", node="edge-1", value="GET /", start=LONG_AFTER, end=LONG_AFTER, old=True))
-
-
-def deliver_twice_at_old_node(history: History) -> None:
-    """The write was not retried."""
-    deliver_twice(history, "append", retried=False, of_space=False)
-    history[-1].old = True
-
-
-def double_word_at_old_node(history: History) -> None:
-    """The word was not retried."""
-    retype(history, "{} {}")
-    for event in history:
-        event.old = event.kind == "type"
-
-
-def deliver_answer_first_at_old_node(history: History) -> None:
-    """The follower follows a session, and not a space."""
-    deliver_answer_first(history, ROOM)
-    delivery(history, ROOM, answering(history).value).old = True
-
-
-def miss_own_after_snapshot(history: History) -> None:
-    """The edge has long known of its snapshot."""
-    lose(history, first(history, "own", lambda event: event.fresh).node, -200, -100, old_snapshot=True)
-    miss_own(history)
-
-
-def deny_at_old_node(history: History) -> None:
-    """Nothing has put the node behind."""
-    deny(history, "edge-9", LONG_AFTER)
-    history[-1].old = True
-
-
 SPOILS: dict[Excuse, tuple[str, Spoil]] = {
     Excuse.EDGE_LOST_IT: ("lost", partial(drop_after_loss, node="edge-9")),
     Excuse.CORE_NODE_LOST_IT: ("lost", partial(drop_after_loss, node="core-9")),
@@ -178,12 +137,6 @@ SPOILS: dict[Excuse, tuple[str, Spoil]] = {
     Excuse.MOVED_TO_NODE_BEHIND: ("retry-delivered-twice", partial(deliver_twice_elsewhere, behind=True, keyed=False)),
     Excuse.AHEAD_OF_SPACE: ("space-follower-order", partial(mark_early, node="core-9", made_there=True)),
     Excuse.CAUSE_OVERDUE: ("space-follower-order", partial(mark_early, node="edge-9", made_there=False)),
-    Excuse.OLD_EMPTY: ("empty-200", answer_nothing_at_old_node),
-    Excuse.OLD_RETRY: ("follower-twice", deliver_twice_at_old_node),
-    Excuse.OLD_TEXT: ("doubled", double_word_at_old_node),
-    Excuse.OLD_ORDER: ("follower-order", deliver_answer_first_at_old_node),
-    Excuse.OLD_SNAPSHOT: ("read-your-writes", miss_own_after_snapshot),
-    Excuse.OLD_DENIAL: ("denied-without-version", deny_at_old_node),
 }
 NEAR_MISSES = {
     excuse: Spoiler(check, f"make a mistake beside the excuse {excuse.name}", spoil)

@@ -43,7 +43,6 @@ class Play:
         self.errors: list[str] = []
 
     def run(self) -> None:
-        upgrading = self.cluster.has_old_nodes()
         try:
             self.cluster.found()
             watchers = [self.spawn(partial(health.watch, self.world, node)) for node in self.cluster.nodes]
@@ -52,8 +51,6 @@ class Play:
             actors = self.start_clients() + self.start_nemeses()
             self.world.over.wait(self.plan.seconds)
             self.end_load(actors)
-            if upgrading:
-                load.rehearse_newer(self.client)
             self.settle()
             self.read_offline()
             self.await_health(health.unsettled)
@@ -96,12 +93,9 @@ class Play:
         load.open_sessions(self.client)
         if ailment := self.lasting(health.mute):
             raise NoVerdictError(f"the cluster did not come up: {ailment}")
-        if not self.cluster.has_old_nodes():
-            self.read_offline()  # before any follower makes an edge fetch what it lacks
+        self.read_offline()  # before any follower makes an edge fetch what it lacks
         self.client.node = self.client.rng.choice(self.cluster.edges)
         load.rehearse(self.client)
-        if not self.cluster.has_old_nodes():
-            load.rehearse_newer(self.client)
 
     def start_followers(self) -> list[threading.Thread]:
         edges = self.cluster.edges

@@ -1,7 +1,6 @@
 """Shows that the checks can fail: spoils a history in many ways, and expects the right violation of each."""
 
 import pickle
-from dataclasses import replace
 
 from judge.checks import examine
 from judge.checks.excuses import Excuse, unfounded
@@ -26,9 +25,7 @@ def passes(history: History) -> bool:
 
 
 def unnoticed(history: History) -> list[str]:
-    # The spoilers change the first events, which in a mixed cluster are those of old nodes and would be excused.
-    history = [replace(event, old=False) for event in history]
-    history.sort(key=lambda event: event.end)
+    history = sorted(history, key=lambda event: event.end)
     before = examine(history).violations
     original = pickle.dumps(history)
     missed = []

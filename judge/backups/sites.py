@@ -10,7 +10,7 @@ from judge.backups.record import SESSIONS, File
 from judge.pairs.clients import SPACE
 from judge.pairs.cluster import Cluster, Node
 from judge.pairs.network import Link
-from judge.system import NoVerdictError, until
+from judge.system import NoVerdictError
 
 CACHED = "B"
 SMALL_CACHE = ("--file-cache", "2MiB")
@@ -51,8 +51,6 @@ class Sites(Cluster):
             self.links[site] = Link(self.ports.take(), self.core.nats)
             self.sites[site] = self.edge("till-" + site.lower(), "--core", self.links[site].url, *flags)
         self.heal()
-        if not until(lambda: all(n.status().get("clearing", {}).get("in_place", True) for n in self.all)):
-            raise NoVerdictError("the nodes do not take up clearing in place")
         for site, node in self.sites.items():
             self.run("cluster", "keys", f"{self.dir}/{node.name}.keys", "--data", node.data)
             self.spares[site] = Node(self, node.role, node.name)

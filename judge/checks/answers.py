@@ -46,8 +46,7 @@ def check(facts: Facts, verdict: Verdict) -> None:
         verdict.fail("alarm", f"{node} says {mode}")
     for event in facts.of["empty"]:
         text = f"{event.node} answered {event.value} with {event.status}, without body or version, at {event.end:.2f}"
-        may_stop = event.old and facts.near_fault(event.start, event.end)
-        verdict.fail_unless(may_stop, Excuse.OLD_EMPTY, "empty-200", text)
+        verdict.fail("empty-200", text)
     for event in facts.of["no-retry-after"]:
         text = f"{event.node} answered {event.value} with 503, without Retry-After, at {event.end:.2f}"
         verdict.fail("no-retry-after", text)
@@ -64,7 +63,7 @@ def check_request(facts: Facts, verdict: Verdict, event: Event) -> None:
         check_denial(facts, verdict, event)
     elif event.kind == "own" and event.status == 404 and not event.behind:
         text = f"{event.value} is not found {where}, and the node does not say that it is behind"
-        verdict.fail_unless(facts.near_snapshot(event.value), Excuse.OLD_SNAPSHOT, "read-your-writes", text)
+        verdict.fail("read-your-writes", text)
     if event.kind == "read":
         for word in event.info.get("words", []):
             if not facts.possible(word):
@@ -77,12 +76,8 @@ def check_denial(facts: Facts, verdict: Verdict, event: Event) -> None:
     at_core = min((opened.end for opened in facts.tries(session) if opened.at_core), default=float("inf"))
     refilled = any(loss.value == "wipe" and at_core < loss.end < event.end for loss in facts.losses[event.node])
     text = f"{event.node} denies {session} at {event.start:.2f}, opened by {facts.story(session)}"
-    may_be_behind = refilled or event.start < at_core + MOMENT or facts.near_fault(event.start, event.end)
-    if event.old and may_be_behind:
-        verdict.excuse(Excuse.OLD_DENIAL)
-    elif event.info.get("versioned"):
-        text += "; the client sent its version"
-        verdict.fail_unless(facts.near_snapshot(session), Excuse.OLD_SNAPSHOT, "denied", text)
+    if event.info.get("versioned"):
+        verdict.fail("denied", f"{text}; the client sent its version")
     elif refilled:
         verdict.fail("denied", f"{text}; the node was wiped after that")
     elif event.start < at_core + MOMENT:

@@ -98,37 +98,6 @@ class Excuse(Enum):
         "reference/changes.md",
         "The cause has not come for a minute, because a link is cut or the cause is lost.",
     )
-    OLD_EMPTY = Ground(
-        "an old node gave an empty success",
-        "releases/0.3.0.md",
-        "While the node stops, a waiting write can get an empty 200, and is not stored.",
-    )
-    OLD_RETRY = Ground(
-        "an old node told a follower a retried write again",
-        "releases/0.3.0.md",
-        "A request that was retried at a second node has two effects. Followers get it twice",
-    )
-    OLD_TEXT = Ground(
-        "a retried word stayed in a text that was edited at an old node",
-        "releases/0.3.0.md",
-        "Words that had come back stay in a text if somebody edited that text at an old node afterwards.",
-    )
-    OLD_ORDER = Ground(
-        "an old node told a follower of a space an effect before its cause",
-        "releases/0.3.0.md",
-        "Followers of a space can get an answer before its question.",
-    )
-    OLD_SNAPSHOT = Ground(
-        "an old edge used numbers twice after a snapshot of its disk",
-        "releases/0.3.0.md",
-        "An edge that was restored from a disk snapshot uses numbers twice until it reaches the core. The version of a "
-        "lost write can look covered, and followers can miss a change, get it twice, or get it before its cause.",
-    )
-    OLD_DENIAL = Ground(
-        "an old node denied a session",
-        "releases/0.3.0.md",
-        "While the node is behind, it can say 404 for a session that exists.",
-    )
 
     @property
     def reason(self) -> str:

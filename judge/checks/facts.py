@@ -1,11 +1,7 @@
 """What a history proves about each write: who had it, and whether a fault may have taken it away."""
 
-from itertools import pairwise
-
 from judge.history import READS, WRITES, Event, History, group
 
-# Seconds in which an old edge may not know that it was put back from a snapshot, if no new origin shows when it knew.
-UNAWARE = 30
 # Seconds after a fault in which nodes may still be apart.
 AFTERMATH = 20
 
@@ -22,15 +18,6 @@ class Facts:
         self.losses = group(self.of["loss"], lambda event: event.node)
         self.batches = {word: event.value for event in self.of["append"] for word in event.info["words"]}
         self.holders = self.find_holders()
-        self.unaware = [
-            (node, loss.start, self.aware_again(loss))
-            for node in list(self.losses)
-            for loss in self.old_snapshots(node)
-        ]
-
-    def old_snapshots(self, node: str) -> list[Event]:
-        """The snapshots from which a node started with the binary of --old, which then keeps its origin."""
-        return [loss for loss in self.losses[node] if loss.value == "snapshot" and loss.old]
 
     def find_holders(self) -> dict[str, list[Event]]:
         """For each write, the answers which show that a node had it."""
@@ -41,22 +28,6 @@ class Facts:
                     if self.write_of(word) in holders:
                         holders[self.write_of(word)].append(event)
         return holders
-
-    def aware_again(self, loss: Event) -> float:
-        """When an old edge knew of its snapshot. It learns that for each space, and takes a new origin each time."""
-        later = [other.end for other in self.losses[loss.node] if other.end > loss.end]
-        following = min(later, default=float("inf"))
-        renamed = [
-            after.end
-            for before, after in pairwise(self.statuses[loss.node])
-            if before.old and loss.end < after.end < following and before.info["origin"] != after.info["origin"]
-        ]
-        known = max(renamed, default=loss.end + UNAWARE)
-        if following >= loss.end + UNAWARE:
-            return known
-        # The edge was put back again soon, perhaps to a copy that had not learned all. Then it learns again.
-        again = next(other for other in self.losses[loss.node] if other.end == following)
-        return max(known, self.aware_again(again))
 
     def write_of(self, word: str) -> str:
         """The value of the write that has this word. A batch has several words."""
@@ -119,28 +90,11 @@ class Facts:
         """Nodes may have been apart in this time. A fault is recorded up to a second after it has begun."""
         return any(fault.start - 1 < end and start < fault.end + AFTERMATH for fault in self.of["fault"])
 
-    def near_snapshot(self, word: str) -> bool:
-        """An old edge took the write after a snapshot of its disk, and before it learned that it was put back."""
-        return any(
-            event.node == node and since < event.end and event.start < until
-            for event in self.tries(word)
-            for node, since, until in self.unaware
-        )
-
     def restored_at(self, word: str) -> set[str]:
-        """The nodes that took the write and then lost it, or had to store it anew."""
-        near = self.near_snapshot(word)
-        return {event.node for event in self.tries(word) if self.undone(event) or (near and self.losses[event.node])}
+        """The nodes that took the write and then lost it."""
+        return {event.node for event in self.tries(word) if self.undone(event)}
 
     def sites(self, word: str) -> int:
         """How many nodes, or lives of one node, may have taken the write as new."""
         taken = [event for event in self.tries(word) if event.unknown or (event.ok and not event.replayed)]
         return len({(e.node, sum(loss.end < e.end for loss in self.losses[e.node])) for e in taken})
-
-    def edited_at_old_node(self, word: str) -> bool:
-        """The word was typed into a text, and an old node may have taken an edit of that text since."""
-        first = self.tries(word)[0]
-        return first.kind == "type" and any(
-            edit.old and (edit.ok or edit.unknown) and edit.end > first.end and edit.info["text"] == first.info["text"]
-            for edit in self.of["type"] + self.of["delete"]
-        )

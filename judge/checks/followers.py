@@ -37,17 +37,12 @@ class Followed:
         self.got = got
         self.by_word = dict(group((event for event in got if event.value), lambda event: event.value))
         self.by_session = group(got, lambda event: event.session)
-        # The old edges at which the follower was, after a snapshot of them was made.
-        self.restored = {
-            stay.node for stay in stays for loss in facts.old_snapshots(stay.node) if stay.end > loss.start
-        }
 
     def check_once(self) -> None:
         facts, verdict = self.facts, self.verdict
         for op, times in Counter(event.info["op"] for event in self.got).items():
             if times > 1:
-                text = f"{self.name} got change {op} {times} times"
-                verdict.fail_unless(op.partition("~")[0] in self.restored, Excuse.OLD_SNAPSHOT, "follower-twice", text)
+                verdict.fail("follower-twice", f"{self.name} got change {op} {times} times")
         for word, deliveries in self.by_word.items():
             verdict.checked["changes at followers"] += 1
             if not facts.possible(word):
@@ -59,14 +54,10 @@ class Followed:
     def told_again(self, earlier: Event, later: Event) -> None:
         facts, verdict, word = self.facts, self.verdict, later.value
         text = f"{self.name} got {word} as {[(e.info['op'], e.node, e.end) for e in (earlier, later)]}"
-        if facts.near_snapshot(word):
-            verdict.excuse(Excuse.OLD_SNAPSHOT)
-        elif facts.sites(word) > 1 and earlier.node in facts.restored_at(word) and facts.undone(earlier):
+        if facts.sites(word) > 1 and earlier.node in facts.restored_at(word) and facts.undone(earlier):
             verdict.excuse(Excuse.RETRY_OF_LOST)
         elif facts.sites(word) < 2:
             verdict.fail("follower-twice", text)
-        elif later.old:
-            verdict.excuse(Excuse.OLD_RETRY)
         else:
             # Server-Sent Events say only after the changes whether the node is behind, and only if it still is.
             behind = later.behind or later.info.get("streamed")
@@ -85,9 +76,7 @@ class Followed:
             due += [write.value for write in named if facts.safe(write.value)]
         for word in due:
             if word not in self.by_word:
-                text = f"{self.name} never got {word}: {facts.story(word)}"
-                excused = self.restored & facts.restored_at(word)
-                self.verdict.fail_unless(excused, Excuse.OLD_SNAPSHOT, "follower-missed", text)
+                self.verdict.fail("follower-missed", f"{self.name} never got {word}: {facts.story(word)}")
 
     def check_order(self, session: str) -> None:
         got = self.by_session[session]
@@ -114,13 +103,11 @@ class Followed:
         facts, verdict = self.facts, self.verdict
         text = f"{self.name} got {effect.value} at {effect.node}, {effect.end}, before its cause {cause.value}"
         made_there = any(event.node == effect.node for event in facts.tries(effect.value))
-        if effect.node in self.restored and facts.near_snapshot(effect.value):
-            verdict.excuse(Excuse.OLD_SNAPSHOT)
-        elif "/" in self.topic:
+        if "/" in self.topic:
             verdict.fail("follower-order", text)
         elif effect.info.get("early") and made_there and effect.node.startswith("edge"):
             verdict.excuse(Excuse.AHEAD_OF_SPACE)
         elif effect.info.get("early") and any(e.start + HELD_BACK < effect.end for e in facts.tries(effect.value)):
             verdict.excuse(Excuse.CAUSE_OVERDUE)
         else:
-            verdict.fail_unless(effect.old, Excuse.OLD_ORDER, "space-follower-order", text)
+            verdict.fail("space-follower-order", text)

@@ -42,8 +42,6 @@ def check_order(facts: Facts, verdict: Verdict, final: Event) -> None:
                     text = f"{word} stands before {before} in {where}"
                     parted = any((word in words) != (before in words) for words in moving)
                     verdict.fail_unless(parted, Excuse.EARLIER_PLACE, "order", text)
-            elif facts.near_snapshot(before):
-                verdict.excuse(Excuse.OLD_SNAPSHOT)
             else:
                 retried = facts.sites(value) > 1 and facts.undone(first)
                 verdict.fail_unless(retried, Excuse.RETRY_OUTLIVED_CAUSE, "order", f"{word} lacks {before} in {where}")

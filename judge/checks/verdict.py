@@ -75,16 +75,13 @@ class Verdict:
 
     def second_effect(self, word: str, check: str, text: str) -> None:
         """A write that went to two nodes under one key has had two effects."""
-        text = f"{text}. Tries of {word}: {self.facts.story(word)}"
-        self.fail_unless(self.facts.edited_at_old_node(word), Excuse.OLD_TEXT, check, text)
+        self.fail(check, f"{text}. Tries of {word}: {self.facts.story(word)}")
 
     def survives(self, word: str, later: str, retry_check: str, check: str, text: str) -> None:
         """The effect of a write is there although the acknowledged write `later` had seen it and took it away."""
         facts = self.facts
         if not facts.safe(later):
             self.require(later, False, text)
-        elif facts.near_snapshot(word):
-            self.excuse(Excuse.OLD_SNAPSHOT)
         elif facts.sites(word) > 1:
             self.second_effect(word, retry_check, f"{text}, in spite of {later} ({facts.story(later)})")
         else:

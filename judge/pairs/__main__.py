@@ -41,7 +41,6 @@ def arguments() -> argparse.Namespace:
     p.add_argument("--replay", type=Path, help="run only the scripts of this file of findings, once")
     p.add_argument("--keep", action="store_true", help="keep the data and logs of a batch with findings")
     p.add_argument("--first-port", type=int, default=16000, help=f"the first of {PORTS} ports on loopback")
-    p.add_argument("--clearing", choices=("auto", "legacy"), default="auto", help="the core's way of clearing")
     p.add_argument("--copies", choices=("one", "all"), default="one", help="kinds of copy that each batch checks")
     p.add_argument("--setup", default="", help=f"one or more of {', '.join(SETUPS)}, with commas")
     p.add_argument("--old", default="", help="the binary of the last release, for the set-up upgrade")
@@ -67,7 +66,7 @@ class Run:
     def batch(self, scripts: list[Script], rng: random.Random, copies: list[str]) -> bool:
         """Runs scripts on a new cluster, and says whether that came to its end."""
         args, folder = self.args, tempfile.mkdtemp(prefix="pairs-")
-        cluster = Cluster(str(args.binary.resolve()), folder, args.first_port, args.old, args.clearing == "legacy")
+        cluster = Cluster(str(args.binary.resolve()), folder, args.first_port, args.old)
         try:
             run_batch(cluster, self.setups, scripts, rng, copies)
         except Exception as error:

@@ -117,12 +117,11 @@ def start(c: Cluster, setups: list[Setup]) -> None:
     for setup in setups:
         setup.prepare()
     c.more_flags = lambda node: [flag for setup in setups for flag in setup.flags(node)]
-    core_flags = ["--clearing", "legacy"] if c.legacy else []
     c.run("cluster", "found", "acme", "--data", c.core.data, "--name", c.core.name)
-    c.core.launch(*core_flags)
+    c.core.launch()
     c.core.await_page("/v1/status")  # one of several core nodes does not get ready alone
     for setup in setups:
-        setup.add_cores(core_flags)
+        setup.add_cores()
     for core in c.members():
         core.await_page("/readyz")
     for site in "AB":
@@ -159,12 +158,10 @@ def play(c: Cluster, setups: list[Setup], scripts: list[Script], rng: random.Ran
     """Runs all scripts side by side on a new cluster."""
     for number, s in enumerate(scripts):
         s.begin(number)
+        s.says_age = bool(setups)
     each(partial(give_tokens, c=c), [s for s in scripts if s.box == "shop"])
     named, since = {s.name: s for s in scripts}, ""
     for round in range(ROUNDS):
-        for s in scripts:
-            s.on_old_release = c.binary == c.old_binary
-            s.says_age = bool(setups) and not c.legacy and not s.on_old_release
         if round in CUT:
             play_cut(c, setups, scripts, round, rng)
         else:

@@ -62,8 +62,8 @@ class Node(Client):
 class Cluster:
     """The core node C, and the edges A and B behind links."""
 
-    def __init__(self, binary: str, folder: str, first_port: int, old_binary: str = "", legacy: bool = False) -> None:
-        self.old_binary, self.legacy = old_binary, legacy
+    def __init__(self, binary: str, folder: str, first_port: int, old_binary: str = "") -> None:
+        self.old_binary = old_binary
         self.binary, self.dir, self.ports = binary, folder, Ports(first_port)
         self.all: list[Node] = []
         self.links: dict[str, Link] = {}
@@ -80,9 +80,9 @@ class Cluster:
         return [*self.sites.values(), *self.others]
 
     def await_clearing(self) -> None:
-        # A release with only one way of clearing has no such status.
-        if not until(lambda: all(n.status().get("clearing", {}).get("in_place") != self.legacy for n in self.all)):
-            raise NoVerdictError("the nodes do not take up the wanted way of clearing")
+        """Nodes of 0.7.0 clear in place only after their core has allowed it. Later nodes always do."""
+        if not until(lambda: all(n.status().get("clearing", {}).get("in_place", True) for n in self.all)):
+            raise NoVerdictError("the nodes do not take up clearing in place")
 
     def run(self, *args: str) -> str:
         return run(self.binary, *args)

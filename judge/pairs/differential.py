@@ -19,7 +19,7 @@ from judge.api import Json
 from judge.pairs.batch import play_round
 from judge.pairs.cluster import Cluster, Node
 from judge.pairs.comparison import Difference, breaks, differences, known_members
-from judge.pairs.draw import OPS, draw, draw_visit, families
+from judge.pairs.draw import OPS, draw, draw_visit
 from judge.pairs.markers import without
 from judge.pairs.network import PORTS
 from judge.pairs.reads import REDIS_READ, read
@@ -62,23 +62,17 @@ def arguments() -> argparse.Namespace:
 
 def release_of(argument: str) -> tuple[str, str]:
     if not (parts := re.fullmatch(r"(\d+\.\d+\.\d+)=(.+)", argument)):
-        raise argparse.ArgumentTypeError(f"got {argument}, want a version and its binary, as in 0.6.0=bin/old")
+        raise argparse.ArgumentTypeError(f"got {argument}, want a version and its binary, as in 0.7.0=bin/old")
     return parts[1], parts[2]
 
 
-def suits(s: Script, release: str) -> bool:
-    """The resends of a conversation use Causeway-History, and Causeway-Session with Responses. Both came with 0.6.0."""
-    return release != "0.5.0" or s.box != "chat" or "resend" not in families(s)
-
-
-def record(binary: str, args: argparse.Namespace, release: str = "") -> Recording:
+def record(binary: str, args: argparse.Namespace) -> Recording:
     rng = random.Random(args.seed)
     scripts = [draw(rng, BANNED, BOXES[number % len(BOXES)]) for number in range(args.scripts)]
     scripts += [draw_visit(rng) for _ in range(args.visits)]
     for number, s in enumerate(scripts):
         s.begin(number)
         s.steps = [p._replace(site="A") for p in s.steps]
-    scripts = [s for s in scripts if suits(s, release)]
     with tempfile.TemporaryDirectory(prefix="pairs-") as folder:
         cluster = Cluster(binary, folder, args.first_port)
         try:
@@ -192,7 +186,7 @@ def judge(args: argparse.Namespace) -> bool:
     new_runs = record(args.new, args)
     examples: dict[Entry, str] = {}
     for release, binary in args.releases:
-        examples |= compare(release, record(binary, args, release), new_runs)
+        examples |= compare(release, record(binary, args), new_runs)
     unexplained = [found for found in sorted(examples) if not any(e.excuses(found) for e in entries)]
     unused = [e for e in entries if args.exact and not any(e.excuses(found) for found in examples)]
     for found in unexplained:

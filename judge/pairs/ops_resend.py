@@ -28,8 +28,6 @@ def take_turn(t: Step, stored: bool) -> None:
     # A site that has never seen a question of this chat stores the whole past, so it gets no turns of other sites.
     turns = [e for e in t.script.done if e.turn]
     seen = [e for e in turns if t.saw(e)]
-    if t.script.on_old_release:  # 0.6.0 drops the turns that its session lacks
-        turns = seen
     history = t.history = resent(t, turns, 0.4) if seen else []
     new = [*before_question(t, history), question(t)]
     instructions = [{"role": "system", "content": "Be brief."}] * t.rng.randrange(2)
@@ -89,7 +87,7 @@ def follows_removal(t: Step) -> bool:
 
 def before_question(t: Step, history: list[Json]) -> list[Json]:
     """Now and then a chat arrives with a past, or the program adds words or a whole turn of its own."""
-    if t.rng.random() < 0.6 or (history and t.script.on_old_release):
+    if t.rng.random() < 0.6:
         return []
     if history and t.rng.random() < 0.5:
         return [{"role": "assistant", "content": t.writes("message", part="c")}]

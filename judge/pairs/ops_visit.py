@@ -1,4 +1,4 @@
-"""The operations of a visit: a chat program for 0.5.0 that adds turns of its own, and whose user changes.
+"""The operations of a visit: a chat program that adds turns of its own, and whose user changes.
 
 The program resends its whole history, to a named session by Chat Completions or to a chain by Responses.
 Its requests do not depend on what the node has stored, so two builds can be compared to the end.

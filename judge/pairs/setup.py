@@ -28,8 +28,8 @@ class Setup:
     def prepare(self) -> None:
         """Runs before any node starts."""
 
-    def add_cores(self, flags: list[str]) -> None:
-        """Runs when the first core node has been started with these flags."""
+    def add_cores(self) -> None:
+        """Runs when the first core node has been started."""
 
     def add_edges(self) -> None:
         """Runs when the edges A and B have started."""

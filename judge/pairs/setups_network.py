@@ -16,14 +16,14 @@ class Regions(Setup):
     def flags(self, node: Node) -> list[str]:
         return ["--advertise", FAR_HOST] if node.role == "core" else []
 
-    def add_cores(self, flags: list[str]) -> None:
+    def add_cores(self) -> None:
         c = self.cluster
         far = c.homes["B"] = Node(c, "core", "us-1")
         for core in (c.core, far):
             c.links[core.name] = Link(core.nats, core.nats, host=FAR_HOST)
         c.core.await_page("/readyz")
         c.join(far, c.core, "--core", "--region", "us")
-        c.others.append(far.start(*flags))
+        c.others.append(far.start())
         c.run("cluster", "place", "*", "main,us", "--data", c.core.data)
 
 
@@ -39,11 +39,11 @@ class ThreeCores(Setup):
         peers = ",".join(f"127.0.0.1:{n.peers}" for n in self.cluster.all if n.role == "core")
         return ["--nodes", "3", "--peers", peers] if node.role == "core" else []
 
-    def add_cores(self, flags: list[str]) -> None:
+    def add_cores(self) -> None:
         c = self.cluster
         for core in c.homes.values():
             c.join(core, c.core, "--core")
-            core.launch(*flags)
+            core.launch()
             c.others.append(core)
 
 

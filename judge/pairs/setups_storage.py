@@ -147,6 +147,5 @@ class Upgrade(Setup):
             node.stop(signal.SIGTERM)
             node.start(*node.flags)
         c.heal()
-        c.await_clearing()
         c.settle(quiet=2)
         each(lambda s: compare(s, c.sites["A"], "the upgraded node"), self.scripts)

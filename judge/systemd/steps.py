@@ -211,7 +211,7 @@ def purge(fleet: Fleet) -> None:
     fleet["shop-2"].run(f"sudo ls {TOKENS}", shows="shop.local.authority.pem")
 
 
-# A core node with the shipped configuration and an edge with an edited one, in commands that 0.5.0 and 0.6.0 both take.
+# A core node with the shipped configuration and an edge with an edited one, in the commands of the last release.
 OLD_CORE = f"""sudo -u causeway causeway cluster found acme --name core-1 {AT_CORE}
 sudo systemctl enable --now causeway-core"""
 OLD_EDGE = f"""invitation=$(sudo -u causeway causeway cluster invite till-1 --at 127.0.0.1:7201 {AT_CORE})
