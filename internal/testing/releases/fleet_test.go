@@ -3,6 +3,7 @@ package releases
 import (
 	"bytes"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -145,10 +146,12 @@ func (f *fleet) checkExport(node *e2etest.Process, want []byte) {
 	}
 }
 
-// export returns the default space of a node, as today's command exports it.
+// export returns the default space of a node, as today's command exports it. The node must have all files too.
 func (f *fleet) export(node *e2etest.Process) []byte {
 	f.t.Helper()
-	exported := run(f.t, "", today(f.t), "export", "--strict", "--node", node.URL())
+	path := filepath.Join(f.t.TempDir(), "export.jsonl")
+	run(f.t, "", today(f.t), "export", "--strict", "--out", path, "--node", node.URL())
+	exported := readFile(f.t, path)
 	if len(exported) == 0 {
 		f.t.Fatalf("the export of %s is empty", node.Config.Node)
 	}
