@@ -20,7 +20,6 @@ const peersEvery = 10 * time.Second
 
 // carryFiles takes files from edges, brings them to the other core nodes, and gets theirs, until ctx ends.
 func (c *Core) carryFiles(ctx context.Context) error {
-	// The list first: a node that answers about files and not for the list is taken for one of an earlier release.
 	for _, subject := range []string{protocol.FileListSubject(c.cfg.Node), protocol.FileSubject(c.cfg.Node)} {
 		cancel, err := c.bus.Subscribe(subject, func(_, reply string, data []byte) { c.node.Files().Answer(data, reply, c.bus.Publish) })
 		if err != nil {

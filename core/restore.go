@@ -32,7 +32,7 @@ func (c *Core) running() protocol.Instant { return protocol.Instant(time.Since(c
 // noteHeads takes note of what a node can give back, by one part of its attach. Unless the core node is ready, the part
 // was not read in full, and comes again.
 func (c *Core) noteHeads(a protocol.Attach, ready bool) {
-	if !c.node.Restored() {
+	if !c.node.Restored() || a.Part.N == 0 { // an edge that is too old is refused, and gives nothing back
 		return
 	}
 	writes := func(string) bool { return true }

@@ -38,8 +38,12 @@ func TestAttachmentsAreBounded(t *testing.T) {
 	for configured, want := range map[int]int{0: MaxAttachments, 100: 100} {
 		c := testCore(t)
 		c.cfg.Attachments = configured
+		var requests uint64
 		attach := func(i int) []Send {
-			return stepC(t, c, 1, AttachAsked{Attach: attachOf(fmt.Sprintf("edge-%05d", i), false), Ready: true}).Send
+			requests++
+			ask := attachOf(fmt.Sprintf("edge-%05d", i), false)
+			ask.Request = requests
+			return stepC(t, c, 1, AttachAsked{Attach: ask, Ready: true}).Send
 		}
 		for i := range want {
 			sent[Attached](t, attach(i))
@@ -51,16 +55,14 @@ func TestAttachmentsAreBounded(t *testing.T) {
 	}
 }
 
-// Deliveries have many frames only if the node reads those, and only after its link has shown that it is quick.
+// Deliveries have many frames only after the link has shown that it is quick.
 func TestManyFrames(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
-		reads bool
-		trip  time.Duration
-		want  int
-	}{{true, time.Millisecond, MaxDeliverOps}, {true, 3 * time.Second, 0}, {false, time.Millisecond, 0}} {
+		trip time.Duration
+		want int
+	}{{time.Millisecond, MaxDeliverOps}, {3 * time.Second, 0}} {
 		c, ask := testCore(t), attachOf("edge-1", true)
-		ask.ManyFrames = tt.reads
 		held := SpaceState{Space: "s", Feeds: []FeedState{{OriginHead: OriginHead{Origin: "w~a", Head: Head{Seq: 1 << 20}}}}}
 		out := stepC(t, c, 1, AttachAsked{Attach: ask, Held: []SpaceState{held}, Ready: true})
 		id := sent[Attached](t, out.Send).Attachment

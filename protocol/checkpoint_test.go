@@ -42,7 +42,7 @@ func TestShortenAndExpand(t *testing.T) {
 		if slices.ContainsFunc(short.Feeds, func(h OriginHead) bool { return slices.Contains(c.Heads, h) }) {
 			rt.Fatalf("%v lists a feed of the checkpoint %v", short.Feeds, c.Heads)
 		}
-		answer := overTheWire(rt, Attached{Request: 1, Attachment: 1, Store: "c", Incarnation: "i", Stores: 1, StoresRequired: 1, Partitions: 1,
+		answer := overTheWire(rt, Attached{Part: Part{N: 1}, Request: 1, Attachment: 1, Store: "c", Incarnation: "i", Stores: 1, StoresRequired: 1, Partitions: 1,
 			Spaces: []SpaceState{{Space: "s", Feeds: c.ShortenStates(states), Checkpoint: c.ID}}})
 		if got := c.ExpandStates(answer.Spaces[0].Feeds); !slices.Equal(got, states) || answer.Spaces[0].Checkpoint != c.ID {
 			rt.Fatalf("%+v expands to %v, want %v", answer.Spaces[0], got, states)
@@ -99,7 +99,7 @@ func TestReturnedFeedsAreReleased(t *testing.T) {
 	t.Parallel()
 	e := testEdge(t)
 	ask := sent[Attach](t, stepE(t, e, 1, LinkUp{Core: "core-1"}).Send)
-	stepE(t, e, 1, Received{Message: Attached{Request: ask.Request, Attachment: 7, Store: "core-1", Incarnation: "i", Stores: 1,
+	stepE(t, e, 1, Received{Message: Attached{Part: Part{N: 1}, Request: ask.Request, Attachment: 7, Store: "core-1", Incarnation: "i", Stores: 1,
 		StoresRequired: 1, Partitions: 1}})
 	delivery := Deliver{Attachment: 7, N: 1}
 	for _, o := range []vclock.Origin{"edge-1~b", "edge-1~c", "other~a"} {

@@ -53,7 +53,7 @@ func samples() []Message {
 			{Space: "s3", Feeds: []OriginHead{head}, Left: true}}, 30 * time.Second, 0, true, 0, "", Part{}, 0},
 		Attached{9, math.MaxUint64, "core-1", "i1", 3, 2, 4, []SpaceState{
 			{Space: "s1", Feeds: []FeedState{{head, Head{5, Chain{9}}, true},
-				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {Space: "s2", Feeds: nil}}, 0, 30 * time.Second, false, 0, false, 0, Part{}, false},
+				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {Space: "s2", Feeds: nil}}, 30 * time.Second, false, 0, false, 0, Part{}, false},
 		Refused{9, CodeOverloaded, "come back", 1500 * time.Millisecond},
 		Deliver{3, 1, []Frame{sampleFrame("x"), hollow}, Plain},
 		Credit{3, 4},
@@ -87,9 +87,7 @@ func samples() []Message {
 			[]Head{{1, Chain{2}}, {3, Chain{4}}}, []OriginHead{{"till-7~abcdefgh", Head{3, Chain{5}}}}, true, true},
 		ContentsAsk{"default", []vclock.Dot{{Origin: "till-7~abcdefgh", Seq: 3}}},
 		Contents{[]Entry{{Bytes: []byte("op")}}},
-		ResumeAsk{"till-7~abcdefgh", 3, "i1"},
 		Pack{[]Frame{NewFrame(Feed{"s1", "edge-1~a"}, Head{}, [][]byte{[]byte("op")}), NewFrame(Feed{"s2", "edge-2~a"}, Head{}, [][]byte{[]byte("x")})}},
-		ResumeTold{ResumeAsk{"till-7~abcdefgh", 3, "i1"}, "core-1", 3, 2, true},
 		FileListAsk{"0f/" + fileID},
 		FileList{[]FileListed{{File{"default", "s", fileID}, 1_767_366_245_678, true}}, "0f/" + fileID},
 	}
@@ -98,8 +96,10 @@ func samples() []Message {
 // moreSamples have the fields that those of samples lack.
 func moreSamples() []Message {
 	known := []session.CheckpointID{{1, 7: 2}, {3}}
+	toNeighbour := attachOf("edge-1", false, SpaceHeads{Space: "s1", Feeds: []OriginHead{{Origin: "edge-2~b"}}, Checkpoint: known[0], Known: known})
+	toNeighbour.Part = Part{}
 	return []Message{
-		attachOf("edge-1", false, SpaceHeads{Space: "s1", Feeds: []OriginHead{{Origin: "edge-2~b"}}, Checkpoint: known[0], Known: known}),
+		toNeighbour,
 		Attached{Request: 1, Attachment: 2, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4,
 			Spaces: []SpaceState{{Space: "s1", Checkpoint: known[1]}}},
 		SessionAsk{Space: "s1", Session: "s", Bytes: FrameBytesBudget},
@@ -109,7 +109,7 @@ func moreSamples() []Message {
 		NodeReport{Node: "edge-1", Erasures: []byte(`{"sum":1}`)},
 		Attach{Request: 1, Node: "edge-1", Instance: "p1", Cluster: "main", Origin: "edge-1~a", History: time.Hour, SparseFrom: 2, Issuer: "eu"},
 		Attached{Request: 1, Attachment: 2, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4,
-			Unlisted: 5, Packs: true, Retention: time.Hour},
+			Packs: true, Retention: time.Hour},
 		Deliver{Attachment: 3, N: 2, Frames: []Frame{sparseFrame()}},
 		Chains{Feed: feedA, Store: "core-1", Incarnation: "i1"},
 		ClaimAsk{Node: "edge-1", Space: "s1", Session: "session-1", Key: "m:0", By: "agent", At: 1, Strict: true},
@@ -413,7 +413,7 @@ func TestMessagesRefused(t *testing.T) {
 		HeadsAsk{long, []Feed{feedA}}, ChainsAsk{"n", feedA, make([]vclock.Seq, MaxSeqsPerAsk+1)}, Refused{Request: 1},
 		Deliver{1, 1, nil, Plain}, Attach{Request: 1, Node: "n", Instance: "i", Cluster: "bad name"},
 		Attach{1, "n", "i", "c", "", false, []SpaceHeads{{Space: "b"}, {Space: "a"}}, 0, 0, false, 0, "", Part{}, 0},
-		Attached{1, 1, "s", "i", 1, 2, 4, nil, 0, 0, false, 0, false, 0, Part{}, false}, Receipts{make([]Receipt, MaxReceipts+1)},
+		Attached{1, 1, "s", "i", 1, 2, 4, nil, 0, false, 0, false, 0, Part{}, false}, Receipts{make([]Receipt, MaxReceipts+1)},
 		Chains{Feed: feedA, Heads: []Head{{0, Chain{1}}}}, Chains{Feed: feedA, Folds: []Stretch{{Head{3, Chain{1}}, Head{3, Chain{1}}}}}, Upload{},
 	} {
 		if b, err := AppendMessage(nil, m); err == nil || b != nil {

@@ -22,7 +22,7 @@ func TestForeignUpload(t *testing.T) {
 		t.Fatalf("before the core said what it lacks: %+v", out)
 	}
 	req := sent[Attach](t, out.Send).Request
-	out = stepE(t, e, 3, Received{Message: Attached{req, 9, "core-1", "i", 1, 1, 4, []SpaceState{{Space: "s1", Feeds: nil}}, 0, 0, false, 0, false, 0, Part{}, false}})
+	out = stepE(t, e, 3, Received{Message: Attached{req, 9, "core-1", "i", 1, 1, 4, []SpaceState{{Space: "s1", Feeds: nil}}, 0, false, 0, false, 0, Part{N: 1}, false}})
 	if len(out.Ask)+len(out.Publish) != 0 {
 		t.Fatalf("without a pause: %+v", out)
 	}
@@ -65,7 +65,7 @@ func TestReceiptEndsThePause(t *testing.T) {
 	stepE(t, e, 1, Persisted{Feed: feedA, Head: Head{1, one}})
 	out := stepE(t, e, 1, LinkUp{Core: "core-1"})
 	state := SpaceState{Space: feedA.Space}
-	stepE(t, e, 1, Received{Message: Attached{Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
+	stepE(t, e, 1, Received{Message: Attached{Part: Part{N: 1}, Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
 		Incarnation: "s1", Stores: 3, StoresRequired: 1, Partitions: 4, Spaces: []SpaceState{state}}})
 	at := Instant(1)
 	for range 12 {
@@ -105,7 +105,7 @@ func TestKnown(t *testing.T) {
 	known("not attached", 0, false)
 	one, _ := own.ChainAt(1)
 	state := SpaceState{Space: feedA.Space, Feeds: []FeedState{{OriginHead: OriginHead{feedA.Origin, Head{1, one}}, Common: Head{1, one}}}}
-	stepE(t, e, at, Received{Message: Attached{Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
+	stepE(t, e, at, Received{Message: Attached{Part: Part{N: 1}, Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
 		Incarnation: "s1", Stores: 3, StoresRequired: 2, Partitions: 4, Spaces: []SpaceState{state}}})
 	known("attached", 1, true)
 	receipt := func(store string, seq vclock.Seq, chain Chain) {
@@ -205,7 +205,7 @@ func TestReceiptsOfACoreThatGrew(t *testing.T) {
 	attach := func(at Instant, stores int) {
 		t.Helper()
 		out := stepE(t, e, at, LinkUp{Core: "core-1"})
-		stepE(t, e, at, Received{Message: Attached{Request: sent[Attach](t, out.Send).Request, Attachment: uint64(stores), Store: "core-1",
+		stepE(t, e, at, Received{Message: Attached{Part: Part{N: 1}, Request: sent[Attach](t, out.Send).Request, Attachment: uint64(stores), Store: "core-1",
 			Incarnation: "s1", Stores: stores, StoresRequired: stores/2 + 1, Partitions: 4, Spaces: []SpaceState{{Space: feedA.Space}}}})
 	}
 	receipt := func(at Instant, store string) []FeedSeq {
@@ -225,25 +225,6 @@ func TestReceiptsOfACoreThatGrew(t *testing.T) {
 	attach(7, 3)
 	if got := receipt(8, "core-3"); len(got) != 1 {
 		t.Errorf("the receipts of two of three stores release %v, want the op", got)
-	}
-}
-
-// TestManySpacesShowLostOps: an edge before 0.7.0 that carries more spaces than fit into an attach was put
-// back to an older copy, and what it wrote since lies in a space for which there was no room.
-func TestManySpacesShowLostOps(t *testing.T) {
-	t.Parallel()
-	lost := FeedState{OriginHead: OriginHead{Origin: "edge-1~a", Head: Head{Seq: 5, Chain: Chain{1}}}}
-	var shown []SpaceHeads
-	var held []SpaceState
-	for i := range MaxSpacesPerNode {
-		name := fmt.Sprintf("s%04d", i)
-		shown, held = append(shown, SpaceHeads{Space: name}), append(held, SpaceState{Space: name})
-	}
-	held = append(held, SpaceState{Space: "t", Feeds: nil}, SpaceState{Space: "u", Feeds: []FeedState{lost}})
-	out := stepC(t, testCore(t), 1, AttachAsked{Attach: attachOf("edge-1", true, shown...), Held: held, Ready: true})
-	answer := sent[Attached](t, out.Send)
-	if last := answer.Spaces[len(answer.Spaces)-1]; last.Space != "u" || len(last.Feeds) != 1 || answer.Unlisted != 2 {
-		t.Fatalf("the answer ends with %+v and leaves out %d spaces, want u with what the edge wrote there, and 2", last, answer.Unlisted)
 	}
 }
 

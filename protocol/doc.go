@@ -21,9 +21,7 @@
 //     distinct stores have given a receipt whose chain equals ours.
 //   - Deliveries of an attachment are handed over in order without a gap, or
 //     the attachment is given up and made anew from what the store then holds.
-//   - A step looks at the feeds that its input names, or that are due, and at one part of a list. The exceptions
-//     serve releases before 0.7.0: the steps in the legacy files, and the first attach of a node with at most
-//     MaxSpacesPerNode spaces, which looks whether all feeds fit into one message.
+//   - A step looks at the feeds that its input names, or that are due, and at one part of a list.
 //   - Bytes and messages of a peer never panic a machine; one that is refused
 //     leaves the machine as it was.
 //
@@ -89,8 +87,8 @@
 // under it: each start takes a new epoch. So a restored or cloned directory holds a prefix of each feed, and cannot
 // fork it. Feeds that have ended are left out of attaches: see [Checkpoint].
 //
-// A process that is resumed from a snapshot of its memory has not started, and may fork its feeds. So may a node of an
-// earlier release. Such a node takes a new epoch when a core store knows more of its feed, or other content in it.
+// A process that is resumed from a snapshot of its memory has not started, and may fork its feeds. Such a node
+// takes a new epoch when a core store knows more of its feed, or other content in it.
 //
 // A fork is found feed by feed: a node that took a new origin because of a fork in one space may have another
 // fork in the next space, not found yet. What it writes there meanwhile depends on ops that will move. So a feed

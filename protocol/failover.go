@@ -2,8 +2,8 @@ package protocol
 
 // A stream without a leader answers nothing, and neither does a core node that is cut off from
 // the others. An edge finds that out by its timeouts, which must be long enough for thin links.
-// Core nodes know sooner, and say it in heartbeats. These are only hints: without them, as
-// with a core node of an earlier version, the same happens later.
+// Core nodes know sooner, and say it in heartbeats. These are only hints: without them, the
+// same happens later.
 
 type (
 	// Elected says that the stream of a partition, one of so many, has a new leader that takes

@@ -10,7 +10,7 @@ func publishingEdge(t *testing.T) (*Edge, Publish) {
 	t.Helper()
 	e, own := testEdge(t), sampleFrame("a")
 	out := stepE(t, e, 1, LinkUp{Core: "core-1"})
-	stepE(t, e, 1, Received{Message: Attached{Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
+	stepE(t, e, 1, Received{Message: Attached{Part: Part{N: 1}, Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
 		Incarnation: "s1", Stores: 3, StoresRequired: 2, Partitions: 4}})
 	out = stepE(t, e, 2, Persisted{Feed: feedA, Head: own.Head()})
 	out = stepE(t, e, 3, SubjectHead{Feed: feedA, Attempt: out.Ask[0].Attempt})

@@ -117,7 +117,7 @@ func attachTo(t *testing.T, e *Edge, feed Feed, theirs FeedState) EdgeOutput {
 	stepE(t, e, 1, Persisted{Feed: feed, Head: Head{Seq: 9, Chain: Chain{9}}, Released: 6})
 	ask := sent[Attach](t, stepE(t, e, 2, LinkUp{Core: "core-1"}).Send)
 	return stepE(t, e, 3, Received{Message: Attached{
-		Request: ask.Request, Attachment: 5, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4,
+		Part: Part{N: 1}, Request: ask.Request, Attachment: 5, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4,
 		Spaces: []SpaceState{{Space: "s1", Feeds: []FeedState{theirs}}},
 	}})
 }
@@ -153,7 +153,7 @@ func TestForkBesideAFold(t *testing.T) {
 			ask := sent[Attach](t, stepE(t, e, 2, LinkUp{Core: "core-1"}).Send)
 			theirs := Head{40, Chain{40, 1}}
 			out := stepE(t, e, 3, Received{Message: Attached{
-				Request: ask.Request, Attachment: 5, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4,
+				Part: Part{N: 1}, Request: ask.Request, Attachment: 5, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4,
 				Spaces: []SpaceState{{Space: "s1", Feeds: []FeedState{{OriginHead{feed.Origin, theirs}, theirs, false}}}},
 			}})
 			at := Instant(4)

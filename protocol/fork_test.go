@@ -38,7 +38,7 @@ func attachStores(t *testing.T, feed *Frame, from map[string]vclock.Seq) *stores
 	s := &stores{t: t, edge: testEdge(t), at: 1, feed: feed, from: from}
 	s.step(Persisted{Feed: feed.Feed, Head: feed.Head()})
 	out := s.step(LinkUp{Core: "core-1"})
-	s.step(Received{Message: Attached{Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
+	s.step(Received{Message: Attached{Part: Part{N: 1}, Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
 		Incarnation: "s1", Stores: 3, StoresRequired: 2, Partitions: 4, Spaces: []SpaceState{{Space: feed.Space}}}})
 	return s
 }
@@ -180,7 +180,7 @@ func TestMostStoresDecideBesideFolds(t *testing.T) {
 func (s *stores) again() EdgeOutput {
 	out := s.step(Received{Message: Detach{Attachment: 7}})
 	h := Head{Seq: s.feed.To(), Chain: s.chain("core-1", s.feed.To())}
-	return s.step(Received{Message: Attached{Request: sent[Attach](s.t, out.Send).Request, Attachment: 7, Store: "core-1",
+	return s.step(Received{Message: Attached{Part: Part{N: 1}, Request: sent[Attach](s.t, out.Send).Request, Attachment: 7, Store: "core-1",
 		Incarnation: "s1", Stores: 3, StoresRequired: 2, Partitions: 4,
 		Spaces: []SpaceState{{Space: s.feed.Space, Feeds: []FeedState{{OriginHead: OriginHead{Origin: s.feed.Origin, Head: h}, Common: h}}}}}})
 }

@@ -11,7 +11,7 @@ func TestLateAnswerExtendsTheAttach(t *testing.T) {
 	t.Parallel()
 	ms := func(n time.Duration) Instant { return Instant(n * time.Millisecond) }
 	answer := func(request uint64) Received {
-		return Received{Message: Attached{Request: request, Attachment: request, Store: "core-1", Incarnation: "s1",
+		return Received{Message: Attached{Part: Part{N: 1}, Request: request, Attachment: request, Store: "core-1", Incarnation: "s1",
 			Stores: 1, StoresRequired: 1, Partitions: 4}}
 	}
 	for _, ours := range []bool{true, false} {

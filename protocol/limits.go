@@ -24,7 +24,7 @@ const (
 	MaxMessageBytes   = 1<<20 - 8<<10         // encoded message; leaves NATS room for headers
 	FrameBytesBudget  = 448 << 10             // op bytes to put into one frame: fits MaxFrameBytes uncompressed
 	FirstFrameBytes   = 64 << 10              // the same as long as a link has not shown that it is quick
-	MaxDeliverFrames  = 64                    // frames in one delivery, unless the Attach has ManyFrames
+	MaxDeliverFrames  = 64                    // frames in one delivery to a neighbour, or on a link that may be thin
 	MaxDeliverOps     = 512                   // ops to put into one delivery
 	MaxReceipts       = 512                   // receipts in one message
 	MaxSpacesPerNode  = 1024                  // spaces in one part of an attach, and spaces that a node carries by name

@@ -58,7 +58,7 @@ func stepC(t testing.TB, c *Core, at Instant, in CoreInput) CoreOutput {
 }
 
 func attachOf(node string, everything bool, spaces ...SpaceHeads) Attach {
-	return Attach{Request: 1, Node: node, Instance: node + "-p1", Cluster: "test", Origin: vclock.Origin(node + "~a"),
+	return Attach{Part: Part{N: 1}, Request: 1, Node: node, Instance: node + "-p1", Cluster: "test", Origin: vclock.Origin(node + "~a"),
 		Everything: everything, Spaces: spaces}
 }
 
@@ -381,7 +381,7 @@ func FuzzMachines(f *testing.F) {
 			a.Request = req
 			m = a
 		}
-		stepE(t, e, 3, Received{Message: Attached{req, 3, "core-1", "i", 1, 1, 4, nil, 0, 0, false, 0, false, 0, Part{}, false}})
+		stepE(t, e, 3, Received{Message: Attached{req, 3, "core-1", "i", 1, 1, 4, nil, 0, false, 0, false, 0, Part{N: 1}, false}})
 		stepC(t, c, 1, Advanced{Feeds: []FeedHead{{feedA, Head{5, Chain{5}}}}})
 		stepC(t, c, 2, AttachAsked{Attach: attachOf("edge-1", true), Ready: true})
 		for i := range Instant(3) {
@@ -430,7 +430,7 @@ func TestIncoming(t *testing.T) {
 	t.Parallel()
 	e := testEdge(t)
 	out := stepE(t, e, 1, LinkUp{Core: "core-1"})
-	stepE(t, e, 1, Received{Message: Attached{Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
+	stepE(t, e, 1, Received{Message: Attached{Part: Part{N: 1}, Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
 		Incarnation: "s1", Stores: 1, StoresRequired: 1, Partitions: 4}})
 	lost := func(at Instant) bool {
 		return slices.ContainsFunc(stepE(t, e, at, Wake{}).Facts, func(f Fact) bool { _, ok := f.(AttachmentLost); return ok })
@@ -445,27 +445,6 @@ func TestIncoming(t *testing.T) {
 	}
 	if !lost(at.Later(e.cfg.HeartbeatLost)) {
 		t.Error("the attachment outlives real silence")
-	}
-}
-
-// Where not everything fits into the answer to an attach, what a node only compares
-// gives way to what it carries, whatever their names.
-func TestAttachAnswersForWhatIsCarried(t *testing.T) {
-	t.Parallel()
-	c := testCore(t)
-	ask := attachOf("edge-1", false, SpaceHeads{Space: "a", Left: true}, SpaceHeads{Space: "b"})
-	var held []SpaceState
-	for _, space := range []string{"a", "b"} {
-		s := SpaceState{Space: space}
-		for i := range MaxFeedsPerSpace {
-			h := Head{Seq: 1, Chain: Chain{1}}
-			s.Feeds = append(s.Feeds, FeedState{OriginHead{vclock.Origin(fmt.Sprintf("%s~%080d", space, i)), h}, h, false})
-		}
-		held = append(held, s)
-	}
-	out := stepC(t, c, 2, AttachAsked{Attach: ask, Held: held, Ready: true})
-	if answer := sent[Attached](t, out.Send); len(answer.Spaces) != 1 || answer.Spaces[0].Space != "b" {
-		t.Errorf("an answer with room for one space is for %d, want b", len(answer.Spaces))
 	}
 }
 

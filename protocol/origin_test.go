@@ -40,7 +40,7 @@ func TestBehindUnderANewOrigin(t *testing.T) {
 	out := stepE(t, e, 1, LinkUp{Core: "core-1"})
 	one, _ := own.ChainAt(1)
 	state := SpaceState{Space: feedA.Space, Feeds: []FeedState{{OriginHead: OriginHead{feedA.Origin, Head{5, Chain{9}}}, Common: Head{1, one}}}}
-	out = stepE(t, e, 2, Received{Message: Attached{Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
+	out = stepE(t, e, 2, Received{Message: Attached{Part: Part{N: 1}, Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
 		Incarnation: "s1", Stores: 3, StoresRequired: 2, Partitions: 4, Spaces: []SpaceState{state}}})
 	if want := Fact(Regressed{Feed: feedA, Ours: 3, Theirs: 5}); !slices.Contains(out.Facts, want) {
 		t.Fatalf("facts %+v, want %+v", out.Facts, want)
@@ -74,7 +74,7 @@ func TestNewOriginWaitsForTheFormer(t *testing.T) {
 			stepE(t, e, 1, Persisted{Feed: former, Head: own.Head()})
 			out := stepE(t, e, 1, LinkUp{Core: "core-1"})
 			state := []SpaceState{{Space: feedA.Space}}
-			stepE(t, e, 1, Received{Message: Attached{Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
+			stepE(t, e, 1, Received{Message: Attached{Part: Part{N: 1}, Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
 				Incarnation: "s1", Stores: 1, StoresRequired: 1, Partitions: 4, Spaces: state}})
 			// What was made again may be told of before the origin is.
 			out = stepE(t, e, 2, Persisted{Feed: newer, Head: Head{1, Chain{1}}})

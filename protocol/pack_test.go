@@ -14,7 +14,7 @@ func TestPackedFrames(t *testing.T) {
 		e.cfg.Packs = true
 		feed := Feed{"s1", e.cfg.Origin}
 		req := sent[Attach](t, stepE(t, e, 1, LinkUp{Core: "core-1"}).Send).Request
-		stepE(t, e, 2, Received{Message: Attached{Request: req, Attachment: 9, Store: "core-1", Incarnation: "i",
+		stepE(t, e, 2, Received{Message: Attached{Part: Part{N: 1}, Request: req, Attachment: 9, Store: "core-1", Incarnation: "i",
 			Stores: 3, StoresRequired: 2, Partitions: 4, Spaces: []SpaceState{{Space: "s1"}}, Packs: packs}})
 		one, many := Head{1, Chain{1}}, Head{2 + MaxPackedOps, Chain{2}}
 		ask := stepE(t, e, 3, Persisted{Feed: feed, Head: one}).Ask[0]

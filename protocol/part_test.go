@@ -28,7 +28,6 @@ type pair struct {
 	edge         *Edge
 	core         *Core
 	ours, theirs *memStore
-	oldCore      bool                // the core half knows no parts
 	copies       func(m Message) int // how often a message arrives; nil: once
 	wire         []Message
 
@@ -119,7 +118,7 @@ func (p *pair) expect(behind []FeedSeq, unanswered Unanswered) {
 
 func (p *pair) ingest(in Ingest) {
 	for _, f := range in.Frames {
-		if from := p.unanswered.From; !p.oldCore && from != "" && f.Space >= from {
+		if from := p.unanswered.From; from != "" && f.Space >= from {
 			p.t.Fatalf("%s is stored before its answer", f.Space)
 		}
 		p.repeated += int(min(p.ours.head(f.Feed).Seq, f.To()) + 1 - min(f.From, p.ours.head(f.Feed).Seq+1))
@@ -158,9 +157,6 @@ func (p *pair) stepCore(in CoreInput, frames []Frame) {
 func (p *pair) arrive(m Message) {
 	switch m := m.(type) {
 	case Attach:
-		if p.oldCore {
-			m.Part = Part{}
-		}
 		p.stepCore(AttachAsked{Attach: m, Held: p.theirs.states(m), Ready: true}, nil)
 	case Credit:
 		p.stepCore(Received{From: "edge-1", Message: m}, nil)
@@ -292,115 +288,37 @@ func TestPartsMoveOnlyWhatIsLacking(t *testing.T) {
 	})
 }
 
-// A core node that knows no parts cuts its answer. The edge still gets all, offers all, and is not level before that.
-func TestListBesideAnOlderCore(t *testing.T) {
-	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
-		ours, theirs, named := drawStores(t, 6)
-		p := newPair(t, ours, theirs, named[:min(len(named), 2)]...)
-		p.oldCore = true
-		p.stepEdge(LinkUp{Core: "core-1"})
-		if !p.run(time.Hour, p.level) {
-			t.Fatalf("not level after %d attaches: %+v, %+v", p.parts, p.unanswered, p.edge.older)
-		}
-		p.checkLevel()
-	})
-}
-
-// A space with more feeds than an older core node can list stays without an answer, and the others do not.
-func TestSpaceTooLongForAnOlderCore(t *testing.T) {
-	t.Parallel()
-	theirs := wide("s1", 7)
-	theirs.fill(Feed{"s2", "w~a"}, 1)
-	p := newPair(t, newMemStore(), theirs, "s1", "s2")
-	p.oldCore = true
-	p.stepEdge(LinkUp{Core: "core-1"})
-	if p.run(time.Minute, p.level) || !p.unanswered.Has("s1") || p.unanswered.Has("s2") || p.ours.dump() != theirs.dump() {
-		t.Errorf("without an answer: %+v, want only s1; the edge holds\n%s", p.unanswered, p.ours.dump())
-	}
-}
-
-// spaced has an op in each of so many spaces.
-func spaced(spaces int) *memStore {
-	s := newMemStore()
-	for i := range spaces {
-		s.fill(Feed{fmt.Sprint("s", i), "w~a"}, 1)
-	}
-	return s
-}
-
-// An older core node gets spaces back that it had lost, between their page and its count. That count still comes out.
-func TestOlderCoreGetsSpacesMeanwhile(t *testing.T) {
-	t.Parallel()
-	p := newPair(t, spaced(7), spaced(3))
-	p.oldCore = true
-	p.stepEdge(LinkUp{Core: "core-1"})
-	p.run(time.Minute, func() bool { return p.edge.older != nil && p.edge.older.standing })
-	p.theirs = spaced(7)
-	if !p.run(time.Minute, p.level) {
-		t.Errorf("not level: %+v, %+v", p.unanswered, p.edge.older)
-	}
-}
-
-// Beside an older core node, the list has not ended before every space that the edge holds was compared.
-func TestPagesEndTheList(t *testing.T) {
-	t.Parallel()
-	p := newPair(t, spaced(5), spaced(5))
-	p.oldCore = true
-	p.stepEdge(LinkUp{Core: "core-1"})
-	p.run(time.Minute, p.level)
-	var open []string
-	for _, f := range p.facts {
-		if granted, is := f.(AttachGranted); is {
-			open = append(open, granted.Unanswered.From)
-		}
-	}
-	if want := []string{"s2", "s4", "", ""}; !slices.Equal(open, want) {
-		t.Errorf("the grants leave the spaces from %q on open, want %q", open, want)
-	}
-}
-
-// An op that an older core node cannot deliver holds up only its own space.
-func TestPageThatStalls(t *testing.T) {
-	t.Parallel()
-	p := newPair(t, newMemStore(), spaced(5))
-	p.oldCore = true
-	p.theirs.in[0] = "damaged" // the op of s0 is listed, and cannot be read
-	p.stepEdge(LinkUp{Core: "core-1"})
-	settled := func() bool { return p.ours.head(Feed{"s4", "w~a"}).Seq == 1 && !p.unanswered.Has("s4") }
-	if !p.run(2*PartPatience, settled) || !p.unanswered.Has("s0") {
-		t.Errorf("without an answer: %+v, want only s0; the edge holds\n%s", p.unanswered, p.ours.dump())
-	}
-}
-
-// The standing attach names a space with very many feeds, which an older core node would else count twice.
-func TestWideSpaceIsNamed(t *testing.T) {
-	t.Parallel()
-	stores := func() *memStore {
-		s := wide("z", 5)
-		for _, f := range spaced(4).feedsSorted() {
-			s.fill(f, 1)
-		}
-		return s
-	}
-	p := newPair(t, stores(), stores())
-	p.oldCore = true
-	p.stepEdge(LinkUp{Core: "core-1"})
-	if !p.run(time.Minute, p.level) || !slices.Contains(p.edge.older.named, "z") {
-		t.Errorf("level %v, and the standing attach names %v; want z among them", p.level(), p.edge.older.named)
-	}
-}
-
-// A list that fits takes one message each way, also beside an older core node.
+// A list that fits takes one message each way.
 func TestListThatFitsIsOneMessage(t *testing.T) {
 	t.Parallel()
-	for _, old := range []bool{false, true} {
-		p := newPair(t, wide("s1", 3), wide("s1", 6))
-		p.oldCore = old
-		p.stepEdge(LinkUp{Core: "core-1"})
-		if !p.run(time.Second, p.level) || p.parts != 1 {
-			t.Errorf("old core %v: level %v after %d messages, want it after one", old, p.level(), p.parts)
-		}
+	p := newPair(t, wide("s1", 3), wide("s1", 6))
+	p.stepEdge(LinkUp{Core: "core-1"})
+	if !p.run(time.Second, p.level) || p.parts != 1 {
+		t.Errorf("level %v after %d messages, want it after one", p.level(), p.parts)
+	}
+}
+
+// A node that sends no part is refused, and gets no attachment.
+func TestOldNodeIsRefused(t *testing.T) {
+	t.Parallel()
+	ask := attachOf("edge-1", true)
+	ask.Part = Part{}
+	c := testCore(t)
+	refused := sent[Refused](t, stepC(t, c, 1, AttachAsked{Attach: ask, Ready: true}).Send)
+	if refused.Code != CodeVersion || refused.Detail != nodeTooOld || len(c.attachments) > 0 {
+		t.Errorf("the core says %+v, and has %d attachments", refused, len(c.attachments))
+	}
+}
+
+// An edge takes nothing from a core node that answers without a part, and says why.
+func TestOldCoreIsRefused(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, newMemStore(), newMemStore())
+	p.stepEdge(LinkUp{Core: "core-1"})
+	p.stepEdge(Received{Message: Attached{Request: p.edge.down.request, Attachment: 7, Store: "core-1", Incarnation: "i",
+		Stores: 1, StoresRequired: 1, Partitions: 4}})
+	if facts := fmt.Sprint(p.facts); p.edge.down.state == joined || !strings.Contains(facts, coreTooOld) {
+		t.Errorf("the edge is in state %v after %s", p.edge.down.state, facts)
 	}
 }
 

@@ -88,7 +88,7 @@ func TestOldCore(t *testing.T) {
 	e := testEdge(t)
 	e.cfg.Quiet = time.Minute
 	req := sent[Attach](t, stepE(t, e, 1, LinkUp{Core: "core-1"}).Send).Request
-	stepE(t, e, 2, Received{Message: Attached{Request: req, Attachment: 9, Store: "core-1", Incarnation: "i", Stores: 1,
+	stepE(t, e, 2, Received{Message: Attached{Part: Part{N: 1}, Request: req, Attachment: 9, Store: "core-1", Incarnation: "i", Stores: 1,
 		StoresRequired: 1, Partitions: 4}})
 	at := Instant(0).Later(2 * time.Second)
 	stepE(t, e, at, Received{Message: Heartbeat{Attachment: 9}})
@@ -108,7 +108,7 @@ func TestWrittenElsewhere(t *testing.T) {
 	e := testEdge(t)
 	attach := func(out EdgeOutput) uint64 {
 		req := sent[Attach](t, out.Send).Request
-		stepE(t, e, 2, Received{Message: Attached{Request: req, Attachment: req, Store: "core-1", Incarnation: "i", Stores: 1,
+		stepE(t, e, 2, Received{Message: Attached{Part: Part{N: 1}, Request: req, Attachment: req, Store: "core-1", Incarnation: "i", Stores: 1,
 			StoresRequired: 1, Partitions: 4}})
 		return req
 	}

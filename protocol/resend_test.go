@@ -33,7 +33,7 @@ func TestWantIsServedByOthers(t *testing.T) {
 	e, own := testEdge(t), sampleFrame("a", "b", "c")
 	stepE(t, e, 1, Persisted{Feed: feedA, Head: own.Head(), Released: 3})
 	out := stepE(t, e, 1, LinkUp{Core: "core-1"})
-	stepE(t, e, 1, Received{Message: Attached{Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
+	stepE(t, e, 1, Received{Message: Attached{Part: Part{N: 1}, Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
 		Incarnation: "s1", Stores: 3, StoresRequired: 2, Partitions: 4}})
 	stepE(t, e, 2, Received{Message: Want{Feed: feedA, From: 1}})
 	receipt := func(store string, seq vclock.Seq) {
@@ -73,7 +73,7 @@ func newResender(t *testing.T, feed Feed) resender {
 	r.e.cfg.HeartbeatLost = 24 * time.Hour
 	stepE(t, r.e, 1, Persisted{Feed: feed, Head: r.ops.Head(), Released: 3})
 	out := stepE(t, r.e, 1, LinkUp{Core: "core-1"})
-	stepE(t, r.e, 1, Received{Message: Attached{Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
+	stepE(t, r.e, 1, Received{Message: Attached{Part: Part{N: 1}, Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
 		Incarnation: "s1", Stores: 3, StoresRequired: 2, Partitions: 4}})
 	r.receipts(1, 3, "core-1", "core-2", "core-3")
 	return r
@@ -137,7 +137,7 @@ func TestReleasedOpsAreResentUntilAStoreHasThem(t *testing.T) {
 	t.Parallel()
 	r := newResender(t, feedA)
 	out := stepE(t, r.e, 2, LinkUp{Core: "core-1"})
-	stepE(t, r.e, 2, Received{Message: Attached{Request: sent[Attach](t, out.Send).Request, Attachment: 8, Store: "core-1",
+	stepE(t, r.e, 2, Received{Message: Attached{Part: Part{N: 1}, Request: sent[Attach](t, out.Send).Request, Attachment: 8, Store: "core-1",
 		Incarnation: "s1", Stores: 3, StoresRequired: 2, Partitions: 4, Spaces: []SpaceState{{Space: feedA.Space}}}})
 	f := r.e.feeds[feedA]
 	stepE(t, r.e, 3, SubjectHead{Feed: feedA, Attempt: f.attempt})

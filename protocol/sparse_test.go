@@ -55,7 +55,7 @@ func TestPlainDeliveriesAfterAMisfit(t *testing.T) {
 		if ask.SparseFrom != step.want {
 			t.Fatalf("attach %d asks for sparse frames from delivery %d, want %d", i, ask.SparseFrom, step.want)
 		}
-		stepE(t, e, at, Received{Message: Attached{Request: ask.Request, Attachment: 7, Store: "core-1", Incarnation: "s1",
+		stepE(t, e, at, Received{Message: Attached{Part: Part{N: 1}, Request: ask.Request, Attachment: 7, Store: "core-1", Incarnation: "s1",
 			Stores: 1, StoresRequired: 1, Partitions: 4}})
 		out := stepE(t, e, at, Received{Message: Deliver{Attachment: 7, N: 1, Frames: []Frame{sparseFrame()}}})
 		stepE(t, e, at, Ingested{Attachment: 7, N: 1, Err: step.err, Of: &out.Ingest[0]})

@@ -152,12 +152,12 @@ func (w *world) inject(t *testing.T, n *node, f []string) {
 	case "heartbeat":
 		m = Heartbeat{Attachment: uint64(number(t, f[1])), N: uint64(number(t, f[2]))}
 	case "attached":
-		m = Attached{Request: 5, Attachment: 6, Store: "core-1", Incarnation: "x",
+		m = Attached{Part: Part{N: 1}, Request: 5, Attachment: 6, Store: "core-1", Incarnation: "x",
 			Stores: 1, StoresRequired: 1, Partitions: 1}
 	case "want":
 		m = Want{Feed{f[1], vclock.Origin(f[2])}, vclock.Seq(number(t, f[3]))}
 	case "attach-elsewhere":
-		m = Attach{Request: 7, Node: f[1], Instance: f[2], Cluster: f[3], Origin: vclock.Origin(f[1] + "~" + f[2])}
+		m = Attach{Part: Part{N: 1}, Request: 7, Node: f[1], Instance: f[2], Cluster: f[3], Origin: vclock.Origin(f[1] + "~" + f[2])}
 		w.stepCore(n, AttachAsked{Attach: m.(Attach), Ready: true})
 		return
 	case "fence":

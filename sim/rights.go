@@ -132,7 +132,7 @@ func (n *node) excesses() (list []trust.Message) {
 		list = append(list, trust.Message{Subject: subject, Reply: n.inbox(), Data: data})
 	}
 	ask := protocol.AskSubjectOf(server)
-	add(ask, protocol.Attach{Request: noRequest, Node: other, Instance: "i", Cluster: clusterName})
+	add(ask, protocol.Attach{Request: noRequest, Node: other, Instance: "i", Cluster: clusterName, Part: protocol.Part{N: 1}})
 	add(protocol.ClockSubject(other), protocol.ClockAsk{Node: other})
 	add(protocol.ReportSubject(other), protocol.NodeReport{Node: other})
 	add(protocol.CreditSubject(server, other), protocol.Credit{Attachment: 1, N: 1})
@@ -142,9 +142,9 @@ func (n *node) excesses() (list []trust.Message) {
 			continue
 		}
 		feed := protocol.Feed{Space: space, Origin: n.origin}
-		add(ask, protocol.Attach{Request: noRequest, Node: n.name, Instance: "i", Cluster: clusterName,
+		add(ask, protocol.Attach{Request: noRequest, Node: n.name, Instance: "i", Cluster: clusterName, Part: protocol.Part{N: 1},
 			Spaces: []protocol.SpaceHeads{{Space: space}}})
-		add(ask, protocol.Attach{Request: noRequest, Node: n.name, Instance: "i", Cluster: clusterName, Everything: true})
+		add(ask, protocol.Attach{Request: noRequest, Node: n.name, Instance: "i", Cluster: clusterName, Part: protocol.Part{N: 1}, Everything: true})
 		add(protocol.OpAskSubject, protocol.OpAsk{Feed: feed, Seq: 1})
 		list = append(list,
 			trust.Message{Subject: trust.LastSubject, Reply: n.inbox(),

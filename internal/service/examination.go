@@ -9,6 +9,7 @@ import (
 // The values of [EdgeStatus.State].
 const (
 	EdgeConnected = "connected"
+	EdgeTooOld    = "too_old"
 	EdgeStalled   = "stalled"
 	EdgeAway      = "away"
 	EdgeUnknown   = "unknown"

@@ -83,8 +83,7 @@ var facts = [...]struct{ names, noticed string }{
 	{"publish_unsettled resending ignored gap_found upheld store_replaced",
 		"outcome of a frame unknown; sent again; a message of no use; a missing frame; most core stores agree " +
 			"with the node where a fork seemed to be; a core store began anew"},
-	{"part_answered spaces_left_out",
-		"a list of heads had a further part; never noticed, because no list is cut, and accepted so that older scenario files load"},
+	{"part_answered", "a list of heads had a further part"},
 	{"forked equivocation fork_refused fenced regressed clone_suspected",
 		"one number with two contents, and what follows; storage fell back; two nodes of one name"},
 	{"origin_renewed origin_not_renewed ops_reissued ops_not_reissued gave_way not_given_way",

@@ -34,14 +34,6 @@ func process(t testing.TB, l *trust.Ledger, run uint64) coreNode {
 	}
 }
 
-// released is a core node that ignores the fields which release 0.6.0 does not know.
-func released(t testing.TB, l *trust.Ledger) coreNode {
-	return func(ask trust.NewsAsk) trust.NewsTold {
-		ask.Seen, ask.List, ask.Names = nil, nil, nil
-		return process(t, l, 1)(ask)
-	}
-}
-
 // sent returns a message as the other side reads it, and its size.
 func sent[T any](t testing.TB, message T) (got T, size int) {
 	t.Helper()
@@ -208,7 +200,7 @@ func TestLongListOfNames(t *testing.T) {
 	}
 }
 
-// TestAnyCoreNodeMayAnswer has each question answered by one of three core nodes, as during an upgrade. One is of release 0.6.0.
+// TestAnyCoreNodeMayAnswer has each question answered by one of three core nodes.
 // Whatever that exchange has left, the next one with a single core node makes both sides equal.
 func TestAnyCoreNodeMayAnswer(t *testing.T) {
 	t.Parallel()
@@ -221,7 +213,7 @@ func TestAnyCoreNodeMayAnswer(t *testing.T) {
 			return acme.ledger(t, all[:count]...)
 		}
 		edge, books := some(random.IntN(100)), []*trust.Ledger{some(480), some(480), some(480)}
-		cores := []coreNode{process(t, books[0], 1), process(t, books[1], 2), released(t, books[2])}
+		cores := []coreNode{process(t, books[0], 1), process(t, books[1], 2), process(t, books[2], 3)}
 		var f trust.Fetch
 		if _, err := fetch(t, &f, edge, func(ask trust.NewsAsk) trust.NewsTold { return cores[random.IntN(3)](ask) }); err != nil {
 			t.Logf("seed %d: the edge asks again after: %v", seed, err)
@@ -233,21 +225,14 @@ func TestAnyCoreNodeMayAnswer(t *testing.T) {
 	}
 }
 
-func TestFetchFromRelease(t *testing.T) {
+// A core node that is too old answers without a sum. The edge must not ask it for ever.
+func TestAnswerWithoutASumEndsTheExchange(t *testing.T) {
 	t.Parallel()
 	acme := found(t, "acme")
-	all := acme.revocations(t, 900)
-	edge, core := acme.ledger(t, all[:10]...), acme.ledger(t, all[3:]...)
-	secured := acme.record(t, trust.SecuredRecord, struct{}{})
-	addAll(t, edge, secured)
-	addAll(t, core, secured)
+	page := trust.NewsTold{Records: acme.revocations(t, 1), More: true}
 	var f trust.Fetch
-	if got := mustFetch(t, &f, edge, released(t, core)); got.questions < 2 || got.records < 897 || got.returned != 3 {
-		t.Errorf("moved %+v, want all records of the core in several pages, and 3 back", got)
-	}
-	mustAgree(t, edge, core, 901)
-	if got := mustFetch(t, &f, edge, released(t, core)); got.questions != 1 || got.records != 0 || got.returned != 0 {
-		t.Errorf("both have the same, and %+v moves", got)
+	if _, err := fetch(t, &f, acme.ledger(t), func(trust.NewsAsk) trust.NewsTold { return page }); err == nil {
+		t.Error("the exchange has ended without an error")
 	}
 }
 
@@ -327,7 +312,7 @@ func TestEdgeGetsOnlyItsKinds(t *testing.T) {
 		if told.List != nil {
 			got = append(got, told.List.Names...)
 		}
-		if i < 8 {
+		if i > 0 && i < 8 { // the first question asks for nothing
 			want = []string{revoked.Name}
 		}
 		if !slices.Equal(got, want) {

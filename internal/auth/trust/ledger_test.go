@@ -98,7 +98,7 @@ func TestLedgerRefuses(t *testing.T) {
 	}
 }
 
-// TestNews has an edge of release 0.6.0 catch up with a thousand records, and then ask again.
+// TestNews has an edge catch up with a thousand records, and then ask again.
 func TestNews(t *testing.T) {
 	t.Parallel()
 	acme := found(t, "acme")
@@ -115,15 +115,14 @@ func TestNews(t *testing.T) {
 	for i := range revoked {
 		add(all, acme.record(t, fmt.Sprintf("revoked.%d", i), trust.Revoked{Node: "till-7", At: day}))
 	}
-	ask, answers := trust.NewsAsk{Sum: edge.Sum()}, 0
+	ask, answers := edge.Ask(), 0
 	for more := true; more; answers++ {
 		told := all.News(1, ask)
 		for _, r := range told.Records {
 			add(edge, r)
 		}
-		if more = told.More; more {
-			ask.After = told.Records[len(told.Records)-1].Name
-		}
+		more = told.More
+		ask = edge.Ask()
 	}
 	if len(edge.Records()) != revoked || answers < 2 {
 		t.Errorf("%d records after %d answers", len(edge.Records()), answers)

@@ -98,8 +98,6 @@ func TestPass(t *testing.T) {
 		"question for a file of another space": {say("cw.file.core-1", protocol.FileAsk{File: file("store-43"), Most: 1}), "", trust.ErrSpace},
 		"question for a session":               {say("cw.session.core-1", protocol.SessionAsk{Space: "customers-eu", Session: "s"}), "cw.session.core-1", nil},
 		"session of another space":             {say("cw.session.core-1", protocol.SessionAsk{Space: "store-43", Session: "s"}), "", trust.ErrSpace},
-		"run of its origin":                    {say("cw.ask.all", protocol.ResumeAsk{Origin: "till-7~a", Run: 2, Instance: "i"}), "cw.ask.all", nil},
-		"run of another node's origin":         {say("cw.ask.all", protocol.ResumeAsk{Origin: "till-8~a", Run: 2, Instance: "i"}), "", trust.ErrForbidden},
 		"frame to be packed":                   {say("cw.pack.core-1", upload("store-42")), "cw.pack.core-1", nil},
 		"frame to be packed where it reads":    {say("cw.pack.core-1", upload("customers-eu")), "", trust.ErrSpace},
 		"pack of its own":                      {say("cw.op.0.pack", protocol.Pack{Frames: []protocol.Frame{upload("store-42").Frame}}), "", protocol.ErrMalformed},

@@ -67,7 +67,7 @@ func TestEdgeReturnsRecords(t *testing.T) {
 		t.Errorf("the edge sent %d records, want that the cluster is secured", sent)
 	}
 	if told := core.News(1, trust.NewsAsk{Sum: sum}); len(told.Records) > 0 || told.Secured == nil {
-		t.Errorf("an edge of an earlier version that has everything gets %d records", len(told.Records))
+		t.Errorf("an edge that lacks only the secured record gets %d records", len(told.Records))
 	}
 	if told := core.News(1, edge.Ask()); told.Wants || len(told.All()) > 0 {
 		t.Errorf("both have the same, and the core says %+v", told)

@@ -16,7 +16,6 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/causeway-sync/causeway/internal/cluster/replies"
-	"github.com/causeway-sync/causeway/internal/sync/streams"
 )
 
 const patience = 30 * time.Second
@@ -71,46 +70,6 @@ func (b testBus) serveBytes(subject, question, answer string) (cancel func()) {
 	return cancel
 }
 
-// A node understands a node of release 0.3.0, and answers it with the bytes that the release sends.
-func TestMixedReleases(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		q                         Question
-		state                     State
-		subject, question, answer string
-	}{
-		{Question{Section: Size}, State{StreamBytes: 9, Applied: []uint64{1, 2}},
-			"cw.cores.size", "", `{"node":"old","bytes":9,"applied":[1,2]}`},
-		{Question{Section: Progress, Partition: 3}, State{Position: streams.Position{Stream: "s", Seq: 7, Stored: 8}, Complete: true},
-			"cw.cores.progress", "3", `{"node":"old","position":{"Stream":"s","Seq":7,"Stored":8},"complete":true}`},
-		{Question{Section: Members, Records: []string{"r"}},
-			State{Connected: map[string]bool{"a": true}, Seen: map[string]int64{"b": 5}, HasRecords: true},
-			"cw.roll", `{"records":["r"]}`, `{"core":"old","nodes":{"a":true},"seen":{"b":5},"has":true,"regions":true}`},
-	} {
-		b, want := newBus(t), []State{c.state, c.state}
-		want[0].Node, want[1].Node = "new", "old"
-		var asked atomic.Int32
-		b.serve(c.q.Section, func(q Question) (State, error) {
-			if asked.Add(1); !reflect.DeepEqual(q, c.q) {
-				t.Errorf("asked for %+v, want %+v", q, c.q)
-			}
-			return want[0], nil
-		})
-		stopOld := b.serveBytes(c.subject, c.question, c.answer)
-		got, err := Ask(t.Context(), b.Conn, c.q, All(2, patience))
-		slices.SortFunc(got, func(a, b State) int { return strings.Compare(a.Node, b.Node) })
-		if err != nil || !reflect.DeepEqual(got, want) {
-			t.Errorf("Ask = %+v, %v; want %+v", got, err, want)
-		}
-		stopOld()
-		m, err := b.Request(c.subject, []byte(c.question), patience)
-		must(t, err)
-		if want := strings.Replace(c.answer, "old", "new", 1); string(m.Data) != want || asked.Load() != 2 {
-			t.Errorf("an old node gets %s, want %s; two questions had %d answers", m.Data, want, asked.Load())
-		}
-	}
-}
-
 // The answers of two nodes come in parts at the same time.
 func TestListsLargerThanAMessage(t *testing.T) {
 	t.Parallel()
@@ -128,13 +87,6 @@ func TestListsLargerThanAMessage(t *testing.T) {
 	slices.SortFunc(got, func(a, b State) int { return strings.Compare(a.Node, b.Node) })
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("Ask = %d answers, %v; want both, with all their nodes", len(got), err)
-	}
-}
-
-func TestReleaseWithoutRegions(t *testing.T) {
-	t.Parallel()
-	if got, err := Members.decodeLegacy([]byte(`{"core":"old","nodes":{},"has":true}`)); err != nil || !got.NoRegions {
-		t.Errorf("the answer of release 0.2.0 is read as %+v, %v", got, err)
 	}
 }
 

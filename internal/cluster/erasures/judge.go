@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
@@ -93,7 +94,7 @@ func (s *Service) candidates(edges map[string]erasure.Edge, now int64) map[strin
 		heard(name, e.Heard)
 	}
 	for _, e := range s.cfg.Edges() {
-		heard(e.Node, e.Heard.UnixMilli())
+		heard(e.Node, e.Heard.UnixMilli()).Old = e.State == service.EdgeTooOld
 	}
 	for name := range s.cfg.Attached() {
 		heard(name, now).Connected = true

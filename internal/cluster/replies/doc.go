@@ -1,11 +1,10 @@
 // Package replies carries an answer over NATS that may be larger than one message, such as a list of all nodes.
 //
 // An asker says that it takes parts by ending its reply subject in [Suffix]; [Request] does that. [Send] answers with one
-// plain message whenever that fits, so earlier releases see no change. A larger answer goes out in numbered parts, which a
+// plain message whenever that fits. A larger answer goes out in numbered parts, which a
 // [Joiner] puts together.
 //
 // If an answer cannot be sent, the asker gets an empty message with the reason in a header, and does not wait for its timeout.
-// An earlier release ignores the header, and fails to decode the empty message.
 //
 // Parts are sent without flow control, and none is sent again. A list that grows with the history needs pages instead.
 package replies

@@ -14,8 +14,5 @@ func (r *Reports) noteOwed(name string, owed time.Duration, now time.Time) {
 
 // measured reports whether silence about a delay means that an edge has none; r.mu is held.
 func (r *Reports) measured(e *service.EdgeStatus, now time.Time) bool {
-	if len(r.heard[e.Node].Absence) == 0 { // the edge runs a release before 0.5.0
-		return false
-	}
-	return e.Core == r.cfg.Node || now.Sub(r.measuring[e.Core]) < rosterLost
+	return e.Core == r.cfg.Node || now.Sub(r.rosters[e.Core]) < rosterLost
 }

@@ -29,17 +29,17 @@ type examination struct {
 func (r *Reports) Examine(ctx context.Context, name string) (service.Examination, error) {
 	attached := r.cfg.Attached()[name]
 	r.mu.Lock()
-	h, known := r.latest(name)
+	_, known := r.latest(name)
 	x := service.Examination{Edge: r.edge(name, attached, time.Now())}
 	r.mu.Unlock()
 	x.Edge.Past = nil
 	switch {
-	case !known || r.cfg.Revoked()[name]:
+	case !known && x.Edge.State != service.EdgeTooOld, r.cfg.Revoked()[name]:
 		return service.Examination{}, service.ErrNoReport
 	case x.Edge.State == service.EdgeAway:
 		x.Unanswered = "the edge is cut off, switched off, or uses another region"
-	case len(h.Absence) == 0:
-		x.Unanswered = "the edge runs a release before 0.5.0, which cannot be examined; upgrade it"
+	case x.Edge.State == service.EdgeTooOld:
+		x.Unanswered = "the edge is older than 0.7.0, so the core refuses it; upgrade it"
 	default:
 		asked := r.cfg.Wall()
 		found, err := r.askForFindings(ctx, name)
@@ -81,7 +81,7 @@ func (r *Reports) askForFindings(ctx context.Context, name string) (*service.Fin
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	case <-time.After(examineWait):
-		return nil, fmt.Errorf("no answer within %v: the link has just failed or is busy, or the edge's core node runs a release before 0.5.0", examineWait)
+		return nil, fmt.Errorf("no answer within %v: the link has just failed or is busy", examineWait)
 	case packed := <-answer:
 		return findings.Decode(packed)
 	}

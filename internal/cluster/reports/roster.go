@@ -22,8 +22,10 @@ const (
 type roster struct {
 	Core  string        `json:"core"`
 	Edges []rosterEntry `json:"edges"`
-	// Measures says that the entries have OwedMS. A core node before release 0.7.0 does not tell that.
+	// Measures is always true. Without it, a core node of 0.7.0 ignores OwedMS.
 	Measures bool `json:"measures,omitempty"`
+	// TooOld names an edge that the core node has just refused because of its release.
+	TooOld string `json:"too_old,omitempty"`
 }
 
 type rosterEntry struct {
@@ -81,13 +83,34 @@ func (r *Reports) tellRoster() {
 		pages = append(pages, nil)
 	}
 	for _, page := range pages {
-		data, err := json.Marshal(roster{Core: r.cfg.Node, Edges: page, Measures: true})
-		if err == nil {
-			err = r.cfg.Bus.Publish(rosterSubject, data)
-		}
-		if err != nil {
-			r.cfg.Log.Debug("other core nodes are not told which edges are here", slog.Any("error", err))
-		}
+		r.publishRoster(roster{Edges: page})
+	}
+}
+
+func (r *Reports) publishRoster(told roster) {
+	told.Core = r.cfg.Node
+	told.Measures = true
+	data, err := json.Marshal(told)
+	if err == nil {
+		err = r.cfg.Bus.Publish(rosterSubject, data)
+	}
+	if err != nil {
+		r.cfg.Log.Debug("other core nodes are not told which edges are here", slog.Any("error", err))
+	}
+}
+
+// TellTooOld notes that this node has refused an edge because of its release, and tells the other core nodes.
+func (r *Reports) TellTooOld(edge string) {
+	r.mu.Lock()
+	r.noteTooOld(edge, time.Now())
+	r.mu.Unlock()
+	r.publishRoster(roster{TooOld: edge})
+}
+
+// noteTooOld notes the refusal of an edge; r.mu is held.
+func (r *Reports) noteTooOld(edge string, now time.Time) {
+	if _, known := r.refused[edge]; known || len(r.refused) < MaxEdges {
+		r.refused[edge] = now
 	}
 }
 
@@ -106,8 +129,8 @@ func (r *Reports) learn(told roster, now time.Time) (ask []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.rosters[told.Core] = now
-	if told.Measures {
-		r.measuring[told.Core] = now
+	if told.TooOld != "" {
+		r.noteTooOld(told.TooOld, now)
 	}
 	for _, e := range told.Edges {
 		h, known := r.heard[e.Node]

@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"encoding/json"
+	"maps"
 	"slices"
 	"time"
 
@@ -15,6 +16,9 @@ import (
 
 // freshFor is how long after the last contact a report counts as the present state. By default an idle edge speaks every 30 s.
 const freshFor = 45 * time.Second
+
+// tooOldFor is how long after a refusal an edge counts as too old. Such an edge tries again about once a minute.
+const tooOldFor = 10 * time.Minute
 
 // contact is what this node has learnt about an edge's link since its own start.
 type contact struct {
@@ -40,16 +44,14 @@ func (r *Reports) Edges() []service.EdgeStatus {
 	attached, now := r.cfg.Attached(), time.Now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	names := slices.Collect(maps.Keys(r.heard))
+	names = slices.AppendSeq(names, maps.Keys(r.stalled))
+	names = slices.AppendSeq(names, maps.Keys(r.refused))
+	slices.Sort(names)
 	list := make([]service.EdgeStatus, 0, len(r.heard))
-	for name := range r.heard {
+	for _, name := range slices.Compact(names) {
 		list = append(list, r.edge(name, attached[name], now))
 	}
-	for name := range r.stalled {
-		if _, listed := r.heard[name]; !listed {
-			list = append(list, r.edge(name, attached[name], now))
-		}
-	}
-	slices.SortFunc(list, func(a, b service.EdgeStatus) int { return cmp.Compare(a.Node, b.Node) })
 	return list
 }
 
@@ -59,10 +61,12 @@ func (r *Reports) state(name string, attachedHere bool, now time.Time) (state, c
 	elsewhere := c.core != "" && c.core != r.cfg.Node
 	roster, sendsRosters := r.rosters[c.core]
 	patience := rosterLost
-	if !sendsRosters { // an earlier release
+	if !sendsRosters { // reports are all that this node has to go by
 		patience = health.ReportAnyway + time.Minute
 	}
 	switch stalled := moment(r.stalled[name].At); {
+	case now.Sub(r.refused[name]) < tooOldFor && !attachedHere:
+		return service.EdgeTooOld, ""
 	case now.Sub(stalled) < freshFor:
 		return service.EdgeStalled, ""
 	case c.closed:
@@ -100,8 +104,11 @@ func (r *Reports) edge(name string, attachedHere bool, now time.Time) service.Ed
 		Degraded: []service.EdgeMode{}, Rollouts: r.heard[name].Rollouts}
 	e.State, e.Core = r.state(name, attachedHere, now)
 	e.Stale = e.State != service.EdgeStalled && (e.State != service.EdgeConnected || !c.current || now.Sub(e.Contact) >= freshFor)
+	e.Contact = later(e.Contact, r.refused[name]).UTC()
 	if attachedHere {
 		e.Heard = now.UTC()
+	} else if h.At == 0 { // the edge has never reported
+		e.Heard = e.Contact
 	}
 	if p, ok := r.past[name]; ok {
 		e.Past = &p

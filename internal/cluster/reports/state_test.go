@@ -38,9 +38,6 @@ func TestStateOfAnEdge(t *testing.T) {
 	now := r.contacts["till"].at
 	want("reported", now, "connected", false)
 	want("quiet at a core node without rosters", now.Add(time.Minute), "connected", true)
-	if x, err := r.Examine(t.Context(), "till"); err != nil || !strings.Contains(x.Unanswered, "before 0.5.0") {
-		t.Errorf("Examine of an old edge = %+v, %v", x, err)
-	}
 	if err := r.keep(t.Context(), func(string) bool { return false }); err != nil {
 		t.Fatal(err)
 	}
@@ -72,18 +69,46 @@ func TestStateOfAnEdge(t *testing.T) {
 	want("connected, but not attached", moment(r.stalled["till"].At), "stalled", false)
 }
 
+// A refused edge is too old at each core node, also if it has never reported. Its upgrade ends that, and so does a long silence.
+func TestEdgeIsTooOld(t *testing.T) {
+	t.Parallel()
+	nobody := func() map[string]bool { return nil }
+	r, err := Open(Config{Node: "core-1", Cores: 2, Store: runStore(t), Attached: nobody, Revoked: nobody})
+	if err != nil {
+		t.Fatal(err)
+	}
+	now := time.Now()
+	r.learn(roster{Core: "core-2", TooOld: "till"}, now)
+	if list := r.Edges(); len(list) != 1 || list[0].State != "too_old" || list[0].Condition != "too_old" || !list[0].Heard.Equal(now) {
+		t.Errorf("the edges are %+v, want till as too old", list)
+	}
+	if x, err := r.Examine(t.Context(), "till"); err != nil || !strings.Contains(x.Unanswered, "upgrade it") {
+		t.Errorf("Examine = %+v, %v", x, err)
+	}
+	if e := r.edge("till", false, now.Add(tooOldFor)); e.State != "away" {
+		t.Errorf("an edge that no longer tries is %s, want away", e.State)
+	}
+	report, err := protocol.AppendMessage(nil, protocol.NodeReport{Node: "till", Core: "core-2"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.take("", "", report)
+	if e := r.edge("till", false, time.Now()); e.State != "connected" {
+		t.Errorf("an upgraded edge is %s, want connected", e.State)
+	}
+}
+
 // Each core node shows an edge as behind, wherever that edge is attached. What it cannot know is never in sync.
 func TestEdgeIsBehind(t *testing.T) {
 	t.Parallel()
 	owed := map[string]time.Duration{"near": time.Second}
 	r, err := Open(Config{Node: "core-1", Cores: 3, Store: runStore(t), Owed: func() map[string]time.Duration { return owed },
-		Attached: func() map[string]bool { return map[string]bool{"near": true, "old": true} }})
+		Attached: func() map[string]bool { return map[string]bool{"near": true} }})
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, report := range []protocol.NodeReport{{Node: "old", Core: "core-1"}, {Node: "near", Core: "core-1", Absence: []byte("{}")},
-		{Node: "far", Core: "core-2", Absence: []byte("{}")}, {Node: "files", Core: "core-2", Absence: []byte("{}"), LacksFiles: true},
-		{Node: "at-old-core", Core: "core-3", Absence: []byte("{}")}} {
+	for _, report := range []protocol.NodeReport{{Node: "near", Core: "core-1", Absence: []byte("{}")},
+		{Node: "far", Core: "core-2", Absence: []byte("{}")}, {Node: "files", Core: "core-2", Absence: []byte("{}"), LacksFiles: true}} {
 		data, err := protocol.AppendMessage(nil, report)
 		if err != nil {
 			t.Fatal(err)
@@ -101,8 +126,7 @@ func TestEdgeIsBehind(t *testing.T) {
 		age := after.Milliseconds()
 		r.learn(roster{Core: "core-2", Measures: true, Edges: []rosterEntry{{Node: "far", ReportMS: age, OwedMS: farOwed.Milliseconds()},
 			{Node: "files", ReportMS: age}}}, now)
-		r.learn(roster{Core: "core-3", Edges: []rosterEntry{{Node: "at-old-core", ReportMS: age}}}, now)
-		r.contacts["near"], r.contacts["old"] = contact{core: "core-1", at: now, current: true}, contact{core: "core-1", at: now, current: true}
+		r.contacts["near"] = contact{core: "core-1", at: now, current: true}
 		for name, sync := range want {
 			e := r.edge(name, r.cfg.Attached()[name], now)
 			if e.Sync != sync || e.Stale || (e.BehindSince != nil) != (sync == "behind") || e.BehindSince != nil && !e.BehindSince.Equal(start) {
@@ -114,7 +138,7 @@ func TestEdgeIsBehind(t *testing.T) {
 		h.At = uint64(start.UnixMilli())
 		r.heard[name] = h
 	}
-	look(0, time.Second, map[string]string{"near": "in_sync", "far": "in_sync", "files": "in_sync", "old": "unknown", "at-old-core": "unknown"})
+	look(0, time.Second, map[string]string{"near": "in_sync", "far": "in_sync", "files": "in_sync"})
 	owed["near"] = 30 * time.Second
 	look(30*time.Second, 30*time.Second, map[string]string{"near": "behind", "far": "behind", "files": "behind"})
 	clear(owed)

@@ -50,12 +50,6 @@ checkpoints_needed:
     restart.
   do: >-
     When all nodes are upgraded, set `versions: short` at the core nodes. If that is set, check this edge's link.
-spaces_left_out:
-  means: >-
-    The edge's core node is older than 0.7.0, and the edge has more than 1,024 spaces, or 4,096 origins without a checkpoint.
-    It fetches the excess again whenever it attaches.
-  do: >-
-    Upgrade the core nodes.
 edges_near_limit:
   means: >-
     The region, or this core node, has three quarters of the [edges that it can serve](limits.md#the-size-of-a-fleet).

@@ -11,6 +11,7 @@ import (
 
 // The values of [service.EdgeStatus.Condition].
 const (
+	TooOld   = service.EdgeTooOld
 	Stalled  = service.EdgeStalled
 	Away     = service.EdgeAway
 	Behind   = service.SyncBehind
@@ -21,7 +22,7 @@ const (
 )
 
 // Conditions lists them, the worst first.
-var Conditions = []string{Stalled, Away, Behind, Lagging, Degraded, Unknown, Well}
+var Conditions = []string{TooOld, Stalled, Away, Behind, Lagging, Degraded, Unknown, Well}
 
 // laggingAfter is the age from which a backlog is trouble. A report may be 15 s old, and a busy edge always has a backlog.
 const laggingAfter = time.Minute
@@ -29,6 +30,8 @@ const laggingAfter = time.Minute
 // Condition returns the worst that is true of an edge.
 func Condition(e *service.EdgeStatus, now time.Time) string {
 	switch {
+	case e.State == service.EdgeTooOld:
+		return TooOld
 	case e.State == service.EdgeStalled:
 		return Stalled
 	case e.State == service.EdgeAway:

@@ -21,7 +21,7 @@ func sharedSpace(t *testing.T, edges int) (*fixture.Peer, protocol.Attach) {
 		core.MustIngest(f)
 		shown.Feeds = append(shown.Feeds, protocol.OriginHead{Origin: f.Origin, Head: f.Head()})
 	}
-	return core, protocol.Attach{Spaces: []protocol.SpaceHeads{shown}}
+	return core, protocol.Attach{Part: protocol.Part{N: 1}, Spaces: []protocol.SpaceHeads{shown}}
 }
 
 // attachAgain answers with what k remembers, compares that with an answer from the store alone, and counts its reads.

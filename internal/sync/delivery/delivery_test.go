@@ -101,7 +101,7 @@ func TestAsksAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	ask := func(node, instance string, request uint64) protocol.CoreInput {
-		return protocol.Received{Message: protocol.Attach{Request: request, Node: node, Instance: instance, Cluster: "main",
+		return protocol.Received{Message: protocol.Attach{Part: protocol.Part{N: 1}, Request: request, Node: node, Instance: instance, Cluster: "main",
 			Origin: vclock.Origin(node + "~1")}}
 	}
 	d.Input(ask("edge-1", "a", 1), ask("edge-2", "b", 2), ask("edge-1", "c", 3), ask("edge-1", "a", 4)) // not started: they wait

@@ -51,7 +51,7 @@ func TestPartReadsOnlyItsSpaces(t *testing.T) {
 		{protocol.Part{N: 1, To: at("s1")}, true, []string{"s0"}, "s1"},
 		{protocol.Part{N: 2, From: at("s2")}, true, []string{"s2", "s3"}, "s5"},
 		{protocol.Part{N: 3, From: at("s5")}, true, []string{"s5", "s6"}, ""},
-		{protocol.Part{}, true, []string{"s0", "s1", "s2", "s3", "s5", "s6"}, ""},
+		{protocol.Part{}, true, nil, ""},
 		{protocol.Part{N: 1}, false, nil, ""},
 	} {
 		in := readPart(t, core.Disk.View, k, protocol.Attach{Everything: true, Part: c.part}, c.ready)
@@ -106,7 +106,7 @@ func TestGreetingWaitsForThePeers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d.Input(protocol.Received{Message: protocol.Attach{Request: 1, Node: "edge-1", Instance: "i", Cluster: "main"}})
+	d.Input(protocol.Received{Message: protocol.Attach{Part: protocol.Part{N: 1}, Request: 1, Node: "edge-1", Instance: "i", Cluster: "main"}})
 	d.GreetAgain()
 	if host.detached > 0 || d.due() != host.Now().Later(askingEvery) {
 		t.Errorf("while the peers are asked, %d edges are greeted, and the next look is at %v", host.detached, d.due())

@@ -43,7 +43,7 @@ func TestAttachOfFenced(t *testing.T) {
 	p.MustUpdate(func(tx session.Tx) error { return origins.KeepEvidence(tx, &forked) })
 	p.MustView(func(r session.Reader) error {
 		for origin, want := range map[vclock.Origin]bool{"edge-1~a": true, "edge-1~b": false} {
-			in, damage, err := AttachAsked(r, protocol.Attach{Origin: origin}, true)
+			in, damage, err := AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Origin: origin}, true)
 			if in.Fenced != want || damage != nil || err != nil {
 				t.Errorf("attach of %s: fenced %v, want %v (%v, %v)", origin, in.Fenced, want, damage, err)
 			}
@@ -83,7 +83,7 @@ func TestAttachAsked(t *testing.T) {
 	var damage error
 	asked := func(everything bool, spaces ...protocol.SpaceHeads) (in protocol.AttachAsked) {
 		p.MustView(func(r session.Reader) (err error) {
-			in, damage, err = AttachAsked(r, protocol.Attach{Everything: everything, Spaces: spaces}, true)
+			in, damage, err = AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Everything: everything, Spaces: spaces}, true)
 			return err
 		})
 		return in

@@ -25,7 +25,7 @@ func attachTo(p *fixture.Peer, core *fixture.Peer) (in protocol.AttachAsked, lis
 		c, _, err = new(feedheads.CheckpointCache).Latest(r, fixture.Space, protocol.OpsOf(held))
 		return err
 	})
-	ask := protocol.Attach{Request: 1, Node: p.ID.Node, Instance: "i", Cluster: "main",
+	ask := protocol.Attach{Part: protocol.Part{N: 1}, Request: 1, Node: p.ID.Node, Instance: "i", Cluster: "main",
 		Spaces: []protocol.SpaceHeads{{Space: fixture.Space, Feeds: c.Shorten(held), Checkpoint: c.ID, Known: c.Known()}}}
 	fixture.Encode(p.T, ask)
 	core.MustView(func(r session.Reader) error {
@@ -59,7 +59,7 @@ func TestEndedOriginsAreNotListed(t *testing.T) {
 		edge.Talk(fmt.Sprint("s", more), 1)
 		core.Restarts("other", 2)
 		in, listed := attachTo(edge, core)
-		if told := len(in.Short[fixture.Space].Feeds); listed > 2 || told > 4 || in.Partial > 0 {
+		if told := len(in.Short[fixture.Space].Feeds); listed > 2 || told > 4 {
 			t.Errorf("%d origins: the attach lists %d and the answer %d, want 2 and 4 at most", len(edge.Heads()), listed, told)
 		}
 		if !slices.Equal(in.Attach.Spaces[0].Feeds, edge.Heads()) {
@@ -115,30 +115,12 @@ func TestBaseWithOtherChains(t *testing.T) {
 	core.Must(session.CheckpointSession, base)
 	known := []session.CheckpointID{{9}, base.ID()}
 	core.MustView(func(r session.Reader) error {
-		in, _, err := AttachAsked(r, protocol.Attach{Node: "till", Spaces: []protocol.SpaceHeads{{Space: fixture.Space, Checkpoint: known[0], Known: known}}}, true)
+		in, _, err := AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Node: "till", Spaces: []protocol.SpaceHeads{{Space: fixture.Space, Checkpoint: known[0], Known: known}}}, true)
 		if read := in.Attach.Spaces[0].Feeds; len(read) > 0 || in.Short[fixture.Space].Checkpoint != base.ID() {
 			t.Errorf("the node is taken to hold %v, by checkpoint %x", read, in.Short[fixture.Space].Checkpoint)
 		}
 		return err
 	})
-}
-
-// The answer to a new edge fits however many origins have ended. It has those of the edge's own name, and the feed with
-// the checkpoints, which comes last.
-func TestAnswerToANewEdge(t *testing.T) {
-	t.Parallel()
-	core := fixture.NewPeer(t, "core")
-	core.Restarts("till", 10)
-	core.Restarts("other", 2*protocol.MaxFeedsPerAttach)
-	checkpoint(core)
-	in, _ := attachTo(fixture.NewPeer(t, "till"), core)
-	nodes := map[string]int{}
-	for _, f := range in.Short[fixture.Space].Feeds {
-		nodes[f.Origin.Node()]++
-	}
-	if nodes["till"] != 10 || nodes["core"] != 1 || nodes["other"] != protocol.MaxFeedsPerAttach-11 || in.Partial != 1 {
-		t.Errorf("the answer lists %v, partial in %d spaces", nodes, in.Partial)
-	}
 }
 
 // The answer has all feeds of a space that the node has left: it would send up those that are missing there.
@@ -148,7 +130,7 @@ func TestAnswerAboutALeftSpace(t *testing.T) {
 	core.Restarts("other", protocol.MaxFeedsPerAttach+10)
 	checkpoint(core)
 	core.MustView(func(r session.Reader) error {
-		in, _, err := AttachAsked(r, protocol.Attach{Node: "till", Spaces: []protocol.SpaceHeads{{Space: fixture.Space, Left: true}}}, true)
+		in, _, err := AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Node: "till", Spaces: []protocol.SpaceHeads{{Space: fixture.Space, Left: true}}}, true)
 		if len(in.Short) > 0 {
 			t.Errorf("%d of %d feeds are told", len(in.Short[fixture.Space].Feeds), len(in.Held[0].Feeds))
 		}
@@ -163,7 +145,7 @@ func TestCheckpointOfImpossibleFeeds(t *testing.T) {
 	x := session.Checkpoint{Held: vclock.Of(vclock.Dot{Origin: "no name", Seq: 1}, vclock.Dot{Origin: "till~1", Seq: protocol.MaxSeq + 1})}
 	core.Must(session.CheckpointSession, x)
 	core.MustView(func(r session.Reader) error {
-		in, _, err := AttachAsked(r, protocol.Attach{Request: 1, Node: "till", Instance: "i", Cluster: "main",
+		in, _, err := AttachAsked(r, protocol.Attach{Part: protocol.Part{N: 1}, Request: 1, Node: "till", Instance: "i", Cluster: "main",
 			Spaces: []protocol.SpaceHeads{{Space: fixture.Space, Checkpoint: x.ID()}}}, true)
 		fixture.Encode(t, in.Attach)
 		return err

@@ -83,23 +83,18 @@ type Each func(count int, do func(int) error) error
 
 // Pages gets the whole answer to a question from another node, in as many messages as that takes.
 func Pages(ask Ask, each Each, page func(Ask) (Told, error)) (all Told, _ error) {
-	for asks := ask.split(askBytes); len(asks) > 0; {
-		answers := make([]Told, len(asks))
-		err := each(len(asks), func(i int) (err error) {
-			answers[i], err = pagesOf(asks[i], page)
-			return err
-		})
-		if err != nil {
-			return Told{}, err
-		}
-		var again []Ask
-		for i, told := range answers {
-			if told.Also != len(asks[i].Also) { // a node before release 0.7.0 answers about one space at a time
-				again = append(again, asks[i].split(0)[1:]...)
-			}
-			all.Nodes, all.Partial = append(all.Nodes, told.Nodes...), all.Partial || told.Partial
-		}
-		asks = again
+	asks := ask.split(askBytes)
+	answers := make([]Told, len(asks))
+	err := each(len(asks), func(i int) (err error) {
+		answers[i], err = pagesOf(asks[i], page)
+		return err
+	})
+	if err != nil {
+		return Told{}, err
+	}
+	for _, told := range answers {
+		all.Nodes = append(all.Nodes, told.Nodes...)
+		all.Partial = all.Partial || told.Partial
 	}
 	all.Nodes = joined(all.Nodes, Node.least)
 	return all, nil
@@ -111,8 +106,8 @@ func pagesOf(ask Ask, page func(Ask) (Told, error)) (all Told, _ error) {
 		if err != nil {
 			return Told{}, err
 		}
-		if ask.After == "" || told.Also < all.Also { // each page may come from another node of a region
-			all.Also = told.Also
+		if told.Also != len(ask.Also) {
+			return Told{}, fmt.Errorf("the answer covers %d of %d further spaces: %w", told.Also, len(ask.Also), protocol.ErrUnexpected)
 		}
 		all.Nodes, all.Partial = append(all.Nodes, told.Nodes...), all.Partial || told.Partial
 		if !told.More {

@@ -12,7 +12,6 @@ import (
 // Edge is what a core node keeps of one edge.
 type Edge struct {
 	Heard  int64  `json:"heard"`         // in milliseconds since 1970
-	Old    bool   `json:"old,omitempty"` // its last report was that of a release without statements
 	Run    string `json:"run,omitempty"` // of its last [Note]
 	Number uint64 `json:"number,omitempty"`
 	// Sum names Statement, which is empty unless the last note has named it.
@@ -29,11 +28,8 @@ type Edge struct {
 // to be asked for its statement. After an error the edge has no statement.
 func (e *Edge) Hear(note []byte, here bool) (ask bool, err error) {
 	var n Note
-	if e.Old = len(note) == 0; !e.Old {
-		err = json.Unmarshal(note, &n)
-	}
-	if e.Old || err != nil {
-		*e = Edge{Heard: e.Heard, Old: e.Old}
+	if err := json.Unmarshal(note, &n); err != nil {
+		*e = Edge{Heard: e.Heard}
 		return false, err
 	}
 	if n.Run == e.Run && n.Number < e.Number { // overtaken on its way through another core node
@@ -62,7 +58,7 @@ func (e *Edge) Hear(note []byte, here bool) (ask bool, err error) {
 
 // Same reports whether two records say the same about erasures.
 func (e *Edge) Same(o *Edge) bool {
-	return e.Old == o.Old && e.Run == o.Run && e.Sum == o.Sum && e.Attachment == o.Attachment
+	return e.Run == o.Run && e.Sum == o.Sum && e.Attachment == o.Attachment
 }
 
 const edgePrefix = "n/erased/"

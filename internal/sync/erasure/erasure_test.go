@@ -100,9 +100,10 @@ func TestEdgeCountsOnlyItsPresentStatement(t *testing.T) {
 	note.Attachment = 7
 	step("a report after it", NoCopy, false, note)
 	step("another statement", NotHeard, true, Note{Run: "restored", Sum: 1})
-	_, err := e.Hear(nil, true)
-	must(t, err)
-	step("an earlier release", TooOld, false)
+	if _, err := e.Hear(nil, true); err == nil {
+		t.Error("a report without a note is taken")
+	}
+	step("a report without a note", NotHeard, false)
 }
 
 func TestTheLaterReportOfAnEdgeCounts(t *testing.T) {

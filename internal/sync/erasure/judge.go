@@ -120,7 +120,7 @@ func (j *Judge) Grants(rights Rights) bool {
 // Edge returns n with what the record of an edge says. It reports false if the erasures do not concern the edge. An edge
 // without the grant may have had it earlier, so only its statement rules out a copy. A core node makes no statements.
 func (j *Judge) Edge(n Node, e *Edge, rights Rights) (all Node, concerned bool, _ error) {
-	n.Old, n.Run, n.Number, n.Stated = e.Old && !n.Core, e.Run, e.Number, e.Heard
+	n.Run, n.Number, n.Stated = e.Run, e.Number, e.Heard
 	var s Statement
 	if json.Unmarshal(e.Statement, &s) != nil { // there is none
 		return n, n.Heard != 0 || j.Grants(rights), nil

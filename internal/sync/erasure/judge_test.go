@@ -182,7 +182,7 @@ func TestEachSpaceIsAskedAbout(t *testing.T) {
 	for i := range 20_000 {
 		requests = append(requests, SpaceRef{fmt.Sprintf("store-%05d", i), Ref{ID: "core-1~k3x9a0qz.1", Parts: math.MaxUint64}})
 	}
-	for name, knowsAlso := range map[string]bool{"today": true, "0.6.0": false} {
+	for name, knowsAlso := range map[string]bool{"all spaces": true, "only the first": false} {
 		asked, messages := map[string]int{}, 0
 		told, err := Pages(AskAbout(annsLabel, requests), inTurn, func(ask Ask) (Told, error) {
 			messages++
@@ -199,8 +199,14 @@ func TestEachSpaceIsAskedAbout(t *testing.T) {
 			done := session.BoolNumber(!slices.Contains(ask.Spaces(), "store-19999"))
 			return Told{Nodes: []Node{{Name: "edge", Finished: done}}, Also: len(ask.Also)}, err
 		})
+		if !knowsAlso {
+			if err == nil {
+				t.Errorf("%s: an answer that leaves spaces out is taken", name)
+			}
+			continue
+		}
 		must(t, err)
-		if len(asked) != len(requests) || !slices.Equal(told.Nodes, []Node{{Name: "edge"}}) || knowsAlso && messages > 4 {
+		if len(asked) != len(requests) || !slices.Equal(told.Nodes, []Node{{Name: "edge"}}) || messages > 4 {
 			t.Errorf("%s: %d spaces in %d messages give %+v", name, len(asked), messages, told.Nodes)
 		}
 	}

@@ -43,12 +43,12 @@ type Node struct {
 	Region    string `json:"region,omitempty"`
 	Finished  uint64 `json:"finished,omitempty"` // a bit for each erasure of the [Ask]
 	NoCopy    bool   `json:"no_copy,omitempty"`
-	Old       bool   `json:"old,omitempty"`
+	Old       bool   `json:"old,omitempty"` // the core refuses the node because of its release
 	Revoked   bool   `json:"revoked,omitempty"`
 	Connected bool   `json:"connected,omitempty"`
 	Heard     int64  `json:"heard,omitempty"`
 
-	// Of an edge: which report Finished, NoCopy and Old rest on, and when it came.
+	// Of an edge: which report Finished and NoCopy rest on, and when it came.
 	Run    string `json:"run,omitempty"`
 	Number uint64 `json:"number,omitempty"`
 	Stated int64  `json:"stated,omitempty"`
@@ -82,7 +82,10 @@ func (n Node) merge(o Node) Node {
 	} else if order == 0 { // only one of them may have all pieces, or know of a later attach
 		n.Finished, n.NoCopy = n.Finished|o.Finished, n.NoCopy && o.NoCopy
 	}
-	n.Revoked, n.Connected, n.Heard = n.Revoked || o.Revoked, n.Connected || o.Connected, max(n.Heard, o.Heard)
+	n.Revoked = n.Revoked || o.Revoked
+	n.Connected = n.Connected || o.Connected
+	n.Old = (n.Old || o.Old) && !n.Connected
+	n.Heard = max(n.Heard, o.Heard)
 	return n
 }
 
@@ -123,7 +126,7 @@ type Told struct {
 	More  bool   `json:"more,omitempty"`
 	// Partial says that the region has nodes whose names are not known.
 	Partial bool `json:"partial,omitempty"`
-	// Also is how many spaces of [Ask.Also] the answer covers: all, or none.
+	// Also is how many spaces of [Ask.Also] the answer covers. The asker refuses an answer that leaves any out.
 	Also int `json:"also,omitempty"`
 }
 

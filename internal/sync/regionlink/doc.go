@@ -28,7 +28,7 @@
 // out, and compares them like those that were listed. It finds the same forks and the same missing ops.
 //
 // If the sender confirms an offer without a choice, the receiver lists all feeds of the space. A sender does that if it
-// has none of the checkpoints, or if it is of release 0.3.0 and ignores offers.
+// has none of the checkpoints.
 //
 // # Forks
 //

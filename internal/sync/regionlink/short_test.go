@@ -97,7 +97,7 @@ type wire struct {
 	placed *region.Map
 	eu, us *Node
 	steps  []func()
-	old    bool // "eu" does not see the fields that release 0.3.0 lacks
+	old    bool // "eu" does not see the offers, and so gets the full list
 	bytes  int  // of both directions, without frames
 	heads  int
 	sent   []protocol.FeedSeq // the ends of the frames
@@ -196,7 +196,7 @@ func (w *wire) findings() findings {
 	return f
 }
 
-// The sender concludes the same from a short list as from the full one, which a sender of release 0.3.0 gets.
+// The sender concludes the same from a short list as from the full one.
 func TestShortListSaysWhatTheFullOneSays(t *testing.T) {
 	t.Parallel()
 	const euCore, usCore = "eu-1~aaaaaaaa", "us-1~aaaaaaaa"

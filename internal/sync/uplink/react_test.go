@@ -3,14 +3,12 @@ package uplink
 import (
 	"errors"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
-	"github.com/causeway-sync/causeway/internal/sync/refill"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
@@ -34,26 +32,6 @@ func (o *operator) Touch([]protocol.Feed)    {}
 
 func (o *operator) Rewrite(r origins.Rewrite, _ func(origins.Reissued, error)) {
 	o.reissued = append(o.reissued, r.At)
-}
-
-// TestSpacesLeftOut: only who lacks something by it is told that spaces did not fit into an attach.
-func TestSpacesLeftOut(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		cfg  Config
-		want string
-	}{
-		{Config{}, "2 spaces do not fit into an attach to a core node before 0.7.0, the first is shop-1"},
-		{Config{Machine: protocol.EdgeConfig{Everything: true}, Refill: new(refill.Refill)}, ""},
-	} {
-		o := &operator{}
-		u := &Uplink{host: o, cfg: c.cfg, state: stateRunning, alerts: alerts{host: o}, Peers: refill.NewRunner(o, c.cfg.Refill, nil),
-			facts: []protocol.Fact{protocol.SpacesLeftOut{Spaces: []string{"shop-1", "shop-2"}}}}
-		u.react()
-		if told := strings.Join(o.told, "\n"); (c.want == "") != (told == "") || !strings.Contains(told, c.want) {
-			t.Errorf("told %q, want %q", told, c.want)
-		}
-	}
 }
 
 // TestHeldUpDuringAWrite: what is to be made again later is not forgotten when its time

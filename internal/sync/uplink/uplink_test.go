@@ -267,7 +267,7 @@ func startUplink(s *fixture.Host, cfg Config) *Uplink {
 // grant answers the last attach, as a single core node that holds these spaces.
 func grant(s *fixture.Host, u *Uplink, spaces ...protocol.SpaceState) {
 	s.T.Helper()
-	u.Input(protocol.Received{Message: protocol.Attached{Request: s.Attach.Request, Attachment: 1, Store: "core-1",
+	u.Input(protocol.Received{Message: protocol.Attached{Part: protocol.Part{N: 1}, Request: s.Attach.Request, Attachment: 1, Store: "core-1",
 		Incarnation: "a", Stores: 1, StoresRequired: 1, Partitions: 1, Quiet: time.Hour, Spaces: spaces}})
 	if u.AttachedTo() == "" {
 		s.T.Fatal("the edge is not attached")

@@ -110,7 +110,7 @@ var troubles = [...]string{
 	"attachment_lost", "clone_suspected", "equivocation", "fenced", "forked", "fork_refused", "frame_dropped",
 	"frame_refused",
 	"gap_found", "message_dropped", "message_refused", "messages_missing", "op_lost", "ops_reissued", "origin_renewed",
-	"record_damaged", "regressed", "spaces_left_out", "store_replaced",
+	"record_damaged", "regressed", "store_replaced",
 }
 
 // forks clones an edge or restores an old copy of it, often during a partition, and sends writes to that edge.

@@ -11,13 +11,14 @@ const FILTERS = {
   attached_to: "core node",
   search: "name or site",
 };
-const WORDS = { stalled: "not syncing", away: "cut off", unknown: "not known" }; // for conditions
+const WORDS = { too_old: "too old", stalled: "not syncing", away: "cut off", unknown: "not known" }; // for conditions
 const MEANS = {
+  too_old: "These edges run a release that the core refuses. They keep what is written there, and send it after their upgrade.",
   stalled: "These edges reach the core, but do not sync. Their degraded modes say why.",
   away: "These edges are cut off, switched off, or use another region. They keep what is written there, and send it later.",
   behind: "These edges lack something that the core has, and may answer from old data. Their links may be too slow for their spaces.",
   lagging: "These edges are attached, but have writes that have waited for the core for a minute or more.",
-  unknown: "These edges are silent, or they or their core nodes run a release that cannot tell whether they are in sync.",
+  unknown: "These edges or their core nodes are silent, so it is not known whether they are in sync.",
 };
 
 const number = (n) => n.toLocaleString("en");

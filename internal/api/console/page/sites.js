@@ -11,7 +11,7 @@ const [WIDTH, HEIGHT] = [72, 20]; // of such a line, in pixels
 const MANY = 8; // edges from which on they can be filtered
 const MOST_CHIPS = 20; // in one box, before a click
 const HEAD = ["edge", "link", "not at the core yet", "lag", "clock", "version"];
-const TROUBLES = { away: "cut off", stalled: "not syncing", unknown: "not known" }; // by the state that the core gives
+const TROUBLES = { away: "cut off", too_old: "too old", stalled: "not syncing", unknown: "not known" }; // by the state that the core gives
 const troubleOf = ({ up, state }) => up === false && (TROUBLES[state] ?? TROUBLES.away);
 const NO_QUORUM = "The core has no quorum. Edges go on, and keep what is written there.";
 const byName = (a, b) => a.node.localeCompare(b.node, "en", { numeric: true });

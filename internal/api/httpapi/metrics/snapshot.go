@@ -186,7 +186,7 @@ func (out sink) edges(edges []service.EdgeStatus, core *service.CoreStatus) {
 			heard(age(&at), name)
 		}
 	}
-	state := out.gauge("causeway_edge_state", "State of an edge: connected, stalled, away or unknown; always 1.", "node", "state")
+	state := out.gauge("causeway_edge_state", "State of an edge: connected, too_old, stalled, away or unknown; always 1.", "node", "state")
 	contact := out.gauge("causeway_edge_last_contact_seconds", "Time since any core node of the region heard from an edge.", "node")
 	backlog := out.gauge("causeway_edge_backlog_ops", "Ops that the core still needs from an edge, whoever wrote them. Absent if not known.", "node")
 	files := out.gauge("causeway_edge_unsent_files", "Files stored at an edge that too few core nodes hold. Absent if not known.", "node")

@@ -65,7 +65,7 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"until":      {"string", "only sessions that did not change after this time"},
 	"pending":    {"boolean", "only sessions of which something written here is not known to be at the core"},
 
-	"condition":   {"string", "only edges in this condition: stalled, away, behind, lagging, degraded, unknown or well"},
+	"condition":   {"string", "only edges in this condition: too_old, stalled, away, behind, lagging, degraded, unknown or well"},
 	"release":     {"string", "only edges that run this version"},
 	"model":       {"string", "only edges at which this model answers, as the counts name it"},
 	"degraded":    {"string", "only edges in this degraded mode"},
