@@ -77,11 +77,6 @@ stream_age: 30d
 # that write at once. The same at all core nodes. See docs/operate/sizing.md, "Many edges".
 pack_frames: false
 
-# Whether versions that name many origins are shortened: short, long or auto. Nodes of
-# release 0.1.0 refuse short ones, so auto is long in a store that was upgraded from it.
-# The same at all core nodes. See docs/reference/sessions.md, "Versions".
-versions: auto
-
 # Whether the node keeps the records that make a search fast. With off a search still works,
 # but reads the messages themselves. See docs/develop/search.md.
 search: "on"
@@ -96,11 +91,6 @@ retention: 0s
 # Whether retention also frees replaced values: always, never or auto. With auto it does,
 # unless an earlier release ran on this store with retention. The same at all core nodes.
 free_replaced: auto
-
-# How sessions are cleared: auto or legacy. With auto they are cleared in place once all
-# nodes have release 0.5.0 or later. With legacy at any core node, the cluster clears as
-# 0.4.0 does, so that you can go back. See docs/operate/upgrade.md.
-clearing: auto
 
 # Idle time after which sessions expire that are opened at this node without a ttl
 # of their own. 0s: they never do.

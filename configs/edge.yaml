@@ -83,10 +83,6 @@ history: 0s
 # See docs/operate/edges.md.
 file_cache: 0
 
-# Whether versions that name many origins are shortened: short, long or auto. It counts only
-# without a core; else the core decides. See docs/reference/sessions.md, "Versions".
-versions: auto
-
 # Whether the node keeps the records that make a search fast. With off a search still works,
 # but reads the messages themselves. See docs/develop/search.md.
 search: "on"

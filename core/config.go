@@ -14,7 +14,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/membership"
 	"github.com/causeway-sync/causeway/internal/front"
-	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/compaction"
@@ -78,9 +77,6 @@ type Config struct {
 	PackFrames bool `yaml:"pack_frames" help:"combine small batches of writes from many edges into one stream message"`
 	// Sync has further keys that reach sync. In a file they stand beside the others. Keys of edges have no effect here.
 	Sync syncconfig.Keys `yaml:",inline" role:"core"`
-	// Versions is "short", "long" or "auto": whether versions that name many origins are shortened. Nodes of release
-	// 0.1.0 refuse short ones, so "auto" shortens only if that release has never written to this store.
-	Versions string `yaml:"versions" arg:"auto|short|long" help:"format of session versions with many writers; auto is short unless the store was upgraded"`
 	// Search is "on" or "off": whether the node keeps search records. Without them a search reads the messages themselves.
 	Search string `yaml:"search" arg:"on|off" help:"keep an index that makes searches fast; off saves its disk space"`
 	// Retention is how long a session is kept after it expired: then it is forgotten,
@@ -143,7 +139,7 @@ func DefaultConfig() Config {
 	return Config{
 		Node: "core-1", ClusterName: "causeway", Data: "data/core-1",
 		API: "127.0.0.1:7001", NATS: "127.0.0.1:7201", Cluster: "127.0.0.1:7301",
-		Versions: node.AutoVersions, Search: searcher.On, Partitions: 4, StreamBytes: 16 << 30, StreamAge: config.Duration(30 * 24 * time.Hour),
+		Search: searcher.On, Partitions: 4, StreamBytes: 16 << 30, StreamAge: config.Duration(30 * 24 * time.Hour),
 		CoreTimeout: config.Duration(2 * time.Second), Reserve: 256 << 20,
 		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: authn.DefaultConfig(), Redis: front.DefaultRedisConfig(), Limits: admission.DefaultLimitsConfig(),
 		Clock: clock.DefaultConfig(), Log: "info", Sync: syncconfig.Default(), Privacy: compaction.DefaultConfig(),
@@ -173,7 +169,7 @@ func (c Config) Validate() error {
 	if c.Data == "" {
 		errs = append(errs, bad("data", `""`, "a directory"))
 	}
-	errs = append(errs, c.checkSize(), c.checkWebSocket(), node.CheckVersions(c.Versions), searcher.CheckSetting(c.Search))
+	errs = append(errs, c.checkSize(), c.checkWebSocket(), searcher.CheckSetting(c.Search))
 	for i, p := range c.Peers {
 		if _, _, err := net.SplitHostPort(p); err != nil {
 			errs = append(errs, bad(fmt.Sprintf("peers[%d]", i), fmt.Sprintf("%q", p), "HOST:PORT"))

@@ -74,12 +74,11 @@ func TestEdgesWithoutAReport(t *testing.T) {
 		t.Fatal(err)
 	}
 	f, _ := startCore(t, data, porttest.Address(t))
-	heard := map[string]bool{"unstarted": false, "refused": false, "old": true, "silent": true}
+	heard := map[string]bool{"unstarted": false, "refused": false, "silent": true}
 	for name := range heard {
 		f.join(t, name)
 	}
-	f.seen.Note(time.Now(), "refused", "old")
-	f.reports.NoteMute("old", true)
+	f.seen.Note(time.Now(), "refused")
 	f.seen.Note(time.Now().Add(-health.ReportKept-time.Hour), "silent")
 	ask, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+f.Addr()+"/metrics", nil)
 	if err != nil {

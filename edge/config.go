@@ -75,8 +75,6 @@ type Config struct {
 	History config.Duration `yaml:"history" help:"how long the edge keeps the messages of an idle session, which stay at the core; 0 keeps them forever"`
 	// Sync has further keys that reach sync. In a file they stand beside the others. Keys of core nodes have no effect here.
 	Sync syncconfig.Keys `yaml:",inline" role:"edge"`
-	// Versions is as at a core node, for an edge that has no core: "short", "long" or "auto".
-	Versions string `yaml:"versions" arg:"auto|short|long" help:"format of session versions with many writers; auto is short unless the store was upgraded"`
 	// Search is "on" or "off": whether the node keeps search records. Without them a search reads the messages themselves.
 	Search string `yaml:"search" arg:"on|off" help:"keep an index that makes searches fast; off saves its disk space"`
 	// Settings is the space from which the edge takes durability, session_ttl and limits, as versions of
@@ -154,7 +152,7 @@ type Duration = config.Duration
 func DefaultConfig() Config {
 	return Config{
 		Node: "edge-1", ClusterName: "causeway", Data: "data/edge-1",
-		API: "127.0.0.1:7101", Core: []string{"nats://127.0.0.1:7201"}, Spaces: []string{"default"}, Versions: node.AutoVersions, Search: searcher.On,
+		API: "127.0.0.1:7101", Core: []string{"nats://127.0.0.1:7201"}, Spaces: []string{"default"}, Search: searcher.On,
 		GuestIdle: config.Duration(10 * time.Minute),
 		Compress:  "auto", LinkTimeout: config.Duration(15 * time.Second), CoreTimeout: config.Duration(2 * time.Second), Reserve: 64 << 20,
 		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: authn.DefaultConfig(), Redis: front.DefaultRedisConfig(), Limits: admission.DefaultLimitsConfig(),
@@ -198,7 +196,7 @@ func (c Config) Validate() error {
 	if c.LinkTimeout != 0 { // else as soon as while something is sent
 		errs = append(errs, config.CheckRange("link_timeout", time.Duration(c.LinkTimeout), 5*time.Second, time.Hour))
 	}
-	errs = append(errs, node.CheckVersions(c.Versions), searcher.CheckSetting(c.Search))
+	errs = append(errs, searcher.CheckSetting(c.Search))
 	if c.History != 0 {
 		errs = append(errs, config.CheckRange("history", time.Duration(c.History), time.Second, protocol.MaxHistory))
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/author"
+	"github.com/causeway-sync/causeway/internal/session/oldclear"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
@@ -81,8 +82,8 @@ func (w *world) talkAndClear(n *node, clear bool) {
 		return // it is not here yet, or a record is damaged
 	}
 	if clear {
-		n.write(session.Command{Space: "default", Session: id, Do: session.ClearSession{}}, func(_ writes.Answer, err error) {
-			if err != nil {
+		n.spawn(func() {
+			if err := n.clearTheOldWay(id); err != nil {
 				return
 			}
 			var held vclock.Vector
@@ -103,6 +104,22 @@ func (w *world) talkAndClear(n *node, clear bool) {
 			w.clearing.said = append(w.clearing.said, saying{text, id, a.Ops[0].Dot})
 		}
 	})
+}
+
+// clearTheOldWay commits a clearing that begins the next session of the name. Only a [task] may call it.
+func (n *node) clearTheOldWay(id string) error {
+	cmd := session.Command{Space: "default", Session: id, Do: session.ClearSession{}}
+	host := writeHost{node: n, class: intake, to: topic{cmd.Space, id}, told: func(*writes.Answer) {}}
+	_, err := writes.Commit(host, true, func(tx session.Tx, rep *replica.Replica, now replica.Now) ([]writes.Answer, error) {
+		written, err := rep.WriteWith(oldclear.Run, tx, now, cmd)
+		a := writes.Answer{Written: written}
+		if err == nil {
+			err = a.Place(tx, cmd, rep.Origin())
+		}
+		host.Tried(tx, &cmd, &a, err)
+		return []writes.Answer{a}, err
+	})
+	return err
 }
 
 // clearedNow reads the newest session of the name.

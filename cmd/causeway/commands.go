@@ -21,7 +21,7 @@ func nodeFlagGroups() []flagGroup {
 		{"Link to the core", "core bandwidth compress link-timeout"},
 		{"Core cluster", "nats websocket cluster nodes peers partitions stream-bytes stream-age pack-frames"},
 		{"Discovery", "gossip join gossip-key advertise neighbours"},
-		{"Spaces and sessions", "spaces guest-idle durability core-timeout session-ttl versions clearing settings model-settings"},
+		{"Spaces and sessions", "spaces guest-idle durability core-timeout session-ttl settings model-settings"},
 		{"Storage", "reserve history file-cache retention free-replaced erase-within search"},
 		{"Security", "tls. tokens. store-key root-key audit insecure"},
 		{"Vault", "vault."},

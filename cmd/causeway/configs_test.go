@@ -1,9 +1,12 @@
 package main
 
 import (
+	"errors"
 	"os"
 	"reflect"
 	"regexp"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/core"
@@ -18,6 +21,26 @@ func TestAnnotatedConfigs(t *testing.T) {
 	t.Parallel()
 	checkAnnotated(t, "../../configs/edge.yaml", edge.DefaultConfig())
 	checkAnnotated(t, "../../configs/core.yaml", core.DefaultConfig())
+}
+
+// A node takes the keys of 0.7.0 that have no effect any more, in its file and as flags. The help does not list them.
+func TestUnlistedKeys(t *testing.T) {
+	t.Parallel()
+	cfg, fs := core.DefaultConfig(), newFlags("core")
+	flags := config.Bind(fs, &cfg)
+	file := config.Parse("core.yaml", []byte("clearing: auto\nversions: auto\n"), &cfg)
+	if err := errors.Join(file, fs.Parse([]string{"--versions", "short"}), flags.Apply(&cfg), cfg.Validate()); err != nil {
+		t.Error(err)
+	}
+	if listed := flagNames(fs); slices.Contains(listed, "clearing") || slices.Contains(listed, "versions") {
+		t.Errorf("the help lists %v", listed)
+	}
+
+	ofEdge := edge.DefaultConfig()
+	err := errors.Join(config.Parse("edge.yaml", []byte("versions: long\n"), &ofEdge), ofEdge.Validate())
+	if err == nil || !strings.Contains(err.Error(), "remove the key") {
+		t.Errorf("an edge with versions: long gets %v", err)
+	}
 }
 
 func checkAnnotated[T interface{ Validate() error }](t *testing.T, path string, want T) {

@@ -19,8 +19,17 @@ func newFlags(name string) *flag.FlagSet {
 }
 
 func flagNames(fs *flag.FlagSet) (names []string) {
-	fs.VisitAll(func(f *flag.Flag) { names = append(names, f.Name) })
+	visitListed(fs, func(f *flag.Flag) { names = append(names, f.Name) })
 	return names
+}
+
+// visitListed visits the flags that the help lists: those with a usage text.
+func visitListed(fs *flag.FlagSet, visit func(*flag.Flag)) {
+	fs.VisitAll(func(f *flag.Flag) {
+		if f.Usage != "" {
+			visit(f)
+		}
+	})
 }
 
 // helpRequest is the error of [parseArgs] for --help. It ends the command, and tells the caller what the command takes.

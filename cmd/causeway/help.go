@@ -149,7 +149,7 @@ func groupFlags(fs *flag.FlagSet, groups []flagGroup) []flagSection {
 	for _, group := range groups {
 		section := flagSection{title: group.title}
 		for name := range strings.FieldsSeq(group.names) {
-			fs.VisitAll(func(f *flag.Flag) {
+			visitListed(fs, func(f *flag.Flag) {
 				if !grouped[f.Name] && (f.Name == name || strings.HasSuffix(name, ".") && strings.HasPrefix(f.Name, name)) {
 					grouped[f.Name] = true
 					section.flags = append(section.flags, describeFlag(f))
@@ -158,7 +158,7 @@ func groupFlags(fs *flag.FlagSet, groups []flagGroup) []flagSection {
 		}
 		sections = append(sections, section)
 	}
-	fs.VisitAll(func(f *flag.Flag) {
+	visitListed(fs, func(f *flag.Flag) {
 		if !grouped[f.Name] {
 			sections[0].flags = append(sections[0].flags, describeFlag(f))
 		}

@@ -25,10 +25,6 @@ func (n opsHolding) Report(ctx context.Context, st *service.Status) (stock servi
 	if err != nil {
 		return stock, err
 	}
-	wide, err := n.wide()
-	if err != nil {
-		return stock, err
-	}
 	st.Spaces = make([]service.SpaceStatus, 0, len(spaces))
 	for _, space := range spaces {
 		s, held, err := n.spaceStatus(ctx, space)
@@ -37,7 +33,7 @@ func (n opsHolding) Report(ctx context.Context, st *service.Status) (stock servi
 		}
 		if !service.Brief(ctx) {
 			s.Version = n.spaceVersion(space, held)
-			if err := cmp.Or(n.countOrigins(&s, held, wide), ctx.Err()); err != nil {
+			if err := cmp.Or(n.countOrigins(&s, held), ctx.Err()); err != nil {
 				return stock, err
 			}
 		}
@@ -45,7 +41,7 @@ func (n opsHolding) Report(ctx context.Context, st *service.Status) (stock servi
 		stock.Items += s.Ops
 		stock.Unsent += s.Backlog
 	}
-	return stock, n.reportOrigins(st.Spaces, wide)
+	return stock, n.reportOrigins(st.Spaces)
 }
 
 // Lacks implements [inventory.Holding].

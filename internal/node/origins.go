@@ -10,25 +10,15 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
-	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Each start of a node that writes adds an origin. Only checkpoints keep the origins out of versions and attaches, and a
-// cluster that was upgraded from the first release writes none until somebody says so. The status asks for them long
-// before a limit is reached.
-const (
-	// crowdedSpace is the number of origins in one space at which its version has about 4 KB, half of what
-	// many proxies take in a header.
-	crowdedSpace = 256
-	// crowdedNode is the number in all spaces together that fills a quarter of one message of an attach.
-	crowdedNode = protocol.MaxFeedsPerAttach / 4
-	// mostOrigins is about how many origins the checkpoints of a space can cover: 256 parts, which are at least half full.
-	mostOrigins = 600_000
-)
+// mostOrigins is about how many origins the checkpoints of a space can cover: 256 parts, which are at least half full. Each start of
+// a node that writes adds an origin.
+const mostOrigins = 600_000
 
-// lookAtAllSpaces has the sweep look for checkpoints also in spaces that do not change: checkpoints may just have been
-// switched on.
+// lookAtAllSpaces has the sweep look for checkpoints also in spaces that do not change: the last run may have ended before
+// it wrote them.
 func (n *Node) lookAtAllSpaces(ctx context.Context) {
 	spaces, err := n.storedSpaces()
 	if err != nil {
@@ -56,19 +46,19 @@ type census struct {
 	decide health.Census
 }
 
-// countOrigins renews the count of a space whose vector the status has read anyway. wide is [Node.wide].
-func (n *Node) countOrigins(s *service.SpaceStatus, held vclock.Vector, wide int) error {
+// countOrigins renews the count of a space whose vector the status has read anyway.
+func (n *Node) countOrigins(s *service.SpaceStatus, held vclock.Vector) error {
 	n.census.mu.Lock()
 	defer n.census.mu.Unlock()
 	space := health.SpaceOps{Space: s.Space, Ops: s.Ops}
 	if !n.census.decide.Outdated(space) {
 		return nil
 	}
-	return n.noteCount(space, held, wide)
+	return n.noteCount(space, held)
 }
 
 // noteCount keeps what a vector tells of the origins of its space. The caller holds n.census.mu.
-func (n *Node) noteCount(s health.SpaceOps, held vclock.Vector, wide int) error {
+func (n *Node) noteCount(s health.SpaceOps, held vclock.Vector) error {
 	count := health.Origins{All: held.Len()}
 	if count.All >= session.WideVersion {
 		count.Unsure = n.Behind(s.Space) // checkpoints may be on their way
@@ -80,13 +70,6 @@ func (n *Node) noteCount(s health.SpaceOps, held vclock.Vector, wide int) error 
 	err := n.ViewAround(func(r session.Reader) (damage, err error) {
 		known := session.CheckpointsOf(r, s.Space)
 		count.Exhausted, err = session.CheckpointsExhausted(known, held, n.clock.Now().Wall)
-		if err == nil && wide == 0 {
-			var short session.Version
-			short, err = known.Shorten("", held)
-			if short.Beyond.Len() >= session.WideVersion {
-				count.Uncovered = short.Beyond.Len()
-			}
-		}
 		count.Unsure = err != nil
 		return storeread.SplitDamage(err)
 	})
@@ -95,7 +78,7 @@ func (n *Node) noteCount(s health.SpaceOps, held vclock.Vector, wide int) error 
 }
 
 // recount counts the origins of some of the spaces that have changed. The caller holds n.census.mu.
-func (n *Node) recount(spaces []service.SpaceStatus, wide int) error {
+func (n *Node) recount(spaces []service.SpaceStatus) error {
 	var large []health.SpaceOps
 	for i := range spaces {
 		if s := &spaces[i]; s.Ops >= session.WideVersion { // each origin has an op
@@ -117,7 +100,7 @@ func (n *Node) recount(spaces []service.SpaceStatus, wide int) error {
 		if err != nil {
 			return err
 		}
-		if err := n.noteCount(s, held, wide); err != nil {
+		if err := n.noteCount(s, held); err != nil {
 			return err
 		}
 	}
@@ -125,33 +108,27 @@ func (n *Node) recount(spaces []service.SpaceStatus, wide int) error {
 }
 
 // reportOrigins marks the spaces that can get no further checkpoint, and keeps the degraded modes about origins.
-func (n *Node) reportOrigins(spaces []service.SpaceStatus, wide int) error {
+func (n *Node) reportOrigins(spaces []service.SpaceStatus) error {
 	n.census.mu.Lock()
 	defer n.census.mu.Unlock()
-	if err := n.recount(spaces, wide); err != nil {
+	if err := n.recount(spaces); err != nil {
 		return err
 	}
-	var widest, neediest string
+	var widest string
 	var exhausted []string
-	origins, uncovered, allUncovered := 0, 0, 0
+	origins := 0
 	for i := range spaces {
 		s := &spaces[i]
 		count := n.census.decide.Of(s.Space)
 		if count.All > origins {
 			widest, origins = s.Space, count.All
 		}
-		if count.Exhausted { // the advice of checkpoints_needed would not help
+		if count.Exhausted {
 			s.CheckpointsExhausted = true
 			exhausted = append(exhausted, s.Space)
-			continue
-		}
-		allUncovered += count.Uncovered
-		if count.Uncovered > uncovered {
-			neediest, uncovered = s.Space, count.Uncovered
 		}
 	}
 	n.noteWidest(widest, origins)
-	n.noteUncovered(neediest, uncovered, allUncovered)
 	n.noteExhausted(exhausted)
 	return nil
 }
@@ -160,17 +137,6 @@ func (n *Node) reportOrigins(spaces []service.SpaceStatus, wide int) error {
 func (n *Node) noteWidest(space string, origins int) {
 	n.modes.Note("origins_near_limit", health.Near(origins, mostOrigins),
 		"the space %s has %d origins, and checkpoints may cover no more than %d", space, origins, mostOrigins)
-}
-
-// noteUncovered keeps the degraded mode of a node whose spaces need checkpoints. space has the most origins without one.
-func (n *Node) noteUncovered(space string, most, all int) {
-	where := "the core nodes"
-	if n.role.Alone() {
-		where = "this node"
-	}
-	n.modes.Note("checkpoints_needed", most >= crowdedSpace || all >= crowdedNode,
-		"no checkpoint covers %d origins, %d of them in the space %s, so versions and attaches grow with each start of a node; "+
-			"when all nodes are upgraded, set `versions: short` at %s", all, most, space, where)
 }
 
 // noteExhausted keeps the degraded mode of a node with spaces that can get no further checkpoint.

@@ -113,9 +113,9 @@ type ExpireSession struct{}
 // EraseSession erases the session, even if it has expired. In a forgotten session it deletes the late ops.
 type EraseSession struct {
 	Forget  bool   // no client asked for it: the session had been over for a long time
-	Cleared bool   // see [Erase]; for [ClearSession]
+	Cleared bool   // see [Erase]
 	Earlier bool   // without Forget: erase all earlier sessions of the name too
-	Request uint64 // see [Erase]; for [ClearSession]
+	Request uint64 // see [Erase]
 }
 
 // ClearLate deletes the late ops of a forgotten session that are here. Ops that
@@ -153,7 +153,7 @@ func IdempotencyKeys(cmd *Command) []string {
 }
 
 // ClearSession removes the messages, context, texts and tool calls that this node has, and resets the state. Concurrent writes
-// stay. While older nodes take part, it begins the next session of the name instead; see [CarryLate].
+// stay.
 type ClearSession struct{}
 
 // CarryLate moves one batch of this node's late writes from a cleared session into the newest session of its name.

@@ -29,7 +29,7 @@ func TestOnlyLabelsThatASessionNeverHadAreAdded(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			a, b, _ := enginetest.InPlace(t)
+			a, b, _ := enginetest.Indexed(t)
 			for _, do := range test.before {
 				a.Do("s", do)
 			}

@@ -198,7 +198,7 @@ type Erase struct {
 	// session; see [Late].
 	Forget bool
 	// Cleared says, with Forget, that a client cleared the session. The next session of the name continues it and gets its late ops; see [CarryLate].
-	// Without Forget it says that the erasure has come over a clearing, and goes on over further ones; see erase/legacy_cleared.go.
+	// Without Forget it says that the erasure has come over a clearing, and goes on over further ones; see erase/continued.go.
 	Cleared bool
 	// More says that the session has more origins than one op can list: the next op of the
 	// feed is an erasure too, and lists others. Until the last one, nothing counts as late.

@@ -97,6 +97,7 @@ func TestOpeningTellsItsCurrentLabels(t *testing.T) {
 func TestChangedLabelsGoOn(t *testing.T) {
 	t.Parallel()
 	a, b, _ := enginetest.Indexed(t)
+	enginetest.ClearTheOldWay(a)
 	a.Do("s", session.OpenSession{Labels: map[string]string{"guest": "7"}})
 	w := a.Do("s", session.PatchLabels{Set: enginetest.User("ann"), Remove: []string{"guest"}})
 	if c := session.ChangeOf(&w.Ops[0]); c.Type != "labels" || string(c.Labels) != `{"guest":null,"user":"ann"}` {
@@ -117,6 +118,7 @@ func TestChangedLabelsGoOn(t *testing.T) {
 func TestTooManyLabels(t *testing.T) {
 	t.Parallel()
 	a, b, _ := enginetest.Indexed(t)
+	enginetest.ClearTheOldWay(b)
 	a.Do("s", session.OpenSession{})
 	enginetest.SyncAll(a, b)
 	for _, r := range []*enginetest.Replica{a, b} {
@@ -139,6 +141,7 @@ func TestLateLabelsLeaveNewerOnesAlone(t *testing.T) {
 	t.Parallel()
 	for _, last := range []uint64{1, 2} {
 		a, b, _ := enginetest.Indexed(t)
+		enginetest.ClearTheOldWay(a)
 		a.Do("s", session.OpenSession{})
 		enginetest.SyncAll(a, b)
 		b.Do("s", session.PatchLabels{Set: map[string]string{"user": "ann", "shop": "1"}})

@@ -94,7 +94,7 @@ func (p *peer) writeDrawn(t *rapid.T) {
 func TestClearingLeavesUnseenWritesAsTheyWere(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+		a, b := newOldPeer(t, "a~1"), newOldPeer(t, "b~1")
 		a.must("s", session.OpenSession{}, "")
 		b.pull(a, 100)
 		b.writeDrawn(t)
@@ -116,7 +116,7 @@ func TestClearingLeavesUnseenWritesAsTheyWere(t *testing.T) {
 // What a third site did to a late message goes with that message, and the redacted text is not written again.
 func TestCarriedMessagesKeepTheChangesOfOthers(t *testing.T) {
 	t.Parallel()
-	a, b, c := newPeer(t, "a~1"), newPeer(t, "b~1"), newPeer(t, "c~1")
+	a, b, c := newOldPeer(t, "a~1"), newOldPeer(t, "b~1"), newOldPeer(t, "c~1")
 	a.must("s", session.OpenSession{}, "")
 	b.pull(a, 100)
 	a.must("s", session.ClearSession{}, "")
@@ -142,7 +142,7 @@ func TestCarriedMessagesKeepTheChangesOfOthers(t *testing.T) {
 // The late writes need several batches, and the first try comes while the purge has found only some of them.
 func TestManyLateWritesAreCarriedWhole(t *testing.T) {
 	t.Parallel()
-	a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+	a, b := newOldPeer(t, "a~1"), newOldPeer(t, "b~1")
 	a.must("s", session.OpenSession{}, "")
 	b.pull(a, 100)
 	a.must("s", session.ClearSession{}, "")
@@ -173,7 +173,7 @@ func TestOutdatedLateValuesHoldUpNothing(t *testing.T) {
 	checkpoint := func(i int) session.Action {
 		return session.PatchContext{Patch: fmt.Appendf(nil, `{"langgraph":{"k":"%100000d"}}`, i)}
 	}
-	a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+	a, b := newOldPeer(t, "a~1"), newOldPeer(t, "b~1")
 	a.must("s", session.OpenSession{}, "")
 	b.pull(a, 100)
 	for i := range 2 * session.MaxBatchBytes / 100_000 {
@@ -196,7 +196,7 @@ func TestOutdatedLateValuesHoldUpNothing(t *testing.T) {
 // Two origins of one node, as after a restore, have not seen each other's values.
 func TestConcurrentLateValuesStayAConflict(t *testing.T) {
 	t.Parallel()
-	a, before, after := newPeer(t, "a~1"), newPeer(t, "b~1"), newPeer(t, "b~2")
+	a, before, after := newOldPeer(t, "a~1"), newOldPeer(t, "b~1"), newOldPeer(t, "b~2")
 	a.must("s", session.OpenSession{}, "")
 	for i, p := range []*peer{before, after} {
 		p.pull(a, 100)

@@ -12,7 +12,16 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/author"
 	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/vclock"
 )
+
+// newOldPeer returns a peer whose clearings begin the next session of the name.
+func newOldPeer(t fataler, origin vclock.Origin) *peer {
+	t.Helper()
+	p := newPeer(t, origin)
+	p.old = true
+	return p
+}
 
 // newest gives the session that a name stands for.
 func (p *peer) newest(name string) (id string) {
@@ -67,7 +76,7 @@ func (p *peer) carry() {
 // retry of the one and the other has no effect.
 func TestClear(t *testing.T) {
 	t.Parallel()
-	a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+	a, b := newOldPeer(t, "a~1"), newOldPeer(t, "b~1")
 	a.must("s", session.OpenSession{Order: session.Chat, Labels: map[string]string{"kind": "test"}}, "")
 	a.must("s", say("old"), "")
 	b.pull(a, 100)
@@ -112,7 +121,7 @@ func TestClear(t *testing.T) {
 // TestLateRetryOfAClearing: a retry that comes after a further clearing removes nothing, at any node.
 func TestLateRetryOfAClearing(t *testing.T) {
 	t.Parallel()
-	a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+	a, b := newOldPeer(t, "a~1"), newOldPeer(t, "b~1")
 	a.must("s", session.OpenSession{}, "")
 	for _, key := range []string{"first", "second", "third"} {
 		a.must(a.newest("s"), session.ClearSession{}, key)
@@ -138,7 +147,7 @@ func TestUnusedExpiry(t *testing.T) {
 	set, del := session.PatchContext{Patch: []byte(`{"n":1}`)}, session.SetExpiry{In: 24 * time.Hour, IfUnused: true}
 	for want, meanwhile := range map[time.Duration][]session.Action{24 * time.Hour: nil, 0: {set}, time.Hour: {set, session.SetExpiry{In: time.Hour}}} {
 		for _, clears := range []bool{false, true} {
-			a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+			a, b := newOldPeer(t, "a~1"), newOldPeer(t, "b~1")
 			a.must("s", session.OpenSession{}, "")
 			b.pull(a, 100)
 			if clears {
@@ -172,7 +181,7 @@ func TestLateDeadline(t *testing.T) {
 		next       session.Action
 		late, want session.SetExpiry
 	}{{nil, hour, hour}, {day, hour, day}, {hour, day, day}, {day, never, never}, {never, hour, never}, {say("in use"), hour, never}} {
-		a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+		a, b := newOldPeer(t, "a~1"), newOldPeer(t, "b~1")
 		now := a.must("s", session.OpenSession{}, "").Ops[0].Made().Time()
 		b.pull(a, 100)
 		if a.must("s", session.ClearSession{}, ""); c.next != nil {
@@ -195,7 +204,7 @@ func TestLateDeadline(t *testing.T) {
 // TestConcurrentClearingsAreOneChange: a follower that heard of the second one would drop the messages of the next session.
 func TestConcurrentClearingsAreOneChange(t *testing.T) {
 	t.Parallel()
-	a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+	a, b := newOldPeer(t, "a~1"), newOldPeer(t, "b~1")
 	a.must("s", session.OpenSession{}, "")
 	b.pull(a, 100)
 	if x, y := a.must("s", session.ClearSession{}, "a").Ops[0], b.must("s", session.ClearSession{}, "b").Ops[0]; !session.IsRepeat(&x, &y) {
@@ -206,7 +215,7 @@ func TestConcurrentClearingsAreOneChange(t *testing.T) {
 // TestClearThenExpire: the session that goes on has expired before others bring what they wrote.
 func TestClearThenExpire(t *testing.T) {
 	t.Parallel()
-	a, b := newPeer(t, "a~1"), newPeer(t, "b~1")
+	a, b := newOldPeer(t, "a~1"), newOldPeer(t, "b~1")
 	a.must("s", session.OpenSession{}, "")
 	b.pull(a, 100)
 	a.must("s", session.ClearSession{}, "")
@@ -227,7 +236,7 @@ func TestClearThenExpire(t *testing.T) {
 func TestClearsConverge(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		peers := []*peer{newPeer(t, "a~1"), newPeer(t, "b~1"), newPeer(t, "c~1")}
+		peers := []*peer{newOldPeer(t, "a~1"), newOldPeer(t, "b~1"), newOldPeer(t, "c~1")}
 		peers[0].must("s", session.OpenSession{}, "")
 		peers[1].pull(peers[0], 10)
 		peers[2].pull(peers[0], 10)
@@ -287,7 +296,7 @@ func TestClearsConverge(t *testing.T) {
 // TestClearRefused: what is not there cannot be cleared.
 func TestClearRefused(t *testing.T) {
 	t.Parallel()
-	p := newPeer(t, "a~1")
+	p := newOldPeer(t, "a~1")
 	if _, err := p.do("s", session.ClearSession{}, ""); !errors.Is(err, session.ErrNoSession) {
 		t.Errorf("without a session: %v", err)
 	}

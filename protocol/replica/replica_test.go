@@ -9,6 +9,8 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/author"
+	"github.com/causeway-sync/causeway/internal/session/oldclear"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/protocol"
@@ -24,6 +26,7 @@ type peer struct {
 	disk *memstore.Mem
 	r    *replica.Replica
 	wall uint64
+	old  bool // it clears as [oldclear.Run] does
 }
 
 type fataler interface {
@@ -59,9 +62,13 @@ func (p *peer) now() replica.Now { return replica.Now{Wall: p.wall} }
 
 func (p *peer) do(id string, action session.Action, key string) (session.Written, error) {
 	p.wall++
+	run := author.Run
+	if p.old {
+		run = oldclear.Run
+	}
 	var w session.Written
 	err := p.update(func(tx session.Tx) (err error) {
-		w, err = p.r.Write(tx, p.now(), session.Command{Space: space, Session: id, Key: key, Do: action})
+		w, err = p.r.WriteWith(run, tx, p.now(), session.Command{Space: space, Session: id, Key: key, Do: action})
 		return err
 	})
 	return w, err

@@ -122,6 +122,11 @@ func (r *Replica) Settle(tx session.Reader) error {
 // Write turns a command into ops of the replica's own feed and applies them.
 // It returns what [author.Run] refused, with nothing written.
 func (r *Replica) Write(tx session.Tx, now Now, cmd session.Command) (session.Written, error) {
+	return r.WriteWith(author.Run, tx, now, cmd)
+}
+
+// WriteWith is [Replica.Write] with another author. Tests and the simulator write the ops of earlier releases with it.
+func (r *Replica) WriteWith(run author.Func, tx session.Tx, now Now, cmd session.Command) (session.Written, error) {
 	if err := r.Settle(tx); err != nil {
 		return session.Written{}, err
 	}
@@ -130,7 +135,7 @@ func (r *Replica) Write(tx session.Tx, now Now, cmd session.Command) (session.Wr
 		return session.Written{}, err
 	}
 	a.encoded = r.buffer[:0]
-	written, err := author.Run(tx, build.Env{
+	written, err := run(tx, build.Env{
 		Next: func() vclock.Dot { return vclock.Dot{Origin: r.origin, Seq: a.head.Seq + 1} },
 		Stamp: func(after clocksync.Stamp) (clocksync.Stamp, error) {
 			return r.clock.After(after, now.Wall, now.Trust)

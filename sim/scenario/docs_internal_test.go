@@ -78,8 +78,8 @@ func splice(t *testing.T, text, table string) string {
 var facts = [...]struct{ names, noticed string }{
 	{"unreachable no_responders",
 		"a client asked a node that was down; nobody served the stream"},
-	{"attach_granted attach_denied attach_failed attachment_lost node_attached node_gone core_cut_off in_place",
-		"attachments of nodes to a core node; that core node reaches no majority, or changes its way of clearing"},
+	{"attach_granted attach_denied attach_failed attachment_lost node_attached node_gone core_cut_off",
+		"attachments of nodes to a core node; that core node reaches no majority"},
 	{"publish_unsettled resending ignored gap_found upheld store_replaced",
 		"outcome of a frame unknown; sent again; a message of no use; a missing frame; most core stores agree " +
 			"with the node where a fork seemed to be; a core store began anew"},

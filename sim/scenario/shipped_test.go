@@ -127,11 +127,6 @@ func foundPlans(t *testing.T) []foundPlan {
 			t.Fatal(err)
 		}
 		list = append(list, found)
-		if found.plan.Mixed == 0 { // most of these plans were found with legacy clearing, and depend on its timing
-			legacy := *found.plan
-			legacy.LegacyClearing, legacy.Faults = true, slices.Clone(legacy.Faults)
-			list = append(list, foundPlan{found.file + "/legacy", found.seed, &legacy})
-		}
 	}
 	return list
 }

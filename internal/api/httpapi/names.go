@@ -39,7 +39,7 @@ func called(r *http.Request) string {
 	return name
 }
 
-// serveByName serves a request. A read is served again if its session was cleared in the legacy way since the name was looked up.
+// serveByName serves a request. A read is served again if a next session has continued its session since the name was looked up.
 func (a *api) serveByName(w http.ResponseWriter, r *http.Request, rt *route.Route, name string) error {
 	for {
 		located, err := r.PathValue("session"), rt.Serve(w, r)

@@ -270,7 +270,6 @@ func stateRefusals() []badInput {
 		{"message to an ended session", 409, "session_ended", again("ended")},
 		{"edit of a redacted message", 409, "message_redacted",
 			on("PATCH", at("s-1", "messages/m-2"), `{"content":1}`)},
-		{"compaction while older nodes take part", 409, "upgrade_pending", post("compact", `{"replaces":["m-1"],"messages":[]}`)},
 		{"counter where text is", 409, "wrong_kind", post("context/ops", `{"ops":[{"op":"add","path":"/name","by":1}]}`)},
 		{"counter past 64 bits", 409, "counter_overflow",
 			post("context/ops", `{"ops":[{"op":"add","path":"/full","by":1}]}`)},

@@ -116,7 +116,6 @@ func (f *fixture) open(models http.Handler, tokens int) *fixture {
 	}, modelserver.Options{FirstProbe: time.Hour})
 	f.check(err)
 	t.Cleanup(pool.Close)
-	f.check(f.node.ClearInPlace())
 	f.options = httpapi.Options{Models: pool, Budget: limits.NewBudget(1), Pinned: func(string) bool { return f.pinned.Load() }}
 	f.start()
 	return f

@@ -24,7 +24,6 @@ type site struct {
 func newSite(t *testing.T, name string) *site {
 	s := &site{Peer: fixture.NewPeer(t, name), t: t}
 	s.WallTime = uint64(time.Now().UnixMilli())
-	s.MustUpdate(func(tx session.Tx) error { return session.SetRemovesInPlace(tx, true) })
 	return s
 }
 

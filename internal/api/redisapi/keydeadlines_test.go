@@ -7,17 +7,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-func newInPlaceNode(t *testing.T) *listNode {
-	n := newListNode(t)
-	if err := n.mem.Update(func(tx session.Tx) error { return session.SetRemovesInPlace(tx, true) }); err != nil {
-		t.Fatal(err)
-	}
-	return n
-}
-
 func TestGetCostIgnoresDeletions(t *testing.T) {
 	t.Parallel()
-	n, rounds := newInPlaceNode(t), 0
+	n, rounds := newListNode(t), 0
 	measure := func(until int) [3]int {
 		for ; rounds < until; rounds++ {
 			n.cost("set k v", "del k")
@@ -40,7 +32,7 @@ func TestLockSparesAnEmptiedConversation(t *testing.T) {
 		"redacted": func(n *listNode) { n.write("ann", session.RedactMessage{ID: "m"}) },
 		"popped":   func(n *listNode) { n.do("lpop message_store:ann") },
 	} {
-		n := newInPlaceNode(t)
+		n := newListNode(t)
 		n.write("ann", session.OpenSession{})
 		n.write("ann", session.Append{Messages: []session.Draft{{ID: "m", Role: "user", Content: []byte(`"hello"`)}}})
 		empty(n)

@@ -93,17 +93,16 @@ func TestKeysLeaveChatsAlone(t *testing.T) {
 func TestWriteAfterDelStays(t *testing.T) {
 	t.Parallel()
 	m, clock, connect := timed(t)
-	c, next := connect("all"), session.SessionOf("ann", 1)
+	c := connect("all")
 	c.expect("RPUSH message_store:ann x", ":1", "DEL message_store:ann", ":1")
-	m.wantExpiry(t, next, 24*time.Hour)
-	m.byAPI(t, next, hello)
+	m.wantExpiry(t, "ann", 24*time.Hour)
+	m.byAPI(t, "ann", hello)
 	clock.pass(25 * time.Hour)
 	c.expect("LLEN message_store:ann", ":1", "TTL message_store:ann", ":-1")
 
-	rate := session.SessionOf("rate", 1)
 	c.expect("INCR rate", ":1", "EXPIRE rate 60", ":1", "DEL rate", ":1")
-	m.byAPI(t, rate, session.PatchContext{Patch: []byte(`{"n":1}`)}) // as a late write of another site is carried over
-	m.wantExpiry(t, rate, 24*time.Hour)
+	m.byAPI(t, "rate", session.PatchContext{Patch: encode(map[string]any{root: map[string]any{"late": 1}})}) // as a concurrent write to a key
+	m.wantExpiry(t, "rate", 24*time.Hour)
 }
 
 func TestKeysLeaveClaimsAlone(t *testing.T) {

@@ -70,23 +70,3 @@ func TestReportsAfterAFailedTry(t *testing.T) {
 		t.Errorf("written down is %v, %v, want the report of till-7", again.heard, err)
 	}
 }
-
-func TestEdgeWithoutReportsIsOlder(t *testing.T) {
-	t.Parallel()
-	r, err := Open(Config{Node: "core-1", Store: runStore(t)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	r.NoteMute("till-6", false)
-	r.NoteMute("till-7", true)
-	if got := r.Older(); got != "till-7" {
-		t.Errorf("the older edge is %q, want till-7", got)
-	}
-	data, err := protocol.AppendMessage(nil, protocol.NodeReport{Node: "till-7", Core: "core-2", Removes: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if r.take(protocol.ReportSubject("till-7"), "", data); r.Older() != "" {
-		t.Error("the edge counts as older after its upgrade")
-	}
-}

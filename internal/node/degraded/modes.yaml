@@ -44,12 +44,6 @@ name_shared:
     Two running nodes have the same name, for example after a directory was copied. Sync is slow, but nothing is lost.
   do: >-
     When one of them has no backlog, give it another `node` and an empty `data`.
-checkpoints_needed:
-  means: >-
-    256 origins of a space, or 1,024 in all, are not covered by a [checkpoint](sessions.md#versions), so versions grow with each
-    restart.
-  do: >-
-    When all nodes are upgraded, set `versions: short` at the core nodes. If that is set, check this edge's link.
 edges_near_limit:
   means: >-
     The region, or this core node, has three quarters of the [edges that it can serve](limits.md#the-size-of-a-fleet).
@@ -64,7 +58,7 @@ feeds_near_limit:
   means: >-
     The list of this node's spaces and origins takes three quarters of the 2,048 messages that an attach may have. The core refuses a longer list.
   do: >-
-    Set `versions: short` at the core nodes. If that is set, give this edge fewer spaces, or move spaces to another region.
+    Give this edge fewer spaces, or move spaces to another region.
 checkpoints_exhausted:
   means: >-
     A space can get no further [checkpoint](sessions.md#versions), because its last one has 256 parts. Its versions grow with each origin
@@ -80,12 +74,12 @@ neighbours_partial:
   means: >-
     The edge has more spaces or origins than it can list to its [neighbours](../operate/edges.md#neighbours). The excess syncs only through the core.
   do: >-
-    Use fewer spaces, or set `versions: short` at the core nodes.
+    Use fewer spaces.
 neighbours_off:
   means: >-
     The edge has 3,072 origins without a checkpoint, and has stopped using [neighbours](../operate/edges.md#neighbours).
   do: >-
-    Use fewer spaces, or set `versions: short` at the core nodes. Then restart the edge.
+    Use fewer spaces. Then restart the edge.
   more: |
     With neighbours, each space may keep 31 origins without a checkpoint, so an edge with many spaces can reach this limit.
 gossip_down:

@@ -245,7 +245,6 @@ func TestUploadKeepsItsDayWhenOtherWritesAreRemoved(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := openFiles(t)
-			f.commit(func(tx session.Tx, _ vclock.Vector) error { return session.SetRemovesInPlace(tx, true) })
 			f.push("from an old release", nil)
 			f.say("earlier")
 			f.redact("earlier")

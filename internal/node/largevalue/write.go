@@ -275,7 +275,6 @@ func filesOf(op *session.Op) iter.Seq[protocol.File] {
 func (w *Writer) Reset() {
 	clear(w.needed)
 	clear(w.unsettled)
-	clear(w.kept.cleared)
 }
 
 // Note takes the files of a command that was carried out in the commit.

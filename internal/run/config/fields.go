@@ -15,14 +15,15 @@ import (
 
 // fields are the keys of one struct.
 type fields struct {
-	names []string         // in the order of the struct
-	index map[string][]int // for [reflect.Value.FieldByIndex]
+	names    []string         // in the order of the struct
+	unlisted []string         // accepted, but not among the names
+	index    map[string][]int // for [reflect.Value.FieldByIndex]
 }
 
 // fieldsOf reads the yaml tags of a struct; a field without one has its name
 // in lower case, "-" hides it. The keys of a field with the option inline count
 // as keys of the struct itself. If that field has a role tag, keys with another
-// role tag are left out.
+// role tag are left out. A key with the tag help:"-" is accepted, but no list of keys has it.
 func fieldsOf(t reflect.Type) fields {
 	f := fields{index: map[string][]int{}}
 	f.add(t, nil, "")
@@ -41,6 +42,9 @@ func (f *fields) add(t reflect.Type, outer []int, role string) {
 			f.add(sf.Type, index, cmp.Or(own, role))
 		case f.index[name] != nil:
 			panic(fmt.Sprintf("config: %s declares the key %s a second time", t, name))
+		case sf.Tag.Get("help") == "-":
+			f.unlisted = append(f.unlisted, name)
+			f.index[name] = index
 		default:
 			f.names = append(f.names, name)
 			f.index[name] = index
@@ -170,7 +174,7 @@ type given struct{ path, text string }
 // into are shown as defaults and are not changed.
 //
 // A field's help tag describes the flag. Its arg tag says what a text or list holds, such as HOST:PORT; the usage text
-// starts with that type in backquotes.
+// starts with that type in backquotes. The flag of an unlisted key has no usage text.
 func Bind(fs *flag.FlagSet, into any) *Flags {
 	f := &Flags{}
 	f.bind(fs, "", reflect.ValueOf(into).Elem())
@@ -191,7 +195,7 @@ func (f *Flags) bind(fs *flag.FlagSet, path string, v reflect.Value) {
 			continue // a file says these better
 		}
 		usage := cmp.Or(sf.Tag.Get("help"), ruleOf(fv.Type()))
-		set := func(s string) error { f.given = append(f.given, given{at, s}); return nil }
+		set := f.setter(at)
 		flagName := FlagName(at)
 		if fv.Kind() == reflect.Bool {
 			fs.BoolFunc(flagName, usage, set)
@@ -199,6 +203,18 @@ func (f *Flags) bind(fs *flag.FlagSet, path string, v reflect.Value) {
 			fs.Func(flagName, "`"+cmp.Or(sf.Tag.Get("arg"), argOf(fv))+"` "+usage, set)
 		}
 		fs.Lookup(flagName).DefValue = showText(fv)
+	}
+	for _, name := range fields.unlisted {
+		at := joinPath(path, name)
+		fs.Func(FlagName(at), "", f.setter(at))
+	}
+}
+
+// setter returns the function that notes a value of the flag for a key.
+func (f *Flags) setter(path string) func(string) error {
+	return func(text string) error {
+		f.given = append(f.given, given{path, text})
+		return nil
 	}
 }
 

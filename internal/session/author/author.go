@@ -13,6 +13,9 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
+// Func is the type of [Run].
+type Func func(session.Tx, build.Env, session.Command) (session.Written, error)
+
 // Run carries out a client's command: it checks it against the session as
 // this replica sees it, makes the ops and hands them to env.Emit one by one,
 // each after the one before is applied. A refused command has written nothing:

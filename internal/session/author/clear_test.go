@@ -17,7 +17,7 @@ import (
 // No op of a large clearing removes more than one commit can hold, and a concurrent message stays.
 func TestLargeSessionIsClearedInSteps(t *testing.T) {
 	t.Parallel()
-	a, b, _ := enginetest.InPlace(t)
+	a, b, _ := enginetest.Indexed(t)
 	a.Do("s", session.OpenSession{})
 	b.PullAll(a)
 	b.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("stays")}})
@@ -44,7 +44,7 @@ func TestLargeSessionIsClearedInSteps(t *testing.T) {
 func TestRemovalByIDLeavesTheSameTree(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(100) {
-		a, b, _ := enginetest.InPlace(t)
+		a, b, _ := enginetest.Indexed(t)
 		m := mixer{Rand: rand.New(rand.NewPCG(seed, 0)), t: t}
 		a.Do("s", session.OpenSession{Order: session.Order(m.IntN(4) / 3)})
 		for i := range 25 {
@@ -99,7 +99,7 @@ func emit(r *enginetest.Replica, body session.Body) {
 
 func TestClearingMakesRoomInAFullText(t *testing.T) {
 	t.Parallel()
-	a, b, _ := enginetest.InPlace(t)
+	a, b, _ := enginetest.Indexed(t)
 	a.Do("s", session.OpenSession{})
 	b.PullAll(a)
 	b.Do("s", enginetest.Insert("notes", 0, "stays"))

@@ -47,6 +47,7 @@ func TestProtection(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := enginetest.NewReplica(t, "a")
+			enginetest.ClearTheOldWay(r)
 			r.Do("s", session.OpenSession{})
 			r.Do("s", reply("u1", "user", ""))
 			r.Do("s", reply("rule", "system", "u1"))

@@ -131,7 +131,7 @@ func TestRemovalsMergeInAnyOrder(t *testing.T) {
 	first := seedtest.Seed(t)
 	for seed := first; seed < first+150 && !t.Failed(); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			a, b, c := enginetest.InPlace(t)
+			a, b, c := enginetest.Indexed(t)
 			all, m := []*enginetest.Replica{a, b, c}, mixer{Rand: rand.New(rand.NewPCG(seed, 0)), t: t}
 			b.Wall, c.Wall = b.Wall+3, c.Wall+6
 			for range 10 + m.IntN(50) {
@@ -254,7 +254,7 @@ func TestClearingEmptiesARetryThatItHadNotSeen(t *testing.T) {
 		for arrival, earlierOps := range map[string]int{"first": 0, "between": 2, "last": -1} {
 			t.Run(kind+"/"+arrival, func(t *testing.T) {
 				t.Parallel()
-				a, b, c := enginetest.InPlace(t)
+				a, b, c := enginetest.Indexed(t)
 				c.Do("s", session.OpenSession{Context: []byte(`{"step": 1}`)})
 				enginetest.SyncAll(a, b, c)
 				a.Do("s", session.ClearSession{}) // so the next clearing does not search the log from its beginning
@@ -284,7 +284,7 @@ func TestClearingEmptiesARetryThatItHadNotSeen(t *testing.T) {
 
 func TestTurnCostIgnoresCompactions(t *testing.T) {
 	t.Parallel()
-	r, _, _ := enginetest.InPlace(t)
+	r, _, _ := enginetest.Indexed(t)
 	r.Do("s", session.OpenSession{})
 	r.Do("s", session.Append{Messages: []session.Draft{{ID: "rules", Role: "system", Content: []byte(`"be brief"`)}}})
 	var turn, compaction [1001]int
@@ -309,7 +309,7 @@ func TestTurnCostIgnoresCompactions(t *testing.T) {
 // The core grants a call once under one name. Nodes must agree on that name, and a call after a clearing needs another one.
 func TestClaimsAcrossClearings(t *testing.T) {
 	t.Parallel()
-	a, b, _ := enginetest.InPlace(t)
+	a, b, _ := enginetest.Indexed(t)
 	call := session.Draft{ID: "m", Role: "assistant", ToolCalls: []byte(`[{"id":"c","function":{"name":"pay"}}]`)}
 	after := func(r *enginetest.Replica) string {
 		clearing, err := views.ClaimedAfter(r.Tx, enginetest.Space, "s", "m:0")

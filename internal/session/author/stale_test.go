@@ -49,7 +49,7 @@ func TestWriteThatHasWaited(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			a, b, _ := enginetest.InPlace(t)
+			a, b, _ := enginetest.Indexed(t)
 			try := func(r *enginetest.Replica, do session.Action, age time.Duration) (session.Written, error) {
 				id, err := session.Locate(r.Tx, enginetest.Space, "s")
 				if err != nil {
@@ -90,7 +90,7 @@ func TestWriteThatHasWaited(t *testing.T) {
 
 func TestErasureFromTheFutureCoversNoWrite(t *testing.T) {
 	t.Parallel()
-	r, _, _ := enginetest.InPlace(t)
+	r, _, _ := enginetest.Indexed(t)
 	r.Do(session.ErasureSession, session.EraseLabel{Label: "user=ann"})
 	r.Wall -= 3_600_000
 	open := session.OpenSession{Labels: enginetest.User("ann")}
@@ -112,7 +112,7 @@ func TestFastClockElsewhereLosesNoNewWrite(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r, fast, _ := enginetest.InPlace(t)
+			r, fast, _ := enginetest.Indexed(t)
 			fast.Wall += 400
 			fast.Do("s", session.OpenSession{})
 			r.PullAll(fast)

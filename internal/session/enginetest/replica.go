@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/author"
 	"github.com/causeway-sync/causeway/internal/session/build"
 	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/internal/session/oldclear"
 	"github.com/causeway-sync/causeway/internal/session/texts"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -32,12 +33,14 @@ type Replica struct {
 	Wall    uint64
 	Trust   clocksync.Trust
 	Texts   *texts.Cache
+	Author  author.Func // carries out the commands
 }
 
 func NewReplica(tb testing.TB, name string) *Replica {
 	return &Replica{
 		TB: tb, Tx: NewStore(), Origin: vclock.Origin(name + "~aaaaaaaa"),
 		Feeds: map[vclock.Origin][][]byte{}, Wall: 1_760_000_000_000, Trust: clocksync.Synced, Texts: &texts.Cache{},
+		Author: author.Run,
 	}
 }
 
@@ -49,6 +52,13 @@ func Indexed(t *testing.T) (a, b, c *Replica) {
 		t.Fatal(err)
 	}
 	return a, b, c
+}
+
+// ClearTheOldWay has the replicas clear a session by beginning the next session of its name; see [oldclear.Run].
+func ClearTheOldWay(replicas ...*Replica) {
+	for _, r := range replicas {
+		r.Author = oldclear.Run
+	}
 }
 
 func (r *Replica) Env() build.Env {
@@ -107,9 +117,9 @@ func (r *Replica) Try(cmd session.Command) (session.Written, error) {
 	r.TB.Helper()
 	cmd.Space = Space
 	puts, ops := r.Tx.Puts, len(r.Feeds[r.Origin])
-	w, err := author.Run(r.Tx, r.Env(), cmd)
+	w, err := r.Author(r.Tx, r.Env(), cmd)
 	for errors.Is(err, texts.ErrTextBehind) {
-		w, err = author.Run(r.Tx, r.Env(), cmd)
+		w, err = r.Author(r.Tx, r.Env(), cmd)
 	}
 	if err != nil && (r.Tx.Puts != puts || len(r.Feeds[r.Origin]) != ops) {
 		r.TB.Fatalf("author.Run(%+v) was refused with %v and wrote", cmd, err)

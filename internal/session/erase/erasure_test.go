@@ -105,6 +105,7 @@ func TestWhatAnErasureByLabelFinds(t *testing.T) {
 	}
 	a.Do("expired", session.ExpireSession{})
 	a.Do("removed", session.PatchLabels{Remove: []string{"user"}})
+	enginetest.ClearTheOldWay(a)
 	a.Do("cleared", session.ClearSession{})
 	a.Do("kiosk", session.ExpireSession{})
 	a.Do("kiosk", session.OpenSession{Labels: enginetest.User("ann"), Renew: true})
@@ -219,8 +220,10 @@ func TestPastErasuresCostNothing(t *testing.T) {
 func TestErasingANameErasesEarlierSessions(t *testing.T) {
 	t.Parallel()
 	a, b, c := enginetest.Indexed(t)
+	enginetest.ClearTheOldWay(a)
 	a.Do("ann", session.OpenSession{})
 	a.Do("ann", session.ClearSession{})
+	a.Do(session.SessionOf("ann", 1), session.PatchLabels{Set: enginetest.User("ann")}) // so an opening without it begins a next session
 	a.Do(session.SessionOf("ann", 1), session.ExpireSession{})
 	a.Do("anna", session.OpenSession{})
 	enginetest.SyncAll(a, b)

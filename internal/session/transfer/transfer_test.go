@@ -91,7 +91,7 @@ func TestImportSkipsRemovedMessages(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r, _, _ := enginetest.InPlace(t)
+			r, _, _ := enginetest.Indexed(t)
 			r.Do("s", session.OpenSession{})
 			r.Do("s", file(test.first, "a", "b"))
 			if err := r.Rewrite("s", "", test.rewrite, test.drafts...); err != nil {
@@ -111,7 +111,7 @@ func TestImportSkipsRemovedMessages(t *testing.T) {
 
 func TestImportSkipsClearedValuesAndTexts(t *testing.T) {
 	t.Parallel()
-	r, _, _ := enginetest.InPlace(t)
+	r, _, _ := enginetest.Indexed(t)
 	r.Do("s", session.OpenSession{})
 	r.Do("s", enginetest.Patch(`{"pin":"secret"}`))
 	copied, err := transfer.CopyOf(r.Tx, enginetest.Space, "s", "", 0)

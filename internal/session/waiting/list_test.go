@@ -91,8 +91,9 @@ func TestSessionAheadOfItsSpace(t *testing.T) {
 
 func TestClearingEndsTheWait(t *testing.T) {
 	t.Parallel()
-	inPlace, _, _ := enginetest.InPlace(t)
-	for _, r := range []*enginetest.Replica{inPlace, enginetest.NewReplica(t, "legacy")} {
+	inPlace, old, _ := enginetest.Indexed(t)
+	enginetest.ClearTheOldWay(old)
+	for _, r := range []*enginetest.Replica{inPlace, old} {
 		wait(r, "s")
 		ops := r.Do("s", session.ClearSession{}).Ops
 		r.WantLabels(ops[len(ops)-1].Session, enginetest.User("ann"))
@@ -102,7 +103,7 @@ func TestClearingEndsTheWait(t *testing.T) {
 
 func TestExpiredNameIsReusedWithoutTheLabel(t *testing.T) {
 	t.Parallel()
-	a, b, _ := enginetest.InPlace(t)
+	a, b, _ := enginetest.Indexed(t)
 	wait(a, "s")
 	a.Do("s", session.ExpireSession{})
 	a.Do("s", session.OpenSession{Labels: enginetest.User("ann"), Renew: true})

@@ -11,7 +11,7 @@ import (
 
 func TestEarlierRedactionsAreEmptied(t *testing.T) {
 	t.Parallel()
-	a, b, _ := enginetest.InPlace(t)
+	a, b, _ := enginetest.Indexed(t)
 	call := enginetest.Call(`[{"id":"c","name":"f","arguments":{"pin":"secret"}}]`)
 	call.ID = "m"
 	a.Do("s", session.OpenSession{})
@@ -55,7 +55,7 @@ func noteRedactedAt(r *enginetest.Replica) error {
 // An expired message waits for retention, also if an earlier message with its id was redacted.
 func TestRedactionSparesALaterMessageWithItsID(t *testing.T) {
 	t.Parallel()
-	a, _, _ := enginetest.InPlace(t)
+	a, _, _ := enginetest.Indexed(t)
 	say := func(content string) {
 		a.Do("s", session.Append{Messages: []session.Draft{{ID: "m", Role: "user", Content: []byte(content)}}})
 	}
@@ -78,7 +78,7 @@ func TestRedactionSparesALaterMessageWithItsID(t *testing.T) {
 func TestLargeOpsAreReadInSmallBatches(t *testing.T) {
 	t.Parallel()
 	const size, messages = foundBytes / 32, 40
-	a, _, _ := enginetest.InPlace(t)
+	a, _, _ := enginetest.Indexed(t)
 	a.Do("s", session.OpenSession{})
 	for range messages {
 		a.Do("s", session.Append{Messages: []session.Draft{enginetest.Say(strings.Repeat("x", size))}})

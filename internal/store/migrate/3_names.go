@@ -12,5 +12,5 @@ func hasNames(r session.Reader) (bool, error) {
 }
 
 // indexNames notes the latest session of each name that was used more than once. The first release did not keep that
-// index. If the store has data, it also sets n/upgraded, because other nodes may still run that release.
+// index.
 func indexNames(update Update) error { return update(legacy.Upgrade) }

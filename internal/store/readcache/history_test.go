@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/oldclear"
 	"github.com/causeway-sync/causeway/internal/session/retention"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -78,6 +79,7 @@ func writes() []event {
 		{"move", 3, (*history).move},
 		{"sync", 14, func(h *history, s *site) bool { return s.pull(h.other(s), pick(h.dice, 1, 3, 100)) }},
 		{"clear", 1, func(_ *history, s *site) bool { return s.try(session.ClearSession{}) != nil }},
+		{"clear the old way", 1, func(_ *history, s *site) bool { return s.tryWith(oldclear.Run, session.ClearSession{}) != nil }},
 		{"erase", 1, (*history).erase},
 		{"purge", 3, func(_ *history, s *site) bool { return s.purge() }},
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/author"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
@@ -135,10 +136,15 @@ func (s *site) held() vclock.Vector {
 // try returns the ops of an action, or none if the session refuses it.
 func (s *site) try(do session.Action) []session.Op {
 	s.t.Helper()
+	return s.tryWith(author.Run, do)
+}
+
+func (s *site) tryWith(run author.Func, do session.Action) []session.Op {
+	s.t.Helper()
 	var w session.Written
 	cmd := session.Command{Space: space, Session: s.session(), Do: do}
 	err := s.Update(func(tx session.Tx) (err error) {
-		w, err = s.replica.Write(tx, s.now, cmd)
+		w, err = s.replica.WriteWith(run, tx, s.now, cmd)
 		return err
 	})
 	if errors.Is(err, session.ErrCorrupt) {

@@ -13,7 +13,7 @@ import (
 func TestNoticeSparesAMessageThatCameEarly(t *testing.T) {
 	t.Parallel()
 	say := session.Append{Messages: []session.Draft{enginetest.Say("hello")}}
-	a, b, _ := enginetest.InPlace(t)
+	a, b, _ := enginetest.Indexed(t)
 	a.Do("s", session.OpenSession{})
 	before := a.Do("s", say).Version
 	removal := a.Do("s", session.ClearSession{}).Ops[0]

@@ -8,7 +8,6 @@ import (
 // Origins is what reading all feeds of a space tells of its origins.
 type Origins struct {
 	All       int
-	Uncovered int  // that a checkpoint is due for
 	Exhausted bool // the space can get no further checkpoint
 	// Unsure says that the figures may change although the space gets no op.
 	Unsure bool

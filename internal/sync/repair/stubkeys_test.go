@@ -41,7 +41,6 @@ func TestKeysInStubsAfterRemoval(t *testing.T) {
 			thin, whole := downloaded(core, future), downloaded(core, 0)
 			for _, p := range []*fixture.Peer{whole, thin} {
 				p.WallTime = core.WallTime + 1000
-				p.MustUpdate(func(tx session.Tx) error { return session.SetRemovesInPlace(tx, true) })
 				retry := numbered("s", 4)
 				retry.Request, retry.Waited = c.request, session.Waited{Age: c.tried, Tried: c.tried}
 				for _, do := range c.removal {

@@ -14,12 +14,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 )
 
-func clearsInPlace(peers ...*fixture.Peer) {
-	for _, p := range peers {
-		p.MustUpdate(func(tx session.Tx) error { return session.SetRemovesInPlace(tx, true) })
-	}
-}
-
 func scrub(p *fixture.Peer, id string) {
 	p.T.Helper()
 	p.MustUpdate(func(tx session.Tx) error {
@@ -60,7 +54,6 @@ func TestClearingBesideStubs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			core := longTalk(t, 200)
 			thin := downloaded(core, future)
-			clearsInPlace(thin)
 			thin.Must("s", session.RedactMessage{ID: "m4"})
 			for _, do := range actions {
 				thin.Must("s", do)
@@ -88,7 +81,6 @@ func TestClearingAfterAnEmptiedMessage(t *testing.T) {
 	t.Parallel()
 	core := longTalk(t, 200)
 	thin := downloaded(core, future)
-	clearsInPlace(thin, core)
 	core.Must("s", fixture.Say("missed"))
 	core.Must("s", session.ClearSession{})
 	scrub(core, "s")
@@ -106,7 +98,6 @@ func TestReplacementBesideStubs(t *testing.T) {
 	t.Parallel()
 	core := longTalk(t, 20)
 	thin := downloaded(core, future)
-	clearsInPlace(thin)
 	cmds := []session.Command{{Session: "s", Do: session.ClearSession{}}, {Session: "s", Do: numbered("s", 5).Do}}
 	session.JoinRewrites(cmds)
 	for _, cmd := range cmds {
@@ -132,7 +123,6 @@ func TestNoticesNameClearedStubs(t *testing.T) {
 	const messages = 200
 	core := longTalk(t, messages)
 	thin := downloaded(core, future)
-	clearsInPlace(thin, core)
 	thin.Must("s", session.ClearSession{})
 	removal, err := session.DecodeOp(thin.Frame(thin.Feed(), 1, 1).Entries[0].Bytes)
 	if err != nil {
@@ -166,7 +156,6 @@ func TestReuseListsExpiredStubs(t *testing.T) {
 	const messages = 200
 	core := longTalk(t, messages)
 	thin := downloaded(core, future)
-	clearsInPlace(thin, core)
 	thin.Must("s", session.ExpireSession{})
 	thin.Must("s", session.OpenSession{Renew: true})
 	removal, err := session.DecodeOp(thin.Frame(thin.Feed(), 2, 1).Entries[0].Bytes)
@@ -192,7 +181,6 @@ func TestClearedStubsAreEmptiedWhenFetched(t *testing.T) {
 	t.Parallel()
 	core := longTalk(t, 200)
 	thin := downloaded(core, future)
-	clearsInPlace(thin)
 	thin.Must("s", session.EditMessage{ID: "m5", Content: long("said in s")})
 	thin.Must("s", session.ClearSession{})
 	scrub(thin, "s")
@@ -214,7 +202,6 @@ func TestRandomSessionsAreClearedBesideStubs(t *testing.T) {
 	for seed := range uint64(12) {
 		core := randomTalk(t, rand.New(rand.NewPCG(seed, 0)))
 		thin := downloaded(core, future)
-		clearsInPlace(thin, core)
 		thin.Must("0", session.ClearSession{})
 		core.Must("1", session.ClearSession{})
 		for _, id := range []string{"0", "1"} {

@@ -3,6 +3,7 @@ package syncconfig
 import (
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,6 +31,21 @@ func TestDeclarations(t *testing.T) {
 	for _, keys := range []Keys{{}, Default()} {
 		if err := keys.Validate(); err != nil {
 			t.Errorf("%+v: %v", keys, err)
+		}
+	}
+}
+
+// The configuration files of 0.7.0 set these keys. A value that asks for what nodes no longer do is refused.
+func TestKeysWithoutEffect(t *testing.T) {
+	t.Parallel()
+	for _, keys := range []Keys{{Clearing: "auto", Versions: "auto"}, {Versions: "short"}} {
+		if err := keys.Validate(); err != nil {
+			t.Errorf("%+v: %v", keys, err)
+		}
+	}
+	for _, keys := range []Keys{{Clearing: "legacy"}, {Versions: "long"}} {
+		if err := keys.Validate(); err == nil || !strings.Contains(err.Error(), "remove the key") {
+			t.Errorf("%+v: got %v, want the advice to remove the key", keys, err)
 		}
 	}
 }

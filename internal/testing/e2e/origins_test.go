@@ -112,18 +112,15 @@ func mornings(t *testing.T, c *e2etest.Cluster, from, to int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	dot := func(i int) vclock.Dot {
-		return vclock.Dot{Origin: vclock.Origin(fmt.Sprintf("till-%d~%08x", i%10, uint32(i)*2654435761)), Seq: 1}
-	}
 	partitions, began := c.CoreConfig.Partitions, time.Now().Add(-time.Hour).UnixMilli()
 	for i := from; i < to; i++ {
-		op := session.Op{Dot: dot(i), Space: "default", Session: "s", Stamp: clocksync.Stamp{Wall: uint64(began + int64(i))}, Body: session.Open{}}
+		op := session.Op{Dot: morningDot(i), Space: "default", Session: "s", Stamp: clocksync.Stamp{Wall: uint64(began + int64(i))}, Body: session.Open{}}
 		if i > 0 {
 			put := session.Put{ID: fmt.Sprint("m", i), Role: "user", Content: []byte(`"good morning"`)}
 			if i > 1 {
 				put.Parent = fmt.Sprint("m", i-1)
 			}
-			op.Deps, op.Body = vclock.Of(dot(i-1)), put
+			op.Deps, op.Body = vclock.Of(morningDot(i-1)), put
 		}
 		feed := protocol.Feed{Space: op.Space, Origin: op.Dot.Origin}
 		data, err := op.Append(nil)
@@ -141,6 +138,11 @@ func mornings(t *testing.T, c *e2etest.Cluster, from, to int) {
 	awaitMessage(t, c.CoreURL, fmt.Sprint("m", to-1))
 }
 
+// morningDot returns the dot of the only op of a morning's origin.
+func morningDot(i int) vclock.Dot {
+	return vclock.Dot{Origin: vclock.Origin(fmt.Sprintf("till-%d~%08x", i%10, uint32(i)*2654435761)), Seq: 1}
+}
+
 // awaitMessage waits until a node has a message of the session s. That costs the node less than a status with all origins.
 func awaitMessage(t *testing.T, node, id string) {
 	t.Helper()
@@ -150,49 +152,33 @@ func awaitMessage(t *testing.T, node, id string) {
 	})
 }
 
-// takesItsOwnVersions sends the version of the session s, which lists all origins, back to the node that gave it out.
-func takesItsOwnVersions(t *testing.T, node string) {
+// takesLongVersions sends a node the version of the session s that lists the origins of all mornings.
+func takesLongVersions(t *testing.T, node string, mornings int) {
 	t.Helper()
 	s := node + e2etest.Sessions + "/s"
-	var doc struct{ Version string }
-	e2etest.Call(t, "GET", s, nil, http.StatusOK, &doc)
-	if v, err := vclock.ParseRecord(doc.Version); err != nil || v.Len() <= vclock.MaxWidth {
-		t.Fatalf("the version has %d origins, %v, want more than %d", v.Len(), err, vclock.MaxWidth)
+	dots := make([]vclock.Dot, mornings)
+	for i := range dots {
+		dots[i] = morningDot(i)
 	}
+	long := vclock.Of(dots...).String()
 	for _, changes := range []string{s + "/changes", node + "/v1/spaces/default/changes"} {
-		var page struct{ Changes []json.RawMessage }
-		e2etest.Call(t, "POST", changes, map[string]string{"since": doc.Version}, http.StatusOK, &page)
-		if len(page.Changes) > 1 { // the edge's message may have come since
-			t.Errorf("%s lists %d changes behind the version", changes, len(page.Changes))
+		var page struct{ Changes []struct{ Origin, Type, Session string } }
+		e2etest.Call(t, "POST", changes, map[string]string{"since": long}, http.StatusOK, &page)
+		if told := fmt.Sprint(page.Changes); told == "[]" || strings.Contains(told, "till-") {
+			t.Errorf("%s lists %s, want only what came after the mornings", changes, told)
 		}
 	}
-	e2etest.Call(t, "GET", s+"/changes?since="+doc.Version, nil, http.StatusOK, nil)
+	e2etest.Call(t, "GET", s+"/changes?since="+long, nil, http.StatusOK, nil)
 	e2etest.Call(t, "GET", s+"/messages?tail=true&limit=2&brief=true", nil, http.StatusOK, nil)
 }
 
-// A cluster without checkpoints, as one is after an upgrade from the first release, asks for them in good time. If nobody
-// listens, it goes on when the origins no longer fit into an attach, an op or a header.
-func TestOriginsWithoutCheckpoints(t *testing.T) {
+// A cluster goes on when its origins no longer fit into one message of an attach, an op or a header. It shortens its versions, and still
+// takes the long ones that clients have stored.
+func TestOriginsBeyondTheLimitsOfAVersion(t *testing.T) {
 	t.Parallel()
-	const mode, many = "checkpoints_needed", protocol.MaxFeedsPerAttach + 100
+	const many = protocol.MaxFeedsPerAttach + 100
 	c := e2etest.NewCluster(t, 0)
-	restartCore := func(versions string) {
-		c.Core.End(t)
-		c.CoreConfig.Versions = versions
-		c.StartCore()
-		e2etest.AwaitReady(t, c.CoreURL)
-	}
-	restartCore("long")
-	mornings(t, c, 0, 255)
-	if st := e2etest.StatusOf(t, c.CoreURL); st.InMode(mode) {
-		t.Errorf("with 255 origins the core is degraded: %v", st.Degraded)
-	}
-	mornings(t, c, 255, 256)
-	if st := e2etest.StatusOf(t, c.CoreURL); !st.InMode(mode) || !strings.Contains(fmt.Sprint(st.Degraded), "versions: short") {
-		t.Errorf("with 256 origins the core says %v", st.Degraded)
-	}
-
-	mornings(t, c, 256, many)
+	mornings(t, c, 0, many)
 	site := c.AddSiteWith("edge-1", func(cfg *edge.Config) { cfg.Spaces = []string{"default"} })
 	holds := func(node string, ops uint64) {
 		t.Helper()
@@ -214,16 +200,9 @@ func TestOriginsWithoutCheckpoints(t *testing.T) {
 	if len(page.Messages) != 1 || string(page.Messages[0].Content) != `"hello"` {
 		t.Errorf("a client that goes on at the core sees %+v", page.Messages)
 	}
-	if !e2etest.StatusOf(t, site.URL).InMode(mode) {
-		t.Errorf("the edge does not ask for checkpoints")
-	}
-	takesItsOwnVersions(t, c.CoreURL)
+	takesLongVersions(t, c.CoreURL, many)
 
-	restartCore("short")
-	e2etest.Await(t, "checkpoints end the mode, though nobody writes", func() bool {
-		st := e2etest.StatusOf(t, site.URL)
-		return !st.InMode(mode) && len(st.Spaces[0].Version) < 1024
-	})
+	e2etest.Await(t, "checkpoints to shorten the version of the space", func() bool { return len(e2etest.StatusOf(t, site.URL).Spaces[0].Version) < 1024 })
 	e2etest.Say(t, site.URL, "s", "user", "and on")
 	e2etest.Await(t, "the version of the session is short", func() bool { return len(sessionVersion(t, site.URL)) < 1024 })
 	e2etest.Await(t, "both nodes hold the same", func() bool { // Converge would send the long version of a digest back

@@ -55,8 +55,7 @@ func TestSwarmDrawsEverything(t *testing.T) {
 			is(fmt.Sprint("time server of conduct ", c), bad > 0)
 			is("half of the time servers lie", c == plan.Lying && bad > 0 && 2*bad == len(p.Time.Servers))
 		}
-		is("legacy clearing", p.LegacyClearing)
-		is("clearing in place beside expiry and retention", plan.ClearsInPlace(p) && p.Workload.TTL > 0 && p.Retention > 0)
+		is("clearing in place beside expiry and retention", p.Workload.TTL > 0 && p.Retention > 0)
 		is("TCP", !p.Messages)
 		is("little credit", p.Window > 0)
 		is("small frames", p.Budget > 0)

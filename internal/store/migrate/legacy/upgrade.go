@@ -23,11 +23,6 @@ func Upgrade(tx session.Tx) error {
 		return err
 	}
 	spaces, err := replica.Spaces(tx)
-	if err != nil || len(spaces) > 0 {
-		if err := tx.Put(upgradedKey, []byte{1}); err != nil {
-			return err
-		}
-	}
 	for i := 0; i < len(spaces) && err == nil; i++ {
 		err = session.NoteNames(tx, spaces[i])
 	}
@@ -38,15 +33,6 @@ func Upgrade(tx session.Tx) error {
 		return err
 	}
 	return tx.Put(namesKey, []byte{1})
-}
-
-// upgradedKey says that an earlier version has written to the store.
-var upgradedKey = []byte("n/upgraded")
-
-// Upgraded reports whether an earlier version has written to the store: other nodes may still run that one.
-func Upgraded(r session.Reader) (bool, error) {
-	mark, damaged, err := storeread.Optional(r, upgradedKey)
-	return mark != nil || damaged, err
 }
 
 // LookAgain has the steps of an upgrade be taken again: an earlier version has written since.

@@ -251,10 +251,10 @@ func TestReplacedValuesLoseTheirFiles(t *testing.T) {
 // What an edge writes while the session is cleared elsewhere goes to the next session, and so must its files.
 func TestALateValueOutlivesAClearing(t *testing.T) {
 	t.Parallel()
-	e2etest.InBothWays(t, 1, aLateValueOutlivesAClearing)
+	e2etest.InBothWays(t, 2, aLateValueOutlivesAClearing)
 }
 
-func aLateValueOutlivesAClearing(t *testing.T, c *e2etest.Cluster, _ bool) {
+func aLateValueOutlivesAClearing(t *testing.T, c *e2etest.Cluster, clearAt e2etest.Clear) {
 	away := c.Sites[0]
 	s := open(t, c.CoreURL, "s")
 	c.Converge("default", c.URLs()...)
@@ -262,7 +262,8 @@ func aLateValueOutlivesAClearing(t *testing.T, c *e2etest.Cluster, _ bool) {
 	e2etest.Await(t, "the link to be down", func() bool { return e2etest.StatusOf(t, away.URL).InMode("link_down") })
 	e2etest.Say(t, away.URL, "s", "user", long("late"))
 	scan := e2etest.Attach(t, away.URL, "s", "a late scan")
-	e2etest.Call(t, "POST", s+"/clear", nil, 200, nil)
+	clearAt(c.Sites[1], "s")
+	c.Converge("default", c.CoreURL, c.Sites[1].URL)
 	away.Cut(true)
 	e2etest.Await(t, "the message to be carried over", func() bool {
 		var doc struct {
@@ -278,10 +279,10 @@ func aLateValueOutlivesAClearing(t *testing.T, c *e2etest.Cluster, _ bool) {
 // The edge no longer sends the files of replaced values when it learns of the clearing. Its other writes must not wait for them.
 func TestReplacedLateValuesHoldUpNothing(t *testing.T) {
 	t.Parallel()
-	e2etest.InBothWays(t, 1, replacedLateValuesHoldUpNothing)
+	e2etest.InBothWays(t, 2, replacedLateValuesHoldUpNothing)
 }
 
-func replacedLateValuesHoldUpNothing(t *testing.T, c *e2etest.Cluster, _ bool) {
+func replacedLateValuesHoldUpNothing(t *testing.T, c *e2etest.Cluster, clearAt e2etest.Clear) {
 	away := c.Sites[0]
 	s := open(t, away.URL, "s")
 	c.Converge("default", c.URLs()...)
@@ -298,7 +299,8 @@ func replacedLateValuesHoldUpNothing(t *testing.T, c *e2etest.Cluster, _ bool) {
 		return len(e2etest.FilesAt(t, away.URL, "s")) == 4 && e2etest.Stocks(t, away.URL)["files"].Unsent == 2
 	})
 	atCore := c.CoreURL + e2etest.Sessions + "/s"
-	e2etest.Call(t, "POST", atCore+"/clear", nil, 200, nil)
+	clearAt(c.Sites[1], "s")
+	c.Converge("default", c.CoreURL, c.Sites[1].URL)
 	away.Cut(true)
 	e2etest.Await(t, "the values to be carried over", func() bool { return len(e2etest.FilesAt(t, c.CoreURL, "s")) == 2 })
 	c.Converge("default", c.URLs()...)
@@ -309,10 +311,7 @@ func replacedLateValuesHoldUpNothing(t *testing.T, c *e2etest.Cluster, _ bool) {
 // A batch that replaces a history keeps the attachments that its messages name, and no others.
 func TestAttachmentsOutliveAReplacedHistory(t *testing.T) {
 	t.Parallel()
-	e2etest.InBothWays(t, 1, attachmentsOutliveAReplacedHistory)
-}
-
-func attachmentsOutliveAReplacedHistory(t *testing.T, c *e2etest.Cluster, inPlace bool) {
+	c := e2etest.NewCluster(t, 1)
 	edge := c.Sites[0]
 	replace := func(session string, ids ...string) (int, string) {
 		parts := []object{{"type": "text", "text": "no file: sha256-" + strings.Repeat("0", 64)}}
@@ -341,14 +340,10 @@ func attachmentsOutliveAReplacedHistory(t *testing.T, c *e2etest.Cluster, inPlac
 	if status, code := replace("s", remote, elsewhere); status != 200 {
 		t.Fatalf("offline, with a file that is here and one that is new: %d %s", status, code)
 	}
-	want, left := 422, []string{remote}
-	if inPlace { // no file is copied
-		want, left = 200, nil
-	}
-	if status, code := replace("s", elsewhere); status != want {
+	if status, code := replace("s", elsewhere); status != 200 {
 		t.Errorf("offline, with a file of the old history that is not here: %d %s", status, code)
 	}
-	if got := e2etest.FilesAt(t, edge.URL, "s"); !slices.Equal(got, left) {
+	if got := e2etest.FilesAt(t, edge.URL, "s"); len(got) > 0 {
 		t.Errorf("in the end the session has the files %v", got)
 	}
 }

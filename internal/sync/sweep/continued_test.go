@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/oldclear"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -41,7 +42,10 @@ func TestErasureCoversAClearingThatArrivesDuringThePurge(t *testing.T) {
 			core.Must("ann", session.OpenSession{})
 			shop.TakeAll(core)
 			core.Must("ann", session.EraseSession{Earlier: true})
-			shop.Must("ann", session.ClearSession{})
+			shop.MustUpdate(func(tx session.Tx) error {
+				_, err := shop.Rep.WriteWith(oldclear.Run, tx, shop.Moment(), session.Command{Space: fixture.Space, Session: "ann", Do: session.ClearSession{}})
+				return err
+			})
 			next := session.NextSession("ann")
 			shop.Must(next, fixture.Say("a summary of the erased conversation"))
 

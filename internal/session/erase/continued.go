@@ -9,8 +9,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// While older nodes take part, a clearing begins the next session of the name. That session continues the conversation, so an
-// erasure that the clearing node did not know must cover it too.
+// A clearing by an earlier release may have begun the next session of the name; see [session.Continuation]. That session continues
+// the conversation, so an erasure that the clearing node did not know must cover it too.
 
 // Continued returns the commands that carry the erasure of a session on to the next session of its name. waits says that this
 // next session has not arrived yet.

@@ -11,7 +11,7 @@ import (
 )
 
 // A cut-off shop clears a session twice while the office erases it. Only the core erases the sessions that the shop has begun,
-// so the name is in use again until then. docs/operate/upgrade.md describes that interval.
+// so the name is in use again until then.
 func TestCoreCarriesAnErasureOverClearings(t *testing.T) {
 	t.Parallel()
 	const clearings = 2
@@ -22,6 +22,7 @@ func TestCoreCarriesAnErasureOverClearings(t *testing.T) {
 		t.Run(by, func(t *testing.T) {
 			t.Parallel()
 			office, shop, core := enginetest.Indexed(t)
+			enginetest.ClearTheOldWay(shop)
 			open := session.OpenSession{Labels: enginetest.User("ann"), Renew: true}
 			office.Do("ann", open)
 			enginetest.SyncAll(office, shop, core)
@@ -64,7 +65,7 @@ func TestClearingsInPlaceSpareTheChatAfterAnErasure(t *testing.T) {
 	} {
 		for clearings := 1; clearings <= 3; clearings++ {
 			t.Run(fmt.Sprint(by, clearings), func(t *testing.T) {
-				office, shop, core := enginetest.InPlace(t)
+				office, shop, core := enginetest.Indexed(t)
 				open, next := session.OpenSession{Labels: enginetest.User("ann"), Renew: true}, session.NextSession("ann")
 				office.Do("ann", open)
 				enginetest.SyncAll(office, shop, core)
