@@ -17,17 +17,15 @@ func TestAPI(t *testing.T) {
 	now, codes := value(t, []byte(e2etest.Page(t, node+"/openapi.json"))).(object), problemCodes(t, node)
 	d := differences{old: value(t, readFile(t, Last.path(t, "openapi.json"))).(object), now: now, seen: map[string]bool{}}
 	d.calls()
-	for _, fault := range d.found {
-		t.Error(fault)
-	}
 	if len(d.seen) < 50 {
 		t.Errorf("%d schemas compared, want 50 or more", len(d.seen))
 	}
 	for line := range strings.Lines(string(readFile(t, Last.path(t, "codes.txt")))) {
 		if code := strings.TrimSpace(line); !slices.Contains(codes, code) {
-			t.Errorf("the problem code %s is gone", code)
+			d.fail("the problem code %s is gone", code)
 		}
 	}
+	checkRemovals(t, d.found)
 }
 
 // problemCodes returns the problem codes that a node documents, each after its status, as in "400 malformed_json".
@@ -160,7 +158,8 @@ func (d *differences) schema(at string, was, is object, sent bool) {
 		if d.seen[key] {
 			return
 		}
-		d.seen[key], at = true, at+" ("+name+")"
+		d.seen[key] = true
+		at = name // the same for each call that uses the schema
 	}
 	wide, narrow := texts(is["type"]), texts(was["type"])
 	more, less := texts(was["required"]), texts(is["required"])

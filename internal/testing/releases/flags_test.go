@@ -2,6 +2,7 @@ package releases
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"os/exec"
 	"regexp"
@@ -20,23 +21,25 @@ func TestFlags(t *testing.T) {
 	now := commands(t, today(t))
 	var released map[string][]string
 	must(t, json.Unmarshal(readFile(t, Last.path(t, "flags.json")), &released))
+	var gone []string
 	for command, flags := range released {
 		if _, ok := now[command]; !ok {
-			t.Errorf("causeway %s is gone", command)
+			gone = append(gone, fmt.Sprintf("causeway %s is gone", command))
 			continue
 		}
 		for _, flag := range flags {
 			if !slices.Contains(now[command], flag) {
-				t.Errorf("causeway %s: the flag --%s is gone", command, flag)
+				gone = append(gone, fmt.Sprintf("causeway %s: the flag --%s is gone", command, flag))
 			}
 			if command != "edge" && command != "core" || slices.Contains(flagsWithoutKey, flag) {
 				continue
 			}
 			if err := readKey(command, strings.ReplaceAll(flag, "-", "_")); err != nil {
-				t.Errorf("causeway %s: a configuration key is gone: %v", command, err)
+				gone = append(gone, fmt.Sprintf("causeway %s: a configuration key is gone: %v", command, err))
 			}
 		}
 	}
+	checkRemovals(t, gone)
 }
 
 // flagsWithoutKey lists the flags of nodes that never were keys of the configuration file.

@@ -7,26 +7,37 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
+	"strings"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
 // Each release of the table has its files in testdata. With UPDATE=1, missing files are recorded from the release's own
-// source and binary. An existing file is never recorded again.
+// binary. An existing file is never recorded again.
 func TestRecorded(t *testing.T) {
 	t.Parallel()
-	recorders := map[string]func(*testing.T, Release) []byte{
-		"shown.json": recordClusters,
-	}
-	Each(t, All, func(t *testing.T, r Release) {
-		for name, record := range recorders {
-			switch _, err := os.Stat(r.path(t, name)); {
-			case errors.Is(err, os.ErrNotExist) && os.Getenv("UPDATE") != "":
-				writeFile(t, r.path(t, name), record(t, r))
-			case err != nil:
-				t.Errorf("%v; README.md says how to record a release", err)
-			}
-		}
+	Each(t, All, func(t *testing.T, r Release) { r.checkRecorded(t, "shown.json", recordClusters) })
+	Last.checkRecorded(t, "flags.json", func(t *testing.T, r Release) []byte { return marshal(t, commands(t, r.Binary(t))) })
+	Last.checkRecorded(t, "openapi.json", func(t *testing.T, r Release) []byte {
+		node := NewEdge(t, "edge-1").Start(r.Binary(t))
+		return marshal(t, json.RawMessage(e2etest.Page(t, node.URL+"/openapi.json")))
 	})
+	Last.checkRecorded(t, "codes.txt", func(t *testing.T, r Release) []byte {
+		node := NewEdge(t, "edge-1").Start(r.Binary(t))
+		return []byte(strings.Join(problemCodes(t, node.URL), "\n") + "\n")
+	})
+}
+
+// checkRecorded checks that the release has a file in testdata. With UPDATE=1, it records a missing file.
+func (r Release) checkRecorded(t *testing.T, name string, record func(*testing.T, Release) []byte) {
+	t.Helper()
+	switch _, err := os.Stat(r.path(t, name)); {
+	case errors.Is(err, os.ErrNotExist) && os.Getenv("UPDATE") != "":
+		writeFile(t, r.path(t, name), record(t, r))
+	case err != nil:
+		t.Errorf("%v; README.md says how to record a release", err)
+	}
 }
 
 // recordClusters writes an archive of each cluster, and returns what the clusters showed.
