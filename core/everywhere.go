@@ -51,7 +51,7 @@ func (c role) Tallies(ctx context.Context, ask service.TallyAsk) (reports []serv
 		report, answered := told[name]
 		if !answered && placed.HoldsAny(name) {
 			report.Regions = []service.ErasureRegion{{Region: name, State: erasure.NotHeard}}
-			report.NotCovered = []string{"region " + name + ", which does not answer or runs a release before 0.4.0"}
+			report.NotCovered = []string{"region " + name + ", which does not answer"}
 		} else if !answered {
 			continue
 		}

@@ -19,7 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
-// filePath is where neighbours ask for a part of a file. An earlier release refuses the path, as if it had no files.
+// filePath is where neighbours ask for a part of a file.
 const filePath = "/v1/sync/file"
 
 // aloneFor is how long a neighbour counts as cut off after it has said so.

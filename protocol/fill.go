@@ -4,7 +4,7 @@ package protocol
 // attached nodes.
 type Fill uint8
 
-// The values of [Fill]. Zero says neither: another region is silent or ahead, or the release is before 0.5.0.
+// The values of [Fill]. Zero says neither: another region is silent or ahead.
 const (
 	Filling Fill = 1 // the region has lost data, and is getting it back
 	Filled  Fill = 2 // no other core node or region has more, and no edge is still expected

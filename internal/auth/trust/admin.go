@@ -16,7 +16,7 @@ type AdminAsk struct {
 	Grant   *Granting  `json:"grant,omitempty"`
 	Revoke  string     `json:"revoke,omitempty"`
 	Erase   bool       `json:"erase,omitempty"` // for Revoke: the edge is to destroy its data
-	// RevokeDevice is Revoke for one key. It stands apart, so that an earlier release does not revoke all keys.
+	// RevokeDevice is Revoke for one key.
 	RevokeDevice *Device      `json:"revoke_device,omitempty"`
 	Withdraw     *Withdrawing `json:"withdraw,omitempty"`
 	// Unknown has Revoke take out an edge of which the core has no record.
@@ -28,7 +28,7 @@ type AdminAsk struct {
 	RemoveRegion string          `json:"remove_region,omitempty"`
 	// Force has Invite take a name that a connected or retiring node has.
 	Force bool `json:"force,omitempty"`
-	// Preview asks what another act would affect. The act stands apart, so that an earlier release does not carry it out.
+	// Preview asks what another act would affect.
 	Preview *AdminAsk `json:"preview,omitempty"`
 	// Unseen shortens the list to nodes that nobody has seen for so long.
 	Unseen time.Duration `json:"unseen,omitempty"`

@@ -73,7 +73,7 @@ type JoinAsk struct {
 	Node  string `json:"node,omitempty"` // empty: as in the invitation
 	Key   []byte `json:"key"`            // see [RequestKey]: an edge's own, or that of a core node's issuer
 	Proof []byte `json:"proof"`          // that it has the invitation's secret
-	Needs Needs  `json:"needs,omitzero"` // core nodes before 0.6.0 ignore it
+	Needs Needs  `json:"needs,omitzero"`
 }
 
 // Needs is what the configuration of a joining node demands. Empty fields demand nothing.

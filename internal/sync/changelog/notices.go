@@ -14,7 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Programs written for release 0.4.0 ignore changes of the type "clear". So notices come before each such change, and say
+// A follower need not know changes of the type "clear". So notices come before each such change, and say
 // the same with the types "erase" and "redact". A notice has [session.Change.Cleared] and the op of its removal. It does not
 // move the follower's version, so a follower that resumes after a notice gets all notices of the removal again.
 

@@ -180,7 +180,7 @@ func (out sink) cluster(s *service.Status) {
 
 // edges sends what the edges have reported to a core node.
 func (out sink) edges(edges []service.EdgeStatus, core *service.CoreStatus) {
-	heard := out.gauge("causeway_edge_last_heard_seconds", "Time since an edge told how it is. Without a report, the time since an edge that is away or of 0.1.0 was connected.", "node")
+	heard := out.gauge("causeway_edge_last_heard_seconds", "Time since an edge told how it is. Without a report, the time since an edge that is away was connected.", "node")
 	if core != nil {
 		for name, at := range core.LastSeen {
 			heard(age(&at), name)

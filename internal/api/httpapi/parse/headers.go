@@ -56,7 +56,7 @@ func CheckMediaType(r *http.Request) error {
 const waitedBits = 43
 
 // Waited reads how long a write has waited: "Causeway-Age: 5000; tried=200". Without that header it reads
-// "Content-Type: application/json; age=5000; tried=200", which clients of 0.6.0 send.
+// "Content-Type: application/json; age=5000; tried=200", to which clients of 0.7.0 fall back.
 func Waited(r *http.Request) (session.Waited, error) {
 	header, params := "Content-Type", r.Header.Get("Content-Type")
 	if values := r.Header[HeaderAge]; len(values) > 0 {

@@ -210,7 +210,7 @@ func (s *signals) hear(subject string, data []byte) {
 		s.dropped(subject, err)
 		return
 	}
-	if node == s.node { // a core node before 0.5.0 sends an edge's signals back
+	if node == s.node { // a relay publishes the signals of this node again
 		return
 	}
 	m, err := protocol.DecodeMessage(data)
