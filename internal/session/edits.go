@@ -24,6 +24,9 @@ func (e *StoredEdits) Onto(msg *Message) {
 		msg.Redacted, msg.EditedAt = true, &at
 		return
 	}
+	if msg.Redacted { // its put came without its text, and the redaction is on its way
+		return
+	}
 	var at time.Time
 	if v, ok := e.Content.Shown(); ok {
 		msg.Content, at = modelapi.Whole(v.Data), v.Stamp.Time()

@@ -89,7 +89,6 @@ func putVariant(op *session.Op) session.Variant {
 // puts of one message that differ. Redacted messages have no conflicts.
 func messageConflicts(r session.Reader, space, sessionID string, m *session.Head) ([]session.Conflict, error) {
 	var conflicts []session.Conflict
-	redacted := map[string]bool{}
 	if m.HasEdits {
 		done, err := session.ScanNamed(r, space, sessionID, session.RecEdits, session.EditsDecoder)
 		if err != nil {
@@ -97,9 +96,16 @@ func messageConflicts(r session.Reader, space, sessionID string, m *session.Head
 		}
 		for _, id := range session.SortedKeys(done) {
 			e := done[id]
-			redacted[id] = e.Redacted
 			for _, reg := range []conflict.Register{e.Content, e.Metadata} {
-				if c, ok := contexts.RegisterConflict("message", id, reg); ok {
+				c, ok := contexts.RegisterConflict("message", id, reg)
+				if !ok {
+					continue
+				}
+				redacted, err := isRedacted(r, space, sessionID, m, id)
+				if err != nil {
+					return nil, err
+				}
+				if !redacted {
 					conflicts = append(conflicts, c)
 				}
 			}
@@ -111,7 +117,11 @@ func messageConflicts(r session.Reader, space, sessionID string, m *session.Head
 			return nil, err
 		}
 		for _, id := range session.SortedKeys(puts) {
-			if redacted[id] {
+			redacted, err := isRedacted(r, space, sessionID, m, id)
+			if err != nil {
+				return nil, err
+			}
+			if redacted {
 				continue
 			}
 			c, err := putsConflict(r, space, id, puts[id])
@@ -125,6 +135,29 @@ func messageConflicts(r session.Reader, space, sessionID string, m *session.Head
 	}
 	slices.SortStableFunc(conflicts, contexts.ByPath)
 	return conflicts, nil
+}
+
+// isRedacted reports whether the node knows of a redaction of a message. A put that another node has emptied proves one,
+// and can arrive before it.
+func isRedacted(r session.Reader, space, sessionID string, m *session.Head, id string) (bool, error) {
+	edits, err := session.EditsAt(r, space, sessionID, id)
+	if err != nil || edits.Redacted {
+		return edits.Redacted, err
+	}
+	at, _, err := session.LocateMessage(r, space, sessionID, m, id)
+	if err != nil || at.Row != nil { // the op of a message in a stub is not here
+		return false, err
+	}
+	for _, dot := range at.Puts {
+		put, _, err := session.OutlineAt(r, space, dot)
+		if err != nil {
+			return false, err
+		}
+		if put.Fate != session.Intact {
+			return true, nil
+		}
+	}
+	return false, nil
 }
 
 const ReasonPutAgain = "put again; a put of earlier stamp stands"
