@@ -21,7 +21,7 @@ func (c *coreHalf) level() bool {
 }
 
 // checkLate is an oracle: an acknowledged write that was not held where its session was
-// forgotten is kept by some core node.
+// forgotten is kept by some core node. It may lack its text only if a client has redacted its message.
 func (w *world) checkLate() {
 	if w.plan.Retention == 0 {
 		return
@@ -31,6 +31,9 @@ func (w *world) checkLate() {
 		n.eachRecord("l/", func(_, value []byte) {
 			if op, err := session.DecodeOp(value); err == nil {
 				for _, v := range ledger.ValuesOf(&op) {
+					kept[v] = true
+				}
+				for _, v := range w.redactedValues(&op) {
 					kept[v] = true
 				}
 			}
@@ -74,6 +77,21 @@ func (w *world) checkLateIn(space string, kept map[string]bool) {
 			}
 		}
 	})
+}
+
+// redactedValues returns what a put or an edit said, if the op is blanked and a client may have redacted its message.
+func (w *world) redactedValues(op *session.Op) []string {
+	message := session.MessageID(op)
+	if x, edits := op.Body.(session.Edit); edits {
+		message = x.Message
+	}
+	redacts := func(c check.Call) bool {
+		return c.Do == check.Redact && c.Outcome != check.Refused && c.Space == op.Space && c.Session == op.Session && c.Target == message
+	}
+	if op.Fate != session.Blanked || message == "" || !slices.ContainsFunc(w.history.Calls, redacts) {
+		return nil
+	}
+	return w.said[stampedName(op)]
 }
 
 // noteFreed tells the checkers if an op has come to the node without its values, or without its redacted text.

@@ -29,8 +29,8 @@ func Forgotten(r Reader, space, session string) (bool, error) {
 }
 
 // Late lists the ops that arrived after their session was forgotten, by origin. Nobody asked to delete them, so they stay until an
-// erasure or a [ClearLate]. The page starts after the given dot (zero: at the beginning); next continues it, and is zero at the end.
-// An op whose record is damaged has the type "damaged".
+// erasure, a [ClearLate] or a late removal; a redaction blanks them. The page starts after the given dot (zero: at the beginning); next
+// continues it, and is zero at the end. An op whose record is damaged has the type "damaged".
 func Late(r Reader, space, session string, after vclock.Dot, b Bounds) (list []Change, next vclock.Dot, err error) {
 	list = []Change{}
 	prefix := LatePrefix(space, session)
@@ -57,8 +57,36 @@ func Late(r Reader, space, session string, after vclock.Dot, b Bounds) (list []C
 	return list, vclock.Dot{}, nil
 }
 
-// Whole returns a record as other nodes get it. An emptied op gets its content back if that
-// is kept here because the op came late.
+// LateOps returns the undamaged ops that came late to a session, in the order of their dots. Their Deps have what their
+// authors had seen, as far as these ops tell.
+func LateOps(r Reader, space, session string) ([]*Op, error) {
+	var ops []*Op
+	for l, err := range EachLate(r, LatePrefix(space, session), nil) {
+		if err != nil {
+			return nil, err
+		}
+		if l.Op != nil {
+			ops = append(ops, l.Op)
+		}
+	}
+	widenDeps(ops)
+	return ops, nil
+}
+
+// widenDeps adds to each op what the earlier ops of its origin had seen, which a stored op may leave out. The ops are in
+// the order of their dots. Imported ops are concurrent on purpose, and stay so.
+func widenDeps(ops []*Op) {
+	seen := map[vclock.Origin]vclock.Vector{}
+	for _, op := range ops {
+		wide := seen[op.Dot.Origin].Merge(op.Deps)
+		if seen[op.Dot.Origin] = wide.With(op.Dot); !op.Imported {
+			op.Deps = wide
+		}
+	}
+}
+
+// Whole returns a record as other nodes get it. An emptied op gets back what is kept here
+// because the op came late.
 func Whole(r Reader, space string, rec Record) (Record, error) {
 	if !rec.Hollow || rec.Fold != nil {
 		return rec, nil
@@ -71,8 +99,15 @@ func Whole(r Reader, space string, rec Record) (Record, error) {
 	if errors.Is(err, ErrCorrupt) { // these records are not repaired
 		return rec, nil
 	}
-	if err != nil || sha256.Sum256(b) != rec.Hash { // there is no late op, or a different op with this number
+	if err != nil || b == nil {
 		return rec, err
+	}
+	if sha256.Sum256(b) != rec.Hash { // the late op is blanked, or it is a different op with this number
+		late, err := DecodeStoredOp(b)
+		if err == nil && late.Fate == Blanked && late.Stamp == op.Stamp {
+			rec.Bytes = b
+		}
+		return rec, nil
 	}
 	rec.Hollow, rec.Bytes = false, b
 	return rec, nil

@@ -21,22 +21,17 @@ type lateWrites struct {
 }
 
 func readLate(r session.Reader, space, sessionID, node string) (lateWrites, error) {
-	var all, outcomes []*session.Op
-	for l, err := range session.EachLate(r, session.LatePrefix(space, sessionID), nil) {
-		if err != nil {
-			return lateWrites{}, err
-		}
-		if l.Op != nil {
-			all = append(all, l.Op)
-		}
+	all, err := session.LateOps(r, space, sessionID)
+	if err != nil {
+		return lateWrites{}, err
 	}
-	widenDeps(all)
 	all = withoutRemoved(all)
 	// The file of another node's large value may never arrive, and this node's writes must not wait for it.
 	all = slices.DeleteFunc(all, func(op *session.Op) bool {
 		return op.Dot.Origin.Node() != node && slices.ContainsFunc(op.JSON(), large.Marked)
 	})
 	slices.SortStableFunc(all, func(a, b *session.Op) int { return a.Made().Compare(b.Made()) })
+	var outcomes []*session.Op
 	late := lateWrites{revisions: map[string][]*session.Op{}}
 	for _, op := range all {
 		switch x := op.Body.(type) {
@@ -59,18 +54,6 @@ func readLate(r session.Reader, space, sessionID, node string) (lateWrites, erro
 	late.ledger = append(late.ledger, outcomes...)
 	dropReplacedValues(late.own)
 	return late, nil
-}
-
-// widenDeps adds to each op what the earlier ops of its origin had seen, which a stored op may leave out. The ops are in
-// the order of their dots. Imported ops are concurrent on purpose, and stay so.
-func widenDeps(ops []*session.Op) {
-	seen := map[vclock.Origin]vclock.Vector{}
-	for _, op := range ops {
-		wide := seen[op.Dot.Origin].Merge(op.Deps)
-		if seen[op.Dot.Origin] = wide.With(op.Dot); !op.Imported {
-			op.Deps = wide
-		}
-	}
 }
 
 // addEdit adds the latest edit of a message, in place of the edits that its author had seen.

@@ -133,6 +133,12 @@ func purgeRest(tx session.Tx, space, sessionID string, m *session.Head, limit in
 	if err != nil || n >= limit {
 		return n, err
 	}
+	if m.Forgotten && !m.Cleared { // else [session.CarryLate] applies the removals, and deletes all late ops
+		removed, err := applyLateRemovals(tx, space, sessionID, limit-n)
+		if n += removed; err != nil || n >= limit {
+			return n, err
+		}
+	}
 	notes, err := session.ClearPrefix(tx, session.ScrubPrefix(space, sessionID), limit-n)
 	if n += notes; err != nil || n >= limit {
 		return n, err
