@@ -1,15 +1,18 @@
 package sim
 
-import "github.com/causeway-sync/causeway/internal/session"
+import (
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/sim/plan"
+)
 
 // address finds the session that a request is about. A client names it, and stays with
 // the one that he knows, by the version that he sends, until he is told that it is over.
 // Then, or at first, the name stands for what the node takes it for.
 func (w *world) address(in *intent, n *node) {
-	if in.do != nil && in.Call.Kind != CallOpen {
+	if in.do != nil && in.Call.Kind != plan.CallOpen {
 		return // a retry is about the same session
 	}
-	if id, known := w.talks[in.talk()]; known && in.Call.Kind != CallOpen {
+	if id, known := w.talks[in.talk()]; known && in.Call.Kind != plan.CallOpen {
 		in.Call.Session = id
 		return
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
 )
 
 // AskSession implements [uplink.AheadHost].
@@ -37,7 +38,7 @@ func (h *uplinkHost) Show(set *ahead.Set, space, id string, dropped error) {
 		h.n.w.facts["session_ahead"]++
 	}
 	if h.ahead = set; dropped != nil {
-		h.n.w.say(Event{Kind: EvFact, Node: h.n.lane, What: "session_dropped", Space: space, Session: id, Detail: dropped.Error()})
+		h.n.w.say(trace.Event{Kind: trace.EvFact, Node: h.n.lane, What: "session_dropped", Space: space, Session: id, Detail: dropped.Error()})
 		h.fellBack()
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/sim/ledger"
 )
 
 // readableAtCore is the promise that is judged here.

@@ -4,27 +4,29 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // smallChain is a core of three with small limits, and no edge yet.
-func smallChain(length time.Duration) *Plan {
-	p := &Plan{Length: length, Settle: 4 * time.Minute, SmallLimits: true, Net: Quality{Delay: 5 * time.Millisecond}}
+func smallChain(length time.Duration) *plan.Plan {
+	p := &plan.Plan{Length: length, Settle: 4 * time.Minute, SmallLimits: true, Net: plan.Quality{Delay: 5 * time.Millisecond}}
 	p.Expect.Converge = true
 	for i := range 3 {
-		p.Nodes = append(p.Nodes, NodePlan{Name: fmt.Sprint("core-", i+1), Core: true})
+		p.Nodes = append(p.Nodes, plan.NodePlan{Name: fmt.Sprint("core-", i+1), Core: true})
 	}
 	return p
 }
 
 // addShops adds edges that write in turns until a moment, each to a session of its own in the space that spaceOf names.
-func addShops(p *Plan, shops int, every, until time.Duration, spaceOf func(shop int) string) {
+func addShops(p *plan.Plan, shops int, every, until time.Duration, spaceOf func(shop int) string) {
 	for i := range shops {
 		name, space := fmt.Sprint("edge-", i+1), spaceOf(i)
-		p.Nodes = append(p.Nodes, NodePlan{Name: name, Spaces: []string{space}})
-		c := Call{Client: name, Node: name, Space: space, Session: name, Kind: CallOpen}
+		p.Nodes = append(p.Nodes, plan.NodePlan{Name: name, Spaces: []string{space}})
+		c := plan.Call{Client: name, Node: name, Space: space, Session: name, Kind: plan.CallOpen}
 		for c.At = time.Second + every*time.Duration(i)/time.Duration(shops); c.At < until; c.At += every {
 			p.Calls = append(p.Calls, c)
-			c.Kind = CallAppend
+			c.Kind = plan.CallAppend
 		}
 	}
 }
@@ -32,7 +34,7 @@ func addShops(p *Plan, shops int, every, until time.Duration, spaceOf func(shop 
 func ownSpace(shop int) string { return fmt.Sprint("shop-", shop+1) }
 
 // mustPass runs a plan in which nothing may go wrong, and in which the facts must be noticed.
-func mustPass(t *testing.T, p *Plan, facts ...string) {
+func mustPass(t *testing.T, p *plan.Plan, facts ...string) {
 	t.Helper()
 	r, err := Run(p, 1, Options{})
 	if err != nil {
@@ -66,7 +68,7 @@ func TestRestartedCoreNodeGetsReadyBesideWrites(t *testing.T) {
 			t.Parallel()
 			p := smallChain(2 * time.Minute)
 			addShops(p, 14, 15*time.Second, p.Length, spaceOf)
-			p.Faults = []Fault{{Kind: Stop, At: 30 * time.Second, For: 2 * time.Second, Nodes: []string{"core-3"}}}
+			p.Faults = []plan.Fault{{Kind: plan.Stop, At: 30 * time.Second, For: 2 * time.Second, Nodes: []string{"core-3"}}}
 			mustPass(t, p, "readiness_judged_beside_writes", "attach_judged")
 		})
 	}
@@ -77,7 +79,7 @@ func TestRestartedHeadOfficeMovesNoOp(t *testing.T) {
 	t.Parallel()
 	p := smallChain(30 * time.Second)
 	addShops(p, 5, 3*time.Second, 15*time.Second, ownSpace)
-	p.Nodes = append(p.Nodes, NodePlan{Name: "office", Spaces: []string{"*"}})
-	p.Faults = []Fault{{Kind: Stop, At: 20 * time.Second, For: 2 * time.Second, Nodes: []string{"office"}}}
+	p.Nodes = append(p.Nodes, plan.NodePlan{Name: "office", Spaces: []string{"*"}})
+	p.Faults = []plan.Fault{{Kind: plan.Stop, At: 20 * time.Second, For: 2 * time.Second, Nodes: []string{"office"}}}
 	mustPass(t, p, "attach_judged")
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/generate"
 )
 
 // BenchmarkSwarm runs drawn clusters of three core nodes and five edges,
@@ -13,7 +14,7 @@ func BenchmarkSwarm(b *testing.B) {
 	seed, events, simulated := uint64(0), uint64(0), time.Duration(0)
 	for b.Loop() {
 		seed++
-		r, err := sim.Run(sim.Draw(seed, sim.Shape{Cores: 3, Edges: 5}), seed, sim.Options{})
+		r, err := sim.Run(generate.Draw(seed, generate.Shape{Cores: 3, Edges: 5}), seed, sim.Options{})
 		if err != nil {
 			b.Fatal(err)
 		}

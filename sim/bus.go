@@ -53,7 +53,7 @@ func (b *bus) toServer(n *node, data []byte, what string, then func(*node, []byt
 		})
 		return
 	}
-	cause := b.w.say(Event{Kind: EvSend, Node: n.lane, Peer: server.lane, What: what})
+	cause := b.w.say(trace.Event{Kind: trace.EvSend, Node: n.lane, Peer: server.lane, What: what})
 	alive := n.link.alive()
 	b.w.net.send(n, server, parcel{
 		data:   data,
@@ -64,7 +64,7 @@ func (b *bus) toServer(n *node, data []byte, what string, then func(*node, []byt
 }
 
 func (b *bus) dropped(from, to *node, what, why string, cause uint64) {
-	b.w.say(Event{Kind: EvDrop, Node: from.lane, Peer: to.lane, What: what, Detail: why, Cause: cause})
+	b.w.say(trace.Event{Kind: trace.EvDrop, Node: from.lane, Peer: to.lane, What: what, Detail: why, Cause: cause})
 }
 
 // spread hands data that is at a server to the listeners of a subject.
@@ -100,7 +100,7 @@ func (b *bus) toEdge(server, e *node, data []byte, what string, then func([]byte
 		if !alive() || !last.listens() {
 			return
 		}
-		cause := b.w.say(Event{Kind: EvSend, Node: last.lane, Peer: e.lane, What: what})
+		cause := b.w.say(trace.Event{Kind: trace.EvSend, Node: last.lane, Peer: e.lane, What: what})
 		b.w.net.send(last, e, parcel{
 			data: data, alive: alive,
 			arrive: func(data []byte) { b.w.cause = cause; then(data) },
@@ -115,7 +115,7 @@ func (b *bus) route(from, to *node, data []byte, what string, then func([]byte))
 		then(data)
 		return
 	}
-	cause := b.w.say(Event{Kind: EvSend, Node: from.lane, Peer: to.lane, What: what})
+	cause := b.w.say(trace.Event{Kind: trace.EvSend, Node: from.lane, Peer: to.lane, What: what})
 	life := [2]int{from.boots, to.boots}
 	b.w.net.send(from, to, parcel{
 		data:   data,
@@ -153,7 +153,7 @@ func (n *node) hear(from *node, place protocol.Place, data []byte, what string, 
 	}
 	n.run(func() {
 		m, err := protocol.DecodeMessage(data)
-		e := Event{Kind: EvArrive, Node: n.lane, Peer: from.lane, What: what, Cause: cause}
+		e := trace.Event{Kind: trace.EvArrive, Node: n.lane, Peer: from.lane, What: what, Cause: cause}
 		if n.w.keep && err == nil {
 			e.Space, e.Detail = trace.Describe(m)
 		}

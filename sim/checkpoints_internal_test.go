@@ -6,12 +6,13 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // A core node below its reserve writes no checkpoint. It writes it when there is room, although nothing has changed since.
 func TestCheckpointWaitsForRoom(t *testing.T) {
 	t.Parallel()
-	w := running(t, 1, 1, func(p *Plan) { p.Wide = 1 })
+	w := running(t, 1, 1, func(p *plan.Plan) { p.Wide = 1 })
 	core := w.byLane["core-1"]
 	version := func() (v session.Version) {
 		err := core.view(func(r session.Reader) error {
@@ -26,7 +27,7 @@ func TestCheckpointWaitsForRoom(t *testing.T) {
 		}
 		return v
 	}
-	end := w.strike(Fault{Kind: DiskReserve, Nodes: []string{core.lane}})
+	end := w.strike(plan.Fault{Kind: plan.DiskReserve, Nodes: []string{core.lane}})
 	open := session.Command{Space: "default", Session: "s", Do: session.OpenSession{}}
 	w.byLane["edge-1"].write(open, func(_ writes.Answer, err error) {
 		if err != nil {

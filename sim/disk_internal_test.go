@@ -8,13 +8,14 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // What is written is not there before it is durable, and its author is told
 // neither before nor without that.
 func TestNothingIsReadBeforeItIsDurable(t *testing.T) {
 	t.Parallel()
-	w := running(t, 1, 1, func(p *Plan) { p.Timing.Fsync = 10 * time.Millisecond })
+	w := running(t, 1, 1, func(p *plan.Plan) { p.Timing.Fsync = 10 * time.Millisecond })
 	n := w.byLane["edge-1"]
 	told := 0
 	n.put(intake, "t/a", func(err error) {
@@ -35,7 +36,7 @@ func TestNothingIsReadBeforeItIsDurable(t *testing.T) {
 // A crash keeps a part of what was waiting, from the front, and tells nobody.
 func TestCrashKeepsAPrefix(t *testing.T) {
 	t.Parallel()
-	w := running(t, 1, 1, func(p *Plan) { p.Timing.Fsync = 10 * time.Millisecond })
+	w := running(t, 1, 1, func(p *plan.Plan) { p.Timing.Fsync = 10 * time.Millisecond })
 	n := w.byLane["edge-1"]
 	seen := map[int]bool{}
 	const writes = 4
@@ -79,7 +80,7 @@ func TestCrashesHitCommits(t *testing.T) {
 	untold, soon, idle := 0, 0, 0
 	for round := range rounds {
 		boots := n.boots
-		end := w.strike(Fault{Kind: Crash, Nodes: []string{n.lane}, For: 10 * time.Second})
+		end := w.strike(plan.Fault{Kind: plan.Crash, Nodes: []string{n.lane}, For: 10 * time.Second})
 		if n.boots == boots && round%2 == 0 { // it waits
 			told := false
 			n.put(intake, "t/a", func(error) { told = true })
@@ -121,7 +122,7 @@ func TestFsyncError(t *testing.T) {
 		}
 		var told []error
 		note := func(err error) { told = append(told, err) }
-		end := w.strike(Fault{Kind: FsyncError, Nodes: []string{n.lane}})
+		end := w.strike(plan.Fault{Kind: plan.FsyncError, Nodes: []string{n.lane}})
 		n.put(intake, "t/a", note)
 		w.pass(time.Second)
 		n.put(forSync, "t/b", note)
@@ -151,7 +152,7 @@ func TestReserve(t *testing.T) {
 	t.Parallel()
 	w := running(t, 1, 1, nil)
 	n := w.byLane["edge-1"]
-	end := w.strike(Fault{Kind: DiskReserve, Nodes: []string{n.lane}})
+	end := w.strike(plan.Fault{Kind: plan.DiskReserve, Nodes: []string{n.lane}})
 	var client, sync error
 	n.put(intake, "t/a", func(err error) { client = err })
 	n.put(forSync, "t/b", func(err error) { sync = err })
@@ -173,7 +174,7 @@ func TestFullDisk(t *testing.T) {
 	t.Parallel()
 	w := running(t, 1, 1, nil)
 	n := w.byLane["edge-1"]
-	end := w.strike(Fault{Kind: DiskFull, Nodes: []string{n.lane}})
+	end := w.strike(plan.Fault{Kind: plan.DiskFull, Nodes: []string{n.lane}})
 	told := error(nil)
 	write := func() error {
 		n.put(forSync, "t/a", func(err error) { told = err })
@@ -201,7 +202,7 @@ func TestSlowDisk(t *testing.T) {
 	t.Parallel()
 	w := running(t, 1, 1, nil)
 	n := w.byLane["edge-1"]
-	end := w.strike(Fault{Kind: SlowDisk, Nodes: []string{n.lane}, Delay: 3 * time.Second})
+	end := w.strike(plan.Fault{Kind: plan.SlowDisk, Nodes: []string{n.lane}, Delay: 3 * time.Second})
 	told := false
 	n.put(intake, "t/a", func(error) { told = true })
 	w.pass(2900 * time.Millisecond)

@@ -8,7 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
-	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/sim/ledger"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

@@ -11,9 +11,11 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/ledger"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
-func (w *world) wipeAll(lanes ...string) { w.strike(Fault{Kind: Wipe, Nodes: lanes}) }
+func (w *world) wipeAll(lanes ...string) { w.strike(plan.Fault{Kind: plan.Wipe, Nodes: lanes}) }
 
 var everybody = []string{"core-1", "core-2", "core-3", "edge-1", "edge-2"}
 
@@ -61,7 +63,7 @@ func TestWhatTheStreamCarriesIsNotExcused(t *testing.T) {
 func TestLevelCoreNeedsADestroyedMajority(t *testing.T) {
 	t.Parallel()
 	w := busy(t)
-	w.intend(Call{Client: "c", Node: "edge-1", Space: "default", Session: "s", Kind: CallAppend, Core: true})
+	w.intend(plan.Call{Client: "c", Node: "edge-1", Space: "default", Session: "s", Kind: plan.CallAppend, Core: true})
 	w.pass(5 * time.Second)
 	call := w.history.Calls[len(w.history.Calls)-1]
 	if !call.Core {
@@ -71,14 +73,14 @@ func TestLevelCoreNeedsADestroyedMajority(t *testing.T) {
 	w.loseStreams()
 	for _, c := range []struct {
 		what string
-		plan Fault
+		plan plan.Fault
 		want map[string]int
 	}{
-		{"a minority", Fault{Kind: Wipe, At: w.now, Nodes: everybody[:1]}, map[string]int{"disk_lost": 1}},
-		{"a majority before the write", Fault{Kind: Wipe, At: time.Second, Nodes: everybody[:2]}, map[string]int{"disk_lost": 1}},
-		{"a majority", Fault{Kind: Wipe, At: w.now, Nodes: everybody[:2]}, map[string]int{"disk_lost": 1, "core_destroyed": 1}},
+		{"a minority", plan.Fault{Kind: plan.Wipe, At: w.now, Nodes: everybody[:1]}, map[string]int{"disk_lost": 1}},
+		{"a majority before the write", plan.Fault{Kind: plan.Wipe, At: time.Second, Nodes: everybody[:2]}, map[string]int{"disk_lost": 1}},
+		{"a majority", plan.Fault{Kind: plan.Wipe, At: w.now, Nodes: everybody[:2]}, map[string]int{"disk_lost": 1, "core_destroyed": 1}},
 	} {
-		w.plan.Faults = []Fault{c.plan}
+		w.plan.Faults = []plan.Fault{c.plan}
 		if w.excuse(); !maps.Equal(w.excused, c.want) || w.history.ExcusedCalls[call.ID] != (len(c.want) == 2) {
 			t.Errorf("%s: excused are %v and the calls %v, want %v", c.what, w.excused, w.history.ExcusedCalls, c.want)
 		}
@@ -87,23 +89,23 @@ func TestLevelCoreNeedsADestroyedMajority(t *testing.T) {
 
 func TestCoreDestroyed(t *testing.T) {
 	t.Parallel()
-	at := func(s time.Duration, kind FaultKind, nodes ...string) Fault {
-		return Fault{Kind: kind, At: s * time.Second, Nodes: nodes}
+	at := func(s time.Duration, kind plan.FaultKind, nodes ...string) plan.Fault {
+		return plan.Fault{Kind: kind, At: s * time.Second, Nodes: nodes}
 	}
 	for what, c := range map[string]struct {
-		faults []Fault
+		faults []plan.Fault
 		want   time.Duration
 	}{
 		"nothing":             {nil, 0},
-		"crashes and edges":   {[]Fault{at(1, Crash, everybody...), at(2, Wipe, "edge-1", "edge-2", "core-1")}, 0},
-		"one node twice":      {[]Fault{at(1, Wipe, "core-1"), at(2, WipeStreams, "core-1")}, 0},
-		"the leader's stream": {[]Fault{at(1, StreamLoss), at(2, StreamLoss)}, 0},
-		"three in turn":       {[]Fault{at(1, Wipe, "core-1"), at(2, Restore, "core-2"), at(3, Leave, "core-3")}, 2 * time.Second},
-		"all streams":         {[]Fault{at(4, StreamAway)}, 4 * time.Second},
+		"crashes and edges":   {[]plan.Fault{at(1, plan.Crash, everybody...), at(2, plan.Wipe, "edge-1", "edge-2", "core-1")}, 0},
+		"one node twice":      {[]plan.Fault{at(1, plan.Wipe, "core-1"), at(2, plan.WipeStreams, "core-1")}, 0},
+		"the leader's stream": {[]plan.Fault{at(1, plan.StreamLoss), at(2, plan.StreamLoss)}, 0},
+		"three in turn":       {[]plan.Fault{at(1, plan.Wipe, "core-1"), at(2, plan.Restore, "core-2"), at(3, plan.Leave, "core-3")}, 2 * time.Second},
+		"all streams":         {[]plan.Fault{at(4, plan.StreamAway)}, 4 * time.Second},
 	} {
-		p := Plan{Faults: c.faults}
+		p := plan.Plan{Faults: c.faults}
 		for _, name := range everybody {
-			p.Nodes = append(p.Nodes, NodePlan{Name: name, Core: strings.HasPrefix(name, "core")})
+			p.Nodes = append(p.Nodes, plan.NodePlan{Name: name, Core: strings.HasPrefix(name, "core")})
 		}
 		if got := p.CoreDestroyed(); got != c.want {
 			t.Errorf("%s: CoreDestroyed = %v, want %v", what, got, c.want)
@@ -116,7 +118,7 @@ func TestForkWithoutSnapshotIsAProblem(t *testing.T) {
 	t.Parallel()
 	w := busy(t)
 	w.strike(cutOff("edge-1"))
-	w.await(&Fault{Kind: Restore, Memory: true, NoRTC: true, Nodes: []string{"edge-1"}, At: 2 * time.Second, Ago: 2 * time.Second, For: time.Second})
+	w.await(&plan.Fault{Kind: plan.Restore, Memory: true, NoRTC: true, Nodes: []string{"edge-1"}, At: 2 * time.Second, Ago: 2 * time.Second, For: time.Second})
 	w.writes(t, "edge-1")
 	w.pass(4 * time.Second)
 	w.noProblems(t)
@@ -133,7 +135,7 @@ func TestExcusesAreDocumented(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, e := range Excuses() {
+	for _, e := range ledger.Excuses() {
 		if row := "| `" + e.Name + "` | " + e.Says + " |"; !strings.Contains(string(page), row) {
 			t.Errorf("the page lacks the row\n%s", row)
 		}

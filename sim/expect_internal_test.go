@@ -8,12 +8,13 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // Facts knows every fact that the machines have and that the world counts.
 func TestFactsAreComplete(t *testing.T) {
 	t.Parallel()
-	known, found := Facts(), 0
+	known, found := trace.Facts(), 0
 	look := func(path string, re *regexp.Regexp, name func(string) string) {
 		text, err := os.ReadFile(path)
 		if err != nil {
@@ -37,7 +38,7 @@ func TestFactsAreComplete(t *testing.T) {
 	if found < len(known) {
 		t.Errorf("%d facts found in the code, Facts names %d", found, len(known))
 	}
-	for _, n := range slices.Concat(Countable(), Codes()) {
+	for _, n := range slices.Concat(plan.Countable(), Codes()) {
 		if slices.Contains(known, n) && n != "record_damaged" {
 			t.Errorf("%s is a fact and something else", n)
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
 )
 
 // startChoosing runs the [region.Chooser] of an edge.
@@ -55,7 +56,7 @@ func (n *node) choose(c *region.Chooser) {
 		fact = "failed_over"
 	}
 	n.w.facts[fact]++
-	n.w.say(Event{Kind: EvFact, Node: n.lane, What: fact, Detail: c.At})
+	n.w.say(trace.Event{Kind: trace.EvFact, Node: n.lane, What: fact, Detail: c.At})
 	n.link.cut("region")
 	n.area, n.link.tries = n.w.areaOf(c.At), 0
 	n.tellRegion()

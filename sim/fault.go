@@ -14,14 +14,15 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
-	"github.com/causeway-sync/causeway/sim/internal/ledger"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/ledger"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // fault is a fault of the plan while it lasts.
 type fault struct {
-	*Fault
+	*plan.Fault
 	ended  bool
 	clones []*node
 
@@ -29,7 +30,7 @@ type fault struct {
 }
 
 // begun gives a fault that is about to begin.
-func begun(f *Fault) *fault {
+func begun(f *plan.Fault) *fault {
 	run := &fault{Fault: f, nodes: map[string]bool{}, peers: map[string]bool{}}
 	for _, n := range f.Nodes {
 		run.nodes[n] = true
@@ -48,7 +49,7 @@ func (f *fault) befalls(from, to string) bool {
 		}
 		return f.peers[name]
 	}
-	return f.Direction != From && f.nodes[from] && faces(to) || f.Direction != To && f.nodes[to] && faces(from)
+	return f.Direction != plan.From && f.nodes[from] && faces(to) || f.Direction != plan.To && f.nodes[to] && faces(from)
 }
 
 // image is a copy of a node's storage, taken before a fault that puts it back.
@@ -68,10 +69,10 @@ type image struct {
 const defaultAgo = 2 * time.Second
 
 // await plans the beginning of a fault, and before it the copy that it needs.
-func (w *world) await(f *Fault) {
+func (w *world) await(f *plan.Fault) {
 	run := begun(f)
 	switch f.Kind {
-	case Restore, Clone, LoseSynced:
+	case plan.Restore, plan.Clone, plan.LoseSynced:
 		ago := cmp.Or(f.Ago, defaultAgo)
 		images := map[*node]*image{}
 		w.after(f.At-ago, func() {
@@ -108,18 +109,18 @@ func (w *world) beginFault(f *fault, images map[*node]*image) {
 	if w.phase != safety {
 		return
 	}
-	w.say(Event{Kind: EvFault, What: f.Kind.String(), Detail: fmt.Sprintf("%v %v for %v", f.Nodes, f.Peers, f.For)})
+	w.say(trace.Event{Kind: trace.EvFault, What: f.Kind.String(), Detail: fmt.Sprintf("%v %v for %v", f.Nodes, f.Peers, f.For)})
 	w.running = append(w.running, f)
 	w.calm.since = w.now
 	switch f.Kind {
-	case Partition, Degrade, Clog:
+	case plan.Partition, plan.Degrade, plan.Clog:
 		w.active = append(w.active, f)
 		w.net.reset()
-	case Flap:
+	case plan.Flap:
 		w.flap(f, false)
-	case StreamAway:
+	case plan.StreamAway:
 		w.loseStreams()
-	case StreamLoss:
+	case plan.StreamLoss:
 		w.loseMessages(f)
 	default:
 		for _, n := range w.named(f.Nodes) {
@@ -165,60 +166,60 @@ func (w *world) befall(f *fault, n *node, copied *image) {
 	if copied != nil && n.remade > copied.taken { // as above: the copy would make the same ops again once more
 		copied = nil
 	}
-	if copied != nil && f.Kind == LoseSynced && n.fell > copied.taken { // another storage: nothing in it tells what is lost
+	if copied != nil && f.Kind == plan.LoseSynced && n.fell > copied.taken { // another storage: nothing in it tells what is lost
 		copied = nil
 	}
 	w.noteIdle(f, n, copied)
 	switch f.Kind {
-	case Crash:
+	case plan.Crash:
 		w.kill(f, n)
-	case Stop:
+	case plan.Stop:
 		n.stop()
-	case Pause:
+	case plan.Pause:
 		n.pause()
-	case Wipe:
+	case plan.Wipe:
 		n.crash()
 		w.spareLastCopies(n)
 		n.wipe()
-	case WipeStreams:
+	case plan.WipeStreams:
 		n.crash()
 		n.lost = w.now
 		for _, s := range w.bus.streams {
 			s.copies[n] = &replicaLog{}
 		}
-	case Restore, LoseSynced:
+	case plan.Restore, plan.LoseSynced:
 		w.putBack(f, n, copied)
-	case Clone:
+	case plan.Clone:
 		w.clone(f, n, copied)
-	case BitFlip:
+	case plan.BitFlip:
 		w.flipBit(f, n)
-	case DiskFull:
+	case plan.DiskFull:
 		n.disk.fill(true)
-	case DiskReserve:
+	case plan.DiskReserve:
 		n.disk.hold(true)
-	case SlowDisk:
+	case plan.SlowDisk:
 		n.disk.slow = f.Delay
-	case FsyncError:
+	case plan.FsyncError:
 		n.disk.failing = n.up
-	case ClockStep:
+	case plan.ClockStep:
 		before := n.clock.Reading(w.now).Wall
 		n.clock.Step(f.Delay)
 		n.time.stepped(time.Duration(n.clock.Reading(w.now).Wall - before))
-	case ClockDrift:
+	case plan.ClockDrift:
 		n.clock.Drift(w.now, f.PPM)
-	case Leave:
+	case plan.Leave:
 		w.leave(n)
-	case Retire:
+	case plan.Retire:
 		w.retire(n)
-	case MoveLink:
+	case plan.MoveLink:
 		if n.core == nil && len(f.Peers) > 0 {
 			n.link.moveOn(w.byLane[f.Peers[0]])
 		}
-	case Upgrade:
+	case plan.Upgrade:
 		w.upgrade(n)
-	case Revoke:
+	case plan.Revoke:
 		w.revoke(f, n)
-	case Trespass:
+	case plan.Trespass:
 		w.trespass(n)
 	}
 }
@@ -264,29 +265,29 @@ func (w *world) end(f *fault) {
 	if !plan.Momentary(f.Kind) {
 		w.calm.since = w.now
 	}
-	w.say(Event{Kind: EvHeal, What: f.Kind.String(), Detail: fmt.Sprint(f.Nodes)})
+	w.say(trace.Event{Kind: trace.EvHeal, What: f.Kind.String(), Detail: fmt.Sprint(f.Nodes)})
 	switch f.Kind {
-	case Partition, Degrade, Clog, Flap:
+	case plan.Partition, plan.Degrade, plan.Clog, plan.Flap:
 		w.active = slices.DeleteFunc(w.active, func(o *fault) bool { return o == f })
 		w.net.reset()
 	}
 	for _, n := range w.named(f.Nodes) {
 		switch f.Kind {
-		case Crash, Stop, Wipe, WipeStreams, Restore, LoseSynced:
+		case plan.Crash, plan.Stop, plan.Wipe, plan.WipeStreams, plan.Restore, plan.LoseSynced:
 			n.die() // if it still waits for a commit to die in
 			n.startJoined()
-		case Pause:
+		case plan.Pause:
 			n.resume(f.Suspend)
-		case DiskFull:
+		case plan.DiskFull:
 			n.disk.fill(false)
-		case DiskReserve:
+		case plan.DiskReserve:
 			n.disk.hold(false)
-		case SlowDisk:
+		case plan.SlowDisk:
 			n.disk.slow = 0
-		case FsyncError:
+		case plan.FsyncError:
 			n.crash()
 			n.startJoined()
-		case Revoke:
+		case plan.Revoke:
 			w.readmit(n)
 		}
 	}
@@ -305,7 +306,7 @@ func (w *world) putBack(f *fault, n *node, copied *image) {
 	n.disk.holds = copied.holds
 	n.latestTime = max(n.latestTime, copied.shown)
 	n.thawed = copied.process
-	if f.Kind == LoseSynced {
+	if f.Kind == plan.LoseSynced {
 		n.disk.mem.LoseSynced(copied.mem)
 	} else {
 		n.disk.mem, n.disk.identity = copied.mem.Clone(), copied.identity
@@ -385,7 +386,7 @@ func (w *world) rot(n *node, key []byte) {
 	n.trouble("record_damaged", true)
 	w.rememberDamaged(n, key)
 	n.disk.mem.Rot(key, w.chance.disk)
-	w.say(Event{Kind: EvFault, Node: n.lane, What: "rot", Detail: fmt.Sprintf("%q", key)})
+	w.say(trace.Event{Kind: trace.EvFault, Node: n.lane, What: "rot", Detail: fmt.Sprintf("%q", key)})
 }
 
 // mendable reports whether a record that is damaged can be made good again. Two

@@ -12,13 +12,15 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/generate"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // writes has a client append a message at a node, which acknowledges it at once,
 // and gives the value.
 func (w *world) writes(t *testing.T, lane string) string {
 	t.Helper()
-	w.intend(Call{Client: "c", Node: lane, Space: "default", Session: "s", Kind: CallAppend})
+	w.intend(plan.Call{Client: "c", Node: lane, Space: "default", Session: "s", Kind: plan.CallAppend})
 	w.pass(50 * time.Millisecond)
 	c := w.history.Calls[len(w.history.Calls)-1]
 	if c.Outcome != check.OK || c.Node != lane {
@@ -31,12 +33,12 @@ func (w *world) writes(t *testing.T, lane string) string {
 func busy(t *testing.T) *world {
 	t.Helper()
 	w := running(t, 3, 2, nil)
-	w.intend(Call{Client: "c", Node: "edge-1", Space: "default", Session: "s", Kind: CallOpen})
+	w.intend(plan.Call{Client: "c", Node: "edge-1", Space: "default", Session: "s", Kind: plan.CallOpen})
 	w.pass(5 * time.Second)
 	return w
 }
 
-func cutOff(lane string) Fault { return Fault{Kind: Partition, Nodes: []string{lane}} }
+func cutOff(lane string) plan.Fault { return plan.Fault{Kind: plan.Partition, Nodes: []string{lane}} }
 
 // wantExcused fails the test unless exactly those values are excused, and the
 // calls that wrote them.
@@ -58,15 +60,15 @@ func (w *world) wantExcused(t *testing.T, what string, values ...string) {
 // Of a store that is gone only what nobody else holds is excused.
 func TestWipeExcusesWhatIsGone(t *testing.T) {
 	t.Parallel()
-	for _, kind := range []FaultKind{Wipe, Leave} {
+	for _, kind := range []plan.FaultKind{plan.Wipe, plan.Leave} {
 		w := busy(t)
 		w.writes(t, "edge-1") // goes to everybody
 		w.pass(5 * time.Second)
 		w.strike(cutOff("edge-1"))
 		alone := w.writes(t, "edge-1")
-		end := w.strike(Fault{Kind: kind, Nodes: []string{"edge-1"}})
+		end := w.strike(plan.Fault{Kind: kind, Nodes: []string{"edge-1"}})
 		w.wantExcused(t, kind.String(), alone)
-		if kind == Wipe {
+		if kind == plan.Wipe {
 			before := w.byLane["edge-1"].origin
 			end()
 			if n := w.byLane["edge-1"]; !n.up || n.origin == before || n.origin.Node() != n.name {
@@ -90,14 +92,14 @@ func TestDamagedHeadExcusesNoMore(t *testing.T) {
 	if _, err := storeread.Value(n.inspect, func(r session.Reader) ([]protocol.FeedHead, error) { return replica.Heads(r, "default") }); err == nil {
 		t.Fatal("the head can be read")
 	}
-	w.strike(Fault{Kind: Wipe, Nodes: []string{"edge-1"}})
+	w.strike(plan.Fault{Kind: plan.Wipe, Nodes: []string{"edge-1"}})
 	w.wantExcused(t, "damaged head", alone)
 }
 
 // Of a store that falls back only what the copy lacks is excused.
 func TestPutBackExcusesWhatTheCopyLacks(t *testing.T) {
 	t.Parallel()
-	for _, f := range []Fault{{Kind: Restore}, {Kind: Restore, Silent: true}, {Kind: Restore, Memory: true, NoRTC: true}, {Kind: LoseSynced}} {
+	for _, f := range []plan.Fault{{Kind: plan.Restore}, {Kind: plan.Restore, Silent: true}, {Kind: plan.Restore, Memory: true, NoRTC: true}, {Kind: plan.LoseSynced}} {
 		what := fmt.Sprint(f.Kind, " silent ", f.Silent, " memory ", f.Memory)
 		w := busy(t)
 		n := w.byLane["edge-1"]
@@ -133,7 +135,7 @@ func TestClone(t *testing.T) {
 		w := busy(t)
 		n := w.byLane["edge-1"]
 		w.strike(cutOff("edge-1"))
-		w.await(&Fault{Kind: Clone, Nodes: []string{"edge-1"}, At: time.Second, Ago: time.Millisecond,
+		w.await(&plan.Fault{Kind: plan.Clone, Nodes: []string{"edge-1"}, At: time.Second, Ago: time.Millisecond,
 			Silent: true, Memory: memory, NoRTC: memory, For: 10 * time.Second})
 		w.pass(2 * time.Second)
 		c := n.clone
@@ -161,10 +163,10 @@ func TestClone(t *testing.T) {
 // Without a fault that destroys a disk nothing is excused, whatever else happens.
 func TestNothingIsExcusedWithoutNeed(t *testing.T) {
 	t.Parallel()
-	destroys := []FaultKind{Wipe, Restore, LoseSynced, Clone, Leave, BitFlip}
+	destroys := []plan.FaultKind{plan.Wipe, plan.Restore, plan.LoseSynced, plan.Clone, plan.Leave, plan.BitFlip}
 	for seed := range uint64(6) {
-		p := Draw(seed, Shape{Cores: 3, Edges: 3, Length: 30 * time.Second})
-		p.Faults = slices.DeleteFunc(p.Faults, func(f Fault) bool { return slices.Contains(destroys, f.Kind) })
+		p := generate.Draw(seed, generate.Shape{Cores: 3, Edges: 3, Length: 30 * time.Second})
+		p.Faults = slices.DeleteFunc(p.Faults, func(f plan.Fault) bool { return slices.Contains(destroys, f.Kind) })
 		r, err := Run(p, seed, Options{})
 		if err != nil {
 			t.Fatal(err)
@@ -184,7 +186,7 @@ func TestBitFlip(t *testing.T) {
 	n := w.byLane["edge-1"]
 	w.writes(t, "edge-1")
 	w.pass(5 * time.Second)
-	w.strike(Fault{Kind: BitFlip, Nodes: []string{"edge-1"}, Class: "op"})
+	w.strike(plan.Fault{Kind: plan.BitFlip, Nodes: []string{"edge-1"}, Class: "op"})
 	if !n.rotten {
 		t.Fatal("no bit was flipped")
 	}
@@ -209,11 +211,11 @@ func TestBitFlip(t *testing.T) {
 // A fault that ends before a node joins has ended for it, and has not started it.
 func TestFaultBeforeJoining(t *testing.T) {
 	t.Parallel()
-	w := testWorld(t, 1, 1, func(p *Plan) { p.Nodes[1].Join = time.Minute })
+	w := testWorld(t, 1, 1, func(p *plan.Plan) { p.Nodes[1].Join = time.Minute })
 	n := w.byLane["edge-1"]
 	w.beginAll()
-	for _, kind := range []FaultKind{DiskReserve, DiskFull, SlowDisk, Crash, FsyncError, Pause} {
-		end := w.strike(Fault{Kind: kind, Nodes: []string{"edge-1"}, Delay: time.Hour})
+	for _, kind := range []plan.FaultKind{plan.DiskReserve, plan.DiskFull, plan.SlowDisk, plan.Crash, plan.FsyncError, plan.Pause} {
+		end := w.strike(plan.Fault{Kind: kind, Nodes: []string{"edge-1"}, Delay: time.Hour})
 		w.pass(time.Second)
 		end()
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/sync/filesync"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // storedFile is a file on the disk of a node, or the beginning of one.

@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -22,7 +23,7 @@ const keepsChains = "a give-up keeps the chain"
 // end only when all of them have it again.
 func (h *uplinkHost) Lost(l origins.Loss) {
 	n := h.n
-	n.w.say(Event{Kind: EvFact, Node: n.lane, What: "op_lost", Detail: l.Problem().Detail})
+	n.w.say(trace.Event{Kind: trace.EvFact, Node: n.lane, What: "op_lost", Detail: l.Problem().Detail})
 	for _, op := range l.Ops {
 		n.w.facts["op_lost"]++
 		n.w.history.GivenUp = append(n.w.history.GivenUp, check.GivenUp{Space: op.Space, Origin: string(op.Origin), Seq: uint64(op.Seq)})
@@ -143,7 +144,7 @@ func (s *standInWatch) possible(n *node) bool {
 func (h repairHost) Recovered(op protocol.FeedSeq, err error) {
 	if err == nil {
 		h.n.w.facts["op_recovered"]++
-		h.n.w.say(Event{Kind: EvFact, Node: h.n.lane, What: "op_recovered", Detail: fmt.Sprintf("op %d of %s of %s", op.Seq, op.Origin, op.Space)})
+		h.n.w.say(trace.Event{Kind: trace.EvFact, Node: h.n.lane, What: "op_recovered", Detail: fmt.Sprintf("op %d of %s of %s", op.Seq, op.Origin, op.Space)})
 	}
 }
 

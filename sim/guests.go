@@ -10,10 +10,11 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/guests"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // visit has a request served when its space or session is here, or cannot be had.
-func (n *node) visit(c *Call, serve func(stale bool, err error)) {
+func (n *node) visit(c *plan.Call, serve func(stale bool, err error)) {
 	u := n.half.loop
 	id, begun := session.SessionOf(session.NameOf(c.Session)), n.w.now
 	guest, whole := !n.configured(c.Space) && u.Guests != nil, false
@@ -21,7 +22,7 @@ func (n *node) visit(c *Call, serve func(stale bool, err error)) {
 		n.w.facts["guest_taken"]++
 		whole = n.w.shownByAll(c.Space, c.Session)
 	}
-	if c.Kind == CallChanges {
+	if c.Kind == plan.CallChanges {
 		id = ""
 	}
 	if !guest && u.Availability.Complete() {
@@ -67,7 +68,7 @@ func (n *node) checkNoRoom(refused error) {
 
 // checkWhole is an oracle: a space that was fetched just now has what all core nodes
 // showed before.
-func (n *node) checkWhole(c *Call, begun time.Duration) {
+func (n *node) checkWhole(c *plan.Call, begun time.Duration) {
 	if n.fell > 0 || n.clone != nil || n.w.anyFell() {
 		return
 	}

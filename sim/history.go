@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -46,7 +47,7 @@ func (h sweepHost) Stored(space string, d vclock.Dot) bool {
 
 // contentOf is the content of a message with a value and some padding. Where edges leave history out, it is long enough
 // for that.
-func contentOf(p *Plan, value string, padding int) []byte {
+func contentOf(p *plan.Plan, value string, padding int) []byte {
 	if p.History > 0 {
 		padding = max(padding, retention.MinOutlined)
 	}

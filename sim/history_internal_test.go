@@ -9,27 +9,29 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/testing/need"
+	"github.com/causeway-sync/causeway/sim/generate"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // withOldTalk changes a drawn plan so that edges get stubs: few clients write long runs of messages to sessions that
 // then rest, and a further edge joins late. In the end, a client reads one of the first sessions at each edge.
 // withOldTalk returns nil for a plan in which edges keep everything.
-func withOldTalk(seed uint64) *Plan {
-	p := Draw(seed, Shape{Cores: 1 + 2*int(seed%2), Edges: 3, Length: 40 * time.Second})
+func withOldTalk(seed uint64) *plan.Plan {
+	p := generate.Draw(seed, generate.Shape{Cores: 1 + 2*int(seed%2), Edges: 3, Length: 40 * time.Second})
 	if p.History == 0 {
 		return nil
 	}
 	w := p.Workload
 	p.History, p.Budget = time.Second, 0
 	w.Clients, w.Batch, w.Roam, w.Turnover = min(w.Clients, 2), 12, w.Roam/4, p.Length/4
-	w.Mix[CallAppend] += 20
-	p.Nodes = append(p.Nodes, NodePlan{Name: "edge-late", Spaces: slices.Clone(w.Spaces), Join: p.Length * 2 / 3})
+	w.Mix[plan.CallAppend] += 20
+	p.Nodes = append(p.Nodes, plan.NodePlan{Name: "edge-late", Spaces: slices.Clone(w.Spaces), Join: p.Length * 2 / 3})
 	for _, n := range p.Nodes {
 		if !n.Core {
-			p.Calls = append(p.Calls, Call{At: p.Length * 9 / 10, Client: "reader-" + n.Name, Node: n.Name, Space: "default", Session: "s0", Kind: CallRead})
+			p.Calls = append(p.Calls, plan.Call{At: p.Length * 9 / 10, Client: "reader-" + n.Name, Node: n.Name, Space: "default", Session: "s0", Kind: plan.CallRead})
 		}
 	}
-	slices.SortStableFunc(p.Calls, func(a, b Call) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(p.Calls, func(a, b plan.Call) int { return cmp.Compare(a.At, b.At) })
 	return p
 }
 

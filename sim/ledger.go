@@ -6,7 +6,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/sim/ledger"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -75,7 +76,7 @@ func (w *world) remaining(disputed map[*ledger.Op]bool) map[*ledger.Op]bool {
 			}
 		}
 	}
-	if slices.ContainsFunc(w.running, func(f *fault) bool { return f.Kind == StreamLoss && f.Cut }) {
+	if slices.ContainsFunc(w.running, func(f *fault) bool { return f.Kind == plan.StreamLoss && f.Cut }) {
 		return left // a stream that was cut short may have grown again behind the backs of its readers
 	}
 	walked := map[protocol.Feed]bool{}

@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/wiremsg"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // Ordinary plans are too small to reach the limits of sync. Two kinds of drawn plans get there: plans in which the
@@ -47,7 +47,7 @@ func Limits() []string {
 	return list
 }
 
-func limitsOf(p *Plan) *limits.Set {
+func limitsOf(p *plan.Plan) *limits.Set {
 	if p.SmallLimits {
 		return &limits.Set{Small: plan.SmallLimits}
 	}
@@ -65,7 +65,7 @@ func (w *world) reached() map[string]int {
 
 // fewAttachments is the limit of attachments in a plan with small limits. A majority of the core has room for all edges,
 // and for one visiting core node each.
-func fewAttachments(p *Plan) int {
+func fewAttachments(p *plan.Plan) int {
 	cores := 0
 	for _, n := range p.Nodes {
 		if n.Core {

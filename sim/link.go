@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
 )
 
 // Times of an edge's connection, as link.DefaultConfig has them.
@@ -122,7 +123,7 @@ func (l *link) cut(why string) {
 	}
 	l.up = false
 	l.life++
-	l.n.w.say(Event{Kind: EvDrop, Node: l.n.lane, Peer: l.server.lane, What: "link", Detail: why})
+	l.n.w.say(trace.Event{Kind: trace.EvDrop, Node: l.n.lane, Peer: l.server.lane, What: "link", Detail: why})
 	l.failCalls()
 	l.n.stepEdge(protocol.LinkDown{})
 	l.dial(time.Duration(l.n.rng.Int64N(int64(retryMin))))

@@ -7,6 +7,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // This file models how signed maps travel as trust records, and judges what each node makes of those that it has.
@@ -20,7 +22,7 @@ const (
 // signedMap is a map with the command that made it. Its name is its index in [world.signed].
 type signedMap struct {
 	*region.Map
-	by Placement
+	by plan.Placement
 }
 
 // mapStore has the maps that a node has. They outlast its restarts.
@@ -44,10 +46,10 @@ func (s *mapStore) named(names ...string) []int {
 }
 
 // sign has a core node sign the next map of a command.
-func (n *node) sign(next *region.Map, by Placement) {
+func (n *node) sign(next *region.Map, by plan.Placement) {
 	w := n.w
 	w.signed = append(w.signed, signedMap{next.SignedBy(n.lane), by})
-	w.say(Event{Kind: EvFact, Node: n.lane, What: "placed", Detail: fmt.Sprintf("%+v", *next)})
+	w.say(trace.Event{Kind: trace.EvFact, Node: n.lane, What: "placed", Detail: fmt.Sprintf("%+v", *next)})
 	n.learnMaps(len(w.signed) - 1)
 }
 
@@ -99,7 +101,7 @@ func (n *node) learnMaps(list ...int) {
 
 // doomed reports whether the plan removes a region. What only that region knows may be lost with it.
 func (w *world) doomed(a *area) bool {
-	return slices.ContainsFunc(w.plan.Place, func(p Placement) bool { return p.Remove == a.name })
+	return slices.ContainsFunc(w.plan.Place, func(p plan.Placement) bool { return p.Remove == a.name })
 }
 
 // checkMaps is an oracle: each removal that the node has heard of holds there, and so does each pin that the plan never lifts.

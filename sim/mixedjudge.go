@@ -8,7 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
-	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/sim/ledger"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -46,7 +46,7 @@ func (l *mixedLog) has(op session.Op) bool { return l.applied[writtenAs(&op)] }
 // judgeMixed is an oracle: a marker that no request has removed is shown, and one that was removed is neither shown nor in an op.
 // It goes by the requests whose ops a node has, since other checks judge which ops may be lost.
 func (w *world) judgeMixed() {
-	excused := map[string]*Excuse{} // by request and marker, so that each counts once however many nodes there are
+	excused := map[string]*ledger.Excuse{} // by request and marker, so that each counts once however many nodes there are
 	for _, n := range w.healthy() {
 		if w.plan.Mixed == 0 || !n.configured("default") {
 			continue
@@ -99,7 +99,7 @@ func (w *world) judgeMixed() {
 }
 
 // mayOutlive returns the reason for which a node may still have a marker that a try has removed, or nil.
-func (w *world) mayOutlive(marker string, removal mixedTry, log *mixedLog) *Excuse {
+func (w *world) mayOutlive(marker string, removal mixedTry, log *mixedLog) *ledger.Excuse {
 	for _, op := range removal.ops {
 		if why := w.lossOf(op, log); why != nil { // a part of the removal is lost
 			return why
@@ -119,7 +119,7 @@ func (w *world) mayOutlive(marker string, removal mixedTry, log *mixedLog) *Excu
 
 // lossOf returns the reason for which a node lacks an op of the mixed session. It returns nil if the node has the op, or
 // if the plan does not explain the loss.
-func (w *world) lossOf(op session.Op, log *mixedLog) *Excuse {
+func (w *world) lossOf(op session.Op, log *mixedLog) *ledger.Excuse {
 	write := w.ledger.WriteOf(&op)
 	switch {
 	case log.has(op) || write == nil:

@@ -9,7 +9,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/uplink"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // nearHalf is how an edge reaches the others of its site; it implements [neighbours.Transport].
@@ -94,7 +95,7 @@ func (h nearHalf) Pulled(_ string, ops int, err error) {
 // carry brings a message to a neighbour.
 func (h nearHalf) carry(to *node, data []byte, what string, lost func(string), then func([]byte)) {
 	n, w := h.n, h.n.w
-	cause := w.say(Event{Kind: EvSend, Node: n.lane, Peer: to.lane, What: what})
+	cause := w.say(trace.Event{Kind: trace.EvSend, Node: n.lane, Peer: to.lane, What: what})
 	life := [2]int{n.boots, to.boots}
 	w.net.send(n, to, parcel{
 		data:  data,
@@ -102,7 +103,7 @@ func (h nearHalf) carry(to *node, data []byte, what string, lost func(string), t
 		arrive: func(data []byte) {
 			to.run(func() {
 				w.cause = cause
-				w.say(Event{Kind: EvArrive, Node: to.lane, Peer: n.lane, What: what, Cause: cause})
+				w.say(trace.Event{Kind: trace.EvArrive, Node: to.lane, Peer: n.lane, What: what, Cause: cause})
 				then(data)
 			})
 		},

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/sim/netem"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // Times of a TCP connection between nodes.
@@ -36,7 +37,7 @@ type path struct {
 	as       uint64 // of network.changes, when what follows was worked out
 	blocked  bool
 	clogged  bool
-	quality  Quality
+	quality  plan.Quality
 	since    time.Duration // blocked or clogged since
 	carried  uint64        // bytes in the whole run
 
@@ -103,11 +104,11 @@ func (t *network) settle(p *path) {
 			continue
 		}
 		switch f.Kind {
-		case Partition, Flap:
+		case plan.Partition, plan.Flap:
 			p.blocked = true
-		case Clog:
+		case plan.Clog:
 			p.clogged = true
-		case Degrade:
+		case plan.Degrade:
 			p.quality = p.quality.Worsened(f.Quality)
 		}
 	}
@@ -118,7 +119,7 @@ func (t *network) settle(p *path) {
 
 // quality gives what the plan says of a path without its faults. Healed links
 // lose nothing.
-func (t *network) quality(p *path) Quality {
+func (t *network) quality(p *path) plan.Quality {
 	q := t.w.plan.Between(p.from.host, p.to.host)
 	if t.w.phase != safety {
 		q = q.Healed()
@@ -282,7 +283,7 @@ func (t *network) sendMessage(p *path, m parcel) {
 }
 
 // hit decides by a chance and counts what came of it.
-func (p *path) hit(what string, s *netem.Source, c Chance, rng *rand.Rand) bool {
+func (p *path) hit(what string, s *netem.Source, c plan.Chance, rng *rand.Rand) bool {
 	hit := s.Hit(c, rng)
 	if c.P == 0 {
 		return hit
@@ -301,7 +302,7 @@ func (p *path) hit(what string, s *netem.Source, c Chance, rng *rand.Rand) bool 
 // rated is a chance that was drawn for a purpose.
 type rated struct {
 	what string
-	Chance
+	plan.Chance
 }
 
 // measured compares the chances that were drawn with what came of them.

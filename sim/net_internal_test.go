@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // arrival is a parcel that came, or was lost.
@@ -26,19 +28,19 @@ func (w *world) sent(a, b *node, data []byte, list *[]arrival) {
 // over is not open.
 func TestOneWayPartition(t *testing.T) {
 	t.Parallel()
-	for _, direction := range []Direction{To, From, Both} {
-		w := testWorld(t, 1, 2, func(p *Plan) { p.Messages = true })
+	for _, direction := range []plan.Direction{plan.To, plan.From, plan.Both} {
+		w := testWorld(t, 1, 2, func(p *plan.Plan) { p.Messages = true })
 		core, edge, other := w.byLane["core-1"], w.byLane["edge-1"], w.byLane["edge-2"]
-		end := w.strike(Fault{Kind: Partition, Nodes: []string{"edge-1"}, Peers: []string{"core-1"}, Direction: direction})
+		end := w.strike(plan.Fault{Kind: plan.Partition, Nodes: []string{"edge-1"}, Peers: []string{"core-1"}, Direction: direction})
 		var up, down, beside []arrival
 		w.sent(edge, core, []byte("up"), &up)
 		w.sent(core, edge, []byte("down"), &down)
 		w.sent(core, other, []byte("beside"), &beside)
 		w.pass(time.Second)
-		if got, want := up[0].lost == "", direction == From; got != want {
+		if got, want := up[0].lost == "", direction == plan.From; got != want {
 			t.Errorf("direction %d: from the edge it arrived %v, want %v", direction, got, want)
 		}
-		if got, want := down[0].lost == "", direction == To; got != want {
+		if got, want := down[0].lost == "", direction == plan.To; got != want {
 			t.Errorf("direction %d: to the edge it arrived %v, want %v", direction, got, want)
 		}
 		if beside[0].lost != "" || !w.net.open(core, other) || w.net.open(edge, core) {
@@ -56,9 +58,9 @@ func TestOneWayPartition(t *testing.T) {
 func TestClog(t *testing.T) {
 	t.Parallel()
 	for _, messages := range []bool{false, true} {
-		w := testWorld(t, 1, 1, func(p *Plan) { p.Messages = messages })
+		w := testWorld(t, 1, 1, func(p *plan.Plan) { p.Messages = messages })
 		core, edge := w.byLane["core-1"], w.byLane["edge-1"]
-		end := w.strike(Fault{Kind: Clog, Nodes: []string{"edge-1"}})
+		end := w.strike(plan.Fault{Kind: plan.Clog, Nodes: []string{"edge-1"}})
 		var got []arrival
 		for i := range 5 {
 			w.sent(edge, core, []byte{byte(i)}, &got)
@@ -85,7 +87,7 @@ func TestFlap(t *testing.T) {
 	t.Parallel()
 	w := testWorld(t, 1, 1, nil)
 	core, edge := w.byLane["core-1"], w.byLane["edge-1"]
-	end := w.strike(Fault{Kind: Flap, Nodes: []string{"edge-1"}, Up: 3 * time.Second, Down: time.Second})
+	end := w.strike(plan.Fault{Kind: plan.Flap, Nodes: []string{"edge-1"}, Up: 3 * time.Second, Down: time.Second})
 	w.pass(500 * time.Millisecond)
 	for i := range 12 {
 		if got, want := w.net.open(edge, core), i%4 != 3; got != want {
@@ -106,9 +108,9 @@ func TestFlap(t *testing.T) {
 // Messages queue for bandwidth; without room they are dropped.
 func TestBandwidth(t *testing.T) {
 	t.Parallel()
-	w := testWorld(t, 1, 1, func(p *Plan) {
+	w := testWorld(t, 1, 1, func(p *plan.Plan) {
 		p.Messages = true
-		p.Net = Quality{Delay: 10 * time.Millisecond, Bandwidth: 10_000, Buffer: 3500}
+		p.Net = plan.Quality{Delay: 10 * time.Millisecond, Bandwidth: 10_000, Buffer: 3500}
 	})
 	var got []arrival
 	for range 8 {
@@ -131,15 +133,15 @@ func TestBandwidth(t *testing.T) {
 }
 
 // bad is a link on which everything goes wrong.
-func bad(loss float64) Quality {
-	return Quality{Delay: 20 * time.Millisecond, Jitter: 15 * time.Millisecond, Loss: Chance{P: loss},
-		Duplicate: Chance{P: 0.2}, Reorder: Chance{P: 0.2}, Corrupt: Chance{P: 0.2}}
+func bad(loss float64) plan.Quality {
+	return plan.Quality{Delay: 20 * time.Millisecond, Jitter: 15 * time.Millisecond, Loss: plan.Chance{P: loss},
+		Duplicate: plan.Chance{P: 0.2}, Reorder: plan.Chance{P: 0.2}, Corrupt: plan.Chance{P: 0.2}}
 }
 
 // Over TCP all faults of a link cost nothing but time.
 func TestTCPKeepsOrder(t *testing.T) {
 	t.Parallel()
-	w := testWorld(t, 1, 1, func(p *Plan) { p.Net = bad(0.1) })
+	w := testWorld(t, 1, 1, func(p *plan.Plan) { p.Net = bad(0.1) })
 	var got []arrival
 	const count = 400
 	for i := range count {
@@ -169,7 +171,7 @@ func TestTCPKeepsOrder(t *testing.T) {
 // as it is.
 func TestFaultsOfMessages(t *testing.T) {
 	t.Parallel()
-	w := testWorld(t, 1, 1, func(p *Plan) { p.Messages, p.Net = true, bad(0.2) })
+	w := testWorld(t, 1, 1, func(p *plan.Plan) { p.Messages, p.Net = true, bad(0.2) })
 	var got []arrival
 	const count = 400
 	data := make([][]byte, count)
@@ -219,7 +221,7 @@ func TestFaultsOfMessages(t *testing.T) {
 // Damage is one bit.
 func TestDamageIsOneBit(t *testing.T) {
 	t.Parallel()
-	w := testWorld(t, 1, 1, func(p *Plan) { p.Messages, p.Net = true, Quality{Corrupt: Chance{P: 1}} })
+	w := testWorld(t, 1, 1, func(p *plan.Plan) { p.Messages, p.Net = true, plan.Quality{Corrupt: plan.Chance{P: 1}} })
 	var got []arrival
 	w.sent(w.byLane["edge-1"], w.byLane["core-1"], make([]byte, 64), &got)
 	w.pass(time.Second)
@@ -236,18 +238,18 @@ func TestDamageIsOneBit(t *testing.T) {
 // is cut for a shorter time goes on.
 func TestSilentLinkIsGivenUp(t *testing.T) {
 	t.Parallel()
-	for _, direction := range []Direction{Both, To, From} {
+	for _, direction := range []plan.Direction{plan.Both, plan.To, plan.From} {
 		w := running(t, 1, 1, nil)
 		e := w.byLane["edge-1"]
 		life := e.link.life
-		end := w.strike(Fault{Kind: Partition, Nodes: []string{"edge-1"}, Direction: direction})
+		end := w.strike(plan.Fault{Kind: plan.Partition, Nodes: []string{"edge-1"}, Direction: direction})
 		w.pass(breakAfter - time.Millisecond)
 		end()
 		w.pass(10 * time.Second)
 		if !e.link.up || e.link.life != life {
 			t.Fatalf("direction %d: a cut of less than %v ended the connection", direction, breakAfter)
 		}
-		end = w.strike(Fault{Kind: Partition, Nodes: []string{"edge-1"}, Direction: direction})
+		end = w.strike(plan.Fault{Kind: plan.Partition, Nodes: []string{"edge-1"}, Direction: direction})
 		w.pass(breakAfter - time.Millisecond)
 		if !e.link.up {
 			t.Errorf("direction %d: given up before %v", direction, breakAfter)
@@ -268,20 +270,20 @@ func TestSilentLinkIsGivenUp(t *testing.T) {
 // Of the links that a plan names the last counts, in its direction.
 func TestLinkPlan(t *testing.T) {
 	t.Parallel()
-	slow, slower := Quality{Delay: time.Second}, Quality{Delay: time.Minute, Loss: Chance{P: 0.5}}
-	p := &Plan{Net: Quality{Delay: time.Millisecond}, Links: []LinkPlan{
+	slow, slower := plan.Quality{Delay: time.Second}, plan.Quality{Delay: time.Minute, Loss: plan.Chance{P: 0.5}}
+	p := &plan.Plan{Net: plan.Quality{Delay: time.Millisecond}, Links: []plan.LinkPlan{
 		{Nodes: []string{"a", "b"}, Quality: slow},
-		{Nodes: []string{"a"}, Peers: []string{"c"}, Direction: To, Quality: slower},
+		{Nodes: []string{"a"}, Peers: []string{"c"}, Direction: plan.To, Quality: slower},
 	}}
 	for _, c := range []struct {
 		from, to string
-		want     Quality
+		want     plan.Quality
 	}{{"a", "b", p.Net}, {"b", "c", slow}, {"c", "b", slow}, {"a", "c", slower}, {"c", "a", slow}, {"c", "d", p.Net}} {
 		if got := p.Between(c.from, c.to); got != c.want {
 			t.Errorf("Between(%s, %s) = %+v, want %+v", c.from, c.to, got, c.want)
 		}
 	}
-	if got := slower.Healed(); got != (Quality{Delay: time.Minute}) {
+	if got := slower.Healed(); got != (plan.Quality{Delay: time.Minute}) {
 		t.Errorf("healed it is %+v, want the delay alone", got)
 	}
 }
@@ -290,9 +292,9 @@ func TestLinkPlan(t *testing.T) {
 func TestBefalls(t *testing.T) {
 	t.Parallel()
 	names := []string{"a", "b", "c", "d"}
-	for _, direction := range []Direction{Both, To, From} {
+	for _, direction := range []plan.Direction{plan.Both, plan.To, plan.From} {
 		for _, peers := range [][]string{nil, {"c"}, {"a", "c"}} {
-			f := Fault{Nodes: []string{"a", "b"}, Peers: peers, Direction: direction}
+			f := plan.Fault{Nodes: []string{"a", "b"}, Peers: peers, Direction: direction}
 			quick := begun(&f)
 			for _, from := range names {
 				for _, to := range names {
@@ -301,7 +303,7 @@ func TestBefalls(t *testing.T) {
 					}
 				}
 			}
-			if direction == To && slices.Contains(peers, "c") && (!f.Befalls("b", "c") || f.Befalls("c", "b")) {
+			if direction == plan.To && slices.Contains(peers, "c") && (!f.Befalls("b", "c") || f.Befalls("c", "b")) {
 				t.Errorf("%+v: it is not one-way", f)
 			}
 		}

@@ -3,6 +3,8 @@ package sim
 import (
 	"fmt"
 	"slices"
+
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // idle notes that a fault does nothing to a node, which its plan does not tell.
@@ -19,23 +21,23 @@ func (w *world) note(text string) {
 // noteIdle notes faults that find nothing to do at a node.
 func (w *world) noteIdle(f *fault, n *node, copied *image) {
 	switch f.Kind {
-	case Crash, Stop, Pause, Upgrade, FsyncError:
+	case plan.Crash, plan.Stop, plan.Pause, plan.Upgrade, plan.FsyncError:
 		if !n.up {
 			w.idle(f, n, "it is down")
 		}
-	case Revoke, Trespass, Retire:
+	case plan.Revoke, plan.Trespass, plan.Retire:
 		if n.core != nil {
 			w.idle(f, n, "only edges have rights that can be exceeded or taken")
 		}
-	case MoveLink:
+	case plan.MoveLink:
 		if n.core != nil {
 			w.idle(f, n, "a core node has no link to move")
 		}
-	case Restore, Clone, LoseSynced:
+	case plan.Restore, plan.Clone, plan.LoseSynced:
 		switch {
-		case f.Kind == Clone && n.core != nil:
+		case f.Kind == plan.Clone && n.core != nil:
 			w.idle(f, n, "only edges are cloned")
-		case copied == nil && f.Kind == Clone:
+		case copied == nil && f.Kind == plan.Clone:
 			w.idle(f, n, "a copy would make its ops again once more")
 		case copied == nil:
 			w.note(fmt.Sprintf("%v of %s at %v only crashes it: it wrote on in a way that the copy cannot tell", f.Kind, n.lane, f.At))
@@ -58,7 +60,7 @@ func (w *world) noteDuplicates() {
 		}
 	}
 	for i := range w.plan.Faults {
-		if f := &w.plan.Faults[i]; f.Kind == Degrade && f.Quality.Duplicate.P > 0 {
+		if f := &w.plan.Faults[i]; f.Kind == plan.Degrade && f.Quality.Duplicate.P > 0 {
 			w.note(fmt.Sprintf("%v at %v: %s", f.Kind, f.At, why))
 		}
 	}

@@ -4,18 +4,20 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // What a plan asks for in vain is told.
 func TestNotes(t *testing.T) {
 	t.Parallel()
-	w := running(t, 1, 1, func(p *Plan) { p.Net.Duplicate = Chance{P: 0.5} })
-	end := w.strike(Fault{Kind: Crash, Nodes: []string{"edge-1"}})
+	w := running(t, 1, 1, func(p *plan.Plan) { p.Net.Duplicate = plan.Chance{P: 0.5} })
+	end := w.strike(plan.Fault{Kind: plan.Crash, Nodes: []string{"edge-1"}})
 	w.pass(5 * time.Second)
-	w.strike(Fault{Kind: Upgrade, Nodes: []string{"edge-1", "core-1"}})
+	w.strike(plan.Fault{Kind: plan.Upgrade, Nodes: []string{"edge-1", "core-1"}})
 	end()
-	w.strike(Fault{Kind: BitFlip, Nodes: []string{"core-1"}, Class: "op"})
-	w.strike(Fault{Kind: MoveLink, Nodes: []string{"core-1"}, Peers: []string{"core-1"}})
+	w.strike(plan.Fault{Kind: plan.BitFlip, Nodes: []string{"core-1"}, Class: "op"})
+	w.strike(plan.Fault{Kind: plan.MoveLink, Nodes: []string{"core-1"}, Peers: []string{"core-1"}})
 	want := []string{"links: duplicate has no effect", "upgrade of edge-1", "bit_flip of core-1", "move_link of core-1"}
 	got := w.result().Notes
 	if len(got) != len(want) {
@@ -26,7 +28,7 @@ func TestNotes(t *testing.T) {
 			t.Errorf("note %d is %q, want %q and so on", i, got[i], begin)
 		}
 	}
-	if w := running(t, 1, 1, func(p *Plan) { p.Net.Duplicate, p.Messages = Chance{P: 0.5}, true }); len(w.notes) > 0 {
+	if w := running(t, 1, 1, func(p *plan.Plan) { p.Net.Duplicate, p.Messages = plan.Chance{P: 0.5}, true }); len(w.notes) > 0 {
 		t.Errorf("with messages: true: %q", w.notes)
 	}
 }
@@ -38,7 +40,7 @@ func TestScale(t *testing.T) {
 		0: 8 * time.Second, time.Second: 8 * time.Second, 1900 * time.Millisecond: 15200 * time.Millisecond,
 		30 * time.Second: 4 * time.Minute, 24 * time.Hour: 8 * 24 * time.Hour,
 	} {
-		if got := (&world{plan: &Plan{Timing: Timing{Heartbeat: every}}}).scale(8 * time.Second); got != want {
+		if got := (&world{plan: &plan.Plan{Timing: plan.Timing{Heartbeat: every}}}).scale(8 * time.Second); got != want {
 			t.Errorf("with a heartbeat of %v, 8s are %v, want %v", every, got, want)
 		}
 	}

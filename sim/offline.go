@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/sim/observe"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // answersOffline is the promise that is judged here.
@@ -69,7 +70,7 @@ func (n *node) watchStatus() {
 
 // checkOfflineRead is an oracle for a client's read, which has ended with err: a cut-off edge that was in sync answers
 // it, with all large values.
-func (n *node) checkOfflineRead(c *Call, err error) {
+func (n *node) checkOfflineRead(c *plan.Call, err error) {
 	if !n.wasInSync() || n.half.loop.AttachedTo() != "" || !n.configured(c.Space) {
 		return
 	}

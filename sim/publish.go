@@ -47,7 +47,7 @@ func (n *node) publish(p protocol.Publish) {
 	n.checkFormer(frame)
 	n.w.notePublished(frame)
 	n.w.measurePublished(p, frame)
-	e := Event{Kind: EvPublish, Node: n.lane, What: "frame", Space: p.Space}
+	e := trace.Event{Kind: trace.EvPublish, Node: n.lane, What: "frame", Space: p.Space}
 	if n.w.keep {
 		e.Detail = trace.DescribeFrame(frame)
 	}

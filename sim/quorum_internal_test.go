@@ -8,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // A full disk stores nothing and has no vote: one of three is done without, and
@@ -17,7 +18,7 @@ func TestFullDiskHasNoVote(t *testing.T) {
 	w, s := stream3(t)
 	s.mustStore(t, "a", "1", 0)
 	leader := s.leader
-	room := w.strike(Fault{Kind: DiskFull, Nodes: []string{leader.lane}})
+	room := w.strike(plan.Fault{Kind: plan.DiskFull, Nodes: []string{leader.lane}})
 	if p := s.proposed(leader, "a", "x", 1); p.ok || p.kind != protocol.Rejected || p.answers != 1 {
 		t.Errorf("a leader with a full disk answered %+v, want %v", p, protocol.Rejected)
 	}
@@ -33,7 +34,7 @@ func TestFullDiskHasNoVote(t *testing.T) {
 	if other == leader {
 		other = w.others(s.leader)[1]
 	}
-	more := w.strike(Fault{Kind: DiskFull, Nodes: []string{other.lane}})
+	more := w.strike(plan.Fault{Kind: plan.DiskFull, Nodes: []string{other.lane}})
 	p := s.proposed(s.leader, "a", "3", 2)
 	w.pass(time.Minute)
 	if p.ok || s.committed != 2 {
@@ -69,16 +70,16 @@ func TestSlowDisksHoldTheQuorumUp(t *testing.T) {
 		t.Errorf("a message is stored after %v", d)
 	}
 	others := w.others(s.leader)
-	w.strike(Fault{Kind: SlowDisk, Nodes: []string{others[0].lane}, Delay: time.Second})
+	w.strike(plan.Fault{Kind: plan.SlowDisk, Nodes: []string{others[0].lane}, Delay: time.Second})
 	if d := took(); d > 20*time.Millisecond {
 		t.Errorf("with one slow follower a message is stored after %v", d)
 	}
-	end := w.strike(Fault{Kind: SlowDisk, Nodes: []string{others[1].lane}, Delay: 2 * time.Second})
+	end := w.strike(plan.Fault{Kind: plan.SlowDisk, Nodes: []string{others[1].lane}, Delay: 2 * time.Second})
 	if d := took(); d < time.Second || d > 1100*time.Millisecond {
 		t.Errorf("with two slow followers a message is stored after %v, want the faster one's second", d)
 	}
 	end()
-	w.strike(Fault{Kind: SlowDisk, Nodes: []string{s.leader.lane}, Delay: 2 * time.Second})
+	w.strike(plan.Fault{Kind: plan.SlowDisk, Nodes: []string{s.leader.lane}, Delay: 2 * time.Second})
 	if d := took(); d < 2*time.Second || d > 2100*time.Millisecond {
 		t.Errorf("with a slow leader a message is stored after %v", d)
 	}
@@ -89,8 +90,8 @@ func TestClogHoldsTheQuorumUp(t *testing.T) {
 	t.Parallel()
 	w, s := stream3(t)
 	s.mustStore(t, "a", "1", 0)
-	end := w.strike(Fault{Kind: Clog, Nodes: []string{"core-1", "core-2"}})
-	both := w.strike(Fault{Kind: Clog, Nodes: []string{"core-1"}, Peers: []string{"core-2"}})
+	end := w.strike(plan.Fault{Kind: plan.Clog, Nodes: []string{"core-1", "core-2"}})
+	both := w.strike(plan.Fault{Kind: plan.Clog, Nodes: []string{"core-1"}, Peers: []string{"core-2"}})
 	p := s.proposed(s.leader, "a", "2", 1)
 	w.pass(2 * time.Second)
 	if p.answers != 0 {
@@ -142,7 +143,7 @@ func TestNoResponders(t *testing.T) {
 func TestEqualCopies(t *testing.T) {
 	t.Parallel()
 	for spread, want := range map[bool]int{false: 1, true: 3} {
-		w := running(t, 3, 1, func(p *Plan) { p.SpreadLeaders = spread })
+		w := running(t, 3, 1, func(p *plan.Plan) { p.SpreadLeaders = spread })
 		led := map[*node]bool{}
 		for range 30 {
 			s := w.bus.streams[0]

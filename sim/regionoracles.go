@@ -11,12 +11,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/regionlink"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // checkResidency is an oracle: no message names a pinned space to a node of a region in which the plan never places it.
 func (w *world) checkResidency(from, to *node, data []byte) {
-	if slices.ContainsFunc(w.plan.Place, func(p Placement) bool { return p.Pin }) {
+	if slices.ContainsFunc(w.plan.Place, func(p plan.Placement) bool { return p.Pin }) {
 		w.judged["a pinned space stays in its regions"]++
 	}
 	for _, p := range w.plan.Place {
@@ -24,7 +25,7 @@ func (w *world) checkResidency(from, to *node, data []byte) {
 		if !p.Pin || p.At > 0 || name == "" || !bytes.Contains(data, []byte(name)) {
 			continue
 		}
-		if !slices.ContainsFunc(w.plan.Place, func(q Placement) bool {
+		if !slices.ContainsFunc(w.plan.Place, func(q plan.Placement) bool {
 			return strings.HasPrefix(q.Pattern, name) && (!q.Pin || slices.Contains(q.Regions, to.who.Region))
 		}) {
 			w.problem("a pinned space stays in its regions", from.lane, "a message to %s of %s names %s", to.lane, to.who.Region, name)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/generate"
 	"github.com/causeway-sync/causeway/sim/scenario"
 )
 
@@ -24,7 +25,7 @@ func TestRegionSeeds(t *testing.T) {
 		seeds = append(seeds, 2_000_001+seed)
 	}
 	for _, seed := range seeds {
-		p := sim.Draw(seed, sim.Shape{Cores: 3, Edges: 5, Regions: 3})
+		p := generate.Draw(seed, generate.Shape{Cores: 3, Edges: 5, Regions: 3})
 		if err := scenario.Write(io.Discard, p); err != nil {
 			t.Errorf("seed %d: %v", seed, err)
 		}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/sim/ledger"
 )
 
 // nothingLeftBehind is the promise that is judged here.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // shows reports whether a node shows a message of session s.
@@ -31,7 +32,7 @@ func TestRevoke(t *testing.T) {
 	e, other := w.byLane["edge-1"], w.byLane["edge-2"]
 	before := w.writes(t, "edge-1")
 	w.pass(5 * time.Second)
-	end := w.strike(Fault{Kind: Revoke, Nodes: []string{"edge-1"}})
+	end := w.strike(plan.Fault{Kind: plan.Revoke, Nodes: []string{"edge-1"}})
 	w.pass(time.Second)
 	if e.link.up || w.facts["node_cut"] != 1 {
 		t.Errorf("a second after the revocation its link is up %v, it was cut %d times", e.link.up, w.facts["node_cut"])
@@ -59,8 +60,8 @@ func TestRevokeWhileACoreNodeIsCutOff(t *testing.T) {
 	if e.link.server != away {
 		t.Fatalf("it is at %s", e.link.server.lane)
 	}
-	heal := w.strike(Fault{Kind: Partition, Nodes: []string{away.lane}, Peers: []string{w.cores[0].lane, w.cores[1].lane}})
-	w.strike(Fault{Kind: Revoke, Nodes: []string{"edge-1"}, Peers: []string{w.cores[0].lane}})
+	heal := w.strike(plan.Fault{Kind: plan.Partition, Nodes: []string{away.lane}, Peers: []string{w.cores[0].lane, w.cores[1].lane}})
+	w.strike(plan.Fault{Kind: plan.Revoke, Nodes: []string{"edge-1"}, Peers: []string{w.cores[0].lane}})
 	w.pass(20 * time.Second)
 	if !e.link.up {
 		t.Error("the core node that does not know of the revocation does not serve the edge")
@@ -76,13 +77,13 @@ func TestRevokeWhileACoreNodeIsCutOff(t *testing.T) {
 // What an edge may not ask for is refused, and the node goes on as before.
 func TestTrespass(t *testing.T) {
 	t.Parallel()
-	w := running(t, 3, 2, func(p *Plan) { p.Nodes[3].Spaces = nil })
-	w.strike(Fault{Kind: Trespass, Nodes: []string{"edge-1", "edge-2"}})
+	w := running(t, 3, 2, func(p *plan.Plan) { p.Nodes[3].Spaces = nil })
+	w.strike(plan.Fault{Kind: plan.Trespass, Nodes: []string{"edge-1", "edge-2"}})
 	w.pass(time.Second)
 	if got, want := w.facts["message_forbidden"], 5+5+5; got != want {
 		t.Errorf("%d messages were forbidden, want %d", got, want)
 	}
-	w.intend(Call{Client: "c", Node: "edge-1", Space: "default", Session: "s", Kind: CallOpen})
+	w.intend(plan.Call{Client: "c", Node: "edge-1", Space: "default", Session: "s", Kind: plan.CallOpen})
 	w.pass(time.Second)
 	value := w.writes(t, "edge-1")
 	w.pass(5 * time.Second)
@@ -95,7 +96,7 @@ func TestTrespass(t *testing.T) {
 // The oracles of rights notice when something gets through.
 func TestRightsAreJudged(t *testing.T) {
 	t.Parallel()
-	w := running(t, 3, 2, func(p *Plan) { p.Nodes[3].Spaces = nil })
+	w := running(t, 3, 2, func(p *plan.Plan) { p.Nodes[3].Spaces = nil })
 	e := w.byLane["edge-1"]
 	wants := func(what string) {
 		t.Helper()
@@ -112,7 +113,7 @@ func TestRightsAreJudged(t *testing.T) {
 	w.pass(time.Second)
 	wants("questions about other spaces that are passed on")
 	e.who.Spaces = rights
-	w.strike(Fault{Kind: Revoke, Nodes: []string{"edge-1"}})
+	w.strike(plan.Fault{Kind: plan.Revoke, Nodes: []string{"edge-1"}})
 	w.pass(10 * time.Second)
 	w.noProblems(t)
 	w.cores[1].mustKnow(e)

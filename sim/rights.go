@@ -7,11 +7,12 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // identityOf is who a node is by its certificate: an edge may read and write the spaces that
 // its plan gives it, and no others. An edge that takes guests may be asked for any space.
-func identityOf(p *NodePlan) trust.Identity {
+func identityOf(p *plan.NodePlan) trust.Identity {
 	who := trust.Identity{Cluster: clusterName, Role: peers.Edge, Name: p.Name}
 	if p.Core {
 		who.Role = peers.Core

@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // rolloutName is the rollout of which people start new versions, see [Plan.Rollouts]. The checkers know nothing of it.

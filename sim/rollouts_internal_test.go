@@ -6,19 +6,20 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // Versions spread while an edge is cut off and another one crashes, and the judge notices an edge that uses what is not for
 // it, or what was taken back.
 func TestRolloutsAreJudged(t *testing.T) {
 	t.Parallel()
-	plan := &Plan{Length: 3 * time.Minute, Rollouts: 6, Settle: time.Minute, Nodes: []NodePlan{{Name: "core-1", Core: true}},
-		Faults: []Fault{{Kind: Partition, At: 20 * time.Second, For: time.Minute, Nodes: []string{"edge-2"}},
-			{Kind: Crash, At: 40 * time.Second, For: 5 * time.Second, Nodes: []string{"edge-3"}}}}
+	p := &plan.Plan{Length: 3 * time.Minute, Rollouts: 6, Settle: time.Minute, Nodes: []plan.NodePlan{{Name: "core-1", Core: true}},
+		Faults: []plan.Fault{{Kind: plan.Partition, At: 20 * time.Second, For: time.Minute, Nodes: []string{"edge-2"}},
+			{Kind: plan.Crash, At: 40 * time.Second, For: 5 * time.Second, Nodes: []string{"edge-3"}}}}
 	for _, name := range []string{"edge-1", "edge-2", "edge-3", "edge-4", "edge-5"} {
-		plan.Nodes = append(plan.Nodes, NodePlan{Name: name})
+		p.Nodes = append(p.Nodes, plan.NodePlan{Name: name})
 	}
-	r, err := Run(plan, 7, Options{})
+	r, err := Run(p, 7, Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,7 +27,7 @@ func TestRolloutsAreJudged(t *testing.T) {
 		t.Errorf("problems %+v, facts %v", r.Problems, r.Facts)
 	}
 
-	w, err := newWorld(plan, 7, Options{})
+	w, err := newWorld(p, 7, Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,24 +9,25 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // cluster is a plan without faults: core nodes and edges with a workload.
-func cluster(cores, edges int, length time.Duration) *sim.Plan {
-	p := &sim.Plan{Length: length, Settle: 2 * time.Minute, Expect: sim.Expect{Converge: true},
-		Net: sim.Quality{Delay: 10 * time.Millisecond, Jitter: 2 * time.Millisecond},
-		Workload: &sim.Workload{Clients: 2 * edges, Sessions: 4, Every: time.Second, Roam: 0.1, Same: 0.3, Keyed: 0.3,
+func cluster(cores, edges int, length time.Duration) *plan.Plan {
+	p := &plan.Plan{Length: length, Settle: 2 * time.Minute, Expect: plan.Expect{Converge: true},
+		Net: plan.Quality{Delay: 10 * time.Millisecond, Jitter: 2 * time.Millisecond},
+		Workload: &plan.Workload{Clients: 2 * edges, Sessions: 4, Every: time.Second, Roam: 0.1, Same: 0.3, Keyed: 0.3,
 			Core: 0.2, Batch: 3}}
 	for i := range cores {
-		p.Nodes = append(p.Nodes, sim.NodePlan{Name: fmt.Sprintf("core-%d", i+1), Core: true})
+		p.Nodes = append(p.Nodes, plan.NodePlan{Name: fmt.Sprintf("core-%d", i+1), Core: true})
 	}
 	for i := range edges {
-		p.Nodes = append(p.Nodes, sim.NodePlan{Name: fmt.Sprintf("edge-%d", i+1), Spaces: []string{"*"}})
+		p.Nodes = append(p.Nodes, plan.NodePlan{Name: fmt.Sprintf("edge-%d", i+1), Spaces: []string{"*"}})
 	}
 	return p
 }
 
-func runPlan(t *testing.T, p *sim.Plan, seed uint64) *sim.Result {
+func runPlan(t *testing.T, p *plan.Plan, seed uint64) *sim.Result {
 	t.Helper()
 	r, err := sim.Run(p, seed, sim.Options{})
 	if err != nil {
@@ -83,7 +84,7 @@ func TestPlansThatMakeNoSense(t *testing.T) {
 	twice := cluster(1, 1, time.Second)
 	twice.Nodes = append(twice.Nodes, twice.Nodes[1])
 	alone := cluster(0, 1, time.Second)
-	for name, p := range map[string]*sim.Plan{"two nodes of one name": twice, "no core node": alone} {
+	for name, p := range map[string]*plan.Plan{"two nodes of one name": twice, "no core node": alone} {
 		if _, err := sim.Run(p, 1, sim.Options{}); err == nil {
 			t.Errorf("%s: Run gave no error", name)
 		}
@@ -96,18 +97,18 @@ func TestShrink(t *testing.T) {
 	need.Full(t)
 	p := cluster(3, 4, time.Minute)
 	p.Expect.Without = []string{"origin_renewed"}
-	p.Faults = []sim.Fault{
-		{Kind: sim.Crash, At: 10 * time.Second, For: time.Second, Nodes: []string{"edge-1"}},
-		{Kind: sim.Restore, At: 30 * time.Second, For: time.Second, Ago: 15 * time.Second, Memory: true, NoRTC: true,
+	p.Faults = []plan.Fault{
+		{Kind: plan.Crash, At: 10 * time.Second, For: time.Second, Nodes: []string{"edge-1"}},
+		{Kind: plan.Restore, At: 30 * time.Second, For: time.Second, Ago: 15 * time.Second, Memory: true, NoRTC: true,
 			Nodes: []string{"edge-2"}},
-		{Kind: sim.Crash, At: 40 * time.Second, For: time.Second, Nodes: []string{"core-3"}},
+		{Kind: plan.Crash, At: 40 * time.Second, For: time.Second, Nodes: []string{"core-3"}},
 	}
 	failed := runPlan(t, p, 5)
 	small := sim.Shrink(failed, 200, nil)
 	if !small.Failed() || small.Problems[0].Check != failed.Problems[0].Check {
 		t.Fatalf("shrunk run has problems %v, want %q", small.Problems, failed.Problems[0].Check)
 	}
-	if f := small.Plan.Faults; len(f) != 1 || f[0].Kind != sim.Restore {
+	if f := small.Plan.Faults; len(f) != 1 || f[0].Kind != plan.Restore {
 		t.Errorf("shrunk plan has the faults %v, want the restore alone", f)
 	}
 	if nodes, calls := len(small.Plan.Nodes), len(small.Plan.Calls); nodes > 3 || calls > 4 {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/generate"
 )
 
 // expectedFailure marks a seed that meets a row of docs/reference/known-issues.md.
@@ -21,7 +22,7 @@ const expectedFailure = "known-issue"
 // listedSeed is a seed of a list in testdata.
 type listedSeed struct {
 	seed  uint64
-	shape sim.Shape
+	shape generate.Shape
 	issue string   // the name of the known issue that it meets; empty if it must pass
 	laws  []string // that the issue breaks, sorted
 }
@@ -48,7 +49,7 @@ func parseSeeds(text string) ([]listedSeed, error) {
 				return nil, fmt.Errorf("%q: %w", line, err)
 			}
 		}
-		s := listedSeed{seed: numbers[0], shape: sim.Shape{Cores: int(numbers[2]), Edges: int(numbers[3]), Regions: int(numbers[4])}, issue: m[6]}
+		s := listedSeed{seed: numbers[0], shape: generate.Shape{Cores: int(numbers[2]), Edges: int(numbers[3]), Regions: int(numbers[4])}, issue: m[6]}
 		if s.issue != "" {
 			s.laws = slices.Sorted(strings.SplitSeq(m[7], "; "))
 		}
@@ -112,7 +113,7 @@ func (s listedSeed) judge(problems []check.Violation) error {
 
 func (s listedSeed) run(t *testing.T) *sim.Result {
 	t.Helper()
-	r, err := sim.Run(sim.Draw(s.seed, s.shape), s.seed, sim.Options{})
+	r, err := sim.Run(generate.Draw(s.seed, s.shape), s.seed, sim.Options{})
 	if err != nil {
 		t.Fatalf("seed %d: %v", s.seed, err)
 	}

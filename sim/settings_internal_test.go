@@ -5,12 +5,13 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // Each node gets the configuration keys of its role, and a plan with a value that a node would refuse is not run.
 func TestPlanConfig(t *testing.T) {
 	t.Parallel()
-	p := &Plan{Nodes: []NodePlan{{Name: "core-1", Core: true}, {Name: "edge-1"}}, Config: syncconfig.Keys{FileCache: 5}}
+	p := &plan.Plan{Nodes: []plan.NodePlan{{Name: "core-1", Core: true}, {Name: "edge-1"}}, Config: syncconfig.Keys{FileCache: 5}}
 	w, err := newWorld(p, 1, Options{})
 	if err != nil {
 		t.Fatal(err)

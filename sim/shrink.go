@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/shrink"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // Shrink makes a smaller plan that breaks the same promise with the same seed:
@@ -15,7 +16,7 @@ import (
 func Shrink(failed *Result, runs int, stop func() bool) *Result {
 	best := failed
 	same := func(v check.Violation) bool { return failed.Failed() && v.Check == failed.Problems[0].Check }
-	shrink.Minimize(failed.Plan, failed.Seed, runs, func(p *Plan) (fails, stopped bool) {
+	shrink.Minimize(failed.Plan, failed.Seed, runs, func(p *plan.Plan) (fails, stopped bool) {
 		r, err := Run(p, failed.Seed, Options{Stop: stop})
 		if fails = err == nil && slices.ContainsFunc(r.Problems, same); fails {
 			best = r

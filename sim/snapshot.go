@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -27,7 +28,7 @@ type savedProcess struct {
 }
 
 // process returns what the fault's memory snapshot holds of the node. It is nil while no process runs.
-func (n *node) process(f *Fault) *savedProcess {
+func (n *node) process(f *plan.Fault) *savedProcess {
 	if !n.up {
 		return n.thawed
 	}

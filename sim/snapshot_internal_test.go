@@ -3,6 +3,8 @@ package sim
 import (
 	"testing"
 	"time"
+
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // Without a hardware clock, a memory snapshot brings back the origin of its process, even if the edge has taken another origin since. The
@@ -12,11 +14,11 @@ func TestMemorySnapshotKeepsItsOrigin(t *testing.T) {
 	w := busy(t)
 	n := w.byLane["edge-1"]
 	origin := n.origin
-	w.await(&Fault{Kind: Restore, Memory: true, NoRTC: true, Nodes: []string{"edge-1"}, At: 20 * time.Second, Ago: 19 * time.Second, For: time.Second})
+	w.await(&plan.Fault{Kind: plan.Restore, Memory: true, NoRTC: true, Nodes: []string{"edge-1"}, At: 20 * time.Second, Ago: 19 * time.Second, For: time.Second})
 	w.pass(2 * time.Second)
 	before := w.writes(t, "edge-1")
 	w.pass(5 * time.Second)
-	w.strike(Fault{Kind: Wipe, Nodes: []string{"edge-1"}})()
+	w.strike(plan.Fault{Kind: plan.Wipe, Nodes: []string{"edge-1"}})()
 	if n.origin == origin {
 		t.Fatal("the wiped edge has its old origin")
 	}
@@ -47,8 +49,8 @@ func TestSnapshotOfAStoppedEdge(t *testing.T) {
 	t.Parallel()
 	w := busy(t)
 	n := w.byLane["edge-1"]
-	w.strike(Fault{Kind: Stop, Nodes: []string{"edge-1"}})
-	w.await(&Fault{Kind: Restore, Memory: true, Nodes: []string{"edge-1"}, At: 2 * time.Second, Ago: time.Second})
+	w.strike(plan.Fault{Kind: plan.Stop, Nodes: []string{"edge-1"}})
+	w.await(&plan.Fault{Kind: plan.Restore, Memory: true, Nodes: []string{"edge-1"}, At: 2 * time.Second, Ago: time.Second})
 	w.pass(3 * time.Second)
 	if n.fell == 0 || n.thawed != nil {
 		t.Errorf("the edge was put back at %v, with the process %v", n.fell, n.thawed)

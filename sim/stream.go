@@ -7,7 +7,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // partitions of a simulated cluster.
@@ -208,7 +209,7 @@ func (s *stream) elect() {
 	s.remember(best)
 	s.pending = nil
 	s.committed = uint64(len(s.copies[best].log))
-	s.w.say(Event{Kind: EvFact, Node: best.lane, What: "leads", Detail: string(s.id)})
+	s.w.say(trace.Event{Kind: trace.EvFact, Node: best.lane, What: "leads", Detail: string(s.id)})
 	s.watch()
 	s.tellElected()
 }
@@ -410,7 +411,7 @@ func (s *stream) commit(p *proposal) {
 	for _, o := range s.voters(s.leader) {
 		s.copies[o].follow(log, p.seq)
 	}
-	s.w.say(Event{Kind: EvStored, Node: s.leader.lane, What: "frame", Cause: p.cause})
+	s.w.say(trace.Event{Kind: trace.EvStored, Node: s.leader.lane, What: "frame", Cause: p.cause})
 	p.reply()
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // publication is what became of a proposal.
@@ -81,7 +81,7 @@ func TestQuorum(t *testing.T) {
 	if p := s.proposed(follower, "a", "2", 1); p.ok || p.kind != protocol.Unknown || p.answers != 1 {
 		t.Errorf("a follower answered %+v", p)
 	}
-	end := w.strike(Fault{Kind: Partition, Nodes: []string{follower.lane}})
+	end := w.strike(plan.Fault{Kind: plan.Partition, Nodes: []string{follower.lane}})
 	s.mustStore(t, "a", "3", 1)
 	if got := s.idsAt(follower); !slices.Equal(got, []string{"1"}) {
 		t.Errorf("a follower that is cut off holds %v", got)
@@ -104,7 +104,7 @@ func TestIsolatedLeader(t *testing.T) {
 		w, s := stream3(t)
 		s.mustStore(t, "a", "1", 0)
 		old := s.leader
-		end := w.strike(Fault{Kind: Partition, Nodes: []string{old.lane}})
+		end := w.strike(plan.Fault{Kind: plan.Partition, Nodes: []string{old.lane}})
 		p := s.proposed(old, "a", "2", 1)
 		w.pass(cut)
 		if p.answers != 0 || s.committed != 1 {
@@ -306,7 +306,7 @@ func TestSilentLoss(t *testing.T) {
 	}
 	leader := s.leader
 	follower := w.others(leader)[0]
-	w.strike(Fault{Kind: StreamLoss, Nodes: []string{follower.lane}, Count: 2})
+	w.strike(plan.Fault{Kind: plan.StreamLoss, Nodes: []string{follower.lane}, Count: 2})
 	s.mustStore(t, "a", "5", 4)
 	if got := s.idsAt(follower); !slices.Equal(got, []string{"1", "2", "-", "-", "5"}) {
 		t.Errorf("the follower holds %v", got)
@@ -315,7 +315,7 @@ func TestSilentLoss(t *testing.T) {
 	if !slices.Equal(got, []string{"2:2", "3:3", "4:4", "5:5"}) || missing != 0 {
 		t.Errorf("read off a follower with holes: %v, %d missing", got, missing)
 	}
-	w.strike(Fault{Kind: StreamLoss, Count: 1}) // of the leader
+	w.strike(plan.Fault{Kind: plan.StreamLoss, Count: 1}) // of the leader
 	if got := s.idsAt(leader); !slices.Equal(got, []string{"1", "2", "3", "4", "-"}) {
 		t.Errorf("the leader holds %v", got)
 	}
@@ -336,7 +336,7 @@ func TestSilentLoss(t *testing.T) {
 	if !slices.Equal(got, []string{"4:4", "5:5", "6:6"}) || missing != 0 {
 		t.Errorf("read off a whole copy: %v, %d missing", got, missing)
 	}
-	w.strike(Fault{Kind: StreamLoss, Nodes: []string{leader.lane, follower.lane, w.others(leader)[1].lane}, Count: 1})
+	w.strike(plan.Fault{Kind: plan.StreamLoss, Nodes: []string{leader.lane, follower.lane, w.others(leader)[1].lane}, Count: 1})
 	if got, missing := s.readBy(t, follower, leader, 3, true); !slices.Equal(got, []string{"4:4", "5:5", "6:-"}) || missing != 1 {
 		t.Errorf("with a loss at the end of all copies: %v, %d missing, want one", got, missing)
 	}
@@ -355,7 +355,7 @@ func TestCutCopy(t *testing.T) {
 		s.mustStore(t, "a", fmt.Sprint(i+1), uint64(i))
 	}
 	follower := w.others(s.leader)[0]
-	w.strike(Fault{Kind: StreamLoss, Nodes: []string{follower.lane}, Count: 2, Cut: true})
+	w.strike(plan.Fault{Kind: plan.StreamLoss, Nodes: []string{follower.lane}, Count: 2, Cut: true})
 	if got := s.idsAt(follower); !slices.Equal(got, []string{"1"}) {
 		t.Errorf("the follower holds %v", got)
 	}
@@ -363,7 +363,7 @@ func TestCutCopy(t *testing.T) {
 	if got := s.idsAt(follower); !slices.Equal(got, []string{"1", "2", "3", "4"}) {
 		t.Errorf("after the next message the follower holds %v", got)
 	}
-	w.strike(Fault{Kind: StreamLoss, Count: 2, Cut: true})
+	w.strike(plan.Fault{Kind: plan.StreamLoss, Count: 2, Cut: true})
 	if s.committed != 2 {
 		t.Errorf("%d are committed, want 2", s.committed)
 	}
@@ -386,7 +386,7 @@ func TestRecreatedStream(t *testing.T) {
 	w, s := stream3(t)
 	s.mustStore(t, "a", "1", 0)
 	before := s.id
-	w.strike(Fault{Kind: StreamAway})
+	w.strike(plan.Fault{Kind: plan.StreamAway})
 	if s.id == before || s.committed != 0 || len(s.idsAt(w.cores[0])) != 0 {
 		t.Errorf("it is %s as before, or has %d messages", s.id, s.committed)
 	}
@@ -409,7 +409,7 @@ func TestWipedCopies(t *testing.T) {
 	w, s := stream3(t)
 	s.mustStore(t, "a", "1", 0)
 	old := s.leader
-	end := w.strike(Fault{Kind: WipeStreams, Nodes: []string{old.lane}})
+	end := w.strike(plan.Fault{Kind: plan.WipeStreams, Nodes: []string{old.lane}})
 	w.pass(electionMax + time.Second)
 	end()
 	w.pass(time.Second)

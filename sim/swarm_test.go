@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/generate"
 )
 
 // swarmSeeds is how many drawn clusters are run by the tests: make test stays
@@ -34,7 +35,7 @@ func TestSwarm(t *testing.T) {
 			t.Run(fmt.Sprint(worker), func(t *testing.T) {
 				t.Parallel()
 				for seed := 1 + worker; seed <= count; seed += len(facts) {
-					r := runSeed(t, uint64(seed), sim.Shape{Cores: 3, Edges: 5})
+					r := runSeed(t, uint64(seed), generate.Shape{Cores: 3, Edges: 5})
 					for name, n := range r.Facts {
 						facts[worker][name] += n
 					}
@@ -67,9 +68,9 @@ func TestFoundSeeds(t *testing.T) {
 	}
 }
 
-func runSeed(t *testing.T, seed uint64, shape sim.Shape) *sim.Result {
+func runSeed(t *testing.T, seed uint64, shape generate.Shape) *sim.Result {
 	t.Helper()
-	r, err := sim.Run(sim.Draw(seed, shape), seed, sim.Options{})
+	r, err := sim.Run(generate.Draw(seed, shape), seed, sim.Options{})
 	if err != nil {
 		t.Fatalf("seed %d: %v", seed, err)
 	}
@@ -88,7 +89,7 @@ func hashes(t *testing.T, keep bool) string {
 	t.Helper()
 	var b strings.Builder
 	for seed := range uint64(10) {
-		r, err := sim.Run(sim.Draw(seed, sim.Shape{Cores: 3, Edges: 3, Length: 40 * time.Second}), seed, sim.Options{Trace: keep})
+		r, err := sim.Run(generate.Draw(seed, generate.Shape{Cores: 3, Edges: 3, Length: 40 * time.Second}), seed, sim.Options{Trace: keep})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // taskGoroutines counts the goroutines of the program that belong to tasks. Its callers must not be parallel tests.
@@ -24,14 +25,14 @@ func taskGoroutines() int {
 
 // However a run ends, no goroutine is left. The plan has a crash, and ends while writes wait for a slow disk.
 func TestRunLeavesNoGoroutine(t *testing.T) {
-	p := &Plan{
+	p := &plan.Plan{
 		Length:   time.Minute,
 		Settle:   2 * time.Minute,
-		Nodes:    []NodePlan{{Name: "core-1", Core: true}, {Name: "edge-1", Spaces: []string{"*"}}},
-		Workload: &Workload{Clients: 8, Sessions: 2, Every: 100 * time.Millisecond, Core: 0.5},
-		Faults: []Fault{
-			{Kind: SlowDisk, At: 20 * time.Second, For: 30 * time.Second, Delay: time.Second, Nodes: []string{"edge-1"}},
-			{Kind: Crash, At: 25 * time.Second, For: time.Second, Nodes: []string{"edge-1"}},
+		Nodes:    []plan.NodePlan{{Name: "core-1", Core: true}, {Name: "edge-1", Spaces: []string{"*"}}},
+		Workload: &plan.Workload{Clients: 8, Sessions: 2, Every: 100 * time.Millisecond, Core: 0.5},
+		Faults: []plan.Fault{
+			{Kind: plan.SlowDisk, At: 20 * time.Second, For: 30 * time.Second, Delay: time.Second, Nodes: []string{"edge-1"}},
+			{Kind: plan.Crash, At: 25 * time.Second, For: time.Second, Nodes: []string{"edge-1"}},
 		},
 	}
 	for _, c := range []struct {

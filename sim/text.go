@@ -7,6 +7,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // readText shows a client the text that it is about to edit, if the node may show it.
@@ -29,7 +30,7 @@ func (w *world) readText(in *intent, n *node, seen *check.Seen) bool {
 // typed brings the client's text to where the answer says, and is an oracle: that
 // is the text of the node.
 func (w *world) typed(in *intent, n *node, a writes.Answer) {
-	if in.Call.Kind != CallText {
+	if in.Call.Kind != plan.CallText {
 		return
 	}
 	version, place := session.SealedVersion(a.Version, a.Seal), in.Call.Space+"/"+in.Call.Session+"/"+in.Target

@@ -10,14 +10,15 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/clock"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // timed is a plan with so many honest time servers; the edges ask the core only.
-func timed(servers int, change func(*Plan)) func(*Plan) {
-	return func(p *Plan) {
+func timed(servers int, change func(*plan.Plan)) func(*plan.Plan) {
+	return func(p *plan.Plan) {
 		p.Time.Poll = 4 * time.Second
 		for i := range servers {
-			p.Time.Servers = append(p.Time.Servers, TimeServer{Name: string(rune('a' + i)), Delay: 10 * time.Millisecond,
+			p.Time.Servers = append(p.Time.Servers, plan.TimeServer{Name: string(rune('a' + i)), Delay: 10 * time.Millisecond,
 				Jitter: 5 * time.Millisecond})
 		}
 		if change != nil {
@@ -37,7 +38,7 @@ func (w *world) trusts(t *testing.T, lane string, want clocksync.Trust) {
 // stamps carry it, whatever their system clocks show.
 func TestNodesKnowTheTime(t *testing.T) {
 	t.Parallel()
-	w := running(t, 3, 2, timed(3, func(p *Plan) {
+	w := running(t, 3, 2, timed(3, func(p *plan.Plan) {
 		p.Nodes[0].Offset, p.Nodes[3].Offset, p.Nodes[4].Offset = time.Minute, time.Hour, -20*365*24*time.Hour
 	}))
 	w.pass(20 * time.Second)
@@ -68,10 +69,10 @@ func TestNobodyKnowsTheTime(t *testing.T) {
 // all is normal.
 func TestHalfOfTheTimeServersLie(t *testing.T) {
 	t.Parallel()
-	w := running(t, 3, 2, timed(4, func(p *Plan) {
+	w := running(t, 3, 2, timed(4, func(p *plan.Plan) {
 		for i := range 2 {
 			s := &p.Time.Servers[i]
-			s.Conduct, s.Lie, s.For = Lying, time.Minute, 2*time.Minute
+			s.Conduct, s.Lie, s.For = plan.Lying, time.Minute, 2*time.Minute
 		}
 		p.Nodes[4].NTP = true
 	}))
@@ -95,7 +96,7 @@ func TestTimeWhileCutOff(t *testing.T) {
 	w := running(t, 1, 1, timed(3, nil))
 	w.pass(20 * time.Second)
 	w.trusts(t, "edge-1", clocksync.Synced)
-	end := w.strike(Fault{Kind: Partition, Nodes: []string{"edge-1"}})
+	end := w.strike(plan.Fault{Kind: plan.Partition, Nodes: []string{"edge-1"}})
 	w.pass(10 * time.Minute)
 	w.trusts(t, "edge-1", clocksync.Holdover)
 	end()
@@ -168,7 +169,7 @@ func TestClockNotReady(t *testing.T) {
 		t.Errorf("clockNotReady() = %q, want that the alarm has no reason", got)
 	}
 	w.pass(20 * time.Second)
-	w.strike(Fault{Kind: Partition, Nodes: []string{"edge-1"}})
+	w.strike(plan.Fault{Kind: plan.Partition, Nodes: []string{"edge-1"}})
 	w.pass(2 * time.Minute)
 	if got := w.clockNotReady(); !strings.Contains(got, "holdover") {
 		t.Errorf("clockNotReady() = %q, want that edge-1 is in holdover", got)
@@ -178,10 +179,10 @@ func TestClockNotReady(t *testing.T) {
 // Stamps that a wrong clock gave are left behind under a new origin.
 func TestStampsArePutBack(t *testing.T) {
 	t.Parallel()
-	w := running(t, 1, 1, func(p *Plan) {
+	w := running(t, 1, 1, func(p *plan.Plan) {
 		timed(3, nil)(p)
 		p.Nodes[1].Offset = time.Hour
-		p.Calls = []Call{{At: time.Second, Client: "c", Node: "edge-1", Space: "default", Session: "s", Kind: CallOpen}}
+		p.Calls = []plan.Call{{At: time.Second, Client: "c", Node: "edge-1", Space: "default", Session: "s", Kind: plan.CallOpen}}
 	})
 	n := w.byLane["edge-1"]
 	w.pass(20 * time.Second)

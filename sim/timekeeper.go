@@ -13,7 +13,8 @@ import (
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/clock"
 	"github.com/causeway-sync/causeway/sim/internal/oracle"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 const (
@@ -29,10 +30,10 @@ type timekeeper struct {
 	n        *node
 	keeper   *clocksync.Keeper
 	estimate clocksync.Estimate
-	servers  []*TimeServer // the first sources
-	core     int           // number of the source that is the core; -1: none
-	doubtful bool          // the hybrid clock may run ahead
-	putting  bool          // it is being put back
+	servers  []*plan.TimeServer // the first sources
+	core     int                // number of the source that is the core; -1: none
+	doubtful bool               // the hybrid clock may run ahead
+	putting  bool               // it is being put back
 	agreed   timesync.Agreed
 	limit    time.Duration
 	judge    oracle.ClockJudge
@@ -136,7 +137,7 @@ func (k *timekeeper) note(f clocksync.Fact) {
 		name = "time_" + f.Verdict.String()
 	}
 	k.n.w.facts[name]++
-	k.n.w.say(Event{Kind: EvFact, Node: k.n.lane, What: name})
+	k.n.w.say(trace.Event{Kind: trace.EvFact, Node: k.n.lane, What: name})
 }
 
 // reanchor puts the hybrid clock back if it runs ahead of the time.
@@ -182,21 +183,21 @@ func (k *timekeeper) askServer(i int) {
 	there, back := oneWayDelay(s, rng), oneWayDelay(s, rng)
 	lost := rng.Float64() < s.Loss && n.w.phase == safety // the healing ends this loss, like that of links
 	conduct := conductOf(s, n.w)
-	if lost || conduct == Mute || n.w.net.cutOff(n.host, s.Name) {
+	if lost || conduct == plan.Mute || n.w.net.cutOff(n.host, s.Name) {
 		n.later(askTimeout, func() { k.step(clocksync.Lost{Source: i, Why: "no answer"}) })
 		return
 	}
 	begin := k.reading()
 	shown := clock.TrueTime(n.w.now + there)
-	if conduct == Lying {
+	if conduct == plan.Lying {
 		shown = max(shown+clocksync.Nanos(s.Lie), 0)
 	}
 	n.later(there+back, func() {
 		switch conduct {
-		case Denying:
+		case plan.Denying:
 			k.judge.Denied(i)
 			k.step(clocksync.Denied{Source: i})
-		case Slowing:
+		case plan.Slowing:
 			k.step(clocksync.Slower{Source: i})
 		default:
 			end := k.reading()

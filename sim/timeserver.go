@@ -3,10 +3,12 @@ package sim
 import (
 	"math/rand/v2"
 	"time"
+
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // oneWayDelay draws how long a packet is on its way in one direction.
-func oneWayDelay(s *TimeServer, rng *rand.Rand) time.Duration {
+func oneWayDelay(s *plan.TimeServer, rng *rand.Rand) time.Duration {
 	if s.Jitter == 0 {
 		return s.Delay
 	}
@@ -14,9 +16,9 @@ func oneWayDelay(s *TimeServer, rng *rand.Rand) time.Duration {
 }
 
 // conductOf is how the server behaves now. All are honest after the healing.
-func conductOf(s *TimeServer, w *world) Conduct {
+func conductOf(s *plan.TimeServer, w *world) plan.Conduct {
 	if w.phase != safety || w.now < s.From || s.For > 0 && w.now >= s.From+s.For {
-		return Honest
+		return plan.Honest
 	}
 	return s.Conduct
 }
@@ -26,7 +28,7 @@ func conductOf(s *TimeServer, w *world) Conduct {
 func (t *network) cutOff(from, to string) bool {
 	for _, f := range t.w.active {
 		switch f.Kind {
-		case Partition, Flap, Clog:
+		case plan.Partition, plan.Flap, plan.Clog:
 			if f.befalls(from, to) || f.befalls(to, from) {
 				return true
 			}

@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/sim/check"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
-func toolPlan(faults ...plan.Fault) *Plan {
-	return &Plan{Length: 2 * time.Minute, ToolCalls: 40, Settle: time.Minute, Faults: faults, Nodes: []NodePlan{
+func toolPlan(faults ...plan.Fault) *plan.Plan {
+	return &plan.Plan{Length: 2 * time.Minute, ToolCalls: 40, Settle: time.Minute, Faults: faults, Nodes: []plan.NodePlan{
 		{Name: "core-1", Core: true}, {Name: "core-2", Core: true}, {Name: "core-3", Core: true},
 		{Name: "edge-1"}, {Name: "edge-2"}, {Name: "edge-3"}}}
 }
@@ -26,7 +26,7 @@ func TestToolCallsAreClaimed(t *testing.T) {
 		f["claim_local"]+f["claim_without_core"]+f["claim_undecided"]+f["claim_after_its_slot"]+f["breaker_opened"] > 0 {
 		t.Errorf("without faults: problems %+v, facts %v", calm.Problems, f)
 	}
-	cut, err := Run(toolPlan(Fault{Kind: Partition, At: 10 * time.Second, For: 90 * time.Second, Nodes: []string{"edge-2"}}), 1, Options{})
+	cut, err := Run(toolPlan(plan.Fault{Kind: plan.Partition, At: 10 * time.Second, For: 90 * time.Second, Nodes: []string{"edge-2"}}), 1, Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

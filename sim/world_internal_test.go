@@ -6,18 +6,19 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // testWorld makes a cluster without clients, whose links have a delay of 5 ms.
 // Nobody has started yet.
-func testWorld(t *testing.T, cores, edges int, change func(*Plan)) *world {
+func testWorld(t *testing.T, cores, edges int, change func(*plan.Plan)) *world {
 	t.Helper()
-	p := &Plan{Length: time.Hour, Settle: time.Minute, Net: Quality{Delay: 5 * time.Millisecond}}
+	p := &plan.Plan{Length: time.Hour, Settle: time.Minute, Net: plan.Quality{Delay: 5 * time.Millisecond}}
 	for i := range cores {
-		p.Nodes = append(p.Nodes, NodePlan{Name: fmt.Sprintf("core-%d", i+1), Core: true})
+		p.Nodes = append(p.Nodes, plan.NodePlan{Name: fmt.Sprintf("core-%d", i+1), Core: true})
 	}
 	for i := range edges {
-		p.Nodes = append(p.Nodes, NodePlan{Name: fmt.Sprintf("edge-%d", i+1), Spaces: []string{"*"}})
+		p.Nodes = append(p.Nodes, plan.NodePlan{Name: fmt.Sprintf("edge-%d", i+1), Spaces: []string{"*"}})
 	}
 	if change != nil {
 		change(p)
@@ -31,7 +32,7 @@ func testWorld(t *testing.T, cores, edges int, change func(*Plan)) *world {
 }
 
 // running is testWorld ten seconds after everybody has started.
-func running(t *testing.T, cores, edges int, change func(*Plan)) *world {
+func running(t *testing.T, cores, edges int, change func(*plan.Plan)) *world {
 	t.Helper()
 	w := testWorld(t, cores, edges, change)
 	w.beginAll()
@@ -48,7 +49,7 @@ func running(t *testing.T, cores, edges int, change func(*Plan)) *world {
 func (w *world) pass(d time.Duration) { w.runUntil(w.now+d, nil) }
 
 // strike has a fault begin now; the function that it gives ends it.
-func (w *world) strike(f Fault) (end func()) {
+func (w *world) strike(f plan.Fault) (end func()) {
 	f.At = w.now
 	run := begun(&f)
 	w.beginFault(run, nil)

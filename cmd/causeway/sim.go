@@ -22,7 +22,10 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/generate"
+	"github.com/causeway-sync/causeway/sim/ledger"
 	"github.com/causeway-sync/causeway/sim/live"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/sim/report"
 	"github.com/causeway-sync/causeway/sim/scenario"
 )
@@ -261,7 +264,7 @@ func printExcused(w io.Writer, counts map[string]int) {
 	if len(counts) == 0 {
 		fmt.Fprintln(w, "excused: nothing")
 	}
-	for _, e := range sim.Excuses() {
+	for _, e := range ledger.Excuses() {
 		if n := counts[e.Name]; n > 0 {
 			fmt.Fprintf(w, "excused: %6d %-16s %s\n", n, e.Name, e.Says)
 		}
@@ -304,7 +307,7 @@ func save[T any](name string, write func(io.Writer, T) error, v T) error {
 }
 
 // loadScenario reads a file, or a shipped scenario by its name.
-func loadScenario(name string, seed uint64) (*sim.Plan, error) {
+func loadScenario(name string, seed uint64) (*plan.Plan, error) {
 	data, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) && !strings.ContainsAny(name, "./\\") {
 		if !slices.Contains(scenario.Names(), name) {
@@ -318,7 +321,7 @@ func loadScenario(name string, seed uint64) (*sim.Plan, error) {
 	return usagePlan(scenario.Load(filepath.Base(name), data, seed, os.DirFS(filepath.Dir(name))))
 }
 
-func usagePlan(p *sim.Plan, err error) (*sim.Plan, error) {
+func usagePlan(p *plan.Plan, err error) (*plan.Plan, error) {
 	if err != nil {
 		return nil, usageError{err}
 	}
@@ -354,8 +357,8 @@ type exploring struct {
 	first  uint64
 	seeds  uint64
 	until  time.Time // zero: no end
-	shape  sim.Shape
-	draw   func(seed uint64) *sim.Plan
+	shape  generate.Shape
+	draw   func(seed uint64) *plan.Plan
 	shrink int
 	save   string
 	page   string
@@ -366,7 +369,7 @@ func runSimExplore(ctx context.Context, args []string, std streams) error {
 	tuneForSimulation(ctx, simGCPercent)
 	fs := newFlags("sim explore")
 	e := exploring{}
-	e.draw = func(seed uint64) *sim.Plan { return sim.Draw(seed, e.shape) }
+	e.draw = func(seed uint64) *plan.Plan { return generate.Draw(seed, e.shape) }
 	fs.Uint64Var(&e.first, "first-seed", 1, "first random seed to run")
 	fs.Uint64Var(&e.seeds, "seeds", 200, "number of seeds to run; unlimited if 0, or if only --minutes is given")
 	minutes := fs.Float64("minutes", 0, "stop after this many minutes (default: no time limit)")

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/generate"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 const smallScenario = `# Two shops, one cut.
@@ -131,8 +133,8 @@ func TestSimStops(t *testing.T) {
 //test:norace runs the simulator
 func TestSimExplains(t *testing.T) {
 	t.Parallel()
-	e := exploring{shape: sim.Shape{Cores: 1, Edges: 2, Length: 20 * time.Second}, shrink: 30, save: t.TempDir()}
-	plan := sim.Draw(1, e.shape)
+	e := exploring{shape: generate.Shape{Cores: 1, Edges: 2, Length: 20 * time.Second}, shrink: 30, save: t.TempDir()}
+	plan := generate.Draw(1, e.shape)
 	plan.Expect.Acked = 1 << 20
 	failed, err := sim.Run(plan, 1, sim.Options{})
 	if err != nil {
@@ -243,8 +245,8 @@ faults:
 //test:norace runs the simulator
 func TestSimExploreKeepsGoing(t *testing.T) {
 	t.Parallel()
-	fails := func(uint64) *sim.Plan {
-		return &sim.Plan{Nodes: []sim.NodePlan{{Name: "core-1", Core: true}}, Length: time.Second, Expect: sim.Expect{Converge: true}} // no time to settle
+	fails := func(uint64) *plan.Plan {
+		return &plan.Plan{Nodes: []plan.NodePlan{{Name: "core-1", Core: true}}, Length: time.Second, Expect: plan.Expect{Converge: true}} // no time to settle
 	}
 	for goesOn, want := range map[bool][]uint64{false: {1}, true: {1, 2, 3}} {
 		e := exploring{first: 1, seeds: 3, goesOn: goesOn, draw: fails}
@@ -272,7 +274,7 @@ func TestSimRunBeginsWithTheSites(t *testing.T) {
 func TestSimProgress(t *testing.T) {
 	t.Parallel()
 	var out strings.Builder
-	p := simProgress{out: &out, plan: &sim.Plan{}, length: 100 * time.Hour}
+	p := simProgress{out: &out, plan: &plan.Plan{}, length: 100 * time.Hour}
 	for second := range time.Duration(15) {
 		p.show(second*20*time.Minute, second*time.Second)
 	}

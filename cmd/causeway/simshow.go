@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 const maxSites = 40 // printed for one run
@@ -43,7 +44,7 @@ const (
 // simProgress tells how far a long run is.
 type simProgress struct {
 	out     io.Writer
-	plan    *sim.Plan
+	plan    *plan.Plan
 	length  time.Duration // to be simulated
 	next    time.Duration // real time of the next line
 	advised bool
@@ -71,7 +72,7 @@ func (p *simProgress) show(simulated, spent time.Duration) {
 		fmt.Fprintln(p.out, "  set timing: {sweep: 1m}, so that idle nodes do less housekeeping")
 	}
 	fmt.Fprintln(p.out, "  use fewer edges, fewer calls, a space for each edge, or a shorter length")
-	if p.plan.Timing.Heartbeat <= sim.MinHeartbeat {
+	if p.plan.Timing.Heartbeat <= plan.MinHeartbeat {
 		fmt.Fprintln(p.out, "  for weeks, set timing: {heartbeat: 15m, sweep: 1h}, which checks the guarantees but predicts no times")
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/region"
-	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // digest is the part of a digest that is looked at here.
@@ -41,7 +41,7 @@ func (r *run) heal(ctx context.Context) error {
 // keptOut reports whether a fault that is not healed befell the node. Such a
 // node is not looked at in the end.
 func (r *run) keptOut(m *member) bool {
-	return slices.ContainsFunc(r.plan.Faults, func(f sim.Fault) bool { return f.Permanent && slices.Contains(f.Nodes, m.lane) })
+	return slices.ContainsFunc(r.plan.Faults, func(f plan.Fault) bool { return f.Permanent && slices.Contains(f.Nodes, m.lane) })
 }
 
 // healthy gives the nodes that have to agree.
@@ -87,9 +87,9 @@ func (r *run) lastCalls(ctx context.Context) {
 		if m.plan.Core {
 			continue
 		}
-		c := sim.Call{Client: "last-" + m.lane, Node: m.lane, Space: "default", Session: "last-" + m.lane, Kind: sim.CallOpen}
+		c := plan.Call{Client: "last-" + m.lane, Node: m.lane, Space: "default", Session: "last-" + m.lane, Kind: plan.CallOpen}
 		r.people.intend(ctx, ctx, c)
-		c.Kind, c.Core = sim.CallAppend, true
+		c.Kind, c.Core = plan.CallAppend, true
 		r.people.intend(ctx, ctx, c)
 	}
 }
@@ -108,7 +108,7 @@ func (r *run) carries(m *member, space string) bool {
 	return r.carriesUnder(r.lastMap(), &m.plan, space)
 }
 
-func (r *run) carriesUnder(placed *region.Map, n *sim.NodePlan, space string) bool {
+func (r *run) carriesUnder(placed *region.Map, n *plan.NodePlan, space string) bool {
 	own, named := regionOf(r.plan, n), namedSpaces(n)
 	if n.Core {
 		return placed.Serves(own, space)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/tool/launch"
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // routeHost is where core nodes listen for each other. They tell one another
@@ -24,7 +24,7 @@ const loopback = "127.0.0.1"
 type addresses struct{ api, nats, cluster, gossip string }
 
 // place decides where a node listens.
-func (r *run) place(ctx context.Context, lane string, n *sim.NodePlan) (a addresses, err error) {
+func (r *run) place(ctx context.Context, lane string, n *plan.NodePlan) (a addresses, err error) {
 	if r.ns != nil {
 		host, err := r.ns.add(ctx, lane)
 		if err != nil {
@@ -82,7 +82,7 @@ func (r *run) found(ctx context.Context) error {
 }
 
 // newMember makes a node that does not run yet.
-func (r *run) newMember(ctx context.Context, n sim.NodePlan, lane string, a addresses) (*member, error) {
+func (r *run) newMember(ctx context.Context, n plan.NodePlan, lane string, a addresses) (*member, error) {
 	m := &member{lane: lane, plan: n, dir: filepath.Join(r.dir, lane), api: a.api}
 	ways, err := r.wire(ctx, n, lane)
 	if err != nil {
@@ -116,7 +116,7 @@ func (r *run) newMember(ctx context.Context, n sim.NodePlan, lane string, a addr
 }
 
 // beside gives where the other edges of an edge's site gossip.
-func (r *run) beside(n *sim.NodePlan) []string {
+func (r *run) beside(n *plan.NodePlan) []string {
 	var list []string
 	for _, o := range r.plan.Nodes {
 		if o.Site == n.Site && o.Name != n.Name {
@@ -130,7 +130,7 @@ func (r *run) beside(n *sim.NodePlan) []string {
 const clusterName = "live"
 
 // wire lays the wires of a node and gives the addresses that it is to dial in its own region.
-func (r *run) wire(ctx context.Context, n sim.NodePlan, lane string) ([]string, error) {
+func (r *run) wire(ctx context.Context, n plan.NodePlan, lane string) ([]string, error) {
 	listen := net.JoinHostPort(loopback, "0")
 	if r.ns != nil {
 		listen = net.JoinHostPort(r.ns.gateway, "0")

@@ -7,15 +7,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 func TestPackFramesReachesCoreNodes(t *testing.T) {
 	t.Parallel()
 	for _, pack := range []bool{false, true} {
 		for _, core := range []bool{false, true} {
-			r := &run{plan: &sim.Plan{PackFrames: pack}}
-			m, err := r.newMember(t.Context(), sim.NodePlan{Name: "n", Core: core}, "n", addresses{})
+			r := &run{plan: &plan.Plan{PackFrames: pack}}
+			m, err := r.newMember(t.Context(), plan.NodePlan{Name: "n", Core: core}, "n", addresses{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -29,10 +29,10 @@ func TestPackFramesReachesCoreNodes(t *testing.T) {
 // A key that a live run does not apply is refused, or named in the notes.
 func TestNoKeyIsDroppedSilently(t *testing.T) {
 	t.Parallel()
-	plan := func() *sim.Plan {
-		return &sim.Plan{Nodes: []sim.NodePlan{{Name: "core-1", Core: true}}, History: time.Minute, Window: 1, Budget: 1, CommitOps: 1,
+	plan := func() *plan.Plan {
+		return &plan.Plan{Nodes: []plan.NodePlan{{Name: "core-1", Core: true}}, History: time.Minute, Window: 1, Budget: 1, CommitOps: 1,
 			SpreadLeaders: true, AheadOps: 1, WholeSpaces: true, Wide: 1, Files: 1, Clears: 1, Rollouts: 1, ToolCalls: 1,
-			Labels: 1, Workload: &sim.Workload{Large: 1}}
+			Labels: 1, Workload: &plan.Workload{Large: 1}}
 	}
 	_, err := fit(plan(), Options{})
 	if _, unfit := errors.AsType[*UnfitError](err); !unfit || !strings.Contains(err.Error(), "history") {

@@ -9,8 +9,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/testing/need"
-	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/live"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/sim/scenario"
 )
 
@@ -19,29 +19,29 @@ import (
 func TestShippedScenarioWithIdentities(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
-	plan, err := scenario.LoadShipped("split-core", 1)
+	p, err := scenario.LoadShipped("split-core", 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	plan.Identities = true
-	out := plan.Nodes[len(plan.Nodes)-1].Name
-	plan.Faults = append(plan.Faults,
-		sim.Fault{Kind: sim.Revoke, At: plan.Length * 3 / 4, For: plan.Length / 6, Nodes: []string{out}})
+	p.Identities = true
+	out := p.Nodes[len(p.Nodes)-1].Name
+	p.Faults = append(p.Faults,
+		plan.Fault{Kind: plan.Revoke, At: p.Length * 3 / 4, For: p.Length / 6, Nodes: []string{out}})
 	opt := options(t)
 	opt.Speed = 60
-	r, err := live.Run(t.Context(), plan, 1, opt)
+	r, err := live.Run(t.Context(), p, 1, opt)
 	if err != nil {
 		t.Fatal(err)
 	}
 	report(t, r)
 	wantJudged(t, r)
-	for _, n := range plan.Nodes {
+	for _, n := range p.Nodes {
 		dirs, err := filepath.Glob(filepath.Join(opt.Dir, "*", n.Name))
 		if err != nil || len(dirs) != 1 || !credentials.Exist(dirs[0]) {
 			t.Errorf("%s has no credentials: %q, %v", n.Name, dirs, err)
 		}
 	}
-	dirs, err := filepath.Glob(filepath.Join(opt.Dir, "*", plan.Nodes[0].Name))
+	dirs, err := filepath.Glob(filepath.Join(opt.Dir, "*", p.Nodes[0].Name))
 	if err != nil || len(dirs) != 1 {
 		t.Fatalf("directories %q, %v", dirs, err)
 	}

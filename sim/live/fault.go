@@ -11,7 +11,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/tool/launch"
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // defaultAgo is how old a copy is that is put back, unless the fault says.
@@ -22,7 +23,7 @@ const stopsInTime = "a node stops in time, with exit code 0 (F62)"
 
 // running is a fault of the plan while it lasts.
 type running struct {
-	*sim.Fault
+	*plan.Fault
 	images map[string]string // copies of stores taken before, by node
 	clones []*member
 }
@@ -31,12 +32,12 @@ type running struct {
 // everything is healed: a fault ends then. One of the plan's length begins even if
 // the machine was too busy to begin it by then, a later one never does. ctx ends
 // with the run.
-func (r *run) befall(ctx, faults context.Context, x *sim.Fault) error {
+func (r *run) befall(ctx, faults context.Context, x *plan.Fault) error {
 	if x.At >= r.plan.Length {
 		return nil
 	}
 	f := &running{Fault: x, images: map[string]string{}}
-	if x.Kind == sim.Restore || x.Kind == sim.Clone || x.Kind == sim.LoseSynced {
+	if x.Kind == plan.Restore || x.Kind == plan.Clone || x.Kind == plan.LoseSynced {
 		ago := cmp.Or(x.Ago, defaultAgo)
 		if !r.until(ctx, x.At-ago) {
 			return nil
@@ -48,10 +49,10 @@ func (r *run) befall(ctx, faults context.Context, x *sim.Fault) error {
 	if !r.until(ctx, x.At) {
 		return nil
 	}
-	r.rec.say(sim.Event{Kind: sim.EvFault, What: x.Kind.String(),
+	r.rec.say(trace.Event{Kind: trace.EvFault, What: x.Kind.String(),
 		Detail: fmt.Sprintf("%v %v for %v", x.Nodes, x.Peers, x.For)})
 	r.log.Info("fault", slog.String("kind", x.Kind.String()), slog.Any("nodes", x.Nodes))
-	if x.Kind == sim.Flap {
+	if x.Kind == plan.Flap {
 		return r.flap(ctx, faults, f)
 	}
 	if err := r.begin(ctx, f); err != nil {
@@ -68,7 +69,7 @@ func (r *run) befall(ctx, faults context.Context, x *sim.Fault) error {
 	if x.For == 0 && x.Permanent {
 		return nil
 	}
-	r.rec.say(sim.Event{Kind: sim.EvHeal, What: x.Kind.String(), Detail: fmt.Sprint(x.Nodes)})
+	r.rec.say(trace.Event{Kind: trace.EvHeal, What: x.Kind.String(), Detail: fmt.Sprint(x.Nodes)})
 	if err := r.end(ctx, f); err != nil {
 		return fmt.Errorf("end of %s of %v: %w", x.Kind, x.Nodes, err)
 	}
@@ -97,7 +98,7 @@ func (r *run) flap(ctx, faults context.Context, f *running) error {
 		}
 		pause(faults, max(length, 10*time.Millisecond))
 	}
-	r.rec.say(sim.Event{Kind: sim.EvHeal, What: f.Kind.String(), Detail: fmt.Sprint(f.Nodes)})
+	r.rec.say(trace.Event{Kind: trace.EvHeal, What: f.Kind.String(), Detail: fmt.Sprint(f.Nodes)})
 	return errors.Join(err, r.net.end(ctx, f.Fault))
 }
 
@@ -118,7 +119,7 @@ func (r *run) copyStores(f *running) error {
 // begin begins a fault.
 func (r *run) begin(ctx context.Context, f *running) error {
 	switch f.Kind {
-	case sim.Partition, sim.Degrade, sim.Clog:
+	case plan.Partition, plan.Degrade, plan.Clog:
 		return r.net.begin(ctx, f.Fault)
 	}
 	return r.each(r.named(f.Nodes), func(m *member) error { return r.strike(ctx, f, m) })
@@ -127,27 +128,27 @@ func (r *run) begin(ctx context.Context, f *running) error {
 // strike begins a fault of one node.
 func (r *run) strike(ctx context.Context, f *running, m *member) error {
 	switch f.Kind {
-	case sim.Crash:
+	case plan.Crash:
 		return r.kill(m)
-	case sim.Stop:
+	case plan.Stop:
 		return r.terminate(m)
-	case sim.Pause:
-		r.rec.say(sim.Event{Kind: sim.EvCheck, Node: m.lane, What: "frozen"})
+	case plan.Pause:
+		r.rec.say(trace.Event{Kind: trace.EvCheck, Node: m.lane, What: "frozen"})
 		return m.freeze()
-	case sim.MoveLink:
+	case plan.MoveLink:
 		if len(f.Peers) > 0 && !m.plan.Core {
 			return r.moveLink(ctx, m, f.Peers[0])
 		}
 		return nil
-	case sim.Clone:
+	case plan.Clone:
 		return r.clone(ctx, f, m)
-	case sim.Revoke:
+	case plan.Revoke:
 		at := ownCores(r.plan, &m.plan)[0]
 		if len(f.Peers) > 0 {
 			at = f.Peers[0]
 		}
 		return r.revoke(ctx, at, m)
-	case sim.BitFlip:
+	case plan.BitFlip:
 		if err := r.harm(ctx, f, m); err != nil {
 			return err
 		}
@@ -161,7 +162,7 @@ func (r *run) kill(m *member) error {
 	m.life.Lock()
 	defer m.life.Unlock()
 	if c, _ := m.process(); c != nil {
-		r.rec.say(sim.Event{Kind: sim.EvCrash, Node: m.lane})
+		r.rec.say(trace.Event{Kind: trace.EvCrash, Node: m.lane})
 	}
 	return m.kill()
 }
@@ -173,7 +174,7 @@ func (r *run) terminate(m *member) error {
 	if c == nil {
 		return nil
 	}
-	r.rec.say(sim.Event{Kind: sim.EvCrash, Node: m.lane, What: "stop"})
+	r.rec.say(trace.Event{Kind: trace.EvCrash, Node: m.lane, What: "stop"})
 	if err := m.stop(); err != nil {
 		r.rec.problem(stopsInTime, m.lane, "%v", err)
 	}
@@ -188,37 +189,37 @@ func (r *run) harm(ctx context.Context, f *running, m *member) error {
 	m.life.Lock()
 	defer m.life.Unlock()
 	from := r.rec.now()
-	r.rec.say(sim.Event{Kind: sim.EvCrash, Node: m.lane})
+	r.rec.say(trace.Event{Kind: trace.EvCrash, Node: m.lane})
 	if err := m.kill(); err != nil {
 		return err
 	}
 	defer func() { r.rec.reset(m.lane, from) }()
-	if f.Kind == sim.WipeStreams {
+	if f.Kind == plan.WipeStreams {
 		if !m.plan.Core {
 			return nil
 		}
 		return removeAll(m.streams())
 	}
 	copied := f.images[m.lane]
-	if (f.Kind == sim.Restore || f.Kind == sim.LoseSynced) && copied == "" {
+	if (f.Kind == plan.Restore || f.Kind == plan.LoseSynced) && copied == "" {
 		return nil // it had no store yet
 	}
 	if err := r.excuse(ctx, m, copied); err != nil {
 		return err
 	}
 	switch f.Kind {
-	case sim.Wipe:
+	case plan.Wipe:
 		return m.wipe()
-	case sim.Leave:
+	case plan.Leave:
 		m.leave()
 		return nil
-	case sim.Restore, sim.LoseSynced:
-		return m.putBack(copied, f.Silent, f.Kind == sim.LoseSynced)
-	case sim.BitFlip:
+	case plan.Restore, plan.LoseSynced:
+		return m.putBack(copied, f.Silent, f.Kind == plan.LoseSynced)
+	case plan.BitFlip:
 		m.harm()
 		r.rec.damaged(m.lane, from)
 		where, err := m.flip(f.Class, r.dice)
-		r.rec.say(sim.Event{Kind: sim.EvFault, Node: m.lane, What: "flipped", Detail: where})
+		r.rec.say(trace.Event{Kind: trace.EvFault, Node: m.lane, What: "flipped", Detail: where})
 		return err
 	}
 	return fmt.Errorf("fault %s is not made", f.Kind)
@@ -227,19 +228,19 @@ func (r *run) harm(ctx context.Context, f *running, m *member) error {
 // end ends a fault.
 func (r *run) end(ctx context.Context, f *running) error {
 	switch f.Kind {
-	case sim.Partition, sim.Degrade, sim.Clog:
+	case plan.Partition, plan.Degrade, plan.Clog:
 		return r.net.end(ctx, f.Fault)
-	case sim.Clone:
+	case plan.Clone:
 		return r.each(f.clones, func(m *member) error { return r.endClone(ctx, m) })
 	}
 	return r.each(r.named(f.Nodes), func(m *member) error {
 		switch f.Kind {
-		case sim.Crash, sim.Stop, sim.Wipe, sim.WipeStreams, sim.Restore, sim.LoseSynced:
+		case plan.Crash, plan.Stop, plan.Wipe, plan.WipeStreams, plan.Restore, plan.LoseSynced:
 			return r.startOf(ctx, m)
-		case sim.Pause:
-			r.rec.say(sim.Event{Kind: sim.EvCheck, Node: m.lane, What: "thawed"})
+		case plan.Pause:
+			r.rec.say(trace.Event{Kind: trace.EvCheck, Node: m.lane, What: "thawed"})
 			return m.resume()
-		case sim.Revoke:
+		case plan.Revoke:
 			return r.readmit(ctx, m)
 		}
 		return nil
@@ -301,7 +302,7 @@ func (r *run) bringUp(ctx context.Context, m *member) error {
 	if err := m.start(ctx, r); err != nil {
 		return err
 	}
-	r.rec.say(sim.Event{Kind: sim.EvStart, Node: m.lane})
+	r.rec.say(trace.Event{Kind: trace.EvStart, Node: m.lane})
 	return nil
 }
 
@@ -312,7 +313,7 @@ func (r *run) died(ctx context.Context, m *member, c *launch.Process) {
 		return
 	}
 	said := c.Output()
-	r.rec.say(sim.Event{Kind: sim.EvCrash, Node: m.lane, What: "by itself", Detail: lastWords(said)})
+	r.rec.say(trace.Event{Kind: trace.EvCrash, Node: m.lane, What: "by itself", Detail: lastWords(said)})
 	if !m.wasHarmed() {
 		r.rec.problem("no node ends by itself", m.lane, "%v: %s", c.Wait(), lastWords(said))
 	} else {
@@ -376,7 +377,7 @@ func (r *run) endClone(ctx context.Context, m *member) error {
 	defer r.harming.Unlock()
 	m.life.Lock()
 	defer m.life.Unlock()
-	r.rec.say(sim.Event{Kind: sim.EvCrash, Node: m.lane, What: "switched off"})
+	r.rec.say(trace.Event{Kind: trace.EvCrash, Node: m.lane, What: "switched off"})
 	if err := m.kill(); err != nil {
 		return err
 	}

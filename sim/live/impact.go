@@ -7,8 +7,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/internal/outage"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -23,7 +23,7 @@ type metered struct {
 
 func newMetered(r *run) *metered {
 	p := *r.plan
-	p.Timing = sim.Timing{} // real nodes ignore it
+	p.Timing = plan.Timing{} // real nodes ignore it
 	m := &metered{r: r, latest: make([]*status, len(p.Nodes))}
 	m.meter = outage.New(&p, m)
 	return m
@@ -31,7 +31,7 @@ func newMetered(r *run) *metered {
 
 // saw notes the status of a node, or nil if it gave none.
 func (m *metered) saw(lane string, s *status) {
-	node := slices.IndexFunc(m.r.plan.Nodes, func(n sim.NodePlan) bool { return n.Name == lane })
+	node := slices.IndexFunc(m.r.plan.Nodes, func(n plan.NodePlan) bool { return n.Name == lane })
 	if node < 0 {
 		return // a clone
 	}

@@ -15,38 +15,38 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
-	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // Each fault of the network befalls the ways that the simulator says, and what a
 // proxy does is what the fault is.
 func TestFaultsBecomeStatesOfProxies(t *testing.T) {
 	t.Parallel()
-	slow := sim.Quality{Delay: time.Second, Bandwidth: 1000, Loss: sim.Chance{P: 0.25}}
+	slow := plan.Quality{Delay: time.Second, Bandwidth: 1000, Loss: plan.Chance{P: 0.25}}
 	for _, c := range []struct {
 		name     string
-		fault    sim.Fault
+		fault    plan.Fault
 		messages bool
 		want     linkproxy.State
 	}{
-		{"nothing", sim.Fault{Kind: sim.Partition, Nodes: []string{"edge-2"}}, false, linkproxy.State{Up: true}},
-		{"partition", sim.Fault{Kind: sim.Partition, Nodes: []string{"edge-1"}}, false,
+		{"nothing", plan.Fault{Kind: plan.Partition, Nodes: []string{"edge-2"}}, false, linkproxy.State{Up: true}},
+		{"partition", plan.Fault{Kind: plan.Partition, Nodes: []string{"edge-1"}}, false,
 			linkproxy.State{Up: true, Hold: linkproxy.Both}},
-		{"partition, other side", sim.Fault{Kind: sim.Partition, Nodes: []string{"core-1"}, Peers: []string{"edge-1"}}, false,
+		{"partition, other side", plan.Fault{Kind: plan.Partition, Nodes: []string{"core-1"}, Peers: []string{"edge-1"}}, false,
 			linkproxy.State{Up: true, Hold: linkproxy.Both}},
-		{"what the edge sends", sim.Fault{Kind: sim.Partition, Nodes: []string{"edge-1"}, Direction: sim.To}, false,
+		{"what the edge sends", plan.Fault{Kind: plan.Partition, Nodes: []string{"edge-1"}, Direction: plan.To}, false,
 			linkproxy.State{Up: true, Hold: linkproxy.ToTarget}},
-		{"what the core node sends", sim.Fault{Kind: sim.Clog, Nodes: []string{"core-1"}, Direction: sim.To}, false,
+		{"what the core node sends", plan.Fault{Kind: plan.Clog, Nodes: []string{"core-1"}, Direction: plan.To}, false,
 			linkproxy.State{Up: true, Hold: linkproxy.FromTarget}},
-		{"bytes are lost", sim.Fault{Kind: sim.Partition, Nodes: []string{"edge-1"}, Direction: sim.From}, true,
+		{"bytes are lost", plan.Fault{Kind: plan.Partition, Nodes: []string{"edge-1"}, Direction: plan.From}, true,
 			linkproxy.State{Up: true, Blackhole: linkproxy.FromTarget}},
-		{"another pair", sim.Fault{Kind: sim.Partition, Nodes: []string{"edge-1"}, Peers: []string{"core-2"}}, false,
+		{"another pair", plan.Fault{Kind: plan.Partition, Nodes: []string{"edge-1"}, Peers: []string{"core-2"}}, false,
 			linkproxy.State{Up: true}},
-		{"slow one way", sim.Fault{Kind: sim.Degrade, Nodes: []string{"edge-1"}, Direction: sim.To, Quality: slow}, false,
+		{"slow one way", plan.Fault{Kind: plan.Degrade, Nodes: []string{"edge-1"}, Direction: plan.To, Quality: slow}, false,
 			linkproxy.State{Up: true, Latency: time.Second, BytesPerSecond: 1000, Stall: 0.25, StallFor: stallFor}},
 	} {
-		n := &network{plan: &sim.Plan{Messages: c.messages}, active: []*sim.Fault{&c.fault}}
+		n := &network{plan: &plan.Plan{Messages: c.messages}, active: []*plan.Fault{&c.fault}}
 		got := n.state(n.conduct(&wire{from: "edge-1", to: "core-1", owner: "edge-1"}))
 		if *got.Back != (linkproxy.Shape{}) {
 			t.Errorf("%s: the way back is %+v, want it free", c.name, *got.Back)
@@ -62,9 +62,9 @@ func TestFaultsBecomeStatesOfProxies(t *testing.T) {
 func TestFlapAndHeal(t *testing.T) {
 	t.Parallel()
 	w := &wire{from: "edge-1", to: "core-1"}
-	f := &sim.Fault{Kind: sim.Flap, Nodes: []string{"edge-1"}}
-	n := &network{plan: &sim.Plan{Net: sim.Quality{Delay: time.Millisecond, Loss: sim.Chance{P: 0.5}}}}
-	n.active, n.downs = []*sim.Fault{f}, []*sim.Fault{f}
+	f := &plan.Fault{Kind: plan.Flap, Nodes: []string{"edge-1"}}
+	n := &network{plan: &plan.Plan{Net: plan.Quality{Delay: time.Millisecond, Loss: plan.Chance{P: 0.5}}}}
+	n.active, n.downs = []*plan.Fault{f}, []*plan.Fault{f}
 	if s := n.state(n.conduct(w)); s.Up || s.Stall != 0.5 {
 		t.Errorf("state during a flap is %+v, want it down with stalls of 0.5", s)
 	}
@@ -79,17 +79,17 @@ func TestFlapAndHeal(t *testing.T) {
 // missing.
 func TestUnsupportedIsRefusedByName(t *testing.T) {
 	t.Parallel()
-	plan := func() *sim.Plan {
-		p := &sim.Plan{Length: time.Minute,
-			Nodes:  []sim.NodePlan{{Name: "core-1", Core: true}, {Name: "edge-1", Offset: time.Hour, Site: "shop"}},
-			Calls:  []sim.Call{{Kind: sim.CallText}, {Kind: sim.CallRead}},
-			Faults: []sim.Fault{{Kind: sim.Crash, Nodes: []string{"edge-1"}}, {Kind: sim.Clone, Silent: true}}}
+	runPlan := func() *plan.Plan {
+		p := &plan.Plan{Length: time.Minute,
+			Nodes:  []plan.NodePlan{{Name: "core-1", Core: true}, {Name: "edge-1", Offset: time.Hour, Site: "shop"}},
+			Calls:  []plan.Call{{Kind: plan.CallText}, {Kind: plan.CallRead}},
+			Faults: []plan.Fault{{Kind: plan.Crash, Nodes: []string{"edge-1"}}, {Kind: plan.Clone, Silent: true}}}
 		for kind := range unmakeable {
-			p.Faults = append(p.Faults, sim.Fault{Kind: kind, Nodes: []string{"edge-1"}, Line: 7})
+			p.Faults = append(p.Faults, plan.Fault{Kind: kind, Nodes: []string{"edge-1"}, Line: 7})
 		}
 		return p
 	}
-	_, err := fit(plan(), Options{MaxLength: time.Hour})
+	_, err := fit(runPlan(), Options{MaxLength: time.Hour})
 	unfit, ok := errors.AsType[*UnfitError](err)
 	if !ok {
 		t.Fatalf("fit = %v, want an UnfitError", err)
@@ -106,13 +106,13 @@ func TestUnsupportedIsRefusedByName(t *testing.T) {
 	if n := len(unmakeable) + 1; len(unfit.Reasons) != n {
 		t.Errorf("fit names %d reasons %q, want %d", len(unfit.Reasons), unfit.Reasons, n)
 	}
-	p := plan()
+	p := runPlan()
 	f, err := fit(p, Options{MaxLength: time.Hour, SkipUnsupported: true})
 	if err != nil || len(p.Faults) != 2 || len(p.Calls) != 2 || len(f.notes) != len(unmakeable)+2 {
 		t.Errorf("fit with skip = %v with %d faults, %d calls, notes %q; want two faults, both calls, a note for each omission",
 			err, len(p.Faults), len(p.Calls), f.notes)
 	}
-	long := &sim.Plan{Length: 30 * 24 * time.Hour, Nodes: []sim.NodePlan{{Name: "core-1", Core: true}}}
+	long := &plan.Plan{Length: 30 * 24 * time.Hour, Nodes: []plan.NodePlan{{Name: "core-1", Core: true}}}
 	if _, err := fit(long, Options{MaxLength: time.Hour, Speed: 1, SkipUnsupported: true}); err == nil ||
 		!strings.Contains(err.Error(), "--speed 721") {
 		t.Errorf("fit of 30 days = %v, want an error that tells the speed for one hour", err)
@@ -127,11 +127,11 @@ func TestUnsupportedIsRefusedByName(t *testing.T) {
 // plan alone. The calls are those of the plan, whatever the speed.
 func TestScaled(t *testing.T) {
 	t.Parallel()
-	p := &sim.Plan{Length: 100 * time.Second, Net: sim.Quality{Delay: time.Second}, Settle: time.Minute,
-		Nodes:    []sim.NodePlan{{Name: "core-1", Core: true}, {Name: "edge-1", Join: 10 * time.Second}},
-		Workload: &sim.Workload{Clients: 2, Sessions: 1, Every: time.Second, Keyed: 1, TTL: time.Hour},
-		Faults: []sim.Fault{
-			{Kind: sim.Flap, At: 20 * time.Second, For: 30 * time.Second, Up: time.Second, Down: 2 * time.Second}}}
+	p := &plan.Plan{Length: 100 * time.Second, Net: plan.Quality{Delay: time.Second}, Settle: time.Minute,
+		Nodes:    []plan.NodePlan{{Name: "core-1", Core: true}, {Name: "edge-1", Join: 10 * time.Second}},
+		Workload: &plan.Workload{Clients: 2, Sessions: 1, Every: time.Second, Keyed: 1, TTL: time.Hour},
+		Faults: []plan.Fault{
+			{Kind: plan.Flap, At: 20 * time.Second, For: 30 * time.Second, Up: time.Second, Down: 2 * time.Second}}}
 	calls := p.AllCalls(3)
 	q := scaled(p, 3, 10)
 	if q.Length != 10*time.Second || q.Net.Delay != time.Second || q.Settle != time.Minute ||
@@ -289,8 +289,8 @@ func TestRemovalIsNotItsInsertion(t *testing.T) {
 
 func TestMemorySnapshotIsRefused(t *testing.T) {
 	t.Parallel()
-	p := &sim.Plan{Length: time.Minute, Nodes: []sim.NodePlan{{Name: "core-1", Core: true}, {Name: "edge-1"}},
-		Faults: []sim.Fault{{Kind: sim.Restore, Memory: true, Nodes: []string{"edge-1"}}}}
+	p := &plan.Plan{Length: time.Minute, Nodes: []plan.NodePlan{{Name: "core-1", Core: true}, {Name: "edge-1"}},
+		Faults: []plan.Fault{{Kind: plan.Restore, Memory: true, Nodes: []string{"edge-1"}}}}
 	if _, err := fit(p, Options{MaxLength: time.Hour}); err == nil || !strings.Contains(err.Error(), "the memory of a process") {
 		t.Errorf("fit = %v, want a refusal that names the memory snapshot", err)
 	}

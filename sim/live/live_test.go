@@ -20,6 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/live"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 func TestMain(m *testing.M) { e2etest.Main(m) }
@@ -44,13 +45,13 @@ func options(t *testing.T) live.Options {
 	return o
 }
 
-func nodes(cores, edges int) []sim.NodePlan {
-	var list []sim.NodePlan
+func nodes(cores, edges int) []plan.NodePlan {
+	var list []plan.NodePlan
 	for i := range cores {
-		list = append(list, sim.NodePlan{Name: fmt.Sprintf("core-%d", i+1), Core: true})
+		list = append(list, plan.NodePlan{Name: fmt.Sprintf("core-%d", i+1), Core: true})
 	}
 	for i := range edges {
-		list = append(list, sim.NodePlan{Name: fmt.Sprintf("edge-%d", i+1), Spaces: []string{"*"}})
+		list = append(list, plan.NodePlan{Name: fmt.Sprintf("edge-%d", i+1), Spaces: []string{"*"}})
 	}
 	return list
 }
@@ -77,21 +78,21 @@ const s = time.Second
 // of what a node shows in the end is missed.
 func TestCutLinkCrashAndRetryElsewhere(t *testing.T) {
 	t.Parallel()
-	plan := &sim.Plan{
+	plan := &plan.Plan{
 		Name: "cut, crash, retry", Nodes: nodes(1, 2), Length: 6 * s, Settle: 40 * s,
-		Net: sim.Quality{Delay: 2 * time.Millisecond, Jitter: time.Millisecond},
-		Calls: []sim.Call{{At: 1500 * time.Millisecond, Client: "ann", Node: "edge-1", Space: "default", Session: "s0",
-			Kind: sim.CallAppend, Keyed: true,
-			Retries: []sim.Retry{{After: s, Node: "edge-2", Always: true}, {After: 4 * s, Node: "edge-1", Always: true}}}},
-		Workload: &sim.Workload{Clients: 4, Sessions: 2, Every: 150 * time.Millisecond, Roam: 0.2, Same: 0.4, Keyed: 0.4,
-			Core: 0.5, Batch: 3, Mix: map[sim.CallKind]int{sim.CallAppend: 5, sim.CallPatch: 2, sim.CallRead: 2, sim.CallEdit: 1,
-				sim.CallAdd: 1, sim.CallInsert: 1, sim.CallChanges: 1}},
-		Faults: []sim.Fault{
-			{Kind: sim.Partition, At: s, For: 2500 * time.Millisecond, Nodes: []string{"edge-1"}},
-			{Kind: sim.Crash, At: 2 * s, For: 300 * time.Millisecond, Nodes: []string{"edge-2"}},
-			{Kind: sim.Crash, At: 4 * s, For: 500 * time.Millisecond, Nodes: []string{"core-1"}},
+		Net: plan.Quality{Delay: 2 * time.Millisecond, Jitter: time.Millisecond},
+		Calls: []plan.Call{{At: 1500 * time.Millisecond, Client: "ann", Node: "edge-1", Space: "default", Session: "s0",
+			Kind: plan.CallAppend, Keyed: true,
+			Retries: []plan.Retry{{After: s, Node: "edge-2", Always: true}, {After: 4 * s, Node: "edge-1", Always: true}}}},
+		Workload: &plan.Workload{Clients: 4, Sessions: 2, Every: 150 * time.Millisecond, Roam: 0.2, Same: 0.4, Keyed: 0.4,
+			Core: 0.5, Batch: 3, Mix: map[plan.CallKind]int{plan.CallAppend: 5, plan.CallPatch: 2, plan.CallRead: 2, plan.CallEdit: 1,
+				plan.CallAdd: 1, plan.CallInsert: 1, plan.CallChanges: 1}},
+		Faults: []plan.Fault{
+			{Kind: plan.Partition, At: s, For: 2500 * time.Millisecond, Nodes: []string{"edge-1"}},
+			{Kind: plan.Crash, At: 2 * s, For: 300 * time.Millisecond, Nodes: []string{"edge-2"}},
+			{Kind: plan.Crash, At: 4 * s, For: 500 * time.Millisecond, Nodes: []string{"core-1"}},
 		},
-		Expect: sim.Expect{Acked: 20, AtCore: 5},
+		Expect: plan.Expect{Acked: 20, AtCore: 5},
 	}
 	r, err := live.Run(t.Context(), plan, 1, options(t))
 	if err != nil {
@@ -178,22 +179,22 @@ func wantMissed(t *testing.T, h *check.History) {
 // it had sent is lost.
 func TestWipedAndRestoredEdges(t *testing.T) {
 	t.Parallel()
-	appended := func(at time.Duration, node, session string) sim.Call {
-		return sim.Call{At: at, Client: "c-" + node, Node: node, Space: "default", Session: session, Kind: sim.CallAppend}
+	appended := func(at time.Duration, node, session string) plan.Call {
+		return plan.Call{At: at, Client: "c-" + node, Node: node, Space: "default", Session: session, Kind: plan.CallAppend}
 	}
-	plan := &sim.Plan{Name: "wipe and restore", Nodes: nodes(1, 2), Length: 8 * s, Settle: 40 * s,
+	plan := &plan.Plan{Name: "wipe and restore", Nodes: nodes(1, 2), Length: 8 * s, Settle: 40 * s,
 		Messages: true, // else what is on its way would arrive after the partition, though its sender is dead
-		Calls: []sim.Call{
-			{Client: "c-edge-1", Node: "edge-1", Space: "default", Session: "one", Kind: sim.CallOpen},
-			{Client: "c-edge-2", Node: "edge-2", Space: "default", Session: "two", Kind: sim.CallOpen},
+		Calls: []plan.Call{
+			{Client: "c-edge-1", Node: "edge-1", Space: "default", Session: "one", Kind: plan.CallOpen},
+			{Client: "c-edge-2", Node: "edge-2", Space: "default", Session: "two", Kind: plan.CallOpen},
 			appended(200*time.Millisecond, "edge-1", "one"), appended(200*time.Millisecond, "edge-2", "two"),
 			appended(4*s, "edge-1", "one"), appended(4*s, "edge-2", "two"),
 			appended(7*s, "edge-1", "one"), appended(7*s, "edge-2", "two"),
 		},
-		Faults: []sim.Fault{
-			{Kind: sim.Partition, At: 3500 * time.Millisecond, For: 2 * s, Nodes: []string{"edge-1"}},
-			{Kind: sim.Wipe, At: 5 * s, For: s, Nodes: []string{"edge-1"}},
-			{Kind: sim.Restore, At: 5500 * time.Millisecond, Ago: 2500 * time.Millisecond, For: 200 * time.Millisecond,
+		Faults: []plan.Fault{
+			{Kind: plan.Partition, At: 3500 * time.Millisecond, For: 2 * s, Nodes: []string{"edge-1"}},
+			{Kind: plan.Wipe, At: 5 * s, For: s, Nodes: []string{"edge-1"}},
+			{Kind: plan.Restore, At: 5500 * time.Millisecond, Ago: 2500 * time.Millisecond, For: 200 * time.Millisecond,
 				Nodes: []string{"edge-2"}},
 		},
 	}
@@ -222,18 +223,18 @@ func TestSiteWithoutCore(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
 	const away, back = 2 * s, 2*s + 4*peers.CutMax
-	plan := &sim.Plan{Name: "site without core", Nodes: nodes(1, 2), Length: back, Settle: 40 * s,
-		Calls:  []sim.Call{{Client: "ann", Node: "edge-1", Space: "default", Session: "s0", Kind: sim.CallOpen}},
-		Faults: []sim.Fault{{Kind: sim.Crash, At: away, For: back - away, Nodes: []string{"core-1"}}}}
-	for i := range plan.Nodes[1:] {
-		plan.Nodes[i+1].Site = "shop"
+	p := &plan.Plan{Name: "site without core", Nodes: nodes(1, 2), Length: back, Settle: 40 * s,
+		Calls:  []plan.Call{{Client: "ann", Node: "edge-1", Space: "default", Session: "s0", Kind: plan.CallOpen}},
+		Faults: []plan.Fault{{Kind: plan.Crash, At: away, For: back - away, Nodes: []string{"core-1"}}}}
+	for i := range p.Nodes[1:] {
+		p.Nodes[i+1].Site = "shop"
 	}
 	for at := away + s; at < back; at += s {
-		plan.Calls = append(plan.Calls,
-			sim.Call{At: at, Client: "ann", Node: "edge-1", Space: "default", Session: "s0", Kind: sim.CallAppend},
-			sim.Call{At: at, Client: "bob", Node: "edge-2", Space: "default", Session: "s0", Kind: sim.CallRead})
+		p.Calls = append(p.Calls,
+			plan.Call{At: at, Client: "ann", Node: "edge-1", Space: "default", Session: "s0", Kind: plan.CallAppend},
+			plan.Call{At: at, Client: "bob", Node: "edge-2", Space: "default", Session: "s0", Kind: plan.CallRead})
 	}
-	r, err := live.Run(t.Context(), plan, 1, options(t))
+	r, err := live.Run(t.Context(), p, 1, options(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -251,9 +252,9 @@ func TestEndedInTheMiddle(t *testing.T) {
 	t.Parallel()
 	o := options(t)
 	o.Keep = false
-	plan := &sim.Plan{Nodes: nodes(1, 1), Length: 30 * s,
-		Calls:  []sim.Call{{At: 0, Client: "c", Node: "edge-1", Space: "default", Session: "s0", Kind: sim.CallOpen}},
-		Faults: []sim.Fault{{Kind: sim.Pause, At: 0, Nodes: []string{"edge-1"}}}}
+	plan := &plan.Plan{Nodes: nodes(1, 1), Length: 30 * s,
+		Calls:  []plan.Call{{At: 0, Client: "c", Node: "edge-1", Space: "default", Session: "s0", Kind: plan.CallOpen}},
+		Faults: []plan.Fault{{Kind: plan.Pause, At: 0, Nodes: []string{"edge-1"}}}}
 	why := errors.New("somebody pressed Ctrl-C")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	defer cancel(nil)

@@ -14,14 +14,14 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/tool/launch"
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // member is a node of the run: a directory, addresses, and most of the time a
 // process.
 type member struct {
 	lane      string // name in the history; that of a clone is its own
-	plan      sim.NodePlan
+	plan      plan.NodePlan
 	dir       string   // of its data
 	api       string   // HOST:PORT
 	command   []string // that runs it

@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/live"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // With each node in a namespace of its own, packets are dropped for real: at
@@ -20,11 +21,11 @@ func TestNamespaces(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
 	const s = time.Second
-	plan := &sim.Plan{
+	plan := &plan.Plan{
 		Name: "namespaces", Nodes: nodes(1, 2), Length: 14 * s, Settle: 40 * s,
-		Net:      sim.Quality{Delay: 2 * time.Millisecond, Loss: sim.Chance{P: 0.05}},
-		Workload: &sim.Workload{Clients: 4, Sessions: 2, Every: 200 * time.Millisecond, Same: 0.5, Keyed: 0.3, Core: 0.5},
-		Faults:   []sim.Fault{{Kind: sim.Partition, At: s, For: 11 * s, Nodes: []string{"edge-1"}, Direction: sim.To}},
+		Net:      plan.Quality{Delay: 2 * time.Millisecond, Loss: plan.Chance{P: 0.05}},
+		Workload: &plan.Workload{Clients: 4, Sessions: 2, Every: 200 * time.Millisecond, Same: 0.5, Keyed: 0.3, Core: 0.5},
+		Faults:   []plan.Fault{{Kind: plan.Partition, At: s, For: 11 * s, Nodes: []string{"edge-1"}, Direction: plan.To}},
 	}
 	o := options(t)
 	o.Netns = true

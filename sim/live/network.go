@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/netem"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // stallFor is how late the loss of a packet makes what follows it: TCP's first
@@ -42,15 +43,15 @@ type conduct struct {
 
 // network is every wire, and the faults that befall them.
 type network struct {
-	plan   *sim.Plan
+	plan   *plan.Plan
 	seed   uint64
 	filter *netns      // makes partitions and loss instead of the proxies; may be nil
 	fail   func(error) // told of a proxy that ends by itself
 
 	mu     sync.Mutex // guards what follows
 	wires  []*wire
-	active []*sim.Fault // in force
-	downs  []*sim.Fault // of active, those that reset connections
+	active []*plan.Fault // in force
+	downs  []*plan.Fault // of active, those that reset connections
 	healed bool
 }
 
@@ -100,20 +101,24 @@ func (n *network) close() {
 }
 
 // begin puts a fault in force.
-func (n *network) begin(ctx context.Context, f *sim.Fault) error {
+func (n *network) begin(ctx context.Context, f *plan.Fault) error {
 	return n.change(ctx, f, true, false)
 }
 
 // reset puts a fault in force that resets connections.
-func (n *network) reset(ctx context.Context, f *sim.Fault) error { return n.change(ctx, f, true, true) }
+func (n *network) reset(ctx context.Context, f *plan.Fault) error {
+	return n.change(ctx, f, true, true)
+}
 
 // end ends a fault.
-func (n *network) end(ctx context.Context, f *sim.Fault) error { return n.change(ctx, f, false, false) }
+func (n *network) end(ctx context.Context, f *plan.Fault) error {
+	return n.change(ctx, f, false, false)
+}
 
-func (n *network) change(ctx context.Context, f *sim.Fault, force, down bool) error {
+func (n *network) change(ctx context.Context, f *plan.Fault, force, down bool) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	other := func(o *sim.Fault) bool { return o == f }
+	other := func(o *plan.Fault) bool { return o == f }
 	n.active, n.downs = slices.DeleteFunc(n.active, other), slices.DeleteFunc(n.downs, other)
 	if force {
 		n.active = append(n.active, f)
@@ -180,7 +185,7 @@ func (n *network) conduct(w *wire) conduct {
 	}
 	for _, f := range n.active {
 		to, from := f.Befalls(w.from, w.to), f.Befalls(w.to, w.from)
-		if f.Kind == sim.Degrade {
+		if f.Kind == plan.Degrade {
 			if to {
 				there = there.Worsened(f.Quality)
 			}
@@ -200,7 +205,7 @@ func (n *network) conduct(w *wire) conduct {
 	return c
 }
 
-func (n *network) shape(q *sim.Quality, loss float64) linkproxy.Shape {
+func (n *network) shape(q *plan.Quality, loss float64) linkproxy.Shape {
 	s := linkproxy.Shape{Latency: q.Delay, Jitter: q.Jitter, BytesPerSecond: int64(q.Bandwidth)}
 	if n.filter == nil && loss > 0 {
 		s.Stall, s.StallFor = loss, stallFor
@@ -231,11 +236,11 @@ func (n *network) state(c conduct) linkproxy.State {
 }
 
 // lossOf is the share of packets that a link loses in the long run.
-func lossOf(q *sim.Quality) float64 {
+func lossOf(q *plan.Quality) float64 {
 	return 1 - (1-netem.Rate(q.Loss))*(1-q.Burst.Rate())*(1-netem.Rate(q.Corrupt))
 }
 
-func lossy(q *sim.Quality) bool { return lossOf(q) > 0 }
+func lossy(q *plan.Quality) bool { return lossOf(q) > 0 }
 
 // rates compares loss with what came of it.
 func (n *network) rates() []sim.Rate {

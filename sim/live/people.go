@@ -14,36 +14,37 @@ import (
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
-	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/clients"
 	"github.com/causeway-sync/causeway/sim/observe"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // people are the clients of a run. What they want is decided as in the simulator, by
-// [sim.Clients]; here it is carried out over HTTP.
+// [clients.Clients]; here it is carried out over HTTP.
 type people struct {
 	r   *run
 	web *web
 
 	mu      sync.Mutex // guards what follows
 	rng     *rand.Rand
-	clients *sim.Clients
+	clients *clients.Clients
 }
 
 func newPeople(r *run, seed uint64) *people {
-	return &people{r: r, web: newWeb(), rng: rand.New(rand.NewPCG(seed, 0x6c697665)), clients: sim.NewClients()}
+	return &people{r: r, web: newWeb(), rng: rand.New(rand.NewPCG(seed, 0x6c697665)), clients: clients.New(new(uint64))}
 }
 
 // tell runs do, which may use the clients.
-func (p *people) tell(do func(c *sim.Clients)) {
+func (p *people) tell(do func(c *clients.Clients)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	do(p.clients)
 }
 
-// intent is a [sim.Want] with its outcome.
+// intent is a [clients.Want] with its outcome.
 type intent struct {
-	*sim.Want
+	*clients.Want
 
 	mu   sync.Mutex // guards what follows; held while it is decided what exactly to ask
 	done bool       // an answer came
@@ -52,9 +53,9 @@ type intent struct {
 
 // keyed reports whether a call gets a key though the plan does not ask for one: by it an op
 // is told from others when storage was lost, unless a value does.
-func keyed(c *sim.Call) bool {
+func keyed(c *plan.Call) bool {
 	switch c.Kind {
-	case sim.CallOpen, sim.CallRedact, sim.CallAdd, sim.CallRemove, sim.CallMove, sim.CallErase, sim.CallText:
+	case plan.CallOpen, plan.CallRedact, plan.CallAdd, plan.CallRemove, plan.CallMove, plan.CallErase, plan.CallText:
 		return true
 	}
 	return c.Keyed
@@ -62,10 +63,10 @@ func keyed(c *sim.Call) bool {
 
 // intend carries out a call of the plan with its retries. It returns when all of
 // them are over. When patience ends there are no more retries.
-func (p *people) intend(ctx, patience context.Context, c sim.Call) {
+func (p *people) intend(ctx, patience context.Context, c plan.Call) {
 	c.Keyed = keyed(&c)
 	in := &intent{}
-	p.tell(func(all *sim.Clients) { in.Want = all.Begin(c, false) }) // a real node may have lost its keys unseen
+	p.tell(func(all *clients.Clients) { in.Want = all.Begin(c, false) }) // a real node may have lost its keys unseen
 	var tries sync.WaitGroup
 	defer tries.Wait()
 	began := time.Now()
@@ -93,7 +94,7 @@ func (p *people) try(ctx context.Context, in *intent, lane string) {
 		p.r.rec.fact(lane, "unreachable", in.Call.Session)
 		return
 	}
-	if in.Call.Kind == sim.CallRead || in.Call.Kind == sim.CallChanges {
+	if in.Call.Kind == plan.CallRead || in.Call.Kind == plan.CallChanges {
 		p.show(ctx, in, m)
 		return
 	}
@@ -147,14 +148,14 @@ func (p *people) write(ctx context.Context, in *intent, m *member) {
 	}
 	if refused := answer.refused(); refused != nil {
 		p.finish(in, refused.status < 500)
-		p.tell(func(c *sim.Clients) { c.Refused(in.Want) })
+		p.tell(func(c *clients.Clients) { c.Refused(in.Want) })
 		p.r.rec.answer(id, refused.code, func(c *check.Call) { c.Outcome, c.Code = check.Refused, refused.code })
 		return
 	}
 	p.finish(in, true)
 	version, said := answer.header.Get("Causeway-Version"), read(answer.body)
-	p.tell(func(c *sim.Clients) { c.Answered(in.Want, m.lane, version) })
-	if in.Call.Kind == sim.CallText {
+	p.tell(func(c *clients.Clients) { c.Answered(in.Want, m.lane, version) })
+	if in.Call.Kind == plan.CallText {
 		p.typed(in, m, &said)
 	}
 	remote := said.Durability == "remote"
@@ -206,7 +207,7 @@ func (p *people) show(ctx context.Context, in *intent, m *member) *check.Seen {
 	onBegin, number := p.begin(in, m)
 	var seen *check.Seen
 	var err error
-	if in.Call.Kind == sim.CallChanges {
+	if in.Call.Kind == plan.CallChanges {
 		seen, err = p.r.showChanges(ctx, p.web, m, in.Call.Space, onBegin)
 	} else {
 		seen, err = p.r.showSession(ctx, p.web, m, in.Call.Space, in.Call.Session, onBegin)
@@ -228,7 +229,7 @@ func (p *people) show(ctx context.Context, in *intent, m *member) *check.Seen {
 	}
 	p.finish(in, true)
 	p.r.rec.answer(id, "read", func(c *check.Call) { c.Outcome, c.Seen, c.Version = check.OK, seen, seen.Version })
-	p.tell(func(c *sim.Clients) { c.Answered(in.Want, m.lane, seen.Version) })
+	p.tell(func(c *clients.Clients) { c.Answered(in.Want, m.lane, seen.Version) })
 	return seen
 }
 
@@ -297,18 +298,18 @@ func jsonOf(v any) []byte {
 // decide has the client decide what exactly to ask for, after a look where it needs one. It
 // is false if there is nothing to ask for. Callers hold in.mu.
 func (p *people) decide(ctx context.Context, in *intent, m *member) (ok bool) {
-	var look *sim.Want
-	p.tell(func(c *sim.Clients) { look = c.Look(in.Want) })
+	var look *clients.Want
+	p.tell(func(c *clients.Clients) { look = c.Look(in.Want) })
 	var seen *check.Seen
 	if look != nil {
 		if seen = p.show(ctx, &intent{Want: look}, m); seen == nil || seen.Gone != "" {
 			return false
 		}
-		if in.Call.Kind == sim.CallText {
+		if in.Call.Kind == plan.CallText {
 			p.readText(ctx, in, m, seen)
 		}
 	}
-	p.tell(func(c *sim.Clients) { ok = c.Decide(in.Want, seen) })
+	p.tell(func(c *clients.Clients) { ok = c.Decide(in.Want, seen) })
 	if ok {
 		in.q = questionOf(in.Want)
 	}
@@ -316,39 +317,39 @@ func (p *people) decide(ctx context.Context, in *intent, m *member) (ok bool) {
 }
 
 // questionOf puts what a client wants into a request.
-func questionOf(w *sim.Want) question {
+func questionOf(w *clients.Want) question {
 	c := &w.Call
 	at := sessionPath(c.Space, c.Session)
 	q := question{method: http.MethodPost, match: w.Match, key: w.Key, actor: c.Client, core: c.Core, remote: c.Remote}
 	switch c.Kind {
-	case sim.CallOpen:
+	case plan.CallOpen:
 		q.path, q.body = spacePath(c.Space)+"/sessions", jsonOf(openBody(c))
-	case sim.CallAppend:
+	case plan.CallAppend:
 		var list []map[string]any
 		for _, v := range w.Values {
 			list = append(list, map[string]any{"role": "user", "content": v.Value})
 		}
 		q.path, q.body = at+"/messages", jsonOf(map[string]any{"messages": list})
-	case sim.CallEdit:
+	case plan.CallEdit:
 		q.method, q.path = http.MethodPatch, at+"/messages/"+w.Target
 		q.body = jsonOf(map[string]any{"content": w.Values[0].Value})
-	case sim.CallRedact:
+	case plan.CallRedact:
 		q.method, q.path = http.MethodDelete, at+"/messages/"+w.Target
-	case sim.CallPatch:
-		q.method, q.path, q.body = http.MethodPatch, at+"/context", sim.PatchOf(w.Target, w.Values[0].Value)
-	case sim.CallAdd, sim.CallInsert, sim.CallRemove:
+	case plan.CallPatch:
+		q.method, q.path, q.body = http.MethodPatch, at+"/context", clients.PatchOf(w.Target, w.Values[0].Value)
+	case plan.CallAdd, plan.CallInsert, plan.CallRemove:
 		q.path, q.body = at+"/context/ops", jsonOf(map[string]any{"ops": []any{adjustment(w)}})
-	case sim.CallMove:
+	case plan.CallMove:
 		q.path, q.body = at+"/transitions", jsonOf(map[string]any{"to": c.To})
-	case sim.CallErase:
+	case plan.CallErase:
 		q.method, q.path = http.MethodDelete, at
-	case sim.CallText:
+	case plan.CallText:
 		q.path, q.body = textPath(c, w.Target)+"/edits", jsonOf(map[string]any{"base": w.Base, "edits": w.Edits})
 	}
 	return q
 }
 
-func openBody(c *sim.Call) map[string]any {
+func openBody(c *plan.Call) map[string]any {
 	body := map[string]any{"id": session.ExactName(c.Session)} // checkers know a session by its name
 	if c.Order != "" {
 		body["order"] = c.Order
@@ -360,12 +361,12 @@ func openBody(c *sim.Call) map[string]any {
 }
 
 // adjustment is a change of a counter or a set.
-func adjustment(w *sim.Want) map[string]any {
-	if w.Call.Kind == sim.CallAdd {
+func adjustment(w *clients.Want) map[string]any {
+	if w.Call.Kind == plan.CallAdd {
 		return map[string]any{"op": "add", "path": w.Target, "by": w.By}
 	}
 	op := "insert"
-	if w.Call.Kind == sim.CallRemove {
+	if w.Call.Kind == plan.CallRemove {
 		op = "remove"
 	}
 	return map[string]any{"op": op, "path": w.Target, "value": w.Values[0].Value}

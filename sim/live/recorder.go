@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
 )
 
 // recorder keeps what the checkers and people look at afterwards.
@@ -17,7 +17,7 @@ type recorder struct {
 
 	mu       sync.Mutex // guards what follows
 	history  check.History
-	trace    []sim.Event
+	trace    []trace.Event
 	facts    map[string]int
 	problems []check.Violation
 	said     map[string]bool            // problems reported already
@@ -54,14 +54,14 @@ func (c *recorder) restart() {
 }
 
 // say adds an event to the trace.
-func (c *recorder) say(e sim.Event) {
+func (c *recorder) say(e trace.Event) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.tell(e)
 }
 
 // tell is say for callers that hold mu.
-func (c *recorder) tell(e sim.Event) {
+func (c *recorder) tell(e trace.Event) {
 	e.Serial, e.At = uint64(len(c.trace)+1), c.now()
 	c.trace = append(c.trace, e)
 }
@@ -71,7 +71,7 @@ func (c *recorder) fact(node, what, detail string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.facts[what]++
-	c.tell(sim.Event{Kind: sim.EvFact, Node: node, What: what, Detail: detail})
+	c.tell(trace.Event{Kind: trace.EvFact, Node: node, What: what, Detail: detail})
 }
 
 // count counts something that was noticed, at a moment that is not known.
@@ -90,7 +90,7 @@ func (c *recorder) problem(name, node, format string, args ...any) {
 		return
 	}
 	c.said[name+node+text] = true
-	c.tell(sim.Event{Kind: sim.EvProblem, Node: node, What: name, Detail: text})
+	c.tell(trace.Event{Kind: trace.EvProblem, Node: node, What: name, Detail: text})
 	c.problems = append(c.problems, check.Violation{Check: name, Node: node, At: c.now(), Text: text})
 }
 
@@ -104,7 +104,7 @@ func (c *recorder) begin(call check.Call, detail string) int {
 		key := keyName(call.Space, call.Session, call.Key)
 		c.byKey[key] = append(c.byKey[key], call.ID)
 	}
-	c.tell(sim.Event{Kind: sim.EvCall, Node: call.Node, Peer: call.Client, What: call.Do.String(), Session: call.Session,
+	c.tell(trace.Event{Kind: trace.EvCall, Node: call.Node, Peer: call.Client, What: call.Do.String(), Session: call.Session,
 		Space: call.Space, Detail: detail})
 	return call.ID
 }
@@ -118,7 +118,7 @@ func (c *recorder) answer(id int, what string, change func(*check.Call)) {
 	call := &c.history.Calls[id]
 	call.End = c.now()
 	change(call)
-	c.tell(sim.Event{Kind: sim.EvAnswer, Node: call.Node, Peer: call.Client, What: what, Session: call.Session,
+	c.tell(trace.Event{Kind: trace.EvAnswer, Node: call.Node, Peer: call.Client, What: what, Session: call.Session,
 		Space: call.Space})
 }
 
@@ -171,7 +171,7 @@ func (c *recorder) excuse(space string, ops []check.Op) {
 func (c *recorder) healed(bound time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.tell(sim.Event{Kind: sim.EvHeal, What: "all"})
+	c.tell(trace.Event{Kind: trace.EvHeal, What: "all"})
 	c.history.Healed, c.history.Bound = c.now(), bound
 }
 
@@ -185,7 +185,7 @@ func (c *recorder) sinceHealed() time.Duration {
 func (c *recorder) settled() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.tell(sim.Event{Kind: sim.EvCheck, What: "all nodes agree"})
+	c.tell(trace.Event{Kind: trace.EvCheck, What: "all nodes agree"})
 	c.history.Settled = c.now()
 }
 

@@ -13,14 +13,14 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/region"
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // staysInPlace is a promise about regions that no checker sees.
 const staysInPlace = "a region stores only the spaces placed there"
 
 // regionOf names the region of a core node, or the one that invites an edge.
-func regionOf(p *sim.Plan, n *sim.NodePlan) string {
+func regionOf(p *plan.Plan, n *plan.NodePlan) string {
 	if names := p.Regions(); !n.Core && len(names) > 0 {
 		return cmp.Or(n.Region, names[0])
 	}
@@ -28,7 +28,7 @@ func regionOf(p *sim.Plan, n *sim.NodePlan) string {
 }
 
 // coresIn names the core nodes of a region.
-func coresIn(p *sim.Plan, name string) (cores []string) {
+func coresIn(p *plan.Plan, name string) (cores []string) {
 	for _, n := range p.Nodes {
 		if n.Core && regionOf(p, &n) == name {
 			cores = append(cores, n.Name)
@@ -38,19 +38,19 @@ func coresIn(p *sim.Plan, name string) (cores []string) {
 }
 
 // ownCores names the core nodes of a node's region.
-func ownCores(p *sim.Plan, n *sim.NodePlan) []string { return coresIn(p, regionOf(p, n)) }
+func ownCores(p *plan.Plan, n *plan.NodePlan) []string { return coresIn(p, regionOf(p, n)) }
 
 // namedSpaces lists the spaces that an edge carries by name.
-func namedSpaces(n *sim.NodePlan) []string {
+func namedSpaces(n *plan.NodePlan) []string {
 	return append(slices.DeleteFunc(slices.Clone(n.Spaces), func(s string) bool { return s == trust.Every }), "default")
 }
 
-func placingOf(p *sim.Placement) region.Placing {
+func placingOf(p *plan.Placement) region.Placing {
 	return region.Placing{Pattern: p.Pattern, Regions: p.Regions, Pin: p.Pin, Unpin: true}
 }
 
 // fitRegions works out the maps of a plan with regions, and says what of it cannot be made.
-func (f *fitting) fitRegions(p *sim.Plan, opt Options) (reasons []string) {
+func (f *fitting) fitRegions(p *plan.Plan, opt Options) (reasons []string) {
 	if names := p.Regions(); len(names) == 0 || len(names) == 1 && len(p.Place) == 0 {
 		return nil
 	}
@@ -77,26 +77,26 @@ func (f *fitting) fitRegions(p *sim.Plan, opt Options) (reasons []string) {
 }
 
 // unfitInRegion says what a node of a plan with regions cannot be made to do; empty if there is nothing.
-func unfitInRegion(p *sim.Plan, n *sim.NodePlan) string {
+func unfitInRegion(p *plan.Plan, n *plan.NodePlan) string {
 	abroad := func(core string) bool { return core != "" && !slices.Contains(ownCores(p, n), core) }
-	suffers := func(is func(*sim.Fault) bool) bool {
-		return slices.ContainsFunc(p.Faults, func(x sim.Fault) bool { return slices.Contains(x.Nodes, n.Name) && is(&x) })
+	suffers := func(is func(*plan.Fault) bool) bool {
+		return slices.ContainsFunc(p.Faults, func(x plan.Fault) bool { return slices.Contains(x.Nodes, n.Name) && is(&x) })
 	}
 	switch {
 	case len(ownCores(p, n)) == 0:
 		return "is of a region without core nodes"
 	case n.Core && n.Join > 0:
 		return "joins later; with regions all core nodes run from the start"
-	case n.Core && suffers(func(x *sim.Fault) bool { return x.Permanent || x.Kind == sim.Leave }):
+	case n.Core && suffers(func(x *plan.Fault) bool { return x.Permanent || x.Kind == plan.Leave }):
 		return "is lost for good; with regions all core nodes must come back"
-	case abroad(n.Attach) || suffers(func(x *sim.Fault) bool { return x.Kind == sim.MoveLink && slices.ContainsFunc(x.Peers, abroad) }):
+	case abroad(n.Attach) || suffers(func(x *plan.Fault) bool { return x.Kind == plan.MoveLink && slices.ContainsFunc(x.Peers, abroad) }):
 		return "is sent to a core node of another region; an edge chooses its region itself"
 	}
 	return ""
 }
 
 // mapsOf gives the map with which a plan starts, and that after each later placement.
-func mapsOf(p *sim.Plan) (list []*region.Map, err error) {
+func mapsOf(p *plan.Plan) (list []*region.Map, err error) {
 	m := region.Single(p.Regions()[0])
 	for _, name := range p.Regions() {
 		if m, err = m.Add(name); err != nil {
@@ -119,7 +119,7 @@ func mapsOf(p *sim.Plan) (list []*region.Map, err error) {
 }
 
 // stranded returns an error if one of the maps leaves an edge without a region for all its spaces.
-func stranded(p *sim.Plan, maps []*region.Map) error {
+func stranded(p *plan.Plan, maps []*region.Map) error {
 	for _, n := range p.Nodes {
 		if n.Core {
 			continue
@@ -179,7 +179,7 @@ func (r *run) placeLater(ctx context.Context) {
 
 // placeSpaces asks the core node that has the root key, until the placement is made; one that holds from the start must
 // also have reached all regions. It is false if ctx ended first.
-func (r *run) placeSpaces(ctx context.Context, x *sim.Placement) bool {
+func (r *run) placeSpaces(ctx context.Context, x *plan.Placement) bool {
 	for {
 		told, err := link.Administer(ctx, filepath.Join(r.dir, r.cores[0]), trust.AdminAsk{Place: new(placingOf(x))})
 		switch {

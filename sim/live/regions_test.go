@@ -9,16 +9,16 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/testing/need"
-	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/live"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
-func twoRegions() *sim.Plan {
-	return &sim.Plan{
+func twoRegions() *plan.Plan {
+	return &plan.Plan{
 		Name: "two regions", Length: 6 * s, Settle: 90 * s,
-		Nodes: []sim.NodePlan{{Name: "eu-1", Core: true, Region: "eu"}, {Name: "us-1", Core: true, Region: "us"},
+		Nodes: []plan.NodePlan{{Name: "eu-1", Core: true, Region: "eu"}, {Name: "us-1", Core: true, Region: "us"},
 			{Name: "clinic", Region: "eu", Spaces: []string{"patients", "stock"}}, {Name: "shop", Region: "us"}},
-		Place: []sim.Placement{{Pattern: "default", Regions: []string{"eu", "us"}}, {Pattern: "patients", Regions: []string{"eu"}, Pin: true}},
+		Place: []plan.Placement{{Pattern: "default", Regions: []string{"eu", "us"}}, {Pattern: "patients", Regions: []string{"eu"}, Pin: true}},
 	}
 }
 
@@ -26,18 +26,18 @@ func twoRegions() *sim.Plan {
 func TestTwoRegions(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
-	plan := twoRegions()
-	plan.Place = append(plan.Place, sim.Placement{At: 4 * s, Pattern: "stock", Regions: []string{"eu", "us"}})
-	plan.Faults = []sim.Fault{{Kind: sim.Partition, At: 3 * s, Nodes: []string{"eu-1"}, Peers: []string{"us-1"}}}
-	call := func(at time.Duration, node, space, id string, kind sim.CallKind, remote bool) {
-		plan.Calls = append(plan.Calls, sim.Call{At: at, Client: node, Node: node, Space: space, Session: id, Kind: kind, Core: true, Remote: remote})
+	p := twoRegions()
+	p.Place = append(p.Place, plan.Placement{At: 4 * s, Pattern: "stock", Regions: []string{"eu", "us"}})
+	p.Faults = []plan.Fault{{Kind: plan.Partition, At: 3 * s, Nodes: []string{"eu-1"}, Peers: []string{"us-1"}}}
+	call := func(at time.Duration, node, space, id string, kind plan.CallKind, remote bool) {
+		p.Calls = append(p.Calls, plan.Call{At: at, Client: node, Node: node, Space: space, Session: id, Kind: kind, Core: true, Remote: remote})
 	}
-	call(0, "clinic", "patients", "pinned", sim.CallOpen, true)
-	call(0, "clinic", "stock", "copied", sim.CallOpen, false)
-	call(s, "clinic", "default", "before", sim.CallOpen, true)
-	call(4*s, "clinic", "default", "during", sim.CallOpen, false)
-	call(5*s, "us-1", "default", "", sim.CallChanges, false)
-	r, err := live.Run(t.Context(), plan, 1, options(t))
+	call(0, "clinic", "patients", "pinned", plan.CallOpen, true)
+	call(0, "clinic", "stock", "copied", plan.CallOpen, false)
+	call(s, "clinic", "default", "before", plan.CallOpen, true)
+	call(4*s, "clinic", "default", "during", plan.CallOpen, false)
+	call(5*s, "us-1", "default", "", plan.CallChanges, false)
+	r, err := live.Run(t.Context(), p, 1, options(t))
 	if runtime.GOOS != "linux" {
 		wantUnfit(t, err, "Linux")
 		return
@@ -79,16 +79,16 @@ func wantUnfit(t *testing.T, err error, text string) {
 
 func TestRegionsThatAreRefused(t *testing.T) {
 	t.Parallel()
-	for text, change := range map[string]func(*sim.Plan, *live.Options){
-		"--netns":                   func(_ *sim.Plan, o *live.Options) { o.Netns = true },
-		"removal of region us":      func(p *sim.Plan, _ *live.Options) { p.Place = append(p.Place, sim.Placement{At: s, Remove: "us"}) },
-		"2 core nodes in region us": func(p *sim.Plan, _ *live.Options) { p.Nodes[3].Core = true },
-		"us-1 joins later":          func(p *sim.Plan, _ *live.Options) { p.Nodes[1].Join = s },
-		"shop is sent to":           func(p *sim.Plan, _ *live.Options) { p.Nodes[3].Attach = "eu-1" },
-		"without core nodes":        func(p *sim.Plan, _ *live.Options) { p.Nodes[3].Region = "asia" },
-		"would refuse":              func(p *sim.Plan, _ *live.Options) { p.Nodes[3].Spaces = []string{"patients"} },
-		"us-1 is lost for good": func(p *sim.Plan, _ *live.Options) {
-			p.Faults = []sim.Fault{{Kind: sim.Crash, Nodes: []string{"us-1"}, Permanent: true}}
+	for text, change := range map[string]func(*plan.Plan, *live.Options){
+		"--netns":                   func(_ *plan.Plan, o *live.Options) { o.Netns = true },
+		"removal of region us":      func(p *plan.Plan, _ *live.Options) { p.Place = append(p.Place, plan.Placement{At: s, Remove: "us"}) },
+		"2 core nodes in region us": func(p *plan.Plan, _ *live.Options) { p.Nodes[3].Core = true },
+		"us-1 joins later":          func(p *plan.Plan, _ *live.Options) { p.Nodes[1].Join = s },
+		"shop is sent to":           func(p *plan.Plan, _ *live.Options) { p.Nodes[3].Attach = "eu-1" },
+		"without core nodes":        func(p *plan.Plan, _ *live.Options) { p.Nodes[3].Region = "asia" },
+		"would refuse":              func(p *plan.Plan, _ *live.Options) { p.Nodes[3].Spaces = []string{"patients"} },
+		"us-1 is lost for good": func(p *plan.Plan, _ *live.Options) {
+			p.Faults = []plan.Fault{{Kind: plan.Crash, Nodes: []string{"us-1"}, Permanent: true}}
 		},
 	} {
 		plan, opt := twoRegions(), options(t)

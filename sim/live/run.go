@@ -19,12 +19,14 @@ import (
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/outage"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // run is one run of a scenario.
 type run struct {
 	opt     Options
-	plan    *sim.Plan
+	plan    *plan.Plan
 	seed    uint64
 	notes   *fitting
 	dir     string
@@ -59,7 +61,7 @@ type run struct {
 // middle; other errors when this machine fails the run. What goes wrong in the
 // nodes is in the result. seed chooses the calls and what chance there is here;
 // it does not make two runs alike.
-func Run(ctx context.Context, plan *sim.Plan, seed uint64, opt Options) (*sim.Result, error) {
+func Run(ctx context.Context, plan *plan.Plan, seed uint64, opt Options) (*sim.Result, error) {
 	began := time.Now()
 	opt, err := opt.withDefaults()
 	if err != nil {
@@ -329,17 +331,17 @@ func (r *run) judge(result *sim.Result) {
 	for _, v := range result.Verdicts {
 		result.Problems = append(result.Problems, v.Violations...)
 	}
-	firm, soft := result.Plan.Expect, sim.Expect{Facts: result.Plan.Expect.Facts}
+	firm, soft := result.Plan.Expect, plan.Expect{Facts: result.Plan.Expect.Facts}
 	firm.Facts, firm.Counts = nil, nil
 	for _, c := range result.Plan.Expect.Counts {
-		if c.Over > 0 || slices.Contains(sim.Facts(), c.Of) {
+		if c.Over > 0 || slices.Contains(trace.Facts(), c.Of) {
 			soft.Counts = append(soft.Counts, c)
 		} else {
 			firm.Counts = append(firm.Counts, c)
 		}
 	}
 	if r.opt.Speed != 1 || r.notes.partial {
-		firm, soft = sim.Expect{}, result.Plan.Expect
+		firm, soft = plan.Expect{}, result.Plan.Expect
 	}
 	result.Problems = append(result.Problems, outage.Missed(result.Impact, firm, &result.History, result.Facts, result.Simulated)...)
 	for _, miss := range outage.Missed(result.Impact, soft, &result.History, result.Facts, result.Simulated) {
@@ -350,7 +352,7 @@ func (r *run) judge(result *sim.Result) {
 
 // hashOf tells runs apart. It is no fingerprint of plan and seed, as that of a
 // simulation is.
-func hashOf(trace []sim.Event) (sum [32]byte) {
+func hashOf(trace []trace.Event) (sum [32]byte) {
 	h := sha256.New()
 	for _, e := range trace {
 		fmt.Fprintf(h, "%v", e) // a hash never returns an error

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // shortestTTL keeps a session from expiring between two looks at it.
@@ -14,7 +14,7 @@ const shortestTTL = 2 * time.Second
 // scaled gives a copy of the plan whose times pass speed times faster, with all
 // its calls as explicit ones. Delays of links and the time to settle are those
 // of real programs and stay.
-func scaled(p *sim.Plan, seed uint64, speed float64) *sim.Plan {
+func scaled(p *plan.Plan, seed uint64, speed float64) *plan.Plan {
 	faster := func(d time.Duration) time.Duration { return time.Duration(float64(d) / speed) }
 	q := *p
 	q.Calls, q.Workload = p.AllCalls(seed), nil

@@ -9,7 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/seedtest"
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/generate"
 	"github.com/causeway-sync/causeway/sim/live"
 )
 
@@ -25,7 +25,7 @@ func TestSoakLive(t *testing.T) {
 }
 
 func soak(t *testing.T, seed uint64) {
-	plan := sim.Draw(seed, sim.Shape{Cores: 3, Edges: 3, Length: 40 * time.Second})
+	plan := generate.Draw(seed, generate.Shape{Cores: 3, Edges: 3, Length: 40 * time.Second})
 	o := options(t)
 	o.SkipUnsupported = true
 	r, err := live.Run(t.Context(), plan, seed, o)

@@ -6,26 +6,27 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/clients"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // readText shows a client the text that it is about to edit, with the seal that only the
 // text itself has.
 func (p *people) readText(ctx context.Context, in *intent, m *member, seen *check.Seen) {
 	base, sealed := seen.Version, session.Text{}
-	name := sim.TextName(in.Call.Target)
+	name := clients.TextName(in.Call.Target)
 	err := p.web.get(ctx, m.url(), textPath(&in.Call, name), &sealed)
 	if err == nil && strings.HasPrefix(sealed.Version, base+".") {
 		base = sealed.Version
 	}
-	p.tell(func(c *sim.Clients) { c.ReadText(in.Want, seen.Texts[name], base) })
+	p.tell(func(c *clients.Clients) { c.ReadText(in.Want, seen.Texts[name], base) })
 }
 
 // typed brings the client's text to where the answer says.
 func (p *people) typed(in *intent, m *member, a *said) {
 	var err error
-	p.tell(func(c *sim.Clients) {
+	p.tell(func(c *clients.Clients) {
 		if a.Version == "" { // it could not be read
 			c.Refused(in.Want)
 			return
@@ -38,7 +39,7 @@ func (p *people) typed(in *intent, m *member, a *said) {
 	}
 }
 
-func textPath(c *sim.Call, name string) string {
+func textPath(c *plan.Call, name string) string {
 	return sessionPath(c.Space, c.Session) + "/texts/" + url.PathEscape(name)
 }
 

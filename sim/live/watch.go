@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/region"
-	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/trace"
 )
@@ -107,7 +106,7 @@ func (r *run) compare(m *member, seen *watched, s *status, at time.Duration) {
 	seen.degraded = now
 	for _, sp := range s.Spaces {
 		if sp.Version != seen.versions[sp.Space] {
-			r.rec.say(sim.Event{Kind: sim.EvCommit, Node: m.lane, What: "holds", Space: sp.Space, Vector: sp.Version,
+			r.rec.say(trace.Event{Kind: trace.EvCommit, Node: m.lane, What: "holds", Space: sp.Space, Vector: sp.Version,
 				Detail: fmt.Sprintf("backlog %d, waiting %d", sp.Backlog, sp.Waiting)})
 			seen.versions[sp.Space] = sp.Version
 		}
@@ -116,7 +115,7 @@ func (r *run) compare(m *member, seen *watched, s *status, at time.Duration) {
 		return
 	}
 	if link := s.Link.State + " " + s.Link.Core; link != seen.link {
-		r.rec.say(sim.Event{Kind: sim.EvCheck, Node: m.lane, Peer: s.Link.Core, What: "link " + s.Link.State})
+		r.rec.say(trace.Event{Kind: trace.EvCheck, Node: m.lane, Peer: s.Link.Core, What: "link " + s.Link.State})
 		seen.link = link
 	}
 }

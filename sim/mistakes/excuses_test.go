@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/ledger"
 	"github.com/causeway-sync/causeway/sim/mistakes"
 )
 
@@ -68,7 +68,7 @@ func TestExcusesFollowTheManual(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, e := range sim.Excuses() {
+	for _, e := range ledger.Excuses() {
 		if !slices.ContainsFunc(aimedRuns, func(a aimed) bool { return a.excuse == e.Name }) {
 			t.Errorf("the excuse %s has no row", e.Name)
 		}

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -54,7 +56,7 @@ type mark struct {
 	Words string   `json:"words"`
 	Nodes []string `json:"nodes"`
 	Peers []string `json:"peers"`
-	Way   int      `json:"way"`            // as sim.Direction
+	Way   int      `json:"way"`            // as plan.Direction
 	Up    int64    `json:"up,omitempty"`   // of a flapping link: works so long
 	Down  int64    `json:"down,omitempty"` // and is cut so long
 }
@@ -78,7 +80,7 @@ func diagramOf(r *sim.Result, problems []problem) *diagram {
 		d.End = max(d.End, micros(r.Trace[n-1].At))
 		d.Total = max(n, int(r.Trace[n-1].Serial)) // the trace may be thinned
 	}
-	for k := sim.EvCall; k <= sim.EvCheck; k++ {
+	for k := trace.EvCall; k <= trace.EvCheck; k++ {
 		d.Kinds = append(d.Kinds, k.String())
 	}
 	for _, p := range problems[:min(len(problems), MaxProblems)] {
@@ -137,7 +139,7 @@ func (c *encoder) size() int {
 	return bytes
 }
 
-func (c *encoder) encode(trace []sim.Event, picked []int) {
+func (c *encoder) encode(trace []trace.Event, picked []int) {
 	c.intern("")
 	c.last = map[[2]string]int{}
 	position := make(map[uint64]int, len(picked))
@@ -181,7 +183,7 @@ func (c *encoder) intern(text string) int {
 // number of the vector before at the same node and space, and of the entries
 // that differ from it, as origin and seq. An entry of seq 0 is gone. A token
 // that is none is kept as a text: base -1 and its index.
-func (c *encoder) vector(e *sim.Event) int {
+func (c *encoder) vector(e *trace.Event) int {
 	if e.Vector == "" {
 		return 0
 	}
@@ -228,7 +230,7 @@ func marksOf(r *sim.Result) []mark {
 		end, _ := faultEnd(r, f)
 		m := mark{From: micros(f.At), To: micros(end), Class: faultClass(f.Kind), Name: faultName(f.Kind),
 			Words: faultWords(f), Nodes: f.Nodes, Peers: f.Peers, Way: int(f.Direction)}
-		if f.Kind == sim.Flap && f.Up+f.Down > 0 {
+		if f.Kind == plan.Flap && f.Up+f.Down > 0 {
 			m.Up, m.Down = micros(f.Up), micros(f.Down)
 		}
 		out = append(out, m)

@@ -11,6 +11,8 @@ import (
 
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -69,43 +71,43 @@ func (a *agenda) Pop() any {
 }
 
 // fakePlan is a shop that is offline, a core node that dies, and some bad luck.
-func fakePlan(cores, edges int, length time.Duration) *sim.Plan {
-	p := &sim.Plan{
+func fakePlan(cores, edges int, length time.Duration) *plan.Plan {
+	p := &plan.Plan{
 		Name:   "shop-offline",
 		Shows:  "A shop loses its line while a core node dies; both sides go on writing, and all of it is there in the end.",
 		Length: length, Settle: 30 * time.Second,
-		Net:    sim.Quality{Delay: 20 * time.Millisecond, Jitter: 8 * time.Millisecond},
-		Expect: sim.Expect{Converge: true},
+		Net:    plan.Quality{Delay: 20 * time.Millisecond, Jitter: 8 * time.Millisecond},
+		Expect: plan.Expect{Converge: true},
 	}
 	for i := range cores {
-		p.Nodes = append(p.Nodes, sim.NodePlan{Name: fmt.Sprintf("core-%d", i+1), Core: true})
+		p.Nodes = append(p.Nodes, plan.NodePlan{Name: fmt.Sprintf("core-%d", i+1), Core: true})
 	}
 	for i := range edges {
-		p.Nodes = append(p.Nodes, sim.NodePlan{Name: fmt.Sprintf("edge-%d", i+1), Spaces: []string{"default"}})
+		p.Nodes = append(p.Nodes, plan.NodePlan{Name: fmt.Sprintf("edge-%d", i+1), Spaces: []string{"default"}})
 	}
 	at := func(permille int) time.Duration { return length * time.Duration(permille) / 1000 }
-	p.Faults = []sim.Fault{
-		{Kind: sim.Degrade, At: at(60), For: at(230), Nodes: []string{"edge-3"}, Quality: sim.Quality{
-			Delay: 2 * time.Second, Jitter: 300 * time.Millisecond, Loss: sim.Chance{P: 0.3,
+	p.Faults = []plan.Fault{
+		{Kind: plan.Degrade, At: at(60), For: at(230), Nodes: []string{"edge-3"}, Quality: plan.Quality{
+			Delay: 2 * time.Second, Jitter: 300 * time.Millisecond, Loss: plan.Chance{P: 0.3,
 				Correlation: 0.25}, Bandwidth: 8000}},
-		{Kind: sim.Partition, At: at(200), For: at(450), Nodes: []string{"edge-1", "edge-2"}},
-		{Kind: sim.Crash, At: at(330), For: at(140), Nodes: []string{"core-2"}},
-		{Kind: sim.ClockStep, At: at(400), Nodes: []string{"edge-2"}, Delay: time.Hour},
-		{Kind: sim.Pause, At: at(480), For: at(90), Nodes: []string{"edge-4"}, Suspend: true},
-		{Kind: sim.SlowDisk, At: at(540), For: at(160), Nodes: []string{"core-1"}, Delay: 250 * time.Millisecond},
-		{Kind: sim.Flap, At: at(600), For: at(200), Nodes: []string{"edge-5"}, Up: length / 80, Down: length / 60},
-		{Kind: sim.BitFlip, At: at(720), Nodes: []string{"core-3"}, Class: "op"},
+		{Kind: plan.Partition, At: at(200), For: at(450), Nodes: []string{"edge-1", "edge-2"}},
+		{Kind: plan.Crash, At: at(330), For: at(140), Nodes: []string{"core-2"}},
+		{Kind: plan.ClockStep, At: at(400), Nodes: []string{"edge-2"}, Delay: time.Hour},
+		{Kind: plan.Pause, At: at(480), For: at(90), Nodes: []string{"edge-4"}, Suspend: true},
+		{Kind: plan.SlowDisk, At: at(540), For: at(160), Nodes: []string{"core-1"}, Delay: 250 * time.Millisecond},
+		{Kind: plan.Flap, At: at(600), For: at(200), Nodes: []string{"edge-5"}, Up: length / 80, Down: length / 60},
+		{Kind: plan.BitFlip, At: at(720), Nodes: []string{"core-3"}, Class: "op"},
 	}
-	p.Faults = slices.DeleteFunc(p.Faults, func(f sim.Fault) bool { // of nodes that a small cluster does not have
+	p.Faults = slices.DeleteFunc(p.Faults, func(f plan.Fault) bool { // of nodes that a small cluster does not have
 		return slices.ContainsFunc(f.Nodes, func(name string) bool {
-			return !slices.ContainsFunc(p.Nodes, func(n sim.NodePlan) bool { return n.Name == name })
+			return !slices.ContainsFunc(p.Nodes, func(n plan.NodePlan) bool { return n.Name == name })
 		})
 	})
 	return p
 }
 
 // fakeRun plays a plan with about so many writes.
-func fakeRun(plan *sim.Plan, seed uint64, writes int) *sim.Result {
+func fakeRun(plan *plan.Plan, seed uint64, writes int) *sim.Result {
 	f := &fake{
 		r:     &sim.Result{Plan: plan, Seed: seed, Facts: map[string]int{}},
 		rng:   rand.New(rand.NewPCG(seed, 1)),
@@ -136,40 +138,40 @@ func (f *fake) after(d time.Duration, do func()) {
 	heap.Push(&f.queue, job{f.now + d, f.serial, do})
 }
 
-func (f *fake) say(e sim.Event) uint64 {
+func (f *fake) say(e trace.Event) uint64 {
 	e.Serial, e.At = uint64(len(f.r.Trace)+1), f.now
 	f.r.Trace = append(f.r.Trace, e)
 	return e.Serial
 }
 
 func (f *fake) schedule(writes int) {
-	plan := f.r.Plan
-	for _, x := range plan.Faults {
+	p := f.r.Plan
+	for _, x := range p.Faults {
 		f.after(x.At, func() {
-			f.say(sim.Event{Kind: sim.EvFault, What: faultName(x.Kind), Detail: faultWords(x)})
-			if x.Kind == sim.Crash {
+			f.say(trace.Event{Kind: trace.EvFault, What: faultName(x.Kind), Detail: faultWords(x)})
+			if x.Kind == plan.Crash {
 				f.nodes[x.Nodes[0]].down = true
-				f.say(sim.Event{Kind: sim.EvCrash, Node: x.Nodes[0], What: "killed"})
+				f.say(trace.Event{Kind: trace.EvCrash, Node: x.Nodes[0], What: "killed"})
 			}
 		})
 		if x.For > 0 {
 			f.after(x.At+x.For, func() {
-				f.say(sim.Event{Kind: sim.EvHeal, What: faultName(x.Kind)})
-				if x.Kind == sim.Crash {
+				f.say(trace.Event{Kind: trace.EvHeal, What: faultName(x.Kind)})
+				if x.Kind == plan.Crash {
 					f.nodes[x.Nodes[0]].down = false
-					f.say(sim.Event{Kind: sim.EvStart, Node: x.Nodes[0], What: "starts"})
+					f.say(trace.Event{Kind: trace.EvStart, Node: x.Nodes[0], What: "starts"})
 				}
 			})
 		}
 	}
 	for i := range writes {
-		f.after(time.Duration(f.rng.Int64N(int64(plan.Length*9/10))), func() { f.call(i) })
+		f.after(time.Duration(f.rng.Int64N(int64(p.Length*9/10))), func() { f.call(i) })
 	}
 	for _, name := range f.names[len(f.cores):] {
 		f.after(time.Duration(f.rng.Int64N(int64(time.Second))), func() { f.beat(f.nodes[name]) })
 	}
-	f.after(plan.Length, func() {
-		f.say(sim.Event{Kind: sim.EvHeal, What: "healed", Detail: "all faults are over"})
+	f.after(p.Length, func() {
+		f.say(trace.Event{Kind: trace.EvHeal, What: "healed", Detail: "all faults are over"})
 		for _, name := range f.names[len(f.cores):] {
 			f.resync(f.nodes[name])
 		}
@@ -184,19 +186,19 @@ func (f *fake) cut(a, b string) bool {
 		}
 		one, other := slices.Contains(x.Nodes, a), slices.Contains(x.Nodes, b)
 		switch x.Kind {
-		case sim.Partition:
+		case plan.Partition:
 			if one != other {
 				return true
 			}
-		case sim.Flap:
+		case plan.Flap:
 			if one != other && (f.now-x.At)%(x.Up+x.Down) >= x.Up {
 				return true
 			}
-		case sim.Degrade:
+		case plan.Degrade:
 			if one != other && f.rng.Float64() < x.Quality.Loss.P {
 				return true
 			}
-		case sim.Pause:
+		case plan.Pause:
 			if one || other {
 				return true
 			}
@@ -211,20 +213,20 @@ func (f *fake) delay() time.Duration {
 
 // send carries a message and does then when it arrives.
 func (f *fake) send(from, to, what, detail string, cause uint64, then func(cause uint64)) {
-	sent := f.say(sim.Event{Kind: sim.EvSend, Node: from, Peer: to, What: what, Detail: detail, Cause: cause,
+	sent := f.say(trace.Event{Kind: trace.EvSend, Node: from, Peer: to, What: what, Detail: detail, Cause: cause,
 		Space: "default"})
 	if f.cut(from, to) {
 		f.after(f.delay()/2, func() {
-			f.say(sim.Event{Kind: sim.EvDrop, Node: from, Peer: to, What: what, Detail: "cut off", Cause: sent})
+			f.say(trace.Event{Kind: trace.EvDrop, Node: from, Peer: to, What: what, Detail: "cut off", Cause: sent})
 		})
 		return
 	}
 	f.after(f.delay(), func() {
 		if f.cut(from, to) {
-			f.say(sim.Event{Kind: sim.EvDrop, Node: from, Peer: to, What: what, Detail: "connection lost", Cause: sent})
+			f.say(trace.Event{Kind: trace.EvDrop, Node: from, Peer: to, What: what, Detail: "connection lost", Cause: sent})
 			return
 		}
-		then(f.say(sim.Event{Kind: sim.EvArrive, Node: to, Peer: from, What: what, Detail: detail, Cause: sent,
+		then(f.say(trace.Event{Kind: trace.EvArrive, Node: to, Peer: from, What: what, Detail: detail, Cause: sent,
 			Space: "default"}))
 	})
 }
@@ -237,7 +239,7 @@ func (f *fake) beat(e *fakeNode) {
 	if f.nodes[e.attach].down {
 		e.attach = f.cores[f.rng.IntN(len(f.cores))]
 		f.r.Facts["attachment_lost"]++
-		f.say(sim.Event{Kind: sim.EvFact, Node: e.name, What: "attachment_lost", Detail: "silence"})
+		f.say(trace.Event{Kind: trace.EvFact, Node: e.name, What: "attachment_lost", Detail: "silence"})
 	}
 	f.after(f.r.Plan.Length/time.Duration(300), func() { f.beat(e) })
 }
@@ -262,7 +264,7 @@ func (f *fake) call(i int) {
 	}
 	id := len(f.r.History.Calls)
 	f.r.History.Calls = append(f.r.History.Calls, c)
-	asked := f.say(sim.Event{Kind: sim.EvCall, Node: e.name, Peer: client, What: what, Space: "default",
+	asked := f.say(trace.Event{Kind: trace.EvCall, Node: e.name, Peer: client, What: what, Space: "default",
 		Session: session})
 	if i%53 == 7 { // a client that asks for too much
 		f.answer(id, asked, check.Refused, "rate_limited")
@@ -291,7 +293,7 @@ func (f *fake) answer(id int, asked uint64, o check.Outcome, code string) {
 	if o == check.Refused {
 		detail = "refused: " + code
 	}
-	f.say(sim.Event{Kind: sim.EvAnswer, Node: c.Node, Peer: c.Client, What: cmp.Or(code, "ok"), Detail: detail,
+	f.say(trace.Event{Kind: trace.EvAnswer, Node: c.Node, Peer: c.Client, What: cmp.Or(code, "ok"), Detail: detail,
 		Cause: asked,
 		Space: "default", Session: c.Session})
 }
@@ -305,7 +307,7 @@ func (f *fake) commit(n *fakeNode, ops []fakeOp, cause uint64) uint64 {
 	if len(ops) > 1 {
 		session = ""
 	}
-	return f.say(sim.Event{Kind: sim.EvCommit, Node: n.name, What: many(len(ops), "op", "ops"), Space: "default",
+	return f.say(trace.Event{Kind: trace.EvCommit, Node: n.name, What: many(len(ops), "op", "ops"), Space: "default",
 		Session: session,
 		Detail:  "default " + ops[len(ops)-1].dot.String(), Vector: n.vector.String(), Cause: cause})
 }
@@ -318,12 +320,12 @@ func (f *fake) publish(e *fakeNode, cause uint64) {
 	from, to := e.sent+1, e.next
 	e.sent = to
 	detail := fmt.Sprintf("default %s %d-%d", e.origin, from, to)
-	published := f.say(sim.Event{Kind: sim.EvPublish, Node: e.name, What: "frame", Detail: detail, Cause: cause,
+	published := f.say(trace.Event{Kind: trace.EvPublish, Node: e.name, What: "frame", Detail: detail, Cause: cause,
 		Space: "default"})
-	sent := f.say(sim.Event{Kind: sim.EvSend, Node: e.name, Peer: f.cores[0], What: "publish", Cause: published,
+	sent := f.say(trace.Event{Kind: trace.EvSend, Node: e.name, Peer: f.cores[0], What: "publish", Cause: published,
 		Space: "default"})
 	f.after(f.delay(), func() {
-		stored := f.say(sim.Event{Kind: sim.EvStored, Node: f.cores[0], What: "frame", Detail: detail, Cause: sent,
+		stored := f.say(trace.Event{Kind: trace.EvStored, Node: f.cores[0], What: "frame", Detail: detail, Cause: sent,
 			Space: "default"})
 		for _, name := range f.cores {
 			f.after(time.Duration(1+f.rng.IntN(6))*time.Millisecond, func() { f.consume(f.nodes[name], e, to, stored, detail) })
@@ -335,7 +337,7 @@ func (f *fake) consume(c, e *fakeNode, to vclock.Seq, stored uint64, detail stri
 	if c.down {
 		return
 	}
-	read := f.say(sim.Event{Kind: sim.EvConsume, Node: c.name, What: "frame", Detail: detail, Cause: stored,
+	read := f.say(trace.Event{Kind: trace.EvConsume, Node: c.name, What: "frame", Detail: detail, Cause: stored,
 		Space: "default"})
 	var ops []fakeOp
 	for seq := c.vector.At(e.origin) + 1; seq <= to; seq++ {
@@ -347,7 +349,7 @@ func (f *fake) consume(c, e *fakeNode, to vclock.Seq, stored uint64, detail stri
 	f.after(3*time.Millisecond, func() {
 		done := f.commit(c, ops, read)
 		f.send(c.name, e.name, "receipts", detail, done, func(cause uint64) {
-			f.say(sim.Event{Kind: sim.EvReleased, Node: e.name, What: "outbox", Detail: detail, Cause: cause, Space: "default"})
+			f.say(trace.Event{Kind: trace.EvReleased, Node: e.name, What: "outbox", Detail: detail, Cause: cause, Space: "default"})
 		})
 		for _, name := range f.names[len(f.cores):] {
 			if o := f.nodes[name]; o != e && o.attach == c.name {
@@ -446,7 +448,7 @@ func (f *fake) finish() {
 		}
 		h.Finals = append(h.Finals, final)
 	}
-	f.say(sim.Event{Kind: sim.EvCheck, What: "all nodes agree"})
+	f.say(trace.Event{Kind: trace.EvCheck, What: "all nodes agree"})
 	f.r.Simulated, f.r.Real = f.now, 812*time.Millisecond
 	f.r.Events = uint64(len(f.r.Trace)) * 3
 	f.r.Facts["attach_granted"], f.r.Facts["publish_unsettled"], f.r.Facts["digest_compared"] = 31, 14, 220
@@ -479,7 +481,7 @@ func (f *fake) finish() {
 }
 
 // fakeBroken is a run in which a node lost a value and two nodes disagree.
-func fakeBroken(plan *sim.Plan, seed uint64, writes int) *sim.Result {
+func fakeBroken(plan *plan.Plan, seed uint64, writes int) *sim.Result {
 	r := fakeRun(plan, seed, writes)
 	last := &r.History.Finals[len(r.History.Finals)-1]
 	s := last.Sessions["default/s-1"]

@@ -8,7 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/internal/outage"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // faults is the table of what went wrong.
@@ -39,7 +39,7 @@ func faultsOf(r *sim.Result) faults {
 		f.Healed, f.Heal = permille(h, end), moment(h)
 	}
 	ordered := slices.Clone(r.Plan.Faults)
-	slices.SortStableFunc(ordered, func(a, b sim.Fault) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(ordered, func(a, b plan.Fault) int { return cmp.Compare(a.At, b.At) })
 	for i, x := range ordered {
 		if i == MaxFaults {
 			f.Left = len(ordered) - i
@@ -68,7 +68,7 @@ func permille(d, of time.Duration) int64 {
 }
 
 // faultEnd gives when a fault ends, and whether it lasts at all.
-func faultEnd(r *sim.Result, f sim.Fault) (end time.Duration, lasts bool) {
+func faultEnd(r *sim.Result, f plan.Fault) (end time.Duration, lasts bool) {
 	switch {
 	case plan.Momentary(f.Kind) && f.For == 0:
 		return f.At, false
@@ -89,14 +89,14 @@ func faultEnd(r *sim.Result, f sim.Fault) (end time.Duration, lasts bool) {
 
 // faultClass says how a fault is drawn: "net" over the lanes that it separates,
 // "node" in the lane of the node, "disk" and "clock" likewise.
-func faultClass(k sim.FaultKind) string {
+func faultClass(k plan.FaultKind) string {
 	switch k {
-	case sim.Partition, sim.Degrade, sim.Clog, sim.Flap:
+	case plan.Partition, plan.Degrade, plan.Clog, plan.Flap:
 		return "net"
-	case sim.BitFlip, sim.LoseSynced, sim.DiskFull, sim.DiskReserve, sim.SlowDisk, sim.FsyncError, sim.StreamLoss,
-		sim.StreamAway, sim.Wipe, sim.WipeStreams, sim.Restore, sim.Clone:
+	case plan.BitFlip, plan.LoseSynced, plan.DiskFull, plan.DiskReserve, plan.SlowDisk, plan.FsyncError, plan.StreamLoss,
+		plan.StreamAway, plan.Wipe, plan.WipeStreams, plan.Restore, plan.Clone:
 		return "disk"
-	case sim.ClockStep, sim.ClockDrift:
+	case plan.ClockStep, plan.ClockDrift:
 		return "clock"
 	default:
 		return "node"
@@ -104,20 +104,20 @@ func faultClass(k sim.FaultKind) string {
 }
 
 // faultNames name the kinds for people.
-var faultNames = map[sim.FaultKind]string{
-	sim.NoFault: "nothing", sim.Partition: "partition", sim.Degrade: "bad link", sim.Clog: "clogged link",
-	sim.Flap: "flapping link", sim.Crash: "crash", sim.Stop: "stop", sim.Pause: "pause", sim.Wipe: "wiped storage",
-	sim.WipeStreams: "wiped streams", sim.Restore: "restored copy", sim.Clone: "clone", sim.BitFlip: "flipped bit",
-	sim.LoseSynced: "lying disk", sim.DiskFull: "full disk", sim.DiskReserve: "disk reserve", sim.SlowDisk: "slow disk",
-	sim.FsyncError: "fsync error", sim.ClockStep: "clock step", sim.ClockDrift: "clock drift",
-	sim.StreamLoss: "stream loss", sim.StreamAway: "stream recreated", sim.Leave: "leaves for good",
-	sim.MoveLink: "moved link", sim.Upgrade: "upgrade", sim.Revoke: "revoked", sim.Trespass: "trespass", sim.Retire: "retired",
+var faultNames = map[plan.FaultKind]string{
+	plan.NoFault: "nothing", plan.Partition: "partition", plan.Degrade: "bad link", plan.Clog: "clogged link",
+	plan.Flap: "flapping link", plan.Crash: "crash", plan.Stop: "stop", plan.Pause: "pause", plan.Wipe: "wiped storage",
+	plan.WipeStreams: "wiped streams", plan.Restore: "restored copy", plan.Clone: "clone", plan.BitFlip: "flipped bit",
+	plan.LoseSynced: "lying disk", plan.DiskFull: "full disk", plan.DiskReserve: "disk reserve", plan.SlowDisk: "slow disk",
+	plan.FsyncError: "fsync error", plan.ClockStep: "clock step", plan.ClockDrift: "clock drift",
+	plan.StreamLoss: "stream loss", plan.StreamAway: "stream recreated", plan.Leave: "leaves for good",
+	plan.MoveLink: "moved link", plan.Upgrade: "upgrade", plan.Revoke: "revoked", plan.Trespass: "trespass", plan.Retire: "retired",
 }
 
-func faultName(k sim.FaultKind) string { return cmp.Or(faultNames[k], "fault") }
+func faultName(k plan.FaultKind) string { return cmp.Or(faultNames[k], "fault") }
 
 // faultWords says what a fault does, as a sentence without an end.
-func faultWords(f sim.Fault) string {
+func faultWords(f plan.Fault) string {
 	who := list(f.Nodes, 5)
 	if len(f.Nodes) == 0 {
 		who = "everybody"
@@ -125,31 +125,31 @@ func faultWords(f sim.Fault) string {
 	return clip(strings.TrimSpace(who+" "+faultVerb(f)), 2*MaxText)
 }
 
-func faultVerb(f sim.Fault) string {
-	verbs := map[sim.FaultKind]string{
-		sim.Crash: "killed", sim.Stop: "told to stop", sim.Wipe: "loses its storage and comes back empty",
-		sim.WipeStreams: "loses its copy of the streams", sim.DiskFull: "has no room for any write",
-		sim.DiskReserve: "is below its reserve: it takes no new writes",
-		sim.FsyncError:  "gets an error from fsync and stops",
-		sim.StreamAway:  "sees all streams deleted and made again, empty", sim.Leave: "leaves; what only it had goes with it",
-		sim.Upgrade: "starts to write op kinds that others do not know",
-		sim.Revoke:  "is revoked, and later invited again", sim.Trespass: "asks for what it may not have",
-		sim.Retire: "is retired: it sends what it has, and leaves",
+func faultVerb(f plan.Fault) string {
+	verbs := map[plan.FaultKind]string{
+		plan.Crash: "killed", plan.Stop: "told to stop", plan.Wipe: "loses its storage and comes back empty",
+		plan.WipeStreams: "loses its copy of the streams", plan.DiskFull: "has no room for any write",
+		plan.DiskReserve: "is below its reserve: it takes no new writes",
+		plan.FsyncError:  "gets an error from fsync and stops",
+		plan.StreamAway:  "sees all streams deleted and made again, empty", plan.Leave: "leaves; what only it had goes with it",
+		plan.Upgrade: "starts to write op kinds that others do not know",
+		plan.Revoke:  "is revoked, and later invited again", plan.Trespass: "asks for what it may not have",
+		plan.Retire: "is retired: it sends what it has, and leaves",
 	}
 	switch f.Kind {
-	case sim.Partition, sim.Degrade, sim.Clog, sim.Flap:
+	case plan.Partition, plan.Degrade, plan.Clog, plan.Flap:
 		return netWords(f)
-	case sim.Pause:
+	case plan.Pause:
 		if f.Suspend {
 			return "suspended, its clocks stand still too"
 		}
 		return "frozen"
-	case sim.Restore:
+	case plan.Restore:
 		if f.Memory {
 			return "goes back to a snapshot of its disk and memory of " + span(f.Ago) + " before, and goes on without a start"
 		}
 		return "killed, and comes back with its storage of " + span(f.Ago) + " before"
-	case sim.Clone:
+	case plan.Clone:
 		if f.Memory {
 			return "gets a twin: a snapshot of its disk and memory runs beside it"
 		}
@@ -157,22 +157,22 @@ func faultVerb(f sim.Fault) string {
 			return "gets a twin: a copy of its storage of " + span(f.Ago) + " before runs beside it"
 		}
 		return "gets a twin: a copy of its storage runs beside it"
-	case sim.BitFlip:
+	case plan.BitFlip:
 		return "has one bit flipped in a record (" + cmp.Or(f.Class, "any") + ")"
-	case sim.LoseSynced:
+	case plan.LoseSynced:
 		return "killed; its disk loses the last " + many(f.Count, "commit", "commits") + " that it had called durable"
-	case sim.SlowDisk:
+	case plan.SlowDisk:
 		return "needs " + span(f.Delay) + " for each fsync"
-	case sim.ClockStep:
+	case plan.ClockStep:
 		if f.Delay < 0 {
 			return "has its clock set back by " + span(-f.Delay)
 		}
 		return "has its clock set forward by " + span(f.Delay)
-	case sim.ClockDrift:
+	case plan.ClockDrift:
 		return "has a clock that drifts by " + trim(f.PPM, 1) + " ppm"
-	case sim.StreamLoss:
+	case plan.StreamLoss:
 		return "silently loses " + many(f.Count, "message", "messages") + " from its replica of the stream"
-	case sim.MoveLink:
+	case plan.MoveLink:
 		return "is moved to " + list(f.Peers, 3)
 	default:
 		return verbs[f.Kind]
@@ -180,20 +180,20 @@ func faultVerb(f sim.Fault) string {
 }
 
 // netWords says what becomes of messages between nodes and peers.
-func netWords(f sim.Fault) string {
+func netWords(f plan.Fault) string {
 	peers := "everybody else"
 	if len(f.Peers) > 0 {
 		peers = list(f.Peers, 5)
 	}
-	way := map[sim.Direction]string{
-		sim.Both: "↔ " + peers, sim.To: "→ " + peers + " (one way)", sim.From: "← " + peers + " (one way)",
+	way := map[plan.Direction]string{
+		plan.Both: "↔ " + peers, plan.To: "→ " + peers + " (one way)", plan.From: "← " + peers + " (one way)",
 	}[f.Direction]
 	switch f.Kind {
-	case sim.Partition:
+	case plan.Partition:
 		return way + ": nothing gets through"
-	case sim.Flap:
+	case plan.Flap:
 		return way + ": works for " + span(f.Up) + ", cut for " + span(f.Down) + ", in turns"
-	case sim.Clog:
+	case plan.Clog:
 		return way + ": messages wait until the end"
 	default:
 		return way + ": " + qualityWords(f.Quality)
@@ -201,7 +201,7 @@ func netWords(f sim.Fault) string {
 }
 
 // qualityWords lists what is wrong with a link.
-func qualityWords(q sim.Quality) string {
+func qualityWords(q plan.Quality) string {
 	var parts []string
 	add := func(text string) { parts = append(parts, text) }
 	if q.Delay > 0 || q.Jitter > 0 {
@@ -213,7 +213,7 @@ func qualityWords(q sim.Quality) string {
 	}
 	for _, c := range []struct {
 		name   string
-		chance sim.Chance
+		chance plan.Chance
 	}{{"loss", q.Loss}, {"duplicates", q.Duplicate}, {"reordering", q.Reorder}, {"corruption", q.Corrupt}} {
 		if c.chance.P <= 0 {
 			continue

@@ -11,6 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // head is what stands on top of the page.
@@ -103,7 +104,7 @@ func keptLine(r *sim.Result) (line, more string) {
 	switch {
 	case h.Settled != 0 && r.Impact != nil && r.Impact.Summary() != "":
 		line += "; " + whoAgreed(r) + " agreed; " + r.Impact.Summary() + "."
-	case h.Settled != 0 && (r.Impact != nil || r.Plan.Timing.Heartbeat > sim.MinHeartbeat):
+	case h.Settled != 0 && (r.Impact != nil || r.Plan.Timing.Heartbeat > plan.MinHeartbeat):
 		line += "; " + whoAgreed(r) + " agreed."
 	case h.Settled != 0 && h.Healed != 0:
 		line += "; " + whoAgreed(r) + " agreed " + span(h.Settled-h.Healed) + " after healing."

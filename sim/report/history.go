@@ -10,6 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // story is the history of one session.
@@ -177,7 +178,7 @@ func (h *holders) columns(p place, ids []int) (nodes []string, more int) {
 }
 
 // carries reports whether a node of the plan holds a space.
-func carries(n sim.NodePlan, space string) bool {
+func carries(n plan.NodePlan, space string) bool {
 	return n.Core || space == "default" || slices.Contains(n.Spaces, space) || slices.Contains(n.Spaces, "*")
 }
 

@@ -8,6 +8,8 @@ import (
 
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -38,7 +40,7 @@ func slowHeld(t testing.TB, r *sim.Result, c *check.Call, node string) int64 {
 			continue
 		}
 		for _, e := range r.Trace {
-			if e.Kind != sim.EvCommit || e.Node != node {
+			if e.Kind != trace.EvCommit || e.Node != node {
 				continue
 			}
 			v, err := vclock.Parse(e.Vector)
@@ -91,10 +93,10 @@ func TestVersionsTellWhatValuesDoNot(t *testing.T) {
 	t.Parallel()
 	dots := []vclock.Dot{{Origin: "a~1", Seq: 3}, {Origin: "b~1", Seq: 1}}
 	version := vclock.Of(dots...)
-	r := &sim.Result{Plan: &sim.Plan{Nodes: []sim.NodePlan{{Name: "a"}, {Name: "b"}, {Name: "c"}, {Name: "d",
+	r := &sim.Result{Plan: &plan.Plan{Nodes: []plan.NodePlan{{Name: "a"}, {Name: "b"}, {Name: "c"}, {Name: "d",
 		Spaces: []string{"*"}}}}}
 	commit := func(at time.Duration, node string, v vclock.Vector) {
-		r.Trace = append(r.Trace, sim.Event{Serial: uint64(len(r.Trace) + 1), At: at, Kind: sim.EvCommit, Node: node,
+		r.Trace = append(r.Trace, trace.Event{Serial: uint64(len(r.Trace) + 1), At: at, Kind: trace.EvCommit, Node: node,
 			Space: "x", Vector: v.String()})
 	}
 	for i := range r.Plan.Nodes[:3] {
@@ -104,7 +106,7 @@ func TestVersionsTellWhatValuesDoNot(t *testing.T) {
 	commit(2*time.Second, "b", vclock.Of(dots[1]))
 	commit(3*time.Second, "b", version.With(vclock.Dot{Origin: "a~1", Seq: 4}))
 	commit(4*time.Second, "c", vclock.Of(dots[0]))
-	r.Plan.Nodes = append(r.Plan.Nodes, sim.NodePlan{Name: "e"})
+	r.Plan.Nodes = append(r.Plan.Nodes, plan.NodePlan{Name: "e"})
 	c := check.Call{Begin: 500 * time.Millisecond, End: time.Second, Space: "x", Session: "s", Do: check.Add,
 		Target: "n", By: 1,
 		Outcome: check.OK, Version: version.String()}

@@ -8,6 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -17,7 +18,7 @@ type holders struct {
 	traced bool                 // there are commits with vectors
 	grown  map[holding][]growth // ascending by time
 	dots   map[place]vclock.Dot // by space and value
-	lanes  map[string]sim.NodePlan
+	lanes  map[string]plan.NodePlan
 }
 
 // holding names the feed of an origin as one node holds it.
@@ -33,7 +34,7 @@ type growth struct {
 }
 
 func newHolders(r *sim.Result) *holders {
-	h := &holders{r: r, grown: map[holding][]growth{}, dots: map[place]vclock.Dot{}, lanes: map[string]sim.NodePlan{}}
+	h := &holders{r: r, grown: map[holding][]growth{}, dots: map[place]vclock.Dot{}, lanes: map[string]plan.NodePlan{}}
 	for _, n := range r.Plan.Nodes {
 		h.lanes[n.Name] = n
 	}

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // lane is one row of the diagram.
@@ -151,22 +153,22 @@ func gapsOf(r *sim.Result) map[string][]gap {
 		e := &r.Trace[i]
 		from, isDown := down[e.Node]
 		switch {
-		case e.Kind == sim.EvCrash && !isDown:
+		case e.Kind == trace.EvCrash && !isDown:
 			down[e.Node] = e.At
-		case e.Kind == sim.EvStart && !begun[e.Node] && e.At > 0:
+		case e.Kind == trace.EvStart && !begun[e.Node] && e.At > 0:
 			gaps[e.Node] = append(gaps[e.Node], gap{To: micros(e.At), Why: "not there yet"})
 			delete(down, e.Node)
-		case e.Kind == sim.EvStart && isDown:
+		case e.Kind == trace.EvStart && isDown:
 			gaps[e.Node] = append(gaps[e.Node], gap{From: micros(from), To: micros(e.At), Why: "down"})
 			delete(down, e.Node)
 		}
-		begun[e.Node] = begun[e.Node] || e.Kind == sim.EvStart || e.Kind == sim.EvCrash
+		begun[e.Node] = begun[e.Node] || e.Kind == trace.EvStart || e.Kind == trace.EvCrash
 	}
 	for name, from := range down { // each into its own list: the order does not show
 		gaps[name] = append(gaps[name], gap{From: micros(from), To: micros(r.Simulated), Why: "down", Open: true})
 	}
 	for _, f := range r.Plan.Faults {
-		if f.Kind != sim.Pause {
+		if f.Kind != plan.Pause {
 			continue
 		}
 		end, _ := faultEnd(r, f)

@@ -7,11 +7,12 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
 )
 
 // picker chooses the events of a long trace that are worth drawing.
 type picker struct {
-	trace  []sim.Event
+	trace  []trace.Event
 	root   []int32 // the event whose fate each event shares: a message is taken whole or not at all
 	taken  []bool
 	left   int
@@ -25,16 +26,16 @@ type picker struct {
 // and the end of faults; the rest is spread evenly over the run. A message is
 // taken with its arrival, a call with its answer.
 func pick(r *sim.Result, problems []problem, most int) []int {
-	trace := r.Trace
-	if len(trace) <= most {
-		all := make([]int, len(trace))
+	runTrace := r.Trace
+	if len(runTrace) <= most {
+		all := make([]int, len(runTrace))
 		for i := range all {
 			all[i] = i
 		}
 		return all
 	}
-	p := newPicker(trace, most)
-	first := p.where(func(e *sim.Event) bool { return marks(e.Kind) })
+	p := newPicker(runTrace, most)
+	first := p.where(func(e *trace.Event) bool { return marks(e.Kind) })
 	p.take(p.even(first, p.left/2), p.left/2)
 	spots, sessions := spotsOf(problems)
 	if len(spots) > 0 {
@@ -62,9 +63,9 @@ func pick(r *sim.Result, problems []problem, most int) []int {
 }
 
 // marks reports whether events of a kind come before all others.
-func marks(k sim.EventKind) bool {
+func marks(k trace.EventKind) bool {
 	switch k {
-	case sim.EvFault, sim.EvHeal, sim.EvCrash, sim.EvStart, sim.EvProblem, sim.EvCheck:
+	case trace.EvFault, trace.EvHeal, trace.EvCrash, trace.EvStart, trace.EvProblem, trace.EvCheck:
 		return true
 	default:
 		return false
@@ -72,22 +73,22 @@ func marks(k sim.EventKind) bool {
 }
 
 // follows reports whether an event of kind k shares the fate of its cause.
-func follows(k, cause sim.EventKind) bool {
+func follows(k, cause trace.EventKind) bool {
 	switch k {
-	case sim.EvArrive, sim.EvDrop:
-		return cause == sim.EvSend
-	case sim.EvSend: // handed on, or what carries a publication
-		return cause == sim.EvSend || cause == sim.EvPublish
-	case sim.EvStored, sim.EvConsume:
-		return cause == sim.EvPublish || cause == sim.EvSend || cause == sim.EvStored
-	case sim.EvAnswer:
-		return cause == sim.EvCall
+	case trace.EvArrive, trace.EvDrop:
+		return cause == trace.EvSend
+	case trace.EvSend: // handed on, or what carries a publication
+		return cause == trace.EvSend || cause == trace.EvPublish
+	case trace.EvStored, trace.EvConsume:
+		return cause == trace.EvPublish || cause == trace.EvSend || cause == trace.EvStored
+	case trace.EvAnswer:
+		return cause == trace.EvCall
 	default:
 		return false
 	}
 }
 
-func newPicker(trace []sim.Event, most int) *picker {
+func newPicker(trace []trace.Event, most int) *picker {
 	p := &picker{trace: trace, root: make([]int32, len(trace)), taken: make([]bool, len(trace)), left: most,
 		member: map[int32][]int32{}}
 	at := serials(trace)
@@ -104,7 +105,7 @@ func newPicker(trace []sim.Event, most int) *picker {
 }
 
 // where gives the roots of the events that are wanted.
-func (p *picker) where(wanted func(*sim.Event) bool) []int32 {
+func (p *picker) where(wanted func(*trace.Event) bool) []int32 {
 	var out []int32
 	for i := range p.trace {
 		if wanted(&p.trace[i]) {
@@ -208,7 +209,7 @@ func spotsOf(problems []problem) (spots []time.Duration, sessions map[string]boo
 }
 
 // serials finds events by their serial numbers, which ascend.
-type serials []sim.Event
+type serials []trace.Event
 
 func (s serials) find(serial uint64) (int, bool) {
 	if serial == 0 {
@@ -217,7 +218,7 @@ func (s serials) find(serial uint64) (int, bool) {
 	if i := int(serial) - 1; i < len(s) && s[i].Serial == serial { // a whole trace
 		return i, true
 	}
-	i, found := slices.BinarySearchFunc(s, serial, func(e sim.Event, want uint64) int {
+	i, found := slices.BinarySearchFunc(s, serial, func(e trace.Event, want uint64) int {
 		return cmp.Compare(e.Serial, want)
 	})
 	return i, found

@@ -9,6 +9,8 @@ import (
 
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -21,8 +23,8 @@ func busy(n int) *sim.Result {
 	for len(r.Trace) < n {
 		s := uint64(len(r.Trace) + 1)
 		at := time.Duration(s) * step
-		e := sim.Event{Serial: s, At: at, Kind: sim.EvSend, Node: "core-1", Peer: "edge-1", What: "deliver"}
-		r.Trace = append(r.Trace, e, sim.Event{Serial: s + 1, At: at + step, Kind: sim.EvArrive, Node: "edge-1",
+		e := trace.Event{Serial: s, At: at, Kind: trace.EvSend, Node: "core-1", Peer: "edge-1", What: "deliver"}
+		r.Trace = append(r.Trace, e, trace.Event{Serial: s + 1, At: at + step, Kind: trace.EvArrive, Node: "edge-1",
 			Peer: "core-1",
 			What: "deliver", Cause: s, Space: "default", Session: fmt.Sprintf("s-%d", s%7)})
 	}
@@ -69,7 +71,7 @@ func TestPickIsEvenWhenNothingStandsOut(t *testing.T) {
 func TestPickPrefersViolationsThenFaults(t *testing.T) {
 	t.Parallel()
 	r := busy(20_000)
-	r.Plan.Faults = []sim.Fault{{Kind: sim.Partition, At: 30 * time.Second, For: 10 * time.Second,
+	r.Plan.Faults = []plan.Fault{{Kind: plan.Partition, At: 30 * time.Second, For: 10 * time.Second,
 		Nodes: []string{"edge-1"}}}
 	problems := []problem{{At: micros(70 * time.Second), Session: "default/s-3"}}
 	got := pick(r, problems, 2_000)
@@ -103,7 +105,7 @@ func TestPickTakesMessagesWhole(t *testing.T) {
 	}
 	for _, i := range got {
 		e := r.Trace[i]
-		ends := e.Kind == sim.EvArrive || e.Kind == sim.EvDrop || e.Kind == sim.EvStored || e.Kind == sim.EvConsume
+		ends := e.Kind == trace.EvArrive || e.Kind == trace.EvDrop || e.Kind == trace.EvStored || e.Kind == trace.EvConsume
 		if ends && !taken[e.Cause] {
 			t.Fatalf("event %d (%v) is picked without event %d, which it ends", e.Serial, e.Kind, e.Cause)
 		}
@@ -119,7 +121,7 @@ func TestPickKeepsItsRoomWhenAllStandsOut(t *testing.T) {
 	t.Parallel()
 	r := busy(10_000)
 	for i := range r.Trace {
-		r.Trace[i].Kind = sim.EvCrash
+		r.Trace[i].Kind = trace.EvCrash
 	}
 	got := pick(r, []problem{{At: 1}}, 1_000)
 	if len(got) > 1_000 {
@@ -131,14 +133,14 @@ func TestPickKeepsItsRoomWhenAllStandsOut(t *testing.T) {
 }
 
 // decode is the page's script in Go: columns back to events.
-func decode(d *diagram) []sim.Event {
-	var out []sim.Event
+func decode(d *diagram) []trace.Event {
+	var out []trace.Event
 	var at, serial int64
 	c := d.Events
 	for i := range c.At {
 		at += c.At[i]
 		serial += c.Serial[i]
-		e := sim.Event{Serial: uint64(serial), At: time.Duration(at) * time.Microsecond, Kind: sim.EventKind(c.Kind[i]),
+		e := trace.Event{Serial: uint64(serial), At: time.Duration(at) * time.Microsecond, Kind: trace.EventKind(c.Kind[i]),
 			Node: d.Strings[c.Node[i]], Peer: d.Strings[c.Peer[i]], What: d.Strings[c.What[i]], Detail: d.Strings[c.Detail[i]],
 			Space: d.Strings[c.Space[i]], Session: d.Strings[c.Session[i]]}
 		if c.Cause[i] > 0 {
@@ -182,7 +184,7 @@ func TestDiagramHoldsTheTrace(t *testing.T) {
 	t.Parallel()
 	r := fakeRun(fakePlan(3, 5, time.Minute), 2, 120)
 	last := len(r.Trace) - 1
-	r.Trace = append(r.Trace, sim.Event{Serial: uint64(last + 2), At: r.Trace[last].At, Kind: sim.EvCommit,
+	r.Trace = append(r.Trace, trace.Event{Serial: uint64(last + 2), At: r.Trace[last].At, Kind: trace.EvCommit,
 		Node: "edge-1", Space: "default",
 		Vector: vclock.Of(vclock.Dot{Origin: "edge-9~z", Seq: 1}).String()}) // all entries but one are gone
 	d := diagramOf(r, nil)
@@ -259,9 +261,9 @@ func TestPageIsBoundedAgainstLongTexts(t *testing.T) {
 
 func TestManyNodesShareALane(t *testing.T) {
 	t.Parallel()
-	plan := fakePlan(3, 1000, time.Minute)
-	plan.Faults = []sim.Fault{{Kind: sim.Crash, At: time.Second, For: time.Second, Nodes: []string{"edge-700"}}}
-	r := &sim.Result{Plan: plan, Simulated: time.Minute}
+	p := fakePlan(3, 1000, time.Minute)
+	p.Faults = []plan.Fault{{Kind: plan.Crash, At: time.Second, For: time.Second, Nodes: []string{"edge-700"}}}
+	r := &sim.Result{Plan: p, Simulated: time.Minute}
 	d := diagramOf(r, []problem{{Node: "edge-900"}})
 	if len(d.Lanes) != MaxLanes {
 		t.Fatalf("%d lanes, want %d", len(d.Lanes), MaxLanes)
@@ -284,12 +286,12 @@ func TestManyNodesShareALane(t *testing.T) {
 func TestGaps(t *testing.T) {
 	t.Parallel()
 	s := time.Second
-	r := &sim.Result{Simulated: 60 * s, Plan: &sim.Plan{
-		Nodes:  []sim.NodePlan{{Name: "a"}, {Name: "b", Join: 5 * s}},
-		Faults: []sim.Fault{{Kind: sim.Pause, At: 30 * s, For: 4 * s, Nodes: []string{"a"}}}},
-		Trace: []sim.Event{{Serial: 1, Kind: sim.EvStart, Node: "a"}, {Serial: 2, At: 5 * s, Kind: sim.EvStart, Node: "b"},
-			{Serial: 3, At: 10 * s, Kind: sim.EvCrash, Node: "a"}, {Serial: 4, At: 12 * s, Kind: sim.EvStart, Node: "a"},
-			{Serial: 5, At: 50 * s, Kind: sim.EvCrash, Node: "b"}}}
+	r := &sim.Result{Simulated: 60 * s, Plan: &plan.Plan{
+		Nodes:  []plan.NodePlan{{Name: "a"}, {Name: "b", Join: 5 * s}},
+		Faults: []plan.Fault{{Kind: plan.Pause, At: 30 * s, For: 4 * s, Nodes: []string{"a"}}}},
+		Trace: []trace.Event{{Serial: 1, Kind: trace.EvStart, Node: "a"}, {Serial: 2, At: 5 * s, Kind: trace.EvStart, Node: "b"},
+			{Serial: 3, At: 10 * s, Kind: trace.EvCrash, Node: "a"}, {Serial: 4, At: 12 * s, Kind: trace.EvStart, Node: "a"},
+			{Serial: 5, At: 50 * s, Kind: trace.EvCrash, Node: "b"}}}
 	got := fmt.Sprint(gapsOf(r))
 	want := fmt.Sprint(map[string][]gap{
 		"a": {{From: 10e6, To: 12e6, Why: "down"}, {From: 30e6, To: 34e6, Why: "frozen"}},
@@ -302,7 +304,7 @@ func TestGaps(t *testing.T) {
 // The page of a long run costs seconds, not minutes.
 func BenchmarkDiagramOfAMillionEvents(b *testing.B) {
 	r := busy(1_000_000)
-	r.Plan.Faults = []sim.Fault{{Kind: sim.Partition, At: 30 * time.Second, For: time.Second, Nodes: []string{"edge-1"}}}
+	r.Plan.Faults = []plan.Fault{{Kind: plan.Partition, At: 30 * time.Second, For: time.Second, Nodes: []string{"edge-1"}}}
 	for b.Loop() {
 		diagramOf(r, []problem{{At: micros(70 * time.Second)}})
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // The parts of the page.
@@ -53,7 +54,7 @@ func Write(w io.Writer, r *sim.Result) error {
 	}
 	run := *r
 	if run.Plan == nil {
-		run.Plan = &sim.Plan{}
+		run.Plan = &plan.Plan{}
 	}
 	p, err := build(&run)
 	if err != nil {

@@ -15,6 +15,8 @@ import (
 
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // written gives the page of a result.
@@ -142,15 +144,15 @@ func TestWriteOfLittle(t *testing.T) {
 		t.Errorf("Write(nil) = %v, want ErrNothing", err)
 	}
 	for name, r := range map[string]*sim.Result{
-		"zero": {}, "no plan": {Seed: 4, Trace: []sim.Event{{Serial: 1}}},
+		"zero": {}, "no plan": {Seed: 4, Trace: []trace.Event{{Serial: 1}}},
 		"no trace": func() *sim.Result {
 			r := fakeRun(fakePlan(1, 2, time.Minute), 1, 40)
 			r.Trace = nil
 			return r
 		}(),
-		"stray serials and causes": {Plan: fakePlan(1, 1, time.Second), Trace: []sim.Event{
-			{Serial: 9, Kind: sim.EvArrive, Node: "core-1", Cause: 9}, {Serial: 12, Kind: sim.EvDrop, Node: "?", Cause: 77},
-			{Serial: 13, Kind: sim.EvCommit, Node: "edge-1", Vector: "no token"}}},
+		"stray serials and causes": {Plan: fakePlan(1, 1, time.Second), Trace: []trace.Event{
+			{Serial: 9, Kind: trace.EvArrive, Node: "core-1", Cause: 9}, {Serial: 12, Kind: trace.EvDrop, Node: "?", Cause: 77},
+			{Serial: 13, Kind: trace.EvCommit, Node: "edge-1", Vector: "no token"}}},
 	} {
 		page := written(t, r)
 		visible(t, page)
@@ -281,40 +283,40 @@ func TestPageLoadsNothing(t *testing.T) {
 
 func TestHeadline(t *testing.T) {
 	t.Parallel()
-	nodes := func(n int) (finals []check.Final, plans []sim.NodePlan) {
+	nodes := func(n int) (finals []check.Final, plans []plan.NodePlan) {
 		for i := range n {
 			name := fmt.Sprintf("n%d", i)
-			finals, plans = append(finals, check.Final{Node: name}), append(plans, sim.NodePlan{Name: name})
+			finals, plans = append(finals, check.Final{Node: name}), append(plans, plan.NodePlan{Name: name})
 		}
 		return finals, plans
 	}
 	finals, plans := nodes(8)
 	survive := check.Verdict{Check: "acknowledged writes survive", Promise: "I2", Examined: 3}
-	converge := sim.Expect{Converge: true}
+	converge := plan.Expect{Converge: true}
 	for _, c := range []struct {
 		name, state, line, more string
 		r                       sim.Result
 	}{
 		{"kept", "kept", "Nothing acknowledged was lost; all 8 nodes agreed 3.2 s after healing.", "", sim.Result{
-			Plan: &sim.Plan{Nodes: plans, Expect: converge}, Verdicts: []check.Verdict{survive},
+			Plan: &plan.Plan{Nodes: plans, Expect: converge}, Verdicts: []check.Verdict{survive},
 			History: check.History{Finals: finals, Healed: time.Minute, Settled: time.Minute + 3200*time.Millisecond}}},
 		{"one is gone, something is excused", "kept",
 			"Nothing acknowledged was lost; all 7 healthy nodes (of 8) agreed 3.2 s after healing.",
 			"2 values are excused: faults destroyed them, or what they follow.", sim.Result{
-				Plan: &sim.Plan{Nodes: plans, Expect: converge}, Verdicts: []check.Verdict{survive},
+				Plan: &plan.Plan{Nodes: plans, Expect: converge}, Verdicts: []check.Verdict{survive},
 				History: check.History{Finals: finals[1:], Healed: time.Minute, Settled: time.Minute + 3200*time.Millisecond,
 					Excused: map[string]bool{"a": true, "b": true}}}},
 		{"loss was not examined", "kept", "No promise was broken; that all nodes agree was not asked for.", "", sim.Result{
-			Plan: &sim.Plan{}, Verdicts: []check.Verdict{{Check: "bounds", Promise: "I12", Examined: 1}, {Promise: "I2"}}}},
+			Plan: &plan.Plan{}, Verdicts: []check.Verdict{{Check: "bounds", Promise: "I12", Examined: 1}, {Promise: "I2"}}}},
 		{"nothing examined", "empty", "No checker examined anything, so this run shows nothing.", "", sim.Result{
-			Plan: &sim.Plan{}, Verdicts: []check.Verdict{{Check: "bounds"}}}},
+			Plan: &plan.Plan{}, Verdicts: []check.Verdict{{Check: "bounds"}}}},
 		{"broken", "broken", "1 promise was broken: acknowledged writes survive.",
 			"First: v7 is gone (at 4.200s)", sim.Result{
-				Plan: &sim.Plan{}, Verdicts: []check.Verdict{survive}, Problems: []check.Violation{
+				Plan: &plan.Plan{}, Verdicts: []check.Verdict{survive}, Problems: []check.Violation{
 					{Check: "acknowledged writes survive", Text: "v9 is gone too", At: 5 * time.Second},
 					{Check: "acknowledged writes survive", Text: "v7 is gone", At: 4200 * time.Millisecond}}}},
 		{"broken, said by the verdict only", "broken", "1 promise was broken: bounds.", "First: 9 > 8", sim.Result{
-			Plan: &sim.Plan{}, Verdicts: []check.Verdict{{Check: "bounds",
+			Plan: &plan.Plan{}, Verdicts: []check.Verdict{{Check: "bounds",
 				Violations: []check.Violation{{Check: "bounds", Text: "9 > 8"}}}}}},
 	} {
 		h := headOf(&c.r, problemsOf(&c.r))
@@ -327,7 +329,7 @@ func TestHeadline(t *testing.T) {
 // The checkers' promises are said in words, those of the world too.
 func TestPromisesHaveWords(t *testing.T) {
 	t.Parallel()
-	r := &sim.Result{Plan: &sim.Plan{}, Verdicts: check.All(&check.History{}), Problems: []check.Violation{
+	r := &sim.Result{Plan: &plan.Plan{}, Verdicts: check.All(&check.History{}), Problems: []check.Violation{
 		{Check: "released ops are in enough core stores (I16)", Text: "x"}}}
 	for _, p := range promisesOf(r) {
 		if len(p.Words) == 0 || p.Words[0] == "" {
@@ -342,8 +344,8 @@ func TestPromisesHaveWords(t *testing.T) {
 
 func TestEveryFaultHasWords(t *testing.T) {
 	t.Parallel()
-	for k := sim.Partition; k <= sim.Retire; k++ {
-		f := sim.Fault{Kind: k, Nodes: []string{"edge-1"}, Peers: []string{"core-1"},
+	for k := plan.Partition; k <= plan.Retire; k++ {
+		f := plan.Fault{Kind: k, Nodes: []string{"edge-1"}, Peers: []string{"core-1"},
 			Ago: time.Hour, Delay: -time.Hour, Count: 2}
 		if faultName(k) == "fault" {
 			t.Errorf("kind %d has no name", k)
@@ -352,8 +354,8 @@ func TestEveryFaultHasWords(t *testing.T) {
 			t.Errorf("kind %s has no words: %q", faultName(k), words)
 		}
 	}
-	one := sim.Fault{Kind: sim.Partition, Nodes: []string{"edge-1"}, Peers: []string{"core-1", "core-2"},
-		Direction: sim.To}
+	one := plan.Fault{Kind: plan.Partition, Nodes: []string{"edge-1"}, Peers: []string{"core-1", "core-2"},
+		Direction: plan.To}
 	if got, want := faultWords(one), "edge-1 → core-1 and core-2 (one way): nothing gets through"; got != want {
 		t.Errorf("faultWords = %q, want %q", got, want)
 	}
@@ -361,17 +363,17 @@ func TestEveryFaultHasWords(t *testing.T) {
 
 func TestFaultEnds(t *testing.T) {
 	t.Parallel()
-	r := &sim.Result{Plan: &sim.Plan{}, Simulated: 100 * time.Second, History: check.History{Healed: 60 * time.Second}}
+	r := &sim.Result{Plan: &plan.Plan{}, Simulated: 100 * time.Second, History: check.History{Healed: 60 * time.Second}}
 	for _, c := range []struct {
-		f     sim.Fault
+		f     plan.Fault
 		end   time.Duration
 		lasts bool
 	}{
-		{sim.Fault{Kind: sim.Partition, At: 5 * time.Second, For: 10 * time.Second}, 15 * time.Second, true},
-		{sim.Fault{Kind: sim.Partition, At: 5 * time.Second}, 60 * time.Second, true},
-		{sim.Fault{Kind: sim.Crash, At: 55 * time.Second, For: 10 * time.Second}, 60 * time.Second, true},
-		{sim.Fault{Kind: sim.Crash, At: 5 * time.Second, Permanent: true}, 100 * time.Second, true},
-		{sim.Fault{Kind: sim.ClockStep, At: 5 * time.Second}, 5 * time.Second, false},
+		{plan.Fault{Kind: plan.Partition, At: 5 * time.Second, For: 10 * time.Second}, 15 * time.Second, true},
+		{plan.Fault{Kind: plan.Partition, At: 5 * time.Second}, 60 * time.Second, true},
+		{plan.Fault{Kind: plan.Crash, At: 55 * time.Second, For: 10 * time.Second}, 60 * time.Second, true},
+		{plan.Fault{Kind: plan.Crash, At: 5 * time.Second, Permanent: true}, 100 * time.Second, true},
+		{plan.Fault{Kind: plan.ClockStep, At: 5 * time.Second}, 5 * time.Second, false},
 	} {
 		if end, lasts := faultEnd(r, c.f); end != c.end || lasts != c.lasts {
 			t.Errorf("faultEnd(%v) = %v, %v, want %v, %v", c.f, end, lasts, c.end, c.lasts)

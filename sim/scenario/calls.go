@@ -7,14 +7,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // callWords are the kinds of call as files name them.
 var callWords = []string{
-	sim.CallOpen: "open", sim.CallAppend: "append", sim.CallEdit: "edit", sim.CallRedact: "redact",
-	sim.CallPatch: "patch", sim.CallAdd: "add", sim.CallInsert: "insert", sim.CallRemove: "remove", sim.CallMove: "move",
-	sim.CallErase: "erase", sim.CallRead: "read", sim.CallChanges: "changes", sim.CallText: "text",
+	plan.CallOpen: "open", plan.CallAppend: "append", plan.CallEdit: "edit", plan.CallRedact: "redact",
+	plan.CallPatch: "patch", plan.CallAdd: "add", plan.CallInsert: "insert", plan.CallRemove: "remove", plan.CallMove: "move",
+	plan.CallErase: "erase", plan.CallRead: "read", plan.CallChanges: "changes", plan.CallText: "text",
 }
 
 var callKeys = []string{
@@ -23,24 +23,24 @@ var callKeys = []string{
 }
 
 // fitting says which keys only some kinds of call have a use for.
-var fitting = map[string][]sim.CallKind{
-	"to":       {sim.CallMove},
-	"order":    {sim.CallOpen},
-	"ttl":      {sim.CallOpen},
-	"batch":    {sim.CallAppend},
-	"words":    {sim.CallAppend},
-	"bytes":    {sim.CallAppend, sim.CallPatch},
-	"large":    {sim.CallAppend, sim.CallEdit, sim.CallPatch},
+var fitting = map[string][]plan.CallKind{
+	"to":       {plan.CallMove},
+	"order":    {plan.CallOpen},
+	"ttl":      {plan.CallOpen},
+	"batch":    {plan.CallAppend},
+	"words":    {plan.CallAppend},
+	"bytes":    {plan.CallAppend, plan.CallPatch},
+	"large":    {plan.CallAppend, plan.CallEdit, plan.CallPatch},
 	"core":     writes,
 	"keyed":    writes,
-	"reuse":    {sim.CallAppend, sim.CallPatch},
+	"reuse":    {plan.CallAppend, plan.CallPatch},
 	"if_match": writes,
 	"retries":  writes,
 }
 
-var writes = []sim.CallKind{
-	sim.CallOpen, sim.CallAppend, sim.CallEdit, sim.CallRedact, sim.CallPatch, sim.CallAdd, sim.CallInsert,
-	sim.CallRemove, sim.CallMove, sim.CallErase, sim.CallText,
+var writes = []plan.CallKind{
+	plan.CallOpen, plan.CallAppend, plan.CallEdit, plan.CallRedact, plan.CallPatch, plan.CallAdd, plan.CallInsert,
+	plan.CallRemove, plan.CallMove, plan.CallErase, plan.CallText,
 }
 
 // calls reads what clients ask for, one by one.
@@ -50,20 +50,20 @@ func (b *builder) calls(v *value) {
 			b.plan.Calls = append(b.plan.Calls, c)
 		}
 	}
-	slices.SortStableFunc(b.plan.Calls, func(a, b sim.Call) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(b.plan.Calls, func(a, b plan.Call) int { return cmp.Compare(a.At, b.At) })
 }
 
-func (b *builder) call(v *value) (sim.Call, bool) {
+func (b *builder) call(v *value) (plan.Call, bool) {
 	o := b.object(v, slices.Concat(callKeys, callWords)...)
 	if v.form != mapping {
-		return sim.Call{}, false
+		return plan.Call{}, false
 	}
-	c := sim.Call{Space: "default"}
+	c := plan.Call{Space: "default"}
 	kind, ok := b.theOne(o, callWords, "a call")
 	if !ok {
 		return c, false
 	}
-	c.Kind = sim.CallKind(slices.Index(callWords, kind))
+	c.Kind = plan.CallKind(slices.Index(callWords, kind))
 	b.when(o, "at", &c.At)
 	b.text(o.at(kind), &c.Session)
 	b.text(o.at("node"), &c.Node)
@@ -87,7 +87,7 @@ func (b *builder) call(v *value) (sim.Call, bool) {
 	b.duration(o.at("ttl"), &c.TTL)
 	for _, item := range b.list(o.at("retries")) {
 		ro := b.object(item, "after", "node", "always")
-		r := sim.Retry{}
+		r := plan.Retry{}
 		if !b.duration(ro.at("after"), &r.After) && ro.at("after") == nil && item.form == mapping {
 			b.fail(item, "no after", "after: how long after the call")
 		}
@@ -161,11 +161,11 @@ func (b *builder) callNode(v *value, name, space string, at time.Duration) {
 var moves = []string{"active", "paused", "ended", "reopened"}
 
 // checkCall looks for what a call of its kind has no use for.
-func (b *builder) checkCall(o object, word string, c sim.Call) {
+func (b *builder) checkCall(o object, word string, c plan.Call) {
 	if b.drawn {
 		return
 	}
-	if c.Kind != sim.CallChanges && !words.MatchString(c.Session) {
+	if c.Kind != plan.CallChanges && !words.MatchString(c.Session) {
 		if at := o.at(word); at != nil {
 			b.expect(at, "a session: "+wordsRule)
 		} else {
@@ -178,7 +178,7 @@ func (b *builder) checkCall(o object, word string, c sim.Call) {
 			b.fail(o.near(key), key+" at "+word, "it only at "+kindsText(kinds))
 		}
 	}
-	if c.Kind == sim.CallMove && !slices.Contains(moves, c.To) {
+	if c.Kind == plan.CallMove && !slices.Contains(moves, c.To) {
 		b.fail(o.value, "move to "+strconv.Quote(c.To), "to: "+oneOf(moves))
 	}
 	if c.Order != "" && c.Order != "turns" && c.Order != "chat" {
@@ -191,7 +191,7 @@ func (b *builder) checkCall(o object, word string, c sim.Call) {
 	}
 }
 
-func kindsText(kinds []sim.CallKind) string {
+func kindsText(kinds []plan.CallKind) string {
 	if len(kinds) == len(writes) {
 		return "writes"
 	}

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // What a Chaos Mesh document of ours looks like.
@@ -44,9 +44,9 @@ type chaosDoc struct {
 
 // chaosSpec is a document turned into what a fault needs.
 type chaosSpec struct {
-	kind             sim.FaultKind
-	quality          sim.Quality
-	direction        sim.Direction
+	kind             plan.FaultKind
+	quality          plan.Quality
+	direction        plan.Direction
 	selector, target *choice
 	external         []string // nodes
 	duration         time.Duration
@@ -176,7 +176,7 @@ func (b *builder) annotations(v *value, doc *chaosDoc) {
 
 // chaosEntry is a faults entry that says when a document begins: one of this
 // file by its name, or a whole one.
-func (b *builder) chaosEntry(o object, v *value, f sim.Fault) {
+func (b *builder) chaosEntry(o object, v *value, f plan.Fault) {
 	if f.Permanent {
 		b.fail(o.near("permanent"), "a permanent NetworkChaos", "partition or degrade with permanent: true")
 	}
@@ -224,7 +224,7 @@ func (b *builder) unleash(doc *chaosDoc, at, lasting time.Duration, line int) {
 	h.Write([]byte(doc.name + "@" + at.String())) // never fails
 	rng := rand.New(rand.NewPCG(b.seed, h.Sum64()))
 	s := doc.spec
-	f := sim.Fault{Kind: s.kind, At: at, For: lasting, Direction: s.direction, Quality: s.quality, Line: line}
+	f := plan.Fault{Kind: s.kind, At: at, For: lasting, Direction: s.direction, Quality: s.quality, Line: line}
 	f.Nodes = s.selector.draw(rng)
 	if s.target != nil {
 		f.Peers = s.target.draw(rng)

@@ -9,7 +9,7 @@ import (
 	"testing/fstest"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/sim/scenario"
 )
 
@@ -56,12 +56,12 @@ var (
 func TestChaosDocument(t *testing.T) {
 	t.Parallel()
 	p := load(t, "length: 10m\n---\n"+chaosDocument)
-	want := []sim.Fault{{
-		Kind: sim.Degrade, At: 2 * time.Minute, For: 30 * time.Second, Nodes: fiveEdges, Peers: threeCores, Line: 3,
-		Quality: sim.Quality{
+	want := []plan.Fault{{
+		Kind: plan.Degrade, At: 2 * time.Minute, For: 30 * time.Second, Nodes: fiveEdges, Peers: threeCores, Line: 3,
+		Quality: plan.Quality{
 			Delay: 90 * time.Millisecond, Jitter: 90 * time.Millisecond, DelayCorr: 0.25,
-			Reorder: sim.Chance{P: 0.005, Correlation: 0.5}, ReorderGap: 5, Loss: sim.Chance{P: 0.125, Correlation: 0.25},
-			Duplicate: sim.Chance{P: 0.03}, Corrupt: sim.Chance{P: 0.001}, Bandwidth: 64_000,
+			Reorder: plan.Chance{P: 0.005, Correlation: 0.5}, ReorderGap: 5, Loss: plan.Chance{P: 0.125, Correlation: 0.25},
+			Duplicate: plan.Chance{P: 0.03}, Corrupt: plan.Chance{P: 0.001}, Bandwidth: 64_000,
 		},
 	}}
 	if !reflect.DeepEqual(p.Faults, want) {
@@ -85,49 +85,49 @@ func spec(lines string) string {
 }
 
 // worse is a fault that makes worse what nodes send.
-func worse(nodes, peers []string, q sim.Quality) sim.Fault {
-	return sim.Fault{Kind: sim.Degrade, Nodes: nodes, Peers: peers, Direction: sim.To, Quality: q}
+func worse(nodes, peers []string, q plan.Quality) plan.Fault {
+	return plan.Fault{Kind: plan.Degrade, Nodes: nodes, Peers: peers, Direction: plan.To, Quality: q}
 }
 
 func TestChaosActions(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		spec string
-		want sim.Fault
+		want plan.Fault
 	}{
 		{`action: partition
 mode: all
 selector: {pods: {default: [edge-2]}}`,
-			sim.Fault{Kind: sim.Partition, Nodes: []string{"edge-2"}, Direction: sim.To}},
+			plan.Fault{Kind: plan.Partition, Nodes: []string{"edge-2"}, Direction: plan.To}},
 		{`action: partition
 mode: all
 selector: {}
 direction: from
 target: {mode: all, selector: {pods: {default: [core-1]}}}`,
-			sim.Fault{Kind: sim.Partition, Nodes: everybody, Peers: []string{"core-1"}, Direction: sim.From}},
+			plan.Fault{Kind: plan.Partition, Nodes: everybody, Peers: []string{"core-1"}, Direction: plan.From}},
 		{`action: partition
 mode: all
 selector: {fieldSelectors: {metadata.name: edge-1}}
 direction: both
 externalTargets: [core-3]`,
-			sim.Fault{Kind: sim.Partition, Nodes: []string{"edge-1"}, Peers: []string{"core-3"}}},
+			plan.Fault{Kind: plan.Partition, Nodes: []string{"edge-1"}, Peers: []string{"core-3"}}},
 		{`action: loss
 mode: all
 selector: {}
 duration: 1h
 loss: {loss: "100"}`,
-			worse(everybody, everybody, sim.Quality{Loss: sim.Chance{P: 1}})},
+			worse(everybody, everybody, plan.Quality{Loss: plan.Chance{P: 1}})},
 		{`action: delay
 mode: all
 selector:
   expressionSelectors: [{key: causeway.node, operator: In, values: [edge-1, edge-4]}]
 delay: {latency: 2s}`,
-			worse([]string{"edge-1", "edge-4"}, everybody, sim.Quality{Delay: 2 * time.Second})},
+			worse([]string{"edge-1", "edge-4"}, everybody, plan.Quality{Delay: 2 * time.Second})},
 		{`action: bandwidth
 mode: all
 selector: {labelSelectors: {causeway.site: edge-3}}
 bandwidth: {rate: 10kbps, limit: 20000, buffer: 10000, peakrate: 1000000, minburst: 1600}`,
-			worse([]string{"edge-3"}, nil, sim.Quality{Bandwidth: 10240, Buffer: 20000})},
+			worse([]string{"edge-3"}, nil, plan.Quality{Bandwidth: 10240, Buffer: 20000})},
 		{`action: corrupt
 mode: all
 selector:
@@ -136,20 +136,20 @@ selector:
     - {key: site, operator: DoesNotExist}
     - {key: causeway.node, operator: Exists}
 corrupt: {corrupt: "5", correlation: "10"}`,
-			worse(threeCores, everybody, sim.Quality{Corrupt: sim.Chance{P: 0.05, Correlation: 0.1}})},
+			worse(threeCores, everybody, plan.Quality{Corrupt: plan.Chance{P: 0.05, Correlation: 0.1}})},
 		// What does not concern the action has no effect, as in Chaos Mesh.
 		{`action: duplicate
 mode: all
 selector: {pods: {default: [edge-1]}}
 duplicate: {duplicate: "40"}
 bandwidth: {rate: 1mbps, limit: 1, buffer: 1}`,
-			worse([]string{"edge-1"}, nil, sim.Quality{Duplicate: sim.Chance{P: 0.4}})},
+			worse([]string{"edge-1"}, nil, plan.Quality{Duplicate: plan.Chance{P: 0.4}})},
 		{`action: netem
 mode: all
 selector: {pods: {default: [edge-1]}}
 rate: {rate: 1mbps}
 direction: "to"`,
-			worse([]string{"edge-1"}, nil, sim.Quality{Bandwidth: 1 << 20})},
+			worse([]string{"edge-1"}, nil, plan.Quality{Bandwidth: 1 << 20})},
 	} {
 		p := load(t, spec(c.spec))
 		c.want.Line = 4
@@ -259,7 +259,7 @@ func TestChaosKeepsTheMeanIfAsked(t *testing.T) {
 		if keep {
 			text = "correlation: keep_mean\n" + text
 		}
-		want := sim.Chance{P: 0.01, Correlation: 0.25, MeanPreserving: keep}
+		want := plan.Chance{P: 0.01, Correlation: 0.25, MeanPreserving: keep}
 		if got := load(t, text).Faults[0].Quality.Loss; got != want {
 			t.Errorf("loss = %+v, want %+v", got, want)
 		}

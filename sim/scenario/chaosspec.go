@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 var chaosActions = []string{"netem", "delay", "loss", "duplicate", "corrupt", "partition", "bandwidth"}
@@ -44,12 +44,12 @@ func (b *builder) chaosSpec(v *value, s *chaosSpec) {
 	b.choice(o.at("direction"), directions, &direction)
 	for d, word := range directions {
 		if word == direction {
-			s.direction = sim.Direction(d)
+			s.direction = plan.Direction(d)
 		}
 	}
-	s.kind = sim.Degrade
+	s.kind = plan.Degrade
 	if action == "partition" {
-		s.kind = sim.Partition
+		s.kind = plan.Partition
 	}
 	b.chaosQuality(o, action, &s.quality)
 	s.selector = b.choiceOf(o, "selector")
@@ -72,7 +72,7 @@ func (b *builder) chaosTarget(o object, action string, s *chaosSpec) {
 		}
 		s.external = append(s.external, name)
 	}
-	if s.direction == sim.To || action == "partition" {
+	if s.direction == plan.To || action == "partition" {
 		return
 	}
 	if ext != nil {
@@ -104,8 +104,8 @@ func (b *builder) lastingChaos(v *value, pattern *regexp.Regexp, into *time.Dura
 
 // chaosQuality reads how bad links get. As in Chaos Mesh, sections that do not
 // concern the action have no effect; those of netem add up.
-func (b *builder) chaosQuality(o object, action string, into *sim.Quality) {
-	var netem, tbf sim.Quality
+func (b *builder) chaosQuality(o object, action string, into *plan.Quality) {
+	var netem, tbf plan.Quality
 	b.chaosDelay(o.at("delay"), &netem)
 	b.chaosChance(o.at("loss"), "loss", &netem.Loss)
 	b.chaosChance(o.at("duplicate"), "duplicate", &netem.Duplicate)
@@ -134,7 +134,7 @@ func (b *builder) chaosQuality(o object, action string, into *sim.Quality) {
 	section := o.at(action)
 	switch {
 	case action == "" || action == "partition":
-	case action == "netem" && netem == (sim.Quality{}):
+	case action == "netem" && netem == (plan.Quality{}):
 		b.fail(o.value, "action netem without delay, loss, duplicate, corrupt or rate", "one of them")
 	case action != "netem" && section == nil:
 		b.fail(o.value, "action "+action+" without "+action+":", "it")
@@ -147,7 +147,7 @@ func (b *builder) needed(o object, key string) {
 	}
 }
 
-func (b *builder) chaosDelay(v *value, q *sim.Quality) {
+func (b *builder) chaosDelay(v *value, q *plan.Quality) {
 	if v == nil {
 		return
 	}
@@ -169,13 +169,13 @@ func (b *builder) chaosDelay(v *value, q *sim.Quality) {
 }
 
 // chaosChance reads a section like loss: {loss: "25", correlation: "50"}.
-func (b *builder) chaosChance(v *value, key string, c *sim.Chance) {
+func (b *builder) chaosChance(v *value, key string, c *plan.Chance) {
 	if v != nil {
 		b.chaosChanceOf(b.object(v, key, "correlation"), key, c)
 	}
 }
 
-func (b *builder) chaosChanceOf(o object, key string, c *sim.Chance) {
+func (b *builder) chaosChanceOf(o object, key string, c *plan.Chance) {
 	b.needed(o, key)
 	b.chaosPercent(o.at(key), &c.P)
 	b.chaosPercent(o.at("correlation"), &c.Correlation)

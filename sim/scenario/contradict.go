@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/region"
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // contradictions looks for faults that cannot both be meant: two that take the
@@ -15,7 +15,7 @@ import (
 func (b *builder) contradictions() {
 	byNode := map[string][]placed{}
 	for _, f := range b.faultsAt {
-		if p := rules[f.Kind].peers; p == "" || f.Kind == sim.MoveLink || f.Kind == sim.Revoke {
+		if p := rules[f.Kind].peers; p == "" || f.Kind == plan.MoveLink || f.Kind == plan.Revoke {
 			for _, name := range f.Nodes {
 				b.againstEarlier(name, f, byNode[name])
 				byNode[name] = append(byNode[name], f)
@@ -32,12 +32,12 @@ func (b *builder) againstEarlier(name string, f placed, before []placed) {
 	for _, e := range before {
 		now, then := rules[f.Kind], rules[e.Kind]
 		switch {
-		case e.Kind == sim.Leave:
+		case e.Kind == plan.Leave:
 			b.clash(f, e, now.word+" of "+name+" at "+show(f.At), "nothing after it has left")
-		case e.Kind == sim.Upgrade && f.Kind == sim.Upgrade:
+		case e.Kind == plan.Upgrade && f.Kind == plan.Upgrade:
 			b.clash(f, e, "a second upgrade of "+name, "one")
 		case f.At >= b.ends(e):
-		case (now.down || f.Kind == sim.Leave) && then.down:
+		case (now.down || f.Kind == plan.Leave) && then.down:
 			b.clash(f, e, now.word+" of "+name+" at "+show(f.At), "a time when it runs")
 		case now.alone && f.Kind == e.Kind:
 			b.clash(f, e, "a second "+now.word+" of "+name+" at "+show(f.At), "a time after the first")
@@ -61,11 +61,11 @@ func (b *builder) clash(f, earlier placed, got, want string) {
 // rhythms looks for two flaps of one link at a time.
 func (b *builder) rhythms() {
 	for i, f := range b.faultsAt {
-		if f.Kind != sim.Flap {
+		if f.Kind != plan.Flap {
 			continue
 		}
 		for _, e := range b.faultsAt[:i] {
-			if e.Kind == sim.Flap && f.At < b.ends(e) && b.share(f, e) {
+			if e.Kind == plan.Flap && f.At < b.ends(e) && b.share(f, e) {
 				b.clash(f, e, "a second flap of one link", "one rhythm at a time")
 				break
 			}
@@ -88,7 +88,7 @@ func (b *builder) share(f, e placed) bool {
 // majority checks that enough core nodes are there when all shall agree.
 func (b *builder) majority() {
 	for _, name := range b.plan.Regions() {
-		if !slices.ContainsFunc(b.plan.Place, func(p sim.Placement) bool { return p.Remove == name }) {
+		if !slices.ContainsFunc(b.plan.Place, func(p plan.Placement) bool { return p.Remove == name }) {
 			b.majorityIn(name)
 		}
 	}
@@ -102,7 +102,7 @@ func (b *builder) majorityIn(in string) {
 		}
 	}
 	for _, f := range b.faultsAt {
-		if !f.Permanent && f.Kind != sim.Leave {
+		if !f.Permanent && f.Kind != plan.Leave {
 			continue
 		}
 		for _, name := range f.Nodes {
@@ -122,7 +122,7 @@ func (b *builder) majorityIn(in string) {
 func (b *builder) callsOfGone(byNode map[string][]placed) {
 	for _, c := range b.plan.Calls {
 		for _, f := range byNode[c.Node] {
-			if f.Kind == sim.Leave && c.At > f.At {
+			if f.Kind == plan.Leave && c.At > f.At {
 				b.fail(f.at, "leave of "+c.Node+" at "+show(f.At), "no call to it afterwards; there is one at "+show(c.At))
 				break
 			}

@@ -3,7 +3,7 @@
 //
 // A scenario file has one document of our own, which names nodes, links,
 // workload, calls, faults and expectations, and any number of Chaos Mesh
-// NetworkChaos documents beside it. [Load] turns them into a [sim.Plan]. The plan
+// NetworkChaos documents beside it. [Load] turns them into a [plan.Plan]. The plan
 // is a function of the text and the seed: the seed chooses where a NetworkChaos
 // document leaves a choice (mode one, fixed, …). sim/scenario/README.md lists every
 // key.

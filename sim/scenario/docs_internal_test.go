@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // TestDocumented loads every example of sim/scenario/README.md, and looks there for
@@ -50,11 +52,11 @@ func TestDocumented(t *testing.T) {
 	}
 	text = append(text, listed...)
 	var keys []string
-	for _, r := range rules[sim.Partition:] {
+	for _, r := range rules[plan.Partition:] {
 		keys = append(keys, r.word)
 	}
 	keys = slices.Concat(keys, topKeys, nodeKeys, qualityKeys, callKeys, callWords, bodyKeys, classes, moves, expectKeys, countKeys,
-		sim.Countable(), sim.Codes(), sim.Facts())
+		plan.Countable(), sim.Codes(), trace.Facts())
 	for _, key := range keys {
 		if !strings.Contains(string(text), "`"+key+"`") && !strings.Contains(string(text), key+":") {
 			t.Errorf("neither sim/scenario/README.md nor %s names %s", facts, key)
@@ -164,8 +166,8 @@ func codesAndFacts(t *testing.T) string {
 		fmt.Fprintf(&b, "| %s | %s |\n", quoted(names), f.noticed)
 	}
 	slices.Sort(told)
-	if !slices.Equal(told, sim.Facts()) {
-		t.Errorf("the table has the facts %q, want %q", told, sim.Facts())
+	if !slices.Equal(told, trace.Facts()) {
+		t.Errorf("the table has the facts %q, want %q", told, trace.Facts())
 	}
 	return b.String()
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/internal/trace"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 var (
@@ -23,8 +25,8 @@ func (b *builder) expectations(v *value, hasSettle bool) {
 	o := b.object(v, expectKeys...)
 	b.boolean(o.at("converge"), &e.Converge)
 	b.duration(o.at("within"), &e.Within)
-	b.known(o.at("facts"), "a fact", sim.Facts(), &e.Facts)
-	b.known(o.at("without"), "a fact", sim.Facts(), &e.Without)
+	b.known(o.at("facts"), "a fact", trace.Facts(), &e.Facts)
+	b.known(o.at("without"), "a fact", trace.Facts(), &e.Without)
 	b.known(o.at("refused"), "a code", sim.Codes(), &e.Refused)
 	b.count(o.at("acked"), 0, &e.Acked)
 	b.count(o.at("at_core"), 0, &e.AtCore)
@@ -65,7 +67,7 @@ func (b *builder) known(v *value, what string, names []string, into *[]string) {
 
 // counted reads how often something may and must happen.
 func (b *builder) counted(v *value) {
-	c := sim.Count{Most: sim.NoLimit}
+	c := plan.Count{Most: plan.NoLimit}
 	o := b.object(v, countKeys...)
 	b.text(o.at("of"), &c.Of)
 	b.during(o.at("during"), &c)
@@ -77,10 +79,10 @@ func (b *builder) counted(v *value) {
 	if b.drawn || v.form != mapping {
 		return
 	}
-	calls, facts := slices.Concat(sim.Countable(), sim.Codes()), sim.Facts()
+	calls, facts := slices.Concat(plan.Countable(), sim.Codes()), trace.Facts()
 	switch {
 	case o.at("of") == nil:
-		b.fail(v, "nothing that is counted", "of: "+oneOf(sim.Countable())+", a code or a fact")
+		b.fail(v, "nothing that is counted", "of: "+oneOf(plan.Countable())+", a code or a fact")
 	case slices.Contains(facts, c.Of):
 		if o.has("during") || o.has("nodes") || o.has("over") {
 			b.fail(v, "a fact with during, nodes or over", "of and how often: facts are counted for the whole run")
@@ -89,15 +91,15 @@ func (b *builder) counted(v *value) {
 		b.fail(o.at("of"), strconv.Quote(c.Of), "an outcome, a code or a fact"+config.Nearest(c.Of, slices.Concat(calls, facts)))
 	}
 	switch {
-	case c.Least == 0 && c.Most == sim.NoLimit:
+	case c.Least == 0 && c.Most == plan.NoLimit:
 		b.fail(v, "a count that is always right", "at_least from 1, or at_most")
-	case c.Most != sim.NoLimit && c.Most < c.Least:
+	case c.Most != plan.NoLimit && c.Most < c.Least:
 		b.fail(o.at("at_most"), strconv.Itoa(c.Most), "at_least, which is "+strconv.Itoa(c.Least)+", or more")
 	}
 }
 
 // during reads a stretch of time: 1m-3m. What has no end lasts to that of the run.
-func (b *builder) during(v *value, c *sim.Count) {
+func (b *builder) during(v *value, c *plan.Count) {
 	text := ""
 	if !b.text(v, &text) {
 		return

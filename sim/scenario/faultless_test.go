@@ -7,12 +7,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/sim/scenario"
 )
 
 // calm gives a plan without what goes wrong in it: faults, links that are worse
 // than others, clocks that are off, time servers that lie; and without retention.
-func calm(p *sim.Plan) *sim.Plan {
+func calm(p *plan.Plan) *plan.Plan {
 	q := *p
 	q.Faults, q.Links, q.Nodes, q.Retention = nil, nil, slices.Clone(p.Nodes), 0
 	for i := range q.Nodes {
@@ -20,13 +21,13 @@ func calm(p *sim.Plan) *sim.Plan {
 	}
 	q.Time.Servers = slices.Clone(p.Time.Servers)
 	for i := range q.Time.Servers {
-		q.Time.Servers[i].Conduct = sim.Honest
+		q.Time.Servers[i].Conduct = plan.Honest
 	}
 	return &q
 }
 
 // missed gives what a run of the plan does not show of what the plan expects.
-func missed(t *testing.T, p *sim.Plan) []check.Violation {
+func missed(t *testing.T, p *plan.Plan) []check.Violation {
 	t.Helper()
 	r, err := sim.Run(p, 1, sim.Options{})
 	if err != nil {

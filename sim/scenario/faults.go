@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // rule says what a kind of fault is made of.
@@ -24,37 +24,37 @@ type rule struct {
 
 // rules are by kind of fault.
 var rules = []rule{
-	sim.Partition: {word: "partition", keys: []string{"direction"}, peers: "from"},
-	sim.Degrade:   {word: "degrade", keys: append([]string{"direction"}, qualityKeys...), peers: "to"},
-	sim.Clog:      {word: "clog", keys: []string{"direction"}, peers: "from"},
-	sim.Flap: {
+	plan.Partition: {word: "partition", keys: []string{"direction"}, peers: "from"},
+	plan.Degrade:   {word: "degrade", keys: append([]string{"direction"}, qualityKeys...), peers: "to"},
+	plan.Clog:      {word: "clog", keys: []string{"direction"}, peers: "from"},
+	plan.Flap: {
 		word: "flap", keys: []string{"direction", "up", "down"}, need: []string{"up", "down"}, peers: "from",
 	},
-	sim.Crash:       {word: "crash", down: true},
-	sim.Stop:        {word: "stop", down: true},
-	sim.Pause:       {word: "pause", keys: []string{"suspend"}, down: true},
-	sim.Wipe:        {word: "wipe", down: true},
-	sim.WipeStreams: {word: "wipe_streams", only: coreNodes, down: true},
-	sim.Restore:     {word: "restore", keys: []string{"ago", "silent", "memory", "no_rtc"}, down: true},
-	sim.Clone:       {word: "clone", keys: []string{"ago", "silent", "memory", "no_rtc"}, only: edgeNodes, alone: true},
-	sim.BitFlip:     {word: "bit_flip", keys: []string{"class"}, instant: true},
-	sim.LoseSynced:  {word: "lose_synced", keys: []string{"ago"}, down: true},
-	sim.DiskFull:    {word: "disk_full", alone: true},
-	sim.DiskReserve: {word: "disk_reserve", alone: true},
-	sim.SlowDisk:    {word: "slow_disk", keys: []string{"by"}, need: []string{"by"}, alone: true},
-	sim.FsyncError:  {word: "fsync_error", down: true},
-	sim.ClockStep:   {word: "clock_step", keys: []string{"by"}, need: []string{"by"}, instant: true},
-	sim.ClockDrift:  {word: "clock_drift", keys: []string{"ppm"}, need: []string{"ppm"}, instant: true},
-	sim.StreamLoss: {
+	plan.Crash:       {word: "crash", down: true},
+	plan.Stop:        {word: "stop", down: true},
+	plan.Pause:       {word: "pause", keys: []string{"suspend"}, down: true},
+	plan.Wipe:        {word: "wipe", down: true},
+	plan.WipeStreams: {word: "wipe_streams", only: coreNodes, down: true},
+	plan.Restore:     {word: "restore", keys: []string{"ago", "silent", "memory", "no_rtc"}, down: true},
+	plan.Clone:       {word: "clone", keys: []string{"ago", "silent", "memory", "no_rtc"}, only: edgeNodes, alone: true},
+	plan.BitFlip:     {word: "bit_flip", keys: []string{"class"}, instant: true},
+	plan.LoseSynced:  {word: "lose_synced", keys: []string{"ago"}, down: true},
+	plan.DiskFull:    {word: "disk_full", alone: true},
+	plan.DiskReserve: {word: "disk_reserve", alone: true},
+	plan.SlowDisk:    {word: "slow_disk", keys: []string{"by"}, need: []string{"by"}, alone: true},
+	plan.FsyncError:  {word: "fsync_error", down: true},
+	plan.ClockStep:   {word: "clock_step", keys: []string{"by"}, need: []string{"by"}, instant: true},
+	plan.ClockDrift:  {word: "clock_drift", keys: []string{"ppm"}, need: []string{"ppm"}, instant: true},
+	plan.StreamLoss: {
 		word: "stream_loss", keys: []string{"count", "cut"}, need: []string{"count"}, instant: true, only: coreNodes,
 	},
-	sim.StreamAway: {word: "stream_away", instant: true, nobody: true},
-	sim.Leave:      {word: "leave", instant: true},
-	sim.MoveLink:   {word: "move_link", need: []string{"to"}, peers: "to", instant: true, only: edgeNodes},
-	sim.Upgrade:    {word: "upgrade", instant: true},
-	sim.Revoke:     {word: "revoke", peers: "from", only: edgeNodes, alone: true},
-	sim.Trespass:   {word: "trespass", instant: true, only: edgeNodes},
-	sim.Retire:     {word: "retire", instant: true, only: edgeNodes},
+	plan.StreamAway: {word: "stream_away", instant: true, nobody: true},
+	plan.Leave:      {word: "leave", instant: true},
+	plan.MoveLink:   {word: "move_link", need: []string{"to"}, peers: "to", instant: true, only: edgeNodes},
+	plan.Upgrade:    {word: "upgrade", instant: true},
+	plan.Revoke:     {word: "revoke", peers: "from", only: edgeNodes, alone: true},
+	plan.Trespass:   {word: "trespass", instant: true, only: edgeNodes},
+	plan.Retire:     {word: "retire", instant: true, only: edgeNodes},
 }
 
 // bodyKeys are all keys of all faults: what a drawn plan may use anywhere.
@@ -72,7 +72,7 @@ const chaosWord = "chaos"
 
 func faultWords() []string {
 	var list []string
-	for _, r := range rules[sim.Partition:] {
+	for _, r := range rules[plan.Partition:] {
 		list = append(list, r.word)
 	}
 	return append(list, "split", chaosWord)
@@ -80,7 +80,7 @@ func faultWords() []string {
 
 // placed is a fault of the plan with its place in a file.
 type placed struct {
-	sim.Fault
+	plan.Fault
 	at *value
 }
 
@@ -100,7 +100,7 @@ func (b *builder) faultItem(v *value) {
 	if !ok {
 		return
 	}
-	f := sim.Fault{Line: v.line}
+	f := plan.Fault{Line: v.line}
 	b.when(o, "at", &f.At)
 	b.lasting(o, &f)
 	b.boolean(o.at("permanent"), &f.Permanent)
@@ -117,7 +117,7 @@ func (b *builder) faultItem(v *value) {
 	case "split":
 		b.split(body, f)
 	default:
-		f.Kind = sim.FaultKind(slices.IndexFunc(rules, func(r rule) bool { return r.word == word }))
+		f.Kind = plan.FaultKind(slices.IndexFunc(rules, func(r rule) bool { return r.word == word }))
 		b.body(body, &f)
 		if r := rules[f.Kind]; r.instant && !b.drawn && (o.has("for") || o.has("permanent")) {
 			b.fail(o.near("for"), word+" with for or permanent", "neither: it does not end")
@@ -127,7 +127,7 @@ func (b *builder) faultItem(v *value) {
 }
 
 // lasting reads how long a fault goes on: not beyond the length.
-func (b *builder) lasting(o object, f *sim.Fault) {
+func (b *builder) lasting(o object, f *plan.Fault) {
 	v := o.at("for")
 	if !b.duration(v, &f.For) || b.drawn {
 		return
@@ -142,7 +142,7 @@ func (b *builder) lasting(o object, f *sim.Fault) {
 }
 
 // body reads what stands behind the word: nodes, or nodes and more.
-func (b *builder) body(v *value, f *sim.Fault) {
+func (b *builder) body(v *value, f *plan.Fault) {
 	r := rules[f.Kind]
 	o, ok := b.bodyObject(v, r)
 	if !ok {
@@ -197,7 +197,7 @@ func (b *builder) bodyObject(v *value, r rule) (object, bool) {
 }
 
 // particulars reads all that is neither nodes nor time.
-func (b *builder) particulars(o object, f *sim.Fault) {
+func (b *builder) particulars(o object, f *plan.Fault) {
 	b.quality(o, &f.Quality)
 	b.duration(o.at("up"), &f.Up)
 	b.duration(o.at("down"), &f.Down)
@@ -218,7 +218,7 @@ func (b *builder) particulars(o object, f *sim.Fault) {
 }
 
 // fits checks that a fault of its kind can be meant.
-func (b *builder) fits(v *value, o object, r rule, f *sim.Fault) {
+func (b *builder) fits(v *value, o object, r rule, f *plan.Fault) {
 	if b.drawn {
 		return
 	}
@@ -238,31 +238,31 @@ func (b *builder) fits(v *value, o object, r rule, f *sim.Fault) {
 		}
 	}
 	switch f.Kind {
-	case sim.Degrade:
-		if f.Quality == (sim.Quality{}) && !b.unknownKey(o) {
+	case plan.Degrade:
+		if f.Quality == (plan.Quality{}) && !b.unknownKey(o) {
 			b.fail(v, "degrade without anything worse", "delay, loss, bandwidth, …")
 		}
-	case sim.Flap:
+	case plan.Flap:
 		if o.has("up") && o.has("down") && (f.Up <= 0 || f.Down <= 0) {
 			b.fail(v, "up "+show(f.Up)+", down "+show(f.Down), "both longer than 0s")
 		}
-	case sim.SlowDisk:
+	case plan.SlowDisk:
 		if o.has("by") && f.Delay <= 0 {
 			b.fail(o.near("by"), show(f.Delay), "how long an fsync takes, like 5s")
 		}
-	case sim.Restore, sim.Clone, sim.LoseSynced:
+	case plan.Restore, plan.Clone, plan.LoseSynced:
 		if ago := cmp.Or(f.Ago, defaultAgo); ago > f.At {
 			b.fail(o.near("ago"), show(ago)+" before "+show(f.At), "a time since the beginning of the run")
 		}
-	case sim.StreamLoss:
+	case plan.StreamLoss:
 		if o.has("count") && f.Count == 0 {
 			b.fail(o.near("count"), "0", "a whole number from 1")
 		}
-	case sim.MoveLink:
+	case plan.MoveLink:
 		if to, _ := b.node(first(f.Peers)); o.has("to") && (len(f.Peers) != 1 || !to.Core) {
 			b.fail(o.near("to"), "move_link to "+strconv.Quote(first(f.Peers)), "one core node")
 		}
-	case sim.Revoke:
+	case plan.Revoke:
 		if at, _ := b.node(first(f.Peers)); o.has("from") && (len(f.Peers) != 1 || !at.Core) {
 			b.fail(o.near("from"), "revoke from "+strconv.Quote(first(f.Peers)), "one core node")
 		}
@@ -277,7 +277,7 @@ func first(list []string) string {
 }
 
 // split cuts groups of nodes off from each other.
-func (b *builder) split(v *value, f sim.Fault) {
+func (b *builder) split(v *value, f plan.Fault) {
 	if v.form != list || len(v.items) < 2 {
 		b.expect(v, "two or more lists of nodes")
 		return
@@ -293,7 +293,7 @@ func (b *builder) split(v *value, f sim.Fault) {
 			home[name] = i
 		}
 	}
-	f.Kind = sim.Partition
+	f.Kind = plan.Partition
 	for i, group := range groups[:len(groups)-1] {
 		f.Nodes, f.Peers = group, slices.Concat(groups[i+1:]...)
 		if len(f.Nodes) > 0 && len(f.Peers) > 0 {

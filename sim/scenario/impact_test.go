@@ -8,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/generate"
 	"github.com/causeway-sync/causeway/sim/scenario"
 )
 
@@ -162,7 +163,7 @@ func TestMeasuringChangesNoEvent(t *testing.T) {
 	t.Parallel()
 	for seed := uint64(1); seed <= 3; seed++ {
 		run := func(opt sim.Options) *sim.Result {
-			r, err := sim.Run(sim.Draw(seed, sim.Shape{Cores: 3, Edges: 3}), seed, opt)
+			r, err := sim.Run(generate.Draw(seed, generate.Shape{Cores: 3, Edges: 3}), seed, opt)
 			if err != nil {
 				t.Fatal(err)
 			}

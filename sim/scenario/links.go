@@ -1,7 +1,7 @@
 package scenario
 
 import (
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // links reads what links are like when nothing is wrong with them.
@@ -15,7 +15,7 @@ func (b *builder) links(v *value) {
 	}
 	for _, item := range b.list(o.at("between")) {
 		lo := b.object(item, append([]string{"nodes", "to", "direction"}, qualityKeys...)...)
-		l := sim.LinkPlan{Quality: b.plan.Net}
+		l := plan.LinkPlan{Quality: b.plan.Net}
 		b.sides(lo, "to", &l.Nodes, &l.Peers, &l.Direction)
 		b.quality(lo, &l.Quality)
 		b.jitterFits(lo, &l.Quality)
@@ -24,14 +24,14 @@ func (b *builder) links(v *value) {
 }
 
 // jitterFits checks that nothing can arrive before it is sent.
-func (b *builder) jitterFits(o object, q *sim.Quality) {
+func (b *builder) jitterFits(o object, q *plan.Quality) {
 	if q.Jitter > q.Delay && !b.drawn {
 		b.fail(o.near("jitter"), "a jitter of "+show(q.Jitter), "at most the delay of "+show(q.Delay))
 	}
 }
 
 // sides reads between whom something is.
-func (b *builder) sides(o object, peers string, nodes, others *[]string, d *sim.Direction) {
+func (b *builder) sides(o object, peers string, nodes, others *[]string, d *plan.Direction) {
 	if o.at("nodes") == nil && o.value.form == mapping && !b.drawn {
 		b.fail(o.value, "no nodes", "nodes: and whom it befalls")
 	}
@@ -49,16 +49,16 @@ func (b *builder) sides(o object, peers string, nodes, others *[]string, d *sim.
 	}
 }
 
-var directions = []string{sim.Both: "both", sim.To: "to", sim.From: "from"}
+var directions = []string{plan.Both: "both", plan.To: "to", plan.From: "from"}
 
-func (b *builder) direction(v *value, into *sim.Direction) {
+func (b *builder) direction(v *value, into *plan.Direction) {
 	word := ""
 	if !b.choice(v, directions, &word) {
 		return
 	}
 	for d, name := range directions {
 		if name == word {
-			*into = sim.Direction(d)
+			*into = plan.Direction(d)
 		}
 	}
 }
@@ -69,7 +69,7 @@ var qualityKeys = []string{
 }
 
 // quality lays what a mapping says over q. A delay by itself has no jitter.
-func (b *builder) quality(o object, q *sim.Quality) {
+func (b *builder) quality(o object, q *plan.Quality) {
 	if b.duration(o.at("delay"), &q.Delay) {
 		q.Jitter = 0
 	}
@@ -87,11 +87,11 @@ func (b *builder) quality(o object, q *sim.Quality) {
 }
 
 // chance reads "30%", or that with a correlation.
-func (b *builder) chance(v *value, c *sim.Chance) {
+func (b *builder) chance(v *value, c *plan.Chance) {
 	if v == nil {
 		return
 	}
-	*c = sim.Chance{MeanPreserving: b.keepMean}
+	*c = plan.Chance{MeanPreserving: b.keepMean}
 	if v.form != mapping {
 		b.percent(v, &c.P)
 		return
@@ -105,12 +105,12 @@ func (b *builder) chance(v *value, c *sim.Chance) {
 }
 
 // burst reads loss in bad times, all of which is lost unless it says otherwise.
-func (b *builder) burst(v *value, into *sim.Burst) {
+func (b *builder) burst(v *value, into *plan.Burst) {
 	if v == nil {
 		return
 	}
 	o := b.object(v, "enter", "leave", "bad", "good")
-	*into = sim.Burst{Bad: 1}
+	*into = plan.Burst{Bad: 1}
 	b.percent(o.at("enter"), &into.Enter)
 	b.percent(o.at("leave"), &into.Leave)
 	b.percent(o.at("bad"), &into.Bad)

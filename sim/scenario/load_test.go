@@ -10,11 +10,11 @@ import (
 	"testing/fstest"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/sim/scenario"
 )
 
-func load(t *testing.T, text string) *sim.Plan {
+func load(t *testing.T, text string) *plan.Plan {
 	t.Helper()
 	p, err := scenario.Load("some.yaml", []byte(text), 1, nil)
 	if err != nil {
@@ -114,7 +114,7 @@ func TestLoadEverything(t *testing.T) {
 	if p.Name != "some" || p.Shows != "Two shops and a car, with everything that can be said." {
 		t.Errorf("name %q, shows %q", p.Name, p.Shows)
 	}
-	car := sim.NodePlan{
+	car := plan.NodePlan{
 		Name: "car-2", Spaces: []string{"*"}, Join: 10 * time.Minute, Labels: map[string]string{"env": "test"},
 		Attach: "core-2", Compress: true,
 	}
@@ -126,52 +126,52 @@ func TestLoadEverything(t *testing.T) {
 		map[string]string{"env": "test", "site": "north", "app": "till"}) {
 		t.Errorf("shop = %+v", shop)
 	}
-	loss := sim.Chance{P: 0.01, MeanPreserving: true}
-	if want := (sim.Quality{Delay: 30 * time.Millisecond, Jitter: 10 * time.Millisecond, Loss: loss}); p.Net != want {
+	loss := plan.Chance{P: 0.01, MeanPreserving: true}
+	if want := (plan.Quality{Delay: 30 * time.Millisecond, Jitter: 10 * time.Millisecond, Loss: loss}); p.Net != want {
 		t.Errorf("default link = %+v, want %+v", p.Net, want)
 	}
-	links := []sim.LinkPlan{
+	links := []plan.LinkPlan{
 		{
 			Nodes: []string{"core-1", "core-2", "core-3"}, Peers: []string{"core-1", "core-2", "core-3"},
-			Quality: sim.Quality{Delay: time.Millisecond, Loss: sim.Chance{MeanPreserving: true}},
+			Quality: plan.Quality{Delay: time.Millisecond, Loss: plan.Chance{MeanPreserving: true}},
 		},
-		{Nodes: []string{"car-1", "car-2"}, Direction: sim.To, Quality: sim.Quality{
+		{Nodes: []string{"car-1", "car-2"}, Direction: plan.To, Quality: plan.Quality{
 			Delay: 30 * time.Millisecond, Jitter: 10 * time.Millisecond, Loss: loss, Bandwidth: 8000, Buffer: 32 << 10,
-			Burst: sim.Burst{Enter: 0.01, Leave: 0.2, Bad: 1},
+			Burst: plan.Burst{Enter: 0.01, Leave: 0.2, Bad: 1},
 		}},
 	}
 	if !reflect.DeepEqual(p.Links, links) {
 		t.Errorf("links = %+v, want %+v", p.Links, links)
 	}
-	wl := &sim.Workload{
+	wl := &plan.Workload{
 		Clients: 7, Sessions: 2, Spaces: []string{"default", "store-1"}, Every: 5 * time.Second, Until: time.Hour,
 		Roam: 0.125, Same: 0.3, Keyed: 0.5, Core: 0.2, Batch: 4,
-		Mix: map[sim.CallKind]int{sim.CallAppend: 6, sim.CallRead: 2},
+		Mix: map[plan.CallKind]int{plan.CallAppend: 6, plan.CallRead: 2},
 		TTL: 30 * time.Minute, AtCores: true, Nodes: []string{"shop", "kiosk"},
 	}
 	if !reflect.DeepEqual(p.Workload, wl) {
 		t.Errorf("workload = %+v, want %+v", p.Workload, wl)
 	}
-	calls := []sim.Call{
+	calls := []plan.Call{
 		{
 			At: 5 * time.Second, Client: "shop", Node: "shop", Space: "default", Session: "s-1", Order: "chat",
 			TTL: 24 * time.Hour,
 		},
 		{
-			At: 6 * time.Second, Client: "shop", Node: "shop", Space: "default", Session: "s-1", Kind: sim.CallMove,
+			At: 6 * time.Second, Client: "shop", Node: "shop", Space: "default", Session: "s-1", Kind: plan.CallMove,
 			To: "ended", IfMatch: true,
 		},
-		{At: 7 * time.Second, Client: "core-1", Node: "core-1", Space: "default", Kind: sim.CallChanges},
+		{At: 7 * time.Second, Client: "core-1", Node: "core-1", Space: "default", Kind: plan.CallChanges},
 		{
-			At: 20 * time.Minute, Client: "ann", Node: "car-1", Space: "store-1", Session: "s-1", Kind: sim.CallAppend,
+			At: 20 * time.Minute, Client: "ann", Node: "car-1", Space: "store-1", Session: "s-1", Kind: plan.CallAppend,
 			Target: 1, Batch: 2, Core: true, Keyed: true,
-			Retries: []sim.Retry{{After: time.Minute, Node: "shop", Always: true}},
+			Retries: []plan.Retry{{After: time.Minute, Node: "shop", Always: true}},
 		},
 	}
 	if !reflect.DeepEqual(p.Calls, calls) {
 		t.Errorf("calls = %+v, want %+v", p.Calls, calls)
 	}
-	want := sim.Expect{
+	want := plan.Expect{
 		Converge: true, Within: 90 * time.Second, Facts: []string{"forked"}, Refused: []string{"disk_reserve"},
 		Acked: 10, AtCore: 5,
 	}
@@ -182,12 +182,12 @@ func TestLoadEverything(t *testing.T) {
 }
 
 // checkFaults looks at some faults of the file above.
-func checkFaults(t *testing.T, p *sim.Plan) {
+func checkFaults(t *testing.T, p *plan.Plan) {
 	t.Helper()
-	if !slices.IsSortedFunc(p.Faults, func(a, b sim.Fault) int { return int(a.At - b.At) }) {
+	if !slices.IsSortedFunc(p.Faults, func(a, b plan.Fault) int { return int(a.At - b.At) }) {
 		t.Error("faults are not in the order of time")
 	}
-	kinds := map[sim.FaultKind]int{}
+	kinds := map[plan.FaultKind]int{}
 	lines := strings.Split(everything, "\n")
 	for _, f := range p.Faults {
 		kinds[f.Kind]++
@@ -195,47 +195,47 @@ func checkFaults(t *testing.T, p *sim.Plan) {
 			t.Errorf("a %v is read from line %d: %s", f.Kind, f.Line, line)
 		}
 	}
-	for k := sim.Partition; k <= sim.Retire; k++ {
+	for k := plan.Partition; k <= plan.Retire; k++ {
 		if kinds[k] == 0 {
 			t.Errorf("no fault of kind %d", k)
 		}
 	}
-	find := func(kind sim.FaultKind, at time.Duration) sim.Fault {
-		i := slices.IndexFunc(p.Faults, func(f sim.Fault) bool { return f.Kind == kind && f.At == at })
+	find := func(kind plan.FaultKind, at time.Duration) plan.Fault {
+		i := slices.IndexFunc(p.Faults, func(f plan.Fault) bool { return f.Kind == kind && f.At == at })
 		if i < 0 {
 			t.Fatalf("no fault of kind %d at %v", kind, at)
 		}
 		return p.Faults[i]
 	}
 	line := 1 + strings.Count(everything[:strings.Index(everything, "partition:")], "\n")
-	part := find(sim.Partition, 30*time.Minute)
-	if !reflect.DeepEqual(part.Nodes, []string{"shop", "kiosk"}) || len(part.Peers) != 3 || part.Direction != sim.To ||
+	part := find(plan.Partition, 30*time.Minute)
+	if !reflect.DeepEqual(part.Nodes, []string{"shop", "kiosk"}) || len(part.Peers) != 3 || part.Direction != plan.To ||
 		part.Line != line {
 		t.Errorf("partition = %+v", part)
 	}
-	bad := find(sim.Degrade, 25*time.Minute)
-	want := sim.Quality{
-		Delay: 2 * time.Second, Loss: sim.Chance{P: 0.3, Correlation: 0.25},
-		Duplicate: sim.Chance{P: 0.05, MeanPreserving: true}, Reorder: sim.Chance{P: 0.1, MeanPreserving: true},
-		ReorderGap: 5, Corrupt: sim.Chance{P: 0.01, MeanPreserving: true},
+	bad := find(plan.Degrade, 25*time.Minute)
+	want := plan.Quality{
+		Delay: 2 * time.Second, Loss: plan.Chance{P: 0.3, Correlation: 0.25},
+		Duplicate: plan.Chance{P: 0.05, MeanPreserving: true}, Reorder: plan.Chance{P: 0.1, MeanPreserving: true},
+		ReorderGap: 5, Corrupt: plan.Chance{P: 0.01, MeanPreserving: true},
 		DelayCorr: 0.5,
 	}
 	if bad.Quality != want || len(bad.Nodes) != 7 || len(bad.Peers) != 7 {
 		t.Errorf("degrade = %+v, want quality %+v between all", bad, want)
 	}
-	first := find(sim.Partition, 2*time.Minute)
+	first := find(plan.Partition, 2*time.Minute)
 	others := []string{"core-2", "core-3", "kiosk"}
 	if !reflect.DeepEqual(first.Nodes, []string{"core-1", "shop"}) || !reflect.DeepEqual(first.Peers, others) {
 		t.Errorf("split = %+v, want the first group against all others", first)
 	}
-	restore := find(sim.Restore, 53*time.Minute)
+	restore := find(plan.Restore, 53*time.Minute)
 	if restore.Ago != 50*time.Minute || !restore.Silent {
 		t.Errorf("restore = %+v", restore)
 	}
-	if f := find(sim.ClockStep, 59*time.Minute); f.Delay != -time.Hour {
+	if f := find(plan.ClockStep, 59*time.Minute); f.Delay != -time.Hour {
 		t.Errorf("clock_step = %+v", f)
 	}
-	if f := find(sim.Crash, 64*time.Minute); !f.Permanent || f.For != 0 {
+	if f := find(plan.Crash, 64*time.Minute); !f.Permanent || f.For != 0 {
 		t.Errorf("permanent crash = %+v", f)
 	}
 }
@@ -243,23 +243,23 @@ func checkFaults(t *testing.T, p *sim.Plan) {
 func TestDefaults(t *testing.T) {
 	t.Parallel()
 	p := load(t, "length: 5m\n")
-	want := sim.Plan{
+	want := plan.Plan{
 		Name: "some", Length: 5 * time.Minute, Settle: 5 * time.Minute,
-		Net:    sim.Quality{Delay: 20 * time.Millisecond, Jitter: 5 * time.Millisecond},
-		Expect: sim.Expect{Converge: true},
+		Net:    plan.Quality{Delay: 20 * time.Millisecond, Jitter: 5 * time.Millisecond},
+		Expect: plan.Expect{Converge: true},
 	}
 	for _, name := range []string{"ntp-1", "ntp-2", "ntp-3"} {
 		want.Time.Servers = append(want.Time.Servers,
-			sim.TimeServer{Name: name, Delay: 10 * time.Millisecond, Jitter: 5 * time.Millisecond})
+			plan.TimeServer{Name: name, Delay: 10 * time.Millisecond, Jitter: 5 * time.Millisecond})
 	}
 	for _, name := range []string{"core-1", "core-2", "core-3", "edge-1", "edge-2", "edge-3", "edge-4", "edge-5"} {
-		want.Nodes = append(want.Nodes, sim.NodePlan{Name: name, Core: strings.HasPrefix(name, "core")})
+		want.Nodes = append(want.Nodes, plan.NodePlan{Name: name, Core: strings.HasPrefix(name, "core")})
 	}
 	if !reflect.DeepEqual(*p, want) {
 		t.Errorf("Load of a length = %+v, want %+v", *p, want)
 	}
 	p = load(t, "length: 5m\nworkload: {clients: 2}\n")
-	wl := &sim.Workload{Clients: 2, Sessions: 3, Every: 10 * time.Second, Batch: 1, Words: 50}
+	wl := &plan.Workload{Clients: 2, Sessions: 3, Every: 10 * time.Second, Batch: 1, Words: 50}
 	if !reflect.DeepEqual(p.Workload, wl) {
 		t.Errorf("workload = %+v, want %+v", p.Workload, wl)
 	}
@@ -287,7 +287,7 @@ func TestDurations(t *testing.T) {
 func TestNodeLists(t *testing.T) {
 	t.Parallel()
 	p := load(t, "length: 1m\nnodes:\n  - edge: b\n  - core: a\n    drift: 5ppm\n  - edge: c\n    spaces: [x, all]\n")
-	want := []sim.NodePlan{{Name: "b"}, {Name: "a", Core: true, Drift: 5}, {Name: "c", Spaces: []string{"x", "*"}}}
+	want := []plan.NodePlan{{Name: "b"}, {Name: "a", Core: true, Drift: 5}, {Name: "c", Spaces: []string{"x", "*"}}}
 	if !reflect.DeepEqual(p.Nodes, want) {
 		t.Errorf("nodes = %+v, want %+v", p.Nodes, want)
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/run/config"
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // maxNodes bounds what a typing error can ask for.
@@ -42,8 +42,8 @@ var (
 // nodes reads who takes part: by groups, or one by one in a list.
 func (b *builder) nodes(v *value) {
 	if v == nil {
-		b.add(&value{}, "core", 3, sim.NodePlan{Name: "core"})
-		b.add(&value{}, "edge", 5, sim.NodePlan{Name: "edge"})
+		b.add(&value{}, "core", 3, plan.NodePlan{Name: "core"})
+		b.add(&value{}, "edge", 5, plan.NodePlan{Name: "edge"})
 		return
 	}
 	if v.form == list {
@@ -69,13 +69,13 @@ func (b *builder) group(v *value, role string, common map[string]string) {
 	case v.form == scalar:
 		n := 0
 		b.count(v, 0, &n)
-		b.add(v, role, n, sim.NodePlan{Name: role, Labels: common})
+		b.add(v, role, n, plan.NodePlan{Name: role, Labels: common})
 	case v.form == mapping:
 		b.described(v, role, role, common)
 	case v.form == list:
 		for _, item := range v.items {
 			if item.form == scalar {
-				b.add(item, role, -1, sim.NodePlan{Name: item.text, Labels: common})
+				b.add(item, role, -1, plan.NodePlan{Name: item.text, Labels: common})
 			} else {
 				b.described(item, role, "", common)
 			}
@@ -103,12 +103,12 @@ func (b *builder) described(v *value, role, name string, common map[string]strin
 		return
 	}
 	from := len(b.plan.Nodes)
-	b.add(v, role, count, b.details(o, sim.NodePlan{Name: name, Labels: common}))
+	b.add(v, role, count, b.details(o, plan.NodePlan{Name: name, Labels: common}))
 	b.shared(o.at("shared"), b.plan.Nodes[from:])
 }
 
 // shared gives each so many nodes a space that they share: district-1, ….
-func (b *builder) shared(v *value, nodes []sim.NodePlan) {
+func (b *builder) shared(v *value, nodes []plan.NodePlan) {
 	if v == nil {
 		return
 	}
@@ -132,7 +132,7 @@ func (b *builder) listed(v *value) {
 	if o.has("core") {
 		role = "core"
 	}
-	n := sim.NodePlan{}
+	n := plan.NodePlan{}
 	if o.has("core") == o.has("edge") || !b.text(o.at(role), &n.Name) {
 		if v.form == mapping {
 			b.fail(v, "no node", "core: NAME or edge: NAME")
@@ -142,7 +142,7 @@ func (b *builder) listed(v *value) {
 	b.add(v, role, -1, b.details(o, n))
 }
 
-func (b *builder) details(o object, n sim.NodePlan) sim.NodePlan {
+func (b *builder) details(o object, n plan.NodePlan) plan.NodePlan {
 	b.texts(o.at("spaces"), &n.Spaces)
 	for i, s := range n.Spaces {
 		if s == allNodes {
@@ -202,7 +202,7 @@ func (b *builder) labels(v *value) map[string]string {
 
 // add puts a node into the plan; with a count from 0, so many of them with
 // numbers behind their names.
-func (b *builder) add(v *value, role string, count int, n sim.NodePlan) {
+func (b *builder) add(v *value, role string, count int, n plan.NodePlan) {
 	n.Core = role == "core"
 	if n.Core && !b.drawn && (len(n.Spaces) > 0 || n.Attach != "" || n.Site != "") {
 		b.fail(v, "a core node with spaces, attach or site", "none: a core node carries all spaces")
@@ -224,7 +224,7 @@ func (b *builder) add(v *value, role string, count int, n sim.NodePlan) {
 	}
 }
 
-func (b *builder) addOne(v *value, n sim.NodePlan) {
+func (b *builder) addOne(v *value, n plan.NodePlan) {
 	if config.CheckNode("", n.Name) != nil || n.Name == allNodes || n.Name == coreNodes || n.Name == edgeNodes {
 		b.fail(v, strconv.Quote(n.Name), "a name of "+nameRule+", not "+oneOf([]string{allNodes, coreNodes, edgeNodes}))
 		return
@@ -253,10 +253,10 @@ func (b *builder) checkNodes() {
 	}
 }
 
-func (b *builder) node(name string) (sim.NodePlan, bool) {
+func (b *builder) node(name string) (plan.NodePlan, bool) {
 	i, ok := b.index[name]
 	if !ok {
-		return sim.NodePlan{}, false
+		return plan.NodePlan{}, false
 	}
 	return b.plan.Nodes[i], true
 }
@@ -358,7 +358,7 @@ func glob(s string) func(string) bool {
 }
 
 // labelsOf gives the labels of a node with those that it has by itself.
-func labelsOf(n sim.NodePlan) map[string]string {
+func labelsOf(n plan.NodePlan) map[string]string {
 	out := map[string]string{labelNode: n.Name, labelRole: "edge", labelSite: n.Name, labelNamespace: "default"}
 	if n.Core {
 		out[labelRole] = "core"

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/region"
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // checkRegions checks the number of core nodes in each region, and that each edge is of one of the regions.
@@ -38,7 +38,7 @@ func (b *builder) checkRegions(v *value) {
 func (b *builder) placements(v *value) {
 	names := b.plan.Regions()
 	for _, item := range b.list(v) {
-		var p sim.Placement
+		var p plan.Placement
 		o := b.object(item, "at", "spaces", "in", "pin", "remove", "by")
 		b.when(o, "at", &p.At)
 		b.text(o.at("spaces"), &p.Pattern)
@@ -56,9 +56,9 @@ func (b *builder) placements(v *value) {
 		}
 		b.plan.Place = append(b.plan.Place, p)
 	}
-	slices.SortStableFunc(b.plan.Place, func(p, q sim.Placement) int { return cmp.Compare(p.At, q.At) })
+	slices.SortStableFunc(b.plan.Place, func(p, q plan.Placement) int { return cmp.Compare(p.At, q.At) })
 }
 
-func placementText(p *sim.Placement) flow {
+func placementText(p *plan.Placement) flow {
 	return flow{}.span("at", p.At).text("spaces", p.Pattern).names("in", p.Regions).flag("pin", p.Pin).text("remove", p.Remove).text("by", p.By)
 }

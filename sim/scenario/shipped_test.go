@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/sim/scenario"
 )
 
@@ -104,7 +105,7 @@ func TestFoundPlansHoldWithMemory(t *testing.T) {
 type foundPlan struct {
 	file string
 	seed uint64
-	plan *sim.Plan
+	plan *plan.Plan
 }
 
 func foundPlans(t *testing.T) []foundPlan {
@@ -139,7 +140,7 @@ func foundPlansWithMemory(t *testing.T) []foundPlan {
 	for _, found := range foundPlans(t) {
 		changed := false
 		for i := range found.plan.Faults {
-			if f := &found.plan.Faults[i]; f.Silent && !f.Memory && (f.Kind == sim.Restore || f.Kind == sim.Clone) {
+			if f := &found.plan.Faults[i]; f.Silent && !f.Memory && (f.Kind == plan.Restore || f.Kind == plan.Clone) {
 				f.Memory, f.NoRTC, changed = true, true, true
 			}
 		}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // conducts are the words for how a bad time server behaves.
@@ -30,7 +30,7 @@ func (b *builder) times(v *value) {
 	servers := o.at("servers")
 	if servers == nil && !b.drawn {
 		for i := range defaultServers {
-			t.Servers = append(t.Servers, sim.TimeServer{Name: "ntp-" + strconv.Itoa(i+1),
+			t.Servers = append(t.Servers, plan.TimeServer{Name: "ntp-" + strconv.Itoa(i+1),
 				Delay: 10 * time.Millisecond, Jitter: 5 * time.Millisecond})
 		}
 		return
@@ -40,8 +40,8 @@ func (b *builder) times(v *value) {
 	}
 }
 
-func (b *builder) timeServer(v *value) sim.TimeServer {
-	s := sim.TimeServer{}
+func (b *builder) timeServer(v *value) plan.TimeServer {
+	s := plan.TimeServer{}
 	o := b.object(v, "name", "delay", "jitter", "loss", "conduct", "by", "from", "for")
 	if !b.text(o.at("name"), &s.Name) && !b.drawn {
 		b.fail(v, "no name", "a name")
@@ -53,7 +53,7 @@ func (b *builder) timeServer(v *value) sim.TimeServer {
 	if b.choice(o.at("conduct"), conducts, &word) {
 		for i, c := range conducts {
 			if c == word {
-				s.Conduct = sim.Conduct(i)
+				s.Conduct = plan.Conduct(i)
 			}
 		}
 	}
@@ -63,7 +63,7 @@ func (b *builder) timeServer(v *value) sim.TimeServer {
 	return s
 }
 
-func timesText(t *sim.TimePlan) flow {
+func timesText(t *plan.TimePlan) flow {
 	f := flow{}.span("poll", t.Poll).span("limit", t.Limit)
 	if len(t.Servers) == 0 {
 		return f
@@ -72,7 +72,7 @@ func timesText(t *sim.TimePlan) flow {
 	for i := range t.Servers {
 		s := &t.Servers[i]
 		one := flow{}.text("name", s.Name).span("delay", s.Delay).span("jitter", s.Jitter).part("loss", s.Loss)
-		if s.Conduct != sim.Honest {
+		if s.Conduct != plan.Honest {
 			one = one.raw("conduct", word(conducts, int(s.Conduct)))
 		}
 		if i > 0 {

@@ -6,13 +6,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // What a workload that does not say otherwise gets.
-func defaultWorkload() *sim.Workload {
-	return &sim.Workload{Clients: 5, Sessions: 3, Every: 10 * time.Second, Batch: 1}
+func defaultWorkload() *plan.Workload {
+	return &plan.Workload{Clients: 5, Sessions: 3, Every: 10 * time.Second, Batch: 1}
 }
 
 // The length of a message, in words.
@@ -105,7 +104,7 @@ func (b *builder) workload(v *value) {
 }
 
 // spacePatterns puts the spaces that edges carry in the place of patterns.
-func (b *builder) spacePatterns(v *value, w *sim.Workload) {
+func (b *builder) spacePatterns(v *value, w *plan.Workload) {
 	if b.drawn || !slices.ContainsFunc(w.Spaces, func(s string) bool { return strings.Contains(s, "*") }) {
 		return
 	}
@@ -131,18 +130,18 @@ func (b *builder) spacePatterns(v *value, w *sim.Workload) {
 }
 
 // mix reads how often each kind of call is drawn, as weights.
-func (b *builder) mix(v *value, w *sim.Workload) {
+func (b *builder) mix(v *value, w *plan.Workload) {
 	if v == nil {
 		return
 	}
 	o := b.object(v, callWords...)
-	w.Mix = map[sim.CallKind]int{}
+	w.Mix = map[plan.CallKind]int{}
 	total := 0
 	for kind, word := range callWords {
 		if weight := o.at(word); weight != nil {
 			n := 0
 			b.count(weight, 0, &n)
-			w.Mix[sim.CallKind(kind)] = n
+			w.Mix[plan.CallKind(kind)] = n
 			total += n
 		}
 	}
@@ -152,7 +151,7 @@ func (b *builder) mix(v *value, w *sim.Workload) {
 }
 
 // checkWorkload looks for spaces that nobody carries.
-func (b *builder) checkWorkload(o object, w *sim.Workload) {
+func (b *builder) checkWorkload(o object, w *plan.Workload) {
 	where := w.Nodes
 	if len(where) == 0 {
 		for _, n := range b.plan.Nodes {

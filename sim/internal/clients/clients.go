@@ -9,7 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/sim/check"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // Clients decides which requests the clients of a run make. The caller sends the requests and reports the answers. It

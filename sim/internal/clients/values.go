@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/conflict/text"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // LeafPath gives the path of a leaf; some lie below others.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/sim/internal/ledger"
+	"github.com/causeway-sync/causeway/sim/ledger"
 )
 
 // Removed returns the ops of a session's log that its clearings have taken away. It is a reference for the product's merge,

@@ -12,7 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/sim/check"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // Impact is what the faults of a run have cost.

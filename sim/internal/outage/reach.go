@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/region"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // endOf returns when a fault ends, and false if it never begins or never ends.

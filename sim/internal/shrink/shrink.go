@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // Minimize removes faults, nodes, calls and time from a failing plan. It passes at most runs candidates to test, which

@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/mistakes"
+	"github.com/causeway-sync/causeway/sim/plan"
 	"github.com/causeway-sync/causeway/sim/scenario"
 )
 
@@ -63,7 +64,7 @@ func run(args []string) error {
 }
 
 // planOf loads the scenario file, or draws a plan if there is none.
-func planOf(seed uint64, files []string) (*sim.Plan, error) {
+func planOf(seed uint64, files []string) (*plan.Plan, error) {
 	if len(files) == 0 {
 		return mistakes.PlanOf(seed), nil
 	}
@@ -75,7 +76,7 @@ func planOf(seed uint64, files []string) (*sim.Plan, error) {
 }
 
 // watched runs a seed, whether it ends or not.
-func watched(p *sim.Plan, seed uint64) (mistakes.Found, error) {
+func watched(p *plan.Plan, seed uint64) (mistakes.Found, error) {
 	type outcome struct {
 		found mistakes.Found
 		err   error
@@ -107,7 +108,7 @@ func used() time.Duration {
 }
 
 // one runs a seed. A panic is a broken invariant of the product.
-func one(plan *sim.Plan, seed uint64) (f mistakes.Found, err error) {
+func one(plan *plan.Plan, seed uint64) (f mistakes.Found, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			f, err = mistakes.Found{Seed: seed, Check: "no step panics", Text: fmt.Sprint(p)}, nil

@@ -8,7 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // limits gives one plan in eight small limits, and one in fifty a pile of work. Plans of the first seeds have

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // The swarm draws every kind of fault in every form, and every kind of client.

@@ -8,8 +8,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
-	"github.com/causeway-sync/causeway/sim/internal/generate"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/generate"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // Drawn plans reach every limit that [sim.Limits] names.
@@ -17,7 +17,7 @@ func TestDrawnPlansReachTheLimits(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
 	missing := sim.Limits()
-	run := func(p *sim.Plan, seed uint64) {
+	run := func(p *plan.Plan, seed uint64) {
 		r, err := sim.Run(p, seed, sim.Options{})
 		if err != nil {
 			t.Fatal(err)
@@ -38,7 +38,7 @@ func TestDrawnPlansReachTheLimits(t *testing.T) {
 		return plan.SmallLimits[limits.Name(name)] > 0 || name == "MaxAttachments" || name == string(limits.CreditWindow)
 	}
 	for seed := uint64(1); seed <= 200 && slices.ContainsFunc(missing, shrunk); seed++ {
-		p := sim.Draw(seed, sim.Shape{Cores: 3, Edges: 5, Length: 30 * time.Second})
+		p := generate.Draw(seed, generate.Shape{Cores: 3, Edges: 5, Length: 30 * time.Second})
 		if p.SmallLimits = true; len(p.Expect.Without) == 0 && p.Length < time.Minute && len(p.Calls) < 500 {
 			run(p, seed)
 		}
@@ -49,12 +49,12 @@ func TestDrawnPlansReachTheLimits(t *testing.T) {
 }
 
 // forgingPlan damages ops at all nodes, on a network where answers are forged.
-func forgingPlan() *sim.Plan {
+func forgingPlan() *plan.Plan {
 	p := generate.CrowdedPlan()
 	p.Net.Corrupt.P, p.Faults = 0.001, nil
 	for i, n := range p.Nodes {
 		for at := 5 + i; at < 35; at += 10 {
-			p.Faults = append(p.Faults, sim.Fault{Kind: sim.BitFlip, At: time.Duration(at) * time.Second, Class: "op", Nodes: []string{n.Name}})
+			p.Faults = append(p.Faults, plan.Fault{Kind: plan.BitFlip, At: time.Duration(at) * time.Second, Class: "op", Nodes: []string{n.Name}})
 		}
 	}
 	return p

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // restarts stops and starts an edge several times. It may also restore or clone a copy that was taken while the edge

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // displaces reports whether a fault can remove an op that later text edits were based on. Those edits then land at

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // time adds time servers. Usually a minority of them misbehaves for a while, and sometimes half of them. Some plans

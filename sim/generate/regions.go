@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // pinnedSpace is the space that drawn plans pin.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/sync/origins"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // manySpaces has more spaces opened than the answer to an attach can list. Each costs

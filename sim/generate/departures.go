@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // The plans of seeds up to these have nothing of [generator.departures], because tests and seeded mistakes name those seeds.

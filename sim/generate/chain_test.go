@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/limits"
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // Some plans with small limits have writes to more spaces than an attach lists, over a minute after their last fault.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // details adds rare conditions: small windows and frames, reused keys, conditional writes of every kind, a skewed mix

@@ -3,7 +3,7 @@ package generate
 import (
 	"time"
 
-	"github.com/causeway-sync/causeway/sim/internal/plan"
+	"github.com/causeway-sync/causeway/sim/plan"
 )
 
 // CrowdedPlan has together what few drawn plans with small limits have: guests, damaged ops in a row, and a give-up.
