@@ -206,7 +206,7 @@ func TestFlags(t *testing.T) {
 func TestTypesReadWhatTheyWrite(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		b := Bytes(rapid.Int64Range(0, 1<<62).Draw(t, "bytes"))
+		b := Bytes(rapid.Int64Range(0, 1<<53).Draw(t, "bytes"))
 		var b2 Bytes
 		if err := b2.UnmarshalText([]byte(b.String())); err != nil || b2 != b {
 			t.Errorf("Bytes %d is written %s and read %d, %v", b, b, b2, err)
@@ -217,7 +217,8 @@ func TestTypesReadWhatTheyWrite(t *testing.T) {
 			t.Errorf("Duration %d is written %s and read %d, %v", d, d, d2, err)
 		}
 	})
-	for in, want := range map[string]string{"64MB": "64MB", "65536": "64KiB", "1 GiB": "1GiB", "0": "0B", "1500B": "1500B"} {
+	for in, want := range map[string]string{"64MB": "64MB", "65536": "64KiB", "1 GiB": "1GiB", "0": "0B", "1500B": "1500B",
+		"64M": "64MB", "64Mi": "64MiB", "5kB": "5KB", "5KB": "5KB", " 2TiB ": "2TiB", "3TB": "3TB", "1PB": "1000TB"} {
 		var b Bytes
 		if err := b.UnmarshalText([]byte(in)); err != nil || b.String() != want {
 			t.Errorf("Bytes %s = %s, %v, want %s", in, b, err, want)
@@ -229,7 +230,7 @@ func TestTypesReadWhatTheyWrite(t *testing.T) {
 			t.Errorf("Duration %s = %s, %v, want %s", in, d, err, want)
 		}
 	}
-	for _, bad := range []string{"", "MB", "1.5MB", "-1", "1PB", "99999999999TB", "64 M B"} {
+	for _, bad := range []string{"", "MB", "1.5MB", "-1", "1,5GB", "10Mb", "8EiB", "99999999999TB", "64 M B"} {
 		if err := new(Bytes).UnmarshalText([]byte(bad)); err == nil {
 			t.Errorf("Bytes %q is taken", bad)
 		}

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/dustin/go-humanize"
 )
 
 // FieldError is one fault of a configuration. The operator acts on it.
@@ -30,31 +32,30 @@ func (e *FieldError) Error() string {
 // Bytes is a size. People write 64MB, 512KiB, 4096.
 type Bytes int64
 
-// byteUnits are powers of ten and of two, the longer suffix first.
+// byteUnits are the units that String writes: powers of two and of ten.
 var byteUnits = []struct {
 	suffix string
 	size   int64
 }{
 	{"KiB", 1 << 10}, {"MiB", 1 << 20}, {"GiB", 1 << 30}, {"TiB", 1 << 40},
-	{"KB", 1e3}, {"kB", 1e3}, {"MB", 1e6}, {"GB", 1e9}, {"TB", 1e12}, {"B", 1},
+	{"KB", 1e3}, {"MB", 1e6}, {"GB", 1e9}, {"TB", 1e12}, {"B", 1},
 }
 
 var errBytes = errors.New("not a size")
 
-// UnmarshalText reads a whole number with an optional unit.
+// UnmarshalText reads a whole number with an optional unit. A number above 2^53 may be rounded.
+//
+// It refuses what people mean in different ways: a comma or a point may separate thousands or a fraction, and "Mb" may be bits.
 func (b *Bytes) UnmarshalText(text []byte) error {
-	number, unit := strings.TrimSpace(string(text)), int64(1)
-	for _, u := range byteUnits {
-		if rest, ok := strings.CutSuffix(number, u.suffix); ok {
-			number, unit = strings.TrimSpace(rest), u.size
-			break
-		}
-	}
-	n, err := strconv.ParseInt(number, 10, 64)
-	if err != nil || n < 0 || n > math.MaxInt64/unit {
+	size := strings.TrimSpace(string(text))
+	if strings.ContainsAny(size, ",.b") {
 		return errBytes
 	}
-	*b = Bytes(n * unit)
+	n, err := humanize.ParseBytes(size)
+	if err != nil || n > math.MaxInt64 {
+		return errBytes
+	}
+	*b = Bytes(n)
 	return nil
 }
 
