@@ -67,7 +67,11 @@ func (c *Client) authorize(ctx context.Context, r *http.Request) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", errToken, err)
 	}
-	r.Header.Set("Authorization", "Bearer "+strings.TrimSpace(string(textfile.Decode([]byte(text)))))
+	decoded, err := textfile.Decode([]byte(text))
+	if err != nil {
+		return fmt.Errorf("%w: %w", errToken, err)
+	}
+	r.Header.Set("Authorization", "Bearer "+strings.TrimSpace(string(decoded)))
 	return nil
 }
 

@@ -80,7 +80,8 @@ func conversationCommands() commandGroup {
 			A file has one conversation per line, as "causeway export" writes it; see
 			docs/develop/import-export.md. The command also reads the exports of ChatGPT, Claude, Open WebUI and
 			LibreChat, and messages of OpenAI (chat completions, fine-tuning, Agents), ShareGPT and LangChain. The
-			JSON may span several lines or be an array, be compressed by gzip, and be in UTF-8 or UTF-16.`,
+			JSON may span several lines or be an array, be compressed by gzip, and be in UTF-8, or in UTF-16
+			with a byte order mark.`,
 		examples: []string{"causeway import --space shop day.jsonl"},
 	}, {
 		name: "export", run: runExport, summary: "Export the conversations of a space as JSON lines",

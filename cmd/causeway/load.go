@@ -148,8 +148,14 @@ func (c *credentialFlags) trusted() (*tls.Config, error) {
 		roots.AddCert(own.Root)
 	} else if c.root != "" {
 		text, err := os.ReadFile(c.root)
-		if err != nil || !roots.AppendCertsFromPEM(textfile.Decode(text)) {
-			return nil, usagef("--root %s: no certificate in PEM: %w", c.root, err)
+		if err == nil {
+			text, err = textfile.Decode(text)
+		}
+		if err != nil {
+			return nil, usagef("--root %s: %w", c.root, err)
+		}
+		if !roots.AppendCertsFromPEM(text) {
+			return nil, usagef("--root %s: no certificate in PEM", c.root)
 		}
 	}
 	return &tls.Config{RootCAs: roots}, nil

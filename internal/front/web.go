@@ -112,10 +112,13 @@ func readPair(ctx context.Context, files TLSConfig, keys *secret.Reader) (*tls.C
 
 func readCertificate(files TLSConfig) ([]byte, error) {
 	certificate, err := os.ReadFile(files.Certificate)
+	if err == nil {
+		certificate, err = textfile.Decode(certificate)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("web certificate: %w", err)
 	}
-	return textfile.Decode(certificate), nil
+	return certificate, nil
 }
 
 func (w *webCertificate) look() (state [2]fileState, err error) {

@@ -126,11 +126,18 @@ func readTokenFile(path string) (string, error) {
 		return "", errNoTokenFile
 	}
 	content, err := os.ReadFile(path)
-	text := strings.TrimSpace(string(textfile.Decode(content)))
+	if err != nil {
+		return "", err
+	}
+	content, err = textfile.Decode(content)
+	if err != nil {
+		return "", fmt.Errorf("%w: %w", errNoTokenFile, err)
+	}
+	text := strings.TrimSpace(string(content))
 	if text != "" && !strings.HasPrefix(text, "eyJ") {
 		return "", errNoTokenFile
 	}
-	return text, err
+	return text, nil
 }
 
 // writeTokenFile replaces a file atomically. The group may read it only in a directory with the setgid bit, by which the

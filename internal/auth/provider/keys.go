@@ -213,10 +213,17 @@ func (k *providerKeys) fetch(ctx context.Context) ([]byte, error) {
 	}
 	defer from.Close()
 	text, err := io.ReadAll(io.LimitReader(from, KeysBytes+1))
-	if err == nil && len(text) > KeysBytes {
-		err = fmt.Errorf("%s: more than %d bytes", k.from, KeysBytes)
+	if err != nil {
+		return nil, err
 	}
-	return textfile.Decode(text), err
+	if len(text) > KeysBytes {
+		return nil, fmt.Errorf("%s: more than %d bytes", k.from, KeysBytes)
+	}
+	text, err = textfile.Decode(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", k.from, err)
+	}
+	return text, nil
 }
 
 func (k *providerKeys) open(ctx context.Context) (io.ReadCloser, error) {

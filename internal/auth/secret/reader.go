@@ -47,21 +47,18 @@ func Open(c VaultConfig, data string, log *slog.Logger) (*Reader, error) {
 	return r, err
 }
 
-// Read gives a secret that is text of a known format, such as a key in PEM or base64, decoded by [textfile.Decode].
+// Read gives a secret that is text, such as a password or a key in PEM or base64, decoded by [textfile.Decode].
 // The error is a [config.FieldError] if the configuration is to be changed, and an [AwayError] while Vault does not answer.
 func (r *Reader) Read(ctx context.Context, ref Ref) ([]byte, error) {
 	content, err := r.readNamed(ctx, ref)
-	return textfile.Decode(content), err
-}
-
-// ReadOpaque is [Reader.Read] for a secret that another server compares byte by byte, such as a password.
-func (r *Reader) ReadOpaque(ctx context.Context, ref Ref) ([]byte, error) {
-	content, err := r.readNamed(ctx, ref)
-	if r != nil && r.Log != nil && bytes.HasPrefix(content, []byte(textfile.Mark)) {
-		r.Log.Warn("a secret begins with a byte order mark, which is sent as part of it; if it is refused, save it as UTF-8 without the mark",
-			slog.String("key", ref.Key))
+	if err != nil {
+		return nil, err
 	}
-	return textfile.DecodeOpaque(content), err
+	text, err := textfile.Decode(content)
+	if err != nil {
+		return nil, &config.FieldError{Path: ref.Key, Got: err.Error(), Rule: textfile.Encodings}
+	}
+	return text, nil
 }
 
 // readNamed gives the secret's bytes, or an error that names the key of the configuration.

@@ -178,23 +178,19 @@ func TestDocumented(t *testing.T) {
 
 func TestReadAsSaved(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ content, text, opaque string }{
-		{"\xff\xfeh\x00u\x00s\x00h\x00", "hush", "hush"},
-		{"\uFEFFhush", "hush", "\uFEFFhush"},
+	for _, c := range []struct{ content, want, cause string }{
+		{"\xff\xfeh\x00u\x00s\x00h\x00", "hush", ""},
+		{"\uFEFFhush", "hush", ""},
+		{"h\xfcsh", "h\xfcsh", ""},
+		{"h\x00u\x00s\x00h\x00", "", "k: got text with a zero byte"},
 	} {
 		ref := secret.Ref{Key: "k", From: filepath.Join(t.TempDir(), "secret")}
 		if err := os.WriteFile(ref.From, []byte(c.content), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		var lines bytes.Buffer
-		r := &secret.Reader{Log: slog.New(slog.NewTextHandler(&lines, nil))}
-		text, err := r.Read(t.Context(), ref)
-		opaque, opaqueErr := r.ReadOpaque(t.Context(), ref)
-		if err := errors.Join(err, opaqueErr); err != nil || string(text) != c.text || string(opaque) != c.opaque {
-			t.Errorf("%q: Read = %q, ReadOpaque = %q, %v", c.content, text, opaque, err)
-		}
-		if warned := strings.Contains(lines.String(), "byte order mark"); warned != (c.opaque != c.text) {
-			t.Errorf("%q: the log has %q", c.content, &lines)
+		text, err := new(secret.Reader).Read(t.Context(), ref)
+		if string(text) != c.want || (err == nil) != (c.cause == "") || err != nil && !strings.HasPrefix(err.Error(), c.cause) {
+			t.Errorf("%q: got %q, %v; want %q, %s", c.content, text, err, c.want, c.cause)
 		}
 	}
 }

@@ -121,11 +121,14 @@ func newVault(c VaultConfig, data string, log *slog.Logger) (*Vault, error) {
 	transport.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12}
 	if c.CA != "" {
 		text, err := os.ReadFile(c.CA)
+		if err == nil {
+			text, err = textfile.Decode(text)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("vault.ca: %w", err)
 		}
 		transport.TLSClientConfig.RootCAs = x509.NewCertPool()
-		if !transport.TLSClientConfig.RootCAs.AppendCertsFromPEM(textfile.Decode(text)) {
+		if !transport.TLSClientConfig.RootCAs.AppendCertsFromPEM(text) {
 			return nil, &config.FieldError{Path: "vault.ca", Got: c.CA, Rule: "a file with certificates in PEM"}
 		}
 	}

@@ -10,10 +10,12 @@ import (
 	"io"
 	"iter"
 	"strings"
-	"unicode/utf16"
-	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
+	"github.com/causeway-sync/causeway/internal/format/textfile"
 )
 
 // MaxBytes bounds one conversation in a file.
@@ -27,7 +29,7 @@ type Document struct {
 }
 
 // Documents yields the conversations of a file as people save them: one a line, one
-// after the other over several lines, or in an array; in UTF-8 or UTF-16, with or without
+// after the other over several lines, or in an array; in UTF-8, or in UTF-16 with a
 // byte order mark; compressed by gzip or not. The error is that of reading.
 func Documents(r io.Reader) iter.Seq2[Document, error] {
 	return func(yield func(Document, error) bool) {
@@ -56,82 +58,11 @@ func opened(r io.Reader) (*bufio.Reader, error) {
 	if magic, _ := in.Peek(4); string(magic) == "PK\x03\x04" {
 		return nil, errors.New("this is a ZIP archive: unpack it, and import the conversations.json in it")
 	}
-	begin, _ := in.Peek(3) // a shorter file has none of the marks below
-	mark := func(b ...byte) bool { return bytes.HasPrefix(begin, b) }
-	skip := 0
-	wide := utf16Reader{in: in}
-	switch {
-	case mark(0xef, 0xbb, 0xbf):
-		_, err := in.Discard(3)
-		return in, err
-	case mark(0xff, 0xfe):
-		skip = 2
-	case mark(0xfe, 0xff):
-		skip, wide.big = 2, true
-	case mark('{', 0), mark('[', 0):
-	case mark(0, '{'), mark(0, '['):
-		wide.big = true
-	default:
-		return in, nil
+	in = bufio.NewReaderSize(transform.NewReader(in, unicode.BOMOverride(transform.Nop)), 64<<10)
+	if begin, _ := in.Peek(2); bytes.Contains(begin, []byte{0}) {
+		return nil, fmt.Errorf("got %w, want %s", textfile.ErrZeroByte, textfile.Encodings)
 	}
-	_, err := in.Discard(skip)
-	return bufio.NewReaderSize(&wide, 64<<10), err
-}
-
-// utf16Reader gives UTF-16 as UTF-8.
-type utf16Reader struct {
-	in   *bufio.Reader
-	big  bool
-	left []byte
-	next rune // a unit that was read too early, and one
-}
-
-func (u *utf16Reader) Read(p []byte) (int, error) {
-	for len(u.left) < len(p) {
-		r, err := u.rune()
-		if err != nil {
-			if len(u.left) > 0 {
-				break
-			}
-			return 0, err
-		}
-		u.left = utf8.AppendRune(u.left, r)
-	}
-	n := copy(p, u.left)
-	u.left = append(u.left[:0], u.left[n:]...)
-	return n, nil
-}
-
-func (u *utf16Reader) rune() (rune, error) {
-	first, err := u.unit()
-	if err != nil || !utf16.IsSurrogate(first) {
-		return first, err
-	}
-	second, err := u.unit()
-	if err != nil {
-		return utf8.RuneError, nil // the next call says that the file has ended
-	}
-	r := utf16.DecodeRune(first, second)
-	if r == utf8.RuneError {
-		u.next = second + 1
-	}
-	return r, nil
-}
-
-func (u *utf16Reader) unit() (rune, error) {
-	if u.next != 0 {
-		r := u.next - 1
-		u.next = 0
-		return r, nil
-	}
-	var b [2]byte
-	if _, err := io.ReadFull(u.in, b[:]); err != nil {
-		return 0, err
-	}
-	if u.big {
-		b[0], b[1] = b[1], b[0]
-	}
-	return rune(b[0]) | rune(b[1])<<8, nil
+	return in, nil
 }
 
 var (

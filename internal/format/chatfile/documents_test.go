@@ -4,10 +4,13 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"unicode/utf16"
+
+	"github.com/causeway-sync/causeway/internal/format/textfile"
 )
 
 // listed names the documents of a file with their lines, faults by !.
@@ -40,6 +43,19 @@ func wide(order binary.AppendByteOrder, text string) []byte {
 	return b
 }
 
+func TestUTF16WithoutMarkIsRefused(t *testing.T) {
+	t.Parallel()
+	for _, order := range []binary.AppendByteOrder{binary.LittleEndian, binary.BigEndian} {
+		var errs []error
+		for _, err := range Documents(bytes.NewReader(wide(order, "{}\n{}\n"))) {
+			errs = append(errs, err)
+		}
+		if len(errs) != 1 || !errors.Is(errs[0], textfile.ErrZeroByte) {
+			t.Errorf("%v: got %v, want one error that names the encoding", order, errs)
+		}
+	}
+}
+
 // A file means the same however it was saved.
 func TestDocumentsAsPeopleSaveThem(t *testing.T) {
 	t.Parallel()
@@ -57,7 +73,6 @@ func TestDocumentsAsPeopleSaveThem(t *testing.T) {
 		"CR":              []byte(strings.ReplaceAll(lines, "\n", "\r")),
 		"no last newline": []byte(strings.TrimSpace(lines)), "packed": packed.Bytes(),
 		"UTF-16LE": wide(binary.LittleEndian, "\ufeff"+lines), "UTF-16BE": wide(binary.BigEndian, "\ufeff"+lines),
-		"UTF-16LE without mark": wide(binary.LittleEndian, lines), "UTF-16BE without mark": wide(binary.BigEndian, lines),
 	} {
 		if got := listed(t, file); got != "1 {\"id\":\"ä😀\"}\n2 {\"id\":2}" {
 			t.Errorf("%s:\n%s", name, got)

@@ -145,12 +145,14 @@ func TestAsSaved(t *testing.T) {
 	for name, b := range map[string][]byte{
 		"UTF-8": []byte(text), "byte order mark": []byte("\ufeff" + text),
 		"UTF-16": wide(binary.LittleEndian, "\ufeff"+text), "UTF-16BE": wide(binary.BigEndian, "\ufeff"+text),
-		"UTF-16 without a mark": wide(binary.LittleEndian, text), "UTF-16BE without a mark": wide(binary.BigEndian, text),
 	} {
 		var s sample
 		if err := Parse("f.yaml", b, &s); err != nil || s.Node != "köln 🙂" || !s.Safe {
 			t.Errorf("%s: %+v, %v", name, s, err)
 		}
+	}
+	if err := Parse("f.yaml", wide(binary.LittleEndian, text), new(sample)); err == nil || !strings.Contains(err.Error(), "UTF-16 without a byte order mark") {
+		t.Errorf("UTF-16 without a mark: %v", err)
 	}
 	for value, want := range map[string]bool{"True": true, "TRUE": true, "true": true, "False": false, "FALSE": false} {
 		s := sample{Safe: !want}

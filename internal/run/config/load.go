@@ -63,11 +63,13 @@ func Parse[T any](name string, text []byte, into *T) error {
 	return errors.Join(d.errs...)
 }
 
-// UTF8 gives the text of a file that a person wrote, in UTF-8 or UTF-16 and with a byte order
-// mark or without, as editors and shells of Windows save it; name stands for the file in the
-// error.
-func UTF8(name string, text []byte) ([]byte, error) {
-	if text = textfile.Decode(text); !utf8.Valid(text) {
+// UTF8 gives the text of a file that a person wrote, decoded by [textfile.Decode]. name stands for the file in the error.
+func UTF8(name string, content []byte) ([]byte, error) {
+	text, err := textfile.Decode(content)
+	if err != nil {
+		return nil, &FieldError{At: name, Path: "file", Got: err.Error(), Rule: textfile.Encodings}
+	}
+	if !utf8.Valid(text) {
 		return nil, &FieldError{At: name, Path: "file", Got: "bytes that are no UTF-8", Rule: "text"}
 	}
 	return text, nil

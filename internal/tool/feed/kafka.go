@@ -75,7 +75,7 @@ func login(ctx context.Context, user *url.Userinfo, query url.Values, secrets se
 	if _, inAddress := user.Password(); inAddress || user.Username() == "" || query.Get("password") == "" {
 		return nil, errors.New("want USER@ and password=REFERENCE, such as password=file:kafka.password")
 	}
-	password, err := secrets.readOpaque(ctx, "password", query.Get("password"))
+	password, err := secrets.read(ctx, "password", query.Get("password"))
 	if err != nil {
 		return nil, err
 	}

@@ -49,13 +49,13 @@ func openStream(ctx context.Context, u *url.URL, secure *tls.Config, secrets sec
 	servers := url.URL{Scheme: u.Scheme, User: u.User, Host: u.Host}
 	switch _, inAddress := u.User.Password(); {
 	case query.Has("password") && !query.Has("token") && u.User.Username() != "" && !inAddress:
-		password, err := secrets.readOpaque(ctx, "password", query.Get("password"))
+		password, err := secrets.read(ctx, "password", query.Get("password"))
 		if err != nil {
 			return nil, err
 		}
 		s.options, servers.User = append(s.options, nats.UserInfo(u.User.Username(), password)), nil
 	case query.Has("token") && !query.Has("password") && u.User == nil:
-		token, err := secrets.readOpaque(ctx, "token", query.Get("token"))
+		token, err := secrets.read(ctx, "token", query.Get("token"))
 		if err != nil {
 			return nil, err
 		}

@@ -69,23 +69,13 @@ func shown(u *url.URL) string {
 
 type secrets struct{ reader *secret.Reader }
 
-// read returns a secret of a known format, such as a key in PEM.
+// read returns a secret without the line break at its end. key names the option in errors.
 func (s secrets) read(ctx context.Context, key, reference string) (string, error) {
-	return readSecret(ctx, key, reference, s.reader.Read)
-}
-
-// readOpaque returns a secret that the receiver compares byte by byte, such as a password.
-func (s secrets) readOpaque(ctx context.Context, key, reference string) (string, error) {
-	return readSecret(ctx, key, reference, s.reader.ReadOpaque)
-}
-
-// readSecret returns a secret without the line break at its end. key names the option in errors.
-func readSecret(ctx context.Context, key, reference string, read func(context.Context, secret.Ref) ([]byte, error)) (string, error) {
 	ref := secret.Ref{Key: key, From: reference}
 	if err := secret.Check(false, ref); err != nil {
 		return "", err
 	}
-	text, err := read(ctx, ref)
+	text, err := s.reader.Read(ctx, ref)
 	return strings.TrimRight(string(text), "\r\n"), err
 }
 
@@ -97,10 +87,14 @@ func (o Options) tls(ctx context.Context, secrets secrets) (*tls.Config, error) 
 	c := &tls.Config{MinVersion: tls.VersionTLS12}
 	if o.CA != "" {
 		text, err := os.ReadFile(o.CA)
+		if err == nil {
+			text, err = textfile.Decode(text)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("--tls-ca: %w", err)
 		}
-		if c.RootCAs = x509.NewCertPool(); !c.RootCAs.AppendCertsFromPEM(textfile.Decode(text)) {
+		c.RootCAs = x509.NewCertPool()
+		if !c.RootCAs.AppendCertsFromPEM(text) {
 			return nil, fmt.Errorf("--tls-ca: %s holds no certificate in PEM", o.CA)
 		}
 	}
@@ -120,6 +114,9 @@ func (o Options) tls(ctx context.Context, secrets secrets) (*tls.Config, error) 
 
 func (o Options) certificate(ctx context.Context, secrets secrets) (*tls.Certificate, error) {
 	chain, err := os.ReadFile(o.Cert)
+	if err == nil {
+		chain, err = textfile.Decode(chain)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("--tls-cert: %w", err)
 	}
@@ -127,7 +124,7 @@ func (o Options) certificate(ctx context.Context, secrets secrets) (*tls.Certifi
 	if err != nil {
 		return nil, err
 	}
-	pair, err := tls.X509KeyPair(textfile.Decode(chain), []byte(key))
+	pair, err := tls.X509KeyPair(chain, []byte(key))
 	if err != nil {
 		return nil, fmt.Errorf("--tls-cert and --tls-key: %w", err)
 	}

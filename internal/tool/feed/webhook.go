@@ -90,7 +90,7 @@ func (w *webhook) addHeaders(ctx context.Context, o Options, secrets secrets) er
 			return fmt.Errorf("%s: the feed sets %s itself", flag, name)
 		case isSecret:
 			var err error
-			if value, err = secrets.readOpaque(ctx, flag+" "+name, value); err != nil {
+			if value, err = secrets.read(ctx, flag+" "+name, value); err != nil {
 				return err
 			}
 		case slices.Contains(loginHeaders, name):
