@@ -17,7 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/internal/tool/wsraw"
+	"github.com/causeway-sync/causeway/internal/testing/wsraw"
 )
 
 // auditLog returns a log, and a function that reads its lines.

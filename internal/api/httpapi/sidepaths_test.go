@@ -13,7 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/limits"
-	"github.com/causeway-sync/causeway/internal/tool/wsraw"
+	"github.com/causeway-sync/causeway/internal/testing/wsraw"
 )
 
 // admissions counts the writes that asked for a place.

@@ -11,7 +11,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/causeway-sync/causeway/internal/tool/wsraw"
+	"github.com/causeway-sync/causeway/internal/testing/wsraw"
 	"github.com/causeway-sync/causeway/protocol"
 )
 

@@ -15,7 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/tool/wsraw"
+	"github.com/causeway-sync/causeway/internal/testing/wsraw"
 )
 
 // told is a message of the server.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/tool/httpraw"
+	"github.com/causeway-sync/causeway/internal/tool/bench/httpraw"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/causeway-sync/causeway/internal/tool/httpraw"
+	"github.com/causeway-sync/causeway/internal/tool/bench/httpraw"
 )
 
 // measureEncryption measures an edge with store_key beside one without, in alternating rounds.

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/tool/wsraw"
+	"github.com/causeway-sync/causeway/internal/testing/wsraw"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/tool/httpraw"
+	"github.com/causeway-sync/causeway/internal/tool/bench/httpraw"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/tool/httpraw"
-	"github.com/causeway-sync/causeway/internal/tool/wsraw"
+	"github.com/causeway-sync/causeway/internal/testing/wsraw"
+	"github.com/causeway-sync/causeway/internal/tool/bench/httpraw"
 )
 
 // watcher is a client at one edge that is pushed to, while another writes at

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/search"
-	"github.com/causeway-sync/causeway/internal/tool/httpraw"
+	"github.com/causeway-sync/causeway/internal/tool/bench/httpraw"
 )
 
 const (

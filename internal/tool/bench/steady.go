@@ -14,7 +14,7 @@ import (
 	"gonum.org/v1/plot/plotter"
 
 	"github.com/causeway-sync/causeway/internal/store/disk"
-	"github.com/causeway-sync/causeway/internal/tool/httpraw"
+	"github.com/causeway-sync/causeway/internal/tool/bench/httpraw"
 )
 
 const (

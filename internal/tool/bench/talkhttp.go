@@ -9,7 +9,7 @@ import (
 	"net"
 	"net/http"
 
-	"github.com/causeway-sync/causeway/internal/tool/httpraw"
+	"github.com/causeway-sync/causeway/internal/tool/bench/httpraw"
 )
 
 // httpAPI says how clients use the HTTP API of an edge.

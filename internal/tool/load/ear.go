@@ -5,13 +5,11 @@ import (
 	"fmt"
 	"sync"
 	"time"
-
-	"github.com/causeway-sync/causeway/internal/tool/wsraw"
 )
 
 // ear follows the conversations of a client over a connection of its own, at another node if there is one.
 type ear struct {
-	ws    *wsraw.Client // nil: it hears nothing
+	ws    *stream // nil: it hears nothing
 	space string
 	hears func(took time.Duration)
 	ended chan struct{}
@@ -49,7 +47,7 @@ func (e *ear) follow(session string) {
 	if e.ws == nil {
 		return
 	}
-	_ = e.ws.Send( // where that fails it is over soon
+	_ = e.ws.send( // where that fails it is over soon
 		fmt.Sprintf(`{"type":"subscribe","space":%q,"session":%q,"since":"","wait":"30s","signals":false}`, e.space, session))
 }
 
@@ -65,7 +63,7 @@ func (e *ear) expect(session string, n int) {
 func (e *ear) run() {
 	defer close(e.ended)
 	for {
-		text, err := e.ws.NextText()
+		text, err := e.ws.receive()
 		if err != nil {
 			return // closed, or the node is gone
 		}
@@ -98,7 +96,7 @@ func (e *ear) times(session string, n int) int {
 
 func (e *ear) close() {
 	if e != nil && e.ws != nil {
-		_ = e.ws.Conn.Close() // nothing is lost that counts
+		e.ws.close()
 		<-e.ended
 	}
 }

@@ -2,17 +2,16 @@ package load
 
 import (
 	"bytes"
+	"context"
 	"crypto/tls"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
-
-	"github.com/causeway-sync/causeway/internal/tool/httpraw"
-	"github.com/causeway-sync/causeway/internal/tool/wsraw"
 )
 
 // Protocol is how clients talk to a node.
@@ -52,45 +51,45 @@ func (n *Node) connect() (net.Conn, error) {
 	return net.Dial("tcp", n.Host)
 }
 
-func dial(n *Node, space string) (talker, error) {
-	conn, err := n.connect()
-	if err != nil {
-		return nil, err
+// url returns the address of a path at the node.
+func (n *Node) url(path string) string {
+	if n.TLS != nil {
+		return "https://" + n.Host + path
 	}
+	return "http://" + n.Host + path
+}
+
+// header returns a new header with the token, if there is one.
+func (n *Node) header() http.Header {
+	header := http.Header{}
+	if n.Token != "" {
+		header.Set("Authorization", "Bearer "+n.Token)
+	}
+	return header
+}
+
+func dial(n *Node, space string) (talker, error) {
 	if n.Over == Redis {
+		conn, err := n.connect()
+		if err != nil {
+			return nil, err
+		}
 		return dialRedis(conn, n.Token)
 	}
-	more := ""
-	if n.Token != "" {
-		more = "Authorization: Bearer " + n.Token + "\r\n"
+	connect := func(context.Context, string, string) (net.Conn, error) { return n.connect() }
+	h := &overHTTP{
+		node:      n,
+		space:     space,
+		transport: &http.Transport{DialContext: connect, DialTLSContext: connect, DisableCompression: true},
 	}
-	h := &overHTTP{httpraw.New(conn, n.Host, more), space, "/v1/spaces/" + url.PathEscape(space) + "/sessions"}
 	if n.Over != WebSocket {
 		return h, nil
 	}
 	ws, err := n.openStream()
 	if err != nil {
-		h.close()
 		return nil, err
 	}
 	return &overWebSocket{h, ws}, nil
-}
-
-// openStream opens a WebSocket to the node.
-func (n *Node) openStream() (*wsraw.Client, error) {
-	conn, err := n.connect()
-	if err != nil {
-		return nil, err
-	}
-	header := http.Header{}
-	if n.Token != "" {
-		header.Set("Authorization", "Bearer "+n.Token)
-	}
-	ws, err := wsraw.New(conn, n.Host, "/v1/stream", wsraw.Options{Header: header})
-	if err != nil {
-		_ = conn.Close() // nothing was said
-	}
-	return ws, err
 }
 
 // messageBytes is about how long a message is.
@@ -115,52 +114,74 @@ func numberOf(text []byte) (n int) {
 	return n
 }
 
+// overHTTP has a transport of its own, so that each client has its own connection.
 type overHTTP struct {
-	*httpraw.Client
-	space, path string
+	node      *Node
+	space     string
+	transport *http.Transport
 }
 
-func (h *overHTTP) ask(method, path string, body []byte) error {
-	status, err := h.Do(h.Request(method, h.path+path, body))
-	switch {
-	case err != nil:
-		return err
-	case status/100 != 2:
-		return &refusal{fmt.Sprintf("%s …%s: %d %s", method, path, status, h.Body)}
+// ask sends a request to a path below the sessions of the space, and returns the body of the answer.
+func (h *overHTTP) ask(method, path string, body []byte) ([]byte, error) {
+	address := h.node.url("/v1/spaces/" + url.PathEscape(h.space) + "/sessions" + path)
+	request, err := http.NewRequest(method, address, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
 	}
-	return nil
+	request.Header = h.node.header()
+	request.Header.Set("Content-Type", "application/json")
+	response, err := h.transport.RoundTrip(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	answer, err := io.ReadAll(response.Body)
+	if err != nil {
+		return nil, err
+	}
+	if response.StatusCode/100 != 2 {
+		return nil, &refusal{fmt.Sprintf("%s …%s: %d %s", method, path, response.StatusCode, answer)}
+	}
+	return answer, nil
+}
+
+func (h *overHTTP) post(path string, body []byte) error {
+	_, err := h.ask(http.MethodPost, path, body)
+	return err
 }
 
 func (h *overHTTP) open(session string) error {
-	return h.ask(http.MethodPost, "", fmt.Appendf(nil, `{"id":%q,"ttl":"1h"}`, session))
+	return h.post("", fmt.Appendf(nil, `{"id":%q,"ttl":"1h"}`, session))
 }
 
 func (h *overHTTP) say(session, role string, n int, more string) error {
-	return h.ask(http.MethodPost, "/"+session+"/messages", body(role, n, more))
+	return h.post("/"+session+"/messages", body(role, n, more))
 }
 
 func (h *overHTTP) use(session, call string) error {
 	path := "/" + session + "/tools/" + call
-	if err := h.ask(http.MethodPost, path+"/claim", []byte(`{"by":"agent"}`)); err != nil {
+	answer, err := h.ask(http.MethodPost, path+"/claim", []byte(`{"by":"agent"}`))
+	if err != nil {
 		return err
 	}
 	var claimed struct{ Claim struct{ ID string } }
-	if err := json.Unmarshal(h.Body, &claimed); err != nil {
+	if err := json.Unmarshal(answer, &claimed); err != nil {
 		return err
 	}
-	return h.ask(http.MethodPost, path+"/complete", fmt.Appendf(nil, `{"claim":%q,"result":"it is on shelf 3"}`, claimed.Claim.ID))
+	return h.post(path+"/complete", fmt.Appendf(nil, `{"claim":%q,"result":"it is on shelf 3"}`, claimed.Claim.ID))
 }
 
 func (h *overHTTP) numbers(session string, visit func(n int)) error {
 	for after := ""; ; {
-		if err := h.ask(http.MethodGet, "/"+session+"/messages?limit=1000&after="+url.QueryEscape(after), nil); err != nil {
+		answer, err := h.ask(http.MethodGet, "/"+session+"/messages?limit=1000&after="+url.QueryEscape(after), nil)
+		if err != nil {
 			return err
 		}
 		var page struct {
 			Messages []struct{ Content json.RawMessage }
 			Next     string
 		}
-		if err := json.Unmarshal(h.Body, &page); err != nil {
+		if err := json.Unmarshal(answer, &page); err != nil {
 			return err
 		}
 		for _, m := range page.Messages {
@@ -172,20 +193,20 @@ func (h *overHTTP) numbers(session string, visit func(n int)) error {
 	}
 }
 
-func (h *overHTTP) close() { _ = h.Conn.Close() } // what it said was answered
+func (h *overHTTP) close() { h.transport.CloseIdleConnections() }
 
 // overWebSocket says messages over a WebSocket.
 type overWebSocket struct {
 	*overHTTP
-	ws *wsraw.Client
+	ws *stream
 }
 
 func (o *overWebSocket) say(session, role string, n int, more string) error {
 	message := fmt.Sprintf(`{"type":"append","space":%q,"session":%q,"brief":true,"body":%s}`, o.space, session, body(role, n, more))
-	if err := o.ws.Send(message); err != nil {
+	if err := o.ws.send(message); err != nil {
 		return err
 	}
-	answer, err := o.ws.NextText()
+	answer, err := o.ws.receive()
 	switch {
 	case err != nil:
 		return err
@@ -197,5 +218,5 @@ func (o *overWebSocket) say(session, role string, n int, more string) error {
 
 func (o *overWebSocket) close() {
 	o.overHTTP.close()
-	_ = o.ws.Conn.Close() // as above
+	o.ws.close()
 }

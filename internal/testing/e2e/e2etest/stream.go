@@ -7,7 +7,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/tool/wsraw"
+	"github.com/causeway-sync/causeway/internal/testing/wsraw"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/tool/wsraw"
+	"github.com/causeway-sync/causeway/internal/testing/wsraw"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/tool/wsraw"
+	"github.com/causeway-sync/causeway/internal/testing/wsraw"
 )
 
 // A client that follows over a WebSocket loses its edge to kill -9, goes on at

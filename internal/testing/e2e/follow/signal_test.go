@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/wsraw"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
-	"github.com/causeway-sync/causeway/internal/tool/wsraw"
 )
 
 // listener is a client that hears what is said in a session.

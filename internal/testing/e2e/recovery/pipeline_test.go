@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/tool/wsraw"
+	"github.com/causeway-sync/causeway/internal/testing/wsraw"
 )
 
 // A client sends writes over a WebSocket without waiting for answers, its edge
