@@ -125,9 +125,15 @@ func (n *nodeFlags) loadNodes(ctx context.Context) (nodes []load.Node, err error
 			if err != nil {
 				return nil, err
 			}
-			if node.Token, err = c.Token(ctx); err != nil {
+			content, err := c.Token(ctx) // that of a token file, as it was saved
+			if err != nil {
 				return nil, fmt.Errorf("token: %w", err)
 			}
+			text, err := textfile.Decode([]byte(content))
+			if err != nil {
+				return nil, fmt.Errorf("token: %w", err)
+			}
+			node.Token = strings.TrimSpace(string(text))
 		}
 		nodes = append(nodes, node)
 	}

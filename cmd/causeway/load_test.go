@@ -3,6 +3,8 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -22,6 +24,21 @@ func TestLoad(t *testing.T) {
 		if len(r.Steps) != 2 || r.Messages == 0 || r.Lost+r.Twice != 0 || r.Steps[1].Heard == nil || r.Steps[0].Fault != "" {
 			t.Errorf("%s: reported %s", address, out.Bytes())
 		}
+	}
+}
+
+func TestLoadReadsTokenFileAsSaved(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "token")
+	if err := os.WriteFile(file, []byte("\uFEFFa.b.c\r\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var flags nodeFlags
+	flags.node = "http://127.0.0.1:1"
+	flags.token = file
+	nodes, err := flags.loadNodes(t.Context())
+	if err != nil || len(nodes) != 1 || nodes[0].Token != "a.b.c" {
+		t.Errorf("got %+v, %v; want the bare token", nodes, err)
 	}
 }
 
