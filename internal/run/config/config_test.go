@@ -93,6 +93,8 @@ func TestParseFaults(t *testing.T) {
 		{"node: a\n---\nnode: b\n", "a second document"},
 		{"node: &x a\n", "an anchor, alias or tag"},
 		{"node: 'a\n", "want valid YAML"},
+		{"node:\u00a0a\nsafe: true\n", "f.yaml:1: yaml: got unexpected key name with a no-break space"},
+		{"safe: true\nnode:\u00a0a\n", "no-break space"},
 	} {
 		var s sample
 		err := Parse("f.yaml", []byte(c.text), &s)

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"strconv"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/goccy/go-yaml/ast"
@@ -84,10 +85,14 @@ func SyntaxError(name string, err error) error {
 		GetMessage() string
 	}
 	if errors.As(err, &tokenError) {
+		got := tokenError.GetMessage()
 		if tk := tokenError.GetToken(); tk != nil && tk.Position != nil {
 			at += ":" + strconv.Itoa(tk.Position.Line)
+			if strings.Contains(tk.Value, "\u00a0") { // an editor shows it as a plain space
+				got += " with a no-break space (U+00A0)"
+			}
 		}
-		return &FieldError{At: at, Path: "yaml", Got: tokenError.GetMessage(), Rule: "valid YAML"}
+		return &FieldError{At: at, Path: "yaml", Got: got, Rule: "valid YAML"}
 	}
 	return fmt.Errorf("%s: %w", name, err)
 }
