@@ -18,7 +18,7 @@ var firstStore sync.Once
 // The arena has 5 MB at an edge and 42 MB at a core node, and an idle node touches little of it. But Go clears a new
 // object, which makes all of it resident, if even one of its pages was used and not given back to the system. That is
 // a matter of chance, also right after debug.FreeOSMemory. So spacers take each gap of the heap that the arena could
-// take, and the used pages at its end.
+// take, and the used pages at its end. Without them, an idle edge often takes 14 MB instead of 8.
 func spaceHeap(memtableBytes int64) (release func()) {
 	release = func() {}
 	firstStore.Do(func() {
