@@ -15,10 +15,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
+	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
 // OpsPerFeed is the number of the last op of each feed.
@@ -30,8 +33,11 @@ const feedsPerCommit = 10_000
 // Space returns the name of a shop's space. Shops are numbered from 0.
 func Space(shop int) string { return fmt.Sprintf("store-%04d", shop) }
 
-// Fill gives each of the shops a space with one ended feed for each start. The data directory is that of a stopped core
-// node without encryption. The node must have run once, and must not hold these spaces.
+// earlierCore is the origin of the checkpoints.
+const earlierCore = "earlier-core~aaaaaaaa"
+
+// Fill gives each of the shops a space with one ended feed for each start, and the checkpoints that cover those feeds. The data
+// directory is that of a stopped core node without encryption. The node must have run once, and must not hold these spaces.
 func Fill(dataDir string, shops, starts int) error {
 	s, err := store.Open(store.CoreOptions(filepath.Join(dataDir, inventory.CoreStore)))
 	if err != nil {
@@ -44,6 +50,9 @@ func Fill(dataDir string, shops, starts int) error {
 				if err := PutShop(tx, shop, starts); err != nil {
 					return err
 				}
+				if err := putCheckpoints(tx, Space(shop)); err != nil {
+					return err
+				}
 			}
 			return nil
 		})
@@ -52,6 +61,27 @@ func Fill(dataDir string, shops, starts int) error {
 		return fmt.Errorf("age %s: %w", dataDir, err)
 	}
 	return nil
+}
+
+// putCheckpoints writes the checkpoints that are due in a space. A real core has written them over the years, so a node must not
+// write them all while it is measured.
+func putCheckpoints(tx session.Tx, space string) error {
+	rep, err := replica.Open(tx, earlierCore)
+	if err != nil {
+		return err
+	}
+	now := replica.Now{Wall: uint64(time.Now().UnixMilli())}
+	for {
+		due, err := sweep.Checkpoints(tx, rep.Origin().Node(), sweep.Changed{Space: space}, session.WideVersion, now.Wall)
+		if err != nil || len(due) == 0 {
+			return err
+		}
+		for _, cmd := range due {
+			if _, err := rep.Write(tx, now, cmd); err != nil {
+				return fmt.Errorf("checkpoint of %s: %w", space, err)
+			}
+		}
+	}
 }
 
 // PutShop writes the records of one shop, in the layout of protocol/replica.

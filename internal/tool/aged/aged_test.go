@@ -3,10 +3,12 @@ package aged_test
 import (
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/internal/tool/aged"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -34,11 +36,15 @@ func TestReplicaReadsWhatFillWrote(t *testing.T) {
 		}
 		last := aged.Space(shops - 1)
 		heads, err := replica.Heads(tx, last)
-		if err != nil || len(heads) != starts || heads[0].Head.Seq != aged.OpsPerFeed {
-			t.Errorf("Heads(%s) = %d heads, %v, want %d at op %d", last, len(heads), err, starts, aged.OpsPerFeed)
+		if err != nil || len(heads) != 1+starts || heads[1].Head.Seq != aged.OpsPerFeed {
+			t.Fatalf("Heads(%s) = %d heads, %v, want that of the checkpoints and %d at op %d", last, len(heads), err, starts, aged.OpsPerFeed)
+		}
+		due, err := sweep.Checkpoints(tx, "core-1", sweep.Changed{Space: last}, session.WideVersion, uint64(time.Now().UnixMilli()))
+		if err != nil || len(due) > 0 {
+			t.Errorf("%d checkpoints are due, %v", len(due), err)
 		}
 		totals, err := replica.Count(tx, last)
-		if want := (replica.Totals{Ops: starts * aged.OpsPerFeed}); totals != want {
+		if want := (replica.Totals{Ops: starts*aged.OpsPerFeed + uint64(heads[0].Head.Seq)}); totals != want {
 			t.Errorf("Count(%s) = %+v, want %+v", last, totals, want)
 		}
 		return err

@@ -35,7 +35,6 @@ type agedCore struct {
 }
 
 // withAgedCore calls do with a core node that is ready and idle, and has an ended feed for each start of each shop.
-// The node writes no checkpoints: a real one has written them over the years, and this one would write all at once.
 func (b *bench) withAgedCore(ctx context.Context, shops, starts int, do func(*agedCore) error) (err error) {
 	dir, err := os.MkdirTemp(b.dir, agedPrefix)
 	if err != nil {
@@ -47,7 +46,7 @@ func (b *bench) withAgedCore(ctx context.Context, shops, starts int, do func(*ag
 		return err
 	}
 	c := &agedCore{node: nodes[0]}
-	c.node.Log, c.node.Flags = "warn", []string{"--versions", "long"}
+	c.node.Log = "warn"
 	if err := b.runAged(ctx, c, func(*agedCore) error { return nil }); err != nil { // creates the store
 		return err
 	}

@@ -40,7 +40,7 @@ func measureAgedBackup(ctx context.Context, b *bench) error {
 			return nil, err
 		}
 		c := &agedCore{node: launch.Node{Role: "edge", Node: "head-office", Data: filepath.Join(dir, inventory.CoreStore), API: api,
-			Core: []string{""}, Log: "warn", Flags: []string{"--spaces", "*", "--versions", "long"}}}
+			Core: []string{""}, Log: "warn", Flags: []string{"--spaces", "*"}}}
 		if err := b.runAged(ctx, c, func(*agedCore) error { return nil }); err != nil { // creates the store
 			return nil, err
 		}
@@ -151,8 +151,8 @@ func checkRestored(data string, shops int) error {
 			if err != nil {
 				return err
 			}
-			if version.Len() != backupStarts+1 {
-				return fmt.Errorf("%s is restored with %d feeds, want %d", aged.Space(shop), version.Len(), backupStarts+1)
+			if version.Len() != backupStarts+2 { // the ended feeds, that of the checkpoints, and that of today
+				return fmt.Errorf("%s is restored with %d feeds, want %d", aged.Space(shop), version.Len(), backupStarts+2)
 			}
 		}
 		return nil
