@@ -4,16 +4,17 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
-	"github.com/causeway-sync/causeway/internal/sync/sweep"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -490,12 +491,35 @@ func (n *node) checkWoken() {
 	if w := n.w; len(w.history.Resets)-w.facts["session_dropped"]+len(w.damagedOps)+w.facts["forked"]+w.facts["record_damaged"] > 0 {
 		return
 	}
-	var due []repair.Plan
-	err := n.inspect(func(r session.Reader) (err error) {
-		due, _, err = sweep.Stranded(r, nil)
-		return err
-	})
-	if err == nil && len(due) > 0 { // the sweep meets the same error, and has the record repaired
-		n.w.problem(recordsFit, n.lane, "%s: an op of session %s is ready and still waits", due[0].Space, due[0].Session)
+	stranded, err := storeread.Value(n.inspect, strandedOp)
+	if err == nil && stranded != nil { // the sweep meets the same error, and has the record repaired
+		n.w.problem(recordsFit, n.lane, "%s: an op of session %s is ready and still waits", stranded.Space, stranded.Session)
+	}
+}
+
+// strandedOp returns an op that waits although it is ready, or nil. Of the ops of one origin that wait in a session, only
+// the first can be ready.
+func strandedOp(r session.Reader) (*session.Op, error) {
+	const prefix = "w/"
+	for from := []byte(nil); ; {
+		note, err := storeread.OneEntry(r, []byte(prefix), from, false)
+		if err != nil || note.Key == nil {
+			return nil, err
+		}
+		names := strings.SplitN(string(note.Key[len(prefix):]), "\x00", 3) // space, session, and the op's dot
+		dot, err := session.ParseWaitKey(names[0], names[1], note.Key)
+		if err != nil {
+			return nil, err
+		}
+		op, _, err := session.OutlineAt(r, names[0], dot)
+		if err != nil {
+			return nil, err
+		}
+		op.Session = names[1] // a folded op has lost it
+		ready, err := merge.Ready(r, op)
+		if err != nil || ready {
+			return &op, err
+		}
+		from = append(slices.Clone(note.Key[:len(note.Key)-8]), 0xff)
 	}
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -40,12 +39,12 @@ func TestUpgradeReportsRepairedOps(t *testing.T) {
 		return ""
 	}
 	_, second := frames(t, n)[0].Split(1)
-	if got := restart(legacy.LookAgain); got != "" {
+	if got := restart(makeAuditDue); got != "" {
 		t.Errorf("a sound store reports %q", got)
 	}
 	got := restart(func(tx session.Tx) error {
 		return errors.Join(tx.Put(session.OpKey(second.Space, second.Origin, 2), []byte("no record")),
-			replica.Restore(tx, second, true), legacy.LookAgain(tx))
+			replica.Restore(tx, second, true), makeAuditDue(tx))
 	})
 	if !strings.Contains(got, "1 in all, first op 2 of "+string(second.Origin)) {
 		t.Errorf("a store with a repaired op reports %q", got)
@@ -78,7 +77,7 @@ func TestUpgradeRemovesResurrectedOps(t *testing.T) {
 	write(t, n, "s", session.EraseSession{})
 	if err := n.Update(t.Context(), func(tx session.Tx) error {
 		_, err := purge.Step(tx, replica.Gone{Space: f.Space, Session: "s"})
-		return errors.Join(err, tx.Put(key, record), legacy.LookAgain(tx))
+		return errors.Join(err, tx.Put(key, record), makeAuditDue(tx))
 	}); err != nil || !strings.Contains(string(stored()), "secret") {
 		t.Fatalf("the record was not put back: %v", err)
 	}
@@ -90,12 +89,17 @@ func TestUpgradeRemovesResurrectedOps(t *testing.T) {
 	}
 }
 
+// auditKey is set while the audit of old data is due.
+var auditKey = []byte("n/audit")
+
+func makeAuditDue(tx session.Tx) error { return tx.Put(auditKey, []byte{1}) }
+
 func awaitAudit(t *testing.T, n *node.Node) {
 	t.Helper()
 	for late, tick := time.After(30*time.Second), time.Tick(5*time.Millisecond); ; {
-		var due *legacy.Audit
+		var due []byte
 		if err := n.View(func(r session.Reader) (err error) {
-			due, err = legacy.BeginAudit(r)
+			due, err = r.Get(auditKey)
 			return err
 		}); err != nil {
 			t.Fatal(err)

@@ -13,52 +13,51 @@ import (
 //
 // Invariant: Firsts has one entry for each origin of [Head.listed], in its order; every op that Vector covers has a slot in 1 … Slots.
 type Head struct {
-	Erased        bool
-	Emptied       bool // emptied ops have arrived, so the session is erased and the erasure will follow
-	HasRegisters  bool // false means that no such records exist, which saves a lookup; likewise below
-	HasCounters   bool
-	HasSets       bool
-	HasEdits      bool
-	PutAgain      bool
-	HasRepeats    bool // several ops of one request have written items; see merge/repeat.go
-	Replacing     bool // the session has an undated [Replacement]
-	BesideKeys    bool // the context has records outside [KeysMember]
-	HasTexts      bool
-	HasStubs      bool
-	HasTools      bool
-	HasHoles      bool // ops were applied without their causes; see [merge.Holes]
-	Unnamed       bool // there is no RecMessage record; false if an earlier release wrote the head
-	SystemsListed bool // system messages are listed, see [SystemKey]; false if an earlier release wrote the head
-	Vector        vclock.Vector
-	Firsts        []uint64 // slot of the first op of each origin
-	wide          wideHead // set if most origins of Vector are in a separate record
-	Slots         uint64   // last slot used
-	Purged        uint64   // slots that Purge has emptied
-	Messages      uint64
-	Updated       clocksync.Stamp // latest stamp of an op other than an expiry
-	Latest        clocksync.Stamp // latest [Op.Made]
-	Top           clocksync.Stamp // highest rank of an op
-	TopUnknown    bool            // an earlier release wrote the record, without Top; see [Head.FindTop]
-	LastClock     uint64          // latest wall time of an [Op.Clock]; 0 if there is none
-	Lasting       uint64          // latest wall time of an op with [Op].Lasting; 0 if there is none
-	Bucket        uint64          // position in the activity index; 0: not listed
-	ExpiryIndex   uint64          // position in the expiry index; 0: not listed
-	Opens         []Opening       // by rank, smallest first; the first one decides
-	Life          conflict.Lifecycle
-	Line          conflict.Timeline // perhaps without its older runs
-	Older         olderRuns
-	Owner         OwnerState
-	Removals      Removals
-	Tail          Tail
-	Expiry        *ExpiryState
-	OverIndex     uint64           // position in the index of sessions that are over; 0: not listed
-	Forgotten     bool             // erased only by [Erase.Forget]
-	Deadlines     []StoredDeadline // by dot
-	Relabels      []LabelValue     // current values from label changes; see [LabelValue.Compare]
-	Earlier       bool             // with Erased: so are all earlier sessions of the name
-	Erasing       bool             // with Forgotten: more parts of the erasure will follow; see [Erase.More]
-	Cleared       bool             // with Forgotten: the next session of the name continues this one
-	Known         vclock.Vector    // with Forgotten, until the purge: the ops that the erasure covers; others are late
+	Erased       bool
+	Emptied      bool // emptied ops have arrived, so the session is erased and the erasure will follow
+	HasRegisters bool // false means that no such records exist, which saves a lookup; likewise below
+	HasCounters  bool
+	HasSets      bool
+	HasEdits     bool
+	PutAgain     bool
+	HasRepeats   bool // several ops of one request have written items; see merge/repeat.go
+	Replacing    bool // the session has an undated [Replacement]
+	BesideKeys   bool // the context has records outside [KeysMember]
+	HasTexts     bool
+	HasStubs     bool
+	HasTools     bool
+	HasHoles     bool // ops were applied without their causes; see [merge.Holes]
+	Unnamed      bool // there is no RecMessage record; false if an earlier release wrote the head
+	Incomplete   bool // an earlier release wrote the head, and kept no Top or no [SystemKey]; only until migration 14
+	Vector       vclock.Vector
+	Firsts       []uint64 // slot of the first op of each origin
+	wide         wideHead // set if most origins of Vector are in a separate record
+	Slots        uint64   // last slot used
+	Purged       uint64   // slots that Purge has emptied
+	Messages     uint64
+	Updated      clocksync.Stamp // latest stamp of an op other than an expiry
+	Latest       clocksync.Stamp // latest [Op.Made]
+	Top          clocksync.Stamp // highest rank of an op
+	LastClock    uint64          // latest wall time of an [Op.Clock]; 0 if there is none
+	Lasting      uint64          // latest wall time of an op with [Op].Lasting; 0 if there is none
+	Bucket       uint64          // position in the activity index; 0: not listed
+	ExpiryIndex  uint64          // position in the expiry index; 0: not listed
+	Opens        []Opening       // by rank, smallest first; the first one decides
+	Life         conflict.Lifecycle
+	Line         conflict.Timeline // perhaps without its older runs
+	Older        olderRuns
+	Owner        OwnerState
+	Removals     Removals
+	Tail         Tail
+	Expiry       *ExpiryState
+	OverIndex    uint64           // position in the index of sessions that are over; 0: not listed
+	Forgotten    bool             // erased only by [Erase.Forget]
+	Deadlines    []StoredDeadline // by dot
+	Relabels     []LabelValue     // current values from label changes; see [LabelValue.Compare]
+	Earlier      bool             // with Erased: so are all earlier sessions of the name
+	Erasing      bool             // with Forgotten: more parts of the erasure will follow; see [Erase.More]
+	Cleared      bool             // with Forgotten: the next session of the name continues this one
+	Known        vclock.Vector    // with Forgotten, until the purge: the ops that the erasure covers; others are late
 }
 
 // Source is one session in a store, with the head that was read of it.

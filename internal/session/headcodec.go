@@ -88,7 +88,7 @@ func (m *Head) Append(b []byte) []byte {
 	if m.Owner.Epoch != 0 {
 		b = m.Owner.Append(b)
 	}
-	if !m.TopUnknown {
+	if m.hasTop() {
 		b = binary.AppendUvarint(PackStamp(b, m.Top), m.LastClock)
 	}
 	if len(m.Deadlines) > 0 {
@@ -112,6 +112,9 @@ func (m *Head) Append(b []byte) []byte {
 	return b
 }
 
+// hasTop reports whether the stored form has Top and LastClock.
+func (m *Head) hasTop() bool { return !m.Incomplete || !m.Top.IsZero() }
+
 func (m *Head) flags() uint64 {
 	var f uint64
 	set := func(bit uint64, on bool) {
@@ -134,9 +137,9 @@ func (m *Head) flags() uint64 {
 	set(headForgotten, m.Forgotten)
 	set(headEmptied, m.Emptied)
 	set(headOwner, m.Owner.Epoch != 0 && !m.Erased)
-	set(headTop, !m.TopUnknown && !m.Erased)
+	set(headTop, m.hasTop() && !m.Erased)
 	set(headUnnamed, m.Unnamed && !m.Erased)
-	set(headSystems, m.SystemsListed && !m.Erased)
+	set(headSystems, !m.Incomplete && !m.Erased)
 	set(headCleared, m.Cleared)
 	set(headErasing, m.Erasing)
 	set(headRelabels, m.Relabelled())
@@ -179,7 +182,7 @@ func DecodeHead(key, b []byte) (*Head, error) {
 		HasSets: flags&headSets != 0, HasEdits: flags&headEdits != 0, PutAgain: flags&headPutAgain != 0,
 		HasTexts: flags&headTexts != 0, HasTools: flags&headTools != 0, Forgotten: flags&headForgotten != 0,
 		Emptied: flags&headEmptied != 0, Unnamed: flags&headUnnamed != 0, Cleared: flags&headCleared != 0,
-		SystemsListed: flags&headSystems != 0, HasRepeats: flags&headRepeats != 0, Erasing: flags&headErasing != 0,
+		HasRepeats: flags&headRepeats != 0, Erasing: flags&headErasing != 0,
 		Earlier: flags&headEarlier != 0, HasHoles: flags&headHoles != 0, Replacing: flags&headReplacing != 0,
 	}
 	m.HasStubs = version == headVersionStubs
@@ -215,7 +218,8 @@ func DecodeHead(key, b []byte) (*Head, error) {
 	if flags&headOwner != 0 {
 		m.Owner = p.owner()
 	}
-	if m.TopUnknown = flags&headTop == 0; !m.TopUnknown {
+	m.Incomplete = flags&headTop == 0 || flags&headSystems == 0
+	if flags&headTop != 0 {
 		m.Top, m.LastClock = p.stamp(), p.Uint()
 	}
 	if flags&headDeadline != 0 {

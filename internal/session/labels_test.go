@@ -60,7 +60,11 @@ func TestLabels(t *testing.T) {
 				}
 			}
 			for _, name := range names {
-				if _, err := session.NoteLabels(before, enginetest.Space, name); err != nil {
+				m, err := session.HeadAt(before, enginetest.Space, name)
+				if m != nil {
+					err = session.ListLabels(before, enginetest.Space, name, m.LabelHashes())
+				}
+				if err != nil {
 					rt.Fatal(err)
 				}
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
 	"github.com/causeway-sync/causeway/internal/session/modelview"
+	"github.com/causeway-sync/causeway/internal/store/migrate"
 )
 
 // toolHistory drives replicas through conversations with tools.
@@ -191,18 +192,21 @@ func (h *toolHistory) tails() {
 }
 
 // unlisted checks that a model is shown the same of a session that an earlier version wrote, which
-// has no list of the messages of the system.
+// has no list of the messages of the system until it is migrated.
 func (h *toolHistory) unlisted() {
 	r := h.Rs[0]
 	earlier := enginetest.NewStore()
 	earlier.Values = maps.Clone(r.Tx.Values)
 	m, err := session.HeadAt(earlier, enginetest.Space, "s")
 	if err == nil {
-		m.SystemsListed = false
+		m.Incomplete = true
 		err = session.PutHead(earlier, enginetest.Space, "s", m)
 	}
 	if err == nil {
 		_, err = session.ClearPrefix(earlier, session.NamedKey(enginetest.Space, "s", session.RecSystem, ""), -1)
+	}
+	if err == nil {
+		_, err = migrate.CompleteHead(earlier, enginetest.Space, "s")
 	}
 	if err != nil {
 		h.T.Fatal(err)
@@ -217,6 +221,6 @@ func (h *toolHistory) unlisted() {
 	now, err := modelview.Page(r.Tx, enginetest.Space, "s", q)
 	then, errThen := modelview.Page(earlier, enginetest.Space, "s", q)
 	if a, b := enginetest.Marshal(r.TB, now), enginetest.Marshal(r.TB, then); a != b || fmt.Sprint(err) != fmt.Sprint(errThen) {
-		h.T.Fatalf("%+v gives\n%s, %v\nand without the list\n%s, %v", q, a, err, b, errThen)
+		h.T.Fatalf("%+v gives\n%s, %v\nand after the migration\n%s, %v", q, a, err, b, errThen)
 	}
 }

@@ -46,9 +46,6 @@ func (w *Builder) Ops(env Env, bodies []session.Body) ([]session.Op, error) {
 	if len(bodies) == 0 {
 		return nil, nil
 	}
-	if err := w.Head.FindTop(w.Tx, w.Cmd.Space, w.Cmd.Session); err != nil {
-		return nil, err
-	}
 	if err := w.PlanDeps(env, bodies[0]); err != nil {
 		return nil, err
 	}

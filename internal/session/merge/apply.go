@@ -133,7 +133,7 @@ func apply(tx session.Tx, op session.Op, force bool) (Applied, error) {
 	}
 	var done Applied
 	if m == nil {
-		m, done.Created = &session.Head{Unnamed: true, SystemsListed: true}, true
+		m, done.Created = &session.Head{Unnamed: true}, true
 	}
 	if known, err := isDuplicate(m, tx, &op); known || err != nil {
 		return Applied{Duplicate: known, Gone: m.Erased}, err
@@ -144,9 +144,6 @@ func apply(tx session.Tx, op session.Op, force bool) (Applied, error) {
 	}
 	if _, erase := op.Body.(session.Erase); erase && !m.Vector.Includes(op.Deps) {
 		m.CoverAll(op.Deps) // what it erases counts as applied
-	}
-	if err := m.FindTop(tx, op.Space, op.Session); err != nil {
-		return Applied{}, fmt.Errorf("apply %v to session %s: %w", op.Dot, op.Session, err)
 	}
 	wasOpened := m.Opened()
 	a := applier{Tx: tx, Head: m, Op: &op, before: m.Vector}

@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
 	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -135,7 +136,7 @@ func upgraded(h *enginetest.History) {
 			h.T.Fatal(err)
 		}
 	}
-	due, err := merge.Retried(old.Tx, enginetest.Space, "s")
+	due, err := migrate.RetriedOps(old.Tx, enginetest.Space, "s")
 	for _, dot := range slices.Concat(due, due) { // a start may be interrupted
 		err = errors.Join(err, merge.MergeRetried(old.Tx, enginetest.Space, dot))
 	}

@@ -291,17 +291,8 @@ func (v *modelView) instructions(before, after uint64) error {
 	return nil
 }
 
-// systemSlots returns the slots that may hold system messages. If an earlier release wrote the session, that is all slots.
-func (v *modelView) systemSlots() (slots []uint64, err error) {
-	if !v.Head.SystemsListed {
-		for at, err := range v.From(0, false) {
-			if err != nil {
-				return nil, err
-			}
-			slots = append(slots, at.Slot)
-		}
-		return slots, nil
-	}
+// systemSlots returns the slots that may hold system messages.
+func (v *modelView) systemSlots() ([]uint64, error) {
 	listed, err := views.Piece(&v.Reading, memo.Key{Kind: views.PieceSystemSlots}, func() (slots []uint64, size int, err error) {
 		for e, err := range v.Reader.Scan(session.NamedKey(v.Space, v.Session, session.RecSystem, ""), nil, false) {
 			if err != nil {

@@ -2,36 +2,34 @@ package migrate
 
 import (
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
-	"github.com/causeway-sync/causeway/internal/store/migrate/resurrected"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 )
 
 // audited reports whether no audit is due. The marker, n/audit, is set while one is.
 func audited(r session.Reader) (bool, error) {
-	due, err := legacy.BeginAudit(markersOnly{r})
-	return due == nil, err
+	due, damaged, err := storeread.Optional(r, auditKey)
+	return due == nil && !damaged, err
 }
 
-// audit reports what the faults of the first release have left in the store, see [legacy.Audit], and removes erased
+// audit reports what the faults of the first release have left in the store, see [auditor], and removes erased
 // records that have come back. It stays due as long as it finds something that users have to correct.
 func audit(h Host) error {
-	a, err := storeread.Value(h.View, legacy.BeginAudit)
+	a, err := storeread.Value(h.View, beginAudit)
 	if a == nil || err != nil {
 		return err
 	}
-	for !a.Done() {
-		if err := h.View(a.Step); err != nil {
+	for !a.done() {
+		if err := h.View(a.step); err != nil {
 			return err
 		}
 	}
-	for _, p := range a.Problems() {
+	for _, p := range a.problems() {
 		h.Report(p)
 	}
 	if err := removeResurrected(h); err != nil {
 		return err
 	}
-	return h.Update(a.End)
+	return h.Update(a.end)
 }
 
 // removeResurrected removes what has come back of erased sessions, in all spaces of the store, and keeps more from
@@ -45,14 +43,14 @@ func removeResurrected(h Host) error {
 
 // removeResurrectedFrom looks at some op records, and returns the key of the next one.
 func removeResurrectedFrom(h Host, space string, from []byte) (next []byte, err error) {
-	var suspects, left []resurrected.Suspect
+	var suspects, left []suspect
 	err = h.View(func(r session.Reader) (err error) {
-		suspects, next, err = resurrected.Find(r, space, from)
+		suspects, next, err = findResurrected(r, space, from)
 		return err
 	})
 	for ; len(suspects) > 0 && err == nil; suspects = left {
 		err = h.Update(func(tx session.Tx) (err error) {
-			left, err = resurrected.Remove(tx, suspects)
+			left, err = deleteResurrected(tx, suspects)
 			return err
 		})
 	}

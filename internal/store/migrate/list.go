@@ -1,5 +1,5 @@
-// Package migrate brings data that earlier releases stored up to date. Each such repair is a numbered migration with a
-// file of its own. The record n/migrations holds the numbers of those that have finished, so each one runs once.
+// Package migrate brings data that earlier releases stored up to date. Each such repair is a numbered migration with
+// files of its own. The record n/migrations holds the numbers of those that have finished, so each one runs once.
 //
 // A migration runs again in three cases:
 //   - It did not finish, because the process ended or a record was damaged. So it must be safe to repeat.
@@ -9,8 +9,8 @@
 //
 // To add a migration, append it to the list below with the next number. It needs no marker. Never reuse a number.
 //
-// Package legacy has the single steps of migrations 1 to 4, whose names were released. This package does no IO, so
-// the simulator runs [AtStart] as a node does.
+// A migration works in batches, so that its memory does not grow with the store: see [changeSessions] and [eachBatch].
+// This package does no IO, so the simulator runs [AtStart] as a node does.
 package migrate
 
 import "github.com/causeway-sync/causeway/internal/session"
@@ -30,6 +30,8 @@ var all = list{
 	{number: 11, name: "index the names of later askers", atStart: indexAskers},
 	{number: uploadsNumber, name: "record the uploads that wait", inBackground: recordUploads},
 	{number: partsNumber, name: "index what erasures by label have caused", inBackground: indexParts},
+	{number: 14, name: "complete the heads of sessions", atStart: completeHeads},
+	{number: 15, name: "note the values that were replaced", inBackground: noteReplacedValues},
 }
 
 type list []migration

@@ -5,12 +5,11 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
 const (
-	indexBatch = 1024    // op records in one read
+	indexBatch = 1024    // records in one read or transaction
 	foundBytes = 4 << 20 // a read ends when the ops that it keeps in memory have this size
 )
 
@@ -25,13 +24,30 @@ func (x opIndex) build(h Host) error { return eachBatch(h, x.buildFrom) }
 
 // eachBatch calls batch for each space, again and again until batch returns no key to go on from.
 func eachBatch(h Host, batch func(h Host, space string, from []byte) (next []byte, err error)) error {
-	spaces, err := storeread.Value(h.View, replica.Spaces)
-	for from := []byte(nil); len(spaces) > 0 && err == nil; {
-		if from, err = batch(h, spaces[0], from); from == nil {
-			spaces = spaces[1:]
+	for space := ""; ; space += "\x00" {
+		err := h.View(func(r session.Reader) (err error) {
+			space, err = firstSpaceFrom(r, space)
+			return err
+		})
+		if err != nil || space == "" {
+			return err
+		}
+		var from []byte
+		for more := true; more; more = from != nil {
+			from, err = batch(h, space, from)
+			if err != nil {
+				return err
+			}
 		}
 	}
-	return err
+}
+
+// firstSpaceFrom returns the first space whose name does not sort before from, or "".
+func firstSpaceFrom(r session.Reader, from string) (string, error) {
+	for space, err := range replica.SpacesFrom(r, from) {
+		return space, err
+	}
+	return "", nil
 }
 
 // buildFrom looks at some op records, and returns the key of the next one.

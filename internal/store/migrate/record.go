@@ -4,11 +4,9 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
-	"iter"
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
 )
 
 // recordKey holds the numbers of the migrations that have finished, rising, each as a varint.
@@ -22,13 +20,23 @@ var kindsKey = []byte("n/kinds")
 // release the markers are wrong too, whereas the second one keeps them true.
 func forgetAfterDowngrade(tx session.Tx, foreign bool) error {
 	if foreign {
-		return errors.Join(legacy.LookAgain(tx), tx.Delete(recordKey))
+		return errors.Join(resetMarkers(tx), tx.Delete(recordKey))
 	}
 	kinds, err := tx.Get(kindsKey)
 	if kinds != nil || errors.Is(err, session.ErrCorrupt) {
 		return tx.Delete(recordKey)
 	}
 	return err
+}
+
+// resetMarkers makes migrations 1 to 4 due, and lets migration 15 look at all sessions.
+func resetMarkers(tx session.Tx) error {
+	for _, key := range [][]byte{rulesKey, labelsKey, namesKey, replacedKey} {
+		if err := tx.Delete(key); err != nil {
+			return err
+		}
+	}
+	return tx.Put(auditKey, []byte{1})
 }
 
 // finished returns the numbers of the migrations that need not run, counting those that have run just now. A damaged
@@ -77,12 +85,4 @@ func decode(value []byte) (numbers []uint64) {
 		numbers, value = append(numbers, number), value[size:]
 	}
 	return numbers
-}
-
-// markersOnly is a reader whose scans find nothing. Some functions of package legacy check a marker and then scan the
-// store for work; with this reader they only check the marker.
-type markersOnly struct{ session.Reader }
-
-func (markersOnly) Scan([]byte, []byte, bool) iter.Seq2[session.Entry, error] {
-	return func(func(session.Entry, error) bool) {}
 }

@@ -39,10 +39,11 @@ func AtStart(update Update, foreign bool) error {
 }
 
 // Started removes the records by which earlier releases speak of their last run: the mark that the first release has
-// written, and the ticket with which the second release goes back to an earlier origin. The ticket would be wrong after
-// a downgrade, because this run may change that origin's feeds.
+// written, the ticket with which the second release goes back to an earlier origin, and the mark by which releases 0.5.0
+// to 0.7.0 remember that they clear in place. The ticket would be wrong after a downgrade, because this run may change
+// that origin's feeds.
 func Started(tx session.Tx) error {
-	for _, key := range []string{kv.ForeignKey, "n/ticket"} {
+	for _, key := range []string{kv.ForeignKey, "n/ticket", "n/inplace"} {
 		value, err := tx.Get([]byte(key))
 		if value != nil || errors.Is(err, session.ErrCorrupt) {
 			err = tx.Delete([]byte(key))

@@ -79,10 +79,10 @@ var remakes = []struct {
 	{"n/kinds", 1, dropIt},         // the sessions are looked through again
 	{"n/rules", 1, dropIt},         // likewise
 	{"n/labels", 1, dropIt},        // the labels are listed again
-	{"n/replaced", 1, dropIt},      // the sessions get their notices again
 	{"n/migrations", 1, dropIt},    // migrations are safe to repeat
 	{"n/foreign", 1, emptyAgain},   // only its presence counts
 	{"n/inplace", 1, emptyAgain},   // likewise
+	{"n/replaced", 1, emptyAgain},  // likewise
 	{"n/restored/", 1, emptyAgain}, // likewise
 	{"n/filled", 1, dropIt},        // a store with ops counts as filled
 	{"n/backup", 1, dropIt},        // the next backup writes it again

@@ -60,9 +60,6 @@ func TestReplacedValuesAreFreedInTime(t *testing.T) {
 	}
 	h.Open(fixture.Space, "a")
 	h.overwrite("a", purge.PurgeBatch+1)
-	if err := h.Disk.Update(session.Replacement{Space: fixture.Space, Session: "a"}.Drop); err != nil { // as an earlier release left it
-		t.Fatal(err)
-	}
 	start()
 	h.held = true
 	pass(600)

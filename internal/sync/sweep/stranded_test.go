@@ -1,12 +1,12 @@
 package sweep
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
-	"github.com/causeway-sync/causeway/internal/sync/repair"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -31,16 +31,17 @@ func TestStranded(t *testing.T) {
 		for _, i := range order {
 			p.MustIngest(frames[i])
 		}
-		var due []repair.Plan
+		var due []waitingSession
 		p.MustView(func(r session.Reader) (err error) {
-			due, _, err = Stranded(r, nil)
+			due, _, err = waitingSessions(r, nil)
 			return err
 		})
+		due = slices.DeleteFunc(due, func(w waitingSession) bool { return !w.ready })
 		if want := order[0]; len(due) != want {
 			t.Errorf("in order %v %d sessions are stranded, want %d", order, len(due), want)
 		}
 		for _, d := range due {
-			p.MustUpdate(func(tx session.Tx) error { return replica.Rebuild(tx, d.Space, d.Session) })
+			p.MustUpdate(func(tx session.Tx) error { return replica.Rebuild(tx, d.space, d.id) })
 		}
 		p.MustView(func(r session.Reader) error {
 			page, _, err := views.Messages(r, fixture.Space, "talk", session.Query{})

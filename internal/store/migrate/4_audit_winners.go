@@ -1,14 +1,13 @@
-package legacy
+package migrate
 
 import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// winners looks for conflicts that are [views.Misranked]. A node cannot mend them: ops do not change, and every
+// winners looks for [misrankedConflicts]. A node cannot mend them: ops do not change, and every
 // node must show the same value.
 type winners struct {
 	spaces  []string // left to read: those with several origins
@@ -36,7 +35,7 @@ func (w *winners) step(r session.Reader) error {
 		w.spaces, w.session = w.spaces[1:], ""
 		return nil
 	}
-	found, err := views.Misranked(r, space, names[0])
+	found, err := misrankedConflicts(r, space, names[0])
 	if err != nil && !notShown(err) {
 		return err
 	}

@@ -1,4 +1,4 @@
-package legacy_test
+package migrate
 
 import (
 	"fmt"
@@ -6,20 +6,19 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
-// audited is a store to run audits on. Its space shop has the session s and an erased one.
-type audited struct {
+// auditedStore is a store to run audits on. Its space shop has the session s and an erased one.
+type auditedStore struct {
 	t    *testing.T
 	disk *memstore.Mem
 	rep  *replica.Replica
 }
 
-func newAudited(t *testing.T) *audited {
-	s := &audited{t: t, disk: memstore.New()}
+func newAudited(t *testing.T) *auditedStore {
+	s := &auditedStore{t: t, disk: memstore.New()}
 	s.update(func(tx session.Tx) (err error) {
 		s.rep, err = replica.Open(tx, "core~1")
 		return err
@@ -30,14 +29,14 @@ func newAudited(t *testing.T) *audited {
 	return s
 }
 
-func (s *audited) update(do func(tx session.Tx) error) {
+func (s *auditedStore) update(do func(tx session.Tx) error) {
 	s.t.Helper()
 	if err := s.disk.Update(do); err != nil {
 		s.t.Fatal(err)
 	}
 }
 
-func (s *audited) write(id string, do session.Action) {
+func (s *auditedStore) write(id string, do session.Action) {
 	s.t.Helper()
 	s.update(func(tx session.Tx) error {
 		_, err := s.rep.Write(tx, replica.Now{Wall: 1000}, session.Command{Space: "shop", Session: id, Do: do})
@@ -46,7 +45,7 @@ func (s *audited) write(id string, do session.Action) {
 }
 
 // ingest takes the first op of an origin.
-func (s *audited) ingest(op session.Op) {
+func (s *auditedStore) ingest(op session.Op) {
 	s.t.Helper()
 	s.update(func(tx session.Tx) error {
 		b, err := op.Append(nil)
@@ -59,18 +58,18 @@ func (s *audited) ingest(op session.Op) {
 }
 
 // audit returns the problems that an audit finds, and nothing if none is due.
-func (s *audited) audit() (said string) {
+func (s *auditedStore) audit() (said string) {
 	s.t.Helper()
 	s.update(func(tx session.Tx) error {
-		a, err := legacy.BeginAudit(tx)
-		for a != nil && err == nil && !a.Done() {
-			err = a.Step(tx)
+		a, err := beginAudit(tx)
+		for a != nil && err == nil && !a.done() {
+			err = a.step(tx)
 		}
 		if a == nil || err != nil {
 			return err
 		}
-		said = fmt.Sprint(a.Problems())
-		return a.End(tx)
+		said = fmt.Sprint(a.problems())
+		return a.end(tx)
 	})
 	return said
 }

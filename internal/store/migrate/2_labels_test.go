@@ -1,4 +1,4 @@
-package legacy
+package migrate
 
 import (
 	"errors"
@@ -38,20 +38,19 @@ func TestLabelling(t *testing.T) {
 				}
 			}
 		}
-		return LookAgain(tx)
+		return tx.Delete(labelsKey)
 	})
-	var at Labelling
-	for done, parts := false, 1; !done; parts++ {
+	err := indexLabels(func(do func(session.Tx) error) error {
 		before := len(p.Records())
-		p.MustUpdate(func(tx session.Tx) (err error) {
-			at, done, err = at.Go(tx)
-			return err
-		})
-		if written := len(p.Records()) - before; max(written, -written) > labellingBatch || parts > sessions {
-			t.Fatalf("transaction %d has written %d records", parts, written)
+		err := p.Disk.Update(do)
+		if written := len(p.Records()) - before; max(written, -written) > indexBatch {
+			t.Errorf("a transaction has written %d records", written)
 		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
-	p.MustUpdate(new(Audit).End)
 	if got := p.Records(); !maps.EqualFunc(got, want, slices.Equal) {
 		t.Errorf("there are %d records, want %d as before", len(got), len(want))
 	}

@@ -1,4 +1,4 @@
-package legacy_test
+package migrate
 
 import (
 	"strings"
@@ -6,7 +6,6 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -22,11 +21,11 @@ func TestAuditFindsDoubledMessages(t *testing.T) {
 	say("till~a", 2000)
 	say("till~b", 2001) // said again
 	say("desk~a", 2000) // by somebody else
-	if s.update(legacy.LookAgain); s.audit() != "[]" {
+	if s.update(resetMarkers); s.audit() != "[]" {
 		t.Error("a sound store is reported")
 	}
 	say("till~c", 2000)
-	s.update(legacy.LookAgain)
+	s.update(resetMarkers)
 	for range 2 {
 		if got := s.audit(); !strings.Contains(got, "messages_doubled") || !strings.Contains(got, "1 in all, first till~c.1 of session s") {
 			t.Errorf("a doubled message is reported as %q", got)

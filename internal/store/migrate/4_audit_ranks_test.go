@@ -1,4 +1,4 @@
-package views_test
+package migrate
 
 import (
 	"encoding/json"
@@ -12,7 +12,6 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
-	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
 // forgetRank has the next op ranked by its own clock alone, as the earlier version did.
@@ -78,7 +77,7 @@ func TestMisranked(t *testing.T) {
 		if err := json.Unmarshal(a.View("s").Context, &shown); err != nil {
 			rt.Fatal(err)
 		}
-		found, err := views.Misranked(a.Tx, enginetest.Space, "s")
+		found, err := misrankedConflicts(a.Tx, enginetest.Space, "s")
 		if err != nil || !earlier && len(found) > 0 {
 			rt.Fatalf("reported: %+v, %v", found, err)
 		}
@@ -94,7 +93,7 @@ func TestMisranked(t *testing.T) {
 		for _, c := range found {
 			a.Do("s", session.PatchContext{Patch: fmt.Appendf(nil, `{%q:%s}`, c.Path[1:], c.Shown.Value)})
 		}
-		if found, err = views.Misranked(a.Tx, enginetest.Space, "s"); err != nil || len(found) > 0 {
+		if found, err = misrankedConflicts(a.Tx, enginetest.Space, "s"); err != nil || len(found) > 0 {
 			rt.Fatalf("after the values were written again: %+v, %v", found, err)
 		}
 	})

@@ -1,4 +1,4 @@
-package legacy
+package migrate
 
 import (
 	"errors"
@@ -12,16 +12,16 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// auditKey is set while an [Audit] is due.
+// auditKey is set while an audit is due.
 var auditKey = []byte("n/audit")
 
 // auditBatch bounds the records that one step reads.
 const auditBatch = 1024
 
-// Audit looks for what the faults of an earlier version may have left in a store. That version could replace a damaged
+// auditor looks for what the faults of an earlier version may have left in a store. That version could replace a damaged
 // op with content that no chain proved; only a comparison with another node shows whether it did. It could store
 // a message twice. And it could show the wrong one of concurrent values.
-type Audit struct {
+type auditor struct {
 	feeds []protocol.Feed // left to read
 	next  vclock.Seq      // of the first of them
 	count int             // of repaired ops
@@ -31,13 +31,13 @@ type Audit struct {
 	winners winners
 }
 
-// BeginAudit returns nil if no audit is due.
-func BeginAudit(r session.Reader) (*Audit, error) {
+// beginAudit returns nil if no audit is due.
+func beginAudit(r session.Reader) (*auditor, error) {
 	due, damaged, err := storeread.Optional(r, auditKey)
 	if err != nil || due == nil && !damaged {
 		return nil, err
 	}
-	a := &Audit{next: 1}
+	a := &auditor{next: 1}
 	return a, storeread.EachHead(r, func(h protocol.FeedHead) error {
 		if len(a.feeds) > 0 {
 			a.doubles.note(a.feeds[len(a.feeds)-1], h.Feed)
@@ -48,11 +48,11 @@ func BeginAudit(r session.Reader) (*Audit, error) {
 	})
 }
 
-// Done reports whether everything was read.
-func (a *Audit) Done() bool { return len(a.feeds)+len(a.doubles.spaces)+len(a.winners.spaces) == 0 }
+// done reports whether everything was read.
+func (a *auditor) done() bool { return len(a.feeds)+len(a.doubles.spaces)+len(a.winners.spaces) == 0 }
 
-// Step reads some more records of an audit that is not done.
-func (a *Audit) Step(r session.Reader) error {
+// step reads some more records of an audit that is not done.
+func (a *auditor) step(r session.Reader) error {
 	switch {
 	case len(a.winners.spaces) > 0:
 		return a.winners.step(r)
@@ -73,8 +73,8 @@ func (a *Audit) Step(r session.Reader) error {
 	return nil
 }
 
-// Problems returns the degraded modes for what was found.
-func (a *Audit) Problems() (list []health.Problem) {
+// problems returns the degraded modes for what was found.
+func (a *auditor) problems() (list []health.Problem) {
 	if a.count > 0 {
 		list = append(list, health.Problem{Name: "repairs_unverified", Detail: fmt.Sprintf("an earlier version repaired damaged ops here and may have "+
 			"taken wrong content (%d in all, first op %d of %s in space %s): run causeway verify",
@@ -91,9 +91,9 @@ func (a *Audit) Problems() (list []health.Problem) {
 	return list
 }
 
-// End records that the audit is not due any more. While it finds what users can correct it stays due, so that the
+// end records that the audit is not due any more. While it finds what users can correct it stays due, so that the
 // next start names the next one.
-func (a *Audit) End(tx session.Tx) error {
+func (a *auditor) end(tx session.Tx) error {
 	if a.doubles.count+a.winners.count > 0 {
 		return nil
 	}

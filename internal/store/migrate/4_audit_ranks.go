@@ -1,4 +1,4 @@
-package views
+package migrate
 
 import (
 	"slices"
@@ -6,16 +6,17 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Misranked returns the conflicts of a session in which a value lost although its author had seen
+// misrankedConflicts returns the conflicts of a session in which a value lost although its author had seen
 // a write that outranks the winner. Only ops of an earlier release rank that low. If there is no
 // such conflict, one order of the writes explains all winners.
 //
 // It reads all ops of the session if a value lost whose clock was not synced.
-func Misranked(r session.Reader, space, sessionID string) ([]session.Conflict, error) {
-	doc, err := View(r, space, sessionID)
+func misrankedConflicts(r session.Reader, space, sessionID string) ([]session.Conflict, error) {
+	doc, err := views.View(r, space, sessionID)
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +60,7 @@ func outranks(op *session.Op, other *session.Op) bool {
 // rankedOps returns dot and stamp of each op of a session that writes values which are shown by rank.
 func rankedOps(r session.Reader, space, sessionID string) ([]session.Op, error) {
 	var list []session.Op
-	for dot, err := range Uncovered(r, space, sessionID, vclock.Vector{}) {
+	for dot, err := range views.Uncovered(r, space, sessionID, vclock.Vector{}) {
 		if err != nil {
 			return nil, err
 		}

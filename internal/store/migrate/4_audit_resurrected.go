@@ -1,8 +1,4 @@
-// Package resurrected removes what has come back of erased sessions after they were purged. In stores of the first
-// release, Badger's collection of the value log could undo the deletion of a large record.
-//
-// The package does no IO.
-package resurrected
+package migrate
 
 import (
 	"bytes"
@@ -17,8 +13,11 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Suspect is an op of an erased session that has a record of its own.
-type Suspect struct {
+// In stores of the first release, Badger's collection of the value log could undo the deletion of a large record. So ops
+// of an erased session could come back after its purge.
+
+// suspect is an op of an erased session that has a record of its own.
+type suspect struct {
 	Session replica.Gone
 	Dot     vclock.Dot
 	Erases  bool // it is the erasure, which a purge keeps
@@ -26,13 +25,13 @@ type Suspect struct {
 
 // Bounds of one call.
 const (
-	readMax  = 256 // records that Find reads
-	purgeMax = 8   // sessions that Remove purges
+	readMax  = 256 // records that findResurrected reads
+	purgeMax = 8   // sessions that deleteResurrected purges
 )
 
-// Find lists suspects among the op records of a space, from a key on; nil is the beginning. next is nil at the end.
+// findResurrected lists suspects among the op records of a space, from a key on; nil is the beginning. next is nil at the end.
 // Damaged records are skipped: their repair purges them.
-func Find(r session.Reader, space string, from []byte) (found []Suspect, next []byte, err error) {
+func findResurrected(r session.Reader, space string, from []byte) (found []suspect, next []byte, err error) {
 	var ops []session.Op
 	count := 0
 	for e, err := range r.Scan(session.OpsPrefix(space), from, false) {
@@ -58,15 +57,15 @@ func Find(r session.Reader, space string, from []byte) (found []Suspect, next []
 		// Only the refusal counts, so no more than the head of the session is read.
 		if _, err := views.ViewWithin(r, space, op.Session, 0); errors.Is(err, session.ErrSessionErased) {
 			_, erases := op.Body.(session.Erase)
-			found = append(found, Suspect{replica.Gone{Space: space, Session: op.Session}, op.Dot, erases})
+			found = append(found, suspect{replica.Gone{Space: space, Session: op.Session}, op.Dot, erases})
 		}
 	}
 	return found, next, nil
 }
 
-// Remove deletes a part of what has come back, and returns the suspects that are left. It leaves sessions alone that
+// deleteResurrected deletes a part of what has come back, and returns the suspects that are left. It leaves sessions alone that
 // still wait for their first purge: the core may not have their ops yet.
-func Remove(tx session.Tx, suspects []Suspect) (left []Suspect, err error) {
+func deleteResurrected(tx session.Tx, suspects []suspect) (left []suspect, err error) {
 	waiting, err := replica.Unpurged(tx, math.MaxInt, nil)
 	if err != nil {
 		return nil, err
@@ -92,7 +91,7 @@ func Remove(tx session.Tx, suspects []Suspect) (left []Suspect, err error) {
 // dropIfEmptied deletes the record of an op that is also stored without its content, or as forgotten.
 func dropIfEmptied(tx session.Tx, space string, dot vclock.Dot) error {
 	key := session.OpKey(space, dot.Origin, dot.Seq)
-	_, emptied, err := session.RecordAt(without{tx, key}, space, dot)
+	_, emptied, err := session.RecordAt(withoutKey{tx, key}, space, dot)
 	switch {
 	case errors.Is(err, session.ErrCorrupt): // the record is the only sound copy
 		return nil
@@ -102,13 +101,13 @@ func dropIfEmptied(tx session.Tx, space string, dot vclock.Dot) error {
 	return tx.Delete(key)
 }
 
-// without is a reader whose Get does not find one key.
-type without struct {
+// withoutKey is a reader whose Get does not find one key.
+type withoutKey struct {
 	session.Reader
 	key []byte
 }
 
-func (w without) Get(key []byte) ([]byte, error) {
+func (w withoutKey) Get(key []byte) ([]byte, error) {
 	if bytes.Equal(key, w.key) {
 		return nil, nil
 	}

@@ -1,4 +1,4 @@
-package resurrected_test
+package migrate
 
 import (
 	"fmt"
@@ -9,7 +9,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/store/migrate/resurrected"
 	"github.com/causeway-sync/causeway/internal/sync/purge"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -18,14 +17,14 @@ import (
 
 const space = "shop"
 
-type store struct {
+type purgedStore struct {
 	t    *testing.T
 	disk *memstore.Mem
 	rep  *replica.Replica
 }
 
-func newStore(t *testing.T) *store {
-	s := &store{t: t, disk: memstore.New()}
+func newPurgedStore(t *testing.T) *purgedStore {
+	s := &purgedStore{t: t, disk: memstore.New()}
 	s.update(func(tx session.Tx) (err error) {
 		s.rep, err = replica.Open(tx, "edge~1")
 		return err
@@ -33,14 +32,14 @@ func newStore(t *testing.T) *store {
 	return s
 }
 
-func (s *store) update(do func(session.Tx) error) {
+func (s *purgedStore) update(do func(session.Tx) error) {
 	s.t.Helper()
 	if err := s.disk.Update(do); err != nil {
 		s.t.Fatal(err)
 	}
 }
 
-func (s *store) write(id, key string, do session.Action) {
+func (s *purgedStore) write(id, key string, do session.Action) {
 	s.t.Helper()
 	s.update(func(tx session.Tx) error {
 		_, err := writes.WriteIn(tx, s.rep, replica.Now{Wall: 1000}, session.Command{Space: space, Session: id, Key: key, Do: do})
@@ -49,7 +48,7 @@ func (s *store) write(id, key string, do session.Action) {
 }
 
 // talk opens a session and writes its name into messages, into the context and into an answer that is kept for retries.
-func (s *store) talk(id string) {
+func (s *purgedStore) talk(id string) {
 	s.t.Helper()
 	s.write(id, "", session.OpenSession{})
 	s.write(id, "key", session.PatchContext{Patch: fmt.Appendf(nil, `{"said":"said in %s"}`, id)})
@@ -58,7 +57,7 @@ func (s *store) talk(id string) {
 	}
 }
 
-func (s *store) purge(id string) {
+func (s *purgedStore) purge(id string) {
 	s.t.Helper()
 	for more := true; more; {
 		s.update(func(tx session.Tx) (err error) {
@@ -68,7 +67,7 @@ func (s *store) purge(id string) {
 	}
 }
 
-func (s *store) records() map[string]string {
+func (s *purgedStore) records() map[string]string {
 	s.t.Helper()
 	all := map[string]string{}
 	s.update(func(tx session.Tx) error {
@@ -86,7 +85,7 @@ func (s *store) records() map[string]string {
 }
 
 // resurrect puts back the deleted records that hold a text.
-func (s *store) resurrect(before map[string]string, text string) {
+func (s *purgedStore) resurrect(before map[string]string, text string) {
 	s.t.Helper()
 	now := s.records()
 	s.update(func(tx session.Tx) error {
@@ -102,7 +101,7 @@ func (s *store) resurrect(before map[string]string, text string) {
 }
 
 // sends reports whether the ops that a new node would get hold a text.
-func (s *store) sends(text string) (yes bool) {
+func (s *purgedStore) sends(text string) (yes bool) {
 	s.t.Helper()
 	s.update(func(tx session.Tx) error {
 		frames, _, _, err := replica.Missing(tx, space, vclock.Vector{}, replica.Budget{Ops: 1000, Bytes: 1 << 20})
@@ -116,15 +115,15 @@ func (s *store) sends(text string) (yes bool) {
 	return yes
 }
 
-func (s *store) removeAll() {
+func (s *purgedStore) removeAll() {
 	s.t.Helper()
 	var from []byte
 	for first := true; first || from != nil; first = false {
 		s.update(func(tx session.Tx) (err error) {
-			var found []resurrected.Suspect
-			found, from, err = resurrected.Find(tx, space, from)
+			var found []suspect
+			found, from, err = findResurrected(tx, space, from)
 			for len(found) > 0 && err == nil {
-				found, err = resurrected.Remove(tx, found)
+				found, err = deleteResurrected(tx, found)
 			}
 			return err
 		})
@@ -134,7 +133,7 @@ func (s *store) removeAll() {
 func TestStoreIsAsAfterThePurge(t *testing.T) {
 	t.Parallel()
 	for _, forget := range []bool{false, true} {
-		s := newStore(t)
+		s := newPurgedStore(t)
 		for _, id := range []string{"alive", "purged", "unpurged"} {
 			s.talk(id)
 		}
@@ -156,7 +155,7 @@ func TestStoreIsAsAfterThePurge(t *testing.T) {
 
 func TestDamageHoldsNothingUp(t *testing.T) {
 	t.Parallel()
-	s := newStore(t)
+	s := newPurgedStore(t)
 	s.talk("alive")
 	s.talk("purged")
 	before := s.records()

@@ -1,4 +1,4 @@
-package legacy_test
+package migrate
 
 import (
 	"strings"
@@ -6,7 +6,6 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/store/migrate/legacy"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -27,11 +26,11 @@ func TestAuditFindsMisrankedConflicts(t *testing.T) {
 	set("bar~a", 3000, clocksync.Synced, "/x")
 	newer := set("yard~a", 4000, clocksync.Synced, "/y", older)
 	set("van~a", 5000, clocksync.Unsynced, "/x", older) // loses rightly
-	if s.update(legacy.LookAgain); s.audit() != "[]" {
+	if s.update(resetMarkers); s.audit() != "[]" {
 		t.Error("a sound store is reported")
 	}
 	set("till~a", 5000, clocksync.Unsynced, "/x", older, newer)
-	s.update(legacy.LookAgain)
+	s.update(resetMarkers)
 	for range 2 {
 		if got := s.audit(); !strings.Contains(got, "conflicts_misranked") || !strings.Contains(got, `1 in all, first context "/x" of session s in space shop`) {
 			t.Errorf("a wrong winner is reported as %q", got)
