@@ -66,6 +66,11 @@ func recordClusters(t *testing.T, r Release) []byte {
 		shown["remembered"] = writeRemembered(t, r, dir)
 		pack(t, dir, r.path(t, "remembered.tar.gz"))
 	}
+	if r.atLeast(askersSince) {
+		dir := t.TempDir()
+		shown["askers"] = writeAskers(t, r, dir)
+		pack(t, dir, r.path(t, "askers.tar.gz"))
+	}
 	return marshal(t, shown)
 }
 

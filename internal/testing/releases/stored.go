@@ -13,8 +13,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
-// Unpack returns a temporary copy of a cluster that the release wrote: "dev", "founded", "federated", "answered" or
-// "remembered". The copy has one data directory for each node.
+// Unpack returns a temporary copy of a cluster that the release wrote: "dev", "founded", "federated", "answered",
+// "remembered" or "askers". The copy has one data directory for each node.
 func (r Release) Unpack(t testing.TB, cluster string) string {
 	t.Helper()
 	archive, err := gzip.NewReader(bytes.NewReader(readFile(t, r.path(t, cluster+".tar.gz"))))
