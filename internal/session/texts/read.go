@@ -2,7 +2,9 @@ package texts
 
 import (
 	"fmt"
+	"slices"
 
+	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -53,16 +55,31 @@ func Current(r session.Reader, space, sessionID, name string) (string, error) {
 	return shownText(r, nil, k, h)
 }
 
-// LastEdit returns the edit that was applied last to a text that exists.
+// LastEdit returns the edit with the highest rank of a text that exists. The result does not depend on the order in which
+// the edits arrived, so all nodes export the same edit.
 func LastEdit(r session.Reader, space, sessionID, name string) (vclock.Dot, error) {
 	k := textKey{space, sessionID, name}
 	h, err := textHeadAt(r, k)
 	if err != nil {
 		return vclock.Dot{}, err
 	}
-	last, err := listed(r, k, h.Ops-1, h)
+	entries, err := listed(r, k, 0, h)
 	if err != nil {
 		return vclock.Dot{}, err
 	}
-	return last[len(last)-1].dot, nil
+	// The edits of one origin are listed in the order of their ranks, so only the last edit of each origin is read.
+	var ranks []conflict.Rank
+	seen := map[vclock.Origin]bool{}
+	for _, entry := range slices.Backward(entries) {
+		if seen[entry.dot.Origin] {
+			continue
+		}
+		seen[entry.dot.Origin] = true
+		op, _, err := session.OpAt(r, space, entry.dot)
+		if err != nil {
+			return vclock.Dot{}, err
+		}
+		ranks = append(ranks, session.RankOf(&op))
+	}
+	return slices.MaxFunc(ranks, conflict.Rank.Compare).Dot, nil
 }

@@ -128,3 +128,38 @@ func TestImportSkipsClearedValuesAndTexts(t *testing.T) {
 		}
 	}
 }
+
+func TestCopyNamesTheSameLastEditAtEachNode(t *testing.T) {
+	t.Parallel()
+	a := enginetest.NewReplica(t, "a")
+	b := enginetest.NewReplica(t, "b")
+	a.Do("s", session.OpenSession{})
+	enginetest.SyncAll(a, b)
+	lastEdit := func(r *enginetest.Replica) string {
+		t.Helper()
+		part, err := transfer.CopyOf(r.Tx, enginetest.Space, "s", "", 10)
+		if err != nil {
+			t.Fatal(err)
+		}
+		i := slices.IndexFunc(part.Changes, func(c session.CopiedChange) bool { return c.Text == "note" })
+		if i < 0 {
+			t.Fatalf("no edit of the text among the changes %+v", part.Changes)
+		}
+		return part.Changes[i].Op
+	}
+
+	a.Do("s", enginetest.Insert("note", 0, "one"))
+	b.Do("s", enginetest.Insert("note", 0, "two"))
+	enginetest.SyncAll(a, b)
+	if lastEdit(a) != lastEdit(b) {
+		t.Errorf("after concurrent edits, the copies name %s and %s", lastEdit(a), lastEdit(b))
+	}
+	for name, writer := range map[string]*enginetest.Replica{"a": a, "b": b} {
+		before := lastEdit(writer)
+		writer.Do("s", enginetest.Insert("note", 0, "more"))
+		enginetest.SyncAll(a, b)
+		if got := lastEdit(a); got == before || got != lastEdit(b) || !strings.HasPrefix(got, name+"~") {
+			t.Errorf("after a later edit at %s, the copies name %s and %s, and named %s before", name, got, lastEdit(b), before)
+		}
+	}
+}
