@@ -77,6 +77,8 @@ type Config struct {
 	PackFrames bool `yaml:"pack_frames" help:"combine small batches of writes from many edges into one stream message"`
 	// Sync has further keys that reach sync. In a file they stand beside the others. Keys of edges have no effect here.
 	Sync syncconfig.Keys `yaml:",inline" role:"core"`
+	// Versions has no effect. Programs and files for 0.7.0 set it, so "auto" and "short" are accepted.
+	Versions string `yaml:"versions" help:"-"`
 	// Search is "on" or "off": whether the node keeps search records. Without them a search reads the messages themselves.
 	Search string `yaml:"search" arg:"on|off" help:"keep an index that makes searches fast; off saves its disk space"`
 	// Retention is how long a session is kept after it expired: then it is forgotten,
@@ -169,7 +171,7 @@ func (c Config) Validate() error {
 	if c.Data == "" {
 		errs = append(errs, bad("data", `""`, "a directory"))
 	}
-	errs = append(errs, c.checkSize(), c.checkWebSocket(), searcher.CheckSetting(c.Search))
+	errs = append(errs, c.checkSize(), c.checkWebSocket(), syncconfig.CheckVersions(c.Versions), searcher.CheckSetting(c.Search))
 	for i, p := range c.Peers {
 		if _, _, err := net.SplitHostPort(p); err != nil {
 			errs = append(errs, bad(fmt.Sprintf("peers[%d]", i), fmt.Sprintf("%q", p), "HOST:PORT"))

@@ -75,6 +75,8 @@ type Config struct {
 	History config.Duration `yaml:"history" help:"how long the edge keeps the messages of an idle session, which stay at the core; 0 keeps them forever"`
 	// Sync has further keys that reach sync. In a file they stand beside the others. Keys of core nodes have no effect here.
 	Sync syncconfig.Keys `yaml:",inline" role:"edge"`
+	// Versions has no effect. Programs and files for 0.7.0 set it, so "auto" and "short" are accepted.
+	Versions string `yaml:"versions" help:"-"`
 	// Search is "on" or "off": whether the node keeps search records. Without them a search reads the messages themselves.
 	Search string `yaml:"search" arg:"on|off" help:"keep an index that makes searches fast; off saves its disk space"`
 	// Settings is the space from which the edge takes durability, session_ttl and limits, as versions of
@@ -196,7 +198,7 @@ func (c Config) Validate() error {
 	if c.LinkTimeout != 0 { // else as soon as while something is sent
 		errs = append(errs, config.CheckRange("link_timeout", time.Duration(c.LinkTimeout), 5*time.Second, time.Hour))
 	}
-	errs = append(errs, searcher.CheckSetting(c.Search))
+	errs = append(errs, syncconfig.CheckVersions(c.Versions), searcher.CheckSetting(c.Search))
 	if c.History != 0 {
 		errs = append(errs, config.CheckRange("history", time.Duration(c.History), time.Second, protocol.MaxHistory))
 	}

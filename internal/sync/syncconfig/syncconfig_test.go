@@ -38,14 +38,14 @@ func TestDeclarations(t *testing.T) {
 // The configuration files of 0.7.0 set these keys. A value that asks for what nodes no longer do is refused.
 func TestKeysWithoutEffect(t *testing.T) {
 	t.Parallel()
-	for _, keys := range []Keys{{Clearing: "auto", Versions: "auto"}, {Versions: "short"}} {
-		if err := keys.Validate(); err != nil {
-			t.Errorf("%+v: %v", keys, err)
+	for _, err := range []error{Keys{Clearing: "auto"}.Validate(), CheckVersions(""), CheckVersions("auto"), CheckVersions("short")} {
+		if err != nil {
+			t.Error(err)
 		}
 	}
-	for _, keys := range []Keys{{Clearing: "legacy"}, {Versions: "long"}} {
-		if err := keys.Validate(); err == nil || !strings.Contains(err.Error(), "remove the key") {
-			t.Errorf("%+v: got %v, want the advice to remove the key", keys, err)
+	for key, err := range map[string]error{"clearing": Keys{Clearing: "legacy"}.Validate(), "versions": CheckVersions("long")} {
+		if err == nil || !strings.Contains(err.Error(), "remove the key") {
+			t.Errorf("%s: got %v, want the advice to remove the key", key, err)
 		}
 	}
 }
