@@ -101,9 +101,6 @@ func checkMentions(t *testing.T, root, path string) {
 		t.Fatal(err)
 	}
 	for _, m := range mentions.FindAllStringSubmatch(string(text), -1) {
-		if m[1] == "SIMULATION.md" && path == filepath.Join(root, "sim", "mistakes", "caught.go") {
-			continue // the deprecated constant DocsFile must keep its released value
-		}
 		page := filepath.Join(root, "docs", filepath.FromSlash(m[1]))
 		if _, err := os.Stat(page); err != nil {
 			t.Errorf("%s names docs/%s, which is not there", path, m[1])

@@ -82,12 +82,12 @@ func affected(file, text string, changed []string) bool {
 
 func TestAffected(t *testing.T) {
 	t.Parallel()
-	const file, text = "integrations/python/test_a.py", `from test_b import x; read("names.json", f"{page}.md", "docs/API.md"); node("across.mjs")`
+	const file, text = "integrations/python/test_a.py", `from test_b import x; read("names.json", f"{page}.md", "docs/reference/http.md"); node("across.mjs")`
 	for changed, want := range map[string]bool{
 		file: true, "integrations/python/conftest.py": true, "integrations/python/test_b.py": true,
 		"client/testdata/names.json": true, "client/python/README.md": true, "integrations/js/across.mjs": true,
 		"integrations/python/test_c.py": false, "client/python/tests/conftest.py": false, "README.md": false,
-		"docs/API.md": true, "docs/LIVE.md": false,
+		"docs/reference/http.md": true, "docs/reference/cli.md": false,
 	} {
 		if have := affected(file, text, []string{changed}); have != want {
 			t.Errorf("a change of %s affects the test: %v, want %v", changed, have, want)
