@@ -1,0 +1,119 @@
+// Package changefeed reads how far the change feeds of a space have come. A feed stores its position in a session of that
+// space, so every node that has the space knows its feeds. A node that is behind sees an older position, never a newer one.
+//
+// Expired and replaced content is kept for the feeds that have not passed it. Package feed is the program that sends changes.
+package changefeed
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/listing"
+	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+const (
+	// Prefix and the name of a feed make the name of the feed's session.
+	Prefix = "feed "
+	// Kind is the label "kind" of a feed's session.
+	Kind = "feed"
+	// MaxSilence is how long a feed counts after it has last written to its session.
+	MaxSilence = 90 * 24 * time.Hour
+)
+
+// Feed is what a change feed has stored.
+type Feed struct {
+	Name     string
+	Made     time.Time
+	Began    vclock.Vector // the version of the space when the feed was made; empty if an earlier release made the feed
+	Position vclock.Vector // covers only changes that the receiver has taken
+}
+
+// Feeds are change feeds of one space.
+type Feeds []Feed
+
+// Passed reports whether every feed has delivered all that a version covers.
+func (feeds Feeds) Passed(version vclock.Vector) bool { return len(feeds.Behind(version)) == 0 }
+
+// Behind returns the names of the feeds that have not delivered all that a version covers.
+func (feeds Feeds) Behind(version vclock.Vector) (names []string) {
+	for _, f := range feeds {
+		if !f.Position.Includes(version) {
+			names = append(names, f.Name)
+		}
+	}
+	return names
+}
+
+// Live lists the feeds of a space that were not removed, and have not been silent for [MaxSilence] at the time now.
+func Live(r session.Reader, space string, now time.Time) (feeds Feeds, _ error) {
+	docs, _, err := listing.List(r, space, listing.ListQuery{Label: "kind=" + Kind, ByName: true})
+	if err != nil {
+		return nil, fmt.Errorf("list the change feeds of %s: %w", space, err)
+	}
+	for i := range docs {
+		f, err := feedIn(r, &docs[i])
+		if err != nil {
+			return nil, err
+		}
+		if f != nil && now.Sub(docs[i].UpdatedAt) < MaxSilence {
+			feeds = append(feeds, *f)
+		}
+	}
+	return feeds, nil
+}
+
+// Find returns the feed with a name. If this node has none, it fails as a read of the feed's session does.
+func Find(r session.Reader, space, name string) (*Feed, error) {
+	id, err := session.Locate(r, space, Prefix+name)
+	if err != nil {
+		return nil, err
+	}
+	doc, err := views.Overview(r, space, id)
+	if err != nil {
+		return nil, fmt.Errorf("feed %s: %w", name, err)
+	}
+	f, err := feedIn(r, &doc)
+	if f == nil && err == nil {
+		return nil, fmt.Errorf("session %q lacks the label kind=%s: %w", Prefix+name, Kind, session.ErrInvalid)
+	}
+	return f, err
+}
+
+// feedIn returns the feed that a session stores, or nil for any other session.
+func feedIn(r session.Reader, doc *session.Document) (*Feed, error) {
+	shown, _ := session.NameOf(doc.ID)
+	name, named := strings.CutPrefix(shown, Prefix)
+	if !named || doc.Labels["kind"] != Kind {
+		return nil, nil
+	}
+	var stored struct{ Began, Since any }
+	if err := json.Unmarshal(doc.Context, &stored); err != nil {
+		return nil, fmt.Errorf("read the position of feed %s: %w", name, err)
+	}
+	began, err := knownPart(r, doc.Space, stored.Began)
+	if err != nil {
+		return nil, err
+	}
+	position, err := knownPart(r, doc.Space, stored.Since)
+	return &Feed{Name: name, Made: doc.CreatedAt, Began: began, Position: position}, err
+}
+
+// knownPart returns as much of a stored version as the node can read. Too small a version only keeps content for longer.
+func knownPart(r session.Reader, space string, stored any) (vclock.Vector, error) {
+	token, _ := stored.(string)
+	version, err := session.ParseVersion(token)
+	if err != nil { // any client may write to the context
+		return vclock.Vector{}, nil
+	}
+	all, err := version.Vector(r, space)
+	if errors.Is(err, session.ErrNoCheckpoint) {
+		return version.Beyond, nil
+	}
+	return all, err
+}

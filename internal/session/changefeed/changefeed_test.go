@@ -1,0 +1,46 @@
+package changefeed_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/changefeed"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
+	"github.com/causeway-sync/causeway/internal/testing/purity"
+)
+
+func TestPure(t *testing.T) { purity.Check(t) }
+
+func TestFeedCountsUntilItHasPassedOrIsRemovedOrSilent(t *testing.T) {
+	t.Parallel()
+	r := enginetest.NewReplica(t, "a")
+	asFeed := session.OpenSession{Labels: map[string]string{"kind": "feed"}}
+	crm, lake := session.SessionOf("feed crm", 0), session.SessionOf("feed lake", 0)
+	r.Do(crm, asFeed)
+	r.Do(lake, asFeed)
+	r.Do(session.SessionOf("feed the cat", 0), session.OpenSession{})
+	r.Do(session.SessionOf("no feed", 0), asFeed)
+	r.Do("s", session.OpenSession{})
+	version := r.Do("s", session.ExpireSession{}).Version
+	now := r.View(lake).UpdatedAt
+	expect := func(when string, now time.Time, want ...string) {
+		t.Helper()
+		feeds, err := changefeed.Live(r.Tx, enginetest.Space, now)
+		if got := feeds.Behind(version); err != nil || !slices.Equal(got, want) || feeds.Passed(version) != (len(want) == 0) {
+			t.Errorf("%s: Behind = %q, %v, want %q", when, got, err, want)
+		}
+	}
+	expect("without positions", now, "crm", "lake")
+	r.Do(crm, enginetest.Patch(fmt.Sprintf(`{"since":%q}`, version)))
+	r.Do(lake, enginetest.Patch(`{"since":7}`))
+	expect("with one position that is unreadable", now, "lake")
+	expect("after 89 days", now.Add(89*24*time.Hour), "lake")
+	expect("after 91 days", now.Add(91*24*time.Hour))
+	r.Do(lake, session.EraseSession{})
+	expect("after the removal", now)
+	r.Do(session.NextSession(lake), asFeed)
+	expect("when the name is used again", now, "lake")
+}
