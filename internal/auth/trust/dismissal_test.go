@@ -3,7 +3,9 @@ package trust_test
 import (
 	"crypto/rand"
 	"errors"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 )
@@ -55,6 +57,36 @@ func TestOrderToErase(t *testing.T) {
 	add(records[0], order, trust.EraseOrdered)
 	add(trust.DeliveredRecord(id), trust.Revoked{}, trust.EraseDelivered)
 	add("revoked."+trust.DismissalID(acme.issuer.Certificate), trust.Revoked{Node: "core-1"}, "")
+}
+
+// An order to erase a stolen device must not destroy the unsent writes of its replacement.
+func TestOrderToEraseNamesOneDevice(t *testing.T) {
+	t.Parallel()
+	acme := found(t, "acme")
+	stolen, replacement := acme.chain(t, day, till("acme"))[0], acme.chain(t, day.Add(time.Hour), till("acme"))[0]
+	l := trust.NewLedger(acme.root.Certificate)
+	add := func(name string, body any) {
+		t.Helper()
+		if _, err := l.Add(acme.record(t, name, body)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	add("use.a.0", trust.Joined{Node: stolen.Raw, Turn: 1, At: day})
+	add("use.b.0", trust.Joined{Node: replacement.Raw, Turn: 2, At: day})
+	name, now := l.NameOf(trust.DismissalID(stolen)), day.Add(2*time.Hour)
+
+	_, _, err := l.RevokeAndErase(name, now, false)
+	if !errors.Is(err, trust.ErrInvalid) || !strings.Contains(err.Error(), trust.KeyID(stolen)) || !strings.Contains(err.Error(), trust.KeyID(replacement)) {
+		t.Errorf("an order by name gives %v, want a refusal with both keys", err)
+	}
+	records, order, err := l.RevokeDevice(trust.Device{Node: name, Key: trust.KeyID(stolen)}, now, true)
+	if err != nil {
+		t.Fatal(err)
+	}
+	add(records[0], order)
+	if a, b := l.Erasure(trust.DismissalID(stolen)), l.Erasure(trust.DismissalID(replacement)); a != trust.EraseOrdered || b != "" {
+		t.Errorf("after an order by key, the stolen device has the order %q, and its replacement %q", a, b)
+	}
 }
 
 func TestForgedDismissals(t *testing.T) {

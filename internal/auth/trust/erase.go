@@ -28,9 +28,15 @@ const (
 func DeliveredRecord(id string) string { return deliveredRecord + id }
 
 // RevokeAndErase is [Ledger.Revoke] with an order to erase. The edge may have been revoked before. A core node is [ErrInvalid].
+// So is a name that several devices have had: the order may be meant for a stolen one, and would destroy its replacement too.
 func (l *Ledger) RevokeAndErase(name string, now time.Time, unknown bool) (records []string, r Revoked, err error) {
 	if l.last[name].Role == peers.Core {
 		return nil, r, fmt.Errorf("%s is a core node, and only an edge can be ordered to erase its data: %w", name, ErrInvalid)
+	}
+	if earlier := l.EarlierDevices()[name]; len(earlier) > 0 {
+		present, _ := l.current(name)
+		return nil, r, fmt.Errorf("several devices have had the name %s. Say with --key which one is to erase its data: the present one has the key %s, and the one before it %s: %w",
+			name, KeyID(present.Certificate), earlier[len(earlier)-1].Key, ErrInvalid)
 	}
 	if records, r, err = l.Revoke(name, now, unknown); err != nil {
 		return nil, r, err
