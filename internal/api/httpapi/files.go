@@ -108,7 +108,7 @@ func (a *api) getFile(w http.ResponseWriter, r *http.Request, space, id string) 
 	h.Set("Content-Type", media)
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Content-Security-Policy", "default-src 'none'; sandbox") // it is not ours
-	h.Set("Cache-Control", "private, no-cache")                     // it may have been erased
+	h.Set("Cache-Control", "no-store")                              // no erasure reaches the cache of a browser
 	h.Set("Etag", `"`+name+`"`)
 	out := exchange.Download(w)
 	from := &checked{FileContent: c}
