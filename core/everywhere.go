@@ -92,23 +92,28 @@ func (c *Core) tally(ctx context.Context, asker string, ask service.TallyAsk) (s
 // takeEverywhere puts the requests of the trust records into the store, until ctx ends.
 func (c *Core) takeEverywhere(ctx context.Context) error {
 	met := map[string]time.Time{} // when this process first saw each request that it has not taken up
-	for seen, failing := 0, false; ; {
+	for failing := false; ; {
 		if err := lifecycle.Pause(ctx, everywhereEvery); err != nil {
 			return err
 		}
 		var list []trust.Everywhere
-		c.ledger.Read(func(b *trust.Ledger) { list = b.EverywhereAfter(seen) })
+		c.ledger.Read(func(b *trust.Ledger) { list = b.EverywhereAfter(int(c.takenUp.Load())) })
 		for i := range list {
 			if met[list[i].ID].IsZero() {
 				met[list[i].ID] = time.Now()
 			}
 		}
-		// A node that is filled knows neither all spaces, nor whether its region has taken a request up.
-		for i := 0; i < len(list) && c.admits("") && !c.node.CatchesUp(); i, seen = i+1, seen+1 {
+		// A node that is filled knows neither all spaces, nor whether its region has taken a request up. A restored node that has
+		// fetched everything still keeps its clients waiting, until it has carried the requests out.
+		restoring := len(list) > 0 && c.node.Restored() && c.fetchedSinceRestore().Level
+		for i := 0; i < len(list) && c.admits("") && (restoring || !c.node.CatchesUp()); i++ {
 			if time.Since(met[list[i].ID]) < askedNodeTime && c.isBeingWritten(&list[i]) {
 				break
 			}
 			err := c.takeUp(ctx, &list[i])
+			if err == nil && restoring {
+				err = c.node.EraseDueFor(ctx, list[i].Label)
+			}
 			if err != nil && !failing && ctx.Err() == nil {
 				c.log.Warn("a request to erase in all spaces is taken up later", slog.String("id", list[i].ID), slog.Any("error", err))
 			}
@@ -116,35 +121,42 @@ func (c *Core) takeEverywhere(ctx context.Context) error {
 				break
 			}
 			delete(met, list[i].ID)
+			c.takenUp.Add(1)
 		}
 	}
 }
 
+// requestsToTakeUp counts the requests of the trust records that this process has yet to put into the store.
+func (c *Core) requestsToTakeUp() (count uint64) {
+	if c.ledger != nil {
+		c.ledger.Read(func(b *trust.Ledger) { count = uint64(b.EverywhereCount()) - c.takenUp.Load() })
+	}
+	return count
+}
+
 // isBeingWritten reports whether a core node of this region was asked for a request, and has not written it into all spaces yet.
 func (c *Core) isBeingWritten(q *trust.Everywhere) (is bool) {
-	c.ledger.Read(func(b *trust.Ledger) { is = q.AskedIn(c.region()) && b.Untaken(q, c.region()) })
+	c.ledger.Read(func(b *trust.Ledger) { is = q.AskedIn(c.region()) && b.Untaken(q, c.region()) && !b.CameBack(q) })
 	return is
 }
 
 // takeUp stores a request. The first node of a region that does so has it written into all spaces, also into those that only
 // certificates name so far. Their edges then learn of the request.
 func (c *Core) takeUp(ctx context.Context, q *trust.Everywhere) error {
-	all, err := c.storeEverywhere(ctx, q)
-	if err != nil || !all {
+	first, err := c.storeEverywhere(ctx, q)
+	if err != nil || !first {
 		return err
 	}
 	return c.ledger.Announce(ctx, q.TakenRecord(c.region()), struct{}{})
 }
 
-// storeEverywhere stores a request, and reports whether this node has noted it for all spaces.
-func (c *Core) storeEverywhere(ctx context.Context, q *trust.Everywhere) (all bool, _ error) {
+// storeEverywhere stores a request, and reports whether this node is the first of its region to do so.
+func (c *Core) storeEverywhere(ctx context.Context, q *trust.Everywhere) (first bool, _ error) {
 	var named []string
+	var stored bool
 	c.ledger.Read(func(b *trust.Ledger) {
-		if all = b.Untaken(q, c.region()); all {
-			for _, n := range b.Nodes() {
-				named = append(named, n.Named()...)
-			}
-		}
+		first = b.Untaken(q, c.region())
+		named, stored = b.Reach(q, c.region())
 	})
-	return all, c.node.StoreEverywhere(ctx, q.Everywhere, named, all)
+	return first, c.node.StoreEverywhere(ctx, q.Everywhere, named, stored)
 }

@@ -25,6 +25,9 @@ type returning struct {
 	mu    sync.Mutex // guards what follows
 	edges completeness.Returning
 	goals map[protocol.Feed]vclock.Seq
+	// unheard names the edges that have not given back all that they have, and settled says that there is none. See [Core.awaitEdges].
+	unheard []string
+	settled bool
 }
 
 func (c *Core) running() protocol.Instant { return protocol.Instant(time.Since(c.started)) }
@@ -61,8 +64,17 @@ func (c *Core) noteHeads(a protocol.Attach, ready bool) {
 	}
 }
 
-// RestoreProgress says how far a restored core node is from having what the other core nodes, its edges and the other regions have.
+// RestoreProgress says how far a restored core node is from showing nothing that was erased since the backup.
 func (c role) RestoreProgress() completeness.CatchUp {
+	fetched := c.fetchedSinceRestore()
+	if left := c.requestsToTakeUp(); fetched.Level && left > 0 {
+		return completeness.CatchUp{Reached: true, Lacks: left}
+	}
+	return fetched
+}
+
+// fetchedSinceRestore says how far a restored core node is from having what the other core nodes, its edges and the other regions have.
+func (c *Core) fetchedSinceRestore() completeness.CatchUp {
 	if !c.admits("") || c.node.Unread() {
 		quorum := !c.cutOff.Load() && c.noQuorumSince(c.bus.Streams(), time.Now()).IsZero()
 		return completeness.CatchUp{Busy: quorum || time.Since(c.started) < quorumWait}
@@ -102,7 +114,7 @@ func (c *Core) lacksOfEdges() completeness.CatchUp {
 	if err != nil {
 		c.log.Warn("not known what the edges have yet to give back", slog.Any("error", err))
 	}
-	expected := r.edges.Expects(c.running())
+	expected := r.edges.Expects(c.running()) || !r.settled && !r.edges.Over(c.running())
 	level := err == nil && lacks == 0 && !expected
 	return completeness.CatchUp{Level: level, Reached: true, Busy: expected && r.edges.Opened(), Lacks: lacks}
 }

@@ -64,7 +64,7 @@ func loadIdentity(b *basics) (*identity, error) {
 	id := &identity{
 		basics:     b,
 		own:        own,
-		news:       &news{records: records, log: b.log, due: lifecycle.NewBell()},
+		news:       &news{records: records, erasures: trust.Fetch{Erasures: true}, log: b.log, due: lifecycle.NewBell()},
 		withdrawal: withdrawal{offered: lifecycle.NewBell()},
 		retired:    make(chan struct{}),
 	}

@@ -34,7 +34,7 @@ func (l *coreLink) attachedCores() []string {
 
 func (l *coreLink) linkUp(server string) {
 	if l.identity != nil {
-		l.identity.news.hear()
+		l.identity.news.linkUp()
 	}
 	l.setState(service.LinkStatus{State: "connecting", Core: server})
 	l.sync.Input(context.Background(), protocol.LinkUp{Core: server})

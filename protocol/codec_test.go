@@ -78,7 +78,7 @@ func samples() []Message {
 			Text: "schöne ", Ended: true},
 		SignalAsk{"s1", "s-1"},
 		NodeReport{"edge-1", "v1.2.3", "shop 42", 7, 1_767_366_245_678, 12, math.MaxUint64, []Mode{{"disk_low", 1_767_366_245_000, ""}}, "core-1",
-			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0, nil, false, "", false, nil, 0, nil, nil, false},
+			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0, nil, false, "", false, nil, 0, nil, nil, false, false},
 		FilePart{File{"default", "s", fileID}, 7, 2, []byte("hello"), nil},
 		FileHeld{File{"default", "s", fileID}, 7, 2, true, false},
 		FileAsk{File{"default", "s", fileID}, 5, MaxFilePart, 0, 0},

@@ -127,8 +127,8 @@ func (n *Node) checkBound(ctx context.Context, label session.Digest, most *uint6
 	return nil
 }
 
-// StoreEverywhere is [erase.Everywhere.Store] for the spaces that the node stores, and for those of the named ones that it
-// serves. In a space that is still moving here, the work waits until the node serves it.
+// StoreEverywhere is [erase.Everywhere.Store] for the spaces that the node stores. Each of the named spaces that it serves gets the
+// request in any case. In a space that is still moving here, the work waits until the node serves it.
 func (n *Node) StoreEverywhere(ctx context.Context, q erase.Everywhere, named []string, all bool) error {
 	known, err := storeread.Value(n.View, func(r session.Reader) (*erase.Everywhere, error) {
 		return erase.EverywhereFor(r, q.Label)
@@ -138,8 +138,36 @@ func (n *Node) StoreEverywhere(ctx context.Context, q erase.Everywhere, named []
 	}
 	return n.seen(n.store.Update(ctx, store.Erase, func(tx session.Tx) error {
 		spaces, err := replica.Spaces(tx) // in the commit: a space that comes later finds the request
-		return errors.Join(err, q.Store(tx, append(spaces, n.served(named)...), all))
+		return errors.Join(err, q.Store(tx, spaces, all), q.NoteFor(tx, n.served(named)))
 	}))
+}
+
+// EraseDueFor does at once what the sweep has yet to do about a label, in the spaces whose sessions have it. A restored core node
+// calls it before it serves clients, when the sweep does not erase yet.
+func (n *Node) EraseDueFor(ctx context.Context, label session.Digest) error {
+	due, err := storeread.Value(n.View, erase.DueErasures)
+	if err != nil {
+		return err
+	}
+	for _, d := range due {
+		for n.role.Regions().Serves(d.Space) == nil {
+			work, err := storeread.Value(n.View, func(r session.Reader) (bool, error) {
+				ids, noted, err := erase.Labelled(r, d.Space, label)
+				return noted && len(ids) > 0, err
+			})
+			if err != nil {
+				return err
+			}
+			if !work {
+				break
+			}
+			cmd := session.Command{Space: d.Space, Session: session.ErasureSession, Do: session.EraseDue{Arrived: true}}
+			if err := (sweepHost{Node: n, ctx: ctx}).Write(cmd); err != nil {
+				return fmt.Errorf("space %s: %w", d.Space, err)
+			}
+		}
+	}
+	return nil
 }
 
 // served returns those of the spaces that the node serves.

@@ -91,9 +91,8 @@ type Ledger struct {
 	superseded    map[string][]string  // likewise; see [Joined.Supersedes]
 
 	order      []string // names of the records, as they were added
-	news       []string // names of those that edges may have, sorted
-	newsOrder  []string // the same, as they were added
-	sum        []byte   // of news; nil until [Ledger.Sum] is called
+	news       nameList // those about nodes and tokens that edges may have
+	erasures   nameList // the requests to erase in all spaces
 	maps       region.History
 	everywhere []Everywhere        // as they were added
 	coreNames  []string            // of all nodes that were ever core nodes, sorted
@@ -171,9 +170,7 @@ func (l *Ledger) Add(r Record) (bool, error) {
 	}
 	l.records[r.Name], l.order = r, append(l.order, r.Name)
 	if forEdges(r.Name) {
-		i, _ := slices.BinarySearch(l.news, r.Name)
-		l.news = slices.Insert(l.news, i, r.Name)
-		l.newsOrder, l.sum = append(l.newsOrder, r.Name), nil
+		l.list(r.IsEverywhere()).add(r.Name)
 	}
 	return true, nil
 }

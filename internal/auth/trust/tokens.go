@@ -14,7 +14,7 @@ func TokenRecord(hash string) string { return tokenRecord + hash }
 // RevokedTokens gives the bodies of those records.
 func (l *Ledger) RevokedTokens() []json.RawMessage {
 	var list []json.RawMessage
-	for _, name := range l.news {
+	for _, name := range l.news.sorted {
 		if strings.HasPrefix(name, tokenRecord) {
 			list = append(list, l.records[name].Body)
 		}

@@ -20,7 +20,12 @@ func (l *Ledger) TakeBack(edge string, records []trust.Record) (added int, err e
 		l.warned[edge] = true
 		l.cfg.Log.Warn("trust records of an edge refused", slog.String("node", edge), slog.Any("error", refused))
 	}
-	if added, err = l.records.Add(records...); err != nil {
+	notes, err := l.signBackRecords(records)
+	if err == nil {
+		added, err = l.records.Add(append(notes, records...)...)
+		added = min(added, len(records))
+	}
+	if err != nil {
 		l.cfg.Log.Warn("trust records of an edge not kept", slog.String("node", edge), slog.Any("error", err))
 	}
 	if added > 0 {
@@ -29,6 +34,21 @@ func (l *Ledger) TakeBack(edge string, records []trust.Record) (added int, err e
 		l.due.Ring()
 	}
 	return added, err
+}
+
+// signBackRecords makes a [trust.Record.BackRecord] for each request to erase in all spaces among some records.
+func (l *Ledger) signBackRecords(records []trust.Record) (notes []trust.Record, _ error) {
+	for _, r := range records {
+		if !r.IsEverywhere() {
+			continue
+		}
+		note, err := l.sign(r.BackRecord(), struct{}{})
+		if err != nil {
+			return nil, err
+		}
+		notes = append(notes, note)
+	}
+	return notes, nil
 }
 
 // Meet notes the verified chain of an edge that connects. It does not wait for the disk.

@@ -245,6 +245,13 @@ restore_unconfirmed:
     The node was restored and cannot catch up with the cluster, so it may show sessions that were erased since.
   do: >-
     Repair its link, or start the other core nodes and regions.
+edges_unheard:
+  means: >-
+    The core node was restored, and the named edges have not given back what they have. They may have the only copy of a write or an erasure.
+  do: >-
+    Bring those edges online, or revoke the ones that will not return. The node serves meanwhile.
+  more: |
+    The status lists all of them in `core.unheard_since_restore`, also after a restart. Without certificates, an edge leaves the list when it has been silent for 90 days.
 store_failed:
   means: >-
     The disk failed, and the node exits with code 1.

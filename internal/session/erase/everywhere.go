@@ -66,6 +66,16 @@ func (q *Everywhere) Store(tx session.Tx, spaces []string, all bool) error {
 	return errors.Join(err, tx.Put(session.EverywhereKey(q.Label), b))
 }
 
+// NoteFor has the request written into each of some spaces, as [Everywhere.Store] does with all.
+func (q *Everywhere) NoteFor(tx session.Tx, spaces []string) error {
+	for _, space := range spaces {
+		if err := tx.Put(session.DueKey(space, session.DueEverywhere, q.Label, ""), nil); err != nil {
+			return fmt.Errorf("note an erasure in %s: %w", space, err)
+		}
+	}
+	return nil
+}
+
 // adopt writes the cluster's request for the label of a note into the space, if the space needs it.
 func (e *erasing) adopt(note session.DueNote) error {
 	q, err := EverywhereFor(e.tx, note.Label)

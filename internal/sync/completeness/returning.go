@@ -49,7 +49,8 @@ func (r *Returning) Look(at protocol.Instant, open bool, known func() []string) 
 	}
 }
 
-func (r *Returning) over(at protocol.Instant) bool {
+// Over reports whether the wait for further edges has ended.
+func (r *Returning) Over(at protocol.Instant) bool {
 	return r.opened && at >= min(r.last.Later(EdgesWait), r.from.Later(EdgesWaitMax))
 }
 
@@ -58,7 +59,7 @@ func (r *Returning) over(at protocol.Instant) bool {
 // busy fleet would keep the node waiting.
 func (r *Returning) Hear(at protocol.Instant, edge string, part protocol.Part, ready bool) (counts bool) {
 	_, begun := r.listing[edge]
-	if r.over(at) && (!begun || part.N <= 1 && at >= r.from.Later(EdgesWaitMax)) {
+	if r.Over(at) && (!begun || part.N <= 1 && at >= r.from.Later(EdgesWaitMax)) {
 		return false
 	}
 	if r.listing == nil {
@@ -76,7 +77,7 @@ func (r *Returning) Hear(at protocol.Instant, edge string, part protocol.Part, r
 }
 
 func (r *Returning) arrive(at protocol.Instant, edge string) {
-	if !r.came[edge] && !r.over(at) {
+	if !r.came[edge] && !r.Over(at) {
 		r.last = at
 	}
 	r.came[edge] = true
@@ -87,5 +88,5 @@ func (r *Returning) arrive(at protocol.Instant, edge string) {
 // Expects reports whether a known edge may still come, or an edge is in the middle of its list.
 func (r *Returning) Expects(at protocol.Instant) bool {
 	maps.DeleteFunc(r.listing, func(_ string, until protocol.Instant) bool { return at >= until })
-	return len(r.listing) > 0 || len(r.absent) > 0 && !r.over(at)
+	return len(r.listing) > 0 || len(r.absent) > 0 && !r.Over(at)
 }

@@ -1,72 +1,58 @@
 package recovery
 
 import (
-	"fmt"
-	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
-	"golang.org/x/sync/errgroup"
-
-	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
-// The core is killed as soon as the first space has the request. Nobody asks again, and the request still reaches each space,
-// and a session that a shop sends afterwards.
-func TestErasureInAllSpacesOutlastsACrash(t *testing.T) {
+// The edge does not carry the space office. The restored core erases there before it serves a client, and spares the person's
+// later session.
+func TestErasureInAllSpacesReachesARestoredCore(t *testing.T) {
 	t.Parallel()
-	const spaces = 600
-	f := e2etest.NewFleet(t, 1, 1)
-	core, shop := f.Cores[0], f.Edges[0]
-	sessions := func(node string, n int) string { return fmt.Sprintf("%s/v1/spaces/store-%03d/sessions", node, n) }
-	var opening errgroup.Group
-	opening.SetLimit(16)
-	for n := range spaces {
-		opening.Go(func() error {
-			body := map[string]any{"id": "visit", "labels": map[string]string{"user": []string{"eve", "bob"}[min(n%2+n/10, 1)]}}
-			if status, code := e2etest.Try(t, sessions(core.URL(), n), body, nil); status != http.StatusCreated {
-				return fmt.Errorf("open a session: %d %s", status, code)
-			}
-			return nil
-		})
+	c := e2etest.NewFounded(t, 1)
+	s, office := c.Sites[0], c.CoreURL+"/v1/spaces/office/sessions"
+	for _, user := range []string{"ann", "bob"} {
+		e2etest.Call(t, "POST", office, map[string]any{"id": user, "labels": map[string]string{"user": user}}, 201, nil)
 	}
-	if err := opening.Wait(); err != nil {
+	confide(t, c.CoreURL, "a", "ann")
+	admin := e2etest.Admin(t, c.CoreURL, c.CoreConfig.Data)
+	copied := e2etest.Backup(t, admin.Backup)
+	done, err := admin.EraseLabelEverywhere(t.Context(), "user=ann")
+	if err != nil {
 		t.Fatal(err)
 	}
-	shop.Kill()
-	attached := shop.Config.Core
-	shop.Config.Core = []string{"nats://" + porttest.Address(t)}
-	shop.Start()
-	e2etest.Call(t, "POST", shop.URL()+e2etest.Sessions, map[string]any{"id": "late", "labels": map[string]string{"user": "eve"}}, http.StatusCreated, nil)
-
-	asked := make(chan struct{})
-	go func() {
-		defer close(asked)
-		if res, err := http.Post(core.URL()+"/v1/erasures", "application/json", strings.NewReader(`{"label": "user=eve"}`)); err == nil {
-			t.Logf("the erasure was answered before the crash: %v", res.Body.Close())
-		}
-	}()
-	for status := 0; status != http.StatusGone && t.Context().Err() == nil; {
-		status, _ = e2etest.Do(t, "GET", sessions(core.URL(), 0)+"/visit", nil, nil)
-		select {
-		case <-asked:
-			status = http.StatusGone
-		default:
-		}
+	e2etest.AwaitErased(t, s.URL+shopSpace+"/sessions/a/messages", time.Time{})
+	e2etest.Await(t, "the edge to keep the request", func() bool { return strings.Contains(trustRecords(t, s.Config.Data), done.ID) })
+	if strings.Contains(trustRecords(t, s.Config.Data), "user=ann") {
+		t.Error("the edge has the label in clear")
 	}
-	core.Kill()
-	<-asked
-	core.Start()
-	shop.Kill()
-	shop.Config.Core = attached
-	shop.Start()
+	confide(t, s.URL, "back", "ann")
 
-	var report service.LabelReport
-	e2etest.Await(t, "each space to have the request, and six sessions to be erased", func() bool {
-		e2etest.Do(t, "GET", core.URL()+"/v1/erasures?label=user=eve", nil, &report)
-		return report.Spaces == spaces+1 && report.Sessions == 6 && report.Left == 0
-	})
-	e2etest.Call(t, "GET", sessions(core.URL(), 1)+"/visit", nil, http.StatusOK, nil)
+	c.Core.End(t)
+	e2etest.Remove(t, recordsFile(c.CoreConfig.Data))
+	restoreOver(t, c.CoreConfig.Data, copied)
+	opens := time.Now().Add(completeness.EdgesWait)
+	c.StartCore()
+	e2etest.AwaitErased(t, office+"/ann/messages", opens)
+	e2etest.Await(t, "the edge to be heard", func() bool { return !e2etest.StatusOf(t, c.CoreURL).InMode("edges_unheard") })
+	c.Converge("shop", c.URLs()...)
+	e2etest.Call(t, "GET", office+"/bob/messages", nil, 200, nil)
+	e2etest.Call(t, "GET", c.CoreURL+shopSpace+"/sessions/back/messages", nil, 200, nil)
+}
+
+func recordsFile(data string) string { return filepath.Join(data, "trust", "records") }
+
+func trustRecords(t *testing.T, data string) string {
+	t.Helper()
+	text, err := os.ReadFile(recordsFile(data))
+	if err != nil && !os.IsNotExist(err) { // the first record makes the file
+		t.Fatal(err)
+	}
+	return string(text)
 }
