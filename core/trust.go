@@ -156,3 +156,9 @@ func (c role) Request(ctx context.Context, subject string, data []byte) ([]byte,
 	}
 	return c.relay.AskForOp(ctx, ask.Space, data)
 }
+
+// barred is [trust.Ledger.Barred].
+func (c *Core) barred(edge, space string) (yes bool) {
+	c.ledger.Read(func(b *trust.Ledger) { yes = b.Barred(edge, space) })
+	return yes
+}

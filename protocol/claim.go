@@ -3,10 +3,12 @@ package protocol
 import (
 	"cmp"
 	"encoding/json"
+	"strings"
 	"time"
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // ClaimAsk asks the core nodes to decide who carries out a tool call. It is
@@ -21,7 +23,36 @@ type ClaimAsk struct {
 	At      uint64 // when the asker asked, in milliseconds since 1970
 	Strict  bool   // the asker refuses [ClaimRegional]
 	After   string // the clearing since which the key stands for another call; may be empty
+	Kind    AskKind
+	Author  string // the edge that wrote the call while it was cut off; empty if none did, and in a takeover
+	Heads   string // with [AskGiveUp]: the last op of each feed of the asker in the space, with commas between them
+	Remind  string // set by the home of the space: another region is only to pass the question on to this edge
 }
+
+// AskKind is what a [ClaimAsk] asks for. Numbers are on the wire and never change meaning. A core node of 0.7.0 takes
+// each kind for [AskCall].
+type AskKind uint8
+
+// The kinds. The core passes a question on to the edge that it waits for, on [DeliverSubject].
+const (
+	AskCall     AskKind = 0 // who runs a tool call
+	AskLock     AskKind = 1 // who gets a lock
+	AskForSpace AskKind = 2 // whether the asker owns a space that it has not written
+	AskAsWriter AskKind = 3 // whether the asker owns a space that it writes
+	AskGiveUp   AskKind = 4 // the owner gives a space up; Over is the At of the answer that named it the owner
+	AskConsent  AskKind = 5 // the asker will not decide this claim without the core
+)
+
+// SpaceVerdict answers a question about a space. Numbers are on the wire and never change meaning.
+type SpaceVerdict uint8
+
+// The verdicts. Zero says that there is none yet.
+const (
+	SpaceYours     SpaceVerdict = 1 // the asker may decide without the core
+	SpaceNotYours  SpaceVerdict = 2 // the core or another edge decides
+	SpaceContested SpaceVerdict = 3 // the asker is the owner, and has to give the space up
+	SpaceReserved  SpaceVerdict = 4 // the asker is the owner, but may still lack claims that the core has granted
+)
 
 // ClaimOutcome is what the core says to a [ClaimAsk]. Numbers are on the wire
 // and never change meaning.
@@ -33,7 +64,8 @@ const (
 	ClaimHeld ClaimOutcome = 2 // somebody else has it
 	ClaimDone ClaimOutcome = 3 // it is done: there is a result
 	// ClaimRegional is ClaimWon among the executors of one region: the home of the space did not decide. A node that does
-	// not know of regions cannot read it, and goes on as if the core were silent.
+	// not know of regions cannot read it, and goes on as if the core were silent. It is also the outcome of a strict claim
+	// that was not decided, and of each question that is not about a call or a lock.
 	ClaimRegional ClaimOutcome = 4
 )
 
@@ -47,6 +79,8 @@ type ClaimTold struct {
 	At      uint64 // in milliseconds since 1970
 	Result  []byte // of ClaimDone: JSON
 	Failed  bool   // the result is an error
+	Waits   string // the edge without which the core cannot decide; it may help to ask again soon
+	Space   SpaceVerdict
 }
 
 // ClaimSubject is where a node asks the core nodes for a claim.
@@ -58,10 +92,24 @@ const ClaimSubjects = "cw.claim.*"
 // maxDotBytes bounds the text of a dot.
 const maxDotBytes = 256
 
+// MaxHeadsBytes bounds [ClaimAsk].Heads. It is enough for ten thousand feeds.
+const MaxHeadsBytes = 512 << 10
+
 func checkClaimAsk(m ClaimAsk) error {
 	return cmp.Or(name(m.Node, "node"), name(m.Space, "space"), name(m.Session, "session"),
 		need(m.Key != "" && m.By != "", "key or by"), plainText(m.Key, session.MaxToolBytes, "key"),
-		plainText(m.By, session.MaxActorBytes, "by"), plainText(m.Over, maxDotBytes, "over"), need(m.At <= maxMillis, "at"))
+		plainText(m.By, session.MaxActorBytes, "by"), plainText(m.Over, maxDotBytes, "over"), need(m.At <= maxMillis, "at"),
+		need(m.Kind <= AskConsent, "kind"), plainText(m.Author, maxDotBytes, "author"), plainText(m.Remind, maxDotBytes, "remind"),
+		most(len(m.Heads), MaxHeadsBytes, "heads"), need(validHeads(m.Heads), "heads"))
+}
+
+func validHeads(heads string) bool {
+	for text := range strings.SplitSeq(heads, ",") {
+		if _, err := vclock.ParseDot(text); err != nil {
+			return heads == ""
+		}
+	}
+	return true
 }
 
 func checkClaimTold(m ClaimTold) error {
@@ -69,6 +117,7 @@ func checkClaimTold(m ClaimTold) error {
 		need(m.Outcome != ClaimHeld || m.By != "", "by"),
 		plainText(m.By, session.MaxActorBytes, "by"), plainText(m.Node, maxDotBytes, "node"),
 		plainText(m.Claim, maxDotBytes, "claim"), need(m.At <= maxMillis, "at"),
+		plainText(m.Waits, maxDotBytes, "waits"), need(m.Space <= SpaceReserved, "space"),
 		most(len(m.Result), session.MaxMessageBytes, "result"), need(len(m.Result) == 0 || json.Valid(m.Result), "result"))
 }
 

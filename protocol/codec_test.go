@@ -121,6 +121,9 @@ func moreSamples() []Message {
 		Attach{Request: 1, Node: "edge-1", Instance: "p1", Cluster: "main", Attachment: 2, Part: Part{2, Feed{Space: "s1"}, Feed{"s2", "edge-2~b"}}},
 		Attached{Request: 1, Attachment: 2, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4,
 			Part: Part{N: 1}, AskingPeers: true},
+		ClaimAsk{Node: "edge-1", Space: "s1", Session: "session-1", Key: "m:0", By: "agent", Kind: AskGiveUp, Author: "edge-2",
+			Heads: "edge-1~a.7", Remind: "edge-3"},
+		ClaimTold{Core: "core-1", Outcome: ClaimRegional, Waits: "edge-2", Space: SpaceContested},
 	}
 }
 

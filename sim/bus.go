@@ -163,6 +163,10 @@ func (n *node) hear(from *node, place protocol.Place, data []byte, what string, 
 			return
 		}
 		n.mustBeEntitled(m)
+		if ask, reminds := m.(protocol.ClaimAsk); reminds {
+			n.remind(ask)
+			return
+		}
 		if _, want := m.(protocol.Want); want || place == protocol.ToNode || place == protocol.ToReceiving {
 			n.stepEdge(protocol.Received{From: from.name, Message: m})
 			return

@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/internal/sync/arbiter"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/ledger"
@@ -73,6 +74,21 @@ func (w *world) excuseGrant(by string, others []string) bool {
 		return false
 	}
 	w.facts["claim_after_its_slot"]++
+	w.excusedInRun[ledger.SlotLapsed.Name]++
+	return true
+}
+
+// excuseDecider reports whether a call may be granted twice although one grant was made without the core, and counts that.
+// An edge must have lost what it had stored, or a region what it knew of the owner. Cuts and crashes are no excuse.
+func (w *world) excuseDecider() bool {
+	forgot := func(n *node) bool {
+		return n.core == nil && (n.fell != 0 || n.rotten || n.clone != nil) || n.placed != w.firstMap
+	}
+	lost := func(a *area) bool { return a.slotOf(arbiter.SpaceSlot("default")).lapses > 0 }
+	if !slices.ContainsFunc(w.nodes, forgot) && !slices.ContainsFunc(w.areas, lost) {
+		return false
+	}
+	w.facts["claim_decider_forgotten"]++
 	w.excusedInRun[ledger.SlotLapsed.Name]++
 	return true
 }

@@ -15,7 +15,7 @@ func toolPlan(faults ...plan.Fault) *plan.Plan {
 		{Name: "edge-1"}, {Name: "edge-2"}, {Name: "edge-3"}}}
 }
 
-// While nothing fails, the core decides every claim. An edge that is cut off decides by itself, and soon stops waiting.
+// While nothing fails, the core decides every claim. An edge that is cut off decides some by itself, and soon stops waiting.
 func TestToolCallsAreClaimed(t *testing.T) {
 	t.Parallel()
 	calm, err := Run(toolPlan(), 1, Options{})
@@ -51,4 +51,39 @@ func TestSecondExecutorIsNoticed(t *testing.T) {
 	if !slices.ContainsFunc(w.problems, func(v check.Violation) bool { return v.Check == oneRuns }) {
 		t.Errorf("problems %+v, want %q", w.problems, oneRuns)
 	}
+}
+
+// Default claims under cuts and crashes at drawn moments: no call is granted twice, and cut-off edges still decide theirs.
+func TestDefaultClaimsUnderCuts(t *testing.T) {
+	t.Parallel()
+	facts := map[string]int{}
+	for seed := range uint64(6) {
+		rng := plan.Rand(seed, "cuts")
+		p := toolPlan()
+		p.ToolCalls = 80
+		for i := range 9 {
+			f := plan.Fault{Kind: plan.Partition, At: time.Duration(rng.Int64N(int64(90 * time.Second))), Nodes: []string{p.Nodes[3+i%3].Name}}
+			f.For = time.Second + time.Duration(rng.Int64N(int64(29*time.Second)))
+			if i >= 6 {
+				f.Kind, f.For = plan.Crash, time.Second
+			}
+			p.Faults = append(p.Faults, f)
+		}
+		got, err := Run(p, seed, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got.Failed() || got.Facts["claim_decider_forgotten"] > 0 {
+			t.Errorf("seed %d: problems %+v, facts %v", seed, got.Problems, got.Facts)
+		}
+		for _, name := range []string{"claim_by_decider", "claim_without_core", "claim_granted", "decider_reminded"} {
+			facts[name] += int(got.Facts[name])
+		}
+	}
+	for name, count := range facts {
+		if count == 0 {
+			t.Errorf("%s never happened: %v", name, facts)
+		}
+	}
+	t.Log(facts)
 }

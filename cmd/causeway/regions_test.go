@@ -245,8 +245,9 @@ func (c sharedRegions) claims() {
 	c.till.repeat(`"decided":"core"`, "POST", claim(2), annStrict)
 	c.desk.ask("POST", claim(2), bobStrict).is(503, "no_arbiter")
 	c.us.ask("POST", claim(2), bobStrict).is(503, "no_arbiter")
-	c.desk.ask("POST", claim(2), `{"by":"bob"}`).is(202, `"degraded":true`, `"decided":"local"`)
-	c.desk.repeat(`"fallback":"region_away"`, "POST", claim(3), `{"by":"bob"}`)
+	c.desk.ask("POST", claim(2), `{"by":"bob"}`).is(503, "no_arbiter")
+	c.desk.ask("POST", claim(2), `{"by":"bob","fallback":true}`).is(202, `"degraded":true`, `"decided":"local"`)
+	c.desk.repeat(`"fallback":"region_away"`, "POST", claim(3), `{"by":"bob","fallback":true}`)
 	setLinked(true, c.eu, c.us)
 	for _, n := range []*regionNode{c.till, c.desk} {
 		n.shows(s+"/tools/c2", `"others"`).is(200, `"by":"ann"`, `"by":"bob"`)

@@ -163,6 +163,9 @@ func (s *Sync) Receive(ctx context.Context, data []byte) {
 			s.cfg.OnReportWanted(m.Core == "")
 		}
 		return
+	case protocol.ClaimAsk:
+		s.node.ownership.remind(m)
+		return
 	case protocol.FileHeld:
 		s.node.files.LostAtCore(m.File)
 		return

@@ -54,6 +54,7 @@ const (
 	fieldBase           = 128
 	fieldSeenCheckpoint = 129
 	fieldLasting        = 130
+	fieldOffline        = 131
 )
 
 // LastKind is the last kind of op that this release applies; see [merge.HasUnknown].
@@ -88,6 +89,7 @@ func (op *Op) lastFields(c *wire.Codec) {
 	wire.Uint(c, fieldBase, &op.Base, math.MaxUint64)
 	c.Hash(fieldSeenCheckpoint, op.Checkpoint[:])
 	c.Bit(fieldLasting, &op.Lasting)
+	c.Bit(fieldOffline, &op.Offline)
 }
 
 // Append appends the encoded op to b and returns the longer slice. Equal ops

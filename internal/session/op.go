@@ -29,6 +29,7 @@ type Op struct {
 	Imported bool            // Stamp and Actor are those of a file, see [Import]
 	Body     Body
 	Lasting  bool // it sets a Redis key without a deadline; see keydeadline.go
+	Offline  bool // it has tool calls, and its author was cut off from the core, so that the author decides who runs them
 	Fate     Fate // what was left of Body when the op was stored or sent
 
 	// Checkpoint, unless it is zero, names a checkpoint that the author had seen all of. Deps then leaves out origins that have not

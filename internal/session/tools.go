@@ -151,8 +151,9 @@ type ClaimTool struct {
 	Over      *vclock.Dot // the claim to be taken over
 	// Arbitrated: the core says that nobody else has claimed it.
 	Arbitrated bool
-	// CoreOnly has a node refuse the claim if it cannot ask the core.
-	CoreOnly bool
+	// Without the core, a node decides only the claims that no other node can decide. With CoreOnly it decides none,
+	// and with Fallback it decides all.
+	CoreOnly, Fallback bool
 }
 
 // CompleteTool stores the outcome of a claim.

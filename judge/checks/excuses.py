@@ -49,12 +49,12 @@ class Excuse(Enum):
     CLAIM_DECIDED_ALONE = Ground(
         "a tool call was granted twice, once by a node that said it decided alone",
         "develop/models.md",
-        "While the core is unreachable, the node decides alone",
+        "a node without the core then always decides",
     )
     CLAIM_NEAR_FAULT = Ground(
         "a tool call was granted twice by the core near a fault",
-        "start/guarantees.md",
-        "Sites that are disconnected, or were a moment ago, may both run it. Both runs are then shown.",
+        "reference/sessions.md",
+        "A node has lost the claim with its disk",
     )
     OPENED_A_MOMENT_AGO = Ground(
         "a node denied a new session to a client that sent no version",

@@ -210,7 +210,7 @@ def tool_message(t: Step) -> None:
 def claim_and_complete(t: Step) -> None:
     m, base = t.pick([x for x in t.messages() if x[0].get("tool_calls")])
     tool = f"{t.path}/tools/{m['tool_calls'][0]['id']}"
-    status, got = t.node.http("POST", tool + "/claim", {"by": t.key})
+    status, got = t.node.http("POST", tool + "/claim", {"by": t.key, "fallback": True})
     if status not in (201, 202):
         raise SkipError
     t.http(
@@ -220,9 +220,8 @@ def claim_and_complete(t: Step) -> None:
 
 @op("claim")
 def claim_by_arguments(t: Step) -> None:
-    status, got = t.node.http(
-        "POST", t.path + "/tools/-/claim", {"by": t.key, "tool": "refund", "arguments": {"n": t.rng.randrange(2)}}
-    )
+    claim = {"by": t.key, "tool": "refund", "arguments": {"n": t.rng.randrange(2)}, "fallback": True}
+    status, got = t.node.http("POST", t.path + "/tools/-/claim", claim)
     if status not in (201, 202):
         raise SkipError
     t.script.calls.append(got["key"])

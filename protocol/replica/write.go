@@ -47,6 +47,8 @@ type Now struct {
 	Trust clocksync.Trust
 	// Behind says that the system clock is much later than Wall, so that Wall may be behind the true time.
 	Behind bool
+	// CutOff says that the node is an edge that does not reach its core; see [session.Op].Offline.
+	CutOff bool
 }
 
 var clockKey = []byte("n/clock")
@@ -140,7 +142,7 @@ func (r *Replica) WriteWith(run author.Func, tx session.Tx, now Now, cmd session
 		Stamp: func(after clocksync.Stamp) (clocksync.Stamp, error) {
 			return r.clock.After(after, now.Wall, now.Trust)
 		},
-		Wall: now.Wall, Behind: now.Behind,
+		Wall: now.Wall, Behind: now.Behind, CutOff: now.CutOff,
 		Emit:  a.append,
 		Texts: &r.texts, Contexts: &r.sizes,
 	}, cmd)

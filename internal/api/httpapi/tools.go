@@ -27,7 +27,7 @@ type (
 		Tool      string `json:"tool,omitempty" doc:"claim this tool with these arguments, whatever the call"`
 		Arguments any    `json:"arguments,omitempty" doc:"any JSON; absent: {}"`
 		Over      string `json:"over,omitempty" doc:"id of the claim to be taken over"`
-		Fallback  *bool  `json:"fallback,omitempty" doc:"false: refuse with 503 no_arbiter if the core cannot decide"`
+		Fallback  *bool  `json:"fallback,omitempty" doc:"who decides without the core. Absent: this node, if no other node can; true: this node; false: nobody. A refusal is 503 no_arbiter"`
 	}
 	completeSchema struct {
 		Claim  string `json:"claim" doc:"id of the claim"`

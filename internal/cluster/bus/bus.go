@@ -82,6 +82,7 @@ type Bus struct {
 	mu        sync.Mutex       // guards what follows
 	ids       []StreamID       // by partition; empty until seen
 	slots     jetstream.Stream // of claims; nil until seen
+	owners    jetstream.Stream // nil until seen
 	lastError error            // why the streams could not be used when last looked at
 }
 

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
@@ -20,9 +19,23 @@ import (
 // has long reached the ledgers of the core nodes.
 const (
 	claimStream = "CW_CLAIMS"
-	claimAge    = 24 * time.Hour
+	claimAge    = arbiter.SlotAge
 	claimBytes  = 64 << 20 // at most; of a small store a thirty-second part
 )
+
+// The owner stream holds who decides in each space: one message a space, which never expires.
+const (
+	ownerStream = "CW_OWNERS"
+	ownerBytes  = 256 << 20 // at most, for a million spaces; of a small store a thirty-second part
+)
+
+func (b *Bus) ownerStreamConfig() jetstream.StreamConfig {
+	cfg := b.claimStreamConfig()
+	cfg.Name, cfg.Subjects = ownerStream, []string{arbiter.SpaceSlots}
+	cfg.MaxBytes, cfg.MaxMsgSize = sideStreamBytes(ownerBytes, b.cfg.MaxStoreBytes), protocol.MaxHeadsBytes+4<<10
+	cfg.MaxAge, cfg.Discard = 0, jetstream.DiscardNew
+	return cfg
+}
 
 func (b *Bus) claimStreamConfig() jetstream.StreamConfig {
 	return jetstream.StreamConfig{
@@ -40,13 +53,17 @@ func (b *Bus) claimStreamConfig() jetstream.StreamConfig {
 	}
 }
 
-// ensureClaims makes the claim stream or sets it right: nothing in it is worth
-// more than a day. One that is right is left alone: the servers agree on each update.
+// ensureClaims makes the claim stream and the owner stream, or sets them right.
 func (b *Bus) ensureClaims(ctx context.Context) error {
+	return errors.Join(b.ensureSlots(ctx, b.claimStreamConfig(), &b.slots), b.ensureSlots(ctx, b.ownerStreamConfig(), &b.owners))
+}
+
+// ensureSlots makes a stream or sets it right, and stores it in a field of b. A stream that is right is left alone: the
+// servers agree on each update.
+func (b *Bus) ensureSlots(ctx context.Context, want jetstream.StreamConfig, field *jetstream.Stream) error {
 	ctx, cancel := context.WithTimeout(ctx, APITimeout)
 	defer cancel()
-	want := b.claimStreamConfig()
-	s, err := b.js.Stream(ctx, claimStream)
+	s, err := b.js.Stream(ctx, want.Name)
 	if err == nil {
 		want.MaxBytes = s.CachedInfo().Config.MaxBytes // the core nodes change that together, see [Bus.Resize]
 	}
@@ -54,11 +71,11 @@ func (b *Bus) ensureClaims(ctx context.Context) error {
 		s, err = b.js.CreateOrUpdateStream(ctx, want)
 	}
 	if err != nil {
-		return fmt.Errorf("stream %s: %w", claimStream, err)
+		return fmt.Errorf("stream %s: %w", want.Name, err)
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.slots = s
+	*field = s
 	return nil
 }
 
@@ -69,10 +86,13 @@ func sameClaims(got, want jetstream.StreamConfig) bool {
 		got.Discard == want.Discard && got.Replicas == want.Replicas && got.Compression == want.Compression
 }
 
-// Slot reads who holds a call; nil if nobody does.
-func (b *Bus) Slot(ctx context.Context, subject string) (held *protocol.ClaimAsk, seq uint64, err error) {
+// Slot reads the message in the slot of a call or a space; nil if it is empty.
+func (b *Bus) Slot(ctx context.Context, subject string) (held []byte, seq uint64, err error) {
 	b.mu.Lock()
 	s := b.slots
+	if arbiter.IsSpaceSlot(subject) {
+		s = b.owners
+	}
 	b.mu.Unlock()
 	if s == nil {
 		return nil, 0, ErrNotReady
@@ -84,15 +104,8 @@ func (b *Bus) Slot(ctx context.Context, subject string) (held *protocol.ClaimAsk
 	if err != nil {
 		return nil, 0, fmt.Errorf("slot %s: %w", subject, err)
 	}
-	got, err := protocol.DecodeMessage(m.Data)
-	ask, ok := got.(protocol.ClaimAsk)
-	if err != nil || !ok {
-		return nil, 0, fmt.Errorf("slot %s holds %T: %w", subject, got, errors.Join(errBadSlot, err))
-	}
-	return &ask, m.Sequence, nil
+	return m.Data, m.Sequence, nil
 }
-
-var errBadSlot = errors.New("core: no claim in a slot")
 
 // TakeSlot puts a message into a slot whose last message is number expect; false if
 // it is not.

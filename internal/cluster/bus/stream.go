@@ -274,7 +274,7 @@ func (b *Bus) inspect(ctx context.Context) error {
 		}
 		b.setLastError(err)
 	}
-	if err := b.ensureClaims(ctx); err != nil { // claims are then decided by those who ask
+	if err := b.ensureClaims(ctx); err != nil { // claims then go on as without the core
 		b.log.LogAttrs(ctx, slog.LevelWarn, "claim stream not checked", slog.Any("error", err))
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -16,13 +17,14 @@ import (
 
 const (
 	claimWorkers  = 4
-	claimsWaiting = 256 // more are not answered: the asker decides by itself
+	claimsWaiting = 256 // more are not answered: the asker goes on without the core
 )
 
 // Node is the core node in whose name claims are answered.
 type Node interface {
 	Name() string
 	View(func(session.Reader) error) error
+	Wall() time.Time
 	MessageDropped()
 }
 
@@ -30,7 +32,7 @@ type Node interface {
 type Bus interface {
 	Subscribe(subject string, handle func(subject, reply string, data []byte)) (cancel func(), err error)
 	Publish(subject string, data []byte) error
-	Slot(ctx context.Context, subject string) (held *protocol.ClaimAsk, seq uint64, err error)
+	Slot(ctx context.Context, subject string) (held []byte, seq uint64, err error)
 	TakeSlot(ctx context.Context, subject string, data []byte, expect uint64) (bool, error)
 }
 
@@ -39,6 +41,8 @@ type Judge struct {
 	Node  Node
 	Bus   Bus
 	Ready func() bool // the store is up to date with the streams
+	// Barred is [arbiter.Host.Barred]. It is nil in a cluster without certificates.
+	Barred func(edge, space string) bool
 	// Abroad takes a claim over in a cluster with regions, and reports whether it has; it may be nil.
 	Abroad func(ask protocol.ClaimAsk, then func(*protocol.ClaimTold)) bool
 	Log    *slog.Logger
@@ -127,12 +131,26 @@ func (h host) View(read func(session.Reader) error) error { return h.j.Node.View
 
 func (h host) Ready() bool { return h.j.Ready() }
 
-func (h host) Slot(subject string, then func(held *protocol.ClaimAsk, seq uint64, err error)) {
+func (h host) Wall() uint64 { return uint64(max(h.j.Node.Wall().UnixMilli(), 0)) }
+
+func (h host) Barred(edge, space string) bool { return h.j.Barred != nil && h.j.Barred(edge, space) }
+
+func (h host) Remind(edge string, ask protocol.ClaimAsk) {
+	data, err := protocol.AppendMessage(nil, ask)
+	if err == nil {
+		err = h.j.Bus.Publish(protocol.DeliverSubject(edge), data)
+	}
+	if err != nil && h.ctx.Err() == nil {
+		h.j.Log.Warn("claim not passed on", slog.String("node", edge), slog.Any("error", err))
+	}
+}
+
+func (h host) Slot(subject string, then func(held []byte, seq uint64, err error)) {
 	then(h.j.Bus.Slot(h.ctx, subject))
 }
 
-func (h host) TakeSlot(subject string, claim []byte, expect uint64, then func(took bool)) {
-	took, err := h.j.Bus.TakeSlot(h.ctx, subject, claim, expect)
+func (h host) TakeSlot(subject string, data []byte, expect uint64, then func(took bool)) {
+	took, err := h.j.Bus.TakeSlot(h.ctx, subject, data, expect)
 	if err != nil {
 		h.j.Log.Debug("slot not taken", slog.Any("error", err))
 	}

@@ -23,6 +23,8 @@ type Env struct {
 	Wall uint64
 	// Behind says that the node's time may be behind, although its sources vouch for it.
 	Behind bool
+	// CutOff says that the node is an edge that does not reach its core; see [session.Op].Offline.
+	CutOff bool
 	// Emit appends the op to the feed and applies it to the session.
 	Emit func(session.Op) error
 	// Texts keeps texts between edits; it may be nil.
@@ -69,6 +71,9 @@ func (w *Builder) Ops(env Env, bodies []session.Body) ([]session.Op, error) {
 			Dot: vclock.Dot{Origin: dot.Origin, Seq: dot.Seq + vclock.Seq(i)}, Space: w.Cmd.Space, Session: w.Cmd.Session,
 			Deps: deps, Stamp: stamp, Actor: w.Cmd.Actor, Subject: session.SubjectBeside(w.Cmd, w.Cmd.Actor),
 			Key: w.Cmd.Key, Body: body, Lasting: w.Cmd.Lasting,
+		}
+		if put, ok := body.(session.Put); ok && env.CutOff && w.Cmd.Said == nil {
+			op.Offline = len(session.CallsOf(&put)) > 0
 		}
 		if op.Key != "" {
 			op.KeyIndex, op.Request = uint32(i), w.Cmd.Request

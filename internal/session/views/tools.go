@@ -362,3 +362,26 @@ func lastClearingIn(src *session.Source, seen vclock.Vector) (clearing string, _
 	}
 	return clearing, nil
 }
+
+// OfflineAuthor returns the edge that wrote a call while it was cut off, or "" if none did. key is that of a claim.
+func OfflineAuthor(r session.Reader, space, sessionID, key string) (string, error) {
+	id := session.CallerOf(key)
+	m, err := session.HeadAt(r, space, sessionID)
+	if id == "" || m == nil {
+		return "", err
+	}
+	at, _, err := session.LocateMessage(r, space, sessionID, m, id)
+	if err != nil {
+		return "", err
+	}
+	for _, dot := range at.Puts {
+		op, _, err := session.OpAt(r, space, dot)
+		if err != nil {
+			return "", err
+		}
+		if op.Offline {
+			return dot.Origin.Node(), nil
+		}
+	}
+	return "", nil
+}

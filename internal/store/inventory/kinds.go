@@ -63,6 +63,8 @@ var Kinds = []Kind{
 	{Name: "own", Fate: Personal, Keys: []string{"n/origin", "n/near", "n/contests", "n/guest/", "n/rollout/"}},
 	// JetStream, and how far the store has read it. The other core nodes have the streams; new ones begin empty.
 	{Name: "streams", Fate: Remade, Paths: []string{"streams"}, Keys: []string{"n/stream/"}},
+	// Which spaces an edge owns, and which claims it has left to the core. The edge asks the core again.
+	{Name: "ownership", Fate: Remade, Keys: []string{"n/owned/", "n/consent/"}},
 	// The folded text of messages. Its other keys are among those of the sessions; see [session.IsSearchKey].
 	{Name: "search", Fate: Remade, Keys: []string{searchKey}},
 	{Name: "keys", Fate: Secret, Paths: []string{"trust/*.key", "trust/*.crt", "trust/settings.json", "joining.key", "vault-secret-id*"}},

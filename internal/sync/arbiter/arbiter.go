@@ -15,11 +15,17 @@ type Host interface {
 	View(read func(session.Reader) error) error
 	// Ready reports whether the store is up to date with the streams.
 	Ready() bool
-	// Slot reads the claim in a slot of the claim stream, with its number there. An empty slot has nil and zero.
-	Slot(subject string, then func(held *protocol.ClaimAsk, seq uint64, err error))
-	// TakeSlot puts a claim into a slot if the slot's last message has the number expect. took is also false if the
+	// Wall is the time in milliseconds since 1970.
+	Wall() uint64
+	// Barred reports whether an edge is known to have lost the right to write a space.
+	Barred(edge, space string) bool
+	// Remind passes a question on to an edge of this region, without a promise.
+	Remind(edge string, ask protocol.ClaimAsk)
+	// Slot reads the message in a slot, with its number in the stream. An empty slot has nil and zero.
+	Slot(subject string, then func(held []byte, seq uint64, err error))
+	// TakeSlot puts a message into a slot if the slot's last message has the number expect. took is also false if the
 	// outcome is not known.
-	TakeSlot(subject string, claim []byte, expect uint64, then func(took bool))
+	TakeSlot(subject string, data []byte, expect uint64, then func(took bool))
 }
 
 // Arbiter decides at a core node which executor may run a tool call.
@@ -33,9 +39,12 @@ type Arbiter struct {
 }
 
 // Decide decides a claim. The answer is nil if this node cannot decide:
-// another core node may be able to, or the asking node decides by itself.
+// another core node may be able to, or the asking node goes on without the core.
 func (a Arbiter) Decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, error)) {
-	if !a.Host.Ready() {
+	if ask.Remind != "" {
+		a.Host.Remind(ask.Remind, ask)
+	}
+	if ask.Remind != "" || !a.Host.Ready() {
 		then(nil, nil)
 		return
 	}
@@ -50,6 +59,30 @@ func (a Arbiter) Decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, er
 }
 
 func (a Arbiter) decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, error)) {
+	switch ask.Kind {
+	case protocol.AskForSpace, protocol.AskAsWriter, protocol.AskGiveUp:
+		a.settleSpace(ask, then)
+	case protocol.AskConsent:
+		a.storeConsent(ask, then)
+	case protocol.AskCall, protocol.AskLock:
+		a.decideCall(ask, then)
+	}
+}
+
+func (a Arbiter) decideCall(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, error)) {
+	a.lookUp(ask, then, func(over string) {
+		if !ask.Strict {
+			a.take(ask, over, slotTries, then)
+			return
+		}
+		a.awaitDecider(ask, then, func() { // the claims of a former owner may have arrived meanwhile
+			a.lookUp(ask, then, func(over string) { a.take(ask, over, slotTries, then) })
+		})
+	})
+}
+
+// lookUp calls then if the store decides a claim, and else proceed; see [JudgeClaim].
+func (a Arbiter) lookUp(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, error), proceed func(over string)) {
 	var told *protocol.ClaimTold
 	over := ""
 	err := a.Host.View(func(r session.Reader) (err error) {
@@ -60,7 +93,7 @@ func (a Arbiter) decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, er
 		then(told, err)
 		return
 	}
-	a.take(ask, over, slotTries, then)
+	proceed(over)
 }
 
 // take tries to take the slot of a call. over is the executor whose claim is to be taken over, if the store has that claim.
@@ -74,7 +107,11 @@ func (a Arbiter) take(ask protocol.ClaimAsk, over string, tries int, then func(*
 		then(nil, err)
 		return
 	}
-	a.Host.Slot(subject, func(held *protocol.ClaimAsk, seq uint64, err error) {
+	a.Host.Slot(subject, func(data []byte, seq uint64, err error) {
+		var held *protocol.ClaimAsk
+		if err == nil && data != nil {
+			held, err = claimIn(subject, data)
+		}
 		if err != nil {
 			then(nil, err)
 			return
@@ -91,4 +128,17 @@ func (a Arbiter) take(ask protocol.ClaimAsk, over string, tries int, then func(*
 			then(&protocol.ClaimTold{Outcome: protocol.ClaimWon}, nil)
 		})
 	})
+}
+
+// claimIn decodes the message of a call's slot.
+func claimIn(subject string, data []byte) (*protocol.ClaimAsk, error) {
+	m, err := protocol.DecodeMessage(data)
+	if err != nil {
+		return nil, fmt.Errorf("slot %s: %w", subject, err)
+	}
+	ask, ok := m.(protocol.ClaimAsk)
+	if !ok {
+		return nil, fmt.Errorf("slot %s holds %T, want a claim", subject, m)
+	}
+	return &ask, nil
 }

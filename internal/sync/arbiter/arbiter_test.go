@@ -22,7 +22,11 @@ type emptySlots struct {
 
 func (h *emptySlots) Ready() bool { return !h.behind }
 
-func (h *emptySlots) Slot(_ string, then func(*protocol.ClaimAsk, uint64, error)) {
+func (*emptySlots) Wall() uint64                     { return 1 }
+func (*emptySlots) Barred(string, string) bool       { return false }
+func (*emptySlots) Remind(string, protocol.ClaimAsk) {}
+
+func (h *emptySlots) Slot(_ string, then func([]byte, uint64, error)) {
 	then(nil, 0, h.err)
 }
 

@@ -25,11 +25,12 @@ type question struct {
 	ID    uint64 `json:"id"`
 	Space string `json:"space"`
 
-	Shows *writes.RemoteAsk  `json:"shows,omitempty"`
-	Keeps *writes.RemoteAsk  `json:"keeps,omitempty"` // like Shows, but the ops may still wait for their causes
-	Claim *protocol.ClaimAsk `json:"claim,omitempty"`
-	Idle  *idle              `json:"idle,omitempty"`
-	Op    []byte             `json:"op,omitempty"` // an encoded [protocol.OpAsk]
+	Shows  *writes.RemoteAsk  `json:"shows,omitempty"`
+	Keeps  *writes.RemoteAsk  `json:"keeps,omitempty"` // like Shows, but the ops may still wait for their causes
+	Claim  *protocol.ClaimAsk `json:"claim,omitempty"`
+	Remind *protocol.ClaimAsk `json:"remind,omitempty"` // for an edge that the home waits for
+	Idle   *idle              `json:"idle,omitempty"`
+	Op     []byte             `json:"op,omitempty"` // an encoded [protocol.OpAsk]
 }
 
 // idle asks whether a session has the same ops as at the asking node.
@@ -97,6 +98,8 @@ func (n *Node) answer(p *peer, number int, q *question, then func(answer)) {
 		n.awaitWithFiles(p, q.Space, q.Shows, true, say)
 	case shared && q.Claim != nil && q.Claim.Space == q.Space && n.placed.IsHome(n.cfg.Region, q.Space):
 		n.Claim(*q.Claim, func(told *protocol.ClaimTold) { then(answer{Claim: told}) })
+	case shared && q.Remind != nil && q.Remind.Space == q.Space && q.Remind.Remind != "":
+		n.host.Decide(*q.Remind, func(*protocol.ClaimTold) { say(true) })
 	case shared && q.Op != nil:
 		then(answer{Op: n.answerOp(q)})
 	case shared && q.Idle != nil:
@@ -237,9 +240,24 @@ func (n *Node) Claim(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold))
 			then(a.Claim)
 		})
 	case n.settled(ask.Space):
-		n.host.Decide(ask, then)
+		n.host.Decide(ask, func(told *protocol.ClaimTold) {
+			if told != nil && told.Waits != "" {
+				n.remindAbroad(told.Waits, ask)
+			}
+			then(told)
+		})
 	default:
 		regional()
+	}
+}
+
+// remindAbroad has the other regions of a space pass a question on to an edge, which may be attached to any of them.
+func (n *Node) remindAbroad(edge string, ask protocol.ClaimAsk) {
+	ask.Remind = edge
+	for _, name := range n.placed.Rule(ask.Space).Holders() {
+		if name != n.cfg.Region {
+			n.ask(name, question{Space: ask.Space, Remind: &ask}, claimWait, func(answer) {})
+		}
 	}
 }
 

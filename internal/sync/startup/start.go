@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/arbiter"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/internal/sync/neighbours"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
@@ -54,6 +55,11 @@ func (s Start) Do() (run Started, err error) {
 		run.Near = s.Settings.Neighbours && run.Crowded == health.Problem{}
 		if s.TakesTrial {
 			if err := releaseTrial(tx, s.Identity); err != nil {
+				return err
+			}
+		}
+		if _, why := s.Found.Doubt(); why != "" {
+			if err := arbiter.DisownAll(tx); err != nil {
 				return err
 			}
 		}

@@ -3,16 +3,18 @@ package writes
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/arbiter"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
 // claim decides who runs a tool call, and commits the claim if it is to be written. The node's store decides first,
-// then the core. If the core cannot be asked, this node decides, and the outcome says so.
+// then the core. If the core cannot be asked, this node decides if it may, and the outcome says so.
 func (w Write) claim(h Host, do session.ClaimTool) (Outcome, error) {
 	do.Arbitrated = false // only the core's verdict may set this
 	w.Cmd.Do = do
@@ -52,12 +54,16 @@ func (w Write) lookUpClaim(h Host, do *session.ClaimTool) (ask protocol.ClaimAsk
 		if err != nil {
 			return err
 		}
-		ask = protocol.ClaimAsk{Space: w.Cmd.Space, Session: w.Cmd.Session, Key: tool.Key, By: do.By, Strict: do.CoreOnly}
+		ask = protocol.ClaimAsk{Space: w.Cmd.Space, Session: w.Cmd.Session, Key: tool.Key, By: do.By, Strict: !do.Fallback}
 		ask.After, err = views.ClaimedAfter(r, ask.Space, ask.Session, ask.Key)
 		if err != nil {
 			return err
 		}
 		settled, err = tool.CheckClaim(do)
+		if settled || err != nil || do.Over != nil {
+			return err
+		}
+		ask.Author, err = views.OfflineAuthor(r, ask.Space, ask.Session, ask.Key)
 		return err
 	})
 	return ask, settled, err
@@ -69,23 +75,15 @@ func (w Write) arbitrate(h Host, do session.ClaimTool, ask protocol.ClaimAsk) (O
 	if do.Over != nil {
 		ask.Over = do.Over.String()
 	}
-	var told *protocol.ClaimTold
-	fallback := h.Breaker().ask(h, w.Cmd.Space, func() coreReply {
-		told = h.AskClaim(ask)
-		if told == nil {
-			return coreSilent
-		}
-		return coreDone
-	})
-	if told != nil && told.Outcome == protocol.ClaimRegional {
-		fallback = RegionAway
-	}
+	told, fallback := AskUntilDecided(h, ask)
+	undecided := noArbiter(ask, told, fallback)
+	waits := told != nil && told.Waits != ""
 
-	verdict := arbiter.JudgeTold(do, ask.Key, told, do.CoreOnly)
+	verdict := arbiter.JudgeTold(do, ask.Key, told, do.CoreOnly || waits)
 	if !verdict.Write {
 		err := verdict.Err
 		if errors.Is(err, arbiter.ErrNoArbiter) {
-			err = fmt.Errorf("claim %.140q: %w: %w (%s)", ask.Key, refusal.ErrNoArbiter, err, fallback)
+			err = undecided
 		}
 		out := Outcome{Core: true}
 		out.Tool = verdict.Tool
@@ -95,6 +93,15 @@ func (w Write) arbitrate(h Host, do session.ClaimTool, ask protocol.ClaimAsk) (O
 
 	do.Arbitrated = verdict.Arbitrated
 	w.Cmd.Do = do
+	if verdict.Degraded && !do.Fallback && fallback != NoCore {
+		w.precondition = func(tx session.Reader, rep *replica.Replica) error {
+			decides, err := arbiter.DecidesAlone(tx, rep.Origin().Node(), ask)
+			if err == nil && !decides {
+				return undecided
+			}
+			return err
+		}
+	}
 	out, err := w.commitAndWait(h)
 	if err != nil {
 		return out, err
@@ -103,4 +110,38 @@ func (w Write) arbitrate(h Host, do session.ClaimTool, ask protocol.ClaimAsk) (O
 		out.Fallback = fallback
 	}
 	return out, nil
+}
+
+// The pauses between the questions of [AskUntilDecided] double from the first to the last. They add up to 1.3 s.
+const (
+	firstAskPause = 10 * time.Millisecond
+	lastAskPause  = 640 * time.Millisecond
+)
+
+// AskUntilDecided asks the core for a claim or a lock, and asks again for a while if the core waits for an edge. The
+// fallback is empty if the core has decided. told is nil if the core has not answered.
+func AskUntilDecided(h Host, ask protocol.ClaimAsk) (told *protocol.ClaimTold, fallback string) {
+	fallback = h.Breaker().ask(h, ask.Space, func() coreReply {
+		told = h.AskClaim(ask)
+		for pause := firstAskPause; told != nil && told.Waits != "" && pause <= lastAskPause && h.ClientWaits(); pause *= 2 {
+			h.Pause(pause)
+			told = h.AskClaim(ask)
+		}
+		if told == nil {
+			return coreSilent
+		}
+		return coreDone
+	})
+	if told != nil && told.Outcome == protocol.ClaimRegional {
+		fallback = RegionAway
+	}
+	return told, fallback
+}
+
+// noArbiter returns the refusal of a claim that nobody could decide.
+func noArbiter(ask protocol.ClaimAsk, told *protocol.ClaimTold, fallback string) error {
+	if told != nil && told.Waits != "" {
+		return fmt.Errorf("claim %.140q: %w: edge %s may have decided it, and has not answered", ask.Key, refusal.ErrNoArbiter, told.Waits)
+	}
+	return fmt.Errorf("claim %.140q: %w: the core cannot be asked (%s)", ask.Key, refusal.ErrNoArbiter, fallback)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -20,7 +21,7 @@ type Transaction func(tx session.Tx, rep *replica.Replica, now replica.Now) erro
 // Host is the node as one write sees it. [Write.Do], [Commit] and [AwaitLevel] call it. It is implemented by writeHost
 // in internal/node and by writeHost in sim.
 //
-// Update, Mend, and the methods that begin with Await or Ask block. A real node blocks the goroutine of the request.
+// Update, Mend, Pause, and the methods that begin with Await or Ask block. A real node blocks the goroutine of the request.
 // The simulator suspends the coroutine of the write.
 type Host interface {
 	// View reads from the store.
@@ -52,6 +53,8 @@ type Host interface {
 	AskRemote(ask RemoteAsk) (fallback string)
 	// AskClaim asks the core nodes who runs a tool call. It returns nil if no core node answers in time.
 	AskClaim(ask protocol.ClaimAsk) *protocol.ClaimTold
+	// Pause waits for some time, or until the client has gone.
+	Pause(d time.Duration)
 }
 
 // Write is one command and the durability that its client wants. A node fills it in and calls [Write.Do].
@@ -61,6 +64,9 @@ type Write struct {
 	Remote bool // after that, wait until a second region has it too
 
 	Brief bool // the answer need not show the session
+
+	// precondition runs first in the transaction, and may refuse the write. It may be nil.
+	precondition func(tx session.Reader, rep *replica.Replica) error
 }
 
 // Outcome is the result of [Write.Do]: the answer, and how durable the write is. The node renders it for the client.
@@ -114,6 +120,11 @@ func showLarge(h Host, space string, a Answer) (Answer, error) {
 
 // apply writes the command's ops in tx, and fills in the answer.
 func (w Write) apply(tx session.Tx, rep *replica.Replica, now replica.Now, a *Answer) (err error) {
+	if w.precondition != nil {
+		if err := w.precondition(tx, rep); err != nil {
+			return err
+		}
+	}
 	if a.Written, err = rep.Write(tx, now, w.Cmd); err != nil {
 		return err
 	}

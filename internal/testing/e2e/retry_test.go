@@ -65,7 +65,7 @@ func (s *sender) session(id string) {
 	s.send(node, "POST", at+"/texts/notes/edits", map[string]any{"edits": []map[string]any{{"pos": 0, "ins": "hello"}}},
 		map[string]any{"edits": []map[string]any{{"pos": 0, "ins": "bye"}}}, nil)
 	var got e2etest.Tool
-	s.send(node, "POST", at+"/tools/c/claim", map[string]any{"by": "x"}, map[string]any{"by": "y"}, &got)
+	s.send(node, "POST", at+"/tools/c/claim", map[string]any{"by": "x", "fallback": true}, map[string]any{"by": "y", "fallback": true}, &got)
 	s.send(node, "POST", at+"/tools/c/complete", map[string]any{"claim": got.Claim.ID, "result": 7},
 		map[string]any{"claim": got.Claim.ID, "result": 8}, nil)
 	var last struct{ ID string }

@@ -14,13 +14,14 @@ import (
 
 // Executors at two edges and the core claim each of forty calls at the same
 // moment: one gets it, by the core's word, and all others hear of him. When the
-// link of one edge is cut, it decides by itself and says so, and after the cut
-// both claims are shown.
+// link of one edge is cut, it refuses. With the fallback it decides by itself
+// and says so, and after the cut both claims are shown.
 func TestToolCallIsClaimedOnce(t *testing.T) {
 	t.Parallel()
 	const calls = 40
 	c := e2etest.NewCluster(t, 2)
 	e2etest.OpenCalls(t, c.CoreURL, "s", calls+2)
+	shareDefault(t, c)
 	c.Converge("default", c.URLs()...)
 	for i := range calls {
 		name := fmt.Sprintf("c%d", i)
@@ -65,7 +66,8 @@ func TestToolCallIsClaimedOnce(t *testing.T) {
 	far.Cut(false)
 	var here, there e2etest.Tool
 	e2etest.Call(t, "POST", e2etest.ToolURL(c.Sites[0].URL, "s", "c40", "claim"), map[string]any{"by": "a"}, 201, &here)
-	e2etest.Call(t, "POST", e2etest.ToolURL(far.URL, "s", "c40", "claim"), map[string]any{"by": "b"}, 202, &there)
+	e2etest.Call(t, "POST", e2etest.ToolURL(far.URL, "s", "c40", "claim"), map[string]any{"by": "b"}, 503, nil)
+	e2etest.Call(t, "POST", e2etest.ToolURL(far.URL, "s", "c40", "claim"), map[string]any{"by": "b", "fallback": true}, 202, &there)
 	if there.Claim.Decided != "local" || there.Fallback == "" || !there.Degraded {
 		t.Errorf("behind the cut: %+v", there)
 	}
@@ -88,6 +90,65 @@ func TestToolCallIsClaimedOnce(t *testing.T) {
 	e2etest.StrictEverywhere(t, "s", c.URLs()...)
 }
 
+// shareDefault has all edges write the space default, so that none of them keeps it.
+func shareDefault(t *testing.T, c *e2etest.Cluster) {
+	t.Helper()
+	for i, s := range c.Sites {
+		e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": fmt.Sprint("site-", i)}, 201, nil)
+	}
+	c.Converge("default", c.URLs()...)
+}
+
+// claimTask claims a task in the session s by tool and arguments, without the field fallback.
+func claimTask(t *testing.T, node, by, task string, want int) {
+	t.Helper()
+	e2etest.Call(t, "POST", e2etest.ToolURL(node, "s", "-", "claim"), map[string]any{"by": by, "tool": task}, want, nil)
+}
+
+// The only edge that writes a space decides there during a cut, and nobody else does.
+func TestOwnerOfASpaceDecidesAlone(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 2)
+	till, other := c.Sites[0], c.Sites[1]
+	e2etest.Call(t, "POST", till.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
+	claimTask(t, till.URL, "till", "first", 201)
+	c.Converge("default", c.URLs()...)
+	claimTask(t, c.CoreURL, "office", "with consent", 201)
+
+	till.Cut(false)
+	claimTask(t, c.CoreURL, "office", "refund", 503)
+	claimTask(t, other.URL, "other", "refund", 503)
+	claimTask(t, till.URL, "till", "refund", 202)
+	e2etest.Call(t, "POST", e2etest.ToolURL(c.CoreURL, "s", "-", "claim"), map[string]any{"by": "office", "tool": "causeway.answer"}, 201, nil)
+	till.Cut(true)
+	c.Converge("default", c.URLs()...)
+	claimTask(t, c.CoreURL, "office", "refund", 409)
+}
+
+// A cut-off edge decides the calls that it writes, also in a space that it does not own.
+func TestAuthorOfACallDecidesAlone(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 1)
+	till := c.Sites[0]
+	till.Cut(false)
+	e2etest.Await(t, "the edge to notice the cut", func() bool {
+		var status struct{ Link struct{ State string } }
+		e2etest.Call(t, "GET", till.URL+"/v1/status", nil, 200, &status)
+		return status.Link.State != "attached"
+	})
+	e2etest.OpenCalls(t, till.URL, "s", 2)
+	claim := func(node, by, call string, want int) {
+		t.Helper()
+		e2etest.Call(t, "POST", e2etest.ToolURL(node, "s", call, "claim"), map[string]any{"by": by}, want, nil)
+	}
+	claimTask(t, till.URL, "till", "any site may know this task", 503)
+	claim(till.URL, "till", "c0", 202)
+	till.Cut(true)
+	c.Converge("default", c.URLs()...)
+	claim(c.CoreURL, "office", "c0", 409)
+	claim(c.CoreURL, "office", "c1", 201)
+}
+
 // silentCore returns an edge that carries out one write at a time, and gets no answer from the core.
 func silentCore(t *testing.T, coreTimeout time.Duration) *e2etest.Site {
 	t.Helper()
@@ -105,7 +166,7 @@ func silentCore(t *testing.T, coreTimeout time.Duration) *e2etest.Site {
 
 func claimPayment(t *testing.T, node string) (got e2etest.Tool) {
 	t.Helper()
-	body := map[string]any{"by": "a", "tool": "pay", "arguments": 1}
+	body := map[string]any{"by": "a", "tool": "pay", "arguments": 1, "fallback": true}
 	if status, code := e2etest.Try(t, e2etest.ToolURL(node, "s", "-", "claim"), body, &got); status/100 != 2 {
 		t.Errorf("the claim gets %d %s", status, code)
 	}

@@ -9,6 +9,10 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
+// answerTool is the tool that the clients' serve claims to take a question. A cut-off site must go on answering, and two
+// answers to one question merge into one, so its claims fall back by default.
+const answerTool = "causeway.answer"
+
 // Claim reads the claim of a tool call. actor is the executor if the body names none.
 func Claim(b []byte, call, actor string) (session.ClaimTool, error) {
 	do := session.ClaimTool{Call: call}
@@ -26,9 +30,8 @@ func Claim(b []byte, call, actor string) (session.ClaimTool, error) {
 		case "over":
 			do.Over, err = rd.claimID(v, name)
 		case "fallback":
-			var fallback bool
-			fallback, err = rd.Bool(v, name)
-			do.CoreOnly = !fallback
+			do.Fallback, err = rd.Bool(v, name)
+			do.CoreOnly = !do.Fallback
 		default:
 			err = UnknownField(name)
 		}
@@ -36,6 +39,9 @@ func Claim(b []byte, call, actor string) (session.ClaimTool, error) {
 	})
 	if err != nil {
 		return do, err
+	}
+	if do.Tool == answerTool && !do.CoreOnly {
+		do.Fallback = true
 	}
 	do.By = cmp.Or(do.By, actor)
 	switch {
