@@ -91,9 +91,13 @@ search: "on"
 # of their own. 0s: they never do.
 session_ttl: 0s
 
-# Allow listeners on addresses other than loopback although nothing protects
+# Admit every account, and allow listeners beyond loopback although nothing protects
 # them yet. Whoever reaches the address can then read and write everything.
 insecure: false
+
+# Without a token or a certificate, the node admits root, its own account, the members of its
+# group, and these names or user IDs. Each may read and erase everything, so list no proxy.
+accounts: []
 
 # When frames are compressed: auto (when the round trip is above 5 ms), on, off.
 compress: auto
@@ -151,8 +155,8 @@ tls:
   local_dir: ""
 
 # Who needs a token once the cluster was founded: always, or beyond. With beyond, all clients need one
-# if api is not a loopback address, also those on this machine. On loopback only administrators and
-# clients behind a proxy do. See docs/secure/tokens.md.
+# if api is not a loopback address, also those on this machine. On loopback only administrators,
+# clients behind a proxy and accounts that are not admitted do. See docs/secure/tokens.md.
 tokens:
   require: beyond
   # Identity providers (OpenID Connect) whose tokens this node takes, and exchanges:

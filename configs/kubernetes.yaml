@@ -230,7 +230,8 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
       containers:
-        # The application asks http://127.0.0.1:7101.
+        # The application asks http://127.0.0.1:7101. The edge admits it because both have the
+        # pod's runAsUser. If you give it another user ID, add --accounts=ID to the edge's args.
         - name: application
           image: registry.example/your-application:VERSION
           securityContext:

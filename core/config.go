@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/accounts"
 	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
@@ -89,9 +90,12 @@ type Config struct {
 	// SessionTTL is the idle time after which sessions expire that are opened here
 	// without a ttl of their own. 0: they never do.
 	SessionTTL config.Duration `yaml:"session_ttl" help:"idle time after which a session without its own TTL expires; 0 means never"`
-	// Insecure allows listeners on addresses other than loopback although
-	// nothing protects them yet.
-	Insecure bool `yaml:"insecure" help:"allow listening beyond loopback without encryption or authentication"`
+	// Insecure admits every account, and allows listeners on addresses other than
+	// loopback although nothing protects them yet.
+	Insecure bool `yaml:"insecure" help:"admit every account, and allow listening beyond loopback without encryption or authentication"`
+	// Accounts of the machine are admitted without a token or a certificate, as are root, the node's own account
+	// and the members of its group.
+	Accounts []string `yaml:"accounts" arg:"ACCOUNT,..." help:"names or user IDs that need no token on loopback, besides root, the node's account and its group"`
 	// CoreTimeout is how long a write that asks for level core waits for the
 	// quorum before it is answered as local and degraded.
 	CoreTimeout config.Duration `yaml:"core_timeout" help:"how long a write with durability core waits for a quorum of core nodes"`
@@ -158,7 +162,7 @@ func (c Config) Validate() error {
 		config.CheckNode("node", c.Node), config.CheckNode("cluster_name", c.ClusterName),
 		config.CheckRange("core_timeout", time.Duration(c.CoreTimeout), 50*time.Millisecond, time.Minute),
 		config.CheckSpan("retention", time.Duration(c.Retention)), config.CheckSpan("session_ttl", time.Duration(c.SessionTTL)),
-		config.CheckLog("log", c.Log), c.Clock.Validate(), c.Limits.Validate(), c.TLS.Validate(), c.Tokens.Validate(), c.Sync.Validate(),
+		config.CheckLog("log", c.Log), c.Clock.Validate(), c.Limits.Validate(), c.TLS.Validate(), c.Tokens.Validate(), accounts.Validate(c.Accounts), c.Sync.Validate(),
 		c.Redis.Validate(c.API, c.Insecure, credentials.Exist(c.Data)), config.CheckListenOrNone("monitor", c.Monitor, true),
 		config.CheckOrigins("allow_origins", c.AllowOrigins), c.Vault.Validate(),
 		secret.Check(c.Vault.Address != "", c.TLS.KeyRef(), gossip.KeyRef(c.GossipKey)), c.Privacy.Validate(c.Vault.Address != ""),

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/accounts"
 	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
@@ -88,9 +89,12 @@ type Config struct {
 	// SessionTTL is the idle time after which sessions expire that are opened here
 	// without a ttl of their own. 0: they never do.
 	SessionTTL config.Duration `yaml:"session_ttl" help:"idle time after which a session without its own TTL expires; 0 means never"`
-	// Insecure allows listeners on addresses other than loopback although
-	// nothing protects them yet.
-	Insecure bool `yaml:"insecure" help:"allow listening beyond loopback without encryption or authentication"`
+	// Insecure admits every account, and allows listeners on addresses other than
+	// loopback although nothing protects them yet.
+	Insecure bool `yaml:"insecure" help:"admit every account, and allow listening beyond loopback without encryption or authentication"`
+	// Accounts of the machine are admitted without a token or a certificate, as are root, the node's own account
+	// and the members of its group.
+	Accounts []string `yaml:"accounts" arg:"ACCOUNT,..." help:"names or user IDs that need no token on loopback, besides root, the node's account and its group"`
 	// Compress says when frames are compressed: "auto" above 5 ms of round
 	// trip, "on", "off".
 	Compress string `yaml:"compress" arg:"auto|on|off" help:"compress traffic to the core; auto does so if a round trip takes over 5 ms"`
@@ -171,7 +175,7 @@ func (c Config) Validate() error {
 		config.CheckNode("node", c.Node), config.CheckNode("cluster_name", c.ClusterName), CheckSpaces(c.Spaces),
 		config.CheckListen("api", c.API, c.Insecure || credentials.Exist(c.Data)), membership.CheckGossip(c.gossip(), c.Insecure),
 		config.CheckRange("core_timeout", time.Duration(c.CoreTimeout), 50*time.Millisecond, time.Minute),
-		config.CheckLog("log", c.Log), c.Clock.Validate(), c.Limits.Validate(), c.TLS.Validate(), c.Tokens.Validate(), c.Sync.Validate(),
+		config.CheckLog("log", c.Log), c.Clock.Validate(), c.Limits.Validate(), c.TLS.Validate(), c.Tokens.Validate(), accounts.Validate(c.Accounts), c.Sync.Validate(),
 		c.Redis.Validate(c.API, c.Insecure, credentials.Exist(c.Data)), config.CheckListenOrNone("monitor", c.Monitor, true),
 		secret.Check(false, c.TLS.KeyRef(), gossip.KeyRef(c.GossipKey)), c.Privacy.Validate(false),
 		config.CheckOrigins("allow_origins", c.AllowOrigins), config.CheckSpan("session_ttl", time.Duration(c.SessionTTL)),

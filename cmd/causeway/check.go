@@ -11,13 +11,16 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/causeway-sync/causeway/internal/auth/accounts"
+	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
 // checkNode carries out --check. The function check gives the node's name; its warnings go to standard error.
-func checkNode(role, data string, std streams, check func(*slog.Logger) (string, error)) error {
+func checkNode(role string, key nodeKeys, std streams, check func(*slog.Logger) (string, error)) error {
 	log := slog.New(slog.NewTextHandler(std.err, &slog.HandlerOptions{Level: slog.LevelWarn,
 		ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
 			if a.Key == slog.TimeKey {
@@ -25,7 +28,7 @@ func checkNode(role, data string, std streams, check func(*slog.Logger) (string,
 			}
 			return a
 		}}))
-	if line := os.Getenv(envInvitation); line != "" && !credentials.Exist(data) {
+	if line := os.Getenv(envInvitation); line != "" && !credentials.Exist(*key.data) {
 		if _, err := trust.DecodeInvitation(line); err != nil {
 			return fmt.Errorf("%s: %w", envInvitation, err)
 		}
@@ -35,8 +38,25 @@ func checkNode(role, data string, std streams, check func(*slog.Logger) (string,
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(std.out, "the configuration of %s %s is valid\n", role, name)
+	admitted, err := describeAdmitted(key)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(std.out, "the configuration of %s %s is valid\n%s\n", role, name, admitted)
 	return err
+}
+
+// describeAdmitted says who can use a node without a token or a certificate, if this process's account runs the node.
+func describeAdmitted(key nodeKeys) (string, error) {
+	who, err := accounts.NewRule(*key.accounts, *key.insecure).Describe()
+	if err != nil {
+		return "", err
+	}
+	founded := credentials.Exist(*key.data) || joinsAtStart(*key.data)
+	if founded && (key.tokens.Require == authn.RequireAlways || config.CheckListen("api", *key.api, *key.insecure) != nil) {
+		return "every client of the API needs a token; a listener that asks for no token or certificate admits " + who, nil
+	}
+	return "without a token or a certificate, the node admits " + who, nil
 }
 
 // checkAsService prepares root's --check of a file in the package's configuration directory. The process takes the

@@ -48,6 +48,7 @@ func TestCheckRefusesWhatAStartRefuses(t *testing.T) {
 	}{
 		{edge, []string{"--config", junk}, "unknown key"},
 		{edge, []string{"--compress", "maybe"}, "compress"},
+		{edge, []string{"--accounts", "*"}, "accounts[0]"},
 		{edge, []string{"--gossip", "127.0.0.1:0", "--gossip-key", gone}, "gossip_key"},
 		{edge, []string{"--gossip", "127.0.0.1:0", "--gossip-key", junk}, "gossip keys"},
 		{edge, []string{"--data", founded}, "directory of a core node"},
@@ -79,7 +80,7 @@ func TestCheckRefusesWhatAStartRefuses(t *testing.T) {
 	}
 	before := contentsOf(t, dir)
 	code, out, errs := cli(t, "", slices.Concat(edge, []string{"--check", "--name", "till-7", "--audit", filepath.Join(gone, "audit.log")})...)
-	if code != exitOK || out != "the configuration of edge till-7 is valid\n" || !strings.Contains(errs, "audit") || !maps.Equal(before, contentsOf(t, dir)) {
+	if code != exitOK || !strings.HasPrefix(out, "the configuration of edge till-7 is valid\n") || !strings.Contains(errs, "audit") || !maps.Equal(before, contentsOf(t, dir)) {
 		t.Errorf("status %d, %q, %q; want a warning, and nothing written", code, out, errs)
 	}
 }
@@ -89,7 +90,7 @@ func TestCheckBesideRunningNode(t *testing.T) {
 	ok(t, "cluster", "found", "acme", "--data", dir, "--name", "core-7")
 	said, _ := startNode(t, "core", "--data", dir, "--api", "127.0.0.1:0", "--nats", "127.0.0.1:0")
 	taken := strings.TrimPrefix(apiURL.FindString(said), "http://")
-	if out := ok(t, "core", "--check", "--data", dir, "--api", taken); out != "the configuration of core core-7 is valid\n" {
+	if out := ok(t, "core", "--check", "--data", dir, "--api", taken); !strings.HasPrefix(out, "the configuration of core core-7 is valid\n") {
 		t.Errorf("it says %q", out)
 	}
 }

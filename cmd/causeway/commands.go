@@ -23,7 +23,7 @@ func nodeFlagGroups() []flagGroup {
 		{"Discovery", "gossip join gossip-key advertise neighbours"},
 		{"Spaces and sessions", "spaces guest-idle durability core-timeout session-ttl settings model-settings"},
 		{"Storage", "reserve history file-cache retention free-replaced erase-within search"},
-		{"Security", "tls. tokens. store-key root-key audit insecure"},
+		{"Security", "tls. tokens. store-key root-key audit accounts insecure"},
 		{"Vault", "vault."},
 		{"Rate limits", `limits.node-rate limits.node-burst limits.space-rate limits.space-burst
 			limits.client-rate limits.client-burst limits.edge-rate limits.edge-bytes`},

@@ -222,6 +222,7 @@ func (d *devCluster) coreConfig(c devCore) core.Config {
 	cfg.Node, cfg.Data = c.name, d.opts.dir(c.name)
 	cfg.API, cfg.NATS, cfg.Cluster = c.api, c.nats, c.cluster
 	cfg.AllowOrigins, cfg.Models = devOrigins, d.opts.models(d.cloud)
+	cfg.Insecure = true // admits every account; all listeners are on loopback
 	cfg.Gossip, cfg.Site = c.gossip, cmp.Or(c.region, devSite)
 	cfg.Tokens.Require = d.opts.require(cfg.Tokens.Require)
 	if peers := d.opts.coresIn(c.region); len(peers) > 1 {
@@ -238,6 +239,7 @@ func (d *devCluster) openEdge(ctx context.Context, i int, log *slog.Logger) erro
 	cfg := edge.DefaultConfig()
 	cfg.Node, cfg.Data, cfg.API = name, d.opts.dir(name), d.opts.addr(devEdgeAPI+i)
 	cfg.Core, cfg.Spaces, cfg.AllowOrigins = nil, []string{node.AllSpaces}, devOrigins
+	cfg.Insecure = true // as at the core nodes
 	cfg.Gossip, cfg.Join, cfg.Site = d.opts.addr(devEdgeGossip+i), []string{d.opts.coresIn(in)[0].gossip}, cmp.Or(in, devSite)
 	cfg.Tokens.Require = d.opts.require(cfg.Tokens.Require)
 	if d.opts.redis {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/edge"
+	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/run/config"
@@ -53,17 +54,20 @@ type openNode[T any] interface {
 
 // nodeKeys are keys that the configurations of both kinds of node have.
 type nodeKeys struct {
-	node, data, log *string
-	limits          *admission.LimitsConfig
+	node, data, log, api *string
+	limits               *admission.LimitsConfig
+	tokens               *authn.Config
+	accounts             *[]string
+	insecure             *bool
 }
 
 // keysOf takes an *edge.Config or a *core.Config.
 func keysOf(cfg any) nodeKeys {
 	if c, ok := cfg.(*edge.Config); ok {
-		return nodeKeys{&c.Node, &c.Data, &c.Log, &c.Limits}
+		return nodeKeys{&c.Node, &c.Data, &c.Log, &c.API, &c.Limits, &c.Tokens, &c.Accounts, &c.Insecure}
 	}
 	c := cfg.(*core.Config)
-	return nodeKeys{&c.Node, &c.Data, &c.Log, &c.Limits}
+	return nodeKeys{&c.Node, &c.Data, &c.Log, &c.API, &c.Limits, &c.Tokens, &c.Accounts, &c.Insecure}
 }
 
 // runNode reads the configuration of a node, names the node after the machine and suffix if
@@ -95,7 +99,7 @@ func runNode[T interface{ Validate() error }](
 		return usageError{err}
 	}
 	if checkOnly {
-		return checkNode(role, *key.data, std, func(log *slog.Logger) (string, error) {
+		return checkNode(role, key, std, func(log *slog.Logger) (string, error) {
 			if inPackage(*key.data) {
 				warnOfSandbox(&cfg, log)
 			}

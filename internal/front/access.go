@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/admin"
 	"github.com/causeway-sync/causeway/internal/api/mcpserver"
+	"github.com/causeway-sync/causeway/internal/auth/accounts"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
@@ -35,7 +36,8 @@ type AccessConfig struct {
 	Monitor      *Monitor         // nil: there is none
 	Data         string           // directory of the node
 	Own          *credentials.Set // nil: the cluster was not founded
-	Insecure     bool             // beyond loopback everybody is let in, without TLS
+	Insecure     bool             // everybody is let in, also beyond loopback, without TLS
+	Accounts     []string         // that are admitted besides root, the node's account and its group
 	TLS          TLSConfig
 	Secrets      *secret.Reader // nil: reads files only
 	Tokens       authn.Config
@@ -51,14 +53,15 @@ type AccessConfig struct {
 
 // Access is how clients get to a node's API.
 type Access struct {
-	cfg    AccessConfig
-	node   *node.Node
-	own    *credentials.Set // nil: the cluster was not founded
-	tokens *authn.Tokens    // nil likewise
-	web    *webCertificate  // nil: the API speaks HTTP
-	api    *httpapi.Server  // made by server
-	audit  *audit.Log
-	models *modelserver.Pool
+	cfg      AccessConfig
+	node     *node.Node
+	own      *credentials.Set // nil: the cluster was not founded
+	tokens   *authn.Tokens    // nil likewise
+	web      *webCertificate  // nil: the API speaks HTTP
+	api      *httpapi.Server  // made by server
+	accounts *accounts.Rule
+	audit    *audit.Log
+	models   *modelserver.Pool
 
 	modelsFrom modelSources
 
@@ -70,12 +73,14 @@ type Access struct {
 // OpenAccess reads what there is about tokens and certificates.
 //
 //	listener  founded  speaks  who is let in
-//	loopback  no       HTTP    everybody on the machine
+//	loopback  no       HTTP    the accounts that [accounts.Rule] admits; with Insecure all
 //	loopback  yes      HTTP    the same; acts of administrators and proxies need a token
 //	beyond    no       HTTP    everybody; only with Insecure
 //	beyond    yes      HTTPS   who has a token; with Insecure as above
 func OpenAccess(ctx context.Context, n *node.Node, c AccessConfig) (*Access, error) {
 	a := &Access{cfg: c, node: n, own: c.Own, modelsFrom: modelSources{configured: c.Models}}
+	a.accounts = accounts.NewRule(c.Accounts, c.Insecure)
+	warnOfAccounts(a.accounts, n.Log())
 	a.audit = audit.New(audit.Options{File: c.Audit, Node: n.Name(), Now: n.Wall, Written: a.audited})
 	var err error
 	if a.models, err = modelserver.New(ctx, c.Models, modelserver.Options{Secrets: c.Secrets, Log: n.Log(), Traces: n.Traces()}); err != nil {
@@ -189,9 +194,12 @@ func (a *Access) NeighbourReads(state *tls.ConnectionState, space string) error 
 	return err
 }
 
-// Report adds to the node's status its model servers, and who it is in its cluster.
+// Report adds to the node's status its model servers, whether it can check accounts, and who it is in its cluster.
 func (a *Access) Report(st *service.Status) {
 	a.models.Report(st)
+	if err := a.accounts.Unsupported(); err != nil {
+		st.AccountsUnchecked = err.Error()
+	}
 	if a.own == nil {
 		return
 	}
@@ -264,6 +272,9 @@ func (a *Access) newServer() *httpapi.Server {
 		case a.cfg.beyond():
 			o.Entry = access.Anybody
 		}
+	}
+	if o.Entry != access.Holders {
+		o.Accounts = a.accounts
 	}
 	return httpapi.NewServer(a.node, o)
 }

@@ -9,12 +9,14 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/causeway-sync/causeway/internal/auth/accounts"
 	"github.com/causeway-sync/causeway/internal/auth/authn"
 )
 
 // CheckAccess reads the files that [OpenAccess] reads, and gives the errors that OpenAccess would give. It warns of
 // faults with which a node starts all the same. It writes nothing, and does not use c.Listener.
 func CheckAccess(ctx context.Context, c AccessConfig, log *slog.Logger) error {
+	warnOfAccounts(accounts.NewRule(c.Accounts, c.Insecure), log)
 	var errs []error
 	if c.Own != nil {
 		errs = append(errs, authn.CheckTokens(ctx, c.Data, c.Tokens.Issuers, log))
@@ -46,6 +48,16 @@ func CheckAccess(ctx context.Context, c AccessConfig, log *slog.Logger) error {
 		}
 	}
 	return errors.Join(append(errs, c.Models.CheckKeys(ctx, c.Secrets, log), checkData(c.Data))...)
+}
+
+// warnOfAccounts logs where a rule admits more or fewer accounts than the configuration says.
+func warnOfAccounts(rule *accounts.Rule, log *slog.Logger) {
+	if err := rule.Unsupported(); err != nil {
+		log.Warn("every account of this machine is admitted where no token is needed", slog.Any("why", err))
+	}
+	for _, name := range rule.UnknownNames() {
+		log.Warn("accounts: /etc/passwd has no such name; list the account's user ID instead", slog.String("name", name))
+	}
 }
 
 // ifUsed gives an error about the certificate of the API if the API speaks HTTPS. Otherwise it only warns.

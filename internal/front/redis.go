@@ -42,6 +42,9 @@ func (a *Access) RedisParts(cfg RedisConfig, l net.Listener) []lifecycle.Part {
 			Store: n.KeyStore(), Spaces: cfg.Spaces, Node: n.Name(), Log: n.Log(), Access: who,
 			Audit: a.audit, Budget: n.Admission().Budget(), Clients: a.redisConns, Guests: guests, ClockDispute: n.ClockDispute,
 		}
+		if !who.needed {
+			s.Accounts = a.accounts
+		}
 		return s.Serve(ctx, l)
 	}}}
 }

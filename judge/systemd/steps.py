@@ -43,9 +43,10 @@ def ask(shop: Machine, key: str) -> None:
 
 
 def trial(fleet: Fleet) -> None:
-    """An edge without a core takes writes as soon as its start has returned."""
+    """An edge without a core takes writes as soon as its start has returned, and refuses other accounts."""
     fleet[TRIAL].run("sudo systemctl enable --now causeway-edge")
     write(fleet[TRIAL], "trial")
+    fleet[TRIAL].run("sudo -u nobody curl -sS http://127.0.0.1:7101/v1/spaces", shows="usermod -aG causeway nobody")
 
 
 def settings(fleet: Fleet) -> None:
@@ -198,6 +199,9 @@ def image(fleet: Fleet) -> None:
         host.repeat(inside + " status", shows="attached to")
         write(host, "image", program=inside)
         read_at_core(fleet, "image")
+        url = "http://127.0.0.1:7101/v1/spaces/default/sessions/image/messages"
+        host.run(f"curl -sS {url}", shows="text of image")
+        host.run(f"sudo -u nobody curl -sS {url}", shows="token_needed")
 
 
 def purge(fleet: Fleet) -> None:

@@ -79,7 +79,7 @@ func (a *api) as(client *http.Request) Caller {
 		}
 		ctx, end := lifecycle.Both(ctx, client.Context().Value(requestKey{}).(context.Context))
 		defer end()
-		r := t.WithContext(access.WithVia(ctx, audit.MCP))
+		r := t.WithContext(access.WithVia(access.WithCallerOf(ctx, client), audit.MCP))
 		r.Method, r.URL, r.RequestURI = method, at, path
 		r.Header = t.Header.Clone()
 		r.Body, r.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))

@@ -196,7 +196,7 @@ func (a *api) nodeRoutes() []route.Route {
 		{Method: http.MethodGet, Path: "/readyz", Name: "ready", Summary: "Answer 200 when the node takes writes; a core node must also have a quorum and be complete",
 			Query: []string{"durability"}, Answer: healthAnswer{}, Status: 200, Scope: access.ToAll, Plain: true, Serve: a.ready},
 		{Method: http.MethodGet, Path: "/metrics", Name: "metrics", Summary: "Counters in the Prometheus text format",
-			Status: 200, Scope: access.ToStatus, Plain: true, Serve: a.serveMetrics},
+			Status: 200, Scope: access.ToScrape, Plain: true, Serve: a.serveMetrics},
 		{Method: http.MethodGet, Path: "/openapi.json", Name: "openapi", Summary: "This description (OpenAPI 3.1)",
 			Status: 200, Scope: access.ToAll, Plain: true, Serve: a.serveOpenAPI},
 		{Method: http.MethodGet, Path: "/docs", Name: "docs", Summary: "This description, for people",

@@ -5,18 +5,18 @@ import (
 	"log/slog"
 	"net/http"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/metrics"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
-	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // Monitoring returns a handler that has only the probes and the metrics, and asks for no token.
 func (s *Server) Monitoring() http.Handler {
 	a, mux := s.api, http.NewServeMux()
-	who := &token.Claims{Scope: token.Scope{Status: true}} // may read no session, so the metrics name none
+	who := access.Scraper()
 	for pattern, serve := range map[string]func(http.ResponseWriter, *http.Request) error{
 		"GET /healthz": a.health, "GET /readyz": a.ready, "GET /metrics": a.serveMetrics,
 	} {

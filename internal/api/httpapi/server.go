@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net"
 	"net/http"
 	"sync"
 	"sync/atomic"
@@ -19,6 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/stream"
 	"github.com/causeway-sync/causeway/internal/api/openaiapi"
+	"github.com/causeway-sync/causeway/internal/auth/accounts"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
@@ -47,8 +49,10 @@ type Options struct {
 	// Hosts are names under which a proxy on this machine hands requests on; see
 	// [ForeignHost].
 	Hosts []string
-	// Tokens says who clients are; nil: everybody may do everything.
+	// Tokens says who clients are; nil: every admitted account may do everything.
 	Tokens service.Tokens
+	// Accounts says which accounts are admitted without a token; nil: all. It must be nil if the server speaks TLS.
+	Accounts *accounts.Rule
 	// Identity is shown to everybody.
 	Identity admin.Identity
 	// Administer answers for the nodes of the cluster; nil: this node does not.
@@ -123,8 +127,10 @@ func NewServer(svc service.Service, o Options) *Server {
 		MaxHeaderBytes:    MaxHeaderBytes + MaxAddressBytes,
 		ErrorLog:          panics.ServerLog(log),
 		ConnState:         newIdleConns(clients / 2).note,
-		ConnContext:       countStreams,
-		HTTP2:             http2Config(),
+		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
+			return a.auth.WithCaller(countStreams(ctx, conn), conn)
+		},
+		HTTP2: http2Config(),
 	}}
 	s.HTTP.RegisterOnShutdown(a.openai.Close)
 	return s
@@ -140,7 +146,7 @@ func Handler(svc service.Service, log *slog.Logger) http.Handler {
 func newAPI(svc service.Service, o Options) *api {
 	a := &api{
 		svc: service.NewGuard(svc), erasures: service.GuardErasures(o.Erasures), eraser: service.GuardEraser(o.Eraser),
-		auth:  &access.Authenticator{Tokens: o.Tokens, Entry: o.Entry, Log: o.Log, Writes: isWrite},
+		auth:  &access.Authenticator{Tokens: o.Tokens, Entry: o.Entry, Accounts: o.Accounts, Log: o.Log, Writes: isWrite},
 		audit: access.Auditor{Log: cmp.Or(o.Audit, audit.New(audit.Options{}))},
 		log:   o.Log, traces: o.Traces, metrics: metrics.NewRegistry(o.Log), budget: o.Budget, serves: o.Serving,
 		mux: http.NewServeMux(), hosts: o.Hosts, digesting: make(chan struct{}, 1),

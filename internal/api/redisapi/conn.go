@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/accounts"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/memo"
@@ -30,6 +31,7 @@ type conn struct {
 	server  *Server
 	nc      net.Conn
 	address string
+	caller  *accounts.Caller
 	id      int64
 	name    string
 	space   int // in Server.Spaces
@@ -86,6 +88,7 @@ func (c *conn) serve(reading, ctx context.Context) {
 		endWork(context.Cause(c.life))
 		time.AfterFunc(lastWord, func() { _ = c.nc.Close() }) // ends a write that the client does not take
 	})()
+	c.caller = c.server.Accounts.Identify(c.nc)
 	if err := c.logOut(); err != nil {
 		c.reply(failureOf(err))
 		return

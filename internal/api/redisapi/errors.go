@@ -3,6 +3,7 @@ package redisapi
 import (
 	"errors"
 
+	"github.com/causeway-sync/causeway/internal/auth/accounts"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -37,6 +38,9 @@ func errArity(name string) error {
 func failureOf(err error) failure {
 	if e, ok := errors.AsType[redisError](err); ok {
 		return failure(e)
+	}
+	if refused, ok := errors.AsType[*accounts.RefusedError](err); ok {
+		return failure("NOAUTH Authentication required: " + refused.Error())
 	}
 	switch code, _ := refusal.Code(err); {
 	case errors.Is(err, token.ErrNeeded):

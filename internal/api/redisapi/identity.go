@@ -22,12 +22,19 @@ type identity struct {
 	memory *limits.Hold  // of the connection itself
 }
 
-// check returns the claims of a token, or of a client without a token for "".
-func (s *Server) check(text string) (*token.Claims, error) {
-	if s.Access == nil {
-		return nil, nil
+// check returns the claims of a token, or of a client without a token for "". Where no token vouches for the client,
+// its account must be admitted.
+func (c *conn) check(text string) (who *token.Claims, err error) {
+	if c.server.Access != nil {
+		who, err = c.server.Access.Client(text)
 	}
-	return s.Access.Client(text)
+	if err == nil && (text == "" || who == nil) {
+		err = c.caller.Check()
+	}
+	if err != nil {
+		return nil, err
+	}
+	return who, nil
 }
 
 // become makes the connection speak for a token that was checked.
@@ -46,7 +53,7 @@ func (c *conn) become(text string, who *token.Claims) error {
 	c.server.admit(c)
 	if text != "" {
 		watch, stop := tokenwatch.Context(c.life, func() error {
-			now, err := c.server.check(text)
+			now, err := c.check(text)
 			return cmp.Or(err, service.SamePins(who, now))
 		})
 		c.stopWatch = stop
@@ -72,7 +79,7 @@ func (c *conn) forget() {
 
 // logOut gives the connection the rights of a new one: those of a guest if it needs a token.
 func (c *conn) logOut() error {
-	who, err := c.server.check("")
+	who, err := c.check("")
 	if err == nil {
 		if err = c.become("", who); err == nil {
 			return nil
@@ -91,16 +98,17 @@ func (c *conn) logOut() error {
 func (c *conn) identify() error {
 	id := c.present.Load()
 	if id == nil {
-		return token.ErrNeeded
+		_, err := c.check("")
+		return cmp.Or(err, token.ErrNeeded)
 	}
-	_, err := c.server.check(id.token)
+	_, err := c.check(id.token)
 	return err
 }
 
 // auth takes a token as the password. The name of the user says nothing: the token does.
 func (c *conn) auth(args ...[]byte) any {
 	password := args[len(args)-1]
-	who, err := c.server.check(string(password))
+	who, err := c.check(string(password))
 	switch {
 	case err == nil && who == nil && len(args) == 2 && string(args[0]) == "default": // as in a Redis without passwords
 		return "OK"

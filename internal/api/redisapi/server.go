@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/accounts"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
@@ -47,13 +48,14 @@ type Access interface {
 
 // Server serves clients of Redis.
 type Server struct {
-	Store  Store
-	Spaces []string // by number, as SELECT has it
-	Node   string   // its name
-	Log    *slog.Logger
-	Access Access         // nil: everybody may do everything
-	Audit  *audit.Log     // may be nil
-	Budget *limits.Budget // of the memory that is kept for clients; nil: no limit
+	Store    Store
+	Spaces   []string // by number, as SELECT has it
+	Node     string   // its name
+	Log      *slog.Logger
+	Access   Access         // nil: every admitted account may do everything
+	Accounts *accounts.Rule // of clients without a token; nil: all are admitted. It must be nil with TLS
+	Audit    *audit.Log     // may be nil
+	Budget   *limits.Budget // of the memory that is kept for clients; nil: no limit
 
 	// ClockDispute is [timesync.Dispute] for the present moment. It may be nil.
 	ClockDispute func() time.Duration

@@ -168,6 +168,7 @@ func (b *Bus) startServer(ctx context.Context, gate Gate) error {
 		return err
 	}
 	opts.CustomClientAuthentication = authenticator{b, gate} // kept when options are loaded again
+	opts.CustomRouterAuthentication = routeAuthenticator{b}
 	srv, err := server.NewServer(opts)
 	if err != nil {
 		return fmt.Errorf("core: nats server options: %w", err)

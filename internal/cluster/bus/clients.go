@@ -2,9 +2,12 @@ package bus
 
 import (
 	"crypto/tls"
+	"log/slog"
+	"net"
 	"reflect"
 	"runtime"
 	"strings"
+	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
 )
@@ -30,8 +33,8 @@ type Permissions struct {
 	Hidden    []string // subjects within Subscribe that the client does not hear
 }
 
-// authenticator implements [server.Authentication]. Without credentials everybody may connect, and use all subjects
-// but those of the system account.
+// authenticator implements [server.Authentication]. Without credentials every admitted account may connect, and use all
+// subjects but those of the system account.
 type authenticator struct {
 	bus  *Bus
 	gate Gate
@@ -45,11 +48,14 @@ func (a authenticator) Check(c server.ClientAuthentication) bool {
 	if strings.HasPrefix(opts.Token, systemPrefix) {
 		return a.bus.system.check(c)
 	}
-	if a.bus.cfg.Credentials == nil {
-		return true
-	}
 	state := c.GetTLSConnectionState()
 	if state == nil && within(c) {
+		return true
+	}
+	if state == nil && !a.bus.admitsAccount(c, a.bus.srv.Addr()) {
+		return false
+	}
+	if a.bus.cfg.Credentials == nil {
 		return true
 	}
 	if a.gate == nil {
@@ -66,6 +72,24 @@ func (a authenticator) Check(c server.ClientAuthentication) bool {
 		Subscribe: &server.SubjectPermission{Allow: may.Subscribe, Deny: may.Hidden},
 	}})
 	return true
+}
+
+// routeAuthenticator implements [server.Authentication] for other core nodes. With credentials, the handshake of TLS has
+// already judged them.
+type routeAuthenticator struct{ bus *Bus }
+
+func (a routeAuthenticator) Check(c server.ClientAuthentication) bool {
+	return a.bus.cfg.Credentials != nil || calledByReload() || a.bus.admitsAccount(c, a.bus.srv.ClusterAddr())
+}
+
+// admitsAccount reports whether a connection to the listener at local belongs to an admitted account. The protocol
+// cannot tell a client why it is refused, so the log does.
+func (b *Bus) admitsAccount(c server.ClientAuthentication, local net.Addr) bool {
+	err := b.cfg.Accounts.IdentifyAt(local, c.RemoteAddress()).Check()
+	if err != nil && b.lg.due(err.Error(), time.Now()) {
+		b.log.Warn("node without a certificate refused", slog.Any("why", err))
+	}
+	return err == nil
 }
 
 // calledByReload reports whether this goroutine is inside [server.Server.ReloadOptions].
@@ -90,7 +114,7 @@ func calledByReload() bool {
 // within reports whether a connection comes from this process.
 func within(c server.ClientAuthentication) bool {
 	at := c.RemoteAddress()
-	return at == nil || at.Network() == "pipe"
+	return at != nil && at.Network() == "pipe" // a closed connection has no address
 }
 
 // NumConns counts the connections of clients, those of this process included.

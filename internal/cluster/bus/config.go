@@ -15,6 +15,7 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
+	"github.com/causeway-sync/causeway/internal/auth/accounts"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/cluster/streamfiles"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
@@ -60,8 +61,10 @@ type Config struct {
 	// for longer is filled from the others and from the edges instead.
 	MaxAge time.Duration
 	// Credentials are what this node shows and whom it lets in, if the cluster has
-	// identities; nil: whoever reaches the listeners may do everything.
+	// identities; nil: every admitted account may do everything.
 	Credentials *credentials.Set
+	// Accounts says which accounts may connect without TLS, as edges or as core nodes; nil: all.
+	Accounts *accounts.Rule
 	// Keys encrypt the streams; nil: they are not encrypted. Streams that are plain, or have the previous key, are
 	// converted at the start.
 	Keys *keyring.Ring

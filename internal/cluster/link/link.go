@@ -366,7 +366,7 @@ func (l *Link) asyncError(_ *nats.Conn, sub *nats.Subscription, err error) {
 }
 
 // errNotLetIn is for people.
-var errNotLetIn = errors.New("the core does not let this node in: it was revoked, replaced, or never joined")
+var errNotLetIn = errors.New("the core does not let this node in: it was revoked, replaced, or never joined, or its account is not admitted")
 
 // Up says whether the link was up a moment ago.
 func (l *Link) Up() bool {

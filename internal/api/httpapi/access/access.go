@@ -2,12 +2,16 @@ package access
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"net/http"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/auth/accounts"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
@@ -20,7 +24,7 @@ type Entry uint8
 
 // The entries.
 const (
-	Machine Entry = iota // whoever does not come through a proxy: the node listens on loopback
+	Machine Entry = iota // admitted accounts, unless they pass a request on as a proxy: the node listens on loopback
 	Anybody
 	Holders // nobody
 )
@@ -41,11 +45,12 @@ const (
 	ToJudge                   // to read a rollout, with the right to the node's own state
 	ToSteer                   // to write one, likewise
 	ToSearch                  // to read somewhere in the space
+	ToScrape                  // like ToStatus, but every account of the machine is admitted
 )
 
 // String is what the description of the API says.
 func (s Scope) String() string {
-	return [...]string{"", "none", "any", "status", "read", "write", "write", "erase", "admin", "read", "write", "read"}[s]
+	return [...]string{"", "none", "any", "status", "read", "write", "write", "erase", "admin", "read", "write", "read", "status"}[s]
 }
 
 // Reads reports whether the answers of a route show sessions.
@@ -80,14 +85,15 @@ func Bearer(r *http.Request) (text string, ok bool) {
 	return strings.TrimPrefix(text, protocolToken), ok
 }
 
-// proxyHeaders tell that a request came through a proxy.
+// proxyHeaders tell that a request came through a proxy. They stop a proxy that runs as an admitted account, such as root.
 var proxyHeaders = []string{"Forwarded", "X-Forwarded-For", "Via"}
 
 // Authenticator finds out who the client of a request is, and keeps checking its token while the request runs.
 type Authenticator struct {
-	Tokens service.Tokens // nil: everybody may do everything
-	Entry  Entry
-	Log    *slog.Logger
+	Tokens   service.Tokens // nil: every admitted account may do everything
+	Entry    Entry
+	Accounts *accounts.Rule // of clients without a token; nil: all are admitted
+	Log      *slog.Logger
 	// Writes reports whether the answer to a request is the outcome of a write, which is sent even if the token has ended.
 	Writes func(*http.Request) bool
 }
@@ -95,7 +101,7 @@ type Authenticator struct {
 // Identify returns the claims of a request's client. nil claims may do everything.
 func (a *Authenticator) Identify(r *http.Request) (*token.Claims, error) {
 	if a.Tokens == nil {
-		return nil, nil
+		return nil, a.checkAccount(r)
 	}
 	if text, ok := Bearer(r); ok {
 		return a.Tokens.Check(text)
@@ -109,8 +115,42 @@ func (a *Authenticator) Identify(r *http.Request) (*token.Claims, error) {
 			return nil, fmt.Errorf("%s tells that the request came through a proxy: %w", name, token.ErrNeeded)
 		}
 	}
+	if err := a.checkAccount(r); err != nil {
+		return nil, err
+	}
 	return token.Anybody(), nil
 }
+
+// callerKey is the key under which the context of a connection has its [*accounts.Caller].
+type callerKey struct{}
+
+// WithCaller returns the context for the requests of a new connection, which says whose connection it is.
+func (a *Authenticator) WithCaller(ctx context.Context, conn net.Conn) context.Context {
+	if a.Accounts == nil {
+		return ctx
+	}
+	return context.WithValue(ctx, callerKey{}, a.Accounts.Identify(conn))
+}
+
+// WithCallerOf returns the context for a call that is made in the name of a request's client.
+func WithCallerOf(ctx context.Context, r *http.Request) context.Context {
+	return context.WithValue(ctx, callerKey{}, r.Context().Value(callerKey{}))
+}
+
+// checkAccount refuses a request whose connection does not belong to an admitted account.
+func (a *Authenticator) checkAccount(r *http.Request) error {
+	if a.Accounts == nil {
+		return nil
+	}
+	caller, ok := r.Context().Value(callerKey{}).(*accounts.Caller)
+	if !ok {
+		return fmt.Errorf("the request came by no connection: %w", token.ErrNeeded)
+	}
+	return caller.Check()
+}
+
+// Scraper returns the claims of a client that may read only the metrics. It may read no session, so the metrics name none.
+func Scraper() *token.Claims { return &token.Claims{Scope: token.Scope{Status: true}} }
 
 // ClaimsOf returns the claims of a request's client; nil if the cluster has no tokens, or the client is not known yet.
 func ClaimsOf(r *http.Request) *token.Claims {
@@ -124,6 +164,9 @@ func (a *Authenticator) Authorize(r *http.Request, want Scope) (*http.Request, e
 		return r, nil
 	}
 	who, err := a.Identify(r)
+	if _, refused := errors.AsType[*accounts.RefusedError](err); refused && want == ToScrape {
+		who, err = Scraper(), nil
+	}
 	if err != nil {
 		return r, err
 	}
@@ -139,7 +182,7 @@ func Check(who *token.Claims, want Scope, space, name string) error {
 	switch want {
 	case ToAll, ToEnter:
 		return nil
-	case ToStatus:
+	case ToStatus, ToScrape:
 		action = service.ReadStatus{}
 	case ToAdmin:
 		action = service.Administer{}
