@@ -140,9 +140,9 @@ func TestFileIsRead(t *testing.T) {
 	w = f.call("GET", at, "")
 	if w.Code != 200 || w.Body.String() != page || !strings.HasPrefix(w.Header().Get("Content-Type"), "text/plain") {
 		t.Errorf("read: %d, %d bytes, %v", w.Code, w.Body.Len(), w.Header())
+	}
 	if got := w.Header().Get("Cache-Control"); got != "no-store" {
 		t.Errorf("Cache-Control is %q, so a browser keeps the file after its erasure", got)
-	}
 	}
 	if w := f.call("GET", at, "", "Range", "bytes=65530-65540"); w.Code != 206 || w.Body.String() != page[65530:65541] {
 		t.Errorf("range: %d %q", w.Code, w.Body)
