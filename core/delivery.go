@@ -38,6 +38,7 @@ type deliverer struct {
 	onOverruled func(protocol.FeedSeq)                // see [streams.StreamHost]
 	dropping    sync.Map                              // names of the nodes whose attachments are to end
 	drops       lifecycle.Bell                        // has a value when there are some; closed by nobody
+	vouch       func(node string, frames []protocol.Frame) error
 	encoder     protocol.Encoder
 	started     time.Time
 	timer       *time.Timer
@@ -58,7 +59,7 @@ func newDelivery(n *node.Node, b *bus.Bus, cfg protocol.CoreConfig, log *slog.Lo
 		inputs: make(chan protocol.CoreInput, delivery.MaxDeliveryInputs), onFact: func(protocol.Fact) {}, started: time.Now(),
 		onWant: func(context.Context, protocol.Want) {}, onDoubt: func() {}, doubt: lifecycle.NewBell(),
 		timer: time.NewTimer(time.Hour), drops: lifecycle.NewBell(), onAttach: func(protocol.Attach, bool) {}, onWord: func(string) {},
-		askingPeers: func() bool { return false },
+		askingPeers: func() bool { return false }, vouch: func(string, []protocol.Frame) error { return nil },
 	}
 	var err error
 	d.loop, err = delivery.New(deliveryHost{d}, cfg, 0, rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())))
@@ -220,6 +221,11 @@ func (h deliveryHost) Admits(node string) bool { return h.d.ready(node) }
 func (h deliveryHost) AskingPeers() bool { return h.d.askingPeers() }
 
 func (h deliveryHost) Send(s protocol.Send) {
+	if m, ok := s.Message.(protocol.Deliver); ok {
+		if err := h.d.vouch(s.Name, m.Frames); err != nil { // the edge asks for the vouchers later
+			h.d.log.Error("delivery not signed", slog.Any("error", err))
+		}
+	}
 	data, err := h.d.encoder.Append(nil, s.Message)
 	if err != nil {
 		h.d.log.Error("message cannot be encoded", slog.String("kind", fmt.Sprintf("%T", s.Message)), slog.Any("error", err))

@@ -36,6 +36,8 @@ type identity struct {
 	admin   *admin.Service // answers administrators
 	relay   *relay.Relay   // passes on what edges send
 	regions *regions.Service
+
+	vouchers *voucherSigner
 }
 
 // identityParts lists what runs for the [identity].
@@ -101,7 +103,8 @@ func (c *Core) openAdministration() {
 		Bus: c.bus, Ledger: c.ledger, Seen: c.seen, Connected: c.gate.Connected, Addresses: c.addresses, RootKey: c.rootKey,
 		Regions: c.regions.Status, Standings: c.regions.Standings, Abroad: c.regions.Connected, Spaces: c.spaces, Edges: c.reports.Edges,
 		Degrade: c.node.Degrade, Audit: c.access.Audit(), Log: c.log})
-	c.relay = &relay.Relay{Own: c.own, Bus: c.bus, Ledger: c.ledger, Quotas: c.quotas, Edge: c.gate.Node, Regions: c.regions,
+	c.vouchers = &voucherSigner{node: c.node, issuer: c.own.Issuer}
+	c.relay = &relay.Relay{Store: c.vouchers, Own: c.own, Bus: c.bus, Ledger: c.ledger, Quotas: c.quotas, Edge: c.gate.Node, Regions: c.regions,
 		Revocation: c.access.Revocation, Retired: c.admin.Retired, Restored: c.node.Restored, Dropped: c.node.MessageDropped,
 		WebDate: c.access.WebDate, Audit: c.access.Audit(), Log: c.log}
 	c.access.ShareRevocations(c.ledger.ShareRevocation)

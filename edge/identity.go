@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/sync/origins"
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -129,7 +130,13 @@ func (id *identity) parts() []lifecycle.Part {
 		{Name: "dismissal", Run: id.runDismissal},
 		{Name: "regions", Run: id.regions.Run},
 		{Name: "withdrawal", Run: id.runWithdrawal},
+		{Name: "vouchers", Run: func(ctx context.Context) error { return id.node.RunVouchers(ctx, id.link.attachedTo, id.link.reaches) }},
 	}
+}
+
+func (id *identity) voucherSigners() (signers []protocol.SignerID) {
+	id.news.records.Read(func(b *trust.Ledger) { signers = b.VoucherSigners() })
+	return signers
 }
 
 // knownCores gives the URLs of the invitation and of the core nodes of its region. The

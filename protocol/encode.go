@@ -88,7 +88,7 @@ func (e *Encoder) Append(b []byte, m Message) ([]byte, error) {
 
 func sameFrame(f, g Frame) bool {
 	return f.Feed == g.Feed && f.From == g.From && f.Prev == g.Prev && f.Last == g.Last && f.Folded == g.Folded &&
-		!f.Sparse() && !g.Sparse() &&
+		f.Voucher == g.Voucher && !f.Sparse() && !g.Sparse() &&
 		len(f.Entries) == len(g.Entries) && (len(f.Entries) == 0 || &f.Entries[0] == &g.Entries[0])
 }
 

@@ -74,6 +74,10 @@ type Frame struct {
 	// A sparse frame leaves out old messages; see [Frame.Sparse]. Its entries have the numbers that are in no gap.
 	Gaps  []FrameGap  // ascending
 	Stubs []FrameStub // list exactly the ops of the gaps
+
+	// Only frames to and from an edge that may not write the space have these; see [Frame.Vouched].
+	Voucher   *Voucher
+	Following []Hash // of the ops behind the frame, up to the voucher's head
 }
 
 // To is the number of the last op.

@@ -64,7 +64,7 @@ func (f *Frame) Split(n int) (front, back *Frame) {
 	at := f.From + vclock.Seq(n)
 	chain, _ := f.ChainAt(at - 1)
 	return &Frame{Feed: f.Feed, From: f.From, Prev: f.Prev, Entries: f.Entries[:n:n], Last: chain},
-		&Frame{Feed: f.Feed, From: at, Prev: chain, Entries: f.Entries[n:], Last: f.Last}
+		&Frame{Feed: f.Feed, From: at, Prev: chain, Entries: f.Entries[n:], Last: f.Last, Voucher: f.Voucher}
 }
 
 // Verify checks the frame's bounds and that its ops, hashes and chains agree.
@@ -206,6 +206,7 @@ func (w *frameWire) fields(c *wire.Codec) {
 	wire.Uint(c, 10, &w.Folded, math.MaxUint64)
 	wire.List(c, 13, &w.Gaps, MaxSparseOps, (*FrameGap).fields)
 	wire.List(c, 16, &w.Stubs, MaxSparseOps, (*FrameStub).fields)
+	w.voucherFields(c)
 }
 
 func readFrame(b []byte) (w frameWire, err error) {

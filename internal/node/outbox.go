@@ -40,8 +40,9 @@ func (n *Node) unconfirmedHeads(r session.Reader, space string) (vclock.Vector, 
 func (n *Node) backlog(r session.Reader, heads vclock.Vector, s *service.SpaceStatus) error {
 	var oldest []vclock.Dot
 	for origin, seq := range heads.All() {
-		held := n.acks.stored(protocol.Feed{Space: s.Space, Origin: origin})
-		if held >= seq {
+		feed := protocol.Feed{Space: s.Space, Origin: origin}
+		held := n.acks.stored(feed)
+		if held >= seq || n.unreturnable(feed) {
 			continue
 		}
 		oldest = append(oldest, vclock.Dot{Origin: origin, Seq: held + 1})

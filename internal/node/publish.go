@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 
@@ -21,8 +22,11 @@ func (h uplinkHost) Publish(p protocol.Publish) {
 			return h.tell(uplink.Failed(p.Feed, p.Attempt, protocol.Unknown))
 		}
 		frame, err := storeread.Value(s.node.View, func(r session.Reader) (*protocol.Frame, error) {
-			return replica.PublishFrame(r, p)
+			return s.node.frameToPublish(r, p)
 		})
+		if errors.Is(err, replica.ErrUnvouched) { // the core would refuse the frame; the status tells of it
+			return h.tell(uplink.Failed(p.Feed, p.Attempt, protocol.Rejected))
+		}
 		if err != nil || frame == nil {
 			in, early := uplink.NotPublished(p, err)
 			if !early {
@@ -55,6 +59,9 @@ func (h uplinkHost) Publish(p protocol.Publish) {
 // Ask tells the uplink which frame of a feed is the last on the core's stream.
 func (h uplinkHost) Ask(a protocol.AskSubject) {
 	s := h.s
+	if s.node.readOnly(a.Space) {
+		s.node.returns.begin(a.Feed)
+	}
 	s.Work(func(ctx context.Context) func() {
 		ctx, cancel := context.WithTimeout(ctx, uplink.SendTimeout)
 		defer cancel()

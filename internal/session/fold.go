@@ -89,6 +89,9 @@ func (f *Fold) record(seq vclock.Seq) Record {
 // PutFold stores a fold in place of a range of ops, and joins it with adjacent folds. The caller deletes the records of the ops. If
 // f.Before is zero, it is taken from the preceding op, unless that op is damaged.
 func PutFold(tx Tx, space string, origin vclock.Origin, f Fold) error {
+	if err := noteFolded(tx, space, vclock.Dot{Origin: origin, Seq: f.First}); err != nil {
+		return err
+	}
 	if f.First > 1 {
 		at := vclock.Dot{Origin: origin, Seq: f.First - 1}
 		before, ok, err := FoldAt(tx, space, at)

@@ -160,6 +160,9 @@ func putHollow(tx Tx, space string, dot vclock.Dot, rec Record) error {
 		ops[at] = packedOp{Seq: dot.Seq, Rec: rec}
 		return ops
 	})
+	if err == nil {
+		err = noteEmptied(tx, space, dot)
+	}
 	if err != nil {
 		return err
 	}

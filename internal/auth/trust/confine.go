@@ -47,7 +47,7 @@ func spacesIn(subject string, data []byte) ([]string, error) {
 	switch subject {
 	case NewsSubject, WebSubject, RevokeSubject:
 		return nil, nil
-	case RemoteSubject:
+	case RemoteSubject, VouchSubject:
 		var ask struct {
 			Space string `json:"space"`
 		}

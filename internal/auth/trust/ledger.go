@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -97,6 +98,8 @@ type Ledger struct {
 	everywhere []Everywhere        // as they were added
 	coreNames  []string            // of all nodes that were ever core nodes, sorted
 	namedBy    map[string][]string // regions, by the names that they have given to nodes
+
+	signers map[protocol.SignerID]*x509.Certificate // nil until [Ledger.voucherSigners] is called
 }
 
 type joined struct {
@@ -171,6 +174,7 @@ func (l *Ledger) Add(r Record) (bool, error) {
 	l.records[r.Name], l.order = r, append(l.order, r.Name)
 	if forEdges(r.Name) {
 		l.list(r.IsEverywhere()).add(r.Name)
+		l.signers = nil
 	}
 	return true, nil
 }

@@ -2,8 +2,8 @@
 //
 // Such an edge may publish only below a subject of its own, and never to JetStream, which would send acknowledgements to any
 // subject that the edge names. The relay checks each message against the edge's rights and its quota, and publishes it with the
-// rights of the core node. It answers some questions itself: for new trust records, for a web certificate, to revoke a token, and
-// about regions. What core nodes of other regions send goes to package regions.
+// rights of the core node. It answers some questions itself: for new trust records, for a web certificate, to revoke a token, for
+// vouchers, and about regions. What core nodes of other regions send goes to package regions.
 package relay
 
 import (
@@ -40,6 +40,7 @@ type Relay struct {
 	Ledger  *ledger.Ledger
 	Quotas  *Quotas
 	Regions Regions
+	Store   Store
 	// Edge returns an edge that is connected to this node; see [gate.Gate.Node].
 	Edge func(name string) (gate.Visitor, bool)
 	// Revocation checks that an administrator has asked for a revocation, and returns the revocation and the administrator.
@@ -54,7 +55,7 @@ type Relay struct {
 
 // slowQuestions are the subjects whose answers wait for the trust records, the disk or a signature. Each has a subscription of its
 // own, and so a goroutine and a queue, so that no frame waits for such an answer.
-var slowQuestions = []string{trust.NewsSubject, trust.WebSubject, trust.RevokeSubject, trust.ReadySubject}
+var slowQuestions = []string{trust.NewsSubject, trust.WebSubject, trust.RevokeSubject, trust.ReadySubject, trust.VouchSubject}
 
 // Run publishes for the edges that are connected here what [trust.Identity.Pass] lets
 // through, until ctx ends.
@@ -119,6 +120,8 @@ func (r *Relay) pass(name, subject string, m *nats.Msg) error {
 			return r.tellRemote(who, asked)
 		case trust.ReadySubject:
 			return r.tellReady(asked)
+		case trust.VouchSubject:
+			return r.tellVouchers(who, asked)
 		}
 	}
 	// The edge may be revoked. It is still told the time, and that this node is not ready.
@@ -127,6 +130,12 @@ func (r *Relay) pass(name, subject string, m *nats.Msg) error {
 		return nil
 	}
 	out, err := who.Pass(asked, r.Bus.Partitions())
+	if errors.Is(err, trust.ErrSpace) {
+		out, err = r.passReturned(who, asked, err)
+	}
+	if err == nil && out.Subject == "" {
+		return nil
+	}
 	if err == nil {
 		err = r.Quotas.take(time.Now(), name, asked)
 	}

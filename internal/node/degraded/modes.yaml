@@ -143,6 +143,12 @@ writes_held_back:
     The edge has writes in a space that it was not granted, or that its current region does not take.
   do: >-
     Grant the space, bring a region of that space back, or [place the space](../operate/regions.md#place-spaces).
+writes_not_returned:
+  means: >-
+    The core lacks writes of other nodes in a space that this edge may only read, and the edge has no core node's signature for them.
+  do: >-
+    Start the node that wrote them, or another edge of the space. If none has them, let one edge that you trust
+    [write the space](recovery.md#spaces-that-edges-only-read) for a while.
 
 # Disk, memory and load
 disk_low:
@@ -344,8 +350,8 @@ retired:
   do: >-
     Leave it on until `causeway cluster nodes` says revoked.
   more: |
-    The node also sends the writes that it holds for neighbours. A read-only edge cannot send those, so it stays until the core has them
-    from elsewhere or you revoke it.
+    The node also sends the writes that it holds for neighbours. It does not wait for those in a space that it may only read;
+    see [`writes_not_returned`](#writes_not_returned).
 revoked:
   means: >-
     The node was removed from the cluster.

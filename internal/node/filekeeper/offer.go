@@ -2,6 +2,7 @@ package filekeeper
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -53,8 +54,9 @@ func (k *Keeper) offerAll(ctx context.Context) {
 }
 
 var (
-	errNoCore = errors.New("no core node can be reached")
-	errBehind = errors.New("the op that has removed a file at the core may still be on its way")
+	errNoCore  = errors.New("no core node can be reached")
+	errRefused = errors.New("the core node has refused the question")
+	errBehind  = errors.New("the op that has removed a file at the core may still be on its way")
 )
 
 // offer asks core nodes about each confirmed file behind a cursor, and sends again what they lack. It returns how far
@@ -68,8 +70,11 @@ func (k *Keeper) offer(ctx context.Context, after string, cores func() []string)
 		if err != nil {
 			return after, err
 		}
-		if !f.Waits && k.wayToCore().takes(f.Space) && !k.readOnly(f.Space) {
+		if !f.Waits && k.wayToCore().takes(f.Space) {
 			safe, err := k.confirmed(ctx, f, cores())
+			if errors.Is(err, errRefused) && k.readOnly(f.Space) { // a core node of 0.7.0 takes no files from readers
+				safe, err = true, nil
+			}
 			if err == nil && !safe && k.node.Behind(f.Space) {
 				err = errBehind
 			}
@@ -143,6 +148,9 @@ func askThrough[T protocol.Message](ctx context.Context, ask Asker, subject stri
 	}
 	if a.err != nil {
 		return told, a.err
+	}
+	if json.Valid(a.data) {
+		return told, fmt.Errorf("%w: %.200s", errRefused, a.data)
 	}
 	m, err := protocol.DecodeMessage(a.data)
 	told, ok := m.(T)

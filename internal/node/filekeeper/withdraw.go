@@ -8,7 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/files"
 )
 
-// readOnly reports whether the core takes no file of a space from this node, nor tells it whether a file is safe.
+// readOnly reports whether this node may only read a space. The core then takes only the files that its ops name.
 func (k *Keeper) readOnly(space string) bool { return k.cfg.ReadOnly != nil && k.cfg.ReadOnly(space) }
 
 // SpaceSent reports whether enough core nodes have the files of a space that takes no more writes. It asks about each file,

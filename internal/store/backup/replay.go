@@ -95,7 +95,7 @@ func (p *replay) apply(tx session.Tx, rep *replica.Replica, e session.Entry) err
 			return fmt.Errorf("%w: a request to erase: %w", ErrDamaged, err)
 		}
 		return request.Store(tx, slices.Sorted(maps.Keys(p.versions)), false)
-	case strings.HasPrefix(key, forksPrefix):
+	case slices.ContainsFunc(copiedPrefixes, func(prefix string) bool { return strings.HasPrefix(key, prefix) }):
 		return tx.Put(e.Key, e.Value)
 	case !slices.ContainsFunc(personalPrefixes, func(prefix string) bool { return strings.HasPrefix(key, prefix) }):
 		return fmt.Errorf("the increment has a record %.40q that this version does not know", key)

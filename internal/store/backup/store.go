@@ -23,6 +23,9 @@ const (
 	forksPrefix      = "z/f"           // z/fence/ and z/frame/: the origins that have forked, and the evidence
 )
 
+// copiedPrefixes are those of the records about spaces that an increment has, all of them each time.
+var copiedPrefixes = []string{forksPrefix, session.VoucherPrefixAll, session.UnvouchedPrefixAll}
+
 // personalPrefixes are those of the records about the node that an increment has, all of them each time. The node makes
 // its other records again, or learns them from the core.
 var personalPrefixes = []string{"n/guest/", "n/rollout/"}
@@ -52,7 +55,7 @@ func (w *writer) Store(r session.Reader) error {
 			return err
 		}
 	}
-	for _, prefix := range append([]string{everywherePrefix, forksPrefix}, personalPrefixes...) {
+	for _, prefix := range slices.Concat([]string{everywherePrefix}, copiedPrefixes, personalPrefixes) {
 		if err := w.records(r, []byte(prefix)); err != nil {
 			return err
 		}

@@ -319,6 +319,9 @@ func (n *Messages) Told(ask protocol.Attach, data []byte) ([]protocol.Frame, err
 	if !ok || d.Attachment != ask.Request {
 		return nil, fmt.Errorf("%T where an answer belongs: %w", m, protocol.ErrUnexpected)
 	}
+	for i := range d.Frames {
+		d.Frames[i].Voucher = nil // an edge stores vouchers unchecked, so it takes them only from the core
+	}
 	return slices.DeleteFunc(d.Frames, func(f protocol.Frame) bool {
 		return f.Origin == ask.Origin || n.left[f.Feed] || !n.carries(f.Space) || f.HasOutlines()
 	}), nil

@@ -59,6 +59,8 @@ var remakes = []struct {
 	{"T/", 3, emptyAgain}, // that a request to erase by label has caused it
 	{"j/", 4, emptyAgain}, // that an op names files
 	{"r/", 2, emptyAgain}, // that a session has new ops of that kind
+	{"W/", 3, emptyAgain}, // that ops may lack a voucher
+	{"V/", 2, dropIt},     // a voucher; the core signs again when the ops change
 	{"c/", 3, dropIt},     // second copies of hashes: the ops' records have them too
 	{"i/", 2, newestAgain},
 	{"z/fence/", 1, emptyAgain},
