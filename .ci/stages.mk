@@ -313,6 +313,7 @@ soak-judge: build
 
 soak-backups: build
 	python3 -m judge.backups $(BIN) --seed 1
+	python3 -m judge.restores $(BIN)
 
 soak-live: build
 	./$(BIN) sim live split-core --speed 12
@@ -338,9 +339,10 @@ explore-regions: build
 explore-pairs:
 	$(MAKE) pairs-setups ARGS="--seed $(FIRST_SEED) --operations $$((500 * $(MINUTES)))"
 
-# mistakes-test: the simulator and the random tester still catch every seeded mistake.
+# mistakes-test: the simulator, the random tester and the judge of restores still catch every seeded mistake.
 mistakes-test: build
 	python3 -m judge.pairs.mistakes $(BIN)
+	python3 -m judge.restores $(BIN) --mistakes
 	$(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -run '^Test(MistakesAreCaught|HarmlessChangesPass)$$' ./sim/mistakes
 
 # mistakes: makes each seeded mistake, looks for the seeds that catch it, and writes them down (an hour). It rewrites

@@ -5,9 +5,6 @@ is built into the node, so run this from the repository's root, with Go.
 """
 
 import argparse
-import json
-import os
-import subprocess
 import sys
 import tempfile
 from pathlib import Path
@@ -18,6 +15,7 @@ from judge.pairs.excuses import Excuse
 from judge.pairs.network import PORTS
 from judge.pairs.script import Script
 from judge.pairs.spoiling import Spoil, Spoiled, add_expiry, hide, show, swap
+from judge.planting import build_mistaken
 from judge.system import NoVerdictError
 
 SETUP = "history"  # one excuse applies only there
@@ -161,23 +159,10 @@ def missed_in_answers(binary: str, first_port: int) -> list[str]:
     return missed
 
 
-def build_mistaken(folder: Path) -> str:
-    source = SOURCE.read_text()
-    if source.count(RIGHT) != 1:
-        raise NoVerdictError(f"{SOURCE} must have this line once: {RIGHT}")
-    (folder / SOURCE.name).write_text(source.replace(RIGHT, WRONG))
-    overlay, binary = folder / "overlay.json", str(folder / "causeway")
-    overlay.write_text(json.dumps({"Replace": {str(SOURCE.resolve()): str(folder / SOURCE.name)}}))
-    command = ["go", "build", "-trimpath", f"-overlay={overlay}", "-o", binary, "./cmd/causeway"]
-    if subprocess.run(command, env=os.environ | {"CGO_ENABLED": "0"}).returncode:
-        raise NoVerdictError("the node with the mistake does not build")
-    return binary
-
-
 def missed_in_node(first_port: int) -> list[str]:
     s = parse(CLEARING)
     with tempfile.TemporaryDirectory(prefix="pairs-") as folder:
-        run_aimed(build_mistaken(Path(folder)), "plain", [s], first_port)
+        run_aimed(build_mistaken(Path(folder), SOURCE, RIGHT, WRONG), "plain", [s], first_port)
     what = "a clearing that leaves its text in the space's changes"
     for law in s.failures:
         print(f"{what}: caught by the law {law!r}")
