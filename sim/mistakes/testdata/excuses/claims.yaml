@@ -1,6 +1,6 @@
 # Two edges are cut off between the grant of a tool call and the upload of the claim, for longer than a slot lasts.
 length: 45s
-tool_calls: 150
+tool_calls: 300
 nodes: {cores: 1, edges: 2}
 links: {default: {delay: 40ms}}
 faults:
