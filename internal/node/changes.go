@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/changefeed"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/changelog"
@@ -27,19 +28,29 @@ const maxChangesBytes = 4 << 20
 func (n *Node) Changes(ctx context.Context, space, id string, since vclock.Vector, limit int, wait time.Duration) (
 	[]session.Change, vclock.Vector, error,
 ) {
-	if err := n.carried(space); err != nil {
+	if err := n.readable(space, id); err != nil {
 		return nil, since, err
 	}
+	if name := service.FeedOf(ctx); name != "" { // below, an absent session is no error
+		find := func(r session.Reader) error {
+			_, err := changefeed.Find(r, space, name)
+			return err
+		}
+		if err := n.show(ctx, find); err != nil {
+			return nil, since, err
+		}
+	}
+	b := session.Bounds{Count: limit, Bytes: maxChangesBytes}
 	if wait <= 0 {
-		changes, next, err := n.changes(ctx, space, id, since, session.Bounds{Count: limit, Bytes: maxChangesBytes})
+		changes, next, err := n.changes(ctx, space, id, since, b, false)
 		return changes, next, notYet(err, since)
 	}
 	woken := lifecycle.NewBell()
 	defer n.hub.Watch(space, firstOfName(id), woken.Ring)()
 	timer := time.NewTimer(wait)
 	defer timer.Stop()
-	for {
-		changes, next, err := n.changes(ctx, space, id, since, session.Bounds{Count: limit, Bytes: maxChangesBytes})
+	for waited := false; ; waited = true {
+		changes, next, err := n.changes(ctx, space, id, since, b, waited)
 		if err != nil && !errors.Is(err, session.ErrNoSession) || len(changes) > 0 {
 			return changes, next, err
 		}
@@ -63,12 +74,12 @@ func notYet(err error, since vclock.Vector) error {
 }
 
 // Page implements [service.Service].
-func (n *Node) Page(space, id string, since vclock.Vector) (changes []session.Change, more bool, err error) {
-	if err := n.carried(space); err != nil {
+func (n *Node) Page(space, id string, since vclock.Vector, news bool) (changes []session.Change, more bool, err error) {
+	if err := n.readable(space, id); err != nil {
 		return nil, false, err
 	}
 	b := session.Bounds{Count: live.MaxPageItems, Bytes: live.MaxPageBytes}
-	changes, _, more, err = n.behind(service.WithMarks(context.Background(), service.ChangesPatience), space, id, since, b)
+	changes, _, more, err = n.behind(service.WithMarks(context.Background(), service.ChangesPatience), space, id, since, b, news)
 	return changes, more, err
 }
 
@@ -163,7 +174,7 @@ func (n *Node) Provenance(space string, q views.ProvenanceQuery) (p views.Proven
 
 // MessageByID implements [service.Service].
 func (n *Node) MessageByID(ctx context.Context, space, id, message string) (msg session.Message, err error) {
-	if err := n.carried(space); err != nil {
+	if err := n.readable(space, id); err != nil {
 		return msg, err
 	}
 	found := make([]session.Message, 1)
@@ -199,11 +210,12 @@ func (n *Node) Follow(space, id string, moved func()) (stop func()) {
 	}
 }
 
-// changes lists what since does not cover, each change with its version unless the client wants none.
-func (n *Node) changes(ctx context.Context, space, id string, since vclock.Vector, b session.Bounds) (
+// changes lists what since does not cover, each change with its version unless the client wants none. For news, see
+// [changelog.Filter].
+func (n *Node) changes(ctx context.Context, space, id string, since vclock.Vector, b session.Bounds, news bool) (
 	changes []session.Change, next vclock.Vector, err error,
 ) {
-	changes, next, _, err = n.behind(ctx, space, id, since, b)
+	changes, next, _, err = n.behind(ctx, space, id, since, b, news)
 	if id == "" && err == nil && !service.Brief(ctx) {
 		err = n.look(func(r session.Reader) error { return views.NumberChanges(r, space, changes, since) })
 	}
@@ -220,16 +232,22 @@ func (n *Node) changes(ctx context.Context, space, id string, since vclock.Vecto
 }
 
 // behind is changes without the versions of notices and of the changes of a space.
-func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector, b session.Bounds) (
+func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector, b session.Bounds, news bool) (
 	changes []session.Change, next vclock.Vector, more bool, err error,
 ) {
 	next = since
 	var set *ahead.Set
 	follower := changelog.Follower{Since: since}
+	overdue := n.overdueIn(space)
 	list := func(r session.Reader, x *largevalue.Reader) error {
+		filter, err := n.changeFilter(ctx, set.Over(r), space, overdue)
+		if err != nil {
+			return err
+		}
+		filter.News = news
 		if id == "" { // in the order in which ops came to the store
 			var p changelog.Page
-			p, err = changelog.SpacePage(r, space, since, b, set.Changes(r, n.cfg.Name), true)
+			p, err = changelog.SpacePage(r, space, since, b, filter.After(set.Changes(r, n.cfg.Name)), true)
 			changes, next, more = p.Changes, p.Next, p.More
 		} else {
 			changes, next, more, err = changelog.List(set.Over(r), space, id, since, b)
@@ -237,6 +255,9 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 				if id, err = continuation(set.Over(r), space, id); err == nil {
 					changes, next, more, err = changelog.List(set.Over(r), space, id, since, b)
 				}
+			}
+			if err == nil {
+				err = filter.InSession(changes)
 			}
 		}
 		if err != nil {
@@ -272,6 +293,17 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 	}
 	n.traces.Mark(space, changes)
 	return changes, next, more, err
+}
+
+// changeFilter returns the filter for one read of changes by the client of a context.
+func (n *Node) changeFilter(ctx context.Context, r session.Reader, space string, overdue overdueCheck) (_ *changelog.Filter, err error) {
+	f := &changelog.Filter{Reader: r, Space: space}
+	f.Overdue = func(id string, m *session.Head) (bool, error) { return overdue(r, id, m) }
+	f.Lacks = func(id, file string) bool { return len(n.files.Missing(space, id, []string{file})) > 0 }
+	if name := service.FeedOf(ctx); name != "" {
+		f.Feed, err = changefeed.Find(r, space, name)
+	}
+	return f, err
 }
 
 // cursorBehind returns the cursor of a follower who had since, and has got the changes.

@@ -48,7 +48,7 @@ func TestVersionsAcrossNodes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := two.Page("default", "s", since); !errors.Is(err, session.ErrNoSession) {
+	if _, _, err := two.Page("default", "s", since, false); !errors.Is(err, session.ErrNoSession) {
 		t.Errorf("Page of a session that is not here = %v", err)
 	}
 	changes, next, err := two.Changes(t.Context(), "default", "s", since, 10, 0)
@@ -82,7 +82,7 @@ func TestVersionsAcrossNodes(t *testing.T) {
 		t.Errorf("the session's watcher was called %d times, another one's %d", calls.Load(), others.Load())
 	}
 	write(t, two, "s", hello())
-	if changes, more, err := two.Page("default", "s", since); len(changes) != 1 || more || err != nil {
+	if changes, more, err := two.Page("default", "s", since, false); len(changes) != 1 || more || err != nil {
 		t.Errorf("Page = %v, more %v, %v; want the one change that the version does not cover", changes, more, err)
 	}
 	for _, id := range []string{"s", ""} {
@@ -94,7 +94,7 @@ func TestVersionsAcrossNodes(t *testing.T) {
 		t.Errorf("HasMessage = %v, %v", has, err)
 	}
 	write(t, two, "s", session.EraseSession{})
-	if _, _, err := two.Page("default", "s", since); !errors.Is(err, session.ErrSessionErased) {
+	if _, _, err := two.Page("default", "s", since, false); !errors.Is(err, session.ErrSessionErased) {
 		t.Errorf("Page of an erased session = %v", err)
 	}
 	if _, err := two.HasMessage("default", "s", "nope"); !errors.Is(err, session.ErrSessionErased) {

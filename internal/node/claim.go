@@ -12,7 +12,7 @@ import (
 
 // Tool implements [service.Service].
 func (n *Node) Tool(ctx context.Context, space, id string, do session.ClaimTool) (t views.Tool, err error) {
-	if err := n.carried(space); err != nil {
+	if err := n.readable(space, id); err != nil {
 		return t, err
 	}
 	err = largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {

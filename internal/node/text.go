@@ -11,7 +11,7 @@ import (
 
 // Text implements [service.Service]. A long text is merged a part at a time, and other readers have their turn in between.
 func (n *Node) Text(ctx context.Context, space, id, name string) (t session.Text, err error) {
-	if err := n.carried(space); err != nil {
+	if err := n.readable(space, id); err != nil {
 		return t, err
 	}
 	for {

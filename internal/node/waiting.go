@@ -17,8 +17,14 @@ func (n *Node) Waiting(ctx context.Context, q waiting.Query) (page waiting.Page,
 	for _, one := range set.All() {
 		ahead[one.Space] = append(ahead[one.Space], one.ID)
 	}
+	overdue := map[string]overdueCheck{}
+	for _, space := range q.Spaces {
+		overdue[space] = n.overdueIn(space)
+	}
 	err = n.read(ctx, func(r session.Reader) (err error) {
-		page, err = (&waiting.Source{Shown: set.Over(r), Stored: r, Ahead: ahead}).List(q)
+		s := waiting.Source{Shown: set.Over(r), Stored: r, Ahead: ahead}
+		s.Overdue = func(space, id string, m *session.Head) (bool, error) { return overdue[space](s.Shown, id, m) }
+		page, err = s.List(q)
 		return err
 	})
 	page.Incomplete = page.Incomplete || behind

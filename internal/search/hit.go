@@ -59,6 +59,11 @@ const (
 // confirm makes a hit of the message itself, so that no text of a record is ever shown. It returns nil if the message
 // has no term, or must not be shown.
 func (r *running) confirm(c *candidate) (*Hit, error) {
+	if r.Overdue != nil {
+		if overdue, err := r.Overdue(c.session); overdue || err != nil {
+			return nil, err
+		}
+	}
 	if r.Withheld != nil {
 		if withheld, err := r.Withheld(c.session); withheld || err != nil {
 			r.omitted |= omitBehind

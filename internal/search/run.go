@@ -21,6 +21,8 @@ type Space struct {
 	Behind bool           // the node has yet to get parts of the space
 	// Withheld reports whether a session must not be shown, because an erasure or a redaction waits for other ops. It may be nil.
 	Withheld func(session string) (bool, error)
+	// Overdue reports whether the time of a session is over, although no op says so yet. It may be nil.
+	Overdue func(session string) (bool, error)
 }
 
 // cursor says where the next page begins: in a session, or behind it. That is always a session which the client may read.

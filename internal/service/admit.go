@@ -82,6 +82,20 @@ type Host interface {
 // WithBrief returns a context for which [Brief] is true.
 func WithBrief(ctx context.Context) context.Context { return context.WithValue(ctx, briefKey{}, true) }
 
+type feedKey struct{}
+
+// WithFeed returns a context in which [Service.Changes] reads for the change feed with a name. The feed also gets the
+// expired and replaced content that it has not delivered yet.
+func WithFeed(ctx context.Context, name string) context.Context {
+	return context.WithValue(ctx, feedKey{}, name)
+}
+
+// FeedOf returns the name that [WithFeed] has put into a context, or "".
+func FeedOf(ctx context.Context) string {
+	name, _ := ctx.Value(feedKey{}).(string)
+	return name
+}
+
 type asStoredKey struct{}
 
 // WithAsStored returns a context for which [Service.Messages] reads only the node's store, and fetches nothing. Large

@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/changefeed"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -188,6 +189,11 @@ func (g *Guard) Changes(
 ) ([]session.Change, vclock.Vector, error) {
 	if err := Check(ctx, Read{space, id}); err != nil {
 		return nil, vclock.Vector{}, err
+	}
+	if name := FeedOf(ctx); name != "" { // only a client that can move the feed's position reads for the feed
+		if err := Check(ctx, Reach{token.Write, space, changefeed.Prefix + name}); err != nil {
+			return nil, vclock.Vector{}, err
+		}
 	}
 	changes, next, err := g.node.Changes(ctx, space, id, since, limit, wait)
 	return hidePrompts(ctx, changes, inChange), next, err

@@ -84,17 +84,23 @@ func ExpiredAfter(r Reader, after Due, now uint64, limit int) ([]Due, error) {
 			return nil, err
 		}
 		if m != nil {
-			due[i].Idle = m.Visible() && m.ExpiresAt() != 0 && m.ExpiresAt() <= now
-			due[i].Version, due[i].Expires = m.Vector, m.ExpiresAt()
-			if m.Opened() {
-				due[i].TTL = m.Opens[0].TTL
-			}
-			if d, ok := m.deadline(); ok {
-				due[i].TTL, due[i].Deadline = time.Duration(d.After)*time.Millisecond, d.Trusted
-			}
+			due[i] = m.DueAt(due[i], now)
 		}
 	}
 	return due, nil
+}
+
+// DueAt returns due, which names the session, with what the head says at the time now, in milliseconds since 1970.
+func (m *Head) DueAt(due Due, now uint64) Due {
+	due.Version, due.Expires = m.Vector, m.ExpiresAt()
+	due.Idle = m.Visible() && due.Expires != 0 && due.Expires <= now
+	if m.Opened() {
+		due.TTL = m.Opens[0].TTL
+	}
+	if d, ok := m.deadline(); ok {
+		due.TTL, due.Deadline = time.Duration(d.After)*time.Millisecond, d.Trusted
+	}
+	return due
 }
 
 // LastTrusted reports whether the time of the last write to a session is from a synchronised clock. The op that arrived last need not

@@ -72,31 +72,37 @@ const ExpiriesTried = 16
 
 // OnlyExpired reports whether an op was taken away by the reuse of an expired session, and by no client's request.
 func (rd *Source) OnlyExpired(op *Op) (bool, error) {
+	_, only, err := rd.ExpiredWith(op)
+	return only, err
+}
+
+// ExpiredWith is [Source.OnlyExpired], and also returns the last version of the expired session that had the op.
+func (rd *Source) ExpiredWith(op *Op) (ended vclock.Vector, onlyExpired bool, _ error) {
 	if !rd.Head.WasCleared() || op.Fate != Intact {
-		return false, nil
+		return ended, false, nil
 	}
 	rec, _, err := RecordAt(rd.Reader, rd.Space, op.Dot)
 	if err != nil {
-		return false, err
+		return ended, false, err
 	}
 	after := Scrub{Space: rd.Space, Session: rd.Session, Cause: rec.Slot}
 	notes, err := ScrubsFrom(rd.Reader, NamedKey(rd.Space, rd.Session, RecExpired, ""), after.ExpiredKey(), ExpiriesTried)
 	for _, n := range notes {
 		cause, err := rd.OpInSlot(n.Cause)
 		if err != nil || n.Before.Covers(op.Dot) {
-			return false, err
+			return ended, false, err
 		}
 		if cause.Deps.Covers(op.Dot) {
 			id, err := rd.MessageOf(op)
 			tombstone, unread := rd.Reader.Get(NamedKey(rd.Space, rd.Session, RecTombstone, id))
 			if err = cmp.Or(err, unread); err != nil || tombstone != nil {
-				return false, err
+				return ended, false, err
 			}
 			redactions, err := rd.Redactions(id)
-			return redactions.IsEmpty(), err
+			return cause.Deps, redactions.IsEmpty(), err
 		}
 	}
-	return false, err
+	return ended, false, err
 }
 
 // OpInSlot reads an op of the session's log, or its outline. A message in a gap is empty.

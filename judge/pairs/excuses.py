@@ -61,9 +61,9 @@ class Excuse(Enum):
         "The earlier text stays on disk, and readable in the session's changes.",
     )
     EXPIRED = Ground(
-        "the space's changes still had an expired value",
-        ERASURE,
-        "Until its bytes are removed, expired or edited content can still be read in the space's changes.",
+        "a follower of the space kept its copy of an expired session",
+        "reference/changes.md",
+        "An `expire` change does not ask you to drop your copy.",
     )
     REMOVAL_STAYS = Ground(
         "the removal of a set's element named that element after a clearing",

@@ -30,7 +30,7 @@ def excuse_of_copy(copier: Step) -> Excuse:
 
 def fate_of_copy(mark: str, copier: Step) -> Fate:
     """How a removal of the whole conversation has taken the copy that a step stored, or why that copy may stay."""
-    for how in ("erase", "expire", "clear"):  # expired text stays in the space's changes, even if a clearing follows
+    for how in ("erase", "expire", "clear"):  # expired text stays on the disks, even if a clearing follows
         removals = [r for r in copier.script.done if r.does(how) and not copier.saw(r)]
         if any(outcome(mark, [copier], r, how) == how for r in removals):
             return how

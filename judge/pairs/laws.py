@@ -13,7 +13,6 @@ from judge.pairs.excuses import Excuse
 from judge.pairs.fate import (
     STAYS,
     excuse_of_copy,
-    expired_before_clearing,
     fate,
     is_late_copy,
     key_is_free,
@@ -165,8 +164,6 @@ def judge_removed(s: Script, mark: str, how: str, doors: list[str]) -> None:
     allowed: dict[Excuse, set[str]] = {}
     if how in ("overwrite", "last wins"):
         allowed[Excuse.OVERWRITTEN] = CHANGES
-    if how == "expire" or (how in ("clear", "compact") and expired_before_clearing(s, mark)):
-        allowed[Excuse.EXPIRED] = {"space changes"}
     if how in ("clear", "expire") and named_by_concurrent_removal(s, mark):
         allowed[Excuse.REMOVAL_STAYS] = CHANGES
     for excuse, some in allowed.items():

@@ -22,7 +22,7 @@ def removed_markers(s: Script) -> dict[str, str]:
     for mark in s.slots.keys() - s.unsure:
         how = fate(s, mark)
         if how in ("clear", "compact") and expired_before_clearing(s, mark):
-            continue  # the space's changes may have it too, which judge_removed counts
+            continue  # the disks keep it for change feeds
         if how in ("erase", "redact", "compact") or (how == "clear" and not named_by_concurrent_removal(s, mark)):
             removed[mark] = str(how)
     return removed

@@ -123,7 +123,7 @@ SOURCE = Path("internal/session/author/clear.go")
 RIGHT = "scope := session.AllCleared\n"
 WRONG = RIGHT + "if m.Expiry != nil {\nscope = session.AllExpired\n}\n"
 CLEARING = "chat 0: 0A append, 0A expire, 0A append, 0A clear"
-CLEARING_BREAKS = (CLEARED + "space changes", "stored after clear: message")
+CLEARING_BREAKS = ("stored after clear: message",)
 
 
 def arguments() -> argparse.Namespace:
@@ -163,7 +163,7 @@ def missed_in_node(first_port: int) -> list[str]:
     s = parse(CLEARING)
     with tempfile.TemporaryDirectory(prefix="pairs-") as folder:
         run_aimed(build_mistaken(Path(folder), SOURCE, RIGHT, WRONG), "plain", [s], first_port)
-    what = "a clearing that leaves its text in the space's changes"
+    what = "a clearing that leaves its text on the disks"
     for law in s.failures:
         print(f"{what}: caught by the law {law!r}")
     return [story(f"{what}: NOT CAUGHT by the law {law!r}", s) for law in CLEARING_BREAKS if law not in s.failures]

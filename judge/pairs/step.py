@@ -174,11 +174,12 @@ class Step:
 
     def await_expiry(self) -> None:
         time.sleep(0.05)
-        if (
-            self.site != "C"
-            and not until(lambda: self.node.http("GET", self.path)[0] == 410, 15)
-            and self.script.box == "chat"
-        ):
+        if self.site == "C":
+            return
+        if until(lambda: self.node.http("GET", self.path)[0] == 410, 15):
+            # Reads are refused before the sweep has written the expiry. A refused write has it written at once.
+            self.node.http("DELETE", self.path + "/messages/absent")
+        elif self.script.box == "chat":
             self.script.fail("does not expire", "")
 
 

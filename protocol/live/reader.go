@@ -11,6 +11,7 @@ import (
 // and every item before next.
 type Reader struct {
 	since   vclock.Vector
+	entered vclock.Vector // the topic's cursor when the client came
 	follows bool
 	next    uint64 // while it follows: number of the next change
 	same    bool   // while it follows: since is the topic's cursor before that change
@@ -36,10 +37,11 @@ type Delivery[E any] struct {
 	Shared bool
 }
 
-// Enter lets a client that has what since covers take part. It reads from the
-// store first, unless what it lacks is in the topic's tail.
+// Enter lets a client that has what since covers take part. It reads the changes
+// up to the topic's cursor from the store: the tail has them as they were when
+// they came, and their content may have expired or been removed since.
 func (t *Topic[E]) Enter(since vclock.Vector) *Reader {
-	r := &Reader{since: since}
+	r := &Reader{since: since, entered: t.cursor}
 	t.readers++
 	t.join(r)
 	return r
@@ -58,7 +60,7 @@ func (t *Topic[E]) join(r *Reader) {
 	case r.since.Includes(t.cursor):
 		r.next = t.next()
 		r.same = t.cursor.Includes(r.since)
-	case r.since.Includes(t.base) && !t.skips(r.since):
+	case r.since.Includes(r.entered) && r.since.Includes(t.base) && !t.skips(r.since):
 		r.next = t.first
 		r.same = t.base.Includes(r.since)
 		for i := range t.items {

@@ -315,3 +315,23 @@ func TestBigChanges(t *testing.T) {
 		t.Errorf("%d changes handed over, want the big one", len(got))
 	}
 }
+
+// A slow follower keeps a change in the tail. Its content may have gone when another client comes.
+func TestNewReaderTakesNothingOlderFromTheTail(t *testing.T) {
+	t.Parallel()
+	topic := live.NewTopic[string](vclock.Vector{})
+	slow := topic.Enter(vclock.Vector{})
+	dot := vclock.Dot{Origin: "a~aaaaaaaa", Seq: 1}
+	topic.Grow([]live.Item[string]{{Dot: dot, Event: "text"}})
+	late := topic.Enter(vclock.Vector{})
+	if got := topic.Take(late); len(got) > 0 || !topic.MustLoad(late) {
+		t.Errorf("a new reader takes %v from the tail, want it to read the store", got)
+	}
+	topic.Loaded(late, []live.Item[string]{{Dot: dot, Event: "gone"}}, true)
+	if topic.MustLoad(late) {
+		t.Error("the new reader does not follow after it has read the store")
+	}
+	if got := topic.Take(slow); len(got) != 1 {
+		t.Errorf("the slow reader takes %v, want one change", got)
+	}
+}

@@ -80,7 +80,8 @@ type (
 		Next    string           `json:"next" doc:"goes back in as since; covers everything listed"`
 		Behind  bool             `json:"behind,omitempty" doc:"since covers what this node does not hold yet"`
 
-		CaughtUp bool `json:"caught_up,omitempty" doc:"of a session, beside changes: the node has no further change"`
+		CaughtUp bool   `json:"caught_up,omitempty" doc:"of a session, beside changes: the node has no further change"`
+		Held     string `json:"held,omitempty" doc:"with held=true: the version of all that the node has"`
 	}
 	latePage struct {
 		Writes  []session.Change `json:"writes" doc:"by author"`

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/stream"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -101,6 +102,7 @@ func (a *api) events(w http.ResponseWriter, r *http.Request, space, id string) e
 func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id string) error {
 	q := parse.NewQuery(r)
 	from, limit, wait, brief := sinceOf(q, w, r), q.Limit(), q.Wait(), q.Brief()
+	feed, tellsHeld := q.Name("feed"), q.Flag("held")
 	if q.Err != nil {
 		return q.Err
 	}
@@ -121,7 +123,7 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id stri
 	if brief {
 		r = withBrief(r)
 	}
-	changes, next, err := a.svc.Changes(r.Context(), space, id, since, limit, wait)
+	changes, next, err := a.svc.Changes(service.WithFeed(r.Context(), feed), space, id, since, limit, wait)
 	if err != nil {
 		return err
 	}
@@ -134,6 +136,14 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id stri
 	}
 	page := changesPage{Changes: exchange.List(changes), Next: next.String(), Behind: !whole}
 	page.CaughtUp = id != "" && len(changes) > 0 && a.caughtUp(r.Context(), space, id, next)
+	if tellsHeld {
+		held, err := a.svc.Held(r.Context(), space, id)
+		if err != nil {
+			return err
+		}
+		page.Held = held.String()
+		a.shorten(space, id, &page.Held)
+	}
 	a.shortenChanges(space, id, changes)
 	a.shorten(space, id, &page.Next)
 	return exchange.Reply(w, http.StatusOK, &page)

@@ -112,8 +112,8 @@ type shortSource struct {
 }
 
 // Page implements [push.Source].
-func (s shortSource) Page(space, id string, since vclock.Vector) ([]session.Change, bool, error) {
-	changes, more, err := s.Source.Page(space, id, since)
+func (s shortSource) Page(space, id string, since vclock.Vector, news bool) ([]session.Change, bool, error) {
+	changes, more, err := s.Source.Page(space, id, since, news)
 	for i := range changes {
 		if m := changes[i].Message; m != nil {
 			s.api.shorten(space, changes[i].Session, &m.Version)

@@ -50,6 +50,8 @@ type Source struct {
 	Shown  session.Reader      // as clients see it
 	Stored session.Reader      // without the sessions in Ahead
 	Ahead  map[string][]string // by space, the sessions that have come ahead of it, which no index lists yet
+	// Overdue reports whether the time of a session is over, although no op says so yet. It may be nil.
+	Overdue func(space, id string, m *session.Head) (bool, error)
 }
 
 // List reads only the sessions that have a waiting label. It leaves out those that have ended or expired, since nobody can
@@ -65,7 +67,12 @@ func (s *Source) List(q Query) (Page, error) {
 			if q.Readable != nil && !q.Readable(space, id) {
 				continue
 			}
-			if m, err := session.HeadAt(s.Shown, space, id); err == nil {
+			m, err := session.HeadAt(s.Shown, space, id)
+			overdue := false
+			if err == nil && s.Overdue != nil {
+				overdue, err = s.Overdue(space, id, m)
+			}
+			if err == nil && !overdue {
 				page.add(space, id, m)
 			} else if err := page.passDamage(err); err != nil {
 				return Page{}, err

@@ -108,6 +108,14 @@ func (i *Idle) due(r session.Reader, at protocol.Instant, now replica.Now, dispu
 	return due, nil
 }
 
+// Overdue reports whether [Idle.DueAt] would list a session as idle, if the node had no grace.
+func (i *Idle) Overdue(r session.Reader, at protocol.Instant, now clocksync.Moment, d session.Due) (bool, error) {
+	if !d.Idle {
+		return false, nil
+	}
+	return i.over(r, at, &d, now.Trust, d.Expires > SweepCutoff(now.Millis(), max(timesync.Dispute(now), 0)))
+}
+
 // over reports whether a session has been idle for long enough, as far as the node saw.
 func (i *Idle) over(r session.Reader, at protocol.Instant, d *session.Due, trust clocksync.Trust, disputed bool) (bool, error) {
 	if disputed {

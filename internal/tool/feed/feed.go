@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/session/changefeed"
 	"github.com/causeway-sync/causeway/internal/session/views"
 )
 
@@ -48,16 +49,18 @@ type Feed struct {
 	feeds   map[string]bool // for sessions that are named like a feed's position: whether they hold one
 	awaited []*awaited      // the oldest first
 	batches batches
+	noted   time.Time     // when the feed last wrote to its session
 	pause   time.Duration // replaces every pause in tests
 }
 
 const (
-	waitFor  = "20s" // for changes; less than the time after which the client takes a node for dead
-	pageSize = 200
+	waitFor   = "20s" // for changes; less than the time after which the client takes a node for dead
+	pageSize  = 200
+	noteEvery = time.Hour // the longest time between two writes of the position, unless the receiver is down
 )
 
 // session returns the name of the session that holds the feed's position.
-func (f *Feed) session() string { return "feed " + f.Name }
+func (f *Feed) session() string { return changefeed.Prefix + f.Name }
 
 // Run continues at the feed's position, or starts at the beginning of the space. It returns when ctx
 // ends, or when the node or the sink refuses something for good. The position never moves past a change
@@ -72,6 +75,9 @@ func (f *Feed) Run(ctx context.Context) error {
 		}
 		if err == nil {
 			err = f.sendArrivals(ctx, since)
+		}
+		if err == nil {
+			err = f.keepAlive(ctx, since)
 		}
 	}
 	if ctx.Err() != nil {
@@ -145,7 +151,8 @@ func (f *Feed) call(ctx context.Context, call client.Call, answer any) error {
 		err := f.API.Do(ctx, call, answer)
 		p, answered := errors.AsType[*client.Problem](err)
 		passing := errors.Is(err, client.ErrUnreachable) || answered && (p.Status >= 500 || p.Status == http.StatusTooManyRequests) ||
-			f.served && client.IsCode(err, "space_elsewhere") // the space has moved, and the client goes on to its next node
+			f.served && client.IsCode(err, "space_elsewhere") || // the space has moved, and the client goes on to its next node
+			call.Method == http.MethodPost && client.IsCode(err, "session_not_found") // the feed's session has yet to reach this node
 		f.served = f.served || err == nil
 		if !passing || ctx.Err() != nil {
 			return err
@@ -178,9 +185,7 @@ func (f *Feed) begin(ctx context.Context) (since string, err error) {
 	var at place
 	err = f.call(ctx, client.Call{Method: http.MethodGet, Path: client.Path(f.Space, f.session(), "")}, &at)
 	if client.IsCode(err, "session_not_found", "session_erased") {
-		body := rawjson.MustMarshal(map[string]any{"id": f.session(), "labels": map[string]string{"kind": "feed"}})
-		err = f.call(ctx, client.Call{Method: http.MethodPost, Path: client.Path(f.Space, "", "/sessions"), Body: body}, nil)
-		if err != nil {
+		if err := f.register(ctx); err != nil {
 			return "", fmt.Errorf("begin the feed: %w", err)
 		}
 	} else if err != nil {
@@ -191,8 +196,33 @@ func (f *Feed) begin(ctx context.Context) (since string, err error) {
 	if err := f.call(ctx, call, nil); err != nil {
 		return "", fmt.Errorf("keep the feed's place: %w", err)
 	}
-	f.awaited = at.Context.Awaited
+	f.awaited, f.noted = at.Context.Awaited, time.Now()
 	return at.Context.Since, nil
+}
+
+// register opens the feed's session, with the present version of the space. Nodes give the feed nothing that had expired
+// or was replaced at that version.
+func (f *Feed) register(ctx context.Context) error {
+	var page struct {
+		Held string `json:"held"`
+	}
+	path := client.Path(f.Space, "", "/changes?limit=1&missing=mark&held=true")
+	if err := f.call(ctx, client.Call{Method: http.MethodGet, Path: path}, &page); err != nil {
+		return err
+	}
+	body := rawjson.MustMarshal(map[string]any{
+		"id": f.session(), "labels": map[string]string{"kind": changefeed.Kind}, "context": map[string]string{"began": page.Held},
+	})
+	return f.call(ctx, client.Call{Method: http.MethodPost, Path: client.Path(f.Space, "", "/sessions"), Body: body}, nil)
+}
+
+// keepAlive stores the position again if the feed has not done so for [noteEvery]. Nodes keep nothing for a feed that has
+// been silent for [changefeed.MaxSilence].
+func (f *Feed) keepAlive(ctx context.Context, since string) error {
+	if time.Since(f.noted) < noteEvery {
+		return nil
+	}
+	return f.note(ctx, since, false)
 }
 
 // note stores the position, and the awaited changes if these have changed.
@@ -209,6 +239,7 @@ func (f *Feed) note(ctx context.Context, since string, awaitedChanged bool) erro
 	if err != nil {
 		return fmt.Errorf("note how far the feed came: %w", err)
 	}
+	f.noted = time.Now()
 	return nil
 }
 
@@ -218,7 +249,7 @@ func (f *Feed) page(ctx context.Context, since string) (list []Change, next stri
 		Changes []json.RawMessage `json:"changes"`
 		Next    string            `json:"next"`
 	}
-	query := url.Values{"wait": {f.pollWait()}, "limit": {fmt.Sprint(pageSize)}}
+	query := url.Values{"wait": {f.pollWait()}, "limit": {fmt.Sprint(pageSize)}, "feed": {f.Name}}
 	body := rawjson.MustMarshal(map[string]string{"since": since})
 	call := client.Call{Method: http.MethodPost, Path: client.Path(f.Space, "", "/changes?"+query.Encode()), Body: body}
 	if err := f.call(ctx, call, &page); err != nil {
@@ -250,7 +281,7 @@ func (f *Feed) page(ctx context.Context, since string) (list []Change, next stri
 
 // isFeed reports whether a session keeps the place of a feed. Clients may use such a name too.
 func (f *Feed) isFeed(ctx context.Context, session string) (bool, error) {
-	if !strings.HasPrefix(session, "feed ") {
+	if !strings.HasPrefix(session, changefeed.Prefix) {
 		return false, nil
 	}
 	if of, known := f.feeds[session]; known {
@@ -264,6 +295,6 @@ func (f *Feed) isFeed(ctx context.Context, session string) (bool, error) {
 	if f.feeds == nil {
 		f.feeds = map[string]bool{}
 	}
-	f.feeds[session] = at.Labels["kind"] == "feed"
+	f.feeds[session] = at.Labels["kind"] == changefeed.Kind
 	return f.feeds[session], nil
 }

@@ -157,7 +157,7 @@ func (s *Service) changes(space, id string, since vclock.Vector, b session.Bound
 }
 
 // Page is Changes at once.
-func (s *Service) Page(space, id string, since vclock.Vector) ([]session.Change, bool, error) {
+func (s *Service) Page(space, id string, since vclock.Vector, _ bool) ([]session.Change, bool, error) {
 	found, _, more, err := s.changes(space, id, since, session.Bounds{Count: live.MaxPageItems, Bytes: live.MaxPageBytes})
 	return found, more, err
 }
@@ -247,7 +247,7 @@ func (s *Service) SessionStatus(_ context.Context, space, id string) (service.Se
 	if err != nil || is.AtCore {
 		return is, err
 	}
-	all, _, err := s.Page(space, id, vclock.Vector{})
+	all, _, err := s.Page(space, id, vclock.Vector{}, false)
 	for _, c := range all {
 		op := service.UnsentOp{Op: c.Dot, Type: c.Type, At: c.At, Durability: service.Local}
 		if c.Message != nil {

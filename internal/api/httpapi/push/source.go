@@ -14,7 +14,7 @@ import (
 
 // Source is where changes come from: a node. See service.Service.
 type Source interface {
-	Page(space, id string, since vclock.Vector) (changes []session.Change, more bool, err error)
+	Page(space, id string, since vclock.Vector, news bool) (changes []session.Change, more bool, err error)
 	Held(space, id string) (vclock.Vector, error)
 	Covers(space, id string, since vclock.Vector) (bool, error)
 	Shorten(space, id string, versions []vclock.Vector) []session.Version

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/vclock"
@@ -86,7 +85,7 @@ func (t *topic) readPage() (more bool) {
 	if stale {
 		return false
 	}
-	items, more, err := t.page(since, t.hub.traces)
+	items, more, err := t.page(since, true)
 	for i := range items {
 		t.hub.Final(t.name.space, t.name.session, items[i].Event.message)
 	}
@@ -104,8 +103,8 @@ func (t *topic) readPage() (more bool) {
 
 // page reads from the source. A session that is not here is no error: it has
 // no changes yet. News are traced on their way to the first reader, what is read later is not.
-func (t *topic) page(since vclock.Vector, traces *telemetry.Tracer) ([]live.Item[*Event], bool, error) {
-	changes, more, err := t.hub.source.Page(t.name.space, t.name.session, since)
+func (t *topic) page(since vclock.Vector, news bool) ([]live.Item[*Event], bool, error) {
+	changes, more, err := t.hub.source.Page(t.name.space, t.name.session, since, news)
 	if errors.Is(err, session.ErrNoSession) {
 		return nil, false, nil
 	}
@@ -127,7 +126,9 @@ func (t *topic) page(since vclock.Vector, traces *telemetry.Tracer) ([]live.Item
 			item.Bytes += len(notice.json)
 		}
 		item.Event.notices, notices = notices, nil
-		item.Event.got = traces.Delivery(t.name.space, &changes[i])
+		if news {
+			item.Event.got = t.hub.traces.Delivery(t.name.space, &changes[i])
+		}
 		items = append(items, item)
 	}
 	return items, more, nil
@@ -137,7 +138,7 @@ func (t *topic) page(since vclock.Vector, traces *telemetry.Tracer) ([]live.Item
 func (t *topic) load(since vclock.Vector) ([]live.Item[*Event], bool, error) {
 	t.hub.loads <- struct{}{}
 	defer func() { <-t.hub.loads }()
-	return t.page(since, nil)
+	return t.page(since, false)
 }
 
 // Sub is one client's part in a topic. One goroutine at a time calls Next.

@@ -242,8 +242,8 @@ func TestReplacedValuesLoseTheirFiles(t *testing.T) {
 		e2etest.Await(t, "one file to be left", func() bool { return len(e2etest.FilesAt(t, node, "s")) == 1 })
 		shows(t, node+e2etest.Sessions+"/s", long("first"))
 		shows(t, node+e2etest.Sessions+"/s/copy", long("first"))
-		e2etest.Await(t, "three changes to say that their value was replaced", func() bool { // the list can hide a file before it leaves the disk
-			return strings.Count(e2etest.Page(t, node+"/v1/spaces/default/changes"), "missing_files") == 3
+		e2etest.Await(t, "the edited message to say that its value was replaced", func() bool { // the list can hide a file before it leaves the disk
+			return strings.Count(e2etest.Page(t, node+"/v1/spaces/default/changes"), "missing_files") == 1
 		})
 	}
 }

@@ -1,0 +1,117 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/sweep"
+)
+
+// A session is overdue when its time is over, and no op has expired it yet. The sweep writes that op later: at a core node
+// after its grace, and never in a space that the node may only read. Clients must not see the session meanwhile.
+//
+// The rules are those of the sweep. So no session is overdue while later writes to its space may be on their way.
+
+// overdueCheck reports whether a session of one space is overdue. m is its head, and may be nil.
+type overdueCheck func(r session.Reader, id string, m *session.Head) (bool, error)
+
+// overdueIn returns the check for a space. It may wait for the uplink, so it is called before the store is read.
+func (n *Node) overdueIn(space string) overdueCheck {
+	lacks := n.wholeness(space).Lacks()
+	return func(r session.Reader, id string, m *session.Head) (bool, error) {
+		if lacks {
+			return false, nil
+		}
+		return n.timeIsOver(r, space, id, m)
+	}
+}
+
+// of is the check for a caller without the head.
+func (check overdueCheck) of(r session.Reader, space, id string) (bool, error) {
+	m, err := session.HeadAt(r, space, id)
+	if err != nil {
+		return false, err
+	}
+	return check(r, id, m)
+}
+
+// leaveOut returns the documents of the sessions that are not overdue. The documents must still have their stored ids.
+func (check overdueCheck) leaveOut(r session.Reader, docs []session.Document) ([]session.Document, error) {
+	left := docs[:0]
+	for _, doc := range docs {
+		if doc.ExpiresAt != nil {
+			overdue, err := check.of(r, doc.Space, doc.ID)
+			if err != nil {
+				return nil, err
+			}
+			if overdue {
+				continue
+			}
+		}
+		left = append(left, doc)
+	}
+	return left, nil
+}
+
+func (n *Node) timeIsOver(r session.Reader, space, id string, m *session.Head) (bool, error) {
+	if m == nil || m.ExpiresAt() == 0 {
+		return false, nil
+	}
+	now := n.clock.Moment()
+	due := m.DueAt(session.Due{Space: space, Session: id}, now.Millis())
+	if !due.Idle {
+		return false, nil
+	}
+	n.idle.mu.Lock()
+	defer n.idle.mu.Unlock()
+	return n.idle.decide.Overdue(r, n.running(), now, due)
+}
+
+// findOverdue returns the head of a session if the session is overdue, and otherwise nil.
+func (n *Node) findOverdue(space, id string) (m *session.Head, err error) {
+	var over bool
+	err = n.look(func(r session.Reader) (err error) {
+		if m, err = session.HeadAt(r, space, id); err == nil {
+			over, err = n.timeIsOver(r, space, id, m)
+		}
+		return err
+	})
+	if errors.Is(err, session.ErrCorrupt) { // the call itself meets the damage, and has it mended
+		return nil, nil
+	}
+	if err != nil || !over || n.wholeness(space).Lacks() {
+		return nil, err
+	}
+	return m, nil
+}
+
+// readable is [Node.carried] for the read of a session, or of the space if id is empty. It also refuses an overdue session.
+func (n *Node) readable(space, id string) error {
+	if err := n.carried(space); err != nil || id == "" {
+		return err
+	}
+	m, err := n.findOverdue(space, id)
+	if m != nil {
+		return session.ErrSessionExpired
+	}
+	return err
+}
+
+// expireOverdue writes the expiry of the session that a client's command is about, if that session is overdue. Otherwise
+// the command would bring back a session that reads have refused.
+func (n *Node) expireOverdue(ctx context.Context, cmd *session.Command) error {
+	if _, erases := cmd.Do.(session.EraseSession); erases {
+		return nil
+	}
+	m, err := n.findOverdue(cmd.Space, cmd.Session)
+	if m == nil {
+		return err
+	}
+	expiry, _ := sweep.Expiry(session.Due{Space: cmd.Space, Session: cmd.Session, Idle: true, Version: m.Vector}, n.cfg.Name)
+	if err := (sweepHost{n, ctx}).Write(expiry); err != nil && !sweep.Settled(err) {
+		return fmt.Errorf("expire session %s: %w", cmd.Session, err)
+	}
+	return nil
+}
