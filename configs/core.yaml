@@ -83,12 +83,17 @@ search: "on"
 
 # How long a session is kept after it expired; then it is forgotten, at all nodes,
 # and its space on the disks is free again. One that ended expires after this time,
-# and is forgotten after as long again. 0 keeps all for ever. Choose
+# and is forgotten after as long again. 0 leaves it to free_expired. Choose
 # more than the longest time that an edge is away, and the same at all core nodes.
 # Replaced values are freed after the same time. See docs/operate/sizing.md.
 retention: 0s
 
-# Whether retention also frees replaced values: always, never or auto. With auto it does,
+# Without retention: whether expired sessions are deleted once no edge and no change feed
+# needs them: always, never or auto. With auto they are, unless the cluster has run a release
+# before 0.8.0. The same at all core nodes.
+free_expired: auto
+
+# Whether replaced values are freed too: always, never or auto. With auto they are,
 # unless an earlier release ran on this store with retention. The same at all core nodes.
 free_replaced: auto
 

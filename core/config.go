@@ -86,7 +86,7 @@ type Config struct {
 	// everywhere. One that ended expires after this time. 0 keeps all sessions. It must
 	// be longer than any edge is away. The same at all core nodes.
 	// All nodes also free the values that were replaced for this long.
-	Retention config.Duration `yaml:"retention" help:"how long to keep expired sessions and replaced values; 0 keeps them forever"`
+	Retention config.Duration `yaml:"retention" help:"how long to keep expired sessions and replaced values; 0 leaves that to free_expired"`
 	// SessionTTL is the idle time after which sessions expire that are opened here
 	// without a ttl of their own. 0: they never do.
 	SessionTTL config.Duration `yaml:"session_ttl" help:"idle time after which a session without its own TTL expires; 0 means never"`

@@ -10,7 +10,7 @@ import (
 
 func (c *Core) openReports() (err error) {
 	cfg := reports.Config{Node: c.cfg.Node, Store: c.node, Bus: c.bus, Attached: c.attachedNodes, Cores: c.cfg.Nodes(), Wall: c.node.Wall,
-		Revoked: c.revokedNodes, Erasures: c.erasures.Hear, Dropped: c.node.MessageDropped, Log: c.log}
+		Revoked: c.revokedNodes, Erasures: c.erasures.Hear, Dropped: c.node.MessageDropped, Mark: c.node, Log: c.log}
 	cfg.Owed = func() map[string]time.Duration { return c.delivery.lastOwed() } // the delivery is opened later
 	if c.gate != nil {
 		cfg.Connected = c.gate.Connected

@@ -41,4 +41,6 @@ func (c role) EdgesHeard(space string, since time.Time) bool {
 	return c.reports.HeardSince(space, since)
 }
 
+func (c role) PeerHeard() bool { return c.reports.PeerHeard() }
+
 func (c role) BacklogSince(node string) uint64 { return c.reports.BacklogSince(node) }

@@ -247,5 +247,5 @@ func factText(f Fact) string {
 	if e, ok := f.(Equivocation); ok {
 		return fmt.Sprintf("Equivocation{%v Seq:%d}", e.Feed, e.Seq)
 	}
-	return strings.NewReplacer("Space:s1 Origin:", "", " Retention:0s", "", " Unanswered:{From:}", "", " Unasked:[]", "").Replace(strings.TrimPrefix(fmt.Sprintf("%T%+v", f, f), "protocol."))
+	return strings.NewReplacer("Space:s1 Origin:", "", " Retention:0s", "", " Freeing:0", "", " Unanswered:{From:}", "", " Unasked:[]", "").Replace(strings.TrimPrefix(fmt.Sprintf("%T%+v", f, f), "protocol."))
 }

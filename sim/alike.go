@@ -20,7 +20,7 @@ func (w *world) chain(n *node, f protocol.Feed, seq vclock.Seq) (c protocol.Chai
 // agreed is up to which number two disks hold the same content of a feed.
 func (w *world) agreed(a, b *node, f protocol.Feed) vclock.Seq {
 	same := oracle.CommonPrefix(a.disk.mem, b.disk.mem, f, min(w.headSeq(a, f), w.headSeq(b, f)))
-	if w.plan.Retention > 0 {
+	if w.history.Frees() {
 		return oracle.TrimFolds(a.disk.mem, b.disk.mem, f, same, w.erases)
 	}
 	return same

@@ -23,7 +23,7 @@ func (c *coreHalf) level() bool {
 // checkLate is an oracle: an acknowledged write that was not held where its session was
 // forgotten is kept by some core node. It may lack its text only if a client has redacted its message.
 func (w *world) checkLate() {
-	if w.plan.Retention == 0 {
+	if !w.history.Frees() {
 		return
 	}
 	kept := map[string]bool{} // values

@@ -40,10 +40,32 @@ func (f freeingRule) MayFree(space, id string, ago time.Duration) bool {
 	return may
 }
 
-// CoreFrees is an oracle. The sweep asks it only about pruned checkpoints, and no simulated client prunes.
-func (f freeingRule) CoreFrees(space, id string, _ time.Duration) bool {
-	f.n.w.problem("no step fails", f.n.lane, "it wants to free checkpoints of %s/%s, which nobody has pruned", space, id)
-	return false
+// CoreFrees asks a core node of each other region that serves the space. The question takes no time. An edge asks only about
+// pruned checkpoints, and no simulated client prunes.
+func (f freeingRule) CoreFrees(space, id string, ago time.Duration) bool {
+	n := f.n
+	if n.core == nil {
+		n.w.problem("no step fails", n.lane, "it wants to free checkpoints of %s/%s, which nobody has pruned", space, id)
+		return false
+	}
+	agrees := func(c *node) bool { return c.listens() && n.w.net.open(n, c) && freeingRule{c}.MayFree(space, id, ago) }
+	return !slices.ContainsFunc(n.w.cores, func(other *node) bool {
+		return other.area != n.area && !other.gone && other.serves(space) && !slices.ContainsFunc(other.area.cores, agrees)
+	})
+}
+
+// freesUnneeded implements [sweep.Sweep.FreesUnneeded] for a new cluster. Once the run has lasted for the grace, it tells the
+// checkers that content may go.
+func (n *node) freesUnneeded() bool {
+	where := n.half.freeing
+	if n.core != nil {
+		where = n.settings().Freeing()
+	}
+	frees := where.Allows(true)
+	if grace := n.sweep.Grace; frees && n.w.now >= grace-grace/100 { // clocks drift
+		n.w.history.Grace = grace
+	}
+	return frees
 }
 
 // edgesHeard reports whether the edges of a space have told a core node that they have sent their writes until some time ago.
@@ -59,7 +81,7 @@ func (n *node) edgesHeard(space string, ago time.Duration) bool {
 // report gives the report of an attached edge to the core nodes that it can reach. It takes no time, and has the true time.
 func (n *node) report() {
 	w, server := n.w, n.link.server
-	if w.plan.Retention == 0 || n.core != nil || n.half.loop == nil || n.half.loop.AttachedTo() == "" || !n.link.up || !w.net.open(n, server) {
+	if n.core != nil || n.half.loop == nil || n.half.loop.AttachedTo() == "" || !n.link.up || !w.net.open(n, server) {
 		return
 	}
 	h := health.Heard{At: uint64(w.now.Milliseconds())}

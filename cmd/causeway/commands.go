@@ -22,7 +22,7 @@ func nodeFlagGroups() []flagGroup {
 		{"Core cluster", "nats websocket cluster nodes peers partitions stream-bytes stream-age pack-frames"},
 		{"Discovery", "gossip join gossip-key advertise neighbours"},
 		{"Spaces and sessions", "spaces guest-idle durability core-timeout session-ttl settings model-settings"},
-		{"Storage", "reserve history file-cache retention free-replaced erase-within search"},
+		{"Storage", "reserve history file-cache retention free-expired free-replaced erase-within search"},
 		{"Security", "tls. tokens. store-key root-key audit accounts insecure"},
 		{"Vault", "vault."},
 		{"Rate limits", `limits.node-rate limits.node-burst limits.space-rate limits.space-burst

@@ -85,8 +85,8 @@ func (rr *retentionReport) lookForLate() {
 }
 
 // status is nil at a node that has nothing to tell of it.
-func (rr *retentionReport) status() *service.RetentionStatus {
-	s := service.RetentionStatus{Forgotten: rr.forgotten.Load(), Late: int(rr.late.Load()), Freeable: rr.freeable.Load()}
+func (rr *retentionReport) status(kept string) *service.RetentionStatus {
+	s := service.RetentionStatus{Forgotten: rr.forgotten.Load(), Late: int(rr.late.Load()), Freeable: rr.freeable.Load(), Kept: kept}
 	if rr.cfg.Sync.Retention > 0 {
 		s.After = rr.cfg.Sync.Retention.String()
 	}

@@ -55,6 +55,8 @@ type CoreRole interface {
 	Edges() []service.EdgeStatus
 	// EdgesHeard reports whether the edges of a space have sent their writes up to a time.
 	EdgesHeard(space string, since time.Time) bool
+	// PeerHeard reports whether another core node of the region has said if the cluster is upgraded, or there is none.
+	PeerHeard() bool
 	// BacklogSince is [sweep.Backlogs.Since].
 	BacklogSince(node string) uint64
 

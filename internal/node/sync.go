@@ -157,6 +157,9 @@ func (s *Sync) Receive(ctx context.Context, data []byte) {
 	case protocol.Receipts:
 		s.node.acks.noteReceipt(s.node.Wall())
 	case protocol.NodeReport:
+		if m.Upgraded {
+			s.node.MarkUpgraded()
+		}
 		if m.Examine != 0 && s.cfg.OnExamine != nil {
 			s.cfg.OnExamine(m.Examine)
 		} else if s.cfg.OnReportWanted != nil {

@@ -41,8 +41,13 @@ func MoveOver(tx Tx, space, session string, m *Head, at uint64) error {
 // ListOver lists up to limit sessions that were noticed to be over between from and by, earliest first. Sessions that were not noticed
 // yet have time 0.
 func ListOver(r Reader, from, by uint64, limit int) ([]Over, error) {
+	return ListOverFrom(r, Over{At: from}, by, limit)
+}
+
+// ListOverFrom is [ListOver] from a place in the index on.
+func ListOverFrom(r Reader, from Over, by uint64, limit int) ([]Over, error) {
 	var list []Over
-	for e, err := range r.Scan([]byte(OverPrefix), OverKey(from+1, "", "")[:len(OverPrefix)+8], false) {
+	for e, err := range r.Scan([]byte(OverPrefix), OverKey(from.At+1, from.Space, from.Session), false) {
 		if err != nil {
 			return nil, fmt.Errorf("scan sessions that are over: %w", err)
 		}

@@ -34,7 +34,7 @@ func (s *session) judgeErased(j *judge, known map[placeName]erasure) {
 	for _, r := range s.requests {
 		for _, call := range r.calls {
 			c := &s.ix.h.Calls[call]
-			if c.Outcome != OK || c.Do == Erase && (c.Replayed || s.ix.h.Retention > 0) { // a retry succeeds, and what came late can be erased
+			if c.Outcome != OK || c.Do == Erase && (c.Replayed || s.ix.h.Frees()) { // a retry succeeds, and what came late can be erased
 				continue
 			}
 			j.Examined++

@@ -5,7 +5,8 @@ import "time"
 // forgettable reports whether a session may have been over for so long at a
 // moment that it is forgotten. One that has ended is made to expire first.
 func (s *session) forgettable(at time.Duration) bool {
-	most := s.ix.h.Retention - s.ix.h.Retention/100 // clocks drift
+	after := max(s.ix.h.Retention, s.ix.h.Grace)
+	most := after - after/100 // clocks drift
 	return most > 0 && (s.asked(-1, at-most, func(o *Call) bool { return o.TTL > 0 }) || s.closable(at-most))
 }
 
@@ -103,3 +104,6 @@ func (ix *index) authorsList(space, origin string) map[dot]int {
 	}
 	return places
 }
+
+// Frees reports whether nodes may have forgotten sessions, or freed replaced values.
+func (h *History) Frees() bool { return h.Retention > 0 || h.Grace > 0 }

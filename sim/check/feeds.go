@@ -177,7 +177,7 @@ func (f *feedCheck) sameOp(a, b *Op) bool {
 
 // mayBeFreed reports whether another node may list an op as replaced.
 func (f *feedCheck) mayBeFreed(op *Op) bool {
-	return f.ix.h.Retention > 0 && (kindOf(op.Kind) == Patch || op.Kind == "deadline" || op.Kind == "expiry")
+	return f.ix.h.Frees() && (kindOf(op.Kind) == Patch || op.Kind == "deadline" || op.Kind == "expiry")
 }
 
 // mayHide reports whether one of the values may have been redacted or erased.

@@ -46,6 +46,8 @@ type History struct {
 	// Retention is how long after its end a session may be forgotten, which looks as
 	// if somebody had erased it; zero: never.
 	Retention time.Duration
+	// Grace is, without Retention, how long after its expiry a session may be forgotten; zero: the run was too short for that.
+	Grace time.Duration
 	// WholeMillis says that the logical parts of stamps are not known.
 	WholeMillis bool
 	// Healed is when the last fault ended; Settled when all nodes agreed, zero if

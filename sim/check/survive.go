@@ -92,7 +92,7 @@ func (s *session) judgeListed(j *judge) {
 
 // freedAmong counts the ops of the session that retention has freed. Each may stand for one patch.
 func (s *session) freedAmong(ops []Op) (count int) {
-	for i := 0; i < len(ops) && s.ix.h.Retention > 0; i++ {
+	for i := 0; i < len(ops) && s.ix.h.Frees(); i++ {
 		if kindOf(ops[i].Kind) == replaced && s.space+"/"+ops[i].Session == s.name {
 			count++
 		}

@@ -409,6 +409,13 @@ func (d *generator) retention() {
 	}
 }
 
+// grace lets expired sessions and replaced values go within the run, in some plans without retention.
+func (d *generator) grace() {
+	if d.plan.Retention == 0 && d.plan.Expect.Within == 0 && d.oneIn(4) {
+		d.plan.EraseWithin = d.between(10*time.Second, time.Minute)
+	}
+}
+
 // site groups the edges of some plans into one or two sites, within which they sync directly. Unless the plan is calm,
 // it also cuts edges off from the core.
 func (d *generator) site() {

@@ -52,6 +52,7 @@ func Draw(seed uint64, shape Shape) *plan.Plan {
 	d.using("site").site()
 	d.dropTypists()
 	d.using("retention").retention()
+	d.using("grace").grace()
 	d.using("spaces").manySpaces()
 	d.using("grow").grow()
 	d.using("idle").idle()

@@ -59,8 +59,10 @@ type Plan struct {
 	WholeSpaces bool
 	// AheadOps is how many ops an edge must lack to fetch them; zero: the product's number, which small loads never reach.
 	AheadOps int
-	// Retention is how long after their end sessions are forgotten; zero: never.
+	// Retention is how long after their end sessions are forgotten; zero: only expired ones are, once nothing needs them.
 	Retention time.Duration
+	// EraseWithin is how long expired sessions and replaced values stay at least without Retention; zero: an hour.
+	EraseWithin time.Duration
 	// ToolCalls is how many tool calls are claimed, each by several executors.
 	ToolCalls int
 	// Labels is how many writes go to sessions with labels. Some of them erase all sessions with a label.

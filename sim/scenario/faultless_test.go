@@ -16,6 +16,7 @@ import (
 func calm(p *plan.Plan) *plan.Plan {
 	q := *p
 	q.Faults, q.Links, q.Nodes, q.Retention = nil, nil, slices.Clone(p.Nodes), 0
+	q.EraseWithin = 0
 	for i := range q.Nodes {
 		q.Nodes[i].Offset, q.Nodes[i].Drift = 0, 0
 	}

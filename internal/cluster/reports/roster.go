@@ -24,6 +24,8 @@ type roster struct {
 	Edges []rosterEntry `json:"edges"`
 	// Measures is always true. Without it, a core node of 0.7.0 ignores OwedMS.
 	Measures bool `json:"measures,omitempty"`
+	// NewCluster is as in [protocol.NodeReport].
+	NewCluster bool `json:"new_cluster,omitempty"`
 	// TooOld names an edge that the core node has just refused because of its release.
 	TooOld string `json:"too_old,omitempty"`
 }
@@ -90,6 +92,7 @@ func (r *Reports) tellRoster() {
 func (r *Reports) publishRoster(told roster) {
 	told.Core = r.cfg.Node
 	told.Measures = true
+	told.NewCluster = r.isNew()
 	data, err := json.Marshal(told)
 	if err == nil {
 		err = r.cfg.Bus.Publish(rosterSubject, data)
@@ -119,6 +122,7 @@ func (r *Reports) takeRoster(_, _ string, data []byte) {
 	if err := json.Unmarshal(data, &told); err != nil {
 		r.cfg.Dropped()
 	} else if told.Core != r.cfg.Node {
+		r.takeMark(told.NewCluster)
 		r.askForReports(r.learn(told, time.Now()))
 	}
 }

@@ -71,6 +71,9 @@ func (s selection) Changed(r session.Reader, key []byte, deleted bool) (none kv.
 		return none, nil
 	}
 	id, record := sessionOfKey(key, space)
+	if s.complete && len(record) > 0 && record[0] == session.RecFreeing { // earlier versions of its records have the freed values
+		return recordsOf(ownerName(space, id), sessionKinds), nil
+	}
 	if string(record) != "m" {
 		return none, nil
 	}

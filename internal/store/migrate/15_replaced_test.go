@@ -45,9 +45,9 @@ func TestMigrationsDoNotBeginToFree(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.MustView(func(r session.Reader) error {
-		after, err := sweep.FreesAfter(r, syncconfig.Settings{Retention: time.Hour})
-		if after != 0 {
-			t.Errorf("replaced values are freed after %v", after)
+		frees, err := sweep.FreesReplaced(r, syncconfig.Keys{})
+		if frees {
+			t.Error("replaced values are freed")
 		}
 		return err
 	})

@@ -32,6 +32,7 @@ var all = list{
 	{number: partsNumber, name: "index what erasures by label have caused", inBackground: indexParts},
 	{number: 14, name: "complete the heads of sessions", atStart: completeHeads},
 	{number: 15, name: "note the values that were replaced", inBackground: noteReplacedValues},
+	{number: 16, name: "mark the store as upgraded", atStart: markUpgraded},
 }
 
 type list []migration

@@ -1,4 +1,4 @@
-// Package freeing decides when a node may free replaced values, pruned checkpoints, and the files that nothing names any more:
+// Package freeing decides when a node may free expired sessions, replaced values, pruned checkpoints, and the files that nothing names any more:
 //
 //  1. The replacement is whole at the core: its ops, and the files that the session shows.
 //  2. No edge can make the old value count again. An edge that was cut off may bring the first try of the request that has

@@ -76,6 +76,9 @@ func noteRemains(tx session.Tx, g replica.Gone, since uint64) error {
 	return tx.Put(remainsKey(g), erasureindex.RemainsValue(cmp.Or(was.Since, since), was.times+1))
 }
 
+// NoteFreedRemains notes that replaced values were freed. Their bytes leave together with those of forgotten sessions.
+func NoteFreedRemains(tx session.Tx, now uint64) error { return noteRemains(tx, forgottenRemains, now) }
+
 // NoteUnknownRemains notes that the disk may have bytes of any erased session.
 func NoteUnknownRemains(tx session.Tx) error { return noteRemains(tx, unknownRemains, 0) }
 

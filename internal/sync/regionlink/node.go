@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/delivery"
+	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/sync/streams"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -79,6 +80,8 @@ type Config struct {
 	Page int
 	// Unfilled says that the store was empty at a start, and has not been level with the other regions since.
 	Unfilled bool
+	// Mark is exchanged with the other regions. It may be nil.
+	Mark freeing.Mark
 }
 
 // Node is a core node's part in the exchange with other regions.
@@ -280,6 +283,9 @@ func (n *Node) HearReply(region string, data []byte) {
 	case m.Answer != nil:
 		n.answered(p, m.Answer)
 	case m.Report != nil && m.Report.Ready:
+		if !m.Report.NewCluster && n.cfg.Mark != nil {
+			n.cfg.Mark.MarkUpgraded()
+		}
 		p.report, p.heard = *m.Report, max(n.host.Now(), 1)
 	}
 }

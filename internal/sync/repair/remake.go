@@ -84,6 +84,7 @@ var remakes = []struct {
 	{"n/migrations", 1, dropIt},    // migrations are safe to repeat
 	{"n/foreign", 1, emptyAgain},   // only its presence counts
 	{"n/inplace", 1, emptyAgain},   // likewise
+	{"n/keeps", 1, emptyAgain},     // likewise
 	{"n/replaced", 1, emptyAgain},  // likewise
 	{"n/restored/", 1, emptyAgain}, // likewise
 	{"n/filled", 1, dropIt},        // a store with ops counts as filled

@@ -89,11 +89,13 @@ func (f *Forgetting) Keeps(ran time.Duration) bool {
 // have read what the streams held when it was found to be due, and list again:
 // who was cut off knows nothing of what was written meanwhile.
 func (f *Forgetting) Due(r session.Reader, ran time.Duration) ([]session.Over, error) {
-	age, wait := f.age(ran), uint64(f.After.Milliseconds())+f.delay()
-	if age <= wait {
-		return nil, nil
-	}
-	return session.ListOver(r, 1, age-wait, SweepBatch)
+	return session.ListOver(r, 1, f.dueBy(ran), SweepBatch)
+}
+
+// dueBy returns the latest notice whose time has come; 0: none.
+func (f *Forgetting) dueBy(ran time.Duration) uint64 {
+	age := f.age(ran)
+	return age - min(age, uint64(f.After.Milliseconds())+f.delay())
 }
 
 // again is the moment of a notice with which a session is due in an hour, or after the whole time if that is shorter.

@@ -18,6 +18,6 @@ function freeable({ sessions, bytes, at }, after) {
   const over = `${plural(sessions, "conversation has", "conversations have")} ended or expired, with about ${size(bytes)}. `;
   const fate = after
     ? `This node forgets such conversations after ${after}.`
-    : "Only `retention` at the core nodes frees that. It removes these conversations at all sites.";
+    : "`retention` at the core nodes frees that, and `free_expired` the expired part. Both remove these conversations at all sites.";
   return [h("p", {}, over, prose(fate)), h("p", { className: "soft" }, "Estimated ", moment(at), ", without files.")];
 }

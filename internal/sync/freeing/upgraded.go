@@ -1,0 +1,25 @@
+package freeing
+
+import (
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
+)
+
+// upgradedKey marks a store whose cluster has run a release before 0.8.0. Only its presence counts.
+var upgradedKey = []byte("n/keeps")
+
+// MarkUpgraded records that the store's cluster has run a release before 0.8.0. The operator of such a cluster may rely on
+// expired content, so that stays until the operator agrees. Nodes pass the mark on, and nothing removes it.
+func MarkUpgraded(tx session.Tx) error { return tx.Put(upgradedKey, nil) }
+
+// Upgraded reports whether the store has the mark of [MarkUpgraded]. A damaged mark counts.
+func Upgraded(r session.Reader) (bool, error) {
+	mark, damaged, err := storeread.Optional(r, upgradedKey)
+	return mark != nil || damaged, err
+}
+
+// Mark is a running node's copy of the mark of [MarkUpgraded]. Any goroutine may use it.
+type Mark interface {
+	Upgraded() bool
+	MarkUpgraded()
+}

@@ -1,0 +1,103 @@
+package sweep
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/changefeed"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// roundsPerGrace is how often within [Sweep.Grace] the expired sessions that are still needed are looked at again.
+const roundsPerGrace = 8
+
+// unneededRound is the position of [Sweep.forgetUnneeded] in the index of the sessions that are over. Ended sessions stay in
+// that index for ever, so a round begins at the first session that the previous round had to leave for later.
+type unneededRound struct {
+	from session.Over  // where the next batch begins
+	left uint64        // the notice of the first expired session that this round has not forgotten; 0: none
+	next time.Duration // when the next round begins, by [Host.Ran]
+}
+
+// forgetUnneeded forgets the expired sessions that no edge and no change feed needs. Only core nodes do that. A session that
+// waits keeps the time of its notice, so edges that are never connected at the same time still let it go.
+func (s *Sweep) forgetUnneeded() {
+	if !s.frees || s.CoreRetention != nil {
+		return
+	}
+	ran, round := s.Host.Ran(), &s.unneeded
+	round.from.At = max(round.from.At, 1)
+	fresh := lookUp(s, s.forgetting.Fresh)
+	s.repeatIfFull(len(fresh))
+	if len(fresh) > 0 || s.forgetting.Keeps(ran) && len(s.overFrom(round.from, math.MaxInt64, 1)) > 0 {
+		s.noteOver(fresh, ran)
+	}
+
+	by := s.forgetting.dueBy(ran)
+	if ran < round.next || by == 0 {
+		return
+	}
+	batch := s.overFrom(round.from, by, SweepBatch)
+	if s.failed {
+		return
+	}
+	expired := slices.DeleteFunc(slices.Clone(batch), func(o session.Over) bool { return !o.Expired })
+	if s.forgetIfUnneeded(expired, ran) < len(expired) {
+		round.left = cmp.Or(round.left, expired[0].At)
+	}
+	if len(batch) == SweepBatch {
+		round.from = batch[SweepBatch-1]
+		s.more = true
+		return
+	}
+	*round = unneededRound{from: session.Over{At: cmp.Or(round.left, by+1)}, next: ran + s.Grace/roundsPerGrace}
+}
+
+func (s *Sweep) overFrom(from session.Over, by uint64, limit int) []session.Over {
+	return lookUp(s, func(r session.Reader) ([]session.Over, error) { return session.ListOverFrom(r, from, by, limit) })
+}
+
+// forgetIfUnneeded returns how many of the expired sessions it has dealt with.
+//
+// The order of the checks matters. The edges have sent their writes, and then the node has read those from the streams. Only
+// then does it know all change feeds. A write that has revived a session meanwhile makes the store refuse the erasure.
+func (s *Sweep) forgetIfUnneeded(expired []session.Over, ran time.Duration) (count int) {
+	due := slices.DeleteFunc(slices.Clone(expired), func(o session.Over) bool {
+		// An edge can write to the session until the expiry reaches it, so its report must be later than the notice by a margin.
+		ago := time.Duration(s.forgetting.age(ran)-o.At)*time.Millisecond - s.Grace/2
+		return !s.feedsPassed(o.Space, o.Version) || !s.Rule.MayFree(o.Space, o.Session, ago) || !s.Rule.CoreFrees(o.Space, o.Session, ago)
+	})
+	if len(due) == 0 || !s.Host.Level() {
+		return 0
+	}
+	s.feeds = nil
+	due = slices.DeleteFunc(due, func(o session.Over) bool { return !s.feedsPassed(o.Space, o.Version) })
+	for _, o := range s.Host.Forgettable(due) {
+		if err := s.forgetOne(o); err != nil {
+			s.putOff(err)
+		} else {
+			count++
+		}
+	}
+	return count
+}
+
+// feedsPassed reports whether all change feeds of a space have delivered what a version covers.
+func (s *Sweep) feedsPassed(space string, version vclock.Vector) bool {
+	feeds, known := s.feeds[space]
+	if !known {
+		now := time.UnixMilli(int64(s.Host.Cutoff()))
+		var err error
+		feeds, err = storeread.Value(s.Host.View, func(r session.Reader) (changefeed.Feeds, error) { return changefeed.Live(r, space, now) })
+		if err != nil {
+			s.putOff(err)
+			return false
+		}
+		session.Assign(&s.feeds, space, feeds)
+	}
+	return feeds.Passed(version)
+}

@@ -1,0 +1,95 @@
+package sweep
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/fixture"
+)
+
+// edgesRule lets go what was over before the edges last reported.
+type edgesRule struct {
+	host     *sweeper
+	reported time.Duration
+}
+
+func (r *edgesRule) MayFree(_, _ string, ago time.Duration) bool { return r.host.ran-ago < r.reported }
+func (*edgesRule) CoreFrees(string, string, time.Duration) bool  { return true }
+
+// dated is a sweeper at whose time no change feed has been silent for long.
+type dated struct{ *sweeper }
+
+func (dated) Cutoff() uint64 { return 1 }
+
+// Each of the conditions alone keeps an expired session, and more ended sessions than one batch neither go nor hold it up.
+func TestExpiredSessionGoesWhenNothingNeedsIt(t *testing.T) {
+	t.Parallel()
+	const late = 100 * time.Hour
+	for name, c := range map[string]struct {
+		upgraded, feed, behind bool
+		reported               time.Duration
+	}{
+		"upgraded":                        {upgraded: true, reported: late},
+		"a feed has not passed":           {feed: true, reported: late},
+		"the streams are not read":        {behind: true, reported: late},
+		"an edge is away":                 {},
+		"an edge may not have the expiry": {reported: time.Minute},
+	} {
+		h := &sweeper{Host: fixture.NewHost(t, "core-1"), held: true, level: !c.behind}
+		for i := range SweepBatch + 1 {
+			h.Open(fixture.Space, fmt.Sprint("ended-", i))
+			h.Do(fixture.Space, fmt.Sprint("ended-", i), session.Move{To: "ended"})
+		}
+		feed := session.SessionOf("feed crm", 0)
+		h.Do(fixture.Space, feed, session.OpenSession{Labels: map[string]string{"kind": "feed"}})
+		if !c.feed {
+			h.Do(fixture.Space, feed, session.EraseSession{})
+		}
+		h.Open(fixture.Space, "visit")
+		h.Do(fixture.Space, "visit", session.ExpireSession{})
+		rule := &edgesRule{host: h, reported: c.reported}
+		s := Sweep{Host: dated{h}, Node: "core-1", Rule: rule, Grace: time.Hour, FreesUnneeded: func() bool { return !c.upgraded }}
+		if err := s.Start(); err != nil {
+			t.Fatal(err)
+		}
+		sweepAt := func(want int, times ...time.Duration) {
+			t.Helper()
+			for _, h.ran = range times {
+				s.Do()
+			}
+			if h.forgotten != want || h.later != 0 {
+				t.Errorf("%s: after %v, %d sessions are forgotten with %d errors, want %d", name, h.ran, h.forgotten, h.later, want)
+			}
+		}
+		sweepAt(0, 0, 2*time.Hour, 4*time.Hour)
+		if c.feed {
+			h.Do(fixture.Space, feed, session.EraseSession{})
+		}
+		c.upgraded, h.level, rule.reported = false, true, late
+		if name == "upgraded" {
+			sweepAt(0, 5*time.Hour) // the grace begins with the agreement
+		}
+		sweepAt(1, 7*time.Hour)
+	}
+}
+
+func TestReplacedValueWaitsForFeeds(t *testing.T) {
+	t.Parallel()
+	h := &sweeper{Host: fixture.NewHost(t, "edge-1"), held: true}
+	feed := session.SessionOf("feed crm", 0)
+	h.Do(fixture.Space, feed, session.OpenSession{Labels: map[string]string{"kind": "feed"}})
+	h.Open(fixture.Space, "a")
+	h.overwrite("a", 2)
+	s := Sweep{Host: dated{h}, Node: "edge-1", Grace: time.Hour, FreesUnneeded: func() bool { return true },
+		CoreRetention: func() time.Duration { return 0 }}
+	for _, h.ran = range []time.Duration{time.Minute, 2 * time.Hour} {
+		s.Do()
+	}
+	h.wantFreed(t, "before the feed has passed", 0)
+	h.Do(fixture.Space, feed, session.EraseSession{})
+	h.ran = 4 * time.Hour
+	s.Do()
+	h.wantFreed(t, "without the feed", 1)
+}
