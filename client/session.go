@@ -28,6 +28,8 @@ type Session struct {
 	Actor string
 	// Durability of writes: "local", "core", "remote" (a second region has it too), or "" for what the node's rules say.
 	Durability string
+	// ClaimFallback lets a node that cannot reach the core grant any claim, so that two sites may both run a call.
+	ClaimFallback bool
 
 	client    *Client
 	known     atomic.Bool                       // a node has answered a call of this value

@@ -148,6 +148,26 @@ func TestToolCall(t *testing.T) {
 	}
 }
 
+// A claim leaves the field fallback out by default. With false it would be refused in the edge's own space too.
+func TestClaimFallback(t *testing.T) {
+	t.Parallel()
+	for fallback, want := range map[bool]string{false: `{}`, true: `{"fallback":true}`} {
+		c, _ := dial(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			var body json.RawMessage
+			if err := json.NewDecoder(r.Body).Decode(&body); err != nil || string(body) != want {
+				t.Errorf("with ClaimFallback %t the body is %s, %v; want %s", fallback, body, err, want)
+			}
+			w.Header().Set("Content-Type", "application/json")
+			_, _ = w.Write([]byte(`{"key":"c-1","status":"claimed"}`))
+		}))
+		s := c.Session("default", "s")
+		s.ClaimFallback = fallback
+		if _, err := s.Claim(t.Context(), "c-1"); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
 func TestPrefetch(t *testing.T) {
 	t.Parallel()
 	c, _ := dial(t, fake(&httpapitest.Service{}))

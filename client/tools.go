@@ -20,9 +20,15 @@ type Tool struct {
 // another executor has it, the error is a [Problem] tool_claimed. If its Status is
 // [session.ToolDone], there is nothing to do: Result has what came of it.
 // Otherwise it is yours: carry it out, and [Session.Complete] it.
+//
+// A node that cannot rule out a second executor refuses with no_arbiter, unless
+// [Session.ClaimFallback] is set. Claim then tries again, as [Client.Tries] and ctx allow.
 func (s *Session) Claim(ctx context.Context, call string) (Tool, error) {
 	var t Tool
-	do, err := s.post("/tools/"+url.PathEscape(call)+"/claim", struct{}{})
+	body := struct {
+		Fallback bool `json:"fallback,omitempty"` // false would leave the claim to the core alone
+	}{s.ClaimFallback}
+	do, err := s.post("/tools/"+url.PathEscape(call)+"/claim", body)
 	if err != nil {
 		return t, err
 	}

@@ -526,7 +526,8 @@ export class Session {
 
   /**
    * Claims a tool call before its side effect; refused with tool_claimed while somebody else has it. If the status is
-   * "done", result has what came of it. Else carry it out, and complete it.
+   * "done", result has what came of it. Else carry it out, and complete it. A node that cannot rule out a second executor
+   * refuses with no_arbiter. With fallback true it grants the claim instead, and with false only the core decides.
    */
   claim(call: string, body?: { by?: string; tool?: string; arguments?: Json; over?: string; fallback?: boolean },
     options?: CallOptions): Promise<Tool>;

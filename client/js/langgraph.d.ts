@@ -94,7 +94,10 @@ export declare function graphHandler(graph: any, options?: HandlerOptions): (tur
 export interface ClaimOptions {
   /** The tools to claim. Default: all. */
   tools?: string[];
-  /** Whether a call may run while the core is away. Default: true. */
+  /**
+   * Whether a call may run while the core is away. With true, two sites may both run it. Default: it runs only in a space
+   * that no other edge writes.
+   */
   offline?: boolean;
 }
 

@@ -14,7 +14,7 @@ const REFUSALS = {
 };
 
 /** @type {typeof import("./langgraph.js").toolClaims} */
-export const toolClaims = (saver, { tools, offline = true } = {}) => ({
+export const toolClaims = (saver, { tools, offline } = {}) => ({
   name: "ToolClaims",
   async wrapToolCall(request, run) {
     const { id, name, args } = request.toolCall;

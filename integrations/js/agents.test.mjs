@@ -198,7 +198,7 @@ test("a cancelled approval leaves the list", async (t) => {
 
 for (const [question, decision, want] of [["pay:5", approve().resume, "5"], ["sign:5", "yes", "5 yes"]]) {
   test(`an outage does not use up the approval of ${question}`, async () => {
-    const id = randomUUID(), saver = keeper(), { agent, ran } = shop(saver, [approvals(), toolClaims(saver, { offline: false })]);
+    const id = randomUUID(), saver = keeper(), { agent, ran } = shop(saver, [approvals(), toolClaims(saver)]);
     await say(agent, id, "hello");
     await synced(id); // the core is reachable
     const [asked] = (await say(agent, id, question)).__interrupt__, decide = () => agent.invoke(resume({ [asked.id]: decision }), thread(id));

@@ -29,7 +29,7 @@ from conftest import EDGES, cut
 from test_langgraph import until
 from test_serving import agent as serving
 from test_serving import ask, heard, ids, stored
-from test_threads import CLIENTS, apart, shown, texts, thread
+from test_threads import CLIENTS, apart, share_space, shown, texts, thread
 
 
 def check_pairs(messages: list[Any]) -> None:
@@ -325,11 +325,13 @@ async def test_a_claimed_call_goes_on_after_its_interrupt(name: str) -> None:
     assert shop.ran == ["5 yes"]
 
 
-async def test_a_call_that_needs_the_core_does_not_run_offline(name: str) -> None:
+@pytest.mark.parametrize(("options", "ran"), [({}, []), ({"offline": True}, ["5"])])
+async def test_a_call_in_a_shared_space_runs_offline_only_on_request(name: str, options: Any, ran: list[str]) -> None:
     shop = Shop()
+    share_space()
     with cut("links/edge-1"):
-        found = await asyncio.to_thread(claiming(shop, 0, offline=False).invoke, {"messages": ["pay:5"]}, thread(name))
-    assert (shop.ran, "offline" in texts(found)[-2]) == ([], True)
+        found = await asyncio.to_thread(claiming(shop, 0, **options).invoke, {"messages": ["pay:5"]}, thread(name))
+    assert (shop.ran, "offline" in texts(found)[-2]) == (ran, not ran)
 
 
 SEEDS = [int(os.environ.get("RAPID_SEED", "1")) + n for n in range(2)]

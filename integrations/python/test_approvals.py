@@ -18,7 +18,7 @@ from test_agents import Model, Shop, approvals, decide, keeper, listed, saver, s
 from test_langgraph import until
 from test_serving import agent as serving
 from test_serving import ask, stored
-from test_threads import CLIENTS, apart, shown, texts, thread
+from test_threads import CLIENTS, apart, share_space, shown, texts, thread
 
 APPROVE = {"decisions": [{"type": "approve"}]}
 
@@ -95,7 +95,8 @@ def test_a_cancelled_approval_leaves_the_list(name: str) -> None:
 def test_an_outage_does_not_use_up_an_approval(name: str, question: str, decision: Any, ran: str) -> None:
     with Client(EDGES[0], timeout=5) as client:
         shop, own = Shop(), keeper(client)
-        graph = shop.agent(own, approvals(), wrap_tool_call(ToolClaims(own, offline=False).wrap))
+        graph = shop.agent(own, approvals(), wrap_tool_call(ToolClaims(own).wrap))
+        share_space()
         client.session(name).open()
         next(CLIENTS[1].session(name).follow())  # the core is reachable
         (asked,) = graph.invoke({"messages": [question]}, thread(name))["__interrupt__"]

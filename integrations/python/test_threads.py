@@ -9,6 +9,7 @@ import os
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Annotated, Any, TypedDict
+from uuid import uuid4
 
 import httpx2
 import pytest
@@ -88,6 +89,14 @@ def call(method: str, path: str, body: Any = None) -> Any:
 
 def shown(name: str, query: str = "") -> list[str]:
     return [message.get("content") for message in call("GET", f"{name}/messages{query}")["messages"]]
+
+
+def share_space() -> None:
+    """Has both edges write the space, so that neither decides its claims alone."""
+    for writer, reader in (CLIENTS, CLIENTS[::-1]):
+        name = uuid4().hex
+        writer.session(name).open()
+        next(reader.session(name).follow())
 
 
 @contextmanager

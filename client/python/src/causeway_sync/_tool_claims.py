@@ -40,11 +40,14 @@ class ToolClaims:
     """Wraps tool calls: ``ToolNode(tools, wrap_tool_call=claims.wrap, awrap_tool_call=claims.awrap)``.
 
     A call that was begun before, at any site, does not run again. The model gets its result, or learns that there is
-    none. ``tools`` names the tools to claim; by default all. Without ``offline``, no call runs while the core is away.
-    If the saver has ``keep_approvals``, an approved call then raises the node's `Problem`, and can be resumed later.
+    none. ``tools`` names the tools to claim; by default all.
+
+    While the core is away, a call runs only in a space that no other edge writes. With ``offline=True`` it runs in any
+    space, and so perhaps at two sites. With ``offline=False`` it runs in none. If the saver has ``keep_approvals``, an
+    approved call that may not run raises the node's `Problem`, and can be resumed later.
     """
 
-    def __init__(self, saver: Saver, tools: Collection[str] | None = None, *, offline: bool = True) -> None:
+    def __init__(self, saver: Saver, tools: Collection[str] | None = None, *, offline: bool | None = None) -> None:
         self._both, self._homes, self._tools, self._offline = saver._both, saver._homes, tools, offline
         self._saver, self._channel = saver, saver._rules.messages
 
