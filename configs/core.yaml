@@ -213,6 +213,9 @@ audit: ""
 redis:
   listen: ""
   spaces: [default]
+  # Who grants SET NX, SETNX and MSETNX: cluster, or local. With local they also work offline in a
+  # space that several edges write, but two nodes can grant the same lock.
+  locks: cluster
 
 # What clients may ask of the node. Rates are of writes a second, 0 for no limit;
 # over one the answer is 429. A client is the subject of its token, a Causeway-Actor, or an address.

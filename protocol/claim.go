@@ -27,6 +27,8 @@ type ClaimAsk struct {
 	Author  string // the edge that wrote the call while it was cut off; empty if none did, and in a takeover
 	Heads   string // with [AskGiveUp]: the last op of each feed of the asker in the space, with commas between them
 	Remind  string // set by the home of the space: another region is only to pass the question on to this edge
+
+	Lock LockAsk // with [AskLock]
 }
 
 // AskKind is what a [ClaimAsk] asks for. Numbers are on the wire and never change meaning. A core node of 0.7.0 takes
@@ -81,6 +83,8 @@ type ClaimTold struct {
 	Failed  bool   // the result is an error
 	Waits   string // the edge without which the core cannot decide; it may help to ask again soon
 	Space   SpaceVerdict
+
+	Lock bool // the question was judged as one about a lock, which a core node of 0.7.0 cannot do
 }
 
 // ClaimSubject is where a node asks the core nodes for a claim.
@@ -96,7 +100,7 @@ const maxDotBytes = 256
 const MaxHeadsBytes = 512 << 10
 
 func checkClaimAsk(m ClaimAsk) error {
-	return cmp.Or(name(m.Node, "node"), name(m.Space, "space"), name(m.Session, "session"),
+	return cmp.Or(checkLockAsk(m), name(m.Node, "node"), name(m.Space, "space"), name(m.Session, "session"),
 		need(m.Key != "" && m.By != "", "key or by"), plainText(m.Key, session.MaxToolBytes, "key"),
 		plainText(m.By, session.MaxActorBytes, "by"), plainText(m.Over, maxDotBytes, "over"), need(m.At <= maxMillis, "at"),
 		need(m.Kind <= AskConsent, "kind"), plainText(m.Author, maxDotBytes, "author"), plainText(m.Remind, maxDotBytes, "remind"),

@@ -124,6 +124,9 @@ func moreSamples() []Message {
 		ClaimAsk{Node: "edge-1", Space: "s1", Session: "session-1", Key: "m:0", By: "agent", Kind: AskGiveUp, Author: "edge-2",
 			Heads: "edge-1~a.7", Remind: "edge-3"},
 		ClaimTold{Core: "core-1", Outcome: ClaimRegional, Waits: "edge-2", Space: SpaceContested},
+		ClaimAsk{Node: "edge-1", Space: "s1", Session: "lock", Key: "redis:key", By: "command", Kind: AskLock,
+			Lock: LockAsk{Step: LockRenew, Version: vclock.Of(vclock.Dot{Origin: "edge-1~a", Seq: 7}).String(), Origin: "edge-1~a", Span: 30_000, Mark: 9}},
+		ClaimTold{Core: "core-1", Outcome: ClaimWon, Lock: true},
 	}
 }
 

@@ -48,10 +48,13 @@ func (c TLSConfig) Validate() error {
 type RedisConfig struct {
 	Listen string   `yaml:"listen" arg:"HOST:PORT" help:"listen address for Redis clients; off if not set"`
 	Spaces []string `yaml:"spaces" arg:"SPACE,..." help:"spaces that Redis clients see as databases 0, 1 and so on"`
+	Locks  string   `yaml:"locks" arg:"cluster|local" help:"who grants SET NX, SETNX and MSETNX; local also works offline in a shared space, but two nodes can then grant one lock"`
 }
 
 // DefaultRedisConfig serves none.
-func DefaultRedisConfig() RedisConfig { return RedisConfig{Spaces: []string{"default"}} }
+func DefaultRedisConfig() RedisConfig {
+	return RedisConfig{Spaces: []string{"default"}, Locks: "cluster"}
+}
 
 // Validate reports everything that is wrong. Beyond loopback clients need tokens, and the certificate
 // of the API: that must be there, too.
@@ -61,6 +64,9 @@ func (c *RedisConfig) Validate(api string, insecure, founded bool) error {
 	}
 	safe := insecure || founded && config.CheckListen("api", api, false) != nil
 	errs := []error{config.CheckListen("redis.listen", c.Listen, safe)}
+	if c.Locks != "cluster" && c.Locks != "local" {
+		errs = append(errs, &config.FieldError{Path: "redis.locks", Got: strconv.Quote(c.Locks), Rule: "cluster or local"})
+	}
 	if len(c.Spaces) == 0 {
 		errs = append(errs, &config.FieldError{Path: "redis.spaces", Got: "none", Rule: "at least one"})
 	}

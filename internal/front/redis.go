@@ -45,6 +45,9 @@ func (a *Access) RedisParts(cfg RedisConfig, l net.Listener) []lifecycle.Part {
 		if !who.needed {
 			s.Accounts = a.accounts
 		}
+		if cfg.Locks != "local" && n.KeyStore().HasCore() {
+			s.Locks = n.KeyStore()
+		}
 		return s.Serve(ctx, l)
 	}}}
 }

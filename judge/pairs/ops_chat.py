@@ -361,7 +361,8 @@ def redis_deadline(t: Step) -> None:
 
 @op("lock")
 def redis_lock(t: Step) -> None:
-    t.redis(["SET", t.name, "held", "NX", "EX", 3000])
+    """In a transaction NX looks only at its site, so cut-off sites take the lock too and their writes have to merge."""
+    t.redis(["MULTI"], ["SET", t.name, "held", "NX", "EX", 3000], ["EXEC"])
 
 
 @op("repair")

@@ -48,6 +48,11 @@ def test_limits(edges, strategy):
     assert limiter.hit(rate, strategy.__name__)
 
 
-def test_two_sites_grant_the_same_lock(edges):
+def test_a_lock_holds_across_sites(edges):
+    one, two = (redis.Redis.from_url(url).lock("lock:sites", timeout=600, blocking_timeout=60) for url in edges.urls)
+    assert one.acquire() and not two.acquire(blocking=False)
+    one.release()
+    assert two.acquire() and two.extend(600) and not one.acquire(blocking=False)
     edges.link(False)
-    assert [redis.Redis.from_url(url).lock("lock:sites", timeout=600).acquire(blocking=False) for url in edges.urls] == [True, True]
+    with pytest.raises(redis.ResponseError, match="no_arbiter"):
+        redis.Redis.from_url(edges.urls[0]).lock("lock:offline", timeout=600).acquire()

@@ -171,6 +171,10 @@ func (c *conn) next(ctx context.Context, list []request) (replies []any, goes bo
 func (c *conn) pipeline(ctx context.Context, list []request) []any {
 	space := c.server.Spaces[c.space]
 	replies, err := c.together(ctx, batch{list: list})
+	if free, ok := errors.AsType[*unreserved](err); ok {
+		replies, err = c.takeLocks(ctx, list[0], free.locks)
+		list = list[:1]
+	}
 	if half, ok := errors.AsType[*halfDone](err); ok {
 		if half.index > 0 {
 			return c.pipeline(ctx, list[:half.index])
@@ -195,6 +199,8 @@ type batch struct {
 
 	scripts  *scripts      // nil: the list has none
 	prepared []preparedSet // for each command of the list, or nil
+
+	reservation *reservation // for the only command of the list, or nil
 }
 
 // together carries out commands in one transaction, and returns the replies of those that were
@@ -230,6 +236,7 @@ func (c *conn) attempt(ctx context.Context, b batch, absent *absences) (replies 
 	run := func(r session.Reader, w writes.Writing) (err error) {
 		c.replies.release()
 		t = c.begin(r, w)
+		t.locks = lockWork{arbiter: c.server.Locks, store: r, reservation: b.reservation}
 		replies, err = t.run(b, absent)
 		return err
 	}
@@ -242,13 +249,14 @@ func (c *conn) attempt(ctx context.Context, b batch, absent *absences) (replies 
 	default:
 		err = c.commit(ctx, space, b.scripts != nil, func(w writes.Writing) error { return run(w, w) })
 	}
-	if _, half := errors.AsType[*halfDone](err); !half && !errors.Is(err, errUnjudged) {
+	if _, half := errors.AsType[*halfDone](err); !half && !errors.Is(err, errUnjudged) && !errors.Is(err, errUnreserved) {
 		c.record(space, &t.trail, err)
 	}
 	if err == nil {
 		for _, r := range t.messages {
 			c.server.hub.publish(space, string(r.args[0]), r.args[1])
 		}
+		c.confirmLocks(ctx, &t.locks, replies)
 	}
 	return replies, err
 }
@@ -299,6 +307,7 @@ func (t *txn) run(b batch, absent *absences) ([]any, error) {
 		if b.prepared != nil {
 			t.prepared = b.prepared[i]
 		}
+		t.locks.beginCommand(i, !b.atomic && isLockCommand(r.name))
 		reply, err := t.command(r)
 		if t.fetchFirst != nil {
 			return nil, t.fetchFirst
@@ -313,6 +322,12 @@ func (t *txn) run(b batch, absent *absences) ([]any, error) {
 		if absent != nil && !t.wrote {
 			err = cmp.Or(absent.refusal(t.missed), err)
 		}
+		if errors.Is(err, errUnreserved) { // the command has written nothing, and begins the next batch
+			if i == 0 && (absent == nil || len(absent.open) == 0) {
+				return nil, err
+			}
+			break
+		}
 		if err != nil {
 			reply = failureOf(err)
 		}
@@ -321,7 +336,7 @@ func (t *txn) run(b batch, absent *absences) ([]any, error) {
 	if absent != nil && len(absent.open) > 0 {
 		return nil, errUnjudged
 	}
-	return replies, nil
+	return replies, t.finishLocks()
 }
 
 // command carries out one command. Afterwards only its reply counts as memory of the client.

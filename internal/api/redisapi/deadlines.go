@@ -107,7 +107,11 @@ func (t *txn) expire(key []byte, until int64) error {
 	if ofMessages {
 		until = t.byLaterClock(until) // messages get their time by both clocks
 	}
-	if t.deadline(h, holder) == until {
+	old := t.deadline(h, holder)
+	if old != never {
+		t.noteRenewal(key, h.parts[holder])
+	}
+	if old == until {
 		return nil
 	}
 	if ofMessages {

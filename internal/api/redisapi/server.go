@@ -49,8 +49,9 @@ type Access interface {
 // Server serves clients of Redis.
 type Server struct {
 	Store    Store
-	Spaces   []string // by number, as SELECT has it
-	Node     string   // its name
+	Locks    LockArbiter // nil: this node grants all locks by itself
+	Spaces   []string    // by number, as SELECT has it
+	Node     string      // its name
 	Log      *slog.Logger
 	Access   Access         // nil: every admitted account may do everything
 	Accounts *accounts.Rule // of clients without a token; nil: all are admitted. It must be nil with TLS

@@ -118,11 +118,16 @@ func (t *txn) putString(key, value []byte, lasting bool) error {
 	if p.Added != nil || !t.prepared.sets(key, value) {
 		stored, do = stringPatch(key, value, p.Added)
 	}
+	mark := p.Lock
+	if t.locks.taking {
+		mark = lockMark(value)
+		do = patchOf(key, map[string]any{"string": stored, "lock": tally(mark)})
+	}
 	if lasting {
 		t.lasting = do.Patch
 		defer func() { t.lasting = nil }()
 	}
-	return t.writePatch(key, do, func(p *part) { p.String, p.Added = stored, p.Added.on(stored) })
+	return t.writePatch(key, do, func(p *part) { p.String, p.Added, p.Lock = stored, p.Added.on(stored), mark })
 }
 
 // stringPatch returns a string as the context stores it, and the patch that sets a key to it.
@@ -210,6 +215,11 @@ func set(t *txn, args [][]byte) (any, error) {
 	if s.nx && p != nil || s.xx && p == nil {
 		return before, nil
 	}
+	if s.nx {
+		if err := t.beginLocks(key); err != nil {
+			return nil, err
+		}
+	}
 	if s.expiry == "KEEPTTL" && p != nil {
 		until = t.deadlineOf(h, placeOf(string(key)))
 	}
@@ -256,10 +266,15 @@ func msetnx(t *txn, args [][]byte) (any, error) {
 	if len(args)%2 != 0 {
 		return nil, errArity("msetnx")
 	}
+	var keys [][]byte
 	for i := 0; i < len(args); i += 2 {
 		if _, p, err := t.get(args[i], ""); err != nil || p != nil {
 			return 0, err
 		}
+		keys = append(keys, args[i])
+	}
+	if err := t.beginLocks(keys...); err != nil {
+		return nil, err
 	}
 	_, err := mset(t, args)
 	return 1, err

@@ -38,6 +38,7 @@ type txn struct {
 	refused string // the session in which it was last refused
 	trail   trail
 	undo    undo
+	locks   lockWork
 
 	lasting  []byte      // the patch of a SET without a deadline
 	prepared preparedSet // for the present command; mostly zero

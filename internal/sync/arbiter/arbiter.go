@@ -64,7 +64,9 @@ func (a Arbiter) decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, er
 		a.settleSpace(ask, then)
 	case protocol.AskConsent:
 		a.storeConsent(ask, then)
-	case protocol.AskCall, protocol.AskLock:
+	case protocol.AskLock:
+		a.decideLock(ask, then)
+	case protocol.AskCall:
 		a.decideCall(ask, then)
 	}
 }

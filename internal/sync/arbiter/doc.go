@@ -4,6 +4,8 @@
 // The first claim in the op stream could win instead. That would need a wait for the stream at every edge, and a second
 // merge rule.
 //
+// It also decides Redis locks, with the same slots and the same owners: see lock.go.
+//
 // # Without the core
 //
 // A call has at most one edge that may decide it while the core is away, its decider:

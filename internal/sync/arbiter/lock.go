@@ -1,0 +1,190 @@
+package arbiter
+
+import (
+	"encoding/json"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// A lock is a Redis key. The core never reads the key: the asking node finds it free in its own store, and the core makes
+// sure that the node has seen all that the last holder was told. So a release needs no question, and may be any write.
+//
+// A node reserves the key's slot, writes the key, waits until the core has the write, and confirms. Only then is its client
+// told. The slot now names the write, and the next asker must have that write. A renewal names a later write in the same way.
+// A reservation that runs out can be taken over safely, because its confirmation then fails.
+
+// reservationTime is how long a reservation keeps other askers out. It matters only if its node falls silent.
+const reservationTime = 10 * time.Second
+
+type lockState string
+
+const (
+	lockFree     lockState = ""
+	lockReserved lockState = "reserved"
+	lockHeld     lockState = "held"
+)
+
+// lockSlot is what the slot of a lock holds, as JSON.
+type lockSlot struct {
+	State lockState `json:"state,omitempty"`
+	By    string    `json:"by"`
+	Node  string    `json:"node,omitempty"`
+	Until uint64    `json:"until,omitempty"` // when the state ends, by the core's clock
+	Mark  uint64    `json:"mark,omitempty"`  // of the holder's value
+
+	// These describe the key's session after the holder's write.
+	Generation uint64        `json:"generation,omitempty"`
+	Origin     vclock.Origin `json:"origin,omitempty"`
+	Seq        vclock.Seq    `json:"seq,omitempty"`
+	Sum        uint64        `json:"sum,omitempty"` // of the version, which is too large for a slot
+}
+
+// lockQuestion is a question about a lock, with what the core knows beside the slot.
+type lockQuestion struct {
+	protocol.ClaimAsk
+	generation uint64        // of the key's session at the asker
+	version    vclock.Vector // of that session
+	behind     bool          // the core's store has writes to the session that the asker lacks
+	now        uint64
+}
+
+// decideLock answers [protocol.ClaimWon] if the step is granted, and else [protocol.ClaimHeld].
+func (a Arbiter) decideLock(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, error)) {
+	version, err := vclock.ParseRecord(ask.Lock.Version)
+	if err != nil {
+		then(nil, fmt.Errorf("version of lock %s: %w", ask.Session, err))
+		return
+	}
+	name, generation := session.NameOf(ask.Session)
+	q := lockQuestion{ClaimAsk: ask, generation: generation, version: version}
+	subject := ClaimSlot(protocol.ClaimAsk{Space: ask.Space, Session: name, Key: ask.Key}) + ".lock" // one for all generations
+	if ask.Lock.Step == protocol.LockConfirm || ask.Lock.Step == protocol.LockCancel {
+		a.changeLock(subject, q, slotTries, then)
+		return
+	}
+	a.awaitDecider(ask, then, func() {
+		q.now = a.Host.Wall()
+		q.behind, err = storeread.Value(a.Host.View, q.lacksWrites)
+		if err != nil {
+			then(nil, err)
+			return
+		}
+		a.changeLock(subject, q, slotTries, then)
+	})
+}
+
+// lacksWrites reports whether the store has writes to the key's session that the asker lacks. That covers keys without a
+// slot. A session that is over does not count, because the asker may have forgotten it.
+func (q lockQuestion) lacksWrites(r session.Reader) (bool, error) {
+	name, _ := session.NameOf(q.Session)
+	id, err := session.Locate(r, q.Space, name)
+	if err != nil {
+		return false, err
+	}
+	head, err := session.HeadAt(r, q.Space, id)
+	if err != nil || head == nil || !head.Visible() || head.ExpiresAt() != 0 && head.ExpiresAt() <= q.now {
+		return false, err
+	}
+	_, generation := session.NameOf(id)
+	return generation > q.generation || generation == q.generation && !q.version.Includes(head.Vector), nil
+}
+
+func (a Arbiter) changeLock(subject string, q lockQuestion, tries int, then func(*protocol.ClaimTold, error)) {
+	refused := &protocol.ClaimTold{Outcome: protocol.ClaimHeld, By: "another client", Lock: true}
+	granted := &protocol.ClaimTold{Outcome: protocol.ClaimWon, Lock: true}
+	if tries == 0 {
+		then(nil, fmt.Errorf("slot %s is taken again and again", subject))
+		return
+	}
+	a.Host.Slot(subject, func(stored []byte, seq uint64, err error) {
+		var slot lockSlot
+		if err == nil && stored != nil {
+			err = json.Unmarshal(stored, &slot)
+		}
+		if err != nil {
+			then(nil, fmt.Errorf("lock %s: %w", q.Session, err))
+			return
+		}
+		q.now = a.Host.Wall()
+		next, ok := slot.judge(q)
+		data, err := json.Marshal(next)
+		switch {
+		case err != nil:
+			then(nil, err)
+		case !ok:
+			then(refused, nil)
+		case next == slot:
+			then(granted, nil)
+		default:
+			a.Host.TakeSlot(subject, data, seq, func(took bool) {
+				if !took {
+					a.changeLock(subject, q, tries-1, then)
+					return
+				}
+				then(granted, nil)
+			})
+		}
+	})
+}
+
+// judge reports whether a step is granted, and returns what the slot holds then. Each core node judges each question, so
+// a step that was granted is granted again, and a late copy of an earlier step changes nothing.
+func (s lockSlot) judge(q lockQuestion) (next lockSlot, granted bool) {
+	mine := s.By == q.By
+	running := q.now < s.Until
+	switch q.Lock.Step {
+	case protocol.LockReserve:
+		if mine {
+			return s, s.State == lockReserved
+		}
+		taken := running && (s.State == lockReserved || !s.seenBy(q) || s.endsEarlyAt(q))
+		until := q.now + uint64(reservationTime.Milliseconds())
+		return lockSlot{State: lockReserved, By: q.By, Node: q.Node, Until: until}, !taken && !q.behind
+	case protocol.LockConfirm:
+		if mine && s.State == lockReserved {
+			return heldBy(q), true
+		}
+		return s, mine && s.State == lockHeld
+	case protocol.LockCancel:
+		if mine && s.State == lockReserved {
+			return lockSlot{State: lockFree, By: q.By}, true
+		}
+		return s, true
+	case protocol.LockRenew:
+		if mine {
+			return s, true
+		}
+		// A merge can bring back the value of a former holder, whose renewal must still fail.
+		taken := running && (s.State == lockReserved || s.Mark != q.Lock.Mark) || !s.seenBy(q)
+		return heldBy(q), !taken && !q.behind
+	}
+	return s, false
+}
+
+// seenBy reports whether the asker has the holder's write, if the slot names one.
+func (s lockSlot) seenBy(q lockQuestion) bool {
+	return q.generation > s.Generation || q.generation == s.Generation && q.version.At(s.Origin) >= s.Seq
+}
+
+// endsEarlyAt reports whether only another node's clock says that a running lock is free: nothing was written after it.
+func (s lockSlot) endsEarlyAt(q lockQuestion) bool {
+	return q.Node != s.Node && q.generation == s.Generation && q.version.Sum() == s.Sum
+}
+
+func heldBy(q lockQuestion) lockSlot {
+	origin := vclock.Origin(q.Lock.Origin)
+	until := uint64(math.MaxUint64)
+	if q.Lock.Span != 0 {
+		until = q.now + q.Lock.Span
+	}
+	return lockSlot{
+		State: lockHeld, By: q.By, Node: q.Node, Until: until, Mark: q.Lock.Mark,
+		Generation: q.generation, Origin: origin, Seq: q.version.At(origin), Sum: q.version.Sum(),
+	}
+}
