@@ -71,7 +71,7 @@ const (
 	ClaimRegional ClaimOutcome = 4
 )
 
-// ClaimTold answers a ClaimAsk. Of a claim that was won only Core is set.
+// ClaimTold answers a ClaimAsk. Of a claim that was won, only Core is set, and Node if the executor has won it at another node before.
 type ClaimTold struct {
 	Core    string
 	Outcome ClaimOutcome

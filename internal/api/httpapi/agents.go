@@ -27,7 +27,14 @@ const agentsPath = "/mcp"
 type Agents func(maxBody int64, as func(r *http.Request) Caller) http.Handler
 
 // Caller makes a call of the API. key is its idempotency key, or empty.
-type Caller func(ctx context.Context, method, path, key string, body []byte) (status int, answer []byte, err error)
+type Caller func(ctx context.Context, method, path, key string, body []byte) (Reply, error)
+
+// Reply is the answer to a call of a [Caller].
+type Reply struct {
+	Status   int
+	Body     []byte
+	Replayed bool // the answer has the header Causeway-Replayed
+}
 
 // agents lets those in who may use the API at all.
 func (a *api) agents(serve Agents) http.Handler {
@@ -72,10 +79,10 @@ type holdKey struct{}
 // as makes calls in the name of the client of a request, whose connection is used for something else.
 func (a *api) as(client *http.Request) Caller {
 	t := access.SameClient(client)
-	return func(ctx context.Context, method, path, key string, body []byte) (int, []byte, error) {
+	return func(ctx context.Context, method, path, key string, body []byte) (Reply, error) {
 		at, err := url.Parse(path)
 		if err != nil {
-			return 0, nil, fmt.Errorf("path %.80q: %w", path, err)
+			return Reply{}, fmt.Errorf("path %.80q: %w", path, err)
 		}
 		ctx, end := lifecycle.Both(ctx, client.Context().Value(requestKey{}).(context.Context))
 		defer end()
@@ -97,6 +104,6 @@ func (a *api) as(client *http.Request) Caller {
 			}
 		}()
 		a.routed.ServeHTTP(w, r)
-		return w.Status, w.Body.Bytes(), nil
+		return Reply{Status: w.Status, Body: w.Body.Bytes(), Replayed: w.Header().Get(parse.HeaderReplayed) != ""}, nil
 	}
 }

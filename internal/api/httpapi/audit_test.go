@@ -52,11 +52,11 @@ func TestRemovalsAreAudited(t *testing.T) {
 		o := httpapi.Options{Tokens: k, Entry: access.Holders, Audit: log}
 		o.Agents = func(_ int64, as func(*http.Request) httpapi.Caller) http.Handler {
 			return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-				status, _, err := as(r)(r.Context(), "DELETE", at("ended", ""), "", nil)
+				reply, err := as(r)(r.Context(), "DELETE", at("ended", ""), "", nil)
 				if err != nil {
 					t.Error(err)
 				}
-				w.WriteHeader(status)
+				w.WriteHeader(reply.Status)
 			})
 		}
 		f.h = httpapi.NewServer(f.svc, o).HTTP.Handler

@@ -35,11 +35,11 @@ func TestSidePathsAreAdmittedAfterThePermission(t *testing.T) {
 		o := httpapi.Options{Tokens: k, Entry: access.Holders}
 		o.Agents = func(_ int64, as func(*http.Request) httpapi.Caller) http.Handler {
 			return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-				status, _, err := as(r)(r.Context(), "POST", at("s-1", "messages"), "", []byte(hello))
+				reply, err := as(r)(r.Context(), "POST", at("s-1", "messages"), "", []byte(hello))
 				if err != nil {
 					t.Error(err)
 				}
-				w.WriteHeader(status)
+				w.WriteHeader(reply.Status)
 			})
 		}
 		p := serveWith(t, svc, o)

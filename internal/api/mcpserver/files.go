@@ -43,11 +43,11 @@ func (i inside) PutFile(ctx context.Context, space, session string, content []by
 
 // ReadFile implements [API].
 func (i inside) ReadFile(ctx context.Context, space, session, id string) ([]byte, error) {
-	status, content, err := i(ctx, http.MethodGet, client.Path(space, session, "/files/"+url.PathEscape(id)), "", nil)
-	if err == nil && status >= http.StatusBadRequest {
-		err = problemOf(status, content)
+	reply, err := i(ctx, http.MethodGet, client.Path(space, session, "/files/"+url.PathEscape(id)), "", nil)
+	if err == nil && reply.Status >= http.StatusBadRequest {
+		err = problemOf(reply.Status, reply.Body)
 	}
-	return content, err
+	return reply.Body, err
 }
 
 type (

@@ -32,15 +32,18 @@ func problemOf(status int, text []byte) error {
 
 // Do implements [API].
 func (i inside) Do(ctx context.Context, call client.Call, answer any) error {
-	status, text, err := i(ctx, call.Method, call.Path, call.Key, call.Body)
+	reply, err := i(ctx, call.Method, call.Path, call.Key, call.Body)
 	if err != nil {
 		return err
 	}
-	if status >= http.StatusBadRequest {
-		return problemOf(status, text)
+	if reply.Status >= http.StatusBadRequest {
+		return problemOf(reply.Status, reply.Body)
+	}
+	if call.Replayed != nil {
+		*call.Replayed = reply.Replayed
 	}
 	if answer == nil {
 		return nil
 	}
-	return json.Unmarshal(text, answer)
+	return json.Unmarshal(reply.Body, answer)
 }

@@ -48,6 +48,11 @@ func (n *node) call(ctx context.Context, method, path string, query url.Values, 
 	if len(query) > 0 {
 		c.Path += "?" + query.Encode()
 	}
+	return n.send(ctx, c, body, answer)
+}
+
+// send makes a call with body as its JSON, and decodes the answer.
+func (n *node) send(ctx context.Context, c client.Call, body, answer any) error {
 	if body != nil {
 		var err error
 		if c.Body, err = json.Marshal(body); err != nil {

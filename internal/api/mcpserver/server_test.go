@@ -26,6 +26,7 @@ type (
 	list  struct{ Sessions []struct{ Messages int } }
 	task  struct {
 		Yours  bool
+		Again  bool
 		Status string
 		Claim  string
 		Result any
@@ -128,6 +129,9 @@ func TestTaskOnce(t *testing.T) {
 	one, two := ask("one"), ask("two")
 	if !one.Yours || two.Yours {
 		t.Fatalf("claims: %+v and %+v", one, two)
+	}
+	if namesake := ask("one"); namesake.Yours || !namesake.Again || namesake.Claim != one.Claim {
+		t.Errorf("a second claim under the same name: %+v", namesake)
 	}
 	done := map[string]any{"session": "s", "claim": one.Claim, "result": "paid"}
 	if out, refused := call[task](t, c, "complete_tool", done); out.Status != "done" {

@@ -66,6 +66,7 @@ type (
 	}
 	claimOut struct {
 		Yours  bool   `json:"yours" jsonschema:"do it, then call complete_tool; else somebody does it or has done it"`
+		Again  bool   `json:"again,omitempty" jsonschema:"it was claimed under your name before, and may have been done; find that out before you do it or call complete_tool"`
 		Status string `json:"status"`
 		Claim  string `json:"claim,omitempty" jsonschema:"for complete_tool"`
 		Result any    `json:"result,omitempty" jsonschema:"what came of it, if it is done"`
@@ -204,11 +205,15 @@ func (n *node) claim(ctx context.Context, _ *mcp.CallToolRequest, in claimIn) (*
 	// Any call of a tool with the same arguments is one.
 	body := map[string]any{"by": in.By, "tool": "task", "arguments": map[string]string{"task": in.Task}}
 	var t tool
-	err := n.opening(ctx, in.where, func() error { return n.call(ctx, http.MethodPost, in.path("/tools/-/claim"), nil, "", body, &t) })
+	var again bool
+	call := client.Call{Method: http.MethodPost, Path: in.path("/tools/-/claim"), Replayed: &again}
+	err := n.opening(ctx, in.where, func() error { return n.send(ctx, call, body, &t) })
 	if client.IsCode(err, "tool_claimed") {
 		return nil, claimOut{Status: "claimed"}, nil
 	}
-	return nil, claimOut{Yours: err == nil && t.Status == "claimed", Status: t.Status, Claim: t.Claim.ID, Result: t.Result}, err
+	// Models at two sites may well choose the same name, so only the first claim under a name gets the task.
+	open := err == nil && t.Status == "claimed"
+	return nil, claimOut{Yours: open && !again, Again: open && again, Status: t.Status, Claim: t.Claim.ID, Result: t.Result}, err
 }
 
 type tool struct {

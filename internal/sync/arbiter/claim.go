@@ -60,8 +60,10 @@ func JudgeSlot(ask protocol.ClaimAsk, held *protocol.ClaimAsk, over string) (tak
 	switch {
 	case held == nil:
 		return true, nil
-	case held.By == ask.By:
+	case held.By == ask.By && held.Node == ask.Node:
 		return false, &protocol.ClaimTold{Outcome: protocol.ClaimWon}
+	case held.By == ask.By: // the executor has failed over, or two executors share a name
+		return false, &protocol.ClaimTold{Outcome: protocol.ClaimWon, Node: held.Node}
 	case ask.Over != "" && ask.Over != held.Over && (over == "" || over == held.By):
 		return true, nil
 	}

@@ -71,13 +71,19 @@ func TestOneExecutorGetsTheSlot(t *testing.T) {
 					open--
 				}
 			}
-			won := map[string]bool{}
+			won, newAt := map[string]bool{}, map[string]bool{}
 			for _, a := range all {
 				if a.told.Outcome == protocol.ClaimWon {
 					won[a.ask.By] = true
+					if a.told.Node == "" {
+						newAt[a.ask.Node] = true
+					}
 				} else if a.told.By != s.held.By || a.told.By == "" {
 					rt.Fatalf("%+v is told of %+v, the slot holds %+v", a.ask, a.told, s.held)
 				}
+			}
+			if len(newAt) != 1 {
+				rt.Fatalf("the call is new at %v, want one node", newAt)
 			}
 			var names []string
 			for by := range won {

@@ -109,6 +109,7 @@ func (w Write) arbitrate(h Host, do session.ClaimTool, ask protocol.ClaimAsk) (O
 	if verdict.Degraded {
 		out.Fallback = fallback
 	}
+	out.ClaimedBefore = verdict.Arbitrated && told.Node != ""
 	return out, nil
 }
 

@@ -75,6 +75,8 @@ type Outcome struct {
 	Core     bool   // the core's quorum has the write
 	Remote   bool   // a second region has it too
 	Fallback string // why the core did not do what was asked; empty if it did, or if nothing was asked
+	// ClaimedBefore says that the core had already granted this claim to the same executor, at another node.
+	ClaimedBefore bool
 }
 
 // Do takes all steps of a write: it has the claim of a tool call decided, commits, and waits for the write's level.

@@ -172,6 +172,7 @@ class Session:
         """Claims a tool call before its side effect; `Problem` tool_claimed if another executor has it.
 
         If its status is "done", ``result`` has what came of it. Else it is yours: carry it out, and `complete` it.
+        If it has ``again``, it was claimed under your name before: first find out whether the side effect took place.
 
         A node that cannot rule out a second executor refuses with no_arbiter. With ``fallback=True`` it grants the
         claim instead. With ``fallback=False`` only the core decides.
