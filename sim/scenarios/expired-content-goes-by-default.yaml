@@ -12,3 +12,4 @@ expect:
   acked: 10
   counts:
     - {of: session_forgotten, at_least: 1}
+    - {of: write_came_late, at_most: 0}
