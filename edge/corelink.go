@@ -100,6 +100,9 @@ func (l *coreLink) openConn() (err error) {
 	cfg.Proxy = l.proxy
 	cfg.OnUp = l.linkUp
 	cfg.OnDown = l.linkDown
+	if !l.ids.Certified() {
+		cfg.Admit = l.admitCore
+	}
 	if l.identity != nil {
 		cfg.TLS = l.identity.own.ToRegion(l.identity.regions.takes)
 	}
@@ -130,6 +133,7 @@ func (l *coreLink) openSync() (err error) {
 	if l.node.Near() {
 		l.near = newNear(l.cfg, l.node, l.access, l.log)
 		l.near.attachedTo = l.attachedTo
+		l.near.ids = l.ids
 		cfg.Near = l.near
 	}
 	l.sync, err = node.NewSync(l.node, l.conn, cfg)

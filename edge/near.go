@@ -15,6 +15,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
+	"github.com/causeway-sync/causeway/internal/cluster/membership"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
@@ -36,6 +37,8 @@ type near struct {
 	log    *slog.Logger
 
 	attachedTo func() string             // see [coreLink.attachedTo]; set before Run
+	ids        *membership.EdgeIDs       // set before Run
+	refusedAt  sync.Map                  // addresses of the neighbours that need proofs in a hello
 	heardAlone atomic.Pointer[time.Time] // when a neighbour last said that it has no core
 	renewed    atomic.Pointer[time.Time] // when this edge last got another certificate
 
@@ -148,7 +151,7 @@ func (n *near) post(ctx context.Context, addr string, question []byte, alone boo
 	}
 	req.Header.Set("Content-Type", wireType)
 	req.Close = n.justRenewed()
-	res, err := n.client.Do(req)
+	res, err := n.do(req)
 	if err != nil {
 		return nil, err
 	}
@@ -196,8 +199,14 @@ func (n *near) serve(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "the question is too long", http.StatusRequestEntityTooLarge)
 		return
 	}
-	answer, err := n.answer(r, who, data)
+	var answer []byte
+	err = n.compareCluster(w, r)
+	if err == nil {
+		answer, err = n.answer(r, who, data)
+	}
 	switch {
+	case errors.Is(err, membership.ErrOtherCluster):
+		http.Error(w, "this node is of another cluster", http.StatusConflict)
 	case errors.Is(err, trust.ErrSpace), errors.Is(err, trust.ErrForbidden):
 		n.node.MessageDropped()
 		n.log.Warn("question of a neighbour refused", slog.String("neighbour", who.Name), slog.Any("error", err))

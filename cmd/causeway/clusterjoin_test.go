@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
@@ -213,7 +214,13 @@ func TestStoreOfAnotherClusterDoesNotJoin(t *testing.T) {
 	remove(credentials.Dir)
 	remove(credentials.MembershipFile)
 	ok(t, "cluster", "join", second.invite(t, "till-3"), "--data", data)
-	startAt(t, "edge", data)
+	url, _ = startAt(t, "edge", data)
+	var id string
+	within(t, "the other cluster has refused the store", func() bool {
+		_, id, _ = strings.Cut(e2etest.StatusOf(t, url).Link.Refused, "causeway cluster adopt ")
+		return id != ""
+	})
+	ok(t, "cluster", "adopt", id, "--data", second.data)
 	awaitPrints(t, "", "session", "get", "talk", "--node", second.url)
 }
 

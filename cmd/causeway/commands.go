@@ -397,6 +397,11 @@ func clusterRecoveryCommands() commandGroup {
 		warning: `Use this only if the other core nodes will never run again. The node keeps its store, but leaves the
 			old core permanently.`,
 		examples: []string{"causeway cluster recover --data core-1"},
+	}, {
+		name: "adopt", args: "ID", run: clusterAdopt, summary: "Give a rebuilt core the id of its old cluster",
+		details:  "The status of a refused edge shows the id. Run the command at one core node. The core keeps the edges that it has.",
+		warning:  `All stores with that id then exchange their conversations with this core. This cannot be undone.`,
+		examples: []string{"causeway cluster adopt 5f0c9a1e7b3d42c688e1a0f4 --node http://127.0.0.1:7001"},
 	}}}
 }
 

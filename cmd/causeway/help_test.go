@@ -79,7 +79,7 @@ func checkFlagHelp(t *testing.T, c command, help string) {
 			}
 		}
 	}
-	unconfirmed := []string{"causeway cluster remove", "causeway cluster recover", "causeway cluster root move", "causeway token revoke"}
+	unconfirmed := []string{"causeway cluster remove", "causeway cluster recover", "causeway cluster adopt", "causeway cluster root move", "causeway token revoke"}
 	if destroys := fs.Lookup("yes") != nil || slices.Contains(unconfirmed, c.path); destroys && !strings.Contains(help, "\nWarning: ") {
 		t.Error("the command destroys something, but has no warning")
 	}

@@ -44,6 +44,7 @@ type AccessConfig struct {
 	Audit        string           // file; empty: none
 	Administer   admin.Administer // nil: the node does not answer for the cluster's nodes
 	Examine      service.Examine  // nil at an edge
+	Adopt        service.Adopt    // nil at an edge
 	AllowOrigins []string
 	Hosts        []string
 	Models       modelserver.Config
@@ -258,7 +259,7 @@ func (a *Access) newServer() *httpapi.Server {
 		Identity: admin.Identity{Cluster: a.node.Cluster(), Node: a.node.Name()}}
 	o.Audit, o.Models, o.ModelQuota = a.audit, a.models, a.node.Admission()
 	o.MaxModelCalls = a.node.Admission().ModelCalls()
-	o.Examine = a.cfg.Examine
+	o.Examine, o.Adopt = a.cfg.Examine, a.cfg.Adopt
 	if own := a.own; own != nil {
 		o.Tokens, o.Administer = a.tokens, a.cfg.Administer
 		o.Pinned = func(space string) bool {

@@ -15,7 +15,8 @@ import (
 // destructive names the calls that cannot be undone. They refuse each parameter and field that they do not know, since
 // its sender may have meant to hold the call back.
 var destructive = []string{"erase-session", "erase-by-label", "erase-everywhere", "clear-session", "redact-message", "clear-late-writes",
-	"compact-session", "release-session", "cancel-upload", "revoke-node", "retire-node", "remove-core-node", "revoke-token", "revoke-tokens"}
+	"compact-session", "release-session", "cancel-upload", "revoke-node", "retire-node", "remove-core-node", "revoke-token", "revoke-tokens",
+	"adopt-cluster-id"}
 
 // removesContent reports whether a write makes its batch a destructive call.
 func removesContent(cmd session.Command) bool {

@@ -59,6 +59,8 @@ type Options struct {
 	Administer admin.Administer
 	// Examine asks an edge for its status and log; nil: this is no core node.
 	Examine service.Examine
+	// Adopt adds an id to those of the cluster; nil: this is no core node.
+	Adopt service.Adopt
 	// Entry says who needs none to get in.
 	Entry access.Entry
 	// Audit records who did what; nil: refusals are only counted.
@@ -153,7 +155,7 @@ func newAPI(svc service.Service, o Options) *api {
 	}
 	a.allowOrigins(o.AllowOrigins)
 	a.admin = admin.New(a.svc, admin.Options{
-		Auth: a.auth, Log: o.Log, Identity: o.Identity, Administer: o.Administer, Examine: o.Examine,
+		Auth: a.auth, Log: o.Log, Identity: o.Identity, Administer: o.Administer, Examine: o.Examine, Adopt: o.Adopt,
 		Backup: o.Backup, Increment: o.Increment, Confirm: o.ConfirmBackup, Verify: o.Verify, Compact: o.Compact,
 	})
 	a.hub = push.NewHub(shortSource{svc, a}, push.Options{Times: o.Times, MaxConns: o.MaxClients, Log: o.Log, Traces: o.Traces})

@@ -66,7 +66,8 @@ func (m Membership) CheckRoot(data string, isWanted func(fingerprint [sha256.Siz
 	if len(m.Root) == 0 || isWanted([sha256.Size]byte(m.Root)) {
 		return nil
 	}
-	return fmt.Errorf("%w, and may have unsent writes. To begin empty, move %s away. To send its conversations to this cluster, delete %s",
+	return fmt.Errorf("%w, and may have unsent writes. To begin empty, move %s away. To send its conversations to this cluster, delete %s, "+
+		"and later run the command that the node's status names",
 		ErrOtherCluster, data, filepath.Join(data, MembershipFile))
 }
 

@@ -1,6 +1,7 @@
 package link
 
 import (
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -46,6 +47,9 @@ type Config struct {
 	// to RetryMin at first, doubled with each failure up to RetryMax.
 	RetryMin time.Duration
 	RetryMax time.Duration
+	// Admit, when not nil, is called for each new connection until it returns nil. Until then the link is down: it sends
+	// nothing else, and has no subscriptions. It is not for InProcess.
+	Admit func(ctx context.Context, server string, ask Asker) error
 	// OnUp and OnDown are called from Run, one at a time, in the order in which
 	// it happened; they must not block. err may be nil. The end of Run itself is
 	// not told.

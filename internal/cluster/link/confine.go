@@ -15,9 +15,9 @@ func (l *Link) Confine(who trust.Identity) {
 	defer l.mu.Unlock()
 	for _, s := range l.subs {
 		var err error
-		switch may := who.Listens(s.subject); {
+		switch may := l.listens(s.subject); {
 		case may && s.sub == nil && l.nc != nil:
-			err = s.start(l.nc)
+			err = s.start(l)
 		case !may && s.sub != nil:
 			err, s.sub = s.sub.Unsubscribe(), nil
 		}
@@ -27,7 +27,11 @@ func (l *Link) Confine(who trust.Identity) {
 	}
 }
 
+// listens reports whether a subscription is to run now; l.mu is held.
 func (l *Link) listens(subject string) bool {
+	if l.cfg.Admit != nil && !l.up {
+		return false
+	}
 	who := l.confined.Load()
 	return who == nil || who.Listens(subject)
 }

@@ -14,7 +14,7 @@ import (
 // called once, with the first answer, or with an error after wait.
 func (l *Link) Ask(subject string, data []byte, wait time.Duration, then func(answer []byte, err error)) {
 	l.mu.Lock()
-	nc, up := l.nc, l.up
+	nc, up := l.nc, l.usable()
 	l.mu.Unlock()
 	if !up {
 		go then(nil, ErrDown)

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -55,6 +53,7 @@ type Link struct {
 	hurried    atomic.Bool            // the next try has no pause before it
 	last       atomic.Pointer[string] // URL at which the link was up last
 	answered   atomic.Pointer[string] // URL at which somebody answered last
+	unadmitted atomic.Int64           // failures of Config.Admit in a row
 	tried      tried
 	refusals   chan string                        // see Refusals
 	given      lifecycle.Bell                     // holds a token when there are servers
@@ -67,14 +66,16 @@ type Link struct {
 	heardMu sync.Mutex      // guards heard; not mu, because NATS calls next with its own lock held
 	heard   map[string]bool // servers that have answered a pilot's measurement at some time
 
-	mu       sync.Mutex // guards what follows
-	servers  []string
-	nc       *nats.Conn // nil before Run
-	up       bool
-	ups      uint64 // times that it came up
-	subs     map[uint64]*subscription
-	inflight map[uint64]context.CancelCauseFunc // calls to end when the link goes down
-	nextID   uint64
+	mu        sync.Mutex // guards what follows
+	servers   []string
+	nc        *nats.Conn // nil before Run
+	connected bool       // the NATS client has a connection, which may not be admitted yet
+	admitted  *linkConn  // the connection that was admitted last
+	up        bool
+	ups       uint64 // times that it came up
+	subs      map[uint64]*subscription
+	inflight  map[uint64]context.CancelCauseFunc // calls to end when the link goes down
+	nextID    uint64
 }
 
 type subscription struct {
@@ -131,6 +132,8 @@ func (l *Link) Run(ctx context.Context) error {
 	ask := func() { asking.Go(func() { l.ping(ctx, nc) }) }
 	var keepalive liveness.Keepalive
 	var watched *linkConn // the connection that keepalive is about
+	var admission admission
+	defer admission.stop()
 	tick := lifecycle.Ticks(ctx, l.cfg.PingInterval)
 	for {
 		select {
@@ -139,7 +142,7 @@ func (l *Link) Run(ctx context.Context) error {
 			return nil
 		case <-tick:
 			c := l.conn.Load()
-			if c == nil || !l.Up() {
+			if c == nil || !l.isConnected() {
 				continue
 			}
 			if c != watched {
@@ -155,13 +158,20 @@ func (l *Link) Run(ctx context.Context) error {
 			if trip := min(cmp.Or(l.Trip(), c.trip), l.cfg.DialTimeout); silent > l.cfg.MaxPingsOut+int(2*trip/l.cfg.PingInterval) {
 				c.giveUp()
 			}
+		case <-admission.done:
+			admission.stop()
+			if err := l.setUp(admission.server, admission.conn); err != nil {
+				return err
+			}
 		case e := <-events:
+			admission.stop()
 			switch {
 			case e.closed:
 				l.setDown(e.err)
 				return fmt.Errorf("link closed for good: %w", cmp.Or(e.err, ErrDown))
 			case e.up:
-				l.setUp(e.server)
+				l.setConnected()
+				admission = l.beginAdmission(ctx, nc, e.server)
 				ask()
 			default:
 				l.setDown(e.err)
@@ -290,22 +300,18 @@ func (l *Link) attach(nc *nats.Conn) error {
 		return errors.New("link: link was run twice")
 	}
 	l.nc = nc
-	for _, id := range slices.Sorted(maps.Keys(l.subs)) {
-		if !l.listens(l.subs[id].subject) {
-			continue
-		}
-		if err := l.subs[id].start(nc); err != nil {
-			return err
-		}
-	}
-	return nil
+	return l.startSubscriptions()
 }
 
-func (s *subscription) start(nc *nats.Conn) error {
+func (s *subscription) start(l *Link) error {
 	if s.into != nil {
-		return s.startInto(nc)
+		return s.startInto(l.nc)
 	}
-	sub, err := nc.Subscribe(s.subject, func(m *nats.Msg) { s.handle(m.Subject, m.Reply, m.Data) })
+	sub, err := l.nc.Subscribe(s.subject, func(m *nats.Msg) {
+		if l.cfg.Admit == nil || l.Up() {
+			s.handle(m.Subject, m.Reply, m.Data)
+		}
+	})
 	if err != nil {
 		return fmt.Errorf("subscribe to %s: %w", s.subject, err)
 	}
@@ -313,21 +319,29 @@ func (s *subscription) start(nc *nats.Conn) error {
 	return nil
 }
 
-func (l *Link) setUp(server string) {
+func (l *Link) setUp(server string, admitted *linkConn) error {
 	l.mu.Lock()
-	l.up = true
+	l.up, l.admitted = true, admitted
 	l.ups++
+	err := l.startSubscriptions()
 	l.mu.Unlock()
+	if err != nil {
+		return err
+	}
 	l.tried.reached()
 	l.log.Debug("link up", slog.String("core", server))
 	if l.cfg.OnUp != nil {
 		l.cfg.OnUp(server)
 	}
+	return nil
 }
 
 func (l *Link) setDown(err error) {
 	if !l.hangUp(err) {
 		return
+	}
+	if l.cfg.Admit != nil {
+		defer l.stopSubscriptions()
 	}
 	l.log.Debug("link down", slog.Any("error", err))
 	if l.cfg.OnDown != nil {
@@ -341,7 +355,7 @@ func (l *Link) hangUp(err error) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	was := l.up
-	l.up = false
+	l.up, l.connected = false, false
 	l.trip.Store(0)
 	for id, cancel := range l.inflight {
 		cancel(fmt.Errorf("link lost: %w", cmp.Or(err, ErrDown)))
@@ -372,7 +386,7 @@ var errNotLetIn = errors.New("the core does not let this node in: it was revoked
 func (l *Link) Up() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.up
+	return l.usable()
 }
 
 // RTT measures the round trip to the core node; ctx needs a deadline.
@@ -421,7 +435,7 @@ func (l *Link) call(ctx context.Context, m *nats.Msg, request requester) (*nats.
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	l.mu.Lock()
-	if !l.up {
+	if !l.usable() {
 		l.mu.Unlock()
 		return nil, ErrDown
 	}
@@ -479,7 +493,7 @@ func (l *Link) request(ctx context.Context, subject string, data []byte, by requ
 // sent; no error does not mean that it arrived.
 func (l *Link) Publish(subject string, data []byte) error {
 	l.mu.Lock()
-	nc, up := l.nc, l.up
+	nc, up := l.nc, l.usable()
 	l.mu.Unlock()
 	if !up {
 		return fmt.Errorf("publish to %s: %w", subject, ErrDown)
@@ -510,7 +524,7 @@ func (l *Link) subscribe(s *subscription) (cancel func(), err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.nc != nil && l.listens(s.subject) {
-		if err := s.start(l.nc); err != nil {
+		if err := s.start(l); err != nil {
 			return nil, err
 		}
 	}

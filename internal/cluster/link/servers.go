@@ -100,7 +100,7 @@ func (l *Link) next(pool []nats.Server, _ nats.ServerInfo) (*nats.Server, time.D
 // It does not wait for the call to another one, nor for the pause after it.
 func (l *Link) Hurry() {
 	l.mu.Lock()
-	nc, up := l.nc, l.up
+	nc, up := l.nc, l.connected
 	l.mu.Unlock()
 	if up || nc == nil || l.cfg.InProcess != nil {
 		return
@@ -125,7 +125,7 @@ func (l *Link) Hurry() {
 // the server in front of the core may choose another node.
 func (l *Link) MoveOn() {
 	l.mu.Lock()
-	nc, up, others := l.nc, l.up, len(l.servers) > 1 || slices.ContainsFunc(l.servers, IsWebSocket)
+	nc, up, others := l.nc, l.connected, len(l.servers) > 1 || slices.ContainsFunc(l.servers, IsWebSocket)
 	if last := l.last.Load(); last != nil {
 		// It goes to the end, or two that are of no use would take turns.
 		if i := slices.Index(l.servers, *last); i >= 0 {
@@ -146,7 +146,7 @@ func (l *Link) MoveOn() {
 // the rights to listen when a connection begins.
 func (l *Link) Renew() {
 	l.mu.Lock()
-	nc, up := l.nc, l.up
+	nc, up := l.nc, l.connected
 	l.mu.Unlock()
 	if !up {
 		return

@@ -1,5 +1,6 @@
 // Package membership has what edges and core nodes both tell an operator about the cluster's nodes: the members that
 // gossip knows, two nodes that use one name, and mistakes in the configuration of gossip.
+// [EdgeIDs] and [CoreIDs] keep the stores of other clusters out, by the rules of package clusterid.
 package membership
 
 import (

@@ -22,6 +22,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/gate"
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
+	"github.com/causeway-sync/causeway/internal/sync/clusterid"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -122,6 +123,8 @@ func (r *Relay) pass(name, subject string, m *nats.Msg) error {
 			return r.tellReady(asked)
 		case trust.VouchSubject:
 			return r.tellVouchers(who, asked)
+		case clusterid.Subject(r.Own.Who.Name):
+			return r.Bus.Conn().PublishRequest(subject, m.Reply, m.Data)
 		}
 	}
 	// The edge may be revoked. It is still told the time, and that this node is not ready.

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/sync/clusterid"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -23,8 +24,8 @@ const (
 	forksPrefix      = "z/f"           // z/fence/ and z/frame/: the origins that have forked, and the evidence
 )
 
-// copiedPrefixes are those of the records about spaces that an increment has, all of them each time.
-var copiedPrefixes = []string{forksPrefix, session.VoucherPrefixAll, session.UnvouchedPrefixAll}
+// copiedPrefixes are those of the records about spaces and the cluster that an increment has, all of them each time.
+var copiedPrefixes = []string{forksPrefix, session.VoucherPrefixAll, session.UnvouchedPrefixAll, clusterid.RecordKey}
 
 // personalPrefixes are those of the records about the node that an increment has, all of them each time. The node makes
 // its other records again, or learns them from the core.

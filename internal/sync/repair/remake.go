@@ -90,6 +90,7 @@ var remakes = []struct {
 	{"n/filled", 1, dropIt},        // a store with ops counts as filled
 	{"n/backup", 1, dropIt},        // the next backup writes it again
 	{"n/everywhere/", 1, dropIt},   // the trust records have the request
+	{"n/ids", 1, dropIt},           // the feeds show which cluster the store belongs to
 	{"n/clock", 1, ownAgain},
 	{"n/origin", 1, ownAgain},
 	{"n/cluster", 1, ownAgain},

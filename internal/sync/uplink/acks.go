@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/feedheads"
 	"github.com/causeway-sync/causeway/internal/sync/ingest"
 	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/protocol"
@@ -30,28 +31,52 @@ func MarkUnconfirmed(tx session.Tx, f protocol.Feed) error {
 }
 
 // loadAcks sets Released for the feeds of other nodes that the store holds at the start.
-func (u *Uplink) loadAcks(r session.Reader, held []protocol.Persisted) error {
+func (u *Uplink) loadAcks(r session.Reader, held []protocol.Persisted) (err error) {
+	u.kept.stored, err = readAcks(r, held, u.cfg.Machine.Node, u.cfg.Machine.Near)
+	return err
+}
+
+// readAcks sets Released for the feeds of other nodes, and returns the numbers of those that have a record or need one.
+func readAcks(r session.Reader, held []protocol.Persisted, node string, near bool) (map[protocol.Feed]vclock.Seq, error) {
 	records, err := storeread.EntriesAt(r, []byte("n/core/"))
 	damaged := errors.Is(err, session.ErrCorrupt) // the next attach confirms all feeds again
 	if err != nil && !damaged {
-		return err
+		return nil, err
 	}
 	seqs := make(map[string]uint64, len(records))
 	for _, e := range records {
 		seqs[string(e.Key)], _ = binary.Uvarint(e.Value)
 	}
-	u.kept.stored = map[protocol.Feed]vclock.Seq{}
+	stored := map[protocol.Feed]vclock.Seq{}
 	for i := range held {
 		p := &held[i]
 		switch seq, kept := seqs[string(ackKey(p.Feed))]; {
-		case p.Origin.Node() == u.cfg.Machine.Node:
-		case kept || damaged || u.cfg.Machine.Near:
-			p.Released, u.kept.stored[p.Feed] = min(vclock.Seq(seq), p.Seq), vclock.Seq(seq)
+		case p.Origin.Node() == node:
+		case kept || damaged || near:
+			p.Released, stored[p.Feed] = min(vclock.Seq(seq), p.Seq), vclock.Seq(seq)
 		default:
 			p.Released = p.Seq
 		}
 	}
-	return nil
+	return stored, nil
+}
+
+// ConfirmedFeeds lists the feeds in an edge's store of which a core has confirmed ops, by space. near says that the edge
+// syncs with neighbours.
+func ConfirmedFeeds(r session.Reader, node string, near bool) (feeds []protocol.Feed, err error) {
+	held, err := feedheads.Load(r, func(vclock.Origin) bool { return false })
+	if err != nil {
+		return nil, err
+	}
+	if _, err := readAcks(r, held, node, near); err != nil {
+		return nil, err
+	}
+	for _, p := range held {
+		if p.Released > 0 {
+			feeds = append(feeds, p.Feed)
+		}
+	}
+	return feeds, nil
 }
 
 // acked tells the host that the core's quorum has a feed up to a number.

@@ -20,6 +20,7 @@ type Options struct {
 	Identity   Identity
 	Administer Administer
 	Examine    service.Examine
+	Adopt      service.Adopt
 	Backup     service.Backup
 	Increment  service.Increment
 	Confirm    service.ConfirmBackup
@@ -35,6 +36,7 @@ type Handlers struct {
 	identity   Identity
 	administer Administer
 	examines   service.Examine
+	adopts     service.Adopt
 	copies     service.Backup
 	increments service.Increment
 	confirms   service.ConfirmBackup
@@ -48,6 +50,7 @@ func New(svc *service.Guard, o Options) *Handlers {
 		svc: svc, auth: o.Auth, log: o.Log, identity: o.Identity, administer: service.ForAdministrators(o.Administer),
 		copies: service.GuardBackup(o.Backup), increments: service.GuardIncrement(o.Increment), confirms: service.ForAdministrators(o.Confirm),
 		verifies: service.ForAdministrators(o.Verify), compacts: service.ForAdministrators(o.Compact), examines: service.ForAdministrators(o.Examine),
+		adopts: service.ForAdministrators(o.Adopt),
 	}
 }
 
@@ -83,6 +86,9 @@ func (a *Handlers) Routes() []route.Route {
 		{Method: http.MethodDelete, Path: "/v1/cluster/nodes/{name}", Name: "remove-core-node",
 			Summary: "Remove a permanently lost core node; only at another core node",
 			Answer:  removedAnswer{}, Status: 200, Scope: access.ToAdmin, Serve: a.removeNode},
+		{Method: http.MethodPut, Path: "/v1/cluster/ids/{id}", Name: "adopt-cluster-id",
+			Summary: "Give a rebuilt core the id of its old cluster; only at a core node",
+			Answer:  service.ClusterIDs{}, Status: 200, Scope: access.ToAdmin, Serve: a.adopt},
 		{Method: http.MethodGet, Path: route.IdentityPath, Name: "identity",
 			Summary: "Show which node this is, and whose the token is that came with the request",
 			Answer:  identityAnswer{}, Status: 200, Scope: access.ToAll, Serve: a.showIdentity},

@@ -86,3 +86,14 @@ type clusterAnswer struct {
 	// Refused are messages of gossip that were not believed.
 	Refused map[string]uint64 `json:"gossip_refused,omitempty" doc:"what gossip told and was not believed, by reason"`
 }
+
+func (a *Handlers) adopt(w http.ResponseWriter, r *http.Request) error {
+	if a.adopts == nil {
+		return problem.New("not_found", "only core nodes adopt the id of a cluster")
+	}
+	ids, err := a.adopts(r.Context(), r.PathValue("id"))
+	if err != nil {
+		return err
+	}
+	return exchange.Reply(w, http.StatusOK, &ids)
+}
