@@ -1,10 +1,14 @@
 package redisapi
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/internal/sync/changelog"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 func TestGetCostIgnoresDeletions(t *testing.T) {
@@ -22,6 +26,24 @@ func TestGetCostIgnoresDeletions(t *testing.T) {
 		if old[i] > young[i]*5/4 {
 			t.Errorf("command %d reads more", i)
 		}
+	}
+}
+
+func TestRewriteBeforeTheSweepClearsNothing(t *testing.T) {
+	t.Parallel()
+	m, clock, connect := timed(t)
+	c := connect("all")
+	c.expect("RPUSH queue toaster", ":1", "EXPIRE queue 60", ":1")
+	clock.pass(61 * time.Second)
+	c.expect("RPUSH queue kettle", ":1", "TTL queue", ":-1")
+	var page changelog.Page
+	err := m.Look(t.Context(), "default", func(r session.Reader) (err error) {
+		page, err = changelog.SpacePage(r, "default", vclock.Vector{}, session.Bounds{Count: 100, Bytes: 1 << 20}, views.ChangesIn(r), false)
+		return err
+	})
+	expired := func(c session.Change) bool { return c.Message != nil && string(c.Message.Content) == `"toaster"` }
+	if err != nil || !slices.ContainsFunc(page.Changes, expired) {
+		t.Errorf("a change feed cannot get the expired element: %+v, %v", page.Changes, err)
 	}
 }
 

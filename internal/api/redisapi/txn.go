@@ -367,16 +367,14 @@ func (t *txn) say(id string, do session.Action) (done writes.Answer, err error) 
 	return done, err
 }
 
-// begin opens a session, or uses one again that is over.
+// begin opens a session, or uses one again that is over. If the sweep has yet to expire the session, begin does that. It
+// must not clear the session, because change feeds get expired content and no cleared content.
 func (t *txn) begin(h *held, name string) (err error) {
-	steps := []session.Action{session.OpenSession{Renew: true}}
-	if h.expires != nil { // its deadline has come, and nobody has noticed yet
-		if steps = []session.Action{session.ClearSession{}}; t.may(h, steps[0]) != nil {
-			steps = []session.Action{session.ExpireSession{}, session.OpenSession{Renew: true}} // needs only the right to write
-		}
+	if h.expires != nil {
+		_, err = t.say(h.id, session.ExpireSession{})
 	}
-	for i := 0; i < len(steps) && err == nil; i++ {
-		_, err = t.say(h.id, steps[i])
+	if err == nil {
+		_, err = t.say(h.id, session.OpenSession{Renew: true})
 	}
 	delete(t.held, name)
 	return err
