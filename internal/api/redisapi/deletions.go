@@ -9,13 +9,14 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/keyexpiry"
 )
 
 // An INCR writes the whole tally of its origin, so it brings that tally back if another site has deleted the counter meanwhile.
 // A deletion therefore notes how high the tallies of other nodes were. Only what was added beyond that counts.
 
 // deleted is the member below [root] that has the notes. It belongs to no key.
-const deleted = "deleted"
+const deleted = keyexpiry.Deleted
 
 // maxDeletions bounds the notes of a session about tallies that have not come back. Beyond it, the older half is dropped.
 const maxDeletions = 1024

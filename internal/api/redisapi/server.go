@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
+	"github.com/causeway-sync/causeway/internal/sync/keyexpiry"
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -94,7 +95,8 @@ func (s *Server) now() (now time.Time, doubt time.Duration) {
 	if s.ClockDispute != nil {
 		doubt = s.ClockDispute()
 	}
-	return now.Add(min(doubt, 0)), doubt.Abs()
+	clock := keyexpiry.ClockAt(now, doubt)
+	return clock.Now, clock.Doubt
 }
 
 // lastReplies is how long a server that stops waits for clients to take their replies.

@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/changefeed"
+	"github.com/causeway-sync/causeway/internal/sync/keyexpiry"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -33,6 +34,8 @@ type Filter struct {
 	Overdue func(id string, m *session.Head) (bool, error)
 	// Lacks reports whether a file of a session has yet to arrive.
 	Lacks func(id, file string) bool
+	// KeyClock is the time by which Redis keys expire.
+	KeyClock keyexpiry.Clock
 
 	sessions map[string]*filtered
 }
@@ -42,6 +45,8 @@ type filtered struct {
 	session.Source
 	withheld bool // the session has expired, and the reader has no claim to its content
 	expired  bool
+	keys     keyexpiry.Check
+	owedKeys keyexpiry.Check            // by the time at which the feed was made
 	sets     map[string]map[string]bool // the elements, by path
 	counts   map[string]bool            // by path: whether the counter has additions
 	lacking  map[vclock.Dot]bool        // by op: whether one of its large values has yet to arrive
@@ -109,7 +114,10 @@ func (f *Filter) apply(op *session.Op, c *session.Change) error {
 	case f.News && !reused, rollout.Is(op.Session): // the changes of a rollout are the history that the console shows
 		return nil
 	}
-	return f.dropReplaced(s, op, c)
+	if owed {
+		return f.dropReplaced(s, &s.owedKeys, op, c)
+	}
+	return f.dropReplaced(s, &s.keys, op, c)
 }
 
 func showsContent(c *session.Change) bool {
@@ -132,6 +140,10 @@ func (f *Filter) session(id string) (*filtered, error) {
 		return nil, err
 	}
 	s := &filtered{Source: session.Source{Reader: f.Reader, Space: f.Space, Session: id, Head: m}, lacking: map[vclock.Dot]bool{}}
+	s.keys = keyexpiry.Check{Source: &s.Source, Clock: f.KeyClock}
+	if f.Feed != nil {
+		s.owedKeys = keyexpiry.Check{Source: &s.Source, Clock: keyexpiry.Clock{Now: f.Feed.Made}}
+	}
 	if m != nil {
 		overdue, err := f.Overdue(id, m)
 		if err != nil {
@@ -171,9 +183,9 @@ func (s *filtered) expiredWith(op *session.Op) (ended vclock.Vector, reused bool
 	return s.ExpiredWith(op)
 }
 
-// dropReplaced takes the values out of a change that the session no longer has. Deletions stay, so a follower's copy
-// still ends up equal to the context.
-func (f *Filter) dropReplaced(s *filtered, op *session.Op, c *session.Change) error {
+// dropReplaced takes the values out of a change that the session no longer has, or whose Redis key has expired. Deletions stay,
+// so a follower's copy still ends up equal to the context.
+func (f *Filter) dropReplaced(s *filtered, keys *keyexpiry.Check, op *session.Op, c *session.Change) error {
 	if x, edits := op.Body.(session.Edit); edits {
 		replaced, err := f.memoryReplaced(s, op, &x)
 		if replaced {
@@ -186,13 +198,13 @@ func (f *Filter) dropReplaced(s *filtered, op *session.Op, c *session.Change) er
 	}
 	left := *op
 	if x, adjusts := op.Body.(session.Adjust); adjusts {
-		changes, err := f.adjustmentsLeft(s, x.Changes)
+		changes, err := f.adjustmentsLeft(s, keys, x.Changes)
 		left.Body = session.Adjust{Changes: changes}
 		c.Context = session.ChangeOf(&left).Context
 		return err
 	}
 	written, _ := session.LeavesOf(op.Body)
-	leaves, err := f.leavesLeft(s, op, written)
+	leaves, err := f.leavesLeft(s, keys, op, written)
 	if err != nil || len(leaves) == len(written) {
 		return err
 	}
@@ -204,7 +216,7 @@ func (f *Filter) dropReplaced(s *filtered, op *session.Op, c *session.Change) er
 	return nil
 }
 
-func (f *Filter) leavesLeft(s *filtered, op *session.Op, written []session.Leaf) (left []session.Leaf, _ error) {
+func (f *Filter) leavesLeft(s *filtered, keys *keyexpiry.Check, op *session.Op, written []session.Leaf) (left []session.Leaf, _ error) {
 	for _, l := range written {
 		// LangGraph's earlier checkpoints are read from the changes, until they are pruned.
 		if !l.Deleted && !strings.HasPrefix(l.Path+"/", "/"+session.GraphMember+"/") {
@@ -212,11 +224,14 @@ func (f *Filter) leavesLeft(s *filtered, op *session.Op, written []session.Leaf)
 			if err != nil {
 				return nil, err
 			}
-			replaced, err := f.replaced(s, op, l.Value, reg)
+			gone, err := keys.Hides(l.Path)
+			if err == nil && !gone {
+				gone, err = f.replaced(s, op, l.Value, reg)
+			}
 			if err != nil {
 				return nil, err
 			}
-			if replaced {
+			if gone {
 				continue
 			}
 		}
@@ -286,12 +301,17 @@ func (f *Filter) memoryReplaced(s *filtered, op *session.Op, x *session.Edit) (b
 
 // adjustmentsLeft leaves out the additions to a deleted counter, and the insertions of elements that their set has lost.
 // The removal of such an element stays, without the element.
-func (f *Filter) adjustmentsLeft(s *filtered, changes []session.Adjustment) (left []session.Adjustment, _ error) {
+func (f *Filter) adjustmentsLeft(s *filtered, keys *keyexpiry.Check, changes []session.Adjustment) (left []session.Adjustment, _ error) {
 	for _, a := range changes {
 		stands, err := s.stillHas(a)
 		if err != nil {
 			return nil, err
 		}
+		expired, err := keys.Hides(a.Path)
+		if err != nil {
+			return nil, err
+		}
+		stands = stands && !expired
 		if !stands {
 			a.Value = nil
 		}
