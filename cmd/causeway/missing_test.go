@@ -49,7 +49,30 @@ func TestAnExportNamesMissingFilesAndCanBeImported(t *testing.T) {
 
 func TestAFeedGoesPastMissingValuesAndSendsTheirArrival(t *testing.T) {
 	t.Parallel()
+	for _, expires := range []string{"never", "before the feed reads", "while the feed waits"} {
+		t.Run("the session expires "+expires, func(t *testing.T) {
+			t.Parallel()
+			feedPastMissingValues(t, expires)
+		})
+	}
+}
+
+func feedPastMissingValues(t *testing.T, expires string) {
 	node, arrive := e2etest.LackingNode(t)
+	expireIf := func(now string) {
+		if now != expires {
+			return
+		}
+		ann := node + e2etest.Sessions + "/ann"
+		e2etest.Call(t, "POST", ann+"/expiry", map[string]string{"in": "1s"}, 200, nil)
+		e2etest.Await(t, "the session to expire", func() bool {
+			_, code := e2etest.Do(t, "GET", ann+"?missing=mark", nil, nil)
+			return code == "session_expired"
+		})
+		e2etest.Call(t, "POST", ann+"/messages", map[string]string{"role": "user", "content": "writes the expiry"}, 410, nil)
+	}
+	e2etest.Call(t, "POST", node+e2etest.Sessions, map[string]any{"id": "feed crm", "labels": map[string]string{"kind": "feed"}}, 201, nil)
+	expireIf("before the feed reads")
 	var mu sync.Mutex
 	var bodies strings.Builder
 	hook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -69,7 +92,7 @@ func TestAFeedGoesPastMissingValuesAndSendsTheirArrival(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		var feed sync.WaitGroup
 		feed.Go(func() {
-			run(ctx, []string{"feed", "--node", node, hook.URL}, strings.NewReader(""), io.Discard, io.Discard)
+			run(ctx, []string{"feed", "--node", node, "--name", "crm", hook.URL}, strings.NewReader(""), io.Discard, io.Discard)
 		})
 		defer feed.Wait()
 		defer stop()
@@ -81,6 +104,14 @@ func TestAFeedGoesPastMissingValuesAndSendsTheirArrival(t *testing.T) {
 	if got(large.Placeholder) != 2 || got(`"type":"arrived"`) != 0 {
 		t.Fatalf("the receiver has %s", &bodies)
 	}
+	expireIf("while the feed waits")
 	arrive()
-	feedUntil("the restarted feed to send the arrivals", func() bool { return got(`"type":"arrived"`) == 2 && got(e2etest.LargePage()) == 1 })
+	pages := 2
+	if expires == "never" { // the receiver can read the context itself
+		pages = 1
+	}
+	feedUntil("the restarted feed to send the arrivals", func() bool { return got(`"type":"arrived"`) == 2 && got(e2etest.LargePage()) == pages })
+	if changes := e2etest.Page(t, node+"/v1/spaces/default/changes"); expires != "never" && strings.Contains(changes, "page page") {
+		t.Error("a reader that is no feed gets the expired values")
+	}
 }

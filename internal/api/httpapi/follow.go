@@ -103,6 +103,7 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id stri
 	q := parse.NewQuery(r)
 	from, limit, wait, brief := sinceOf(q, w, r), q.Limit(), q.Wait(), q.Brief()
 	feed, tellsHeld := q.Name("feed"), q.Flag("held")
+	op := opOf(q)
 	if q.Err != nil {
 		return q.Err
 	}
@@ -117,6 +118,9 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id stri
 		}
 	}
 	since, err := a.awaitSince(r, space, from)
+	if err == nil && !op.IsZero() {
+		since, err = a.versionBefore(r.Context(), space, id, op)
+	}
 	if err != nil {
 		return err
 	}
@@ -147,6 +151,29 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id stri
 	a.shortenChanges(space, id, changes)
 	a.shorten(space, id, &page.Next)
 	return exchange.Reply(w, http.StatusOK, &page)
+}
+
+// opOf returns the parameter op, or the zero dot.
+func opOf(q *parse.Query) vclock.Dot {
+	text := q.Values.Get("op")
+	if text == "" {
+		return vclock.Dot{}
+	}
+	op, err := vclock.ParseDot(text)
+	if err != nil || op.Seq == 0 {
+		q.Fail("op", "the op of a change")
+	}
+	return op
+}
+
+// versionBefore returns the version of all that the node has, except for an op and the later ops of its origin.
+func (a *api) versionBefore(ctx context.Context, space, id string, op vclock.Dot) (vclock.Vector, error) {
+	held, err := a.svc.Held(ctx, space, id)
+	before := held.Without(op.Origin)
+	if op.Seq > 1 {
+		before = before.With(vclock.Dot{Origin: op.Origin, Seq: op.Seq - 1})
+	}
+	return before, err
 }
 
 // sinceSchema is the body of a call that lists what a version does not cover.

@@ -345,7 +345,7 @@ func (x *Reader) replaced(r session.Reader) func(protocol.File) (bool, error) {
 			files, _, err := views.FilesNamed(r, f.Space, f.Session)
 			switch {
 			case errors.Is(err, session.ErrSessionExpired):
-				return x.fetched[f], nil // the session shows nothing, but the core may still have the file
+				return x.fetched[f] && x.marks == nil, nil // the file may still come, and a change feed waits for it after a placeholder
 			case errors.Is(err, session.ErrNoSession), errors.Is(err, session.ErrHistoryAway) && x.marks != nil:
 				return false, nil // this node cannot tell
 			case err != nil:

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -32,6 +33,19 @@ type Feed struct {
 	Made     time.Time
 	Began    vclock.Vector // the version of the space when the feed was made; empty if an earlier release made the feed
 	Position vclock.Vector // covers only changes that the receiver has taken
+	Awaited  []Awaited
+}
+
+// Awaited is a change that a feed has delivered with placeholders, because the node lacked its large values.
+type Awaited struct {
+	Session string // the name
+	Op      vclock.Dot
+	At      time.Time
+}
+
+// Owed reports whether the feed has yet to deliver an op, or the op's large values.
+func (f *Feed) Owed(op vclock.Dot) bool {
+	return !f.Position.Covers(op) || slices.ContainsFunc(f.Awaited, func(a Awaited) bool { return a.Op == op })
 }
 
 // Feeds are change feeds of one space.
@@ -39,6 +53,14 @@ type Feeds []Feed
 
 // Passed reports whether every feed has delivered all that a version covers.
 func (feeds Feeds) Passed(version vclock.Vector) bool { return len(feeds.Behind(version)) == 0 }
+
+// Await reports whether a feed waits for a large value of a session, in an op that a version covers. The value may be lost, so
+// a wait counts only until the op is [MaxSilence] old.
+func (feeds Feeds) Await(id string, version vclock.Vector, now time.Time) bool {
+	name, _ := session.NameOf(id)
+	counts := func(a Awaited) bool { return a.Session == name && version.Covers(a.Op) && now.Sub(a.At) < MaxSilence }
+	return slices.ContainsFunc(feeds, func(f Feed) bool { return slices.ContainsFunc(f.Awaited, counts) })
+}
 
 // Behind returns the names of the feeds that have not delivered all that a version covers.
 func (feeds Feeds) Behind(version vclock.Vector) (names []string) {
@@ -92,7 +114,10 @@ func feedIn(r session.Reader, doc *session.Document) (*Feed, error) {
 	if !named || doc.Labels["kind"] != Kind {
 		return nil, nil
 	}
-	var stored struct{ Began, Since any }
+	var stored struct {
+		Began, Since any
+		Awaited      json.RawMessage
+	}
 	if err := json.Unmarshal(doc.Context, &stored); err != nil {
 		return nil, fmt.Errorf("read the position of feed %s: %w", name, err)
 	}
@@ -101,7 +126,24 @@ func feedIn(r session.Reader, doc *session.Document) (*Feed, error) {
 		return nil, err
 	}
 	position, err := knownPart(r, doc.Space, stored.Since)
-	return &Feed{Name: name, Made: doc.CreatedAt, Began: began, Position: position}, err
+	return &Feed{Name: name, Made: doc.CreatedAt, Began: began, Position: position, Awaited: awaitedIn(stored.Awaited)}, err
+}
+
+// awaitedIn returns the readable entries of a stored list. Any client may write to the context.
+func awaitedIn(list json.RawMessage) (awaited []Awaited) {
+	var stored []struct {
+		Session, Op string
+		At          time.Time
+	}
+	if json.Unmarshal(list, &stored) != nil {
+		return nil
+	}
+	for _, a := range stored {
+		if op, err := vclock.ParseDot(a.Op); err == nil {
+			awaited = append(awaited, Awaited{Session: a.Session, Op: op, At: a.At})
+		}
+	}
+	return awaited
 }
 
 // knownPart returns as much of a stored version as the node can read. Too small a version only keeps content for longer.

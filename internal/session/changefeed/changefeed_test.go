@@ -44,3 +44,24 @@ func TestFeedCountsUntilItHasPassedOrIsRemovedOrSilent(t *testing.T) {
 	r.Do(session.NextSession(lake), asFeed)
 	expect("when the name is used again", now, "lake")
 }
+
+func TestAwaitedValueHoldsOnlyItsSession(t *testing.T) {
+	t.Parallel()
+	r := enginetest.NewReplica(t, "a")
+	crm := session.SessionOf("feed crm", 0)
+	r.Do(crm, session.OpenSession{Labels: map[string]string{"kind": "feed"}})
+	op := r.Do("s", session.OpenSession{}).Ops[0].Dot
+	version, now := r.Do("other", session.OpenSession{}).Version, r.View(crm).UpdatedAt
+	r.Do(crm, enginetest.Patch(fmt.Sprintf(`{"since":%q,"awaited":[{"session":"s","op":%q,"at":%q}]}`, version, op, now.Format(time.RFC3339))))
+	feeds, err := changefeed.Live(r.Tx, enginetest.Space, now)
+	if err != nil || len(feeds) != 1 {
+		t.Fatalf("Live = %v, %v", feeds, err)
+	}
+	got := []bool{
+		feeds[0].Owed(op), feeds.Await("s", version, now),
+		feeds[0].Owed(session.DotsOf(version)[0]), feeds.Await("other", version, now), feeds.Await("s", version, now.Add(changefeed.MaxSilence)),
+	}
+	if want := []bool{true, true, false, false, false}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

@@ -87,7 +87,7 @@ func (f *Filter) InSession(changes []session.Change) error {
 
 // apply filters c, the change of op.
 func (f *Filter) apply(op *session.Op, c *session.Change) error {
-	owed := f.Feed != nil && !f.Feed.Position.Covers(op.Dot)
+	owed := f.Feed != nil && f.Feed.Owed(op.Dot)
 	if !showsContent(c) || owed && !f.Feed.Began.Covers(op.Dot) {
 		return nil
 	}

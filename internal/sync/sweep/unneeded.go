@@ -69,13 +69,13 @@ func (s *Sweep) forgetIfUnneeded(expired []session.Over, ran time.Duration) (cou
 	due := slices.DeleteFunc(slices.Clone(expired), func(o session.Over) bool {
 		// An edge can write to the session until the expiry reaches it, so its report must be later than the notice by a margin.
 		ago := time.Duration(s.forgetting.age(ran)-o.At)*time.Millisecond - s.Grace/2
-		return !s.feedsPassed(o.Space, o.Version) || !s.Rule.MayFree(o.Space, o.Session, ago) || !s.Rule.CoreFrees(o.Space, o.Session, ago)
+		return !s.feedsPassed(o.Space, o.Session, o.Version) || !s.Rule.MayFree(o.Space, o.Session, ago) || !s.Rule.CoreFrees(o.Space, o.Session, ago)
 	})
 	if len(due) == 0 || !s.Host.Level() {
 		return 0
 	}
 	s.feeds = nil
-	due = slices.DeleteFunc(due, func(o session.Over) bool { return !s.feedsPassed(o.Space, o.Version) })
+	due = slices.DeleteFunc(due, func(o session.Over) bool { return !s.feedsPassed(o.Space, o.Session, o.Version) })
 	for _, o := range s.Host.Forgettable(due) {
 		if err := s.forgetOne(o); err != nil {
 			s.putOff(err)
@@ -86,11 +86,11 @@ func (s *Sweep) forgetIfUnneeded(expired []session.Over, ran time.Duration) (cou
 	return count
 }
 
-// feedsPassed reports whether all change feeds of a space have delivered what a version covers.
-func (s *Sweep) feedsPassed(space string, version vclock.Vector) bool {
+// feedsPassed reports whether all change feeds of a space have delivered what a version covers of a session.
+func (s *Sweep) feedsPassed(space, id string, version vclock.Vector) bool {
+	now := time.UnixMilli(int64(s.Host.Cutoff()))
 	feeds, known := s.feeds[space]
 	if !known {
-		now := time.UnixMilli(int64(s.Host.Cutoff()))
 		var err error
 		feeds, err = storeread.Value(s.Host.View, func(r session.Reader) (changefeed.Feeds, error) { return changefeed.Live(r, space, now) })
 		if err != nil {
@@ -99,5 +99,5 @@ func (s *Sweep) feedsPassed(space string, version vclock.Vector) bool {
 		}
 		session.Assign(&s.feeds, space, feeds)
 	}
-	return feeds.Passed(version)
+	return feeds.Passed(version) && !feeds.Await(id, version, now)
 }

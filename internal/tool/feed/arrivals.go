@@ -86,15 +86,20 @@ func (f *Feed) sendArrivals(ctx context.Context, since string) error {
 		a.pause = min(max(2*a.pause, firstLook), lastLook)
 		a.due = time.Now().Add(a.pause)
 		arrived, message, err := f.lookFor(ctx, a)
-		switch p, refused := errors.AsType[*client.Problem](err); {
-		case refused && (p.Status == http.StatusGone || p.Status == http.StatusNotFound): // there is nothing left to read
+		content := session.Change{Message: message}
+		if p, refused := errors.AsType[*client.Problem](err); refused && (p.Status == http.StatusGone || p.Status == http.StatusNotFound) {
+			content, err = f.readAgain(ctx, a)
+			arrived = !content.Incomplete()
+		}
+		switch {
+		case errors.Is(err, errNoContent):
 		case err != nil:
 			f.Log.Warn("a missing value was not looked up; the feed tries again", slog.String("op", a.Op), slog.Any("error", err))
 			continue
 		case !arrived:
 			continue
 		default:
-			if err := f.sendArrival(ctx, a, message, since); err != nil {
+			if err := f.sendArrival(ctx, a, &content, since); err != nil {
 				return err
 			}
 		}
@@ -134,9 +139,35 @@ func (f *Feed) lookFor(ctx context.Context, a *awaited) (arrived bool, message *
 	return !slices.ContainsFunc(a.Files, func(id string) bool { return slices.Contains(missing, id) }), message, err
 }
 
-func (f *Feed) sendArrival(ctx context.Context, a *awaited, message *session.Message, since string) error {
+// errNoContent says that the node will never have the content of a change again, for example after an erasure.
+var errNoContent = errors.New("the content of the change is gone")
+
+// readAgain reads an awaited change that its session no longer shows. If the session has expired, the node still gives the
+// change to this feed, because the feed has stored it as awaited.
+func (f *Feed) readAgain(ctx context.Context, a *awaited) (session.Change, error) {
+	ctx, cancel := context.WithTimeout(ctx, lookPatience)
+	defer cancel()
+	var page struct {
+		Changes []session.Change `json:"changes"`
+	}
+	query := url.Values{"feed": {f.Name}, "op": {a.Op}, "limit": {"1"}, "missing": {"mark"}}
+	if err := f.API.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(f.Space, "", "/changes?"+query.Encode())}, &page); err != nil {
+		return session.Change{}, err
+	}
+	if len(page.Changes) == 0 || page.Changes[0].Dot != a.Op && page.Changes[0].Type != "forgotten" {
+		return session.Change{}, errors.New("the node does not have the change yet")
+	}
+	c := page.Changes[0]
+	if c.Context == nil && c.Tool == nil && (c.Message == nil || c.Message.Redacted) {
+		return c, errNoContent
+	}
+	return c, nil
+}
+
+func (f *Feed) sendArrival(ctx context.Context, a *awaited, content *session.Change, since string) error {
 	raw, err := json.Marshal(session.Change{
-		Type: views.ChangeArrived, Session: a.Session, Dot: a.Op, Version: since, At: a.At, Origin: a.Origin, Message: message,
+		Type: views.ChangeArrived, Session: a.Session, Dot: a.Op, Version: since, At: a.At, Origin: a.Origin,
+		Message: content.Message, Context: content.Context, Tool: content.Tool,
 	})
 	if err != nil {
 		return fmt.Errorf("encode the arrival of %s: %w", a.Op, err)
