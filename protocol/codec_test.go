@@ -53,7 +53,7 @@ func samples() []Message {
 			{Space: "s3", Feeds: []OriginHead{head}, Left: true}}, 30 * time.Second, 0, true, 0, "", Part{}, 0},
 		Attached{9, math.MaxUint64, "core-1", "i1", 3, 2, 4, []SpaceState{
 			{Space: "s1", Feeds: []FeedState{{head, Head{5, Chain{9}}, true},
-				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {Space: "s2", Feeds: nil}}, 30 * time.Second, false, 0, false, 0, Part{}, false},
+				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {Space: "s2", Feeds: nil}}, 30 * time.Second, false, 0, false, 0, Part{}, false, 0},
 		Refused{9, CodeOverloaded, "come back", 1500 * time.Millisecond},
 		Deliver{3, 1, []Frame{sampleFrame("x"), hollow}, Plain},
 		Credit{3, 4},
@@ -78,7 +78,7 @@ func samples() []Message {
 			Text: "schöne ", Ended: true},
 		SignalAsk{"s1", "s-1"},
 		NodeReport{"edge-1", "v1.2.3", "shop 42", 7, 1_767_366_245_678, 12, math.MaxUint64, []Mode{{"disk_low", 1_767_366_245_000, ""}}, "core-1",
-			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0, nil, false, "", false, nil, 0, nil, nil, false, false},
+			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0, nil, false, "", false, nil, 0, nil, nil, false, false, false, false},
 		FilePart{File{"default", "s", fileID}, 7, 2, []byte("hello"), nil},
 		FileHeld{File{"default", "s", fileID}, 7, 2, true, false},
 		FileAsk{File{"default", "s", fileID}, 5, MaxFilePart, 0, 0},
@@ -419,7 +419,7 @@ func TestMessagesRefused(t *testing.T) {
 		HeadsAsk{long, []Feed{feedA}}, ChainsAsk{"n", feedA, make([]vclock.Seq, MaxSeqsPerAsk+1)}, Refused{Request: 1},
 		Deliver{1, 1, nil, Plain}, Attach{Request: 1, Node: "n", Instance: "i", Cluster: "bad name"},
 		Attach{1, "n", "i", "c", "", false, []SpaceHeads{{Space: "b"}, {Space: "a"}}, 0, 0, false, 0, "", Part{}, 0},
-		Attached{1, 1, "s", "i", 1, 2, 4, nil, 0, false, 0, false, 0, Part{}, false}, Receipts{make([]Receipt, MaxReceipts+1)},
+		Attached{1, 1, "s", "i", 1, 2, 4, nil, 0, false, 0, false, 0, Part{}, false, 0}, Receipts{make([]Receipt, MaxReceipts+1)},
 		Chains{Feed: feedA, Heads: []Head{{0, Chain{1}}}}, Chains{Feed: feedA, Folds: []Stretch{{Head{3, Chain{1}}, Head{3, Chain{1}}}}}, Upload{},
 	} {
 		if b, err := AppendMessage(nil, m); err == nil || b != nil {
