@@ -95,8 +95,8 @@ export interface ClaimOptions {
   /** The tools to claim. Default: all. */
   tools?: string[];
   /**
-   * Whether a call may run while the core is away. With true, two sites may both run it. Default: it runs only in a space
-   * that no other edge writes.
+   * Whether a call may run while the core is away. With true, two sites may both run it. By default a site runs the calls
+   * that it has stored since the cut, and all calls of a space that no other edge writes.
    */
   offline?: boolean;
 }

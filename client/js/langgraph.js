@@ -7,7 +7,7 @@ import { awaited, decisionIn, fitting, wasRead } from "./threads/approvals.js";
 import { Foreign, place } from "./threads/archive.js";
 import { deltaHistory } from "./threads/deltas.js";
 import { Link } from "./threads/link.js";
-import { giveIds } from "./threads/messages.js";
+import { giveIds, nameOf } from "./threads/messages.js";
 import { START, atRest, published } from "./threads/publishing.js";
 import { BEGINNING, Reader } from "./threads/reader.js";
 import { ASK_AGAIN, SEEN, runOf } from "./threads/run.js";
@@ -67,6 +67,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
       client, prefix, channel: messages, publish, keepApprovals,
       sessionOf: (id) => this.#with(id, (link) => link.opened()),
       attend: (id, question, atBreakpoint) => this.#with(id, (link) => this.#attend(link, question, atBreakpoint)),
+      hasStored: (id, message) => this.#with(id, async (link) => link.thread.conversation.lines.has(nameOf(message))),
       hasApproval: (id) => this.#with(id, async (link) => (await this.#awaited(link)).some(({ kept }) => kept || keepApprovals)),
     };
   }

@@ -109,8 +109,7 @@ async def run_agent(site: str, node: str, model: ChatOpenAI) -> None:
 
         builder = StateGraph(MessagesState, context_schema=Run)
         builder.add_node("model", call_model)
-        claims = ToolClaims(saver, ["remember"], offline=True)  # a fact that two sites save is stored once
-        builder.add_node("tools", ToolNode(TOOLS, awrap_tool_call=claims.awrap))
+        builder.add_node("tools", ToolNode(TOOLS, awrap_tool_call=ToolClaims(saver, ["remember"]).awrap))
         builder.add_edge(START, "model")
         builder.add_conditional_edges("model", tools_condition)
         builder.add_edge("tools", "model")

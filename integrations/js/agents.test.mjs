@@ -211,6 +211,39 @@ for (const [question, decision, want] of [["pay:5", approve().resume, "5"], ["si
   });
 }
 
+/** Has both edges write the space, so that neither decides its claims alone. */
+async function shareSpace() {
+  for (const edge of edges) {
+    const id = randomUUID();
+    await clientOf(edge).session(id, { open: {} }).append({ role: "user", content: "hello" });
+    await synced(id);
+  }
+}
+
+const linkIs = (attached) => until(async () => ((await (await fetch(`${edges[0]}/v1/status`)).json()).link.state === "attached") === attached);
+
+test("a cut-off site runs the calls of its own agent", async () => {
+  const id = randomUUID(), saver = saverAt(), { agent, ran } = shop(saver, [toolClaims(saver)]);
+  await shareSpace();
+  await say(agent, id, "hello");
+  await apart(id, () => linkIs(false).then(() => say(agent, id, "pay:5")));
+  assert.deepEqual(ran, ["5"]);
+});
+
+test("a call that both sites have runs at the connected one only", async () => {
+  const id = randomUUID(), ran = [], [one, two] = [0, 1].map(saverAt).map((saver) => shop(saver, [approvals(), toolClaims(saver)], ran).agent);
+  await shareSpace();
+  await linkIs(true);
+  await say(one, id, "pay:5");
+  const found = await apart(id, async () => {
+    await linkIs(false);
+    await two.invoke(approve(), thread(id));
+    return one.invoke(approve(), thread(id));
+  });
+  assert.match(texts(found).at(-2), /the site is offline/);
+  assert.deepEqual(ran, ["5"]);
+});
+
 test("a resume that reaches no interrupt throws", async () => {
   const id = randomUUID(), graph = desk(keeper()), refuses = (value) => assert.rejects(graph.invoke(resume(value), thread(id)), StaleResume);
   await refuses("early");

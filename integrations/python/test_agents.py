@@ -29,7 +29,7 @@ from conftest import EDGES, cut
 from test_langgraph import until
 from test_serving import agent as serving
 from test_serving import ask, heard, ids, stored
-from test_threads import CLIENTS, apart, share_space, shown, texts, thread
+from test_threads import CLIENTS, HTTP, apart, call, share_space, shown, texts, thread
 
 
 def check_pairs(messages: list[Any]) -> None:
@@ -325,13 +325,41 @@ async def test_a_claimed_call_goes_on_after_its_interrupt(name: str) -> None:
     assert shop.ran == ["5 yes"]
 
 
-@pytest.mark.parametrize(("options", "ran"), [({}, []), ({"offline": True}, ["5"])])
-async def test_a_call_in_a_shared_space_runs_offline_only_on_request(name: str, options: Any, ran: list[str]) -> None:
-    shop = Shop()
+def await_cut() -> None:
+    until(lambda: HTTP.get(f"{EDGES[0]}/v1/status").json()["link"]["state"] != "attached")
+
+
+async def test_a_cut_off_site_runs_the_calls_of_its_own_agent(name: str) -> None:
+    shop, own = Shop(), saver()
     share_space()
     with cut("links/edge-1"):
-        found = await asyncio.to_thread(claiming(shop, 0, **options).invoke, {"messages": ["pay:5"]}, thread(name))
-    assert (shop.ran, "offline" in texts(found)[-2]) == (ran, not ran)
+        await_cut()
+        await asyncio.to_thread(claiming(shop, 0).invoke, {"messages": ["pay:5"]}, thread(name))
+        await shop.agent(own, wrap_tool_call(ToolClaims(own).awrap)).ainvoke({"messages": ["pay:6"]}, thread(name))
+    assert shop.ran == ["5", "6"]
+
+
+@pytest.mark.parametrize(("options", "ran"), [({}, ["5"]), ({"offline": True}, ["5", "5"])])
+def test_a_call_that_both_sites_have_runs_twice_only_on_request(name: str, options: Any, ran: list[str]) -> None:
+    share_space()
+    with Client(EDGES[0], timeout=None) as client:  # so no timeout ends the claim
+        shop, own = Shop(), saver(client)
+        one = shop.agent(own, approvals(), wrap_tool_call(ToolClaims(own, **options).wrap))
+        one.invoke({"messages": ["pay:5"]}, thread(name))
+        with apart(name):
+            await_cut()
+            decide(claiming(shop, 1, approvals(), **options), thread(name), "approve")
+            found = decide(one, thread(name), "approve")
+    assert (shop.ran, "offline" in texts(found)[-2]) == (ran, not options)
+
+
+def test_a_call_that_an_earlier_release_claimed_does_not_run(name: str) -> None:
+    shop = Shop()
+    graph = claiming(shop, 0, approvals())
+    caller = graph.invoke({"messages": ["pay:5"]}, thread(name))["messages"][-1]
+    body = {"tool": "langgraph.call", "arguments": {"call": "call-5", "of": caller.id}, "by": "old", "fallback": True}
+    call("POST", f"{name}/tools/-/claim", body)
+    assert ("begun before" in texts(decide(graph, thread(name), "approve"))[-2], shop.ran) == (True, [])
 
 
 SEEDS = [int(os.environ.get("RAPID_SEED", "1")) + n for n in range(2)]

@@ -63,7 +63,7 @@ func (w Write) lookUpClaim(h Host, do *session.ClaimTool) (ask protocol.ClaimAsk
 		if settled || err != nil || do.Over != nil {
 			return err
 		}
-		ask.Author, err = views.OfflineAuthor(r, ask.Space, ask.Session, ask.Key)
+		ask.Author, err = w.offlineAuthor(r, do, ask.Key)
 		return err
 	})
 	return ask, settled, err
@@ -95,7 +95,7 @@ func (w Write) arbitrate(h Host, do session.ClaimTool, ask protocol.ClaimAsk) (O
 	w.Cmd.Do = do
 	if verdict.Degraded && !do.Fallback && fallback != NoCore {
 		w.precondition = func(tx session.Reader, rep *replica.Replica) error {
-			decides, err := arbiter.DecidesAlone(tx, rep.Origin().Node(), ask)
+			decides, err := w.decidesAlone(tx, rep.Origin().Node(), &do, ask)
 			if err == nil && !decides {
 				return undecided
 			}
@@ -111,6 +111,20 @@ func (w Write) arbitrate(h Host, do session.ClaimTool, ask protocol.ClaimAsk) (O
 	}
 	out.ClaimedBefore = verdict.Arbitrated && told.Node != ""
 	return out, nil
+}
+
+// decidesAlone reports whether this edge may grant a claim without the core.
+func (w Write) decidesAlone(r session.Reader, edge string, do *session.ClaimTool, ask protocol.ClaimAsk) (bool, error) {
+	if ask.Author == edge {
+		past, err := w.isPastGraphCall(r, do)
+		if err != nil {
+			return false, err
+		}
+		if past {
+			ask.Author = "" // the edge may still own the space
+		}
+	}
+	return arbiter.DecidesAlone(r, edge, ask)
 }
 
 // The pauses between the questions of [AskUntilDecided] double from the first to the last. They add up to 1.3 s.

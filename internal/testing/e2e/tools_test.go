@@ -125,17 +125,23 @@ func TestOwnerOfASpaceDecidesAlone(t *testing.T) {
 	claimTask(t, c.CoreURL, "office", "refund", 409)
 }
 
+// cutOff cuts the link of an edge, and waits until the edge knows it.
+func cutOff(t *testing.T, edge *e2etest.Site) {
+	t.Helper()
+	edge.Cut(false)
+	e2etest.Await(t, "the edge to notice the cut", func() bool {
+		var status struct{ Link struct{ State string } }
+		e2etest.Call(t, "GET", edge.URL+"/v1/status", nil, 200, &status)
+		return status.Link.State != "attached"
+	})
+}
+
 // A cut-off edge decides the calls that it writes, also in a space that it does not own.
 func TestAuthorOfACallDecidesAlone(t *testing.T) {
 	t.Parallel()
 	c := e2etest.NewCluster(t, 1)
 	till := c.Sites[0]
-	till.Cut(false)
-	e2etest.Await(t, "the edge to notice the cut", func() bool {
-		var status struct{ Link struct{ State string } }
-		e2etest.Call(t, "GET", till.URL+"/v1/status", nil, 200, &status)
-		return status.Link.State != "attached"
-	})
+	cutOff(t, till)
 	e2etest.OpenCalls(t, till.URL, "s", 2)
 	claim := func(node, by, call string, want int) {
 		t.Helper()
@@ -147,6 +153,48 @@ func TestAuthorOfACallDecidesAlone(t *testing.T) {
 	c.Converge("default", c.URLs()...)
 	claim(c.CoreURL, "office", "c0", 409)
 	claim(c.CoreURL, "office", "c1", 201)
+}
+
+// The claim of a graph's call has the same decider as a claim by the call's id.
+func TestAuthorOfAGraphCallDecidesAlone(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 2)
+	till, other := c.Sites[0], c.Sites[1]
+	shareDefault(t, c)
+	const messages = e2etest.Sessions + "/site-0/messages"
+	write := func(message string) {
+		t.Helper()
+		calls := []any{map[string]any{"id": "c", "type": "function", "function": map[string]any{"name": "pay", "arguments": "{}"}}}
+		e2etest.Call(t, "POST", till.URL+messages, map[string]any{"id": message, "role": "assistant", "content": "", "tool_calls": calls}, 201, nil)
+	}
+	claim := func(node, by string, of any, want int) {
+		t.Helper()
+		body := map[string]any{"by": by, "tool": "langgraph.call", "arguments": map[string]any{"call": "c", "of": of}}
+		e2etest.Call(t, "POST", e2etest.ToolURL(node, "site-0", "-", "claim"), body, want, nil)
+	}
+	write("known")
+	c.Converge("default", c.URLs()...)
+
+	cutOff(t, till)
+	claim(till.URL, "till", "known", 503)
+	claim(other.URL, "other", "known", 201)
+	claim(till.URL, "till", "unwritten", 503)
+	claim(till.URL, "till", map[string]any{"amount": 5}, 503)
+	claim(other.URL, "other", "of-a-subgraph", 201)
+	write("of-a-subgraph")
+	e2etest.Call(t, "POST", till.URL+messages, map[string]any{"role": "tool", "tool_call_id": "c", "content": "later"}, 201, nil)
+	claim(till.URL, "till", "of-a-subgraph", 503)
+	write("own")
+	claim(till.URL, "till", "own", 202)
+	claim(till.URL, "till", "of-a-subgraph", 503)
+	write("sent")
+	till.Cut(true)
+	c.Converge("default", c.URLs()...)
+	claim(other.URL, "other", "own", 409)
+
+	cutOff(t, till)
+	claim(other.URL, "other", "sent", 503)
+	claim(till.URL, "till", "sent", 202)
 }
 
 // silentCore returns an edge that carries out one write at a time, and gets no answer from the core.

@@ -35,6 +35,7 @@ FIRST_PAUSE = 0.05  # seconds
 LONGEST_PAUSE = 2.0
 LONGEST_ASKED = 5.0  # that a node may ask to wait
 DOUBTED = 6  # rounds that a refusal is doubted while some node does not answer
+FINAL_ROUNDS = 3  # after which `Call.final` stands; so many failures also tell a node that it is cut off
 TOKEN_ROUNDS = 200  # that follow and serve wait for a new token: about five minutes
 RETURN_AFTER = 30.0  # seconds after which the first node is used again
 UNSENDABLE = re.compile(r"[\x00-\x08\x0a-\x1f\x7f\ud800-\udfff]|^[ \t]|[ \t]$")  # in the value of a header
@@ -72,6 +73,8 @@ class Call:
     """The write asks for no echo, so its version alone acknowledges it."""
     age: Age | None = None
     """Of a write. By default only a retry states an age, which counts from the first attempt."""
+    final: str = ""
+    """The code of an error that stands after a few rounds, although the call has time left."""
 
     def problem(self, reply: Reply) -> Problem:
         """Reads an error answer.
@@ -326,6 +329,8 @@ class Core:
             stands = tour.failed(error)
             if stands:
                 raise stands
+            if isinstance(error, Problem) and error.code == call.final and tour.rounds >= FINAL_ROUNDS:
+                raise error
             pause = tour.pause_after(error, after)
             late = self.clock() + pause > end and (tour.rounds or not self.timeout)  # each node gets one attempt
             if late or tried == tries or (rounds and tour.rounds >= rounds and not tour.doubts):

@@ -20,7 +20,7 @@ from langgraph.checkpoint.base import (
 )
 from langgraph.checkpoint.serde.base import SerializerProtocol
 
-from ._core import Steps
+from ._core import Pause, Steps
 from ._errors import AmbiguousResume, CausewayError, Problem
 from ._homes import MISSING
 from ._session import SessionCalls
@@ -28,6 +28,7 @@ from ._threads import approvals, deltas
 from ._threads.archive import INTERRUPT, RESUME, Entry, Foreign, Place, place_of
 from ._threads.link import Link, log
 from ._threads.merge import Rules
+from ._threads.messages import name_of
 from ._threads.publishing import at_rest
 from ._threads.reader import BEGINNING, Reader, config_of
 from ._threads.run import ASK_AGAIN, SEEN, run_of
@@ -263,6 +264,13 @@ class SaverSteps:
         if self.rules.keep_approvals and not self.thread.version:
             yield from self.link.refresh()
         return any(self.rules.keep_approvals or one.get("kept") for one in (yield from self._awaited()))
+
+    def has_stored(self, message: str, pause: float) -> Steps[bool]:
+        """Whether the session has a message. If not, it pauses, so that LangGraph can hand over its next write."""
+        if name_of(message) in self.thread.conversation.lines:
+            return True
+        yield Pause(pause)
+        return False
 
     def attend(self, question: str, at_breakpoint: bool) -> Steps[Standing]:
         """Repairs the label. If an approval is kept, `serve` is told to ask again when the label has gone."""

@@ -222,9 +222,9 @@ class SessionCalls:
         ours = apply_edits(apply_edits(text["text"], edits), done["edits"])
         return {"name": text["name"], "text": ours, "version": done["version"]}
 
-    def claim(self, call: str, body: Mapping[str, Any]) -> Steps[Tool]:
+    def claim(self, call: str, body: Mapping[str, Any], final: str = "") -> Steps[Tool]:
         given = {name: value for name, value in body.items() if value is not None}
-        reply = yield from self.core.call(self.call("POST", "tools", call, "claim", body=given))
+        reply = yield from self.core.call(replace(self.call("POST", "tools", call, "claim", body=given), final=final))
         tool = cast(Tool, decoded(reply))
         if reply.headers.get("causeway-replayed") == "true" and tool["status"] == "claimed":
             tool["again"] = True

@@ -17,7 +17,10 @@ from ._threads.merge import Rules
 from ._threads.messages import is_json
 from ._types import Tool
 
-TOOL = "langgraph.call"  # in the ledger
+TOOL = "langgraph.call"  # in the ledger; a node reads the calling message from the arguments of such a claim
+# LangGraph stores the calling message in the background, and a claim must not overtake it, because its author may
+# decide the claim. Each look waits for the writes under way. Some messages, such as those of a subgraph, do not come.
+LOOKS, LOOK_PAUSE = 10, 0.01
 PAUSED = "paused"  # the result of a call that has stopped at an interrupt, and may be claimed again
 REFUSALS = {
     "tool_claimed": "This call was not run here, because it was begun before. Its outcome is not known.",
@@ -42,9 +45,10 @@ class ToolClaims:
     A call that was begun before, at any site, does not run again. The model gets its result, or learns that there is
     none. ``tools`` names the tools to claim; by default all.
 
-    While the core is away, a call runs only in a space that no other edge writes. With ``offline=True`` it runs in any
-    space, and so perhaps at two sites. With ``offline=False`` it runs in none. If the saver has ``keep_approvals``, an
-    approved call that may not run raises the node's `Problem`, and can be resumed later.
+    While the core is away, a site runs the calls that it has stored since the cut, and all calls of a space that no
+    other edge writes. With ``offline=True`` it runs any call, which may then run at two sites. With ``offline=False``
+    it runs none. If the saver has ``keep_approvals``, an approved call that may not run raises the node's `Problem`,
+    and can be resumed later.
     """
 
     def __init__(self, saver: Saver, tools: Collection[str] | None = None, *, offline: bool | None = None) -> None:
@@ -54,7 +58,11 @@ class ToolClaims:
     def wrap(self, request: Any, run: Callable[[Any], Any]) -> Any:
         if not self._covers(request):
             return run(request)
-        approved = not self._offline and self._saver._run(self._home(request).id, SaverSteps.has_approval)
+        thread, caller = self._home(request).id, self._caller(request)
+        for _ in range(0 if self._offline else LOOKS):
+            if not caller or self._saver._run(thread, lambda saver: saver.has_stored(caller, LOOK_PAUSE)):
+                break
+        approved = not self._offline and self._saver._run(thread, SaverSteps.has_approval)
         if isinstance(claim := self._both.run(self._claim(request, approved)), ToolMessage):
             return claim
         try:
@@ -68,7 +76,11 @@ class ToolClaims:
     async def awrap(self, request: Any, run: Callable[[Any], Awaitable[Any]]) -> Any:
         if not self._covers(request):
             return await run(request)
-        approved = not self._offline and await self._saver._arun(self._home(request).id, SaverSteps.has_approval)
+        thread, caller = self._home(request).id, self._caller(request)
+        for _ in range(0 if self._offline else LOOKS):
+            if not caller or await self._saver._arun(thread, lambda saver: saver.has_stored(caller, LOOK_PAUSE)):
+                break
+        approved = not self._offline and await self._saver._arun(thread, SaverSteps.has_approval)
         if isinstance(claim := await self._both.run_async(self._claim(request, approved)), ToolMessage):
             return claim
         try:
@@ -85,6 +97,13 @@ class ToolClaims:
     def _home(self, request: Any) -> Home:
         return Home(self._homes, str(request.runtime.config["configurable"]["thread_id"]))
 
+    def _caller(self, request: Any, default: Any = None) -> Any:
+        """The id of the message that makes the call, or ``default`` if the state has no such message."""
+        state, channel, call = request.state, self._channel or "messages", request.tool_call
+        messages = state.get(channel, ()) if isinstance(state, dict) else getattr(state, channel, ())
+        callers = (m.id for m in reversed(messages) for one in getattr(m, "tool_calls", ()) if one["id"] == call["id"])
+        return next(callers, default)
+
     def _claim(self, request: Any, approved: bool) -> Steps[Tool | ToolMessage]:
         """The claim, or the message that takes the place of the call's run."""
         call, home = request.tool_call, self._home(request)
@@ -92,15 +111,12 @@ class ToolClaims:
         if (yield from lack_of(calls)) == "session_not_found":  # LangGraph stores its checkpoints in the background
             calls = yield from home.open()
         # A person may edit the arguments, and a model may use an id again. So the call's message names it.
-        state, channel = request.state, self._channel or "messages"
-        messages = state.get(channel, ()) if isinstance(state, dict) else getattr(state, channel, ())
-        callers = (m.id for m in reversed(messages) for one in getattr(m, "tool_calls", ()) if one["id"] == call["id"])
-        body: dict[str, Any] = {"tool": TOOL, "arguments": {"call": call["id"], "of": next(callers, call["args"])}}
-        body.update(by="agent-" + secrets.token_hex(8), fallback=self._offline)
+        arguments = {"call": call["id"], "of": self._caller(request, call["args"])}
+        body = {"tool": TOOL, "arguments": arguments, "by": "agent-" + secrets.token_hex(8), "fallback": self._offline}
         try:
-            tool = yield from calls.claim("-", body)
+            tool = yield from calls.claim("-", body, final="no_arbiter")
             if tool.get("failed") and tool.get("result") == PAUSED:
-                tool = yield from calls.claim("-", {**body, "over": tool["claim"]["id"]})
+                tool = yield from calls.claim("-", {**body, "over": tool["claim"]["id"]}, final="no_arbiter")
         except Problem as problem:
             if problem.code not in REFUSALS or (approved and problem.code == "no_arbiter"):
                 raise
