@@ -175,11 +175,13 @@ def test_javascript_has_the_same_format(client: Client, name: str) -> None:
     ops = [
         {"namespacePrefix": ["memories"], "query": "python"},
         {"namespace": long, "key": "\ud800"},
+        {"namespace": long, "key": "expired"},
         {"namespace": other, "key": "späť", "value": {"text": "javascript"}},
     ]
     command = ["node", "store-across.mjs", name, json.dumps(ops)]
     done = json.loads(subprocess.check_output(command, cwd=Path(__file__).parents[1] / "js", timeout=600))
-    (best, old), got, _ = done["results"]
+    (best, old), got, expired, _ = done["results"]
+    assert expired is None
     assert (best["key"], best["score"], old["key"]) == ("\ud800", pytest.approx(1), "old")
     assert (got["value"], done["embedded"], done["migrated"]) == ({"text": "python"}, ["old", "javascript"], 1)
     store = CausewayStore(client, space=name, index=model.index)
@@ -194,13 +196,15 @@ def test_ttl(client: Client, name: str, minute: Callable[[float], None]) -> None
     for key in ("got", "found", "unread"):
         store.put(ANN, key, {"text": key})
     store.put(ANN, "kept", {}, ttl=None)
+    store.put(("brief",), "only", {})
     minute(9)
     assert store.get(ANN, "got") and store.search(ANN, filter={"text": "found"})
     assert store.get(ANN, "unread", refresh_ttl=False)
     minute(11)
     assert (keys(store.search(ANN, refresh_ttl=False)), store.get(ANN, "unread")) == (["got", "found", "kept"], None)
     minute(20)
-    assert (store.sweep_ttl(), store.sweep_ttl(), keys(store.search(ANN))) == (3, 0, ["kept"])
+    assert store.list_namespaces() == [ANN]
+    assert (store.sweep_ttl(), store.sweep_ttl(), keys(store.search(ANN))) == (4, 0, ["kept"])
 
 
 def test_erased_and_redacted_items_can_come_back(client: Client, name: str) -> None:
