@@ -98,7 +98,7 @@ func (c *slowCore) Publish(_ string, data []byte) error {
 		feed := protocol.FeedState{OriginHead: protocol.OriginHead{Origin: c.has.Origin, Head: protocol.Head{Seq: c.has.Seq, Chain: protocol.Chain{1}}}}
 		c.sync.Input(c.ctx, protocol.Received{Message: protocol.Attached{
 			Request: ask.Request, Attachment: ask.Request, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 1,
-			Quiet: protocol.MaxQuiet, Spaces: []protocol.SpaceState{{Space: "default", Feeds: []protocol.FeedState{feed}}},
+			Part: ask.Part, Quiet: protocol.MaxQuiet, Spaces: []protocol.SpaceState{{Space: "default", Feeds: []protocol.FeedState{feed}}},
 		}})
 	}
 	return err

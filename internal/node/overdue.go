@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/store/readcache"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 )
 
@@ -72,7 +73,9 @@ func (n *Node) timeIsOver(r session.Reader, space, id string, m *session.Head) (
 // findOverdue returns the head of a session if the session is overdue, and otherwise nil.
 func (n *Node) findOverdue(space, id string) (m *session.Head, err error) {
 	var over bool
-	err = n.look(func(r session.Reader) (err error) {
+	set := n.ahead.Load()
+	err = n.store.CachedView(func(r session.Reader, _ *readcache.View) (err error) { // each call of a turn comes here
+		r = set.Over(r)
 		if m, err = session.HeadAt(r, space, id); err == nil {
 			over, err = n.timeIsOver(r, space, id, m)
 		}

@@ -110,7 +110,7 @@ func TestEveryModeIsDescribed(t *testing.T) {
 	t.Parallel()
 	found := search(t, []string{"core", "edge", "internal"},
 		`Degraded?\("(\w+)"`, `degrade\(st, "(\w+)"`, `odes\.(?:Set|Note)\("(\w+)"`, `noteMode\("(\w+)"`, `Degradation\{Name: "(\w+)"`,
-		`health\.Problem\{Name: "(\w+)"`, `const mode = "(\w+)"`, `delayedMode += "(\w+)"`, `webCondition += "(\w+)"`)
+		`health\.Problem\{Name: "(\w+)"`, `const mode = "(\w+)"`, `(?:delayed|unheard)Mode += "(\w+)"`, `webCondition += "(\w+)"`)
 	found[writes.CoreUnreachable], found[uplink.IngestPaused] = true, true
 	for a := clocksync.AlarmUnsure; a <= clocksync.AlarmOffset; a++ {
 		found["clock_"+a.String()] = true
