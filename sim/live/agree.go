@@ -246,7 +246,7 @@ func (r *run) final(ctx context.Context, m *member, digests map[[2]string]digest
 func (r *run) sessionsOf(space string, ops []check.Op) []string {
 	names := map[string]bool{}
 	for i := range ops {
-		if ops[i].Kind != "forgotten" { // which names no session
+		if ops[i].Kind != "forgotten" && !ofFeed(ops[i].Session) { // a forgotten op names no session
 			names[ops[i].Session] = true
 		}
 	}

@@ -216,10 +216,10 @@ func (w *web) messages(ctx context.Context, node, space, id string) ([]session.M
 }
 
 // changes reads all changes of a space or session, by its path, since the
-// beginning.
-func (w *web) changes(ctx context.Context, node, path string, onBegin func()) ([]session.Change, error) {
+// beginning. It adds to the query q.
+func (w *web) changes(ctx context.Context, node, path string, q url.Values, onBegin func()) ([]session.Change, error) {
 	var all []session.Change
-	q := url.Values{"limit": {fmt.Sprint(pageSize)}}
+	q.Set("limit", fmt.Sprint(pageSize))
 	for {
 		var page struct {
 			Changes []session.Change `json:"changes"`

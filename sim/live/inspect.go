@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"path/filepath"
 	"slices"
 
@@ -127,16 +128,19 @@ func (r *run) listing(ctx context.Context, m *member) (holding, error) {
 	}
 	h := holding{}
 	for _, space := range answer.Spaces {
-		changes, err := r.web.changes(ctx, m.url(), spacePath(space), nil)
+		changes, err := r.web.spaceChanges(ctx, m.url(), space, nil)
 		if _, refused := errors.AsType[*refusal](err); refused {
 			changes, err = r.bySession(ctx, m, space)
 		}
 		if err != nil {
 			return nil, err
 		}
-		if h[space], err = opsOf(changes); err != nil {
+		ops, err := opsOf(changes)
+		if err != nil {
 			return nil, err
 		}
+		// The feed's session may have been opened just now, in a copy of the store.
+		h[space] = slices.DeleteFunc(ops, func(o check.Op) bool { return ofFeed(o.Session) })
 	}
 	return h, nil
 }
@@ -144,7 +148,7 @@ func (r *run) listing(ctx context.Context, m *member) (holding, error) {
 // bySession lists the changes of each session that can be listed.
 func (r *run) bySession(ctx context.Context, m *member, space string) (all []session.Change, err error) {
 	for _, id := range r.sessionsOf(space, nil) {
-		changes, err := r.web.changes(ctx, m.url(), sessionPath(space, id), nil)
+		changes, err := r.web.changes(ctx, m.url(), sessionPath(space, id), url.Values{}, nil)
 		if _, refused := errors.AsType[*refusal](err); refused {
 			r.rec.fact(m.lane, "session_unreadable", space+"/"+id)
 			continue

@@ -258,7 +258,7 @@ var goneCodes = map[string]string{"session_not_found": "unknown", "session_erase
 
 // showChanges reads all changes of a space.
 func (r *run) showChanges(ctx context.Context, w *web, m *member, space string, onBegin func()) (*check.Seen, error) {
-	changes, err := w.changes(ctx, m.url(), spacePath(space), onBegin)
+	changes, err := w.spaceChanges(ctx, m.url(), space, onBegin)
 	if err != nil {
 		return nil, err
 	}
