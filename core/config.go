@@ -80,6 +80,8 @@ type Config struct {
 	Sync syncconfig.Keys `yaml:",inline" role:"core"`
 	// Versions has no effect. Programs and files for 0.7.0 set it, so "auto" and "short" are accepted.
 	Versions string `yaml:"versions" help:"-"`
+	// Clearing has no effect. The configuration files that 0.7.0 ships set it to "auto", so that value is accepted.
+	Clearing string `yaml:"clearing" help:"-"`
 	// Search is "on" or "off": whether the node keeps search records. Without them a search reads the messages themselves.
 	Search string `yaml:"search" arg:"on|off" help:"keep an index that makes searches fast; off saves its disk space"`
 	// Retention is how long a session is kept after it expired: then it is forgotten,
@@ -175,7 +177,8 @@ func (c Config) Validate() error {
 	if c.Data == "" {
 		errs = append(errs, bad("data", `""`, "a directory"))
 	}
-	errs = append(errs, c.checkSize(), c.checkWebSocket(), syncconfig.CheckVersions(c.Versions), searcher.CheckSetting(c.Search))
+	errs = append(errs, c.checkSize(), c.checkWebSocket(), syncconfig.CheckVersions(c.Versions), syncconfig.CheckClearing(c.Clearing),
+		searcher.CheckSetting(c.Search))
 	for i, p := range c.Peers {
 		if _, _, err := net.SplitHostPort(p); err != nil {
 			errs = append(errs, bad(fmt.Sprintf("peers[%d]", i), fmt.Sprintf("%q", p), "HOST:PORT"))

@@ -224,7 +224,7 @@ func TestDecodeToleratesExtraFields(t *testing.T) {
 	t.Parallel()
 	for _, op := range sampleOps() {
 		b := enginetest.Encode(t, &op)
-		for _, extra := range [][]byte{{0x98, 0x08, 5}, {0xa2, 0x08, 2, 'h', 'i'}} { // fields 131 and 132
+		for _, extra := range [][]byte{{0xa8, 0x08, 5}, {0xa2, 0x08, 2, 'h', 'i'}} { // fields 133 and 132
 			got, err := session.DecodeOp(slices.Concat(extra, b))
 			if err != nil || !reflect.DeepEqual(got, op) {
 				t.Errorf("DecodeOp with an extra field = %+v, %v", got, err)

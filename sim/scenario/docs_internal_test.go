@@ -99,6 +99,8 @@ var facts = [...]struct{ names, noticed string }{
 		"the core gave a tool call to an executor; another one had it; the node decided alone; it was not allowed to"},
 	{"claim_undecided claim_after_its_slot",
 		"a core node could not decide a claim; it granted one after the slot had expired, not knowing the first claim"},
+	{"claim_by_decider decider_reminded consent_failed claim_decider_forgotten",
+		"a cut-off edge decided a call that was its own; the core asked such an edge for its consent; the edge could not answer; the record of who decides was lost"},
 	{"frames_packed", "a core node put several frames into one message"},
 	{"version_expanded deps_shortened", "a node read a short version; wrote a message with short dependencies"},
 	{"attach_shortened checkpoint_lacking", "a core node read an attach that names a checkpoint; it lacked that one"},

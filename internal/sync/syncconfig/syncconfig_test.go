@@ -38,12 +38,12 @@ func TestDeclarations(t *testing.T) {
 // The configuration files of 0.7.0 set these keys. A value that asks for what nodes no longer do is refused.
 func TestKeysWithoutEffect(t *testing.T) {
 	t.Parallel()
-	for _, err := range []error{Keys{Clearing: "auto"}.Validate(), CheckVersions(""), CheckVersions("auto"), CheckVersions("short")} {
+	for _, err := range []error{CheckClearing("auto"), CheckVersions(""), CheckVersions("auto"), CheckVersions("short")} {
 		if err != nil {
 			t.Error(err)
 		}
 	}
-	for key, err := range map[string]error{"clearing": Keys{Clearing: "legacy"}.Validate(), "versions": CheckVersions("long")} {
+	for key, err := range map[string]error{"clearing": CheckClearing("legacy"), "versions": CheckVersions("long")} {
 		if err == nil || !strings.Contains(err.Error(), "remove the key") {
 			t.Errorf("%s: got %v, want the advice to remove the key", key, err)
 		}
@@ -71,7 +71,9 @@ func TestMachines(t *testing.T) {
 	if got, want := plain.EdgeMachine(), protocol.DefaultEdgeConfig(); !reflect.DeepEqual(got, want) {
 		t.Errorf("the defaults give %+v, want %+v", got, want)
 	}
-	if got, want := plain.CoreMachine(), protocol.DefaultCoreConfig(); got != want {
+	want := protocol.DefaultCoreConfig()
+	want.Freeing = protocol.FreeInNewCluster
+	if got := plain.CoreMachine(); got != want {
 		t.Errorf("the defaults give %+v, want %+v", got, want)
 	}
 	s := Settings{Keys: Default(), Neighbours: true, History: time.Hour + time.Microsecond, LinkTimeout: time.Minute, PackFrames: true}

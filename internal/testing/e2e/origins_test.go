@@ -162,7 +162,9 @@ func takesLongVersions(t *testing.T, node string, mornings int) {
 	}
 	long := vclock.Of(dots...).String()
 	for _, changes := range []string{s + "/changes", node + "/v1/spaces/default/changes"} {
-		var page struct{ Changes []struct{ Origin, Type, Session string } }
+		var page struct {
+			Changes []struct{ Origin, Type, Session string }
+		}
 		e2etest.Call(t, "POST", changes, map[string]string{"since": long}, http.StatusOK, &page)
 		if told := fmt.Sprint(page.Changes); told == "[]" || strings.Contains(told, "till-") {
 			t.Errorf("%s lists %s, want only what came after the mornings", changes, told)

@@ -88,7 +88,7 @@ func (w talker) talk(node, id, prefix string) {
 	}
 	e2etest.Call(w.t, "POST", node+e2etest.Sessions+"/"+id+"/messages", object{"messages": messages}, 201, nil)
 	var tool e2etest.Tool
-	if status, code := e2etest.Try(w.t, e2etest.ToolURL(node, id, prefix+"c", "claim"), object{"by": "till"}, &tool); status != 201 && status != 202 {
+	if status, code := e2etest.Try(w.t, e2etest.ToolURL(node, id, prefix+"c", "claim"), object{"by": "till", "fallback": true}, &tool); status != 201 && status != 202 {
 		w.t.Fatalf("the claim gets %d %s", status, code)
 	}
 	e2etest.Call(w.t, "POST", e2etest.ToolURL(node, id, prefix+"c", "complete"), object{"claim": tool.Claim.ID, "result": w.words()}, 200, nil)

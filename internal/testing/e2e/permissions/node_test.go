@@ -32,6 +32,9 @@ const (
 	depot = "depot"
 )
 
+// feedName is the change feed as which the administrator reads the changes.
+const feedName = "judge"
+
 // databases gives the number by which Redis clients select a space.
 var databases = map[string]string{depot: "0", shop: "1"}
 
@@ -79,6 +82,12 @@ func startNode(t *testing.T) *node {
 		status, _ := e2etest.Do(t, "GET", n.url+"/readyz", nil, nil)
 		return status == http.StatusOK
 	})
+	admin := n.administrator(t)
+	for space := range databases { // only a change feed sees a value that was deleted at once
+		feed := map[string]any{"id": "feed " + feedName, "labels": map[string]string{"kind": "feed"}}
+		admin.must(admin.call("POST", "/v1/spaces/"+space+"/sessions", feed), nil)
+	}
+	admin.changes()
 	return n
 }
 

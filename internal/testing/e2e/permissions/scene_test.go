@@ -205,7 +205,7 @@ func (c client) changes() (list []change) {
 			Next    string
 		}
 		since := url.QueryEscape(c.versions[space])
-		c.must(c.call("GET", "/v1/spaces/"+space+"/changes?limit=1000&since="+since, nil), &page)
+		c.must(c.call("GET", "/v1/spaces/"+space+"/changes?limit=1000&feed="+feedName+"&since="+since, nil), &page)
 		c.versions[space] = page.Next
 		for _, text := range page.Changes {
 			one := change{space: space, text: string(text)}
