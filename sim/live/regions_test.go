@@ -57,8 +57,8 @@ func TestTwoRegions(t *testing.T) {
 			}
 		}
 	}
-	if !slices.Equal(crossed, []string{"before"}) {
-		t.Errorf("during the cut us-1 has the sessions %q, want only the one from before", crossed)
+	if !slices.Equal(crossed, []string{"before", "feed checkers"}) {
+		t.Errorf("during the cut us-1 has the sessions %q, want only the one from before, and the reader's feed", crossed)
 	}
 	var spaces []string
 	for _, f := range r.History.Finals {
