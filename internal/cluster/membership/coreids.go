@@ -24,7 +24,6 @@ const changedSubject = "cw.cores.ids"
 const (
 	agreeRetry = 100 * time.Millisecond
 	agreeEvery = time.Minute
-	renewAfter = time.Hour // the stream drops what is older than a day
 )
 
 // CoreIDs keeps the ids of a core node's cluster, and answers the hellos of edges. The core nodes agree on the ids by
@@ -166,11 +165,11 @@ func (c *CoreIDs) agree(ctx context.Context, change func(session.Reader, cluster
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for {
-		slot, err := c.Bus.ClusterIDs(ctx)
+		inStream, seq, err := c.Bus.ClusterIDs(ctx)
 		if err != nil {
 			return nil, err
 		}
-		agreed, own := clusterid.IDs(slot.IDs), *c.ids.Load()
+		agreed, own := clusterid.IDs(inStream), *c.ids.Load()
 		if c.HasPeers && c.Root == "" || !c.checked() {
 			if len(agreed) > 0 && len(own) > 0 && !agreed.Shares(own) {
 				return nil, fmt.Errorf("%w than the other core nodes. To begin empty, move the data directory away. "+
@@ -185,8 +184,8 @@ func (c *CoreIDs) agree(ctx context.Context, change func(session.Reader, cluster
 		if err != nil {
 			return nil, err
 		}
-		if !slices.Equal(ids, agreed) || len(ids) > 0 && time.Since(slot.At) > renewAfter {
-			took, err := c.Bus.PutClusterIDs(ctx, ids, slot.Seq)
+		if !slices.Equal(ids, agreed) {
+			took, err := c.Bus.PutClusterIDs(ctx, ids, seq)
 			if err == nil && !took {
 				continue
 			}
