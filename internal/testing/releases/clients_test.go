@@ -52,6 +52,10 @@ func TestReleasedTestsWithTodaysClients(t *testing.T) {
 	changed := strings.Fields(string(Last.git(t, "diff", "--name-only", "--no-renames", "--diff-filter=a", Last.Commit)))
 	for _, s := range suites {
 		s.check(t, Last, todaysClients, slices.DeleteFunc(Last.files(t, s.pattern), func(file string) bool {
+			if strings.HasSuffix(file, "_upgrade.py") {
+				t.Logf("%s is about workers older than the release, and today's file of that name reads their data", file)
+				return true
+			}
 			same := !affected(file, string(Last.git(t, "show", Last.Commit+":"+file)), changed)
 			if same {
 				t.Logf("%s is unchanged, and runs as one of today's tests", file)
