@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
 
@@ -63,6 +64,12 @@ func TestThreeWithIdentities(t *testing.T) {
 	if cores[2].backedUpLedger(t).Turn("till-7") <= 1 {
 		t.Error("a backup lacks the edge that has just joined at another core node")
 	}
+	for _, c := range cores {
+		await(t, c.cfg.Node+" awaits the first report of the edge", func() bool { return !c.reports.HeardSince("store-42", time.Time{}) })
+		if !c.reports.HeardSince("store-43", time.Time{}) {
+			t.Errorf("at %s the edge holds up a space that it may not write", c.cfg.Node)
+		}
+	}
 	e, _ := startEdge(t, data, "till-7")
 	at, err := client.New("http://" + e.Addr())
 	if err != nil {
@@ -84,6 +91,7 @@ func TestThreeWithIdentities(t *testing.T) {
 			m, err := here.Session("store-42", "s").Tail(ctx, 9)
 			return err == nil && len(m) == 1
 		})
+		await(t, c.cfg.Node+" has heard the edge", func() bool { return c.reports.HeardSince("store-42", time.Time{}) })
 	}
 
 	await(t, "core-3 knows the edge", func() bool {

@@ -69,12 +69,16 @@ func (n *node) freesUnneeded() bool {
 }
 
 // edgesHeard reports whether the edges of a space have told a core node that they have sent their writes until some time ago.
-// An operator has removed the edges that are gone.
+// Without a report, an edge of the region counts if the store has its writes. An operator has removed the edges that are gone.
 func (n *node) edgesHeard(space string, ago time.Duration) bool {
 	moment := time.UnixMilli((n.w.now - ago).Milliseconds())
 	return !slices.ContainsFunc(n.w.nodes, func(edge *node) bool {
 		h, known := n.reports[edge.lane]
-		return known && !edge.gone && freeing.WritesTo(h, space) && freeing.Lags(h, moment)
+		if !known {
+			wrote := func(head protocol.FeedHead) bool { return head.Origin.Node() == edge.name }
+			return edge.core == nil && !edge.gone && edge.area == n.area && slices.ContainsFunc(n.headsIn(space), wrote)
+		}
+		return !edge.gone && freeing.WritesTo(h, space) && freeing.Lags(h, moment)
 	})
 }
 

@@ -20,10 +20,18 @@ const (
 
 // HeardSince reports whether each edge of a space has said, since a moment, that it has caught up and has sent all that it had
 // written until then. A connection proves nothing, because a core node notices a silent cut only minutes later.
+// An edge that [Config.Writers] names, and of which this node has no report, has not said so.
 func (r *Reports) HeardSince(space string, since time.Time) bool {
-	lagging, ask := r.lagging(space, since, time.Now())
+	now := time.Now()
+	writers, err := r.writersOf(space, now)
+	if err != nil {
+		r.cfg.Log.Warn("not known which edges write to a space", slog.String("space", space), slog.Any("error", err))
+		return false
+	}
+	unreported := r.unreported(space, writers, now) // first, so that a report that arrives between the two looks is examined
+	lagging, ask := r.lagging(space, since, now)
 	r.askForReports(ask)
-	return len(lagging) == 0
+	return len(unreported)+len(lagging) == 0
 }
 
 func (r *Reports) askForReports(edges []string) {
@@ -38,7 +46,7 @@ func (r *Reports) askForReports(edges []string) {
 	}
 }
 
-// lagging lists the edges that fail [Reports.HeardSince], and those of them to ask for a report now.
+// lagging lists the edges whose reports fail [Reports.HeardSince], and those of them to ask for a report now.
 func (r *Reports) lagging(space string, since, now time.Time) (lagging, ask []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -53,15 +61,20 @@ func (r *Reports) lagging(space string, since, now time.Time) (lagging, ask []st
 		}
 	}
 	for _, name := range lagging {
-		if now.Sub(since) > lagWarnAfter && now.Sub(r.warned[name]) > lagWarnEvery {
-			r.warned[name] = now
-			r.cfg.Log.Warn("replaced values are kept for an edge that lags", slog.String("edge", name), slog.String("space", space))
-		}
+		r.warnOfLag(name, space, now.Sub(since), now)
 		if h := r.heard[name]; h.Core != "" && !moment(h.At).After(since) && pause < health.ReportAnyway && now.Sub(r.asked[name]) > pause {
 			r.asked[name], ask = now, append(ask, name)
 		}
 	}
 	return lagging, ask
+}
+
+// warnOfLag logs an edge that has held something up for long; r.mu is held.
+func (r *Reports) warnOfLag(name, space string, lag time.Duration, now time.Time) {
+	if lag > lagWarnAfter && now.Sub(r.warned[name]) > lagWarnEvery {
+		r.warned[name] = now
+		r.cfg.Log.Warn("replaced values are kept for an edge that lags", slog.String("edge", name), slog.String("space", space))
+	}
 }
 
 // SilentSince reports whether any known edge has not been heard since a moment.

@@ -1,6 +1,9 @@
 package reports
 
 import (
+	"errors"
+	"log/slog"
+	"slices"
 	"testing"
 	"time"
 
@@ -34,5 +37,56 @@ func TestLaggingEdges(t *testing.T) {
 		if _, ask := r.lagging("shop-1", moment(since), moment(since+20)); len(ask) > 0 {
 			t.Errorf("%s: the edge is asked again at once", name)
 		}
+	}
+}
+
+// A writer without a report holds up its space until it reports, or for 90 days that a restart does not prolong.
+func TestWritersWithoutReport(t *testing.T) {
+	t.Parallel()
+	writers := map[string][]string{"shop": {"core-2", "till"}, "office": {"core-2"}}
+	cfg := Config{Node: "core-1", Store: runStore(t), Log: slog.New(slog.DiscardHandler)}
+	cfg.Writers = func(space string) ([]string, error) {
+		if space == "damaged" {
+			return nil, errors.New("unreadable")
+		}
+		return writers[space], nil
+	}
+	var r *Reports
+	open := func() {
+		t.Helper()
+		var err error
+		if r != nil {
+			err = r.keep(t.Context(), func(string) bool { return false })
+		}
+		if err == nil {
+			r, err = Open(cfg)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.learn(roster{Core: "core-2"}, time.Now())
+	}
+	now := time.Now()
+	since, longAgo := now.Add(-time.Minute), now.Add(-health.ReportKept-time.Hour)
+	open()
+	if r.HeardSince("shop", since) || r.HeardSince("damaged", since) || !r.HeardSince("office", since) {
+		t.Error("only the office must count as heard")
+	}
+	r.heard["till"] = health.Heard{NodeReport: protocol.NodeReport{Node: "till", Core: "core-2"}, At: uint64(now.UnixMilli())}
+	if !r.HeardSince("shop", since) {
+		t.Error("the till holds up the shop after its report")
+	}
+
+	r.heard["till"] = health.Heard{At: uint64(longAgo.UnixMilli())}
+	r.unreported("shop", []string{"kiosk"}, longAgo)
+	open()
+	edges := []string{"kiosk", "new", "till"}
+	if got := r.unreported("shop", edges, now); !slices.Equal(got, []string{"new"}) {
+		t.Errorf("after 90 days and a restart, %v are awaited", got)
+	}
+	cfg.Restored = true
+	open()
+	if got := r.unreported("shop", edges, now); !slices.Equal(got, edges) {
+		t.Errorf("after a restore, only %v are awaited", got)
 	}
 }

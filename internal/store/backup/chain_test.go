@@ -20,6 +20,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
+	"github.com/causeway-sync/causeway/internal/store/migrate"
+	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -265,6 +267,28 @@ func TestChain(t *testing.T) {
 
 // TestFoundOp: the full backup has a stand-in for an op that was lost. The node has found the op since.
 func TestFoundOp(t *testing.T) { eachForm(t, testFoundOp) }
+
+// A cluster that was marked as upgraded after its full backup still keeps its expired content after a restore.
+func TestIncrementHasUpgradeMark(t *testing.T) {
+	eachForm(t, func(t *testing.T, s *source) {
+		s.must(migrate.AtStart(s.db.Prepare, false))
+		s.write("s", session.OpenSession{})
+		chain := [][]byte{s.backUp(nil)}
+		for _, want := range []bool{false, true} {
+			if want {
+				s.do(freeing.MarkUpgraded)
+			}
+			chain = append(chain, s.backUp(chain[len(chain)-1]))
+			s.comesBack(chain...).do(func(tx session.Tx) error {
+				upgraded, err := freeing.Upgraded(tx)
+				if upgraded != want {
+					t.Errorf("the restored store is marked: %v, want %v", upgraded, want)
+				}
+				return err
+			})
+		}
+	})
+}
 
 // eachForm runs a test with a node that writes narrow backups, and with one that writes wide ones.
 func eachForm(t *testing.T, test func(*testing.T, *source)) {

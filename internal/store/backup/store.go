@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/clusterid"
+	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -25,7 +26,7 @@ const (
 )
 
 // copiedPrefixes are those of the records about spaces and the cluster that an increment has, all of them each time.
-var copiedPrefixes = []string{forksPrefix, session.VoucherPrefixAll, session.UnvouchedPrefixAll, clusterid.RecordKey}
+var copiedPrefixes = []string{forksPrefix, session.VoucherPrefixAll, session.UnvouchedPrefixAll, clusterid.RecordKey, freeing.UpgradedKey}
 
 // personalPrefixes are those of the records about the node that an increment has, all of them each time. The node makes
 // its other records again, or learns them from the core.

@@ -2,6 +2,8 @@ package e2e
 
 import (
 	"errors"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -62,6 +64,41 @@ func TestExpiredContentLeavesTheDisks(t *testing.T) {
 		if found := onDisk(dir, kept); len(found) != len(kept) {
 			t.Errorf("%s has only %q of the ended session", dir, found)
 		}
+	}
+}
+
+// A refilled core node has no report of a shop that is cut off. It keeps the session that the shop writes to, until the shop is back.
+func TestRefilledCoreWaitsForOfflineEdge(t *testing.T) {
+	t.Parallel()
+	const within = 10 * time.Second
+	c := e2etest.NewCluster(t, 1)
+	site := c.Sites[0]
+	for _, id := range []string{"used", "idle"} {
+		e2etest.Call(t, "POST", site.URL+e2etest.Sessions, map[string]any{"id": id}, 201, nil)
+	}
+	e2etest.Call(t, "PATCH", site.URL+e2etest.Sessions+"/used/context", map[string]any{"early": "history"}, 200, nil, "Idempotency-Key", "early")
+	c.Converge("default", c.URLs()...)
+	site.Cut(false)
+	for _, id := range []string{"used", "idle"} {
+		e2etest.Call(t, "POST", c.CoreURL+e2etest.Sessions+"/"+id+"/expiry", map[string]any{"in": "1s"}, 200, nil)
+	}
+	e2etest.Call(t, "PATCH", site.URL+e2etest.Sessions+"/used/context", map[string]any{"late": "news"}, 200, nil, "Idempotency-Key", "late")
+	e2etest.Call(t, "POST", site.URL+e2etest.Sessions+"/used/expiry", map[string]any{"in": "1h"}, 200, nil)
+	c.Core.End(t)
+	if err := os.RemoveAll(filepath.Join(c.CoreConfig.Data, "store")); err != nil {
+		t.Fatal(err)
+	}
+	c.CoreConfig.Privacy.EraseWithin = config.Duration(within)
+	c.StartCore()
+	forgotten := func() int { return e2etest.StatusOf(t, c.CoreURL).Retention.Forgotten }
+	<-time.After(5 * within / 2)
+	if count := forgotten(); count > 0 {
+		t.Fatalf("%d sessions were forgotten while the shop was cut off", count)
+	}
+	site.Cut(true)
+	e2etest.Await(t, "the idle session to be forgotten", func() bool { return forgotten() == 1 })
+	if page := e2etest.Page(t, c.CoreURL+e2etest.Sessions+"/used"); !strings.Contains(page, "history") || !strings.Contains(page, "news") {
+		t.Errorf("the used session is %s", page)
 	}
 }
 
