@@ -20,5 +20,4 @@ rm -f "$file".part-* # left by a power cut
 ulimit -f "$(df -Pk "$into" | awk 'NR == 2 { print $4 }')"
 
 # A timer that was missed fires at boot, while a core node is still catching up.
-causeway backup "$file" --strict --keep "${BACKUP_KEEP:-3}" --wait "${BACKUP_WAIT:-30m}" "$@"
-rm -f "$file.incomplete"
+causeway backup "$file" --keep "${BACKUP_KEEP:-3}" --wait "${BACKUP_WAIT:-30m}" "$@"

@@ -202,7 +202,7 @@ class Faults:
         address = f"{'http' if self.cluster.plain else 'https'}://{edge.ip}:{API_PORT}"
         identity = [] if self.cluster.plain else ["--data", str(edge.data)]
         try:
-            run(edge.binary, "backup", "--node", address, *identity, copy)
+            run(edge.binary, "backup", "--partial", "--node", address, *identity, copy)
         except CommandError as error:
             self.skip(edge, f"no restore: {error}")
             return None

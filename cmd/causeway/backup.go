@@ -25,8 +25,8 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	fs := newFlags("backup")
 	node.bindOperator(fs)
-	partial := fs.Bool("partial", false, "back up a core node even if its data is incomplete, such as the only survivor of a cluster")
-	strict := fs.Bool("strict", false, "fail if the backup is PARTIAL or has something LEFT OUT; such a backup is written to FILE"+incompleteSuffix)
+	var gaps gapFlags
+	gaps.bind(fs, "succeed even if the backup is PARTIAL or has something LEFT OUT, and back up a core node that is incomplete or has no quorum")
 	since := fs.String("since", "", "`FILE` earlier backup, full or incremental, or - for standard input; copy only what it lacks")
 	keep := fs.Uint("keep", 0, "`N` keep this many replaced backups as FILE"+earlierSuffix+"NUMBER; also keep any with writes that the new one lacks, and then fail")
 	var wait config.Duration
@@ -42,15 +42,13 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 	if wait > 0 && *since != "" { // the earlier backup can be sent only once
 		return usagef("backup: --wait does not go with --since")
 	}
-	target := backupTarget{name: rest[0], strict: *strict, std: std}
+	target := backupTarget{name: rest[0], acceptsGaps: gaps.accepted(), std: std}
+	target.earlier = earlierBackups{name: target.name, rotates: given(fs, "keep"), keep: *keep}
 	if target.name == standardStream && isTerminal(std.out) {
 		return usagef("backup: standard output is a terminal; redirect it, or name a file")
 	}
-	if given(fs, "keep") {
-		if !*strict || *since != "" || target.name == standardStream {
-			return usagef("backup: --keep needs --strict and a file, and does not go with --since")
-		}
-		target.earlier = &earlierBackups{name: target.name, keep: *keep}
+	if given(fs, "keep") && (*since != "" || target.name == standardStream) {
+		return usagef("backup: --keep needs a file, and does not go with --since")
 	}
 	var earlier *baseBackup
 	if *since != "" {
@@ -66,7 +64,7 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 	var stream io.ReadCloser
 	err = whileNotReady(ctx, time.Duration(wait), std.err, func() (err error) {
 		if api, err = node.client(); err == nil { // each time, because a token made from the directory expires
-			stream, err = openBackup(ctx, api, earlier, *partial)
+			stream, err = openBackup(ctx, api, earlier, gaps.partial)
 		}
 		return err
 	})
@@ -83,12 +81,10 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 			return err
 		}
 	}
+	if err := target.removeNeedless(look.gaps()); err != nil { // unconfirmed, so that the alert for missing backups fires
+		return errors.Join(target.report(look, *asJSON), err)
+	}
 	if backup.Whole(look.Head, look.End) {
-		if target.earlier != nil {
-			if err := target.earlier.prune(); err != nil { // unconfirmed, so that the alert for missing backups fires
-				return errors.Join(target.report(look, *asJSON), err)
-			}
-		}
 		if err := confirmBackup(ctx, &node, api, look.At); err != nil {
 			fmt.Fprintln(std.err, "causeway: warning: the backup is whole, but the node has not recorded it:", plain(err.Error()))
 		}

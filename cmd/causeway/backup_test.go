@@ -20,7 +20,7 @@ func TestBackupAndRestore(t *testing.T) {
 	e2etest.Call(t, "POST", node+e2etest.Sessions, map[string]any{"id": "hello"}, 201, nil)
 	e2etest.Say(t, node, "hello", "user", "before")
 	for _, name := range []string{"plain", "packed.gz"} {
-		out := ok(t, "backup", "--node", node, filepath.Join(dir, name))
+		out := ok(t, "backup", "--partial", "--node", node, filepath.Join(dir, name))
 		if !strings.Contains(out, "edge edge-1 of causeway") {
 			t.Errorf("backup says %q", out)
 		}
@@ -73,7 +73,7 @@ func TestNewNodeFromBackup(t *testing.T) {
 	old, dir := c.Sites[0].URL, t.TempDir()
 	e2etest.Call(t, "POST", old+e2etest.Sessions, map[string]any{"id": "hello"}, 201, nil)
 	e2etest.Say(t, old, "hello", "user", "before")
-	ok(t, "backup", "--node", old, filepath.Join(dir, "b"))
+	ok(t, "backup", "--partial", "--node", old, filepath.Join(dir, "b"))
 	into := filepath.Join(dir, "edge-2")
 	ok(t, "restore", "--new-node", filepath.Join(dir, "b"), into)
 	e2etest.Say(t, old, "hello", "user", "since")

@@ -52,13 +52,13 @@ func TestRestoreOfIncrements(t *testing.T) {
 	e2etest.Say(t, s.URL, "ann", "user", private)
 	recent := e2etest.Attach(t, s.URL, "stays", "a new photo")
 	ageFiles()
-	if out := ok(t, "backup", "--node", s.URL, "--since", full, first); !strings.Contains(out, "1 file\n") || !strings.Contains(out, "an increment since") {
+	if out := ok(t, "backup", "--partial", "--node", s.URL, "--since", full, first); !strings.Contains(out, "1 file\n") || !strings.Contains(out, "an increment since") {
 		t.Errorf("backup says %q", out)
 	}
 	if status, code := e2etest.Do(t, "DELETE", s.URL+e2etest.Sessions+"/ann", nil, nil); status >= 300 {
 		t.Fatal(status, code)
 	}
-	ok(t, "backup", "--node", s.URL, "--since", first, second)
+	ok(t, "backup", "--partial", "--node", s.URL, "--since", first, second)
 	want := e2etest.Converge(t, "default", s.URL)
 
 	for says, args := range map[string][]string{

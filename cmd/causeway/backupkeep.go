@@ -3,33 +3,49 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/store/backup"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// earlierSuffix and a rising number end the name of a replaced backup. A date would let a wrong clock choose what is deleted.
-const earlierSuffix = ".earlier-"
+// One of these suffixes and a rising number end the name of a replaced backup. A date would let a wrong clock choose what is
+// deleted. There are two, so that a run without --keep leaves the files of --keep alone.
+const (
+	earlierSuffix = ".earlier-"
+	keptSuffix    = ".kept-"
+)
 
-// earlierBackups are the files that --keep has saved from being replaced. A file is deleted only when a whole backup has all
-// its writes, so no number of backups of an emptied node pushes the last good one out.
+// earlierBackups are the files that were saved from being replaced. A file is deleted only when newer backups have all that it
+// has, so no number of backups of an emptied node pushes the last good one out.
 type earlierBackups struct {
-	name string // of the newest backup
-	keep uint
+	name    string // that the command was given
+	rotates bool   // --keep was given
+	keep    uint
 }
 
-func (e earlierBackups) path(number int) string { return e.name + earlierSuffix + strconv.Itoa(number) }
+func (e earlierBackups) prefix() string {
+	if e.rotates {
+		return e.name + earlierSuffix
+	}
+	return e.name + keptSuffix
+}
+
+func (e earlierBackups) path(number int) string { return e.prefix() + strconv.Itoa(number) }
 
 // numbers returns those of the existing files, in ascending order.
 func (e earlierBackups) numbers() ([]int, error) {
 	files, err := os.ReadDir(filepath.Dir(e.name))
+	if errors.Is(err, os.ErrPermission) && !e.rotates { // a directory that may only be written keeps all its files
+		return nil, nil
+	}
 	var numbers []int
 	for _, file := range files {
-		number, err := strconv.Atoi(strings.TrimPrefix(file.Name(), filepath.Base(e.name)+earlierSuffix))
+		number, err := strconv.Atoi(strings.TrimPrefix(file.Name(), filepath.Base(e.prefix())))
 		if err == nil && file.Name() == filepath.Base(e.path(number)) {
 			numbers = append(numbers, number)
 		}
@@ -38,32 +54,26 @@ func (e earlierBackups) numbers() ([]int, error) {
 	return numbers, err
 }
 
-// makeWay saves the files that a new backup is about to replace. That backup is in the file part.
-func (e earlierBackups) makeWay(next *looking, part string) error {
+// save gives a file the next number. Where it can, it leaves the file under its old name too.
+func (e earlierBackups) save(path string) error {
 	numbers, err := e.numbers()
 	if err != nil {
 		return err
 	}
-	last := slices.Max(append(numbers, 0))
-	info, err := os.Stat(e.name)
-	if err == nil && info.Mode().IsRegular() && backup.Whole(next.Head, next.End) {
-		last++
-		err = os.Link(e.name, e.path(last))
-		if err != nil && !errors.Is(err, os.ErrExist) { // some file systems have no hard links
-			err = os.Rename(e.name, e.path(last))
-		}
+	number := slices.Max(append(numbers, 0)) + 1
+	for holdsData(e.path(number)) { // the directory could not be listed
+		number++
 	}
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return err
+	err = os.Link(path, e.path(number))
+	if err != nil && !errors.Is(err, os.ErrExist) { // some file systems have no hard links
+		err = os.Rename(path, e.path(number))
 	}
-	if more, err := hasMore(e.name+incompleteSuffix, part); !more { // prune reports an unreadable file
-		return err
-	}
-	return os.Rename(e.name+incompleteSuffix, e.path(last+1))
+	return err
 }
 
-// prune deletes the oldest files that the newest backup has made needless. It fails if a file has writes that this backup lacks.
-func (e earlierBackups) prune() error {
+// prune deletes the oldest files that the backup at newest has made needless. Of the files that can fill one of its gaps, it
+// keeps the latest and names it. It fails if a file has writes that the newest backup lacks.
+func (e earlierBackups) prune(newest string, gaps []string, notes io.Writer) error {
 	numbers, err := e.numbers()
 	if err != nil {
 		return err
@@ -72,11 +82,14 @@ func (e earlierBackups) prune() error {
 	var kept uint
 	var errs []error
 	for _, number := range slices.Backward(numbers) {
-		switch more, err := hasMore(e.path(number), e.name); {
+		switch a, err := advantageOf(e.path(number), newest, gaps); {
 		case err != nil:
 			errs = append(errs, err)
-		case more:
+		case a.writes:
 			needed = append(needed, e.path(number))
+		case len(a.fills) > 0:
+			fmt.Fprintf(notes, "causeway: %s is kept, because it may have what the new backup lacks: %s\n", e.path(number), plain(firstOf(a.fills)))
+			gaps = slices.DeleteFunc(slices.Clone(gaps), session.Among(a.fills))
 		case kept < e.keep:
 			kept++
 		default:
@@ -84,37 +97,21 @@ func (e earlierBackups) prune() error {
 		}
 	}
 	if len(needed) > 0 {
-		errs = append(errs, fmt.Errorf("the new backup %s lacks writes that these earlier ones have: %s. "+
-			"If the node has lost data, restore the newest one from before the loss; causeway restore FILE shows what a file holds. "+
-			"If the writes are meant to be gone, as after a space has moved, delete those files", e.name, strings.Join(needed, " ")))
+		errs = append(errs, lacksWrites(newest, needed...))
 	}
 	return errors.Join(errs...)
 }
 
-// hasMore reports whether a file has writes that another backup lacks. An unreadable file may have some.
-func hasMore(path, other string) (bool, error) {
-	if info, err := os.Stat(path); errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0 {
-		return false, nil
-	}
-	included, err := includes(other, path)
-	if err != nil {
-		return true, fmt.Errorf("cannot compare the new backup with %s; move that file away: %w", path, err)
-	}
-	return !included, nil
+func lacksWrites(newest string, earlier ...string) error {
+	return fmt.Errorf("the new backup %s lacks writes that these earlier ones have: %s. "+
+		"If the node has lost data, restore the newest one from before the loss; causeway restore FILE shows what a file holds. "+
+		"If the writes are meant to be gone, as after a space has moved, delete those files", newest, strings.Join(earlier, " "))
 }
 
-// includes reports whether the backup in one file has all writes of that in another.
-func includes(path, other string) (bool, error) {
-	var indexes [2]*backup.Index
-	for i, name := range []string{path, other} {
-		from, file, err := openPacked(name)
-		if err != nil {
-			return false, err
-		}
-		defer func() { _ = file.Close() }() // it was only read
-		if indexes[i], err = backup.OpenIndex(from); err != nil {
-			return false, err
-		}
+// firstOf returns the first entry of a list that is not empty, and counts the others.
+func firstOf(list []string) string {
+	if len(list) == 1 {
+		return list[0]
 	}
-	return indexes[0].Includes(indexes[1])
+	return fmt.Sprintf("%s, and %d more", list[0], len(list)-1)
 }

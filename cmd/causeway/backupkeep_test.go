@@ -17,11 +17,11 @@ func TestBackupsOfAnEmptiedNodeKeepTheLastGoodOne(t *testing.T) {
 		e2etest.AwaitReady(t, node)
 		e2etest.Call(t, "POST", node+e2etest.Sessions, map[string]any{"id": "order"}, 201, nil)
 	}
-	files := earlierBackups{name: filepath.Join(t.TempDir(), "b.gz")}
+	files := earlierBackups{name: filepath.Join(t.TempDir(), "b.gz"), rotates: true}
 	nights := func(node string, count, exit int, says string, left ...int) {
 		t.Helper()
 		for range count {
-			if code, _, errs := cli(t, "", "backup", files.name, "--strict", "--keep", "1", "--node", node); code != exit || !strings.Contains(errs, says) {
+			if code, _, errs := cli(t, "", "backup", files.name, "--keep", "1", "--node", node); code != exit || !strings.Contains(errs, says) {
 				t.Fatalf("exit %d, %s", code, errs)
 			}
 		}
@@ -61,9 +61,9 @@ func TestBackupsOfAnEmptiedNodeKeepTheLastGoodOne(t *testing.T) {
 	nights(emptied, 1, 1, "have: "+files.path(1), 1)
 }
 
-func TestBackupKeepNeedsAFullStrictFile(t *testing.T) {
+func TestBackupKeepNeedsAFullFile(t *testing.T) {
 	t.Parallel()
-	for _, args := range []string{"b --keep 1", "- --strict --keep 1", "b --strict --since a --keep 1", "b --strict --keep -1"} {
+	for _, args := range []string{"- --keep 1", "b --since a --keep 1", "b --keep -1"} {
 		if code, _, errs := cli(t, "", strings.Fields("backup "+args)...); code != 2 || !strings.Contains(errs, "keep") {
 			t.Errorf("%s: exit %d, %s", args, code, errs)
 		}

@@ -11,29 +11,24 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
-// incompleteSuffix ends the name of a backup that --strict has failed. It may be the best copy that there is, so it is kept,
-// but it must not replace a whole one.
+// incompleteSuffix ends the name of a backup that must not take the name that was asked for. It may still be the best copy
+// that there is, so it is kept.
 const incompleteSuffix = ".incomplete"
 
 // backupTarget is where the command puts a backup: a file, or standard output.
 type backupTarget struct {
-	name    string
-	strict  bool
-	earlier *earlierBackups // nil without --keep
-	std     streams
-}
+	name        string
+	acceptsGaps bool
+	earlier     earlierBackups
+	std         streams
 
-// path returns the name that the file gets.
-func (t backupTarget) path(whole bool) string {
-	if t.strict && !whole {
-		return t.name + incompleteSuffix
-	}
-	return t.name
+	path    string // the name that the file has got
+	refusal error  // why the file at name was not replaced, if it has more writes
 }
 
 // mayFollow refuses a target that a restore of the backup last may need.
-func (t backupTarget) mayFollow(last backup.Head) error {
-	for _, path := range []string{t.path(true), t.path(false)} {
+func (t *backupTarget) mayFollow(last backup.Head) error {
+	for _, path := range []string{t.name, t.name + incompleteSuffix} {
 		if info, err := os.Stat(path); t.name == standardStream || err != nil || !info.Mode().IsRegular() {
 			continue
 		}
@@ -46,7 +41,7 @@ func (t backupTarget) mayFollow(last backup.Head) error {
 }
 
 // write checks a backup while it stores it.
-func (t backupTarget) write(stream io.Reader, withVersions bool) (*looking, error) {
+func (t *backupTarget) write(stream io.Reader, withVersions bool) (*looking, error) {
 	look := newLooking(withVersions)
 	copyTo := func(w io.Writer) (err error) {
 		buffered := bufio.NewWriterSize(w, 64<<10)
@@ -61,11 +56,47 @@ func (t backupTarget) write(stream io.Reader, withVersions bool) (*looking, erro
 	part := partName(t.name)
 	return look, disk.Write(part, 0o600, func(w io.Writer) (string, error) {
 		err := writePacked(t.name, w, copyTo)
-		if err == nil && t.earlier != nil {
-			err = t.earlier.makeWay(look, part)
+		if err == nil {
+			err = t.makeWay(part, look.gaps())
 		}
-		return t.path(backup.Whole(look.Head, look.End)), err
+		return t.path, err
 	})
+}
+
+// makeWay chooses the name of the new backup in the file part, and saves each better backup that it would displace.
+func (t *backupTarget) makeWay(part string, gaps []string) error {
+	last, unreadable := advantageOf(t.name, part, gaps)
+	t.path = t.name + incompleteSuffix
+	switch {
+	case last.writes && !t.earlier.rotates:
+		t.refusal = lacksWrites(t.path, t.name)
+		if unreadable != nil {
+			t.refusal = fmt.Errorf("%w. The new backup is %s", unreadable, t.path)
+		}
+	case len(gaps) == 0 || t.acceptsGaps || last.sameGaps:
+		t.path = t.name
+	}
+	if t.path == t.name && (last.isBetter() || t.earlier.rotates && holdsData(t.name)) {
+		if err := t.earlier.save(t.name); err != nil {
+			return err
+		}
+	}
+	if a, _ := advantageOf(t.name+incompleteSuffix, part, gaps); a.isBetter() { // prune reports an unreadable file
+		return t.earlier.save(t.name + incompleteSuffix)
+	}
+	return nil
+}
+
+// removeNeedless deletes the backups that the stored one has superseded. It fails if another backup has more writes.
+func (t *backupTarget) removeNeedless(gaps []string) error {
+	if t.name == standardStream {
+		return nil
+	}
+	var err error
+	if t.path == t.name {
+		err = disk.RemoveIfThere(t.name + incompleteSuffix)
+	}
+	return errors.Join(t.refusal, err, t.earlier.prune(t.path, gaps, t.std.err))
 }
 
 // syncIfFile syncs an output that was redirected to a file.
@@ -80,8 +111,8 @@ func syncIfFile(out io.Writer) error {
 	return file.Sync()
 }
 
-// report prints the summary, and warns or fails if the backup is not whole.
-func (t backupTarget) report(look *looking, asJSON bool) error {
+// report prints the summary, and fails if the backup has gaps that were not accepted.
+func (t *backupTarget) report(look *looking, asJSON bool) error {
 	summary := t.std.out
 	if t.name == standardStream {
 		summary = t.std.err
@@ -96,12 +127,13 @@ func (t backupTarget) report(look *looking, asJSON bool) error {
 	if len(look.LeftOut) > 1 {
 		lack += "; the summary has more"
 	}
-	switch {
-	case !t.strict:
-		fmt.Fprintf(t.std.err, "causeway: warning: the backup is not whole (%s); --strict makes this a failure\n", plain(lack))
-		return nil
-	case t.name == standardStream:
-		return fmt.Errorf("the backup is not whole (%s)", lack)
+	problem := fmt.Sprintf("the backup is not whole (%s)", lack)
+	if t.name != standardStream {
+		problem += "; it was written to " + t.path
 	}
-	return fmt.Errorf("the backup is not whole (%s); it was written to %s", lack, t.path(false))
+	if t.acceptsGaps {
+		fmt.Fprintln(t.std.err, "causeway: warning:", plain(problem))
+		return nil
+	}
+	return fmt.Errorf("%s. --partial accepts gaps", problem)
 }

@@ -30,10 +30,9 @@ func backupIn(t *testing.T, file string) string {
 	return string(text)
 }
 
-func TestStrictBackupAndExport(t *testing.T) {
+func TestGapsFailBackupAndExport(t *testing.T) {
 	t.Parallel()
-	node, file := e2etest.NewCluster(t, 0).CoreURL, filepath.Join(t.TempDir(), "b.gz")
-	e2etest.AwaitReady(t, node)
+	node, file := aloneEdge(t), filepath.Join(t.TempDir(), "b.gz")
 	ok(t, "backup", "--node", node, file, "--strict")
 	ok(t, "export", "--node", node, "--strict")
 	whole := backupIn(t, file)
@@ -43,9 +42,12 @@ func TestStrictBackupAndExport(t *testing.T) {
 		code int
 		says string
 	}{
-		{[]string{"backup", file + "2"}, 0, "warning: the backup is not whole (LEFT OUT"},
-		{[]string{"backup", file, "--strict"}, 1, file + incompleteSuffix},
-		{[]string{"backup", "-", "--strict"}, 1, "not whole"},
+		{[]string{"backup", file + "2", "--partial"}, 0, "warning: the backup is not whole (LEFT OUT"},
+		{[]string{"backup", file}, 1, file + incompleteSuffix},
+		{[]string{"backup", file, "--partial", "--strict"}, 1, file + incompleteSuffix},
+		{[]string{"backup", "-"}, 1, "not whole"},
+		{[]string{"export", "--out", file + "3"}, 1, "not whole"},
+		{[]string{"export", "--partial", "--out", file + "3"}, 0, "without file"},
 		{[]string{"backup", file, "--strict", "--since", file + incompleteSuffix}, 2, "would replace"},
 		{[]string{"export", "--strict", "--partial", "--out", file + "3"}, 1, "not whole"},
 	} {
@@ -116,7 +118,7 @@ func TestOnlyWholeBackupsCount(t *testing.T) {
 	counts("HEAD", false, func() { e2etest.Call(t, "HEAD", node+"/v1/backup", nil, 200, nil) })
 	counts("a backup that cannot get its name", false, func() { cli(t, "", "backup", "--node", node, dir) })
 	showLostPhoto(t, node, "ann")
-	counts("the command with LEFT OUT", false, command)
+	counts("the command with LEFT OUT", false, func() { ok(t, "backup", "--node", node, file, "--partial") })
 	counts("GET with LEFT OUT", false, get)
 }
 

@@ -48,7 +48,7 @@ func TestWideBackup(t *testing.T) {
 	s, wide, cut, increment := c.Sites[0], filepath.Join(safe, "wide"), filepath.Join(safe, "cut"), filepath.Join(safe, "inc")
 	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "ann"}, 201, nil)
 	c.Converge("default", c.URLs()...)
-	narrow := summaryOf(t, "backup", "--node", s.URL, filepath.Join(safe, "narrow"))
+	narrow := summaryOf(t, "backup", "--partial", "--node", s.URL, filepath.Join(safe, "narrow"))
 	s.Run.End(t)
 	file := writeWide(t, s.Dir, narrow.Head)
 	err := errors.Join(os.WriteFile(wide, file, 0o600), os.WriteFile(cut, file[:bytes.Index(file, []byte(`"version"`))], 0o600))
@@ -75,10 +75,10 @@ func TestWideBackup(t *testing.T) {
 			t.Errorf("%v: exit %d, %s; want %q", args, code, errs, says)
 		}
 	}
-	if code, _, errs := cli(t, string(file), "backup", increment, "--node", s.URL, "--since", "-"); code != 0 {
+	if code, _, errs := cli(t, string(file), "backup", increment, "--partial", "--node", s.URL, "--since", "-"); code != 0 {
 		t.Errorf("--since -: exit %d, %s", code, errs)
 	}
-	ok(t, "backup", increment, "--node", s.URL, "--since", wide)
+	ok(t, "backup", increment, "--partial", "--node", s.URL, "--since", wide)
 
 	s.Cut(false)
 	s.Run.End(t)
@@ -89,8 +89,8 @@ func TestWideBackup(t *testing.T) {
 		t.Errorf("restored %+v, want %+v", got, want)
 	}
 
-	ok(t, "backup", wide, "--node", c.CoreURL, "--strict", "--keep", "0")
-	if left, err := (earlierBackups{name: wide}).numbers(); err != nil || len(left) > 0 {
+	ok(t, "backup", wide, "--node", c.CoreURL, "--keep", "0")
+	if left, err := (earlierBackups{name: wide, rotates: true}).numbers(); err != nil || len(left) > 0 {
 		t.Errorf("--keep 0 leaves %v, %v", left, err)
 	}
 }

@@ -85,6 +85,8 @@ func conversationCommands() commandGroup {
 		examples: []string{"causeway import --space shop day.jsonl"},
 	}, {
 		name: "export", run: runExport, summary: "Export the conversations of a space as JSON lines",
+		details: `With --out, attachments go into the directory FILE.files, and those of an earlier export are removed
+			from it. The exit status is 1 if a session or a file is left out.`,
 		examples: []string{
 			"causeway export --space shop --label user=ann --out ann.jsonl",
 			"causeway export --format openai --label model.fallback=yes --out review.jsonl",
@@ -132,8 +134,11 @@ func operatorCommands() commandGroup {
 	}, {
 		name: "backup", args: "FILE", run: runBackup, summary: "Write a full or incremental backup of a running node",
 		details: `With - as FILE, the backup goes to standard output and the summary to standard error.
-			A backup does not contain the node's keys; save those with "causeway cluster keys".`,
-		examples: []string{"causeway backup sunday.backup.gz --strict", "causeway backup monday.inc.gz --since sunday.backup.gz --strict"},
+			A backup does not contain the node's keys; save those with "causeway cluster keys".
+
+			The exit status is 1 if the backup has gaps, or lacks writes that FILE has. A better backup is never
+			destroyed: the new one then goes to FILE.incomplete, or the old one gets a number.`,
+		examples: []string{"causeway backup sunday.backup.gz", "causeway backup monday.inc.gz --since sunday.backup.gz"},
 	}, {
 		name: "restore", args: "FILE [DIRECTORY]", run: runRestore,
 		summary: "Check a backup, or restore it into a new data directory",

@@ -123,7 +123,7 @@ func TestRegionRecoveryOfDocs(t *testing.T) {
 	if got := f.does("us-1$ causeway cluster regions --data data"); !strings.Contains(got, "patients is pinned to us") {
 		t.Errorf("after the restore:\n%s", got)
 	}
-	f.does("eu-1$ causeway backup plain.backup --data data")
+	f.does("eu-1$ causeway backup plain.backup --partial --data data")
 	if all, err := os.ReadFile(filepath.Join(f.host("eu-1").dir, "plain.backup")); err != nil || bytes.Contains(all, []byte(diagnosis)) {
 		t.Errorf("the pinned text is in eu, or: %v", err)
 	}

@@ -22,7 +22,7 @@ func regionsReportErasures(t *testing.T) {
 	us.shows(path+"/messages", "my secret")
 	backup, keys := filepath.Join(t.TempDir(), "backup"), filepath.Join(t.TempDir(), "keys")
 	us.admin("cluster", "keys", keys)
-	us.admin("backup", backup)
+	us.admin("backup", backup, "--partial")
 	eu.ask("DELETE", path, "", "Causeway-Actor", "dpo").is(200)
 	var page service.ErasuresPage
 	eu.shows("/v1/spaces/default/erasures", `"states":{"pending":2}`)
@@ -66,7 +66,7 @@ func regionsRestoreAfterFailover(t *testing.T) {
 	us.shows(erased+"/messages", "my secret")
 	backup, keys := filepath.Join(t.TempDir(), "backup"), filepath.Join(t.TempDir(), "keys")
 	us.admin("cluster", "keys", keys)
-	us.admin("backup", backup)
+	us.admin("backup", backup, "--partial")
 	later := clinic.open("patients", "later", "In no backup")
 	clinic.ask("DELETE", erased, "", "Causeway-Durability", "core").is(200)
 	us.shows(erased, "session_erased")

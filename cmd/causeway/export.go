@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
@@ -33,8 +34,8 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("export")
 	node.bindSpace(fs)
 	out := fs.String("out", "", "`FILE` file to write, compressed if its name ends in .gz (default: standard output)")
-	partial := fs.Bool("partial", false, "export the sessions that are complete at the node, without waiting for the others")
-	strict := fs.Bool("strict", false, "fail if a session or a file is left out; the output is still written")
+	var gaps gapFlags
+	gaps.bind(fs, "do not wait for sessions and files that the node lacks, and succeed without them")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
 	label := fs.String("label", "", "`KEY=VALUE` export only the sessions with this label")
 	name := fs.String("session", "", "`ID` export only this session")
@@ -52,18 +53,16 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return err
 	}
-	ex := &exporter{client: client, space: node.space, partial: *partial, label: *label, name: *name, format: *format}
+	ex := &exporter{client: client, space: node.space, label: *label, name: *name, format: *format}
+	ex.hurried.Store(gaps.partial)
 	if ex.once, err = node.client(); err != nil {
 		return err
 	}
 	ex.once.Tries = 1
-	if *out != "" {
-		ex.files = filesBeside(*out)
-	}
 	pointOutSpace(ctx, ex.once, node.space, std.err)
 	summary := std.err
 	begun := time.Now()
-	if !*partial && *name == "" {
+	if *name == "" {
 		if err := ex.awaitWhole(ctx, std.err); err != nil {
 			return err
 		}
@@ -72,20 +71,23 @@ func runExport(ctx context.Context, args []string, std streams) error {
 		err = ex.write(ctx, std.out)
 	} else {
 		summary = std.out
-		err = writeFile(*out, 0o600, func(w io.Writer) error { return ex.write(ctx, w) })
+		err = ex.writeWithFiles(ctx, *out)
 	}
 	if err != nil {
 		return err
 	}
 	err = ex.report(summary, std.err, begun, *asJSON)
-	if err == nil && *strict && len(ex.away)+len(ex.missing)+ex.left > 0 {
-		return errors.New("the export is not whole")
+	if err == nil && !gaps.accepted() && (ex.behind || len(ex.away)+len(ex.missing)+ex.left > 0) {
+		return errors.New("the export is not whole; --partial accepts that")
 	}
 	return err
 }
 
 // report names what was left out, and prints the summary.
 func (ex *exporter) report(summary, warnings io.Writer, begun time.Time, asJSON bool) error {
+	if ex.behind {
+		fmt.Fprintln(warnings, "sessions or messages may not be in the output: the node has not got all of the space from the core or another region")
+	}
 	for _, id := range ex.away {
 		fmt.Fprintf(warnings, "session %s is not in the output: the node could not fetch its older messages or large values from the core\n", id)
 	}
@@ -93,7 +95,7 @@ func (ex *exporter) report(summary, warnings io.Writer, begun time.Time, asJSON 
 		fmt.Fprintf(warnings, "session %s is in the output without file %s: the node could not get the file\n", f.Session, f.ID)
 	}
 	if ex.left > 0 {
-		fmt.Fprintf(warnings, "%d files are not in the output: --out has them written beside it\n", ex.left)
+		fmt.Fprintf(warnings, "the output lacks %s: only --out writes files, in a directory beside the output\n", plural(ex.left, "attachment"))
 	}
 	s := importSummary{Conversations: ex.conversations, Turns: ex.turns, Seconds: time.Since(begun).Seconds()}
 	s.MissingFiles = int64(len(ex.missing))
@@ -110,13 +112,15 @@ func (ex *exporter) report(summary, warnings io.Writer, begun time.Time, asJSON 
 type exporter struct {
 	client               *client.Client
 	once                 *client.Client  // tries a call once
-	partial              bool            // sessions whose history is away are left out
-	away                 []string        // sessions that were
+	hurried              atomic.Bool     // the export no longer waits for what the node lacks
+	behind               bool            // the node lacked a part of the space
+	away                 []string        // sessions that are left out, because their history is away
 	missing              []protocol.File // attachments and large values that the node could not get
 	space, format        string
-	label, name          string // select sessions; empty: all
-	files                string // directory for files; empty: they are left out
-	left                 int    // files that were
+	label, name          string          // select sessions; empty: all
+	files                string          // directory for files; empty: they are left out
+	left                 int             // files that were
+	saved                map[string]bool // the files of this export; true if an earlier one had left the file
 	conversations, turns int64
 }
 
@@ -125,7 +129,7 @@ type fetched struct {
 	chatfile.Conversation
 	chat *chatfile.Chat // in OpenAI's format; Conversation then has only the id
 	gone bool           // erased or expired since it was listed, or nothing for the format
-	away bool           // left out, since its history is
+	away bool           // left out, since its history is; err says more
 	err  error
 }
 
@@ -137,14 +141,14 @@ func (f *fetched) line() (line any, turns int) {
 	return &f.Conversation, len(f.Turns)
 }
 
-// awaitWhole waits until the node has all that the core has of the space.
+// awaitWhole waits until the node has all that the core has of the space. It notes if that does not happen in time.
 func (ex *exporter) awaitWhole(ctx context.Context, say io.Writer) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, wholePatience, errPart)
-	defer cancel()
+	end := time.Now().Add(wholePatience)
 	for told := false; ; told = true {
 		var page struct{ Behind bool }
 		err := apiGet(ctx, ex.client, client.Path(ex.space, "", "/sessions?limit=1"), &page)
-		if err != nil || !page.Behind {
+		ex.behind = page.Behind
+		if err != nil || !ex.behind || ex.hurried.Load() || time.Now().After(end) {
 			return err
 		}
 		if !told {
@@ -156,10 +160,6 @@ func (ex *exporter) awaitWhole(ctx context.Context, say io.Writer) error {
 	}
 }
 
-// errPart says that an export would lack sessions.
-var errPart = fmt.Errorf("the node did not get all of the space from the core within %v: "+
-	"export from another node, or with --partial what is here", wholePatience)
-
 func (ex *exporter) write(ctx context.Context, w io.Writer) error {
 	ctx, cancel := context.WithCancel(ctx)
 	results, wait := ex.readAhead(ctx)
@@ -168,11 +168,10 @@ func (ex *exporter) write(ctx context.Context, w io.Writer) error {
 	buffered := bufio.NewWriterSize(w, 64<<10)
 	for slot := range results {
 		c := <-slot
-		if c.err != nil {
-			return c.err
-		}
 		if c.away {
 			ex.away = append(ex.away, c.ID)
+		} else if c.err != nil {
+			return c.err
 		}
 		if c.gone || c.away {
 			continue
@@ -242,17 +241,16 @@ func (ex *exporter) fetch(ctx context.Context, d *session.Document) fetched {
 	return ex.fetchCopy(ctx, d.ID)
 }
 
-// failed decides what becomes of a session whose messages could not be read.
+// failed decides what becomes of a session that could not be read. After one session whose history is away, the export
+// cannot be whole, so it does not wait for the others.
 func (ex *exporter) failed(id string, err error) fetched {
-	switch away := isAway(err); {
-	case isGone(err):
+	if isGone(err) {
 		return fetched{gone: true}
-	case away && ex.partial:
-		return fetched{Conversation: chatfile.Conversation{ID: id}, away: true}
-	case away:
-		return fetched{err: fmt.Errorf("session %s: %w; --partial leaves such sessions out", id, err)}
 	}
-	return fetched{err: fmt.Errorf("session %s: %w", id, err)}
+	if isAway(err) {
+		ex.hurried.Store(true)
+	}
+	return fetched{Conversation: chatfile.Conversation{ID: id}, away: isAway(err), err: fmt.Errorf("session %s: %w", id, err)}
 }
 
 // fetchCopy reads a session part by part.
@@ -277,20 +275,17 @@ func (ex *exporter) fetchCopy(ctx context.Context, id string) fetched {
 	if err == nil {
 		c.Texts, err = ex.texts(ctx, id, whole.Session.Texts)
 	}
-	switch {
-	case isGone(err):
-		return fetched{gone: true}
-	case err != nil:
-		return fetched{err: fmt.Errorf("session %s: %w", id, err)}
+	if err != nil {
+		return ex.failed(id, err)
 	}
 	return fetched{Conversation: c}
 }
 
-// part reads a part of a session. A partial export does not wait for history: each of thousands of sessions would take
+// part reads a part of a session. A hurried export does not wait for history: each of thousands of sessions would take
 // seconds.
 func (ex *exporter) part(ctx context.Context, id, query string) (part session.Copy, err error) {
 	call := client.Call{Method: http.MethodGet, Path: client.Path(ex.space, id, "/copy"+query)}
-	if ex.partial {
+	if ex.hurried.Load() {
 		if err = ex.once.Do(ctx, call, &part); err == nil || isAway(err) {
 			return part, err
 		}
@@ -310,7 +305,7 @@ func (ex *exporter) part(ctx context.Context, id, query string) (part session.Co
 // worthWaiting reports whether to ask again for a file that a request has not brought. A node answers soon if no other
 // node gives it the file. A long request means that the file is coming over a thin link.
 func (ex *exporter) worthWaiting(asked time.Time) bool {
-	return !ex.partial && time.Since(asked) > 3*time.Second
+	return !ex.hurried.Load() && time.Since(asked) > 3*time.Second
 }
 
 func isAway(err error) bool { return client.IsCode(err, "history_away", "file_away") }

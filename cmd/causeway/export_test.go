@@ -48,12 +48,11 @@ func TestExportWhenHistoryIsNeeded(t *testing.T) {
 	say("kept", "after the restore")
 	say("new", "after the restore")
 
-	if code, _, errs := cli(t, "", "export", "--node", stuck.URL, "--out", file); code != 1 || !strings.Contains(errs, "--partial") {
-		t.Errorf("export: exit %d, %s; want it to fail and to name --partial", code, errs)
-	}
-	code, out, errs := cli(t, "", "export", "--partial", "--node", stuck.URL, "--out", file)
-	if code != 0 || !strings.Contains(out, "2 conversations, 3 turns") || !strings.Contains(errs, "session lost is not in the output") {
-		t.Fatalf("export --partial: exit %d, %s%s; want two sessions, and the third to be named", code, out, errs)
+	for flag, want := range map[string]int{"--partial=false": 1, "--partial": 0} {
+		code, out, errs := cli(t, "", "export", flag, "--node", stuck.URL, "--out", file)
+		if code != want || !strings.Contains(out, "2 conversations, 3 turns") || !strings.Contains(errs, "session lost is not in the output") {
+			t.Fatalf("export %s: exit %d, %s%s; want two sessions, and the third to be named", flag, code, out, errs)
+		}
 	}
 	fresh := c.AddSite("edge-2")
 	ok(t, "import", "--node", fresh.URL, file)

@@ -47,7 +47,7 @@ func (ex *exporter) readBack(ctx context.Context, id, view string) ([]session.Me
 	query := url.Values{"view": {view}, "tail": {"true"}, "limit": {fmt.Sprint(service.MaxPage)}, "missing": {"fail"}}
 	for more := true; more; {
 		page, err := readMessages(ctx, ex.once, ex.space, id, query)
-		if err != nil && !(ex.partial && isAway(err)) {
+		if err != nil && !(ex.hurried.Load() && isAway(err)) {
 			page, err = readMessages(ctx, ex.client, ex.space, id, query)
 		}
 		if err != nil {

@@ -77,9 +77,9 @@ func TestExportAsOpenAI(t *testing.T) {
 		content := `[{"text":"See","type":"text"},{"file":{"file_id":"` + file.ID + `","filename":"a.txt"},"type":"file"}]`
 		ok(t, "session", "append", "bill", "user", "--content", content, "--node", node)
 		out := filepath.Join(t.TempDir(), "out.jsonl")
-		export("--session", "bill", "--strict", "--out", out)
+		export("--session", "bill", "--out", out)
 		ok(t, "import", "--node", node, "--space", "other", out)
-		same(t, export("--space", "other"), `{"id":"bill","messages":[{"role":"user","content":`+content+`}]}`)
+		same(t, export("--space", "other", "--partial"), `{"id":"bill","messages":[{"role":"user","content":`+content+`}]}`)
 		e2etest.Call(t, "GET", node+"/v1/spaces/other/sessions/bill/files/"+file.ID, nil, http.StatusOK, nil)
 	})
 }

@@ -31,6 +31,7 @@ type importOptions struct {
 	workers int
 	ended   bool
 	reopen  bool
+	partial bool
 	asJSON  bool
 }
 
@@ -71,6 +72,7 @@ func runImport(ctx context.Context, args []string, std streams) error {
 	fs.IntVar(&o.workers, "workers", 16, "number of conversations to import in parallel")
 	fs.BoolVar(&o.ended, "ended", false, "end every session after its last turn")
 	fs.BoolVar(&o.reopen, "reopen", false, "import a conversation whose session was erased as a new session of the same name")
+	fs.BoolVar(&o.partial, "partial", false, "succeed even if a conversation is stored without some of its files or text")
 	fs.BoolVar(&o.asJSON, "json", false, "print the summary as JSON")
 	files, err := parseArgs(fs, args, 1, -1)
 	if err != nil {
@@ -94,6 +96,11 @@ func runImport(ctx context.Context, args []string, std streams) error {
 		MissingFiles: im.missingFiles.Load(), Removed: im.removed.Load(),
 	}
 	s.TurnsPerS = float64(s.Turns) / max(s.Seconds, 1e-9)
+	if accepted := im.accepted.err(); accepted != nil {
+		for line := range strings.Lines(accepted.Error()) {
+			fmt.Fprintln(std.err, "causeway: warning:", plain(strings.TrimSpace(line)))
+		}
+	}
 	return errors.Join(im.show(std.out, &s), im.faults.err(), err)
 }
 
@@ -123,6 +130,7 @@ type importer struct {
 	opened, messages, changes atomic.Int64
 	missingFiles, removed     atomic.Int64
 	faults                    faults
+	accepted                  faults // the gaps that --partial accepts
 }
 
 // faults are conversations that were not imported, and why.
@@ -190,7 +198,7 @@ func (im *importer) progress(w io.Writer) (stop func()) {
 	}
 }
 
-// files imports all files. It goes on after a conversation that is damaged or refused, and
+// files imports all files. It goes on after a file or conversation that is damaged or refused, and
 // ends when no more can be written: what was written stays, and another run goes on from
 // there.
 func (im *importer) files(ctx context.Context, names []string) (err error) {
@@ -208,6 +216,9 @@ func (im *importer) files(ctx context.Context, names []string) (err error) {
 				switch {
 				case err == nil:
 					im.conversations.Add(1)
+				case im.partial && isGap(err):
+					im.conversations.Add(1)
+					im.accepted.add(&j, err)
 				case isFault(err):
 					im.faults.add(&j, err)
 				default:
@@ -217,18 +228,14 @@ func (im *importer) files(ctx context.Context, names []string) (err error) {
 			}
 		})
 	}
-	for i, name := range names {
-		if err := readFile(ctx, i, name, jobs); err != nil {
-			cancel(err)
-			break
+	for i := 0; i < len(names) && ctx.Err() == nil; i++ {
+		if failed := readFile(ctx, i, names[i], jobs); ctx.Err() == nil {
+			err = errors.Join(err, failed)
 		}
 	}
 	close(jobs)
 	wg.Wait()
-	if ctx.Err() != nil {
-		return context.Cause(ctx)
-	}
-	return nil
+	return errors.Join(err, context.Cause(ctx))
 }
 
 // isFault reports whether an error is that of one conversation; else the node takes none.
@@ -303,15 +310,15 @@ func (im *importer) document(ctx context.Context, j *job) error {
 			grown, err = im.conversation(ctx, &c, false)
 		}
 	}
+	var absent []string
 	if err == nil {
-		im.missingFiles.Add(int64(c.MissingFiles + len(c.Lacks)))
-		err = im.upload(ctx, &c, beside, filesBeside(j.name))
+		absent, err = im.upload(ctx, &c, beside, filesBeside(j.name))
 	}
 	if err == nil && grown {
 		err = im.checkBranch(ctx, &c)
 	}
 	if err == nil {
-		err = c.Incomplete()
+		err = im.checkGaps(&c, absent, filesBeside(j.name))
 	}
 	if err != nil && c.ID != "" {
 		return fmt.Errorf("conversation %s: %w", c.ID, err)
@@ -333,18 +340,22 @@ func withoutOpening(part []byte) ([]byte, error) {
 }
 
 // upload stores the files that a conversation names. They are embedded in it, have a path in beside, or lie in dir.
-func (im *importer) upload(ctx context.Context, c *chatfile.Conversation, beside map[string]string, dir string) error {
+// It returns the others.
+func (im *importer) upload(ctx context.Context, c *chatfile.Conversation, beside map[string]string, dir string) (absent []string, _ error) {
 	ids, err := im.filesToUpload(ctx, c)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	named, s := session.Among(ids), im.client.Session(im.space, c.ID)
 	maps.DeleteFunc(c.Embedded, func(id string, _ []byte) bool { return !named(id) })
 	maps.DeleteFunc(beside, func(id, _ string) bool { return !named(id) })
 	if err := putAttachments(ctx, s, c.Embedded, beside); err != nil {
-		return err
+		return nil, err
 	}
-	return putFiles(ctx, s, dir, ids)
+	return putFiles(ctx, s, dir, slices.DeleteFunc(slices.Clone(ids), func(id string) bool {
+		_, embedded := c.Embedded[id]
+		return embedded || beside[id] != ""
+	}))
 }
 
 // conversation writes what the session lacks, and reports whether it added messages to a session that was there. With merge,

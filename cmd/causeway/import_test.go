@@ -325,7 +325,7 @@ func TestPartialExportDoesNotWait(t *testing.T) {
 	s := httptest.NewServer(httpapi.Handler(&filledNode{Service: &httpapitest.Service{}, t: t}, nil))
 	t.Cleanup(s.Close)
 	code, out, errs := cli(t, "", "export", "--partial", "--node", s.URL)
-	if code != 0 || strings.Contains(out, `"id":"late"`) || strings.Contains(errs, "waiting") {
+	if code != 0 || strings.Contains(out, `"id":"late"`) || strings.Contains(errs, "waiting") || !strings.Contains(errs, "not got all") {
 		t.Errorf("exit %d, output %s, errors %s; want what the node has, at once", code, out, errs)
 	}
 }

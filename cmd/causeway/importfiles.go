@@ -3,10 +3,8 @@ package main
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -61,16 +59,10 @@ func (a *attachments) finder(found map[string]string) chatfile.FindFile {
 		if err != nil || paths[name] == "" {
 			return "", err
 		}
-		f, err := os.Open(paths[name])
+		id, err := fileIDOf(paths[name])
 		if err != nil {
 			return "", err
 		}
-		sum := sha256.New()
-		_, err = io.Copy(sum, f)
-		if err = errors.Join(err, f.Close()); err != nil {
-			return "", err
-		}
-		id := fmt.Sprintf("sha256-%x", sum.Sum(nil))
 		found[id] = paths[name]
 		return id, nil
 	}

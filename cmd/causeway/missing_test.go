@@ -20,22 +20,25 @@ func TestAnExportNamesMissingFilesAndCanBeImported(t *testing.T) {
 	t.Parallel()
 	from, arrive := e2etest.LackingNode(t)
 	to, file := aloneEdge(t), filepath.Join(t.TempDir(), "all.jsonl")
-	succeeds := func(args ...string) {
+	exits := func(want int, args ...string) {
 		t.Helper()
 		var out, said strings.Builder
 		var summary importSummary
 		code := run(t.Context(), args, strings.NewReader(""), &out, &said)
-		if code != 0 || json.Unmarshal([]byte(out.String()), &summary) != nil || summary.MissingFiles != 3 || summary.Conversations != 2 {
+		if code != want || !strings.Contains(said.String(), "sha256-") ||
+			json.Unmarshal([]byte(out.String()), &summary) != nil || summary.MissingFiles != 3 ||
+			summary.Conversations+int64(summary.Faults) != 2 {
 			t.Fatalf("%v: exit code %d: %s%s", args, code, &out, &said)
 		}
 	}
-	succeeds("export", "--json", "--node", from, "--out", file, "--partial")
-	succeeds("export", "--json", "--node", from, "--out", file)
+	exits(0, "export", "--json", "--node", from, "--out", file, "--partial")
+	exits(1, "export", "--json", "--node", from, "--out", file)
 	if text, err := os.ReadFile(file); err != nil || !strings.Contains(string(text), "my parcel") || !large.HasPlaceholder(text) {
 		t.Fatalf("the export has %s, %v", text, err)
 	}
 	for _, node := range []string{to, to, from} {
-		succeeds("import", "--json", "--node", node, file)
+		exits(1, "import", "--json", "--node", node, file)
+		exits(0, "import", "--json", "--node", node, file, "--partial")
 	}
 	arrive()
 	for node, want := range map[string]string{to: notExported, from: e2etest.LargePage()} {

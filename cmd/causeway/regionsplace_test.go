@@ -116,7 +116,7 @@ func regionsRestoreAndRemove(t *testing.T) {
 	shared, west := us.open("shared", "s", "Before"), us.open("west", "s", "Only here")
 	backup, keys := filepath.Join(t.TempDir(), "backup"), filepath.Join(t.TempDir(), "keys")
 	us.admin("cluster", "keys", keys)
-	us.admin("backup", backup)
+	us.admin("backup", backup, "--partial")
 	scan := us.attach(shared, "a scan")
 	eu.shows(shared+"/messages", scan)
 	eu.shows(shared+"/files", scan)

@@ -25,9 +25,9 @@ func sessionRelease(ctx context.Context, args []string, std streams) error {
 	if done.Ops > 0 {
 		text = "released " + plural(done.Ops, "waiting op")
 	}
-	if done.OnlyHere != "" {
-		text += "; run the command at the other nodes too, which could not be told: " + plain(done.OnlyHere)
-	}
 	_, err = fmt.Fprintf(std.out, "%s: %s\n", plain(rest[0]), text)
+	if err == nil && done.OnlyHere != "" {
+		return fmt.Errorf("run the command at the other nodes too, which could not be told: %s", done.OnlyHere)
+	}
 	return err
 }

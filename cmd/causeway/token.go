@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -12,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 func tokenCreate(ctx context.Context, args []string, std streams) error {
@@ -94,12 +96,16 @@ func tokenRevoke(ctx context.Context, args []string, std streams) error {
 	if err := c.Do(ctx, call, &told); err != nil {
 		return err
 	}
-	where := ""
-	if told.Node != "" {
-		where = " at " + told.Node + " only: for the whole cluster, revoke it at a core node"
+	if told.Node == "" {
+		_, err = fmt.Fprintf(std.out, "%s: revoked\n", plain(what))
+		return err
 	}
-	_, err = fmt.Fprintf(std.out, "%s: revoked%s\n", plain(what), plain(where))
-	return err
+	fmt.Fprintf(std.out, "%s: revoked at %s only\n", plain(what), plain(told.Node))
+	var st service.Status
+	if err := apiGet(ctx, c, briefStatus, &st); err == nil && st.Link == nil { // an edge without a core has no other nodes
+		return nil
+	}
+	return errors.New("not revoked at the other nodes: for the whole cluster, repeat the command at a core node")
 }
 
 func tokenShow(ctx context.Context, args []string, std streams) error {

@@ -137,8 +137,8 @@ func TestTokenAtEdge(t *testing.T) {
 		t.Errorf("the token file: %s", out)
 	}
 	// The edge's own administrator revokes there only; one of the cluster everywhere.
-	if out := must("token", "revoke", "--subject", "bob", "--data", till); !strings.Contains(out, "at till-7 only") {
-		t.Errorf("revoked with the edge's keys: %s", out)
+	if code, out, _ := cli(t, "", "token", "revoke", "--subject", "bob", "--data", till); code != exitFailed || !strings.Contains(out, "at till-7 only") {
+		t.Errorf("revoked with the edge's keys: exit %d, %s", code, out)
 	}
 	admin, bob := filepath.Join(t.TempDir(), "admin"), filepath.Join(t.TempDir(), "bob")
 	for file, who := range map[string][]string{admin: {"root", "admin"}, bob: {"bob", "read:store-42"}} {

@@ -221,7 +221,7 @@ func (u *unerasing) restore(ctx context.Context, exact string, erasedLabels map[
 	}
 	ids, err := u.filesToUpload(ctx, c)
 	if err == nil {
-		err = putFiles(ctx, u.importer.client.Session(u.space, c.ID), u.old.files, ids)
+		_, err = putFiles(ctx, u.importer.client.Session(u.space, c.ID), u.old.files, ids)
 	}
 	if err == nil && len(c.Lacks) > 0 {
 		err = fmt.Errorf("restored without %s that the backup lacks", plural(len(c.Lacks), "file"))

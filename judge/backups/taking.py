@@ -22,7 +22,8 @@ class Backup:
 
 def take(node: Node, file: Path, earlier: Backup | None = None) -> Backup:
     before, chain = held(node), earlier.chain if earlier else []
-    node.cluster.run("backup", "--data", node.data, *(["--since", str(chain[-1])] if chain else []), str(file))
+    since = ["--since", str(chain[-1])] if chain else []
+    node.cluster.run("backup", "--partial", "--data", node.data, *since, str(file))
     return Backup([*chain, file], before & held(node))
 
 

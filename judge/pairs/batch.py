@@ -176,12 +176,17 @@ def play(c: Cluster, setups: list[Setup], scripts: list[Script], rng: random.Ran
             setup.after_round(round)
 
 
+def accepted_gaps(scripts: list[Script]) -> list[str]:
+    """A removed file that a retry has named again is a gap in every export."""
+    return ["--partial"] if any(s.removed_files for s in scripts) else []
+
+
 def check(c: Cluster, scripts: list[Script], rng: random.Random, copies: list[str]) -> None:
     """Checks the laws on the settled cluster, and on copies of it."""
     first, *others = sorted(rng.sample(c.members(), len(c.members())), key=lambda n: n.drops_history)
     if len({n.http("GET", SPACE + "/digest")[1].get("digest") for n in c.members() if not n.drops_history}) > 1:
         scripts[0].fail("the digests of the space differ", "")
-    c.run("export", "--node", first.url, "--out", c.dir + "/all.jsonl")
+    c.run("export", *accepted_gaps(scripts), "--node", first.url, "--out", c.dir + "/all.jsonl")
     wide = {
         "export": MARK.findall(Path(c.dir, "all.jsonl").read_text()),
         "space changes": MARK.findall(json.dumps(space_changes(first)[0])),
@@ -215,7 +220,7 @@ def copy_of(c: Cluster, what: str, scripts: list[Script]) -> Node:
     """A node that must give the same answers."""
     if what == "import":
         node = Node(c, "edge", "imported").start("--core", "")
-        command = [*TIED, c.binary, "import", "--node", node.url, c.dir + "/all.jsonl"]
+        command = [*TIED, c.binary, "import", *accepted_gaps(scripts), "--node", node.url, c.dir + "/all.jsonl"]
         r = subprocess.run(command, input="", capture_output=True, text=True, timeout=2 * PATIENCE)
         for s in scripts:
             for line in (
@@ -223,7 +228,7 @@ def copy_of(c: Cluster, what: str, scripts: list[Script]) -> Node:
             ):
                 s.fail("import refuses the export", line[-300:])
     elif what == "restore":
-        c.run("backup", "--data", c.sites["A"].data, c.dir + "/a.backup")
+        c.run("backup", "--partial", "--data", c.sites["A"].data, c.dir + "/a.backup")
         node = Node(c, "edge", "restored")
         c.run("restore", c.dir + "/a.backup", node.data, "--new-node", *c.key_flags)
         c.join(node, c.core)

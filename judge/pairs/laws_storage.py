@@ -31,7 +31,7 @@ def removed_markers(s: Script) -> dict[str, str]:
 def in_new_backup(node: Node) -> set[str]:
     file = Path(node.data + ".new-backup")
     file.unlink(missing_ok=True)
-    node.cluster.run("backup", "--data", node.data, str(file))
+    node.cluster.run("backup", "--partial", "--data", node.data, str(file))
     return set(MARK.findall(file.read_text("latin-1")))
 
 

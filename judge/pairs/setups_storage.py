@@ -104,8 +104,8 @@ class RestoredCore(Setup):
             self.backups.clear()
         since = ["--since", self.backups[-1]] if self.backups else []
         self.await_files()
-        strict = [] if any(s.removed_files for s in self.scripts) else ["--strict"]  # it fails for such a file
-        self.cluster.run("backup", *strict, "--data", node.data, file, *since)
+        partial = ["--partial"] if any(s.removed_files for s in self.scripts) else []  # such a file is a gap
+        self.cluster.run("backup", *partial, "--data", node.data, file, *since)
         self.backups.append(file)
 
     def restore(self, node: Node) -> None:

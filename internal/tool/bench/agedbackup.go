@@ -68,13 +68,13 @@ func (b *bench) backupFigures(ctx context.Context, c *agedCore, dir string, shop
 		figures = append(figures, more...)
 		return err
 	}
-	if err := run("backup", c, "backup", full, "--strict", "--node", c.url); err != nil {
+	if err := run("backup", c, "backup", full, "--node", c.url); err != nil {
 		return nil, err
 	}
 	if err := writeInEachShop(ctx, c.url, shops); err != nil {
 		return nil, err
 	}
-	if err := run("increment", c, "backup", increment, "--since", full, "--strict", "--node", c.url); err != nil {
+	if err := run("increment", c, "backup", increment, "--since", full, "--node", c.url); err != nil {
 		return nil, err
 	}
 	if err := run("verify", c, "verify", "--node", c.url, "--with", c.url); err != nil {

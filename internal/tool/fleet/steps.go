@@ -100,7 +100,7 @@ func (s *stage) backupFile() string { return filepath.Join(s.dir, "core.backup.g
 // backUp makes the backup for the last step, while the shops write.
 func (s *stage) backUp(ctx context.Context) error {
 	began := time.Now()
-	if err := s.administer(ctx, s.cores[0], "backup", s.backupFile(), "--strict"); err != nil {
+	if err := s.administer(ctx, s.cores[0], "backup", s.backupFile()); err != nil {
 		return err
 	}
 	file, err := os.Stat(s.backupFile())
