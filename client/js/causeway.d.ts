@@ -371,9 +371,9 @@ export class Client extends EventTarget {
   /** Finds text in the messages that the node holds, and returns one page. Like other reads, it does not wait for queued writes. */
   search(query: string, options?: SearchOptions): Promise<SearchPage>;
   /** Erases one space's sessions with a label, such as "user=ann", also those that a cut-off site sends later.
-   * The id names the request in its report; sessions counts those that the node had. */
+   * The id names the request in its report; sessions counts those that the node had. other_spaces still have the label there. */
   eraseLabel(label: string, options?: WriteOptions & { space?: string; key?: string }):
-    Promise<{ id: string; space: string; sessions: number; shared_sessions?: number; durability: "local" | "core" | "remote" }>;
+    Promise<{ id: string; space: string; sessions: number; shared_sessions?: number; other_spaces?: string[]; durability: "local" | "core" | "remote" }>;
   /** eraseLabel in all spaces and regions. Ask a core node: an edge covers only its own spaces, and says so in not_covered. */
   eraseLabelEverywhere(label: string, options?: WriteOptions & { key?: string }):
     Promise<{ id: string; spaces: Awaited<ReturnType<Client["eraseLabel"]>>[]; not_covered: string[] }>;

@@ -13,14 +13,14 @@ const LOOK_BACK = 7 * 24 * 3_600_000; // ms beyond maxAge, for questions that we
 const DUE_POLL = 1_000; // ms
 
 /** @type {typeof import("./serve.js").serve} */
-export const serve = async (client, handler, { space = client.space, name = `agent-${crypto.randomUUID().slice(-12)}`, label = "",
+export const serve = async (client, handler, { space = client.space, name = `agent-${crypto.randomUUID().slice(-12)}`, label = undefined,
   concurrency = 256, maxAge = 600_000, grace = 2_000, patience = 15_000, signal, onError = console.error } = {}) => {
   if (typeof handler !== "function") throw new TypeError(`the handler is a function, not ${handler}`);
   for (const [option, value] of Object.entries({ concurrency, maxAge, grace, patience })) {
     if (typeof value !== "number" || !(value > 0)) throw new RangeError(`${option} is ${value}, want a number above 0`);
   }
   if (!name) throw new TypeError("name is empty");
-  if (label && !label.includes("=")) throw new TypeError(`label is ${label}, want KEY=VALUE`);
+  if (label === "" || label && !label.includes("=")) throw new TypeError(`label is "${label}", want KEY=VALUE`);
   handler[CHECK_SPACE]?.(space);
   await new Agent(client, { handler, space, name, label, concurrency, maxAge, grace, patience, onError }, signal).run();
 };

@@ -36,9 +36,6 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return err
 	}
-	if given(fs, "since") && *since == "" {
-		return usagef("backup: --since must name a file")
-	}
 	if wait > 0 && *since != "" { // the earlier backup can be sent only once
 		return usagef("backup: --wait does not go with --since")
 	}

@@ -89,7 +89,7 @@ func conversationCommands() commandGroup {
 			from it. The exit status is 1 if a session or a file is left out.`,
 		examples: []string{
 			"causeway export --space shop --label user=ann --out ann.jsonl",
-			"causeway export --format openai --label model.fallback=yes --out review.jsonl",
+			"causeway export --space shop --format openai --label model.fallback=yes --out review.jsonl",
 		},
 	}, {
 		name: "feed", args: "URL", run: runFeed, summary: "Send the changes of a space to a webhook, NATS or Kafka",
@@ -158,6 +158,8 @@ func erasureCommands() commandGroup {
 	return commandGroup{"Erase data", []command{{
 		name: "erase", args: "SESSION | --label KEY=VALUE", run: runErase,
 		summary: "Permanently erase a session, or all sessions with a label",
+		details: `With --label, give --space or --all-spaces. Without them, the command fails if another space may have the
+			label. With --all-spaces, the exit status is 1 if a space is not covered, as at an edge.`,
 		warning: `Erasure is final. It reaches every node, and only an earlier backup or export can bring the data back.
 			Preview it with --dry-run.`,
 		examples: []string{
@@ -167,7 +169,8 @@ func erasureCommands() commandGroup {
 		flagGroups: []flagGroup{{"What to erase", "space label all-spaces"}, {"Safeguards", "dry-run max-sessions yes"}},
 	}, {
 		name: "erasures", args: "[ID]", run: runErasures, summary: "Show which nodes have finished an erasure",
-		details:  "The exit status is 1 while an erasure is unfinished.",
+		details: `The exit status is 1 while an erasure is unfinished. With --label, give --space or --all-spaces. Without
+			them, the command fails if another space may have the label, or an erasure of it.`,
 		examples: []string{"causeway erasures --label user=ann --all-spaces --data core-1"},
 	}, {
 		name: "unerase", args: "ID BACKUP", run: runUnerase,

@@ -46,7 +46,7 @@ func atTerminal(t *testing.T, line, answer string) string {
 func TestEraseAsksAPersonAndNoScript(t *testing.T) {
 	t.Parallel()
 	node := e2etest.NewCluster(t, 1).Sites[0].URL
-	erase := nodetest.Binary(t) + " erase --label user=ann --node " + node
+	erase := nodetest.Binary(t) + " erase --label user=ann --space default --node " + node
 	for _, c := range []struct {
 		line, answer string
 		asks         bool

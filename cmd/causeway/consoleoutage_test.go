@@ -45,7 +45,7 @@ func TestConsoleOutage(t *testing.T) {
 	e2etest.Converge(t, "default", url(1), url(101), url(102))
 
 	for _, command := range [][]string{{"session", "list"}, {"session", "search", "refund"}, {"export"}} {
-		_, out, errs := cli(t, "", append(command, "--node", url(1), "--label", "model.fallback.edge-1=yes")...)
+		_, out, errs := cli(t, "", append(command, "--node", url(1), "--space", "default", "--label", "model.fallback.edge-1=yes")...)
 		if !strings.Contains(out, "kettle") || strings.Contains(out, "calm") || strings.Contains(out, "parcel") {
 			t.Errorf("%s selects the wrong sessions:\n%s%s", command, out, errs)
 		}

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
@@ -33,9 +34,6 @@ func runErase(ctx context.Context, args []string, std streams) (err error) {
 	e.bind(fs)
 	care.bind(fs)
 	fs.Func("label", "`KEY=VALUE` erase all sessions with this label, including those that arrive later", func(s string) error {
-		if e.what.Label != "" {
-			return errors.New("want one label")
-		}
 		e.what.Label = s
 		return labels{}.set(s)
 	})
@@ -59,9 +57,14 @@ func runErase(ctx context.Context, args []string, std streams) (err error) {
 	if e.api, err = e.client(); err != nil {
 		return err
 	}
+	if e.what.Label != "" && !*all && !given(fs, "space") {
+		if err := checkOnlySpace(ctx, e.api, "erase", e.space, e.what.Label); err != nil {
+			return err
+		}
+	}
 	show, erase := e.previewIn(ctx, e.space, url.Values{"label": {e.what.Label}}), func() error { return e.inSpace(ctx, e.space) }
 	if *all {
-		show, erase = e.previewEverywhere(ctx), func() error { return e.everywhere(ctx) }
+		show, erase = e.previewEverywhere(ctx, care.dryRun), func() error { return e.everywhere(ctx) }
 	} else if len(rest) == 1 {
 		show, erase = e.previewIn(ctx, e.space, url.Values{"session": rest}), func() error { return e.session(ctx, rest[0]) }
 	}
@@ -130,26 +133,47 @@ func (e *erasing) count(ctx context.Context, out io.Writer, space string, what u
 	return p, err
 }
 
-func (e *erasing) previewEverywhere(ctx context.Context) preview {
+// previewEverywhere counts in all spaces. A dry run fails if the count is incomplete. A person who is asked can still go on,
+// because the request also reaches a region that does not answer now.
+func (e *erasing) previewEverywhere(ctx context.Context, dryRun bool) preview {
 	return func(out io.Writer) (bool, error) {
-		var count service.LabelReport
-		err := e.ask(ctx, "/v1/erasures?dry_run=true", &count)
-		if notForAllSpaces(err) {
-			return true, e.eachSpace(ctx, func(space string) error {
-				_, err := e.count(ctx, out, space, url.Values{"label": {e.what.Label}})
-				return err
-			})
+		uncounted, err := e.countEverywhere(ctx, out)
+		if err == nil && !e.asJSON {
+			err = printNotes(out, "NOT COUNTED", uncounted)
 		}
-		if err != nil || e.asJSON {
-			return true, orPrint(err, out, count)
+		if err == nil && dryRun && len(uncounted) > 0 {
+			err = fmt.Errorf("the count is not for all spaces. It lacks %s", strings.Join(uncounted, "; "))
 		}
-		if len(count.NotCovered) == 0 {
-			e.seen(count.Left)
-		}
-		fmt.Fprintf(out, "this erases %s for good, in all spaces%s\n", plural(count.Left, "session"), onlyTurns(count.LeftShared))
-		return true, printNotes(out, "NOT COUNTED", count.NotCovered)
+		return true, err
 	}
 }
+
+// countEverywhere prints the count for all spaces, and returns what the count lacks.
+func (e *erasing) countEverywhere(ctx context.Context, out io.Writer) (uncounted []string, _ error) {
+	var count service.LabelReport
+	err := e.ask(ctx, "/v1/erasures?dry_run=true", &count)
+	if notForAllSpaces(err) {
+		return []string{beyondToken}, e.eachSpace(ctx, func(space string) error {
+			_, err := e.count(ctx, out, space, url.Values{"label": {e.what.Label}})
+			return err
+		})
+	}
+	uncounted = count.NotCovered
+	if count.OnlyHere {
+		uncounted = append(uncounted, service.NotAtAnEdge)
+	}
+	if err != nil || e.asJSON {
+		return uncounted, orPrint(err, out, count)
+	}
+	if len(count.NotCovered) == 0 {
+		e.seen(count.Left)
+	}
+	_, err = fmt.Fprintf(out, "this erases %s for good, in all spaces%s\n", plural(count.Left, "session"), onlyTurns(count.LeftShared))
+	return uncounted, err
+}
+
+// beyondToken is what --all-spaces does not reach with a token for some spaces.
+const beyondToken = "other regions, later spaces, and spaces that the token may not read. They need a token with erase:*"
 
 // onlyTurns follows a count of erased sessions, and says how many of them other askers keep.
 func onlyTurns(shared int) string {
@@ -227,8 +251,7 @@ func (e *erasing) everywhere(ctx context.Context) error {
 	err := e.ask(ctx, "/v1/erasures", &done)
 	if notForAllSpaces(err) && e.what.Most == nil {
 		err = e.eachSpace(ctx, func(space string) error { return e.inSpace(ctx, space) })
-		return errors.Join(err, printNotes(e.std.err, "NOT COVERED", []string{"other regions, later spaces, and spaces that the token may not read. " +
-			"They need a token with erase:*"}))
+		return errors.Join(err, e.failIfUncovered([]string{beyondToken}))
 	}
 	for i := 0; i < len(done.Spaces) && err == nil; i++ {
 		err = e.show(&done.Spaces[i])
@@ -237,7 +260,15 @@ func (e *erasing) everywhere(ctx context.Context) error {
 		return err
 	}
 	fmt.Fprintf(e.std.err, "The request %s goes to all nodes. For the proof: causeway erasures --all-spaces --label …\n", done.ID)
-	return printNotes(e.std.err, "NOT COVERED", done.NotCovered)
+	return e.failIfUncovered(done.NotCovered)
+}
+
+// failIfUncovered prints what an erasure in all spaces has not reached, and returns an error if there is any.
+func (e *erasing) failIfUncovered(notCovered []string) error {
+	if err := printNotes(e.std.err, "NOT COVERED", notCovered); err != nil || len(notCovered) == 0 {
+		return err
+	}
+	return errors.New("the erasure does not cover all spaces")
 }
 
 // eachSpace goes through the spaces of the node. It goes on after a space that refuses, and returns the errors of all.

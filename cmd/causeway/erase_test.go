@@ -30,13 +30,13 @@ func TestEraseCommand(t *testing.T) {
 		{nil, "want either"},
 		{[]string{"bob", "--label", "user=ann"}, "want either"},
 		{[]string{"--label", "ann"}, "want key=value"},
-		{[]string{"--label", "user=ann", "--label", "shop=1"}, "want one label"},
+		{[]string{"--label", "user=ann", "--label", "shop=1"}, "--label is given more than once"},
 		{[]string{"--label", "user=ann", "--all-spaces", "--space", "shop"}, "without --space"},
 		{[]string{"--label", "user=ann", "--space", "shop", "--dry-run"}, `^shop: this erases 1 session for good`},
 		{[]string{"--label", "user=ann", "--space", "shop", "--max-sessions", "0"}, `1 sessions, at most 0`},
 		{[]string{"--label", "user=ann", "--space", "shpo", "--dry-run"}, `has no space shpo; did you mean shop`},
 		{[]string{"--label", "user=ann", "--space", "shop"}, `^shop: request \S+, sessions erased: 1 \(local\)\n.*goes to all nodes.*\n$`},
-		{[]string{"--label", "user=ann", "--all-spaces"}, `^default: .*: 1 .*\nshop: .*: 0 .*\nweb: .*: 1 .*\n.*\nNOT COVERED: .*ask a core node\n$`},
+		{[]string{"--label", "user=ann", "--all-spaces"}, `^default: .*: 1 .*\nshop: .*: 0 .*\nweb: .*: 1 .*\n.*\nNOT COVERED: .*ask a core node\nthe erasure does not cover all spaces$`},
 		{[]string{"bob", "--dry-run"}, `1 session for good \(bob\)`},
 		{[]string{"bob"}, "^erased bob"},
 	} {
@@ -84,12 +84,12 @@ func TestExportOfAPerson(t *testing.T) {
 	anns, file := n.labelled("default", "anns", "ann"), filepath.Join(t.TempDir(), "ann.jsonl")
 	n.labelled("default", "bobs", "bob")
 	for _, filter := range [][]string{{"--label", "user=ann"}, {"--session", "anns"}} {
-		if got := ok(t, append([]string{"export", "--node", n.url}, filter...)...); !strings.Contains(got, "Said by anns") || strings.Contains(got, "bobs") {
+		if got := ok(t, append([]string{"export", "--node", n.url, "--space", "default"}, filter...)...); !strings.Contains(got, "Said by anns") || strings.Contains(got, "bobs") {
 			t.Errorf("export %v: %s", filter, got)
 		}
 	}
-	ok(t, "export", "--node", n.url, "--label", "user=ann", "--out", file)
-	ok(t, "erase", "--node", n.url, "--label", "user=ann")
+	ok(t, "export", "--node", n.url, "--space", "default", "--label", "user=ann", "--out", file)
+	ok(t, "erase", "--node", n.url, "--space", "default", "--label", "user=ann")
 	if code, _, errs := cli(t, "", "import", "--node", n.url, file); code != exitFailed || !strings.Contains(errs, "--reopen") {
 		t.Errorf("import of an erased session: exit %d, %s", code, errs)
 	}
@@ -103,6 +103,7 @@ func TestConsoleLabelsAndErases(t *testing.T) {
 	node := e2etest.NewCluster(t, 1).Sites[0].URL
 	say(t, http.MethodPost, node+e2etest.Sessions, "", `{"id": "hello", "labels": {"guest": "7"}}`)
 	say(t, http.MethodPost, node+e2etest.Sessions, "", `{"id": "other"}`)
+	say(t, http.MethodPost, node+"/v1/spaces/shop/sessions", "", `{"id": "visit", "labels": {"user": "ann"}}`)
 	o := openConsole(t, node+"/console/#session/default/hello")
 	enter := func(form string) {
 		o.sees(form)
@@ -118,7 +119,7 @@ func TestConsoleLabelsAndErases(t *testing.T) {
 
 	o.Eval(`location.hash = "sessions"`)
 	enter("Erase by label")
-	o.sees("Erase 1 conversation with user=ann", "This cannot be undone.", "hello")
+	o.sees("Erase 1 conversation with user=ann", "This cannot be undone.", "hello", "The label stays in other spaces: shop.")
 	o.looksRight("erase")
 	o.presses("Erase for good")
 	o.sees("Erased 1 conversation.")

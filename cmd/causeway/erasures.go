@@ -51,6 +51,11 @@ func runErasures(ctx context.Context, args []string, std streams) error {
 	if *all {
 		return reportLabel(ctx, api, query, *asJSON, std.out)
 	}
+	if query.Has("label") && !given(fs, "space") {
+		if err := checkOnlySpace(ctx, api, "erasures", node.space, query.Get("label")); err != nil {
+			return err
+		}
+	}
 	pointOutSpace(ctx, api, node.space, std.err)
 	if query.Has("label") {
 		fmt.Fprintf(std.err, "This report is about the space %s only; --all-spaces covers the cluster\n", node.space)

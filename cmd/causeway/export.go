@@ -46,7 +46,7 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	if *format != formatCauseway && *format != formatOpenAI {
 		return usagef("export: --format: got %q, want %s or %s", *format, formatCauseway, formatOpenAI)
 	}
-	if given(fs, "label") && (given(fs, "session") || labels{}.set(*label) != nil) || given(fs, "session") && *name == "" {
+	if *label != "" && (*name != "" || labels{}.set(*label) != nil) {
 		return usagef("export: want either --label KEY=VALUE or --session NAME, or neither")
 	}
 	client, err := node.client()
@@ -59,6 +59,11 @@ func runExport(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	ex.once.Tries = 1
+	if *label != "" && !given(fs, "space") {
+		if err := checkOnlySpace(ctx, client, "export", node.space, *label); err != nil {
+			return err
+		}
+	}
 	pointOutSpace(ctx, ex.once, node.space, std.err)
 	summary := std.err
 	begun := time.Now()

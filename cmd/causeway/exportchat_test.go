@@ -43,7 +43,7 @@ func TestExportAsOpenAI(t *testing.T) {
 		for _, id := range []string{"pin", "r"} {
 			e2etest.Call(t, "DELETE", node+e2etest.Sessions+"/s/messages/"+id, nil, http.StatusOK, nil)
 		}
-		same(t, export("--label", "shop=4"), `{"id":"s","messages":[`+call+`,{"role":"tool","content":"[redacted]","tool_call_id":"c1"},`+
+		same(t, export("--space", "default", "--label", "shop=4"), `{"id":"s","messages":[`+call+`,{"role":"tool","content":"[redacted]","tool_call_id":"c1"},`+
 			`{"role":"user","content":"Hi"},{"role":"assistant","content":"New"}]}`)
 	})
 	t.Run("round trip", func(t *testing.T) {

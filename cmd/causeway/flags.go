@@ -48,30 +48,44 @@ func parseFlags(fs *flag.FlagSet, args []string) error {
 
 // parseArgs parses flags and, anywhere between them, from least to most other
 // arguments, which it gives back. most -1 means any number. After "--"
-// everything is an argument.
+// everything is an argument. Every command gets the checks of [checkFlagValues] here.
 func parseArgs(fs *flag.FlagSet, args []string, least, most int) ([]string, error) {
-	var rest []string
-	for len(args) > 0 {
-		if err := fs.Parse(args); errors.Is(err, flag.ErrHelp) {
-			return nil, helpRequest{fs, least, most}
-		} else if err != nil {
-			return nil, flagError(fs, err)
-		}
-		left := fs.Args()
-		if taken := len(args) - len(left); taken > 0 && args[taken-1] == "--" {
-			rest = append(rest, left...)
-			break
-		}
-		if len(left) == 0 {
-			break
-		}
-		rest, args = append(rest, left[0]), left[1:]
+	values, err := collectFlagValues(fs, args)
+	if errors.Is(err, flag.ErrHelp) {
+		return nil, helpRequest{fs, least, most}
+	} else if err != nil {
+		return nil, flagError(fs, err)
+	}
+	if err := checkFlagValues(fs, values); err != nil {
+		return nil, err
+	}
+	rest, err := setFlags(fs, args)
+	if err != nil {
+		return nil, flagError(fs, err)
 	}
 	if len(rest) < least {
 		return nil, usagef("%s: an argument is missing; see causeway %s --help", fs.Name(), fs.Name())
 	}
 	if most >= 0 && len(rest) > most {
 		return nil, usagef("%s: unexpected %q; see causeway %s --help", fs.Name(), rest[most], fs.Name())
+	}
+	if len(rest) > 0 && rest[0] == "" { // the first argument says what the command is about
+		return nil, usagef("%s: the first argument is empty; see causeway %s --help", fs.Name(), fs.Name())
+	}
+	return rest, nil
+}
+
+// setFlags sets the flags in args, and returns the other arguments.
+func setFlags(fs *flag.FlagSet, args []string) (rest []string, _ error) {
+	for len(args) > 0 {
+		if err := fs.Parse(args); err != nil {
+			return nil, err
+		}
+		left := fs.Args()
+		if taken := len(args) - len(left); len(left) == 0 || taken > 0 && args[taken-1] == "--" {
+			return append(rest, left...), nil
+		}
+		rest, args = append(rest, left[0]), left[1:]
 	}
 	return rest, nil
 }

@@ -68,6 +68,7 @@ func regionsEraseEverywhere(t *testing.T) {
 		cutOff.stop()
 	}
 
+	eu.wantsSpace("erase --label user=ann", "other spaces with the label: shop", "only other regions have")
 	eu.says("erase --label user=ann --all-spaces --dry-run", "2 sessions")
 	eu.refuses("erase --label user=ann --all-spaces --max-sessions 1", "2 sessions, at most 1")
 	eu.get(here).is(200)

@@ -24,9 +24,6 @@ import (
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
 
-// notAtAnEdge is what a request or a report lacks that is made at an edge with a core.
-const notAtAnEdge = "the spaces that this edge does not carry; ask a core node"
-
 // spacesAtOnce is how many spaces get a request at a time. Their writes share commits, and wait for the core together.
 const spacesAtOnce = 128
 
@@ -65,7 +62,7 @@ func (n *Node) EraseEverywhere(ctx context.Context, cmd session.Command, level s
 	if atCore {
 		err = core.Announce(ctx, q)
 	} else if !n.role.Alone() {
-		done.NotCovered = append(done.NotCovered, notAtAnEdge)
+		done.NotCovered = append(done.NotCovered, service.NotAtAnEdge)
 	}
 	// The sweep begins after a pause of seconds. It would not erase at once, so the spaces with the label go first.
 	err = errors.Join(err, n.eraseIn(ctx, append(labelled, others...), &q, do.Label, level, &done))

@@ -32,7 +32,7 @@ func (n *Node) ReportLabel(ctx context.Context, ask service.TallyAsk) (service.L
 	case ask.Count:
 		return report, nil
 	case report.OnlyHere:
-		report.Finished, report.NotCovered = false, append(report.NotCovered, notAtAnEdge)
+		report.Finished, report.NotCovered = false, append(report.NotCovered, service.NotAtAnEdge)
 	case report.Request == nil && !n.role.Alone():
 		report.NotCovered = append(report.NotCovered, "spaces whose first data arrives later, because nobody has asked for all spaces")
 	}

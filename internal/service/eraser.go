@@ -16,6 +16,8 @@ type Eraser interface {
 	EraseEverywhere(context.Context, session.Command, Durability) (ErasedEverywhere, error)
 	// ReportLabel reports on a label in all spaces of the cluster.
 	ReportLabel(context.Context, TallyAsk) (LabelReport, error)
+	// FindLabel lists the spaces that have a label.
+	FindLabel(context.Context, LabelQuery) (LabelSpaces, error)
 	// Undoing says which sessions may be restored to undo the erasure with the query's ID.
 	Undoing(context.Context, ErasureQuery) (Undoing, error)
 }
@@ -29,6 +31,24 @@ type ErasurePreview struct {
 	Copies   int      `json:"copies,omitempty" doc:"nodes that may have the space; only a core node knows that"`
 	Waits    string   `json:"waits,omitempty" doc:"why the node may lack sessions or changes of labels"`
 	Empty    bool     `json:"empty_space,omitempty" doc:"the node has no session of this space at all; is its name misspelt?"`
+
+	OtherSpaces []string `json:"other_spaces,omitempty" doc:"that have the label at this node, and that the token may see"`
+}
+
+// NotAtAnEdge is what a request or a report lacks that is made at an edge with a core.
+const NotAtAnEdge = "the spaces that this edge does not carry; ask a core node"
+
+// LabelQuery asks which spaces have a label.
+type LabelQuery struct {
+	Label   string                  // key=value
+	Erased  bool                    // also list the spaces in which an erasure of the label has taken sessions
+	Visible func(space string) bool // reports whether the client may learn of a space; [EraserGuard] sets it
+}
+
+// LabelSpaces lists the spaces that have a label.
+type LabelSpaces struct {
+	Spaces     []string `json:"spaces"`
+	NotCovered []string `json:"not_covered,omitempty" doc:"with label: where else the label may be"`
 }
 
 // ErasedEverywhere answers a request for the whole cluster.
@@ -134,6 +154,18 @@ func (g EraserGuard) ReportLabel(ctx context.Context, ask TallyAsk) (LabelReport
 		return LabelReport{}, err
 	}
 	return g.node.ReportLabel(ctx, ask)
+}
+
+// FindLabel looks only into the spaces that the client may read or erase as a whole.
+func (g EraserGuard) FindLabel(ctx context.Context, q LabelQuery) (LabelSpaces, error) {
+	who, err := ClientOf(ctx)
+	if err != nil {
+		return LabelSpaces{}, err
+	}
+	q.Visible = func(space string) bool {
+		return Permit(who, Read{Space: space}) == nil || Permit(who, Reach{Right: token.Erase, Space: space}) == nil
+	}
+	return g.node.FindLabel(ctx, q)
 }
 
 // Undoing is for administrators.

@@ -88,9 +88,7 @@ type (
 		Version string           `json:"version" doc:"for If-Match of the DELETE"`
 		Next    string           `json:"next,omitempty" doc:"goes back in as after; absent at the end"`
 	}
-	spacesPage struct {
-		Spaces []string `json:"spaces"`
-	}
+	spacesPage   service.LabelSpaces
 	healthAnswer struct {
 		Status string `json:"status"`
 	}

@@ -183,7 +183,7 @@ func (a *api) fileRoutes() []route.Route {
 func (a *api) spaceRoutes() []route.Route {
 	return []route.Route{
 		{Method: http.MethodGet, Path: "/v1/spaces", Name: "list-spaces", Summary: "List the spaces that this node carries",
-			Answer: spacesPage{}, Status: 200, Scope: access.ToEnter, Serve: a.spaces},
+			Query: []string{"label", "erased"}, Answer: spacesPage{}, Status: 200, Scope: access.ToEnter, Serve: a.spaces},
 		{Method: http.MethodGet, Path: "/v1/waiting", Name: "list-waiting", Summary: "List the sessions that wait for a person, in all spaces, the oldest first",
 			Query: []string{"limit", "preview"}, Answer: waitingPage{}, Status: 200, Scope: access.ToEnter, Serve: a.listWaiting},
 	}

@@ -57,8 +57,8 @@ func checkDestructive(r *http.Request, rt *route.Route) error {
 			}
 			return p
 		}
-		if name == route.DryRun && (len(given) != 1 || given[0] != "true" && given[0] != "false") {
-			return problem.New("bad_query", "want true or false, once").At(name)
+		if name == route.DryRun && given[0] != "true" && given[0] != "false" {
+			return problem.New("bad_query", "want true or false").At(name)
 		}
 	}
 	return nil

@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"net/http"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
@@ -49,7 +50,20 @@ func (a *api) preview(r *http.Request, q service.ErasureQuery) (_ any, err error
 	if q.Space, _, err = parse.Target(r); err != nil {
 		return nil, err
 	}
-	return a.eraser.PreviewErasure(r.Context(), q)
+	p, err := a.eraser.PreviewErasure(r.Context(), q)
+	if err == nil && q.Label != "" {
+		p.OtherSpaces, err = a.otherSpaces(r, q.Label)
+	}
+	return p, err
+}
+
+// otherSpaces lists the spaces that have a label, without the space of the request.
+func (a *api) otherSpaces(r *http.Request, label string) ([]string, error) {
+	if a.eraser == nil {
+		return nil, nil
+	}
+	found, err := a.eraser.FindLabel(r.Context(), service.LabelQuery{Label: label})
+	return slices.DeleteFunc(found.Spaces, func(space string) bool { return space == r.PathValue("space") }), err
 }
 
 func (a *api) previewErasure(_ http.ResponseWriter, r *http.Request) (any, error) {

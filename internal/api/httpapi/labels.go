@@ -26,6 +26,8 @@ type (
 		Degraded   bool               `json:"degraded,omitempty"`
 		Fallback   string             `json:"fallback,omitempty"`
 		Waits      string             `json:"waits,omitempty" doc:"why these sessions are erased later; absent: they are erased"`
+
+		OtherSpaces []string `json:"other_spaces,omitempty" doc:"that still have the label at this node, and that the token may see"`
 	}
 )
 
@@ -72,7 +74,12 @@ func (a *api) addLabels(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *api) eraseLabel(w http.ResponseWriter, r *http.Request) error {
-	ans, err := a.write(w, r, parse.EraseLabel)
+	var do session.EraseLabel
+	ans, err := a.write(w, r, func(body []byte, cmd *session.Command) (session.Action, error) {
+		action, err := parse.EraseLabel(body, cmd)
+		do, _ = action.(session.EraseLabel)
+		return action, err
+	})
 	if err != nil {
 		return err
 	}
@@ -80,7 +87,12 @@ func (a *api) eraseLabel(w http.ResponseWriter, r *http.Request) error {
 		return errors.New("want the request in the answer to an erasure by label, have none")
 	}
 	access.DetailsOf(r.Context()).Erasure = ans.Request.String()
+	others, err := a.otherSpaces(r, do.Label)
+	if err != nil {
+		return err
+	}
 	version, status := writeStatus(w, &ans, http.StatusOK)
 	return exchange.Reply(w, status, &eraseLabelAnswer{ID: ans.Request.String(), Space: r.PathValue("space"), Sessions: ans.Erased,
-		Shared: ans.Shared, Version: version, Durability: ans.Durability, Degraded: ans.Degraded, Fallback: ans.Fallback, Waits: ans.Waits})
+		Shared: ans.Shared, Version: version, Durability: ans.Durability, Degraded: ans.Degraded, Fallback: ans.Fallback, Waits: ans.Waits,
+		OtherSpaces: others})
 }

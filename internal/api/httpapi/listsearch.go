@@ -48,6 +48,9 @@ func readListSearch(q *parse.Query) *listSearch {
 	phrase := strings.TrimSpace(q.String("words"))
 	s := &listSearch{phrase: phrase, words: strings.Fields(phrase), from: q.Time("from"), til: q.Time("until"),
 		conflicts: q.Flag("conflicts"), pending: q.Flag("pending")}
+	if q.Values.Has("words") && phrase == "" {
+		q.Fail("words", "at least one word")
+	}
 	if len(s.words) > MaxSearchWords {
 		q.Fail("words", fmt.Sprintf("at most %d words", MaxSearchWords))
 	}

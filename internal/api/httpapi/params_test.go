@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 
@@ -85,6 +86,45 @@ func TestMisspeltParameters(t *testing.T) {
 	if tried < 100 {
 		t.Errorf("%d misspellings tried, want 100 or more: does the description lack parameters?", tried)
 	}
+}
+
+// TestNoParameterValueIsIgnored: every call refuses each of its parameters if it comes twice, and each filter if it is empty.
+func TestNoParameterValueIsIgnored(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	fill := strings.NewReplacer("{space}", "default", "{session}", "s-1", "{id}", "m-1", "{name}", "notes", "{call}", "c-1", "{rollout}", "prompt")
+	noFilters := strings.Fields(`after at before branch brief compaction durability each explain files for last limit missing offset partial
+		past preview readable repair signals since sort step streamed system tail through tokens unconfirmed view wait`)
+	tried := 0
+	for call, known := range described(t, f) {
+		method, path, _ := strings.Cut(fill.Replace(call), " ")
+		for _, name := range known {
+			queries := []string{name + "=true&" + name + "=false", name + "=false&" + name + "=false"}
+			want := []string{"more than once", "more than once"}
+			if !slices.Contains(noFilters, name) {
+				queries, want = append(queries, name+"=", name), append(want, "", "")
+			}
+			for i, query := range queries {
+				if method == "POST" && strings.HasSuffix(path, "/messages") && name != "view" {
+					query += "&view=model" // an append has most of its parameters only beside this one
+				}
+				w := f.do(request(method, path+"?"+query, ""))
+				p := decode[problem.Problem](t, w)
+				if tried++; w.Code != 400 || p.Code != "bad_query" || p.Field != name || !strings.Contains(p.Detail, want[i]) {
+					t.Errorf("%s?%s: %d %s, want bad_query for %s", call, query, w.Code, w.Body, name)
+				}
+			}
+		}
+	}
+	if tried < 300 {
+		t.Errorf("%d queries tried, want 300 or more: does the description lack parameters?", tried)
+	}
+	for _, path := range []string{sessionsURL + "?words=+", "/v1/spaces/default/openai/conversations/s-1/items?order=asc&order=desc"} {
+		if w := f.do(request("GET", path, "")); w.Code != 400 {
+			t.Errorf("GET %s: %d %s, want 400", path, w.Code, w.Body)
+		}
+	}
+	f.must(t, "GET", at("s-1", "changes?since=&limit="), "")
 }
 
 // TestIgnoredParameters: what no call knows is named in the answer, whatever

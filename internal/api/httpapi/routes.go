@@ -135,6 +135,9 @@ func checking(rt *route.Route) func(http.ResponseWriter, *http.Request) (*http.R
 		} else if err == nil {
 			r, err = parse.CheckParams(w, r, paramsOf(rt, r))
 		}
+		if err == nil {
+			err = parse.CheckValues(r.URL.RawQuery, rt.Query)
+		}
 		if err == nil && marks {
 			return marking(r, rt.Name)
 		}

@@ -66,6 +66,9 @@ func readSearch(b []byte) (q search.Query, err error) {
 	if err != nil {
 		return q, err
 	}
+	if q.Roles != nil && len(q.Roles) == 0 {
+		return q, parse.WrongType("roles", "a list that is not empty")
+	}
 	if q.Session != "" && !session.IsExact(q.Session) && session.CheckSessionName(q.Session) != nil {
 		return q, parse.WrongType("session", "the name of a session")
 	}

@@ -41,7 +41,7 @@ func TestBadSearchNamesTheFieldAndNotTheQuery(t *testing.T) {
 	for _, member := range []string{
 		`"query":" \"\" "`, `"query":"` + strings.Repeat("secret ", search.MaxTerms+1) + `"`, `"query":"` + strings.Repeat("secret", 400) + `"`,
 		`"match":"secret"`, `"order":1`, `"label":"secret"`, `"roles":"user"`, `"except_roles":"secret"`, `"from":"secret"`, `"around":6`, `"limit":-1`, `"limit":101`,
-		`"after":"secret"`, `"after":"eyJzIjoiYSIsImwiOiIhIn0"`, `"lable":"a=b"`, `"label":""`, `"session":""`,
+		`"after":"secret"`, `"after":"eyJzIjoiYSIsImwiOiIhIn0"`, `"lable":"a=b"`, `"label":""`, `"session":""`, `"roles":[]`,
 	} {
 		field, _, _ := strings.Cut(member, ":")
 		if field != `"query"` {

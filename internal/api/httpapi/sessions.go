@@ -190,9 +190,20 @@ func (a *api) clearLate(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *api) spaces(w http.ResponseWriter, r *http.Request) error {
+	q := parse.NewQuery(r)
+	lq := service.LabelQuery{Label: readErasureQuery(q).Label, Erased: q.Flag("erased")}
+	if lq.Erased && lq.Label == "" {
+		q.Fail("erased", "label beside it")
+	}
+	if q.Err != nil {
+		return q.Err
+	}
+	if lq.Label != "" {
+		return a.erasing(func(http.ResponseWriter, *http.Request) (any, error) { return a.eraser.FindLabel(r.Context(), lq) })(w, r)
+	}
 	names, err := a.svc.Spaces(r.Context())
 	if err != nil {
 		return err
 	}
-	return exchange.Reply(w, http.StatusOK, &spacesPage{exchange.List(names)})
+	return exchange.Reply(w, http.StatusOK, &spacesPage{Spaces: exchange.List(names)})
 }

@@ -78,6 +78,11 @@ func readArguments(arguments json.RawMessage, schema *jsonschema.Schema, into an
 	if err != nil {
 		return err
 	}
+	for _, name := range filterArguments {
+		if list, isList := exact[name].([]any); exact[name] == "" || isList && len(list) == 0 {
+			return fmt.Errorf("%s is empty; give it a value, or leave it out", name)
+		}
+	}
 	for name, property := range schema.Properties {
 		if v, given := rounded[name]; given && property.Type == "integer" {
 			exact[name] = v // a schema takes 5.0 for an integer, and a Go int does not
@@ -89,3 +94,6 @@ func readArguments(arguments json.RawMessage, schema *jsonschema.Schema, into an
 	}
 	return decodeExact(b, into)
 }
+
+// filterArguments select what a tool reads. An empty one is refused, because it would select everything.
+var filterArguments = []string{"label", "state", "words", "session", "roles", "from", "until"}

@@ -56,3 +56,22 @@ func TestFindOldConversations(t *testing.T) {
 		t.Errorf("next is %q at the end", next)
 	}
 }
+
+func TestEmptyFiltersAreRefused(t *testing.T) {
+	t.Parallel()
+	c := connect(t)
+	for tool, filters := range map[string]map[string]any{
+		"find_sessions":   {"label": "", "state": "", "words": ""},
+		"search_messages": {"label": "", "session": "", "roles": []string{}},
+	} {
+		for name, empty := range filters {
+			in := map[string]any{name: empty}
+			if tool == "search_messages" {
+				in["query"] = "kettle"
+			}
+			if _, refused := call[map[string]any](t, c, tool, in); !strings.Contains(refused, name+" is empty") {
+				t.Errorf("%s(%v) is refused with %q, want that %s is empty", tool, in, refused, name)
+			}
+		}
+	}
+}

@@ -147,6 +147,8 @@ func (rt *Route) Serve(c *Call) error {
 			c.ignore(name)
 		} else if name == "include" && slices.ContainsFunc(values, func(v string) bool { return !alwaysIncluded(v) }) {
 			c.ignore(name)
+		} else if name != "include" && len(values) > 1 {
+			return invalid(name, "one value")
 		}
 	}
 	if rt.Method != http.MethodPost {

@@ -45,7 +45,7 @@ class Settings:
                 raise ValueError(f"{option} is {getattr(self, option)!r}, want more than 0")
         if not self.name:
             raise ValueError("name is empty")
-        if self.label and "=" not in self.label:
+        if self.label is not None and "=" not in self.label:
             raise ValueError(f"label is {self.label!r}, want KEY=VALUE")
 
 

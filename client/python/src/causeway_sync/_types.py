@@ -136,6 +136,7 @@ class LabelErased(TypedDict):
     degraded: NotRequired[bool]  # the requested durability was not reached
     fallback: NotRequired[str]  # why it was not reached
     waits: NotRequired[str]  # what the node waits for before it erases
+    other_spaces: NotRequired[list[str]]  # still have the label at that node; only those that the token may see
 
 
 class ErasedEverywhere(TypedDict):

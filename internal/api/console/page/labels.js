@@ -28,6 +28,9 @@ export function labelEditor(labels, change) {
   );
 }
 
+/** A sentence that names the other spaces with a label, or nothing. */
+const staysIn = (spaces) => (spaces?.length ? ` The label stays in other spaces: ${spaces.join(", ")}.` : "");
+
 /** Erases by label, after a person has confirmed the count. */
 export class Eraser {
   #app;
@@ -66,10 +69,10 @@ export class Eraser {
   }
 
   #question(label) {
-    const { sessions, names, waits } = this.#preview;
+    const { sessions, names, waits, other_spaces: others } = this.#preview;
     const which = names.length > 0 ? ` (${names.join(", ")}${sessions > names.length ? ", …" : ""})` : "";
     const doubt = waits ? ` The count may be wrong: ${waits}.` : "";
-    return `Erase ${plural(sessions, "conversation")} with ${label}${which} in the space ${this.#space}, at all sites, and those that arrive later?${doubt} This cannot be undone.`;
+    return `Erase ${plural(sessions, "conversation")} with ${label}${which} in the space ${this.#space}, at all sites, and those that arrive later?${doubt}${staysIn(others)} This cannot be undone.`;
   }
 
   async #erase(label) {
@@ -77,9 +80,9 @@ export class Eraser {
     status("Erasing …");
     try {
       const body = { label, max_sessions: this.#preview.waits ? undefined : this.#preview.sessions };
-      const { id, sessions, waits } = await this.#app.client.eraseLabel(label, { space: this.#space, body });
+      const { id, sessions, waits, other_spaces: others } = await this.#app.client.eraseLabel(label, { space: this.#space, body });
       const done = waits ? `${plural(sessions, "conversation")} will be erased later, because ${waits}.` : `Erased ${plural(sessions, "conversation")}.`;
-      status(`${done} The request has the id ${id}.`);
+      status(`${done} The request has the id ${id}.${staysIn(others)}`);
     } catch (error) {
       this.#fail(error);
       return;

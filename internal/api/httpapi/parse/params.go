@@ -54,6 +54,32 @@ func CheckParams(w http.ResponseWriter, r *http.Request, known []string) (*http.
 	return &cleaned, nil
 }
 
+// paramsThatMayBeEmpty select nothing. They say where a page begins or what form an answer has, and an empty value stands
+// for the default. Any other parameter may be a filter, and its empty value an unset variable.
+var paramsThatMayBeEmpty = strings.Fields(`after before offset since through limit wait at compaction
+	view for files branch repair last tokens step system explain tail missing brief signals sort preview readable each past
+	partial unconfirmed streamed durability`)
+
+// CheckValues refuses what a handler would otherwise ignore: a second value of a known parameter, and an empty filter.
+func CheckValues(query string, known []string) error {
+	if _, value, _ := strings.Cut(query, "="); query == "" || value != "" && !strings.Contains(query, "&") {
+		return nil // nearly all writes
+	}
+	values, err := url.ParseQuery(query)
+	if err != nil && len(known) > 0 {
+		return problem.New("bad_query", "%v", err)
+	}
+	for _, name := range known {
+		switch given := values[name]; {
+		case len(given) > 1:
+			return problem.New("bad_query", "%s is given more than once, but takes one value", name).At(name)
+		case len(given) == 1 && given[0] == "" && !slices.Contains(paramsThatMayBeEmpty, name):
+			return problem.New("bad_query", "%s is empty; give it a value, or leave it out", name).At(name)
+		}
+	}
+	return nil
+}
+
 // TellIgnored sets [HeaderIgnored].
 func TellIgnored(w http.ResponseWriter, names []string) {
 	names = slices.Compact(slices.Sorted(slices.Values(names)))

@@ -76,6 +76,7 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"search":      {"string", "only edges whose name or site contains this text, in any case"},
 	"offset":      {"integer", "how many items come before the page"},
 
+	"erased":    {"boolean", "with label: also the spaces in which an erasure of the label has taken sessions"},
 	"conflicts": {"boolean", "only sessions that have conflicts"},
 	"preview":   {"boolean", "add the beginning of each session's last message of a user or an assistant; in the waiting list, of a user"},
 	"readable":  {"boolean", "add what a view for people needs: said to a page of messages, closing_count to a session"},

@@ -1,0 +1,64 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/erase"
+)
+
+// FindLabel implements [service.Eraser]. It reads only this node's store, and names what that store cannot tell.
+func (n *Node) FindLabel(ctx context.Context, q service.LabelQuery) (service.LabelSpaces, error) {
+	found := service.LabelSpaces{Spaces: []string{}}
+	all, err := n.Spaces(ctx)
+	if err != nil {
+		return found, err
+	}
+	visible := slices.DeleteFunc(slices.Clone(all), func(space string) bool { return !q.Visible(space) })
+	if len(visible) < len(all) {
+		found.NotCovered = append(found.NotCovered, "the spaces that the token may not read")
+	}
+	if len(n.role.Regions().Unserved()) > 0 {
+		found.NotCovered = append(found.NotCovered, "the spaces that only other regions have")
+	}
+	if isLinkedEdge(n.role) {
+		found.NotCovered = append(found.NotCovered, service.NotAtAnEdge)
+	} else if n.wholeness("").Lacks() {
+		found.NotCovered = append(found.NotCovered, "the data that is still on its way to this node")
+	}
+	label := session.LabelHash(q.Label)
+	for _, space := range visible {
+		var has bool
+		err := n.read(ctx, func(r session.Reader) (err error) {
+			has, err = spaceHasLabel(r, space, label, q.Erased)
+			return err
+		})
+		switch {
+		case errors.Is(err, session.ErrCorrupt): // damage in one space must not stop the work in another
+			found.NotCovered = append(found.NotCovered, fmt.Sprintf("the space %s, which has a damaged record", space))
+		case err != nil:
+			return found, err
+		case has:
+			found.Spaces = append(found.Spaces, space)
+		}
+	}
+	return found, nil
+}
+
+// spaceHasLabel reports whether an erasure of the label would take anything from the space or, with erased, has done so.
+func spaceHasLabel(r session.Reader, space string, label session.Digest, erased bool) (bool, error) {
+	ids, _, err := erase.Labelled(r, space, label)
+	if err != nil || len(ids) > 0 || !erased {
+		return len(ids) > 0, err
+	}
+	log, err := readErasuresFor(r, space, label)
+	if err != nil {
+		return false, err
+	}
+	_, count := log.OfLabel(label)
+	return count.Sessions > 0, nil
+}
