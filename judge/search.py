@@ -26,12 +26,15 @@ def fold(text: str) -> str:
     if not text.isascii():
         kept, base = [], " "
         for char in unicodedata.normalize("NFKD", unicodedata.normalize("NFKC", text).casefold()):
+            if unicodedata.category(char) == "Cf" or "VARIATION SELECTOR" in unicodedata.name(char, ""):
+                continue
             if unicodedata.category(char) != "Mn":
                 base = char
             elif unicodedata.name(base, "").startswith(("LATIN", "GREEK")):
                 continue
-            kept.append(char)
-        text = unicodedata.normalize("NFC", "".join(kept)).translate(str.maketrans("łøđ\u2019\u2018\u02bc", "lod'''"))
+            kept.append("-" if unicodedata.category(char) == "Pd" else char)
+        plain = str.maketrans("łøđ\u0131\u2212\u2019\u2018\u02bc", "lodi-'''")
+        text = unicodedata.normalize("NFC", "".join(kept)).translate(plain)
     return " ".join(text.casefold().split())
 
 

@@ -47,6 +47,7 @@ type chunk struct {
 	first, last uint64
 	entries     []entry // by slot
 	before      []part  // the small chunks right before this one, so that an update need not read them
+	refolded    bool    // the record has an earlier folding
 }
 
 // chunkBytes is the size at which a chunk ends.
@@ -74,7 +75,7 @@ func (c *chunk) header() []byte {
 	return header
 }
 
-// errStaleRecords says that the records of a session are damaged, or of another folding.
+// errStaleRecords says that the records of a session are damaged, or of an unknown folding.
 var errStaleRecords = errors.New("the search records must be made again")
 
 // encode returns the records for a chunk of any size, by their first slots. It leaves out the entries that say nothing.
@@ -104,8 +105,8 @@ func (c *chunk) encode(records map[uint64][]byte) {
 func (c *chunk) decode(first, slots uint64, b []byte) error {
 	d := decoder{rest: b}
 	made, before, _ := bytes.Cut(d.bytes(), []byte{0})
-	curly := string(made) == foldingWithApostrophes
-	if string(made) != folding && !curly {
+	c.refolded = string(made) != folding
+	if c.refolded && !isEarlierFolding(string(made)) {
 		return errStaleRecords
 	}
 	c.first, c.last, c.entries, c.before = first, d.number(), c.entries[:0], c.before[:0]
@@ -116,8 +117,8 @@ func (c *chunk) decode(first, slots uint64, b []byte) error {
 	for next := first; len(d.rest) > 0 && !d.failed; {
 		e := entry{slot: d.number(), at: int64(d.number()), omitted: omission(d.number()), role: d.bytes(), text: d.bytes()}
 		d.failed = d.failed || e.slot < next || e.slot > c.last
-		if curly {
-			e.text = straightened(e.text)
+		if c.refolded {
+			e.text = refold(e.text)
 		}
 		c.entries, next = append(c.entries, e), e.slot+1
 	}

@@ -4,36 +4,32 @@ import (
 	"bytes"
 	"iter"
 	"slices"
-	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/cases"
 	"golang.org/x/text/unicode/norm"
+	"golang.org/x/text/unicode/rangetable"
 )
 
 // folding names the rules by which a message becomes folded text. Change its number with [Fold], and when
 // modelapi.SearchText finds other text in a message. Records of another folding are made again.
-const folding = "2/" + norm.Version
+const folding = "3/" + norm.Version
 
-// foldingWithApostrophes is that of release 0.4.0. Its records stay in use, since [straightened] makes up the difference.
-const foldingWithApostrophes = "1/" + norm.Version
+// isEarlierFolding reports whether [refold] can turn the text of a record into that of [folding]. A search uses such
+// records until they are made again, so it stays complete after an upgrade.
+func isEarlierFolding(name string) bool {
+	return name == "1/"+norm.Version || name == "2/"+norm.Version
+}
 
-// apostrophes are what keyboards and word processors write for '.
-const apostrophes = "’‘ʼ"
-
-// straightened returns a text with ' for each apostrophe. It does not change the bytes of its argument.
-func straightened(text []byte) []byte {
-	for _, r := range apostrophes {
-		if bytes.ContainsRune(text, r) {
-			text = bytes.ReplaceAll(text, []byte(string(r)), []byte("'"))
-		}
-	}
-	return text
+// refold returns a copy of a text of an earlier folding, as [Fold] gives it now.
+func refold(text []byte) []byte {
+	return slices.CompactFunc(bytes.Map(plainRune, text), func(a, b byte) bool { return a == ' ' && b == ' ' })
 }
 
 // Fold returns a text as a search compares it: in NFKC, without case, without the accents of Latin and Greek letters, with one
-// kind of apostrophe, and with one space for each run of white space. Marks in other scripts change the word, so they stay.
+// kind of apostrophe and of dash, without invisible characters, and with one space for each run of white space. Marks in other
+// scripts change the word, so they stay.
 func Fold(text string) []byte {
 	out := make([]byte, 0, len(text))
 	for _, piece := range foldedPieces(text) {
@@ -45,7 +41,7 @@ func Fold(text string) []byte {
 // span is a range of bytes.
 type span struct{ from, to int }
 
-// foldedPieces yields each character of a text with its marks, and what that is folded to.
+// foldedPieces yields each character of a text with its marks, and what that is folded to. It leaves out what is folded to nothing.
 func foldedPieces(text string) iter.Seq2[span, string] {
 	return func(yield func(span, string) bool) {
 		var known map[string]string
@@ -57,10 +53,14 @@ func foldedPieces(text string) iter.Seq2[span, string] {
 				size = max(norm.NFKC.NextBoundaryInString(text[at:], true), 1)
 				piece = foldSegment(text[at:at+size], &known)
 			}
-			if (piece != " " || !spaced) && !yield(span{at, at + size}, piece) {
+			at += size
+			if piece == "" || piece == " " && spaced {
+				continue
+			}
+			if !yield(span{at - size, at}, piece) {
 				return
 			}
-			at, spaced = at+size, piece == " "
+			spaced = piece == " "
 		}
 	}
 }
@@ -84,9 +84,7 @@ func foldSegment(segment string, known *map[string]string) string {
 			return foldASCII(segment)
 		case unicode.IsSpace(r):
 			return " "
-		case strings.ContainsRune(apostrophes, r):
-			return "'"
-		case unicode.SimpleFold(r) == r && norm.NFKD.PropertiesString(segment).Decomposition() == nil:
+		case unicode.SimpleFold(r) == r && plainRune(r) == r && norm.NFKD.PropertiesString(segment).Decomposition() == nil:
 			return segment
 		}
 	}
@@ -101,19 +99,41 @@ func foldSegment(segment string, known *map[string]string) string {
 		} else if bare {
 			continue
 		}
-		kept = append(kept, unstroked(r))
+		kept = append(kept, r)
 	}
 	if *known == nil {
 		*known = map[string]string{}
 	}
-	(*known)[segment] = string(straightened(norm.NFC.Bytes([]byte(string(kept)))))
+	(*known)[segment] = string(bytes.Map(plainRune, norm.NFC.Bytes([]byte(string(kept)))))
 	return (*known)[segment]
 }
 
-// unstroked folds the common letters that Unicode does not split into a letter and a mark.
-func unstroked(r rune) rune {
-	if at := slices.Index([]rune("łøđ"), r); at >= 0 {
-		return rune("lod"[at])
+// plainRune folds the characters that Unicode's normal forms and case folding leave apart. It returns -1 for an invisible one.
+func plainRune(r rune) rune {
+	if r < utf8.RuneSelf {
+		return r
 	}
-	return r
+	switch r {
+	case '’', '‘', 'ʼ':
+		return '\''
+	case 'ı': // its capital is I
+		return 'i'
+	case 'ł':
+		return 'l'
+	case 'ø':
+		return 'o'
+	case 'đ':
+		return 'd'
+	}
+	switch {
+	case !unicode.Is(dashesAndInvisibles, r) || unicode.Is(unicode.Prepended_Concatenation_Mark, r):
+		return r
+	case unicode.Is(unicode.Dash, r):
+		return '-'
+	}
+	return -1
 }
+
+// dashesAndInvisibles has Unicode's dashes, and the sets from which Unicode derives its default ignorable characters. Of
+// those, the prepended concatenation marks are visible.
+var dashesAndInvisibles = rangetable.Merge(unicode.Dash, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point)

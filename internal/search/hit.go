@@ -101,8 +101,8 @@ func (r *running) addNeighbours(hit *Hit, id string) (err error) {
 	return err
 }
 
-// neighbourPages bounds the reads for one side of a hit, where messages that say nothing are passed over.
-const neighbourPages = 8
+// neighbourPages bounds the reads for one side of a hit, where messages that say nothing or are excluded are passed over.
+const neighbourPages = 32
 
 // neighbours returns the messages before or behind a hit. It reads no further than it must, since older messages may be at the core.
 func (r *running) neighbours(id string, q session.Query) (list []Neighbour, _ error) {
@@ -128,9 +128,10 @@ func (r *running) neighbours(id string, q session.Query) (list []Neighbour, _ er
 	return list, nil
 }
 
-// appendNeighbour passes over closing messages and bare reasoning. A message whose content is withheld keeps its place.
+// appendNeighbour passes over closing messages, bare reasoning and the roles that the query leaves out. A message whose
+// content is withheld keeps its place.
 func (r *running) appendNeighbour(list []Neighbour, id string, m *session.Message) ([]Neighbour, error) {
-	if said.Hidden(m.ID) {
+	if said.Hidden(m.ID) || !r.q.admitsNeighbour(m.Role) {
 		return list, nil
 	}
 	whole, omitted, err := r.expanded(id, *m)

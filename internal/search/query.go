@@ -177,3 +177,10 @@ func (q *Query) admits(e *entry) bool {
 	return !at.Before(q.From) && (q.Until.IsZero() || !at.After(q.Until)) &&
 		(len(q.Roles) == 0 || slices.ContainsFunc(q.Roles, has)) && !slices.ContainsFunc(q.ExceptRoles, has)
 }
+
+// admitsNeighbour reports whether a message with a role may be shown beside a hit. The messages of users and assistants
+// are the context of any hit, so only ExceptRoles leaves them out.
+func (q *Query) admitsNeighbour(role string) bool {
+	wanted := len(q.Roles) == 0 || slices.Contains(q.Roles, role) || role == "user" || role == "assistant"
+	return wanted && !slices.Contains(q.ExceptRoles, role)
+}

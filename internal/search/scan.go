@@ -9,7 +9,7 @@ import (
 // Stale names a session whose records should be brought up to date.
 type Stale struct {
 	Session string
-	Anew    bool // the present records are of no use
+	Anew    bool // the present records are to be dropped first
 }
 
 // staleSlots is the number of slots behind the records from which a search asks for newer records.
@@ -99,6 +99,9 @@ func (s *scan) directly(above uint64) error {
 
 // chunk visits the slots of a chunk. It reads those again that have changed, or whose files may have come.
 func (s *scan) chunk(c *chunk) error {
+	if c.refolded {
+		s.stale, s.anew = true, true
+	}
 	for i := len(c.entries) - 1; s.next >= c.first && s.goesOn(); s.next-- {
 		var e *entry
 		if i >= 0 && c.entries[i].slot == s.next {

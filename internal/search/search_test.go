@@ -13,6 +13,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"golang.org/x/text/unicode/norm"
 	"pgregory.net/rapid"
 
 	"github.com/causeway-sync/causeway/internal/session"
@@ -151,6 +152,10 @@ func TestMatches(t *testing.T) {
 		{"O’Brien", "O'Brien", "O’Brien"}, {"O'Brien", "‘O’Brien’,", "O'Brien"}, {"мʼята", "м'ята", "мʼята"}, {"ŉ", "'n", "ŉ"},
 		{"a kettle", "¿(kettle)?", "kettle"}, {"red kettle", "“red” – kettle ?", "redkettle"}, {"水壶坏了", "水壶？", "水壶"}, {"why??", "??", "??"},
 		{"a kettle", `"kettle?"`, ""}, {"C or C#", "c#?", "C#"}, {"env .env", ".env.", ".env"}, {"5 -5%", "-5%", "-5%"},
+		{"Isıtıcı", "ısıtıcı", "Isıtıcı"}, {"kapısı kırık.", "KIRIK", "kırık"}, {"IŞIK", "ışık", "IŞIK"}, {"が", "か", ""},
+		{"no. AB\u20114711", "AB-4711", "AB\u20114711"}, {"AB-4711", "ab–4711", "AB-4711"}, {"\u22125 °C", "-5", "\u22125"}, {"AB4711", "AB-4711", ""},
+		{"\ufeffein\u00ad Wasser\u00adkocher\u200b!", "Wasserkocher", "Wasser\u00adkocher"}, {"kettle", "ket\u200btle \u2060", "kettle"},
+		{"red \u200b kettle", `"red kettle"`, "red \u200b kettle"}, {"I \u2764\ufe0f tea", "\u2764", "\u2764"},
 		{"Łódź", "lodz", "Łódź"}, {"ガス", "カス", ""}, {"йод", "иод", ""}, {"ข้าว", "ขาว", ""}, {"kettle red", `"red kettle`, ""},
 	} {
 		s, marked := newSite(t), ""
@@ -169,7 +174,7 @@ func TestMatches(t *testing.T) {
 func TestEveryMatchHasASnippet(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		text := rapid.StringN(1, 400, -1).Draw(t, "text")
+		text := rapid.StringN(1, 400, -1).Filter(func(text string) bool { return len(Fold(text)) > 0 }).Draw(t, "text")
 		folded := []rune(string(Fold(text)))
 		from := rapid.IntRange(0, len(folded)-1).Draw(t, "from")
 		term := []byte(string(folded[from:rapid.IntRange(from+1, len(folded)).Draw(t, "to")]))
@@ -409,16 +414,59 @@ func TestSnippetShowsTheBestMatch(t *testing.T) {
 	}
 }
 
-func TestRecordsWithApostrophesStayInUse(t *testing.T) {
+func TestRecordsOfEarlierFoldingsAreUsedAndMadeAgain(t *testing.T) {
 	t.Parallel()
-	s, records := newSite(t), map[uint64][]byte{}
-	s.talk("s", "O’Brien")
-	(&chunk{first: 1, last: 2, entries: []entry{{slot: 2, role: []byte("user"), text: []byte("o’brien")}}}).encode(records)
-	copy(records[1][1:], foldingWithApostrophes)
-	s.must(s.mem.Update(func(tx session.Tx) error { return tx.Put(session.SearchKey(space, "s", 1), records[1]) }))
-	for _, query := range []string{"O'Brien", "O’Brien"} {
-		if a := s.search(Query{Query: query}); len(a.Hits) != 1 || a.Stale != nil {
-			t.Errorf("%s finds %v; stale: %v", query, snippets(a), a.Stale)
+	for earlier, folded := range map[string]string{"1/": "o’brien \u200b kı\u00adrık ab\u20104711", "2/": "o'brien \u200b kı\u00adrık ab\u20104711"} {
+		s, records := newSite(t), map[uint64][]byte{}
+		s.talk("s", slices.Concat([]string{"O’Brien \u200b kı\u00adrık AB\u20114711"}, slices.Repeat([]string{""}, 100))...)
+		(&chunk{first: 1, last: 102, entries: []entry{{slot: 2, role: []byte("user"), text: []byte(folded)}}}).encode(records)
+		copy(records[1][1:], earlier+norm.Version)
+		s.must(s.mem.Update(func(tx session.Tx) error { return tx.Put(session.SearchKey(space, "s", 1), records[1]) }))
+		q := Query{Query: `"O'Brien KIRIK AB-4711"`}
+		a := s.search(q)
+		if len(a.Hits) != 1 || !a.Complete || s.reads > 50 || !slices.Equal(a.Stale, []Stale{{"s", true}}) {
+			t.Errorf("folding %s: got %+v after %d reads", earlier, a, s.reads)
+		}
+		s.index(a.Stale...)
+		if a = s.search(q); len(a.Hits) != 1 || a.Stale != nil {
+			t.Errorf("folding %s, made again: got %+v", earlier, a)
+		}
+	}
+}
+
+func TestInvisibleQueryIsRefused(t *testing.T) {
+	t.Parallel()
+	if err := (&Query{Query: "\u200b \u00ad"}).Check(); err == nil {
+		t.Error("a query of invisible characters passes")
+	}
+}
+
+func TestNeighboursLeaveOutExcludedRoles(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.talk("s", "hello")
+	for _, role := range []string{"system", "user", "developer", "assistant"} {
+		s.do("s", session.Append{Messages: []session.Draft{{Role: role, Content: quoted("by the " + role)}}})
+	}
+	for _, c := range []struct {
+		roles, except []string
+		want          string
+	}{
+		{nil, nil, "system developer"},
+		{[]string{"user", "assistant"}, nil, "user assistant"},
+		{[]string{"user"}, nil, "user assistant"},
+		{[]string{"user", "developer"}, nil, "user developer"},
+		{nil, []string{"system"}, "user developer"},
+		{[]string{"user"}, []string{"assistant"}, "user"},
+	} {
+		var got []string
+		for _, hit := range s.search(Query{Query: `"the user"`, Around: 1, Roles: c.roles, ExceptRoles: c.except}).Hits {
+			for _, n := range slices.Concat(hit.Before, hit.After) {
+				got = append(got, n.Role)
+			}
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("roles %v except %v: the neighbours are %v, want %s", c.roles, c.except, got, c.want)
 		}
 	}
 }

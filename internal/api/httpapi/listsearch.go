@@ -54,6 +54,9 @@ func readListSearch(q *parse.Query) *listSearch {
 	if len(s.words) > MaxSearchWords {
 		q.Fail("words", fmt.Sprintf("at most %d words", MaxSearchWords))
 	}
+	if phrase != "" && len(bytes.TrimSpace(search.Fold(phrase))) == 0 { // invisible characters would match every session
+		q.Fail("words", "a word")
+	}
 	if len(s.words) == 0 && s.from.IsZero() && s.til.IsZero() && !s.conflicts && !s.pending {
 		return nil
 	}
