@@ -26,6 +26,9 @@ func (a *api) enterFiles(w http.ResponseWriter, r *http.Request) (space, id stri
 	if space, id, err = parse.Target(r); err != nil {
 		return "", "", err
 	}
+	if err := parse.CheckBareFile(r); err != nil {
+		return "", "", err
+	}
 	if err := exchange.CountTransfer(w); err != nil {
 		return "", "", err
 	}

@@ -111,6 +111,9 @@ func TestFileRefusals(t *testing.T) {
 		"unknown upload":        {f.call("PATCH", "/v1/spaces/default/sessions/s/uploads/X-1", "x", "Upload-Offset", "0", "Content-Type", "application/offset+octet-stream"), 404, "upload_not_found"},
 		"an upload elsewhere":   {f.call("PATCH", upload, "x", "Upload-Offset", "3", "Content-Type", "application/offset+octet-stream"), 409, "upload_moved"},
 		"an upload of no type":  {f.call("PATCH", upload, "x", "Upload-Offset", "0"), 415, "unsupported_media_type"},
+		"a form":                {f.call("POST", filesPath, "--b\r\n\r\nx\r\n--b--", "Content-Type", "Multipart/Form-Data; boundary=b"), 415, "unsupported_media_type"},
+		"a compressed file":     {f.call("POST", filesPath, "x", "Content-Encoding", "gzip"), 415, "unsupported_media_type"},
+		"a compressed part":     {f.call("PATCH", upload, "x", "Upload-Offset", "0", "Content-Type", "application/offset+octet-stream", "Content-Encoding", "gzip"), 415, "unsupported_media_type"},
 		"a length that is none": {f.call("POST", filesPath, "", "Tus-Resumable", "1.0.0"), 400, "bad_header"},
 	} {
 		var p struct{ Code string }

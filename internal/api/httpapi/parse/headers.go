@@ -26,10 +26,29 @@ const (
 	HeaderIfMatch    = "If-Match"
 )
 
+func checkUncompressed(r *http.Request) error {
+	for _, e := range r.Header.Values("Content-Encoding") {
+		if e != "" && !strings.EqualFold(e, "identity") {
+			return problem.New("unsupported_media_type", "Content-Encoding is %.40q, want none", e).At("Content-Encoding")
+		}
+	}
+	return nil
+}
+
+// CheckBareFile refuses an upload that is compressed or is a multipart form, because its body is not the file itself.
+func CheckBareFile(r *http.Request) error {
+	media, _, _ := strings.Cut(r.Header.Get("Content-Type"), ";")
+	if strings.EqualFold(strings.TrimSpace(media), "multipart/form-data") {
+		return problem.New("unsupported_media_type",
+			"the body is a form, want the bytes of the file (curl --data-binary @FILE sends them)").At("Content-Type")
+	}
+	return checkUncompressed(r)
+}
+
 // CheckMediaType refuses a body that is compressed or is not JSON in UTF-8.
 func CheckMediaType(r *http.Request) error {
-	if e := r.Header.Get("Content-Encoding"); e != "" && e != "identity" {
-		return problem.New("unsupported_media_type", "Content-Encoding is %.40q, want none", e).At("Content-Encoding")
+	if err := checkUncompressed(r); err != nil {
+		return err
 	}
 	t := r.Header.Get("Content-Type")
 	if t == "" || t == "application/json" {
