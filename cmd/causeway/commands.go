@@ -95,6 +95,8 @@ func conversationCommands() commandGroup {
 		name: "feed", args: "URL", run: runFeed, summary: "Send the changes of a space to a webhook, NATS or Kafka",
 		details: `The command runs until you stop it, and resumes from its position at the next start.
 
+			Give each receiver its own --name. Without --name, the command refuses another address than before.
+
 			URL is https://HOST/PATH, nats://HOST:PORT/SUBJECT or kafka://HOST:PORT/TOPIC. A SECRET is a
 			reference: file:PATH, credential:NAME or env:NAME.`,
 		examples: []string{

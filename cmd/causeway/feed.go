@@ -13,7 +13,7 @@ func runFeed(ctx context.Context, args []string, std streams) error {
 	options := feed.Options{Log: slog.New(slog.NewTextHandler(std.err, nil))}
 	fs := newFlags("feed")
 	node.bindSpace(fs)
-	name := fs.String("name", "default", "`NAME` name of the feed; each name has its own position in the space")
+	name := fs.String("name", feed.DefaultName, "`NAME` name of the feed; each name has its own position in the space")
 	fs.StringVar(&options.CA, "tls-ca", "", "`FILE` CA certificates to verify the receiver with (default: the system's)")
 	fs.StringVar(&options.Cert, "tls-cert", "", "`FILE` client certificate to present to the receiver")
 	fs.StringVar(&options.Key, "tls-key", "", "`SECRET` private key for --tls-cert")
@@ -36,7 +36,7 @@ func runFeed(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return usageError{err}
 	}
-	f := feed.Feed{API: c, Space: node.space, Name: *name, Sink: sink, Log: options.Log}
+	f := feed.Feed{API: c, Space: node.space, Name: *name, Sink: sink, Log: options.Log, Address: rest[0], Named: given(fs, "name")}
 	err = f.Run(ctx)
 	if ctx.Err() != nil { // somebody ended it
 		return nil

@@ -46,11 +46,16 @@ type Feed struct {
 	Sink  Sink
 	Log   *slog.Logger
 
-	feeds   map[string]bool // for sessions that are named like a feed's position: whether they hold one
-	awaited []*awaited      // the oldest first
-	batches batches
-	noted   time.Time     // when the feed last wrote to its session
-	pause   time.Duration // replaces every pause in tests
+	// Address is that of the sink. Unless Named is set, the feed [DefaultName] refuses the position of another address.
+	Address string
+	Named   bool // the user gave the name
+
+	receiver string          // the hash of Address, for the feed [DefaultName]
+	feeds    map[string]bool // for sessions that are named like a feed's position: whether they hold one
+	awaited  []*awaited      // the oldest first
+	batches  batches
+	noted    time.Time     // when the feed last wrote to its session
+	pause    time.Duration // replaces every pause in tests
 }
 
 const (
@@ -175,8 +180,9 @@ func (f *Feed) sleep(ctx context.Context, d time.Duration) error {
 // place is the session in which a feed notes how far it came.
 type place struct {
 	Context struct {
-		Since   string     `json:"since"`
-		Awaited []*awaited `json:"awaited"`
+		Since    string     `json:"since"`
+		Awaited  []*awaited `json:"awaited"`
+		Receiver string     `json:"receiver"`
 	} `json:"context"`
 }
 
@@ -191,12 +197,18 @@ func (f *Feed) begin(ctx context.Context) (since string, err error) {
 	} else if err != nil {
 		return "", fmt.Errorf("find where the feed stopped: %w", err)
 	}
+	if err := f.identifyReceiver(&at); err != nil {
+		return "", err
+	}
 	// A node with a session_ttl would have it expire while nothing changes.
 	call := client.Call{Method: http.MethodPost, Path: client.Path(f.Space, f.session(), "/expiry"), Body: []byte(`{"never":true}`)}
 	if err := f.call(ctx, call, nil); err != nil {
 		return "", fmt.Errorf("keep the feed's place: %w", err)
 	}
 	f.awaited, f.noted = at.Context.Awaited, time.Now()
+	if at.Context.Since != "" && f.receiver != "" && f.receiver != at.Context.Receiver {
+		return at.Context.Since, f.note(ctx, at.Context.Since, false)
+	}
 	return at.Context.Since, nil
 }
 
@@ -228,6 +240,9 @@ func (f *Feed) keepAlive(ctx context.Context, since string) error {
 // note stores the position, and the awaited changes if these have changed.
 func (f *Feed) note(ctx context.Context, since string, awaitedChanged bool) error {
 	patch := map[string]any{"since": since}
+	if f.receiver != "" { // in each write, because two feeds that start together both find no position
+		patch["receiver"] = f.receiver
+	}
 	if awaitedChanged {
 		patch["awaited"] = f.awaited
 	}

@@ -37,12 +37,15 @@ type Options struct {
 
 const addressForms = "want http://…, https://…, nats://HOST:PORT/SUBJECT or kafka://HOST:PORT/TOPIC"
 
+// errNoURL replaces the parser's error, which would show the address and any password in it.
+var errNoURL = errors.New("the address is no URL: " + addressForms)
+
 // Open returns the sink at an address: a webhook, a NATS subject or a Kafka topic. It checks the options
 // and reads the secrets, but does not connect.
 func Open(ctx context.Context, address string, o Options) (Sink, error) {
 	u, err := url.Parse(address)
-	if err != nil { // the error would show the address, which may hold a password
-		return nil, errors.New("the address is no URL: " + addressForms)
+	if err != nil {
+		return nil, errNoURL
 	}
 	secrets := secrets{&secret.Reader{Log: o.Log}}
 	secure, err := o.tls(ctx, secrets)
