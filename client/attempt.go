@@ -42,7 +42,7 @@ func (c *Client) exchange(ctx context.Context, node string, call *Call, patience
 	if call.known != nil {
 		call.known.Store(true)
 	}
-	return &reply{call, node, resp.Header.Get("Causeway-Replayed") == "true", b}, nil
+	return &reply{call, node, resp.Header.Get("Causeway-Replayed") == "true", isDegraded(resp), b}, nil
 }
 
 // noAnswer is the error for a success that lacks what a node answers. It may come from a guest network.

@@ -101,17 +101,17 @@ func (s *Session) AppendAnswerForModel(ctx context.Context, answer json.RawMessa
 func (s *Session) appendAndView(ctx context.Context, call Call, query ModelQuery) (ModelPage, error) {
 	call = call.withoutEcho()
 	call.Path += "&" + query.encode()
-	got, err := s.client.do(ctx, call, s.client.Tries)
-	if err != nil {
-		return ModelPage{}, err
+	got, writeErr := s.client.do(ctx, call, s.client.Tries)
+	if !isStored(writeErr) {
+		return ModelPage{}, writeErr
 	}
 	var answer struct{ View *ModelPage }
 	if got.decode(&answer) == nil && answer.View != nil {
-		return *answer.View, nil
+		return *answer.View, writeErr
 	}
 	page, err := s.ModelView(ctx, query)
 	if err != nil {
-		return ModelPage{}, fmt.Errorf("%w: %w", ErrViewFailed, err)
+		return ModelPage{}, errors.Join(writeErr, fmt.Errorf("%w: %w", ErrViewFailed, err))
 	}
-	return page, nil
+	return page, writeErr
 }

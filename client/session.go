@@ -27,6 +27,7 @@ type Session struct {
 	// of tool calls, which needs a name of its own.
 	Actor string
 	// Durability of writes: "local", "core", "remote" (a second region has it too), or "" for what the node's rules say.
+	// A write that is stored without reaching this level returns a [*NotDurableError].
 	Durability string
 	// ClaimFallback lets a node that cannot reach the core grant any claim, so that two sites may both run a call.
 	ClaimFallback bool

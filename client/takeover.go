@@ -86,10 +86,10 @@ func (s *Session) TakeOver(ctx context.Context) (session.Document, error) {
 		who["answer"] = *answer
 	}
 	d, err := s.record(ctx, []Takeover{{id: rand.Text()}}, who, "from")
-	if err != nil {
+	if !isStored(err) {
 		return d, err
 	}
-	return s.listHandoff(ctx, d, true), nil
+	return s.withoutLevel().listHandoff(ctx, d, true), err
 }
 
 // HandBack ends all takeovers that the node knows, so that agents answer again.
@@ -98,10 +98,10 @@ func (s *Session) HandBack(ctx context.Context) (session.Document, error) {
 	if open := openTakeovers(d); err == nil && len(open) > 0 {
 		d, err = s.record(ctx, open, map[string]any{"back_by": s.Actor}, "until")
 	}
-	if err != nil {
+	if !isStored(err) {
 		return d, err
 	}
-	return s.listHandoff(ctx, d, false), nil
+	return s.withoutLevel().listHandoff(ctx, d, false), err
 }
 
 // record writes twice. The first write gives the time by the node's clock, which also dates the answers.
@@ -110,7 +110,7 @@ func (s *Session) record(ctx context.Context, list []Takeover, who map[string]an
 	for _, t := range list {
 		ids = append(ids, t.id)
 	}
-	if d, err = s.patchEntries(ctx, "takeovers", ids, who); err != nil {
+	if d, err = s.withoutLevel().patchEntries(ctx, "takeovers", ids, who); err != nil {
 		return d, err
 	}
 	return s.patchEntries(ctx, "takeovers", ids, map[string]any{when: d.UpdatedAt})

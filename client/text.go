@@ -36,15 +36,17 @@ func (s *Session) Edit(ctx context.Context, t session.Text, edits ...text.Edit) 
 		Base  string      `json:"base,omitempty"`
 		Edits []text.Edit `json:"edits"`
 	}{t.Version, edits}
-	if err := s.write(ctx, "/texts/"+url.PathEscape(t.Name)+"/edits", body, &done); err != nil {
-		return t, err
+	writeErr := s.write(ctx, "/texts/"+url.PathEscape(t.Name)+"/edits", body, &done)
+	if !isStored(writeErr) {
+		return t, writeErr
 	}
 	if t.Version == "" { // somebody else may have begun it meanwhile
-		return s.Text(ctx, t.Name)
+		t, err = s.Text(ctx, t.Name)
+		return t, errors.Join(writeErr, err)
 	}
 	ours, err := text.Patch(mine, done.Edits...)
 	if err != nil {
 		return t, err
 	}
-	return session.Text{Name: t.Name, Text: ours, Version: done.Version}, nil
+	return session.Text{Name: t.Name, Text: ours, Version: done.Version}, writeErr
 }

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"net/url"
@@ -33,10 +34,10 @@ func (s *Session) Claim(ctx context.Context, call string) (Tool, error) {
 		return t, err
 	}
 	got, err := s.client.do(ctx, do, s.client.Tries)
-	if err != nil {
+	if !isStored(err) {
 		return t, err
 	}
-	err = got.decode(&t.Tool)
+	err = cmp.Or(got.decode(&t.Tool), err)
 	t.Again = got.replayed && t.Status == session.ToolClaimed
 	return t, err
 }

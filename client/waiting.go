@@ -124,10 +124,11 @@ func (s *Session) Reply(ctx context.Context, text string) (session.Message, erro
 	if text == "" {
 		return session.Message{}, errors.New("the reply is empty")
 	}
-	m, err := s.Append(ctx, Draft{Role: "assistant", Text: text, Metadata: json.RawMessage(`{"human":true}`)})
-	if err != nil {
-		return m, err
+	m, writeErr := s.Append(ctx, Draft{Role: "assistant", Text: text, Metadata: json.RawMessage(`{"human":true}`)})
+	if !isStored(writeErr) {
+		return m, writeErr
 	}
+	s = s.withoutLevel()
 	d, err := s.MarkedDocument(ctx)
 	if answered := slices.Collect(maps.Keys(marks(d))); len(answered) > 0 {
 		d, err = s.patchEntries(ctx, "causeway_unanswered", answered, nil)
@@ -136,7 +137,7 @@ func (s *Session) Reply(ctx context.Context, text string) (session.Message, erro
 		err = s.list(ctx, d, agenda{}, slog.Default())
 	}
 	s.logNotListed(err)
-	return m, nil
+	return m, writeErr
 }
 
 // SetWaiting puts the session on the waiting list, or takes it off. The reason is "handoff", "approval" or "failed".
@@ -163,8 +164,8 @@ func (s *Session) setWaiting(ctx context.Context, d session.Document, reason str
 		set, remove = nil, []string{label}
 	}
 	changed, err := s.Label(ctx, set, remove...)
-	if err == nil {
-		return changed, nil
+	if isStored(err) {
+		return changed, err
 	}
 	if !refusedWith(err, http.StatusForbidden, http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusRequestEntityTooLarge) {
 		return d, err

@@ -2,6 +2,7 @@ package core
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -43,8 +44,9 @@ func TestCompactStreams(t *testing.T) {
 		if _, err := tr.edge.Session("default", session).Open(t.Context(), client.Opening{}); err != nil {
 			t.Fatal(err)
 		}
-		if err := tr.edge.Do(t.Context(), client.Call{Method: http.MethodPost, Path: client.Path("default", session, "/messages"),
-			Body: fmt.Appendf(nil, `{"role":"user","content":%q}`, text), Durability: "core"}, new(struct{})); err != nil {
+		err := tr.edge.Do(t.Context(), client.Call{Method: http.MethodPost, Path: client.Path("default", session, "/messages"),
+			Body: fmt.Appendf(nil, `{"role":"user","content":%q}`, text), Durability: "core"}, new(struct{}))
+		if _, stored := errors.AsType[*client.NotDurableError](err); err != nil && !stored {
 			t.Fatal(err)
 		}
 		for _, c := range cores {

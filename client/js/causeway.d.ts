@@ -52,7 +52,7 @@ export interface CallOptions {
 
 /** For a queued write, timeout and signal end only the waiting. The write is still sent. */
 export interface WriteOptions extends CallOptions {
-  /** "core" waits for the core's quorum, "remote" also for a second region; see Causeway-Durability. */
+  /** "core" waits for the core's quorum, "remote" also for a second region. A write that lacks that level fails with NotDurable. */
   durability?: "local" | "core" | "remote";
   /** Refuses the write if the session moved on from this version. */
   version?: Version;
@@ -304,6 +304,19 @@ export class ViewFailed extends Error {
   constructor(cause: unknown);
 }
 
+/** A write is stored, but has not reached the level of durability that it named. The node goes on sending it, and no queue holds it. */
+export class NotDurable extends Error {
+  constructor(call: { durability: string; key: string }, answer: any, repeat: (options?: CallOptions) => Promise<any>);
+  /** The node's answer, such as the stored message. */
+  answer: any;
+  /** The idempotency key of the write. */
+  key: string;
+  /** The reason, such as "core_timeout", if the answer has one. */
+  fallback: string | undefined;
+  /** Waits for the level again, and gives the node's answer. Nothing is written twice, as it may be if you call the method again. */
+  repeat: (options?: CallOptions) => Promise<any>;
+}
+
 /** No node could answer; the same may succeed later. */
 export class Unavailable extends Error {
   constructor(cause: unknown, after?: number, problem?: Problem);
@@ -488,7 +501,7 @@ export class Session {
 
   /** Opens the session. If it exists, adds the labels that it has never had, and warns if the token may not. */
   open(body?: Opening, options?: WriteOptions): Promise<SessionDocument>;
-  /** Waits for a second region. The answer has the level that was reached. */
+  /** Waits for a second region. */
   append(message: NewMessage, options: WriteOptions & { durability: "remote" }): Promise<Message<"local" | "core" | "remote">>;
   /** With an id of your choice it is appended once, however often and wherever you try. */
   append(message: NewMessage, options?: WriteOptions): Promise<Message>;

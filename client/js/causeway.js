@@ -195,6 +195,21 @@ var ViewFailed = class extends Error {
     this.name = "ViewFailed";
   }
 };
+var NotDurable = class extends Error {
+  answer;
+  key;
+  fallback;
+  repeat;
+  constructor({ durability, key }, answer, repeat) {
+    const { fallback } = answer.spaces?.find(({ degraded }) => degraded) ?? answer;
+    super(`the write is stored, but has not reached the level ${durability}${fallback ? ` (${fallback})` : ""}`);
+    Object.assign(this, { name: "NotDurable", answer, key, fallback, repeat });
+  }
+};
+function keepNotDurable(error) {
+  if (error instanceof NotDurable) return error;
+  throw error;
+}
 var tokenErrors = /* @__PURE__ */ new WeakSet();
 function actionFor(error) {
   if (tokenErrors.has(error)) return "token";
@@ -399,7 +414,7 @@ var Http = class {
    * Makes a call whose answer is JSON.
    * @param {Attempt} attempt
    * @param {any} call
-   * @returns {Promise<{ answer: any, version: string | null, behind: boolean }>}
+   * @returns {Promise<{ answer: any, version: string | null, behind: boolean, notDurable: boolean }>}
    */
   async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, age }) {
     const headers = {
@@ -416,8 +431,9 @@ var Http = class {
     const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body });
     const version = response.headers.get("Causeway-Version"), behind = response.headers.has("Causeway-Behind");
     const answer = parse(parts);
-    if (brief && response.ok && version) return { answer: { version, ...view && answer?.view && { view: answer.view } }, version, behind };
-    if (response.ok && answer !== void 0 && (!key || acknowledges(answer))) return { answer, version, behind };
+    const facts = { version, behind, notDurable: lacksLevel(durability, response.status === 202 && version, answer) };
+    if (brief && response.ok && version) return { answer: { version, ...view && answer?.view && { view: answer.view } }, ...facts };
+    if (response.ok && answer !== void 0 && (!key || acknowledges(answer))) return { answer, ...facts };
     throw refusal(answer, response.status, retryAfter(response));
   }
   /**
@@ -439,6 +455,10 @@ async function identify(node, signal) {
   throw refusal(answer, response.status, retryAfter(response));
 }
 var acknowledges = (answer) => Boolean(answer?.version || answer?.writes?.[0]?.version || answer?.claim) || answer?.not_covered !== void 0;
+function lacksLevel(level, degraded, answer) {
+  if (!level || level === "local") return false;
+  return degraded ? answer?.durability !== level : Boolean(answer?.spaces?.some((space) => space.degraded));
+}
 function parse(parts) {
   const decoder = new TextDecoder();
   try {
@@ -722,7 +742,7 @@ var Calls = class {
   /** Makes a call, and by default retries it if it is a GET or has an idempotency key. @param {any} call */
   make(call) {
     const repeatable = call.retries ?? (call.method === "GET" || call.key);
-    const now = performance.now(), dated = call.key ? { ...call, age: { made: now, tried: now } } : call;
+    const now = performance.now(), dated = call.key ? { age: { made: now, tried: now }, ...call } : call;
     return retry(this, call, repeatable ? worthRetrying : () => false, (budget) => this.round(dated, budget));
   }
   /**
@@ -735,10 +755,12 @@ var Calls = class {
     const waivable = reads || call.open || call.type === "open";
     const needed = last && !(waivable && performance.now() < last.waivedUntil);
     let lagging = false;
+    let lacking;
     const ask = async (attempt, request) => {
       const { node } = attempt, own = needed && !request.seen && node !== last.node;
       try {
-        const { answer, version, behind } = await this.http.json(attempt, own ? { ...request, seen: last.version } : request);
+        const { answer, version, behind, notDurable } = await this.http.json(attempt, own ? { ...request, seen: last.version } : request);
+        lacking = notDurable && request;
         if (own && behind && reads) throw Object.assign(new Error(`${node} lacks this client's last write`), { code: "session_away" });
         if (subject && version && request.method !== "GET") this.#written.set(subject, { node, version, waivedUntil: 0 });
         request.onAnswer?.({ node, behind });
@@ -749,7 +771,9 @@ var Calls = class {
       }
     };
     try {
-      return await round(this, call, budget, (attempt) => this.#opener.make(call, (request) => ask(attempt, request)));
+      const answer = await round(this, call, budget, (attempt) => this.#opener.make(call, (request) => ask(attempt, request)));
+      if (!lacking) return answer;
+      throw new NotDurable(lacking, answer, (options) => this.make({ ...lacking, signal: void 0, ...options }));
     } catch (error) {
       if (!lagging || !waivable || !(error instanceof Unavailable)) throw error;
       last.waivedUntil = performance.now() + RETURN;
@@ -1439,9 +1463,10 @@ var Sender = class {
       try {
         const budget = { signal: this.#nodes.closed, left: this.#callers.get(write)?.timeout || Infinity };
         this.#calls.adopt(subject, this.#queue.handedOver(subject));
-        const answer = await this.#calls.round({ ...write, age: this.#queue.ageOf(write, start) }, budget);
+        const outcome = await this.#calls.round({ ...write, age: this.#queue.ageOf(write, start) }, budget).catch(keepNotDurable);
         this.#queue.handOver(write, this.#calls.lastWrite(subject));
-        this.#callers.get(write)?.resolve(answer);
+        if (outcome instanceof NotDurable) this.#release(write, outcome);
+        else this.#callers.get(write)?.resolve(outcome);
       } catch (error) {
         return error;
       }
@@ -1869,13 +1894,14 @@ var Client = class extends EventTarget {
   }
   async #eraseLabel(path, label, space, options) {
     const before = this.#queue.now();
-    const answer = await this.call("POST", path, { body: { label }, key: random(), ...options });
+    const answer = await this.call("POST", path, { body: { label }, key: random(), ...options }).catch(keepNotDurable);
     const [name, value] = label.split(/=(.*)/s);
     const held = [...this.#queue.writes, ...this.#queue.refused.list().map(({ write }) => write)].filter((write) => write.session && (!space || write.space === space));
     const labelled = held.filter((write) => (write.type === "open" ? shown(write).body : write.open)?.labels?.[name] === value);
     for (const subject of new Set(labelled.map(subjectOf))) this.#sender.erased(subject, before);
     const others = new Set(this.#queue.refused.list().map(({ write }) => subjectOf(write)));
     await Promise.allSettled([...others].map((subject) => this.call("GET", `${subject}?missing=mark`, { timeout: 0 })));
+    if (answer instanceof NotDurable) throw answer;
     return answer;
   }
   waitingSessions({ limit = void 0, ...options } = {}) {
@@ -1890,6 +1916,7 @@ var Client = class extends EventTarget {
       if (erasedBefore) this.#sender.erased(subject, erasedBefore);
       return answer;
     } catch (error) {
+      if (erasedBefore && error instanceof NotDurable) this.#sender.erased(subject, erasedBefore);
       if (error.code === "session_erased") this.#sender.erased(subject);
       throw error;
     }
@@ -1935,6 +1962,7 @@ var Client = class extends EventTarget {
 };
 export {
   Client,
+  NotDurable,
   Problem,
   Session,
   Unavailable,

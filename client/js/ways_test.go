@@ -62,6 +62,12 @@ func TestViews(t *testing.T) {
 	runNode(t, "testdata/views.mjs", "causeway.js", "../testdata/views.json")
 }
 
+// TestDurability: a level that the caller named and did not get is an error, and the queue counts the write as delivered.
+func TestDurability(t *testing.T) {
+	t.Parallel()
+	runNode(t, "testdata/durability.mjs", "causeway.js")
+}
+
 // TestSearch: a search has its query in the body, and fails over like a read.
 func TestSearch(t *testing.T) {
 	t.Parallel()

@@ -216,9 +216,6 @@ func TestSessionCommands(t *testing.T) {
 	if out := do("status", "hello"); !strings.Contains(out, "8 are not at the core") || strings.Count(out, "message") != 5 {
 		t.Errorf("status without a core =\n%s", out)
 	}
-	if out := do("append", "hello", "user", "x", "--durability", "core"); !strings.Contains(out, "(local; the core could not") {
-		t.Errorf("append without a core = %s", out)
-	}
 	code, _, errs = cli(t, "", "session", "patch", "hello", "{}", "--if-match", "AA", "--node", url)
 	if code != 1 || !strings.Contains(errs, "version_moved") {
 		t.Errorf("patch with a stale version: exit %d %s", code, errs)

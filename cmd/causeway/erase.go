@@ -19,9 +19,11 @@ import (
 // erasing is one call of causeway erase.
 type erasing struct {
 	writeFlags
-	api  *client.Client
-	std  streams
-	what struct {
+	api *client.Client
+	std streams
+	// notDurable is set if the erasure in some space has not reached the level of --durability.
+	notDurable error
+	what       struct {
 		Label string `json:"label"`
 		Most  *int   `json:"max_sessions,omitempty"`
 	}
@@ -74,7 +76,8 @@ func runErase(ctx context.Context, args []string, std streams) (err error) {
 	if proceed, err := care.proceed(ctx, std, show); !proceed {
 		return err
 	}
-	return erase()
+	err = erase()
+	return errors.Join(err, e.notDurable)
 }
 
 // pointOutSpace warns of a space of which the node has no data. That is no error: its first data may be on the way.
@@ -213,7 +216,7 @@ func (e *erasing) session(ctx context.Context, name string) error {
 // ask sends the label.
 func (e *erasing) ask(ctx context.Context, path string, answer any) error {
 	body := rawjson.MustMarshal(e.what)
-	return e.api.Do(ctx, client.Call{Method: http.MethodPost, Path: path, Body: body, Key: e.key, Actor: e.actor, Durability: e.durability}, answer)
+	return e.send(ctx, e.api, client.Call{Method: http.MethodPost, Path: path, Body: body}, answer)
 }
 
 func (e *erasing) inSpace(ctx context.Context, space string) error {
@@ -229,6 +232,9 @@ func (e *erasing) inSpace(ctx context.Context, space string) error {
 }
 
 func (e *erasing) show(done *service.ErasedInSpace) error {
+	if e.notDurable == nil {
+		e.notDurable = e.checkLevel(done.Degraded, done.Fallback)
+	}
 	if e.asJSON {
 		return printJSON(e.std.out, done)
 	}

@@ -1,8 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -28,7 +31,7 @@ func (w *writeFlags) bind(fs *flag.FlagSet) {
 	fs.StringVar(&w.key, "key", "", "`KEY` idempotency key: repeating the command with the same key writes only once")
 	fs.StringVar(&w.actor, "actor", "", "`NAME` person or program to record as the writer")
 	fs.StringVar(&w.durability, "durability", "",
-		"`LEVEL` where the write is to be stored before the command returns: local, core or remote (default: local)")
+		"`LEVEL` where the write must be stored for the command to succeed: local, core or remote (default: local)")
 	fs.BoolVar(&w.asJSON, "json", false, "print the node's answer as JSON")
 }
 
@@ -38,6 +41,7 @@ type written struct {
 	State      string `json:"state"`
 	Durability string `json:"durability"`
 	Degraded   bool   `json:"degraded"`
+	Fallback   string `json:"fallback"`
 }
 
 // call makes the write and shows say(answer) or the answer itself.
@@ -46,24 +50,43 @@ func (w *writeFlags) call(ctx context.Context, out io.Writer, call client.Call, 
 	if err != nil {
 		return err
 	}
-	call.Key, call.Actor, call.Durability = w.key, w.actor, w.durability
 	var raw json.RawMessage
-	if err := c.Do(ctx, call, &raw); err != nil {
+	if err := w.send(ctx, c, call, &raw); err != nil {
 		return err
-	}
-	if w.asJSON {
-		return printJSON(out, raw)
 	}
 	var done written
 	if err := json.Unmarshal(raw, &done); err != nil {
 		return fmt.Errorf("answer: %w", err)
+	}
+	if w.asJSON {
+		return errors.Join(printJSON(out, raw), w.checkLevel(done.Degraded, done.Fallback))
 	}
 	how := done.Durability
 	if done.Degraded {
 		how += "; the core could not be reached in time"
 	}
 	_, err = fmt.Fprintf(out, "%s (%s)\n", plain(say(done)), how)
+	return errors.Join(err, w.checkLevel(done.Degraded, done.Fallback))
+}
+
+// send makes a write. A write that is stored is no error here: the caller shows it, and then calls checkLevel.
+func (w *writeFlags) send(ctx context.Context, c *client.Client, call client.Call, answer any) error {
+	w.key = cmp.Or(w.key, rand.Text())
+	call.Key, call.Actor, call.Durability = w.key, w.actor, w.durability
+	err := c.Do(ctx, call, answer)
+	if _, stored := errors.AsType[*client.NotDurableError](err); stored {
+		return nil
+	}
 	return err
+}
+
+// checkLevel fails if a write has not reached the level of --durability. The node's own rules fall back without an error.
+func (w *writeFlags) checkLevel(degraded bool, fallback string) error {
+	if !degraded || w.durability == "" {
+		return nil
+	}
+	return fmt.Errorf("the write is stored, but has not reached the level %s (%s). "+
+		"To wait again without writing twice, repeat the command with --key %s", w.durability, plain(fallback), w.key)
 }
 
 // labels collects --label key=value.

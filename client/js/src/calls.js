@@ -1,4 +1,4 @@
-import { Unavailable } from "./errors.js";
+import { NotDurable, Unavailable } from "./errors.js";
 import { retry, round, worthRetrying } from "./failover.js";
 import { RETURN } from "./nodes.js";
 import { Opener } from "./opener.js";
@@ -21,7 +21,7 @@ export class Calls {
   /** Makes a call, and by default retries it if it is a GET or has an idempotency key. @param {any} call */
   make(call) {
     const repeatable = call.retries ?? (call.method === "GET" || call.key);
-    const now = performance.now(), dated = call.key ? { ...call, age: { made: now, tried: now } } : call;
+    const now = performance.now(), dated = call.key ? { age: { made: now, tried: now }, ...call } : call;
     return retry(this, call, repeatable ? worthRetrying : () => false, (budget) => this.round(dated, budget));
   }
 
@@ -36,10 +36,13 @@ export class Calls {
     const waivable = reads || call.open || call.type === "open";
     const needed = last && !(waivable && performance.now() < last.waivedUntil);
     let lagging = false;
+    /** @type {any} the last request, if it lacks its level; the call's own write comes after its opening and its labels */
+    let lacking;
     const ask = async (attempt, request) => {
       const { node } = attempt, own = needed && !request.seen && node !== last.node;
       try {
-        const { answer, version, behind } = await this.http.json(attempt, own ? { ...request, seen: last.version } : request);
+        const { answer, version, behind, notDurable } = await this.http.json(attempt, own ? { ...request, seen: last.version } : request);
+        lacking = notDurable && request;
         if (own && behind && reads) throw Object.assign(new Error(`${node} lacks this client's last write`), { code: "session_away" });
         if (subject && version && request.method !== "GET") this.#written.set(subject, { node, version, waivedUntil: 0 });
         request.onAnswer?.({ node, behind });
@@ -50,7 +53,9 @@ export class Calls {
       }
     };
     try {
-      return await round(this, call, budget, (attempt) => this.#opener.make(call, (request) => ask(attempt, request)));
+      const answer = await round(this, call, budget, (attempt) => this.#opener.make(call, (request) => ask(attempt, request)));
+      if (!lacking) return answer;
+      throw new NotDurable(lacking, answer, (options) => this.make({ ...lacking, signal: undefined, ...options }));
     } catch (error) {
       if (!lagging || !waivable || !(error instanceof Unavailable)) throw error;
       last.waivedUntil = performance.now() + RETURN;

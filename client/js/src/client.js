@@ -1,5 +1,5 @@
 import { Calls } from "./calls.js";
-import { guarded } from "./errors.js";
+import { NotDurable, guarded, keepNotDurable } from "./errors.js";
 import { download, upload } from "./files.js";
 import { follow } from "./follow.js";
 import { Http } from "./http.js";
@@ -92,7 +92,7 @@ export class Client extends EventTarget {
 
   async #eraseLabel(path, label, space, options) {
     const before = this.#queue.now();
-    const answer = await this.call("POST", path, { body: { label }, key: random(), ...options });
+    const answer = await this.call("POST", path, { body: { label }, key: random(), ...options }).catch(keepNotDurable);
     const [name, value] = label.split(/=(.*)/s);
     const held = [...this.#queue.writes, ...this.#queue.refused.list().map(({ write }) => write)]
       .filter((write) => write.session && (!space || write.space === space));
@@ -101,6 +101,7 @@ export class Client extends EventTarget {
     // Only a node knows the labels of the other sessions. Reading an erased session drops its copies.
     const others = new Set(this.#queue.refused.list().map(({ write }) => subjectOf(write)));
     await Promise.allSettled([...others].map((subject) => this.call("GET", `${subject}?missing=mark`, { timeout: 0 })));
+    if (answer instanceof NotDurable) throw answer;
     return answer;
   }
 
@@ -117,6 +118,7 @@ export class Client extends EventTarget {
       if (erasedBefore) this.#sender.erased(subject, erasedBefore);
       return answer;
     } catch (error) {
+      if (erasedBefore && error instanceof NotDurable) this.#sender.erased(subject, erasedBefore);
       if (error.code === "session_erased") this.#sender.erased(subject);
       throw error;
     }

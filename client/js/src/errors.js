@@ -36,6 +36,26 @@ export class ViewFailed extends Error {
   }
 }
 
+/** A write is stored, but has not reached the level of durability that the caller named. */
+export class NotDurable extends Error {
+  answer;
+  key;
+  fallback;
+  repeat;
+
+  constructor({ durability, key }, answer, repeat) {
+    const { fallback } = answer.spaces?.find(({ degraded }) => degraded) ?? answer;
+    super(`the write is stored, but has not reached the level ${durability}${fallback ? ` (${fallback})` : ""}`);
+    Object.assign(this, { name: "NotDurable", answer, key, fallback, repeat });
+  }
+}
+
+/** Returns a NotDurable as a value, for code that must finish its work first, and throws any other error. @type {(error: any) => NotDurable} */
+export function keepNotDurable(error) {
+  if (error instanceof NotDurable) return error;
+  throw error;
+}
+
 /** The errors that token functions have thrown. */
 export const tokenErrors = new WeakSet();
 

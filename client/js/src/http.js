@@ -79,7 +79,7 @@ export class Http {
    * Makes a call whose answer is JSON.
    * @param {Attempt} attempt
    * @param {any} call
-   * @returns {Promise<{ answer: any, version: string | null, behind: boolean }>}
+   * @returns {Promise<{ answer: any, version: string | null, behind: boolean, notDurable: boolean }>}
    */
   async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, age }) {
     const headers = { "Content-Type": body && "application/json", ...ageHeaders(age), "Idempotency-Key": key,
@@ -89,8 +89,9 @@ export class Http {
     const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body });
     const version = response.headers.get("Causeway-Version"), behind = response.headers.has("Causeway-Behind");
     const answer = parse(parts);
-    if (brief && response.ok && version) return { answer: { version, ...(view && answer?.view && { view: answer.view }) }, version, behind };
-    if (response.ok && answer !== undefined && (!key || acknowledges(answer))) return { answer, version, behind };
+    const facts = { version, behind, notDurable: lacksLevel(durability, response.status === 202 && version, answer) };
+    if (brief && response.ok && version) return { answer: { version, ...(view && answer?.view && { view: answer.view }) }, ...facts };
+    if (response.ok && answer !== undefined && (!key || acknowledges(answer))) return { answer, ...facts };
     throw refusal(answer, response.status, retryAfter(response));
   }
 
@@ -118,6 +119,16 @@ export async function identify(node, signal) {
 
 /** Each write that a node has made has a version, except for a repeated claim and an erasure in all spaces. @type {(answer: any) => boolean} */
 const acknowledges = (answer) => Boolean(answer?.version || answer?.writes?.[0]?.version || answer?.claim) || answer?.not_covered !== undefined;
+
+/**
+ * Whether a write lacks a level that the caller named. A claim is degraded too if the core has it, but did not decide. An
+ * erasure in all spaces has a level for each space.
+ * @type {(level: string | undefined, degraded: unknown, answer: any) => boolean}
+ */
+function lacksLevel(level, degraded, answer) {
+  if (!level || level === "local") return false;
+  return degraded ? answer?.durability !== level : Boolean(answer?.spaces?.some((space) => space.degraded));
+}
 
 /** Returns undefined for a body that is not JSON. @type {(parts: Uint8Array[]) => any} */
 function parse(parts) {

@@ -2,6 +2,6 @@
 
 export { Client } from "./client.js";
 export { incomplete, missedTakeover, takenOver, unanswered } from "./documents.js";
-export { Problem, Unavailable, ViewFailed } from "./errors.js";
+export { NotDurable, Problem, Unavailable, ViewFailed } from "./errors.js";
 export { Session } from "./session.js";
 export { applyEdits } from "./text.js";

@@ -1,4 +1,4 @@
-import { ELSEWHERE, Problem, Unavailable, actionFor, blamesWrite, explain } from "./errors.js";
+import { ELSEWHERE, NotDurable, Problem, Unavailable, actionFor, blamesWrite, explain, keepNotDurable } from "./errors.js";
 import { DOUBTED, worthRetrying } from "./failover.js";
 import { Gate } from "./gate.js";
 import { subjectOf } from "./paths.js";
@@ -120,9 +120,10 @@ export class Sender {
       try {
         const budget = { signal: this.#nodes.closed, left: this.#callers.get(write)?.timeout || Infinity };
         this.#calls.adopt(subject, this.#queue.handedOver(subject));
-        const answer = await this.#calls.round({ ...write, age: this.#queue.ageOf(write, start) }, budget);
+        const outcome = await this.#calls.round({ ...write, age: this.#queue.ageOf(write, start) }, budget).catch(keepNotDurable);
         this.#queue.handOver(write, this.#calls.lastWrite(subject));
-        this.#callers.get(write)?.resolve(answer);
+        if (outcome instanceof NotDurable) this.#release(write, outcome); // the write is delivered all the same
+        else this.#callers.get(write)?.resolve(outcome);
       } catch (error) {
         return error;
       }

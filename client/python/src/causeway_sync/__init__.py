@@ -14,7 +14,7 @@ from ._async_session import AsyncSession
 from ._blocking_session import Session
 from ._client import Client
 from ._delivery import Sent
-from ._errors import CausewayError, OutboxFull, Problem, Stopped, Unreachable, ViewFailed
+from ._errors import CausewayError, NotDurable, OutboxFull, Problem, Stopped, Unreachable, ViewFailed
 from ._missing import incomplete
 from ._outbox import AsyncOutbox, Outbox
 from ._refusals import Refusal
@@ -57,6 +57,7 @@ __all__ = [
     "Message",
     "ModelPage",
     "NewMessage",
+    "NotDurable",
     "Outbox",
     "OutboxFull",
     "Problem",

@@ -9,6 +9,7 @@ from . import _history, _takeover, _waiting
 from ._answer import AsyncAnswer
 from ._async_transport import AsyncTransport
 from ._core import Steps, T
+from ._errors import NotDurable
 from ._follow import Follower
 from ._session import SessionCalls, path_of, view_query
 from ._types import (
@@ -53,6 +54,9 @@ class AsyncSession:
 
     async def append(self, message: NewMessage) -> Message:
         return await self._run(self._calls.append(message))
+
+    async def repeat(self, error: NotDurable) -> dict[str, Any]:
+        return await self._run(self._calls.repeat(error))
 
     async def append_all(self, messages: Sequence[NewMessage]) -> list[Message]:
         return await self._run(self._calls.append_all(messages))

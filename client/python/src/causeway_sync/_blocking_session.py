@@ -9,6 +9,7 @@ from . import _history, _takeover, _waiting
 from ._answer import Answer
 from ._blocking_transport import BlockingTransport
 from ._core import Steps, T
+from ._errors import NotDurable
 from ._follow import Follower
 from ._session import SessionCalls, path_of, view_query
 from ._types import (
@@ -57,6 +58,10 @@ class Session:
     def append(self, message: NewMessage) -> Message:
         """Appends a message. When this returns, it is on a node's disk, once."""
         return self._run(self._calls.append(message))
+
+    def repeat(self, error: NotDurable) -> dict[str, Any]:
+        """Waits again for a write's level of durability, and returns the node's answer. Nothing is written twice."""
+        return self._run(self._calls.repeat(error))
 
     def append_all(self, messages: Sequence[NewMessage]) -> list[Message]:
         """Appends messages, all or none."""

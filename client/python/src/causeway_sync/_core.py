@@ -22,7 +22,7 @@ from weakref import WeakSet
 from ._actions import ACTIONS, BLAMES_WRITE, BY_STATUS
 from ._age import Age
 from ._deadline import USUAL_TIMEOUT, Deadline, requested_wait, share
-from ._errors import CausewayError, Problem, Unreachable
+from ._errors import CausewayError, NotDurable, Problem, Unreachable
 from ._kept import HISTORY_BYTES, Histories
 from ._seen import MOST_SESSIONS, Latest, Seen
 
@@ -75,6 +75,17 @@ class Call:
     """Of a write. By default only a retry states an age, which counts from the first attempt."""
     final: str = ""
     """The code of an error that stands after a few rounds, although the call has time left."""
+    queued: bool = False
+    """An outbox makes the call, and counts a stored write as delivered."""
+
+    def check_level(self, reply: Reply) -> None:
+        """Reads an answer with status 202, and raises `NotDurable` if the write lacks a level that the caller named."""
+        level = self.headers.get("Causeway-Durability") or "local"
+        if level == "local" or self.queued or "causeway-version" not in reply.headers:  # a signal has no version
+            return
+        answer = reply.value or {}
+        if answer.get("durability") != level:  # a claim is degraded too if the core has it, but did not decide
+            raise NotDurable(replace(self, seen=None), answer)
 
     def problem(self, reply: Reply) -> Problem:
         """Reads an error answer.
@@ -162,7 +173,7 @@ Steps: TypeAlias = Generator[Ask | Pause, Outcome, T]
 class Backlog(Protocol):
     """What the calls of a client need of its outboxes."""
 
-    def clear_in_turn(self, space: str, session: str, headers: Mapping[str, str]) -> Steps[bool]: ...
+    def clear_in_turn(self, space: str, session: str, headers: Mapping[str, str]) -> Steps[str]: ...
     def forget_session(self, space: str, session: str) -> None: ...
     def forget_label(self, space: str | None, label: str) -> Steps[None]: ...
 
@@ -315,7 +326,8 @@ class Core:
         while True:
             after, tried = 0.0, tried + 1
             try:
-                return (yield from self.once(tour.node, call, end - self.clock() if tour.rounds else math.inf))
+                reply = yield from self.once(tour.node, call, end - self.clock() if tour.rounds else math.inf)
+                break
             except Refused as refused:
                 answers[tour.node] = problem = call.problem(refused.reply)
                 if call.seen and problem.status == 503 and refused.reply.headers.get("causeway-behind"):
@@ -337,6 +349,9 @@ class Core:
                 raise error
             call = replace(call, age=age)
             yield Pause(pause)
+        if reply.status == 202:
+            replace(call, age=age).check_level(reply)
+        return reply
 
 
 class Refused(CausewayError):

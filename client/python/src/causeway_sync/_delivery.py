@@ -120,6 +120,7 @@ class Delivery:
 
     def deliver(self, letter: Letter) -> Steps[None]:
         calls = SessionCalls(self.core, letter.space, letter.session, letter.actor, letter.durability)
+        calls.queued = True
         age = age_of(letter.taken, letter.behind_clear)
         if letter.clears:
             write = calls.call("POST", "clear", key=letter.message["id"])
@@ -152,11 +153,11 @@ class Delivery:
     def ask(self, call: Call) -> Steps[Reply]:
         return self.core.call(call, rounds=ROUNDS)
 
-    def clear_in_turn(self, space: str, session: str, headers: Mapping[str, str]) -> Steps[bool]:
-        """If writes of the session wait here, clears the session behind them and returns True."""
+    def clear_in_turn(self, space: str, session: str, headers: Mapping[str, str]) -> Steps[str]:
+        """If writes of the session wait here, clears the session behind them and returns the clearing's key."""
         queue, id = queue_of(space, session), new_id()
         if self.closed or not self.spool.store.names(queue):
-            return False
+            return ""
         name = self.add(space, session, headers, {"id": id}, clears=True)
         end = math.inf if self.core.timeout is None else self.core.clock() + self.core.timeout
         while self.spool.store.size(queue, name):
@@ -167,7 +168,7 @@ class Delivery:
             if refusal.message["id"] == id:
                 self.refusals.discard(refusal)
                 raise refusal.error
-        return True
+        return id
 
     def forget_session(self, space: str, session: str) -> None:
         for refusal in self.refusals.all():

@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from ._core import Call
 
 
 class CausewayError(Exception):
@@ -20,6 +23,24 @@ class Unreachable(CausewayError):
 
 class ViewFailed(CausewayError):
     """An append is stored, but the read after it failed. Call ``for_model`` later, and do not append again."""
+
+
+class NotDurable(CausewayError):
+    """A write is stored, but has not reached the session's ``durability``. The node goes on sending it.
+
+    Pass the error to `Session.repeat` to wait again. Calling the method again may write twice.
+    """
+
+    def __init__(self, call: Call, answer: dict[str, Any]) -> None:
+        self._call = call
+        self.key = call.key
+        """The idempotency key of the write."""
+        self.answer = answer
+        """The node's answer, such as the stored message. It is empty if the call asked for no echo."""
+        self.fallback: str = answer.get("fallback", "")
+        """The reason, such as ``core_timeout``, if the answer has one."""
+        text = f"the write is stored, but has not reached the level {call.headers['Causeway-Durability']}"
+        super().__init__(f"{text} ({self.fallback})" if self.fallback else text)
 
 
 class OutboxFull(CausewayError):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import copy
 import hashlib
 import json
 from collections.abc import Mapping, Sequence
@@ -13,7 +14,7 @@ from urllib.parse import quote, urlencode
 
 from ._age import Age
 from ._core import DOUBTED, Call, Core, Reply, Steps, T, action, log
-from ._errors import CausewayError, Problem, ViewFailed
+from ._errors import CausewayError, NotDurable, Problem, ViewFailed
 from ._missing import MARK
 from ._seen import Seen
 from ._types import Document, FilePart, Message, ModelPage, NewMessage, Text, TextEdit, Tool
@@ -65,13 +66,24 @@ class SessionCalls:
         self.seen = Seen(core.latest(space, id))
         self.labels: dict[str, str] = {}  # that the program opened the session with, or tried to
         self.answering = ""  # in the session of a turn: the id of the answer, which a takeover does not stop
+        self.queued = False  # an outbox makes the calls
         self._path = path_of(space, id)
         self.headers = {"Causeway-Actor": actor or core.actor, "Causeway-Durability": durability}
 
     def call(self, method: str, *rest: str, body: Any = None, key: str = "", query: Query | None = None) -> Call:
         path = with_query("/".join([self._path, *(quote(name, safe="") for name in rest)]), query or {})
         headers = {} if method == "GET" else self.headers
-        return Call(method, path, body, headers, key, self.seen, self.doubted)
+        return Call(method, path, body, headers, key, self.seen, self.doubted, queued=self.queued)
+
+    def without_level(self) -> SessionCalls:
+        """The calls for writes that accompany the caller's own write. They must not end a method halfway."""
+        other = copy.copy(self)
+        other.headers = {**self.headers, "Causeway-Durability": ""}
+        return other
+
+    def repeat(self, error: NotDurable) -> Steps[dict[str, Any]]:
+        reply = yield from self.core.call(replace(error._call, seen=self.seen))
+        return reply.value or {}
 
     def ask(self, method: str, *rest: str, body: Any = None, key: str = "", query: Query | None = None) -> Steps[T]:
         """Makes a call; who asks says what the answer is."""
@@ -125,7 +137,9 @@ class SessionCalls:
 
     def clear(self) -> Steps[Document]:
         for outbox in list(self.core.outboxes):
-            if (yield from outbox.clear_in_turn(self.space, self.id, self.headers)):
+            if key := (yield from outbox.clear_in_turn(self.space, self.id, self.headers)):
+                if self.headers["Causeway-Durability"] not in ("", "local"):  # the outbox does not tell the level
+                    return (yield from self.ask("POST", "clear", key=key))
                 return (yield from self.marked_document())
         return (yield from self.ask("POST", "clear"))
 

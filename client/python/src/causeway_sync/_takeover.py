@@ -9,6 +9,7 @@ from datetime import datetime
 from typing import Any
 
 from ._core import Steps
+from ._errors import NotDurable
 from ._session import SessionCalls
 from ._types import Document, Message
 from ._waiting import list_handoff
@@ -66,14 +67,13 @@ def missed_takeover(message: Message, document: Document) -> bool:
 
 def take_over(calls: SessionCalls, by: str | None) -> Steps[Document]:
     own = {"answer": calls.answering} if calls.answering else {}
-    document = yield from _record(calls, [secrets.token_hex(16)], {"by": _who(calls, by), **own}, "from")
-    return (yield from list_handoff(calls, True, document))
+    return (yield from _record(calls, [secrets.token_hex(16)], {"by": _who(calls, by), **own}, "from"))
 
 
 def hand_back(calls: SessionCalls, by: str | None) -> Steps[Document]:
     document = yield from calls.marked_document()
     if ids := [one["id"] for one in takeovers(document) if "until" not in one]:
-        document = yield from _record(calls, ids, {"back_by": _who(calls, by)}, "until")
+        return (yield from _record(calls, ids, {"back_by": _who(calls, by)}, "until"))
     return (yield from list_handoff(calls, False, document))
 
 
@@ -82,10 +82,18 @@ def _who(calls: SessionCalls, by: str | None) -> str:
 
 
 def _record(calls: SessionCalls, ids: list[str], who: dict[str, str], when: str) -> Steps[Document]:
-    """Writes twice. The first write gives the time by the node's clock, which also dates the answers."""
+    """Writes twice, and then updates the waiting list.
 
-    def patch(fields: dict[str, Any]) -> Steps[Document]:
-        return calls.ask("PATCH", "context", body={"takeovers": dict.fromkeys(ids, fields)})
+    The first write gives the time by the node's clock, which also dates the answers.
+    """
 
-    first = yield from patch(who)
-    return (yield from patch({when: first["updated_at"]}))
+    def patch(through: SessionCalls, fields: dict[str, Any]) -> Steps[Document]:
+        return through.ask("PATCH", "context", body={"takeovers": dict.fromkeys(ids, fields)})
+
+    first = yield from patch(calls.without_level(), who)
+    try:
+        document = yield from patch(calls, {when: first["updated_at"]})
+    except NotDurable:
+        yield from list_handoff(calls, when == "from", first)
+        raise
+    return (yield from list_handoff(calls, when == "from", document))

@@ -133,7 +133,7 @@ class LabelErased(TypedDict):
     shared_sessions: NotRequired[int]  # how many of those other askers keep; they lose only the person's turns
     durability: str
     version: NotRequired[str]
-    degraded: NotRequired[bool]  # the requested durability was not reached
+    degraded: NotRequired[bool]  # the core did not decide, or a durability rule of the node fell back
     fallback: NotRequired[str]  # why it was not reached
     waits: NotRequired[str]  # what the node waits for before it erases
     other_spaces: NotRequired[list[str]]  # still have the label at that node; only those that the token may see

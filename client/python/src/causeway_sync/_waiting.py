@@ -8,7 +8,7 @@ from typing import Literal, NotRequired, TypeAlias, TypedDict, get_args
 
 from ._answer import log
 from ._core import Steps
-from ._errors import CausewayError, Problem
+from ._errors import CausewayError, NotDurable, Problem
 from ._session import SessionCalls
 from ._types import Document, Message
 
@@ -86,7 +86,7 @@ def set_waiting(calls: SessionCalls, reason: Reason, waits: bool, document: Docu
 def list_handoff(calls: SessionCalls, waits: bool, document: Document) -> Steps[Document]:
     """Follows a takeover or a hand-back. That is stored, so a failure is only logged: `serve` repairs the label."""
     try:
-        return (yield from set_waiting(calls, "handoff", waits, document))
+        return (yield from set_waiting(calls.without_level(), "handoff", waits, document))
     except CausewayError as error:
         log.warning("the waiting list was not updated for session %s: %s", calls.id, error)
         return document
@@ -105,7 +105,17 @@ def ask_again(calls: SessionCalls, questions: Sequence[str]) -> Steps[Document]:
 def reply(calls: SessionCalls, text: str) -> Steps[Message]:
     if not text:
         raise ValueError("the reply is empty")
-    message = yield from calls.append({"role": "assistant", "content": text, "metadata": {"human": True}})
+    try:
+        message = yield from calls.append({"role": "assistant", "content": text, "metadata": {"human": True}})
+    except NotDurable:
+        yield from list_reply(calls.without_level())
+        raise
+    yield from list_reply(calls.without_level())
+    return message
+
+
+def list_reply(calls: SessionCalls) -> Steps[None]:
+    """Follows a person's reply, which ends the wait for one."""
     try:
         document = yield from calls.marked_document()
         if answered := dict.fromkeys(marks(document)):
@@ -114,4 +124,3 @@ def reply(calls: SessionCalls, text: str) -> Steps[Message]:
         yield from set_waiting(calls, "handoff", False, document)
     except CausewayError as error:  # the caller must not send the reply again
         log.warning("the waiting list was not updated for session %s: %s", calls.id, error)
-    return message
