@@ -13,8 +13,9 @@ from ._async_client import AsyncClient
 from ._async_session import AsyncSession
 from ._blocking_session import Session
 from ._client import Client
+from ._core import NotDurable
 from ._delivery import Sent
-from ._errors import CausewayError, NotDurable, OutboxFull, Problem, Stopped, Unreachable, ViewFailed
+from ._errors import CausewayError, OutboxFull, Problem, Stopped, Unreachable, ViewFailed
 from ._missing import incomplete
 from ._outbox import AsyncOutbox, Outbox
 from ._refusals import Refusal

@@ -8,8 +8,7 @@ from typing import Any, Literal
 from . import _history, _takeover, _waiting
 from ._answer import Answer
 from ._blocking_transport import BlockingTransport
-from ._core import Steps, T
-from ._errors import NotDurable
+from ._core import NotDurable, Steps, T
 from ._follow import Follower
 from ._session import SessionCalls, path_of, view_query
 from ._types import (

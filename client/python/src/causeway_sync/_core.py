@@ -22,7 +22,7 @@ from weakref import WeakSet
 from ._actions import ACTIONS, BLAMES_WRITE, BY_STATUS
 from ._age import Age
 from ._deadline import USUAL_TIMEOUT, Deadline, requested_wait, share
-from ._errors import CausewayError, NotDurable, Problem, Unreachable
+from ._errors import CausewayError, Problem, Unreachable
 from ._kept import HISTORY_BYTES, Histories
 from ._seen import MOST_SESSIONS, Latest, Seen
 
@@ -352,6 +352,24 @@ class Core:
         if reply.status == 202:
             replace(call, age=age).check_level(reply)
         return reply
+
+
+class NotDurable(CausewayError):
+    """A write is stored, but has not reached the session's ``durability``. The node goes on sending it.
+
+    Pass the error to `Session.repeat` to wait again. Calling the method again may write twice.
+    """
+
+    def __init__(self, call: Call, answer: dict[str, Any]) -> None:
+        self._call = call
+        self.key = call.key
+        """The idempotency key of the write."""
+        self.answer = answer
+        """The node's answer, such as the stored message. It is empty if the call asked for no echo."""
+        self.fallback: str = answer.get("fallback", "")
+        """The reason, such as ``core_timeout``, if the answer has one."""
+        text = f"the write is stored, but has not reached the level {call.headers['Causeway-Durability']}"
+        super().__init__(f"{text} ({self.fallback})" if self.fallback else text)
 
 
 class Refused(CausewayError):

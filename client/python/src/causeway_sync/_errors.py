@@ -3,10 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from ._core import Call
+from typing import Any
 
 
 class CausewayError(Exception):
@@ -23,24 +20,6 @@ class Unreachable(CausewayError):
 
 class ViewFailed(CausewayError):
     """An append is stored, but the read after it failed. Call ``for_model`` later, and do not append again."""
-
-
-class NotDurable(CausewayError):
-    """A write is stored, but has not reached the session's ``durability``. The node goes on sending it.
-
-    Pass the error to `Session.repeat` to wait again. Calling the method again may write twice.
-    """
-
-    def __init__(self, call: Call, answer: dict[str, Any]) -> None:
-        self._call = call
-        self.key = call.key
-        """The idempotency key of the write."""
-        self.answer = answer
-        """The node's answer, such as the stored message. It is empty if the call asked for no echo."""
-        self.fallback: str = answer.get("fallback", "")
-        """The reason, such as ``core_timeout``, if the answer has one."""
-        text = f"the write is stored, but has not reached the level {call.headers['Causeway-Durability']}"
-        super().__init__(f"{text} ({self.fallback})" if self.fallback else text)
 
 
 class OutboxFull(CausewayError):

@@ -13,8 +13,8 @@ from typing import Any, TypeAlias, cast
 from urllib.parse import quote, urlencode
 
 from ._age import Age
-from ._core import DOUBTED, Call, Core, Reply, Steps, T, action, log
-from ._errors import CausewayError, NotDurable, Problem, ViewFailed
+from ._core import DOUBTED, Call, Core, NotDurable, Reply, Steps, T, action, log
+from ._errors import CausewayError, Problem, ViewFailed
 from ._missing import MARK
 from ._seen import Seen
 from ._types import Document, FilePart, Message, ModelPage, NewMessage, Text, TextEdit, Tool

@@ -8,8 +8,7 @@ from collections.abc import Mapping
 from datetime import datetime
 from typing import Any
 
-from ._core import Steps
-from ._errors import NotDurable
+from ._core import NotDurable, Steps
 from ._session import SessionCalls
 from ._types import Document, Message
 from ._waiting import list_handoff

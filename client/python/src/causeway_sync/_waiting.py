@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from typing import Literal, NotRequired, TypeAlias, TypedDict, get_args
 
 from ._answer import log
-from ._core import Steps
-from ._errors import CausewayError, NotDurable, Problem
+from ._core import NotDurable, Steps
+from ._errors import CausewayError, Problem
 from ._session import SessionCalls
 from ._types import Document, Message
 
