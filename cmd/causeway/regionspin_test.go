@@ -55,7 +55,7 @@ func regionsPinnedSpace(t *testing.T) {
 		n.readByMCP(ours).is(200, pinnedText)
 		n.readByMCP(theirs).is(200, "pinned").lacks(pinnedText)
 	}
-	for _, args := range [][]string{{"status"}, {"backup", filepath.Join(t.TempDir(), "backup"), "--partial"}, {"export", "--space", pinnedSpace}} {
+	for _, args := range [][]string{{"status"}, {"backup", filepath.Join(t.TempDir(), "backup"), "--partial"}, {"export", "--partial", "--space", pinnedSpace}} {
 		code, out, errs := cli(t, "", append(args, "--node", eu.url, "--token-file", write(t, theirs))...)
 		if code != exitFailed || !strings.Contains(errs, "pinned") {
 			t.Errorf("%s with a token of us: exit %d, %s%s", args[0], code, out, errs)

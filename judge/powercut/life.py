@@ -154,10 +154,10 @@ class Life:
         backup, keys, target = self.disk.home / "backup", self.disk.home / "keys", self.disk.path / node.name
         flags = []
         if node.role == "core":
-            run(self.binary, "backup", backup, "--data", node.data)
+            run(self.binary, "backup", "--partial", backup, "--data", node.data)
             run(self.binary, "cluster", "keys", keys, "--data", node.data)
             flags = ["--keys", str(keys)]
         else:
-            run(self.binary, "backup", backup, "--node", f"http://127.0.0.1:{node.api}")
+            run(self.binary, "backup", "--partial", backup, "--node", f"http://127.0.0.1:{node.api}")
         stop(self.nodes, signal.SIGKILL)
         self.command(target, "restore", backup, target, *flags)

@@ -116,7 +116,7 @@ class Course:
             talk.write(node)
         self.need("the core has the conversations", lambda: all(talk.shown(self.core) for talk in written))
         self.admin("cluster", "keys", self.keys)
-        self.admin("backup", self.backup)
+        self.admin("backup", "--partial", self.backup)
         lost.stop()
         closed.stop(signal.SIGTERM)
         closed.start("--core", f"nats://127.0.0.1:{self.cluster.ports.take()}")  # where nobody listens
