@@ -82,7 +82,7 @@ func conversationCommands() commandGroup {
 			LibreChat, and messages of OpenAI (chat completions, fine-tuning, Agents), ShareGPT and LangChain. The
 			JSON may span several lines or be an array, be compressed by gzip, and be in UTF-8, or in UTF-16
 			with a byte order mark.`,
-		examples: []string{"causeway import --space shop day.jsonl"},
+		examples: []string{"causeway import --space shop day.jsonl", "causeway import --label user=ann conversations.json"},
 	}, {
 		name: "export", run: runExport, summary: "Export the conversations of a space as JSON lines",
 		details: `With --out, attachments go into the directory FILE.files, and those of an earlier export are removed

@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/semaphore"
 	"golang.org/x/term"
 
 	"github.com/causeway-sync/causeway/client"
@@ -28,6 +29,7 @@ import (
 
 type importOptions struct {
 	nodeFlags
+	labels  labels
 	workers int
 	ended   bool
 	reopen  bool
@@ -45,6 +47,12 @@ type job struct {
 	beside *attachments
 }
 
+// maxImportBytes bounds the JSON of the conversations that the workers hold together. A larger conversation is imported alone.
+const maxImportBytes = 16 << 20
+
+// weight is the job's share of [maxImportBytes].
+func (j *job) weight() int64 { return min(int64(len(j.JSON)), maxImportBytes) }
+
 func (j *job) at() string { return fmt.Sprintf("%s:%d", j.name, j.Line) }
 
 // importSummary is the result of an import or an export.
@@ -57,6 +65,7 @@ type importSummary struct {
 	Faults        int     `json:"faults,omitempty"`
 	MissingFiles  int64   `json:"missing_files,omitempty"` // attachments and large values of which an export has only the name
 	Removed       int64   `json:"removed,omitempty"`       // messages that an import skipped because they were removed from their sessions
+	OwnLabels     int64   `json:"own_labels,omitempty"`    // conversations whose file has another value for a key of --label
 }
 
 type news struct {
@@ -66,9 +75,10 @@ type news struct {
 }
 
 func runImport(ctx context.Context, args []string, std streams) error {
-	var o importOptions
+	o := importOptions{labels: labels{}}
 	fs := newFlags("import")
 	o.bindSpace(fs)
+	fs.Func("label", "`KEY=VALUE` label for each conversation that has none with this key, such as user=ann; may be repeated", o.setLabel)
 	fs.IntVar(&o.workers, "workers", 16, "number of conversations to import in parallel")
 	fs.BoolVar(&o.ended, "ended", false, "end every session after its last turn")
 	fs.BoolVar(&o.reopen, "reopen", false, "import a conversation whose session was erased as a new session of the same name")
@@ -93,7 +103,7 @@ func runImport(ctx context.Context, args []string, std streams) error {
 	s := importSummary{
 		Conversations: im.conversations.Load(), Turns: im.turns.Load(), Seconds: time.Since(begun).Seconds(),
 		New: &news{im.opened.Load(), im.messages.Load(), im.changes.Load()}, Faults: im.faults.count,
-		MissingFiles: im.missingFiles.Load(), Removed: im.removed.Load(),
+		MissingFiles: im.missingFiles.Load(), Removed: im.removed.Load(), OwnLabels: im.ownLabels.Load(),
 	}
 	s.TurnsPerS = float64(s.Turns) / max(s.Seconds, 1e-9)
 	if accepted := im.accepted.err(); accepted != nil {
@@ -117,18 +127,23 @@ func (im *importer) show(w io.Writer, s *importSummary) error {
 	if err == nil && s.Removed > 0 {
 		_, err = fmt.Fprintf(w, "%d messages were skipped because they are redacted, compacted or cleared\n", s.Removed)
 	}
+	if err == nil && s.OwnLabels > 0 {
+		_, err = fmt.Fprintf(w, "%d conversations keep the value that their file has for a key of --label\n", s.OwnLabels)
+	}
 	return err
 }
 
 // importer writes conversations, several at a time.
 type importer struct {
 	generations map[string]uint64 // see generationsAfter
+	nameLocks   [1024]sync.Mutex  // by a hash of the conversation's name
 
 	importOptions
 	client                    *client.Client
 	conversations, turns      atomic.Int64
 	opened, messages, changes atomic.Int64
 	missingFiles, removed     atomic.Int64
+	ownLabels                 atomic.Int64
 	faults                    faults
 	accepted                  faults // the gaps that --partial accepts
 }
@@ -208,11 +223,13 @@ func (im *importer) files(ctx context.Context, names []string) (err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	jobs := make(chan job) // closed by this function
+	room := semaphore.NewWeighted(maxImportBytes)
 	var wg sync.WaitGroup
 	for range im.workers {
 		wg.Go(func() {
 			for j := range jobs {
 				err := im.document(ctx, &j)
+				room.Release(j.weight())
 				switch {
 				case err == nil:
 					im.conversations.Add(1)
@@ -229,7 +246,7 @@ func (im *importer) files(ctx context.Context, names []string) (err error) {
 		})
 	}
 	for i := 0; i < len(names) && ctx.Err() == nil; i++ {
-		if failed := readFile(ctx, i, names[i], jobs); ctx.Err() == nil {
+		if failed := readFile(ctx, i, names[i], jobs, room); ctx.Err() == nil {
 			err = errors.Join(err, failed)
 		}
 	}
@@ -247,8 +264,8 @@ func isFault(err error) bool {
 	return !errors.Is(err, client.ErrUnreachable) && !errors.Is(err, context.Canceled)
 }
 
-// readFile sends the conversations of one file.
-func readFile(ctx context.Context, file int, name string, jobs chan<- job) error {
+// readFile sends the conversations of one file. It acquires the weight of each in room, and the receiver releases it.
+func readFile(ctx context.Context, file int, name string, jobs chan<- job, room *semaphore.Weighted) error {
 	f, err := os.Open(name)
 	if err != nil {
 		return fmt.Errorf("import: %w", err)
@@ -263,6 +280,9 @@ func readFile(ctx context.Context, file int, name string, jobs chan<- job) error
 			j.nth = 0
 		}
 		j.Document, j.nth = doc, j.nth+1
+		if room.Acquire(ctx, j.weight()) != nil {
+			return context.Cause(ctx)
+		}
 		select {
 		case jobs <- j:
 		case <-ctx.Done():
@@ -296,18 +316,23 @@ func (im *importer) document(ctx context.Context, j *job) error {
 	c, err := chatfile.Parse(j.JSON, j.unnamed(), j.beside.finder(beside))
 	grown := false
 	if err == nil {
+		im.label(&c)
 		grown, err = im.afterEarlier(ctx, &c)
 	}
-	if client.IsCode(err, "message_exists") && c.ID == j.unnamed() {
+	otherChat := errors.Is(err, chatfile.ErrOtherChat)
+	if (otherChat || client.IsCode(err, "message_exists")) && c.ID == j.unnamed() {
 		return fmt.Errorf("conversation %s: %w. It has no id, so it is named after its line and its file, up to the first dot. "+
 			"If another file gives the same name, rename this file", c.ID, err)
+	}
+	if otherChat {
+		return fmt.Errorf("conversation %s: %w. Give it another id in the file, or import it into another space", c.ID, err)
 	}
 	if client.IsCode(err, "session_erased") {
 		if !im.reopen {
 			return fmt.Errorf("conversation %s: %w. If the erasure was a mistake, use causeway unerase, or add --reopen", c.ID, err)
 		}
 		if c.ID, err = im.nextSession(ctx, c.ID); err == nil {
-			grown, err = im.conversation(ctx, &c, false)
+			grown, err = im.sameChat(ctx, &c)
 		}
 	}
 	var absent []string
@@ -378,6 +403,11 @@ func (im *importer) conversation(ctx context.Context, c *chatfile.Conversation, 
 		opened, grown = opened || done.Opened, grown || done.Messages > 0
 		if done.Removed != nil {
 			removed = append(removed, *done.Removed...)
+		}
+	}
+	if !opened {
+		if err := im.labelExisting(ctx, c); err != nil {
+			return false, err
 		}
 	}
 	im.turns.Add(int64(len(c.Turns)))

@@ -37,18 +37,18 @@ func generationsAfter(files []string) (map[string]uint64, error) {
 	return after, nil
 }
 
-// afterEarlier is [importer.conversation], but leaves room for the earlier sessions of the conversation's name.
+// afterEarlier is [importer.sameChat], but leaves room for the earlier sessions of the conversation's name.
 func (im *importer) afterEarlier(ctx context.Context, c *chatfile.Conversation) (grown bool, err error) {
 	generation, follows := im.generations[c.ID]
 	if follows {
 		if _, err = im.client.Session(im.space, c.ID).Document(ctx); !client.IsCode(err, "session_not_found") {
-			if grown, err = im.conversation(ctx, c, false); !client.IsCode(err, "session_exists") {
+			if grown, err = im.sameChat(ctx, c); !isNameTaken(err) {
 				return grown, err
 			}
 		}
 		c.ID = session.SessionOf(c.ID, generation)
 	}
-	return im.conversation(ctx, c, false)
+	return im.sameChat(ctx, c)
 }
 
 // nextSession returns the exact name of the first session of a name that the node does not have.

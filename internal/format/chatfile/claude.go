@@ -9,11 +9,12 @@ import (
 )
 
 // readClaude reads one conversation of conversations.json in Claude's data export:
-// {"uuid", "name", "chat_messages": [{"uuid", "sender", "text", "content", "attachments", "files"}]}.
+// {"uuid", "name", "account": {"uuid"}, "chat_messages": [{"uuid", "sender", "text", "content", "attachments", "files"}]}.
 // Older exports name no parents: there each message replies to the one before it.
 func (c *Conversation) readClaude(doc object) error {
 	x := export{
 		id: doc.text("uuid", "id"), title: doc.text("name", "title"), created: doc["created_at"], current: doc.text("current_leaf_message_uuid"),
+		owner: doc.object("account").text("uuid"),
 	}
 	linked := slices.ContainsFunc(doc.list("chat_messages"), func(m any) bool { return asObject(m).text("parent_message_uuid") != "" })
 	before := ""

@@ -42,6 +42,8 @@ type Conversation struct {
 	Discarded    []string          `json:"-"` // ids of the turns outside the chosen branch
 	gaps         []string
 	gapCount     int
+
+	openingName string // see [Conversation.NameOpening]
 }
 
 // Turn is one message.
@@ -172,7 +174,7 @@ func (t *Turn) UnmarshalJSON(b []byte) error {
 		return errors.New("turn: role is missing")
 	}
 	if t.Record == nil { // a message that a node has exported comes back as it was stored
-		lowerRole(rest)
+		normalizeRole(rest)
 	}
 	t.Message = objectFrom(rest)
 	return nil

@@ -17,7 +17,7 @@ func isLangChain(list []member) bool {
 	if find(list, "lc") != nil && find(list, "kwargs") != nil {
 		return true
 	}
-	switch strings.ToLower(text(find(list, "type"))) {
+	switch keyword(text(find(list, "type"))) {
 	case "human", "ai", "system", "tool", "function", "chat", "humanmessagechunk", "aimessagechunk":
 		return find(list, "role") == nil && (isObject(find(list, "data")) || find(list, "content") != nil)
 	}
@@ -41,7 +41,7 @@ func (c *Conversation) langChain(list []member) error {
 	if err != nil {
 		return err
 	}
-	kind = strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(kind), "chunk"), "message")
+	kind = strings.TrimSuffix(strings.TrimSuffix(keyword(kind), "chunk"), "message")
 	role := roleOf(kind)
 	if kind == "chat" {
 		role = roleOf(text(find(data, "role")))

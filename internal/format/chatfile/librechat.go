@@ -15,7 +15,7 @@ import (
 func (c *Conversation) readLibreChat(doc object) error {
 	x := export{
 		id: doc.text("conversationId"), title: doc.text("title"), created: doc["createdAt"],
-		system: doc.object("options").text("promptPrefix", "system"),
+		system: doc.object("options").text("promptPrefix", "system"), owner: doc.text("user"),
 	}
 	var walk func(messages []any, parent string, nested bool)
 	walk = func(messages []any, parent string, nested bool) {

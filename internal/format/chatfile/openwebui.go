@@ -26,6 +26,7 @@ func (c *Conversation) readOpenWebUI(doc object, list []member) error {
 	x := export{
 		id: cmp.Or(doc.text("id"), chat.text("id")), title: cmp.Or(doc.text("title"), chat.text("title")), created: doc["created_at"],
 		system: cmp.Or(chat.object("params").text("system"), chat.text("system")), current: chat.object("history").text("currentId"),
+		owner: doc.text("user_id"),
 	}
 	if c.ID = x.id; x.created == nil {
 		x.created = chat["timestamp"]

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -125,7 +127,20 @@ func fromMessages(list []member, name string) (Conversation, error) {
 	}
 	c, err := fromItems(id, items)
 	c.rest(list, name, "id", "session_id", "conversation_id", "thread_id")
+	c.readOwner(list)
 	return c, err
+}
+
+// readOwner takes the owner from the members in which requests to OpenAI and logs of chats name the person.
+func (c *Conversation) readOwner(list []member) {
+	for name, value := range modelapi.Members(find(list, "metadata")) {
+		if name == session.UserLabel {
+			c.AddLabel(session.UserLabel, strings.TrimSpace(idOf(value)))
+		}
+	}
+	for _, name := range []string{session.SafetyLabel, "user", "user_id"} {
+		c.AddLabel(session.UserLabel, strings.TrimSpace(idOf(find(list, name))))
+	}
 }
 
 // idOf gives an id, which may be a number.
@@ -161,7 +176,8 @@ func fromItems(id string, items []json.RawMessage) (Conversation, error) {
 		if err != nil {
 			return c, fmt.Errorf("message %d: %w", i+1, err)
 		}
-		lowerRole(list)
+		normalizeRole(list)
+		normalizeType(list)
 		switch {
 		case isLangChain(list):
 			err = c.langChain(list)

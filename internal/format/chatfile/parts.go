@@ -185,7 +185,7 @@ func contested(changes []session.CopiedChange) []bool {
 
 func (c *Conversation) opening() *opening {
 	o := &opening{
-		Said:          session.Said{Op: c.ID + ":open", At: c.CreatedAt, Actor: c.Actor},
+		Said:          session.Said{Op: c.ID + openingSuffix, At: c.CreatedAt, Actor: c.Actor},
 		CopiedOpening: session.CopiedOpening{Order: c.Order, TTL: c.TTL, Labels: c.labels()},
 	}
 	if c.Record != nil {
@@ -195,6 +195,7 @@ func (c *Conversation) opening() *opening {
 			o.TTL = "0s" // never, whatever the node has for others
 		}
 	}
+	o.Op = cmp.Or(c.openingName, o.Op)
 	return o
 }
 

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/text/width"
+
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
@@ -18,10 +20,12 @@ func parsedTurns(t *testing.T, file string) string {
 	return string(rawjson.MustMarshal(c.Turns))
 }
 
-func TestRolesInAnyCase(t *testing.T) {
+func TestRolesInAnySpelling(t *testing.T) {
 	t.Parallel()
 	const chat = `[{"role":"<System>","content":"a"},{"role":"<Developer>","content":"b"},{"role":"<User>","content":"c"},` +
 		`{"role":"<Assistant>","content":"d"},{"role":"<Tool>","content":"e"},{"role":"<Model>","content":"f"}]`
+	padded := func(role string) string { return " " + role + `\u00a0\t` }
+	sentence := func(role string) string { return role + "." }
 	marked := regexp.MustCompile(`<\w+>`)
 	for name, file := range map[string]string{
 		"causeway":            `{"id":"x","turns":` + chat + `}`,
@@ -31,8 +35,8 @@ func TestRolesInAnyCase(t *testing.T) {
 		"ShareGPT with roles": `{"conversations":` + chat + `}`,
 		"ShareGPT": `{"conversations":[{"from":"<Human>","value":"a"},{"from":"<Function_Call>","value":"{\"name\":\"find\"}"},` +
 			`{"from":"<Observation>","value":"b"},{"from":"<Gpt>","value":"c"}]}`,
-		"Responses": `[{"type":"message","role":"<Assistant>","content":[{"type":"output_text","text":"a"}]},` +
-			`{"type":"function_call","call_id":"c1","name":"find","arguments":"{}"},` +
+		"Responses": `[{"type":"<Message>","role":"<Assistant>","content":[{"type":"output_text","text":"a"}]},` +
+			`{"type":"<Function_Call>","call_id":"c1","name":"find","arguments":"{}"},` +
 			`{"type":"message","role":"<Assistant>","phase":"final_answer","content":[{"type":"output_text","text":"b"}]}]`,
 		"LangChain": `[{"type":"<Human>","content":"a"},{"type":"<Ai>","data":{"content":"b"}},` +
 			`{"type":"chat","data":{"role":"<Assistant>","content":"c"}}]`,
@@ -45,8 +49,8 @@ func TestRolesInAnyCase(t *testing.T) {
 			return marked.ReplaceAllStringFunc(file, func(role string) string { return spell(strings.Trim(role, "<>")) })
 		}
 		want := parsedTurns(t, spelled(strings.ToLower))
-		for _, other := range []string{spelled(strings.Clone), spelled(strings.ToUpper)} {
-			if got := parsedTurns(t, other); got != want {
+		for _, spell := range []func(string) string{strings.Clone, strings.ToUpper, padded, sentence, width.Widen.String} {
+			if got := parsedTurns(t, spelled(spell)); got != want {
 				t.Errorf("%s: got %s, want %s", name, got, want)
 			}
 		}
@@ -57,6 +61,7 @@ func TestRolesThatKeepTheirCase(t *testing.T) {
 	t.Parallel()
 	for file, want := range map[string]string{
 		`[{"role":"Narrator","content":"a"}]`:                                             `"role":"Narrator"`,
+		`[{"role":" Narrator ","content":"a"}]`:                                           `"role":"Narrator"`,
 		`{"id":"x","turns":[{"role":"Narrator","content":"a"}]}`:                          `"role":"Narrator"`,
 		`[{"role":"User","name":"Assistant","content":"System"}]`:                         `"name":"Assistant","content":"System"`,
 		`{"id":"x","turns":[{"role":"Assistant","content":"a","record":{"op":"e~1:1"}}]}`: `"role":"Assistant"`,

@@ -14,6 +14,7 @@ import (
 func fromShareGPT(list []member) (Conversation, error) {
 	c := Conversation{ID: idOf(find(list, "id")), Turns: []Turn{}}
 	c.rest(list, "id", "conversations", "system")
+	c.readOwner(list)
 	if system := text(find(list, "system")); system != "" {
 		c.Turns = append(c.Turns, turnOf("", member{"role", str("system")}, member{"content", str(system)}))
 	}
@@ -28,19 +29,19 @@ func fromShareGPT(list []member) (Conversation, error) {
 			return c, fmt.Errorf("conversations[%d]: %w", i, err)
 		}
 		if find(said, "from") == nil && find(said, "role") != nil {
-			lowerRole(said)
+			normalizeRole(said)
 			c.Turns = append(c.Turns, plainTurn(said))
 			if err := c.checkLastTurn(i+1, one); err != nil {
 				return c, err
 			}
 			continue
 		}
-		from, value := text(find(said, "from")), find(said, "value")
+		from, value := strings.TrimSpace(text(find(said, "from"))), find(said, "value")
 		if from == "" {
 			return c, fmt.Errorf("conversations[%d]: from is missing", i)
 		}
 		role := member{"role", str(roleOf(from))}
-		if call := callIn(value); strings.EqualFold(from, "function_call") && call != nil {
+		if call := callIn(value); keyword(from) == "function_call" && call != nil {
 			called = text(find(call, "name"))
 			c.Turns = append(c.Turns, turnOf("", role, member{"content", json.RawMessage("null")},
 				member{"tool_calls", json.RawMessage("[" + string(objectFrom(call)) + "]")}))

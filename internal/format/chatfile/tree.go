@@ -8,11 +8,13 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // export is a conversation of a chat application: a tree of messages, of which the person sees one branch.
 type export struct {
 	id, title string
+	owner     string // the id of the account
 	created   any
 	system    string   // the system prompt, if the format keeps it beside the messages
 	entries   []*entry // in the order of the file
@@ -42,9 +44,8 @@ func (n *node) add(id string, at time.Time, d *draft) *node {
 // take makes the turns of an export.
 func (c *Conversation) take(x *export) error {
 	c.ID, c.Turns = x.id, []Turn{}
-	if x.title != "" {
-		c.Labels = map[string]string{"title": cut(x.title, 1000)}
-	}
+	c.AddLabel("title", cut(x.title, 1000))
+	c.AddLabel(session.UserLabel, strings.TrimSpace(x.owner))
 	var err error
 	if c.CreatedAt, err = dateOf(x.created); err != nil {
 		c.gap("date of the conversation: %v", err)
