@@ -87,7 +87,7 @@ export class Conversation {
   #mine({ claim }) { return claim?.by === this.#settings.name; }
 
   #served(document) {
-    const [key, value] = this.#settings.label.split(/=(.*)/s);
+    const [key, value] = (this.#settings.label ?? "").split(/=(.*)/s);
     return (!key || document.labels[key] === value) && document.state !== "ended";
   }
 
