@@ -114,7 +114,7 @@ func inSearch(t *testing.T, node, id string) {
 	var found struct {
 		Hits []struct{ After []struct{ Text string } }
 	}
-	query := map[string]any{"query": "kettles", "roles": []string{"user"}, "around": 4}
+	query := map[string]any{"query": "kettles", "roles": []string{"user", "tool"}, "around": 4}
 	e2etest.Call(t, "POST", node+"/v1/spaces/default/search", query, 200, &found)
 	if after := found.Hits[0].After; len(after) != 4 || after[1].Text != "[result] seven" || !strings.HasPrefix(after[3].Text, "In ") {
 		t.Errorf("behind the question stand %q, want a call, its result, the answer and the next question", after)
