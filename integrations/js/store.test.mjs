@@ -143,7 +143,7 @@ async function copyingStore(t, { space }) {
   t.after(() => rmSync(dir, { recursive: true }));
   execFileSync("tar", ["-x", "-C", dir], { input: execFileSync("git", ["archive", "d9b1fa8:client/js"], { cwd: "../..", maxBuffer: 1 << 24 }) });
   const [causeway, langgraph] = await Promise.all(["causeway", "langgraph"].map((file) => import(`${dir}/${file}.js`)));
-  return new langgraph.CausewayStore(new causeway.Client({ nodes: [edges[0]], space }));
+  return new langgraph.CausewayStore(new causeway.Client({ nodes: [edges[0]], space, token: process.env.CAUSEWAY_OPERATOR_TOKEN }));
 }
 
 /** A client of the same space that runs a function before each batch. */
