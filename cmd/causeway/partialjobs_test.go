@@ -70,6 +70,7 @@ var partialJobs = []partialJob{
 	{"cluster join", "cwi_cut --data $dir/joining", `invitation`},
 	{"cluster approve", "absent 3F7K-QD2M --data $coreData", `absent`},
 	{"cluster secure", "--data $dir/absent", `has not joined a cluster`},
+	{"cluster adopt", "absent --data $coreData", `absent`},
 	{"cluster grant", "absent shop --data $coreData", `absent`},
 	{"cluster withdraw", "absent shop --data $coreData", `absent`},
 	{"cluster retire", "absent --data $coreData", `absent`},
