@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
@@ -15,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/gate"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
+	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/cluster/regions"
 	"github.com/causeway-sync/causeway/internal/cluster/relay"
 	"github.com/causeway-sync/causeway/internal/run/config"
@@ -153,11 +155,27 @@ func (c *Core) revokedNodes() map[string]bool {
 // Request asks other nodes. Edges with certificates hear a question for an op only through the relay.
 func (c role) Request(ctx context.Context, subject string, data []byte) ([]byte, error) {
 	m, err := protocol.DecodeMessage(data)
+	if _, claims := m.(protocol.ClaimAsk); claims {
+		return c.requestOnceLinked(ctx, subject, data)
+	}
 	ask, ok := m.(protocol.OpAsk)
 	if c.relay == nil || err != nil || !ok || subject != protocol.OpAskSubject {
 		return c.link.Request(ctx, subject, data)
 	}
 	return c.relay.AskForOp(ctx, ask.Space, data)
+}
+
+// linkPause is how often a question is tried while the node's own link is down.
+const linkPause = 20 * time.Millisecond
+
+// requestOnceLinked waits for the node's link to its own bus, which may come up a moment after the node is ready.
+func (c *Core) requestOnceLinked(ctx context.Context, subject string, data []byte) ([]byte, error) {
+	for {
+		answer, err := c.link.Request(ctx, subject, data)
+		if !errors.Is(err, link.ErrDown) || lifecycle.Sleep(ctx, linkPause) != nil {
+			return answer, err
+		}
+	}
 }
 
 // barred is [trust.Ledger.Barred].
