@@ -91,7 +91,7 @@ class Message:
 
 
 def export(binary: str, node: str) -> Iterator[Message]:
-    for line in subprocess.check_output([binary, "export", "--partial", "--node", node]).splitlines():
+    for line in subprocess.check_output([binary, "export", "--node", node]).splitlines():
         session = parse(line.decode())
         labels = [f"{key}={value}" for key, value in session.get("labels", {}).items()]
         for turn in session["turns"]:
