@@ -62,8 +62,8 @@ func (s *voucherSigner) Vouchers(first protocol.FeedSeq) (vouchers []*protocol.V
 	return vouchers, err
 }
 
-func (s *voucherSigner) Declines(part protocol.FilePart) (*protocol.FileHeld, error) {
-	return s.node.Files().Declines(part)
+func (s *voucherSigner) TakesBack(f protocol.File) (bool, error) {
+	return s.node.Files().TakesBack(f)
 }
 
 // vouch gives the frames of a delivery their vouchers, if the edge may not write their space.

@@ -101,6 +101,7 @@ func TestTrialJoins(t *testing.T) {
 			if unlistedBacklog(t, url) == 0 {
 				t.Error("the inventory lacks the writes of archive, so a retired edge would leave without sending them")
 			}
+			within(t, "only the files of archive and catalog wait", func() bool { return printedStatus(t, url).Files.Waiting == 2 })
 			ok(t, "cluster", "grant", "till-1", "archive,catalog", "--data", c.data)
 			arrives("archive", large)
 			arrives("catalog", large)

@@ -19,8 +19,8 @@ type Store interface {
 	Holds(protocol.FeedSeq) (bool, error)
 	// Vouchers signs what the store has of the range that begins at an op.
 	Vouchers(first protocol.FeedSeq) ([]*protocol.Voucher, error)
-	// Declines returns the answer to a part of a file that no op names, and nil for any other part.
-	Declines(protocol.FilePart) (*protocol.FileHeld, error)
+	// TakesBack reports whether the store has a file, or an op that names the file.
+	TakesBack(protocol.File) (bool, error)
 }
 
 // passReturned judges what an edge sends to a space that it may not write. An edge can return ops that a core node has
@@ -33,15 +33,11 @@ func (r *Relay) passReturned(who trust.Identity, m trust.Message, refused error)
 	if !ok {
 		return trust.Message{}, refused
 	}
-	declined, err := r.Store.Declines(part)
-	if declined == nil || err != nil {
-		return out, err
+	taken, err := r.Store.TakesBack(part.File)
+	if !taken && err == nil {
+		return trust.Message{}, refused
 	}
-	answer, err := protocol.AppendMessage(nil, *declined)
-	if err == nil {
-		err = r.Bus.Publish(m.Reply, answer)
-	}
-	return trust.Message{}, err
+	return out, err
 }
 
 func (r *Relay) passReturnedFrame(who trust.Identity, m trust.Message) (out trust.Message, err error) {

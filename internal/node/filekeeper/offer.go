@@ -72,7 +72,7 @@ func (k *Keeper) offer(ctx context.Context, after string, cores func() []string)
 		}
 		if !f.Waits && k.wayToCore().takes(f.Space) {
 			safe, err := k.confirmed(ctx, f, cores())
-			if errors.Is(err, errRefused) && k.readOnly(f.Space) { // a core node of 0.7.0 takes no files from readers
+			if errors.Is(err, errRefused) && k.readOnly(f.Space) { // no op at the core names the file
 				safe, err = true, nil
 			}
 			if err == nil && !safe && k.node.Behind(f.Space) {

@@ -9,24 +9,21 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// Declines is for a part from an edge that may only read the space. A core node takes the part if it has the file or an op
-// names it, and then Declines returns nil. Otherwise the answer says that the edge may stop sending.
-func (k *Keeper) Declines(part protocol.FilePart) (*protocol.FileHeld, error) {
-	if k.disk.Holds(part.File) {
-		return nil, nil
+// TakesBack reports whether a core node takes a file from an edge that may only read the space. It does if it has the
+// file, or if an op names the file.
+func (k *Keeper) TakesBack(f protocol.File) (bool, error) {
+	if k.disk.Holds(f) {
+		return true, nil
 	}
 	var named map[string]bool
 	err := k.node.View(func(r session.Reader) (err error) {
-		named, _, err = views.FilesNamed(r, part.Space, part.Session)
+		named, _, err = views.FilesNamed(r, f.Space, f.Session)
 		return err
 	})
 	if errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrSessionExpired) {
 		err = nil
 	}
-	if named[part.ID] || err != nil {
-		return nil, err
-	}
-	return &protocol.FileHeld{File: part.File, Held: part.Size, Cores: max(k.cfg.Cores, 1)}, nil
+	return named[f.ID], err
 }
 
 // HasFilesOf reports whether the node may have a file of a space.
