@@ -131,20 +131,42 @@ func (c *CoreIDs) keep(r session.Reader, ids clusterid.IDs) (clusterid.IDs, erro
 			return nil, err
 		}
 	}
-	return c.completed(ids), nil
+	return c.completed(r, ids)
 }
 
-// completed adds the id of the root, or a random id if there is no other.
-func (c *CoreIDs) completed(ids clusterid.IDs) clusterid.IDs {
-	switch {
-	case c.Root != "":
-		return ids.With(c.Root)
-	case len(ids) > 0:
+// withRoot adds the id of the root, if the node has certificates.
+func (c *CoreIDs) withRoot(ids clusterid.IDs) clusterid.IDs {
+	if c.Root == "" {
 		return ids
 	}
-	var random [32]byte
-	rand.Read(random[:])
-	return clusterid.IDs{clusterid.From(random)}
+	return ids.With(c.Root)
+}
+
+// completed adds the id of the root, or a new id if there is no other.
+func (c *CoreIDs) completed(r session.Reader, ids clusterid.IDs) (clusterid.IDs, error) {
+	ids = c.withRoot(ids)
+	if len(ids) > 0 {
+		return ids, nil
+	}
+	id, err := clusterid.FromFeed(r)
+	if id == "" {
+		var random [32]byte
+		rand.Read(random[:])
+		id = clusterid.From(random)
+	}
+	return clusterid.IDs{id}, err
+}
+
+// refuseStranger returns [ErrOtherCluster] if the ids in the stream show no sign of belonging to this store.
+func refuseStranger(r session.Reader, agreed, own clusterid.IDs) error {
+	if len(agreed) == 0 || len(own) == 0 || agreed.Shares(own) {
+		return nil
+	}
+	if known, err := agreed.NameFeedOf(r); known || err != nil {
+		return err
+	}
+	return fmt.Errorf("%w than the other core nodes. To begin empty, move the data directory away. "+
+		"If they are this node's own core, and were rebuilt, run at one of them: causeway cluster adopt %s", ErrOtherCluster, own[0])
 }
 
 // Adopt adds an id to those of the cluster, and returns all of them.
@@ -153,7 +175,7 @@ func (c *CoreIDs) Adopt(ctx context.Context, id string) (clusterid.IDs, error) {
 		return nil, err
 	}
 	return c.agree(ctx, func(_ session.Reader, ids clusterid.IDs) (clusterid.IDs, error) {
-		return c.completed(ids.With(id)), nil
+		return c.withRoot(ids.With(id)), nil
 	})
 }
 
@@ -170,14 +192,13 @@ func (c *CoreIDs) agree(ctx context.Context, change func(session.Reader, cluster
 			return nil, err
 		}
 		agreed, own := clusterid.IDs(inStream), *c.ids.Load()
-		if c.HasPeers && c.Root == "" || !c.checked() {
-			if len(agreed) > 0 && len(own) > 0 && !agreed.Shares(own) {
-				return nil, fmt.Errorf("%w than the other core nodes. To begin empty, move the data directory away. "+
-					"If they are this node's own core, and were rebuilt, run at one of them: causeway cluster adopt %s", ErrOtherCluster, own[0])
-			}
-		}
 		var ids clusterid.IDs
 		err = c.Store.View(func(r session.Reader) (err error) {
+			if c.HasPeers && c.Root == "" || !c.checked() {
+				if err := refuseStranger(r, agreed, own); err != nil {
+					return err
+				}
+			}
 			ids, err = change(r, agreed.With(own...))
 			return errors.Join(err, ids.Check())
 		})
@@ -240,7 +261,7 @@ func (c *CoreIDs) answer(ctx context.Context, reply string, question []byte) err
 // compare decides whether an edge belongs to this cluster. Most edges are answered from memory.
 func (c *CoreIDs) compare(ctx context.Context, hello clusterid.Hello) (clusterid.Answer, error) {
 	if ids := *c.ids.Load(); c.checked() && ids.Known(hello) {
-		return clusterid.Answer{Verdict: clusterid.Same, IDs: c.completed(ids)}, nil
+		return clusterid.Answer{Verdict: clusterid.Same, IDs: c.withRoot(ids)}, nil
 	}
 	if !c.checked() || !c.Complete() {
 		return clusterid.Answer{Verdict: clusterid.NotReady}, nil
@@ -251,7 +272,7 @@ func (c *CoreIDs) compare(ctx context.Context, hello clusterid.Hello) (clusterid
 		if !same {
 			return ids, err
 		}
-		return c.completed(ids.With(hello.IDs...)), nil
+		return c.completed(r, ids.With(hello.IDs...))
 	})
 	if !same {
 		return clusterid.Answer{Verdict: clusterid.Other}, err

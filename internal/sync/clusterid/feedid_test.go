@@ -1,0 +1,34 @@
+package clusterid_test
+
+import (
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/clusterid"
+	"github.com/causeway-sync/causeway/internal/sync/fixture"
+)
+
+func TestIDFromFeedIsKnownToHoldersOfTheFeed(t *testing.T) {
+	holder, _, _ := usedStore(t)
+	stranger, empty := fixture.NewPeer(t, "other"), fixture.NewPeer(t, "core")
+	stranger.Must("talk", session.OpenSession{})
+	ids := map[*fixture.Peer]string{}
+	for _, store := range []*fixture.Peer{holder, stranger, empty} {
+		store.MustView(func(r session.Reader) (err error) {
+			ids[store], err = clusterid.FromFeed(r)
+			return err
+		})
+	}
+	if ids[empty] != "" {
+		t.Errorf("an empty store gives the id %q", ids[empty])
+	}
+	for store, want := range map[*fixture.Peer]bool{holder: true, stranger: false, empty: false} {
+		store.MustView(func(r session.Reader) error {
+			got, err := ours.With(ids[holder]).NameFeedOf(r)
+			if got != want {
+				t.Errorf("%v: NameFeedOf = %v, want %v", store.Feed(), got, want)
+			}
+			return err
+		})
+	}
+}
