@@ -77,7 +77,8 @@ func TestMisspeltParameters(t *testing.T) {
 			} {
 				w := f.do(request(method, path+"?"+wrong+"=1"+view, ""))
 				p := decode[problem.Problem](t, w)
-				if tried++; w.Code != 400 || p.Code != "bad_query" || p.Field != wrong || p.Hint != "use "+name {
+				tried++
+				if w.Code != 400 || p.Code != "bad_query" || p.Field != wrong || p.Hint != "use "+name {
 					t.Errorf("%s with %s: %d %s, want bad_query and the hint %q", call, wrong, w.Code, w.Body, "use "+name)
 				}
 			}
@@ -110,7 +111,8 @@ func TestNoParameterValueIsIgnored(t *testing.T) {
 				}
 				w := f.do(request(method, path+"?"+query, ""))
 				p := decode[problem.Problem](t, w)
-				if tried++; w.Code != 400 || p.Code != "bad_query" || p.Field != name || !strings.Contains(p.Detail, want[i]) {
+				tried++
+				if w.Code != 400 || p.Code != "bad_query" || p.Field != name || !strings.Contains(p.Detail, want[i]) {
 					t.Errorf("%s?%s: %d %s, want bad_query for %s", call, query, w.Code, w.Body, name)
 				}
 			}

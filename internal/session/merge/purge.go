@@ -135,7 +135,8 @@ func purgeRest(tx session.Tx, space, sessionID string, m *session.Head, limit in
 	}
 	if m.Forgotten && !m.Cleared { // else [session.CarryLate] applies the removals, and deletes all late ops
 		removed, err := applyLateRemovals(tx, space, sessionID, limit-n)
-		if n += removed; err != nil || n >= limit {
+		n += removed
+		if err != nil || n >= limit {
 			return n, err
 		}
 	}
