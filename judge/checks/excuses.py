@@ -52,7 +52,7 @@ class Excuse(Enum):
         "a node without the core then always decides",
     )
     CLAIM_NEAR_FAULT = Ground(
-        "a tool call was granted twice by the core near a fault",
+        "a tool call was granted twice by the core near a fault, after the loss of a disk",
         "reference/sessions.md",
         "A node has lost the claim with its disk",
     )

@@ -32,5 +32,6 @@ def check_pair(facts: Facts, verdict: Verdict, first: Event, second: Event) -> N
     elif "local" in (first.info["decided"], second.info["decided"]):
         verdict.excuse(Excuse.CLAIM_DECIDED_ALONE)
     else:
-        near = facts.near_fault(first.start, second.end)
-        verdict.fail_unless(near, Excuse.CLAIM_NEAR_FAULT, "claims", f"{text} from the core, far from any fault")
+        lost = any(loss.end < second.end for losses in facts.losses.values() for loss in losses)
+        near = lost and facts.near_fault(first.start, second.end)
+        verdict.fail_unless(near, Excuse.CLAIM_NEAR_FAULT, "claims", f"{text} from the core")
