@@ -169,6 +169,54 @@ func tagOf(v LabelValue, values []LabelValue) string {
 	return AskerTag(user.Value)
 }
 
+// NamesOf returns the names that the labels have for an asker.
+func (m *Head) NamesOf(tag string) (names []string) {
+	values := m.labelValues()
+	for _, v := range values {
+		if tagOf(v, values) == tag {
+			names = append(names, v.Value)
+		}
+	}
+	return names
+}
+
+// NamesWritten returns the names that an op gives an asker, who was erased by these requests.
+func NamesWritten(op *Op, tag string, requests []ErasureRequest) (names []string) {
+	labels, _, _ := LabelsOf(op.Body)
+	var values []LabelValue
+	for _, key := range SortedKeys(labels) {
+		values = append(values, LabelValue{Label: Label{key, labels[key]}, Dot: op.Dot})
+	}
+	for _, v := range values {
+		erased := func(q ErasureRequest) bool { return slices.Contains(v.hashes(), q.Body.Label) }
+		if tagOf(v, values) == tag || slices.ContainsFunc(requests, erased) {
+			names = append(names, v.Value)
+		}
+	}
+	return names
+}
+
+// NamedSince returns the [KnownErasures.Inherited] of a change that only writes names of askers again, and otherwise 0. Each turn
+// does that. Dated anew, the name would take her earlier turns away from an erasure that the node has not heard of.
+func (m *Head) NamedSince(r Reader, space string, change Relabel) (since uint64, _ error) {
+	if slices.ContainsFunc(RelabelledKeys(change), func(key string) bool { return !NamesAsker(key) }) {
+		return 0, nil
+	}
+	for _, v := range m.labelValues() {
+		if name, set := change.Set[v.Key]; !set || name != v.Value {
+			continue
+		}
+		write, _, err := OutlineAt(r, space, v.Dot)
+		if err != nil {
+			return 0, err
+		}
+		if at := LabelledAt(&write); since == 0 || at < since {
+			since = at
+		}
+	}
+	return since, nil
+}
+
 // underAskerKey returns the change that writes a name again. The same erasures cover that write as the one that it repeats.
 func underAskerKey(r Reader, space string, v LabelValue, tag string) (Relabel, error) {
 	write, _, err := OutlineAt(r, space, v.Dot)

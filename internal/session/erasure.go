@@ -38,6 +38,7 @@ type LabelErasure struct {
 	Sessions uint64          // how many sessions the author had to erase
 	Follows  []ErasureID     // earlier requests for the label, which this one replaces
 	// Held covers the writes of the label that the author had, and that the request would not cover otherwise.
+	// In a receipt it has the op that ended the departure; see [Receipts].
 	Held vclock.Vector
 	// Shared is how many of the Sessions lose only the turns of one asker.
 	Shared uint64
@@ -45,14 +46,6 @@ type LabelErasure struct {
 	// Departed is empty in a request. In a receipt it is the session that has lost the turns of an asker, for the request Cause.
 	Departed string
 	Cause    ErasureID
-}
-
-// DepartureReceipt returns the record that a request has erased an asker's turns in a session. A receipt has the form of a
-// request for a label that no session can have. So it outlasts the session, and nodes of every release compact their stores
-// for it and report on it. The caller gives it an id.
-func DepartureReceipt(request *LabelErasure, session string) LabelErasure {
-	const noLabel = "departure" // a label has a "="
-	return LabelErasure{Key: request.Key, Label: LabelHash(noLabel), At: request.At, Departed: session, Cause: request.ID}
 }
 
 // ErasureID names a request in other ops. Unlike the dot, it stays the same when a fork is healed. The first half is

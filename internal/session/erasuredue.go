@@ -34,6 +34,7 @@ const (
 	DueAsked      = '1' // a client of this node made the request
 	DueArrived    = '2'
 	DueEverywhere = '3' // the space is to get the cluster's request; see [erase.Everywhere]
+	DueTurns      = '4' // turns of an asker may have missed her departure; the note has her [ReceiptLabel]
 )
 
 // DueNote says that sessions with a label are to be checked.

@@ -17,7 +17,7 @@ type KnownErasures struct {
 	Listed bool        // false in ops without labels, and in ops of releases that know no such requests
 	IDs    []ErasureID // the requests that were in force for the labels of the op
 	// Inherited is when the labels were first given, if the op only writes them again; see [LabelledAt]. That holds for an
-	// opening that continues a cleared session, and for [Departure.Kept].
+	// opening that continues a cleared session, and for an asker's name.
 	Inherited uint64
 }
 
@@ -148,6 +148,31 @@ func ErasureDue(r Reader, space, session string, requests []ErasureRequest) (*Er
 			return &requests[i], nil
 		}
 	}
+	return dueForSomeTurns(r, space, session, requests, writes)
+}
+
+// dueForSomeTurns returns a request that covers one of several writes of an asker's name. She has come back, so the request
+// spares the session, but it still takes her earlier turns.
+func dueForSomeTurns(r Reader, space, session string, requests []ErasureRequest, writes []Op) (*ErasureRequest, error) {
+	if len(writes) < 2 {
+		return nil, nil
+	}
+	m, err := HeadAt(r, space, session)
+	if err != nil {
+		return nil, err
+	}
+	if d, err := m.Departure(r, space, requests[0].Body.Label); d == nil || err != nil {
+		return nil, err
+	}
+	for i := range requests {
+		for j := range writes {
+			if covered, err := requests[i].coversAll(r, writes[j:j+1]); err != nil {
+				return nil, err
+			} else if covered {
+				return &requests[i], nil
+			}
+		}
+	}
 	return nil, nil
 }
 
@@ -257,5 +282,5 @@ func Unerased(r Reader, space string, label Digest) (bool, error) {
 			return due != nil, err
 		}
 	}
-	return false, nil
+	return TurnsDue(r, space, label)
 }

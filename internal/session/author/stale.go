@@ -47,6 +47,9 @@ func checkStale(r session.Reader, env build.Env, cmd *session.Command, m *sessio
 	} else if m != nil {
 		labels = m.LabelHashes()
 	}
+	if do, relabels := cmd.Do.(session.PatchLabels); relabels {
+		labels = append(labels, session.LabelHashesOf(&session.Op{Body: session.Relabel{Set: do.Set}})...)
+	}
 	for _, label := range labels {
 		requests, err := session.ErasureRequestsFor(r, cmd.Space, label)
 		if err != nil {

@@ -145,5 +145,6 @@ func Labelled(r session.Reader, space string, label session.Digest) (ids []strin
 			return ids, true, err
 		}
 	}
-	return ids, false, nil
+	due, err = session.TurnsDue(r, space, label)
+	return ids, due, err
 }

@@ -58,13 +58,13 @@ func Label(tx session.Tx, env build.Env, cmd *session.Command, m *session.Head, 
 	return session.Written{Ops: e.ops, Version: op.Deps.With(op.Dot)}, nil
 }
 
-// request writes a request or a receipt that the node makes by itself.
-func (e *erasing) request(cmd *session.Command, x session.LabelErasure) error {
+// request writes a request or a receipt that the node makes by itself. Other nodes apply it after the ops in causes.
+func (e *erasing) request(cmd *session.Command, x session.LabelErasure, causes ...vclock.Dot) error {
 	m, err := session.HeadAt(e.tx, e.space, session.ErasureSession)
 	if err != nil {
 		return err
 	}
-	op, err := newRequest(e.tx, e.env, cmd, cmp.Or(m, &session.Head{}), x)
+	op, err := newRequest(e.tx, e.env, cmd, cmp.Or(m, &session.Head{}), x, causes...)
 	if err != nil {
 		return err
 	}
@@ -74,7 +74,8 @@ func (e *erasing) request(cmd *session.Command, x session.LabelErasure) error {
 
 // newRequest makes the op of a request, of which x has the label and the time. The op depends only on the requests that it
 // replaces and on the last one of its origin, so its size does not grow with the number of requests.
-func newRequest(r session.Reader, env build.Env, cmd *session.Command, m *session.Head, x session.LabelErasure) (op session.Op, err error) {
+func newRequest(r session.Reader, env build.Env, cmd *session.Command, m *session.Head, x session.LabelErasure,
+	causes ...vclock.Dot) (op session.Op, err error) {
 	op = session.Op{
 		Dot: env.Next(), Space: cmd.Space, Session: session.ErasureSession, Actor: cmd.Actor, Subject: session.SubjectBeside(cmd, cmd.Actor),
 		Key: cmd.Key, Request: cmd.Request,
@@ -88,7 +89,7 @@ func newRequest(r session.Reader, env build.Env, cmd *session.Command, m *sessio
 	if err != nil {
 		return op, err
 	}
-	deps := []vclock.Dot{op.Dot}
+	deps := append([]vclock.Dot{op.Dot}, causes...)
 	for _, e := range earlier {
 		x.Follows, deps = append(x.Follows, e.ID), append(deps, e.Dot)
 	}
@@ -122,8 +123,24 @@ func coverHeld(x *session.LabelErasure, r session.Reader, space string) error {
 				x.Held = x.Held.With(writes[i].Dot)
 			}
 		}
+		if err := coverHeldTurns(x, r, space, id); err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+// coverHeldTurns makes the request cover the turns of a shared session that are dated after it.
+func coverHeldTurns(x *session.LabelErasure, r session.Reader, space, id string) error {
+	m, err := session.HeadAt(r, space, id)
+	if err != nil || m == nil || m.Latest.Wall <= x.At.Wall {
+		return err
+	}
+	d, err := m.Departure(r, space, x.Label)
+	if d != nil {
+		x.Held = x.Held.Merge(m.Vector)
+	}
+	return err
 }
 
 // LabelErasures yields the applied requests of a space to erase by label, the last to arrive first.

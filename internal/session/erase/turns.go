@@ -12,8 +12,9 @@ import (
 )
 
 // An erasure takes only one asker's turns from a session that others keep; see [session.Departure]. The node goes through the
-// session's log in batches, and redacts her messages. The last batch removes her names and writes a receipt for the report.
-// Until then the request still covers the session, so a crash loses no work.
+// session's log in batches, and redacts her messages. The last batch removes her names and writes a receipt. Until then the
+// request still covers the session, so a crash loses no work. If a turn of hers arrives after that, the node goes through the
+// log again.
 
 // slotBatch bounds the slots of logs that one commit looks at.
 const slotBatch = 512
@@ -21,110 +22,248 @@ const slotBatch = 512
 // turnsDone says how far the node has gone through a log. It is the value of the session's [session.DueNote].
 type turnsDone struct {
 	slot   uint64
-	dot    vclock.Dot // of the op in that slot; a repair may fill the slots anew
-	others bool       // a turn of another asker lies behind, or may do so
-	away   bool       // messages lie behind that only the core has
+	dot    vclock.Dot        // of the op in that slot; a repair may fill the slots anew
+	others bool              // a turn of another asker lies behind, or may do so
+	away   bool              // messages lie behind that only the core has
+	back   map[string]uint64 // by the tag of an asker who has come back: the [session.LabelledAt] of her earliest new turn
 }
 
 func (t turnsDone) encode() []byte {
 	flags := []byte{byte(session.BoolNumber(t.others)), byte(session.BoolNumber(t.away))}
-	return session.PackDot(binary.AppendUvarint(flags, t.slot), t.dot)
-}
-
-// takeTurns does the next batch of a departure. It leaves a note if more is to be done.
-func (e *erasing) takeTurns(q *session.ErasureRequest, note session.DueNote, m *session.Head, d *session.Departure) error {
-	src := &session.Source{Reader: e.tx, Space: e.space, Session: note.Session, Head: m}
-	done, err := resume(src, note.After)
-	if err != nil {
-		return err
+	b := binary.AppendUvarint(session.PackDot(binary.AppendUvarint(flags, t.slot), t.dot), uint64(len(t.back)))
+	for _, tag := range session.SortedKeys(t.back) {
+		b = binary.AppendUvarint(session.PackText(b, tag), t.back[tag])
 	}
-	var bodies []session.Body
-	for ; done.slot < m.Slots && e.slots < slotBatch; e.slots++ {
-		id, err := done.next(src, d)
-		if err != nil {
-			return err
-		}
-		if id != "" {
-			bodies = append(bodies, session.Redact{Message: id})
-		}
-	}
-	cmd := session.Command{Space: e.space, Session: note.Session, Actor: q.Op.Actor, Subject: q.Op.Subject}
-	ended := done.slot >= m.Slots
-	if ended && !done.away { // otherwise the names stay, and the core takes the rest
-		for _, kept := range d.Kept {
-			bodies = append(bodies, kept)
-		}
-		for keys := range slices.Chunk(d.Keys, session.MaxLabels) {
-			bodies = append(bodies, session.Relabel{Remove: keys})
-		}
-	}
-	if _, err := e.write(&cmd, m, bodies...); err != nil {
-		return err
-	}
-	switch {
-	case !ended:
-		return e.tx.Put(session.DueKey(e.space, note.Kind, note.Label, note.Session), done.encode())
-	case done.away:
-		return nil
-	}
-	cmd.Session = session.ErasureSession
-	return e.request(&cmd, session.DepartureReceipt(&q.Body, note.Session))
+	return b
 }
 
 // resume returns the progress in a note. It begins anew if the note has none, or if the log has changed under the note.
 func resume(src *session.Source, stored string) (turnsDone, error) {
-	p := session.Unpacker{Rest: []byte(stored)}
-	done := turnsDone{others: p.Byte() == 1, away: p.Byte() == 1, slot: p.Uint(), dot: p.Dot()}
+	p, anew := session.Unpacker{Rest: []byte(stored)}, turnsDone{back: map[string]uint64{}}
+	done := turnsDone{others: p.Byte() == 1, away: p.Byte() == 1, slot: p.Uint(), dot: p.Dot(), back: map[string]uint64{}}
+	for range p.Count() {
+		tag := p.Text()
+		done.back[tag] = p.Uint()
+	}
 	if p.Err != nil || done.slot == 0 || done.slot > src.Head.Slots {
-		return turnsDone{}, nil
+		return anew, nil
 	}
 	entry, _, err := session.EntryOrRow(src.Reader, src.Space, src.Session, done.slot)
 	if err != nil || entry.Dot != done.dot {
-		return turnsDone{}, err
+		return anew, err
 	}
 	return done, nil
 }
 
-// next looks at the next slot. It returns the id of the message there if that message is to be redacted, and otherwise "".
-func (t *turnsDone) next(src *session.Source, d *session.Departure) (id string, _ error) {
-	t.slot++
-	entry, _, err := session.EntryOrRow(src.Reader, src.Space, src.Session, t.slot)
-	t.dot = entry.Dot
+// pass goes through the log of a session for the requests of one person.
+type pass struct {
+	turnsDone
+	src       *session.Source
+	requests  []session.ErasureRequest
+	departure *session.Departure
+	hers      func(tag string) bool
+	names     []session.Op // by which the session has the labels of the requests
+
+	redactions []session.Body // of this batch
+	taken      string         // the tag of the last message among those
+}
+
+// run looks at the next batch of slots, and reports whether it has reached the end of the log. If not, it leaves a note.
+func (e *erasing) run(p *pass, note session.DueNote) (ended bool, err error) {
+	if p.turnsDone, err = resume(p.src, note.After); err != nil {
+		return false, err
+	}
+	for i := range p.requests {
+		writes, err := session.LabelWrites(e.tx, e.space, note.Session, p.requests[i].Body.Label)
+		if err != nil {
+			return false, err
+		}
+		p.names = append(p.names, writes...)
+	}
+	for ; p.slot < p.src.Head.Slots && e.slots < slotBatch; e.slots++ {
+		if err := p.next(); err != nil {
+			return false, err
+		}
+	}
+	if p.slot >= p.src.Head.Slots {
+		return true, nil
+	}
+	return false, e.tx.Put(session.DueKey(e.space, note.Kind, note.Label, note.Session), p.encode())
+}
+
+// takeTurns does the next batch of a departure for the request q, which is one of the requests for its label.
+func (e *erasing) takeTurns(q *session.ErasureRequest, requests []session.ErasureRequest, note session.DueNote, m *session.Head,
+	d *session.Departure) error {
+	p := pass{src: &session.Source{Reader: e.tx, Space: e.space, Session: note.Session, Head: m}, requests: requests, departure: d}
+	p.hers = func(tag string) bool { return slices.Contains(d.Leaving, tag) }
+	ended, err := e.run(&p, note)
 	if err != nil {
-		return "", err
+		return err
+	}
+	if !ended || p.away { // the names stay, and a later batch or the core takes the rest
+		return e.writeTurns(q, p.src, p.redactions, nil)
+	}
+	bodies := p.redactions
+	for _, kept := range d.Kept {
+		bodies = append(bodies, kept)
+	}
+	for keys := range slices.Chunk(d.Keys, session.MaxLabels) {
+		bodies = append(bodies, session.Relabel{Remove: keys})
+	}
+	for _, tag := range session.SortedKeys(p.back) {
+		names, err := p.namesAgain(tag, p.back[tag])
+		if err != nil {
+			return err
+		}
+		bodies = append(bodies, names...)
+	}
+	if err := e.writeTurns(q, p.src, bodies, d.Leaving); err != nil {
+		return err
+	}
+	for _, tag := range d.Leaving { // the receipts have left notes, but this node has been through the whole log
+		if err := e.tx.Delete(session.DueKey(e.space, session.DueTurns, session.ReceiptLabel(note.Session, tag), note.Session)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// takeLateTurns does the next batch for a note of the kind [session.DueTurns].
+func (e *erasing) takeLateTurns(note session.DueNote) error {
+	e.left--
+	key := session.DueKey(e.space, note.Kind, note.Label, note.Session)
+	m, err := session.HeadAt(e.tx, e.space, note.Session)
+	if err != nil {
+		return err
+	}
+	receipts, err := session.ReceiptsAt(e.tx, e.space, note.Label)
+	if err != nil {
+		return err
+	}
+	requests, err := receipts.Requests(e.tx, e.space)
+	if err != nil {
+		return err
+	}
+	if m == nil || m.Gone() || len(requests) == 0 {
+		return e.tx.Delete(key)
+	}
+	src := &session.Source{Reader: e.tx, Space: e.space, Session: note.Session, Head: m}
+	p := pass{src: src, requests: requests, departure: &session.Departure{}}
+	p.hers = func(tag string) bool { return session.ReceiptLabel(note.Session, tag) == note.Label }
+	ended, err := e.run(&p, note)
+	if err != nil {
+		return err
+	}
+	bodies := p.redactions
+	var left []string
+	if len(bodies) > 0 {
+		left = []string{p.taken}
+	}
+	for tag, since := range p.back { // there is at most one
+		if !ended || len(m.NamesOf(tag)) > 0 {
+			continue
+		}
+		names, err := p.namesAgain(tag, since)
+		if err != nil {
+			return err
+		}
+		bodies = append(bodies, names...)
+	}
+	if err := e.writeTurns(&requests[0], src, bodies, left); err != nil {
+		return err
+	}
+	if !ended { // a receipt has reset the note
+		return e.tx.Put(key, p.encode())
+	}
+	return e.tx.Delete(key)
+}
+
+// writeTurns writes the ops of a batch, and then a receipt for each of the tags.
+func (e *erasing) writeTurns(q *session.ErasureRequest, src *session.Source, bodies []session.Body, tags []string) error {
+	cmd := session.Command{Space: e.space, Session: src.Session, Actor: q.Op.Actor, Subject: q.Op.Subject}
+	written, err := e.write(&cmd, src.Head, bodies...)
+	if err != nil {
+		return err
+	}
+	cmd.Session = session.ErasureSession
+	for _, tag := range tags {
+		receipts, err := session.ReceiptsAt(e.tx, e.space, session.ReceiptLabel(src.Session, tag))
+		if err != nil {
+			return err
+		}
+		last := written.Ops[len(written.Ops)-1].Dot
+		if err := e.request(&cmd, receipts.Next(q, src.Session, tag, last), q.Op.Dot); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// next looks at the next slot, and adds a redaction if a request covers the message there.
+func (p *pass) next() error {
+	p.slot++
+	src := p.src
+	entry, _, err := session.EntryOrRow(src.Reader, src.Space, src.Session, p.slot)
+	p.dot = entry.Dot
+	if err != nil {
+		return err
 	}
 	if !entry.Message { // a name shows that somebody else has asked, also if her messages are gone
-		op, err := src.OpInSlot(t.slot)
+		op, err := src.OpInSlot(p.slot)
 		labels, _, _ := session.LabelsOf(op.Body)
-		t.others = t.others || d.NamesOther(labels)
-		return "", err
+		p.others = p.others || p.departure.NamesOther(labels)
+		return err
 	}
 	op, _, err := session.OpAt(src.Reader, src.Space, entry.Shown)
 	if errors.Is(err, session.ErrHistoryAway) {
-		t.others, t.away = true, true
-		return "", nil
+		p.others, p.away = true, true
+		return nil
 	}
 	put, isPut := op.Body.(session.Put)
 	if err != nil || !isPut {
-		return "", err
+		return err
 	}
 	tag := session.AskerOf(put.Metadata) // of the put, since an edit may have replaced the metadata
-	hers := slices.Contains(d.Leaving, tag)
+	hers := p.hers(tag)
 	if tag != "" && !hers {
-		t.others = true
+		p.others = true
 	}
-	if !hers && (!d.First || t.others || modelapi.RoleFor(put.Role) == modelapi.System) {
-		return "", nil
+	if !hers && (!p.departure.First || p.others || modelapi.RoleFor(put.Role) == modelapi.System) {
+		return nil
 	}
-	id = session.MessageID(&op)
+	id := session.MessageID(&op)
 	edits, err := session.EditsAt(src.Reader, src.Space, src.Session, id)
 	if err != nil {
-		return "", fmt.Errorf("read edits of message %s: %w", id, err)
+		return fmt.Errorf("read edits of message %s: %w", id, err)
 	}
 	if edits.Redacted {
-		return "", nil
+		return nil
 	}
-	return id, nil
+	if hers {
+		if spared, err := p.spares(&op, tag); spared || err != nil {
+			return err
+		}
+	}
+	p.redactions, p.taken = append(p.redactions, session.Redact{Message: id}), tag
+	return nil
+}
+
+// spares reports whether no request covers a message of a leaving asker. If so, it notes that she has come back.
+func (p *pass) spares(turn *session.Op, tag string) (bool, error) {
+	r := p.src.Reader
+	receipts, err := session.ReceiptsAt(r, p.src.Space, session.ReceiptLabel(p.src.Session, tag))
+	if err != nil {
+		return false, err
+	}
+	for i := range p.requests {
+		if covered, err := p.requests[i].CoversTurn(r, turn, receipts, p.names); covered || err != nil {
+			return false, err
+		}
+	}
+	if at := session.LabelledAt(turn); p.back[tag] == 0 || at < p.back[tag] {
+		p.back[tag] = at
+	}
+	return true, nil
 }
 
 // Shared counts those of some sessions from which an erasure by a label would take only the turns of an asker.

@@ -176,3 +176,131 @@ func TestUpgradeCarriesOutTheErasureOfAnAsker(t *testing.T) {
 	judge(r)
 	wantSaid(r, "map[bob:1]")
 }
+
+// The shop has seen no second asker, so it writes no name with her turns.
+func TestLateTurnOfTheFirstAskerGoes(t *testing.T) {
+	t.Parallel()
+	for _, receiptLast := range []bool{false, true} {
+		shop, office, core := enginetest.Indexed(t)
+		office.Do("s", session.OpenSession{})
+		askFirst(office, "di", "di-hash")
+		shop.PullAll(office)
+		askLater(office, "cy")
+		for range 600 {
+			shop.Do("s", question("di"))
+		}
+		eraseUser(office, "di-hash")
+		askLater(office, "di") // she has come back
+		if receiptLast {
+			core.PullAll(shop)
+			judge(core)
+			core.PullAll(office)
+		} else {
+			core.PullAll(office)
+			judge(core)
+			core.PullAll(shop)
+		}
+		wantUnerased(core, "di-hash", true)
+		judge(core)
+		wantSaid(core, "map[cy:1 di:1]")
+		wantUnerased(core, "di-hash", false)
+
+		askLater(core, "di")
+		if notes := core.KeysBelow(string(append(session.DuePrefix(enginetest.Space), session.DueTurns))); len(notes) > 0 {
+			t.Errorf("a new turn has the log read again: %q", notes)
+		}
+		eraseUser(core, "di")
+		judge(core)
+		wantSaid(core, "map[cy:1]")
+	}
+}
+
+func wantUnerased(r *enginetest.Replica, name string, want bool) {
+	r.TB.Helper()
+	if got, err := session.Unerased(r.Tx, enginetest.Space, session.LabelHash("user="+name)); got != want || err != nil {
+		r.TB.Errorf("Unerased(%s) = %v, %v, want %v", name, got, err, want)
+	}
+}
+
+// Her first turn is at a cut-off shop. She comes back at a site that knows of the request, and has never seen her ask.
+func TestLateTurnGoesAfterItsAskerHasComeBack(t *testing.T) {
+	t.Parallel()
+	shop, _, core := enginetest.Indexed(t)
+	core.Do("s", session.OpenSession{})
+	askFirst(core, "bob")
+	shop.PullAll(core)
+	askLater(shop, "ann")
+	core.Wall += 1000
+	eraseUser(core, "ann")
+	core.Wall += 1000
+	askLater(core, "ann")
+	askLater(core, "ann")
+	core.PullAll(shop)
+	judge(core)
+	wantSaid(core, "map[ann:2 bob:1]")
+	eraseUser(core, "ann")
+	wantSaid(core, "map[bob:1]")
+}
+
+// She asks at a cut-off shop before the request, and twice an hour after it. Trusted clocks tell the visits apart.
+func TestAskerComesBackAtACutOffSite(t *testing.T) {
+	t.Parallel()
+	for _, first := range []bool{false, true} {
+		shop, _, core := enginetest.Indexed(t)
+		core.Do("s", session.OpenSession{})
+		ask := func() { askLater(shop, "ann") }
+		if first {
+			askFirst(core, "ann", "ann-hash")
+			shop.PullAll(core)
+			askLater(core, "bob")
+			ask = func() { shop.Do("s", question("ann")) }
+		} else {
+			askFirst(core, "bob")
+			shop.PullAll(core)
+		}
+		ask()
+		eraseUser(core, "ann")
+		shop.Wall += uint64(time.Hour.Milliseconds())
+		ask()
+		ask()
+		core.Wall += uint64(2 * time.Hour.Milliseconds())
+		core.PullAll(shop)
+		judge(core)
+		wantSaid(core, "map[ann:2 bob:1]")
+		eraseUser(core, map[bool]string{false: "ann", true: "ann-hash"}[first])
+		wantSaid(core, "map[bob:1]")
+	}
+}
+
+func TestHeldTurnsGoWhateverTheirClockSaid(t *testing.T) {
+	t.Parallel()
+	shop, _, core := enginetest.Indexed(t)
+	core.Do("s", session.OpenSession{})
+	askFirst(core, "ann")
+	shop.PullAll(core)
+	askLater(core, "bob")
+	shop.Wall += uint64(9 * time.Hour.Milliseconds())
+	shop.Do("s", question("ann"))
+	core.PullAll(shop)
+	eraseUser(core, "ann")
+	wantSaid(core, "map[bob:1]")
+}
+
+func TestQueuedLabelIsJudged(t *testing.T) {
+	t.Parallel()
+	r, _, _ := enginetest.Indexed(t)
+	r.Do("s", session.OpenSession{})
+	r.Wall += 60_000
+	eraseUser(r, "ann")
+	r.Wall += 60_000
+	for _, c := range []struct {
+		age  time.Duration
+		want error
+	}{{90 * time.Second, session.ErrSessionErased}, {30 * time.Second, nil}} {
+		queued := session.Command{Session: "s", Do: session.AddingLabels(enginetest.User("ann"))}
+		queued.Waited.Age = c.age
+		if _, err := r.Try(queued); !errors.Is(err, c.want) {
+			t.Errorf("a label that has waited for %v gets %v, want %v", c.age, err, c.want)
+		}
+	}
+}

@@ -35,6 +35,9 @@ func (a *applier) storeErasure(x session.LabelErasure) error {
 	if err := a.Tx.Put(session.InForceKey(space, x.Label), b); err != nil {
 		return err
 	}
+	if x.Departed != "" { // this node may have turns that the receipt's author lacked
+		return a.Tx.Put(session.DueKey(space, session.DueTurns, x.Label, x.Departed), nil)
+	}
 	// Most spaces have no session with the label, and a session that gets it later leaves a note of its own.
 	if labelled, err := session.MayHaveLabel(a.Tx, space, x.Label); !labelled || err != nil {
 		return err

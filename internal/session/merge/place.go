@@ -21,6 +21,9 @@ func (a *applier) put(x *session.Put) error {
 	if err := a.noteCalls(id, x); err != nil {
 		return err
 	}
+	if err := session.NoteLateTurn(a.Tx, a.Op, x.Metadata); err != nil {
+		return err
+	}
 	if err := a.own(x); err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ type Entry struct {
 	Cause          vclock.Dot     // the erasure of a label for which the session was erased; zero: none
 	Key            string         // of the label
 	Label          session.Digest // see [session.LabelHash]
-	Shared         bool           // the session has lost only the turns of one asker; see [session.DepartureReceipt]
+	Shared         bool           // the session has lost only the turns of one asker; see [session.Receipts]
 
 	request session.ErasureID // of a request, or of the one that a receipt is for
 	chain   uint64            // of its feed, after the op

@@ -134,7 +134,7 @@ func withContent(e protocol.Entry) (op session.Op, ok bool) {
 
 // ListNotes returns up to limit notes, in the order of their keys. It leaves out the note of a request while a session
 // that was forgotten before still has its records, since a compaction would leave those. Likewise it leaves out the note of a
-// [session.DepartureReceipt] until the redacted turns are emptied.
+// receipt (see [session.Receipts]) until the redacted turns are emptied.
 func ListNotes(r session.Reader, limit int) (notes []Note, err error) {
 	unpurged, err := oldestForgotten(r)
 	if err != nil {
