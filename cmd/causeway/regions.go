@@ -146,6 +146,7 @@ func showRemoved(out io.Writer, name string, told trust.AdminTold) {
 			fmt.Fprintf(out, "%s is not let in. If the key is that of your edge: causeway cluster approve %s %s\n", n.Name, n.Name, n.Key)
 		}
 	}
+	printLapsedOrders(out, told.Lapsed)
 }
 
 // describeLoss says what a lost region had not passed on.

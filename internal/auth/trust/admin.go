@@ -43,6 +43,8 @@ type AdminTold struct {
 	Nodes       []AdminNode `json:"nodes,omitempty"`
 	Known       Known       `json:"known"`           // not of Invite
 	Erase       bool        `json:"erase,omitempty"` // the order was taken; earlier versions only revoke
+	// Lapsed has the devices whose order to erase must be given again. It is set after the revocation of a core node.
+	Lapsed []Device `json:"lapsed,omitempty"`
 
 	Regions []region.Status `json:"regions,omitempty"`
 	Map     *region.Map     `json:"map,omitempty"`
@@ -77,7 +79,7 @@ type AdminNode struct {
 	Spaces string    `json:"spaces,omitempty"`
 	Region string    `json:"region,omitempty" doc:"to which it belongs; absent in a cluster that never had a second region"`
 	State  string    `json:"state,omitempty" doc:"connected, stalled, unknown, away, waiting (for approval), retired, revoked, elsewhere (of another region), or plain (no certificate)"`
-	Erase  string    `json:"erase,omitempty" doc:"of an edge that was revoked with the order to erase its data: ordered, or delivered once a core node has sent the order to the edge"`
+	Erase  string    `json:"erase,omitempty" doc:"of an edge that was revoked with the order to erase its data: ordered, delivered once a core node has sent the order to the edge, or lapsed if the core node that took the order was revoked before that"`
 	Joined time.Time `json:"joined_at,omitzero"`
 	Seen   time.Time `json:"seen_at,omitzero" doc:"when it was connected last; absent: not known"`
 

@@ -20,7 +20,7 @@ type EarlierDevice struct {
 	Key     string    `json:"key"`
 	Joined  time.Time `json:"joined_at"`
 	Revoked bool      `json:"revoked" doc:"false: core nodes refuse the device, but its neighbours do not"`
-	Erase   string    `json:"erase,omitempty" doc:"ordered or delivered"`
+	Erase   string    `json:"erase,omitempty" doc:"ordered, delivered or lapsed"`
 }
 
 // Revocation returns the question that revokes a node. An empty key stands for every device of the name.

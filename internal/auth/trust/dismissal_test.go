@@ -3,6 +3,7 @@ package trust_test
 import (
 	"crypto/rand"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -56,7 +57,49 @@ func TestOrderToErase(t *testing.T) {
 	}
 	add(records[0], order, trust.EraseOrdered)
 	add(trust.DeliveredRecord(id), trust.Revoked{}, trust.EraseDelivered)
-	add("revoked."+trust.DismissalID(acme.issuer.Certificate), trust.Revoked{Node: "core-1"}, "")
+	add("revoked."+trust.DismissalID(acme.issuer.Certificate), trust.Revoked{Node: "core-1"}, trust.EraseDelivered)
+	if l.MustErase(id) || len(l.LapsedOrders()) > 0 {
+		t.Errorf("a delivered order of a revoked signer: MustErase is %v, and %v have lapsed", l.MustErase(id), l.LapsedOrders())
+	}
+}
+
+// An order that is not delivered is named before its signer is revoked, and afterwards until it is given again.
+func TestOrderToEraseLapsesOpenly(t *testing.T) {
+	t.Parallel()
+	acme := found(t, "acme")
+	edge, core := acme.chain(t, day, till("acme"))[0], acme.newIssuer(t, "core-2")
+	l, id := trust.NewLedger(acme.root.Certificate), trust.DismissalID(edge)
+	add := func(by founded, name string, body any) {
+		t.Helper()
+		if _, err := l.Add(by.record(t, name, body)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	order := func(by founded, at time.Time) {
+		t.Helper()
+		records, body, err := l.RevokeAndErase(l.NameOf(id), at, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		add(by, records[0], body)
+	}
+	second := acme
+	second.issuer = core
+	add(acme, "use.a.0", trust.Joined{Node: edge.Raw, Turn: 1})
+	add(second, "core.core-2.1", trust.Coring{Node: core.Certificate.Raw, Issuer: core.Certificate.Raw, Turn: 1})
+	order(second, day)
+	want := []trust.Device{{Node: l.NameOf(id), Key: trust.KeyID(edge)}}
+	if now, other, own := l.LapsedOrders(), l.LapsedOrders("core-1"), l.LapsedOrders("core-2"); len(now)+len(other) > 0 || !slices.Equal(own, want) {
+		t.Errorf("lapsed: %v now, %v without core-1, %v without core-2", now, other, own)
+	}
+	add(acme, "revoked."+trust.DismissalID(core.Certificate), trust.Revoked{Node: "core-2"})
+	if l.MustErase(id) || l.Erasure(id) != trust.EraseLapsed || !slices.Equal(l.LapsedOrders(), want) {
+		t.Errorf("after the signer's revocation the order is %q, and %v have lapsed", l.Erasure(id), l.LapsedOrders())
+	}
+	order(acme, day.Add(time.Hour))
+	if !l.MustErase(id) || l.Erasure(id) != trust.EraseOrdered || len(l.LapsedOrders()) > 0 {
+		t.Errorf("given again, the order is %q, and %v have lapsed", l.Erasure(id), l.LapsedOrders())
+	}
 }
 
 // An order to erase a stolen device must not destroy the unsent writes of its replacement.

@@ -1,9 +1,12 @@
 package trust
 
 import (
+	"bytes"
+	"cmp"
 	"crypto/x509"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,6 +25,7 @@ const deliveredRecord = "delivered."
 const (
 	EraseOrdered   = "ordered"
 	EraseDelivered = "delivered"
+	EraseLapsed    = "lapsed" // the core node that signed the order was revoked before the delivery
 )
 
 // DeliveredRecord names the note that the order was sent to the edge with this [DismissalID].
@@ -48,22 +52,67 @@ func (l *Ledger) RevokeAndErase(name string, now time.Time, unknown bool) (recor
 	return append([]string{order}, records...), r, nil
 }
 
-// Erasure returns [EraseOrdered] or [EraseDelivered] if the edge with this [DismissalID] is to destroy its data, else "".
-// An order ceases to count when its signer is revoked: a stolen core node must not go on destroying edges.
-func (l *Ledger) Erasure(id string) string {
+// orderSigners returns the issuers that have ordered the edge with this [DismissalID] to destroy its data.
+func (l *Ledger) orderSigners(id string) (signers []*x509.Certificate) {
 	j, known := l.certificate(id)
-	counts := func(order string) bool {
+	if !known || j.Role != peers.Edge {
+		return nil
+	}
+	for _, order := range l.eraseOrders[j.Name] {
 		issuer, err := x509.ParseCertificate(l.records[revokedRecord+order].Issuer)
 		r := l.revoked[order]
-		return err == nil && !l.IssuerOut(issuer) && (j.Certificate.NotBefore.Before(r.Before) || r.Key == KeyID(j.Certificate))
+		if err == nil && (j.Certificate.NotBefore.Before(r.Before) || r.Key == KeyID(j.Certificate)) {
+			signers = append(signers, issuer)
+		}
 	}
+	return signers
+}
+
+// MustErase reports whether the edge with this [DismissalID] is to destroy its data. An order lapses when its signer is
+// revoked: a stolen core node must not go on destroying edges.
+func (l *Ledger) MustErase(id string) bool {
+	return slices.ContainsFunc(l.orderSigners(id), func(issuer *x509.Certificate) bool { return !l.IssuerOut(issuer) })
+}
+
+// Erasure says what has become of the order to erase the edge with this [DismissalID]. It is empty if there is no order.
+func (l *Ledger) Erasure(id string) string {
 	switch {
-	case !known || j.Role != peers.Edge || !slices.ContainsFunc(l.eraseOrders[j.Name], counts):
+	case len(l.orderSigners(id)) == 0:
 		return ""
 	case l.Has(DeliveredRecord(id)):
 		return EraseDelivered
+	case l.MustErase(id):
+		return EraseOrdered
 	}
-	return EraseOrdered
+	return EraseLapsed
+}
+
+// LapsedOrders lists the devices whose order to erase has lapsed before its delivery, or would if the named core nodes
+// were revoked.
+func (l *Ledger) LapsedOrders(revoked ...string) []Device {
+	stays := func(issuer *x509.Certificate) bool {
+		for record, c := range l.cores {
+			core, _, _ := strings.Cut(record, ".")
+			if slices.Contains(revoked, core) && bytes.Equal(c.Issuer, issuer.Raw) {
+				return false
+			}
+		}
+		return !l.IssuerOut(issuer)
+	}
+	lapsed := map[Device]bool{} // a device has a certificate for each change of its rights
+	for _, records := range []map[string]joined{l.since, l.shown} {
+		for id, j := range records {
+			signers := l.orderSigners(id)
+			if len(signers) == 0 {
+				continue
+			}
+			device := Device{Node: j.Name, Key: KeyID(j.Certificate)}
+			soFar, seen := lapsed[device]
+			lapsed[device] = (soFar || !seen) && !l.Has(DeliveredRecord(id)) && !slices.ContainsFunc(signers, stays)
+		}
+	}
+	maps.DeleteFunc(lapsed, func(_ Device, is bool) bool { return !is })
+	return slices.SortedFunc(maps.Keys(lapsed), func(a, b Device) int { return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Key, b.Key)) })
 }
 
 // NameOf returns the name of the node with this [DismissalID], or "" if it has no record.

@@ -303,6 +303,9 @@ func (s *Service) dismiss(ctx context.Context, ask trust.AdminAsk) (told trust.A
 	}
 	s.cfg.Ledger.Read(func(b *trust.Ledger) {
 		for _, n := range b.Nodes() {
+			if n.Name == name && n.Role == peers.Core {
+				told.Lapsed = b.LapsedOrders()
+			}
 			if n.Name == name {
 				told.Nodes = slices.Insert(told.Nodes, 0, adminNode(n))
 			} else if n.Waiting && !n.Revoked { // revoking a core node has that effect

@@ -13,17 +13,19 @@ import (
 
 // answerDismissal tells a node that is not let in whether its certificate is out for good, and whether to erase its data.
 func (s *Service) answerDismissal(_ context.Context, subject string, ask []byte) any {
-	id, out := subject[strings.LastIndexByte(subject, '.')+1:], false
+	id := subject[strings.LastIndexByte(subject, '.')+1:]
 	s.cfg.Ledger.RecordStrangers() // the edge was refused a moment ago, perhaps without a record
+	var out, erase bool
 	var name, erasure string
 	var removal *trust.Record
 	s.cfg.Ledger.Read(func(b *trust.Ledger) {
 		out, name, erasure, removal = b.Out(id), b.NameOf(id), b.Erasure(id), b.Removal(id)
+		erase = b.MustErase(id)
 	})
 	if !out && removal == nil {
 		return trust.DismissalTold{}
 	}
-	dismissal, err := trust.SignDismissal(rand.Reader, s.cfg.Own.Issuer, id, time.Now(), erasure != "")
+	dismissal, err := trust.SignDismissal(rand.Reader, s.cfg.Own.Issuer, id, time.Now(), erase)
 	if err != nil {
 		s.cfg.Log.Warn("a revoked edge is not told so", slog.Any("error", err)) // it asks again
 		return trust.DismissalTold{}

@@ -32,6 +32,7 @@ func (s *Service) preview(ctx context.Context, ask trust.AdminAsk) (e trust.Effe
 		}
 		s.cfg.Ledger.Read(func(b *trust.Ledger) { e.Cores = b.CoreNodes(ask.RemoveRegion) })
 		e.Losses = append(e.Losses, "the tokens that the core nodes of "+ask.RemoveRegion+" made end, and the name cannot be used again")
+		e.Losses = append(e.Losses, s.lapsingOrders(e.Cores)...)
 		for _, r := range s.cfg.Regions() {
 			if r.Name == ask.RemoveRegion {
 				e.Unsent = r.Ahead.Ops
@@ -42,6 +43,16 @@ func (s *Service) preview(ctx context.Context, ask trust.AdminAsk) (e trust.Effe
 		return s.previewDismissal(ask)
 	}
 	return e, fmt.Errorf("this act has no preview: %w", trust.ErrInvalid)
+}
+
+// lapsingOrders describes the orders to erase that would not count after the revocation of some core nodes.
+func (s *Service) lapsingOrders(cores []string) (losses []string) {
+	s.cfg.Ledger.Read(func(b *trust.Ledger) {
+		for _, d := range b.LapsedOrders(cores...) {
+			losses = append(losses, "the order to erase "+d.Node+" with the key "+d.Key+" lapses, unless you give it again")
+		}
+	})
+	return losses
 }
 
 // compare notes what loses a copy, and which edges lose or change their region, between two maps.
@@ -97,6 +108,7 @@ func (s *Service) previewDismissal(ask trust.AdminAsk) (e trust.Effect, err erro
 	}
 	if role == peers.Core {
 		e.Cores, e.Losses = []string{name}, []string{"the tokens that " + name + " made end"}
+		e.Losses = append(e.Losses, s.lapsingOrders(e.Cores)...)
 		return e, err
 	}
 	e.Edges = []string{name}
