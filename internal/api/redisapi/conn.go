@@ -257,6 +257,9 @@ func (c *conn) attempt(ctx context.Context, b batch, absent *absences) (replies 
 			c.server.hub.publish(space, string(r.args[0]), r.args[1])
 		}
 		c.confirmLocks(ctx, &t.locks, replies)
+		if !mutates { // a write to a lapsed key replaces it
+			c.storeLapses(ctx, space, t.lapses)
+		}
 	}
 	return replies, err
 }

@@ -177,7 +177,7 @@ func (h *held) takeAddition(l contexts.WrittenLeaf) bool {
 			return false
 		}
 		_, there := c.find(name)
-		return there || h.deletions.taken()[name] == 0
+		return there || takenBy(h.deletions)[name] == 0
 	}
 	var n tally
 	switch {

@@ -32,7 +32,7 @@ func (t *txn) ownEnd(p *part) int64 { return p.deadline().End(t.now, t.doubt) }
 
 // lapsed reports whether the part's own deadline has come.
 func (t *txn) lapsed(p *part) bool {
-	return p != nil && p.Until != 0 && t.ownEnd(p) <= t.now.UnixMilli()
+	return p != nil && p.Until != 0 && (p.Lapsed == p.Until || t.ownEnd(p) <= t.now.UnixMilli())
 }
 
 // end returns the deadline of the session.

@@ -98,6 +98,43 @@ func TestDeletionBesideAnIncrement(t *testing.T) {
 	}
 }
 
+// A site that is cut off adds to a count that expires or is cleared elsewhere. The removed count must not come back.
+func TestRemovedCountStaysRemoved(t *testing.T) {
+	t.Parallel()
+	lapse := func(s *site, key string) {
+		s.run("expire " + key + " 60")
+		s.setTime(time.Now().Add(time.Hour), clocks{})
+	}
+	clear := func(s *site, name string) { s.Must(name, session.ClearSession{}) }
+	const shared = "agents:session:s"
+	for name, c := range map[string]struct {
+		before, key, add, read string
+		remove                 func(*site, string)
+	}{
+		"expiry":           {"incrby k 50", "k", "incr k", "get k", lapse},
+		"expiry of a hash": {"hincrby k f 50", "k", "hincrby k f 1", "hget k f", lapse},
+		"expiry in a shared session": {"hset " + shared + " f v, incrby " + shared + ":counter 50", shared + ":counter",
+			"incr " + shared + ":counter", "get " + shared + ":counter", lapse},
+		"clearing":           {"incrby k 50", "k", "incr k", "get k", clear},
+		"clearing of a hash": {"hincrby k a/b 50", "k", "hincrby k a/b 1", "hget k a/b", clear},
+		"two clearings":      {"incrby k 50", "k", "incr k", "get k", func(s *site, name string) { clear(s, name); clear(s, name) }},
+	} {
+		office, shop := newSite(t, "edge-1"), newSite(t, "edge-2")
+		shop.run(c.before)
+		office.sync(shop)
+		c.remove(office, c.key)
+		if got := office.run(c.add); got != "1" {
+			t.Errorf("%s: the next period begins at %s", name, got)
+		}
+		shop.setTime(time.UnixMilli(int64(office.WallTime)+1000), clocks{})
+		shop.run(c.add)
+		office.sync(shop)
+		if a, b := office.run(c.read), shop.run(c.read); a != "2" || b != "2" {
+			t.Errorf("%s: the sites count %s and %s, want 2", name, a, b)
+		}
+	}
+}
+
 func TestDeletionOfAnOlderNodesTally(t *testing.T) {
 	t.Parallel()
 	here, old := newSite(t, "edge-1"), newSite(t, "edge-2")

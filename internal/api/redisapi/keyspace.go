@@ -20,6 +20,7 @@ func (t *txn) kind(key []byte) (string, *held, error) {
 	if err != nil {
 		return "", nil, err
 	}
+	t.noteLapse(h, at)
 	kind, err := t.kindOf(h, at)
 	return kind, h, err
 }

@@ -25,6 +25,7 @@ type part struct {
 	List      bool  // elements were pushed through this key
 	Apart     bool  // the key has held a value beside the session's messages, so it does not stand for them
 	Until     int64 // the key's own deadline in milliseconds; 0: that of the session
+	Lapsed    int64 // a deadline that a node has seen come. It counts only if it is Until
 	Lock      int64 // the [lockMark] of the value with which the key was taken as a lock; 0: it was not
 
 	// Doubted is the last deadline that the key got while the clocks disagreed. It counts only if it is for Until, because a
@@ -56,6 +57,7 @@ type storedPart struct {
 	List   bool                       `json:"list"`
 	Apart  bool                       `json:"apart"`
 	Until  tally                      `json:"until"`
+	Lapsed tally                      `json:"lapsed"`
 	Lock   tally                      `json:"lock"`
 	Doubt  [3]tally                   `json:"doubt"` // the fields of [part.Doubted], as one leaf
 
@@ -68,11 +70,11 @@ func partsOf(name string, context json.RawMessage) (map[string]*part, deletions)
 	_ = json.Unmarshal(context, &stored) // what people wrote there by hand is none of ours
 	notes := stored[deleted].Notes
 	delete(stored, deleted)
-	taken := notes.taken()
+	taken := takenBy(notes)
 	all := make(map[string]*part, len(stored))
 	for member, s := range stored {
 		p := &part{Key: s.Key, String: s.String, Added: newCounter(s.String, s.Added, taken), List: s.List, Apart: s.Apart, Until: int64(s.Until)}
-		p.Lock = int64(s.Lock)
+		p.Lock, p.Lapsed = int64(s.Lock), int64(s.Lapsed)
 		p.Doubted = timesync.Deadline{At: int64(s.Doubt[0]), Set: int64(s.Doubt[1]), Doubt: int64(s.Doubt[2])}
 		if s.Bytes != nil {
 			p.Key = string(bytesOf(s.Bytes))

@@ -64,7 +64,6 @@ func (t *txn) remove(name string, parts map[string]bool) error {
 		}
 		alone = !some && !h.awaited
 	}
-	notes := t.deletionsAfter(h, parts)
 	// A client that may overwrite a value may also delete it. Without the right to erase, the session stays.
 	if alone && (parts[conversation] || t.may(h, session.ClearSession{}) == nil) {
 		expiry := session.SetExpiry{In: kept, IfUnused: true}
@@ -75,9 +74,6 @@ func (t *txn) remove(name string, parts map[string]bool) error {
 			}
 		}
 		if err := t.write(name, session.ClearSession{}, nil); err != nil {
-			return err
-		}
-		if err := t.storeDeletions(name, notes); err != nil {
 			return err
 		}
 		return t.write(name, expiry, nil)
@@ -91,9 +87,6 @@ func (t *txn) remove(name string, parts map[string]bool) error {
 		if err != nil {
 			return err
 		}
-	}
-	if err := t.storeDeletions(name, notes); err != nil {
-		return err
 	}
 	if h, err = t.hold(name); err != nil {
 		return err
@@ -115,7 +108,10 @@ func (t *txn) wipe(name, member string) error {
 	if err != nil {
 		return err
 	}
-	p := h.parts[member]
+	p, notes := h.parts[member], deletions{}
+	for _, r := range p.counters() {
+		t.noteDeletion(notes, member, r)
+	}
 	var left []row
 	if p.Hash.len() > partArgs/2 { // more than one write may remove
 		var fields [][]byte
@@ -132,6 +128,9 @@ func (t *txn) wipe(name, member string) error {
 		return err
 	}
 	if err := t.write(name, session.PatchContext{Patch: encode(map[string]any{root: map[string]any{member: nil}})}, nil); err != nil {
+		return err
+	}
+	if err := t.storeDeletions(name, notes); err != nil {
 		return err
 	}
 	if some, err := t.hasList(h); err != nil || !some || member != own {

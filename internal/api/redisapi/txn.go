@@ -30,6 +30,7 @@ type txn struct {
 	origin vclock.Origin    // of what is written here
 	held   map[string]*held // by name of the session; forgotten with each write
 	missed []string         // sessions that the present command asked for, and of which the store has nothing
+	lapses map[string]bool  // sessions with a key whose deadline has come; see [txn.noteLapse]
 	wrote  bool             // the present command has tried to write
 
 	call    string // the present command
@@ -236,6 +237,7 @@ func (t *txn) get(key []byte, want string) (*held, *part, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	t.noteLapse(h, at)
 	p := h.parts[at.part]
 	kind := t.valueKind(p)
 	if kind == kindNone && want != kindList && p != nil && p.List { // other keys only show the list to list commands

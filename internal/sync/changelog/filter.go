@@ -142,7 +142,7 @@ func (f *Filter) session(id string) (*filtered, error) {
 	s := &filtered{Source: session.Source{Reader: f.Reader, Space: f.Space, Session: id, Head: m}, lacking: map[vclock.Dot]bool{}}
 	s.keys = keyexpiry.Check{Source: &s.Source, Clock: f.KeyClock}
 	if f.Feed != nil {
-		s.owedKeys = keyexpiry.Check{Source: &s.Source, Clock: keyexpiry.Clock{Now: f.Feed.Made}}
+		s.owedKeys = keyexpiry.Check{Source: &s.Source, Clock: keyexpiry.Clock{Now: f.Feed.Made, Past: true}}
 	}
 	if m != nil {
 		overdue, err := f.Overdue(id, m)

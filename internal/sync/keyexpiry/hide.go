@@ -12,13 +12,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/contexts"
 )
 
-// The members of the context, below "redis", that belong to no key.
-const (
-	// Deleted has the notes about deleted counters.
-	Deleted = "deleted"
-	// Awaited marks a session as a conversation before its first message.
-	Awaited = "conversation"
-)
+// Awaited is the member of the context, below "redis", that marks a session as a conversation before its first message.
+const Awaited = "conversation"
 
 // MayHaveKeys is false if a context has no Redis keys.
 func MayHaveKeys(context []byte) bool {
@@ -106,7 +101,7 @@ func (c *Check) alone() (bool, error) {
 	}
 	context, _ := contexts.Render(&leaves)
 	parts := membersOf(membersOf(session.MustEncode(context))[session.KeysMember])
-	delete(parts, Deleted)
+	delete(parts, contexts.TallyNotesPart)
 	delete(parts, Awaited)
 	return len(parts) == 1, nil
 }

@@ -71,11 +71,12 @@ func writerOf(src *session.Source, part, field string) (op session.Op, _ error) 
 type Clock struct {
 	Now   time.Time
 	Doubt time.Duration // how much later it may be
+	Past  bool          // Now is an earlier moment, so a key that has lapsed since does not count as expired
 }
 
 // ClockAt returns the earlier of a node's times. dispute is [timesync.Dispute].
 func ClockAt(system time.Time, dispute time.Duration) Clock {
-	return Clock{system.Add(min(dispute, 0)), dispute.Abs()}
+	return Clock{Now: system.Add(min(dispute, 0)), Doubt: dispute.Abs()}
 }
 
 // Check finds the values of expired keys in one session. It serves one read of the store.
@@ -102,6 +103,13 @@ func (c *Check) Hides(path string) (bool, error) {
 		return false, err
 	}
 	expired := d.At != 0 && d.End(c.Clock.Now, c.Clock.Doubt) <= c.Clock.Now.UnixMilli()
+	if d.At != 0 && !expired && !c.Clock.Past {
+		lapsed, _, err := fieldOf(c.Source, part, "lapsed") // a node has seen the deadline come, whatever the clock says now
+		if err != nil {
+			return false, err
+		}
+		expired = numberIn(lapsed.Data) == d.At
+	}
 	session.Assign(&c.expired, part, expired)
 	return expired, nil
 }
