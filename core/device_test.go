@@ -2,6 +2,7 @@ package core
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -48,4 +49,32 @@ func TestRevokeReplacedDevice(t *testing.T) {
 	if n := f.nodeNamed(t, "till-7", trust.AdminAsk{}); n.State != "revoked" || n.Erase != "" {
 		t.Errorf("after its own revocation the replacement is %+v", n)
 	}
+}
+
+// Only a device that keeps its store, and proves its old key, is left out of the disks that an erasure has not reached.
+func TestNewKeyIsNoReplacedDevice(t *testing.T) {
+	t.Parallel()
+	f, must := startFounded(t), mustIn(t)
+	_, lost := f.join(t, "till-7")
+	data, _ := f.join(t, "till-7")
+	joinAgain := func(keepsStore bool) string {
+		own, err := link.JoinWith(t.Context(), data, f.invite(t, trust.Invited{Node: "till-7", Spaces: tillSpaces}), "", trust.Needs{}, keepsStore)
+		must(own, err)
+		return trust.KeyID(own.Certificate())
+	}
+	wantLeft := func(want ...string) {
+		t.Helper()
+		var got []string
+		for _, n := range f.replaced() {
+			got = append(got, trust.KeyID(n.Certificate))
+		}
+		if !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))) {
+			t.Errorf("the devices that have left are %q, want %q", got, want)
+		}
+	}
+	joinAgain(true)
+	copied := joinAgain(true)
+	wantLeft(trust.KeyID(lost.Certificate()))
+	joinAgain(false)
+	wantLeft(trust.KeyID(lost.Certificate()), copied)
 }

@@ -30,10 +30,10 @@ func (c *Core) members() (nodes []trust.Node) {
 	return nodes
 }
 
-// replaced lists the earlier devices of edges.
+// replaced lists the earlier devices of edges, whose disks have left the cluster.
 func (c *Core) replaced() (nodes []trust.Node) {
 	if c.ledger != nil {
-		c.ledger.Read(func(b *trust.Ledger) { nodes = b.Replaced() })
+		c.ledger.Read(func(b *trust.Ledger) { nodes = b.LeftDevices() })
 	}
 	return nodes
 }

@@ -20,6 +20,7 @@ import (
 	wire "github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -233,9 +234,13 @@ func (j joiner) join(ctx context.Context, invitation string, out io.Writer) (*cr
 	if err != nil {
 		return nil, err
 	}
+	keepsStore, err := store.IsOriginal(j.data)
+	if err != nil {
+		return nil, err
+	}
 	for told := false; ; told = true {
 		limited, cancel := context.WithTimeout(ctx, joinTimeout)
-		own, err := wire.JoinWith(limited, j.data, invitation, j.name, j.needs)
+		own, err := wire.JoinWith(limited, j.data, invitation, j.name, j.needs, keepsStore)
 		cancel()
 		if demands != "" && (errors.Is(err, trust.ErrUnfit) || errors.Is(err, trust.ErrName)) {
 			return nil, fmt.Errorf("%w. %s", err, demands)

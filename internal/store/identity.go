@@ -45,8 +45,8 @@ const identityFile = "identity"
 // openIdentity reads the identity in dir; it makes one if dir has no store.
 func openIdentity(dir string) (*identity, error) {
 	i := &identity{dir: dir}
-	path := filepath.Join(dir, identityFile)
-	text, err := os.ReadFile(path)
+	var err error
+	i.now, err = readIdentity(filepath.Join(dir, identityFile))
 	if errors.Is(err, os.ErrNotExist) {
 		i.now.Moved = disk.Exists(filepath.Join(dir, "db")) || disk.Exists(filepath.Join(dir, "highwater"))
 		i.now.Fresh = !i.now.Moved
@@ -60,17 +60,34 @@ func openIdentity(dir string) (*identity, error) {
 		return i, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read identity: %w", err)
+		return nil, err
+	}
+	return i, nil
+}
+
+// IsOriginal reports whether dir has a store that was neither copied nor restored since it last ran. The store may be open.
+func IsOriginal(dir string) (bool, error) {
+	path := filepath.Join(dir, identityFile)
+	if !disk.Exists(path) {
+		return false, nil
+	}
+	now, err := readIdentity(path)
+	return err == nil && !now.Moved, err
+}
+
+// readIdentity compares an identity file with its birthmark.
+func readIdentity(path string) (Identity, error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return Identity{}, fmt.Errorf("read identity: %w", err)
 	}
 	mark, err := markOf(path)
 	if err != nil {
-		return nil, fmt.Errorf("examine identity: %w", err)
+		return Identity{}, fmt.Errorf("examine identity: %w", err)
 	}
 	id, recorded, ok := parseIdentity(string(text))
-	i.now.ID = id
 	// A damaged file proves nothing: a new epoch is always safe.
-	i.now.Moved = !ok || recorded != mark
-	return i, nil
+	return Identity{ID: id, Moved: !ok || recorded != mark}, nil
 }
 
 func (i *identity) read() Identity {

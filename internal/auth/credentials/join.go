@@ -28,6 +28,8 @@ const joiningFile = "joining.key"
 type Joining struct {
 	Invitation trust.Invitation
 	Root       *x509.Certificate // that the core node has shown
+	// KeepsStore says that the data directory has the store that ran under the edge's present key, and no copy of it.
+	KeepsStore bool
 	data       string
 	key        crypto.Signer // an edge's own, or that of a core node's issuer
 	before     *Set          // credentials that an edge has, and that no longer count; nil: none
@@ -108,6 +110,9 @@ func (j *Joining) Ask(name string) (trust.JoinAsk, error) {
 	request, err := trust.RequestKey(rand.Reader, j.key)
 	ask := trust.JoinAsk{Node: name, Key: request}
 	ask.Proof = ask.Prove(j.Invitation.Secret[:])
+	if err == nil && j.before != nil && j.KeepsStore {
+		ask.Succession, err = trust.SignSuccession(rand.Reader, j.before.Key, ask)
+	}
 	return ask, err
 }
 

@@ -74,6 +74,8 @@ type JoinAsk struct {
 	Key   []byte `json:"key"`            // see [RequestKey]: an edge's own, or that of a core node's issuer
 	Proof []byte `json:"proof"`          // that it has the invitation's secret
 	Needs Needs  `json:"needs,omitzero"`
+	// Succession is set if an edge only changes its key, and keeps its store; see [SignSuccession].
+	Succession []byte `json:"succession,omitempty"`
 }
 
 // Needs is what the configuration of a joining node demands. Empty fields demand nothing.

@@ -44,6 +44,8 @@ type Joined struct {
 	At   time.Time `json:"at"`   // for people
 	// Supersedes has the hashes of the key's earlier certificates, if this one takes spaces away; see [Ledger.Withdraw].
 	Supersedes []string `json:"supersedes,omitempty"`
+	// Succeeds is the [KeyID] of the key that the same device had before; see [Ledger.Predecessor].
+	Succeeds string `json:"succeeds,omitempty"`
 }
 
 // Coring is what a core node says of itself.
@@ -90,6 +92,7 @@ type Ledger struct {
 	eraseOrders   map[string][]string  // likewise: keys of revoked
 	revokedKeys   map[string][]string  // likewise; see [Revoked.Key]
 	superseded    map[string][]string  // likewise; see [Joined.Supersedes]
+	succeeded     map[Device]bool      // the keys that a device has changed for new ones
 
 	order      []string // names of the records, as they were added
 	news       nameList // those about nodes and tokens that edges may have
@@ -119,7 +122,7 @@ func NewLedger(root *x509.Certificate) *Ledger {
 		retired: make(map[string]Revoked), asked: make(map[string]Asked),
 		shown: make(map[string]joined), shownBy: make(map[string][]joined), namedBy: make(map[string][]string),
 		revokedBefore: make(map[string]time.Time), retiredBefore: make(map[string]time.Time), eraseOrders: make(map[string][]string),
-		revokedKeys: make(map[string][]string), superseded: make(map[string][]string)}
+		revokedKeys: make(map[string][]string), superseded: make(map[string][]string), succeeded: make(map[Device]bool)}
 }
 
 // Add takes a record, and reports whether it is new. Of two with one name the first counts.
@@ -208,6 +211,9 @@ func (l *Ledger) addNode(r Record, j Joined) error {
 	n := joined{Node: Node{Identity: who, Certificate: c}, turn: j.Turn, granted: strings.HasPrefix(r.Name, grantRecord), issuer: r.Issuer}
 	l.joined[r.Name], l.since[hashOf(c)] = n, n
 	l.noteName(who)
+	if j.Succeeds != "" {
+		l.succeeded[Device{Node: who.Name, Key: j.Succeeds}] = true
+	}
 	for _, hash := range j.Supersedes {
 		if !slices.Contains(l.superseded[who.Name], hash) {
 			l.superseded[who.Name] = append(l.superseded[who.Name], hash)

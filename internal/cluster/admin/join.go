@@ -50,11 +50,12 @@ func (s *Service) join(ctx context.Context, id string, data []byte) (*trust.Join
 		var record string
 		var have *x509.Certificate
 		var turn int
+		var succeeds string
 		var err error
 		now := time.Now()
 		s.cfg.Ledger.Read(func(b *trust.Ledger) {
 			who, record, have, err = b.Join(now, id, ask)
-			turn = b.Turn(who.Name)
+			turn, succeeds = b.Turn(who.Name), b.Predecessor(who.Name, ask)
 		})
 		if err == nil || errors.Is(err, trust.ErrWaiting) {
 			err = cmp.Or(ask.Needs.Check(who, s.cfg.ClusterName), err)
@@ -69,7 +70,7 @@ func (s *Service) join(ctx context.Context, id string, data []byte) (*trust.Join
 			if have, err = s.certify(ctx, now, who, ask); err != nil {
 				return nil, err
 			}
-			first, err := s.writeJoined(ctx, who, record, trust.Joined{Node: have.Raw, Turn: turn, At: now})
+			first, err := s.writeJoined(ctx, who, record, trust.Joined{Node: have.Raw, Turn: turn, At: now, Succeeds: succeeds})
 			if err != nil {
 				return nil, fmt.Errorf("write down who joined: %w", err)
 			}

@@ -20,11 +20,12 @@ import (
 // invitation; name may be empty. It asks the core node that answers first, and the next one if
 // that node cannot decide. It uses the proxy that the environment names.
 func Join(ctx context.Context, data, invitation, name string) (*credentials.Set, error) {
-	return JoinWith(ctx, data, invitation, name, trust.Needs{})
+	return JoinWith(ctx, data, invitation, name, trust.Needs{}, false)
 }
 
 // JoinWith is [Join] for a node that needs something of the invitation. After [trust.ErrUnfit] the invitation is unspent.
-func JoinWith(ctx context.Context, data, invitation, name string, needs trust.Needs) (*credentials.Set, error) {
+// keepsStore is [credentials.Joining.KeepsStore].
+func JoinWith(ctx context.Context, data, invitation, name string, needs trust.Needs, keepsStore bool) (*credentials.Set, error) {
 	i, err := trust.DecodeInvitation(invitation)
 	if err != nil {
 		return nil, err
@@ -36,6 +37,7 @@ func JoinWith(ctx context.Context, data, invitation, name string, needs trust.Ne
 	if err != nil {
 		return nil, err
 	}
+	j.KeepsStore = keepsStore
 	ask, err := j.Ask(name)
 	if err != nil {
 		return nil, err
