@@ -342,6 +342,7 @@ explore-pairs:
 # mistakes-test: the simulator, the random tester and the judge of restores still catch every seeded mistake.
 mistakes-test: build
 	python3 -m judge.pairs.mistakes $(BIN)
+	python3 -m judge.pairs.askers $(BIN)
 	python3 -m judge.restores $(BIN) --mistakes
 	$(SHIPPED) $(GO) test -count=1 -tags soak -timeout 0 -run '^Test(MistakesAreCaught|HarmlessChangesPass)$$' ./sim/mistakes
 
