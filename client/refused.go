@@ -1,14 +1,22 @@
 package client
 
 import (
+	"context"
 	"errors"
+	"maps"
+	"net/http"
 	"slices"
+	"time"
 )
 
 const (
 	refusedFolder   = "refused/"
 	maxRefused      = 100
 	maxRefusedBytes = 16 << 20
+
+	checkEvery = time.Hour   // whether an erasure covers a copy
+	checkAgain = time.Minute // if no node has told
+	noVersion  = `""`        // no session is at the empty version
 )
 
 // Refusal is a message of an [Outbox] that a node has refused.
@@ -21,7 +29,8 @@ type Refusal struct {
 }
 
 // Refused returns the refused messages, oldest first. Beyond 100 messages or 16 MiB, each refusal drops the oldest
-// others. The copies of a session are dropped when the client erases the session, or learns that it was erased.
+// others. The copies of a session are dropped when the client erases the session, or learns that it was erased. [Outbox.Run]
+// asks about them at its start, and then hourly.
 func (o *Outbox) Refused() ([]Refusal, error) {
 	letters, err := o.refusedLetters()
 	var list []Refusal
@@ -82,6 +91,41 @@ func (o *Outbox) boundRefused(kept *letter) error {
 			failed = o.discard(number)
 		}
 		err = errors.Join(err, unlessMissing(failed))
+	}
+	return err
+}
+
+// watchRefused has the copies dropped that another program's erasure covers, until ctx ends.
+func (o *Outbox) watchRefused(ctx context.Context) {
+	for ctx.Err() == nil {
+		next := checkEvery
+		letters, err := o.refusedLetters()
+		if err != nil {
+			warnOfCopies(err)
+		}
+		for _, l := range letters {
+			if err := o.askAbout(ctx, l); err != nil && !blames(err) {
+				next = checkAgain
+			}
+		}
+		_ = pause(ctx, next) // the loop ends with ctx
+	}
+}
+
+// askAbout has a node judge a refused letter again: it sends the letter's labels and age, on a condition that never holds. So
+// nothing is written, and the answer is session_erased if an erasure covers the letter. That answer drops the copies.
+func (o *Outbox) askAbout(ctx context.Context, l *letter) error {
+	s := o.client.Session(l.Space, l.Session)
+	s.Actor, s.queued = l.Actor, true
+	labels := map[string]string{}
+	maps.Copy(labels, l.Labels)
+	call, err := s.post("/labels", labels)
+	if err != nil {
+		return err
+	}
+	call.Method, call.IfMatch, call.age = http.MethodPatch, noVersion, o.ageOf(l, time.Now())
+	if err = o.client.Do(ctx, call, nil); refusedWith(err, http.StatusForbidden) { // the token may not change labels
+		_, err = s.MarkedDocument(ctx)
 	}
 	return err
 }

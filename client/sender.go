@@ -41,6 +41,9 @@ func (s *sender) run(ctx context.Context) {
 			}
 		}
 	}
+	var checking sync.WaitGroup
+	defer checking.Wait()
+	checking.Go(func() { s.watchRefused(ctx) })
 	scan := time.NewTicker(scanEvery)
 	defer scan.Stop()
 	start(s.queues.sessions()...)
@@ -156,7 +159,8 @@ type courier struct {
 	labels map[string]string // were applied last, so a backlog checks its labels once
 }
 
-// deliver writes before it opens, because opening would revive an erased session.
+// deliver writes before it opens, because opening would revive an erased session. The labels go before the message, so that
+// no node has the message without its person.
 func (c *courier) deliver(ctx context.Context, client *Client, l *letter, waited age) error {
 	s := client.Session(l.Space, l.Session)
 	s.Actor, s.Durability, s.queued = l.Actor, l.Durability, true
@@ -167,22 +171,39 @@ func (c *courier) deliver(ctx context.Context, client *Client, l *letter, waited
 		call.Path, call.Key = s.path("/clear"), l.ClearKey
 		call = call.withoutEcho()
 	}
-	err := client.Do(ctx, call, nil)
-	if IsCode(err, "session_not_found") {
-		if err := c.open(ctx, s, l.Labels, waited); err != nil {
+	write := func() error {
+		if err := c.label(ctx, s, l.Labels, waited); err != nil {
 			return err
 		}
-		err = client.Do(ctx, call, nil)
+		return client.Do(ctx, call, nil)
 	}
-	if err != nil || len(l.Labels) == 0 || maps.Equal(l.Labels, c.labels) {
+	if err := write(); !IsCode(err, "session_not_found") {
 		return err
 	}
-	if _, err := s.addLabels(ctx, l.Labels, waited); blames(err) {
-		s.warnOfLabels(err) // the message itself is stored
-	} else if err != nil {
+	if err := c.open(ctx, s, l.Labels, waited); err != nil {
 		return err
 	}
-	c.labels = l.Labels
+	return write()
+}
+
+// label adds the labels that the session has never had. If a node refuses only the labels, the message is still sent.
+func (c *courier) label(ctx context.Context, s *Session, labels map[string]string, waited age) error {
+	if len(labels) == 0 || maps.Equal(labels, c.labels) {
+		return nil
+	}
+	local := s.client.Session(s.Space, s.ID) // the message follows in the same feed, and waits for the level
+	local.Actor, local.queued = s.Actor, true
+	_, err := local.addLabels(ctx, labels, waited)
+	if err != nil && (!blames(err) || IsCode(err, "session_not_found") || IsCode(err, "session_erased")) {
+		return err
+	}
+	if IsCode(err, "session_expired") { // only a clearing or a retry can succeed, and the next letter tries again
+		return nil
+	}
+	if err != nil {
+		s.warnOfLabels(err)
+	}
+	c.labels = labels
 	return nil
 }
 
@@ -197,6 +218,7 @@ func (c *courier) open(ctx context.Context, s *Session, labels map[string]string
 		c.labels = labels
 	}
 	if IsCode(err, "session_exists") {
+		c.labels = nil
 		return nil
 	}
 	return err

@@ -254,3 +254,56 @@ func TestRemovedLabelStaysRemoved(t *testing.T) {
 		}
 	}
 }
+
+// The session exists, and gets her label only from the outbox.
+func TestErasureCoversAQueuedLabel(t *testing.T) {
+	t.Parallel()
+	c, _ := dial(t, fake(&httpapitest.Service{}))
+	o, s, ann := openOutbox(t, c, ""), opened(t, c), map[string]string{"user": "ann"}
+	must(t, errorOf(o.AppendWithLabels(s, Draft{Role: "user", Text: "before"}, ann)))
+	o.opened = o.opened.Add(-time.Hour) // so the letter is an hour old
+	must(t, errorOf(c.EraseLabel(t.Context(), "default", "user=ann")))
+	if sent := runOutbox(t, o, 1); !IsCode(sent[0].Err, "session_erased") {
+		t.Errorf("her queued message gets %v", sent[0].Err)
+	}
+	expectDelivered(t, o, s)
+}
+
+func TestAnotherProgramsErasureDropsCopies(t *testing.T) {
+	t.Parallel()
+	svc := &httpapitest.Service{}
+	node := newFaulty(fake(svc), "413")
+	c, _ := dial(t, node)
+	other, _ := dial(t, fake(svc))
+	o := openOutbox(t, c, "")
+	for _, name := range []string{"kept", "reopened", "unopened"} {
+		must(t, errorOf(o.AppendWithLabels(c.Session("default", name), Draft{Role: "user", Text: name}, map[string]string{"user": name})))
+	}
+	runOutbox(t, o, 3)
+	o.opened = o.opened.Add(-time.Hour) // so the letters are an hour old
+	kept, reopened := other.Session("default", "kept"), other.Session("default", "reopened")
+	must(t, errorOf(kept.Open(t.Context(), Opening{})))
+	must(t, errorOf(reopened.Open(t.Context(), Opening{})))
+	must(t, other.Do(t.Context(), Call{Method: http.MethodDelete, Path: reopened.path("")}, nil))
+	must(t, errorOf(reopened.Open(t.Context(), Opening{})))
+	must(t, errorOf(other.EraseLabel(t.Context(), "default", "user=unopened")))
+	node.fault.Store("")
+	letters, err := o.refusedLetters()
+	must(t, err)
+	for _, l := range letters {
+		if l.Session != "kept" {
+			continue
+		}
+		if err := o.askAbout(t.Context(), l); !IsCode(err, "version_moved") {
+			t.Errorf("the question about a copy that no erasure covers gets %v", err)
+		}
+	}
+	startOutbox(t, o, nil)
+	eventually(t, "two copies to go", func() bool { list, _ := o.Refused(); return len(list) <= 1 })
+	if left := expectRefused(t, o, 1)[0]; left.Session != "kept" {
+		t.Errorf("the copy for %s is left", left.Session)
+	}
+	if d, err := kept.Document(t.Context()); err != nil || len(d.Labels) > 0 {
+		t.Errorf("the question has written the labels %v, %v", d.Labels, err)
+	}
+}

@@ -1354,12 +1354,16 @@ var Gate = class {
 
 // src/sender.js
 var POLL = 1e3;
+var CHECK = 36e5;
+var CHECK_AGAIN = 6e4;
+var NO_VERSION = '""';
 var Sender = class {
   #queue;
   #calls;
   #nodes;
   #gate;
   #tell;
+  #nextCheck = 0;
   #sending = /* @__PURE__ */ new Set();
   // subjects
   #callers = /* @__PURE__ */ new Map();
@@ -1378,6 +1382,8 @@ var Sender = class {
     this.#gate = new Gate(calls.nodes);
     this.#tell = tell;
     this.#sendAll();
+    this.#checkCopies();
+    every(CHECK_AGAIN, this.#nodes.closed, () => this.#checkCopies());
     if (!queue.kept) return;
     every(POLL, this.#nodes.closed, () => {
       this.#sendAll();
@@ -1518,6 +1524,29 @@ var Sender = class {
     this.#callers.delete(write);
     this.#blocked.delete(write);
     this.#queue.remove(write);
+  }
+  /** Drops the copies of refused writes that another program's erasure covers. */
+  async #checkCopies() {
+    if (performance.now() < this.#nextCheck) return;
+    this.#nextCheck = performance.now() + CHECK;
+    for (const { write } of tolerant(() => this.#queue.refused.list()) ?? []) {
+      if (!write.session || write.nodes?.every((node) => !this.#nodes.all.includes(node))) continue;
+      const error = await this.#askAbout(write).then(() => void 0, (failure) => failure);
+      if (error?.code === "session_erased") this.erased(subjectOf(write));
+      else if (error && !blamesWrite(error)) this.#nextCheck = 0;
+    }
+  }
+  /** Has a node judge a refused write again, by its labels and age. The condition never holds. @param {any} write */
+  async #askAbout(write) {
+    const subject = subjectOf(write), made = monotonicOf(write.at), once = { timeout: 0, signal: this.#nodes.closed };
+    const labels = (write.type === "open" ? JSON.parse(write.body) : write.open)?.labels ?? {};
+    const call = { method: "PATCH", path: `${subject}/labels`, body: JSON.stringify(labels), key: random(), actor: write.actor };
+    try {
+      await this.#calls.make({ ...call, version: NO_VERSION, age: { made, tried: made }, ...once });
+    } catch (error) {
+      if (error.status !== 403) throw error;
+      await this.#calls.make({ method: "GET", path: `${subject}?missing=mark`, ...once });
+    }
   }
   /** @param {string} subject */
   #discardCopies(subject) {

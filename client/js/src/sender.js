@@ -1,11 +1,15 @@
+import { monotonicOf } from "./age.js";
 import { ELSEWHERE, NotDurable, Problem, Unavailable, actionFor, blamesWrite, explain, keepNotDurable } from "./errors.js";
 import { DOUBTED, worthRetrying } from "./failover.js";
 import { Gate } from "./gate.js";
-import { subjectOf } from "./paths.js";
+import { random, subjectOf } from "./paths.js";
 import { tolerant } from "./storage.js";
 import { Scope, backoff, every, onAbort } from "./time.js";
 
 const POLL = 1_000; // ms between looks for writes that other clients have left
+const CHECK = 3_600_000; // ms between questions whether an erasure covers the copies of refused writes
+const CHECK_AGAIN = 60_000; // if no node has told
+const NO_VERSION = '""'; // no session is at the empty version
 
 /** Sends the writes of a queue: one at a time for each session, and the sessions side by side. */
 export class Sender {
@@ -14,6 +18,7 @@ export class Sender {
   #nodes;
   #gate;
   #tell;
+  #nextCheck = 0;
   #sending = new Set(); // subjects
   #callers = new Map(); // by write: who waits for the answer
   #blocked = new Map(); // by write, in the order of their first failures
@@ -30,6 +35,8 @@ export class Sender {
     this.#gate = new Gate(calls.nodes);
     this.#tell = tell;
     this.#sendAll();
+    this.#checkCopies();
+    every(CHECK_AGAIN, this.#nodes.closed, () => this.#checkCopies());
     if (!queue.kept) return;
     every(POLL, this.#nodes.closed, () => {
       this.#sendAll(); // before the refresh, so that a live client has time to send its own writes
@@ -181,6 +188,31 @@ export class Sender {
     this.#callers.delete(write);
     this.#blocked.delete(write);
     this.#queue.remove(write);
+  }
+
+  /** Drops the copies of refused writes that another program's erasure covers. */
+  async #checkCopies() {
+    if (performance.now() < this.#nextCheck) return;
+    this.#nextCheck = performance.now() + CHECK;
+    for (const { write } of tolerant(() => this.#queue.refused.list()) ?? []) {
+      if (!write.session || write.nodes?.every((node) => !this.#nodes.all.includes(node))) continue;
+      const error = await this.#askAbout(write).then(() => undefined, (failure) => failure);
+      if (error?.code === "session_erased") this.erased(subjectOf(write));
+      else if (error && !blamesWrite(error)) this.#nextCheck = 0;
+    }
+  }
+
+  /** Has a node judge a refused write again, by its labels and age. The condition never holds. @param {any} write */
+  async #askAbout(write) {
+    const subject = subjectOf(write), made = monotonicOf(write.at), once = { timeout: 0, signal: this.#nodes.closed };
+    const labels = (write.type === "open" ? JSON.parse(write.body) : write.open)?.labels ?? {};
+    const call = { method: "PATCH", path: `${subject}/labels`, body: JSON.stringify(labels), key: random(), actor: write.actor };
+    try {
+      await this.#calls.make({ ...call, version: NO_VERSION, age: { made, tried: made }, ...once });
+    } catch (error) {
+      if (error.status !== 403) throw error;
+      await this.#calls.make({ method: "GET", path: `${subject}?missing=mark`, ...once }); // the token may not change labels
+    }
   }
 
   /** @param {string} subject */

@@ -83,6 +83,22 @@ test("refused copies are bounded, outlast the client, and go with their session"
   assert.deepEqual(fs.readdirSync(join(path, "refused")), []);
 });
 
+test("a client that starts drops the copies that another program has erased", async (t) => {
+  for (const mayLabel of [true, false]) {
+    const a = await node(t, fails(409, "session_ended")), path = directory(), first = connect(t, [a], { storage: outbox(path) });
+    for (const name of ["kept", "erased"]) await assert.rejects(first.session(name).append(says(name)));
+    a.asked.length = 0;
+    a.answer = (response, { method, url }) => {
+      if (method === "PATCH" && !mayLabel) return fails(403, "scope_missing")(response);
+      if (url.includes("erased")) return fails(410, "session_erased")(response);
+      return (method === "GET" ? healthy : fails(412, "version_moved"))(response);
+    };
+    const client = connect(t, [a], { storage: outbox(path) });
+    await until(() => client.refused.length < 2);
+    assert.deepEqual([client.refused.map(({ write }) => write.session), a.asked[0].headers["if-match"]], [["kept"], '""']);
+  }
+});
+
 test("a stuck session holds up no other, and its clear keeps its place", async (t) => {
   const a = await node(t, (response, { url }) => (url.includes("stuck") ? down : healthy)(response));
   const client = connect(t, [a]), stuck = client.session("stuck");

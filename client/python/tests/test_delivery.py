@@ -24,7 +24,7 @@ class Node:
     def take(self, handler, request):
         body, last = json.loads(request.body or "{}"), request.path.rpartition("/")[2]
         what = body.get("content", last)
-        if fault := self.faults.get(str(what)):
+        if fault := self.faults.get(str(what)) or self.faults.get(request.path):
             return handler.scripted(fault)
         if last in ("messages", "clear"):
             self.stored.append(what)
@@ -135,6 +135,30 @@ async def test_copies_are_bounded_and_erased(node, make, how, monkeypatch):
         node.faults["s?missing=mark"] = "410 session_erased"
         await call(outbox._client.erase_label, "user=ann")
     assert outbox.refused() == []
+
+
+async def test_a_message_stays_out_if_its_label_was_erased(node, make):
+    node.faults["labels"], sent = "410 session_erased", []
+    outbox = make(on_sent=sent.append)
+    await say(outbox, "1", labels={"user": "ann"})
+    await until(lambda: sent)
+    assert (node.stored, sent[0].error.code, outbox.refused()) == ([], "session_erased", [])
+
+
+@pytest.mark.parametrize("may_label", [True, False])
+async def test_another_programs_erasure_drops_copies(node, make, may_label):
+    node.faults["1"] = "409 session_ended"
+    first = make()
+    await say(first, "1", session="kept")
+    await say(first, "1", session="erased")
+    await until(lambda: not len(first))
+    node.faults = {"/v1/spaces/default/sessions/erased/labels": "410 session_erased"}
+    if not may_label:
+        node.faults = {"labels": "403 scope_missing", "erased?missing=mark": "410 session_erased"}
+    outbox = make()
+    await say(outbox, "2", session="other")
+    await until(lambda: len(outbox.refused()) < 2 and not outbox._busy())
+    assert [one.session for one in outbox.refused()] == ["kept"]
 
 
 async def test_missing_labels_are_added(node, make):

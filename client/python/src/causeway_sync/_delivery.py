@@ -14,7 +14,8 @@ from ._age import Age, age_of
 from ._core import Call, Core, Pause, Reply, Steps, blames_write, log
 from ._errors import CausewayError, Problem, Unreachable
 from ._handover import Handover
-from ._refusals import Refusals
+from ._missing import MARK
+from ._refusals import FOLDER, Refusals
 from ._schedule import Schedule
 from ._session import SessionCalls, keyed, refuses_labels
 from ._spool import Letter, Spool, queue_of
@@ -23,6 +24,9 @@ ROUNDS = 2  # of all nodes, after which a session makes room for others
 SCAN_PAUSE = 1.0  # seconds between looks for what other processes have left
 SCAN_SHARE = 0.02  # of the time that those looks may take
 POLL = 0.05  # seconds between looks at a write that somebody waits for
+CHECK_PAUSE = 3600.0  # seconds between questions whether an erasure covers the copies of refused messages
+CHECK_AGAIN = 60.0  # if no node has told
+NO_VERSION = '""'  # no session is at the empty version
 FAILURES = (Exception, SystemExit, asyncio.CancelledError)  # of the program's functions
 
 
@@ -53,7 +57,7 @@ class Delivery:
         self.handover = Handover(self.core, self.spool.directory)
         self.blocked: dict[str, tuple[tuple[str, str], BaseException]] = {}  # by queue
         self.telling = threading.Lock()  # on_sent is called for one message at a time
-        self.next_scan = 0.0
+        self.next_scan = self.next_check = 0.0
 
     def add(self, space: str, session: str, headers: Mapping[str, str], message: dict[str, Any], **more: Any) -> str:
         """Queues a write, and returns its name in the spool."""
@@ -67,12 +71,19 @@ class Delivery:
         try:
             for queue in self.spool.scan():
                 self.schedule.add(queue)
+            if begun >= self.next_check:
+                self.next_check = begun + CHECK_PAUSE
+                if self.spool.store.names(FOLDER):
+                    self.schedule.add(FOLDER)
         except OSError as error:
             log.error("the outbox cannot be read: %s", error)
         self.next_scan = begun + max(SCAN_PAUSE, (self.core.clock() - begun) / SCAN_SHARE)
 
     def send(self, queue: str) -> Steps[None]:
         """Sends a queue that the schedule has given out, up to the first write that has to wait."""
+        if queue == FOLDER:
+            yield from self.check_copies()
+            return
         place, failed = ("", queue), False  # a damaged file does not tell its session
         try:
             with self.spool.store.claim(queue) as claimed:
@@ -127,17 +138,22 @@ class Delivery:
         else:
             write = calls.call("POST", "messages", body=letter.message, key=keyed(letter.message))
         try:
+            yield from self.label(calls, letter.labels, age)
             yield from self.ask(replace(write, opens=True, age=age))
         except Problem as problem:
             if problem.code != "session_not_found":
                 raise
             yield from self.open(calls, letter.labels, age)
+            yield from self.label(calls, letter.labels, age)
             yield from self.ask(replace(write, age=age))
+
+    def label(self, calls: SessionCalls, labels: Mapping[str, str], age: Age) -> Steps[None]:
+        """Adds the labels before the message, so that no node has the message without its person."""
         try:
-            if letter.labels:
-                yield from calls.add_labels(letter.labels, age, ROUNDS)
+            if labels:
+                yield from calls.without_level().add_labels(labels, age, ROUNDS, opens=True)
         except Problem as problem:  # the token may lack the right to read
-            if not refuses_labels(problem):
+            if not refuses_labels(problem) or problem.code == "session_not_found":
                 raise
             calls.warn_of_labels(problem)
 
@@ -169,6 +185,35 @@ class Delivery:
                 self.refusals.discard(refusal)
                 raise refusal.error
         return id
+
+    def check_copies(self) -> Steps[None]:
+        """Drops the copies of refused messages that another program's erasure covers."""
+        try:
+            for letter in self.refusals.letters():
+                try:
+                    yield from self.ask_about(letter)
+                except Problem as problem:
+                    if problem.code == "session_erased":
+                        self.forget_session(letter.space, letter.session)
+                    elif not blames_write(problem):
+                        self.next_check = self.core.clock() + CHECK_AGAIN
+        except FAILURES as error:
+            log.debug("refused messages are kept, although they may be erased: %r", error)
+            self.next_check = self.core.clock() + CHECK_AGAIN
+        finally:
+            self.schedule.release(FOLDER, self.core.clock(), failed=False)
+
+    def ask_about(self, letter: Letter) -> Steps[None]:
+        """Has a node judge a refused message again, by its labels and age. The condition never holds."""
+        calls = SessionCalls(self.core, letter.space, letter.session, letter.actor, "")
+        call = calls.call("PATCH", "labels", body=letter.labels)
+        age = age_of(letter.taken, letter.behind_clear)
+        try:
+            yield from self.ask(replace(call, headers={**call.headers, "If-Match": NO_VERSION}, age=age))
+        except Problem as problem:
+            if problem.status != 403:
+                raise
+            yield from self.ask(calls.call("GET", query=MARK))  # the token may not change labels
 
     def forget_session(self, space: str, session: str) -> None:
         for refusal in self.refusals.all():

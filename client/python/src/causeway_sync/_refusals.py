@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, fields
 from typing import Any
 
 from ._core import log
@@ -42,12 +42,21 @@ class Refusals:
                 self.store.remove(FOLDER, name)
 
     def all(self) -> list[Refusal]:
-        found = []
+        return [
+            Refusal(c["space"], c["session"], c["message"], c["labels"], Problem(c["status"], c["problem"]), name)
+            for name, c in self.copies().items()
+        ]
+
+    def letters(self) -> list[Letter]:
+        names = [one.name for one in fields(Letter)]
+        return [Letter(**{name: copy[name] for name in names if name in copy}) for copy in self.copies().values()]
+
+    def copies(self) -> dict[str, dict[str, Any]]:
+        found = {}
         for name in self.store.names(FOLDER):
             try:
                 if copy := self.store.read(FOLDER, name):
-                    error = Problem(copy["status"], copy["problem"])
-                    found.append(Refusal(copy["space"], copy["session"], copy["message"], copy["labels"], error, name))
+                    found[name] = copy
             except CausewayError as damaged:  # must not stop an erasure
                 log.error("a refused message cannot be read: %s", damaged)
         return found

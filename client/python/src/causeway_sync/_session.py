@@ -114,17 +114,17 @@ class SessionCalls:
         return (yield from self.open_new(options)) or (yield from self.add_labels(labels))
 
     def add_labels(
-        self, labels: Mapping[str, str], age: Age | None = None, rounds: int | None = None
+        self, labels: Mapping[str, str], age: Age | None = None, rounds: int | None = None, opens: bool = False
     ) -> Steps[Document]:
         """Adds the labels that the session has never had, and returns its document. A refusal is logged.
 
         Only the node can tell such a label from a removed one.
         """
-        call = replace(self.call("POST", "labels", body=labels), age=age)
+        call = replace(self.call("POST", "labels", body=labels), age=age, opens=opens)
         try:
             return cast(Document, decoded((yield from self.core.call(call, rounds=rounds))))
         except Problem as problem:
-            if not refuses_labels(problem):
+            if not refuses_labels(problem) or (opens and problem.code == "session_not_found"):
                 raise
             refusal = problem
         document: Document = decoded((yield from self.core.call(self.call("GET", query=MARK), rounds=rounds)))
