@@ -17,8 +17,9 @@ func showLostPhoto(t *testing.T, node, id string) string {
 	t.Helper()
 	file := fmt.Sprintf("sha256-%064d", 1)
 	say(t, "POST", node+e2etest.Sessions, "", fmt.Sprintf(`{"id": %q}`, id))
-	say(t, "POST", node+e2etest.Sessions+"/"+id+"/messages", "",
-		fmt.Sprintf(`{"id": "m", "role": "user", "content": [{"type": "file", "file": {"file_id": %q}}]}`, file))
+	say(t, "POST", node+e2etest.Sessions+"/"+id+"/messages", "", `{"id": "first", "role": "user", "content": "Hello"}`)
+	say(t, "POST", node+e2etest.Sessions+"/"+id+"/compact", "", // a plain message with an absent file would be refused
+		fmt.Sprintf(`{"replaces": ["first"], "messages": [{"id": "m", "role": "user", "content": [{"type": "file", "file": {"file_id": %q}}]}]}`, file))
 	return file
 }
 

@@ -29,6 +29,8 @@ type Command struct {
 	Rewrite *Rewrite
 	// ByName lets the command go to the session that continues this one, if this one was cleared since the name was looked up.
 	ByName bool
+	// Retold says that the messages may have been said before, so they may name files that the node lacks.
+	Retold bool
 	// Lasting is [Op].Lasting.
 	Lasting bool
 	// Waited is zero unless the client has stated it.

@@ -149,7 +149,7 @@ func (m marks) on(drafts []session.Draft) []session.Draft {
 // one result for a call, so a call that gets another result is stored again. aside marks the messages as a side question.
 func (e *Endpoint) appendItems(ctx context.Context, cmd session.Command, drafts []session.Draft, m marks, before, after []session.Command) error {
 	write := func(drafts []session.Draft) error {
-		cmd.Do = session.Append{Messages: m.on(drafts)}
+		cmd.Do, cmd.Retold = session.Append{Messages: m.on(drafts)}, true
 		_, err := e.node.WriteAll(ctx, slices.Concat(before, []session.Command{cmd}, after), "")
 		return err
 	}

@@ -350,7 +350,7 @@ func (t *txn) say(id string, do session.Action) (done writes.Answer, err error) 
 	if err := cmp.Or(t.overtime(), t.spareRollout(id, do)); err != nil {
 		return done, err
 	}
-	cmd := session.Command{Space: t.space, Session: id, Do: do, Parsed: t.prepared.parsed}
+	cmd := session.Command{Space: t.space, Session: id, Do: do, Parsed: t.prepared.parsed, Retold: true} // elements are copied and moved
 	if patch, is := do.(session.PatchContext); is {
 		cmd.Lasting = bytes.Equal(patch.Patch, t.lasting)
 	}

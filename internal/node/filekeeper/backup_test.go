@@ -57,7 +57,7 @@ func TestBackupHasTheFilesOfItsMoment(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := openFiles(t)
-			f.must("POST", "/s/messages", `{"id":"m","role":"user","content":[{"type":"file","file":{"file_id":"`+idOf("photo")+`"}}]}`)
+			f.retell("m", naming("photo"))
 			photo := f.oldPhoto()
 			for range 4 { // more than the backup's buffer
 				f.must("POST", "/s/messages", `{"role":"user","content":"`+strings.Repeat("x", 90_000)+`"}`)

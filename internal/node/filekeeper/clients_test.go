@@ -239,9 +239,9 @@ func TestModelGetsFiles(t *testing.T) {
 	raw := strings.Repeat("\x00\x01\x02\xff", 100)
 	f.call("POST", filesPath, png)
 	f.call("POST", filesPath, raw)
-	f.call("POST", "/v1/spaces/default/sessions/s/messages", `{"role":"user","content":[{"type":"text","text":"What is this?"},`+
+	f.retell("m", `[{"type":"text","text":"What is this?"},`+
 		`{"type":"file","file":{"file_id":"`+idOf(raw)+`","filename":"raw.bin"}},`+
-		`{"type":"file","file":{"file_id":"`+idOf(png)+`","filename":"parcel.png"}},{"type":"file","file":{"file_id":"`+idOf("away")+`","filename":"b.png"}}]}`)
+		`{"type":"file","file":{"file_id":"`+idOf(png)+`","filename":"parcel.png"}},{"type":"file","file":{"file_id":"`+idOf("away")+`","filename":"b.png"}}]`)
 	data := base64.StdEncoding.EncodeToString([]byte(png))
 	for api, want := range map[string]string{
 		"openai":    `{"type":"image_url","image_url":{"url":"data:image/png;base64,` + data + `"}}`,

@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
 	"github.com/causeway-sync/causeway/internal/session/retention"
@@ -35,7 +36,20 @@ func (f *fileNode) write(method, path, body string) {
 
 func (f *fileNode) name(message, content string) {
 	f.t.Helper()
-	f.write("POST", "/messages", fmt.Sprintf(`{"id":%q,"role":"user","content":[{"type":"file","file":{"file_id":%q}}]}`, message, idOf(content)))
+	f.write("POST", "/messages", fmt.Sprintf(`{"id":%q,"role":"user","content":%s}`, message, naming(content)))
+}
+
+// retell stores a message as an import or a resent history does, whether or not the node has its files.
+func (f *fileNode) retell(message, content string) {
+	f.t.Helper()
+	do := session.Append{Messages: []session.Draft{{ID: message, Role: "user", Content: []byte(content)}}}
+	if _, err := f.Write(f.t.Context(), session.Command{Space: "default", Session: "s", Do: do, Retold: true}, service.Local); err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+func naming(content string) string {
+	return fmt.Sprintf(`[{"type":"file","file":{"file_id":%q}}]`, idOf(content))
 }
 
 func (f *fileNode) attach(message, content string) {
@@ -189,7 +203,7 @@ func TestCopiesOfARemovedFileStayAway(t *testing.T) {
 		t.Errorf("another region lists the file: %v", err)
 	}
 
-	f.name("m4", "scan") // the upload has had its message, so a new message may come before its file
+	f.retell("m4", naming("scan"))
 	f.push("scan", nil)
 	f.wantFile("scan", true)
 
@@ -223,7 +237,7 @@ func TestRepeatedUploadWaitsForItsMessage(t *testing.T) {
 	f.redact("m3")
 	f.wantFile("after", false)
 
-	f.name("m4", "behind its message")
+	f.retell("m4", naming("behind its message"))
 	f.write("POST", "/files", "behind its message")
 	f.redact("m4")
 	f.wantFile("behind its message", false)
@@ -284,7 +298,7 @@ func TestUploadThatMayBeRemovedIsKeptOrRefused(t *testing.T) {
 	f.wantFile("soon", true)
 	f.wantFile("late", false)
 
-	content := fmt.Sprintf(`[{"type":"file","file":{"file_id":%q}}]`, idOf("late"))
+	content := naming("late")
 	for _, r := range [][3]string{{"POST", "", `{"id":"m3","role":"user","content":` + content + `}`}, {"PATCH", "/m2", `{"content":` + content + `}`}} {
 		w := f.call(r[0], "/v1/spaces/default/sessions/s/messages"+r[1], r[2])
 		if w.Code != 422 || !strings.Contains(w.Body.String(), "upload it again") {
@@ -296,7 +310,6 @@ func TestUploadThatMayBeRemovedIsKeptOrRefused(t *testing.T) {
 	}
 	f.attach("m3", "late")
 	f.wantFile("late", true)
-	f.name("m4", "of another node")
 }
 
 func TestCopyStaysAwayFromANodeThatNeverSawItsMessage(t *testing.T) {

@@ -140,33 +140,6 @@ func (k *Keeper) ownOps(version vclock.Vector) (own vclock.Vector) {
 	return own
 }
 
-// Settled reports whether a file is here, and is not about to be deleted. A message may then name it without [Keeper.Claim].
-func (k *Keeper) Settled(f protocol.File) bool { return !k.spares.has(f) && k.disk.Holds(f) }
-
-// Claim is called before a new message names a file, which the caller has pinned. The error is [session.ErrInvalid] if the node
-// has deleted an upload whose day is not over. Any other file may still come. Call it outside a transaction.
-func (k *Keeper) Claim(ctx context.Context, f protocol.File) error {
-	rec, err := k.recordOf(f)
-	if err != nil || rec.UploadedAt < k.graceBegan() {
-		return k.told(err)
-	}
-	k.tidying.Lock() // a look that has missed the pin must end first
-	held := k.disk.Holds(f)
-	k.tidying.Unlock()
-	if held {
-		return nil
-	}
-	removed, unsure, err := k.removedFiles(f.Space, f.Session, f.ID)
-	if len(removed) == 0 || unsure || err != nil {
-		return k.told(err)
-	}
-	if k.learnUpload(ctx, f) { // the core has it
-		return nil
-	}
-	// With "no such file" a client would try another node, which may not know of the upload.
-	return fmt.Errorf("%w: the file %s was deleted after messages were removed from the session; upload it again", session.ErrInvalid, f.ID)
-}
-
 // learnUpload asks the core about a file that an edge lacks, and reports whether the core has an upload of which the edge knew less.
 func (k *Keeper) learnUpload(ctx context.Context, f protocol.File) bool {
 	cores := k.reachable()

@@ -34,8 +34,8 @@ type Writer struct {
 	nonce     string                 // salts the files of commands without an idempotency key
 	needed    map[protocol.File]bool // by the present run of the commit; true: its op is new
 	written   map[protocol.File]bool
-	unsettled map[protocol.File]bool // attachments of new messages that may be deleted; see [filekeeper.Keeper.Claim]
-	storing   func()                 // set between StoreFiles and SendFiles; ends [filekeeper.Keeper.Storing]
+	unsettled map[protocol.File]*session.Command // attachments that are absent or about to be deleted, with a command that names them
+	storing   func()                             // set between StoreFiles and SendFiles; ends [filekeeper.Keeper.Storing]
 
 	kept keptFiles
 }
@@ -310,10 +310,19 @@ func (w *Writer) noteAttachments(cmd *session.Command, a *writes.Answer) {
 		}
 		for _, id := range modelapi.FilesIn(content) {
 			if f := (protocol.File{Space: op.Space, Session: op.Session, ID: id}); protocol.ValidFileID(id) && !w.files.Settled(f) {
-				put(&w.unsettled, f, true)
+				if earlier := w.unsettled[f]; earlier == nil || isRetold(earlier) {
+					put(&w.unsettled, f, new(*cmd))
+				}
 			}
 		}
 	}
+}
+
+// isRetold reports whether the messages of a command were said before: they are imported, kept by a rewrite, or resent.
+// An absent file does not refuse such a message.
+func isRetold(cmd *session.Command) bool {
+	_, imports := cmd.Do.(session.Import)
+	return imports || cmd.Rewrite != nil || cmd.Retold
 }
 
 // put sets an entry of a map that may be nil. Most writes have no files, and make no map.
@@ -350,9 +359,12 @@ func (w *Writer) Ready(ctx context.Context, from string) error {
 // [Writer.SendFiles] must follow, also after an error.
 func (w *Writer) StoreFiles(ctx context.Context, from string) error {
 	w.storing = w.files.Storing()
-	for f := range w.unsettled {
+	for f, cmd := range w.unsettled {
 		w.pin(f)
-		if err := w.files.Claim(ctx, f); err != nil {
+		if isRetold(cmd) {
+			continue
+		}
+		if err := w.files.Claim(ctx, f, cmd.Waited.Age); err != nil {
 			return err
 		}
 	}
