@@ -33,7 +33,11 @@ import (
 //		Tool    *ToolChange     `json:"tool,omitempty"` // claim, complete
 //		// Removed has the ids of the messages that a change of the type "clear" takes away.
 //		Removed []string `json:"removed,omitempty"`
-//		// Cleared marks an "erase" or a "redact" that only announces the "clear" with the same Dot. The session goes on.
+//		// Through is set if a "clear" takes the whole session as its author had it. It has the number of the last op that is
+//		// taken, by origin. Messages, values, texts and tool calls of later ops stay, and so do the messages in Kept.
+//		Through map[string]uint64 `json:"through,omitempty"`
+//		Kept    []string          `json:"kept,omitempty"`
+//		// Cleared marks an "erase" that only announces the "clear" with the same Dot. The session goes on.
 //		Cleared bool `json:"cleared,omitempty"`
 //		// Order has the ids of the messages with which the session begins after a change of the type "order".
 //		Order []string `json:"order,omitempty"`

@@ -230,8 +230,12 @@ export interface Change {
   expires_at?: string;
   /** For the type "forgotten": the number of ops. */
   ops?: number;
-  /** Marks an "erase" or a "redact" that only announces a "clear". The session goes on. */
+  /** Marks an "erase" that only announces a "clear". The session goes on. */
   cleared?: boolean;
+  /** For a "clear" of the whole session: the number of the last op that it takes, by origin. */
+  through?: Record<string, number>;
+  /** With `through`: the ids of the messages that stay. */
+  kept?: string[];
   /** For the type "clear": the ids of the messages that are gone. */
   removed?: string[];
   /** For the type "order": the ids of the messages with which the session now begins. */

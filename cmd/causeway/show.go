@@ -244,7 +244,7 @@ func (t *tail) more(ctx context.Context, since string) error {
 		if err != nil {
 			return err
 		}
-		if c.Message == nil || c.Cleared || (c.Type == "message" && t.shown[c.Message.ID]) {
+		if c.Message == nil || (c.Type == "message" && t.shown[c.Message.ID]) {
 			continue
 		}
 		answer, err := t.answerOf(ctx, c.Message)

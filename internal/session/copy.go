@@ -39,6 +39,8 @@ type CopiedSession struct {
 	Context   json.RawMessage `json:"context"`
 	UpdatedAt time.Time       `json:"updated_at"`
 	Texts     []string        `json:"texts,omitempty"`
+
+	RemovedLabels []string `json:"removed_labels,omitempty" doc:"keys that were removed, and that an opening does not add again"`
 }
 
 // CopiedOpening has the settings with which a session was opened, without the context.

@@ -13,7 +13,9 @@ func ChangeOf(op *Op) Change {
 		Session: op.Session, Dot: op.Dot.String(), Version: VersionOf(op), At: op.Made().Time(),
 		Actor: op.Actor, Subject: op.Subject, Origin: string(op.Dot.Origin), Key: op.ClientKey(),
 	}
-	if _, types := op.Body.(TextEdit); op.Fate == Removed || op.Fate == Blanked && types {
+	_, types := op.Body.(TextEdit)
+	_, adjusts := op.Body.(Adjust)
+	if op.Fate == Removed || op.Fate == Blanked && (types || adjusts) {
 		c.Type = ChangeReplaced
 	} else if op.Body != nil {
 		op.Body.describe(op, &c)
@@ -49,9 +51,16 @@ func (x Redact) describe(_ *Op, c *Change) {
 	}
 }
 
-func (x Remove) describe(_ *Op, c *Change) {
+func (x Remove) describe(op *Op, c *Change) {
 	if c.Type, c.Removed, c.Order = "clear", x.Messages, x.Order; len(x.Order) > 0 {
 		c.Type = "order"
+	}
+	if x.Scope == OnlyMessages {
+		return
+	}
+	c.Kept = x.Keep
+	for origin, seq := range op.Deps.All() {
+		Assign(&c.Through, string(origin), uint64(seq))
 	}
 }
 

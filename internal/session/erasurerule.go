@@ -236,7 +236,7 @@ func (op *Op) keepsLabel(hash Digest, others []Op) bool {
 	for key, value := range labels {
 		replaces := func(other Op) bool {
 			x, relabels := other.Body.(Relabel)
-			return relabels && other.Deps.Covers(op.Dot) && slices.Contains(RelabelledKeys(x), key)
+			return relabels && other.Deps.Covers(op.Dot) && slices.Contains(RelabelledKeys(x), key) || BeatsDefault(&other, op, key)
 		}
 		if slices.Contains(Label{key, value}.hashes(), hash) && !slices.ContainsFunc(others, replaces) {
 			return true

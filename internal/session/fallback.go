@@ -21,8 +21,13 @@ func FallbackLabels(node string) map[string]string {
 // FallbackKeys returns the keys of the fallback labels among some labels, sorted.
 func FallbackKeys(labels map[string]string) []string {
 	return slices.DeleteFunc(SortedKeys(labels), func(key string) bool {
-		return labels[key] != fallbackValue || key != fallbackKey && !strings.HasPrefix(key, fallbackKey+".")
+		return labels[key] != fallbackValue || !IsFallbackKey(key)
 	})
+}
+
+// IsFallbackKey reports whether a key is that of a fallback label.
+func IsFallbackKey(key string) bool {
+	return key == fallbackKey || strings.HasPrefix(key, fallbackKey+".")
 }
 
 // WithoutFallback returns a copy of the labels without the fallback labels.

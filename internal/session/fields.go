@@ -78,6 +78,8 @@ func (x *Relabel) fields(c *wire.Codec) {
 	wire.List(c, 2, &x.Remove, MaxLabels, func(key *string, c *wire.Codec) { wire.Text(c, 1, key, MaxLabelBytes) })
 	x.Knew.fields(c, 3)
 	wire.Uint(c, 5, &x.Knew.Inherited, clocksync.MaxWall)
+	c.Bool(10, &x.Defaults)
+	c.Bool(11, &x.Requested)
 }
 
 // fields reads or writes the fields num and num+1.

@@ -54,6 +54,7 @@ type Head struct {
 	Forgotten    bool             // erased only by [Erase.Forget]
 	Deadlines    []StoredDeadline // by dot
 	Relabels     []LabelValue     // current values from label changes; see [LabelValue.Compare]
+	LostDefaults []LostDefault    // by key and dot
 	Earlier      bool             // with Erased: so are all earlier sessions of the name
 	Erasing      bool             // with Forgotten: more parts of the erasure will follow; see [Erase.More]
 	Cleared      bool             // with Forgotten: the next session of the name continues this one

@@ -44,6 +44,7 @@ const (
 	headRemovals   = 1 << 26
 	headLasting    = 1 << 27
 	headBesideKeys = 1 << 28
+	headDefaults   = 1 << 34
 )
 
 // Append appends the stored form of the head to b.
@@ -106,6 +107,9 @@ func (m *Head) Append(b []byte) []byte {
 	if m.HasRemovals() {
 		b = m.Removals.append(b)
 	}
+	if len(m.LostDefaults) > 0 {
+		b = m.appendLostDefaults(b)
+	}
 	if m.Relabelled() {
 		b = m.AppendRelabels(b)
 	}
@@ -142,6 +146,7 @@ func (m *Head) flags() uint64 {
 	set(headSystems, !m.Incomplete && !m.Erased)
 	set(headCleared, m.Cleared)
 	set(headErasing, m.Erasing)
+	set(headDefaults, len(m.LostDefaults) > 0)
 	set(headRelabels, m.Relabelled())
 	set(headRemovals, m.HasRemovals())
 	set(headLasting, m.Lasting != 0)
@@ -237,6 +242,9 @@ func DecodeHead(key, b []byte) (*Head, error) {
 	}
 	if flags&headRemovals != 0 {
 		m.Removals = p.removals()
+	}
+	if flags&headDefaults != 0 {
+		m.readLostDefaults(&p)
 	}
 	if flags&headRelabels != 0 {
 		m.readRelabels(&p)

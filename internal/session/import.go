@@ -31,6 +31,8 @@ type ImportedOpening struct {
 	TTL    time.Duration
 	Timed  bool // TTL was given, even if it is zero (never)
 	Labels map[string]string
+
+	RemovedLabels []string // see [RemovedLabels]
 }
 
 // ImportedMessage is a message to import. Its ID may be a generated one. A nil Parent means the root.
@@ -54,6 +56,11 @@ func (do *Import) check() error {
 		open := OpenSession{Order: do.Open.Order, TTL: do.Open.TTL, Labels: do.Open.Labels}
 		if err := errors.Join(open.check(), do.Open.check("session")); err != nil {
 			return err
+		}
+		for keys := range slices.Chunk(do.Open.RemovedLabels, MaxLabels) {
+			if err := (Relabel{Set: do.Open.Labels, Remove: keys}).validate(); err != nil {
+				return fmt.Errorf("session.removed_labels: %w", err)
+			}
 		}
 	}
 	if n := len(do.Messages); n > MaxBatchMessages {

@@ -13,7 +13,7 @@ import (
 
 // A change of a label replaces the values that its author had seen under that key, including those of openings.
 // Concurrent values all stay. The best one by [conflict.Beats] is shown, and an erasure by label finds each of them.
-// A removal leaves no value, so a concurrent write wins against it.
+// A removal leaves no value, so a concurrent write wins against it, unless that write is a default; see newlabels.go.
 
 // PatchLabels sets and removes labels. It works in a session that has ended too.
 type PatchLabels struct {
@@ -31,6 +31,9 @@ type Relabel struct {
 	Set    map[string]string
 	Remove []string // keys
 	Knew   KnownErasures
+
+	Defaults  bool // Set has defaults, as an opening has
+	Requested bool // a client has asked for Remove; false in the ops of release 0.7.0
 }
 
 // RelabelledKeys lists the keys that the change sets, and then those that it removes.
@@ -77,10 +80,19 @@ func LabelsOf(body Body) (map[string]string, KnownErasures, bool) {
 
 // AllLabels returns the winning value of each key of an opened session, in a new map.
 func (m *Head) AllLabels() map[string]string {
-	labels := WithoutKeys(m.Opens[0].Labels, m.Opens[0].Replaced)
+	labels := m.LabelsOfOpening(&m.Opens[0])
 	for _, v := range m.Relabels {
-		labels[v.Key] = v.Value
+		if !m.hasLost(v.Key, v.Dot) {
+			labels[v.Key] = v.Value
+		}
 	}
+	return labels
+}
+
+// LabelsOfOpening returns the labels of an opening that still count, in a new map.
+func (m *Head) LabelsOfOpening(o *Opening) map[string]string {
+	labels := WithoutKeys(o.Labels, o.Replaced)
+	m.DropLostDefaults(labels, o.Rank.Dot)
 	return labels
 }
 
@@ -94,8 +106,13 @@ func (m *Head) ShownLabels() map[string]string {
 	return labels
 }
 
-// labelValues lists all values that no change has replaced, including those that lose against a concurrent one.
+// labelValues is [Head.StoredLabelValues] without the lost defaults.
 func (m *Head) labelValues() []LabelValue {
+	return slices.DeleteFunc(m.StoredLabelValues(), func(v LabelValue) bool { return m.hasLost(v.Key, v.Dot) })
+}
+
+// StoredLabelValues lists all values that no change has replaced, including those that lose against a concurrent one.
+func (m *Head) StoredLabelValues() []LabelValue {
 	values := slices.Clone(m.Relabels)
 	for i := range m.Opens {
 		o := &m.Opens[i]
@@ -110,7 +127,7 @@ func (m *Head) labelValues() []LabelValue {
 
 // WritersOf lists the ops whose values a change of a label replaces.
 func (m *Head) WritersOf(key string) (dots []vclock.Dot) {
-	for _, v := range m.labelValues() {
+	for _, v := range m.StoredLabelValues() {
 		if v.Key == key {
 			dots = append(dots, v.Dot)
 		}

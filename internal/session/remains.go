@@ -58,7 +58,7 @@ func (rd *Source) fateOfBody(op *Op) (Fate, error) {
 		fate, err := rd.fateOfResult(op, &x)
 		return min(fate, Blanked), err
 	case Set, Adjust:
-		return rd.ifCleared(op, Removed)
+		return rd.fateOfValues(op)
 	case Open:
 		if len(x.Context) > 0 {
 			return rd.ifCleared(op, Blanked)
@@ -117,6 +117,21 @@ func (rd *Source) fateOfResult(op *Op, x *Complete) (Fate, error) {
 		}
 	}
 	return fate, err
+}
+
+func (rd *Source) fateOfValues(op *Op) (Fate, error) {
+	fate, err := rd.ifCleared(op, Removed)
+	if fate != Intact || err != nil || !rd.Head.WasCleared() || !RemovesElements(op.Body) || op.Deps.Covers(rd.Head.Removals.LastClear.Dot) {
+		return fate, err
+	}
+	cleared, err := rd.Cleared()
+	if err != nil {
+		return Intact, err
+	}
+	if void, err := rd.RemovesOnlyCleared(op, cleared.Seen); !void {
+		return Intact, err
+	}
+	return Blanked, nil
 }
 
 func (rd *Source) ifCleared(op *Op, fate Fate) (Fate, error) {

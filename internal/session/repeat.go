@@ -30,7 +30,7 @@ func IsRepeat(op *Op, other *Op) bool {
 		y.Request = x.Request // concurrent clearings begin the same next session, so they are one change
 		return x == y && (op.Key != "" || x.Cleared)
 	}
-	if _, adjusts := op.Body.(Adjust); adjusts && max(op.Fate, other.Fate) == Removed {
+	if _, adjusts := op.Body.(Adjust); adjusts && max(op.Fate, other.Fate) != Intact {
 		return op.Key != ""
 	}
 	return op.Key != "" && sameTarget(op.Body, other.Body)
@@ -140,6 +140,11 @@ func (w RetriedWrite) Follows(v RetriedWrite) bool {
 // another node had below a path, and these come from the later ops.
 func (w RetriedWrite) Merged() Op {
 	op := w[0]
+	if _, adjusts := op.Body.(Adjust); adjusts && op.Fate == Blanked { // only a retry may still say what the write removes
+		if i := slices.IndexFunc(w, func(try Op) bool { return try.Fate == Intact }); i >= 0 {
+			op.Body = w[i].Body
+		}
+	}
 	first, patches := LeavesOf(AsWritten(&op))
 	if !patches {
 		return op

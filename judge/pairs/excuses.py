@@ -65,11 +65,6 @@ class Excuse(Enum):
         "reference/changes.md",
         "An `expire` change does not ask you to drop your copy.",
     )
-    REMOVAL_STAYS = Ground(
-        "the removal of a set's element named that element after a clearing",
-        ERASURE,
-        "Writes that had not reached the node stay.",
-    )
     DOUBLED = Ground(
         "a resent turn was stored twice",
         OPENAI,

@@ -174,14 +174,6 @@ def expired_before_clearing(s: Script, mark: str) -> bool:
     return any(not w.saw(e) or went_into_expired(w) for e in expiries for w in tries)
 
 
-def named_by_concurrent_removal(s: Script, mark: str) -> bool:
-    """Whether a site has removed an element from its set, and no clearing has seen that write."""
-    kind, slot = s.slots[mark]
-    clearings = [e for e in s.done if e.does("clear") and e.original.op != "redis_clear"]
-    removals = [e for e in s.done if ("overwrite", slot) in e.original.removed and not e.idle]
-    return kind in ("member", "element") and any(not any(r.saw(e) for r in clearings) for e in removals)
-
-
 def erasure_covers(erasure: Step, write: Step) -> bool:
     """Whether the write went to the erased conversation, and not to one that its site opened after an erasure."""
     return not any(e.does("erase") and write.saw(e) and not erasure.saw(e) for e in write.script.done)

@@ -17,7 +17,6 @@ from judge.pairs.fate import (
     is_late_copy,
     key_is_free,
     most_shown,
-    named_by_concurrent_removal,
     tries_of,
 )
 from judge.pairs.laws_doors import judge_doors
@@ -161,15 +160,9 @@ def judge_repeated(s: Script, mark: str, count: int, door: str) -> None:
 
 def judge_removed(s: Script, mark: str, how: str, doors: list[str]) -> None:
     s.judged["a removed marker is in no read"] += 1
-    allowed: dict[Excuse, set[str]] = {}
-    if how in ("overwrite", "last wins"):
-        allowed[Excuse.OVERWRITTEN] = CHANGES
-    if how in ("clear", "expire") and named_by_concurrent_removal(s, mark):
-        allowed[Excuse.REMOVAL_STAYS] = CHANGES
-    for excuse, some in allowed.items():
-        if some.intersection(doors):
-            s.excuse(excuse, mark)
-            doors = [door for door in doors if door not in some]
+    if how in ("overwrite", "last wins") and CHANGES.intersection(doors):
+        s.excuse(Excuse.OVERWRITTEN, mark)
+        doors = [door for door in doors if door not in CHANGES]
     if doors:
         s.fail(f"shown after {how}: {s.slots[mark][0]} in {doors[0]}", f"{mark} is in {doors}")
 

@@ -4,7 +4,7 @@ import time
 from pathlib import Path
 
 from judge.pairs.cluster import Cluster, Node
-from judge.pairs.fate import expired_before_clearing, fate, named_by_concurrent_removal
+from judge.pairs.fate import expired_before_clearing, fate
 from judge.pairs.laws_chain import removed_from_chains
 from judge.pairs.markers import MARK, marks
 from judge.pairs.script import Script
@@ -23,7 +23,7 @@ def removed_markers(s: Script) -> dict[str, str]:
         how = fate(s, mark)
         if how in ("clear", "compact") and expired_before_clearing(s, mark):
             continue  # the disks keep it for change feeds
-        if how in ("erase", "redact", "compact") or (how == "clear" and not named_by_concurrent_removal(s, mark)):
+        if how in ("erase", "redact", "compact", "clear"):
             removed[mark] = str(how)
     return removed
 

@@ -1,7 +1,7 @@
 """Shows that no excuse hides a seeded mistake. Exit status: 0 all are caught, 1 some are not, 2 no verdict.
 
-Each excuse has a script that needs it. That script runs twice: as it is, and with spoiled answers. One more mistake
-is built into the node, so run this from the repository's root, with Go.
+Each excuse has a script that needs it. That script runs twice: as it is, and with spoiled answers. More mistakes
+are built into the node, so run this from the repository's root, with Go.
 """
 
 import argparse
@@ -84,12 +84,6 @@ MISTAKES = [
         show(2, "space changes"),
         CLEARED + "space changes",
     ),
-    Mistake(
-        Excuse.REMOVAL_STAYS,
-        "chat 0: 0A insert, 0A insert, 1A clear, 1C remove 1",
-        show(0, "changes"),
-        "shown after clear: element in changes",
-    ),
     Mistake(Excuse.DOUBLED, "chat 0: 0A resend 4, 1A resend 9, 1C resend 9", show(0, "messages"), "twice in messages"),
     Mistake(
         Excuse.KEPT_AS_NEW,
@@ -118,18 +112,42 @@ MISTAKES = [
     Mistake(Excuse.HISTORY_AWAY, "chat 4: 0A append, 1B append", hide(1), "lost: message"),
 ]
 
-# The mistake in the node: a session that has ever expired is cleared as if it had expired again.
-SOURCE = Path("internal/session/author/clear.go")
-RIGHT = "scope := session.AllCleared\n"
-WRONG = RIGHT + "if m.Expiry != nil {\nscope = session.AllExpired\n}\n"
-CLEARING = "chat 0: 0A append, 0A expire, 0A append, 0A clear"
-CLEARING_BREAKS = ("stored after clear: message",)
+
+class Planted(NamedTuple):
+    """A mistake that is built into the node."""
+
+    what: str
+    source: str
+    right: str
+    wrong: str
+    script: str
+    law: str  # that must catch it
+
+
+PLANTED = [
+    Planted(
+        "a clearing that leaves its text on the disks",
+        "internal/session/author/clear.go",
+        "scope := session.AllCleared\n",
+        "scope := session.AllCleared\nif m.Expiry != nil {\nscope = session.AllExpired\n}\n",
+        "chat 0: 0A append, 0A expire, 0A append, 0A clear",
+        "stored after clear: message",
+    ),
+    Planted(
+        "a concurrent removal that keeps a cleared element on the disks",
+        "internal/session/clearedelements.go",
+        "return true, nil\n",
+        "return false, nil\n",
+        "chat 0: 0A insert, 0A insert, 1A clear, 1C remove 1",
+        "stored after clear: element",
+    ),
+]
 
 
 def arguments() -> argparse.Namespace:
     p = argparse.ArgumentParser(prog="python3 -m judge.pairs.mistakes", description=__doc__)
     p.add_argument("binary", type=Path)
-    p.add_argument("--only-answers", action="store_true", help="leave out the mistake that needs a build")
+    p.add_argument("--only-answers", action="store_true", help="leave out the mistakes that need a build")
     p.add_argument("--first-port", type=int, default=16000, help=f"the first of {PORTS} ports on loopback")
     return p.parse_args()
 
@@ -146,9 +164,9 @@ def faults_of_excuses() -> list[str]:
 def missed_in_answers(binary: str, first_port: int) -> list[str]:
     plain = [parse(m.script) for m in MISTAKES]
     spoiled: list[Script] = [Spoiled(s, m.spoil) for s, m in zip(plain, MISTAKES, strict=True)]
-    clearing = parse(CLEARING)
-    run_aimed(binary, SETUP, [*plain, *spoiled, clearing], first_port)
-    missed = [story("a script fails without a mistake", s) for s in (*plain, clearing) if s.failures]
+    unplanted = [parse(p.script) for p in PLANTED]
+    run_aimed(binary, SETUP, [*plain, *spoiled, *unplanted], first_port)
+    missed = [story("a script fails without a mistake", s) for s in (*plain, *unplanted) if s.failures]
     for m, right, wrong in zip(MISTAKES, plain, spoiled, strict=True):
         if all(excuse is not m.excuse for excuse, _ in right.excused):
             missed.append(story(f"{m.excuse.name}: its script does not need it", right))
@@ -160,13 +178,16 @@ def missed_in_answers(binary: str, first_port: int) -> list[str]:
 
 
 def missed_in_node(first_port: int) -> list[str]:
-    s = parse(CLEARING)
-    with tempfile.TemporaryDirectory(prefix="pairs-") as folder:
-        run_aimed(build_mistaken(Path(folder), SOURCE, RIGHT, WRONG), "plain", [s], first_port)
-    what = "a clearing that leaves its text on the disks"
-    for law in s.failures:
-        print(f"{what}: caught by the law {law!r}")
-    return [story(f"{what}: NOT CAUGHT by the law {law!r}", s) for law in CLEARING_BREAKS if law not in s.failures]
+    missed = []
+    for p in PLANTED:
+        s = parse(p.script)
+        with tempfile.TemporaryDirectory(prefix="pairs-") as folder:
+            run_aimed(build_mistaken(Path(folder), Path(p.source), p.right, p.wrong), "plain", [s], first_port)
+        for law in s.failures:
+            print(f"{p.what}: caught by the law {law!r}")
+        if p.law not in s.failures:
+            missed.append(story(f"{p.what}: NOT CAUGHT by the law {p.law!r}", s))
+    return missed
 
 
 def main() -> int:

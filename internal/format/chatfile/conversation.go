@@ -23,6 +23,7 @@ type Conversation struct {
 	Licence   *string           `json:"licence,omitempty"`
 	Meta      json.RawMessage   `json:"meta,omitempty"`
 	Labels    map[string]string `json:"labels,omitempty"`
+	Removed   []string          `json:"removed_labels,omitempty"` // keys
 	Order     string            `json:"order,omitempty"`
 	TTL       string            `json:"ttl,omitempty"`
 	State     string            `json:"state,omitempty"`
@@ -77,7 +78,7 @@ const contextSet = "context_set"
 
 // lineMembers are the members of a line.
 var lineMembers = []string{
-	"id", "created_at", "actor", "source", "licence", "meta", "labels", "order", "ttl", "state", "context", "turns",
+	"id", "created_at", "actor", "source", "licence", "meta", "labels", "removed_labels", "order", "ttl", "state", "context", "turns",
 	"texts", "changes", "updated_at", "record", "missing_files",
 }
 

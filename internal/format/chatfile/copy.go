@@ -32,6 +32,7 @@ func FromCopy(whole *session.Copy) (Conversation, error) {
 		c.Order = s.Order
 	}
 	c.label(s.Labels)
+	c.Removed = s.RemovedLabels
 	contents := map[string]json.RawMessage{}
 	before := ""
 	for i := range whole.Messages {

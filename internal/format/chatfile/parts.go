@@ -36,6 +36,7 @@ type part struct {
 type opening struct {
 	session.Said
 	session.CopiedOpening
+	RemovedLabels []string `json:"removed_labels,omitempty"`
 }
 
 type message struct {
@@ -187,6 +188,11 @@ func (c *Conversation) opening() *opening {
 	o := &opening{
 		Said:          session.Said{Op: c.ID + openingSuffix, At: c.CreatedAt, Actor: c.Actor},
 		CopiedOpening: session.CopiedOpening{Order: c.Order, TTL: c.TTL, Labels: c.labels()},
+	}
+	for _, key := range c.Removed {
+		if _, given := o.Labels[key]; !given { // the command may have added a label to those of the file
+			o.RemovedLabels = append(o.RemovedLabels, key)
+		}
 	}
 	if c.Record != nil {
 		o.Said = *c.Record

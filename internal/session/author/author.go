@@ -168,7 +168,7 @@ func (w *author) bodies() ([]session.Body, error) {
 	case session.EditMessage:
 		return one(session.Edit{Message: do.ID, Content: do.Content, Metadata: do.Metadata}), w.editable(do.ID)
 	case session.RedactMessage:
-		return one(session.Redact{Message: do.ID}), w.editable(do.ID)
+		return one(session.Redact{Message: do.ID}), w.redactable(do.ID)
 	case session.PatchContext:
 		return w.patch()
 	case session.AdjustContext:
@@ -210,7 +210,7 @@ func (w *author) addLabels(labels map[string]string) ([]session.Body, error) {
 	if err != nil {
 		return nil, err
 	}
-	return w.patchLabels(session.PatchLabels{Set: fresh})
+	return w.patchLabels(session.AddingLabels(fresh))
 }
 
 func one(body session.Body) []session.Body { return []session.Body{body} }

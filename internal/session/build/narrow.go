@@ -52,6 +52,9 @@ func (w *Builder) PlanDeps(env Env, first session.Body) error {
 		return nil
 	}
 	l.narrow = width > vclock.MaxWidth
+	if session.WritesDefaults(first) && !l.narrow { // see [session.BeatsDefault]
+		return nil
+	}
 	if part, all := listsAll(first); all {
 		if !l.narrow {
 			return nil

@@ -33,22 +33,31 @@ func replaceLabels(o *session.Opening, keys []string) {
 
 // mergeLabelling is [applier.merge] for an op that may write labels. It also updates the indexes.
 func (a *applier) mergeLabelling(known []session.KeyedCommand) error {
-	before := a.Head.LabelHashes()
+	before, values := a.Head.LabelHashes(), a.Head.StoredLabelValues()
 	if err := a.merge(known); err != nil {
 		return err
 	}
 	if err := a.shareReplaced(); err != nil {
 		return err
 	}
-	after := a.Head.LabelHashes()
-	gone := without(before, func(h session.Digest) bool { return slices.Contains(after, h) })
-	if err := unlistLabels(a.Tx, a.Op.Space, a.Op.Session, gone); err != nil {
+	if err := a.judgeDefaults(values); err != nil {
 		return err
 	}
+	if err := a.unlistGone(before); err != nil {
+		return err
+	}
+	after := a.Head.LabelHashes()
 	if err := session.ListLabels(a.Tx, a.Op.Space, a.Op.Session, after); err != nil {
 		return err
 	}
 	return noteLabelled(a.Tx, a.Op.Space, a.Op.Session, after)
+}
+
+// unlistGone takes the session out of the index for those of its earlier labels that it no longer has.
+func (a *applier) unlistGone(before []session.Digest) error {
+	after := a.Head.LabelHashes()
+	gone := without(before, func(h session.Digest) bool { return slices.Contains(after, h) })
+	return unlistLabels(a.Tx, a.Op.Space, a.Op.Session, gone)
 }
 
 // shareReplaced makes the openings of one retried request agree on which of their labels were replaced.

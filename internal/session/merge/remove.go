@@ -374,7 +374,7 @@ func (a *applier) fateOnArrival(known []session.KeyedCommand) (session.Fate, err
 	_, completes := a.Op.Body.(session.Complete)
 	_, claims := a.Op.Body.(session.Claim)
 	switch {
-	case edits || completes:
+	case edits || completes || session.RemovesElements(a.Op.Body):
 		return a.source().FateOf(a.Op)
 	case claims || len(known) == 0 || !a.Head.HasRemovals(): // only a retry can have been removed already
 		return session.Intact, nil

@@ -97,7 +97,9 @@ func MergesByOrder(body session.Body) bool {
 
 // merge applies the op's body. known are the commands under its key.
 func (a *applier) merge(known []session.KeyedCommand) error {
-	if a.Op.Fate != session.Intact {
+	_, adjusts := a.Op.Body.(session.Adjust)
+	emptiedTry := adjusts && a.Op.Fate == session.Blanked // it still decides what its retries follow
+	if a.Op.Fate != session.Intact && !emptiedTry {
 		return a.mergeReduced()
 	}
 	if !MergesByOrder(session.AsWritten(a.Op)) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/texts"
@@ -123,10 +124,16 @@ func (s *scrubbing) fateBy(cause *session.Op, takes func(id string) bool, op *se
 	} else if x, removes := cause.Body.(session.Remove); removes {
 		if caused = takes(id); caused && x.Scope != session.OnlyMessages && !followsMessage(op) {
 			caused, err = session.CoversWrite(s.tx, cause.Deps, op)
+			if !caused && err == nil {
+				caused, err = s.RemovesOnlyCleared(op, cause.Deps)
+			}
 		}
 	}
 	if _, completes := op.Body.(session.Complete); caused && !completes && id != "" && s.Head.PutAgain {
-		caused, err = s.staysHidden(id, op)
+		var hidden []vclock.Dot
+		hidden, err = s.OnlyHidden(id)
+		waits := func(put vclock.Dot) bool { return put == op.Dot || followsMessage(op) && op.Deps.Covers(put) }
+		caused = !slices.ContainsFunc(hidden, waits)
 	}
 	if !caused {
 		return op.Fate, err
@@ -139,27 +146,6 @@ func followsMessage(op *session.Op) bool {
 	_, edits := op.Body.(session.Edit)
 	_, completes := op.Body.(session.Complete)
 	return edits || completes
-}
-
-// staysHidden reports whether an op of a redacted message can never be shown again. A redaction also hides a concurrent message
-// with the same id, but only until the message that it had seen is removed.
-func (s *scrubbing) staysHidden(id string, op *session.Op) (bool, error) {
-	at, _, err := session.LocateMessage(s.tx, s.Space, s.Session, s.Head, id)
-	edits, unread := session.EditsAt(s.tx, s.Space, s.Session, id)
-	if err = cmp.Or(err, unread); err != nil || !edits.Redacted {
-		return true, err
-	}
-	redaction, _, err := session.OutlineAt(s.tx, s.Space, edits.By.Dot)
-	for _, dot := range at.Puts {
-		if err != nil || dot != op.Dot && !(followsMessage(op) && op.Deps.Covers(dot)) {
-			continue
-		}
-		put, _, unread := session.OutlineAt(s.tx, s.Space, dot)
-		if seen, err := session.CoversWrite(s.tx, redaction.Deps, &put); !seen {
-			return false, cmp.Or(unread, err)
-		}
-	}
-	return true, err
 }
 
 func (s *scrubbing) empty(op session.Op, fate session.Fate) error {

@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
+	"github.com/causeway-sync/causeway/internal/session/waiting"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -110,20 +111,34 @@ func (c *copying) head() (*session.CopiedSession, error) {
 	if err != nil {
 		return nil, err
 	}
-	opening := copiedOpening(first)
+	opening := c.opening(first)
 	if c.Head.Relabelled() {
 		opening.Labels = c.Head.ShownLabels()
 	}
+	removed, err := c.removedLabels()
+	if err != nil {
+		return nil, err
+	}
 	return &session.CopiedSession{
 		ID: c.Session, Said: SaidBy(&op), CopiedOpening: opening, State: doc.State, Context: doc.Context,
-		UpdatedAt: doc.UpdatedAt, Texts: doc.Texts,
+		UpdatedAt: doc.UpdatedAt, Texts: doc.Texts, RemovedLabels: removed,
 	}, nil
 }
 
-func copiedOpening(o *session.Opening) session.CopiedOpening {
+// removedLabels lists the keys that an opening must not add again. It leaves out the keys that nodes set themselves.
+func (c *copying) removedLabels() ([]string, error) {
+	removed, err := session.RemovedLabels(c.Reader, c.Space, c.Session)
+	labels := c.Head.AllLabels()
+	return slices.DeleteFunc(removed, func(key string) bool {
+		_, has := labels[key]
+		return has || session.NamesAsker(key) || session.IsFallbackKey(key) || waiting.IsKey(key)
+	}), err
+}
+
+func (c *copying) opening(o *session.Opening) session.CopiedOpening {
 	copied := session.CopiedOpening{Order: o.Order.String(), TTL: views.FormatTTL(o.TTL), Labels: o.Labels}
-	if len(o.Replaced) > 0 {
-		copied.Labels = session.WithoutKeys(o.Labels, o.Replaced)
+	if len(o.Labels) > 0 {
+		copied.Labels = c.Head.LabelsOfOpening(o)
 	}
 	return copied
 }

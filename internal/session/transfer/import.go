@@ -152,7 +152,17 @@ func (im *importer) open() error {
 		}
 	}
 	im.done.Opened = true
-	return im.say(x, &do.Said, im.before)
+	if err := im.say(x, &do.Said, im.before); err != nil {
+		return err
+	}
+	said := do.Said
+	said.Op = "" // it names the opening
+	for keys := range slices.Chunk(do.RemovedLabels, session.MaxLabels) {
+		if err := im.say(session.Relabel{Remove: slices.Sorted(slices.Values(keys)), Requested: true}, &said, im.deps); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // known reports whether the named op is stored as an import, or as the original, even a removed one.

@@ -142,6 +142,11 @@ func shownChange(r session.Reader, m *session.Head, op *session.Op, withExpired 
 		x.Labels = stillShown(x.Labels, m)
 		wide.Body = x
 	}
+	if x, relabels := wide.Body.(session.Relabel); relabels && x.Defaults {
+		x.Set = maps.Clone(x.Set)
+		m.DropLostDefaults(x.Set, op.Dot)
+		wide.Body = x
+	}
 	c := session.ChangeOf(&wide)
 	if len(c.Removed) > 0 && m.Vector.Covers(op.Dot) && !m.Unnamed {
 		c.Removed, err = WithoutSurvivors(&src, op, c.Removed)

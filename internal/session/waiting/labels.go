@@ -52,7 +52,8 @@ func (r Reason) since(m *session.Head) time.Time {
 	return slices.MinFunc(writes, time.Time.Compare)
 }
 
-func isKey(key string) bool {
+// IsKey reports whether a key is that of a waiting label.
+func IsKey(key string) bool {
 	reason, ok := strings.CutPrefix(key, keyPrefix)
 	return ok && slices.Contains(Reasons[:], Reason(reason))
 }
@@ -64,13 +65,13 @@ func IsHash(hash session.Digest) bool {
 
 // Keys returns the keys of the waiting labels among some labels, sorted.
 func Keys(labels map[string]string) []string {
-	return slices.DeleteFunc(session.SortedKeys(labels), func(key string) bool { return !isKey(key) || labels[key] != yes })
+	return slices.DeleteFunc(session.SortedKeys(labels), func(key string) bool { return !IsKey(key) || labels[key] != yes })
 }
 
 // Without returns a copy of the labels without the waiting labels.
 func Without(labels map[string]string) map[string]string {
 	labels = maps.Clone(labels)
-	maps.DeleteFunc(labels, func(key, value string) bool { return isKey(key) && value == yes })
+	maps.DeleteFunc(labels, func(key, value string) bool { return IsKey(key) && value == yes })
 	return labels
 }
 
@@ -78,5 +79,5 @@ func Without(labels map[string]string) map[string]string {
 func IsPatch(do session.Action) bool {
 	patch, ok := do.(session.PatchLabels)
 	return ok && len(patch.Set)+len(patch.Remove) > 0 && len(Without(patch.Set)) == 0 &&
-		!slices.ContainsFunc(patch.Remove, func(key string) bool { return !isKey(key) })
+		!slices.ContainsFunc(patch.Remove, func(key string) bool { return !IsKey(key) })
 }

@@ -7,7 +7,8 @@ import (
 )
 
 // noteRedacted has the sweep empty the ops of redacted messages. Releases before 0.5.0 hid such a message, and wrote no
-// [session.Scrub].
+// [session.Scrub]. Migration 21 does the same for what 0.7.0 kept: a second message under a redacted id, and the removal of a
+// cleared element.
 func noteRedacted(h Host) error {
 	return eachBatch(h, func(h Host, space string, from []byte) (next []byte, err error) {
 		var due []session.Op
@@ -40,12 +41,12 @@ func noteRedacted(h Host) error {
 	})
 }
 
-// redactable reports whether an op still has content that a redaction would take.
+// redactable reports whether an op still has content that a redaction or a concurrent clearing would take.
 func redactable(op *session.Op) bool {
 	_, puts := op.Body.(session.Put)
 	_, edits := op.Body.(session.Edit)
 	_, completes := op.Body.(session.Complete)
-	return op.Fate == session.Intact && (puts || edits || completes)
+	return op.Fate == session.Intact && (puts || edits || completes || session.RemovesElements(op.Body))
 }
 
 // notesFor returns a note for each redaction of an op's message. The note covers the op, and what is noted already.
@@ -67,6 +68,9 @@ func notesFor(r session.Reader, op *session.Op) (notes []session.Scrub, _ error)
 	rec, _, unread := session.RecordAt(r, op.Space, op.Dot)
 	if err = errors.Join(err, unread); err != nil || rec.Slot == 0 {
 		return nil, err
+	}
+	if fate == session.Blanked && session.RemovesElements(op.Body) {
+		return []session.Scrub{{Space: op.Space, Session: op.Session, Cause: rec.Slot, From: rec.Slot, To: rec.Slot}}, nil
 	}
 	for _, dot := range session.DotsOf(redactions) {
 		if fate == session.Removed && op.Deps.Covers(dot) { // a later message with that id, which may only have expired

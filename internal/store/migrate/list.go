@@ -33,6 +33,8 @@ var all = list{
 	{number: 14, name: "complete the heads of sessions", atStart: completeHeads},
 	{number: 15, name: "note the values that were replaced", inBackground: noteReplacedValues},
 	{number: 16, name: "mark the store as upgraded", atStart: markUpgraded},
+	{number: 20, name: "take away the labels that came back", atStart: judgeDefaults},
+	{number: 21, name: "note the content that was only hidden", inBackground: noteRedacted},
 }
 
 type list []migration

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/merge"
@@ -14,11 +13,11 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// A follower need not know changes of the type "clear". So notices come before each such change, and say
-// the same with the types "erase" and "redact". A notice has [session.Change.Cleared] and the op of its removal. It does not
-// move the follower's version, so a follower that resumes after a notice gets all notices of the removal again.
+// A notice of the type "erase" comes before a "clear" that leaves nothing in its session. The notice has
+// [session.Change.Cleared] and the op of its removal. It does not move the follower's version, so a follower that resumes
+// after the notice gets it again.
 
-// ErrIDsAway says that notices need the ids of messages that this edge has left at the core. It comes with a
+// ErrIDsAway says that the list of a "clear" needs the ids of messages that this edge has left at the core. It comes with a
 // [session.ErrHistoryAway] for those messages.
 var ErrIDsAway = errors.New("list the cleared messages")
 
@@ -26,7 +25,7 @@ var ErrIDsAway = errors.New("list the cleared messages")
 type Follower struct {
 	Since   vclock.Vector        // its version
 	Covered func() (bool, error) // reports whether this node has all of Since
-	// SkipAway leaves messages without a notice in place of failing with [ErrIDsAway].
+	// SkipAway leaves such ids out in place of failing with [ErrIDsAway].
 	SkipAway bool
 }
 
@@ -77,7 +76,7 @@ type removal struct {
 	body session.Remove
 }
 
-// noticesOf returns one "erase" if the removal of c leaves nothing in its session, and otherwise a "redact" for each message.
+// noticesOf returns one "erase" if the removal of c leaves nothing in its session, and otherwise nothing.
 // It also completes the list of c, if the author of the removal lacked ids.
 func noticesOf(r session.Reader, space string, f Follower, c *session.Change, mayErase bool) ([]session.Change, error) {
 	dot, err := vclock.ParseDot(c.Dot)
@@ -87,7 +86,7 @@ func noticesOf(r session.Reader, space string, f Follower, c *session.Change, ma
 	op, err := session.WideAt(r, space, dot)
 	body, removes := op.Body.(session.Remove)
 	expired := body.Scope == session.AllExpired // an expiry asks nobody to delete a copy, so it has no notices
-	if err != nil || !removes || expired && !body.Partial {
+	if err != nil || !removes || body.Scope == session.OnlyMessages || expired && !body.Partial {
 		return nil, err
 	}
 	m, err := session.HeadAt(r, space, op.Session)
@@ -101,18 +100,16 @@ func noticesOf(r session.Reader, space string, f Follower, c *session.Change, ma
 		if more, inStubs, err = x.unlisted(); err != nil {
 			return nil, err
 		}
-		x.body.Messages = slices.Concat(body.Messages, more)
-		if c.Removed, err = views.WithoutSurvivors(&x.Source, &op, x.body.Messages); err != nil {
+		if c.Removed, err = views.WithoutSurvivors(&x.Source, &op, slices.Concat(body.Messages, more)); err != nil {
 			return nil, err
 		}
 	}
-	notice := session.Change{
-		Type: "erase", Cleared: true, Session: c.Session, Dot: c.Dot, At: c.At, Actor: c.Actor, Subject: c.Subject, Origin: c.Origin, Early: c.Early,
-	}
-	if mayErase && !expired && body.Scope != session.OnlyMessages && len(body.Keep) == 0 {
+	if mayErase && !expired && len(body.Keep) == 0 {
 		spares, err := x.sparesContent(f.Since)
 		if err != nil || !spares {
-			return []session.Change{notice}, err
+			return []session.Change{{
+				Type: "erase", Cleared: true, Session: c.Session, Dot: c.Dot, At: c.At, Actor: c.Actor, Subject: c.Subject, Origin: c.Origin, Early: c.Early,
+			}}, err
 		}
 	}
 	if !f.SkipAway {
@@ -120,10 +117,7 @@ func noticesOf(r session.Reader, space string, f Follower, c *session.Change, ma
 			return nil, fmt.Errorf("%w: %w", ErrIDsAway, err)
 		}
 	}
-	if expired {
-		return nil, nil
-	}
-	return x.redactions(notice)
+	return nil, nil
 }
 
 // maxUnlistedBytes bounds the ids that are added to one change, so that every sink of a feed still takes the change.
@@ -161,28 +155,6 @@ func (x *removal) unlisted() (ids []string, inStubs []vclock.Dot, _ error) {
 		}
 	}
 	return ids, inStubs, nil
-}
-
-// redactions returns a copy of notice for each removed message. It leaves out the ids that are in use again, because a
-// redaction is final for its id.
-func (x *removal) redactions(notice session.Change) (list []session.Change, _ error) {
-	version := session.VersionOf(&x.op)
-	for i, id := range x.body.Messages {
-		at, live, err := session.LocateMessage(x.Reader, x.Space, x.Session, x.Head, id)
-		if err != nil {
-			return nil, err
-		}
-		if live && !x.op.Deps.Includes(vclock.Of(at.Puts...)) {
-			continue
-		}
-		c := notice
-		c.Type = "redact"
-		c.Message = &session.Message{ID: id, Redacted: true, At: c.At, Actor: c.Actor, Origin: c.Origin, Version: version}
-		// Feeds of all releases derive the id of a change from its op and its time, and receivers drop a repeated id.
-		c.At = c.At.Add(time.Duration(i+1) * time.Nanosecond)
-		list = append(list, c)
-	}
-	return list, nil
 }
 
 // sparesContent reports whether the session has content that was written concurrently with the removal. It does not matter

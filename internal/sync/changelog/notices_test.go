@@ -23,11 +23,11 @@ func TestNoticeSparesAMessageThatCameEarly(t *testing.T) {
 		early = early.With(op.Dot)
 	}
 	covered := func() (bool, error) { return true, nil }
-	for want, since := range map[string]vclock.Vector{"erase": before, "redact": early} {
+	for want, since := range map[string]vclock.Vector{"erase": before, "clear": early} {
 		follower := changelog.Follower{Since: since, Covered: covered}
 		page, _, err := changelog.WithNotices(b.Tx, enginetest.Space, follower, []session.Change{session.ChangeOf(&removal)}, 0)
-		if err != nil || len(page) != 2 || page[0].Type != want {
-			t.Errorf("got %+v, %v; want %s and clear", page, err, want)
+		if err != nil || len(page) == 0 || page[0].Type != want || page[len(page)-1].Type != "clear" {
+			t.Errorf("got %+v, %v; want %s first and clear last", page, err, want)
 		}
 	}
 }

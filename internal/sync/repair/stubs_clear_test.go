@@ -118,7 +118,7 @@ func TestReplacementBesideStubs(t *testing.T) {
 }
 
 // Beside a concurrent write, a follower needs the id of each cleared message. Without the core it gets those that are here.
-func TestNoticesNameClearedStubs(t *testing.T) {
+func TestClearListsStubs(t *testing.T) {
 	t.Parallel()
 	const messages = 200
 	core := longTalk(t, messages)
@@ -140,13 +140,13 @@ func TestNoticesNameClearedStubs(t *testing.T) {
 		return err
 	}
 	thin.MustUpdate(follow)
-	if len(page) == 0 || len(page) > messages {
-		t.Fatalf("got %d changes without the core; want the clearing, and no notices for stubs", len(page))
+	if len(page) != 1 || len(page[0].Removed) >= messages || len(page[0].Through) == 0 {
+		t.Fatalf("got %+v without the core; want the clearing, which covers the stubs without listing them", page)
 	}
 	follower.SkipAway = false
 	withCore(thin, core, follow)
-	if notices, listed := len(page)-1, len(page[len(page)-1].Removed); notices != messages || listed != messages {
-		t.Errorf("got %d notices and %d listed ids; want %d of each", notices, listed, messages)
+	if listed := len(page[0].Removed); listed != messages {
+		t.Errorf("got %d listed ids; want %d", listed, messages)
 	}
 }
 

@@ -84,8 +84,10 @@ class Change(TypedDict):
     text: NotRequired[dict[str, Any]]
     key: NotRequired[str]
     labels: NotRequired[dict[str, str | None]]  # for the types "labels" and "open"; None removes one
-    cleared: NotRequired[bool]  # an "erase" or a "redact" that only announces a "clear"
+    cleared: NotRequired[bool]  # an "erase" that only announces a "clear"
     removed: NotRequired[list[str]]  # for the type "clear": ids of the messages that are gone
+    through: NotRequired[dict[str, int]]  # for a "clear" of the whole session: the last op that it takes, by origin
+    kept: NotRequired[list[str]]  # with through: ids of the messages that stay
     order: NotRequired[list[str]]  # for the type "order": ids of the messages with which the session now begins
     repeats: NotRequired[str]  # for the type "repeat": the op as which this write was told before
     early: NotRequired[bool]  # in the changes of a space: a cause of this change has not been told yet

@@ -64,7 +64,7 @@ func readOpening(v []byte) (*session.ImportedOpening, error) {
 	if err := decodeStrictly(v, "session", &o); err != nil {
 		return nil, err
 	}
-	open := &session.ImportedOpening{Said: o.Said, Labels: o.Labels}
+	open := &session.ImportedOpening{Said: o.Said, Labels: o.Labels, RemovedLabels: o.RemovedLabels}
 	switch o.Order {
 	case "", session.Turns.String():
 	case session.Chat.String():
@@ -153,4 +153,5 @@ func readImportedText(v []byte, cmd *session.Command, expand Expander) (session.
 type OpeningSchema struct {
 	session.Said
 	session.CopiedOpening
+	RemovedLabels []string `json:"removed_labels,omitempty" doc:"keys that were removed, and that an opening does not add again"`
 }

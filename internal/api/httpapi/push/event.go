@@ -29,9 +29,8 @@ type Event struct {
 	forCustomers *Event      // without the instructions of a response; nil if the change has none
 	incomplete   *incomplete // nil unless the change has placeholders
 
-	op      vclock.Dot
-	erases  bool     // the change has the type "erase"
-	notices []*Event // are sent before the change; see [session.Change.Cleared]
+	op     vclock.Dot
+	notice *Event // is sent before the change; see [session.Change.Cleared]
 
 	token atomic.Pointer[string] // the topic's, once it is known
 
@@ -70,7 +69,7 @@ func newItem(c session.Change, env envelope) (live.Item[*Event], error) {
 		return live.Item[*Event]{}, fmt.Errorf("change %q: %w", c.Dot, err)
 	}
 	c.Version = ""
-	e := &Event{json: rawjson.MustMarshal(&c), envelope: env, op: dot, erases: c.Type == "erase"}
+	e := &Event{json: rawjson.MustMarshal(&c), envelope: env, op: dot}
 	// Before it stand only a word, a session's name and a dot, which hold no quotes.
 	e.gap = bytes.Index(e.json, []byte(emptyVersion)) + len(emptyVersion) - 1
 	if e.gap < len(emptyVersion) {

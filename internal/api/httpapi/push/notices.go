@@ -7,22 +7,22 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// addNotices puts the notices of each removal in a batch before that removal, with the version that the client has there.
+// addNotices puts the notice of each clearing in a batch before that clearing, with the version that the client has there.
 func (s *Sub) addNotices(b *Batch) (err error) {
-	if !slices.ContainsFunc(b.Changes, func(d live.Delivery[*Event]) bool { return len(d.Event.notices) > 0 }) {
+	if !slices.ContainsFunc(b.Changes, func(d live.Delivery[*Event]) bool { return d.Event.notice != nil }) {
 		return nil
 	}
 	var all []live.Delivery[*Event]
 	since := b.since
 	for _, d := range b.Changes {
-		notices := d.Event.notices
-		// A client that is ahead of the topic may have a write from another node, which the removal spares.
-		if b.fromTail && !d.Shared && len(notices) > 0 && notices[0].erases {
-			if notices, err = s.topic.loadNotices(since, d.Event.op); err != nil {
+		notice := d.Event.notice
+		// A client that is ahead of the topic may have a write from another node, which the clearing spares.
+		if b.fromTail && !d.Shared && notice != nil {
+			if notice, err = s.topic.loadNotice(since, d.Event.op); err != nil {
 				return err
 			}
 		}
-		for _, notice := range notices {
+		if notice != nil {
 			all = append(all, live.Delivery[*Event]{Event: notice, Version: since})
 		}
 		all, since = append(all, d), d.Version
@@ -31,13 +31,13 @@ func (s *Sub) addNotices(b *Batch) (err error) {
 	return nil
 }
 
-// loadNotices reads the notices of a removal for a client with the version since.
-func (t *topic) loadNotices(since vclock.Vector, removal vclock.Dot) ([]*Event, error) {
+// loadNotice reads the notice of a clearing for a client with the version since. It returns nil if that client gets none.
+func (t *topic) loadNotice(since vclock.Vector, clearing vclock.Dot) (*Event, error) {
 	for {
 		items, more, err := t.load(since)
 		for _, item := range items {
-			if item.Dot == removal {
-				return item.Event.notices, nil
+			if item.Dot == clearing {
+				return item.Event.notice, nil
 			}
 			since = since.With(item.Dot)
 		}

@@ -112,20 +112,20 @@ func (t *topic) page(since vclock.Vector, news bool) ([]live.Item[*Event], bool,
 		return nil, false, err
 	}
 	items := make([]live.Item[*Event], 0, len(changes))
-	var notices []*Event
+	var notice *Event
 	for i := range changes {
 		item, err := newItem(changes[i], t.env)
 		if err != nil {
 			return nil, false, err
 		}
 		if changes[i].Cleared { // the topic keeps one item for each op
-			notices = append(notices, item.Event)
+			notice = item.Event
 			continue
 		}
-		for _, notice := range notices {
+		if notice != nil {
 			item.Bytes += len(notice.json)
 		}
-		item.Event.notices, notices = notices, nil
+		item.Event.notice, notice = notice, nil
 		if news {
 			item.Event.got = t.hub.traces.Delivery(t.name.space, &changes[i])
 		}
