@@ -34,11 +34,14 @@ type Run struct {
 	Rank     Rank   // of the message at From
 }
 
-// Segment is a run as it occurs in the order that people read.
+// Segment is a run, or a part of one, as it occurs in an order.
 type Segment struct {
 	From, To uint64 // first and last message slot
 	Depth    int    // forks above: ancestors with several replies, and the root if it has several
 }
+
+// Has reports whether a slot lies in the segment.
+func (s Segment) Has(slot uint64) bool { return s.From <= slot && slot <= s.To }
 
 // Timeline is the tree of a session's messages. A slot is the local number of
 // arrival of a message within the session, from 1; slots need not be
@@ -48,13 +51,9 @@ type Segment struct {
 // to one parent by rank, each with all that follows from it. It depends on
 // parents and ranks alone; the table of runs depends on arrival too.
 //
-// Why it respects causality: an author's parent is the last message of the
-// order that it sees and its stamp is later than all that it sees, so its
-// message is last again; messages that arrive later never change the order of
-// those two.
-//
-// HAZARD: [Timeline.Move] does, as the message that moves may pass behind a
-// message whose author had seen it at its former place.
+// That order respects causality while each author's parent is the last message
+// of the order that it sees. People read the listing, which always does: see
+// [Timeline.Listed].
 //
 // A dishonest author can name a parent that is younger than the reply, and so
 // build a cycle. A cycle is cut at its message of least rank, which then is at
@@ -66,6 +65,8 @@ type Segment struct {
 type Timeline struct {
 	Runs []Run
 	Tip  Rank // of the message of the highest slot; zero if there is none
+	// Waits, sorted by slot, say where the listing differs from the tree. The caller keeps and stores them.
+	Waits []Wait
 }
 
 // Successor finds a message inside a run: it returns the first message slot after
@@ -114,7 +115,9 @@ func (t Timeline) Split(keep int) (older, recent Timeline) {
 	if cut == 0 {
 		return Timeline{}, t
 	}
-	return Timeline{Runs: t.Runs[:cut:cut], Tip: t.Runs[cut-1].Rank}, Timeline{Runs: t.Runs[cut:], Tip: t.Tip}
+	n := sort.Search(len(t.Waits), func(i int) bool { return t.Waits[i].Slot >= t.Runs[cut].From })
+	older = Timeline{Runs: t.Runs[:cut:cut], Tip: t.Runs[cut-1].Rank, Waits: t.Waits[:n:n]}
+	return older, Timeline{Runs: t.Runs[cut:], Tip: t.Tip, Waits: t.Waits[n:]}
 }
 
 // Move gives the message at slot another parent and a rank that is not higher
@@ -212,7 +215,13 @@ func (t *Timeline) find(slot uint64) (int, bool) {
 	return i, i < len(t.Runs) && t.Runs[i].From <= slot
 }
 
-// Segments returns all runs in the order that people read. It takes the time
+// RunOf returns the run that a slot lies in, which must exist.
+func (t Timeline) RunOf(slot uint64) Run {
+	i, _ := t.find(slot)
+	return t.Runs[i]
+}
+
+// Segments returns all runs in the order of the tree. It takes the time
 // of sorting them.
 func (t Timeline) Segments() []Segment {
 	if len(t.Runs) == 0 {

@@ -48,7 +48,8 @@ const (
 	fieldRelabel      = 31
 	fieldLabelErasure = 32
 	fieldRemove       = 33
-	fieldLast         = fieldRemove // the last known kind
+	fieldSaw          = 34
+	fieldLast         = fieldSaw // the last known kind
 	fieldBodyMax      = 127
 
 	fieldBase           = 128
@@ -141,7 +142,7 @@ func checkContent(body Body) error {
 		err = checkParts("edit", part{"content", x.Content}, part{"metadata", x.Metadata})
 	case Complete:
 		err = checkParts("complete", part{"result", x.Result})
-	case Open, Transition, Redact, Remove, Set, Adjust, TextEdit, Claim, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
+	case Open, Transition, Redact, Remove, Set, Adjust, TextEdit, Claim, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Saw, Unknown:
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrMalformed, err)
@@ -201,6 +202,8 @@ func decodeBody(kind protowire.Number, raw []byte) (Body, error) {
 		return readBody(&c, (*Redact).fields)
 	case fieldRemove:
 		return readBody(&c, (*Remove).fields)
+	case fieldSaw:
+		return readBody(&c, (*Saw).fields)
 	case fieldSet:
 		return readBody(&c, (*Set).fields)
 	case fieldAdjust:

@@ -33,6 +33,10 @@ type Command struct {
 	Lasting bool
 	// Waited is zero unless the client has stated it.
 	Waited Waited
+	// Saw is what the client had seen at other nodes, or nil. The command's messages are listed behind it; see [Saw].
+	Saw *vclock.Vector
+	// SawEarlier lists the command's messages behind all messages with earlier stamps.
+	SawEarlier bool
 }
 
 // Waited says how long a write has waited at its client.

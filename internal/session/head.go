@@ -46,6 +46,7 @@ type Head struct {
 	Life         conflict.Lifecycle
 	Line         conflict.Timeline // perhaps without its older runs
 	Older        olderRuns
+	Listing      Listing
 	Owner        OwnerState
 	Removals     Removals
 	Tail         Tail

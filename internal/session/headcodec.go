@@ -44,6 +44,7 @@ const (
 	headRemovals   = 1 << 26
 	headLasting    = 1 << 27
 	headBesideKeys = 1 << 28
+	headListing    = 1 << 29
 )
 
 // Append appends the stored form of the head to b.
@@ -103,6 +104,9 @@ func (m *Head) Append(b []byte) []byte {
 	if m.Lasting != 0 {
 		b = binary.AppendUvarint(b, m.Lasting)
 	}
+	if m.hasListing() {
+		b = appendWaits(m.Listing.append(b), m.Line.Waits)
+	}
 	if m.HasRemovals() {
 		b = m.Removals.append(b)
 	}
@@ -114,6 +118,10 @@ func (m *Head) Append(b []byte) []byte {
 
 // hasTop reports whether the stored form has Top and LastClock.
 func (m *Head) hasTop() bool { return !m.Incomplete || !m.Top.IsZero() }
+
+func (m *Head) hasListing() bool {
+	return !m.Erased && (m.Listing != Listing{} || len(m.Line.Waits) > 0)
+}
 
 func (m *Head) flags() uint64 {
 	var f uint64
@@ -146,6 +154,7 @@ func (m *Head) flags() uint64 {
 	set(headRemovals, m.HasRemovals())
 	set(headLasting, m.Lasting != 0)
 	set(headBesideKeys, m.BesideKeys)
+	set(headListing, m.hasListing())
 	set(headHoles, m.HasHoles)
 	set(headEarlier, m.Earlier)
 	set(headWide, m.wide.is())
@@ -234,6 +243,9 @@ func DecodeHead(key, b []byte) (*Head, error) {
 	}
 	if m.BesideKeys = flags&headBesideKeys != 0; flags&headLasting != 0 {
 		m.Lasting = p.Uint()
+	}
+	if flags&headListing != 0 {
+		m.Listing, m.Line.Waits = p.listing(), p.waits()
 	}
 	if flags&headRemovals != 0 {
 		m.Removals = p.removals()

@@ -37,6 +37,7 @@ const (
 	RecStub        = 'G' // + first slot, see Stub
 	recSearch      = '~' // + first slot, see SearchKey; last, so that a scan for the next session does not read one
 	recRuns        = 'x' // older runs of the timeline
+	recSaw         = 'W' // + dot, see StoredSaw
 	recEpoch       = 'p' // + epoch of the owner, from 2: the first message in it
 	RecSystem      = 'y' // + slot of a system message
 	RecSkip        = 'S' // + first or last slot of a range without live messages: the other end

@@ -41,7 +41,7 @@ func (op *Op) JSON() (texts [][]byte) {
 		leaves = x.Context
 	case Set:
 		leaves = x.Leaves
-	case Transition, Redact, Remove, TextEdit, Claim, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
+	case Transition, Redact, Remove, TextEdit, Claim, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Saw, Unknown:
 	}
 	for _, l := range leaves {
 		texts = append(texts, l.Value)

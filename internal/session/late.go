@@ -16,7 +16,7 @@ func (m *Head) CameLate(op *Op) bool {
 	switch op.Body.(type) {
 	case Expire, Erase, Erased:
 		return false
-	case Open, Transition, Put, Edit, Redact, Remove, Set, Adjust, TextEdit, Claim, Complete, Deadline, Checkpoint, Relabel, LabelErasure, Unknown:
+	case Open, Transition, Put, Edit, Redact, Remove, Set, Adjust, TextEdit, Claim, Complete, Deadline, Checkpoint, Relabel, LabelErasure, Saw, Unknown:
 	}
 	return m.Forgotten && op.Fate != Removed && !m.Known.Covers(op.Dot)
 }

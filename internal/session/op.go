@@ -42,7 +42,7 @@ type Digest [16]byte
 
 // Body is the closed set of changes: [Open], [Transition], [Put], [Edit],
 // [Redact], [Remove], [Set], [Adjust], [TextEdit], [Claim], [Complete], [Expire], [Deadline],
-// [Erase], [Erased], [Checkpoint], [Relabel], [LabelErasure] and [Unknown].
+// [Erase], [Erased], [Checkpoint], [Relabel], [LabelErasure], [Saw] and [Unknown].
 //
 //sumtype:decl
 type Body interface {

@@ -26,7 +26,7 @@ func IsRanked(body Body) bool {
 	switch body.(type) {
 	case Open, Set, Edit:
 		return true
-	case Transition, Put, Redact, Remove, Adjust, TextEdit, Claim, Complete, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
+	case Transition, Put, Redact, Remove, Adjust, TextEdit, Claim, Complete, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Saw, Unknown:
 	}
 	return false
 }

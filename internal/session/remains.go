@@ -65,7 +65,7 @@ func (rd *Source) fateOfBody(op *Op) (Fate, error) {
 		}
 	case TextEdit: // concurrent edits count its characters
 		return rd.ifCleared(op, Blanked)
-	case Transition, Redact, Remove, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
+	case Transition, Redact, Remove, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Saw, Unknown:
 	}
 	return Intact, nil
 }
@@ -197,7 +197,7 @@ func Reduced(op Op, fate Fate) Op {
 		op.Body = Adjust{}
 	case Set, Claim:
 		op.Body = Set{}
-	case Transition, Redact, Remove, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
+	case Transition, Redact, Remove, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Saw, Unknown:
 	}
 	return op
 }

@@ -65,7 +65,7 @@ func sameTarget(a, b Body) bool {
 		return slices.EqualFunc(x.Changes, b.(Adjust).Changes, func(c, d Adjustment) bool {
 			return c.Kind == d.Kind && c.Path == d.Path && c.By == d.By && bytes.Equal(c.Value, d.Value)
 		})
-	case Open, Set, Claim, Complete, Expire, Deadline, Erase, Erased, Checkpoint, LabelErasure, Unknown:
+	case Open, Set, Claim, Complete, Expire, Deadline, Erase, Erased, Checkpoint, LabelErasure, Saw, Unknown:
 	}
 	return true
 }

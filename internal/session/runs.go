@@ -1,6 +1,7 @@
 package session
 
 import (
+	"encoding/binary"
 	"fmt"
 	"slices"
 
@@ -40,7 +41,26 @@ func (m *Head) WholeLine(r Reader, space, session string) (conflict.Timeline, er
 	}
 	p := Unpacker{Rest: b}
 	older := unpack(&p, conflict.DecodeTimeline)
-	return conflict.Timeline{Runs: slices.Concat(older.Runs, m.Line.Runs), Tip: m.Line.Tip}, p.End(key)
+	if len(p.Rest) > 0 {
+		older.Waits = p.waits()
+	}
+	whole := conflict.Timeline{Runs: slices.Concat(older.Runs, m.Line.Runs), Tip: m.Line.Tip, Waits: slices.Concat(older.Waits, m.Line.Waits)}
+	return whole, p.End(key)
+}
+
+func appendWaits(b []byte, waits []conflict.Wait) []byte {
+	b = binary.AppendUvarint(b, uint64(len(waits)))
+	for _, w := range waits {
+		b = binary.AppendUvarint(binary.AppendUvarint(b, w.Slot), w.Behind)
+	}
+	return b
+}
+
+func (p *Unpacker) waits() (waits []conflict.Wait) {
+	for range p.Count() {
+		waits = append(waits, conflict.Wait{Slot: p.Uint(), Behind: p.Uint()})
+	}
+	return waits
 }
 
 // LoadLine loads the older runs into m.Line.
@@ -71,7 +91,11 @@ func (m *Head) SplitLine(tx Tx, space, session string) error {
 	m.Older = olderRuns{Apart: len(older.Runs) > 0, stored: len(older.Runs) > 0}
 	switch {
 	case m.Older.stored:
-		return tx.Put(runsKey(space, session), older.AppendBinary(nil))
+		b := older.AppendBinary(nil)
+		if len(older.Waits) > 0 {
+			b = appendWaits(b, older.Waits)
+		}
+		return tx.Put(runsKey(space, session), b)
 	case was:
 		return tx.Delete(runsKey(space, session))
 	}

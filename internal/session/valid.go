@@ -109,6 +109,8 @@ func validBody(body Body) error {
 		return nil
 	case Remove:
 		return x.validate()
+	case Saw:
+		return x.validate()
 	case Set:
 		return validLeaves(x.Leaves)
 	case Adjust:

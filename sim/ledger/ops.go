@@ -16,7 +16,7 @@ func TargetMessage(op *session.Op) string {
 		return b.Message
 	case session.Open, session.Transition, session.Set, session.Adjust, session.TextEdit, session.Claim,
 		session.Complete, session.Expire, session.Deadline, session.Erase, session.Erased, session.Checkpoint, session.Unknown,
-		session.Remove, session.Relabel, session.LabelErasure:
+		session.Remove, session.Relabel, session.LabelErasure, session.Saw:
 	}
 	return ""
 }
@@ -54,7 +54,7 @@ func ValuesOf(op *session.Op) []string {
 		return list
 	case session.Open, session.Transition, session.Redact, session.Claim, session.Complete, session.Expire, session.Deadline,
 		session.Erase, session.Erased, session.Checkpoint, session.Unknown,
-		session.Remove, session.Relabel, session.LabelErasure:
+		session.Remove, session.Relabel, session.LabelErasure, session.Saw:
 	}
 	return nil
 }

@@ -240,7 +240,7 @@ func (c *carrying) take(op *session.Op, last string) (string, error) {
 			change.Tool = &session.ToolChange{Claim: claim, Result: x.Result, Failed: x.Failed}
 		}
 	case session.Open, session.Transition, session.Edit, session.Redact, session.Remove, session.TextEdit, session.Expire,
-		session.Deadline, session.Erase, session.Erased, session.Checkpoint, session.LabelErasure, session.Unknown:
+		session.Deadline, session.Erase, session.Erased, session.Checkpoint, session.LabelErasure, session.Saw, session.Unknown:
 		return last, nil
 	}
 	if len(change.Set)+len(change.Unset)+len(change.Add)+len(change.Insert) == 0 && change.Tool == nil {

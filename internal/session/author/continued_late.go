@@ -43,7 +43,7 @@ func readLate(r session.Reader, space, sessionID, node string) (lateWrites, erro
 			late.revisions[x.Message] = []*session.Op{op}
 		case session.Edit:
 			late.addEdit(op, x)
-		case session.Remove:
+		case session.Remove, session.Saw:
 		case session.Open, session.Transition, session.Put, session.Set, session.Adjust, session.TextEdit, session.Expire, session.Deadline,
 			session.Erase, session.Erased, session.Checkpoint, session.Relabel, session.LabelErasure, session.Unknown:
 			if op.Dot.Origin.Node() == node {

@@ -34,7 +34,7 @@ type dependencies struct {
 	always     vclock.Vector        // what each of them lists
 	checkpoint session.CheckpointID // zero: none
 
-	ahead   []session.Op  // written before them, with the dependencies for which they have no room
+	ahead   []session.Op  // written before them: the dependencies for which they have no room, and what the client had seen
 	spreads vclock.Vector // what these list together
 
 	// The state after the ops in ahead, on which the command's first op builds.
@@ -99,26 +99,36 @@ func listsAll(body session.Body) (part session.Body, all bool) {
 func (w *Builder) spread(env Env, v vclock.Vector, body session.Body) error {
 	l, dots := &w.Deps, session.DotsOf(v.Beyond(w.Deps.always))
 	for ; len(dots) > partWidth; dots = dots[partWidth:] {
-		stamp, err := StampAfter(env, l.last)
-		if err != nil {
-			return err
-		}
 		op := session.Op{
-			Dot: l.Next, Space: w.Cmd.Space, Session: w.Cmd.Session, Stamp: stamp, Actor: w.Cmd.Actor,
+			Dot: l.Next, Space: w.Cmd.Space, Session: w.Cmd.Session, Actor: w.Cmd.Actor,
 			Subject: session.SubjectBeside(w.Cmd, w.Cmd.Actor), Body: body,
 			Deps: vclock.Of(dots[:partWidth]...).With(vclock.Dot{Origin: l.Next.Origin, Seq: l.Seen.At(l.Next.Origin)}),
 		}
-		if err := rankAbove(&op, l.top); err != nil {
+		if err := w.planAhead(env, op); err != nil {
 			return err
 		}
-		if err := CheckSize(&op); err != nil {
-			return err
-		}
-		l.ahead, l.Seen, l.last, l.top = append(l.ahead, op), l.Seen.With(op.Dot), stamp, session.HigherStamp(l.top, op.Stamp)
-		l.Next.Seq++
 		l.spreads = l.spreads.Merge(op.Deps)
 	}
 	l.always = l.always.Merge(vclock.Of(dots...))
+	return nil
+}
+
+// planAhead stamps an op, and has it written before those of the command.
+func (w *Builder) planAhead(env Env, op session.Op) error {
+	l := &w.Deps
+	stamp, err := StampAfter(env, l.last)
+	if err != nil {
+		return err
+	}
+	op.Stamp = stamp
+	if err := rankAbove(&op, l.top); err != nil {
+		return err
+	}
+	if err := CheckSize(&op); err != nil {
+		return err
+	}
+	l.ahead, l.Seen, l.last, l.top = append(l.ahead, op), l.Seen.With(op.Dot), stamp, session.HigherStamp(l.top, op.Stamp)
+	l.Next.Seq++
 	return nil
 }
 
@@ -180,7 +190,7 @@ func (w *Builder) needed(body session.Body) (dots []vclock.Dot, err error) {
 	case session.Edit:
 		dots, err = w.putsOf(x.Message)
 	case session.Set, session.Adjust, session.Transition, session.Deadline, session.Expire, session.Erase, session.Erased,
-		session.Checkpoint, session.Relabel, session.LabelErasure, session.Unknown:
+		session.Checkpoint, session.Relabel, session.LabelErasure, session.Saw, session.Unknown:
 	}
 	_, clears := merge.CellsOf(body)
 	for i := 0; i < len(clears) && err == nil; i++ {

@@ -300,7 +300,7 @@ func (h *History) NothingLost() {
 				redacted[x.Message] = true
 			case session.Transition, session.Put, session.Adjust, session.TextEdit, session.Claim, session.Complete, session.Expire, session.Deadline,
 				session.Remove,
-				session.Erase, session.Erased, session.Checkpoint, session.Relabel, session.LabelErasure, session.Unknown:
+				session.Erase, session.Erased, session.Checkpoint, session.Relabel, session.LabelErasure, session.Saw, session.Unknown:
 			}
 			for _, l := range list {
 				writes[l.Path] = append(writes[l.Path], write{op, string(l.Value)})

@@ -187,6 +187,8 @@ type applier struct {
 	conflicts int    // see [Applied]
 	unsorted  bool   // the tree of messages must be built again
 	redacted  uint64 // slot of the message that op is the first to redact
+
+	list func() error // keeps the listing; nil if the op does not touch it. See [applier.listLater]
 }
 
 // write puts a value into a register of the session.
@@ -232,6 +234,11 @@ func (a *applier) apply() error {
 	if a.unsorted {
 		if err := a.rearrange(); err != nil {
 			return err
+		}
+	}
+	if a.list != nil {
+		if err := a.list(); err != nil {
+			return fmt.Errorf("list messages: %w", err)
 		}
 	}
 	if err := a.skipRedaction(); err != nil {
@@ -323,6 +330,8 @@ func (a *applier) applyBody() error {
 		return a.relabel(x)
 	case session.LabelErasure:
 		return a.storeErasure(x)
+	case session.Saw:
+		return a.noteSaw(x)
 	case session.Unknown:
 		return a.unknown(x.Kind)
 	}
@@ -344,6 +353,7 @@ func (a *applier) open(x *session.Open) error {
 	m.Opens = slices.Insert(m.Opens, at, o)
 	if after := m.Order(); after != before {
 		a.unsorted = len(m.Removals.Orders) > 0
+		a.listLater(a.sortAll)
 		if err := reorder(a.Tx, a.Op.Space, a.Op.Session, m); err != nil {
 			return err
 		}

@@ -170,6 +170,7 @@ func (a *applier) arrange(list []*placed) error {
 			return fmt.Errorf("place message %s: %w", p.id, err)
 		}
 	}
+	a.listLater(a.sortAll)
 	m := a.Head
 	if m.Line, m.Messages, m.Tail = lineOf(list), uint64(len(list)), (session.Tail{}); len(list) > 0 {
 		m.Tail = session.Tail{Slot: list[len(list)-1].slot, ID: list[len(list)-1].id}

@@ -38,6 +38,11 @@ func (a *applier) cutOut(x *session.Remove, note *session.Scrub) (done bool, _ e
 		return false, err
 	}
 	m.Messages -= uint64(len(list))
+	if err := m.LoadLine(a.Tx, a.Op.Space, a.Op.Session); err != nil {
+		return false, err
+	}
+	old := m.Line
+	a.listLater(func() error { return a.listSurvivors(old) })
 	err := a.splitRuns(list)
 	for i := 0; i < len(m.Line.Runs) && err == nil; i++ {
 		if run := &m.Line.Runs[i]; gone[run.Parent] != nil {
@@ -72,13 +77,9 @@ func (a *applier) changeEntry(slot uint64, change func(*session.LogEntry)) error
 	return putEntry(a.Tx, a.Op.Space, a.Op.Session, slot, e)
 }
 
-// splitRuns takes removed messages, sorted by slot, out of the timeline. The runs below them keep a removed parent.
-func (a *applier) splitRuns(gone []*placed) error {
+// splitRuns takes removed messages, sorted by slot, out of the loaded timeline. The runs below them keep a removed parent.
+func (a *applier) splitRuns(gone []*placed) (err error) {
 	m := a.Head
-	err := m.LoadLine(a.Tx, a.Op.Space, a.Op.Session)
-	if err != nil {
-		return err
-	}
 	next := session.Successor(a.Tx, a.Op.Space, a.Op.Session, m)
 	var runs []conflict.Run
 	for _, run := range m.Line.Runs {

@@ -109,7 +109,7 @@ func (l *lateRemovals) fateOf(op *session.Op) session.Fate {
 	case session.Open:
 		blanked = len(x.Context) > 0 && l.cleared(op, "")
 	case session.Transition, session.Redact, session.Remove, session.Expire, session.Deadline, session.Erase, session.Erased,
-		session.Checkpoint, session.Relabel, session.LabelErasure, session.Unknown:
+		session.Checkpoint, session.Relabel, session.LabelErasure, session.Saw, session.Unknown:
 	}
 	switch {
 	case removed:

@@ -47,6 +47,10 @@ func (a *applier) put(x *session.Put) error {
 	if a.unsorted, err = a.meetsTrunk(parent, known); err != nil {
 		return err
 	}
+	if m.Order() == session.Turns && (len(m.Line.Runs) > 1 || m.Listing.HasSaw && m.PutAgain) {
+		tail := m.Tail.Slot
+		a.listLater(func() error { return a.listNew(parent, tail) })
+	}
 	m.Messages++
 	m.Tail = session.Tail{Slot: a.slot, ID: id}
 	a.at.Message, a.at.Root = true, !known && x.Parent != ""
@@ -85,7 +89,15 @@ func (a *applier) putAgain(id string, at session.Location, parent uint64, root b
 		return err
 	}
 	rank := session.RankOf(a.Op)
-	if rank.Compare(session.RankOf(&first)) > 0 {
+	shown := rank.Compare(session.RankOf(&first)) <= 0
+	if m.Order() == session.Turns && (shown || m.Listing.HasSaw) {
+		step, err := a.listAgain(at.Slot, parent, shown)
+		if err != nil {
+			return err
+		}
+		a.listLater(step)
+	}
+	if !shown {
 		at.Puts = append(at.Puts, a.Op.Dot)
 		slices.SortFunc(at.Puts[1:], vclock.Dot.Compare)
 		return a.putLocated(id, at)

@@ -79,7 +79,7 @@ func CellsOf(body session.Body) (fills, clears []Cell) {
 	case session.Deadline:
 		fills = []Cell{{Kind: session.RecHead, Part: PartDeadline}}
 	case session.Put, session.Redact, session.Remove, session.TextEdit, session.Claim, session.Complete, session.Expire, session.Erase, session.Erased,
-		session.Checkpoint, session.LabelErasure, session.Unknown:
+		session.Checkpoint, session.LabelErasure, session.Saw, session.Unknown:
 	}
 	return fills, fills
 }
@@ -90,7 +90,7 @@ func MergesByOrder(body session.Body) bool {
 	case session.Open, session.Set, session.Adjust, session.Edit, session.Transition, session.Deadline, session.Relabel:
 		return true
 	case session.Put, session.Redact, session.Remove, session.TextEdit, session.Claim, session.Complete, session.Expire, session.Erase, session.Erased,
-		session.Checkpoint, session.LabelErasure, session.Unknown:
+		session.Checkpoint, session.LabelErasure, session.Saw, session.Unknown:
 	}
 	return false
 }

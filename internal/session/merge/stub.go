@@ -52,6 +52,7 @@ func ApplyStubBefore(s *session.Stub, tx session.Tx, space string, seq vclock.Se
 		return false, err
 	}
 	a := applier{Tx: tx, Head: m, Op: &session.Op{Space: space, Session: s.Session}}
+	tail, first := m.Tail.Slot, m.Slots+1
 	for ; s.Applied < len(s.Rows) && s.Rows[s.Applied].Seq < seq; s.Applied++ {
 		row, rank := &s.Rows[s.Applied], conflict.Rank{Stamp: s.Rows[s.Applied].Stamp, Dot: s.Dot(s.Applied)}
 		if m.Line.Tip.Compare(rank) >= 0 {
@@ -70,11 +71,18 @@ func ApplyStubBefore(s *session.Stub, tx session.Tx, space string, seq vclock.Se
 		m.Messages++
 		m.Tail, s.After = session.Tail{Slot: row.Slot}, row.Seq
 	}
+	part := session.Stub{Origin: s.Origin, Rows: s.Rows[:s.Applied], Names: s.Names}
+	if err := part.Store(tx, space, s.Session); err != nil {
+		return false, err
+	}
+	m.HasStubs = true
+	if err := a.listRows(tail, first, s.Roots); err != nil {
+		return false, err
+	}
 	if err := putRuns(tx, space, s.Session, m); err != nil {
 		return false, err
 	}
-	part := session.Stub{Origin: s.Origin, Rows: s.Rows[:s.Applied], Names: s.Names}
-	return s.Applied == len(s.Rows), part.Put(tx, space, s.Session, m)
+	return s.Applied == len(s.Rows), session.PutHead(tx, space, s.Session, m)
 }
 
 // stubFits checks that the next row follows the session's latest message, and that no op of the session waits.

@@ -20,8 +20,8 @@ type lateAnswer struct {
 
 // orderAnswers puts the answers to questions that were asked in a row into the order of the questions.
 //
-// The second question is a reply to the first one. So the order of the session, which is depth first, has the second
-// question and all that follows from it before the answer to the first: Q1 Q2 A2 A1. A model is shown Q1 Q2 A1 A2.
+// The second question is a reply to the first one. If it is answered first, or at the same time, the session
+// lists Q1 Q2 A2 A1. A model is shown Q1 Q2 A1 A2.
 func (v *modelView) orderAnswers() error {
 	if v.Head.Order() == session.Chat || len(v.Head.Line.Runs) < 2 {
 		return nil
@@ -29,13 +29,14 @@ func (v *modelView) orderAnswers() error {
 	if err := v.LoadLine(); err != nil {
 		return err
 	}
-	v.Segments = v.Head.Line.Segments()
-	line := slices.DeleteFunc(slices.Clone(v.Segments), func(s conflict.Segment) bool { return !v.line.has(s.From) })
+	v.Segments = v.Head.Line.Listed()
+	line := slices.DeleteFunc(v.Head.Line.Segments(), func(s conflict.Segment) bool { return !v.line.has(s.From) })
 	parents := make(map[uint64]uint64, len(line)) // by the first slot of a segment
 	for _, run := range v.Head.Line.Runs {
 		parents[run.From] = run.Parent
 	}
 	ending := make(map[uint64]int, len(line)) // index of the segment that ends at a slot
+	listed := conflict.PositionsIn(v.Segments)
 	var late []lateAnswer
 	for i, seg := range line {
 		ending[seg.To] = i
@@ -44,7 +45,7 @@ func (v *modelView) orderAnswers() error {
 			if err != nil {
 				return err
 			}
-			if len(a.slots) > 0 {
+			if len(a.slots) > 0 && listed.Compare(a.behind, seg.From) < 0 { // an answer never moves down
 				late = append(late, a)
 			}
 		}

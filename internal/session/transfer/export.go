@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/vclock"
@@ -93,6 +94,8 @@ type copying struct {
 	said   map[vclock.Dot]*saying
 	forks  map[uint64]concurrency     // by slot
 	ranked map[uint64]clocksync.Stamp // see [copying.ranks]
+
+	positions *conflict.Positions // see [copying.listed]
 }
 
 type saying struct {

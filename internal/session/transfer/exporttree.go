@@ -20,7 +20,8 @@ func (c *copying) ranks() (map[uint64]clocksync.Stamp, error) {
 		return nil, nil
 	}
 	ranks, firstReply := map[uint64]clocksync.Stamp{}, map[string]clocksync.Stamp{}
-	for at, err := range c.From(0, true) { // replies come before their parents
+	tree := views.ReadTree(c.Reader, c.Space, c.Session, c.Head)
+	for at, err := range tree.From(0, true) { // replies come before their parents
 		e, unread := session.LogEntryAt(c.Reader, c.Space, c.Session, at.Slot)
 		if err = cmp.Or(err, unread); err != nil {
 			return nil, err
@@ -64,6 +65,7 @@ func (c *copying) concurrencyOf(slot uint64) (concurrency, error) {
 		return concurrency{}, nil
 	}
 	slots, _ := c.Head.Line.Replies(runs[at].Parent)
+	slices.SortFunc(slots, c.listed().Compare) // as the import writes them
 	replies := make([]views.Reply, len(slots))
 	for i := range slots {
 		var err error
@@ -81,4 +83,12 @@ func (c *copying) concurrencyOf(slot uint64) (concurrency, error) {
 		replacing[r.Role] = replacing[r.Role] || replaces
 	}
 	return c.forks[slot], nil
+}
+
+// listed finds slots in the listing of the loaded timeline.
+func (c *copying) listed() conflict.Positions {
+	if c.positions == nil {
+		c.positions = new(conflict.PositionsIn(c.Head.Line.Listed()))
+	}
+	return *c.positions
 }

@@ -102,6 +102,7 @@ func (d *digester) context() error {
 var emptyBag = conflict.Counter{}.AppendBinary(nil)
 
 func (d *digester) messages() error {
+	d.tree = d.Head.Order() == session.Turns // release 0.7.0 has no listing, and must have the same digest
 	for at, err := range d.From(0, false) {
 		if err != nil {
 			return err

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/binary"
 	"iter"
-	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/conflict"
@@ -17,9 +16,9 @@ import (
 // many were redacted. A caller that keeps its own index of the messages builds it with [Live.All], and brings it up to
 // date with [Live.Since].
 type Live struct {
-	rd       Reading
-	segments map[uint64]int // place of each run in the order, by its first slot
-	runs     []conflict.Run // all of them, once segments is set
+	rd        Reading
+	listed    []conflict.Segment // once positions is set
+	positions *conflict.Positions
 }
 
 // LiveMessage is what [Live] tells of a message.
@@ -40,7 +39,8 @@ type LiveMark struct {
 	holes   uint64     // see holesMark
 	order   session.Order
 	run     uint64 // first slot of the newest run; a new run can move messages
-	segment int    // place of that run in the order
+	from    uint64 // first slot of the newest segment of the listing
+	segment int    // place of that segment in the order
 }
 
 // ReadLive opens a session that clients may see.
@@ -103,7 +103,10 @@ func (l *Live) Mark() (LiveMark, error) {
 		mark.holes, err = l.holesMark()
 	}
 	if err == nil && mark.run != 0 {
-		mark.segment, err = l.segmentOf(mark.run, nil)
+		mark.segment, err = l.segmentOf(m.Tail.Slot, nil)
+		if err == nil {
+			mark.from = l.listed[mark.segment].From
+		}
 	}
 	return mark, err
 }
@@ -136,7 +139,7 @@ func (l *Live) Passed(mark LiveMark) (bool, error) {
 // is false, messages may have moved, as when a concurrent branch arrives, and the caller must begin again with [Live.All].
 func (l *Live) Since(mark LiveMark) (changed []LiveMessage, next LiveMark, ok bool, err error) {
 	rd := &l.rd
-	if mark.slots < rd.Head.Removals.Slot || mark.order != rd.Head.Order() || mark.run != l.newestRun() {
+	if mark.slots < max(rd.Head.Removals.Slot, rd.Head.Listing.Moved) || mark.order != rd.Head.Order() || mark.run != l.newestRun() {
 		return nil, mark, false, nil
 	}
 	if passed, err := l.Passed(mark); !passed {
@@ -230,23 +233,21 @@ func (l *Live) newestRun() uint64 {
 	return runs[len(runs)-1].From
 }
 
-// segmentOf returns the place in the order of the run that a slot lies in.
+// segmentOf returns the place in the order of the segment that a slot lies in.
 func (l *Live) segmentOf(slot uint64, mark *LiveMark) (int, error) {
-	if mark != nil && slot >= mark.run {
+	if mark != nil && slot >= mark.from {
 		return mark.segment, nil
 	}
-	if l.segments == nil {
+	if l.positions == nil {
 		if err := l.rd.LoadLine(); err != nil {
 			return 0, err
 		}
-		l.runs, l.segments = l.rd.Head.Line.Runs, map[uint64]int{}
-		for i, s := range l.rd.Head.Line.Segments() {
-			l.segments[s.From] = i
-		}
+		l.listed = l.rd.Head.Line.Listed()
+		l.positions = new(conflict.PositionsIn(l.listed))
 	}
-	i, _ := slices.BinarySearchFunc(l.runs, slot, func(r conflict.Run, slot uint64) int { return cmp.Compare(r.To, slot) })
-	if i == len(l.runs) {
+	i := l.positions.Index(slot)
+	if i < 0 {
 		return 0, &session.CorruptError{Key: session.HeadKey(l.rd.Space, l.rd.Session), Err: conflict.ErrNotInTimeline, Hint: session.RepairHint}
 	}
-	return l.segments[l.runs[i].From], nil
+	return i, nil
 }

@@ -40,6 +40,13 @@ func Read(r session.Reader, space, sessionID string, m *session.Head) Reading {
 	return Reading{Source: session.Source{Reader: r, Space: space, Session: sessionID, Head: m}}
 }
 
+// ReadTree is [Read], but walks a session of the order turns depth first, and not as it is listed.
+func ReadTree(r session.Reader, space, sessionID string, m *session.Head) Reading {
+	rd := Read(r, space, sessionID, m)
+	rd.tree = m.Order() == session.Turns
+	return rd
+}
+
 // LoadLine loads the older runs of the timeline into the head.
 func (rd *Reading) LoadLine() error { return rd.Head.LoadLine(rd.Reader, rd.Space, rd.Session) }
 
@@ -98,7 +105,7 @@ func (rd *Reading) turns(slot uint64, back bool) iter.Seq2[Stop, error] {
 		}
 		segments := slices.Clone(rd.Segments)
 		if segments == nil {
-			segments = rd.Head.Line.Segments()
+			segments = rd.order()
 		}
 		if back {
 			slices.Reverse(segments)
@@ -120,6 +127,14 @@ func (rd *Reading) turns(slot uint64, back bool) iter.Seq2[Stop, error] {
 			}
 		}
 	}
+}
+
+// order returns the loaded timeline as a tree or as the listing, whichever is being read.
+func (rd *Reading) order() []conflict.Segment {
+	if rd.tree {
+		return rd.Head.Line.Segments()
+	}
+	return rd.Head.Line.Listed()
 }
 
 // segment yields the messages of a stretch of slots, false to stop.
@@ -194,13 +209,13 @@ func (rd *Reading) SpotOf(slot uint64) (Spot, error) {
 		if err := rd.LoadLine(); err != nil {
 			return Spot{}, err
 		}
-		rd.Segments = rd.Head.Line.Segments()
+		rd.Segments = rd.order()
 	}
 	in := slices.IndexFunc(rd.Segments, func(s conflict.Segment) bool { return s.From <= slot && slot <= s.To })
 	return Spot{Segment: in, Slot: slot}, nil
 }
 
-// LastMessage is the id of the last message of the session's order, empty if
+// LastMessage is the id of the usual parent: the last message of the tree, or of a chat. It is empty if
 // there is none. On a linear session it reads nothing.
 func LastMessage(r session.Reader, space, sessionID string, m *session.Head) (string, error) {
 	var slot uint64

@@ -33,6 +33,7 @@ var all = list{
 	{number: 14, name: "complete the heads of sessions", atStart: completeHeads},
 	{number: 15, name: "note the values that were replaced", inBackground: noteReplacedValues},
 	{number: 16, name: "mark the store as upgraded", atStart: markUpgraded},
+	{number: 17, name: "list messages behind what their authors had seen", atStart: listMessages},
 }
 
 type list []migration

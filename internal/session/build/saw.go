@@ -1,0 +1,58 @@
+package build
+
+import (
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// noteSaw plans [session.Saw] ops ahead of the command's messages, if the client had seen what the session lacks here.
+func (w *Builder) noteSaw(env Env, bodies []session.Body) error {
+	isPut := func(body session.Body) bool {
+		_, puts := body.(session.Put)
+		return puts
+	}
+	if w.Cmd.Saw == nil && !w.Cmd.SawEarlier || !slices.ContainsFunc(bodies, isPut) {
+		return nil
+	}
+	lacked, err := w.unrecorded()
+	if err != nil {
+		return err
+	}
+	var saws []session.Saw
+	for part := range slices.Chunk(session.DotsOf(lacked), partWidth) {
+		saws = append(saws, session.Saw{Version: vclock.Of(part...)})
+	}
+	if w.Cmd.SawEarlier {
+		saws = append(saws, session.Saw{Earlier: true})
+	}
+	for _, saw := range saws {
+		// The op has no actor, so no removal has to empty it.
+		l := &w.Deps
+		op := session.Op{Dot: l.Next, Space: w.Cmd.Space, Session: w.Cmd.Session, Body: saw, Deps: l.Seen}
+		if l.narrow {
+			op.Deps = session.Restrict(l.Seen, []vclock.Dot{l.Next}).Merge(l.always)
+		}
+		if err := w.planAhead(env, op); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// unrecorded returns the part of the client's version that neither the session nor one of its [session.Saw] ops has.
+func (w *Builder) unrecorded() (vclock.Vector, error) {
+	if w.Cmd.Saw == nil {
+		return vclock.Vector{}, nil
+	}
+	lacked := w.Cmd.Saw.Beyond(w.Head.Vector).Without(w.Deps.Next.Origin)
+	if lacked.IsEmpty() {
+		return lacked, nil
+	}
+	saws, err := (&session.Source{Reader: w.Tx, Space: w.Cmd.Space, Session: w.Cmd.Session, Head: w.Head}).Saws()
+	for i := range saws {
+		lacked = lacked.Beyond(saws[i].Version)
+	}
+	return lacked, err
+}
