@@ -38,6 +38,12 @@ func newEpoch(random io.Reader, clocks origins.MachineClocks) (string, error) {
 	return strings.ToLower(base32.StdEncoding.EncodeToString(sum[:5])), nil
 }
 
+// newSalt returns the salt of a new op.
+func newSalt() (salt session.Salt) {
+	rand.Read(salt[:]) // never fails
+	return salt
+}
+
 // NewInstance names this start of the process, so that clones are told apart.
 func NewInstance() string {
 	var b [8]byte

@@ -56,6 +56,7 @@ const (
 	fieldSeenCheckpoint = 129
 	fieldLasting        = 130
 	fieldOffline        = 131
+	fieldSalt           = 132
 )
 
 // LastKind is the last kind of op that this release applies; see [merge.HasUnknown].
@@ -91,6 +92,7 @@ func (op *Op) lastFields(c *wire.Codec) {
 	c.Hash(fieldSeenCheckpoint, op.Checkpoint[:])
 	c.Bit(fieldLasting, &op.Lasting)
 	c.Bit(fieldOffline, &op.Offline)
+	c.Hash(fieldSalt, op.Salt[:])
 }
 
 // Append appends the encoded op to b and returns the longer slice. Equal ops

@@ -224,7 +224,7 @@ func TestDecodeToleratesExtraFields(t *testing.T) {
 	t.Parallel()
 	for _, op := range sampleOps() {
 		b := enginetest.Encode(t, &op)
-		for _, extra := range [][]byte{{0xa8, 0x08, 5}, {0xa2, 0x08, 2, 'h', 'i'}} { // fields 133 and 132
+		for _, extra := range [][]byte{{0xc8, 0x3e, 5}, {0xc2, 0x3e, 2, 'h', 'i'}} { // fields 1001 and 1000
 			got, err := session.DecodeOp(slices.Concat(extra, b))
 			if err != nil || !reflect.DeepEqual(got, op) {
 				t.Errorf("DecodeOp with an extra field = %+v, %v", got, err)

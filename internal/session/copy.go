@@ -59,7 +59,7 @@ type MessageRecord struct {
 	Said
 	Key      string  `json:"key,omitempty" doc:"idempotency key, from which the id was made"`
 	KeyIndex uint32  `json:"key_index,omitempty" doc:"number of the message under the key"`
-	Request  string  `json:"request,omitempty" doc:"digest of the request that came with the key, in hex"`
+	Request  string  `json:"request,omitempty" doc:"digest of the request that came with the key, in hex; zeros if any of its content was removed"`
 	Epoch    *uint64 `json:"epoch,omitempty" doc:"of the session's owner, as the author knew of it; absent: the first, or where the person is"`
 	Call     string  `json:"call,omitempty" doc:"of a tool's message: the call that it answers, as MESSAGE:N; - for none"`
 	Beside   bool    `json:"beside,omitempty" doc:"its author had seen no other reply to its parent, so it replaces none"`

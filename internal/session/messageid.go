@@ -40,9 +40,9 @@ func KeyedID(session, key string, index uint32) string {
 
 var lowerBase32 = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567")
 
-// OwnID returns the id that a node generates for a message: the op's dot and a checksum of its time and content. Two copies of a
-// node's storage can use a dot twice, and the checksum keeps their ids apart. If the dot leaves no room for the checksum, OwnID
-// returns "" and the dot alone is the id.
+// OwnID returns the id that a node generates for a message: the op's dot and a checksum of its salt, time and content. Two copies
+// of a node's memory can use a dot twice, and even draw the same salt. The checksum keeps their ids apart. If the dot leaves no room
+// for the checksum, OwnID returns "" and the dot alone is the id.
 func OwnID(op *Op) string {
 	put, ok := op.Body.(Put)
 	if !ok {
@@ -51,6 +51,9 @@ func OwnID(op *Op) string {
 	b := PackText(PackText(PackStamp(make([]byte, 0, 128), op.Made()), op.Session), put.Role)
 	h := sha256.New()
 	h.Write(b)
+	if op.Salt != (Salt{}) { // every release gives an op without a salt the same id when it writes the op again
+		h.Write(append(b[:0], op.Salt[:]...))
+	}
 	for _, part := range [][]byte{put.Content, put.ToolCalls, put.Metadata, put.More} {
 		h.Write(binary.AppendUvarint(b[:0], uint64(len(part))))
 		h.Write(part)

@@ -31,11 +31,16 @@ type Op struct {
 	Lasting  bool // it sets a Redis key without a deadline; see keydeadline.go
 	Offline  bool // it has tool calls, and its author was cut off from the core, so that the author decides who runs them
 	Fate     Fate // what was left of Body when the op was stored or sent
+	Salt     Salt // zero in an op that lacks content, and in the ops of releases before 0.8.0
 
 	// Checkpoint, unless it is zero, names a checkpoint that the author had seen all of. Deps then leaves out origins that have not
 	// written since, and that the op does not need; see build/narrow.go.
 	Checkpoint CheckpointID
 }
+
+// Salt is random bytes that leave an op together with its content. The op's hash, its feed's chain and an [OwnID] outlast a
+// removal. They cover the salt, so checking one guess of the removed content against them takes 2^80 tries.
+type Salt [10]byte
 
 // Digest is the first half of a SHA-256 sum.
 type Digest [16]byte

@@ -172,7 +172,8 @@ func Reduced(op Op, fate Fate) Op {
 	if fate <= op.Fate {
 		return op
 	}
-	if op.Fate = fate; fate == Removed {
+	op.Fate, op.Salt = fate, Salt{}
+	if fate == Removed {
 		op.Actor, op.Subject = "", ""
 	}
 	switch x := op.Body.(type) {

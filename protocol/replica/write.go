@@ -24,6 +24,8 @@ type Replica struct {
 	// Given is how far neighbours may hold feeds of our own, which they would carry to the core.
 	// Only [Replica.Reissue] reads it.
 	Given map[protocol.Feed]vclock.Seq
+	// Salt returns the salt of each new op. [Open] sets a function that gives none, and a node replaces it.
+	Salt func() session.Salt
 
 	origin vclock.Origin
 	clock  clocksync.Clock
@@ -67,8 +69,10 @@ func Open(r session.Reader, origin vclock.Origin) (*Replica, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open replica: %w", err)
 	}
-	return &Replica{origin: origin, clock: clocksync.Restore(bound)}, nil
+	return &Replica{Salt: noSalt, origin: origin, clock: clocksync.Restore(bound)}, nil
 }
+
+func noSalt() session.Salt { return session.Salt{} }
 
 // Origin is the origin under which Write makes ops, unless [Replica.Settle] changes it.
 func (r *Replica) Origin() vclock.Origin { return r.origin }
@@ -143,7 +147,7 @@ func (r *Replica) WriteWith(run author.Func, tx session.Tx, now Now, cmd session
 			return r.clock.After(after, now.Wall, now.Trust)
 		},
 		Wall: now.Wall, Behind: now.Behind, CutOff: now.CutOff,
-		Emit:  a.append,
+		Salt: r.Salt, Emit: a.append,
 		Texts: &r.texts, Contexts: &r.sizes,
 	}, cmd)
 	if err != nil || written.Replayed {

@@ -28,7 +28,7 @@ type record struct {
 	Response fields   `json:"response"`           // without the id, the output and defaults
 	Input    []string `json:"input,omitempty"`    // ids of messages
 	Output   []string `json:"output,omitempty"`   // likewise
-	Request  string   `json:"request,omitempty"`  // digest, if the request had an idempotency key
+	Request  string   `json:"request,omitempty"`  // see [Call.keyedDigest]; empty without an idempotency key
 	Node     string   `json:"node,omitempty"`     // that has answered, or runs a background response
 	Fallback bool     `json:"fallback,omitempty"` // see [modelserver.Result]
 

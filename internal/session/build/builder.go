@@ -25,6 +25,8 @@ type Env struct {
 	Behind bool
 	// CutOff says that the node is an edge that does not reach its core; see [session.Op].Offline.
 	CutOff bool
+	// Salt returns a new [session.Salt].
+	Salt func() session.Salt
 	// Emit appends the op to the feed and applies it to the session.
 	Emit func(session.Op) error
 	// Texts keeps texts between edits; it may be nil.
@@ -73,7 +75,7 @@ func (w *Builder) Ops(env Env, bodies []session.Body) ([]session.Op, error) {
 		op := session.Op{
 			Dot: vclock.Dot{Origin: dot.Origin, Seq: dot.Seq + vclock.Seq(i)}, Space: w.Cmd.Space, Session: w.Cmd.Session,
 			Deps: deps, Stamp: stamp, Actor: w.Cmd.Actor, Subject: session.SubjectBeside(w.Cmd, w.Cmd.Actor),
-			Key: w.Cmd.Key, Body: body, Lasting: w.Cmd.Lasting,
+			Key: w.Cmd.Key, Body: body, Lasting: w.Cmd.Lasting, Salt: env.Salt(),
 		}
 		if put, ok := body.(session.Put); ok && env.CutOff && w.Cmd.Said == nil {
 			op.Offline = len(session.CallsOf(&put)) > 0

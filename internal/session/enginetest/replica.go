@@ -65,6 +65,7 @@ func (r *Replica) Env() build.Env {
 	return build.Env{
 		Texts: r.Texts,
 		Wall:  r.Wall,
+		Salt:  func() session.Salt { return session.Salt{} },
 		Next: func() vclock.Dot {
 			return vclock.Dot{Origin: r.Origin, Seq: vclock.Seq(len(r.Feeds[r.Origin]) + 1)}
 		},

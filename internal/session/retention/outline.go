@@ -26,7 +26,7 @@ func Outline(r session.Reader, op session.Op) ([]byte, error) {
 	}
 	put := op.Body.(session.Put)
 	put.Content = nil
-	op.Body = put
+	op.Body, op.Salt = put, session.Salt{}
 	return op.Append(nil)
 }
 

@@ -261,7 +261,7 @@ func (f *freeing) counts(op *session.Op) (bool, error) {
 
 // free stores a stand-in in the place of an op.
 func free(tx session.Tx, op session.Op, rec session.Record) error {
-	op.Actor, op.Subject, op.Body = freedActor, "", session.Erased{Replaced: true}
+	op.Actor, op.Subject, op.Salt, op.Body = freedActor, "", session.Salt{}, session.Erased{Replaced: true}
 	return storeHollow(tx, op, rec)
 }
 

@@ -47,7 +47,7 @@ func CopyOf(r session.Reader, space, sessionID, after string, limit int) (sessio
 	if err != nil {
 		return session.Copy{}, err
 	}
-	c := copying{Reading: views.Read(r, space, sessionID, m), forks: map[uint64]concurrency{}}
+	c := copying{Reading: views.Read(r, space, sessionID, m), forks: map[uint64]concurrency{}, intact: map[string]bool{}}
 	var part session.Copy
 	if after == "" {
 		if part.Session, err = c.head(); err != nil {
@@ -94,6 +94,7 @@ type copying struct {
 	said   map[vclock.Dot]*saying
 	forks  map[uint64]concurrency     // by slot
 	ranked map[uint64]clocksync.Stamp // see [copying.ranks]
+	intact map[string]bool            // by idempotency key; see [copying.isKeyIntact]
 
 	positions *conflict.Positions // see [copying.listed]
 }
@@ -137,7 +138,10 @@ func (c *copying) message(msg session.Message) (session.CopiedMessage, error) {
 	if err != nil {
 		return session.CopiedMessage{}, err
 	}
-	copied := c.copied(&op, msg)
+	copied, err := c.copied(&op, msg)
+	if err != nil {
+		return copied, err
+	}
 	if epoch := copied.Record.Epoch; c.Head.HasRemovals() && msg.Role != session.RoleUser && !msg.Overtaken && epoch != nil && *epoch < c.Head.Owner.Epoch {
 		*epoch = 0 // in an import, the next epoch may begin with another message
 	}
@@ -168,12 +172,16 @@ func (c *copying) message(msg session.Message) (session.CopiedMessage, error) {
 	return copied, err
 }
 
-func (c *copying) copied(op *session.Op, msg session.Message) session.CopiedMessage {
+func (c *copying) copied(op *session.Op, msg session.Message) (session.CopiedMessage, error) {
 	put, _ := op.Body.(session.Put)
 	rec := session.MessageRecord{Said: SaidBy(op)}
 	rec.Op = ""
 	if put.ID == "" && op.Key != "" {
-		rec.Key, rec.KeyIndex, rec.Request = op.Key, op.KeyIndex, hex.EncodeToString(op.Request[:])
+		request, err := c.requestDigest(op)
+		if err != nil {
+			return session.CopiedMessage{}, err
+		}
+		rec.Key, rec.KeyIndex, rec.Request = op.Key, op.KeyIndex, hex.EncodeToString(request[:])
 	}
 	if c.Head.Owner.Epoch > 1 || put.Epoch != 1 {
 		rec.Epoch = &put.Epoch
@@ -185,7 +193,47 @@ func (c *copying) copied(op *session.Op, msg session.Message) session.CopiedMess
 	}
 	msg.ID, msg.Parent = OriginalID(msg.ID), OriginalID(msg.Parent)
 	msg.Origin, msg.Version = "", "" // they are valid only in this cluster
-	return session.CopiedMessage{Message: msg, Record: rec}
+	return session.CopiedMessage{Message: msg, Record: rec}, nil
+}
+
+// requestDigest returns the digest of the request that made an op with a key. It returns zero if a removal has taken
+// anything that was written under the key, because the digest would confirm a guess of that content.
+func (c *copying) requestDigest(op *session.Op) (session.Digest, error) {
+	if !c.Head.HasEdits && !c.Head.HasRemovals() {
+		return op.Request, nil
+	}
+	intact, known := c.intact[op.Key]
+	if !known {
+		var err error
+		if intact, err = c.isKeyIntact(op.Key); err != nil {
+			return session.Digest{}, err
+		}
+		c.intact[op.Key] = intact
+	}
+	if !intact {
+		return session.Digest{}, nil
+	}
+	return op.Request, nil
+}
+
+// isKeyIntact reports whether no removal has reached an op under an idempotency key.
+func (c *copying) isKeyIntact(key string) (bool, error) {
+	commands, err := c.Head.CommandsAt(c.Reader, c.Space, c.Session, key)
+	if err != nil {
+		return false, err
+	}
+	for _, command := range commands {
+		for i := range command.Count {
+			op, _, err := session.OutlineAt(c.Reader, c.Space, command.DotAt(i))
+			if err != nil {
+				return false, err
+			}
+			if fate, err := c.FateOf(&op); fate != session.Intact || err != nil {
+				return false, err
+			}
+		}
+	}
+	return true, nil
 }
 
 // changes lists the changes that still have an effect, by date.

@@ -192,7 +192,11 @@ func (c *copying) puts() error {
 			if c.Head.HasRemovals() { // the parent may be gone, and decides nothing
 				again.Parent = ""
 			}
-			change := session.CopiedChange{Said: SaidBy(&op), Again: new(c.copied(&op, again))}
+			copied, err := c.copied(&op, again)
+			if err != nil {
+				return err
+			}
+			change := session.CopiedChange{Said: SaidBy(&op), Again: &copied}
 			alike := slices.ContainsFunc(told, func(before session.Op) bool { return putBy(&change, &before, e.Redacted) })
 			if told = append(told, op); alike || len(told) == 1 { // the first one is the winner
 				continue

@@ -27,6 +27,7 @@ type importer struct {
 	stamps  map[string]clocksync.Stamp // of the new messages, by stored id
 	dots    map[string]vclock.Dot      // of the new claims, by their name in the copy
 	former  map[string][]formerPut     // read on first use; see [formerPuts]
+	salt    func() session.Salt
 	done    session.Imported
 }
 
@@ -36,7 +37,7 @@ func Import(tx session.Tx, env build.Env, cmd *session.Command, do *session.Impo
 		m = &session.Head{}
 	}
 	im := importer{
-		Builder: &build.Builder{Tx: tx, Head: m, Cmd: cmd}, do: do, before: m.Vector,
+		Builder: &build.Builder{Tx: tx, Head: m, Cmd: cmd}, do: do, before: m.Vector, salt: env.Salt,
 		who: m.Owner, names: map[string]string{}, stamps: map[string]clocksync.Stamp{}, dots: map[string]vclock.Dot{},
 	}
 	var err error
@@ -93,7 +94,7 @@ func (im *importer) date(said *session.Said, after clocksync.Stamp) (clocksync.S
 func (im *importer) add(body session.Body, said *session.Said, stamp clocksync.Stamp, deps vclock.Vector) (*session.Op, error) {
 	op := session.Op{
 		Dot: im.next, Space: im.Cmd.Space, Session: im.Cmd.Session, Deps: deps, Stamp: stamp, Imported: true,
-		Actor: said.Actor, Subject: cmp.Or(said.Subject, session.SubjectBeside(im.Cmd, said.Actor)), Body: body,
+		Actor: said.Actor, Subject: cmp.Or(said.Subject, session.SubjectBeside(im.Cmd, said.Actor)), Body: body, Salt: im.salt(),
 	}
 	if said.Op != "" {
 		var err error
