@@ -199,7 +199,7 @@ func (f filledIn) whole(key, value []byte) []byte {
 	var outline []byte
 	if put, ok := op.Body.(session.Put); ok {
 		put.Content = nil
-		op.Body = put
+		op.Body, op.Salt = put, session.Salt{}
 		outline, err = op.Append(nil)
 	}
 	if err != nil || !bytes.Equal(outline, rec.Outline) {
