@@ -52,7 +52,11 @@ func (w *Builder) unrecorded() (vclock.Vector, error) {
 	}
 	saws, err := (&session.Source{Reader: w.Tx, Space: w.Cmd.Space, Session: w.Cmd.Session, Head: w.Head}).Saws()
 	for i := range saws {
-		lacked = lacked.Beyond(saws[i].Version)
+		for origin, seq := range saws[i].Version.All() {
+			if lacked.At(origin) == seq { // a higher number may be false, and then says nothing about later messages
+				lacked = lacked.Without(origin)
+			}
+		}
 	}
 	return lacked, err
 }

@@ -42,7 +42,9 @@ func newTalk(t *testing.T, seed uint64, order session.Order) *talk {
 	return k
 }
 
-func listed(r *enginetest.Replica) []string { return enginetest.IDsOf(r.Messages("s", session.Query{})) }
+func listed(r *enginetest.Replica) []string {
+	return enginetest.IDsOf(r.Messages("s", session.Query{}))
+}
 
 func headOf(t *testing.T, r *enginetest.Replica) *session.Head {
 	t.Helper()
@@ -115,7 +117,7 @@ func (k *talk) compact(r *enginetest.Replica, i int, ids []string) {
 }
 
 // breaches counts the pairs in which a message stands before one that its author had seen, although no compaction placed it.
-// After a retry at another site, each of two authors may have seen the other's message. Then either order will do.
+// After a retry at another site, two messages may each be a cause of the other. Then either order will do.
 func (k *talk) breaches(r *enginetest.Replica, page []session.Message) (n int) {
 	ids := enginetest.IDsOf(page)
 	for i, msg := range page {
@@ -129,12 +131,29 @@ func (k *talk) breaches(r *enginetest.Replica, page []session.Message) (n int) {
 		}
 		for _, id := range k.saw[msg.Dot] {
 			later := slices.Index(ids, id)
-			if e.Place == 0 && later > i && !slices.Contains(k.saw[page[later].Dot], msg.ID) {
+			if e.Place == 0 && later > i && !slices.Contains(k.causesOf(page, id), msg.ID) {
 				n++
 			}
 		}
 	}
 	return n
+}
+
+// causesOf returns a message, those that its author had seen, and so on.
+func (k *talk) causesOf(page []session.Message, id string) []string {
+	causes := []string{id}
+	for i := 0; i < len(causes); i++ {
+		at := slices.IndexFunc(page, func(msg session.Message) bool { return msg.ID == causes[i] })
+		if at < 0 {
+			continue
+		}
+		for _, seen := range k.saw[page[at].Dot] {
+			if !slices.Contains(causes, seen) {
+				causes = append(causes, seen)
+			}
+		}
+	}
+	return causes
 }
 
 // sortedAnew returns the listing that a sort of all messages gives. The store stays as it is.
@@ -188,5 +207,82 @@ func TestListedBehindAllThatWasSeen(t *testing.T) {
 	}
 	if repaired < 20 {
 		t.Errorf("the tree was wrong in only %d sessions", repaired)
+	}
+}
+
+// answerInTurn writes two questions, and then their answers with named parents. The tree has the second answer first.
+func answerInTurn(r *enginetest.Replica) {
+	say := func(text string, parent *string) *string {
+		draft := enginetest.Say(text)
+		draft.Parent = parent
+		return new(session.MessageID(&r.Do("s", session.Append{Messages: []session.Draft{draft}}).Ops[0]))
+	}
+	first, second := say("Q1", nil), say("Q2", nil)
+	say("A1", first)
+	say("A2", second)
+}
+
+// The end of a long session, and an append to it, cost the same with and without repaired branches.
+func TestListingCostsNoReads(t *testing.T) {
+	t.Parallel()
+	type cost struct{ tailGets, appendGets, appendPuts int }
+	measure := func(repaired bool) (c cost) {
+		r := enginetest.NewReplica(t, "a")
+		r.Do("s", session.OpenSession{})
+		batch := session.Append{Messages: slices.Repeat([]session.Draft{enginetest.Say("x")}, 100)}
+		for i := range 200 {
+			if repaired && i%20 == 0 {
+				answerInTurn(r)
+			}
+			r.Do("s", batch)
+		}
+		if waits := len(headOf(t, r).Line.Waits); waits > 0 != repaired {
+			t.Fatalf("repaired %v: %d messages wait", repaired, waits)
+		}
+		gets := r.Tx.Gets
+		r.Messages("s", session.Query{Tail: true, Limit: 50})
+		c.tailGets = r.Tx.Gets - gets
+		gets, puts := r.Tx.Gets, r.Tx.Puts
+		r.Do("s", session.Append{Messages: batch.Messages[:1]})
+		c.appendGets, c.appendPuts = r.Tx.Gets-gets, r.Tx.Puts-puts
+		return c
+	}
+	if plain, repaired := measure(false), measure(true); plain != repaired {
+		t.Errorf("cost with repaired branches = %+v, want %+v as without", repaired, plain)
+	}
+}
+
+// A branch that a client had announced arrives at a cost that grows with its length, and not with its square.
+func TestAnnouncedBranchArrivesInLinearTime(t *testing.T) {
+	t.Parallel()
+	reads := func(n int) int {
+		a, b, _ := enginetest.Indexed(t)
+		a.Do("s", session.OpenSession{})
+		enginetest.SyncAll(a, b)
+		say := session.Append{Messages: []session.Draft{enginetest.Say("x")}}
+		b.Do("s", say)
+		a.Wall += 1000
+		var version vclock.Vector
+		for range n {
+			version = a.Do("s", say).Version
+		}
+		for range n {
+			if _, err := b.Try(session.Command{Session: "s", Do: say, Saw: &version}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		own, gets := listed(b), b.Tx.Gets
+		if ops := len(b.Feeds[b.Origin]); ops != n+2 {
+			t.Errorf("%d ops for %d messages and one version, want %d", ops, n+1, n+2)
+		}
+		b.PullAll(a)
+		gets = b.Tx.Gets - gets
+		if got, want := listed(b), slices.Concat(own[:1], listed(a), own[1:]); !slices.Equal(got, want) {
+			t.Errorf("listed %v, want %v", got, want)
+		}
+		return gets
+	}
+	if short, long := reads(20), reads(200); long > 12*short {
+		t.Errorf("%d reads for 20 messages, %d for 200", short, long)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -72,6 +73,15 @@ func (rd *Reading) place(p *session.Placing, msgs []session.Message, a, b sessio
 		placeByRank(p, a, b, "the message before it")
 		return nil
 	}
+	waited, err := rd.waitedFor(msgs[1].ID, msgs[0].ID)
+	if err != nil {
+		return err
+	}
+	if waited {
+		p.Why, p.Detail = "causality", "its author had seen the message before it at another node"
+		p.Path = fmt.Sprintf("%v was written after its author had seen %v", b.Dot, a.Dot)
+		return nil
+	}
 	// Depth first: b begins a branch beside the one that ends with a.
 	top, found, err := rd.branchTop(msgs[0], msgs[1].Parent)
 	if err != nil {
@@ -80,6 +90,10 @@ func (rd *Reading) place(p *session.Placing, msgs []session.Message, a, b sessio
 	if !found {
 		p.Why, p.Detail = "stamp", fmt.Sprintf(
 			"its branch stands behind the one before it, which begins more than %d messages back", maxAncestors)
+		return nil
+	}
+	if top.Parent != msgs[1].Parent && len(rd.Head.Line.Waits) > 0 {
+		p.Why, p.Detail = "stamp", "concurrent to the message before it, whose branch began earlier"
 		return nil
 	}
 	first, _, err := session.OutlineAt(rd.Reader, rd.Space, top.Dot)
@@ -97,6 +111,19 @@ func (rd *Reading) place(p *session.Placing, msgs []session.Message, a, b sessio
 	}
 	placeByRank(p, first, b, where)
 	return nil
+}
+
+// waitedFor reports whether a message is listed behind another one although the tree has it first.
+func (rd *Reading) waitedFor(id, other string) (bool, error) {
+	if err := rd.LoadLine(); err != nil || len(rd.Head.Line.Waits) == 0 {
+		return false, err
+	}
+	slot, err := rd.Marked(id)
+	if err != nil {
+		return false, err
+	}
+	otherSlot, err := rd.Marked(other)
+	return err == nil && conflict.PositionsIn(rd.Head.Line.Segments()).Compare(slot, otherSlot) < 0, err
 }
 
 // placeByRank explains two concurrent messages by their ranks. A message that was put

@@ -1,0 +1,41 @@
+package migrate
+
+import (
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/enginetest"
+)
+
+// A session that an earlier release listed as its tree gets the right order, and keeps its digest.
+func TestStoredSessionIsListedAsItWasSaid(t *testing.T) {
+	t.Parallel()
+	r := enginetest.NewReplica(t, "a")
+	r.Do("s", session.OpenSession{})
+	for _, msg := range []struct{ id, parent string }{{"Q1", ""}, {"Q2", "Q1"}, {"A1", "Q1"}, {"A2", "Q2"}} {
+		draft := enginetest.Say(msg.id)
+		draft.ID, draft.Parent = msg.id, &msg.parent
+		r.Do("s", session.Append{Messages: []session.Draft{draft}})
+	}
+	want := enginetest.Contents(r.Messages("s", session.Query{}))
+
+	m, err := session.HeadAt(r.Tx, enginetest.Space, "s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	m.Listing, m.Line.Waits = session.Listing{}, nil
+	if err := session.PutHead(r.Tx, enginetest.Space, "s", m); err != nil {
+		t.Fatal(err)
+	}
+	if old := r.Messages("s", session.Query{}); old[2].ID != "A2" {
+		t.Fatalf("the earlier release lists %v, want A2 before A1", enginetest.IDsOf(old))
+	}
+	digest := r.Digest("s")
+
+	if err := listMessages(func(change func(session.Tx) error) error { return change(r.Tx) }); err != nil {
+		t.Fatal(err)
+	}
+	if got := enginetest.Contents(r.Messages("s", session.Query{})); got != want || r.Digest("s") != digest {
+		t.Errorf("listed %s with the digest %s, want %s with %s", got, r.Digest("s"), want, digest)
+	}
+}
