@@ -14,7 +14,7 @@ import (
 
 // exchange makes one request, and reads the whole answer. patience is as for [Client.send].
 func (c *Client) exchange(ctx context.Context, node string, call *Call, patience time.Duration) (*reply, error) {
-	before := call.seen.latest()
+	before, sighted := call.seen.latest(), call.sightings().all()
 	resp, err := c.send(ctx, node, call, patience)
 	if err != nil {
 		return nil, err
@@ -39,6 +39,7 @@ func (c *Client) exchange(ctx context.Context, node string, call *Call, patience
 	if resp.Header.Get(headerVersion) != "" || call.seen.latest() == before {
 		call.seen.note(node, resp.Header)
 	}
+	call.sightings().noteAnswer(node, resp.Header.Get(headerAfter), sighted)
 	if call.known != nil {
 		call.known.Store(true)
 	}
@@ -103,6 +104,9 @@ func (c *Call) request(ctx context.Context, node string) (*http.Request, error) 
 	headers := map[string]string{
 		"Idempotency-Key": c.Key, "Causeway-Actor": c.Actor, "Causeway-Durability": c.Durability,
 		"If-Match": c.IfMatch, "Causeway-Priority": c.Priority, headerVersion: c.version(node),
+	}
+	if c.Method != http.MethodGet {
+		headers[headerAfter] = c.sightings().header(node)
 	}
 	if c.Body != nil {
 		headers["Content-Type"] = "application/json"

@@ -12,7 +12,7 @@ import (
 
 const (
 	handoverFolder = "versions/"
-	handoverLife   = 5 * time.Minute
+	handoverLife   = 5 * time.Minute // for which a node is asked to wait for the version of a record
 )
 
 // handover passes a session's last version to the other workers of a directory. Without that version, a worker at
@@ -28,6 +28,7 @@ type handover struct {
 type handoverRecord struct {
 	Digest, Worker, Node, Version string
 	At                            time.Time
+	Sightings                     []sighting
 }
 
 func newHandover(o *Outbox) handover {
@@ -56,10 +57,14 @@ func (h handover) adopt(path string) {
 	if unlessMissing(err) != nil {
 		slog.Warn("the outbox cannot read a session's last version", slog.Any("error", err))
 	}
-	if err != nil || record.Digest != digest || record.Worker == h.worker || time.Since(record.At).Abs() > handoverLife {
+	if err != nil || record.Digest != digest || record.Worker == h.worker {
 		return
 	}
 	seen := h.client.versions.of(path)
+	seen.sightings.adopt(record.Sightings)
+	if time.Since(record.At).Abs() > handoverLife {
+		return
+	}
 	seen.mu.Lock()
 	defer seen.mu.Unlock()
 	seen.node, seen.version = record.Node, both(seen.version, record.Version, false)
@@ -73,7 +78,7 @@ func (h handover) publish(path string) {
 	file, digest := handoverFile(path)
 	seen := h.client.versions.of(path)
 	seen.mu.Lock()
-	saved, err := json.Marshal(handoverRecord{digest, h.worker, seen.node, seen.version, time.Now()})
+	saved, err := json.Marshal(handoverRecord{digest, h.worker, seen.node, seen.version, time.Now(), seen.sightings.all()})
 	seen.mu.Unlock()
 	if err == nil {
 		err = os.MkdirAll(h.spool.path(handoverFolder), 0o700)

@@ -51,6 +51,14 @@ func (c *Call) version(node string) string {
 	return c.seen.elsewhere(node)
 }
 
+// sightings returns what the client has seen of the call's session, or nil if the call has no session.
+func (c *Call) sightings() *sightings {
+	if c.seen == nil {
+		return nil
+	}
+	return &c.seen.sightings
+}
+
 // problem reads an error answer.
 func (c *Call) problem(node string, resp *http.Response) error {
 	err := readProblem(resp)
@@ -63,7 +71,8 @@ func (c *Call) problem(node string, resp *http.Response) error {
 
 // seen is what a program saw of a session, and at which node last.
 type seen struct {
-	absentAt atomic.Value // the node that has waited for the session in vain, or ""
+	absentAt  atomic.Value // the node that has waited for the session in vain, or ""
+	sightings sightings
 
 	mu            sync.Mutex // guards what follows
 	node, version string

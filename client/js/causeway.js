@@ -414,9 +414,9 @@ var Http = class {
    * Makes a call whose answer is JSON.
    * @param {Attempt} attempt
    * @param {any} call
-   * @returns {Promise<{ answer: any, version: string | null, behind: boolean, notDurable: boolean }>}
+   * @returns {Promise<{ answer: any, version: string | null, shown: string | null, behind: boolean, notDurable: boolean }>}
    */
-  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, age }) {
+  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, after, age }) {
     const headers = {
       "Content-Type": body && "application/json",
       ...ageHeaders(age),
@@ -424,14 +424,16 @@ var Http = class {
       "Causeway-Actor": actor && bytes(actor),
       "Causeway-Durability": durability,
       "If-Match": expected,
-      "Causeway-Version": seen
+      "Causeway-Version": seen,
+      "Causeway-After": after
     };
     for (const name in headers) if (!headers[name]) delete headers[name];
     const query = brief ? "?brief=true" + (view ? "&" + view : "") : "";
     const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body });
     const version = response.headers.get("Causeway-Version"), behind = response.headers.has("Causeway-Behind");
     const answer = parse(parts);
-    const facts = { version, behind, notDurable: lacksLevel(durability, response.status === 202 && version, answer) };
+    const shown2 = response.headers.get("Causeway-After");
+    const facts = { version, shown: shown2, behind, notDurable: lacksLevel(durability, response.status === 202 && version, answer) };
     if (brief && response.ok && version) return { answer: { version, ...view && answer?.view && { view: answer.view } }, ...facts };
     if (response.ok && answer !== void 0 && (!key || acknowledges(answer))) return { answer, ...facts };
     throw refusal(answer, response.status, retryAfter(response));
@@ -727,10 +729,54 @@ function warn({ session }, error) {
   console.warn(`causeway: labels were not added to session ${session}, so an erasure by label may miss it: ${error.message}`);
 }
 
+// src/sightings.js
+var MOST_OF_NODE = 8;
+var Sightings = class {
+  #bySession = new Recent();
+  /** Returns the sightings of a session, oldest first. @param {string} subject @returns {Sighting[]} */
+  of(subject) {
+    return this.#bySession.get(subject) ?? [];
+  }
+  /** Returns the value of Causeway-After for a write at a node. @param {string} subject @param {string} node */
+  header(subject, node) {
+    return [...new Set(this.of(subject).filter((one) => one.node !== node).map(({ version }) => version))].join(", ");
+  }
+  /**
+   * Adds the version of an answer. That version covers what the node had shown before the request.
+   * @param {string} subject
+   * @param {string} node
+   * @param {string} version
+   * @param {Sighting[]} before
+   */
+  noteAnswer(subject, node, version, before) {
+    this.#replace(subject, (old) => old.node === node && before.includes(old), [{ node, version, source: "answer" }]);
+  }
+  /** Adds the position of a follower. @param {string} subject @param {string} node @param {string} version */
+  noteChange(subject, node, version) {
+    this.#replace(subject, (old) => old.node === node && old.source === "follower", [{ node, version, source: "follower" }]);
+  }
+  /** Adds what another worker has seen, in place of what the workers had passed on before. @param {string} subject @param {Sighting[]} passed */
+  adopt(subject, passed) {
+    this.#replace(subject, (old) => old.source === "worker", passed.map(({ node, version }) => ({ node, version, source: "worker" })));
+  }
+  /** @param {string} subject @param {(old: Sighting) => boolean} covered @param {Sighting[]} added */
+  #replace(subject, covered, added) {
+    const kept = this.of(subject).filter((old) => !covered(old));
+    for (const one of added) {
+      const ofNode = kept.filter(({ node }) => node === one.node);
+      if (ofNode.some(({ version }) => version === one.version)) continue;
+      if (ofNode.length === MOST_OF_NODE) kept.splice(kept.indexOf(ofNode[0]), 1);
+      kept.push(one);
+    }
+    this.#bySession.set(subject, kept);
+  }
+};
+
 // src/calls.js
 var Calls = class {
   nodes;
   http;
+  sightings = new Sightings();
   #opener = new Opener();
   #written = new Recent();
   // by session: { node, version, waivedUntil } of the last write
@@ -758,8 +804,10 @@ var Calls = class {
     let lacking;
     const ask = async (attempt, request) => {
       const { node } = attempt, own = needed && !request.seen && node !== last.node;
+      const sighted = this.sightings.of(subject), after = request.method === "GET" ? "" : this.sightings.header(subject, node);
       try {
-        const { answer, version, behind, notDurable } = await this.http.json(attempt, own ? { ...request, seen: last.version } : request);
+        const { answer, version, shown: shown2, behind, notDurable } = await this.http.json(attempt, { ...request, after, ...own && { seen: last.version } });
+        if (subject && shown2) this.sightings.noteAnswer(subject, node, shown2, sighted);
         lacking = notDurable && request;
         if (own && behind && reads) throw Object.assign(new Error(`${node} lacks this client's last write`), { code: "session_away" });
         if (subject && version && request.method !== "GET") this.#written.set(subject, { node, version, waivedUntil: 0 });
@@ -780,13 +828,19 @@ var Calls = class {
       return this.round(call, budget);
     }
   }
-  /** @param {string} subject */
+  /** Returns what other workers need to go on with a session. @param {string} subject */
   lastWrite(subject) {
-    return this.#written.get(subject);
+    const last = this.#written.get(subject);
+    return last && { ...last, sightings: this.sightings.of(subject) };
   }
-  /** Takes another worker's write for the session's last one. @param {string} subject @param {{ node: string, version: string }} [last] */
+  /**
+   * Takes another worker's write for the session's last one.
+   * @param {string} subject
+   * @param {{ node?: string, version?: string, sightings?: import("./sightings.js").Sighting[] }} [last]
+   */
   adopt(subject, last) {
-    if (!last || last.version === this.lastWrite(subject)?.version) return;
+    if (last?.sightings) this.sightings.adopt(subject, last.sightings);
+    if (!last?.version || last.version === this.#written.get(subject)?.version) return;
     this.#written.set(subject, { node: last.node, version: last.version, waivedUntil: 0 });
   }
   /** Notes that a session was erased, so that a new session of that name gets its labels. @param {string} subject */
@@ -952,7 +1006,7 @@ function applyEdits(text, edits) {
 // src/follow.js
 var AT_FAULT = [400, 405, 406, 413, 414, 415, 431];
 var ROUNDS = 9;
-async function* follow(nodes, http, { since, ...what }, stop) {
+async function* follow(nodes, http, { since, ...what }, stop, sightings) {
   const repeats = new Repeats();
   const asked = /* @__PURE__ */ new Map();
   for (let tries = 0, barred = 0; !stop.aborted; ) {
@@ -970,6 +1024,7 @@ async function* follow(nodes, http, { since, ...what }, stop) {
           tries = 0;
         }
         if (event.type === "change") [since, event.change] = [event.change.version, repeats.mark(event.change)];
+        if (event.type === "change" && what.session) sightings.noteChange(sessionPath(what.space, what.session), node, since);
         lost = said.take(event);
         if (!lost) break;
         if (event.type !== "open") yield event;
@@ -1032,6 +1087,32 @@ var Said = class {
   /** Ends everything: nobody will tell when it is over. */
   *over() {
     for (const { signal } of this.#held.values()) yield { type: "signal", signal: { ...signal, ended: true } };
+  }
+};
+
+// src/handover.js
+var TabHandover = class {
+  #storage;
+  #prefix;
+  #hasNext;
+  #tab = random();
+  /**
+   * @param {import("../causeway.js").WriteStorage} storage
+   * @param {string} queue its name
+   * @param {(subject: string) => boolean} hasNext whether another write waits behind the one that was just sent
+   */
+  constructor(storage, queue, hasNext) {
+    [this.#storage, this.#prefix, this.#hasNext] = [storage, `versions/${queue}`, hasNext];
+  }
+  /** Returns the record of the session's last write, if another tab has sent that write. @param {string} subject */
+  read(subject) {
+    const record = JSON.parse(this.#storage.getItem(this.#prefix + subject) ?? "null");
+    return record && record.tab !== this.#tab ? record : void 0;
+  }
+  /** @param {string} subject @param {{ node: string, version: string, sightings: object[] }} last */
+  write(subject, { node, version, sightings }) {
+    if (this.#hasNext(subject)) this.#storage.setItem(this.#prefix + subject, JSON.stringify({ tab: this.#tab, node, version, sightings }));
+    else this.#storage.removeItem(this.#prefix + subject);
   }
 };
 
@@ -1165,7 +1246,7 @@ var Queue = class {
   changes = 0;
   #entries;
   #handover;
-  // of an outbox in Node, if the client has several nodes
+  // if the client has several nodes
   #marks;
   // of the last clearings and erasures
   #most;
@@ -1192,10 +1273,10 @@ var Queue = class {
     this.#entries = new Entries(storage, name);
     this.#marks = new Entries(storage, `cleared/${name}`);
     this.refused = new Refused(storage, name);
-    this.#handover = nodes.length > 1 ? (
-      /** @type {any} */
-      storage.handover
-    ) : void 0;
+    if (this.kept && nodes.length > 1) {
+      this.#handover = /** @type {any} */
+      storage.handover ?? new TabHandover(storage, name, (subject) => this.#hasSecond(subject));
+    }
     this.#most = most;
     this.#nodes = nodes;
     this.refresh();
@@ -1284,6 +1365,11 @@ var Queue = class {
     tolerant(() => {
       if (this.#handover && last && this.#entries.has(this.#entries.nameOf(write))) this.#handover.write(subjectOf(write), last);
     });
+  }
+  /** Whether a write waits behind the session's first one, also a write of another tab. @param {string} subject */
+  #hasSecond(subject) {
+    if (this.of(subject).length < 2) this.refresh();
+    return this.of(subject).length > 1;
   }
   /** Tells the other clients that the session's writes before a time are void. @param {string} subject @param {number} at */
   markCleared(subject, at) {
@@ -1942,7 +2028,7 @@ var Client = class extends EventTarget {
     checkPath(followedPath(space, session));
     const scope = new Scope([this.#closed.signal, signal]);
     try {
-      for await (const event of follow(this.#nodes, this.#http, { space, session, since, signals }, scope.signal)) {
+      for await (const event of follow(this.#nodes, this.#http, { space, session, since, signals }, scope.signal, this.#calls.sightings)) {
         if (event.change?.type === "erase" && !event.change.cleared) this.#sender.erased(sessionPath(space, event.change.session));
         yield event;
       }

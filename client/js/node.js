@@ -133,15 +133,15 @@ class Handover {
     const session = digest(subject), file = join(this.#folder, session.slice(0, 3));
     if (!fs.existsSync(file)) return undefined;
     const record = JSON.parse(fs.readFileSync(file, "utf8"));
-    const applies = record.session === session && record.worker !== this.#worker && Math.abs(Date.now() - record.at) < HANDOVER_LIFE;
-    return applies ? record : undefined;
+    if (record.session !== session || record.worker === this.#worker) return undefined;
+    return Math.abs(Date.now() - record.at) < HANDOVER_LIFE ? record : { sightings: record.sightings }; // no node waits for an old version
   }
 
-  /** @param {string} subject @param {{ node: string, version: string }} last */
-  write(subject, { node, version }) {
+  /** @param {string} subject @param {{ node: string, version: string, sightings: object[] }} last */
+  write(subject, { node, version, sightings }) {
     const session = digest(subject), part = join(this.#folder, `../${session}.json.${this.#worker}.tmp`);
     fs.mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
-    fs.writeFileSync(part, JSON.stringify({ session, worker: this.#worker, at: Date.now(), node, version }), { mode: 0o600 });
+    fs.writeFileSync(part, JSON.stringify({ session, worker: this.#worker, at: Date.now(), node, version, sightings }), { mode: 0o600 });
     fs.renameSync(part, join(this.#folder, session.slice(0, 3)));
   }
 }

@@ -4,11 +4,13 @@ import { RETURN } from "./nodes.js";
 import { Opener } from "./opener.js";
 import { subjectOf } from "./paths.js";
 import { Recent } from "./recent.js";
+import { Sightings } from "./sightings.js";
 
 /** Makes JSON calls so that the client reads its own writes at any node. */
 export class Calls {
   nodes;
   http;
+  sightings = new Sightings();
   #opener = new Opener();
   #written = new Recent(); // by session: { node, version, waivedUntil } of the last write
 
@@ -40,8 +42,10 @@ export class Calls {
     let lacking;
     const ask = async (attempt, request) => {
       const { node } = attempt, own = needed && !request.seen && node !== last.node;
+      const sighted = this.sightings.of(subject), after = request.method === "GET" ? "" : this.sightings.header(subject, node);
       try {
-        const { answer, version, behind, notDurable } = await this.http.json(attempt, own ? { ...request, seen: last.version } : request);
+        const { answer, version, shown, behind, notDurable } = await this.http.json(attempt, { ...request, after, ...(own && { seen: last.version }) });
+        if (subject && shown) this.sightings.noteAnswer(subject, node, shown, sighted);
         lacking = notDurable && request;
         if (own && behind && reads) throw Object.assign(new Error(`${node} lacks this client's last write`), { code: "session_away" });
         if (subject && version && request.method !== "GET") this.#written.set(subject, { node, version, waivedUntil: 0 });
@@ -63,12 +67,20 @@ export class Calls {
     }
   }
 
-  /** @param {string} subject */
-  lastWrite(subject) { return this.#written.get(subject); }
+  /** Returns what other workers need to go on with a session. @param {string} subject */
+  lastWrite(subject) {
+    const last = this.#written.get(subject);
+    return last && { ...last, sightings: this.sightings.of(subject) };
+  }
 
-  /** Takes another worker's write for the session's last one. @param {string} subject @param {{ node: string, version: string }} [last] */
+  /**
+   * Takes another worker's write for the session's last one.
+   * @param {string} subject
+   * @param {{ node?: string, version?: string, sightings?: import("./sightings.js").Sighting[] }} [last]
+   */
   adopt(subject, last) {
-    if (!last || last.version === this.lastWrite(subject)?.version) return;
+    if (last?.sightings) this.sightings.adopt(subject, last.sightings);
+    if (!last?.version || last.version === this.#written.get(subject)?.version) return;
     this.#written.set(subject, { node: last.node, version: last.version, waivedUntil: 0 });
   }
 

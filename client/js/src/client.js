@@ -144,7 +144,7 @@ export class Client extends EventTarget {
     checkPath(followedPath(space, session));
     const scope = new Scope([this.#closed.signal, signal]);
     try {
-      for await (const event of follow(this.#nodes, this.#http, { space, session, since, signals }, scope.signal)) {
+      for await (const event of follow(this.#nodes, this.#http, { space, session, since, signals }, scope.signal, this.#calls.sightings)) {
         if (event.change?.type === "erase" && !event.change.cleared) this.#sender.erased(sessionPath(space, event.change.session));
         yield event;
       }

@@ -2,6 +2,7 @@
 
 import { Problem, actionFor } from "./errors.js";
 import { ANSWER } from "./http.js";
+import { sessionPath } from "./paths.js";
 import { listen } from "./streams.js";
 import { length } from "./text.js";
 import { Scope, backoff } from "./time.js";
@@ -14,8 +15,9 @@ const ROUNDS = 9; // after which its other refusals count too: a quarter of a mi
  * @param {import("./http.js").Http} http
  * @param {{ space: string, session?: string, since: string, signals: boolean }} what
  * @param {AbortSignal} stop
+ * @param {import("./sightings.js").Sightings} sightings
  */
-export async function* follow(nodes, http, { since, ...what }, stop) {
+export async function* follow(nodes, http, { since, ...what }, stop, sightings) {
   const repeats = new Repeats();
   const asked = new Map(); // by node that failed in this round: whether waiting cannot help
   for (let tries = 0, barred = 0; !stop.aborted;) {
@@ -33,6 +35,7 @@ export async function* follow(nodes, http, { since, ...what }, stop) {
           tries = 0;
         }
         if (event.type === "change") [since, event.change] = [event.change.version, repeats.mark(event.change)];
+        if (event.type === "change" && what.session) sightings.noteChange(sessionPath(what.space, what.session), node, since);
         lost = said.take(event);
         if (!lost) break; // words are missing: the node tells them to those who come
         if (event.type !== "open") yield event;

@@ -79,17 +79,18 @@ export class Http {
    * Makes a call whose answer is JSON.
    * @param {Attempt} attempt
    * @param {any} call
-   * @returns {Promise<{ answer: any, version: string | null, behind: boolean, notDurable: boolean }>}
+   * @returns {Promise<{ answer: any, version: string | null, shown: string | null, behind: boolean, notDurable: boolean }>}
    */
-  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, age }) {
+  async json(attempt, { method, path, body, key, actor, durability, version: expected, brief, view, seen, after, age }) {
     const headers = { "Content-Type": body && "application/json", ...ageHeaders(age), "Idempotency-Key": key,
-      "Causeway-Actor": actor && bytes(actor), "Causeway-Durability": durability, "If-Match": expected, "Causeway-Version": seen };
+      "Causeway-Actor": actor && bytes(actor), "Causeway-Durability": durability, "If-Match": expected, "Causeway-Version": seen, "Causeway-After": after };
     for (const name in headers) if (!headers[name]) delete headers[name];
     const query = brief ? "?brief=true" + (view ? "&" + view : "") : "";
     const { response, parts } = await this.#request(attempt, { method, path: path + query, headers, body });
     const version = response.headers.get("Causeway-Version"), behind = response.headers.has("Causeway-Behind");
     const answer = parse(parts);
-    const facts = { version, behind, notDurable: lacksLevel(durability, response.status === 202 && version, answer) };
+    const shown = response.headers.get("Causeway-After");
+    const facts = { version, shown, behind, notDurable: lacksLevel(durability, response.status === 202 && version, answer) };
     if (brief && response.ok && version) return { answer: { version, ...(view && answer?.view && { view: answer.view }) }, ...facts };
     if (response.ok && answer !== undefined && (!key || acknowledges(answer))) return { answer, ...facts };
     throw refusal(answer, response.status, retryAfter(response));

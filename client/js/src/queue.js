@@ -1,4 +1,5 @@
 import { monotonicOf } from "./age.js";
+import { TabHandover } from "./handover.js";
 import { random, subjectOf } from "./paths.js";
 import { Refused } from "./refused.js";
 import { Entries, MemoryStorage, tolerant } from "./storage.js";
@@ -13,7 +14,7 @@ export class Queue {
   /** Counts the writes that came and went. */
   changes = 0;
   #entries;
-  #handover; // of an outbox in Node, if the client has several nodes
+  #handover; // if the client has several nodes
   #marks; // of the last clearings and erasures
   #most;
   #nodes;
@@ -35,7 +36,9 @@ export class Queue {
     this.#entries = new Entries(storage, name);
     this.#marks = new Entries(storage, `cleared/${name}`);
     this.refused = new Refused(storage, name);
-    this.#handover = nodes.length > 1 ? /** @type {any} */ (storage).handover : undefined;
+    if (this.kept && nodes.length > 1) {
+      this.#handover = /** @type {any} */ (storage).handover ?? new TabHandover(storage, name, (subject) => this.#hasSecond(subject));
+    }
     this.#most = most;
     this.#nodes = nodes;
     this.refresh();
@@ -130,6 +133,12 @@ export class Queue {
     tolerant(() => {
       if (this.#handover && last && this.#entries.has(this.#entries.nameOf(write))) this.#handover.write(subjectOf(write), last);
     });
+  }
+
+  /** Whether a write waits behind the session's first one, also a write of another tab. @param {string} subject */
+  #hasSecond(subject) {
+    if (this.of(subject).length < 2) this.refresh();
+    return this.of(subject).length > 1;
   }
 
   /** Tells the other clients that the session's writes before a time are void. @param {string} subject @param {number} at */

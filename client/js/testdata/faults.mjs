@@ -193,6 +193,41 @@ test("a new session object names the last version, and works on if no node in re
   assert.deepEqual(b.asked.map(({ headers }) => headers["causeway-version"]), ["v1", undefined, undefined]);
 });
 
+test("each write names what the client has seen at the other nodes", async (t) => {
+  const shows = (...versions) => (response) => {
+    response.setHeader("Causeway-After", versions.shift());
+    ok(response);
+  };
+  const a = await node(t, shows("a1", "a2")), b = await node(t, shows("b1", "b2", "b3")), c = await node(t, shows("c1"));
+  const session = connect(t, [a, b, c]).session("s");
+  await session.append(says("one"));
+  await session.messages();
+  a.answer = down;
+  await session.messages();
+  await session.append(says("two"));
+  await session.append(says("three"));
+  b.answer = down;
+  await session.append(says("four"));
+  assert.deepEqual([...b.asked.slice(0, 3), ...c.asked].map(({ headers }) => headers["causeway-after"]), [undefined, "a2", "a2", "a2, b3"]);
+});
+
+test("a tab that sends the next write names what another tab has seen", async (t) => {
+  const items = new Map(), storage = {
+    get length() { return items.size; },
+    key: (i) => [...items.keys()][i], getItem: (name) => items.get(name) ?? null,
+    setItem: (name, value) => items.set(name, value), removeItem: (name) => items.delete(name),
+  };
+  const a = await node(t, (response, { body }) => (body.content === "one" ? ok(response.setHeader("Causeway-After", "a1")) : down(response)));
+  const b = await node(t, down), first = connect(t, [a, b], { storage });
+  const sent = ["one", "two"].map((content) => first.session("s").append(says(content)).catch(() => {}));
+  await sent[0];
+  first.close();
+  b.answer = healthy;
+  connect(t, [b, a], { storage });
+  await until(() => !items.size);
+  assert.deepEqual([b.taken, b.asked.at(-1).headers["causeway-after"]], [["two"], "a1"]);
+});
+
 test("the node adds the labels, and its refusal is a warning if a label is missing", async (t) => {
   const warned = t.mock.method(console, "warn", () => {}), open = { labels: { user: "ann", shop: "new" } };
   for (const adds of [healthy, fails(403, "scope_missing"), fails(405, "method_not_allowed"), fails(404, "not_found")]) {

@@ -89,6 +89,29 @@ def test_a_new_session_object_sends_the_version_but_is_not_locked_out():
     assert versions[:2] == ["AA", None]
 
 
+def test_each_write_names_what_was_seen_at_the_other_nodes():
+    sent = []
+
+    def node(*versions):
+        left = list(versions)
+
+        def answer(handler, request):
+            if not left:
+                return handler.scripted("lost")
+            sent.append(request.headers.get("causeway-after"))
+            handler.reply(200, b"{}", Causeway_After=left.pop(0))
+
+        return serve(answer)
+
+    with node("a1", "a2") as a, node("b1", "b2", "b3") as b, node("c1") as c, Client(a, b, c) as client:
+        client.session("s").append({"role": "user", "content": "one"})
+        client.session("s").document()
+        client.session("s").document()
+        for content in ("two", "three", "four"):
+            client.session("s").append({"role": "user", "content": content})
+    assert sent == [None, None, None, "a2", "a2", "a2, b3"]
+
+
 @pytest.mark.parametrize("error", [Problem(409, {"code": "session_ended"}), StaleResume("thread")])
 def test_errors_cross_processes(error):
     copy = pickle.loads(pickle.dumps(error))

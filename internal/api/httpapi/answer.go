@@ -116,6 +116,7 @@ func writeStatus(w http.ResponseWriter, ans *service.Answer, status int) (versio
 	if len(version) > maxHeaderVersion { // another node that has the write has all that it followed
 		w.Header()[parse.HeaderVersion] = []string{vclock.Of(ans.Last).String()}
 	}
+	setAfter(w, version, ans.Last)
 	if ans.Replayed {
 		w.Header()[parse.HeaderReplayed] = []string{"true"}
 	}

@@ -150,6 +150,15 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request, space, id stri
 	}
 	a.shortenChanges(space, id, changes)
 	a.shorten(space, id, &page.Next)
+	if id != "" && len(changes) > 0 {
+		last, err := vclock.ParseDot(changes[len(changes)-1].Dot)
+		if err == nil {
+			err = a.tellShown(r.Context(), w, space, id, last)
+		}
+		if err != nil {
+			return err
+		}
+	}
 	return exchange.Reply(w, http.StatusOK, &page)
 }
 

@@ -60,6 +60,9 @@ func (a *api) getMessage(w http.ResponseWriter, r *http.Request, space, id strin
 	if err != nil {
 		return err
 	}
+	if err := a.tellShown(r.Context(), w, space, id, msg.Dot); err != nil {
+		return err
+	}
 	a.shorten(space, id, &msg.Version)
 	return exchange.Reply(w, http.StatusOK, &msg)
 }
@@ -125,6 +128,9 @@ func (a *api) listMessages(w http.ResponseWriter, r *http.Request, space, id str
 	msgs, next, err := a.svc.Messages(r.Context(), space, id, mq)
 	if err != nil {
 		return badPage(err)
+	}
+	if err := a.tellMessagesShown(r.Context(), w, space, id, msgs); err != nil {
+		return err
 	}
 	if !withSaid && wantsWholeTail(w, &mq, brief, len(msgs), next) {
 		return a.sendWholeTail(w, r, mq, msgs, next)

@@ -16,9 +16,9 @@ const (
 	sharedMethods = "GET, HEAD, POST, PUT, PATCH, DELETE"
 	takenHeaders  = "Authorization, Content-Type, If-None-Match, Last-Event-ID, Traceparent, Tracestate, " +
 		parse.HeaderIfMatch + ", " + parse.HeaderKey + ", " + parse.HeaderDurability + ", " + headerPriority + ", " + parse.HeaderActor + ", " + parse.HeaderVersion + ", " +
-		parse.HeaderAge + ", " + tusTakenHeaders + ", Repr-Digest, Content-Digest, Range, " + openaiHeaders
+		parse.HeaderAfter + ", " + parse.HeaderAge + ", " + tusTakenHeaders + ", Repr-Digest, Content-Digest, Range, " + openaiHeaders
 	shownHeaders = "ETag, Location, Retry-After, X-Should-Retry, " + parse.HeaderVersion + ", " + parse.HeaderReplayed + ", " + parse.HeaderSeen + ", " + headerBehind + ", " +
-		headerLimit + ", " + headerPolicy + ", " + parse.HeaderIgnored + ", " + tusShownHeaders
+		parse.HeaderAfter + ", " + headerLimit + ", " + headerPolicy + ", " + parse.HeaderIgnored + ", " + tusShownHeaders
 )
 
 // preflightSeconds is how long a browser may remember that it may ask.

@@ -37,6 +37,9 @@ func (a *api) command(r *http.Request, body []byte) (session.Command, service.Du
 	if cmd.Waited, err = parse.Waited(r); err != nil {
 		return cmd, "", err
 	}
+	if cmd.Saw, err = a.seenByClient(r, space); err != nil {
+		return cmd, "", err
+	}
 	if err = ifMatch(r, &cmd, a.expander(r.Context(), space)); err != nil {
 		return cmd, "", err
 	}
@@ -85,6 +88,7 @@ func (a *api) carryOut(r *http.Request, cmd session.Command, level service.Durab
 	if err := a.checkSizes(cmd.Do); err != nil {
 		return service.Answer{}, err
 	}
+	a.dropMetVersion(r.Context(), &cmd)
 	write := a.svc.Write
 	if r.PathValue("rollout") != "" {
 		write = a.svc.WriteRollout

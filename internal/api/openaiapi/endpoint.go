@@ -206,7 +206,7 @@ func (c *Call) space() string { return c.Command.Space }
 
 // command returns a command of the client, without the idempotency key.
 func (c *Call) command(id string, do session.Action) session.Command {
-	return session.Command{Space: c.space(), Session: id, Actor: c.Command.Actor, Subject: c.Command.Subject, Do: do}
+	return session.Command{Space: c.space(), Session: id, Actor: c.Command.Actor, Subject: c.Command.Subject, Saw: c.Command.Saw, Do: do}
 }
 
 // keyed is [Call.command] with the idempotency key.

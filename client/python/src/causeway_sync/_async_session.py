@@ -10,7 +10,7 @@ from ._answer import AsyncAnswer
 from ._async_transport import AsyncTransport
 from ._core import NotDurable, Steps, T
 from ._follow import Follower
-from ._session import SessionCalls, path_of, view_query
+from ._session import SessionCalls, view_query
 from ._types import (
     Api,
     Change,
@@ -146,8 +146,7 @@ class AsyncSession:
         return AsyncAnswer(self, fields)
 
     def listen(self, since: str = "") -> AsyncIterator[Heard]:
-        calls = self._calls
-        return self._client._listen(Follower(calls.core, path_of(calls.space, calls.id), since, signals=True).run())
+        return self._client._listen(Follower.of_session(self._calls, since, signals=True).run())
 
     async def take_over(self, by: str | None = None) -> Document:
         return await self._run(_takeover.take_over(self._calls, by))
@@ -165,8 +164,7 @@ class AsyncSession:
         return await self._run(_waiting.set_waiting(self._calls, reason, waits))
 
     def follow(self, since: str = "") -> AsyncIterator[Change]:
-        calls = self._calls
-        return self._client._follow(Follower(calls.core, path_of(calls.space, calls.id), since).run())
+        return self._client._follow(Follower.of_session(self._calls, since).run())
 
     async def _run(self, steps: Steps[T]) -> T:
         return await self._client._run(steps)

@@ -10,7 +10,7 @@ from ._answer import Answer
 from ._blocking_transport import BlockingTransport
 from ._core import NotDurable, Steps, T
 from ._follow import Follower
-from ._session import SessionCalls, path_of, view_query
+from ._session import SessionCalls, view_query
 from ._types import (
     Api,
     Change,
@@ -197,8 +197,7 @@ class Session:
 
     def listen(self, since: str = "") -> Iterator[Heard]:
         """`follow` with the signals. A stream that is under way comes with its text so far."""
-        calls = self._calls
-        return self._client._listen(Follower(calls.core, path_of(calls.space, calls.id), since, signals=True).run())
+        return self._client._listen(Follower.of_session(self._calls, since, signals=True).run())
 
     def take_over(self, by: str | None = None) -> Document:
         """Stops the agents in this conversation, and lists it as waiting for a `reply`."""
@@ -226,8 +225,7 @@ class Session:
         ``since`` is the version of a change or a document, "" the beginning. Where a node fails, the next one goes on;
         so does another process that kept the last version. A session that does not exist yet is waited for.
         """
-        calls = self._calls
-        return self._client._follow(Follower(calls.core, path_of(calls.space, calls.id), since).run())
+        return self._client._follow(Follower.of_session(self._calls, since).run())
 
     def _run(self, steps: Steps[T]) -> T:
         return self._client._run(steps)

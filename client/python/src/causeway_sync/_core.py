@@ -25,6 +25,7 @@ from ._deadline import USUAL_TIMEOUT, Deadline, requested_wait, share
 from ._errors import CausewayError, Problem, Unreachable
 from ._kept import HISTORY_BYTES, Histories
 from ._seen import MOST_SESSIONS, Latest, Seen
+from ._sightings import Sightings
 
 log = logging.getLogger("causeway_sync")
 
@@ -65,6 +66,7 @@ class Call:
     key: str = ""
     seen: Seen | None = None
     doubted: int = DOUBTED
+    sightings: Sightings | None = None
     file: bool = False
     """The answer is a file."""
     opens: bool = False
@@ -85,7 +87,7 @@ class Call:
             return
         answer = reply.value or {}
         if answer.get("durability") != level:  # a claim is degraded too if the core has it, but did not decide
-            raise NotDurable(replace(self, seen=None), answer)
+            raise NotDurable(replace(self, seen=None, sightings=None), answer)
 
     def problem(self, reply: Reply) -> Problem:
         """Reads an error answer.
@@ -134,6 +136,8 @@ class Ask:
             found.update(call.age.headers())
         if call.seen:
             found["Causeway-Version"] = call.seen.version_for(self.node)
+        if call.sightings and call.method != "GET":
+            found["Causeway-After"] = call.sightings.header(self.node)
         return {name: value for name, value in found.items() if value}
 
 
@@ -285,6 +289,7 @@ class Core:
     def once(self, node: int, call: Call, within: float = math.inf) -> Steps[Reply]:
         """One try."""
         check_path(call.path)
+        sighted = call.sightings.all if call.sightings else ()
         got = yield Ask(self.nodes[node], call, min(within, share(self.timeout, len(self.nodes))))
         if isinstance(got, CausewayError):
             raise got
@@ -305,6 +310,8 @@ class Core:
                 raise Unreachable(f"{self.nodes[node]}: answer {got.status} is not JSON") from broken
         if call.seen:
             call.seen.note(self.nodes[node], got.headers)
+        if call.sightings and "causeway-after" in got.headers:
+            call.sightings.note_answer(self.nodes[node], got.headers["causeway-after"], sighted)
         return got
 
     def call(

@@ -27,6 +27,8 @@ from ._core import (
 from ._errors import CausewayError, Problem, Unreachable
 from ._repeats import Repeats
 from ._said import Said
+from ._session import SessionCalls, path_of
+from ._sightings import Sightings
 from ._types import Heard
 
 SILENCE = 30.0  # seconds; a node sends something each 20 s
@@ -74,14 +76,21 @@ class Follower:
     Invariant: ``since`` covers what was handed over and what was had before, and nothing else.
     """
 
-    def __init__(self, core: Core, path: str, since: str, signals: bool = False) -> None:
+    def __init__(
+        self, core: Core, path: str, since: str, signals: bool = False, sightings: Sightings | None = None
+    ) -> None:
         self.core, self.path, self.since = core, path, since
+        self.sightings = sightings  # of the session, if one is followed
         self.tour = Tour(core, patient=True)
         self.heard = False  # an event came of the present stream
         self.polls = False  # events do not get through from the present node, so it is asked for changes
         self.barred = 0  # refusals by something before the nodes since one of these was heard
         self.repeats = Repeats()
         self.signals, self.said = signals, Said()
+
+    @classmethod
+    def of_session(cls, calls: SessionCalls, since: str, signals: bool = False) -> Follower:
+        return cls(calls.core, path_of(calls.space, calls.id), since, signals, calls.sightings)
 
     def run(self) -> Following:
         check_path(self.path)
@@ -161,6 +170,8 @@ class Follower:
 
     def take(self, change: Any) -> Following:
         self.since = change["version"]
+        if self.sightings:
+            self.sightings.note_change(self.core.nodes[self.tour.node], self.since)
         self.said.changed(change)
         yield Found({"type": "change", "change": self.repeats.mark(change)})
 

@@ -14,7 +14,7 @@ from ._core import Core, log
 from ._errors import CausewayError
 from ._spool import decode, encode, queue_of
 
-LIFE = 300.0  # seconds for which a record counts
+LIFE = 300.0  # seconds for which a node is asked to wait for the version of a record
 
 
 class Handover:
@@ -36,8 +36,10 @@ class Handover:
         except (OSError, CausewayError) as error:
             log.warning("the outbox cannot read a session's last version: %s", error)
             return
-        applies = record["queue"] == queue and record["worker"] != self.worker
-        if applies and abs(time.time() - record["at"]) < LIFE and record["version"] != latest.version:
+        if record["queue"] != queue or record["worker"] == self.worker:
+            return
+        latest.sightings.adopt(record.get("sightings", []))
+        if abs(time.time() - record["at"]) < LIFE and record["version"] != latest.version:
             latest.node, latest.version, latest.behind = record["node"], record["version"], set()
 
     def publish(self, space: str, session: str) -> None:
@@ -45,6 +47,7 @@ class Handover:
             return
         queue, latest = queue_of(space, session), self.core.latest(space, session)
         record = dict(queue=queue, worker=self.worker, at=time.time(), node=latest.node, version=latest.version)
+        record["sightings"] = [(one.node, one.version) for one in latest.sightings.all]
         try:
             self.folder.mkdir(mode=0o700, exist_ok=True)
             (self.folder / queue[-3:]).write_bytes(encode(record))

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from ._sightings import Sightings
+
 MOST_SESSIONS = 4096  # whose versions a client keeps
 
 
@@ -16,6 +18,7 @@ class Latest:
     version: str = ""
     behind: set[str] = field(default_factory=set)
     """The nodes that have waited for the version in vain."""
+    sightings: Sightings = field(default_factory=Sightings)
 
 
 @dataclass(slots=True)

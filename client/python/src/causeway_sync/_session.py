@@ -64,6 +64,7 @@ class SessionCalls:
             raise ValueError(f"a session cannot be called {id!r}")
         self.core, self.space, self.id, self.doubted = core, space, id, doubted
         self.seen = Seen(core.latest(space, id))
+        self.sightings = self.seen.latest.sightings
         self.labels: dict[str, str] = {}  # that the program opened the session with, or tried to
         self.answering = ""  # in the session of a turn: the id of the answer, which a takeover does not stop
         self.queued = False  # an outbox makes the calls
@@ -73,7 +74,7 @@ class SessionCalls:
     def call(self, method: str, *rest: str, body: Any = None, key: str = "", query: Query | None = None) -> Call:
         path = with_query("/".join([self._path, *(quote(name, safe="") for name in rest)]), query or {})
         headers = {} if method == "GET" else self.headers
-        return Call(method, path, body, headers, key, self.seen, self.doubted, queued=self.queued)
+        return Call(method, path, body, headers, key, self.seen, self.doubted, self.sightings, queued=self.queued)
 
     def without_level(self) -> SessionCalls:
         """The calls for writes that accompany the caller's own write. They must not end a method halfway."""
@@ -82,7 +83,7 @@ class SessionCalls:
         return other
 
     def repeat(self, error: NotDurable) -> Steps[dict[str, Any]]:
-        reply = yield from self.core.call(replace(error._call, seen=self.seen))
+        reply = yield from self.core.call(replace(error._call, seen=self.seen, sightings=self.sightings))
         return reply.value or {}
 
     def ask(self, method: str, *rest: str, body: Any = None, key: str = "", query: Query | None = None) -> Steps[T]:
@@ -165,7 +166,9 @@ class SessionCalls:
     def append_briefly(self, body: Mapping[str, Any], key: str = "", opens: bool = False) -> Steps[None]:
         """Appends a message, or ``{"messages": […]}``, without the echo."""
         path = self._path + "/messages?brief=true"
-        call = Call("POST", path, body, self.headers, key, self.seen, self.doubted, opens=opens, brief=True)
+        call = Call(
+            "POST", path, body, self.headers, key, self.seen, self.doubted, self.sightings, opens=opens, brief=True
+        )
         yield from self.core.call(call)
 
     def compact(self, replaces: Sequence[str], messages: Sequence[NewMessage]) -> Steps[list[str]]:

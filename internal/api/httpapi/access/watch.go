@@ -139,7 +139,7 @@ func (h *tokenWriter) WriteHeader(status int) {
 		return
 	}
 	h.replaced = true
-	for _, name := range []string{"Content-Encoding", "Content-Range", "Location", parse.HeaderVersion} {
+	for _, name := range []string{"Content-Encoding", "Content-Range", "Location", parse.HeaderVersion, parse.HeaderAfter} {
 		h.Header().Del(name)
 	}
 	exchange.Refuse(h.ResponseWriter, h.r, h.log, why)

@@ -32,7 +32,7 @@ func Answering(log *slog.Logger, next http.Handler) http.Handler {
 		if watched.begun() {
 			return
 		}
-		for _, name := range []string{"Content-Encoding", "Location", parse.HeaderVersion} { // of the answer that was not given
+		for _, name := range []string{"Content-Encoding", "Location", parse.HeaderVersion, parse.HeaderAfter} { // of the answer that was not given
 			w.Header().Del(name)
 		}
 		err := r.Context().Err()

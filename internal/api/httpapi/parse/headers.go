@@ -21,6 +21,7 @@ const (
 	HeaderDurability = "Causeway-Durability"
 	HeaderActor      = "Causeway-Actor"
 	HeaderVersion    = "Causeway-Version"
+	HeaderAfter      = "Causeway-After"
 	HeaderReplayed   = "Causeway-Replayed"
 	HeaderAge        = "Causeway-Age"
 	HeaderIfMatch    = "If-Match"

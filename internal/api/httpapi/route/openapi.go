@@ -90,6 +90,7 @@ var writeHeaders = []struct{ name, doc string }{
 		"Nodes before 0.7.0 ignore this header; see docs/reference/http.md"},
 	{parse.HeaderDurability, "local (default), core, or remote: also held by a second region"},
 	{parse.HeaderActor, "who asks; at most 256 bytes"},
+	{parse.HeaderAfter, "up to 256 versions that you saw at other nodes; new messages are listed after all that they cover"},
 	{parse.HeaderIfMatch, "a version; 412 if the session moved on"},
 }
 
@@ -220,6 +221,7 @@ func describeAnswers(registry huma.Registry, rt *Route, op *huma.Operation, fail
 		text := &huma.Schema{Type: "string"}
 		good.Headers = map[string]*huma.Param{
 			parse.HeaderVersion:  {Description: "the session's version after the write", Schema: text},
+			parse.HeaderAfter:    {Description: "to send with your writes at other nodes", Schema: text},
 			parse.HeaderSeen:     {Description: "the core is away: when the copy of the space here was current last", Schema: text},
 			parse.HeaderReplayed: {Description: "true: the first answer to this key again", Schema: text},
 		}
