@@ -46,7 +46,7 @@ func (rd *Source) redactedOfOthers(commands []KeyedCommand, subject string) (red
 			if fate == Removed {
 				return false, nil
 			}
-			redacted = redacted || fate == Redacted
+			redacted = redacted || fate == Blanked
 		}
 	}
 	return redacted, nil
