@@ -48,13 +48,15 @@ const (
 	fieldRelabel      = 31
 	fieldLabelErasure = 32
 	fieldRemove       = 33
-	fieldLast         = fieldRemove // the last known kind
+	fieldSaw          = 34
+	fieldLast         = fieldSaw // the last known kind
 	fieldBodyMax      = 127
 
 	fieldBase           = 128
 	fieldSeenCheckpoint = 129
 	fieldLasting        = 130
 	fieldOffline        = 131
+	fieldSalt           = 132
 )
 
 // LastKind is the last kind of op that this release applies; see [merge.HasUnknown].
@@ -90,6 +92,7 @@ func (op *Op) lastFields(c *wire.Codec) {
 	c.Hash(fieldSeenCheckpoint, op.Checkpoint[:])
 	c.Bit(fieldLasting, &op.Lasting)
 	c.Bit(fieldOffline, &op.Offline)
+	c.Hash(fieldSalt, op.Salt[:])
 }
 
 // Append appends the encoded op to b and returns the longer slice. Equal ops
@@ -141,7 +144,7 @@ func checkContent(body Body) error {
 		err = checkParts("edit", part{"content", x.Content}, part{"metadata", x.Metadata})
 	case Complete:
 		err = checkParts("complete", part{"result", x.Result})
-	case Open, Transition, Redact, Remove, Set, Adjust, TextEdit, Claim, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
+	case Open, Transition, Redact, Remove, Set, Adjust, TextEdit, Claim, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Saw, Unknown:
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrMalformed, err)
@@ -201,6 +204,8 @@ func decodeBody(kind protowire.Number, raw []byte) (Body, error) {
 		return readBody(&c, (*Redact).fields)
 	case fieldRemove:
 		return readBody(&c, (*Remove).fields)
+	case fieldSaw:
+		return readBody(&c, (*Saw).fields)
 	case fieldSet:
 		return readBody(&c, (*Set).fields)
 	case fieldAdjust:

@@ -65,7 +65,7 @@ func (rd *Source) fateOfBody(op *Op) (Fate, error) {
 		}
 	case TextEdit: // concurrent edits count its characters
 		return rd.ifCleared(op, Blanked)
-	case Transition, Redact, Remove, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
+	case Transition, Redact, Remove, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Saw, Unknown:
 	}
 	return Intact, nil
 }
@@ -187,7 +187,8 @@ func Reduced(op Op, fate Fate) Op {
 	if fate <= op.Fate {
 		return op
 	}
-	if op.Fate = fate; fate == Removed {
+	op.Fate, op.Salt = fate, Salt{}
+	if fate == Removed {
 		op.Actor, op.Subject = "", ""
 	}
 	switch x := op.Body.(type) {
@@ -212,7 +213,7 @@ func Reduced(op Op, fate Fate) Op {
 		op.Body = Adjust{}
 	case Set, Claim:
 		op.Body = Set{}
-	case Transition, Redact, Remove, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
+	case Transition, Redact, Remove, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Saw, Unknown:
 	}
 	return op
 }
