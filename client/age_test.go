@@ -1,7 +1,9 @@
 package client
 
 import (
+	"context"
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -75,9 +77,43 @@ func TestAgeIsNeverIgnored(t *testing.T) {
 			node.ServeHTTP(w, r)
 		}))
 		made := time.Now().Add(-time.Second)
-		err := c.Do(t.Context(), Call{Method: http.MethodPost, Path: Path("default", "", "/sessions"), Body: []byte("{}"), age: age{made, made}}, nil)
+		err := c.Do(t.Context(), Call{Method: http.MethodPost, Path: Path("default", "", "/sessions"), Body: []byte("{}"), age: age{made: made, tried: made}}, nil)
 		if readsAge && err != nil || !readsAge && !IsCode(err, "not_acceptable") {
 			t.Errorf("the node reads ages: %v; the write gives %v", readsAge, err)
+		}
+	}
+}
+
+// A letter names the version that was known when it was made, unless an opening is unanswered.
+func TestLetterNamesItsSession(t *testing.T) {
+	t.Parallel()
+	c, _ := dial(t, fake(&httpapitest.Service{}))
+	o, s := openOutbox(t, c, ""), c.Session("default", "s")
+	say := func() {
+		if _, err := o.Append(s, Draft{Role: "user", Text: "hello"}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	say()
+	s.seen().note("node", http.Header{headerVersion: {"v1"}})
+	say()
+	offline, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := s.Open(offline, Opening{}); err == nil {
+		t.Fatal("the opening was answered")
+	}
+	say()
+	s.seen().note("node", http.Header{headerVersion: {"v2"}})
+	say()
+	first, _, _ := o.queues.span(s.path(""))
+	for i, want := range []string{"", "v1", "", "v2"} {
+		l, err := readLetter(o.storage, "", first+uint64(i))
+		if err != nil {
+			t.Fatal(err)
+		}
+		header := o.ageOf(l, time.Now()).header(time.Now().Add(time.Second))
+		if _, got, _ := strings.Cut(header, "; version="); got != want {
+			t.Errorf("letter %d states %q, want the version %q", i, header, want)
 		}
 	}
 }

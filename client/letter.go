@@ -24,6 +24,8 @@ type letter struct {
 	ClearKey   string            `json:"clear,omitempty"` // the idempotency key of a clearing, which has no draft
 	Refusal    *Problem          `json:"refusal,omitempty"`
 	Taken      postmark          `json:"taken,omitzero"`
+	// Version names the session that the letter was made for; see [seen.madeFor].
+	Version string `json:"version,omitempty"`
 	// BehindClear says that the letter was queued behind a clearing. It is older than that clearing, but is no retry.
 	BehindClear bool `json:"behind_clear,omitempty"`
 

@@ -109,6 +109,9 @@ func (o *Outbox) take(s *Session, l *letter) error {
 		}
 	}
 	l.Space, l.Session, l.Actor, l.Durability = s.Space, s.ID, s.Actor, s.Durability
+	if s.client != nil {
+		l.Version = s.seen().madeFor()
+	}
 	if err := o.queues.add(l, func() postmark { return o.postmark(time.Now()) }); errors.Is(err, ErrOutboxFull) {
 		return ErrOutboxFull
 	} else if err != nil {

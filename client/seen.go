@@ -77,6 +77,24 @@ type seen struct {
 	mu            sync.Mutex // guards what follows
 	node, version string
 	behind        bool // that node lacked some of it
+	opening       bool // the program has asked to open the session, and no node has answered since
+}
+
+// madeFor returns the version by which a new write names its session. A write that follows an unanswered opening may be for the
+// next session of the name, and so names none.
+func (s *seen) madeFor() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.opening {
+		return ""
+	}
+	return s.version
+}
+
+func (s *seen) noteOpening() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.opening = true
 }
 
 // both is a version that covers an earlier one and a later one. Two checkpoints cannot be compared here: the later
@@ -117,6 +135,7 @@ func (s *seen) note(node string, h http.Header) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.opening = false
 	wasAbsent := s.absentAt.Swap("") == node
 	if s.node != node {
 		s.behind = wasAbsent || h.Get(headerBehind) != ""

@@ -97,6 +97,7 @@ func (s *Session) Open(ctx context.Context, o Opening) (session.Document, error)
 	if err != nil {
 		return session.Document{}, err
 	}
+	call.seen.noteOpening()
 	var d session.Document
 	if err = s.client.Do(ctx, call, &d); !IsCode(err, "session_exists") {
 		return d, err

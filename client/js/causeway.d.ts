@@ -72,6 +72,8 @@ export interface Write {
   at: number;
   actor: string;
   body?: any;
+  /** The last version of its session that the client knew when it was made. */
+  madeFor?: string;
   /** The nodes that it was made for: it goes to no others, and waits in the storage for a client that has one of them. */
   nodes?: string[];
   /** Why its last attempt failed. Later writes of its session wait behind it. */

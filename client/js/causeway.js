@@ -254,6 +254,7 @@ async function guarded(callback) {
 // src/age.js
 var LEAST_AGE = 20;
 var EARLIEST_DATE = Date.UTC(2026, 0);
+var LONGEST_VERSION = 2e3;
 function monotonicOf(date) {
   const waited = date < EARLIEST_DATE ? 0 : Math.max(0, Date.now() - date);
   return performance.now() - waited;
@@ -261,7 +262,8 @@ function monotonicOf(date) {
 function ageHeaders(age) {
   const now = performance.now();
   if (!age || !(now - age.made >= LEAST_AGE)) return {};
-  return { "Causeway-Age": `${Math.floor(now - age.made)}; tried=${Math.floor(now - age.tried)}`, Accept: "application/vnd.causeway.aged+json" };
+  const named = age.version && age.version.length <= LONGEST_VERSION ? `; version=${age.version}` : "";
+  return { "Causeway-Age": `${Math.floor(now - age.made)}; tried=${Math.floor(now - age.tried)}${named}`, Accept: "application/vnd.causeway.aged+json" };
 }
 
 // src/time.js
@@ -1312,11 +1314,12 @@ var Queue = class {
     this.#latest = Math.max(Date.now(), this.#latest + 1);
     return this.#latest;
   }
-  /** @param {any} write */
-  add(write) {
+  /** @param {any} write @param {string} [version] of the session, as far as the client knows */
+  add(write, version) {
     if (this.#counted.size >= this.#most) throw new RangeError(`${this.#most} writes wait already`);
     write.at = this.now();
     write.behindClear = this.of(subjectOf(write)).some((other) => other.clears || other.type === "open");
+    if (![...this.of(subjectOf(write)), write].some((one) => one.type === "open")) write.madeFor = version;
     if (this.kept) this.#entries.write(this.#entries.nameOf(write), write);
     this.#own.set(write, performance.now());
     this.#counted.add(write);
@@ -1332,7 +1335,8 @@ var Queue = class {
     const bare = write.type === "open" && !JSON.parse(write.body).context;
     const dated = bare ? this.of(subjectOf(write)).at(-1) : write;
     const made = this.#own.get(dated) ?? monotonicOf(dated.at);
-    return { made, tried: write.behindClear === false ? made : start };
+    const tried = write.behindClear === false ? made : start;
+    return { made, tried, version: write.madeFor };
   }
   /** @param {any} write */
   #insert(write) {
@@ -1488,7 +1492,7 @@ var Sender = class {
    * @returns {Promise<any>}
    */
   take(write, { signal, timeout }) {
-    this.#queue.add(write);
+    this.#queue.add(write, this.#calls.lastWrite(subjectOf(write))?.version);
     const subject = subjectOf(write), closed = this.#queue.kept ? void 0 : this.#nodes.closed;
     const plain = write.clears && this.#queue.of(subject).length === 1;
     const scope = new Scope([signal, closed], timeout || Infinity);

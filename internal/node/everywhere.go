@@ -102,7 +102,7 @@ func (n *Node) everywhere(cmd *session.Command, label string) erase.Everywhere {
 	id, now := sha256.Sum256([]byte(cmp.Or(cmd.Key, rand.Text())+"\x00"+label)), n.clock.Now()
 	key, _, _ := strings.Cut(label, "=")
 	return erase.Everywhere{ID: erasure.EverywherePrefix + hex.EncodeToString(id[:8]), Key: key, Label: session.LabelHash(label),
-		At: clocksync.Stamp{Wall: now.Wall, Trust: now.Trust}, Actor: cmd.Actor, Subject: cmd.Subject}
+		At: clocksync.Stamp{Wall: now.Wall, Trust: now.Vouched()}, Actor: cmd.Actor, Subject: cmd.Subject}
 }
 
 func (n *Node) checkBound(ctx context.Context, label session.Digest, most *uint64) error {

@@ -45,6 +45,8 @@ type Command struct {
 type Waited struct {
 	Age   time.Duration // since the write was made
 	Tried time.Duration // since its first attempt; at most Age
+	// Version is the last version of the session that the client knew when it made the write; empty: none.
+	Version string
 }
 
 // SubjectBeside returns the subject to store in an op: that of the command, or "" if it equals the actor.

@@ -118,11 +118,16 @@ func ErasureRequestsFor(r Reader, space string, label Digest) ([]ErasureRequest,
 	return requests, nil
 }
 
+// KnownTo reports whether the author of an op that writes the label knew of the request.
+func (q *ErasureRequest) KnownTo(op *Op) bool {
+	_, knew, _ := LabelsOf(op.Body)
+	return slices.ContainsFunc(knew.IDs, func(id ErasureID) bool { return id == q.Body.ID || slices.Contains(q.retries, id) })
+}
+
 // coversAll reports whether writes is not empty and the request covers each of them.
 func (q *ErasureRequest) coversAll(r Reader, writes []Op) (bool, error) {
 	for i := range writes {
-		_, knew, _ := LabelsOf(writes[i].Body)
-		if slices.ContainsFunc(q.retries, func(id ErasureID) bool { return slices.Contains(knew.IDs, id) }) {
+		if q.KnownTo(&writes[i]) {
 			return false, nil
 		}
 		if covered, err := ErasureCovers(&q.Body, r, &writes[i]); !covered || err != nil {
@@ -270,6 +275,9 @@ func LabelHashesOf(op *Op) []Digest {
 // Unerased reports whether a request for a label covers a session that is here and not erased yet.
 func Unerased(r Reader, space string, label Digest) (bool, error) {
 	requests, err := ErasureRequestsFor(r, space, label)
+	if err == nil {
+		requests, err = untilDatesChecked(r, space, label, requests)
+	}
 	if err != nil {
 		return false, err
 	}

@@ -49,8 +49,18 @@ type Now struct {
 	Trust clocksync.Trust
 	// Behind says that the system clock is much later than Wall, so that Wall may be behind the true time.
 	Behind bool
+	// Disputed says that the system clock is much earlier or much later than Wall.
+	Disputed bool
 	// CutOff says that the node is an edge that does not reach its core; see [session.Op].Offline.
 	CutOff bool
+}
+
+// Vouched returns how far the time counts as evidence that one thing came after another. A disputed time proves nothing.
+func (n Now) Vouched() clocksync.Trust {
+	if n.Disputed {
+		return clocksync.Unsynced
+	}
+	return n.Trust
 }
 
 var clockKey = []byte("n/clock")
@@ -146,7 +156,7 @@ func (r *Replica) WriteWith(run author.Func, tx session.Tx, now Now, cmd session
 		Stamp: func(after clocksync.Stamp) (clocksync.Stamp, error) {
 			return r.clock.After(after, now.Wall, now.Trust)
 		},
-		Wall: now.Wall, Behind: now.Behind, CutOff: now.CutOff,
+		Wall: now.Wall, Behind: now.Behind, Disputed: now.Disputed, Trusted: now.Vouched() != clocksync.Unsynced, CutOff: now.CutOff,
 		Salt: r.Salt, Emit: a.append,
 		Texts: &r.texts, Contexts: &r.sizes,
 	}, cmd)

@@ -3,8 +3,12 @@
 
 const LEAST_AGE = 20; // ms; a younger write states no age
 const EARLIEST_DATE = Date.UTC(2026, 0); // a clock that shows an earlier date was never set
+const LONGEST_VERSION = 2_000; // characters of a version that a write names; proxies bound the size of headers
 
-/** @typedef {{ made: number, tried: number }} Age when a write was made, and since when it may have been sent, by performance.now() */
+/**
+ * When a write was made, and since when it may have been sent, by performance.now(). The version is the session's at that time.
+ * @typedef {{ made: number, tried: number, version?: string }} Age
+ */
 
 /** Converts a past date to the monotonic clock. @type {(date: number) => number} */
 export function monotonicOf(date) {
@@ -19,5 +23,6 @@ export function monotonicOf(date) {
 export function ageHeaders(age) {
   const now = performance.now();
   if (!age || !(now - age.made >= LEAST_AGE)) return {};
-  return { "Causeway-Age": `${Math.floor(now - age.made)}; tried=${Math.floor(now - age.tried)}`, Accept: "application/vnd.causeway.aged+json" };
+  const named = age.version && age.version.length <= LONGEST_VERSION ? `; version=${age.version}` : "";
+  return { "Causeway-Age": `${Math.floor(now - age.made)}; tried=${Math.floor(now - age.tried)}${named}`, Accept: "application/vnd.causeway.aged+json" };
 }

@@ -75,12 +75,14 @@ export class Queue {
     return this.#latest;
   }
 
-  /** @param {any} write */
-  add(write) {
+  /** @param {any} write @param {string} [version] of the session, as far as the client knows */
+  add(write, version) {
     if (this.#counted.size >= this.#most) throw new RangeError(`${this.#most} writes wait already`);
     write.at = this.now();
     // An opening clears an expired session. A write behind a clearing is older than that clearing, but is no retry.
     write.behindClear = this.of(subjectOf(write)).some((other) => other.clears || other.type === "open");
+    // An opening may begin the next session of the name, so neither it nor the writes behind it name a session.
+    if (![...this.of(subjectOf(write)), write].some((one) => one.type === "open")) write.madeFor = version;
     if (this.kept) this.#entries.write(this.#entries.nameOf(write), write);
     this.#own.set(write, performance.now());
     this.#counted.add(write);
@@ -98,7 +100,8 @@ export class Queue {
     const bare = write.type === "open" && !JSON.parse(write.body).context;
     const dated = bare ? this.of(subjectOf(write)).at(-1) : write;
     const made = this.#own.get(dated) ?? monotonicOf(dated.at);
-    return { made, tried: write.behindClear === false ? made : start }; // writes of earlier versions do not say
+    const tried = write.behindClear === false ? made : start; // writes of earlier versions do not say
+    return { made, tried, version: write.madeFor };
   }
 
   /** @param {any} write */

@@ -55,7 +55,7 @@ export class Sender {
    * @returns {Promise<any>}
    */
   take(write, { signal, timeout }) {
-    this.#queue.add(write);
+    this.#queue.add(write, this.#calls.lastWrite(subjectOf(write))?.version);
     const subject = subjectOf(write), closed = this.#queue.kept ? undefined : this.#nodes.closed;
     // A clear with no write before it fails like a plain call. Sent much later, it would remove what others wrote meanwhile.
     const plain = write.clears && this.#queue.of(subject).length === 1;

@@ -10,7 +10,7 @@ const stated = [], items = new Map();
 globalThis.fetch = async (_, { headers }) => {
   if (!online) throw new TypeError("offline");
   stated.push(headers["Causeway-Age"]);
-  return Response.json({ version: "v" });
+  return Response.json({ version: "v" }, { headers: { "Causeway-Version": "v" } });
 };
 const storage = { get length() { return items.size; }, key: (i) => [...items.keys()][i], getItem: (name) => items.get(name),
   setItem: (name, value) => items.set(name, value), removeItem: (name) => items.delete(name) };
@@ -34,7 +34,13 @@ const sent = second.session("other").append(message);
 date += 3_600_000;
 monotonic += 50;
 await sent;
-assert.deepEqual(stated, ["50; tried=50"]);
+assert.deepEqual(stated.splice(0), ["50; tried=50"]);
+
+// A write names the session that it was made for, unless it follows an opening that has no answer yet.
+const known = second.session("other"), writes = [known.append(message), known.open(), known.append(message)];
+monotonic += 50;
+await Promise.all(writes);
+assert.deepEqual(stated, ["50; tried=50; version=v", "50; tried=50", "50; tried=0"]);
 second.close();
 
 // A write states its age in a header, which firewalls let through. If a node would ignore the age, the write fails.

@@ -4,7 +4,7 @@ import time
 
 import pytest
 
-from causeway_sync import _age, _core, _delivery, _spool
+from causeway_sync import _age, _core, _delivery, _session, _spool
 
 DATE = _age.EARLIEST_DATE + 10_000
 
@@ -65,3 +65,21 @@ def test_only_the_retry_of_a_plain_call_has_an_age():
     first_attempt = time.monotonic()
     assert isinstance(steps.send(_core.Unreachable("cut")), _core.Pause)
     assert next(steps).call.age.made <= first_attempt
+
+
+def test_a_letter_names_the_session_that_it_was_made_for(monkeypatch):
+    core, spool = _core.Core(["http://127.0.0.1:1"], 1, time.monotonic), _spool.Spool(None)
+    delivery, calls = _delivery.Delivery(core, spool, print, 1), _session.SessionCalls(core, "x", "s", "", "")
+    clock(monkeypatch, 100)
+    for before in (
+        lambda: None,
+        lambda: calls.seen.note("node", {"causeway-version": "v1"}),
+        lambda: next(calls.open_new({})),  # which gets no answer
+        lambda: calls.seen.note("node", {"causeway-version": "v2"}),
+    ):
+        before()
+        delivery.add("x", "s", calls.headers, {"id": "m"})
+    clock(monkeypatch, 105)
+    letters = [letter for _, letter in spool.waiting(_spool.queue_of("x", "s"))]
+    stated = [next(delivery.deliver(letter)).headers()["Causeway-Age"] for letter in letters]
+    assert [age.partition("; version=")[2] for age in stated] == ["", "v1", "", "v2"]

@@ -3,9 +3,7 @@ package author
 import (
 	"fmt"
 	"slices"
-	"time"
 
-	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/build"
 	"github.com/causeway-sync/causeway/internal/session/erase"
@@ -13,26 +11,13 @@ import (
 )
 
 // A write that has waited at its client is treated like an offline edge's write. An erasure covers the write if the write
-// was made first. A clearing covers it only if the clearing saw an earlier attempt. In doubt a write counts as new.
+// was made first. A clearing covers it only if the clearing saw an earlier attempt. In doubt a write counts as new,
+// unless its client says that it was made for the erased session.
 
-const (
-	rounding       = 2 * time.Millisecond // of two stamps and an age
-	driftDivisor   = 10_000               // a client's clock may run fast by 100 ppm
-	maxGenerations = 64                   // sessions of a name that are searched for an erasure
-)
+// maxGenerations bounds the sessions of a name that are searched for an erasure.
+const maxGenerations = 64
 
 var errMadeBeforeErasure = fmt.Errorf("the write was made before an erasure: %w", session.ErrSessionErased)
-
-// within reports whether an op with this dot and stamp was surely made during the last span of time. A stamp in the
-// node's future shows a wrong clock, and proves nothing.
-func within(env build.Env, span time.Duration, dot vclock.Dot, stamp clocksync.Stamp) bool {
-	span -= rounding + span/driftDivisor
-	// A stamp with a counter may have its time from another node's clock, even if this node made the stamp.
-	if dot.Origin != env.Next().Origin || stamp.Logical > 0 {
-		span -= clocksync.MaxAhead
-	}
-	return span > 0 && stamp.Wall <= env.Wall && env.Wall-stamp.Wall < uint64(span.Milliseconds())
-}
 
 // checkStale refuses a command that was made before an erasure of its name or its person. m may be nil.
 func checkStale(r session.Reader, env build.Env, cmd *session.Command, m *session.Head) error {
@@ -40,6 +25,10 @@ func checkStale(r session.Reader, env build.Env, cmd *session.Command, m *sessio
 	_, redacts := cmd.Do.(session.RedactMessage)
 	if cmd.Waited.Age == 0 || erases || redacts {
 		return nil
+	}
+	w, err := waitedOf(r, env, cmd)
+	if err != nil {
+		return err
 	}
 	var labels []session.Digest
 	if do, opens := cmd.Do.(session.OpenSession); opens {
@@ -55,8 +44,13 @@ func checkStale(r session.Reader, env build.Env, cmd *session.Command, m *sessio
 		if err != nil {
 			return err
 		}
-		since := func(q session.ErasureRequest) bool { return within(env, cmd.Waited.Age, q.Op.Dot, q.Body.At) }
-		if !slices.ContainsFunc(requests, since) {
+		requests = slices.DeleteFunc(requests, func(q session.ErasureRequest) bool { return !w.within(w.Age, q.Op.Dot, q.Body.At) })
+		if len(requests) == 0 {
+			continue
+		}
+		if back, err := cameBackFirst(r, w, cmd, label, requests); err != nil {
+			return err
+		} else if back {
 			continue
 		}
 		departure, err := m.Departure(r, cmd.Space, label) // the write may be another asker's
@@ -67,12 +61,22 @@ func checkStale(r session.Reader, env build.Env, cmd *session.Command, m *sessio
 			return errMadeBeforeErasure
 		}
 	}
-	return checkEarlierSessions(r, env, cmd)
+	return checkEarlierSessions(r, w, cmd)
+}
+
+// cameBackFirst reports whether the session got a label in knowledge of the requests, and before the command was made. The command
+// then follows the requests too, whatever their dates are.
+func cameBackFirst(r session.Reader, w *waited, cmd *session.Command, label session.Digest, requests []session.ErasureRequest) (bool, error) {
+	writes, err := session.LabelWrites(r, cmd.Space, cmd.Session, label)
+	return slices.ContainsFunc(writes, func(op session.Op) bool {
+		unknown := func(q session.ErasureRequest) bool { return !q.KnownTo(&op) }
+		return !slices.ContainsFunc(requests, unknown) && (w.heard.Covers(op.Dot) || w.surelyAfter(op.Dot, op.Made()))
+	}), err
 }
 
 // checkEarlierSessions goes back through the sessions of a name to the one that the command was made for. It refuses the
 // command if that session was erased since, or has expired with an earlier attempt in it.
-func checkEarlierSessions(r session.Reader, env build.Env, cmd *session.Command) error {
+func checkEarlierSessions(r session.Reader, w *waited, cmd *session.Command) error {
 	name, generation := session.NameOf(cmd.Session)
 	retried := false // the first attempt was made before a later session began
 	for back := range min(generation+1, maxGenerations) {
@@ -82,7 +86,7 @@ func checkEarlierSessions(r session.Reader, env build.Env, cmd *session.Command)
 		case err != nil:
 			return err
 		case m != nil && m.ErasedOnRequest():
-			return checkErasures(r, env, cmd, id, m)
+			return checkErasures(r, w, cmd, id, m)
 		case m == nil || m.Gone() || !m.Opened():
 			continue
 		}
@@ -93,10 +97,11 @@ func checkEarlierSessions(r session.Reader, env build.Env, cmd *session.Command)
 			}
 		}
 		opened := m.Opens[0].Rank
-		if !within(env, cmd.Waited.Age, opened.Dot, opened.Stamp) {
+		heard := func(o session.Opening) bool { return w.heard.Covers(o.Rank.Dot) }
+		if slices.ContainsFunc(m.Opens, heard) || !w.before(opened.Dot, opened.Stamp) {
 			return nil
 		}
-		retried = within(env, cmd.Waited.Tried, opened.Dot, opened.Stamp)
+		retried = w.triedBefore(opened.Dot, opened.Stamp)
 	}
 	return nil
 }
@@ -114,8 +119,9 @@ func checkNotIn(expired *session.Source, cmd *session.Command) error {
 	return fmt.Errorf("the write is in an earlier session of the name: %w", session.ErrSessionExpired)
 }
 
-// checkErasures refuses a command that was made before all requests that have erased a session.
-func checkErasures(r session.Reader, env build.Env, cmd *session.Command, id string, m *session.Head) error {
+// checkErasures refuses a command that was made before all requests that have erased a session. If the command was made
+// for that session, only trusted clocks can show that it came later.
+func checkErasures(r session.Reader, w *waited, cmd *session.Command, id string, m *session.Head) error {
 	var refusal error
 	for op, err := range erase.ErasuresOf(r, cmd.Space, id, m) {
 		if err != nil {
@@ -125,6 +131,9 @@ func checkErasures(r session.Reader, env build.Env, cmd *session.Command, id str
 		if x.Forget {
 			continue
 		}
+		if w.heard.Covers(dot) {
+			return nil
+		}
 		if !x.Cause.IsZero() { // nodes may carry out an erasure by label long after the request
 			request, found, err := erase.LabelErasureAt(r, cmd.Space, x.Cause)
 			if !found || err != nil {
@@ -132,7 +141,8 @@ func checkErasures(r session.Reader, env build.Env, cmd *session.Command, id str
 			}
 			dot, at = request.Dot, request.Body.(session.LabelErasure).At
 		}
-		if !within(env, cmd.Waited.Age, dot, at) {
+		late := w.within(w.Age, dot, at) || w.madeFor(m) && !w.surelyAfter(dot, at)
+		if !late {
 			return nil
 		}
 		refusal = errMadeBeforeErasure
@@ -162,7 +172,11 @@ func useKeys(src *session.Source, env build.Env, cmd *session.Command) error {
 	if err != nil {
 		return err
 	}
-	late, err := clearedWithin(src, env, cmd.Waited.Tried, attempts)
+	w, err := waitedOf(src.Reader, env, cmd)
+	if err != nil {
+		return err
+	}
+	late, err := clearedSince(src, w, attempts)
 	if err != nil {
 		return err
 	}
@@ -173,8 +187,8 @@ func useKeys(src *session.Source, env build.Env, cmd *session.Command) error {
 	return nil
 }
 
-// clearedWithin reports whether clearings have seen one of the ops, and all of those were made during the last span of time.
-func clearedWithin(src *session.Source, env build.Env, span time.Duration, ops []vclock.Dot) (cleared bool, _ error) {
+// clearedSince reports whether clearings have seen one of the ops, and all of those were made after the write's first attempt.
+func clearedSince(src *session.Source, w *waited, ops []vclock.Dot) (cleared bool, _ error) {
 	all, err := src.Cleared()
 	if err != nil || !slices.ContainsFunc(ops, all.Reset.Covers) {
 		return false, err
@@ -188,7 +202,7 @@ func clearedWithin(src *session.Source, env build.Env, span time.Duration, ops [
 		if !removes || x.Scope < session.AllCleared || !slices.ContainsFunc(ops, op.Deps.Covers) {
 			continue
 		}
-		if !within(env, span, op.Dot, op.Made()) {
+		if !w.triedBefore(op.Dot, op.Made()) && !w.mayHaveMade(ops, &op) {
 			return false, nil
 		}
 		cleared = true

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
 )
@@ -126,5 +127,111 @@ func TestFastClockElsewhereLosesNoNewWrite(t *testing.T) {
 				t.Errorf("a write that was made after the removal: %v, replayed %t", err, w.Replayed)
 			}
 		})
+	}
+}
+
+// Another node removes, and its clock is wrong. The write waits for 20 s, and is judged at a node whose clock is right.
+func TestVersionDecidesBeforeClocks(t *testing.T) {
+	t.Parallel()
+	draft := enginetest.Say("secret")
+	draft.ID = "m"
+	var (
+		say     = session.Append{Messages: []session.Draft{draft}}
+		open    = session.OpenSession{Labels: enginetest.User("ann"), Renew: true}
+		wipe    = session.ClearSession{}
+		byName  = session.EraseSession{Earlier: true}
+		byLabel = session.EraseLabel{Label: "user=ann"}
+	)
+	type steps []session.Action
+	const fast, hour, wait = 15_000, 3_600_000, 20_000
+	for name, test := range map[string]struct {
+		before, meanwhile steps // the making of the write
+		ahead             int64 // the clock of the removing node
+		age               int64 // that the client states
+		named             bool
+		want              error
+		replayed          bool
+	}{
+		"back after the label's erasure":   {steps{open, byLabel, open}, nil, fast, wait, true, nil, false},
+		"the same without a version":       {steps{open, byLabel, open}, nil, fast, wait, false, nil, false},
+		"back, and the client's clock ran": {steps{open, byLabel, open}, nil, 0, hour, true, nil, false},
+		"name open, the client's ran":      {steps{open, byName, open}, nil, 0, hour, true, nil, false},
+		"id used after a clearing":         {steps{open, say, wipe}, nil, fast, wait, true, nil, false},
+		"id used, clearing in the future":  {steps{open, say, wipe}, nil, hour, wait, true, nil, false},
+		"retry, clearing in the future":    {steps{open}, steps{say, wipe}, hour, wait, true, nil, true},
+		"name erased in the future":        {steps{open}, steps{byName, open}, hour, wait, true, session.ErrSessionErased, false},
+		"name erased in the past":          {steps{open}, steps{byName, open}, -hour, wait, true, session.ErrSessionErased, false},
+		"label erased in the future":       {steps{open}, steps{byLabel, open}, hour, wait, true, session.ErrSessionErased, false},
+		"label erased in the past":         {steps{open}, steps{byLabel, open}, -hour, wait, true, session.ErrSessionErased, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			shop, core, _ := enginetest.Indexed(t)
+			core.Trust = clocksync.Unsynced
+			command := func(r *enginetest.Replica, do session.Action) session.Command {
+				id, err := session.Locate(r.Tx, enginetest.Space, "s")
+				if err != nil {
+					t.Fatal(err)
+				}
+				switch do.(type) {
+				case session.Append:
+					return session.Command{Session: id, Do: do, Key: "k"}
+				case session.EraseLabel:
+					id = session.ErasureSession
+				}
+				return session.Command{Session: id, Do: do}
+			}
+			run := func(list steps) (version string) {
+				for _, do := range list {
+					shop.Wall += 1000
+					core.Wall = uint64(int64(shop.Wall) + test.ahead)
+					at := core
+					switch do.(type) {
+					case session.Append, session.OpenSession:
+						at = shop
+					}
+					w, err := at.Try(command(at, do))
+					if err != nil {
+						t.Fatalf("%T: %v", do, err)
+					}
+					version = w.Version.String()
+					enginetest.SyncAll(shop, core)
+				}
+				return version
+			}
+			age := time.Duration(test.age) * time.Millisecond
+			waited := session.Waited{Age: age, Tried: age, Version: run(test.before)}
+			if !test.named {
+				waited.Version = ""
+			}
+			made := shop.Wall + 1
+			run(test.meanwhile)
+			shop.Wall = made + wait
+			cmd := command(shop, say)
+			cmd.Waited = waited
+			if w, err := shop.Try(cmd); !errors.Is(err, test.want) || w.Replayed != test.replayed {
+				t.Errorf("%v, replayed %t; want %v, %t", err, w.Replayed, test.want, test.replayed)
+			}
+		})
+	}
+}
+
+// A worker keeps the version of an erased session. The person has come back through another worker since.
+func TestOldVersionLosesNoNewWrite(t *testing.T) {
+	t.Parallel()
+	shop, core, _ := enginetest.Indexed(t)
+	old, err := shop.Try(session.Command{Session: "s", Do: session.OpenSession{}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	core.PullAll(shop)
+	core.Do("s", session.EraseSession{Earlier: true})
+	core.Do("s", session.OpenSession{Renew: true})
+	shop.PullAll(core)
+	shop.Wall += 60_000
+	say := session.Append{Messages: []session.Draft{enginetest.Say("hello")}}
+	waited := session.Waited{Age: time.Second, Tried: time.Second, Version: old.Version.String()}
+	if _, err := shop.Try(session.Command{Session: session.NextSession("s"), Do: say, Waited: waited}); err != nil {
+		t.Error(err)
 	}
 }

@@ -23,6 +23,10 @@ type Env struct {
 	Wall uint64
 	// Behind says that the node's time may be behind, although its sources vouch for it.
 	Behind bool
+	// Disputed says that the time sources and the system clock differ by much, in either direction.
+	Disputed bool
+	// Trusted says that time sources vouch for Wall, and the system clock agrees.
+	Trusted bool
 	// CutOff says that the node is an edge that does not reach its core; see [session.Op].Offline.
 	CutOff bool
 	// Salt returns a new [session.Salt].
@@ -91,9 +95,9 @@ func (w *Builder) Ops(env Env, bodies []session.Body) ([]session.Op, error) {
 		}
 		if w.Cmd.Said != nil {
 			attribute(&op, w.Cmd.Said, w.Cmd)
-		} else if env.Behind && w.timesExpiry(body) {
+		} else if env.Behind && w.timesExpiry(body) || env.Disputed && w.timesErasure(body) {
 			op.Clock = op.Made()
-			op.Clock.Trust = clocksync.Unsynced // the op keeps its rank, and no node trusts its time for an expiry
+			op.Clock.Trust = clocksync.Unsynced // the op keeps its rank, and no node trusts its time
 		}
 		if err := w.Narrow(&op); err != nil {
 			return nil, err
@@ -189,6 +193,12 @@ func (w *Builder) timesExpiry(body session.Body) bool {
 	// Releases before 0.7.0 trust any deadline of a session whose last write is trusted.
 	untrusted := func(d session.StoredDeadline) bool { return !d.Never && !d.Trusted }
 	return w.Head.Opened() && w.Head.Opens[0].TTL > 0 || slices.ContainsFunc(w.Head.Deadlines, untrusted)
+}
+
+// timesErasure reports whether the time of an op with this body could spare it from an erasure by label.
+func (w *Builder) timesErasure(body session.Body) bool {
+	labels, _, _ := session.LabelsOf(body)
+	return len(labels) > 0 || len(w.Head.AskerHashes()) > 0
 }
 
 // attribute gives an op the author of an imported item, and also its date unless that is in the future.

@@ -32,8 +32,10 @@ type Replica struct {
 	Waiting []session.Op
 	Wall    uint64
 	Trust   clocksync.Trust
-	Texts   *texts.Cache
-	Author  author.Func // carries out the commands
+	// Disputed and Trusted are those of [build.Env]. Each replica has a time of its own, so none is trusted by default.
+	Disputed, Trusted bool
+	Texts             *texts.Cache
+	Author            author.Func // carries out the commands
 }
 
 func NewReplica(tb testing.TB, name string) *Replica {
@@ -64,8 +66,8 @@ func ClearTheOldWay(replicas ...*Replica) {
 func (r *Replica) Env() build.Env {
 	return build.Env{
 		Texts: r.Texts,
-		Wall:  r.Wall,
-		Salt:  func() session.Salt { return session.Salt{} },
+		Wall:  r.Wall, Disputed: r.Disputed, Trusted: r.Trusted,
+		Salt: func() session.Salt { return session.Salt{} },
 		Next: func() vclock.Dot {
 			return vclock.Dot{Origin: r.Origin, Seq: vclock.Seq(len(r.Feeds[r.Origin]) + 1)}
 		},

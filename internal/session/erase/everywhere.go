@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/build"
 )
 
 // A request for the whole cluster is no op, since it belongs to no space. Each core node stores the request, and [session.EraseDue]
@@ -82,7 +83,7 @@ func (e *erasing) adopt(note session.DueNote) error {
 	if q == nil || err != nil {
 		return err
 	}
-	if needed, err := q.neededFor(e.tx, e.space, note); !needed || err != nil {
+	if needed, err := q.neededFor(e.tx, e.env, e.space, note); !needed || err != nil {
 		return err
 	}
 	if err := e.request(new(q.Command(e.space)), session.LabelErasure{Key: q.Key, Label: q.Label, At: q.At}); err != nil {
@@ -100,7 +101,7 @@ func (e *erasing) dropEverywhereNote(id string, label session.Digest) error {
 	return e.tx.Delete(session.DueKey(e.space, session.DueEverywhere, label, ""))
 }
 
-func (q *Everywhere) neededFor(r session.Reader, space string, note session.DueNote) (bool, error) {
+func (q *Everywhere) neededFor(r session.Reader, env build.Env, space string, note session.DueNote) (bool, error) {
 	requests, err := session.ErasureRequestsFor(r, space, q.Label)
 	if err != nil {
 		return false, err
@@ -118,7 +119,7 @@ func (q *Everywhere) neededFor(r session.Reader, space string, note session.DueN
 		var writes []session.Op
 		writes, err = session.LabelWrites(r, space, ids[i], q.Label)
 		for j := range writes {
-			if writes[j].Made().Wall <= q.At.Wall {
+			if writes[j].Made().Wall <= q.At.Wall || env.Trusted && session.DatedAfter(&writes[j], env.Wall) {
 				return true, nil
 			}
 		}

@@ -28,11 +28,17 @@ func Label(tx session.Tx, env build.Env, cmd *session.Command, m *session.Head, 
 	if x.At, err = build.StampAfter(env, clocksync.Stamp{}); err != nil {
 		return session.Written{}, err
 	}
+	if env.Disputed {
+		x.At.Trust = clocksync.Unsynced
+	}
 	op, err := newRequest(tx, env, cmd, m, x)
 	if err != nil {
 		return session.Written{}, err
 	}
 	x = op.Body.(session.LabelErasure)
+	if op.Key == "" { // only a request with a key can be repeated; see [erasing.coverFuture]
+		op.Key = fmt.Sprintf("erasure~%x", x.ID)
+	}
 	if err := coverHeld(&x, tx, cmd.Space); err != nil {
 		return session.Written{}, err
 	}

@@ -16,7 +16,7 @@ import (
 
 // NowAt returns the time at which a node writes.
 func NowAt(m clocksync.Moment) replica.Now {
-	return replica.Now{Wall: m.Millis(), Trust: m.Trust, Behind: Dispute(m) < 0}
+	return replica.Now{Wall: m.Millis(), Trust: m.Trust, Behind: Dispute(m) < 0, Disputed: Dispute(m) != 0}
 }
 
 // Deadline is the end of a span. Its fields are milliseconds, and times count from 1970 by the earlier clock.

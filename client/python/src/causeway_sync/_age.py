@@ -12,6 +12,7 @@ from typing import Any
 
 LEAST = 0.02  # seconds; a younger write states no age
 EARLIEST_DATE = 1_767_225_600  # 2026; a clock that shows an earlier date was never set
+LONGEST_VERSION = 2000  # characters of a version that a write names; proxies bound the size of headers
 PROCESS = secrets.token_hex(8)  # forks share it, as they share the monotonic clock
 
 
@@ -21,6 +22,8 @@ class Age:
 
     made: float = field(default_factory=time.monotonic)
     tried: float = field(default_factory=time.monotonic)
+    version: str = ""
+    """The version of the session when the write was made, if one was known."""
 
     def headers(self) -> dict[str, str]:
         """States the age, unless the write is too young. A node that would ignore the age refuses this Accept."""
@@ -28,12 +31,14 @@ class Age:
         if now - self.made < LEAST:
             return {}
         stated = f"{int((now - self.made) * 1000)}; tried={int((now - self.tried) * 1000)}"
+        if 0 < len(self.version) <= LONGEST_VERSION:
+            stated += f"; version={self.version}"
         return {"Causeway-Age": stated, "Accept": "application/vnd.causeway.aged+json"}
 
 
-def postmark() -> dict[str, Any]:
-    """The present time, to be stored with a queued write."""
-    return {"date": time.time(), "process": PROCESS, "monotonic": time.monotonic()}
+def postmark(version: str) -> dict[str, Any]:
+    """The present time and the session's version, to be stored with a queued write."""
+    return {"date": time.time(), "process": PROCESS, "monotonic": time.monotonic(), "version": version}
 
 
 def age_of(taken: dict[str, Any], behind_clear: bool) -> Age:
@@ -44,4 +49,4 @@ def age_of(taken: dict[str, Any], behind_clear: bool) -> Age:
         made = min(now, taken["monotonic"])
     elif EARLIEST_DATE <= taken.get("date", 0) <= date:
         made -= date - taken["date"]
-    return Age(made, now if behind_clear else made)
+    return Age(made, now if behind_clear else made, taken.get("version", ""))

@@ -62,7 +62,9 @@ class Delivery:
     def add(self, space: str, session: str, headers: Mapping[str, str], message: dict[str, Any], **more: Any) -> str:
         """Queues a write, and returns its name in the spool."""
         actor, durability = headers["Causeway-Actor"], headers["Causeway-Durability"]
-        name = self.spool.add(message, space=space, session=session, actor=actor, durability=durability, **more)
+        version = self.core.latest(space, session).made_for()
+        more.update(space=space, session=session, actor=actor, durability=durability)
+        name = self.spool.add(message, version, **more)
         self.schedule.add(queue_of(space, session))
         return name
 

@@ -16,9 +16,15 @@ class Latest:
 
     node: str = ""
     version: str = ""
+    opening: bool = False
+    """The program has asked to open the session, and no node has answered since."""
     behind: set[str] = field(default_factory=set)
     """The nodes that have waited for the version in vain."""
     sightings: Sightings = field(default_factory=Sightings)
+
+    def made_for(self) -> str:
+        """The version by which a new write names its session. After an opening, that may be the name's next session."""
+        return "" if self.opening else self.version
 
 
 @dataclass(slots=True)
@@ -37,6 +43,7 @@ class Seen:
         return "" if excused or node == self.latest.node else self.latest.version
 
     def note(self, node: str, headers: Mapping[str, str]) -> None:
+        self.latest.opening = False
         if version := headers.get("causeway-version") or self.latest.version:
             self.latest.node, self.latest.version, self.latest.behind = node, version, set()
             self.insists = True

@@ -100,6 +100,7 @@ class SessionCalls:
 
     def open_new(self, options: Mapping[str, Any]) -> Steps[Document | None]:
         """Opens the session, or returns None if it exists."""
+        self.seen.latest.opening = True
         try:
             return cast(Document, decoded((yield from self.core.call(self.opening(options)))))
         except Problem as problem:

@@ -93,12 +93,12 @@ class Spool:
         self.bytes = sum(max(LEAST_SIZE, store.size(queue, name)) for queue in queues for name in store.names(queue))
         return queues
 
-    def add(self, message: dict[str, Any], **to: Any) -> str:
+    def add(self, message: dict[str, Any], version: str = "", **to: Any) -> str:
         """Takes a message and returns its name. If there is a directory, it outlasts a power cut when this returns."""
         queue = queue_of(to["space"], to["session"])
         names = self.store.names(queue)
         number = next_number(names)
-        to.update(behind_clear=bool(names) and self.follows_clear(queue, names[-1]), taken=postmark())
+        to.update(behind_clear=bool(names) and self.follows_clear(queue, names[-1]), taken=postmark(version))
         name, saved = unique_name(number), encode({"number": number, "message": message, **to})
         size = max(LEAST_SIZE, len(saved))
         if self.bytes + size > MOST_BYTES:

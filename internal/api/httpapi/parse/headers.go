@@ -75,7 +75,7 @@ func CheckMediaType(r *http.Request) error {
 // waitedBits bounds the milliseconds of [Waited], so that they fit a [time.Duration].
 const waitedBits = 43
 
-// Waited reads how long a write has waited: "Causeway-Age: 5000; tried=200". Without that header it reads
+// Waited reads how long a write has waited: "Causeway-Age: 5000; tried=200; version=V". Without that header it reads
 // "Content-Type: application/json; age=5000; tried=200", to which clients of 0.7.0 fall back.
 func Waited(r *http.Request) (session.Waited, error) {
 	header, params := "Content-Type", r.Header.Get("Content-Type")
@@ -83,8 +83,15 @@ func Waited(r *http.Request) (session.Waited, error) {
 		header, params = HeaderAge, "age="+strings.Join(values, ",")
 	}
 	waited := session.Waited{Tried: math.MaxInt64}
-	for param := range strings.SplitSeq(strings.ToLower(params), ";") {
+	for param := range strings.SplitSeq(params, ";") {
 		name, value, _ := strings.Cut(strings.TrimSpace(param), "=")
+		name = strings.ToLower(name)
+		if name == "version" && header == HeaderAge {
+			if _, err := Version(value, header); err != nil {
+				return session.Waited{}, err
+			}
+			waited.Version = value
+		}
 		if name != "age" && name != "tried" {
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 func TestWaited(t *testing.T) {
@@ -29,15 +30,18 @@ func TestWaited(t *testing.T) {
 
 func TestAgeHeaderComesBeforeContentType(t *testing.T) {
 	t.Parallel()
+	version := vclock.Of(vclock.Dot{Origin: "till~aaaaaaaa", Seq: 7}).String()
 	for value, want := range map[string]*session.Waited{
-		"1000":                   {Age: time.Second, Tried: time.Second},
-		"1000; tried=0":          {Age: time.Second},
-		"1000;tried=2000;more=x": {Age: time.Second, Tried: time.Second},
-		"0":                      {},
-		"":                       nil,
-		"1000,2000":              nil,
-		"tried=5":                nil,
-		"1000; tried=soon":       nil,
+		"1000":                     {Age: time.Second, Tried: time.Second},
+		"1000; tried=0":            {Age: time.Second},
+		"1000;tried=2000;more=x":   {Age: time.Second, Tried: time.Second},
+		"1000; version=" + version: {Age: time.Second, Tried: time.Second, Version: version},
+		"1000; version=?":          nil,
+		"0":                        {},
+		"":                         nil,
+		"1000,2000":                nil,
+		"tried=5":                  nil,
+		"1000; tried=soon":         nil,
 	} {
 		got, err := Waited(&http.Request{Header: http.Header{HeaderAge: {value}, "Content-Type": {"application/json; age=7"}}})
 		if (err != nil) != (want == nil) || want != nil && got != *want {
