@@ -140,7 +140,7 @@ func (a *Access) Revocation(ask trust.RevokeAsk) (r token.Revocation, by *token.
 	case !who.Scope.Admin || ask.ID == "" && ask.Subject == "":
 		return r, who, fmt.Errorf("revoke %q%q: %w", ask.ID, ask.Subject, token.ErrMore)
 	}
-	return a.tokens.Dated(token.Revocation{ID: ask.ID, Subject: ask.Subject}), who, nil
+	return a.tokens.Dated(token.Revocation{ID: ask.ID, Subject: ask.Subject, Order: ask.Order}), who, nil
 }
 
 // LinkChanged says that the link to the core has come or gone. Model servers are often behind the same line.

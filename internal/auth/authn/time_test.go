@@ -156,3 +156,87 @@ func TestRevocationOutlastsATimeThatWasAhead(t *testing.T) {
 	s.wall, s.vouched = now, true
 	s.want("when the time is right again", text, token.ErrRevoked)
 }
+
+// made returns a token for 90 days that the node makes now.
+func (s *till) made(subject string) string {
+	s.t.Helper()
+	now := s.Now()
+	made, err := s.Make(s.t.Context(), token.Claims{Subject: subject, Issued: now, Expires: now.Add(token.MaxLife)})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return made.Text
+}
+
+func (s *till) revoke(subject string) {
+	s.t.Helper()
+	if _, err := s.Revoke(s.t.Context(), token.Revocation{Subject: subject}, ""); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func TestLeapIsTakenBackWithoutASource(t *testing.T) {
+	t.Parallel()
+	for _, restarts := range []bool{false, true} {
+		now := time.Now()
+		s := newTill(t, now)
+		set := func(wall time.Time) { s.wall = wall }
+		if restarts {
+			set = func(wall time.Time) {
+				s.keepTime(0)
+				s.boot(wall.Add(5 * time.Minute))
+			}
+		}
+		older, expired := s.made("ann"), s.ofCore(now.Add(-2*time.Hour))
+		set(s.wall.Add(200 * day))
+		s.want("during the leap", older, token.ErrExpired)
+		set(s.wall.Add(-100 * day))
+		s.want("the clock is set back by another span", older, token.ErrExpired)
+		set(s.wall.Add(-100 * day))
+		s.want("the leap is taken back", older, nil)
+		s.want("what had expired before the leap", expired, token.ErrExpired)
+		if _, by := s.Behind(); by > time.Minute {
+			t.Errorf("the time for tokens is still %v ahead", by)
+		}
+	}
+}
+
+func TestEdgeFollowsTheCoreBackFromALeap(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	s := newTill(t, now)
+	s.hearCore(now, false)
+	s.hearCore(now.Add(200*day), false)
+	s.want("during the leap", s.ofCore(now), token.ErrExpired)
+	s.hearCore(now, false)
+	s.want("after the leap", s.ofCore(now), nil)
+}
+
+func TestRevocationsAroundALeap(t *testing.T) {
+	t.Parallel()
+	now := time.Now()
+	s := newTill(t, now)
+	before := s.made("ann")
+	s.wall = now.Add(30 * day)
+	duringOfAnn, duringOfBob := s.made("ann"), s.made("bob")
+	s.revoke("ann")
+	s.wall = now
+	s.pass(time.Minute)
+	after := s.made("ann")
+	s.want("made before the leap", before, token.ErrRevoked)
+	s.want("made during the leap", duringOfAnn, token.ErrRevoked)
+	s.want("made after the leap", after, nil)
+	s.revoke("bob")
+	s.want("dated after its revocation", duringOfBob, token.ErrRevoked)
+	s.want("made in the second of the revocation", s.made("bob"), nil)
+
+	unordered := s.ofCore(s.Now())
+	s.want("without an order", unordered, token.ErrRevoked)
+	s.revoke("ann")
+	s.keepTime(0)
+	s.boot(s.wall.Add(time.Second))
+	for _, text := range []string{before, duringOfAnn, after, unordered} {
+		s.want("revoked again", text, token.ErrRevoked)
+	}
+	s.want("without an order, after the second revocation", s.ofCore(s.Now()), nil)
+}

@@ -226,7 +226,7 @@ func (t *Tokens) verify(repair bool) (whole bool, err error) {
 }
 
 func sameRevocation(a, b token.Revocation) bool {
-	return a.ID == b.ID && a.Subject == b.Subject && a.Before.Equal(b.Before) && a.Until.Equal(b.Until)
+	return a.ID == b.ID && a.Subject == b.Subject && a.Before.Equal(b.Before) && a.Until.Equal(b.Until) && a.Order == b.Order
 }
 
 // lookUpKeys finds, by region, the keys whose tokens hold here: those of the issuers, whose certificates are checked for
@@ -345,6 +345,9 @@ func (t *Tokens) Make(_ context.Context, c token.Claims) (service.Made, error) {
 		key = t.own.Key
 	}
 	c.ID, c.Cluster = "t-"+strings.ToLower(rand.Text()[:20]), t.own.Who.Cluster
+	t.mu.Lock()
+	c.Order = t.revoked.NextOrder(c.Subject, c.Issued)
+	t.mu.Unlock()
 	text, err := token.Sign(&c, key, rand.Reader)
 	return service.Made{Text: text, ID: c.ID, Here: t.own.Issuer.Key == nil}, err
 }
@@ -377,20 +380,34 @@ func (t *Tokens) Revoke(ctx context.Context, r token.Revocation, by string) (her
 	if err := t.add(r); err != nil || t.ask == nil {
 		return true, err
 	}
-	if err := t.passOn(ctx, trust.RevokeAsk{Token: by, ID: r.ID, Subject: r.Subject}); err != nil {
+	if err := t.passOn(ctx, trust.RevokeAsk{Token: by, ID: r.ID, Subject: r.Subject, Order: r.Order}); err != nil {
 		t.log.Info("only this node refuses the tokens that were revoked", slog.Any("error", err))
 		return true, nil
 	}
 	return false, nil
 }
 
-// Dated says from when and how long a revocation counts.
+// Dated says from when and how long a revocation counts. It keeps a higher order that an edge has given it.
 func (t *Tokens) Dated(r token.Revocation) token.Revocation {
 	now := t.Now().Truncate(time.Second)
-	if r.ID == "" {
-		r.Before = now
-	}
 	r.Until = now.Add(token.MaxLife)
+	if r.ID != "" {
+		return r
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	clock, peak := t.clock(), t.time.Peak
+	r.Before, r.Order = now, max(r.Order, t.revoked.NextOrder(r.Subject, now))
+	if t.ask == nil { // the core may never learn of an edge's revocation, and could then make no token of a higher order
+		r.Order = max(r.Order, peak.Unix()) // it covers the tokens from the time when the clock was ahead
+	}
+	r.Until = time.Unix(r.Order, 0).In(now.Location()).Add(token.MaxLife)
+	for _, date := range t.revoked.Dates(r.Subject) {
+		at := time.Unix(date, 0)
+		if at.After(now) && (!at.After(peak) || clock.Before(at)) {
+			r.Corrects = append(r.Corrects, date)
+		}
+	}
 	return r
 }
 

@@ -31,6 +31,8 @@ type Claims struct {
 	Cluster string   // for which it holds
 	Issued  time.Time
 	Expires time.Time
+	// Order places the token among the revocations of its subject; see [Revocation]. 0: its date does that.
+	Order int64
 	// Provider is the identity provider that made the token; empty: a node of the cluster.
 	Provider string
 	// MaxExchange is the longest life of a token that is given in exchange for this one; 0: none is given.

@@ -1,6 +1,7 @@
 package token
 
 import (
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
@@ -12,7 +13,7 @@ import (
 // its error. Afterwards, also when the node was started again, it is the last such time and
 // what the machine counted since: it runs late then, and a token holds longer. If nobody
 // ever vouched, it is the latest time that the machine's clock or the core has shown, counted on
-// likewise. Such a clock may be years behind, so it does not prove that a date lies in the future.
+// likewise, unless that clock takes a leap back; see [Leaps]. Such a clock may be years behind, so it does not prove that a date lies in the future.
 type Clock struct {
 	earliest, latest time.Time // latest zero: not known
 }
@@ -34,6 +35,37 @@ type Floor struct {
 	Time time.Time `json:"time,omitzero"` // a source vouched for it; the others are zero then
 	Core time.Time `json:"core,omitzero"` // a core node has shown it
 	Own  time.Time `json:"own,omitzero"`  // the machine's clock has shown it
+
+	CoreLeaps Leaps `json:"core_leaps,omitzero"`
+	OwnLeaps  Leaps `json:"own_leaps,omitzero"`
+	// Peak is the latest time that has turned out to be wrong. The node may have dated tokens and revocations up to then.
+	Peak time.Time `json:"peak,omitzero"`
+}
+
+// Leaps has large jumps forward of a clock that no source vouches for. A new one takes the place of the smallest.
+//
+// A clock that is only set back must revive no token. But a clock that jumps ahead and then back by as much agrees again with what
+// the machine has counted, so the jump was the fault.
+type Leaps [4]time.Duration
+
+// follow returns a floor after its clock has shown a time.
+func (l *Leaps) follow(floor, shown time.Time) time.Time {
+	by := shown.Sub(floor)
+	if floor.IsZero() || by.Abs() <= coreSlack {
+		return later(floor, shown)
+	}
+	if by > 0 {
+		l[slices.Index(l[:], slices.Min(l[:]))] = by
+		return shown
+	}
+	for i, leap := range l {
+		// A leap across a restart includes the time for which the machine was off, and that time has really passed.
+		if leap-leap/4 <= -by && -by <= leap+coreSlack {
+			l[i] = 0
+			return shown
+		}
+	}
+	return floor
 }
 
 // Latest returns the latest of the times.
@@ -61,16 +93,18 @@ func horizon(from time.Time) time.Time { return later(from, time.Unix(firstSecon
 
 // See takes what a node's clock says, and gives the time for tokens.
 func (v *Vouched) See(m clocksync.Moment, elapsed time.Duration) Clock {
+	v.count(elapsed)
+	defer v.notePeak(v.Latest())
 	at := m.Time.Time()
 	if m.Trust != clocksync.Unsynced && m.Known {
-		*v = Vouched{Floor{Time: at.Add(-m.Bound)}, elapsed}
+		*v = Vouched{Floor{Time: at.Add(-m.Bound), Peak: v.Peak}, elapsed}
 		return Clock{v.Time, at.Add(m.Bound)}
 	}
-	if v.count(elapsed); !v.Time.IsZero() {
+	if !v.Time.IsZero() {
 		return Clock{earliest: v.Time}
 	}
 	if at.Before(horizon(v.Latest())) {
-		v.Own = later(v.Own, at)
+		v.Own = v.OwnLeaps.follow(v.Own, at)
 	}
 	at = later(at, v.Latest())
 	return Clock{at, horizon(at)}
@@ -79,9 +113,13 @@ func (v *Vouched) See(m clocksync.Moment, elapsed time.Duration) Clock {
 // Hear takes a time that a core node has just told, and whether a source vouched for it there. Unless the core's clock was set
 // back, it overrules what the machine's clock showed earlier: an edge whose clock was ahead once must not stay there.
 func (v *Vouched) Hear(at time.Time, vouched bool, elapsed time.Duration) {
-	v.Learn(at, elapsed)
+	v.count(elapsed)
+	defer v.notePeak(v.Latest())
+	if v.believes(at) {
+		v.Core = v.CoreLeaps.follow(v.Core, at)
+	}
 	if vouched {
-		v.Floor = Floor{Time: later(v.Time, at)}
+		v.Floor = Floor{Time: later(v.Time, at), Peak: v.Peak}
 	} else if v.Core.Sub(at).Abs() < coreSlack && v.Own.After(v.Core.Add(coreSlack)) {
 		v.Own = v.Core
 	}
@@ -89,8 +127,21 @@ func (v *Vouched) Hear(at time.Time, vouched bool, elapsed time.Duration) {
 
 // Learn takes a time that a core node has shown at some point, such as the date of a token.
 func (v *Vouched) Learn(at time.Time, elapsed time.Duration) {
-	if v.count(elapsed); v.Time.IsZero() && !Unset(at) && at.Before(horizon(v.Latest())) {
-		v.Core = later(v.Core, at)
+	v.count(elapsed)
+	if v.believes(at) && at.After(v.Core) {
+		v.Core = v.CoreLeaps.follow(v.Core, at)
+	}
+}
+
+// believes reports whether a time of a core node that no source vouches for counts.
+func (v *Vouched) believes(at time.Time) bool {
+	return v.Time.IsZero() && !Unset(at) && at.Before(horizon(v.Latest()))
+}
+
+// notePeak keeps the earlier time for tokens, if that time has gone back.
+func (v *Vouched) notePeak(was time.Time) {
+	if was.Sub(v.Latest()) > coreSlack {
+		v.Peak = later(v.Peak, was)
 	}
 }
 

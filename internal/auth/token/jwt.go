@@ -54,7 +54,9 @@ type wire struct {
 	Issued  int64    `json:"iat"`
 	Expires int64    `json:"exp"`
 
-	Lineage []Ancestor `json:"lineage,omitempty"` // versions that do not know it ignore it
+	// Releases that do not know these members ignore them.
+	Lineage []Ancestor `json:"lineage,omitempty"`
+	Order   int64      `json:"ord,omitempty"`
 }
 
 // Sign makes a token with the claims, to the second. It returns [ErrInvalid] for claims that
@@ -70,7 +72,7 @@ func Sign(c *Claims, key crypto.Signer, random io.Reader) (string, error) {
 	var text []string
 	header := map[string]string{"alg": method.Alg(), "typ": "JWT", "kid": keyID(key.Public())}
 	claims := wire{Subject: c.Subject, Cluster: c.Cluster, Scope: c.Scope.String(), Say: c.Say, Actors: c.Actors, ID: c.ID,
-		Issued: c.Issued.Unix(), Expires: c.Expires.Unix(), Lineage: c.Lineage}
+		Issued: c.Issued.Unix(), Expires: c.Expires.Unix(), Lineage: c.Lineage, Order: c.Order}
 	for _, part := range []any{header, claims} {
 		b, err := json.Marshal(part)
 		if err != nil {
@@ -268,7 +270,7 @@ func (m members) word(name string) (text string) {
 func (m members) claims(cluster string) (Claims, error) {
 	var w wire
 	if err := errors.Join(m.into("sub", &w.Subject), m.into("scope", &w.Scope), m.into("say", &w.Say),
-		m.into("actors", &w.Actors), m.into("jti", &w.ID), m.into("lineage", &w.Lineage)); err != nil {
+		m.into("actors", &w.Actors), m.into("jti", &w.ID), m.into("lineage", &w.Lineage), m.into("ord", &w.Order)); err != nil {
 		return Claims{}, err
 	}
 	if !m.isFor("aud", cluster) {
@@ -278,7 +280,7 @@ func (m members) claims(cluster string) (Claims, error) {
 	if err != nil {
 		return Claims{}, invalid("%w", err)
 	}
-	c := Claims{ID: w.ID, Subject: w.Subject, Scope: scope, Say: w.Say, Actors: w.Actors, Cluster: cluster, Lineage: w.Lineage}
+	c := Claims{ID: w.ID, Subject: w.Subject, Scope: scope, Say: w.Say, Actors: w.Actors, Cluster: cluster, Lineage: w.Lineage, Order: w.Order}
 	if c.Issued, err = m.date("iat"); err == nil {
 		c.Expires, err = m.date("exp")
 	}

@@ -8,34 +8,59 @@ import (
 	"time"
 )
 
-// Revocation takes tokens back: the one with an id, or those of a subject that were made up
-// to Before. It may be forgotten when Until has passed: the tokens have expired by then.
+// Revocation takes tokens back: the one with an id, or those of a subject that were made before it.
+// It may be forgotten when Until has passed: the tokens have expired by then.
+//
+// The tokens and revocations of a subject have an order, which is a Lamport clock in seconds since 1970. Each is higher than the
+// revocations that its maker knew, so no wrong date locks a subject out. A token without an order, such as that of an identity
+// provider, is judged by its date.
 type Revocation struct {
 	ID      string    `json:"id,omitempty"`
 	Subject string    `json:"subject,omitempty"`
 	Before  time.Time `json:"before,omitzero"`
 	Until   time.Time `json:"until,omitzero"`
+	Order   int64     `json:"order,omitempty"` // earlier releases have only Before
+	// Corrects has the dates of earlier revocations of the subject that a wrong clock has put into the future, in seconds since 1970.
+	Corrects []int64 `json:"corrects,omitempty"`
 }
 
 // Revoked is a set of revocations. The zero value is empty.
 type Revoked struct {
 	ids      map[string]bool
-	subjects map[string]time.Time // the latest Before
+	subjects map[string]revokedSubject
+}
+
+// revokedSubject is what the revocations of one subject say together.
+type revokedSubject struct {
+	order            int64   // the highest
+	dates, corrected []int64 // dates has none of the corrected ones
 }
 
 // Add adds revocations to the set.
 func (s *Revoked) Add(list ...Revocation) {
 	if s.ids == nil {
-		s.ids, s.subjects = map[string]bool{}, map[string]time.Time{}
+		s.ids, s.subjects = map[string]bool{}, map[string]revokedSubject{}
 	}
 	for _, r := range list {
 		if r.ID != "" {
 			s.ids[r.ID] = true
-		} else if r.Before.After(s.subjects[r.Subject]) {
-			s.subjects[r.Subject] = r.Before
+			continue
 		}
+		all := s.subjects[r.Subject]
+		all.order = max(all.order, r.Order, r.Before.Unix())
+		all.corrected = append(all.corrected, r.Corrects...)
+		all.dates = slices.DeleteFunc(append(all.dates, r.Before.Unix()), func(date int64) bool { return slices.Contains(all.corrected, date) })
+		s.subjects[r.Subject] = all
 	}
 }
+
+// NextOrder returns the order of a token or a revocation that is made for a subject at a time.
+func (s *Revoked) NextOrder(subject string, at time.Time) int64 {
+	return max(at.Unix(), s.subjects[subject].order+1)
+}
+
+// Dates returns when a subject was revoked, in seconds since 1970.
+func (s *Revoked) Dates(subject string) []int64 { return slices.Clone(s.subjects[subject].dates) }
 
 // Hits reports whether the token was revoked, or one of the tokens from which it was made.
 func (s *Revoked) Hits(c *Claims) bool {
@@ -43,8 +68,14 @@ func (s *Revoked) Hits(c *Claims) bool {
 }
 
 func (s *Revoked) hits(a Ancestor) bool {
-	before, ok := s.subjects[a.Subject]
-	return s.ids[a.ID] || ok && (a.Issued <= before.Unix() || strings.HasPrefix(a.ID, filePrefix))
+	all, revoked := s.subjects[a.Subject]
+	switch {
+	case s.ids[a.ID], revoked && strings.HasPrefix(a.ID, filePrefix):
+		return true
+	case a.Order != 0:
+		return revoked && a.Order <= all.order
+	}
+	return slices.ContainsFunc(all.dates, func(date int64) bool { return a.Issued <= date })
 }
 
 // filePrefix begins the ids of [FileID].
@@ -65,9 +96,10 @@ type Ancestor struct {
 	ID      string `json:"jti,omitempty"`
 	Subject string `json:"sub"`
 	Issued  int64  `json:"iat"` // seconds since 1970
+	Order   int64  `json:"ord,omitempty"`
 }
 
-func (c *Claims) asAncestor() Ancestor { return Ancestor{c.ID, c.Subject, c.Issued.Unix()} }
+func (c *Claims) asAncestor() Ancestor { return Ancestor{c.ID, c.Subject, c.Issued.Unix(), c.Order} }
 
 // ChildLineage returns the lineage of a token that is made with c.
 //

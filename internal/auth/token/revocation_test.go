@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"reflect"
 	"testing"
 	"time"
 
@@ -42,7 +43,7 @@ func TestRevocationReachesDescendants(t *testing.T) {
 			var set token.Revoked
 			set.Add(r, earlier, token.Revocation{Subject: "root", Before: begin})
 			for j := range chain {
-				if got, want := set.Hits(&chain[j]), j >= i && r != earlier; got != want {
+				if got, want := set.Hits(&chain[j]), j >= i && !reflect.DeepEqual(r, earlier); got != want {
 					t.Errorf("%+v hits token %d: %v, want %v", r, j, got, want)
 				}
 			}

@@ -46,6 +46,7 @@ type RevokeAsk struct {
 	Token   string `json:"token"`
 	ID      string `json:"id,omitempty"`
 	Subject string `json:"subject,omitempty"`
+	Order   int64  `json:"order,omitempty"` // of the edge's own revocation
 }
 
 // RevokeTold answers a [RevokeAsk].
