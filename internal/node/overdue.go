@@ -1,12 +1,14 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
+	"github.com/causeway-sync/causeway/internal/sync/storeread"
 	"github.com/causeway-sync/causeway/internal/sync/sweep"
 )
 
@@ -14,6 +16,9 @@ import (
 // after its grace, and never in a space that the node may only read. Clients must not see the session meanwhile.
 //
 // The rules are those of the sweep. So no session is overdue while later writes to its space may be on their way.
+//
+// A clock that is set back must not show a session again. So the node remembers each session that it has found overdue, and writes
+// that expiry at its next sweep, without a grace.
 
 // overdueCheck reports whether a session of one space is overdue. m is its head, and may be nil.
 type overdueCheck func(r session.Reader, id string, m *session.Head) (bool, error)
@@ -25,7 +30,11 @@ func (n *Node) overdueIn(space string) overdueCheck {
 		if lacks {
 			return false, nil
 		}
-		return n.timeIsOver(r, space, id, m)
+		over, err := n.timeIsOver(r, space, id, m)
+		if over {
+			n.noteRefused(space, id, m)
+		}
+		return over, err
 	}
 }
 
@@ -62,12 +71,39 @@ func (n *Node) timeIsOver(r session.Reader, space, id string, m *session.Head) (
 	}
 	now := n.clock.Moment()
 	due := m.DueAt(session.Due{Space: space, Session: id}, now.Millis())
-	if !due.Idle {
-		return false, nil
-	}
 	n.idle.mu.Lock()
 	defer n.idle.mu.Unlock()
+	if m.Visible() && n.idle.decide.Refused(due) {
+		return true, nil
+	}
 	return n.idle.decide.Overdue(r, n.running(), now, due)
+}
+
+func (n *Node) noteRefused(space, id string, m *session.Head) {
+	n.idle.mu.Lock()
+	defer n.idle.mu.Unlock()
+	n.idle.decide.Refuse(session.Due{Space: space, Session: id, Version: m.Vector})
+}
+
+// expireRefused writes the expiry of the sessions that were found overdue. In a space that the node may only read, they wait for
+// the core's expiry.
+func (n *Node) expireRefused(ctx context.Context) (failed error) {
+	n.idle.mu.Lock()
+	refusals := n.idle.decide.Refusals()
+	n.idle.mu.Unlock()
+	for _, due := range refusals {
+		if !n.readOnly(due.Space) {
+			failed = cmp.Or(failed, n.expireOverdue(ctx, &session.Command{Space: due.Space, Session: due.Session}))
+		}
+		m, err := storeread.Value(n.View, func(r session.Reader) (*session.Head, error) { return session.HeadAt(r, due.Space, due.Session) })
+		failed = cmp.Or(failed, err)
+		if err == nil && (m == nil || !due.Version.Includes(m.Vector)) {
+			n.idle.mu.Lock()
+			n.idle.decide.Settle(due)
+			n.idle.mu.Unlock()
+		}
+	}
+	return failed
 }
 
 // findOverdue returns the head of a session if the session is overdue, and otherwise nil.
@@ -87,6 +123,7 @@ func (n *Node) findOverdue(space, id string) (m *session.Head, err error) {
 	if err != nil || !over || n.wholeness(space).Lacks() {
 		return nil, err
 	}
+	n.noteRefused(space, id, m)
 	return m, nil
 }
 

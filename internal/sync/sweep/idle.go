@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/timesync"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // Idle decides which sessions a node may expire. An expiry counts for everybody, so no wrong
@@ -29,6 +31,7 @@ type Idle struct {
 	since          protocol.Instant           // all changes from then on are in these
 	turned         protocol.Instant           // when recent began
 	after          session.Due                // the last that was looked at
+	refused        map[place]vclock.Vector    // the versions at which clients were told that sessions have expired
 }
 
 type place struct{ space, session string }
@@ -114,6 +117,39 @@ func (i *Idle) Overdue(r session.Reader, at protocol.Instant, now clocksync.Mome
 		return false, nil
 	}
 	return i.over(r, at, &d, now.Trust, d.Expires > SweepCutoff(now.Millis(), max(timesync.Dispute(now), 0)))
+}
+
+// Refuse notes that a client was told that a session has expired. No clock takes that back, but a write does.
+func (i *Idle) Refuse(d session.Due) {
+	if i.refused == nil {
+		i.refused = make(map[place]vclock.Vector)
+	}
+	i.refused[place{d.Space, d.Session}] = d.Version
+}
+
+// Refused reports whether [Idle.Refuse] was called for this version of a session.
+func (i *Idle) Refused(d session.Due) bool {
+	version, refused := i.refused[place{d.Space, d.Session}]
+	return refused && version.Includes(d.Version)
+}
+
+// Refusals lists the sessions of [Idle.Refuse] by name, so that their expiry can be written.
+func (i *Idle) Refusals() (list []session.Due) {
+	for p, version := range i.refused { // in any order: they are sorted
+		list = append(list, session.Due{Space: p.space, Session: p.session, Version: version, Idle: true})
+	}
+	slices.SortFunc(list, func(a, b session.Due) int {
+		return cmp.Or(cmp.Compare(a.Space, b.Space), cmp.Compare(a.Session, b.Session))
+	})
+	return list
+}
+
+// Settle forgets a refusal, once the session has an op that the refusal did not know of.
+func (i *Idle) Settle(d session.Due) {
+	p := place{d.Space, d.Session}
+	if d.Version.Includes(i.refused[p]) { // or else a later version was refused meanwhile
+		delete(i.refused, p)
+	}
 }
 
 // over reports whether a session has been idle for long enough, as far as the node saw.
