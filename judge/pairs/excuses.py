@@ -18,11 +18,10 @@ class Excuse(Enum):
         "integrate/openai.md",
         "During a takeover, the node stores each question and answers 409 taken_over.",
     )
-    WRITTEN_AGAIN = Ground(
-        "a removal did not reach the retry of a write",
+    FILE_GONE = Ground(
+        "a message that was written again named a removed file",
         SESSIONS,
-        "A clearing, an expiry and an erasure release the keys of all other writes. "
-        "A message that you retry afterwards is written again.",
+        "Its files went with the first attempt, so upload them again.",
     )
     ONLY_RETRY_SAW = Ground(
         "only the retry of a removal had seen a write",

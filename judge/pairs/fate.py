@@ -45,10 +45,16 @@ def most_shown(s: Script, mark: str) -> int:
 
 
 def tries_of(s: Script, mark: str) -> list[Step]:
-    """The attempts that wrote a marker. A retry that was a new write stands for the attempts that it had seen."""
+    """The attempts that wrote a marker. A retry that was a new write stands for all earlier uses of its key."""
     kind, _ = s.slots[mark]
     tries = [e for e in s.ran if e.stored(mark) and not (e.renewed and kind == "file")]
-    return [w for w in tries if not any(e.renewed and e.saw(w) for e in tries)]
+    last = max((use_of_key(w, tries) for w in tries), default=0)
+    return [w for w in tries if use_of_key(w, tries) == last]
+
+
+def use_of_key(attempt: Step, tries: list[Step]) -> int:
+    """How often the key had been released when an attempt used it. The attempts of one use are one write."""
+    return attempt.renewed + max((use_of_key(e, tries) for e in tries if attempt.saw(e)), default=0)
 
 
 def fate_of_one(s: Script, mark: str) -> Fate:
@@ -70,7 +76,7 @@ def fate_of_one(s: Script, mark: str) -> Fate:
     if kind == "file" and due != "erase" and any(e.renewed and e.stored(mark) for e in s.ran):
         # A message that names a removed file brings it back, unless the nodes have deleted it.
         of_message = fate_of_one(s, slot[1])
-        return Excuse.WRITTEN_AGAIN if of_message == STAYS else of_message
+        return Excuse.FILE_GONE if of_message == STAYS else of_message
     if kind == "element" and due in ("erase", "clear") and is_removed_again(s, mark):
         return "overwrite"  # the client has sent the element again, so the history has it
     return due
@@ -110,7 +116,7 @@ def outcome(mark: str, tries: list[Step], r: Step, how: str) -> Fate:
         return STAYS
     same_session = all(erasure_covers(r, w) for w in tries)
     if how == "redact":
-        return how if same_session else Excuse.WRITTEN_AGAIN
+        return how if same_session else STAYS
     if how == "erase" and same_session and not r.first:
         return how
     seen = any(r.saw(w) for w in tries)
@@ -119,8 +125,6 @@ def outcome(mark: str, tries: list[Step], r: Step, how: str) -> Fate:
         return Excuse.ONLY_RETRY_SAW
     if how == "erase":
         return how if seen and not r.beside(tries) else outcome_in_other_session(tries, r)
-    if seen and how == "clear" and r.beside(tries):
-        return Excuse.WRITTEN_AGAIN
     if kind == "edit" and not seen and how != "overwrite":  # a concurrent edit is removed with its message
         message = tries_of(s, slot[1])
         if any(r.saw(w) for w in message):
@@ -155,7 +159,7 @@ def outcome_of_expiry(tries: list[Step], r: Step, seen: bool) -> Fate:
         if seen:
             return "expire"
     if any(e.saw(w) for e in reopenings for w in tries):
-        return "expire" if any(all(e.saw(w) for w in tries) for e in reopenings) else Excuse.WRITTEN_AGAIN
+        return "expire"
     return Excuse.DEADLINE_HOLDS if "code" in s.final["session"] else STAYS
 
 

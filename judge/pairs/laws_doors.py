@@ -89,8 +89,6 @@ def excuse_for_order(s: Script, later: str, earlier: str, tries: dict[str, list[
         return excuse_of_copy(copiers[0])
     if tries[later][0].original.op in ("compact", "replace"):
         return Excuse.SUMMARY_FIRST
-    if any(b.renewed and not a.saw(b) for a in tries[later] for b in tries[earlier]):
-        return Excuse.WRITTEN_AGAIN
     for attempts in (tries_of(s, mark) for mark, (_, slot) in s.slots.items() if slot == ("message", mark)):
         if len(attempts) > 1 and any(may_part(attempts, a, b) for a in tries[later] for b in tries[earlier]):
             return Excuse.EARLIER_PLACE
