@@ -7,7 +7,7 @@ import (
 )
 
 // noteRedacted has the sweep empty the ops of redacted messages. Releases before 0.5.0 hid such a message, and wrote no
-// [session.Scrub]. Migration 21 does the same for what 0.7.0 kept: a second message under a redacted id, and the removal of a
+// [session.Scrub]. Migration 19 does the same for what 0.7.0 kept: a second message under a redacted id, and the removal of a
 // cleared element.
 func noteRedacted(h Host) error {
 	return eachBatch(h, func(h Host, space string, from []byte) (next []byte, err error) {

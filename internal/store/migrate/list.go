@@ -34,8 +34,8 @@ var all = list{
 	{number: 15, name: "note the values that were replaced", inBackground: noteReplacedValues},
 	{number: 16, name: "mark the store as upgraded", atStart: markUpgraded},
 	{number: 17, name: "list messages behind what their authors had seen", atStart: listMessages},
-	{number: 20, name: "take away the labels that came back", atStart: judgeDefaults},
-	{number: 21, name: "note the content that was only hidden", inBackground: noteRedacted},
+	{number: 18, name: "take away the labels that came back", atStart: judgeDefaults},
+	{number: 19, name: "note the content that was only hidden", inBackground: noteRedacted},
 }
 
 type list []migration
