@@ -3,6 +3,9 @@ package core
 import (
 	"context"
 	"log/slog"
+	"maps"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
@@ -38,13 +41,62 @@ func (c role) Written(ctx context.Context, request erase.Everywhere) error {
 	if c.own == nil {
 		return nil
 	}
-	q := trust.Everywhere{Everywhere: request}
-	return c.ledger.Announce(ctx, q.TakenRecord(c.region()), struct{}{})
+	c.writing.add(request)
+	return c.announceWritten(ctx)
+}
+
+// requestsInWriting has the requests that this node writes into the spaces of its region, and has yet to announce as taken up.
+type requestsInWriting struct {
+	mu   sync.Mutex // guards byID
+	byID map[string]erase.Everywhere
+}
+
+func (w *requestsInWriting) add(q erase.Everywhere) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	session.Assign(&w.byID, q.ID, q)
+}
+
+func (w *requestsInWriting) remove(id string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	delete(w.byID, id)
+}
+
+func (w *requestsInWriting) list() []erase.Everywhere {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return slices.Collect(maps.Values(w.byID))
+}
+
+// announceWritten says that the region has taken a request up, once the core holds the request's op in each space. So a node
+// that knows of the announcement, and then reads its streams, has the request in all those spaces.
+func (c *Core) announceWritten(ctx context.Context) error {
+	for _, request := range c.writing.list() {
+		written, err := c.node.WroteEverywhere(request.Label)
+		if err != nil {
+			return err
+		}
+		if !written {
+			continue
+		}
+		q := trust.Everywhere{Everywhere: request}
+		if err := c.ledger.Announce(ctx, q.TakenRecord(c.region()), struct{}{}); err != nil {
+			return err
+		}
+		c.writing.remove(request.ID)
+	}
+	return nil
 }
 
 func (c role) Tallies(ctx context.Context, ask service.TallyAsk) (reports []service.LabelReport) {
 	if c.regions == nil {
 		return nil
+	}
+	if !ask.Count { // first, because a tally that is older than a region's announcement may lack spaces
+		for _, name := range c.untaken(ask.Label) {
+			reports = append(reports, service.LabelReport{Regions: []service.ErasureRegion{{Region: name, State: erasure.NotHeard}}})
+		}
 	}
 	placed, told := c.placed(), c.regions.Tallies(ctx, ask)
 	for _, name := range placed.Others(c.region()) {
@@ -59,11 +111,6 @@ func (c role) Tallies(ctx context.Context, ask service.TallyAsk) (reports []serv
 	}
 	for _, r := range placed.OutOfReach() {
 		reports = append(reports, service.LabelReport{NotCovered: []string{r.Pattern + ", which is " + placed.Describe(&r)}})
-	}
-	if !ask.Count {
-		for _, name := range c.untaken(ask.Label) {
-			reports = append(reports, service.LabelReport{Regions: []service.ErasureRegion{{Region: name, State: erasure.NotHeard}}})
-		}
 	}
 	return reports
 }
@@ -123,6 +170,9 @@ func (c *Core) takeEverywhere(ctx context.Context) error {
 			delete(met, list[i].ID)
 			c.takenUp.Add(1)
 		}
+		if err := c.announceWritten(ctx); err != nil && ctx.Err() == nil {
+			c.log.Debug("a request to erase in all spaces is announced later", slog.Any("error", err))
+		}
 	}
 }
 
@@ -144,10 +194,10 @@ func (c *Core) isBeingWritten(q *trust.Everywhere) (is bool) {
 // certificates name so far. Their edges then learn of the request.
 func (c *Core) takeUp(ctx context.Context, q *trust.Everywhere) error {
 	first, err := c.storeEverywhere(ctx, q)
-	if err != nil || !first {
-		return err
+	if err == nil && first {
+		c.writing.add(q.Everywhere)
 	}
-	return c.ledger.Announce(ctx, q.TakenRecord(c.region()), struct{}{})
+	return err
 }
 
 // storeEverywhere stores a request, and reports whether this node is the first of its region to do so.

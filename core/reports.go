@@ -17,7 +17,7 @@ import (
 func (c *Core) openReports() (err error) {
 	cfg := reports.Config{Node: c.cfg.Node, Store: c.node, Bus: c.bus, Attached: c.attachedNodes, Cores: c.cfg.Nodes(), Wall: c.node.Wall,
 		Revoked: c.revokedNodes, Erasures: c.erasures.Hear, Dropped: c.node.MessageDropped, Mark: c.node, Log: c.log}
-	cfg.Writers, cfg.Restored = c.writingEdges, c.node.Restored()
+	cfg.Writers, cfg.Excluded, cfg.Restored = c.writingEdges, c.excludedEdges, c.node.Restored()
 	cfg.Owed = func() map[string]time.Duration { return c.delivery.lastOwed() } // the delivery is opened later
 	if c.gate != nil {
 		cfg.Connected = c.gate.Connected
@@ -54,6 +54,17 @@ func (c *Core) writingEdges(space string) ([]string, error) {
 		}
 	}
 	return slices.Collect(maps.Keys(writers)), err
+}
+
+// excludedEdges is [reports.Config.Excluded].
+func (c *Core) excludedEdges(space string) map[string]bool {
+	excluded, placed := map[string]bool{}, c.placed()
+	for _, m := range c.members() {
+		if m.Revoked || !m.Reads(space) || !placed.Entitles(m.Region, space) {
+			excluded[m.Name] = true
+		}
+	}
+	return excluded
 }
 
 // examine is for the API, which is opened before the reports.

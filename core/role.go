@@ -6,6 +6,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/freeing"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // role implements [node.CoreRole]. Its longer methods are in the files of their subjects.
@@ -41,6 +43,10 @@ func (c role) EdgesHeard(space string, since time.Time) bool {
 	return c.reports.HeardSince(space, since)
 }
 
+func (c role) EdgesSettled(space string, op vclock.Dot) bool { return c.reports.Settled(space, op) }
+
 func (c role) PeerHeard() bool { return c.reports.PeerHeard() }
 
-func (c role) BacklogSince(node string) uint64 { return c.reports.BacklogSince(node) }
+func (c role) BacklogSince(node string) (uint64, bool) { return c.reports.BacklogSince(node) }
+
+func (c role) MaySend(node string, wait freeing.Wait) bool { return c.reports.MaySend(node, wait) }

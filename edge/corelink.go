@@ -35,6 +35,7 @@ type coreLink struct {
 	signals    *link.SignalWire
 	sync       *node.Sync
 	statements *statements
+	questions  questions
 
 	// The configuration decides whether the link has these.
 	ring  *gossip.Ring // finds other nodes
@@ -128,6 +129,7 @@ func (l *coreLink) openSync() (err error) {
 		Compression:    l.compression,
 		OnFact:         l.onFact,
 		OnReportWanted: l.statements.want,
+		OnQuestions:    l.questions.add,
 		OnExamine:      l.examine,
 	}
 	if l.node.Near() {

@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/findings"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/freeing"
 	"github.com/causeway-sync/causeway/internal/sync/health"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -19,6 +20,7 @@ import (
 func (l *coreLink) tellCore(ctx context.Context) error {
 	var reports health.Reports
 	var pace health.Pace
+	settling := l.newSettling()
 	noted := l.identity != nil // with a certificate, the start has noted the cluster
 	next := lifecycle.After(ctx, time.Second)
 	for {
@@ -40,7 +42,7 @@ func (l *coreLink) tellCore(ctx context.Context) error {
 			l.keepMembership(nil)
 			noted = true
 		}
-		if err := l.tellReport(ctx, core, &reports); err != nil && ctx.Err() == nil {
+		if err := l.tellReport(ctx, core, &reports, settling); err != nil && ctx.Err() == nil {
 			l.log.Warn("the core is not told how this node is", slog.Any("error", err))
 		}
 		if !extra { // not on the beat, which would shorten the pause that protects the core
@@ -68,7 +70,7 @@ func (l *coreLink) currentReport(ctx context.Context) (protocol.NodeReport, erro
 	return report, err
 }
 
-func (l *coreLink) tellReport(ctx context.Context, core string, reports *health.Reports) error {
+func (l *coreLink) tellReport(ctx context.Context, core string, reports *health.Reports, settling *freeing.Settling) error {
 	region := l.regionInUse()
 	report, err := l.currentReport(ctx)
 	if err != nil || region != l.regionInUse() { // another report follows the next attach
@@ -76,6 +78,10 @@ func (l *coreLink) tellReport(ctx context.Context, core string, reports *health.
 	}
 	report.Core = core
 	report.Rollouts = slices.DeleteFunc(l.node.Rollouts().InUse(), func(u protocol.RolloutUse) bool { return !l.reaches(u.Space) })
+	report.Settled, err = l.settled(settling)
+	if err != nil {
+		return err
+	}
 	if !reports.Due(protocol.Instant(time.Since(l.started)), core, report) {
 		return nil
 	}
@@ -121,7 +127,7 @@ func (l *coreLink) offlineSpaces(st *service.Status) string {
 // reportOf sums a status up.
 func reportOf(st *service.Status, site string) protocol.NodeReport {
 	r := protocol.NodeReport{Node: st.Node, Version: short(st.Version), Site: short(site), BytesFree: st.Store.BytesFree,
-		Files: uint64(st.Files.Waiting), Removes: true}
+		Files: uint64(st.Files.Waiting), Removes: true, StatesOps: true}
 	for i := range st.Spaces {
 		s := &st.Spaces[i]
 		r.Backlog += s.Backlog

@@ -78,10 +78,10 @@ func samples() []Message {
 			Text: "schöne ", Ended: true},
 		SignalAsk{"s1", "s-1"},
 		NodeReport{"edge-1", "v1.2.3", "shop 42", 7, 1_767_366_245_678, 12, math.MaxUint64, []Mode{{"disk_low", 1_767_366_245_000, ""}}, "core-1",
-			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0, nil, false, "", false, nil, 0, nil, nil, false, false, false, false},
+			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0, nil, false, "", false, nil, 0, nil, nil, false, false, false, false, false, nil},
 		FilePart{File{"default", "s", fileID}, 7, 2, []byte("hello"), nil},
 		FileHeld{File{"default", "s", fileID}, 7, 2, true, false},
-		FileAsk{File{"default", "s", fileID}, 5, MaxFilePart, 0, 0},
+		FileAsk{File{"default", "s", fileID}, 5, MaxFilePart, 0, 0, vclock.Dot{}},
 		SessionAsk{"default", "s", vclock.Of(vclock.Dot{Origin: "till-7~abcdefgh", Seq: 3}), 0},
 		SessionOps{"default", "s", []Entry{{Bytes: []byte("op")}, {Bytes: []byte("x"), Hash: [32]byte{1}, Hollow: true}},
 			[]Head{{1, Chain{2}}, {3, Chain{4}}}, []OriginHead{{"till-7~abcdefgh", Head{3, Chain{5}}}}, true, true},
@@ -127,6 +127,30 @@ func moreSamples() []Message {
 		ClaimAsk{Node: "edge-1", Space: "s1", Session: "lock", Key: "redis:key", By: "command", Kind: AskLock,
 			Lock: LockAsk{Step: LockRenew, Version: vclock.Of(vclock.Dot{Origin: "edge-1~a", Seq: 7}).String(), Origin: "edge-1~a", Span: 30_000, Mark: 9}},
 		ClaimTold{Core: "core-1", Outcome: ClaimWon, Lock: true},
+		NodeReport{Node: "edge-1", StatesOps: true, Settled: []FeedSeq{{Feed: feedA, Seq: 7}}},
+		FileAsk{File: File{Space: "s1", Session: "s", ID: "sha256-" + strings.Repeat("0", 64)}, Most: 1, Ops: 3,
+			Pruning: vclock.Dot{Origin: "edge-1~a", Seq: 7}},
+		Deliver{Attachment: 3, N: 2, Frames: []Frame{replacedFrame()}},
+	}
+}
+
+// replacedFrame has two ops, whose labels were both replaced.
+func replacedFrame() Frame {
+	f := NewFrame(feedA, Head{}, [][]byte{{1}, {2}})
+	f.Replaced = []ReplacedLabel{{Seq: 1, By: vclock.Dot{Origin: "edge-1~a", Seq: 2}}, {Seq: 2, By: vclock.Dot{Origin: "edge-2~b", Seq: 9}}}
+	return f
+}
+
+func TestReplacedLabelsStayWithTheirOps(t *testing.T) {
+	t.Parallel()
+	f := replacedFrame()
+	front, back := f.Split(1)
+	if !reflect.DeepEqual(front.Replaced, f.Replaced[:1]) || !reflect.DeepEqual(back.Replaced, f.Replaced[1:]) {
+		t.Errorf("Split(1) has %v and %v", front.Replaced, back.Replaced)
+	}
+	front.Replaced = f.Replaced
+	if err := front.Verify(); !errors.Is(err, ErrMalformed) {
+		t.Errorf("Verify() = %v for a frame that speaks of an op which it lacks", err)
 	}
 }
 

@@ -78,6 +78,8 @@ type Frame struct {
 	// Only frames to and from an edge that may not write the space have these; see [Frame.Vouched].
 	Voucher   *Voucher
 	Following []Hash // of the ops behind the frame, up to the voucher's head
+
+	Replaced []ReplacedLabel // at most MaxReplaced
 }
 
 // To is the number of the last op.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"strings"
 	"time"
+
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // File names a file of a session: its content, by its hash.
@@ -43,6 +45,8 @@ type FileAsk struct {
 	// Ops is how many ops of that session the edge has.
 	Ops uint64
 	Ago time.Duration
+	// Pruning, unless zero, is the op that has pruned checkpoints. It must be settled at each edge; see [NodeReport.Settled].
+	Pruning vclock.Dot
 }
 
 // FileListAsk asks another core node which files it has. The answer is a [FileList].

@@ -63,8 +63,8 @@ func (f *Frame) ChainAt(n vclock.Seq) (Chain, bool) {
 func (f *Frame) Split(n int) (front, back *Frame) {
 	at := f.From + vclock.Seq(n)
 	chain, _ := f.ChainAt(at - 1)
-	return &Frame{Feed: f.Feed, From: f.From, Prev: f.Prev, Entries: f.Entries[:n:n], Last: chain},
-		&Frame{Feed: f.Feed, From: at, Prev: chain, Entries: f.Entries[n:], Last: f.Last, Voucher: f.Voucher}
+	return &Frame{Feed: f.Feed, From: f.From, Prev: f.Prev, Entries: f.Entries[:n:n], Last: chain, Replaced: f.ReplacedIn(f.From, at)},
+		&Frame{Feed: f.Feed, From: at, Prev: chain, Entries: f.Entries[n:], Last: f.Last, Voucher: f.Voucher, Replaced: f.ReplacedIn(at, f.To()+1)}
 }
 
 // Verify checks the frame's bounds and that its ops, hashes and chains agree.
@@ -83,6 +83,8 @@ func (f *Frame) verify(hashed bool) error {
 		return fail(-1, fmt.Errorf("extent: %w", ErrMalformed))
 	case len(f.Entries) > MaxFrameOps:
 		return fail(-1, fmt.Errorf("%d ops: %w", len(f.Entries), ErrTooBig))
+	case !f.validReplaced():
+		return fail(-1, fmt.Errorf("replaced labels: %w", ErrMalformed))
 	case f.From == 1 && f.Prev != Chain{}:
 		return fail(-1, fmt.Errorf("chain before the first op: %w", ErrChain))
 	case f.Sparse():
@@ -207,6 +209,7 @@ func (w *frameWire) fields(c *wire.Codec) {
 	wire.List(c, 13, &w.Gaps, MaxSparseOps, (*FrameGap).fields)
 	wire.List(c, 16, &w.Stubs, MaxSparseOps, (*FrameStub).fields)
 	w.voucherFields(c)
+	wire.List(c, 19, &w.Replaced, MaxReplaced, (*ReplacedLabel).fields)
 }
 
 func readFrame(b []byte) (w frameWire, err error) {

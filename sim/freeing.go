@@ -40,18 +40,19 @@ func (f freeingRule) MayFree(space, id string, ago time.Duration) bool {
 	return may
 }
 
-// CoreFrees asks a core node of each other region that serves the space. The question takes no time. An edge asks only about
-// pruned checkpoints, and no simulated client prunes.
+// CoreFrees asks a core node of each other region that serves the space. The question takes no time.
 func (f freeingRule) CoreFrees(space, id string, ago time.Duration) bool {
 	n := f.n
-	if n.core == nil {
-		n.w.problem("no step fails", n.lane, "it wants to free checkpoints of %s/%s, which nobody has pruned", space, id)
-		return false
-	}
 	agrees := func(c *node) bool { return c.listens() && n.w.net.open(n, c) && freeingRule{c}.MayFree(space, id, ago) }
 	return !slices.ContainsFunc(n.w.cores, func(other *node) bool {
 		return other.area != n.area && !other.gone && other.serves(space) && !slices.ContainsFunc(other.area.cores, agrees)
 	})
+}
+
+// FreesPruned must not be called, because no simulated client prunes.
+func (f freeingRule) FreesPruned(space, id string, _ time.Duration, _ vclock.Dot) bool {
+	f.n.w.problem("no step fails", f.n.lane, "it wants to free checkpoints of %s/%s, which nobody has pruned", space, id)
+	return false
 }
 
 // freesUnneeded implements [sweep.Sweep.FreesUnneeded] for a new cluster. Once the run has lasted for the grace, it tells the

@@ -31,6 +31,7 @@ var laws = [...]string{
 	"an edge gets only what it may have",
 	"an edge that was in sync answers every read",
 	"an erasure by label spares other sessions",
+	"an erasure waits for the correction of a label",
 	"an op of a later kind is kept",
 	"answers bring a client's text to the node's (I8)",
 	"clients stop waiting for a silent core",

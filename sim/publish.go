@@ -46,6 +46,7 @@ func (n *node) publish(p protocol.Publish) {
 	n.checkNew(p, m.id)
 	n.checkFormer(frame)
 	n.w.notePublished(frame)
+	n.w.correcting.published[frame.Feed] = max(n.w.correcting.published[frame.Feed], frame.To())
 	n.w.measurePublished(p, frame)
 	e := trace.Event{Kind: trace.EvPublish, Node: n.lane, What: "frame", Space: p.Space}
 	if n.w.keep {

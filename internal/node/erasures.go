@@ -36,6 +36,15 @@ func (n *Node) Erasures(ctx context.Context, q service.ErasureQuery) (page servi
 	}
 	for i := range page.Erasures {
 		report := &page.Erasures[i]
+		if report.LabelHash != "" {
+			label, err := hex.DecodeString(report.LabelHash)
+			if err == nil {
+				err = n.markAwaited(nodes, i, session.Digest(label), q.Space)
+			}
+			if err != nil {
+				return page, err
+			}
+		}
 		report.Checked, report.OnlyHere = n.Wall().UTC(), isLinkedEdge(n.role)
 		noteStates(report, i, regions, nodes, q.ID != "")
 	}
@@ -107,6 +116,22 @@ func (n *Node) whoFinished(ctx context.Context, ask erasure.Ask) (regions []eras
 		return err
 	})
 	return nil, []erasure.Node{own}, err
+}
+
+// markAwaited counts a node as unfinished with the i-th erasure of a question while a session awaits an op of that node.
+func (n *Node) markAwaited(nodes []erasure.Node, i int, label session.Digest, spaces ...string) error {
+	for _, space := range spaces {
+		awaited, err := n.awaitedNodes(space, label)
+		if err != nil {
+			return err
+		}
+		for j := range nodes {
+			if slices.Contains(awaited, nodes[j].Name) {
+				nodes[j].Finished &^= 1 << i
+			}
+		}
+	}
+	return nil
 }
 
 // noteStates says in the report on the i-th erasure of a question how far the regions and nodes are.

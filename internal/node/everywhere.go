@@ -139,6 +139,35 @@ func (n *Node) StoreEverywhere(ctx context.Context, q erase.Everywhere, named []
 	}))
 }
 
+// WroteEverywhere reports whether no space of the region still waits for the cluster's request for a label, and the core holds
+// the ops that this node has written for that request.
+func (n *Node) WroteEverywhere(label session.Digest) (bool, error) {
+	return storeread.Value(n.View, func(r session.Reader) (bool, error) {
+		due, err := erase.DueErasures(r)
+		if err != nil {
+			return false, err
+		}
+		for _, d := range due {
+			waits, err := erase.LacksEverywhere(r, d.Space, label)
+			if err != nil || waits && n.role.Regions().Serves(d.Space) == nil {
+				return false, err
+			}
+		}
+		spaces, err := replica.Spaces(r)
+		if err != nil {
+			return false, err
+		}
+		for _, space := range n.served(spaces) {
+			requests, err := session.InForceAt(r, space, label)
+			unsent := func(q session.InForce) bool { return n.own(q.Dot.Origin) && !n.CoreHolds(space, q.Dot) }
+			if err != nil || slices.ContainsFunc(requests, unsent) {
+				return false, err
+			}
+		}
+		return true, nil
+	})
+}
+
 // EraseDueFor does at once what the sweep has yet to do about a label, in the spaces whose sessions have it. A restored core node
 // calls it before it serves clients, when the sweep does not erase yet.
 func (n *Node) EraseDueFor(ctx context.Context, label session.Digest) error {
@@ -150,7 +179,10 @@ func (n *Node) EraseDueFor(ctx context.Context, label session.Digest) error {
 		for n.role.Regions().Serves(d.Space) == nil {
 			work, err := storeread.Value(n.View, func(r session.Reader) (bool, error) {
 				ids, noted, err := erase.Labelled(r, d.Space, label)
-				return noted && len(ids) > 0, err
+				if !noted || len(ids) == 0 || err != nil {
+					return false, err
+				}
+				return session.EraseDue{Arrived: true}.HasWork(r, d.Space) // a hidden session keeps its note
 			})
 			if err != nil {
 				return err

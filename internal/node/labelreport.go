@@ -19,14 +19,16 @@ import (
 
 // ReportLabel implements [service.Eraser].
 func (n *Node) ReportLabel(ctx context.Context, ask service.TallyAsk) (service.LabelReport, error) {
+	var others []service.LabelReport
+	if core, ok := n.role.(CoreRole); ok {
+		others = core.Tallies(ctx, ask) // first, because it says whether this region has the request in all spaces
+	}
 	report, err := n.Tally(ctx, ask, func(string) bool { return true })
 	if err != nil {
 		return report, err
 	}
-	if core, ok := n.role.(CoreRole); ok {
-		for _, other := range core.Tallies(ctx, ask) {
-			addTally(&report, &other)
-		}
+	for i := range others {
+		addTally(&report, &others[i])
 	}
 	switch report.OnlyHere = isLinkedEdge(n.role); {
 	case ask.Count:
@@ -50,6 +52,8 @@ func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(spac
 		Regions: []service.ErasureRegion{}, Nodes: []service.ErasureNode{}, NotCovered: []string{}}
 	if w := n.wholeness(""); w.Lacks() {
 		sum.Finished, sum.NotCovered = false, append(sum.NotCovered, fmt.Sprintf("what %s lacks: %s", n.cfg.Name, w.Why))
+	} else if !ask.Count && !n.readsStreams(ctx) {
+		sum.Finished, sum.NotCovered = false, append(sum.NotCovered, fmt.Sprintf("what %s has yet to read from its streams", n.cfg.Name))
 	}
 	var due []erase.DueErasure
 	err := n.View(func(r session.Reader) (err error) {
@@ -91,6 +95,14 @@ func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(spac
 	return sum, n.survey(ctx, &sum, ask.Label, requests)
 }
 
+// readsStreams has a core node read what its streams hold now, and reports whether that has worked. An edge has no streams.
+func (n *Node) readsStreams(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, compareWithin)
+	defer cancel()
+	core, ok := n.role.(CoreRole)
+	return !ok || core.Level(ctx)
+}
+
 // concerned names the regions that have or had a space.
 func (n *Node) concerned(space string) string {
 	if core, ok := n.role.(CoreRole); ok {
@@ -107,7 +119,11 @@ func (n *Node) survey(ctx context.Context, sum *service.LabelReport, label sessi
 	surveys.SetLimit(surveysAtOnce)
 	for i, key := range keys {
 		surveys.Go(func() error {
-			regions, nodes, err := n.whoFinished(ctx, erasure.AskAbout(label, requests[key]))
+			ask := erasure.AskAbout(label, requests[key])
+			regions, nodes, err := n.whoFinished(ctx, ask)
+			if err == nil {
+				err = n.markAwaited(nodes, 0, label, ask.Spaces()...)
+			}
 			noteStates(&each[i], 0, regions, nodes, true)
 			return err
 		})
@@ -146,14 +162,21 @@ func tallySpace(r session.Reader, space string, ask service.TallyAsk, everywhere
 	if due || one.Spaces == 0 && one.Left > 0 && !everywhere {
 		one.Open, one.Finished = 1, false
 	}
-	return one, latest, nil
+	if !due {
+		return one, latest, nil
+	}
+	awaited, err := session.AwaitedNodes(r, space, ask.Label)
+	for _, node := range awaited {
+		one.NotCovered = append(one.NotCovered, "hidden sessions that wait for a change of their labels from "+node)
+	}
+	return one, latest, err
 }
 
 // addTally adds a report on other spaces to a sum. Of each node and region, the least advanced state stays.
 func addTally(sum, more *service.LabelReport) {
 	sum.Spaces, sum.Sessions, sum.Left, sum.Open = sum.Spaces+more.Spaces, sum.Sessions+more.Sessions, sum.Left+more.Left, sum.Open+more.Open
 	sum.Shared, sum.LeftShared = sum.Shared+more.Shared, sum.LeftShared+more.LeftShared
-	sum.Finished, sum.NotCovered = sum.Finished && more.Finished, append(sum.NotCovered, more.NotCovered...)
+	sum.Finished, sum.NotCovered = sum.Finished && more.Finished, slices.Compact(append(sum.NotCovered, more.NotCovered...))
 	sum.Regions = append(sum.Regions, more.Regions...)
 	slices.SortStableFunc(sum.Regions, func(a, b service.ErasureRegion) int {
 		return cmp.Or(cmp.Compare(a.Region, b.Region), erasure.CompareStates(a.State, b.State))

@@ -33,8 +33,14 @@ func (h partHost) Filling() bool { return h.Unread() }
 
 func (h partHost) Seen(err error) error { return h.seen(err) }
 
-func (h partHost) CoreHolds(space string, d vclock.Dot) bool {
-	return h.role.Alone() || sweepHost{Node: h.Node}.Holds(space, d)
+// CoreHolds reports whether enough core stores are known to hold an op, or there is no core.
+func (n *Node) CoreHolds(space string, d vclock.Dot) bool {
+	return n.role.Alone() || sweepHost{Node: n}.Holds(space, d)
+}
+
+func (h partHost) Settled(ctx context.Context, space string, op vclock.Dot) bool {
+	core, ok := h.role.(CoreRole)
+	return !ok || core.EdgesSettled(space, op) && core.Level(ctx)
 }
 
 func (h partHost) Knows(space string, ago time.Duration) bool {

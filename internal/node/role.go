@@ -10,6 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/session/erase"
 	"github.com/causeway-sync/causeway/internal/sync/completeness"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
+	"github.com/causeway-sync/causeway/internal/sync/freeing"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // Role is a node's place in its cluster. The packages edge and core implement it. A core node has a [CoreRole].
@@ -55,10 +57,14 @@ type CoreRole interface {
 	Edges() []service.EdgeStatus
 	// EdgesHeard reports whether the edges of a space have sent their writes up to a time.
 	EdgesHeard(space string, since time.Time) bool
+	// EdgesSettled reports whether the edges of a space have applied an op, and have sent what they had written by then.
+	EdgesSettled(space string, op vclock.Dot) bool
 	// PeerHeard reports whether another core node of the region has said if the cluster is upgraded, or there is none.
 	PeerHeard() bool
 	// BacklogSince is [sweep.Backlogs.Since].
-	BacklogSince(node string) uint64
+	BacklogSince(node string) (since uint64, states bool)
+	// MaySend is [sweep.Backlogs.MaySend].
+	MaySend(node string, wait freeing.Wait) bool
 
 	// Concerned lists the regions that have or had a space.
 	Concerned(space string) []string
@@ -66,8 +72,8 @@ type CoreRole interface {
 	Survey(context.Context, erasure.Ask) ([]erasure.Region, error)
 	// Announce stores a request to erase in all spaces, at the core and at this node; see [Node.StoreEverywhere].
 	Announce(context.Context, erase.Everywhere) error
-	// Written says that this node has written that request into all its spaces. Until then no report is finished, and
-	// another core node takes the request up after a while.
+	// Written says that this node has written that request into all its spaces. Until the core holds those ops no report is
+	// finished, and another core node takes the request up after a while.
 	Written(context.Context, erase.Everywhere) error
 	// Tallies returns a report of each other region on the spaces that this region does not serve.
 	Tallies(context.Context, service.TallyAsk) []service.LabelReport

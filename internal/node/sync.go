@@ -44,6 +44,8 @@ type SyncConfig struct {
 	OnFact func(protocol.Fact)
 	// OnReportWanted is called when a core node asks for a report, perhaps with the erasures that the edge has finished; may be nil.
 	OnReportWanted func(withStatement bool)
+	// OnQuestions is called before that with [protocol.NodeReport.Settled] of the request; may be nil.
+	OnQuestions func([]protocol.FeedSeq)
 	// OnExamine is called with [protocol.NodeReport.Examine] of a request. It must not block; may be nil.
 	OnExamine func(request uint64)
 	// Refill has the node visit other core nodes, once they are known by [Sync.Meet];
@@ -159,6 +161,9 @@ func (s *Sync) Receive(ctx context.Context, data []byte) {
 	case protocol.NodeReport:
 		if m.Upgraded {
 			s.node.MarkUpgraded()
+		}
+		if s.cfg.OnQuestions != nil {
+			s.cfg.OnQuestions(m.Settled)
 		}
 		if m.Examine != 0 && s.cfg.OnExamine != nil {
 			s.cfg.OnExamine(m.Examine)

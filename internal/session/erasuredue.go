@@ -161,11 +161,32 @@ func NotesFor(do EraseDue, r Reader, space string, limit int) (notes []DueNote, 
 	return notes, err
 }
 
-// LeavesForLater reports whether the note is for one session, and the command leaves that session for later.
+// LeavesForLater reports whether the note is for one session, and the command leaves that session for later. It does so
+// with a session that is hidden and awaits a change of the label, and with one that [EraseDue.Through] does not cover.
 func LeavesForLater(do EraseDue, r Reader, space string, note DueNote) (bool, error) {
-	if do.Through == nil || note.Kind == DueAsked || note.Session == "" {
+	if note.Kind == DueAsked || note.Session == "" {
+		return false, nil
+	}
+	awaited, err := AwaitedFor(r, space, note.Session, note.Label)
+	if err != nil {
+		return false, err
+	}
+	if len(awaited) > 0 {
+		return note.isHidden(r, space)
+	}
+	if do.Through == nil {
 		return false, nil
 	}
 	writes, err := note.Writes(r, space)
 	return !do.Through.Includes(writes), err
+}
+
+// isHidden reports whether a request covers the one session of a note, and clients no longer see that session.
+func (n DueNote) isHidden(r Reader, space string) (bool, error) {
+	due, err := dueFor(r, space, n.Session, n.Label)
+	if due == nil || err != nil {
+		return false, err
+	}
+	m, err := HeadAt(r, space, n.Session)
+	return err == nil && !m.Visible(), err
 }

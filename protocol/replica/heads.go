@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"bytes"
 	"errors"
 	"maps"
 	"slices"
@@ -120,4 +121,27 @@ func (c *cachedHeads) add(heads map[vclock.Origin]protocol.Head) {
 		copy(c.heads[at+i+1:], c.heads[at:end])
 		c.heads[at+i], end = protocol.OriginHead{Origin: origin, Head: heads[origin]}, at
 	}
+}
+
+// AppliedThrough returns the number up to which the ops of a feed are held, and none of them waits for its causes.
+func AppliedThrough(r session.Reader, f protocol.Feed) (vclock.Seq, error) {
+	head, err := HeadOf(r, f)
+	if err != nil {
+		return 0, err
+	}
+	prefix := session.WaitsPrefix(f.Space)
+	for e, err := range r.Scan(prefix, nil, false) {
+		if err != nil {
+			return 0, err
+		}
+		id, _, _ := bytes.Cut(e.Key[len(prefix):], []byte{0})
+		waiting, err := session.ParseWaitKey(f.Space, string(id), e.Key)
+		if err != nil {
+			return 0, err
+		}
+		if waiting.Origin == f.Origin {
+			head.Seq = min(head.Seq, waiting.Seq-1)
+		}
+	}
+	return head.Seq, nil
 }

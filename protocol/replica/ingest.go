@@ -72,6 +72,9 @@ func (r *Replica) Ingest(tx session.Tx, now Now, f *protocol.Frame) (Ingested, e
 	if err := left.end(); err != nil {
 		return Ingested{}, err
 	}
+	if err := awaitReplacers(tx, f, ops, now.Wall); err != nil {
+		return Ingested{}, err
+	}
 	if err := a.save(); err != nil {
 		return Ingested{}, err
 	}

@@ -21,6 +21,8 @@ type Budget struct {
 	Ops    int
 	Bytes  int
 	Frames int // for [Missing]; zero: any number
+	// Local says that the frames do not go to another node, and so need no [protocol.Frame.Replaced].
+	Local bool
 }
 
 // feeds is how many feeds a read has to know: those that it can give a frame of, and the one that comes next.
@@ -370,6 +372,16 @@ func (c *cursor) frame(r session.Reader, until uint64, b *Budget) (*protocol.Fra
 	if err := c.extend(r, f, until, &left); err != nil {
 		return nil, err
 	}
+	if !b.Local {
+		f, err = withReplaced(r, f)
+		if err != nil {
+			return nil, err
+		}
+		if c.next != f.To()+1 {
+			c.next, c.read = f.To()+1, false
+		}
+	}
+	b.Bytes -= len(f.Replaced) * replacedBytes
 	b.Ops -= len(f.Entries)
 	for i := range f.Entries {
 		b.Bytes -= len(f.Entries[i].Bytes)

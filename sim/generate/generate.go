@@ -87,6 +87,9 @@ func Draw(seed uint64, shape Shape) *plan.Plan {
 	if seed > lastPlainSeed {
 		d.mixed()
 	}
+	if seed > lastUnbrokenSeed {
+		d.using("backlog").brokenBacklog()
+	}
 	if seed > lastChainlessSeed {
 		d.using("chain").chain()
 	}

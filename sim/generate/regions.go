@@ -53,6 +53,9 @@ func drawRegions(seed uint64, shape Shape) *plan.Plan {
 	if seed > lastPlainRegionSeed {
 		d.mixed()
 	}
+	if seed > lastUnbrokenSeed {
+		d.using("backlog").brokenBacklog()
+	}
 	if seed > lastChainlessRegionSeed {
 		d.using("chain").chain()
 	}

@@ -59,6 +59,8 @@ var aimedRuns = []aimed{
 		"excuse-retried-removal-ignored", "mistakes/testdata/excuses/mixed-retries.yaml", 3},
 	{"", exceptions, "Redacted and cleared content [then leaves the disks]",
 		"excuse-removal-stops-at-stand-in", "mistakes/testdata/excuses/mixed-give-up.yaml", 1},
+	{"", "secure/erasure.md", "It comes back when that write arrives.",
+		"excuse-erasure-outruns-label", "scenarios/link-fails-in-a-backlog.yaml", 1},
 }
 
 // Each excuse has a sentence of the manual and a mistake. TestMistakesAreCaught makes those mistakes.

@@ -67,6 +67,9 @@ type Plan struct {
 	ToolCalls int
 	// Labels is how many writes go to sessions with labels. Some of them erase all sessions with a label.
 	Labels int
+	// Corrections is how many sessions get a wrong label and then the right one, at the first edge that a partition cuts off alone.
+	// A core node erases the wrong label meanwhile.
+	Corrections int
 	// Clears is how often people write to one session, which they clear now and then as earlier releases did; see the package
 	// oldclear. It does not go with faults that destroy what a node holds.
 	Clears int

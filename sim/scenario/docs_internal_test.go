@@ -123,6 +123,7 @@ var facts = [...]struct{ names, noticed string }{
 	{"op_recovered hash_lost", "a change that was given up has turned up; the hash of a damaged change is lost too"},
 	{"value_stored value_at_core value_read_offline",
 		"a node took a large value from a client; the write got level `core`; a cut-off edge that was in sync showed one"},
+	{"label_hidden", "an erasure by label hid a session, because a change of its label had not arrived"},
 	{"label_erased node_retired", "an erasure by label was acknowledged; a retired edge had sent everything, and left"},
 	{"version_started version_used version_back", "versions that are rolled out"},
 	{"session_cleared mixed_removal session_forgotten write_came_late write_carried name_used_again session_reused value_freed freeing_put_off",

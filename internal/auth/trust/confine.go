@@ -85,6 +85,9 @@ func spacesOf(body protocol.Message) (spaces []string, _ error) {
 		for _, u := range b.Rollouts {
 			spaces = append(spaces, u.Space)
 		}
+		for _, f := range b.Settled {
+			spaces = append(spaces, f.Space)
+		}
 	case protocol.Upload:
 		spaces = []string{b.Frame.Space}
 	case protocol.ChainsAsk:

@@ -34,15 +34,31 @@ func (r *Reports) HeardSince(space string, since time.Time) bool {
 	return len(unreported)+len(lagging) == 0
 }
 
+// MaySend is [freeing.Wait.MaySend] for a node. A revoked node sends nothing.
+func (r *Reports) MaySend(node string, wait freeing.Wait) bool {
+	if r.cfg.Revoked()[node] {
+		return false
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	h, reported := r.heard[node]
+	return wait.MaySend(h, reported, time.Now())
+}
+
 func (r *Reports) askForReports(edges []string) {
 	for _, name := range edges {
-		data, err := protocol.AppendMessage(nil, protocol.NodeReport{Node: name, Core: r.cfg.Node})
-		if err == nil {
-			err = r.cfg.Bus.Publish(protocol.DeliverSubject(name), data)
-		}
-		if err != nil {
-			r.cfg.Log.Debug("edge not asked for a report", slog.String("edge", name), slog.Any("error", err))
-		}
+		r.ask(protocol.NodeReport{Node: name, Core: r.cfg.Node})
+	}
+}
+
+// ask sends a request for a report to the edge that it names.
+func (r *Reports) ask(request protocol.NodeReport) {
+	data, err := protocol.AppendMessage(nil, request)
+	if err == nil {
+		err = r.cfg.Bus.Publish(protocol.DeliverSubject(request.Node), data)
+	}
+	if err != nil {
+		r.cfg.Log.Debug("edge not asked for a report", slog.String("edge", request.Node), slog.Any("error", err))
 	}
 }
 

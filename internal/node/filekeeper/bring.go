@@ -152,7 +152,7 @@ func (k *Keeper) Answer(data []byte, reply string, publish func(subject string, 
 		}
 		go func() {
 			told := k.Frees(m)
-			told.Frees = told.Frees && k.CoreFrees(m.Space, m.Session, m.Ago)
+			told.Frees = told.Frees && k.coreFrees(m.Space, m.Session, m.Ago, m.Pruning)
 			answer(told)
 		}()
 	case protocol.FileListAsk:

@@ -55,6 +55,22 @@ func (k *Keeper) mayFree(space, id string, ago time.Duration, attachment bool) b
 
 // CoreFrees reports whether the other regions of the space, and at an edge its core node, say the same as [Keeper.MayFree].
 func (k *Keeper) CoreFrees(space, id string, ago time.Duration) bool {
+	return k.coreFrees(space, id, ago, vclock.Dot{})
+}
+
+// FreesPruned reports whether this node, its core node and the other regions all let the checkpoints go that an op has pruned.
+func (k *Keeper) FreesPruned(space, id string, ago time.Duration, pruning vclock.Dot) bool {
+	return k.MayFree(space, id, ago) && k.settled(space, pruning) && k.coreFrees(space, id, ago, pruning)
+}
+
+// settled reports whether a pruning is settled at all edges of this node. With the zero dot nothing was pruned.
+func (k *Keeper) settled(space string, pruning vclock.Dot) bool {
+	ctx, cancel := context.WithTimeout(context.Background(), fileAnswer)
+	defer cancel()
+	return pruning.IsZero() || k.node.Settled(ctx, space, pruning)
+}
+
+func (k *Keeper) coreFrees(space, id string, ago time.Duration, pruning vclock.Dot) bool {
 	var ways []Asker
 	core := protocol.AllCores
 	if a := k.abroad.Load(); a != nil {
@@ -72,7 +88,8 @@ func (k *Keeper) CoreFrees(space, id string, ago time.Duration) bool {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), fileAnswer)
 	defer cancel()
-	ask := protocol.FileAsk{File: protocol.File{Space: space, Session: id, ID: noFile}, Most: 1, Ops: ops, Ago: ago.Truncate(time.Millisecond)}
+	ask := protocol.FileAsk{File: protocol.File{Space: space, Session: id, ID: noFile}, Most: 1, Ops: ops, Ago: ago.Truncate(time.Millisecond),
+		Pruning: pruning}
 	return !slices.ContainsFunc(ways, func(way Asker) bool {
 		told, err := askThrough[protocol.FileHeld](ctx, way, protocol.FileSubject(core), ask)
 		return err != nil || !told.Frees
@@ -84,7 +101,7 @@ var noFile = "sha256-" + strings.Repeat("0", 64)
 
 // Frees answers [Keeper.CoreFrees] for this region. The asking node must have the ops that edges have brought meanwhile.
 func (k *Keeper) Frees(ask protocol.FileAsk) protocol.FileHeld {
-	may := k.MayFree(ask.Space, ask.Session, ask.Ago)
+	may := k.MayFree(ask.Space, ask.Session, ask.Ago) && k.settled(ask.Space, ask.Pruning)
 	ops, err := k.opsOf(ask.Space, ask.Session)
 	return protocol.FileHeld{File: ask.File, Frees: may && err == nil && ops == ask.Ops}
 }

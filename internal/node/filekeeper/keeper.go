@@ -77,6 +77,8 @@ type Node interface {
 	// Knows reports whether the node has all that was written to a space until some time ago. At a core node that covers
 	// the other regions, and the writes that edges made while they were cut off.
 	Knows(space string, ago time.Duration) bool
+	// Settled reports whether a core node has all that its edges wrote before they had applied an op. An edge says yes.
+	Settled(ctx context.Context, space string, op vclock.Dot) bool
 	// Seen converts an error of the store to one of the API, and has a damaged record repaired.
 	Seen(err error) error
 	// FileLinks returns the connections to other nodes. It takes no lock.

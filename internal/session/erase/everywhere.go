@@ -77,6 +77,14 @@ func (q *Everywhere) NoteFor(tx session.Tx, spaces []string) error {
 	return nil
 }
 
+// LacksEverywhere reports whether the cluster's request for a label has yet to be written into a space.
+func LacksEverywhere(r session.Reader, space string, label session.Digest) (bool, error) {
+	for _, err := range r.Scan(session.DueKey(space, session.DueEverywhere, label, ""), nil, false) {
+		return true, err
+	}
+	return false, nil
+}
+
 // adopt writes the cluster's request for the label of a note into the space, if the space needs it.
 func (e *erasing) adopt(note session.DueNote) error {
 	q, err := EverywhereFor(e.tx, note.Label)

@@ -47,6 +47,15 @@ func FreePruned(tx session.Tx, n session.Replacement, after uint64, limit int) (
 	return p, n.Drop(tx)
 }
 
+// PruningOp returns the op of a notice, or the zero dot if [FreePruned] would free nothing because the session lacks that op.
+func PruningOp(r session.Reader, n session.Replacement) (vclock.Dot, error) {
+	m, err := session.HeadAt(r, n.Space, n.Session)
+	if err != nil || m == nil || m.Gone() || n.Slots == 0 || n.Slots > m.Slots {
+		return vclock.Dot{}, err
+	}
+	return unlessMessage(r, n, n.Slots)
+}
+
 // pruningAt returns the op of a notice, and the beginning of the paths that it keeps. kept is empty if nothing may be freed.
 func (f *freeing) pruningAt(n session.Replacement) (by session.Op, kept string, err error) {
 	if by, _, err = f.patchAt(n, n.Slots); err != nil {

@@ -56,7 +56,7 @@ const searchKey = "n/search"
 var Kinds = []Kind{
 	{Name: Ops, Fate: Restored, Paths: []string{"db", "db-gen-?", "db-chosen", "journal-*", "highwater"},
 		Keys: []string{"n/age", "n/audit", "n/clock", "n/cluster", "n/core/", "n/everywhere/", "n/foreign", "n/ids", "n/kinds", "n/labels", "n/migrations", "n/names",
-			"n/awaited/", "n/inplace", "n/keeps", "n/part", "n/replaced", "n/report/", "n/rules", "n/ticket", "n/upgraded", "n/vote/"}},
+			"n/awaited/", "n/inplace", "n/keeps", "n/part", "n/relabel/", "n/replaced", "n/report/", "n/rules", "n/ticket", "n/upgraded", "n/vote/"}},
 	{Name: Files, Fate: Restored, Paths: []string{"files"}},
 	{Name: Trust, Fate: Restored, Paths: []string{"trust/records", "trust/tokens.json", "trust.restored-*"}},
 	// What the node has written under, which neighbours and guests it has, and what its applications said of rollouts.

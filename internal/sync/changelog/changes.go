@@ -88,7 +88,7 @@ func SpacePage(r session.Reader, space string, since vclock.Vector, b session.Bo
 	}
 	for {
 		before := l.skipped
-		frames, _, more, err := replica.Missing(r, space, since.Merge(before), replica.Budget{Ops: b.Count, Bytes: b.Bytes})
+		frames, _, more, err := replica.Missing(r, space, since.Merge(before), replica.Budget{Ops: b.Count, Bytes: b.Bytes, Local: true})
 		for i := 0; i < len(frames) && err == nil; i++ {
 			err = l.take(frames[i])
 		}

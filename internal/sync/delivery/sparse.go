@@ -58,6 +58,7 @@ type window struct {
 type windowOp struct {
 	session.Op // of a fold, and of an op that cannot be decoded, only the last Dot
 	entry      protocol.Entry
+	replaced   []protocol.ReplacedLabel
 	prev, last protocol.Chain
 	fold       *protocol.Frame
 	old        bool // the edge may leave it out if it is a message
@@ -104,7 +105,7 @@ func (o *windowOp) oldMessage() bool {
 func (w *window) fits(got Missed, times int) bool {
 	ops := 0
 	for _, f := range got.Frames {
-		if ops += max(len(f.Entries), 1); times*len(f.Entries) > protocol.MaxFrameOps {
+		if ops += max(len(f.Entries), 1); times*len(f.Entries) > protocol.MaxFrameOps || times*len(f.Replaced) > protocol.MaxReplaced {
 			return false
 		}
 	}
@@ -134,6 +135,7 @@ func (w *window) add(frames []*protocol.Frame) (err error) {
 				o.Op, o.old = op, w.idle[op.Session] && op.Dot.Seq <= safe
 			}
 			o.Dot = vclock.Dot{Origin: f.Origin, Seq: f.From + vclock.Seq(i)}
+			o.replaced = f.ReplacedIn(o.Dot.Seq, o.Dot.Seq+1)
 			w.ops, w.bytes, chain = append(w.ops, o), w.bytes+len(e.Bytes), o.last
 		}
 	}
@@ -204,6 +206,7 @@ func (w *window) frame(ops []*windowOp) (*protocol.Frame, error) {
 		Prev: first.prev, Last: ops[len(ops)-1].last}
 	old := map[string][]*session.Op{}
 	for _, o := range ops {
+		f.Replaced = append(f.Replaced, o.replaced...)
 		if o.old {
 			old[o.Session] = append(old[o.Session], &o.Op)
 		}

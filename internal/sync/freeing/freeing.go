@@ -46,6 +46,21 @@ func Lags(h health.Heard, moment time.Time) bool {
 	return sentThrough(h) <= uint64(max(moment.UnixMilli(), 0))
 }
 
+// Wait says for how long a node has known that an edge has an op to send.
+type Wait struct {
+	Seen   time.Duration // in this process, by the monotonic clock
+	Stored time.Duration // also before the last start, by the wall clock
+}
+
+// MaySend reports whether the edge may still send the op. It will not if it has reported since that nothing is left to send.
+// Without a report it is given up after [health.ReportKept], which is also when a report is dropped.
+func (w Wait) MaySend(h health.Heard, reported bool, now time.Time) bool {
+	if !reported {
+		return w.Stored <= health.ReportKept
+	}
+	return h.Backlog > 0 || Lags(h, now.Add(-w.Seen))
+}
+
 // WritesTo reports whether an edge can write to a space while it is cut off.
 func WritesTo(h health.Heard, space string) bool {
 	return h.Spaces == "" || strings.Contains(","+h.Spaces+",", ","+space+",")

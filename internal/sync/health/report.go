@@ -24,7 +24,7 @@ type Reports struct {
 // Due reports whether a report goes to the core now. It is asked each ReportEvery, and counts
 // the report as told if so.
 func (r *Reports) Due(at protocol.Instant, core string, now protocol.NodeReport) bool {
-	if r.core == core && at < r.at.Later(ReportAnyway) && alike(r.told, now) {
+	if r.core == core && at < r.at.Later(ReportAnyway) && alike(r.told, now) && len(now.Settled) == 0 {
 		return false
 	}
 	r.told, r.core, r.at = now, core, at

@@ -72,6 +72,7 @@ var remakes = []struct {
 	{"n/report/", 1, dropIt},       // the edge tells it again
 	{"n/erased/", 1, dropIt},       // likewise
 	{"n/awaited/", 1, dropIt},      // the wait for the edge begins again
+	{"n/relabel/", 1, dropIt},      // the erasure goes by the labels that the node has
 	{"n/rollout/", 1, dropIt},      // applications say again what they think of a version
 	{"n/core/", 1, emptyAgain},     // the core confirms the feed again
 	{"n/part", 1, dropIt},          // the core tells it again

@@ -150,3 +150,5 @@ type fixedRule bool
 
 func (r fixedRule) MayFree(string, string, time.Duration) bool   { return bool(r) }
 func (r fixedRule) CoreFrees(string, string, time.Duration) bool { return bool(r) }
+
+func (r fixedRule) FreesPruned(string, string, time.Duration, vclock.Dot) bool { return bool(r) }

@@ -76,7 +76,7 @@ func (s *Sweep) forgetIfUnneeded(expired []session.Over, ran time.Duration) (cou
 	}
 	s.feeds = nil
 	due = slices.DeleteFunc(due, func(o session.Over) bool { return !s.feedsPassed(o.Space, o.Session, o.Version) })
-	for _, o := range s.Host.Forgettable(due) {
+	for _, o := range s.Host.Forgettable(s.withoutAwaiting(due)) {
 		if err := s.forgetOne(o); err != nil {
 			s.putOff(err)
 		} else {

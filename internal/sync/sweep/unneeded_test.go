@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/fixture"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // edgesRule lets go what was over before the edges last reported.
@@ -15,8 +16,9 @@ type edgesRule struct {
 	reported time.Duration
 }
 
-func (r *edgesRule) MayFree(_, _ string, ago time.Duration) bool { return r.host.ran-ago < r.reported }
-func (*edgesRule) CoreFrees(string, string, time.Duration) bool  { return true }
+func (r *edgesRule) MayFree(_, _ string, ago time.Duration) bool              { return r.host.ran-ago < r.reported }
+func (*edgesRule) CoreFrees(string, string, time.Duration) bool               { return true }
+func (*edgesRule) FreesPruned(string, string, time.Duration, vclock.Dot) bool { return true }
 
 // dated is a sweeper at whose time no change feed has been silent for long.
 type dated struct{ *sweeper }

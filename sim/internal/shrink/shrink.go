@@ -171,6 +171,11 @@ func (s *shrinker) simplify() {
 		p.Net = plain
 		s.try(&p)
 	}
+	if s.best.Corrections > 0 {
+		p := *s.best
+		p.Corrections = 0
+		s.try(&p)
+	}
 	if s.best.Labels > 0 {
 		p := *s.best
 		p.Labels = 0

@@ -1,0 +1,47 @@
+package edge
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/sync/freeing"
+	"github.com/causeway-sync/causeway/protocol"
+)
+
+// questions has what core nodes have asked by [protocol.NodeReport.Settled] since the last report.
+type questions struct {
+	mu    sync.Mutex // guards asked
+	asked []protocol.FeedSeq
+}
+
+// add drops what does not fit into a report, because the core asks again.
+func (q *questions) add(asked []protocol.FeedSeq) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.asked = append(q.asked, asked[:min(len(asked), protocol.MaxSettled-len(q.asked))]...)
+}
+
+func (q *questions) take() (asked []protocol.FeedSeq) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	asked, q.asked = q.asked, nil
+	return asked
+}
+
+func (l *coreLink) newSettling() *freeing.Settling {
+	carries := func(space string) bool {
+		names, everything := l.carried()
+		return everything || slices.Contains(names, space)
+	}
+	return &freeing.Settling{Node: l.cfg.Node, Carries: carries, CoreHolds: l.node.CoreHolds}
+}
+
+// settled returns the answers for the next report.
+func (l *coreLink) settled(s *freeing.Settling) (answers []protocol.FeedSeq, _ error) {
+	err := l.node.View(func(r session.Reader) (err error) {
+		answers, err = s.Answer(r, l.questions.take())
+		return err
+	})
+	return slices.DeleteFunc(answers, func(a protocol.FeedSeq) bool { return !l.reaches(a.Space) }), err
+}
