@@ -5,6 +5,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/enginetest"
+	"github.com/causeway-sync/causeway/internal/session/merge"
 )
 
 // A session that an earlier release listed as its tree gets the right order, and keeps its digest.
@@ -32,7 +33,7 @@ func TestStoredSessionIsListedAsItWasSaid(t *testing.T) {
 	}
 	digest := r.Digest("s")
 
-	if err := listMessages(func(change func(session.Tx) error) error { return change(r.Tx) }); err != nil {
+	if _, err := merge.Relist(r.Tx, enginetest.Space, "s"); err != nil {
 		t.Fatal(err)
 	}
 	if got := enginetest.Contents(r.Messages("s", session.Query{})); got != want || r.Digest("s") != digest {
