@@ -179,6 +179,8 @@ func (x *Remove) fields(c *wire.Codec) {
 	wire.List(c, 3, &x.Keep, maxListed, id)
 	wire.List(c, 4, &x.Order, maxListed, id)
 	c.Bool(5, &x.Partial)
+	c.Bool(6, &x.Settles)
+	wire.List(c, 7, &x.Survivors, maxListed, id)
 }
 
 func (x *Set) fields(c *wire.Codec) { wire.List(c, 1, &x.Leaves, MaxLeaves, (*Leaf).fields) }

@@ -26,6 +26,7 @@ type Head struct {
 	HasTexts     bool
 	HasStubs     bool
 	HasTools     bool
+	HasHearsay   bool // there may be something for package copies to settle
 	HasHoles     bool // ops were applied without their causes; see [merge.Holes]
 	Unnamed      bool // there is no RecMessage record; false if an earlier release wrote the head
 	Incomplete   bool // an earlier release wrote the head, and kept no Top or no [SystemKey]; only until migration 14

@@ -45,6 +45,10 @@ const (
 	headLasting    = 1 << 27
 	headBesideKeys = 1 << 28
 	headListing    = 1 << 29
+
+	headHearsay     = 1 << 40
+	headOnItsWay    = 1 << 41
+	headOnlySettled = 1 << 42
 )
 
 // Append appends the stored form of the head to b.
@@ -152,6 +156,9 @@ func (m *Head) flags() uint64 {
 	set(headErasing, m.Erasing)
 	set(headRelabels, m.Relabelled())
 	set(headRemovals, m.HasRemovals())
+	set(headOnItsWay, m.Removals.Kind == RemovalOnItsWay)
+	set(headOnlySettled, m.Removals.Kind == OnlySettled)
+	set(headHearsay, m.HasHearsay)
 	set(headLasting, m.Lasting != 0)
 	set(headBesideKeys, m.BesideKeys)
 	set(headListing, m.hasListing())
@@ -195,6 +202,7 @@ func DecodeHead(key, b []byte) (*Head, error) {
 		Earlier: flags&headEarlier != 0, HasHoles: flags&headHoles != 0, Replacing: flags&headReplacing != 0,
 	}
 	m.HasStubs = version == headVersionStubs
+	m.HasHearsay = flags&headHearsay != 0
 	m.Vector = p.Vector()
 	m.Firsts = make([]uint64, 0, m.Vector.Len()+1)
 	for range m.Vector.Len() {
@@ -249,6 +257,11 @@ func DecodeHead(key, b []byte) (*Head, error) {
 	}
 	if flags&headRemovals != 0 {
 		m.Removals = p.removals()
+	}
+	if flags&headOnItsWay != 0 {
+		m.Removals.Kind = RemovalOnItsWay
+	} else if flags&headOnlySettled != 0 {
+		m.Removals.Kind = OnlySettled
 	}
 	if flags&headRelabels != 0 {
 		m.readRelabels(&p)

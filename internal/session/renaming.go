@@ -31,7 +31,7 @@ func (x Redact) renamed(r Renaming) Body {
 }
 
 func (x Remove) renamed(r Renaming) Body {
-	for _, ids := range [...]*[]string{&x.Messages, &x.Keep, &x.Order} {
+	for _, ids := range [...]*[]string{&x.Messages, &x.Keep, &x.Order, &x.Survivors} {
 		*ids = slices.Clone(*ids)
 		for i, id := range *ids {
 			(*ids)[i] = r.Message(id)

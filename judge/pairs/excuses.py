@@ -70,16 +70,10 @@ class Excuse(Enum):
         ERASURE,
         "Writes that had not reached the node stay.",
     )
-    DOUBLED = Ground(
-        "a resent turn was stored twice",
+    UNKNOWN_COPY = Ground(
+        "a removal left too little to tell a copy from a message of the program's own",
         OPENAI,
-        "So a chat that moves to another site during a cut stores such turns twice, "
-        "and a redaction of the original misses the copy.",
-    )
-    KEPT_AS_NEW = Ground(
-        "a retried batch of clear and append stored a kept message as a new one",
-        SESSIONS,
-        "Any other message is stored as a new one, which a redaction of the original does not reach.",
+        "If nothing is left to compare, the removal takes only what its site had.",
     )
     OWN_WORDS = Ground(
         "a program's own words in a resent history were left out",

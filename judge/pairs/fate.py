@@ -1,6 +1,6 @@
 """What must have become of a marker, given what each step had seen."""
 
-from judge.pairs.doubling import doublers
+from judge.pairs.copies import copiers
 from judge.pairs.excuses import Excuse
 from judge.pairs.markers import marks
 from judge.pairs.script import Script
@@ -15,33 +15,32 @@ Fate = str | Excuse  # STAYS, how the marker was removed, or why it may stay or 
 
 
 def fate(s: Script, mark: str) -> Fate:
-    """A removal of one copy of a doubled message leaves the others."""
+    """A removal of a message holds for its copies, and the other way round, if the core can tell that they are copies."""
     due = fate_of_one(s, mark)
     _, (_, message) = s.slots[mark]
-    if due == STAYS:
-        return due
-    fates = [due, *(fate_of_copy(mark, copier) for copier in doublers(s, message))]
-    return max(fates, key=OUTCOMES.index)
+    if any(is_unknown_copy(mark, copier, due) for copier in copiers(s, message)):
+        return Excuse.UNKNOWN_COPY
+    if due == STAYS and is_own_beside_removal(s, mark):
+        return Excuse.OWN_WORDS
+    return due
 
 
-def excuse_of_copy(copier: Step) -> Excuse:
-    return Excuse.KEPT_AS_NEW if copier.original.op == "replace" else Excuse.DOUBLED
+def is_own_beside_removal(s: Script, mark: str) -> bool:
+    """Whether a marker has a program's own words, and another site has removed a turn that they could repeat."""
+    writers = [w for w in tries_of(s, mark) if w.original.asks_model and mark[-2] in "cd"]
+    removals = [r for r in s.done if any(slot[:1] in ((), ("message",)) for _, slot in r.original.removed)]
+    return any(not r.saw(w) and not w.saw(r) for w in writers for r in removals)
 
 
-def fate_of_copy(mark: str, copier: Step) -> Fate:
-    """How a removal of the whole conversation has taken the copy that a step stored, or why that copy may stay."""
-    for how in ("erase", "expire", "clear"):  # expired text stays on the disks, even if a clearing follows
-        removals = [r for r in copier.script.done if r.does(how) and not copier.saw(r)]
-        if any(outcome(mark, [copier], r, how) == how for r in removals):
-            return how
-    return excuse_of_copy(copier)
-
-
-def most_shown(s: Script, mark: str) -> int:
-    """How often a conversation may show a marker: once for each site that stored it, less one after a removal."""
-    copies = len(doublers(s, mark))
-    removed = copies and mark in s.slots and fate_of_one(s, mark) not in (STAYS, *Excuse)
-    return copies if removed else copies + 1
+def is_unknown_copy(mark: str, copier: Step, due: Fate) -> bool:
+    """Whether a removal in the cut has left the core without one of the two texts, and without a rule to go by."""
+    s = copier.script
+    _, slot = s.slots[mark]
+    tries = tries_of(s, mark)
+    removals = [r for r in s.done if not r.idle and any(slot[: len(where)] == where for _, where in r.original.removed)]
+    if copier.original.op == "replace" and due != STAYS:  # a copy in a batch is known only by equal texts
+        return True
+    return any(r.saw(copier) and not any(r.saw(w) for w in tries) for r in removals)
 
 
 def tries_of(s: Script, mark: str) -> list[Step]:
@@ -52,7 +51,7 @@ def tries_of(s: Script, mark: str) -> list[Step]:
 
 
 def fate_of_one(s: Script, mark: str) -> Fate:
-    """The fate of a marker, if no site has doubled its message."""
+    """The fate of a marker, if no site has copied its message."""
     kind, slot = s.slots[mark]
     tries = tries_of(s, mark)
     outcomes: list[Fate] = [STAYS]

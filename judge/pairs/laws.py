@@ -7,19 +7,10 @@ from datetime import datetime
 
 from judge.api import Json
 from judge.pairs.cluster import Node
-from judge.pairs.doubling import copied_by_replacement, doubled_by, doublers, may_double
+from judge.pairs.copies import copied_by, copiers
 from judge.pairs.draw import OPS
 from judge.pairs.excuses import Excuse
-from judge.pairs.fate import (
-    STAYS,
-    excuse_of_copy,
-    fate,
-    is_late_copy,
-    key_is_free,
-    most_shown,
-    named_by_concurrent_removal,
-    tries_of,
-)
+from judge.pairs.fate import STAYS, fate, is_late_copy, key_is_free, named_by_concurrent_removal, tries_of
 from judge.pairs.laws_doors import judge_doors
 from judge.pairs.markers import OF_CLUSTER, OF_NODE, as_absent, difference, marks, without
 from judge.pairs.reads import read
@@ -53,10 +44,16 @@ def judge_step(s: Script, t: Step, after: Json) -> None:
         s.fail("a retry has an effect" if t.first else f"{t.op} changes {changed[0]}", changed[1])
         s.unsure |= set(s.slots)
     s.slots |= t.wrote
-    t.doubled = doubled_by(t) + copied_by_replacement(t)
+    note_copies(s, t)
     s.done.append(t)
     if s.box == "chat":
         judge_expiry(t, t.before["session"], after["session"])
+
+
+def note_copies(s: Script, t: Step) -> None:
+    t.copied = copied_by(t)
+    if t.round < s.first_new_round:  # the last release does not mark its copies, so they stay
+        s.unsure |= set(t.copied)
 
 
 def judge_refusal(s: Script, t: Step, changed: tuple[str, str] | None) -> None:
@@ -75,7 +72,7 @@ def judge_takeover(s: Script, t: Step) -> None:
     """The turn stores its question, and may store what the program has put before the question."""
     before, after = Counter(marks(t.before["messages"])), Counter(marks(t.after["messages"]))
     question, new = t.original.mark(), set(t.original.wrote) - {t.original.mark("b")}
-    if before - after or set(after - before) - new - set(may_double(t)):
+    if before - after or set(after - before) - new - set(marks(t.original.history)):
         s.fail("a refused call changes messages", f"{list(before)} against {list(after)}")
     t.kept_question = set(after - before) & new
     if not t.first or (t.history_away and (not t.idle or key_is_free(t))):
@@ -84,7 +81,7 @@ def judge_takeover(s: Script, t: Step) -> None:
         if not key_is_free(t):
             s.fail("a retry has an effect", f"{question} is stored again")
         t.idle, t.renewed = False, True
-    t.doubled = doubled_by(t)
+    note_copies(s, t)
     s.slots |= {mark: t.original.wrote[mark] for mark in t.kept_question}
     s.excuse(Excuse.TAKEN_OVER, *t.kept_question)
 
@@ -129,7 +126,7 @@ def judge(s: Script, view: Json) -> None:
         due, doors = fate(s, mark), [d for d in found if mark in found[d]]
         if isinstance(due, Excuse):
             s.excuse(due, mark)
-            if due is Excuse.DEADLINE_HOLDS and "code" in view["session"] and not doublers(s, mark):
+            if due is Excuse.DEADLINE_HOLDS and "code" in view["session"] and not copiers(s, mark):
                 judge_removed(s, mark, "expire", doors)
         elif due != STAYS:
             judge_removed(s, mark, due, doors)
@@ -145,18 +142,11 @@ def judge(s: Script, view: Json) -> None:
         for mark, count in Counter(found.get(door, [])).items():
             s.judged["a marker is shown once"] += 1
             if count > 1 and mark not in s.unsure:
-                judge_repeated(s, mark, count, door)
+                s.fail(f"twice in {door}", mark)
     for door in (d for d in found if any(not m.startswith(f"q{s.number:04}") for m in found[d])):
         s.fail(f"another session's marker in {door}", "")
     if s.box == "chat":
         judge_doors(s, view, found)
-
-
-def judge_repeated(s: Script, mark: str, count: int, door: str) -> None:
-    if count > most_shown(s, mark):
-        s.fail(f"twice in {door}", mark)
-    else:
-        s.excuse(excuse_of_copy(doublers(s, mark)[0]), mark)
 
 
 def judge_removed(s: Script, mark: str, how: str, doors: list[str]) -> None:

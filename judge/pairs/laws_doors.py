@@ -2,9 +2,8 @@
 
 from judge.api import Json
 from judge.pairs.branches import on_replaced_branches
-from judge.pairs.doubling import doublers
 from judge.pairs.excuses import Excuse
-from judge.pairs.fate import STAYS, excuse_of_copy, fate_of_one, tries_of
+from judge.pairs.fate import fate, tries_of
 from judge.pairs.markers import marks
 from judge.pairs.script import Script
 from judge.pairs.step import Step
@@ -60,10 +59,10 @@ def judge_order(s: Script, linear: list[str]) -> None:
     judged = 0
     for later, earlier in pairs:
         if excuse := excuse_for_order(s, later, earlier, tries):
-            s.excuse(excuse, earlier if only_copies(s, earlier) else later)
+            s.excuse(excuse, later)
             continue
         judged += 1
-        if later not in order[order.index(earlier) :]:  # of a doubled message, one copy must be in its place
+        if later not in order[order.index(earlier) :]:
             what = "a reply to a named parent" if tries[later][0].original.fork else "a message"
             s.fail(f"{what} stands before one that its author had seen", f"{later} before {earlier} in {order}")
     s.judged["order: pairs of messages"] += judged
@@ -79,14 +78,9 @@ def follows(later: str, earlier: str, tries: dict[str, list[Step]]) -> bool:
     return any(a.saw(b) for a in tries[later] for b in tries[earlier])
 
 
-def only_copies(s: Script, mark: str) -> list[Step]:
-    """The steps that have doubled a message, if its original may have been removed or edited."""
-    return doublers(s, mark) if fate_of_one(s, mark) != STAYS else []
-
-
 def excuse_for_order(s: Script, later: str, earlier: str, tries: dict[str, list[Step]]) -> Excuse | None:
-    if copiers := only_copies(s, later) + only_copies(s, earlier):
-        return excuse_of_copy(copiers[0])
+    if Excuse.UNKNOWN_COPY in (fate(s, later), fate(s, earlier)):  # what is shown may be the copy
+        return Excuse.UNKNOWN_COPY
     if tries[later][0].original.op in ("compact", "replace"):
         return Excuse.SUMMARY_FIRST
     if any(b.renewed and not a.saw(b) for a in tries[later] for b in tries[earlier]):

@@ -5,6 +5,7 @@ from judge.pairs.excuses import Excuse
 from judge.pairs.markers import marks
 from judge.pairs.model import reported
 from judge.pairs.script import CUSTOMERS, Script
+from judge.pairs.step import Step
 
 
 def judge_shop(s: Script, node: Client) -> None:
@@ -21,19 +22,25 @@ def judge_chat(s: Script, name: str, shown: list[str]) -> None:
     removed = {mark: how for e in steps for how, some in e.removed for mark in some}
     s.judged["a shop's turn is stored once, until it is removed"] += len({*shown, *removed})
     for mark in shown:
+        if mark in s.unsure:
+            continue
         if shown.count(mark) > 1:
-            s.excuse(Excuse.DOUBLED, mark)
-        stored = max(1, sum(mark in e.wrote or mark in e.doubled for e in steps))
-        taken = max((some.count(mark) for e in steps for _, some in e.removed), default=0)
-        if taken and shown.count(mark) > stored - taken:
-            s.fail(f"shown after {removed[mark]}: turn", f"{mark} is in {name}")
-        if shown.count(mark) > stored:
             s.fail("a turn is stored twice", f"{mark} in {name}")
+        if mark in removed and only_copy_removed(steps, mark):
+            s.excuse(Excuse.UNKNOWN_COPY, mark)
+        elif mark in removed:
+            s.fail(f"shown after {removed[mark]}: turn", f"{mark} is in {name}")
     for e in steps:
         erased = any(r.does("erase") and not e.saw(r) for r in steps)
         for mark in e.wrote:
             if mark not in shown and mark not in removed and not erased:
                 s.fail("lost: turn", f"{mark} is not in {name}")
+
+
+def only_copy_removed(steps: list[Step], mark: str) -> bool:
+    """Whether each removal of a marker was made at a site that had only a copy."""
+    writers = [e for e in steps if mark in e.wrote] or [e for e in steps if mark in e.copied][:1]
+    return not any(r.saw(w) for r in steps for w in writers if any(mark in some for _, some in r.removed))
 
 
 def judge_customer(s: Script, node: Client, customer: str) -> None:

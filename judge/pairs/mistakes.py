@@ -90,12 +90,11 @@ MISTAKES = [
         show(0, "changes"),
         "shown after clear: element in changes",
     ),
-    Mistake(Excuse.DOUBLED, "chat 0: 0A resend 4, 1A resend 9, 1C resend 9", show(0, "messages"), "twice in messages"),
     Mistake(
-        Excuse.KEPT_AS_NEW,
-        "chat 0: 0A append, 1A append, 1A replace, 1C retry 1",
-        show(2, "messages"),
-        "twice in messages",
+        Excuse.UNKNOWN_COPY,
+        "chat 0: 0A resend 4, 1A resend 9, 1C resend 9, 1C clear",
+        show(0, "messages"),
+        CLEARED + "messages",
     ),
     Mistake(Excuse.OWN_WORDS, "chat 0: 0A resend 4, 0A append, 0A redact 1, 0A resend 5", hide(3), "lost: message"),
     Mistake(

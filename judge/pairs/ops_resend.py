@@ -1,10 +1,11 @@
 """The turns of a program that resends its history to a named session."""
 
+from itertools import takewhile
 from urllib.parse import quote
 
 from judge.api import Json
 from judge.pairs.branches import on_replaced_branches
-from judge.pairs.doubling import doublers, may_double, unsynced
+from judge.pairs.copies import copiers
 from judge.pairs.excuses import Excuse
 from judge.pairs.markers import marks
 from judge.pairs.model import reported
@@ -54,8 +55,7 @@ def take_turn(t: Step, stored: bool) -> None:
 
 def judge_added(t: Step, new: list[Json]) -> list[str]:
     """Judges what the node has stored before the question. Returns the markers that the model must get as new."""
-    behind = may_double(t)
-    if not behind and len(new) == 1:
+    if not t.history and len(new) == 1:
         return marks(new)
     shown = marks(state(t.script, t.node))
     certain = has_every_answer(t) and not follows_removal(t)
@@ -67,8 +67,15 @@ def judge_added(t: Step, new: list[Json]) -> list[str]:
             if mark not in shown:
                 t.script.excuse(Excuse.OWN_WORDS, mark)
                 del t.wrote[mark]
-    doubled = [mark for mark in behind if shown.count(mark) > marks(t.before).count(mark)]
-    return doubled + [mark for mark in marks(new) if mark in t.wrote]
+    copied = [mark for mark in marks(t.history) if shown.count(mark) > marks(t.before).count(mark)]
+    return copied + [mark for mark in marks(new) if mark in t.wrote]
+
+
+def unsynced(t: Step) -> list[str]:
+    """The markers at the end of the step's resent history that its session has never had at its site."""
+    seen = [e for e in t.script.ran if (e in t.script.done or e.copied) and t.saw(e)]
+    known = {mark for e in seen for mark in marks(e.original.turn) + e.copied}
+    return list(takewhile(lambda mark: mark not in known, reversed(marks(t.original.history))))[::-1]
 
 
 def has_every_answer(t: Step) -> bool:
@@ -108,7 +115,7 @@ def judge_stored_history(t: Step, got: list[str], new: list[str]) -> None:
     if t.history_away:  # the model then gets the latest turns, which the tester could not read
         redacted = {slot[1] for e in s.done if t.saw(e) for how, slot in e.removed if how == "redact"}
         again = {mark for e in s.ran if e.first for mark in e.first.wrote}
-        extra = [m for m in extra if m in redacted - again and not doublers(s, m)]
+        extra = [m for m in extra if m in redacted - again and not copiers(s, m)]
     if extra:
         s.fail("the model gets more than the stored history", f"{t.mark()} came with {extra}")
     said = marks([m.get("content") for m in messages if m["role"] in ("user", "assistant")])

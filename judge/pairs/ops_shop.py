@@ -69,7 +69,7 @@ def judge_copy(t: Step, ids: bool) -> None:
 def is_intact(t: Step, turns: list[Step]) -> bool:
     """Whether the turns are in one chain, which the site shows just as the program remembers it."""
     chain, remembered = turns[0].session, [m for e in turns for m in e.turn]
-    if any(m not in remembered for e in turns for m in e.history if set(marks(m)) & set(e.doubled)):
+    if any(m not in remembered for e in turns for m in e.history if set(marks(m)) & set(e.copied)):
         return False  # the chain has stored a turn of another site in other words
     return all(e.session == chain for e in turns) and t.before["chats"][chain] == marks(remembered)
 

@@ -9,7 +9,7 @@ from judge.pairs.model import REPORT
 from judge.pairs.step import Step
 
 RESPONSES, COMPLETIONS = SPACE + "/openai/responses", SPACE + "/openai/chat/completions"
-WRAPPED = "Earlier: "  # begins a reworded text that no node recognises
+WRAPPED = "Earlier: "  # begins a reworded text
 
 
 def question(t: Step) -> Json:
@@ -44,8 +44,8 @@ def resent(t: Step, turns: list[Step], chance: float) -> list[Json]:
     history = [m for e in turns for m in e.turn]
     if t.rng.random() < chance:
         history = trimmed(history, t.rng)
-    if len(history) == 1:  # the node stores a lone answer as a greeting, unless it knows that answer
-        return history if t.saw(turns[-1]) else turns[-1].turn
+    if len(history) == 1:  # a lone answer stays as it is: the last release stores a reworded one again
+        return history
     return reworded(history, t.rng) if t.rng.random() < chance else history
 
 

@@ -45,7 +45,7 @@ class Step:
         self.kept_question: set[str] = set()  # of a turn that a takeover refused: the markers that it stored
         self.fork: tuple[str, str] | None = None  # the parent and the role of a reply that names its parent
         self.history: list[Json] = []  # the earlier messages that it resent
-        self.doubled: list[str] = []  # their markers that it stored again, because its site or its chain lacked them
+        self.copied: list[str] = []  # their markers that it stored again, because its site or its chain lacked them
         self.turn: list[Json] = []  # the messages that it added to a program's own history
         self.line: list[Step] = []  # in a chain: the turns that lead to its response, and itself
         self.speaker = ""  # in a shop: whose token it used; in a visit: who asks, or is erased

@@ -135,7 +135,7 @@ func spansOf(ids []string, parents map[string]string) (spans []span) {
 		if last >= 0 && spans[last].Last != parent && closing.Is(parent) {
 			parent, steps = parents[parent], 2
 		}
-		if last >= 0 && spans[last].Last == parent {
+		if last >= 0 && spans[last].Last == parent && !session.IsHearsay(id) && !session.IsHearsay(parent) { // a copy may go
 			spans[last] = span{id, spans[last].Count + steps}
 		} else {
 			spans = append(spans, span{id, 1})

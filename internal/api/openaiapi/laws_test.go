@@ -159,18 +159,21 @@ type world struct {
 	owner   map[string]*person // of each mark that was stored; nil for staff
 	had     [2]map[string]bool // the marks that a site has ever shown
 	removed [2]map[string]bool // the marks whose removal a site knows
-	copied  map[string]bool    // sent to a site that could not know them; such a turn may be stored twice
+	copied  map[string]bool    // sent to a site that could not know them; such a turn is stored twice until the sync
 	again   map[string]bool    // questions that were asked twice; the current question always counts as new
 	callOf  map[string]string  // the mark of each result's call
 	askers  map[*person]bool   // who has asked since her erasure
 	lossy   bool               // something was removed, so a program's own turns may stay out
+
+	unwitnessed  map[string]bool // the marks that a site has stored as hearsay since the last sync
+	removedInCut bool
 }
 
 func newWorld(rt *rapid.T, nodes [2]*fixture, model *markingModel, judged map[string]int) *world {
 	name := strings.Trim(model.mark("s"), "<>")
 	w := &world{T: rt, markingModel: model, nodes: nodes, judged: judged, name: name, owner: map[string]*person{},
 		had: [2]map[string]bool{{}, {}}, removed: [2]map[string]bool{{}, {}}, copied: map[string]bool{}, again: map[string]bool{},
-		callOf: map[string]string{},
+		callOf: map[string]string{}, unwitnessed: map[string]bool{},
 		askers: map[*person]bool{}}
 	for i, who := range []string{"ann", "bob"} {
 		w.people[i] = &person{name: who + "-" + name, responses: rapid.Bool().Draw(rt, "responses"), stored: rapid.Bool().Draw(rt, "stored")}
@@ -249,7 +252,7 @@ func (w *world) staff(site int) {
 
 // remove takes something out of the session. The programs keep it, and go on resending it.
 func (w *world) remove(p *person, step string) {
-	w.lossy = true
+	w.lossy, w.removedInCut = true, w.cut
 	site := p.site
 	shown := w.shown(site)
 	var gone []string
@@ -353,12 +356,16 @@ func (w *world) do(site int, method, path string, body object, headers ...string
 	return a
 }
 
-// sync mends the link. The office also does the work of a core node, and erases what arrives late.
+// sync mends the link. The office also does the work of a core node: it removes copies, and erases what arrives late.
 func (w *world) sync() {
 	w.cut = false
+	defer w.noteSettled()
 	office, shop := &w.nodes[0].node.Service, &w.nodes[1].node.Service
 	due := session.Command{Space: "shop", Session: session.ErasureSession, Do: session.EraseDue{Arrived: true}}
 	err := office.Pull(shop, "shop")
+	if err == nil {
+		err = w.nodes[0].settle()
+	}
 	if err == nil {
 		_, err = office.Write(w.Context(), due, service.Local)
 	}
@@ -372,6 +379,17 @@ func (w *world) sync() {
 	maps.Copy(w.removed[1], w.removed[0])
 	maps.Copy(w.had[0], w.had[1])
 	maps.Copy(w.had[1], w.had[0])
+}
+
+// noteSettled notes the program's own words that the sync has taken for a copy of something removed. Law 1 wins over law 3.
+func (w *world) noteSettled() {
+	has := marksIn(w.shown(0))
+	for mark := range w.unwitnessed {
+		if w.removedInCut && !slices.Contains(has, mark) {
+			w.removed[0][mark], w.removed[1][mark] = true, true
+		}
+	}
+	w.unwitnessed, w.removedInCut = map[string]bool{}, false
 }
 
 func (w *world) heal() {
@@ -401,7 +419,13 @@ func (w *world) shown(site int) []object {
 
 // look notes whose the new marks at a site are, and checks the session there. Without a cut, the other site gets them too.
 func (w *world) look(site int, p *person) {
-	for _, mark := range marksIn(w.shown(site)) {
+	shown := w.shown(site)
+	for _, message := range shown {
+		if mark := marksIn(message); len(mark) > 0 && !w.had[site][mark[0]] && session.IsHearsay(message["id"].(string)) {
+			w.unwitnessed[mark[0]] = true
+		}
+	}
+	for _, mark := range marksIn(shown) {
 		if _, known := w.owner[mark]; !known {
 			w.owner[mark] = p
 		}
@@ -422,7 +446,7 @@ func (w *world) check(site int) {
 		switch removed := w.removed[site][mark]; {
 		case count[mark] == 0 && !removed:
 			w.Fatalf("law 3: the session no longer shows %s", mark)
-		case w.copied[mark]:
+		case w.copied[mark] && (w.cut || w.lossy): // until the sync, or if a removal has left nothing to compare
 		case count[mark] > 0 && removed:
 			w.Fatalf("law 1: %s is back", mark)
 		case count[mark] > 1 && !w.again[mark]:
@@ -540,29 +564,11 @@ func (w *world) request(p *person, chat []object) object {
 		headers = append(headers, "Causeway-History", "stored")
 	}
 	if !p.responses {
-		body := object{"model": "chat", "messages": chat, "tools": []object{{"type": "function", "function": object{"name": "find"}}}}
-		a := w.do(p.site, "POST", "/chat/completions", body, headers...)
+		a := w.do(p.site, "POST", "/chat/completions", chatRequest(chat), headers...)
 		p.lastID = a.find("id", "chatcmpl-")
-		return a.said()[0]
+		return answerIn(a, false)
 	}
-	var items []object
-	for _, message := range chat {
-		id, arguments := callIn(message)
-		switch {
-		case id != "":
-			items = append(items, object{"type": "function_call", "call_id": id, "name": "find", "arguments": arguments})
-		case message["role"] == "tool":
-			items = append(items, object{"type": "function_call_output", "call_id": message["tool_call_id"], "output": message["content"]})
-		default:
-			items = append(items, says(message["role"].(string), textOf(message)))
-		}
-	}
-	body := object{"model": "chat", "input": items, "tools": []object{{"type": "function", "name": "find"}}}
-	a := w.do(p.site, "POST", "/responses", body, headers...)
+	a := w.do(p.site, "POST", "/responses", responsesRequest(chat), headers...)
 	p.lastID = a.id()
-	output := a.said()[0]
-	if id, calls := output["call_id"].(string); calls {
-		return calling(id, marksIn(output)[0])
-	}
-	return says("assistant", strings.TrimSpace(textOf(output)))
+	return answerIn(a, true)
 }

@@ -36,6 +36,7 @@ type record struct {
 	Same  map[string]string `json:"same,omitempty"`  // for each field that Response leaves out, the closing message that has it
 	Again string            `json:"again,omitempty"` // the question of an earlier response that this one answers anew
 	Apart *apart            `json:"apart,omitempty"`
+	Doubt closing.Doubt     `json:"doubt,omitzero"`
 
 	message string // that has the record
 }

@@ -104,7 +104,7 @@ func (s *Ending) NeedsAll(late []Item, earlyAnswers iter.Seq[string]) bool {
 	if s.Blank() || s.stopsAt(late, -1) {
 		return true
 	}
-	last := lastIndex(s.Items, func(item Stored) bool { return item.Answers() && item.ByModel })
+	last := lastIndex(s.Items, Stored.isModelsAnswer)
 	if s.Customer || s.Removed || last < 0 || s.SharedAnswer(late) >= 0 {
 		return false
 	}

@@ -49,6 +49,8 @@ type Stored struct {
 	ByModel bool   // it is in the output of a response
 }
 
+func (s Stored) isModelsAnswer() bool { return s.Answers() && s.ByModel }
+
 // is reports whether a resent item is this one. A voice agent resends only the part of an answer that it has spoken.
 // A program may number its own calls anew in each turn, so the arguments of such a call count.
 func (s Stored) is(sent Item) bool {

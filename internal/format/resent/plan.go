@@ -10,6 +10,8 @@ import (
 type Plan struct {
 	// Start is the index of the first new item. All items from there on are stored.
 	Start int
+	// Current is the index of the current question. The new items before it are hearsay: the node has not witnessed them.
+	Current int
 	// Calls are the indexes of earlier calls that new results need, and that the session lacks. Such a call may have been
 	// removed, so it is stored without its arguments.
 	Calls []int
@@ -28,6 +30,7 @@ func (s *Ending) Plan(input []Item) Plan {
 	var p Plan
 	if s.Blank() { // the session may have a greeting
 		p.Start = 1 + lastIndex(input, func(sent Item) bool { return sent.Answers() && s.Has(sent) })
+		p.Current, _ = currentQuestion(input, p.Start)
 		return p
 	}
 	border := s.border(input)
@@ -39,7 +42,7 @@ func (s *Ending) Plan(input []Item) Plan {
 		return sent.Spoken() && !sent.Summary && !s.Has(sent)
 	})
 	current, end := currentQuestion(input, p.Start)
-	p.Again = s.askedAgain(input[:end], border)
+	p.Current, p.Again = current, s.askedAgain(input[:end], border)
 	if p.Again != "" {
 		p.Start = end
 	}
@@ -58,8 +61,8 @@ func (s *Ending) firstNew(input []Item, border int) int {
 	}
 	if s.isStep(at) {
 		since = s.Items[at+1:]
-	} else if border >= 0 && at < 0 && !s.Away && !slices.ContainsFunc(input[:border], Item.Asks) {
-		start = border // a greeting, which answers nothing
+	} else if border >= 0 && at < 0 && s.isGreeting(input, border) {
+		start = border
 	}
 	// If a removal may have taken items without a trace, only the current question is certain to be new (law 1).
 	untraceable := s.Removed && slices.ContainsFunc(input, Item.Answers) && (s.ClearedSince || s.Finished == 0 || at < 0)
@@ -74,6 +77,15 @@ func (s *Ending) firstNew(input []Item, border int) int {
 		}
 	}
 	return start
+}
+
+// isGreeting reports whether an answer that the session lacks answers nothing, as a greeting or a summary does. Once a model has
+// answered in the session, such an answer may be that one in other words.
+func (s *Ending) isGreeting(input []Item, answer int) bool {
+	if s.Away || slices.ContainsFunc(input[:answer], Item.Asks) {
+		return false
+	}
+	return input[answer].Summary || !slices.ContainsFunc(s.Items, Stored.isModelsAnswer)
 }
 
 // currentQuestion returns the range of the user's message, or of the tool results, with which an input ends. If that question

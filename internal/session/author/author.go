@@ -169,9 +169,11 @@ func (w *author) bodies() ([]session.Body, error) {
 		}
 		return w.appendMessages(do.Messages)
 	case session.EditMessage:
-		return one(session.Edit{Message: do.ID, Content: do.Content, Metadata: do.Metadata}), w.editable(do.ID)
+		id, err := w.editable(do.ID)
+		return one(session.Edit{Message: id, Content: do.Content, Metadata: do.Metadata}), err
 	case session.RedactMessage:
-		return one(session.Redact{Message: do.ID}), w.editable(do.ID)
+		id, err := w.editable(do.ID)
+		return one(session.Redact{Message: id}), err
 	case session.PatchContext:
 		return w.patch()
 	case session.AdjustContext:

@@ -221,7 +221,7 @@ func (a *applier) apply() error {
 		if err != nil {
 			return err
 		}
-		if err := a.Remember(known); err != nil {
+		if err := errors.Join(a.Remember(known), a.noteHearsay()); err != nil {
 			return err
 		}
 	}

@@ -36,7 +36,11 @@ func (a *applier) applyRemove(x *session.Remove) error {
 	if err != nil {
 		return err
 	}
-	m.Removals.Slot = a.slot
+	if x.Settles {
+		m.Removals.Note(a.slot, session.OnlySettled)
+	} else {
+		m.Removals.Note(a.slot, session.RemovedByClient)
+	}
 	note := session.Scrub{Space: a.Op.Space, Session: a.Op.Session, Cause: a.slot, From: a.slot, To: a.slot - 1}
 	if m.Messages > 0 || m.HasTools {
 		if err := session.DropSearch(a.Tx, a.Op.Space, a.Op.Session); err != nil {
@@ -352,7 +356,7 @@ func thin[T binaryAppender](a *applier, kind byte, has *bool, decode session.Rec
 func (a *applier) reduceOnArrival(known []session.KeyedCommand) error {
 	m, op := a.Head, a.Op
 	if op.Fate == session.Removed { // its removal is on the way, and will take the other tries of the request
-		m.Removals.Slot = a.slot
+		m.Removals.Note(a.slot, session.RemovalOnItsWay)
 	}
 	if op.Fate != session.Intact && len(known) > 0 && MergesByOrder(op.Body) {
 		m.HasRepeats = true
@@ -383,6 +387,14 @@ func (a *applier) fateOnArrival(known []session.KeyedCommand) (session.Fate, err
 	}
 	repeats, err := session.RepeatsAmong(a.Tx, a.Op, known)
 	for i := range repeats {
+		// Two tries may have stored different hearsay, so an index may be another message. A compaction takes only what it names.
+		if id := session.MessageID(&repeats[i]); id != session.MessageID(a.Op) {
+			if compacted, err := a.source().Compacted(id); err != nil {
+				return session.Intact, err
+			} else if compacted {
+				continue
+			}
+		}
 		if fate, err := a.source().FateOf(&repeats[i]); fate == session.Removed || err != nil {
 			return fate, err
 		}

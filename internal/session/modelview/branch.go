@@ -41,6 +41,11 @@ func (v *modelView) shownBranches(through uint64) (shownBranches, error) {
 		out := make([]bool, len(fork))
 		on := slices.IndexFunc(fork, func(b conflict.Branch) bool { return slices.Contains(path, b.From) })
 		if on >= 0 {
+			if goesOn, err := v.followsCopy(fork[on]); goesOn || err != nil {
+				err = cmp.Or(err, v.replaced(fork, out))
+				out[on] = false
+				return out, err
+			}
 			for i := range out {
 				out[i] = i != on
 			}
@@ -53,6 +58,25 @@ func (v *modelView) shownBranches(through uint64) (shownBranches, error) {
 	})
 	slices.SortFunc(kept, func(a, b conflict.Segment) int { return int(int64(a.From) - int64(b.From)) })
 	return shownBranches{kept}, err
+}
+
+// followsCopy reports whether a branch stands where it does only because its parent was removed as a copy. It then continues
+// the branches beside it.
+func (v *modelView) followsCopy(b conflict.Branch) (bool, error) {
+	if !v.Head.HasHearsay || !v.Head.HasRemovals() {
+		return false, nil
+	}
+	e, err := session.LogEntryAt(v.Reader, v.Space, v.Session, b.From)
+	if err != nil || !e.Root || e.Place != 0 {
+		return false, err
+	}
+	op, _, err := session.OutlineAt(v.Reader, v.Space, e.Shown)
+	if err != nil {
+		return false, err
+	}
+	put, _ := op.Body.(session.Put)
+	settling, err := v.Settling(put.Parent)
+	return settling != nil, err
 }
 
 // sibling is what decides whether a branch replaces another.

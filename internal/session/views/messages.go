@@ -105,6 +105,10 @@ func MessageByID(r session.Reader, space, sessionID, id string) (session.Message
 		return session.Message{}, err
 	}
 	rd := Read(r, space, sessionID, m)
+	id, err = rd.Survivor(id)
+	if err != nil {
+		return session.Message{}, err
+	}
 	return rd.byID(id)
 }
 

@@ -51,6 +51,7 @@ var remakes = []struct {
 	{"v/", 2, emptyAgain}, // that a session is over
 	{"R/", 2, emptyAgain}, // that values were replaced; their time begins anew
 	{"G/", 3, emptyAgain}, // that removed ops are to be emptied; all earlier slots are looked at
+	{"H/", 2, emptyAgain}, // that hearsay is to be settled; the whole log is looked at
 	{"g/", 2, emptyAgain}, // that an erased session is to be purged
 	{"q/", 2, emptyAgain}, // that its bytes may still be on the disk
 	{"k/", 2, emptyAgain}, // that a space is deleted

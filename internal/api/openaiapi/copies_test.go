@@ -1,0 +1,279 @@
+package openaiapi_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/copies"
+	"github.com/causeway-sync/causeway/internal/session/views"
+)
+
+// have syncs, and checks the marks and the digests of both sites.
+func (s *sites) have(want string) {
+	s.t.Helper()
+	s.sync()
+	var digests [2][32]byte
+	for site := range digests {
+		if got := strings.NewReplacer("<", "", ">", "").Replace(strings.Join(s.marks(site), " ")); got != want {
+			s.t.Fatalf("site %d has %s, want %s", site, got, want)
+		}
+		s.check(s.nodes[site].node.Update(func(tx session.Tx) (err error) {
+			digests[site], err = views.StateDigest(tx, "shop", s.name)
+			return err
+		}))
+	}
+	if digests[office] != digests[shop] {
+		s.t.Fatalf("the sites have different digests")
+	}
+}
+
+// moved returns a chat whose second turn is only at the shop.
+func (s *sites) moved() []object {
+	chat := s.say(office, nil, "<q1>")
+	s.sync()
+	return s.say(shop, chat, "<q2>")
+}
+
+func (s *sites) path(rest string) string { return "sessions/" + s.name + rest }
+
+func ownTurn(question, answer string) []object {
+	return []object{says("user", question), says("assistant", answer)}
+}
+
+func TestSettling(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]func(*sites){
+		"a late redaction of a removed copy reaches the original": func(s *sites) {
+			chat := s.say(office, nil, "<q1>")
+			s.sync()
+			s.say(shop, s.say(office, chat, "<q2>"), "<q3>")
+			s.pull(office)
+			s.check(s.nodes[office].settle())
+			s.scrub(office)
+			s.redact(shop, "<q2>")
+			s.have("q1 a1 a2 q3 a3")
+		},
+		"the id of a removed copy names the original": func(s *sites) {
+			s.say(office, s.moved(), "<q3>")
+			id := s.idsOf(office, "<q2>")[0]
+			s.sync()
+			s.do(shop, "GET", s.path("/messages/"+id), nil).is(200, "q2")
+			s.do(shop, "DELETE", s.path("/messages/"+id), nil)
+			s.have("q1 a1 a2 q3 a3")
+		},
+		"an edit of a copy reaches the original": func(s *sites) {
+			s.say(office, s.moved(), "<q3>")
+			s.do(office, "PATCH", s.path("/messages/"+s.idsOf(office, "<q2>")[0]), object{"content": "<e2>"})
+			s.have("q1 a1 e2 a2 q3 a3")
+		},
+		"deleting a response spares the originals of its copies": func(s *sites) {
+			for _, synced := range []bool{false, true} {
+				*s = s.fresh(s.t)
+				response := s.do(office, "POST", "/responses", responsesRequest(append(s.moved(), says("user", "<q3>")))).id()
+				if synced {
+					s.sync()
+				}
+				s.do(office, "DELETE", "/responses/"+response, nil)
+				s.have("q1 a1 q2 a2")
+			}
+		},
+		"a clearing takes the copies of what it has cleared": func(s *sites) {
+			chat := s.moved()
+			s.do(shop, "POST", s.path("/clear"), nil)
+			s.scrub(shop)
+			s.say(office, chat, "<q3>")
+			s.have("q3 a3")
+		},
+		"a reworded question goes with its answer": func(s *sites) {
+			chat := s.moved()
+			chat[2] = says("user", "<w2>")
+			s.say(office, chat, "<q3>")
+			s.have("q1 a1 q2 a2 q3 a3")
+		},
+		"an own turn stays beside the same question of another tab": func(s *sites) {
+			s.say(office, append(s.moved()[:2], ownTurn("<q2>", "<o2>")...), "<q3>")
+			s.have("q1 a1 q2 a2 q2 o2 q3 a3")
+		},
+		"own turns with the same answer stay": func(s *sites) {
+			chat := s.say(office, nil, "<q1>")
+			s.sync()
+			s.say(shop, slices.Concat(chat, ownTurn("<o1>", "Please wait.")), "<q2>")
+			s.say(office, slices.Concat(chat, ownTurn("<o2>", "Please wait.")), "<q3>")
+			s.have("q1 a1 o1 q2 a2 o2 q3 a3")
+		},
+		"the redaction of an own turn spares the turn of another tab": func(s *sites) {
+			s.say(office, append(s.moved()[:2], ownTurn("<o1>", "<o2>")...), "<q3>")
+			s.redact(office, "<o1>")
+			s.redact(office, "<o2>")
+			s.have("q1 a1 q2 a2 q3 a3")
+		},
+		"settling is no removal, so later own turns are stored": func(s *sites) {
+			chat := s.say(office, s.moved(), "<q3>")
+			s.sync()
+			s.say(shop, append(chat, ownTurn("<o1>", "<o2>")...), "<q4>")
+			s.have("q1 a1 q2 a2 q3 a3 o1 o2 q4 a4")
+		},
+		"the originals arrive while the model answers": func(s *sites) {
+			chat := s.moved()
+			go func() {
+				<-s.model.asked
+				s.pull(office)
+				s.model.goOn <- struct{}{}
+			}()
+			s.say(office, chat, slowly+"<q3>")
+			s.have("q1 a1 q2 a2 q3 a3")
+		},
+		"the order of the copies wins over a wrong clock": func(s *sites) {
+			chat := s.say(office, nil, "<q1>")
+			s.sync()
+			before := s.clock.Add(3_600_000) - 3_600_000
+			chat = s.say(shop, chat, "<q2>")
+			s.clock.Store(before)
+			s.say(office, chat, "<q3>")
+			s.have("q1 a1 q2 a2 q3 a3")
+		},
+		"a turn that stored none of the past is listed by its time": func(s *sites) {
+			chat := s.say(office, s.moved()[2:], "<q3>")
+			s.say(shop, chat[2:], "<q4>")
+			s.have("q1 a1 q2 a2 q3 a3 q4 a4")
+		},
+		"own words are no copy of a redacted answer": func(s *sites) {
+			s.say(office, append(s.moved()[:2], says("assistant", "<o1>")), "<q3>")
+			s.redact(shop, "<a2>")
+			s.have("q1 a1 q2 o1 q3 a3")
+		},
+		"two cores settle at once": func(s *sites) {
+			chat := append(s.say(office, nil, "<q1>"), ownTurn("<o1>", "<o2>")...)
+			s.sync()
+			s.say(office, s.say(shop, chat, "<q2>"), "<q3>")
+			s.pull(office)
+			s.pull(shop)
+			s.check(s.nodes[shop].settle())
+			s.check(s.nodes[office].settle())
+			s.have("q1 a1 o1 o2 q2 a2 q3 a3")
+		},
+		"a turn whose client has left stays if it ended before the next question": func(s *sites) {
+			chat := s.say(office, nil, "<q1>")
+			s.sync()
+			s.leave(office, append(slices.Clone(chat), says("user", slowly+"<q2>")))
+			s.model.goOn <- struct{}{}
+			s.await(office, "<a2>")
+			s.say(shop, chat, "<q3>")
+			s.have("q1 a1 q2 a2 q3 a3")
+		},
+		"a retry of a turn with copies is one turn": func(s *sites) {
+			body := responsesRequest(append(s.moved(), says("user", "<q3>")))
+			headers := []string{"Causeway-Session", s.name, "Idempotency-Key", s.name}
+			s.tick()
+			s.nodes[office].do("POST", "/responses", body, headers...).is(200)
+			s.pull(office)
+			s.check(s.nodes[office].settle())
+			s.nodes[shop].do("POST", "/responses", body, headers...).is(200)
+			s.have("q1 a1 q2 a2 q3 a3")
+		},
+		"a batch keeps a message that its site lacked": func(s *sites) {
+			s.replaceElsewhere("<s1>", "<q2>", "<q3>")
+			s.have("s1 q2 q3")
+		},
+		"a batch brings no redacted message back": func(s *sites) {
+			s.replaceElsewhere("<s1>", "<q2>", "<q3>")
+			s.redact(office, "<q2>")
+			s.have("s1 q3")
+		},
+		"a redaction of a batch's copy reaches the original": func(s *sites) {
+			s.replaceElsewhere("<s1>", "<q2>", "<q3>")
+			s.redact(shop, "<q2>")
+			s.have("s1 q3")
+		},
+		"the summary of a batch is no copy of a redacted message": func(s *sites) {
+			s.replaceElsewhere("<s1>", "<q3>")
+			s.redact(office, "<q2>")
+			s.have("s1 q3")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(new(newSites(t)))
+		})
+	}
+}
+
+// replaceElsewhere says three things at the office, and replaces the history at the shop, which has only the first.
+func (s *sites) replaceElsewhere(history ...string) {
+	s.do(office, "POST", "sessions", object{"id": s.name})
+	for i, text := range []string{"<q1>", "<q2>", "<q3>"} {
+		s.do(office, "POST", s.path("/messages"), says("user", text))
+		if s.tick(); i == 0 {
+			s.sync()
+		}
+	}
+	var messages []object
+	for _, text := range history {
+		messages = append(messages, says("user", text))
+	}
+	s.do(shop, "POST", "batch", object{"writes": []object{{"session": s.name, "type": "clear"},
+		{"session": s.name, "type": "append", "body": object{"messages": messages}}}})
+}
+
+// countingReader counts the records that are read one by one.
+type countingReader struct {
+	session.Reader
+	gets int
+}
+
+func (r *countingReader) Get(key []byte) ([]byte, error) {
+	r.gets++
+	return r.Reader.Get(key)
+}
+
+// In a long session the search reads no more than in a short one, and the removal gives no order. The model gets all turns.
+func TestSettlingInLongSession(t *testing.T) {
+	t.Parallel()
+	var gets []int
+	for _, hundreds := range []int{11, 22} {
+		s := newSites(t)
+		s.do(office, "POST", "sessions", object{"id": s.name})
+		for range hundreds {
+			s.do(office, "POST", s.path("/messages"), object{"messages": slices.Repeat(ownTurn("Hi", "Hello"), 50)})
+		}
+		s.say(office, s.moved(), "<q3>")
+		s.pull(office)
+		s.check(s.nodes[office].node.Update(func(tx session.Tx) error {
+			notes, err := session.UnsettledFrom(tx, nil, -1)
+			s.check(err)
+			r := &countingReader{Reader: tx}
+			cmds, err := copies.Next(r, notes[0], "core")
+			if gets = append(gets, r.gets); len(cmds) != 1 || len(cmds[0].Rewrite.Replaces) != 2 || cmds[0].Rewrite.Keep != nil {
+				t.Errorf("got the commands %+v, want a removal of two copies without an order", cmds)
+			}
+			return err
+		}))
+		s.sync()
+		tail := s.messages(shop, "&tail=true")
+		view := s.do(shop, "GET", s.path(fmt.Sprint("/messages?view=model&last=20&branch=", tail[len(tail)-1]["id"])), nil)
+		for door, got := range map[string][]string{"list": marksIn(tail), "model": marksIn(unescaped(view.Body.String()))} {
+			if want := []string{"<q1>", "<a1>", "<q2>", "<a2>", "<q3>", "<a3>"}; !slices.Equal(got, want) {
+				t.Errorf("the %s has %v, want %v", door, got, want)
+			}
+		}
+	}
+	if gets[0] != gets[1] {
+		t.Errorf("the search reads %v records in a long and a longer session, want equally many", gets)
+	}
+}
+
+func unescaped(json string) string {
+	return strings.NewReplacer(`\u003c`, "<", `\u003e`, ">").Replace(json)
+}
+
+// A program that keeps only the last answer, and rewords it, has no greeting.
+func TestRewordedAnswerIsNoGreeting(t *testing.T) {
+	t.Parallel()
+	s := newSites(t)
+	s.say(office, []object{says("assistant", "Welcome <o1>")}, "<q1>")
+	s.say(office, []object{says("assistant", "Assistant: Answer <a1>")}, "<q2>")
+	s.have("o1 q1 a1 q2 a2")
+}

@@ -1,0 +1,95 @@
+package copies
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/format/closing"
+	"github.com/causeway-sync/causeway/internal/session"
+)
+
+// carryOver returns the commands that do to each survivor what clients have done to its copy.
+func (w *window) carryOver() (cmds []session.Command, _ error) {
+	changed := map[string]bool{} // one command for each message, since each was decided without the others
+	for _, feed := range w.feeds {
+		for i, op := range slices.Backward(feed) {
+			for _, id := range w.changedBy(feed, i) {
+				do, survivor, err := w.carry(op, id)
+				if err != nil {
+					return nil, err
+				}
+				if do != nil && !changed[survivor] {
+					changed[survivor] = true
+					cmds = append(cmds, session.Command{Space: w.Space, Session: w.Session, Actor: op.Actor, Subject: op.Subject, Do: do})
+				}
+			}
+		}
+	}
+	return cmds, nil
+}
+
+// changedBy returns the messages that an op of a feed edits, redacts or removes for their own sake.
+func (w *window) changedBy(feed []*write, i int) []string {
+	switch x := feed[i].Body.(type) {
+	case session.Edit:
+		if feed[i].Fate == session.Intact {
+			return []string{x.Message}
+		}
+	case session.Redact:
+		if !session.IsHearsay(x.Message) || !takesResponse(feed[i:]) {
+			return []string{x.Message}
+		}
+	case session.Remove:
+		if !x.Settles && x.Scope != session.AllExpired {
+			return x.Messages
+		}
+	default:
+	}
+	return nil
+}
+
+// takesResponse reports whether some ops begin with the redaction of a whole response, as when it is deleted or its asker is
+// erased. That takes what the request has added, and one node would not have added the copies.
+func takesResponse(ops []*write) bool {
+	for i, op := range ops {
+		x, redacts := op.Body.(session.Redact)
+		if !redacts || op.Actor != ops[0].Actor || int(op.Dot.Seq-ops[0].Dot.Seq) != i {
+			return false
+		}
+		if closing.Is(x.Message) {
+			return true
+		}
+	}
+	return false
+}
+
+// carry returns what an op about the message id asks of the survivor of that message, or nil.
+func (w *window) carry(op *write, id string) (_ session.Action, survivor string, err error) {
+	survivor = id
+	if m := w.byID[id]; m != nil {
+		survivor = cmp.Or(m.survivor, id)
+	}
+	survivor, err = w.Survivor(survivor)
+	if survivor == id || err != nil {
+		return nil, "", err
+	}
+	at, live, err := session.LocateMessage(w.Reader, w.Space, w.Session, w.Head, survivor)
+	if !live || err != nil {
+		return nil, "", err
+	}
+	edits, err := session.EditsAt(w.Reader, w.Space, w.Session, survivor)
+	if edits.Redacted || err != nil {
+		return nil, "", err
+	}
+	if x, edit := op.Body.(session.Edit); edit {
+		state, _ := w.Head.Life.Shown()
+		if last, edited := edits.Content.Shown(); state == session.Ended || edited && last.Stamp.Compare(op.Stamp) >= 0 {
+			return nil, "", nil
+		}
+		return session.EditMessage{ID: survivor, Content: x.Content, Metadata: x.Metadata}, survivor, nil
+	}
+	if _, removes := op.Body.(session.Remove); removes && slices.ContainsFunc(at.Puts, op.Deps.Covers) { // its author has kept the survivor
+		return nil, "", nil
+	}
+	return session.RedactMessage{ID: survivor}, survivor, nil
+}

@@ -1,0 +1,130 @@
+package copies
+
+import (
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/session"
+)
+
+// Next returns the next commands that settle the session of a note, or none if it is settled. node is the actor of the removals.
+func Next(r session.Reader, n session.Unsettled, node string) ([]session.Command, error) {
+	m, err := session.HeadAt(r, n.Space, n.Session)
+	if err != nil || m == nil || !m.Visible() {
+		return nil, err
+	}
+	w, err := readWindow(session.Source{Reader: r, Space: n.Space, Session: n.Session, Head: m}, n.From)
+	if err != nil {
+		return nil, err
+	}
+	if err := w.findCopies(); err != nil {
+		return nil, err
+	}
+	if cmds, err := w.carryOver(); len(cmds) > 0 || err != nil {
+		return cmds, err
+	}
+	rw := &session.Rewrite{Compacts: true, Settles: true}
+	for _, msg := range w.messages {
+		if msg.drop && msg.live {
+			rw.Replaces, rw.Survivors = append(rw.Replaces, msg.id), append(rw.Survivors, msg.survivor)
+		}
+	}
+	if len(rw.Replaces) == 0 && !slices.ContainsFunc(w.messages, (*message).lacksPast) {
+		return nil, nil
+	}
+	if rw.Keep, err = w.order(); err != nil {
+		return nil, err
+	}
+	if len(rw.Replaces) == 0 {
+		if sorted, err := w.hasOrder(rw.Keep); sorted || err != nil {
+			return nil, err
+		}
+	}
+	return []session.Command{{Space: n.Space, Session: n.Session, Actor: node, IfMatch: &m.Vector, Do: session.ClearSession{}, Rewrite: rw}}, nil
+}
+
+// findCopies decides which messages go.
+func (w *window) findCopies() error {
+	var resent, batches [][]*message
+	for _, feed := range w.feeds {
+		resent, batches = append(resent, resentRows(feed)...), append(batches, batchRows(feed)...)
+	}
+	w.dropStopped()
+	earlier := func(a, b []*message) int { return a[0].rank().Compare(b[0].rank()) }
+	for _, row := range slices.SortedFunc(slices.Values(resent), earlier) {
+		w.pairResent(row)
+	}
+	for _, row := range slices.SortedFunc(slices.Values(batches), earlier) {
+		if err := w.pairBatch(row); err != nil {
+			return err
+		}
+	}
+	w.keepNeeded()
+	return nil
+}
+
+// missedBy returns the messages that may be the originals of a row: its node lacked them, and their authors lacked the row.
+func (w *window) missedBy(row []*message) (missed []*message) {
+	first := row[0]
+	compared := first.compared()
+	for _, m := range w.messages {
+		switch {
+		case m == first || m.seenBy(compared) || m.saw(first):
+		case m.hearsay && first.rank().Compare(m.rank()) < 0:
+		case m.drop && (m.hearsay || m.survivor == "" && !m.live): // another message is the original
+		case !m.live && !m.drop && !m.takenWithout(first): // somebody has seen both, and has kept the row
+		default:
+			missed = append(missed, m)
+		}
+	}
+	return missed
+}
+
+// apply drops one message of each pair. That is the hearsay, unless the session needs it and can do without its original.
+func (a *alignment) apply() {
+	for i, m := range a.row {
+		if a.has(i) && i > 0 && !a.has(i-1) {
+			a.missed[a.at[i]].behind = a.row[i-1]
+		}
+		if !a.has(i) || a.like[i] == paired || m.drop {
+			continue
+		}
+		original := a.missed[a.at[i]]
+		open := m.call != "" && !slices.ContainsFunc(a.row[i:], func(r *message) bool { return r.put().CallOf == m.id })
+		switch {
+		case original.drop && len(original.takers) == 0: // the program has resent a part of a stopped turn
+			original.survivor = m.id
+		case !open:
+			m.drop, m.survivor = true, original.id
+		default:
+			m.survivor, original.needed = original.id, m
+		}
+	}
+}
+
+// keepNeeded spares a copy whose edit cannot be carried over, and a call whose result stays. If only the copy of a call has such
+// a result, the original goes.
+func (w *window) keepNeeded() {
+	state, _ := w.Head.Life.Shown()
+	answered := map[string]bool{}
+	for _, m := range w.messages {
+		if m.hearsay && m.intact() && m.place().entry.Edited && (state == session.Ended || m.survivor == "") {
+			m.drop = false
+		}
+		if m.role == modelapi.Tool && m.live && !m.drop {
+			answered[m.put().CallOf] = true
+		}
+	}
+	for _, m := range w.messages {
+		if m.hearsay && m.live && answered[m.id] {
+			m.drop = false
+		}
+		switch {
+		case m.needed == nil || m.drop:
+		case m.live && !answered[m.id]:
+			m.drop, m.survivor, m.needed.survivor = true, m.needed.id, ""
+		case len(m.takers) > 0:
+			m.survivor = m.needed.id
+		}
+	}
+}

@@ -1,0 +1,18 @@
+// Package copies settles the hearsay of a session: messages that a node stored without knowing whether another node has them.
+//
+// The rule is that after the sync a session has what one node would have stored. So a copy goes, its original takes its place,
+// and a redaction or an edit of either holds for both. A turn whose client had left goes too, if the client has asked anew at
+// another site. What cannot be told from a program's own message stays.
+//
+// There are two kinds of hearsay. The OpenAI endpoint marks the resent turns that it has not witnessed; see
+// [session.IsHearsay]. And each new message in a batch of clear and append may be one that the program meant to keep.
+//
+//	shop:    Q1 A1 Q2 A2
+//	office:  Q1 A1 q2 a2 Q3 A3      (q2 a2 are hearsay)
+//	settled: Q1 A1 Q2 A2 Q3 A3
+//
+// The merge leaves a [session.Unsettled] note, and the sweep of a core node calls [Next] until nothing is left to do. Several
+// core nodes may do so at once: of two pieces of hearsay the earlier one is the original, so they never remove each other's.
+//
+// The package is pure. It reads only the part of the log in which nodes wrote concurrently.
+package copies

@@ -1,0 +1,290 @@
+package copies
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/closing"
+	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/resent"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/merge"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// window is the end of a session's log, from the last slot that all later ops had seen.
+type window struct {
+	session.Source
+	feeds    [][]*write // the ops of each origin, by number
+	messages []*message // by rank
+	byID     map[string]*message
+}
+
+// write is an op in a window.
+type write struct {
+	session.Op // with all that its author had seen
+	slot       uint64
+	entry      session.LogEntry
+	message    *message // that the op puts, or nil
+}
+
+// message is a message in a window. It may have been removed.
+type message struct {
+	*write            // the put that is shown
+	puts     []*write // several, after retries at several nodes
+	id, role string
+	words    string // what the put says, without spacing; empty if the put is emptied
+	call     string // the id of the tool call that it makes
+	result   string // the id of the tool call that it answers
+	turn     *turn  // nil if no response has it
+	hearsay  bool
+	live     bool
+	takers   []*write // the ops of clients that redact or remove it
+
+	behind   *message // a piece of hearsay that stays, and stood before a copy of this message
+	needed   *message // a copy of this call that must stay, because the result is tied to it
+	drop     bool     // it is a copy, or belongs to a stopped turn
+	survivor string   // with drop: the message that says the same, if that is certain
+}
+
+// turn is the record of a response.
+type turn struct {
+	Input, Output []string
+	Response      struct {
+		Created   uint64 `json:"created_at"`
+		Completed uint64 `json:"completed_at"`
+	}
+	Doubt closing.Doubt
+	Apart json.RawMessage
+
+	closer  *message
+	stopped bool
+}
+
+func (m *message) rank() conflict.Rank { return session.RankOf(&m.Op) }
+
+func (m *message) put() session.Put {
+	put, _ := m.Body.(session.Put)
+	return put
+}
+
+// intact reports whether the session shows the message with a text.
+func (m *message) intact() bool { return m.live && m.Fate == session.Intact && len(m.takers) == 0 }
+
+// seenBy reports whether a version has the message.
+func (m *message) seenBy(v vclock.Vector) bool {
+	return slices.ContainsFunc(m.puts, func(put *write) bool { return v.Covers(put.Dot) })
+}
+
+// saw reports whether an author of the message had seen another one.
+func (m *message) saw(other *message) bool {
+	return slices.ContainsFunc(m.puts, func(put *write) bool { return other.seenBy(put.Deps) })
+}
+
+// takenWithout reports whether somebody who had not seen another message has redacted or removed this one.
+func (m *message) takenWithout(other *message) bool {
+	return slices.ContainsFunc(m.takers, func(taker *write) bool { return !other.seenBy(taker.Deps) })
+}
+
+// compared returns the version with which the author of a message has compared its request.
+func (m *message) compared() vclock.Vector {
+	if m.turn == nil {
+		return m.Deps
+	}
+	return m.turn.without(m.Deps)
+}
+
+// without returns a version without the ops that arrived while the model answered.
+func (t *turn) without(v vclock.Vector) vclock.Vector {
+	for _, text := range t.Doubt.Unseen {
+		first, err := vclock.ParseDot(text)
+		if err != nil || !v.Covers(first) { // any client can write metadata
+			continue
+		}
+		v = v.Without(first.Origin)
+		if first.Seq > 1 {
+			v = v.With(vclock.Dot{Origin: first.Origin, Seq: first.Seq - 1})
+		}
+	}
+	return v
+}
+
+// readWindow reads the log from a slot on, and further back until it has all that is concurrent with what it has read.
+func readWindow(src session.Source, from uint64) (*window, error) {
+	w := &window{Source: src, byID: map[string]*message{}}
+	var log []*write
+	for end := src.Head.Slots + 1; from < end; {
+		part, err := w.readSlots(from, end)
+		if err != nil {
+			return nil, err
+		}
+		log, end = append(part, log...), from
+		origins := map[vclock.Origin]bool{}
+		for _, op := range part {
+			seen := op.Deps
+			put, _ := op.Body.(session.Put)
+			if closing.HasUnseen(put.Metadata) {
+				seen = turnOf(op).without(seen)
+			} else if origins[op.Dot.Origin] { // the op had seen all that the first op of its origin had
+				continue
+			}
+			origins[op.Dot.Origin] = true
+			first, err := w.firstUncovered(seen)
+			if err != nil {
+				return nil, err
+			}
+			from = min(from, first)
+		}
+	}
+	w.sortOut(log)
+	return w, nil
+}
+
+// firstUncovered returns the slot of the first op that a version lacks.
+func (w *window) firstUncovered(seen vclock.Vector) (uint64, error) {
+	for dot, err := range merge.UncoveredOps(w.Reader, w.Space, w.Session, w.Head, seen) {
+		if err != nil {
+			return 0, err
+		}
+		slot, _, err := merge.SlotOfOp(w.Reader, w.Space, w.Session, dot)
+		return max(slot, 1), err
+	}
+	return w.Head.Slots, nil
+}
+
+func (w *window) readSlots(from, end uint64) (part []*write, _ error) {
+	for slot := from; slot < end; slot++ {
+		entry, err := session.LogEntryAt(w.Reader, w.Space, w.Session, slot)
+		if err != nil {
+			return nil, err
+		}
+		op, err := session.WideAt(w.Reader, w.Space, entry.Dot)
+		if err != nil {
+			return nil, err
+		}
+		part = append(part, &write{Op: op, slot: slot, entry: entry})
+	}
+	return part, nil
+}
+
+// sortOut finds the feeds, the messages and the turns in a part of the log.
+func (w *window) sortOut(log []*write) {
+	feedOf := map[vclock.Origin]int{}
+	for _, op := range log {
+		if _, known := feedOf[op.Dot.Origin]; !known {
+			feedOf[op.Dot.Origin], w.feeds = len(w.feeds), append(w.feeds, nil)
+		}
+		at := feedOf[op.Dot.Origin]
+		w.feeds[at] = append(w.feeds[at], op)
+		w.notePut(op)
+	}
+	for _, op := range log {
+		w.noteRemoval(op)
+	}
+	for _, m := range w.messages {
+		m.read()
+		w.noteTurn(m)
+	}
+	slices.SortFunc(w.messages, func(a, b *message) int { return a.rank().Compare(b.rank()) })
+}
+
+func (w *window) notePut(op *write) {
+	id := session.MessageID(&op.Op)
+	m := w.byID[id]
+	switch {
+	case id == "" || m == nil && op.entry.Again: // the message is older than the window
+		return
+	case m == nil:
+		m = &message{write: op, id: id, hearsay: session.IsHearsay(id)}
+		w.byID[id], w.messages = m, append(w.messages, m)
+	}
+	op.message, m.puts = m, append(m.puts, op)
+	m.live = m.live || op.entry.Message
+	if session.RankOf(&op.Op).Compare(m.rank()) < 0 {
+		m.write = op
+	}
+}
+
+// place returns the put in whose slot the log has the message.
+func (m *message) place() *write { return m.puts[0] }
+
+func (w *window) noteRemoval(op *write) {
+	if x, redacts := op.Body.(session.Redact); redacts && w.byID[x.Message] != nil {
+		w.byID[x.Message].takers = append(w.byID[x.Message].takers, op)
+	}
+	x, _ := op.Body.(session.Remove)
+	if x.Partial { // the clearing does not list all that it takes
+		for _, m := range w.messages {
+			if !m.live && m.seenBy(op.Deps) {
+				m.takers = append(m.takers, op)
+			}
+		}
+	}
+	for i, id := range x.Messages {
+		switch m := w.byID[id]; {
+		case m == nil || m.live:
+		case !x.Settles:
+			m.takers = append(m.takers, op)
+		case i < len(x.Survivors):
+			m.drop, m.survivor = true, x.Survivors[i]
+		}
+	}
+}
+
+func (w *window) noteTurn(closer *message) {
+	if !closing.Is(closer.id) {
+		return
+	}
+	t := turnOf(closer.write)
+	t.closer = closer
+	for _, id := range slices.Concat(t.Input, t.Output, []string{closer.id}) {
+		if m := w.byID[id]; m != nil && m.turn == nil {
+			m.turn = t
+		}
+	}
+}
+
+// turnOf returns the record in a closing message. It is empty if the message has none, or was imported from elsewhere.
+func turnOf(op *write) *turn {
+	put, _ := op.Body.(session.Put)
+	var members map[string]json.RawMessage
+	var t turn
+	if op.Imported || json.Unmarshal(put.Metadata, &members) != nil || json.Unmarshal(members[closing.Member], &t) != nil {
+		return &turn{}
+	}
+	return &t
+}
+
+// read sets what a message says. References to large values count by the hashes of these values.
+func (m *message) read() {
+	put := m.put()
+	m.role = modelapi.RoleFor(put.Role)
+	if strings.HasPrefix(m.id, "rs_cw") {
+		m.role = resent.Reasoning
+	}
+	if m.Fate != session.Intact {
+		return
+	}
+	put.Content, put.More = large.Unplaced(put.Content), large.Unplaced(put.More)
+	said := modelapi.Read(session.StoredPut(&put))
+	var words strings.Builder
+	for _, call := range said.Calls {
+		m.call = call.ID
+		words.WriteString(call.ID + call.Name + string(call.Arguments))
+	}
+	for _, result := range said.Results {
+		m.result = result.ID
+		said.Parts = append(said.Parts, result.Parts...)
+	}
+	for _, part := range said.Parts {
+		words.WriteString(part.Text)
+	}
+	if words.Len() == 0 { // a picture, for example
+		words.Write(put.Content)
+		words.Write(put.More)
+	}
+	m.words = resent.Bare(words.String())
+}

@@ -1,0 +1,24 @@
+package merge
+
+import (
+	"github.com/causeway-sync/causeway/internal/format/closing"
+	"github.com/causeway-sync/causeway/internal/session"
+)
+
+// noteHearsay leaves a note for package copies if the op may have met its copy or its original.
+func (a *applier) noteHearsay() error {
+	var overlaps bool // messages reached the op's node while the model answered
+	switch x := a.Op.Body.(type) {
+	case session.Put:
+		doubts := closing.Is(x.ID) && closing.HasDoubt(x.Metadata)
+		overlaps = doubts && closing.HasUnseen(x.Metadata)
+		a.Head.HasHearsay = a.Head.HasHearsay || doubts || session.IsHearsay(x.ID)
+	case session.Remove:
+		a.Head.HasHearsay = a.Head.HasHearsay || x.Scope == session.AllReplaced
+	default:
+	}
+	if !a.Head.HasHearsay || !overlaps && a.Op.Deps.Includes(a.before) {
+		return nil
+	}
+	return session.Unsettled{Space: a.Op.Space, Session: a.Op.Session, From: a.slot, To: a.slot}.Add(a.Tx)
+}
