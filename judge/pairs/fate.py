@@ -15,7 +15,7 @@ Fate = str | Excuse  # STAYS, how the marker was removed, or why it may stay or 
 
 
 def fate(s: Script, mark: str) -> Fate:
-    """A removal of a message holds for its copies, and the other way round, if the core can tell that they are copies."""
+    """A removal of a message or of its copy holds for both, if the core can tell that they are the same."""
     due = fate_of_one(s, mark)
     _, (_, message) = s.slots[mark]
     if any(is_unknown_copy(mark, copier, due) for copier in copiers(s, message)):

@@ -418,11 +418,17 @@ func (r *roaming) compare() {
 			fail("was stored, and is lost", mark)
 		}
 	}
-	inBoth := func(list, other []string) []string {
-		return slices.DeleteFunc(slices.Clone(list), func(mark string) bool { return !slices.Contains(other, mark) })
-	}
-	if !slices.Equal(inBoth(got, want), inBoth(want, got)) {
-		fail("is another one", "the order")
+	// Nothing ties the turns of two tabs to each other, and the sites' runs are not interleaved. So each tab is compared by itself.
+	tab := marksIn(r.tab)
+	for _, second := range []bool{false, true} {
+		inBoth := func(list, other []string) []string {
+			return slices.DeleteFunc(slices.Clone(list), func(mark string) bool {
+				return !slices.Contains(other, mark) || slices.Contains(tab, mark) != second
+			})
+		}
+		if !slices.Equal(inBoth(got, want), inBoth(want, got)) {
+			fail("is another one", "the order")
+		}
 	}
 }
 
