@@ -86,6 +86,7 @@ class Client:
         """Sends a request once, and records it."""
         headers = request.headers | ({"Causeway-Version": version} if version else {})
         event = Event(request.kind, self.name, node.name, request.session, request.value)
+        old = node.old
         answer = self.caller.ask(node, request.method, request.url(), request.body, headers)
         event.end = now()
         event.status = answer.status
@@ -94,7 +95,7 @@ class Client:
         event.level = answer.json.get("durability", "")
         event.behind = "causeway-behind" in answer.headers
         event.replayed = "causeway-replayed" in answer.headers
-        event.info = request.info | {"versioned": bool(version)}
+        event.info = request.info | {"versioned": bool(version), "old": old}
         if headers.get("Causeway-Durability") == "remote":
             event.info["short_of_remote"] = answer.json.get("fallback", "")
         if answer.status >= 400:
@@ -117,6 +118,8 @@ class Client:
         headers = {"Causeway-Actor": ACTOR + request.value}
         if not request.at_endpoint:
             headers["Causeway-Durability"] = self.rng.choice(self.levels)
+        if request.kind == "append" and request.info["after"]:  # every try names it, also one without the version
+            headers["Causeway-After"] = self.view(request.session).version
         if keyed:
             headers["Idempotency-Key"] = request.value
         return replace(request, headers=headers | request.headers, info=request.info | {"keyed": keyed, "named": True})

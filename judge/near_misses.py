@@ -1,6 +1,5 @@
 """For each excuse, a spoiler that sets up what the excuse is about, with a mistake that it must not hide."""
 
-from dataclasses import replace
 from functools import partial
 
 from judge.checks.excuses import Excuse
@@ -17,11 +16,9 @@ from judge.spoilers import (
     delivery,
     deny,
     drop_message,
-    finals,
     first,
     grant_twice,
     match_twice,
-    reorder,
     retry,
     retype,
     try_once,
@@ -53,21 +50,6 @@ def match_twice_after_loss(history: History) -> None:
     history[:] = [event for event in history if event.kind != "loss"]
     match_twice(history)
     lose(history, history[-1].node, -2, -1)
-
-
-def reorder_replies(history: History) -> None:
-    """Both messages descend from one that two sites took, so they move together."""
-    reorder(history)
-    history.append(replace(write(history, "append", ROOM), value="root", info={"words": ["root"]}))
-    retry(history, "root")
-    for final in finals(history, ROOM):
-        replies = [message | {"parent": "root"} for message in final["messages"]]
-        final["messages"] = [{"word": "root", "id": "root", "parent": None}, *replies]
-    for message in finals(history, ROOM)[0]["messages"][1:]:
-        tries = [event for event in history if event.kind == "append" and message["word"] in event.info["words"]]
-        for event in tries:
-            event.node = tries[0].node  # no other message may move
-    history[:] = [event for event in history if event.kind != "loss"]
 
 
 def double_beside_piece(history: History) -> None:
@@ -125,7 +107,6 @@ SPOILS: dict[Excuse, tuple[str, Spoil]] = {
     Excuse.CORE_NODE_LOST_IT: ("lost", partial(drop_after_loss, node="core-9")),
     Excuse.RETRY_OUTLIVED_CAUSE: ("order", drop_cause_of_retried),
     Excuse.NODE_WENT_BACK: ("if-match", match_twice_after_loss),
-    Excuse.EARLIER_PLACE: ("order", reorder_replies),
     Excuse.EDIT_ELSEWHERE: ("doubled", double_beside_piece),
     Excuse.CLAIM_DECIDED_ALONE: ("claims", grant_twice_alone),
     Excuse.CLAIM_NEAR_FAULT: ("claims", grant_twice_after_fault),

@@ -36,11 +36,6 @@ class Excuse(Enum):
         "Until it has fetched what the others have, such a node may take a second write on one version, "
         "grant a tool call again, or show an erased session.",
     )
-    EARLIER_PLACE = Ground(
-        "a message that was sent to two sites, or a reply to it, took the earlier place",
-        "reference/guarantees.md",
-        "a message sent to two sites under one id may take the earlier place, with its replies.",
-    )
     EDIT_ELSEWHERE = Ground(
         "an edit of a text landed at another place after a directory was lost",
         "reference/guarantees.md",

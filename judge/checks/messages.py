@@ -30,33 +30,18 @@ def check(facts: Facts, verdict: Verdict, final: Event) -> None:
 def check_order(facts: Facts, verdict: Verdict, final: Event) -> None:
     where = f"{final.session} at {final.node}"
     place = {message["word"]: number for number, message in enumerate(final.info["messages"])}
-    moving = sent_twice_with_replies(facts, final)
     for value, first in facts.writes("append", final.session).items():
-        seen = first.info.get("after", []) if first.ok and not first.behind else []
+        # A node of 0.7.0 does not store what the client had seen, so only a single try that was not behind counts.
+        old = any(event.info.get("old") for event in facts.tries(value))
+        unstored = old and (first.behind or facts.sites(value) > 1)
+        seen = first.info.get("after", []) if first.ok and not unstored else []
         for before, word in [*((cause, value) for cause in seen), *pairwise(first.info["words"])]:
             if word not in place:
                 continue
             verdict.checked["pairs of messages in causal order"] += 1
             if before in place:
                 if place[before] > place[word]:
-                    text = f"{word} stands before {before} in {where}"
-                    parted = any((word in words) != (before in words) for words in moving)
-                    verdict.fail_unless(parted, Excuse.EARLIER_PLACE, "order", text)
-            else:
+                    verdict.fail("order", f"{word} stands before {before} in {where}")
+            elif not first.behind or before in first.info["words"]:  # a node that is behind may never get the cause
                 retried = facts.sites(value) > 1 and facts.undone(first)
                 verdict.fail_unless(retried, Excuse.RETRY_OUTLIVED_CAUSE, "order", f"{word} lacks {before} in {where}")
-
-
-def sent_twice_with_replies(facts: Facts, final: Event) -> list[set[str]]:
-    """For each message that two sites may have taken, its word and those of its descendants. These move together."""
-    groups: list[set[str]] = []
-    groups_of: dict[str, list[set[str]]] = {}
-    for message in final.info["messages"]:
-        own = list(groups_of.get(message["parent"], []))
-        if facts.sites(message["word"]) > 1:
-            groups.append(set())
-            own.append(groups[-1])
-        for words in own:
-            words.add(message["word"])
-        groups_of[message["id"]] = own
-    return groups

@@ -122,15 +122,6 @@ class Cluster:
         if not until(lambda: self.edge.ask("GET", SESSIONS, token=token)[0] == 401):
             raise NoVerdictError("a token does not expire")
 
-    def await_sync(self) -> None:
-        """Waits until each node has a new write of the other."""
-        at_edge, at_core = new_name(), new_name()
-        self.edge.must("POST", SESSIONS, {"id": at_edge})
-        self.core.must("POST", SESSIONS, {"id": at_core})
-        wanted = ((self.core, at_edge), (self.edge, at_core))
-        if not until(lambda: all(node.ask("GET", f"{SESSIONS}/{name}")[0] == 200 for node, name in wanted)):
-            raise NoVerdictError("the nodes do not sync")
-
     def close(self) -> None:
         self.edge.stop()
         self.core.stop()

@@ -127,7 +127,6 @@ def holds(cluster: Cluster, drivers: Drivers, seed: int) -> bool:
             print(f"round {number}, fault: {name}", flush=True)
             for backend in backends:
                 backend.replace_killed()
-            cluster.await_sync()
             writers = [
                 pool.submit(backend.write, session, random.Random(f"{seed} {number} {session}"), kills=index == 0)
                 for backend in backends

@@ -94,11 +94,6 @@ class Excuse(Enum):
         SESSIONS,
         "The new history of a compaction takes the place of the first message that you name.",
     )
-    EARLIER_PLACE = Ground(
-        "a message that was sent to two sites, or a reply to it, took the earlier place",
-        "reference/guarantees.md",
-        "a message sent to two sites under one id may take the earlier place, with its replies.",
-    )
     HISTORY_AWAY = Ground(
         "a cut-off edge could not show what it had left at the core",
         "operate/edges.md",

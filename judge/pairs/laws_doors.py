@@ -63,8 +63,7 @@ def judge_order(s: Script, linear: list[str]) -> None:
             continue
         judged += 1
         if later not in order[order.index(earlier) :]:
-            what = "a reply to a named parent" if tries[later][0].original.fork else "a message"
-            s.fail(f"{what} stands before one that its author had seen", f"{later} before {earlier} in {order}")
+            s.fail("a message stands before one that its author had seen", f"{later} before {earlier} in {order}")
     s.judged["order: pairs of messages"] += judged
     s.judged["order: pairs that are excused"] += len(pairs) - judged
     s.judged["order: chats that have such a pair"] += bool(pairs)
@@ -72,10 +71,10 @@ def judge_order(s: Script, linear: list[str]) -> None:
 
 
 def follows(later: str, earlier: str, tries: dict[str, list[Step]]) -> bool:
-    """Whether an attempt of one message had seen the other, or a single call has written its parts a and b."""
+    """Whether each attempt of one message had seen the other, or a single call has written its parts a and b."""
     if later[:-2] == earlier[:-2]:
         return (earlier[-2], later[-2]) == ("a", "b") and tries[later] == tries[earlier]
-    return any(a.saw(b) for a in tries[later] for b in tries[earlier])
+    return bool(tries[later]) and all(any(a.saw(b) for b in tries[earlier]) for a in tries[later])
 
 
 def excuse_for_order(s: Script, later: str, earlier: str, tries: dict[str, list[Step]]) -> Excuse | None:
@@ -85,18 +84,4 @@ def excuse_for_order(s: Script, later: str, earlier: str, tries: dict[str, list[
         return Excuse.SUMMARY_FIRST
     if any(b.renewed and not a.saw(b) for a in tries[later] for b in tries[earlier]):
         return Excuse.WRITTEN_AGAIN
-    for attempts in (tries_of(s, mark) for mark, (_, slot) in s.slots.items() if slot == ("message", mark)):
-        if len(attempts) > 1 and any(may_part(attempts, a, b) for a in tries[later] for b in tries[earlier]):
-            return Excuse.EARLIER_PLACE
     return None
-
-
-def may_part(attempts: list[Step], later: Step, earlier: Step) -> bool:
-    """Whether a message that moves from one of its attempts to another can take only one of two messages along."""
-    if all(later.saw(w) for w in attempts):
-        return False
-    if later in attempts and earlier in attempts:
-        return False
-    known = [w for w in attempts if w is later or later.saw(w)]
-    is_left = any(w.saw(earlier) for w in known) and not all(w.saw(earlier) for w in attempts)
-    return is_left or (earlier in known and later.original.op == "branch")

@@ -111,9 +111,6 @@ MISTAKES = [
         "gemini lacks a message",
     ),
     Mistake(Excuse.SUMMARY_FIRST, "chat 0: 0A append, 0A append, 0A replace, 0A append", swap(0, 1), DISORDER),
-    Mistake(
-        Excuse.EARLIER_PLACE, "chat 0: 0A append, 0A append, 1A append, 1C redis_say, 1C retry 1", swap(0, 1), DISORDER
-    ),
     Mistake(Excuse.HISTORY_AWAY, "chat 4: 0A append, 1B append", hide(1), "lost: message"),
 ]
 

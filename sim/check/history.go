@@ -21,9 +21,6 @@ type History struct {
 	// GivenUp are the ops whose records were damaged, and which their authors gave up. A node may list a stand-in
 	// without content in the place of such an op.
 	GivenUp []GivenUp
-	// Uprooted are the values of the messages that reply to a lost message. Where such a reply is shown
-	// without a parent, it has moved to the root of the conversation with all that is below it.
-	Uprooted []string
 	// KeyLost are the calls, by ID, of which an op was given up. A retry may find no key, and make its ops again.
 	KeyLost []int
 	// Resets are the moments at which what a node shows may fall back: its storage
@@ -121,7 +118,7 @@ func (o Outcome) String() string { return [...]string{"no_answer", "ok", "refuse
 type Value struct{ ID, Value string }
 
 // Call is one request of a client. A retry is a call of its own with the Key
-// and the Values of the first. Clients never name the parent of a message.
+// and the Values of the first.
 type Call struct {
 	ID         int // position in the history
 	Client     string
@@ -133,11 +130,13 @@ type Call struct {
 	Key        string // idempotency key; empty for none
 	IfMatch    string // version; empty for none
 	Last       string // version of the session that the client was given last, and sent along; empty for none
+	After      string // for Append: version of all that the client had seen, if it sent that along
 	Values     []Value
-	Target     string        // message, counter, set or text that the action is about
+	Target     string        // message, counter, set or text that the action is about; for Append: the parent, if it is named
 	By         int64         // for Add: a power of two, each at most once for a counter
 	To         string        // for Move
 	TTL        time.Duration // for Open: the idle time asked for; zero: it never expires
+	Order      string        // for Open: "turns" or "chat"; empty for the default
 	Drops      []string      // for Text: values that the edit took away, each as a whole
 	WantCore   bool          // level "core" was asked for
 	// Carried says that no client has asked: the node has copied a late write from an earlier session of the name.

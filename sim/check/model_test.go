@@ -173,7 +173,7 @@ func (r *replica) emit(c *Call, i int, wall uint64) *modelOp {
 	switch c.Do {
 	case Append:
 		op.values = c.Values[i : i+1]
-		if messages := messagesOf(ops); len(messages) > 0 {
+		if messages := treeOf(ops); len(messages) > 0 {
 			op.parent = messages[len(messages)-1].ID
 		}
 		switch {
@@ -310,8 +310,8 @@ func stateOf(ops []*modelOp) string {
 	return states[state]
 }
 
-// messagesOf gives the messages depth first over the tree of parents.
-func messagesOf(ops []*modelOp) []Message {
+// treeOf gives the messages depth first over the tree of parents.
+func treeOf(ops []*modelOp) []Message {
 	puts := map[string][]*modelOp{}
 	for _, op := range kind(ops, Append) {
 		puts[op.id] = append(puts[op.id], op)
@@ -338,6 +338,28 @@ func messagesOf(ops []*modelOp) []Message {
 	}
 	walk("")
 	return messages
+}
+
+// messagesOf lists next the first message of the tree whose author had seen no message that is left.
+func messagesOf(ops []*modelOp) []Message {
+	puts := kind(ops, Append)
+	slices.SortFunc(puts, (*modelOp).less)
+	shown := map[string]*modelOp{}
+	for _, put := range slices.Backward(puts) {
+		shown[put.id] = put
+	}
+	var listed []Message
+	for left := treeOf(ops); len(left) > 0; {
+		next := slices.IndexFunc(left, func(m Message) bool {
+			author := shown[m.ID]
+			earlier, _ := slices.BinarySearchFunc(puts, author, (*modelOp).less)
+			return !slices.ContainsFunc(puts[:earlier], author.sees)
+		})
+		listed = append(listed, left[next])
+		puts = slices.DeleteFunc(puts, func(put *modelOp) bool { return put.id == left[next].ID })
+		left = slices.Delete(left, next, next+1)
+	}
+	return listed
 }
 
 func byTarget(ops []*modelOp) map[string][]*modelOp {

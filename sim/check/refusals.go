@@ -34,8 +34,12 @@ func refusals(ix *index) Verdict {
 // not known for codes that are judged elsewhere, or by nobody.
 func (ix *index) reason(call int, c *Call) (known bool, against string) {
 	switch code(c.Code) {
-	case "too_large", "batch_too_large", "message_too_large", "invalid_body", "counter_overflow", "wrong_kind", "unknown_parent":
+	case "too_large", "batch_too_large", "message_too_large", "invalid_body", "counter_overflow", "wrong_kind":
 		return true, "nobody asks for such a thing"
+	case "unknown_parent":
+		if c.Target == "" {
+			return true, "nobody asks for such a thing"
+		}
 	case "disk_reserve", "record_damaged":
 		return true, unless(ix.troubled(c), "nothing was wrong with its disk")
 	}
@@ -47,7 +51,7 @@ func (ix *index) reason(call int, c *Call) (known bool, against string) {
 	case "session_not_found":
 		by, shown := s.shownBefore(c, func(*Seen) bool { return true }, func(*Call) bool { return true })
 		return true, unless(!shown, fmt.Sprintf("it knew the session by call %d", by))
-	case "message_not_found":
+	case "message_not_found", "unknown_parent":
 		by, shown := s.shownBefore(c, func(seen *Seen) bool {
 			return slices.ContainsFunc(seen.Messages, func(m Message) bool { return m.ID == c.Target })
 		}, func(w *Call) bool { return slices.Contains(w.IDs, c.Target) })

@@ -4,21 +4,20 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 )
 
 // sequence checks the order of messages: what an author had seen stands before
 // what it wrote, in every view, and a reply behind what it replies to.
-//
-// HAZARD: a message that two nodes put (the same key or id) takes its place
-// from one of the puts, and all that was written below it moves with it. So what
-// was seen and what was written are only compared within the same subtree of
-// such a message, or outside all of them.
+// The author is the node, and also the client if it sent what it had seen. Of a
+// message that several nodes put, only what all of them had seen counts.
 type sequence struct {
 	s        *session
 	authored [][]int32 // by process: messages written there and nowhere else, by how much was known then
+	retried  []int32   // messages that several nodes may have put
+	clients  [][]step  // by client: what it saw and wrote, in order
 	pos      []int32   // by write: place in the view from 1; 0 if it is not there
 	place    []int32   // by number of the id: the same
-	anchor   []int32   // by write: number of the nearest message above, or itself, that moves; -1 for none
 	verified [][]int32 // places in views that were found in order
 }
 
@@ -37,9 +36,14 @@ func (s *session) judgeOrders(j *judge) {
 	if len(list) == 0 {
 		return
 	}
-	slices.SortStableFunc(list, func(a, b *view) int { return cmp.Compare(len(b.messages), len(a.messages)) })
-	q := &sequence{s: s, authored: s.authored(), pos: make([]int32, len(s.writes)), anchor: make([]int32, len(s.writes)),
-		place: make([]int32, len(s.numbers))}
+	slices.SortStableFunc(list, func(a, b *view) int {
+		if a.isFinal() != b.isFinal() { // more is demanded of a final view, so no other view may vouch for one
+			return cmp.Compare(b.end, a.end)
+		}
+		return cmp.Compare(len(b.messages), len(a.messages))
+	})
+	q := &sequence{s: s, authored: s.authored(), retried: s.retriedElsewhere(), clients: s.clientSteps(),
+		pos: make([]int32, len(s.writes)), place: make([]int32, len(s.numbers))}
 	for _, v := range list {
 		q.judge(j, v)
 	}
@@ -79,14 +83,17 @@ func (q *sequence) judge(j *judge, v *view) {
 			q.pos[w] = int32(i + 1)
 		}
 	}
-	q.anchors(v)
 	before := len(j.Violations)
 	q.judgeParents(j, v)
 	for p := range q.authored {
 		q.judgeProcess(j, v, int32(p))
 	}
+	q.judgeRetried(j, v)
+	for _, steps := range q.clients {
+		q.judgeClient(j, v, steps)
+	}
 	for _, w := range v.puts {
-		if w > 0 && w > q.s.writes[w].req.first && q.pos[w-1] > q.pos[w] && q.anchor[w-1] == q.anchor[w] {
+		if w > 0 && w > q.s.writes[w].req.first && q.pos[w-1] > q.pos[w] {
 			q.misplaced(j, v, w-1, w)
 		}
 	}
@@ -111,8 +118,7 @@ func within(messages, known []int32) bool {
 	return true
 }
 
-// judgeParents looks for replies that stand before what they reply to. That
-// holds for messages that move as well: they take the parent with the place.
+// judgeParents looks for replies that stand before what they reply to.
 func (q *sequence) judgeParents(j *judge, v *view) {
 	for i, parent := range v.parents {
 		if parent < 0 || int(q.place[parent]) <= i {
@@ -124,51 +130,23 @@ func (q *sequence) judgeParents(j *judge, v *view) {
 	}
 }
 
-// anchors finds for each message of the view what it would move with.
-func (q *sequence) anchors(v *view) {
-	const unknown = -2
-	found := make([]int32, len(v.messages)) // by place
-	for i := range found {
-		found[i] = unknown
-	}
-	for i := range v.messages {
-		var path []int
-		at, anchor := i, int32(-1)
-		for {
-			if found[at] != unknown {
-				anchor = found[at]
-				break
-			}
-			path = append(path, at)
-			if w := v.puts[at]; w < 0 || q.s.movable(w) || q.uprooted(&v.seen.Messages[at], w) {
-				anchor = v.messages[at]
-				break
-			}
-			if v.parents[at] < 0 || q.place[v.parents[at]] == 0 || len(path) > len(v.messages) {
-				break
-			}
-			at = int(q.place[v.parents[at]] - 1)
-		}
-		for _, k := range path {
-			found[k] = anchor
-		}
-	}
-	for i, w := range v.puts {
-		if w >= 0 {
-			q.anchor[w] = found[i]
-		}
-	}
+// writtenAnew reports whether a retry may have made a new message after the first one was cleared or lost. Whoever had
+// seen the first message has not seen that one.
+func (s *session) writtenAnew(w int32) bool {
+	r := s.writes[w].req
+	return r.again > 0 || !r.sole && (r.keyLost || s.excused(w))
 }
 
-// uprooted reports whether the message of a write stands at the root because its parent was given up.
-func (q *sequence) uprooted(m *Message, w int32) bool {
-	return m.Parent == "" && slices.ContainsFunc(q.s.writes[w].values, func(v Value) bool {
-		return slices.Contains(q.s.ix.h.Uprooted, v.Value)
-	})
+// later returns the one of two seen messages that stands later in the view. last may be -1 for none.
+func (q *sequence) later(last, w int32) int32 {
+	if !q.s.writtenAnew(w) && (last < 0 || q.pos[w] > q.pos[last]) {
+		return w
+	}
+	return last
 }
 
-// furthest is the last message so far of those with one anchor.
-type furthest struct{ pos, write int32 }
+// standsAfter reports whether the view has both messages, and x after w. x may be -1 for none.
+func (q *sequence) standsAfter(x, w int32) bool { return x >= 0 && q.pos[w] > 0 && q.pos[x] > q.pos[w] }
 
 // judgeProcess goes through what a node came to know, and holds every message
 // that was written there against the messages known by then.
@@ -177,23 +155,105 @@ func (q *sequence) judgeProcess(j *judge, v *view, p int32) {
 		return
 	}
 	s := q.s
-	last := map[int32]furthest{}
-	learn := func(w int32) {
-		if pos := q.pos[w]; pos > 0 && pos > last[q.anchor[w]].pos {
-			last[q.anchor[w]] = furthest{pos, w}
-		}
-	}
+	last := int32(-1)
+	learn := func(w int32) { last = q.later(last, w) }
 	line := s.processes[p].line
 	done := int32(0)
 	for _, w := range q.authored[p] {
 		for ; done < s.writes[w].req.places[0].upto; done++ {
 			s.eachLearned(line[done], learn)
 		}
+		if q.standsAfter(last, w) && s.precedes(last, w) {
+			q.misplaced(j, v, last, w)
+		}
+	}
+}
+
+// retriedElsewhere returns the appends that several nodes may have made.
+func (s *session) retriedElsewhere() (list []int32) {
+	for w := range s.writes {
+		if r := s.writes[w].req; r.do == Append && len(r.places) > 1 {
+			list = append(list, int32(w))
+		}
+	}
+	return list
+}
+
+// judgeRetried holds each message that several nodes put against the messages that all of those nodes knew.
+func (q *sequence) judgeRetried(j *judge, v *view) {
+	for _, w := range q.retried {
 		if q.pos[w] == 0 {
 			continue
 		}
-		if f := last[q.anchor[w]]; f.pos > q.pos[w] && s.precedes(f.write, w) {
-			q.misplaced(j, v, f.write, w)
+		for _, x := range v.puts[q.pos[w]:] {
+			if x >= 0 && x != w && !q.s.writtenAnew(x) && q.s.precedes(x, w) {
+				q.misplaced(j, v, x, w)
+				break
+			}
+		}
+	}
+}
+
+// step is a moment at which a client learned of messages, or began to append them with [Call.After].
+type step struct {
+	at       time.Duration
+	appends  bool
+	messages []int32 // -1 where it is not known which
+}
+
+// clientSteps returns the steps of each client, in order. An answer counts for the calls that begin after it.
+// There are none in a session of the order chat, where the clocks decide between nodes that have not synced.
+func (s *session) clientSteps() (lists [][]step) {
+	if s.asked(-1, forever, func(c *Call) bool { return c.Order == "chat" }) {
+		return nil
+	}
+	calls, byClient := s.ix.h.Calls, map[string][]step{}
+	for _, r := range s.requests {
+		if r.do != Append {
+			continue
+		}
+		var messages []int32
+		for w := r.first; w < r.first+r.many; w++ {
+			messages = append(messages, w)
+		}
+		first := &calls[r.calls[0]]
+		if first.After != "" {
+			byClient[first.Client] = append(byClient[first.Client], step{first.Begin, true, messages})
+		}
+		for _, i := range r.calls {
+			if c := &calls[i]; c.Outcome == OK {
+				byClient[c.Client] = append(byClient[c.Client], step{c.End + 1, false, messages})
+			}
+		}
+	}
+	for _, v := range s.views {
+		if !v.isFinal() {
+			client := calls[v.call].Client
+			byClient[client] = append(byClient[client], step{v.end + 1, false, v.puts})
+		}
+	}
+	for _, client := range sortedKeys(byClient) {
+		if steps := byClient[client]; slices.ContainsFunc(steps, func(st step) bool { return st.appends }) {
+			slices.SortStableFunc(steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
+			lists = append(lists, steps)
+		}
+	}
+	return lists
+}
+
+// judgeClient holds the messages of a client against all that the client had read or written before, at any node.
+func (q *sequence) judgeClient(j *judge, v *view, steps []step) {
+	last := int32(-1)
+	for _, st := range steps {
+		for _, w := range st.messages {
+			switch {
+			case w < 0:
+			case !st.appends && !v.isFinal() && !q.s.writes[w].req.sole: // the node may lack the put that the client saw
+			case !st.appends:
+				last = q.later(last, w)
+			case q.standsAfter(last, w):
+				q.misplaced(j, v, last, w)
+			}
 		}
 	}
 }

@@ -23,12 +23,12 @@ import (
 //	e1 append m1=a       with an id; other messages have the id m-VALUE
 //	e1 edit m-a b        redact m-a, patch /p a (- removes), add n 4, insert t a, remove t a,
 //	                     move active, erase, text t abcd -dropped, open ttl=1m
-//	                     key=K s=SESSION if=V v=V last=V away reused core want as well
+//	                     key=K s=SESSION if=V v=V last=V after=V by=CLIENT away reused core want as well
 //	e1 read a m-b=c|d m-e! f^m-a /p=x|y /q=-|y #n=5 %t=a,b $t=abcd state=paused gone=erased
 //	e1 changes e1~0.1=a edit:e1~0.2=b@90.1 erase:e1~0.3/other@92
 //	final e1 e2 a b      what both show in the end, with s=SESSION of another one
 //	list e1 e1~0.1=a     what e1 lists in the end
-//	reset e1, excuse a, uproot a, forgive CALL, destroyed 30, digest e1 x, backlog e1 3, waiting e1 1,
+//	reset e1, excuse a, forgive CALL, destroyed 30, digest e1 x, backlog e1 3, waiting e1 1,
 //	sample e1 inputs 5 10, settled 100, bound 5, resets out of turn: reset e1 @5
 type story struct {
 	h    History
@@ -112,8 +112,6 @@ func (s *story) fact(f []string) error {
 		s.h.Ended = time.Duration(number(1)) * time.Millisecond
 	case "excuse":
 		s.h.Excused[f[1]] = true
-	case "uproot":
-		s.h.Uprooted = append(s.h.Uprooted, f[1])
 	case "destroyed":
 		s.h.CoreDestroyed = time.Duration(number(1)) * time.Millisecond
 	case "forgive":
@@ -177,6 +175,10 @@ func (s *story) options(c *Call, f []string) (rest []string) {
 			c.Version = value
 		case "last":
 			c.Last = value
+		case "after":
+			c.After = value
+		case "by":
+			c.Client = value
 		case "reused":
 			c.Reused = true
 		case "away":

@@ -90,6 +90,7 @@ func Draw(seed uint64, shape Shape) *plan.Plan {
 	if seed > lastChainlessSeed {
 		d.using("chain").chain()
 	}
+	d.using("order").order()
 	slices.SortStableFunc(p.Faults, func(a, b plan.Fault) int { return int(a.At - b.At) })
 	return p
 }

@@ -26,7 +26,6 @@ var (
 	GivenUp        = Excuse{"given_up", "A bit of the write flipped before the core had it, and its author gave it up."}
 	FollowsGivenUp = Excuse{"follows_given_up", "The write changes a message that was lost, or a text of which an earlier edit was lost."}
 	coreDestroyed  = Excuse{"core_destroyed", "A write at level core has one of the reasons above, and a majority of the core lost data after it."}
-	uprooted       = Excuse{"uprooted", "The message replies to a lost message. It must be shown, but may stand anywhere."}
 	ReadInFork     = Excuse{"read_in_fork", "After a memory snapshot, an edge served a session in which it had used a number twice, and did not know that yet."}
 	RetryOfGivenUp = Excuse{"retry_given_up", "A follower got the retry of a write as a new change, because the write was given up with its key."}
 	RetryBehind    = Excuse{"retry_behind", "A follower got the retry of a write as a new change, from a node that the first try had not reached."}
@@ -36,7 +35,7 @@ var (
 
 // Excuses returns all reasons for which something is not judged.
 func Excuses() []Excuse {
-	return []Excuse{DiskLost, nodeGone, forkLost, GivenUp, FollowsGivenUp, coreDestroyed, uprooted, ReadInFork,
+	return []Excuse{DiskLost, nodeGone, forkLost, GivenUp, FollowsGivenUp, coreDestroyed, ReadInFork,
 		RetryOfGivenUp, RetryBehind, SlotLapsed, WrittenAgain}
 }
 
@@ -45,20 +44,16 @@ func Excuses() []Excuse {
 func (l *Ledger) ExcuseWrites(p *plan.Plan, h *check.History, left, disputed map[*Op]bool, counts map[string]int) {
 	clear(h.Excused)
 	clear(h.ExcusedCalls)
-	h.CoreDestroyed, h.Uprooted, h.MustStay = p.CoreDestroyed(), nil, nil
+	h.CoreDestroyed, h.MustStay = p.CoreDestroyed(), nil
 	lost := slices.DeleteFunc(slices.Clone(l.writes), func(write *Write) bool { return write.Excuse == nil && write.Latest(left) != nil })
 	var kept []*Write
 	for _, write := range l.writes {
 		op := &write.Ops[0].Op
 		why := cmp.Or(write.Excuse, write.destroyed(left, disputed))
 		acknowledged, atCore := write.answers(h)
-		if why == nil && slices.ContainsFunc(lost, func(cause *Write) bool { return cause.undermines(op, left) }) {
-			if _, replies := op.Body.(session.Put); replies {
-				h.Uprooted = append(h.Uprooted, ValuesOf(op)...)
-				counts[uprooted.Name]++
-			} else {
-				why = &FollowsGivenUp
-			}
+		_, isMessage := op.Body.(session.Put) // a reply to a lost message stays
+		if why == nil && !isMessage && slices.ContainsFunc(lost, func(cause *Write) bool { return cause.undermines(op, left) }) {
+			why = &FollowsGivenUp
 		}
 		remote := slices.ContainsFunc(write.Calls, func(id int) bool { return l.remote[id] })
 		if why == nil || atCore && (h.CoreDestroyed == 0 || write.At > h.CoreDestroyed) || remote && write.At > plan.RegionsDestroyed(p, 2) {

@@ -42,8 +42,6 @@ var aimedRuns = []aimed{
 		"excuse-edit-of-reply-dropped", lostMessage, 8},
 	{"core_destroyed", "start/concepts.md", "also on the disks of a majority of the core nodes",
 		"nothing-sent-again", "mistakes/testdata/excuses/core-wiped.yaml", 1},
-	{"uprooted", "reference/recovery.md", "A reply to a missing message has no parent, and is placed by its time.",
-		"excuse-replies-to-lost-dropped", lostMessage, 8},
 	{"read_in_fork", "reference/recovery.md", "Until then, a read with the version of a write made after the snapshot may lack that write.",
 		"fork-ignored", "testdata/found/seed-1798450000196.yaml", 1798450000196},
 	{"retry_given_up", "reference/changes.md", "The same holds for a damaged change that its edge has [given up]",

@@ -297,6 +297,8 @@ type Call struct {
 	Bytes   int    // of padding in each message of an append, or in the value of a patch
 	Words   int    // of made-up text in each message of an append
 	Large   bool   // the first value of an append, an edit or a patch is too large for an op, and goes into a file
+	Reply   bool   // an append names its parent: the message that is Target places before the last one
+	After   bool   // an append sends the version of all that its client has seen in the session
 	Core    bool   // level "core"
 	Remote  bool   // level "remote"
 	Keyed   bool   // with an idempotency key
@@ -332,6 +334,8 @@ type Workload struct {
 	Core     float64       // chance of level "core"
 	Remote   float64       // chance that such a call asks for "remote"
 	Large    float64       // chance that an append, an edit or a patch writes a large value
+	Reply    float64       // chance that an append names its parent
+	After    float64       // chance that an append sends what its client has seen
 	Batch    int           // largest batch
 	// Words is the length of a message. If it is set, each client holds its own conversations at one node, and Sessions,
 	// Turnover, Roam, Same and Mix have no effect.

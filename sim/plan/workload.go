@@ -61,7 +61,10 @@ const lateRetry = DedupWindow + 10*time.Second
 // extraSessions are those that anybody opens, in any way, and more than once.
 const extraSessions = 3
 
-// varyCall adds the rare options to a call: conditions, large values, late retries and reused keys.
+// replyReach is among how many of the last messages a reply finds its parent.
+const replyReach = 12
+
+// varyCall adds the rare options to a call: conditions, large values, parents, versions, late retries and reused keys.
 func (p *Plan) varyCall(l *Workload, c *Call, rng *rand.Rand) {
 	write := !IsRead(c.Kind)
 	if c.Client != "opener" && l.Mix[CallOpen] > 0 && (c.Kind == CallOpen && rng.IntN(2) == 0 || rng.IntN(8) == 0) {
@@ -78,6 +81,11 @@ func (p *Plan) varyCall(l *Workload, c *Call, rng *rand.Rand) {
 	}
 	c.Remote = c.Core && l.Remote > 0 && rng.Float64() < l.Remote
 	c.Large = MayBeLarge(c.Kind) && l.Large > 0 && rng.Float64() < l.Large
+	c.After = c.Kind == CallAppend && l.After > 0 && rng.Float64() < l.After
+	c.Reply = c.Kind == CallAppend && l.Reply > 0 && rng.Float64() < l.Reply
+	if c.Reply {
+		c.Target = rng.IntN(replyReach)
+	}
 	if write && c.Keyed && l.Late > 0 && rng.Float64() < l.Late {
 		r := Retry{After: lateRetry + time.Duration(rng.Int64N(int64(lateRetry))), Always: rng.IntN(2) == 0}
 		if sites := ClientNodes(p, l, c.Space); rng.IntN(2) == 0 && len(sites) > 0 {

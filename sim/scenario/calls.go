@@ -19,7 +19,7 @@ var callWords = []string{
 
 var callKeys = []string{
 	"at", "client", "node", "space", "target", "batch", "bytes", "words", "core", "remote", "keyed", "reuse", "if_match", "to", "order", "ttl",
-	"retries", "large",
+	"retries", "large", "reply", "after",
 }
 
 // fitting says which keys only some kinds of call have a use for.
@@ -31,6 +31,8 @@ var fitting = map[string][]plan.CallKind{
 	"words":    {plan.CallAppend},
 	"bytes":    {plan.CallAppend, plan.CallPatch},
 	"large":    {plan.CallAppend, plan.CallEdit, plan.CallPatch},
+	"reply":    {plan.CallAppend},
+	"after":    {plan.CallAppend},
 	"core":     writes,
 	"keyed":    writes,
 	"reuse":    {plan.CallAppend, plan.CallPatch},
@@ -77,6 +79,8 @@ func (b *builder) call(v *value) (plan.Call, bool) {
 		b.fail(o.at("bytes"), strconv.Itoa(c.Bytes), "at most "+strconv.Itoa(maxPadding))
 	}
 	b.boolean(o.at("large"), &c.Large)
+	b.boolean(o.at("reply"), &c.Reply)
+	b.boolean(o.at("after"), &c.After)
 	b.boolean(o.at("core"), &c.Core)
 	b.boolean(o.at("remote"), &c.Remote)
 	b.boolean(o.at("keyed"), &c.Keyed)

@@ -22,7 +22,7 @@ const (
 
 var (
 	sharedKeys = []string{"sessions", "turnover", "roam", "same", "mix"} // apply only to sessions that all clients share
-	optionKeys = []string{"keyed", "reuse", "late", "if_match", "core", "remote", "large", "batch", "ttl"}
+	optionKeys = []string{"keyed", "reuse", "late", "if_match", "core", "remote", "large", "reply", "after", "batch", "ttl"}
 )
 
 // workloadKeys tells which keys a file's workload has.
@@ -67,7 +67,7 @@ func (b *builder) workload(v *value) {
 	w := defaultWorkload()
 	b.plan.Workload = w
 	o := b.object(v, "clients", "sessions", "spaces", "every", "until", "turnover", "roam", "same", "keyed", "reuse", "late",
-		"if_match", "core", "remote", "large", "batch", "mix", "ttl", "at_cores", "nodes", "words")
+		"if_match", "core", "remote", "large", "reply", "after", "batch", "mix", "ttl", "at_cores", "nodes", "words")
 	b.wordCount(o.at("words"), &w.Words)
 	if i := slices.IndexFunc(sharedKeys, o.has); i >= 0 && w.Words > 0 && !b.drawn {
 		b.fail(o.at(sharedKeys[i]), "a key of shared sessions beside words", "one of the two: with words, each client has its own conversations")
@@ -93,6 +93,8 @@ func (b *builder) workload(v *value) {
 	b.percent(o.at("core"), &w.Core)
 	b.percent(o.at("remote"), &w.Remote)
 	b.percent(o.at("large"), &w.Large)
+	b.percent(o.at("reply"), &w.Reply)
+	b.percent(o.at("after"), &w.After)
 	b.count(o.at("batch"), 0, &w.Batch)
 	b.mix(o.at("mix"), w)
 	b.duration(o.at("ttl"), &w.TTL)

@@ -73,7 +73,7 @@ func (c *Clients) Look(w *Want) *Want {
 		w.Match = c.versions[w.mine()]
 	}
 	_, known := c.texts[w.mine()+"/"+TextName(look.Target)]
-	if look.Kind != plan.CallEdit && look.Kind != plan.CallRedact && (look.Kind != plan.CallText || known) {
+	if look.Kind != plan.CallEdit && look.Kind != plan.CallRedact && !look.Reply && (look.Kind != plan.CallText || known) {
 		return nil
 	}
 	look.Kind, look.Core = plan.CallRead, false
@@ -91,6 +91,9 @@ func (c *Clients) ReadText(w *Want, shown, version string) {
 func (c *Clients) Decide(w *Want, seen *check.Seen) bool {
 	switch call := &w.Call; call.Kind {
 	case plan.CallAppend:
+		if call.Reply && seen != nil && len(seen.Messages) > 0 {
+			w.Target = seen.Messages[len(seen.Messages)-1-call.Target%len(seen.Messages)].ID
+		}
 		for range max(call.Batch, 1) {
 			value := c.fresh()
 			w.Values = append(w.Values, check.Value{Value: value + prose(value, call.Words)})
@@ -170,7 +173,7 @@ func (c *Clients) typeText(w *Want) {
 func (w *Want) Asked(node string) check.Call {
 	return check.Call{Client: w.Call.Client, Node: node, Space: w.Call.Space, Session: w.Call.Session, Do: actions[w.Call.Kind],
 		Key: w.Key, IfMatch: w.Match, Values: w.Values, Target: w.Target, By: w.By, Drops: w.Drops, To: w.Call.To, TTL: w.Call.TTL,
-		WantCore: w.Call.Core || w.Call.Remote}
+		Order: w.Call.Order, WantCore: w.Call.Core || w.Call.Remote}
 }
 
 var actions = [...]check.Action{

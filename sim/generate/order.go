@@ -1,0 +1,20 @@
+package generate
+
+// LastOrderlessSeed is the last seed whose plan has nothing of [generator.order]. The gate, tests and seeded mistakes name
+// seeds up to it.
+const LastOrderlessSeed = 1_799_100_000
+
+// order has clients send what they have seen at other nodes, and name the parents of some messages.
+func (d *generator) order() {
+	l := d.plan.Workload
+	if d.seed <= LastOrderlessSeed || l == nil {
+		return
+	}
+	l.After = 1
+	if d.oneIn(4) { // some programs send no version
+		l.After = 0.5
+	}
+	if !d.oneIn(4) {
+		l.Reply = 0.4 * d.rng.Float64()
+	}
+}
