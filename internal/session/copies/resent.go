@@ -57,6 +57,9 @@ func (w *window) pairResent(row []*message) {
 		if like == textless && answerAt(missed, j) && j > 0 && !answerAt(missed, j-1) && isOwnWords(spoken, i) {
 			return unlike
 		}
+		if like == textless && otherHalfIsElsewhere(spoken, missed, i, j) {
+			return unlike
+		}
 		return like
 	})
 	a.unpairDoubts()
@@ -67,6 +70,20 @@ func (w *window) pairResent(row []*message) {
 			row[i].drop = true
 		}
 	}
+}
+
+// otherHalfIsElsewhere reports whether the row has the rest of the turn of missed[j], but not beside row[i].
+func otherHalfIsElsewhere(row, missed []*message, i, j int) bool {
+	step := 1
+	if answerAt(missed, j) {
+		step = -1
+	}
+	i, j = i+step, j+step
+	if j < 0 || j == len(missed) || answerAt(missed, j) == (step < 0) {
+		return false
+	}
+	fits := func(m *message) bool { return compareResent(m, missed[j]) >= similar }
+	return (i < 0 || i == len(row) || !fits(row[i])) && slices.ContainsFunc(row, fits)
 }
 
 // isOwnWords reports whether the assistant's message at i follows another one of the assistant, and so answers no question.
