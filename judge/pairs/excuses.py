@@ -64,16 +64,10 @@ class Excuse(Enum):
         "reference/changes.md",
         "An `expire` change does not ask you to drop your copy.",
     )
-    DOUBLED = Ground(
-        "a resent turn was stored twice",
+    UNKNOWN_COPY = Ground(
+        "a removal left too little to tell a copy from a message of the program's own",
         OPENAI,
-        "So a chat that moves to another site during a cut stores such turns twice, "
-        "and a redaction of the original misses the copy.",
-    )
-    KEPT_AS_NEW = Ground(
-        "a retried batch of clear and append stored a kept message as a new one",
-        SESSIONS,
-        "Any other message is stored as a new one, which a redaction of the original does not reach.",
+        "If nothing is left to compare, the removal takes only what its site had.",
     )
     OWN_WORDS = Ground(
         "a program's own words in a resent history were left out",
@@ -93,11 +87,6 @@ class Excuse(Enum):
         "a summary stood before a message that stayed",
         SESSIONS,
         "The new history of a compaction takes the place of the first message that you name.",
-    )
-    EARLIER_PLACE = Ground(
-        "a message that was sent to two sites, or a reply to it, took the earlier place",
-        "reference/guarantees.md",
-        "a message sent to two sites under one id may take the earlier place, with its replies.",
     )
     HISTORY_AWAY = Ground(
         "a cut-off edge could not show what it had left at the core",

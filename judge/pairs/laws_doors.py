@@ -2,9 +2,8 @@
 
 from judge.api import Json
 from judge.pairs.branches import on_replaced_branches
-from judge.pairs.doubling import doublers
 from judge.pairs.excuses import Excuse
-from judge.pairs.fate import STAYS, excuse_of_copy, fate_of_one, tries_of
+from judge.pairs.fate import fate, tries_of
 from judge.pairs.markers import marks
 from judge.pairs.script import Script
 from judge.pairs.step import Step
@@ -60,12 +59,11 @@ def judge_order(s: Script, linear: list[str]) -> None:
     judged = 0
     for later, earlier in pairs:
         if excuse := excuse_for_order(s, later, earlier, tries):
-            s.excuse(excuse, earlier if only_copies(s, earlier) else later)
+            s.excuse(excuse, later)
             continue
         judged += 1
-        if later not in order[order.index(earlier) :]:  # of a doubled message, one copy must be in its place
-            what = "a reply to a named parent" if tries[later][0].original.fork else "a message"
-            s.fail(f"{what} stands before one that its author had seen", f"{later} before {earlier} in {order}")
+        if later not in order[order.index(earlier) :]:
+            s.fail("a message stands before one that its author had seen", f"{later} before {earlier} in {order}")
     s.judged["order: pairs of messages"] += judged
     s.judged["order: pairs that are excused"] += len(pairs) - judged
     s.judged["order: chats that have such a pair"] += bool(pairs)
@@ -73,34 +71,15 @@ def judge_order(s: Script, linear: list[str]) -> None:
 
 
 def follows(later: str, earlier: str, tries: dict[str, list[Step]]) -> bool:
-    """Whether an attempt of one message had seen the other, or a single call has written its parts a and b."""
+    """Whether each attempt of one message had seen the other, or a single call has written its parts a and b."""
     if later[:-2] == earlier[:-2]:
         return (earlier[-2], later[-2]) == ("a", "b") and tries[later] == tries[earlier]
-    return any(a.saw(b) for a in tries[later] for b in tries[earlier])
-
-
-def only_copies(s: Script, mark: str) -> list[Step]:
-    """The steps that have doubled a message, if its original may have been removed or edited."""
-    return doublers(s, mark) if fate_of_one(s, mark) != STAYS else []
+    return bool(tries[later]) and all(any(a.saw(b) for b in tries[earlier]) for a in tries[later])
 
 
 def excuse_for_order(s: Script, later: str, earlier: str, tries: dict[str, list[Step]]) -> Excuse | None:
-    if copiers := only_copies(s, later) + only_copies(s, earlier):
-        return excuse_of_copy(copiers[0])
+    if Excuse.UNKNOWN_COPY in (fate(s, later), fate(s, earlier)):  # what is shown may be the copy
+        return Excuse.UNKNOWN_COPY
     if tries[later][0].original.op in ("compact", "replace"):
         return Excuse.SUMMARY_FIRST
-    for attempts in (tries_of(s, mark) for mark, (_, slot) in s.slots.items() if slot == ("message", mark)):
-        if len(attempts) > 1 and any(may_part(attempts, a, b) for a in tries[later] for b in tries[earlier]):
-            return Excuse.EARLIER_PLACE
     return None
-
-
-def may_part(attempts: list[Step], later: Step, earlier: Step) -> bool:
-    """Whether a message that moves from one of its attempts to another can take only one of two messages along."""
-    if all(later.saw(w) for w in attempts):
-        return False
-    if later in attempts and earlier in attempts:
-        return False
-    known = [w for w in attempts if w is later or later.saw(w)]
-    is_left = any(w.saw(earlier) for w in known) and not all(w.saw(earlier) for w in attempts)
-    return is_left or (earlier in known and later.original.op == "branch")

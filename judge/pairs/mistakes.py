@@ -79,12 +79,11 @@ MISTAKES = [
         show(2, "space changes"),
         CLEARED + "space changes",
     ),
-    Mistake(Excuse.DOUBLED, "chat 0: 0A resend 4, 1A resend 9, 1C resend 9", show(0, "messages"), "twice in messages"),
     Mistake(
-        Excuse.KEPT_AS_NEW,
-        "chat 0: 0A append, 1A append, 1A replace, 1C retry 1",
-        show(2, "messages"),
-        "twice in messages",
+        Excuse.UNKNOWN_COPY,
+        "chat 0: 0A resend 4, 1A resend 9, 1C resend 9, 1C clear",
+        show(0, "messages"),
+        CLEARED + "messages",
     ),
     Mistake(Excuse.OWN_WORDS, "chat 0: 0A resend 4, 0A append, 0A redact 1, 0A resend 5", hide(3), "lost: message"),
     Mistake(
@@ -101,9 +100,6 @@ MISTAKES = [
         "gemini lacks a message",
     ),
     Mistake(Excuse.SUMMARY_FIRST, "chat 0: 0A append, 0A append, 0A replace, 0A append", swap(0, 1), DISORDER),
-    Mistake(
-        Excuse.EARLIER_PLACE, "chat 0: 0A append, 0A append, 1A append, 1C redis_say, 1C retry 1", swap(0, 1), DISORDER
-    ),
     Mistake(Excuse.HISTORY_AWAY, "chat 4: 0A append, 1B append", hide(1), "lost: message"),
 ]
 
