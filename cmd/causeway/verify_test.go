@@ -301,7 +301,7 @@ func TestVerifyLagging(t *testing.T) {
 	}
 	for _, n := range []*replicaNode{edge, other} { // a new node writes by itself until its last migration has finished
 		within(t, "the migrations have finished", func() bool {
-			done, err := storeread.Value(n.View, migrate.PartsIndexed)
+			done, err := storeread.Value(n.View, migrate.Finished)
 			return done && err == nil
 		})
 	}

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
@@ -111,7 +112,9 @@ func (p *Pool) askInOrder(ctx context.Context, r *Request, emit func(Event) erro
 		if !failed {
 			return Result{Model: c.Model, Fallback: c.fallback, Answer: a}, err
 		}
-		p.failed(c.server, why)
+		if !p.failsOnlyWithLinks(ctx, c, why) {
+			p.failed(c.server, why)
+		}
 		if c.began {
 			whyNone, unfinished = ErrBroken, true
 		}
@@ -257,6 +260,12 @@ func (p *Pool) refusesProbeToo(ctx context.Context, s *server, e *RefusedError) 
 		s.disproved.Store(new(time.Now())) // a client with bad requests must not cause a probe for each
 	}
 	return all
+}
+
+// failsOnlyWithLinks reports whether a server has failed at a request with earlier links, and answers a probe. Some servers
+// answer a link that has expired with a bare 500.
+func (p *Pool) failsOnlyWithLinks(ctx context.Context, c *candidate, why failure) bool {
+	return why.status == http.StatusInternalServerError && len(responses.EarlierLinks(c.history)) > 0 && p.probe(ctx, c.server) == nil
 }
 
 // countUnfit notes which of the later servers could not have answered, so that the status shows it before an outage.

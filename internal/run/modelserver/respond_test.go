@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/responses"
 )
 
 // refusing answers unless refuses returns the body of an error. It counts the questions.
@@ -177,5 +178,30 @@ func TestBuffersCountAgainstTheCaller(t *testing.T) {
 	}
 	if _, err := p.Respond(t.Context(), r, discard); !errors.Is(err, io.ErrShortBuffer) || p.Status()[0].DownSince != nil {
 		t.Errorf("got %v, %+v", err, p.Status())
+	}
+}
+
+func TestExpiredLinkTakesNoServerDown(t *testing.T) {
+	t.Parallel()
+	for name, fails := range map[string]string{"one request": "gone.png", "the probe too": ""} {
+		cloud := serve(t, "large", func(w http.ResponseWriter, r *http.Request) {
+			if bytes.Contains(peek(t, r), []byte(fails)) {
+				w.WriteHeader(http.StatusInternalServerError)
+				return
+			}
+			works(w, r)
+		})
+		site := serve(t, "small", works)
+		cloud.Media, site.Media = responses.LinkedMedia, responses.LinkedMedia
+		p, r := open(t, noProbes, cloud, site), request(t, `{}`)
+		r.History = func(modelapi.API, int) ([]json.RawMessage, error) {
+			return []json.RawMessage{
+				[]byte(`{"role":"user","content":[{"type":"image_url","image_url":{"url":"https://shop.example/gone.png"}}]}`),
+				[]byte(`{"role":"assistant","content":"A parcel."}`), []byte(`{"role":"user","content":"Whose?"}`)}, nil
+		}
+		wantAnswer(t, p, r, "small", true)
+		if down := p.Status()[0].DownSince != nil; down != (fails == "") {
+			t.Errorf("if %s fails, the server is down: %v", name, down)
+		}
 	}
 }

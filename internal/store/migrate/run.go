@@ -55,6 +55,12 @@ func Started(tx session.Tx) error {
 	return nil
 }
 
+// Finished reports whether no migration is due.
+func Finished(r session.Reader) (bool, error) {
+	done, err := all.finished(r)
+	return len(done) == len(all), err
+}
+
 // InBackground runs the migrations that are due while a node serves clients. After an error the next start tries again.
 func InBackground(h Host) error { return all.inBackground(h) }
 
