@@ -94,6 +94,9 @@ func Draw(seed uint64, shape Shape) *plan.Plan {
 		d.using("chain").chain()
 	}
 	d.using("order").order()
+	if seed > LastOrderlessSeed {
+		d.using("wrong time").wrongTime()
+	}
 	slices.SortStableFunc(p.Faults, func(a, b plan.Fault) int { return int(a.At - b.At) })
 	return p
 }
