@@ -48,5 +48,5 @@ func (s *Session) Edit(ctx context.Context, t session.Text, edits ...text.Edit) 
 	if err != nil {
 		return t, err
 	}
-	return session.Text{Name: t.Name, Text: ours, Version: done.Version}, writeErr
+	return session.Text{Name: t.Name, Text: ours, Version: done.Version, Conflicts: t.Conflicts}, writeErr
 }

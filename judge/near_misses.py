@@ -20,11 +20,9 @@ from judge.spoilers import (
     grant_twice,
     match_twice,
     retry,
-    retype,
     try_once,
     write,
 )
-from judge.world import TEXTS
 
 
 def lose(history: History, node: str, start: float, end: float) -> None:
@@ -50,14 +48,6 @@ def match_twice_after_loss(history: History) -> None:
     history[:] = [event for event in history if event.kind != "loss"]
     match_twice(history)
     lose(history, history[-1].node, -2, -1)
-
-
-def double_beside_piece(history: History) -> None:
-    """An edge has lost an edit of each text, which explains the piece and not the second word."""
-    retype(history, "{} {} piece")
-    for name in {event.info["text"] for event in history if event.kind == "type"}:
-        history.append(Event("type", "c0", "edge-9", TEXTS, f"lost-{name}", 0, 1, level="local", info={"text": name}))
-    lose(history, "edge-9", 0, 2)
 
 
 def grant_twice_alone(history: History) -> None:
@@ -107,7 +97,6 @@ SPOILS: dict[Excuse, tuple[str, Spoil]] = {
     Excuse.CORE_NODE_LOST_IT: ("lost", partial(drop_after_loss, node="core-9")),
     Excuse.RETRY_OUTLIVED_CAUSE: ("order", drop_cause_of_retried),
     Excuse.NODE_WENT_BACK: ("if-match", match_twice_after_loss),
-    Excuse.EDIT_ELSEWHERE: ("doubled", double_beside_piece),
     Excuse.CLAIM_DECIDED_ALONE: ("claims", grant_twice_alone),
     Excuse.CLAIM_NEAR_FAULT: ("claims", grant_twice_after_fault),
     Excuse.OPENED_A_MOMENT_AGO: ("denied", partial(deny, node="edge-9", after=1, versioned=True)),

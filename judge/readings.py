@@ -96,6 +96,7 @@ class Reader:
         if final.ok:
             shown = answer.json
             words.add_context(shown)
+            texts = {text: self.part(f"{path(name)}/texts/{text}").json for text in shown.get("texts", [])}
             final.info = {
                 "messages": self.messages(name, words),
                 "labels": shown.get("labels") or {},
@@ -103,9 +104,8 @@ class Reader:
                 "context": shown["context"],
                 "conflicts": shown["conflicts"],
                 "values": {key: values(shown, key) for key in shown["context"] if key.startswith("k")},
-                "texts": {
-                    text: self.part(f"{path(name)}/texts/{text}").json["text"] for text in shown.get("texts", [])
-                },
+                "texts": {text: read["text"] for text, read in texts.items()},
+                "text_conflicts": {text: read.get("conflicts", []) for text, read in texts.items()},
                 "tools": {call: self.claims(call) for call in self.world.calls if name == TOOLS},
             }
         return final

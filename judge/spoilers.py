@@ -167,9 +167,16 @@ def retype(history: History, replacement: str, retried: bool = False) -> None:
     typed = first(history, "type", lambda event: event.fresh and "-" + event.value not in deleted)
     name = typed.info["text"]
     set_retried(history, typed.value, retried)
-    history[:] = [event for event in history if event.kind != "loss"]  # any loss may excuse pieces of words
+    history[:] = [event for event in history if event.kind != "loss"]  # a loss may excuse a missing word
     for final in finals(history, TEXTS):
         final["texts"][name] = final["texts"][name].replace(typed.value, replacement.replace("{}", typed.value))
+
+
+def list_conflict(history: History) -> None:
+    """Each text lists a conflict, although no edit was lost."""
+    history[:] = [event for event in history if event.kind != "loss"]
+    for final in finals(history, TEXTS):
+        final["text_conflicts"] = {name: [{"edits": [{"pos": 0, "del": 1}]}] for name in final["texts"]}
 
 
 def undelete(history: History) -> None:
@@ -402,6 +409,7 @@ SPOILERS = [
     Spoiler("undead", "bring a replaced value back", lambda h: unreplace(h, retried=False)),
     Spoiler("retry-undead", "bring a retried value back", lambda h: unreplace(h, retried=True)),
     Spoiler("lost", "drop a word of a text", lambda h: retype(h, "")),
+    Spoiler("lost", "list an edit as a conflict without a loss", list_conflict),
     Spoiler("torn", "leave a piece of a word", lambda h: retype(h, "piece")),
     Spoiler("doubled", "double a word", lambda h: retype(h, "{} {}")),
     Spoiler("retry-doubled", "double a retried word", lambda h: retype(h, "{} {}", retried=True)),

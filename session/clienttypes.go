@@ -215,6 +215,8 @@ type Placing = engine.Placing
 //		Name    string `json:"-"`
 //		Text    string `json:"text"`
 //		Version string `json:"version"` // of the session, with its seal; clients send it as the base of edits
+//		// Conflicts has the edits that are not in Text, oldest first.
+//		Conflicts []TextConflict `json:"conflicts,omitempty"`
 //	}
 type Text = engine.Text
 
@@ -226,6 +228,17 @@ type Text = engine.Text
 //		Edits []text.Edit `json:"edits"`
 //	}
 type TextChange = engine.TextChange
+
+// TextConflict is an edit that was not applied, because the text that its
+// author had cannot be put together any more.
+//
+//	type TextConflict struct {
+//		Dot   string      `json:"dot"`   // of the change
+//		Edits []text.Edit `json:"edits"` // with positions in the author's text
+//		At    time.Time   `json:"at"`
+//		Actor string      `json:"actor,omitempty"`
+//	}
+type TextConflict = engine.TextConflict
 
 // Tool is the state of a tool call in the ledger.
 //

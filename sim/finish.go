@@ -42,6 +42,7 @@ func (w *world) finish() *Result {
 		}
 	}
 	w.history.Ended = w.now
+	w.acceptConflicts()
 	r := w.result()
 	r.Verdicts = check.All(&r.History)
 	if !w.plan.Expect.Converge || underWay {

@@ -110,7 +110,7 @@ func (w *world) mayOutlive(marker string, removal mixedTry, log *mixedLog) *ledg
 		return &ledger.WrittenAgain
 	}
 	for _, try := range w.mixing[slices.IndexFunc(w.mixing, func(q *mixedRequest) bool { return q.key == key })].tries {
-		if slices.ContainsFunc(try.ops, func(op session.Op) bool { return w.changesLost(&op, removal, log) }) {
+		if slices.ContainsFunc(try.ops, func(op session.Op) bool { return w.changesLost(&op, log) }) {
 			return &ledger.FollowsGivenUp
 		}
 	}
@@ -132,12 +132,10 @@ func (w *world) lossOf(op session.Op, log *mixedLog) *ledger.Excuse {
 	return nil
 }
 
-// changesLost reports whether op belongs to something that the removal cannot find any more: a message or a claim that is
-// lost, or a text of which the removal had seen a lost edit.
-func (w *world) changesLost(op *session.Op, removal mixedTry, log *mixedLog) bool {
+// changesLost reports whether op belongs to something that the removal cannot find any more: a message or a claim that is lost.
+func (w *world) changesLost(op *session.Op, log *mixedLog) bool {
 	edit, _ := op.Body.(session.Edit)
 	complete, completes := op.Body.(session.Complete)
-	_, types := op.Body.(session.TextEdit)
 	message := edit.Message
 	for _, claimed := range w.ledger.OpsAt(op.Space, complete.Claim) {
 		if claim, ok := claimed.Body.(session.Claim); ok {
@@ -145,8 +143,6 @@ func (w *world) changesLost(op *session.Op, removal mixedTry, log *mixedLog) boo
 		}
 	}
 	return slices.ContainsFunc(w.lostIn(topic{op.Space, op.Session}), func(lost *session.Op) bool {
-		_, typed := lost.Body.(session.TextEdit)
-		return !log.has(*lost) && (message != "" && session.MessageID(lost) == message || completes && lost.Dot == complete.Claim ||
-			types && typed && removal.ops[0].Deps.Covers(lost.Dot))
+		return !log.has(*lost) && (message != "" && session.MessageID(lost) == message || completes && lost.Dot == complete.Claim)
 	})
 }

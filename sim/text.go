@@ -7,7 +7,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/writes"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/internal/clients"
+	"github.com/causeway-sync/causeway/sim/ledger"
 	"github.com/causeway-sync/causeway/sim/plan"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // readText shows a client the text that it is about to edit, if the node may show it.
@@ -62,6 +64,57 @@ func (n *node) showTexts(r session.Reader, doc *session.Document, seen *check.Se
 			seen.Texts = map[string]string{}
 		}
 		seen.Texts[name] = shown.Text
+		if err := n.w.noteConflicts(r, doc.Space, shown.Conflicts); err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+// noteConflicts marks the writes that a node lists as conflicts of a text.
+func (w *world) noteConflicts(r session.Reader, space string, conflicts []session.TextConflict) error {
+	for _, c := range conflicts {
+		dot, err := vclock.ParseDot(c.Dot)
+		if err != nil {
+			return err
+		}
+		op, _, err := session.OpAt(r, space, dot)
+		if err != nil {
+			return err
+		}
+		if write := w.ledger.WriteOf(&op); write != nil {
+			write.InConflict = true
+		}
+	}
+	return nil
+}
+
+// acceptConflicts tells the checkers which edits were shown as conflicts, and so need not be in their text. That is
+// right only if an edit of the text was lost, or if a memory snapshot has given its number to another op.
+func (w *world) acceptConflicts() {
+	left := w.remaining(w.ledger.Disputed())
+	type textName struct{ space, session, name string }
+	nameOf := func(write *ledger.Write) textName {
+		op := &write.Ops[0].Op
+		x, _ := op.Body.(session.TextEdit)
+		return textName{op.Space, op.Session, x.Name}
+	}
+	reused := func(op *ledger.Op) bool { return len(w.ledger.OpsAt(op.Space, op.Dot)) > 1 }
+	broken := map[textName]bool{}
+	for _, write := range w.ledger.Writes() {
+		if write.Excuse != nil || write.Latest(left) == nil || len(write.Ops) > 1 || reused(write.Ops[0]) {
+			broken[nameOf(write)] = true
+		}
+	}
+	for _, write := range w.ledger.Writes() {
+		if !write.InConflict || !broken[nameOf(write)] {
+			continue
+		}
+		for _, value := range ledger.ValuesOf(&write.Ops[0].Op) {
+			w.history.Excused[value] = true
+		}
+		for _, id := range write.Calls {
+			w.history.ExcusedCalls[id] = true
+		}
+	}
 }

@@ -182,7 +182,10 @@ export interface SessionDocument {
 /** Places and lengths count code points. */
 export interface TextEdit { pos: number; del?: number; ins?: string }
 
-export interface Text { name: string; text: string; version: Version }
+/** An edit that was not applied, because an edit that it builds on was lost. */
+export interface TextConflict { dot: string; edits: TextEdit[]; at: string; actor?: string }
+
+export interface Text { name: string; text: string; version: Version; conflicts?: TextConflict[] }
 
 /** A tool call as the ledger has it. */
 export interface Tool {

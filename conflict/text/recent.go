@@ -74,3 +74,22 @@ func (d *Doc) Without(events []vclock.Dot) (Version, error) {
 	}
 	return d.name(g.maximal(slices.DeleteFunc(heads, leftOut))), nil
 }
+
+// Beyond returns the events that are held and that version lacks, in no particular order. Its cost follows their
+// number. It returns ErrUnknownVersion if version names events that are not held.
+func (d *Doc) Beyond(version Version) ([]Span, error) {
+	if err := d.load(); err != nil {
+		return nil, err
+	}
+	at, err := d.resolve(version)
+	if err != nil {
+		return nil, err
+	}
+	lacking, _ := d.g.diff(d.g.heads, at, nil, nil)
+	spans := make([]Span, len(lacking))
+	for i, s := range lacking { // each lies within one entry, so it has one agent
+		first := d.g.dot(s.from)
+		spans[i] = Span{first.Origin, first.Seq, first.Seq + vclock.Seq(s.to-s.from)}
+	}
+	return spans, nil
+}

@@ -204,6 +204,8 @@ func (x *TextEdit) fields(c *wire.Codec) {
 		wire.Text(c, 3, &e.Ins, MaxTextInsert)
 	})
 	dotFields(c, 3, &x.Undone)
+	wire.Uint(c, 5, &x.Basis, math.MaxUint64)
+	c.Bit(6, &x.Clears)
 }
 
 func (x *Claim) fields(c *wire.Codec) {

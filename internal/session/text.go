@@ -26,11 +26,15 @@ const (
 // TextEdit edits a named text. The edits apply in sequence to the text that results from the ops in Deps and their causes. So Deps
 // alone places them in the text's history.
 //
-// An op whose edits do not fit that text is kept and has no effect. All replicas agree on this, because it depends only on the op's causes.
+// If a cause was lost or replaced, that text is not the one that the author had, and Basis tells so. The op is then listed as a
+// [TextConflict]. Such an op, and one whose edits do not fit, is kept and has no effect. All replicas agree on this, because it
+// depends only on the op's causes.
 type TextEdit struct {
 	Name   string
 	Edits  []text.Edit
 	Undone vclock.Dot // the op that this one undoes, if any
+	Basis  uint64     // the number and a checksum of the events of the author's text; 0 in ops of releases up to 0.7.0
+	Clears bool       // the op belongs to a clearing, and deletes the whole text even if Basis differs
 }
 
 // EditText edits a named text. The first edit creates the text.

@@ -182,6 +182,16 @@ type Text struct {
 	Name    string `json:"-"`
 	Text    string `json:"text"`
 	Version string `json:"version"` // of the session, with its seal; clients send it as the base of edits
+	// Conflicts has the edits that are not in Text, oldest first.
+	Conflicts []TextConflict `json:"conflicts,omitempty"`
+}
+
+// TextConflict is an edit that was not applied, because the text that its author had cannot be put together any more.
+type TextConflict struct {
+	Dot   string      `json:"dot"`   // of the change
+	Edits []text.Edit `json:"edits"` // with positions in the author's text
+	At    time.Time   `json:"at"`
+	Actor string      `json:"actor,omitempty"`
 }
 
 // TextChange lists the edits of one op. They apply in sequence to the text that the author had before the op.

@@ -36,11 +36,6 @@ class Excuse(Enum):
         "Until it has fetched what the others have, such a node may take a second write on one version, "
         "grant a tool call again, or show an erased session.",
     )
-    EDIT_ELSEWHERE = Ground(
-        "an edit of a text landed at another place after a directory was lost",
-        "reference/guarantees.md",
-        "If an earlier edit was lost with a disk, an edit may land at another place, the same at all nodes.",
-    )
     CLAIM_DECIDED_ALONE = Ground(
         "a tool call was granted twice, once by a node that said it decided alone",
         "develop/models.md",

@@ -1,9 +1,11 @@
-"""Checks of a session's texts in the end: each word is there once and whole, unless it was deleted."""
+"""Checks of a session's texts in the end: each word is there once and whole, unless it was deleted.
+
+After the loss of an edit, another edit may be listed as a conflict instead.
+"""
 
 from collections import Counter
 
 from judge.checks.context import check_removable
-from judge.checks.excuses import Excuse
 from judge.checks.facts import Facts
 from judge.checks.verdict import Verdict
 from judge.history import Event, group
@@ -18,11 +20,15 @@ def check(facts: Facts, verdict: Verdict, final: Event) -> None:
         expected = {event.value for event in typed[name]}
         pieces = [word for word in words if word not in expected]
         restored = any(facts.restored_at(value) or facts.restored_at("-" + value) for value in expected)
-        if pieces and not restored:
+        if pieces:
             verdict.fail("torn", f"{where} has the pieces {pieces}")
             continue
-        for _ in pieces:
-            verdict.excuse(Excuse.EDIT_ELSEWHERE)
+        listed = [edit for c in final.info.get("text_conflicts", {}).get(name, []) for edit in c["edits"]]
+        if listed and not restored:
+            verdict.fail("lost", f"{where} has lost no edit, and lists the conflicts {listed}")
+            continue
+        inserted = {word for edit in listed for word in edit.get("ins", "").split()}
+        deletions = sum("del" in edit for edit in listed)  # a listed deletion does not name its word
         for word in sorted(expected):
             if words[word] and not facts.possible(word):
                 verdict.fail("phantom", f"{word} in {where}")
@@ -30,7 +36,7 @@ def check(facts: Facts, verdict: Verdict, final: Event) -> None:
                 verdict.second_effect(word, "retry-doubled", f"a word is {words[word]} times in {where}")
             elif words[word] > 1:
                 verdict.fail("doubled", f"{word} is {words[word]} times in {where}: {facts.story(word)}")
-            elif pieces and (word in words) == facts.possible("-" + word):
-                verdict.excuse(Excuse.EDIT_ELSEWHERE)  # a misplaced edit may have broken the word, or missed it
-            else:
+            elif deletions and word in words and facts.possible("-" + word):
+                deletions -= 1
+            elif word in words or word not in inserted:
                 check_removable(facts, verdict, word, word in words, f"word {word} in {where}")

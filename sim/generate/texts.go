@@ -9,8 +9,8 @@ import (
 	"github.com/causeway-sync/causeway/sim/plan"
 )
 
-// displaces reports whether a fault can remove an op that later text edits were based on. Those edits then land at
-// other positions and may split a word, so plans with such faults have no typists.
+// displaces reports whether a fault can take an edit out of a text and leave the text's version as it is. A client's next edit
+// on that version may then split a word, so plans with such faults have no typists.
 func displaces(f *plan.Fault) bool { return f.Kind == plan.BitFlip }
 
 // texts draws people who edit texts beside everything else, in one seed of four.

@@ -24,7 +24,7 @@ var (
 	nodeGone       = Excuse{"node_gone", "The node that took the write left the cluster for good, and no other copy was left."}
 	forkLost       = Excuse{"fork_lost", "After a memory snapshot the core took another write in its place, and its author's disk was lost."}
 	GivenUp        = Excuse{"given_up", "A bit of the write flipped before the core had it, and its author gave it up."}
-	FollowsGivenUp = Excuse{"follows_given_up", "The write changes a message that was lost, or a text of which an earlier edit was lost."}
+	FollowsGivenUp = Excuse{"follows_given_up", "The write changes a message that was lost."}
 	coreDestroyed  = Excuse{"core_destroyed", "A write at level core has one of the reasons above, and a majority of the core lost data after it."}
 	ReadInFork     = Excuse{"read_in_fork", "After a memory snapshot, an edge served a session in which it had used a number twice, and did not know that yet."}
 	RetryOfGivenUp = Excuse{"retry_given_up", "A follower got the retry of a write as a new change, because the write was given up with its key."}
@@ -52,7 +52,7 @@ func (l *Ledger) ExcuseWrites(p *plan.Plan, h *check.History, left, disputed map
 		why := cmp.Or(write.Excuse, write.destroyed(left, disputed))
 		acknowledged, atCore := write.answers(h)
 		_, isMessage := op.Body.(session.Put) // a reply to a lost message stays
-		if why == nil && !isMessage && slices.ContainsFunc(lost, func(cause *Write) bool { return cause.undermines(op, left) }) {
+		if why == nil && !isMessage && slices.ContainsFunc(lost, func(cause *Write) bool { return cause.undermines(op) }) {
 			why = &FollowsGivenUp
 		}
 		remote := slices.ContainsFunc(write.Calls, func(id int) bool { return l.remote[id] })
@@ -112,16 +112,12 @@ func (l *Write) destroyed(left, disputed map[*Op]bool) *Excuse {
 	return &DiskLost
 }
 
-// undermines reports whether op answers or changes the message of a lost write, or edits the text of a destroyed one.
-func (l *Write) undermines(op *session.Op, left map[*Op]bool) bool {
+// undermines reports whether op answers or changes the message of a lost write.
+func (l *Write) undermines(op *session.Op) bool {
 	cause := &l.Ops[0].Op
 	seen := func(o *Op) bool { return op.Deps.Covers(o.Dot) }
 	if cause.Space != op.Space || cause.Session != op.Session || !slices.ContainsFunc(l.Ops, seen) {
 		return false
-	}
-	if edit, edits := op.Body.(session.TextEdit); edits {
-		before, ok := cause.Body.(session.TextEdit)
-		return ok && before.Name == edit.Name && l.Latest(left) == nil
 	}
 	id := session.MessageID(cause)
 	return id != "" && TargetMessage(op) == id

@@ -32,6 +32,8 @@ type Write struct {
 	Ops    []*Op
 	Calls  []int   // that were answered with this write, or wait for that answer
 	Excuse *Excuse // from a give-up, which is noted when it happens
+
+	InConflict bool // a node has listed this edit among the conflicts of its text
 }
 
 // Op is a write at one place of a feed.

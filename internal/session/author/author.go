@@ -138,7 +138,7 @@ func authorOnce(tx session.Tx, env build.Env, cmd session.Command, m *session.He
 		return written, err
 	}
 	written.Others = w.editor.Others
-	if err := w.editor.Finish(); err != nil {
+	if err := w.editor.Finish(written.Ops); err != nil {
 		return written, err
 	}
 	return written, sealVersion(&written, tx, &cmd, m)

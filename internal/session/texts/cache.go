@@ -1,5 +1,7 @@
 package texts
 
+import "github.com/causeway-sync/causeway/vclock"
+
 // Bounds of [Cache].
 const (
 	maxOpenTexts  = 64
@@ -11,7 +13,7 @@ const (
 // back. It is not safe for concurrent use.
 type Cache struct {
 	kept   map[textKey]*openedText
-	events int
+	events vclock.Seq
 	clock  uint64
 	steps  int // that one call may take; 0: textCallSteps
 }
@@ -24,7 +26,7 @@ func (t *Cache) take(k textKey) *openedText {
 	o := t.kept[k]
 	if o != nil {
 		delete(t.kept, k)
-		t.events -= o.events
+		t.events -= o.whole.events
 	}
 	return o
 }
@@ -41,7 +43,7 @@ func (t *Cache) put(o *openedText) {
 	t.clock++
 	o.used = t.clock
 	t.kept[o.key] = o
-	t.events += o.events
+	t.events += o.whole.events
 	for len(t.kept) > 1 && (len(t.kept) > maxOpenTexts || t.events > maxOpenEvents) {
 		oldest := o
 		for _, other := range t.kept {

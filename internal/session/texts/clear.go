@@ -2,7 +2,6 @@ package texts
 
 import (
 	"errors"
-	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -20,9 +19,9 @@ func Deletion(r session.Reader, space, sessionID, name string) (x session.TextEd
 	if err != nil {
 		return x, nil, err
 	}
-	length := utf8.RuneCountInString(o.Doc.String())
+	edits := effective([]text.Edit{{Del: o.Doc.Len()}})
 	follows, err = o.needed()
-	return session.TextEdit{Name: name, Edits: effective([]text.Edit{{Del: length}})}, follows, err
+	return session.TextEdit{Name: name, Edits: edits, Basis: o.whole.basis(), Clears: true}, follows, err
 }
 
 // Clear notes which edits of a session's texts the clearings have seen.

@@ -12,7 +12,7 @@ import (
 // of the text's heads, and every release finds the same parents as with the whole list.
 
 // listedTurns is the number of turns before an edit whose origins the edit lists besides the heads. If the op of a head
-// is given up, the edit then still follows the text before that op, and not an empty text.
+// is given up, the deletion of a clearing then still follows the text before that op, and not an empty text.
 const listedTurns = 16
 
 // needed returns an op of each origin that the next edit must list, in any order.

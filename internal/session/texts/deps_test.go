@@ -147,7 +147,7 @@ func TestNarrowEditListsOldHeads(t *testing.T) {
 	}
 }
 
-// An edit still follows an old branch if the edit that merged the branch is given up.
+// An edit that lists few origins is a conflict too if the edit that merged an old branch is given up.
 func TestNarrowEditAfterALostMerge(t *testing.T) {
 	t.Parallel()
 	hub, a, busy := enginetest.NewReplica(t, "hub"), enginetest.NewReplica(t, "a"), enginetest.NewReplica(t, "busy")
@@ -160,15 +160,11 @@ func TestNarrowEditAfterALostMerge(t *testing.T) {
 	hub.Do(session.CheckpointSession, session.Checkpoint{Of: session.CheckpointOf("s"), Held: Vec(t, hub)})
 	lost := hub.Do("s", enginetest.Insert("doc", 270, "!")).Ops[0]
 	hub.Do("s", enginetest.Insert("doc", 150, "kept"))
-	lost.Body = session.Erased{}
-	standIn, err := lost.Append(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	hub.Feeds[lost.Dot.Origin][lost.Dot.Seq-1] = standIn
+	replaceBody(hub, lost, session.Erased{})
 	late := enginetest.NewReplica(t, "late")
-	if late.PullAll(hub); !strings.Contains(late.Text("s", "doc"), "kept") {
-		t.Errorf("the later edit is missing in %q", late.Text("s", "doc"))
+	late.PullAll(hub)
+	if got := conflictsOf(late); got != "kept" || len(late.Text("s", "doc")) != 270 {
+		t.Errorf("the conflicts are %q, and the text is %q", got, late.Text("s", "doc"))
 	}
 }
 

@@ -2,8 +2,11 @@
 // edit, and [ReadText] returns the merged text. Package conflict/text does the merging.
 //
 // An edit carries plain positions in the text of the ops that its vector covers. Event numbers and parents follow from the
-// ops before it, so a keystroke adds 17 bytes. A node writes an edit of an older version as an edit of the present text, so a
+// ops before it, so a keystroke adds 22 bytes. A node writes an edit of an older version as an edit of the present text, so a
 // client's base never travels.
+//
+// An edit also states a tally of the events that it was made on. If its causes give another tally, because one was lost or
+// replaced, the edit is listed as a conflict and not applied; see basis.go.
 //
 // Applying an edit only lists it, so the cost of an expensive history falls on its readers. A read merges for about 0.1 s and
 // keeps the result; the client asks again for the rest.

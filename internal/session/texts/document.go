@@ -31,18 +31,20 @@ type openedText struct {
 	drops  uint64                          // of the head
 	counts map[vclock.Origin][]textCount   // ascending
 	last   vclock.Vector                   // the last op of each origin in counts
-	events int                             // of the document
+	whole  tally                           // of the document
 	seen   map[vclock.Origin]vclock.Vector // some events that each origin's last event had seen; only an optimisation
 	groups []repeatGroup
 	gone   map[vclock.Dot]vclock.Dot // by repeated op: the last event that withdraws it
 	limit  int                       // of steps that one call may take
 	used   uint64                    // when the cache had it last
+
+	conflicts []vclock.Dot // the ops that were made on another text, in the order of the list
 }
 
-// textCount tells how many events the ops of an origin up to a number made.
+// textCount has the tally of the ops of an origin up to a number.
 type textCount struct {
-	seq    vclock.Seq
-	events vclock.Seq
+	seq vclock.Seq
+	tally
 }
 
 func newOpenedText(k textKey) *openedText {
@@ -151,8 +153,8 @@ func (o *openedText) takeAll(r session.Reader, list []textEntry) error {
 	return nil
 }
 
-// Take merges one op. It skips an op that has lost its body or whose edits do not fit. At the document's limit it returns
-// text.ErrReplay, and another call with the same op continues.
+// Take merges one op. It skips an op that has lost its body or whose edits do not fit, and notes an op that was made on
+// another text as a conflict. At the document's limit it returns text.ErrReplay, and another call with the same op continues.
 func (o *openedText) Take(r session.Reader, op *session.Op) error {
 	x, ok := op.Body.(session.TextEdit)
 	if !ok || x.Name != o.key.Name {
@@ -162,10 +164,24 @@ func (o *openedText) Take(r session.Reader, op *session.Op) error {
 		return o.withdrawRepeats(r, op.Dot)
 	}
 	seen := o.at(op.Deps)
-	runs, err := o.runs(op, &x, seen)
+	parents, err := o.parents(op.Dot.Origin, seen)
 	if err != nil {
 		return err
 	}
+	same, err := o.hasBasis(&x, seen, parents)
+	switch {
+	case err != nil:
+		return err
+	case same:
+	case x.Clears:
+		if x.Edits, err = o.deletionAt(parents); err != nil {
+			return err
+		}
+	case len(x.Edits) > 0:
+		o.conflicts = append(o.conflicts, op.Dot)
+		return nil
+	}
+	runs := o.runs(op, &x, parents)
 	if _, err = o.Doc.Apply(runs); err != nil {
 		switch {
 		case refusedRun(err):
@@ -175,11 +191,7 @@ func (o *openedText) Take(r session.Reader, op *session.Op) error {
 		}
 		return err
 	}
-	made := o.total(op.Dot.Origin)
-	for i := range runs {
-		made += vclock.Seq(runs[i].Len())
-	}
-	o.note(op.Dot, made, seen)
+	o.note(op, seen)
 	return o.withdrawRepeats(r, op.Dot)
 }
 
@@ -193,12 +205,14 @@ func refusedRun(err error) bool {
 	return false
 }
 
-// note counts the events of an op that was taken in.
-func (o *openedText) note(dot vclock.Dot, made vclock.Seq, seen vclock.Vector) {
-	before := o.total(dot.Origin)
-	o.counts[dot.Origin] = append(o.counts[dot.Origin], textCount{dot.Seq, made})
-	o.last, o.events = o.last.With(dot), o.events+int(made-before)
-	if made > before {
+// note counts the events of an op that the document has just taken in.
+func (o *openedText) note(op *session.Op, seen vclock.Vector) {
+	dot := op.Dot
+	before := o.tallyThrough(dot.Origin, o.total(dot.Origin))
+	made := tallyOfOp(op, o.Doc.Count(dot.Origin)-before.events)
+	o.counts[dot.Origin] = append(o.counts[dot.Origin], textCount{dot.Seq, before.plus(made)})
+	o.last, o.whole = o.last.With(dot), o.whole.plus(made)
+	if made.events > 0 {
 		if _, known := o.seen[dot.Origin]; !known && len(o.seen) >= maxSeenOrigins {
 			clear(o.seen)
 		}
@@ -270,11 +284,7 @@ func (o *openedText) lost(g repeatGroup, sees func(vclock.Dot) bool) []vclock.Do
 }
 
 // runs returns the events of an op.
-func (o *openedText) runs(op *session.Op, x *session.TextEdit, seen vclock.Vector) ([]text.Run, error) {
-	parents, err := o.parents(op.Dot.Origin, seen)
-	if err != nil {
-		return nil, err
-	}
+func (o *openedText) runs(op *session.Op, x *session.TextEdit, parents text.Version) []text.Run {
 	runs := make([]text.Run, 0, len(x.Edits))
 	next := vclock.Dot{Origin: op.Dot.Origin, Seq: o.total(op.Dot.Origin) + 1}
 	add := func(run text.Run) {
@@ -291,7 +301,7 @@ func (o *openedText) runs(op *session.Op, x *session.TextEdit, seen vclock.Vecto
 			add(text.Run{Pos: e.Pos, Ins: e.Ins})
 		}
 	}
-	return runs, nil
+	return runs
 }
 
 // parents returns the version of the text that an op had seen. Events that its origin's last event had seen cannot be heads, so they are skipped.
@@ -352,7 +362,7 @@ func (o *openedText) withdraw(dot vclock.Dot, edits []text.Edit) error {
 		return fmt.Errorf("withdraw op %v: %w", dot, err)
 	}
 	next.Seq--
-	o.gone[dot], o.events = next, o.events+int(next.Seq)
+	o.gone[dot], o.whole = next, o.whole.plus(tally{events: next.Seq})
 	return nil
 }
 
@@ -419,21 +429,16 @@ func (o *openedText) version(base vclock.Vector) (text.Version, error) {
 	return v, err
 }
 
-// written records the op that was emitted for the edits, if any.
-func (o *openedText) written(r session.Reader) error {
+// written records the op that was emitted for the edits.
+func (o *openedText) written(r session.Reader, op *session.Op) error {
 	h, err := textHeadAt(r, o.key)
 	if err != nil || h.Ops == o.ops {
 		return err
 	}
-	list, err := listed(r, o.key, o.ops, h)
-	if err != nil {
-		return err
-	}
-	dot := list[len(list)-1].dot
-	if len(list) != 1 {
-		panic(fmt.Sprintf("session: want one op of text %s, have %d", o.key.Name, len(list)))
+	if h.Ops != o.ops+1 {
+		panic(fmt.Sprintf("session: want one op of text %s, have %d", o.key.Name, h.Ops-o.ops))
 	}
 	o.ops, o.chain = h.Ops, h.chain
-	o.note(dot, o.Doc.Count(dot.Origin), vclock.Vector{})
+	o.note(op, vclock.Vector{})
 	return nil
 }

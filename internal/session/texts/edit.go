@@ -74,7 +74,7 @@ func (w *Editor) Edit(do *session.EditText) ([]session.Body, error) {
 	if w.Follows, err = o.needed(); err != nil {
 		return nil, err
 	}
-	x := session.TextEdit{Name: do.Name}
+	x := session.TextEdit{Name: do.Name, Basis: o.whole.basis()}
 	var merged text.Merged
 	if do.Undo {
 		merged, x.Undone, err = w.undo(o, base)
@@ -150,14 +150,16 @@ func (w *Editor) checkRoom(o *openedText) error {
 	return nil
 }
 
-// Finish gives the document back to the cache with the op that was emitted.
-func (w *Editor) Finish() error {
+// Finish gives the document back to the cache with the op that was emitted, if any.
+func (w *Editor) Finish(emitted []session.Op) error {
 	o := w.edited
 	if o == nil {
 		return nil
 	}
-	if err := o.written(w.tx); err != nil {
-		return err
+	if len(emitted) > 0 {
+		if err := o.written(w.tx, &emitted[len(emitted)-1]); err != nil {
+			return err
+		}
 	}
 	return o.keep(w.tx, w.texts)
 }
@@ -181,6 +183,9 @@ func Replay(r session.Reader, cmd *session.Command, m *session.Head, done *sessi
 	o, err := openTextAt(r, key, op.Deps)
 	if err != nil {
 		return err
+	}
+	if x.Basis != 0 && x.Basis != o.whole.basis() {
+		return fmt.Errorf("text %s: the edit is listed as a conflict: %w", do.Name, session.ErrBaseUnknown)
 	}
 	if do.Undo {
 		since, err := o.since(*do.Base)

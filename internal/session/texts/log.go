@@ -69,10 +69,18 @@ type textHead struct {
 	Saved    uint64 // of them, those that the saved document holds
 	bytes    uint64 // of the saved document
 	repeated bool   // some ops repeat each other
+	disputed bool   // the saved document has conflicts
 	cleared  uint64 // how many ops at the beginning of the list were cleared
 	drops    uint64 // see [DropSaved]
 	chain    textChain
 }
+
+// The flags in the first byte of a stored head.
+const (
+	flagRepeated = 1 << iota
+	flagTallied  // the saved document has tallies; releases up to 0.7.0 saved none, so their documents are merged again
+	flagDisputed
+)
 
 func textHeadAt(r session.Reader, k textKey) (textHead, error) {
 	key := k.Head()
@@ -91,7 +99,8 @@ func (h *textHead) shown() bool { return h.Ops > h.cleared }
 
 func decodeTextHead(key, b []byte) (textHead, error) {
 	p := session.Unpacker{Rest: b}
-	h := textHead{repeated: p.Byte() == 1, Ops: p.Uint(), Saved: p.Uint(), bytes: p.Uint()}
+	flags := p.Byte()
+	h := textHead{repeated: flags&flagRepeated != 0, disputed: flags&flagDisputed != 0, Ops: p.Uint(), Saved: p.Uint(), bytes: p.Uint()}
 	copy(h.chain[:], p.Take(uint64(len(h.chain))))
 	if len(p.Rest) > 0 {
 		h.cleared, h.drops = p.Uint(), p.Uint()
@@ -99,11 +108,15 @@ func decodeTextHead(key, b []byte) (textHead, error) {
 	if h.Saved > h.Ops || h.Ops == 0 {
 		p.Fail()
 	}
+	if flags&flagTallied == 0 {
+		h.Saved, h.bytes = 0, 0
+	}
 	return h, p.End(key)
 }
 
 func putTextHead(tx session.Tx, k textKey, h textHead) error {
-	b := append(make([]byte, 0, 48), byte(session.BoolNumber(h.repeated)))
+	flags := flagRepeated*session.BoolNumber(h.repeated) | flagTallied*session.BoolNumber(h.Saved > 0) | flagDisputed*session.BoolNumber(h.disputed)
+	b := append(make([]byte, 0, 48), byte(flags))
 	for _, n := range []uint64{h.Ops, h.Saved, h.bytes} {
 		b = binary.AppendUvarint(b, n)
 	}

@@ -25,34 +25,41 @@ func ReadText(r session.Reader, texts *Cache, space, sessionID, name string) (se
 	if !h.shown() {
 		return session.Text{}, fmt.Errorf("text %.140q: %w", name, session.ErrNoText)
 	}
-	shown, err := shownText(r, texts, k, h)
+	t, err := shownText(&session.Source{Reader: r, Space: space, Session: sessionID, Head: m}, texts, k, h)
 	if err != nil {
 		return session.Text{}, err
 	}
 	seal, err := m.Seal(r, space, m.Vector)
-	return session.Text{Name: name, Text: shown, Version: session.SealedVersion(m.Vector, seal)}, err
+	t.Version = session.SealedVersion(m.Vector, seal)
+	return t, err
 }
 
-func shownText(r session.Reader, texts *Cache, k textKey, h textHead) (string, error) {
-	if shown, ok, err := savedText(r, k, h); ok || err != nil {
-		return shown, err
+// shownText returns a text without its version.
+func shownText(src *session.Source, texts *Cache, k textKey, h textHead) (session.Text, error) {
+	if shown, ok, err := savedText(src.Reader, k, h); ok || err != nil {
+		return session.Text{Name: k.Name, Text: shown}, err
 	}
-	o, err := openText(r, texts, k)
+	o, err := openText(src.Reader, texts, k)
 	if err != nil {
-		return "", err
+		return session.Text{}, err
 	}
 	texts.put(o)
-	return o.Shown()
+	shown, err := o.Shown()
+	if err != nil {
+		return session.Text{}, err
+	}
+	conflicts, err := o.listConflicts(src)
+	return session.Text{Name: k.Name, Text: shown, Conflicts: conflicts}, err
 }
 
-// Current returns the content of a text, without using a cache.
-func Current(r session.Reader, space, sessionID, name string) (string, error) {
-	k := textKey{space, sessionID, name}
-	h, err := textHeadAt(r, k)
+// Current returns a text without its version, and uses no cache.
+func Current(src *session.Source, name string) (session.Text, error) {
+	k := textKey{src.Space, src.Session, name}
+	h, err := textHeadAt(src.Reader, k)
 	if err != nil {
-		return "", err
+		return session.Text{}, err
 	}
-	return shownText(r, nil, k, h)
+	return shownText(src, nil, k, h)
 }
 
 // LastEdit returns the edit with the highest rank of a text that exists. The result does not depend on the order in which

@@ -11,10 +11,10 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// A saved text has two records. RecTextSaved is for further merging: the number of ops and their chain, the op and event numbers of
-// each origin, the last withdrawing event of each repeated op, and the history. RecTextShown is for readers: the number of ops and the
-// snapshot. Package text defines history and snapshot.
-const savedTextVersion = 1
+// A saved text has two records. RecTextSaved is for further merging: the number of ops and their chain, the op numbers and tallies of
+// each origin, the last withdrawing event of each repeated op, the conflicts, and the history. RecTextShown is for readers: the number of
+// ops and the snapshot. Package text defines history and snapshot.
+const savedTextVersion = 2
 
 // Store saves the text, and returns the updated head h for the caller to store.
 func (o *openedText) Store(tx session.Tx, h textHead) (textHead, error) {
@@ -28,12 +28,17 @@ func (o *openedText) Store(tx session.Tx, h textHead) (textHead, error) {
 		for _, c := range o.counts[origin] {
 			b = binary.AppendUvarint(b, uint64(c.seq-last.seq))
 			b = binary.AppendUvarint(b, uint64(c.events-last.events))
+			b = binary.AppendUvarint(b, uint64(c.sum-last.sum))
 			last = c
 		}
 	}
 	b = binary.AppendUvarint(b, uint64(len(o.gone)))
 	for _, dot := range slices.SortedFunc(maps.Keys(o.gone), vclock.Dot.Compare) {
 		b = session.PackDot(session.PackDot(b, dot), o.gone[dot])
+	}
+	b = binary.AppendUvarint(b, uint64(len(o.conflicts)))
+	for _, dot := range o.conflicts {
+		b = session.PackDot(b, dot)
 	}
 	b, err := o.Doc.AppendHistory(b)
 	if err != nil {
@@ -46,7 +51,7 @@ func (o *openedText) Store(tx session.Tx, h textHead) (textHead, error) {
 	if err := tx.Put(o.key.Shown(), shown); err != nil {
 		return h, fmt.Errorf("save text %s: %w", o.key.Name, err)
 	}
-	h.Saved, h.bytes = o.ops, uint64(len(b)+len(shown))
+	h.Saved, h.bytes, h.disputed = o.ops, uint64(len(b)+len(shown)), len(o.conflicts) > 0
 	return h, nil
 }
 
@@ -76,14 +81,17 @@ func loadText(r session.Reader, k textKey, h textHead) (*openedText, error) {
 	o.last = vclock.Of(last...).Shared()
 	for range p.Count() {
 		dot, last := p.Dot(), p.Dot()
-		o.gone[dot] = last
+		o.gone[dot], o.whole = last, o.whole.plus(tally{events: last.Seq})
+	}
+	for range p.Count() {
+		o.conflicts = append(o.conflicts, p.Dot())
 	}
 	history := p.Rest
 	if p.Rest = nil; p.Err == nil {
 		if o.Doc, err = shownDoc(r, k, h, history); err != nil {
 			return nil, err
 		}
-		o.events, p.Err = o.Doc.Events() // reads the history
+		_, p.Err = o.Doc.Events() // reads the history
 	}
 	if err := p.End(key); err != nil {
 		return nil, err
@@ -118,15 +126,16 @@ func readCounts(p *session.Unpacker, o *openedText) vclock.Dot {
 	for range cap(list) {
 		c.seq += vclock.Seq(p.Uint())
 		c.events += vclock.Seq(p.Uint())
+		c.sum += uint16(p.Uint())
 		list = append(list, c)
 	}
-	o.counts[origin] = list
+	o.counts[origin], o.whole = list, o.whole.plus(c.tally)
 	return vclock.Dot{Origin: origin, Seq: c.seq}
 }
 
-// savedText returns the text of the saved document, if that holds all ops and can have no hidden characters.
+// savedText returns the text of the saved document, if that holds all ops, and has neither hidden characters nor conflicts.
 func savedText(r session.Reader, k textKey, h textHead) (shown string, ok bool, err error) {
-	if h.Saved == 0 || h.Saved < h.Ops || h.repeated {
+	if h.Saved == 0 || h.Saved < h.Ops || h.repeated || h.disputed {
 		return "", false, nil
 	}
 	doc, err := shownDoc(r, k, h, nil)

@@ -247,7 +247,7 @@ func TestBytesOfAKeystroke(t *testing.T) {
 	t.Parallel()
 	op := session.Op{
 		Dot: vclock.Dot{Origin: "edge-1~k3x9a0qz", Seq: 1 << 20}, Space: "default", Session: "s-81",
-		Body: session.TextEdit{Name: "notes", Edits: []text.Edit{{Pos: 100_000, Ins: "x"}}},
+		Body: session.TextEdit{Name: "notes", Edits: []text.Edit{{Pos: 100_000, Ins: "x"}}, Basis: 100_000 << 16},
 	}
 	with, err := op.Append(nil)
 	if err != nil {

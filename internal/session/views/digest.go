@@ -170,14 +170,14 @@ func (d *digester) texts() error {
 		return err
 	}
 	for _, name := range names {
-		shown, err := texts.Current(d.Reader, d.Space, d.Session, name)
+		shown, err := texts.Current(&d.Source, name)
 		switch {
 		case errors.Is(err, session.ErrTextFull):
 			d.part('T', []byte(name))
 		case err != nil:
 			return err
 		default:
-			d.part('t', []byte(name), []byte(shown))
+			d.part('t', []byte(name), []byte(shown.Text))
 		}
 	}
 	return nil

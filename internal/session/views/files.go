@@ -71,9 +71,9 @@ func textFiles(src *session.Source, named map[string]bool) error {
 	}
 	names, err := texts.Names(src.Reader, src.Space, src.Session)
 	for i := 0; i < len(names) && err == nil; i++ {
-		var content string
-		content, err = texts.Current(src.Reader, src.Space, src.Session, names[i])
-		nameFiles(named, []byte(content))
+		var shown session.Text
+		shown, err = texts.Current(src, names[i])
+		nameFiles(named, []byte(shown.Text))
 	}
 	return err
 }

@@ -9,7 +9,7 @@ const (
 	// CauseWait is how long the followers of a space are not given an op whose cause has not come; see [changelog.SpacePage].
 	CauseWait = time.Minute
 	// LostCauseWait is how long an op waits for a cause while the node is level with the core. Then the session shows the op
-	// without that cause. The wait is long because an edit of a text can land at another place without its cause.
+	// without that cause. The wait is long because an edit of a text is only listed as a conflict without its cause.
 	LostCauseWait  = time.Hour
 	SweepEvery     = time.Second // between sweeps
 	CoreSweepGrace = time.Minute // how much later than the opening node a core node writes an expiry

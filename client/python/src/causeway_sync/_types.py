@@ -159,6 +159,7 @@ class Text(TypedDict):
     name: str
     text: str
     version: str
+    conflicts: NotRequired[list[dict[str, Any]]]
 
 
 class FilePart(TypedDict):
