@@ -39,7 +39,7 @@ export const graphHandler = (given, { context, config = {}, streams } = {}) => {
     const later = after(state.values[channel], turn.question.id);
     if (!standing && later.length && (paused || !state.tasks.length && later.some(isAnswer))) return ""; // an earlier run has seen the question
     // The last attempt tells the model of the failure.
-    const resumes = state.metadata?.turn === turn.id && state.tasks.length > 0 && !paused && turn.attempt < ATTEMPTS;
+    const resumes = state.metadata?.turn === turn.id && state.tasks.length > 0 && !paused && turn.attempt < ATTEMPTS && !state.metadata.edited;
     const options = { ...config, configurable: { ...own, [INPUT]: !resumes }, context: context?.(turn), signal: turn.signal, streamMode: "messages" };
     for await (const [message, about] of await given.stream(resumes ? null : { [channel]: [] }, options)) {
       const nested = about.langgraph_checkpoint_ns?.includes("|");

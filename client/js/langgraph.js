@@ -3,15 +3,15 @@
 import { BaseCheckpointSaver, INTERRUPT, RESUME, copyCheckpoint, getCheckpointId } from "@langchain/langgraph-checkpoint";
 import { INSIDE } from "./graph-handler.js";
 import { textOfId } from "./names.js";
-import { awaited, decisionIn, fitting, wasRead } from "./threads/approvals.js";
+import { NO_TASK, awaited, decisionIn, fitting, wasRead } from "./threads/approvals.js";
 import { Foreign, place } from "./threads/archive.js";
 import { deltaHistory } from "./threads/deltas.js";
 import { Link } from "./threads/link.js";
 import { giveIds, nameOf } from "./threads/messages.js";
 import { START, atRest, published } from "./threads/publishing.js";
 import { BEGINNING, Reader } from "./threads/reader.js";
-import { ASK_AGAIN, SEEN, runOf } from "./threads/run.js";
-import { checkUnchanged, isRun, latestFor, notingCaller, takeInput } from "./threads/start.js";
+import { ASK_AGAIN, EDITED, SEEN, runOf } from "./threads/run.js";
+import { checkUnchanged, guardEdits, isRun, latestFor, notingCaller, takeInput } from "./threads/start.js";
 import { Writer } from "./threads/writer.js";
 
 export { graphHandler } from "./graph-handler.js";
@@ -40,7 +40,7 @@ export class StaleResume extends Error {
   constructor(threadId) {
     super(`the thread ${threadId} does not wait for this decision: the interrupt was decided or cancelled, or has not reached this node. ` +
       "Read the state again. Continue a decided run with the input null. " +
-      "If a user's message was edited or redacted while the run waited, give new input to ask again");
+      "If a message was edited or redacted while the run waited, give new input to ask again");
     this.threadId = threadId;
   }
 }
@@ -87,6 +87,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
       const unmerged = () => [...link.thread.heads(""), ...this.#reader(link).waiting()];
       if (latest || (await link.reading(unmerged)).includes(entry)) link.thread.visited.delete(found.checkpoint.id);
       else if (!ns) link.thread.visited.set(id, this.#reader(link).visit()); // what continues this checkpoint is a fork by time travel
+      if (!ns && this.#rules.messages) await link.reading(() => guardEdits(this.#reader(link), found, config, link.thread.visited.has(found.checkpoint.id)));
       const start = !ns && isRun(config) && link.thread.archive.checkpoints.get(place("", found.checkpoint.id));
       if (start) link.fits.set(start, await link.reading(() => fitting(this.#reader(link), start)));
       link.handed.add(found.checkpoint.id);
@@ -165,8 +166,10 @@ export class CausewaySaver extends BaseCheckpointSaver {
   /** It is not async: LangGraph does not wait for the result, so only an immediate error keeps a run from starting. */
   putWrites(config, writes, taskId, path = "") {
     const decision = decisionIn(taskId, writes);
+    const { thread_id, checkpoint_id: id, [EDITED]: edited } = config.configurable ?? {};
+    if (edited && edited === id && (decision || taskId === NO_TASK)) throw new StaleResume(textOfId(thread_id));
     if (decision) checkUnchanged(config);
-    if (decision && isRun(config) && !this.#takes(config, ...decision)) throw new StaleResume(textOfId(config.configurable.thread_id));
+    if (decision && isRun(config) && !this.#takes(config, ...decision)) throw new StaleResume(textOfId(thread_id));
     return this.#putWrites(config, writes, taskId, path);
   }
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
-import { AIMessage } from "@langchain/core/messages";
+import { AIMessage, HumanMessage } from "@langchain/core/messages";
 import { Annotation, Command, DeltaChannel, MessagesAnnotation, START, StateGraph, interrupt, messagesDeltaReducer } from "@langchain/langgraph";
 import { CausewaySaver, StaleResume, graphHandler } from "@causeway-sync/client/langgraph";
 import { serve } from "@causeway-sync/client/serve";
@@ -18,8 +18,8 @@ class Rebuilding extends CausewaySaver {
   }
 }
 
-function till({ subclass, delta, breakpoint, keepApprovals } = {}) {
-  const id = randomUUID(), chat = client.session(id, { open: { labels: { test: id } } }), config = { configurable: { thread_id: id } }, paid = [];
+function till({ subclass, delta, breakpoint, keepApprovals, id = randomUUID(), paid = [] } = {}) {
+  const chat = client.session(id, { open: { labels: { test: id } } }), config = { configurable: { thread_id: id } };
   const pay = ({ messages }) => {
     const amount = messages.at(-1).text;
     if (!breakpoint) interrupt(amount);
@@ -66,16 +66,51 @@ test("new input that cannot get the later message is an error", async () => {
   assert.equal(await asked(), "2000");
 });
 
-for (const [method, body, amount] of [["PATCH", { content: "99" }, "99"], ["DELETE", undefined, "20"]]) {
-  test(`a message needs a new approval after ${method}`, async () => {
-    const { id, graph, config, paid, asked } = await paused();
-    await graph.invoke(nothing(), config);
-    await client.call(method, `/v1/spaces/default/sessions/${id}/messages/2000`, { body });
-    await assert.rejects(graph.invoke(yes(), config), StaleResume);
-    await graph.invoke(nothing(), config);
-    assert.equal(await asked(), amount);
-    await graph.invoke(yes(), config);
-    assert.deepEqual(paid, [amount]);
+const change = (id, message, body) => client.call(body ? "PATCH" : "DELETE", `/v1/spaces/default/sessions/${id}/messages/${message}`, { body });
+
+for (const kind of ["plain", "delta", "updated", "delta updated", "exit"].flatMap((one) => [one, `${one} breakpoint`])) {
+  for (const [body, amount] of [[{ content: "99" }, "99"], [undefined, "20"]]) {
+    test(`a message needs a new approval after ${body ? "an edit" : "a redaction"}: ${kind}`, async () => {
+      const options = Object.fromEntries(kind.split(" ").map((name) => [name, true])), { id, graph, config, paid } = await paused(options);
+      const run = { ...config, durability: options.exit ? "exit" : "async" };
+      const ask = () => graph.invoke(nothing(), { ...run, configurable: { thread_id: id, new_input: options.delta || options.exit } });
+      await change(id, "2000", { content: "5" });
+      await ask();
+      await change(id, "2000", body);
+      if (options.updated) await graph.updateState(config, nothing(), START);
+      await graph.invoke(null, run);
+      await assert.rejects(graph.invoke(options.breakpoint && !options.exit ? new Command({ update: nothing() }) : yes(), run), StaleResume);
+      const { next, metadata } = await graph.getState(config);
+      assert.deepEqual([paid, next, metadata.edited], [[], ["pay"], ["2000"]]);
+      await ask();
+      await till({ ...options, id, paid }).graph.invoke(options.breakpoint ? null : yes(), run);
+      assert.deepEqual(paid, [amount]);
+    });
+  }
+}
+
+for (const delta of [false, true]) {
+  test(`edits that change nothing of the run refuse no resume, with delta ${delta}`, async () => {
+    const { id, graph, paid, config, say } = await paused({ delta });
+    await change(id, "2000", { content: "5" });
+    await graph.invoke(nothing(), { configurable: { thread_id: id, new_input: true } });
+    for (const [message, content] of [["20", "20"], ["2000", "5"]]) await change(id, message, { content, metadata: { seen: true } });
+    await say("7");
+    await change(id, "7", { content: "8" });
+    await till({ delta, id, paid }).graph.invoke(yes(), config);
+    assert.deepEqual(paid, ["5"]);
+  });
+}
+
+for (const again of [false, true]) {
+  test(`the approver corrects a message${again ? ", and the customer edits it again" : ""}`, async () => {
+    const { id, graph, config, paid } = await paused({ breakpoint: true });
+    await change(id, "20", { content: "99" });
+    await graph.updateState(config, { messages: [new HumanMessage({ id: "20", content: "15" })] }, START);
+    await graph.updateState(config, nothing(), START);
+    if (again) await change(id, "20", { content: "99" });
+    await till({ breakpoint: true, id, paid }).graph.invoke(null, config);
+    assert.deepEqual(paid, again ? [] : ["15"]);
   });
 }
 

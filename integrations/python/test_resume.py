@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import asyncio
+import hashlib
 from typing import Annotated, TypedDict
 
 import pytest
 from causeway_sync import CausewayError
 from causeway_sync._threads import internals, start
+from causeway_sync._threads.archive import Archive
 from causeway_sync.langgraph import CausewaySaver, GraphHandler, StaleResume
-from langchain_core.messages import AIMessage
+from langchain_core.messages import AIMessage, HumanMessage
 from langgraph.channels import DeltaChannel
 from langgraph.graph import START, MessagesState, StateGraph, add_messages
 from langgraph.pregel._loop import SyncPregelLoop
@@ -97,17 +99,92 @@ def test_an_unknown_caller_gets_the_paused_state(name, monkeypatch):
     assert asked(graph, name) == ["3"]
 
 
+def edit(name, message, content, **more):
+    call("PATCH", f"{name}/messages/{message}", {"content": content, **more})
+
+
+@pytest.mark.parametrize("schema", [MessagesState, Deltas])
+@pytest.mark.parametrize("updated", [False, True])
+@pytest.mark.parametrize("breakpoints", [{}, {"interrupt_before": ["pay"]}])
 @pytest.mark.parametrize(("method", "body", "amount"), [("PATCH", {"content": "99"}, "99"), ("DELETE", None, "20")])
-def test_a_changed_message_needs_a_new_approval(name, method, body, amount):
-    graph = paused(till(saver()), name)
-    call("PATCH", f"{name}/messages/2000", {"content": "5"})
+def test_a_changed_message_needs_a_new_approval(name, schema, updated, breakpoints, method, body, amount):
+    graph, decision = paused(till(saver(), schema, **breakpoints), name), None if breakpoints else YES
+    edit(name, "2000", "5")
     graph.invoke(NOTHING, thread(name))
     call(method, f"{name}/messages/2000", body)
+    if updated:
+        graph.update_state(thread(name), NOTHING, as_node=START)
+    assert graph.get_state(thread(name)).metadata["edited"] == ["2000"]
+    for worker in (graph, till(saver(), schema, **breakpoints)):
+        with pytest.raises(StaleResume):
+            worker.invoke(decision, thread(name))
+    graph.invoke(NOTHING, thread(name))
+    assert texts(till(saver(), schema, **breakpoints).invoke(decision, thread(name)))[-1] == f"paid {amount}"
+
+
+@pytest.mark.parametrize("schema", [MessagesState, Deltas])
+def test_edits_that_change_nothing_of_the_run_refuse_no_resume(name, schema):
+    graph = paused(till(saver(), schema), name)
+    edit(name, "2000", "5")
+    graph.invoke(NOTHING, thread(name))
+    for message, content in (("20", "20"), ("2000", "5")):
+        edit(name, message, content, metadata={"seen": True})
+    say(name, "7")
+    edit(name, "7", "8")
+    assert texts(till(saver(), schema).invoke(YES, thread(name)))[-1] == "paid 5"
+
+
+@pytest.mark.parametrize("edited_again", [False, True])
+def test_the_approver_corrects_a_message(name, edited_again):
+    graph = paused(till(saver(), interrupt_before=["pay"]), name)
+    edit(name, "20", "99")
+    graph.update_state(thread(name), {"messages": [HumanMessage("15", id="20")]}, as_node=START)
+    graph.update_state(thread(name), NOTHING, as_node=START)
+    worker = till(saver(), interrupt_before=["pay"])
+    if edited_again:
+        edit(name, "20", "99")
+        with pytest.raises(StaleResume):
+            worker.invoke(None, thread(name))
+    else:
+        assert texts(worker.invoke(None, thread(name))) == ["15", "paid 15"]
+
+
+def test_an_edited_answer_needs_a_new_approval(name):
+    graph = till(saver())
+    graph.invoke({"messages": [HumanMessage("a refund"), AIMessage("20", id="offer")]}, thread(name))
+    edit(name, "offer", "99")
     with pytest.raises(StaleResume):
         graph.invoke(YES, thread(name))
-    graph.invoke(NOTHING, thread(name))
-    assert asked(graph, name) == [amount]
-    assert texts(till(saver()).invoke(YES, thread(name)))[-1] == f"paid {amount}"
+
+
+def test_time_travel_reads_the_edit(name):
+    graph = paused(till(saver(), interrupt_before=["pay"]), name)
+    earlier = graph.get_state(thread(name)).config
+    graph.invoke(None, thread(name))
+    edit(name, "20", "99")
+    assert texts(graph.invoke(None, earlier)) == ["99", "paid 99"]
+
+
+@pytest.mark.parametrize("edited_again", [False, True])
+def test_a_checkpoint_with_the_hashes_of_0_7_0(name, monkeypatch, edited_again):
+    pack = Archive.pack
+
+    def pack_with_hashes(archive, entry):
+        if entry.pop("revisions", None):
+            entry["edits"] = {"2000": hashlib.sha256(b'"5"').hexdigest()[:32]}
+        return pack(archive, entry)
+
+    graph = paused(till(saver()), name)
+    edit(name, "2000", "5")
+    with monkeypatch.context() as patch:
+        patch.setattr(Archive, "pack", pack_with_hashes)
+        graph.invoke(NOTHING, thread(name))
+    if edited_again:
+        edit(name, "2000", "99")
+        with pytest.raises(StaleResume):
+            till(saver()).invoke(YES, thread(name))
+    else:
+        assert texts(till(saver()).invoke(YES, thread(name)))[-1] == "paid 5"
 
 
 def test_another_branch_is_merged_after_the_resume(name):

@@ -8,7 +8,6 @@ import { isDeepStrictEqual } from "node:util";
 import { ERROR, INTERRUPT, RESUME } from "@langchain/langgraph-checkpoint";
 import { answerId, openQuestions } from "../questions.js";
 import { hasNext, place } from "./archive.js";
-import { hasChanged } from "./edits.js";
 import { CONTROL } from "./merge.js";
 import { atRest } from "./publishing.js";
 import { ASK_AGAIN, RESUMED_TURN } from "./run.js";
@@ -18,7 +17,7 @@ import { mapValues } from "./values.js";
 /** @typedef {import("./reader.js").Reader} Reader */
 /** @typedef {(id: string, value: unknown) => boolean} Fits gets a decision; the id is "" if it names no interrupt */
 
-const NO_TASK = "00000000-0000-0000-0000-000000000000"; // LangGraph's id for the writes of a Command
+export const NO_TASK = "00000000-0000-0000-0000-000000000000"; // LangGraph's id for the writes of a Command
 const INTERRUPT_ID = /^[0-9a-f]{32}$/;
 
 /**
@@ -82,8 +81,6 @@ export function decisionIn(task, writes) {
  */
 export async function fitting(reader, entry) {
   const pending = await ids(reader, reader.thread.archive.interrupts(entry)), ended = await hasEnded(reader, entry);
-  const shown = pending.length && entry.edits ? reader.values.names(entry.values[reader.rules.messages]) : [];
-  if (shown.some((name) => hasChanged(name, entry.edits, reader.thread.conversation))) return () => false;
   if (entry.decided && !pending.length) return repeating(reader, entry);
   if (reader.rules.keepApprovals || entry.kept) return (id) => !ended && (!id || pending.includes(id));
   return (id) => !ended || !id; // LangGraph's own tests want an unknown id to be ignored while other interrupts wait

@@ -231,12 +231,12 @@ export class Link {
     const names = [], lines = new Map();
     for (let since = "", more = true; more;) {
       const { changes, next } = await this.#get(`/changes?${PAGE}&since=${since}`);
-      for (const { type, context, message: given } of changes) {
+      for (const { type, at, context, message: given } of changes) {
         const message = given && asFirstNamed(given);
         names.push(...take(context, thread).map(([, name]) => name));
         const line = lines.get(message?.id);
         if (type === "message" && !line) lines.set(message.id, new Line(message));
-        if (type === "edit") line?.revise({ ...line.stored, ...message, role: line.stored.role });
+        if (type === "edit") line?.revise({ ...line.stored, ...message, role: line.stored.role, edited_at: at });
       }
       [since, more] = [next, changes.length > 0];
     }

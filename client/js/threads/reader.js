@@ -19,6 +19,7 @@ export const BEGINNING = "00000000-0000-6000-8000-"; // of the id of a state tha
 // Begins a key of channel_versions that says what the reader has merged into a state. LangGraph hands the key on to the
 // next checkpoint, so the writer learns what this very run has seen, whatever has arrived since.
 export const NOTE = "__causeway__";
+export const READ = `${NOTE}read`; // begins another such key, which says what revisions of the messages were read; see edits.js
 const UNIQUE = 16; // characters of an id that no other text has by chance
 const WHOLE = { depth: null, maxArrayLength: null, maxStringLength: null };
 
@@ -145,6 +146,17 @@ export class Reader {
     const isDelta = unseen.length > 0 && !Array.isArray(this.values.resolve(head.values[this.rules.messages] ?? {}));
     const known = isDelta ? this.#inDelta([head]) : new Set();
     return unseen.filter((name) => !known.has(name) && this.thread.conversation.line(name).stored.role !== "tool");
+  }
+
+  /**
+   * Those of some messages that a run from a checkpoint reads.
+   * @param {Entry} entry @param {string[]} names
+   */
+  inState(entry, names) {
+    if (!names.length) return [];
+    const channel = this.rules.messages, list = this.values.resolve(entry.values[channel] ?? {});
+    const known = Array.isArray(list) ? new Set(this.values.names([list, entry.values[START], this.thread.archive.written(entry, channel)])) : this.#inDelta([entry]);
+    return names.filter((name) => known.has(name));
   }
 
   /** @param {Record<string, any>} metadata @param {Entry[]} heads @param {Set<string>} found @param {Entry[]} waiting @param {Record<string, any>} note */

@@ -7,6 +7,7 @@ export const TURN = "__causeway_turn"; // the id of the answer that the run is t
 export const RESUMED_TURN = "__causeway_resumed_turn"; // the same, unless the run turns out to have new input
 export const INPUT = "new_input"; // the run begins with new input, so calls without a result get none
 export const ASK_AGAIN = "__causeway_ask_again"; // the questions that serve is to take up when the run has ended
+export const EDITED = "__causeway_edited"; // the id of a checkpoint that must not be resumed, because its messages have changed
 export const SEEN = "__causeway_seen"; // the reader's note on the state from which the run goes on
 
 /**

@@ -6,8 +6,12 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { hasEnded, leavingOpen } from "./approvals.js";
+import { place } from "./archive.js";
 import { openCaller } from "./calls.js";
-import { runOf } from "./run.js";
+import { editedSince, revisionsIn } from "./edits.js";
+import { CONTROL } from "./merge.js";
+import { READ } from "./reader.js";
+import { EDITED, runOf } from "./run.js";
 
 /** @type {WeakMap<any[], { open: any[], closed: any[] }>} without and with stand-ins for the last calls */
 const forInput = new WeakMap();
@@ -45,6 +49,25 @@ export async function latestFor(reader, named, config) {
     forInput.set(list, { open, closed: run.serving && openCaller(list) ? listOf(await reader.latest(named, true, { alone })) : open });
   }
   return found;
+}
+
+/**
+ * Keeps a run from resuming if its messages have changed, and tells the writer which revisions were read.
+ * LangGraph shows a checkpointer nothing of the input null, so the state loses its next nodes. New input needs none.
+ * @param {import("./reader.js").Reader} reader
+ * @param {import("./reader.js").Tuple} found
+ * @param {Record<string, any>} config
+ * @param {boolean} travels the checkpoint is an earlier one, from which a run starts anew
+ */
+export function guardEdits(reader, found, config, travels) {
+  const { id, channel_values: values, channel_versions: versions } = found.checkpoint, { archive, conversation } = reader.thread;
+  const entry = archive.checkpoints.get(place("", id)), edited = entry && !travels ? editedSince(reader, entry) : [], revisions = revisionsIn(conversation);
+  if (revisions.size) versions[READ + JSON.stringify({ of: id, revisions: Object.fromEntries(revisions), edited })] = 0;
+  if (!edited.length) return;
+  Object.assign(found.metadata, { edited });
+  if (!isRun(config)) return;
+  found.config.configurable[EDITED] = id;
+  for (const channel of Object.keys(values)) if (CONTROL.test(channel)) delete values[channel];
 }
 
 /**

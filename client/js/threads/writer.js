@@ -1,16 +1,17 @@
 // Turns checkpoints and the writes of tasks into messages and entries. It does no IO.
 
+import { randomBytes } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { INTERRUPT, WRITES_IDX_MAP } from "@langchain/langgraph-checkpoint";
 import { bySaver } from "../questions.js";
 import { place } from "./archive.js";
 import { isStandIn, openCaller, withStandIns } from "./calls.js";
-import { editsIn } from "./edits.js";
+import { LOST, REDACTED, UNREAD, revisionOf } from "./edits.js";
 import { asChat, isCall } from "./items.js";
 import { CONTROL } from "./merge.js";
 import { equal, fromStored, isChunk, isMessage, isObject, nameOf, toStored, withId } from "./messages.js";
 import { START, atRest, isAnswer, upcoming } from "./publishing.js";
-import { BEGINNING, NOTE } from "./reader.js";
+import { BEGINNING, NOTE, READ } from "./reader.js";
 import { mapValues } from "./values.js";
 
 /** @typedef {{ task: string, path: string, writes: [string, unknown][] }} Task what a task wrote */
@@ -78,7 +79,25 @@ export class Writer {
       const former = parent?.values[channel], stays = former && !(channel in changed) && parent.versions[channel] === versions[channel];
       entry.values[channel] = stays && !read.merged && !parent.legacy ? former : values.shorten(await values.encode(given[channel]), former);
     }
+    if (this.channel && !ns && !atRest(given)) entry.revisions = this.#revisions(entry, parent, noteIn(checkpoint.channel_versions ?? {}, READ), metadata.source);
     this.draft.entries.push(thread.archive.pack(entry));
+  }
+
+  /**
+   * The revisions of the messages that the run has read or written; see edits.js.
+   * @param {Entry} entry @param {Entry | undefined} parent @param {Record<string, any>} read @param {string} source
+   */
+  #revisions(entry, parent, read, source) {
+    const isFirst = read.of && read.of === entry.parent;
+    const revisions = new Map(Object.entries({ ...read.revisions, ...(!isFirst && parent?.revisions) }));
+    // An update does not approve the edits of others.
+    const unread = isFirst && ["update", "fork"].includes(source) ? read.edited : [];
+    for (const name of unread) revisions.set(name, revisions.get(name) === REDACTED ? LOST : UNREAD);
+    for (const name of this.draft.edited.keys()) revisions.set(name, revisionOf(this.thread.conversation.line(name).stored));
+    const list = revisions.size && this.values.resolve(entry.values[this.channel] ?? {});
+    if (!Array.isArray(list)) return Object.fromEntries(revisions);
+    const names = new Set(this.values.names([list, entry.values[START]]));
+    return Object.fromEntries([...revisions].filter(([name, revision]) => names.has(name) || revision === LOST));
   }
 
   /**
@@ -151,7 +170,6 @@ export class Writer {
     this.#store(messages, values.asides(own?.values[channel]), upcoming(Object.keys(given)), entry.id);
     if (isList) {
       entry.values[channel] = values.shorten(await values.encodeConversation(list, this.#aside), former);
-      if (!atRest(given)) entry.edits = editsIn(messages.map((one) => [values.name(one), one]), this.thread.conversation);
       const callers = new Set([...parent?.closed ?? [], ...withStandIns(given[channel]), await this.#cutShort(list, given, parent)]);
       const closed = this.#state.filter((name) => callers.has(name));
       if (closed.length) entry.closed = closed;
@@ -303,7 +321,8 @@ export class Writer {
   #replace(message, checkpoint) {
     const name = nameOf(message.id), line = this.thread.conversation.line(name), { draft } = this, { stored } = line;
     if (line.standsFor(message) || draft.cautious || !line.shown || isCall(stored) || draft.edited.has(name) || draft.appended.includes(name)) return;
-    const now = toStored(message), langchain = { ...now.metadata.langchain, checkpoint, ...(!bySaver(stored.metadata) && { foreign: true }) };
+    const now = toStored(message), salt = randomBytes(16).toString("hex");
+    const langchain = { ...now.metadata.langchain, checkpoint, salt, ...(!bySaver(stored.metadata) && { foreign: true }) };
     for (const key of ["name", "tool_call_id"]) if (key in now && now[key] !== line.at()[key]) langchain[key] = now[key];
     const edited = { ...stored, content: now.content, metadata: { ...(isObject(stored.metadata) && stored.metadata), langchain } };
     if (isDeepStrictEqual(now.content, line.at().content) && !equal(fromStored(asChat(edited, line.calls)), message)) return;
@@ -312,14 +331,16 @@ export class Writer {
   }
 }
 
+/** @param {Record<string, unknown>} versions @param {string} prefix */
+const noteIn = (versions, prefix) => JSON.parse(Object.keys(versions).find((key) => key.startsWith(`${prefix}{`))?.slice(prefix.length) ?? "{}");
+
 /**
  * The reader's note, the versions of the channels, and the other fields except for the values.
  * @param {Checkpoint} checkpoint
  */
 function split({ channel_versions: versions = {}, versions_seen: seen = {}, ...rest }) {
   const real = (some) => Object.fromEntries(Object.entries(some).filter(([key]) => !key.startsWith(NOTE)));
-  const note = JSON.parse(Object.keys(versions).find((key) => key.startsWith(NOTE))?.slice(NOTE.length) ?? "{}");
   delete rest.channel_values;
   const versions_seen = Object.fromEntries(Object.entries(seen).map(([node, some]) => [node, real(some)]));
-  return { note, versions: real(versions), rest: { ...rest, versions_seen } };
+  return { note: noteIn(versions, NOTE), versions: real(versions), rest: { ...rest, versions_seen } };
 }

@@ -50,7 +50,7 @@ class StaleResume(CausewayError):
         super().__init__(
             f"the thread {thread_id!r} does not wait for this decision: the interrupt was decided or cancelled, "
             "or has not reached this node. Read the state again. Continue a decided run with the input None. "
-            "If a user's message was edited or redacted while the run waited, give new input to ask again"
+            "If a message was edited or redacted while the run waited, give new input to ask again"
         )
 
 

@@ -104,7 +104,7 @@ class GraphHandler:
         if not standing and later and (paused or (not state.tasks and any(map(is_answer, later)))):
             return None  # an earlier run has seen the question
         # The last attempt tells the model of the failure.
-        resumes = own and state.tasks and not paused and turn.attempt < ATTEMPTS
+        resumes = own and state.tasks and not paused and turn.attempt < ATTEMPTS and "edited" not in state.metadata
         return {
             "input": None if resumes else {self._channel: []},
             "config": self._config_of(turn, has_input=not resumes),

@@ -6,7 +6,7 @@ import secrets
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from copy import deepcopy
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
 from langchain_core.runnables import RunnableConfig
 from langgraph.checkpoint.base import (
@@ -21,16 +21,16 @@ from langgraph.checkpoint.base import (
 from langgraph.checkpoint.serde.base import SerializerProtocol
 
 from ._core import Pause, Steps
-from ._errors import AmbiguousResume, CausewayError, Problem
+from ._errors import AmbiguousResume, CausewayError, Problem, StaleResume
 from ._homes import MISSING
 from ._session import SessionCalls
-from ._threads import approvals, deltas
-from ._threads.archive import INTERRUPT, RESUME, Entry, Foreign, Place, place_of
+from ._threads import approvals, deltas, edits
+from ._threads.archive import INTERRUPT, RESUME, Entry, Foreign, Place, place_of, text_of
 from ._threads.link import Link, log
 from ._threads.merge import Rules
 from ._threads.messages import name_of
 from ._threads.publishing import at_rest
-from ._threads.reader import BEGINNING, Reader, config_of
+from ._threads.reader import BEGINNING, READ, Reader, config_of
 from ._threads.run import ASK_AGAIN, SEEN, run_of
 from ._threads.start import Start, View
 from ._threads.thread import Draft, Thread
@@ -70,7 +70,7 @@ class SaverSteps:
         yield from self.link.read_history()
 
     def get(self, config: RunnableConfig, caller: Start | View | None) -> Steps[CheckpointTuple | None]:
-        ns, id = _place(config)
+        (ns, id), travels = _place(config), False
         yield from self.link.refresh()
         if not ns and (not id or id in [head["id"] for head in self.reader.heads()[:1]]):
             found = yield from self._latest(config, caller)
@@ -79,6 +79,7 @@ class SaverSteps:
             found = yield from self.link.reading(lambda: self.reader.stored(entry))
             if not ns and entry not in (*self.thread.heads(""), *(yield from self.link.reading(self._waiting))):
                 self.thread.visited[entry["id"]] = self.reader.visit()  # what continues it is a fork by time travel
+                travels = True
         else:
             found = None
         if found:
@@ -86,11 +87,26 @@ class SaverSteps:
                 found.config["configurable"].setdefault(SEEN, "{}")
             self.link.handed.add(found.checkpoint["id"])
             self.link.erased.discard(found.checkpoint["id"])
+            if not ns and self.rules.messages:
+                yield from self.link.reading(lambda: self._check_edits(found, caller, travels))
         if isinstance(caller, Start) and (decisions := caller.decisions) and not ns:
             origin = self.thread.archive.checkpoints.get(("", found.checkpoint["id"])) if found else None
             run = run_of({"configurable": config["configurable"] | (found.config["configurable"] if found else {})})
             yield from self.link.reading(lambda: approvals.check_resume(self.reader, origin, decisions, run))
         return found
+
+    def _check_edits(self, found: CheckpointTuple, caller: Start | View | None, travels: bool) -> None:
+        """Refuses to resume a run whose messages have changed, and tells the writer which revisions were read."""
+        id, start = found.checkpoint["id"], caller if isinstance(caller, Start) else None
+        entry, replays = self.thread.archive.checkpoints.get(("", id)), travels and not (start and start.decisions)
+        edited = edits.edited_since(self.reader, entry) if entry and not replays else []
+        if edited and start and start.resumes:
+            raise StaleResume(self.link.home.id)
+        if edited:
+            cast(dict[str, Any], found.metadata)["edited"] = edited
+        if revisions := edits.revisions_in(self.thread.conversation):
+            note = text_of({"of": id, "revisions": revisions, "edited": edited})
+            found.checkpoint["channel_versions"][READ + note] = ""
 
     def _waiting(self) -> list[Entry]:
         return self.reader.waiting()

@@ -13,7 +13,6 @@ from typing import Any
 from .._errors import AmbiguousResume, StaleResume
 from .._questions import answer_id, open_questions
 from .archive import ERROR, INTERRUPT, RESUME, Entry, has_next
-from .edits import has_changed
 from .merge import CONTROL
 from .publishing import at_rest
 from .reader import Reader
@@ -76,13 +75,9 @@ def leaving_open(reader: Reader, run: Run) -> dict[str, Any]:
 
 
 def check_resume(reader: Reader, entry: Entry | None, decisions: Mapping[str, Any], run: Run) -> None:
-    """Raises if the decisions would not reach the interrupts that they name, or a user's message has changed."""
+    """Raises if the decisions would not reach the interrupts that they name."""
     pending = _ids(reader, [write[2] for write in reader.thread.archive.interrupts(entry)]) if entry else set()
     unknown = decisions.keys() - pending - {""}
-    if pending and entry and "edits" in entry:
-        names = reader.values.names(entry["values"].get(reader.rules.messages, []))
-        if any(has_changed(name, entry["edits"], reader.thread.conversation) for name in names):
-            raise StaleResume(reader.id)
     if waiting := run.note.get("waiting"):
         if unknown:
             raise AmbiguousResume(reader.id, waiting)

@@ -190,7 +190,7 @@ class Link:
                 if change["type"] == "message":
                     lines.setdefault(message["id"], Line(message))
                 elif change["type"] == "edit" and (line := lines.get(message["id"])):
-                    line.revise({**line.stored, **message, "role": line.stored["role"]})
+                    line.revise({**line.stored, **message, "role": line.stored["role"], "edited_at": change["at"]})
         for name, line in lines.items():
             if known := thread.conversation.lines.get(name):
                 line.revise(known.stored)

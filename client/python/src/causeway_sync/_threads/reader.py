@@ -24,6 +24,7 @@ BEGINNING = "00000000-0000-6000-8000-"  # of the id of a state that has messages
 # Begins a key of channel_versions that says what the reader has merged into a state. LangGraph hands the key on to the
 # next checkpoint, so the writer learns what this very run has seen, whatever has arrived since.
 NOTE = "__causeway__"
+READ = NOTE + "read"  # begins another such key, which says what revisions of the messages were read; see `edits`
 UNIQUE = 16  # characters of an id that no other text has by chance
 FIRST_VERSION = f"{0:032}.0"
 
@@ -140,6 +141,18 @@ class Reader:
             known = self._in_delta(channel, heads)
             unseen = [name for name in unseen if name not in known]
         return [name for name in unseen if self.thread.conversation.role(name) != "tool"]
+
+    def in_state(self, entry: Entry, names: Sequence[str]) -> list[str]:
+        """Those of some messages that a run from a checkpoint reads."""
+        channel, stored = self.rules.messages, entry["values"]
+        if not names or not channel:
+            return []
+        if isinstance(self.values.resolve(stored.get(channel, {})), list):
+            written = self.thread.archive.written(entry, channel)
+            known = set(self.values.names([stored[channel], stored.get(START, []), written]))
+        else:
+            known = self._in_delta(channel, [entry])
+        return [name for name in names if name in known]
 
     def _list_conflicts(
         self, found: CheckpointTuple, heads: list[Entry], names: set[str], waiting: list[Entry], note: dict[str, Any]

@@ -15,12 +15,12 @@ from .._errors import CausewayError, Stopped
 from .._questions import by_saver
 from .archive import INTERRUPT, Entry, Place, place_of
 from .calls import is_stand_in, open_caller, with_stand_ins
-from .edits import edits_in
+from .edits import LOST, REDACTED, UNREAD, revision_of
 from .items import as_chat, is_call
 from .merge import CONTROL, Rules
 from .messages import equal, from_stored, name_of, to_stored
 from .publishing import START, at_rest, is_answer, upcoming
-from .reader import BEGINNING, NOTE
+from .reader import BEGINNING, NOTE, READ
 from .run import Run
 from .thread import Draft, Thread, Visit
 from .values import Values, as_message
@@ -99,7 +99,22 @@ class Writer:
                 entry["values"][channel] = former
             else:
                 entry["values"][channel] = values.shorten(values.encode(value), former)
+        if self.channel and not ns and not at_rest(checkpoint["channel_values"]):
+            entry["revisions"] = self._revisions(entry, parent, _note(checkpoint, READ), metadata.get("source", ""))
         self.draft.entries.append(self.thread.archive.pack(entry))
+
+    def _revisions(self, entry: Entry, parent: Entry, read: Mapping[str, Any], source: str) -> dict[str, str]:
+        """The revisions of the messages that the run has read or written; see `edits`."""
+        revisions: dict[str, str] = dict(read.get("revisions", {}))
+        if not read or read["of"] != entry["parent"]:
+            revisions.update(parent.get("revisions", {}))
+        elif source in ("update", "fork"):  # an update does not approve the edits of others
+            revisions.update({name: LOST if revisions.get(name) == REDACTED else UNREAD for name in read["edited"]})
+        revisions.update({name: revision_of(self.conversation.lines[name].stored) for name in self.draft.edited})
+        if not revisions or not isinstance(self.values.resolve(entry["values"].get(self.channel, {})), list):
+            return revisions
+        names = set(self.values.names([entry["values"][self.channel], entry["values"].get(START, [])]))
+        return {name: revision for name, revision in revisions.items() if name in names or revision == LOST}
 
     def _check_input(self, given: Any) -> None:
         """Refuses a run that was taken for a resume, and so has no new message to answer."""
@@ -154,8 +169,6 @@ class Writer:
             aside = self.aside = self._store(messages, names, was_aside, upcoming(given), entry["id"])
             names = [name if name in self.conversation.lines or name in aside else None for name in names]
             entry["values"][self.channel] = values.shorten(values.encode_list(messages, names, aside), former)
-            if not at_rest(given):
-                entry["edits"] = edits_in(zip(names, messages, strict=True), self.conversation)
             if closed := closed.union(self._cut_short(messages, given, parent)).intersection(names):
                 entry["closed"] = sorted(closed)
         else:
@@ -326,7 +339,7 @@ class Writer:
             return
         new, metadata = to_stored(message, name), line.stored.get("metadata")
         moved = {key: new[key] for key in ("name", "tool_call_id") if key in new and new[key] != line.at().get(key)}
-        extras = {**new["metadata"]["langchain"], **moved, "checkpoint": checkpoint}
+        extras = {**new["metadata"]["langchain"], **moved, "checkpoint": checkpoint, "salt": secrets.token_hex(16)}
         if not by_saver(line.stored):
             extras["foreign"] = True
         metadata = {**(metadata if isinstance(metadata, dict) else {}), "langchain": extras}
@@ -336,6 +349,11 @@ class Writer:
             line.revise(edited)
 
 
+def _note(checkpoint: Checkpoint, prefix: str) -> dict[str, Any]:
+    keys = (key for key in checkpoint["channel_versions"] if key.startswith(prefix + "{"))
+    return next((json.loads(key.removeprefix(prefix)) for key in keys), {})
+
+
 def _split(checkpoint: Checkpoint) -> tuple[dict[str, Any], ChannelVersions, dict[str, Any]]:
     """The reader's note, the versions of the channels, and the other fields except for the values."""
 
@@ -343,7 +361,6 @@ def _split(checkpoint: Checkpoint) -> tuple[dict[str, Any], ChannelVersions, dic
         return {key: version for key, version in versions.items() if not key.startswith(NOTE)}
 
     versions = checkpoint["channel_versions"]
-    note: dict[str, Any] = next((json.loads(key[len(NOTE) :]) for key in versions if key.startswith(NOTE)), {})
     rest = {key: value for key, value in checkpoint.items() if key not in ("channel_values", "channel_versions")}
     rest["versions_seen"] = {node: real(seen) for node, seen in checkpoint["versions_seen"].items()}
-    return note, real(versions), rest
+    return _note(checkpoint, NOTE), real(versions), rest
