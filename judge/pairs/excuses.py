@@ -18,11 +18,6 @@ class Excuse(Enum):
         "integrate/openai.md",
         "During a takeover, the node stores each question and answers 409 taken_over.",
     )
-    FILE_GONE = Ground(
-        "a message that was written again named a removed file",
-        SESSIONS,
-        "Its files went with the first attempt, so upload them again.",
-    )
     ONLY_RETRY_SAW = Ground(
         "only the retry of a removal had seen a write",
         SESSIONS,

@@ -73,9 +73,7 @@ def fate_of_one(s: Script, mark: str) -> Fate:
             outcomes.append("erase")
     due = min(outcomes, key=OUTCOMES.index)
     if kind == "file" and due != "erase" and any(e.renewed and e.stored(mark) for e in s.ran):
-        # A message that names a removed file brings it back, unless the nodes have deleted it.
-        of_message = fate_of_one(s, slot[1])
-        return Excuse.FILE_GONE if of_message == STAYS else of_message
+        return fate_of_one(s, slot[1])  # a message that names a removed file brings it back, or is refused
     if kind == "element" and due in ("erase", "clear") and is_removed_again(s, mark):
         return "overwrite"  # the client has sent the element again, so the history has it
     return due

@@ -38,7 +38,6 @@ MISTAKES = [
         show(1, "messages", "b"),
         "a refused call changes messages",
     ),
-    Mistake(Excuse.FILE_GONE, "chat 0: 0A append, 0A attach 870, 1A clear, 1A retry 38", hide(1), "lost: message"),
     Mistake(
         Excuse.ONLY_RETRY_SAW,
         "chat 0: 0A append, 1C append, 1A clear, 1C retry 1",
