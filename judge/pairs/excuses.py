@@ -57,7 +57,7 @@ class Excuse(Enum):
     EXPIRED = Ground(
         "a follower of the space kept its copy of an expired session",
         "reference/changes.md",
-        "An `expire` change does not ask you to drop your copy.",
+        "An expire change does not ask you to drop your copy.",
     )
     UNKNOWN_COPY = Ground(
         "a removal left too little to tell a copy from a message of the program's own",

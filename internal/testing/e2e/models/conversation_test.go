@@ -126,7 +126,9 @@ func (k *drawnTalk) drawnTurn(node string) {
 		question["content"] = []object{named(a)}
 	case 2:
 		k.late = append(k.late, func() { k.upload(node, a) })
-		question["content"] = []object{named(a)}
+		draft := fmt.Sprint("draft-", k.rng.Uint64()) // only a compaction may name a file that has not come
+		k.say(node, object{"id": draft, "role": "user", "content": "One moment."})
+		k.call("POST", k.url(node)+"/compact", object{"replaces": []string{draft}, "messages": []object{{"role": "user", "content": []object{named(a)}}}}, nil)
 	case 3, 4:
 		question["content"] = []object{inline(a), {"type": "text", "text": "Look."}}
 	case 5:
