@@ -51,6 +51,9 @@ func TestManyBranches(t *testing.T) {
 			} else if rng.IntN(20) == 0 {
 				draft.Parent = new("")
 			}
+			if seed%2 == uint64(session.Turns) { // the default parent is the last message of the tree
+				seen = r.Messages("s", session.Query{Tree: true})
+			}
 			r.Wall += uint64(rng.IntN(30))
 			w, err := r.Keyed("s", fmt.Sprint(i-rng.IntN(2)), session.Append{Messages: []session.Draft{draft}}) // some are put twice
 			if err != nil {
