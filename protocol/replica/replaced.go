@@ -54,7 +54,7 @@ func replacersOf(r session.Reader, encoded []byte) (ops []vclock.Dot, _ error) {
 		}
 	}
 	m, err := session.HeadAt(r, op.Space, op.Session)
-	if err != nil || m == nil || m.Gone() || !m.Vector.Covers(op.Dot) || !m.Relabelled() {
+	if err != nil || m == nil || m.Gone() || !m.Vector.Covers(op.Dot) {
 		return ops, err
 	}
 	replaced := slices.DeleteFunc(session.SortedKeys(labels), func(key string) bool { return slices.Contains(m.WritersOf(key), op.Dot) })

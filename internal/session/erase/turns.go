@@ -273,7 +273,7 @@ func Shared(r session.Reader, space string, label session.Digest, ids []string) 
 		if err != nil {
 			return 0, err
 		}
-		d, err := m.Departure(r, space, label)
+		d, err := departureOf(r, space, id, m, label)
 		if err != nil {
 			return 0, err
 		}
