@@ -47,12 +47,7 @@ func TestSettling(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]func(*sites){
 		"a late redaction of a removed copy reaches the original": func(s *sites) {
-			chat := s.say(office, nil, "<q1>")
-			s.sync()
-			s.say(shop, s.say(office, chat, "<q2>"), "<q3>")
-			s.pull(office)
-			s.check(s.nodes[office].settle())
-			s.scrub(office)
+			s.settledAtOffice()
 			s.redact(shop, "<q2>")
 			s.have("q1 a1 a2 q3 a3")
 		},
@@ -68,6 +63,75 @@ func TestSettling(t *testing.T) {
 			s.say(office, s.moved(), "<q3>")
 			s.do(office, "PATCH", s.path("/messages/"+s.idsOf(office, "<q2>")[0]), object{"content": "<e2>"})
 			s.have("q1 a1 e2 a2 q3 a3")
+		},
+		"an edit outlasts a removal that arrives before the core holds the edit": func(s *sites) {
+			id := s.settledAtOffice()
+			held := s.version(office)
+			s.edit(shop, id, object{"content": "<e2>"})
+			s.pull(shop)
+			s.dropUnsettled(shop)
+			s.scrubHeld(shop, held)
+			s.have("q1 a1 e2 a2 q3 a3")
+			s.dropUnsettled(shop)
+			s.scrub(shop)
+			s.keepsEdits(shop, id, 0)
+		},
+		"an edit outlasts a scrub that runs before the settling": func(s *sites) {
+			id := s.settledAtOffice()
+			s.edit(shop, id, object{"content": "<e2>"})
+			s.pull(office)
+			s.scrub(office)
+			s.have("q1 a1 e2 a2 q3 a3")
+			s.keepsEdits(office, id, 0)
+		},
+		"an edit that waits holds up no redaction": func(s *sites) {
+			id := s.settledAtOffice()
+			other := s.idsOf(office, "<q1>")[0]
+			s.edit(shop, id, object{"content": "<e2>"})
+			s.pull(office)
+			s.edit(office, other, object{"content": "<e1>"})
+			s.redact(office, "<e1>")
+			s.keepsEdits(office, other, 0)
+			s.keepsEdits(office, id, 1)
+			s.redact(office, "<q2>")
+			s.keepsEdits(office, id, 0)
+			s.have("a1 a2 q3 a3")
+		},
+		"the second edit of a copy arrives after the first was carried over": func(s *sites) {
+			id := s.settledAtOffice()
+			s.edit(shop, id, object{"content": "<e1>"})
+			s.pull(office)
+			s.edit(shop, id, object{"content": "<e2>"})
+			s.tick()
+			s.check(s.nodes[office].settle())
+			s.have("q1 a1 e2 a2 q3 a3")
+		},
+		"the second edit of a copy keeps the metadata of the first": func(s *sites) {
+			id := s.settledAtOffice()
+			s.edit(shop, id, object{"content": "<e1>", "metadata": object{"checked": true}})
+			s.edit(shop, id, object{"content": "<e2>"})
+			s.have("q1 a1 e2 a2 q3 a3")
+			s.do(shop, "GET", s.path("/messages/"+id), nil).is(200, `"checked":true`)
+		},
+		"a later edit of the original wins over that of a copy": func(s *sites) {
+			id := s.settledAtOffice()
+			s.edit(shop, id, object{"content": "<e1>"})
+			s.edit(office, id, object{"content": "<e2>"})
+			s.have("q1 a1 e2 a2 q3 a3")
+		},
+		"a stopped turn stays if the chat has built on it": func(s *sites) {
+			stopped, _ := s.overtaken()
+			s.say(shop, stopped, "<q4>")
+			s.sync()
+			if got := slices.Sorted(slices.Values(s.marks(shop))); strings.Join(got, "") != "<a1><a2><a3><a4><q1><q2><q3><q4>" {
+				s.t.Fatalf("the shop has %v, want all four turns", got)
+			}
+		},
+		"a stopped turn goes if the next question has seen the overtaking one": func(s *sites) {
+			_, anew := s.overtaken()
+			s.pull(shop)
+			s.say(shop, anew, "<q4>")
+			s.have("q1 a1 q3 a3 q4 a4")
 		},
 		"deleting a response spares the originals of its copies": func(s *sites) {
 			for _, synced := range []bool{false, true} {
@@ -199,6 +263,63 @@ func TestSettling(t *testing.T) {
 			test(new(newSites(t)))
 		})
 	}
+}
+
+// settledAtOffice returns the id of a copy of <q2> that the office has removed, and that the shop still has.
+func (s *sites) settledAtOffice() string {
+	chat := s.say(office, nil, "<q1>")
+	s.sync()
+	s.say(shop, s.say(office, chat, "<q2>"), "<q3>")
+	s.pull(office)
+	s.check(s.nodes[office].settle())
+	s.scrub(office)
+	return s.idsOf(shop, "<q2>")[0]
+}
+
+func (s *sites) edit(site int, id string, body object) {
+	s.tick()
+	s.do(site, "PATCH", s.path("/messages/"+id), body)
+}
+
+// dropUnsettled does what the sweep of an edge does about hearsay.
+func (s *sites) dropUnsettled(site int) {
+	s.check(s.nodes[site].node.Update(func(tx session.Tx) error {
+		return tx.Delete(session.Unsettled{Space: "shop", Session: s.name}.Key())
+	}))
+}
+
+// keepsEdits checks how many edits of a message have their text in the store of a site.
+func (s *sites) keepsEdits(site int, id string, want int) {
+	s.t.Helper()
+	var got int
+	s.check(s.nodes[site].node.Update(func(tx session.Tx) error {
+		head, err := session.HeadAt(tx, "shop", s.name)
+		src := session.Source{Reader: tx, Space: "shop", Session: s.name, Head: head}
+		for slot := uint64(1); err == nil && slot <= head.Slots; slot++ {
+			var op session.Op
+			op, err = src.OpInSlot(slot)
+			if x, _ := op.Body.(session.Edit); x.Message == id && op.Fate == session.Intact {
+				got++
+			}
+		}
+		return err
+	}))
+	if got != want {
+		s.t.Fatalf("site %d stores %d edits of %s, want %d", site, got, id, want)
+	}
+}
+
+// overtaken leaves the turn <q2> at the shop, and asks <q3> at the office meanwhile. It returns the chat with either turn.
+func (s *sites) overtaken() (stopped, anew []object) {
+	chat := s.say(office, nil, "<q1>")
+	s.sync()
+	s.tick()
+	stopped = append(slices.Clone(chat), says("user", slowly+"<q2>"))
+	s.leave(shop, stopped)
+	anew = s.ask(office, append(chat, says("user", "<q3>"))...)
+	s.model.goOn <- struct{}{}
+	s.await(shop, "<a2>")
+	return append(stopped, says("assistant", "Answer <a2>")), anew
 }
 
 // replaceElsewhere says three things at the office, and replaces the history at the shop, which has only the first.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -44,6 +43,9 @@ func TestRoamingChatsMatchOneNode(t *testing.T) {
 				r.site = 1 - r.site
 			}
 			r.turn()
+		}
+		if rapid.IntRange(0, 3).Draw(rt, "redacts a copy") == 0 { // the other steps seldom lead there
+			r.step("redact a copy")
 		}
 		r.compare()
 	})
@@ -169,7 +171,7 @@ func (s *sites) leave(site int, chat []object) {
 
 // await returns when a site shows a mark.
 func (s *sites) await(site int, mark string) {
-	for deadline := time.Now().Add(time.Minute); !slices.Contains(s.marks(site), mark); runtime.Gosched() {
+	for deadline := time.Now().Add(time.Minute); !slices.Contains(s.marks(site), mark); time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			s.t.Fatalf("%s is not stored", mark)
 		}
@@ -211,14 +213,22 @@ func (s *sites) redact(site int, mark string) []string {
 	return ids
 }
 
-func (s *sites) scrub(site int) {
+func (s *sites) scrub(site int) { s.scrubHeld(site, s.version(site)) }
+
+// scrubHeld scrubs a site which knows that the core holds a version.
+func (s *sites) scrubHeld(site int, held vclock.Vector) {
 	s.check(s.nodes[site].node.Update(func(tx session.Tx) error {
-		held, err := session.Vector(tx, "shop", s.name)
-		if err == nil {
-			_, err = purge.Scrub(tx, replica.Gone{Space: "shop", Session: s.name}, held)
-		}
+		_, err := purge.Scrub(tx, replica.Gone{Space: "shop", Session: s.name}, held)
 		return err
 	}))
+}
+
+func (s *sites) version(site int) (v vclock.Vector) {
+	s.check(s.nodes[site].node.Update(func(tx session.Tx) (err error) {
+		v, err = session.Vector(tx, "shop", s.name)
+		return err
+	}))
+	return v
 }
 
 func (s *sites) check(err error) {
@@ -276,6 +286,9 @@ type roaming struct {
 	own      map[string]bool // the program's own words that a site has stored
 	stopped  []string        // questions and answers
 	resent   []string        // the stopped questions that the program has kept
+
+	unsynced  [2][]string // the stopped marks that only this site has
+	continued []string    // the stopped marks behind which their site has stored a turn before the sync
 }
 
 func (r *roaming) mark(kind string) string {
@@ -289,6 +302,7 @@ func (r *roaming) send(site int, chat []object) []object {
 	chat = r.ask(site, chat...)
 	has := r.marks(site)
 	r.Logf("%d gets %v, and has %v", site, marksIn(chat), has)
+	r.continued = append(r.continued, r.unsynced[site]...)
 	for _, mark := range has {
 		if mark[1] == 'o' {
 			r.own[mark] = true
@@ -320,7 +334,12 @@ func (r *roaming) step(step string) {
 	case "reword the last turn":
 		r.reword(max(len(r.chat)-2, 0))
 	case "redact":
-		r.redactOne()
+		r.redactOne(rapid.IntRange(office, shop).Draw(r.T, "site"), 0)
+	case "redact a copy":
+		r.turn()
+		r.site = 1 - r.site
+		r.turn()
+		r.redactOne(r.site, r.count-1)
 	case "second tab":
 		r.tab = r.send(rapid.IntRange(office, shop).Draw(r.T, "site"), append(r.tab, says("user", "Question "+r.mark("q"))))
 	case "stop":
@@ -333,6 +352,7 @@ func (r *roaming) step(step string) {
 		r.chat = r.send(r.site, append(r.chat, object{"role": "tool", "tool_call_id": id, "content": r.mark("r")}))
 	case "heal":
 		r.sync()
+		r.unsynced = [2][]string{}
 	}
 }
 
@@ -346,13 +366,13 @@ func (r *roaming) reword(from int) {
 }
 
 // redactOne redacts a question or an answer at a site. The other half of the turn stays, and shows whose copy it is.
-func (r *roaming) redactOne() {
-	site := rapid.IntRange(office, shop).Draw(r.T, "site")
+// turn is the number in the marks of that turn, or 0 for any.
+func (r *roaming) redactOne(site, turn int) {
 	shown := r.marks(site)
 	marks := slices.DeleteFunc(slices.Clone(shown), func(mark string) bool {
 		question, answer := "<q"+mark[2:], "<a"+mark[2:]
 		return !slices.Contains(shown, question) || !slices.Contains(shown, answer) || r.redacted[question] || r.redacted[answer] ||
-			slices.Contains(r.stopped, mark)
+			slices.Contains(r.stopped, mark) || turn != 0 && question != fmt.Sprintf("<q%d>", turn)
 	})
 	if len(marks) == 0 {
 		return
@@ -378,6 +398,7 @@ func (r *roaming) stop() {
 	r.model.goOn <- struct{}{}
 	r.model.goOn <- struct{}{}
 	r.await(r.site, answer)
+	r.continued, r.unsynced[r.site] = append(r.continued, r.unsynced[r.site]...), []string{question, answer}
 	r.site, r.stopped = 1-r.site, append(r.stopped, question, answer)
 	r.met["stopped turns"]++
 }
@@ -403,7 +424,7 @@ func (r *roaming) compare() {
 			fail("is doubled", mark)
 		case r.redacted[mark]:
 			fail("is back", mark)
-		case slices.Contains(r.stopped, mark) && !own(mark):
+		case slices.Contains(r.stopped, mark) && !own(mark) && !slices.Contains(r.continued, mark):
 			fail("was stopped", mark)
 		}
 	}

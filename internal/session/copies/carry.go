@@ -6,11 +6,15 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/transfer"
 )
 
 // carryOver returns the commands that do to each survivor what clients have done to its copy.
+// Each message gets one command, since each was decided without the others. That is a redaction, or else the earliest edit,
+// because a later edit may keep its metadata.
 func (w *window) carryOver() (cmds []session.Command, _ error) {
-	changed := map[string]bool{} // one command for each message, since each was decided without the others
+	var sources []*write // of the commands
+	index := map[string]int{}
 	for _, feed := range w.feeds {
 		for i, op := range slices.Backward(feed) {
 			for _, id := range w.changedBy(feed, i) {
@@ -18,14 +22,35 @@ func (w *window) carryOver() (cmds []session.Command, _ error) {
 				if err != nil {
 					return nil, err
 				}
-				if do != nil && !changed[survivor] {
-					changed[survivor] = true
-					cmds = append(cmds, session.Command{Space: w.Space, Session: w.Session, Actor: op.Actor, Subject: op.Subject, Do: do})
+				if do == nil {
+					continue
+				}
+				switch at, changed := index[survivor]; {
+				case !changed:
+					index[survivor] = len(cmds)
+					cmds, sources = append(cmds, w.commandFor(op, do)), append(sources, op)
+				case sources[at].edits() && (!op.edits() || op.Stamp.Compare(sources[at].Stamp) < 0):
+					cmds[at], sources[at] = w.commandFor(op, do), op
 				}
 			}
 		}
 	}
 	return cmds, nil
+}
+
+func (op *write) edits() bool {
+	_, edits := op.Body.(session.Edit)
+	return edits
+}
+
+// commandFor returns the command that carries an op over. An edit keeps its stamp, so that the client's later edits outrank it.
+func (w *window) commandFor(op *write, do session.Action) session.Command {
+	cmd := session.Command{Space: w.Space, Session: w.Session, Actor: op.Actor, Subject: op.Subject, Do: do}
+	if op.edits() {
+		cmd.Said = new(transfer.SaidBy(&op.Op))
+		cmd.Said.Op = "" // the stamp shows that the edit was carried over, so it needs no key
+	}
+	return cmd
 }
 
 // changedBy returns the messages that an op of a feed edits, redacts or removes for their own sake.

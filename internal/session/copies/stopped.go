@@ -13,7 +13,7 @@ func (w *window) dropStopped() {
 		if t == nil || t.closer != closer || t.Doubt.Left == 0 || !closer.live || w.wasResent(t) {
 			continue
 		}
-		t.stopped = slices.ContainsFunc(w.messages, t.isOvertakenBy)
+		t.stopped = slices.ContainsFunc(w.messages, func(m *message) bool { return t.isOvertakenBy(m) && !w.wasContinued(t, m) })
 	}
 	for _, m := range w.messages {
 		if m.turn != nil && m.turn.stopped && !m.hearsay {
@@ -30,6 +30,14 @@ func (w *window) wasResent(t *turn) bool {
 	answer := w.byID[t.Output[len(t.Output)-1]]
 	return answer == nil || slices.ContainsFunc(w.messages, func(m *message) bool {
 		return m.hearsay && !m.seenBy(answer.Deps) && m.role == answer.role && (m.survivor == answer.id || m.words != "" && m.words == answer.words)
+	})
+}
+
+// wasContinued reports whether a chat may have built on a turn: a later question or tool result has seen the turn, but not the
+// question that overtook it.
+func (w *window) wasContinued(t *turn, overtaking *message) bool {
+	return slices.ContainsFunc(w.messages, func(m *message) bool {
+		return (m.role == modelapi.User || m.role == modelapi.Tool) && m.saw(t.closer) && !m.saw(overtaking)
 	})
 }
 

@@ -53,12 +53,17 @@ func Scrub(tx session.Tx, space, sessionID string, held vclock.Vector, limit int
 	if err = cmp.Or(err, unread); err != nil {
 		return Scrubbed{}, err
 	}
-	s := scrubbing{Source: session.Source{Reader: tx, Space: space, Session: sessionID, Head: m}, tx: tx, left: limit}
+	s := scrubbing{Source: session.Source{Reader: tx, Space: space, Session: sessionID, Head: m}, tx: tx, held: held, left: limit}
 	for _, n := range notes {
 		if !outdated(&n, m) {
 			cause, err := s.OpInSlot(n.Cause)
 			if err != nil || !held.Covers(cause.Dot) {
 				return s.done, err
+			}
+			if waits, err := s.awaitsCarrying(&cause, &cause); err != nil {
+				return s.done, err
+			} else if waits { // the note stays, and holds up no other
+				continue
 			}
 			if err := s.follow(&n, &cause); err != nil {
 				return s.done, fmt.Errorf("empty what op %v has removed in session %s: %w", cause.Dot, sessionID, err)
@@ -79,6 +84,7 @@ func Scrub(tx session.Tx, space, sessionID string, held vclock.Vector, limit int
 type scrubbing struct {
 	session.Source
 	tx   session.Tx
+	held vclock.Vector
 	left int // records
 	done Scrubbed
 }
@@ -97,7 +103,17 @@ func (s *scrubbing) follow(n *session.Scrub, cause *session.Op) error {
 			continue
 		}
 		fate, err := s.fateBy(cause, takes, &op)
-		if err == nil && fate > op.Fate {
+		if err != nil {
+			return err
+		}
+		if fate <= op.Fate {
+			continue
+		}
+		waits, err := s.awaitsCarrying(cause, &op)
+		if waits { // the edit becomes the cause of a note, so the core must hold it first
+			own := session.Scrub{Space: s.Space, Session: s.Session, Cause: n.From, From: n.From, To: n.From}
+			err = s.tx.Put(own.Key(), own.Value())
+		} else if err == nil {
 			s.done.Since = cmp.Or(s.done.Since, cause.Made().Wall)
 			err = s.empty(op, fate)
 		}
@@ -106,6 +122,28 @@ func (s *scrubbing) follow(n *session.Scrub, cause *session.Op) error {
 		}
 	}
 	return nil
+}
+
+// awaitsCarrying reports whether an op is an edit of a removed copy that may not have reached the original yet; see package copies.
+// The edit does not wait if a client has redacted or removed the original, or if the cause is a client's request.
+func (s *scrubbing) awaitsCarrying(cause, op *session.Op) (bool, error) {
+	x, edits := op.Body.(session.Edit)
+	removal, _ := cause.Body.(session.Remove)
+	if !edits || op.Fate != session.Intact || !removal.Settles && cause.Dot != op.Dot {
+		return false, nil
+	}
+	original, err := s.Survivor(x.Message)
+	if original == x.Message || err != nil {
+		return false, err
+	}
+	if _, live, err := session.LocateMessage(s.tx, s.Space, s.Session, s.Head, original); !live || err != nil {
+		return false, err
+	}
+	if changes, err := session.EditsAt(s.tx, s.Space, s.Session, original); changes.Redacted || err != nil {
+		return false, err
+	}
+	unsettled, err := s.tx.Get(session.Unsettled{Space: s.Space, Session: s.Session}.Key())
+	return err == nil && (unsettled != nil || !s.held.Covers(op.Dot)), err
 }
 
 // fateBy returns the fate of an op, as far as cause has brought it about.
