@@ -69,8 +69,15 @@ class Excuse(Enum):
         OPENAI,
         "Sometimes the node cannot tell which items are new. It then stores what follows the request's last answer",
     )
-    COPIED_CHAIN = Ground(
-        "a copy of a chain kept a removed turn", OPENAI, "if the labels agree. Otherwise the node stores a copy."
+    FORK_IN_CUT = Ground(
+        "a chain was copied at one site while another deleted its response",
+        OPENAI,
+        "A copy stays if its site and the site of the deletion were cut off from each other",
+    )
+    NAMELESS_HISTORY = Ground(
+        "a history without a name or ids came again after its chain was erased by name",
+        OPENAI,
+        "A history with neither a session's name nor item ids is stored again after its chain was erased by name.",
     )
     REPLACED_BRANCH = Ground(
         "a model did not get a message of a replaced branch",

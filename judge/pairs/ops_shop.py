@@ -61,7 +61,7 @@ def judge_copy(t: Step, ids: bool) -> None:
         for how, removed in e.removed:
             back = sorted(added.intersection(removed))
             if not ids and e.session in erased:
-                s.excuse(Excuse.COPIED_CHAIN, *back)
+                s.excuse(Excuse.NAMELESS_HISTORY, *back)
             elif back:
                 s.fail(f"copied after {how}", f"{t.mark()} stores {back}")
 

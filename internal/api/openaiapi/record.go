@@ -238,14 +238,14 @@ func copyOf(call fields, original, id, given string) session.Draft {
 	return d
 }
 
-// withCopies adds the copies of calls to messages of c.Session, which are in their order. A copy stands behind its original.
-func (e *Endpoint) withCopies(c *Call, ids []string) ([]string, error) {
+// withCopies adds the copies of calls to messages of a session, which are in their order. A copy stands behind its original.
+func (e *Endpoint) withCopies(c *Call, sessionID string, ids []string) ([]string, error) {
 	first := slices.IndexFunc(ids, func(id string) bool { return !strings.HasPrefix(id, "msg_cw") && !closing.Is(id) })
 	if first < 0 {
 		return ids, nil
 	}
 	for q := (session.Query{Limit: scanPage, After: ids[first], Allowance: c.Allowance}); q.After != ""; {
-		msgs, next, err := e.node.Messages(service.WithMarks(c.ctx(), 0), c.space(), c.Session, q)
+		msgs, next, err := e.node.Messages(service.WithMarks(c.ctx(), 0), c.space(), sessionID, q)
 		if err != nil {
 			return nil, err
 		}
