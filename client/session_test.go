@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"reflect"
 	"testing"
 
 	"github.com/causeway-sync/causeway/conflict/text"
@@ -112,7 +113,7 @@ func TestEdit(t *testing.T) {
 	if err != nil || mine.Text != "is it shelf 4?" {
 		t.Errorf("after %+v: Edit = %+v, %v", theirs, mine, err)
 	}
-	if now, err := s.Text(ctx, "notes"); err != nil || now != mine {
+	if now, err := s.Text(ctx, "notes"); err != nil || !reflect.DeepEqual(now, mine) {
 		t.Errorf("the node has %+v, %v; want %+v", now, err, mine)
 	}
 }
