@@ -55,7 +55,7 @@ func TestRoamingChatsMatchOneNode(t *testing.T) {
 	}
 }
 
-var roamingSteps = []string{"nothing", "nothing", "own turn", "trim", "reword", "reword the last turn", "redact", "redact", "second tab", "stop", "tool", "heal"}
+var roamingSteps = []string{"nothing", "nothing", "own turn", "trim", "reword", "reword the last turn", "redact", "redact a copy", "second tab", "stop", "tool", "heal"}
 
 const (
 	office = iota
@@ -320,7 +320,13 @@ func (r *roaming) step(step string) {
 	case "reword the last turn":
 		r.reword(max(len(r.chat)-2, 0))
 	case "redact":
-		r.redactOne()
+		r.redactOne(rapid.IntRange(office, shop).Draw(r.T, "site"), marksIn(slices.Concat(r.chat, r.tab)))
+	case "redact a copy":
+		r.turn()
+		moved := marksIn(r.chat[len(r.chat)-2:])
+		r.site = 1 - r.site
+		r.turn()
+		r.redactOne(r.site, moved)
 	case "second tab":
 		r.tab = r.send(rapid.IntRange(office, shop).Draw(r.T, "site"), append(r.tab, says("user", "Question "+r.mark("q"))))
 	case "stop":
@@ -345,14 +351,13 @@ func (r *roaming) reword(from int) {
 	}
 }
 
-// redactOne redacts a question or an answer at a site. The other half of the turn stays, and shows whose copy it is.
-func (r *roaming) redactOne() {
-	site := rapid.IntRange(office, shop).Draw(r.T, "site")
+// redactOne redacts one of some questions and answers at a site. The other half of the turn stays, and shows whose copy it is.
+func (r *roaming) redactOne(site int, among []string) {
 	shown := r.marks(site)
 	marks := slices.DeleteFunc(slices.Clone(shown), func(mark string) bool {
 		question, answer := "<q"+mark[2:], "<a"+mark[2:]
 		return !slices.Contains(shown, question) || !slices.Contains(shown, answer) || r.redacted[question] || r.redacted[answer] ||
-			slices.Contains(r.stopped, mark)
+			slices.Contains(r.stopped, mark) || !slices.Contains(among, mark)
 	})
 	if len(marks) == 0 {
 		return

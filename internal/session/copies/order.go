@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/session/views"
@@ -176,6 +177,9 @@ func (w *window) inOrderOfTurns() (list []*message) {
 		queues[next] = queues[next][1:]
 		if m.live && !m.drop && !listed[m] {
 			list, current = append(list, m), next
+			if closing.Is(m.id) {
+				current = -1
+			}
 		}
 		listed[m] = true
 	}
