@@ -22,10 +22,15 @@ func (w *window) order() ([]session.Kept, error) {
 	if branched, err := w.isBranched(); branched || err != nil {
 		return nil, err
 	}
+	earlier, branched, err := w.earlierMessages()
+	if branched || err != nil {
+		return nil, err
+	}
 	ids, err := w.orderedByClients()
 	if err != nil {
 		return nil, err
 	}
+	ids = append(ids, earlier...)
 	for _, m := range w.inOrderOfTurns() {
 		ids = append(ids, m.id)
 	}
@@ -37,6 +42,44 @@ func (w *window) order() ([]session.Kept, error) {
 		}
 	}
 	return keep, nil
+}
+
+// earlierMessages lists the messages before the window. An order must name them all, because a branch that it leaves out
+// is listed last. branched says that one of them replaces another.
+func (w *window) earlierMessages() (ids []string, branched bool, _ error) {
+	rd := views.Reading{Source: w.Source}
+	replies := map[string][]views.Reply{}
+	for at, err := range rd.From(0, false) {
+		if err != nil {
+			return nil, false, err
+		}
+		entry, err := session.LogEntryAt(w.Reader, w.Space, w.Session, at.Slot)
+		if err != nil {
+			return nil, false, err
+		}
+		if !entry.Message {
+			continue
+		}
+		op, _, err := session.OutlineAt(w.Reader, w.Space, entry.Shown)
+		if err != nil {
+			return nil, false, err
+		}
+		if w.byID[session.MessageID(&op)] != nil {
+			continue
+		}
+		ids = append(ids, session.MessageID(&op))
+		if entry.Place != 0 {
+			continue
+		}
+		reply, _, err := rd.ReplyAt(at.Slot)
+		put, _ := op.Body.(session.Put)
+		parent := entry.Parent(&put)
+		if err != nil || slices.ContainsFunc(replies[parent], func(old views.Reply) bool { return reply.Replaces(&old) }) {
+			return nil, true, err
+		}
+		replies[parent] = append(replies[parent], reply)
+	}
+	return ids, false, nil
 }
 
 // lacksPast reports whether the node of a message has stored none of the earlier turns of its request. Then only the time ties
