@@ -55,20 +55,15 @@ func (w *window) commandFor(op *write, do session.Action) session.Command {
 
 // changedBy returns the messages that an op of a feed edits, redacts or removes for their own sake.
 func (w *window) changedBy(feed []*write, i int) []string {
-	switch x := feed[i].Body.(type) {
-	case session.Edit:
-		if feed[i].Fate == session.Intact {
-			return []string{x.Message}
-		}
-	case session.Redact:
-		if !session.IsHearsay(x.Message) || !takesResponse(feed[i:]) {
-			return []string{x.Message}
-		}
-	case session.Remove:
-		if !x.Settles && x.Scope != session.AllExpired {
-			return x.Messages
-		}
-	default:
+	op := feed[i]
+	if x, edits := op.Body.(session.Edit); edits && op.Fate == session.Intact {
+		return []string{x.Message}
+	}
+	if x, redacts := op.Body.(session.Redact); redacts && (!session.IsHearsay(x.Message) || !takesResponse(feed[i:])) {
+		return []string{x.Message}
+	}
+	if x, removes := op.Body.(session.Remove); removes && !x.Settles && x.Scope != session.AllExpired {
+		return x.Messages
 	}
 	return nil
 }

@@ -8,14 +8,13 @@ import (
 // noteHearsay leaves a note for package copies if the op may have met its copy or its original.
 func (a *applier) noteHearsay() error {
 	var overlaps bool // messages reached the op's node while the model answered
-	switch x := a.Op.Body.(type) {
-	case session.Put:
+	if x, puts := a.Op.Body.(session.Put); puts {
 		doubts := closing.Is(x.ID) && closing.HasDoubt(x.Metadata)
 		overlaps = doubts && closing.HasUnseen(x.Metadata)
 		a.Head.HasHearsay = a.Head.HasHearsay || doubts || session.IsHearsay(x.ID)
-	case session.Remove:
+	}
+	if x, removes := a.Op.Body.(session.Remove); removes {
 		a.Head.HasHearsay = a.Head.HasHearsay || x.Scope == session.AllReplaced
-	default:
 	}
 	if !a.Head.HasHearsay || !overlaps && a.Op.Deps.Includes(a.before) {
 		return nil
