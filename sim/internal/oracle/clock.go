@@ -116,7 +116,8 @@ func (j *ClockJudge) misled() bool {
 		return false
 	}
 	for k, n := range j.sound {
-		if k != core && n >= remembered && j.heard[core]-j.heard[k] <= freshPolls*j.setup.Poll {
+		heardLately := j.heard[k] > 0 && j.heard[core]-j.heard[k] <= freshPolls*j.setup.Poll
+		if k != core && n >= remembered && heardLately {
 			return false
 		}
 	}
