@@ -9,7 +9,7 @@ var kinds = map[string]Action{
 	"expire": expires, "erased": hollow, "unknown": foreign, "claim": foreign, "complete": foreign,
 	"deadline": foreign, "expiry": foreign, "checkpoint": foreign, "clear": foreign, "order": foreign,
 	"relabel": foreign, "labels": foreign, "labelerasure": foreign, "erasure": foreign,
-	"replaced": replaced,
+	"replaced": replaced, "saw": replaced,
 }
 
 // Kinds of ops that no client asks for, or that may be one of several.
@@ -18,7 +18,7 @@ const (
 	expires
 	hollow
 	foreign
-	replaced // a patch or a deadline that retention has freed
+	replaced // a patch or a deadline that retention has freed, or the note of a client's version
 )
 
 // kindOf gives what an op of that kind does; foreign if the name is unknown.
