@@ -23,7 +23,8 @@ func (c *copying) openings() error {
 		if err != nil {
 			return err
 		}
-		if s.change.Open = new(c.opening(o)); c.Head.Relabelled() && maps.Equal(o.Labels, c.Head.Opens[0].Labels) {
+		s.change.Open = new(c.opening(o))
+		if c.Head.Relabelled() && maps.Equal(o.Labels, c.Head.Opens[0].Labels) {
 			s.change.Open.Labels = c.Head.ShownLabels() // as in the deciding one, with which it has no conflict
 		}
 	}

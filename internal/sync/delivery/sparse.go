@@ -105,7 +105,8 @@ func (o *windowOp) oldMessage() bool {
 func (w *window) fits(got Missed, times int) bool {
 	ops := 0
 	for _, f := range got.Frames {
-		if ops += max(len(f.Entries), 1); times*len(f.Entries) > protocol.MaxFrameOps || times*len(f.Replaced) > protocol.MaxReplaced {
+		ops += max(len(f.Entries), 1)
+		if times*len(f.Entries) > protocol.MaxFrameOps || times*len(f.Replaced) > protocol.MaxReplaced {
 			return false
 		}
 	}
