@@ -54,36 +54,55 @@ func (p *Pool) Try(ctx context.Context, c Config) error {
 
 // try is [Pool.Try] for the server s, which is to replace old.
 func (p *Pool) try(ctx context.Context, s, old *server) error {
-	unlisted, err := p.unlisted(ctx, s)
+	unlisted, err := p.unlisted(ctx, s, old)
 	if err != nil {
 		return fmt.Errorf("%s: the server cannot be reached", s.path)
 	}
 	ask := p.questionFor(ctx, old)
 	err = ask(ctx, s)
-	worksNow := false
 	if err != nil && mayBeAboutValues(err) && ask(ctx, old) == nil {
-		worksNow = true
 		err = ask(ctx, s) // the server may just have come back
+		reason := faultOfValues(ctx, s, err, unlisted, ask)
+		if reason != "" {
+			return &UnusableError{s.path + ": " + reason}
+		}
 	}
 	if err == nil {
 		return nil
 	}
 	status := statusOf(err)
-	rejected := status/100 == 4
-	refused, hasMessage := errors.AsType[*RefusedError](err)
-	switch {
-	case !mayBeAboutValues(err):
-	case unlisted && (rejected || worksNow), status == http.StatusNotFound && worksNow:
-		return &UnusableError{fmt.Sprintf("%s: the server lacks the model %s", s.path, s.Model)}
-	case hasMessage && worksNow: // the message can quote only the trial's own question
-		return &UnusableError{fmt.Sprintf("%s: the server refuses: %.200s", s.path, refused.Message)}
-	case rejected && worksNow:
-		return &UnusableError{fmt.Sprintf("%s: the server refuses %s with status %d", s.path, s.Model, status)}
-	}
 	if status == 0 {
 		return fmt.Errorf("%s: the server gives no answer", s.path)
 	}
 	return fmt.Errorf("%s: the server answers with status %d", s.path, status)
+}
+
+// faultOfValues returns what is wrong with the values of s, given the outcome of a call while the present values work.
+// It returns "" if the call has succeeded, or if its error may pass.
+func faultOfValues(ctx context.Context, s *server, err error, unlisted bool, ask func(context.Context, *server) error) string {
+	refused, hasMessage := errors.AsType[*RefusedError](err)
+	status := statusOf(err)
+	rejected := status/100 == 4
+	switch {
+	case err == nil, !mayBeAboutValues(err):
+	case hasMessage && status != http.StatusNotFound: // the message can quote only the trial's own question
+		return fmt.Sprintf("the server refuses: %.200s", refused.Message)
+	case status == http.StatusNotFound, unlisted && (rejected || failsLikeUnknownModel(ctx, s, status, ask)):
+		return "the server lacks the model " + s.Model
+	case rejected:
+		return fmt.Sprintf("the server refuses %s with status %d", s.Model, status)
+	}
+	return ""
+}
+
+// failsLikeUnknownModel reports whether the server answers an invented name with the same status. Some gateways say 503
+// for a model that they lack, which elsewhere means an overload.
+func failsLikeUnknownModel(ctx context.Context, s *server, status int, ask func(context.Context, *server) error) bool {
+	invented := &server{Server: s.Server, fixed: s.fixed, name: s.name, path: s.path, base: s.base, created: s.created}
+	invented.Model = "no-such-model"
+	invented.key.Store(s.key.Load())
+	err := ask(ctx, invented)
+	return err != nil && mayBeAboutValues(err) && statusOf(err) == status
 }
 
 // statusOf returns the status with which a call has failed, or 0.
@@ -95,15 +114,18 @@ func statusOf(err error) int {
 	return why.status
 }
 
+// passingStatuses say that the same call may succeed later. 0 stands for no answer, and 498 is Groq's "no capacity".
+var passingStatuses = []int{0, http.StatusRequestTimeout, http.StatusConflict, http.StatusTooEarly, http.StatusTooManyRequests, 498}
+
 // mayBeAboutValues is false for a lost connection, a timeout and a rate limit.
 func mayBeAboutValues(err error) bool {
 	why, _ := errors.AsType[failure](err)
-	return why.badStream || !slices.Contains([]int{0, http.StatusRequestTimeout, http.StatusTooManyRequests}, statusOf(err))
+	return why.badStream || !slices.Contains(passingStatuses, statusOf(err))
 }
 
-// unlisted reports whether the server has a list of models without its model. That alone is no fault, because a list
+// unlisted reports whether the server lists the model of old, but not that of s. That alone is no fault, because a list
 // need not have aliases. The error says that the server gives no answer at all.
-func (p *Pool) unlisted(ctx context.Context, s *server) (bool, error) {
+func (p *Pool) unlisted(ctx context.Context, s, old *server) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, p.pingPatience)
 	defer cancel()
 	resp, err := p.send(ctx, &exchange{server: s}, http.MethodGet, "models", nil)
@@ -115,8 +137,10 @@ func (p *Pool) unlisted(ctx context.Context, s *server) (bool, error) {
 	if resp.StatusCode != http.StatusOK || json.NewDecoder(io.LimitReader(resp.Body, maxListBytes)).Decode(&list) != nil {
 		return false, nil
 	}
-	isModel := func(m struct{ ID string }) bool { return m.ID == s.Model || strings.HasPrefix(m.ID, s.Model+":") }
-	return len(list.Data) > 0 && !slices.ContainsFunc(list.Data, isModel), nil
+	lists := func(model string) bool {
+		return slices.ContainsFunc(list.Data, func(m struct{ ID string }) bool { return m.ID == model || strings.HasPrefix(m.ID, model+":") })
+	}
+	return lists(old.Model) && !lists(s.Model), nil
 }
 
 // questionFor returns the call that the successor of old must answer: a model for chats cannot replace one for

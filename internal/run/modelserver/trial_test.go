@@ -31,6 +31,14 @@ func TestTrialTellsAFaultFromAnOutage(t *testing.T) {
 		works(w, r)
 	}
 	lacking, having, none := says(200, `{"data":[{"id":"old"},{"id":"newer"}]}`), says(200, `{"data":[{"id":"new:latest"}]}`), says(404, "")
+	otherNames := says(200, `{"data":[{"id":"models/old"},{"id":"models/new"}]}`)
+	overloaded := func(w http.ResponseWriter, r *http.Request) {
+		status := http.StatusNotFound
+		if bytes.Contains(peek(t, r), []byte(`"new"`)) {
+			status = http.StatusServiceUnavailable
+		}
+		w.WriteHeader(status)
+	}
 	for name, c := range map[string]struct {
 		list, old, new http.HandlerFunc
 		want, why      string
@@ -40,7 +48,7 @@ func TestTrialTellsAFaultFromAnOutage(t *testing.T) {
 		"the old model is retired":        {having, says(404, ""), works, passes, ""},
 		"both embed":                      {having, only("embeddings"), only("embeddings"), passes, ""},
 		"no such model":                   {none, works, says(404, ""), unusable, "lacks the model new"},
-		"neither model is there":          {lacking, says(404, ""), says(404, ""), unusable, "lacks the model new"},
+		"neither model is there":          {lacking, says(404, ""), says(404, ""), unknown, "status 404"},
 		"a gateway has no route for it":   {lacking, works, says(503, ""), unusable, "lacks the model new"},
 		"the key may not use it":          {having, works, says(403, ""), unusable, "status 403"},
 		"the output limit is too high":    {having, works, limited, unusable, "max_tokens is too high"},
@@ -52,6 +60,12 @@ func TestTrialTellsAFaultFromAnOutage(t *testing.T) {
 		"the key is wrong":                {says(401, ""), says(401, ""), says(401, ""), unknown, "status 401"},
 		"the credit is used up":           {having, says(400, ""), says(400, ""), unknown, "status 400"},
 		"the model is being loaded":       {having, works, says(503, ""), unknown, "status 503"},
+		"an alias is overloaded":          {lacking, works, overloaded, unknown, "status 503"},
+		"other names, and an overload":    {otherNames, works, says(503, ""), unknown, "status 503"},
+		"other names, and no credit":      {otherNames, says(400, ""), says(400, ""), unknown, "status 400"},
+		"other names, and a wrong one":    {otherNames, works, says(404, ""), unusable, "lacks the model new"},
+		"an alias refuses a field":        {lacking, works, limited, unusable, "max_tokens is too high"},
+		"the tier has no capacity":        {having, works, says(498, ""), unknown, "status 498"},
 		"a rate limit":                    {lacking, works, says(429, ""), unknown, "status 429"},
 	} {
 		s := serve(t, "old", func(w http.ResponseWriter, r *http.Request) {
