@@ -270,17 +270,11 @@ func (s *chatStream) tell(it *item, kind string, fields object) {
 }
 
 func (s *chatStream) End() ([]Event, Answer, error) {
-	a := Answer{Status: "completed", Output: []json.RawMessage{}, Usage: s.usage}
-	switch reason, _, _ := strings.Cut(s.finish, ":"); reason {
-	case "":
-		return nil, Answer{}, ErrCutShort
-	case "error", "abort":
-		return nil, Answer{}, ErrFailed
-	case "length":
-		a.Status, a.IncompleteDetails = "incomplete", encode(object{"reason": "max_output_tokens"})
-	case "content_filter":
-		a.Status, a.IncompleteDetails = "incomplete", encode(object{"reason": reason})
+	a, err := answerEndingWith(s.finish)
+	if err != nil {
+		return nil, Answer{}, err
 	}
+	a.Output, a.Usage = []json.RawMessage{}, s.usage
 	s.events = nil
 	for _, it := range s.items {
 		if it.kind == kindCall && it.tool.name == "" {

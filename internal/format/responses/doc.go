@@ -24,7 +24,7 @@ var (
 	ErrMalformed = errors.New("the stream has a malformed event")
 	ErrCutShort  = errors.New("the answer is no event stream, or ends too early")
 	ErrFailed    = errors.New("the stream reports an error")
-	ErrTooMany   = errors.New("the answer has too many items, or an event has too many values")
+	ErrTooMany   = errors.New("the answer has too many items, values or bytes")
 )
 
 // Fields are the members of a JSON object.

@@ -26,15 +26,17 @@ const (
 	statusUnprocessable = 422
 	statusRateLimit     = 429
 	statusInternal      = 500
+	lastStatus          = 599
 )
 
 // Servers have no common codes for these refusals, but they use the same few words.
 var (
-	overflowWords = regexp.MustCompile(`(?i)context[ _](length|size|window)|maximum (model|prompt) length|prompt is too long|input token count|length of the messages`)
+	overflowWords = regexp.MustCompile(`(?i)context[ _](length|size|window|limit)|maximum (model|prompt) length|(prompt|input) is too long|` +
+		`input token count|length of the messages|inputs\W+tokens`)
 	tooLargeWords = regexp.MustCompile(`(?i)request too large`)
 	linkWords     = regexp.MustCompile(`(?i)download|fetch|retriev|image|url|link|media`)
 	deadLinkWords = regexp.MustCompile(`(?i)(failed|unable) to (download|fetch) (the )?(image|file)`)
-	filterWords   = regexp.MustCompile(`(?i)content[ _]?(filter|policy|management)|policy[ _]?violation|invalid_prompt|moderation|flagged`)
+	filterWords   = regexp.MustCompile(`(?i)content[ _]?(filter|policy|management)|policy[ _]?violation|invalid_prompt|moderation|flagged|content exists risk`)
 	templateWords = regexp.MustCompile(`(?i)jinja|chat template`)
 	apiWords      = regexp.MustCompile(`(?i)/responses|responses (api|endpoint)|chat[ /]?completions?\b|not a chat model`)
 )
@@ -43,6 +45,15 @@ var (
 func (e *RefusedError) Overflow() bool {
 	return e.Status == statusTooLarge || overflowWords.MatchString(e.Code+" "+e.Message) || tooLargeWords.MatchString(e.Message)
 }
+
+// MayBeOverflow reports whether nothing in a refusal rules out an overflow in unknown words.
+func (e *RefusedError) MayBeOverflow() bool {
+	aboutInput := slices.Contains([]string{"", "messages", "input", "prompt"}, e.Param)
+	return aboutInput && e.Status < statusInternal && !e.Filtered() && !e.aboutPicture()
+}
+
+// aboutPicture reports whether the code is one of OpenAI's many for a picture that it cannot fetch or read.
+func (e *RefusedError) aboutPicture() bool { return strings.Contains(e.Code, "image") }
 
 // ExceedsRate reports whether the request alone has more tokens than the account may use in a minute. That is an overflow,
 // since no wait helps. The server's other rate limits are no refusals.
@@ -54,7 +65,9 @@ func (e *RefusedError) MayBeAboutLink() bool {
 }
 
 // Filtered reports whether a content filter has refused the request.
-func (e *RefusedError) Filtered() bool { return filterWords.MatchString(e.Code + " " + e.Message) }
+func (e *RefusedError) Filtered() bool {
+	return strings.HasSuffix(e.Code, "_policy") || filterWords.MatchString(e.Code+" "+e.Message)
+}
 
 // WantsResponses reports whether a refusal in Chat Completions is about that API itself.
 func (e *RefusedError) WantsResponses() bool {
@@ -72,6 +85,7 @@ func Refusal(status int, body []byte) *RefusedError {
 	case status == statusForbidden && e.Filtered():
 	case status == statusRateLimit && tooLargeWords.MatchString(e.Message):
 	case status == statusInternal && (templateWords.MatchString(e.Message) || deadLinkWords.MatchString(e.Message)):
+	case status == statusInternal && text(details["type"]) == "exceed_context_size_error":
 	default:
 		return nil
 	}
@@ -90,16 +104,28 @@ func errorDetails(body []byte) Fields {
 	return outer
 }
 
-// streamError tells a fault of the request from a fault of the server. OpenAI reports both inside the stream.
+// streamError tells a fault of the request from other faults. Servers report both inside the stream.
 func streamError(body []byte) error {
-	if e := Refusal(statusRateLimit, body); e != nil {
-		return e
-	}
-	e := Refusal(statusBadRequest, body)
-	if text(errorDetails(body)["type"]) == "invalid_request_error" || e.Overflow() || e.Filtered() || strings.HasPrefix(e.Code, "invalid_image") {
+	if e := Refusal(statusInStream(body), body); e != nil {
 		return e
 	}
 	return ErrFailed
+}
+
+// statusInStream returns the status that an error would have had before the stream began. An unknown error counts as the
+// server's, so that the next server answers.
+func statusInStream(body []byte) int {
+	details, e := errorDetails(body), Refusal(statusBadRequest, body)
+	number := wholeNumber(details["code"])
+	switch {
+	case number >= statusBadRequest && number <= lastStatus:
+		return number
+	case e.Code == "rate_limit_exceeded", tooLargeWords.MatchString(e.Message):
+		return statusRateLimit
+	case text(details["type"]) == "invalid_request_error", e.aboutPicture(), e.Overflow(), e.Filtered():
+		return statusBadRequest
+	}
+	return statusInternal
 }
 
 // Simplify changes a refused request so that the server may take it, and reports false if only binding parts are left.

@@ -37,6 +37,9 @@ func (s *passedStream) Take(data []byte) ([]Event, bool, error) {
 		return nil, false, streamError(f["response"])
 	case kind == "response.completed", kind == "response.incomplete":
 		s.status, s.final = strings.TrimPrefix(kind, "response."), members(f["response"])
+		if text(s.final["status"]) == "failed" {
+			return nil, false, streamError(f["response"])
+		}
 		return nil, true, nil
 	}
 	item := members(f["item"])
@@ -88,7 +91,7 @@ func (s *passedStream) End() ([]Event, Answer, error) {
 	if slices.ContainsFunc(s.output, absent) {
 		return nil, Answer{}, ErrCutShort
 	}
-	if text(s.final["status"]) == "incomplete" {
+	if status := text(s.final["status"]); status != "" && status != "completed" {
 		s.status = "incomplete"
 	}
 	return events, Answer{Status: s.status, Output: s.output, Usage: s.final["usage"], IncompleteDetails: s.final["incomplete_details"]}, nil

@@ -22,6 +22,7 @@ type failure struct {
 	status     int           // of the server's answer, or 0
 	retryAfter time.Duration // 0: not told
 	badStream  bool          // the status was 200, but the body had no answer
+	oversized  bool          // the answer exceeds a limit of the node
 	busy       bool          // the server is at work for other calls, so it is not down
 }
 
@@ -151,7 +152,7 @@ func (x *exchange) explain(ctx, calling context.Context, err error) error {
 		if withURL, ok := err.(*url.Error); ok {
 			err = withURL.Err
 		}
-		return failure{reason: fmt.Sprintf("%.300s", withoutKey(err.Error(), x.sentKey)),
+		return failure{reason: fmt.Sprintf("%.300s", withoutKey(err.Error(), x.sentKey)), oversized: errors.Is(err, responses.ErrTooMany),
 			badStream: errors.Is(err, responses.ErrCutShort) || errors.Is(err, responses.ErrMalformed) || errors.Is(err, responses.ErrFailed)}
 	}
 	return err

@@ -95,9 +95,10 @@ func TestSomeErrorsOfChatAreNotTriedInResponses(t *testing.T) {
 	t.Parallel()
 	for _, answer := range []http.HandlerFunc{says(429, ""), says(400, `{"error":"flagged"}`), says(413, ""), says(200, firstWord)} {
 		s, calls := recording(t, func(bool, string) http.HandlerFunc { return answer })
-		r := request(t, `{}`)
+		p, r := open(t, noProbes, s), request(t, `{}`)
+		p.checked(p.all()[0], errHangs) // a server that is down gets no probe, which would be in Responses
 		r.Chat = true
-		_, err := open(t, noProbes, s).Respond(t.Context(), r, discard)
+		_, err := p.Respond(t.Context(), r, discard)
 		if routes, _ := calls(); err == nil || routes != "completions" {
 			t.Errorf("called %q, and got %v", routes, err)
 		}

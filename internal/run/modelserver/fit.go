@@ -43,6 +43,7 @@ type fit struct {
 	configured int      // likewise, before any refusal
 	links      []string // that the node has added to the last history, and that it did not leave out; the oldest first
 	lacksLinks bool     // the last history has notes in place of links
+	suspects   bool     // the history is shortened although no refusal has named an overflow
 	linksTried bool     // leaving out all links has not helped
 }
 
@@ -85,6 +86,14 @@ func (f *fit) halve(bodyBytes int) bool {
 	f.tokens = min(cmp.Or(f.tokens, bodyBytes), modelapi.Tokens(bodyBytes)) / 2
 	f.known.tokens, f.learned.tokens = 0, f.tokens
 	return f.shortens && f.tokens >= leastTokens
+}
+
+// halveOnSuspicion is [fit.halve] after a refusal that nothing else has cured. Only an answer to a shorter history can
+// show an overflow in unknown words. All these calls together are no larger than the first.
+func (f *fit) halveOnSuspicion(c *candidate, e *RefusedError, bodyBytes int) bool {
+	lastAPI := c.route == dialectOf(c.API).route // else the server may take the whole history in Responses
+	f.suspects = lastAPI && e.MayBeOverflow() && f.halve(bodyBytes) && f.tokens >= leastSuspectTokens
+	return f.suspects
 }
 
 // dropLinks leaves out the older half of the earlier links if a refusal may be about one, and reports whether it did.

@@ -3,7 +3,9 @@ package modelserver
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -55,6 +57,50 @@ func TestOverflowIsRememberedForOneChatAndAWhile(t *testing.T) {
 	}
 	p.mu.Unlock()
 	wantCalls("an hour later", chat, 2)
+}
+
+func TestUnexplainedRefusalMayBeAnOverflow(t *testing.T) {
+	t.Parallel()
+	const unknown, always = `{"error":"no"}`, 100
+	for name, c := range map[string]struct {
+		refusal      string
+		limit        int // of the server, in bytes
+		least        int // tokens below which the history cannot be read
+		whole, helps bool
+		refusals     int32 // one is spent on giving up the hints
+	}{
+		"overflow":       {refusal: unknown, limit: 10_000, helps: true, refusals: 3},
+		"other cause":    {refusal: unknown, limit: always, refusals: 6},
+		"long rules":     {refusal: unknown, limit: always, least: 4000, refusals: 3},
+		"not fitted":     {refusal: unknown, limit: 10_000, whole: true, refusals: 2},
+		"named field":    {refusal: `{"error":{"param":"tools"}}`, limit: 10_000, refusals: 2},
+		"content filter": {refusal: `{"error":{"code":"bio_policy"}}`, limit: 10_000, refusals: 1},
+		"bad picture":    {refusal: `{"error":{"code":"image_parse_error"}}`, limit: 10_000, refusals: 2},
+	} {
+		var calls atomic.Int32
+		s := serve(t, "m", refusing(new(atomic.Int32), func(body string) string {
+			if strings.Contains(body, "Say OK.") || len(body) < c.limit {
+				return ""
+			}
+			calls.Add(1)
+			return c.refusal
+		}))
+		p, r := open(t, noProbes, s), longChat(t, "s", `{}`)
+		read := r.History
+		r.Shorten, r.History = !c.whole, func(api modelapi.API, tokens int) ([]json.RawMessage, error) {
+			if tokens > 0 && tokens < c.least {
+				return nil, io.ErrShortBuffer
+			}
+			return read(api, tokens)
+		}
+		_, err := p.Respond(t.Context(), r, discard)
+		if remembered := len(p.all()[0].lessons) > 0; remembered != c.helps || (err == nil) != c.helps || !c.helps && !errors.As(err, new(*RefusedError)) {
+			t.Errorf("%s: got %v, and the shortening is remembered: %t", name, err, remembered)
+		}
+		if calls.Load() != c.refusals {
+			t.Errorf("%s: %d refusals, want %d", name, calls.Load(), c.refusals)
+		}
+	}
 }
 
 func TestLessonsAreBounded(t *testing.T) {

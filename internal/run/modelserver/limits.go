@@ -17,6 +17,7 @@ const (
 	maxProbePause   = 15 * time.Second
 	maxPingPause    = 4 * time.Second // for a server that cannot be reached, whose checks cost nothing
 	busyRetry       = 2 * time.Second // for the client of a busy server that names no time
+	blameWait       = 2 * time.Second // of a failed turn for the probe, before the next server is asked
 	maxRetryPause   = time.Minute     // between probes, whatever Retry-After says
 
 	hangLimit    = 30 * time.Second // two thirds of silence, and one third for a probe
@@ -28,10 +29,11 @@ const (
 	maxListBytes  = 64 << 10
 	slowUpload    = 32 << 10 // bytes a second
 
-	rememberRefusals = 10 * time.Minute
-	maxRefusals      = 256 // different settings for each server
-	leastTokens      = 64  // of a history that is shortened after an overflow
-	bufferCopies     = 2   // of what was read and is not passed on yet
+	rememberRefusals   = 10 * time.Minute
+	maxRefusals        = 256 // different settings for each server
+	leastTokens        = 64  // of a history that is shortened after an overflow
+	leastSuspectTokens = 512 // likewise, after a refusal that only may be an overflow
+	bufferCopies       = 2   // of what was read and is not passed on yet
 
 	rememberLessons = time.Hour // what a server has refused of one chat
 	maxLessons      = 4096      // chats for each server

@@ -93,11 +93,11 @@ func TestBusyServerIsNotDown(t *testing.T) {
 
 func TestWaitingTurnReturnsToTheFirstServer(t *testing.T) {
 	t.Parallel()
-	for model, second := range map[string]http.HandlerFunc{"large": works, "small": says(500, "")} {
+	for model, second := range map[string]http.HandlerFunc{"large": works, "small": says(503, "")} {
 		var pool atomic.Pointer[Pool]
 		back := func() { pool.Load().checked(pool.Load().all()[0], nil) }
 		slow := after(func() { time.Sleep(100 * time.Millisecond) }, works) // long enough for a second return, which is wrong
-		cloud, site := serve(t, "large", inTurn(says(500, ""), second)), serve(t, "small", inTurn(after(back, hangsAfter("")), after(back, slow)))
+		cloud, site := serve(t, "large", inTurn(says(503, ""), second)), serve(t, "small", inTurn(after(back, hangsAfter("")), after(back, slow)))
 		cloud.Silence = config.Duration(time.Hour) // no ping can fail on a busy machine
 		pool.Store(open(t, Options{FirstProbe: time.Hour, PingPatience: 40 * time.Millisecond}, cloud, site))
 		wantAnswer(t, pool.Load(), request(t, `{}`), model, model == "small")

@@ -17,6 +17,8 @@
 //     and no configured silence.
 //   - One that raises a doubt: once for a ping with a status such as 401, and at most once a minute after a refusal
 //     that names neither a field, a content filter nor an overflow.
+//   - One that fails a turn in a way that the request may have caused, as with status 500 or an error in the stream.
+//     The server is down only if the probe fails too. The turn waits up to 2 s for that, and then goes to the next server.
 //
 // A turn that meets a busy server skips the servers that are down. A turn that has no output, and whose fallback has
 // been quiet for 2 s, moves once to an earlier server that is back.
@@ -28,7 +30,8 @@
 //  1. the hint that the refusal's param names;
 //  2. the reasoning and signatures in the history, which another account may have made;
 //  3. the form of earlier tool calls and results, which become text;
-//  4. hints that the refusal mentions, then those on reasoning, then all.
+//  4. hints that the refusal mentions, then those on reasoning, then all;
+//  5. half of a fitted history, again and again, because the refusal may be an overflow in unknown words.
 //
 // A server of Responses that refuses a chat request is asked in Responses, except after a rate limit, a timeout, a
 // lost connection, a content filter or an overflow. Requests with custom tools always go there. The pool remembers for

@@ -96,9 +96,9 @@ func eventData(body io.Reader) iter.Seq2[[]byte, error] {
 		}
 		switch {
 		case bounded.N == 0:
-			yield(nil, fmt.Errorf("the answer has more than %d bytes", MaxAnswerBytes))
+			yield(nil, fmt.Errorf("%w: it has more than %d bytes", responses.ErrTooMany, MaxAnswerBytes))
 		case len(data) > maxEventBytes, errors.Is(lines.Err(), bufio.ErrTooLong):
-			yield(nil, fmt.Errorf("an event has more than %d bytes", maxEventBytes))
+			yield(nil, fmt.Errorf("%w: an event has more than %d bytes", responses.ErrTooMany, maxEventBytes))
 		case lines.Err() != nil:
 			yield(nil, lines.Err())
 		default:

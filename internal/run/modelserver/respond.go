@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"time"
 
@@ -112,9 +111,7 @@ func (p *Pool) askInOrder(ctx context.Context, r *Request, emit func(Event) erro
 		if !failed {
 			return Result{Model: c.Model, Fallback: c.fallback, Answer: a}, err
 		}
-		if !p.failsOnlyWithLinks(ctx, c, why) {
-			p.failed(c.server, why)
-		}
+		p.blame(ctx, c.server, why)
 		if c.began {
 			whyNone, unfinished = ErrBroken, true
 		}
@@ -190,6 +187,9 @@ func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Even
 	var avoided []string
 	for {
 		body, unready := c.body(fit)
+		if unready != nil && fit.suspects && ctx.Err() == nil { // the history cannot be shorter, so the refusal stands
+			return a, err
+		}
 		if unready != nil {
 			return a, unready
 		}
@@ -215,6 +215,7 @@ func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Even
 		case r.Chat && c.request.RaiseOutputLimit():
 		default:
 			avoided, again = c.request.Simplify(refused, c.history)
+			again = again || fit.halveOnSuspicion(c, refused, len(body))
 		}
 		if !again {
 			return a, err
@@ -260,12 +261,6 @@ func (p *Pool) refusesProbeToo(ctx context.Context, s *server, e *RefusedError) 
 		s.disproved.Store(new(time.Now())) // a client with bad requests must not cause a probe for each
 	}
 	return all
-}
-
-// failsOnlyWithLinks reports whether a server has failed at a request with earlier links, and answers a probe. Some servers
-// answer a link that has expired with a bare 500.
-func (p *Pool) failsOnlyWithLinks(ctx context.Context, c *candidate, why failure) bool {
-	return why.status == http.StatusInternalServerError && len(responses.EarlierLinks(c.history)) > 0 && p.probe(ctx, c.server) == nil
 }
 
 // countUnfit notes which of the later servers could not have answered, so that the status shows it before an outage.
