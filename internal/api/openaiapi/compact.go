@@ -26,7 +26,7 @@ const (
 
 func (e *Endpoint) compact(c *Call) error {
 	service.Committed(c.ctx())
-	f, err := c.readBody("model", "input", "previous_response_id")
+	f, err := c.readBody(append(responses.PrivacyFields(), "model", "input", "previous_response_id")...)
 	if err != nil {
 		return err
 	}
@@ -71,6 +71,9 @@ func (e *Endpoint) summarise(c *Call, t *turn, rest string) (summary string, usa
 	for first := true; first || rest != ""; first, rest = false, rest[taken:] {
 		request := e.modelRequest(t)
 		request.Fields, request.Reserve = fields{"instructions": encode(summaryTask)}, c.Allowance.Reserve
+		for _, name := range responses.PrivacyFields() {
+			request.Fields[name] = t.request[name]
+		}
 		request.Shorten, request.Added = true, nil // the model gets a transcript, not the chat
 		request.History = func(_ modelapi.API, tokens int) ([]json.RawMessage, error) {
 			taken = fitting(rest, len(summaryTask)+len(summary), tokens)

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
 )
@@ -18,7 +19,13 @@ func (e *Endpoint) createEmbeddings(c *Call) error {
 	if err != nil {
 		return err
 	}
-	c.keepOnly(f, "model", "input", "dimensions", "encoding_format")
+	known := []string{"model", "input", "dimensions", "encoding_format"}
+	for _, name := range responses.PrivacyFields() {
+		if responses.IsBinding(name, f[name]) {
+			known = append(known, name)
+		}
+	}
+	c.keepOnly(f, known...)
 	c.takeModelFromPath(f)
 	model := f.text("model")
 	if delete(f, "model"); model == "" {
@@ -27,7 +34,7 @@ func (e *Endpoint) createEmbeddings(c *Call) error {
 	if kind := kindOf(f["input"]); kind != aString && kind != anArray {
 		return invalid("input", aString+" or "+anArray)
 	}
-	if err := service.Check(c.ctx(), service.Ask{Model: model}); err != nil {
+	if err := service.Check(c.ctx(), service.Ask{Model: model, Instructs: responses.NeedsBackend(f)}); err != nil {
 		return err
 	}
 	if err := e.meterOf(c).admit(modelapi.Tokens(len(c.Body))); err != nil {

@@ -36,7 +36,7 @@ var requestFields = map[string]requestField{
 	"max_tool_calls":         {hint, aNumber, "null"},
 	"metadata":               {binding, anObject, "{}"},
 	"model":                  {binding, aString, `""`},
-	"parallel_tool_calls":    {hint, aBoolean, "true"},
+	"parallel_tool_calls":    {binding, aBoolean, "true"},
 	"presence_penalty":       {hint, aNumber, "0"},
 	"previous_response_id":   {binding, aString, "null"},
 	"prompt_cache_key":       {hint, aString, "null"},
@@ -45,7 +45,7 @@ var requestFields = map[string]requestField{
 	"safety_identifier":      {binding, aString, "null"},
 	"seed":                   {hint, aNumber, ""},
 	"service_tier":           {hint, aString, `"default"`},
-	"stop":                   {hint, aString + " or " + anArray, ""},
+	"stop":                   {binding, aString + " or " + anArray, ""},
 	"store":                  {binding, aBoolean, "true"},
 	"stream":                 {binding, aBoolean, ""},
 	"stream_options":         {hint, anObject, ""},
@@ -65,9 +65,9 @@ func (c *Call) checkRequest(f fields) error {
 	c.takeModelFromPath(f)
 	for _, name := range slices.Sorted(maps.Keys(f)) {
 		switch field := requestFields[name]; {
-		case name == "prompt" || name == "moderation" || name == "context_management":
+		case name == "prompt" || name == "moderation" || name == "context_management", responses.IsRefused(name, f[name]):
 			return unsupported(name)
-		case strings.Contains(field.kinds, kindOf(f[name])), responses.IsServerField(name):
+		case strings.Contains(field.kinds, kindOf(f[name])), responses.IsServerField(name), responses.IsBinding(name, f[name]):
 		case field.binds:
 			return invalid(name, field.kinds)
 		default:
@@ -84,6 +84,10 @@ func (c *Call) checkRequest(f fields) error {
 		return invalid("store", "true for a background response")
 	case f["truncation"] != nil && truncation != "auto" && truncation != "disabled":
 		return invalid("truncation", "auto or disabled")
+	}
+	want, ok := responses.CheckStop(f["stop"])
+	if !ok {
+		return invalid("stop", want)
 	}
 	for name, value := range modelapi.Members(f["stream_options"]) {
 		if name != "include_usage" && string(value) != "false" {

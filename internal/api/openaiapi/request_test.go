@@ -43,6 +43,31 @@ func TestCustomersGiveNoCostlyHints(t *testing.T) {
 	f.wantSent(`"reasoning":{"summary":"auto"}`)
 }
 
+func TestFieldsThatDecideAreHonouredOrRefused(t *testing.T) {
+	f := newFixture(t)
+	question, private := []object{says("user", "one")}, object{"data_collection": "deny"}
+	for name, value := range (object{"data_sources": []int{1}, "documents": []int{1}, "guardrails": []string{"pii"},
+		"search_parameters": object{}, "stop": []int{1}, "parallel_tool_calls": "false"}) {
+		f.chat(question, object{name: value}).is(400, `"param":"`+name+`"`)
+		f.ask("one", object{name: value}).is(400, `"param":"`+name+`"`)
+	}
+	f.chat(question, object{"documents": []int{}, "safe_prompt": false, "provider": object{"sort": "price"}}).ignored("documents, provider, safe_prompt")
+	f.wantSent("!documents", "!provider")
+	f.chat(question, object{"model": "responses", "grammar": "root"}).is(200)
+	f.wantSent(`"grammar":"root"`)
+
+	customer := []string{"Authorization", "Bearer write:shop ask:*|user"}
+	for _, more := range []object{{"grammar": "root"}, {"no-log": true}, {"provider": object{"only": []string{"x"}}}} {
+		f.chat(question, more, customer...).is(403)
+	}
+	f.chat(question, object{"provider": private}, customer...).is(200)
+	f.wantSent(`"provider":{"data_collection":"deny"}`)
+	for _, path := range []string{"/responses", "/responses/compact", "/embeddings"} {
+		f.do("POST", path, object{"model": "chat", "input": "one", "provider": private}).is(200)
+		f.wantSent(`"provider":{"data_collection":"deny"}`)
+	}
+}
+
 func TestFurtherPaths(t *testing.T) {
 	f := newFixture(t)
 	const narrow = "write:shop ask:responses"

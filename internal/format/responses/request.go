@@ -10,7 +10,7 @@ const encryptedReasoning = "reasoning.encrypted_content"
 
 // hint is a field that only tunes an answer. A request is still valid without it.
 type hint struct {
-	name  string // as the client knows it; "" for a hint that the node adds
+	name  string // as the client knows it; "" for a hint that the node adds, or applies itself
 	field string // of the server's request
 	value json.RawMessage
 }
@@ -41,6 +41,8 @@ type Request struct {
 	hasResponses bool // the request is in Chat Completions, and the server has Responses too
 	binding      object
 	hints        []hint
+	wishes       []string // the binding fields that are wishes for privacy
+	cutoff       cutoff
 	instructions string              // for Chat Completions
 	tools        map[string]toolKind // likewise, by the name that the server knows
 	form         historyForm
@@ -64,14 +66,17 @@ func (r *Request) Body(model string, history []json.RawMessage) ([]byte, error) 
 // Stream returns the reader for the answer. unique goes into the ids that the server does not give.
 func (r *Request) Stream(unique string) Stream {
 	if r.chat {
-		return FromChat(unique, r.tools)
+		return r.cutoff.apply(FromChat(unique, r.tools))
 	}
-	return FromResponses()
+	return r.cutoff.apply(FromResponses())
 }
 
 func (r *Request) hint(name, field string, value json.RawMessage) {
+	if r.cutoff.applies(name) {
+		name = ""
+	}
 	switch {
-	case absent(value):
+	case absent(value), name == "" && field == "":
 	case field == "":
 		r.Ignored = append(r.Ignored, name)
 	default:
@@ -82,7 +87,7 @@ func (r *Request) hint(name, field string, value json.RawMessage) {
 // PassOn prepares a request for a server of Responses. The server stores nothing, so it is asked for the encrypted
 // reasoning that later turns need.
 func PassOn(fields Fields) (*Request, error) {
-	r := &Request{binding: object{"store": false}}
+	r := &Request{binding: object{"store": false}, cutoff: cutoffOf(fields)}
 	for _, name := range []string{"instructions", "tools", "tool_choice", "max_output_tokens", "truncation"} {
 		if !absent(fields[name]) {
 			r.binding[name] = fields[name]
@@ -114,7 +119,7 @@ func otherIncludes(fields Fields) []json.RawMessage {
 
 // ToChat translates a request for a server of Chat Completions. The error is a [*FieldError].
 func ToChat(fields Fields) (*Request, error) {
-	r := &Request{chat: true, binding: object{}, instructions: text(fields["instructions"])}
+	r := &Request{chat: true, binding: object{}, instructions: text(fields["instructions"]), cutoff: cutoffOf(fields)}
 	if v := fields["max_output_tokens"]; !absent(v) {
 		r.binding["max_tokens"] = v // more servers know it than max_completion_tokens
 	}

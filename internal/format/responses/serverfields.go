@@ -8,9 +8,9 @@ import (
 
 // serverFields are further hints that servers of Chat Completions take. Each changes only how the model picks its words.
 //
-// HAZARD: A field that is not listed must not be passed on. Gateways and servers have fields that choose another model,
-// key or URL (api_base, models, lora), multiply the work (best_of, ignore_eos), or replace the output limit or the
-// prompt (n_predict, chat_template). They add new ones all the time.
+// HAZARD: A field that is listed neither here nor in binding.go must not be passed on. Gateways and servers have fields
+// that choose another model, key or URL (api_base, models, lora), multiply the work (best_of, ignore_eos), or replace the
+// output limit or the prompt (n_predict, chat_template). They add new ones all the time.
 var serverFields = []string{
 	"logit_bias", "logprobs", "prediction",
 	// sampling
@@ -19,9 +19,8 @@ var serverFields = []string{
 	// repetition
 	"repetition_penalty", "repeat_penalty", "repeat_last_n",
 	"dry_multiplier", "dry_base", "dry_allowed_length", "dry_penalty_last_n", "dry_sequence_breakers",
-	// the form and the end of the answer
-	"grammar", "guided_choice", "guided_grammar", "guided_json", "guided_regex", "structured_outputs",
-	"bad_words", "stop_token_ids", "include_stop_str_in_output", "skip_special_tokens",
+	// how tokens become text
+	"include_stop_str_in_output", "skip_special_tokens",
 	// thinking
 	templateArguments, "enable_thinking", "think", "thinking", "thinking_budget", "reasoning_format",
 }

@@ -1,6 +1,7 @@
 package modelserver
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -24,6 +25,9 @@ type dialect struct {
 	translate func(responses.Fields) (*responses.Request, error)
 }
 
+// chatAtResponses is for a chat request to a server of Responses.
+var chatAtResponses = dialect{chatRoute, modelapi.OpenAI, responses.TryChat}
+
 func dialectOf(api string) dialect {
 	if api == Responses {
 		return dialect{responsesRoute, modelapi.Responses, responses.PassOn}
@@ -34,22 +38,50 @@ func dialectOf(api string) dialect {
 // prepare translates a request into a dialect, and adds the operator's fields.
 func (c *candidate) prepare(d dialect, r *Request) {
 	c.dialect = d
-	if c.request, c.unfit = d.translate(r.Fields); c.unfit == nil {
-		c.request.Fix(c.fixed)
-		if slices.Contains(c.reduced, "tools") {
-			c.request.RetellCalls()
-		}
+	c.request, c.unfit = d.translate(r.Fields)
+	if c.unfit != nil {
+		return
+	}
+	c.request.Fix(c.fixed)
+	if slices.Contains(c.reduced, "tools") {
+		c.request.RetellCalls()
+	}
+	c.unfit = c.request.Bind(r.Fields, c.fixed, c.freeFallback())
+	if c.unfit != nil && r.Chat && d.route == responsesRoute {
+		c.notInResponses = c.unfit
+		c.prepare(chatAtResponses, r)
 	}
 }
 
+// explainWish turns an error that is about the client's wish for privacy into a [*FieldError], so that the server stays up
+// and the next one is asked. It returns any other error as it is.
+func (c *candidate) explainWish(err error) error {
+	refused, is := errors.AsType[*RefusedError](err)
+	if !is {
+		refused = &RefusedError{Status: statusOf(err)}
+	}
+	if c.unfit != nil || c.began {
+		return err
+	}
+	return cmp.Or(c.request.RefusedWish(refused), err)
+}
+
 // askInClientsAPI is [Pool.ask], but a server of Responses gets a chat request as chat first. Most such servers have both
-// APIs, and only Chat Completions has fields such as stop.
+// APIs, and only Chat Completions has fields such as seed.
 func (p *Pool) askInClientsAPI(ctx context.Context, r *Request, c *candidate, emit func(Event) error) (responses.Answer, error) {
 	if !r.Chat || c.API == Chat {
 		return p.ask(ctx, r, c, emit)
 	}
+	if c.notInResponses != nil {
+		answer, err := p.ask(ctx, r, c, emit)
+		_, lacksChat := responsesMayHelp(err)
+		if lacksChat && !c.began {
+			return answer, c.notInResponses
+		}
+		return answer, err
+	}
 	chat := *c
-	chat.prepare(dialect{chatRoute, modelapi.OpenAI, responses.TryChat}, r)
+	chat.prepare(chatAtResponses, r)
 	if chat.unfit != nil {
 		return p.ask(ctx, r, c, emit)
 	}

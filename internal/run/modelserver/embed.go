@@ -69,6 +69,13 @@ func (p *Pool) embed(ctx context.Context, s *server, r *Request) (answer embeddi
 			fields[name] = value
 		}
 	}
+	wishes, err := responses.Wishes(r.Fields, s.fixed)
+	if err != nil && !s.freeFallback() {
+		return answer, err
+	}
+	for name, value := range wishes {
+		fields[name] = value
+	}
 	body, err := json.Marshal(fields)
 	if err != nil {
 		return answer, fmt.Errorf("encode the request to the model server: %w", err)

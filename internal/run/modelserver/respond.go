@@ -26,6 +26,8 @@ type candidate struct {
 	unfit    error // a [*FieldError] if the server cannot honour the request
 	fallback bool
 
+	notInResponses error // a [*FieldError] if a server of Responses can honour the request only as chat
+
 	history []json.RawMessage // of the last call
 	began   bool              // it has emitted an event
 	reduced []string          // the binding fields that it has given up as a last resort
@@ -90,6 +92,7 @@ func (p *Pool) askInOrder(ctx context.Context, r *Request, emit func(Event) erro
 		c.begun = time.Now()
 		a, err := p.askWithLastResort(ctx, r, c, emit)
 		p.measure(ctx, telemetry.Chat, r, c, &a, err)
+		err = c.explainWish(err)
 		if unfit, is := errors.AsType[*FieldError](err); is {
 			p.unfit(c.server, unfit.Field)
 			none.Unfit = unfit
