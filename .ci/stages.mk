@@ -2,7 +2,7 @@
 # The Makefile includes this file, so run these targets at the top of the repository: `make judge`.
 # docs/internals/testing.md says which stage runs which target.
 
-.PHONY: adapters-test assistant-test backups bench clean conformance cover cross crowd endurance explore firewall
+.PHONY: adapters-test assistant-test backups bench clean conformance cover cross crowd endurance explore fallback firewall
 .PHONY: fleet frameworks-test fuzz integrations judge kubernetes-test langgraph-tests links lint-ci llama-templates
 .PHONY: llama-test machines-test manifests mistakes mistakes-test newest-langgraph ollama-test pairs pairs-setups
 .PHONY: patches powercuts python race release-check releases-test reproducible sim soak stress systemd-test
@@ -228,6 +228,10 @@ workers: build client/python/.venv
 # crowd: streamed answers through a cut, a restart and overload (needs root).
 crowd: build integrations/python/.venv
 	for trial in $(or $(ARGS),outage overload); do integrations/python/.venv/bin/python -u -m judge.crowd $(BIN) $$trial || exit; done
+
+# fallback: how long a dead link keeps a turn from the site's model, and whether bad lines keep the cloud (needs root).
+fallback: build
+	for trial in $(or $(ARGS),dead lossy slow); do python3 -u -m judge.fallback $(BIN) $$trial || exit; done
 
 # fleet: a core of three and 2,000 shops through restarts, a crash, a new disk and a restore (needs ss and Chromium;
 # ARGS='-shops 5000').

@@ -22,15 +22,28 @@ const (
 	breakPrefix = "msg_break_"
 )
 
+// fragment returns what the stream has told of the current answer, whether the client has seen any of it, and whether
+// another answer may follow it.
+func (m *emitter) fragment(visible bool) (items []*sentItem, seen, replaceable bool) {
+	items = sentItems(m.r.read(0).events, len(m.t.abandoned))
+	if slices.ContainsFunc(items, func(it *sentItem) bool { return !it.plain() }) {
+		return nil, false, false
+	}
+	seen = slices.ContainsFunc(items, func(it *sentItem) bool { return !m.r.chat || it.hasWords() }) // chunks show no reasoning
+	format := fieldsOf(fieldsOf(m.t.request["text"])["format"]).text("type")
+	return items, seen, !seen || visible && (format == "" || format == "text")
+}
+
+// mayAnew is [modelserver.Request].MayAnew.
+func (m *emitter) mayAnew(visible bool) bool {
+	_, _, replaceable := m.fragment(visible)
+	return replaceable
+}
+
 // anew is [modelserver.Request].Anew. If it returns true, it has closed the fragment.
 func (m *emitter) anew(visible bool) bool {
-	items := sentItems(m.r.read(0).events, len(m.t.abandoned))
-	if slices.ContainsFunc(items, func(it *sentItem) bool { return !it.plain() }) {
-		return false
-	}
-	seen := slices.ContainsFunc(items, func(it *sentItem) bool { return !m.r.chat || it.hasWords() }) // chunks show no reasoning
-	format := fieldsOf(fieldsOf(m.t.request["text"])["format"]).text("type")
-	if seen && (!visible || format != "" && format != "text") {
+	items, seen, replaceable := m.fragment(visible)
+	if !replaceable {
 		return false
 	}
 	fits := true // else the turn fails as the server has left it

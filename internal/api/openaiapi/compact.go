@@ -80,6 +80,7 @@ func (e *Endpoint) summarise(c *Call, t *turn, rest string) (summary string, usa
 			return []json.RawMessage{encode(object{"role": modelapi.User, "content": summary + "\n\n" + rest[:taken]})}, nil
 		}
 		request.Anew = func(bool) bool { return true } // the client sees only the finished summary
+		request.MayAnew = request.Anew
 		result, err := e.o.Models.Respond(ctx, request, func(event modelserver.Event) error { return c.Allowance.Reserve(len(event.Fields["delta"])) })
 		if err = cmp.Or(context.Cause(ctx), err); err != nil {
 			return "", nil, err

@@ -8,8 +8,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
+	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -31,7 +34,7 @@ func (f failure) Error() string { return f.reason }
 // patience says which signs end a call before the server's limit of silence.
 type patience struct {
 	hurried bool      // a failed ping ends the call
-	hasNext bool      // another server could answer, so a probe that hangs ends the call too
+	next    []*server // could answer, so a dead link or a probe that hangs ends the call too
 	earlier []*server // are down; the call ends if one is back before the first output
 	probing bool      // the call is a probe, whose output says nothing about the turns that wait
 }
@@ -42,10 +45,18 @@ type exchange struct {
 	patience
 	emit    func(Event) error
 	reserve func(bytes int) error // may be nil
+	// replaceable reports whether another server could take the turn at this moment. Nil: none could.
+	replaceable func() bool
 
+	conn       atomic.Pointer[net.Conn] // nil unless the kernel tells what the server has acknowledged
+	ackedBytes atomic.Uint64            // of conn, when it was last asked
+
+	streamed  bool // the body consists of server-sent events
+	lineBytes int  // of the body, since its last line break
 	sentKey   string
 	body      io.Reader
 	heard     atomic.Int64 // bytes of the answer
+	outputs   atomic.Int64 // how often those bytes had output
 	settled   atomic.Bool  // the call has output, or gives way to an earlier server; never both
 	cancel    context.CancelCauseFunc
 	callerErr error // of emit or reserve
@@ -57,7 +68,11 @@ type exchange struct {
 
 // call asks one server for one answer. The errors are those of [Pool.post].
 func (p *Pool) call(ctx context.Context, r *Request, c *candidate, body []byte, emit func(Event) error) (a responses.Answer, err error) {
-	x := &exchange{server: c.server, patience: c.patience, reserve: r.Reserve}
+	x := &exchange{server: c.server, patience: c.patience, reserve: r.Reserve, streamed: true}
+	if len(c.next) > 0 && c.Silence == 0 { // else an early end gains nothing, and the link may return
+		visible := slices.ContainsFunc(c.next, func(s *server) bool { return s.AnswerAnew })
+		x.replaceable = func() bool { return !x.settled.Load() || r.MayAnew != nil && r.MayAnew(visible) }
+	}
 	x.emit = func(e Event) error {
 		if !c.began && x.settled.Swap(true) {
 			return errEarlierIsBack
@@ -68,7 +83,7 @@ func (p *Pool) call(ctx context.Context, r *Request, c *candidate, body []byte, 
 		a, err = x.readAnswer(from, c.request.Stream(rand.Text()))
 		return err
 	})
-	if ctx.Err() != nil && x.heard.Load() == 0 && !x.probing {
+	if ctx.Err() != nil && x.outputs.Load() == 0 && !x.probing {
 		x.abandoned.Add(1)
 	}
 	return a, err
@@ -77,18 +92,23 @@ func (p *Pool) call(ctx context.Context, r *Request, c *candidate, body []byte, 
 // post gives the body of a successful call to read. The error is a [failure], a [*RefusedError], or that of ctx or the caller.
 func (p *Pool) post(ctx context.Context, x *exchange, route string, body []byte, read func(io.Reader) error) (err error) {
 	calling, cancel := context.WithCancelCause(ctx)
+	var linkWatch sync.WaitGroup
+	defer linkWatch.Wait() // the caller is not asked anything after the call
 	defer cancel(nil)
 	x.calls.Add(1)
 	defer x.calls.Add(-1)
 	x.cancel = cancel
 	go func() { cancel(p.awaitSilence(calling, x, len(body))) }()
+	if x.replaceable != nil {
+		linkWatch.Go(func() { p.endOnDeadLink(calling, x, len(body)) })
+	}
 	resp, err := p.send(calling, x, http.MethodPost, route, body)
 	if err != nil {
 		return x.explain(ctx, calling, err)
 	}
 	defer resp.Body.Close()
 	if x.body = resp.Body; resp.StatusCode != http.StatusOK {
-		x.heard.Add(1)
+		x.hear(1)
 		return x.explain(ctx, calling, x.statusError(resp))
 	}
 	x.answering.Add(1)
@@ -102,7 +122,7 @@ func (p *Pool) send(ctx context.Context, x *exchange, method, route string, body
 			return nil, err
 		}
 	}
-	req, err := http.NewRequestWithContext(ctx, method, x.base.JoinPath(route).String(), bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(x.traceConnection(ctx), method, x.base.JoinPath(route).String(), bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}

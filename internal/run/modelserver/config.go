@@ -37,7 +37,7 @@ type Server struct {
 	Pinned  bool            `yaml:"pinned"`  // the server may get the text of pinned spaces too
 	Tokens  int             `yaml:"tokens"`  // how much history the model takes; 0: no limit
 	Media   responses.Media `yaml:"media"`   // which pictures and files the server gets
-	Silence config.Duration `yaml:"silence"` // how long the server may send nothing; 0: DefaultSilence
+	Silence config.Duration `yaml:"silence"` // how long the server may give no output; 0: DefaultSilence
 	Fields  map[string]any  `yaml:"fields"`  // of each request, in place of the client's; see [responses.Request.Fix]
 
 	// AnswerAnew lets the server answer in a stream in which the client has seen text of a server that broke off.

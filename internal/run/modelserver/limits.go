@@ -5,7 +5,7 @@ import "time"
 const (
 	// MaxAnswerBytes bounds the stream of one answer, as the server sends it.
 	MaxAnswerBytes = 32 << 20
-	// DefaultSilence is how long a server may send nothing, unless its configuration says otherwise.
+	// DefaultSilence is how long a server may give no output, unless its configuration says otherwise.
 	DefaultSilence = 5 * time.Minute
 
 	maxEventBytes   = 4 << 20
@@ -21,13 +21,19 @@ const (
 	maxRetryPause   = time.Minute     // between probes, whatever Retry-After says
 
 	hangLimit    = 30 * time.Second // two thirds of silence, and one third for a probe
-	suspectAfter = 2                // calls in a row whose clients left before the first byte
+	suspectAfter = 2                // calls in a row whose clients left before any output
 
-	pingPatience  = 7 * time.Second
-	pingOwnEvery  = 30 * time.Second // for a server without a key
-	pingPaidEvery = 10 * time.Minute // for the others, which are often behind a metered link
-	maxListBytes  = 64 << 10
-	slowUpload    = 32 << 10 // bytes a second
+	checkLinkAfter = 800 * time.Millisecond // in which nothing has come back from a server
+	checkLinkEvery = 200 * time.Millisecond
+	deadLinkAfter  = 2600 * time.Millisecond // with one more tick, a turn stays below 3 s
+	longEventBytes = 8 << 10                 // more than any keep-alive has
+
+	pingPatience   = 7 * time.Second
+	pingRoundTrips = 4                // that a ping gets besides: for DNS, TCP, TLS and HTTP
+	pingOwnEvery   = 30 * time.Second // for a server without a key
+	pingPaidEvery  = 10 * time.Minute // for the others, which are often behind a metered link
+	maxListBytes   = 64 << 10
+	slowUpload     = 32 << 10 // bytes a second
 
 	rememberRefusals   = 10 * time.Minute
 	maxRefusals        = 256 // different settings for each server

@@ -5,15 +5,17 @@
 //
 // # Checks
 //
-// Unless silence is configured, a server that has been quiet for 2 s in a turn gets a ping, if another server could
-// answer that turn. A server has 7 s to answer a ping. These servers get a probe:
+// Unless silence is configured, a turn that another server could answer has its server checked. After 0.8 s without a
+// packet, the node opens an empty connection every 0.2 s. The link is dead after 2.6 s without a packet, or after 0.8 s
+// and two round trips if that is longer. After 2 s without a byte the server gets a ping, and has 7 s and four round
+// trips to answer it. These servers get a probe:
 //
 //   - One that is down: after 1 s, and when the node's link changes. The pauses double up to 15 s, or 4 s for an
 //     unreachable server. Retry-After is honoured up to a minute.
 //   - A fallback without a key: at the start, and when a server before it goes down.
 //   - A fallback with a key: once after the start, if the answer to a ping does not list its model.
-//   - One that may hang: once after 20 s without a byte for any turn, or after two turns in a row were given up before
-//     their first byte. The server is down if the probe takes over 10 s. This needs another server that could answer,
+//   - One that may hang: once after 20 s without output for any turn, or after two turns in a row were given up before
+//     their first output. The server is down if the probe takes over 10 s. This needs another server that could answer,
 //     and no configured silence.
 //   - One that raises a doubt: once for a ping with a status such as 401, and at most once a minute after a refusal
 //     that names neither a field, a content filter nor an overflow.
@@ -45,6 +47,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"net/http"
 	"net/url"
 	"reflect"
@@ -118,6 +121,8 @@ type Request struct {
 	// Anew is asked whether the next server may answer after a server broke off behind emitted events. visible is the next
 	// server's answer_anew. After true, Began is told again and the events start again at the first item. It may be nil.
 	Anew func(visible bool) bool
+	// MayAnew reports what Anew would answer, and changes nothing. It is called from another goroutine. It may be nil.
+	MayAnew func(visible bool) bool
 	// Reserve is told how much more memory the buffers of a call take. Its error ends the call. It may be nil.
 	Reserve func(bytes int) error
 }
@@ -143,6 +148,7 @@ type Options struct {
 type Pool struct {
 	servers                  []*server // by model, then in the configured order
 	client                   *http.Client
+	dial                     func(ctx context.Context, network, address string) (net.Conn, error) // for link checks
 	secrets                  *secret.Reader
 	log                      *slog.Logger
 	traces                   *telemetry.Tracer // may be nil
@@ -162,6 +168,7 @@ func New(ctx context.Context, c Config, o Options) (*Pool, error) {
 	transport.MaxIdleConnsPerHost, transport.MaxResponseHeaderBytes = idleConnections, maxHeaderBytes
 	p := &Pool{secrets: o.Secrets, log: cmp.Or(o.Log, slog.New(slog.DiscardHandler)), firstProbe: cmp.Or(o.FirstProbe, firstProbe),
 		pingPatience: cmp.Or(o.PingPatience, pingPatience), hangLimit: cmp.Or(o.HangLimit, hangLimit), traces: o.Traces}
+	p.dial = transport.DialContext
 	p.client = &http.Client{Transport: transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	use, err := p.Prepare(ctx, c)
@@ -194,6 +201,10 @@ func (p *Pool) build(ctx context.Context, c Config) ([]*server, error) {
 				return nil, CheckURL(s.path+".url", cfg.URL)
 			}
 			s.base = base
+			s.line.proxy, err = http.ProxyFromEnvironment(&http.Request{URL: base})
+			if err != nil {
+				return nil, fmt.Errorf("find the proxy for %s: %w", s.path, err)
+			}
 			if s.fixed, err = cfg.fixedFields(s.path); err != nil {
 				return nil, err
 			}

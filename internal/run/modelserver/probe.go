@@ -103,7 +103,8 @@ func refusesAll(e *RefusedError) failure {
 // ping returns an error if the server gives no answer at all. doubt describes an answer that suggests a fault. That is
 // no proof: some servers refuse the list to a good key, or list a model under another name.
 func (p *Pool) ping(ctx context.Context, s *server) (doubt string, err error) {
-	pinging, cancel := context.WithTimeoutCause(ctx, p.pingPatience, silentFor(p.pingPatience))
+	patience := p.pingPatience + pingRoundTrips*time.Duration(s.line.roundTrip.Load())
+	pinging, cancel := context.WithTimeoutCause(ctx, patience, silentFor(p.pingPatience))
 	defer cancel()
 	x := &exchange{server: s}
 	resp, err := p.send(pinging, x, http.MethodGet, "models", nil)

@@ -15,16 +15,30 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/responses"
 )
 
-// Read reads the body of the answer. Any byte is a sign of life, and counts against the caller's memory until an event
+// Read reads the body of the answer. Any byte counts against the caller's memory until an event
 // has passed it on.
 func (x *exchange) Read(b []byte) (int, error) {
 	n, err := x.body.Read(b)
 	x.hear(n)
+	if x.isPartOfOutput(b[:n]) {
+		x.noteOutput()
+	}
 	x.buffered += n
 	if x.buffered > x.reserved && x.reserve != nil {
 		x.callerErr, x.reserved = x.reserve(bufferCopies*(x.buffered-x.reserved)), x.buffered
 	}
 	return n, cmp.Or(x.callerErr, err)
+}
+
+// isPartOfOutput reports whether bytes are output that no event shows yet: a part of a body that is no stream, or of an
+// event so large that it takes long on a slow line.
+func (x *exchange) isPartOfOutput(b []byte) bool {
+	end := bytes.LastIndexByte(b, '\n')
+	if end >= 0 {
+		x.lineBytes = 0
+	}
+	x.lineBytes += len(b) - end - 1
+	return (!x.streamed || x.lineBytes > longEventBytes) && len(bytes.TrimSpace(b)) > 0
 }
 
 func (x *exchange) readAnswer(body io.Reader, stream responses.Stream) (none responses.Answer, err error) {
@@ -33,6 +47,9 @@ func (x *exchange) readAnswer(body io.Reader, stream responses.Stream) (none res
 			return none, err
 		}
 		events, last, err := stream.Take(data)
+		if err == nil && responses.IsOutput(data, events) {
+			x.noteOutput()
+		}
 		if err == nil {
 			err = x.pass(events)
 		}

@@ -84,6 +84,9 @@ func (p *Pool) askInOrder(ctx context.Context, r *Request, emit func(Event) erro
 		if busy && p.isDown(c.server) { // a retry at the busy server is quicker than a wait for a dead one
 			continue
 		}
+		if p.isDown(c.server) && len(p.patienceWith(list, i, false).next) > 0 { // it went down during this turn
+			continue
+		}
 		if unfinished && (c.unfit != nil || r.Anew == nil || !r.Anew(c.AnswerAnew)) {
 			continue
 		}
@@ -132,7 +135,10 @@ func (p *Pool) patienceWith(list []*candidate, i int, mayReturn bool) (with pati
 		case j == i:
 			with.hurried = down
 		case j > i && !down:
-			with.hurried, with.hasNext = true, with.hasNext || other.unfit == nil
+			with.hurried = true
+			if other.unfit == nil {
+				with.next = append(with.next, other.server)
+			}
 		case mayReturn && down && other.unfit == nil && other.position < list[i].position:
 			with.earlier = append(with.earlier, other.server)
 		}

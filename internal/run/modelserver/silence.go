@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// This file decides how long a call waits for a server that sends nothing. A model may think for minutes without a byte.
-// A ping tells that from a dead link, and a probe tells it from a server that hangs.
+// This file decides how long a call waits for a server that gives no output. A model may think for minutes, with or without
+// keep-alives. A ping tells that from a server that is gone, and a probe tells it from a server that hangs.
 
 // errEarlierIsBack ends a call that has no output yet, so that an earlier server of the list can answer.
 var errEarlierIsBack = errors.New("an earlier model server is back")
@@ -18,16 +18,26 @@ var errHangs = failure{reason: "it lists its models, but answers no question"}
 
 func silentFor(d time.Duration) failure { return failure{reason: fmt.Sprintf("silent for %v", d)} }
 
-// hear records that n bytes of an answer have arrived.
+func uploadTime(bodyBytes int) time.Duration {
+	return time.Duration(bodyBytes/slowUpload) * time.Second
+}
+
+// hear records that n bytes of an answer have arrived. They prove the link, but may be only a keep-alive.
 func (x *exchange) hear(n int) {
 	x.heard.Add(int64(n))
-	if n > 0 && !x.probing {
+	x.line.arrivals.Add(int64(n))
+}
+
+// noteOutput records that the model has made progress.
+func (x *exchange) noteOutput() {
+	x.outputs.Add(1)
+	if !x.probing {
 		x.lastOutput.Store(int64(time.Since(x.created)))
 		x.abandoned.Store(0)
 	}
 }
 
-// sinceOutput returns how long the server has sent nothing to any turn.
+// sinceOutput returns how long the server has given no turn any output.
 func (s *server) sinceOutput() time.Duration {
 	return time.Since(s.created) - time.Duration(s.lastOutput.Load())
 }
@@ -38,8 +48,9 @@ func (p *Pool) awaitSilence(ctx context.Context, x *exchange, bodyBytes int) err
 	tick := time.NewTicker(min(limit/4, quiet/2))
 	defer tick.Stop()
 	since := time.Now()
-	uploaded := since.Add(time.Duration(bodyBytes/slowUpload) * time.Second) // a ping would wait behind the upload
-	var heard int64
+	uploaded := since.Add(uploadTime(bodyBytes)) // a ping would wait behind the upload
+	heardAt := since
+	var heard, outputs int64
 	probed := false
 	for {
 		select {
@@ -48,7 +59,10 @@ func (p *Pool) awaitSilence(ctx context.Context, x *exchange, bodyBytes int) err
 		case <-tick.C:
 		}
 		if now := x.heard.Load(); now != heard {
-			heard, since, probed = now, time.Now(), false
+			heard, heardAt = now, time.Now()
+		}
+		if now := x.outputs.Load(); now != outputs {
+			outputs, since, probed = now, time.Now(), false
 			continue
 		}
 		silent := time.Since(since)
@@ -62,28 +76,27 @@ func (p *Pool) awaitSilence(ctx context.Context, x *exchange, bodyBytes int) err
 			continue
 		}
 		suspect := x.abandoned.Load() >= suspectAfter // no client may ever wait long enough for a check
-		if silent < quiet && !suspect {
-			continue
-		}
-		if err := p.judge(x, heard, p.reachable); err != nil {
-			return err
+		if time.Since(heardAt) >= quiet || suspect && heard == 0 {
+			if err := p.judge(x, p.reachable, func() bool { return x.heard.Load() != heard }); err != nil {
+				return err
+			}
 		}
 		allSilent := min(silent, x.sinceOutput()) // a server that answers other turns does not hang
-		if x.hasNext && !probed && (suspect || allSilent >= p.hangLimit*2/3) {
+		if len(x.next) > 0 && !probed && (suspect || allSilent >= p.hangLimit*2/3) {
 			probed = true
-			if err := p.judge(x, heard, p.responsive); err != nil {
+			if err := p.judge(x, p.responsive, func() bool { return x.outputs.Load() != outputs }); err != nil {
 				return err
 			}
 		}
 	}
 }
 
-// judge checks the server of a call that has been silent since it had heard bytes. It returns the failure that ends the
-// call, or nil. The failure counts against the server even if the call's client has left meanwhile.
-func (p *Pool) judge(x *exchange, heard int64, check func(*server) error) error {
+// judge checks the server of a silent call. It returns the failure that ends the call, or nil if the check passes or the
+// call has resumed. The failure counts against the server even if the call's client has left meanwhile.
+func (p *Pool) judge(x *exchange, check func(*server) error, resumed func() bool) error {
 	lastOutput := x.lastOutput.Load()
 	why, failed := errors.AsType[failure](check(x.server))
-	if !failed || x.heard.Load() != heard {
+	if !failed || resumed() {
 		return nil
 	}
 	why.busy = x.lastOutput.Load() != lastOutput

@@ -29,6 +29,7 @@ type server struct {
 
 	position int // in the list of its model
 	created  time.Time
+	line     line
 
 	unwatch    context.CancelFunc
 	recheck    lifecycle.Bell
@@ -39,8 +40,8 @@ type server struct {
 	pinged     atomic.Pointer[time.Time] // when it last answered a ping
 	calls      atomic.Int32              // in progress
 	answering  atomic.Int32              // those of the calls that have the status 200
-	abandoned  atomic.Int32              // calls since the last output whose clients left before the first byte
-	lastOutput atomic.Int64              // when it last sent bytes to a turn, as the duration since created
+	abandoned  atomic.Int32              // calls since the last output whose clients left before any output
+	lastOutput atomic.Int64              // when it last gave a turn output, as the duration since created
 	talks      atomic.Bool               // it has answered a question, so its model is not one for embeddings
 	refusesAll atomic.Bool               // it has refused a turn and a probe in the same words
 	disproved  atomic.Pointer[time.Time] // when a probe last showed that it does not
