@@ -4,7 +4,7 @@
 
 .PHONY: adapters-test assistant-test backups bench clean conformance cover cross crowd endurance explore fallback firewall
 .PHONY: fleet frameworks-test fuzz integrations judge kubernetes-test langgraph-tests links lint-ci llama-templates
-.PHONY: llama-test machines-test manifests mistakes mistakes-test newest-langgraph ollama-test pairs pairs-setups
+.PHONY: llama-crowd llama-test machines-test manifests mistakes mistakes-test newest-langgraph ollama-test pairs pairs-setups
 .PHONY: patches powercuts python race release-check releases-test reproducible sim soak stress systemd-test
 .PHONY: recordings-test test-packages vuln workers
 
@@ -118,6 +118,10 @@ LLAMA_TEMPLATES ?= bin/trl/trl/chat_templates
 # llama-templates: llama.cpp answers 100 merged conversations under three chat templates (needs llama-server).
 llama-templates: build bin/smollm2-tiny.gguf integrations/llama/.venv $(LLAMA_TEMPLATES)
 	integrations/llama/.venv/bin/python integrations/llama/templates.py bin/causeway $(LLAMA_SERVER) bin/smollm2-tiny.gguf '$(LLAMA_TEMPLATES)' $(ARGS)
+
+# llama-crowd: llama.cpp answers eight customers who ask at once, with and without a shared context (needs llama-server).
+llama-crowd: build bin/smollm2-tiny.gguf integrations/llama/.venv
+	integrations/llama/.venv/bin/python integrations/llama/crowd.py bin/causeway $(LLAMA_SERVER) bin/smollm2-tiny.gguf
 
 bin/smollm2-tiny.gguf: | build integrations/llama/.venv
 	integrations/llama/.venv/bin/python integrations/llama/convert.py $@ --tiny

@@ -48,6 +48,6 @@ func (p *Pool) blame(ctx context.Context, s *server, why failure) {
 func (p *Pool) failsProbe(s *server) bool {
 	lastOutput := s.lastOutput.Load()
 	why, failed := errors.AsType[failure](p.probeWithin(p.life, s, p.hangLimit/3))
-	queued := why == errHangs && s.lastOutput.Load() != lastOutput
+	queued := why == errHangs && (s.lastOutput.Load() != lastOutput || s.calls.Load() > 0) // a long prompt gives no output
 	return failed && !why.busy && !queued
 }

@@ -45,6 +45,7 @@ type exchange struct {
 	patience
 	emit    func(Event) error
 	reserve func(bytes int) error // may be nil
+	place   *place                // nil for a ping and for embeddings
 	// replaceable reports whether another server could take the turn at this moment. Nil: none could.
 	replaceable func() bool
 
@@ -68,7 +69,7 @@ type exchange struct {
 
 // call asks one server for one answer. The errors are those of [Pool.post].
 func (p *Pool) call(ctx context.Context, r *Request, c *candidate, body []byte, emit func(Event) error) (a responses.Answer, err error) {
-	x := &exchange{server: c.server, patience: c.patience, reserve: r.Reserve, streamed: true}
+	x := &exchange{server: c.server, patience: c.patience, reserve: r.Reserve, place: c.place, streamed: true}
 	if len(c.next) > 0 && c.Silence == 0 { // else an early end gains nothing, and the link may return
 		visible := slices.ContainsFunc(c.next, func(s *server) bool { return s.AnswerAnew })
 		x.replaceable = func() bool { return !x.settled.Load() || r.MayAnew != nil && r.MayAnew(visible) }
@@ -130,15 +131,17 @@ func (p *Pool) send(ctx context.Context, x *exchange, method, route string, body
 	if route == chatRoute || route == responsesRoute {
 		req.Header.Set("Accept", "text/event-stream")
 	}
-	req.Header["Idempotency-Key"] = nil // is not sent; has net/http try again if the server had closed a reused connection
 	if x.sentKey = *x.key.Load(); x.sentKey != "" {
 		req.Header.Set("Authorization", "Bearer "+x.sentKey)
 	}
-	return p.client.Do(req)
+	return p.sendAgainIfClosed(req)
 }
 
 func (x *exchange) statusError(resp *http.Response) error {
 	text, err := io.ReadAll(io.LimitReader(resp.Body, maxRefusalBytes))
+	if resp.StatusCode == http.StatusInternalServerError && responses.ContextFull(text) {
+		return errContextFull
+	}
 	if refused := responses.Refusal(resp.StatusCode, text); err == nil && refused != nil {
 		return refused
 	}

@@ -96,6 +96,13 @@ func (f *fit) halveOnSuspicion(c *candidate, e *RefusedError, bodyBytes int) boo
 	return f.suspects
 }
 
+// halveForThisTurn is [fit.halve] without a lesson, for a context that other clients of the server may have filled.
+func (f *fit) halveForThisTurn(bodyBytes int) bool {
+	again := f.halve(bodyBytes)
+	f.learned.tokens = 0
+	return again
+}
+
 // dropLinks leaves out the older half of the earlier links if a refusal may be about one, and reports whether it did.
 // Links expire in the order of their age, and not every server says which one has failed. If the refusal outlasts the
 // last link, it has another cause, and the links come back.

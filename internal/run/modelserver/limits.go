@@ -12,6 +12,7 @@ const (
 	maxRefusalBytes = 16 << 10
 	maxHeaderBytes  = 64 << 10
 	idleConnections = 64                    // kept for each host
+	maxResends      = 4                     // of a request whose reused connection was closed
 	drainTimeout    = 50 * time.Millisecond // for the end of the body after the last event
 	firstProbe      = time.Second           // after a failure; the pause then doubles
 	maxProbePause   = 15 * time.Second
@@ -43,4 +44,8 @@ const (
 
 	rememberLessons = time.Hour // what a server has refused of one chat
 	maxLessons      = 4096      // chats for each server
+
+	rememberRoom    = time.Hour // how many tokens fit into a server's shared context
+	answerTokens    = 1000      // that an answer is expected to take of that context
+	maxRepeatsAlone = 3         // of a call that the server has ended for a full context
 )

@@ -154,6 +154,7 @@ type Pool struct {
 	traces                   *telemetry.Tracer // may be nil
 	firstProbe, pingPatience time.Duration
 	hangLimit                time.Duration
+	queues                   sync.Map // see [Pool.queueOf]
 
 	life   context.Context // of the probes
 	stop   context.CancelFunc

@@ -52,6 +52,8 @@ func (x *exchange) readAnswer(body io.Reader, stream responses.Stream) (none res
 		}
 		if err == nil {
 			err = x.pass(events)
+		} else if responses.ContextFull(data) {
+			err = errContextFull
 		}
 		if err != nil {
 			return none, err

@@ -29,6 +29,7 @@ type candidate struct {
 	notInResponses error // a [*FieldError] if a server of Responses can honour the request only as chat
 
 	history []json.RawMessage // of the last call
+	place   *place            // of the last call, in the server's queue
 	began   bool              // it has emitted an event
 	reduced []string          // the binding fields that it has given up as a last resort
 }
@@ -204,7 +205,7 @@ func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Even
 		}
 		if !bytes.Equal(body, sent) { // else the last refusal stands
 			c.sent = time.Now()
-			a, err = p.call(ctx, r, c, body, func(e Event) error { begin(); return emit(e) })
+			a, err = p.callInTurn(ctx, r, c, body, func(e Event) error { begin(); return emit(e) })
 		}
 		sent = body
 		refused, again := errors.AsType[*RefusedError](err)
@@ -214,6 +215,8 @@ func (p *Pool) ask(ctx context.Context, r *Request, c *candidate, emit func(Even
 			c.talks.Store(true)
 			p.rememberRefused(c.server, settings, avoided) // only the last change is known to have helped
 			p.rememberFit(c.server, fit)
+		case errors.Is(err, errContextFull) && !c.began && !c.probing: // also when it was the node's only call
+			again = fit.halveForThisTurn(len(body))
 		case !again || c.began || refused.Filtered():
 			again = false
 		case c.fallback && c.request.LowerOutputLimit(refused, modelapi.Tokens(len(body))):

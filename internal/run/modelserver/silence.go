@@ -65,6 +65,9 @@ func (p *Pool) awaitSilence(ctx context.Context, x *exchange, bodyBytes int) err
 			outputs, since, probed = now, time.Now(), false
 			continue
 		}
+		if x.waitsInLine() && x.sinceOutput() < time.Since(since) {
+			since = time.Now().Add(-x.sinceOutput())
+		}
 		silent := time.Since(since)
 		if silent >= limit {
 			return silentFor(limit)
