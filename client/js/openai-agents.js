@@ -18,12 +18,15 @@ const UNPAIRED = ["tool_call_unknown", "tool_call_answered"];
 // Refusals of a compaction after which the history is cleared and appended. Only nodes of 0.7.0 say upgrade_pending.
 const NO_COMPACTION = ["upgrade_pending", "batch_too_large"];
 
+const replaceCompacted = Symbol("replaceCompacted"); // names a method that only atomicCompaction calls
+
 export class CausewaySession {
   #client;
   #id;
   #open;
   #known; // undefined until the first read
   #knownBefore; // the same before the last read
+  #knownAtWrite; // the same at the last write, so all that the last turn can have seen
   #foundErased = false; // by the last getItems, and nothing was written since
   #used = false; // this object has read or written, so a run may have begun before an erasure
 
@@ -63,13 +66,13 @@ export class CausewaySession {
     for (;;) {
       const [last] = await this.#latest(1);
       if (!last) return undefined;
-      this.#known?.delete(last.id);
+      for (const known of [this.#known, this.#knownAtWrite]) known?.delete(last.id);
       if (await orNothing((await this.#session()).redact(last.id))) return last.item; // else another caller was first
     }
   }
 
   async clearSession() {
-    this.#known = this.#knownBefore = undefined;
+    this.#known = this.#knownBefore = this.#knownAtWrite = undefined;
     const session = await this.#session();
     try {
       await orNothing(session.clear());
@@ -84,7 +87,7 @@ export class CausewaySession {
   async #replace(items, known) {
     if (await this.#compact(items, known)) return undefined;
     if (!items.length) return this.clearSession();
-    this.#known = this.#knownBefore = undefined;
+    this.#known = this.#knownBefore = this.#knownAtWrite = undefined;
     const opener = (session) => reopen(session, this.#open, items.every(isQuestion));
     const replace = (messages) => replaceMessages(this.#client, this.#id, opener, messages);
     return replace(items.map(messageOf)).catch((error) => {
@@ -98,6 +101,13 @@ export class CausewaySession {
    * The SDK has just read the history again, for a rollback. What only that read gave is not in the compaction.
    */
   replaceHistoryWithCompaction(items) { return this.#replace(items, this.#knownBefore ?? this.#known); }
+
+  /** Keeps what came after the last turn, because the SDK may have compacted that turn's response. */
+  [replaceCompacted](items) {
+    const known = this.#knownAtWrite ?? this.#knownBefore ?? this.#known;
+    this.#knownAtWrite = undefined; // a retry after a refusal starts from a later read
+    return this.#replace(items, known);
+  }
 
   async applyHistoryMutations(args) {
     const before = await this.getItems(), memory = new MemorySession({ initialItems: before });
@@ -174,7 +184,8 @@ export class CausewaySession {
         if (!UNPAIRED.includes(error.code)) throw error;
         return session.compact(ids, history.map(asNote));
       });
-      [this.#known, this.#knownBefore] = [new Known([...written.messages, ...keeps.filter(Boolean)]), undefined];
+      this.#known = new Known([...written.messages, ...keeps.filter(Boolean)]);
+      this.#knownBefore = this.#knownAtWrite = undefined;
       return true;
     } catch (error) {
       if ([...NO_COMPACTION, ...GONE].includes(codeOf(error))) return false;
@@ -210,6 +221,7 @@ export class CausewaySession {
       if (messages.length > MOST_MESSAGES && !options) await appendInBatch(this.#client, session, opener, named);
       else await session.append(named, { ...options, brief: true });
       for (const { id } of named) for (const known of [this.#known, this.#knownBefore]) known?.add(id);
+      this.#knownAtWrite = this.#known;
       [this.#foundErased, this.#used] = [false, true];
     } catch (error) {
       if (error instanceof Erased) throw error;
@@ -230,7 +242,12 @@ export function atomicCompaction(compacting) {
   if (!(session instanceof CausewaySession) || typeof compacting.replaceUnderlyingSessionItems !== "function") {
     throw new TypeError("atomicCompaction needs an OpenAIResponsesCompactionSession over a CausewaySession, of an SDK that it knows");
   }
-  compacting.replaceUnderlyingSessionItems = ({ outputItems }) => session.replaceHistoryWithCompaction(outputItems);
+  compacting.replaceUnderlyingSessionItems = ({ outputItems }) => session[replaceCompacted](outputItems);
+  const runCompaction = compacting.runCompaction.bind(compacting);
+  compacting.runCompaction = (...args) => {
+    compacting.sessionItems = compacting.compactionCandidateItems = undefined; // this cache lacks what others wrote
+    return runCompaction(...args);
+  };
   return compacting;
 }
 

@@ -148,6 +148,28 @@ function compact(underlyingSession, output) {
   return atomicCompaction(session).runCompaction({ force: true });
 }
 
+for (const compactionMode of /** @type {const} */ (["input", "previous_response_id"])) {
+  test(`a compaction in the mode ${compactionMode} loses no message of another writer`, async () => {
+    const id = `staff-${compactionMode}`, staff = new CausewaySession(clientOf(edges[0]), id);
+    const summarise = async ({ input = [said("first"), said("between"), said("second")] }) => {
+      const seen = ["first", "between", "second", "after"].filter((word) => JSON.stringify(input).includes(word));
+      return { output: [{ ...summary, encrypted_content: seen.join(" ") }] };
+    };
+    const client = /** @type {any} */ ({ responses: { compact: summarise } });
+    const underlyingSession = new CausewaySession(clientOf(edges[0]), id);
+    const session = atomicCompaction(new OpenAIResponsesCompactionSession({ client, underlyingSession, compactionMode }));
+    await session.runCompaction({ responseId: "resp_0" }); // finds too little to compact, and fills the SDK's cache
+    for (const [question, note] of [["first", "between"], ["second", "after"]]) {
+      await session.getItems();
+      await session.addItems([said(question)]);
+      await staff.addItems([said(note)]);
+    }
+    await session.runCompaction({ force: true, responseId: "resp_2" });
+    const left = (await staff.getItems()).map((/** @type {any} */ item) => item.encrypted_content ?? item.content);
+    assert.deepEqual(left, [compactionMode === "input" ? "first between second after" : "first between second", "after"]);
+  });
+}
+
 const kept = Array.from({ length: 300 }, () => assistantMessage("kept"));
 const replacements = {
   "the compaction session": (session) => compact(session, [summary, ...kept]),

@@ -247,6 +247,32 @@ async def test_compaction_leaves_the_old_or_the_new_history(name: str, length: i
     assert await session.get_items() == new
 
 
+@pytest.mark.parametrize("rollback", [None, 100])
+@pytest.mark.parametrize("mode", ["input", "previous_response_id"])
+async def test_compaction_loses_no_message_of_another_writer(
+    session: CausewaySession, name: str, mode: Any, rollback: int | None
+) -> None:
+    """One wrapper lives through several turns. It replaces what the last turn saw, and keeps what came later."""
+    staff, model = Client(*EDGES).session(name), ScriptedModel([[assistant_message("Yes.")] for _ in range(2)])
+
+    async def summarise(**asked: Any) -> Any:
+        staff.append({"role": "user", "content": "during"})
+        seen = asked.get("input") or model.last_call.input
+        summary = " ".join(item["content"] for item in seen if item["role"] == "user")
+        return SimpleNamespace(output=[{"role": "user", "content": summary}], usage=None)
+
+    client: Any = SimpleNamespace(responses=SimpleNamespace(compact=summarise))
+    wrapper = OpenAIResponsesCompactionSession(
+        name, session, client=client, compaction_mode=mode, max_rollback_items=rollback
+    )
+    for question, note in (("first", "between"), ("second", "after")):
+        await Runner.run(Agent(name="till", model=model), question, session=wrapper)
+        staff.append({"role": "user", "content": note})
+    await wrapper.run_compaction({"force": True, "response_id": "resp_2"})
+    summary = "first between second after" if mode == "input" else "first between second"
+    assert [message["content"] for message in staff.messages()] == [summary, "after", "during"]
+
+
 async def test_an_item_that_no_node_takes_is_refused(name: str) -> None:
     """The node closes the connection early, which must not look like a node that is away."""
     async with AsyncClient(EDGES[0]) as client:

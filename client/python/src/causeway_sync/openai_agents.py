@@ -61,6 +61,7 @@ class CausewaySession:
         self._home = Home(homes, str.__str__(session_id) if isinstance(session_id, str) else str(session_id))
         self._known: Known | None = None  # None until the first read
         self._known_before: Known | None = None  # before the last read
+        self._known_at_write: Known | None = None  # at the last add_items, so all that the last turn can have seen
         # Until the next write: the last get_items found the session erased; this object erased it in order to clear it.
         self._found_erased = self._erased_here = False
         self._used = False  # this object has read or written, so a run may have begun before an erasure
@@ -81,10 +82,23 @@ class CausewaySession:
         """Replaces the history in one commit. What others have added since this object read it stays."""
         await self._both.run_async(self._replace([dict(item) for item in items], self._known))
 
+    async def _read_compaction_items(self, limit: int | None) -> tuple[list[TResponseInputItem], bool]:
+        """The latest items, and whether they are all. With this method, the SDK's compaction uses no cached history."""
+        limit = resolve_session_limit(limit, self.session_settings)
+        if self._known is None:
+            items = await self.get_items(limit)
+        else:  # The read does not count as known, because the SDK may compact the last response instead.
+            found, _ = await self._both.run_async(self._read(ITEMS_WITH_IDS, limit))
+            items = [item for _, item in found]
+        return items, limit is None or len(items) < limit
+
     async def _atomic_replace_items(self, items: list[TResponseInputItem]) -> bool:
         """What ``OpenAIResponsesCompactionSession`` calls in place of `clear_session` and `add_items`."""
         # The SDK has just read the history again, for a rollback. What only that read gave is not in the compaction.
-        await self._both.run_async(self._replace([dict(item) for item in items], self._known_before or self._known))
+        # Neither is what came after the last turn, if the SDK has compacted that turn's response.
+        known = self._known_at_write or self._known_before or self._known
+        self._known_at_write = None  # a retry after a refusal starts from a later read
+        await self._both.run_async(self._replace([dict(item) for item in items], known))
         return True
 
     async def pop_item(self) -> TResponseInputItem | None:
@@ -121,8 +135,8 @@ class CausewaySession:
             message, item = found[-1]
             calls = yield from self._home.locate()
             forget(calls, ITEMS_WITH_IDS)
-            if self._known:
-                self._known.ids.discard(message)
+            for known in filter(None, (self._known, self._known_at_write)):
+                known.ids.discard(message)
             try:
                 yield from calls.ask("DELETE", "messages", message)
                 return item
@@ -131,7 +145,7 @@ class CausewaySession:
                     raise
 
     def _clear(self) -> Steps[None]:
-        self._known = self._known_before = None
+        self._known = self._known_before = self._known_at_write = None
         calls = yield from self._home.locate()
         for call in (("POST", "clear"), ("DELETE",)):
             try:
@@ -152,6 +166,7 @@ class CausewaySession:
             yield from _in_best_form(items, lambda messages: append_messages(self._home, messages, anew))
             if self._known:
                 self._known.add(items)
+            self._known_at_write = self._known
             self._found_erased, self._erased_here, self._used = False, False, True
             return
         except Problem as problem:
@@ -184,7 +199,8 @@ class CausewaySession:
         def write(messages: list[dict[str, Any]]) -> Steps[None]:
             history = [{"keep": id} if id else message for id, message in zip(keeps, messages, strict=True)]
             written = yield from calls.compact(ids, history)
-            self._known, self._known_before = Known({*written, *filter(None, keeps)}), None
+            self._known = Known({*written, *filter(None, keeps)})
+            self._known_before = self._known_at_write = None
 
         try:
             yield from _in_best_form(items, write)
@@ -202,7 +218,7 @@ class CausewaySession:
             return (yield from self._clear())
         anew = self._erased_here or all(map(is_question, items))
         yield from _in_best_form(items, lambda messages: replace_messages(self._home, messages, anew))
-        self._known = self._known_before = None
+        self._known = self._known_before = self._known_at_write = None
         self._found_erased, self._erased_here, self._used = False, False, True
 
 
