@@ -51,7 +51,7 @@ func (k *keyring) reload(ctx context.Context) error {
 	if err := k.ring.UseKey(keys[0]); err != nil {
 		return err
 	}
-	for _, old := range k.ring.GetKeys() {
+	for _, old := range slices.Clone(k.ring.GetKeys()) { // RemoveKey shifts the slice that GetKeys returns
 		if !slices.ContainsFunc(keys, func(key []byte) bool { return bytes.Equal(key, old) }) {
 			err = errors.Join(err, k.ring.RemoveKey(old))
 		}

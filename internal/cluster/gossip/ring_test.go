@@ -292,9 +292,11 @@ func TestKeys(t *testing.T) {
 	}
 	one.wants(t, map[string]peers.State{"core-1": peers.Self, "core-2": peers.Alive})
 	until(t, "the failure ends", func() bool { return two.Failure() == "" })
-	write('b')
-	if err := one.keys.reload(t.Context()); err != nil || len(one.keys.ring.GetKeys()) != 1 {
-		t.Errorf("reload = %v, %d keys, want one", err, len(one.keys.ring.GetKeys()))
+	for _, keys := range []string{"badef", "b"} { // one reload removes four keys
+		write([]byte(keys)...)
+		if err := one.keys.reload(t.Context()); err != nil || len(one.keys.ring.GetKeys()) != len(keys) {
+			t.Errorf("reload = %v, %d keys, want %d", err, len(one.keys.ring.GetKeys()), len(keys))
+		}
 	}
 	if err := os.WriteFile(file, []byte("c2hvcnQ=\n"), 0o600); err != nil {
 		t.Fatal(err)
