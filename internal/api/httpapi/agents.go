@@ -22,6 +22,9 @@ import (
 // agentsPath is where agents find the conversations as tools.
 const agentsPath = "/mcp"
 
+// agentsHeaders are the headers that clients of the Model Context Protocol add to their requests.
+const agentsHeaders = "Mcp-Protocol-Version, Mcp-Method, Mcp-Name"
+
 // Agents serves agents that speak the Model Context Protocol, with bodies of at most maxBody
 // bytes. Its tools are calls of this API, with the rights of the client.
 type Agents func(maxBody int64, as func(r *http.Request) Caller) http.Handler

@@ -16,7 +16,10 @@ import (
 // node may answer any request.
 func Handler(maxBody int64, as func(r *http.Request) httpapi.Caller) http.Handler {
 	return mcp.NewStreamableHTTPHandler(func(r *http.Request) *mcp.Server { return newServer(inside(as(r))) },
-		&mcp.StreamableHTTPOptions{Stateless: true, JSONResponse: true, MaxRequestBodyBytes: maxBody})
+		&mcp.StreamableHTTPOptions{
+			Stateless: true, JSONResponse: true, MaxRequestBodyBytes: maxBody,
+			DisableLocalhostProtection: true, // the API has checked the Host header, and knows the names of proxies
+		})
 }
 
 // inside calls the API in the process that serves it.
