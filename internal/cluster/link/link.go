@@ -427,27 +427,35 @@ func inOneMessage(ctx context.Context, nc *nats.Conn, question *nats.Msg) (*nats
 	return answer, replies.Failure(answer)
 }
 
+// beginCall returns the connection, and a context that also ends when the link is lost. The caller calls end after its request.
+func (l *Link) beginCall(ctx context.Context) (_ context.Context, nc *nats.Conn, end func(), err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.usable() {
+		return nil, nil, nil, ErrDown
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	id := l.nextID
+	l.nextID++
+	l.inflight[id] = cancel
+	return ctx, l.nc, func() {
+		cancel(nil)
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		delete(l.inflight, id)
+	}, nil
+}
+
 // call is one request on the link, ended by its context or by the link's loss.
 func (l *Link) call(ctx context.Context, m *nats.Msg, request requester) (*nats.Msg, error) {
 	if _, ok := ctx.Deadline(); !ok {
 		return nil, errors.New("link: a request needs a deadline")
 	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	l.mu.Lock()
-	if !l.usable() {
-		l.mu.Unlock()
-		return nil, ErrDown
+	ctx, nc, end, err := l.beginCall(ctx)
+	if err != nil {
+		return nil, err
 	}
-	nc, id := l.nc, l.nextID
-	l.nextID++
-	l.inflight[id] = cancel
-	l.mu.Unlock()
-	defer func() {
-		l.mu.Lock()
-		delete(l.inflight, id)
-		l.mu.Unlock()
-	}()
+	defer end()
 	l.sending.RLock()
 	defer l.sending.RUnlock()
 	if err := l.mayLeave(m.Subject, m.Data); err != nil {
