@@ -42,7 +42,7 @@ func (v *Vault) login(ctx context.Context, stale string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	a, err := v.call(ctx, "auth/"+v.cfg.AppRoleMount+"/login", "", map[string]any{"role_id": v.cfg.RoleID, "secret_id": id})
+	a, err := v.presentSecretID(ctx, id)
 	if err != nil {
 		return "", fmt.Errorf("log in to Vault: %w", err)
 	}
@@ -81,7 +81,7 @@ func (v *Vault) secretID(ctx context.Context) (string, error) {
 	sum := sha256.Sum256([]byte(id))
 	wrapped := hex.EncodeToString(sum[:])
 	if v.opened.Wrapped != wrapped {
-		if v.opened, err = readKept(v.kept); err != nil {
+		if v.opened, err = readKept(filepath.Join(v.data, keptFile)); err != nil {
 			return "", err
 		}
 	}
@@ -100,22 +100,22 @@ func (v *Vault) secretID(ctx context.Context) (string, error) {
 		return "", fmt.Errorf("%s: something else than a secret id was wrapped", v.cfg.SecretIDRef().Key)
 	}
 	v.opened = found
-	if err := v.keep(); err != nil {
+	if err := v.keep(keptFile, v.opened); err != nil {
 		v.log.Warn("secret id not kept: the next start needs a new one", slog.Any("error", err))
 	}
 	return found.ID, nil
 }
 
-func (v *Vault) keep() error {
-	text, err := json.Marshal(v.opened)
+// keep writes a value into the named file of the node's directory.
+func (v *Vault) keep(name string, value any) error {
+	text, err := json.Marshal(value)
 	if err != nil {
 		return err
 	}
-	dir := filepath.Dir(v.kept)
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := os.MkdirAll(v.data, 0o700); err != nil {
 		return err
 	}
-	return credentials.WriteFile(dir, filepath.Base(v.kept), text)
+	return credentials.WriteFile(v.data, name, text)
 }
 
 func readKept(name string) (o openedID, err error) {

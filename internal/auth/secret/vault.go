@@ -101,7 +101,7 @@ func Away(err error) bool {
 // Vault asks HashiCorp Vault. Its methods may be called from any goroutine.
 type Vault struct {
 	cfg    VaultConfig
-	kept   string // file of the unwrapped secret id
+	data   string // the node's directory
 	log    *slog.Logger
 	client *api.Client // has no token; each call uses a copy
 
@@ -110,6 +110,7 @@ type Vault struct {
 	renewable bool
 	life      time.Duration // of the token, when it was given; 0: for ever
 	opened    openedID
+	refusal   refusal   // the latest
 	down      error     // why the last login or renewal failed; nil: it did not
 	since     time.Time // of down
 }
@@ -143,7 +144,7 @@ func newVault(c VaultConfig, data string, log *slog.Logger) (*Vault, error) {
 	if err != nil {
 		return nil, fmt.Errorf("set up the client of Vault: %w", err)
 	}
-	return &Vault{cfg: c, kept: filepath.Join(data, keptFile), log: log, client: client}, nil
+	return &Vault{cfg: c, data: filepath.Clean(data), log: log, client: client}, nil
 }
 
 // newClient makes a client on which the VAULT_* environment variables have no effect.

@@ -371,7 +371,7 @@ vault:
   means: >-
     The node cannot log in to Vault.
   do: >-
-    Unseal Vault, or give the node a new secret id.
+    Unseal Vault, or give the node a new secret id. After a 403, look for a [lockout](security.md#secrets) of the role.
 web_certificate:
   means: >-
     The API's certificate is missing, does not match, [lacks a new address](../secure/tokens.md#https) or expires within 14 days, or a file
