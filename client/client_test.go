@@ -121,6 +121,20 @@ func TestAppendByID(t *testing.T) {
 	}
 }
 
+func TestPin(t *testing.T) {
+	t.Parallel()
+	c, _ := dial(t, fake(&httpapitest.Service{}))
+	s := opened(t, c)
+	if _, err := s.Append(t.Context(), Draft{ID: "m-1", Role: "user", Text: "No nuts."}); err != nil {
+		t.Fatal(err)
+	}
+	for pinned, want := range map[bool]string{true: `{"pinned":true}`, false: `{}`} {
+		if m, err := s.Pin(t.Context(), "m-1", pinned); err != nil || string(m.Metadata) != want {
+			t.Errorf("Pin(%t) leaves the metadata %s, %v; want %s", pinned, m.Metadata, err, want)
+		}
+	}
+}
+
 func TestRetries(t *testing.T) {
 	t.Parallel()
 	const tries = 8

@@ -179,6 +179,18 @@ func (s *Session) Append(ctx context.Context, d Draft) (session.Message, error) 
 	return m, s.client.Do(ctx, call, &m)
 }
 
+// Pin keeps a message in the history that a model gets, however long the session grows. With pinned false it takes the
+// pin away. The token needs the role system.
+func (s *Session) Pin(ctx context.Context, id string, pinned bool) (session.Message, error) {
+	call, err := s.post("/messages/"+url.PathEscape(id), map[string]bool{"pinned": pinned})
+	if err != nil {
+		return session.Message{}, err
+	}
+	call.Method = http.MethodPatch
+	var m session.Message
+	return m, s.client.Do(ctx, call, &m)
+}
+
 func (s *Session) appending(d Draft) (Call, error) {
 	call, err := s.post("/messages", d)
 	if d.ID != "" {

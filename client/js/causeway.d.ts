@@ -522,6 +522,8 @@ export class Session {
   appendForModel(message: NewMessage | NewMessage[], api: Parameters<Session["forModel"]>[0],
     query?: Record<string, string | number | boolean>, options?: WriteOptions): ReturnType<Session["forModel"]>;
   editMessage(id: string, body: { content: Json; metadata?: Json }, options?: WriteOptions): Promise<Message>;
+  /** Keeps a message in the history that a model gets, or takes that pin away. The token needs the role "system". */
+  pin(id: string, pinned?: boolean, options?: WriteOptions): Promise<Message>;
   redact(id: string, options?: WriteOptions): Promise<Message>;
   move(to: "active" | "paused" | "ended" | "reopened", options?: WriteOptions): Promise<SessionDocument>;
   /** Takes away what the session has at this node. What others write at the same time stays. It waits behind the session's

@@ -1794,6 +1794,9 @@ var Session = class {
   editMessage(id, body, options) {
     return this.#write("edit", "PATCH", this.#path("messages", id), body, options);
   }
+  pin(id, pinned = true, options) {
+    return this.#write("edit", "PATCH", this.#path("messages", id), { pinned }, options);
+  }
   message(id) {
     return this.#client.call("GET", this.#path("messages", id));
   }

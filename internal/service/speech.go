@@ -96,6 +96,11 @@ func maySayStored(who *token.Claims, msg modelapi.Stored, metadata []byte, where
 	if err := maySay(who, msg.Role, where); err != nil {
 		return err
 	}
+	if modelapi.Pinned(metadata) {
+		if err := maySay(who, modelapi.System, where+", which is to be pinned"); err != nil {
+			return err
+		}
+	}
 	shown := modelapi.Read(msg)
 	roles := slices.Clone(shown.Voices)
 	if shown.Role != modelapi.RoleFor(msg.Role) {
@@ -259,18 +264,28 @@ func orAppended(find FindMessage, earlier []*session.Command) FindMessage {
 	}
 }
 
-// mayChange refuses to edit or redact a message of a role that the token does not allow.
+// mayChange refuses to edit or redact a message of a role that the token does not allow. It takes the role
+// system to pin or unpin a message, and to edit a pinned one.
 func mayChange(who *token.Claims, cmd *session.Command, find FindMessage) error {
-	edit, changes := cmd.Do.(session.EditMessage)
+	edit, edits := cmd.Do.(session.EditMessage)
+	changes := edits
 	if redact, ok := cmd.Do.(session.RedactMessage); ok {
 		edit.ID, changes = redact.ID, true
 	}
 	if !changes || who.Say == nil {
 		return nil
 	}
+	if edit.Pin != nil {
+		return maySay(who, modelapi.System, "pinned")
+	}
 	msg, err := find(cmd, edit.ID)
 	if err != nil {
 		return err
+	}
+	if edits && modelapi.Pinned(msg.Metadata) {
+		if err := maySay(who, modelapi.System, "message that is pinned"); err != nil {
+			return err
+		}
 	}
 	return maySayStored(who, modelapi.Stored{Role: msg.Role, Content: edit.Content}, edit.Metadata, "message that is there")
 }

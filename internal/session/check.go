@@ -177,7 +177,9 @@ func checkParts(what string, parts ...part) error {
 
 func (do *EditMessage) check() error {
 	switch n := len(do.Content) + len(do.Metadata); {
-	case len(do.Content) == 0:
+	case do.Pin != nil && n > 0:
+		return fmt.Errorf("a pin beside content or metadata: %w", ErrInvalid)
+	case do.Pin == nil && len(do.Content) == 0:
 		return fmt.Errorf("no content: %w", ErrInvalid)
 	case n > MaxMessageBytes:
 		return &LimitError{Err: ErrTooBig, What: "content", Got: n, Max: MaxMessageBytes}

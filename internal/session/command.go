@@ -104,6 +104,8 @@ type Append struct{ Messages []Draft }
 type EditMessage struct {
 	ID                string
 	Content, Metadata []byte
+	// Pin, in place of both, pins or unpins the message and keeps the rest of it.
+	Pin *bool
 }
 
 // RedactMessage removes the content of a message.

@@ -40,6 +40,7 @@ const (
 	recSaw         = 'W' // + dot, see StoredSaw
 	recEpoch       = 'p' // + epoch of the owner, from 2: the first message in it
 	RecSystem      = 'y' // + slot of a system message
+	RecPin         = 'I' // + id of a message that is or was pinned, see pins.go
 	RecSkip        = 'S' // + first or last slot of a range without live messages: the other end
 	RecTool        = 'b' // + key: ledger of a tool call
 	recCallID      = 'j' // + digest of the id of a tool call: messages that opened one

@@ -41,9 +41,12 @@ type Query struct {
 	// Unsaved, with Model, are messages that end the page although they are not stored. Each needs an id. A second result of a
 	// call is shown with that call again; with Before it replaces the first result. Unsaved may be nil.
 	Unsaved *Append
-	// KeepInstructions, with Tokens, keeps the leading and the latest system messages even if they do not fit. The others
-	// leave the page with their turns.
+	// KeepInstructions, with Tokens, keeps the leading and the latest system messages even if they do not fit. Those of
+	// turns that are left out stay as far as they fit into a quarter of Tokens.
 	KeepInstructions bool
+	// KeepQuestion, with Tokens, keeps the user's messages that begin the last turn whole, even if they do not fit. If some of
+	// them are unsaved, only those are the question.
+	KeepQuestion bool
 	// SkipAway, with Model, begins the page behind the messages that are only at the core, instead of fetching them.
 	SkipAway bool
 	// Media, with Model, bounds the pictures, sounds and files of the stored turns before the last one. It may be nil.
@@ -80,6 +83,10 @@ type ModelPage struct {
 	Last   string // role of the last message other than a system message, or empty
 	Open   []OpenCall
 	Left   int // instructions that did not fit
+	// Needed are the tokens of the question's text, and of the messages that stay whatever [Query].Tokens is.
+	Needed int
+	// Shortened says that texts of the last turn were cut.
+	Shortened bool
 	// LacksMedia says that [Query].Media has left something out.
 	LacksMedia bool
 	// CutsInput says that texts of the last turn were shortened, or that messages of [Query].Unsaved were left out.

@@ -81,7 +81,7 @@ func TestPurgeLeavesNoRecord(t *testing.T) {
 // lookups are kinds of records that only help to find others.
 var lookups = map[byte]bool{
 	session.RecMessage: true, session.RecKey: true, session.RecEpoch: true, session.RecCallID: true, session.RecResults: true, session.RecUnknown: true,
-	session.RecSystem: true, session.RecWithdrawn: true,
+	session.RecSystem: true, session.RecPin: true, session.RecWithdrawn: true,
 	session.RecSkip: true,
 	'W':             true, // what clients had seen. It decides only the listing, and digests have the order of the tree
 }

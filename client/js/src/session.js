@@ -60,6 +60,7 @@ export class Session {
   }
 
   editMessage(id, body, options) { return this.#write("edit", "PATCH", this.#path("messages", id), body, options); }
+  pin(id, pinned = true, options) { return this.#write("edit", "PATCH", this.#path("messages", id), { pinned }, options); }
   message(id) { return this.#client.call("GET", this.#path("messages", id)); }
   redact(id, options) { return this.#write("redact", "DELETE", this.#path("messages", id), undefined, options); }
   move(to, options) { return this.#write("move", "POST", this.#path("transitions"), { to }, options); }

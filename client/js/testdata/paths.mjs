@@ -15,7 +15,7 @@ const client = new Client({ nodes: `http://127.0.0.1:${server.address().port}` }
 
 for (const name of ["..", ".", ""]) {
   const calls = [() => chat.redact(name), () => chat.message(name), () => chat.editMessage(name, {}), () => chat.file(name),
-    () => chat.text(name), () => chat.claim(name), () => client.eraseLabel("a=b", { space: name }),
+    () => chat.pin(name), () => chat.text(name), () => chat.claim(name), () => client.eraseLabel("a=b", { space: name }),
     () => client.call("DELETE", `/v1/spaces/default/sessions/s/messages/${name.replaceAll(".", "%2E")}?a=b`)];
   for (const session of [client.session("s", { space: name }), ...(name ? [client.session(name)] : [])]) {
     calls.push(() => session.erase(), () => session.append({ role: "user" }), () => session.putFile(new Blob(["a"])),

@@ -16,6 +16,7 @@ CALLS: list[Callable[[Any, str], Any]] = [
     lambda client, name: client.session("s").redact(name),
     lambda client, name: client.session("s").message(name),
     lambda client, name: client.session("s").edit_message(name, "a"),
+    lambda client, name: client.session("s").pin(name),
     lambda client, name: client.session("s").file(name),
     lambda client, name: client.session("s").text(name),
     lambda client, name: client.session("s").claim(name),

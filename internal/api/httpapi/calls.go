@@ -78,7 +78,7 @@ func (a *api) messageRoutes() []route.Route {
 			Answer: messagesPage{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.listMessages)},
 		{Method: http.MethodGet, Path: route.SessionPath + "/messages/{id}", Name: "get-message", Summary: "Show one message",
 			Query: missingQuery, Answer: messageAnswer{}, Status: 200, Scope: access.ToRead, Serve: withTarget(a.getMessage)},
-		{Method: http.MethodPatch, Path: route.SessionPath + "/messages/{id}", Name: "edit-message", Summary: "Replace a message's content",
+		{Method: http.MethodPatch, Path: route.SessionPath + "/messages/{id}", Name: "edit-message", Summary: "Replace a message's content, or pin the message",
 			Body: editSchema{}, Answer: messageAnswer{}, Status: 200, Scope: access.ToWrite, Write: true, Serve: a.editMessage},
 		{Method: http.MethodDelete, Path: route.SessionPath + "/messages/{id}", Name: "redact-message",
 			Summary: "Redact a message: remove its content, and keep its id and its place",

@@ -62,8 +62,9 @@ type (
 		Messages []messageSchema `json:"messages" minItems:"1" maxItems:"10000"`
 	}
 	editSchema struct {
-		Content  any `json:"content" doc:"any JSON"`
-		Metadata any `json:"metadata,omitempty" doc:"any JSON; absent: stays as it is"`
+		Content  any  `json:"content,omitempty" doc:"any JSON; required without pinned"`
+		Metadata any  `json:"metadata,omitempty" doc:"any JSON; absent: stays as it is"`
+		Pinned   bool `json:"pinned,omitempty" doc:"alone in the body: sets or removes metadata.pinned, which keeps the message in a model's history"`
 	}
 	adjustmentSchema struct {
 		Op    string `json:"op" enum:"add,insert,remove"`

@@ -74,7 +74,7 @@ func (e *Endpoint) summarise(c *Call, t *turn, rest string) (summary string, usa
 		for _, name := range responses.PrivacyFields() {
 			request.Fields[name] = t.request[name]
 		}
-		request.Shorten, request.Added = true, nil // the model gets a transcript, not the chat
+		request.Shorten, request.Added, request.Needed = true, nil, nil // the model gets a transcript, not the chat
 		request.History = func(_ modelapi.API, tokens int) ([]json.RawMessage, error) {
 			taken = fitting(rest, len(summaryTask)+len(summary), tokens)
 			return []json.RawMessage{encode(object{"role": modelapi.User, "content": summary + "\n\n" + rest[:taken]})}, nil

@@ -28,6 +28,7 @@ type view struct {
 	fitted  bool      // the earliest turns may be left out for every model, not only for a fallback
 
 	cutsInput bool // of the last read; see [session.ModelPage]
+	needed    int  // of the last read; see [modelserver.Request].Needed
 }
 
 // added tells the model's servers what they need to know about a view with stored messages. For other views it is nil.
@@ -81,8 +82,10 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 		Model: true, Repair: true, For: string(api), SystemInPlace: true, Before: t.view.before, Branch: t.view.branch,
 		Unsaved: &session.Append{Messages: t.view.unsaved}, KeepInstructions: true, Allowance: room,
 	}
+	truncation := t.request.text("truncation")
 	if tokens > 0 {
-		q.Tokens = max(tokens-modelapi.Tokens(len(t.request["instructions"])+len(t.request["tools"])), tokens/4, 1)
+		q.Tokens = max(tokens-modelapi.Tokens(len(t.request["instructions"])+len(t.request["tools"])+len(gapNote)), tokens/4, 1)
+		q.KeepQuestion = truncation != "auto"
 		q.Step = q.Tokens / 4
 	}
 	if t.view.stored && (tokens > 0 || t.view.fitted) {
@@ -95,7 +98,7 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 		return e.node.ModelView(service.WithMarks(ctx, service.PagePatience), t.cmd.Space, t.cmd.Session, q)
 	}
 	page, err := read()
-	if errors.Is(err, session.ErrHistoryAway) && !t.away && t.request.text("truncation") != "disabled" {
+	if errors.Is(err, session.ErrHistoryAway) && !t.away && truncation != "disabled" {
 		t.away = true
 		page, err = read()
 	}
@@ -109,9 +112,32 @@ func (e *Endpoint) history(ctx context.Context, t *turn, room *session.Allowance
 	case api == modelapi.Responses:
 		page.Wire = withoutOwnIDs(page.Wire)
 	}
+	all, instructions := page.Tokens+modelapi.Tokens(t.view.past.bytes()), modelapi.Tokens(len(t.request["instructions"]))
 	t.view.cutsInput = page.CutsInput
-	whole = page.Next == "" && !t.away && !page.LacksMedia
-	return t.view.past.passedOn(page.Wire), whole, t.meter.admit(page.Tokens + modelapi.Tokens(t.view.past.bytes()))
+	switch truncation {
+	case "auto":
+	case "disabled":
+		t.view.needed = instructions + all
+	default:
+		t.view.needed = instructions + page.Needed
+	}
+	hasGap := page.Next != "" || t.away
+	if hasGap {
+		page.Wire = withGapNote(page.Wire)
+	}
+	return t.view.past.passedOn(page.Wire), !hasGap && !page.Shortened && !page.LacksMedia, t.meter.admit(all)
+}
+
+// gapNote tells a model that it lacks messages. It has the same form in both APIs.
+const gapNote = `{"role":"system","content":"[Some earlier messages of this conversation were left out.]"}`
+
+// withGapNote puts the note behind the system messages with which a history begins.
+func withGapNote(history []json.RawMessage) []json.RawMessage {
+	at := 0
+	for at < len(history) && modelapi.RoleFor(fieldsOf(history[at]).text("role")) == modelapi.System {
+		at++
+	}
+	return slices.Insert(history, at, json.RawMessage(gapNote))
 }
 
 // apart is the history of a response that is not simply the branch before it: the client has resent its own history, or

@@ -71,3 +71,28 @@ func Aside(metadata json.RawMessage) bool {
 
 // ViaEndpoint reports whether the OpenAI endpoint has stored a message.
 func ViaEndpoint(metadata json.RawMessage) bool { return str(object(metadata)["via"]) == "openai" }
+
+// pinnedMember is the member of the metadata that pins a message.
+const pinnedMember = "pinned"
+
+// Pinned reports whether a message is to stay in a history that is fitted for a model.
+func Pinned(metadata json.RawMessage) bool {
+	if !bytes.Contains(metadata, []byte(pinnedMember)) && !bytes.Contains(metadata, []byte(`\u00`)) {
+		return false
+	}
+	return string(object(metadata)[pinnedMember]) == "true"
+}
+
+// MentionsPin reports whether metadata says that its message is pinned, or that it is not.
+func MentionsPin(metadata json.RawMessage) bool { return object(metadata)[pinnedMember] != nil }
+
+// WithPin returns metadata with or without the pin. It reports false if the metadata is no object.
+func WithPin(metadata json.RawMessage, pinned bool) (_ json.RawMessage, ok bool) {
+	if !absent(metadata) && !bytes.HasPrefix(metadata, []byte("{")) {
+		return nil, false
+	}
+	if pinned {
+		return with(metadata, pinnedMember, json.RawMessage("true")), true
+	}
+	return with(metadata, pinnedMember, nil), true
+}

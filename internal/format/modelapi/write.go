@@ -143,16 +143,20 @@ func (m *Message) SetCalls(calls []Call) {
 }
 
 // Shorten cuts texts that are longer than most bytes in their middle, and says so
-// there. Calls, and what only one API reads, are not touched.
-func (s *Step) Shorten(most int) {
+// there. Calls, and what only one API reads, are not touched. It reports whether it has cut a text.
+func (s *Step) Shorten(most int) bool {
 	parts := shortened(s.Parts, most)
-	s.Parts, s.changed = parts, s.changed || !sameParts(s.Parts, parts)
+	cut := !sameParts(s.Parts, parts)
+	s.Parts, s.changed = parts, s.changed || cut
 	s.Answers = slices.Clone(s.Answers)
 	for i := range s.Answers {
 		parts := shortened(s.Answers[i].Parts, most)
-		s.unsure = s.unsure || !sameParts(s.Answers[i].Parts, parts)
+		if !sameParts(s.Answers[i].Parts, parts) {
+			s.unsure, cut = true, true
+		}
 		s.Answers[i].setParts(parts)
 	}
+	return cut
 }
 
 // setParts replaces the parts of a result. If they differ, its original no longer goes back.

@@ -264,3 +264,6 @@ func PromptBytes(fields Fields, history []json.RawMessage) int {
 	}
 	return size
 }
+
+// ForbidsTruncation reports whether a request itself says that nothing may be left out of its history.
+func ForbidsTruncation(fields Fields) bool { return text(fields["truncation"]) == "disabled" }

@@ -5,12 +5,17 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/responses"
 )
+
+// errTooLong refuses a request without a call, because some servers report no overflow and drop messages instead.
+var errTooLong = &RefusedError{Status: http.StatusBadRequest, Code: "context_length_exceeded",
+	Message: "the input is too long for the model that can answer; shorten it, or set truncation to auto"}
 
 // Added describes a history to which the node has added stored messages.
 type Added struct {
@@ -34,13 +39,13 @@ type lesson struct {
 // fit decides how much of a history one server gets for one request. [Pool.ask] tells it of each refusal.
 type fit struct {
 	request  *Request
+	limit    int // the server's tokens, if they bind this request; else 0
 	shortens bool
 	chat     digest // zero if the history is the client's own, about which nothing is remembered
 	known    lesson // from earlier turns
 	learned  lesson // from this one
 
 	tokens     int      // of the next history; 0: no limit
-	configured int      // likewise, before any refusal
 	links      []string // that the node has added to the last history, and that it did not leave out; the oldest first
 	lacksLinks bool     // the last history has notes in place of links
 	suspects   bool     // the history is shortened although no refusal has named an overflow
@@ -48,7 +53,11 @@ type fit struct {
 }
 
 func (p *Pool) fitFor(r *Request, c *candidate) *fit {
-	f := &fit{request: r, shortens: c.fallback || r.Shorten}
+	f := &fit{request: r}
+	if !c.fallback && !r.Shorten {
+		return f
+	}
+	f.limit, f.shortens = c.Tokens, !responses.ForbidsTruncation(r.Fields)
 	if !f.shortens {
 		return f
 	}
@@ -56,7 +65,7 @@ func (p *Pool) fitFor(r *Request, c *candidate) *fit {
 		f.chat = sha256.Sum256(fmt.Appendf(nil, "%q %q %s", r.Space, r.Session, r.Fields["max_output_tokens"]))
 		f.known = p.lessonOf(c.server, f.chat)
 	}
-	f.configured, f.tokens = c.Tokens, cmp.Or(f.known.tokens, c.Tokens)
+	f.tokens = cmp.Or(f.known.tokens, c.Tokens)
 	return f
 }
 
@@ -64,11 +73,14 @@ func (p *Pool) fitFor(r *Request, c *candidate) *fit {
 func (f *fit) history(c *candidate) ([]json.RawMessage, error) {
 	history, err := c.fittingHistory(f.request, f.tokens)
 	if err == nil && f.known.tokens > 0 && f.request.Added.CutsInput() { // only a refusal may cost the client its input
-		f.known.tokens, f.tokens = 0, f.configured
+		f.known.tokens, f.tokens = 0, f.limit
 		history, err = c.fittingHistory(f.request, f.tokens)
 	}
 	if err != nil {
 		return nil, err
+	}
+	if f.limit > 0 && f.request.Needed != nil && f.request.Needed() > f.limit {
+		return nil, errTooLong
 	}
 	if c.Media != responses.LinkedMedia || f.chat == (digest{}) {
 		return c.Media.Filter(history, c.route == chatRoute)

@@ -114,6 +114,8 @@ type Request struct {
 	// History returns the stored history and the new input in the form of api. It is called for each attempt. With tokens
 	// above 0 it is to leave out the earliest turns that do not fit.
 	History func(api modelapi.API, tokens int) ([]json.RawMessage, error)
+	// Needed returns the tokens of the last history that must not be left out or cut. It may be nil.
+	Needed func() int
 	// Added is nil if the whole history is the client's own input.
 	Added *Added
 	// Began is told before the first event which model answers, and which hints it did not get. It may be nil.

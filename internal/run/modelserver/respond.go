@@ -102,6 +102,10 @@ func (p *Pool) askInOrder(ctx context.Context, r *Request, emit func(Event) erro
 			none.Unfit = unfit
 			continue
 		}
+		if errors.Is(err, errTooLong) { // the next server may have more room
+			whyNone = err
+			continue
+		}
 		refused, is := errors.AsType[*RefusedError](err)
 		if is && !c.began && refused.ExceedsRate() { // the server stays up for other requests, and the next one has other limits
 			whyNone = cmp.Or(whyNone, error(refused))

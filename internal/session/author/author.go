@@ -1,6 +1,7 @@
 package author
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/causeway-sync/causeway/clocksync"
@@ -126,7 +127,7 @@ func authorOnce(tx session.Tx, env build.Env, cmd session.Command, m *session.He
 	}
 	ops, err := w.Ops(env, bodies)
 	if err == nil {
-		err = w.CheckProtected(ops)
+		err = cmp.Or(w.CheckProtected(ops), w.checkPins(ops))
 	}
 	if err != nil {
 		return session.Written{}, err
@@ -169,8 +170,7 @@ func (w *author) bodies() ([]session.Body, error) {
 		}
 		return w.appendMessages(do.Messages)
 	case session.EditMessage:
-		id, err := w.editable(do.ID)
-		return one(session.Edit{Message: id, Content: do.Content, Metadata: do.Metadata}), err
+		return w.edit(do)
 	case session.RedactMessage:
 		id, err := w.redactable(do.ID)
 		return one(session.Redact{Message: id}), err

@@ -28,6 +28,7 @@ type placed struct {
 	entry   session.LogEntry // as it is stored
 	chatKey []byte           // likewise; nil unless the session is a chat
 	system  bool             // one of its puts is a system message
+	pinned  bool             // one of its puts pins it
 	puts    []*session.Op    // by rank, without their contents; the first one is shown
 
 	parent  *placed // nil: the root
@@ -101,6 +102,7 @@ func (a *applier) loadPuts(p *placed) error {
 	}
 	for _, op := range p.puts {
 		x, _ := op.Body.(session.Put)
+		p.pinned = p.pinned || modelapi.Pinned(x.Metadata)
 		x.Content, x.ToolCalls, x.Metadata, x.More = nil, nil, nil, nil
 		op.Body, p.system = x, p.system || modelapi.RoleFor(x.Role) == modelapi.System
 	}

@@ -24,6 +24,9 @@ func (a *applier) put(x *session.Put) error {
 	if err := session.NoteLateTurn(a.Tx, a.Op, x.Metadata); err != nil {
 		return err
 	}
+	if err := session.ListPin(a.Tx, a.Op); err != nil {
+		return err
+	}
 	if err := a.own(x); err != nil {
 		return err
 	}
@@ -198,6 +201,9 @@ func putChat(tx session.Tx, e *session.LogEntry, shown *session.Op, slot uint64)
 }
 
 func (a *applier) edit(x *session.Edit) error {
+	if err := session.ListPin(a.Tx, a.Op); err != nil {
+		return err
+	}
 	return a.change(x.Message, func(e *session.StoredEdits) {
 		if e.Redacted {
 			return

@@ -153,6 +153,7 @@ func (a *applier) unlistMessage(p *placed) error {
 		}
 	}
 	return errors.Join(a.deleteIf(!a.Head.Unnamed, a.key(session.RecMessage, p.id)),
+		a.deleteIf(p.pinned || p.entry.Edited, a.key(session.RecPin, p.id)),
 		a.deleteIf(a.Head.PutAgain, a.key(session.RecPuts, p.id)), a.deleteIf(p.entry.Edited, a.key(session.RecEdits, p.id)))
 }
 

@@ -15,10 +15,12 @@ import (
 // page sorts the kept units and assembles the result.
 func (v *modelView) page(toEnd bool) (p session.ModelPage, err error) {
 	slices.Reverse(v.kept) // now nearly all are in order
-	units := slices.Insert(v.kept, 0, v.system...)
+	v.recount()
+	units := slices.Insert(v.kept, 0, slices.Concat(v.system, v.pinsLeftOut())...)
 	slices.SortStableFunc(units, func(a, b unit) int { return a.place.Compare(b.place) })
-	p = session.ModelPage{Tokens: sum(units).tokens, Next: cmp.Or(v.next, v.gap), Left: v.left, MissingFiles: missingIn(units)}
+	p = session.ModelPage{Tokens: v.taken.tokens, Next: cmp.Or(v.next, v.gap), Left: v.left, MissingFiles: missingIn(units)}
 	p.LacksMedia, p.CutsInput = v.media.leftOut, v.shortened || v.lacksUnsaved(units)
+	p.Needed, p.Shortened = v.needed, v.shortened
 	running := map[*readyMessage]bool{}
 	for _, t := range v.lastSaid(units) {
 		if p.Last = cmp.Or(p.Last, t.role); t.calls == nil {

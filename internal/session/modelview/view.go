@@ -75,6 +75,7 @@ func viewOfHead(r session.Reader, space, sessionID string, m *session.Head, q se
 		return session.ModelPage{}, fmt.Errorf("turns of session %s: %w", sessionID, err)
 	}
 	v.step()
+	v.keepOldInstructions()
 	p, err := v.page(before == 0)
 	if err != nil {
 		return session.ModelPage{}, fmt.Errorf("turns of session %s: %w", sessionID, err)
@@ -108,15 +109,18 @@ type modelView struct {
 	packer *groupPacker
 	line   shownBranches
 	system []unit // instructions
-	old    []unit // further instructions, which stay only with their turns; oldest first
-	kept   []unit // the turns, nearest first
-	taken  extent // by system and kept together
+	old    oldInstructions
+	pins   []unit          // pinned messages other than instructions; the walk passes them as if they had no size
+	pinned map[uint64]bool // by slot, with instructions
+	kept   []unit          // the turns, nearest first
+	taken  extent          // by system, pins and kept together
 	next   string
 	left   int
 	moved  []conflict.Segment // answers that stand before those to later questions; see orderAnswers
 	gap    string             // the message before which steps of the last turn were left out for the allowance
 
 	shortened bool // texts of the last turn were cut
+	needed    int  // see [session.ModelPage].Needed
 
 	unsaved      map[uint64]*modelGroup // by slot: the groups that [session.Query].Unsaved adds or changes
 	unsavedSlots []uint64               // of those that it adds
@@ -132,6 +136,9 @@ func (v *modelView) walk(before, after uint64) (err error) {
 		}
 	}
 	if err := v.instructions(before, after); err != nil {
+		return err
+	}
+	if err := v.readPins(before, after); err != nil {
 		return err
 	}
 	if before == 0 && after == 0 {
@@ -173,6 +180,9 @@ func (v *modelView) walk(before, after uint64) (err error) {
 				break
 			}
 			continue
+		}
+		if len(v.pins) > 0 {
+			u = v.withoutPinnedSize(u)
 		}
 		if spoke && !u.speaks && v.gap == "" {
 			now = v.withInstructions(now, &place)
@@ -350,7 +360,7 @@ func sum(units []unit) (all extent) {
 	return all
 }
 
-func (v *modelView) recount() { v.taken = sum(v.system).plus(sum(v.kept)) }
+func (v *modelView) recount() { v.taken = sum(v.system).plus(sum(v.pins)).plus(sum(v.kept)) }
 
 // fits reports whether more units fit beside what is kept.
 func (v *modelView) fits(more extent) bool {
@@ -363,7 +373,7 @@ func (v *modelView) fits(more extent) bool {
 
 // affords reports whether more units leave the page within its tokens.
 func (v *modelView) affords(more extent) bool {
-	return v.q.Tokens == 0 || v.taken.tokens+more.tokens <= v.q.Tokens
+	return v.q.Tokens == 0 || v.taken.tokens+more.tokens+v.old.reserved() <= v.q.Tokens
 }
 
 // join adds a turn, whose units are newest first, and returns false when the page is full. The last turn is always added, and cut if
@@ -378,10 +388,17 @@ func (v *modelView) join(now *[]unit) (bool, error) {
 		v.next = v.oldest()
 		return false, nil
 	}
+	question := questionOf(turn)
+	if v.oldest() == "" {
+		v.needed = v.taken.tokens + textTokens(question)
+	}
 	if v.oldest() == "" && !v.affords(needs) && needs.tokens > 0 {
-		room := v.q.Tokens - sum(v.system).tokens
+		room, asked := v.q.Tokens-v.taken.tokens-v.old.reserved(), 1
+		if v.q.KeepQuestion {
+			asked = len(question)
+		}
 		turn = wholeAnswers(turn, room)
-		kept, from := cut(turn, room)
+		kept, from := cut(turn, room, asked)
 		v.kept = append(v.kept, kept...)
 		v.recount()
 		if err := v.shorten(); err != nil {
@@ -410,8 +427,34 @@ func oldestOf(units []unit) string {
 	return ""
 }
 
-// cut keeps the opening messages and the last steps of a turn, at least one of each. from is the first step that is kept.
-func cut(turn []unit, room int) (kept []unit, from unit) {
+// questionOf returns the units of a turn that [session.Query].KeepQuestion is about. Both lists are nearest first.
+func questionOf(turn []unit) []unit {
+	begun := slices.IndexFunc(turn, func(u unit) bool { return u.speaks })
+	if begun < 0 {
+		return nil
+	}
+	said := turn[begun:]
+	if stored := slices.IndexFunc(said, func(u unit) bool { return u.place.Slot < firstUnsavedSlot }); stored > 0 {
+		return said[:stored]
+	}
+	return said
+}
+
+// textTokens returns the tokens of units without their pictures and other files, whose price differs widely between models.
+func textTokens(units []unit) int {
+	tokens := sum(units).tokens
+	for _, u := range units {
+		for i := range u.source {
+			_, files := modelapi.Weight(u.source[i].head.Content)
+			tokens -= files
+		}
+	}
+	return max(tokens, 0)
+}
+
+// cut keeps the opening messages of a turn, at least asked of them, and its last steps, at least one. from is the first
+// step that is kept.
+func cut(turn []unit, room, asked int) (kept []unit, from unit) {
 	begun := slices.IndexFunc(turn, func(u unit) bool { return u.speaks })
 	if begun < 0 {
 		begun = len(turn)
@@ -426,7 +469,7 @@ func cut(turn []unit, room int) (kept []unit, from unit) {
 		return n
 	}
 	last := keep(steps[:min(1, len(steps))], 1)
-	of := keep(said, 1)
+	of := keep(said, asked)
 	last += keep(steps[last:], 0)
 	if from = turn[max(0, last-1)]; last == len(steps) && of > 0 {
 		from = said[of-1]
@@ -446,11 +489,15 @@ func (v *modelView) shorten() (err error) {
 		if v.Pieces.Table != nil {
 			return errNeedsSource
 		}
-		v.shortened = true
 		for i := range v.kept {
+			if v.kept[i].tokens == 0 { // it is pinned, or empty
+				continue
+			}
 			list := slices.Clone(v.kept[i].source)
 			for j := range list {
-				list[j].Shorten(most)
+				if list[j].Role != modelapi.User || !v.q.KeepQuestion {
+					v.shortened = list[j].Shorten(most) || v.shortened
+				}
 			}
 			if v.kept[i].unitBody, err = v.unitOf(list); err != nil {
 				return err

@@ -15,7 +15,7 @@ import (
 const MinOutlined = 64
 
 // Outline encodes an op of the store without its content. It returns nil for an op that stays whole: one that is no
-// message, a short one, one of the system, which a model is always shown, or one that was put twice, which the
+// message, a short one, a pinned one or one of the system, which a model is always shown, or one that was put twice, which the
 // session's conflicts may show.
 func Outline(r session.Reader, op session.Op) ([]byte, error) {
 	if !outlinable(&op) {
@@ -25,6 +25,9 @@ func Outline(r session.Reader, op session.Op) ([]byte, error) {
 		return nil, err
 	}
 	put := op.Body.(session.Put)
+	if modelapi.Pinned(put.Metadata) {
+		return nil, nil
+	}
 	put.Content = nil
 	op.Body, op.Salt = put, session.Salt{}
 	return op.Append(nil)

@@ -127,7 +127,7 @@ func (msg *runMessage) root() bool { return msg.put.Parent == "" }
 func (msg *runMessage) mustStay(r session.Reader, m *session.Head, e session.LogEntry) (bool, error) {
 	op, put := msg.op, &msg.put
 	if e.Edited || session.IsHollow(op) || modelapi.RoleFor(put.Role) == modelapi.System || put.CallOf != "" && e.Caller == 0 ||
-		slices.ContainsFunc([][]byte{put.ToolCalls, put.Metadata, put.More}, fileindex.MayName) {
+		modelapi.Pinned(put.Metadata) || slices.ContainsFunc([][]byte{put.ToolCalls, put.Metadata, put.More}, fileindex.MayName) {
 		return true, nil
 	}
 	if m.PutAgain {

@@ -26,6 +26,7 @@ const (
 	PieceInAnswer
 	PieceSystemSlots
 	PieceOfSystem
+	PiecePins
 	PieceModelGroup
 	PieceUnit
 	pieceMapped

@@ -36,6 +36,7 @@ var all = list{
 	{number: 17, name: "list messages behind what their authors had seen", atStart: listMessages},
 	{number: 18, name: "take away the labels that came back", atStart: judgeDefaults},
 	{number: 19, name: "note the content that was only hidden", inBackground: noteRedacted},
+	{number: 20, name: "index pinned messages", inBackground: indexPins},
 }
 
 type list []migration

@@ -97,6 +97,9 @@ class AsyncSession:
     async def edit_message(self, id: str, content: Any, *, metadata: Any = None) -> Message:
         return await self._run(self._calls.edit_message(id, content, metadata))
 
+    async def pin(self, message: str, pinned: bool = True) -> Message:
+        return await self._run(self._calls.ask("PATCH", "messages", message, body={"pinned": pinned}))
+
     async def clear(self) -> Document:
         return await self._run(self._calls.clear())
 

@@ -119,6 +119,10 @@ class Session:
         """Replaces the content of a message, and its metadata if that is given."""
         return self._run(self._calls.edit_message(id, content, metadata))
 
+    def pin(self, message: str, pinned: bool = True) -> Message:
+        """Keeps a message in the history that a model gets, or takes that pin away. The token needs the role "system"."""
+        return self._run(self._calls.ask("PATCH", "messages", message, body={"pinned": pinned}))
+
     def clear(self) -> Document:
         """Removes the messages, context and texts that the node has. What other sites write meanwhile stays."""
         return self._run(self._calls.clear())

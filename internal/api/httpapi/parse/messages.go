@@ -193,7 +193,7 @@ func DraftBytes(d *session.Draft) int {
 		len(d.Metadata) + len(d.More)
 }
 
-// Edit reads the new content of the message id.
+// Edit reads the new content of the message id, or whether it is to be pinned.
 func Edit(b []byte, id string) (session.EditMessage, error) {
 	e := session.EditMessage{ID: id}
 	err := Object(b, func(rd Reader, name string, v []byte) (err error) {
@@ -202,6 +202,9 @@ func Edit(b []byte, id string) (session.EditMessage, error) {
 			e.Content, err = rd.Value(v, name)
 		case "metadata":
 			e.Metadata, err = rd.Value(v, name)
+		case "pinned":
+			e.Pin = new(bool)
+			*e.Pin, err = rd.Bool(v, name)
 		default:
 			err = UnknownField(name)
 		}
@@ -210,7 +213,10 @@ func Edit(b []byte, id string) (session.EditMessage, error) {
 	if err != nil {
 		return e, err
 	}
-	if e.Content == nil {
+	if e.Pin != nil && (e.Content != nil || e.Metadata != nil) {
+		return e, problem.New("invalid_body", "pinned must stand alone; beside content, set metadata.pinned").At("pinned")
+	}
+	if e.Content == nil && e.Pin == nil {
 		return e, problem.New("invalid_body", "content is missing").At("content")
 	}
 	if len(e.Content)+len(e.Metadata) > session.MaxMessageBytes {
