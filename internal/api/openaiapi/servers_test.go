@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -49,6 +50,7 @@ type outcome struct {
 	finishReason string   // for a client of Chat Completions; "": not checked
 	down         bool     // the cloud counts as down afterwards
 	shortened    bool     // the cloud gives its reply only to a long history
+	once         bool     // the cloud gives its reply only to the first call
 }
 
 var (
@@ -56,6 +58,7 @@ var (
 	getsCutOff    = getsIncomplete("max_output_tokens", "length")
 	getsFiltered  = getsIncomplete("content_filter", "content_filter")
 	getsShortened = outcome{status: 200, texts: getsWhole.texts, shortened: true}
+	getsRepeated  = outcome{status: 200, texts: getsWhole.texts, once: true}
 	getsSite      = outcome{status: 200, texts: []string{`"model":"site"`, `"status":"completed"`, "!We clo"}}
 	getsOutage    = outcome{status: 200, texts: getsSite.texts, down: true}
 )
@@ -80,6 +83,8 @@ const (
 	litellmErrors  = "litellm 1.116.0, exception_mapping_utils.py"
 	madeUp         = "made up"
 )
+
+const sharedContextFull = `{"error":{"code":500,"message":"Context size has been exceeded.","type":"server_error"}}`
 
 // serverReplies has the endings and errors of real servers. Statuses, codes and reasons are those of the source. Messages
 // are cut down to the words that matter.
@@ -141,6 +146,8 @@ var serverReplies = []struct {
 	{"llama.cpp", withStatus(400, `{"error":{"code":400,"message":"exceeds the available context size","type":"exceed_context_size_error"}}`), getsShortened, "ggml-org/llama.cpp#19774"},
 	{"llama.cpp", withStatus(500, `{"error":{"code":500,"message":"exceeds the available context size","type":"exceed_context_size_error"}}`), getsShortened, "ggml-org/llama.cpp#15780"},
 	{"llama.cpp", inStream(`{"error":{"code":400,"message":"exceeds the available context size","type":"exceed_context_size_error"}}`), getsShortened, "oobabooga/textgen#7257"},
+	{"llama.cpp", withStatus(500, sharedContextFull), getsRepeated, "ggml-org/llama.cpp#19774"},
+	{"llama.cpp", inStream(halfText, sharedContextFull), getsRepeated, "recorded from build 9222"},
 
 	{"Ollama", withStatus(500, `{"error":{"type":"api_error","message":"error parsing tool call"}}`), getsSite, "ollama/ollama#17638, and openai/openai.go there"},
 	{"Ollama", inStream(halfText, `{"error":"an error was encountered"}`), getsSite, ollamaErrors},
@@ -202,8 +209,10 @@ func TestEndingsAndErrorsOfServers(t *testing.T) {
 	for i, c := range serverReplies {
 		name := fmt.Sprintf("%d %s by %s", i, c.server, c.source)
 		t.Run(name, func(t *testing.T) {
+			var replied atomic.Bool
 			f := replyFixture(t, c.reply, func(body []byte) bool {
-				return bytes.Contains(body, []byte("Say OK.")) || c.want.shortened && len(body) < shortBytes
+				isProbe := bytes.Contains(body, []byte("Say OK."))
+				return isProbe || c.want.shortened && len(body) < shortBytes || c.want.once && replied.Swap(true)
 			})
 			f.ask(longChat, object{"truncation": "auto"}).is(c.want.status, c.want.texts...)
 			if cloud := f.options.Models.Status()[0]; (cloud.DownSince != nil) != c.want.down {
