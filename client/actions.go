@@ -5,6 +5,8 @@ package client
 // actions says what the client does after each error code.
 var actions = map[string]action{
 	"actor_not_allowed":      "give_up",
+	"already_decided":        "give_up",
+	"approval_not_found":     "ask_others",
 	"bad_header":             "give_up",
 	"bad_name":               "give_up",
 	"bad_query":              "give_up",
@@ -113,6 +115,8 @@ var actionsByStatus = map[int]action{
 // blamesWrite has the codes by which a node refuses that very write or its session.
 var blamesWrite = []string{
 	"actor_not_allowed",
+	"already_decided",
+	"approval_not_found",
 	"bad_header",
 	"bad_name",
 	"bad_query",

@@ -6,6 +6,8 @@
  */
 export const ACTIONS = {
   actor_not_allowed: "give_up",
+  already_decided: "give_up",
+  approval_not_found: "ask_others",
   bad_header: "give_up",
   bad_name: "give_up",
   bad_query: "give_up",
@@ -117,6 +119,8 @@ export const BY_STATUS = {
 /** The codes by which a node refuses that very write or its session. */
 export const BLAMES_WRITE = new Set([
   "actor_not_allowed",
+  "already_decided",
+  "approval_not_found",
   "bad_header",
   "bad_name",
   "bad_query",

@@ -4,6 +4,8 @@
 // actions.js
 var ACTIONS = {
   actor_not_allowed: "give_up",
+  already_decided: "give_up",
+  approval_not_found: "ask_others",
   bad_header: "give_up",
   bad_name: "give_up",
   bad_query: "give_up",
@@ -108,6 +110,8 @@ var BY_STATUS = {
 };
 var BLAMES_WRITE = /* @__PURE__ */ new Set([
   "actor_not_allowed",
+  "already_decided",
+  "approval_not_found",
   "bad_header",
   "bad_name",
   "bad_query",

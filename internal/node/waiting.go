@@ -27,6 +27,9 @@ func (n *Node) Waiting(ctx context.Context, q waiting.Query) (page waiting.Page,
 		page, err = s.List(q)
 		return err
 	})
+	if err == nil {
+		err = n.expandApprovals(ctx, page.Waiting)
+	}
 	page.Incomplete = page.Incomplete || behind
 	return page, errors.Join(err, n.unlessDamage(page.Damage))
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/internal/session/changefeed"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/vclock"
@@ -181,6 +182,14 @@ func (g *Guard) Tool(ctx context.Context, space, id string, do session.ClaimTool
 		return views.Tool{}, err
 	}
 	return g.node.Tool(ctx, space, id, do)
+}
+
+// Approvals is [Service.Approvals].
+func (g *Guard) Approvals(ctx context.Context, space, id string, open bool) ([]approvals.Approval, error) {
+	if err := Check(ctx, Read{space, id}); err != nil {
+		return nil, err
+	}
+	return g.node.Approvals(ctx, space, id, open)
 }
 
 // Changes is [Service.Changes].

@@ -97,7 +97,7 @@ func mayKeepRollout(who *token.Claims, space, name, prefix string, do session.Ac
 		return mayOwn(who, token.Erase, space, name, prefix)
 	case session.Move, session.Append, session.EditMessage, session.RedactMessage, session.PatchContext, session.AdjustContext,
 		session.EditText, session.ClaimTool, session.CompleteTool, session.CarryLate, session.Checkpoint,
-		session.PatchLabels, session.EraseLabel, session.EraseDue:
+		session.PatchLabels, session.EraseLabel, session.EraseDue, session.RecordApproval:
 	}
 	return fmt.Errorf("%.140q changes only through the calls of rollouts: %w", name, token.ErrMore)
 }
@@ -109,7 +109,8 @@ func movesFeed(do session.Action) bool {
 	case session.OpenSession:
 		return do.TTL != 0 || len(do.Context) > 0 || do.Labels["kind"] == "feed"
 	case session.PatchLabels: // any label exposes the session to an erasure by label
-	case session.Append, session.EditMessage, session.RedactMessage, session.EditText, session.ClaimTool, session.CompleteTool:
+	case session.Append, session.EditMessage, session.RedactMessage, session.EditText, session.ClaimTool, session.CompleteTool,
+		session.RecordApproval:
 		return false
 	case session.Move, session.PatchContext, session.AdjustContext, session.SetExpiry, session.ExpireSession, session.EraseSession,
 		session.ClearLate, session.ClearSession, session.CarryLate, session.Import, session.Checkpoint, session.EraseLabel, session.EraseDue:

@@ -185,7 +185,7 @@ func RightFor(do session.Action) token.Right {
 	switch do.(type) {
 	case session.OpenSession, session.Move, session.Append, session.EditMessage, session.RedactMessage, session.PatchContext,
 		session.AdjustContext, session.EditText, session.ClaimTool, session.CompleteTool, session.SetExpiry, session.Import,
-		session.PatchLabels:
+		session.PatchLabels, session.RecordApproval:
 		return token.Write
 	case session.EraseSession, session.ClearLate, session.ClearSession, session.ExpireSession, session.CarryLate,
 		session.Checkpoint, session.EraseLabel, session.EraseDue:
@@ -261,7 +261,7 @@ func removal(do session.Action) string {
 		return "erasure"
 	case session.Append, session.EditMessage, session.RedactMessage: // see [session.Protection]
 	case session.Move, session.AdjustContext, session.EditText, session.ClaimTool, session.CompleteTool,
-		session.CarryLate, session.Checkpoint:
+		session.CarryLate, session.Checkpoint, session.RecordApproval:
 	}
 	return ""
 }

@@ -50,7 +50,7 @@ func RemovalOf(who *token.Claims, cmd *session.Command) (r Removal, ok bool) {
 	case session.OpenSession:
 		r.Effect, ok = "open", relies && (removal(do) != "" || !do.Renew && session.IsExact(cmd.Session))
 	case session.Move, session.PatchContext, session.AdjustContext, session.EditText, session.ClaimTool, session.CompleteTool,
-		session.CarryLate, session.Checkpoint, session.EraseDue:
+		session.CarryLate, session.Checkpoint, session.EraseDue, session.RecordApproval:
 	}
 	return r, ok
 }

@@ -39,6 +39,8 @@ func maySpeak(who *token.Claims, cmd *session.Command) error {
 		return mayBe(who, do.By, "by")
 	case session.CompleteTool:
 		return maySay(who, modelapi.Tool, "result of a call")
+	case session.RecordApproval: // like a reply of staff, it decides what the assistant does
+		return maySay(who, modelapi.Assistant, "approval of a call")
 	case session.Import:
 		return mayImport(who, &do)
 	case session.EditMessage, session.RedactMessage: // see mayChange

@@ -65,6 +65,8 @@ func checkAction(do Action) error {
 		return do.check()
 	case CompleteTool:
 		return do.check()
+	case RecordApproval:
+		return do.check()
 	case Import:
 		return do.check()
 	case SetExpiry:

@@ -59,7 +59,7 @@ func SubjectBeside(cmd *Command, actor string) string {
 
 // Action is the closed set of requests: [OpenSession], [Move], [Append],
 // [EditMessage], [RedactMessage], [PatchContext], [AdjustContext],
-// [EditText], [ClaimTool], [CompleteTool], [ExpireSession], [SetExpiry], [EraseSession],
+// [EditText], [ClaimTool], [CompleteTool], [RecordApproval], [ExpireSession], [SetExpiry], [EraseSession],
 // [ClearLate], [ClearSession], [CarryLate], [Import], [Checkpoint], [PatchLabels], [EraseLabel], [EraseDue].
 //
 //sumtype:decl
@@ -174,6 +174,7 @@ func (CarryLate) isAction()    {}
 
 // Protection restricts a [Command] whose client may not remove anything. [author.Run] returns [ErrProtected] if the command
 //   - edits or redacts a system message,
+//   - redacts a message that has an approval, unless Roles allows the assistant,
 //   - replaces a branch that holds a system message or a message of a role outside Roles, or
 //   - is about another session than the present one of its name.
 //

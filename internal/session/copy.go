@@ -2,6 +2,7 @@ package session
 
 import (
 	"encoding/json"
+	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
@@ -28,6 +29,21 @@ type Said struct {
 	Rank    time.Time `json:"rank,omitzero" doc:"date by which it wins or loses against concurrent values; absent: at"`
 	Actor   string    `json:"actor,omitempty"`
 	Subject string    `json:"subject,omitempty" doc:"of the token that let somebody write as actor"`
+}
+
+// SaidBy returns the author and time of an op. An imported op keeps its original name.
+func SaidBy(op *Op) Said {
+	s := Said{Op: op.Dot.String(), At: op.Made().Time(), Logical: op.Stamp.Logical, Actor: op.Actor, Subject: op.Subject}
+	if !op.Clock.IsZero() {
+		s.Rank = op.Stamp.Time()
+	}
+	if first, ok := strings.CutPrefix(op.ClientKey(), ImportedPrefix); ok {
+		s.Op = first
+	}
+	if op.Stamp.Trust != clocksync.Unsynced {
+		s.Clock = op.Stamp.Trust.String()
+	}
+	return s
 }
 
 // CopiedSession is an exported session without its messages. Said describes its opening.

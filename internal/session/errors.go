@@ -21,6 +21,8 @@ var (
 	ErrToolClaimed     = errors.New("session: tool call is in progress")
 	ErrToolDone        = errors.New("session: tool call is done")
 	ErrNoClaim         = errors.New("session: no such claim of a tool call")
+	ErrNoApproval      = errors.New("session: no such approval")
+	ErrDecided         = errors.New("session: approval is decided already")
 	ErrUnknownParent   = errors.New("session: parent is not a message of this session")
 	ErrVersionMoved    = errors.New("session: moved on from the given version")
 	ErrKeyReused       = errors.New("session: idempotency key used with another request")

@@ -98,7 +98,7 @@ func plain(r *enginetest.Replica, sessionID string) string {
 		if err != nil {
 			r.TB.Fatal(err)
 		}
-		return `"claim": "` + transfer.SaidBy(&op).Op + `"`
+		return `"claim": "` + session.SaidBy(&op).Op + `"`
 	})
 }
 

@@ -14,8 +14,8 @@ import (
 
 // routes are all calls, in the order of the API description.
 func (a *api) routes() []route.Route {
-	return slices.Concat(a.sessionRoutes(), a.messageRoutes(), a.changeRoutes(), a.fileRoutes(), a.rolloutRoutes(), a.erasureReportRoutes(),
-		a.eraserRoutes(), a.spaceRoutes(), a.admin.Routes(), a.nodeRoutes())
+	return slices.Concat(a.sessionRoutes(), a.messageRoutes(), a.approvalRoutes(), a.changeRoutes(), a.fileRoutes(), a.rolloutRoutes(),
+		a.erasureReportRoutes(), a.eraserRoutes(), a.spaceRoutes(), a.admin.Routes(), a.nodeRoutes())
 }
 
 func (a *api) sessionRoutes() []route.Route {

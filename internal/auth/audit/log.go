@@ -64,7 +64,7 @@ func New(o Options) *Log {
 // Enabled reports whether lines are written.
 func (l *Log) Enabled() bool { return l != nil && l.o.File != "" }
 
-// Act records an act of an administrator, or an act that needs the right to erase.
+// Act records an act of an administrator, an act that needs the right to erase, or the decision of an approval.
 func (l *Log) Act(line Line) { l.write(KindAct, line) }
 
 // Token records that a client that is no administrator made a token.

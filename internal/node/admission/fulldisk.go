@@ -29,7 +29,8 @@ func ClassOf(do session.Action) store.Class {
 			return store.Sync
 		}
 	case session.OpenSession, session.Import, session.Move, session.Append, session.EditMessage, session.AdjustContext,
-		session.EditText, session.ClaimTool, session.CompleteTool, session.SetExpiry, session.Checkpoint, session.PatchLabels:
+		session.EditText, session.ClaimTool, session.CompleteTool, session.SetExpiry, session.Checkpoint, session.PatchLabels,
+		session.RecordApproval:
 	}
 	return store.Intake
 }

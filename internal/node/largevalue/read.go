@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
@@ -220,6 +221,16 @@ func (x *Reader) Tool(id string, t *views.Tool) error {
 	return nil
 }
 
+// Approvals expands the arguments and questions of approvals.
+func (x *Reader) Approvals(id string, list []approvals.Approval) error {
+	for i := range list {
+		if _, err := x.ExpandItem(id, list[i].Texts()...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func messageTexts(m *session.Message) []*json.RawMessage {
 	return []*json.RawMessage{&m.Content, &m.ToolCalls, &m.Metadata, &m.More}
 }
@@ -369,6 +380,24 @@ func sessionOf(r session.Reader, space, op string) (string, error) {
 	return found.Session, err
 }
 
+func isMarked(text *json.RawMessage) bool { return large.Marked(*text) }
+
+// ExpandTexts is [Read] for JSON texts that have been read from a session already. It returns the files that it had to do without.
+func ExpandTexts(ctx context.Context, files *filekeeper.Keeper, space, id string, texts []*json.RawMessage) (missing []string, err error) {
+	stored := make([]json.RawMessage, len(texts))
+	for i, text := range texts {
+		stored[i] = *text
+	}
+	err = Read(ctx, files, space, func(x *Reader) error {
+		for i, text := range texts {
+			*text = stored[i]
+		}
+		missing, err = x.ExpandItem(id, texts...)
+		return err
+	})
+	return missing, err
+}
+
 // ExpandAnswer puts the large values into the answer to a write in a session. The write is stored, so the answer
 // marks a message or a context whose file is missing. The result of a tool is never left out.
 func ExpandAnswer(ctx context.Context, files *filekeeper.Keeper, space, id string, a *service.Answer, failed error) error {
@@ -379,24 +408,14 @@ func ExpandAnswer(ctx context.Context, files *filekeeper.Keeper, space, id strin
 	if a.Document != nil && service.Brief(ctx) {
 		a.Document = nil
 	}
-	each := func(texts []*json.RawMessage, mayLack bool) (missing []string, err error) {
-		if !slices.ContainsFunc(texts, func(text *json.RawMessage) bool { return large.Marked(*text) }) {
+	each := func(texts []*json.RawMessage, mayLack bool) ([]string, error) {
+		if !slices.ContainsFunc(texts, isMarked) {
 			return nil, nil
 		}
 		if mayLack && service.MarksOf(ctx) == nil {
 			ctx = service.WithMarks(ctx, service.PagePatience)
 		}
-		stored := make([]json.RawMessage, len(texts))
-		for i, text := range texts {
-			stored[i] = *text
-		}
-		err = Read(ctx, files, space, func(x *Reader) error {
-			for i, text := range texts {
-				*text = stored[i]
-			}
-			missing, err = x.ExpandItem(id, texts...)
-			return err
-		})
+		missing, err := ExpandTexts(ctx, files, space, id, texts)
 		if err != nil {
 			return nil, fmt.Errorf("the write is stored, but its answer cannot be read: %w", err)
 		}
@@ -405,6 +424,9 @@ func ExpandAnswer(ctx context.Context, files *filekeeper.Keeper, space, id strin
 	var err error
 	if tool != nil { // first, while ctx has no marks
 		_, err = each(toolTexts(tool), false)
+	}
+	if a.Approval != nil {
+		_, err = each(a.Approval.Texts(), false)
 	}
 	if a.Document != nil && err == nil {
 		a.Document.MissingFiles, err = each(documentTexts(a.Document), true)

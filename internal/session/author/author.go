@@ -186,6 +186,8 @@ func (w *author) bodies() ([]session.Body, error) {
 		return w.claimTool(&do)
 	case session.CompleteTool:
 		return w.completeTool(&do)
+	case session.RecordApproval:
+		return w.recordApproval(&do)
 	case session.ExpireSession:
 		return one(session.Expire{}), nil
 	case session.SetExpiry:

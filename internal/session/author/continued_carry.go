@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
@@ -266,12 +265,12 @@ func (c *carrying) add(op *session.Op, change session.CopiedChange) error {
 // message, whichever node made the claim.
 func (c *carrying) claim(op *session.Op, x *session.Claim) *session.ToolChange {
 	copied := session.ChangeOf(op).Tool
-	if strings.HasPrefix(x.Key, session.ArgumentsPrefix) {
+	if message := session.CallerOf(x.Key); message == "" {
 		if op.Dot.Origin.Node() != c.node {
 			return nil
 		}
-	} else if message, index, _ := session.ParseCallName(x.Key); c.ids[message] != "" {
-		copied.Key = session.CallName(c.ids[message], index)
+	} else if c.ids[message] != "" {
+		copied.Key = session.WithCaller(x.Key, c.ids[message])
 	} else {
 		return nil
 	}
@@ -312,7 +311,7 @@ func (c *carrying) ownLabels(cleared string) (keys []string) {
 
 // said returns who wrote an op and when. A date that lies ahead counts as the present.
 func (c *carrying) said(op *session.Op) session.Said {
-	s := transfer.SaidBy(op)
+	s := session.SaidBy(op)
 	if op.Made().Wall > c.present.Wall {
 		s.At, s.Rank = time.Time{}, time.Time{}
 	}

@@ -156,7 +156,7 @@ func addsContent(cmd *session.Command) bool {
 	case session.Append, session.PatchContext, session.AdjustContext, session.EditText:
 		return cmd.Rewrite == nil
 	case session.OpenSession, session.Move, session.EditMessage, session.RedactMessage, session.ClaimTool, session.CompleteTool,
-		session.ExpireSession, session.SetExpiry, session.EraseSession, session.ClearLate, session.ClearSession,
+		session.ExpireSession, session.SetExpiry, session.EraseSession, session.ClearLate, session.ClearSession, session.RecordApproval,
 		session.CarryLate, session.Import, session.Checkpoint, session.PatchLabels, session.EraseLabel, session.EraseDue:
 	}
 	return false

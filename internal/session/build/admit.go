@@ -115,7 +115,7 @@ func Admit(m *session.Head, cmd *session.Command) error {
 		case session.Append, session.EditMessage, session.PatchContext, session.AdjustContext, session.EditText, session.ClaimTool:
 			return session.ErrSessionEnded // a claimed call may still be completed
 		case session.OpenSession, session.Move, session.RedactMessage, session.CompleteTool, session.ExpireSession, session.SetExpiry,
-			session.EraseSession, session.ClearLate, session.ClearSession,
+			session.EraseSession, session.ClearLate, session.ClearSession, session.RecordApproval,
 			session.CarryLate, session.Import, session.Checkpoint, session.PatchLabels, session.EraseLabel, session.EraseDue:
 		}
 	}

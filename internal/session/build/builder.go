@@ -73,6 +73,10 @@ func (w *Builder) Ops(env Env, bodies []session.Body) ([]session.Op, error) {
 			put.Epoch = who.Next(put.Role, dot.Origin)
 			body = put
 		}
+		if x, ok := body.(session.Complete); ok && x.Claim.IsZero() { // it completes the claim before it
+			x.Claim = ops[i-1].Dot
+			body = x
+		}
 		if x, ok := body.(session.Remove); ok {
 			body = session.Renaming{Message: func(id string) string { return named(id, ops) }}.Body(x)
 		}

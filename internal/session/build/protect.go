@@ -1,6 +1,7 @@
 package build
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -26,7 +27,7 @@ func (w *Builder) CheckProtected(ops []session.Op) error {
 		} else if edit, ok := ops[i].Body.(session.Edit); ok {
 			err = w.checkNotSystem(edit.Message)
 		} else if redact, ok := ops[i].Body.(session.Redact); ok {
-			err = w.checkNotSystem(redact.Message)
+			err = cmp.Or(w.checkNotSystem(redact.Message), w.checkNoApproval(redact.Message))
 		}
 		if err != nil {
 			return err
@@ -45,6 +46,22 @@ func (w *Builder) checkNotSystem(id string) error {
 		err = fmt.Errorf("message %s has the role %s: %w", id, role, session.ErrProtected)
 	}
 	return err
+}
+
+// checkNoApproval refuses a client that may not decide approvals the redaction of a message that has one.
+func (w *Builder) checkNoApproval(id string) error {
+	if !w.Head.HasTools || mayHide(w.Cmd.Protect, modelapi.Assistant) {
+		return nil
+	}
+	for e, err := range w.Tx.Scan(session.NamedKey(w.Cmd.Space, w.Cmd.Session, session.RecTool, id+":0"), nil, false) {
+		if err != nil {
+			return fmt.Errorf("scan approvals of message %s: %w", id, err)
+		}
+		if session.IsApprovalKey(string(e.Key)) {
+			return fmt.Errorf("message %s has an approval: %w", id, session.ErrProtected)
+		}
+	}
+	return nil
 }
 
 // roleAt returns the stored role of the message at a slot; ok is false if the slot holds no message.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/internal/session/transfer"
 )
 
 // carryOver returns the commands that do to each survivor what clients have done to its copy.
@@ -47,7 +46,7 @@ func (op *write) edits() bool {
 func (w *window) commandFor(op *write, do session.Action) session.Command {
 	cmd := session.Command{Space: w.Space, Session: w.Session, Actor: op.Actor, Subject: op.Subject, Do: do}
 	if op.edits() {
-		cmd.Said = new(transfer.SaidBy(&op.Op))
+		cmd.Said = new(session.SaidBy(&op.Op))
 		cmd.Said.Op = "" // the stamp shows that the edit was carried over, so it needs no key
 	}
 	return cmd

@@ -94,6 +94,9 @@ func (t *Transcript) At(slot uint64) (said *session.Message, changed uint64, err
 			return nil, 0, err
 		}
 		claim, _, err := session.ClaimAt(rd.Reader, rd.Space, rd.Session, op.Deps, x.Claim)
+		if session.IsApprovalKey(claim.Key) { // it is no result of a tool
+			return nil, 0, err
+		}
 		said = &session.Message{Role: session.RoleTool, Content: x.Result, At: op.Stamp.Time(), Synthetic: views.SyntheticRecorded}
 		if message, _, ok := session.ParseCallName(claim.Key); ok {
 			said.ID, said.ToolCallID = message, claim.Key

@@ -14,21 +14,6 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// SaidBy returns the author and time of an op. An imported op keeps its original name.
-func SaidBy(op *session.Op) session.Said {
-	s := session.Said{Op: op.Dot.String(), At: op.Made().Time(), Logical: op.Stamp.Logical, Actor: op.Actor, Subject: op.Subject}
-	if !op.Clock.IsZero() {
-		s.Rank = op.Stamp.Time()
-	}
-	if first, ok := strings.CutPrefix(op.ClientKey(), session.ImportedPrefix); ok {
-		s.Op = first
-	}
-	if op.Stamp.Trust != clocksync.Unsynced {
-		s.Clock = op.Stamp.Trust.String()
-	}
-	return s
-}
-
 // OriginalID is the inverse of [session.ImportedID]. It leaves other ids unchanged.
 func OriginalID(id string) string {
 	inner, ok := strings.CutPrefix(id, session.ImportedIDPrefix)
@@ -124,7 +109,7 @@ func (c *copying) head() (*session.CopiedSession, error) {
 		return nil, err
 	}
 	return &session.CopiedSession{
-		ID: c.Session, Said: SaidBy(&op), CopiedOpening: opening, State: doc.State, Context: doc.Context,
+		ID: c.Session, Said: session.SaidBy(&op), CopiedOpening: opening, State: doc.State, Context: doc.Context,
 		UpdatedAt: doc.UpdatedAt, Texts: doc.Texts, RemovedLabels: removed,
 	}, nil
 }
@@ -189,7 +174,7 @@ func (c *copying) message(msg session.Message) (session.CopiedMessage, error) {
 
 func (c *copying) copied(op *session.Op, msg session.Message) (session.CopiedMessage, error) {
 	put, _ := op.Body.(session.Put)
-	rec := session.MessageRecord{Said: SaidBy(op)}
+	rec := session.MessageRecord{Said: session.SaidBy(op)}
 	rec.Op = ""
 	if put.ID == "" && op.Key != "" {
 		request, err := c.requestDigest(op)
@@ -283,7 +268,7 @@ func (c *copying) of(dot vclock.Dot) (*saying, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &saying{op: op, change: session.CopiedChange{Said: SaidBy(&op)}}
+	s := &saying{op: op, change: session.CopiedChange{Said: session.SaidBy(&op)}}
 	c.said[dot] = s
 	return s, nil
 }

@@ -197,7 +197,7 @@ func (c *copying) puts() error {
 			if err != nil {
 				return err
 			}
-			change := session.CopiedChange{Said: SaidBy(&op), Again: &copied}
+			change := session.CopiedChange{Said: session.SaidBy(&op), Again: &copied}
 			alike := slices.ContainsFunc(told, func(before session.Op) bool { return putBy(&change, &before, e.Redacted) })
 			if told = append(told, op); alike || len(told) == 1 { // the first one is the winner
 				continue
@@ -267,8 +267,8 @@ func (c *copying) tool(dot vclock.Dot) (*session.ToolChange, error) {
 
 // claimedAgain returns the key of a claim with its message id mapped by name.
 func claimedAgain(key string, name func(string) string) string {
-	if message, index, ok := session.ParseCallName(key); ok {
-		return session.CallName(name(message), index)
+	if message := session.CallerOf(key); message != "" {
+		return session.WithCaller(key, name(message))
 	}
 	return key
 }

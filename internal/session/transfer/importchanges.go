@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict"
@@ -262,12 +261,12 @@ func (im *importer) tool(c *session.CopiedChange) error {
 		return im.say(session.Complete{Claim: about, Result: t.Result, Failed: t.Failed}, &c.Said, im.deps)
 	}
 	key := t.Key
-	if message, index, ok := session.ParseCallName(key); ok && !strings.HasPrefix(key, session.ArgumentsPrefix) {
+	if message := session.CallerOf(key); message != "" {
 		id, err := im.stored(message)
 		if err != nil {
 			return err
 		}
-		key = session.CallName(id, index)
+		key = session.WithCaller(key, id)
 	}
 	return im.say(session.Claim{
 		Key: key, By: t.By, Call: t.Call, Tool: t.Tool, Over: about, Arbitrated: t.Decided == session.DecidedCore,

@@ -119,7 +119,7 @@ func TestImportSkipsClearedValuesAndTexts(t *testing.T) {
 		t.Fatal(err)
 	}
 	edit := enginetest.Insert("note", 0, "secret")
-	said := transfer.SaidBy(&r.Do("s", edit).Ops[0])
+	said := session.SaidBy(&r.Do("s", edit).Ops[0])
 	r.Do("s", session.ClearSession{})
 	for _, cmd := range []session.Command{{Do: session.Import{Changes: copied.Changes}}, {Do: edit, Said: &said}} {
 		cmd.Session = "s"

@@ -203,7 +203,7 @@ func toolConflicts(r session.Reader, space, sessionID string, m *session.Head) (
 	}
 	var conflicts []session.Conflict
 	for _, key := range session.SortedKeys(ledgers) {
-		if len(ledgers[key]) < 2 {
+		if len(ledgers[key]) < 2 || session.IsApprovalKey(key) {
 			continue
 		}
 		t, err := toolIn(&session.Source{Reader: r, Space: space, Session: sessionID, Head: m}, key, ledgers[key])

@@ -116,6 +116,16 @@ func ToolOfCall(r session.Reader, space, sessionID string, m *session.Head, do s
 	return t, err
 }
 
+// OpenCaller returns the latest message that has a call of this id without a result, or "".
+func OpenCaller(src *session.Source, call string) (string, error) {
+	find := CallMatcher{Reading: Read(src.Reader, src.Space, src.Session, src.Head)}
+	ref, err := find.byID(call)
+	if errors.Is(err, session.ErrNoCall) || errors.Is(err, session.ErrCallAnswered) {
+		return "", nil
+	}
+	return ref.message, err
+}
+
 // answeredTool adds the result that a message gave.
 func (rd *Reading) answeredTool(t *Tool, ref callRef) error {
 	at, ok, err := session.LocateMessage(rd.Reader, rd.Space, rd.Session, rd.Head, ref.message)
@@ -156,7 +166,7 @@ func (rd *Reading) tool(key string) (Tool, error) {
 // toolWithoutMessage finds the latest claimed call of a name whose message is compacted or redacted. It returns unknown if there is none.
 func (rd *Reading) toolWithoutMessage(call string, unknown error) (found Tool, _ error) {
 	ledgers, err := session.ScanNamed(rd.Reader, rd.Space, rd.Session, session.RecTool, session.LedgerDecoder)
-	for _, key := range session.SortedKeys(ledgers) {
+	for _, key := range slices.DeleteFunc(session.SortedKeys(ledgers), session.IsApprovalKey) {
 		t, err := toolIn(&rd.Source, key, ledgers[key])
 		if err != nil {
 			return Tool{}, err

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -36,20 +37,27 @@ func (r Reason) Patch() session.PatchLabels {
 	return session.PatchLabels{Set: map[string]string{r.key(): yes}}
 }
 
+// Removal returns the change that removes the label of the reason.
+func (r Reason) Removal() session.PatchLabels { return session.PatchLabels{Remove: []string{r.key()}} }
+
 // since returns when a session got the label, which it must have. Of concurrent writes the earliest counts.
 func (r Reason) since(m *session.Head) time.Time {
-	var writes []time.Time
+	return slices.MinFunc(r.writes(m), conflict.Rank.Compare).Stamp.Time()
+}
+
+// writes returns the ops by which a session has the label.
+func (r Reason) writes(m *session.Head) (writes []conflict.Rank) {
 	for _, v := range m.Relabels {
 		if v.Key == r.key() && v.Value == yes {
-			writes = append(writes, v.Stamp.Time())
+			writes = append(writes, conflict.Rank{Stamp: v.Stamp, Dot: v.Dot})
 		}
 	}
 	for i := range m.Opens {
 		if o := &m.Opens[i]; r.In(o.Labels) && !slices.Contains(o.Replaced, r.key()) {
-			writes = append(writes, o.Rank.Stamp.Time())
+			writes = append(writes, o.Rank)
 		}
 	}
-	return slices.MinFunc(writes, time.Time.Compare)
+	return writes
 }
 
 // IsKey reports whether a key is that of a waiting label.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
 )
 
 // Query asks for the sessions that have waited longest.
@@ -35,9 +36,16 @@ type Waiter struct {
 	Space   string            `json:"space"`
 	ID      string            `json:"id"`
 	Reasons []Reason          `json:"reasons" doc:"handoff, approval or failed"`
-	Since   time.Time         `json:"since" doc:"when the oldest of its waiting labels was set"`
+	Since   time.Time         `json:"since" doc:"when it began to wait"`
 	Labels  map[string]string `json:"labels"`
+
+	Approvals []approvals.Approval `json:"approvals,omitempty" doc:"those without an outcome, the oldest first"`
+
+	stored string
 }
+
+// StoredID returns the id under which the node has the session.
+func (w *Waiter) StoredID() string { return w.stored }
 
 // Total sums up the sessions that wait for one reason.
 type Total struct {
@@ -73,8 +81,9 @@ func (s *Source) List(q Query) (Page, error) {
 				overdue, err = s.Overdue(space, id, m)
 			}
 			if err == nil && !overdue {
-				page.add(space, id, m)
-			} else if err := page.passDamage(err); err != nil {
+				err = page.add(&session.Source{Reader: s.Shown, Space: space, Session: id, Head: m})
+			}
+			if err := page.passDamage(err); err != nil {
 				return Page{}, err
 			}
 			if len(page.Waiting) > 2*q.Limit {
@@ -120,6 +129,11 @@ func (s *Source) describe(page *Page, allowance *session.Allowance) error {
 		for key, value := range w.Labels {
 			size += len(key) + len(value)
 		}
+		for i := range w.Approvals {
+			for _, text := range w.Approvals[i].Texts() {
+				size += len(*text)
+			}
+		}
 		w.ID, err = session.ShownName(s.Shown, w.Space, w.ID)
 		if err := cmp.Or(page.passDamage(err), allowance.Take(size)); err != nil {
 			return err
@@ -128,20 +142,31 @@ func (s *Source) describe(page *Page, allowance *session.Allowance) error {
 	return nil
 }
 
-// add takes a session if it waits. m may be nil.
-func (p *Page) add(space, id string, m *session.Head) {
+// add takes a session if it waits. Its head may be nil. The session is taken also if its approvals cannot be read.
+func (p *Page) add(src *session.Source) (err error) {
+	m := src.Head
 	if m == nil || !m.Visible() {
-		return
+		return nil
 	}
 	if state, _ := m.Life.Shown(); state == session.Ended {
-		return
+		return nil
 	}
-	w, labels := Waiter{Space: space, ID: id}, m.AllLabels()
+	w, labels := Waiter{Space: src.Space, ID: src.Session, stored: src.Session}, m.AllLabels()
 	for _, reason := range Reasons {
 		if !reason.In(labels) {
 			continue
 		}
 		since, total := reason.since(m), p.Totals[reason]
+		if reason == Approval {
+			var settled bool
+			w.Approvals, settled, err = openApprovals(src)
+			if settled {
+				continue
+			}
+			if len(w.Approvals) > 0 { // each request writes the label again
+				since = w.Approvals[0].AskedAt
+			}
+		}
 		if w.Reasons == nil || since.Before(w.Since) {
 			w.Since = since
 		}
@@ -153,6 +178,30 @@ func (p *Page) add(space, id string, m *session.Head) {
 	if w.Reasons != nil {
 		p.Waiting, p.Count = append(p.Waiting, w), p.Count+1
 	}
+	return err
+}
+
+// openApprovals returns the open approvals of a session that has their label. settled says that the label has outlasted its
+// approvals: two sites have each closed one of two, or a redaction or a clearing has ended them. A label that a client has set
+// itself is settled only by a clearing.
+func openApprovals(src *session.Source) (open []approvals.Approval, settled bool, _ error) {
+	rec, err := approvals.Read(src)
+	if err != nil {
+		return nil, false, err
+	}
+	if open, err = rec.Open(); len(open) > 0 || err != nil {
+		return open, false, err
+	}
+	cleared, err := src.Cleared()
+	if err != nil {
+		return nil, false, err
+	}
+	for _, write := range Approval.writes(src.Head) {
+		if !rec.Wrote(write.Dot) && !cleared.Reset.Covers(write.Dot) {
+			return nil, false, nil
+		}
+	}
+	return nil, true, nil
 }
 
 func (p *Page) keepOldest(n int) {

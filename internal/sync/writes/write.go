@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/internal/session/views"
 	"github.com/causeway-sync/causeway/internal/sync/answers"
 	"github.com/causeway-sync/causeway/internal/sync/backlog"
@@ -140,11 +141,12 @@ func (w Write) apply(tx session.Tx, rep *replica.Replica, now replica.Now, a *An
 // Answer is what a write did and what its client is shown. [Write.Do] and [Batch.Write] fill it in the transaction.
 type Answer struct {
 	session.Written
-	Session  string            // the session that was written to; if a name is used again, the new session
-	Grown    protocol.FeedHead // the node's feed after the write; for [feedheads.Changes.Note], unless Replayed
-	Document *session.Document // the session, for commands whose answer shows it; else nil
-	Large    bool              // the session is too large to be shown here: call Show after the commit
-	Tool     *views.Tool       // the present state of the tool call, for a claim or a completion
+	Session  string              // the session that was written to; if a name is used again, the new session
+	Grown    protocol.FeedHead   // the node's feed after the write; for [feedheads.Changes.Note], unless Replayed
+	Document *session.Document   // the session, for commands whose answer shows it; else nil
+	Large    bool                // the session is too large to be shown here: call Show after the commit
+	Tool     *views.Tool         // the present state of the tool call, for a claim or a completion
+	Approval *approvals.Approval // the present state of the approval, for one of its steps
 }
 
 // needs returns the ops that the core needs to show the write; see [backlog.AtCore.Has].
@@ -192,6 +194,10 @@ func (a *Answer) Fill(tx session.Tx, cmd session.Command, origin vclock.Origin) 
 	if a.Document, a.Large, err = answerDocument(tx, cmd, a.Written); err != nil {
 		return err
 	}
+	if do, ok := cmd.Do.(session.RecordApproval); ok {
+		a.Approval, err = approvals.Written(tx, cmd.Space, cmd.Session, &do, a.Ops)
+		return err
+	}
 	a.Tool, err = answerTool(tx, cmd, a.Written)
 	return err
 }
@@ -227,7 +233,7 @@ func shown(do session.Action) (document, tool bool) {
 		return false, true
 	case session.Append, session.EditText, session.EditMessage, session.RedactMessage, session.EraseSession,
 		session.ClearLate, session.CarryLate, session.ExpireSession, session.Import, session.Checkpoint,
-		session.EraseLabel, session.EraseDue:
+		session.EraseLabel, session.EraseDue, session.RecordApproval:
 	}
 	return false, false
 }

@@ -3,6 +3,8 @@
 
 ACTIONS: dict[str, str] = {
     "actor_not_allowed": "give_up",
+    "already_decided": "give_up",
+    "approval_not_found": "ask_others",
     "bad_header": "give_up",
     "bad_name": "give_up",
     "bad_query": "give_up",
@@ -112,6 +114,8 @@ BY_STATUS: dict[int, str] = {
 BLAMES_WRITE: frozenset[str] = frozenset(
     {
         "actor_not_allowed",
+        "already_decided",
+        "approval_not_found",
         "bad_header",
         "bad_name",
         "bad_query",

@@ -31,11 +31,15 @@ type Details struct {
 	Target   *audit.Target
 	Erasure  string // id of a request to erase by label
 	Removals []service.Removal
+	Decision *Decision
 	Spaces   []string // of which a list over all spaces has shown sessions
 	Viewed   bool     // an append has returned the model view
 
 	read map[string][]string // by space, see [Details.NoteRead]
 }
+
+// Decision is a new decision of an approval, without its arguments.
+type Decision struct{ Verdict, Message string }
 
 // NoteRead records that a list has shown a message of a session.
 func (d *Details) NoteRead(space, name string) {
@@ -94,6 +98,9 @@ func (a Auditor) Note(r *http.Request, call string, want Scope, space, id string
 	case audit.LacksRight(line.Answer):
 		a.Log.Refusal(line, line.Answer)
 	case want == ToAdmin, want == ToErase && len(d.Removals) == 0:
+		a.Log.Act(line)
+	case d.Decision != nil:
+		line.Effect, line.Message = d.Decision.Verdict, d.Decision.Message
 		a.Log.Act(line)
 	case d.Token != nil:
 		a.Log.Token(line)

@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
 	"github.com/causeway-sync/causeway/internal/session/listing"
 	"github.com/causeway-sync/causeway/internal/session/modelview"
 	"github.com/causeway-sync/causeway/internal/session/texts"
@@ -118,6 +119,11 @@ func (s *Service) Text(_ context.Context, space, id, name string) (t session.Tex
 // Tool shows a tool call.
 func (s *Service) Tool(_ context.Context, space, id string, do session.ClaimTool) (views.Tool, error) {
 	return read(s, func(r session.Reader) (views.Tool, error) { return views.ToolOf(r, space, id, do) })
+}
+
+// Approvals lists those of a session.
+func (s *Service) Approvals(_ context.Context, space, id string, open bool) ([]approvals.Approval, error) {
+	return read(s, func(r session.Reader) ([]approvals.Approval, error) { return approvals.List(r, space, id, open) })
 }
 
 // Changes lists them and waits for more.

@@ -78,6 +78,7 @@ var queryParams = map[string]struct{ kind, doc string }{
 
 	"erased":    {"boolean", "with label: also the spaces in which an erasure of the label has taken sessions"},
 	"conflicts": {"boolean", "only sessions that have conflicts"},
+	"open":      {"boolean", "only the approvals without an outcome"},
 	"preview":   {"boolean", "add the beginning of each session's last message of a user or an assistant; in the waiting list, of a user"},
 	"readable":  {"boolean", "add what a view for people needs: said to a page of messages, closing_count to a session"},
 	"each":      {"boolean", "name each session of the run with its digest"},

@@ -1,0 +1,77 @@
+package parse
+
+import (
+	"cmp"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/approvals"
+)
+
+// Approval reads the request for an approval.
+func Approval(b []byte) (session.RecordApproval, error) {
+	do, details, err := approvalStep(b, "tool", "question")
+	if err == nil && do.Tool == "" && details.Question == nil {
+		err = problem.New("invalid_body", "tool and question are missing; want one of them").At("tool")
+	}
+	do.Step = session.StepAsk
+	return do, err
+}
+
+// Decision reads the decision of an approval.
+func Decision(b []byte) (session.RecordApproval, error) {
+	do, details, err := approvalStep(b, "verdict", "reason")
+	switch {
+	case err != nil:
+	case !do.Step.Decides():
+		err = problem.New("invalid_body", "verdict is %.40q, want approve, change or refuse", do.Step).At("verdict")
+	case do.Step == session.StepChange && details.Arguments == nil:
+		err = problem.New("invalid_body", "the verdict change needs arguments").At("arguments")
+	case do.Step != session.StepChange && details.Arguments != nil:
+		err = problem.New("invalid_body", "arguments go with the verdict change").At("arguments")
+	}
+	return do, err
+}
+
+// Outcome reads the outcome of an approval.
+func Outcome(b []byte) (session.RecordApproval, error) {
+	do, _, err := approvalStep(b, "state", "")
+	if err == nil && !do.Step.Closes() {
+		err = problem.New("invalid_body", "state is %.40q, want ran, refused or dropped", do.Step).At("state")
+	}
+	return do, err
+}
+
+// approvalStep reads the members that all steps may have, and two further ones. A member that is null counts as absent.
+func approvalStep(b []byte, first, second string) (do session.RecordApproval, details approvals.Details, err error) {
+	err = Object(b, func(rd Reader, name string, v []byte) (err error) {
+		if name != "message" && name != "arguments" && name != first && name != cmp.Or(second, first) {
+			return UnknownField(name)
+		}
+		if string(v) == "null" {
+			return nil
+		}
+		switch name {
+		case "message":
+			do.Message, err = rd.String(v, name)
+		case "tool":
+			do.Tool, err = rd.String(v, name)
+		case "arguments":
+			details.Arguments, err = rd.Value(v, name)
+		case "question":
+			details.Question, err = rd.Value(v, name)
+		case "reason":
+			_, err = rd.String(v, name)
+			details.Reason = v
+		case "verdict", "state":
+			var step string
+			step, err = rd.String(v, name)
+			do.Step = session.ApprovalStep(step)
+		}
+		return err
+	})
+	if err == nil {
+		do.Details = session.MustEncode(details)
+	}
+	return do, details, err
+}

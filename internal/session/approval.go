@@ -1,0 +1,84 @@
+package session
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+)
+
+// ApprovalStep is one step in the record of an approval; see package approvals. The values are stored.
+type ApprovalStep string
+
+// The steps: the request, the three verdicts of a decision, and the three states of an outcome.
+const (
+	StepAsk     ApprovalStep = "ask"
+	StepApprove ApprovalStep = "approve"
+	StepChange  ApprovalStep = "change"
+	StepRefuse  ApprovalStep = "refuse"
+	StepRan     ApprovalStep = "ran"
+	StepRefused ApprovalStep = "refused"
+	StepDropped ApprovalStep = "dropped"
+)
+
+// Decides reports whether the step is the verdict of a decision.
+func (s ApprovalStep) Decides() bool { return s == StepApprove || s == StepChange || s == StepRefuse }
+
+// Closes reports whether the step is the state of an outcome.
+func (s ApprovalStep) Closes() bool { return s == StepRan || s == StepRefused || s == StepDropped }
+
+// ApprovalCallPrefix comes before the call's id in the [Claim] of a step. So a node that knows no approvals never takes
+// that claim for one of the call itself.
+const ApprovalCallPrefix = "approval:"
+
+// RecordApproval adds a step to the approval of a tool call. It writes nothing if the approval has that step.
+type RecordApproval struct {
+	Step    ApprovalStep
+	Call    string
+	Message string // that made the call; empty: the node finds it
+	Tool    string // with StepAsk
+	Details []byte // a JSON object with the arguments, the question and the reason, as far as the step has them
+}
+
+func (RecordApproval) isAction() {}
+
+func (do *RecordApproval) check() error {
+	const maxCall = MaxToolBytes - len(ApprovalCallPrefix)
+	switch {
+	case do.Step != StepAsk && !do.Step.Decides() && !do.Step.Closes():
+		return fmt.Errorf("step %.40q of an approval: %w", do.Step, ErrInvalid)
+	case do.Call == "" || !utf8.ValidString(do.Call) || !utf8.ValidString(do.Tool):
+		return fmt.Errorf("call is empty, or call or tool is not UTF-8: %w", ErrInvalid)
+	case len(do.Call) > maxCall:
+		return &LimitError{Err: ErrTooBig, What: "call", Got: len(do.Call), Max: maxCall}
+	case len(do.Tool) > MaxToolBytes:
+		return &LimitError{Err: ErrTooBig, What: "tool", Got: len(do.Tool), Max: MaxToolBytes}
+	case do.Message != "" && !ValidName(do.Message):
+		return fmt.Errorf("message %.140q: %w", do.Message, ErrInvalid)
+	case len(do.Details) == 0 || do.Details[0] != '{':
+		return fmt.Errorf("the details of an approval are no object: %w", ErrInvalid)
+	case len(do.Details) > MaxMessageBytes:
+		return &LimitError{Err: ErrTooBig, What: "arguments", Got: len(do.Details), Max: MaxMessageBytes}
+	}
+	return checkWritten("approval", part{"arguments", do.Details})
+}
+
+// ApprovalKey returns the key of the ledger that has the approval of a call. message is empty in a session without messages.
+//
+// The key is a [CallName] whose number has a leading zero. So no claim of a tool call has that key, and yet every release
+// finds the message by [CallerOf], and removes the details with it. The number is a hash of the call's id, by which a search
+// passes over the ledgers of most other calls.
+func ApprovalKey(message, call string) string {
+	sum := sha256.Sum256([]byte(call))
+	return message + ":0" + strconv.Itoa(int(sum[0]))
+}
+
+// IsApprovalKey reports whether the key of a ledger is an [ApprovalKey].
+func IsApprovalKey(key string) bool {
+	number, padded := strings.CutPrefix(key[strings.LastIndexByte(key, ':')+1:], "0")
+	return padded && number != "" && len(number) <= 3
+}
+
+// WithCaller returns the key of a ledger with another id in the place of its [CallerOf], which must not be empty.
+func WithCaller(key, message string) string { return message + key[strings.LastIndexByte(key, ':'):] }
