@@ -3,6 +3,7 @@ package client
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/session"
@@ -40,6 +41,7 @@ func agendaOf(d session.Document, messages []session.Message, oldest time.Time) 
 			a.overdue = append(a.overdue, q)
 		}
 	}
+	a.failed = a.failed || d.Labels["waiting.failed"] == "yes" && waitsAtEndpoint(messages)
 	a.stale = slices.Sorted(maps.Keys(known))
 	if taken {
 		replied := lastHumanReply(messages)
@@ -47,4 +49,18 @@ func agendaOf(d session.Document, messages []session.Message, oldest time.Time) 
 		a.handoff = replied.Before(takeover.From) || slices.ContainsFunc(messages, wrote)
 	}
 	return a
+}
+
+// waitsAtEndpoint reports whether the OpenAI endpoint has stored a question that no model answered, and no agent or person
+// has replied since. The endpoint then removes the label itself.
+func waitsAtEndpoint(messages []session.Message) bool {
+	for _, m := range slices.Backward(messages) {
+		if strings.Contains(m.ID, "_cw01") {
+			return true
+		}
+		if m.Role == "assistant" && !strings.Contains(m.ID, "_cw") {
+			break
+		}
+	}
+	return false
 }

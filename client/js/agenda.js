@@ -22,6 +22,12 @@ export const pendingRetry = (mark) => (mark?.retry === mark?.tried ? "" : mark.r
 /** The questions that count even outside the window. */
 export const followed = (document) => [...marks(document)].filter(([, mark]) => mark.reason || pendingRetry(mark)).map(([id]) => id);
 
+/** Whether the OpenAI endpoint has stored a question that no model answered, and no agent or person has replied since. */
+function waitsAtEndpoint(messages) {
+  const replied = messages.findLastIndex(({ id, role }) => role === "assistant" && !id.includes("_cw"));
+  return messages.slice(replied + 1).some(({ id }) => id.includes("_cw01"));
+}
+
 /** A question from before `oldest` is overdue. */
 export function agendaOf(document, messages, oldest) {
   const agenda = {
@@ -44,6 +50,7 @@ export function agendaOf(document, messages, oldest) {
     } else if (recent && !mark?.tried && mark?.reason !== "failed") (takeover ? agenda.held : agenda.answer).push(question);
     else if (!mark) agenda.overdue.push(question);
   }
+  agenda.failed ||= document.labels?.["waiting.failed"] === "yes" && waitsAtEndpoint(messages);
   agenda.stale = [...known.keys()].sort();
   if (takeover) {
     const replied = lastHumanReply(messages);

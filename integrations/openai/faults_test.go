@@ -143,16 +143,18 @@ func (k *talk) turn(ctx context.Context, node, question string) (err error) {
 	return err
 }
 
-// check fails unless a node has exactly the completed turns, whole and in order. It returns their number.
+// check fails unless a node has each question once, and exactly the completed answers, whole and in order. It returns their number.
 func (k *talk) check(t *testing.T, node string) int {
 	t.Helper()
 	var page struct{ Data []item }
 	e2etest.Call(t, "GET", node+base+"/conversations/"+k.ID+"/items?order=asc&limit=100", nil, 200, &page)
 	var want []item
+	turns := 0
 	for i := range turnsOfATalk {
 		question := fmt.Sprint("q", i)
+		want = append(want, item{Role: "user", Content: []struct{ Text string }{{question}}})
 		if r := k.answers[question]; r.Status == "completed" {
-			want = append(append(want, item{Role: "user", Content: []struct{ Text string }{{question}}}), r.Output...)
+			want, turns = append(want, r.Output...), turns+1
 			if text := fmt.Sprint(r.Output); !strings.Contains(text, `"`+question+`".`) {
 				t.Errorf("the answer to %s is cut short: %s", question, text)
 			}
@@ -166,14 +168,13 @@ func (k *talk) check(t *testing.T, node string) int {
 	if fmt.Sprint(page.Data) != fmt.Sprint(want) {
 		t.Errorf("%s at %s has\n%v, want\n%v", k.ID, node, page.Data, want)
 	}
-	turns := len(want) / 2
-	if got := len(e2etest.Messages(t, node, "default", k.ID)); got != 3*turns {
-		t.Errorf("%s at %s has %d messages, want a question, an answer and a closing message for %d turns", k.ID, node, got, turns)
+	if got := len(e2etest.Messages(t, node, "default", k.ID)); got != turnsOfATalk+2*turns {
+		t.Errorf("%s at %s has %d messages, want all questions, and an answer and a closing message for %d turns", k.ID, node, got, turns)
 	}
 	return turns
 }
 
-// TestTurnsUnderFaults: under kill -9, timeouts and broken streams, a turn is stored once and whole, or not at all.
+// TestTurnsUnderFaults: under kill -9, timeouts and broken streams, a question is stored once, and an answer whole or not at all.
 func TestTurnsUnderFaults(t *testing.T) {
 	t.Parallel()
 	turnsUnderFaults(t, 50)

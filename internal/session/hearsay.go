@@ -29,6 +29,25 @@ func IsHearsay(id string) bool {
 	return strings.HasSuffix(id[:max(len(id)-randomBytes, 0)], hearsayMark)
 }
 
+// unansweredMark begins the random part of the id of a question that was stored alone, because no model answered. Such a
+// question is hearsay too, since another site may have stored another attempt of its request.
+const unansweredMark = hearsayMark + "1"
+
+// AsUnanswered returns an id of the OpenAI endpoint with the mark of a question that was stored without an answer.
+func AsUnanswered(id string) string {
+	kind, random, _ := strings.Cut(id, "_cw")
+	return kind + unansweredMark + random[min(2, len(random)):]
+}
+
+// IsUnanswered reports whether an id has the mark of [AsUnanswered]. The mark stays when the question gets its answer.
+func IsUnanswered(id string) bool {
+	const randomBytes = 14 // behind the mark
+	return strings.HasSuffix(id[:max(len(id)-randomBytes, 0)], unansweredMark)
+}
+
+// IsResent reports whether an id is that of hearsay from a resent history.
+func IsResent(id string) bool { return IsHearsay(id) && !IsUnanswered(id) }
+
 // RemovalKind says whether a session has lost anything by its removals.
 type RemovalKind uint8
 

@@ -20,12 +20,13 @@ import (
 
 // view says what the model of a turn is told: a part of the session, and then further messages.
 type view struct {
-	stored  bool   // it has a part of the session
-	branch  string // the message to which that part leads; "": all that is not replaced
-	before  string // the message before which that part ends; "": it has all
-	unsaved []session.Draft
-	past    plainPast // belongs among unsaved
-	fitted  bool      // the earliest turns may be left out for every model, not only for a fallback
+	stored   bool   // it has a part of the session
+	branch   string // the message to which that part leads; "": all that is not replaced
+	before   string // the message before which that part ends; "": it has all
+	unsaved  []session.Draft
+	past     plainPast         // belongs among unsaved
+	fitted   bool              // the earliest turns may be left out for every model, not only for a fallback
+	question []json.RawMessage // see [modelserver.Added]
 
 	cutsInput bool // of the last read; see [session.ModelPage]
 	needed    int  // of the last read; see [modelserver.Request].Needed
@@ -42,7 +43,7 @@ func (v *view) added() *modelserver.Added {
 		}
 		return links
 	}
-	return &modelserver.Added{CutsInput: func() bool { return v.cutsInput }, InputLinks: inputLinks}
+	return &modelserver.Added{CutsInput: func() bool { return v.cutsInput }, InputLinks: inputLinks, Question: v.question}
 }
 
 // mediaBudget bounds the earlier pictures and files of a turn. The input of a background response is stored before the

@@ -32,11 +32,12 @@ type record struct {
 	Node     string   `json:"node,omitempty"`     // that has answered, or runs a background response
 	Fallback bool     `json:"fallback,omitempty"` // see [modelserver.Result]
 
-	Asked string            `json:"asked,omitempty"` // see [Call.asked]
-	Same  map[string]string `json:"same,omitempty"`  // for each field that Response leaves out, the closing message that has it
-	Again string            `json:"again,omitempty"` // the question of an earlier response that this one answers anew
-	Apart *apart            `json:"apart,omitempty"`
-	Doubt closing.Doubt     `json:"doubt,omitzero"`
+	Asked   string            `json:"asked,omitempty"`   // see [Call.asked]
+	Same    map[string]string `json:"same,omitempty"`    // for each field that Response leaves out, the closing message that has it
+	Again   string            `json:"again,omitempty"`   // the question of an earlier response that this one answers anew
+	Waiting []string          `json:"waiting,omitempty"` // the questions for which the session stays on the waiting list
+	Apart   *apart            `json:"apart,omitempty"`
+	Doubt   closing.Doubt     `json:"doubt,omitzero"`
 
 	message string // that has the record
 }
@@ -68,6 +69,11 @@ func (r *record) wholeInput() []span {
 func (r *record) created() time.Time { return time.Unix(int64(r.Response.number("created_at")), 0) }
 
 func (r *record) status() string { return r.Response.text("status") }
+
+// answered reports whether a model has ended the response.
+func (r *record) answered() bool {
+	return !slices.Contains([]string{inProgress, failed, cancelled}, r.status())
+}
 
 // fail marks the response as failed. SDKs accept only OpenAI's codes here, so ours is in the message.
 func (r *record) fail(why *Error) {

@@ -219,9 +219,12 @@ func (e *Endpoint) deleteResponse(c *Call) error {
 		return err
 	}
 	if status := fieldsOf(response).text("status"); r == nil || r.background || status != failed && status != cancelled {
-		if err := e.deleteStored(c, at); err != nil {
-			return err
-		}
+		err = e.deleteStored(c, at)
+	} else if question := r.read(0).stored; len(question) > 0 {
+		err = e.redact(c, question)
+	}
+	if err != nil {
+		return err
 	}
 	if r != nil {
 		r.drop(notFound("response"))
@@ -273,7 +276,7 @@ func (e *Endpoint) lastQuestion(c *Call, at ref, rec *record) (int, error) {
 func (e *Endpoint) messagesOf(c *Call, at ref, rec *record, from int) (ids []string, err error) {
 	add := func(id string) error {
 		msg, err := e.node.MessageByID(service.WithBrief(c.ctx()), c.space(), at.session, id)
-		if err == nil && !msg.Redacted && (msg.ID == id || !session.IsHearsay(id)) { // the original of a copy is another response's
+		if err == nil && !msg.Redacted && (msg.ID == id || !session.IsResent(id)) { // the original of a copy is another response's
 			ids = append(ids, msg.ID)
 		}
 		return err

@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/openaiapi"
 )
 
-func TestTurnIsStoredWholeOrNotAtAll(t *testing.T) {
+func TestAnswerIsStoredWholeOrNotAtAll(t *testing.T) {
 	f := newFixture(t)
 	id := f.conversation()
 	f.ask("one", object{"conversation": id}).is(200, `"model":"small"`)
@@ -20,7 +20,8 @@ func TestTurnIsStoredWholeOrNotAtAll(t *testing.T) {
 	f.ask("lost", object{"conversation": id, "stream": true}).is(200, "Half", "response.failed", "!response.completed")
 	f.down.Store(true)
 	f.ask("lost", object{"conversation": id, "stream": true}).is(503, "model_unavailable")
-	f.holds(id, 6)
+	f.holds(id, 7)
+	f.get("sessions/"+id+"/messages").is(200, "lost", "!Half")
 }
 
 func TestRetryWithKeyGetsTheFirstResponse(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 )
 
 // mayAnswer refuses a turn in a session that has ended, or that a person has taken over. That person gets the question.
-// It also prepares the next commit for the conversation's present labels.
+// It also prepares the next commit for the conversation's present labels and unanswered questions.
 func (e *Endpoint) mayAnswer(ctx context.Context, t *turn) error {
 	if !t.exists {
 		return nil
@@ -26,7 +26,10 @@ func (e *Endpoint) mayAnswer(ctx context.Context, t *turn) error {
 	if doc.State == session.Ended.String() {
 		return session.ErrSessionEnded
 	}
-	if err := e.findAsker(ctx, t, doc.Labels); err != nil || !takenOver(&doc) {
+	if err := e.findAsker(ctx, t, doc.Labels); err != nil {
+		return err
+	}
+	if err := e.readBacklog(ctx, t, &doc); err != nil || !takenOver(&doc) {
 		return err
 	}
 	if err := e.commit(ctx, t, nil, nil, ""); err != nil && !errors.Is(err, session.ErrMessageExists) { // a retry has the same ids
@@ -51,7 +54,8 @@ func takenOver(doc *session.Document) bool {
 }
 
 // saidWithStaff returns what staff and the customer said to each other between a response and the next one. The customer's
-// program has no id of these messages, so its next request still names the earlier response.
+// program has no id of these messages, so its next request still names the earlier response. The same holds for
+// questions that no model has answered.
 func (e *Endpoint) saidWithStaff(c *Call, previous string) (said []session.Message, _ error) {
 	ctx := service.WithMarks(c.ctx(), 0)
 	later, _, err := e.node.Messages(ctx, c.space(), c.Session, session.Query{Tree: true, After: previous, Limit: scanPage, Allowance: c.Allowance})
@@ -72,7 +76,9 @@ func (e *Endpoint) saidWithStaff(c *Call, previous string) (said []session.Messa
 			return m.Redacted || slices.Contains(rec.Input, m.ID) || slices.Contains(rec.Output, m.ID) || fieldsOf(m.Metadata)["copy_of"] != nil
 		})
 	}
-	if len(said) == 0 || slices.ContainsFunc(said, func(m session.Message) bool { return fieldsOf(m.Metadata).isTrue("human") }) {
+	staffs := func(m session.Message) bool { return fieldsOf(m.Metadata).isTrue("human") }
+	answered := func(m session.Message) bool { return !session.IsUnanswered(m.ID) }
+	if slices.ContainsFunc(said, staffs) || !slices.ContainsFunc(said, answered) {
 		return said, nil
 	}
 	doc, err := e.node.Session(ctx, c.space(), c.Session)

@@ -47,6 +47,7 @@ type Stored struct {
 	ID      string // of its message
 	Removed bool   // it was redacted or edited, so only its role is known
 	ByModel bool   // it is in the output of a response
+	Failed  bool   // no model has answered it, and no response follows it
 }
 
 func (s Stored) isModelsAnswer() bool { return s.Answers() && s.ByModel }

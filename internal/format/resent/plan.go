@@ -102,14 +102,14 @@ func currentQuestion(input []Item, start int) (from, to int) {
 }
 
 // askedAgain returns the id of the session's last question if the input ends with that question behind the same answer.
-// Such an input asks for another answer, unless the question was said twice or replies to staff.
+// Such an input asks for another answer, unless the question was said twice, replies to staff, or has had no answer.
 func (s *Ending) askedAgain(input []Item, border int) string {
 	if border < 0 || len(input) < border+2 {
 		return ""
 	}
 	at, question := s.Find(input[border]), lastIndex(s.Items, Stored.Asks)
 	asked, before := input[len(input)-1], input[len(input)-2]
-	if !s.isStep(at) || question <= at || !s.Items[question].is(asked) || asked == before {
+	if !s.isStep(at) || question <= at || !s.Items[question].is(asked) || asked == before || s.Items[question].Failed {
 		return ""
 	}
 	if slices.ContainsFunc(s.Items[question:], func(item Stored) bool { return item.Answers() && !item.ByModel }) {

@@ -30,16 +30,7 @@ func noteFor(chat bool) object {
 // Filter returns a history of either API with a note in place of each part that the server must not get. If such a part
 // comes after the model's last output, the model would answer a question that it has not seen: that is a [*FieldError].
 func (m Media) Filter(history []json.RawMessage, chat bool) ([]json.RawMessage, error) {
-	if m == LinkedMedia {
-		return history, nil
-	}
-	note := noteFor(chat)
-	history, last := slices.Clone(history), -1
-	for i, message := range history {
-		if changed := m.replace(message, note); changed != nil {
-			history[i], last = changed, i
-		}
-	}
+	history, last := m.WithNotes(history, chat)
 	switch {
 	case last < 0 || slices.ContainsFunc(history[last:], byModel):
 		return history, nil
@@ -47,6 +38,22 @@ func (m Media) Filter(history []json.RawMessage, chat bool) ([]json.RawMessage, 
 		return nil, &FieldError{"input", "the model's server takes no pictures or files"}
 	}
 	return nil, &FieldError{"input", "the model's server takes no links to pictures or files; send a data: URL"}
+}
+
+// WithNotes returns a history with a note in place of each part that the server must not get, and the index of the last
+// message with such a note, or -1.
+func (m Media) WithNotes(history []json.RawMessage, chat bool) (_ []json.RawMessage, last int) {
+	if m == LinkedMedia {
+		return history, -1
+	}
+	note := noteFor(chat)
+	history, last = slices.Clone(history), -1
+	for i, message := range history {
+		if changed := m.replace(message, note); changed != nil {
+			history[i], last = changed, i
+		}
+	}
+	return history, last
 }
 
 // Check returns the error of [Media.Filter]. It reads only what follows the model's last output.

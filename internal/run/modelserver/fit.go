@@ -23,6 +23,9 @@ type Added struct {
 	CutsInput func() bool
 	// InputLinks returns the links to pictures and files that the client has sent with this request.
 	InputLinks func() []string
+	// Question has the client's own items if unanswered questions of earlier turns stand before them. The pictures and files
+	// of those questions exclude no server, or else one photo would end a chat for the whole outage.
+	Question []json.RawMessage
 }
 
 // digest stands for a chat or a link, so that a server's state has nothing that an erasure would have to find.
@@ -81,6 +84,9 @@ func (f *fit) history(c *candidate) ([]json.RawMessage, error) {
 	}
 	if f.limit > 0 && f.request.Needed != nil && f.request.Needed() > f.limit {
 		return nil, errTooLong
+	}
+	if added := f.request.Added; added != nil && added.Question != nil && c.Media.Check(added.Question) == nil {
+		history, _ = c.Media.WithNotes(history, c.route == chatRoute)
 	}
 	if c.Media != responses.LinkedMedia || f.chat == (digest{}) {
 		return c.Media.Filter(history, c.route == chatRoute)

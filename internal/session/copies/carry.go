@@ -59,7 +59,7 @@ func (w *window) changedBy(feed []*write, i int) []string {
 	if x, edits := op.Body.(session.Edit); edits && op.Fate == session.Intact {
 		return []string{x.Message}
 	}
-	if x, redacts := op.Body.(session.Redact); redacts && (!session.IsHearsay(x.Message) || !takesResponse(feed[i:])) {
+	if x, redacts := op.Body.(session.Redact); redacts && (!session.IsResent(x.Message) || !takesResponse(feed[i:])) {
 		return []string{x.Message}
 	}
 	if x, removes := op.Body.(session.Remove); removes && !x.Settles && x.Scope != session.AllExpired {

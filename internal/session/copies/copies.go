@@ -5,6 +5,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/internal/session/waiting"
 )
 
 // Next returns the next commands that settle the session of a note, or none if it is settled. node is the actor of the removals.
@@ -22,6 +23,9 @@ func Next(r session.Reader, n session.Unsettled, node string) ([]session.Command
 	}
 	if cmds, err := w.carryOver(); len(cmds) > 0 || err != nil {
 		return cmds, err
+	}
+	if w.leavesWaitingList() {
+		return []session.Command{{Space: n.Space, Session: n.Session, Actor: node, IfMatch: &m.Vector, Do: waiting.Failed.Removal()}}, nil
 	}
 	rw := &session.Rewrite{Compacts: true, Settles: true}
 	for _, msg := range w.messages {
@@ -59,6 +63,7 @@ func (w *window) findCopies() error {
 			return err
 		}
 	}
+	w.dropRetried()
 	w.keepNeeded()
 	return nil
 }

@@ -2,7 +2,8 @@
 //
 // The rule is that after the sync a session has what one node would have stored. So a copy goes, its original takes its place,
 // and a redaction or an edit of either holds for both. A turn whose client had left goes too, if the client has asked anew at
-// another site. What cannot be told from a program's own message stays.
+// another site, and so does a question without an answer that the client has retried there. What cannot be told
+// from a program's own message stays.
 //
 // There are two kinds of hearsay. The OpenAI endpoint marks the resent turns that it has not witnessed; see
 // [session.IsHearsay]. And each new message in a batch of clear and append may be one that the program meant to keep.

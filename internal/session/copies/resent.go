@@ -9,7 +9,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/resent"
-	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // This file pairs the turns that a program has resent with their originals.
@@ -22,7 +21,7 @@ func resentRows(feed []*write) (rows [][]*message) {
 	var row []*message
 	for _, op := range feed {
 		m := op.message
-		if m != nil && session.IsHearsay(m.id) {
+		if m != nil && m.hearsay {
 			if m.write == op {
 				row = append(row, m)
 			}

@@ -53,6 +53,7 @@ type message struct {
 // turn is the record of a response.
 type turn struct {
 	Input, Output []string
+	Waiting       []string
 	Response      struct {
 		Created   uint64 `json:"created_at"`
 		Completed uint64 `json:"completed_at"`
@@ -198,7 +199,7 @@ func (w *window) notePut(op *write) {
 	case id == "" || m == nil && op.entry.Again: // the message is older than the window
 		return
 	case m == nil:
-		m = &message{write: op, id: id, hearsay: session.IsHearsay(id)}
+		m = &message{write: op, id: id, hearsay: session.IsResent(id)}
 		w.byID[id], w.messages = m, append(w.messages, m)
 	}
 	op.message, m.puts = m, append(m.puts, op)

@@ -36,13 +36,19 @@ func (r Reason) Patch() session.PatchLabels {
 	return session.PatchLabels{Set: map[string]string{r.key(): yes}}
 }
 
+// Removal returns the change that removes the label of the reason.
+func (r Reason) Removal() session.PatchLabels { return session.PatchLabels{Remove: []string{r.key()}} }
+
+// Writes returns the changes of labels by which a session has the label of the reason.
+func (r Reason) Writes(m *session.Head) []session.LabelValue {
+	return slices.DeleteFunc(slices.Clone(m.Relabels), func(v session.LabelValue) bool { return v.Key != r.key() || v.Value != yes })
+}
+
 // since returns when a session got the label, which it must have. Of concurrent writes the earliest counts.
 func (r Reason) since(m *session.Head) time.Time {
 	var writes []time.Time
-	for _, v := range m.Relabels {
-		if v.Key == r.key() && v.Value == yes {
-			writes = append(writes, v.Stamp.Time())
-		}
+	for _, v := range r.Writes(m) {
+		writes = append(writes, v.Stamp.Time())
 	}
 	for i := range m.Opens {
 		if o := &m.Opens[i]; r.In(o.Labels) && !slices.Contains(o.Replaced, r.key()) {

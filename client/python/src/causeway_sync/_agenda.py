@@ -28,6 +28,16 @@ def followed(document: Document) -> set[str]:
     return {id for id, mark in marks(document).items() if "reason" in mark or pending_retry(mark)}
 
 
+def waits_at_endpoint(messages: Sequence[Message]) -> bool:
+    """Whether the OpenAI endpoint has stored a question that no model answered, and no agent or person has replied."""
+    for message in reversed(messages):
+        if "_cw01" in message["id"]:
+            return True
+        if message["role"] == "assistant" and "_cw" not in message["id"]:
+            break
+    return False
+
+
 def agenda_of(document: Document, messages: Sequence[Message], oldest: float) -> Agenda:
     """A question from before ``oldest`` is overdue."""
     agenda, known, takeover = Agenda(), marks(document), taken_over(document)
@@ -43,6 +53,7 @@ def agenda_of(document: Document, messages: Sequence[Message], oldest: float) ->
             (agenda.held if takeover else agenda.answer).append(question)
         elif not mark:
             agenda.overdue.append(question)
+    agenda.failed |= waits_at_endpoint(messages) and document["labels"].get("waiting.failed") == "yes"
     agenda.stale = sorted(known)
     if takeover:
         replied = last_human_reply(messages)
