@@ -8,7 +8,9 @@
 // Unless silence is configured, a turn that another server could answer has its server checked. After 0.8 s without a
 // packet, the node opens an empty connection every 0.2 s. The link is dead after 2.6 s without a packet, or after 0.8 s
 // and two round trips if that is longer. After 2 s without a byte the server gets a ping, and has 7 s and four round
-// trips to answer it. These servers get a probe:
+// trips to answer it.
+//
+// These servers get a probe:
 //
 //   - One that is down: after 1 s, and when the node's link changes. The pauses double up to 15 s, or 4 s for an
 //     unreachable server. Retry-After is honoured up to a minute.
