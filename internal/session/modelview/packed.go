@@ -73,7 +73,7 @@ func (*groupPacker) Pack(b []byte, g *modelGroup) (_ []byte, ok bool) {
 		flags |= packedCalls | session.BoolNumber(t.calls.edited)*packedEdited
 	}
 	for _, n := range [...]uint64{flags, uint64(g.counts[0].calls), uint64(g.counts[0].results), uint64(u.count), uint64(u.tokens),
-		uint64(u.at), uint64(role), uint64(t.prompt)} {
+		uint64(u.fileTokens), uint64(u.at), uint64(role), uint64(t.prompt)} {
 		b = binary.AppendUvarint(b, n)
 	}
 	if b = session.PackText(session.PackText(b, t.id), t.parent); t.item {
@@ -101,7 +101,8 @@ func (k *groupPacker) Unpack(b []byte) *modelGroup {
 	*all, k.room = unpackedGroup{}, k.room[1:]
 	u, t := &all.body, &all.list[0]
 	all.group, all.counts[0] = modelGroup{heads: true, counts: all.counts[:], body: u}, toolCount{int(p.Uint()), int(p.Uint())}
-	u.count, u.tokens, u.at, u.speaks = int(p.Uint()), int(p.Uint()), int64(p.Uint()), flags&packedSpeaks != 0
+	u.count, u.tokens, u.fileTokens = int(p.Uint()), int(p.Uint()), int(p.Uint())
+	u.at, u.speaks = int64(p.Uint()), flags&packedSpeaks != 0
 	t.role, t.prompt, t.id = packedRoles()[p.Uint()], modelapi.Prompt(p.Uint()), k.next
 	if id := p.Bytes(); string(id) != t.id {
 		t.id = k.id(id)

@@ -53,6 +53,10 @@ func (v *modelView) readPins(before, after uint64) error {
 // pinnedSlots returns the slots of the pinned messages.
 func (v *modelView) pinnedSlots() ([]uint64, error) {
 	slots, err := views.Piece(&v.Reading, memo.Key{Kind: views.PiecePins}, func() (slots []uint64, size int, err error) {
+		// An erasure deletes the first entry of the log, and so drops this piece even if the session has no pins.
+		if _, err := v.Reader.Get(session.LogKey(v.Space, v.Session, 1)); err != nil {
+			return nil, 0, err
+		}
 		pins, err := session.PinnedMessages(v.Reader, v.Space, v.Session, v.Head)
 		for i := range pins {
 			slots = append(slots, pins[i].Slot)

@@ -24,11 +24,12 @@ type unit struct {
 // unitBody is a unit without its position. Pages share it, so it must not be changed.
 type unitBody struct {
 	extent
-	speaks bool           // it begins a turn
-	id     string         // of its first message that somebody wrote
-	at     int64          // when its first message was written, in milliseconds since 1970
-	list   []readyMessage // first to last
-	source []modelMessage // of which list was made; nil if the unit may be kept for other pages
+	fileTokens int            // the part of its tokens that is for files, if it speaks
+	speaks     bool           // it begins a turn
+	id         string         // of its first message that somebody wrote
+	at         int64          // when its first message was written, in milliseconds since 1970
+	list       []readyMessage // first to last
+	source     []modelMessage // of which list was made; nil if the unit may be kept for other pages
 }
 
 // readyMessage is a [modelMessage] in the form that the page needs.
@@ -187,6 +188,9 @@ func (v *modelView) unitOf(list []modelMessage) (_ *unitBody, err error) {
 	}
 	u.at = list[0].head.At.UnixMilli()
 	u.speaks = list[0].Role == modelapi.User && !list[0].IsItem() // an approval goes on with the turn
+	if u.speaks {
+		_, u.fileTokens = modelapi.Weight(list[0].head.Content)
+	}
 	return u, nil
 }
 

@@ -442,14 +442,11 @@ func questionOf(turn []unit) []unit {
 
 // textTokens returns the tokens of units without their pictures and other files, whose price differs widely between models.
 func textTokens(units []unit) int {
-	tokens := sum(units).tokens
+	tokens := 0
 	for _, u := range units {
-		for i := range u.source {
-			_, files := modelapi.Weight(u.source[i].head.Content)
-			tokens -= files
-		}
+		tokens += max(u.tokens-u.fileTokens, 0)
 	}
-	return max(tokens, 0)
+	return tokens
 }
 
 // cut keeps the opening messages of a turn, at least asked of them, and its last steps, at least one. from is the first
