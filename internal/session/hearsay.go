@@ -17,6 +17,9 @@ import (
 // the id because a redaction removes all else.
 const hearsayMark = "_cw0"
 
+// IsOfEndpoint reports whether an id has the form of those that the OpenAI endpoint makes.
+func IsOfEndpoint(id string) bool { return strings.Contains(id, "_cw") }
+
 // AsHearsay returns an id of the OpenAI endpoint with the mark of hearsay.
 func AsHearsay(id string) string {
 	kind, random, _ := strings.Cut(id, "_cw")

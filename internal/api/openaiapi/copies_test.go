@@ -119,6 +119,28 @@ func TestSettling(t *testing.T) {
 			s.edit(office, id, object{"content": "<e2>"})
 			s.have("q1 a1 e2 a2 q3 a3")
 		},
+		"an edit of the original keeps the metadata of a copy's earlier edit": func(s *sites) {
+			id := s.settledAtOffice()
+			s.edit(shop, id, object{"content": "<e1>", "metadata": object{"checked": true}})
+			s.edit(shop, id, object{"content": "<e2>"})
+			s.edit(office, id, object{"content": "<e3>"})
+			s.have("q1 a1 e3 a2 q3 a3")
+			s.do(shop, "GET", s.path("/messages/"+id), nil).is(200, `"checked":true`)
+		},
+		"a late edit of a removed copy reaches an ended session": func(s *sites) {
+			id := s.settledAtOffice()
+			s.edit(shop, id, object{"content": "<e2>"})
+			s.tick()
+			s.do(office, "POST", s.path("/transitions"), object{"to": "ended"})
+			s.have("q1 a1 e2 a2 q3 a3")
+			s.do(shop, "GET", s.path(""), nil).is(200, `"state":"ended"`)
+		},
+		"an edited copy goes in an ended session": func(s *sites) {
+			s.say(office, s.moved(), "<q3>")
+			s.edit(office, s.idsOf(office, "<q2>")[0], object{"content": "<e2>"})
+			s.do(office, "POST", s.path("/transitions"), object{"to": "ended"})
+			s.have("q1 a1 e2 a2 q3 a3")
+		},
 		"a stopped turn stays if the chat has built on it": func(s *sites) {
 			stopped, _ := s.overtaken()
 			s.say(shop, stopped, "<q4>")
@@ -265,14 +287,82 @@ func TestSettling(t *testing.T) {
 	}
 }
 
+// An edit of a message that settling removes without a survivor has the same outcome before and after that removal.
+func TestEditOfStoppedTurn(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		edited  string
+		resends bool // the program keeps the stopped question
+		then    func(s *sites, id string)
+		want    string
+	}{
+		"the question stays":   {edited: "<q2>", want: "q1 a1 q3 a3 e1"},
+		"the answer stays":     {edited: "<a2>", want: "q1 a1 q3 a3 e1"},
+		"a resent one is once": {edited: "<q2>", resends: true, want: "q1 a1 e1 q3 a3"},
+		"a second edit holds": {edited: "<q2>", want: "q1 a1 q3 a3 e2", then: func(s *sites, id string) {
+			s.edit(shop, id, object{"content": "<e2>"})
+		}},
+		"a redaction holds": {edited: "<q2>", want: "q1 a1 q3 a3", then: func(s *sites, _ string) { s.redact(shop, "<e1>") }},
+	} {
+		for _, late := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, ", late ", late), func(t *testing.T) {
+				t.Parallel()
+				s := new(newSites(t))
+				s.overtakenBy(c.resends)
+				if late {
+					s.settleOffice()
+				}
+				id := s.idsOf(shop, c.edited)[0]
+				s.edit(shop, id, object{"content": "<e1>"})
+				if c.then != nil {
+					c.then(s, id)
+				}
+				s.have(c.want)
+				if got := s.do(shop, "GET", s.path(""), nil).Body.String(); strings.Contains(got, `"kind":"message"`) {
+					t.Errorf("got the session %s, want no conflict about a message", got)
+				}
+			})
+		}
+	}
+}
+
+// A clearing takes a message of a stopped turn that it had seen, although a site has edited that message meanwhile.
+func TestClearingTakesEditedStoppedTurn(t *testing.T) {
+	t.Parallel()
+	s := new(newSites(t))
+	for _, settled := range []bool{false, true} {
+		*s = s.fresh(t)
+		s.overtaken()
+		s.pull(office)
+		if settled {
+			s.settleOffice()
+		}
+		s.do(office, "POST", s.path("/clear"), nil)
+		s.edit(shop, s.idsOf(shop, "<q2>")[0], object{"content": "<e1>"})
+		s.have("")
+	}
+
+	*s = s.fresh(t) // the core gets the edit first
+	s.overtaken()
+	s.pull(office)
+	s.edit(office, s.idsOf(office, "<q2>")[0], object{"content": "<e1>"})
+	s.do(shop, "POST", s.path("/clear"), nil)
+	s.have("q3 a3")
+}
+
+// settleOffice does the part of a sync that happens at the core.
+func (s *sites) settleOffice() {
+	s.pull(office)
+	s.check(s.nodes[office].settle())
+	s.scrub(office)
+}
+
 // settledAtOffice returns the id of a copy of <q2> that the office has removed, and that the shop still has.
 func (s *sites) settledAtOffice() string {
 	chat := s.say(office, nil, "<q1>")
 	s.sync()
 	s.say(shop, s.say(office, chat, "<q2>"), "<q3>")
-	s.pull(office)
-	s.check(s.nodes[office].settle())
-	s.scrub(office)
+	s.settleOffice()
 	return s.idsOf(shop, "<q2>")[0]
 }
 
@@ -310,12 +400,18 @@ func (s *sites) keepsEdits(site int, id string, want int) {
 }
 
 // overtaken leaves the turn <q2> at the shop, and asks <q3> at the office meanwhile. It returns the chat with either turn.
-func (s *sites) overtaken() (stopped, anew []object) {
+func (s *sites) overtaken() (stopped, anew []object) { return s.overtakenBy(false) }
+
+// overtakenBy is overtaken for a program that may resend the stopped question.
+func (s *sites) overtakenBy(resends bool) (stopped, anew []object) {
 	chat := s.say(office, nil, "<q1>")
 	s.sync()
 	s.tick()
 	stopped = append(slices.Clone(chat), says("user", slowly+"<q2>"))
 	s.leave(shop, stopped)
+	if resends {
+		chat = slices.Clone(stopped)
+	}
 	anew = s.ask(office, append(chat, says("user", "<q3>"))...)
 	s.model.goOn <- struct{}{}
 	s.await(shop, "<a2>")

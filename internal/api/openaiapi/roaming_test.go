@@ -244,9 +244,7 @@ func (s *sites) pull(site int) {
 
 // sync mends the link, with the office as the core.
 func (s *sites) sync() {
-	s.pull(office)
-	s.check(s.nodes[office].settle())
-	s.scrub(office)
+	s.settleOffice()
 	s.pull(shop)
 }
 

@@ -19,3 +19,6 @@ func HasDoubt(metadata []byte) bool { return bytes.Contains(metadata, []byte(`"d
 
 // HasUnseen is like [HasDoubt], for [Doubt].Unseen.
 func HasUnseen(metadata []byte) bool { return bytes.Contains(metadata, []byte(`"unseen":`)) }
+
+// HasLeft is like [HasDoubt], for [Doubt].Left.
+func HasLeft(metadata []byte) bool { return bytes.Contains(metadata, []byte(`"left_ms":`)) }

@@ -60,6 +60,9 @@ func (w *Builder) Ops(env Env, bodies []session.Body) ([]session.Op, error) {
 	if err := w.noteSaw(env, bodies); err != nil {
 		return nil, err
 	}
+	if err := w.keepEdited(env, bodies[0]); err != nil {
+		return nil, err
+	}
 	dot, deps, last, top := w.Deps.Next, w.Deps.Seen, w.Deps.last, w.Deps.top
 	who := w.Head.Owner
 	ops := make([]session.Op, len(bodies))

@@ -34,7 +34,7 @@ type dependencies struct {
 	always     vclock.Vector        // what each of them lists
 	checkpoint session.CheckpointID // zero: none
 
-	ahead   []session.Op  // written before them: the dependencies for which they have no room, and what the client had seen
+	ahead   []session.Op  // written before them: the dependencies for which they have no room, what the client had seen, or a second put
 	spreads vclock.Vector // what these list together
 
 	// The state after the ops in ahead, on which the command's first op builds.

@@ -102,14 +102,26 @@ func (w *window) carry(op *write, id string) (_ session.Action, survivor string,
 		return nil, "", err
 	}
 	if x, edit := op.Body.(session.Edit); edit {
-		state, _ := w.Head.Life.Shown()
-		if last, edited := edits.Content.Shown(); state == session.Ended || edited && last.Stamp.Compare(op.Stamp) >= 0 {
-			return nil, "", nil
-		}
-		return session.EditMessage{ID: survivor, Content: x.Content, Metadata: x.Metadata}, survivor, nil
+		return w.carryEdit(op, x, survivor, &edits), survivor, nil
 	}
 	if _, removes := op.Body.(session.Remove); removes && slices.ContainsFunc(at.Puts, op.Deps.Covers) { // its author has kept the survivor
 		return nil, "", nil
 	}
 	return session.RedactMessage{ID: survivor}, survivor, nil
+}
+
+// carryEdit returns the part of an edit that no later edit of the survivor replaces, or nil.
+func (w *window) carryEdit(op *write, x session.Edit, survivor string, edits *session.StoredEdits) session.Action {
+	notBefore := func(other *write) bool {
+		y, _ := other.Body.(session.Edit)
+		return y.Message == survivor && other.Stamp.Compare(op.Stamp) >= 0
+	}
+	content, edited := edits.Content.Shown()
+	if !edited || !slices.ContainsFunc(slices.Concat(w.feeds...), notBefore) && content.Stamp.Compare(op.Stamp) < 0 {
+		return session.EditMessage{ID: survivor, Content: x.Content, Metadata: x.Metadata}
+	}
+	if metadata, edited := edits.Metadata.Shown(); len(x.Metadata) == 0 || edited && metadata.Stamp.Compare(op.Stamp) >= 0 {
+		return nil
+	}
+	return session.EditMessage{ID: survivor, Content: content.Data, Metadata: x.Metadata}
 }

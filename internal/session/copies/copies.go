@@ -107,13 +107,12 @@ func (a *alignment) apply() {
 	}
 }
 
-// keepNeeded spares a copy whose edit cannot be carried over, and a call whose result stays. If only the copy of a call has such
+// keepNeeded spares an edited message that has no survivor, and a call whose result stays. If only the copy of a call has such
 // a result, the original goes.
 func (w *window) keepNeeded() {
-	state, _ := w.Head.Life.Shown()
 	answered := map[string]bool{}
 	for _, m := range w.messages {
-		if m.hearsay && m.intact() && m.place().entry.Edited && (state == session.Ended || m.survivor == "") {
+		if m.live && len(m.takers) == 0 && m.edited() && m.survivor == "" {
 			m.drop = false
 		}
 		if m.role == modelapi.Tool && m.live && !m.drop {

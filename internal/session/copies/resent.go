@@ -50,7 +50,7 @@ func (w *window) pairResent(row []*message) {
 	}
 	a := align(spoken, missed, func(i, j int) likeness {
 		like := compareResent(spoken[i], missed[j])
-		if like == textless && (missed[j].rank().Compare(resentBefore) < 0 || !strings.Contains(missed[j].id, "_cw")) {
+		if like == textless && (missed[j].rank().Compare(resentBefore) < 0 || !session.IsOfEndpoint(missed[j].id)) {
 			return unlike // only the turns of the endpoint are certainly in some program's history
 		}
 		if like == textless && answerAt(missed, j) && j > 0 && !answerAt(missed, j-1) && isOwnWords(spoken, i) {

@@ -47,6 +47,7 @@ type message struct {
 	behind   *message // a piece of hearsay that stays, and stood before a copy of this message
 	needed   *message // a copy of this call that must stay, because the result is tied to it
 	drop     bool     // it is a copy, or belongs to a stopped turn
+	settled  *write   // the removal by which settling has dropped it
 	survivor string   // with drop: the message that says the same, if that is certain
 }
 
@@ -82,7 +83,27 @@ func (m *message) seenBy(v vclock.Vector) bool {
 
 // saw reports whether an author of the message had seen another one.
 func (m *message) saw(other *message) bool {
-	return slices.ContainsFunc(m.puts, func(put *write) bool { return other.seenBy(put.Deps) })
+	return slices.ContainsFunc(m.puts, func(put *write) bool {
+		return (put == m.write || !put.keeps()) && other.seenBy(put.Deps)
+	})
+}
+
+// keptFrom reports whether an editor's put of the message is concurrent with a removal.
+func (m *message) keptFrom(removal *write) bool {
+	return slices.ContainsFunc(m.puts, func(put *write) bool {
+		return put.keeps() && !put.Deps.Covers(removal.Dot) && !removal.Deps.Covers(put.Dot)
+	})
+}
+
+// edited reports whether a live message has an edit, or the put that an editor writes ahead of one.
+func (m *message) edited() bool {
+	return m.place().entry.Edited || slices.ContainsFunc(m.puts, (*write).keeps)
+}
+
+// keeps reports whether an op has the form of the second put that an editor writes; see build/stopped.go.
+func (op *write) keeps() bool {
+	put, _ := op.Body.(session.Put)
+	return op.Imported && op.Key == "" && session.IsOfEndpoint(put.ID)
 }
 
 // takenWithout reports whether somebody who had not seen another message has redacted or removed this one.
@@ -127,6 +148,15 @@ func readWindow(src session.Source, from uint64) (*window, error) {
 		for _, op := range part {
 			seen := op.Deps
 			put, _ := op.Body.(session.Put)
+			if op.entry.Again && op.keeps() { // a removal may have left the message to this put
+				at, live, err := session.LocateMessage(w.Reader, w.Space, w.Session, w.Head, put.ID)
+				if err != nil {
+					return nil, err
+				}
+				if live {
+					from = min(from, at.Slot)
+				}
+			}
 			if closing.HasUnseen(put.Metadata) {
 				seen = turnOf(op).without(seen)
 			} else if origins[op.Dot.Origin] { // the op had seen all that the first op of its origin had
@@ -210,7 +240,9 @@ func (w *window) notePut(op *write) {
 }
 
 // place returns the put in whose slot the log has the message.
-func (m *message) place() *write { return m.puts[0] }
+func (m *message) place() *write {
+	return m.puts[max(slices.IndexFunc(m.puts, func(put *write) bool { return put.entry.Message }), 0)]
+}
 
 func (w *window) noteRemoval(op *write) {
 	if x, redacts := op.Body.(session.Redact); redacts && w.byID[x.Message] != nil {
@@ -226,11 +258,17 @@ func (w *window) noteRemoval(op *write) {
 	}
 	for i, id := range x.Messages {
 		switch m := w.byID[id]; {
-		case m == nil || m.live:
+		case m == nil || m.live && !m.keptFrom(op):
 		case !x.Settles:
-			m.takers = append(m.takers, op)
+			m.takers, m.drop = append(m.takers, op), m.drop || m.live // an editor's put holds only against settling
 		case i < len(x.Survivors):
-			m.drop, m.survivor = true, x.Survivors[i]
+			m.drop, m.survivor, m.settled = true, x.Survivors[i], op
+		}
+	}
+	for i := 0; i < len(w.messages) && x.Scope != session.OnlyMessages; i++ { // a clearing does not list what was settled
+		m := w.messages[i]
+		if m.live && m.settled != nil && op.Deps.Covers(m.settled.Dot) && m.keptFrom(op) {
+			m.takers = append(m.takers, op)
 		}
 	}
 }
