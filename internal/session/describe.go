@@ -120,7 +120,7 @@ func (x Erased) describe(_ *Op, c *Change) {
 // ErasedChange describes an op of an erased session, without its actor, key and content.
 func ErasedChange(op *Op) Change {
 	bare := *op
-	bare.Actor, bare.Subject, bare.Key, bare.Body = "", "", "", Erased{}
+	bare.Actor, bare.Subject, bare.Key, bare.Body, bare.Fate = "", "", "", Erased{}, Intact
 	return ChangeOf(&bare)
 }
 

@@ -201,3 +201,15 @@ func TestClearTellsWhichOpsItTook(t *testing.T) {
 		t.Errorf("through is %v; want it to cover %v and not %v", changes[0].Through, taken, spared)
 	}
 }
+
+// Followers skip the changes of an erased session, and are told of no repeats among them.
+func TestRemovedOpOfAnErasedSessionIsToldAsErased(t *testing.T) {
+	t.Parallel()
+	r := enginetest.NewReplica(t, "a")
+	r.Do("s", session.OpenSession{})
+	put := r.Do("s", session.Append{Messages: []session.Draft{enginetest.Say("x")}}).Ops[0]
+	r.Do("s", session.EraseSession{})
+	if c, err := views.ChangeIn(r.Tx, new(session.Reduced(put, session.Removed))); err != nil || c.Type != "erased" {
+		t.Errorf("got the change %+v, %v, want one of the type erased", c, err)
+	}
+}
