@@ -46,7 +46,10 @@ func (w *Builder) unrecorded() (vclock.Vector, error) {
 	if w.Cmd.Saw == nil {
 		return vclock.Vector{}, nil
 	}
-	lacked := w.Cmd.Saw.Beyond(w.Head.Vector).Without(w.Deps.Next.Origin)
+	lacked := w.Cmd.Saw.Beyond(w.Head.Vector)
+	if !lacked.Covers(w.Deps.Next) { // only a node that was resumed from a memory snapshot can lack ops of its own origin
+		lacked = lacked.Without(w.Deps.Next.Origin)
+	}
 	if lacked.IsEmpty() {
 		return lacked, nil
 	}
