@@ -20,6 +20,9 @@ func (w *world) excuse() {
 	w.excused = maps.Clone(w.excusedInRun)
 	disputed := w.ledger.Disputed()
 	w.ledger.ExcuseWrites(w.plan, &w.history, w.remaining(disputed), disputed, w.excused)
+	if len(w.thawed) > 0 {
+		w.history.Renumbered = w.ledger.Renumbered()
+	}
 }
 
 // anyDestroyed reports whether faults have left no copy of some write.

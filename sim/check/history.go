@@ -15,6 +15,9 @@ type History struct {
 	// MustStay are the values of messages of which an acknowledged copy is left. They must be there in the end, even if
 	// another try of their request is excused.
 	MustStay []string
+	// Renumbered are the values of writes that no version names for certain: after a memory snapshot, another op has the same
+	// number, or the write was stored again under a new one.
+	Renumbered map[string]bool
 	// CoreDestroyed is the last moment from which on faults destroyed data on a majority of the core nodes; zero: never.
 	// A write that began later and was acknowledged at level core must survive, even if it is excused.
 	CoreDestroyed time.Duration

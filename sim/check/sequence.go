@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -243,19 +244,51 @@ func (s *session) clientSteps() (lists [][]step) {
 
 // judgeClient holds the messages of a client against all that the client had read or written before, at any node.
 func (q *sequence) judgeClient(j *judge, v *view, steps []step) {
-	last := int32(-1)
+	last, seen := int32(-1), []int32(nil)
 	for _, st := range steps {
 		for _, w := range st.messages {
 			switch {
 			case w < 0:
 			case !st.appends && !v.isFinal() && !q.s.writes[w].req.sole: // the node may lack the put that the client saw
+			case !st.appends && q.s.renumbered(w):
 			case !st.appends:
-				last = q.later(last, w)
+				last, seen = q.later(last, w), append(seen, w)
 			case q.standsAfter(last, w):
-				q.misplaced(j, v, last, w)
+				moved := q.firstMovedBehind(v, w, st.at)
+				misplaced := func(x int32) bool { return q.standsAfter(x, w) && q.pos[x] < moved && !q.s.writtenAnew(x) }
+				if i := slices.IndexFunc(seen, misplaced); i >= 0 {
+					q.misplaced(j, v, seen[i], w)
+				}
 			}
 		}
 	}
+}
+
+// renumbered reports whether a client's version may fail to name a write; see [History].Renumbered.
+func (s *session) renumbered(w int32) bool {
+	return slices.ContainsFunc(s.writes[w].values, func(v Value) bool { return s.ix.h.Renumbered[v.Value] })
+}
+
+// firstMovedBehind returns the place of the first message behind w that was tried before w began, and is shown as an attempt that
+// came afterwards. Wrong clocks bring that about. That attempt may have seen w, and takes the replies to the message along.
+// The result is beyond the view if there is no such message.
+func (q *sequence) firstMovedBehind(v *view, w int32, began time.Duration) int32 {
+	calls := q.s.ix.h.Calls
+	for i := int(q.pos[w]); i < len(v.puts); i++ {
+		if v.puts[i] < 0 {
+			continue
+		}
+		tries := q.s.writes[v.puts[i]].req.calls
+		author, _, _ := strings.Cut(v.seen.Messages[i].Origin, "~")
+		shown := slices.IndexFunc(tries, func(try int32) bool {
+			node, _, _ := strings.Cut(calls[try].Node, "+")
+			return node == author && calls[try].Outcome != Refused
+		})
+		if shown > 0 && calls[tries[0]].Begin < began && calls[tries[shown]].End > began {
+			return int32(i + 1)
+		}
+	}
+	return int32(len(v.puts) + 1)
 }
 
 func (q *sequence) misplaced(j *judge, v *view, x, w int32) {

@@ -195,6 +195,19 @@ func (l *Ledger) Disputed() map[*Op]bool {
 	return disputed
 }
 
+// Renumbered returns the values for [check.History].Renumbered.
+func (l *Ledger) Renumbered() map[string]bool {
+	values := map[string]bool{}
+	for _, write := range l.writes {
+		if op := &write.Ops[0].Op; len(write.Ops) > 1 || len(l.at[placeOf(op)]) > 1 {
+			for _, v := range ValuesOf(op) {
+				values[v] = true
+			}
+		}
+	}
+	return values
+}
+
 // WithCauses returns an op and all ops that must be applied before it. It leaves out numbers that a fork has given to
 // two ops, because the ledger cannot tell which of the two is meant.
 func (l *Ledger) WithCauses(op *session.Op) (ops []*Op) {
