@@ -63,7 +63,9 @@ func (e *Endpoint) Explain(err error) *Error {
 	}
 	if refused, ok := errors.AsType[*modelserver.RefusedError](err); ok {
 		told := refuse(http.StatusBadRequest, cmp.Or(refused.Code, "model_refused"), refused.Param, "%s", refused.Message)
-		told.describedAs = "model_refused"
+		if told.Code != "context_length_exceeded" {
+			told.describedAs = "model_refused"
+		}
 		if refused.ExceedsRate() {
 			told.Status, told.Code, told.describedAs = http.StatusTooManyRequests, "rate_limit_exceeded", ""
 		}

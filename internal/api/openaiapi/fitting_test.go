@@ -58,7 +58,7 @@ var ingredients = strings.Repeat("flour ", 400) + "walnuts " + strings.Repeat("s
 func TestQuestionIsWholeOrRefused(t *testing.T) {
 	f := smallFallback(t, 1000)
 	half := ingredients[:len(ingredients)/2]
-	f.ask(ingredients, nil).is(400, tooLong)
+	f.ask(ingredients, nil).is(400, tooLong, "#context_length_exceeded")
 	f.ask([]object{says("user", half), says("user", half), says("user", "Nuts?")}, nil).is(400, tooLong)
 	f.ask([]object{says("system", ingredients), says("user", "Nuts?")}, nil).is(400, tooLong)
 	f.ask("Nuts?", object{"instructions": ingredients}).is(400, tooLong)
