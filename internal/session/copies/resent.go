@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/resent"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // This file pairs the turns that a program has resent with their originals.
